@@ -18,66 +18,69 @@ import (
 // maxCauses is how many workloads are asked for a cause in one observation.
 const maxCauses = 4
 
-// observeHealth adds the workloads and Jobs that are missing or not done. Before a hop these are all of the instance, Helm's
+// withHealth adds the workloads and Jobs that are missing or not done. Before a hop these are all of the instance, Helm's
 // included. Within one they are those that its step has applied, and the workloads that it has yet to prune.
-func (u *upgrader) observeHealth(ctx context.Context, o *decision.Observation) error {
+func (ob observer) withHealth(ctx context.Context, inst instance, q hopQuery, seen hopObservation) (hopObservation, error) {
 	var err error
-	if u.workloads, err = u.listOfInstance(ctx, u.p, nil, workloadLists()...); err != nil {
-		return err
+	if seen.workloads, err = ob.ListOwn(ctx, inst.Instance, nil, release.Deployments, release.StatefulSets); err != nil {
+		return seen, err
 	}
-	applied, err := u.appliedWorkloads(ctx)
+	applied, err := ob.appliedWorkloads(ctx, inst, q)
 	if err != nil {
-		return err
+		return seen, err
 	}
-	out := u.workloadHealth(ctx)
-	for _, live := range u.jobs {
+	out := ob.workloadHealth(ctx, inst, q, seen.workloads)
+	for _, live := range seen.jobs {
 		ofStep := slices.ContainsFunc(applied, func(ref object.Ref) bool { return ref.GVK.Kind == "Job" && ref.Name == live.GetName() })
-		if ofStep || !u.stepApplied && ordinaryJob(live) {
-			out = append(out, u.jobHealth(ctx, live)...)
+		if ofStep || !q.stepApplied && ordinaryJob(live) {
+			result := ob.JudgeJob(ctx, live)
+			seen.patches = append(seen.patches, release.JobPatch{Job: live, Patch: result.Stop})
+			out = append(out, ob.jobHealth(ctx, live, result)...)
 		}
 	}
 	for _, ref := range applied {
-		if byName(slices.Concat(u.workloads, u.jobs), ref.GVK.Kind, ref.Name) != nil || apply.IsJob(ref) && u.p.JobCompleted(ref.Name) {
+		completed := apply.IsJob(ref) && release.JobCompleted(q.completedJobs, ref.Name)
+		if completed || byName(slices.Concat(seen.workloads, seen.jobs), ref.GVK.Kind, ref.Name) != nil {
 			continue
 		}
-		if u.stepApplied {
+		if q.stepApplied {
 			// Its labels, which say what waits for it, are gone with it. The next pass recreates it.
-			u.Engine.Memory.ForceFullPass(u.p.core.UID)
-			return fmt.Errorf("%s %s was deleted after the step applied it", ref.GVK.Kind, ref.Name)
+			seen.needsRender = true
+			return seen, fmt.Errorf("%s %s was deleted after the step applied it", ref.GVK.Kind, ref.Name)
 		}
 		out = append(out, decision.Component{
 			IsJob: ref.GVK.Kind == "Job", Finding: readiness.Finding{Name: ref.GVK.Kind + " " + ref.Name, Message: readiness.Missing(ref), Down: true},
 		})
-		o.WorkloadsMissing = o.WorkloadsMissing || ref.GVK.Kind != "Job"
+		seen.facts.WorkloadsMissing = seen.facts.WorkloadsMissing || ref.GVK.Kind != "Job"
 	}
-	if !u.stepApplied && len(u.workloads) == 0 && !o.WorkloadsMissing {
-		o.WorkloadsMissing = true
+	if !q.stepApplied && len(seen.workloads) == 0 && !seen.facts.WorkloadsMissing {
+		seen.facts.WorkloadsMissing = true
 		out = append(out, decision.Component{Finding: readiness.Finding{Name: "webservice", Message: "no workload of the release exists", Down: true}})
 	}
-	o.NoWebservice = !slices.ContainsFunc(u.workloads, func(w *unstructured.Unstructured) bool { return appOf(w) == "webservice" })
-	if !u.stepApplied && scaledToZero(u.workloads) {
+	seen.facts.NoWebservice = !slices.ContainsFunc(seen.workloads, func(w *unstructured.Unstructured) bool { return appOf(w) == "webservice" })
+	if !q.stepApplied && scaledToZero(seen.workloads) {
 		out = append(out, decision.Component{Finding: readiness.Finding{Name: "webservice", Message: "webservice is scaled to zero replicas", Stuck: true}})
 	}
-	o.Unhealthy = out
-	return nil
+	seen.facts.Unhealthy = out
+	return seen, nil
 }
 
 // workloadHealth returns the live workloads that are not rolled out, are stopped, or are not as they were applied.
-func (u *upgrader) workloadHealth(ctx context.Context) []decision.Component {
+func (ob observer) workloadHealth(ctx context.Context, inst instance, q hopQuery, workloads []*unstructured.Unstructured) []decision.Component {
 	var out []decision.Component
-	contested := u.Engine.ContestedDrift(ctx, u.p.Pass)
-	for _, live := range u.workloads {
-		if u.stepApplied && apply.HelmOwns(u.p.Owner.Release, live) {
+	contested := ob.ContestedDrift(ctx, inst.Instance)
+	for _, live := range workloads {
+		if q.stepApplied && apply.HelmOwns(inst.Owner.Release, live) {
 			continue
 		}
 		c := decision.Component{App: appOf(live), Paused: readiness.PausedByOthers(live)}
 		ready, message := readiness.Check(live)
-		stopped, isStopped := u.Engine.Stopped(ctx, live)
+		stopped, isStopped := ob.Stopped(ctx, live)
 		// Within an upgrade a person may stop webservice and Sidekiq, which then cannot run on the wrong schema.
-		mayStop := u.stepApplied && slices.Contains(upgrade.Components(), c.App)
+		mayStop := q.stepApplied && slices.Contains(upgrade.Components(), c.App)
 		switch ref := object.RefOf(live); {
 		case !ready:
-			c.Finding = u.Engine.Finding(ctx, live, message, len(out) < maxCauses)
+			c.Finding = ob.Finding(ctx, live, message, len(out) < maxCauses)
 		case isStopped && !mayStop:
 			c.Finding = stopped
 		case slices.Contains(contested, ref):
@@ -91,20 +94,20 @@ func (u *upgrader) workloadHealth(ctx context.Context) []decision.Component {
 }
 
 // appliedWorkloads returns the workloads and Jobs that were applied last.
-func (u *upgrader) appliedWorkloads(ctx context.Context) ([]object.Ref, error) {
-	if digest, known := u.Engine.Memory.Last(u.p.core.UID); digest != "" {
+func (ob observer) appliedWorkloads(ctx context.Context, inst instance, q hopQuery) ([]object.Ref, error) {
+	if known, applied := ob.RememberedWorkloads(inst.Instance); applied {
 		return known, nil
 	}
-	objects, err := u.Engine.LastApplied(ctx, u.p.Pass)
-	if err == nil && len(objects) == 0 && !u.stepApplied {
+	objects, err := ob.LastApplied(ctx, inst.Instance)
+	if err == nil && len(objects) == 0 && !q.stepApplied {
 		// The inventory also lists Jobs that were never created or are rightly gone.
-		listed, unread := u.Engine.Inventory(ctx, u.p.Pass)
+		listed, unread := ob.Inventory(ctx, inst.Instance)
 		return slices.DeleteFunc(listed, func(ref object.Ref) bool {
 			return ref.GVK.Group != "apps" || ref.GVK.Kind != "Deployment" && ref.GVK.Kind != "StatefulSet"
 		}), unread
 	}
 	return slices.DeleteFunc(release.RefsOf(objects), func(ref object.Ref) bool {
-		return !slices.Contains([]string{"Deployment", "StatefulSet", "Job"}, ref.GVK.Kind) || ref.Namespace != "" && ref.Namespace != u.p.core.Namespace
+		return !slices.Contains([]string{"Deployment", "StatefulSet", "Job"}, ref.GVK.Kind) || ref.Namespace != "" && ref.Namespace != inst.Core.Namespace
 	}), err
 }
 
@@ -114,16 +117,16 @@ func ordinaryJob(job *unstructured.Unstructured) bool {
 }
 
 // jobHealth is empty for a Job that has succeeded.
-func (u *upgrader) jobHealth(ctx context.Context, live *unstructured.Unstructured) []decision.Component {
-	result, name := u.Engine.JudgeJob(ctx, live), live.GetName()
+func (ob observer) jobHealth(ctx context.Context, live *unstructured.Unstructured, result readiness.JobResult) []decision.Component {
+	name := live.GetName()
 	switch result.State {
 	case readiness.Failed:
 		return []decision.Component{{
 			IsJob: true, FailedJob: name,
-			Finding: readiness.Finding{Name: "Job " + name, Message: u.Engine.WhyJobFailed(ctx, live), Stuck: true, Down: true},
+			Finding: readiness.Finding{Name: "Job " + name, Message: ob.WhyJobFailed(ctx, live), Stuck: true, Down: true},
 		}}
 	case readiness.Running:
-		return []decision.Component{{IsJob: true, Finding: u.Engine.Finding(ctx, live, result.Message, true)}}
+		return []decision.Component{{IsJob: true, Finding: ob.Finding(ctx, live, result.Message, true)}}
 	case readiness.Complete:
 	}
 	return nil

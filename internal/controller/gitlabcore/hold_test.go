@@ -3,7 +3,6 @@ package gitlabcore
 import (
 	"maps"
 	"testing"
-	"time"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
@@ -45,12 +44,13 @@ func TestValuesThatDetachDataAreHeldBeforeTheStatusHasThem(t *testing.T) {
 		`{"global":{"railsSecrets":{"secret":"other"}}}`: v2alpha1.ReasonDataDetached,
 	} {
 		core, in := gather(values)
-		p := &pass{recovery: recovery{core: core, stored: core}, result: result{upgradeable: outcome.Continue{}}}
-		p.Pass = r.Engine.Begin(release.OwnerOf(in.Resource, v2alpha1.KindGitLabCore), core, time.Now())
-		_, o := r.plan(t.Context(), p, in)
-		refused, _ := o.(outcome.Refuse)
-		if held := want != ""; refused.Reason != want || o.Stops() != held || (p.NewStatus.EffectiveValuesDigest == "as applied") != held {
-			t.Errorf("%s: %v with the digest %q, want the reason %q", values, o, p.NewStatus.EffectiveValuesDigest, want)
+		req := deployRequest{target: release.NewTarget(in, ""), upgradeable: outcome.Continue{}}
+		_, out := r.observer().review(t.Context(), instanceOf(core), req)
+		if want != "" {
+			out, _ = r.prepare(t.Context(), instanceOf(core), req)
+		}
+		if digest := out.status("").EffectiveValuesDigest; out.result.Reason() != want || digest != "as applied" {
+			t.Errorf("%s: %v with the digest %q, want the reason %q", values, out.result.Outcome, digest, want)
 		}
 	}
 }

@@ -3,145 +3,148 @@ package gitlabcore
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
-	"strings"
 	"time"
 
-	batchv1 "k8s.io/api/batch/v1"
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
-	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// preparation identifies the preflight or the backup Job that the hop would get now.
-func (u *upgrader) preparation(step v2alpha1.UpgradeStep) upgrade.Preparation {
-	out := upgrade.Preparation{Release: u.p.core.Name, Version: u.p.hop.Version, Inputs: upgrade.SpecDigest(u.p.core.Spec), Now: u.p.Now}
+// preparationRequest asks for the preflight or the backup Job of a hop.
+type preparationRequest struct {
+	step   v2alpha1.UpgradeStep
+	target release.Target
+	// workloads are the live ones.
+	workloads []*unstructured.Unstructured
+}
+
+// plannedJob is such a Job, or the reason why there is none.
+type plannedJob struct {
+	job *unstructured.Unstructured
+	// failure is the reason to report if the cluster refuses the Job.
+	failure    outcome.Reason
+	notStarted outcome.Outcome
+	// unchecked is the result of a preflight that has nothing to run.
+	unchecked *upgrade.Result
+	secrets   *values.Redactor
+}
+
+// preparationOf identifies the preflight or the backup Job that a hop would get now.
+func preparationOf(inst instance, in plan.Inputs, step v2alpha1.UpgradeStep) upgrade.Preparation {
+	out := upgrade.Preparation{Release: inst.Core.Name, Version: in.Target, Inputs: upgrade.SpecDigest(inst.Core.Spec), Now: inst.Now}
 	if step == v2alpha1.UpgradePreflight {
-		out.Inputs = u.in.Digest()
+		out.Inputs = in.Digest()
 	}
 	return out
 }
 
-func (u *upgrader) startPreflight(ctx context.Context) (o outcome.Outcome, ends bool) {
-	const step = v2alpha1.UpgradePreflight
-	pl, o := u.tryPlan(ctx, u.p, u.in)
-	if o.Stops() {
-		return u.cannotStart(step, o)
+func (ob observer) planPreparation(ctx context.Context, inst instance, req preparationRequest) (out plannedJob, err error) {
+	toolbox := slices.IndexFunc(req.workloads, func(w *unstructured.Unstructured) bool { return appOf(w) == upgrade.ComponentToolbox })
+	if req.step == v2alpha1.UpgradeBackup && toolbox < 0 {
+		return plannedJob{notStarted: outcome.Refuse{Reason: v2alpha1.ReasonBackupFailed, Message: "the running release has no toolbox to back up with; " +
+			"enable gitlab.toolbox, or set spec.upgrade.backup.enabled to false"}}, nil
 	}
-	running, err := u.runningServers(ctx, u.p.core.Annotations[binding.AnnotationAccept])
+	pl, o := ob.tryPlan(ctx, inst, req.target.Inputs, req.target.Part)
+	switch {
+	case o.Stops():
+		out.notStarted = o
+	case req.step == v2alpha1.UpgradeBackup:
+		out, err = ob.planBackup(ctx, inst, req, pl, req.workloads[toolbox])
+	default:
+		out, err = ob.planPreflight(ctx, inst, req, pl)
+	}
+	out.secrets = secretsOf(pl)
+	return out, err
+}
+
+func (ob observer) planPreflight(ctx context.Context, inst instance, req preparationRequest, pl *plan.Plan) (plannedJob, error) {
+	servers, err := ob.runningServers(ctx, inst, inst.Core.Annotations[binding.AnnotationAccept])
 	if err != nil {
-		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}, true
+		return plannedJob{}, err
 	}
-	job, err := upgrade.Preflight{
-		Preparation: u.preparation(step), GitLabVersion: cmp.Or(pl.Migrates(), pl.Rendered.AppVersion), SkipBatched: u.p.skipsBatched(), Running: running,
+	out := plannedJob{failure: v2alpha1.ReasonPreflightFailed}
+	out.job, err = upgrade.Preflight{
+		Preparation: preparationOf(inst, req.target.Inputs, req.step), GitLabVersion: cmp.Or(pl.Migrates(), pl.Rendered.AppVersion),
+		SkipBatched: upgradeSpec(inst.Core).SkipBatchedMigrationCheck, Running: slices.Concat(req.workloads, servers),
 	}.Job(pl.Rendered.WithHooks())
 	if err != nil {
-		u.results[step] = upgrade.Result{At: u.p.Now, Unchecked: []string{"the image, PostgreSQL and Redis, because " + u.p.Secrets.Clean(err.Error())}}
-		return u.cannotStart(step, outcome.Continue{})
+		unchecked := "the image, PostgreSQL and Redis, because " + pl.Effective.Secrets().Clean(err.Error())
+		out = plannedJob{notStarted: outcome.Continue{}, unchecked: &upgrade.Result{At: inst.Now, Unchecked: []string{unchecked}}}
 	}
-	return u.start(ctx, step, job, v2alpha1.ReasonPreflightFailed)
+	return out, nil
 }
 
-func (u *upgrader) startBackup(ctx context.Context) (o outcome.Outcome, ends bool) {
-	const step = v2alpha1.UpgradeBackup
-	p := u.p
-	at := slices.IndexFunc(u.workloads, func(w *unstructured.Unstructured) bool { return appOf(w) == upgrade.ComponentToolbox })
-	if at < 0 {
-		return u.cannotStart(step, outcome.Refuse{Reason: v2alpha1.ReasonBackupFailed, Message: "the running release has no toolbox to back up with; " +
-			"enable gitlab.toolbox, or set spec.upgrade.backup.enabled to false"})
-	}
-	pl, o := u.tryPlan(ctx, p, u.in)
-	if o.Stops() {
-		return u.cannotStart(step, o)
-	}
-	backup := upgrade.Backup{Preparation: u.preparation(step), Args: p.core.Spec.Upgrade.Backup.ExtraArgs, Next: pl.Rendered.Objects}
-	ofToolbox, err := u.listOfInstance(ctx, p, map[string]string{upgrade.LabelComponent: upgrade.ComponentToolbox},
-		batchv1.SchemeGroupVersion.WithKind("CronJobList"))
-	if err == nil {
-		backup.Running, err = u.runningServers(ctx, "") // No entry accepts a backup that is lost with the hop.
-	}
+func (ob observer) planBackup(ctx context.Context, inst instance, req preparationRequest, pl *plan.Plan, toolbox *unstructured.Unstructured) (plannedJob, error) {
+	schedules, err := ob.ListOwn(ctx, inst.Instance, map[string]string{upgrade.LabelComponent: upgrade.ComponentToolbox}, "batch/v1/CronJob")
 	if err != nil {
-		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}, true
+		return plannedJob{}, err
 	}
-	if schedule := slices.IndexFunc(ofToolbox, upgrade.IsBackupCronJob); schedule >= 0 {
-		backup.CronJob = ofToolbox[schedule]
-	}
-	job, err := backup.Job(u.workloads[at])
+	servers, err := ob.runningServers(ctx, inst, "") // No entry accepts a backup that is lost with the hop.
 	if err != nil {
-		return u.cannotStart(step, outcome.Refuse{Reason: v2alpha1.ReasonBackupFailed, Message: p.Secrets.Clean(err.Error())})
+		return plannedJob{}, err
 	}
-	return u.start(ctx, step, job, v2alpha1.ReasonBackupFailed)
+	backup := upgrade.Backup{
+		Preparation: preparationOf(inst, req.target.Inputs, req.step), Args: inst.Core.Spec.Upgrade.Backup.ExtraArgs,
+		Next: pl.Rendered.Objects, Running: slices.Concat(req.workloads, servers),
+	}
+	if at := slices.IndexFunc(schedules, upgrade.IsBackupCronJob); at >= 0 {
+		backup.CronJob = schedules[at]
+	}
+	out := plannedJob{failure: v2alpha1.ReasonBackupFailed}
+	if out.job, err = backup.Job(toolbox); err != nil {
+		out = plannedJob{notStarted: outcome.Refuse{Reason: out.failure, Message: pl.Effective.Secrets().Clean(err.Error())}}
+	}
+	return out, nil
 }
 
-// start creates the Job of a step, and notes why the cluster does not accept it.
-func (u *upgrader) start(ctx context.Context, step v2alpha1.UpgradeStep, job *unstructured.Unstructured, failure outcome.Reason) (o outcome.Outcome, ends bool) {
-	changes, o := u.Engine.ApplyObjects(ctx, u.p.Owner, release.Rendering{Result: render.Result{Objects: []*unstructured.Unstructured{job}}})
+// runningServers returns the objects from which, beside the workloads, a Job learns the hostnames that the hop removes: the toolbox's
+// ConfigMaps, and the Services whose removal no entry in accepted allows.
+func (ob observer) runningServers(ctx context.Context, inst instance, accepted string) ([]*unstructured.Unstructured, error) {
+	scripts, err := ob.ListOwn(ctx, inst.Instance, map[string]string{upgrade.LabelComponent: upgrade.ComponentToolbox}, "v1/ConfigMap")
+	if err != nil {
+		return nil, err
+	}
+	services, err := ob.ListOwn(ctx, inst.Instance, nil, "v1/Service")
+	services = slices.DeleteFunc(services, func(service *unstructured.Unstructured) bool {
+		return binding.Removal{Service: service.GetName()}.Accepted(accepted)
+	})
+	return slices.Concat(scripts, services), err
+}
+
+// startPreparation creates the Job, or says why the cluster does not accept it.
+func (r *Reconciler) startPreparation(ctx context.Context, inst instance, planned plannedJob) (notStarted outcome.Outcome, end decision.Ending) {
+	changes, o := r.createJob(ctx, inst, planned.job)
 	if failed := changes.Failed(); len(failed) > 0 && !failed[0].Transient {
-		return u.cannotStart(step, outcome.Refuse{Reason: failure, Message: u.p.Secrets.Clean(failed[0].Err.Error())})
+		return outcome.Refuse{Reason: planned.failure, Message: planned.secrets.Clean(failed[0].Err.Error())}, decision.Ending{}
 	}
 	if excluded := changes.Of(apply.Excluded); len(excluded) > 0 {
-		return u.cannotStart(step, outcome.Refuse{Reason: failure, Message: u.p.Secrets.Clean(excluded[0].Ref.String() + ": " + excluded[0].Reason)})
+		return outcome.Refuse{Reason: planned.failure, Message: planned.secrets.Clean(excluded[0].Ref.String() + ": " + excluded[0].Reason)}, decision.Ending{}
 	}
-	return o, o.Stops()
+	return nil, decision.Gathering.End(o)
 }
 
-// cannotStart lets the next decision of the pass know why a step has no Job.
-func (u *upgrader) cannotStart(step v2alpha1.UpgradeStep, why outcome.Outcome) (o outcome.Outcome, ends bool) {
-	u.notStarted[step] = why
-	return outcome.Continue{}, false
-}
-
-// notePreparation writes into the history which steps before the hop have passed or are switched off, and keeps the backup.
-func (u *upgrader) notePreparation() {
-	p := u.p
-	spec := cmp.Or(p.core.Spec.Upgrade, &v2alpha1.Upgrade{})
-	if spec.SkipPreflight {
-		p.history.Skip(p.hop.Version, v2alpha1.UpgradePreflight)
+// backup returns status.lastBackup, or nil if the hop has no backup of its own.
+func (u upgradeResult) backup(core *v2alpha1.GitLabCore) *v2alpha1.BackupRecord {
+	result, passed := u.passed[v2alpha1.UpgradeBackup]
+	if !passed {
+		return nil
 	}
-	if spec.Backup == nil || !spec.Backup.Enabled {
-		p.history.Skip(p.hop.Version, v2alpha1.UpgradeBackup)
-	}
-	if slices.Contains(p.action.Passed, v2alpha1.UpgradePreflight) {
-		result := u.results[v2alpha1.UpgradePreflight]
-		warning := result.Warning()
-		if p.history.Pass(p.hop.Version, v2alpha1.UpgradePreflight, result.At, warning) && warning != "" {
-			p.notices = append(p.notices, notice{corev1.EventTypeWarning, v2alpha1.EventPreflightIncomplete, "before chart " + p.hop.Version + ", " + warning})
-		}
-	}
-	if slices.Contains(p.action.Passed, v2alpha1.UpgradeBackup) {
-		u.noteBackup(u.results[v2alpha1.UpgradeBackup])
-	}
-}
-
-func (u *upgrader) noteBackup(result upgrade.Result) {
-	p := u.p
-	p.backup = &v2alpha1.BackupRecord{
-		Archive: result.Archive, Missing: result.Missing, Version: p.core.Status.Version, GitLabVersion: p.core.Status.GitLabVersion,
+	return &v2alpha1.BackupRecord{
+		Archive: result.Archive, Missing: result.Missing, Version: core.Status.Version, GitLabVersion: core.Status.GitLabVersion,
 		FinishedAt: metav1.NewTime(result.At.Truncate(time.Second)),
 	}
-	warning := result.Warning()
-	if len(result.Missing) > 0 {
-		warning = strings.TrimSuffix("not in the archive: "+strings.Join(result.Missing, ", ")+"; "+warning, "; ")
-	}
-	if !p.history.Pass(p.hop.Version, v2alpha1.UpgradeBackup, result.At, warning) {
-		return
-	}
-	message := fmt.Sprintf("chart %s is backed up to %s", p.backup.Version, cmp.Or(result.Archive, "the archive that the log of the Job names"))
-	if warning != "" {
-		message += "; " + warning
-	}
-	eventType := corev1.EventTypeNormal
-	if result.NotVerified != "" {
-		eventType = corev1.EventTypeWarning
-	}
-	p.notices = append(p.notices, notice{eventType, v2alpha1.EventBackupComplete, message})
+}
+
+func upgradeSpec(core *v2alpha1.GitLabCore) *v2alpha1.Upgrade {
+	return cmp.Or(core.Spec.Upgrade, &v2alpha1.Upgrade{})
 }

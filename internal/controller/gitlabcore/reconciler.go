@@ -1,20 +1,24 @@
-// Package gitlabcore reconciles GitLabCore resources: read the state, decide, act, report.
+// Package gitlabcore reconciles GitLabCore resources in four phases, which pass values and share no state:
 //
-//	read (state.go) ► decision.Choose ► act (act.go) ► decision.UpkeepAfter ► report (report.go)
-//	                                     ├► at its target: plan ► Secrets ► hooks ► apply ► prune ► check workloads
-//	                                     └► upgrade: observe ► decision.Decide ► act, until an action ends the reconcile
+//	observe (observe.go)          reads, with clients that cannot write
+//	perform (reconciler.go)       takes the actions of decision.Run, and returns their results
+//	newReport (status.go)         computes the status and the events, as a pure function
+//	writeStatus (reconciler.go)   stores them
 //
-// No rule lives here: admit says what is wrong with a resource, plan what is applied, decision when, and release how.
+// Ready is decided by the function ready in release/status.go. decision/run.go lists every action that may restart a pod or delete an
+// object. Beside those, only Engine.Finalize deletes, when the resource is deleted.
 package gitlabcore
 
 import (
-	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -23,8 +27,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
-	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/storeddata"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 	"github.com/portcullis-operator/portcullis/internal/runtime/turns"
@@ -43,50 +47,16 @@ type Reconciler struct {
 	Engine *release.Engine
 	// Accounts know the namespaces whose renders took long lately; nil knows of none.
 	Accounts *turns.Accounts
-	// Preflights are the last checks of versions that instances follow.
-	Preflights Preflights
-	// KeySecrets are the Secrets that the stored data of instances depends on.
-	KeySecrets KeySecrets
-	// DataClaims are the PersistentVolumeClaims that hold the data of instances.
-	DataClaims DataClaims
 	// Now is the clock.
 	Now func() time.Time
+
+	data       storeddata.Cache
+	preflights memo.Latest[types.UID, preflight]
+	// failures has the last finding of the Jobs before a hop. A retry names it, and no event repeats it.
+	failures memo.Latest[types.UID, *decision.Failure]
 }
 
-// pass is one reconcile of one GitLabCore.
-type pass struct {
-	*release.Pass
-	recovery
-	result
-
-	// state and decided are set once, before the first change.
-	state   state
-	decided decision.Plan
-}
-
-// result is what the actions of a reconcile leave for its report.
-type result struct {
-	// upgradeable says whether the instance can go to the requested version. It is nil where that is not known.
-	upgradeable outcome.Outcome
-	// keys is the condition KeysPresent, nil where it stays as it is.
-	keys *metav1.Condition
-	// hop is the part of an upgrade that the reconcile is about, nil where the target is applied. History has the times of the steps.
-	hop     *v2alpha1.UpgradeStatus
-	history upgrade.History
-	// action is the last one that was decided, zero where the target is applied.
-	action decision.Action
-	// sameValues says that the values are known to be those that the running version has.
-	sameValues bool
-	// backup and lastApplied become status.lastBackup and status.lastAppliedDigest.
-	backup      *v2alpha1.BackupRecord
-	lastApplied string
-	// notices are sent as events once the status is written.
-	notices []notice
-	// database is what the plan uses, nil before there is one.
-	database *plan.Database
-	// moves are the keys that the plan takes from another Secret.
-	moves []decision.KeyMove
-}
+type instance = storeddata.Instance
 
 // Reconcile looks at one resource. It never waits for anything in the cluster: what is not ready yet is reconciled again
 // when a watch wakes it, and after 30 seconds at the latest.
@@ -94,46 +64,119 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	core := &v2alpha1.GitLabCore{}
 	if err := r.Cached.Get(ctx, req.NamespacedName, core); err != nil {
 		if apierrors.IsNotFound(err) {
-			r.KeySecrets.forget(req.NamespacedName)
-			r.DataClaims.forget(req.NamespacedName)
+			r.data.Forget(req.NamespacedName)
 			return ctrl.Result{}, nil
 		}
 		return ctrl.Result{}, fmt.Errorf("read GitLabCore %s: %w", req.NamespacedName, err)
 	}
-	owner := release.OwnerOf(plan.OfGitLabCore(core), v2alpha1.KindGitLabCore)
 	if !core.DeletionTimestamp.IsZero() {
-		r.Preflights.forget(core.UID)
-		r.Preflights.noteFailure(core.UID, nil)
-		r.saveAtDeletion(ctx, core)
+		r.preflights.Delete(core.UID)
+		r.failures.Delete(core.UID)
+		r.guard().SaveAtDeletion(ctx, core)
+		owner := release.OwnerOf(plan.OfGitLabCore(core), v2alpha1.KindGitLabCore)
 		_, result, err := r.Engine.Finalize(ctx, owner, core, v2alpha1.FinalizerGitLabCore, r.Now())
 		return result, err
 	}
 	if again, err := reconciler.EnsureFinalizer(ctx, r.Engine.Client, core, v2alpha1.FinalizerGitLabCore); again || err != nil {
 		return ctrl.Result{RequeueAfter: reconciler.FirstRetry}, err
 	}
-	p := r.newPass(owner, core)
-	r.Engine.Announce(ctx, p.Pass, r.Cached)
-	p.state = r.read(ctx, p)
-	p.decided = decision.Choose(p.state.State)
-	o := r.guardCopies(ctx, p, r.act(ctx, p))
-	o = decision.ExplainHookFailure(o, p.Version, p.state.Keys)
-	r.keepUp(ctx, p, o)
-	return r.report(ctx, p, o)
+	stored := release.NewInstance(plan.OfGitLabCore(core), v2alpha1.KindGitLabCore, r.Now())
+	r.Engine.Track(stored)
+	if stored.Requested() {
+		r.preflights.Delete(core.UID)
+	}
+	stored = r.Engine.Announce(ctx, stored, r.Cached)
+
+	observed := r.observer().observe(ctx, stored)
+	done := r.perform(ctx, observed)
+	return r.writeStatus(ctx, done, newReport(observed, done))
 }
 
-func (r *Reconciler) newPass(owner apply.Owner, core *v2alpha1.GitLabCore) *pass {
-	p := &pass{
-		Pass:     r.Engine.Begin(owner, core, r.Now()),
-		recovery: recovery{core: core, stored: core},
-		result:   result{hop: core.Status.BegunHop(), history: core.Status.DeepCopy().UpgradeHops, lastApplied: core.Status.LastAppliedDigest},
+func (r *Reconciler) guard() storeddata.Guard {
+	return storeddata.Guard{Engine: r.Engine, Observer: storeddata.Observer{Reader: r.Engine.Reader(), Cached: r.Cached, Cache: &r.data}}
+}
+
+// results has one field for each action. The field of an action that was not taken is zero.
+type results struct {
+	decision.Summary
+	protection storeddata.Protection
+	deployed   deployment
+	upgraded   upgradeResult
+	// remainingDrift is the result of the drift correction.
+	remainingDrift outcome.Outcome
+	inspection     release.Inspection
+	patches        patchFacts
+	restart        release.RestartResult
+}
+
+// perform takes the actions in the order of decision.Run. No other phase changes the release.
+func (r *Reconciler) perform(ctx context.Context, observed observation) results {
+	guard := r.guard()
+	done := results{deployed: deployment{inst: observed.inst}}
+	claimsAtRisk := func() []string { return slices.Concat(observed.data.ClaimsVerdict.AtRisk, done.deployed.claimsAtRisk) }
+	usesClaimAtRisk := func(o *unstructured.Unstructured) bool { return storeddata.TouchesClaim(o, claimsAtRisk()) }
+	done.Summary = decision.Run(observed.state(), decision.Actions{
+		PatchJobs: func() { r.Engine.PatchJobs(ctx, observed.target.jobPatches) },
+		ProtectKeys: func() (_ *metav1.Condition, o outcome.Outcome) {
+			done.protection, o = guard.ProtectKeys(ctx, observed.inst, observed.data)
+			if done.protection.RerunHooks {
+				done.deployed.inst.Instance = observed.inst.WithoutHookRun()
+			}
+			return done.protection.Condition, o
+		},
+		RecordClaims: func() error { return guard.RecordClaims(ctx, observed.inst, observed.data) },
+		ApplyVersion: func() decision.Ending {
+			done.deployed = r.applyVersion(ctx, done.deployed.inst, observed.request())
+			return done.deployed.result.Ending
+		},
+		Upgrade: func() decision.Ending {
+			done.deployed, done.upgraded = r.upgrade(ctx, done.deployed.inst, observed)
+			return done.deployed.result.Ending
+		},
+		DeleteOtherHooks: func() error {
+			return guard.DeleteHooks(ctx, observed.inst, storeddata.HookSelection{Except: done.deployed.result.Hooks})
+		},
+		CorrectDrift: func(upkeep decision.Upkeep, end decision.Ending) {
+			if inst := done.deployed.inst; inst.Ran() && inst.RecordRead {
+				done.remainingDrift = r.Engine.CorrectDrift(ctx, inst.Instance, release.DriftRequest{
+					Upkeep: upkeep, Stopped: end.Outcome, Pending: done.deployed.result.Hooks.Pending, AtRisk: usesClaimAtRisk,
+				})
+			}
+		},
+		Inspect: func(end decision.Ending) {
+			done.inspection = guard.Reader.Inspect(ctx, done.deployed.inst.Instance, done.deployed.endAt(end).result, claimsAtRisk())
+			done.patches = readPatches(r.Reviewer.Facts, observed.inst.Core, done.deployed.status(observed.target.version))
+		},
+		Restart: func(action decision.Restart) {
+			done.restart = r.Engine.RestartPods(ctx, observed.inst.Instance, release.RestartRequest{
+				Action: action, Policy: observed.inst.Core.Spec.OnSecretChange, Status: done.deployed.status(observed.target.version),
+				CheckedKeys: done.protection.CheckedKeys, AtRisk: usesClaimAtRisk,
+			})
+		},
+	})
+	return done
+}
+
+// writeStatus stores the status, and then sends the events and copies the version into the record.
+func (r *Reconciler) writeStatus(ctx context.Context, done results, report report) (ctrl.Result, error) {
+	inst := done.deployed.inst
+	written, result, err := r.Engine.WriteStatus(ctx, inst.Instance, report.evidence, report.after)
+	if done.upgraded.Holds() || done.HeldValues != nil {
+		result.RequeueAfter = min(result.RequeueAfter, reconciler.Interval) // A failed preflight is tried again.
 	}
-	p.OnSecretChange = cmp.Or(core.Spec.OnSecretChange, v2alpha1.SecretChangeReport)
-	decision.AdoptHookRun(&p.OldStatus)
-	decision.AdoptHookRun(&p.NewStatus)
-	p.LastApplied = &p.lastApplied
-	p.BeforeApply = func(ctx context.Context) error { return r.saveAttempt(ctx, p) }
-	if p.Requested() {
-		r.Preflights.forget(core.UID)
+	if !written {
+		return result, err
 	}
-	return p
+	for _, e := range report.events {
+		r.Engine.Events.Eventf(report.after, nil, e.eventType, e.reason, e.action, "%s", e.message)
+	}
+	if done.upgraded.Holds() {
+		r.failures.Store(inst.UID(), done.upgraded.Failure)
+	}
+	if inst.RecordRead || inst.Suspended() {
+		if unsaved := r.guard().SaveRecord(ctx, report.after); unsaved != nil && err == nil {
+			return ctrl.Result{}, unsaved
+		}
+	}
+	return result, err
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -14,77 +13,68 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
-// recovery is the resource, with the version that ran. Only this file writes it.
-type recovery struct {
-	// stored is the resource as the API server has it, and core the same unless a version was recovered.
-	core, stored *v2alpha1.GitLabCore
-	// recovered says that core has a version that was found in the namespace and is not in the stored status yet.
-	recovered bool
-	// recordRead says that the stored status is known to be at least as far as the version record and the live objects.
-	recordRead bool
-}
-
-// dropRecovered is for a reconcile that applied nothing. The resource takes on no version, so deleting the record still starts afresh.
-func (p *pass) dropRecovered() {
-	if p.recovered {
-		p.core, p.hop = p.stored, p.stored.Status.BegunHop()
-	}
-}
-
-// recoverVersion plans the pass from the version that the namespace knows of, where that is ahead of the status: the resource was
+// recoverVersion gives the instance the version that the namespace knows of, if that is ahead of the status: the resource was
 // re-created or restored, or Helm installed the instance.
-func (r *Reconciler) recoverVersion(ctx context.Context, p *pass) decision.Ending {
-	if p.recordRead = r.recordCurrent(ctx, p.core); p.recordRead {
-		return decision.Ending{}
+func (ob observer) recoverVersion(ctx context.Context, stored release.Instance) (instance, decision.Ending) {
+	inst := instance{Instance: stored}
+	inst.Core = inst.Stored()
+	if inst.Suspended() {
+		return inst, release.Suspension()
 	}
-	found, err := r.findVersion(ctx, p)
+	inst.RecordRead = ob.data.RecordCurrent(ctx, inst.Core)
+	if inst.RecordRead {
+		return inst, decision.Ending{}
+	}
+	found, err := ob.findVersion(ctx, inst)
 	switch {
 	case err != nil:
-		return readFailed(err)
+		return inst, decision.ReadFailed(err)
 	case found.Problem != "":
-		return decision.Ending{Stage: decision.Planning, Outcome: outcome.Refuse{Reason: v2alpha1.ReasonVersionUnresolved, Message: found.Problem}}
+		return inst, decision.Planning.End(outcome.Refuse{Reason: v2alpha1.ReasonVersionUnresolved, Message: found.Problem})
 	case found.Source == "":
-		p.recordRead = true
+		inst.RecordRead = true
 	default:
-		p.core, p.recovered = p.stored.DeepCopy(), true
-		found.Restore(&p.core.Status)
+		inst.Recovered = true
+		inst.Core = inst.Core.DeepCopy()
+		found.Restore(&inst.Core.Status)
 	}
-	return decision.Ending{}
+	return inst, decision.Ending{}
 }
 
-func (r *Reconciler) findVersion(ctx context.Context, p *pass) (plan.Recovery, error) {
-	names, err := r.chartInfos(ctx, p.core)
+func (ob observer) findVersion(ctx context.Context, inst instance) (plan.Recovery, error) {
+	names, err := ob.chartInfos(ctx, inst.Core)
 	if err != nil {
 		return plan.Recovery{}, err
 	}
-	found, err := plan.Recover(ctx, r.Reviewer.Facts, p.core, names...)
+	found, err := plan.Recover(ctx, ob.reviewer.Facts, inst.Core, names...)
 	if err != nil || found.Source == "" || strings.HasSuffix(found.Source, version.RecordName("")) {
 		return found, err
 	}
 	// The chart's ConfigMap has the new version from the first step of a hop on. An unfinished hop is repeated.
-	interrupted, err := r.interrupted(ctx, p)
+	interrupted, err := ob.interrupted(ctx, inst)
 	if interrupted {
 		found.Record = version.Record{Attempted: found.Version, Upgrade: &v2alpha1.UpgradeStatus{
-			Version: found.Version, GitLabVersion: found.GitLabVersion, Hop: 1, Hops: 1, Step: upgrade.Steps()[0], StepStartedAt: metav1.NewTime(p.Now),
+			Version: found.Version, GitLabVersion: found.GitLabVersion, Hop: 1, Hops: 1, Step: upgrade.Steps()[0], StepStartedAt: metav1.NewTime(inst.Now),
 		}}
 	}
 	return found, err
 }
 
 // chartInfos finds the chart's ConfigMap where nameOverride has renamed it, for a resource that knows no version.
-func (r *Reconciler) chartInfos(ctx context.Context, core *v2alpha1.GitLabCore) ([]string, error) {
+func (ob observer) chartInfos(ctx context.Context, core *v2alpha1.GitLabCore) ([]string, error) {
 	if core.Status.RanVersion() != "" {
 		return nil, nil
 	}
 	list := &metav1.PartialObjectMetadataList{}
 	list.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("ConfigMapList"))
-	if err := r.Engine.Client.List(ctx, list, client.InNamespace(core.Namespace), client.MatchingLabels{"release": core.Name}); err != nil {
+	if err := ob.Live.List(ctx, list, client.InNamespace(core.Namespace), client.MatchingLabels{"release": core.Name}); err != nil {
 		return nil, fmt.Errorf("look for the version of an existing instance: %w", err)
 	}
 	var names []string
@@ -97,45 +87,43 @@ func (r *Reconciler) chartInfos(ctx context.Context, core *v2alpha1.GitLabCore) 
 }
 
 // interrupted reports whether the objects of the release are in the middle of an upgrade.
-func (r *Reconciler) interrupted(ctx context.Context, p *pass) (bool, error) {
-	jobs, err := r.migrationJobs(ctx, p)
+func (ob observer) interrupted(ctx context.Context, inst instance) (bool, error) {
+	jobs, err := ob.migrationJobs(ctx, inst)
 	if err != nil {
 		return false, err
 	}
-	deployments, err := r.list(ctx, p, appsv1.SchemeGroupVersion.WithKind("DeploymentList"), p.Owner.Release.Labels())
+	deployments, err := ob.List(ctx, inst.Instance, inst.Owner.Release.Labels(), release.Deployments)
 	return slices.ContainsFunc(slices.Concat(jobs, deployments), upgrade.Interrupted), err
 }
 
 // startsRecorded reports whether a restored instance runs its recorded version although it cannot go to the one that it asks for.
 // It does where that is a later one and GitLab is down. A lower one may be that of a database which was restored on purpose, and
 // running pods must not get values that are meant for another chart.
-func (r *Reconciler) startsRecorded(ctx context.Context, p *pass, asked string) (bool, error) {
-	if later := (version.Record{Attempted: asked}).Ahead(version.RecordOf(&p.core.Status)); !later {
+func (ob observer) startsRecorded(ctx context.Context, inst instance, asked string) (bool, error) {
+	if later := (version.Record{Attempted: asked}).Ahead(version.RecordOf(&inst.Core.Status)); !later {
 		return false, nil
 	}
-	webservices, err := r.listOfInstance(ctx, p, map[string]string{upgrade.LabelComponent: "webservice"}, appsv1.SchemeGroupVersion.WithKind("DeploymentList"))
+	webservices, err := ob.ListOwn(ctx, inst.Instance, map[string]string{upgrade.LabelComponent: "webservice"}, release.Deployments)
 	return len(webservices) == 0, err
 }
 
-// storeRecovered writes a recovered version into the status. That waits until the spec has passed the checks of a new resource,
-// so that a hand-written record cannot buy the leniency that a running release gets.
-func (r *Reconciler) storeRecovered(ctx context.Context, p *pass) decision.Ending {
-	if !p.recovered {
-		return decision.Ending{}
+// storeRecovered writes a recovered version into the status, and returns the deployment with the instance as it is stored then. That
+// waits until the spec has passed the checks of a new resource, so that a hand-written record cannot buy the leniency of a running release.
+func (r *Reconciler) storeRecovered(ctx context.Context, req deployRequest, prepared deployment) deployment {
+	inst := prepared.inst
+	if !inst.Recovered || prepared.result.Stops() {
+		return prepared
 	}
-	if p.keysLost() {
-		return decision.Ending{Stage: decision.Preparing, Outcome: p.decided.Keys.Outcome}
+	if lost := req.data.KeysVerdict.Outcome; lost.Stops() {
+		return prepared.endAt(decision.Preparing.End(lost))
 	}
-	after := p.stored.DeepCopy()
-	after.Status.ReleaseStatus = *p.OldStatus.DeepCopy()
-	version.RecordOf(&p.core.Status).Restore(&after.Status)
-	after.Status.TargetVersion = p.NewStatus.TargetVersion
-	if _, err := reconciler.WriteStatus(ctx, r.Engine.Client, p.stored, after); err != nil {
-		return decision.Ending{Stage: decision.Recording, Outcome: outcome.Fail{Reason: v2alpha1.ReasonRecordFailed, Err: err}}
+	after := inst.Stored().DeepCopy()
+	after.Status.ReleaseStatus = prepared.result.Checkpoint.Over(inst.OldStatus)
+	version.RecordOf(&inst.Core.Status).Restore(&after.Status)
+	after.Status.TargetVersion = req.finalVersion
+	if _, err := reconciler.WriteStatus(ctx, r.Engine.Client, prepared.result.Checkpoint.Base(inst.Instance), after); err != nil {
+		return prepared.endAt(decision.Recording.Fail(v2alpha1.ReasonRecordFailed, err))
 	}
-	*p.stored = *after
-	p.core, p.recovered, p.recordRead, p.OldStatus = p.stored, false, true, *after.Status.ReleaseStatus.DeepCopy()
-	p.NewStatus.Version, p.NewStatus.GitLabVersion = after.Status.Version, after.Status.GitLabVersion
-	p.NewStatus.LastAttemptedVersion = after.Status.LastAttemptedVersion
-	return decision.Ending{}
+	stored := release.NewInstance(plan.OfGitLabCore(after), v2alpha1.KindGitLabCore, inst.Now)
+	return deployment{inst: instance{Instance: stored, Core: after, RecordRead: true}, result: release.Result{Check: prepared.result.Check}}
 }

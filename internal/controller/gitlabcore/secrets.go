@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 
-	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -12,16 +11,14 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
-	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/storeddata"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
-	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
 // applySecrets applies the GitLabSecrets of the release ahead of everything else and waits until it is ready: every pod
 // mounts Secrets it declares. What is left to apply comes back without it. A release without one goes on at once, as
 // with charts whose Job makes the Secrets.
-func (r *Reconciler) applySecrets(ctx context.Context, p *pass, rendering release.Rendering) (release.Rendering, apply.ChangeSet, outcome.Outcome) {
+func (r *Reconciler) applySecrets(ctx context.Context, inst instance, rendering rendered) (rendered, outcome.Outcome) {
 	declared, rest := rendering, rendering
 	declared.Objects, rest.Objects = nil, nil
 	for _, o := range rendering.Objects {
@@ -32,32 +29,33 @@ func (r *Reconciler) applySecrets(ctx context.Context, p *pass, rendering releas
 		}
 	}
 	if len(declared.Objects) == 0 {
-		return rest, nil, outcome.Continue{}
+		return rest, outcome.Continue{}
 	}
-	changes, o := r.Engine.ApplyObjects(ctx, p.Owner, declared)
+	changes, o := r.Engine.ApplyObjects(ctx, inst.Owner, declared.Rendering)
+	rest.secrets = changes
 	if o.Stops() {
-		return rest, changes, o
+		return rest, o
 	}
 	for _, c := range changes {
 		if o = waitForApplied(c.Live); o.Stops() {
-			return rest, changes, o
+			return rest, o
 		}
 	}
-	return rest, changes, outcome.Continue{}
+	return rest, outcome.Continue{}
 }
 
 // secretsReady is what a pass with nothing to apply asks: whether the GitLabSecrets of the release still is ready. The
 // cache is enough here, since the last full pass saw it ready and any change since then wakes the resource.
-func (r *Reconciler) secretsReady(ctx context.Context, p *pass) decision.Ending {
+func (ob observer) secretsReady(ctx context.Context, inst instance) decision.Ending {
 	var list v2alpha1.GitLabSecretsList
-	if err := r.Cached.List(ctx, &list, client.InNamespace(p.core.Namespace)); err != nil {
-		return readFailed(fmt.Errorf("list the GitLabSecrets of the release: %w", err))
+	if err := ob.data.Cached.List(ctx, &list, client.InNamespace(inst.Core.Namespace)); err != nil {
+		return decision.ReadFailed(fmt.Errorf("list the GitLabSecrets of the release: %w", err))
 	}
 	for i := range list.Items {
-		if !metav1.IsControlledBy(&list.Items[i], p.core) {
+		if !metav1.IsControlledBy(&list.Items[i], inst.Core) {
 			continue
 		}
-		if o := waitForSecrets(&list.Items[i]); o.Stops() {
+		if o := storeddata.WaitForSecrets(&list.Items[i]); o.Stops() {
 			return decision.Ending{Stage: decision.Preparing, Outcome: o}
 		}
 	}
@@ -69,26 +67,5 @@ func waitForApplied(live *unstructured.Unstructured) outcome.Outcome {
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(live.Object, secrets); err != nil {
 		return outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: fmt.Errorf("read GitLabSecrets %s: %w", live.GetName(), err)}
 	}
-	return waitForSecrets(secrets)
-}
-
-// waitForSecrets waits until a GitLabSecrets is ready for the generation it has now. What it said of an earlier one
-// counts for nothing, and one that is being deleted has no say any more.
-func waitForSecrets(secrets *v2alpha1.GitLabSecrets) outcome.Outcome {
-	wait := outcome.Wait{Reason: v2alpha1.ReasonWaitingForSecrets, After: reconciler.Interval}
-	ready := apimeta.FindStatusCondition(secrets.Status.Conditions, v2alpha1.ConditionReady)
-	switch {
-	case !secrets.DeletionTimestamp.IsZero():
-		wait.Message = fmt.Sprintf("GitLabSecrets %s is being deleted; it is recreated afterwards", secrets.Name)
-	case ready == nil:
-		wait.Message = fmt.Sprintf("GitLabSecrets %s has not generated its Secrets yet", secrets.Name)
-	case ready.ObservedGeneration != secrets.Generation:
-		wait.Message = fmt.Sprintf("GitLabSecrets %s changed and is not reconciled yet; before: %s: %s",
-			secrets.Name, ready.Reason, ready.Message)
-	case ready.Status != metav1.ConditionTrue:
-		wait.Message = fmt.Sprintf("GitLabSecrets %s is not ready: %s: %s", secrets.Name, ready.Reason, ready.Message)
-	default:
-		return outcome.Continue{}
-	}
-	return wait
+	return storeddata.WaitForSecrets(secrets)
 }

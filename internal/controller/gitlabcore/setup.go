@@ -54,7 +54,7 @@ func (r *Reconciler) Setup(mgr manager.Manager, concurrency int) (controller.Con
 	if secrets, watches := r.Engine.SecretVersions.(cache.Cache); watches {
 		metadata := &metav1.PartialObjectMetadata{}
 		metadata.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("Secret"))
-		b = b.WatchesRawSource(source.Kind(secrets, metadata, handler.TypedEnqueueRequestsFromMapFunc(r.secretUsers)))
+		b = b.WatchesRawSource(source.Kind(secrets, metadata, handler.TypedEnqueueRequestsFromMapFunc(r.guard().SecretUsers)))
 	}
 	c, err := b.Build(r)
 	if err != nil {

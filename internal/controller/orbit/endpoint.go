@@ -7,35 +7,43 @@ import (
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/object"
-	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// endpoint reports the endpoint once the webserver behind it is rolled out, since a GitLabCore connects GitLab to it at once. Until
-// then the one before stays. Available is what the workloads of the whole release are.
-func (r *Reconciler) endpoint(ctx context.Context, orbit *v2alpha1.Orbit, effective values.Effective, status *v2alpha1.OrbitStatus, available outcome.Outcome) {
-	endpoint, ca := derive.Endpoint(orbit, effective)
-	if endpoint != "" && available.Stops() {
-		webserver := object.Ref{GVK: appsv1.SchemeGroupVersion.WithKind("Deployment"), Namespace: orbit.Namespace, Name: derive.OrbitWebserver(orbit, effective)}
-		if r.Engine.Readiness(ctx, []object.Ref{webserver}).Available.Stops() {
-			return
-		}
-	}
-	status.GRPCEndpoint, status.CASecretRef = endpoint, ca
+// endpoint is the address at which GitLab reaches an Orbit.
+type endpoint struct {
+	address string
+	ca      *v2alpha1.ReportedSecretKey
 }
 
-// endpointLater reports it in a pass that renders nothing, from the same values.
-func (r *Reconciler) endpointLater(ctx context.Context, p *release.Pass, in plan.Inputs, status *v2alpha1.OrbitStatus, available outcome.Outcome) {
+// readEndpoint returns the endpoint once the webserver behind it is rolled out, since a GitLabCore connects GitLab to it at once. Until
+// then it returns the endpoint of the old status.
+func readEndpoint(ctx context.Context, reader release.Reader, orbit *v2alpha1.Orbit, effective *values.Effective, end decision.Ending) endpoint {
+	old := endpoint{address: orbit.Status.GRPCEndpoint, ca: orbit.Status.CASecretRef}
+	if effective == nil || end.Stage != decision.CheckingWorkloads {
+		return old
+	}
+	address, ca := derive.Endpoint(orbit, *effective)
+	if address != "" && end.Stops() {
+		webserver := object.Ref{GVK: appsv1.SchemeGroupVersion.WithKind("Deployment"), Namespace: orbit.Namespace, Name: derive.OrbitWebserver(orbit, *effective)}
+		if reader.Readiness(ctx, []object.Ref{webserver}).Available.Stops() {
+			return old
+		}
+	}
+	return endpoint{address: address, ca: ca}
+}
+
+// composeValues returns the values in a reconcile that renders nothing, or nil after an error.
+func (r *Reconciler) composeValues(ctx context.Context, in plan.Inputs) *values.Effective {
 	composed, err := plan.Compose(ctx, r.Reviewer.Tools, in, plan.Options{})
 	if err != nil {
 		logf.FromContext(ctx).Error(err, "cannot find the endpoint, trying again with the next reconcile")
-		return
+		return nil
 	}
-	if orbit, ok := p.Object.(*v2alpha1.Orbit); ok {
-		r.endpoint(ctx, orbit, composed.Effective, status, available)
-	}
+	return &composed.Effective
 }

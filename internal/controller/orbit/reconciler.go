@@ -17,12 +17,14 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/addon"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
-	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 	"github.com/portcullis-operator/portcullis/internal/runtime/turns"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // Manager is the field manager of everything this reconciler applies.
@@ -60,65 +62,61 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if again, err := reconciler.EnsureFinalizer(ctx, r.Engine.Client, orbit, v2alpha1.FinalizerOrbit); again || err != nil {
 		return ctrl.Result{RequeueAfter: reconciler.FirstRetry}, err
 	}
-	p, after := r.Engine.Begin(owner, orbit, r.Now()), orbit.DeepCopy()
-	r.Engine.Announce(ctx, p, r.Cached)
-	o := r.perform(ctx, p, orbit, &after.Status)
-	return r.report(ctx, p, after, o)
+	inst := release.NewInstance(plan.OfOrbit(orbit), v2alpha1.KindOrbit, r.Now())
+	r.Engine.Track(inst)
+	inst = r.Engine.Announce(ctx, inst, r.Cached)
+
+	observed := addon.Observe(ctx, r.Reviewer, inst, plan.OfOrbit(orbit))
+	result, effective := r.perform(ctx, observed)
+	served := readEndpoint(ctx, r.Engine.Reader(), orbit, effective, result.Ending)
+	evidence := addon.Inspect(ctx, r.Engine.Reader(), observed, result)
+	after := orbit.DeepCopy()
+	after.Status.GRPCEndpoint = served.address
+	after.Status.CASecretRef = served.ca.DeepCopy()
+	if result.Check != nil && result.Stage >= decision.Applying {
+		after.Status.AppliedReferences = plan.OrbitReferences(observed.Target.Inputs)
+	}
+	after.Status.ReleaseStatus = addon.Status(inst, evidence, release.Report{
+		Available: "the webserver, the dispatcher and every indexer pool are rolled out", UnknownUntilChecked: true,
+	})
+	return r.report(ctx, inst, evidence, after)
 }
 
-// perform takes the pass through its steps and returns the outcome it ends with.
-func (r *Reconciler) perform(ctx context.Context, p *release.Pass, orbit *v2alpha1.Orbit, status *v2alpha1.OrbitStatus) outcome.Outcome {
-	in, o := release.GatherAddOn(ctx, p, r.Reviewer.Facts, plan.OfOrbit(orbit), r.Reviewer.Settings)
-	if o.Stops() {
-		return o
+// perform applies the release. It also returns the values if the endpoint may have changed.
+func (r *Reconciler) perform(ctx context.Context, observed addon.Observation) (result release.Result, effective *values.Effective) {
+	if observed.Stops() {
+		return release.Result{Ending: observed.Ending}, nil
 	}
-	if rest, unchanged := r.Engine.Unchanged(ctx, p, in); unchanged {
-		o = r.Engine.CheckUnchanged(ctx, p, rest)
-		if p.Step == release.CheckingWorkloads && !apimeta.IsStatusConditionTrue(p.OldStatus.Conditions, v2alpha1.ConditionAvailable) {
-			r.endpointLater(ctx, p, in, status, o)
+	inst := observed.Instance
+	if rest, unchanged := r.Engine.Reader().Unchanged(ctx, inst, observed.Target); unchanged {
+		result.Applied, result.Ending = r.Engine.Resume(ctx, inst, release.ResumeRequest{Target: observed.Target, Rest: rest})
+		if result.Stage == decision.CheckingWorkloads && !apimeta.IsStatusConditionTrue(inst.OldStatus.Conditions, v2alpha1.ConditionAvailable) {
+			effective = r.composeValues(ctx, observed.Target.Inputs)
 		}
-		return o
+		return result, effective
 	}
-	baseline := r.Engine.Baseline(p, r.Reviewer.Facts)
-	review, err := r.Reviewer.Review(ctx, admit.Request{Inputs: &in, Baseline: baseline})
-	if err != nil {
-		return outcome.Fail{Reason: v2alpha1.ReasonRenderFailed, Err: err}
+	review, result := addon.Review(ctx, r.Engine.Reader(), r.Reviewer, observed, finding.OptionRefused, finding.NoIndexerPool, finding.DuplicateObject)
+	if !result.Stops() {
+		result.Outcome = indexes(*review.Plan.Rendered, observed.Target.Version())
+	} else if result.Check != nil {
+		result.Outcome = named(result.Outcome, review.Verdict)
 	}
-	if o = review.Hold(ctx, baseline); o.Stops() {
-		return o
+	if result.Stops() {
+		return result, nil
 	}
-	never := append(p.NotePlan(review.Plan), finding.OptionRefused, finding.NoIndexerPool, finding.DuplicateObject)
-	o = review.Outcome(p.Ran(), never...)
-	if p.NoteWarnings(review.Verdict, review.Plan.Missing, o); o.Stops() {
-		return named(o, review.Verdict)
+	var rendering release.Rendering
+	rendering, result.Checkpoint, result.Ending = r.Engine.Prepare(ctx, inst, review.Plan)
+	if result.Stops() {
+		return result, nil
 	}
-	if o = indexes(*review.Plan.Rendered, in.Target); o.Stops() {
-		return o
-	}
-	rendering, o := r.Engine.Prepare(ctx, p, review.Plan)
-	if o.Stops() {
-		return o
-	}
-	o = r.Engine.Apply(ctx, p, rendering, nil)
-	if p.Step >= release.Applying {
-		status.AppliedReferences = plan.OrbitReferences(in)
-	}
-	if p.Step == release.CheckingWorkloads {
-		r.endpoint(ctx, orbit, review.Plan.Effective, status, o)
-	}
-	return o
+	return addon.Deploy(ctx, r.Engine, observed, rendering, result), &review.Plan.Effective
 }
 
 // report writes the status, once, tells people what changed, and says when to reconcile again.
-func (r *Reconciler) report(ctx context.Context, p *release.Pass, after *v2alpha1.Orbit, o outcome.Outcome) (ctrl.Result, error) {
-	reported, result, err := r.Engine.Report(ctx, p, after, o, release.Report{
-		Ready:               fmt.Sprintf("Orbit chart %s runs beside GitLab %s", p.NewStatus.Version, p.NewStatus.GitLabVersion),
-		Initialized:         fmt.Sprintf("chart %s is rendered", p.NewStatus.TargetVersion),
-		Available:           "the webserver, the dispatcher and every indexer pool are rolled out",
-		UnknownUntilChecked: true,
-	})
+func (r *Reconciler) report(ctx context.Context, inst release.Instance, evidence release.Evidence, after *v2alpha1.Orbit) (ctrl.Result, error) {
+	reported, result, err := r.Engine.WriteStatus(ctx, inst, evidence, after)
 	if reported {
-		reconciler.WarnOnce(r.Engine.Events, after, p.OldStatus.Conditions, after.Status.Conditions, v2alpha1.ConditionInitialized, v2alpha1.EventConfigError,
+		reconciler.WarnOnce(r.Engine.Events, after, inst.OldStatus.Conditions, after.Status.Conditions, v2alpha1.ConditionInitialized, v2alpha1.EventConfigError,
 			v2alpha1.ReasonRenderFailed, v2alpha1.ReasonAdmissionRefused, v2alpha1.ReasonValueRefused, v2alpha1.ReasonNoIndexerPool,
 			v2alpha1.ReasonDuplicateObject, v2alpha1.ReasonChartVersionUnavailable, v2alpha1.ReasonGitLabTooOld,
 			v2alpha1.ReasonGitLabMismatch, v2alpha1.ReasonSiphonUsesCredentials)

@@ -5,7 +5,6 @@
 package siphon
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -18,12 +17,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/addon"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/object"
-	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 	"github.com/portcullis-operator/portcullis/internal/runtime/turns"
 )
@@ -45,16 +45,6 @@ type Reconciler struct {
 	Accounts *turns.Accounts
 	// Now is the clock.
 	Now func() time.Time
-}
-
-// pass is one look at one Siphon.
-type pass struct {
-	*release.Pass
-	siphon *v2alpha1.Siphon
-	// next becomes the status, but for what every release reports.
-	next v2alpha1.SiphonStatus
-	// tables is the condition of the tables; nil leaves it as it was.
-	tables *metav1.Condition
 }
 
 // Reconcile looks at one resource. It never waits for anything in the cluster: the instance wakes it by a watch, and it
@@ -79,45 +69,55 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if again, err := reconciler.EnsureFinalizer(ctx, r.Engine.Client, siphon, v2alpha1.FinalizerSiphon); again || err != nil {
 		return ctrl.Result{RequeueAfter: reconciler.FirstRetry}, err
 	}
-	p := &pass{siphon: siphon, next: *siphon.Status.DeepCopy(), Pass: r.Engine.Begin(owner, siphon, r.Now())}
-	p.Workloads, p.OnSecretChange = pipeline(siphon), cmp.Or(siphon.Spec.OnSecretChange, v2alpha1.SecretChangeReport)
-	r.Engine.Announce(ctx, p.Pass, r.Cached)
-	return r.report(ctx, p, r.perform(ctx, p))
+	inst := release.NewInstance(plan.OfSiphon(siphon), v2alpha1.KindSiphon, r.Now())
+	inst.Workloads = pipeline(siphon)
+	r.Engine.Track(inst)
+	inst = r.Engine.Announce(ctx, inst, r.Cached)
+
+	observed := addon.Observe(ctx, r.Reviewer, inst, plan.OfSiphon(siphon))
+	result, published := r.perform(ctx, observed, siphon)
+	evidence := addon.Inspect(ctx, r.Engine.Reader(), observed, result)
+	evidence.Restart = r.Engine.RestartPods(ctx, inst, release.RestartRequest{
+		Action: decision.RestartAfter(evidence.Result.Ending, siphon.Spec.OnSecretChange, false), Policy: siphon.Spec.OnSecretChange, Status: result.Progress(inst),
+	})
+	after := siphon.DeepCopy()
+	after.Status = published.next
+	after.Status.ReleaseStatus = addon.Status(inst, evidence, release.Report{
+		Available: "the producer and the consumer are rolled out", Conditions: []*metav1.Condition{published.tables},
+	})
+	return r.report(ctx, inst, evidence, after)
 }
 
-// perform takes the pass through its steps and returns the outcome it ends with.
-func (r *Reconciler) perform(ctx context.Context, p *pass) outcome.Outcome {
-	in, o := release.GatherAddOn(ctx, p.Pass, r.Reviewer.Facts, plan.OfSiphon(p.siphon), r.Reviewer.Settings)
+// perform publishes the tables and applies the release.
+func (r *Reconciler) perform(ctx context.Context, observed addon.Observation, siphon *v2alpha1.Siphon) (result release.Result, p *publication) {
+	inst := observed.Instance
+	p = &publication{siphon: siphon, now: inst.Now, next: siphon.Status}
+	if observed.Stops() {
+		return release.Result{Ending: observed.Ending}, p
+	}
+	if rest, unchanged := r.Engine.Reader().Unchanged(ctx, inst, observed.Target); unchanged && !p.tablesDue() {
+		result.Applied, result.Ending = r.Engine.Resume(ctx, inst, release.ResumeRequest{Target: observed.Target, Rest: rest})
+		return result, p
+	}
+	review, result := addon.Review(ctx, r.Engine.Reader(), r.Reviewer, observed)
+	if result.Stops() {
+		return result, p
+	}
+	var rendering release.Rendering
+	rendering, result.Checkpoint, result.Ending = r.Engine.Prepare(ctx, inst, review.Plan)
+	if result.Stops() {
+		return result, p
+	}
+	rendering, o := r.publish(ctx, p, rendering, observed.Target.Inputs.GitLabVersion())
 	if o.Stops() {
-		return o
+		result.Ending = decision.Preparing.End(o)
+		return result, p
 	}
-	if rest, unchanged := r.Engine.Unchanged(ctx, p.Pass, in); unchanged && !p.tablesDue() {
-		return r.Engine.CheckUnchanged(ctx, p.Pass, rest)
-	}
-	baseline := r.Engine.Baseline(p.Pass, r.Reviewer.Facts)
-	review, err := r.Reviewer.Review(ctx, admit.Request{Inputs: &in, Baseline: baseline})
-	if err != nil {
-		return outcome.Fail{Reason: v2alpha1.ReasonRenderFailed, Err: err}
-	}
-	if o = review.Hold(ctx, baseline); o.Stops() {
-		return o
-	}
-	o = review.Outcome(p.Ran(), p.NotePlan(review.Plan)...)
-	if p.NoteWarnings(review.Verdict, review.Plan.Missing, o); o.Stops() {
-		return o
-	}
-	rendering, o := r.Engine.Prepare(ctx, p.Pass, review.Plan)
-	if o.Stops() {
-		return o
-	}
-	if rendering, o = r.publish(ctx, p, rendering); o.Stops() {
-		return o
-	}
-	o = r.Engine.Apply(ctx, p.Pass, rendering, nil)
-	if p.Step == release.CheckingWorkloads {
+	result = addon.Deploy(ctx, r.Engine, observed, rendering, result)
+	if result.Stage == decision.CheckingWorkloads {
 		p.next.Publication, p.next.ReplicationSlot, p.next.StreamName = derive.Publication, derive.ReplicationSlot, derive.StreamName
 	}
-	return o
+	return result, p
 }
 
 // pipeline are the producer and the consumer. The reconciler role of the chart says at once that it is ready, so it
@@ -131,20 +131,10 @@ func pipeline(siphon *v2alpha1.Siphon) []object.Ref {
 }
 
 // report writes the status, once, tells people what changed, and says when to reconcile again.
-func (r *Reconciler) report(ctx context.Context, p *pass, o outcome.Outcome) (ctrl.Result, error) {
-	says := release.Report{
-		Ready:       fmt.Sprintf("Siphon chart %s runs beside GitLab %s", p.NewStatus.Version, p.NewStatus.GitLabVersion),
-		Initialized: fmt.Sprintf("chart %s is rendered", p.NewStatus.TargetVersion),
-		Available:   "the producer and the consumer are rolled out",
-	}
-	if p.tables != nil {
-		says.Conditions = append(says.Conditions, *p.tables)
-	}
-	after := p.siphon.DeepCopy()
-	after.Status = p.next
-	reported, result, err := r.Engine.Report(ctx, p.Pass, after, o, says)
+func (r *Reconciler) report(ctx context.Context, inst release.Instance, evidence release.Evidence, after *v2alpha1.Siphon) (ctrl.Result, error) {
+	reported, result, err := r.Engine.WriteStatus(ctx, inst, evidence, after)
 	if reported {
-		reconciler.WarnOnce(r.Engine.Events, after, p.OldStatus.Conditions, after.Status.Conditions, v2alpha1.ConditionInitialized, v2alpha1.EventConfigError,
+		reconciler.WarnOnce(r.Engine.Events, after, inst.OldStatus.Conditions, after.Status.Conditions, v2alpha1.ConditionInitialized, v2alpha1.EventConfigError,
 			v2alpha1.ReasonRenderFailed, v2alpha1.ReasonAdmissionRefused, v2alpha1.ReasonDuplicateObject, v2alpha1.ReasonChartVersionUnavailable)
 	}
 	return result, err

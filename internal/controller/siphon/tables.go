@@ -34,28 +34,38 @@ type Tables interface {
 	Done() <-chan event.GenericEvent
 }
 
+// publication collects the result of publishing the tables of a Siphon.
+type publication struct {
+	siphon *v2alpha1.Siphon
+	now    time.Time
+	// next has the fields of the status that only a Siphon has.
+	next v2alpha1.SiphonStatus
+	// tables is the condition of the tables; nil leaves it as it was.
+	tables *metav1.Condition
+}
+
 // tablesInterval is how often the registry is asked at most whether the image moved.
 const tablesInterval = 5 * time.Minute
 
 // tablesDue reports whether the registry has to be asked again: never where the last full pass published nothing.
-func (p *pass) tablesDue() bool {
+func (p *publication) tablesDue() bool {
 	said := apimeta.FindStatusCondition(p.siphon.Status.Conditions, v2alpha1.ConditionTablesResolved)
 	if said != nil && said.Reason == v2alpha1.ReasonTablesMounted {
 		return false
 	}
 	checked := p.next.TablesCheckedAt
-	return checked == nil || p.Now.Sub(checked.Time) >= tablesInterval
+	return checked == nil || p.now.Sub(checked.Time) >= tablesInterval
 }
 
 // says notes the condition of the tables.
-func (p *pass) says(status metav1.ConditionStatus, reason, message string) {
+func (p *publication) says(status metav1.ConditionStatus, reason, message string) {
 	p.tables = &metav1.Condition{Type: v2alpha1.ConditionTablesResolved, Status: status, Reason: reason, Message: message}
 }
 
 // publish sees to it that the pods find the list of replicated tables: in the image they mount, or in a ConfigMap that
 // takes the image's place. What was published once goes on while the registry does not answer.
-func (r *Reconciler) publish(ctx context.Context, p *pass, rendering release.Rendering) (release.Rendering, outcome.Outcome) {
-	mounted, image := tableset.Image(rendering.Objects, tableset.Volume), derive.SiphonTablesImage(p.siphon.Spec, p.GitLabVersion)
+func (r *Reconciler) publish(ctx context.Context, p *publication, rendering release.Rendering, gitlabVersion string) (release.Rendering, outcome.Outcome) {
+	mounted, image := tableset.Image(rendering.Objects, tableset.Volume), derive.SiphonTablesImage(p.siphon.Spec, gitlabVersion)
 	p.next.TablesImage, p.next.TablesSource = image, derive.SiphonTablesSource(p.siphon.Spec)
 	if mounted == "" || p.next.TablesSource == v2alpha1.TablesSourceImageVolume {
 		p.next.TablesImage = mounted
@@ -82,7 +92,7 @@ func (r *Reconciler) publish(ctx context.Context, p *pass, rendering release.Ren
 }
 
 // tablesOf returns the ConfigMap of tables as it is to be applied.
-func (r *Reconciler) tablesOf(ctx context.Context, p *pass, image string) (*unstructured.Unstructured, outcome.Outcome) {
+func (r *Reconciler) tablesOf(ctx context.Context, p *publication, image string) (*unstructured.Unstructured, outcome.Outcome) {
 	live, err := r.publishedTables(ctx, p)
 	if err != nil {
 		return nil, outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: err}
@@ -95,7 +105,7 @@ func (r *Reconciler) tablesOf(ctx context.Context, p *pass, image string) (*unst
 	if !known {
 		return p.meanwhile(live, image, holds)
 	}
-	p.next.TablesCheckedAt = &metav1.Time{Time: p.Now.Truncate(time.Second)}
+	p.next.TablesCheckedAt = &metav1.Time{Time: p.now.Truncate(time.Second)}
 	content := answer.Content
 	switch {
 	case answer.Err != nil:
@@ -113,7 +123,7 @@ func (r *Reconciler) tablesOf(ctx context.Context, p *pass, image string) (*unst
 }
 
 // again returns the published ConfigMap as it was applied, for another apply.
-func (p *pass) again(live *unstructured.Unstructured, image string) (*unstructured.Unstructured, outcome.Outcome) {
+func (p *publication) again(live *unstructured.Unstructured, image string) (*unstructured.Unstructured, outcome.Outcome) {
 	p.says(metav1.ConditionTrue, v2alpha1.ReasonTablesUnchanged, fmt.Sprintf("the tables of image %s (%s) are published", image, p.next.TablesDigest))
 	made, err := rebuild(live)
 	if err != nil {
@@ -141,7 +151,7 @@ var errNotTables = errors.New("it does not hold the published tables")
 
 // read asks for the image, or only whether it still is the one that is published. It returns false while there is no
 // answer.
-func (r *Reconciler) read(ctx context.Context, p *pass, image string, holds bool) (tables.Answer, bool) {
+func (r *Reconciler) read(ctx context.Context, p *publication, image string, holds bool) (tables.Answer, bool) {
 	credentials, err := r.pullSecret(ctx, p)
 	if err != nil {
 		return tables.Answer{Err: &tables.FetchError{Image: image, Cause: err}}, true
@@ -156,7 +166,7 @@ func (r *Reconciler) read(ctx context.Context, p *pass, image string, holds bool
 // meanwhile is what a pass does until the image is read. It goes on with the tables of this image that are published;
 // those of another image are replaced first, so that the pods roll once. A failure stays reported until there is another
 // answer.
-func (p *pass) meanwhile(live *unstructured.Unstructured, image string, holds bool) (*unstructured.Unstructured, outcome.Outcome) {
+func (p *publication) meanwhile(live *unstructured.Unstructured, image string, holds bool) (*unstructured.Unstructured, outcome.Outcome) {
 	if holds {
 		return p.again(live, image)
 	}
@@ -171,7 +181,7 @@ func (p *pass) meanwhile(live *unstructured.Unstructured, image string, holds bo
 }
 
 // unread reports why there are no tables of the image, and goes on with those that are published.
-func (p *pass) unread(live *unstructured.Unstructured, err error) (*unstructured.Unstructured, outcome.Outcome) {
+func (p *publication) unread(live *unstructured.Unstructured, err error) (*unstructured.Unstructured, outcome.Outcome) {
 	reason := v2alpha1.ReasonTablesFetchFailed
 	if _, large := errors.AsType[*tableset.TooLargeError](err); large || errors.Is(err, tables.ErrTooLarge) {
 		reason = v2alpha1.ReasonTablesTooLarge
@@ -181,7 +191,7 @@ func (p *pass) unread(live *unstructured.Unstructured, err error) (*unstructured
 }
 
 // keep returns what was published before, of whichever image, or waits where nothing was.
-func (p *pass) keep(live *unstructured.Unstructured, reason, message string) (*unstructured.Unstructured, outcome.Outcome) {
+func (p *publication) keep(live *unstructured.Unstructured, reason, message string) (*unstructured.Unstructured, outcome.Outcome) {
 	var is map[string]string
 	if live != nil {
 		is = live.GetAnnotations()
@@ -197,7 +207,7 @@ func (p *pass) keep(live *unstructured.Unstructured, reason, message string) (*u
 	return made, outcome.Continue{}
 }
 
-func (r *Reconciler) publishedTables(ctx context.Context, p *pass) (*unstructured.Unstructured, error) {
+func (r *Reconciler) publishedTables(ctx context.Context, p *publication) (*unstructured.Unstructured, error) {
 	live := &unstructured.Unstructured{}
 	live.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("ConfigMap"))
 	name := derive.SiphonTablesConfigMap(p.siphon.Name)
@@ -216,7 +226,7 @@ func (r *Reconciler) publishedTables(ctx context.Context, p *pass) (*unstructure
 }
 
 // pullSecret returns the credentials the image is pulled with, nil for none.
-func (r *Reconciler) pullSecret(ctx context.Context, p *pass) ([]byte, error) {
+func (r *Reconciler) pullSecret(ctx context.Context, p *publication) ([]byte, error) {
 	if p.siphon.Spec.Tables == nil || p.siphon.Spec.Tables.PullSecretRef == nil {
 		return nil, nil
 	}

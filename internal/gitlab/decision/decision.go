@@ -1,8 +1,8 @@
 // Package decision chooses what the reconcile of a GitLabCore does, from what it has read.
 //
-// Choose picks the task of a reconcile, and Decide each action of an upgrade. HookRun says whether the hooks have to run.
-// UpkeepAfter and RestartAfter say what happens to the running version. All are pure functions and keep nothing between calls, so a
-// restart of the operator changes no action, and package upgradesim can test them with seeded histories.
+// Run, RunUpgrade and RunDeployment give the order of the actions. Choose picks the task of a reconcile, and Decide each action of an
+// upgrade. UpkeepAfter and RestartAfter look after the running version. None of them keeps state or calls the cluster, so a restart of
+// the operator changes no action, and package upgradesim can test them with seeded histories.
 package decision
 
 import (
@@ -152,18 +152,18 @@ func (d decider) ofStep(job Job, step v2alpha1.UpgradeStep) bool {
 	return job.Step == step && job.Version == d.hop.Version
 }
 
-// annotate is the command that sets an annotation. Flux removes those of kubectl's own field managers.
-func annotate(core *v2alpha1.GitLabCore, key, value string) string {
+// AnnotateCommand is the command that sets an annotation. Flux removes those of kubectl's own field managers.
+func AnnotateCommand(core *v2alpha1.GitLabCore, key, value string) string {
 	return fmt.Sprintf("kubectl annotate gitlabcore -n %s %s --overwrite --field-manager=flux-client-side-apply %s=%s",
 		core.Namespace, core.Name, key, value)
 }
 
-// listed returns the entries of an annotation that is a list.
-func listed(core *v2alpha1.GitLabCore, key string) []string {
+// AnnotationEntries returns the entries of an annotation that is a list.
+func AnnotationEntries(core *v2alpha1.GitLabCore, key string) []string {
 	return strings.FieldsFunc(core.Annotations[key], func(r rune) bool { return r == ',' || r == ' ' })
 }
 
-// wait is reconciled again after half a minute, unless a watch is earlier.
-func wait(reason outcome.Reason, message string) outcome.Outcome {
+// Wait is reconciled again after half a minute, unless a watch is earlier.
+func Wait(reason outcome.Reason, message string) outcome.Outcome {
 	return outcome.Wait{Reason: reason, Message: message, After: 30 * time.Second}
 }

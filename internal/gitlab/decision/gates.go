@@ -64,7 +64,7 @@ func (d decider) decidePreparation() (action Action, passed []v2alpha1.UpgradeSt
 
 func (d decider) approved() bool {
 	required := d.spec.RequireApproval || d.waitsForGitaly()
-	return !required || slices.Contains(listed(d.Core, v2alpha1.AnnotationApproveUpgrade), d.hop.Version)
+	return !required || slices.Contains(AnnotationEntries(d.Core, v2alpha1.AnnotationApproveUpgrade), d.hop.Version)
 }
 
 // waitsForGitaly reports whether the hop leads to a minor that a Gitaly outside the release has to run first.
@@ -108,7 +108,7 @@ func (p preparation) unhealthy() string {
 
 // unapproved says why the hop needs approval, and how to give it.
 func (p preparation) unapproved() string {
-	command := annotate(p.Core, v2alpha1.AnnotationApproveUpgrade, p.hop.Version)
+	command := AnnotateCommand(p.Core, v2alpha1.AnnotationApproveUpgrade, p.hop.Version)
 	if !p.waitsForGitaly() {
 		return "it waits for approval. To approve it: " + command
 	}
@@ -120,14 +120,14 @@ func (p preparation) unapproved() string {
 // holdAtGate names the first of approval, window and health that is missing.
 func (p preparation) holdAtGate() Action {
 	if p.permitted {
-		return p.hold(v2alpha1.UpgradePreflight, wait(v2alpha1.ReasonInstanceUnhealthy, p.unhealthy()))
+		return p.hold(v2alpha1.UpgradePreflight, Wait(v2alpha1.ReasonInstanceUnhealthy, p.unhealthy()))
 	}
 	// The next window gets a preflight of its own. One that has cleared a failure stays until the status says so.
 	if preflight, exists := p.jobOf(v2alpha1.UpgradePreflight); exists && p.lastPreflightFailure() == nil {
 		return p.deleteJob(preflight)
 	}
 	if !p.approved() {
-		return p.hold(v2alpha1.UpgradeWindow, wait(v2alpha1.ReasonWaitingForApproval, p.unapproved()))
+		return p.hold(v2alpha1.UpgradeWindow, Wait(v2alpha1.ReasonWaitingForApproval, p.unapproved()))
 	}
 	message := "it waits for the maintenance window at " + p.nextWindow.Format(time.RFC3339)
 	if backup, exists := p.jobOf(v2alpha1.UpgradeBackup); exists && backup.State == readiness.Complete {
@@ -136,8 +136,8 @@ func (p preparation) holdAtGate() Action {
 	if !p.healthy() {
 		message += "; it will not begin while " + p.describe(p.Unhealthy)
 	}
-	message += ". To upgrade now: " + annotate(p.Core, v2alpha1.AnnotationUpgradeNow, p.Path[len(p.Path)-1])
-	return p.hold(v2alpha1.UpgradeWindow, wait(v2alpha1.ReasonWaitingForWindow, message))
+	message += ". To upgrade now: " + AnnotateCommand(p.Core, v2alpha1.AnnotationUpgradeNow, p.Path[len(p.Path)-1])
+	return p.hold(v2alpha1.UpgradeWindow, Wait(v2alpha1.ReasonWaitingForWindow, message))
 }
 
 // hold keeps the hop in a step, and says what happens to the running version meanwhile.
@@ -163,7 +163,7 @@ func (p preparation) hold(step v2alpha1.UpgradeStep, why outcome.Outcome) Action
 	if p.starts() {
 		intro += fmt.Sprintf(" (chart %s starts first; if it does not start, set spec.version to it, with values that suit it)", status.Version)
 	}
-	action.Outcome = introduced(intro, why)
+	action.Outcome = WithIntro(intro, why)
 	return action
 }
 
@@ -200,8 +200,8 @@ func Carry(s *v2alpha1.GitLabCoreStatus, target string, valuesChanged bool, now 
 	return hop
 }
 
-// introduced puts a phrase before the message of an outcome.
-func introduced(intro string, o outcome.Outcome) outcome.Outcome {
+// WithIntro puts a phrase before the message of an outcome.
+func WithIntro(intro string, o outcome.Outcome) outcome.Outcome {
 	switch o := o.(type) {
 	case outcome.Wait:
 		o.Message = intro + ": " + o.Message

@@ -1,14 +1,13 @@
 package decision_test
 
 import (
-	"errors"
-	"strings"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
+	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
@@ -30,52 +29,14 @@ func TestADeletedSecretIsReportedWhileTheChangeToItsCopyWaits(t *testing.T) {
 		"its hook runs again":    {end: waiting(decision.Preparing, v2alpha1.ReasonHooksRunning), reported: true, want: true},
 		"applied after a report": {end: waiting(decision.CheckingWorkloads, v2alpha1.ReasonWorkloadsNotReady), reported: true},
 	} {
-		keys := &decision.Keys{Core: &v2alpha1.GitLabCore{}, Secrets: []decision.KeySecret{{Name: "old", Copied: true, Copy: "new"}}}
+		state := soundState()
+		state.Data.AwaitsCopy = condition.False(v2alpha1.ConditionKeysPresent, v2alpha1.ReasonSecretLost, "")
 		if c.reported {
-			keys.Core.Status.Conditions = []metav1.Condition{{Type: v2alpha1.ConditionKeysPresent, Status: metav1.ConditionFalse}}
+			state.Core.Status.Conditions = []metav1.Condition{*state.Data.AwaitsCopy}
 		}
-		if got := decision.CopyNotApplied(keys, c.end); (got != nil) != c.want {
+		if got, _ := run(state, c.end); decision.KeysLost(got.Keys) != c.want {
 			t.Errorf("%s: got %v", name, got)
 		}
-	}
-}
-
-func TestNoUpgradeGoesOnWithoutTheHookOfItsChart(t *testing.T) {
-	const pin = "set spec.version to 10.2.1 with type Static"
-	for name, c := range map[string]struct {
-		running, attempted, target, chart string
-		follows                           bool
-		want                              string
-	}{
-		"at rest":              {"10.2.1", "10.2.1", "10.2.1", "10.2.1", false, ""},
-		"the next chart":       {"10.2.1", "10.2.1", "10.3.0", "10.3.0", false, "first cancel the upgrade: " + pin + ". Then "},
-		"an upgrade waits":     {"10.2.1", "10.2.1", "10.3.0", "10.2.1", false, "first cancel the upgrade: " + pin + ". Then "},
-		"an upgrade has begun": {"10.1.2", "10.2.1", "10.3.0", "10.2.1", false, "first " + pin + ", so that no further upgrade begins. Then "},
-		"automatic upgrades":   {"10.2.1", "10.2.1", "10.2.1", "10.2.1", true, "first " + pin + ", so that no further upgrade begins. Then "},
-	} {
-		core := &v2alpha1.GitLabCore{}
-		core.Status.Version, core.Status.LastAttemptedVersion, core.Status.TargetVersion = c.running, c.attempted, c.target
-		core.Spec.Version.Type = v2alpha1.VersionStatic
-		if c.follows {
-			core.Spec.Version.Type = v2alpha1.VersionPatch
-		}
-		keys := &decision.Keys{Core: core, Secrets: []decision.KeySecret{{Name: "rails", ListedTwice: "key"}}}
-		got, _ := decision.ExplainHookFailure(outcome.Fail{Reason: v2alpha1.ReasonHooksFailed, Err: errors.New("exit 1")}, c.chart, keys).(outcome.Fail)
-		for _, part := range []string{"If its log says", "in that case, " + c.want + "set shared-secrets.enabled to false", "do not upgrade"} {
-			if !strings.Contains(got.Err.Error(), part) {
-				t.Errorf("%s: %q lacks %q", name, got.Err, part)
-			}
-		}
-	}
-}
-
-func TestTheAdviceForAMoveLosesNoKeys(t *testing.T) {
-	got, _ := decision.CheckMoves(&v2alpha1.GitLabCore{}, []decision.KeyMove{
-		{From: "old", To: decision.KeySecret{Name: "new", Rails: true, Present: true, OtherKeys: true}},
-		{From: "unseal", To: decision.KeySecret{Name: "true-copy", Present: true}},
-	}).(outcome.Wait)
-	if !strings.Contains(got.Message, "Save new first") || !strings.HasSuffix(got.Message, "=new@old") {
-		t.Errorf("got %q", got.Message)
 	}
 }
 

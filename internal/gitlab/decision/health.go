@@ -35,7 +35,7 @@ func (d decider) gate(step v2alpha1.UpgradeStep) string { return d.hop.Version +
 
 // ignoreCommand is the command that lets a step go on.
 func (d decider) ignoreCommand(step v2alpha1.UpgradeStep) string {
-	return annotate(d.Core, v2alpha1.AnnotationIgnoreHealth, d.gate(step))
+	return AnnotateCommand(d.Core, v2alpha1.AnnotationIgnoreHealth, d.gate(step))
 }
 
 // describe says what is wrong with components, the worst first.

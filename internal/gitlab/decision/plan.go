@@ -40,7 +40,34 @@ type Ending struct {
 // Stops reports whether the reconcile ends.
 func (e Ending) Stops() bool { return e.Outcome != nil && e.Outcome.Stops() }
 
-func (e Ending) reason() outcome.Reason {
+// End returns the ending with an outcome at this stage.
+func (s Stage) End(o outcome.Outcome) Ending { return Ending{Stage: s, Outcome: o} }
+
+// Fail returns the ending with an error at this stage. Without an error the reconcile goes on.
+func (s Stage) Fail(reason outcome.Reason, err error) Ending {
+	if err == nil {
+		return s.End(outcome.Continue{})
+	}
+	return s.End(outcome.Fail{Reason: reason, Err: err})
+}
+
+// ReadFailed is Fail for a read, which says nothing about the resource.
+func ReadFailed(err error) Ending { return Gathering.Fail(v2alpha1.ReasonDiscoveryFailed, err) }
+
+// Initialized is the outcome that the condition of that name reports. Nil leaves the condition as it was.
+func (e Ending) Initialized() outcome.Outcome {
+	switch e.Stage {
+	case Planning, Preparing:
+		return e.Outcome
+	case Upgrading, Applying, CheckingWorkloads:
+		return outcome.Continue{}
+	case Gathering, Recording:
+	}
+	return nil
+}
+
+// Reason is empty for an ending that does not stop.
+func (e Ending) Reason() outcome.Reason {
 	switch o := e.Outcome.(type) {
 	case outcome.Wait:
 		return o.Reason
@@ -62,12 +89,12 @@ func (e Ending) callFailed() bool {
 func (e Ending) hookStuck() bool {
 	failure, _ := e.Outcome.(outcome.Fail)
 	_, refused := errors.AsType[*HookError](failure.Err)
-	return refused || e.reason() == v2alpha1.ReasonHooksFailed || e.reason() == v2alpha1.ReasonHooksBlocked
+	return refused || e.Reason() == v2alpha1.ReasonHooksFailed || e.Reason() == v2alpha1.ReasonHooksBlocked
 }
 
 // waitsBriefly reports whether the reconcile could not check the spec yet, and tries again in seconds.
 func (e Ending) waitsBriefly() bool {
-	return e.reason() == v2alpha1.ReasonRenderPending || e.reason() == v2alpha1.ReasonChartPulling
+	return e.Reason() == v2alpha1.ReasonRenderPending || e.Reason() == v2alpha1.ReasonChartPulling
 }
 
 // State is what a reconcile has read before it changes anything.
@@ -86,10 +113,19 @@ type State struct {
 	Incomplete bool
 	// ValuesChanged says that a person has changed the values since the running version was applied.
 	ValuesChanged bool
-	// Keys are the Secrets that stored data depends on, nil where they are not known.
-	Keys *Keys
-	// Claims are the claims that hold data.
-	Claims Claims
+	Data          Data
+}
+
+// Data is the verdict of package storeddata on the keys and the claims.
+type Data struct {
+	// Keys stops while a Secret is lost, and Claims while a claim is at risk. Neither is nil.
+	Keys, Claims outcome.Outcome
+	// ClaimsErr says why the claims could not be read.
+	ClaimsErr error
+	// HasGenerator says that a GitLabSecrets declares the lost Secrets, and GeneratorReports that its status reports the loss.
+	HasGenerator, GeneratorReports bool
+	// AwaitsCopy describes a deleted Secret that the workloads mount and whose copy the values name. It is nil if there is none.
+	AwaitsCopy *metav1.Condition
 }
 
 // Task is the main work of a reconcile.
@@ -112,33 +148,25 @@ type Plan struct {
 	Ending Ending
 	// HeldValues is the condition Progressing while values wait with a version that cannot be deployed, and else nil.
 	HeldValues *metav1.Condition
-	// Keys is the verdict on the keys. Its outcome is never nil.
-	Keys KeysVerdict
-	// Claims is the verdict on the claims. Its outcome is never nil.
-	Claims ClaimsVerdict
 }
 
 // Choose returns the plan of a reconcile. A claim at risk comes before every other reason to stop, since no other condition reports it.
 // A lost Secret comes next, except for a suspension.
 func Choose(s State) Plan {
-	p := Plan{Ending: s.Unresolved, HeldValues: HeldValues(&s.Core.Status), Keys: KeysVerdict{Outcome: outcome.Continue{}}}
+	p := Plan{Ending: s.Unresolved, HeldValues: HeldValues(&s.Core.Status)}
 	if !p.Ending.Stops() {
 		p.HeldValues, p.Ending = s.postponeValues()
 	}
-	if s.Keys != nil {
-		p.Keys = CheckKeys(*s.Keys)
-	}
-	p.Claims = CheckClaims(s.Core, s.Claims)
 	switch {
-	case p.Claims.Outcome.Stops():
-		p.Ending = Ending{Outcome: p.Claims.Outcome}
-	case !p.Keys.Outcome.Stops() || s.Core.Spec.Suspend:
+	case s.Data.Claims.Stops():
+		p.Ending = Ending{Outcome: s.Data.Claims}
+	case !s.Data.Keys.Stops() || s.Core.Spec.Suspend:
 	case s.Recovered: // Its spec is checked first. The loss stops it before its version is stored.
-	case s.Keys.GeneratorReports: // The reconcile waits for the GitLabSecrets, and reports its words.
-	case s.Keys.Generator != "": // It has not noticed yet. Initialized stays as it is until it has.
-		p.Ending.Outcome = p.Keys.Outcome
+	case s.Data.GeneratorReports: // The reconcile waits for the GitLabSecrets, and reports its words.
+	case s.Data.HasGenerator: // It has not noticed yet. Initialized stays as it is until it has.
+		p.Ending.Outcome = s.Data.Keys
 	default:
-		p.Ending = Ending{Stage: Preparing, Outcome: p.Keys.Outcome}
+		p.Ending = Ending{Stage: Preparing, Outcome: s.Data.Keys}
 	}
 	switch {
 	case p.Ending.Stops():
@@ -175,4 +203,14 @@ func StageOfHold(s *v2alpha1.ReleaseStatus) Stage {
 		return Gathering
 	}
 	return Planning
+}
+
+// ReportsClaim reports whether the reason of a condition is about a claim at risk.
+func ReportsClaim(reason string) bool {
+	return reason == v2alpha1.ReasonClaimTerminating || reason == v2alpha1.ReasonClaimLost
+}
+
+// ReportsSecret reports whether the reason of a condition is about a Secret whose loss stops every change.
+func ReportsSecret(reason string) bool {
+	return reason == v2alpha1.ReasonSecretLost || reason == v2alpha1.ReasonSecretMissing
 }

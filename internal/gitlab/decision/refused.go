@@ -31,7 +31,7 @@ func holdValues(r refusal) (*metav1.Condition, outcome.Outcome) {
 	return &metav1.Condition{
 		Type: v2alpha1.ConditionProgressing, Status: metav1.ConditionFalse, Reason: v2alpha1.ReasonValuesHeld,
 		Message: "the changed values are postponed until the requested version can be deployed; " + applyFirst(r.Core),
-	}, introduced("the changed values are postponed ("+applyFirst(r.Core)+")", r.Why)
+	}, WithIntro("the changed values are postponed ("+applyFirst(r.Core)+")", r.Why)
 }
 
 // HeldValues returns the condition of holdValues if the status has it.

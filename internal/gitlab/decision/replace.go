@@ -38,5 +38,5 @@ func WaitingPatch(core *v2alpha1.GitLabCore, path []string) string {
 		return ""
 	}
 	return fmt.Sprintf(". Chart %s waits until this upgrade is complete, since no migration has failed. To apply it at once, without approval, window, preflight and backup: %s",
-		path[1], annotate(core, v2alpha1.AnnotationReplaceHop, path[1]))
+		path[1], AnnotateCommand(core, v2alpha1.AnnotationReplaceHop, path[1]))
 }

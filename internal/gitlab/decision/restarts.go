@@ -20,14 +20,14 @@ const (
 // RestartAfter chooses by the end of a reconcile of a release that has run and is not suspended. A restart changes no template, so a
 // change that waits or is refused does not hold it up, and neither does an upgrade.
 func RestartAfter(e Ending, policy v2alpha1.SecretChangePolicy, keysMissing bool) Restart {
-	secretsChange := e.Stage == Preparing && (e.reason() == v2alpha1.ReasonHooksRunning || e.reason() == v2alpha1.ReasonWaitingForSecrets)
+	secretsChange := e.Stage == Preparing && (e.Reason() == v2alpha1.ReasonHooksRunning || e.Reason() == v2alpha1.ReasonWaitingForSecrets)
 	keysUnchecked := e.Stage < Upgrading && e.callFailed()
 	switch {
 	case keysMissing:
 		return ForbidRestart
 	case secretsChange || keysUnchecked:
 		return SkipRestartCheck
-	case policy == v2alpha1.SecretChangeRestart && e.reason() != v2alpha1.ReasonHelmReleaseExists:
+	case policy == v2alpha1.SecretChangeRestart && e.Reason() != v2alpha1.ReasonHelmReleaseExists:
 		return RestartPods
 	}
 	return ReportRestart

@@ -27,7 +27,7 @@ func (d decider) decideApply() Action {
 		return d.action(ApplyStep)
 	}
 	action := d.action(Await)
-	action.Outcome = wait(v2alpha1.ReasonUpgrading, fmt.Sprintf("the upgrade to chart %s waits for running migrations: %s", d.hop.Version, job.Message))
+	action.Outcome = Wait(v2alpha1.ReasonUpgrading, fmt.Sprintf("the upgrade to chart %s waits for running migrations: %s", d.hop.Version, job.Message))
 	return action
 }
 
@@ -115,7 +115,7 @@ func neededBy(step v2alpha1.UpgradeStep) []string {
 
 func (d decider) await(message string) Action {
 	action := d.action(Await)
-	action.Outcome = wait(v2alpha1.ReasonUpgrading, fmt.Sprintf("upgrading to chart %s, step %s: %s", d.hop.Version, d.hop.Step, message))
+	action.Outcome = Wait(v2alpha1.ReasonUpgrading, fmt.Sprintf("upgrading to chart %s, step %s: %s", d.hop.Version, d.hop.Step, message))
 	return action
 }
 

@@ -24,15 +24,15 @@ const (
 // the cluster refused or did not answer. A hook that is stuck says nothing about either, and may last for days.
 func UpkeepAfter(e Ending, keysLost bool) Upkeep {
 	switch {
-	case e.Stage >= Upgrading || e.reason() == v2alpha1.ReasonHelmReleaseExists:
+	case e.Stage >= Upgrading || e.Reason() == v2alpha1.ReasonHelmReleaseExists:
 		return LeaveAlone
 	case e.callFailed():
 		return ReportMissing
 	case keysLost:
 		return RepairWithoutPods
-	case e.Stage == Preparing && e.reason() == v2alpha1.ReasonWaitingForSecrets:
+	case e.Stage == Preparing && e.Reason() == v2alpha1.ReasonWaitingForSecrets:
 		return ReportMissing
-	case e.Stage == Preparing && (e.reason() == v2alpha1.ReasonHooksRunning || e.hookStuck()):
+	case e.Stage == Preparing && (e.Reason() == v2alpha1.ReasonHooksRunning || e.hookStuck()):
 		return RepairUpdatable
 	case e.waitsBriefly():
 		return RepairUpdatable

@@ -19,6 +19,7 @@ import (
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
@@ -27,16 +28,15 @@ import (
 )
 
 // CheckHelm stops a pass before its hooks and its migrations where they would run against a Helm release that it may not adopt.
-func (e *Engine) CheckHelm(ctx context.Context, p *Pass, pl plan.Plan) outcome.Outcome {
+func (r Reader) CheckHelm(ctx context.Context, inst Instance, pl plan.Plan) outcome.Outcome {
 	var problem string
 	var err error
 	switch {
-	case p.Owner.AdoptHelm && p.Owner.Release.Kind == plan.ReleaseKindOrbit:
-		p.Owner.AdoptChart = plan.ChartOf(pl.Resource) // An Orbit reads no Secret, so each object has to name its chart.
-	case p.Owner.AdoptHelm:
-		problem, err = e.otherChart(ctx, p.Owner.Release, plan.ChartOf(pl.Resource))
-	case !p.Ran():
-		problem, err = e.helmWorkload(ctx, p.Owner.Release, pl.Rendered.Objects)
+	case inst.Owner.AdoptChart != "": // The apply checks the chart of each object.
+	case inst.Owner.AdoptHelm:
+		problem, err = r.otherChart(ctx, inst.Owner.Release, plan.ChartOf(pl.Resource))
+	case !inst.Ran():
+		problem, err = r.helmWorkload(ctx, inst.Owner.Release, pl.Rendered.Objects)
 	}
 	switch {
 	case err != nil:
@@ -48,11 +48,11 @@ func (e *Engine) CheckHelm(ctx context.Context, p *Pass, pl plan.Plan) outcome.O
 }
 
 // helmWorkload names a rendered workload that Helm owns.
-func (e *Engine) helmWorkload(ctx context.Context, key object.ReleaseKey, objects []*unstructured.Unstructured) (string, error) {
+func (r Reader) helmWorkload(ctx context.Context, key object.ReleaseKey, objects []*unstructured.Unstructured) (string, error) {
 	for _, kind := range []string{"Deployment", "StatefulSet"} {
 		list := &metav1.PartialObjectMetadataList{}
 		list.SetGroupVersionKind(appsv1.SchemeGroupVersion.WithKind(kind + "List"))
-		if err := e.Client.List(ctx, list, client.InNamespace(key.Namespace)); err != nil {
+		if err := r.Live.List(ctx, list, client.InNamespace(key.Namespace)); err != nil {
 			return "", fmt.Errorf("look for a Helm release: %w", err)
 		}
 		for _, live := range list.Items {
@@ -68,8 +68,8 @@ func (e *Engine) helmWorkload(ctx context.Context, key object.ReleaseKey, object
 
 // otherChart refuses the release of another chart: the author of a resource could otherwise name it after an administrator's
 // release and overwrite that one's objects. It goes by the oldest release Secret, which that author cannot have added.
-func (e *Engine) otherChart(ctx context.Context, key object.ReleaseKey, want string) (string, error) {
-	records, err := e.helmRecords(ctx, key)
+func (r Reader) otherChart(ctx context.Context, key object.ReleaseKey, want string) (string, error) {
+	records, err := r.helmRecords(ctx, key)
 	if err != nil || len(records) == 0 {
 		return "", err
 	}
@@ -77,7 +77,7 @@ func (e *Engine) otherChart(ctx context.Context, key object.ReleaseKey, want str
 		return a.CreationTimestamp.Compare(b.CreationTimestamp.Time)
 	})
 	var secret corev1.Secret
-	if err := e.Client.Get(ctx, client.ObjectKeyFromObject(&oldest), &secret); err != nil {
+	if err := r.Live.Get(ctx, client.ObjectKeyFromObject(&oldest), &secret); err != nil {
 		return "", fmt.Errorf("read Helm's release Secret %s: %w", oldest.Name, err)
 	}
 	if helmChartName(secret.Data["release"]) == want {
@@ -105,39 +105,34 @@ func helmChartName(stored []byte) string {
 	return content.Chart.Metadata.Name
 }
 
-func (e *Engine) helmRecords(ctx context.Context, key object.ReleaseKey) ([]metav1.PartialObjectMetadata, error) {
+func (r Reader) helmRecords(ctx context.Context, key object.ReleaseKey) ([]metav1.PartialObjectMetadata, error) {
 	list := &metav1.PartialObjectMetadataList{}
 	list.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("SecretList"))
-	if err := e.Client.List(ctx, list, client.InNamespace(key.Namespace), client.MatchingLabels{"owner": "helm", "name": key.Name}); err != nil {
+	if err := r.Live.List(ctx, list, client.InNamespace(key.Namespace), client.MatchingLabels{"owner": "helm", "name": key.Name}); err != nil {
 		return nil, fmt.Errorf("list Helm's release Secrets: %w", err)
 	}
 	return list.Items, nil
 }
 
-// withAdoption sets the condition Adopted once objects were applied. After it is True, the cluster is not asked again until the
-// spec changes.
-func (e *Engine) withAdoption(ctx context.Context, p *Pass, list []metav1.Condition) []metav1.Condition {
-	if !p.Owner.AdoptHelm {
-		return condition.Without(list, v2alpha1.ConditionAdopted)
+// checkAdoption returns the condition Adopted once objects were applied, or nil to leave it. After it is True, the cluster is not asked
+// again until the spec changes.
+func (r Reader) checkAdoption(ctx context.Context, inst Instance, stage decision.Stage) *metav1.Condition {
+	was := apimeta.FindStatusCondition(inst.OldStatus.Conditions, v2alpha1.ConditionAdopted)
+	adopted := was != nil && was.Status == metav1.ConditionTrue && was.ObservedGeneration == inst.Object.GetGeneration()
+	applied := stage == decision.Upgrading || stage == decision.CheckingWorkloads
+	if !inst.Owner.AdoptHelm || !applied || adopted {
+		return nil
 	}
-	key, at := p.Owner.Release, condition.Pass{Generation: p.Object.GetGeneration(), Now: p.Now}
-	was := apimeta.FindStatusCondition(list, v2alpha1.ConditionAdopted)
-	if p.Step != Upgrading && p.Step != CheckingWorkloads || was != nil && was.Status == metav1.ConditionTrue && was.ObservedGeneration == at.Generation {
-		return list
-	}
-	records, err := e.helmRecords(ctx, key)
+	key := inst.Owner.Release
+	records, err := r.helmRecords(ctx, key)
 	if err != nil {
 		logf.FromContext(ctx).Error(err, "condition Adopted is unchanged")
-		return list
+		return nil
 	}
-	c := metav1.Condition{
-		Type: v2alpha1.ConditionAdopted, Status: metav1.ConditionTrue, Reason: v2alpha1.ReasonHelmRecordRemoved,
-		Message: "Helm has no record of the release in this namespace",
+	if len(records) == 0 {
+		return condition.True(v2alpha1.ConditionAdopted, v2alpha1.ReasonHelmRecordRemoved, "Helm has no record of the release in this namespace")
 	}
-	if len(records) > 0 {
-		c.Status, c.Reason = metav1.ConditionFalse, v2alpha1.ReasonHelmRecordRemains
-		c.Message = fmt.Sprintf("do not run helm uninstall, upgrade or rollback: they can delete or change the running objects and their volumes. "+
-			"To finish the move, run: kubectl delete secret -n %s -l owner=helm,name=%s", key.Namespace, key.Name)
-	}
-	return condition.Merge(list, at, c)
+	return condition.False(v2alpha1.ConditionAdopted, v2alpha1.ReasonHelmRecordRemains, fmt.Sprintf(
+		"do not run helm uninstall, upgrade or rollback: they can delete or change the running objects and their volumes. "+
+			"To finish the move, run: kubectl delete secret -n %s -l owner=helm,name=%s", key.Namespace, key.Name))
 }

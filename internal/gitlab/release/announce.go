@@ -21,32 +21,42 @@ import (
 // sourceRef is a ConfigMap or Secret that a resource takes its version or its values from.
 type sourceRef struct{ kind, name string }
 
+// Track watches the kinds that an instance has on record, also in a process that may not apply them for a while. If the reconcile
+// annotation asks for it, it ends every back-off.
+func (e *Engine) Track(inst Instance) {
+	if e.Drift != nil {
+		_ = e.Drift.Watch(inst.OldStatus.RenderedKinds) // Prepare tries again, and reports the error.
+	}
+	if inst.Requested() {
+		e.Memory.ForceFullPass(inst.UID())
+		e.Memory.hooksDone(inst.UID())
+	}
+}
+
 // Announce withdraws the last verdict when the object behind versionRef or valuesFrom has changed. Such a change leaves the
 // generation as it is, so Flux and Argo CD would take the old status for the answer to their commit. They look within
-// milliseconds, which is why this comes first in a pass and reads only the cache.
-func (e *Engine) Announce(ctx context.Context, p *Pass, cached client.Reader) {
-	seen, err := sourceVersions(ctx, cached, p.Object)
+// milliseconds, which is why this comes first in a pass and reads only the cache. It returns the instance as it is stored then.
+func (e *Engine) Announce(ctx context.Context, inst Instance, cached client.Reader) Instance {
+	seen, err := sourceVersions(ctx, cached, inst.Object)
 	if err != nil {
-		return // The pass reads them again, and reports what goes wrong.
+		return inst // The pass reads them again, and reports what goes wrong.
 	}
-	changed := e.Memory.changedSources(p.Object.GetUID(), seen)
-	judged := p.OldStatus.ObservedGeneration == p.Object.GetGeneration() && !apimeta.IsStatusConditionTrue(p.OldStatus.Conditions, condition.Reconciling)
-	if len(changed) == 0 || !judged || p.Suspended {
-		return
+	changed := e.Memory.changedSources(inst.UID(), seen)
+	judged := inst.OldStatus.ObservedGeneration == inst.Object.GetGeneration() && !apimeta.IsStatusConditionTrue(inst.OldStatus.Conditions, condition.Reconciling)
+	if len(changed) == 0 || !judged || inst.Suspended() {
+		return inst
 	}
-	after := p.Object.DeepCopyObject().(plan.Object) //nolint:forcetypeassert // the copy of an object is one
+	after := inst.copyObject()
 	status := after.GetReleaseStatus()
-	status.Conditions = condition.Summarise(status.Conditions, condition.Pass{Generation: p.Object.GetGeneration(), Now: p.Now}, condition.Summary{
+	status.Conditions = condition.Summarise(status.Conditions, inst.stamp(), condition.Summary{
 		Outcome: outcome.Wait{Reason: v2alpha1.ReasonRenderPending, Message: strings.Join(changed, " and ") + " changed, so the chart is rendered again"},
 	})
-	if _, err := reconciler.WriteStatus(ctx, e.Client, p.Object, after); err != nil {
+	if _, err := reconciler.WriteStatus(ctx, e.Client, inst.Object, after); err != nil {
 		logf.FromContext(ctx).V(1).Info("the status stays as it is until the end of the reconcile", "cause", err)
-		return
+		return inst
 	}
-	// The report sends the difference to p.Object, and must put back what was withdrawn. OldStatus keeps the last verdict, so
-	// that an event is not sent again for a refusal that stays.
-	p.Object.SetResourceVersion(after.GetResourceVersion())
-	p.Object.GetReleaseStatus().Conditions = status.Conditions
+	inst.Object = after // OldStatus keeps the last verdict, so that no event is sent again for a refusal that stays.
+	return inst
 }
 
 // sourceVersions returns the resource version of each source of a resource, empty for one that does not exist.

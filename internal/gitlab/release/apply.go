@@ -2,185 +2,162 @@ package release
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/object"
-	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
-	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
-	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Unchanged returns what an earlier pass with these inputs left. It reports false where the release has to be applied: the
-// inputs or one of the objects are not what they were.
-func (e *Engine) Unchanged(ctx context.Context, p *Pass, in plan.Inputs) (Rest, bool) {
-	p.inputs = in
-	p.digest = fmt.Sprintf("%d/%s/%s", p.Object.GetGeneration(), in.Digest(), p.Part)
-	rest, unchanged := e.Memory.Unchanged(ctx, e.Metadata, p.Object.GetUID(), p.digest, p.Now)
-	return rest, unchanged && p.HooksDone()
+// Selection chooses among the rendered objects. The zero value applies them all.
+type Selection struct {
+	// Pick returns the objects to apply.
+	Pick func([]*unstructured.Unstructured) []*unstructured.Unstructured
+	// Keep are not pruned although Pick leaves them out. The next reconcile renders again.
+	Keep []object.Ref
+	// Retain are not pruned either, and leave nothing for the next reconcile to do.
+	Retain []object.Ref
 }
 
-// CheckUnchanged ends a pass that has nothing to apply. Where the last one failed a moment ago, that is still the outcome.
-func (e *Engine) CheckUnchanged(ctx context.Context, p *Pass, rest Rest) outcome.Outcome {
-	p.excluded = rest.Excluded
-	if rest.Failed != nil {
-		p.Step = Applying
-		return rest.Failed
+func (s Selection) pick(objects []*unstructured.Unstructured) []*unstructured.Unstructured {
+	if s.Pick == nil {
+		return objects
 	}
-	if rest.PendingPrune != nil && e.prune(ctx, p, *rest.PendingPrune) {
-		e.Memory.pruned(p.Object.GetUID())
-	}
-	return e.checkWorkloads(ctx, p, rest.Workloads)
+	return s.Pick(objects)
 }
 
-// Prepare renders a plan again with the live Secrets that its chart looks up, and records the kinds of the release, so that a
-// kind may apply what comes before it.
-func (e *Engine) Prepare(ctx context.Context, p *Pass, pl plan.Plan) (Rendering, outcome.Outcome) {
-	if o := e.CheckHelm(ctx, p, pl); o.Stops() {
-		return Rendering{}, o
-	}
-	rendering, o := e.renderLive(ctx, p.Owner, pl.Request(), *pl.Rendered)
-	if o.Stops() {
-		return rendering, o
-	}
-	p.Step = Recording
-	if o = e.record(ctx, p, rendering.Result); o.Stops() {
-		return rendering, o
-	}
-	p.Step = Preparing
-	return rendering, outcome.Continue{}
+// ApplyRequest is a rendering whose hooks are done and whose attempt is on record.
+type ApplyRequest struct {
+	Target    Target
+	Rendering Rendering
+	Selection Selection
+	// Before are the objects of the release that the caller has applied already.
+	Before apply.ChangeSet
+	// Check is the verdict on the plan, Hooks the result of RunHooks, and Checkpoint the result of RecordAttempt.
+	Check      Check
+	Hooks      HooksResult
+	Checkpoint Checkpoint
 }
 
-// Apply brings the cluster to a prepared release: run the hooks, apply, prune, check the workloads. Before is what the kind
-// applied of it already.
-func (e *Engine) Apply(ctx context.Context, p *Pass, rendering Rendering, before apply.ChangeSet) outcome.Outcome {
-	if o := e.begin(ctx, p, rendering.Result); o.Stops() {
-		return o
+// ApplyResult is the effect of an apply. The zero value says that nothing was applied.
+type ApplyResult struct {
+	// Version is set if the release is applied whole, and GitLabVersion is the version of GitLab then.
+	Version, GitLabVersion string
+	// Rendered are all objects. They differ from those of the request if the chart was rendered again with generated Secrets.
+	Rendered []*unstructured.Unstructured
+	// LastAppliedDigest identifies the stored copy of the objects. It is nil if the apply did not come to store them.
+	LastAppliedDigest *string
+
+	// excluded names the rendered objects that the release may not apply, each with the reason.
+	excluded []string
+	pruned   pruneResult
+	rollout  Rollout
+}
+
+// Apply applies a release, prunes it and checks its workloads.
+func (e *Engine) Apply(ctx context.Context, inst Instance, req ApplyRequest) (ApplyResult, decision.Ending) {
+	out, applied := e.applyRendering(ctx, inst, req)
+	end := decision.Applying.End(applied.Outcome)
+	if end.Stops() {
+		e.remember(inst, applied, req.Check.Secrets)
+		return out, end
 	}
-	p.Step = Applying
-	changes, o := e.applyRelease(ctx, p, rendering)
-	if o.Stops() {
-		e.remember(p, Applied{Changes: changes, Outcome: o})
-		return o
-	}
-	p.NewStatus.Version, p.NewStatus.GitLabVersion = p.Version, rendering.AppVersion
-	changes = slices.Concat(before, changes)
-	applied := Applied{Changes: changes, Outcome: o, More: !p.HooksDone() || len(p.Keep) > 0}
-	if wanted := e.wantedAfter(p, rendering.Result, changes); !e.prune(ctx, p, wanted) {
+	out.Version = req.Target.Version()
+	out.GitLabVersion = req.Rendering.AppVersion
+	applied.Changes = slices.Concat(req.Before, applied.Changes)
+	applied.More = applied.More || len(req.Selection.Keep) > 0
+	wanted := e.wantedAfter(inst, req, applied.Changes)
+	out.pruned = e.prune(ctx, inst, PruneRequest{Target: req.Target, Keep: wanted.objects, Checkpoint: req.Checkpoint}, wanted.kinds)
+	if !out.pruned.complete() {
 		applied.PendingPrune = &wanted
 	}
-	e.remember(p, applied)
-	return e.checkWorkloads(ctx, p, Workloads(changes))
+	e.remember(inst, applied, req.Check.Secrets)
+	out.rollout, end = e.checkApplied(ctx, inst, Workloads(applied.Changes))
+	return out, end
 }
 
-// ApplyPart applies what Pass.Pick chooses on the way to a version, with the hooks of the release before the first one. Nothing is pruned, and
-// the version is not recorded as applied.
-func (e *Engine) ApplyPart(ctx context.Context, p *Pass, rendering Rendering, before apply.ChangeSet) outcome.Outcome {
-	if o := e.begin(ctx, p, rendering.Result); o.Stops() {
-		return o
-	}
-	p.Step = Upgrading
-	changes, o := e.applyRelease(ctx, p, rendering)
-	e.remember(p, Applied{Changes: slices.Concat(before, changes), Outcome: o, More: !p.HooksDone()})
-	return o
+// ApplyPart applies one step on the way to a version. It prunes nothing, and the version does not count as applied.
+func (e *Engine) ApplyPart(ctx context.Context, inst Instance, req ApplyRequest) (ApplyResult, decision.Ending) {
+	out, applied := e.applyRendering(ctx, inst, req)
+	applied.Changes = slices.Concat(req.Before, applied.Changes)
+	e.remember(inst, applied, req.Check.Secrets)
+	return out, decision.Upgrading.End(applied.Outcome)
 }
 
-// begin does what comes before the first object of a version: its hooks, and the record that it is begun.
-func (e *Engine) begin(ctx context.Context, p *Pass, rendered render.Result) outcome.Outcome {
-	if o := e.hooks(ctx, p, rendered); o.Stops() {
-		p.pending = rendered.Objects
-		return o
-	}
-	if o := e.recordAttempt(ctx, p); o.Stops() {
-		return o
-	}
-	err := e.writeInventory(ctx, p, rendered.Objects)
-	if err == nil && p.BeforeApply != nil {
-		err = p.BeforeApply(ctx)
-	}
-	if err != nil {
-		return outcome.Fail{Reason: v2alpha1.ReasonRecordFailed, Err: err}
-	}
-	return outcome.Continue{}
-}
-
-// record writes the kinds the release may own before the first of them is applied, so that a crash leaks nothing, and
-// watches them.
-func (e *Engine) record(ctx context.Context, p *Pass, rendered render.Result) outcome.Outcome {
-	kinds := union(p.OldStatus.RenderedKinds, e.Kinds(p.Owner.Release, rendered))
-	p.NewStatus.RenderedKinds = kinds
-	if len(kinds) > len(p.OldStatus.RenderedKinds) {
-		p.OldStatus.RenderedKinds = kinds
-		if err := e.recordStatus(ctx, p); err != nil {
-			return outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: fmt.Errorf("record the kinds of %s before applying them: %w", p.Owner.Release, err)}
-		}
-	}
-	if e.Drift != nil {
-		if err := e.Drift.Watch(kinds); err != nil {
-			return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
-		}
-	}
-	return outcome.Continue{}
-}
-
-// ErrGone says that a resource was deleted during its pass, so that nothing may be applied for it any more.
-var ErrGone = errors.New("the resource is gone")
-
-// recordAttempt writes the version before the first migration of it can start.
-func (e *Engine) recordAttempt(ctx context.Context, p *Pass) outcome.Outcome {
-	p.NewStatus.LastAttemptedVersion = p.Version
-	if p.OldStatus.LastAttemptedVersion == p.Version {
-		return outcome.Continue{}
-	}
-	p.OldStatus.LastAttemptedVersion = p.Version
-	if err := e.recordStatus(ctx, p); err != nil {
-		return outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: fmt.Errorf("record the version of %s before applying it: %w", p.Owner.Release, err)}
-	}
-	return outcome.Continue{}
-}
-
-// recordStatus writes the old status, with what was added to it, ahead of the end of the pass.
-func (e *Engine) recordStatus(ctx context.Context, p *Pass) error {
-	after := p.Object.DeepCopyObject().(plan.Object) //nolint:forcetypeassert // the copy of an object is one
-	*after.GetReleaseStatus() = *p.OldStatus.DeepCopy()
-	written, err := reconciler.WriteStatus(ctx, e.Client, p.Object, after)
-	if err != nil {
-		return fmt.Errorf("write the status: %w", err)
-	}
-	if !written {
-		return ErrGone
-	}
-	p.Object.SetResourceVersion(after.GetResourceVersion())
-	return nil
-}
-
-// applyRelease applies a rendering, the Secrets it generates first.
-func (e *Engine) applyRelease(ctx context.Context, p *Pass, rendering Rendering) (apply.ChangeSet, outcome.Outcome) {
-	rendering, o := e.generateSecrets(ctx, p.Owner, rendering)
+// applyRendering applies the Secrets that the chart generates, and then the selected objects.
+func (e *Engine) applyRendering(ctx context.Context, inst Instance, req ApplyRequest) (ApplyResult, Applied) {
+	rendering, o := e.generateSecrets(ctx, inst.Owner, req.Rendering)
 	if o.Stops() {
-		return nil, o
+		return ApplyResult{}, Applied{Digest: req.Target.digest, Outcome: o}
 	}
-	p.NewStatus.CompletedJobs = completedAmong(p.NewStatus.CompletedJobs, rendering.Objects)
-	rendering.CompletedJobs = p.NewStatus.CompletedJobs
-	if p.Pick != nil {
-		rendering.Objects = p.Pick(rendering.Objects)
+	out := ApplyResult{Rendered: rendering.Objects}
+	rendering.CompletedJobs = completedAmong(inst.OldStatus.CompletedJobs, rendering.Objects)
+	rendering.Objects = req.Selection.pick(rendering.Objects)
+	out.LastAppliedDigest = new(e.saveLastApplied(ctx, inst, rendering, lastApplied{Version: req.Target.Version(), Checked: &req.Check.checked}))
+	applied := e.applyUncontested(ctx, inst, rendering, req.Target.digest)
+	applied.More = req.Hooks.completed != nil // The next reconcile deletes the finished hooks.
+	out.excluded = excluded(applied.Changes)
+	e.logChanges(ctx, inst, req.Target.Version(), applied.Changes, e.Memory.Drifted(inst.UID(), applied.Digest, applied.Changes))
+	return out, applied
+}
+
+// applyUncontested applies the objects that are not left to another controller.
+func (e *Engine) applyUncontested(ctx context.Context, inst Instance, rendering Rendering, digest string) Applied {
+	rendering, skipped := skipContested(rendering, inst.Owner, e.Memory.Contested(inst.UID(), digest, inst.Now))
+	changes, o := e.ApplyObjects(ctx, inst.Owner, rendering)
+	return Applied{Digest: digest, Changes: slices.Concat(skipped, changes), Outcome: o}
+}
+
+// Unchanged returns the work that an earlier reconcile with this target has left. It reports false if the release has to be applied,
+// because the inputs or an object have changed.
+func (r Reader) Unchanged(ctx context.Context, inst Instance, target Target) (Rest, bool) {
+	rest, unchanged := r.memory.Unchanged(ctx, r.metadata, inst.UID(), target.digest, inst.Now)
+	return rest, unchanged && inst.HooksDone(target.Version())
+}
+
+// ResumeRequest is a release that needs no apply.
+type ResumeRequest struct {
+	Target Target
+	// Rest is the result of Unchanged.
+	Rest Rest
+	// Retain are not pruned.
+	Retain []object.Ref
+}
+
+// Resume repeats an incomplete prune and checks the workloads. If the last apply failed a moment ago, that is still the outcome.
+func (e *Engine) Resume(ctx context.Context, inst Instance, req ResumeRequest) (out ApplyResult, end decision.Ending) {
+	out.excluded = req.Rest.Excluded
+	if req.Rest.Failed != nil {
+		return out, decision.Applying.End(req.Rest.Failed)
 	}
-	e.saveLastApplied(ctx, p, rendering)
-	rendering, changes := skipContested(rendering, p.Owner, e.Memory.Contested(p.Object.GetUID(), p.digest, p.Now))
-	applied, o := e.ApplyObjects(ctx, p.Owner, rendering)
-	changes = append(changes, applied...)
-	p.excluded = excluded(changes)
-	e.logChanges(ctx, p, changes, e.Memory.Drifted(p.Object.GetUID(), p.digest, changes))
-	return changes, o
+	if wanted := req.Rest.PendingPrune; wanted != nil {
+		out.pruned = e.prune(ctx, inst, PruneRequest{Target: req.Target, Keep: slices.Concat(wanted.objects, req.Retain)}, wanted.kinds)
+		if out.pruned.complete() {
+			e.Memory.update(inst.UID(), func(known *remembered) { known.pendingPrune = nil })
+		}
+	}
+	out.rollout, end = e.checkApplied(ctx, inst, req.Rest.Workloads)
+	return out, end
+}
+
+// checkApplied ends the reconcile of a release that is applied whole. No other ending lets Ready become True, except a suspension.
+func (e *Engine) checkApplied(ctx context.Context, inst Instance, workloads []object.Ref) (Rollout, decision.Ending) {
+	if inst.Workloads != nil {
+		workloads = inst.Workloads
+	}
+	if err := e.protectClaims(ctx, inst); err != nil {
+		logf.FromContext(ctx).Error(err, "a claim stays unprotected until the next reconcile")
+	}
+	rollout := e.Reader().CheckWorkloads(ctx, inst.UID(), workloads)
+	e.PatchJobs(ctx, rollout.patches)
+	rollout.contested = e.Reader().ContestedDrift(ctx, inst)
+	return rollout, decision.CheckingWorkloads.End(rollout.Available)
 }
 
 // excluded names the objects that a release may not apply, each with the reason.
@@ -219,53 +196,12 @@ func union(a, b []string) []string {
 }
 
 // remember lets the next passes be free, unless this one left something for the next to do.
-func (e *Engine) remember(p *Pass, a Applied) {
+func (e *Engine) remember(inst Instance, a Applied, secrets values.Redactor) {
 	// The reconcile that repeats the outcome makes no plan, so it does not know the secrets.
-	a.At, a.Digest, a.Outcome = p.Now, p.digest, p.withoutSecrets(a.Outcome)
-	for _, ref := range e.Memory.Remember(p.Object.GetUID(), a) {
-		e.Events.Eventf(p.Object, nil, corev1.EventTypeWarning, v2alpha1.EventDriftContested, "Apply",
+	a.Outcome = withoutSecrets(a.Outcome, secrets)
+	a.At = inst.Now
+	for _, ref := range e.Memory.Remember(inst.UID(), a) {
+		e.Events.Eventf(inst.Object, nil, corev1.EventTypeWarning, v2alpha1.EventDriftContested, "Apply",
 			"another controller keeps changing %s; the operator leaves it alone for five minutes", ref)
 	}
-}
-
-// checkWorkloads says whether the workloads are rolled out. Where the version of the instance moved and nothing that is
-// rendered depends on it, what is applied is that of the new version too.
-func (e *Engine) checkWorkloads(ctx context.Context, p *Pass, applied []object.Ref) outcome.Outcome {
-	p.Step = CheckingWorkloads
-	if p.GitLabVersion != "" {
-		p.NewStatus.GitLabVersion = p.GitLabVersion
-	}
-	if p.Workloads != nil {
-		applied = p.Workloads
-	}
-	if err := e.protectClaims(ctx, p); err != nil {
-		logf.FromContext(ctx).Error(err, "a claim stays unprotected until the next reconcile")
-	}
-	p.rollout = e.CheckWorkloads(ctx, p.Object.GetUID(), applied)
-	p.rollout.contested = e.ContestedDrift(ctx, p)
-	return p.rollout.Available
-}
-
-// checkRunning checks the workloads of a running release in a pass that ended before it came to them, so that Available does
-// not stay at what it was before a spec was refused or a hook began. It is nil where they cannot be listed; where there is
-// none left, the release is not available.
-func (e *Engine) checkRunning(ctx context.Context, p *Pass) outcome.Outcome {
-	workloads := p.Workloads
-	if workloads == nil {
-		var err error
-		if workloads, err = e.Running(ctx, p.Owner); err != nil {
-			logf.FromContext(ctx).Error(err, "cannot list the workloads, condition Available is unchanged")
-			return nil
-		}
-	}
-	if len(workloads) == 0 {
-		p.rollout = Rollout{Available: notReady("no Deployment and no StatefulSet of the release exists"), Down: true}
-	} else {
-		p.rollout = e.CheckWorkloads(ctx, p.Object.GetUID(), workloads)
-	}
-	if _, waits := p.rollout.Available.(outcome.Wait); waits && len(p.ClaimsAtRisk) > 0 {
-		// The usual advice, to replace or start pods, would destroy the volume or create an empty one.
-		p.rollout.Available = notReady("not every workload is rolled out; first restore PersistentVolumeClaim " + strings.Join(p.ClaimsAtRisk, ", "))
-	}
-	return p.rollout.Available
 }

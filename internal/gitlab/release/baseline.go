@@ -19,8 +19,8 @@ import (
 // Baseline is what a release was last applied as, for the check of its next plan. It compares with that and not with an earlier
 // spec, so a change counts whichever object it comes through.
 type Baseline struct {
-	engine *Engine
-	pass   *Pass
+	reader Reader
+	inst   Instance
 	facts  plan.Facts
 
 	once    sync.Once
@@ -28,13 +28,13 @@ type Baseline struct {
 	lastErr error
 }
 
-// Baseline returns that of the release of a pass.
-func (e *Engine) Baseline(p *Pass, facts plan.Facts) *Baseline {
-	return &Baseline{engine: e, pass: p, facts: facts}
+// Baseline returns the baseline of an instance.
+func (r Reader) Baseline(inst Instance, facts plan.Facts) *Baseline {
+	return &Baseline{reader: r, inst: inst, facts: facts}
 }
 
 func (b *Baseline) read(ctx context.Context) (lastApplied, error) {
-	b.once.Do(func() { b.last, b.lastErr = b.engine.decodeLastApplied(ctx, b.pass) })
+	b.once.Do(func() { b.last, b.lastErr = b.reader.decodeLastApplied(ctx, b.inst) })
 	return b.last, b.lastErr
 }
 
@@ -59,7 +59,7 @@ func (b *Baseline) Bindings(ctx context.Context, next *plan.Plan, record plan.Hi
 		return record.Bindings, nil
 	}
 	ran := next.Resource.Object().GetReleaseStatus().RanVersion()
-	if ran == "" && !b.pass.Owner.AdoptHelm || ran == next.Target && b.pass.OldStatus.EffectiveValuesDigest == next.ValuesDigest() {
+	if ran == "" && !b.inst.Owner.AdoptHelm || ran == next.Target && b.inst.OldStatus.EffectiveValuesDigest == next.ValuesDigest() {
 		return binding.Set{}, nil
 	}
 	live, err := b.liveCounterparts(ctx, next)
@@ -69,19 +69,19 @@ func (b *Baseline) Bindings(ctx context.Context, next *plan.Plan, record plan.Hi
 // Tolerance returns the errors that the release was last applied with. Without a record of them, the status tells whether the values
 // are the same, and that there were none: ConfigWarning would list them.
 func (b *Baseline) Tolerance(ctx context.Context, next *plan.Plan) (plan.Tolerance, error) {
-	if !b.pass.Ran() {
+	if !b.inst.Ran() {
 		return plan.Tolerance{}, nil
 	}
 	last, err := b.read(ctx)
-	if err == nil && len(last.Objects) == 0 && b.pass.LastApplied != nil {
-		last.Checked, err = b.engine.unconfirmedCheck(ctx, b.pass)
+	if err == nil && len(last.Objects) == 0 && b.inst.keepsLastApplied() {
+		last.Checked, err = b.reader.unconfirmedCheck(ctx, b.inst)
 	}
 	if last.Checked != nil {
 		return last.Checked.Tolerance(next), nil
 	}
-	status := b.pass.OldStatus
+	status := b.inst.OldStatus
 	// A copy without the record is an earlier operator's, which had other rules.
-	lost := b.pass.LastApplied != nil && len(last.Objects) == 0 && status.EffectiveValuesDigest != ""
+	lost := b.inst.keepsLastApplied() && len(last.Objects) == 0 && status.EffectiveValuesDigest != ""
 	return plan.Tolerance{
 		Unchanged: status.EffectiveValuesDigest == next.ValuesDigest(),
 		Known:     lost && apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionConfigWarning) == nil,
@@ -90,7 +90,7 @@ func (b *Baseline) Tolerance(ctx context.Context, next *plan.Plan) (plan.Toleran
 
 // liveCounterparts returns the live ConfigMaps and workloads that have the name of a rendered one.
 func (b *Baseline) liveCounterparts(ctx context.Context, pl *plan.Plan) ([]*unstructured.Unstructured, error) {
-	c, err := b.engine.ClientFor(pl.Release.Namespace)
+	c, err := b.reader.tenant(pl.Release.Namespace)
 	if err != nil {
 		return nil, err
 	}

@@ -9,7 +9,6 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
@@ -44,47 +43,48 @@ func completedAmong(completed []v2alpha1.CompletedJob, rendered []*unstructured.
 	return out
 }
 
-// JobCompleted reports whether the status has a Job of that name as succeeded.
-func (p *Pass) JobCompleted(name string) bool {
-	return slices.ContainsFunc(p.NewStatus.CompletedJobs, func(job v2alpha1.CompletedJob) bool { return job.Name == name })
+// JobCompleted reports whether a list has a Job of that name.
+func JobCompleted(completed []v2alpha1.CompletedJob, name string) bool {
+	return slices.ContainsFunc(completed, func(job v2alpha1.CompletedJob) bool { return job.Name == name })
 }
 
-// recordCompletedJobs adds the Jobs that have succeeded to the status, whatever else the reconcile did. It reads only those that changed.
-func (e *Engine) recordCompletedJobs(ctx context.Context, p *Pass) error {
+// completedJobs returns the Jobs of a status and those that have succeeded since, also with an error. It reads only Jobs that changed.
+func (r Reader) completedJobs(ctx context.Context, inst Instance, status v2alpha1.ReleaseStatus) ([]v2alpha1.CompletedJob, error) {
+	completed := slices.Clone(status.CompletedJobs)
 	kind := batchv1.SchemeGroupVersion.WithKind("Job")
-	if !slices.Contains(p.NewStatus.RenderedKinds, object.KindKey(kind)) {
-		return nil
+	if !slices.Contains(status.RenderedKinds, object.KindKey(kind)) {
+		return completed, nil
 	}
 	cached := &metav1.PartialObjectMetadataList{}
 	cached.SetGroupVersionKind(batchv1.SchemeGroupVersion.WithKind("JobList"))
 	limited, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
-	reader := cmp.Or[client.Reader](e.Metadata, e.Client)
-	if err := reader.List(limited, cached, client.InNamespace(p.Owner.Release.Namespace), client.MatchingLabels(p.Owner.Release.Labels())); err != nil {
-		return fmt.Errorf("list the Jobs of the release: %w", err)
+	reader := cmp.Or[client.Reader](r.metadata, r.Live)
+	if err := reader.List(limited, cached, client.InNamespace(inst.Owner.Release.Namespace), client.MatchingLabels(inst.Owner.Release.Labels())); err != nil {
+		return completed, fmt.Errorf("list the Jobs of the release: %w", err)
 	}
-	before := e.Memory.seenJobs(p.Object.GetUID())
+	before := r.memory.recall(inst.UID()).jobs
 	now := map[string]seenJob{}
 	for _, job := range cached.Items {
-		if p.JobCompleted(job.Name) || job.Annotations["helm.sh/hook"] != "" || !metav1.IsControlledBy(&job, p.Object) {
+		if JobCompleted(completed, job.Name) || job.Annotations["helm.sh/hook"] != "" || !metav1.IsControlledBy(&job, inst.Object) {
 			continue
 		}
 		seen := before[job.Name]
 		if seen.resourceVersion != job.ResourceVersion {
 			live := &unstructured.Unstructured{}
 			live.SetGroupVersionKind(kind)
-			if err := e.Client.Get(ctx, client.ObjectKeyFromObject(&job), live); client.IgnoreNotFound(err) != nil {
-				return fmt.Errorf("read Job %s: %w", job.Name, err)
+			if err := r.Live.Get(ctx, client.ObjectKeyFromObject(&job), live); client.IgnoreNotFound(err) != nil {
+				return completed, fmt.Errorf("read Job %s: %w", job.Name, err)
 			}
 			seen = seenJob{resourceVersion: job.ResourceVersion, completed: completedBy(live)}
 		}
 		now[job.Name] = seen
-		if seen.completed.Name != "" && !p.JobCompleted(seen.completed.Name) && len(p.NewStatus.CompletedJobs) < maxCompletedJobs {
-			p.NewStatus.CompletedJobs = append(p.NewStatus.CompletedJobs, seen.completed)
+		if seen.completed.Name != "" && !JobCompleted(completed, seen.completed.Name) && len(completed) < maxCompletedJobs {
+			completed = append(completed, seen.completed)
 		}
 	}
-	e.Memory.setSeenJobs(p.Object.GetUID(), now)
-	return nil
+	r.memory.update(inst.UID(), func(known *remembered) { known.jobs = now })
+	return completed, nil
 }
 
 // completedBy returns the rendered Job whose work a live Job has done. One Job of an upgrade stands for the chart's migrations.
@@ -96,21 +96,4 @@ func completedBy(live *unstructured.Unstructured) v2alpha1.CompletedJob {
 		return v2alpha1.CompletedJob{Name: upgrade.ReplacedBy(live)}
 	}
 	return v2alpha1.CompletedJob{Name: live.GetName(), Digest: live.GetAnnotations()[apply.AnnotationJobDigest]}
-}
-
-func (m *Memory) seenJobs(owner types.UID) map[string]seenJob {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if known := m.owners[owner]; known != nil {
-		return known.jobs
-	}
-	return nil
-}
-
-func (m *Memory) setSeenJobs(owner types.UID, jobs map[string]seenJob) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if known := m.owners[owner]; known != nil {
-		known.jobs = jobs
-	}
 }

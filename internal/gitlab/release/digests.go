@@ -2,6 +2,7 @@ package release
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/hmac"
 	"crypto/rand"
@@ -13,7 +14,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/internal/object"
@@ -22,14 +23,26 @@ import (
 // digestsKey is the one key of the Secret that holds the digests.
 const digestsKey = "digests.json"
 
-// digests tell a changed password from a changed label of its Secret. They are derived from the content of Secrets, so they are
+// Digests tell a changed password from a changed label of its Secret. They are derived from the content of Secrets, so they are
 // kept in a Secret of the same namespace and nowhere else.
-type digests struct {
+type Digests struct {
 	Salt string `json:"salt"`
 	// Uses has an entry for each NAME/KEY that was seen.
 	Uses map[string]digest `json:"uses"`
-	// Keys is nil until keys that stored data depends on were seen.
-	Keys *seenKeys `json:"keys,omitempty"`
+	// Keys is nil until keys that stored data depends on were seen. Package storeddata maintains it.
+	Keys *KeyDigests `json:"keys,omitempty"`
+	// Secret holds the digests, as it was read.
+	Secret *corev1.Secret `json:"-"`
+}
+
+// KeyDigests are the digests of the keys that stored data depends on. Unlike those of the uses, they do not follow a change by themselves.
+type KeyDigests struct {
+	// By is the resource that saw them.
+	By types.UID `json:"by"`
+	// Secrets has the sorted digests of the keys in each.
+	Secrets map[string][]string `json:"secrets"`
+	// Fields names the field of each digest of a Rails key. Earlier operators stored none.
+	Fields map[string]string `json:"fields,omitempty"`
 }
 
 type digest struct {
@@ -42,19 +55,23 @@ const digestsSuffix = "-secret-digests"
 
 func digestsName(key object.ReleaseKey) string { return key.Name + "-" + key.Kind + digestsSuffix }
 
-// digestsIn reads their Secret. One that does not exist or cannot be read gives none, with a new salt.
-func digestsIn(live *corev1.Secret) digests {
-	var stored digests
-	if json.Unmarshal(live.Data[digestsKey], &stored) != nil || stored.Salt == "" {
-		return digests{Salt: rand.Text()}
+// ReadDigests returns nil if a foreign Secret has their name. A missing or unreadable Secret gives no digests and a new salt.
+func ReadDigests(ctx context.Context, c client.Reader, of object.ReleaseKey) (*Digests, error) {
+	live, err := readSecret(ctx, c, of.Namespace, digestsName(of))
+	if err != nil || isForeign(live, of) {
+		return nil, err
 	}
-	return stored
+	stored := &Digests{Secret: live}
+	if json.Unmarshal(live.Data[digestsKey], stored) != nil || stored.Salt == "" {
+		stored = &Digests{Secret: live, Salt: rand.Text()}
+	}
+	return stored, nil
 }
 
 func (u secretUse) String() string { return u.Name + "/" + u.Key }
 
 // observe returns the entry of a use after a look at its Secret. What is missing keeps its entry, since it may come back unchanged.
-func (d digests) observe(use secretUse, secret *corev1.Secret, now time.Time) (digest, bool) {
+func (d Digests) observe(use secretUse, secret *corev1.Secret, now time.Time) (digest, bool) {
 	before, known := d.Uses[use.String()]
 	mac, found := hmac.New(sha256.New, []byte(d.Salt)), false
 	for _, key := range slices.Sorted(maps.Keys(secret.Data)) {
@@ -91,58 +108,44 @@ func lastWrite(secret *corev1.Secret, after, now time.Time) time.Time {
 
 // updateDigests reads the Secrets that the pods use and stores their digests. It also returns the resource version of each,
 // empty for one that does not exist.
-func (e *Engine) updateDigests(ctx context.Context, p *Pass, uses []secretUse) (digests, map[string]string, error) {
-	key := p.Owner.Release
+func (e *Engine) updateDigests(ctx context.Context, inst Instance, uses []secretUse) (Digests, map[string]string, error) {
+	key := inst.Owner.Release
 	c, err := e.ClientFor(key.Namespace)
 	if err != nil {
-		return digests{}, nil, err
+		return Digests{}, nil, err
 	}
-	secrets, versions := map[string]*corev1.Secret{}, map[string]string{}
-	for _, use := range append([]secretUse{{Name: digestsName(key)}}, uses...) {
-		if secrets[use.Name] != nil {
-			continue
-		}
-		secret := &corev1.Secret{}
-		if err := c.Get(ctx, client.ObjectKey{Namespace: key.Namespace, Name: use.Name}, secret); client.IgnoreNotFound(err) != nil {
-			return digests{}, nil, fmt.Errorf("read Secret %s: %w", use.Name, err)
-		}
-		secrets[use.Name], versions[use.Name] = secret, secret.ResourceVersion
+	stored, err := ReadDigests(ctx, c, key)
+	if stored == nil {
+		return Digests{}, nil, cmp.Or(err, fmt.Errorf("the operator needs the name of Secret %s and did not write it: rename it", digestsName(key)))
 	}
-	live := secrets[digestsName(key)]
-	if live.ResourceVersion != "" && live.Labels[labelRecord] != key.Name {
-		return digests{}, nil, fmt.Errorf("the operator needs the name of Secret %s and did not write it: rename it", live.Name)
-	}
-	stored := digestsIn(live)
-	next := digests{Salt: stored.Salt, Uses: map[string]digest{}, Keys: stored.Keys}
+	next := *stored
+	next.Uses = map[string]digest{}
+	secrets := map[string]*corev1.Secret{}
+	versions := map[string]string{}
 	for _, use := range uses {
-		if entry, known := stored.observe(use, secrets[use.Name], p.Now); known {
+		if secrets[use.Name] == nil {
+			if secrets[use.Name], err = readSecret(ctx, c, key.Namespace, use.Name); err != nil {
+				return Digests{}, nil, err
+			}
+		}
+		versions[use.Name] = secrets[use.Name].ResourceVersion
+		if entry, known := stored.observe(use, secrets[use.Name], inst.Now); known {
 			next.Uses[use.String()] = entry
 		}
 	}
-	versions[digestsName(key)], err = e.writeDigests(ctx, c, p, live, next)
+	versions[digestsName(key)], err = e.WriteDigests(ctx, inst, next)
 	return next, versions, err
 }
 
-// writeDigests returns the resource version of their Secret.
-func (e *Engine) writeDigests(ctx context.Context, c client.Client, p *Pass, live *corev1.Secret, d digests) (string, error) {
+// WriteDigests returns the resource version of their Secret. It fails if that has changed since it was read.
+func (e *Engine) WriteDigests(ctx context.Context, inst Instance, d Digests) (string, error) {
+	if len(d.Uses) == 0 && d.Keys == nil {
+		return d.Secret.ResourceVersion, nil
+	}
 	text, err := json.Marshal(d)
 	if err != nil {
 		return "", fmt.Errorf("encode the digests of Secrets: %w", err)
 	}
-	if len(d.Uses) == 0 && d.Keys == nil || bytes.Equal(text, live.Data[digestsKey]) && metav1.IsControlledBy(live, p.Object) {
-		return live.ResourceVersion, nil
-	}
-	next := live.DeepCopy()
-	next.Namespace, next.Name, next.Data = p.Owner.Release.Namespace, digestsName(p.Owner.Release), map[string][]byte{digestsKey: text}
-	next.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(p.Owner.Object, p.Owner.GVK)}
-	metav1.SetMetaDataLabel(&next.ObjectMeta, labelRecord, p.Owner.Release.Name)
-	if live.ResourceVersion == "" {
-		err = c.Create(ctx, next, client.FieldOwner(e.Manager))
-	} else {
-		err = c.Patch(ctx, next, client.MergeFromWithOptions(live, client.MergeFromWithOptimisticLock{}), client.FieldOwner(e.Manager))
-	}
-	if err != nil {
-		return "", fmt.Errorf("write Secret %s: %w", next.Name, err)
-	}
-	return next.ResourceVersion, nil
+	stored, err := e.writeSecret(ctx, inst, d.Secret, digestsKey, text)
+	return stored.ResourceVersion, err
 }

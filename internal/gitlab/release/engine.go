@@ -1,8 +1,8 @@
 // Package release carries out the plan of a GitLabCore, Siphon or Orbit: it runs the hooks, applies and prunes objects, and checks
 // the workloads. It also adopts Helm releases, corrects drift, restarts pods after a Secret changes, and finalizes a release.
 //
-// Package decision says when hooks, drift correction and restarts are due. Each stage returns its value and an outcome, so that a
-// reconciler is a straight list of stages.
+// Package decision says when hooks, drift correction and restarts are due. A Reader only observes. Each operation of an Engine takes an
+// Instance and a request, and returns a result. Status turns the results into the status.
 package release
 
 import (
@@ -14,8 +14,6 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/tools/events"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -23,7 +21,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
-	"github.com/portcullis-operator/portcullis/internal/render/hookexec"
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
@@ -55,31 +52,6 @@ type Engine struct {
 	Now func() time.Time
 }
 
-// Hooks runs the pre-install hooks of a release as far as they go without waiting. Retry says that the last pass
-// reported them failed.
-func (e *Engine) Hooks(ctx context.Context, owner apply.Owner, hooks []render.Hook, token string, retry bool, now time.Time) outcome.Outcome {
-	c, err := e.ClientFor(owner.Release.Namespace)
-	if err != nil {
-		return outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: err}
-	}
-	run := e.run(owner, token, retry, now)
-	run.Cause = func(ctx context.Context, live *unstructured.Unstructured) string { return Cause(ctx, e.Client, live) }
-	return hookexec.Step(ctx, c, run, hooks)
-}
-
-// CleanUpHooks deletes the hooks whose policy says so. It belongs into a pass after the one that recorded them done, so
-// that a crash in between never runs them again.
-func (e *Engine) CleanUpHooks(ctx context.Context, owner apply.Owner, hooks []render.Hook, token string, now time.Time) error {
-	c, err := e.ClientFor(owner.Release.Namespace)
-	if err != nil {
-		return err
-	}
-	if err := hookexec.Cleanup(ctx, c, e.run(owner, token, false, now), hooks); err != nil {
-		return fmt.Errorf("clean up hooks: %w", err)
-	}
-	return nil
-}
-
 // ClientFor returns the client for the objects of the releases of a namespace. Resources of ours are written with Client.
 func (e *Engine) ClientFor(namespace string) (client.Client, error) {
 	if e.TenantClient == nil {
@@ -98,22 +70,6 @@ func (e *Engine) applier(owner apply.Owner) (*apply.Engine, error) {
 	return &apply.Engine{Client: c, Manager: e.Manager}, err
 }
 
-func (e *Engine) run(owner apply.Owner, token string, retry bool, now time.Time) hookexec.Run {
-	return hookexec.Run{
-		Release:   owner.Release,
-		Owner:     *metav1.NewControllerRef(owner.Object, owner.GVK),
-		AdoptHelm: owner.AdoptHelm && owner.AdoptChart == "",
-		Manager:   e.Manager,
-		Event:     "pre-install",
-		Token:     token,
-		Retry:     retry,
-		Now:       now,
-		Reasons: hookexec.Reasons{
-			Running: v2alpha1.ReasonHooksRunning, Blocked: v2alpha1.ReasonHooksBlocked, Failed: v2alpha1.ReasonHooksFailed, Unapplied: v2alpha1.ReasonApplyFailed,
-		},
-	}
-}
-
 // Kinds returns the kinds a release may own, as they are recorded before the first of its objects is applied.
 func (e *Engine) Kinds(release object.ReleaseKey, rendered render.Result) []string {
 	engine := apply.Engine{Client: e.Client, Manager: e.Manager}
@@ -124,11 +80,10 @@ func (e *Engine) Kinds(release object.ReleaseKey, rendered render.Result) []stri
 // that did. A failure that only a change of the object or the cluster can mend is retried too, since the change may
 // be one this process is not told about.
 func (e *Engine) ApplyObjects(ctx context.Context, owner apply.Owner, rendering Rendering) (apply.ChangeSet, outcome.Outcome) {
-	c, err := e.ClientFor(owner.Release.Namespace)
+	engine, err := e.applier(owner)
 	if err != nil {
 		return nil, outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: err}
 	}
-	engine := apply.Engine{Client: c, Manager: e.Manager}
 	changes := engine.Apply(ctx, owner, rendering.Objects, rendering.options())
 	failed := changes.Failed()
 	if len(failed) == 0 {

@@ -62,7 +62,7 @@ func (e *Engine) cleanUp(ctx context.Context, owner apply.Owner, o plan.Object) 
 	if err != nil {
 		return false, failure(err)
 	}
-	inventory, err := e.readInventory(ctx, owner.Release)
+	inventory, err := e.Reader().readInventory(ctx, owner.Release)
 	if err != nil {
 		return false, failure(err)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/render/hookexec"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // hookRetry is when a failed hook runs again, and hookRetryBound the most that the doubled delays come to. A hook is a
@@ -31,14 +32,14 @@ type hookFailure struct {
 
 // hookFailed tells of a failed hook and notes when it runs again. One whose time is over and that still runs is left to
 // finish, and told of once.
-func (e *Engine) hookFailed(p *Pass, token string, err error) {
+func (e *Engine) hookFailed(inst Instance, token string, err error, secrets values.Redactor) {
 	failure, known := errors.AsType[*hookexec.FailedError](err)
 	runsOn := known && failure.Running
 	if !runsOn {
-		e.Memory.hooksFailed(p.Object.GetUID(), token, err, p.Now)
+		e.Memory.hooksFailed(inst.UID(), token, err, inst.Now)
 	}
-	if !runsOn || !p.hooksFailed() {
-		e.Events.Eventf(p.Object, nil, corev1.EventTypeWarning, v2alpha1.EventHookFailed, "RunHooks", "%s", eventText(p.Secrets.Clean(err.Error())))
+	if !runsOn || !inst.hooksFailed() {
+		e.Events.Eventf(inst.Object, nil, corev1.EventTypeWarning, v2alpha1.EventHookFailed, "RunHooks", "%s", eventText(secrets.Clean(err.Error())))
 	}
 }
 
@@ -74,4 +75,14 @@ func (m *Memory) hooksDone(owner types.UID) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	delete(m.hooks, owner)
+}
+
+// backOff is a delay that doubles with each failure after the first, up to a bound.
+func backOff(first time.Duration, failures int, bound time.Duration) time.Duration {
+	for range failures - 1 {
+		if first *= 2; first >= bound {
+			return bound
+		}
+	}
+	return first
 }

@@ -2,7 +2,6 @@ package release
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -12,7 +11,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/validation"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
@@ -27,92 +25,81 @@ const (
 	maxInventory = 2000
 )
 
-func (e *Engine) readInventory(ctx context.Context, of object.ReleaseKey) (*corev1.ConfigMap, error) {
-	return e.ReadRecord(ctx, of.Namespace, of.Name+"-"+of.Kind+"-inventory")
+func (r Reader) readInventory(ctx context.Context, of object.ReleaseKey) (*corev1.ConfigMap, error) {
+	return r.ReadRecord(ctx, of.Namespace, of.Name+"-"+of.Kind+"-inventory")
 }
 
 // Inventory returns the objects on record for the release, also by the resource that this one was restored from. During an upgrade
 // they include those that were pruned.
-func (e *Engine) Inventory(ctx context.Context, p *Pass) ([]object.Ref, error) {
-	inventory, err := e.readInventory(ctx, p.Owner.Release)
-	if err != nil || inventory.Labels[labelRecord] != p.Owner.Release.Name {
+func (r Reader) Inventory(ctx context.Context, inst Instance) ([]object.Ref, error) {
+	inventory, err := r.readInventory(ctx, inst.Owner.Release)
+	if err != nil || inventory.Labels[labelRecord] != inst.Owner.Release.Name {
 		return nil, err
 	}
 	return parseInventory(inventory), nil
 }
 
-// writeInventory lists the objects that the pass is about to apply.
-func (e *Engine) writeInventory(ctx context.Context, p *Pass, objects []*unstructured.Unstructured) error {
-	live, err := e.readInventory(ctx, p.Owner.Release)
+// writeInventory lists the objects that are about to be applied. It returns the kinds of the objects that it took from a predecessor.
+func (e *Engine) writeInventory(ctx context.Context, inst Instance, req AttemptRequest) ([]string, error) {
+	live, err := e.Reader().readInventory(ctx, inst.Owner.Release)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	if err := CheckRecord(live, p.Owner.Release); err != nil {
-		return err
+	if err := CheckRecord(live, inst.Owner.Release); err != nil {
+		return nil, err
 	}
-	if p.Pick != nil {
-		objects = p.Pick(objects)
-	}
+	objects := req.Selection.pick(req.Rendering.Objects)
 	applied := slices.DeleteFunc(RefsOf(objects), func(ref object.Ref) bool { return object.IsRBAC(ref.GVK) || object.IsDefinition(ref.GVK) })
-	listed, earlier := slices.Concat(applied, p.Keep), parseInventory(live)
-	if p.Part != "" {
+	listed := slices.Concat(applied, req.Selection.Keep)
+	earlier := parseInventory(live)
+	if req.Target.Part != "" {
 		listed = append(listed, earlier...) // An upgrade prunes at its end.
 	}
 	next := live.DeepCopy()
 	next.Data = map[string]string{inventoryKey: formatInventory(listed)}
-	if metav1.IsControlledBy(live, p.Object) {
+	if metav1.IsControlledBy(live, inst.Object) {
 		if maps.Equal(live.Data, next.Data) {
-			return nil
+			return nil, nil
 		}
-		return e.WriteRecord(ctx, p.Owner.Release, live, next)
+		return nil, e.WriteRecord(ctx, inst.Owner.Release, live, next)
 	}
-	return e.takeInventory(ctx, p, live, next, slices.DeleteFunc(earlier, func(old object.Ref) bool {
+	return e.takeInventory(ctx, inst, live, next, slices.DeleteFunc(earlier, func(old object.Ref) bool {
 		return slices.ContainsFunc(applied, func(ref object.Ref) bool { return ref.GVK == old.GVK && ref.Name == old.Name })
 	}))
 }
 
 // takeInventory makes the resource the owner of the inventory, and of what a predecessor left that this pass does not apply.
-func (e *Engine) takeInventory(ctx context.Context, p *Pass, live, next *corev1.ConfigMap, left []object.Ref) error {
-	engine, err := e.applier(p.Owner)
+func (e *Engine) takeInventory(ctx context.Context, inst Instance, live, next *corev1.ConfigMap, left []object.Ref) (kinds []string, err error) {
+	engine, err := e.applier(inst.Owner)
 	if err != nil {
-		return err
+		return kinds, err
 	}
-	if err := e.checkAlive(ctx, p.Owner); err != nil {
-		return err
+	if err := e.checkAlive(ctx, inst.Owner); err != nil {
+		return kinds, err
 	}
 	for _, ref := range left {
-		switch err := engine.Claim(ctx, p.Owner, ref); {
+		switch err := engine.Claim(ctx, inst.Owner, ref); {
 		case err == nil:
-			p.NewStatus.RenderedKinds = union(p.NewStatus.RenderedKinds, []string{object.KindKey(ref.GVK)})
+			kinds = append(kinds, object.KindKey(ref.GVK))
 		case !apierrors.IsForbidden(err): // What we may not read, we never applied.
-			return err
+			return kinds, err
 		}
 	}
-	next.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(p.Object, p.Owner.GVK)}
-	if err := e.WriteRecord(ctx, p.Owner.Release, live, next); err != nil {
-		return err
+	next.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(inst.Object, inst.Owner.GVK)}
+	if err := e.WriteRecord(ctx, inst.Owner.Release, live, next); err != nil {
+		return kinds, err
 	}
 	// A deletion that began meanwhile may have been through with orphaning before the reference was there.
-	return e.checkAlive(ctx, p.Owner)
+	return kinds, e.checkAlive(ctx, inst.Owner)
 }
 
 // checkAlive returns ErrGone unless the API server has the owner and it is not being deleted.
 func (e *Engine) checkAlive(ctx context.Context, owner apply.Owner) error {
-	live, err := e.metadataOf(ctx, object.Ref{GVK: owner.GVK, Namespace: owner.Release.Namespace, Name: owner.Object.GetName()})
+	live, err := e.Reader().metadataOf(ctx, object.Ref{GVK: owner.GVK, Namespace: owner.Release.Namespace, Name: owner.Object.GetName()})
 	if err == nil && (live.UID != owner.Object.GetUID() || live.DeletionTimestamp != nil) {
 		return ErrGone
 	}
 	return err
-}
-
-// metadataOf reads the metadata of an object live. It is empty where the object does not exist.
-func (e *Engine) metadataOf(ctx context.Context, ref object.Ref) (*metav1.PartialObjectMetadata, error) {
-	live := &metav1.PartialObjectMetadata{}
-	live.SetGroupVersionKind(ref.GVK)
-	if err := e.Client.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, live); client.IgnoreNotFound(err) != nil {
-		return nil, fmt.Errorf("read %s: %w", ref, err)
-	}
-	return live, nil
 }
 
 // RefsOf returns the identities of objects.

@@ -1,10 +1,13 @@
 package release
 
 import (
+	"bytes"
 	"context"
+	"fmt"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -13,33 +16,51 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
-// JudgeJob judges a live Job by its main container, and stops the sidecars of one that has succeeded.
-func (e *Engine) JudgeJob(ctx context.Context, job *unstructured.Unstructured) readiness.JobResult {
+// JudgeJob judges a live Job by its main container. The caller passes the result's Stop to PatchJobs, which ends the sidecars.
+func (r Reader) JudgeJob(ctx context.Context, job *unstructured.Unstructured) readiness.JobResult {
 	if state, _ := readiness.CheckJob(job); state == readiness.Complete {
 		return readiness.JobResult{State: state}
 	}
-	result := readiness.JudgeJob(job, e.Pods(ctx, job))
-	e.PatchJob(ctx, job, result.Stop)
-	return result
+	return readiness.JudgeJob(job, r.Pods(ctx, job))
 }
 
-// PatchJob sends a JSON merge patch, if there is one. A failure is only logged, since the next pass finds the same to do.
-func (e *Engine) PatchJob(ctx context.Context, job *unstructured.Unstructured, patch []byte) {
-	if patch == nil {
-		return
+// JobPatch is a JSON merge patch that an observation has found necessary. A nil Patch stands for none.
+type JobPatch struct {
+	Job   *unstructured.Unstructured
+	Patch []byte
+}
+
+// PatchJobs sends each patch once. A failure is only logged, since the next reconcile finds the same patch.
+func (e *Engine) PatchJobs(ctx context.Context, patches []JobPatch) {
+	for i, p := range patches {
+		if p.Patch == nil || slices.ContainsFunc(patches[:i], func(sent JobPatch) bool { return sent.Job == p.Job && bytes.Equal(sent.Patch, p.Patch) }) {
+			continue
+		}
+		c, err := e.ClientFor(p.Job.GetNamespace())
+		if err == nil {
+			err = c.Patch(ctx, p.Job.DeepCopy(), client.RawPatch(types.MergePatchType, p.Patch), client.FieldOwner(e.Manager))
+		}
+		if client.IgnoreNotFound(err) != nil {
+			logf.FromContext(ctx).Error(err, "cannot patch a Job, retrying later", "job", p.Job.GetName())
+		}
 	}
+}
+
+// DeleteJob deletes a live Job with its pods, unless another Job has taken its name.
+func (e *Engine) DeleteJob(ctx context.Context, job *unstructured.Unstructured) error {
 	c, err := e.ClientFor(job.GetNamespace())
 	if err == nil {
-		err = c.Patch(ctx, job, client.RawPatch(types.MergePatchType, patch), client.FieldOwner(e.Manager))
+		err = client.IgnoreNotFound(c.Delete(ctx, job.DeepCopy(), client.PropagationPolicy(metav1.DeletePropagationBackground), client.Preconditions{UID: new(job.GetUID())}))
 	}
-	if client.IgnoreNotFound(err) != nil {
-		logf.FromContext(ctx).Error(err, "cannot patch a Job, retrying later", "job", job.GetName())
+	if err != nil {
+		return fmt.Errorf("delete Job %s: %w", job.GetName(), err)
 	}
+	return nil
 }
 
 // Pods returns the pods of a live workload, none where they cannot be read.
-func (e *Engine) Pods(ctx context.Context, workload *unstructured.Unstructured) []corev1.Pod {
-	pods, _ := podsOf(ctx, e.Client, workload)
+func (r Reader) Pods(ctx context.Context, workload *unstructured.Unstructured) []corev1.Pod {
+	pods, _ := podsOf(ctx, r.Live, workload)
 	return pods
 }
 
@@ -56,12 +77,12 @@ type JobActivity struct {
 }
 
 // JobActivity tells whether a Job can be deleted without interrupting its work.
-func (e *Engine) JobActivity(ctx context.Context, job *unstructured.Unstructured) JobActivity {
-	pods, known := podsOf(ctx, e.Client, job)
+func (r Reader) JobActivity(ctx context.Context, job *unstructured.Unstructured) JobActivity {
+	pods, known := podsOf(ctx, r.Live, job)
 	if !known {
 		return JobActivity{Working: true}
 	}
-	out := JobActivity{Cause: Cause(ctx, e.Client, job)}
+	out := JobActivity{Cause: Cause(ctx, r.Live, job)}
 	working, started := readiness.Activity(job, pods)
 	out.Working, out.NeverStarted = working, !started && (len(pods) > 0 || out.Cause != "")
 	out.Unscheduled = slices.ContainsFunc(pods, func(pod corev1.Pod) bool {

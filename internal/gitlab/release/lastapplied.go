@@ -16,9 +16,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
@@ -41,34 +41,44 @@ func lastAppliedDigest(secret *corev1.Secret) string {
 	return hex.EncodeToString(mac.Sum(nil))
 }
 
-func (e *Engine) readLastApplied(ctx context.Context, of object.ReleaseKey) (client.Client, *corev1.Secret, error) {
-	c, err := e.ClientFor(of.Namespace)
+// keepsLastApplied is true for a GitLabCore, whose drift is corrected from that copy while a change waits.
+func (inst Instance) keepsLastApplied() bool {
+	return inst.Owner.Release.Kind == plan.ReleaseKindGitLabCore
+}
+
+// confirmedDigest is the digest of the copy in the status, empty for none.
+func (inst Instance) confirmedDigest() string {
+	if core, isCore := inst.Object.(*v2alpha1.GitLabCore); isCore {
+		return core.Status.LastAppliedDigest
+	}
+	return ""
+}
+
+func (r Reader) readLastApplied(ctx context.Context, of object.ReleaseKey) (*corev1.Secret, error) {
+	c, err := r.tenant(of.Namespace)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	live := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: of.Namespace, Name: of.Name + "-last-applied"}}
-	if err := c.Get(ctx, client.ObjectKeyFromObject(live), live); client.IgnoreNotFound(err) != nil {
-		return nil, nil, fmt.Errorf("read Secret %s: %w", live.Name, err)
-	}
-	return c, live, nil
+	return readSecret(ctx, c, of.Namespace, of.Name+"-last-applied")
 }
 
 // saveLastApplied stores the objects before the first of them is applied, so that a repair never goes back behind a change that
 // has begun. A failure stops nothing, and leaves no copy to repair from.
-func (e *Engine) saveLastApplied(ctx context.Context, p *Pass, rendering Rendering) {
-	if p.LastApplied == nil {
-		return
+func (e *Engine) saveLastApplied(ctx context.Context, inst Instance, rendering Rendering, content lastApplied) (digest string) {
+	if !inst.keepsLastApplied() {
+		return ""
 	}
-	objects := slices.DeleteFunc(slices.Clone(rendering.Objects), func(o *unstructured.Unstructured) bool {
+	content.Objects = slices.DeleteFunc(slices.Clone(rendering.Objects), func(o *unstructured.Unstructured) bool {
 		return o.GetKind() == "Secret" && slices.ContainsFunc(rendering.Guarded, func(g object.Ref) bool { return g.Name == o.GetName() })
 	})
-	var err error
-	if *p.LastApplied, err = e.writeLastApplied(ctx, p, lastApplied{Version: p.Version, Objects: objects, Checked: p.Checked}); err != nil {
+	digest, err := e.writeLastApplied(ctx, inst, content)
+	if err != nil {
 		logf.FromContext(ctx).Error(err, "cannot correct drift on the running version while a change waits")
 	}
+	return digest
 }
 
-func (e *Engine) writeLastApplied(ctx context.Context, p *Pass, content lastApplied) (digest string, err error) {
+func (e *Engine) writeLastApplied(ctx context.Context, inst Instance, content lastApplied) (digest string, err error) {
 	var packed bytes.Buffer
 	zip := gzip.NewWriter(&packed)
 	if err = json.NewEncoder(zip).Encode(content); err == nil {
@@ -77,47 +87,37 @@ func (e *Engine) writeLastApplied(ctx context.Context, p *Pass, content lastAppl
 	if err != nil {
 		return "", fmt.Errorf("encode the applied objects: %w", err)
 	}
-	c, live, err := e.readLastApplied(ctx, p.Owner.Release)
-	switch {
-	case err != nil:
-		return "", err
-	case live.ResourceVersion != "" && live.Labels[labelRecord] != p.Owner.Release.Name:
-		return "", fmt.Errorf("the operator needs the name of Secret %s and did not write it: rename it", live.Name)
-	case bytes.Equal(live.Data[lastAppliedKey], packed.Bytes()) && metav1.IsControlledBy(live, p.Object):
-		return lastAppliedDigest(live), nil
-	}
-	next := live.DeepCopy()
-	next.Data = map[string][]byte{lastAppliedKey: packed.Bytes()}
-	next.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(p.Object, p.Owner.GVK)}
-	metav1.SetMetaDataLabel(&next.ObjectMeta, labelRecord, p.Owner.Release.Name)
-	if live.ResourceVersion == "" {
-		err = c.Create(ctx, next, client.FieldOwner(e.Manager))
-	} else {
-		err = c.Patch(ctx, next, client.MergeFromWithOptions(live, client.MergeFromWithOptimisticLock{}), client.FieldOwner(e.Manager))
-	}
+	live, err := e.Reader().readLastApplied(ctx, inst.Owner.Release)
 	if err != nil {
-		return "", fmt.Errorf("write Secret %s: %w", next.Name, err)
+		return "", err
 	}
-	return lastAppliedDigest(next), nil
+	if isForeign(live, inst.Owner.Release) {
+		return "", fmt.Errorf("the operator needs the name of Secret %s and did not write it: rename it", live.Name)
+	}
+	stored, err := e.writeSecret(ctx, inst, live, lastAppliedKey, packed.Bytes())
+	if err != nil {
+		return "", err
+	}
+	return lastAppliedDigest(stored), nil
 }
 
 // LastApplied returns the objects that were applied last. There are none where the stored copy is gone, was changed, or is of
 // another version than the one that ran.
-func (e *Engine) LastApplied(ctx context.Context, p *Pass) ([]*unstructured.Unstructured, error) {
-	content, err := e.decodeLastApplied(ctx, p)
+func (r Reader) LastApplied(ctx context.Context, inst Instance) ([]*unstructured.Unstructured, error) {
+	content, err := r.decodeLastApplied(ctx, inst)
 	return content.Objects, err
 }
 
-func (e *Engine) decodeLastApplied(ctx context.Context, p *Pass) (lastApplied, error) {
-	if p.LastApplied == nil || *p.LastApplied == "" {
+func (r Reader) decodeLastApplied(ctx context.Context, inst Instance) (lastApplied, error) {
+	if inst.confirmedDigest() == "" {
 		return lastApplied{}, nil
 	}
-	_, live, err := e.readLastApplied(ctx, p.Owner.Release)
-	if err != nil || lastAppliedDigest(live) != *p.LastApplied {
+	live, err := r.readLastApplied(ctx, inst.Owner.Release)
+	if err != nil || lastAppliedDigest(live) != inst.confirmedDigest() {
 		return lastApplied{}, err
 	}
 	var content lastApplied
-	if err := unpack(live, math.MaxInt64, &content); err != nil || content.Version != p.OldStatus.RanVersion() {
+	if err := unpack(live, math.MaxInt64, &content); err != nil || content.Version != inst.OldStatus.RanVersion() {
 		return lastApplied{}, err
 	}
 	return content, nil
@@ -128,9 +128,9 @@ const maxUnconfirmed = 16 << 20
 
 // unconfirmedCheck returns the check in a copy whose digest the status does not have, or nil. The status is written after the copy and
 // read from a cache, so it is often a pass behind. Such a copy is never applied, and its check can only hold a change.
-func (e *Engine) unconfirmedCheck(ctx context.Context, p *Pass) (*plan.Checked, error) {
-	_, live, err := e.readLastApplied(ctx, p.Owner.Release)
-	if err != nil || !metav1.IsControlledBy(live, p.Object) {
+func (r Reader) unconfirmedCheck(ctx context.Context, inst Instance) (*plan.Checked, error) {
+	live, err := r.readLastApplied(ctx, inst.Owner.Release)
+	if err != nil || !metav1.IsControlledBy(live, inst.Object) {
 		return nil, err
 	}
 	// One that cannot be read counts as lost. Its objects are not decoded, since they take many times their size.
@@ -138,7 +138,7 @@ func (e *Engine) unconfirmedCheck(ctx context.Context, p *Pass) (*plan.Checked, 
 		Version string        `json:"version"`
 		Checked *plan.Checked `json:"checked"`
 	}
-	if unpack(live, maxUnconfirmed, &content) != nil || content.Version != p.OldStatus.RanVersion() {
+	if unpack(live, maxUnconfirmed, &content) != nil || content.Version != inst.OldStatus.RanVersion() {
 		content.Checked = nil
 	}
 	return content.Checked, nil

@@ -53,10 +53,10 @@ func TestWhatTheReleaseBbbcee83LastAppliedOpensWhole(t *testing.T) {
 		t.Fatalf("the recording has %d objects: %v", len(written.Objects), err)
 	}
 
-	p := &Pass{OldStatus: recorded.Status.ReleaseStatus, LastApplied: &recorded.Status.LastAppliedDigest}
-	p.Owner.Release = object.ReleaseKey{Namespace: recorded.Secret.Namespace, Name: "gitlab", Kind: "gitlabcore"}
+	inst := Instance{Object: &v2alpha1.GitLabCore{Status: recorded.Status}, OldStatus: recorded.Status.ReleaseStatus}
+	inst.Owner.Release = object.ReleaseKey{Namespace: recorded.Secret.Namespace, Name: "gitlab", Kind: "gitlabcore"}
 	engine := &Engine{Client: oneSecret{secret: &recorded.Secret}}
-	objects, err := engine.LastApplied(t.Context(), p)
+	objects, err := engine.Reader().LastApplied(t.Context(), inst)
 	if err == nil {
 		text, err = json.Marshal(objects)
 	}

@@ -18,7 +18,7 @@ const maxNamed = 8
 
 // logChanges says in the log what an apply changed, also one that failed half-way, and tells in an event what it put right
 // although nobody asked for anything new.
-func (e *Engine) logChanges(ctx context.Context, p *Pass, changes, drifted apply.ChangeSet) {
+func (e *Engine) logChanges(ctx context.Context, inst Instance, version string, changes, drifted apply.ChangeSet) {
 	created, configured := changes.Of(apply.Created), changes.Of(apply.Configured)
 	log := logf.FromContext(ctx)
 	for _, c := range changes {
@@ -27,10 +27,10 @@ func (e *Engine) logChanges(ctx context.Context, p *Pass, changes, drifted apply
 	if len(created)+len(configured) == 0 {
 		return
 	}
-	log.Info("applied the release", "version", p.Version, "generation", p.Object.GetGeneration(), "created", refs(created),
+	log.Info("applied the release", "version", version, "generation", inst.Object.GetGeneration(), "created", refs(created),
 		"configured", refs(configured), "unchanged", len(changes.Of(apply.Unchanged)), "failed", len(changes.Failed()), "excluded", excluded(changes))
 	if len(drifted) > 0 {
-		e.Events.Eventf(p.Object, nil, corev1.EventTypeNormal, v2alpha1.EventDriftCorrected, "Apply", "%s",
+		e.Events.Eventf(inst.Object, nil, corev1.EventTypeNormal, v2alpha1.EventDriftCorrected, "Apply", "%s",
 			eventText(corrected(drifted.Of(apply.Created), drifted.Of(apply.Configured))))
 	}
 }
@@ -75,14 +75,14 @@ func edited(changes []apply.Change) []string {
 }
 
 // logPruned says in the log and in an event what was deleted, so that nothing goes silently.
-func (e *Engine) logPruned(ctx context.Context, p *Pass, changes apply.ChangeSet) {
+func (e *Engine) logPruned(ctx context.Context, inst Instance, version string, changes apply.ChangeSet) {
 	deleted := changes.Of(apply.Deleted)
 	if len(deleted) == 0 {
 		return
 	}
 	logf.FromContext(ctx).Info("deleted objects the release no longer renders",
-		"version", p.Version, "generation", p.Object.GetGeneration(), "deleted", refs(deleted))
-	e.Events.Eventf(p.Object, nil, corev1.EventTypeNormal, v2alpha1.EventPruned, "Prune",
+		"version", version, "generation", inst.Object.GetGeneration(), "deleted", refs(deleted))
+	e.Events.Eventf(inst.Object, nil, corev1.EventTypeNormal, v2alpha1.EventPruned, "Prune",
 		"deleted objects the release no longer renders: %s", named(deleted))
 }
 

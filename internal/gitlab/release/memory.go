@@ -172,10 +172,8 @@ func (r *remembered) isContested(ref object.Ref, now time.Time) bool {
 // Contested reports which objects a pass leaves to another writer: those that were repaired again and again with the same
 // inputs, until the pause has passed. Other inputs are applied whole.
 func (m *Memory) Contested(owner types.UID, digest string, now time.Time) []object.Ref {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	known := m.owners[owner]
-	if known == nil || known.digest != digest {
+	known := m.recall(owner)
+	if known.digest != digest {
 		return nil
 	}
 	var out []object.Ref
@@ -190,10 +188,8 @@ func (m *Memory) Contested(owner types.UID, digest string, now time.Time) []obje
 // Drifted returns what a pass had to make or change although its inputs are those of the last one: what somebody else
 // deleted or changed.
 func (m *Memory) Drifted(owner types.UID, digest string, changes apply.ChangeSet) apply.ChangeSet {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	known := m.owners[owner]
-	if known == nil || known.digest != digest {
+	known := m.recall(owner)
+	if known.digest != digest {
 		return nil
 	}
 	var out apply.ChangeSet
@@ -218,10 +214,21 @@ func (m *Memory) Forget(owner types.UID) {
 
 // ForceFullPass makes the next pass of a resource a full one. What was applied is still known for ours.
 func (m *Memory) ForceFullPass(owner types.UID) {
+	m.update(owner, func(known *remembered) { known.settled, known.failed = false, nil })
+}
+
+// recall returns a copy of the last full reconcile of a resource, zero for none. Its maps are replaced and never changed.
+func (m *Memory) recall(owner types.UID) (out remembered) {
+	m.update(owner, func(known *remembered) { out = *known })
+	return out
+}
+
+// update changes the last full reconcile of a resource, if there was one.
+func (m *Memory) update(owner types.UID, change func(*remembered)) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if known := m.owners[owner]; known != nil {
-		known.settled, known.failed = false, nil
+		change(known)
 	}
 }
 
@@ -229,7 +236,7 @@ func (m *Memory) ForceFullPass(owner types.UID) {
 type Rest struct {
 	// Workloads are those to judge.
 	Workloads []object.Ref
-	// Excluded names what the release may not apply; see Pass.
+	// Excluded names what the release may not apply, each with the reason.
 	Excluded []string
 	// Failed is how the last full pass ended, when it failed so short a while ago that another would end alike.
 	Failed outcome.Outcome
@@ -241,14 +248,11 @@ type Rest struct {
 // object is as it left it, and it is recent; one that failed, more recent than the back-off of its failures. Reading
 // comes from the metadata cache and costs the API server nothing.
 func (m *Memory) Unchanged(ctx context.Context, metadata client.Reader, owner types.UID, digest string, now time.Time) (Rest, bool) {
-	m.mu.Lock()
-	known := m.owners[owner]
-	if metadata == nil || known == nil || known.digest != digest || now.Sub(known.at) >= known.lasts() {
-		m.mu.Unlock()
+	known := m.recall(owner)
+	if metadata == nil || known.digest != digest || now.Sub(known.at) >= known.lasts() {
 		return Rest{}, false
 	}
 	rest := Rest{Workloads: known.workloads, Excluded: known.excluded, Failed: known.failed, PendingPrune: known.pendingPrune}
-	m.mu.Unlock()
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
 	for ref, left := range known.prints {
@@ -276,16 +280,6 @@ func (r *remembered) lasts() time.Duration {
 		return backOff(reconciler.FirstRetry, r.failures, reconciler.Interval)
 	}
 	return 0
-}
-
-// backOff is a delay that doubles with each failure after the first, up to a bound.
-func backOff(first time.Duration, failures int, bound time.Duration) time.Duration {
-	for range failures - 1 {
-		if first *= 2; first >= bound {
-			return bound
-		}
-	}
-	return first
 }
 
 // IsOwnWrite reports whether an object is just as we left it, so that an event about it is the echo of our own write.

@@ -243,7 +243,7 @@ func TestWorkloadsThatRestAreNotReadAgain(t *testing.T) {
 	refs := []object.Ref{object.RefOf(web)}
 	engine.Memory.Remember("owner", applied("a", now, change(web, apply.Created)))
 	for range 3 {
-		if rollout := engine.CheckWorkloads(t.Context(), "owner", refs); rollout.Available != (outcome.Continue{}) || rollout.Down {
+		if rollout := engine.Reader().CheckWorkloads(t.Context(), "owner", refs); rollout.Available != (outcome.Continue{}) || rollout.Down {
 			t.Fatalf("judged %v", rollout)
 		}
 	}
@@ -251,7 +251,7 @@ func TestWorkloadsThatRestAreNotReadAgain(t *testing.T) {
 		t.Errorf("the workload was read %d times, want once", live.reads)
 	}
 	web.SetResourceVersion("8")
-	engine.CheckWorkloads(t.Context(), "owner", refs)
+	engine.Reader().CheckWorkloads(t.Context(), "owner", refs)
 	if live.reads != 2 {
 		t.Errorf("the workload moved and was read %d times, want twice", live.reads)
 	}

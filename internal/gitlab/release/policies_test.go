@@ -41,18 +41,18 @@ func TestWhatAPolicyStopsOfAReleaseThatRan(t *testing.T) {
 		"and what never ran has a record once it keeps them all": {plan: breaking("1"), never: true, want: on("1", nil, nil)},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p := &Pass{OldStatus: v2alpha1.ReleaseStatus{Version: "10.4.1", Policies: c.before}}
+			p := Instance{OldStatus: v2alpha1.ReleaseStatus{Version: "10.4.1", Policies: c.before}}
 			if c.never {
 				p.OldStatus.Version = ""
 			}
+			part := ""
 			if c.hop {
-				p.Part = "Step"
+				part = "Step"
 			}
-			p.NewStatus = p.OldStatus
-			if stops := len(p.NotePolicies(c.plan)) > 0; stops != c.stops {
+			if stops := len(p.CheckPolicies(c.plan, part)) > 0; stops != c.stops {
 				t.Errorf("it stops the release: %v", stops)
 			}
-			if diff := cmp.Diff(c.want, p.NewStatus.Policies); diff != "" {
+			if diff := cmp.Diff(c.want, p.policiesAfter(c.plan, part)); diff != "" {
 				t.Errorf("on record (-want +got):\n%s", diff)
 			}
 		})
@@ -63,8 +63,8 @@ func TestWhatAPolicyStopsOfAReleaseThatRan(t *testing.T) {
 func TestAnotherPolicyExcusesNoRuleOfThisOne(t *testing.T) {
 	one := &policy.Policy{Name: "a", Identity: "1"}
 	both := []*policy.Policy{one, {Name: "b", Identity: "1"}}
-	p := &Pass{OldStatus: v2alpha1.ReleaseStatus{Version: "10.4.1", Policies: &v2alpha1.PolicyStatus{Evaluated: []string{"a@1"}}}}
-	if len(p.CheckPolicies(plan.Plan{Inputs: plan.Inputs{Policies: policy.Set{Policies: both}}, BrokenRules: []string{"a/1"}})) == 0 {
+	p := Instance{OldStatus: v2alpha1.ReleaseStatus{Version: "10.4.1", Policies: &v2alpha1.PolicyStatus{Evaluated: []string{"a@1"}}}}
+	if len(p.CheckPolicies(plan.Plan{Inputs: plan.Inputs{Policies: policy.Set{Policies: both}}, BrokenRules: []string{"a/1"}}, "")) == 0 {
 		t.Error("a rule that is broken now is taken for one that came later")
 	}
 }
@@ -91,10 +91,10 @@ func TestTheReconcilerComparesOffenders(t *testing.T) {
 		if step.offenders[0] != plan.OffendersUnknown {
 			pl.BrokenRules = []string{"a/1"}
 		}
-		p := &Pass{OldStatus: status, NewStatus: status, Part: step.part}
-		if stops := len(p.NotePolicies(pl)) > 0; stops != step.stops {
+		p := Instance{OldStatus: status}
+		if stops := len(p.CheckPolicies(pl, step.part)) > 0; stops != step.stops {
 			t.Errorf("%s: stops = %v", step.name, stops)
 		}
-		status = p.NewStatus
+		status.Policies = p.policiesAfter(pl, step.part)
 	}
 }

@@ -7,12 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/types"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/object"
-	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
@@ -24,18 +22,31 @@ type Wanted struct {
 	kinds   []string
 }
 
-// leftovers describe a prune that did not get through.
-type leftovers struct {
+// PruneRequest says which objects of a release stay.
+type PruneRequest struct {
+	Target Target
+	Keep   []object.Ref
+	// Checkpoint adds the kinds that this reconcile has recorded.
+	Checkpoint Checkpoint
+}
+
+// pruneResult is zero if nothing was pruned.
+type pruneResult struct {
+	ran bool
+	// kinds are those that the release may still own.
+	kinds []string
 	// undeleted has a sentence for the objects that are known to remain, and unlisted names the kinds that could not be searched.
 	undeleted, unlisted []string
 }
 
+func (p pruneResult) complete() bool { return len(p.undeleted) == 0 && len(p.unlisted) == 0 }
+
 // wantedAfter returns the objects and kinds that an applied release consists of.
-func (e *Engine) wantedAfter(p *Pass, rendered render.Result, changes apply.ChangeSet) Wanted {
-	wanted := Wanted{objects: slices.Concat(changes.Refs(), p.Keep, p.Retain), kinds: e.Kinds(p.Owner.Release, rendered)}
-	for _, h := range rendered.Hooks {
+func (e *Engine) wantedAfter(inst Instance, req ApplyRequest, changes apply.ChangeSet) Wanted {
+	wanted := Wanted{objects: slices.Concat(changes.Refs(), req.Selection.Keep, req.Selection.Retain), kinds: e.Kinds(inst.Owner.Release, req.Rendering.Result)}
+	for _, h := range req.Rendering.Hooks {
 		ref := object.RefOf(h.Object)
-		ref.Namespace = cmp.Or(ref.Namespace, p.Object.GetNamespace())
+		ref.Namespace = cmp.Or(ref.Namespace, inst.Object.GetNamespace())
 		wanted.objects = append(wanted.objects, ref)
 	}
 	for _, c := range changes {
@@ -46,34 +57,33 @@ func (e *Engine) wantedAfter(p *Pass, rendered render.Result, changes apply.Chan
 	return wanted
 }
 
-// prune deletes the objects that the release no longer renders, and reports whether it got through. The condition Ready names the rest.
-func (e *Engine) prune(ctx context.Context, p *Pass, wanted Wanted) bool {
-	result, postponed := e.pruneKinds(ctx, p, slices.Concat(wanted.objects, p.Retain), p.NewStatus.RenderedKinds)
+// prune deletes the objects that the release no longer renders. The condition Ready names those that remain.
+func (e *Engine) prune(ctx context.Context, inst Instance, req PruneRequest, wantedKinds []string) pruneResult {
+	result, postponed := e.pruneKinds(ctx, inst, req, req.Checkpoint.Over(inst.OldStatus).RenderedKinds)
 	if err := Failures(result.Changes); err != nil {
 		logf.FromContext(ctx).Error(err, "prune incomplete, retrying later")
 	}
-	p.leftovers = leftovers{}
+	out := pruneResult{ran: true, kinds: union(wantedKinds, result.Remaining)}
 	if postponed != "" {
-		p.leftovers.undeleted = []string{postponed}
+		out.undeleted = []string{postponed}
 	}
 	for _, c := range result.Changes.Failed() {
 		if c.Ref.Name == "" {
-			p.leftovers.unlisted = append(p.leftovers.unlisted, cmp.Or(c.Ref.GVK.Kind, "any kind"))
+			out.unlisted = append(out.unlisted, cmp.Or(c.Ref.GVK.Kind, "any kind"))
 		} else {
-			p.leftovers.undeleted = append(p.leftovers.undeleted, c.Err.Error())
+			out.undeleted = append(out.undeleted, c.Err.Error())
 		}
 	}
-	p.NewStatus.RenderedKinds = union(wanted.kinds, result.Remaining)
-	return len(p.leftovers.undeleted) == 0 && len(p.leftovers.unlisted) == 0
+	return out
 }
 
-// PruneWorkloads deletes the workloads of a release that are not in keep. An upgrade does not leave them to its final prune,
+// PruneWorkloads deletes the workloads of a release that are not kept. An upgrade does not leave them to its final prune,
 // since they would run old code on a migrated database.
-func (e *Engine) PruneWorkloads(ctx context.Context, p *Pass, keep []object.Ref) outcome.Outcome {
-	kinds := slices.DeleteFunc(slices.Clone(p.NewStatus.RenderedKinds), func(kind string) bool {
+func (e *Engine) PruneWorkloads(ctx context.Context, inst Instance, req PruneRequest) outcome.Outcome {
+	kinds := slices.DeleteFunc(slices.Clone(req.Checkpoint.Over(inst.OldStatus).RenderedKinds), func(kind string) bool {
 		return !strings.HasPrefix(kind, "apps/") && !strings.HasSuffix(kind, "/CronJob")
 	})
-	result, postponed := e.pruneKinds(ctx, p, keep, kinds)
+	result, postponed := e.pruneKinds(ctx, inst, req, kinds)
 	if postponed != "" {
 		return outcome.Wait{Reason: v2alpha1.ReasonUpgrading, After: reconciler.Interval, Message: postponed}
 	}
@@ -84,30 +94,21 @@ func (e *Engine) PruneWorkloads(ctx context.Context, p *Pass, keep []object.Ref)
 }
 
 // pruneKinds deletes nothing by a render that may lack objects. Postponed then names the objects that it would have deleted.
-func (e *Engine) pruneKinds(ctx context.Context, p *Pass, keep []object.Ref, kinds []string) (result apply.PruneResult, postponed string) {
-	engine, err := e.applier(p.Owner)
+func (e *Engine) pruneKinds(ctx context.Context, inst Instance, req PruneRequest, kinds []string) (result apply.PruneResult, postponed string) {
+	engine, err := e.applier(inst.Owner)
 	if err != nil {
 		return apply.PruneResult{Changes: failure(err), Remaining: kinds}, ""
 	}
-	if !p.inputs.RenderMayLackObjects() {
-		result = engine.Prune(ctx, p.Owner, keep, kinds)
-		e.logPruned(ctx, p, result.Changes)
+	if !req.Target.Inputs.RenderMayLackObjects() {
+		result = engine.Prune(ctx, inst.Owner, req.Keep, kinds)
+		e.logPruned(ctx, inst, req.Target.Version(), result.Changes)
 		return result, ""
 	}
-	result = engine.DryPrune(ctx, p.Owner, keep, kinds)
+	result = engine.DryPrune(ctx, inst.Owner, req.Keep, kinds)
 	result.Remaining = kinds
 	if left := result.Changes.Of(apply.Deleted); len(left) > 0 {
-		api := cmp.Or(strings.Join(p.inputs.Capabilities.Unanswered, ", "), "a part of the cluster's API")
+		api := cmp.Or(strings.Join(req.Target.Inputs.Capabilities.Unanswered, ", "), "a part of the cluster's API")
 		postponed = fmt.Sprintf("nothing is pruned while %s does not answer; fix that API, or delete %s", api, named(left))
 	}
 	return result, postponed
-}
-
-// pruned notes that the prune of the last full reconcile has got through.
-func (m *Memory) pruned(owner types.UID) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if known := m.owners[owner]; known != nil {
-		known.pendingPrune = nil
-	}
 }

@@ -8,7 +8,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
@@ -21,156 +20,142 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Repair is for a reconcile that applies nothing because a change waits or is refused. It puts back what was applied last and prunes
-// nothing.
-func (e *Engine) Repair(ctx context.Context, p *Pass) {
-	e.repair(ctx, p, func(*unstructured.Unstructured) bool { return false })
+// DriftRequest asks to look after the running version in a reconcile that applies no change.
+type DriftRequest struct {
+	Upkeep decision.Upkeep
+	// Stopped is the reason why no change is applied.
+	Stopped outcome.Outcome
+	// Pending are the objects of a change that waits for its hooks. They are nil before the change is rendered.
+	Pending []*unstructured.Unstructured
+	// AtRisk reports whether an object uses a deleted or lost claim. Such an object is left alone.
+	AtRisk func(*unstructured.Unstructured) bool
 }
 
-// KeepApplied stands in for Apply while the chart of an unchanged release cannot be had. It corrects drift from the stored copy and checks
-// the workloads. It reports false if it could not apply that copy whole.
-func (e *Engine) KeepApplied(ctx context.Context, p *Pass) (outcome.Outcome, bool) {
-	e.Repair(ctx, p)
-	workloads, whole := e.Memory.settledAt(p.Object.GetUID(), repairDigest(p))
-	if !whole || p.unrepaired != nil {
-		return nil, false
+// leavesOut reports whether an object of the last apply must not be applied again.
+func (req DriftRequest) leavesOut(ctx context.Context, old *unstructured.Unstructured) bool {
+	switch {
+	case req.AtRisk != nil && req.AtRisk(old):
+		return true
+	case req.Upkeep == decision.RepairWithoutPods:
+		_, hasPods := references.PodOf(old)
+		return hasPods
+	case req.Upkeep != decision.RepairUpdatable:
+		return false
+	case req.Pending == nil:
+		return old.GetKind() == "StatefulSet" // A person deletes it to enlarge its volumes.
 	}
-	return e.checkWorkloads(ctx, p, workloads), true
+	at := slices.IndexFunc(req.Pending, func(o *unstructured.Unstructured) bool { return object.RefOf(o) == object.RefOf(old) })
+	return at >= 0 && len(hazard.Refusals(ctx, old, req.Pending[at], false)) > 0
 }
 
-func repairDigest(p *Pass) string { return "repair/" + *p.LastApplied }
-
-// settledAt returns the workloads of the last full pass, if it had these inputs and left nothing to do.
-func (m *Memory) settledAt(owner types.UID, digest string) ([]object.Ref, bool) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if known := m.owners[owner]; known != nil && known.digest == digest && known.settled {
-		return known.workloads, true
+// explainMissing says why deleted objects are not created again. It is nil if there is nothing to report.
+func (req DriftRequest) explainMissing(missing string) outcome.Outcome {
+	switch {
+	case missing == "" || req.Upkeep == decision.Repair:
+		return nil
+	case req.Upkeep == decision.RepairWithoutPods:
+		return outcome.Wait{Reason: v2alpha1.ReasonObjectsMissing, Message: missing + "; the operator creates no pods until the keys are back", After: reconciler.Interval}
+	case req.Upkeep == decision.RepairUpdatable && req.Pending == nil:
+		return notReady(missing + "; the operator creates it when the chart is rendered")
+	case req.Upkeep == decision.RepairUpdatable:
+		return notReady(missing + "; the operator creates the changed object when the hooks are done")
 	}
-	return nil, false
+	message := "drift is not corrected until you fix the cause in the condition Ready: " + missing
+	if wait, waits := req.Stopped.(outcome.Wait); waits { // The phase stays that of the wait.
+		return outcome.Wait{Reason: v2alpha1.ReasonObjectsMissing, Message: message, After: wait.After}
+	}
+	return outcome.Refuse{Reason: v2alpha1.ReasonObjectsMissing, Message: message}
 }
 
-// RepairUpdatable is Repair while a change waits for its hooks. It leaves out the objects that the change could not update. Before
-// the change is rendered, it leaves out the StatefulSets, which a person deletes to enlarge their volumes.
-func (e *Engine) RepairUpdatable(ctx context.Context, p *Pass) {
-	next := "the operator creates the changed object when the hooks are done"
-	if p.pending == nil {
-		next = "the operator creates it when the chart is rendered"
+// CorrectDrift applies the stored copy of the last apply again, and prunes nothing. If drift remains, it returns the outcome for the
+// condition Available, and otherwise nil.
+func (e *Engine) CorrectDrift(ctx context.Context, inst Instance, req DriftRequest) outcome.Outcome {
+	rest, intact := e.Memory.Unchanged(ctx, e.Metadata, inst.UID(), e.Memory.recall(inst.UID()).digest, inst.Now)
+	switch onlyReports := req.Upkeep == decision.ReportMissing; {
+	case intact && (onlyReports || onlyJobsFailed(rest.Failed)):
+		return nil
+	case intact:
+		return rest.Failed
+	case onlyReports:
+		return req.explainMissing(e.Reader().missingObjects(ctx, inst))
 	}
-	inTheWay := func(old *unstructured.Unstructured) bool {
-		if p.pending == nil {
-			return old.GetKind() == "StatefulSet"
-		}
-		at := slices.IndexFunc(p.pending, func(o *unstructured.Unstructured) bool { return object.RefOf(o) == object.RefOf(old) })
-		return at >= 0 && len(hazard.Refusals(ctx, old, p.pending[at], false)) > 0
-	}
-	if missing := e.repair(ctx, p, inTheWay); missing != "" {
-		p.unrepaired = notReady(missing + "; " + next)
-	}
-}
-
-// RepairWithoutPods is Repair while keys are lost. It changes no object that has pods.
-func (e *Engine) RepairWithoutPods(ctx context.Context, p *Pass) {
-	hasPods := func(o *unstructured.Unstructured) bool {
-		_, found := references.PodOf(o)
-		return found
-	}
-	if missing := e.repair(ctx, p, hasPods); missing != "" {
-		p.unrepaired = outcome.Wait{
-			Reason: v2alpha1.ReasonObjectsMissing, Message: missing + "; the operator creates no pods until the keys are back", After: reconciler.Interval,
-		}
-	}
-}
-
-// repair names the objects that it has left out and that do not exist. What it fails to put back, the condition Available reports.
-func (e *Engine) repair(ctx context.Context, p *Pass, leaveOut func(*unstructured.Unstructured) bool) (missing string) {
-	uid := p.Object.GetUID()
-	last, _ := e.Memory.Last(uid)
-	if rest, intact := e.Memory.Unchanged(ctx, e.Metadata, uid, last, p.Now); intact {
-		if !onlyJobsFailed(rest.Failed) {
-			p.unrepaired = rest.Failed
-		}
-		return ""
-	}
-	objects, err := e.LastApplied(ctx, p)
+	objects, err := e.Reader().LastApplied(ctx, inst)
 	if err != nil {
 		logf.FromContext(ctx).Error(err, "cannot correct drift on the running version")
 	}
-	if len(objects) == 0 {
-		e.Memory.ForceFullPass(uid)
-		if missing := e.missingObjects(ctx, p); missing != "" {
-			p.unrepaired = outcome.Refuse{Reason: v2alpha1.ReasonObjectsMissing, Message: missing + "; the operator cannot re-create objects " +
-				"while a change waits: set spec.version and the values back to those that ran"}
-		}
-		return ""
+	if len(objects) > 0 {
+		return e.applyAgain(ctx, inst, req, objects)
 	}
-	p.digest = repairDigest(p)
-	rendering := Rendering{CompletedJobs: p.NewStatus.CompletedJobs}
+	e.Memory.ForceFullPass(inst.UID())
+	if missing := e.Reader().missingObjects(ctx, inst); missing != "" {
+		return outcome.Refuse{Reason: v2alpha1.ReasonObjectsMissing, Message: missing + "; the operator cannot re-create objects " +
+			"while a change waits: set spec.version and the values back to those that ran"}
+	}
+	return nil
+}
+
+func (e *Engine) applyAgain(ctx context.Context, inst Instance, req DriftRequest, objects []*unstructured.Unstructured) (remaining outcome.Outcome) {
+	rendering := Rendering{CompletedJobs: inst.OldStatus.CompletedJobs}
 	var left apply.ChangeSet
 	for _, o := range objects {
-		if !leaveOut(o) && !decision.TouchesClaim(o, p.ClaimsAtRisk) {
+		if !req.leavesOut(ctx, o) {
 			rendering.Objects = append(rendering.Objects, o)
 			continue
 		}
 		ref := object.RefOf(o)
-		ref.Namespace = p.Owner.Release.Namespace
+		ref.Namespace = inst.Owner.Release.Namespace
 		left = append(left, apply.Change{Ref: ref, Action: apply.Skipped, Reason: "its drift is not corrected for now"})
 	}
-	rendering, changes := skipContested(rendering, p.Owner, e.Memory.Contested(uid, p.digest, p.Now))
-	applied, o := e.ApplyObjects(ctx, p.Owner, rendering)
-	changes = slices.Concat(changes, applied, left)
-	e.logChanges(ctx, p, changes, e.Memory.Drifted(uid, last, changes))
-	more := len(left) > 0
-	if onlyJobsFailed(o) {
-		logf.FromContext(ctx).Info("a Job of the running version cannot be created", "jobs", refs(changes.Failed()))
-		o = outcome.Continue{}
-		more = true
+	applied := e.applyUncontested(ctx, inst, rendering, repairDigest(inst))
+	applied.Changes = append(applied.Changes, left...)
+	applied.More = len(left) > 0
+	e.logChanges(ctx, inst, inst.OldStatus.RanVersion(), applied.Changes, e.Memory.Drifted(inst.UID(), e.Memory.recall(inst.UID()).digest, applied.Changes))
+	if onlyJobsFailed(applied.Outcome) {
+		logf.FromContext(ctx).Info("a Job of the running version cannot be created", "jobs", refs(applied.Changes.Failed()))
+		applied.Outcome = outcome.Continue{}
+		applied.More = true
 	}
-	if o.Stops() {
+	if applied.Outcome.Stops() {
 		// The API server's words can quote values of that earlier render, which this reconcile cannot mask.
-		o = outcome.Refuse{Reason: v2alpha1.ReasonApplyFailed, Message: "drift on the running version cannot be corrected; not applied: " + named(changes.Failed())}
-		p.unrepaired = o
+		remaining = outcome.Refuse{Reason: v2alpha1.ReasonApplyFailed, Message: "drift on the running version cannot be corrected; not applied: " + named(applied.Changes.Failed())}
+		applied.Outcome = remaining
 	} else {
-		missing = e.missingOf(ctx, Workloads(left))
+		remaining = req.explainMissing(e.Reader().missingOf(ctx, Workloads(left)))
 	}
-	e.remember(p, Applied{Changes: changes, Outcome: o, More: more})
-	return missing
+	e.remember(inst, applied, values.Redactor{})
+	return remaining
 }
 
-// ReportMissing is for a pass that may not repair because of the outcome that stopped it. The condition Available names what is gone.
-func (e *Engine) ReportMissing(ctx context.Context, p *Pass, stopped outcome.Outcome) {
-	uid := p.Object.GetUID()
-	last, _ := e.Memory.Last(uid)
-	if _, intact := e.Memory.Unchanged(ctx, e.Metadata, uid, last, p.Now); intact {
-		return
+func repairDigest(inst Instance) string { return "repair/" + inst.confirmedDigest() }
+
+// KeepApplied stands in for Apply while the chart of an unchanged release is not available. It corrects drift from the stored copy and
+// checks the workloads. It reports false if it could not apply that copy whole.
+func (e *Engine) KeepApplied(ctx context.Context, inst Instance) (out Result, kept bool) {
+	out.RemainingDrift = e.CorrectDrift(ctx, inst, DriftRequest{Upkeep: decision.Repair})
+	known := e.Memory.recall(inst.UID())
+	if known.digest != repairDigest(inst) || !known.settled || out.RemainingDrift != nil {
+		return out, false
 	}
-	missing := e.missingObjects(ctx, p)
-	if missing == "" {
-		return
-	}
-	message := "drift is not corrected until you fix the cause in the condition Ready: " + missing
-	if wait, waits := stopped.(outcome.Wait); waits { // The phase stays that of the wait.
-		p.unrepaired = outcome.Wait{Reason: v2alpha1.ReasonObjectsMissing, Message: message, After: wait.After}
-	} else {
-		p.unrepaired = outcome.Refuse{Reason: v2alpha1.ReasonObjectsMissing, Message: message}
-	}
+	out.Applied.rollout, out.Ending = e.checkApplied(ctx, inst, known.workloads)
+	return out, true
 }
 
 // missingObjects names the deleted objects that the release cannot serve without. It is empty if no such object is known.
-func (e *Engine) missingObjects(ctx context.Context, p *Pass) string {
-	inventory, err := e.Inventory(ctx, p)
+func (r Reader) missingObjects(ctx context.Context, inst Instance) string {
+	inventory, err := r.Inventory(ctx, inst)
 	if err != nil {
 		return ""
 	}
-	return e.missingOf(ctx, inventory)
+	return r.missingOf(ctx, inventory)
 }
 
-func (e *Engine) missingOf(ctx context.Context, objects []object.Ref) string {
+func (r Reader) missingOf(ctx context.Context, objects []object.Ref) string {
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
-	reader := cmp.Or[client.Reader](e.Metadata, e.Client)
+	reader := cmp.Or[client.Reader](r.metadata, r.Live)
 	needed := []string{"Deployment", "StatefulSet", "Service", "ConfigMap", "Ingress", "Gateway", "HTTPRoute", "TCPRoute"}
 	var missing []string
 	for _, ref := range objects {
@@ -181,14 +166,4 @@ func (e *Engine) missingOf(ctx context.Context, objects []object.Ref) string {
 		}
 	}
 	return condition.Join(missing)
-}
-
-// Last returns the digest of the last full pass of a resource, and the workloads and Jobs that it applied.
-func (m *Memory) Last(owner types.UID) (digest string, workloads []object.Ref) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if known := m.owners[owner]; known != nil {
-		return known.digest, known.workloads
-	}
-	return "", nil
 }

@@ -2,6 +2,7 @@ package release
 
 import (
 	"context"
+	"maps"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -13,15 +14,15 @@ import (
 
 // CheckWorkloads says whether workloads are rolled out. Those that were and have not changed since are not read again: their
 // versions come from the metadata cache, so a resource at rest costs the API server nothing.
-func (e *Engine) CheckWorkloads(ctx context.Context, owner types.UID, workloads []object.Ref) Rollout {
-	seen := versions(ctx, e.Metadata, workloads)
-	if seen != nil && e.Memory.rests(owner, seen) {
+func (r Reader) CheckWorkloads(ctx context.Context, owner types.UID, workloads []object.Ref) Rollout {
+	seen := versions(ctx, r.metadata, workloads)
+	if ready := r.memory.recall(owner).ready; seen != nil && ready != nil && maps.Equal(ready, seen) {
 		return Rollout{Available: outcome.Continue{}, Jobs: outcome.Continue{}}
 	}
-	rollout := e.Readiness(ctx, workloads).serving()
+	rollout := r.Readiness(ctx, workloads).serving()
 	if seen != nil && rollout.done() {
 		// The versions were taken before the workloads were read: one that moved in between is read again.
-		e.Memory.rest(owner, seen)
+		r.memory.update(owner, func(known *remembered) { known.ready = seen })
 	}
 	return rollout
 }
@@ -45,27 +46,8 @@ func versions(ctx context.Context, metadata client.Reader, workloads []object.Re
 	return out
 }
 
-// rests reports whether the workloads are as they were when they were last seen rolled out.
-func (m *Memory) rests(owner types.UID, seen map[object.Ref]string) bool {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	known := m.owners[owner]
-	if known == nil || known.ready == nil || len(known.ready) != len(seen) {
-		return false
-	}
-	for ref, version := range seen {
-		if known.ready[ref] != version {
-			return false
-		}
-	}
-	return true
-}
-
-// rest records the workloads as rolled out.
-func (m *Memory) rest(owner types.UID, seen map[object.Ref]string) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if known := m.owners[owner]; known != nil {
-		known.ready = seen
-	}
+// RememberedWorkloads returns the workloads and Jobs that this process applied last. It reports false if it has applied nothing.
+func (r Reader) RememberedWorkloads(inst Instance) ([]object.Ref, bool) {
+	known := r.memory.recall(inst.UID())
+	return known.workloads, known.digest != ""
 }

@@ -57,13 +57,13 @@ func (r Rollout) serving() Rollout {
 func (r Rollout) describeStopped() string { return condition.Join(readiness.Findings(r.stopped)) }
 
 // Stopped describes a workload of GitLab that has zero replicas, unless the values or its autoscaler ask for that.
-func (e *Engine) Stopped(ctx context.Context, live *unstructured.Unstructured) (readiness.Finding, bool) {
+func (r Reader) Stopped(ctx context.Context, live *unstructured.Unstructured) (readiness.Finding, bool) {
 	labels := live.GetLabels()
 	if labels[object.LabelReleaseKind] != plan.ReleaseKindGitLabCore || !readiness.ScaledToZeroByOthers(live) {
 		return readiness.Finding{}, false
 	}
 	name := live.GetKind() + " " + live.GetName()
-	autoscalers, err := (&apply.Engine{Client: e.Client}).Autoscalers(ctx, live.GetNamespace())
+	autoscalers, err := apply.Autoscalers(ctx, r.Live, live.GetNamespace())
 	if err != nil {
 		return readiness.Finding{Name: name, Message: fmt.Sprintf("%s has zero replicas, and its autoscaler cannot be read: %v", name, err)}, true
 	}

@@ -25,7 +25,7 @@ func Workloads(changes apply.ChangeSet) []object.Ref {
 	var out []object.Ref
 	for _, c := range changes {
 		switch object.KindKey(c.Ref.GVK) {
-		case "apps/v1/Deployment", "apps/v1/StatefulSet", "batch/v1/Job":
+		case Deployments, StatefulSets, Jobs:
 			if c.Action != apply.Excluded {
 				out = append(out, c.Ref)
 			}
@@ -36,13 +36,13 @@ func Workloads(changes apply.ChangeSet) []object.Ref {
 
 // Running returns the Deployments and StatefulSets of a release as the cluster has them, whoever applied them and
 // whenever: what readiness is judged by in a pass that applies nothing.
-func (e *Engine) Running(ctx context.Context, owner apply.Owner) ([]object.Ref, error) {
+func (r Reader) Running(ctx context.Context, owner apply.Owner) ([]object.Ref, error) {
 	var out []object.Ref
 	for _, kind := range []string{"Deployment", "StatefulSet"} {
 		gvk := appsv1.SchemeGroupVersion.WithKind(kind)
 		list := &metav1.PartialObjectMetadataList{}
 		list.SetGroupVersionKind(gvk.GroupVersion().WithKind(kind + "List"))
-		err := e.Client.List(ctx, list, client.InNamespace(owner.Release.Namespace), client.MatchingLabels(owner.Release.Labels()))
+		err := r.Live.List(ctx, list, client.InNamespace(owner.Release.Namespace), client.MatchingLabels(owner.Release.Labels()))
 		if err != nil {
 			return nil, fmt.Errorf("list every %s of %s: %w", kind, owner.Release, err)
 		}
@@ -68,6 +68,8 @@ type Rollout struct {
 	stopped []readiness.Finding
 	// contested are the objects that another controller has changed and that are left to it.
 	contested []object.Ref
+	// patches end the sidecars of the Jobs that have succeeded.
+	patches []JobPatch
 }
 
 // done reports whether there is nothing left to look at until a workload changes.
@@ -78,13 +80,13 @@ const maxCauses = 10
 
 // Readiness judges the live workloads and names all that are not rolled out, the worst first, with what the cluster gives as
 // the cause.
-func (e *Engine) Readiness(ctx context.Context, workloads []object.Ref) Rollout {
+func (r Reader) Readiness(ctx context.Context, workloads []object.Ref) Rollout {
 	out := Rollout{Available: outcome.Continue{}, Jobs: outcome.Continue{}, replicas: map[string]int64{}}
 	var found, jobs []readiness.Finding
 	for _, ref := range workloads {
 		live := &unstructured.Unstructured{}
 		live.SetGroupVersionKind(ref.GVK)
-		err := e.Client.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, live)
+		err := r.Live.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, live)
 		switch {
 		case apierrors.IsNotFound(err) && ref.GVK.Kind == "Job": // The next full pass creates it.
 		case apierrors.IsNotFound(err):
@@ -93,7 +95,9 @@ func (e *Engine) Readiness(ctx context.Context, workloads []object.Ref) Rollout 
 			out.Available = outcome.Fail{Reason: v2alpha1.ReasonWorkloadsNotReady, Err: fmt.Errorf("read %s: %w", ref, err)}
 			return out
 		case ref.GVK.Kind == "Job":
-			f, o := e.checkJob(ctx, live)
+			result := r.JudgeJob(ctx, live)
+			out.patches = append(out.patches, JobPatch{Job: live, Patch: result.Stop})
+			f, o := r.checkJob(ctx, live, result)
 			if o.Stops() {
 				jobs = append(jobs, f)
 			}
@@ -102,11 +106,11 @@ func (e *Engine) Readiness(ctx context.Context, workloads []object.Ref) Rollout 
 			}
 		default:
 			out.count(live)
-			if f, stopped := e.Stopped(ctx, live); stopped {
+			if f, stopped := r.Stopped(ctx, live); stopped {
 				out.stopped = append(out.stopped, f)
 			}
 			if ready, message := readiness.Check(live); !ready {
-				found = append(found, e.Finding(ctx, live, message, len(found) < maxCauses))
+				found = append(found, r.Finding(ctx, live, message, len(found) < maxCauses))
 			}
 		}
 	}
@@ -120,15 +124,15 @@ func (e *Engine) Readiness(ctx context.Context, workloads []object.Ref) Rollout 
 }
 
 // Finding says what is known of a workload that is not rolled out. Ask looks for the cause.
-func (e *Engine) Finding(ctx context.Context, live *unstructured.Unstructured, message string, ask bool) readiness.Finding {
+func (r Reader) Finding(ctx context.Context, live *unstructured.Unstructured, message string, ask bool) readiness.Finding {
 	cause := ""
 	paused := readiness.PausedByOthers(live)
 	if ask && !paused {
 		var now time.Time
-		if e.Now != nil {
-			now = e.Now()
+		if r.now != nil {
+			now = r.now()
 		}
-		cause = causeAt(ctx, e.Client, live, now)
+		cause = causeAt(ctx, r.Live, live, now)
 	}
 	return readiness.Finding{
 		Name: live.GetKind() + " " + live.GetName(), Message: readiness.Explain(message, cause), Stuck: cause != "" || paused, Down: readiness.Down(live),
@@ -137,16 +141,15 @@ func (e *Engine) Finding(ctx context.Context, live *unstructured.Unstructured, m
 
 // checkJob says whether a Job that is part of the release gets to its end. One that failed for good stays as it is until a person
 // deletes it: its name is free then, and the next pass creates it.
-func (e *Engine) checkJob(ctx context.Context, live *unstructured.Unstructured) (readiness.Finding, outcome.Outcome) {
-	result := e.JudgeJob(ctx, live)
+func (r Reader) checkJob(ctx context.Context, live *unstructured.Unstructured, result readiness.JobResult) (readiness.Finding, outcome.Outcome) {
 	state, message := result.State, result.Message
 	f := readiness.Finding{Name: "Job " + live.GetName(), Message: message, Stuck: true, Down: true}
 	switch state {
 	case readiness.Failed:
-		f.Message = e.JobFailure(ctx, live)
+		f.Message = readiness.WithRerun(r.WhyJobFailed(ctx, live), live.GetNamespace(), live.GetName())
 		return f, outcome.Refuse{Reason: v2alpha1.ReasonJobFailed, Message: f.Message}
 	case readiness.Running:
-		if cause := Cause(ctx, e.Client, live); cause != "" {
+		if cause := Cause(ctx, r.Live, live); cause != "" {
 			f.Message = readiness.Explain(message, cause)
 			return f, notReady(f.Message)
 		}
@@ -155,31 +158,26 @@ func (e *Engine) checkJob(ctx context.Context, live *unstructured.Unstructured) 
 	return f, outcome.Continue{}
 }
 
-// JobFailure says why a Job failed for good, and how it runs again.
-func (e *Engine) JobFailure(ctx context.Context, live *unstructured.Unstructured) string {
-	return readiness.WithRerun(e.WhyJobFailed(ctx, live), live.GetNamespace(), live.GetName())
-}
-
 // WhyJobFailed says why a Job failed for good.
-func (e *Engine) WhyJobFailed(ctx context.Context, live *unstructured.Unstructured) string {
-	pods := e.Pods(ctx, live)
+func (r Reader) WhyJobFailed(ctx context.Context, live *unstructured.Unstructured) string {
+	pods := r.Pods(ctx, live)
 	message := readiness.JudgeJob(live, pods).Message
 	if last := readiness.LastFailure(pods); last != "" {
 		message += last
 	} else {
-		message = readiness.Explain(message, Cause(ctx, e.Client, live))
+		message = readiness.Explain(message, Cause(ctx, r.Live, live))
 	}
 	return message
 }
 
 // JobProgress says how far a running Job is, and whether it failed before and is being tried again.
-func (e *Engine) JobProgress(ctx context.Context, live *unstructured.Unstructured) (message string, retrying bool) {
-	pods := e.Pods(ctx, live)
+func (r Reader) JobProgress(ctx context.Context, live *unstructured.Unstructured) (message string, retrying bool) {
+	pods := r.Pods(ctx, live)
 	message = readiness.JudgeJob(live, pods).Message
 	if attempts := readiness.Attempts(live, pods); attempts != "" {
 		return readiness.Explain(message, attempts), true
 	}
-	return readiness.Explain(message, Cause(ctx, e.Client, live)), false
+	return readiness.Explain(message, Cause(ctx, r.Live, live)), false
 }
 
 func notReady(message string) outcome.Outcome {

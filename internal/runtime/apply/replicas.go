@@ -30,7 +30,7 @@ func (e *Engine) autoscaled(ctx context.Context, owner Owner, objects []*unstruc
 	if !slices.ContainsFunc(objects, hasReplicas) {
 		return nil, nil
 	}
-	live, err := e.Autoscalers(ctx, owner.Release.Namespace)
+	live, err := Autoscalers(ctx, e.Client, owner.Release.Namespace)
 	for _, o := range slices.Concat(objects, live) {
 		add(o)
 	}
@@ -38,14 +38,14 @@ func (e *Engine) autoscaled(ctx context.Context, owner Owner, objects []*unstruc
 }
 
 // Autoscalers returns the HorizontalPodAutoscalers and KEDA's ScaledObjects of a namespace, as far as they may be listed.
-func (e *Engine) Autoscalers(ctx context.Context, namespace string) ([]*unstructured.Unstructured, error) {
+func Autoscalers(ctx context.Context, c client.Reader, namespace string) ([]*unstructured.Unstructured, error) {
 	var found []*unstructured.Unstructured
 	for _, gvk := range []schema.GroupVersionKind{
 		{Group: "autoscaling", Version: "v2", Kind: "HorizontalPodAutoscaler"}, {Group: "keda.sh", Version: "v1alpha1", Kind: "ScaledObject"},
 	} {
 		list := &unstructured.UnstructuredList{}
 		list.SetGroupVersionKind(gvk.GroupVersion().WithKind(gvk.Kind + "List"))
-		err := e.Client.List(ctx, list, client.InNamespace(namespace))
+		err := c.List(ctx, list, client.InNamespace(namespace))
 		if err != nil && !notServed(err) && !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err) {
 			return nil, fmt.Errorf("list every %s: %w", gvk.Kind, err)
 		}

@@ -164,3 +164,13 @@ func ObservedGeneration(prior int64, pass Pass, o outcome.Outcome) int64 {
 	}
 	return pass.Generation
 }
+
+// True returns a condition that holds.
+func True(conditionType, reason, message string) *metav1.Condition {
+	return &metav1.Condition{Type: conditionType, Status: metav1.ConditionTrue, Reason: reason, Message: message}
+}
+
+// False returns a condition that does not hold.
+func False(conditionType, reason, message string) *metav1.Condition {
+	return &metav1.Condition{Type: conditionType, Status: metav1.ConditionFalse, Reason: reason, Message: message}
+}

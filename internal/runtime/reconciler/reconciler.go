@@ -61,12 +61,19 @@ func resultOf(o outcome.Outcome, refused time.Duration) (ctrl.Result, error) {
 
 // WarnOnce sends a warning event when a condition became False for one of the reasons, or has another message than before.
 func WarnOnce(recorder events.EventRecorder, o client.Object, before, after []metav1.Condition, conditionType, event string, reasons ...string) {
+	if is := NewFailure(before, after, conditionType, reasons...); is != nil {
+		recorder.Eventf(o, nil, corev1.EventTypeWarning, event, "Reconcile", "%s", is.Message)
+	}
+}
+
+// NewFailure returns the condition that WarnOnce sends an event for, or nil.
+func NewFailure(before, after []metav1.Condition, conditionType string, reasons ...string) *metav1.Condition {
 	was, is := apimeta.FindStatusCondition(before, conditionType), apimeta.FindStatusCondition(after, conditionType)
 	if is == nil || is.Status != metav1.ConditionFalse || !slices.Contains(reasons, is.Reason) {
-		return
+		return nil
 	}
 	if was != nil && was.Status == is.Status && was.Reason == is.Reason && was.Message == is.Message {
-		return
+		return nil
 	}
-	recorder.Eventf(o, nil, corev1.EventTypeWarning, event, "Reconcile", "%s", is.Message)
+	return is
 }

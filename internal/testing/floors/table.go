@@ -141,6 +141,7 @@ func table() []room {
 		{path: "internal/gitops/admission", floor: 12, nature: mixed},
 		{path: "internal/lint", floor: 12, nature: pure},
 
+		{path: "internal/gitlab/storeddata", floor: 13, nature: mixed},
 		{path: "internal/gitlab/admit", floor: 13, nature: pure},
 		{path: "internal/lint/argocdchecks", floor: 13, nature: pure},
 		{path: "internal/lint/admissionpolicy", floor: 13, nature: pure},
@@ -149,6 +150,7 @@ func table() []room {
 		{path: "internal/lint/fluxchecks", floor: 13, nature: pure},
 		{path: "internal/lint/report", floor: 13, nature: pure},
 
+		{path: "internal/gitlab/addon", floor: 14, nature: mixed},
 		{path: "internal/lint/changechecks", floor: 14, nature: pure},
 		{path: "internal/lint/checks", floor: 14, nature: pure},
 		{path: "internal/lint/config", floor: 14, nature: pure},

@@ -51,6 +51,9 @@ func (m *Model) unblock(patient bool) {
 	if strings.Contains(m.blocked, "Copy Secret "+railsSecret) {
 		m.move.copied = true
 	}
+	if m.asksForCopy() {
+		m.keysAreBack(func(name string) bool { return name == railsSecret })
+	}
 	if strings.Contains(m.blocked, "runs again at") {
 		m.now = m.pause.until
 	}

@@ -7,22 +7,12 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-func (p *pass) applyStep(hop v2alpha1.UpgradeStatus) {
-	if !p.keysFit() {
-		return
-	}
-	ready := p.prepare(hop.Version)
-	if ready || !decision.Cancelable(&p.core.Status) {
-		p.status.EffectiveValuesDigest, p.status.WrittenValuesDigest = p.digests()
-	}
-	if !ready {
-		return
-	}
-	if p.core.Status.RanVersion() != hop.Version {
-		p.checkBeginning(hop, p.path)
-		p.write(func() { p.raised = hop.Version })
+func (p *pass) applyStep(hop v2alpha1.UpgradeStatus) decision.Ending {
+	if end := p.render(); end.Stops() {
+		return end
 	}
 	phase := ""
 	switch hop.Step {
@@ -31,8 +21,28 @@ func (p *pass) applyStep(hop v2alpha1.UpgradeStatus) {
 	case v2alpha1.UpgradeRollout, v2alpha1.UpgradeMigrations:
 		phase = "bypass"
 	}
-	p.apply(hop.Version, phase, p.ordinaryJobs(hop.Version)[1:])
-	p.applied = true
+	end := p.deploy(hop, decision.Upgrading, func() { p.apply(hop.Version, phase, p.ordinaryJobs(hop.Version)[1:]) })
+	if !end.Stops() || !decision.Cancelable(&p.core.Status) {
+		p.status.EffectiveValuesDigest, p.status.WrittenValuesDigest = p.digests()
+	}
+	return end
+}
+
+func (p *pass) deploy(hop v2alpha1.UpgradeStatus, reached decision.Stage, apply func()) decision.Ending {
+	return decision.RunDeployment(decision.DeploymentActions{
+		RunHooks: func() decision.Ending { return decision.Preparing.End(p.runHook(hop.Version)) },
+		RecordAttempt: func() decision.Ending {
+			if reached == decision.Upgrading && p.core.Status.RanVersion() != hop.Version {
+				p.checkBeginning(hop, p.path)
+				p.write(func() { p.raised = hop.Version })
+			}
+			return decision.Ending{}
+		},
+		Apply: func() decision.Ending {
+			apply()
+			return reached.End(outcome.Continue{})
+		},
+	})
 }
 
 // ordinaryJobs are those that a chart renders, the migrations first. Their names change with the version and the values.
@@ -46,14 +56,15 @@ func (p *pass) ordinaryJobs(version string) []job {
 }
 
 // applyVersion applies and prunes the running version.
-func (p *pass) applyVersion(waiting bool) {
-	version := p.status.Version
-	if !p.keysFit() {
-		return
+func (p *pass) applyVersion(waiting bool) decision.Ending {
+	if end := p.render(); end.Stops() {
+		return end
 	}
-	if p.status.EffectiveValuesDigest, p.status.WrittenValuesDigest = p.digests(); !p.prepare(version) {
-		return
-	}
+	p.status.EffectiveValuesDigest, p.status.WrittenValuesDigest = p.digests()
+	return p.deploy(v2alpha1.UpgradeStatus{Version: p.status.Version}, decision.CheckingWorkloads, func() { p.applyAndPrune(p.status.Version, waiting) })
+}
+
+func (p *pass) applyAndPrune(version string, waiting bool) {
 	p.checkValuesFit()
 	jobs := p.ordinaryJobs(version)
 	migrations := jobs[0].name
@@ -73,9 +84,7 @@ func (p *pass) applyVersion(waiting bool) {
 	obsolete := func(j job) bool {
 		return j.app != appHook && !standsIn(j) && (!waiting || !j.step.Prepares()) && !slices.ContainsFunc(kept, func(k job) bool { return k.name == j.name })
 	}
-	if slices.ContainsFunc(p.jobs, obsolete) {
-		p.write(func() { p.jobs = slices.DeleteFunc(p.jobs, obsolete) })
-	}
+	p.deleteJobs(obsolete)
 }
 
 func (p *pass) apply(version, phase string, jobs []job) {

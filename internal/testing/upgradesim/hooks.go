@@ -25,17 +25,7 @@ type hookPause struct {
 	until time.Time
 }
 
-// keysFit reports whether the plan may use the Rails Secret that it names.
-func (p *pass) keysFit() bool {
-	o := p.checkMove()
-	if o.Stops() {
-		p.initialized, p.stopped, p.stage = o, o, decision.Planning
-		if running := func(j job) bool { return j.app == appHook && j.state == readiness.Running }; slices.ContainsFunc(p.jobs, running) {
-			p.write(func() { p.jobs = slices.DeleteFunc(p.jobs, running) })
-		}
-	}
-	return !o.Stops()
-}
+func (j job) runningHook() bool { return j.app == appHook && j.state == readiness.Running }
 
 // finishMove makes the new Rails Secret the one that the instance has.
 func (p *pass) finishMove() {
@@ -46,24 +36,17 @@ func (p *pass) finishMove() {
 	}
 }
 
-// prepare does what comes before the objects of a version, and reports whether they may be applied.
-func (p *pass) prepare(version string) bool {
-	if p.initialized = p.runHook(version); p.initialized.Stops() {
-		p.stopped, p.stage = p.initialized, decision.Preparing
-	}
-	return p.stopped == nil
-}
-
 // runHook takes the hook as far as it goes. It runs once for each generation, version and set of values.
 func (p *pass) runHook(version string) outcome.Outcome {
 	values, _ := p.digests()
 	run := decision.HookRun{Generation: p.core.Generation, Version: version, Values: values}
-	done := run.Done(&p.core.Status.ReleaseStatus) && !p.regenerates
+	done := run.Done(&p.core.Status.ReleaseStatus) && !p.keys.Regenerate
 	if done || !p.history.Hook {
 		p.status.HooksVersion = version
 		return outcome.Continue{}
 	}
 	token := version + "/" + strconv.FormatInt(p.core.Generation, 10) + "/" + values
+	p.hookToken = token
 	reported := p.initializedReason() == v2alpha1.ReasonHooksFailed
 	if reported && p.pause.token == token && p.now.Before(p.pause.until) {
 		return outcome.Wait{Reason: v2alpha1.ReasonHooksFailed, Message: "Job " + hookName + " failed; it runs again at " + p.pause.until.Format(time.TimeOnly)}

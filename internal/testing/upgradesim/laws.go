@@ -149,7 +149,7 @@ func (m *Model) checkCompletion(hop v2alpha1.UpgradeStatus) {
 // checkRepaired is called after each reconcile that ran to its end.
 func (m *Model) checkRepaired() {
 	makesRoom := m.workload("gitaly").wanted.size != m.size
-	repairable := m.copyKept && (!m.service || len(m.unaccepted()) == 0 && !makesRoom)
+	repairable := m.copyKept && (!m.service || len(m.unaccepted()) == 0 && !makesRoom && !m.asksForCopy())
 	if (!m.service || m.workloadGone()) && (repairable || !m.outage) {
 		m.violate("G5: an object stays deleted while the status says %s %s", m.reason, m.blocked)
 	}

@@ -58,7 +58,7 @@ func (m *Model) checkLossReported() {
 	}
 	m.facts.visible = m.unaccepted()
 	c := apimeta.FindStatusCondition(m.core.Status.Conditions, v2alpha1.ConditionKeysPresent)
-	if c != nil && reportsLoss(*c) && len(m.facts.visible) == 0 && len(m.facts.accepted)+len(m.facts.unknown) == 0 {
+	if c != nil && reportsLoss(*c) && !m.asksForCopy() && len(m.facts.visible) == 0 && len(m.facts.accepted)+len(m.facts.unknown) == 0 {
 		m.violate("G2: a loss is reported although no key is lost: %s", c.Message)
 	}
 	for _, name := range m.facts.visible {
@@ -66,4 +66,11 @@ func (m *Model) checkLossReported() {
 			m.violate("G2: the loss of Secret %s is not reported", name)
 		}
 	}
+}
+
+// asksForCopy reports whether the workloads mount a deleted Secret, and the status names its copy. No new pod could start then.
+func (m *Model) asksForCopy() bool {
+	c := apimeta.FindStatusCondition(m.core.Status.Conditions, v2alpha1.ConditionKeysPresent)
+	deleted := m.move.copied && slices.Contains(m.lost, railsSecret)
+	return deleted && c != nil && strings.Contains(c.Message, "Copy Secret "+m.move.to+" to the name "+railsSecret)
 }

@@ -119,6 +119,7 @@ func New(h History) *Model {
 		ObjectMeta: metav1.ObjectMeta{Namespace: "gitlab", Name: "instance", Generation: 1},
 	}}
 	h.Install(m.core)
+	m.core.Spec.OnSecretChange = v2alpha1.SecretChangeRestart
 	m.recorded = []string{railsSecret, hostKeys}
 	for _, app := range Apps() {
 		m.workloads = append(m.workloads, workload{app: app})

@@ -10,19 +10,19 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
-func (p *pass) observe() decision.Observation {
+func (p *pass) observe(stepApplied bool) decision.Observation {
 	o := decision.Observation{
-		Core: p.core, Path: p.path, Now: p.now, StepApplied: p.applied, LastBackup: p.hops.LastBackup(p.path[0]),
+		Core: p.core, Path: p.path, Now: p.now, StepApplied: stepApplied, LastBackup: p.hops.LastBackup(p.path[0]),
 		ValuesChanged: p.valuesChanged(), WorkloadsMissing: p.workloadGone(), ExternalGitaly: p.history.ExternalGitaly,
 		NoWebservice: p.workload("webservice").gone, LastFailure: p.failure,
 	}
 	step := decision.Hop(&p.core.Status, p.path, p.now).Step
 	for _, j := range p.jobs {
 		if j.app == appMigrations || j.step != "" {
-			o.Jobs = append(o.Jobs, p.observeJob(j, step))
+			o.Jobs = append(o.Jobs, p.observeJob(j, step, stepApplied))
 		}
 		rendered := slices.ContainsFunc(p.appliedJobs, func(a job) bool { return a.name == j.name })
-		if j.ordinary() && j.state != readiness.Complete && (rendered || !p.applied) {
+		if j.ordinary() && j.state != readiness.Complete && (rendered || !stepApplied) {
 			c := decision.Component{IsJob: true, Finding: readiness.Finding{Name: "Job " + j.name, Message: j.message(), Stuck: j.pod == NoImage}}
 			if j.state == readiness.Failed {
 				c.FailedJob, c.Stuck, c.Down = j.name, true, true
@@ -47,14 +47,14 @@ func (p *pass) observe() decision.Observation {
 	return o
 }
 
-func (p *pass) observeJob(j job, step v2alpha1.UpgradeStep) decision.Job {
+func (p *pass) observeJob(j job, step v2alpha1.UpgradeStep, stepApplied bool) decision.Job {
 	out := decision.Job{
 		Name: j.name, Step: j.step, Version: j.version, State: j.state, At: j.at, Message: j.message(),
 		Outdated: j.spec != p.spec || j.step == v2alpha1.UpgradePreflight && j.values != p.values, Evicted: j.pod == Evict, Batched: j.step == v2alpha1.UpgradeBatchedMigrations,
 	}
 	if j.state == readiness.Running {
 		out.Working, out.NeverStarted = j.pod == Hang, j.pod == NoImage || j.pod == "" && p.history.Replayable
-		out.OtherPod = p.applied && (j.step != step || j.version != p.path[0] || j.values != p.values)
+		out.OtherPod = stepApplied && (j.step != step || j.version != p.path[0] || j.values != p.values)
 		if j.pod == NoImage {
 			out.Obstacle, out.ContainerStuck = "container migrations: ImagePullBackOff", true
 		}

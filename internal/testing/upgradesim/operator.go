@@ -1,38 +1,31 @@
 package upgradesim
 
 import (
+	"errors"
 	"slices"
 	"strconv"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/storeddata"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// pass is one reconcile of the model. Its status is stored at its end, unless the operator is killed before.
+// pass performs the actions of one reconcile on the model. Package decision gives their order. Its status is stored at its end, unless
+// the operator is killed before.
 type pass struct {
 	*Model
-	status  v2alpha1.GitLabCoreStatus
-	hops    upgrade.History
-	path    []string
-	applied bool
+	status v2alpha1.GitLabCoreStatus
+	hops   upgrade.History
+	path   []string
+	keys   storeddata.KeysVerdict
 	// appliedValues says that the workloads got the values of the spec.
 	appliedValues bool
-	// raised is the floor once this pass has raised it.
-	raised          string
-	reason, message string
-	// initialized is what the condition of that name reports, and stopped why nothing was applied. Both may be nil.
-	initialized, stopped outcome.Outcome
-	stage                decision.Stage
-	// conditions are those that the decision sets, and regenerates says that the hooks run again for new keys.
-	conditions  []metav1.Condition
-	regenerates bool
-	// acceptedLost are the missing Secrets whose loss is accepted.
-	acceptedLost []string
+	// raised is the floor once this pass has raised it, and hookToken the run of the hooks that it has come to.
+	raised, hookToken string
+	reason, message   string
 }
 
 // write makes one change, unless the operator is dead.
@@ -70,41 +63,36 @@ func (m *Model) reconcile() {
 	keysMissing := len(m.lost) > 0
 	old := &m.core.Status
 	p := &pass{Model: m, status: *old.DeepCopy()}
-	m.outage = false
-	plan := decision.Choose(p.read())
-	if plan.HeldValues != nil {
-		p.conditions = append(p.conditions, *plan.HeldValues)
-	}
-	if refused, ok := plan.Ending.Outcome.(outcome.Refuse); ok {
-		p.message = refused.Message
-	}
+	state := p.read()
 	if old.Upgrade != nil {
 		p.hops = p.status.UpgradeHops
 	}
 	p.hops = p.hops.Planned(old.Version, p.path)
-	p.protectKeys(plan.Keys)
-	switch lost := plan.Keys.Outcome; {
-	case lost.Stops():
-		p.initialized, p.stopped, p.stage = lost, lost, decision.Preparing
-		p.status.Upgrade = decision.Carry(old, p.status.TargetVersion, true, p.now)
-	case plan.Task == decision.Stop:
-		p.stopped, p.stage = plan.Ending.Outcome, plan.Ending.Stage
-	case plan.Task == decision.ApplyVersion:
-		m.recovered = false
-		p.applyVersion(false)
-	default:
-		m.recovered = false
-		p.upgrade()
-	}
-	if p.stopped != nil {
-		p.keepUp()
-	}
-	p.restartPods()
+	var upgraded decision.UpgradeResult
+	summary := decision.Run(state, decision.Actions{
+		PatchJobs:    func() {}, // The model has no sidecars.
+		ProtectKeys:  p.protectKeys,
+		RecordClaims: func() error { return nil }, // The model has no claims.
+		ApplyVersion: func() decision.Ending { return p.applyVersion(false) },
+		Upgrade: func() (end decision.Ending) {
+			upgraded, end = p.upgrade()
+			return end
+		},
+		DeleteOtherHooks: func() error {
+			p.deleteJobs(func(j job) bool { return j.runningHook() && j.spec != p.hookToken })
+			return nil
+		},
+		CorrectDrift: p.correctDrift,
+		Inspect: func(end decision.Ending) {
+			m.outage = end.Stops() && end.Stage < decision.Upgrading && (!m.service || m.workloadGone())
+		},
+		Restart: p.restartPods,
+	})
 	if p.raised != "" {
 		old.LastAttemptedVersion, p.status.LastAttemptedVersion = p.raised, p.raised
 	}
 	if m.writes != m.dieAt {
-		p.report()
+		p.report(summary, upgraded)
 		m.recordLost = false
 		m.checkLossReported()
 		m.checkRepaired()
@@ -114,72 +102,62 @@ func (m *Model) reconcile() {
 	}
 }
 
-func (p *pass) upgrade() {
-	for range 12 {
-		action := decision.Decide(p.observe())
-		p.notePreparation(action)
-		if p.writes == p.dieAt || p.act(action) {
-			return
+func (p *pass) upgrade() (decision.UpgradeResult, decision.Ending) {
+	if p.recovered && decision.Cancelable(&p.core.Status) {
+		if end := p.render(); end.Stops() {
+			return decision.UpgradeResult{}, end
 		}
 	}
-	p.violate("one reconcile does not end")
+	hop := decision.Hop(&p.core.Status, p.path, p.now)
+	observations := 0
+	return decision.RunUpgrade(decision.UpgradeActions{
+		Observe: func(stepApplied bool) (decision.Observation, error) {
+			if p.writes == p.dieAt {
+				return decision.Observation{}, errors.New("the operator is dead")
+			}
+			observations++
+			if observations == decision.MaxActions {
+				p.violate("one reconcile does not end")
+			}
+			return p.observe(stepApplied), nil
+		},
+		PatchJobs: func() {},
+		Decided:   p.noteAction,
+		DeleteJob: func(name string) error {
+			p.checkDeletion(name)
+			p.deleteJobs(func(j job) bool { return j.name == name })
+			return nil
+		},
+		StartPreparation: func(step v2alpha1.UpgradeStep) (outcome.Outcome, decision.Ending) {
+			p.start(hop.Version, step)
+			return nil, decision.Ending{}
+		},
+		ApplyStep: func() decision.Ending { return p.applyStep(hop) },
+		StartJob: func() decision.Ending {
+			p.checkMigration(hop)
+			p.start(hop.Version, hop.Step)
+			return decision.Upgrading.End(outcome.Continue{})
+		},
+		ApplyRunning: func(decision.Action) decision.Ending { return p.applyVersion(true) },
+	})
 }
 
-// act reports whether the action ends the pass.
-func (p *pass) act(action decision.Action) bool {
-	hop := action.Upgrade
-	switch action.Kind {
-	case decision.DeleteJob:
-		p.checkDeletion(action.Job)
-		p.write(func() { p.jobs = slices.DeleteFunc(p.jobs, func(j job) bool { return j.name == action.Job }) })
-	case decision.StartPreflight:
-		p.start(hop.Version, v2alpha1.UpgradePreflight)
-	case decision.StartBackup:
-		p.start(hop.Version, v2alpha1.UpgradeBackup)
-	case decision.StartJob:
-		p.checkMigration(hop)
-		p.start(hop.Version, hop.Step)
-	case decision.ApplyStep:
-		if p.applyStep(hop); !p.applied {
-			p.end(action)
-			return true
-		}
-	default:
-		p.end(action)
-		return true
-	}
-	return false
+func (p *pass) render() decision.Ending {
+	return decision.RunRender(decision.RenderActions{CheckPlan: p.checkMove, StoreRecovered: p.storeRecovered})
 }
 
-func (p *pass) end(action decision.Action) {
-	hop := action.Upgrade
-	switch p.reason = string(hop.Step); o := action.Outcome.(type) {
-	case outcome.Refuse:
-		p.reason, p.message = string(o.Reason), o.Message
-	case outcome.Wait:
-		if p.message = o.Message; o.Reason != v2alpha1.ReasonUpgrading {
-			p.reason = string(o.Reason)
-		}
+// storeRecovered stores the version of a restored resource, unless its keys are lost.
+func (p *pass) storeRecovered() decision.Ending {
+	if !p.recovered {
+		return decision.Ending{}
 	}
-	if action.Holds() {
-		p.failure = action.Failure
-	}
-	switch {
-	case action.Kind == decision.HoldAndApplyValues:
-		p.applyVersion(true)
-	case action.Kind == decision.CompleteHop:
-		p.checkCompletion(hop)
-		p.status.Version = hop.Version
-	case !p.applied && p.stopped == nil:
-		p.stopped = action.Outcome
-		if action.Kind == decision.Hold && p.initializedReason() != v2alpha1.ReasonChartRendered {
-			p.initialized = action.Outcome
-		}
-	}
-	if begun := p.status.BegunHop(); action.Holds() || p.applied || begun != nil && begun.Version == hop.Version {
-		p.status.Upgrade = &hop
-	} else {
-		p.reason, p.status.Upgrade = v2alpha1.ReasonProgressing, decision.Carry(&p.core.Status, p.status.TargetVersion, p.valuesChanged(), p.now)
+	p.recovered = p.keys.Outcome.Stops()
+	return decision.Preparing.End(p.keys.Outcome)
+}
+
+func (p *pass) deleteJobs(chosen func(job) bool) {
+	if slices.ContainsFunc(p.jobs, chosen) {
+		p.write(func() { p.jobs = slices.DeleteFunc(p.jobs, chosen) })
 	}
 }
 
@@ -202,8 +180,12 @@ func (m *Model) hasJob(name string) bool {
 	return slices.ContainsFunc(m.jobs, func(j job) bool { return j.name == name })
 }
 
-func (p *pass) notePreparation(action decision.Action) {
+func (p *pass) noteAction(action decision.Action) {
 	version := action.Upgrade.Version
+	if action.Kind == decision.CompleteHop {
+		p.checkCompletion(action.Upgrade)
+		p.status.Version = version
+	}
 	for _, j := range p.jobs {
 		if j.version == version && j.step == v2alpha1.UpgradeBackup && slices.Contains(action.Passed, j.step) {
 			p.hops.Pass(version, j.step, j.at, "")

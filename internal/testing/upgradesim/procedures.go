@@ -4,11 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	apimeta "k8s.io/apimachinery/pkg/api/meta"
-
-	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
-	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/storeddata"
 )
 
 // keyMove is a change of the name of the Rails Secret. The zero value is none.
@@ -68,18 +65,20 @@ func (m *Model) enlargeVolume(hookFails bool) {
 }
 
 // checkMove stops a change that takes the Rails keys from a Secret without them.
-func (p *pass) checkMove() outcome.Outcome {
-	if p.move.to == "" || slices.Contains(p.acceptedLost, railsSecret) {
-		return outcome.Continue{}
+func (p *pass) checkMove() decision.Ending {
+	if p.move.to == "" || slices.Contains(p.keys.Accepted, railsSecret) {
+		return decision.Ending{}
 	}
-	return decision.CheckMoves(p.core, []decision.KeyMove{{From: railsSecret, To: decision.KeySecret{Name: p.move.to, Rails: true, Present: p.move.copied}}})
+	o := storeddata.CheckMoves(p.core, []storeddata.KeyMove{{From: railsSecret, To: storeddata.KeySecret{Name: p.move.to, Rails: true, Present: p.move.copied}}})
+	if o.Stops() {
+		p.deleteJobs(job.runningHook)
+	}
+	return decision.Planning.End(o)
 }
 
 // restartPods rolls the workloads that have an old password, except a paused one.
-func (p *pass) restartPods() {
-	keysMissing := apimeta.IsStatusConditionFalse(p.conditions, v2alpha1.ConditionKeysPresent)
-	end := decision.Ending{Stage: p.stage, Outcome: p.stopped}
-	if p.recovered || decision.RestartAfter(end, v2alpha1.SecretChangeRestart, keysMissing) != decision.RestartPods {
+func (p *pass) restartPods(action decision.Restart) {
+	if p.recovered || action != decision.RestartPods {
 		return
 	}
 	for i, w := range p.workloads {

@@ -1,34 +1,41 @@
 package upgradesim
 
 import (
+	"cmp"
+
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
+	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
 // report stores the status.
-func (p *pass) report() {
+func (p *pass) report(summary decision.Summary, upgraded decision.UpgradeResult) {
 	s, old := &p.status, &p.core.Status
-	if s.Version == s.TargetVersion {
-		s.Upgrade = nil
-	}
+	p.reportUpgrade(summary.Ending, upgraded)
 	if u := s.Upgrade; u != nil && u.Version != s.Version {
 		p.hops.Enter(u.Version, u.Step, u.StepStartedAt.Time)
 	}
-	initialized := p.reportInitialized()
+	initialized := p.reportInitialized(summary.Ending.Initialized())
 	s.UpgradeHops, s.Conditions = p.hops, []metav1.Condition{
 		{Type: v2alpha1.ConditionUpgradeable, Reason: p.reason, Message: p.message, ObservedGeneration: p.core.Generation},
 		{Type: v2alpha1.ConditionInitialized, Reason: initialized},
 	}
-	for _, c := range p.conditions {
+	if initialized == v2alpha1.ReasonChartRendered {
+		s.Conditions[1].Status = metav1.ConditionTrue
+	}
+	for _, c := range []*metav1.Condition{summary.HeldValues, summary.Keys} {
+		if c == nil {
+			continue
+		}
 		c.LastTransitionTime = metav1.NewTime(p.now)
 		if before := apimeta.FindStatusCondition(old.Conditions, c.Type); before != nil && before.Status == c.Status {
 			c.LastTransitionTime = before.LastTransitionTime
 		}
-		s.Conditions = append(s.Conditions, c)
+		s.Conditions = append(s.Conditions, *c)
 	}
 	if progressOf(s) != progressOf(old) || p.reason != p.Model.reason || initialized != p.initializedReason() {
 		p.writes++
@@ -36,10 +43,34 @@ func (p *pass) report() {
 	p.core.Status, p.Model.reason, p.Model.message = *s, p.reason, p.message
 }
 
+// reportUpgrade sets status.upgrade, and the reason and the message that a person reads of it.
+func (p *pass) reportUpgrade(end decision.Ending, upgraded decision.UpgradeResult) {
+	var begun *v2alpha1.UpgradeStatus
+	if upgraded.Kind != "" {
+		begun = decision.BegunHop(&p.core.Status, &upgraded.Upgrade, end.Stage, p.status.LastAttemptedVersion)
+		why := condition.Rule{}.From(upgraded.Outcome)
+		p.message = cmp.Or(why.Message, p.message)
+		switch {
+		case begun == nil && !upgraded.Holds():
+			p.reason = v2alpha1.ReasonProgressing
+		case why.Reason == "" || why.Reason == v2alpha1.ReasonUpgrading:
+			p.reason = string(upgraded.Upgrade.Step)
+		default:
+			p.reason = why.Reason
+		}
+	} else if refusal, refused := end.Outcome.(outcome.Refuse); refused {
+		p.message = refusal.Message
+	}
+	if upgraded.Holds() {
+		p.failure = upgraded.Failure
+	}
+	p.status.Upgrade = upgraded.Status(&p.core.Status, &p.status.ReleaseStatus, begun, p.now)
+}
+
 // reportInitialized returns the reason of the condition Initialized. After a failure the hooks have to run again.
-func (p *pass) reportInitialized() string {
+func (p *pass) reportInitialized(initialized outcome.Outcome) string {
 	reason, message := p.initializedReason(), ""
-	switch o := p.initialized.(type) {
+	switch o := initialized.(type) {
 	case outcome.Continue:
 		reason = v2alpha1.ReasonChartRendered
 	case outcome.Wait:
@@ -49,7 +80,7 @@ func (p *pass) reportInitialized() string {
 	case outcome.Fail:
 		reason, message = string(o.Reason), o.Err.Error()
 	}
-	if decision.HooksAgain(p.initialized) {
+	if decision.HooksAgain(initialized) {
 		p.status.HooksGeneration = 0
 	}
 	if p.blocked = ""; message != p.message {

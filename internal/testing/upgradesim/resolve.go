@@ -3,8 +3,11 @@ package upgradesim
 import (
 	"slices"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/storeddata"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
@@ -13,7 +16,10 @@ import (
 // read returns the state as the reconciler would find it.
 func (p *pass) read() decision.State {
 	s := p.resolve()
-	s.Core, s.Recovered, s.Path, s.ValuesChanged, s.Keys = p.core, p.recovered, p.path, p.valuesChanged(), p.readKeys()
+	s.Core, s.Recovered, s.Path, s.ValuesChanged = p.core, p.recovered, p.path, p.valuesChanged()
+	keys := p.readKeys()
+	p.keys = storeddata.CheckKeys(*keys)
+	s.Data = storeddata.Observation{Keys: keys, KeysVerdict: p.keys, ClaimsVerdict: storeddata.ClaimsVerdict{Outcome: outcome.Continue{}}}.Verdict()
 	return s
 }
 
@@ -55,7 +61,7 @@ func (p *pass) findPath() {
 	}
 	jobs := make([]decision.Job, len(p.jobs))
 	for i, j := range p.jobs {
-		jobs[i] = p.observeJob(j, j.step)
+		jobs[i] = p.observeJob(j, j.step, false)
 	}
 	if !decision.MayReplaceHop(p.core, p.path[0], jobs) {
 		p.path = slices.Insert(p.path, 0, old.RanVersion())
@@ -87,38 +93,34 @@ func (p *pass) refuse(asked string, why outcome.Refuse) decision.State {
 	return s
 }
 
-func (p *pass) readKeys() *decision.Keys {
-	keys := &decision.Keys{Core: p.core, Now: p.now, Listed: p.recorded != nil}
+func (p *pass) readKeys() *storeddata.Keys {
+	keys := &storeddata.Keys{Core: p.core, Now: p.now, Listed: p.recorded != nil}
 	for _, name := range []string{railsSecret, hostKeys} {
 		replaced := slices.Contains(p.replaced, name)
-		keys.Secrets = append(keys.Secrets, decision.KeySecret{
+		keys.Secrets = append(keys.Secrets, storeddata.KeySecret{
 			Name: name, Rails: name == railsSecret, HostKeys: name == hostKeys,
 			Present: replaced || !slices.Contains(p.lost, name), OtherKeys: replaced, Recorded: slices.Contains(p.recorded, name),
-			Copied: name == railsSecret && p.move.copied && !replaced,
+			Copied: name == railsSecret && p.move.copied && !replaced && slices.Contains(p.lost, name), Copy: p.move.to,
 		})
 	}
 	return keys
 }
 
 // protectKeys records the keys, and deletes the hooks that could replace a lost Secret or have to run again.
-func (p *pass) protectKeys(verdict decision.KeysVerdict) {
+func (p *pass) protectKeys() (*metav1.Condition, outcome.Outcome) {
+	verdict := p.keys
 	if len(verdict.GivenUp) > 0 {
 		p.write(func() { p.keysAreBack(func(name string) bool { return slices.Contains(verdict.GivenUp, name) }) })
-	}
-	if verdict.Condition != nil {
-		p.conditions = append(p.conditions, *verdict.Condition)
 	}
 	if !slices.Equal(p.recorded, verdict.Known) {
 		p.write(func() { p.recordLost, p.recorded = false, verdict.Known })
 	}
-	p.regenerates, p.acceptedLost = verdict.Regenerate, verdict.Accepted
-	if p.regenerates {
+	if verdict.Regenerate {
 		p.status.HooksGeneration = 0
 	}
 	obsolete := func(j job) bool {
 		return j.app == appHook && (verdict.Regenerate || verdict.Outcome.Stops() && j.state == readiness.Running)
 	}
-	if slices.ContainsFunc(p.jobs, obsolete) {
-		p.write(func() { p.jobs = slices.DeleteFunc(p.jobs, obsolete) })
-	}
+	p.deleteJobs(obsolete)
+	return verdict.Condition, outcome.Continue{}
 }

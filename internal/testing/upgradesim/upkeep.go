@@ -1,18 +1,15 @@
 package upgradesim
 
 import (
-	"slices"
-
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 )
 
-// keepUp looks after the running version in a pass that has applied nothing.
-func (p *pass) keepUp() {
-	keysLost := slices.ContainsFunc(p.conditions, reportsLoss)
-	switch decision.UpkeepAfter(decision.Ending{Stage: p.stage, Outcome: p.stopped}, keysLost) {
+// correctDrift looks after the running version in a pass that has applied nothing.
+func (p *pass) correctDrift(upkeep decision.Upkeep, _ decision.Ending) {
+	switch upkeep {
 	case decision.Repair:
 		p.repair(func(workload) bool { return false }, true)
 	case decision.RepairUpdatable:
@@ -21,7 +18,6 @@ func (p *pass) keepUp() {
 		p.repair(func(workload) bool { return true }, false)
 	case decision.ReportMissing, decision.LeaveAlone:
 	}
-	p.outage = !p.service || p.workloadGone()
 }
 
 // repair recreates what is missing of the copy, if there is one.
