@@ -15,6 +15,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/operator"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 	"github.com/portcullis-operator/portcullis/internal/testing/expect"
+	"github.com/portcullis-operator/portcullis/test/envtest/managers"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
@@ -24,7 +25,7 @@ func TestAReleaseHasTheRightsOfItsOwnServiceAccount(t *testing.T) {
 	if !world.InOwnProcess(t) {
 		return
 	}
-	installed := world.Install(t, world.StandIns(t), func(o *operator.Options) { o.TenantAccount = "gitlab" })
+	installed := managers.Install(t, managers.StandIns(t), func(o *operator.Options) { o.TenantAccount = "gitlab" })
 	ctx := t.Context()
 	trusted, other := installed.Namespace(ctx, t), installed.Namespace(ctx, t)
 	all := []string{"get", "list", "create", "patch", "delete"}

@@ -21,6 +21,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/operator"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 	"github.com/portcullis-operator/portcullis/test/charts"
+	"github.com/portcullis-operator/portcullis/test/envtest/managers"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
@@ -39,7 +40,7 @@ func TestAnInstanceRunsAChartFromARepository(t *testing.T) {
 	}
 	repository := serve(t, []string{"10.3.0", "10.4.1", "10.5.0"}, []string{"10.2.4", "10.4.0"})
 	bundledKey := filepath.Join(t.TempDir(), "keyring.gpg")
-	installed := world.Install(t, build.Archives(t, charts.GitLab(), "10.2.1"), func(o *operator.Options) {
+	installed := managers.Install(t, build.Archives(t, charts.GitLab(), "10.2.1"), func(o *operator.Options) {
 		o.ChartPull = operator.ChartPull{
 			Repository: repository.address, AllowHTTP: true, CacheFolder: t.TempDir(), CacheTTL: time.Hour,
 			Keyring: filepath.Join(t.TempDir(), "keyring"), DefaultKeyring: bundledKey,
@@ -124,7 +125,7 @@ type user struct {
 	warnings strings.Builder
 }
 
-func newUser(t *testing.T, installed *world.Installed) *user {
+func newUser(t *testing.T, installed *managers.Installed) *user {
 	t.Helper()
 	u := &user{}
 	config := rest.CopyConfig(installed.Config)
@@ -174,7 +175,7 @@ func containsAll(text string, parts []string) bool {
 }
 
 // awaitReady plays the workload controllers until the present spec is Ready and something else holds.
-func awaitReady(t *testing.T, installed *world.Installed, core *v2alpha1.GitLabCore, also func() bool) {
+func awaitReady(t *testing.T, installed *managers.Installed, core *v2alpha1.GitLabCore, also func() bool) {
 	t.Helper()
 	ctx := t.Context()
 	await(t, core, func() bool {

@@ -24,6 +24,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/servers"
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 	"github.com/portcullis-operator/portcullis/test/charts"
+	"github.com/portcullis-operator/portcullis/test/envtest/managers"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
@@ -40,7 +41,7 @@ func TestCreateAnInstanceWorksAsWritten(t *testing.T) {
 	g, ctx, dir := NewWithT(t), t.Context(), t.TempDir()
 	server := world.Start(t, world.Own(t), world.Routing(t))
 	archives := build.Archives(t, charts.GitLab(), "10.3.0")
-	server.RunProgram(t, program.Manager(t), archives)
+	managers.RunProgram(t, server, program.Manager(t), archives)
 	var buckets sync.Map
 	storage := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodPut {
@@ -66,7 +67,7 @@ func TestCreateAnInstanceWorksAsWritten(t *testing.T) {
 		cmd := exec.CommandContext(ctx, "bash", "-euo", "pipefail", "-c", prelude+local.Replace(script))
 		cmd.Dir, cmd.Env = dir, []string{
 			"PATH=" + strings.Join([]string{os.Getenv("KUBEBUILDER_ASSETS"), os.Getenv("POSTGRESQL_17"), os.Getenv("PATH")}, ":"), "HOME=" + dir,
-			"KUBECONFIG=" + server.Kubeconfig(t), "PGPASSWORD=" + servers.Password,
+			"KUBECONFIG=" + managers.Kubeconfig(t, server), "PGPASSWORD=" + servers.Password,
 			"POSTGRESQL_PASSWORD=another " + servers.Password, "REDIS_PASSWORD=" + servers.Password, "SMTP_PASSWORD=" + servers.Password,
 		}
 		out, err := cmd.CombinedOutput()

@@ -25,6 +25,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/operator"
+	"github.com/portcullis-operator/portcullis/test/envtest/managers"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 	"github.com/portcullis-operator/portcullis/webhooks"
 )
@@ -37,7 +38,7 @@ func TestTheAPIServerShowsItsCertificateToTheWebhooks(t *testing.T) {
 	folder := t.TempDir()
 	pool := clientCertificate(t, folder)
 	server := world.StartWith(t, map[string]string{"admission-control-config-file": admissionConfiguration(t, folder)}, world.Own(t), world.Routing(t))
-	server.Install(t, world.StandIns(t), func(o *operator.Options) { o.Webhooks.ClientCAs = pool })
+	managers.InstallOn(t, server, managers.StandIns(t), func(o *operator.Options) { o.Webhooks.ClientCAs = pool })
 
 	broken := &v2alpha1.GitLabCore{ObjectMeta: metav1.ObjectMeta{Namespace: metav1.NamespaceDefault, Name: "broken"}}
 	broken.Spec.Version = v2alpha1.VersionSpec{Type: v2alpha1.VersionStatic, Version: "0.0.0"}

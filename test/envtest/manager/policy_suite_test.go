@@ -21,17 +21,18 @@ import (
 	"github.com/portcullis-operator/portcullis/api/policy/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
+	"github.com/portcullis-operator/portcullis/test/envtest/managers"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 	"github.com/portcullis-operator/portcullis/webhooks"
 )
 
-var policyWorld *world.Installed
+var policyWorld *managers.Installed
 
 func TestPolicies(t *testing.T) {
 	if !world.InOwnProcess(t) {
 		return
 	}
-	policyWorld = world.Install(t, world.StandIns(t), nil)
+	policyWorld = managers.Install(t, managers.StandIns(t), nil)
 	runSpecs(t, "policy", "The rules of a cluster's administrators")
 }
 

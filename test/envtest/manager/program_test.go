@@ -17,6 +17,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/program"
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 	"github.com/portcullis-operator/portcullis/test/charts"
+	"github.com/portcullis-operator/portcullis/test/envtest/managers"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
@@ -32,7 +33,7 @@ func TestTheManagerRefusesAWrongGitLabCoreAndRunsARightOne(t *testing.T) {
 	namespace := server.Namespace(ctx, t)
 	right.SetNamespace(namespace)
 	wrong.SetNamespace(namespace)
-	server.RunProgram(t, program.Manager(t), build.Archives(t, charts.GitLab(), "10.3.0"))
+	managers.RunProgram(t, server, program.Manager(t), build.Archives(t, charts.GitLab(), "10.3.0"))
 
 	// Until the manager listens, the API server answers that it cannot reach the webhook.
 	g.Eventually(func() error { return server.Live.Create(ctx, wrong.DeepCopy(), client.DryRunAll) }, patience, poll).Should(Satisfy(apierrors.IsInvalid))

@@ -31,6 +31,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitops/admission"
 	"github.com/portcullis-operator/portcullis/internal/operator"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
+	"github.com/portcullis-operator/portcullis/test/envtest/managers"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 	"github.com/portcullis-operator/portcullis/webhooks"
 )
@@ -42,7 +43,7 @@ const (
 )
 
 var (
-	releaseWorld  *world.Installed
+	releaseWorld  *managers.Installed
 	webRepository *httptest.Server
 )
 
@@ -53,7 +54,7 @@ func TestReleases(t *testing.T) {
 	webRepository = serveWebChart(t)
 	host := strings.TrimPrefix(webRepository.URL, "http://")
 	server := world.Start(t, world.Own(t), world.Policies(t), world.Routing(t), world.Flux(t), world.ArgoCD(t))
-	releaseWorld = server.Install(t, world.StandIns(t), func(o *operator.Options) {
+	releaseWorld = managers.InstallOn(t, server, managers.StandIns(t), func(o *operator.Options) {
 		o.Releases, o.TrustedRegistries = operator.ReleaseOptions{Enabled: true, ChartHosts: []string{host}}, []string{host}
 	})
 	BeforeSuite(registerReleaseWebhook)
@@ -84,7 +85,7 @@ func registerReleaseWebhook(ctx SpecContext) {
 	Expect(releaseWorld.Live.Create(ctx, role)).To(Succeed())
 	Expect(releaseWorld.Live.Create(ctx, &rbacv1.ClusterRoleBinding{
 		ObjectMeta: metav1.ObjectMeta{Name: role.Name}, RoleRef: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: role.Name},
-		Subjects: []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Namespace: world.Home, Name: "portcullis-manager"}},
+		Subjects: []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Namespace: managers.Home, Name: "portcullis-manager"}},
 	})).To(Succeed())
 	registered := &admissionregistrationv1.ValidatingWebhookConfiguration{}
 	Eventually(func(g Gomega) {

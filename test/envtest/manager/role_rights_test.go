@@ -148,6 +148,22 @@ var _ = Describe("The manager with the rights of config/rbac and no others", Ord
 		Expect(live.Get(ctx, client.ObjectKey{Name: place + "." + instanceName}, gatewayClass())).To(Succeed())
 	})
 
+	It("makes the Secrets of a GitLabSecrets and sees a deleted one, whatever labels it had", func(ctx context.Context) {
+		Expect(live.Create(ctx, &corev1.Secret{ObjectMeta: meta("found"), StringData: map[string]string{"token": "mine"}})).To(Succeed())
+		token := []v2alpha1.Generator{{Type: v2alpha1.GeneratorRandom, Key: "token", Charset: v2alpha1.CharsetAlphanumeric, Length: 32}}
+		o := &v2alpha1.GitLabSecrets{ObjectMeta: meta("tokens")}
+		o.Spec.Secrets = []v2alpha1.SecretEntry{{Name: "generated", Generators: token}, {Name: "found", Generators: token}}
+		Expect(live.Create(ctx, o)).To(Succeed())
+		for _, entry := range o.Spec.Secrets {
+			secret := &corev1.Secret{ObjectMeta: meta(entry.Name)}
+			Eventually(reads(ctx, secret), patience, poll).Should(Succeed())
+			awaitIdle()
+			Expect(live.Delete(ctx, secret)).To(Succeed())
+			Eventually(reads(ctx, secret), patience, poll).Should(Succeed())
+		}
+		Expect(live.Delete(ctx, o)).To(Succeed())
+	})
+
 	It("applies one that is reached by an Ingress and whose Secrets a Job makes", func(ctx context.Context) {
 		o := newPlain()
 		o.Spec.Chart = &v2alpha1.Chart{Values: build.Values(`{"global":{"ingress":{"enabled":true}}}`)}

@@ -16,25 +16,26 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/internal/operator"
+	"github.com/portcullis-operator/portcullis/test/envtest/managers"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 	"github.com/portcullis-operator/portcullis/test/polling"
 )
 
 const (
 	// home is the namespace of the manager, and place that of what it looks after.
-	home, place = world.Home, "gitlab"
+	home, place = managers.Home, "gitlab"
 )
 
 var (
 	live   client.Client
-	denied *world.Requests
+	denied *managers.Requests
 )
 
 func TestRole(t *testing.T) {
 	if !world.InOwnProcess(t) {
 		return
 	}
-	installed := world.Install(t, world.StandIns(t), func(o *operator.Options) { o.WrapManager = polling.Disable })
+	installed := managers.Install(t, managers.StandIns(t), func(o *operator.Options) { o.WrapManager = polling.Disable })
 	live, denied = installed.Live, installed.Denied
 	BeforeSuite(func(ctx SpecContext) {
 		Expect(live.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: place}})).To(Succeed())

@@ -18,6 +18,7 @@ import (
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
+	"github.com/portcullis-operator/portcullis/test/envtest/managers"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
@@ -63,8 +64,8 @@ func BenchmarkNeighbour(b *testing.B) {
 // runManager runs the program on a server of its own and returns its process.
 func runManager(b *testing.B, program string) int {
 	b.Helper()
-	w = &world.Installed{Server: world.Start(b, world.Own(b), world.Routing(b))}
-	return w.RunProgram(b, program, world.StandIns(b))
+	w = &managers.Installed{Server: world.Start(b, world.Own(b), world.Routing(b))}
+	return managers.RunProgram(b, w.Server, program, managers.StandIns(b))
 }
 
 // peakMemory is the most memory a process ever held, in MiB.

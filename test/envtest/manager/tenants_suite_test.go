@@ -16,17 +16,18 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/internal/operator"
+	"github.com/portcullis-operator/portcullis/test/envtest/managers"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
 // w is the cluster the attacks run on, with a manager that was not told about them.
-var w *world.Installed
+var w *managers.Installed
 
 func TestTenants(t *testing.T) {
 	if !world.InOwnProcess(t) {
 		return
 	}
-	w = world.Install(t, world.StandIns(t), func(o *operator.Options) {
+	w = managers.Install(t, managers.StandIns(t), func(o *operator.Options) {
 		o.RenderWorkers = 2
 		// Tables images come from registries. This machine plays the network of the cluster, but for the name localhost.
 		o.TablesLayouts, o.TrustedRegistries = nil, []string{"127.0.0.1"}

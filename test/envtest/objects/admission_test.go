@@ -15,6 +15,7 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/operator"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
+	"github.com/portcullis-operator/portcullis/test/envtest/managers"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
@@ -62,7 +63,7 @@ func TestAdmission(t *testing.T) {
 	stored := with(build.GitLabCore(), service("old", 70000))
 	stored.Namespace = server.Namespace(ctx, t)
 	g.Expect(server.Live.Create(ctx, stored)).To(gomega.Succeed())
-	server.Install(t, world.StandIns(t), func(o *operator.Options) { o.WebhooksOnly = true })
+	managers.InstallOn(t, server, managers.StandIns(t), func(o *operator.Options) { o.WebhooksOnly = true })
 	update := func(resources string) gomega.AsyncAssertion {
 		return g.Eventually(func() error {
 			return server.Live.Update(ctx, with(stored.DeepCopy(), resources), client.DryRunAll)

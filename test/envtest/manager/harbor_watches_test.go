@@ -1,11 +1,15 @@
-package harbor_test
+//go:build bridge
+
+package manager_test
 
 import (
+	"cmp"
 	"testing"
 	"time"
 
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -21,13 +25,20 @@ func followsChanges(t *testing.T, s *world.Server, harbor *fakeharbor.Harbor, pr
 	g, ctx := NewWithT(t), t.Context()
 	g.SetDefaultEventuallyTimeout(time.Minute)
 	g.SetDefaultEventuallyPollingInterval(100 * time.Millisecond)
-	in := &stage{namespace: project.Namespace}
-	robot, label := in.robot("puller"), in.samples()["Label"].object.(*v1alpha1.Label)
-	robot.Spec.HarborConnectionRef, robot.Spec.Permissions[0].ProjectRef.Name = nil, project.Name
-	label.Spec.HarborConnectionRef, label.Spec.ProjectRef.Name = nil, project.Name
+	at := func(name string) metav1.ObjectMeta {
+		return metav1.ObjectMeta{Namespace: project.Namespace, Name: name}
+	}
+	ref := &v1alpha1.ResourceReference{Name: project.Name}
+	robot := &v1alpha1.Robot{ObjectMeta: at("puller"), Spec: v1alpha1.RobotSpec{Level: "project", Permissions: []v1alpha1.RobotPermission{{
+		Kind: "project", ProjectRef: ref, Access: []v1alpha1.RobotAccess{{Resource: "repository", Action: "pull"}},
+	}}}}
+	label := &v1alpha1.Label{ObjectMeta: at("stable"), Spec: v1alpha1.LabelSpec{Scope: "p", ProjectRef: ref}}
+	labelReady := func() *metav1.Condition {
+		return cmp.Or(apimeta.FindStatusCondition(label.Status.Conditions, "Ready"), &metav1.Condition{})
+	}
 	g.Expect(s.Live.Create(ctx, robot)).To(Succeed())
 	g.Expect(s.Live.Create(ctx, label)).To(Succeed())
-	secret := &corev1.Secret{ObjectMeta: in.at("puller-secret")}
+	secret := &corev1.Secret{ObjectMeta: at("puller-secret")}
 	get := func(o client.Object) error { return s.Live.Get(ctx, client.ObjectKeyFromObject(o), o) }
 	change := func(o client.Object, text string) {
 		g.Expect(s.Live.Patch(ctx, o, client.RawPatch(types.MergePatchType, []byte(text)))).To(Succeed())
@@ -37,7 +48,7 @@ func followsChanges(t *testing.T, s *world.Server, harbor *fakeharbor.Harbor, pr
 	g.Eventually(get).WithArguments(secret).Should(Succeed(), "a deleted token Secret comes back")
 
 	labelID := func() string {
-		if get(label) != nil || conditionOf(label, "Ready").Status != metav1.ConditionTrue {
+		if get(label) != nil || labelReady().Status != metav1.ConditionTrue {
 			return ""
 		}
 		return label.GetRemoteID()
@@ -53,7 +64,7 @@ func followsChanges(t *testing.T, s *world.Server, harbor *fakeharbor.Harbor, pr
 	g.Eventually(labelID).Should(Equal("2"), "an erased status comes back")
 
 	change(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: home, Name: "harbor"}}, `{"stringData":{"access_secret":"stale"}}`)
-	g.Eventually(func() (string, error) { err := get(label); return conditionOf(label, "Ready").Reason, err }).Should(Equal(v1alpha1.ReasonUnauthorized))
+	g.Eventually(func() (string, error) { err := get(label); return labelReady().Reason, err }).Should(Equal(v1alpha1.ReasonUnauthorized))
 
 	change(label, `{"spec":{"suspend":true}}`)
 	g.Expect(s.Live.Delete(ctx, label)).To(Succeed())

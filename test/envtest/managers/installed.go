@@ -1,6 +1,7 @@
 //go:build bridge
 
-package world
+// Package managers runs the whole manager on a test server. A suite that imports it depends on both operators and on the checker.
+package managers
 
 import (
 	"bytes"
@@ -32,6 +33,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 	"github.com/portcullis-operator/portcullis/internal/testing/servers"
 	"github.com/portcullis-operator/portcullis/test/charts"
+	"github.com/portcullis-operator/portcullis/test/envtest/world"
 	"github.com/portcullis-operator/portcullis/webhooks"
 )
 
@@ -41,7 +43,7 @@ const Home = "portcullis-system"
 // Installed is a server on which the whole manager runs as its own ServiceAccount, with the rights of config/rbac and no
 // others, and with its webhooks.
 type Installed struct {
-	*Server
+	*world.Server
 	// Denied holds what the manager asked for and may not, and Secrets which Secrets it read.
 	Denied, Secrets *Requests
 }
@@ -50,11 +52,11 @@ type Installed struct {
 // its options and may be nil.
 func Install(tb testing.TB, folder fstest.MapFS, change func(*operator.Options)) *Installed {
 	tb.Helper()
-	return Start(tb, Own(tb), Policies(tb), Routing(tb)).Install(tb, folder, change)
+	return InstallOn(tb, world.Start(tb, world.Own(tb), world.Policies(tb), world.Routing(tb)), folder, change)
 }
 
-// Install runs the manager on a server that has the definitions.
-func (s *Server) Install(tb testing.TB, folder fstest.MapFS, change func(*operator.Options)) *Installed {
+// InstallOn runs the manager on a server that has the definitions.
+func InstallOn(tb testing.TB, s *world.Server, folder fstest.MapFS, change func(*operator.Options)) *Installed {
 	tb.Helper()
 	i := &Installed{Server: s, Denied: &Requests{}, Secrets: &Requests{}}
 	ctx := context.Background()
@@ -70,7 +72,7 @@ func (s *Server) Install(tb testing.TB, folder fstest.MapFS, change func(*operat
 	must(tb, charts.WriteTables(tables))
 	options := operator.Options{
 		Bridge: true, Charts: folder, TablesLayouts: os.DirFS(tables), ManagerServiceAccount: "gitlab-manager", Concurrency: 8,
-		RenderCommand: []string{self, RenderWorker}, RenderMemory: 768 << 20, RenderWorkers: 1,
+		RenderCommand: []string{self, world.RenderWorker}, RenderMemory: 768 << 20, RenderWorkers: 1,
 		HealthAddress: "0", MetricsAddress: "0", LeaderElection: true, Namespace: Home,
 		Webhooks: operator.WebhookOptions{Host: "localhost", Port: port, DNSNames: []string{"localhost"}}, Now: time.Now,
 	}
@@ -208,4 +210,11 @@ func (d *Requests) All() []string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return slices.Sorted(maps.Keys(d.requests))
+}
+
+func must(tb testing.TB, err error) {
+	tb.Helper()
+	if err != nil {
+		tb.Fatal(err)
+	}
 }

@@ -1,6 +1,6 @@
 //go:build bridge
 
-package world
+package managers
 
 import (
 	"fmt"
@@ -19,11 +19,12 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/gitlab/kinds"
 	"github.com/portcullis-operator/portcullis/internal/testing/servers"
+	"github.com/portcullis-operator/portcullis/test/envtest/world"
 	"github.com/portcullis-operator/portcullis/webhooks"
 )
 
 // Kubeconfig writes a file with the administrator's access to the server, and returns its path.
-func (s *Server) Kubeconfig(tb testing.TB) string {
+func Kubeconfig(tb testing.TB, s *world.Server) string {
 	tb.Helper()
 	config := clientcmdapi.NewConfig()
 	config.Clusters["test"] = &clientcmdapi.Cluster{Server: "https://" + strings.TrimPrefix(s.Config.Host, "https://"), CertificateAuthorityData: s.Config.CAData}
@@ -37,7 +38,7 @@ func (s *Server) Kubeconfig(tb testing.TB) string {
 
 // RunProgram registers the webhooks and runs the built manager with the given chart archives until the test ends. It returns the
 // process ID. A test that fails shows the manager's log.
-func (s *Server) RunProgram(tb testing.TB, program string, archives fstest.MapFS) int {
+func RunProgram(tb testing.TB, s *world.Server, program string, archives fstest.MapFS) int {
 	tb.Helper()
 	port := servers.FreePort(tb)
 	mutating, validating := webhooks.Configurations(webhooks.Target{URL: fmt.Sprintf("https://localhost:%d", port)}, kinds.Checked()...)
@@ -49,7 +50,7 @@ func (s *Server) RunProgram(tb testing.TB, program string, archives fstest.MapFS
 	log, err := os.Create(filepath.Join(tb.TempDir(), "manager.log"))
 	must(tb, err)
 
-	command := exec.CommandContext(tb.Context(), program, "--kubeconfig", s.Kubeconfig(tb), "--webhook-host=localhost", fmt.Sprintf("--webhook-port=%d", port),
+	command := exec.CommandContext(tb.Context(), program, "--kubeconfig", Kubeconfig(tb, s), "--webhook-host=localhost", fmt.Sprintf("--webhook-port=%d", port),
 		"--webhook-dns-names=localhost", "--health-probe-bind-address=0", "--metrics-bind-address=0", "--trusted-registries=127.0.0.1")
 	command.Env = append(os.Environ(), "ENABLE_BRIDGE=true", "ENABLE_DYNAMIC_CHART_PULL=false", "HELM_CHARTS="+charts)
 	command.Stdout = log

@@ -1,4 +1,6 @@
-package harbor_test
+//go:build bridge
+
+package manager_test
 
 import (
 	"context"
@@ -14,12 +16,15 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	manager "github.com/portcullis-operator/portcullis/internal/operator"
+	"github.com/portcullis-operator/portcullis/internal/operator"
 	"github.com/portcullis-operator/portcullis/internal/testing/servers"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
 func TestSecureMetricsAreServedToAuthorizedAccountsOnly(t *testing.T) {
+	if !world.InOwnProcess(t) {
+		return
+	}
 	g, s := NewWithT(t), world.Start(t)
 	namespace, address := s.Namespace(t.Context(), t), fmt.Sprintf("127.0.0.1:%d", servers.FreePort(t))
 	token := func(name string) string {
@@ -40,7 +45,7 @@ func TestSecureMetricsAreServedToAuthorizedAccountsOnly(t *testing.T) {
 	running, stop := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() {
-		ended <- manager.Run(running, s.Config, manager.Options{
+		ended <- operator.Run(running, s.Config, operator.Options{
 			Concurrency: 1, HealthAddress: "0", MetricsAddress: address, MetricsSecure: true, Namespace: namespace, Now: time.Now,
 		})
 	}()

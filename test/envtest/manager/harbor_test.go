@@ -1,4 +1,6 @@
-package harbor_test
+//go:build bridge
+
+package manager_test
 
 import (
 	"context"
@@ -15,7 +17,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/rules"
-	manager "github.com/portcullis-operator/portcullis/internal/operator"
+	"github.com/portcullis-operator/portcullis/internal/operator"
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
 	"github.com/portcullis-operator/portcullis/internal/testing/servers"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
@@ -23,11 +25,11 @@ import (
 	"github.com/portcullis-operator/portcullis/webhooks"
 )
 
-// home is the namespace of the manager.
-const home = "portcullis-system"
-
 // The manager of this test has no GitLab kind, starts before the definitions are there, and gives every resource one connection.
 func TestAManagerTakesUpDefinitionsThatComeLater(t *testing.T) {
+	if !world.InOwnProcess(t) {
+		return
+	}
 	g, ctx := NewWithT(t), t.Context()
 	s := world.Start(t)
 	g.Expect(s.Live.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: home}})).To(Succeed())
@@ -83,10 +85,10 @@ func manage(t *testing.T, s *world.Server) {
 	running, stop := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() {
-		ended <- manager.Run(running, s.Config, manager.Options{
+		ended <- operator.Run(running, s.Config, operator.Options{
 			Concurrency: 4, HealthAddress: "0", MetricsAddress: "0", Namespace: home, TrustedRegistries: []string{"127.0.0.1"},
-			Webhooks: manager.WebhookOptions{Host: "localhost", Port: port, DNSNames: []string{"localhost"}},
-			Harbor: manager.HarborOptions{
+			Webhooks: operator.WebhookOptions{Host: "localhost", Port: port, DNSNames: []string{"localhost"}},
+			Harbor: operator.HarborOptions{
 				Connection: "company", CreationPolicy: v1alpha1.CreationCreate, RequestTimeout: time.Minute, Jitter: func() float64 { return 0 },
 			},
 			Now: time.Now, WrapManager: polling.Disable,
