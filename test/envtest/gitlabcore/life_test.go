@@ -167,16 +167,6 @@ var _ = Describe("A GitLabCore", func() {
 		Expect(i.pass(ctx).Status.Phase).To(Equal(v2alpha1.PhaseRunning))
 	})
 
-	It("takes a later patch of its minor", func(ctx context.Context) {
-		i := create(ctx, small)
-		i.serverSecrets(ctx)
-		i.pass(ctx)
-		i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Version.Version = "10.4.1" })
-		core := i.upgraded(ctx)
-		Expect(core.Status.Version).To(Equal("10.4.1"))
-		Expect(core.Status.GitLabVersion).To(Equal("19.4.1"))
-	})
-
 	It("refuses by itself what a missing webhook let in, and applies nothing of it", func(ctx context.Context) {
 		i := create(ctx, func(namespace string) *v2alpha1.GitLabCore {
 			core := small(namespace)

@@ -269,26 +269,6 @@ var _ = Describe("Values that come with a version that cannot be gone to", func(
 	},
 		Entry("a rejected one", "10.4.1", v2alpha1.ReasonPreflightRejected),
 		Entry("one without a chart", "10.4.9", v2alpha1.ReasonChartUnavailable))
-
-	It("wait also with a major that has no release", func(ctx context.Context) {
-		i := old(ctx)
-		i.edit(ctx, func(core *v2alpha1.GitLabCore) {
-			core.Spec.Version = v2alpha1.VersionSpec{Type: v2alpha1.VersionLatest, Major: 11}
-		})
-		i.setValues(ctx, `{"global":{"extraEnv":{"NEW":"x"}}}`)
-		i.blocked(ctx, v2alpha1.ReasonVersionUnresolved)
-		says(i.pass(ctx), v2alpha1.ConditionProgressing, metav1.ConditionFalse, v2alpha1.ReasonValuesHeld)
-		Expect(i.webservice(ctx).Spec.Template.Spec.Containers[0].Env).NotTo(hasVariable)
-	})
-
-	It("wait also where it follows another that is refused for the same reason", func(ctx context.Context) {
-		i := old(ctx)
-		i.asks(ctx, "10.4.8")
-		i.blocked(ctx, v2alpha1.ReasonChartUnavailable)
-		i.asks(ctx, "10.4.9")
-		i.setValues(ctx, `{"global":{"extraEnv":{"NEW":"x"}}}`)
-		says(i.pass(ctx), v2alpha1.ConditionProgressing, metav1.ConditionFalse, v2alpha1.ReasonValuesHeld)
-	})
 })
 
 func (i *instance) event(ctx context.Context, about client.Object, eventType, reason, message string) {

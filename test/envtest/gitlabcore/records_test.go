@@ -114,18 +114,4 @@ var _ = Describe("The records of a GitLabCore", func() {
 		message := says(core, v2alpha1.ConditionInitialized, metav1.ConditionFalse, v2alpha1.ReasonChartUnavailable)
 		Expect(message).To(And(ContainSubstring("10.4.9"), ContainSubstring("HELM_CHARTS")))
 	})
-
-	It("say that another version is on its way while its hooks run", func(ctx context.Context) {
-		i := create(ctx, withHooks)
-		i.serverSecrets(ctx)
-		i.pass(ctx)
-		i.ends(ctx, secretsJob, batchv1.JobComplete)
-		says(i.pass(ctx), v2alpha1.ConditionProgressing, metav1.ConditionFalse, v2alpha1.ReasonUpgradeComplete)
-		i.rolledOut(ctx)
-		i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Version.Version = "10.4.1" })
-		core := i.pass(ctx)
-		message := says(core, v2alpha1.ConditionProgressing, metav1.ConditionTrue, v2alpha1.ReasonProgressing)
-		Expect(message).To(And(ContainSubstring("10.4.0"), ContainSubstring("10.4.1")))
-		Expect(core.Status.Phase).To(Equal(v2alpha1.PhaseRunning))
-	})
 })

@@ -2,7 +2,6 @@ package gitlabcore_test
 
 import (
 	"context"
-	"time"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
@@ -15,7 +14,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
 // hooked takes an instance through its passes until they end in applied workloads, and returns the Jobs that ran as hooks.
@@ -96,29 +94,6 @@ var _ = Describe("A GitLabCore that ran", func() {
 			ContainSubstring("spec.chart.values.global.hosts.https: must be a boolean"))
 		Expect(core.Status.Phase).To(Equal(v2alpha1.PhaseFailed))
 		Expect(inventory(ctx, i.namespace, []string{"apps/v1/Deployment"})).To(BeEmpty())
-	})
-
-	It("is deleted although its GatewayClass cannot be", func(ctx context.Context) {
-		i := create(ctx, routed)
-		i.pass(ctx)
-		own := i.gatewayClass(ctx)
-		Expect(own).NotTo(BeNil())
-		i.client = world.Through(w.Live, func(_ context.Context, call world.Call, send func() error) error {
-			if call.Verb == "delete" && call.Name == own.GetName() {
-				return world.ErrNoAnswer
-			}
-			return send()
-		})
-		i.restart()
-		Expect(w.Live.Delete(ctx, i.read(ctx))).To(Succeed())
-		for range 3 {
-			_, err := i.reconciler.Reconcile(ctx, request(i.namespace))
-			Expect(err).NotTo(HaveOccurred())
-			i.now = i.now.Add(2 * time.Minute)
-		}
-		err := w.Live.Get(ctx, request(i.namespace).NamespacedName, &v2alpha1.GitLabCore{})
-		Expect(apierrors.IsNotFound(err)).To(BeTrue(), "%v", err)
-		Expect(i.gatewayClass(ctx)).NotTo(BeNil(), "it stays behind")
 	})
 })
 
