@@ -46,6 +46,7 @@ type cluster struct {
 // connect skips where there is no cluster, or one without the definitions.
 func connect() *cluster {
 	GinkgoHelper()
+	ctrl.SetLogger(GinkgoLogr)
 	config, err := ctrl.GetConfig()
 	if err != nil {
 		Skip("kubectl points at no cluster: " + err.Error())
@@ -105,7 +106,10 @@ func (c *cluster) hookOf(ctx context.Context, core *v2alpha1.GitLabCore) time.Ti
 	GinkgoHelper()
 	var jobs batchv1.JobList
 	Expect(c.client.List(ctx, &jobs, client.InNamespace(core.Namespace))).To(Succeed())
-	jobs.Items = slices.DeleteFunc(jobs.Items, func(job batchv1.Job) bool { return !strings.HasPrefix(job.Name, core.Name+"-shared-secrets") })
+	// The published chart has a second hook of that name, which signs a certificate.
+	jobs.Items = slices.DeleteFunc(jobs.Items, func(job batchv1.Job) bool {
+		return !strings.HasPrefix(job.Name, core.Name+"-shared-secrets") || strings.HasSuffix(job.Name, "-selfsign")
+	})
 	Expect(jobs.Items).To(HaveLen(1), "the pass that sees a hook done does not delete it yet")
 	job := jobs.Items[0]
 	// A hook is done when its main container is, which the Job's status shows only later.

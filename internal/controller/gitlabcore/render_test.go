@@ -144,7 +144,7 @@ var _ = Describe("A GitLabCore", func() {
 			Expect(f.Code).To(Equal(finding.RenderFailed))
 			texts = append(texts, f.Message)
 		}
-		Expect(strings.Join(texts, "\n")).To(ContainSubstring("connection property can not be empty"))
+		Expect(strings.Join(texts, "\n")).To(MatchRegexp("`?connection`? property can not be empty"))
 	})
 
 	It("stamps the release labels on metadata, never on selectors or pod templates", func() {
