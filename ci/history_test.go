@@ -34,11 +34,11 @@ submodule() {
 clone() { git clone -q . ../clone; cd ../clone; git branch main origin/main; git remote set-url origin https://git.example.com/fleet.git; }
 # in_lfs commits a pointer for the claim, and leaves the file in the work tree, as Git LFS does.
 in_lfs() {
-  cp shop/data.yaml ../content; digest=$(sha256sum ../content | cut -d' ' -f1)
-  printf 'version https://git-lfs.github.com/spec/v1\noid sha256:%s\nsize %s\n' "$digest" "$(wc -c <../content)" >shop/data.yaml
+  cp shop/data.yaml ../content; digest=$({ sha256sum || shasum -a 256; } <../content 2>/dev/null | cut -d' ' -f1)
+  printf 'version https://git-lfs.github.com/spec/v1\noid sha256:%s\nsize %s\n' "$digest" "$(($(wc -c <../content)))" >shop/data.yaml
   start; cp ../content shop/data.yaml
 }
-downloaded() { install -D ../content ".git/lfs/objects/${digest:0:2}/${digest:2:2}/$digest"; }
+downloaded() { store=.git/lfs/objects/${digest:0:2}/${digest:2:2}; mkdir -p "$store"; cp ../content "$store/$digest"; }
 mkdir -p repository/shop; cd repository
 application 'path: shop, targetRevision: main'
 printf 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\n' >shop/settings.yaml

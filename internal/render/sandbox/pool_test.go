@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"runtime"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -66,7 +67,16 @@ func TestARefusalInAProcessEqualsOneInPlace(t *testing.T) {
 	}
 }
 
+// needsHardLimits skips a test whose template would run without end, or take all memory, where nothing stops it.
+func needsHardLimits(t *testing.T) {
+	t.Helper()
+	if runtime.GOOS != "linux" {
+		t.Skip("only Linux limits the memory and the processor time of a render")
+	}
+}
+
 func TestNothingATemplateDoesTakesTheParentDown(t *testing.T) {
+	needsHardLimits(t)
 	pool := poolOf(t, roleWorker, Config{Workers: 1, MemoryLimit: 256 << 20, ProcessorTime: time.Minute, Timeout: time.Minute})
 	cases := map[string]struct {
 		text string
@@ -108,6 +118,7 @@ func TestNothingATemplateDoesTakesTheParentDown(t *testing.T) {
 }
 
 func TestARenderThatUsesUpItsProcessorTimeIsAFaultOfItsValues(t *testing.T) {
+	needsHardLimits(t)
 	pool := poolOf(t, roleWorker, Config{Workers: 1, ProcessorTime: time.Second, Timeout: time.Hour})
 	_, err := pool.Render(t.Context(), oneTemplate(t, endless, nil))
 	var got *render.Error
@@ -120,6 +131,7 @@ func TestARenderThatUsesUpItsProcessorTimeIsAFaultOfItsValues(t *testing.T) {
 }
 
 func TestAWarmProcessIsNotChargedForEarlierRenders(t *testing.T) {
+	needsHardLimits(t)
 	pool := poolOf(t, roleWorker, Config{Workers: 1, ProcessorTime: time.Second})
 	busy := func(i int) render.Request {
 		return oneTemplate(t, "{{ range 200000 }}{{ end }}", map[string]any{"i": i})

@@ -39,6 +39,7 @@ func TestSlowTemplatesOfOneNamespaceHoldUpNobodyElse(t *testing.T) {
 }
 
 func TestSlowTemplatesOfManyNamespacesDoNotKeepTheProcessForShortRenders(t *testing.T) {
+	needsHardLimits(t)
 	pool := poolOf(t, roleWorker, Config{Workers: 2, ProcessorTime: time.Hour, Timeout: time.Hour})
 	ctx, cancel := context.WithCancel(t.Context())
 	var attack sync.WaitGroup
@@ -89,6 +90,7 @@ func TestAReviewGetsWholeObjects(t *testing.T) {
 }
 
 func TestARequestThatPassedALimitIsNotRenderedAgainAndAgain(t *testing.T) {
+	needsHardLimits(t)
 	var passed atomic.Int64
 	pool := poolOf(t, roleWorker, Config{Workers: 1, ProcessorTime: 200 * time.Millisecond, Now: func() time.Time {
 		return time.Unix(1_000_000, passed.Load())

@@ -25,6 +25,9 @@ import (
 func program(tb testing.TB, name string) {
 	tb.Helper()
 	if _, err := exec.LookPath(name); err == nil {
+		if name == "openssl" && strings.HasPrefix(run(tb, "", name, "version"), "LibreSSL") {
+			tb.Skip("openssl is LibreSSL, as on macOS, and the chart's Job uses OpenSSL 3")
+		}
 		return
 	}
 	if os.Getenv("CI") != "" {
