@@ -1,4 +1,4 @@
-// Package gitlabcore reconciles GitLabCore resources in four phases, which pass values and share no state:
+// Package gitlabcore reconciles GitLabCore resources in four phases, which pass values to each other:
 //
 //	observe (observe.go)          reads, with clients that cannot write
 //	perform (reconciler.go)       takes the actions of decision.Run, and returns their results
@@ -6,7 +6,7 @@
 //	writeStatus (reconciler.go)   stores them
 //
 // Ready is decided by the function ready in release/status.go. decision/run.go lists every action that may restart a pod or delete an
-// object. Beside those, only Engine.Finalize deletes, when the resource is deleted.
+// object. Beside those, only Engine.Finalize deletes, when the resource is deleted; Kubernetes then collects the objects that it owns.
 package gitlabcore
 
 import (
@@ -96,7 +96,7 @@ func (r *Reconciler) guard() storeddata.Guard {
 	return storeddata.Guard{Engine: r.Engine, Observer: storeddata.Observer{Reader: r.Engine.Reader(), Cached: r.Cached, Cache: &r.data}}
 }
 
-// results has one field for each action. The field of an action that was not taken is zero.
+// results are the results of the actions. The field of an action that was not taken is zero.
 type results struct {
 	decision.Summary
 	protection storeddata.Protection

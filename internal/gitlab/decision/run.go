@@ -22,8 +22,8 @@ type Actions struct {
 	ProtectKeys func() (*metav1.Condition, outcome.Outcome)
 	// RecordClaims records the claims that hold data.
 	RecordClaims func() error
-	// ApplyVersion calls RunRender and RunDeployment for the whole release. If nothing has changed, it only repeats an incomplete prune.
-	// It stops sidecars as PatchJobs does.
+	// ApplyVersion calls RunRender and RunDeployment for the whole release. If nothing has changed, it repeats an incomplete prune instead,
+	// or corrects drift while the chart is being pulled. It also stops sidecars, and protects claims from Argo CD's pruning.
 	ApplyVersion func() Ending
 	// Upgrade calls RunUpgrade.
 	Upgrade func() Ending
@@ -121,7 +121,7 @@ func RunRender(do RenderActions) Ending {
 
 // DeploymentActions put a rendered version, or one step of an upgrade, into the cluster.
 type DeploymentActions struct {
-	// RunHooks creates the hooks. It deletes them by their policy, and before it runs them again.
+	// RunHooks creates the hooks and stops their sidecars. It deletes them by their policy, and before it runs them again.
 	RunHooks func() Ending
 	// RecordAttempt raises the version floor, so that no earlier version can follow a migration.
 	RecordAttempt func() Ending
@@ -158,7 +158,8 @@ type UpgradeActions struct {
 	DeleteJob func(name string) error
 	// StartPreparation creates the preflight or the backup Job. See Observation.NotStarted for the outcome, which is nil for a new Job.
 	StartPreparation func(v2alpha1.UpgradeStep) (notStarted outcome.Outcome, end Ending)
-	// ApplyStep calls RunRender and RunDeployment for one step, and prunes only workloads. A chart without migrations is applied whole.
+	// ApplyStep calls RunRender and RunDeployment for one step, and prunes only workloads, among them the webservice and Sidekiq
+	// Deployments that an adopted Helm release has left. A chart without migrations is applied whole.
 	ApplyStep func() Ending
 	// StartJob creates the Job of the step. If the reconcile has not rendered that Job yet, it does the work of ApplyStep instead.
 	StartJob func() Ending

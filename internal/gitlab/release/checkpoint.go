@@ -41,8 +41,8 @@ func (c Checkpoint) Base(inst Instance) plan.Object {
 	return base
 }
 
-// ErrGone says that a resource was deleted during its pass, so that nothing may be applied for it any more.
-var ErrGone = errors.New("the resource is gone")
+// errGone says that a resource was deleted during its pass, so that nothing may be applied for it any more.
+var errGone = errors.New("the resource is gone")
 
 func (e *Engine) writeCheckpoint(ctx context.Context, inst Instance, c Checkpoint) (Checkpoint, error) {
 	after := inst.copyObject()
@@ -52,7 +52,7 @@ func (e *Engine) writeCheckpoint(ctx context.Context, inst Instance, c Checkpoin
 		return c, fmt.Errorf("write the status: %w", err)
 	}
 	if !written {
-		return c, ErrGone
+		return c, errGone
 	}
 	c.resourceVersion = after.GetResourceVersion()
 	return c, nil

@@ -93,11 +93,11 @@ func (e *Engine) takeInventory(ctx context.Context, inst Instance, live, next *c
 	return kinds, e.checkAlive(ctx, inst.Owner)
 }
 
-// checkAlive returns ErrGone unless the API server has the owner and it is not being deleted.
+// checkAlive returns errGone unless the API server has the owner and it is not being deleted.
 func (e *Engine) checkAlive(ctx context.Context, owner apply.Owner) error {
 	live, err := e.Reader().metadataOf(ctx, object.Ref{GVK: owner.GVK, Namespace: owner.Release.Namespace, Name: owner.Object.GetName()})
 	if err == nil && (live.UID != owner.Object.GetUID() || live.DeletionTimestamp != nil) {
-		return ErrGone
+		return errGone
 	}
 	return err
 }

@@ -30,7 +30,7 @@ type PruneRequest struct {
 	Checkpoint Checkpoint
 }
 
-// pruneResult is zero if nothing was pruned.
+// pruneResult is zero if no prune ran.
 type pruneResult struct {
 	ran bool
 	// kinds are those that the release may still own.

@@ -28,7 +28,7 @@ type Reader struct {
 	now      func() time.Time
 }
 
-// Reader returns the part of the engine that only reads.
+// Reader returns the part of the engine that cannot write to the cluster.
 func (e *Engine) Reader() Reader {
 	return Reader{
 		Live: e.Client, SecretVersions: cmp.Or[client.Reader](e.SecretVersions, e.Client), metadata: e.Metadata, memory: e.Memory, now: e.Now,

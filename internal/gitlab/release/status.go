@@ -129,6 +129,8 @@ func ready(inst Instance, e Evidence, blocked outcome.Outcome, conditions []meta
 		// Every reconcile stops unless its keys and claims are sound, its hooks are done, every object is applied, and
 		// checkApplied has seen every workload rolled out.
 		return e.Result.Outcome
+	case e.Result.Stage != decision.CheckingWorkloads:
+		return notReady("the workloads are not checked yet")
 	case blocked != nil:
 		return blocked
 	case rollout.Jobs != nil && rollout.Jobs.Stops():

@@ -35,6 +35,7 @@ func TestReadyFollowsFromTheEvidence(t *testing.T) {
 		want string
 	}{
 		"rolled out":         {evidence: applied(ApplyResult{}), want: "Running ReconcileSucceeded Available Initialized Ready"},
+		"no evidence":        {want: "Running WorkloadsNotReady Available Initialized Reconciling"},
 		"a failed Job":       {evidence: applied(ApplyResult{rollout: Rollout{Jobs: outcome.Refuse{Reason: v2alpha1.ReasonJobFailed}}}), want: "Running JobFailed Available Initialized Stalled"},
 		"zero replicas":      {evidence: applied(ApplyResult{rollout: Rollout{stopped: []readiness.Finding{{}}}}), want: "Running ScaledToZero Available Initialized Stalled"},
 		"a contested object": {evidence: applied(ApplyResult{rollout: Rollout{contested: []object.Ref{{}}}}), want: "Running DriftContested Available Initialized Stalled"},

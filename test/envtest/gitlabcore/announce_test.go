@@ -54,4 +54,10 @@ var _ = Describe("What Flux reads of an instance", func() {
 		Expect(says(during, v2alpha1.ConditionReady, metav1.ConditionUnknown, v2alpha1.ReasonRenderPending)).To(ContainSubstring("ConfigMap mail changed"))
 		says(after, v2alpha1.ConditionReady, metav1.ConditionFalse, v2alpha1.ReasonWorkloadsNotReady)
 	})
+
+	It("stays Ready while it is suspended and runs", func(ctx context.Context) {
+		i := old(ctx)
+		i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Suspend = true })
+		says(i.pass(ctx), v2alpha1.ConditionReady, metav1.ConditionTrue, v2alpha1.ReasonSuspended)
+	})
 })
