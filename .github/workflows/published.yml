@@ -49,3 +49,27 @@ jobs:
         run: |
           go run ./scripts/retrieve-charts -versions CHART_VERSIONS -to charts
           bash scripts/check_bundle.sh
+  controllers:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
+        with:
+          go-version-file: go.mod
+      - name: Retrieve the charts
+        run: |
+          go install -modfile=tools/task/go.mod github.com/go-task/task/v3/cmd/task
+          task retrieve-charts -- -pinned
+          printf '%s\n' "HELM_CHARTS=$(pwd)/charts" "CHART_VERSION=$(head -n1 CHART_VERSIONS)" >>"$GITHUB_ENV"
+      - name: Run the unit tests of the controllers on the default chart
+        run: task unit-tests TEST_PKGS="./internal/controller/..."
+      - name: Run their end-to-end tests
+        run: |
+          task cluster:up
+          settings=$(go run -C test/cluster . env)
+          eval "$settings"
+          task install_v2alpha1_crds
+          task e2e-tests TEST_PKGS="./internal/controller/..."
