@@ -16,7 +16,7 @@ type ChangedPaths struct {
 	// Unread are all others.
 	Unread []string `json:"unread"`
 
-	// Unreported are those of Unread at which no finding says so. Hidden says that one of them feeds something that was not compared.
+	// Unreported are those of Unread at which no finding says so. Hidden says that one of them may feed something that was not compared.
 	Unreported []string `json:"-"`
 	Hidden     bool     `json:"-"`
 }

@@ -101,7 +101,7 @@ func (c *Comparison) HideExisting() {
 func (s *Side) editedFilesFirst(found []lint.Finding) []lint.Finding {
 	var edited, others []lint.Finding
 	for _, f := range found {
-		if s.files.changedUnread(s.Snapshot, f) {
+		if f.Code == finding.ValuesFileUnused && s.files.hasChangedFile(f) {
 			edited = append(edited, f)
 		} else {
 			others = append(others, f)
@@ -165,7 +165,7 @@ func (s *Side) editsUnchecked(e *lint.Entry, f lint.Finding) bool {
 	case e.Document.FailedBuild != "":
 		return s.editsBuild(e.Document)
 	case f.Code == finding.ValuesFileUnused:
-		return s.files.changedUnread(s.Snapshot, f)
+		return s.files.hasChangedFile(f)
 	}
 	return f.Code == finding.NotBuilt && s.files.reachUnbuilt(e)
 }

@@ -2,15 +2,22 @@ package compare
 
 import (
 	"bytes"
+	"cmp"
+	"io/fs"
 	"maps"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/bmatcuk/doublestar/v4"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // use is what a comparison has made of a file. Of several uses, the greatest counts.
@@ -31,12 +38,19 @@ type fileUses struct {
 	// their versions. Catalogue is the folder that may hold those.
 	chartFolders, namedCharts map[string]use
 	catalogue                 string
+	// releases are those of each of the chartFolders.
+	releases map[string][]*ReleaseNode
 	// templates has the text of those of each chart that read files.
 	templates memo.Map[string, []byte]
+	// namedByValues has the results of filesNamedByValues.
+	namedByValues memo.Map[string, []string]
 }
 
 func (c *Comparison) fileUses(scope PathScope) *fileUses {
-	u := &fileUses{sides: []*Side{c.Base, c.Head}, files: map[string]use{}, chartFolders: map[string]use{}, namedCharts: map[string]use{}, catalogue: scope.Charts}
+	u := &fileUses{
+		sides: []*Side{c.Base, c.Head}, files: map[string]use{}, chartFolders: map[string]use{}, namedCharts: map[string]use{},
+		releases: map[string][]*ReleaseNode{}, catalogue: scope.Charts,
+	}
 	comparedEarlier := func(e *lint.Entry) bool {
 		return slices.ContainsFunc(c.Earlier, func(earlier Earlier) bool { return earlier.Gap.Entry == e })
 	}
@@ -116,6 +130,7 @@ func (u *fileUses) addRelease(r *ReleaseNode, found use) {
 	}
 	folder := path.Clean(r.GitOps.Chart.Path)
 	u.chartFolders[folder] = max(u.chartFolders[folder], found)
+	u.releases[folder] = append(u.releases[folder], r)
 	u.add(found, folder) // It may be an archive.
 	u.add(found, r.GitOps.Chart.ValuesFiles...)
 	u.add(found, r.GitOps.OverrideFiles()...)
@@ -155,7 +170,38 @@ func (u *fileUses) chartReads(folder, file string) bool {
 	reading := u.templates.Get(folder, func() []byte {
 		return slices.Concat(gitops.TemplatesReadingFiles(u.sides[0].Snapshot.Files, folder), gitops.TemplatesReadingFiles(u.sides[1].Snapshot.Files, folder))
 	})
-	return bytes.Contains(reading, []byte(`"`+first)) || first == "files" && len(reading) > 0
+	if bytes.Contains(reading, []byte(`"`+first)) || first == "files" && len(reading) > 0 {
+		return true
+	}
+	return slices.ContainsFunc(u.namedByValues.Get(folder, func() []string { return u.filesNamedByValues(folder, reading) }), func(pattern string) bool {
+		return doublestar.MatchUnvalidated(pattern, file)
+	})
+}
+
+// fileOfValue matches a template's call that reads the file which a value names, and captures the path of that value.
+var fileOfValue = regexp.MustCompile(`\.Files\.(?:Get|GetBytes|Glob|Lines)[\s(]+\$?\w*\.Values\.([\w.]+)|\.Values\.([\w.]+)\s*\|\s*\$?\w*\.Files\.`)
+
+// filesNamedByValues returns the names and patterns that the releases of a chart pass from their values straight to .Files.
+// A name that a template computes is not among them, so its file stays unread.
+func (u *fileUses) filesNamedByValues(folder string, templates []byte) []string {
+	var out []string
+	calls := fileOfValue.FindAllStringSubmatch(string(templates), -1)
+	if len(calls) == 0 {
+		return nil
+	}
+	for _, r := range u.releases[folder] {
+		text, _ := fs.ReadFile(r.Resource.Side.Snapshot.Files, path.Join(folder, "values.yaml"))
+		defaults, _ := values.Decode(text) // The render reports a file that cannot be read.
+		for _, call := range calls {
+			key := strings.Split(cmp.Or(call[1], call[2]), ".")
+			value, isSet, _ := unstructured.NestedFieldNoCopy(r.Effective.Values(), key...)
+			if !isSet {
+				value = values.At(defaults, key...)
+			}
+			out = append(out, values.StringAt(value))
+		}
+	}
+	return out
 }
 
 // chartParts returns what Helm itself reads in the folder of a chart.

@@ -7,10 +7,8 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/memo"
-	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
 // reachedClusters returns the clusters whose checks may give another result in the new revision.
@@ -28,24 +26,15 @@ func reachedClusters(ctx context.Context, base, head Revision) (map[string]bool,
 		reached[name] = true
 	}
 	for name, c := range after {
-		reached[name] = before[name] == nil || !sameInputs(base, head, before[name], c) || files.reach(c) || files.reachUnread(head, c)
+		reached[name] = before[name] == nil || !sameInputs(base, head, before[name], c) || files.reach(c)
 	}
 	return reached, nil
 }
 
-// reachUnread reports whether a values file that no release reads has changed. With .helmignore it is no input of its chart.
-func (f *fileChanges) reachUnread(head Revision, c *lint.Cluster) bool {
-	isChanged := func(found lint.Finding) bool { return f.changedUnread(head.Snapshot, found) }
-	return slices.ContainsFunc(c.Entries, func(e *lint.Entry) bool { return slices.ContainsFunc(e.Findings, isChanged) })
-}
-
-// changedUnread reports whether a finding is about a values file that no release reads, and that has changed.
-func (f *fileChanges) changedUnread(snapshot *repo.Snapshot, found lint.Finding) bool {
-	if found.Code != finding.ValuesFileUnused {
-		return false
-	}
-	name, _ := snapshot.Inside(found.File)
-	return f.changed(name)
+// hasChangedFile reports whether a finding of the new revision stands in a file that has changed.
+func (f *fileChanges) hasChangedFile(found lint.Finding) bool {
+	name, _ := f.head.Inside(found.File)
+	return found.File != "" && f.changed(name)
 }
 
 func sameInputs(base, head Revision, before, after *lint.Cluster) bool {
@@ -67,7 +56,7 @@ func sameRelease(base, head Revision, a, b *lint.Entry) bool {
 	return a.Release.Inputs == b.Release.Inputs && base.signature(a) == head.signature(b)
 }
 
-// reach reports whether a build or a release of a cluster reads a changed file.
+// reach reports whether a build or a release of a cluster reads a changed file, or a finding stands in one.
 func (f *fileChanges) reach(c *lint.Cluster) bool {
 	var last []string
 	for _, e := range c.Entries {
@@ -77,7 +66,7 @@ func (f *fileChanges) reach(c *lint.Cluster) bool {
 			}
 		}
 		valuesChange := e.Release != nil && slices.ContainsFunc(e.Release.Effective.Files(), f.changed)
-		if valuesChange || f.reachUnbuilt(e) || slices.ContainsFunc(e.Document.Suspects, f.changed) {
+		if valuesChange || f.reachUnbuilt(e) || slices.ContainsFunc(e.Document.Suspects, f.changed) || slices.ContainsFunc(e.Findings, f.hasChangedFile) {
 			return true
 		}
 	}

@@ -12,7 +12,7 @@ import (
 
 // PathScope is what the caller knows about the changed paths. All are names in the repository.
 type PathScope struct {
-	// Asked are the paths that the run is about, and Foreign those below them that are no part of the change.
+	// Asked are the paths that the run is about, and Foreign those that are no part of the change.
 	Asked, Foreign []string
 	// Charts is the folder of --charts, or empty.
 	Charts string
@@ -44,20 +44,20 @@ func (c *Comparison) JudgePaths(scope PathScope) {
 		switch {
 		case found == useCompared:
 			out.Compared = append(out.Compared, shown)
-		case found == useNone && !lint.Below(name, scope.Asked...), !slices.Contains(scope.Uncloned, name) && c.isHarmless(name):
+		case !slices.Contains(scope.Uncloned, name) && c.isHarmless(name, found):
 			out.Harmless = append(out.Harmless, shown)
 		case reported[path.Clean(shown)]:
 			out.Unread = append(out.Unread, shown)
 		default:
 			out.Unread, out.Unreported = append(out.Unread, shown), append(out.Unreported, shown)
-			out.Hidden = out.Hidden || found == useHidden
+			out.Hidden = out.Hidden || found == useHidden || !lint.Below(name, scope.Asked...)
 		}
 	}
 	c.Result.Paths = out
 }
 
-func (c *Comparison) isHarmless(name string) bool {
-	if convention.IsHarmless(name) || c.Head.Snapshot.Excluded(name) {
+func (c *Comparison) isHarmless(name string, found use) bool {
+	if found == useNone && convention.IsHarmless(name) || c.Head.Snapshot.Excluded(name) {
 		return true
 	}
 	// A shell creates the file for our own output before the run.

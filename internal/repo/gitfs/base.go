@@ -35,7 +35,7 @@ func OpenBase(ctx context.Context, dir, revision string, work fs.FS) (*FS, error
 	if err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
-	f.checkout = checkout{files: work, filtered: filtered, staged: sync.OnceValue(func() map[string]string {
+	f.checkout = checkout{files: work, filtered: filtered, executable: staged.executable, staged: sync.OnceValue(func() map[string]string {
 		objects, _ := asStaged(ctx, dir, work, ":(exclude)*.yaml", ":(exclude)*.yml") // Without it, the files are read.
 		return objects
 	})}

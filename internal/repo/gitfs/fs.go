@@ -127,12 +127,13 @@ func (f *FS) resolve(name string, follow bool) (string, error) {
 
 // node is a file, link or directory. It implements fs.FileInfo.
 type node struct {
-	name     string
-	mode     fs.FileMode
-	size     int64
-	object   string
-	read     func() ([]byte, error)
-	children []fs.DirEntry
+	name       string
+	mode       fs.FileMode
+	size       int64
+	object     string
+	read       func() ([]byte, error)
+	children   []fs.DirEntry
+	executable bool
 }
 
 func (n *node) content() ([]byte, error) {

@@ -36,17 +36,20 @@ func (f *FS) Gaps() []uncloned.Gap {
 type index struct {
 	// omitted has the object of each file that a sparse checkout leaves out, and submodules the commit of each submodule.
 	omitted, submodules map[string]string
+	// executable has the mode of each file. Not every file system keeps it.
+	executable map[string]bool
 }
 
 func readIndex(ctx context.Context, dir string, work fs.FS) (index, error) {
 	listing, err := output(ctx, dir, "ls-files", "-z", "-t", "--stage")
-	out := index{omitted: map[string]string{}, submodules: map[string]string{}}
+	out := index{omitted: map[string]string{}, submodules: map[string]string{}, executable: map[string]bool{}}
 	for line := range strings.SplitSeq(listing, "\x00") {
 		header, name, _ := strings.Cut(line, "\t")
 		fields := strings.Fields(header) // status, mode, object, stage
 		if len(fields) != 4 {
 			continue
 		}
+		out.executable[name] = fields[1] == executableMode
 		if fields[1] == "160000" {
 			out.submodules[name] = fields[2]
 		} else if fields[0] == "S" {

@@ -83,8 +83,10 @@ func (f *FS) addCommit(ctx context.Context, dir, commit, prefix string) error {
 	return nil
 }
 
+const executableMode = "100755"
+
 func (b *blobs) node(mode, id, size string) *node {
-	n := &node{object: id}
+	n := &node{object: id, executable: mode == executableMode}
 	if mode == "120000" {
 		n.mode = fs.ModeSymlink
 	}

@@ -14,14 +14,17 @@ type checkout struct {
 	// filtered and staged have the objects of files that were not touched since they were staged.
 	filtered map[string]string
 	staged   func() map[string]string
+	// executable has the staged mode of each file.
+	executable map[string]bool
 }
 
 // Unchanged reports whether the checkout given to OpenBase has a regular file as the commit does. It reads no object, which a partial
 // clone or Git LFS may not have, and apart from manifests, which are read anyway, only files that were touched.
 func (f *FS) Unchanged(name string) bool {
 	n, err := f.find(name, true)
+	executable, isStaged := f.checkout.executable[name]
 	switch {
-	case err != nil:
+	case err != nil, isStaged && executable != n.executable:
 		return false
 	case n.object == "" || f.checkout.filtered[name] == n.object: // An archive without an object is that of the checkout.
 		return true

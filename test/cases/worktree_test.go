@@ -1,0 +1,46 @@
+//go:build bridge
+
+package cases_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// committed returns a repository with one commit of the old revision of a case, and of a script in its folder shop.
+func committed(t *testing.T, name string) string {
+	t.Helper()
+	work := filepath.Join(t.TempDir(), "case")
+	dir := filepath.Join(work, "old")
+	checkout(t, name, work).initRevision(t, dir)
+	must(t, os.MkdirAll(filepath.Join(dir, "shop"), 0o755))
+	must(t, os.WriteFile(filepath.Join(dir, "shop/generate.sh"), []byte("cat terms.md\n"), 0o644))
+	run(t, dir, "git", "add", ".")
+	run(t, dir, "git", "-c", "user.name=Test", "-c", "user.email=test@example.com", "commit", "-qm", "Start")
+	return dir
+}
+
+func TestAChangedModeGetsAVerdict(t *testing.T) {
+	for file, c := range map[string]testCase{
+		"shop/generate.sh": {Exit: []int{2}, Has: []string{`"unread": \[\s*"shop/generate.sh"`}},
+		"shop/README.md":   {Exit: []int{0}, Has: []string{`"harmless": \[\s*"shop/README.md"`}},
+		"app.yaml":         {Exit: []int{0}, Has: []string{`"compared": \[\s*"app.yaml"`}},
+	} {
+		t.Run(file, func(t *testing.T) {
+			dir := committed(t, "changed-files/markdown-of-a-plugin")
+			run(t, dir, "git", "add", "--chmod=+x", file)
+			c.Args = strings.Fields("diff --base HEAD -o json")
+			c.check(t, inProcess, dir)
+		})
+	}
+}
+
+func TestANamedFolderHidesNoChangedFile(t *testing.T) {
+	dir := committed(t, "changed-files/helmfile-wildcard")
+	must(t, os.WriteFile(filepath.Join(dir, "prod/shop.yaml"), []byte("persistence: false\n"), 0o644))
+	testCase{
+		Args: strings.Fields("diff --base HEAD web"), Exit: []int{0}, Has: []string{"not compared: prod/shop.yaml"}, Lacks: []string{"No changes"},
+	}.check(t, inProcess, dir)
+}
