@@ -3,6 +3,7 @@ package lint
 import (
 	"cmp"
 	"path"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -37,16 +38,23 @@ func (e *Entry) Literal() bool {
 
 // InstalledCRDs returns the content of the crds folders, unless the release skips them.
 func (e *Entry) InstalledCRDs() []*unstructured.Unstructured {
-	if e.skipsCRDs() {
+	if !e.Release.sendsCRDs(false) {
 		return nil
 	}
 	return e.Release.Rendered.Definitions
 }
 
-func (e *Entry) skipsCRDs() bool {
-	install := values.At(e.Installer().Object, "spec", "install")
-	skipped := values.StringAt(install, "crds") == "Skip" || values.At(install, "skipCRDs") == true
-	return skipped || e.Release.Applier == chartcheck.Operator || e.Release.GitOps.SkipsCRDs
+// sendsCRDs reports whether an install, or with orUpgrade also an upgrade, applies the crds folders of the chart.
+func (r *Release) sendsCRDs(orUpgrade bool) bool {
+	if r.Applier == chartcheck.Operator {
+		return false
+	}
+	var spec any
+	if r.GitOps.Resource != nil {
+		spec = r.GitOps.Resource.Object["spec"]
+	}
+	skipped := r.GitOps.SkipsCRDs || values.StringAt(spec, "install", "crds") == "Skip" || values.At(spec, "install", "skipCRDs") == true
+	return !skipped || orUpgrade && strings.HasPrefix(values.StringAt(spec, "upgrade", "crds"), "Create")
 }
 
 // documentServer names the API server of an entry's resource, and releaseServer that of the objects which it renders.

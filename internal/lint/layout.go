@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
@@ -12,8 +13,8 @@ import (
 
 // Layout tells how likely it is that a document without a known applier is applied.
 type Layout struct {
-	// Managed says that some document has a known applier.
-	Managed bool
+	// Managed says that some document has a known applier, and ByFlux that one of those is a Flux Kustomization.
+	Managed, ByFlux bool
 	// Terraformed is what the repository makes besides. It is only read if it is Managed.
 	Terraformed repo.Terraformed
 	// Links stop Argo CD from reading the repository. They are only looked for if it does.
@@ -40,18 +41,55 @@ func (l Layout) Apart(d *repo.Document) bool {
 // IsSample reports whether a file lies in a folder of examples or tests.
 func IsSample(file string) bool { return convention.Samples.In(path.Dir(file)) }
 
+// likelihood says whether a cluster gets a document.
+type likelihood int
+
+const (
+	notApplied likelihood = iota
+	// mayBeApplied is a manifest that something outside the repository may apply, such as an Application made in Argo CD's web UI.
+	mayBeApplied
+	isApplied
+)
+
 // Applies reports whether the document of an entry is meant for a cluster. Where a repository says what it applies, other
 // files are examples, fixtures and leftovers.
-func (l Layout) Applies(e *Entry) bool {
+func (l Layout) Applies(e *Entry) bool { return l.likelihoodOf(e) == isApplied }
+
+// MayApply reports whether a change of an object can harm a cluster. That holds for what build prints and for the manifests that
+// may be applied from outside, but not for the defaults of a chart that nothing installs.
+func (l Layout) MayApply(o Object) bool {
+	switch {
+	case o.Entry.Guessed():
+		return false
+	case o.Rendered:
+		return true
+	case l.ByFlux && l.IsLooseRelease(o.Entry):
+		return false
+	}
+	return l.likelihoodOf(o.Entry) != notApplied
+}
+
+// IsLooseRelease reports whether an entry comes from a HelmRelease in a file that nothing applies, beside others that something does.
+func (l Layout) IsLooseRelease(e *Entry) bool {
+	d := e.Document
+	isPlainFile := e.Cluster == "" && d.Built == nil && d.AppliedBy() == nil
+	return l.Managed && isPlainFile && deploy.KindOf(&d.Unstructured) == flux.KindHelmRelease
+}
+
+func (l Layout) likelihoodOf(e *Entry) likelihood {
 	d, annotations := e.Document, e.Document.GetAnnotations()
 	switch group := d.GroupVersionKind().Group; {
 	case e.Parent != nil, d.Problem != nil, d.ChartFolder != "", d.GetKind() == "", d.GetAPIVersion() == "", strings.HasSuffix(group, "config.k8s.io"),
 		annotations["config.kubernetes.io/local-config"] == "true", e.snapshot.Overridden(d):
-		return false
+		return notApplied
 	case tools.Of(e.Applier()).Role(deploy.Object{Unstructured: &d.Unstructured}) == deploy.Ignored:
-		return false
+		return notApplied
 	case d.Built != nil, d.AppliedBy() != nil, tools.IsResource(&d.Unstructured):
-		return true
+		return isApplied
+	case d.Object["metadata"] == nil, l.ByFlux:
+		return notApplied
+	case l.Managed, l.Apart(d) && IsSample(d.File):
+		return mayBeApplied
 	}
-	return d.Object["metadata"] != nil && !l.Managed && (!l.Apart(d) || !IsSample(d.File))
+	return isApplied
 }

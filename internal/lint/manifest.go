@@ -17,7 +17,7 @@ type Manifest struct {
 	Objects []Staged
 	// Provisioned are the RBAC objects and CRDs that the operator leaves to an administrator.
 	Provisioned []Staged
-	// NotApplied has a sentence for each object that the operator does not apply.
+	// NotApplied has a sentence for each object that the applier leaves out.
 	NotApplied []string
 }
 
@@ -27,21 +27,43 @@ type Staged struct {
 	Object *unstructured.Unstructured
 }
 
-// Manifest returns the objects of a release that was rendered.
+// Manifest returns the objects of a release that was rendered. Its Objects are those that Entry.Sends returns for an install.
 func (r *Release) Manifest() Manifest {
+	sent := map[*unstructured.Unstructured]bool{}
+	for _, u := range slices.Concat(r.sends(r.Rendered, false)) {
+		sent[u] = true
+	}
+	byOperator := r.Applier == chartcheck.Operator
 	var m Manifest
-	if r.Applier == chartcheck.Operator {
-		m.addRelease(*r.Rendered)
-		return m
+	// An empty reason says that the release needs the object, whoever applies it.
+	add := func(o Staged, reason string) {
+		if sent[o.Object] {
+			m.Objects = append(m.Objects, o)
+			return
+		}
+		if reason == "" {
+			m.Provisioned = append(m.Provisioned, o)
+		}
+		why, never := object.NeverApplied(o.Object)
+		if never && byOperator {
+			reason = why
+		}
+		m.NotApplied = append(m.NotApplied, object.RefOf(o.Object).String()+" is not applied: "+reason)
 	}
 	for _, d := range r.Rendered.Definitions {
-		m.Objects = append(m.Objects, Staged{Object: d})
+		add(Staged{Object: d}, "the release skips the crds folder")
 	}
 	for _, h := range r.Rendered.Hooks {
-		m.Objects = append(m.Objects, Staged{fmt.Sprintf("%s hook, weight %d", strings.Join(h.Events, ", "), h.Weight), h.Object})
+		events, reason := r.describeEvents(h)
+		add(Staged{fmt.Sprintf("%s hook, weight %d", events, h.Weight), h.Object}, reason)
 	}
 	for _, u := range r.Rendered.Objects {
-		m.Objects = append(m.Objects, Staged{Object: u})
+		add(Staged{Object: u}, "")
+	}
+	for _, w := range r.Rendered.Warnings {
+		if byOperator && w.Reason == render.UnknownHookEvent {
+			m.NotApplied = append(m.NotApplied, w.Text)
+		}
 	}
 	return m
 }
@@ -49,40 +71,16 @@ func (r *Release) Manifest() Manifest {
 // appliedEvent is the event whose hooks the Operator runs.
 const appliedEvent = "pre-install"
 
-// addRelease sorts the rendered objects into those that the Operator applies, in order, and the others.
-func (r *Manifest) addRelease(rendered render.Result) {
-	add := func(o Staged, refusal string) {
-		if why, never := object.NeverApplied(o.Object); never {
-			if refusal == "" {
-				r.Provisioned = append(r.Provisioned, o)
-			}
-			refusal = why
-		}
-		if refusal == "" {
-			r.Objects = append(r.Objects, o)
-		} else {
-			r.NotApplied = append(r.NotApplied, object.RefOf(o.Object).String()+" is not applied: "+refusal)
-		}
+// describeEvents returns the events to print for a hook, and the reason to give if it is not sent.
+func (r *Release) describeEvents(h render.Hook) (events, reason string) {
+	events = strings.Join(h.Events, ", ")
+	switch {
+	case r.Applier != chartcheck.Operator:
+		return events, "the release runs no " + events + " hooks"
+	case slices.Contains(h.Events, appliedEvent):
+		return appliedEvent, ""
 	}
-	for _, d := range rendered.Definitions {
-		add(Staged{Object: d}, "")
-	}
-	r.Provisioned = nil // Those of a chart's crds folder belong to other products, which bring them along.
-	for _, h := range rendered.Hooks {
-		refusal := ""
-		if !slices.Contains(h.Events, appliedEvent) {
-			refusal = "the Operator runs only " + appliedEvent + " hooks, not " + strings.Join(h.Events, ", ")
-		}
-		add(Staged{fmt.Sprintf("%s hook, weight %d", appliedEvent, h.Weight), h.Object}, refusal)
-	}
-	for _, u := range rendered.Objects {
-		add(Staged{Object: u}, "")
-	}
-	for _, w := range rendered.Warnings {
-		if w.Reason == render.UnknownHookEvent {
-			r.NotApplied = append(r.NotApplied, w.Text)
-		}
-	}
+	return events, "the Operator runs only " + appliedEvent + " hooks, not " + events
 }
 
 // Objects returns the objects without their stages.

@@ -3,7 +3,6 @@ package lint
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -14,7 +13,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // Placed says which object of which API server an applier makes of a written or rendered one. What build prints, what admission
@@ -114,14 +112,19 @@ func (e *Entry) Written() Object {
 // Sends returns what the applier of the entry's release sends of a render, which may be a later one than the release has. With
 // orUpgrade it includes what only an upgrade sends.
 func (e *Entry) Sends(rendered *render.Result, orUpgrade bool) []Object {
-	var definitions []*unstructured.Unstructured
-	if !e.skipsCRDs() || orUpgrade && strings.HasPrefix(values.StringAt(e.Installer().Object, "spec", "upgrade", "crds"), "Create") {
-		definitions = rendered.Definitions
-	}
-	all := slices.Concat(definitions, e.Release.Check.Applied(*rendered))
+	definitions, others := e.Release.sends(rendered, orUpgrade)
+	all := slices.Concat(definitions, others)
 	out := make([]Object, len(all))
 	for i, u := range all {
 		out[i] = Object{Unstructured: u, Entry: e, Rendered: true, Owner: e.Installer(), inCRDFolder: i < len(definitions)}
 	}
 	return out
+}
+
+// sends returns what the applier takes from the crds folders, and what it takes from the templates.
+func (r *Release) sends(rendered *render.Result, orUpgrade bool) (definitions, others []*unstructured.Unstructured) {
+	if r.sendsCRDs(orUpgrade) {
+		definitions = rendered.Definitions
+	}
+	return definitions, r.Check.Applied(*rendered)
 }

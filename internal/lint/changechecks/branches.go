@@ -28,7 +28,7 @@ func leftBranches(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, old := range c.Base.Nodes {
 		n := old.Counterpart
-		if n == nil || !selectsRevision(n) || !old.SpecChanged() || !isApplied(n) {
+		if n == nil || !selectsRevision(n) || !old.SpecChanged() || !n.MayBeApplied() {
 			continue
 		}
 		before := rootSources(old)

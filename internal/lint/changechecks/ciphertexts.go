@@ -59,13 +59,13 @@ func ciphertexts(n *compare.Node) []ciphertext {
 		return nil
 	}
 	var out []ciphertext
-	if built := n.Entry.Document.Built; built != nil && built.Encrypted && n.Release == nil && isApplied(n) {
+	if built := n.Entry.Document.Built; built != nil && built.Encrypted && n.Release == nil && n.MayBeApplied() {
 		for _, value := range flux.Ciphertexts(n.Object) {
 			out = append(out, ciphertext{value.Text, strings.Join(value.Keys, "."), value.Path})
 		}
 		return out
 	}
-	if n.Kind != sealedSecret || !isApplied(n) || n.ID.Namespace == "" || n.Placeholder(n.ID) {
+	if n.Kind != sealedSecret || !n.MayBeApplied() || n.ID.Namespace == "" || n.Placeholder(n.ID) {
 		return nil
 	}
 	const shortest = 32 // Anything shorter stands in for a value.

@@ -85,7 +85,7 @@ func patchUses(s *compare.Side) ([]patchKey, map[patchKey][]patchUse) {
 	objects := map[buildKey][]*compare.Node{}
 	for _, n := range s.Nodes {
 		built := n.Entry.Document.Built
-		if built == nil || n.Release != nil || !isApplied(n) {
+		if built == nil || n.Release != nil || !n.MayBeApplied() {
 			continue
 		}
 		key := buildKey{built.Cluster, built.BuiltBy, built.Source}

@@ -110,7 +110,7 @@ func (p *placeChange) retargetedInputs(ctx context.Context, c *compare.Compariso
 	var out []Finding
 	for _, ch := range p.left {
 		n := ch.After
-		if n == nil || !isApplied(n) {
+		if n == nil || !n.MayBeApplied() {
 			continue
 		}
 		for _, in := range p.inputs(n) {

@@ -24,7 +24,7 @@ func nodePortsOf(n *compare.Node) []nodePort {
 	if n == nil || n.Kind != "Service" || !slices.Contains([]string{"NodePort", "LoadBalancer"}, n.Text("spec", "type")) {
 		return nil
 	}
-	if n.Role != deploy.Regular || n.Owner == nil || !isApplied(n) {
+	if n.Role != deploy.Regular || n.Owner == nil || !n.MayBeApplied() {
 		return nil
 	}
 	paths := []values.Path{{"spec", "healthCheckNodePort"}}

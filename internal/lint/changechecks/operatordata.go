@@ -25,7 +25,7 @@ func droppedData(ctx context.Context, c *compare.Comparison) []Finding {
 		if ch.Before != nil {
 			before = ch.Before.Unstructured
 		}
-		if d, drops := hazard.Drops(before, n.Unstructured); drops && isApplied(n) {
+		if d, drops := hazard.Drops(before, n.Unstructured); drops && n.MayBeApplied() {
 			out = append(out, harm(n, causeAt(ctx, c, ch, d.Path), finding.Fault{
 				Code: finding.DataLoss, Message: n.String() + " tells its operator to delete " + d.What, Remedy: "revert " + d.Path.String() + " to keep it",
 			}, cmp.Or(d.Unless, doubt(c, n, ch.Fields))))

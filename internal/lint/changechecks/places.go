@@ -58,12 +58,12 @@ func changedPlaces(ctx context.Context, c *compare.Comparison) []*placeChange {
 			p := placeFor(ch.After)
 			p.written, p.namespaces[ch.After.ID.Namespace] = append(p.written, writtenReference{ch, needs}), true
 		}
-		if ch.Before == nil && ch.After.Kind == "Service" && isApplied(ch.After) {
+		if ch.Before == nil && ch.After.Kind == "Service" && ch.After.MayBeApplied() {
 			p := placeFor(ch.After)
 			p.addedServices, p.namespaces[ch.After.ID.Namespace] = append(p.addedServices, ch), true
 		}
 		noticed := ch.After == nil || slices.ContainsFunc(ch.Fields, mayBeReferredTo)
-		if ch.Before == nil || !noticed || !isApplied(ch.Before) {
+		if ch.Before == nil || !noticed || !ch.Before.MayBeApplied() {
 			continue
 		}
 		n, p := ch.Before, placeFor(ch.Before)
@@ -114,22 +114,10 @@ func mayBeReferredTo(f diff.Field) bool {
 	return !edited || !routine
 }
 
-// isApplied is false for a leftover file in a repository that says what it applies, and for the defaults of a chart that nothing installs.
-func isApplied(n *compare.Node) bool {
-	switch {
-	case n.Implied || n.Entry.Guessed():
-		return false
-	case n.Release != nil:
-		return true
-	}
-	leftover := n.Owner == nil && n.Entry.Document.Built == nil && n.Side.AppliedByFlux()
-	return lint.Layout{}.Applies(n.Entry) && !leftover
-}
-
 func nodesAt(s *compare.Side, places map[compare.APIServer]*placeChange) map[compare.APIServer][]*compare.Node {
 	out := map[compare.APIServer][]*compare.Node{}
 	for _, n := range s.Nodes {
-		if at := n.APIServer(); places[at] != nil && isApplied(n) {
+		if at := n.APIServer(); places[at] != nil && n.MayBeApplied() {
 			out[at] = append(out[at], n)
 		}
 	}

@@ -28,7 +28,7 @@ type appliedCRD struct {
 func definitionsOf(s *compare.Side) definitions {
 	out := definitions{}
 	for _, n := range s.Nodes {
-		if n.Kind != deploy.KindCRD || !isApplied(n) {
+		if n.Kind != deploy.KindCRD || !n.MayBeApplied() {
 			continue
 		}
 		if crd := definition.ReadCRD(n.Unstructured); crd != nil {
@@ -66,7 +66,7 @@ func runningCRDs(ctx context.Context, c *compare.Comparison) []Finding {
 	reported := map[user]int{}
 	for _, n := range c.Head.Nodes {
 		crds := after.of(n)
-		if len(crds) == 0 || !together(crds[0].node, n) || !n.Known() || !isApplied(n) {
+		if len(crds) == 0 || !together(crds[0].node, n) || !n.Known() || !n.MayBeApplied() {
 			continue
 		}
 		out = append(out, unconvertible(ctx, c, n, crds)...)

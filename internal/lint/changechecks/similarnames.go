@@ -22,7 +22,7 @@ type writtenReference struct {
 }
 
 func newNeeds(table *references.Table, ch *compare.Change) []object.ID {
-	if ch.After == nil || !isApplied(ch.After) {
+	if ch.After == nil || !ch.After.MayBeApplied() {
 		return nil
 	}
 	var old []references.Need
@@ -68,7 +68,7 @@ func (p *placeChange) writtenReferences(ctx context.Context, c *compare.Comparis
 // releaseNeeded reports whether a release referred to an object before, as a Job does whose name has a hash of the values.
 func (p *placeChange) releaseNeeded(r *compare.ReleaseNode, id object.ID) bool {
 	return r != nil && r.Counterpart != nil && slices.ContainsFunc(r.Counterpart.Objects, func(old *compare.Node) bool {
-		return isApplied(old) && slices.ContainsFunc(p.table.Needs(old.Unstructured, old.ID.Namespace), func(need references.Need) bool { return need.ID == id })
+		return old.MayBeApplied() && slices.ContainsFunc(p.table.Needs(old.Unstructured, old.ID.Namespace), func(need references.Need) bool { return need.ID == id })
 	})
 }
 

@@ -95,7 +95,7 @@ func reportHidden(c *compare.Comparison) {
 	}
 	reported := map[*compare.Node]bool{}
 	for _, n := range c.Hidden() {
-		if !n.Side.IsBase || n.Owner == nil || reported[n.Owner] || !isApplied(n) {
+		if !n.Side.IsBase || n.Owner == nil || reported[n.Owner] || !n.MayBeApplied() {
 			continue
 		}
 		reported[n.Owner] = true

@@ -23,6 +23,8 @@ type Fleet interface {
 	Check(ctx context.Context, chosen func(cluster string) bool) error
 	// Result returns the entries so far.
 	Result() *lint.Result
+	// Layout tells which documents are applied.
+	Layout() lint.Layout
 	// Revisit returns a cluster that was checked, or nil.
 	Revisit(name string) *lint.Cluster
 }

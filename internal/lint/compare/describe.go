@@ -229,7 +229,7 @@ func (n *Node) unapplied() bool {
 	if kind := deploy.KindIn(d.Object); kind != flux.KindHelmRelease && !apiserver.Knows(d.GroupVersionKind()) {
 		return false
 	}
-	return n.Side.AppliedByFlux()
+	return n.Side.fleet.Layout().ByFlux
 }
 
 // restarts reports whether the fields change the pod template of a workload, once defaults are applied.

@@ -140,7 +140,7 @@ func (u *fileUses) addRelease(r *ReleaseNode, found use) {
 func (u *fileUses) of(name string) use {
 	found := u.files[name]
 	for _, s := range u.sides {
-		if s.Snapshot.ReadByBuild(name) || path.Base(name) == ".sourceignore" && s.AppliedByFlux() {
+		if s.Snapshot.ReadByBuild(name) || path.Base(name) == ".sourceignore" && s.fleet.Layout().ByFlux {
 			found = max(found, useCompared)
 		}
 	}

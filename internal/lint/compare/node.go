@@ -103,6 +103,11 @@ func (n *Node) Compared() bool {
 	return !n.Implied && n.Known() && !sameRelease
 }
 
+// MayBeApplied is lint.Layout.MayApply for the node. An implied owner is no object of the run.
+func (n *Node) MayBeApplied() bool {
+	return !n.Implied && n.Side.fleet.Layout().MayApply(lint.Object{Entry: n.Entry, Rendered: n.Release != nil})
+}
+
 // Cluster returns the name that the cluster of the object has in the new revision.
 func (n *Node) Cluster() string { return n.Side.cluster(n.Entry) }
 

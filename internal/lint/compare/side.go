@@ -10,7 +10,6 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/deploy"
-	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -36,8 +35,6 @@ type Side struct {
 	files *fileChanges
 	// edited maps a file to its editedLines.
 	edited sync.Map
-	// AppliedByFlux says that a Flux Kustomization applies some document.
-	AppliedByFlux func() bool
 	// owners says who applies whom, byOwner has the node of each, and below the nodes that each one applies.
 	owners  *lint.Owners
 	byOwner map[*lint.Owner]*Node
@@ -54,11 +51,6 @@ type Side struct {
 
 func newSide(revision Revision, entries []*lint.Entry) *Side {
 	s := &Side{Revision: revision, Entries: entries, Named: map[object.ID][]*Node{}, owners: lint.NewOwners(entries), byOwner: map[*lint.Owner]*Node{}}
-	s.AppliedByFlux = sync.OnceValue(func() bool {
-		return slices.ContainsFunc(s.Snapshot.Documents, func(d *repo.Document) bool {
-			return d.AppliedBy() != nil && deploy.KindIn(d.AppliedBy().Object) == flux.KindKustomization
-		})
-	})
 	s.builders = sync.OnceValue(func() []builder { return buildersOf(s.Nodes) })
 	s.unrendered = sync.OnceValue(func() []*ReleaseNode {
 		return slices.DeleteFunc(slices.Clone(s.Releases), func(r *ReleaseNode) bool { return r.Rendered != nil || !r.mayDiffer() })

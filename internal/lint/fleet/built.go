@@ -9,8 +9,6 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/portcullis-operator/portcullis/internal/deploy"
-	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
@@ -29,12 +27,12 @@ func Build(ctx context.Context, snapshot *repo.Snapshot, options lint.Options, d
 		loose   []string
 	)
 	options.Checks = []lint.Check{func(_ context.Context, c *lint.Cluster) error {
-		applied := slices.DeleteFunc(c.Applied(), func(a lint.Applied) bool { return isLooseRelease(c, a.Source.Entry) })
+		applied := slices.DeleteFunc(c.Applied(), func(a lint.Applied) bool { return c.Layout.IsLooseRelease(a.Source.Entry) })
 		lock.Lock()
 		defer lock.Unlock()
 		objects[c.Name] = applied
 		for _, e := range c.Entries {
-			if isLooseRelease(c, e) {
+			if c.Layout.IsLooseRelease(e) {
 				loose = append(loose, e.Document.File)
 				continue
 			}
@@ -115,13 +113,6 @@ func addFolder(b *lint.Built, name string, all []lint.Applied, related map[*lint
 		}
 	}
 	return found
-}
-
-// isLooseRelease reports whether an entry comes from a HelmRelease in a file that nothing applies, beside others that something does.
-func isLooseRelease(c *lint.Cluster, e *lint.Entry) bool {
-	d := e.Document
-	isPlainFile := c.Name == "" && d.Built == nil && d.AppliedBy() == nil
-	return c.Layout.Managed && isPlainFile && deploy.KindOf(&d.Unstructured) == flux.KindHelmRelease
 }
 
 // mayApplyTo chooses the clusters that may send objects to the destinations. Argo CD can do so from any.

@@ -31,6 +31,7 @@ type Fleet struct {
 	// charts are the folders whose Chart.yaml is among the documents.
 	charts map[string]bool
 	unread []lint.UnreadValues
+	layout lint.Layout
 }
 
 // stage is how far the work on a cluster goes.
@@ -82,11 +83,12 @@ func New(snapshot *repo.Snapshot, options lint.Options) *Fleet {
 	}
 	r.documents = append(r.documents, charts...)
 	r.entries = make([][]*lint.Entry, len(r.documents))
-	layout, unassigned := layoutOf(snapshot), unassignedGaps(snapshot.Documents)
+	r.layout = layoutOf(snapshot)
+	unassigned := unassignedGaps(snapshot.Documents)
 	for i, d := range r.documents {
 		if r.clusters[d.Cluster] == nil {
 			gaps := append(buildGaps(snapshot, d.Cluster), unassigned...)
-			r.clusters[d.Cluster] = r.newMember(d.Cluster, lint.Surroundings{Gaps: gaps, Layout: seenFrom(layout, d.Cluster)})
+			r.clusters[d.Cluster] = r.newMember(d.Cluster, lint.Surroundings{Gaps: gaps, Layout: seenFrom(r.layout, d.Cluster)})
 		}
 		r.clusters[d.Cluster].documents = append(r.clusters[d.Cluster].documents, i)
 	}
@@ -216,6 +218,9 @@ func (r *Fleet) Result() *lint.Result {
 	notes := r.notes(slices.Concat(r.chartNotes(), r.guessNotes(), r.placeholderNotes(), r.HelmNotes()))
 	return &lint.Result{Entries: slices.Concat(r.entries...), Notes: notes, GapNotes: r.gapNotes(), Unread: r.unread}
 }
+
+// Layout returns that of the whole snapshot.
+func (r *Fleet) Layout() lint.Layout { return r.layout }
 
 // Run checks every cluster of a snapshot.
 func Run(ctx context.Context, snapshot *repo.Snapshot, options lint.Options) (*lint.Result, error) {

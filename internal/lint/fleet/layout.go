@@ -21,7 +21,11 @@ func layoutOf(snapshot *repo.Snapshot) lint.Layout {
 		l.Leftovers[name] = true
 	}
 	for _, d := range documents {
-		l.Managed = l.Managed || d.AppliedBy() != nil
+		by := d.AppliedBy()
+		if by != nil {
+			l.Managed = true
+			l.ByFlux = l.ByFlux || deploy.KindIn(by.Object) == flux.KindKustomization
+		}
 		if d.ChartFolder != "" || tools.IsResource(&d.Unstructured) {
 			l.Releases[path.Dir(d.File)] = true
 			l.ReleasesOfItsOwn = l.ReleasesOfItsOwn || !lint.IsSample(firstFile(snapshot, d))
