@@ -1,11 +1,14 @@
 package build
 
 import (
+	"errors"
 	"path"
 	"slices"
 	"strings"
 
 	nodes "go.yaml.in/yaml/v3"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // plugins keeps the built-in transformers that read nothing but their own settings. All others could start a process or
@@ -28,6 +31,11 @@ func (w *rewriter) harmless(field string, entries []string) []string {
 			}
 		}
 		roots, err := parse(text)
+		_, isMalformed := errors.AsType[*values.SyntaxError](err)
+		if isMalformed && read != "" {
+			w.unparsed(read, err, field, index(i))
+			continue
+		}
 		if field == "generators" && w.inflates(i, entry, read, roots) {
 			continue
 		}
