@@ -3,6 +3,7 @@
 package cases_test
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"fmt"
@@ -47,18 +48,28 @@ func TestDiffNamesWhatDiffersBetweenBuilds(t *testing.T) {
 			work := filepath.Join(t.TempDir(), "case")
 			c := checkout(t, name, work)
 			text, code := output(t, inProcess, work, "diff", "-o", "json", "--base", "old", "new")
+
+			before, after := c.built(t, filepath.Join(work, "old")), c.built(t, filepath.Join(work, "new"))
 			if code != 0 {
-				t.Skip("the diff says that it is incomplete")
+				c.skipIncomplete(t)
 			}
 			var found diffOutput
 			must(t, json.Unmarshal(text, &found))
-			before, after := c.built(t, filepath.Join(work, "old")), c.built(t, filepath.Join(work, "new"))
 			problems := found.disagreements(before, after)
 			if reason := otherObjects[name]; (reason == "") != (len(problems) == 0) {
 				t.Errorf("diff and build disagree in %q; expected exception: %q", problems, reason)
 			}
 		})
 	}
+}
+
+// skipIncomplete skips a case whose diff is incomplete although both revisions build. Only a change that is blocked may have one.
+func (c testCase) skipIncomplete(t *testing.T) {
+	t.Helper()
+	if slices.Equal(c.Exit, []int{0}) {
+		t.Fatal("both revisions build and the change passes, but the diff is incomplete")
+	}
+	t.Skip("the diff says that it is incomplete")
 }
 
 type objectName struct{ kind, namespace, name string }
@@ -101,14 +112,15 @@ var ownerMark = regexp.MustCompile(`(fluxcd\.io|controlplane\.io)/name(space)?$|
 func (c testCase) built(t *testing.T, dir string) builtObjects {
 	t.Helper()
 	c.initRevision(t, dir)
-	text, code := output(t, inProcess, dir, "build", "-o", "json", "--show-secrets", ".")
+	var text, problems bytes.Buffer
+	code := inProcess(t, dir, &text, &problems, []string{"build", "-o", "json", "--show-secrets", "."})
 	if code != 0 {
-		t.Skip("a revision does not build")
+		t.Skipf("%s does not build: %s", filepath.Base(dir), &problems)
 	}
 	var found struct {
 		Objects []struct{ Object map[string]any }
 	}
-	must(t, json.Unmarshal(text, &found))
+	must(t, json.Unmarshal(text.Bytes(), &found))
 	out := builtObjects{}
 	for _, o := range found.Objects {
 		u := unstructured.Unstructured{Object: o.Object}
