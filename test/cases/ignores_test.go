@@ -26,8 +26,8 @@ const releasedFile = "released-findings.jsonl"
 // releasedFinding has all that an ignore can say of a finding, and its fingerprint.
 type releasedFinding struct {
 	Case string `json:"case"`
-	// Commit is the last one that gave it.
-	Commit      string `json:"commit"`
+	// Commits are those that gave it, separated by spaces.
+	Commits     string `json:"commits"`
 	Code        string `json:"code"`
 	File        string `json:"file"`
 	Line        int    `json:"line"`
@@ -98,12 +98,17 @@ func TestRecordReleasedFindings(t *testing.T) {
 		work := filepath.Join(t.TempDir(), "case")
 		found, _ := checkout(t, name, work).findings(t, asProgram(binary), work)
 		for _, f := range found {
-			f.Case, f.Commit = name, commit
-			all = slices.DeleteFunc(all, func(earlier releasedFinding) bool {
-				earlier.Commit = commit
+			f.Case = name
+			i := slices.IndexFunc(all, func(earlier releasedFinding) bool {
+				earlier.Commits = ""
 				return earlier == f
 			})
-			all = append(all, f)
+			if i < 0 {
+				f.Commits = commit
+				all = append(all, f)
+			} else if !strings.Contains(all[i].Commits, commit) {
+				all[i].Commits += " " + commit
+			}
 		}
 	}
 	slices.SortStableFunc(all, func(a, b releasedFinding) int { return strings.Compare(a.Case, b.Case) })
@@ -114,8 +119,11 @@ func TestRecordReleasedFindings(t *testing.T) {
 	must(t, os.WriteFile(releasedFile, text.Bytes(), 0o644))
 }
 
-// otherFindings are the cases in which a finding stands where a released commit reported something else.
-var otherFindings = map[string]string{}
+// otherFindings has the commits and cases in which a finding stands where that commit reported something else.
+var otherFindings = map[string]string{
+	"14ee4862 repositories/chart-output-kustomize-refuses":     "accepting a warning about a duplicate key must not hide that Kustomize builds nothing",
+	"14ee4862 unknown-inputs/one-loss-behind-two-placeholders": "7a5bacce names it alike, and released another fingerprint",
+}
 
 // An ignore that a released commit accepted still matches: with one for each finding, as that commit named it, the exit code is 0.
 func TestReleasedIgnoresStillMatch(t *testing.T) {
@@ -124,10 +132,14 @@ func TestReleasedIgnoresStillMatch(t *testing.T) {
 		if released[f.Case] == nil {
 			released[f.Case] = map[string][]releasedFinding{}
 		}
-		released[f.Case][f.Commit] = append(released[f.Case][f.Commit], f)
+		for commit := range strings.FieldsSeq(f.Commits) {
+			if otherFindings[commit+" "+f.Case] == "" {
+				released[f.Case][commit] = append(released[f.Case][commit], f)
+			}
+		}
 	}
 	for _, name := range sampled(t, testCase.isValidation, "gitignore-with", "was-renamed") {
-		if released[name] == nil || otherFindings[name] != "" {
+		if released[name] == nil {
 			continue
 		}
 		t.Run(name, func(t *testing.T) {
@@ -160,7 +172,7 @@ func asReleased(t *testing.T, current, old []releasedFinding) []releasedFinding 
 		func(a, b releasedFinding) bool { return a.File == b.File && a.Line == b.Line },
 	} {
 		old = slices.DeleteFunc(old, func(f releasedFinding) bool {
-			f.Case, f.Commit = "", ""
+			f.Case, f.Commits = "", ""
 			for i, now := range current {
 				if !taken[i] && same(f, now) {
 					out[i], taken[i] = f, true
