@@ -3,7 +3,9 @@
 package scripts_test
 
 import (
+	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -14,6 +16,7 @@ import (
 func TestQuickSelectsThePackagesThatAChangeCanBreak(t *testing.T) {
 	const script = "../../scripts/affected.sh"
 	testfile.Text(t, script) // go test then repeats this test when the script changes.
+	rememberGoList(t)
 	for file, c := range map[string]struct{ selected, notSelected []string }{
 		"internal/lint/compare/any.go": {
 			selected:    []string{"./internal/lint/compare", "./internal/cli", "./test/changes", "./test/cases"},
@@ -31,7 +34,6 @@ func TestQuickSelectsThePackagesThatAChangeCanBreak(t *testing.T) {
 		"go.mod":                            {selected: []string{"./internal/values", "./internal/memo"}},
 	} {
 		t.Run(file, func(t *testing.T) {
-			t.Parallel()
 			command := exec.CommandContext(t.Context(), "bash", script)
 			command.Stdin = strings.NewReader(file + "\n")
 			command.Stderr = t.Output()
@@ -47,4 +49,25 @@ func TestQuickSelectsThePackagesThatAChangeCanBreak(t *testing.T) {
 			}
 		})
 	}
+}
+
+// rememberGoList puts a go on the PATH that asks the real one each question once. Listing all packages takes seconds.
+func rememberGoList(t *testing.T) {
+	t.Helper()
+	program, err := exec.LookPath("go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	const wrapper = `#!/bin/sh -e
+answer="$0.$(echo "$*" | cksum)"
+[ -f "$answer" ] || "$REAL_GO" "$@" >"$answer"
+cat "$answer"
+`
+	dir := t.TempDir()
+	err = os.WriteFile(filepath.Join(dir, "go"), []byte(wrapper), 0o755)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("REAL_GO", program)
+	t.Setenv("PATH", dir+string(os.PathListSeparator)+os.Getenv("PATH"))
 }

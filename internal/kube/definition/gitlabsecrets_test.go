@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"maps"
 	"reflect"
+	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"sigs.k8s.io/yaml"
@@ -49,13 +51,30 @@ func TestEveryRuleOfAGitLabSecretsIsHeldByAnExample(t *testing.T) {
 	for _, name := range slices.Sorted(maps.Keys(found)) {
 		restore := found[name]()
 		set := compiled(t, document)
-		if !slices.ContainsFunc(broken, func(e corpus.Example) bool {
+		if !slices.ContainsFunc(likelyFirst(broken, said, name), func(e corpus.Example) bool {
 			return !reflect.DeepEqual(told(set.Check(t.Context(), e.Object, nil)), said[e.Name])
 		}) {
 			t.Errorf("no broken file notices that %s is gone", name)
 		}
 		restore()
 	}
+}
+
+var listIndex = regexp.MustCompile(`\[\d+\]`)
+
+// likelyFirst moves the examples to the front that have a fault at or below the field of a cut.
+func likelyFirst(all []corpus.Example, said map[string][]corpus.Fault, cut string) []corpus.Example {
+	field, _, _ := strings.Cut(cut, " ")
+	isBelow := func(f corpus.Fault) bool { return strings.HasPrefix(listIndex.ReplaceAllString(f.Field, "[]"), field) }
+	var likely, others []corpus.Example
+	for _, e := range all {
+		if slices.ContainsFunc(said[e.Name], isBelow) {
+			likely = append(likely, e)
+		} else {
+			others = append(others, e)
+		}
+	}
+	return append(likely, others...)
 }
 
 func secretsDefinition(t *testing.T, files [][]byte) map[string]any {
