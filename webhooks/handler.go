@@ -96,13 +96,21 @@ func (h *Handler) handle(ctx context.Context, req admission.Request) admission.R
 		return unanswered(http.StatusBadRequest, metav1.StatusReasonBadRequest,
 			fmt.Errorf("this operator cannot validate %s of %s: update it, or its webhook configuration", gvk.Kind, gvk.GroupVersion()))
 	}
+	dryRun := req.DryRun != nil && *req.DryRun
 	check, variant := h.Reviewer.Verdict, ""
-	if staged, ok := h.Reviewer.(StagedReviewer); ok && req.DryRun != nil && *req.DryRun && fromGitOps(req) {
+	if staged, ok := h.Reviewer.(StagedReviewer); ok && dryRun && fromGitOps(req) {
 		check, variant = staged.StagedVerdict, "staged"
+	}
+	if dryRun && !h.Verdicts.AdmitUncheckedDryRuns {
+		check, variant = finished(check), variant+" finished"
 	}
 	verdict, err := h.Verdicts.get(ctx, variant, next, stored, h.Warn, func(ctx context.Context) (finding.Verdict, error) {
 		return check(ctx, next, stored)
 	})
+	if errors.Is(err, errUnfinished) {
+		logf.FromContext(ctx).Info("refused a dry run without a complete check", "kind", next.GetKind(), "namespace", next.GetNamespace(), "name", next.GetName())
+		return h.tryAgain(verdict)
+	}
 	if err != nil {
 		logf.FromContext(ctx).Error(err, "the check could not be made", "kind", next.GetKind(), "namespace", next.GetNamespace(), "name", next.GetName())
 		return unanswered(http.StatusInternalServerError, metav1.StatusReasonInternalError, internalError(err))

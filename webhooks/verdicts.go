@@ -35,6 +35,8 @@ type Verdicts struct {
 	Admitted func(context.Context, *unstructured.Unstructured, finding.Verdict)
 	// Unchecked, unless it is nil, is called for each ConfigMap or release that is admitted because its check failed.
 	Unchecked func()
+	// AdmitUncheckedDryRuns answers a dry run whose check did not finish like a real write, with a warning. Otherwise it is refused.
+	AdmitUncheckedDryRuns bool
 
 	flights singleflight.Group
 	mu      sync.Mutex

@@ -92,6 +92,8 @@ webhooks:
   readinessProbe: {}
   # Also check the GitLab versions in ConfigMaps that GitLabCores read.
   configMaps: false
+  # Admit a dry run whose check ran out of time, with a warning that Flux does not show. Otherwise it is refused with "try again".
+  admitUncheckedDryRuns: false
 
 # Environment variables of all pods; docs/operator/configure.md lists those of the operator.
 env: []

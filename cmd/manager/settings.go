@@ -79,6 +79,7 @@ func (s *settings) flags() *flag.FlagSet {
 	flags.StringVar(&s.dnsNames, "webhook-dns-names", "", "names the API server calls the webhooks by, separated by commas; empty: those of the Service portcullis-webhook")
 	flags.StringVar(&s.clientCA, "webhook-client-ca", "", "file with the certificate authorities that sign the API server's client certificate, which the webhooks then demand; empty: they answer everyone")
 	flags.BoolVar(&s.options.Webhooks.ConfigMaps, "configmap-webhook", false, "check the GitLab versions in ConfigMaps when these change; the API server asks only with the entry of config/configmap-webhook")
+	flags.BoolVar(&s.options.Webhooks.AdmitUncheckedDryRuns, "admit-unchecked-dry-runs", false, "admit a dry run whose check ran out of time, with a warning, instead of refusing it")
 	flags.BoolVar(&s.options.Releases.Enabled, "release-webhook", false, "check HelmReleases and Applications when these change; the API server asks only where releases.enabled of the chart registers it")
 	flags.StringVar(&s.chartHosts, "release-chart-hosts", "", "hosts, separated by commas, that the charts of HelmReleases and Applications are downloaded from")
 	flags.StringVar(&s.options.Namespace, "namespace", "", "namespace of the manager's lease and CA; empty: POD_NAMESPACE, else portcullis-system")

@@ -24,8 +24,8 @@ const maxProblems = 200
 // ObjectCheck returns the problems of one rendered object.
 type ObjectCheck func(u *unstructured.Unstructured) []objectcheck.Problem
 
-// CRDSource returns a lookup of CRDs for one check.
-type CRDSource func(ctx context.Context) func(schema.GroupVersionKind) []*definition.CRD
+// CRDSource returns a lookup of CRDs for one check. The lookup calls timedOut if a CRD does not arrive in time.
+type CRDSource func(ctx context.Context, timedOut func()) func(schema.GroupVersionKind) []*definition.CRD
 
 // objectProblem is a problem with the object that has it.
 type objectProblem struct {
@@ -65,7 +65,7 @@ func (r Release) invalidObjects(ctx context.Context, tools Tools, rendered rende
 	target := r.ObjectTarget()
 	var crds func(schema.GroupVersionKind) []*definition.CRD
 	if tools.CRDs != nil {
-		crds = tools.CRDs(ctx)
+		crds = tools.CRDs(ctx, tools.MarkUnfinished)
 	}
 	return r.CheckObjects(ctx, tools, rendered, func(u *unstructured.Unstructured) []objectcheck.Problem {
 		if r.AsApplied != nil {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -83,6 +84,15 @@ type Tools struct {
 	CRDs CRDSource
 	// Passed may be nil.
 	Passed *objectcheck.Passed
+	// Unfinished, unless it is nil, is set when a check runs out of time. The search for the value behind a finding does not count.
+	Unfinished *atomic.Bool
+}
+
+// MarkUnfinished sets Unfinished.
+func (t Tools) MarkUnfinished() {
+	if t.Unfinished != nil {
+		t.Unfinished.Store(true)
+	}
 }
 
 // Request returns what is rendered, so that it can be rendered again with live objects for lookup.
@@ -120,6 +130,10 @@ func (r Release) chartUnusable(err error) ([]finding.Fault, bool, error) {
 func (r Release) Render(ctx context.Context, tools Tools) (*render.Result, []finding.Fault, error) {
 	rendered, err := tools.Renderer.Render(ctx, r.Request())
 	if err != nil {
+		failure, answered := errors.AsType[*render.Error](err)
+		if !answered || CodeOf(failure) == finding.RenderSkipped {
+			tools.MarkUnfinished()
+		}
 		return nil, r.traced(ctx, tools, err), err
 	}
 	return &rendered, append(r.invalidObjects(ctx, tools, rendered), r.objectFaults(ctx, tools, rendered)...), nil

@@ -104,6 +104,8 @@ const Absent = "absent"
 // Verdict is the ordered list of faults of one object.
 type Verdict struct {
 	Faults []Fault
+	// Unfinished says that a check ran out of time, so that another try may find more.
+	Unfinished bool
 }
 
 // Add appends faults.

@@ -75,7 +75,7 @@ func (g *gate) register(mgr manager.Manager, reviewers map[string]webhooks.Revie
 			return fmt.Errorf("add the keeper of the webhook certificate: %w", err)
 		}
 	}
-	verdicts := &webhooks.Verdicts{TTL: verdictTTL, Limit: verdictLimit, Now: g.options.Now}
+	verdicts := &webhooks.Verdicts{TTL: verdictTTL, Limit: verdictLimit, Now: g.options.Now, AdmitUncheckedDryRuns: g.options.Webhooks.AdmitUncheckedDryRuns}
 	if err := countSkippedChecks(verdicts); err != nil {
 		return err
 	}

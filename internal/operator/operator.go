@@ -118,6 +118,8 @@ type WebhookOptions struct {
 	DNSNames []string
 	// ConfigMaps serves the optional entry for ConfigMaps as well.
 	ConfigMaps bool
+	// AdmitUncheckedDryRuns admits a dry run whose check ran out of time.
+	AdmitUncheckedDryRuns bool
 	// ClientCAs sign the client certificate of the API server, which is demanded where they are set. Nil lets everyone ask.
 	ClientCAs *x509.CertPool
 }

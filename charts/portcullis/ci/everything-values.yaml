@@ -15,6 +15,7 @@ webhooks:
   replicas: 3
   renderWorkers: 1
   configMaps: true
+  admitUncheckedDryRuns: true
   ports:
     webhook: 10250
   startupProbe:

@@ -4,6 +4,7 @@ boolean:
   expected: true or false
   pattern: 1|t|T|true|True|TRUE|0|f|F|false|False|FALSE
   names:
+    - admit-unchecked-dry-runs
     - allow-cross-namespace-references
     - configmap-webhook
     - controllers

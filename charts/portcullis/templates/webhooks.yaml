@@ -46,6 +46,9 @@ spec:
 {{- if and .Values.gitlab.enabled .Values.webhooks.configMaps }}
 {{- $args = append $args "--configmap-webhook" }}
 {{- end }}
+{{- if .Values.webhooks.admitUncheckedDryRuns }}
+{{- $args = append $args "--admit-unchecked-dry-runs" }}
+{{- end }}
 {{ include "portcullis.deployment" (dict "root" . "key" "webhooks" "settings" .Values.webhooks "args" $args
   "deployment" "portcullis-webhooks" "account" "portcullis-webhooks" "name" "portcullis-webhooks" "webhooks" true) }}
 {{- end }}

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -65,6 +66,8 @@ type Request struct {
 	// Baseline, if not nil, takes the place of Old. The status of the resource then says which version ran.
 	Baseline Baseline
 
+	// ofWebhook asks for the errors that are certain when the time ends, in place of no verdict.
+	ofWebhook bool
 	// files are shared with the requests that the checks of this one make.
 	files *binding.Files
 }
@@ -82,6 +85,8 @@ type Review struct {
 	unread error
 	// invalid says that the definition refuses the object, and unrenderable that its values or its templates do.
 	invalid, unrenderable bool
+	// breaksOwnRule says that a rule refuses it whatever other objects hold.
+	breaksOwnRule bool
 }
 
 // Review checks one object against everything that can be known. The error says that the check could not be made.
@@ -96,16 +101,22 @@ func (r *Reviewer) Review(ctx context.Context, req Request) (Review, error) {
 	files, done := r.Files.Borrow()
 	defer done()
 	req.files = files
-	s, err := r.prepare(ctx, req)
+	own := *r
+	own.Tools.Unfinished = &atomic.Bool{}
+	s, err := own.subjectOf(req)
 	if err != nil {
 		return Review{}, err
 	}
 	review, err := s.run(ctx)
 	if err == nil {
 		written = append(written, s.checkWithoutChart(ctx, review.Verdict)...)
+	} else if req.ofWebhook && timedOut(ctx, err) {
+		review, err = s.refusalSoFar(err)
 	}
 	review.Verdict.Add(written...)
-	return review.listed(), err
+	review = review.listed()
+	review.Verdict.Unfinished = own.Tools.Unfinished.Load() || timedOut(ctx, s.unread) || s.plan.AwaitsDownload()
+	return review, err
 }
 
 // listed puts a verdict into the form every door prints.
@@ -156,6 +167,6 @@ func (r *Reviewer) Handles(gvk schema.GroupVersionKind) bool { return r.Definiti
 
 // Verdict checks an object in front of what is stored, for the webhooks.
 func (r *Reviewer) Verdict(ctx context.Context, next, stored *unstructured.Unstructured) (finding.Verdict, error) {
-	review, err := r.Review(ctx, Request{New: next, Old: stored})
+	review, err := r.Review(ctx, Request{New: next, Old: stored, ofWebhook: true})
 	return review.Verdict, err
 }

@@ -23,7 +23,7 @@ type Baseline interface {
 type storedBaseline struct{ of *subject }
 
 func (b storedBaseline) Plan(ctx context.Context) *plan.Plan {
-	previous := b.of.previous(ctx)
+	previous := b.of.previous(ctx, composed)
 	if previous == nil {
 		return nil
 	}

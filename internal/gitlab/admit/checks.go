@@ -12,12 +12,26 @@ type check struct {
 	name string
 	// run returns the findings. The error says that the review cannot go on.
 	run func(context.Context, *subject) ([]finding.Fault, error)
+	// needs is what must be known of the subject before it runs.
+	needs stage
 	// ofFields says that it judges the resource's own fields. What the chart says about the same field is then left out.
 	ofFields bool
 	// ratchets turns an error into a warning where the stored resource has it too.
 	ratchets bool
 	holds    holding
 }
+
+// stage is how much is known of a subject.
+type stage int
+
+const (
+	// composed has the values, checked against the chart. To load a chart can take seconds.
+	composed stage = iota
+	// gathered has the facts and the target version.
+	gathered
+	// decoded has the object alone.
+	decoded
+)
 
 // holding says when an error of a check keeps the reconciler from changing a release that runs.
 type holding int
@@ -38,18 +52,22 @@ const (
 // The checks whose findings other checks go by.
 const (
 	definitionCheck = "definition"
+	rulesCheck      = "rules"
 	valuesCheck     = "values"
 	renderCheck     = "render"
 
 	gitLabVersionCheck = "GitLab version"
 )
 
-// checks returns the table. The path comes last, since it may use up the time of a review.
+// checks returns the table. The checks that can refuse without a render come first and the path last, since time may run out.
 func checks() []check {
 	return []check{
-		{name: definitionCheck, run: checkDefinition, ofFields: true},
-		{name: "rules", run: checkRules, ofFields: true, ratchets: true},
+		{name: definitionCheck, run: checkDefinition, needs: decoded, ofFields: true},
+		{name: rulesCheck, run: checkRules, needs: gathered, ofFields: true, ratchets: true},
 		{name: valuesCheck, run: checkValues, ratchets: true},
+		{name: "database", run: checkDatabase, ratchets: true, holds: always},
+		{name: gitLabVersionCheck, run: checkGitLabVersion, ratchets: true, holds: unlessTolerated},
+		{name: "hand-over", run: checkHandOver, holds: always},
 		{name: renderCheck, run: checkRender, ratchets: true},
 		{name: "declared secrets", run: checkDeclaredSecrets, ratchets: true, holds: byAPIServer},
 		{name: "mounted secrets", run: checkMounts},
@@ -59,12 +77,9 @@ func checks() []check {
 		{name: "servers", run: checkServers, holds: always},
 		{name: "gateway", run: checkGateway, holds: always},
 		{name: "addresses", run: checkAddresses},
-		{name: "database", run: checkDatabase, ratchets: true, holds: always},
-		{name: gitLabVersionCheck, run: checkGitLabVersion, ratchets: true, holds: unlessTolerated},
 		{name: "patch", run: checkPatch},
 		{name: "images", run: checkImages},
 		{name: "rollback", run: checkRollback},
-		{name: "hand-over", run: checkHandOver, holds: always},
 		{name: "external Gitaly", run: checkExternalGitaly},
 		{name: "postponed", run: checkPostponed},
 		{name: "path", run: checkPath, ratchets: true},
@@ -76,10 +91,10 @@ func (s *subject) run(ctx context.Context) (Review, error) {
 	var verdict, ofFields finding.Verdict
 	errors := map[holding][]finding.Fault{}
 	for _, c := range checks() {
-		if s.plan.Resource == nil && c.name != definitionCheck {
+		if s.resource == nil && c.name != definitionCheck {
 			continue // A kind without a chart.
 		}
-		found, err := c.run(ctx, s)
+		found, err := s.check(ctx, c)
 		if err != nil {
 			return Review{}, err
 		}
@@ -93,20 +108,31 @@ func (s *subject) run(ctx context.Context) (Review, error) {
 			found = withoutRepeats(ofFields, found)
 		}
 		verdict.Add(found...)
+		s.noteCertain(ctx, c, found)
 		errors[c.holds] = append(errors[c.holds], finding.Verdict{Faults: found}.Errors()...)
 	}
 	verdict.Faults = withoutRefusedGaps(verdict.Faults)
 	return Review{
 		Verdict: verdict, Plan: s.plan, History: s.history, errors: errors, unread: s.unread,
-		invalid:      finding.Refused(s.found[definitionCheck]),
-		unrenderable: finding.Refused(slices.Concat(s.found[valuesCheck], s.found[renderCheck])),
+		breaksOwnRule: s.breaksOwnRule(),
+		invalid:       finding.Refused(s.found[definitionCheck]),
+		unrenderable:  finding.Refused(slices.Concat(s.found[valuesCheck], s.found[renderCheck])),
 	}, nil
+}
+
+// check makes one check, after the work that it needs.
+func (s *subject) check(ctx context.Context, c check) ([]finding.Fault, error) {
+	err := s.reach(ctx, c.needs)
+	if err != nil {
+		return nil, err
+	}
+	return c.run(ctx, s)
 }
 
 // ratchet lets the errors pass that the stored resource has as well. Where that cannot be checked in time, nothing is known of
 // their age, and they stand.
 func (s *subject) ratchet(ctx context.Context, c check, found []finding.Fault) []finding.Fault {
-	previous := s.previous(ctx)
+	previous := s.previous(ctx, c.needs)
 	if previous == nil {
 		return found
 	}

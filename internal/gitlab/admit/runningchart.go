@@ -68,7 +68,10 @@ func (s *subject) reviewWithChart(ctx context.Context, version string) (Review, 
 	if req.Old != nil {
 		req.Old = withVersion(req.Old, version)
 	}
-	other, err := s.prepare(ctx, req)
+	other, err := s.subjectOf(req)
+	if err == nil {
+		err = other.reach(ctx, gathered)
+	}
 	if err != nil {
 		return Review{}, err
 	}

@@ -14,7 +14,7 @@ import (
 // StagedVerdict checks an object whose ConfigMaps and dependencies may be about to change with it. Flux and Argo CD dry-run
 // a whole commit against the old cluster, so an error that rests on those is only a warning. The write that follows is checked in full.
 func (r *Reviewer) StagedVerdict(ctx context.Context, next, stored *unstructured.Unstructured) (finding.Verdict, error) {
-	review, err := r.Review(ctx, Request{New: next, Old: stored})
+	review, err := r.Review(ctx, Request{New: next, Old: stored, ofWebhook: true})
 	verdict := review.Verdict
 	if err != nil || !verdict.Refused() || review.invalid {
 		return verdict, err
@@ -29,13 +29,16 @@ func (r *Reviewer) StagedVerdict(ctx context.Context, next, stored *unstructured
 	alone := *r
 	alone.Facts = stagedFacts{Facts: r.Facts, configMaps: plan.ConfigMapsOf(resource)}
 	certain, err := alone.Verdict(ctx, next, stored)
+	if review.breaksOwnRule && timedOut(ctx, err) {
+		return verdict, nil
+	}
 	if err != nil || certain.Refused() {
 		return verdict, err
 	}
 	faults := finding.Soften(slices.Clone(verdict.Faults),
 		finding.Because("the same commit may change a dependency, so this is checked again when it is applied"),
 		func(finding.Fault) bool { return true })
-	return finding.Verdict{Faults: faults}, nil
+	return finding.Verdict{Faults: faults, Unfinished: verdict.Unfinished || certain.Unfinished}, nil
 }
 
 // standsAlone reports whether the chart and the values of a resource depend on no object that a commit can change with it.

@@ -25,8 +25,14 @@ type subject struct {
 	before plan.Object
 	// unrecovered says why the version that ran is not known.
 	unrecovered []finding.Fault
-	// plan has no Resource for a kind without a chart.
-	plan plan.Plan
+	// resource is nil for a kind without a chart.
+	resource plan.Resource
+	// plan is filled as far as reached says, unless reachErr is set.
+	plan     plan.Plan
+	reached  stage
+	reachErr error
+	// certain are the errors so far that stand whatever the remaining checks find.
+	certain []finding.Fault
 	// renders says that its chart is to be rendered, and rendering are the findings of that render.
 	renders   bool
 	rendering []finding.Fault
@@ -47,63 +53,94 @@ type subject struct {
 	storedOnce  sync.Once
 }
 
-// prepare reads an object and composes its plan, short of rendering its chart.
-func (r *Reviewer) prepare(ctx context.Context, req Request) (*subject, error) {
-	s := &subject{Reviewer: r, request: req, baseline: req.Baseline, found: map[string][]finding.Fault{}}
+// subjectOf decodes the objects of a request.
+func (r *Reviewer) subjectOf(req Request) (*subject, error) {
+	s := &subject{Reviewer: r, request: req, baseline: req.Baseline, reached: decoded, found: map[string][]finding.Fault{}}
 	if s.baseline == nil {
 		s.baseline = storedBaseline{s}
 	}
-	in, err := s.inputs(ctx)
-	if err != nil || in.Resource == nil {
-		return s, err
-	}
-	if req.Baseline != nil && s.before == nil {
-		s.before = in.Resource.Object() // Its own status says what ran.
-	}
-	if s.plan, err = plan.Compose(ctx, r.Tools, in, plan.Options{Files: req.files}); err != nil {
-		return nil, fmt.Errorf("check %s: %w", in.Resource.Release(), err)
-	}
-	return s, nil
-}
-
-// inputs returns those of the request, or gathers them. They have no Resource for a kind without a chart.
-func (s *subject) inputs(ctx context.Context) (plan.Inputs, error) {
-	req := s.request
 	if req.Inputs != nil {
-		typed := req.Inputs.Resource.Object()
+		s.resource = req.Inputs.Resource
+		typed := s.resource.Object()
 		content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(typed)
 		if err != nil {
-			return plan.Inputs{}, fmt.Errorf("read %s: %w", req.Inputs.Resource.Release(), err)
+			return nil, fmt.Errorf("read %s: %w", s.resource.Release(), err)
 		}
 		s.object, s.renders = &unstructured.Unstructured{Object: content}, !req.NoRender
 		s.object.SetGroupVersionKind(v2alpha1.GroupVersion.WithKind(kinds.Of(typed)))
-		return *req.Inputs, nil
+		return s, nil
 	}
 	s.object = withStatusOf(req.Old, req.New)
 	resource, whole, err := read(s.object)
 	if err != nil || resource == nil {
-		return plan.Inputs{}, err
+		return s, err
 	}
-	s.renders = whole && !req.NoRender
+	s.resource, s.renders = resource, whole && !req.NoRender
 	if req.Old != nil {
 		old, _, err := read(req.Old)
 		if err != nil {
-			return plan.Inputs{}, err
+			return nil, err
 		}
 		if old != nil { // A stored object of another group is ignored.
 			s.before = old.Object()
 		}
 	}
+	return s, nil
+}
+
+// reach does the work up to a stage, once.
+func (s *subject) reach(ctx context.Context, wanted stage) error {
+	if s.reached == decoded && wanted != decoded {
+		s.reached = gathered
+		s.reachErr = s.gather(ctx)
+	}
+	if s.reached == gathered && wanted == composed && s.reachErr == nil {
+		s.reached = composed
+		s.reachErr = s.compose(ctx)
+	}
+	return s.reachErr
+}
+
+// gather gives the plan its inputs.
+func (s *subject) gather(ctx context.Context) error {
+	req := s.request
+	if req.Baseline != nil && s.before == nil {
+		s.before = s.resource.Object() // Its own status says what ran.
+	}
+	if req.Inputs != nil {
+		s.plan.Inputs = *req.Inputs
+		return nil
+	}
 	if req.Baseline == nil {
-		if err := s.recoverVersion(ctx, resource.Object()); err != nil {
-			return plan.Inputs{}, err
+		err := s.recoverVersion(ctx, s.resource.Object())
+		if err != nil {
+			return err
 		}
 	}
-	in, err := plan.Gather(ctx, s.Facts, resource, s.Settings)
+	in, err := plan.Gather(ctx, s.Facts, s.resource, s.Settings)
 	if err != nil {
-		return plan.Inputs{}, fmt.Errorf("gather what the check needs: %w", err)
+		return fmt.Errorf("gather what the check needs: %w", err)
 	}
-	return in, nil
+	s.plan.Inputs = in
+	return nil
+}
+
+// compose makes the plan, short of rendering its chart.
+func (s *subject) compose(ctx context.Context) error {
+	in := s.plan.Inputs
+	compose := func() (plan.Plan, error) { return plan.Compose(ctx, s.Tools, in, plan.Options{Files: s.request.files}) }
+	if len(s.certain) > 0 {
+		compose = untilDeadline(ctx, compose)
+	}
+	made, err := compose()
+	if err == nil && !finding.Refused(made.Faults) {
+		err = ctx.Err()
+	}
+	if err != nil {
+		return fmt.Errorf("check %s: %w", s.resource.Release(), err)
+	}
+	s.plan = made
+	return nil
 }
 
 // withStatusOf returns an object with the status that is stored: that of the object in a review can be forged.
@@ -117,15 +154,19 @@ func withStatusOf(stored, u *unstructured.Unstructured) *unstructured.Unstructur
 }
 
 // previous returns the stored resource as a subject of its own. It is nil where there is none, or it cannot be read in time.
-func (s *subject) previous(ctx context.Context) *subject {
+func (s *subject) previous(ctx context.Context, wanted stage) *subject {
 	s.storedOnce.Do(func() {
 		if s.request.Old == nil {
 			return
 		}
-		if old, err := s.prepare(ctx, Request{New: s.request.Old, NoRender: s.request.NoRender, files: s.request.files}); err == nil && old.plan.Resource != nil {
+		old, err := s.subjectOf(Request{New: s.request.Old, NoRender: s.request.NoRender, files: s.request.files})
+		if err == nil && old.resource != nil {
 			s.stored = old
 		}
 	})
+	if s.stored == nil || s.stored.reach(ctx, wanted) != nil {
+		return nil
+	}
 	return s.stored
 }
 

@@ -33,6 +33,9 @@ func (p *Plan) RenderPath(ctx context.Context, tools chartcheck.Tools, known []f
 			continue
 		}
 		found, checked := p.renderHop(ctx, tools, hop, before)
+		if ctx.Err() != nil {
+			tools.MarkUnfinished()
+		}
 		if !checked {
 			unchecked = append(unchecked, hop.Version)
 		}

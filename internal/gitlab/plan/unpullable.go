@@ -22,6 +22,22 @@ func (e *UnpullableError) Error() string { return e.Missing.Error() + ": " + e.C
 // Unwrap returns Missing.
 func (e *UnpullableError) Unwrap() error { return e.Missing }
 
+// AwaitsDownload reports whether the index or a chart on the way to the target has not arrived yet, and nothing says that it will not.
+func (in Inputs) AwaitsDownload() bool {
+	index, unread := errors.AsType[*chart.IndexError](in.VersionErr)
+	if unread {
+		return index.Err == nil
+	}
+	for _, hop := range append([]Hop{{Err: in.ChartErr}}, in.Path...) {
+		_, unpullable := errors.AsType[*UnpullableError](hop.Err)
+		pull, pending := errors.AsType[*chart.PendingError](hop.Err)
+		if pending && pull.Err == nil && !unpullable {
+			return true
+		}
+	}
+	return false
+}
+
 // pullWarnings says at apply time that the target, or a chart on the way, needs a pull that cannot succeed or has failed.
 func pullWarnings(in Inputs) []finding.Fault {
 	for _, hop := range append([]Hop{{Err: in.ChartErr}}, in.Path...) {

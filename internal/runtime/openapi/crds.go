@@ -39,10 +39,10 @@ type index struct {
 }
 
 // Current returns a lookup for one check, which is not safe for concurrent use. A schema that cannot be read is logged and
-// left out: the API server still validates the apply.
-func (c *CRDs) Current(ctx context.Context) func(schema.GroupVersionKind) []*definition.CRD {
+// left out: the API server still validates the apply. If the read ran out of time, timedOut is called.
+func (c *CRDs) Current(ctx context.Context, timedOut func()) func(schema.GroupVersionKind) []*definition.CRD {
 	published := sync.OnceValue(func() (out index) {
-		c.get(ctx, "/openapi/v3", &out)
+		c.get(ctx, "/openapi/v3", &out, timedOut)
 		return out
 	})
 	return func(gvk schema.GroupVersionKind) []*definition.CRD {
@@ -55,7 +55,7 @@ func (c *CRDs) Current(ctx context.Context) func(schema.GroupVersionKind) []*def
 		known, _ := stored.(group)
 		if known.url != url {
 			var d document
-			if !c.get(ctx, "/openapi/v3/"+path, &d) {
+			if !c.get(ctx, "/openapi/v3/"+path, &d, timedOut) {
 				delete(published().Paths, path)
 				return nil
 			}
@@ -66,12 +66,15 @@ func (c *CRDs) Current(ctx context.Context) func(schema.GroupVersionKind) []*def
 	}
 }
 
-func (c *CRDs) get(ctx context.Context, path string, into any) bool {
+func (c *CRDs) get(ctx context.Context, path string, into any, timedOut func()) bool {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	data, err := c.Client.Get().AbsPath(path).SetHeader("Accept", "application/json").DoRaw(ctx)
 	if err == nil {
 		err = utiljson.Unmarshal(data, into)
+	}
+	if err != nil && ctx.Err() != nil {
+		timedOut()
 	}
 	if err != nil {
 		logr.FromContextOrDiscard(ctx).Info("custom resources are not checked against their schemas", "path", path, "cause", err.Error())

@@ -153,7 +153,7 @@ var _ = Describe("Slow work of one namespace", Label("slow"), func() {
 		defer stop()
 		Eventually(answers.Load, patience, poll).Should(BeNumerically(">", 0), "the attack is under way")
 		for number := range 5 {
-			// Without its render a review lets this through with a warning.
+			// Without its render a review only says to try again.
 			refused := neighbour.instance("gitlab", fmt.Sprintf(`{"global": {"extraEnvTpl": "{{ fail \"refused %d\" }}"}}`, number))
 			tries := 0
 			Eventually(func() error {

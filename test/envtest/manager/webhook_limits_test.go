@@ -6,6 +6,7 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -36,7 +37,7 @@ var _ = Describe("Values that make the render explode", func() {
 	It("by how long they take are a fault unless the machine is too busy to tell, and the next request does not notice", func(ctx SpecContext) {
 		endless := with(good("default"), `global: {extraEnvTpl: "{{ range until 10000 }}{{ range until 10000 }}{{ end }}{{ end }}"}`)
 		webhookSuite.warned.take()
-		if err := webhookSuite.Live.Create(ctx, endless, client.DryRunAll); err != nil {
+		if err := webhookSuite.Live.Create(ctx, endless, client.DryRunAll); !apierrors.IsTimeout(err) {
 			Expect(refusal(err)).To(HaveExactElements(And(HaveField("Code", "RenderLimit"), HaveField("Field", "spec"))))
 		} else {
 			Expect(webhookSuite.warned.take()).To(ContainElement(And(ContainSubstring("so the templates are not checked: "), HaveSuffix("[RenderSkipped]"))))
@@ -47,7 +48,7 @@ var _ = Describe("Values that make the render explode", func() {
 	It("slowly, until they take too much, are answered in time either way", func(ctx SpecContext) {
 		both := with(good("default"), `global: {extraEnvTpl: "{{ len (until 100000000) }}"}`)
 		webhookSuite.warned.take()
-		if err := webhookSuite.Live.Create(ctx, both, client.DryRunAll); err != nil {
+		if err := webhookSuite.Live.Create(ctx, both, client.DryRunAll); !apierrors.IsTimeout(err) {
 			Expect(refusal(err)).To(HaveExactElements(HaveField("Code", "RenderLimit")))
 		} else {
 			Expect(webhookSuite.warned.take()).To(ContainElement(HaveSuffix("[RenderSkipped]")))
