@@ -70,14 +70,16 @@ func (r Release) lostDefaults(tools Tools, violations []finding.Fault) []finding
 	var out []finding.Fault
 	for _, m := range r.mismatches(tools) {
 		origin := r.Effective.Origin(m.path)
-		if slices.ContainsFunc(violations, func(f finding.Fault) bool { return f.Field == origin.Field }) || tools.Schemas.AsksType(r.Chart, m.path) {
+		if slices.ContainsFunc(violations, func(f finding.Fault) bool { return f.Field == origin.Field }) {
 			continue
 		}
 		wantsScalar := m.wants == aBoolean || m.wants == aNumber
 		wroteCollection := m.wrote == aMap || m.wrote == aList
 		replacesScalar := wantsScalar && wroteCollection
 		switch {
-		case r.switchesOff(tools, m.path):
+		case r.missesSubcharts(tools, m):
+			out = append(out, Fault(finding.Warning, finding.TableReplaced, "", m.String()+": Helm does not pass it to the subcharts").At(origin))
+		case tools.Schemas.AsksType(r.Chart, m.path), r.switchesOff(tools, m.path):
 		case r.listsAllDefaults(tools, m):
 			out = append(out, m.minor("the list names every key of that map").At(origin))
 		case len(m.defaults) > 0:
@@ -94,6 +96,14 @@ func (r Release) lostDefaults(tools Tools, violations []finding.Fault) []finding
 		}
 	}
 	return out
+}
+
+// missesSubcharts reports whether Helm drops a global value on its way to the subcharts, and leaves them the chart's empty map.
+func (r Release) missesSubcharts(tools Tools, m mismatch) bool {
+	value, _ := r.Effective.Lookup(m.path)
+	text, _ := value.(string)
+	hasContent := entries(value) > 0 || text != "" && !values.Unknown(text)
+	return hasContent && len(m.defaults) == 0 && tools.Schemas.SharesOnlyMap(r.Chart, m.path)
 }
 
 // listsAllDefaults reports whether a list has an item named after each default that it replaces, and a template asks for the type of

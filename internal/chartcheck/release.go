@@ -44,6 +44,8 @@ type Release struct {
 	UnusedRoutes []string
 	// AsApplied returns a rendered object as the applier sends it to the API server. It is nil if the applier changes nothing.
 	AsApplied func(*unstructured.Unstructured) *unstructured.Unstructured `json:"-"`
+	// Omitted are the fields of the resource that are not set, and that the chart may need.
+	Omitted []OmittedField `json:"-"`
 	// Moment is zero for an install.
 	Moment Moment `json:"-"`
 }

@@ -29,6 +29,8 @@ type trace struct {
 	mismatched map[string]mismatch
 	// removed are the values that were found already.
 	removed []values.Path
+	// assumed are the omitted fields that were found. Further renders have them.
+	assumed []OmittedField
 	// replaced says that the chart refuses something else without the last of them, which may only miss it.
 	replaced bool
 	// first are the problems that showed before anything was taken away. Another one may only miss that.
@@ -50,6 +52,7 @@ func (r Release) traced(ctx context.Context, tools Tools, err error) []finding.F
 	for _, one := range problems {
 		t.first[one.text] = true
 	}
+	problems = t.withoutOmissions(ctx, problems)
 	for len(problems) > 0 {
 		next := 1
 		if problems[0].said != "" { // A chart lists all that it refuses.
@@ -205,7 +208,7 @@ func (t *trace) without(ctx context.Context, paths ...values.Path) (render.Resul
 	}
 	t.left--
 	request := t.release.Request()
-	request.Values = t.release.Effective.Without(slices.Concat(t.removed, paths)...).Values()
+	request.Values = withExamples(t.release.Effective.Without(slices.Concat(t.removed, paths)...).Values(), t.assumed)
 	return t.tools.Renderer.Render(ctx, request)
 }
 

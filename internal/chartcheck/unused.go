@@ -42,7 +42,10 @@ func (r Release) Confirmed(ctx context.Context, tools Tools, prober Prober, faul
 	if x.baseline, err = prober.Probe(ctx, r.Request()); err != nil {
 		return faults, nil //nolint:nilerr // the render reports why it fails
 	}
-	faults = slices.DeleteFunc(faults, func(f finding.Fault) bool { return f.Code == finding.UnknownValue || f.Code == finding.ValueMisread })
+	faults = slices.DeleteFunc(faults, func(f finding.Fault) bool {
+		ofRender := f.Object != finding.Object{}
+		return f.Code == finding.UnknownValue || f.Code == finding.ValueMisread && !ofRender
+	})
 	faults = append(faults, x.withoutEffect(ctx, unused)...)
 	x.left = maxProbes
 	for _, s := range quoted {
@@ -157,7 +160,9 @@ func (r Release) quotedFalse(tools Tools) []schema.Suspect {
 		}
 		f := Fault(finding.Warning, finding.ValueMisread, "", "is a string where the chart expects a boolean, and any string counts as true").At(leaf.Origin)
 		f.Remedy = "write false without quotes"
-		out = append(out, schema.Suspect{Path: leaf.Path, Fault: f, Likely: tested && !tools.Schemas.AsksType(r.Chart, leaf.Path)})
+		// GitLab's charts ask for the type of a switch to see whether it is set, not to read a string.
+		mayReadString := r.Applier != Operator && tools.Schemas.AsksType(r.Chart, leaf.Path)
+		out = append(out, schema.Suspect{Path: leaf.Path, Fault: f, Likely: tested && !mayReadString})
 	}
 	return out
 }

@@ -163,6 +163,23 @@ func (k *Checker) Tests(c *chart.Chart, path values.Path) bool {
 	return err == nil && p.reads().Tests(path)
 }
 
+// Converts reports whether a template may convert the value at a path to a number.
+func (k *Checker) Converts(c *chart.Chart, path values.Path) bool {
+	p, err := k.plan(c)
+	return err == nil && p.reads().Converts(path)
+}
+
+// SharesOnlyMap reports whether a subchart reads a global value that reaches it only as a map. Helm copies the chart's own default into
+// the declared dependencies first, and then replaces no map directly below global with anything else.
+func (k *Checker) SharesOnlyMap(c *chart.Chart, path values.Path) bool {
+	p, err := k.plan(c)
+	if err != nil || len(path) != 2 || path[0] != "global" || len(p.root.meta.Dependencies) == 0 {
+		return false
+	}
+	_, isMap := values.At(p.root.values, path...).(map[string]any)
+	return isMap && p.reads().InSubchart(path)
+}
+
 func (k *Checker) plan(c *chart.Chart) (*plan, error) {
 	k.mu.Lock()
 	build, ok := k.plans[c.Digest]

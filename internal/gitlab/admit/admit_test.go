@@ -69,7 +69,7 @@ func TestReview(t *testing.T) {
 		},
 		"the chart's own refusal comes from its render": {
 			spec: "  version: {type: Static, version: 10.4.1}\n",
-			want: []string{"error spec.chart.values.global.appConfig.object_store RenderFailed"},
+			want: []string{"error spec.objectStorage RenderFailed"},
 		},
 		"an override and a shadowed field warn": {
 			spec: good + "  hostname: gitlab.example.com\n" + values("{gitlab-runner: {install: true}, global: {hosts: {domain: example.org}}}"),
@@ -77,7 +77,7 @@ func TestReview(t *testing.T) {
 		},
 		"referenced values that are missing only warn, and so does what they may mend": {
 			spec: "  version: {type: Static, version: 10.4.1}\n  chart: {valuesFrom: [{kind: ConfigMap, name: more}]}\n",
-			want: []string{"warning spec.chart.values.global.appConfig.object_store RenderFailed", "warning spec.chart.valuesFrom[0] ReferenceMissing"},
+			want: []string{"warning spec.chart.valuesFrom[0] ReferenceMissing", "warning spec.objectStorage RenderFailed"},
 		},
 		"a fault of a referenced value is reported at its reference": {
 			spec: good + "  chart: {valuesFrom: [{kind: ConfigMap, name: more}]}\n",
@@ -99,11 +99,11 @@ func TestReview(t *testing.T) {
 		},
 		"a stored fault of the templates stays a warning when a stored fault of the values is mended": {
 			spec: storageless + values("{global: {edition: ce}}"), old: storageless + values("{global: {psql: {prot: 1}}}"),
-			want: []string{"warning spec.chart.values.global.appConfig.object_store RenderFailed"},
+			want: []string{"warning spec.objectStorage RenderFailed"},
 		},
 		"a stored fault of the values does not hide a new fault of the templates": {
 			spec: storageless + values("{global: {psql: {prot: 1}}}"), old: good + values("{global: {psql: {prot: 1}}}"),
-			want: []string{"error spec.chart.values.global.appConfig.object_store RenderFailed", "warning spec.chart.values.global.psql.prot SchemaViolation"},
+			want: []string{"error spec.objectStorage RenderFailed", "warning spec.chart.values.global.psql.prot SchemaViolation"},
 		},
 		"a new fault of the values is told alone": {
 			spec: storageless + values("{global: {psql: {prot: 1}}}"), old: good,
@@ -117,11 +117,11 @@ func TestReview(t *testing.T) {
 		},
 		"another wrong field does not soften what a chart lacks": {
 			spec: storageless + "  hostname: gitlab\n",
-			want: []string{"error spec.chart.values.global.appConfig.object_store RenderFailed", "error spec.hostname RuleViolated"},
+			want: []string{"error spec.hostname RuleViolated", "error spec.objectStorage RenderFailed"},
 		},
 		"an optional reference that nobody could look up may hold what is missing": {
 			spec: storageless + "  chart: {valuesFrom: [{kind: ConfigMap, name: more, optional: true}]}\n",
-			want: []string{"warning spec.chart.values.global.appConfig.object_store RenderFailed", "warning spec.chart.valuesFrom[0] ReferenceMissing"},
+			want: []string{"warning spec.chart.valuesFrom[0] ReferenceMissing", "warning spec.objectStorage RenderFailed"},
 		},
 		"a fault of another value at the same field stays an error": {
 			spec: good + values("{global: {hosts: {https: 'no'}}}"),

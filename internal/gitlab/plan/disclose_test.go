@@ -151,7 +151,7 @@ func TestWhenAChartIsRenderedAgain(t *testing.T) {
 		renders int
 		told    bool
 	}{
-		"a chart that refuses is":         {render.Failed, 2 + 5, true}, // with trials to find the value, of which the second has one less
+		"a chart that refuses is":         {render.Failed, 2 + 7, true}, // with trials to find the field or the value, of which the second has one less
 		"one that passes a limit is not":  {render.Limit, 1, false},
 		"one that was interrupted is not": {render.Canceled, 1, true},
 	} {

@@ -111,6 +111,7 @@ func (p *Plan) Check() chartcheck.Release {
 	if slices.Contains(p.externalRoutes(), "ssh") {
 		release.UnusedRoutes = append(release.UnusedRoutes, "TCPRoute")
 	}
+	release.Omitted = p.omittedServers()
 	if siphon, ok := p.Resource.(siphonResource); ok {
 		release.AsApplied = siphon.withTables
 	}

@@ -84,7 +84,7 @@ var _ = Describe("A stored GitLabCore that today's rules refuse", func() {
 	It("is warned of the checks of its chart, all lines of them, while something else is mended", func(ctx SpecContext) {
 		Expect(change(ctx, checksFailedThen, rehost)).To(Succeed())
 		Expect(webhookSuite.warned.take()).To(ContainElement(And(
-			HavePrefix("spec.chart.values.global.appConfig.object_store: object storage: "), HaveSuffix("[RenderFailed]"))))
+			HavePrefix("spec.objectStorage: is not set, and the chart needs it: object storage: "), HaveSuffix("[RenderFailed]"))))
 	})
 
 	It("can be deleted, and its finalizer removed", func(ctx SpecContext) {

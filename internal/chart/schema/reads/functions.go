@@ -26,6 +26,10 @@ func (r *reader) function(node parse.Node, name string, args []value) value {
 		return r.merge(args)
 	case "not":
 		nth(args, 0).markTested()
+	case "int", "int64", "float64", "atoi":
+		for _, p := range nth(args, 0).places {
+			p.numeric = true
+		}
 	case "print", "printf":
 		return printed(name, args)
 	case "kindOf", "kindIs", "typeOf", "typeIs", "typeIsLike":

@@ -40,6 +40,16 @@ func (t *Tree) Tests(path []string) bool {
 	return slices.ContainsFunc(t.named(path), func(p *read) bool { return p.tested })
 }
 
+// Converts reports whether a template may convert the value at a path to a number.
+func (t *Tree) Converts(path []string) bool {
+	return slices.ContainsFunc(t.named(path), func(p *read) bool { return p.numeric })
+}
+
+// InSubchart reports whether a subchart asks for the value at a path by its name. A library's templates count for the chart that calls them.
+func (t *Tree) InSubchart(path []string) bool {
+	return slices.ContainsFunc(t.named(path), func(p *read) bool { return p.inSubchart })
+}
+
 func (v value) markTested() {
 	for _, p := range v.places {
 		p.tested = true

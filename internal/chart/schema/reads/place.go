@@ -26,7 +26,11 @@ type place struct {
 	typed bool
 	// tested says that a template branches on it.
 	tested bool
-	used   int // the pass in which that was seen last
+	// numeric says that a template converts it, or something made of it, to a number.
+	numeric bool
+	// inSubchart says that a subchart asks for it by name.
+	inSubchart bool
+	used       int // the pass in which that was seen last
 
 	// made says that templates made the map, so that it has only what they put there.
 	made bool
@@ -115,7 +119,11 @@ func (r *reader) field(v value, key string) value {
 		if p.made {
 			return p.held[key].and(p.held[anyKey])
 		}
-		return value{places: []*place{r.child(p, key)}}.and(p.held[key])
+		child := r.child(p, key)
+		if r.pass > 0 && r.scope < len(r.scopes)-1 { // The last scope is the chart itself.
+			child.inSubchart = true
+		}
+		return value{places: []*place{child}}.and(p.held[key])
 	})
 }
 

@@ -25,9 +25,11 @@ type read struct {
 	each          *read
 	whole         bool
 	typed, tested bool
+	numeric       bool
+	inSubchart    bool
 }
 
-// summary turns places into what is kept of them, as long as the chart is. All that have nothing below them are eight.
+// summary turns places into what is kept of them, as long as the chart is. Equal ones with nothing below them are kept once.
 type summary map[any]*read
 
 func (s summary) of(p *place) *read {
@@ -36,12 +38,12 @@ func (s summary) of(p *place) *read {
 	}
 	id := any(p)
 	if len(p.keys) == 0 && p.each == nil {
-		id = [3]bool{p.whole, p.typed, p.tested}
+		id = [5]bool{p.whole, p.typed, p.tested, p.numeric, p.inSubchart}
 	}
 	if s[id] != nil {
 		return s[id]
 	}
-	out := &read{whole: p.whole, typed: p.typed, tested: p.tested, each: s.of(p.each)}
+	out := &read{whole: p.whole, typed: p.typed, tested: p.tested, numeric: p.numeric, inSubchart: p.inSubchart, each: s.of(p.each)}
 	s[id] = out
 	if len(p.keys) > 0 {
 		out.keys = make(map[string]*read, len(p.keys))

@@ -1,0 +1,148 @@
+//go:build bridge
+
+package manager_test
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"io/fs"
+	"os"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/cli"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/internal/testing/build"
+	"github.com/portcullis-operator/portcullis/internal/testing/casefile"
+	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
+	"github.com/portcullis-operator/portcullis/test/corpus"
+)
+
+var gitLabKind = regexp.MustCompile(`(?m)^kind: (GitLabCore|Siphon|Orbit)$`)
+
+// TestWebhookAndCommandAgreeOnTheCases gives each GitLab resource of test/cases to both, with the charts of its case and nothing else.
+// Without ALL_TRIALS it takes the cases about types of values, and every tenth of the others.
+func TestWebhookAndCommandAgreeOnTheCases(t *testing.T) {
+	cases, err := casefile.List("../../cases/*")
+	must(t, err)
+	webhook := build.Reviewer(t, nil, render.NewInProcess().Render)
+	compared := 0
+	for i, name := range cases {
+		if os.Getenv("ALL_TRIALS") == "" && i%10 != 0 && !strings.HasPrefix(path.Base(name), "value-type-") {
+			continue
+		}
+		files, err := casefile.Open(name)
+		must(t, err)
+		for _, u := range gitLabResourcesIn(t, files) {
+			shelf := chartsOfCase(t, files)
+			catalogue, _ := chart.OpenCatalogue(shelf, chart.DefaultLimits()) // Some cases lack their chart.
+			webhook.Facts = build.Facts{Charts: catalogue, Released: catalogue.Releases("gitlab"), Offline: true, Reader: new(plan.AnyCaller)}
+			verdict, err := webhook.Verdict(t.Context(), u, nil)
+			must(t, err)
+			var ofWebhook []corpus.Fault
+			for _, f := range verdict.Faults {
+				ofWebhook = append(ofWebhook, corpus.Fault{Severity: f.Severity.String(), Code: string(f.Code), Field: f.Field})
+			}
+			ofCommand := findingsOfCommand(t, u, shelf)
+			if slices.ContainsFunc(ofCommand, func(f corpus.Fault) bool { return f.Code == string(finding.FieldUnknown) }) {
+				continue // The API server refuses it before it asks the webhook.
+			}
+			// Only further renders show that some keys are unused.
+			ofCommand = slices.DeleteFunc(ofCommand, func(f corpus.Fault) bool {
+				f.Message = ""
+				return f.Code == string(finding.UnknownValue) && !slices.Contains(ofWebhook, f)
+			})
+			compared++
+			got, want := commonFindings(ofWebhook), commonFindings(ofCommand)
+			if !slices.Equal(got, want) {
+				t.Errorf("%s, %s:\nthe webhook finds %q\nthe command finds %q", name, u.GetName(), got, want)
+			}
+		}
+	}
+	if compared == 0 {
+		t.Fatal("no case has a GitLab resource")
+	}
+	t.Logf("compared %d resources", compared)
+}
+
+// commonFindings returns sorted findings without the differences that docs/reference/webhooks.md lists.
+func commonFindings(faults []corpus.Fault) []string {
+	out := make([]string, 0, len(faults))
+	for _, f := range faults {
+		if f.Code == string(finding.VersionUnavailable) {
+			f.Severity = ""
+		}
+		out = append(out, f.Severity+" "+f.Code+" "+f.Field)
+	}
+	slices.Sort(out)
+	return out
+}
+
+func gitLabResourcesIn(t *testing.T, files fs.FS) []*unstructured.Unstructured {
+	t.Helper()
+	var out []*unstructured.Unstructured
+	must(t, fs.WalkDir(files, ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() || path.Ext(name) != ".yaml" || strings.Contains(name, "templates/") {
+			return err
+		}
+		text, err := fs.ReadFile(files, name)
+		for document := range strings.SplitSeq(string(text), "\n---\n") {
+			if gitLabKind.MatchString(document) {
+				u := testfile.Object(t, document)
+				u.SetNamespace(cmp.Or(u.GetNamespace(), "default"))
+				out = append(out, u)
+			}
+		}
+		return err
+	}))
+	return out
+}
+
+// chartsOfCase returns the folder that a case names with --charts.
+func chartsOfCase(t *testing.T, files fs.FS) fs.FS {
+	t.Helper()
+	text, err := fs.ReadFile(files, "case.json")
+	must(t, err)
+	var c struct{ Args []string }
+	must(t, json.Unmarshal(text, &c))
+	flag := slices.Index(c.Args, "--charts")
+	if flag < 0 {
+		return fstest.MapFS{}
+	}
+	shelf, err := fs.Sub(files, path.Clean(c.Args[flag+1]))
+	must(t, err)
+	return shelf
+}
+
+func findingsOfCommand(t *testing.T, u *unstructured.Unstructured, shelf fs.FS) []corpus.Fault {
+	t.Helper()
+	text, err := json.Marshal(u)
+	must(t, err)
+	var stdout, stderr bytes.Buffer
+	cli.Run(t.Context(), cli.Env{
+		Name: "portcullis", Stdin: bytes.NewReader(text), Stdout: &stdout, Stderr: &stderr,
+		DirFS: func(folder string) fs.FS {
+			if folder == "charts" {
+				return shelf
+			}
+			return fstest.MapFS{}
+		},
+		Lookup: func(string) (string, bool) { return "", false },
+	}, []string{"validate", "-o", "json", "--charts", "charts", "-"})
+	var report struct{ Results []corpus.Fault }
+	err = json.Unmarshal(stdout.Bytes(), &report)
+	if err != nil {
+		t.Errorf("no report: %v\n%s", err, &stderr)
+	}
+	return report.Results
+}
