@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -26,10 +27,40 @@ func withoutConsequences(ctx context.Context, reviewer *admit.Reviewer, req lint
 	if err != nil {
 		return nil, fmt.Errorf("internal error: %w", err)
 	}
-	return slices.DeleteFunc(faults, func(f finding.Fault) bool {
-		remains := slices.ContainsFunc(review.Verdict.Faults, func(other finding.Fault) bool { return other.Code == f.Code && other.Field == f.Field })
-		return f.Code != finding.FieldUnknown && !remains
+	refutable := faults
+	if review.Plan.Rendered == nil {
+		refutable, err = refutableWithoutRender(ctx, reviewer, req.Object, faults)
+		if err != nil {
+			return nil, err
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(faults), func(f finding.Fault) bool {
+		same := func(other finding.Fault) bool { return other.Code == f.Code && other.Field == f.Field }
+		return f.Code != finding.FieldUnknown && slices.ContainsFunc(refutable, same) && !slices.ContainsFunc(review.Verdict.Faults, same)
 	}), nil
+}
+
+// refutableWithoutRender returns the findings that need no render, and those at a field that was meant. Of any other, a corrected copy
+// that does not render says nothing.
+func refutableWithoutRender(ctx context.Context, reviewer *admit.Reviewer, u *unstructured.Unstructured, faults []finding.Fault) ([]finding.Fault, error) {
+	review, err := reviewer.Review(ctx, admit.Request{New: u, Strict: true, NoRender: true})
+	if err != nil {
+		return nil, fmt.Errorf("internal error: %w", err)
+	}
+	meant := map[string]bool{}
+	for _, f := range faults {
+		if f.Code == finding.FieldUnknown && f.Suggestion != "" {
+			parent := f.Field[:strings.LastIndex(f.Field, ".")+1]
+			meant[parent+f.Suggestion] = true
+		}
+	}
+	out := review.Verdict.Faults
+	for _, f := range faults {
+		if meant[f.Field] {
+			out = append(out, f)
+		}
+	}
+	return out, nil
 }
 
 // withSuggestedNames returns a copy of a resource with its misspelled fields renamed, or nil if it has none.

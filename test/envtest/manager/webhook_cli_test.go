@@ -8,7 +8,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -54,12 +53,6 @@ func agrees(ctx SpecContext, folder, shelf string, of []corpus.Example) {
 		// The API server refuses unknown fields before the webhook sees them, so only the command has advice for them.
 		for _, f := range rules.AdviseChartValues(review.Verdict.Faults) {
 			want = append(want, corpus.Fault{Severity: f.Severity.String(), Code: string(f.Code), Field: f.Field, Message: f.Message})
-		}
-		// The command leaves out the findings that it no longer gets once a misspelled field is renamed.
-		if slices.ContainsFunc(review.Verdict.Faults, func(f finding.Fault) bool { return f.Code == finding.FieldUnknown && f.Suggestion != "" }) {
-			want = slices.DeleteFunc(want, func(f corpus.Fault) bool {
-				return f.Code != string(finding.FieldUnknown) && !slices.Contains(answers[file], f)
-			})
 		}
 		// The operator may have a chart that the command lacks, so the command says at that field that the values are not checked.
 		for i, f := range want {
