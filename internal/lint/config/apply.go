@@ -121,7 +121,7 @@ func (c *Config) rules(at repo.Location, scope Scope) []*rule {
 			matches: func(e *lint.Entry, f lint.Finding) bool {
 				name, _ := at.Inside(f.File)
 				inCluster := cluster.MatchString(e.Cluster) || e.Document.StartsFrom(ignore.Cluster)
-				return (ignore.File == "" || file.MatchString(name)) && inCluster && slices.ContainsFunc(f.Keys(), key.MatchString) &&
+				return (ignore.File == "" || file.MatchString(name)) && inCluster && slices.ContainsFunc(append(f.Keys(), formerKeys(f)...), key.MatchString) &&
 					(ignore.Resource == "" || slices.ContainsFunc(resourceNames(e, f), resource.MatchString))
 			},
 		}

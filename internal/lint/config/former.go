@@ -21,6 +21,17 @@ func formerCodes(f lint.Finding) []finding.Code {
 	return nil
 }
 
+// formerKeys returns the chart value at which an earlier release reported a server that a GitLabCore omits.
+func formerKeys(f lint.Finding) []string {
+	key, moved := map[string]string{
+		"spec.objectStorage": "global.appConfig.object_store", "spec.postgresql": "global.psql.host", "spec.redis": "global.redis.host",
+	}[f.Field]
+	if !moved || f.Code != finding.RenderFailed {
+		return nil
+	}
+	return []string{key, "spec.chart.values." + key}
+}
+
 func (c *Config) isOff(code finding.Code) bool { return c.Severity[code] == Off }
 
 // formerNames returns those that a rendered object has as long as no file tells the parameters of its generated Application.
