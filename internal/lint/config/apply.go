@@ -85,7 +85,7 @@ func (c *Config) filter(e *lint.Entry, rules []*rule, byLine map[repo.Position][
 	before := len(e.Findings)
 	removed := e.Hide(lint.Ignored, func(_ int, f lint.Finding) bool {
 		ignored := c.levelOf(f) == Off || c.levelOf(f) == "" && slices.ContainsFunc(formerCodes(f), c.isOff)
-		for _, r := range slices.Concat(rules, byLine[repo.Position{File: path.Clean(f.File), Line: f.Position.Line}]) {
+		for _, r := range slices.Concat(rules, byLine[repo.Position{File: path.Clean(f.File), Line: f.Position.Line}], formerComments(e, f, byLine)) {
 			if r.hasCodeOf(f) && (r.matches == nil || r.matches(e, f)) {
 				ignored, r.used = true, true
 			}

@@ -1,11 +1,13 @@
 package config
 
 import (
+	"path"
 	"slices"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -21,15 +23,42 @@ func formerCodes(f lint.Finding) []finding.Code {
 	return nil
 }
 
-// formerKeys returns the chart value at which an earlier release reported a server that a GitLabCore omits.
-func formerKeys(f lint.Finding) []string {
-	key, moved := map[string]string{
-		"spec.objectStorage": "global.appConfig.object_store", "spec.postgresql": "global.psql.host", "spec.redis": "global.redis.host",
-	}[f.Field]
-	if !moved || f.Code != finding.RenderFailed {
+const chartValues = "spec.chart.values"
+
+// formerFields returns the fields at which an earlier release reported a server that a GitLabCore omits.
+func formerFields(f lint.Finding) []string {
+	if f.Code != finding.RenderFailed {
 		return nil
 	}
-	return []string{key, "spec.chart.values." + key}
+	switch f.Field {
+	case "spec.objectStorage":
+		return []string{chartValues, chartValues + ".global.appConfig.object_store"}
+	case "spec.postgresql":
+		return []string{chartValues + ".global.psql.host", chartValues + ".global.psql.password.secret"}
+	case "spec.redis":
+		return []string{chartValues + ".global.redis.host"}
+	}
+	return nil
+}
+
+// formerKeys returns the former fields, each also as a chart value.
+func formerKeys(f lint.Finding) []string {
+	fields := formerFields(f)
+	keys := make([]string, 0, 2*len(fields))
+	for _, field := range fields {
+		keys = append(keys, field, strings.TrimPrefix(field, chartValues+"."))
+	}
+	return keys
+}
+
+// formerComments returns the ignores on the lines of the former fields.
+func formerComments(e *lint.Entry, f lint.Finding, byLine map[repo.Position][]*rule) []*rule {
+	var out []*rule
+	for _, field := range formerFields(f) {
+		at := e.Locate(finding.Fault{Field: field})
+		out = slices.Concat(out, byLine[repo.Position{File: path.Clean(at.File), Line: at.Line}])
+	}
+	return out
 }
 
 func (c *Config) isOff(code finding.Code) bool { return c.Severity[code] == Off }
