@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -16,6 +17,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/render/sandbox"
+	"github.com/portcullis-operator/portcullis/internal/testing/build"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -162,6 +164,24 @@ func TestADryRunOfAnUpgradePassesOnlyWithEveryChartRendered(t *testing.T) {
 	for steps, got := range answers {
 		if got.Allowed != (steps == len(answers)-1) {
 			t.Errorf("after %d of %d renders: %+v", steps, len(answers)-1, got.AdmissionResponse)
+		}
+	}
+}
+
+func TestAStarvedDryRunLosesNoWarningOfAZeroedValue(t *testing.T) {
+	s := newStarved(t)
+	s.busy = true
+	s.Facts = build.Facts{Charts: build.Catalogue(t, fstest.MapFS{
+		"gitlab/Chart.yaml": {Data: []byte("apiVersion: v2\nname: gitlab\nversion: 10.4.1\nappVersion: v19.4.1\n")},
+		"gitlab/templates/settings.yaml": {Data: []byte("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: gitlab-settings}\n" +
+			"data:\n  port: {{ .Values.global.psql.port | int | quote }}\n")},
+	})}
+	wrongPort := object(t, renderable+"  chart: {values: {global: {psql: {port: abc}}}}")
+	answers := s.everyAnswer(t, dryRunBy("kubectl", request(t, wrongPort, nil)))
+	for steps, got := range answers {
+		warned := strings.Contains(fmt.Sprint(got.Warnings), "[ValueMisread]")
+		if got.Allowed && !warned || !got.Allowed && steps == len(answers)-1 {
+			t.Errorf("after %d renders: %+v", steps, got.AdmissionResponse)
 		}
 	}
 }

@@ -69,6 +69,8 @@ type NotFoundError struct {
 	Names []string
 	// MayExist says that a repository may have it by now: its index was read a while ago, or never.
 	MayExist bool
+	// AwaitsIndex says that the index is being read again, and that the last read did not fail.
+	AwaitsIndex bool
 }
 
 // PendingError says that a chart is in a repository and not on disk yet.

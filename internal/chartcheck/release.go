@@ -97,6 +97,14 @@ func (t Tools) MarkUnfinished() {
 	}
 }
 
+// markIfSkipped sets Unfinished if the error of a render says nothing about the chart or the values.
+func (t Tools) markIfSkipped(err error) {
+	failure, answered := errors.AsType[*render.Error](err)
+	if !answered || CodeOf(failure) == finding.RenderSkipped {
+		t.MarkUnfinished()
+	}
+}
+
 // Request returns what is rendered, so that it can be rendered again with live objects for lookup.
 func (r Release) Request() render.Request {
 	return render.Request{
@@ -132,10 +140,7 @@ func (r Release) chartUnusable(err error) ([]finding.Fault, bool, error) {
 func (r Release) Render(ctx context.Context, tools Tools) (*render.Result, []finding.Fault, error) {
 	rendered, err := tools.Renderer.Render(ctx, r.Request())
 	if err != nil {
-		failure, answered := errors.AsType[*render.Error](err)
-		if !answered || CodeOf(failure) == finding.RenderSkipped {
-			tools.MarkUnfinished()
-		}
+		tools.markIfSkipped(err)
 		return nil, r.traced(ctx, tools, err), err
 	}
 	return &rendered, append(r.invalidObjects(ctx, tools, rendered), r.objectFaults(ctx, tools, rendered)...), nil

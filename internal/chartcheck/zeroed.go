@@ -35,6 +35,7 @@ func (r Release) zeroedTexts(ctx context.Context, tools Tools, rendered render.R
 		trial.Effective = r.Effective.With(leaf.Path, markerNumber)
 		marked, err := tools.Renderer.Render(ctx, trial.Request())
 		if err != nil {
+			tools.markIfSkipped(err)
 			continue
 		}
 		for _, u := range r.Applied(rendered) {

@@ -161,6 +161,7 @@ func (c Charts) Open(ref chart.Ref) (*chart.Chart, error) {
 	missing := &chart.NotFoundError{Ref: ref, Available: chart.Nearest(s.versions, ref.Version)}
 	if key != "" && now.Sub(s.indexRead) > indexPause {
 		missing.MayExist = true
+		missing.AwaitsIndex = s.indexErr == nil
 		s.askForIndex()
 	}
 	return nil, missing

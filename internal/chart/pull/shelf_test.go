@@ -230,7 +230,7 @@ func TestWhatTheRepositoryDoesNotList(t *testing.T) {
 		t.Error("an index that was just read is doubted")
 	}
 	clock.pass(indexPause + time.Second)
-	if !missing().MayExist || len(s.refresh) != 1 || !s.indexDue(true) || s.indexDue(false) {
+	if !missing().MayExist || !missing().AwaitsIndex || len(s.refresh) != 1 || !s.indexDue(true) || s.indexDue(false) {
 		t.Error("an index that is older is not read again")
 	}
 	clock.pass(indexLife)
@@ -264,7 +264,7 @@ func TestAnIndexThatCannotBeReadIsSaid(t *testing.T) {
 		t.Error("a reconcile is not told why the chart does not come")
 	}
 	_, err = s.ForReviews().Open(gitlab("10.4.1"))
-	if missing, ok := errors.AsType[*chart.NotFoundError](err); !ok || !missing.MayExist {
+	if missing, ok := errors.AsType[*chart.NotFoundError](err); !ok || !missing.MayExist || missing.AwaitsIndex {
 		t.Errorf("a review is told that there is no such chart: %v", err)
 	}
 	if _, err := s.ForReviews().Versions("siphon"); err != nil {

@@ -30,8 +30,12 @@ func (in Inputs) AwaitsDownload() bool {
 	}
 	for _, hop := range append([]Hop{{Err: in.ChartErr}}, in.Path...) {
 		_, unpullable := errors.AsType[*UnpullableError](hop.Err)
+		if unpullable {
+			continue
+		}
 		pull, pending := errors.AsType[*chart.PendingError](hop.Err)
-		if pending && pull.Err == nil && !unpullable {
+		missing, unlisted := errors.AsType[*chart.NotFoundError](hop.Err)
+		if pending && pull.Err == nil || unlisted && missing.AwaitsIndex {
 			return true
 		}
 	}
