@@ -2,7 +2,6 @@ package release
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"crypto/hmac"
 	"crypto/rand"
@@ -115,8 +114,11 @@ func (e *Engine) updateDigests(ctx context.Context, inst Instance, uses []secret
 		return Digests{}, nil, err
 	}
 	stored, err := ReadDigests(ctx, c, key)
+	if err != nil {
+		return Digests{}, nil, err
+	}
 	if stored == nil {
-		return Digests{}, nil, cmp.Or(err, fmt.Errorf("the operator needs the name of Secret %s and did not write it: rename it", digestsName(key)))
+		return Digests{}, nil, fmt.Errorf("the operator needs the name of Secret %s and did not write it: rename it", digestsName(key))
 	}
 	next := *stored
 	next.Uses = map[string]digest{}
