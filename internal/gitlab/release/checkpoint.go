@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
@@ -47,6 +48,7 @@ var errGone = errors.New("the resource is gone")
 func (e *Engine) writeCheckpoint(ctx context.Context, inst Instance, c Checkpoint) (Checkpoint, error) {
 	after := inst.copyObject()
 	*after.GetReleaseStatus() = c.Over(inst.OldStatus)
+	after.GetReleaseStatus().Conditions = slices.Clone(inst.Object.GetReleaseStatus().Conditions) // Announce may have withdrawn Ready.
 	written, err := reconciler.WriteStatus(ctx, e.Client, c.Base(inst), after)
 	if err != nil {
 		return c, fmt.Errorf("write the status: %w", err)

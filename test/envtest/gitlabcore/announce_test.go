@@ -12,6 +12,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
 // watchedRenderer calls a function before each render.
@@ -48,7 +49,13 @@ var _ = Describe("What Flux reads of an instance", func() {
 		var during *v2alpha1.GitLabCore
 		tools := &i.reconciler.Reviewer.Tools
 		tools.Renderer = watchedRenderer{Renderer: tools.Renderer, before: func() { during = i.read(ctx) }}
-		source.Data["values.yaml"] = "global: {extraEnv: {MAIL: smtp.example.com}}"
+		i.reconciler.Engine.Client = world.Through(i.client, func(ctx context.Context, call world.Call, send func() error) error {
+			if call.Verb == "apply" { // The new kind Ingress is in the status by now.
+				says(i.read(ctx), v2alpha1.ConditionReady, metav1.ConditionUnknown, v2alpha1.ReasonRenderPending)
+			}
+			return send()
+		})
+		source.Data["values.yaml"] = "global: {extraEnv: {MAIL: smtp.example.com}, ingress: {enabled: true}}"
 		Expect(w.Live.Update(ctx, source)).To(Succeed())
 		after := i.pass(ctx)
 		Expect(says(during, v2alpha1.ConditionReady, metav1.ConditionUnknown, v2alpha1.ReasonRenderPending)).To(ContainSubstring("ConfigMap mail changed"))
