@@ -186,7 +186,7 @@ func check(ctx context.Context, base, head Revision, reached map[string]bool) (*
 		}
 	}
 	for _, n := range c.Head.Nodes {
-		if !n.Compared() {
+		if !n.Compared() || n.isLeftOut() {
 			continue
 		}
 		if ch := ChangeOf(n); n.Counterpart == nil || len(ch.Fields)+ch.Random > 0 {
@@ -194,7 +194,8 @@ func check(ctx context.Context, base, head Revision, reached map[string]bool) (*
 		}
 	}
 	for _, n := range c.Base.Nodes {
-		if n.Counterpart == nil && n.Compared() {
+		isRemoved := n.Counterpart == nil || n.Counterpart.isLeftOut()
+		if isRemoved && n.Compared() {
 			c.Changes = append(c.Changes, &Change{Before: n})
 		}
 	}

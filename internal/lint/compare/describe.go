@@ -39,10 +39,16 @@ func (c *Comparison) Diff(ctx context.Context) (*Diff, error) {
 	})
 	var all folder
 	for _, ch := range c.Changes {
-		out.Folded += c.describe(ctx, ch, &all)
+		if ch.Before == nil || !ch.Before.isLeftOut() {
+			out.Folded += c.describe(ctx, ch, &all)
+		}
 	}
-	for _, n := range c.Base.Nodes {
-		if n.Counterpart != nil && n.AppliesItself() && n.Deletion() != nil { // Its file may stay as it is.
+	for _, n := range c.Base.Nodes { // An object can come or go while its file stays as it is.
+		switch next := n.Counterpart; {
+		case next == nil || next.isLeftOut(): // It is among the Changes.
+		case n.isLeftOut():
+			c.describe(ctx, &Change{After: next}, &all)
+		case (n.AppliesItself() || next.lacksItsOwner()) && n.Deletion() != nil:
 			c.describe(ctx, &Change{Before: n}, &all)
 		}
 	}

@@ -105,8 +105,20 @@ func (n *Node) Compared() bool {
 
 // MayBeApplied is lint.Layout.MayApply for the node. An implied owner is no object of the run.
 func (n *Node) MayBeApplied() bool {
-	return !n.Implied && n.Side.fleet.Layout().MayApply(lint.Object{Entry: n.Entry, Rendered: n.Release != nil})
+	return !n.Implied && !n.isLeftOut() && n.Side.fleet.Layout().MayApply(lint.Object{Entry: n.Entry, Rendered: n.Release != nil})
 }
+
+// lacksItsOwner reports whether a resource of both revisions applies the object only in the other one, and nothing else does in this one.
+func (n *Node) lacksItsOwner() bool {
+	other := n.Counterpart
+	if n.Owner != nil || other == nil || other.Owner == nil || other.Owner.Counterpart == nil {
+		return false
+	}
+	return n.Compared() && other.Compared()
+}
+
+// isLeftOut reports whether such an object is a loose manifest, such as a file that is taken off a kustomization and stays in its folder.
+func (n *Node) isLeftOut() bool { return n.lacksItsOwner() && !n.Side.fleet.Layout().Applies(n.Entry) }
 
 // Cluster returns the name that the cluster of the object has in the new revision.
 func (n *Node) Cluster() string { return n.Side.cluster(n.Entry) }
