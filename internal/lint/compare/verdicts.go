@@ -41,6 +41,9 @@ func (c *Comparison) JudgePaths(scope PathScope) {
 				found = max(found, uses.of(link+strings.TrimPrefix(name, target)))
 			}
 		}
+		if found == useCompared && c.Head.files.editsDecryption(name) {
+			found = useHidden
+		}
 		switch {
 		case found == useCompared:
 			out.Compared = append(out.Compared, shown)
