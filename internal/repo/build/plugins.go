@@ -36,6 +36,10 @@ func (w *rewriter) harmless(field string, entries []string) []string {
 			w.unparsed(read, err, field, index(i))
 			continue
 		}
+		if err == nil && len(roots) == 0 && read != "" { // Kustomize accepts a file that configures no plugin.
+			w.folder.reads = append(w.folder.reads, read)
+			continue
+		}
 		if field == "generators" && w.inflates(i, entry, read, roots) {
 			continue
 		}
