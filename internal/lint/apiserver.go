@@ -1,6 +1,7 @@
 package lint
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"sync"
@@ -55,12 +56,40 @@ func (c *crds) add(u *unstructured.Unstructured) {
 type KnownCRDs struct {
 	given   crds
 	bundled *gitopscrds.Bundle
+	// deferred are read when an object has their kind.
+	deferred map[schema.GroupKind]func() ([]crd, error)
+}
+
+// AddDeferred adds the CRD of a kind that few repositories have. A given one comes first.
+func (k *KnownCRDs) AddDeferred(kind schema.GroupKind, read func() (*unstructured.Unstructured, error)) {
+	k.deferred[kind] = sync.OnceValues(func() ([]crd, error) {
+		u, err := read()
+		if err != nil {
+			return nil, fmt.Errorf("read the CRD of %s: %w", kind, err)
+		}
+		var one crds
+		one.add(u)
+		return one[kind], nil
+	})
+}
+
+// has reports whether a kind has a given or a deferred CRD.
+func (k *KnownCRDs) has(kind schema.GroupKind) bool {
+	return len(k.given[kind]) > 0 || k.deferred[kind] != nil
+}
+
+// of returns the given CRDs of a kind, or else its deferred one.
+func (k *KnownCRDs) of(kind schema.GroupKind) ([]crd, error) {
+	if len(k.given[kind]) == 0 && k.deferred[kind] != nil {
+		return k.deferred[kind]()
+	}
+	return k.given[kind], nil
 }
 
 // NewKnownCRDs returns some CRDs with the bundled ones of Flux and Argo CD.
 func NewKnownCRDs(given []*unstructured.Unstructured) (*KnownCRDs, error) {
 	bundled, err := gitopscrds.Open()
-	known := &KnownCRDs{bundled: bundled}
+	known := &KnownCRDs{bundled: bundled, deferred: map[schema.GroupKind]func() ([]crd, error){}}
 	for _, u := range given {
 		known.given.add(u)
 	}
@@ -87,7 +116,11 @@ func (s *APIServer) Schema(u *unstructured.Unstructured) (Schema, error) {
 	kind := u.GroupVersionKind().GroupKind()
 	out := Schema{Schema: objectcheck.Schema{Mutated: s.mutated[kind.Group]}, written: s.crds[kind]}
 	if len(out.written) == 0 && s.known != nil {
-		out.written = s.known.given[kind]
+		known, err := s.known.of(kind)
+		if err != nil {
+			return out, err
+		}
+		out.written = known
 	}
 	for _, c := range out.written {
 		out.CRDs = append(out.CRDs, c.CRD)

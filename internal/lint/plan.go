@@ -74,7 +74,7 @@ func RunsPods(u *unstructured.Unstructured) bool {
 // Preinstalled reports whether the kind of an object needs no CRD from the repository: it was given with --crds, or belongs to Flux or
 // Argo CD, which are installed before they apply anything.
 func (s *APIServer) Preinstalled(u *unstructured.Unstructured) bool {
-	return tools.IsResource(u) || tools.IsOwner(deploy.KindOf(u)) || s.known != nil && len(s.known.given[u.GroupVersionKind().GroupKind()]) > 0
+	return tools.IsResource(u) || tools.IsOwner(deploy.KindOf(u)) || s.known != nil && s.known.has(u.GroupVersionKind().GroupKind())
 }
 
 // APIServerOf returns where an object is applied.

@@ -44,12 +44,12 @@ func (s *Set) Check(ctx context.Context, fresh, old *unstructured.Unstructured) 
 	t := teller{kind: k, written: fresh.Object, stored: before, values: map[string]fieldValue{}, entries: map[string]map[string][]string{}}
 	faults := slices.Concat(now.broken, t.metadata(k.validateMetadata(now.metadata)))
 	t.stopped = len(faults) > 0
-	created := k.onCreate(ctx, &t, k.lists.trim(k.withoutStatus(now.content)))
+	created := k.onCreate(ctx, &t, k.trim(k.withoutStatus(now.content)))
 	if before == nil {
 		return ordered(append(faults, created...))
 	}
 	t.update = true
-	return ordered(append(faults, merge(created, k.onUpdate(ctx, &t, k.lists.trim(now.content), k.lists.trim(before)))...))
+	return ordered(append(faults, merge(created, k.onUpdate(ctx, &t, k.trim(now.content), k.trim(before)))...))
 }
 
 func (s *Set) kindOf(u *unstructured.Unstructured) *kind {

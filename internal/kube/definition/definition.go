@@ -41,7 +41,7 @@ type kind struct {
 	hasStatus  bool
 	structural *structuralschema.Structural
 	schema     validation.SchemaValidator
-	lists      *lists
+	lists      func() *lists
 	// rules compiles the CEL rules on first use. That is most of the work, and a run meets few of the built-in kinds.
 	rules func() *cel.Validator
 	// partial is nil if all rules are compiled at once.
@@ -94,10 +94,10 @@ func compile(crd *apiextensionsv1.CustomResourceDefinition, v *apiextensionsv1.C
 	if err != nil {
 		return nil, fmt.Errorf("compile the schema: %w", err)
 	}
-	found, _, err := listsOf(props)
-	if err != nil {
-		return nil, err
-	}
+	found := sync.OnceValue(func() *lists {
+		found, _, _ := listsOf(props) // The parts of a schema compile if the whole does.
+		return found
+	})
 	return &kind{
 		gvk:        schema.GroupVersionKind{Group: crd.Spec.Group, Version: v.Name, Kind: crd.Spec.Names.Kind},
 		plural:     crd.Spec.Names.Plural,

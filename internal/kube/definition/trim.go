@@ -57,6 +57,31 @@ func listsOf(schema apiextensions.JSONSchemaProps) (*lists, apiextensions.JSONSc
 	return found, schema, nil
 }
 
+// trim is that of the kind's lists. Few objects have enough items to need them compiled.
+func (k *kind) trim(content map[string]any) map[string]any {
+	if countItems(content) <= maxBroken {
+		return content
+	}
+	return k.lists().trim(content)
+}
+
+// countItems returns how many items all lists in a value have, whether or not the definition knows them.
+func countItems(value any) int {
+	total := 0
+	switch v := value.(type) {
+	case map[string]any:
+		for _, below := range v {
+			total += countItems(below)
+		}
+	case []any:
+		total = len(v)
+		for _, item := range v {
+			total += countItems(item)
+		}
+	}
+	return total
+}
+
 // trim returns content with its lists cut behind the first item past their bound, and behind the last broken one that is
 // told of. Equal lists are cut at the same place. The content is not changed.
 func (l *lists) trim(content map[string]any) map[string]any {

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"io/fs"
 	"slices"
-	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/portcullis-operator/portcullis/config/crd"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
@@ -25,13 +25,12 @@ func (w *Workspace) addCRDs(options *lint.Options) error {
 			}
 			w.crds = append(w.crds, found...)
 		}
-		crds, err := withGitLabSecrets(w.crds)
+		known, err := lint.NewKnownCRDs(w.crds)
 		if err != nil {
 			return err
 		}
-		if w.known, err = lint.NewKnownCRDs(crds); err != nil {
-			return err
-		}
+		known.AddDeferred(schema.GroupKind{Group: "apps.gitlab.com", Kind: "GitLabSecrets"}, gitLabSecretsCRD)
+		w.known = known
 	}
 	options.CRDs = w.known
 	return nil
@@ -39,20 +38,8 @@ func (w *Workspace) addCRDs(options *lint.Options) error {
 
 const gitLabSecretsName = "gitlabsecrets.apps.gitlab.com"
 
-// withGitLabSecrets adds our CRD of the kind that GitLab's chart renders, unless it is among those given.
-func withGitLabSecrets(given []*unstructured.Unstructured) ([]*unstructured.Unstructured, error) {
-	if slices.ContainsFunc(given, func(u *unstructured.Unstructured) bool { return u.GetName() == gitLabSecretsName }) {
-		return given, nil
-	}
-	own, err := gitLabSecretsCRD()
-	if err != nil {
-		return nil, fmt.Errorf("read the CRD %s: %w", gitLabSecretsName, err)
-	}
-	return append(slices.Clone(given), own), nil
-}
-
-//nolint:gochecknoglobals // a constant of the program, and slow to parse
-var gitLabSecretsCRD = sync.OnceValues(func() (*unstructured.Unstructured, error) {
+// gitLabSecretsCRD returns our CRD of the kind that GitLab's chart renders.
+func gitLabSecretsCRD() (*unstructured.Unstructured, error) {
 	files, err := crd.Files()
 	if err != nil {
 		return nil, err
@@ -67,7 +54,7 @@ var gitLabSecretsCRD = sync.OnceValues(func() (*unstructured.Unstructured, error
 	}
 	own := &unstructured.Unstructured{}
 	return own, own.UnmarshalJSON(text)
-})
+}
 
 func (w *Workspace) readCRDs(path string) ([]*unstructured.Unstructured, error) {
 	documents, err := w.Read([]string{path})

@@ -11,6 +11,8 @@ import (
 	nodes "go.yaml.in/yaml/v3"
 	"sigs.k8s.io/kustomize/api/types"
 	"sigs.k8s.io/kustomize/kyaml/resid"
+
+	"github.com/portcullis-operator/portcullis/internal/memo"
 )
 
 // buildTolerantly builds some folders, the root first. If that fails and a part is absent, it goes on without what needs that part.
@@ -69,7 +71,8 @@ func dropGenerator(folders []*folder, err error) (dropped bool) {
 			dropped = true
 			for _, source := range slices.Concat(args.FileSources, args.EnvSources) {
 				key, stored, _ := strings.Cut(source, "=")
-				f.unread = append(f.unread, key, f.copied[cmp.Or(stored, key)].text)
+				// A dashboard is large, and every skipped part of the folder hashes this list.
+				f.unread = append(f.unread, key, memo.Sum(f.copied[cmp.Or(stored, key)].text))
 			}
 			f.skipped = append(f.skipped, Skipped{
 				File: f.file, Line: 1, Name: name, Reason: "it merges into an object of a remote base, chart or plugin that is not built", Cause: causeIncomplete,

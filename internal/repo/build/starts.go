@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -99,7 +100,7 @@ func (r *run) findObjects(name string) {
 	r.objects.sopsPlugin = r.objects.sopsPlugin || has("discover:") && has("sops")
 	if has(".fluxcd.io/") || has(flux.GroupOperator+"/") {
 		r.fluxFiles = append(r.fluxFiles, name)
-	} else if !has("ConfigMap") && !has("Secret") && !has(argocd.Group+"/v") {
+	} else if !has(argocd.Group+"/v") && !mayHaveConfigMapOrSecret(content) {
 		return
 	}
 	cluster := r.relative(path.Dir(name))
@@ -131,6 +132,19 @@ func (r *run) findObjects(name string) {
 		}
 		r.starts = append(r.starts, s)
 	}
+}
+
+// writtenKind captures the value of a key "kind". It is empty for one that only a parser can tell, such as an alias.
+var writtenKind = regexp.MustCompile(`kind["']?\s*:[\s"']*(\w*)`)
+
+// mayHaveConfigMapOrSecret saves the parsing of large CRDs, which have those words only in their descriptions.
+func mayHaveConfigMapOrSecret(content []byte) bool {
+	if !bytes.Contains(content, []byte("ConfigMap")) && !bytes.Contains(content, []byte("Secret")) {
+		return false
+	}
+	return slices.ContainsFunc(writtenKind.FindAllSubmatch(content, -1), func(match [][]byte) bool {
+		return len(match[1]) == 0 || referable(string(match[1]))
+	})
 }
 
 // dropPatches removes the starts that only look like resources.
