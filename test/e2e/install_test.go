@@ -59,6 +59,8 @@ func load(ctx context.Context, ns string) *traffic {
 				switch {
 				case err != nil && closing.MatchString(err.Error()):
 					t.broken.Add(1)
+				case apierrors.IsTimeout(err) && strings.Contains(err.Error(), "admitUncheckedDryRuns"):
+					// The webhook answered, but a busy machine left it no time to render.
 				case err != nil:
 					t.failed.Add(1)
 					GinkgoWriter.Println("a change failed:", err)

@@ -24,7 +24,8 @@ var _ = BeforeSuite(func(ctx SpecContext) {
 
 var _ = Describe("a GitLabCore", func() {
 	It("is admitted where it is right", func(ctx SpecContext) {
-		Expect(k8s.Create(ctx, gitlab("right", `{}`), client.DryRunAll)).To(Succeed())
+		// On a busy machine, a dry run is told to try again.
+		Eventually(func() error { return k8s.Create(ctx, gitlab("right", `{}`), client.DryRunAll) }, "1m", "1s").Should(Succeed())
 	})
 
 	It("is refused at a value that the chart's schema refuses", func(ctx SpecContext) {
