@@ -53,7 +53,11 @@ func gitLabSecretsCRD() (*unstructured.Unstructured, error) {
 		return nil, err
 	}
 	own := &unstructured.Unstructured{}
-	return own, own.UnmarshalJSON(text)
+	err = own.UnmarshalJSON(text)
+	if err != nil {
+		return nil, fmt.Errorf("decode CRD %s: %w", gitLabSecretsName, err)
+	}
+	return own, nil
 }
 
 func (w *Workspace) readCRDs(path string) ([]*unstructured.Unstructured, error) {
