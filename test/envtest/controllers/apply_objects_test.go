@@ -216,7 +216,7 @@ func expectError(c apply.Change, class apply.Class, fragments ...string) {
 	AddReportEntry("said", problem.Text)
 }
 
-var _ = Describe("a Secret guarded by lookup", func() {
+var _ = Describe("a Secret guarded by lookup", Label("guard"), func() {
 	const rendered = `{apiVersion: v1, kind: Secret, metadata: {name: unseal}, stringData: {%s}}`
 	var ctx context.Context
 	var r appliedRelease

@@ -20,7 +20,7 @@ import (
 // sprintf is fmt.Sprintf under a name that reads as «fill in the manifest».
 func sprintf(format string, args ...any) string { return fmt.Sprintf(format, args...) }
 
-var _ = Describe("whose an object is", func() {
+var _ = Describe("whose an object is", Label("guard"), func() {
 	var ctx context.Context
 	var r appliedRelease
 	BeforeEach(func() {

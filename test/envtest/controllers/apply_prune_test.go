@@ -31,7 +31,7 @@ func (r appliedRelease) class() string {
 		r.owner.Release.ClusterName(), r.namespace())
 }
 
-var _ = Describe("pruning", func() {
+var _ = Describe("pruning", Label("guard"), func() {
 	var ctx context.Context
 	var r appliedRelease
 	BeforeEach(func() {
@@ -107,6 +107,18 @@ var _ = Describe("pruning", func() {
 		}
 		Expect(exists("PersistentVolumeClaim", "repo-gitaly-0")).To(BeTrue())
 		Expect(result.Remaining).To(Equal([]string{"apps/v1/StatefulSet"}), "what is kept for ever does not keep its kind in the record for ever")
+	})
+
+	It("leaves a copy of its object that was restored into another namespace", func() {
+		r.mustApply(ctx, configMap("mine", "1"))
+		restored := fetch(ctx, "v1", "ConfigMap", r.namespace(), "mine")
+		restored.SetNamespace(server.Namespace(ctx, GinkgoTB()))
+		restored.SetResourceVersion("")
+		restored.SetOwnerReferences(nil)
+		Expect(live.Create(ctx, restored)).To(Succeed())
+
+		r.prune(ctx, nil, "v1/ConfigMap")
+		Expect(fetch(ctx, "v1", "ConfigMap", restored.GetNamespace(), "mine")).NotTo(BeNil())
 	})
 
 	It("touches no other release, no other kind of one name, and no copy of its labels", func() {
@@ -209,7 +221,7 @@ var _ = Describe("pruning", func() {
 	})
 })
 
-var _ = Describe("writers that race", func() {
+var _ = Describe("writers that race", Label("guard"), func() {
 	var ctx context.Context
 	var r appliedRelease
 	// race lets somebody write after the first read of an object.

@@ -17,7 +17,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/secretgen"
 )
 
-var _ = Describe("A declared Secret", func() {
+var _ = Describe("A declared Secret", Label("guard"), func() {
 	It("is made when it is missing, and is then left alone", func(ctx context.Context) {
 		i := create(ctx, entry("root-password", random("password", 64)), entry("tokens", random("token", 32), static("extra", "")))
 		resource := i.settle(ctx)

@@ -14,7 +14,7 @@ import (
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
-var _ = Describe("A data-bearing unit", func() {
+var _ = Describe("A data-bearing unit", Label("guard"), func() {
 	It("that is deleted by hand is reported and not made again, while a token is", func(ctx context.Context) {
 		i := create(ctx, entry("root-password", persistent(random("password", 64))), entry("token", random("token", 64)),
 			entry("host-keys", sshHostKeys()), entry("rails", rails(scalar("db_key_base"))))

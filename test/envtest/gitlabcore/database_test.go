@@ -44,7 +44,7 @@ func installedWithSecrets(ctx context.Context) *instance {
 	return i
 }
 
-var _ = Describe("The database of a GitLabCore", func() {
+var _ = Describe("The database of a GitLabCore", Label("guard"), func() {
 	It("is not given to an older GitLab or one that skips a minor, by valuesFrom either", func(ctx context.Context) {
 		i := old(ctx)
 		pin := i.configMap("pin", nil)

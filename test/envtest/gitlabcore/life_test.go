@@ -25,7 +25,7 @@ const (
 	shell      = "instance-gitlab-shell"
 )
 
-var _ = Describe("A GitLabCore", func() {
+var _ = Describe("A GitLabCore", Label("guard"), func() {
 	It("runs its hooks without holding the worker, applies, and gets ready when its workloads are", func(ctx context.Context) {
 		i := create(ctx, withHooks)
 		core := i.pass(ctx)

@@ -43,7 +43,7 @@ func (i *instance) hookRuns(ctx context.Context) bool {
 	return i.exists(ctx, job, secretsJob) && len(job.Status.Conditions) == 0
 }
 
-var _ = Describe("A lost Rails Secret", func() {
+var _ = Describe("A lost Rails Secret", Label("guard"), func() {
 	It("is reported, and stops hooks, values and hops until it is back", func(ctx context.Context) {
 		i := healthyWithKeys(ctx)
 		before := i.webservice(ctx).Spec

@@ -73,7 +73,7 @@ var _ = Describe("Migrations", func() {
 		Expect(i.allJobs(ctx)).To(ConsistOf(HaveField("UID", i.job(ctx).UID)))
 	})
 
-	It("start after a disabled workload is removed", func(ctx context.Context) {
+	It("start after a disabled workload is removed", Label("guard"), func(ctx context.Context) {
 		i := old(ctx)
 		i.asks(ctx, "10.5.0")
 		i.setValues(ctx, `{"gitlab":{"sidekiq":{"enabled":false}}}`)

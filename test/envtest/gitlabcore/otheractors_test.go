@@ -56,7 +56,7 @@ func (unpulledCharts) Chart(ref chart.Ref) (*chart.Chart, error) {
 }
 
 var _ = Describe("Beside another actor, the operator", Label("actors"), func() {
-	It("restarts no pod on a deleted claim, and is not Ready on an empty one", func(ctx context.Context) {
+	It("restarts no pod on a deleted claim, and is not Ready on an empty one", Label("guard"), func(ctx context.Context) {
 		h := newHistory(ctx, nil, "10.4.0", false)
 		volume := h.claim(ctx).Spec.VolumeName
 		h.do(ctx, "delete the claim", "edit Gitaly", "restart the operator", "delete: Service instance-webservice")
@@ -76,7 +76,7 @@ var _ = Describe("Beside another actor, the operator", Label("actors"), func() {
 		}
 	})
 
-	It("notices a claim that is deleted while the chart renders", func(ctx context.Context) {
+	It("notices a claim that is deleted while the chart renders", Label("guard"), func(ctx context.Context) {
 		h := newHistory(ctx, nil, "10.4.0", false)
 		h.act(ctx, historyStep{Action: "edit Gitaly"})
 		h.operator.Reviewer.Tools.Renderer = beforeRender(func() { h.act(ctx, historyStep{Action: "delete the claim"}) })

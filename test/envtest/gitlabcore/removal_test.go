@@ -55,7 +55,7 @@ func (i *instance) gone(ctx context.Context) bool {
 	return apierrors.IsNotFound(err) || len(core.Finalizers) == 0
 }
 
-var _ = Describe("A GitLabCore that is deleted", func() {
+var _ = Describe("A GitLabCore that is deleted", Label("guard"), func() {
 	It("takes its GatewayClass along, and leaves that of the one that is called alike in another namespace", func(ctx context.Context) {
 		i, other := create(ctx, routed), create(ctx, routed)
 		core := i.pass(ctx)

@@ -17,7 +17,7 @@ import (
 )
 
 var _ = Describe("A GitLabCore whose chart renders a GitLabSecrets", func() {
-	It("applies it first, owns it, and does nothing else until it is Ready for its generation", func(ctx context.Context) {
+	It("applies it first, owns it, and does nothing else until it is Ready for its generation", Label("guard"), func(ctx context.Context) {
 		i := create(ctx, withSecrets)
 		core := i.pass(ctx)
 		Expect(waits(core)).To(ContainSubstring("has not generated its Secrets yet"))

@@ -87,7 +87,7 @@ func dependencies(d *appsv1.Deployment) []string {
 }
 
 var _ = Describe("The upgrade of a GitLabCore", func() {
-	It("goes through every minor, and through the steps of each", func(ctx context.Context) {
+	It("goes through every minor, and through the steps of each", Label("guard"), func(ctx context.Context) {
 		i := old(ctx)
 		i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Version.Version = "10.5.0" })
 		i.told(v2alpha1.EventUpgradeStarted)

@@ -16,7 +16,7 @@ import (
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
-var _ = Describe("A GitLabCore of which one object of a new version did not apply", func() {
+var _ = Describe("A GitLabCore of which one object of a new version did not apply", Label("guard"), func() {
 	It("does not go back, since its database may have been migrated", func(ctx context.Context) {
 		i := create(ctx, small)
 		i.serverSecrets(ctx)

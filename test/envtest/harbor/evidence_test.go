@@ -79,7 +79,7 @@ func createByHand(ctx context.Context, s *stage, kind string, different bool) (*
 	return team, theirs.object
 }
 
-var _ = Describe("Ownership", func() {
+var _ = Describe("Ownership", Label("guard"), func() {
 	DescribeTable("does not follow from an equal object alone", func(ctx context.Context, kind string, status int, later time.Duration) {
 		s, it := begin(ctx, kind)
 		s.harbor.Fail(fakeharbor.Fault{Method: http.MethodPost, Status: status, Times: 1})

@@ -49,7 +49,7 @@ var _ = Describe("On any Harbor", func() {
 		Expect(s.attempt(ctx, sampleOf("Member", adopting))).To(Equal(v1alpha1.ReasonOwnedByAnother))
 	})
 
-	It("ids that are reused within a surviving project are not followed", func(ctx context.Context) {
+	It("ids that are reused within a surviving project are not followed", Label("guard"), func(ctx context.Context) {
 		team := s.otherTeam(ctx)
 		s.establish(ctx, s.project().object)
 		team.establish(ctx, withSpec(team.project().object, adopting))
@@ -81,7 +81,7 @@ var _ = Describe("On any Harbor", func() {
 		s.establish(ctx, sampleOf("RetentionPolicy", ""), sampleOf("Quota", ""))
 	})
 
-	It("a setting that is added later needs adoption too", func(ctx context.Context) {
+	It("a setting that is added later needs adoption too", Label("guard"), func(ctx context.Context) {
 		o := sampleOf("Configuration", "")
 		s.establish(ctx, o)
 		s.harbor.Change("configurations", func(o fakeharbor.Object) { o["session_timeout"] = 90.0 })

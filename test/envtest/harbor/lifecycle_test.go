@@ -24,7 +24,7 @@ var _ = Describe("The lifecycle", func() {
 		return o
 	}
 
-	It("gives a project back to its own namespace only, whatever another one has in its Secrets", func(ctx context.Context) {
+	It("gives a project back to its own namespace only, whatever another one has in its Secrets", Label("guard"), func(ctx context.Context) {
 		ref := s.share(ctx, func(*v1alpha1.ClusterHarborConnectionSpec) {})
 		owner, other := w.Namespace(ctx, GinkgoTB()), w.Namespace(ctx, GinkgoTB())
 		project := through(ref, owner, s.project().object)

@@ -321,7 +321,7 @@ var _ = Describe("A deleted resource", func() {
 	})
 })
 
-var _ = Describe("A project with the fields of a failed request", func() {
+var _ = Describe("A project with the fields of a failed request", Label("guard"), func() {
 	DescribeTable("is a stranger's", func(ctx context.Context, sort string, change func(fakeharbor.Object)) {
 		s, it := begin(ctx, "Project")
 		s.harbor.Fail(fakeharbor.Fault{Method: http.MethodPost, Status: http.StatusGatewayTimeout, Times: 1})

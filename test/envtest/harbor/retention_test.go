@@ -63,7 +63,7 @@ var _ = Describe("On any Harbor, a retention policy", func() {
 		}
 	})
 
-	It("is held while a rule matches nothing, until those rules are accepted", func(ctx context.Context) {
+	It("is held while a rule matches nothing, until those rules are accepted", Label("guard"), func(ctx context.Context) {
 		o := policy(armed + keeping("release-*"))
 		s.readsOnly(func() { Expect(s.attempt(ctx, o)).To(Equal(v1alpha1.ReasonRetentionHeld)) })
 		held := o.Status.Held

@@ -33,7 +33,7 @@ func (s *stage) share(ctx context.Context, change func(*v1alpha1.ClusterHarborCo
 	return &v1alpha1.HarborConnectionReference{Kind: v1alpha1.KindClusterHarborConnection, Name: s.namespace}
 }
 
-var _ = Describe("Somebody with one namespace", func() {
+var _ = Describe("Somebody with one namespace", Label("guard"), func() {
 	It("uses a shared connection only where it allows that, and for what it creates itself", func(ctx context.Context) {
 		s := open(ctx)
 		ref := s.share(ctx, func(spec *v1alpha1.ClusterHarborConnectionSpec) { spec.AllowedNamespaces = []string{s.namespace} })
@@ -248,7 +248,7 @@ var _ = Describe("A resource", func() {
 		})
 	}
 
-	It("leaves an object to the older resource that manages it", func(ctx context.Context) {
+	It("leaves an object to the older resource that manages it", Label("guard"), func(ctx context.Context) {
 		s := open(ctx)
 		first := s.project().object
 		Expect(w.Live.Create(ctx, first)).To(Succeed())

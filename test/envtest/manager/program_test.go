@@ -3,12 +3,15 @@
 package manager_test
 
 import (
+	"maps"
 	"strings"
 	"testing"
 
 	. "github.com/onsi/gomega"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
@@ -33,11 +36,21 @@ func TestTheManagerRefusesAWrongGitLabCoreAndRunsARightOne(t *testing.T) {
 	namespace := server.Namespace(ctx, t)
 	right.SetNamespace(namespace)
 	wrong.SetNamespace(namespace)
-	managers.RunProgram(t, server, program.Manager(t), build.Archives(t, charts.GitLab(), "10.3.0"))
+	archives := build.Archives(t, charts.GitLab(), "10.2.1", "10.3.0")
+	maps.Copy(archives, build.Archives(t, charts.Orbit(), "4.1.0"))
+	managers.RunProgram(t, server, program.Manager(t), archives)
 
 	// Until the manager listens, the API server answers that it cannot reach the webhook.
 	g.Eventually(func() error { return server.Live.Create(ctx, wrong.DeepCopy(), client.DryRunAll) }, patience, poll).Should(Satisfy(apierrors.IsInvalid))
 	g.Expect(server.Live.Create(ctx, wrong)).To(MatchError(ContainSubstring("spec.chart.values.global.ingress.class")))
+
+	mistyped := right.DeepCopy()
+	g.Expect(unstructured.SetNestedField(mistyped.Object, "two", "spec", "chart", "values", "gitlab", "webservice", "minReplicas")).To(Succeed())
+	g.Expect(server.Live.Create(ctx, mistyped)).To(MatchError(And(ContainSubstring("webservice.minReplicas"), ContainSubstring("[SchemaViolation]"))))
+
+	orbit := testfile.Object(t, strings.Replace(testfile.Text(t, "../../demo/refused-orbit.yaml"), "port: 9000", "port: 8123", 1))
+	orbit.SetNamespace(namespace)
+	g.Expect(server.Live.Create(ctx, orbit)).To(MatchError(And(ContainSubstring("values.dashboards.enabled"), ContainSubstring("sdlc.keda.enabled"))))
 
 	g.Expect(server.Live.Create(ctx, right)).To(Succeed())
 	g.Eventually(func(g Gomega) {
@@ -47,4 +60,7 @@ func TestTheManagerRefusesAWrongGitLabCoreAndRunsARightOne(t *testing.T) {
 		g.Expect(server.Live.Get(ctx, client.ObjectKeyFromObject(right), core)).To(Succeed())
 		g.Expect(core).To(expect.HaveCondition(v2alpha1.ConditionReady, metav1.ConditionTrue, v2alpha1.ReasonReconcileSucceeded))
 	}, patience, poll).Should(Succeed())
+
+	downgrade := client.RawPatch(types.MergePatchType, []byte(`{"spec": {"version": {"type": "Static", "version": "10.2.1", "minor": null}}}`))
+	g.Expect(server.Live.Patch(ctx, right, downgrade)).To(MatchError(ContainSubstring("[VersionDowngrade]")))
 }

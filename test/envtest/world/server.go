@@ -90,7 +90,7 @@ func Environment(flags map[string]string) *envtest.Environment {
 func requireAssets(tb testing.TB) {
 	tb.Helper()
 	if os.Getenv("KUBEBUILDER_ASSETS") == "" {
-		tb.Skip("KUBEBUILDER_ASSETS is not set: this suite needs a real API server (task test:envtest)")
+		tb.Skip("KUBEBUILDER_ASSETS is not set: this suite needs a real API server (bash scripts/test.sh envtest)")
 	}
 }
 
