@@ -3,6 +3,10 @@ version: "3"
 
 silent: true
 
+# As in the README and the scripts, so that each package is compiled once.
+env:
+  CGO_ENABLED: "0"
+
 vars:
   HELM: go tool -modfile=tools/helm/go.mod helm
   GINKGO: go run github.com/onsi/ginkgo/v2/ginkgo
@@ -38,8 +42,12 @@ tasks:
     cmd: bash scripts/lint.sh
 
   test:
-    desc: The unit tests and the suites against a real API server.
+    desc: The fast tier, with the product's unit tests and the API-server specs that guard data.
     cmd: bash scripts/test.sh
+
+  test:full:
+    desc: Every unit test, and the suites against a real API server without their slow specs.
+    cmd: bash scripts/test.sh full
 
   test:all:
     desc: Every test, with the end-to-end specs and the race detector, on the newest Kubernetes.

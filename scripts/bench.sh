@@ -6,6 +6,7 @@
 # With an argument, such as "Fleet|Large", it runs only those benchmarks of the command.
 set -euo pipefail
 cd "$(dirname "$0")/.."
+export CGO_ENABLED=0
 
 echo "== whole runs of the command against its peers"
 go build -tags bridge -o bin/ ./cmd/portcullis

@@ -2,6 +2,7 @@
 # Runs every fuzz target of the module for the given time, one after the other: go test fuzzes one target at a time.
 set -euo pipefail
 cd "$(dirname "$0")/.."
+export CGO_ENABLED=0
 each=${1:-1m}
 
 grep -rlE '^func Fuzz' --include='*_test.go' . | sort | while read -r file; do

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the unit tests and the suites against a real API server, and ends with what it left out. See usage for the longer runs.
+# Runs the fast tier of the tests, and ends with what it left out. See usage for the other tiers.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # One setting for all builds, so that each package is compiled once.
@@ -11,7 +11,7 @@ GOFLAGS="$(go env GOFLAGS) -vet=off -buildvcs=false"
 export GOFLAGS GOGC=400
 
 # Each kind of run has its own folder, because CI runs several side by side.
-results=$PWD/.cache/test-results/${1:-default}
+results=$PWD/.cache/test-results/${1:-fast}
 export TEST_RESULTS=$results
 record=$PWD/scripts/record.sh
 
@@ -19,7 +19,13 @@ usage() {
   cat >&2 <<'TEXT'
 usage: bash scripts/test.sh [ARGUMENT]
 
-  (none)               unit, and envtest without its slow specs
+Tiers:
+  (none)               the product's unit tests, the cases, the API-server specs that guard data, and the built manager
+  full                 every unit test, and the API-server suites without their slow specs
+  all                  every test, on the newest Kubernetes
+
+Parts:
+  rest                 what full adds to the fast tier
   quick [PACKAGE ...]  the unit tests that your change can break, or those of the named packages
   unit                 the tests that need no server
   envtest              the suites against a real API server
@@ -30,7 +36,6 @@ usage: bash scripts/test.sh [ARGUMENT]
   demo                 the demo and the operator's tutorials
   race                 the race detector, which needs a C compiler
   untagged             the programs built without the GitLab kinds
-  all                  all of these, on the newest Kubernetes
 
 Long series of trials run as a sample unless ALL_TRIALS=1.
 TEXT
@@ -58,7 +63,7 @@ run() {
 # programs links the programs once, for every stage. The variables keep the tests from linking their own.
 programs() {
   echo "== building the programs"
-  go build -tags bridge -o bin/ ./cmd/... ./test/charts/generate ./test/envtest/share
+  go build -tags bridge -ldflags=-w -o bin/ ./cmd/... ./test/charts/generate ./test/envtest/share
   # Every build renews the time of the files in bin, and go test would not reuse the result of a test that ran one of them.
   local name copies=$PWD/.cache/test-programs
   mkdir -p "$copies"
@@ -71,10 +76,23 @@ programs() {
 # Without the tag, most packages are compiled a second time.
 untagged_test=TestUntaggedProgramsCarryNoGitLabKind
 
-unit() {
-  echo "== unit tests"
-  # shellcheck disable=SC2046 # a list of packages
-  bash "$record" unit -tags bridge -timeout 30m -skip "$untagged_test" $(go list -tags bridge ./... | grep -v /test/envtest)
+# The packages whose unit tests are in the fast tier, the longest first.
+product_packages=(./test/{cases,changes} ./{api,cmd,config,docs,internal,webhooks}/...)
+
+product_tests() {
+  echo "== the product's unit tests, and the cases"
+  bash "$record" product -tags bridge -timeout 30m -skip "$untagged_test" "${product_packages[@]}"
+}
+
+# packages_without PATTERN OTHER ... lists the packages of a pattern that the other patterns do not have.
+packages_without() { go list -tags bridge "$1" | grep -vxF "$(go list -tags bridge "${@:2}")"; }
+
+other_unit_tests() {
+  echo "== the other tests that need no server"
+  local packages
+  packages=$(packages_without ./... "${product_packages[@]}" ./test/envtest/...)
+  # shellcheck disable=SC2086 # a list of packages
+  bash "$record" unit -tags bridge -timeout 30m $packages
   (cd test/cluster && bash "$record" cluster ./...) || return
   (cd test/releases && bash "$record" releases ./...) || return
   bash scripts/lib_test.sh
@@ -124,27 +142,47 @@ envtest() {
   with_api_server envtest "${suites[@]}" ./test/envtest/...
 }
 
-gitlabcore() {
-  echo "== GitLabCore against a real API server, beside the other stages"
-  with_api_server gitlabcore -short ./test/envtest/gitlabcore
+# The fast tier has the specs of these suites that are labelled guard, and the test of the built manager.
+controller_suites=(./test/envtest/{gitlabcore,harbor,controllers})
+built_manager_test=TestTheManagerRefusesAWrongGitLabCoreAndRunsARightOne
+
+guard_specs() {
+  echo "== the specs that guard data, and the built manager, against a real API server"
+  with_api_server guards "${suites[@]}" -run "^(TestGitLabCore|TestHarbor|TestControllers|$built_manager_test)\$" \
+    -ginkgo.label-filter='guard && !slow' -ginkgo.fail-on-empty
+}
+
+other_controller_specs() {
+  echo "== the other specs of the controllers, beside the following stages"
+  with_api_server controllers -short "${controller_suites[@]}" -ginkgo.label-filter='!guard && !slow'
 }
 
 other_suites() {
   echo "== the other suites against a real API server"
-  # shellcheck disable=SC2046 # a list of packages
-  with_api_server suites -short $(go list -tags bridge ./test/envtest/{manager,harbor,controllers,...} | grep -v /gitlabcore)
+  local packages
+  packages=$(packages_without ./test/envtest/... "${controller_suites[@]}")
+  # shellcheck disable=SC2086 # a list of packages
+  with_api_server suites -short -skip "^$built_manager_test\$" $packages
 }
 
-# default_run has two lanes. The specs of GitLabCore take longest and use only one core, so they start first. The suites with
-# webhooks follow the unit tests, because beside those a webhook could miss the API server's deadline.
-default_run() {
+fast() { run guard_specs product_tests; }
+
+# rest has two lanes. The specs of the controllers take longest, so they start first. The suites with webhooks follow the unit
+# tests, because beside those a webhook could miss the API server's deadline.
+rest() {
   (
-    run gitlabcore
+    failed=()
+    run other_controller_specs
     ((${#failed[@]} == 0))
   ) &
   local lane=$!
-  run unit other_suites
-  wait "$lane" || failed+=(gitlabcore)
+  run other_unit_tests other_suites
+  wait "$lane" || failed+=(other_controller_specs)
+}
+
+full() {
+  fast
+  rest
 }
 
 slow() {
@@ -179,12 +217,9 @@ race() {
   [[ -z ${ALL_TRIALS:-} ]] || with_race test -timeout 60m ./internal/lint/... ./test/changes
 }
 
-summary() {
-  echo "== tests that were skipped or failed, and why"
-  bash "$record" summary || true
-}
+summary() { go run ./scripts/test-summary ".${results#"$PWD"}" || failed+=(summary); }
 
-# recorded COMMAND ... runs stages on newly built programs, and then names the tests that were skipped or failed.
+# recorded COMMAND ... runs stages on newly built programs, and then counts their results.
 recorded() {
   rm -rf "$results" && mkdir -p "$results"
   programs
@@ -193,16 +228,9 @@ recorded() {
 }
 
 # left_out WHAT COMMAND prints one line of the list that a run ends with.
-left_out() { printf '  %-68s %s\n' "$1" "$2"; }
+left_out() { printf 'Not run: %-68s %s\n' "$1" "$2"; }
 
-left_to_longer_runs() {
-  left_out "the API-server specs that are labelled slow" "bash scripts/test.sh slow"
-  left_out "install, upgrade, a killed manager and the demo on a whole cluster" "bash scripts/test.sh core"
-  left_out "the race detector" "bash scripts/test.sh race"
-  left_out "the programs without the GitLab kinds" "bash scripts/test.sh untagged"
-  left_out "those four, the linter, the generated files and the site" "bash .ci/run"
-  left_out "the other end-to-end specs, real Flux, the newest Kubernetes" "bash scripts/test.sh all"
-}
+left_to_all() { left_out "slow and end-to-end specs, real Flux, the race detector" "bash scripts/test.sh all"; }
 
 left_to_you() {
   [[ -n ${ALL_TRIALS:-} ]] || left_out "most trials of the long series" "ALL_TRIALS=1 bash scripts/test.sh all"
@@ -215,20 +243,24 @@ trap 'exit 130' INT
 (($# <= 1)) || [[ $1 == quick ]] || usage
 case ${1:-} in
 "")
-  recorded default_run
-  echo "== left out"
-  left_to_longer_runs
+  recorded fast
+  left_out "the other API-server specs, and the tests of the manual and scripts" "bash scripts/test.sh full"
+  left_to_all
+  ;;
+full | rest)
+  recorded "$1"
+  left_to_all
   left_to_you
   ;;
 all)
   unset KUBEBUILDER_ASSETS
   export TEST_CLUSTER_PINNED=1
-  recorded run unit envtest untagged kwok_stages e2e demo race
-  echo "== left out"
+  recorded run product_tests other_unit_tests envtest untagged kwok_stages e2e demo race
   ((EUID == 0)) && unshare --mount true 2>/dev/null || left_out "the operator's pods from the release image" "the same command as root"
   left_to_you
   ;;
-unit | envtest | slow) recorded run "$1" ;;
+unit) recorded run product_tests other_unit_tests ;;
+envtest | slow) recorded run "$1" ;;
 core | flux | e2e | demo)
   rm -rf "$results"
   run "$1"
@@ -237,10 +269,6 @@ core | flux | e2e | demo)
 race | untagged) run "$1" ;;
 quick)
   quick "${@:2}"
-  exit
-  ;;
-compile-race)
-  with_race build "${concurrent[@]}" ./internal/cli
   exit
   ;;
 *) usage ;;

@@ -25,8 +25,6 @@ jobs:
           cache-dependency-path: "**/go.sum"
       - uses: ./.github/actions/micromamba
       - run: bash .ci/run
-        env:
-          CI_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
   macos:
     runs-on: macos-15
     timeout-minutes: 60

@@ -115,7 +115,8 @@ func (c testCase) built(t *testing.T, dir string) builtObjects {
 	var text, problems bytes.Buffer
 	code := inProcess(t, dir, &text, &problems, []string{"build", "-o", "json", "--show-secrets", "."})
 	if code != 0 {
-		t.Skipf("%s does not build: %s", filepath.Base(dir), &problems)
+		t.Logf("%s: %s", filepath.Base(dir), &problems)
+		t.Skip("a revision of the case does not build, so there is no build to compare with its diff")
 	}
 	var found struct {
 		Objects []struct{ Object map[string]any }

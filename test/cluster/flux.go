@@ -28,23 +28,6 @@ func fluxPrograms(place workplace) (folders.Cache, []build.Target, error) {
 	return folders.CacheFor(place.root, controllers.Key()), build.Flux(place.sources, controllers), nil
 }
 
-func hasFlux(_ context.Context, opts options, out, progress io.Writer) error {
-	place, err := locate(opts, progress)
-	if err != nil {
-		return err
-	}
-	cache, targets, err := fluxPrograms(place)
-	if err != nil {
-		return err
-	}
-	if !build.Has(cache, targets) {
-		_, _ = fmt.Fprintln(out, "Flux is not built yet.")
-		return errReported
-	}
-	_, _ = fmt.Fprintln(out, "Flux is built.")
-	return nil
-}
-
 // upFlux adds Flux to a cluster that runs.
 func upFlux(ctx context.Context, place workplace, progress io.Writer) error {
 	cache, targets, err := fluxPrograms(place)

@@ -43,7 +43,6 @@ const usage = `usage: go run . VERB [flags]
   down     stop the cluster; with --purge its data goes as well
   status   say what runs; exit status 1 when the cluster is not ready
   env      print lines for a shell that point kubectl at the cluster: eval "$(go run . env)"
-  has-flux exit status 0 when Flux's controllers are built already
 
 Kubernetes comes from the first source that has it: KUBEBUILDER_ASSETS, the cache, the official downloads, conda-forge, a build.
 
@@ -67,7 +66,7 @@ func run(ctx context.Context, args []string, out, progress io.Writer) error {
 		return fmt.Errorf("%q is one word too many: %w", flags.Arg(0), errUsage)
 	}
 	verbs := map[string]func(context.Context, options, io.Writer, io.Writer) error{
-		"assets": assets, "fetch": fetch, "up": up, "down": down, "status": status, "env": env, "has-flux": hasFlux,
+		"assets": assets, "fetch": fetch, "up": up, "down": down, "status": status, "env": env,
 	}
 	verb, known := verbs[args[0]]
 	if !known {

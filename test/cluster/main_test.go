@@ -110,7 +110,7 @@ func TestHelpNamesEveryVerb(t *testing.T) {
 	if err := run(t.Context(), []string{"help"}, io.Discard, &text); err != nil {
 		t.Fatal(err)
 	}
-	for _, verb := range []string{"assets", "fetch", "up", "down", "status", "env", "has-flux"} {
+	for _, verb := range []string{"assets", "fetch", "up", "down", "status", "env"} {
 		if !strings.Contains(text.String(), "\n  "+verb+" ") {
 			t.Errorf("%s is missing", verb)
 		}
