@@ -15,6 +15,7 @@ validation:
 # The four pages only tell the readers of old messages where to go.
 exclude_docs: |
   *.go
+  /reference/codes/examples/
   /gitlab.md
   /harbor.md
   /move-from-helm.md
@@ -89,19 +90,10 @@ nav:
       - reference/glossary.md
       - Finding codes:
           - reference/codes/index.md
-          - reference/codes/resources.md
-          - reference/codes/values.md
-          - reference/codes/rendering.md
-          - reference/codes/objects.md
-          - reference/codes/references.md
-          - reference/codes/changes.md
-          - reference/codes/not-checked.md
-          - reference/codes/gitlab.md
-          - reference/codes/gitlab-settings.md
-          - reference/codes/gitlab-upgrades.md
-          - reference/codes/gitlab-backups.md
-          - reference/codes/harbor.md
-          - reference/codes/harbor-rules.md
+          - Values and files: reference/codes/values.md
+          - Objects and changes: reference/codes/objects.md
+          - GitLab: reference/codes/gitlab.md
+          - Harbor: reference/codes/harbor.md
       - Checks in detail:
           - reference/repositories.md
           - reference/checks/flux.md

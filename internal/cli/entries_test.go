@@ -38,14 +38,39 @@ func TestCodeEntries(t *testing.T) {
 		noError(t, chart.WriteArchives(shelf, chart.Versions()...))
 	}
 	noError(t, charts.GitLab().WriteArchives(shelf, charts.Published()...))
-	pages, err := filepath.Glob(docs + "/reference/codes/*.md")
-	noError(t, err)
-	for _, page := range pages {
-		for _, entry := range strings.Split(testfile.Text(t, page), "\n### ")[1:] {
-			code, text, _ := strings.Cut(entry, "\n")
-			t.Run(code, func(t *testing.T) { checkEntry(t, code, text, shelf) })
+	for code, text := range codeEntries(t) {
+		t.Run(code, func(t *testing.T) { checkEntry(t, code, text, shelf) })
+	}
+}
+
+// A stand-in refuses values that GitLab's chart accepts, so only the published charts show that an example is true.
+func TestCodeEntriesOnThePublishedCharts(t *testing.T) {
+	published := os.Getenv("PUBLISHED_CHARTS")
+	if published == "" {
+		t.Skip("PUBLISHED_CHARTS is not set")
+	}
+	for code, text := range codeEntries(t) {
+		if strings.Contains(text, "# examples/gitlab.yaml") {
+			t.Run(code, func(t *testing.T) { checkEntry(t, code, text, published) })
 		}
 	}
+}
+
+// codeEntries returns the text of each code's entry, followed by its example.
+func codeEntries(t *testing.T) map[string]string {
+	t.Helper()
+	entries := map[string]string{}
+	for _, pattern := range []string{"*.md", "examples/*.txt"} {
+		files, err := filepath.Glob(docs + "/reference/codes/" + pattern)
+		noError(t, err)
+		for _, file := range files {
+			for _, entry := range strings.Split(testfile.Text(t, file), "\n### ")[1:] {
+				code, text, _ := strings.Cut(entry, "\n")
+				entries[code] += text
+			}
+		}
+	}
+	return entries
 }
 
 func checkEntry(t *testing.T, code, text, shelf string) {
