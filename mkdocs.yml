@@ -108,8 +108,6 @@ nav:
       - API: reference/api.md
       - Conditions of GitLab: reference/conditions-gitlab.md
       - Conditions of Harbor: reference/conditions-harbor.md
-      - reference/retention.md
-      - reference/harbor.md
       - reference/labels.md
       - reference/gitlabsecrets.md
       - reference/gitlab-upgrades.md
