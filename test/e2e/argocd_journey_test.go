@@ -8,7 +8,6 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"time"
 
@@ -36,9 +35,9 @@ func startArgoCD(ctx context.Context) {
 	}.Start(ctx)
 	Expect(err).NotTo(HaveOccurred())
 	DeferCleanup(stop)
-	manual, err := os.ReadFile("../../docs/operator/flux-and-argocd.md")
+	patch, err := os.ReadFile("../../examples/install/argocd-health.yaml")
 	Expect(err).NotTo(HaveOccurred())
-	script, err := yaml.YAMLToJSON(regexp.MustCompile("(?s)data:\n  resource.customizations:[^`]*").Find(manual))
+	script, err := yaml.YAMLToJSON(patch)
 	Expect(err).NotTo(HaveOccurred())
 	settings := &corev1.ConfigMap{}
 	settings.Namespace, settings.Name = argocd.Namespace, "argocd-cm"

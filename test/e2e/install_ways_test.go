@@ -29,6 +29,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 	"github.com/portcullis-operator/portcullis/internal/testing/manual"
+	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 	"github.com/portcullis-operator/portcullis/internal/values"
 	"github.com/portcullis-operator/portcullis/test/flux"
 )
@@ -91,7 +92,7 @@ var _ = Describe("The operator, installed as the manual says", func() {
 	It("works as a HelmRelease, and leaves its resources without finalizers when that is removed", Label("flux"), func(ctx context.Context) {
 		server, ns := fluxServer(), namespace(ctx)
 		by := newClone(ctx, startNode(ctx), "")
-		example := strings.ReplaceAll(manual.Example(GinkgoTB(), installPage, "flux.yaml"), "flux-system", ns)
+		example := strings.ReplaceAll(testfile.Text(GinkgoTB(), "../../examples/install/flux.yaml"), "flux-system", ns)
 		source, release, _ := strings.Cut(example, "---\n")
 		git := newGitOps(ctx, server, ns, "")
 		files := flux.Files{
@@ -120,7 +121,7 @@ var _ = Describe("The operator, installed as the manual says", func() {
 		DeferCleanup(server.Close)
 		url, err := server.ServeCharts("portcullis", filepath.Dir(by.pack()))
 		Expect(err).NotTo(HaveOccurred())
-		application, err := values.Decode([]byte(patched(manual.Example(GinkgoTB(), installPage, "argocd.yaml"),
+		application, err := values.Decode([]byte(patched(testfile.Text(GinkgoTB(), "../../examples/install/argocd.yaml"),
 			`spec: {source: {repoURL: "`+url+`", helm: {valuesObject: `+smallValues+`}}}`)))
 		Expect(err).NotTo(HaveOccurred())
 		app := &unstructured.Unstructured{Object: application}

@@ -95,8 +95,7 @@ func resource(t *testing.T, ends outcome.Outcome, observed int64, suspended bool
 // health returns the scripts of the document by their API group.
 func health(t *testing.T) map[string]string {
 	t.Helper()
-	_, after, _ := strings.Cut(testfile.Text(t, "../../docs/operator/flux-and-argocd.md"), "\n```yaml\ndata:\n")
-	text, _, _ := strings.Cut(after, "\n```\n")
+	_, text, _ := strings.Cut(testfile.Text(t, "../../examples/install/argocd-health.yaml"), "\ndata:\n")
 	var data map[string]string
 	if err := yaml.Unmarshal([]byte(text), &data); err != nil {
 		t.Fatal(err)

@@ -10,8 +10,8 @@ import (
 	"helm.sh/helm/v3/pkg/chart/loader"
 	"helm.sh/helm/v3/pkg/chartutil"
 
-	"github.com/portcullis-operator/portcullis/internal/testing/manual"
 	"github.com/portcullis-operator/portcullis/internal/testing/program"
+	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 	"github.com/portcullis-operator/portcullis/test/install"
 )
 
@@ -28,7 +28,7 @@ func TestTheCommandPassesTheManualsReleases(t *testing.T) {
 	}
 	for _, name := range []string{"flux.yaml", "argocd.yaml"} {
 		folder := t.TempDir()
-		if err := os.WriteFile(filepath.Join(folder, name), []byte(manual.Example(t, installPage, name)), 0o600); err != nil {
+		if err := os.WriteFile(filepath.Join(folder, name), []byte(testfile.Text(t, root+"/examples/install/"+name)), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		for verb, want := range map[string]string{"validate": " passed, 0 failed, 0 warnings, 0 skipped", "render": "registry.example.com/portcullis-gitlab:0.0.0-snapshot"} {

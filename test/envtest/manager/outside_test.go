@@ -6,7 +6,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -36,8 +35,8 @@ func TestAnotherModuleUsesTheWebhooks(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The test of the manual's page runs too. A busy machine needs longer than envtest's default to start.
-	page := regexp.MustCompile("(?s)```go\n(.*?)```").FindStringSubmatch(testfile.Text(t, "../../../docs/operator/webhooktest.md"))[1]
+	// The test that the manual links to runs too. A busy machine needs longer than envtest's default to start.
+	page := testfile.Text(t, "../../../examples/testdata/webhook_test.go")
 	if err := charts.WriteArchives(filepath.Join(folder, "testdata", "charts"), "10.3.0"); err != nil {
 		t.Fatal(err)
 	}

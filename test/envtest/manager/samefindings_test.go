@@ -75,7 +75,7 @@ func TestWebhookAndCommandAgreeOnTheCases(t *testing.T) {
 	t.Logf("compared %d resources", compared)
 }
 
-// commonFindings returns sorted findings without the differences that docs/reference/webhooks.md lists.
+// commonFindings returns sorted findings without the differences that docs/operator/admission.md lists.
 func commonFindings(faults []corpus.Fault) []string {
 	out := make([]string, 0, len(faults))
 	for _, f := range faults {
