@@ -59,18 +59,16 @@ nav:
       - In your own tests: operator/webhooktest.md
   - GitLab:
       - gitlab/run.md
-      - gitlab/verify.md
+      - gitlab/networking.md
       - gitlab/configure.md
+      - gitlab/operate.md
       - gitlab/data.md
       - gitlab/status.md
       - gitlab/upgrade.md
-      - gitlab/preflight.md
       - gitlab/backup.md
       - gitlab/from-helm.md
-      - gitlab/bundled.md
       - gitlab/back-to-helm.md
       - gitlab/secrets.md
-      - gitlab/rotate-secrets.md
       - gitlab/addons.md
   - Harbor:
       - harbor/manage.md
@@ -108,8 +106,6 @@ nav:
       - Conditions of GitLab: reference/conditions-gitlab.md
       - Conditions of Harbor: reference/conditions-harbor.md
       - reference/labels.md
-      - reference/gitlabsecrets.md
-      - reference/gitlab-upgrades.md
       - Commands: reference/cli.md
       - reference/output.md
       - reference/limits.md

@@ -1,4 +1,4 @@
-# A GitLab instance behind a Gateway that exists. docs/gitlab/run.md shows that Gateway, with TLS.
+# A GitLab instance behind a Gateway that exists. docs/gitlab/networking.md shows that Gateway, with TLS.
 apiVersion: apps.gitlab.com/v2alpha1
 kind: GitLabCore
 metadata:

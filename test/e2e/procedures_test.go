@@ -110,7 +110,7 @@ var _ = Describe("The manual's procedures", Label("flux"), func() {
 		r.awaits(ctx, v2alpha1.ReasonReconcileSucceeded)
 
 		By("enlarging the volume")
-		steps = procedure("run.md", "Enlarge Gitaly's volumes")
+		steps = procedure("operate.md", "Enlarge Gitaly's volumes")
 		r.run(ctx, steps[:3]...)
 		core = patched(core, "spec: {chart: {values: {gitlab: {gitaly: {persistence: {size: 100Gi}}}}}}")
 		commit()

@@ -25,7 +25,7 @@ import (
 )
 
 const (
-	bundledPage = root + "/docs/gitlab/bundled.md"
+	bundledPage = root + "/docs/gitlab/from-helm.md"
 	// everythingBundled turns on the components of both chart 9 and chart 10, with servers of the user's own.
 	everythingBundled = `
 certmanager-issuer: {email: admin@example.com}
@@ -136,7 +136,7 @@ func TestReleasesOfTheirOwnTakeOverWhatPublishedChartsBundle(t *testing.T) {
 			t.Run(version+" "+c.key, func(t *testing.T) {
 				first, rest, _ := strings.Cut(manual.Script(t, bundledPage, c.script), "helm install ")
 				major, _, _ := strings.Cut(version, ".")
-				values := strings.ReplaceAll(manual.Example(t, bundledPage, c.values), "# only with chart "+major, "")
+				values := strings.ReplaceAll(testfile.Text(t, root+"/examples/bundled/"+c.values), "# only with chart "+major, "")
 				values = regexp.MustCompile(`.*# only with chart.*`).ReplaceAllString(values, "")
 				own := renderRelease(t, ownChart(t, version, c.chart), strings.Fields(rest)[0], values)[""]
 				for key, others := range gitlab {
@@ -217,7 +217,7 @@ func keepsServing(t *testing.T, old, next *unstructured.Unstructured, own object
 }
 
 func TestPublishedChartsHaveTheObjectsThatTheVerificationNames(t *testing.T) {
-	page := testfile.Text(t, root+"/docs/gitlab/verify.md")
+	page := testfile.Text(t, root+"/docs/gitlab/run.md")
 	toolbox := regexp.MustCompile(`exec -it (\S+) -c (\S+)`).FindStringSubmatch(page)
 	secret := regexp.MustCompile(`get secret (\S+)`).FindStringSubmatch(page)[1]
 	for _, version := range []string{"9.11.4", "10.3.0"} {

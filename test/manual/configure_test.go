@@ -30,13 +30,17 @@ var (
 
 // configureEffects has, for each section with a part of a spec, texts that the chart renders only with that part.
 var configureEffects = map[string][]string{
-	"Sign in through OIDC":         {"omniauth/gitlab-oidc/provider", "openid_connect"},
-	"Sign in through LDAP":         {"ldap.example.com", "ldap/main/password"},
-	"Scale webservice and Sidekiq": {"minReplicas: 3", "maxReplicas: 12", "minReplicas: 4", "maxReplicas: 8"},
-	"Trust a private CA":           {"custom-ca-certificates"},
-	"Use a proxy":                  {"name: https_proxy", "name: no_proxy"},
-	"Enter the licence key":        {"Gitlab.gitlab-license"},
-	"Back up every night":          {"--maximum-backups", "concurrencyPolicy: Forbid", "storage: 100Gi"},
+	"Sign in through OIDC":            {"omniauth/gitlab-oidc/provider", "openid_connect"},
+	"Sign in through LDAP":            {"ldap.example.com", "ldap/main/password"},
+	"Scale webservice and Sidekiq":    {"minReplicas: 3", "maxReplicas: 12", "minReplicas: 4", "maxReplicas: 8"},
+	"Trust a private CA":              {"custom-ca-certificates"},
+	"Use a proxy":                     {"name: https_proxy", "name: no_proxy"},
+	"Enter the licence key":           {"Gitlab.gitlab-license"},
+	"Back up every night":             {"--maximum-backups", "concurrencyPolicy: Forbid", "storage: 100Gi", "ttlSecondsAfterFinished: 43200", "timeZone: Europe/Berlin"},
+	"Place pods on nodes":             {"pool: gitlab", "key: pool"},
+	"Use TLS to PostgreSQL and Redis": {"rediss://", "name: PGSSLMODE"},
+	"Change the hostname":             {"host: git.example.org", "host: kas.example.org"},
+	"Collect GitLab's metrics":        {"kind: ServiceMonitor", "kind: PodMonitor"},
 }
 
 // configureExample is a section of the page with the part of a spec that it shows.
@@ -47,6 +51,9 @@ func configureExamples(t *testing.T) []configureExample {
 	var examples []configureExample
 	for section := range strings.SplitSeq(read(t, configurePage), "\n## ") {
 		title, _, _ := strings.Cut(section, "\n")
+		if title == "Set chart values" { // It names a ConfigMap and a Secret of the reader's.
+			continue
+		}
 		for _, block := range fenced.FindAllStringSubmatch(section, -1) {
 			if strings.HasPrefix(block[3], "spec:") {
 				examples = append(examples, configureExample{title: title, text: section, spec: block[3]})

@@ -42,7 +42,7 @@ func (tr trial) withoutTimeout(t *testing.T) string {
 	if tr.version == "10.3.0" {
 		return "{}"
 	}
-	return valuesUnder(t, manual, "Lift the timeout of charts before 10.2")
+	return valuesUnder(t, networkingPage, "Lift the timeout of charts before 10.2")
 }
 
 // beside returns the trial as a webhook sees it, in a namespace with some objects.
@@ -242,7 +242,7 @@ func TestALimitIsWarnedOfExactlyIfNoAutoscalerGetsIt(t *testing.T) {
 func TestTheRecipeForPagesWorks(t *testing.T) {
 	onPublished(t, func(t *testing.T, tr trial) {
 		t.Helper()
-		tr.start(t, tr.instance(t, example, valuesUnder(t, manual, "Add Pages"))).requireQuiet(t)
+		tr.start(t, tr.instance(t, example, valuesUnder(t, configurePage, "Add Pages"))).requireQuiet(t)
 	})
 }
 

@@ -16,7 +16,11 @@ import (
 	manifests "github.com/portcullis-operator/portcullis/test/install"
 )
 
-const manual = "../../docs/gitlab/run.md"
+const (
+	manual         = "../../docs/gitlab/run.md"
+	networkingPage = "../../docs/gitlab/networking.md"
+	configurePage  = "../../docs/gitlab/configure.md"
+)
 
 // required are the values without which Helm does not install the chart.
 const required = `{
@@ -72,8 +76,12 @@ func (tr trial) reviewer() *admit.Reviewer {
 func gatewayOfTheManual(t *testing.T, kinds ...string) []*unstructured.Unstructured {
 	t.Helper()
 	var out []*unstructured.Unstructured
-	for _, document := range regexp.MustCompile(`(?s)apply -f - <<EOF\n(.*?)\nEOF`).FindAllStringSubmatch(testfile.Text(t, manual), -1) {
-		for _, o := range manifests.Decode(t, []byte(document[1])) {
+	var documents []string
+	for _, match := range regexp.MustCompile(`(?s)apply -f - <<EOF\n(.*?)\nEOF`).FindAllStringSubmatch(testfile.Text(t, networkingPage), -1) {
+		documents = append(documents, match[1])
+	}
+	for _, document := range append(documents, testfile.Text(t, "../../examples/envoy-policies.yaml")) {
+		for _, o := range manifests.Decode(t, []byte(document)) {
 			if o.GetKind() != "GatewayClass" {
 				o.SetNamespace("prod")
 			}

@@ -107,7 +107,7 @@ var _ = Describe("Between two states, the operator", Label("manual", "slow"), fu
 		a := installed(ctx, "10.2.1", restartsItself)
 		a.stalls = "-migrations"
 		a.patch(ctx, "spec: {version: {version: 10.3.0}}")
-		a.run(ctx, scriptsOf("rotate-secrets.md", "Rotate a password")[0], "NEW_PASSWORD", "second")
+		a.run(ctx, scriptsOf("secrets.md", "Rotate a password")[0], "NEW_PASSWORD", "second")
 		a.stalls, a.down = "", "-webservice"
 		a.settle(ctx)
 		Expect(a.core(ctx).Status.Upgrade.Step).To(Equal(v2alpha1.UpgradeRollout))

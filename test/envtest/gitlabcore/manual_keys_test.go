@@ -91,7 +91,7 @@ var _ = Describe("By the manual, a person", Label("manual"), func() {
 		a := installed(ctx, "10.3.0")
 		keys, hostKeys := a.podKeys(), a.secret(ctx, "gitlab-gitlab-shell-host-keys")
 		a.follow(ctx, "secrets.md", "Check the generated Secrets")
-		a.run(ctx, scriptsOf("rotate-secrets.md", "Rotate a password")[0])
+		a.run(ctx, scriptsOf("secrets.md", "Rotate a password")[0])
 		a.run(ctx, "kubectl -n gitlab delete secret gitlab-rails-secret")
 		a.lost(ctx)
 		report := a.follow(ctx, "status.md", "Find out why an instance is not Ready")

@@ -49,7 +49,7 @@ func (a *admin) refer(ctx context.Context, text string) {
 func (a *admin) restartsAfterPassword(ctx context.Context, password string) {
 	GinkgoHelper()
 	pods := a.podsStarted
-	a.run(ctx, scriptsOf("rotate-secrets.md", "Rotate a password")[0], "NEW_PASSWORD", password)
+	a.run(ctx, scriptsOf("secrets.md", "Rotate a password")[0], "NEW_PASSWORD", password)
 	Expect(a.podsStarted).To(Equal(pods + 1))
 	Expect(a.core(ctx).Status.Conditions).NotTo(ContainElement(HaveField("Type", v2alpha1.ConditionRestartRequired)))
 }
@@ -82,18 +82,16 @@ func (a *admin) boundClaim(ctx context.Context) string {
 var _ = Describe("By the manual, a person", Label("manual"), func() {
 	It("finds no command that no test runs", func() {
 		elsewhere := map[string]string{
-			"run.md": "test/install", "bundled.md": "test/install", "verify.md": "test/install", "from-helm.md": "test/e2e", "addons.md": "test/e2e",
+			"run.md": "test/install", "networking.md": "test/pods", "operate.md": "test/e2e", "from-helm.md": "test/e2e", "addons.md": "test/e2e",
 			"back-to-helm.md": "test/e2e", "configure.md": "test/manual",
 		}
 		specs := testfile.Text(GinkgoTB(), "manual_test.go") + testfile.Text(GinkgoTB(), "manual_keys_test.go") +
 			testfile.Text(GinkgoTB(), "../../e2e/procedures_test.go")
 		pages, err := filepath.Glob("../../../docs/gitlab/*.md")
 		Expect(err).NotTo(HaveOccurred())
-		// test/cases has the cases of portcullis validate.
-		unrun := []string{"Check an upgrade in a merge request"}
 		for _, page := range pages {
 			for heading := range manual.Procedures(GinkgoTB(), page) {
-				if elsewhere[filepath.Base(page)] == "" && !slices.Contains(unrun, heading) {
+				if elsewhere[filepath.Base(page)] == "" {
 					Expect(strings.Contains(specs, strconv.Quote(heading))).To(BeTrue(), "no spec runs the commands of %q in %s", heading, page)
 				}
 			}
@@ -104,8 +102,8 @@ var _ = Describe("By the manual, a person", Label("manual"), func() {
 		a := newAdmin(ctx)
 		a.refer(ctx, "{}")
 		a.create(ctx, "10.2.1", fromConfigMap)
-		hooks, scripts := a.hooksRun, scriptsOf("run.md", "Enlarge Gitaly's volumes")
-		a.follow(ctx, "run.md", "Enlarge Gitaly's volumes", "CLAIM", a.boundClaim(ctx))
+		hooks, scripts := a.hooksRun, scriptsOf("operate.md", "Enlarge Gitaly's volumes")
+		a.follow(ctx, "operate.md", "Enlarge Gitaly's volumes", "CLAIM", a.boundClaim(ctx))
 		a.isReady(ctx)
 		Expect(a.gitalySize(ctx)).To(Equal("100Gi"))
 		Expect(a.hooksRun).To(BeNumerically(">", hooks))
@@ -143,7 +141,7 @@ var _ = Describe("By the manual, a person", Label("manual"), func() {
 
 	It("rotates a password, also while an edit is refused", Label("slow"), func(ctx context.Context) {
 		a := installed(ctx, "10.3.0")
-		a.obey(ctx, a.follow(ctx, "rotate-secrets.md", "Rotate a password"))
+		a.obey(ctx, a.follow(ctx, "secrets.md", "Rotate a password"))
 		a.isReady(ctx)
 		a.refer(ctx, "{}")
 		a.patch(ctx, fromConfigMap)
@@ -191,7 +189,7 @@ var _ = Describe("By the manual, a person", Label("manual"), func() {
 		preflight := a.jobNamed(ctx, a.stalls)
 		Expect(world.EndJob(ctx, w.Live, client.ObjectKeyFromObject(preflight), batchv1.JobFailed)).To(Succeed())
 		a.settle(ctx)
-		Expect(a.follow(ctx, "preflight.md", "Fix a failed preflight")).To(ContainSubstring("PreflightFailed\n  Cause:"))
+		Expect(a.follow(ctx, "upgrade.md", "Fix a failed preflight")).To(ContainSubstring("PreflightFailed\n  Cause:"))
 
 		a.stalls = "-bbm"
 		a.run(ctx, "kubectl -n gitlab delete job "+preflight.GetName())
