@@ -78,10 +78,7 @@ nav:
       - command/helm.md
       - command/check.md
       - command/review.md
-      - command/remedies.md
-      - command/build.md
       - command/configure.md
-      - command/charts.md
       - command/pipelines.md
       - command/not-checked.md
   - Reference:
@@ -91,17 +88,9 @@ nav:
           - Objects and changes: reference/codes/objects.md
           - GitLab: reference/codes/gitlab.md
           - Harbor: reference/codes/harbor.md
-      - Checks in detail:
-          - reference/repositories.md
-          - reference/checks/flux.md
-          - reference/checks/argocd.md
-          - reference/checks/objects.md
-          - reference/checks/admission-policies.md
-          - reference/checks/references.md
-          - reference/checks/order.md
-          - reference/checks/comparison.md
-          - reference/checks/hazards.md
-          - reference/checks/steps.md
+      - reference/repositories.md
+      - reference/checks.md
+      - reference/changes.md
       - API: reference/api.md
       - Conditions of GitLab: reference/conditions-gitlab.md
       - Conditions of Harbor: reference/conditions-harbor.md

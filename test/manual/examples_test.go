@@ -33,9 +33,6 @@ func validateExamples(t *testing.T) {
 	}
 	pages, err := fs.Glob(os.DirFS(root), "docs/*/*.md")
 	must(t, err)
-	checks, err := fs.Glob(os.DirFS(root), "docs/reference/checks/*.md") // The examples in reference/codes are wrong on purpose.
-	must(t, err)
-	pages = append(pages, checks...)
 	resources := 0
 	for _, page := range append(pages, "README.md") {
 		for n, example := range blocks(t, page, "yaml") {
