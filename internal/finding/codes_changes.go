@@ -1,6 +1,6 @@
 package finding
 
-// Codes about a change from one revision to another. docs/reference/codes/changes.md explains each.
+// Codes about a change from one revision to another. docs/reference/codes/objects.md explains each.
 const (
 	// UpdateRefused is a change to an existing object that the API server refuses, such as one to an immutable field.
 	UpdateRefused Code = "UpdateRefused"

@@ -1,6 +1,6 @@
 package finding
 
-// Codes about how a GitLab instance is reached and what it runs on. docs/reference/codes/gitlab-settings.md explains each.
+// Codes about how a GitLab instance is reached and what it runs on. docs/reference/codes/gitlab.md explains each.
 const (
 	// NoRoute is an address of an instance to which no route leads.
 	NoRoute Code = "NoRoute"

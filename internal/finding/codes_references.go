@@ -1,6 +1,6 @@
 package finding
 
-// The codes about objects that are valid and do not work together. docs/reference/codes/references.md explains them.
+// The codes about objects that are valid and do not work together. docs/reference/codes/objects.md explains them.
 const (
 	// NamespaceMissing is an object whose namespace nothing creates.
 	NamespaceMissing Code = "NamespaceMissing"

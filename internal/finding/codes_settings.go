@@ -2,7 +2,7 @@ package finding
 
 import "slices"
 
-// Codes about values that a chart accepts and its application does not. docs/reference/codes/gitlab-settings.md explains each.
+// Codes about values that a chart accepts and its application does not. docs/reference/codes/gitlab.md explains each.
 const (
 	// SettingInvalid is a value that GitLab refuses when it starts, or that breaks sign-in, mail or jobs.
 	SettingInvalid Code = "SettingInvalid"
