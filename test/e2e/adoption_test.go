@@ -273,9 +273,9 @@ var _ = Describe("An instance that Helm installed", func() {
 
 var _ = Describe("The first GitLabCore of the README", func() {
 	It("reaches Ready", func(ctx context.Context) {
-		readme, err := os.ReadFile("../../README.md")
+		example, err := os.ReadFile("../../examples/gitlab.yaml") // The README links to it.
 		Expect(err).NotTo(HaveOccurred())
-		found := regexp.MustCompile(`(?m)^kind: GitLabCore\n(?:(?:metadata|spec| ).*\n)+`).Find(readme)
+		found := regexp.MustCompile(`(?m)^kind: GitLabCore\n(?:(?:metadata|spec| ).*\n)+`).Find(example)
 		Expect(found).NotTo(BeEmpty())
 		j, core := chosenJourney(), &v2alpha1.GitLabCore{}
 		Expect(yaml.UnmarshalStrict(found, core)).To(Succeed())

@@ -21,7 +21,10 @@ func TestOperatorTutorials(t *testing.T) {
 	s.follow(t, gitlab[:cleanUp])
 	followREADMERefusal(t, s)
 	s.follow(t, gitlab[cleanUp:])
-	picture(t, "docs/images/gitlab.svg", find(t, gitlab, "NGINX"), find(t, gitlab, "apply -f external"), find(t, gitlab, "--for=condition=Ready"), find(t, gitlab, "get ingress"))
+	if output := find(t, gitlab, "apply -f tutorial").output; strings.Contains(output, "Warning:") {
+		t.Errorf("the tutorial's GitLabCore gets a warning:\n%s", output)
+	}
+	picture(t, "docs/images/gitlab.svg", find(t, gitlab, "NGINX"), find(t, gitlab, "apply -f tutorial"), find(t, gitlab, "--for=condition=Ready"), find(t, gitlab, "get ingress"))
 }
 
 // followREADMERefusal runs the README's kubectl command on the tutorial's instance. The README has the answer for the published chart.

@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-var update = flag.Bool("update", false, "redraw the pictures of docs/images")
+var update = flag.Bool("update", false, "redraw the pictures of docs/images, and rewrite the demo's transcript")
 
 // The size of a picture in characters, and of a character in pixels.
 const (

@@ -54,9 +54,21 @@ func followRepositoryTutorial(t *testing.T) {
 }
 
 func TestPagesShowTheExampleFilesAsTheyAre(t *testing.T) {
-	for page, file := range map[string]string{"README.md": "examples/gitlab.yaml", "docs/gitlab/run.md": "examples/gitlab.yaml", "docs/start/harbor.md": "examples/retention.yaml"} {
+	for page, file := range map[string]string{"docs/gitlab/run.md": "examples/gitlab.yaml", "docs/start/harbor.md": "examples/retention.yaml"} {
 		if !slices.Contains(blocks(t, page, "yaml"), read(t, file)) {
 			t.Errorf("%s does not show %s", page, file)
+		}
+	}
+}
+
+// GitHub shows a README 830 pixels wide, and a longer line of code scrolls sideways.
+func TestTheCodeOfTheREADMEFitsItsPage(t *testing.T) {
+	const width = 92
+	for _, block := range fenced.FindAllStringSubmatch(read(t, "README.md"), -1) {
+		for line := range strings.SplitSeq(block[3], "\n") {
+			if len(line) > width {
+				t.Errorf("wider than %d columns: %s", width, line)
+			}
 		}
 	}
 }

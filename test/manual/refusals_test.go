@@ -90,7 +90,9 @@ func followHelmRefusal(t *testing.T, command, folder string) {
 	if strings.Contains(output, standInNote) { // Its summary has a note.
 		want, _, _ = strings.Cut(want, "\n\n")
 	}
-	if code != 1 || !strings.HasPrefix(strings.ReplaceAll(output, standInNote, ""), want) {
+	// The README wraps a cause and a fix earlier than a terminal does.
+	joined := strings.NewReplacer("\n         ", " ").Replace
+	if code != 1 || !strings.HasPrefix(joined(strings.ReplaceAll(output, standInNote, "")), joined(want)) {
 		t.Errorf("exit code %d; output:\n%s\nthe README shows:\n%s", code, output, shown.want)
 	}
 }

@@ -18,6 +18,8 @@ var (
 	// failure matches output that comes with exit code 1.
 	failure = regexp.MustCompile(`(?m), [1-9]\d* failed, |^Error from server|^The .* is invalid`)
 	spaces  = regexp.MustCompile(` +`)
+	// continuation matches the break in a command of several lines.
+	continuation = regexp.MustCompile(` \\\n +`)
 )
 
 // step is a command of a page, with the output that the page shows below it and, once it ran, its real output with colours.
@@ -28,6 +30,7 @@ func steps(t *testing.T, page, language string) []step {
 	t.Helper()
 	var out []step
 	for _, block := range blocks(t, page, language) {
+		block = continuation.ReplaceAllString(block, " ")
 		for _, text := range strings.Split("\n"+block, "\n$ ")[1:] {
 			command, want, _ := strings.Cut(strings.TrimSpace(text), "\n")
 			out = append(out, step{command: command, want: want})

@@ -172,7 +172,7 @@ func TestTheExamplesStart(t *testing.T) {
 	}
 	onEachChart(t, func(t *testing.T, tr trial) {
 		t.Helper()
-		files := append([]string{"../../README.md", example}, samples...)
+		files := append([]string{example}, samples...)
 		if tr.published {
 			for _, pattern := range []string{"../routes/testdata/valid/*.yaml", *more} {
 				found, _ := filepath.Glob(pattern)

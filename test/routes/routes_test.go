@@ -112,7 +112,7 @@ func TestTheExamplesAreReachable(t *testing.T) {
 	example := regexp.MustCompile("(?s)apiVersion: apps.gitlab.com/v2alpha1\nkind: GitLabCore\n[^`]*(?:`[^`][^`]*)*")
 	onBoth(t, func(t *testing.T, r *admit.Reviewer) {
 		t.Helper()
-		for _, file := range append(files, "../../README.md") {
+		for _, file := range append(files, "../../examples/gitlab.yaml") {
 			u := &unstructured.Unstructured{Object: decode(t, example.FindString(testfile.Text(t, file)))}
 			u.SetNamespace("prod")
 			unstructured.RemoveNestedField(u.Object, "spec", "chart", "valuesFrom")

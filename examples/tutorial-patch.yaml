@@ -1,0 +1,9 @@
+# A patch for the GitLabCore of docs/start/gitlab.md. It names a certificate, and turns off what would need Roles.
+spec:
+  chart:
+    values:
+      global:
+        ingress: {tls: {secretName: gitlab-tls}}
+      prometheus: {install: false}
+      gitlab:
+        webservice: {rbac: {create: false}}  # only the stand-in chart has this Role
