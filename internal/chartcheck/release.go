@@ -40,6 +40,8 @@ type Release struct {
 	Target objectcheck.Target
 	// SkippedHooks are the events whose hooks the applier does not run, such as pre-install.
 	SkippedHooks []string
+	// StrictTypes says that the chart reads no number or switch from a text, as GitLab's charts do not.
+	StrictTypes bool
 	// UnusedRoutes are the kinds of route that the user does without, so that no Gateway has to accept them.
 	UnusedRoutes []string
 	// AsApplied returns a rendered object as the applier sends it to the API server. It is nil if the applier changes nothing.

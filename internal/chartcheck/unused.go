@@ -161,7 +161,7 @@ func (r Release) quotedFalse(tools Tools) []schema.Suspect {
 		f := Fault(finding.Warning, finding.ValueMisread, "", "is a string where the chart expects a boolean, and any string counts as true").At(leaf.Origin)
 		f.Remedy = "write false without quotes"
 		// GitLab's charts ask for the type of a switch to see whether it is set, not to read a string.
-		mayReadString := r.Applier != Operator && tools.Schemas.AsksType(r.Chart, leaf.Path)
+		mayReadString := !r.StrictTypes && tools.Schemas.AsksType(r.Chart, leaf.Path)
 		out = append(out, schema.Suspect{Path: leaf.Path, Fault: f, Likely: tested && !mayReadString})
 	}
 	return out

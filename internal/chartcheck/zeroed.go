@@ -25,8 +25,8 @@ const (
 // zeroedTexts warns of a written text that a template converts to a number, which gives 0 without any error. The evidence is a second
 // render, with a number in place of the text, that has this number where the first has 0.
 func (r Release) zeroedTexts(ctx context.Context, tools Tools, rendered render.Result) []finding.Fault {
-	if r.Applier != Operator {
-		return nil // Other releases are rendered with stand-ins for unknown values, which are texts too.
+	if !r.StrictTypes {
+		return nil
 	}
 	suspects := r.convertedTexts(tools)
 	var out []finding.Fault

@@ -10,6 +10,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -71,6 +72,11 @@ func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 	if undecided(r.Key.Name, true) {
 		release.Key.Name = defaultReleaseName
 	}
+	gitlab, isGitLab := r.GitLabInput(req.Tools, release, out.Missing)
+	if isGitLab {
+		release.StrictTypes = true
+		release.UnusedRoutes = gitlabchart.UnusedRoutes(gitlab.Installer.Annotations)
+	}
 	prober, probes := proberOf(req.Tools.Renderer)
 	judged, err := r.judge(ctx, req, release, out.Values)
 	found := judged.faults
@@ -82,9 +88,10 @@ func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 	}
 	out.Rendered, out.Input, out.Tools = judged.rendered, judged.release, req.Tools
 	found = out.provisional(found)
-	if gitlab, ok := GitLabOf(req.Tools, req.Chart, out.Effective); ok {
-		found = append(found, gitlab.Check(len(out.Missing) > 0)...)
-		found = append(found, out.notProvided(gitlab)...)
+	if isGitLab {
+		out.Input.StrictTypes = len(judged.standIns) == 0 // A stand-in for an unknown number may be a text.
+		gitlab.Current.Rendered = out.Rendered
+		found = append(found, gitlabchart.Check(gitlab, gitlabchart.OfValues, gitlabchart.OfVersions, gitlabchart.OfObjects)...)
 	}
 	out.Faults = append(out.Faults, chartcheck.Masked(found, out.Effective, r.Key.Name, r.Key.Namespace, req.Chart.Ref.Name)...)
 	out.Effective, out.standIns = judged.release.Effective, judged.standIns

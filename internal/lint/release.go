@@ -35,6 +35,8 @@ type Release struct {
 	Check  chartcheck.Release
 	Tools  chartcheck.Tools
 	Status RenderStatus
+	// Charts found its chart. It is nil for the operator's kinds.
+	Charts *gitops.Charts
 	// Deferred is the Outcome.Render that a survey left out, or nil.
 	Deferred func(context.Context) (Outcome, error)
 

@@ -89,3 +89,10 @@ func (e Effective) WithoutLayers(kinds ...LayerKind) (Effective, bool) {
 	})
 	return Merge(kept...), len(kept) < len(e.layers)
 }
+
+// Over returns the values with a further layer below all others.
+func (e Effective) Over(lowest Layer) Effective {
+	out := Merge(append([]Layer{lowest}, e.layers...)...)
+	out.forOwner = e.forOwner
+	return out
+}

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/backups"
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 	"github.com/portcullis-operator/portcullis/internal/testing/servers"
 )
@@ -25,7 +26,7 @@ func (k kubelet) toolbox() *unstructured.Unstructured {
 func (k kubelet) backUp(args ...string) (upgrade.Result, string) {
 	k.t.Helper()
 	backup := upgrade.Backup{Args: args}
-	if at := slices.IndexFunc(k.objects, upgrade.IsBackupCronJob); at >= 0 {
+	if at := slices.IndexFunc(k.objects, backups.IsCronJob); at >= 0 {
 		backup.CronJob = k.objects[at]
 	}
 	job, err := backup.Job(k.toolbox())

@@ -10,7 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/values"
 	"github.com/portcullis-operator/portcullis/test/charts"
 )
@@ -18,7 +18,7 @@ import (
 // observed is what the operator makes of a chart.
 type observed struct {
 	Verdict []string
-	Routes  plan.Routes
+	Routes  gitlabchart.Routes
 	// Objects are the workloads, Jobs, Gateways and classes, and the hooks that are Jobs.
 	Objects []string
 }
@@ -27,7 +27,7 @@ type observed struct {
 var jobSuffix = regexp.MustCompile(`-[0-9a-f]{7,}(-|$)`)
 
 func observe(found admit.Review) observed {
-	out := observed{Verdict: verdict(found.Verdict.Faults), Routes: found.Plan.Routes()}
+	out := observed{Verdict: verdict(found.Verdict.Faults), Routes: found.Plan.Revision().Routes()}
 	if found.Plan.Rendered == nil {
 		return out
 	}

@@ -14,6 +14,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
@@ -53,7 +55,7 @@ func TestAnUpgradeKeepsTheLastRoute(t *testing.T) {
 			"a Gateway gives way to an Ingress":     {from: "10.2.4", to: "10.3.0", before: []string{gateway}, after: []string{ingress}, want: []string{ssh}},
 		} {
 			next := core(t, c.to, append(c.after, backups)...)
-			next.SetAnnotations(map[string]string{plan.AnnotationExternalRoutes: c.external})
+			next.SetAnnotations(map[string]string{gitlabchart.AnnotationExternalRoutes: c.external})
 			found := review(t, r, running(t, c.from, append(c.before, backups)...), next)
 			if diff := cmp.Diff(c.want, verdict(found.Verdict.Errors())); diff != "" {
 				t.Errorf("%s (-want +got):\n%s%v", name, diff, found.Verdict.Errors())
@@ -121,7 +123,7 @@ func TestTheExamplesAreReachable(t *testing.T) {
 				if err := unstructured.SetNestedStringMap(u.Object, map[string]string{"type": "Static", "version": version}, "spec", "version"); err != nil {
 					t.Fatal(err)
 				}
-				if found := review(t, r, nil, u); found.Verdict.Refused() || len(found.Plan.Routes().HTTP) == 0 {
+				if found := review(t, r, nil, u); found.Verdict.Refused() || len(found.Plan.Revision().Routes().HTTP) == 0 {
 					t.Errorf("%s is not reachable on %s: %v", file, version, found.Verdict.Faults)
 				}
 			}
@@ -176,7 +178,7 @@ func TestARouteCountsWhereItLeadsFromTheHostnameToGitLab(t *testing.T) {
 		`{kind: Route, spec: {host: code.example.com, to: {name: web}}}`:                                            true,
 		`{kind: Service, metadata: {name: web}, spec: {type: NodePort}}`:                                            true,
 	} {
-		if got := plan.RoutesOf([]*unstructured.Unstructured{service, {Object: decode(t, route)}}, e).HTTP; (len(got) > 0) != counts {
+		if got := gitlabchart.RoutesOf([]*unstructured.Unstructured{service, {Object: decode(t, route)}}, settings.New(e, nil)).HTTP; (len(got) > 0) != counts {
 			t.Errorf("%s gives the routes %v", route, got)
 		}
 	}

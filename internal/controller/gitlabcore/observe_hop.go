@@ -13,6 +13,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
@@ -71,7 +73,7 @@ func (ob observer) observeHop(ctx context.Context, inst instance, q hopQuery) (s
 		seen.facts.LastBackup = q.observation.plannedHistory().LastBackup(in.Target)
 		seen.facts.ValuesChanged = valuesChanged(inst.Core, q.running)
 		seen.facts.RunningChartMissing = q.running.ChartErr != nil
-		seen.facts.ExternalGitaly = plan.HasExternalGitaly(in.Merged())
+		seen.facts.ExternalGitaly = gitlabchart.HasExternalGitaly(settings.New(in.Merged(), nil))
 		if len(in.Missing) > 0 {
 			seen.facts.Unresolved = in.Missing[0].Field + ": " + in.Missing[0].Message + "; " + in.Missing[0].Remedy
 		}

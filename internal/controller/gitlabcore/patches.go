@@ -12,6 +12,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
 )
 
@@ -47,7 +48,7 @@ func (in *reportInput) patchesStopped() *metav1.Condition {
 		return was
 	}
 	if cause == nil {
-		cause = plan.UnmaintainedMinor(cmp.Or(in.next.Version, in.next.TargetVersion), in.done.patches.releases.Versions)
+		cause = gitlabchart.UnmaintainedMinor(cmp.Or(in.next.Version, in.next.TargetVersion), "spec.version", in.done.patches.releases.Versions)
 	}
 	if cause != nil {
 		return condition.True(v2alpha1.ConditionPatchesStopped, string(cause.Code), cause.Field+": "+cause.Text())

@@ -8,16 +8,13 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 )
 
 // checkAddresses warns of addresses that do not work from outside, when an instance is created and when a change breaks one. An instance
 // that runs with such a gap may have a route that we cannot see.
 func checkAddresses(ctx context.Context, s *subject) ([]finding.Fault, error) {
-	if s.core() == nil {
-		return nil, nil
-	}
-	found := s.plan.AddressFaults(ctx, s.Facts)
+	found := s.checkChart(ctx, &s.plan, gitlabchart.OfAddresses)
 	if len(found) == 0 {
 		return nil, nil
 	}
@@ -38,7 +35,7 @@ func checkAddresses(ctx context.Context, s *subject) ([]finding.Fault, error) {
 // addressFaultsBefore returns the gaps of the release that the plan replaces, given those of the plan.
 func (s *subject) addressFaultsBefore(ctx context.Context, now []finding.Fault) []finding.Fault {
 	if before := s.baseline.Plan(ctx); before != nil {
-		return before.AddressFaults(ctx, s.Facts)
+		return s.checkChart(ctx, before, gitlabchart.OfAddresses)
 	}
 	status := s.core().Status
 	if s.request.Baseline == nil || status.RanVersion() == "" {
@@ -54,29 +51,5 @@ func (s *subject) addressFaultsBefore(ctx context.Context, now []finding.Fault) 
 	// The reconciler has the objects that it applied last, and not their values.
 	before := s.plan
 	before.Rendered = applied.Stored()
-	return before.AddressFaults(ctx, s.Facts)
-}
-
-// checkGateway keeps a change from pruning the Gateway, or its class, while the release still names it.
-func checkGateway(ctx context.Context, s *subject) ([]finding.Fault, error) {
-	core := s.core()
-	if core == nil || s.plan.Rendered == nil || core.Status.RanVersion() == "" {
-		return nil, nil
-	}
-	named := s.plan.NamedAndNotRendered()
-	if len(named) == 0 {
-		return nil, nil
-	}
-	applied, err := s.applied(ctx)
-	if err != nil {
-		return s.notRead(err, "the live objects could not be read, so the deletion of a Gateway is not checked"), nil
-	}
-	found := s.plan.PrunedGatewayFaults(ctx, s.Facts, named, applied)
-	if len(found) > 0 && s.request.Baseline == nil {
-		// While the reconciler blocks a stored change, other edits stay possible.
-		stored := s.baseline.Plan(ctx)
-		old := stored != nil && stored.Rendered != nil && slices.Equal(stored.NamedAndNotRendered(), named)
-		found = finding.Soften(found, plan.NotByThisEdit(), func(finding.Fault) bool { return old })
-	}
-	return s.storedSuspended(found), nil
+	return s.checkChart(ctx, &before, gitlabchart.OfAddresses)
 }

@@ -23,11 +23,10 @@ type Baseline interface {
 type storedBaseline struct{ of *subject }
 
 func (b storedBaseline) Plan(ctx context.Context) *plan.Plan {
-	previous := b.of.previous(ctx, composed)
+	previous := b.of.previous(ctx, rendered)
 	if previous == nil {
 		return nil
 	}
-	previous.render(ctx)
 	return &previous.plan
 }
 

@@ -25,12 +25,14 @@ type check struct {
 type stage int
 
 const (
-	// composed has the values, checked against the chart. To load a chart can take seconds.
-	composed stage = iota
+	// decoded has the object alone.
+	decoded stage = iota
 	// gathered has the facts and the target version.
 	gathered
-	// decoded has the object alone.
-	decoded
+	// composed has the values, checked against the chart's schema. To load a chart can take seconds.
+	composed
+	// rendered has the objects, unless the values are refused or the render fails.
+	rendered
 )
 
 // holding says when an error of a check keeps the reconciler from changing a release that runs.
@@ -55,6 +57,7 @@ const (
 	rulesCheck      = "rules"
 	valuesCheck     = "values"
 	renderCheck     = "render"
+	changeCheck     = "change"
 
 	gitLabVersionCheck = "GitLab version"
 )
@@ -64,25 +67,23 @@ func checks() []check {
 	return []check{
 		{name: definitionCheck, run: checkDefinition, needs: decoded, ofFields: true},
 		{name: rulesCheck, run: checkRules, needs: gathered, ofFields: true, ratchets: true},
-		{name: valuesCheck, run: checkValues, ratchets: true},
-		{name: "database", run: checkDatabase, ratchets: true, holds: always},
-		{name: gitLabVersionCheck, run: checkGitLabVersion, ratchets: true, holds: unlessTolerated},
-		{name: "hand-over", run: checkHandOver, holds: always},
-		{name: renderCheck, run: checkRender, ratchets: true},
-		{name: "declared secrets", run: checkDeclaredSecrets, ratchets: true, holds: byAPIServer},
-		{name: "mounted secrets", run: checkMounts},
-		{name: "policies", run: checkPolicies, ratchets: true, holds: byPolicyStatus},
-		{name: "hazards", run: checkHazards, holds: always},
-		{name: "bindings", run: checkBindings, holds: always},
-		{name: "servers", run: checkServers, holds: always},
-		{name: "gateway", run: checkGateway, holds: always},
-		{name: "addresses", run: checkAddresses},
-		{name: "patch", run: checkPatch},
-		{name: "images", run: checkImages},
-		{name: "rollback", run: checkRollback},
-		{name: "external Gitaly", run: checkExternalGitaly},
-		{name: "postponed", run: checkPostponed},
-		{name: "path", run: checkPath, ratchets: true},
+		{name: valuesCheck, run: checkValues, needs: composed, ratchets: true},
+		{name: "database", run: checkDatabase, needs: composed, ratchets: true, holds: always},
+		{name: gitLabVersionCheck, run: checkGitLabVersion, needs: composed, ratchets: true, holds: unlessTolerated},
+		{name: "hand-over", run: checkHandOver, needs: composed, holds: always},
+		{name: renderCheck, run: checkRender, needs: rendered, ratchets: true},
+		{name: "declared secrets", run: checkDeclaredSecrets, needs: rendered, ratchets: true, holds: byAPIServer},
+		{name: "surroundings", run: checkSurroundings, needs: rendered},
+		{name: "policies", run: checkPolicies, needs: rendered, ratchets: true, holds: byPolicyStatus},
+		{name: "hazards", run: checkHazards, needs: rendered, holds: always},
+		{name: changeCheck, run: checkChange, needs: rendered, holds: always},
+		{name: "addresses", run: checkAddresses, needs: rendered},
+		{name: "patch", run: checkPatch, needs: composed},
+		{name: "lowered minor", run: checkLoweredMinor, needs: composed},
+		{name: "rollback", run: checkRollback, needs: rendered},
+		{name: "external Gitaly", run: checkExternalGitaly, needs: composed},
+		{name: "postponed", run: checkPostponed, needs: composed},
+		{name: "path", run: checkPath, needs: rendered, ratchets: true},
 	}
 }
 

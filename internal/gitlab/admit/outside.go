@@ -1,12 +1,34 @@
 package admit
 
 import (
+	"cmp"
 	"context"
+	"slices"
 
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 )
 
-// checkExternalGitaly warns where GitLab would go to a new minor before a Gitaly that the release does not run.
+// checkExternalGitaly warns of a version type that follows minors, while nothing upgrades a Gitaly outside the release.
 func checkExternalGitaly(_ context.Context, s *subject) ([]finding.Fault, error) {
-	return s.plan.ExternalGitalyFaults(), nil
+	core := s.core()
+	if core == nil || core.Spec.Version.Type == v2alpha1.VersionStatic || core.Spec.Version.Type == v2alpha1.VersionPatch {
+		return nil, nil
+	}
+	upgrade := cmp.Or(core.Spec.Upgrade, &v2alpha1.Upgrade{})
+	planned := upgrade.ExternalGitalyKeptAhead || upgrade.RequireApproval
+	reported := slices.ContainsFunc(s.found[changeCheck], func(f finding.Fault) bool {
+		return f.Code == finding.ExternalGitalyNotUpgraded
+	})
+	if planned || reported || !gitlabchart.HasExternalGitaly(s.plan.Revision().Settings) {
+		return nil, nil
+	}
+	return []finding.Fault{{
+		Severity: finding.Warning, Code: finding.ExternalGitalyNotUpgraded, Field: "spec.version.type",
+		Message: "a Gitaly outside the release must be upgraded before GitLab, " +
+			"so an upgrade to a new minor does not begin automatically",
+		Remedy: "set spec.upgrade.requireApproval or use type Patch; " +
+			"if you always upgrade it in time, set spec.upgrade.externalGitalyKeptAhead",
+	}}, nil
 }

@@ -36,9 +36,8 @@ func checkRules(_ context.Context, s *subject) ([]finding.Fault, error) {
 func checkValues(_ context.Context, s *subject) ([]finding.Fault, error) { return s.plan.Faults, nil }
 
 // checkRender returns what the templates and their objects show.
-func checkRender(ctx context.Context, s *subject) ([]finding.Fault, error) {
-	faults := s.render(ctx)
-	faults = s.plan.WithoutOwnRoutes(ctx, s.Facts, faults)
+func checkRender(_ context.Context, s *subject) ([]finding.Fault, error) {
+	faults := s.rendering
 	if old := s.request.Old; old != nil {
 		known, _, _ := unstructured.NestedString(old.Object, "status", "skippedObjectsDigest")
 		faults = plan.WithoutKnownSkipped(faults, known)
@@ -53,7 +52,6 @@ func checkRender(ctx context.Context, s *subject) ([]finding.Fault, error) {
 
 // checkDeclaredSecrets checks the GitLabSecrets that the chart renders against its CRD.
 func checkDeclaredSecrets(ctx context.Context, s *subject) ([]finding.Fault, error) {
-	s.render(ctx)
 	return s.plan.CheckDeclaredSecrets(ctx, s.Tools, func(u *unstructured.Unstructured) []finding.Fault {
 		return append(s.Definitions.Check(ctx, u, nil), s.Definitions.Unknown(u)...)
 	}), nil
@@ -61,6 +59,5 @@ func checkDeclaredSecrets(ctx context.Context, s *subject) ([]finding.Fault, err
 
 // checkPolicies asks the policies. They are about the values as well, so that they are asked whether the chart was rendered or not.
 func checkPolicies(ctx context.Context, s *subject) ([]finding.Fault, error) {
-	s.render(ctx)
 	return s.plan.CheckPolicies(ctx, s.Tools, s.object, s.request.Old), nil
 }

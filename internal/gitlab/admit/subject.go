@@ -1,6 +1,7 @@
 package admit
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -51,6 +52,7 @@ type subject struct {
 	liveOnce    sync.Once
 	stored      *subject
 	storedOnce  sync.Once
+	running     *plan.Plan
 }
 
 // subjectOf decodes the objects of a request.
@@ -94,9 +96,12 @@ func (s *subject) reach(ctx context.Context, wanted stage) error {
 		s.reached = gathered
 		s.reachErr = s.gather(ctx)
 	}
-	if s.reached == gathered && wanted == composed && s.reachErr == nil {
+	if s.reached == gathered && wanted >= composed && s.reachErr == nil {
 		s.reached = composed
 		s.reachErr = s.compose(ctx)
+	}
+	if wanted == rendered && s.reachErr == nil {
+		s.render(ctx)
 	}
 	return s.reachErr
 }
@@ -172,7 +177,7 @@ func (s *subject) previous(ctx context.Context, wanted stage) *subject {
 
 // render renders the chart once, unless its values are refused already: what its templates say of those is the same in other
 // words. Nothing is found of a stored resource, so that is rendered whatever is wrong with its values.
-func (s *subject) render(ctx context.Context) []finding.Fault {
+func (s *subject) render(ctx context.Context) {
 	skip := s.request.SkipRender
 	switch {
 	case !s.renders || skip != nil && skip(s.plan):
@@ -182,7 +187,6 @@ func (s *subject) render(ctx context.Context) []finding.Fault {
 		s.plan.Render(ctx, s.Tools)
 	}
 	s.renders = false
-	return s.rendering
 }
 
 // core returns the resource if it is a GitLabCore, and nil otherwise.
@@ -205,9 +209,7 @@ func (s *subject) applied(ctx context.Context) (plan.Applied, error) {
 
 // notRead notes a read that failed, and returns the warning that says what is not checked because of it.
 func (s *subject) notRead(err error, message string) []finding.Fault {
-	if s.unread == nil {
-		s.unread = err
-	}
+	s.unread = cmp.Or(s.unread, err)
 	return []finding.Fault{{Severity: finding.Warning, Code: finding.NotCompared, Message: message}}
 }
 

@@ -3,12 +3,12 @@ package admit
 import (
 	"context"
 	"slices"
-	"sync"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 )
 
 // recoverVersion gives a GitLabCore the version that its namespace has on record: a resource that is created over an existing
@@ -39,12 +39,10 @@ func (s *subject) recoverVersion(ctx context.Context, next plan.Object) error {
 // checkPath returns what the charts on the way to the target refuse, the routes that they lose, and what is wrong with the backup
 // before them.
 func checkPath(ctx context.Context, s *subject) ([]finding.Fault, error) {
-	s.render(ctx)
-	running := sync.OnceValue(func() *plan.Plan { return s.plan.Running(ctx, s.Tools, s.Facts, s.baseline.Plan(ctx)) })
-	backup := append(s.plan.BackupFaults(running), s.plan.PoolerFaults()...)
+	backup := s.plan.BackupFaults(func() *plan.Plan { return s.runningPlan(ctx) })
 	if s.plan.Rendered == nil {
 		return backup, nil
 	}
-	before := sync.OnceValue(func() plan.Routes { return running().Routes() })
-	return append(backup, s.plan.RenderPath(ctx, s.Tools, slices.Concat(s.found[valuesCheck], s.rendering), before)...), nil
+	upgrade := func(step *plan.Plan) []finding.Fault { return s.checkChart(ctx, step, gitlabchart.OfUpgrade) }
+	return append(backup, s.plan.RenderPath(ctx, s.Tools, slices.Concat(s.found[valuesCheck], s.rendering), upgrade)...), nil
 }

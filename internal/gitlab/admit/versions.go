@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -69,7 +69,11 @@ func (r *Reviewer) referencedVersion(core *v2alpha1.GitLabCore, data map[string]
 	if err != nil {
 		return nil, fmt.Errorf("check version %s of GitLabCore %s: %w", target, core.Name, err)
 	}
-	return finding.Soften(slices.Concat(in.UpgradeFaults(), in.PatchFaults(r.Facts), in.MinorFaults(r.Facts)), stays, func(f finding.Fault) bool {
+	faults := append(in.UpgradeFaults(), in.PatchFaults(r.Facts)...)
+	if found := gitlabchart.UnmaintainedMinor(in.Target, "spec.version", plan.GitLabReleases(r.Facts).Versions); found != nil {
+		faults = append(faults, *found)
+	}
+	return finding.Soften(faults, stays, func(f finding.Fault) bool {
 		return f.Code != finding.VersionDowngrade
 	}), nil
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
@@ -114,7 +115,7 @@ func (p preparation) unapproved() string {
 	}
 	return fmt.Sprintf("it waits for approval, because a Gitaly or Praefect outside the release must be upgraded before GitLab. "+
 		"If you always do that in time, set spec.upgrade.externalGitalyKeptAhead. Otherwise upgrade it to %s, then approve: %s",
-		version.GitLabMinor(p.hop.Version), command)
+		versioning.GitLabMinor(p.hop.Version), command)
 }
 
 // holdAtGate names the first of approval, window and health that is missing.

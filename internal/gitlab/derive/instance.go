@@ -15,30 +15,3 @@ func InstanceValues(core *v2alpha1.GitLabCore, references ...Reference) (values.
 	}
 	return values.Merge(layers...), nil
 }
-
-// chartDomain is the domain of an instance whose values name none.
-const chartDomain = "example.com"
-
-// GitLabURL returns the address of an instance as its chart puts it together: the host of its own name, or gitlab and
-// the suffix in the domain; https unless both switches are off; the relative root behind it.
-func GitLabURL(e values.Effective) string {
-	host := textAt(e, "global", "hosts", "gitlab", "name")
-	if host == "" {
-		host = "gitlab"
-		if suffix := textAt(e, "global", "hosts", "hostSuffix"); suffix != "" {
-			host += "-" + suffix
-		}
-		domain := textAt(e, "global", "hosts", "domain")
-		if domain == "" {
-			domain = chartDomain
-		}
-		host += "." + domain
-	}
-	scheme := "http"
-	all, said := switchAt(e, "global", "hosts", "https")
-	own, _ := switchAt(e, "global", "hosts", "gitlab", "https")
-	if !said || all || own {
-		scheme = "https"
-	}
-	return scheme + "://" + host + textAt(e, "global", "appConfig", "relativeUrlRoot")
-}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -32,7 +33,7 @@ func TestTheURLOfAnInstanceIsWhatItsChartCallsIt(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got := derive.GitLabURL(e); got != tc.want {
+			if got := settings.New(e, nil).URL(); got != tc.want {
 				t.Errorf("got %s, want %s", got, tc.want)
 			}
 		})

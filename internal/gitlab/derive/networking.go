@@ -29,9 +29,6 @@ func setNetworking(b *values.Builder, obj *v2alpha1.GitLabCore, chartVersion str
 	}
 }
 
-// ConfiguresEnvoy reports whether a chart version can render Envoy Gateway's policies without the bundled controller.
-func ConfiguresEnvoy(chartVersion string) bool { return since104(chartVersion) }
-
 // OwnClass is the one name under which the release of an instance may apply a GatewayClass.
 func OwnClass(obj *v2alpha1.GitLabCore) string {
 	return object.ReleaseKey{Namespace: obj.Namespace, Name: obj.Name}.ClusterName()

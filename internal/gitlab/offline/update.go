@@ -15,6 +15,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
@@ -51,6 +53,12 @@ func (k *Checker) CheckUpdate(ctx context.Context, before, after lint.Request) (
 		return f.Code == finding.UpdateRefused || f.Severity != finding.Error && !f.Transition &&
 			!slices.Contains([]finding.Code{finding.MajorUpgrade, finding.UpgradePathBroken, finding.NotCompared}, f.Code)
 	})
+	older := versioning.Older(review.Plan.Target, ran.Target) || versioning.Older(review.Plan.Migrates(), ran.Migrates())
+	for i, f := range faults {
+		if f.Code == finding.VersionDowngrade && f.Severity == finding.Error && older {
+			faults[i].Message += "; if the base revision never ran, " + gitlabchart.AdviseIgnore(f.Code)
+		}
+	}
 	kind, _, _ := unstructured.NestedString(before.Object.Object, "spec", "version", "type")
 	return finding.Soften(faults, finding.If("chart "+ran.Target+" runs as the base revision suggests"), func(f finding.Fault) bool {
 		removes := f.Code == finding.ServerRemoved || f.Code == finding.RouteRemoved

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	gitlabplan "github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/report"
@@ -99,7 +99,7 @@ func (r *upgradeReport) add(e *lint.Entry, found *upgrade) {
 		}
 		planned.Results = report.Lines(&atHop)
 		if hop.Release.Rendered != nil {
-			planned.GitLab = cmp.Or(gitlabplan.ServedGitLab(hop.Release.Rendered.Objects), hop.Release.Rendered.AppVersion)
+			planned.GitLab = cmp.Or(gitlabchart.ServedGitLab(hop.Release.Rendered.Objects), hop.Release.Rendered.AppVersion)
 			if before != nil && before.Release.Rendered != nil {
 				planned.ComparedWith, planned.Objects = version, append(planned.Objects, compareReleases(before.Release, hop.Release)...)
 			}

@@ -2,15 +2,11 @@ package plan
 
 import (
 	"fmt"
-	"regexp"
-	"slices"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
-	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 const fieldBackup = "spec.upgrade.backup.enabled"
@@ -44,26 +40,6 @@ func (p *Plan) BackupFaults(running func() *Plan) []finding.Fault {
 	return out
 }
 
-// PoolerFaults warns if the backup before an upgrade, or the chart's scheduled one, dumps the database through PgBouncer.
-func (p *Plan) PoolerFaults() []finding.Fault {
-	core, ok := p.Resource.(gitlabCore)
-	if !ok || !p.judgesNeeds() || !p.usesPooler() || upgrade.BackupSetupOf(p.Rendered.Objects, nil).MayDumpDirectly {
-		return nil
-	}
-	const problem = "the database seems to be behind PgBouncer, and a backup through PgBouncer breaks the queries of other clients"
-	if spec := core.Spec.Upgrade; spec != nil && spec.Backup != nil && spec.Backup.Enabled {
-		return []finding.Fault{chartcheck.Fault(finding.Warning, finding.BackupThroughPooler, fieldBackup, problem).Advise(upgrade.PoolerRemedy)}
-	}
-	arguments, _ := p.Effective.Lookup(values.Path{"gitlab", "toolbox", "backups", "cron", "extraArgs"})
-	if !slices.ContainsFunc(p.Rendered.Objects, upgrade.IsBackupCronJob) || values.AnyString(arguments, skipsDatabase.MatchString) {
-		return nil
-	}
-	origin := p.Effective.Origin(values.Path{"gitlab", "toolbox", "backups", "cron", "enabled"})
-	return []finding.Fault{p.gap(finding.BackupThroughPooler, "scheduled backup", origin, problem, upgrade.PoolerRemedy)}
-}
-
-var skipsDatabase = regexp.MustCompile(`--skip\s+db\b`)
-
 // storageFaults refuses a backup with nowhere to go. Values that come with a version do not reach the backup before it.
 func (p *Plan) storageFaults(spec *v2alpha1.BackupBeforeUpgrade, target upgrade.BackupSetup, running func() *Plan) []finding.Fault {
 	refuse := func(message, remedy string) []finding.Fault {
@@ -84,17 +60,4 @@ func (p *Plan) storageFaults(spec *v2alpha1.BackupBeforeUpgrade, target upgrade.
 		return refuse("the backup has no storage", "name a Secret with the configuration of s3cmd in gitlab.toolbox.backups.objectStorage.config")
 	}
 	return nil
-}
-
-// usesPooler goes by the name and the port of the toolbox's database.
-func (p *Plan) usesPooler() bool {
-	setting := func(key string) string {
-		for _, path := range []values.Path{{"gitlab", "toolbox", "psql", key}, {"global", "psql", "main", key}, {"global", "psql", key}} {
-			if value, set := p.Effective.Lookup(path); set && value != nil {
-				return fmt.Sprint(value)
-			}
-		}
-		return ""
-	}
-	return binding.IsPooler(setting("host"), setting("port"))
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/Masterminds/semver/v3"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 )
 
 // hintedError is a chart that was not found because a GitLab version was written in place of a chart version.
@@ -34,10 +34,10 @@ func hintOf(err error) string {
 // withChartHint names the chart of a version, minor or major that was not found and is one of GitLab.
 func withChartHint(facts Facts, resource Resource, written string, err error) error {
 	v, invalid := semver.NewVersion(written)
-	if invalid != nil || resource.Release().Kind != ReleaseKindGitLabCore || v.Major() <= version.MajorsAhead {
+	if invalid != nil || resource.Release().Kind != ReleaseKindGitLabCore || v.Major() <= versioning.MajorsAhead {
 		return err
 	}
-	major := v.Major() - version.MajorsAhead
+	major := v.Major() - versioning.MajorsAhead
 	released, _ := facts.Versions(resource.chart())
 	has := func(major uint64) bool {
 		return slices.ContainsFunc(released, func(r string) bool { return strings.HasPrefix(r, fmt.Sprintf("%d.", major)) })
@@ -64,7 +64,7 @@ func chartOf(facts Facts, of chart.Ref, gitlab *semver.Version, released []strin
 		if !slices.Contains(released, ref.Version) {
 			continue
 		}
-		if c, err := facts.Chart(ref); err == nil && gitlab.Equal(version.OfTag(c.AppVersion)) {
+		if c, err := facts.Chart(ref); err == nil && gitlab.Equal(versioning.OfTag(c.AppVersion)) {
 			return ref.Version
 		}
 	}

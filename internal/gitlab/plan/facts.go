@@ -8,6 +8,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/policy"
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
@@ -44,34 +45,22 @@ type Objects interface {
 	Instances(ctx context.Context, namespace string) ([]v2alpha1.GitLabCore, error)
 }
 
-// Audience is who reads the messages of a plan. A message never depends on what they may be unable to read themselves.
-type Audience int
-
-const (
-	// AnyCaller is who sends a review to the webhook: nothing proves that it comes from the API server. They know the
-	// resource they sent, and nothing else of the cluster.
-	AnyCaller Audience = iota
-	// ResourceReaders read the status and the events of the resource. They may read the ConfigMaps and resources beside it,
-	// and no Secret.
-	ResourceReaders
-	// FileOwner holds the files that everything comes from.
-	FileOwner
-)
+// Audience is who reads the messages of a plan.
+type Audience = gitlabchart.Audience
 
 // Presence says whether an object is there.
-type Presence int
+type Presence = gitlabchart.Presence
 
+// The audiences and presences, for all kinds.
 const (
-	// Unknown says that nobody could look, as in an offline check.
-	Unknown Presence = iota
-	// Missing says that somebody looked and it is not there.
-	Missing
-	// Present says that it is there.
-	Present
-	// Deferred says that this check reads no object of that kind, and the reconciler does.
-	Deferred
-	// WithoutKey says that a Secret is there and the key that was asked for is not.
-	WithoutKey
+	AnyCaller       = gitlabchart.AnyCaller
+	ResourceReaders = gitlabchart.ResourceReaders
+	FileOwner       = gitlabchart.FileOwner
+	Unknown         = gitlabchart.Unknown
+	Missing         = gitlabchart.Missing
+	Present         = gitlabchart.Present
+	Deferred        = gitlabchart.Deferred
+	WithoutKey      = gitlabchart.WithoutKey
 )
 
 // Found is what is known of a resource of ours. Object is nil unless it is Present.

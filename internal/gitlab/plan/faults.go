@@ -54,7 +54,7 @@ func shadowCode(kind values.ShadowKind) finding.Code {
 
 // releaseFaults says what the rendered objects show.
 func releaseFaults(p *Plan) []finding.Fault {
-	out := slices.Concat(boundaryFaults(p), p.unroutedFaults(), p.needFaults())
+	out := slices.Concat(boundaryFaults(p), needFaults(p))
 	skipped, unserved := map[string][]string{}, map[string][]string{}
 	for _, o := range p.Rendered.Objects {
 		gvk := o.GroupVersionKind()

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
@@ -13,6 +12,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/rules"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -46,8 +46,8 @@ func (r gitlabCore) version() v2alpha1.VersionSpec   { return r.Spec.Version }
 func (r gitlabCore) spec() any                       { return r.Spec }
 func (gitlabCore) placeholders(Inputs) []placeholder { return nil }
 
-func (r gitlabCore) check(e values.Effective, defaults func() map[string]any) []finding.Fault {
-	return slices.Concat(rules.HostValues(e), rules.BundledServers(e, defaults), rules.BackupNeedsToolbox(r.Spec.Upgrade, e))
+func (r gitlabCore) check(e values.Effective, _ func() map[string]any) []finding.Fault {
+	return rules.BackupNeedsToolbox(r.Spec.Upgrade, e)
 }
 
 func (r gitlabCore) running() version.Running { return version.RunningOf(&r.Status) }
@@ -126,7 +126,7 @@ func (r gitlabCore) facts(in Inputs) derive.GitLabCoreFacts {
 
 // derived has the annotations too, so that a change of one makes a new plan.
 func (r gitlabCore) derived(in Inputs) any {
-	return []any{r.facts(in), r.Annotations[AnnotationExternalRoutes], r.Annotations[binding.AnnotationAccept]}
+	return []any{r.facts(in), r.Annotations[gitlabchart.AnnotationExternalRoutes], r.Annotations[binding.AnnotationAccept]}
 }
 
 func (r gitlabCore) layers(in Inputs) ([]values.Layer, error) {

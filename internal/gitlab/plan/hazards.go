@@ -9,6 +9,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
@@ -27,9 +28,6 @@ type Applied struct {
 
 // acceptEmptyVolumes and the name of a StatefulSet are the entry of binding.AnnotationAccept that lets another one replace it.
 const acceptEmptyVolumes = "empty-volumes."
-
-// NotByThisEdit is the doubt about a hazard that the stored spec has too.
-func NotByThisEdit() finding.Doubt { return finding.Because("this edit does not cause it") }
 
 // suspicion is a hazard before it is traced to a value.
 type suspicion struct {
@@ -63,30 +61,9 @@ func (p *Plan) Hazards(ctx context.Context, tools chartcheck.Tools, applied Appl
 		symptoms[i] = s.symptom
 	}
 	for i, path := range p.Check().Locate(ctx, tools, symptoms) {
-		faults[i] = p.placeHazard(found[i].Fault, path)
+		faults[i] = p.installer().PlaceChange(p.Revision(), found[i].Fault, path)
 	}
 	return faults
-}
-
-// placeHazard puts a finding at its value. Without one of the resource's own, values that were not read may avert it.
-func (p *Plan) placeHazard(f finding.Fault, path values.Path) finding.Fault {
-	f.Field, f.Transition = "spec", true
-	origin := p.Effective.Origin(path)
-	switch {
-	case path == nil || origin.Field == "":
-	case origin.Kind == values.Reference && p.Audience == AnyCaller:
-		f.Field = origin.In.Reference
-	default:
-		f = f.At(origin)
-	}
-	if p.Incomplete() && (path == nil || origin.Kind != values.FreeForm) {
-		f = f.Lower(p.provisional())
-	}
-	if p.Audience == FileOwner {
-		secrets := p.Effective.Secrets(p.Release.Name, p.Release.Namespace)
-		f.Message, f.Remedy, f.Object.Name = secrets.Clean(f.Message), secrets.Clean(f.Remedy), secrets.Clean(f.Object.Name)
-	}
-	return f
 }
 
 func (p *Plan) refusals(ctx context.Context, old, next *unstructured.Unstructured, applied Applied) []suspicion {
@@ -107,7 +84,7 @@ func (p *Plan) refusals(ctx context.Context, old, next *unstructured.Unstructure
 		if r.Unless != "" {
 			f = f.Lower(finding.Unless(r.Unless))
 		} else if len(edited) == 0 {
-			f = f.Lower(NotByThisEdit())
+			f = f.Lower(gitlabchart.NotByThisEdit())
 		}
 		out = append(out, suspicion{f, chartcheck.Symptom{Object: next, Field: r.Changed[0].Path}})
 	}
@@ -156,7 +133,7 @@ func (p *Plan) emptyVolumes(old *unstructured.Unstructured, applied Applied) []s
 			Remedy:  "keep the name, or first create the new claims with the data; to accept the loss, add the annotation " + binding.AnnotationAccept + ": " + entry,
 		}
 		if applied.stored(next) != nil {
-			f = f.Lower(NotByThisEdit())
+			f = f.Lower(gitlabchart.NotByThisEdit())
 		}
 		if p.Audience == FileOwner { // An ignore may name it.
 			f.Object = finding.Object{APIVersion: next.GetAPIVersion(), Kind: next.GetKind(), Namespace: p.Release.Namespace, Name: next.GetName()}

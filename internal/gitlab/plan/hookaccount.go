@@ -13,7 +13,7 @@ import (
 
 // hookAccountFaults warns of a Secrets Job that runs as an account without rights. Helm gives it a Role for the time of the hook, and the
 // operator applies none.
-func (p *Plan) hookAccountFaults(chosen settings.Choices) []finding.Fault {
+func hookAccountFaults(p *Plan, chosen settings.Choices) []finding.Fault {
 	at := slices.IndexFunc(p.Rendered.Hooks, func(h render.Hook) bool {
 		name := h.Object.GetName()
 		return h.Object.GetKind() == "Job" && strings.Contains(name, "shared-secrets") && !strings.HasSuffix(name, "-selfsign")

@@ -10,6 +10,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -99,7 +100,7 @@ func sharedServices() []sharedService {
 				if !e.SetAnywhere(values.Path{"global", "hosts"}) {
 					return ""
 				}
-				return derive.GitLabURL(e)
+				return settings.New(e, nil).URL()
 			},
 		},
 		{

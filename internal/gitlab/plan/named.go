@@ -186,3 +186,7 @@ func missingFaults(in Inputs) []finding.Fault {
 	}
 	return out
 }
+
+func (in Inputs) isMissing(field string) bool {
+	return slices.ContainsFunc(in.Missing, func(m MissingObject) bool { return m.Field == field })
+}

@@ -11,6 +11,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/rules"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -131,7 +133,7 @@ func (orbitResource) valuesFrom() []v2alpha1.ValuesReference   { return nil }
 func (orbitResource) check(e values.Effective, defaults func() map[string]any) []finding.Fault {
 	indexer, _ := defaults()["indexer"].(map[string]any)
 	pools, _ := indexer["pools"].(map[string]any)
-	return append(rules.OrbitValues(e, slices.Sorted(maps.Keys(pools))...), rules.HostValues(e)...)
+	return append(rules.OrbitValues(e, slices.Sorted(maps.Keys(pools))...), gitlabchart.HostValues(e)...)
 }
 
 // derived holds what the values take from the dependencies and nothing else of them, so that it is the same from a record.
@@ -195,7 +197,7 @@ func (r orbitResource) dependencies(ctx context.Context, facts Facts) (Dependenc
 func (r orbitResource) facts(in Inputs) derive.OrbitFacts {
 	facts := derive.OrbitFacts{GitLabURL: placeholderURL, StreamName: placeholderStream, Siphon: in.Dependencies.Siphon.Object}
 	if in.Dependencies.Instance.Known {
-		facts.GitLabURL = derive.GitLabURL(in.Dependencies.Instance.Effective)
+		facts.GitLabURL = settings.New(in.Dependencies.Instance.Effective, nil).URL()
 	}
 	if facts.Siphon == nil {
 		facts.Siphon = placeholderSiphon()

@@ -7,6 +7,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/object"
@@ -105,12 +106,8 @@ func (p *Plan) Check() chartcheck.Release {
 		Fields: chartcheck.Fields{Spec: "spec", Chart: "spec.version"},
 		Target: objectcheck.Target{Literal: p.Audience != FileOwner, VersionAssumed: p.Audience == FileOwner && p.Capabilities.VersionAssumed},
 	}
-	if slices.Contains(p.externalRoutes(), "http") {
-		release.UnusedRoutes = append(release.UnusedRoutes, "HTTPRoute")
-	}
-	if slices.Contains(p.externalRoutes(), "ssh") {
-		release.UnusedRoutes = append(release.UnusedRoutes, "TCPRoute")
-	}
+	release.StrictTypes = true
+	release.UnusedRoutes = gitlabchart.UnusedRoutes(p.Resource.Object().GetAnnotations())
 	release.Omitted = p.omittedServers()
 	if siphon, ok := p.Resource.(siphonResource); ok {
 		release.AsApplied = siphon.withTables

@@ -5,8 +5,8 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 )
 
 // Database is what the version record says of the database beyond the status. Records of earlier operators have none of it.
@@ -31,7 +31,7 @@ const (
 // ParseDatabase reads the data of a version record. What cannot be read is not known.
 func ParseDatabase(data map[string]string) Database {
 	d := Database{ID: strings.TrimSpace(data[keyDatabase])}
-	if v := version.OfTag(data[keyMigrated]); v != nil {
+	if v := versioning.OfTag(data[keyMigrated]); v != nil {
 		d.Migrated = v.String()
 	}
 	if json.Unmarshal([]byte(data[keySecrets]), &d.Secrets) != nil {

@@ -6,6 +6,7 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -23,7 +24,9 @@ func (p *Plan) settingFaults(tools chartcheck.Tools) []finding.Fault {
 	}
 	defaults := p.defaults(tools)()
 	release := settings.New(p.Effective, defaults)
-	out := release.Check(p.Incomplete())
+	in := p.ChartInput()
+	in.Current.Settings = release
+	out := gitlabchart.Check(in, gitlabchart.OfValues)
 	if layers, err := p.Resource.layers(p.Inputs); err == nil && !p.Incomplete() {
 		withoutOverrides := values.Merge(layers[:len(layers)-1]...)
 		out = append(out, release.TurnedOff(defaults, withoutOverrides.Written())...)

@@ -12,6 +12,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/rules"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/tableset"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -66,7 +67,7 @@ func (siphonResource) valuesFrom() []v2alpha1.ValuesReference   { return nil }
 func (r siphonResource) derived(in Inputs) any                  { return r.facts(in) }
 
 func (siphonResource) check(e values.Effective, _ func() map[string]any) []finding.Fault {
-	return rules.HostValues(e)
+	return gitlabchart.HostValues(e)
 }
 
 func (r siphonResource) placeholders(in Inputs) []placeholder {

@@ -12,6 +12,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 )
 
 // versionFaults says why there is no chart to plan with, and why there is no way to it.
@@ -107,7 +108,7 @@ func majorFault(in Inputs) (finding.Fault, bool) {
 	return chartcheck.Fault(finding.Warning, finding.MajorUpgrade, in.versionField(), fmt.Sprintf(
 		"this upgrades from major %d to %d: chart %s ran, and type %s selects %s",
 		ran.Major(), target.Major(), ran.Original(), in.Resource.version().Type, target.Original())).
-		Advise(fmt.Sprintf("read what GitLab %d removes first", target.Major()+version.MajorsAhead)), true
+		Advise(fmt.Sprintf("read what GitLab %d removes first", target.Major()+versioning.MajorsAhead)), true
 }
 
 // unresolvedFaults speaks of versions that are referenced or followed: what is wrong with a written one is a rule of its own.

@@ -21,6 +21,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 )
 
 // annotationStamp identifies the state of the resource that the version record was written for, so that the metadata cache can
@@ -116,7 +117,7 @@ func (g Guard) SaveAtDeletion(ctx context.Context, core *v2alpha1.GitLabCore) {
 func (o Observer) mergeDatabase(ctx context.Context, namespace string, stored, planned plan.Database) (plan.Database, error) {
 	out := plan.Database{ID: planned.ID, Migrated: planned.Migrated, Secrets: []string{}}
 	out.Bindings = planned.Bindings.Over(stored.Bindings)
-	if before, now := version.OfTag(stored.Migrated), version.OfTag(planned.Migrated); before != nil && (now == nil || now.LessThan(before)) {
+	if before, now := versioning.OfTag(stored.Migrated), versioning.OfTag(planned.Migrated); before != nil && (now == nil || now.LessThan(before)) {
 		out.Migrated = stored.Migrated
 	}
 	for _, name := range planned.Secrets {

@@ -109,15 +109,6 @@ func (b Backup) podFrom(toolbox *corev1.PodTemplateSpec) (*corev1.PodTemplateSpe
 	return pod, main, backupUtility
 }
 
-// IsBackupCronJob reports whether an object is the chart's backup CronJob. The toolbox has other CronJobs too.
-func IsBackupCronJob(o *unstructured.Unstructured) bool {
-	if o.GetKind() != "CronJob" || o.GetLabels()[labelComponent] != ComponentToolbox {
-		return false
-	}
-	_, main := scheduledBackup(o)
-	return main != nil
-}
-
 // scheduledBackup returns the pod of a CronJob and its container that calls backup-utility, which the chart puts last.
 func scheduledBackup(cronJob *unstructured.Unstructured) (*corev1.PodTemplateSpec, *corev1.Container) {
 	pod, err := templateOf(cronJob)

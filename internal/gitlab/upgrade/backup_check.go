@@ -8,6 +8,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/backups"
 )
 
 // Advice that admission and the status share.
@@ -16,8 +18,6 @@ const (
 	StorageFirstRemedy = "set gitlab.toolbox.backups.objectStorage.config with the running version first, and change the version once that is applied"
 	// EndpointRemedy is for an endpoint of awscli that names a server which the upgrade removes.
 	EndpointRemedy = "set --aws-s3-endpoint-url in spec.upgrade.backup.extraArgs to a store that outlasts the upgrade"
-	// PoolerRemedy is for a database behind PgBouncer.
-	PoolerRemedy = "set GITLAB_BACKUP_PGHOST and GITLAB_BACKUP_PGPORT in gitlab.toolbox.extraEnv to PostgreSQL itself"
 )
 
 // ArgProblem is an argument with which backup-utility makes no backup.
@@ -99,15 +99,13 @@ type BackupSetup struct {
 	Endpoint string
 	// HasMinIO says that the release has that MinIO, whether or not backups go there.
 	HasMinIO bool
-	// MayDumpDirectly says that its variables may give pg_dump another address than GitLab's.
-	MayDumpDirectly bool
 	// LeftOut names the components whose databases it could include, but has no credentials for: registry, openbao.
 	LeftOut []string
 }
 
 // BackupSetupOf looks at the rendered objects of a release. Args are those of spec.upgrade.backup.
 func BackupSetupOf(objects []*unstructured.Unstructured, args []string) BackupSetup {
-	setup := BackupSetup{HasMinIO: hasMinIO(objects), MayDumpDirectly: true}
+	setup := BackupSetup{HasMinIO: hasMinIO(objects)}
 	at := slices.IndexFunc(objects, func(o *unstructured.Unstructured) bool {
 		return o.GetKind() == "Deployment" && o.GetLabels()[labelComponent] == ComponentToolbox
 	})
@@ -119,7 +117,7 @@ func BackupSetupOf(objects []*unstructured.Unstructured, args []string) BackupSe
 		return setup
 	}
 	var backup Backup
-	if at = slices.IndexFunc(objects, IsBackupCronJob); at >= 0 {
+	if at = slices.IndexFunc(objects, backups.IsCronJob); at >= 0 {
 		backup.CronJob = objects[at]
 	}
 	pod, main, command := backup.podFrom(toolbox)
@@ -130,9 +128,6 @@ func BackupSetupOf(objects []*unstructured.Unstructured, args []string) BackupSe
 		setup.NoStorage = !setup.HasMinIO && (!other || !written)
 	}
 	setup.Endpoint = endpointHost(*main, args)
-	setup.MayDumpDirectly = len(main.EnvFrom) > 0 || slices.ContainsFunc(main.Env, func(e corev1.EnvVar) bool {
-		return strings.HasPrefix(e.Name, "GITLAB_BACKUP_") && (strings.HasSuffix(e.Name, "PGHOST") || strings.HasSuffix(e.Name, "PGPORT"))
-	})
 	words := strings.FieldsFunc(command+" "+strings.Join(args, " "), func(r rune) bool { return r == ' ' || r == ',' })
 	databases := otherDatabases(objects)
 	for _, component := range []string{"registry", "openbao"} {

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/backups"
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
@@ -59,7 +60,7 @@ func TestTheBackupIsMadeAsTheCronJobMakesIt(t *testing.T) {
 	if pod.Affinity.PodAffinity != nil || len(pod.Affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution) != 1 {
 		t.Errorf("it may share its directory with a scheduled backup: %v", pod.Affinity)
 	}
-	if reindex := manifest(t, strings.Replace(cronJobYAML, "backup-utility", "gitlab-rake", 1)); upgrade.IsBackupCronJob(reindex) {
+	if reindex := manifest(t, strings.Replace(cronJobYAML, "backup-utility", "gitlab-rake", 1)); backups.IsCronJob(reindex) {
 		t.Error("another CronJob of the toolbox is taken for the backup")
 	}
 }

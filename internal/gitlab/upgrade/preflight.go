@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 )
 
 // The kubelet expands $(NAME) and $$ in arguments, so the script has no dollar sign.
@@ -47,7 +47,7 @@ const (
 
 // minimumPostgreSQL is the oldest major that a GitLab version runs on, 0 where that is not known.
 func minimumPostgreSQL(gitLabVersion string) int {
-	switch v := version.OfTag(gitLabVersion); {
+	switch v := versioning.OfTag(gitLabVersion); {
 	case v == nil || v.Major() < 17:
 		return 0
 	case v.Major() == 17:
@@ -60,7 +60,7 @@ func minimumPostgreSQL(gitLabVersion string) int {
 
 // minimumRedis is the oldest major of Redis that a GitLab version runs on, 0 where that is not checked.
 func minimumRedis(gitLabVersion string) int {
-	if v := version.OfTag(gitLabVersion); v != nil && v.Major() >= 19 {
+	if v := versioning.OfTag(gitLabVersion); v != nil && v.Major() >= 19 {
 		return redisForGitLab19
 	}
 	return 0

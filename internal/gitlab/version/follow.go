@@ -9,6 +9,7 @@ import (
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 )
 
 // Running is what is known of an instance that ran.
@@ -76,7 +77,7 @@ func Follow(spec v2alpha1.VersionSpec, released []string, running Running) (stri
 	if follows(spec, running.Target) {
 		return running.Target, nil
 	}
-	versions := releases(released)
+	versions := versioning.Releases(released)
 	selected, err := selection(spec, versions)
 	if err != nil || running.Version == "" {
 		return original(selected), err
@@ -139,21 +140,9 @@ func selection(spec v2alpha1.VersionSpec, versions []*semver.Version) (*semver.V
 	return first, nil
 }
 
-// releases parses versions, the newest first, and leaves out pre-releases and whatever is no version.
-func releases(texts []string) []*semver.Version {
-	out := make([]*semver.Version, 0, len(texts))
-	for _, text := range texts {
-		if v, err := semver.StrictNewVersion(text); err == nil && v.Prerelease() == "" {
-			out = append(out, v)
-		}
-	}
-	slices.SortFunc(out, func(a, b *semver.Version) int { return b.Compare(a) })
-	return out
-}
-
 // newestOf returns the newest patch of the minor that another version belongs to, nil for none.
 func newestOf(versions []*semver.Version, of *semver.Version) *semver.Version {
-	if i := slices.IndexFunc(versions, func(v *semver.Version) bool { return sameMinor(v, of) }); i >= 0 {
+	if i := slices.IndexFunc(versions, func(v *semver.Version) bool { return versioning.SameMinor(v, of) }); i >= 0 {
 		return versions[i]
 	}
 	return nil
@@ -161,10 +150,8 @@ func newestOf(versions []*semver.Version, of *semver.Version) *semver.Version {
 
 // newestOfMinors returns the newest patch of each minor, the newest minor first.
 func newestOfMinors(versions []*semver.Version) []*semver.Version {
-	return slices.CompactFunc(slices.Clone(versions), sameMinor)
+	return slices.CompactFunc(slices.Clone(versions), versioning.SameMinor)
 }
-
-func sameMinor(a, b *semver.Version) bool { return a.Major() == b.Major() && a.Minor() == b.Minor() }
 
 func originals(versions []*semver.Version) []string {
 	out := make([]string, 0, len(versions))

@@ -5,10 +5,9 @@ import (
 	"strings"
 
 	"github.com/Masterminds/semver/v3"
-)
 
-// lastMinor is the last minor of each GitLab major: chart 9.11 is followed by 10.0.
-const lastMinor = 11
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
+)
 
 // PathError says that an upgrade needs charts that do not exist: each minor in between has to be applied.
 type PathError struct {
@@ -38,16 +37,16 @@ func Path(from, begun, to string, available []string) ([]string, error) {
 	if !target.GreaterThan(at) {
 		return nil, nil
 	}
-	versions := releases(available)
+	versions := versioning.Releases(available)
 	var path []string
 	if v, err := semver.StrictNewVersion(begun); err == nil {
 		versions = append([]*semver.Version{v}, versions...)
-		if LaterPatch(begun, from) && !sameMinor(at, target) {
+		if LaterPatch(begun, from) && !versioning.SameMinor(at, target) {
 			path = append(path, begun) // The hop to a patch ends before the next minor begins.
 		}
 	}
 	broken := &PathError{From: from, To: to}
-	for next := minorAfter(at); !sameMinor(at, target) && !sameMinor(next, target) && next.LessThan(target); next = minorAfter(next) {
+	for next := versioning.MinorAfter(at); !versioning.SameMinor(at, target) && !versioning.SameMinor(next, target) && next.LessThan(target); next = versioning.MinorAfter(next) {
 		if newest := newestOf(versions, next); newest != nil {
 			path = append(path, newest.Original())
 		} else if broken.Missing = append(broken.Missing, fmt.Sprintf("%d.%d", next.Major(), next.Minor())); len(broken.Missing) == maxMissing {
@@ -63,17 +62,9 @@ func Path(from, begun, to string, available []string) ([]string, error) {
 // maxMissing is how many missing minors an error names.
 const maxMissing = 12
 
-// minorAfter returns the first version of the minor after another one's.
-func minorAfter(v *semver.Version) *semver.Version {
-	if v.Minor() >= lastMinor {
-		return semver.New(v.Major()+1, 0, 0, "", "")
-	}
-	return semver.New(v.Major(), v.Minor()+1, 0, "", "")
-}
-
 // LaterPatch reports whether a version is a later one of the same minor as another.
 func LaterPatch(text, of string) bool {
 	a, errA := semver.StrictNewVersion(text)
 	b, errB := semver.StrictNewVersion(of)
-	return errA == nil && errB == nil && sameMinor(a, b) && a.GreaterThan(b)
+	return errA == nil && errB == nil && versioning.SameMinor(a, b) && a.GreaterThan(b)
 }

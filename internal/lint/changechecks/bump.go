@@ -10,6 +10,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
@@ -34,7 +35,7 @@ func chartBumps(ctx context.Context, c *compare.Comparison) []Finding {
 func chartBump(ctx context.Context, c *compare.Comparison, u *compare.Upgrade) (out []Finding) {
 	warn := func(code finding.Code, message, remedy string) {
 		f := finding.Fault{Severity: finding.Warning, Code: code, Message: message, Remedy: remedy}
-		out = append(out, atEdit(u.After.Entry, u.ChartEdit("", diff.Field{}), f))
+		out = append(out, atEdit(u.After.Entry, u.ChartEdit("", diff.Field{}), f).covering(u.After.Resource))
 	}
 	if skipped := skippedCRDs(u.After); len(skipped) > 0 {
 		which := "which upgrades do not keep up to date"
@@ -46,11 +47,13 @@ func chartBump(ctx context.Context, c *compare.Comparison, u *compare.Upgrade) (
 		}
 		warn(finding.CRDNotUpgraded, "CRDs change in the chart's crds folder, "+which+": "+listed(skipped), remedy)
 	}
-	if !u.ChartChanged() {
+	// A GitLabCore that follows releases stays on its minor, which its review says.
+	follows := isGitLabCore(u.After) && u.After.Resource.Text("spec", "version", "type") != "Static"
+	if !u.ChartChanged() || follows && versioning.Older(u.After.Chart.Ref.Version, u.Before.Chart.Ref.Version) {
 		return out
 	}
 	for _, b := range u.Bumps() {
-		if older(b.To, b.From) {
+		if versioning.Older(b.To, b.From) {
 			warn(finding.ChartDowngrade, fmt.Sprintf("chart %s is downgraded from %s to %s", b.Name, b.From, b.To),
 				"check that the older version can read the data and CRDs of the newer one")
 		}

@@ -38,7 +38,7 @@ func all() []check {
 		narrowedSelectors,
 		droppedPermissions,
 		emptyVolumes,
-		detachedData,
+		renamedGitLabs,
 		volumeUse,
 		movedOwners,
 		droppedData,

@@ -26,6 +26,8 @@ type Finding struct {
 	Subject *compare.Node
 	// Covers are the objects and fields whose findings may say the same. A Finding without a Message only replaces those.
 	Covers []field
+	// FormerCode is the code that an earlier release gave it. Its ignores and its fingerprint stay valid.
+	FormerCode finding.Code
 	// StaysWarning is that of lint.Finding.
 	StaysWarning bool
 	// Failure says why the check could not finish. The Finding then has nothing else but its Entry.

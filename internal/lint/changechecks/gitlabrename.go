@@ -1,10 +1,12 @@
 package changechecks
 
 import (
+	"context"
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
+	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -19,7 +21,7 @@ func rendersGitLab(r *compare.ReleaseNode) bool {
 }
 
 // renamedGitLabs finds a GitLab that continues on the database of a removed one, with Secrets that are generated for its new name.
-func renamedGitLabs(c *compare.Comparison) []Finding {
+func renamedGitLabs(_ context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, r := range c.Head.Releases {
 		if r.Counterpart != nil || !rendersGitLab(r) {
@@ -74,4 +76,20 @@ func isRenamedGitaly(c *compare.Comparison, ch *compare.Change) bool {
 		return false
 	}
 	return boundPlaces(u.After).ReportsRenameOf(ch.Before.Unstructured)
+}
+
+func installsGitLab(r *compare.ReleaseNode) bool {
+	if r.GitOps == nil {
+		return false
+	}
+	_, found := gitops.GitLabOf(r.Tools, r.Chart, r.Effective)
+	return found
+}
+
+func hasSecretValues(r *compare.ReleaseNode) bool {
+	return slices.ContainsFunc(r.Effective.Leaves(), func(leaf values.Leaf) bool { return leaf.Origin.Sensitive })
+}
+
+func boundPlaces(r *compare.ReleaseNode) binding.Set {
+	return binding.Of(r.Rendered.WithHooks(), r.Key.Namespace)
 }

@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
-	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
@@ -12,14 +11,6 @@ import (
 // byHelmCommand reports whether a person upgrades a release, which may be nil, with Helm. Advice for it names no resource and no merge.
 func byHelmCommand(r *compare.ReleaseNode) bool {
 	return r != nil && r.Applier == chartcheck.HelmCommand
-}
-
-// acceptedBy says how the user of a release accepts a change to the data of GitLab.
-func acceptedBy(r *compare.ReleaseNode) binding.AcceptedBy {
-	if byHelmCommand(r) {
-		return binding.ByFlag
-	}
-	return binding.ByAnnotation
 }
 
 // isEditedFile reports whether a file of a Helm command can take a comment. The command line, a pipe and the values of the running

@@ -42,6 +42,7 @@ func overlaps() []overlap {
 		{finding.RecreatedOnSync, finding.RecreatedOnSync, sameObject, yields},
 		{finding.UpdateRefused, finding.UpdateRefused, sameObject, yields},
 		{finding.ReferenceMissing, finding.ReferenceMissing, sameInstallOnly, yields},
+		{finding.ChartDowngrade, finding.VersionDowngrade, ofChange, yields},
 		// The change tells more about a value.
 		{finding.ValueDropped, finding.UnknownValue, enclosingValue, replaces},
 		{finding.SchemaViolation, finding.SchemaViolation, sameValue, replaces},
@@ -67,6 +68,8 @@ func softenings() []softening {
 func foreseen(f Finding, at field, other lint.Finding) bool {
 	return other.Severity == finding.Warning && !other.Transition && sameObject(f, at, other)
 }
+
+func ofChange(_ Finding, _ field, other lint.Finding) bool { return other.Transition }
 
 func sameObject(_ Finding, at field, other lint.Finding) bool {
 	return at.path == nil && isSubjectOf(at.of, other)
@@ -113,6 +116,7 @@ func merge(c *compare.Comparison, found []Finding) {
 			add(c, f)
 			last := &f.Entry.Findings[len(f.Entry.Findings)-1]
 			last.Fingerprint = cmp.Or(inherited[i], last.Fingerprint)
+			last.Code = f.Code
 			last.StaysWarning = f.StaysWarning
 		}
 	}
@@ -190,6 +194,7 @@ func add(c *compare.Comparison, f Finding) {
 		c.Result.Entries = append(c.Result.Entries, e)
 	}
 	e.State = lint.Checked
+	f.Code = cmp.Or(f.FormerCode, f.Code)
 	if n != nil {
 		f.Object = finding.Object{APIVersion: n.GetAPIVersion(), Kind: n.GetKind(), Namespace: n.ID.Namespace, Name: n.ID.Name, Field: f.Object.Field}
 	}

@@ -21,7 +21,7 @@ func All() []lint.Check {
 		standInCharts,
 		sharedKeys,
 		misreadNumbers,
-		secretFormats,
+		gitLabSurroundings,
 		manifests,
 		renderedObjects,
 		kindsWithoutCRD,

@@ -67,9 +67,9 @@ func (k GitOps) resolve(ctx context.Context, req lint.Request, charts gitops.Cha
 			}
 			found[i].Rendered = checked.Rendered
 			violations, err := checkPolicies(ctx, checked, req)
-			return lint.Outcome{Release: releaseOf(checked), Faults: slices.Concat(checked.Faults, own, violations)}, err
+			return lint.Outcome{Release: releaseOf(checked, &charts), Faults: slices.Concat(checked.Faults, own, violations)}, err
 		}
-		out[i] = lint.Outcome{Release: releaseOf(found[i]), Faults: slices.Clone(own), Render: render}
+		out[i] = lint.Outcome{Release: releaseOf(found[i], &charts), Faults: slices.Clone(own), Render: render}
 	}
 	return out
 }
@@ -96,7 +96,7 @@ func checkPolicies(ctx context.Context, o gitops.Outcome, req lint.Request) ([]f
 	return o.CheckPolicies(ctx, req.Policies, req.Object, nil)
 }
 
-func releaseOf(o gitops.Outcome) *lint.Release {
+func releaseOf(o gitops.Outcome, charts *gitops.Charts) *lint.Release {
 	var renamed []render.Rename
 	if o.Rendered != nil {
 		renamed = o.Rendered.Renamed
@@ -104,7 +104,7 @@ func releaseOf(o gitops.Outcome) *lint.Release {
 	return &lint.Release{
 		Key: o.Release.Key, Applier: o.Release.Applier, GitOps: new(o.Release), Chart: o.Chart,
 		Effective: o.Effective.ForOwner(), Missing: o.Missing, Rendered: o.Rendered, Check: o.Input, Tools: o.Tools, Inputs: o.Inputs,
-		Renamed: renamed,
+		Renamed: renamed, Charts: charts,
 	}
 }
 

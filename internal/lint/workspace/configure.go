@@ -99,6 +99,7 @@ func (w *Workspace) loadWithUsers(ctx context.Context, paths []string) (*repo.Sn
 func (w *Workspace) applyConfig(result *lint.Result, snapshot *repo.Snapshot, complete bool) {
 	scope := config.Scope{NotRun: []finding.Code{
 		finding.UpdateRefused, finding.DataLoss, finding.ValueDropped, finding.DefaultChanged, finding.CRDNotUpgraded, finding.ChartDowngrade, finding.NotCompared,
+		finding.VersionDowngrade, finding.RouteRemoved,
 	}}
 	if len(w.Policies) == 0 {
 		scope.NotRun = append(scope.NotRun, finding.PolicyViolated, finding.PolicyUndecided)

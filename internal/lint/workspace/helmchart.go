@@ -104,7 +104,12 @@ func (r *HelmRun) checkDependencies() error {
 func (r *HelmRun) charts(of helmChart) gitops.Charts {
 	charts := gitops.Charts{Limits: chart.DefaultLimits()}
 	if of.source.Files == nil {
-		charts.Pull = func(context.Context, chart.Query) (*chart.Chart, error) { return of.opened, nil }
+		charts.Pull = func(_ context.Context, q chart.Query) (*chart.Chart, error) {
+			if q.Version == gitops.AnyVersion && r.Version != "" && !r.isPath(r.Chart) {
+				return r.Helm.Chart(r.Chart, "")
+			}
+			return of.opened, nil
+		}
 		return charts
 	}
 	if of.opened != r.next.chart.opened {

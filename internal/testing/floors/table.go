@@ -50,6 +50,8 @@ func table() []room {
 		{path: "docs", floor: 5, nature: pure},
 		{path: "internal/budget", floor: 5, nature: pure},
 		{path: "internal/chart/schema/reads", floor: 5, nature: pure},
+		{path: "internal/gitlabchart/backups", floor: 5, nature: pure},
+		{path: "internal/gitlabchart/versioning", floor: 5, nature: pure},
 		{path: "internal/gitlab/secretgen/*", floor: 5, nature: pure},
 		{path: "internal/harbor/wake", floor: 5, nature: mixed},
 		{path: "internal/harborclient", floor: 5, nature: effect},
@@ -129,6 +131,7 @@ func table() []room {
 		{path: "internal/render/sandbox", floor: 9, nature: effect},
 		{path: "internal/repo", floor: 9, nature: pure},
 
+		{path: "internal/gitlabchart", floor: 10, nature: pure},
 		{path: "internal/harbor/kind", floor: 10, nature: mixed},
 		{path: "internal/policy/enforce", floor: 10, nature: pure},
 

@@ -13,7 +13,6 @@ import (
 	"strings"
 	"time"
 
-	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -27,7 +26,7 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/cli"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/facts"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 	"github.com/portcullis-operator/portcullis/internal/testing/spec"
@@ -408,7 +407,7 @@ var _ = Describe("The gate", func() {
 	It("holds a new error of an instance without warnings, although the copy of what was applied is lost", func(ctx context.Context) {
 		i := gateEdit{}.runs(ctx, true)
 		i.edit(ctx, func(core *v2alpha1.GitLabCore) {
-			metav1.SetMetaDataAnnotation(&core.ObjectMeta, plan.AnnotationExternalRoutes, "http,ssh")
+			metav1.SetMetaDataAnnotation(&core.ObjectMeta, gitlabchart.AnnotationExternalRoutes, "http,ssh")
 		})
 		Expect(apimeta.FindStatusCondition(i.pass(ctx).Status.Conditions, v2alpha1.ConditionConfigWarning)).To(BeNil())
 		Expect(w.Live.Delete(ctx, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: i.namespace, Name: "instance-last-applied"}})).To(Succeed())

@@ -3,14 +3,13 @@ package gitlabcore_test
 import (
 	"context"
 
-	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 )
 
@@ -34,7 +33,7 @@ var _ = Describe("A GitLabCore without a route", func() {
 		i := create(ctx, small)
 		Expect(says(i.pass(ctx), v2alpha1.ConditionConfigWarning, metav1.ConditionTrue, "NoRoute")).To(ContainSubstring("global.ingress.enabled"))
 		i.edit(ctx, func(core *v2alpha1.GitLabCore) {
-			core.Annotations = map[string]string{plan.AnnotationExternalRoutes: "http,ssh"}
+			core.Annotations = map[string]string{gitlabchart.AnnotationExternalRoutes: "http,ssh"}
 		})
 		Expect(warning(i.pass(ctx))).To(BeNil())
 	})

@@ -3,20 +3,19 @@ package gitlabcore_test
 import (
 	"context"
 
-	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 )
 
 var _ = Describe("A setting that GitLab refuses", func() {
 	It("is a warning in the Secret of an instance that runs, is held in its values, and stops no repair", func(ctx context.Context) {
 		i := create(ctx, func(namespace string) *v2alpha1.GitLabCore {
 			core := small(namespace)
-			core.Annotations = map[string]string{plan.AnnotationExternalRoutes: "http,ssh"}
+			core.Annotations = map[string]string{gitlabchart.AnnotationExternalRoutes: "http,ssh"}
 			return core
 		})
 		i.serverSecrets(ctx)

@@ -3,14 +3,13 @@ package gitlabcore_test
 import (
 	"context"
 
-	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/testing/expect"
 )
@@ -19,7 +18,7 @@ var _ = Describe("A warning about a GitLabCore", func() {
 	It("of values that changed in a ConfigMap is told once, and stays in a condition until it is over", func(ctx context.Context) {
 		i := create(ctx, func(namespace string) *v2alpha1.GitLabCore {
 			core := small(namespace)
-			core.Annotations = map[string]string{plan.AnnotationExternalRoutes: "http,ssh"}
+			core.Annotations = map[string]string{gitlabchart.AnnotationExternalRoutes: "http,ssh"}
 			core.Spec.Chart.ValuesFrom = []v2alpha1.ValuesReference{{Kind: v2alpha1.ValuesReferenceConfigMap, Name: "more"}}
 			return core
 		})

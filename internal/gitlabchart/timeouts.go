@@ -1,4 +1,4 @@
-package plan
+package gitlabchart
 
 import (
 	"slices"
@@ -8,7 +8,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -16,31 +15,33 @@ import (
 const chartTimeout = 15 * time.Second
 
 // webRoutes returns the rendered HTTPRoutes to webservice.
-func (p *Plan) webRoutes() []*unstructured.Unstructured {
-	web := servicesOf(p.Rendered.Objects, "webservice")
-	return slices.DeleteFunc(slices.Clone(p.Rendered.Objects), func(o *unstructured.Unstructured) bool {
+func webRoutes(r *review) []*unstructured.Unstructured {
+	web := servicesOf(r.Rendered.Objects, "webservice")
+	return slices.DeleteFunc(slices.Clone(r.Rendered.Objects), func(o *unstructured.Unstructured) bool {
 		return o.GetKind() != "HTTPRoute" || !mentions(o.Object["spec"], web)
 	})
 }
 
 // timeoutFaults warns of a route to webservice whose rule for all paths ends long transfers.
-func (p *Plan) timeoutFaults(chosen settings.Choices) []finding.Fault {
-	for _, route := range p.webRoutes() {
+func timeoutFaults(r *review) []finding.Fault {
+	for _, route := range webRoutes(r) {
 		rules := values.MapsAt(route.Object, "spec", "rules")
 		root := slices.IndexFunc(rules, matchesAllPaths)
-		if root < 0 || !endsEarly(rules[root]) || !servesHost(route, hostsOf(p.Effective)) {
+		if root < 0 || !endsEarly(rules[root]) || !servesHost(route, hostsOf(r.Settings)) {
 			continue
 		}
 		ended := "clones, pushes, and transfers of LFS objects and artifacts"
 		if slices.ContainsFunc(rules, exemptsGit) {
 			ended = "transfers of LFS objects and artifacts"
 		}
-		origin, written := chosen.At("gitlab.webservice.deployments.default.gatewayRoute.rules")
+		origin, written := r.chosen().At("gitlab.webservice.deployments.default.gatewayRoute.rules")
 		if !written {
-			origin = p.gatewayOrigin(chosen)
+			origin = gatewayOrigin(r)
 		}
-		return []finding.Fault{p.gap(finding.RouteTimeout, "timeout", origin, "the HTTPRoute has a timeout of at most 15s, which ends longer "+ended,
-			"use the default route of chart 10.2 or later, or set the values that 'portcullis explain RouteTimeout' links to")}
+		return []finding.Fault{r.warn(finding.RouteTimeout, "timeout", origin,
+			"the HTTPRoute has a timeout of at most 15s, which ends longer "+ended,
+			"use the default route of chart 10.2 or later, "+
+				"or set the values that 'portcullis explain RouteTimeout' links to")}
 	}
 	return nil
 }
@@ -48,7 +49,8 @@ func (p *Plan) timeoutFaults(chosen settings.Choices) []finding.Fault {
 func matchesAllPaths(rule map[string]any) bool {
 	matches := values.MapsAt(rule, "matches")
 	return len(matches) == 0 || slices.ContainsFunc(matches, func(match map[string]any) bool {
-		return len(match) == 1 && values.StringAt(match, "path", "value") == "/" && values.StringAt(match, "path", "type") != "Exact"
+		return len(match) == 1 && values.StringAt(match, "path", "value") == "/" &&
+			values.StringAt(match, "path", "type") != "Exact"
 	})
 }
 
@@ -60,5 +62,7 @@ func endsEarly(rule map[string]any) bool {
 }
 
 func exemptsGit(rule map[string]any) bool {
-	return !endsEarly(rule) && values.AnyString(rule["matches"], func(path string) bool { return strings.Contains(path, "git-upload-pack") })
+	return !endsEarly(rule) && values.AnyString(rule["matches"], func(path string) bool {
+		return strings.Contains(path, "git-upload-pack")
+	})
 }

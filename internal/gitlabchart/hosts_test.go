@@ -1,4 +1,4 @@
-package rules_test
+package gitlabchart_test
 
 import (
 	"testing"
@@ -6,7 +6,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/yaml"
 
-	"github.com/portcullis-operator/portcullis/internal/gitlab/rules"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -73,7 +73,7 @@ func TestAHostInTheValuesIsAHostAlone(t *testing.T) {
 				layer = values.ReferenceTree("spec", "Secret s", true, tree)
 			}
 			got := map[string]string{}
-			for _, f := range rules.HostValues(values.Merge(layer)) {
+			for _, f := range gitlabchart.HostValues(values.Merge(layer)) {
 				got[f.Field] = f.Message
 			}
 			if diff := cmp.Diff(c.want, got); diff != "" {

@@ -1,4 +1,4 @@
-package plan
+package gitlabchart
 
 import (
 	"maps"
@@ -8,7 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -18,15 +18,21 @@ type Routes struct {
 	HTTP, SSH []string
 	// Webservice and Shell say that there is a Service to lead to.
 	Webservice, Shell bool
-	// TCPServices says that a ConfigMap lists gitlab-shell for an NGINX ingress controller. The chart renders it with or without one.
+	// TCPServices says that a ConfigMap lists gitlab-shell for an NGINX ingress controller. The chart renders it with or
+	// without one.
 	TCPServices bool
+	// Forwarded says that a bundled controller reads that ConfigMap.
+	Forwarded bool
 }
 
 // RoutesOf finds the routes among the objects of an instance with the given values.
-func RoutesOf(objects []*unstructured.Unstructured, e values.Effective) Routes {
-	web, shell := servicesOf(objects, "webservice"), servicesOf(objects, "gitlab-shell")
+func RoutesOf(objects []*unstructured.Unstructured, release settings.Release) Routes {
+	web := servicesOf(objects, "webservice")
+	shell := servicesOf(objects, "gitlab-shell")
 	routes := Routes{Webservice: len(web) > 0, Shell: len(shell) > 0}
-	hosts, http, ssh := hostsOf(e), map[string]bool{}, map[string]bool{}
+	hosts := hostsOf(release)
+	http := map[string]bool{}
+	ssh := map[string]bool{}
 	for _, o := range objects {
 		switch kind := o.GetKind(); kind {
 		case "Ingress", "HTTPRoute", "Route", "IngressRoute", "HTTPProxy", "VirtualService":
@@ -44,19 +50,31 @@ func RoutesOf(objects []*unstructured.Unstructured, e values.Effective) Routes {
 				ssh[kind] = true
 			}
 		case "ConfigMap":
-			routes.TCPServices = routes.TCPServices || strings.HasSuffix(o.GetName(), "-tcp") && mentions(o.Object["data"], shell)
+			if strings.HasSuffix(o.GetName(), "-tcp") && mentions(o.Object["data"], shell) {
+				routes.TCPServices = true
+				routes.Forwarded = routes.Forwarded || isReadByController(objects, o)
+			}
 		}
 	}
-	routes.HTTP, routes.SSH = slices.Sorted(maps.Keys(http)), slices.Sorted(maps.Keys(ssh))
+	routes.HTTP = slices.Sorted(maps.Keys(http))
+	routes.SSH = slices.Sorted(maps.Keys(ssh))
 	return routes
 }
 
-// Routes returns those of a plan; none where it was not rendered.
-func (p *Plan) Routes() Routes {
-	if p.Rendered == nil {
-		return Routes{}
+// isReadByController reports whether the arguments of a workload name a ConfigMap, as those of NGINX and HAProxy do.
+func isReadByController(objects []*unstructured.Unstructured, configMap *unstructured.Unstructured) bool {
+	namesIt := func(arg string) bool {
+		arg = strings.ReplaceAll(arg, "$(POD_NAMESPACE)", configMap.GetNamespace())
+		return strings.HasSuffix(arg, "/"+configMap.GetName())
 	}
-	return RoutesOf(p.Rendered.Objects, p.Effective)
+	for _, o := range objects {
+		for _, container := range values.MapsAt(o.Object, "spec", "template", "spec", "containers") {
+			if values.AnyString(container["args"], namesIt) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // nginxSSH reports whether the ingress controller that serves the hostname is told to forward SSH as well.
@@ -91,29 +109,32 @@ func mentions(tree any, services []string) bool {
 }
 
 // hostsOf returns the hostname of an instance, and the one that its routes get instead behind a proxy.
-func hostsOf(e values.Effective) []string {
+func hostsOf(release settings.Release) []string {
 	var hosts []string
-	if address, err := url.Parse(derive.GitLabURL(e)); err == nil {
+	if address, err := url.Parse(release.URL()); err == nil {
 		hosts = append(hosts, address.Hostname(), address.Host)
 	}
-	override, _ := e.Lookup(values.Path{"global", "hosts", "gitlab", "hostnameOverride"})
+	override := release.Value("global.hosts.gitlab.hostnameOverride")
 	if host, ok := override.(string); ok && host != "" {
 		hosts = append(hosts, host)
 	}
 	return hosts
 }
 
-// servesHost reports whether a route takes requests for one of the hosts. One that names no host takes all, and so does any
-// where the host is not known.
+// servesHost reports whether a route takes requests for one of the hosts. One that names no host takes all, and so does
+// any where the host is not known.
 func servesHost(route *unstructured.Unstructured, hosts []string) bool {
-	named := len(hosts) > 0
+	named := len(hosts) > 0 && !values.Unknown(hosts[0])
 	var patterns []string
 	for at, text := range values.All[string](route.Object["spec"], nil) {
-		if len(at) > 0 && (at[0] == "hostnames" || at[0] == "hosts" || at[len(at)-1] == "host" && len(at) <= 3 || at[len(at)-1] == "fqdn") {
+		if len(at) > 0 && (at[0] == "hostnames" || at[0] == "hosts" || at[len(at)-1] == "host" && len(at) <= 3 ||
+			at[len(at)-1] == "fqdn") {
 			patterns = append(patterns, strings.ToLower(text))
 		}
 	}
-	return !named || len(patterns) == 0 || slices.ContainsFunc(patterns, func(pattern string) bool { return coversHost(pattern, hosts) })
+	return !named || len(patterns) == 0 || slices.ContainsFunc(patterns, func(pattern string) bool {
+		return coversHost(pattern, hosts) || values.Unknown(pattern)
+	})
 }
 
 // coversHost reports whether a name or a wildcard stands for one of the hosts.
@@ -122,4 +143,12 @@ func coversHost(pattern string, hosts []string) bool {
 	return slices.ContainsFunc(hosts, func(host string) bool {
 		return strings.EqualFold(host, pattern) || wildcard && strings.HasSuffix(strings.ToLower(host), suffix)
 	})
+}
+
+// Routes returns those of a revision, and none without a render.
+func (r Revision) Routes() Routes {
+	if r.Rendered == nil {
+		return Routes{}
+	}
+	return RoutesOf(r.Rendered.Objects, r.Settings)
 }

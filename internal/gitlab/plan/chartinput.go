@@ -1,0 +1,68 @@
+package plan
+
+import (
+	"cmp"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
+)
+
+// ChartInput returns the plan as the rules of GitLab's chart read it. The caller adds the surroundings and the previous
+// release, if its stage needs them.
+func (p *Plan) ChartInput() gitlabchart.Input {
+	return gitlabchart.Input{
+		Current: p.Revision(), Installer: p.installer(), Files: p.files,
+		Previous: gitlabchart.Previous{Version: p.Resource.running().Version},
+	}
+}
+
+// Revision returns the chart, the values and the objects. It is zero for a nil or empty plan.
+func (p *Plan) Revision() gitlabchart.Revision {
+	if p == nil || p.Resource == nil {
+		return gitlabchart.Revision{}
+	}
+	return gitlabchart.Revision{
+		Step: p.stepOf(Hop{Version: p.Target, Chart: p.Chart}), Key: p.Release, Chart: p.Chart,
+		Effective: p.Effective, Settings: settings.New(p.Effective, nil), Rendered: p.Rendered,
+		Incomplete: p.Incomplete(), Doubt: p.provisional(), Hidden: p.hidesValues(),
+	}
+}
+
+func (in Inputs) stepOf(hop Hop) gitlabchart.Step {
+	core, isCore := in.Resource.(gitlabCore)
+	if !isCore || hop.Chart == nil {
+		return gitlabchart.Step{Version: hop.Version, Unavailable: true}
+	}
+	return gitlabchart.Step{Version: hop.Version, AppVersion: hop.Chart.AppVersion,
+		Resumed: resumesHop(&core.Status, hop)}
+}
+
+func (in Inputs) installer() gitlabchart.Installer {
+	out := gitlabchart.Installer{
+		Operator: true, Audience: in.Audience,
+		Kind: v2alpha1.KindGitLabCore, Annotations: in.Resource.Object().GetAnnotations(),
+		FollowsPatches: in.Resource.version().Type != v2alpha1.VersionStatic,
+		Fields: gitlabchart.Fields{
+			Spec: "spec", Chart: "spec.version", Version: in.versionField(), Images: "spec.chart",
+			Hostname: "spec.hostname", Networking: "spec.networking",
+			Values: "spec.chart.values", Gateway: "spec.networking.gateway",
+			Issuers: map[string]string{
+				"spec.networking.gatewayClass":           "spec.networking.gatewayClass.certManager.issuerRef",
+				"spec.networking.envoyGatewayController": "spec.networking.envoyGatewayController.certManager.issuerRef",
+			},
+		},
+	}
+	for _, hop := range in.Path {
+		out.Steps = append(out.Steps, in.stepOf(hop))
+	}
+	if core, isCore := in.Resource.(gitlabCore); isCore {
+		upgrade := cmp.Or(core.Spec.Upgrade, &v2alpha1.Upgrade{})
+		out.Adopts = core.Spec.AdoptHelmRelease
+		out.GitalyKeptAhead = upgrade.ExternalGitalyKeptAhead
+		if upgrade.Backup != nil && upgrade.Backup.Enabled {
+			out.Fields.Backup = fieldBackup
+		}
+	}
+	return out
+}

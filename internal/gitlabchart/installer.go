@@ -1,0 +1,119 @@
+package gitlabchart
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Installer is how the ways to install GitLab differ.
+type Installer struct {
+	Fields   Fields
+	Audience Audience
+	// Kind is that of the resource whose Annotations accept a change. It is empty if the user can write none.
+	Kind        string
+	Annotations map[string]string
+	AcceptedBy  binding.AcceptedBy
+	// SkipsHooks says that an upgrade does not run the chart's hooks.
+	SkipsHooks bool
+	// Operator says that the operator installs it: one minor at a time, and without the bundled controllers.
+	Operator bool
+	// Steps are the charts that the operator goes through, the requested one last.
+	Steps []Step
+	// FollowsPatches, Adopts and GitalyKeptAhead are options of a GitLabCore.
+	FollowsPatches, Adopts, GitalyKeptAhead bool
+}
+
+// Fields are the installer's names.
+type Fields struct {
+	// These take the findings that no value causes.
+	Spec, Chart, Version, Images, Hostname, Networking string
+	// Values and Gateway are named by advice.
+	Values, Gateway string
+	// Backup has asked for a backup before upgrades, or is empty.
+	Backup string
+	// Issuers has the field for cert-manager's issuer, by the field that creates a Gateway.
+	Issuers map[string]string
+}
+
+// Audience is who reads the messages of a check. A message never depends on what they may be unable to read themselves.
+type Audience int
+
+const (
+	// AnyCaller is who sends a review to the webhook: nothing proves that it comes from the API server. They know the
+	// resource they sent, and nothing else of the cluster.
+	AnyCaller Audience = iota
+	// ResourceReaders read the status and the events of the resource. They may read the ConfigMaps and resources beside
+	// it, and no Secret.
+	ResourceReaders
+	// FileOwner holds the files that everything comes from.
+	FileOwner
+)
+
+// NotByThisEdit is the doubt about a hazard that the stored spec has too.
+func NotByThisEdit() finding.Doubt { return finding.Because("this edit does not cause it") }
+
+// PlaceChange puts the finding of a change at its value. Unless the resource has that, unknown values may avert it.
+func (i Installer) PlaceChange(r Revision, f finding.Fault, path values.Path) finding.Fault {
+	f.Field = i.Fields.Spec
+	f.Transition = true
+	origin := r.Effective.Origin(path)
+	switch {
+	case path == nil || origin.Field == "":
+	case origin.Kind == values.Reference && i.Audience == AnyCaller:
+		f.Field = origin.In.Reference
+	default:
+		f = f.At(origin)
+	}
+	if r.Incomplete && (path == nil || origin.Kind != values.FreeForm) {
+		f = f.Lower(r.Doubt)
+	}
+	if i.Audience == FileOwner {
+		f = chartcheck.Masked([]finding.Fault{f}, r.Effective.ForOwner(), r.Key.Name, r.Key.Namespace)[0]
+	}
+	return f
+}
+
+// warn returns a warning at a value. A value that the audience may be unable to read is named by its reference.
+func (i Installer) warn(code finding.Code, id string, origin values.Origin, message, remedy string) finding.Fault {
+	if origin.Kind == values.Reference && i.Audience == AnyCaller || origin.Sensitive && i.Audience != FileOwner {
+		origin = values.Origin{Field: origin.In.Reference}
+	}
+	origin.Field = cmp.Or(origin.Field, i.Fields.Spec)
+	f := finding.Fault{Severity: finding.Warning, Code: code, Message: message, Value: finding.Digest(id)}
+	return f.Advise(remedy).At(origin)
+}
+
+// isPlaceholder reports whether a text is replaced before the chart gets it.
+func (i Installer) isPlaceholder(text string) bool { return !i.Operator && values.Unknown(text) }
+
+// adviseExternalRoute says how to add an entry to AnnotationExternalRoutes without losing those that it has.
+func (i Installer) adviseExternalRoute(code finding.Code, entry string) string {
+	if i.Kind == "" {
+		return AdviseIgnore(code)
+	}
+	entries := slices.DeleteFunc([]string{"http", "ssh", "registry", "kas", "pages"}, func(known string) bool {
+		return known != entry && !slices.Contains(ExternalRoutes(i.Annotations), known)
+	})
+	return "annotate the " + i.Kind + " with " + AnnotationExternalRoutes + "=" + strings.Join(entries, ",")
+}
+
+// adviseRollback ends the advice about a downgrade.
+func (i Installer) adviseRollback() string {
+	if i.Operator {
+		return ". To go back with an older database, see: portcullis explain VersionDowngrade"
+	}
+	return "; if you have restored the database, or the upgrade never ran, " + AdviseIgnore(finding.VersionDowngrade) +
+		" for this change only"
+}
+
+// AdviseIgnore says how a user of the command accepts a finding.
+func AdviseIgnore(code finding.Code) string {
+	return fmt.Sprintf(`add {code: %s, reason: REASON} to "ignores" in .portcullis.yaml`, code)
+}

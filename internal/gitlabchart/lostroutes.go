@@ -1,0 +1,78 @@
+package gitlabchart
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+)
+
+// lostRouteFaults refuses a new chart without a route that the running one has. The messages quote no value.
+func lostRouteFaults(r *review) []finding.Fault {
+	// This may render a chart, so it is called only where a route is missing.
+	before := sync.OnceValue(func() Routes { return r.Previous.Running().Routes() })
+	after := r.routes()
+	var out []finding.Fault
+	refuse := func(field, route string, kinds []string, remedy string) {
+		message := fmt.Sprintf("chart %s removes the last route %s (%s)", r.Version, route, strings.Join(kinds, ", "))
+		out = append(out, chartcheck.Fault(finding.Error, finding.RouteRemoved, field, message).Advise(remedy))
+	}
+	if needsRoute(r, "http") && after.Webservice && len(after.HTTP) == 0 {
+		had := before().HTTP
+		askedFor := turnsOff(r, "global.ingress.enabled") && slices.Equal(had, []string{"Ingress"})
+		if len(had) > 0 && !askedFor && !hasOwnWebRoute(r) {
+			refuse(r.Fields.Hostname, "to the hostname", had, remedyHTTP(r, finding.RouteRemoved))
+		}
+	}
+	if needsRoute(r, "ssh") && after.Shell && len(after.SSH) == 0 && !after.Forwarded {
+		had := before().SSH // The ConfigMap of NGINX does not replace these: no controller may read it.
+		// Only the operator has to assume that an NGINX outside the release reads it.
+		assumed := r.Operator && before().nginxSSH() && !after.TCPServices
+		if len(had) == 0 && (before().Forwarded || assumed) {
+			had = []string{"the TCP ConfigMap of NGINX"}
+		}
+		if len(had) > 0 && !hasOwnSSHRoute(r) {
+			refuse(r.Fields.Networking, "for Git over SSH", had, remedySSH(r, finding.RouteRemoved))
+		}
+	}
+	return finding.Soften(out, r.Doubt, func(finding.Fault) bool { return r.Incomplete })
+}
+
+// lostIngressFaults refuses a new chart whose defaults take away the Ingress or its controller, as those of chart 10
+// do. The Gateway that they add has an address of its own.
+func lostIngressFaults(r *review) []finding.Fault {
+	_, named := r.chosen().At("global.gatewayApi.gatewayRef.name")
+	enabled, _ := r.Settings.Written("global.gatewayApi.enabled")
+	askedFor := named || enabled == true || turnsOff(r, "global.ingress.enabled")
+	if askedFor || !needsRoute(r, "http") || len(r.routes().HTTP) == 0 || hasServedIngress(r) {
+		return nil
+	}
+	old := r.Previous.Running()
+	if old.Rendered == nil || slices.Contains(r.routes().HTTP, "Service") || !hasServedIngress(r.with(old)) ||
+		hasOwnWebRoute(r) {
+		return nil
+	}
+	keep := "global.ingress.enabled: true"
+	for _, path := range []string{"nginx-ingress.enabled", "global.ingress.configureCertmanager"} {
+		if old.Settings.Value(path) == true && r.Settings.Value(path) != true {
+			keep += ", " + path + ": true"
+		}
+	}
+	f := chartcheck.Fault(finding.Error, finding.RouteRemoved, r.Fields.Hostname,
+		"chart "+r.Version+" removes the Ingress of the hostname or its controller, "+
+			"so the current address stops serving GitLab")
+	f.Remedy = "set " + keep + ", and turn off enabled, installEnvoy and configureCertmanager in global.gatewayApi; " +
+		"to move to the chart's Gateway, set global.gatewayApi.enabled: true and point DNS to its address"
+	_, fixedAddress := r.chosen().At("global.hosts.externalIP")
+	if fixedAddress && slices.Contains(r.routes().HTTP, "HTTPRoute") {
+		f = f.Lower(finding.Unless("the new Gateway takes over global.hosts.externalIP"))
+	}
+	return finding.Soften([]finding.Fault{f}, r.Doubt, func(finding.Fault) bool { return r.Incomplete })
+}
+
+func hasServedIngress(r *review) bool {
+	return slices.Contains(r.routes().HTTP, "Ingress") && missingClass(r, "Ingress", "ingressClassName") == ""
+}

@@ -1,0 +1,105 @@
+package gitlabchart
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// maxLookups bounds the requests of one check for Secrets that pods mount.
+const maxLookups = 64
+
+// mountFaults reports the Secrets that the pods of an instance need and that nothing generates. One that the user has
+// named is reported only if a cluster says that it is missing.
+func mountFaults(r *review) []finding.Fault {
+	// Anyone may call the webhook, and a template can put a value that they may not read into the name of a Secret.
+	if r.Audience == AnyCaller && r.Hidden {
+		return nil
+	}
+	mounts, generates := r.Files.Mounts(r.Rendered.WithHooks(), r.Key.Namespace)
+	var out []finding.Fault
+	for _, m := range mounts[:min(len(mounts), maxLookups)] {
+		origin, named := r.chosen().Naming(m.Secret)
+		byDefault := !named && generates && !isLeftOver(r, m)
+		if !byDefault && r.Audience == FileOwner {
+			continue
+		}
+		presence, key := lookUpSecret(r, m)
+		secret := fmt.Sprintf("Secret %q", m.Secret)
+		if r.Audience != FileOwner && r.Hidden {
+			key = "that the values name"
+			if !named || origin.Sensitive {
+				secret = "a Secret"
+			}
+		}
+		f := finding.Fault{Severity: finding.Warning, Code: finding.ReferenceMissing}
+		switch {
+		case presence == WithoutKey:
+			f.Message = fmt.Sprintf("%s mounts %s, which has no key %s", m.Client, secret, key)
+			f.Remedy = "add it, or correct the key"
+		case presence != Present && byDefault:
+			f.Code = finding.NotProvided
+			f.Message = fmt.Sprintf("%s mounts %s, which nothing generates, so its pods start only if you create it",
+				m.Client, secret)
+			origin, f.Remedy = secretAdvice(r, m)
+		case presence == Missing:
+			f.Message = fmt.Sprintf("%s mounts %s, which does not exist", m.Client, secret)
+			f.Remedy = "create it, or correct the name"
+		default:
+			continue
+		}
+		if origin.Sensitive && r.Audience != FileOwner {
+			origin = values.Origin{Field: origin.In.Reference} // The path of the value is content of a Secret too.
+		}
+		origin.Field = cmp.Or(origin.Field, r.Fields.Spec)
+		out = append(out, f.Advise(f.Remedy).At(origin))
+	}
+	return out
+}
+
+// isLeftOver reports whether a Secret is one of the bundled PostgreSQL, which the chart stops generating once the
+// values name another server. An instance that ran has it from before, and a new one that did not ask for that server
+// is told so by BundledServer.
+func isLeftOver(r *review, m binding.Mount) bool {
+	_, askedFor := r.chosen().At("postgresql.install")
+	return m.Client == "postgresql" && (!askedFor || r.Previous.Version != "")
+}
+
+// lookUpSecret asks for a Secret by its metadata. It returns the first key that is missing.
+func lookUpSecret(r *review, m binding.Mount) (presence Presence, key string) {
+	if len(m.Keys) == 0 {
+		return r.Secret(m.Secret, ""), ""
+	}
+	for _, key := range m.Keys[:min(len(m.Keys), 8)] {
+		presence = r.Secret(m.Secret, key)
+		if presence != Present {
+			return presence, key
+		}
+	}
+	return Present, ""
+}
+
+// secretAdvice returns the value that causes a default name of a Secret, and what to write instead.
+func secretAdvice(r *review, m binding.Mount) (values.Origin, string) {
+	if origin, askedFor := r.chosen().At("postgresql.install"); askedFor && m.Client == "postgresql" {
+		return origin, "set postgresql.install: false, or create the Secret"
+	}
+	for _, row := range []struct{ part, at, remedy string }{
+		{"-redis-secret", "global.redis.host redis.install",
+			"name your Secret in global.redis.auth.secret, or set global.redis.auth.enabled: false"},
+		{"-postgresql-password", "global.psql.host postgresql.install", "name your Secret in global.psql.password.secret"},
+		{"-registry-database-password", "registry.database.enabled",
+			"name your Secret in registry.database.password.secret"},
+		{"-openbao-", "global.openbao.enabled openbao.install", "set global.openbao.enabled: true"},
+	} {
+		if strings.Contains(m.Secret, row.part) {
+			origin, _ := r.chosen().At(strings.Fields(row.at)...)
+			return origin, row.remedy
+		}
+	}
+	return values.Origin{}, "create it and write its name in the chart values, or turn off the feature that needs it"
+}
