@@ -84,6 +84,7 @@ func inProcess(t *testing.T, dir string, stdout, stderr io.Writer, args []string
 		GitLabCharts: func(ctx context.Context, options cli.PullOptions) chart.Publisher {
 			return puller(options).GitLab(ctx, once.GitLabSource{Repository: "https://charts.example.com"})
 		},
+		Helm: func(context.Context, cli.HelmDownload) workspace.HelmClient { return nil }, // Cases name local charts.
 		Root: func(name string) (fs.FS, error) {
 			root, err := os.OpenRoot(at(name))
 			if err != nil {
