@@ -3,15 +3,19 @@
 package operator
 
 import (
+	"context"
 	"fmt"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/controller/gitlabcore"
 	"github.com/portcullis-operator/portcullis/internal/controller/orbit"
 	"github.com/portcullis-operator/portcullis/internal/controller/siphon"
@@ -19,6 +23,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/tables"
+	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
@@ -28,6 +33,7 @@ func (b *bridge) registerReleases(mgr manager.Manager, reviewer *admit.Reviewer,
 	// A reconcile needs the whole release, and has the time that a request to the webhook has not.
 	renderer, unhurried := b.renders.reconciles, *reviewer
 	unhurried.Tools.Renderer = renderer
+	unhurried.Tools.CRDs = withoutGitLabSecrets(reviewer.Tools.CRDs)
 	shared, applied, err := b.sharedEngine(mgr)
 	if err != nil {
 		return err
@@ -121,4 +127,18 @@ func stripManagedFields(o any) (any, error) {
 		m.SetManagedFields(nil)
 	}
 	return o, nil
+}
+
+// withoutGitLabSecrets hides that CRD from the object checks of a reconcile. A GitLabSecrets is applied before anything else, and
+// an invalid one is specified to give ApplyFailed with the API server's message.
+func withoutGitLabSecrets(source chartcheck.CRDSource) chartcheck.CRDSource {
+	return func(ctx context.Context, timedOut func()) func(schema.GroupVersionKind) []*definition.CRD {
+		lookup := source(ctx, timedOut)
+		return func(gvk schema.GroupVersionKind) []*definition.CRD {
+			if gvk == v2alpha1.GroupVersion.WithKind(v2alpha1.KindGitLabSecrets) {
+				return nil
+			}
+			return lookup(gvk)
+		}
+	}
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -63,4 +64,33 @@ func TestTheManagerRefusesAWrongGitLabCoreAndRunsARightOne(t *testing.T) {
 
 	downgrade := client.RawPatch(types.MergePatchType, []byte(`{"spec": {"version": {"type": "Static", "version": "10.2.1", "minor": null}}}`))
 	g.Expect(server.Live.Patch(ctx, right, downgrade)).To(MatchError(ContainSubstring("[VersionDowngrade]")))
+}
+
+// The value is in a Secret, so the webhook cannot refuse it. Only the whole manager also knows the cluster's CRDs.
+func TestTheManagerLeavesAnInvalidGitLabSecretsToTheAPIServer(t *testing.T) {
+	t.Parallel()
+	g := NewWithT(t)
+	ctx := t.Context()
+	server := world.Start(t, world.Own(t), world.Routing(t))
+	managers.RunProgram(t, server, program.Manager(t), build.Archives(t, charts.GitLab(), "10.5.0"))
+	namespace := server.Namespace(ctx, t)
+	g.Expect(server.Live.Create(ctx, &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "values", Annotations: map[string]string{"operator.gitlab.com/config-source": "true"}},
+		StringData: map[string]string{"values.yaml": "shared-secrets: {selfsign: {keyAlgorithm: ed25519}}"},
+	})).To(Succeed())
+	written := testfile.Object(t, strings.NewReplacer(
+		`"10.3"`, `"10.5"`,
+		", tls: {secretName: gitlab-tls}", "",
+		"  chart:\n", "  chart:\n    valuesFrom: [{kind: Secret, name: values}]\n",
+	).Replace(testfile.Text(t, "../../../examples/gitlab.yaml")))
+	written.SetNamespace(namespace)
+	g.Eventually(func() error { return server.Live.Create(ctx, written) }, patience, poll).Should(Succeed())
+
+	core := &v2alpha1.GitLabCore{}
+	g.Eventually(func(g Gomega) {
+		g.Expect(server.Live.Get(ctx, client.ObjectKeyFromObject(written), core)).To(Succeed())
+		g.Expect(core).To(expect.HaveCondition(v2alpha1.ConditionInitialized, metav1.ConditionFalse, v2alpha1.ReasonApplyFailed))
+	}, patience, poll).Should(Succeed())
+	g.Expect(core.Status.Conditions).To(ContainElement(HaveField("Message", ContainSubstring("authority.algorithm: Unsupported value"))))
+	g.Expect(core.Status.Conditions).NotTo(ContainElement(HaveField("Message", ContainSubstring("ed25519"))))
 }
