@@ -37,7 +37,7 @@ var configureEffects = map[string][]string{
 	"Use a proxy":                     {"name: https_proxy", "name: no_proxy"},
 	"Enter the licence key":           {"Gitlab.gitlab-license"},
 	"Back up every night":             {"--maximum-backups", "concurrencyPolicy: Forbid", "storage: 100Gi", "ttlSecondsAfterFinished: 43200", "timeZone: Europe/Berlin"},
-	"Place pods on nodes":             {"pool: gitlab", "key: pool"},
+	"Place pods on nodes":             {"pool: gitlab"},
 	"Use TLS to PostgreSQL and Redis": {"rediss://", "name: PGSSLMODE"},
 	"Change the hostname":             {"host: git.example.org", "host: kas.example.org"},
 	"Collect GitLab's metrics":        {"kind: ServiceMonitor", "kind: PodMonitor"},
