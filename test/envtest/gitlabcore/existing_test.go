@@ -152,6 +152,18 @@ var _ = Describe("An existing instance", func() {
 		Expect(i.pass(ctx).Status.Version).To(Equal("10.3.0"))
 	})
 
+	It("keeps its recorded version when a resource with an older status is deleted", Label("guard"), func(ctx context.Context) {
+		i := create(ctx, small)
+		restored := i.pass(ctx)
+		restored.Status.Version, restored.Status.LastAttemptedVersion = "10.3.0", "10.3.0"
+		Expect(w.Live.Status().Update(ctx, restored)).To(Succeed())
+		Expect(w.Live.Delete(ctx, restored)).To(Succeed())
+		Expect(i.gone(ctx)).To(BeTrue())
+		record := &corev1.ConfigMap{}
+		Expect(i.exists(ctx, record, versionRecord)).To(BeTrue())
+		Expect(record.Data).To(HaveKeyWithValue("version", "10.4.0"))
+	})
+
 	It("never overwrites a ConfigMap that has the name of its record", func(ctx context.Context) {
 		i := create(ctx, small)
 		theirs := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: i.namespace, Name: versionRecord}, Data: map[string]string{"a": "b"}}

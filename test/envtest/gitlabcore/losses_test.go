@@ -2,6 +2,7 @@ package gitlabcore_test
 
 import (
 	"context"
+	"regexp"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -75,6 +76,19 @@ var _ = Describe("A lost Rails Secret", Label("guard"), func() {
 		Expect(w.Live.Update(ctx, i.railsSecret(railsKeys))).To(Succeed())
 		says(i.pass(ctx), v2alpha1.ConditionKeysPresent, metav1.ConditionTrue, v2alpha1.ReasonKeysFound)
 		Expect(i.hookRuns(ctx)).To(BeTrue())
+	})
+
+	It("is not replaced by an accepted change to a Secret without its keys", func(ctx context.Context) {
+		i := healthyWithKeys(ctx)
+		before := i.webservice(ctx).Spec
+		i.setValues(ctx, `{"global":{"railsSecrets":{"secret":"empty"}}}`)
+		refusal := says(i.pass(ctx), v2alpha1.ConditionInitialized, metav1.ConditionFalse, v2alpha1.ReasonDataDetached)
+		i.edit(ctx, func(core *v2alpha1.GitLabCore) {
+			metav1.SetMetaDataAnnotation(&core.ObjectMeta, "operator.gitlab.com/accept-data-change", regexp.MustCompile(`rails-keys\.\w+`).FindString(refusal))
+		})
+		Expect(says(i.pass(ctx), v2alpha1.ConditionInitialized, metav1.ConditionFalse, v2alpha1.ReasonWaitingForSecrets)).To(ContainSubstring("Copy Secret " + railsKeys))
+		Expect(i.hookRuns(ctx)).To(BeFalse())
+		Expect(i.webservice(ctx).Spec).To(Equal(before))
 	})
 
 	It("gets new keys once that loss is accepted, which accepts no later one", func(ctx context.Context) {
