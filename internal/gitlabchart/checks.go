@@ -45,6 +45,7 @@ func checks() []check {
 		{OfValues, settingFaults, nil},
 		{OfVersions, versionFaults, nil},
 		{OfVersions, requiredStopFaults, replacesRelease},
+		{OfObjects, notUnderstoodFaults, isRendered},
 		{OfObjects, notProvidedFaults, isFullyRendered},
 		{OfSurroundings, hostnameFaults, isFullyRendered},
 		{OfSurroundings, mountFaults, isFullyRendered},

@@ -31,7 +31,7 @@ func dataFaults(r *review) []finding.Fault {
 		found := bindingFaults(r, slices.DeleteFunc(binding.Compare(before, next), recorded.Restores), old)
 		why := finding.Because("values that were not read may already have this setting")
 		finding.Soften(found, why, func(finding.Fault) bool { return !known && old.Incomplete })
-		return append(found, binding.NotRead(before, next, r.Fields.Spec)...)
+		return slices.Concat(found, binding.NotRead(before, next, r.Fields.Spec), previousNotUnderstoodFaults(r, old))
 	case known && !r.Incomplete:
 		found := bindingFaults(r, changes, Revision{Hidden: r.Audience == AnyCaller})
 		return append(found, binding.NotRead(recorded, next, r.Fields.Spec)...)

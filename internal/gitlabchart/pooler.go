@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/gitlabchart/backups"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -19,21 +19,21 @@ func poolerFaults(r *review) []finding.Fault {
 	objects := r.Rendered.Objects
 	toolbox := releasedContainer{app: "toolbox", name: "toolbox"}
 	pooled := binding.IsPooler(toolboxDatabase(r, "host"), toolboxDatabase(r, "port"))
-	if !pooled || backups.MayDumpDirectly(objects, toolbox.findIn(objects)) {
+	if !pooled || layout.MayDumpDirectly(objects, toolbox.findIn(objects)) {
 		return nil
 	}
 	const problem = "the database seems to be behind PgBouncer, " +
 		"and a backup through PgBouncer breaks the queries of other clients"
 	if r.Fields.Backup != "" {
 		origin := values.Origin{Field: r.Fields.Backup}
-		return []finding.Fault{r.warn(finding.BackupThroughPooler, problem, origin, problem, backups.PoolerRemedy)}
+		return []finding.Fault{r.warn(finding.BackupThroughPooler, problem, origin, problem, layout.PoolerRemedy)}
 	}
 	arguments := r.Settings.Value("gitlab.toolbox.backups.cron.extraArgs")
-	if !slices.ContainsFunc(objects, backups.IsCronJob) || values.AnyString(arguments, skipsDatabase.MatchString) {
+	if !slices.ContainsFunc(objects, layout.IsBackupCronJob) || values.AnyString(arguments, skipsDatabase.MatchString) {
 		return nil
 	}
 	origin := r.originOf("gitlab.toolbox.backups.cron.enabled")
-	return []finding.Fault{r.warn(finding.BackupThroughPooler, "scheduled backup", origin, problem, backups.PoolerRemedy)}
+	return []finding.Fault{r.warn(finding.BackupThroughPooler, "scheduled backup", origin, problem, layout.PoolerRemedy)}
 }
 
 func toolboxDatabase(r *review, key string) string {

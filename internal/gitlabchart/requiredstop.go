@@ -31,9 +31,8 @@ func requiredStopFaults(r *review) []finding.Fault {
 	ran := r.Previous.Migrated
 	runs, _ := r.Migrates()
 	known := ran != nil && runs != nil
-	stops := requiredStops(r.Chart)
-	chartStop := stops["CHART_MIN_VERSION"]
-	stop := versioning.OfTag(stops["MIN_VERSION"] + ".0")
+	chartStop, gitLabStop := RequiredStop(r.Chart)
+	stop := versioning.OfTag(gitLabStop + ".0")
 	f := finding.Fault{Severity: finding.Warning, Code: finding.UpgradePathBroken, Field: r.Fields.Version}
 	switch {
 	case versioning.Older(from, chartStop) && versioning.Older(from, r.Version):
@@ -58,8 +57,8 @@ func requiredStopFaults(r *review) []finding.Fault {
 
 var stopVariable = regexp.MustCompile(`(?m)^(\w*MIN_VERSION)=(\d+\.\d+)`)
 
-// requiredStops returns the minors that the variables of the script name.
-func requiredStops(c *chart.Chart) map[string]string {
+// RequiredStop returns the oldest minors from which a chart upgrades. Each is empty if the script does not name it.
+func RequiredStop(c *chart.Chart) (ofChart, ofGitLab string) {
 	stops := map[string]string{}
 	for _, file := range c.AllFiles() {
 		if strings.HasSuffix(file.Name, upgradeCheckScript) {
@@ -68,5 +67,5 @@ func requiredStops(c *chart.Chart) map[string]string {
 			}
 		}
 	}
-	return stops
+	return stops["CHART_MIN_VERSION"], stops["MIN_VERSION"]
 }

@@ -36,7 +36,7 @@ func (r *review) originOf(path string) values.Origin {
 }
 
 func (r *review) bindingsOf(revision Revision) binding.Set {
-	return r.Files.Of(revision.Rendered.WithHooks(), revision.Key.Namespace)
+	return r.Files.Read(revision.Rendered.WithHooks(), revision.Key.Namespace, revision.Settings.Value)
 }
 
 // showsNames reports whether a message may name rendered objects. A chart can make names of referenced values.

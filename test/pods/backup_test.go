@@ -8,11 +8,12 @@ import (
 	"testing"
 
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
-	"github.com/portcullis-operator/portcullis/internal/gitlabchart/backups"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 	"github.com/portcullis-operator/portcullis/internal/testing/servers"
 )
@@ -26,7 +27,7 @@ func (k kubelet) toolbox() *unstructured.Unstructured {
 func (k kubelet) backUp(args ...string) (upgrade.Result, string) {
 	k.t.Helper()
 	backup := upgrade.Backup{Args: args}
-	if at := slices.IndexFunc(k.objects, backups.IsCronJob); at >= 0 {
+	if at := slices.IndexFunc(k.objects, layout.IsBackupCronJob); at >= 0 {
 		backup.CronJob = k.objects[at]
 	}
 	job, err := backup.Job(k.toolbox())
@@ -45,6 +46,31 @@ func (k kubelet) restore(archive string) {
 	if status, log := k.pod(&toolbox.Spec.Template); status.State.Terminated.ExitCode != 0 {
 		k.t.Fatalf("the restore failed:\n%s", log)
 	}
+}
+
+// reshapeToolbox gives the toolbox of the published 10.3.0 the command of 10.4, and for 10.6 its Secrets without an init container.
+func (k kubelet) reshapeToolbox(minor string) {
+	k.t.Helper()
+	var toolbox appsv1.Deployment
+	k.must(runtime.DefaultUnstructuredConverter.FromUnstructured(k.toolbox().Object, &toolbox))
+	pod := &toolbox.Spec.Template.Spec
+	main := &pod.Containers[0]
+	main.Args[2] = "test -f /etc/gitlab/.s3cfg && cp -L /etc/gitlab/.s3cfg $HOME/.s3cfg; sleep inf"
+	if minor == "10.6" {
+		const secrets = "init-toolbox-secrets"
+		pod.InitContainers = nil
+		at := slices.IndexFunc(main.VolumeMounts, func(m corev1.VolumeMount) bool { return m.MountPath == "/etc/gitlab" })
+		main.VolumeMounts[at] = corev1.VolumeMount{Name: secrets, MountPath: "/etc/gitlab"}
+		at = slices.IndexFunc(pod.Volumes, func(v corev1.Volume) bool { return v.Name == secrets })
+		for _, source := range pod.Volumes[at].Projected.Sources {
+			if source.Secret != nil && len(source.Secret.Items) == 1 && source.Secret.Items[0].Path == "objectstorage/.s3cfg" {
+				source.Secret.Items[0].Path = ".s3cfg"
+			}
+		}
+	}
+	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&toolbox)
+	k.must(err)
+	k.toolbox().Object = content
 }
 
 func TestTheBackupPod(t *testing.T) {
@@ -78,6 +104,17 @@ func TestTheBackupPod(t *testing.T) {
 			t.Errorf("the project is called %q, or the upload is gone", name)
 		}
 	})
+	for _, minor := range []string{"10.3", "10.4", "10.6"} {
+		t.Run("uploads with the shape of "+minor, func(t *testing.T) {
+			k := release(t, "10.3.0", direct)
+			if minor != "10.3" {
+				k.reshapeToolbox(minor)
+			}
+			if got, log := k.backUp(only...); got.State != readiness.Complete || got.Archive == "" || s3.Run("ls", got.Archive) == "" {
+				t.Errorf("got %+v\n%s", got, log)
+			}
+		})
+	}
 	t.Run("follows the CronJob", func(t *testing.T) {
 		const nightly = "s3://gitlab-backups/1000000000_2001_09_09_18.0.0_gitlab_backup.tar"
 		s3.Run("put", "testdata/gitlab-rails", nightly)

@@ -51,8 +51,13 @@ func (k kubelet) pod(pod *corev1.PodTemplateSpec) (corev1.ContainerStatus, strin
 	named := func(list []corev1.Container, names ...string) corev1.Container {
 		return list[slices.IndexFunc(list, func(c corev1.Container) bool { return slices.Contains(names, c.Name) })]
 	}
-	if ended, log := k.run(dir, named(pod.Spec.InitContainers, "configure")); ended.ExitCode != 0 {
-		k.t.Fatalf("configure failed:\n%s", log)
+	for _, c := range pod.Spec.InitContainers {
+		if c.Name != "configure" {
+			continue
+		}
+		if ended, log := k.run(dir, c); ended.ExitCode != 0 {
+			k.t.Fatalf("configure failed:\n%s", log)
+		}
 	}
 	main := named(pod.Spec.Containers, "migrations", "toolbox")
 	ended, log := k.run(dir, main)

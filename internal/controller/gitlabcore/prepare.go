@@ -14,8 +14,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
-	"github.com/portcullis-operator/portcullis/internal/gitlabchart/backups"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -98,7 +98,7 @@ func (ob observer) planBackup(ctx context.Context, inst instance, req preparatio
 		Preparation: preparationOf(inst, req.target.Inputs, req.step), Args: inst.Core.Spec.Upgrade.Backup.ExtraArgs,
 		Next: pl.Rendered.Objects, Running: slices.Concat(req.workloads, servers),
 	}
-	if at := slices.IndexFunc(schedules, backups.IsCronJob); at >= 0 {
+	if at := slices.IndexFunc(schedules, layout.IsBackupCronJob); at >= 0 {
 		backup.CronJob = schedules[at]
 	}
 	out := plannedJob{failure: v2alpha1.ReasonBackupFailed}

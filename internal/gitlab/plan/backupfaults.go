@@ -48,6 +48,8 @@ func (p *Plan) storageFaults(spec *v2alpha1.BackupBeforeUpgrade, target upgrade.
 	if len(p.Path) > 0 && running().Rendered != nil {
 		before := upgrade.BackupSetupOf(running().Rendered.Objects, spec.ExtraArgs)
 		switch removed := upgrade.RemovedServer(running().Rendered.Objects, p.Rendered.Objects, before.Endpoint); {
+		case before.NotUnderstood:
+			return refuse("the toolbox of the running chart is not understood, so no backup can be made before this upgrade", upgrade.OwnBackupRemedy)
 		case removed != "":
 			return refuse("the backup before this upgrade goes to "+removed+", which the upgrade removes", upgrade.EndpointRemedy)
 		case before.Bundled && !target.HasMinIO:

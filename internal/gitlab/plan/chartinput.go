@@ -24,7 +24,7 @@ func (p *Plan) Revision() gitlabchart.Revision {
 	}
 	return gitlabchart.Revision{
 		Step: p.stepOf(Hop{Version: p.Target, Chart: p.Chart}), Key: p.Release, Chart: p.Chart,
-		Effective: p.Effective, Settings: settings.New(p.Effective, nil), Rendered: p.Rendered,
+		Effective: p.Effective, Settings: settings.New(p.Effective, p.chartDefaults), Rendered: p.Rendered,
 		Incomplete: p.Incomplete(), Doubt: p.provisional(), Hidden: p.hidesValues(),
 	}
 }

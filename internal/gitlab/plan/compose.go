@@ -45,7 +45,8 @@ func compose(ctx context.Context, tools chartcheck.Tools, in Inputs, opts Option
 	p.Effective = values.Merge(layers...)
 	p.Faults = append(p.Faults, shadowFaults(p.Effective)...)
 	p.Faults = append(p.Faults, in.Resource.check(p.Effective, p.defaults(tools))...)
-	p.Faults = append(p.Faults, p.settingFaults(tools)...)
+	p.chartDefaults = p.defaults(tools)()
+	p.Faults = append(p.Faults, p.settingFaults()...)
 	if p.Chart != nil {
 		if err := p.checkValues(ctx, tools); err != nil {
 			return Plan{}, err

@@ -14,12 +14,16 @@ import (
 
 // needFaults reports what the pods of an instance are told to use, and neither the chart nor the operator provides.
 func needFaults(p *Plan) []finding.Fault {
-	if p.Release.Kind != ReleaseKindGitLabCore || p.Incomplete() {
+	if p.Release.Kind != ReleaseKindGitLabCore {
 		return nil
 	}
 	in := p.ChartInput()
+	found := gitlabchart.Check(in, gitlabchart.OfObjects)
+	if p.Incomplete() {
+		return found
+	}
 	chosen := in.Current.Settings.Choices()
-	return slices.Concat(gitlabchart.Check(in, gitlabchart.OfObjects), issuerFaults(p, chosen), hookAccountFaults(p, chosen))
+	return slices.Concat(found, issuerFaults(p, chosen), hookAccountFaults(p, chosen))
 }
 
 // issuerFaults warns of the chart's own Issuer in a cluster without cert-manager. A Job creates it, so no rendered object has its kind.

@@ -97,6 +97,8 @@ type Plan struct {
 	complete bool
 	// files is Options.Files.
 	files *binding.Files
+	// chartDefaults is nil without a chart.
+	chartDefaults map[string]any
 }
 
 // Check is what the chart is checked against.

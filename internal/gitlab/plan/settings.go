@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
@@ -18,18 +17,16 @@ type SecretFormats interface {
 }
 
 // settingFaults returns what GitLab itself makes of the values of an instance.
-func (p *Plan) settingFaults(tools chartcheck.Tools) []finding.Fault {
+func (p *Plan) settingFaults() []finding.Fault {
 	if p.Release.Kind != ReleaseKindGitLabCore {
 		return nil
 	}
-	defaults := p.defaults(tools)()
-	release := settings.New(p.Effective, defaults)
 	in := p.ChartInput()
-	in.Current.Settings = release
+	release := in.Current.Settings
 	out := gitlabchart.Check(in, gitlabchart.OfValues)
 	if layers, err := p.Resource.layers(p.Inputs); err == nil && !p.Incomplete() {
 		withoutOverrides := values.Merge(layers[:len(layers)-1]...)
-		out = append(out, release.TurnedOff(defaults, withoutOverrides.Written())...)
+		out = append(out, release.TurnedOff(p.chartDefaults, withoutOverrides.Written())...)
 	}
 	return out
 }

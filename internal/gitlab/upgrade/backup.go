@@ -13,10 +13,11 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 )
 
 // ComponentToolbox is the label app and the container of the chart's toolbox.
-const ComponentToolbox = "toolbox"
+const ComponentToolbox = layout.Toolbox
 
 // The kubelet expands $(NAME) and $$ in variables, so the script has no dollar sign.
 //
@@ -31,7 +32,6 @@ backup-utility() { exec ruby -e "$PORTCULLIS_BACKUP_SCRIPT" -- "$report" $# "$@"
 grep -qs '^complete ' "$report"`
 
 const (
-	backupUtility  = "backup-utility"
 	scriptVariable = "PORTCULLIS_BACKUP_SCRIPT"
 	// removedVariable has the hostnames of a store that the hop removes. Only the pod can compare them with what Secrets say.
 	removedVariable = "PORTCULLIS_REMOVED_STORE"
@@ -58,11 +58,14 @@ func (b Backup) Job(toolbox *unstructured.Unstructured) (*unstructured.Unstructu
 	if problems := CheckBackupArgs(b.Args); len(problems) > 0 {
 		return nil, fmt.Errorf("spec.upgrade.backup.extraArgs[%d]: %s", problems[0].Index, problems[0].Message)
 	}
-	held, _, err := podOf(toolbox, ComponentToolbox)
+	held, err := templateOf(toolbox)
 	if err != nil {
 		return nil, err
 	}
-	pod, main, command := b.podFrom(held)
+	pod, main, command, err := b.podFrom(toolbox)
+	if err != nil {
+		return nil, fmt.Errorf("no backup can be made with the running chart: %w; %s", err, OwnBackupRemedy)
+	}
 	endsWithoutMinIO := b.Next != nil && !hasMinIO(b.Next)
 	if endsWithoutMinIO && needsS3Config(pod.Spec, *main) && !usesOtherTool(*main, b.Args) {
 		return nil, errors.New("the running toolbox has no backup storage that outlasts the upgrade; " + StorageFirstRemedy)
@@ -72,6 +75,9 @@ func (b Backup) Job(toolbox *unstructured.Unstructured) (*unstructured.Unstructu
 	}
 	main.Name = ComponentToolbox
 	main.Args = append([]string{"/bin/bash", "-c", fmt.Sprintf(backupShell, command), "backup", corev1.TerminationMessagePathDefault}, b.Args...)
+	if len(main.Command) > 0 { // The chart does without the image's entry point.
+		main.Command, main.Args = main.Args[:1], main.Args[1:]
+	}
 	main.Env = append(main.Env, corev1.EnvVar{Name: scriptVariable, Value: backupScript}) // The image logs its arguments.
 	main.Env = append(main.Env, corev1.EnvVar{Name: optionsVariable, Value: strings.Join(optionsWithValue(), " ")})
 	main.Env = append(main.Env, removedEnv(b.Running, b.Next)...)
@@ -90,42 +96,34 @@ func VerifiesArchive(job *unstructured.Unstructured) bool {
 }
 
 // podFrom returns the pod to back up in, its main container, and the chart's command line that calls backup-utility there.
-func (b Backup) podFrom(toolbox *corev1.PodTemplateSpec) (*corev1.PodTemplateSpec, *corev1.Container, string) {
-	if b.CronJob != nil {
-		if pod, main := scheduledBackup(b.CronJob); main != nil {
-			if deadline, found, _ := unstructured.NestedInt64(b.CronJob.Object, "spec", "jobTemplate", "spec", "activeDeadlineSeconds"); found {
-				pod.Spec.ActiveDeadlineSeconds = &deadline // That of a Job would delete the pod with its log.
-			}
-			return pod, main, commandLine(*main)
+func (b Backup) podFrom(toolbox *unstructured.Unstructured) (*corev1.PodTemplateSpec, *corev1.Container, string, error) {
+	if b.CronJob != nil && layout.IsBackupCronJob(b.CronJob) {
+		pod, err := templateOf(b.CronJob)
+		if err != nil {
+			return nil, nil, "", err
 		}
+		if deadline, found, _ := unstructured.NestedInt64(b.CronJob.Object, "spec", "jobTemplate", "spec", "activeDeadlineSeconds"); found {
+			pod.Spec.ActiveDeadlineSeconds = &deadline // That of a Job would delete the pod with its log.
+		}
+		main := &pod.Spec.Containers[len(pod.Spec.Containers)-1]
+		return pod, main, commandLine(*main), nil
 	}
-	pod := toolbox.DeepCopy()
-	main := &pod.Spec.Containers[slices.IndexFunc(pod.Spec.Containers, func(c corev1.Container) bool { return c.Name == ComponentToolbox })]
+	pod, main, err := podOf(toolbox, ComponentToolbox)
+	if err != nil {
+		return nil, nil, "", err
+	}
 	metav1.SetMetaDataAnnotation(&pod.ObjectMeta, "cluster-autoscaler.kubernetes.io/safe-to-evict", "false")
-	// The toolbox sets up its object storage credentials and then sleeps.
-	if setup, _, sleeps := strings.Cut(commandLine(*main), "while sleep"); sleeps {
-		return pod, main, setup + backupUtility
-	}
-	return pod, main, backupUtility
+	command, err := layout.BackupScript(slices.Concat(main.Command, main.Args))
+	return pod, main, command, err
 }
 
-// scheduledBackup returns the pod of a CronJob and its container that calls backup-utility, which the chart puts last.
-func scheduledBackup(cronJob *unstructured.Unstructured) (*corev1.PodTemplateSpec, *corev1.Container) {
-	pod, err := templateOf(cronJob)
-	if err != nil || len(pod.Spec.Containers) == 0 {
-		return nil, nil
-	}
-	if main := &pod.Spec.Containers[len(pod.Spec.Containers)-1]; strings.Contains(commandLine(*main), backupUtility) {
-		return pod, main
-	}
-	return nil, nil
-}
+// commandLine returns the text that a container gives to its shell.
+func commandLine(c corev1.Container) string { return layout.Script(slices.Concat(c.Command, c.Args)) }
 
-func commandLine(c corev1.Container) string {
-	if len(c.Args) == 0 {
-		return ""
-	}
-	return c.Args[len(c.Args)-1]
+// backupArgs returns the arguments that backup-utility gets: those in the command line of a container, then the user's.
+func backupArgs(main corev1.Container, args []string) []string {
+	own, _ := layout.BackupArgs(commandLine(main))
+	return slices.Concat(own, args)
 }
 
 // placeByClaims adds to the affinity of a pod with a claim, which as a rule only one node can mount. With a claim of the toolbox it

@@ -9,7 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/portcullis-operator/portcullis/internal/gitlabchart/backups"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 )
 
 // Advice that admission and the status share.
@@ -18,6 +18,8 @@ const (
 	StorageFirstRemedy = "set gitlab.toolbox.backups.objectStorage.config with the running version first, and change the version once that is applied"
 	// EndpointRemedy is for an endpoint of awscli that names a server which the upgrade removes.
 	EndpointRemedy = "set --aws-s3-endpoint-url in spec.upgrade.backup.extraArgs to a store that outlasts the upgrade"
+	// OwnBackupRemedy is for a toolbox that the operator does not understand.
+	OwnBackupRemedy = "update the operator, or make the backup yourself and set spec.upgrade.backup.enabled to false"
 )
 
 // ArgProblem is an argument with which backup-utility makes no backup.
@@ -93,6 +95,8 @@ func checkBackupOption(option, value string) string {
 
 // BackupSetup is what the objects of a release say about a backup made in it.
 type BackupSetup struct {
+	// NotUnderstood says that no Job can be made of the toolbox.
+	NotUnderstood bool
 	// NoStorage says that it has nowhere to go, and Bundled that it goes to the MinIO of the release.
 	NoStorage, Bundled bool
 	// Endpoint is the host that awscli is sent to, or empty.
@@ -112,23 +116,25 @@ func BackupSetupOf(objects []*unstructured.Unstructured, args []string) BackupSe
 	if at < 0 {
 		return setup
 	}
-	toolbox, _, err := podOf(objects[at], ComponentToolbox)
-	if err != nil {
-		return setup
-	}
+	toolbox := objects[at]
 	var backup Backup
-	if at = slices.IndexFunc(objects, backups.IsCronJob); at >= 0 {
+	if at = slices.IndexFunc(objects, layout.IsBackupCronJob); at >= 0 {
 		backup.CronJob = objects[at]
 	}
-	pod, main, command := backup.podFrom(toolbox)
+	pod, main, command, err := backup.podFrom(toolbox)
+	if err != nil {
+		setup.NotUnderstood = true
+		return setup
+	}
 	if needsS3Config(pod.Spec, *main) {
-		// Before chart 10 the init container writes a file for MinIO, also without MinIO. Later the copy fails, whatever the tool.
-		other, written := usesOtherTool(*main, args), configHas(objects, "configure", "host_base")
+		// Before chart 10 the init container writes a file for MinIO, also without MinIO. Up to 10.3 the copy then fails, whatever the tool.
+		other, written := usesOtherTool(*main, args), configHas(objects, layout.ConfigureScript, "host_base")
+		copyFails := !written && slices.Contains(layout.RequiredFiles(command), layout.SecretsFolder+layout.S3cmdSettings)
 		setup.Bundled = setup.HasMinIO && !other
-		setup.NoStorage = !setup.HasMinIO && (!other || !written)
+		setup.NoStorage = !setup.HasMinIO && (!other || copyFails)
 	}
 	setup.Endpoint = endpointHost(*main, args)
-	words := strings.FieldsFunc(command+" "+strings.Join(args, " "), func(r rune) bool { return r == ' ' || r == ',' })
+	words := strings.FieldsFunc(strings.Join(backupArgs(*main, args), " "), func(r rune) bool { return r == ' ' || r == ',' })
 	databases := otherDatabases(objects)
 	for _, component := range []string{"registry", "openbao"} {
 		prefix := strings.ToUpper(component) + "_DATABASE_"
@@ -149,8 +155,8 @@ func configHas(objects []*unstructured.Unstructured, file, text string) bool {
 
 // needsS3Config reports whether a pod copies the configuration of s3cmd, while no volume or container of the user provides one.
 func needsS3Config(pod corev1.PodSpec, main corev1.Container) bool {
-	const file = ".s3cfg"
-	if !strings.Contains(commandLine(main), file) || slices.ContainsFunc(secretFiles(pod), func(f secretFile) bool { return strings.HasSuffix(f.path, file) }) {
+	const file = layout.S3cmdSettings
+	if !strings.Contains(commandLine(main), file) || slices.ContainsFunc(secretFiles(pod), layout.SecretFile.IsS3cmdSettings) {
 		return false
 	}
 	for _, c := range slices.Concat(pod.InitContainers, []corev1.Container{{VolumeMounts: main.VolumeMounts}}) {
@@ -166,7 +172,7 @@ func needsS3Config(pod corev1.PodSpec, main corev1.Container) bool {
 
 // usesOtherTool reports whether backup-utility is told not to use that configuration.
 func usesOtherTool(main corev1.Container, args []string) bool {
-	words := slices.Concat(strings.Fields(commandLine(main)), args)
+	words := backupArgs(main, args)
 	return slices.ContainsFunc(words, func(word string) bool { return slices.Contains([]string{"awscli", "--s3config", "gcs", "azure"}, word) }) ||
 		slices.ContainsFunc(main.Env, func(e corev1.EnvVar) bool { return e.Name == "S3_TOOL" && e.Value != "s3cmd" })
 }

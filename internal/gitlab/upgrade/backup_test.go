@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
-	"github.com/portcullis-operator/portcullis/internal/gitlabchart/backups"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
@@ -60,7 +60,7 @@ func TestTheBackupIsMadeAsTheCronJobMakesIt(t *testing.T) {
 	if pod.Affinity.PodAffinity != nil || len(pod.Affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution) != 1 {
 		t.Errorf("it may share its directory with a scheduled backup: %v", pod.Affinity)
 	}
-	if reindex := manifest(t, strings.Replace(cronJobYAML, "backup-utility", "gitlab-rake", 1)); backups.IsCronJob(reindex) {
+	if reindex := manifest(t, strings.Replace(cronJobYAML, "backup-utility", "gitlab-rake", 1)); layout.IsBackupCronJob(reindex) {
 		t.Error("another CronJob of the toolbox is taken for the backup")
 	}
 }
@@ -166,5 +166,15 @@ func TestOnlyABackupWithTheScriptVerifiesItsArchive(t *testing.T) {
 	earlier := manifest(t, `{apiVersion: batch/v1, kind: Job, spec: {template: {spec: {containers: [{name: toolbox, args: [backup-utility]}]}}}}`)
 	if upgrade.VerifiesArchive(earlier) || !upgrade.VerifiesArchive(backupJob(t, upgrade.Backup{})) {
 		t.Error("the two are not told apart")
+	}
+}
+
+func TestAToolboxThatIsNotUnderstoodMakesNoBackup(t *testing.T) {
+	toolbox := manifest(t, strings.Replace(toolboxYAML, "while sleep 3600; do :; done", "/scripts/idle", 1))
+	if job, err := (upgrade.Backup{}).Job(toolbox); err == nil || !strings.Contains(err.Error(), upgrade.OwnBackupRemedy) {
+		t.Errorf("got %v, %v", job, err)
+	}
+	if !upgrade.BackupSetupOf([]*unstructured.Unstructured{toolbox}, nil).NotUnderstood {
+		t.Error("admission is not told")
 	}
 }

@@ -1,12 +1,16 @@
 package upgrade
 
-import "k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+import (
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
+)
 
 const (
 	// containerDependencies is the init container that holds a pod back until the database schema is that of its version.
-	containerDependencies = "dependencies"
+	containerDependencies = layout.DependenciesContainer
 	// containerMigrations is the container of the migrations Job.
-	containerMigrations = "migrations"
+	containerMigrations = layout.Migrations
 	// envBypass lets a pod start with another schema, and envSkipPost leaves out the migrations that need every pod to be new.
 	envBypass   = "BYPASS_SCHEMA_VERSION"
 	envSkipPost = "SKIP_POST_DEPLOYMENT_MIGRATIONS"

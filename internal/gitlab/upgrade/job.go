@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 )
 
 // LabelStep marks the Jobs of an upgrade with their step.
@@ -161,7 +162,7 @@ func WaitsForBatched(job *unstructured.Unstructured) bool {
 
 // Migrates reports whether a Job is the chart's migrations Job or one of an upgrade.
 func Migrates(job *unstructured.Unstructured) bool {
-	return job.GetLabels()[labelComponent] == "migrations" || job.GetLabels()[LabelStep] != ""
+	return job.GetLabels()[labelComponent] == layout.Migrations || job.GetLabels()[LabelStep] != ""
 }
 
 // Interrupted reports whether a live Deployment or Job has a mark that only an unfinished upgrade leaves.

@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 )
 
@@ -113,13 +114,13 @@ func connectionFiles(source *corev1.VolumeSource, objects []*unstructured.Unstru
 		return nil
 	}
 	data, _ := objects[at].Object["data"].(map[string]any)
-	if data["database.yml.erb"] == nil {
+	if data[layout.DatabaseSettings] == nil {
 		return nil
 	}
 	files := map[string]string{}
 	for name, content := range data {
 		text, _ := content.(string)
-		if name == "configure" || name == "database.yml.erb" || name == "resque.yml.erb" || name == "click_house.yml.erb" || strings.HasPrefix(name, "redis.") {
+		if name == layout.ConfigureScript || name == layout.DatabaseSettings || name == layout.RedisSettings || name == layout.ClickHouseSettings || strings.HasPrefix(name, "redis.") {
 			files[name] = text
 		}
 	}

@@ -10,6 +10,9 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 )
 
 // database is a PostgreSQL database of a component other than Rails, in the words of database.yml. One without a host or a password
@@ -45,29 +48,22 @@ func otherDatabases(objects []*unstructured.Unstructured) map[string]database {
 			text, _, _ := unstructured.NestedString(o.Object, "data", name)
 			return text
 		}
-		switch component := componentOf(o); component {
-		case "registry":
-			if settings := section(registrySection, file("config.yml.tpl")); settings["enabled"] != "" && settings["enabled"] != "false" {
+		switch component := layout.ComponentOf(o); component {
+		case layout.Registry:
+			if settings := section(registrySection, file(layout.RegistrySettings)); settings["enabled"] != "" && settings["enabled"] != "false" {
 				found[component] = fromSettings(settings).usedBy(objects, component)
 			}
-		case "praefect":
-			if settings := section(praefectSection, file("config.toml.tpl")); len(settings) > 0 {
+		case layout.Praefect:
+			if settings := section(praefectSection, file(layout.PraefectSettings)); len(settings) > 0 {
 				found[component] = fromSettings(settings).usedBy(objects, component)
 			}
-		case "openbao":
-			if m := openBaoURL.FindStringSubmatch(file("config.json")); m != nil {
+		case layout.OpenBao:
+			if m := openBaoURL.FindStringSubmatch(file(layout.OpenBaoSettings)); m != nil {
 				found[component] = fromURL(m[1]).usedBy(objects, component)
 			}
 		}
 	}
 	return found
-}
-
-func componentOf(o *unstructured.Unstructured) string {
-	if component := o.GetLabels()[labelComponent]; component != "" {
-		return component
-	}
-	return o.GetLabels()["app.kubernetes.io/name"]
 }
 
 func section(pattern *regexp.Regexp, text string) map[string]string {
@@ -96,7 +92,7 @@ func fromURL(quoted string) database {
 
 // usedBy adds the password that the workload of a component gets. A database behind a proxy in that pod is out of reach.
 func (d database) usedBy(objects []*unstructured.Unstructured, component string) database {
-	own := slices.DeleteFunc(slices.Clone(objects), func(o *unstructured.Unstructured) bool { return componentOf(o) != component })
+	own := slices.DeleteFunc(slices.Clone(objects), func(o *unstructured.Unstructured) bool { return layout.ComponentOf(o) != component })
 	for _, spec := range podSpecs(own) {
 		sidecar := len(spec.Containers) > 1 || slices.ContainsFunc(spec.InitContainers, func(c corev1.Container) bool { return c.RestartPolicy != nil })
 		if sidecar && slices.Contains([]string{"127.0.0.1", "localhost", "::1"}, d.Host) {
@@ -111,8 +107,8 @@ func (d database) usedBy(objects []*unstructured.Unstructured, component string)
 
 func passwordOf(spec corev1.PodSpec) *corev1.SecretKeySelector {
 	for _, file := range secretFiles(spec) {
-		if file.path == "database_password" || file.path == "db_password" {
-			return &file.source
+		if file.IsDatabasePassword() {
+			return optionalKey(file)
 		}
 	}
 	for _, c := range spec.Containers {
@@ -125,33 +121,13 @@ func passwordOf(spec corev1.PodSpec) *corev1.SecretKeySelector {
 	return nil
 }
 
-// secretFile is a key of a Secret that a volume has under a path.
-type secretFile struct {
-	path   string
-	source corev1.SecretKeySelector
+func secretFiles(spec corev1.PodSpec) []layout.SecretFile {
+	content, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(&spec) // It was decoded from that form.
+	return layout.SecretFiles(content)
 }
 
-func secretFiles(spec corev1.PodSpec) []secretFile {
-	var files []secretFile
-	add := func(name string, items []corev1.KeyToPath) {
-		for _, item := range items {
-			files = append(files, secretFile{item.Path, corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: name}, Key: item.Key}})
-		}
-	}
-	for _, v := range spec.Volumes {
-		if v.Secret != nil {
-			add(v.Secret.SecretName, v.Secret.Items)
-		}
-		if v.Projected == nil {
-			continue
-		}
-		for _, s := range v.Projected.Sources {
-			if s.Secret != nil {
-				add(s.Secret.Name, s.Secret.Items)
-			}
-		}
-	}
-	return files
+func optionalKey(file layout.SecretFile) *corev1.SecretKeySelector {
+	return &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: file.Secret}, Key: file.Key, Optional: new(true)}
 }
 
 // databaseEnv hands the databases to the script.

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/removal"
 )
 
@@ -46,7 +47,7 @@ func removedHosts(running, next []*unstructured.Unstructured) map[string]string 
 func publicMinIOHosts(objects []*unstructured.Unstructured) []string {
 	var hosts []string
 	for _, o := range objects {
-		script, _, _ := unstructured.NestedString(o.Object, "data", "configure")
+		script, _, _ := unstructured.NestedString(o.Object, "data", layout.ConfigureScript)
 		if m := publicMinIO.FindStringSubmatch(script); m != nil && o.GetKind() == "ConfigMap" {
 			hosts = append(hosts, strings.ToLower(m[1]))
 		}
@@ -65,12 +66,11 @@ func removedEnv(running, next []*unstructured.Unstructured) []corev1.EnvVar {
 
 // registryStorageEnv hands the preflight the Secret of the registry's storage, which the pod of the migrations does not mount.
 func registryStorageEnv(objects []*unstructured.Unstructured) []corev1.EnvVar {
-	registry := slices.DeleteFunc(slices.Clone(objects), func(o *unstructured.Unstructured) bool { return componentOf(o) != "registry" })
+	registry := slices.DeleteFunc(slices.Clone(objects), func(o *unstructured.Unstructured) bool { return layout.ComponentOf(o) != layout.Registry })
 	for _, spec := range podSpecs(registry) {
 		for _, file := range secretFiles(spec) {
-			if file.path == "storage/config" {
-				file.source.Optional = new(true)
-				return []corev1.EnvVar{{Name: "PREFLIGHT_REGISTRY_STORAGE", ValueFrom: &corev1.EnvVarSource{SecretKeyRef: &file.source}}}
+			if file.IsRegistryStorage() {
+				return []corev1.EnvVar{{Name: "PREFLIGHT_REGISTRY_STORAGE", ValueFrom: &corev1.EnvVarSource{SecretKeyRef: optionalKey(file)}}}
 			}
 		}
 	}
@@ -95,7 +95,7 @@ func endpointHost(main corev1.Container, args []string) string {
 			endpoint = e.Value
 		}
 	}
-	words := slices.Concat(strings.Fields(commandLine(main)), args)
+	words := backupArgs(main, args)
 	for i := 1; i < len(words); i++ {
 		if words[i-1] == "--aws-s3-endpoint-url" {
 			endpoint = strings.Trim(words[i], `"'`)

@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/gitlabchart/backups"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
@@ -89,7 +89,7 @@ func (r Result) Warning() string {
 		parts = append(parts, "not checked: "+strings.Join(r.Unchecked[:min(len(r.Unchecked), 16)], ", "))
 	}
 	if r.Pooled {
-		parts = append(parts, "the database was dumped through PgBouncer, which can break other clients: "+backups.PoolerRemedy)
+		parts = append(parts, "the database was dumped through PgBouncer, which can break other clients: "+layout.PoolerRemedy)
 	}
 	return strings.Join(parts, "; ")
 }

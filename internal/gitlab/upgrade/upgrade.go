@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 )
 
 // Steps are the steps that take a release to one chart version, in their order. Those that prepare a hop come before.
@@ -62,12 +63,12 @@ func RunsJob(step v2alpha1.UpgradeStep) bool {
 
 // labels of the chart.
 const (
-	labelComponent = "app"
+	labelComponent = layout.LabelComponent
 	labelBatched   = "gitlab.com/batched-background-migrations-check"
 )
 
 // Components are the values of the label app of the Deployments that need the database schema of their version.
-func Components() []string { return []string{"webservice", "sidekiq"} }
+func Components() []string { return []string{layout.Webservice, layout.Sidekiq} }
 
 // LabelComponent is the label that names the component an object of the chart belongs to.
 const LabelComponent = labelComponent
@@ -94,7 +95,7 @@ func Split(objects []*unstructured.Unstructured) Parts {
 			p.Workloads = append(p.Workloads, o)
 		case isBatched(o):
 			p.Batched = o
-		case o.GetKind() == "Job" && component == "migrations":
+		case o.GetKind() == "Job" && component == layout.Migrations:
 			p.Migrations = o
 		default:
 			p.Rest = append(p.Rest, o)

@@ -9,6 +9,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -61,7 +62,7 @@ func (r *reader) clients() []client {
 		if !found || u.GetKind() == "Pod" || references.Text(values.At(u.Object, "spec", "replicas")) == "0" || values.At(u.Object, "spec", "suspend") == true {
 			continue
 		}
-		c := client{app: cmp.Or(appOf(u), u.GetName()), object: u, pod: pod}
+		c := client{app: cmp.Or(layout.ComponentOf(u), u.GetName()), object: u, pod: pod}
 		for _, volume := range values.MapsAt(pod.Spec, "volumes") {
 			for _, source := range append(values.MapsAt(volume, "projected", "sources"), volume) {
 				c.files = append(c.files, r.filesOf(r.object("ConfigMap", values.StringAt(source, "configMap", "name")))...)

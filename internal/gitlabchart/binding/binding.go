@@ -28,6 +28,7 @@ const (
 	Bucket           Kind = "bucket"
 	ObjectStore      Kind = "object-store"
 	UnsealKey        Kind = "unseal-key"
+	UnsealField      Kind = "unseal-field"
 	Seal             Kind = "seal"
 	HostKeys         Kind = "ssh-host-keys"
 	LDAPServer       Kind = "ldap-server"
@@ -55,14 +56,24 @@ func Of(objects []*unstructured.Unstructured, namespace string) Set {
 
 // Of is the package's Of, with the files that were read already.
 func (f *Files) Of(objects []*unstructured.Unstructured, namespace string) Set {
+	return f.Read(objects, namespace, nil)
+}
+
+// Read is Of for a render whose values are known. They tell a place that cannot be found from one that is gone.
+func (f *Files) Read(objects []*unstructured.Unstructured, namespace string, chartValues Values) Set {
+	return f.read(objects, namespace, chartValues).set
+}
+
+func (f *Files) read(objects []*unstructured.Unstructured, namespace string, chartValues Values) *reader {
 	r := f.reader(objects, namespace)
+	r.values = chartValues
 	r.readPods()
 	r.readPraefect()
 	r.readRails()
 	r.readRegistry()
 	r.readOpenBao()
 	r.readEnvironment()
-	return r.set
+	return r
 }
 
 // SecretOf returns the name of the Secret that holds the keys of a kind, such as RailsKeys. It is empty if the set has none.
@@ -125,7 +136,7 @@ func (s Set) coarsePlace(id ID) Place {
 func (s Set) drops(id ID) bool {
 	_, alwaysThere := redisFallbacks()[id.Name]
 	ownRedis := id.Kind == Redis && id.Name != "" && !alwaysThere
-	if id.Kind != GitalyStorage && id.Kind != PraefectNode && id.Kind != LDAPServer && !ownRedis {
+	if !slices.Contains([]Kind{GitalyStorage, PraefectNode, LDAPServer, UnsealField}, id.Kind) && !ownRedis {
 		return false
 	}
 	for other := range s.Places {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -17,17 +18,17 @@ func databaseOf(component, name string) ID {
 }
 
 // databaseApps are the components of Rails that can each have a database of their own.
-func databaseApps() []string { return append(railsApps(), "migrations") }
+func databaseApps() []string { return append(railsApps(), layout.Migrations) }
 
 // readDatabases finds the databases of Rails. Settings names the component whose ClickHouse counts.
 func (r *reader) readDatabases(settings string) {
-	for name, server := range table(r.decode(settings, "click_house.yml.erb"), "production") {
+	for name, server := range table(r.decode(settings, layout.ClickHouseSettings), "production") {
 		if at := address(values.StringAt(server, "url")); at.Host != "" {
 			r.addPlace(databaseOf(clickHouse, name), Place{Type: typeServer, Host: r.host(at.Hostname()), Database: references.Text(values.At(server, "database"))})
 		}
 	}
 	for _, app := range databaseApps() {
-		for name, db := range table(r.decode(app, "database.yml.erb"), "production") {
+		for name, db := range table(r.decode(app, layout.DatabaseSettings), "production") {
 			place := r.database(values.At(db, "host"), values.At(db, "port"), values.At(db, "database"))
 			if byURL := r.databaseURL(app, name, db); !byURL.IsZero() {
 				r.set.coarsePlaces[databaseOf(app, name)] = place
@@ -74,7 +75,7 @@ func (r *reader) databaseURL(app, name string, db any) Place {
 func (r *reader) variable(app, name string) map[string]any {
 	for _, u := range r.objects {
 		pod, isWorkload := references.PodOf(u)
-		if !isWorkload || appOf(u) != app {
+		if !isWorkload || layout.ComponentOf(u) != app {
 			continue
 		}
 		for _, container := range values.MapsAt(pod.Spec, "containers") {
@@ -99,12 +100,12 @@ func IsPooler(host, port string) bool {
 // bypassesPooler recognises the migrations, or the toolbox, leaving or joining the server of webservice under the same database name.
 // GitLab recommends that they connect to PostgreSQL itself. For the toolbox, which makes the backups, the pooler must be evident.
 func bypassesPooler(c Change, before, after Set) bool {
-	served := databaseOf("webservice", c.Name)
-	if !sameDatabaseName(c) || c.Component != "migrations" && c.Component != "toolbox" {
+	served := databaseOf(layout.Webservice, c.Name)
+	if !sameDatabaseName(c) || c.Component != layout.Migrations && c.Component != layout.Toolbox {
 		return false
 	}
 	for _, shared := range [][2]Place{{c.From, before.Places[served]}, {c.To, after.Places[served]}} {
-		if shared[0] == shared[1] && (c.Component == "migrations" || IsPooler(shared[0].Host, shared[0].Port)) {
+		if shared[0] == shared[1] && (c.Component == layout.Migrations || IsPooler(shared[0].Host, shared[0].Port)) {
 			return true
 		}
 	}
@@ -139,7 +140,7 @@ func databaseLabel(changes []Change) string {
 	if !slices.Contains(databases, mainDatabase) {
 		label = "the " + joinNames(slices.Compact(databases)) + " database"
 	}
-	if !slices.Contains(apps, "webservice") {
+	if !slices.Contains(apps, layout.Webservice) {
 		label += " of " + joinNames(slices.Compact(apps))
 	}
 	return joinNames(append([]string{label}, labels...))

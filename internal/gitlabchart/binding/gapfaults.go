@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -30,7 +31,9 @@ type advice struct{ problem, remedy, at string }
 // the findings that no value causes.
 func (f *Files) NotProvided(objects []*unstructured.Unstructured, release object.ReleaseKey, chosen Choices, field string) []finding.Fault {
 	var out []finding.Fault
-	whole := slices.ContainsFunc(objects, func(u *unstructured.Unstructured) bool { return u.GetKind() == "Service" && appOf(u) == "webservice" })
+	whole := slices.ContainsFunc(objects, func(u *unstructured.Unstructured) bool {
+		return u.GetKind() == "Service" && layout.ComponentOf(u) == layout.Webservice
+	})
 	for _, g := range f.reader(objects, release.Namespace).gaps() {
 		id := finding.Digest(string(g.kind) + "/" + g.name)
 		if len(out) == maxGaps || g.isChosen(release.Name, chosen) || slices.ContainsFunc(out, func(f finding.Fault) bool { return f.Value == id }) {
@@ -66,6 +69,9 @@ func (g gap) isChosen(release string, chosen Choices) bool {
 		_, known := serviceAdvice()[component]
 		_, named := chosen.Naming(component)
 		return !own || named && !known
+	case g.kind == gapStore && g.name == imagesOnDisk:
+		_, named := chosen.At("registry.storage.secret")
+		return named
 	case g.kind == gapServer && g.name == praefectDatabase:
 		_, prepared := chosen.At("global.praefect.psql.host", "global.praefect.psql.dbName", "global.praefect.dbSecret.secret")
 		return prepared
@@ -149,6 +155,10 @@ func (g gap) advice(release string, chosen Choices) advice {
 		},
 		backupsToMinIO: {
 			"the scheduled backup goes to the bundled MinIO, which is off", "name a Secret with the configuration of s3cmd in gitlab.toolbox.backups.objectStorage.config",
+			"gitlab.toolbox.backups.cron.enabled",
+		},
+		backupsWithoutAny: {
+			"the scheduled backup has no storage", "name a Secret with the configuration of s3cmd in gitlab.toolbox.backups.objectStorage.config",
 			"gitlab.toolbox.backups.cron.enabled",
 		},
 		praefectDatabase: {

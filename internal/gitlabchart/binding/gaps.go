@@ -9,6 +9,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -25,16 +26,17 @@ const (
 
 // The names of the gaps in stores and servers.
 const (
-	uploadsOnDisk    = "uploads"
-	imagesOnDisk     = "images"
-	pagesOnDisk      = "pages"
-	pagesWithoutAny  = "pages without a store"
-	backupsToMinIO   = "backups"
-	praefectDatabase = "praefect"
-	openBaoServer    = "openbao"
-	gitalyOnDisk     = "repositories"
-	gitalyPod        = "gitaly"
-	registryTokens   = "registry tokens"
+	uploadsOnDisk     = "uploads"
+	imagesOnDisk      = "images"
+	pagesOnDisk       = "pages"
+	pagesWithoutAny   = "pages without a store"
+	backupsToMinIO    = "backups"
+	backupsWithoutAny = "backups without a store"
+	praefectDatabase  = "praefect"
+	openBaoServer     = "openbao"
+	gitalyOnDisk      = "repositories"
+	gitalyPod         = "gitaly"
+	registryTokens    = "registry tokens"
 )
 
 // gap is something that a component is told to use, and that its release does not provide.
@@ -65,8 +67,7 @@ func (r *reader) gaps() []gap {
 }
 
 var (
-	copiedFile = regexp.MustCompile(`\bcp(?: -\w+)* (/etc/gitlab/[\w./-]+)`)
-	namedFile  = regexp.MustCompile(`^(/etc/gitlab/[\w./-]+)$`)
+	namedFile = regexp.MustCompile(`^(/etc/gitlab/[\w./-]+)$`)
 	// readFile matches a tag of ERB that prints a file, whether it exists or not.
 	readFile = regexp.MustCompile(`<%= ?(?:ERB::Util::url_encode\()?(?:File\.read|YAML\.load_file)\(["'](/etc/gitlab/[\w./-]+)["']\)`)
 )
@@ -84,7 +85,7 @@ func (c client) reads() []string {
 	evaluates := false
 	for _, container := range c.pod.Containers() {
 		for _, word := range values.All[string]([]any{container.Spec["command"], container.Spec["args"]}, nil) {
-			add(copiedFile, word)
+			out = append(out, layout.RequiredFiles(word)...)
 		}
 		evaluates = evaluates || slices.ContainsFunc(values.MapsAt(container.Spec, "env"), func(variable map[string]any) bool {
 			return variable["name"] == "CONFIG_TEMPLATE_DIRECTORY"
@@ -95,7 +96,7 @@ func (c client) reads() []string {
 			add(readFile, file.text)
 		}
 		// The other components get the settings of webservice too, but only the files that they use.
-		if evaluates && c.app == "webservice" && file.name == "gitlab.yml.erb" {
+		if evaluates && c.app == layout.Webservice && file.name == layout.RailsSettings {
 			for _, text := range values.All[string](file.settings, nil) {
 				add(namedFile, text)
 			}
@@ -122,7 +123,7 @@ func (c client) has(file string) bool {
 	}
 	written := regexp.MustCompile(`> *"?\S*/` + regexp.QuoteMeta(name) + `\b`)
 	return slices.ContainsFunc(c.files, func(f *configFile) bool {
-		return f.name == name || f.name == "configure" && written.MatchString(f.text)
+		return f.name == name || f.name == layout.ConfigureScript && written.MatchString(f.text)
 	})
 }
 
@@ -133,23 +134,31 @@ func (r *reader) storeGaps(clients []client) []gap {
 	if places[ID{Kind: RegistryStorage}].losesData() {
 		out = append(out, gap{kind: gapStore, name: imagesOnDisk})
 	}
-	if slices.ContainsFunc(r.gitalies(), func(u *unstructured.Unstructured) bool { return volumeAt(u, repositories).losesData() }) {
+	if slices.ContainsFunc(r.gitalies(), func(u *unstructured.Unstructured) bool { return repositoriesOf(u).losesData() }) {
 		out = append(out, gap{kind: gapStore, name: gitalyOnDisk})
 	}
 	for _, c := range clients {
-		toMinIO := func(f *configFile) bool { return f.name == "configure" && strings.Contains(f.text, "host_base") }
-		if c.object.GetKind() == "CronJob" && slices.ContainsFunc(c.files, toMinIO) && len(r.workloads("minio")) == 0 && c.backsUpWithDefaultS3cmd() {
+		if c.object.GetKind() != "CronJob" || !c.backsUpWithDefaultS3cmd() || len(r.workloads("minio")) > 0 {
+			continue
+		}
+		const settings = layout.SecretsFolder + layout.S3cmdSettings
+		toMinIO := func(f *configFile) bool {
+			return f.name == layout.ConfigureScript && strings.Contains(f.text, "host_base")
+		}
+		if slices.ContainsFunc(c.files, toMinIO) {
 			out = append(out, gap{kind: gapStore, name: backupsToMinIO})
+		} else if !c.has(settings) && !slices.Contains(c.reads(), settings) { // From chart 10.4 on, the pod starts without the file.
+			out = append(out, gap{kind: gapStore, name: backupsWithoutAny})
 		}
 	}
-	web := r.workloads("webservice")
+	web := r.workloads(layout.Webservice)
 	if len(web) == 0 {
 		return out
 	}
 	if places[ID{Kind: ObjectStore, Name: "uploads"}].losesData() && volumeAt(web[0], "/srv/gitlab/public/uploads").losesData() {
 		out = append(out, gap{kind: gapStore, name: uploadsOnDisk})
 	}
-	settings := table(r.decode("webservice", "gitlab.yml.erb"), "production")
+	settings := table(r.decode(layout.Webservice, layout.RailsSettings), "production")
 	pages := table(settings, "pages")
 	inBucket := values.At(pages, "object_store", "enabled") == true || values.At(settings, "object_store", "objects", "pages", "bucket") != nil
 	switch local := table(pages, "local_store"); {
@@ -167,20 +176,21 @@ func (c client) backsUpWithDefaultS3cmd() bool {
 	mentions := func(field, word string) bool {
 		return values.AnyString(c.pod.Spec[field], func(text string) bool { return strings.Contains(text, word) })
 	}
-	return mentions("containers", ".s3cfg") && !mentions("containers", "awscli") && !mentions("volumes", ".s3cfg")
+	otherSettings := mentions("containers", "awscli") || mentions("containers", "--s3config")
+	return mentions("containers", layout.S3cmdSettings) && !otherSettings && !mentions("volumes", layout.S3cmdSettings)
 }
 
 // serverGaps finds the servers that have no address of a Service, and that the release does not run.
 func (r *reader) serverGaps() []gap {
 	var out []gap
-	if r.text("praefect", "config.toml.tpl") != "" { // The chart creates no database or user for it.
+	if r.text(layout.Praefect, layout.PraefectSettings) != "" { // The chart creates no database or user for it.
 		out = append(out, gap{kind: gapServer, name: praefectDatabase})
 	}
-	settings := table(r.decode("webservice", "gitlab.yml.erb"), "production")
-	if at := address(values.StringAt(settings, "openbao", "url")); at.Host != "" && len(r.workloads("openbao")) == 0 {
+	settings := table(r.decode(layout.Webservice, layout.RailsSettings), "production")
+	if at := address(values.StringAt(settings, "openbao", "url")); at.Host != "" && len(r.workloads(layout.OpenBao)) == 0 {
 		out = append(out, gap{kind: gapServer, name: openBaoServer, written: at.Hostname()})
 	}
-	if values.At(settings, "registry", "enabled") == false && len(r.workloads("registry")) > 0 {
+	if values.At(settings, "registry", "enabled") == false && len(r.workloads(layout.Registry)) > 0 {
 		out = append(out, gap{kind: gapServer, name: registryTokens})
 	}
 	for _, storage := range table(settings, "repositories", "storages") {

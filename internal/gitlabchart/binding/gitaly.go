@@ -40,6 +40,8 @@ func (r *reader) gitaly(storage string, at url.URL) Place {
 		return Place{Type: typePod, Name: pod}
 	case own && slices.Contains(r.virtual, storage):
 		return Place{Type: typePraefect}
+	case own && len(r.virtual) == 0 && r.value("global.praefect.enabled") == true: // Its configuration is not understood.
+		return Place{Type: typePraefect}
 	case host == "" && at.Port() == "":
 		return Place{}
 	case slices.Contains([]string{"", "8075", "8076"}, at.Port()):

@@ -1,57 +1,29 @@
 package binding
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// mounted is a Secret in a volume, or one key of it.
-type mounted struct {
-	volume, secret string
-	// key and path are empty where the whole Secret is mounted.
-	key, path string
-}
-
-func (m mounted) wholeSecret() Place { return Place{Type: typeSecret, Name: m.secret} }
-
-func (m mounted) secretKey() Place { return Place{Type: typeSecretKey, Name: m.secret, Key: m.key} }
-
-func secretsOf(pod references.Pod) []mounted {
-	var out []mounted
-	for _, volume := range values.MapsAt(pod.Spec, "volumes") {
-		for _, source := range append(values.MapsAt(volume, "projected", "sources"), volume) {
-			one := mounted{
-				volume: values.StringAt(volume, "name"),
-				secret: cmp.Or(references.Text(values.At(source, "secret", "name")), references.Text(values.At(source, "secret", "secretName"))),
-			}
-			items := values.MapsAt(source, "secret", "items")
-			if one.secret != "" && len(items) == 0 {
-				out = append(out, one)
-			}
-			for _, item := range items {
-				one.key, one.path = references.Text(item["key"]), references.Text(item["path"])
-				out = append(out, one)
-			}
-		}
-	}
-	return out
+func secretKey(f layout.SecretFile) Place {
+	return Place{Type: typeSecretKey, Name: f.Secret, Key: f.Key}
 }
 
 // railsApps are the components that run Rails and keep running. All of them get the same keys and stores.
-func railsApps() []string { return []string{"webservice", "sidekiq", "toolbox"} }
+func railsApps() []string { return []string{layout.Webservice, layout.Sidekiq, layout.Toolbox} }
 
 // workloads returns the Deployments and StatefulSets of some components, in the order of those.
 func (r *reader) workloads(apps ...string) []*unstructured.Unstructured {
 	var out []*unstructured.Unstructured
 	for _, app := range apps {
 		for _, u := range r.objects {
-			if (u.GetKind() == "Deployment" || u.GetKind() == "StatefulSet") && appOf(u) == app {
+			if (u.GetKind() == "Deployment" || u.GetKind() == "StatefulSet") && layout.ComponentOf(u) == app {
 				out = append(out, u)
 			}
 		}
@@ -59,26 +31,44 @@ func (r *reader) workloads(apps ...string) []*unstructured.Unstructured {
 	return out
 }
 
-const repositories = "/home/git/repositories"
-
 // gitalies returns Gitaly's StatefulSets. Values can change their names and labels, but not their container.
 func (r *reader) gitalies() []*unstructured.Unstructured {
 	return slices.DeleteFunc(slices.Clone(r.objects), func(u *unstructured.Unstructured) bool {
-		containers := values.MapsAt(u.Object, "spec", "template", "spec", "containers")
-		return u.GetKind() != "StatefulSet" || !slices.ContainsFunc(containers, func(c map[string]any) bool { return c["name"] == "gitaly" })
+		return u.GetKind() != "StatefulSet" || containerOf(u, "containers", layout.Gitaly) == nil
 	})
 }
 
+// containerOf returns a container from one of the lists of a workload's pod, or nil.
+func containerOf(u *unstructured.Unstructured, list, name string) map[string]any {
+	for _, container := range values.MapsAt(u.Object, "spec", "template", "spec", list) {
+		if container["name"] == name {
+			return container
+		}
+	}
+	return nil
+}
+
 // secret returns the first Secret that some components mount and that fits.
-func (r *reader) secret(fits func(mounted) bool, apps ...string) (mounted, bool) {
+func (r *reader) secret(fits func(layout.SecretFile) bool, apps ...string) (layout.SecretFile, bool) {
 	for _, u := range r.workloads(apps...) {
 		pod, _ := references.PodOf(u)
-		all := secretsOf(pod)
+		all := layout.SecretFiles(pod.Spec)
 		if i := slices.IndexFunc(all, fits); i >= 0 {
 			return all[i], true
 		}
 	}
-	return mounted{}, false
+	return layout.SecretFile{}, false
+}
+
+// secretAt returns the key of a Secret that some components read as a file. It is zero if none does.
+func (r *reader) secretAt(path string, apps ...string) Place {
+	for _, u := range r.workloads(apps...) {
+		pod, _ := references.PodOf(u)
+		if file, found := layout.SecretFileAt(pod.Spec, path); found {
+			return secretKey(file)
+		}
+	}
+	return Place{}
 }
 
 // readPods finds the Secrets with keys, and the volumes with data.
@@ -86,43 +76,59 @@ func (r *reader) readPods() {
 	for _, row := range []struct {
 		kind Kind
 		apps []string
-		fits func(mounted) bool
+		fits func(layout.SecretFile) bool
 	}{
-		{RailsKeys, railsApps(), func(m mounted) bool { return m.key == "secrets.yml" }},
-		{RailsKeys, railsApps(), func(m mounted) bool { return m.key == "" && strings.HasPrefix(m.volume, "rails") }},
-		{HostKeys, []string{"gitlab-shell"}, func(m mounted) bool {
-			return m.key == "" && (m.volume == "shell-init-secrets" || m.volume == "host-keys")
-		}},
-		{UnsealKey, []string{"openbao"}, func(m mounted) bool { return m.volume == "unseal" }},
+		{RailsKeys, railsApps(), layout.SecretFile.IsRailsKeys},
+		{RailsKeys, railsApps(), layout.SecretFile.MayHoldRailsKeys},
+		{HostKeys, []string{layout.Shell}, layout.SecretFile.IsHostKeys},
+		{UnsealKey, []string{layout.OpenBao}, layout.SecretFile.IsUnsealSecret},
 	} {
-		if m, found := r.secret(row.fits, row.apps...); found {
-			r.add(row.kind, "", m.wholeSecret())
+		if r.has(row.kind) {
+			continue
+		}
+		if file, found := r.secret(row.fits, row.apps...); found {
+			r.add(row.kind, "", Place{Type: typeSecret, Name: file.Secret})
 		}
 	}
 	for _, u := range r.gitalies() {
-		r.add(Volume, u.GetName(), volumeAt(u, repositories))
+		r.add(Volume, u.GetName(), repositoriesOf(u))
 	}
-	backups := func(m mounted) bool {
-		return m.path == "objectstorage/.s3cfg" || m.path == "objectstorage/azure_config"
-	}
-	if m, found := r.secret(backups, "toolbox"); found {
-		r.add(ObjectStore, "backups", m.secretKey())
+	if file, found := r.secret(layout.SecretFile.IsBackupStore, layout.Toolbox); found {
+		r.add(ObjectStore, backups, secretKey(file))
 	}
 	for app, folder := range map[string]string{"minio": "/export", "postgresql": "/bitnami/postgresql"} {
 		for _, u := range r.workloads(app) {
 			r.add(Volume, u.GetName(), volumeAt(u, folder))
 		}
 	}
-	for _, u := range r.workloads("toolbox") {
+	for _, u := range r.workloads(layout.Toolbox) {
 		pod, _ := references.PodOf(u)
 		for _, container := range values.MapsAt(pod.Spec, "containers") {
 			for _, variable := range values.MapsAt(container, "env") {
-				if variable["name"] == "BACKUP_BUCKET_NAME" {
-					r.add(Bucket, "backups", named(references.Text(variable["value"])))
+				if variable["name"] == layout.BackupBucketVariable {
+					r.add(Bucket, backups, named(references.Text(variable["value"])))
 				}
 			}
 		}
 	}
+}
+
+// backups is the name of the toolbox's bucket and store.
+const backups = "backups"
+
+// repositoriesOf returns the volume of a Gitaly's repositories. It is zero if the pods mount their claim at a path that we do not know.
+func repositoriesOf(gitaly *unstructured.Unstructured) Place {
+	place := volumeAt(gitaly, layout.RepositoriesFolder)
+	if !place.losesData() {
+		return place
+	}
+	mounts := values.MapsAt(containerOf(gitaly, "containers", layout.Gitaly), "volumeMounts")
+	for _, claim := range values.MapsAt(gitaly.Object, "spec", "volumeClaimTemplates") {
+		if slices.ContainsFunc(mounts, func(mount map[string]any) bool { return mount["name"] == values.StringAt(claim, "metadata", "name") }) {
+			return Place{}
+		}
+	}
+	return place
 }
 
 // volumeAt returns the volume that holds a folder of a workload's containers.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -13,10 +14,11 @@ import (
 // readRails finds the storages, buckets and databases in the configuration of Rails.
 func (r *reader) readRails() {
 	app := "" // Any component, for ConfigMaps without labels.
-	if i := slices.IndexFunc(railsApps(), func(app string) bool { return r.text(app, "gitlab.yml.erb") != "" }); i >= 0 {
+	if i := slices.IndexFunc(railsApps(), func(app string) bool { return r.text(app, layout.RailsSettings) != "" }); i >= 0 {
 		app = railsApps()[i]
 	}
-	settings := table(r.decode(app, "gitlab.yml.erb"), "production")
+	settings := table(r.decode(app, layout.RailsSettings), "production")
+	r.hasRailsSettings = len(settings) > 0
 	for name, storage := range table(settings, "repositories", "storages") {
 		r.readStorage(name, values.StringAt(storage, "gitaly_address"))
 	}
@@ -82,18 +84,17 @@ func (r *reader) connection(value any) Place {
 		return Place{Type: typeMinIO}
 	}
 	file, isFile := strings.CutPrefix(references.Text(value), loaded)
-	m, found := r.secret(func(m mounted) bool { return m.path != "" && strings.HasSuffix(file, "/"+m.path) }, railsApps()...)
-	if !isFile || !found {
+	if !isFile {
 		return Place{}
 	}
-	return m.secretKey()
+	return r.secretAt(file, railsApps()...)
 }
 
 var environmentLine = regexp.MustCompile(`(?m)^\s*env=(\S+)$`)
 
 // readEnvironment finds the section of secrets.yml that keys are generated for. The chart's Job replaces the whole file if that is missing.
 func (r *reader) readEnvironment() {
-	if line := environmentLine.FindStringSubmatch(r.text("", "generate-secrets")); line != nil {
+	if line := environmentLine.FindStringSubmatch(r.text("", layout.SecretsScript)); line != nil {
 		r.add(RailsEnvironment, "", named(line[1]))
 	}
 	for _, u := range r.objects {

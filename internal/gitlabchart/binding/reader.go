@@ -9,6 +9,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -18,7 +19,11 @@ type reader struct {
 	*Files
 	namespace string
 	objects   []*unstructured.Unstructured
-	set       Set
+	// values are what the objects were rendered with, or nil.
+	values Values
+	set    Set
+	// hasRailsSettings says that the main configuration of Rails was found.
+	hasRailsSettings bool
 	// virtual are the storages of the release's own Praefect.
 	virtual []string
 	// removed are the Services that the release had before these objects.
@@ -36,19 +41,31 @@ func (r *reader) addPlace(id ID, place Place) {
 	}
 }
 
-// appOf returns the component that an object belongs to.
-func appOf(u *unstructured.Unstructured) string {
-	labels := references.Labels(values.At(u.Object, "metadata", "labels"))
-	if pod, ok := references.PodOf(u); ok && pod.Labels["app"] != "" {
-		labels = pod.Labels
+// has reports whether a binding of a kind was found.
+func (r *reader) has(kind Kind) bool {
+	for id := range r.set.Places {
+		if id.Kind == kind {
+			return true
+		}
 	}
-	return cmp.Or(labels["app"], labels["app.kubernetes.io/name"])
+	return false
 }
+
+// value returns the chart's value at a dotted path. It is nil where only the objects are known.
+func (r *reader) value(dotted string) any {
+	if r.values == nil {
+		return nil
+	}
+	return r.values(dotted)
+}
+
+// isSet reports whether a value names something.
+func (r *reader) isSet(dotted string) bool { return references.Text(r.value(dotted)) != "" }
 
 // text returns a file of the first ConfigMap of a component that has it. An empty component stands for any.
 func (r *reader) text(app, file string) string {
 	for _, u := range r.objects {
-		if text := values.StringAt(u.Object, "data", file); text != "" && u.GetKind() == "ConfigMap" && (app == "" || appOf(u) == app) {
+		if text := values.StringAt(u.Object, "data", file); text != "" && u.GetKind() == "ConfigMap" && (app == "" || layout.ComponentOf(u) == app) {
 			return text
 		}
 	}
@@ -66,7 +83,9 @@ func (r *reader) decode(app, file string) map[string]any {
 
 var (
 	templateTag = regexp.MustCompile(`(?s)<%.*?%>|\{%.*?%\}`)
-	loadedFile  = regexp.MustCompile(`YAML\.load_file\(["']([\w./-]+)["']\)`)
+	// actionLine matches a line of nothing but gomplate's actions. They print whole lines, or nothing.
+	actionLine = regexp.MustCompile(`(?m)^[ \t]*(?:\{%(?:[^%]|%[^}])*%\}[ \t]*)+$`)
+	loadedFile = regexp.MustCompile(`YAML\.load_file\(["']([\w./-]+)["']\)`)
 )
 
 // loaded stands in a decoded file before the path of a file that a container loads in its place.
@@ -74,6 +93,9 @@ const loaded = "loaded-from:"
 
 // DecodeERB decodes a YAML file that a container completes when it starts, with ERB or gomplate. What that prints becomes a word.
 func DecodeERB(text string) (map[string]any, error) {
+	if strings.Contains(text, "{%") {
+		text = actionLine.ReplaceAllString(text, "")
+	}
 	plain := templateTag.ReplaceAllStringFunc(text, func(tag string) string {
 		if file := loadedFile.FindStringSubmatch(tag); file != nil {
 			return loaded + file[1]

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -23,8 +24,11 @@ func rebuilt(use string) bool {
 
 // readRedis finds the server of each use of Redis, in the order of Gitlab::Redis::Wrapper.
 func (r *reader) readRedis(app string) {
-	file := func(name string) map[string]any { return table(r.decode(app, name+".yml.erb"), "production") }
-	main, overrides := file("resque"), file("redis")
+	file := func(name string) map[string]any { return table(r.decode(app, name), "production") }
+	main, overrides := file(layout.RedisSettings), file(layout.RedisOverrides)
+	if r.missingRedisFile() != "" {
+		return // A use with a server of its own would seem to move to the main one.
+	}
 	uses := redisFallbacks()
 	for use := range overrides {
 		if _, known := uses[use]; !known && !rebuilt(use) {
@@ -32,7 +36,7 @@ func (r *reader) readRedis(app string) {
 		}
 	}
 	for use, fallback := range uses {
-		servers := []map[string]any{table(overrides, use), file("redis." + use), file("redis." + fallback), table(overrides, fallback), main}
+		servers := []map[string]any{table(overrides, use), file(layout.RedisSettingsFor(use)), file(layout.RedisSettingsFor(fallback)), table(overrides, fallback), main}
 		if i := slices.IndexFunc(servers, func(server map[string]any) bool { return len(server) > 0 }); i >= 0 {
 			r.add(Redis, use, r.redis(servers[i]))
 		}
@@ -40,6 +44,22 @@ func (r *reader) readRedis(app string) {
 	if at := address(values.StringAt(main, "url")); at.Host != "" {
 		r.set.coarsePlaces[ID{Kind: Redis}] = Place{Type: typeServer, Host: r.host(at.Hostname()), Database: cmp.Or(strings.Trim(at.Path, "/"), "0")}
 	}
+}
+
+// missingRedisFile returns a file that the values ask for and that the release lacks, or "".
+func (r *reader) missingRedisFile() string {
+	if overrides, _ := r.value("global.redis.redisYmlOverride").(map[string]any); len(overrides) > 0 {
+		if r.text("", layout.RedisOverrides) == "" {
+			return layout.RedisOverrides
+		}
+		return "" // The chart leaves out the files of the uses that it overrides.
+	}
+	for _, use := range []struct{ key, name string }{{"queues", "queues"}, {"sharedState", "shared_state"}, {"sessions", "sessions"}, {"traceChunks", "trace_chunks"}} {
+		if file := layout.RedisSettingsFor(use.name); r.isSet("global.redis."+use.key+".host") && r.text("", file) == "" {
+			return file
+		}
+	}
+	return ""
 }
 
 // redis returns a server. Behind Sentinels, the host is only the name of a master, which many have in common.

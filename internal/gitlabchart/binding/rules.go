@@ -67,6 +67,15 @@ func judgeSeal(c Change) verdict {
 	return moved
 }
 
+// judgedWithTheSeal leaves a key to the rules of the seal and of its Secret, where those decide: a key that is dropped, a seal that is
+// refused already, and the same field of a renamed Secret.
+func judgedWithTheSeal(c Change, before, after Set) bool {
+	seal := Change{From: before.Places[ID{Kind: Seal}], To: after.Places[ID{Kind: Seal}]}
+	sealRefused := seal.From != seal.To && judgeSeal(seal) == lost
+	secretRenamed := c.From.Key == c.To.Key && c.From.Name == before.SecretOf(UnsealKey) && c.To.Name == after.SecretOf(UnsealKey)
+	return c.To.IsZero() || sealRefused || secretRenamed
+}
+
 func rules() map[Kind]rule {
 	const copySecret = "copy the Secret to the new name"
 	return map[Kind]rule{
@@ -133,6 +142,11 @@ func rules() map[Kind]rule {
 			subject: "the source of OpenBao's unseal key", judge: always(lost), first: copySecret,
 			effect: "OpenBao stays sealed with a different key",
 			values: "global.openbao.unseal openbao.config.unseal openbao.staticUnsealSecret openbao",
+		},
+		UnsealField: {
+			subject: "the source of OpenBao's unseal key %s", judge: always(lost), sameData: judgedWithTheSeal, first: "copy the key there",
+			effect: "OpenBao stays sealed with a different key under the same ID",
+			values: "global.openbao.unseal openbao.extraVolumeMounts openbao.extraVolumes openbao.config.unseal",
 		},
 		Seal: {
 			subject: "OpenBao's seal", judge: judgeSeal, first: "migrate the seal, or name the old key as the previous one",

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -15,7 +16,7 @@ import (
 // readPraefect finds the virtual storages, their nodes and the database. The file is a template, which no TOML parser reads.
 func (r *reader) readPraefect() {
 	section, database := "", map[string]string{}
-	for line := range strings.Lines(r.text("praefect", "config.toml.tpl")) {
+	for line := range strings.Lines(r.text(layout.Praefect, layout.PraefectSettings)) {
 		line = strings.TrimSpace(line)
 		name, value, _ := strings.Cut(line, " = ")
 		value = strings.Trim(value, `'"`)
@@ -35,14 +36,15 @@ func (r *reader) readPraefect() {
 
 // readRegistry finds where the images and their metadata are.
 func (r *reader) readRegistry() {
-	settings, pods := r.decode("registry", "config.yml.tpl"), r.workloads("registry")
+	settings, pods := r.decode(layout.Registry, layout.RegistrySettings), r.workloads(layout.Registry)
 	if len(settings) == 0 || len(pods) == 0 {
 		return
 	}
-	secret, hasSecret := r.secret(func(m mounted) bool { return m.path == "storage/config" }, "registry")
+	secret, hasSecret := r.secret(layout.SecretFile.IsRegistryStorage, layout.Registry)
 	switch storage := table(settings, "storage"); {
 	case hasSecret:
-		r.add(RegistryStorage, "", secret.secretKey())
+		r.add(RegistryStorage, "", secretKey(secret))
+	case r.isSet("registry.storage.secret"): // The chart mounts it in a way that we do not know.
 	case storage["s3"] != nil:
 		r.add(RegistryStorage, "", Place{Type: typeMinIO, Name: references.Text(values.At(storage, "s3", "bucket"))})
 	case storage["filesystem"] != nil:
@@ -65,7 +67,7 @@ func (r *reader) readRegistry() {
 
 // readOpenBao finds the database and the seal.
 func (r *reader) readOpenBao() {
-	settings := r.decode("openbao", "config.json")
+	settings := r.decode(layout.OpenBao, layout.OpenBaoSettings)
 	at := address(values.StringAt(settings, "storage", "postgresql", "connection_url"))
 	r.addPlace(databaseOf(openBao, ""), r.database(at.Hostname(), at.Port(), strings.Trim(at.Path, "/")))
 
@@ -83,6 +85,12 @@ func (r *reader) readOpenBao() {
 			place.PreviousName, place.PreviousKey = key("previous")
 		}
 		r.add(Seal, "", place)
+		for _, which := range []string{"current", "previous"} {
+			if file, isFile := strings.CutPrefix(values.StringAt(seals[kind], which+"_key"), "file://"); isFile {
+				id, _ := key(which)
+				r.add(UnsealField, id, r.secretAt(file, layout.OpenBao))
+			}
+		}
 	}
 }
 

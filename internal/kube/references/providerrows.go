@@ -84,7 +84,10 @@ func secretRows() []Provider {
 		{From: "Terraform.infra.contrib.fluxcd.io", Kind: secret, Name: "{spec.writeOutputsToSecret.name}"},
 		{From: robot, Kind: secret, Name: "{spec.secretRef.name} {spec.pullSecret}"},
 		{From: robot, Kind: secret, Name: ownName + "-secret", Unless: "spec.secretRef.name"},
-		{From: "GitLabSecrets.apps.gitlab.com", Kind: secret, Name: "{spec.secrets[].name}"},
+		{
+			From: "GitLabSecrets.apps.gitlab.com", Kind: secret,
+			Name: "{spec.secrets[].name} {spec.certificates[].tlsSecret} {spec.certificates[].caSecret} {spec.certificates[].chainSecret}",
+		},
 	}
 }
 

@@ -28,3 +28,9 @@ nodeSelector: {}
 config:
   ui: false
   logLevel: info
+  unseal:
+    static:
+      currentKeyId: gl-unseal-1
+      currentKey: /srv/openbao/keys/gl-unseal-1
+      previousKeyId: ""
+      previousKey: ""

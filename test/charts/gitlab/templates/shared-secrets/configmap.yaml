@@ -11,8 +11,9 @@ metadata:
     "helm.sh/hook-weight": "-3"
     "helm.sh/hook-delete-policy": before-hook-creation
 data:
-[%- if before "10.4.0" %]
   generate-secrets: |
+    env={{ index .Values "shared-secrets" "env" | default "production" }}
+[%- if before "10.4.0" %]
     generate() { kubectl get secret "$1" || kubectl create secret generic "$1" --from-literal="$2=$RANDOM"; }
     generate {{ include "gitlab.railsSecret" . }} secrets.yml
     {{- if .Values.global.praefect.enabled }}

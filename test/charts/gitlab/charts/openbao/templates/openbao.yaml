@@ -46,14 +46,21 @@ metadata:
   labels:
     {{- include "gitlab.labels" . | nindent 4 }}
 data:
-  config.hcl: |
-    ui = {{ .Values.config.ui }}
-    log_level = "{{ .Values.config.logLevel }}"
-    storage "postgresql" {
-      host = "{{ required "global.openbao.psql.host is needed while OpenBao is installed" .Values.global.openbao.psql.host }}"
-      port = {{ .Values.global.openbao.psql.port }}
-      database = "{{ .Values.global.openbao.psql.database }}"
-      username = "{{ .Values.global.openbao.psql.username }}"
+  {{- $seal := .Values.config.unseal.static }}
+  {{- $psql := .Values.global.openbao.psql }}
+  config.json: |
+    {
+      "ui": {{ .Values.config.ui }},
+      "log_level": "{{ .Values.config.logLevel }}",
+      "storage": {"postgresql": {
+        "connection_url": "postgres://{{ $psql.username }}@{{ required "global.openbao.psql.host is needed while OpenBao is installed" $psql.host }}:{{ $psql.port }}/{{ $psql.database }}"
+      }},
+      "seal": {"static": {
+        {{- if $seal.previousKeyId }}
+        "previous_key_id": "{{ $seal.previousKeyId }}", "previous_key": "file://{{ $seal.previousKey }}",
+        {{- end }}
+        "current_key_id": "{{ $seal.currentKeyId }}", "current_key": "file://{{ $seal.currentKey }}"
+      }}
     }
 ---
 apiVersion: v1
@@ -114,8 +121,16 @@ spec:
                   key: {{ .Values.global.openbao.psql.password.key }}
           volumeMounts:
             - name: unseal
-              mountPath: /srv/unseal
+              mountPath: {{ $seal.currentKey }}
               readOnly: true
+[%- if since "10.4.0" %]
+              subPath: {{ .Values.global.openbao.unseal.currentKeyField }}
+            {{- with .Values.global.openbao.unseal.previousKeyField }}
+            - {name: unseal, mountPath: {{ $seal.previousKey | quote }}, subPath: {{ quote . }}, readOnly: true}
+            {{- end }}
+[%- else %]
+              subPath: key
+[%- end %]
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
       volumes:

@@ -22,6 +22,11 @@ spec:
             {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:
             - {name: config, mountPath: /etc/docker/registry}
+[%- if since "10.6.0" %]
+            {{- if .Values.storage.secret }}
+            - {name: registry-secrets, mountPath: /config}
+            {{- end }}
+[%- end %]
       volumes:
         - name: config
           configMap:
@@ -48,11 +53,22 @@ data:
   config.yml.tpl: |
     version: 0.1
     {{- if .Values.storage.secret }}
-    storage: {s3: {bucket: named-in-the-secret}}
+    storage:
+[%- if since "10.6.0" %]
+    {% file.Read "/config/storage/config" | strings.Indent 2 %}
+      {% print "delete: {enabled: true}" %}
+[%- end %]
+      maintenance: {readonly: {enabled: false}}
     {{- else if dig "minio" "enabled" false .Values.global }}
     storage: {s3: {bucket: registry}}
     {{- else }}
     storage: {filesystem: {rootdirectory: /tmp/registry}}
+    {{- end }}
+    {{- if (.Values.database).enabled }}
+    database:
+      enabled: {{ .Values.database.enabled }}
+      host: {{ .Values.database.host | default (include "gitlab.psql.host" .) | quote }}
+      dbname: registry
     {{- end }}
 ---
 apiVersion: v1

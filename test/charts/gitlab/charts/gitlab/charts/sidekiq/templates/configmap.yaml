@@ -7,6 +7,12 @@ metadata:
   labels:
     {{- include "gitlab.labels" . | nindent 4 }}
 data:
+  database.yml.erb: |
+    production:
+      main:
+        database: {{ .Values.global.psql.database }}
+        host: {{ include "gitlab.psql.host" . | quote }}
+        port: {{ .Values.global.psql.port }}
   sidekiq.yml: |
     concurrency: {{ .Values.concurrency }}
     maxRss: {{ .Values.memoryKiller.maxRss | int64 }}

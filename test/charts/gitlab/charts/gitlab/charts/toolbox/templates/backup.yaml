@@ -34,13 +34,15 @@ spec:
             release: {{ .Release.Name }}
         spec:
           restartPolicy: OnFailure
+          {{- include "toolbox.initContainers" . | nindent 10 }}
           containers:
             - name: backup
               image: {{ include "gitlab.image" (dict "root" . "name" "toolbox") }}
-              args: ["/bin/bash", "-c", "backup-utility {{ .Values.backups.cron.extraArgs }}"]
+              args: ["/bin/bash", "-c", "{{ include "toolbox.setup" . }}backup-utility {{ .Values.backups.cron.extraArgs }}"]
               volumeMounts:
                 - name: tmp
                   mountPath: /srv/gitlab/tmp
+                {{- include "toolbox.mounts" . | nindent 16 }}
               resources:
                 {{- toYaml .Values.resources | nindent 16 }}
           volumes:
@@ -51,4 +53,5 @@ spec:
               {{- else }}
               emptyDir: {}
               {{- end }}
+            {{- include "toolbox.volumes" . | nindent 12 }}
 {{- end }}

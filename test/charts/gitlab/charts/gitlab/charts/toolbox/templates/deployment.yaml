@@ -29,32 +29,26 @@ spec:
       nodeSelector:
         {{- toYaml . | nindent 8 }}
       {{- end }}
+      {{- include "toolbox.initContainers" . | nindent 6 }}
       containers:
         - name: toolbox
           image: {{ include "gitlab.image" (dict "root" . "name" "toolbox") }}
-          {{- if and (eq (toString .Values.backups.objectStorage.backend) "s3") [% since "10.0.0" %] }}
-          args: ["/bin/bash", "-c", "cp /etc/gitlab/.s3cfg $HOME/.s3cfg && while sleep 3600; do :; done"]
+          {{- with include "toolbox.setup" . }}
+          args: ["/bin/bash", "-c", "{{ . }}[% if since "10.4.0" %]sleep inf[% else %]while sleep 3600; do :; done[% end %]"]
           {{- else }}
           args: ["sleep", "infinity"]
           {{- end }}
           env:
             {{- include "gitlab.env" . | nindent 12 }}
+            - name: BACKUP_BUCKET_NAME
+              value: {{ (.Values.global.appConfig.backups).bucket | default "gitlab-backups" | quote }}
           volumeMounts:
             - name: init-secrets
               mountPath: /etc/gitlab/secrets
               readOnly: true
-            {{- if and .Values.backups.objectStorage.backend .Values.backups.objectStorage.config.secret }}
-            - {name: backups, mountPath: /etc/gitlab/.s3cfg, subPath: .s3cfg}
-            {{- end }}
+            {{- include "toolbox.mounts" . | nindent 12 }}
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
       volumes:
         {{- include "gitlab.secretsVolume" . | nindent 8 }}
-        {{- with .Values.backups.objectStorage.config.secret }}
-        - name: backups
-          secret:
-            secretName: {{ . }}
-            optional: true
-            items:
-              - {key: {{ $.Values.backups.objectStorage.config.key | default "config" }}, path: .s3cfg}
-        {{- end }}
+        {{- include "toolbox.volumes" . | nindent 8 }}

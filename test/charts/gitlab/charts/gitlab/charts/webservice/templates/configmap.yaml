@@ -119,6 +119,16 @@ data:
       [ ! -e "/init-config/$secret" ] || cp -r -L "/init-config/$secret" /init-secrets/
     done
 [%- end %]
+  {{- with .Values.global.clickhouse }}
+  {{- if .enabled }}
+  click_house.yml.erb: |
+    production:
+      main: {url: {{ .main.url | quote }}, database: {{ .main.database | quote }}}
+  {{- end }}
+  {{- end }}
+  resque.yml.erb: |
+    production:
+      url: redis://{{ include "gitlab.redis.host" . }}:{{ .Values.global.redis.port }}
   resque.yml: |
     url: redis://{{ include "gitlab.redis.host" . }}:{{ .Values.global.redis.port }}
 {{- end }}

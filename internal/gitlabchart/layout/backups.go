@@ -1,5 +1,4 @@
-// Package backups reads how a release of GitLab's chart makes its backups.
-package backups
+package layout
 
 import (
 	"slices"
@@ -13,14 +12,13 @@ import (
 // PoolerRemedy is the advice for a database behind PgBouncer.
 const PoolerRemedy = "set GITLAB_BACKUP_PGHOST and GITLAB_BACKUP_PGPORT in gitlab.toolbox.extraEnv to PostgreSQL itself"
 
-// IsCronJob reports whether an object is the chart's backup CronJob. The toolbox has other CronJobs too.
-func IsCronJob(o *unstructured.Unstructured) bool {
-	if o.GetKind() != "CronJob" || o.GetLabels()["app"] != "toolbox" {
+// IsBackupCronJob reports whether an object is the chart's backup CronJob. The toolbox has other CronJobs too.
+func IsBackupCronJob(o *unstructured.Unstructured) bool {
+	if o.GetKind() != "CronJob" || o.GetLabels()[LabelComponent] != Toolbox {
 		return false
 	}
-	return values.AnyString(scheduledContainer(o)["args"], func(arg string) bool {
-		return strings.Contains(arg, "backup-utility")
-	})
+	_, calls := BackupArgs(Script(CommandOf(scheduledContainer(o))))
+	return calls
 }
 
 // scheduledContainer returns the main container of a CronJob, which the chart puts last.
@@ -36,7 +34,7 @@ func scheduledContainer(cronJob *unstructured.Unstructured) map[string]any {
 // that makes the backup if no CronJob does.
 func MayDumpDirectly(objects []*unstructured.Unstructured, toolbox map[string]any) bool {
 	container := toolbox
-	if at := slices.IndexFunc(objects, IsCronJob); at >= 0 {
+	if at := slices.IndexFunc(objects, IsBackupCronJob); at >= 0 {
 		container = scheduledContainer(objects[at])
 	}
 	for _, variable := range values.MapsAt(container, "env") {
