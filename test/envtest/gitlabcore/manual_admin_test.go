@@ -58,6 +58,8 @@ type admin struct {
 	playedCluster
 
 	name, dir string
+	// releases has the charts of the operator.
+	releases *engines.Releases
 	// reconciler is nil while another manager runs.
 	reconciler *gitlabcore.Reconciler
 	secrets    *gitlabsecrets.Reconciler
@@ -70,7 +72,7 @@ type admin struct {
 // newAdmin has a namespace with what the manual tells a person to create before the GitLabCore.
 func newAdmin(ctx context.Context) *admin {
 	GinkgoHelper()
-	a := &admin{name: "gitlab", dir: GinkgoT().TempDir(), events: events.NewFakeRecorder(10000)}
+	a := &admin{name: "gitlab", releases: manualWorld(), dir: GinkgoT().TempDir(), events: events.NewFakeRecorder(10000)}
 	a.playedCluster = playedCluster{
 		namespace: w.Namespace(ctx, GinkgoTB()), files: GinkgoT().TempDir(), ages: map[types.UID]int{}, templates: map[string]string{},
 	}
@@ -93,7 +95,7 @@ func newAdmin(ctx context.Context) *admin {
 
 func (a *admin) startOperator() {
 	a.reconciler = &gitlabcore.Reconciler{
-		Cached: w.Live, Reviewer: manualWorld().Reviewer(w.Live), Engine: manualWorld().Engine(w.Live, gitlabcore.Manager, a.events), Now: time.Now,
+		Cached: w.Live, Reviewer: a.releases.Reviewer(w.Live), Engine: a.releases.Engine(w.Live, gitlabcore.Manager, a.events), Now: time.Now,
 	}
 	a.secrets = &gitlabsecrets.Reconciler{
 		Client: w.Live, Cached: w.Live, Events: a.events, Random: cryptorand.Reader, Now: time.Now,

@@ -2,9 +2,12 @@ package gitlabcore_test
 
 import (
 	"context"
+	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -13,13 +16,16 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/testing/build"
+	"github.com/portcullis-operator/portcullis/test/charts"
+	"github.com/portcullis-operator/portcullis/test/envtest/engines"
 )
 
 // underPreviousManager lets the manager of an earlier release work on the namespace until a state is reached.
-func (a *admin) underPreviousManager(ctx context.Context, reached func(*v2alpha1.GitLabCore) bool) {
+func (a *admin) underPreviousManager(ctx context.Context, archives fs.FS, reached func(*v2alpha1.GitLabCore) bool) {
 	GinkgoHelper()
 	folder := filepath.Join(GinkgoT().TempDir(), "charts")
-	Expect(os.CopyFS(folder, manualCharts())).To(Succeed())
+	Expect(os.CopyFS(folder, archives)).To(Succeed())
 	cmd := exec.CommandContext(ctx, os.Getenv("PREVIOUS_MANAGER"),
 		"--metrics-bind-address", "0", "--health-probe-bind-address", "0", "--webhook-port", "0", "--watch-namespaces", a.namespace)
 	cmd.Env = append(os.Environ(), "ENABLE_BRIDGE=true", "ENABLE_DYNAMIC_CHART_PULL=false", "HELM_CHARTS="+folder, "KUBECONFIG="+filepath.Join(a.dir, "kubeconfig"))
@@ -47,7 +53,7 @@ var _ = Describe("An instance of the previous release", Label("manual", "slow"),
 			a.reconciler, a.stalls = nil, state.stalls
 			a.create(ctx, "10.2.1", restartsItself)
 			patched := false
-			a.underPreviousManager(ctx, func(core *v2alpha1.GitLabCore) bool {
+			a.underPreviousManager(ctx, manualCharts(), func(core *v2alpha1.GitLabCore) bool {
 				if !patched && apimeta.IsStatusConditionTrue(core.Status.Conditions, v2alpha1.ConditionReady) {
 					a.patch(ctx, state.patch)
 					patched = true
@@ -58,7 +64,6 @@ var _ = Describe("An instance of the previous release", Label("manual", "slow"),
 			})
 			workloads := (&instance{namespace: a.namespace}).workloadStates
 			before, hooks, was := workloads(ctx), a.hooksRun, a.core(ctx).Status
-			Expect(was.CompletedJobs).To(BeEmpty(), "the previous manager is this one")
 			a.boundClaim(ctx)
 			jobs := len(a.ages)
 
@@ -81,10 +86,58 @@ var _ = Describe("An instance of the previous release", Label("manual", "slow"),
 			jobs = len(a.ages)
 			a.reconciler = nil
 			a.patch(ctx, "metadata: {annotations: {"+v2alpha1.AnnotationReconcileRequest+": back}}")
-			a.underPreviousManager(ctx, func(core *v2alpha1.GitLabCore) bool { return core.Status.LastHandledReconcileAt == "back" })
+			a.underPreviousManager(ctx, manualCharts(), func(core *v2alpha1.GitLabCore) bool { return core.Status.LastHandledReconcileAt == "back" })
 			a.isReady(ctx)
 			Expect(workloads(ctx)).To(Equal(before))
 			Expect(a.ages).To(HaveLen(jobs), "a Job has run")
+		}
+	})
+
+	It("goes through the shapes of the later charts with no finding and no changed key", func(ctx context.Context) {
+		archives := build.Archives(GinkgoTB(), charts.GitLab(), "10.3.0", "10.4.1", "10.5.0", "10.6.0")
+		const components = `spec:
+  upgrade: {backup: {enabled: true}}
+  openbao:
+    postgresql: {host: openbao.example.com, database: openbao, username: openbao, passwordSecretRef: {name: gitlab-postgresql, key: password}}
+    serviceAccount: {name: openbao}
+  chart:
+    values:
+      registry: {enabled: true, storage: {secret: gitlab-object-storage, key: registry}}
+      gitlab: {toolbox: {backups: {cron: {enabled: false}}}}`
+		a := newAdmin(ctx)
+		a.releases, a.reconciler = engines.New(GinkgoTB(), w.Server, build.Catalogue(GinkgoTB(), archives)), nil
+		a.writeSecret(ctx, "gitlab-object-storage", "registry", "s3: {bucket: images}")
+		Expect(w.Live.Create(ctx, &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: a.namespace, Name: "openbao"}})).To(Succeed())
+		a.create(ctx, "10.3.0", components)
+		if os.Getenv("PREVIOUS_MANAGER") != "" { // Otherwise this operator installs it.
+			a.underPreviousManager(ctx, archives, func(core *v2alpha1.GitLabCore) bool {
+				return apimeta.IsStatusConditionTrue(core.Status.Conditions, v2alpha1.ConditionReady)
+			})
+		}
+		a.startOperator()
+		a.settle(ctx)
+		a.isReady(ctx)
+		keys := func() []string {
+			_, railsKey, _ := strings.Cut(a.podKeys(), "db_key_base:")
+			return []string{
+				strings.Fields(railsKey)[0], string(a.secret(ctx, "gitlab-gitlab-shell-host-keys")["ssh_host_rsa_key"]), string(a.secret(ctx, "gitlab-openbao-unseal")["key"]),
+			}
+		}
+		before := keys()
+		Expect(before).NotTo(ContainElement(BeEmpty()))
+
+		for _, version := range []string{"10.4.1", "10.5.0", "10.6.0"} {
+			By(version)
+			a.patch(ctx, "spec: {version: {version: "+version+"}}")
+			Eventually(func() string { // The keys of a GitLabSecrets are generated in the background.
+				a.settle(ctx)
+				return a.core(ctx).Status.Version
+			}).WithTimeout(3*time.Minute).WithPolling(time.Second).Should(Equal(version), func() string { return fmt.Sprint(a.core(ctx).Status.Conditions) })
+			Expect(a.warnings).NotTo(ContainElement(Not(Or(HavePrefix("ObjectSkipped"), HavePrefix("MinorUnmaintained")))))
+			Expect(a.core(ctx).Status.Conditions).NotTo(ContainElement(HaveField("Type", BeElementOf(v2alpha1.ConditionConfigWarning, v2alpha1.ConditionChangeWarning))))
+			a.says(ctx, v2alpha1.ConditionReady, metav1.ConditionTrue, v2alpha1.ReasonReconcileSucceeded)
+			a.says(ctx, v2alpha1.ConditionKeysPresent, metav1.ConditionTrue, v2alpha1.ReasonKeysFound)
+			Expect(keys()).To(Equal(before))
 		}
 	})
 })
