@@ -127,6 +127,11 @@ tasks:
     desc: Retrieve the chart archives of CHART_VERSIONS and GitLab's signing key into charts/. CHART_REPOSITORY and CHART_KEYSERVER name other servers.
     cmd: go run ./scripts/retrieve-charts -versions CHART_VERSIONS -to charts {{.CLI_ARGS}}
 
+  check-charts:
+    desc: Say whether the archives of GitLab's chart in the folder CHARTS are supported. Without CHARTS, retrieve the maintained minors and check those.
+    dir: '{{.USER_WORKING_DIR}}'
+    cmd: bash "{{.ROOT_DIR}}/scripts/check_support.sh" "{{.CHARTS}}"
+
   pin-charts:
     desc: Check the samples against the charts of CHART_VERSIONS that have no pin, or against the one after --, and pin them, each at the newest patch of its minor. A release bundles only pinned charts.
     cmd: bash scripts/pin_charts.sh {{.CLI_ARGS}}

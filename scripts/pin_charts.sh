@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Pins charts in CHART_VERSIONS, so that a release bundles them, if the samples pass against their archives. Of each minor of the
-# GitLab chart it takes the newest patch, in place of the one that is listed.
+# Pins charts in CHART_VERSIONS, so that a release bundles them, if the samples pass against their archives, and if they and the
+# maintained minors are supported. Of each minor of the GitLab chart it takes the newest patch, in place of the one that is listed.
 # The arguments are a further line of that file, such as 10.4.1. Without any, it pins all charts of the file that have no pin.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -27,6 +27,10 @@ fi
 { echo "#" && cat "$work/wanted"; } >"$work/list"
 "$work/retrieve-charts" -versions "$work/list" -to "$work/charts" >"$work/pins"
 bash scripts/check_bundle.sh "$work/charts"
+# The operator also pulls the maintained minors that a release does not bundle.
+cp -R "$work/charts" "$work/supported"
+"$work/retrieve-charts" -maintained -to "$work/supported" >/dev/null
+bash scripts/check_support.sh "$work/supported"
 
 # A second pin of one version must agree with the first, which the list checks when it is read.
 { echo "$default" && cat "$work/current" && { grep -vxFf "$work/current" "$work/pins" || true; }; } >"$work/pinned"

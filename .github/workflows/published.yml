@@ -1,4 +1,4 @@
-# The template engine against Helm's, and the stand-ins against the published GitLab charts.
+# The maintained GitLab charts, the template engine against Helm's, and the stand-ins against the published GitLab charts.
 name: Published charts
 on:
   workflow_dispatch:
@@ -12,6 +12,19 @@ defaults:
 env:
   CGO_ENABLED: "0"
 jobs:
+  maintained:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
+        with:
+          go-version-file: go.mod
+      - name: Check that the maintained minors are supported
+        run: bash scripts/check_support.sh
+  # The stand-ins and the manual imitate and quote these versions.
   compare:
     runs-on: ubuntu-24.04
     timeout-minutes: 90

@@ -35,6 +35,8 @@ type retrieval struct {
 	onlyKey                bool
 	// onlyNewest retrieves nothing, and prints the list with the newest patches.
 	onlyNewest bool
+	// onlyMaintained retrieves the maintained minors of the GitLab chart in place of the list.
+	onlyMaintained bool
 	// out gets the line that would pin each chart without a pin, and log the progress.
 	out, log io.Writer
 	// indexes are those that were read, by address and chart.
@@ -65,6 +67,7 @@ func main() {
 	flag.BoolVar(&r.allowHTTP, "allow-http", false, "allow repositories without TLS")
 	flag.BoolVar(&r.onlyPinned, "pinned", false, "retrieve only the charts that the list pins, as a release does")
 	flag.BoolVar(&r.onlyNewest, "newest-patches", false, "retrieve nothing, and print the list with the newest patch of each minor of the GitLab chart")
+	flag.BoolVar(&r.onlyMaintained, "maintained", false, "retrieve the newest patch of each maintained minor of the GitLab chart, and read no list")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	err := r.run(ctx)
@@ -83,7 +86,8 @@ func (r retrieval) run(ctx context.Context) error {
 	if r.onlyNewest {
 		return r.printNewest(ctx)
 	}
-	versions, err := readVersions(r.versionsFile)
+	r.indexes = map[[2]string]source{}
+	versions, err := r.wantedVersions(ctx)
 	if err != nil {
 		return err
 	}
@@ -95,7 +99,6 @@ func (r retrieval) run(ctx context.Context) error {
 	if err := os.MkdirAll(r.folder, 0o755); err != nil {
 		return fmt.Errorf("make the folder: %w", err)
 	}
-	r.indexes = map[[2]string]source{}
 	var failed []error
 	for _, v := range versions {
 		if err := r.retrieve(ctx, v); err != nil {

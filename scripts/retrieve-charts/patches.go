@@ -7,7 +7,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/Masterminds/semver/v3"
+
 	"github.com/portcullis-operator/portcullis/internal/chart/pull"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 )
 
 // printNewest prints the list of versions with the newest patch of each minor of the GitLab chart in place of an older one, without
@@ -42,4 +45,28 @@ func (r retrieval) printNewest(ctx context.Context) error {
 		return fmt.Errorf("print the list of versions: %w", err)
 	}
 	return nil
+}
+
+// wantedVersions returns the charts of the list, or else the newest patch of each minor that GitLab maintains.
+func (r retrieval) wantedVersions(ctx context.Context) ([]wanted, error) {
+	if !r.onlyMaintained {
+		return readVersions(r.versionsFile)
+	}
+	from, err := r.source(ctx, wanted{name: pull.PulledChart})
+	if err != nil {
+		return nil, err
+	}
+	oldest := versioning.OldestMaintained(from.index.Versions())
+	if oldest == nil {
+		return nil, fmt.Errorf("the repository %s lists no release of the chart", from.repository)
+	}
+	var out []wanted
+	for _, version := range from.index.Versions() {
+		parsed, err := semver.StrictNewVersion(version)
+		maintained := err == nil && parsed.Prerelease() == "" && !parsed.LessThan(oldest)
+		if maintained && from.index.NewerPatch(version).Version == "" {
+			out = append(out, wanted{name: pull.PulledChart, version: version})
+		}
+	}
+	return out, nil
 }
