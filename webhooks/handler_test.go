@@ -125,7 +125,7 @@ func TestAGeneratedNameIsCheckedAsIfItWereThereAndPrintedAsItWasWritten(t *testi
 }
 
 func TestAGoodObjectIsLetThroughUnchanged(t *testing.T) {
-	got := handlerOf(t, nothing).Handle(t.Context(), request(t, object(t, good), nil))
+	got := handlerOf(t, render.Render).Handle(t.Context(), request(t, object(t, good), nil))
 	if !got.Allowed || len(got.Warnings) > 0 || len(got.Patches) > 0 || got.Patch != nil {
 		t.Errorf("answered with %+v", got)
 	}

@@ -99,7 +99,7 @@ func (r *reader) railsFacts() []fact {
 	}
 }
 
-// mountsSettings reports whether a pod has a ConfigMap of the release.
+// mountsSettings reports whether a pod has a ConfigMap of the release. Pods that were not found may have one.
 func (r *reader) mountsSettings(workloads []*unstructured.Unstructured) bool {
 	for _, u := range workloads {
 		for _, volume := range values.MapsAt(u.Object, "spec", "template", "spec", "volumes") {
@@ -110,7 +110,7 @@ func (r *reader) mountsSettings(workloads []*unstructured.Unstructured) bool {
 			}
 		}
 	}
-	return false
+	return len(workloads) == 0
 }
 
 func noneHasContainer(workloads []*unstructured.Unstructured, list, name string) bool {
@@ -119,7 +119,7 @@ func noneHasContainer(workloads []*unstructured.Unstructured, list, name string)
 
 // railsPodFacts are those that each component of Rails has for itself.
 func (r *reader) railsPodFacts(app string, workloads []*unstructured.Unstructured) []fact {
-	configured := len(workloads) == 0 || r.mountsSettings(workloads)
+	configured := r.mountsSettings(workloads)
 	return []fact{
 		{what: layout.DatabaseSettings, guard: "its database", missing: configured && r.lacks(databaseOf(app, mainDatabase))},
 		{what: "container " + app, guard: "its GitLab version", missing: noneHasContainer(workloads, "containers", app)},

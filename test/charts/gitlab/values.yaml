@@ -105,11 +105,6 @@ global:
   openbao:
     enabled: false
     host: null
-[%- if since "10.4.0" %]
-    unseal:
-      currentKeyField: key
-      previousKeyField: ""
-[%- end %]
     psql:
       host: null
       port: 5432

@@ -12,6 +12,7 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -106,7 +107,7 @@ var _ = Describe("An instance of the previous release", Label("manual", "slow"),
       gitlab: {toolbox: {backups: {cron: {enabled: false}}}}`
 		a := newAdmin(ctx)
 		a.releases, a.reconciler = engines.New(GinkgoTB(), w.Server, build.Catalogue(GinkgoTB(), archives)), nil
-		a.writeSecret(ctx, "gitlab-object-storage", "registry", "s3: {bucket: images}")
+		a.writeSecret(ctx, "gitlab-object-storage", "registry", "s3: {bucket: registry}")
 		Expect(w.Live.Create(ctx, &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: a.namespace, Name: "openbao"}})).To(Succeed())
 		a.create(ctx, "10.3.0", components)
 		if os.Getenv("PREVIOUS_MANAGER") != "" { // Otherwise this operator installs it.

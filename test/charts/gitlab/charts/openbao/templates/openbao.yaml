@@ -124,8 +124,8 @@ spec:
               mountPath: {{ $seal.currentKey }}
               readOnly: true
 [%- if since "10.4.0" %]
-              subPath: {{ .Values.global.openbao.unseal.currentKeyField }}
-            {{- with .Values.global.openbao.unseal.previousKeyField }}
+              subPath: {{ (.Values.global.openbao.unseal).currentKeyField | default "key" }}
+            {{- with (.Values.global.openbao.unseal).previousKeyField }}
             - {name: unseal, mountPath: {{ $seal.previousKey | quote }}, subPath: {{ quote . }}, readOnly: true}
             {{- end }}
 [%- else %]

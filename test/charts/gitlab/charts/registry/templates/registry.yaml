@@ -57,6 +57,8 @@ data:
 [%- if since "10.6.0" %]
     {% file.Read "/config/storage/config" | strings.Indent 2 %}
       {% print "delete: {enabled: true}" %}
+[%- else %]
+      s3: {bucket: named-in-the-secret}
 [%- end %]
       maintenance: {readonly: {enabled: false}}
     {{- else if dig "minio" "enabled" false .Values.global }}

@@ -1,4 +1,3 @@
-[%- if before "10.4.0" %]
 {{- $host := include "gitlab.host" (dict "root" . "name" "registry") }}
 {{- if dig "ingress" "enabled" .Values.global.ingress.enabled .Values.AsMap }}
 apiVersion: networking.k8s.io/v1
@@ -26,6 +25,7 @@ spec:
             backend:
               service: {name: {{ include "gitlab.fullname" . }}, port: {number: 5000}}
 {{- end }}
+[%- if before "10.4.0" %]
 {{- if .Values.global.gatewayApi.enabled }}
 ---
 apiVersion: gateway.networking.k8s.io/v1
