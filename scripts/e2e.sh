@@ -84,7 +84,7 @@ demo_part() {
     return 1
   fi
   bash test/demo/scenes.sh
-  bash scripts/record.sh tutorial -tags bridge,e2e -count=1 -timeout 15m ./test/manual -run TestOperatorTutorials
+  DEMO_OUTPUT=$own/tour.txt bash scripts/record.sh tutorial -tags bridge,e2e -count=1 -timeout 15m ./test/manual -run 'TestOperatorTutorials|TestTheTranscript'
   bash scripts/demo.sh down
 }
 

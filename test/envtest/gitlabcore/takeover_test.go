@@ -109,6 +109,9 @@ var _ = Describe("An instance of the previous release", Label("manual", "slow"),
 		a.releases, a.reconciler = engines.New(GinkgoTB(), w.Server, build.Catalogue(GinkgoTB(), archives)), nil
 		a.writeSecret(ctx, "gitlab-object-storage", "registry", "s3: {bucket: registry}")
 		Expect(w.Live.Create(ctx, &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: a.namespace, Name: "openbao"}})).To(Succeed())
+		// The played hook writes no real key, from which a GitLabSecrets could derive the public one.
+		a.writeSecret(ctx, "gitlab-gitlab-shell-host-keys", "ssh_host_rsa_key", "private")
+		a.writeSecret(ctx, "gitlab-gitlab-shell-host-keys", "ssh_host_rsa_key.pub", "public")
 		a.create(ctx, "10.3.0", components)
 		if os.Getenv("PREVIOUS_MANAGER") != "" { // Otherwise this operator installs it.
 			a.underPreviousManager(ctx, archives, func(core *v2alpha1.GitLabCore) bool {
