@@ -24,7 +24,8 @@ func mountFaults(r *review) []finding.Fault {
 	var out []finding.Fault
 	for _, m := range mounts[:min(len(mounts), maxLookups)] {
 		origin, named := r.chosen().Naming(m.Secret)
-		byDefault := !named && generates && !isLeftOver(r, m)
+		// A hook of the bundled Envoy Gateway creates its certificates, and names them nowhere.
+		byDefault := !named && generates && !isLeftOver(r, m) && m.Secret != "envoy-gateway"
 		if !byDefault && r.Audience == FileOwner {
 			continue
 		}
