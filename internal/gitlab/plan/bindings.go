@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
-	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
 )
 
 // Bindings returns where a rendered GitLabCore looks for its data. It is empty for any other plan.
@@ -12,7 +11,7 @@ func (p *Plan) Bindings() binding.Set {
 	if p.Rendered == nil || p.Release.Kind != ReleaseKindGitLabCore {
 		return binding.Set{}
 	}
-	return p.files.Read(p.Rendered.WithHooks(), p.Release.Namespace, settings.New(p.Effective, p.chartDefaults).Value)
+	return p.files.Read(p.Rendered.WithHooks(), p.Release.Namespace, p.Revision().Settings.Value)
 }
 
 // hidesValues reports whether the audience may be unable to read some of the values, or some come from a Secret.

@@ -22,9 +22,13 @@ func (p *Plan) Revision() gitlabchart.Revision {
 	if p == nil || p.Resource == nil {
 		return gitlabchart.Revision{}
 	}
+	release := p.settings
+	if release == nil {
+		release = new(settings.New(p.Effective, nil))
+	}
 	return gitlabchart.Revision{
 		Step: p.stepOf(Hop{Version: p.Target, Chart: p.Chart}), Key: p.Release, Chart: p.Chart,
-		Effective: p.Effective, Settings: settings.New(p.Effective, p.chartDefaults), Rendered: p.Rendered,
+		Effective: p.Effective, Settings: *release, Rendered: p.Rendered,
 		Incomplete: p.Incomplete(), Doubt: p.provisional(), Hidden: p.hidesValues(),
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -45,8 +46,11 @@ func compose(ctx context.Context, tools chartcheck.Tools, in Inputs, opts Option
 	p.Effective = values.Merge(layers...)
 	p.Faults = append(p.Faults, shadowFaults(p.Effective)...)
 	p.Faults = append(p.Faults, in.Resource.check(p.Effective, p.defaults(tools))...)
-	p.chartDefaults = p.defaults(tools)()
-	p.Faults = append(p.Faults, p.settingFaults()...)
+	if p.Release.Kind == ReleaseKindGitLabCore {
+		defaults := p.defaults(tools)()
+		p.settings = new(settings.New(p.Effective, defaults))
+		p.Faults = append(p.Faults, settingFaults(&p, defaults)...)
+	}
 	if p.Chart != nil {
 		if err := p.checkValues(ctx, tools); err != nil {
 			return Plan{}, err

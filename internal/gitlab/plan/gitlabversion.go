@@ -8,6 +8,7 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -31,22 +32,28 @@ func (p *Plan) PinsGitLab() bool {
 // GitLabVersionFaults checks the GitLab version that runs with each chart on the way. Migrated is that of the version
 // record, empty to go by the status.
 func (in Inputs) GitLabVersionFaults(migrated string) []finding.Fault {
-	core, ok := in.Resource.Object().(*v2alpha1.GitLabCore)
-	if !ok || in.Chart == nil || in.PathErr != nil || len(in.References) < len(in.Resource.valuesFrom()) {
-		return nil
-	}
-	if ran := core.Status.RanVersion(); len(in.Path) == 0 && ran != "" && ran != in.Target {
-		return nil // A downgrade of the chart, which has its own rule, or one chart of a path that is checked as a whole.
-	}
 	layers, err := in.Resource.layers(in)
 	if err != nil {
 		return nil // The plan says so.
 	}
-	merged := Plan{Inputs: in, Effective: values.Merge(layers...)}
-	input := merged.ChartInput()
-	_, pinned := input.Current.Migrates()
-	input.Previous.Migrated = ranGitLab(&core.Status, migrated, pinned)
-	return gitlabchart.Check(input, gitlabchart.OfVersions)
+	merged := values.Merge(layers...)
+	p := Plan{Inputs: in, Effective: merged, settings: new(settings.New(merged, nil))}
+	return p.GitLabVersionFaults(migrated)
+}
+
+// GitLabVersionFaults is the method of Inputs, with the values that the plan has merged.
+func (p *Plan) GitLabVersionFaults(migrated string) []finding.Fault {
+	core, ok := p.Resource.Object().(*v2alpha1.GitLabCore)
+	if !ok || p.settings == nil || p.Chart == nil || p.PathErr != nil || len(p.References) < len(p.Resource.valuesFrom()) {
+		return nil
+	}
+	if ran := core.Status.RanVersion(); len(p.Path) == 0 && ran != "" && ran != p.Target {
+		return nil // A downgrade of the chart, which has its own rule, or one chart of a path that is checked as a whole.
+	}
+	in := p.ChartInput()
+	in.Current.Rendered = nil // It has the images of the last step only.
+	in.Previous.Migrated = ranGitLab(&core.Status, migrated, p.PinsGitLab())
+	return gitlabchart.Check(in, gitlabchart.OfVersions)
 }
 
 // ranGitLab returns the last GitLab version whose migrations may have started, nil where none is known.

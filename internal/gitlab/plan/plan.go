@@ -9,6 +9,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/policy"
@@ -95,10 +96,10 @@ type Plan struct {
 
 	// complete says that the values were derived and could be checked, so that there is something to render.
 	complete bool
+	// settings are the values as GitLab's chart sees them. They are nil for another kind, and if they cannot be derived.
+	settings *settings.Release
 	// files is Options.Files.
 	files *binding.Files
-	// chartDefaults is nil without a chart.
-	chartDefaults map[string]any
 }
 
 // Check is what the chart is checked against.

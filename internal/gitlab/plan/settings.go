@@ -17,16 +17,11 @@ type SecretFormats interface {
 }
 
 // settingFaults returns what GitLab itself makes of the values of an instance.
-func (p *Plan) settingFaults() []finding.Fault {
-	if p.Release.Kind != ReleaseKindGitLabCore {
-		return nil
-	}
-	in := p.ChartInput()
-	release := in.Current.Settings
-	out := gitlabchart.Check(in, gitlabchart.OfValues)
+func settingFaults(p *Plan, defaults map[string]any) []finding.Fault {
+	out := gitlabchart.Check(p.ChartInput(), gitlabchart.OfValues)
 	if layers, err := p.Resource.layers(p.Inputs); err == nil && !p.Incomplete() {
 		withoutOverrides := values.Merge(layers[:len(layers)-1]...)
-		out = append(out, release.TurnedOff(p.chartDefaults, withoutOverrides.Written())...)
+		out = append(out, p.settings.TurnedOff(defaults, withoutOverrides.Written())...)
 	}
 	return out
 }
