@@ -52,6 +52,12 @@ var intendedDifferences = []difference{
 		func(c gitLabChange, _ string) bool { return c.after.sets(`"Recreate"`) },
 	},
 	{
+		"NoRoute NotProvided RouteTimeout RouteRemoved ImagesHeldBack BackupThroughPooler ValueMisread DataDetached " +
+			"DefaultChanged NotCompared",
+		"the operator does not render values that it has refused",
+		func(c gitLabChange, _ string) bool { return c.refusedHost },
+	},
+	{
 		"RenderUnstable", "only Argo CD renders again and again, without Helm's lookup",
 		func(_ gitLabChange, installer string) bool { return installer == byArgoCD },
 	},
@@ -85,6 +91,7 @@ type gitLabChange struct {
 	charts        string
 	before, after gitLabRevision
 	skipsMinor    bool
+	refusedHost   bool
 }
 
 // Law G7, on the cases that have a GitLabCore.
@@ -350,6 +357,7 @@ func (c gitLabChange) verdict(t *testing.T, installer string) map[string]string 
 func (c gitLabChange) compare(t *testing.T) []string {
 	t.Helper()
 	want := c.verdict(t, byOperator)
+	c.refusedHost = want["error HostInvalid"] != ""
 	for _, installer := range []string{byHelm, byFlux, byArgoCD} {
 		got := c.verdict(t, installer)
 		for found, message := range want {
