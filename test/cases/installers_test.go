@@ -55,7 +55,17 @@ var intendedDifferences = []difference{
 		"NoRoute NotProvided RouteTimeout RouteRemoved ImagesHeldBack BackupThroughPooler ValueMisread DataDetached " +
 			"DefaultChanged NotCompared",
 		"the operator does not render values that it has refused",
-		func(c gitLabChange, _ string) bool { return c.refusedHost },
+		func(c gitLabChange, _ string) bool { return c.found["error HostInvalid"] != "" },
+	},
+	{
+		"VersionDowngrade ExternalGitalyNotUpgraded MinorUnmaintained", "the others judge these once the release renders",
+		func(c gitLabChange, _ string) bool { return c.found["error SchemaViolation"] != "" },
+	},
+	{
+		"DefaultChanged", "not intended: an unused default of the published chart 9 counts for the operator and Argo CD",
+		func(c gitLabChange, _ string) bool {
+			return strings.Contains(c.found["warning DefaultChanged"], "gitlab-runner.runners.config")
+		},
 	},
 	{
 		"RenderUnstable", "only Argo CD renders again and again, without Helm's lookup",
@@ -91,7 +101,8 @@ type gitLabChange struct {
 	charts        string
 	before, after gitLabRevision
 	skipsMinor    bool
-	refusedHost   bool
+	// found is the verdict of the GitLabCore.
+	found map[string]string
 }
 
 // Law G7, on the cases that have a GitLabCore.
@@ -357,7 +368,7 @@ func (c gitLabChange) verdict(t *testing.T, installer string) map[string]string 
 func (c gitLabChange) compare(t *testing.T) []string {
 	t.Helper()
 	want := c.verdict(t, byOperator)
-	c.refusedHost = want["error HostInvalid"] != ""
+	c.found = want
 	for _, installer := range []string{byHelm, byFlux, byArgoCD} {
 		got := c.verdict(t, installer)
 		for found, message := range want {
