@@ -55,16 +55,17 @@ func lostIngressFaults(r *review) []finding.Fault {
 		hasOwnWebRoute(r) {
 		return nil
 	}
-	keep := "global.ingress.enabled: true"
+	keep := []string{"global.ingress.enabled: true"}
 	for _, path := range []string{"nginx-ingress.enabled", "global.ingress.configureCertmanager"} {
 		if old.Settings.Value(path) == true && r.Settings.Value(path) != true {
-			keep += ", " + path + ": true"
+			keep = append(keep, path+": true")
 		}
 	}
 	f := chartcheck.Fault(finding.Error, finding.RouteRemoved, r.Fields.Hostname,
 		"chart "+r.Version+" removes the Ingress of the hostname or its controller, "+
 			"so the current address stops serving GitLab")
-	f.Remedy = "set " + keep + ", and turn off enabled, installEnvoy and configureCertmanager in global.gatewayApi; " +
+	f.Remedy = "set " + strings.Join(keep, ", ") +
+		", and turn off enabled, installEnvoy and configureCertmanager in global.gatewayApi; " +
 		"to move to the chart's Gateway, set global.gatewayApi.enabled: true and point DNS to its address"
 	_, fixedAddress := r.chosen().At("global.hosts.externalIP")
 	if fixedAddress && slices.Contains(r.routes().HTTP, "HTTPRoute") {
