@@ -2,6 +2,7 @@ package checks
 
 import (
 	"context"
+	"slices"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -42,8 +43,11 @@ func gitLabSurroundings(ctx context.Context, c *lint.Cluster) error {
 		in.Surroundings.Partial = in.Surroundings.Partial || len(index.Gaps) > 0
 		in.Surroundings.Released = r.Charts.NewestGitLab(ctx, r.GitOps.Chart)
 		in.Surroundings.Secret = func(name, _ string) gitlabchart.Presence {
-			if index.Has(object.ID{GroupKind: schema.GroupKind{Kind: "Secret"}, Namespace: r.Key.Namespace, Name: name}) {
-				return gitlabchart.Present
+			secret := object.ID{GroupKind: schema.GroupKind{Kind: "Secret"}, Namespace: r.Key.Namespace, Name: name}
+			for _, provided := range index.Find(secret) {
+				if !slices.Contains(r.Rendered.WithHooks(), provided.By) { // The rules read the release's own objects.
+					return gitlabchart.Present
+				}
 			}
 			return gitlabchart.Unknown
 		}
