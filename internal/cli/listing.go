@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/portcullis-operator/portcullis/internal/lint/report"
 )
@@ -22,24 +23,30 @@ func (c *command) valuesCommand() *cobra.Command {
 }
 
 func (c *command) renderCommand() *cobra.Command {
-	cmd := &cobra.Command{Use: "render [flags] PATH...", Short: "Print the rendered objects in apply order", RunE: c.run(c.list)}
-	cmd.Example = "  portcullis render --pull apps/production\n  portcullis render --rbac -f gitlab.yaml --charts charts | kubectl apply -f -"
+	var namespace string
+	render := func(ctx context.Context, paths []string) (int, error) { return c.list(ctx, paths, namespace) }
+	cmd := &cobra.Command{Use: "render [flags] PATH...", Short: "Print the rendered objects in apply order", RunE: c.run(render)}
+	cmd.Example = "  portcullis render --pull apps/production\n  portcullis render --rbac -n gitlab -f gitlab.yaml --charts charts | kubectl apply -f -"
 	c.addPaths(cmd)
 	c.addChartsFlag(cmd)
 	c.addClusterFlags(cmd)
 	c.addShowSecretsFlag(cmd)
+	cmd.Flags().StringVarP(&namespace, "namespace", "n", "", "namespace of the GitLab resources that name none, and of their ConfigMaps and Secrets")
 	cmd.Flags().BoolVar(&c.listing.RBAC, "rbac", false, "print only the RBAC objects and CRDs that the operator leaves to an administrator")
 	return cmd
 }
 
 func (c *command) values(ctx context.Context, args []string) (int, error) {
 	c.work.NoRender, c.listing.OnlyValues = true, true
-	return c.list(ctx, args)
+	return c.list(ctx, args, "")
 }
 
 // list checks the named files and prints each release that is written there. Findings go to standard error.
-func (c *command) list(ctx context.Context, paths []string) (int, error) {
-	result, err := c.work.Releases(ctx, paths)
+func (c *command) list(ctx context.Context, paths []string, namespace string) (int, error) {
+	if namespace != "" && len(validation.IsDNS1123Label(namespace)) > 0 {
+		return 0, fmt.Errorf("--namespace must be the name of a namespace, such as gitlab (found %q)", namespace)
+	}
+	result, err := c.work.Releases(ctx, paths, namespace)
 	if err != nil {
 		return 0, err
 	}

@@ -48,19 +48,34 @@ func (w *Workspace) Validate(ctx context.Context, paths []string) (*lint.Result,
 func (w *Workspace) isOverview() bool { return w.focus == nil && slices.Contains(w.loaded, ".") }
 
 // Releases checks the paths and keeps the chart, the values and the objects of each release.
-func (w *Workspace) Releases(ctx context.Context, paths []string) (*lint.Result, error) {
+// Namespace, unless it is empty, is that of the GitLab resources which name none.
+func (w *Workspace) Releases(ctx context.Context, paths []string, namespace string) (*lint.Result, error) {
 	snapshot, err := w.load(ctx, paths)
 	if err != nil {
 		return nil, err
 	}
 	options := lint.Options{Checkers: w.Checkers(ctx), Cluster: w.targets(snapshot), NoRender: w.NoRender, Keep: true, Roots: w.config.Roots(w.loaded)}
 	result, err := withEitherKustomize(ctx, snapshot, options, func(snapshot *repo.Snapshot) (*lint.Result, error) {
+		if namespace != "" {
+			setNamespace(snapshot.Documents, namespace)
+		}
 		return fleet.Run(ctx, snapshot, options)
 	})
 	if err == nil {
 		w.applyConfig(result, snapshot, false)
 	}
 	return result, err
+}
+
+// setNamespace does what kubectl -n does to the GitLab resources, and to the objects that they take values from.
+func setNamespace(documents []*repo.Document, namespace string) {
+	for _, d := range documents {
+		holdsValues := d.GetKind() == "ConfigMap" || d.GetKind() == "Secret"
+		if d.GetNamespace() == "" && (holdsValues || repo.GroupOf(d.GetAPIVersion()) == repo.GroupApps) {
+			d.Unstructured = *d.DeepCopy() // Equal objects are shared.
+			d.SetNamespace(namespace)
+		}
+	}
 }
 
 // Kind checks the resources of one GitLab kind in the paths, and the documents that cannot be read.
