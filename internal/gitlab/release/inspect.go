@@ -52,6 +52,11 @@ func (r Reader) checkRunning(ctx context.Context, inst Instance, claimsAtRisk []
 	if len(workloads) > 0 {
 		rollout = r.CheckWorkloads(ctx, inst.UID(), workloads)
 	}
+	if wait, waits := rollout.Available.(outcome.Wait); waits && wait.Reason == v2alpha1.ReasonScaledToZero && inst.Suspended() {
+		// The usual advice would start GitLab in the middle of a restore.
+		wait.Message = "workloads are scaled to zero replicas while the resource is suspended"
+		rollout.Available = wait
+	}
 	if _, waits := rollout.Available.(outcome.Wait); waits && len(claimsAtRisk) > 0 {
 		// The usual advice, to replace or start pods, would destroy the volume or create an empty one.
 		rollout.Available = notReady("not every workload is rolled out; first restore PersistentVolumeClaim " + strings.Join(claimsAtRisk, ", "))

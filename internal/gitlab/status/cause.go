@@ -15,16 +15,18 @@ func (in *Instance) order() {
 		switch {
 		case p.Reason == v2alpha1.ReasonSecretLost, decision.ReportsClaim(p.Reason):
 			return 0
-		case p.Severity == severityError && own && p.Reason == v2alpha1.ReasonReferenceNotFound:
+		case own && p.Reason == v2alpha1.ReasonSuspended:
 			return 1
-		case p.Severity == severityError && own && p.Reason == in.Reason:
+		case p.Severity == severityError && own && p.Reason == v2alpha1.ReasonReferenceNotFound:
 			return 2
-		case p.Severity == severityError:
+		case p.Severity == severityError && own && p.Reason == in.Reason:
 			return 3
-		case !p.isFinding:
+		case p.Severity == severityError:
 			return 4
+		case !p.isFinding:
+			return 5
 		}
-		return 5
+		return 6
 	}
 	slices.SortStableFunc(in.Problems, func(a, b Problem) int { return cmp.Compare(rank(a), rank(b)) })
 }
@@ -40,6 +42,25 @@ func (in *Instance) dropRestartAdvice() {
 	in.Problems = slices.DeleteFunc(in.Problems, func(p Problem) bool {
 		return p.Kind == in.Kind && (p.Reason == v2alpha1.ReasonSecretChanged || p.Reason == v2alpha1.ReasonWaitingForSecrets)
 	})
+}
+
+// dropStartAdvice leaves a suspended instance without advice that starts pods. A restore stops them on purpose, and a resumed
+// operator would start some too.
+func (r *reader) dropStartAdvice(in *Instance) {
+	if !in.Suspended {
+		return
+	}
+	look := []string{r.kubectl("get", "deployments,statefulsets,jobs", "-n", in.Namespace)}
+	for i, p := range in.Problems {
+		switch {
+		case p.Reason == v2alpha1.ReasonSuspended && p.Kind == in.Kind && !in.Ready:
+			in.Problems[i].Remedy = "First finish the work that the instance is suspended for, such as a restore, and start no pod until then. Then remove `spec.suspend`"
+			in.Problems[i].Commands = look
+		case p.Reason == v2alpha1.ReasonScaledToZero, p.Reason == v2alpha1.ReasonSecretChanged, p.Kind == "Deployment", p.Kind == "StatefulSet":
+			in.Problems[i].Remedy = "Wait until the suspension ends"
+			in.Problems[i].Commands = look
+		}
+	}
 }
 
 // addPostponedValues tells of values that wait for an upgrade, which a condition only mentions beside what the upgrade waits for.

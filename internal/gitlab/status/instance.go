@@ -72,6 +72,7 @@ func (r *reader) addAddons(ctx context.Context, in *Instance) {
 		in.Problems = []Problem{}
 	}
 	in.dropRestartAdvice()
+	r.dropStartAdvice(in)
 	in.order()
 }
 

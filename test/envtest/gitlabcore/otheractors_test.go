@@ -76,6 +76,15 @@ var _ = Describe("Beside another actor, the operator", Label("actors"), func() {
 		}
 	})
 
+	It("gives no advice that starts pods in the middle of a restore", func(ctx context.Context) {
+		h := newHistory(ctx, nil, "10.4.0", false)
+		h.do(ctx, "suspend", "scale to zero: webservice", "scale to zero: sidekiq")
+		Expect(h.firstProblem(ctx).Reason).To(Equal(v2alpha1.ReasonSuspended))
+		report, err := status.Read(ctx, liveLister{}, status.Query{Namespace: h.namespace, Now: time.Now()})
+		Expect(err).NotTo(HaveOccurred())
+		Expect(fmt.Sprint(report)).To(And(ContainSubstring(v2alpha1.ReasonScaledToZero), Not(MatchRegexp(`kubectl (scale|patch|rollout)|Scale up`))))
+	})
+
 	It("notices a claim that is deleted while the chart renders", Label("guard"), func(ctx context.Context) {
 		h := newHistory(ctx, nil, "10.4.0", false)
 		h.act(ctx, historyStep{Action: "edit Gitaly"})
