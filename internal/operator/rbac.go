@@ -8,7 +8,7 @@ package operator
 // both) and deleted. Nothing is updated: no write replaces an object it has read. Nor is there deletecollection: objects
 // are deleted one by one, each named by its UID. Of pods the manager reads which one holds up a workload or a Job, of
 // events why one has no pods, which a StatefulSet and a Job say nowhere else, and of a ClusterIssuer whether the one that a
-// resource names exists.
+// resource names exists. Autoscalers, those of KEDA included, also tell whether a workload may have zero replicas.
 //
 // +kubebuilder:rbac:groups="",resources=configmaps;secrets;services;serviceaccounts;persistentvolumeclaims,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups="",resources=pods;events,verbs=list
@@ -16,6 +16,7 @@ package operator
 // +kubebuilder:rbac:groups=apps,resources=deployments;statefulsets;daemonsets,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups=batch,resources=jobs;cronjobs,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups=autoscaling,resources=horizontalpodautoscalers,verbs=get;list;watch;create;patch;delete
+// +kubebuilder:rbac:groups=keda.sh,resources=scaledobjects,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups=networking.k8s.io,resources=ingresses;networkpolicies,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups=gateway.networking.k8s.io,resources=gatewayclasses;gateways;httproutes;grpcroutes;tcproutes;tlsroutes;backendtlspolicies;referencegrants,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups=gateway.envoyproxy.io,resources=envoyproxies;clienttrafficpolicies;backendtrafficpolicies;securitypolicies;envoypatchpolicies,verbs=get;list;watch;create;patch;delete

@@ -121,6 +121,17 @@ rules:
   - patch
   - watch
 - apiGroups:
+  - keda.sh
+  resources:
+  - scaledobjects
+  verbs:
+  - create
+  - delete
+  - get
+  - list
+  - patch
+  - watch
+- apiGroups:
   - monitoring.coreos.com
   resources:
   - podmonitors

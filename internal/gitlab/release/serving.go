@@ -64,13 +64,13 @@ func (r Reader) Stopped(ctx context.Context, live *unstructured.Unstructured) (r
 	}
 	name := live.GetKind() + " " + live.GetName()
 	autoscalers, err := apply.Autoscalers(ctx, r.Live, live.GetNamespace())
-	if err != nil {
-		return readiness.Finding{Name: name, Message: fmt.Sprintf("%s has zero replicas, and its autoscaler cannot be read: %v", name, err)}, true
-	}
 	for _, autoscaler := range autoscalers {
 		if target, _ := object.ScaleTarget(autoscaler); target.Same(object.RefOf(live)) && scalesToZero(autoscaler) {
 			return readiness.Finding{}, false
 		}
+	}
+	if err != nil {
+		return readiness.Finding{Name: name, Message: fmt.Sprintf("%s has zero replicas, and its autoscaler cannot be read: %v", name, err)}, true
 	}
 	return readiness.Finding{
 		Name: name, Stuck: true, Down: slices.Contains([]string{"gitaly", "praefect", "sidekiq"}, labels["app"]),
@@ -83,6 +83,9 @@ func scalesToZero(autoscaler *unstructured.Unstructured) bool {
 	if autoscaler.GetKind() == "HorizontalPodAutoscaler" {
 		minimum, set, _ := unstructured.NestedInt64(autoscaler.Object, "spec", "minReplicas")
 		return set && minimum == 0
+	}
+	if autoscaler.GetAnnotations()["autoscaling.keda.sh/paused-replicas"] == "0" {
+		return true
 	}
 	minimum, _, _ := unstructured.NestedInt64(autoscaler.Object, "spec", "minReplicaCount") // KEDA's default is zero.
 	idle, idles, _ := unstructured.NestedInt64(autoscaler.Object, "spec", "idleReplicaCount")

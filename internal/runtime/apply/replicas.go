@@ -34,10 +34,14 @@ func (e *Engine) autoscaled(ctx context.Context, owner Owner, objects []*unstruc
 	for _, o := range slices.Concat(objects, live) {
 		add(o)
 	}
+	if apierrors.IsForbidden(err) {
+		return targets, nil
+	}
 	return targets, err
 }
 
-// Autoscalers returns the HorizontalPodAutoscalers and KEDA's ScaledObjects of a namespace, as far as they may be listed.
+// Autoscalers returns the HorizontalPodAutoscalers and KEDA's ScaledObjects of a namespace. With an error, it returns those
+// that it has read until then.
 func Autoscalers(ctx context.Context, c client.Reader, namespace string) ([]*unstructured.Unstructured, error) {
 	var found []*unstructured.Unstructured
 	for _, gvk := range []schema.GroupVersionKind{
@@ -46,8 +50,8 @@ func Autoscalers(ctx context.Context, c client.Reader, namespace string) ([]*uns
 		list := &unstructured.UnstructuredList{}
 		list.SetGroupVersionKind(gvk.GroupVersion().WithKind(gvk.Kind + "List"))
 		err := c.List(ctx, list, client.InNamespace(namespace))
-		if err != nil && !notServed(err) && !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err) {
-			return nil, fmt.Errorf("list every %s: %w", gvk.Kind, err)
+		if err != nil && !notServed(err) && !apierrors.IsNotFound(err) {
+			return found, fmt.Errorf("list every %s: %w", gvk.Kind, err)
 		}
 		for i := range list.Items {
 			found = append(found, &list.Items[i])

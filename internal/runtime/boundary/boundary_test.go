@@ -14,6 +14,7 @@ func TestCheck(t *testing.T) {
 	const (
 		envoy      = "apiVersion: gateway.envoyproxy.io/v1alpha1\nmetadata: {name: x}\n"
 		monitoring = "apiVersion: monitoring.coreos.com/v1\nmetadata: {name: x}\n"
+		keda       = "apiVersion: keda.sh/v1alpha1\nkind: ScaledObject\nmetadata: {name: x}\n"
 		class      = "apiVersion: gateway.networking.k8s.io/v1\nkind: GatewayClass\n"
 	)
 	tests := map[string]struct {
@@ -34,6 +35,9 @@ func TestCheck(t *testing.T) {
 		"a GatewayClass of another name":           {manifest: class + "metadata: {name: shared}", cluster: true, want: "metadata.name"},
 		"a GatewayClass the cluster does not know": {manifest: class + "metadata: {name: shared}", want: "metadata.name"},
 		"a GatewayClass with parameters elsewhere": {manifest: class + "metadata: {name: prod.acme}\nspec: {parametersRef: {namespace: infra}}", cluster: true, want: "spec.parametersRef.namespace"},
+
+		"KEDA with credentials of the namespace": {manifest: keda + "spec: {triggers: [{authenticationRef: {name: redis}}]}"},
+		"KEDA with those of the cluster":         {manifest: keda + "spec: {triggers: [{type: cpu}, {authenticationRef: {kind: ClusterTriggerAuthentication}}]}", want: "spec.triggers[1].authenticationRef.kind"},
 
 		"the EnvoyProxy a GitLab chart renders": {manifest: envoy + `
 kind: EnvoyProxy

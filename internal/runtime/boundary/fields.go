@@ -31,6 +31,8 @@ func checkFields(release object.ReleaseKey, o *unstructured.Unstructured) *Refus
 		return checkMonitor(release, o)
 	case schema.GroupKind{Group: "networking.k8s.io", Kind: "Ingress"}:
 		return checkIngress(o)
+	case schema.GroupKind{Group: "keda.sh", Kind: "ScaledObject"}:
+		return checkScaledObject(o)
 	}
 	return nil
 }

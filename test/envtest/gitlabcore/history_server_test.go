@@ -21,10 +21,16 @@ import (
 	. "github.com/onsi/gomega"
 	admissionv1 "k8s.io/api/admission/v1"
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
+	authenticationv1 "k8s.io/api/authentication/v1"
+	authorizationv1 "k8s.io/api/authorization/v1"
 	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
 // historyTransport carries every request of one history. Nothing else writes in its namespace, so it can answer a repeated read or
@@ -43,6 +49,30 @@ type historyTransport struct {
 	operatorActs bool
 	writes       []string
 }
+
+// shippedUser returns a user who has the manager's ClusterRoles from the operator's chart, and no other right.
+var shippedUser = sync.OnceValue(func() string {
+	ctx := context.Background()
+	const user = "operator-of-histories"
+	for file, granted := range map[string]authorizationv1.ResourceAttributes{
+		"manager-role": {Verb: "list", Resource: "pods"}, "gitlab-role": {Verb: "get", Resource: "namespaces"},
+	} {
+		objects := testfile.Objects(GinkgoTB(), "../../../charts/portcullis/files/"+file+".yaml")
+		role := objects[slices.IndexFunc(objects, func(o *unstructured.Unstructured) bool { return o.GetKind() == "ClusterRole" })]
+		role.SetName(user + "-" + file)
+		Expect(w.Live.Create(ctx, role)).To(Succeed())
+		Expect(w.Live.Create(ctx, &rbacv1.ClusterRoleBinding{
+			ObjectMeta: metav1.ObjectMeta{Name: role.GetName()},
+			RoleRef:    rbacv1.RoleRef{Kind: "ClusterRole", Name: role.GetName()}, Subjects: []rbacv1.Subject{{Kind: rbacv1.UserKind, Name: user}},
+		})).To(Succeed())
+		Eventually(func() (bool, error) {
+			review := &authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{User: user, ResourceAttributes: &granted}}
+			err := w.Live.Create(ctx, review)
+			return review.Status.Allowed, err
+		}).WithTimeout(time.Minute).Should(BeTrue())
+	}
+	return user
+})
 
 type storedAnswer struct {
 	code   int
@@ -68,6 +98,10 @@ func (t *historyTransport) wrap(next http.RoundTripper) http.RoundTripper {
 		if t.operatorActs && t.away != "" && strings.HasPrefix(r.URL.Path, "/apis/"+t.away+"/") {
 			return storedAnswer{code: http.StatusServiceUnavailable, header: http.Header{}}.response(), nil
 		}
+		if t.operatorActs {
+			r = r.Clone(r.Context())
+			r.Header.Set(authenticationv1.ImpersonateUserHeader, shippedUser())
+		}
 		stores := r.Method != http.MethodGet && !r.URL.Query().Has("dryRun")
 		if stores && t.operatorActs {
 			t.writes = append(t.writes, r.Method+" "+r.URL.Path)
@@ -75,7 +109,7 @@ func (t *historyTransport) wrap(next http.RoundTripper) http.RoundTripper {
 		match := subjectPath.FindStringSubmatch(r.URL.Path)
 		subject := match[0]
 		collection := match[1]
-		key := r.Method + r.URL.String() + r.Header.Get("Accept")
+		key := r.Method + r.URL.String() + r.Header.Get("Accept") + r.Header.Get(authenticationv1.ImpersonateUserHeader)
 		applies := r.Header.Get("Content-Type") == string(types.ApplyYAMLPatchType)
 		if applies {
 			body, err := io.ReadAll(r.Body)

@@ -16,6 +16,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
@@ -170,6 +171,22 @@ var _ = Describe("The manager with the rights of config/rbac and no others", Ord
 		Expect(live.Create(ctx, o)).To(Succeed())
 		readies(ctx, o)
 		Expect(o.Status.RenderedKinds).To(ContainElement("networking.k8s.io/v1/Ingress"))
+		goes(ctx, o)
+	})
+
+	It("applies a ScaledObject, and stays Ready when KEDA scales Sidekiq to zero", func(ctx context.Context) {
+		o := newPlain()
+		o.Name = "idle"
+		o.Spec.Chart = &v2alpha1.Chart{Values: build.Values(`{"extraResources":[{"apiVersion":"keda.sh/v1alpha1","kind":"ScaledObject","metadata":{"name":"idle"},
+			"spec":{"scaleTargetRef":{"name":"idle-sidekiq-all-in-1"},"minReplicaCount":0}}]}`)}
+		Expect(live.Create(ctx, o)).To(Succeed())
+		readies(ctx, o)
+		sidekiq := &appsv1.Deployment{ObjectMeta: meta("idle-sidekiq-all-in-1")}
+		Expect(live.Patch(ctx, sidekiq, client.RawPatch(types.MergePatchType, []byte(`{"spec":{"replicas":0}}`)), client.FieldOwner("keda"))).To(Succeed())
+		awaitIdle()
+		readies(ctx, o)
+		Expect(reads(ctx, sidekiq)()).To(Succeed())
+		Expect(sidekiq.Spec.Replicas).To(HaveValue(BeZero()))
 		goes(ctx, o)
 	})
 
