@@ -42,6 +42,18 @@ func (s store) add(d *Document) {
 	s[in][d.GetName()] = d
 }
 
+// SetNamespace does what kubectl -n does to the GitLab resources, and to the objects that they take values from.
+func (r *Snapshot) SetNamespace(namespace string) {
+	for _, d := range r.Documents {
+		holdsValues := d.GetKind() == "ConfigMap" || d.GetKind() == "Secret"
+		if d.GetNamespace() == "" && (holdsValues || GroupOf(d.GetAPIVersion()) == GroupApps) {
+			d.Unstructured = *d.DeepCopy() // Equal objects are shared.
+			d.SetNamespace(namespace)
+			r.Cluster(d.Cluster).own.add(d)
+		}
+	}
+}
+
 // index sorts the documents into their clusters. Files that stand for themselves see the resources of every cluster.
 func (r *Snapshot) index() {
 	all, shared := store{}, store{}

@@ -57,7 +57,7 @@ func (w *Workspace) Releases(ctx context.Context, paths []string, namespace stri
 	options := lint.Options{Checkers: w.Checkers(ctx), Cluster: w.targets(snapshot), NoRender: w.NoRender, Keep: true, Roots: w.config.Roots(w.loaded)}
 	result, err := withEitherKustomize(ctx, snapshot, options, func(snapshot *repo.Snapshot) (*lint.Result, error) {
 		if namespace != "" {
-			setNamespace(snapshot.Documents, namespace)
+			snapshot.SetNamespace(namespace)
 		}
 		return fleet.Run(ctx, snapshot, options)
 	})
@@ -65,17 +65,6 @@ func (w *Workspace) Releases(ctx context.Context, paths []string, namespace stri
 		w.applyConfig(result, snapshot, false)
 	}
 	return result, err
-}
-
-// setNamespace does what kubectl -n does to the GitLab resources, and to the objects that they take values from.
-func setNamespace(documents []*repo.Document, namespace string) {
-	for _, d := range documents {
-		holdsValues := d.GetKind() == "ConfigMap" || d.GetKind() == "Secret"
-		if d.GetNamespace() == "" && (holdsValues || repo.GroupOf(d.GetAPIVersion()) == repo.GroupApps) {
-			d.Unstructured = *d.DeepCopy() // Equal objects are shared.
-			d.SetNamespace(namespace)
-		}
-	}
 }
 
 // Kind checks the resources of one GitLab kind in the paths, and the documents that cannot be read.
