@@ -4,12 +4,15 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 )
 
 // guarded are the parts of a spec that turn on the components with data.
 var guarded = []string{backups, ingress, exposed, storage, `
+upgrade: {backup: {enabled: true}}
 openbao:
   postgresql: {host: openbao.example.com, database: openbao, username: openbao, passwordSecretRef: {name: openbao, key: password}}
   serviceAccount: {name: openbao}
@@ -22,6 +25,12 @@ type harmfulEdit struct {
 	guard, values string
 	// since is the first chart that has the value.
 	since string
+	// before turns on a feature that the stand-ins lack.
+	before string
+}
+
+func (e harmfulEdit) appliesTo(c *chart.Chart) bool {
+	return !versioning.Older(c.Ref.Version, e.since) && (e.before == "" || !c.StandIn)
 }
 
 var harmfulEdits = []harmfulEdit{
@@ -40,6 +49,9 @@ var harmfulEdits = []harmfulEdit{
 	{guard: "the registry's storage", values: "registry: {storage: {secret: other}}"},
 	{guard: "the registry's metadata", values: "registry: {database: {enabled: false}}"},
 	{guard: "OpenBao's seal", values: "openbao: {config: {unseal: {static: {currentKeyId: other}}}}"},
+	{guard: "OpenBao's database", values: "global: {openbao: {psql: {database: other}}}"},
+	{guard: "Praefect's nodes and database", before: "global: {praefect: {enabled: true, psql: {host: pg}}}", values: "global: {praefect: {enabled: true, psql: {host: other}}}"},
+	{guard: "LDAP servers", before: "global: {appConfig: {ldap: {servers: {main: {host: a}}}}}", values: "global: {appConfig: {ldap: {servers: {other: {host: a}}}}}"},
 	{guard: "the unseal key", values: "global: {openbao: {unseal: {currentKeyField: other}}}", since: "10.4.0"},
 }
 

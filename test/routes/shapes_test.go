@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -14,7 +15,6 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
@@ -35,6 +35,9 @@ var privateFields = map[string]string{
 	"labels.app.kubernetes.io/name": "label", "matchLabels.app.kubernetes.io/name": "label", "selector.app.kubernetes.io/name": "label",
 }
 
+// section matches the start of a part of a configuration file that a chart could load from elsewhere.
+var section = regexp.MustCompile(`(?m)^(?:  (?:repositories|object_store|ldap)|database):$|"(?:seal|storage)":`)
+
 // renamer returns the new form of a private name.
 type renamer func(sort, name string) string
 
@@ -44,6 +47,9 @@ func (rename renamer) apply(parent, field string, value any) any {
 	case string:
 		if sort := privateFields[parent+"."+field]; sort != "" {
 			return rename(sort, value)
+		}
+		if parent == "data" {
+			return section.ReplaceAllStringFunc(value, func(name string) string { return rename("section", name) })
 		}
 	case []any:
 		out := make([]any, len(value))
@@ -86,6 +92,8 @@ func (s shape) rename(sort, name string) string {
 	switch {
 	case s != shape{sort, name}:
 		return name
+	case sort == "section":
+		return strings.ToUpper(name)
 	case sort == "command":
 		return "{ " + name + "\n} | cat"
 	}
@@ -115,7 +123,7 @@ func drawShapes(result render.Result) []shape {
 // Law G12: a change of the chart's shape never turns a guard off in silence, and moves no data by itself.
 func TestAChangeOfShapeTurnsNoGuardOffInSilence(t *testing.T) {
 	t.Run("stand-in", func(t *testing.T) {
-		checkShapes(t, build.Catalogue(t, build.Archives(t, charts.GitLab(), "10.6.0")), "10.6.0")
+		checkShapes(t, build.Catalogue(t, build.Archives(t, charts.GitLab().Marked(), "10.6.0")), "10.6.0")
 	})
 	t.Run("published", func(t *testing.T) { checkShapes(t, published(t), "10.3.0") })
 }
@@ -137,16 +145,19 @@ func checkShapes(t *testing.T, catalogue *chart.Catalogue, version string) {
 	if first.Plan.Rendered == nil || len(detached(first)) > 0 {
 		t.Fatalf("the unchanged chart gets %v", first.Verdict.Faults)
 	}
-	shapes := append(drawShapes(*first.Plan.Rendered), shape{"file", "gitlab.yml.erb"}, shape{"label", "registry"}, shape{"path", "storage/config"})
+	shapes := append(drawShapes(*first.Plan.Rendered), shape{"file", "gitlab.yml.erb"}, shape{"label", "registry"}, shape{"path", "storage/config"}, shape{"path", ".s3cfg"})
 	for _, current = range shapes {
-		if found := withCode(reviewEdit(t, r, version, oldShape, ""), finding.DataDetached); len(found) > 0 {
+		found := slices.DeleteFunc(reviewEdit(t, r, version, oldShape, ""), func(f finding.Fault) bool {
+			return f.Severity != finding.Error && f.Code != finding.DataDetached
+		})
+		if len(found) > 0 {
 			t.Errorf("seed %d, %q: the change of shape alone gets %v", *shapeSeed, current, found)
 		}
 		for _, e := range harmfulEdits {
-			if versioning.Older(version, e.since) {
+			if !e.appliesTo(first.Plan.Chart) {
 				continue
 			}
-			found := withCode(reviewEdit(t, r, version, "", e.values), finding.DataDetached, finding.NotCompared)
+			found := withCode(reviewEdit(t, r, version, e.before, e.values), finding.DataDetached, finding.NotCompared)
 			if !slices.ContainsFunc(found, func(f finding.Fault) bool {
 				return f.Code == finding.DataDetached || strings.Contains(f.Message, e.guard)
 			}) {

@@ -31,7 +31,7 @@ var supportFolder = flag.String("support", "", "a folder with archives of GitLab
 var errNoFeature = errors.New("not in this chart")
 
 func TestTheChartsAreSupported(t *testing.T) {
-	folder, out := fs.FS(build.Archives(t, charts.GitLab(), "10.3.0", "10.4.1", "10.5.0", "10.6.0")), t.Output()
+	folder, out := fs.FS(build.Archives(t, charts.GitLab().Marked(), "10.3.0", "10.4.1", "10.5.0", "10.6.0")), t.Output()
 	if *supportFolder != "" {
 		folder, out = os.DirFS(*supportFolder), os.Stdout
 	}
@@ -79,7 +79,7 @@ func reportSupport(t *testing.T, folder fs.FS, out io.Writer) (failed int) {
 		}
 		row(version, "every component is understood", noneOf(detached(installed)))
 		for _, e := range harmfulEdits {
-			row(version, "guards "+e.guard, checkGuard(t, r, version, e))
+			row(version, "guards "+e.guard, checkGuard(t, r, installed.Plan.Chart, e))
 		}
 		_, err := upgrade.Preflight{}.Job(installed.Plan.Rendered.WithHooks())
 		row(version, "the preflight can be built", err)
@@ -110,12 +110,12 @@ func checkExample(t *testing.T, r *admit.Reviewer, version string) error {
 	return noneOf(review(t, r, nil, example).Verdict.Faults)
 }
 
-func checkGuard(t *testing.T, r *admit.Reviewer, version string, e harmfulEdit) error {
+func checkGuard(t *testing.T, r *admit.Reviewer, c *chart.Chart, e harmfulEdit) error {
 	t.Helper()
-	if versioning.Older(version, e.since) {
+	if !e.appliesTo(c) {
 		return errNoFeature
 	}
-	if found := reviewEdit(t, r, version, "", e.values); len(withCode(found, finding.DataDetached)) == 0 {
+	if found := reviewEdit(t, r, c.Ref.Version, e.before, e.values); len(withCode(found, finding.DataDetached)) == 0 {
 		return fmt.Errorf("no DataDetached for {%s}, but %q", e.values, verdict(found))
 	}
 	return nil

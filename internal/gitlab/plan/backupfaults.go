@@ -7,6 +7,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 const fieldBackup = "spec.upgrade.backup.enabled"
@@ -58,7 +59,9 @@ func (p *Plan) storageFaults(spec *v2alpha1.BackupBeforeUpgrade, target upgrade.
 			return refuse("the backup before this upgrade uses the running values, which name no backup storage", upgrade.StorageFirstRemedy)
 		}
 	}
-	if target.NoStorage {
+	// A Secret that the values name and that no known file comes from is reported as not understood.
+	named, _ := p.Effective.Lookup(values.Path{"gitlab", "toolbox", "backups", "objectStorage", "config", "secret"})
+	if target.NoStorage && (named == nil || named == "") {
 		return refuse("the backup has no storage", "name a Secret with the configuration of s3cmd in gitlab.toolbox.backups.objectStorage.config")
 	}
 	return nil

@@ -156,7 +156,7 @@ func configHas(objects []*unstructured.Unstructured, file, text string) bool {
 // needsS3Config reports whether a pod copies the configuration of s3cmd, while no volume or container of the user provides one.
 func needsS3Config(pod corev1.PodSpec, main corev1.Container) bool {
 	const file = layout.S3cmdSettings
-	if !strings.Contains(commandLine(main), file) || slices.ContainsFunc(secretFiles(pod), layout.SecretFile.IsS3cmdSettings) {
+	if !strings.Contains(commandLine(main), layout.SecretsFolder+file) || slices.ContainsFunc(secretFiles(pod), layout.SecretFile.IsS3cmdSettings) {
 		return false
 	}
 	for _, c := range slices.Concat(pod.InitContainers, []corev1.Container{{VolumeMounts: main.VolumeMounts}}) {

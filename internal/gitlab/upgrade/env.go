@@ -1,9 +1,12 @@
 package upgrade
 
 import (
+	"slices"
+
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 const (
@@ -16,11 +19,21 @@ const (
 	envSkipPost = "SKIP_POST_DEPLOYMENT_MIGRATIONS"
 )
 
-// setEnv sets a variable to true in one container of a pod template, in place of what the chart set.
+// setEnv sets a variable to true in one container of a pod template, in place of what the chart set. If the chart has renamed that
+// container, every one of the list gets it: without it, the new pods and the last migrations would wait for each other.
 func setEnv(o *unstructured.Unstructured, list, container, name string) {
-	changeContainer(o, list, container, func(c map[string]any) {
-		c["env"] = append(withoutEnv(c, name), map[string]any{"name": name, "value": "true"})
-	})
+	var names []string
+	for _, c := range values.MapsAt(o.Object, "spec", "template", "spec", list) {
+		names = append(names, values.StringAt(c, "name"))
+	}
+	if slices.Contains(names, container) {
+		names = []string{container}
+	}
+	for _, container := range names {
+		changeContainer(o, list, container, func(c map[string]any) {
+			c["env"] = append(withoutEnv(c, name), map[string]any{"name": name, "value": "true"})
+		})
+	}
 }
 
 func withoutEnv(container map[string]any, name string) []any {

@@ -1,6 +1,7 @@
 package upgrade_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -173,5 +174,12 @@ func TestTheUsersOwnBypassIsNoUnfinishedUpgrade(t *testing.T) {
 				t.Errorf("%s with the variables %s: got %t", step, env, got)
 			}
 		}
+	}
+}
+
+func TestPodsStartDuringAnUpgradeWhateverTheirInitContainerIsCalled(t *testing.T) {
+	web := manifest(t, "{apiVersion: apps/v1, kind: Deployment, metadata: {labels: {app: webservice}}, spec: {template: {spec: {initContainers: [{name: wait}]}}}}")
+	if got := fmt.Sprint(upgrade.Split([]*unstructured.Unstructured{web}).Objects(v2alpha1.UpgradeRollout)[0]); !strings.Contains(got, "BYPASS_SCHEMA_VERSION") {
+		t.Errorf("got %s", got)
 	}
 }

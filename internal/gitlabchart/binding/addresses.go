@@ -63,10 +63,8 @@ func (r *reader) clients() []client {
 			continue
 		}
 		c := client{app: cmp.Or(layout.ComponentOf(u), u.GetName()), object: u, pod: pod}
-		for _, volume := range values.MapsAt(pod.Spec, "volumes") {
-			for _, source := range append(values.MapsAt(volume, "projected", "sources"), volume) {
-				c.files = append(c.files, r.filesOf(r.object("ConfigMap", values.StringAt(source, "configMap", "name")))...)
-			}
+		for _, name := range configMapsOf([]*unstructured.Unstructured{u}) {
+			c.files = append(c.files, r.filesOf(r.object("ConfigMap", name))...)
 		}
 		out = append(out, c)
 	}

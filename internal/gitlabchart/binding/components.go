@@ -40,7 +40,10 @@ func (r *reader) components() []component {
 		{layout.Webservice, on("gitlab.webservice.enabled"), r.workloads(layout.Webservice), r.serverFacts(layout.Webservice)},
 		{layout.Sidekiq, on("gitlab.sidekiq.enabled") && r.asksForSidekiqPods(), r.workloads(layout.Sidekiq), r.serverFacts(layout.Sidekiq)},
 		{layout.Toolbox, on("gitlab.toolbox.enabled"), r.workloads(layout.Toolbox), r.toolboxFacts()},
-		{layout.Migrations, on("gitlab.migrations.enabled"), migrations, r.railsPodFacts(layout.Migrations, migrations)},
+		{layout.Migrations, on("gitlab.migrations.enabled"), migrations, append(r.railsPodFacts(layout.Migrations, migrations), fact{
+			what: "container " + layout.Migrations, guard: "the preflight and the migration steps of an upgrade", ofOperator: true,
+			missing: noneHasContainer(migrations, "containers", layout.Migrations),
+		})},
 		{layout.Gitaly, r.asksForGitaly(), r.gitalies(), r.gitalyFacts()},
 		{layout.Praefect, on("global.praefect.enabled"), r.workloads(layout.Praefect), []fact{
 			{what: layout.PraefectSettings, guard: "Praefect's nodes and database", missing: r.lacks(databaseOf(praefect, ""))},
@@ -53,23 +56,22 @@ func (r *reader) components() []component {
 		// No label tells its hook from the others.
 		{"shared-secrets", false, r.objects, []fact{{
 			what: "env in " + layout.SecretsScript, guard: "the environment of the Rails keys",
-			missing: on("shared-secrets.enabled") && r.isSet("shared-secrets.env") && !r.has(RailsEnvironment),
+			missing: on("shared-secrets.enabled") && r.isSet("shared-secrets.env") && slices.ContainsFunc(r.objects, mayGenerateSecrets) && !r.has(RailsEnvironment),
 		}}},
 	}
 }
 
-func (r *reader) lacks(id ID) bool { return r.set.Places[id].IsZero() }
-
-func (r *reader) jobs(app string) []*unstructured.Unstructured {
-	return slices.DeleteFunc(slices.Clone(r.objects), func(u *unstructured.Unstructured) bool {
-		return u.GetKind() != "Job" || values.StringAt(u.Object, "metadata", "labels", layout.LabelComponent) != app
-	})
+// mayGenerateSecrets is false for every object of a render that leaves the hooks out, as Kustomize can.
+func mayGenerateSecrets(u *unstructured.Unstructured) bool {
+	return u.GetKind() == "GitLabSecrets" || values.StringAt(u.Object, "metadata", "annotations", "helm.sh/hook") != ""
 }
+
+func (r *reader) lacks(id ID) bool { return r.set.Places[id].IsZero() }
 
 // asksForSidekiqPods is false if the list of pods is empty, or has each of them turned off.
 func (r *reader) asksForSidekiqPods() bool {
-	pods, listed := r.value("gitlab.sidekiq.pods").([]any)
-	return !listed || slices.ContainsFunc(pods, func(pod any) bool { return values.At(pod, "enabled") != false })
+	pods, _ := r.value("gitlab.sidekiq.pods").([]any)
+	return slices.ContainsFunc(pods, func(pod any) bool { return values.At(pod, "enabled") != false })
 }
 
 func (r *reader) asksForGitaly() bool {
@@ -80,12 +82,17 @@ func (r *reader) asksForGitaly() bool {
 
 // railsFacts are those that all components of Rails have alike, so that any one of them can give them.
 func (r *reader) railsFacts() []fact {
-	storeUnknown, hasClickHouse := false, false
+	var hasBucket, storeUnknown, hasClickHouse bool
 	for id := range r.set.Places {
-		storeUnknown = storeUnknown || id.Kind == Bucket && id.Name != backups && r.lacks(ID{Kind: ObjectStore, Name: id.Name})
+		if id.Kind == Bucket && id.Name != backups {
+			hasBucket = true
+			storeUnknown = storeUnknown || r.lacks(ID{Kind: ObjectStore, Name: id.Name})
+		}
 		hasClickHouse = hasClickHouse || id.Component == clickHouse
 	}
 	configured := r.mountsSettings(r.workloads(railsApps()...))
+	asksForBucket := r.value("global.appConfig.object_store.enabled") == true && r.value("global.appConfig.lfs.enabled") == true
+	ldapServers, _ := r.value("global.appConfig.ldap.servers").(map[string]any)
 	redisFile := r.missingRedisFile()
 	if redisFile == "" {
 		redisFile = layout.RedisSettings
@@ -93,6 +100,9 @@ func (r *reader) railsFacts() []fact {
 	return []fact{
 		{what: "the mount of secrets.yml", guard: "the Rails keys", missing: !r.has(RailsKeys)},
 		{what: layout.RailsSettings, guard: "Gitaly storages, object stores, buckets and LDAP servers", isSettings: true, missing: configured && !r.hasRailsSettings},
+		{what: "the setting repositories", guard: "Gitaly storages", missing: r.hasRailsSettings && !r.has(GitalyStorage)},
+		{what: "the setting object_store", guard: "object stores and buckets", missing: r.hasRailsSettings && asksForBucket && !hasBucket},
+		{what: "the setting ldap", guard: "LDAP servers", missing: r.hasRailsSettings && len(ldapServers) > 0 && !r.has(LDAPServer)},
 		{what: "the mount of a store's connection", guard: "the object stores", missing: storeUnknown},
 		{what: redisFile, guard: "Redis", missing: configured && !r.has(Redis)},
 		{what: layout.ClickHouseSettings, guard: "ClickHouse", missing: r.value("global.clickhouse.enabled") == true && !hasClickHouse},
@@ -101,16 +111,7 @@ func (r *reader) railsFacts() []fact {
 
 // mountsSettings reports whether a pod has a ConfigMap of the release. Pods that were not found may have one.
 func (r *reader) mountsSettings(workloads []*unstructured.Unstructured) bool {
-	for _, u := range workloads {
-		for _, volume := range values.MapsAt(u.Object, "spec", "template", "spec", "volumes") {
-			for _, source := range append(values.MapsAt(volume, "projected", "sources"), volume) {
-				if name := values.StringAt(source, "configMap", "name"); name != "" && r.object("ConfigMap", name) != nil {
-					return true
-				}
-			}
-		}
-	}
-	return len(workloads) == 0
+	return len(workloads) == 0 || slices.ContainsFunc(configMapsOf(workloads), func(name string) bool { return r.object("ConfigMap", name) != nil })
 }
 
 func noneHasContainer(workloads []*unstructured.Unstructured, list, name string) bool {
@@ -147,7 +148,7 @@ func (r *reader) toolboxFacts() []fact {
 	})
 	hasCronJob := slices.ContainsFunc(r.objects, layout.IsBackupCronJob)
 	return append(r.railsPodFacts(layout.Toolbox, workloads),
-		fact{what: layout.BackupBucketVariable, guard: "the bucket for backups", missing: r.lacks(ID{Kind: Bucket, Name: backups})},
+		fact{what: layout.BackupBucketVariable, guard: "the bucket for backups", missing: r.variable(layout.Toolbox, layout.BackupBucketVariable) == nil},
 		fact{what: "the mount of the backups' settings", guard: "the store for backups", missing: namesStore && r.lacks(ID{Kind: ObjectStore, Name: backups})},
 		fact{what: "the CronJob's call of " + layout.BackupUtility, guard: "the scheduled backup", missing: r.value(backupValues+"cron.enabled") == true && !hasCronJob},
 		fact{what: "the wait in its command", guard: "the backup before an upgrade", ofOperator: true, missing: !canBackUp && !hasCronJob},
@@ -161,17 +162,29 @@ func (r *reader) gitalyFacts() []fact {
 }
 
 func (r *reader) registryFacts() []fact {
-	if !r.has(RegistryMetadata) {
+	if len(r.workloads(layout.Registry)) == 0 || len(r.decode(layout.Registry, layout.RegistrySettings)) == 0 {
 		return []fact{{what: layout.RegistrySettings, guard: "the registry's storage and the registry's metadata", missing: true}}
 	}
-	return []fact{{what: "the mount of its storage settings", guard: "the registry's storage", missing: !r.has(RegistryStorage)}}
+	usesDatabase := r.set.Places[ID{Kind: RegistryMetadata}].Type != typeInStorage
+	return []fact{
+		{what: "the mount of its storage settings", guard: "the registry's storage", missing: !r.has(RegistryStorage)},
+		{what: "the setting database", guard: "the registry's metadata", missing: usesDatabase && r.lacks(databaseOf(registry, ""))},
+	}
 }
 
 func (r *reader) openBaoFacts() []fact {
-	seal := r.set.Places[ID{Kind: Seal}]
-	if seal.IsZero() && r.lacks(databaseOf(openBao, "")) {
-		return []fact{{what: layout.OpenBaoSettings, guard: "OpenBao's seal, its database and the unseal key", missing: true}}
+	if len(r.decode(layout.OpenBao, layout.OpenBaoSettings)) == 0 {
+		return []fact{{what: layout.OpenBaoSettings, guard: "OpenBao's seal, OpenBao's database and the unseal key", missing: true}}
 	}
-	inFile := seal.Key != ""
-	return []fact{{what: "the Secret of its unseal key", guard: "the unseal key", missing: inFile && r.lacks(ID{Kind: UnsealField, Name: seal.Name})}}
+	const static = "openbao.config.unseal.static."
+	seal := r.set.Places[ID{Kind: Seal}]
+	asksForSeal := r.isSet(static+"currentKeyId") && r.value(static+"enabled") != false
+	volumes, _ := r.value("openbao.extraVolumes").([]any)
+	// A key that a CSI driver provides is in no Secret.
+	inSecret := seal.Key != "" && !slices.ContainsFunc(volumes, func(volume any) bool { return values.At(volume, "csi") != nil })
+	return []fact{
+		{what: "the setting seal", guard: "OpenBao's seal and the unseal key", missing: asksForSeal && seal.Name == ""},
+		{what: "the setting storage", guard: "OpenBao's database", missing: r.isSet("global.openbao.psql.host") && r.lacks(databaseOf(openBao, ""))},
+		{what: "the Secret of its unseal key", guard: "the unseal key", missing: inSecret && r.lacks(ID{Kind: UnsealField, Name: seal.Name})},
+	}
 }

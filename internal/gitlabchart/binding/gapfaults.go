@@ -69,6 +69,9 @@ func (g gap) isChosen(release string, chosen Choices) bool {
 		_, known := serviceAdvice()[component]
 		_, named := chosen.Naming(component)
 		return !own || named && !known
+	case g.name == backupsWithoutAny || g.name == layout.SecretsFolder+layout.S3cmdSettings:
+		_, named := chosen.At("gitlab.toolbox.backups.objectStorage.config.secret")
+		return named
 	case g.kind == gapStore && g.name == imagesOnDisk:
 		_, named := chosen.At("registry.storage.secret")
 		return named

@@ -38,6 +38,7 @@ func (f *Files) NotUnderstood(objects []*unstructured.Unstructured, namespace st
 				found.Guards = append(found.Guards, fact.guard)
 			}
 		}
+		found.Missing = slices.Compact(found.Missing)
 		if len(c.workloads) == 0 {
 			found.Missing = []string{"its workload"}
 		}
@@ -54,6 +55,6 @@ func (n NotUnderstood) Fault(chart string) finding.Fault {
 		Severity: finding.Warning, Code: finding.NotCompared,
 		Message: fmt.Sprintf("%s is not understood in %s (not found: %s), so nothing guards %s",
 			n.Component, chart, strings.Join(n.Missing, ", "), strings.Join(n.Guards, ", or ")),
-		Remedy: "review such changes yourself, and update Portcullis to a version that supports the chart",
+		Remedy: "review such changes yourself; unless a value such as nameOverride causes this, update Portcullis",
 	}
 }

@@ -31,6 +31,26 @@ func (r *reader) workloads(apps ...string) []*unstructured.Unstructured {
 	return out
 }
 
+func (r *reader) jobs(app string) []*unstructured.Unstructured {
+	return slices.DeleteFunc(slices.Clone(r.objects), func(u *unstructured.Unstructured) bool { return u.GetKind() != "Job" || layout.ComponentOf(u) != app })
+}
+
+// configMapsOf returns the names of the ConfigMaps in the volumes of some workloads.
+func configMapsOf(workloads []*unstructured.Unstructured) []string {
+	var names []string
+	for _, u := range workloads {
+		pod, _ := references.PodOf(u)
+		for _, volume := range values.MapsAt(pod.Spec, "volumes") {
+			for _, source := range append(values.MapsAt(volume, "projected", "sources"), volume) {
+				if name := values.StringAt(source, "configMap", "name"); name != "" {
+					names = append(names, name)
+				}
+			}
+		}
+	}
+	return names
+}
+
 // gitalies returns Gitaly's StatefulSets. Values can change their names and labels, but not their container.
 func (r *reader) gitalies() []*unstructured.Unstructured {
 	return slices.DeleteFunc(slices.Clone(r.objects), func(u *unstructured.Unstructured) bool {

@@ -64,9 +64,19 @@ func (r *reader) isSet(dotted string) bool { return references.Text(r.value(dott
 
 // text returns a file of the first ConfigMap of a component that has it. An empty component stands for any.
 func (r *reader) text(app, file string) string {
+	var others []*unstructured.Unstructured
 	for _, u := range r.objects {
-		if text := values.StringAt(u.Object, "data", file); text != "" && u.GetKind() == "ConfigMap" && (app == "" || layout.ComponentOf(u) == app) {
-			return text
+		if text := values.StringAt(u.Object, "data", file); text != "" && u.GetKind() == "ConfigMap" {
+			if app == "" || layout.ComponentOf(u) == app {
+				return text
+			}
+			others = append(others, u)
+		}
+	}
+	// Flux's commonMetadata can replace the labels of an object, but not those of its pods.
+	for _, u := range others {
+		if slices.Contains(configMapsOf(slices.Concat(r.workloads(app), r.jobs(app))), u.GetName()) {
+			return values.StringAt(u.Object, "data", file)
 		}
 	}
 	return ""

@@ -48,11 +48,8 @@ func (r *reader) readRedis(app string) {
 
 // missingRedisFile returns a file that the values ask for and that the release lacks, or "".
 func (r *reader) missingRedisFile() string {
-	if overrides, _ := r.value("global.redis.redisYmlOverride").(map[string]any); len(overrides) > 0 {
-		if r.text("", layout.RedisOverrides) == "" {
-			return layout.RedisOverrides
-		}
-		return "" // The chart leaves out the files of the uses that it overrides.
+	if overrides, _ := r.value("global.redis.redisYmlOverride").(map[string]any); len(overrides) > 0 && r.text("", layout.RedisOverrides) == "" {
+		return layout.RedisOverrides
 	}
 	for _, use := range []struct{ key, name string }{{"queues", "queues"}, {"sharedState", "shared_state"}, {"sessions", "sessions"}, {"traceChunks", "trace_chunks"}} {
 		if file := layout.RedisSettingsFor(use.name); r.isSet("global.redis."+use.key+".host") && r.text("", file) == "" {

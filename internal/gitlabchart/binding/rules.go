@@ -68,11 +68,11 @@ func judgeSeal(c Change) verdict {
 }
 
 // judgedWithTheSeal leaves a key to the rules of the seal and of its Secret, where those decide: a key that is dropped, a seal that is
-// refused already, and the same field of a renamed Secret.
+// refused already, and a Secret that takes the place of the chart's.
 func judgedWithTheSeal(c Change, before, after Set) bool {
 	seal := Change{From: before.Places[ID{Kind: Seal}], To: after.Places[ID{Kind: Seal}]}
 	sealRefused := seal.From != seal.To && judgeSeal(seal) == lost
-	secretRenamed := c.From.Key == c.To.Key && c.From.Name == before.SecretOf(UnsealKey) && c.To.Name == after.SecretOf(UnsealKey)
+	secretRenamed := c.From.Name != c.To.Name && c.From.Name == before.SecretOf(UnsealKey) && c.To.Name == after.SecretOf(UnsealKey)
 	return c.To.IsZero() || sealRefused || secretRenamed
 }
 

@@ -53,6 +53,9 @@ func (r *reader) readRegistry() {
 		r.add(RegistryStorage, "", Place{Type: typeNoStorage})
 	}
 	db := table(settings, "database")
+	if asked := r.value("registry.database.enabled"); db["enabled"] == nil && (asked == true || asked == "prefer") {
+		return // The chart configures it in a way that we do not know.
+	}
 	switch fmt.Sprint(db["enabled"]) {
 	case "true":
 		r.add(RegistryMetadata, "", Place{Type: typeInDatabase})

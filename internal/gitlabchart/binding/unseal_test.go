@@ -51,6 +51,7 @@ func TestAnUnsealKeyIsKnownByItsSecretAndField(t *testing.T) {
 		"its end":                      {rotating, rotated, nil},
 		"a retired ID is used again":   {rotated.Over(rotating), sealedWith(t, "s", unsealKey{"one", "third"}, two), nil},
 		"another Secret is said once":  {first, sealedWith(t, "other", one), []Kind{UnsealKey}},
+		"also with another field":      {first, sealedWith(t, "other", swapped), []Kind{UnsealKey}},
 		"another ID is said once":      {first, rotated, []Kind{Seal}},
 		"an earlier record":            {released, first, nil},
 		"an earlier record, a new key": {released, rotated, []Kind{Seal}},

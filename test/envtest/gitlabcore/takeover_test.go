@@ -17,6 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 	"github.com/portcullis-operator/portcullis/test/charts"
 	"github.com/portcullis-operator/portcullis/test/envtest/engines"
@@ -117,6 +118,9 @@ var _ = Describe("An instance of the previous release", Label("manual", "slow"),
 			a.underPreviousManager(ctx, archives, func(core *v2alpha1.GitLabCore) bool {
 				return apimeta.IsStatusConditionTrue(core.Status.Conditions, v2alpha1.ConditionReady)
 			})
+			record := &corev1.ConfigMap{}
+			a.object(ctx, version.RecordName(a.name), record)
+			Expect(record.Data["bindings"]).To(And(ContainSubstring("unseal-key"), Not(ContainSubstring("unseal-field"))), "the previous manager is this one")
 		}
 		a.startOperator()
 		a.settle(ctx)
