@@ -176,7 +176,7 @@ var _ = Describe("The manager with the rights of config/rbac and no others", Ord
 
 	It("applies a ScaledObject, and stays Ready when KEDA scales Sidekiq to zero", func(ctx context.Context) {
 		o := newPlain()
-		o.Name = "idle"
+		o.Name, o.Spec.PostgreSQL.Host = "idle", "idle.example.com"
 		o.Spec.Chart = &v2alpha1.Chart{Values: build.Values(`{"extraResources":[{"apiVersion":"keda.sh/v1alpha1","kind":"ScaledObject","metadata":{"name":"idle"},
 			"spec":{"scaleTargetRef":{"name":"idle-sidekiq-all-in-1"},"minReplicaCount":0}}]}`)}
 		Expect(live.Create(ctx, o)).To(Succeed())
