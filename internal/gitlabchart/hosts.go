@@ -24,7 +24,7 @@ func hostFaults(r *review) []finding.Fault {
 	for _, leaf := range e.Leaves() {
 		written := leaf.Origin.Kind == values.FreeForm || leaf.Origin.Kind == values.Reference
 		skipped := len(prefix)
-		if leaf.Path[0] == "global" {
+		if isGlobalOfGitLab(leaf.Path) {
 			skipped = 0
 		}
 		if !written || skipped > 0 && !leaf.Path.Within(prefix) {
@@ -43,11 +43,18 @@ func hostFaults(r *review) []finding.Fault {
 	return faults
 }
 
+// isGlobalOfGitLab tells the globals in which GitLab's chart has hosts from those of a chart that wraps it.
+func isGlobalOfGitLab(at values.Path) bool {
+	return len(at) > 1 && at[0] == "global" &&
+		slices.Contains([]string{"hosts", "psql", "redis", "clickhouse", "geo", "praefect", "openbao"}, at[1])
+}
+
 // hostFault says what is wrong with a value that names a host, and nothing of any other. A template is left to the
 // render.
 func hostFault(at values.Path, text string) string {
 	switch {
-	case strings.Contains(text, "{{"):
+	case strings.Contains(text, "{{"), strings.Contains(text, "<%"):
+	case slices.Contains(at, "psql") && strings.HasPrefix(text, "/"): // The folder of a socket.
 	case isServerHost(at) && !isHost(text):
 		return "must be a host name or an IP address, without scheme, port or path; set the port in its own key"
 	case isSiteHost(at) && strings.Contains(text, "/"):

@@ -115,5 +115,5 @@ func (i Installer) adviseRollback() string {
 
 // AdviseIgnore says how a user of the command accepts a finding.
 func AdviseIgnore(code finding.Code) string {
-	return fmt.Sprintf(`add {code: %s, reason: REASON} to "ignores" in .portcullis.yaml`, code)
+	return fmt.Sprintf(`add {code: %s, reason: REASON} to "ignores" in .portcullis.yaml, which starts with "version: 1"`, code)
 }

@@ -6,8 +6,11 @@ import (
 	"strings"
 	"sync"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // lostRouteFaults refuses a new chart without a route that the running one has. The messages quote no value.
@@ -47,7 +50,7 @@ func lostIngressFaults(r *review) []finding.Fault {
 	_, named := r.chosen().At("global.gatewayApi.gatewayRef.name")
 	enabled, _ := r.Settings.Written("global.gatewayApi.enabled")
 	askedFor := named || enabled == true || turnsOff(r, "global.ingress.enabled")
-	if askedFor || !needsRoute(r, "http") || len(r.routes().HTTP) == 0 || hasServedIngress(r) {
+	if askedFor || !needsRoute(r, "http") || len(r.routes().HTTP) == 0 || hasServedIngress(r) && !losesBundledClass(r) {
 		return nil
 	}
 	old := r.Previous.Running()
@@ -76,4 +79,17 @@ func lostIngressFaults(r *review) []finding.Fault {
 
 func hasServedIngress(r *review) bool {
 	return slices.Contains(r.routes().HTTP, "Ingress") && missingClass(r, "Ingress", "ingressClassName") == ""
+}
+
+// losesBundledClass reports whether an Ingress names the class of a bundled controller that the chart's new defaults turn off.
+func losesBundledClass(r *review) bool {
+	if _, chosen := r.Settings.Written("nginx-ingress.enabled"); chosen || r.Operator { // The operator installs no controller.
+		return false
+	}
+	before := r.Previous.LastRender()
+	return slices.ContainsFunc(r.Rendered.Objects, func(o *unstructured.Unstructured) bool {
+		class := values.StringAt(o.Object, "spec", "ingressClassName")
+		isClass := func(c *unstructured.Unstructured) bool { return c.GetKind() == "IngressClass" && c.GetName() == class }
+		return slices.ContainsFunc(before, isClass) && !slices.ContainsFunc(r.Rendered.Objects, isClass) && r.Get("IngressClass", "", class) == nil
+	})
 }

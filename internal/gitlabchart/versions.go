@@ -57,7 +57,24 @@ func imageOf(r *review, component string, step Step) image {
 	if r.Rendered != nil && container.findIn(r.Rendered.Objects) != nil {
 		out.version = container.versionIn(r.Rendered.Objects)
 	}
+	if out.pinned && out.version != nil && out.version.Major() < firstMajorWithChart {
+		out.version = nil // A custom image with version numbers of its own.
+	}
 	return out
+}
+
+const firstMajorWithChart = 11
+
+// keepsTag reports whether a value selects the same image of the migrations as before, whatever the chart.
+func keepsTag(r *review) bool {
+	old := r.Previous.Edited().Settings
+	for _, path := range []string{"gitlab.migrations.image.tag", "global.gitlabVersion"} {
+		now, _ := r.Settings.Written(path)
+		if before, _ := old.Written(path); now != nil || before != nil {
+			return now != "" && fmt.Sprint(now) == fmt.Sprint(before)
+		}
+	}
+	return false
 }
 
 // Migrates returns the GitLab version whose migrations a revision runs, or nil if its image tag is no version. Pinned
@@ -103,7 +120,7 @@ func stepFaults(r *review, from *semver.Version, to image, step Step) []finding.
 	known := from != nil && to.version != nil
 	lower := known && to.version.LessThan(from)
 	switch ran := r.Previous.Version; {
-	case !r.Operator && versioning.Older(step.Version, ran) && (lower || !known): // The operator asks its record.
+	case !r.Operator && versioning.Older(step.Version, ran) && (lower || !known && !keepsTag(r)): // The operator asks its record.
 		return refuse("chart "+ran+" to "+step.Version, "use "+ran+" or later")
 	case to.version == nil && to.pinned:
 		return []finding.Fault{to.fault(finding.Warning, finding.VersionUnresolved, step,
@@ -153,6 +170,9 @@ func nextMinorFaults(r *review, from *semver.Version, to image, step Step) []fin
 func mixedFaults(r *review, migrations image, step Step) []finding.Fault {
 	const remedy = "give all components the same version: " +
 		"remove their image tags, and set global.gitlabVersion if you need to pin it"
+	if r.Settings.Value("gitlab.migrations.enabled") == false {
+		return nil // They run elsewhere, with an image that is not known.
+	}
 	var out []finding.Fault
 	for _, component := range []string{"webservice", "sidekiq", "toolbox"} {
 		own := imageOf(r, component, step)

@@ -51,7 +51,7 @@ func checkLoweredMinor(ctx context.Context, s *subject) ([]finding.Fault, error)
 	}
 	return []finding.Fault{{
 		Severity: finding.Warning, Code: finding.ChartDowngrade, Transition: true,
-		Field: s.plan.ChartInput().Installer.Fields.Version,
+		Field: "spec.version",
 		Message: "selects chart " + selected + ", but the instance stays on the minor of chart " + ran +
 			" and gets its patches",
 		Remedy: "to go back with an older database, see: portcullis explain VersionDowngrade",

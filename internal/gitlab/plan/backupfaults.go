@@ -60,8 +60,8 @@ func (p *Plan) storageFaults(spec *v2alpha1.BackupBeforeUpgrade, target upgrade.
 		}
 	}
 	// A Secret that the values name and that no known file comes from is reported as not understood.
-	named, _ := p.Effective.Lookup(values.Path{"gitlab", "toolbox", "backups", "objectStorage", "config", "secret"})
-	if target.NoStorage && (named == nil || named == "") {
+	named := values.StringAt(p.Effective.Values(), "gitlab", "toolbox", "backups", "objectStorage", "config", "secret")
+	if target.NoStorage && named == "" {
 		return refuse("the backup has no storage", "name a Secret with the configuration of s3cmd in gitlab.toolbox.backups.objectStorage.config")
 	}
 	return nil

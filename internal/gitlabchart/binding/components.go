@@ -96,6 +96,9 @@ func (r *reader) railsFacts() []fact {
 	redisFile := r.missingRedisFile()
 	if redisFile == "" {
 		redisFile = layout.RedisSettings
+		if r.text("", redisFile) != "" && !slices.Contains(r.set.Unread, redisFile) {
+			redisFile = "a valid host and port in " + redisFile
+		}
 	}
 	return []fact{
 		{what: "the mount of secrets.yml", guard: "the Rails keys", missing: !r.has(RailsKeys)},

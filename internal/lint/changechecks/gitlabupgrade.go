@@ -53,8 +53,7 @@ func gitLabFaults(u *compare.Upgrade) []finding.Fault {
 		why = finding.Unless("the root chart is installed with other values")
 	}
 	_, pinned := in.Current.Migrates()
-	_, wasPinned := old.Current.Migrates()
-	lowersVersion := pinned && wasPinned || versioning.Older(in.Current.Version, old.Current.Version)
+	lowersVersion := pinned || versioning.Older(in.Current.Version, old.Current.Version)
 	return finding.Soften(faults, why, func(f finding.Fault) bool {
 		certain := f.Code == finding.UpgradePathBroken || f.Code == finding.VersionDowngrade && lowersVersion
 		return why.Reason != "" && !certain
