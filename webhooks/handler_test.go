@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"os"
 	"strings"
 	"testing"
 
@@ -125,7 +126,13 @@ func TestAGeneratedNameIsCheckedAsIfItWereThereAndPrintedAsItWasWritten(t *testi
 }
 
 func TestAGoodObjectIsLetThroughUnchanged(t *testing.T) {
-	got := handlerOf(t, render.Render).Handle(t.Context(), request(t, object(t, good), nil))
+	text, err := os.ReadFile("../examples/gitlab.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	spec := object(t, string(text)).Object["spec"].(map[string]any)
+	delete(spec, "version")
+	got := handlerOf(t, render.Render).Handle(t.Context(), request(t, changed(t, spec), nil))
 	if !got.Allowed || len(got.Warnings) > 0 || len(got.Patches) > 0 || got.Patch != nil {
 		t.Errorf("answered with %+v", got)
 	}

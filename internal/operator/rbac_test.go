@@ -90,6 +90,7 @@ func TestTheManagersRoleIsNoWiderThanItsWork(t *testing.T) {
 		"apps":                      "deployments statefulsets daemonsets",
 		"batch":                     "jobs cronjobs",
 		"autoscaling":               "horizontalpodautoscalers",
+		"keda.sh":                   "scaledobjects",
 		"networking.k8s.io":         "ingresses networkpolicies",
 		"gateway.networking.k8s.io": "gatewayclasses gateways httproutes grpcroutes tcproutes tlsroutes backendtlspolicies referencegrants",
 		"gateway.envoyproxy.io":     "envoyproxies clienttrafficpolicies backendtrafficpolicies securitypolicies envoypatchpolicies",
