@@ -132,6 +132,10 @@ func TestAGoodObjectIsLetThroughUnchanged(t *testing.T) {
 	}
 	spec := object(t, string(text)).Object["spec"].(map[string]any)
 	delete(spec, "version")
+	// The stand-in's Role would be reported as skipped.
+	if err := unstructured.SetNestedField(spec, false, "chart", "values", "gitlab", "webservice", "rbac", "create"); err != nil {
+		t.Fatal(err)
+	}
 	got := handlerOf(t, render.Render).Handle(t.Context(), request(t, changed(t, spec), nil))
 	if !got.Allowed || len(got.Warnings) > 0 || len(got.Patches) > 0 || got.Patch != nil {
 		t.Errorf("answered with %+v", got)
