@@ -102,9 +102,9 @@ type Surroundings struct {
 type Presence int
 
 const (
-	// Unknown says that nobody could look, as in an offline check.
+	// Unknown means that it was not looked up, as in an offline check.
 	Unknown Presence = iota
-	// Missing says that somebody looked and it is not there.
+	// Missing means that it was looked up and not found.
 	Missing
 	// Present says that it is there.
 	Present

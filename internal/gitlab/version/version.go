@@ -44,7 +44,7 @@ func (e *InvalidError) Error() string {
 
 // Referenced is what is known of the ConfigMap that versionRef names.
 type Referenced struct {
-	// Unknown says that nobody could look, as in an offline check of one file.
+	// Unknown means that it was not looked up, as in an offline check of one file.
 	Unknown bool
 	// Found says that the ConfigMap exists.
 	Found bool

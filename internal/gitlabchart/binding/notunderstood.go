@@ -13,7 +13,7 @@ import (
 // Values returns the chart's value at a dotted path, or else its default.
 type Values func(path string) any
 
-// NotUnderstood is a component that is not switched off, and that lacks something which a guard reads.
+// NotUnderstood is a component that is enabled, but whose objects are missing something that a guard reads.
 type NotUnderstood struct {
 	Component string
 	// Missing is what was not found, and Guards what is not checked without it.

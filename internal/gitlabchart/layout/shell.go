@@ -19,7 +19,7 @@ const maxScript = 16 << 10
 // ErrNoWait says that a toolbox does something other than set itself up and wait. It quotes nothing, since a command can hold a password.
 var ErrNoWait = errors.New("the toolbox's command does not end in a wait, such as sleep inf")
 
-// parse returns an empty script for text that is none.
+// parse returns an empty script if the text is not valid shell.
 func parse(script string) *syntax.File {
 	if len(script) > maxScript {
 		return &syntax.File{}
