@@ -24,6 +24,7 @@ func all() []check {
 		refusedTakeovers,
 		takenNodePorts,
 		runningCRDs,
+		unservedObjects,
 		forcedUpgrades,
 		syncs,
 		upgradeRecreations,

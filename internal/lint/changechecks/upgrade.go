@@ -32,6 +32,8 @@ func upgradeFaults(ctx context.Context, c *compare.Comparison) []Finding {
 			out = append(out, atUpgrade(r, refusedOnUpgrade(ctx, r), "")...)
 		case r.Upgrade.Installed != nil && !needsLookup(r.Upgrade.Err): // Otherwise the failure of the install is reported.
 			out = append(out, atUpgrade(r, r.Check.Failure(r.Tools, r.Upgrade.Err), unansweredLookup(r, r.Counterpart))...)
+		case r.Upgrade.Installed != nil && byHelmCommand(r):
+			out = append(out, failedLookup(r)...)
 		}
 	}
 	return append(out, installOnlyObjects(c)...)
@@ -46,7 +48,8 @@ func needsLookup(err error) bool {
 func comparedAsInstalls(c *compare.Comparison) []string {
 	var names []string
 	for _, r := range c.Head.Releases {
-		if r.Upgrade != nil && r.Upgrade.Installed != nil && needsLookup(r.Upgrade.Err) {
+		isInstalled := r.Upgrade != nil && r.Upgrade.Installed != nil
+		if isInstalled && needsLookup(r.Upgrade.Err) && !byHelmCommand(r) {
 			names = append(names, r.Resource.String())
 		}
 	}
