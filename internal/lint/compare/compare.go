@@ -29,6 +29,8 @@ type Revision struct {
 	Checkout func() remote.Checkout
 	// Unchanged reports whether the new revision has a regular file as this one does. If it is nil, both are read.
 	Unchanged func(name string) bool
+	// Excuses reports whether a finding that this base has too counts as existing. If it is nil, each does.
+	Excuses func(lint.Finding) bool
 
 	fleet Fleet
 	// scopes are those of the revision and of the other one. A step takes them over, since it has only a part of its cluster.
@@ -189,7 +191,7 @@ func check(ctx context.Context, base, head Revision, reached map[string]bool) (*
 		if !n.Compared() || n.isLeftOut() {
 			continue
 		}
-		if ch := ChangeOf(n); n.Counterpart == nil || len(ch.Fields)+ch.Random > 0 {
+		if ch := ChangeOf(n); n.Counterpart == nil || len(ch.Fields)+ch.Random+len(ch.regenerated()) > 0 {
 			c.Changes = append(c.Changes, ch)
 		}
 	}

@@ -103,7 +103,7 @@ func (c *Comparison) describe(ctx context.Context, ch *Change, all *folder) (fol
 	if restarts(ch, applied) {
 		all.add(cluster, item{group: in, restart: object.String()})
 	}
-	return ch.Random + len(ch.Fields) - len(shown)
+	return c.describeRegenerated(ch, object, all) + len(ch.Fields) - len(shown)
 }
 
 // splitSchema takes out the changes of a CRD's schema if they are too many to show one by one.

@@ -134,7 +134,8 @@ func (c *Comparison) findOld() map[*lint.Entry][]bool {
 			if f.Unchecked == gitops.CauseOCI {
 				hidesChange = !slices.ContainsFunc(c.Head.Nodes, func(n *Node) bool { return slices.Contains(n.Checks, e) && !n.editsOCISources() })
 			}
-			out[e] = append(out[e], inBase && !hidesChange && e.Failure == nil)
+			excused := c.Base.Excuses == nil || c.Base.Excuses(f)
+			out[e] = append(out[e], inBase && excused && !hidesChange && e.Failure == nil)
 		}
 		existed[of] = existed[of][len(e.Findings):]
 	}

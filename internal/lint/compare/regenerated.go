@@ -1,0 +1,45 @@
+package compare
+
+import (
+	"slices"
+
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/kube/diff"
+	"github.com/portcullis-operator/portcullis/internal/render"
+)
+
+// regenerated returns the further fields to which every "helm upgrade" gives a new value, such as a random password.
+func (ch *Change) regenerated() []diff.Field {
+	n := ch.After
+	if n.Again == nil || n.Role != deploy.Regular || n.Release.Applier != chartcheck.HelmCommand {
+		return nil
+	}
+	return slices.DeleteFunc(diff.Fields(n.Object, n.Again), func(f diff.Field) bool { return diff.Touches(ch.Fields, f.Name) })
+}
+
+// describeRegenerated names those fields without their values, and returns how many of the random ones stay folded.
+func (c *Comparison) describeRegenerated(ch *Change, object Object, all *folder) (folded int) {
+	fields := ch.regenerated()
+	u := c.UpgradeOf(ch.After)
+	if len(fields) == 0 || u == nil {
+		return ch.Random
+	}
+	in, cluster := c.groupOf(ch.After)
+	inPods := slices.ContainsFunc(fields, func(f diff.Field) bool { return diff.Within(f.Name, "spec.template") })
+	if inPods && diff.RollsOut(ch.After.Unstructured) {
+		all.add(cluster, item{group: in, restart: object.String()})
+	}
+	fields = slices.DeleteFunc(fields, diff.Field.Noise)
+	for _, f := range fields {
+		cause := u.ChartEdit("", f)
+		cause.Cause.What = "the chart generates a new value"
+		if slices.ContainsFunc(u.After.Rendered.Lookups, func(key render.LookupKey) bool { return u.After.Check.Moment.Live[key] == nil }) {
+			cause.Cause.What += ", unless it looks one up in the cluster"
+		}
+		one := object
+		one.Fields = []Field{{Path: f.Name, Causes: causesOf([]Edit{cause})}}
+		all.add(cluster, item{group: in, object: &one})
+	}
+	return max(0, ch.Random-len(fields))
+}
