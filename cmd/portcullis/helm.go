@@ -28,6 +28,7 @@ import (
 type helmClient struct {
 	cli.HelmDownload
 	settings *helmcli.EnvSettings
+	getters  getter.Providers
 	// interrupted ends the wait for a download, since Helm's functions take no context.
 	interrupted <-chan struct{}
 }
@@ -37,8 +38,23 @@ func newHelmClient(ctx context.Context, flags cli.HelmDownload) workspace.HelmCl
 	settings.RepositoryConfig = cmp.Or(flags.RepositoryConfig, settings.RepositoryConfig)
 	settings.RepositoryCache = cmp.Or(flags.RepositoryCache, settings.RepositoryCache)
 	settings.RegistryConfig = cmp.Or(flags.RegistryConfig, settings.RegistryConfig)
-	return helmClient{HelmDownload: flags, settings: settings, interrupted: ctx.Done()}
+	settings.KubeConfig = flags.KubeConfig // Without the flag, client-go reads KUBECONFIG, which may be a list.
+	settings.KubeContext = cmp.Or(flags.KubeContext, settings.KubeContext)
+	if flags.ReleaseNamespace != "" {
+		settings.SetNamespace(flags.ReleaseNamespace)
+	}
+	return helmClient{HelmDownload: flags, settings: settings, getters: findGetters(settings), interrupted: ctx.Done()}
 }
+
+// findGetters returns Helm's getters and those of its plugins. A plugin runs $HELM_BIN, which Helm's code always takes from os.Args.
+func findGetters(settings *helmcli.EnvSettings) getter.Providers {
+	own := os.Args[0]
+	defer func() { os.Args[0] = own }()
+	os.Args[0] = cmp.Or(os.Getenv("HELM_BIN"), "helm")
+	return getter.All(settings)
+}
+
+func (h helmClient) Namespace() string { return h.settings.Namespace() }
 
 func (h helmClient) Chart(reference, version string) (*chart.Chart, error) {
 	packed, err := h.await(func() ([]byte, error) { return h.download(reference, version) })
@@ -54,7 +70,7 @@ func (h helmClient) File(address string) ([]byte, error) {
 		return nil, errors.New("the address is invalid")
 	}
 	return h.await(func() ([]byte, error) {
-		client, err := getter.All(h.settings).ByScheme(parsed.Scheme)
+		client, err := h.getters.ByScheme(parsed.Scheme)
 		if err != nil {
 			return nil, err
 		}
@@ -68,6 +84,9 @@ func (h helmClient) File(address string) ([]byte, error) {
 
 // urlQuery matches the query of an address in one of Helm's errors. It may hold a token.
 var urlQuery = regexp.MustCompile(`(://[^\s"?]*)\?[^\s"]*`)
+
+// pluginDump matches the Go struct that Helm prints in place of the name of a plugin.
+var pluginDump = regexp.MustCompile(`(?s)plugin &\{.* failed to invoke: `)
 
 func (h helmClient) await(download func() ([]byte, error)) ([]byte, error) {
 	var content []byte
@@ -83,17 +102,17 @@ func (h helmClient) await(download func() ([]byte, error)) ([]byte, error) {
 	case <-done:
 	}
 	if err != nil {
-		return nil, errors.New(urlQuery.ReplaceAllString(err.Error(), "$1"))
+		message := pluginDump.ReplaceAllString(err.Error(), "")
+		return nil, errors.New(urlQuery.ReplaceAllString(message, "$1"))
 	}
 	return content, nil
 }
 
 func (h helmClient) download(reference, version string) ([]byte, error) {
-	getters := getter.All(h.settings)
 	login := getter.WithBasicAuth(h.Username, h.Password)
 	if h.Repo != "" {
 		var err error
-		reference, err = repo.FindChartInRepoURL(h.Repo, reference, getters, repo.WithChartVersion(version),
+		reference, err = repo.FindChartInRepoURL(h.Repo, reference, h.getters, repo.WithChartVersion(version),
 			repo.WithUsernamePassword(h.Username, h.Password), repo.WithPassCredentialsAll(h.PassCredentials),
 			repo.WithClientTLS(h.CertFile, h.KeyFile, h.CAFile), repo.WithInsecureSkipTLSVerify(h.InsecureSkipTLSVerify))
 		if err != nil {
@@ -108,7 +127,7 @@ func (h helmClient) download(reference, version string) ([]byte, error) {
 		return nil, err
 	}
 	charts := downloader.ChartDownloader{
-		Out: io.Discard, Getters: getters, RegistryClient: registries,
+		Out: io.Discard, Getters: h.getters, RegistryClient: registries,
 		RepositoryConfig: h.settings.RepositoryConfig, RepositoryCache: h.settings.RepositoryCache, ContentCache: h.settings.ContentCache,
 		Options: []getter.Option{
 			login, getter.WithPassCredentialsAll(h.PassCredentials), getter.WithPlainHTTP(h.PlainHTTP), getter.WithRegistryClient(registries),

@@ -55,6 +55,14 @@ func OpenCatalogue(fsys fs.FS, limits Limits) (*Catalogue, []Problem) {
 // Open opens a chart folder or archive; it is nil for a path that is neither. The path may be a link, as mounted volumes make them;
 // what lies inside a chart only with Limits.FollowLinks. The error is a *Problem.
 func Open(fsys fs.FS, name string, limits Limits) (*Chart, error) {
+	if info, err := fs.Stat(fsys, name); err == nil && !info.IsDir() && path.Ext(name) != ".tgz" {
+		return nil, nil
+	}
+	return OpenNamed(fsys, name, limits)
+}
+
+// OpenNamed is Open for a chart that the user has named. As for Helm, any file is then an archive.
+func OpenNamed(fsys fs.FS, name string, limits Limits) (*Chart, error) {
 	info, err := fs.Stat(fsys, name)
 	if err != nil {
 		return nil, problem(ErrUnreadable, "it cannot be read: %v", err)
@@ -62,8 +70,6 @@ func Open(fsys fs.FS, name string, limits Limits) (*Chart, error) {
 	switch {
 	case info.IsDir():
 		return openFolder(fsys, name, limits)
-	case path.Ext(name) != ".tgz":
-		return nil, nil
 	case !info.Mode().IsRegular():
 		return nil, problem(ErrNoFile, "it is not a regular file")
 	case info.Size() > limits.Packed:

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -88,9 +87,13 @@ func (c *command) runHelm(f *helmFlags, do func(context.Context, *workspace.Helm
 
 func (c *command) helmUpgrade(ctx context.Context, f helmFlags, name, chart string) (workspace.HelmUpgrade, error) {
 	upgrade := f.HelmUpgrade
+	if c.Helm == nil {
+		return upgrade, errors.New("this program cannot find charts as Helm does")
+	}
+	upgrade.Helm = c.Helm(ctx, f.download)
 	upgrade.Name = name
 	upgrade.Chart = chart
-	upgrade.Namespace = cmp.Or(f.Namespace, c.work.Variable("HELM_NAMESPACE", "default"))
+	upgrade.Namespace = upgrade.Helm.Namespace()
 	upgrade.HasRepo = f.download.Repo != ""
 	upgrade.Wait = f.rollsBack || f.wait != "hookOnly" && f.wait != "false"
 	if f.devel && f.Version == "" {
@@ -108,9 +111,6 @@ func (c *command) helmUpgrade(ctx context.Context, f helmFlags, name, chart stri
 		return upgrade, errors.New("standard input can be only one of --values and --base-values")
 	case reuses && f.BaseValues == "":
 		return upgrade, errors.New(`to reuse the values of the running release, pass the output of "helm get values" to --base-values`)
-	case c.Helm == nil:
-		return upgrade, errors.New("this program cannot find charts as Helm does")
 	}
-	upgrade.Helm = c.Helm(ctx, f.download)
 	return upgrade, nil
 }

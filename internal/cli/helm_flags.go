@@ -7,11 +7,12 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/workspace"
 )
 
-// HelmDownload holds the flags of Helm that say how a chart is downloaded.
+// HelmDownload holds the flags of Helm that say how a chart is downloaded, and those that choose the namespace.
 type HelmDownload struct {
 	Repo, Username, Password                          string
 	CAFile, CertFile, KeyFile, Keyring                string
 	RepositoryConfig, RepositoryCache, RegistryConfig string
+	ReleaseNamespace, KubeConfig, KubeContext         string
 	InsecureSkipTLSVerify, PlainHTTP                  bool
 	PassCredentials, Verify                           bool
 }
@@ -27,7 +28,7 @@ type helmFlags struct {
 func (c *command) addHelmFlags(cmd *cobra.Command) *helmFlags {
 	f := &helmFlags{}
 	flags := cmd.Flags()
-	flags.StringVarP(&f.Namespace, "namespace", "n", "", "`NAMESPACE` of the release (default: $HELM_NAMESPACE, then default)")
+	flags.StringVarP(&f.download.ReleaseNamespace, "namespace", "n", "", "`NAMESPACE` of the release (default: $HELM_NAMESPACE, then the kubeconfig)")
 	flags.StringVar(&f.Version, "version", "", "`VERSION` of the chart, or a range (default: the newest)")
 	flags.StringVar(&f.download.Repo, "repo", "", "`URL` of the chart's repository")
 	flags.StringSliceVarP(&f.ValuesFiles, "values", "f", nil, "values `FILE` or URL; - reads standard input; repeatable")
@@ -60,9 +61,10 @@ func (f *helmFlags) addUnlistedFlags(cmd *cobra.Command) {
 	for name, text := range map[string]*string{
 		"username": &d.Username, "password": &d.Password, "ca-file": &d.CAFile, "cert-file": &d.CertFile, "key-file": &d.KeyFile,
 		"keyring": &d.Keyring, "repository-config": &d.RepositoryConfig, "repository-cache": &d.RepositoryCache, "registry-config": &d.RegistryConfig,
+		"kube-context": &d.KubeContext, "kubeconfig": &d.KubeConfig,
 
 		"timeout": ignoredText, "history-max": ignoredText, "description": ignoredText, "dry-run": ignoredText,
-		"kube-context": ignoredText, "kubeconfig": ignoredText, "burst-limit": ignoredText, "qps": ignoredText,
+		"burst-limit": ignoredText, "qps": ignoredText,
 		"kube-apiserver": ignoredText, "kube-token": ignoredText, "kube-ca-file": ignoredText, "kube-tls-server-name": ignoredText,
 		"kube-as-user": ignoredText, "kube-as-group": ignoredText, "color": ignoredText, "content-cache": ignoredText,
 	} {

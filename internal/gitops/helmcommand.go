@@ -33,6 +33,11 @@ type HelmCommand struct {
 	// Reused are the values files of the running release, if the upgrade keeps its values below the new ones.
 	Reused      []chart.File
 	SkipsSchema bool
+	// IsSecret, which may be nil, reports whether the content of a file that --set-file names is secret.
+	IsSecret func(name string) bool
+	// SecretFiles names the values files whose values are secret, except for those at the Public paths.
+	SecretFiles []string
+	Public      []values.Path
 }
 
 // SetFlags are the arguments of --set-json, --set, --set-string, --set-file and --set-literal. Helm applies them in this order.
@@ -46,11 +51,11 @@ func (s SetFlags) IsEmpty() bool {
 // Release returns the release that the command installs. The error is about an argument that Helm cannot parse.
 func (c HelmCommand) Release() (Release, error) {
 	var own, reused layers
-	own.addValuesFiles(c.Files)
+	c.addValuesFiles(&own, c.Files)
 	if err := c.addSetFlags(&own); err != nil {
 		return Release{}, err
 	}
-	reused.addValuesFiles(c.Reused) // The check of the running release reports a file that cannot be read.
+	c.addValuesFiles(&reused, c.Reused) // The check of the running release reports a file that cannot be read.
 	old := values.Merge(reused.list...)
 	for _, leaf := range values.Merge(own.list...).Leaves() {
 		if leaf.Value == nil && old.SetAnywhere(leaf.Path) { // Helm then keeps the old value or takes the default, depending on the flag.
@@ -62,6 +67,7 @@ func (c HelmCommand) Release() (Release, error) {
 		Chart:       c.Chart,
 		Applier:     chartcheck.HelmCommand,
 		SkipsSchema: c.SkipsSchema,
+		SecretFiles: c.SecretFiles,
 		Fields:      chartcheck.Fields{Spec: "values", Chart: "chart"},
 		Resource:    c.Resource,
 		written:     sync.OnceValue(c.Chart.written),
@@ -74,7 +80,21 @@ func (c HelmCommand) Release() (Release, error) {
 	}, nil
 }
 
-func (l *layers) addValuesFiles(files []chart.File) {
+// PublicPaths returns the paths at which the command sets a value that is not secret, and whether any of its inputs is secret.
+func (c HelmCommand) PublicPaths() (public []values.Path, hasSecrets bool) {
+	var own layers
+	c.addValuesFiles(&own, c.Files)
+	_ = c.addSetFlags(&own) // Release reports the error.
+	leaves := values.Merge(own.list...).Leaves()
+	for _, leaf := range leaves {
+		if !leaf.Origin.Sensitive {
+			public = append(public, leaf.Path)
+		}
+	}
+	return public, len(c.SecretFiles) > 0 || len(public) < len(leaves)
+}
+
+func (c HelmCommand) addValuesFiles(l *layers, files []chart.File) {
 	for _, file := range files {
 		tree, err := values.DecodeFile(file.Data)
 		if err != nil {
@@ -83,8 +103,26 @@ func (l *layers) addValuesFiles(files []chart.File) {
 			l.lacks("the invalid file")
 			continue
 		}
+		if slices.Contains(c.SecretFiles, file.Name) {
+			public := takeLeaves(tree, c.Public)
+			l.add(values.ReferenceTree("", file.Name, true, tree))
+			tree = public
+		}
 		l.add(values.ReferenceTree("", file.Name, false, tree))
 	}
+}
+
+// takeLeaves moves the values at some paths into a tree of their own, unless they are maps.
+func takeLeaves(tree map[string]any, paths []values.Path) map[string]any {
+	taken := map[string]any{}
+	for _, path := range paths {
+		value, found, _ := unstructured.NestedFieldNoCopy(tree, path...)
+		if _, isMap := value.(map[string]any); found && !isMap {
+			_ = unstructured.SetNestedField(taken, value, path...) // Only maps lie above it.
+			unstructured.RemoveNestedField(tree, path...)
+		}
+	}
+	return taken
 }
 
 // addSetFlags adds a layer for each argument, so that a finding can name its flag.
@@ -113,10 +151,14 @@ func (c HelmCommand) addSetFlags(out *layers) error {
 		{"--set-literal", c.Set.Literal, strvals.ParseLiteralInto, asText},
 	} {
 		for i, argument := range flag.arguments {
-			layer, err := out.assigned(flag.name, "", false, argument, flag.set)
+			secret := flag.name == "--set-file" && c.readsSecret(argument)
+			layer, err := out.assigned(flag.name, "", secret, argument, flag.set)
+			nesting, tooDeep := errors.AsType[*values.NestingError](err)
 			switch {
 			case unread != nil:
 				return fmt.Errorf("%s: %w", flag.name, unread)
+			case tooDeep:
+				return fmt.Errorf("%s %w", flag.name, nesting)
 			case errors.Is(err, errItems):
 				return fmt.Errorf("%s %w", flag.name, err)
 			case err != nil: // Helm's message can quote a password.
@@ -129,6 +171,15 @@ func (c HelmCommand) addSetFlags(out *layers) error {
 		}
 	}
 	return nil
+}
+
+// readsSecret reports whether an argument of --set-file names a secret file.
+func (c HelmCommand) readsSecret(assignment string) (secret bool) {
+	_, _ = strvals.ParseFile(assignment, func(name []rune) (any, error) { // addSetFlags reports the error.
+		secret = secret || c.IsSecret != nil && c.IsSecret(string(name))
+		return "", nil
+	})
+	return secret
 }
 
 func isJSONObject(argument string) bool { return strings.HasPrefix(strings.TrimSpace(argument), "{") }
@@ -157,6 +208,9 @@ func setJSON(assignment string, into map[string]any) error {
 	}
 	if err != nil {
 		return fmt.Errorf("parse JSON: %w", err)
+	}
+	if values.NestsTooDeep(into) {
+		return &values.NestingError{Limit: values.NestingLimit}
 	}
 	return nil
 }

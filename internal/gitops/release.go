@@ -34,6 +34,8 @@ type Release struct {
 	Helm3 bool
 	// SkipsSchema says that the controller does not check the values against the schema of the chart.
 	SkipsSchema bool
+	// SecretFiles are the values files of which no line is printed.
+	SecretFiles []string
 	// SkipsCRDs says that the source of an Application leaves out the crds folders.
 	SkipsCRDs bool
 	// KeepsLast says that the controller applies the last of several objects with the same name, and warns.

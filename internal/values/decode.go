@@ -71,13 +71,18 @@ func DecodeJSON(text []byte) (map[string]any, error) {
 	return new(Budget).take(value, 0)
 }
 
+// NestsTooDeep reports whether values exceed the NestingLimit.
+func NestsTooDeep(tree map[string]any) bool {
+	return Any(tree, nil, func(at Path, below any) bool { return len(at) >= NestingLimit && !IsScalar(below) })
+}
+
 func asTree(value any) (map[string]any, error) {
 	switch v := value.(type) {
 	case nil:
 		return map[string]any{}, nil
 	case map[string]any:
 		switch {
-		case Any(v, nil, func(at Path, below any) bool { return len(at) >= NestingLimit && !IsScalar(below) }):
+		case NestsTooDeep(v):
 			return nil, &NestingError{Limit: NestingLimit}
 		case keysTooLong(v, PathLimit):
 			return nil, &PathError{}

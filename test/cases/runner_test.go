@@ -3,6 +3,7 @@
 package cases_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -84,7 +85,7 @@ func inProcess(t *testing.T, dir string, stdout, stderr io.Writer, args []string
 		GitLabCharts: func(ctx context.Context, options cli.PullOptions) chart.Publisher {
 			return puller(options).GitLab(ctx, once.GitLabSource{Repository: "https://charts.example.com"})
 		},
-		Helm: func(context.Context, cli.HelmDownload) workspace.HelmClient { return nil }, // Cases name local charts.
+		Helm: func(_ context.Context, flags cli.HelmDownload) workspace.HelmClient { return localHelm{flags: flags} },
 		Root: func(name string) (fs.FS, error) {
 			root, err := os.OpenRoot(at(name))
 			if err != nil {
@@ -101,3 +102,11 @@ func inProcess(t *testing.T, dir string, stdout, stderr io.Writer, args []string
 		},
 	}, args)
 }
+
+// localHelm has no kubeconfig and downloads nothing, since cases name local charts.
+type localHelm struct {
+	workspace.HelmClient
+	flags cli.HelmDownload
+}
+
+func (h localHelm) Namespace() string { return cmp.Or(h.flags.ReleaseNamespace, "default") }

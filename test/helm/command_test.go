@@ -2,6 +2,7 @@ package helm_test
 
 import (
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/portcullis-operator/portcullis/internal/testing/program"
@@ -10,6 +11,8 @@ import (
 
 // unfit matches a secret of the tests, and the words of other tools and of the implementation.
 var unfit = regexp.MustCompile(`hunter2|Flux|HelmRelease|merge\b|annotation operator|spec\.(values|upgrade)|\.outside`)
+
+const onTerminal = "PORTCULLIS_FORCE_TTY=1 NO_COLOR=1 "
 
 type trial struct {
 	script string
@@ -30,6 +33,7 @@ func TestCommand(t *testing.T) {
 	t.Run("arguments", func(t *testing.T) { testArguments(t, command) })
 	t.Run("GitLab", func(t *testing.T) { testGitLab(t, command) })
 	t.Run("downloads", func(t *testing.T) { testDownloads(t, command) })
+	t.Run("plugins", func(t *testing.T) { testPlugins(t, command) })
 	t.Run("GitLabCore", func(t *testing.T) { testPullForGitLabCore(t, command) })
 }
 
@@ -40,6 +44,9 @@ func testArguments(t *testing.T, command string) {
 		diff     = "portcullis helm diff shop ./shop "
 		deployed = "echo 'replicas: 2' >v.yaml; commit; "
 		noClaim  = "echo 'uploads: {enabled: false}' >>v.yaml; "
+
+		kubeconfig = `printf 'current-context: a\nclusters: [{name: c, cluster: {server: "https://cluster.invalid"}}]\n` +
+			`contexts: [{name: a, context: {cluster: c, namespace: prod}}, {name: b, context: {cluster: c, namespace: test}}]' >k; `
 	)
 	for name, c := range map[string]trial{
 		"a pasted command line":      {validate + "--install --wait --timeout 600s --create-namespace -n shop", 0, `^1 passed, 0 failed`},
@@ -50,7 +57,7 @@ func testArguments(t *testing.T, command string) {
 		"a missing file":             {validate + "-f none.yaml", 2, `read none.yaml: no such file`},
 		"a flag":                     {validate + "--set tier=1", 1, `^command line:1:1: error: .* --set \(tier\): .*--set-string`},
 		"a number of --set is whole": {validate + "--set migration.enabled=true,migration.tag=20260101", 0, `^1 passed, 0 failed, 0 warnings`},
-		"no general fix":             {"PORTCULLIS_FORCE_TTY=1 NO_COLOR=1 " + validate + "--set memory=4GB", 1, `^    see: portcullis explain ObjectInvalid$`},
+		"no general fix":             {onTerminal + validate + "--set memory=4GB", 1, `^    see: portcullis explain ObjectInvalid$`},
 		"a malformed flag":           {validate + "--set password=x,hunter2", 2, `--set number 1 is not valid`},
 		"a variable is text":         {validate + "--set-literal 'tier=${TIER}'", 1, `ObjectInvalid`},
 		"a missing dependency":       {"echo 'dependencies: [{name: db, version: 1.0.0}]' >>shop/Chart.yaml;" + validate, 2, `helm dependency build`},
@@ -67,7 +74,16 @@ func testArguments(t *testing.T, command string) {
 		"an uncommitted file":      {"commit;" + noClaim + validate + "-f v.yaml --base HEAD", 2, `HEAD has none of the values files`},
 		"a forgotten value":        {`printf 'USER-SUPPLIED VALUES:\ntier: a\n' |` + validate + "--set replicas=2 --base-values -", 1, `^stdin:2:1: .*UpdateRefused`},
 		"no value keeps the old":   {"echo 'tier: a' |" + validate + "--base-values -", 0, `Helm keeps the values`},
-		"the last upgrade failed":  {"echo 'memory: 4GB' >v.yaml;" + validate + "-f v.yaml --base-values v.yaml", 0, `can still fail the upgrade.*--revision`},
+		"the last upgrade failed":  {"echo 'memory: 4GB' >v.yaml;" + validate + "-f v.yaml --base-values v.yaml", 1, `ObjectInvalid`},
+		"a guess hides no warning": {"echo 'replicsa: 2' >v.yaml;" + validate + "-f v.yaml --base-version 1.0.0", 0, `"replicas"(?s:.*)values were not compared`},
+		"a version of helm list":   {validate + "--base-version shop-1.0.0", 0, `^1 passed`},
+		"another chart's version":  {validate + "--base-version web-1.0.0", 2, `--base-chart`},
+		"any name of an archive":   {"COPYFILE_DISABLE=1 tar czf s.tar.gz shop; portcullis helm validate shop s.tar.gz", 0, `^1 passed`},
+		"deep JSON":                {validate + "--set-json 'a=" + strings.Repeat("[", 200) + strings.Repeat("]", 200) + "'", 2, `--set-json nests`},
+		"a misspelt password":      {"echo 'pasword: hunter2' >v.yaml;" + onTerminal + validate + "-f v.yaml", 0, `pasword: \[masked\]`},
+		"the context's namespace":  {kubeconfig + "KUBECONFIG=none:k " + validate + "--set tier=1", 1, `Release prod/shop`},
+		"another context":          {kubeconfig + validate + "--set tier=1 --kubeconfig k --kube-context b", 1, `Release test/shop`},
+		"the namespace flag wins":  {kubeconfig + validate + "--set tier=1 --kubeconfig k -n own", 1, `Release own/shop`},
 		"flags for the cluster":    {validate + "--kube-token hunter2 --kube-as-user ci --kube-insecure-skip-tls-verify", 0, `^1 passed`},
 		"helm get values failed":   {"true |" + validate + "--base-values -", 2, `did helm get values fail`},
 		"a folder has one version": {validate + "--base-version 0.9.0", 2, `--base-chart`},

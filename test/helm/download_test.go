@@ -63,6 +63,8 @@ func testDownloads(t *testing.T, command string) {
 	for _, c := range []trial{
 		{validate + "acme/shop --base-version 1.0.0", 1, `DataLoss`},
 		{validate + "shop --repo " + address + " --version 2.x --base-version 1.0.0", 1, `DataLoss`},
+		{validate + "shop --repo " + address + " --base-chart shop-1.0.0.tgz", 1, `DataLoss`},
+		{validate + "acme/shop --base-version shop-1.0.0", 1, `DataLoss`},
 		{validate + "oci://" + artifact + " --plain-http --base-version 1.0.0", 1, `DataLoss`},
 		{validate + address + "/shop-2.0.0.tgz --base-chart shop-1.0.0.tgz", 1, `DataLoss`},
 		{validate + "acme/shop -f '" + address + "/v.yaml?token=hunter2'", 1, `/v.yaml:1:1: error`},

@@ -9,6 +9,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -156,6 +157,9 @@ func (r *Fleet) needsRender(e *lint.Entry) bool {
 // rendered checks the rendered resources of a release that install charts themselves. An app of apps often renders itself too.
 func (r *Fleet) rendered(ctx context.Context, parent *lint.Entry, levels [][]*lint.Entry) ([]*lint.Entry, error) {
 	if parent.Release == nil || parent.Release.GitOps == nil || parent.Release.Rendered == nil {
+		return nil, nil
+	}
+	if parent.Release.Applier == chartcheck.HelmCommand { // Helm only creates them.
 		return nil, nil
 	}
 	children := slices.DeleteFunc(parent.Children(r.options.Checkers), func(child *lint.Entry) bool {

@@ -2,10 +2,13 @@ package report
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 
 	nodes "go.yaml.in/yaml/v3"
 
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -31,7 +34,7 @@ func excerpts(text string, secrets values.Redactor, secret bool) map[int]string 
 		document := strings.Join(lines[start:end], "\n")
 		masked, parsed := strings.Split(secrets.File(document), "\n"), isYAML(document)
 		for i, line := range lines[start:end] {
-			shown := excerpt(line, masked[i])
+			shown := cutAtMisspeltCredential(excerpt(line, masked[i]))
 			if secret {
 				shown = onlyKey(line, values.Mask)
 			} else if !parsed { // Whether a value is secret depends on the keys above it.
@@ -72,4 +75,37 @@ func onlyKey(line, value string) string {
 		return key
 	}
 	return key + value
+}
+
+// isDecrypted reports whether a values file of an entry holds decrypted values.
+func isDecrypted(e *lint.Entry, file string) bool {
+	return e.Release != nil && e.Release.GitOps != nil && slices.Contains(e.Release.GitOps.SecretFiles, file)
+}
+
+// keyBeforeValue matches a key in block or flow style, up to its value.
+var keyBeforeValue = regexp.MustCompile(`(\w+)["']?:\s*`)
+
+// cutAtMisspeltCredential ends a line at a key such as "pasword". The masker does not know that name, and a finding points at it.
+func cutAtMisspeltCredential(line string) string {
+	for _, at := range keyBeforeValue.FindAllStringSubmatchIndex(line, -1) {
+		hasValue := at[1] < len(line)
+		if hasValue && isMisspeltCredential(strings.ToLower(line[at[2]:at[3]])) {
+			return line[:at[1]] + values.Mask
+		}
+	}
+	return line
+}
+
+func isMisspeltCredential(key string) bool {
+	for word, typos := range map[string]int{"password": 2, "passphrase": 2, "secret": 1, "token": 1, "apikey": 1, "secretkey": 1, "accesskey": 1, "privatekey": 1} {
+		if strings.HasSuffix(strings.TrimSuffix(key, "s"), word) {
+			continue
+		}
+		for start := range key {
+			if finding.Distance(key[start:], word, typos) <= typos {
+				return true
+			}
+		}
+	}
+	return false
 }

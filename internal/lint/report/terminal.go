@@ -152,7 +152,7 @@ func newSources(entries []*lint.Entry) *sources {
 			if at.entry == nil {
 				at.entry, at.fault = e, f.Fault
 			}
-			at.secret = at.secret || f.Source.Kind == "Secret"
+			at.secret = at.secret || f.Source.Kind == "Secret" || isDecrypted(e, f.Source.Name)
 			s.sites[f.Position] = at
 		}
 	}

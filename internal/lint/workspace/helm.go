@@ -13,6 +13,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -47,6 +48,8 @@ type HelmUpgrade struct {
 type HelmClient interface {
 	// Chart returns a chart of a repository or a registry. An empty version selects the newest.
 	Chart(reference, version string) (*chart.Chart, error)
+	// Namespace returns that of the release: from the flag, $HELM_NAMESPACE or the kubeconfig.
+	Namespace() string
 	// File returns the content of a URL.
 	File(address string) ([]byte, error)
 }
@@ -63,6 +66,8 @@ type HelmRun struct {
 	checker *fleet.GitOps
 	// notes say what is assumed about the running release.
 	notes []string
+	// guessed says that an input of the running release is not known.
+	guessed bool
 }
 
 // helmInputs are what one revision of a release is made from.
@@ -82,12 +87,16 @@ func (w *Workspace) OpenHelm(upgrade HelmUpgrade) (*HelmRun, error) {
 		return nil, err
 	}
 	r.next = helmInputs{revision: 2, HelmCommand: gitops.HelmCommand{Set: r.Set, ReadFile: r.read, SkipsSchema: r.SkipSchemaValidation}}
+	r.next.IsSecret = isOfPlugin
 	for _, argument := range r.ValuesFiles {
 		text, err := r.read(argument)
 		if err != nil {
 			return nil, fmt.Errorf("--values: %w", err)
 		}
 		r.next.Files = append(r.next.Files, chart.File{Name: r.nameOf(argument), Data: text})
+		if isOfPlugin(argument) {
+			r.next.SecretFiles = append(r.next.SecretFiles, r.nameOf(argument))
+		}
 	}
 	var err error
 	r.next.chart, err = r.openChart(r.Chart, r.Version)
@@ -102,6 +111,7 @@ func (w *Workspace) OpenHelm(upgrade HelmUpgrade) (*HelmRun, error) {
 func (r *HelmRun) locate() string {
 	r.location = repo.Location{Root: r.w.absolute("."), WorkingDir: r.w.WorkingDir, IncludesOutside: true}
 	for _, name := range slices.Concat(r.ValuesFiles, []string{r.Chart, "."}) {
+		name = withoutDecryption(name)
 		root := repo.Find([]string{name}, r.w.WorkingDir, r.w.DirFS).Root
 		if _, err := fs.Stat(r.w.DirFS(root), ".git"); err == nil && r.exists(name) {
 			r.location.Root = root
@@ -120,7 +130,7 @@ func (r *HelmRun) exists(name string) bool {
 // HasBase reports whether a running release is named.
 func (r *HelmRun) HasBase() bool { return r.w.Base+r.BaseValues+r.BaseChart+r.BaseVersion != "" }
 
-// Validate checks the release. With a base it returns only the findings that are new.
+// Validate checks the release. With a base it leaves out the warnings that the running release is known to have.
 func (r *HelmRun) Validate(ctx context.Context) (*lint.Result, error) {
 	if !r.HasBase() {
 		return r.WithoutBase(ctx)
@@ -138,6 +148,12 @@ func (r *HelmRun) Review(ctx context.Context) (result *lint.Result, found *compa
 	err = r.withComparison(ctx, func(comparison *compare.Comparison) error {
 		result = comparison.Result
 		found, err = comparison.Diff(ctx)
+		for i, hazard := range found.Hazards {
+			if hazard.Code == string(finding.ValuesReferenceInvalid) { // The objects were rendered without that file.
+				found.Hazards[i].Incomplete = true
+				found.Releases = []compare.Release{}
+			}
+		}
 		return err
 	})
 	return result, found, err
@@ -183,14 +199,11 @@ func (r *HelmRun) withComparison(ctx context.Context, use func(*compare.Comparis
 	if err != nil {
 		return err
 	}
+	base.Excuses = r.excuses
 	var none history // Helm deploys no commit by itself, so an earlier one says nothing about the cluster.
 	comparison, err := changechecks.Run(ctx, base, head, none.revisions(ctx), none.charts(ctx))
 	if err != nil {
 		return err
-	}
-	if r.BaseValues != "" && comparison.Result.Existing > 0 {
-		r.notef("the existing findings are not listed, and can still fail the upgrade; leave out the base to see them. " +
-			`If the last upgrade failed, run "helm get values" with the --revision that "helm history" shows as deployed`)
 	}
 	comparison.Result.Notes = append(comparison.Result.Notes, r.notes...)
 	r.w.applyConfig(comparison.Result, head.Snapshot, false)

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io/fs"
 	"reflect"
+	"regexp"
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
@@ -19,6 +20,19 @@ import (
 
 func (r *HelmRun) notef(format string, args ...any) {
 	r.notes = append(r.notes, fmt.Sprintf(format, args...))
+}
+
+// assumef notes a guess about the running release.
+func (r *HelmRun) assumef(format string, args ...any) {
+	r.guessed = true
+	r.notef(format, args...)
+}
+
+// excuses reports whether a finding is left out if the running release has it too. One that can fail the upgrade never is:
+// after a failed upgrade, "helm get values" prints the values that failed.
+func (r *HelmRun) excuses(f lint.Finding) bool {
+	mayFail := f.Blocks() || f.Lowered != ""
+	return !r.guessed && !mayFail
 }
 
 // openRevision returns the files of --base, and nil without that flag.
@@ -47,9 +61,12 @@ func (r *HelmRun) runningRelease(revision fs.FS) (helmInputs, error) {
 	case r.BaseValues != "":
 		running.Set = gitops.SetFlags{}
 		running.Files, err = r.baseValues()
+		r.hideDecrypted(&running)
 	case revision != nil:
 		running.ReadFile = r.readerAt(revision)
 		running.Files, err = r.valuesAt(revision)
+	default:
+		r.assumef(`the values were not compared; pass the output of "helm get values" to --base-values`)
 	}
 	if err != nil {
 		return running, err
@@ -58,8 +75,8 @@ func (r *HelmRun) runningRelease(revision fs.FS) (helmInputs, error) {
 	if err != nil {
 		return running, fmt.Errorf("the running release: %w", err)
 	}
-	if !running.Set.IsEmpty() {
-		r.notef("the running release is assumed to have the same --set flags; to check a change of those, use --base-values")
+	if revision != nil && !running.Set.IsEmpty() {
+		r.assumef("the running release is assumed to have the same --set flags; to check a change of those, use --base-values")
 	}
 	sameChart := running.chart.opened.Digest == r.next.chart.opened.Digest
 	if r.BaseValues == "" && len(r.Set.File) == 0 && sameChart && reflect.DeepEqual(running.Files, r.next.Files) {
@@ -91,19 +108,22 @@ func (r *HelmRun) valuesAt(revision fs.FS) ([]chart.File, error) {
 	ignored := r.w.ignoredByGit(r.location)
 	committed := 0
 	for i, argument := range r.ValuesFiles {
-		name, inside := r.inRepository(argument)
+		name, inside := r.inRepository(withoutDecryption(argument))
 		if !inside || lint.Below(name, ignored...) {
-			r.notef("%s is not in Git, so the running release is assumed to have the same file", shownAs(argument))
+			r.assumef("%s is not in Git, so the running release is assumed to have the same file", shownAs(argument))
 			files = append(files, r.next.Files[i])
 			continue
 		}
-		text, err := fs.ReadFile(revision, name)
+		text, err := r.readAt(revision, name, argument)
 		if errors.Is(err, fs.ErrNotExist) {
-			r.notef("%s is not in %s, so the running release is assumed to have none of its values", argument, r.w.Base)
+			r.assumef("%s is not in %s, so the running release is assumed to have none of its values", shownAs(argument), r.w.Base)
 			continue
 		}
 		if err != nil {
 			return nil, fmt.Errorf("--base: %w", err)
+		}
+		if _, err := values.DecodeFile(text); err != nil {
+			return nil, fmt.Errorf("--base: %s of %s %w; use --base-values", shownAs(argument), r.w.Base, err)
 		}
 		committed++
 		files = append(files, chart.File{Name: name, Data: text})
@@ -117,17 +137,21 @@ func (r *HelmRun) valuesAt(revision fs.FS) ([]chart.File, error) {
 // readerAt returns what reads a file of --set-file from a revision, or as it is now if the revision does not have it.
 func (r *HelmRun) readerAt(revision fs.FS) func(string) ([]byte, error) {
 	return func(argument string) ([]byte, error) {
-		if name, inside := r.inRepository(argument); inside {
-			if text, err := fs.ReadFile(revision, name); err == nil {
-				return text, nil
+		if name, inside := r.inRepository(withoutDecryption(argument)); inside {
+			if text, err := r.readAt(revision, name, argument); !errors.Is(err, fs.ErrNotExist) {
+				return text, err
 			}
 		}
 		return r.read(argument)
 	}
 }
 
+// listedChart matches a chart as "helm list" prints it, such as gitlab-10.2.4.
+var listedChart = regexp.MustCompile(`^[\w-]+-(v?\d+\.\d+.*)$`)
+
 func (r *HelmRun) runningChart(revision fs.FS) (helmChart, error) {
 	argument := cmp.Or(r.BaseChart, r.Chart)
+	version := listedChart.ReplaceAllString(r.BaseVersion, "$1")
 	isNamed := r.BaseChart+r.BaseVersion != ""
 	name, inside := r.inRepository(argument)
 	committed := false
@@ -140,7 +164,7 @@ func (r *HelmRun) runningChart(revision fs.FS) (helmChart, error) {
 	if committed {
 		found, err = chartIn(revision, name, argument)
 	} else if isNamed {
-		found, err = r.openChart(argument, r.BaseVersion)
+		found, err = r.openChart(argument, version)
 	}
 	if err != nil {
 		return found, err
@@ -150,12 +174,14 @@ func (r *HelmRun) runningChart(revision fs.FS) (helmChart, error) {
 		if r.isPath(argument) {
 			flag = "--base-chart"
 		}
-		r.notef("the running release is assumed to have chart %s; name another with %s", found.opened.Ref, flag)
+		r.assumef("the running release is assumed to have chart %s; name another with %s", found.opened.Ref, flag)
 	}
 	if r.BaseVersion == "" {
 		return found, nil
 	}
-	if _, fits := chart.NewestOf([]string{found.opened.Ref.Version}, r.BaseVersion); !fits {
+	_, fits := chart.NewestOf([]string{found.opened.Ref.Version}, version)
+	otherName := version != r.BaseVersion && r.BaseVersion != found.opened.Ref.Name+"-"+version
+	if !fits || otherName {
 		return found, fmt.Errorf("%q is chart %s, not version %s; name that chart with --base-chart", shownAs(argument), found.opened.Ref, r.BaseVersion)
 	}
 	return found, nil

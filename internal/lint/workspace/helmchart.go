@@ -27,7 +27,8 @@ type helmChart struct {
 
 // isPath reports whether Helm takes a chart argument for a folder or an archive.
 func (r *HelmRun) isPath(argument string) bool {
-	return !r.HasRepo && (r.exists(argument) || filepath.IsAbs(argument) || strings.HasPrefix(argument, "."))
+	inRepo := r.HasRepo && argument == r.Chart
+	return !inRepo && (r.exists(argument) || filepath.IsAbs(argument) || strings.HasPrefix(argument, "."))
 }
 
 // openChart ignores the version for a path, as Helm does.
@@ -68,13 +69,14 @@ func packedChart(opened *chart.Chart) helmChart {
 func chartIn(files fs.FS, name, argument string) (helmChart, error) {
 	limits := chart.DefaultLimits()
 	limits.FollowLinks = true
-	opened, err := chart.Open(files, name, limits)
+	opened, err := chart.OpenNamed(files, name, limits)
 	switch {
 	case err != nil:
 		return helmChart{}, fmt.Errorf("chart %q cannot be used: %w", argument, err)
 	case opened == nil:
-		return helmChart{}, fmt.Errorf("%q is neither a folder with a Chart.yaml nor a .tgz archive", argument)
-	case path.Ext(name) == ".tgz":
+		return helmChart{}, fmt.Errorf("%q is neither a folder with a Chart.yaml nor an archive", argument)
+	}
+	if info, err := fs.Stat(files, name); err == nil && !info.IsDir() {
 		return packedChart(opened), nil
 	}
 	folder := opened.Files()

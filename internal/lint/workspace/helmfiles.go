@@ -23,6 +23,7 @@ func shownAs(argument string) string {
 	if argument == "-" {
 		return repo.StandardInput
 	}
+	argument = withoutDecryption(argument)
 	if !isURL(argument) {
 		return argument
 	}
