@@ -165,7 +165,10 @@ func (r Release) scaledTwice(ctx context.Context, tools Tools, objects []*unstru
 	var out []finding.Fault
 	var symptoms []Symptom
 	for _, autoscaler := range objects {
-		target, _ := object.ScaleTarget(autoscaler)
+		target, scales := object.ScaleTarget(autoscaler)
+		if !scales {
+			continue
+		}
 		for _, o := range objects {
 			replicas, set, err := unstructured.NestedFieldNoCopy(o.Object, "spec", "replicas")
 			if err != nil || !set || replicas == nil || !target.Same(object.RefOf(o)) {

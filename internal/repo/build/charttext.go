@@ -33,6 +33,9 @@ const (
 // chartPrefix starts the name of the file that holds the output of a chart in a build.
 const chartPrefix = "portcullis-chart-"
 
+// maxChartObjects is how many objects a chart may give to Kustomize, which compares each with all others.
+const maxChartObjects = 5_000
+
 // ChartOutput is what Helm prints for a chart.
 type ChartOutput struct {
 	Documents []ChartDocument
@@ -61,7 +64,7 @@ type markedChart struct {
 	text []byte
 	// sources has one for each mark, by its number.
 	sources []chartSource
-	// tooLarge says which limit of a file a document exceeds. There is no text then.
+	// tooLarge says which limit the output exceeds. There is no text then.
 	tooLarge string
 }
 
@@ -93,6 +96,9 @@ func (c *Chart) mark(kustomize57 bool) markedChart {
 		if err != nil {
 			text.WriteString("---\n" + document.Text)
 			continue
+		}
+		if len(out.sources)+len(found) > maxChartObjects {
+			return markedChart{tooLarge: fmt.Sprintf("the chart renders more than %d objects", maxChartObjects)}
 		}
 		for _, node := range found {
 			gvk := schema.FromAPIVersionAndKind(node.GetApiVersion(), node.GetKind())
