@@ -16,7 +16,7 @@ const notesFile = "NOTES.txt"
 // compose makes a release out of the text the templates left.
 func (p *Prepared) compose(req Request, out output) (Result, error) {
 	notes := takeNotes(out.Files, out.chart.Name())
-	docs, err := documents(out.Files, req.Limits.Documents, req.Helm4)
+	docs, err := documents(out.Files, req.Limits.Documents, p.readerFor(req))
 	if err != nil {
 		return Result{}, err
 	}
@@ -29,6 +29,9 @@ func (p *Prepared) compose(req Request, out output) (Result, error) {
 	}
 	if release.Definitions, err = p.definitions(out.chart, release.Templates, req.Limits.Documents); err != nil {
 		return Result{}, err
+	}
+	if req.forOperator() {
+		release.Definitions = copyObjects(release.Definitions)
 	}
 	if req.Print != nil {
 		release.Printed = req.Print.printed(out, req.Helm4)
@@ -126,8 +129,7 @@ func (p *Prepared) definitions(c *helmchart.Chart, files map[object.Ref]string, 
 			return nil, err
 		}
 		for _, doc := range docs {
-			u := (&unstructured.Unstructured{Object: doc.content}).DeepCopy()
-			object.DropNulls(u)
+			u := &unstructured.Unstructured{Object: doc.content}
 			out, files[object.RefOf(u)] = append(out, u), file.Filename
 		}
 		if len(out) > limit {
@@ -145,6 +147,9 @@ func (p *Prepared) crdFile(file helmchart.CRD) ([]document, error) {
 		return docs, nil
 	}
 	docs, err := readFile(file.Filename, string(file.File.Data), true)
+	for _, doc := range docs {
+		object.DropNulls(&unstructured.Unstructured{Object: doc.content})
+	}
 	if err == nil {
 		p.crds.Store(file.Filename, docs)
 	}

@@ -24,13 +24,13 @@ type document struct {
 
 // documents reads all objects out of rendered templates, in the order of the paths and within a file as written. That
 // order is Helm's, and with it the install order is the same on every run.
-func documents(files map[string]string, limit int, helm4 bool) ([]document, error) {
+func documents(files map[string]string, limit int, read fileReader) ([]document, error) {
 	var out []document
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		if strings.HasPrefix(path.Base(name), "_") {
 			continue
 		}
-		docs, err := readFile(name, files[name], helm4)
+		docs, err := read(name, files[name])
 		if err != nil {
 			return nil, err
 		}

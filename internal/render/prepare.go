@@ -25,6 +25,8 @@ type Prepared struct {
 	processed4 chart.Selections[*chart4.Chart]
 	// crds has the decoded documents of each file in a crds folder, by its path.
 	crds sync.Map
+	// decoded has a decodedFile for each template.
+	decoded sync.Map
 }
 
 // Prepare parses a chart. A failure is an *Error.

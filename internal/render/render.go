@@ -97,6 +97,7 @@ type Result struct {
 	// Hooks are in the order in which they run. Test hooks are not among them.
 	Hooks []Hook
 	// Definitions come from the crds folders of the chart and its enabled subcharts. They carry no release labels.
+	// Except for the operator, renders share their content, which must not be changed.
 	Definitions []*unstructured.Unstructured
 	// Notes is the text of the chart's own NOTES.txt. The notes of subcharts are evaluated, so that they can refuse
 	// the values, and dropped.
