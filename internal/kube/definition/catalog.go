@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
@@ -13,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // Catalog holds the CRDs of a cluster. Charts ship many large CRDs and use few, so each version is compiled on first use.
@@ -37,6 +39,8 @@ type Version struct {
 	Deprecated bool
 	// Compiled returns a Set with this version alone.
 	Compiled func() (*Set, error)
+	// hasTransitions is false if no rule compares an object with oldSelf.
+	hasTransitions func() bool
 }
 
 // IsCRD reports whether an object is a CustomResourceDefinition that ReadCRD reads.
@@ -58,6 +62,9 @@ func ReadCRD(u *unstructured.Unstructured) *CRD {
 		content, _ := item.(map[string]any)
 		if served, _ := content["served"].(bool); served {
 			version := Version{Compiled: sync.OnceValues(func() (*Set, error) { return crd.compile(content) })}
+			version.hasTransitions = sync.OnceValue(func() bool {
+				return values.AnyString(content, func(text string) bool { return strings.Contains(text, "oldSelf") })
+			})
 			version.Name, _ = content["name"].(string)
 			version.Deprecated, _ = content["deprecated"].(bool)
 			crd.Versions = append(crd.Versions, version)
@@ -128,6 +135,9 @@ func (c *Catalog) Transitions(ctx context.Context, old, updated *unstructured.Un
 		version, served := crd.Version(gvk.Version)
 		if !served {
 			continue
+		}
+		if !version.hasTransitions() {
+			return nil
 		}
 		set, err := version.Compiled()
 		if err != nil {

@@ -61,7 +61,7 @@ func (f Field) Key() string {
 }
 
 func (f Field) collect(out []Field) []Field {
-	if reflect.DeepEqual(f.Before, f.After) {
+	if isEqual(f.Before, f.After) {
 		return out
 	}
 	// An empty map can mean something (emptyDir: {}), so only these equal an absent one.
@@ -70,6 +70,9 @@ func (f Field) collect(out []Field) []Field {
 		keys := slices.AppendSeq(slices.Collect(maps.Keys(before)), maps.Keys(after))
 		slices.Sort(keys)
 		for _, key := range slices.Compact(keys) {
+			if isEqual(before[key], after[key]) {
+				continue
+			}
 			step := values.Path{key}
 			out = Field{
 				Name: step.Under(f.Name), Shape: step.Under(f.Shape), Path: slices.Concat(f.Path, step), OldPath: slices.Concat(f.OldPath, step),
@@ -82,6 +85,22 @@ func (f Field) collect(out []Field) []Field {
 		return f.collectItems(out, before, after)
 	}
 	return append(out, f)
+}
+
+// isEqual is reflect.DeepEqual, which is several times slower on decoded YAML.
+func isEqual(a, b any) bool {
+	switch first := a.(type) {
+	case nil, string, bool, int64, float64:
+		return a == b
+	case []any:
+		second, isList := b.([]any)
+		return isList && slices.EqualFunc(first, second, isEqual)
+	case map[string]any:
+		second, isMap := b.(map[string]any)
+		isShared := isMap && reflect.ValueOf(first).UnsafePointer() == reflect.ValueOf(second).UnsafePointer()
+		return isShared || isMap && maps.EqualFunc(first, second, isEqual)
+	}
+	return reflect.DeepEqual(a, b)
 }
 
 func both[T any](f Field, optional bool) (before, after T, ok bool) {

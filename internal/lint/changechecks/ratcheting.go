@@ -14,11 +14,15 @@ import (
 
 // ratcheted replaces with warnings the errors that a stricter CRD finds in the unchanged fields of a stored resource.
 func ratcheted(ctx context.Context, c *compare.Comparison, n *compare.Node, crds []appliedCRD) []Finding {
-	old, set := n.Counterpart, crds[0].schemaFor(n.GroupVersionKind().Version)
-	if old == nil || set == nil || !n.Entry.Refused() || n.Role != deploy.Regular || n.Apply().Recreates || old.Deletion() != nil {
+	old := n.Counterpart
+	if old == nil || !n.Entry.Refused() || n.Role != deploy.Regular || n.Apply().Recreates || old.Deletion() != nil {
 		return nil
 	}
 	if v, err := version.ParseGeneric(c.Head.Options.Cluster(n.Entry.Cluster).Capabilities.KubeVersion); err == nil && v.LessThan(version.MajorMinor(1, 30)) {
+		return nil
+	}
+	set := crds[0].schemaFor(n.GroupVersionKind().Version)
+	if set == nil {
 		return nil
 	}
 	faults := set.Check(ctx, n.Unstructured, old.Unstructured)

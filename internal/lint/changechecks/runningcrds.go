@@ -89,6 +89,10 @@ func lateCRD(ctx context.Context, c *compare.Comparison, n *compare.Node, runnin
 	if n.Unchanged() || n.Owner == nil || !runsAlready(n) {
 		return Finding{}, false
 	}
+	arrives := func(crd appliedCRD) bool { return compare.Refused{Node: n, UnknownKind: true}.Blocks(crd.node) == nil }
+	if slices.ContainsFunc(next, arrives) { // Even after the earliest refusal. This saves compiling the schemas.
+		return Finding{}, false
+	}
 	path, problem := refusedByRunning(ctx, n, running, next)
 	if problem == "" || (len(running) == 0 && servedFromElsewhere(c, n)) {
 		return Finding{}, false

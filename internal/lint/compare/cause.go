@@ -8,6 +8,8 @@ import (
 	"strings"
 	"sync"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
@@ -38,7 +40,7 @@ type probe struct {
 
 // effect is how a trial render differs from the real one.
 type effect struct {
-	fields map[object.ID][]diff.Field
+	fields map[object.ID]diff.Index
 	// toggled are the objects that only one of them has.
 	toggled map[object.ID]bool
 }
@@ -53,7 +55,7 @@ func (e *effect) undoes(n *Node, f *diff.Field) bool {
 	case f == nil:
 		return e.toggled[n.ID]
 	}
-	return diff.Touches(e.fields[n.ID], f.Name)
+	return e.fields[n.ID].Touches(f.Name)
 }
 
 // try renders the release from other inputs. It returns nil if that fails.
@@ -62,7 +64,7 @@ func (r *ReleaseNode) try(ctx context.Context, c *chart.Chart, effective values.
 	if err != nil {
 		return nil
 	}
-	out, others := &effect{fields: map[object.ID][]diff.Field{}, toggled: map[object.ID]bool{}}, r.nodesOf(rendered)
+	out, others := &effect{fields: map[object.ID]diff.Index{}, toggled: map[object.ID]bool{}}, r.nodesOf(rendered)
 	for _, n := range slices.Concat(r.Objects, others) {
 		out.toggled[n.ID] = true
 	}
@@ -76,7 +78,7 @@ func (r *ReleaseNode) try(ctx context.Context, c *chart.Chart, effective values.
 			fields = append(fields, diff.Fields(diff.Stable(own.stable(), other.Object), own.stable())...)
 		}
 		if len(fields) > 0 {
-			out.fields[own.ID] = fields
+			out.fields[own.ID] = diff.NewIndex(fields)
 		}
 	}, func(own *Node) bool { return own.ID.Name != own.GetName() })
 	return out
@@ -120,22 +122,34 @@ func (u *Upgrade) revert(ctx context.Context, inputs []Input) *effect {
 		}
 		return u.After.try(ctx, mixed, u.After.Effective)
 	}
-	effective, defaults := asValues(u.After.Effective.Values()), asValues(u.After.defaults())
+	tree := u.After.Effective.Values()
 	for _, in := range inputs {
-		if _, hasDefault := defaults.Lookup(in.Path); in.Before == nil && !hasDefault {
-			effective = effective.Without(in.Path)
+		if _, hasDefault := values.Lookup(u.After.defaults(), in.Path); in.Before == nil && !hasDefault {
+			unstructured.RemoveNestedField(tree, in.Path...)
 		} else {
-			effective = withValue(effective, in.Path, in.Before) // A null removes the default.
+			setValue(tree, in.Path, in.Before) // A null removes the default.
 		}
 	}
-	return u.After.try(ctx, u.After.Chart, effective)
+	return u.After.try(ctx, u.After.Chart, asValues(tree))
+}
+
+// setValue replaces whatever lies in the way of a path.
+func setValue(tree map[string]any, path values.Path, value any) {
+	for _, key := range path[:len(path)-1] {
+		below, isMap := tree[key].(map[string]any)
+		if !isMap {
+			below = map[string]any{}
+			tree[key] = below
+		}
+		tree = below
+	}
+	tree[path[len(path)-1]] = value
 }
 
 func withValue(effective values.Effective, path values.Path, value any) values.Effective {
-	for _, key := range slices.Backward(path[1:]) {
-		value = map[string]any{key: value}
-	}
-	return asValues(asValues(effective.Values(), map[string]any{path[0]: value}).Values())
+	tree := effective.Values()
+	setValue(tree, path, value)
+	return asValues(tree)
 }
 
 // Causes returns at least one edit behind a field of a change or, without a field, behind the object's coming or going.
@@ -162,7 +176,7 @@ func (u *Upgrade) causes(ctx context.Context, n *Node, f *diff.Field) []Edit {
 	}
 	for _, p := range u.responsible(ctx, n, f) {
 		inputs := Prefer(p.inputs, func(in Input) bool { return in.file != "" && n.renderedFrom(in.file) })
-		for _, in := range Prefer(inputs, func(in Input) bool { return shows(field, in.Before, in.After) }) {
+		for _, in := range Prefer(inputs, showsIn(field)) {
 			out = append(out, u.edits(in, field)...)
 		}
 	}
@@ -250,17 +264,29 @@ func (u *Upgrade) responsible(ctx context.Context, n *Node, f *diff.Field) []pro
 	return Prefer(u.probes, func(p probe) bool { return p.effect == nil })
 }
 
-// shows reports whether the old or new text of a value appears in a field.
-func shows(f diff.Field, before, after any) bool {
-	contains := func(field, value any) bool {
-		return value != nil && value != "" && strings.Contains(fmt.Sprint(field), fmt.Sprint(value))
+// showsIn returns the test whether the old or new text of an input appears in a field.
+func showsIn(f diff.Field) func(Input) bool {
+	before := fmt.Sprint(f.Before)
+	after := fmt.Sprint(f.After)
+	contains := func(field string, value any) bool {
+		text, isText := value.(string)
+		if !isText && value != nil {
+			text = fmt.Sprint(value)
+		}
+		return text != "" && strings.Contains(field, text)
 	}
-	return contains(f.Before, before) || contains(f.After, after)
+	return func(in Input) bool { return contains(before, in.Before) || contains(after, in.After) }
 }
 
 // Prefer returns the items that pass a test, or all of them if none does.
 func Prefer[T any](items []T, test func(T) bool) []T {
-	if kept := slices.DeleteFunc(slices.Clone(items), func(item T) bool { return !test(item) }); len(kept) > 0 {
+	var kept []T
+	for _, item := range items {
+		if test(item) {
+			kept = append(kept, item)
+		}
+	}
+	if len(kept) > 0 {
 		return kept
 	}
 	return items

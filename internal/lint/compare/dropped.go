@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -59,7 +60,10 @@ func (r *ReleaseNode) withValues(ctx context.Context, effective values.Effective
 // suspects returns the values of both revisions whose key left the defaults, then those whose key the templates name less often.
 func (u *Upgrade) suspects(before, after values.Effective) []values.Leaf {
 	old, next := u.Before.templates(), u.After.templates()
-	rarer := func(key string) bool { return bytes.Count(next, []byte("."+key)) < bytes.Count(old, []byte("."+key)) }
+	var counted memo.Map[string, bool]
+	rarer := func(key string) bool {
+		return counted.Get(key, func() bool { return bytes.Count(next, []byte("."+key)) < bytes.Count(old, []byte("."+key)) })
+	}
 	var first, second []values.Leaf
 	for _, leaf := range u.After.Effective.Leaves() {
 		_, had := u.Before.Effective.Lookup(leaf.Path)

@@ -70,11 +70,14 @@ func (s *Side) EditedLines(file string) []EditedLine {
 // editedValue returns the first edited line of a value whose key is at a position.
 func (s *Side) editedValue(p repo.Position, value any) (repo.Position, bool) {
 	text, _ := value.(string)
-	for _, line := range s.EditedLines(p.File) {
+	lines := s.EditedLines(p.File)
+	i, _ := slices.BinarySearchFunc(lines, p.Line, func(l EditedLine, number int) int { return l.Line - number })
+	if i < len(lines) {
+		line := lines[i]
 		if line.Line == p.Line {
 			return p, true
 		}
-		if line.Line > p.Line && strings.Contains(text, "\n") && line.Line <= p.Line+strings.Count(text, "\n")+1 {
+		if strings.Contains(text, "\n") && line.Line <= p.Line+strings.Count(text, "\n")+1 {
 			return line.Position, true
 		}
 	}

@@ -129,7 +129,8 @@ func (u *Upgrade) edits(in Input, f diff.Field) []Edit {
 	if len(items) == 0 {
 		items = []diff.Field{{Path: values.Path{""}, OldPath: values.Path{""}, Before: in.Before, After: in.After}}
 	}
-	items = Prefer(items, func(item diff.Field) bool { return shows(f, item.Before, item.After) })
+	shows := showsIn(f)
+	items = Prefer(items, func(item diff.Field) bool { return shows(Input{Before: item.Before, After: item.After}) })
 	out := make([]Edit, len(items))
 	for i, item := range items {
 		item = firstItem(item)
