@@ -48,7 +48,7 @@ type Error struct {
 	// recent last. Both are known for Helm 4 only.
 	AfterLookup bool
 	APIs        []string
-	// Lookups are the objects that the templates asked for.
+	// Lookups are the objects that the templates asked for, with AfterLookup.
 	Lookups []LookupKey
 	// Cause is kept for errors.Is and errors.As. It is not part of the message.
 	Cause error

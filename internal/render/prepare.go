@@ -84,7 +84,9 @@ func (p *Prepared) render(ctx context.Context, req Request) (result Result, err 
 	if failure, ok := errors.AsType[*Error](err); ok {
 		failure.Text = values.WithoutCredentials(failure.Text)
 		failure.AfterLookup, failure.APIs = slices.Contains(out.LookedUp, failure.Template), out.APIs
-		failure.Lookups = out.lookups
+		if failure.AfterLookup {
+			failure.Lookups = out.lookups
+		}
 	}
 	return result, err
 }
