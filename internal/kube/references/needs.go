@@ -2,6 +2,8 @@ package references
 
 import (
 	"cmp"
+	"maps"
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -57,9 +59,30 @@ func (t *Table) Needs(u *unstructured.Unstructured, namespace string) []Need {
 	namespace = cmp.Or(u.GetNamespace(), namespace, "default")
 	var out []Need
 	if pod, found := PodOf(u); found {
-		out = readRows(t.podNeeds, pod.Spec, pod.At(), namespace)
+		out = readRows(t.podNeeds, withoutReplacedVolumes(pod.Spec, u), pod.At(), namespace)
 	}
 	return append(out, readRows(t.needs[u.GroupVersionKind().GroupKind()], u.Object, nil, namespace)...)
+}
+
+// withoutReplacedVolumes empties the volumes that a claim template of the same name replaces. The others keep their indexes.
+func withoutReplacedVolumes(podSpec map[string]any, workload *unstructured.Unstructured) map[string]any {
+	templates := values.MapsAt(workload.Object, "spec", "volumeClaimTemplates")
+	if len(templates) == 0 {
+		return podSpec
+	}
+	volumes, _ := podSpec["volumes"].([]any)
+	volumes = slices.Clone(volumes)
+	for i, volume := range volumes {
+		replaces := func(claim map[string]any) bool {
+			return values.StringAt(claim, "metadata", "name") == values.StringAt(volume, "name")
+		}
+		if slices.ContainsFunc(templates, replaces) {
+			volumes[i] = map[string]any{}
+		}
+	}
+	out := maps.Clone(podSpec)
+	out["volumes"] = volumes
+	return out
 }
 
 // WeakNeeds returns further references, to objects that often come from outside the files. Only a change can show that one is missing.
