@@ -127,6 +127,9 @@ func likelyKey(path values.Path, before, after values.Effective) values.Path {
 		for i := 1; i <= min(len(known), len(leaf.Path)) && strings.EqualFold(known[len(known)-i], leaf.Path[len(leaf.Path)-i]); i++ {
 			score += 2
 		}
+		if score == 0 && isCommonDefault(oldDefault) && !extendsKey(known[len(known)-1], leaf.Path[len(leaf.Path)-1]) {
+			continue
+		}
 		for _, alike := range []bool{reflect.DeepEqual(oldDefault, leaf.Value), slices.Equal(known[:len(known)-1], leaf.Path[:len(leaf.Path)-1])} {
 			if alike {
 				score++
@@ -139,4 +142,21 @@ func likelyKey(path values.Path, before, after values.Effective) values.Path {
 		}
 	}
 	return best
+}
+
+// isCommonDefault reports whether unrelated keys often share a default: an empty value, a switch, 0 or 1.
+func isCommonDefault(value any) bool {
+	switch v := value.(type) {
+	case map[string]any:
+		return len(v) == 0
+	case []any:
+		return len(v) == 0
+	}
+	return slices.Contains([]any{nil, "", false, true, 0.0, 1.0}, value)
+}
+
+// extendsKey reports whether one key contains the other, apart from case and a plural, as replicaCount and replicas do.
+func extendsKey(a, b string) bool {
+	singular := func(key string) string { return strings.TrimSuffix(strings.ToLower(key), "s") }
+	return strings.Contains(singular(a), singular(b)) || strings.Contains(singular(b), singular(a))
 }
