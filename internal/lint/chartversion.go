@@ -1,6 +1,7 @@
 package lint
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 
@@ -27,6 +28,11 @@ func (e *Entry) HelmChartSpec() any {
 func (e *Entry) VersionHasRevision() bool {
 	spec := e.HelmChartSpec()
 	return values.StringAt(spec, "reconcileStrategy") == "Revision" && values.StringAt(spec, "sourceRef", "kind") != "HelmRepository"
+}
+
+// MayReadVersion reports whether the text of a template may read the version of its chart, also through "with .Chart" or a variable.
+func MayReadVersion(text []byte) bool {
+	return bytes.Count(text, []byte(".Version")) > bytes.Count(text, []byte("KubeVersion.Version"))
 }
 
 // WithVersionSuffix returns a chart with the VersionSuffix, or nil if that cannot be loaded.

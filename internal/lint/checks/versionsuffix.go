@@ -61,7 +61,7 @@ func brokenBySuffix(ctx context.Context, r *lint.Release, byCommit bool) ([]find
 func withSuffix(c *chart.Chart) *chart.Chart {
 	if !slices.ContainsFunc(c.AllFiles(), func(f chart.File) bool {
 		return !strings.HasSuffix(f.Name, "NOTES.txt") && slices.ContainsFunc(bytes.Split(f.Data, []byte("\n")), func(line []byte) bool {
-			return bytes.Contains(line, []byte(".Chart.Version")) && !bytes.Contains(line, []byte(`replace "+"`))
+			return lint.MayReadVersion(line) && !bytes.Contains(line, []byte(`replace "+"`))
 		})
 	}) {
 		return nil

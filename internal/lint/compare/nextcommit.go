@@ -13,7 +13,7 @@ import (
 // WithCommitInVersion returns the objects of a release once Flux has appended a commit to the version of its chart. It is nil if no
 // template reads the version, or if that render fails.
 func (r *ReleaseNode) WithCommitInVersion(ctx context.Context) []*Node {
-	if !r.chartMentions("Chart.Version") {
+	if !slices.ContainsFunc(r.Chart.AllFiles(), func(f chart.File) bool { return lint.MayReadVersion(f.Data) }) {
 		return nil
 	}
 	suffixed := lint.WithVersionSuffix(r.Chart)
