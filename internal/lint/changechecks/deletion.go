@@ -79,7 +79,7 @@ func deletion(ctx context.Context, c *compare.Comparison, k keeper, n *compare.N
 		unapplied.StaysWarning = true
 		return []Finding{unapplied}
 	}
-	return []Finding{racingLoss(n, at, f, cmp.Or(d.Unless, retained(n), doubt(c, d.Trigger, nil)), d.Race)}
+	return []Finding{racingLoss(n, at, f, cmp.Or(d.Unless, retained(n), correctedNamespace(n), doubt(c, d.Trigger, nil)), d.Race)}
 }
 
 // neverApplied returns the evidence that no cluster has an object of the base, as a condition. It is empty without any.
