@@ -92,7 +92,7 @@ func generatedApplications(expanded applicationset.Expansion, common application
 		}) {
 			unlikely = append(unlikely, app)
 		} else {
-			out = append(out, app.perValueFile()...)
+			out = append(out, app.perValueFile(expanded.Selectors)...)
 		}
 	}
 	if len(out) == 0 && len(unlikely) == 1 {
@@ -105,7 +105,7 @@ func generatedApplications(expanded applicationset.Expansion, common application
 }
 
 // perValueFile returns an Application for each file that a value file with placeholders matches, such as one per cluster.
-func (a application) perValueFile() []application {
+func (a application) perValueFile(selectors applicationset.Selectors) []application {
 	var out []application
 	for _, source := range a.sources {
 		from, _ := a.chart(source)
@@ -115,7 +115,7 @@ func (a application) perValueFile() []application {
 			if err != nil || pattern.tree.Files == nil || !a.hasMark(pattern.name) {
 				continue
 			}
-			for _, object := range a.bindValueFile(pattern, optional) {
+			for _, object := range a.bindValueFile(pattern, optional, selectors) {
 				if !slices.ContainsFunc(out, func(other application) bool { return reflect.DeepEqual(other.resource.Object, object) }) {
 					one := a
 					one.resource = &unstructured.Unstructured{Object: object}
@@ -132,11 +132,11 @@ func (a application) perValueFile() []application {
 }
 
 // bindValueFile returns the Application with the parameters of each file that a pattern matches.
-func (a application) bindValueFile(pattern filePattern, optional bool) []map[string]any {
+func (a application) bindValueFile(pattern filePattern, optional bool, selectors applicationset.Selectors) []map[string]any {
 	var out []map[string]any
 	wildcard := applicationset.NewWildcard(pattern.name)
 	for _, file := range argosource.MatchingValueFiles(pattern.tree, pattern.name, optional) {
-		if object := wildcard.Bind(a.resource.Object, file); object != nil {
+		if object := wildcard.Bind(a.resource.Object, file); object != nil && !selectors.RuleOut(pattern.name, file) {
 			out = append(out, object)
 		}
 	}

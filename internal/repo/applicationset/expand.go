@@ -40,6 +40,8 @@ type Expansion struct {
 	Files []string
 	// Unknown are the fields of the generators that gave placeholders.
 	Unknown []string
+	// Selectors limit the values of the marks.
+	Selectors Selectors
 	// Problems keep the controller from generating some or all of them.
 	Problems []Problem
 }
@@ -103,6 +105,7 @@ func Expand(set map[string]any, files Files, controller Controller) Expansion {
 
 func (e *expansion) expand(set map[string]any) {
 	spec := table(set["spec"])
+	e.out.Selectors = selectorsOf(spec)
 	for i, generator := range list(values.DeepCopy(spec)["generators"]) { // The copy has float64 numbers, as Argo CD reads them.
 		field, template := fmt.Sprintf("spec.generators[%d]", i), overridden(table(spec["template"]), templateOf(table(generator)))
 		for _, p := range e.generate(field, table(generator), parameters{}) {

@@ -31,6 +31,9 @@ func (e *expansion) inferFromPaths(field string, of map[string]any, from listing
 		if !matches || len(chosen([]string{name}, list(replaced(entries, bound.replacer())), matcher)) == 0 {
 			continue
 		}
+		if len(bound.marks) == 1 && e.out.Selectors.RuleOut(bound.marks[0], bound.values[0]) {
+			continue
+		}
 		found := []parameters{{values: e.pathParameters(name, "", prefix)}}
 		if !from.folders {
 			var err error

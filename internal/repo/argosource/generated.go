@@ -40,7 +40,7 @@ func GeneratedBy(expanded applicationset.Expansion, open Open) []Generated {
 			out = append(out, written)
 			continue
 		}
-		for _, one := range written.inferAll(open) {
+		for _, one := range written.inferAll(open, expanded.Selectors) {
 			if name := nameOf(one.Object); name == nameOf(object) || !known[name] {
 				out = append(out, one)
 			}
@@ -59,13 +59,13 @@ type slot struct {
 }
 
 // inferAll binds the slots of each source in turn. Override files come last, since the folders decide where those are.
-func (g Generated) inferAll(open Open) []Generated {
+func (g Generated) inferAll(open Open, selectors applicationset.Selectors) []Generated {
 	out, sources := []Generated{g}, len(Of(g.Object, open))
 	for _, slotsOf := range []func(Source, map[string]any) []slot{folderSlots, componentSlots, includeSlots, overrideSlots} {
 		for i := range sources {
 			next := make([]Generated, 0, len(out))
 			for _, one := range out {
-				next = append(next, one.infer(i, slotsOf, open)...)
+				next = append(next, one.infer(i, slotsOf, open, selectors)...)
 			}
 			if out = next; len(out) > maxInferred {
 				return []Generated{g}
@@ -76,7 +76,7 @@ func (g Generated) inferAll(open Open) []Generated {
 }
 
 // infer returns an Application for each name that a slot of one source matches.
-func (g Generated) infer(index int, slotsOf func(Source, map[string]any) []slot, open Open) []Generated {
+func (g Generated) infer(index int, slotsOf func(Source, map[string]any) []slot, open Open, selectors applicationset.Selectors) []Generated {
 	source := Of(g.Object, open)[index]
 	if source.Tree.Files == nil {
 		return []Generated{g}
@@ -87,6 +87,9 @@ func (g Generated) infer(index int, slotsOf func(Source, map[string]any) []slot,
 		stays = stays || s.stays
 		wildcard := applicationset.NewWildcard(s.text)
 		for _, name := range s.names {
+			if selectors.RuleOut(s.text, name) {
+				continue
+			}
 			if object := wildcard.BindApart(g.Object, name); object != nil && !slices.ContainsFunc(Of(object, open), Source.lacksFolder) {
 				out = append(out, Generated{Object: object, Assumed: true, Partial: g.Partial, Inferred: true})
 			}
