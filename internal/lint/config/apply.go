@@ -35,8 +35,8 @@ type rule struct {
 }
 
 // hasCodeOf also accepts the code that a check gave a finding, before it became a RenderSkipped, and those of earlier releases.
-func (r *rule) hasCodeOf(f lint.Finding) bool {
-	return r.code == "" || r.code == f.Code || r.code == f.Reported().Code || slices.Contains(formerCodes(f), r.code)
+func (r *rule) hasCodeOf(e *lint.Entry, f lint.Finding) bool {
+	return r.code == "" || r.code == f.Code || r.code == f.Reported().Code || slices.Contains(formerCodes(e, f), r.code)
 }
 
 // levelOf returns the severity that is set for a finding, by the code that its check gave it or else by the later one.
@@ -84,9 +84,9 @@ func (c *Config) Apply(result *lint.Result, snapshot *repo.Snapshot, scope Scope
 func (c *Config) filter(e *lint.Entry, rules []*rule, byLine map[repo.Position][]*rule) int {
 	before := len(e.Findings)
 	removed := e.Hide(lint.Ignored, func(_ int, f lint.Finding) bool {
-		ignored := c.levelOf(f) == Off || c.levelOf(f) == "" && slices.ContainsFunc(formerCodes(f), c.isOff)
+		ignored := c.levelOf(f) == Off || c.levelOf(f) == "" && slices.ContainsFunc(formerCodes(e, f), c.isOff)
 		for _, r := range slices.Concat(rules, byLine[repo.Position{File: path.Clean(f.File), Line: f.Position.Line}], formerComments(e, f, byLine)) {
-			if r.hasCodeOf(f) && (r.matches == nil || r.matches(e, f)) {
+			if r.hasCodeOf(e, f) && (r.matches == nil || r.matches(e, f)) {
 				ignored, r.used = true, true
 			}
 		}

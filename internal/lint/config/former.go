@@ -16,9 +16,12 @@ import (
 // An ignore outlives the correction of a finding. When a finding gets another code or name, add the former one here.
 
 // formerCodes returns those under which an earlier release reported a finding.
-func formerCodes(f lint.Finding) []finding.Code {
+func formerCodes(e *lint.Entry, f lint.Finding) []finding.Code {
 	if f.Unchecked == build.CauseIgnoredByGit {
 		return []finding.Code{finding.ManifestInvalid, finding.ReferenceMissing}
+	}
+	if gap := e.Document.Problem; f.Code == finding.NotCompared && gap != nil && gap.Unchecked == build.CauseKSOPS {
+		return []finding.Code{finding.NotBuilt}
 	}
 	return nil
 }

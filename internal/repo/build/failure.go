@@ -27,7 +27,7 @@ const (
 
 // NeedsEdit reports whether the remedy for a Skipped.Cause is an edit of the files that are built.
 func NeedsEdit(cause string) bool {
-	return slices.Contains([]string{causeDeprecated, causeEncrypted, causeStrayFile}, cause)
+	return slices.Contains([]string{causeDeprecated, causeEncrypted, CauseKSOPS, causeStrayFile}, cause)
 }
 
 // fail reports a build that failed. That is an error if Kustomize saw all the inputs that a controller does.

@@ -12,6 +12,9 @@ import (
 // annotationBehavior makes the output of a generator plugin merge into an object, or replace it.
 const annotationBehavior = "kustomize.config.k8s.io/behavior"
 
+// CauseKSOPS is the Skipped.Cause of a KSOPS generator with a file that does not show its objects.
+const CauseKSOPS = "file of KSOPS not readable"
+
 // ksopsGenerator is the configuration of KSOPS, which decrypts manifests, and makes Secrets of other encrypted files.
 type ksopsGenerator struct {
 	Files      []string      `json:"files"`
@@ -62,6 +65,7 @@ func (w *rewriter) readsKSOPS(i int, plugin Skipped, file string, roots []*nodes
 	}
 	if len(f.opaque) > known {
 		plugin.Reason, plugin.Remedy = "one of its files is no SOPS file with a plain kind and name", remedyEncrypted
+		plugin.Cause = CauseKSOPS
 		w.skip(plugin, field...)
 	}
 	return true
