@@ -126,6 +126,8 @@ func TestPipelinesKeepOneCommentUpToDate(t *testing.T) {
 				writes                    int
 			}{
 				{token: "write"},
+				{edit: "mkdir src && echo 'print(1)' > src/main.py", token: "write", log: "src/main.py"},
+				{edit: "rm -r src", token: "write"},
 				{edit: "echo '    existingClaim: shop-data' >> apps/shop.yaml", token: "write", log: "DataLoss", comment: "DataLoss", fails: true, writes: 1},
 				{token: "write", comment: "DataLoss", fails: true, writes: 1},
 				{edit: "git checkout -q apps", token: "read", log: "The comment was not updated", comment: "DataLoss", writes: 1},

@@ -56,7 +56,7 @@ portcullis validate "${arguments[@]}" || status=$?
 [[ $base != none ]] || exit "$status"
 
 comment=(--id "${PATHS:-.}")
-if grep -qs '^No changes' "$markdown"; then
+if grep -qs -e '^No changes' -e '^<!-- portcullis: only source code -->$' "$markdown"; then
   comment+=(--update-only)
 fi
 # The diff of an earlier commit must not stay in the comment.

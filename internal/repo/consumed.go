@@ -40,3 +40,6 @@ func (r *Snapshot) LinkTarget(name string) string {
 	target, _ := fs.ReadLink(files.FS, name) // It is no link.
 	return filepath.ToSlash(target)
 }
+
+// IgnoredByGit returns the files and folders of the work tree that no commit gets.
+func (r *Snapshot) IgnoredByGit() []string { return r.options.Ignored }

@@ -112,3 +112,8 @@ func (r *Snapshot) ReadElsewhere(name string) bool { return r.options.Repositori
 
 // IsOtherRepository is remote.Resolver.IsOther.
 func (r *Snapshot) IsOtherRepository(url string) bool { return r.options.Repositories.IsOther(url) }
+
+// IsElsewhere is remote.Resolver.IsElsewhere. It is false for an address with a placeholder.
+func (r *Snapshot) IsElsewhere(url string) bool {
+	return !values.Unknown(url) && r.options.Repositories.IsElsewhere(url)
+}

@@ -19,24 +19,27 @@ import (
 
 // otherObjects are the cases in which a diff rightly names other objects than those that differ between two builds.
 var otherObjects = map[string]string{
-	"argocd/appset-cluster-deselected":            "build has a placeholder for the clusters that the new selector may match",
-	"argocd/argo-kept-cluster-changed":            "equal objects go to another cluster",
-	"argocd/move-into-set":                        "build does not print generated Applications",
-	"changes/root-in-own-folder-ok":               "the object only gets a known owner",
-	"changes/root-moves-variable":                 "build takes the folder that the root has left for a cluster too",
-	"flux/git-chart-not-bumped":                   "Flux keeps the chart of the base",
-	"flux/job-named-by-revision":                  namedPerRender,
-	"flux/job-named-by-revision-c":                namedPerRender,
-	"flux/job-named-by-revision-ok":               namedPerRender,
-	"flux/upgrade-render-revision":                namedPerRender,
-	"flux/upgrade-differs-from-install":           renderedAsUpgrade,
-	"flux/upgrade-differs-from-install-d":         renderedAsUpgrade,
-	"flux/upgrade-render-claim":                   renderedAsUpgrade,
-	"unknown-inputs/first-value-file-drops-claim": "only the other revision tells that the cluster exists",
+	"argocd/appset-cluster-deselected":             "build has a placeholder for the clusters that the new selector may match",
+	"argocd/argo-kept-cluster-changed":             "equal objects go to another cluster",
+	"argocd/move-into-set":                         "build does not print generated Applications",
+	"changed-files/taken-off-the-list-application": takenForRoot,
+	"changes/root-drops-itself":                    takenForRoot,
+	"changes/root-in-own-folder-ok":                "the object only gets a known owner",
+	"changes/root-moves-variable":                  "build takes the folder that the root has left for a cluster too",
+	"flux/git-chart-not-bumped":                    "Flux keeps the chart of the base",
+	"flux/job-named-by-revision":                   namedPerRender,
+	"flux/job-named-by-revision-c":                 namedPerRender,
+	"flux/job-named-by-revision-ok":                namedPerRender,
+	"flux/upgrade-render-revision":                 namedPerRender,
+	"flux/upgrade-differs-from-install":            renderedAsUpgrade,
+	"flux/upgrade-differs-from-install-d":          renderedAsUpgrade,
+	"flux/upgrade-render-claim":                    renderedAsUpgrade,
+	"unknown-inputs/first-value-file-drops-claim":  "only the other revision tells that the cluster exists",
 }
 
 const (
 	namedPerRender    = "a name differs in every render"
+	takenForRoot      = "build takes a file that is no longer listed for a root that is applied by hand"
 	renderedAsUpgrade = "diff renders an upgrade, and build an install"
 )
 

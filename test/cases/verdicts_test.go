@@ -14,9 +14,9 @@ import (
 	"testing"
 )
 
-// Every changed path gets exactly one verdict. A file counts as compared only if it matters: with nonsense in it, the diff is not empty.
+// Every changed path gets exactly one verdict, and "No changes" needs each to be harmless.
 func TestEveryChangedPathGetsAVerdict(t *testing.T) {
-	for _, name := range sampled(t, testCase.isChange, "never-named") {
+	for _, name := range sampled(t, testCase.isChange, "never-named", "visible-effect") {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			work := filepath.Join(t.TempDir(), "case")
@@ -34,22 +34,32 @@ func TestEveryChangedPathGetsAVerdict(t *testing.T) {
 			run(t, dir, "git", "-c", "user.name=test", "-c", "user.email=test@example.com", "commit", "-q", "-m", "base")
 			random := randomFor(name)
 			random.Uint64() // The first number has chosen the case.
-			for _, action := range []string{"edit", "add", "delete"} {
+			for _, action := range []string{"edit", "extend", "add", "delete"} {
 				file := files[random.IntN(len(files))]
 				if action == "add" {
 					file = path.Join(path.Dir(file), "added"+[]string{".yaml", ".json", ".sh"}[random.IntN(3)])
 				}
-				if action == "delete" {
-					must(t, os.Remove(filepath.Join(dir, file)))
-				} else {
-					must(t, os.WriteFile(filepath.Join(dir, file), []byte("nonsense: [{{ 1\n"), 0o644))
-				}
+				changeFile(t, action, filepath.Join(dir, file))
 				must(t, os.WriteFile(filepath.Join(dir, "NOTES.md"), []byte(action), 0o644))
 				checkVerdict(t, dir, action, file)
 				run(t, dir, "git", "checkout", "-q", ".")
 				run(t, dir, "git", "clean", "-qfd")
 			}
 		})
+	}
+}
+
+func changeFile(t *testing.T, action, file string) {
+	t.Helper()
+	switch action {
+	case "delete":
+		must(t, os.Remove(file))
+	case "extend": // Most files stay valid, and a file of values renders as before.
+		text, err := os.ReadFile(file)
+		must(t, err)
+		must(t, os.WriteFile(file, append(text, "\nunusedKey: 1\n"...), 0o644))
+	default:
+		must(t, os.WriteFile(file, []byte("nonsense: [{{ 1\n"), 0o644))
 	}
 }
 
@@ -68,16 +78,23 @@ func checkVerdict(t *testing.T, dir, action, file string) {
 	settings, _ := os.ReadFile(filepath.Join(dir, ".portcullis.yaml")) // Most cases have none.
 	all := slices.Concat(paths["compared"], paths["harmless"], paths["unread"])
 	saysNoChanges := bytes.Contains(text, []byte("No changes"))
+	withoutEffect := slices.Contains(paths["withoutVisibleEffect"], file)
+	isEmpty := len(found.Releases)+len(found.Hazards) == 0
+	deletesCopyOfRoot := action == "delete" && strings.Contains(t.Name(), "dead-copy") && path.Base(file) == "application.yaml"
 	var problem string
 	switch {
 	case len(all) != 2 || !slices.Contains(all, file) || !slices.Contains(paths["harmless"], "NOTES.md"):
 		problem = "each changed file must have one verdict"
-	case slices.Contains(paths["harmless"], file) && !bytes.Contains(settings, []byte("exclude")):
+	case slices.Contains(paths["harmless"], file) && !bytes.Contains(settings, []byte("exclude")) && !deletesCopyOfRoot:
 		problem = "nothing says that it is harmless"
-	case slices.Contains(paths["unread"], file) && (saysNoChanges || !bytes.Contains(text, []byte(file))):
-		problem = "an unread file must be named"
-	case slices.Contains(paths["compared"], file) && saysNoChanges && action != "delete":
-		problem = "nothing has read it"
+	case saysNoChanges != slices.Contains(paths["harmless"], file):
+		problem = `"No changes" must mean that every file is harmless`
+	case (withoutEffect || slices.Contains(paths["unread"], file)) && !bytes.Contains(text, []byte(file)):
+		problem = "a file that the diff does not account for must be named"
+	case withoutEffect && len(found.Releases) > 0:
+		problem = "the only edit has an effect"
+	case slices.Contains(paths["compared"], file) && isEmpty && !withoutEffect:
+		problem = "nothing shows its effect"
 	default:
 		return
 	}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
-	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/apiserver"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
@@ -38,29 +37,34 @@ func (c *Comparison) Diff(ctx context.Context) (*Diff, error) {
 		}
 	})
 	var all folder
+	c.eachDescribed(func(of *Comparison, ch *Change) { out.Folded += of.describe(ctx, ch, &all) })
+	out.Releases = values.MaskAll(all.releases(), c.Masker.Quotation)
+	return out, Interrupted(ctx)
+}
+
+// eachDescribed calls a function for each change that the diff is about, with the comparison that has it.
+func (c *Comparison) eachDescribed(do func(*Comparison, *Change)) {
 	for _, ch := range c.Changes {
 		if ch.Before == nil || !ch.Before.isLeftOut() {
-			out.Folded += c.describe(ctx, ch, &all)
+			do(c, ch)
 		}
 	}
 	for _, n := range c.Base.Nodes { // An object can come or go while its file stays as it is.
 		switch next := n.Counterpart; {
 		case next == nil || next.isLeftOut(): // It is among the Changes.
 		case n.isLeftOut():
-			c.describe(ctx, &Change{After: next}, &all)
+			do(c, &Change{After: next})
 		case (n.AppliesItself() || next.lacksItsOwner()) && n.Deletion() != nil:
-			c.describe(ctx, &Change{Before: n}, &all)
+			do(c, &Change{Before: n})
 		}
 	}
 	for _, earlier := range c.Earlier {
 		for _, ch := range earlier.Changes {
 			if n := cmp.Or(ch.After, ch.Before); earlier.Gap.Covers(n) && !c.Base.hasLike(n) {
-				out.Folded += earlier.describe(ctx, ch, &all)
+				do(earlier.Comparison, ch)
 			}
 		}
 	}
-	out.Releases = values.MaskAll(all.releases(), c.Masker.Quotation)
-	return out, Interrupted(ctx)
 }
 
 // hasLike reports whether the side has an object of another comparison.
@@ -173,7 +177,7 @@ func (c *Comparison) groupOf(n *Node) (in group, cluster string) {
 	case n.Owner != nil:
 		in.name = n.Owner.String()
 	}
-	if n.unapplied() {
+	if c.isUnapplied(n) {
 		in.name += ", not applied by any known cluster"
 	}
 	if u := c.UpgradeOf(n); u != nil {
@@ -223,19 +227,6 @@ func customImage(n *Node, f diff.Field) []Image {
 		from, to = diff.Masked, diff.Masked
 	}
 	return []Image{{Container: f.Name, From: from, To: to}}
-}
-
-// unapplied reports whether an object comes from a file that is left out by the Flux Kustomizations which apply its repository.
-func (n *Node) unapplied() bool {
-	d := n.Entry.Document
-	if d.Cluster != "" || d.Built != nil || d.AppliedBy() != nil || d.ChartFolder != "" {
-		return false
-	}
-	// What starts a cluster is applied by hand.
-	if kind := deploy.KindIn(d.Object); kind != flux.KindHelmRelease && !apiserver.Knows(d.GroupVersionKind()) {
-		return false
-	}
-	return n.Side.fleet.Layout().ByFlux
 }
 
 // restarts reports whether the fields change the pod template of a workload, once defaults are applied.

@@ -131,5 +131,12 @@ func plainDocuments(text []byte) ([]*nodes.Node, bool) {
 
 func sameNode(a, b *nodes.Node) bool {
 	same := a.Kind == b.Kind && a.Style == b.Style && a.Tag == b.Tag && a.Value == b.Value && a.Anchor == b.Anchor
-	return same && slices.EqualFunc(a.Content, b.Content, sameNode)
+	return same && imageMarker(a) == imageMarker(b) && slices.EqualFunc(a.Content, b.Content, sameNode)
+}
+
+// imagePolicy matches the marker by which Flux's image automation finds a field to update.
+var imagePolicy = regexp.MustCompile(`.*\$imagepolicy.*`)
+
+func imageMarker(node *nodes.Node) string {
+	return imagePolicy.FindString(node.LineComment)
 }

@@ -25,7 +25,9 @@ type use int
 
 const (
 	useNone use = iota
+	// useCompared files feed a build or a render that both revisions show, and useVisible files feed one that shows a difference.
 	useCompared
+	useVisible
 	// useHidden files feed something that one of the revisions does not show.
 	useHidden
 )
@@ -40,6 +42,8 @@ type fileUses struct {
 	catalogue                 string
 	// releases are those of each of the chartFolders.
 	releases map[string][]*ReleaseNode
+	// sourceIgnore is the use of each .sourceignore file in a repository of Flux.
+	sourceIgnore use
 	// templates has the text of those of each chart that read files.
 	templates memo.Map[string, []byte]
 	// namedByValues has the results of filesNamedByValues.
@@ -49,10 +53,13 @@ type fileUses struct {
 func (c *Comparison) fileUses(scope PathScope) *fileUses {
 	u := &fileUses{
 		sides: []*Side{c.Base, c.Head}, files: map[string]use{}, chartFolders: map[string]use{}, namedCharts: map[string]use{},
-		releases: map[string][]*ReleaseNode{}, catalogue: scope.Charts,
+		releases: map[string][]*ReleaseNode{}, catalogue: scope.Charts, sourceIgnore: useCompared,
 	}
 	comparedEarlier := func(e *lint.Entry) bool {
 		return slices.ContainsFunc(c.Earlier, func(earlier Earlier) bool { return earlier.Gap.Entry == e })
+	}
+	isHidden := func(r *ReleaseNode) bool {
+		return r != nil && r.Rendered == nil && r.mayDiffer() && !comparedEarlier(r.Entry)
 	}
 	for _, s := range u.sides {
 		u.addManifests(s)
@@ -63,7 +70,7 @@ func (c *Comparison) fileUses(scope PathScope) *fileUses {
 			}
 		}
 		for _, r := range s.Releases {
-			if r.Rendered == nil && r.mayDiffer() && !comparedEarlier(r.Entry) {
+			if isHidden(r) || isHidden(r.Counterpart) {
 				u.addRelease(r, useHidden)
 				u.add(useHidden, r.Resource.ownFile())
 			} else {
@@ -71,6 +78,7 @@ func (c *Comparison) fileUses(scope PathScope) *fileUses {
 			}
 		}
 	}
+	u.addVisible(c)
 	for _, n := range c.Hidden() {
 		u.add(useHidden, n.ownFile())
 	}
@@ -140,8 +148,11 @@ func (u *fileUses) addRelease(r *ReleaseNode, found use) {
 func (u *fileUses) of(name string) use {
 	found := u.files[name]
 	for _, s := range u.sides {
-		if s.Snapshot.ReadByBuild(name) || path.Base(name) == ".sourceignore" && s.fleet.Layout().ByFlux {
+		if s.Snapshot.ReadByBuild(name) {
 			found = max(found, useCompared)
+		}
+		if path.Base(name) == ".sourceignore" && s.fleet.Layout().ByFlux {
+			found = max(found, u.sourceIgnore)
 		}
 	}
 	if archive, isArchive := strings.CutSuffix(path.Base(name), ".tgz"); isArchive && path.Dir(name) == u.catalogue {

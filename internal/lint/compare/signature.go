@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"maps"
 	"path"
+	"slices"
 
 	"github.com/bmatcuk/doublestar/v4"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/memo"
+	"github.com/portcullis-operator/portcullis/internal/repo/argosource"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -76,9 +78,11 @@ func (r Revision) unreadInputs(e *lint.Entry) memo.Digest {
 		return memo.Digest{}
 	}
 	var inputs []any
-	for _, pattern := range release.Unread {
-		names, _ := doublestar.Glob(r.Snapshot.Files, pattern) // A malformed pattern matches nothing.
-		inputs = append(inputs, chartAndValues(r.Snapshot.Files, names...)...)
+	if len(release.Unread) > 0 && r.mayMissCheckout(e) {
+		for _, pattern := range release.Unread {
+			names, _ := doublestar.Glob(r.Snapshot.Files, pattern) // A malformed pattern matches nothing.
+			inputs = append(inputs, chartAndValues(r.Snapshot.Files, names...)...)
+		}
 	}
 	if from := release.Chart; e.Release.Chart == nil || from.ByName {
 		inputs = append(inputs, chartAndValues(from.Files, append([]string{from.Path}, from.ValuesFiles...)...)...)
@@ -92,6 +96,22 @@ func (r Revision) unreadInputs(e *lint.Entry) memo.Digest {
 		}
 	}
 	return memo.Sum(inputs...)
+}
+
+// mayMissCheckout reports whether a repository that a release could not open may be the checkout under another address.
+func (r Revision) mayMissCheckout(e *lint.Entry) bool {
+	if e.Release.Applier == chartcheck.Flux {
+		return !slices.ContainsFunc(r.sourceSpecs(e), func(spec any) bool { return r.Snapshot.IsElsewhere(values.StringAt(spec, "url")) })
+	}
+	open := r.Snapshot.Cluster(e.Cluster).Repository
+	return slices.ContainsFunc(argosource.Of(e.Installer().Object, open), func(s argosource.Source) bool {
+		isGit := s.Dir != "" || s.Spec["ref"] != nil
+		if !isGit || r.Snapshot.IsElsewhere(values.StringAt(s.Spec, "repoURL")) {
+			return false
+		}
+		_, err := s.Repository(open)
+		return err != nil
+	})
 }
 
 // referencedValues returns the texts that the valuesFrom of a HelmRelease name. The values of the release lack those that are encrypted.

@@ -5,9 +5,11 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/apiserver"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -102,5 +104,41 @@ func (n *Node) isMovedChart() bool {
 	}
 	return isLoneChart(n) && slices.ContainsFunc(n.Side.Other.Releases, func(r *ReleaseNode) bool {
 		return isLoneChart(r.Resource) && r.ChartName() == n.OnlyRelease().ChartName()
+	})
+}
+
+// isUnapplied reports whether an object comes from a file that no known cluster gets.
+func (c *Comparison) isUnapplied(n *Node) bool {
+	if n.isLeftOutByFlux() {
+		return true
+	}
+	if n.Release != nil {
+		n = n.Release.Resource
+	}
+	isLeftOver := n.Entry.LeftOver || n.isUnappliedCopy() || n.Counterpart != nil && n.Owner == nil && n.Counterpart.isUnappliedCopy()
+	return isLeftOver && !slices.Contains(c.readByUnbuilt, n.ownFile())
+}
+
+// isLeftOutByFlux reports whether an object comes from a file that is left out by the Flux Kustomizations which apply its repository.
+func (n *Node) isLeftOutByFlux() bool {
+	d := n.Entry.Document
+	if d.Cluster != "" || d.Built != nil || d.AppliedBy() != nil || d.ChartFolder != "" {
+		return false
+	}
+	// What starts a cluster is applied by hand.
+	if kind := deploy.KindIn(d.Object); kind != flux.KindHelmRelease && !apiserver.Knows(d.GroupVersionKind()) {
+		return false
+	}
+	return n.Side.fleet.Layout().ByFlux
+}
+
+// isUnappliedCopy reports whether a resource of Argo CD has no owner, while another root applies it from another file.
+func (n *Node) isUnappliedCopy() bool {
+	if n.Owner != nil || !argocd.IsOwner(n.Kind) || n.AppliesItself() {
+		return false
+	}
+	return slices.ContainsFunc(n.Side.Named[n.ID], func(other *Node) bool {
+		hasOtherRoot := other.Owner != nil && !slices.Contains(slices.Collect(other.Chain()), n)
+		return hasOtherRoot && other.Target() == n.Target() && other.sourcePath() == n.sourcePath()
 	})
 }

@@ -48,10 +48,11 @@ func (f *fileChanges) readByUnbuilt(e *lint.Entry) []string {
 	if slices.Contains(causes, remote.Cause) {
 		return append(f.changedFor(e, append(folders, e.UnavailablePaths()...)), f.matching(named)...)
 	}
+	out := append(f.changedBelow(folders), f.matching(named)...)
 	if readsAll {
-		named = append(named, "*")
+		out = append(out, slices.DeleteFunc(f.matching([]string{"*"}), f.head.Excluded)...)
 	}
-	return append(f.changedBelow(folders), f.matching(named)...)
+	return out
 }
 
 // isOwnRoot reports whether the folder of a source may be the root of this repository, where a plugin can read every file.
@@ -106,7 +107,7 @@ func (f *fileChanges) readByOtherTool(d *repo.Document) []string {
 		out := slices.DeleteFunc(f.matching(patterns), func(file string) bool {
 			// A wildcard matches the files of an unrelated overlay by chance.
 			isOfOverlay := f.head.ReadByBuild(file) || f.base.ReadByBuild(file)
-			return isOfOverlay && !lint.Below(file, patterns...) || f.differsOnlyInComments(file)
+			return isOfOverlay && !lint.Below(file, patterns...) || f.differsOnlyInComments(file) || f.head.Excluded(file)
 		})
 		if f.changed(name) {
 			out = append(out, name)
@@ -136,7 +137,7 @@ func namedPaths(text string, folders ...string) []string {
 	return out
 }
 
-// matching returns the changed files at or below the paths that some patterns match, unless they are harmless or excluded.
+// matching returns the changed files at or below the paths that some patterns match, unless they are harmless.
 func (f *fileChanges) matching(patterns []string) []string {
 	if len(patterns) == 0 {
 		return nil
@@ -145,7 +146,7 @@ func (f *fileChanges) matching(patterns []string) []string {
 		matches := slices.ContainsFunc(patterns, func(pattern string) bool {
 			return doublestar.MatchUnvalidated(pattern, name) || doublestar.MatchUnvalidated(pattern+"/**", name)
 		})
-		return !matches || convention.IsHarmless(name) || f.head.Excluded(name)
+		return !matches || convention.IsHarmless(name)
 	})
 }
 

@@ -50,6 +50,19 @@ func (s *Side) IsSourceFolder(dir string) bool {
 	})
 }
 
+// Excludes reports whether a path is excluded, and no owner of either revision has it in a source or has a source in it.
+func (c *Comparison) Excludes(name string) bool {
+	overlaps := func(folder string) bool {
+		folder = path.Join(".", folder)
+		return lint.Below(folder, name) || folder != "." && lint.Below(name, folder)
+	}
+	applies := func(n *Node) bool {
+		folders := append(sourceFolders(n.Object), n.Text("spec", "chart", "spec", "chart"))
+		return tools.IsOwner(n.Kind) && slices.ContainsFunc(withBases(n.Side.Snapshot.Files, folders), overlaps)
+	}
+	return c.Head.Snapshot.Excluded(name) && !slices.ContainsFunc(slices.Concat(c.Base.Nodes, c.Head.Nodes), applies)
+}
+
 func (n *Node) getsBuiltSources() bool {
 	if n.Counterpart == nil || !n.SpecChanged() {
 		return false

@@ -174,7 +174,7 @@ func (s *Side) editsBuild(failed *repo.Document) bool {
 	if partial { // The rest of it is compared.
 		return s.files.changed(file) && !slices.Contains(konfig.RecognizedKustomizationFileNames(), path.Base(file))
 	}
-	if !namesOwner(failed.FailedBuild) && s.files.changedIn(path.Dir(file)) {
+	if !namesOwner(failed.FailedBuild) && s.files.editsOverlay(path.Dir(file)) {
 		return true
 	}
 	return slices.ContainsFunc(failed.Suspects, s.files.changed) || slices.ContainsFunc(owners, (*Node).sourceChanged)
@@ -189,7 +189,7 @@ func (n *Node) sourceChanged() bool {
 	otherSource := source != nil && source.Counterpart != nil && source.relevantSpecChanged()
 	variables := slices.Concat(n.referenced("spec", "postBuild", "substituteFrom"), n.Counterpart.referenced("spec", "postBuild", "substituteFrom"))
 	otherVariables := slices.ContainsFunc(variables, func(source *Node) bool { return !source.Unchanged() })
-	return n.relevantSpecChanged() || otherVariables || otherSource || len(n.Side.files.changedFor(n.Entry, sourceFolders(n.Object))) > 0
+	return n.relevantSpecChanged() || otherVariables || otherSource || n.mayReadChangedFile()
 }
 
 func (n *Node) relevantSpecChanged() bool {

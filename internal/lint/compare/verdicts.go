@@ -41,26 +41,34 @@ func (c *Comparison) JudgePaths(scope PathScope) {
 				found = max(found, uses.of(link+strings.TrimPrefix(name, target)))
 			}
 		}
-		if found == useCompared && c.Head.files.editsDecryption(name) {
-			found = useHidden
-		}
+		isReported := reported[path.Clean(shown)]
 		switch {
-		case found == useCompared:
+		case found == useVisible:
 			out.Compared = append(out.Compared, shown)
 		case !slices.Contains(scope.Uncloned, name) && c.isHarmless(name, found):
 			out.Harmless = append(out.Harmless, shown)
-		case reported[path.Clean(shown)]:
+		case found == useCompared && isReported:
+			out.Compared = append(out.Compared, shown)
+		case found == useCompared:
+			out.Compared = append(out.Compared, shown)
+			out.WithoutEffect = append(out.WithoutEffect, shown)
+		case isReported:
 			out.Unread = append(out.Unread, shown)
 		default:
 			out.Unread, out.Unreported = append(out.Unread, shown), append(out.Unreported, shown)
 			out.Hidden = out.Hidden || found == useHidden || !lint.Below(name, scope.Asked...)
+			if found == useNone && convention.IsSourceCode(name) {
+				out.SourceCode++
+			}
 		}
 	}
 	c.Result.Paths = out
 }
 
 func (c *Comparison) isHarmless(name string, found use) bool {
-	if found == useNone && convention.IsHarmless(name) || c.Head.Snapshot.Excluded(name) {
+	isListed := convention.IsHarmless(name) || c.Head.Snapshot.Excluded(name)
+	isDownloaded := lint.Below(name, c.Head.Snapshot.IgnoredByGit()...) || lint.Below(name, c.Base.Snapshot.IgnoredByGit()...)
+	if found == useNone && isListed || isDownloaded {
 		return true
 	}
 	// A shell creates the file for our own output before the run.

@@ -15,7 +15,7 @@ var pageTemplate string
 func writeHTML(w io.Writer, d *compare.Diff) error {
 	parsed, err := template.New("page").Funcs(template.FuncMap{
 		"summary": summary, "overview": overview, "title": title, "position": position, "statement": statement,
-		"hazards": hazards, "notChecked": notChecked, "style": style, "plain": plain, "unread": unread,
+		"hazards": hazards, "notChecked": notChecked, "style": style, "plain": plain,
 	}).Parse(pageTemplate)
 	if err == nil {
 		err = parsed.Execute(w, d)

@@ -11,6 +11,9 @@ import (
 // reserved is the room kept for the closing note, and for the marker of a comment.
 const reserved = 256
 
+// markOnlySourceCode tells ci/review.sh that the page is no reason to open a comment.
+const markOnlySourceCode = "<!-- portcullis: only source code -->"
+
 // block is one item in its forms, the shortest first.
 type block []string
 
@@ -55,7 +58,10 @@ func (p *page) add(heading string, blocks []block) int {
 func markdown(d *compare.Diff, maxBytes int) string {
 	p := page{budget: maxBytes - reserved}
 	p.WriteString("### Portcullis\n\n" + summary(d) + ".\n")
-	p.addUnread(d)
+	p.addPaths(d)
+	if len(d.Releases)+len(d.Hazards) == 0 && d.Paths.OnlySourceCode() {
+		p.WriteString("\n" + markOnlySourceCode + "\n")
+	}
 	omitted := p.add("Hazards", blocksOf(hazards(d), hazardBlock))
 	if !p.shortened {
 		p.add("Not checked", blocksOf(notChecked(d), gapBlock))
@@ -77,17 +83,15 @@ func markdown(d *compare.Diff, maxBytes int) string {
 	return p.String()
 }
 
-// addUnread only counts the files if their names would take the room of the hazards.
-func (p *page) addUnread(d *compare.Diff) {
-	label, names := d.Paths.UnreadLine()
-	if names == "" {
-		return
+// addPaths only counts the files if their names would take the room of the hazards.
+func (p *page) addPaths(d *compare.Diff) {
+	for _, line := range d.Paths.Lines() {
+		names := code(line.Names())
+		if len(names) > p.budget/8 {
+			names = count(len(line.Files), "file")
+		}
+		p.WriteString("\n" + line.Label + names + "\n")
 	}
-	names = code(names)
-	if len(names) > p.budget/8 {
-		names = count(len(d.Paths.Unreported), "file")
-	}
-	p.WriteString("\n" + label + names + "\n")
 }
 
 func blocksOf[T any](items []T, forms func(T) block) []block {

@@ -46,8 +46,8 @@ func text(d *compare.Diff, colour bool) string {
 		}
 		t.WriteString("\n")
 	}
-	if line := unread(d); line != "" {
-		t.line(0, "", line)
+	for _, line := range d.Paths.Lines() {
+		t.line(0, "", line.String())
 	}
 	t.line(0, "", summary(d))
 	return t.String()

@@ -60,8 +60,7 @@ func summary(d *compare.Diff) string {
 		severities[h.Severity]++
 	}
 	out := "No changes"
-	hasUnread := d.Paths != nil && len(d.Paths.Unread) > 0
-	if len(d.Releases)+len(d.Hazards) > 0 || hasUnread {
+	if len(d.Releases)+len(d.Hazards) > 0 || !d.Paths.AllHarmless() {
 		out = count(objects, "object") + " changed, " + count(severities["error"], "error") + ", " + count(severities["warning"], "warning")
 	}
 	if gaps := len(slices.DeleteFunc(slices.Clone(d.Hazards), isHazard)); gaps > 0 {
@@ -74,12 +73,6 @@ func summary(d *compare.Diff) string {
 		out += "; " + count(d.Folded, "field") + " folded (version labels, checksums, random or ignored)"
 	}
 	return out
-}
-
-// unread returns the line that names the unread files, or nothing.
-func unread(d *compare.Diff) string {
-	label, names := d.Paths.UnreadLine()
-	return label + names
 }
 
 func count(n int, noun string) string {

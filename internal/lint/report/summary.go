@@ -50,8 +50,8 @@ func Summarize(found *lint.Result, options Options) Summary {
 
 func (m maskers) summarize(found *lint.Result, options Options) Summary {
 	s := Summary{Existing: found.Existing, Ignored: found.Ignored, Notes: found.Notes, GapNotes: found.GapNotes, Paths: found.Paths}
-	if label, names := found.Paths.UnreadLine(); names != "" {
-		s.Notes = append(slices.Clip(s.Notes), strings.ToLower(label)+names)
+	for _, line := range found.Paths.Lines() {
+		s.Notes = append(slices.Clip(s.Notes), strings.ToLower(line.Label)+line.Names())
 	}
 	s = values.MaskAll(s, found.Masker().Text)
 	for _, e := range found.Entries {

@@ -114,12 +114,14 @@ func (w *Workspace) withComparison(ctx context.Context, paths []string, use func
 	if err != nil {
 		return err
 	}
+	var gaps []uncloned.Gap
 	if inGit {
-		w.reportGaps(comparison.Result, head.Snapshot, revision.Gaps())
+		gaps = slices.DeleteFunc(slices.Clone(revision.Gaps()), func(gap uncloned.Gap) bool { return comparison.Excludes(gap.Path) })
 	}
+	reportGaps(comparison.Result, head.Snapshot, gaps)
 	doubtInferred(comparison.Result, true)
 	w.applyConfig(comparison.Result, head.Snapshot, false)
-	comparison.JudgePaths(w.pathScope(head.Snapshot, revision))
+	comparison.JudgePaths(w.pathScope(head.Snapshot, revision, gaps))
 	comparison.MaskResult()
 	return use(comparison)
 }

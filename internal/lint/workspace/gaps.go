@@ -13,12 +13,8 @@ import (
 )
 
 // reportGaps names the parts of a change that the clone has no files for.
-func (w *Workspace) reportGaps(result *lint.Result, snapshot *repo.Snapshot, gaps []uncloned.Gap) {
-	excluded := w.config.Excluded()
+func reportGaps(result *lint.Result, snapshot *repo.Snapshot, gaps []uncloned.Gap) {
 	for _, gap := range gaps {
-		if excluded(gap.Path) {
-			continue
-		}
 		if gap.InWorkTree {
 			doubtLosses(result, gap.Path)
 		}
@@ -44,7 +40,7 @@ func doubtLosses(result *lint.Result, unread string) {
 }
 
 // pathScope returns what the verdicts of the changed files need. The base is nil for a directory.
-func (w *Workspace) pathScope(head *repo.Snapshot, base Revision) compare.PathScope {
+func (w *Workspace) pathScope(head *repo.Snapshot, base Revision, gaps []uncloned.Gap) compare.PathScope {
 	scope := compare.PathScope{Asked: w.loaded}
 	if name, inside := head.Inside(cmp.Or(w.Charts, w.Variable(envCharts, defaultCharts))); inside {
 		scope.Charts = name
@@ -53,12 +49,9 @@ func (w *Workspace) pathScope(head *repo.Snapshot, base Revision) compare.PathSc
 	foreign := append(slices.Collect(maps.Values(w.checkouts)), w.Variable("XDG_CACHE_HOME", ""))
 	if base == nil {
 		foreign = append(foreign, w.Base)
-	} else {
-		for _, gap := range base.Gaps() {
-			if !head.Excluded(gap.Path) {
-				scope.Uncloned = append(scope.Uncloned, gap.Path)
-			}
-		}
+	}
+	for _, gap := range gaps {
+		scope.Uncloned = append(scope.Uncloned, gap.Path)
 	}
 	for _, dir := range foreign {
 		if name, inside := head.Inside(dir); dir != "" && inside && name != "." {

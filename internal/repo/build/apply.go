@@ -173,10 +173,6 @@ func (r *run) buildFlux(cluster string, k *fluxKustomization) {
 		r.stopped(k.position("spec", "path"), k.name(), *stop)
 		return
 	}
-	if r.options.Exclude(from.dir) {
-		r.gap(from.dir)
-		return
-	}
 	b, variables := r.kustomizedFlux(from, k), r.objects.variables(cluster, k)
 	variables.open = variables.open || k.unpatched
 	r.building.Inputs = memo.Sum(variables.known, variables.unknown)

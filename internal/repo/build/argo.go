@@ -59,7 +59,7 @@ func (r *run) buildApplication(application *Resource) {
 		}
 		common := Resource{BuiltBy: application.name(), Cluster: cluster, AppliedBy: application, Source: i, dir: dir}
 		switch {
-		case r.options.Exclude(dir):
+		case (application.inferred || ofPlugin) && r.options.Exclude(dir): // It is only a guess that the cluster gets this build.
 			r.gap(dir)
 		case source.Tool == argosource.Directory:
 			application.readsDirectory = true

@@ -47,7 +47,7 @@ func (r *run) addDirectory(dir string, options map[string]any, common Resource) 
 		case entry.IsDir() && options["recurse"] != true:
 			r.result.unreadFolders[name] = unreadFolder{common.AppliedBy, options}
 			return fs.SkipDir
-		case entry.IsDir() || r.options.Exclude(name) || matches("exclude", name):
+		case entry.IsDir(), matches("exclude", name), common.AppliedBy.inferred && r.options.Exclude(name):
 		case values.StringAt(options, "include") != "" && !matches("include", name):
 			if !common.AppliedBy.inferred && !applicationset.HasMark(values.StringAt(options, "include")) {
 				r.result.NotIncluded[name] = common.AppliedBy
@@ -55,7 +55,7 @@ func (r *run) addDirectory(dir string, options map[string]any, common Resource) 
 		case strings.HasSuffix(name, ".jsonnet"):
 			r.skipJsonnet(name, dir, options)
 		case !isYAML(name) && !strings.HasSuffix(name, ".json"), !r.takes(name, entry.Type()&fs.ModeSymlink != 0, common):
-		case r.result.Files[name].AppliedBy != nil:
+		case r.result.Files[name].AppliedBy != nil, r.options.Exclude(name):
 			r.addFile(name, common)
 		case loose && !r.hiddenFromCaller(name), slices.Contains(r.options.Files, name) && !r.wasAsked(name):
 			r.leaveToCaller(name, common)
@@ -75,6 +75,22 @@ func matchesOption(options map[string]any, option, dir, name string) bool {
 	return doublestar.MatchUnvalidated(flat.Replace(values.StringAt(options, option)), flat.Replace(strings.TrimPrefix(name, dir+"/")))
 }
 
+// DirectoryMayRead reports whether a directory source with some options may read a file below its folder.
+func DirectoryMayRead(options map[string]any, dir, name string) bool {
+	if strings.HasSuffix(name, "sonnet") { // Jsonnet imports files whatever the options say.
+		return true
+	}
+	isReached := options["recurse"] == true || path.Dir(name) == dir
+	isManifest := isYAML(name) || strings.HasSuffix(name, ".json")
+	return isReached && isManifest && (values.Unknown(options) || isSelected(options, dir, name))
+}
+
+// isSelected reports whether include and exclude leave a file in a directory source.
+func isSelected(options map[string]any, dir, name string) bool {
+	isIncluded := values.StringAt(options, "include") == "" || matchesOption(options, "include", dir, name)
+	return isIncluded && !matchesOption(options, "exclude", dir, name)
+}
+
 // unreadFolder is a subfolder of a directory source that does not recurse.
 type unreadFolder struct {
 	application *Resource
@@ -89,8 +105,7 @@ func (r *Result) UnreadBy(name string) (application *Resource, dir string) {
 			continue
 		}
 		dir = path.Dir(below)
-		isIncluded := values.StringAt(folder.options, "include") == "" || matchesOption(folder.options, "include", dir, name)
-		if !isIncluded || matchesOption(folder.options, "exclude", dir, name) {
+		if !isSelected(folder.options, dir, name) {
 			return nil, ""
 		}
 		return folder.application, dir

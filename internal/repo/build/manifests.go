@@ -29,7 +29,7 @@ type Options struct {
 	Fetch func(url string) ([]byte, error)
 	// Clusters are built first. What they do not reach is discovered as usual.
 	Clusters []Cluster
-	// Exclude names the paths at which no build starts. A build that uses one still reads it.
+	// Exclude names the paths at which no build starts. A build or an owner that uses one still reads it.
 	Exclude func(name string) bool
 	// Files are named by themselves. Their ResourceSets and Applications are followed.
 	Files []string

@@ -45,10 +45,7 @@ func (r *Resolver) guess() func(key string) bool {
 // evidence returns it by the Key of each repository that is used and has no checkout of its own.
 func (r *Resolver) evidence() map[string]evidence {
 	all := map[string]evidence{}
-	if r.Uses == nil {
-		return all
-	}
-	for _, use := range r.Uses() {
+	for _, use := range r.listUses() {
 		key, name := Key(use.URL), fixedPart(use.Path)
 		// A URL without a colon is a placeholder that an overlay replaces.
 		if key == "" || !strings.Contains(use.URL, ":") || strings.ContainsAny(use.URL, "{$") || r.other(use.URL) != nil {
