@@ -37,6 +37,7 @@ func (r *run) fail(b kustomized, common Resource, at Position) {
 	stop := obstacle{reason: b.err.Error(), cause: causeBuildFailed, inputs: b.inputs, ofEnvFile: errors.Is(b.err, errEnvEncoding)}
 	stop.certain = !errors.Is(b.err, errTooLarge) && !errors.Is(b.err, errInvalid)
 	if common.AppliedBy != nil {
+		stop.certain = stop.certain || r.hasEmptyBase(b)
 		stop.certain = stop.certain && (!common.AppliedBy.Assumed || common.failsByItself)
 	} else {
 		stop.certain = stop.certain && common.BuiltBy == b.folders[0].dir && !slices.ContainsFunc(b.folders, r.isTemplate)
@@ -76,6 +77,12 @@ func (r *run) fail(b kustomized, common Resource, at Position) {
 			}
 		}
 	}
+}
+
+// hasEmptyBase reports whether a build fails at an empty kustomization file other than its first, which a controller may complete.
+func (r *run) hasEmptyBase(b kustomized) bool {
+	failed := slices.IndexFunc(b.folders, func(f *folder) bool { return f.err != nil })
+	return failed > 0 && b.folders[failed].file != "" && r.isEmpty(b.folders[failed].file)
 }
 
 // isTemplate reports whether a kustomization file that cannot be read is one for Jinja or Go templates to fill in.
