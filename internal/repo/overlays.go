@@ -159,6 +159,7 @@ func (r *Snapshot) builtDocuments(built *build.Result) []*Document {
 	for _, p := range built.Problems {
 		failed(p.Name, p.File, p.Line, finding.Fault{Code: finding.ManifestInvalid, Message: p.Name + ": " + p.Message})
 		out[len(out)-1].ofEnvFile = p.OfEnvFile
+		out[len(out)-1].OfEmptyBase = p.OfEmptyBase
 	}
 	for i := range built.Resources {
 		one := &built.Resources[i]

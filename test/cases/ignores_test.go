@@ -138,7 +138,7 @@ func TestReleasedIgnoresStillMatch(t *testing.T) {
 			}
 		}
 	}
-	for _, name := range sampled(t, testCase.isValidation, "gitignore-with", "was-renamed", "ksops-ignore") {
+	for _, name := range sampled(t, testCase.isValidation, "gitignore-with", "was-renamed", "ksops-ignore", "base-is-commented") {
 		if released[name] == nil {
 			continue
 		}

@@ -42,6 +42,9 @@ func (c *Comparison) JudgePaths(scope PathScope) {
 			}
 		}
 		isReported := reported[path.Clean(shown)]
+		if isReported && found == useNone && !convention.IsHarmless(name) { // Even an excluded file can fail its source.
+			found = useHidden
+		}
 		switch {
 		case found == useVisible:
 			out.Compared = append(out.Compared, shown)

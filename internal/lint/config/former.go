@@ -20,7 +20,10 @@ func formerCodes(e *lint.Entry, f lint.Finding) []finding.Code {
 	if f.Unchecked == build.CauseIgnoredByGit {
 		return []finding.Code{finding.ManifestInvalid, finding.ReferenceMissing}
 	}
-	if gap := e.Document.Problem; f.Code == finding.NotCompared && gap != nil && gap.Unchecked == build.CauseKSOPS {
+	gap := e.Document.Problem
+	isOfKSOPS := f.Code == finding.NotCompared && gap != nil && gap.Unchecked == build.CauseKSOPS
+	isOfEmptyBase := f.Code == finding.ManifestInvalid && e.Document.OfEmptyBase
+	if isOfKSOPS || isOfEmptyBase {
 		return []finding.Code{finding.NotBuilt}
 	}
 	return nil

@@ -37,7 +37,8 @@ func (r *run) fail(b kustomized, common Resource, at Position) {
 	stop := obstacle{reason: b.err.Error(), cause: causeBuildFailed, inputs: b.inputs, ofEnvFile: errors.Is(b.err, errEnvEncoding)}
 	stop.certain = !errors.Is(b.err, errTooLarge) && !errors.Is(b.err, errInvalid)
 	if common.AppliedBy != nil {
-		stop.certain = stop.certain || r.hasEmptyBase(b)
+		stop.ofEmptyBase = r.hasEmptyBase(b)
+		stop.certain = stop.certain || stop.ofEmptyBase
 		stop.certain = stop.certain && (!common.AppliedBy.Assumed || common.failsByItself)
 	} else {
 		stop.certain = stop.certain && common.BuiltBy == b.folders[0].dir && !slices.ContainsFunc(b.folders, r.isTemplate)
@@ -158,7 +159,9 @@ func (r *run) stopped(at Position, name string, by obstacle) {
 	r.repository.files.relabel(&line.File)
 	r.result.Suspects[line] = append(r.result.Suspects[line], by.inputs...)
 	if by.certain {
-		r.problem(Problem{File: at.File, Line: at.Line, Name: name, Message: by.reason, OfEnvFile: by.ofEnvFile})
+		r.problem(Problem{
+			File: at.File, Line: at.Line, Name: name, Message: by.reason, OfEnvFile: by.ofEnvFile, OfEmptyBase: by.ofEmptyBase,
+		})
 		return
 	}
 	r.skip(Skipped{File: at.File, Line: at.Line, Name: name, Reason: by.reason, Cause: by.cause, Remedy: by.remedy})

@@ -144,6 +144,8 @@ type Problem struct {
 	Message string
 	// OfEnvFile says that the env file of a generator is not UTF-8. Kustomize does not tell which.
 	OfEnvFile bool
+	// OfEmptyBase says that the kustomization file of a base is empty.
+	OfEmptyBase bool
 }
 
 // Resource is an object as it would be applied.

@@ -25,6 +25,8 @@ type obstacle struct {
 	certain               bool
 	// ofEnvFile is that of Problem.
 	ofEnvFile bool
+	// ofEmptyBase says that the kustomization file of a base is empty.
+	ofEmptyBase bool
 	// inputs are the files whose content may cause it.
 	inputs []string
 }
