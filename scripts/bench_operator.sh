@@ -31,6 +31,7 @@ peer() {
   use_cluster
   kubectl apply --server-side -f config/crd/bases -f config/crd/policy >/dev/null
   kubectl wait --for=condition=Established crd --all --timeout=60s >/dev/null
+  install_roles "$root/.cache/bench/manager.kubeconfig"
   local programs=("$root"/.cache/cluster/flux_*/bin)
   MANAGER=$root/bin/manager PORTCULLIS=$root/bin/portcullis HELM_CHARTS=${charts:?} FLUX_PROGRAMS=${programs[-1]} \
     bench ./test/peer -bench HelmController -benchtime 1x -args -instances "$instances" -idle "${IDLE:-60s}"

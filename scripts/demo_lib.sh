@@ -104,6 +104,11 @@ start_operator() {
   webhook_port=$(free_port 19443)
   install_definitions
   install_webhooks "$webhook_port"
+  if [[ " $* " == *" --release-webhook "* ]]; then
+    install_roles "$state/manager.kubeconfig" releases
+  else
+    install_roles "$state/manager.kubeconfig"
+  fi
   start_manager "$webhook_port" "$(free_port 19843)" "$state/manager.log" "$state/manager.pid" "$@"
 }
 

@@ -31,6 +31,7 @@ prepare() {
   build_command "$own"
   build_manager "$own"
   install_definitions
+  install_roles "$own/manager.kubeconfig"
   export MANAGER=$root/bin/manager PORTCULLIS=$root/bin/portcullis
 }
 

@@ -123,10 +123,30 @@ install_release_webhooks() {
   go run ./webhooks/generate -url "https://localhost:$1" -releases | kubectl apply --server-side --field-manager portcullis-releases -f - >/dev/null
 }
 
+# install_roles FILE [ROLE ...] gives a user the roles that the operator's chart gives the manager, and any further ones, and
+# writes that user's kubeconfig. The roles get other names, so that a test can install the chart beside them.
+install_roles() {
+  local role file user=local-manager
+  kubectl create namespace portcullis-system --dry-run=client -o yaml | kubectl apply -f - >/dev/null
+  for role in manager gitlab harbor webhooks webhooks-gitlab "${@:2}"; do
+    file=charts/portcullis/files/$role-role.yaml
+    sed 's/^  name: portcullis-/  name: local-/' "$file"
+    echo ---
+    kubectl create clusterrolebinding "local-$role" --clusterrole "local-$role" --user "$user" --dry-run=client -o yaml
+    if grep -qx 'kind: Role' "$file"; then
+      echo ---
+      kubectl -n portcullis-system create rolebinding "local-$role" --role "local-$role" --user "$user" --dry-run=client -o yaml
+    fi
+  done | kubectl apply --server-side -f - >/dev/null
+  export MANAGER_KUBECONFIG=$1
+  (umask 077 && kubectl config view --minify --flatten | awk -v user="$user" '{ print } /^  user:$/ { print "    as: " user }' >"$1")
+  [[ $(command kubectl --kubeconfig "$1" auth whoami -o 'jsonpath={.status.userInfo.username}') == "$user" ]]
+}
+
 # start_manager PORT HEALTH_PORT LOG PIDFILE [FLAG ...] starts the manager in the background and returns when it is ready. Its
 # process id is in manager_pid, and in the file from the first moment on. One that does not get ready is ended.
 start_manager() {
-  KUBECONFIG=${cluster_config:?} ENABLE_BRIDGE=true ENABLE_DYNAMIC_CHART_PULL=false HELM_CHARTS=$charts SIPHON_TABLES_LAYOUTS=$layouts "$root/bin/manager" \
+  KUBECONFIG=${MANAGER_KUBECONFIG:?install_roles comes first} ENABLE_BRIDGE=true ENABLE_DYNAMIC_CHART_PULL=false HELM_CHARTS=$charts SIPHON_TABLES_LAYOUTS=$layouts "$root/bin/manager" \
     --webhook-host 127.0.0.1 --webhook-port "$1" --webhook-dns-names localhost --trusted-registries 127.0.0.1 \
     --health-probe-bind-address "127.0.0.1:$2" --metrics-bind-address 0 "${@:5}" >"$3" 2>&1 &
   manager_pid=$!

@@ -81,7 +81,7 @@ a_manager_that_never_answers_ends() {
   chmod +x "$checkout/bin/manager"
   # shellcheck disable=SC2016 # for the script, not for here
   PLAYED_ENV="export KUBECONFIG=$own" script '
-    use_cluster; charts=none layouts=none
+    use_cluster; charts=none layouts=none MANAGER_KUBECONFIG=none
     curl_ok() { sleep 1; SECONDS=200; return 1; }
     if start_manager 1 2 manager.log manager.pid; then exit 1; fi
     [[ ! -e manager.pid ]] && ! kill -0 "$manager_pid"' && grep -q "did not get ready" "$work/output"

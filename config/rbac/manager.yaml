@@ -31,6 +31,17 @@ rules:
     verbs:
     - list
   - apiGroups:
+    - app.k8s.io
+    resources:
+    - applications
+    verbs:
+    - create
+    - delete
+    - get
+    - list
+    - patch
+    - watch
+  - apiGroups:
     - apps
     resources:
     - daemonsets
@@ -47,6 +58,17 @@ rules:
     - autoscaling
     resources:
     - horizontalpodautoscalers
+    verbs:
+    - create
+    - delete
+    - get
+    - list
+    - patch
+    - watch
+  - apiGroups:
+    - autoscaling.k8s.io
+    resources:
+    - verticalpodautoscalers
     verbs:
     - create
     - delete
@@ -84,6 +106,17 @@ rules:
     - clusterissuers
     verbs:
     - get
+  - apiGroups:
+    - cilium.io
+    resources:
+    - ciliumnetworkpolicies
+    verbs:
+    - create
+    - delete
+    - get
+    - list
+    - patch
+    - watch
   - apiGroups:
     - events.k8s.io
     resources:
@@ -153,6 +186,18 @@ rules:
     resources:
     - ingresses
     - networkpolicies
+    verbs:
+    - create
+    - delete
+    - get
+    - list
+    - patch
+    - watch
+  - apiGroups:
+    - traefik.containo.us
+    - traefik.io
+    resources:
+    - ingressroutetcps
     verbs:
     - create
     - delete

@@ -10,7 +10,7 @@ const (
 	ObjectTooLarge Code = "ObjectTooLarge"
 	// ReleaseTooLarge is a release that does not fit into Helm's release Secret.
 	ReleaseTooLarge Code = "ReleaseTooLarge"
-	// RenderUnstable is output under Argo CD that is random or relies on lookup.
+	// RenderUnstable is output that is random or relies on lookup, under Argo CD or the operator.
 	RenderUnstable Code = "RenderUnstable"
 	// PodSecurityViolated is a workload whose pods the Pod Security level of their Namespace forbids.
 	PodSecurityViolated Code = "PodSecurityViolated"

@@ -43,6 +43,7 @@ func checks() []check {
 		{OfValues, hostFaults, nil},
 		{OfValues, bundledServerFaults, nil},
 		{OfValues, settingFaults, nil},
+		{OfValues, jobSuffixFaults, nil},
 		{OfVersions, versionFaults, nil},
 		{OfVersions, requiredStopFaults, replacesRelease},
 		{OfObjects, notUnderstoodFaults, isRendered},

@@ -24,3 +24,11 @@ func ScaleTarget(u *unstructured.Unstructured) (Ref, bool) {
 	gvk := schema.FromAPIVersionAndKind(cmp.Or(target["apiVersion"], "apps/v1"), cmp.Or(target["kind"], "Deployment"))
 	return Ref{GVK: gvk, Namespace: u.GetNamespace(), Name: target["name"]}, true
 }
+
+// AutoscalerKinds returns the kinds that ScaleTarget knows, in the versions to list.
+func AutoscalerKinds() []schema.GroupVersionKind {
+	return []schema.GroupVersionKind{
+		{Group: "autoscaling", Version: "v2", Kind: "HorizontalPodAutoscaler"},
+		{Group: "keda.sh", Version: "v1alpha1", Kind: "ScaledObject"},
+	}
+}

@@ -5,9 +5,11 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 )
 
@@ -37,6 +39,14 @@ func Fingerprint(m metav1.Object) string {
 	default:
 		return fmt.Sprintf("version/%s/%s", m.GetResourceVersion(), MetaDigest(m))
 	}
+}
+
+// DigestWithoutReplicas is equal for two versions of a workload that differ only in their replicas and their status.
+func DigestWithoutReplicas(workload *unstructured.Unstructured) string {
+	spec, _ := workload.Object["spec"].(map[string]any)
+	spec = maps.Clone(spec)
+	delete(spec, "replicas")
+	return digest("the spec of a workload", spec) + MetaDigest(workload)
 }
 
 // FingerprintNeedsManagedFields reports whether Fingerprint reads the managed fields of an object, so that a cache that

@@ -84,7 +84,7 @@ func (b *bridge) sharedEngine(mgr manager.Manager) (release.Engine, cache.Cache,
 	if err := metrics.Registry.Register(undeleted); err != nil {
 		return release.Engine{}, nil, fmt.Errorf("register the metric of what deletions leave: %w", err)
 	}
-	return release.Engine{Client: live, TenantClient: b.tenantClient(mgr), Metadata: applied, Undeleted: undeleted, Now: b.options.Now}, applied, nil
+	return release.Engine{Client: live, TenantClient: b.tenantClient(mgr), Metadata: applied, Undeleted: undeleted}, applied, nil
 }
 
 // tablesAtOnce is how many tables images are read at once. Each may take 10 MiB and a minute.

@@ -44,5 +44,6 @@ func gitlabState(o client.Object) statemetrics.State {
 func releaseState(status *v2alpha1.ReleaseStatus) statemetrics.State {
 	return statemetrics.State{Conditions: status.Conditions, Release: &statemetrics.Release{
 		Phase: string(status.Phase), Version: status.Version, TargetVersion: status.TargetVersion, GitLabVersion: status.GitLabVersion,
+		Serving: status.Serving,
 	}}
 }

@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -66,7 +67,9 @@ func managerWith(flags []string, env ...string) *exec.Cmd {
 func startManager(program string, flags []string, env ...string) *exec.Cmd {
 	GinkgoHelper()
 	cmd := exec.Command(program, append([]string{"--metrics-bind-address", "0", "--health-probe-bind-address", freeAddress()}, flags...)...)
-	cmd.Env = append(append(os.Environ(), "ENABLE_BRIDGE=true", "ENABLE_DYNAMIC_CHART_PULL=false"), env...)
+	// The scripts write a kubeconfig that has only the shipped roles.
+	kubeconfig := cmp.Or(os.Getenv("MANAGER_KUBECONFIG"), os.Getenv("KUBECONFIG"))
+	cmd.Env = append(append(os.Environ(), "KUBECONFIG="+kubeconfig, "ENABLE_BRIDGE=true", "ENABLE_DYNAMIC_CHART_PULL=false"), env...)
 	cmd.Stdout, cmd.Stderr = GinkgoWriter, GinkgoWriter
 	cmd.WaitDelay = 5 * time.Second
 	Expect(cmd.Start()).To(Succeed())

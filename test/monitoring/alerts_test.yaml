@@ -23,7 +23,7 @@ tests:
               summary: 'Project a/apps does not continue without you: Conflict'
               runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portcullisresourcestalled
       - {alertname: PortcullisResourceStalled, eval_time: 20m}
-  - name: an instance is unavailable unless it only rolls out, was never applied or is suspended
+  - name: an instance is unavailable unless it serves, was never applied or is suspended
     interval: 5m
     input_series:
       - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="down", type="Available", status="False", reason="WorkloadsNotReady"}', values: 1x6}
@@ -34,6 +34,9 @@ tests:
       - {series: 'portcullis_release_info{kind="GitLabCore", namespace="a", name="rolling", phase="Running", version="10.0.2"}', values: 1x6}
       - {series: 'portcullis_release_info{kind="GitLabCore", namespace="a", name="new", phase="Preparing"}', values: 1x6}
       - {series: 'portcullis_release_info{kind="GitLabCore", namespace="a", name="paused", phase="Preparing", version="10.0.2"}', values: 1x6}
+      - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="refused", type="Available", status="False", reason="ApplyFailed"}', values: 1x6}
+      - {series: 'portcullis_release_info{kind="GitLabCore", namespace="a", name="refused", phase="Failed", version="10.0.2"}', values: 1x6}
+      - {series: 'portcullis_release_serving{kind="GitLabCore", namespace="a", name="refused"}', values: 1x6}
       - {series: 'portcullis_resource_suspended{kind="GitLabCore", namespace="a", name="down"}', values: 0x6}
       - {series: 'portcullis_resource_suspended{kind="GitLabCore", namespace="a", name="paused"}', values: 1x6}
     alert_rule_test:

@@ -86,7 +86,7 @@ func BenchmarkHelmController(b *testing.B) {
 	values := effectiveValues(b)
 	operator := start(b, os.Getenv("MANAGER"), "--metrics-bind-address",
 		[]string{"ENABLE_BRIDGE=true", "ENABLE_DYNAMIC_CHART_PULL=false", "HELM_CHARTS=" + os.Getenv("HELM_CHARTS")},
-		"--webhook-port=0", "--health-probe-bind-address=0", "--concurrency=8")
+		"--webhook-port=0", "--health-probe-bind-address=0", "--concurrency=8", "--kubeconfig="+os.Getenv("MANAGER_KUBECONFIG"))
 	helm := c.startFlux()
 
 	ours := c.install(operator, "operator", func(namespace string) *unstructured.Unstructured {

@@ -30,6 +30,9 @@ type ReleaseStatus struct {
 	// Phase is the one-word summary.
 	// +optional
 	Phase Phase `json:"phase,omitempty"`
+	// Serving says that every workload serves, also while a change is refused or rolls out.
+	// +optional
+	Serving bool `json:"serving,omitempty"`
 	// Version is the chart version that is applied.
 	// +optional
 	Version string `json:"version,omitempty"`

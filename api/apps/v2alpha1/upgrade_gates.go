@@ -24,6 +24,8 @@ const (
 	ReasonValuesHeld = "ValuesHeld"
 	// ReasonObjectsMissing says that objects of the running version were deleted and cannot be recreated while a change or a Secret is waited for.
 	ReasonObjectsMissing = "ObjectsMissing"
+	// ReasonMountedSecretMissing says that a Secret which the pods must mount was deleted.
+	ReasonMountedSecretMissing = "MountedSecretMissing"
 )
 
 // BackupRecord describes the backup that was made before an upgrade.

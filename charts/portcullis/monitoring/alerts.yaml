@@ -95,6 +95,7 @@ groups:
         expr: |-
           max by (kind, namespace, name) (portcullis_resource_condition{type="Available", status="False"})
           and on (kind, namespace, name) portcullis_release_info{version!="", phase!="Running"}
+          unless on (kind, namespace, name) portcullis_release_serving
           unless on (kind, namespace, name) portcullis_resource_suspended == 1
         for: 15m
         labels: {severity: critical}

@@ -29,13 +29,17 @@ type deployRequest struct {
 	// hop has the step to apply, and is nil for the whole release. It goes into the version record with backup.
 	hop    *v2alpha1.UpgradeStatus
 	backup *v2alpha1.BackupRecord
-	// retain are not pruned.
-	retain []object.Ref
+	// notPruned stay although they are not rendered.
+	notPruned []object.Ref
 }
 
 func (o observation) request() deployRequest {
 	req := deployRequest{finalVersion: o.target.version, upgradeable: o.target.upgradeable, data: o.data, hop: o.hop()}
-	req.target = release.NewTarget(o.target.inputs, string(cmp.Or(req.hop, &v2alpha1.UpgradeStatus{}).Step))
+	step := ""
+	if req.hop != nil {
+		step = string(req.hop.Step)
+	}
+	req.target = release.NewTarget(o.target.inputs, step)
 	return req
 }
 
@@ -93,7 +97,7 @@ func (r *Reconciler) applyVersion(ctx context.Context, inst instance, req deploy
 	if objects.selection, err = r.selectAtRest(ctx, out.inst, objects.Objects); err != nil {
 		return out.endAt(decision.Preparing.Fail(v2alpha1.ReasonDiscoveryFailed, err))
 	}
-	objects.selection.Retain = slices.Concat(req.retain, objects.selection.Retain)
+	objects.selection.NotPruned = slices.Concat(req.notPruned, objects.selection.NotPruned)
 	out = r.deploy(ctx, req, out, objects)
 	if out.result.Stage == decision.CheckingWorkloads {
 		r.guard().RecordRenderedClaims(ctx, out.inst, req.data, objects.Objects)
@@ -114,7 +118,7 @@ func (r *Reconciler) resume(ctx context.Context, inst instance, req deployReques
 	if req.hop != nil && rest.Failed == nil {
 		return out.endAt(decision.Upgrading.End(outcome.Continue{})), true
 	}
-	out.result.Applied, out.result.Ending = r.Engine.Resume(ctx, inst.Instance, release.ResumeRequest{Target: req.target, Rest: rest, Retain: req.retain})
+	out.result.Applied, out.result.Ending = r.Engine.Resume(ctx, inst.Instance, release.ResumeRequest{Target: req.target, Rest: rest, NotPruned: req.notPruned})
 	return out, true
 }
 
@@ -255,7 +259,10 @@ func (r *Reconciler) deploy(ctx context.Context, req deployRequest, out deployme
 				return end
 			}
 			status := v2alpha1.GitLabCoreStatus{ReleaseStatus: out.status(req.finalVersion), Upgrade: cmp.Or(out.hop, req.hop), LastBackup: req.backup}
-			return decision.Preparing.Fail(v2alpha1.ReasonRecordFailed, r.guard().RecordAttempt(ctx, out.inst, status, objects.usage))
+			if err := r.guard().RecordAttempt(ctx, out.inst, status, objects.usage); err != nil {
+				return decision.Preparing.Fail(v2alpha1.ReasonRecordFailed, err)
+			}
+			return end
 		},
 		Apply: func() (end decision.Ending) {
 			operation := r.Engine.Apply

@@ -44,7 +44,7 @@ func (r *Reconciler) selectAtRest(ctx context.Context, inst instance, objects []
 	ob := r.observer()
 	jobs, err := ob.migrationJobs(ctx, inst)
 	if at := slices.IndexFunc(jobs, func(job *unstructured.Unstructured) bool { return upgrade.Replaces(job, wanted) }); at >= 0 {
-		return release.Selection{Pick: withoutWanted, Retain: []object.Ref{object.RefOf(jobs[at])}}, nil
+		return release.Selection{Pick: withoutWanted, NotPruned: []object.Ref{object.RefOf(jobs[at])}}, nil
 	}
 	var working []object.Ref
 	for _, live := range jobs {
@@ -56,7 +56,7 @@ func (r *Reconciler) selectAtRest(ctx context.Context, inst instance, objects []
 		}
 	}
 	if len(working) > 0 {
-		return release.Selection{Pick: withoutWanted, Keep: append(working, object.RefOf(wanted))}, nil
+		return release.Selection{Pick: withoutWanted, Postponed: append(working, object.RefOf(wanted))}, nil
 	}
 	return release.Selection{Pick: upgrade.AtRest}, err
 }

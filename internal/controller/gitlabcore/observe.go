@@ -1,7 +1,6 @@
 package gitlabcore
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -66,7 +65,12 @@ type target struct {
 	jobPatches   []release.JobPatch
 }
 
-func (t target) asked() string { return cmp.Or(t.requested, &plan.Inputs{}).Target }
+func (t target) asked() string {
+	if t.requested == nil {
+		return ""
+	}
+	return t.requested.Target
+}
 
 // observe finds the version that ran, the version to work on, and the keys and claims.
 func (ob observer) observe(ctx context.Context, stored release.Instance) observation {
@@ -133,8 +137,12 @@ func (ob observer) readRequested(ctx context.Context, inst instance) (target, de
 	if !inst.Recovered || !t.upgradeable.Stops() || staysReady(inst.Core, t.upgradeable, decision.Action{}) {
 		return t, decision.Ending{}
 	}
-	if starts, err := ob.startsRecorded(ctx, inst, in.Target); starts || err != nil {
+	starts, err := ob.startsRecorded(ctx, inst, in.Target)
+	if err != nil {
 		return t, decision.ReadFailed(err)
+	}
+	if starts {
+		return t, decision.Ending{}
 	}
 	return t, decision.Planning.End(t.upgradeable)
 }

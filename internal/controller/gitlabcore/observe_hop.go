@@ -78,7 +78,7 @@ func (ob observer) observeHop(ctx context.Context, inst instance, q hopQuery) (s
 			seen.facts.Unresolved = in.Missing[0].Field + ": " + in.Missing[0].Message + "; " + in.Missing[0].Remedy
 		}
 	}
-	return ob.withHealth(ctx, inst, q, seen)
+	return ob.observeComponents(ctx, inst, q, seen)
 }
 
 func (ob observer) observePreparation(ctx context.Context, live *unstructured.Unstructured, step v2alpha1.UpgradeStep, wanted upgrade.Preparation) (decision.Job, upgrade.Result) {

@@ -11,7 +11,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
 )
@@ -42,7 +41,10 @@ func (in *reportInput) staleIndex() string {
 func (in *reportInput) patchesStopped() *metav1.Condition {
 	was := apimeta.FindStatusCondition(in.next.Conditions, v2alpha1.ConditionPatchesStopped)
 	check := in.done.deployed.result.Check
-	cause := cmp.Or(check, &release.Check{}).ConfigWarning(finding.ImagesHeldBack)
+	var cause *finding.Fault
+	if check != nil {
+		cause = check.ConfigWarning(finding.ImagesHeldBack)
+	}
 	rendered := check != nil && in.done.Ending.Stage > decision.Planning
 	if cause == nil && !rendered && was != nil && was.Reason == v2alpha1.ReasonImagesHeldBack {
 		return was

@@ -147,5 +147,8 @@ func (u upgradeResult) backup(core *v2alpha1.GitLabCore) *v2alpha1.BackupRecord 
 }
 
 func upgradeSpec(core *v2alpha1.GitLabCore) *v2alpha1.Upgrade {
-	return cmp.Or(core.Spec.Upgrade, &v2alpha1.Upgrade{})
+	if core.Spec.Upgrade == nil {
+		return &v2alpha1.Upgrade{}
+	}
+	return core.Spec.Upgrade
 }

@@ -150,7 +150,7 @@ func (r *Reconciler) perform(ctx context.Context, observed observation) results 
 		Restart: func(action decision.Restart) {
 			done.restart = r.Engine.RestartPods(ctx, observed.inst.Instance, release.RestartRequest{
 				Action: action, Policy: observed.inst.Core.Spec.OnSecretChange, Status: done.deployed.status(observed.target.version),
-				CheckedKeys: done.protection.CheckedKeys, AtRisk: usesClaimAtRisk,
+				CheckedKeys: done.protection.CheckedKeys, AtRisk: usesClaimAtRisk, Inspection: done.inspection,
 			})
 		},
 	})

@@ -70,9 +70,14 @@ func (r *Reconciler) upgrade(ctx context.Context, inst instance, observed observ
 		StartPreparation: func(step v2alpha1.UpgradeStep) (outcome.Outcome, decision.Ending) {
 			planned, err := r.observer().planPreparation(ctx, deployed.inst, preparationRequest{step: step, target: req.target, workloads: seen.workloads})
 			result.triedSecrets = cmp.Or(planned.secrets, result.triedSecrets)
-			unchecked = *cmp.Or(planned.unchecked, &unchecked)
+			if err != nil {
+				return nil, decision.ReadFailed(err)
+			}
+			if planned.unchecked != nil {
+				unchecked = *planned.unchecked
+			}
 			if planned.job == nil {
-				return planned.notStarted, decision.ReadFailed(err)
+				return planned.notStarted, decision.Gathering.End(outcome.Continue{})
 			}
 			return r.startPreparation(ctx, inst, planned)
 		},
@@ -138,7 +143,7 @@ func (req deployRequest) whileWaiting(action decision.Action, running plan.Input
 	// The Jobs that prepare hops stay for their logs until the upgrade ends or is canceled.
 	for _, job := range jobs {
 		if job.GetLabels()[upgrade.LabelPreparation] != "" {
-			req.retain = append(req.retain, object.RefOf(job))
+			req.notPruned = append(req.notPruned, object.RefOf(job))
 		}
 	}
 	return req
@@ -177,7 +182,7 @@ func (r *Reconciler) deployStep(ctx context.Context, req deployRequest, out depl
 	out.hop = req.hop.DeepCopy()
 	out.hop.GitLabVersion = objects.AppVersion
 	objects.selection = release.Selection{
-		Keep: []object.Ref{object.RefOf(job)},
+		Postponed: []object.Ref{object.RefOf(job)},
 		Pick: func(all []*unstructured.Unstructured) []*unstructured.Unstructured {
 			return upgrade.Split(all).Objects(attempt.Step)
 		},
@@ -191,6 +196,7 @@ func (r *Reconciler) deployStep(ctx context.Context, req deployRequest, out depl
 		r.Engine.Memory.ForceFullPass(out.inst.UID())
 		return out.endAt(decision.Upgrading.End(o)), nil
 	}
+	r.guard().RecordRenderedClaims(ctx, out.inst, req.data, objects.Objects)
 	return out, upgrade.Split(out.result.Applied.Rendered).Job(attempt)
 }
 

@@ -2,16 +2,15 @@ package orbit
 
 import (
 	"context"
+	"slices"
 
-	appsv1 "k8s.io/api/apps/v1"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/health"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
-	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -21,17 +20,17 @@ type endpoint struct {
 	ca      *v2alpha1.ReportedSecretKey
 }
 
-// readEndpoint returns the endpoint once the webserver behind it is rolled out, since a GitLabCore connects GitLab to it at once. Until
+// servedEndpoint returns the endpoint once the webserver behind it is rolled out, since a GitLabCore connects GitLab to it at once. Until
 // then it returns the endpoint of the old status.
-func readEndpoint(ctx context.Context, reader release.Reader, orbit *v2alpha1.Orbit, effective *values.Effective, end decision.Ending) endpoint {
+func servedEndpoint(rollout health.Report, orbit *v2alpha1.Orbit, effective *values.Effective, end decision.Ending) endpoint {
 	old := endpoint{address: orbit.Status.GRPCEndpoint, ca: orbit.Status.CASecretRef}
 	if effective == nil || end.Stage != decision.CheckingWorkloads {
 		return old
 	}
 	address, ca := derive.Endpoint(orbit, *effective)
 	if address != "" && end.Stops() {
-		webserver := object.Ref{GVK: appsv1.SchemeGroupVersion.WithKind("Deployment"), Namespace: orbit.Namespace, Name: derive.OrbitWebserver(orbit, *effective)}
-		if reader.Readiness(ctx, []object.Ref{webserver}).Available.Stops() {
+		isWebserver := func(row health.Row) bool { return row.Ref.Name == derive.OrbitWebserver(orbit, *effective) }
+		if !slices.ContainsFunc(rollout.Workloads(health.Healthy), isWebserver) {
 			return old
 		}
 	}

@@ -68,7 +68,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 
 	observed := addon.Observe(ctx, r.Reviewer, inst, plan.OfOrbit(orbit))
 	result, effective := r.perform(ctx, observed)
-	served := readEndpoint(ctx, r.Engine.Reader(), orbit, effective, result.Ending)
+	served := servedEndpoint(result.Applied.Health(), orbit, effective, result.Ending)
 	evidence := addon.Inspect(ctx, r.Engine.Reader(), observed, result)
 	after := orbit.DeepCopy()
 	after.Status.GRPCEndpoint = served.address

@@ -63,7 +63,10 @@ func Observe(ctx context.Context, reviewer *admit.Reviewer, inst release.Instanc
 }
 
 func (o Observation) targetVersion() string {
-	return cmp.Or(cmp.Or(o.gathered, &plan.Inputs{}).Target, o.Instance.OldStatus.TargetVersion)
+	if o.gathered != nil && o.gathered.Target != "" {
+		return o.gathered.Target
+	}
+	return o.Instance.OldStatus.TargetVersion
 }
 
 func checkVersion(in plan.Inputs) outcome.Outcome {

@@ -11,7 +11,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
-	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
 // checkSurroundings looks for the Secrets, routes and patches that the rendered objects need.
@@ -58,7 +57,10 @@ func (s *subject) previousRelease(ctx context.Context) gitlabchart.Previous {
 			if applied.Stored == nil {
 				return applied.Objects
 			}
-			return cmp.Or(applied.Stored(), &render.Result{}).Objects
+			if stored := applied.Stored(); stored != nil {
+				return stored.Objects
+			}
+			return nil
 		},
 		Bindings: func() (binding.Set, error) {
 			history, _ := s.record(ctx) // checkDatabase reports a record that cannot be read.

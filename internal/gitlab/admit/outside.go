@@ -1,7 +1,6 @@
 package admit
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -16,8 +15,8 @@ func checkExternalGitaly(_ context.Context, s *subject) ([]finding.Fault, error)
 	if core == nil || core.Spec.Version.Type == v2alpha1.VersionStatic || core.Spec.Version.Type == v2alpha1.VersionPatch {
 		return nil, nil
 	}
-	upgrade := cmp.Or(core.Spec.Upgrade, &v2alpha1.Upgrade{})
-	planned := upgrade.ExternalGitalyKeptAhead || upgrade.RequireApproval
+	upgrade := core.Spec.Upgrade
+	planned := upgrade != nil && (upgrade.ExternalGitalyKeptAhead || upgrade.RequireApproval)
 	reported := slices.ContainsFunc(s.found[changeCheck], func(f finding.Fault) bool {
 		return f.Code == finding.ExternalGitalyNotUpgraded
 	})

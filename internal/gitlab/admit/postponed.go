@@ -1,7 +1,6 @@
 package admit
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -45,7 +44,10 @@ func postponement(stored, next *v2alpha1.GitLabCore, target string) (until, reme
 		return "", ""
 	}
 	remedy = "to apply it now, set spec.version to " + status.Version + " with type Static, and keep only values that suit that chart"
-	upgrade := cmp.Or(next.Spec.Upgrade, &v2alpha1.Upgrade{})
+	var upgrade v2alpha1.Upgrade
+	if next.Spec.Upgrade != nil {
+		upgrade = *next.Spec.Upgrade
+	}
 	newVersion := !apiequality.Semantic.DeepEqual(stored.Spec.Version, next.Spec.Version) && target != status.TargetVersion
 	hop, begins := status.Upgrade, "the upgrade begins"
 	progress := apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionProgressing)

@@ -43,11 +43,8 @@ func (e Ending) Stops() bool { return e.Outcome != nil && e.Outcome.Stops() }
 // End returns the ending with an outcome at this stage.
 func (s Stage) End(o outcome.Outcome) Ending { return Ending{Stage: s, Outcome: o} }
 
-// Fail returns the ending with an error at this stage. Without an error the reconcile goes on.
+// Fail returns the ending with an error at this stage.
 func (s Stage) Fail(reason outcome.Reason, err error) Ending {
-	if err == nil {
-		return s.End(outcome.Continue{})
-	}
 	return s.End(outcome.Fail{Reason: reason, Err: err})
 }
 

@@ -188,7 +188,9 @@ func RunUpgrade(do UpgradeActions) (last UpgradeResult, end Ending) {
 		do.Decided(last.Action)
 		switch last.Kind {
 		case DeleteJob:
-			end = end.Stage.Fail(v2alpha1.ReasonApplyFailed, do.DeleteJob(last.Job))
+			if err := do.DeleteJob(last.Job); err != nil {
+				return last, end.Stage.Fail(v2alpha1.ReasonApplyFailed, err)
+			}
 		case StartPreflight:
 			notStarted[v2alpha1.UpgradePreflight], end = do.StartPreparation(v2alpha1.UpgradePreflight)
 		case StartBackup:

@@ -1,8 +1,6 @@
 package plan
 
 import (
-	"cmp"
-
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
@@ -61,11 +59,12 @@ func (in Inputs) installer() gitlabchart.Installer {
 		out.Steps = append(out.Steps, in.stepOf(hop))
 	}
 	if core, isCore := in.Resource.(gitlabCore); isCore {
-		upgrade := cmp.Or(core.Spec.Upgrade, &v2alpha1.Upgrade{})
 		out.Adopts = core.Spec.AdoptHelmRelease
-		out.GitalyKeptAhead = upgrade.ExternalGitalyKeptAhead
-		if upgrade.Backup != nil && upgrade.Backup.Enabled {
-			out.Fields.Backup = fieldBackup
+		if upgrade := core.Spec.Upgrade; upgrade != nil {
+			out.GitalyKeptAhead = upgrade.ExternalGitalyKeptAhead
+			if upgrade.Backup != nil && upgrade.Backup.Enabled {
+				out.Fields.Backup = fieldBackup
+			}
 		}
 	}
 	return out

@@ -10,6 +10,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/health"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -19,10 +20,11 @@ import (
 type Selection struct {
 	// Pick returns the objects to apply.
 	Pick func([]*unstructured.Unstructured) []*unstructured.Unstructured
-	// Keep are not pruned although Pick leaves them out. The next reconcile renders again.
-	Keep []object.Ref
-	// Retain are not pruned either, and leave nothing for the next reconcile to do.
-	Retain []object.Ref
+	// Postponed are Jobs that Pick leaves out for now. They are not pruned, Ready waits for them, and the next reconcile
+	// renders again.
+	Postponed []object.Ref
+	// NotPruned stay although Pick leaves them out, and leave nothing for the next reconcile to do.
+	NotPruned []object.Ref
 }
 
 func (s Selection) pick(objects []*unstructured.Unstructured) []*unstructured.Unstructured {
@@ -60,6 +62,9 @@ type ApplyResult struct {
 	rollout  Rollout
 }
 
+// Health returns the verdict on the applied workloads. It is empty if they are known to be healthy, or were not checked.
+func (a ApplyResult) Health() health.Report { return a.rollout.Report }
+
 // Apply applies a release, prunes it and checks its workloads.
 func (e *Engine) Apply(ctx context.Context, inst Instance, req ApplyRequest) (ApplyResult, decision.Ending) {
 	out, applied := e.applyRendering(ctx, inst, req)
@@ -71,14 +76,14 @@ func (e *Engine) Apply(ctx context.Context, inst Instance, req ApplyRequest) (Ap
 	out.Version = req.Target.Version()
 	out.GitLabVersion = req.Rendering.AppVersion
 	applied.Changes = slices.Concat(req.Before, applied.Changes)
-	applied.More = applied.More || len(req.Selection.Keep) > 0
+	applied.More = applied.More || len(req.Selection.Postponed) > 0
 	wanted := e.wantedAfter(inst, req, applied.Changes)
 	out.pruned = e.prune(ctx, inst, PruneRequest{Target: req.Target, Keep: wanted.objects, Checkpoint: req.Checkpoint}, wanted.kinds)
 	if !out.pruned.complete() {
 		applied.PendingPrune = &wanted
 	}
 	e.remember(inst, applied, req.Check.Secrets)
-	out.rollout, end = e.checkApplied(ctx, inst, Workloads(applied.Changes))
+	out.rollout, end = e.checkApplied(ctx, inst, slices.Concat(Workloads(applied.Changes), req.Selection.Postponed))
 	return out, end
 }
 
@@ -110,14 +115,26 @@ func (e *Engine) applyRendering(ctx context.Context, inst Instance, req ApplyReq
 // applyUncontested applies the objects that are not left to another controller.
 func (e *Engine) applyUncontested(ctx context.Context, inst Instance, rendering Rendering, digest string) Applied {
 	rendering, skipped := skipContested(rendering, inst.Owner, e.Memory.Contested(inst.UID(), digest, inst.Now))
+	rendering.revertsUndo = e.revertsUndo(inst)
 	changes, o := e.ApplyObjects(ctx, inst.Owner, rendering)
 	return Applied{Digest: digest, Changes: slices.Concat(skipped, changes), Outcome: o}
+}
+
+// revertsUndo selects the workloads whose settings from kubectl rollout undo are removed: all for an edit or on request,
+// and otherwise those that changed while this process watched. The start of an operator restarts no pod.
+func (e *Engine) revertsUndo(inst Instance) func(*unstructured.Unstructured) bool {
+	asked := inst.Requested() || inst.OldStatus.HooksGeneration != inst.Object.GetGeneration()
+	prints := e.Memory.recall(inst.UID()).prints
+	return func(live *unstructured.Unstructured) bool {
+		left, watched := prints[object.RefOf(live)]
+		return asked || watched && left != object.Fingerprint(live)
+	}
 }
 
 // Unchanged returns the work that an earlier reconcile with this target has left. It reports false if the release has to be applied,
 // because the inputs or an object have changed.
 func (r Reader) Unchanged(ctx context.Context, inst Instance, target Target) (Rest, bool) {
-	rest, unchanged := r.memory.Unchanged(ctx, r.metadata, inst.UID(), target.digest, inst.Now)
+	rest, unchanged := r.unchanged(ctx, inst, target.digest)
 	return rest, unchanged && inst.HooksDone(target.Version())
 }
 
@@ -126,8 +143,8 @@ type ResumeRequest struct {
 	Target Target
 	// Rest is the result of Unchanged.
 	Rest Rest
-	// Retain are not pruned.
-	Retain []object.Ref
+	// NotPruned stay although they are not rendered.
+	NotPruned []object.Ref
 }
 
 // Resume repeats an incomplete prune and checks the workloads. If the last apply failed a moment ago, that is still the outcome.
@@ -137,7 +154,7 @@ func (e *Engine) Resume(ctx context.Context, inst Instance, req ResumeRequest) (
 		return out, decision.Applying.End(req.Rest.Failed)
 	}
 	if wanted := req.Rest.PendingPrune; wanted != nil {
-		out.pruned = e.prune(ctx, inst, PruneRequest{Target: req.Target, Keep: slices.Concat(wanted.objects, req.Retain)}, wanted.kinds)
+		out.pruned = e.prune(ctx, inst, PruneRequest{Target: req.Target, Keep: slices.Concat(wanted.objects, req.NotPruned)}, wanted.kinds)
 		if out.pruned.complete() {
 			e.Memory.update(inst.UID(), func(known *remembered) { known.pendingPrune = nil })
 		}
@@ -154,8 +171,8 @@ func (e *Engine) checkApplied(ctx context.Context, inst Instance, workloads []ob
 	if err := e.protectClaims(ctx, inst); err != nil {
 		logf.FromContext(ctx).Error(err, "a claim stays unprotected until the next reconcile")
 	}
-	rollout := e.Reader().CheckWorkloads(ctx, inst.UID(), workloads)
-	e.PatchJobs(ctx, rollout.patches)
+	rollout := e.Reader().CheckWorkloads(ctx, inst, HealthQuery{Expected: workloads, CompletedJobs: inst.OldStatus.CompletedJobs})
+	e.PatchJobs(ctx, StopPatches(rollout.Report))
 	rollout.contested = e.Reader().ContestedDrift(ctx, inst)
 	return rollout, decision.CheckingWorkloads.End(rollout.Available)
 }

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/portcullis-operator/portcullis/internal/gitlab/health"
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
@@ -21,16 +22,18 @@ const maxEvents = 50
 // Cause asks the cluster what holds up a Deployment, StatefulSet, Job or Pod. It only adds to a message, so what cannot be read
 // is left out. Logs are never read, since they may hold secrets.
 func Cause(ctx context.Context, c client.Reader, live *unstructured.Unstructured) string {
-	return causeAt(ctx, c, live, time.Time{})
+	pods, known := podsOf(ctx, c, live)
+	return causeOf(ctx, c, health.Object{Live: live, Pods: pods, PodsKnown: known}, time.Time{})
 }
 
-// causeAt also names a pod that should have been gone by a time.
-func causeAt(ctx context.Context, c client.Reader, live *unstructured.Unstructured, now time.Time) string {
+// causeOf also names a pod that should have been gone by a time.
+func causeOf(ctx context.Context, c client.Reader, o health.Object, now time.Time) string {
+	live := o.Live
+	pods := o.Pods
 	if why := readiness.Refused(live); why != "" {
 		return why
 	}
-	pods, known := podsOf(ctx, c, live)
-	if why := cmp.Or(readiness.StuckTerminating(live, pods, now), readiness.Cause(pods)); why != "" || !known {
+	if why := cmp.Or(readiness.StuckTerminating(live, pods, now), readiness.Cause(pods)); why != "" || !o.PodsKnown {
 		return why
 	}
 	if why := setUpFailure(ctx, c, pods); why != "" || !readiness.TooFewPods(live, len(readiness.Current(pods))) {

@@ -10,6 +10,7 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
@@ -104,5 +105,8 @@ func (e *Engine) RecordAttempt(ctx context.Context, inst Instance, req AttemptRe
 	}
 	inherited, err := e.writeInventory(ctx, inst, req)
 	c.kinds = union(c.Over(inst.OldStatus).RenderedKinds, inherited)
-	return c, decision.Preparing.Fail(v2alpha1.ReasonRecordFailed, err)
+	if err != nil {
+		return c, decision.Preparing.Fail(v2alpha1.ReasonRecordFailed, err)
+	}
+	return c, decision.Preparing.End(outcome.Continue{})
 }

@@ -11,7 +11,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"k8s.io/client-go/tools/events"
@@ -48,8 +47,6 @@ type Engine struct {
 	Events events.EventRecorder
 	// Undeleted counts what deletions leave in the cluster; nil counts nothing.
 	Undeleted *prometheus.CounterVec
-	// Now is the clock that tells a pod that hangs in Terminating; nil tells none.
-	Now func() time.Time
 }
 
 // ClientFor returns the client for the objects of the releases of a namespace. Resources of ours are written with Client.
@@ -124,7 +121,7 @@ func (e *Engine) DryRun(ctx context.Context, owner apply.Owner, rendering Render
 }
 
 func (r Rendering) options() apply.Options {
-	options := apply.Options{Guarded: r.Guarded}
+	options := apply.Options{Guarded: r.Guarded, RevertsUndo: r.revertsUndo}
 	for _, job := range completedAmong(r.CompletedJobs, r.Objects) {
 		options.CompletedJobs = append(options.CompletedJobs, job.Name)
 	}

@@ -49,6 +49,9 @@ func (e *Engine) RunHooks(ctx context.Context, inst Instance, req HooksRequest) 
 	run := inst.hookRun(req.Target.Version(), req.Check.effectiveDigest)
 	token := inst.hookToken(run)
 	waiting := HooksResult{token: token, Pending: req.Rendering.Objects}
+	if o := e.Memory.checkJobNames(inst, req.Target, req.Rendering); o.Stops() {
+		return HooksResult{}, decision.Planning.End(o)
+	}
 	c, err := e.ClientFor(inst.Owner.Release.Namespace)
 	if err != nil && run.Done(&inst.OldStatus) {
 		return HooksResult{token: token}, decision.Ending{} // The apply reports the error.

@@ -3,7 +3,7 @@ package release
 import (
 	"cmp"
 	"context"
-	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -18,8 +18,10 @@ import (
 // Inspection is the observation of a release after the changes of a reconcile.
 type Inspection struct {
 	completedJobs []v2alpha1.CompletedJob
-	// running is nil if the reconcile has checked the workloads itself, or they cannot be listed.
+	// running is nil if the reconcile has checked the workloads itself.
 	running *Rollout
+	// secretsUnchanged spares the restart check a second look at the Secrets.
+	secretsUnchanged bool
 	// adopted is nil if that condition stays as it is.
 	adopted *metav1.Condition
 }
@@ -30,38 +32,59 @@ func (r Reader) Inspect(ctx context.Context, inst Instance, result Result, claim
 	if err != nil {
 		logf.FromContext(ctx).Error(err, "a Job that has succeeded is not on record until the next reconcile")
 	}
-	out := Inspection{completedJobs: completed}
-	if inst.Ran() && !result.decidesAvailable(inst) {
-		out.running = r.checkRunning(ctx, inst, claimsAtRisk)
+	out := Inspection{completedJobs: completed, secretsUnchanged: result.Applied.rollout.secretsUnchanged}
+	if inst.Ran() && result.Applied.rollout.Available == nil {
+		out.running = r.inspectWorkloads(ctx, inst, completed)
+		out.running.Available = withoutHarmfulAdvice(out.running.Available, inst, claimsAtRisk)
 	}
 	out.adopted = r.checkAdoption(ctx, inst, result.Stage)
 	return out
 }
 
-// checkRunning keeps Available up to date while a spec is refused or a hook runs.
-func (r Reader) checkRunning(ctx context.Context, inst Instance, claimsAtRisk []string) *Rollout {
-	workloads := inst.Workloads
-	if workloads == nil {
+// inspectWorkloads checks the workloads of the last apply, and any others of the release, in a reconcile that ended before them.
+func (r Reader) inspectWorkloads(ctx context.Context, inst Instance, completed []v2alpha1.CompletedJob) *Rollout {
+	q := HealthQuery{Expected: inst.Workloads, CompletedJobs: completed}
+	if q.Expected == nil {
+		applied, unread := r.Expected(ctx, inst)
+		running, unlisted := r.Running(ctx, inst.Owner)
+		if err := cmp.Or(unread, unlisted); err != nil {
+			return &Rollout{Available: unknown(err)}
+		}
+		q.Expected = slices.Concat(applied, running)
+	}
+	if len(q.Expected) == 0 {
+		return &Rollout{Available: notReady("no Deployment and no StatefulSet of the release exists"), unreachable: true}
+	}
+	rollout := r.CheckWorkloads(ctx, inst, q)
+	rollout.unreachable = r.lostRoute(ctx, inst)
+	return &rollout
+}
+
+// lostRoute reports whether a Service or a route that the release had is gone.
+func (r Reader) lostRoute(ctx context.Context, inst Instance) bool {
+	had := slices.Collect(maps.Keys(r.memory.recall(inst.UID()).prints))
+	if len(had) == 0 {
 		var err error
-		if workloads, err = r.Running(ctx, inst.Owner); err != nil {
-			logf.FromContext(ctx).Error(err, "cannot list the workloads, condition Available is unchanged")
-			return nil
+		if had, err = r.Inventory(ctx, inst); err != nil {
+			return true
 		}
 	}
-	rollout := Rollout{Available: notReady("no Deployment and no StatefulSet of the release exists"), Down: true}
-	if len(workloads) > 0 {
-		rollout = r.CheckWorkloads(ctx, inst.UID(), workloads)
-	}
-	if wait, waits := rollout.Available.(outcome.Wait); waits && wait.Reason == v2alpha1.ReasonScaledToZero && inst.Suspended() {
-		// The usual advice would start GitLab in the middle of a restore.
+	routes := slices.DeleteFunc(had, func(ref object.Ref) bool { return ref.GVK.Group == "apps" || ref.GVK.Kind == "ConfigMap" })
+	return r.missingOf(ctx, routes) != ""
+}
+
+// withoutHarmfulAdvice replaces the advice to start or replace pods where that would damage data.
+func withoutHarmfulAdvice(available outcome.Outcome, inst Instance, claimsAtRisk []string) outcome.Outcome {
+	wait, waits := available.(outcome.Wait)
+	switch {
+	case !waits:
+		return available
+	case len(claimsAtRisk) > 0: // It would destroy the volume or create an empty one.
+		return notReady("not every workload is rolled out; first restore PersistentVolumeClaim " + strings.Join(claimsAtRisk, ", "))
+	case wait.Reason == v2alpha1.ReasonScaledToZero && inst.Suspended(): // It would start GitLab in the middle of a restore.
 		wait.Message = "workloads are scaled to zero replicas while the resource is suspended"
-		rollout.Available = wait
 	}
-	if _, waits := rollout.Available.(outcome.Wait); waits && len(claimsAtRisk) > 0 {
-		// The usual advice, to replace or start pods, would destroy the volume or create an empty one.
-		rollout.Available = notReady("not every workload is rolled out; first restore PersistentVolumeClaim " + strings.Join(claimsAtRisk, ", "))
-	}
-	return &rollout
+	return wait
 }
 
 // ContestedDrift returns the objects that are left to another controller for now, and that are not as they were applied.
@@ -75,9 +98,4 @@ func (r Reader) ContestedDrift(ctx context.Context, inst Instance) []object.Ref 
 	}
 	slices.SortFunc(drifted, func(a, b object.Ref) int { return cmp.Compare(a.String(), b.String()) })
 	return drifted
-}
-
-// DescribeContested gives the cause and the next step for an object of ContestedDrift.
-func DescribeContested(ref object.Ref) string {
-	return fmt.Sprintf("another controller keeps changing %s %s; stop it, and the operator corrects the object within five minutes", ref.GVK.Kind, ref.Name)
 }

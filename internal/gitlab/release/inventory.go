@@ -4,39 +4,32 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/portcullis-operator/portcullis/internal/gitlab/inventory"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 )
 
-// The inventory is a ConfigMap that lists the objects of a release, one "apiVersion/Kind name" a line. A re-created or restored
-// resource learns from it what to prune. Its owner reference shows how the resource is being deleted: the garbage collector
-// removes it for an orphaning deletion, and unlike those of applied objects no reconcile that is still under way puts it back.
-const (
-	inventoryKey = "objects"
-	// maxInventory keeps the ConfigMap below its size limit.
-	maxInventory = 2000
-)
-
+// readInventory reads the ConfigMap from which a re-created or restored resource learns what to prune. Its owner reference
+// shows how the resource is being deleted: the garbage collector removes it for an orphaning deletion, and unlike those of
+// applied objects no reconcile that is still under way puts it back.
 func (r Reader) readInventory(ctx context.Context, of object.ReleaseKey) (*corev1.ConfigMap, error) {
-	return r.ReadRecord(ctx, of.Namespace, of.Name+"-"+of.Kind+"-inventory")
+	return r.ReadRecord(ctx, of.Namespace, inventory.Name(of))
 }
 
 // Inventory returns the objects on record for the release, also by the resource that this one was restored from. During an upgrade
 // they include those that were pruned.
 func (r Reader) Inventory(ctx context.Context, inst Instance) ([]object.Ref, error) {
-	inventory, err := r.readInventory(ctx, inst.Owner.Release)
-	if err != nil || inventory.Labels[labelRecord] != inst.Owner.Release.Name {
+	live, err := r.readInventory(ctx, inst.Owner.Release)
+	if err != nil || live.Labels[labelRecord] != inst.Owner.Release.Name {
 		return nil, err
 	}
-	return parseInventory(inventory), nil
+	return inventory.Parse(live), nil
 }
 
 // writeInventory lists the objects that are about to be applied. It returns the kinds of the objects that it took from a predecessor.
@@ -50,13 +43,13 @@ func (e *Engine) writeInventory(ctx context.Context, inst Instance, req AttemptR
 	}
 	objects := req.Selection.pick(req.Rendering.Objects)
 	applied := slices.DeleteFunc(RefsOf(objects), func(ref object.Ref) bool { return object.IsRBAC(ref.GVK) || object.IsDefinition(ref.GVK) })
-	listed := slices.Concat(applied, req.Selection.Keep)
-	earlier := parseInventory(live)
+	listed := slices.Concat(applied, req.Selection.Postponed)
+	earlier := inventory.Parse(live)
 	if req.Target.Part != "" {
 		listed = append(listed, earlier...) // An upgrade prunes at its end.
 	}
 	next := live.DeepCopy()
-	next.Data = map[string]string{inventoryKey: formatInventory(listed)}
+	next.Data = inventory.Data(listed)
 	if metav1.IsControlledBy(live, inst.Object) {
 		if maps.Equal(live.Data, next.Data) {
 			return nil, nil
@@ -107,27 +100,6 @@ func RefsOf(objects []*unstructured.Unstructured) []object.Ref {
 	out := make([]object.Ref, len(objects))
 	for i, o := range objects {
 		out[i] = object.RefOf(o)
-	}
-	return out
-}
-
-func formatInventory(objects []object.Ref) string {
-	lines := make([]string, len(objects))
-	for i, ref := range objects {
-		lines[i] = object.KindKey(ref.GVK) + " " + ref.Name + "\n"
-	}
-	lines = union(lines, nil)
-	return strings.Join(lines[:min(len(lines), maxInventory)], "")
-}
-
-// parseInventory skips lines that name no object: the worst that follows is an object that is not pruned.
-func parseInventory(inventory *corev1.ConfigMap) []object.Ref {
-	var out []object.Ref
-	for line := range strings.Lines(inventory.Data[inventoryKey]) {
-		kind, name, _ := strings.Cut(strings.TrimSpace(line), " ")
-		if gvk, ok := object.ParseKind(kind); ok && len(validation.IsDNS1123Subdomain(name)) == 0 && len(out) < maxInventory {
-			out = append(out, object.Ref{GVK: gvk, Namespace: inventory.Namespace, Name: name})
-		}
 	}
 	return out
 }

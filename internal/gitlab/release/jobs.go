@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/portcullis-operator/portcullis/internal/gitlab/health"
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
@@ -95,4 +96,28 @@ func (r Reader) JobActivity(ctx context.Context, job *unstructured.Unstructured)
 	}
 	out.ContainerStuck = out.Cause != "" && out.Cause == readiness.Cause(pods)
 	return out
+}
+
+// WhyJobFailed says why a Job failed for good.
+func (r Reader) WhyJobFailed(ctx context.Context, live *unstructured.Unstructured) string {
+	return health.WhyJobFailed(health.Object{Live: live, Pods: r.Pods(ctx, live), Cause: Cause(ctx, r.Live, live)})
+}
+
+// JobProgress says how far a running Job is, and whether it failed before and is being tried again.
+func (r Reader) JobProgress(ctx context.Context, live *unstructured.Unstructured) (message string, retrying bool) {
+	pods := r.Pods(ctx, live)
+	message = readiness.JudgeJob(live, pods).Message
+	if attempts := readiness.Attempts(live, pods); attempts != "" {
+		return readiness.Explain(message, attempts), true
+	}
+	return readiness.Explain(message, Cause(ctx, r.Live, live)), false
+}
+
+// StopPatches returns the patches that end the sidecars of the judged Jobs.
+func StopPatches(report health.Report) []JobPatch {
+	patches := make([]JobPatch, len(report))
+	for i, row := range report {
+		patches[i] = JobPatch{Job: row.Live, Patch: row.Stop}
+	}
+	return patches
 }

@@ -25,6 +25,7 @@ import (
 // Rendering is a release with what is known of the Secrets its chart looks up.
 type Rendering struct {
 	render.Result
+	revertsUndo func(*unstructured.Unstructured) bool
 	// Request is what was rendered, so that it can be rendered again.
 	Request render.Request
 	// Guarded are the looked-up Secrets the chart renders: their present keys are never replaced.

@@ -34,8 +34,9 @@ type Memory struct {
 	mu     sync.Mutex
 	owners map[types.UID]*remembered
 	// holders finds the owner of an object, so that an event costs the same with one resource as with a thousand.
-	holders map[object.Ref]types.UID
-	hooks   map[types.UID]*hookFailure
+	holders  map[object.Ref]types.UID
+	hooks    map[types.UID]*hookFailure
+	jobNames map[types.UID]renderedJobs
 	// sources has the resource versions of what each resource took its version and values from at its last pass.
 	sources map[types.UID]map[sourceRef]string
 }
@@ -56,6 +57,9 @@ type remembered struct {
 	contested map[object.Ref]time.Time
 	// ready holds the resource versions of the workloads when they were last seen rolled out.
 	ready map[object.Ref]string
+	// scalable has the workloads whose replicas are left to others as they were applied, and rolledOut those that were
+	// healthy at the last look, each with its object.DigestWithoutReplicas.
+	scalable, rolledOut map[object.Ref]string
 	// secrets holds the resource versions of the Secrets that the pods were last seen up to date with.
 	secrets map[string]string
 	// claims are the name prefixes of the claims that need protection from Argo CD.
@@ -70,7 +74,7 @@ type remembered struct {
 func NewMemory() *Memory {
 	return &Memory{
 		owners: map[types.UID]*remembered{}, holders: map[object.Ref]types.UID{}, hooks: map[types.UID]*hookFailure{},
-		sources: map[types.UID]map[sourceRef]string{},
+		sources: map[types.UID]map[sourceRef]string{}, jobNames: map[types.UID]renderedJobs{},
 	}
 }
 
@@ -100,6 +104,10 @@ func (m *Memory) Remember(owner types.UID, a Applied) []object.Ref {
 	next := &remembered{
 		digest: a.Digest, at: a.At, settled: !a.Outcome.Stops() && !a.More, prints: map[object.Ref]string{}, workloads: Workloads(a.Changes), excluded: excluded(a.Changes),
 		repairs: map[object.Ref][]time.Time{}, contested: map[object.Ref]time.Time{}, claims: prunableClaims(a.Changes), pendingPrune: a.PendingPrune,
+		scalable: scalableOf(a.Changes),
+	}
+	if before != nil {
+		next.rolledOut = before.rolledOut
 	}
 	if a.Outcome.Stops() {
 		next.failed, next.failures = a.Outcome, 1
@@ -210,6 +218,7 @@ func (m *Memory) Forget(owner types.UID) {
 	m.drop(owner)
 	delete(m.hooks, owner)
 	delete(m.sources, owner)
+	delete(m.jobNames, owner)
 }
 
 // ForceFullPass makes the next pass of a resource a full one. What was applied is still known for ours.

@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
@@ -241,9 +242,10 @@ func TestWorkloadsThatRestAreNotReadAgain(t *testing.T) {
 	live := &counted{object: web}
 	engine := &release.Engine{Client: live, Memory: release.NewMemory(), Metadata: cached}
 	refs := []object.Ref{object.RefOf(web)}
+	inst := release.Instance{Object: &v2alpha1.Orbit{ObjectMeta: metav1.ObjectMeta{UID: "owner"}}}
 	engine.Memory.Remember("owner", applied("a", now, change(web, apply.Created)))
 	for range 3 {
-		if rollout := engine.Reader().CheckWorkloads(t.Context(), "owner", refs); rollout.Available != (outcome.Continue{}) || rollout.Down {
+		if rollout := engine.Reader().CheckWorkloads(t.Context(), inst, release.HealthQuery{Expected: refs}); rollout.Available != (outcome.Continue{}) || rollout.Down() {
 			t.Fatalf("judged %v", rollout)
 		}
 	}
@@ -251,7 +253,7 @@ func TestWorkloadsThatRestAreNotReadAgain(t *testing.T) {
 		t.Errorf("the workload was read %d times, want once", live.reads)
 	}
 	web.SetResourceVersion("8")
-	engine.Reader().CheckWorkloads(t.Context(), "owner", refs)
+	engine.Reader().CheckWorkloads(t.Context(), inst, release.HealthQuery{Expected: refs})
 	if live.reads != 2 {
 		t.Errorf("the workload moved and was read %d times, want twice", live.reads)
 	}

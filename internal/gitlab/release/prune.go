@@ -43,7 +43,7 @@ func (p pruneResult) complete() bool { return len(p.undeleted) == 0 && len(p.unl
 
 // wantedAfter returns the objects and kinds that an applied release consists of.
 func (e *Engine) wantedAfter(inst Instance, req ApplyRequest, changes apply.ChangeSet) Wanted {
-	wanted := Wanted{objects: slices.Concat(changes.Refs(), req.Selection.Keep, req.Selection.Retain), kinds: e.Kinds(inst.Owner.Release, req.Rendering.Result)}
+	wanted := Wanted{objects: slices.Concat(changes.Refs(), req.Selection.Postponed, req.Selection.NotPruned), kinds: e.Kinds(inst.Owner.Release, req.Rendering.Result)}
 	for _, h := range req.Rendering.Hooks {
 		ref := object.RefOf(h.Object)
 		ref.Namespace = cmp.Or(ref.Namespace, inst.Object.GetNamespace())

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -25,13 +24,12 @@ type Reader struct {
 	tenant   func(namespace string) (client.Reader, error)
 	metadata client.Reader
 	memory   *Memory
-	now      func() time.Time
 }
 
 // Reader returns the part of the engine that cannot write to the cluster.
 func (e *Engine) Reader() Reader {
 	return Reader{
-		Live: e.Client, SecretVersions: cmp.Or[client.Reader](e.SecretVersions, e.Client), metadata: e.Metadata, memory: e.Memory, now: e.Now,
+		Live: e.Client, SecretVersions: cmp.Or[client.Reader](e.SecretVersions, e.Client), metadata: e.Metadata, memory: e.Memory,
 		tenant: func(namespace string) (client.Reader, error) { return e.ClientFor(namespace) },
 	}
 }

@@ -73,7 +73,7 @@ func (req DriftRequest) explainMissing(missing string) outcome.Outcome {
 // CorrectDrift applies the stored copy of the last apply again, and prunes nothing. If drift remains, it returns the outcome for the
 // condition Available, and otherwise nil.
 func (e *Engine) CorrectDrift(ctx context.Context, inst Instance, req DriftRequest) outcome.Outcome {
-	rest, intact := e.Memory.Unchanged(ctx, e.Metadata, inst.UID(), e.Memory.recall(inst.UID()).digest, inst.Now)
+	rest, intact := e.Reader().unchanged(ctx, inst, e.Memory.recall(inst.UID()).digest)
 	switch onlyReports := req.Upkeep == decision.ReportMissing; {
 	case intact && (onlyReports || onlyJobsFailed(rest.Failed)):
 		return nil

@@ -3,28 +3,34 @@ package release
 import (
 	"context"
 	"maps"
+	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/portcullis-operator/portcullis/internal/gitlab/health"
 	"github.com/portcullis-operator/portcullis/internal/object"
+	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// CheckWorkloads says whether workloads are rolled out. Those that were and have not changed since are not read again: their
+// CheckWorkloads judges the expected objects. If they were healthy and have not changed since, they are not read again: their
 // versions come from the metadata cache, so a resource at rest costs the API server nothing.
-func (r Reader) CheckWorkloads(ctx context.Context, owner types.UID, workloads []object.Ref) Rollout {
-	seen := versions(ctx, r.metadata, workloads)
-	if ready := r.memory.recall(owner).ready; seen != nil && ready != nil && maps.Equal(ready, seen) {
-		return Rollout{Available: outcome.Continue{}, Jobs: outcome.Continue{}}
+func (r Reader) CheckWorkloads(ctx context.Context, inst Instance, q HealthQuery) Rollout {
+	seen := versions(ctx, r.metadata, q.Expected)
+	ready := r.memory.recall(inst.UID()).ready
+	unchanged := seen != nil && ready != nil && maps.Equal(ready, seen)
+	if unchanged && (!inst.tracksSecrets() || r.secretsUnchanged(ctx, inst)) {
+		return Rollout{Available: outcome.Continue{}, secretsUnchanged: true}
 	}
-	rollout := r.Readiness(ctx, workloads).serving()
-	if seen != nil && rollout.done() {
-		// The versions were taken before the workloads were read: one that moved in between is read again.
-		r.memory.update(owner, func(known *remembered) { known.ready = seen })
+	report := r.Health(ctx, inst, q)
+	// The pod that an autoscaler has added can fail without a change of its workload.
+	if len(report.Unhealthy()) > 0 || slices.ContainsFunc(report, health.Row.Unfinished) {
+		seen = nil
 	}
-	return rollout
+	// The versions were taken before the workloads were read: one that moved in between is read again.
+	r.memory.update(inst.UID(), func(known *remembered) { known.ready = seen })
+	return newRollout(report)
 }
 
 // versions returns the resource version of each workload, or nil when one is not cached.
@@ -46,8 +52,32 @@ func versions(ctx context.Context, metadata client.Reader, workloads []object.Re
 	return out
 }
 
-// RememberedWorkloads returns the workloads and Jobs that this process applied last. It reports false if it has applied nothing.
-func (r Reader) RememberedWorkloads(inst Instance) ([]object.Ref, bool) {
+// unchanged is Memory.Unchanged, for which the replicas that an autoscaler sets are no change.
+func (r Reader) unchanged(ctx context.Context, inst Instance, digest string) (Rest, bool) {
+	rest, unchanged := r.memory.Unchanged(ctx, r.metadata, inst.UID(), digest, inst.Now)
 	known := r.memory.recall(inst.UID())
-	return known.workloads, known.digest != ""
+	if unchanged || known.digest != digest || inst.Now.Sub(known.at) >= known.lasts() {
+		return rest, unchanged
+	}
+	prints := maps.Clone(known.prints)
+	for ref, applied := range known.scalable {
+		if live, err := r.get(ctx, ref); err == nil && object.DigestWithoutReplicas(live) == applied {
+			prints[ref] = object.Fingerprint(live)
+		}
+	}
+	if maps.Equal(prints, known.prints) {
+		return rest, false
+	}
+	r.memory.update(inst.UID(), func(known *remembered) { known.prints = prints })
+	return r.memory.Unchanged(ctx, r.metadata, inst.UID(), digest, inst.Now)
+}
+
+func scalableOf(changes apply.ChangeSet) map[object.Ref]string {
+	out := map[object.Ref]string{}
+	for _, c := range changes {
+		if c.Scalable {
+			out[c.Ref] = object.DigestWithoutReplicas(c.Live)
+		}
+	}
+	return out
 }

@@ -11,7 +11,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
@@ -43,7 +42,8 @@ type RestartRequest struct {
 	Action decision.Restart
 	Policy v2alpha1.SecretChangePolicy
 	// Status has the versions after the changes of this reconcile.
-	Status v2alpha1.ReleaseStatus
+	Status     v2alpha1.ReleaseStatus
+	Inspection Inspection
 	// CheckedKeys has the resource versions at which the Secrets with keys were found sound. No pod is restarted for a later version.
 	CheckedKeys map[string]string
 	// AtRisk reports whether a workload uses a deleted or lost claim. Its restart is neither made nor advised.
@@ -64,7 +64,7 @@ func (e *Engine) RestartPods(ctx context.Context, inst Instance, req RestartRequ
 		return RestartResult{checked: true}
 	case req.Action == decision.SkipRestartCheck || inst.Suspended() || req.Status.Version == "":
 		return RestartResult{}
-	case e.Reader().secretsUnchanged(ctx, inst):
+	case req.Inspection.secretsUnchanged || e.Reader().secretsUnchanged(ctx, inst):
 		return RestartResult{checked: true}
 	}
 	stale, changed, err := e.staleWorkloads(ctx, inst, req)
@@ -127,6 +127,10 @@ func (e *Engine) staleWorkloads(ctx context.Context, inst Instance, req RestartR
 	if err != nil {
 		return nil, nil, err
 	}
+	deleted := func(u secretUse) bool { return versions[u.Name] == "" && seen.Uses[u.String()].Sum != nil }
+	if slices.ContainsFunc(uses, deleted) { // That may have happened after the health was judged.
+		e.Memory.update(inst.UID(), func(known *remembered) { known.ready = nil })
+	}
 	for name, checked := range req.CheckedKeys {
 		if live, used := versions[name]; used && live != checked && req.Policy == v2alpha1.SecretChangeRestart {
 			return nil, nil, fmt.Errorf("the keys in Secret %s changed during the reconcile; the next one checks them", name)
@@ -171,13 +175,12 @@ func (r Reader) liveWorkloads(ctx context.Context, inst Instance) ([]workload, e
 	all, err := r.List(ctx, inst, inst.Owner.Release.Labels(), Deployments, StatefulSets)
 	out := make([]workload, 0, len(all))
 	for _, live := range all {
-		written, _, _ := unstructured.NestedMap(live.Object, "spec", "template", "spec")
-		var pod corev1.PodSpec
-		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(written, &pod); err != nil {
-			return nil, fmt.Errorf("read the pod of %s %s: %w", live.GetKind(), live.GetName(), err)
+		pod, err := podSpecOf(live)
+		if err != nil {
+			return nil, err
 		}
 		// A chart restarts the pods for its own Secrets, with a checksum.
-		out = append(out, workload{live: live, uses: slices.DeleteFunc(secretUses(&pod), func(u secretUse) bool {
+		out = append(out, workload{live: live, uses: slices.DeleteFunc(secretUses(pod, true), func(u secretUse) bool {
 			return r.memory.applied(inst.UID(), object.Ref{GVK: corev1.SchemeGroupVersion.WithKind("Secret"), Namespace: live.GetNamespace(), Name: u.Name})
 		})})
 	}

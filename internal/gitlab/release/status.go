@@ -74,7 +74,10 @@ func (e Evidence) Secrets() values.Redactor {
 	if e.Result.Check != nil {
 		return e.Result.Check.Secrets
 	}
-	return *cmp.Or(e.TriedSecrets, &values.Redactor{})
+	if e.TriedSecrets != nil {
+		return *e.TriedSecrets
+	}
+	return values.Redactor{}
 }
 
 // rollout is the last observation of the workloads.
@@ -116,14 +119,15 @@ func Status(inst Instance, e Evidence, report Report) v2alpha1.ReleaseStatus {
 	next.Conditions = condition.WithSuspension(next.Conditions, inst.stamp(), inst.Suspended())
 	next.ObservedGeneration = condition.ObservedGeneration(next.ObservedGeneration, inst.stamp(), verdict)
 	next.Phase = phase(next, e, verdict, availability(inst, e, report))
+	next.Serving = next.Version != "" && e.rollout().serves()
 	return next
 }
 
 // ready decides the condition Ready, which is True if and only if it returns Continue. Blocked is a version that the instance cannot go to.
 func ready(inst Instance, e Evidence, blocked outcome.Outcome, conditions []metav1.Condition) outcome.Outcome {
-	rollout := e.rollout()
+	healthy := e.rollout().ready()
 	switch {
-	case inst.Suspended() && !failed(e.Result.Outcome) && runsAsApplied(inst, conditions):
+	case inst.Suspended() && !failed(e.Result.Outcome) && !healthy.Stops() && runsAsApplied(inst, conditions):
 		return outcome.Continue{}
 	case e.Result.Stops():
 		// Every reconcile stops unless its keys and claims are sound, its hooks are done, every object is applied, and
@@ -133,12 +137,8 @@ func ready(inst Instance, e Evidence, blocked outcome.Outcome, conditions []meta
 		return notReady("the workloads are not checked yet")
 	case blocked != nil:
 		return blocked
-	case rollout.Jobs != nil && rollout.Jobs.Stops():
-		return rollout.Jobs
-	case len(rollout.stopped) > 0:
-		return outcome.Refuse{Reason: v2alpha1.ReasonScaledToZero, Message: rollout.describeStopped()}
-	case len(rollout.contested) > 0:
-		return outcome.Refuse{Reason: v2alpha1.ReasonDriftContested, Message: DescribeContested(rollout.contested[0])}
+	case healthy.Stops():
+		return healthy
 	case len(e.Result.Applied.pruned.undeleted) > 0:
 		return outcome.Wait{Reason: v2alpha1.ReasonPruneIncomplete, Message: condition.Join(e.Result.Applied.pruned.undeleted), After: reconciler.Interval}
 	}
@@ -202,13 +202,13 @@ func availability(inst Instance, e Evidence, report Report) outcome.Outcome {
 		return e.Result.Outcome
 	case report.UnknownUntilChecked && !inst.Suspended():
 		return nil
-	case e.Result.RemainingDrift == nil && e.Inspection.running != nil:
-		return e.Inspection.running.Available
+	case e.Result.RemainingDrift == nil:
+		return e.rollout().Available
 	}
 	return e.Result.RemainingDrift
 }
 
-// decidesAvailable reports whether the reconcile ended at the apply or at the workloads. Otherwise Inspect checks the running ones.
+// decidesAvailable reports whether the reconcile ended at the apply or at the workloads.
 func (r Result) decidesAvailable(inst Instance) bool {
 	if inst.Ran() && onlyJobsFailed(r.Outcome) {
 		return false
@@ -219,10 +219,11 @@ func (r Result) decidesAvailable(inst Instance) bool {
 
 func availableCondition(inst Instance, e Evidence, report Report) *metav1.Condition {
 	rule := condition.Rule{Type: v2alpha1.ConditionAvailable, Done: v2alpha1.ReasonWorkloadsReady, Waiting: metav1.ConditionFalse, DoneMessage: report.Available}
-	if report.UnknownUntilChecked {
+	available := availability(inst, e, report)
+	if report.UnknownUntilChecked || isUnknown(available) {
 		rule.Failing = metav1.ConditionUnknown
 	}
-	if available := availability(inst, e, report); available != nil {
+	if available != nil {
 		return new(rule.From(withoutSecrets(available, e.Secrets())))
 	}
 	if !report.UnknownUntilChecked {
@@ -263,7 +264,7 @@ func phase(status v2alpha1.ReleaseStatus, e Evidence, ready, available outcome.O
 	if failed(ready) && initialized == nil && status.Phase != "" {
 		return status.Phase // The pass ended before it checked the spec.
 	}
-	if status.Version != "" && !e.rollout().Down {
+	if status.Version != "" && !e.rollout().down() {
 		return v2alpha1.PhaseRunning
 	}
 	return v2alpha1.PhasePreparing

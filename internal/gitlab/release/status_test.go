@@ -8,11 +8,12 @@ import (
 
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/health"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
-	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
@@ -26,7 +27,11 @@ func TestReadyFollowsFromTheEvidence(t *testing.T) {
 		return Evidence{Result: Result{Ending: end}, Inspection: Inspection{running: running}}
 	}
 	up := &Rollout{Available: outcome.Continue{}}
-	down := &Rollout{Available: notReady("no pod"), Down: true}
+	down := &Rollout{Available: notReady("no pod"), unreachable: true}
+	with := func(kind string, state health.State) Rollout {
+		gvk, _ := object.ParseKind(kind)
+		return newRollout(health.Report{{State: state, Object: health.Object{Ref: object.Ref{GVK: gvk}, Live: &unstructured.Unstructured{}}}})
+	}
 	refused := decision.Planning.End(outcome.Refuse{Reason: v2alpha1.ReasonRenderFailed})
 	for name, c := range map[string]struct {
 		evidence       Evidence
@@ -36,8 +41,10 @@ func TestReadyFollowsFromTheEvidence(t *testing.T) {
 	}{
 		"rolled out":         {evidence: applied(ApplyResult{}), want: "Running ReconcileSucceeded Available Initialized Ready"},
 		"no evidence":        {want: "Running WorkloadsNotReady Available Initialized Reconciling"},
-		"a failed Job":       {evidence: applied(ApplyResult{rollout: Rollout{Jobs: outcome.Refuse{Reason: v2alpha1.ReasonJobFailed}}}), want: "Running JobFailed Available Initialized Stalled"},
-		"zero replicas":      {evidence: applied(ApplyResult{rollout: Rollout{stopped: []readiness.Finding{{}}}}), want: "Running ScaledToZero Available Initialized Stalled"},
+		"a failed Job":       {evidence: applied(ApplyResult{rollout: with(Jobs, health.Failed)}), want: "Running JobFailed Available Initialized Stalled"},
+		"zero replicas":      {evidence: applied(ApplyResult{rollout: with(Deployments, health.Stopped)}), want: "Running ScaledToZero Available Initialized Stalled"},
+		"a running Job":      {evidence: applied(ApplyResult{rollout: with(Jobs, health.InProgress)}), want: "Running WorkloadsNotReady Available Initialized Reconciling"},
+		"a deleted Secret":   {evidence: applied(ApplyResult{rollout: with("v1/Secret", health.Missing)}), want: "Running MountedSecretMissing Available Initialized Stalled"},
 		"a contested object": {evidence: applied(ApplyResult{rollout: Rollout{contested: []object.Ref{{}}}}), want: "Running DriftContested Available Initialized Stalled"},
 		"an object is left":  {evidence: applied(ApplyResult{pruned: pruneResult{undeleted: []string{"a"}}}), want: "Running PruneIncomplete Available Initialized Reconciling"},
 		"refused and up":     {evidence: stopped(refused, up), want: "Failed RenderFailed Available Stalled"},

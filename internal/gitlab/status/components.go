@@ -7,78 +7,129 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/runtime"
 
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/health"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/inventory"
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
+	"github.com/portcullis-operator/portcullis/internal/object"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 const (
 	kindJob = "Job"
 
 	componentStuck       = "Stuck"
+	componentMissing     = "Missing"
+	componentPaused      = "Paused"
 	componentFailed      = "Failed"
 	componentUnavailable = "Unavailable"
 )
 
-// component describes a workload, with its problem if it has one. A Job that completed is not shown.
-func (r *reader) component(ctx context.Context, live *unstructured.Unstructured) (c Component, problem *Problem, shown bool) {
-	c = Component{Kind: live.GetKind(), Name: live.GetName()}
-	var message string
-	if c.Kind == kindJob {
-		var state readiness.State
-		if state, message = readiness.CheckJob(live); state == readiness.Complete {
-			return c, nil, false
+// judge returns the health of the workloads and Jobs that a resource has or should have.
+func (r *reader) judge(ctx context.Context, kind string, owner resource) health.Report {
+	facts := health.Facts{Now: r.query.Now}
+	for _, live := range ofRelease(r.workloads, kind, owner) {
+		o := health.Object{Ref: object.RefOf(live), Live: live}
+		if o.Unfinished() {
+			o.Pods = r.podsOf(ctx, live)
+			o.PodsKnown = len(o.Pods) > 0
+			o.Cause = cmp.Or(readiness.Refused(live), readiness.StuckTerminating(live, o.Pods, r.query.Now), readiness.Cause(o.Pods))
 		}
-		if c.State = string(Running); state == readiness.Failed {
-			c.State = componentFailed
-		}
-	} else {
-		var ready bool
-		ready, message = readiness.Check(live)
-		if c.count(live, ready); ready {
-			return c, nil, true
+		facts.Objects = append(facts.Objects, o)
+	}
+	for _, ref := range r.expected(ctx, kind, owner) {
+		exists := slices.ContainsFunc(facts.Objects, func(o health.Object) bool { return o.Ref == ref })
+		if o := (health.Object{Ref: ref}); o.IsWorkload() && !exists {
+			facts.Objects = append(facts.Objects, o)
 		}
 	}
-	if readiness.PausedByOthers(live) {
-		return c, &Problem{Severity: severityError, Kind: c.Kind, Name: c.Name, Reason: "Paused", Cause: message, Commands: r.commandsIn(message, live.GetNamespace())}, true
+	if facts.NeedsAutoscalers() {
+		for _, kind := range object.AutoscalerKinds() {
+			plural, _ := apimeta.UnsafeGuessKindToResource(kind)
+			for _, autoscaler := range r.list(ctx, plural, owner.GetNamespace(), "") {
+				facts.Autoscalers = append(facts.Autoscalers, &autoscaler)
+			}
+		}
 	}
-	pods := r.podsOf(ctx, live)
-	cause := cmp.Or(readiness.Refused(live), readiness.StuckTerminating(live, pods, r.query.Now), readiness.Cause(pods))
-	problem = &Problem{Severity: severityError, Kind: c.Kind, Name: c.Name, Cause: readiness.Explain(message, cause), Commands: []string{r.inspect(live, pods)}}
-	switch {
-	case c.State == componentFailed:
-	case cause != "":
-		c.State = componentStuck
-	case c.State == componentUnavailable:
-		problem.Severity = severityWarning // Its pods may only be starting.
-	default:
-		return c, nil, true
-	}
-	problem.Reason = c.State
-	return c, problem, true
+	return health.Judge(facts)
 }
 
-func (c *Component) count(live *unstructured.Unstructured, ready bool) {
-	desired, set, _ := unstructured.NestedInt64(live.Object, "spec", "replicas")
-	if c.Desired = desired; !set {
-		c.Desired = 1
+// expected returns the inventory of a resource that the operator finds unavailable. During an install or an upgrade it
+// also lists objects that are yet to come or were pruned, so it is not used then.
+func (r *reader) expected(ctx context.Context, kind string, owner resource) []object.Ref {
+	status := owner.GetReleaseStatus()
+	atRest := status.Version != "" && status.RanVersion() == status.Version
+	if !atRest || !r.workloadsKnown || apimeta.IsStatusConditionTrue(status.Conditions, v2alpha1.ConditionAvailable) {
+		return nil
 	}
-	c.Available, _, _ = unstructured.NestedInt64(live.Object, "status", "availableReplicas")
-	c.Updated, _, _ = unstructured.NestedInt64(live.Object, "status", "updatedReplicas")
-	switch paused, _, _ := unstructured.NestedBool(live.Object, "spec", "paused"); {
-	case readiness.Down(live):
-		c.State = componentUnavailable
-	case paused:
-		c.State = "Paused"
-	case !ready:
-		c.State = "RollingOut"
-	case c.Desired == 0:
-		c.State = "ScaledToZero"
+	name := inventory.Name(object.ReleaseKey{Name: owner.GetName(), Kind: strings.ToLower(kind)})
+	options := metav1.ListOptions{FieldSelector: fields.OneTermEqualSelector("metadata.name", name).String()}
+	listed := r.listWith(ctx, corev1.SchemeGroupVersion.WithResource("configmaps"), owner.GetNamespace(), options)
+	for _, record := range decode[corev1.ConfigMap](r, listed) {
+		if record.Name == name {
+			return inventory.Parse(&record)
+		}
+	}
+	return nil
+}
+
+// componentOf describes a workload or a Job.
+func componentOf(row health.Row) Component {
+	c := Component{Kind: row.Ref.GVK.Kind, Name: row.Ref.Name, State: stateOf(row)}
+	if row.IsWorkload() && row.Live != nil {
+		c.Desired = readiness.Replicas(row.Live)
+		c.Available, _, _ = unstructured.NestedInt64(row.Live.Object, "status", "availableReplicas")
+		c.Updated, _, _ = unstructured.NestedInt64(row.Live.Object, "status", "updatedReplicas")
+	}
+	return c
+}
+
+func stateOf(row health.Row) string {
+	switch {
+	case row.State == health.Missing:
+		return componentMissing
+	case row.State == health.Failed:
+		return componentFailed
+	case row.State == health.InProgress && row.Stuck:
+		return componentStuck
+	case row.IsJob():
+		return string(Running)
+	case row.State != health.Healthy && readiness.Down(row.Live):
+		return componentUnavailable
+	case values.At(row.Live.Object, "spec", "paused") == true:
+		return componentPaused
+	case row.State == health.InProgress:
+		return "RollingOut"
+	case readiness.Replicas(row.Live) == 0:
+		return "ScaledToZero"
+	}
+	return "Ready"
+}
+
+// problemOf is nil for a row that is healthy, only takes its time, or has a reason of its own in the conditions.
+func (r *reader) problemOf(row health.Row) *Problem {
+	p := &Problem{Severity: severityError, Kind: row.Ref.GVK.Kind, Name: row.Ref.Name, Reason: stateOf(row), Cause: row.Message}
+	switch {
+	case row.State == health.Paused:
+		p.Reason = componentPaused
+		p.Commands = r.commandsIn(row.Message, row.Ref.Namespace)
+	case row.State == health.Missing:
+		p.Commands = []string{r.kubectl("get", "deployments,statefulsets", "-n", row.Ref.Namespace)}
+	case p.Reason == componentUnavailable:
+		p.Severity = severityWarning // Its pods may only be starting.
+		p.Commands = []string{r.inspect(row.Live, row.Pods)}
+	case p.Reason == componentFailed, p.Reason == componentStuck:
+		p.Commands = []string{r.inspect(row.Live, row.Pods)}
 	default:
-		c.State = "Ready"
+		return nil
 	}
+	return p
 }
 
 // withWorkloadProblem adds the problem of a workload. Where a condition reports the same Job, it only adds the command for its log.

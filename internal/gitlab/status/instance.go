@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/health"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -92,12 +93,13 @@ func (r *reader) release(ctx context.Context, kind string, o resource) (Release,
 		release.Phase, release.Ready = "Terminating", false
 	}
 	problems := r.problemsOf(kind, o, status.Conditions)
-	for _, workload := range ofRelease(r.workloads, kind, o) {
-		component, problem, shown := r.component(ctx, workload)
-		if shown {
-			release.Components = append(release.Components, component)
+	for _, row := range r.judge(ctx, kind, o) {
+		if row.IsJob() && row.State == health.Healthy {
+			continue
 		}
-		problems = withWorkloadProblem(problems, component, problem)
+		component := componentOf(row)
+		release.Components = append(release.Components, component)
+		problems = withWorkloadProblem(problems, component, r.problemOf(row))
 	}
 	for i, p := range problems {
 		if len(p.Commands) == 0 {

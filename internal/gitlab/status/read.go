@@ -55,6 +55,8 @@ type reader struct {
 	siphons                      []v2alpha1.Siphon
 	orbits                       []v2alpha1.Orbit
 	workloads, ingresses, routes []unstructured.Unstructured
+	// workloadsKnown says that all workloads could be listed.
+	workloadsKnown bool
 }
 
 // Read describes the instances of a query. It fails only if the GitLabCores cannot be listed; any other failure is named in the report.
@@ -88,10 +90,12 @@ func (r *reader) readDependents(ctx context.Context) {
 	r.secrets = decode[v2alpha1.GitLabSecrets](r, list(v2alpha1.GroupVersion, "gitlabsecrets", ""))
 	r.siphons = decode[v2alpha1.Siphon](r, list(v2alpha1.GroupVersion, "siphons", ""))
 	r.orbits = decode[v2alpha1.Orbit](r, list(v2alpha1.GroupVersion, "orbits", ""))
+	unread := len(r.unread)
 	r.workloads = slices.Concat(
 		list(appsv1.SchemeGroupVersion, "deployments", object.LabelReleaseName),
 		list(appsv1.SchemeGroupVersion, "statefulsets", object.LabelReleaseName),
 		list(batchv1.SchemeGroupVersion, "jobs", object.LabelReleaseName))
+	r.workloadsKnown = len(r.unread) == unread
 	r.ingresses = list(networkingv1.SchemeGroupVersion, "ingresses", object.LabelReleaseName)
 
 	// Most clusters have no Gateway API, and Kubernetes' role "view" does not cover it. The address then comes from the spec.
@@ -104,7 +108,11 @@ func (r *reader) readDependents(ctx context.Context) {
 
 // list returns nothing for a resource that the cluster does not serve.
 func (r *reader) list(ctx context.Context, resource schema.GroupVersionResource, namespace, selector string) []unstructured.Unstructured {
-	list, err := r.cluster.List(ctx, resource, namespace, metav1.ListOptions{LabelSelector: selector})
+	return r.listWith(ctx, resource, namespace, metav1.ListOptions{LabelSelector: selector})
+}
+
+func (r *reader) listWith(ctx context.Context, resource schema.GroupVersionResource, namespace string, options metav1.ListOptions) []unstructured.Unstructured {
+	list, err := r.cluster.List(ctx, resource, namespace, options)
 	if err == nil {
 		return list.Items
 	}

@@ -30,12 +30,29 @@ type Protection struct {
 	Rotated []string
 	// CheckedKeys has the resource version at which each Secret was checked.
 	CheckedKeys map[string]string
-	// RerunHooks says that the hooks have to generate the keys whose loss was accepted.
+	// RerunHooks says that the hooks have to generate the keys whose loss was accepted, or a deleted token.
 	RerunHooks bool
 }
 
 // ProtectKeys acts on the verdict on the keys: it records them, and deletes the hooks that could replace a lost Secret.
+// While the keys are sound, a requested reconcile lets the hooks generate any other Secret that was deleted.
 func (g Guard) ProtectKeys(ctx context.Context, inst Instance, data Observation) (Protection, outcome.Outcome) {
+	out, o := g.protectKeys(ctx, inst, data)
+	if o.Stops() || data.KeysVerdict.Outcome.Stops() || !inst.Requested() {
+		return out, o
+	}
+	missing, err := g.Reader.MissesSecret(ctx, inst.Instance)
+	if missing {
+		out.RerunHooks = true
+		err = g.DeleteHooks(ctx, inst, HookSelection{Finished: true})
+	}
+	if err != nil {
+		return out, outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: err}
+	}
+	return out, o
+}
+
+func (g Guard) protectKeys(ctx context.Context, inst Instance, data Observation) (Protection, outcome.Outcome) {
 	verdict := data.KeysVerdict
 	if data.keysErr != nil {
 		return Protection{}, outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: data.keysErr}

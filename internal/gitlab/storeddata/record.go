@@ -192,7 +192,7 @@ func (g Guard) writeClaims(ctx context.Context, inst Instance, seen seenClaims, 
 	return g.Engine.WriteRecord(ctx, inst.Owner.Release, live, next)
 }
 
-// RecordRenderedClaims limits the record to the claims of a release that is applied whole. Only the values can end the guard of a
+// RecordRenderedClaims limits the record to the claims of a release whose workloads are applied and pruned. Only the values can end the guard of a
 // claim, never a workload that was deleted or scaled down.
 func (g Guard) RecordRenderedClaims(ctx context.Context, inst Instance, data Observation, rendered []*unstructured.Unstructured) {
 	if len(data.seenClaims.versions) == 0 {

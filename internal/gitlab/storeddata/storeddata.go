@@ -5,7 +5,6 @@
 package storeddata
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -100,7 +99,10 @@ func (o Observer) Observe(ctx context.Context, inst Instance, in plan.Inputs) Ob
 
 // Verdict returns the facts that the decisions need.
 func (o Observation) Verdict() decision.Data {
-	keys := cmp.Or(o.Keys, &Keys{})
+	var keys Keys
+	if o.Keys != nil {
+		keys = *o.Keys
+	}
 	data := decision.Data{
 		Keys: o.KeysVerdict.Outcome, Claims: o.ClaimsVerdict.Outcome, ClaimsErr: o.claimsErr, HasGenerator: keys.Generator != "", GeneratorReports: keys.GeneratorReports,
 	}

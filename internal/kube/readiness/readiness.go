@@ -6,10 +6,12 @@ package readiness
 
 import (
 	"fmt"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/object"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // Check reports whether a live Deployment or StatefulSet is rolled out, and if not, how far it is. Every other kind
@@ -50,6 +52,20 @@ func Check(u *unstructured.Unstructured) (ready bool, message string) {
 	}
 	return true, ""
 }
+
+// TemplateRolledOut reports whether the controller of a Deployment has completed the rollout of its template. That stays so
+// while only the number of replicas changes.
+func TemplateRolledOut(u *unstructured.Unstructured) bool {
+	observed := number(u, 0, "status", "observedGeneration") >= u.GetGeneration() && u.GetDeletionTimestamp() == nil
+	noOldPods := number(u, 0, "status", "replicas") == number(u, 0, "status", "updatedReplicas")
+	completed := slices.ContainsFunc(values.MapsAt(u.Object, "status", "conditions"), func(c map[string]any) bool {
+		return c["type"] == "Progressing" && c["reason"] == "NewReplicaSetAvailable"
+	})
+	return observed && noOldPods && completed
+}
+
+// Replicas is the number of pods that a workload should have.
+func Replicas(u *unstructured.Unstructured) int64 { return number(u, 1, "spec", "replicas") }
 
 // Missing is the message for a workload that the cluster does not have; it is not ready.
 func Missing(ref object.Ref) string {

@@ -31,13 +31,14 @@ func (e *Engine) Apply(ctx context.Context, owner Owner, objects []*unstructured
 	scopes := newScopes(e.Client.RESTMapper())
 	var err error
 	opts.autoscaled, err = e.autoscaled(ctx, owner, objects)
+	opts.autoscalersUnknown = apierrors.IsForbidden(err)
 	for _, u := range objects {
 		ref := object.RefOf(u)
 		if ownerErr != nil {
 			changes = append(changes, Change{Ref: ref, Action: Failed, Err: &Error{Ref: ref, Class: Refused, Text: ownerErr.Error(), Err: ownerErr}})
 			continue
 		}
-		if err != nil && hasReplicas(u) {
+		if err != nil && !opts.autoscalersUnknown && hasReplicas(u) {
 			changes = append(changes, failed(ref, "applied", err))
 			continue
 		}
@@ -73,6 +74,8 @@ func (e *Engine) applyOne(ctx context.Context, owner Owner, u *unstructured.Unst
 	if opts.guarded(object.RefOf(desired.Unstructured)) {
 		desired = request{Unstructured: prepare(u, owner, place{namespaced: namespaced, guarded: true}), guarded: true}
 	}
+	desired.autoscalersUnknown = opts.autoscalersUnknown
+	desired.revertsUndo = opts.RevertsUndo
 	desired.completed = IsJob(ref) && slices.Contains(opts.CompletedJobs, ref.Name)
 	return e.send(ctx, owner, desired)
 }
@@ -84,6 +87,9 @@ type request struct {
 	guarded, autoscaled bool
 	// completed says that it is a Job that has succeeded.
 	completed bool
+	// These are the fields of Options.
+	autoscalersUnknown bool
+	revertsUndo        func(*unstructured.Unstructured) bool
 }
 
 // send reads the live object, decides whether it may be written and writes it; after a conflict, and once after it took
@@ -112,7 +118,9 @@ func (e *Engine) send(ctx context.Context, owner Owner, desired request) Change 
 			stored, err = e.inheritAndWrite(ctx, desired, live)
 		}
 		if err == nil {
-			return outcomeOf(ref, live, stored, e.Manager)
+			change := outcomeOf(ref, live, stored, e.Manager)
+			change.Scalable = desired.isScalable(stored)
+			return change
 		}
 		if lookedOutdated(err) {
 			continue
@@ -161,7 +169,7 @@ func (e *Engine) write(ctx context.Context, desired request, live *unstructured.
 		if desired.guarded {
 			keepExisting(sent, live, e.Manager)
 		}
-		if desired.autoscaled {
+		if desired.hasAutoscaler(live) {
 			if err := e.leaveReplicas(ctx, sent, live); err != nil {
 				return nil, err
 			}

@@ -5,6 +5,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
@@ -38,7 +39,7 @@ func (e *Engine) passesAfterTakeover(ctx context.Context, desired, live *unstruc
 	if e.takeOverConflicts(ctx, desired, live, refusal) {
 		return true
 	}
-	entries, _ := inherited(live, desired, e.Manager)
+	entries, _ := inherited(live, desired, e.Manager, fieldpath.NewSet())
 	inherits := entries != nil || len(live.GetManagedFields()) == 0
 	return inherits && e.validAlone(ctx, desired)
 }

@@ -1,11 +1,12 @@
 package apply
 
 import (
-	"bytes"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
 // Edit is a field that another writer changed and an apply put right.
@@ -24,7 +25,7 @@ func edits(before, after metav1.Object, manager string) []Edit {
 	for path := range regained.All() {
 		edit := Edit{Field: strings.TrimPrefix(path.String(), ".")}
 		for _, entry := range before.GetManagedFields() {
-			if entry.Manager != manager && fieldsOf(entry).Has(path) {
+			if entry.Manager != manager && object.FieldsOf(entry).Has(path) {
 				edit.Writer = entry.Manager
 			}
 		}
@@ -37,17 +38,8 @@ func edits(before, after metav1.Object, manager string) []Edit {
 func applied(o metav1.Object, manager string) *fieldpath.Set {
 	for _, entry := range o.GetManagedFields() {
 		if entry.Manager == manager && entry.Operation == metav1.ManagedFieldsOperationApply && entry.Subresource == "" {
-			return fieldsOf(entry)
+			return object.FieldsOf(entry)
 		}
 	}
 	return fieldpath.NewSet()
-}
-
-// fieldsOf reads an entry. The API server wrote it; one that cannot be read owns nothing.
-func fieldsOf(entry metav1.ManagedFieldsEntry) *fieldpath.Set {
-	fields := fieldpath.NewSet()
-	if entry.FieldsV1 == nil || fields.FromJSON(bytes.NewReader(entry.FieldsV1.GetRawBytes())) != nil {
-		return fieldpath.NewSet()
-	}
-	return fields
 }

@@ -13,6 +13,7 @@ import (
 	"errors"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -67,6 +68,10 @@ type Engine struct {
 
 // Options of one Apply.
 type Options struct {
+	// RevertsUndo selects the live workloads that lose the settings from kubectl rollout undo. Nil selects none.
+	RevertsUndo func(live *unstructured.Unstructured) bool
+	// autoscalersUnknown says that listing the autoscalers is forbidden.
+	autoscalersUnknown bool
 	// Guarded names the Secrets whose existing keys are never replaced: those a chart looks up to decide what to
 	// generate. They get no owner reference, so they outlive their owner.
 	Guarded []object.Ref

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
+	"github.com/portcullis-operator/portcullis/internal/kube/undo"
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
@@ -27,7 +28,11 @@ func (e *Engine) inheritAndWrite(ctx context.Context, desired request, live *uns
 			return nil, err
 		}
 	}
-	entries, err := inherited(live, desired.Unstructured, e.Manager)
+	undone := fieldpath.NewSet()
+	if desired.revertsUndo != nil && desired.revertsUndo(live) {
+		undone = undo.Fields(live)
+	}
+	entries, err := inherited(live, desired.Unstructured, e.Manager, undone)
 	if err == nil && entries != nil {
 		live, err = e.setManagedFields(ctx, live, entries)
 	}
@@ -47,9 +52,9 @@ func (e *Engine) setManagedFields(ctx context.Context, live *unstructured.Unstru
 	return changed, nil
 }
 
-// inherited returns the managed fields with those of earlier writers moved to the manager, nil where nothing moves.
-func inherited(live, desired *unstructured.Unstructured, manager string) ([]metav1.ManagedFieldsEntry, error) {
-	all, moved, creator := live.GetManagedFields(), staleStrategyFields(desired, live), creatorOf(live, manager)
+// inherited returns the managed fields with those of earlier writers and the undone ones moved to the manager, nil where nothing moves.
+func inherited(live, desired *unstructured.Unstructured, manager string, undone *fieldpath.Set) ([]metav1.ManagedFieldsEntry, error) {
+	all, moved, creator := live.GetManagedFields(), staleStrategyFields(desired, live).Union(undone), creatorOf(live, manager)
 	entries := make([]metav1.ManagedFieldsEntry, 0, len(all)+1)
 	for _, entry := range all {
 		if entry.Manager == manager && entry.Operation == metav1.ManagedFieldsOperationApply && entry.Subresource == "" {
@@ -57,7 +62,7 @@ func inherited(live, desired *unstructured.Unstructured, manager string) ([]meta
 		}
 		if entry.Subresource == "" && entry.Manager != manager && (entry.Manager == creator || precedes(entry)) {
 			rest := fieldpath.NewSet()
-			for path := range fieldsOf(entry).All() {
+			for path := range object.FieldsOf(entry).All() {
 				if inherits(path, desired, isHelm(entry)) {
 					moved.Insert(path)
 				} else {
@@ -65,6 +70,11 @@ func inherited(live, desired *unstructured.Unstructured, manager string) ([]meta
 				}
 			}
 			if err := setFields(&entry, rest); err != nil {
+				return nil, err
+			}
+		}
+		if undo.Wrote(entry) {
+			if err := setFields(&entry, object.FieldsOf(entry).Difference(undone)); err != nil {
 				return nil, err
 			}
 		}
@@ -94,7 +104,7 @@ func creatorOf(live metav1.Object, manager string) string {
 	}
 	creator, most := "", 0
 	for _, entry := range live.GetManagedFields() {
-		if size := fieldsOf(entry).Size(); entry.Subresource == "" && size > most {
+		if size := object.FieldsOf(entry).Size(); entry.Subresource == "" && size > most {
 			creator, most = entry.Manager, size
 		}
 	}
@@ -104,7 +114,7 @@ func creatorOf(live metav1.Object, manager string) string {
 // precedes recognizes an earlier writer also after our first apply. One that restored the object wrote our labels too.
 func precedes(entry metav1.ManagedFieldsEntry) bool {
 	return isHelm(entry) || entry.Manager == "before-first-apply" ||
-		fieldsOf(entry).Has(fieldpath.MakePathOrDie("metadata", "labels", object.LabelReleaseName))
+		object.FieldsOf(entry).Has(fieldpath.MakePathOrDie("metadata", "labels", object.LabelReleaseName))
 }
 
 func isHelm(entry metav1.ManagedFieldsEntry) bool {

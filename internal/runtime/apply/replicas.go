@@ -4,10 +4,11 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
@@ -18,7 +19,7 @@ import (
 const replicasManager = "-replicas"
 
 // autoscaled returns the workloads whose replicas an autoscaler sets, one of the given objects or one that is in the
-// owner's namespace already. Where those may not be listed, only the given ones count.
+// owner's namespace already. With an error there may be more.
 func (e *Engine) autoscaled(ctx context.Context, owner Owner, objects []*unstructured.Unstructured) ([]object.Ref, error) {
 	var targets []object.Ref
 	add := func(autoscaler *unstructured.Unstructured) {
@@ -34,9 +35,6 @@ func (e *Engine) autoscaled(ctx context.Context, owner Owner, objects []*unstruc
 	for _, o := range slices.Concat(objects, live) {
 		add(o)
 	}
-	if apierrors.IsForbidden(err) {
-		return targets, nil
-	}
 	return targets, err
 }
 
@@ -44,9 +42,7 @@ func (e *Engine) autoscaled(ctx context.Context, owner Owner, objects []*unstruc
 // that it has read until then.
 func Autoscalers(ctx context.Context, c client.Reader, namespace string) ([]*unstructured.Unstructured, error) {
 	var found []*unstructured.Unstructured
-	for _, gvk := range []schema.GroupVersionKind{
-		{Group: "autoscaling", Version: "v2", Kind: "HorizontalPodAutoscaler"}, {Group: "keda.sh", Version: "v1alpha1", Kind: "ScaledObject"},
-	} {
+	for _, gvk := range object.AutoscalerKinds() {
 		list := &unstructured.UnstructuredList{}
 		list.SetGroupVersionKind(gvk.GroupVersion().WithKind(gvk.Kind + "List"))
 		err := c.List(ctx, list, client.InNamespace(namespace))
@@ -58,6 +54,23 @@ func Autoscalers(ctx context.Context, c client.Reader, namespace string) ([]*uns
 		}
 	}
 	return found, nil
+}
+
+// hasAutoscaler reports whether the replicas of a live workload are left alone. Where autoscalers may not be listed, a
+// controller that has scaled the workload counts as one.
+func (r request) hasAutoscaler(live *unstructured.Unstructured) bool {
+	if r.autoscaled || !r.autoscalersUnknown {
+		return r.autoscaled
+	}
+	return slices.ContainsFunc(live.GetManagedFields(), func(entry metav1.ManagedFieldsEntry) bool {
+		return entry.Subresource == "scale" && !strings.HasPrefix(entry.Manager, "kubectl")
+	})
+}
+
+// isScalable reports whether the next apply of a workload would keep any number of replicas.
+func (r request) isScalable(live *unstructured.Unstructured) bool {
+	stated, _, _ := unstructured.NestedFieldNoCopy(r.Object, "spec", "replicas")
+	return hasReplicas(live) && (stated == nil || r.hasAutoscaler(live))
 }
 
 // hasReplicas reports whether a workload is of a kind that autoscalers are for.

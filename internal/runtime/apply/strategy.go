@@ -3,6 +3,8 @@ package apply
 import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
 // staleStrategy names the strategy field of a workload that stops rolling updates and still has their settings. The API server has
@@ -31,7 +33,7 @@ func staleStrategyFields(desired, live *unstructured.Unstructured) *fieldpath.Se
 			fields.Insert(fieldpath.MakePathOrDie("spec", field, "rollingUpdate", name))
 		}
 		for _, entry := range live.GetManagedFields() {
-			fields = fields.Difference(fieldsOf(entry))
+			fields = fields.Difference(object.FieldsOf(entry))
 		}
 	}
 	return fields

@@ -14,6 +14,7 @@ func TestCheck(t *testing.T) {
 	const (
 		envoy      = "apiVersion: gateway.envoyproxy.io/v1alpha1\nmetadata: {name: x}\n"
 		monitoring = "apiVersion: monitoring.coreos.com/v1\nmetadata: {name: x}\n"
+		traefik    = "apiVersion: traefik.io/v1alpha1\nkind: IngressRouteTCP\nmetadata: {name: x}\n"
 		keda       = "apiVersion: keda.sh/v1alpha1\nkind: ScaledObject\nmetadata: {name: x}\n"
 		class      = "apiVersion: gateway.networking.k8s.io/v1\nkind: GatewayClass\n"
 	)
@@ -37,6 +38,9 @@ func TestCheck(t *testing.T) {
 		"a GatewayClass with parameters elsewhere": {manifest: class + "metadata: {name: prod.acme}\nspec: {parametersRef: {namespace: infra}}", cluster: true, want: "spec.parametersRef.namespace"},
 
 		"KEDA with credentials of the namespace": {manifest: keda + "spec: {triggers: [{authenticationRef: {name: redis}}]}"},
+		"Traefik to an own Service":              {manifest: traefik + "spec: {routes: [{services: [{name: ssh}]}]}"},
+		"Traefik to another namespace":           {manifest: traefik + "spec: {routes: [{services: [{name: db, namespace: other}]}]}", want: "spec.routes[0].services[0]"},
+		"an Application that adopts":             {manifest: "{apiVersion: app.k8s.io/v1beta1, kind: Application, metadata: {name: x}, spec: {addOwnerRef: true}}", want: "spec.addOwnerRef"},
 		"KEDA with those of the cluster":         {manifest: keda + "spec: {triggers: [{type: cpu}, {authenticationRef: {kind: ClusterTriggerAuthentication}}]}", want: "spec.triggers[1].authenticationRef.kind"},
 
 		"the EnvoyProxy a GitLab chart renders": {manifest: envoy + `

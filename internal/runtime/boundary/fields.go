@@ -33,6 +33,12 @@ func checkFields(release object.ReleaseKey, o *unstructured.Unstructured) *Refus
 		return checkIngress(o)
 	case schema.GroupKind{Group: "keda.sh", Kind: "ScaledObject"}:
 		return checkScaledObject(o)
+	case schema.GroupKind{Group: "traefik.io", Kind: "IngressRouteTCP"}, schema.GroupKind{Group: "traefik.containo.us", Kind: "IngressRouteTCP"}:
+		return checkTraefikRoute(release, o)
+	case schema.GroupKind{Group: "app.k8s.io", Kind: "Application"}:
+		if adopts, _, _ := unstructured.NestedBool(o.Object, "spec", "addOwnerRef"); adopts {
+			return &Refusal{Field: "spec.addOwnerRef", Text: "spec.addOwnerRef would delete any selected object with the release: remove it"}
+		}
 	}
 	return nil
 }

@@ -40,6 +40,8 @@ type Patch struct {
 // Release is the phase and the versions of a resource with a chart.
 type Release struct {
 	Phase, Version, TargetVersion, GitLabVersion string
+	// Serving says that every workload was seen to serve.
+	Serving bool
 }
 
 // Step is one step of the upgrade to a chart version.
@@ -120,7 +122,7 @@ type collector struct {
 	state func(client.Object) State
 	list  func() []client.Object
 
-	condition, suspended, suspensionStart, release, stepStart, nextWindow, newerPatch *prometheus.Desc
+	condition, suspended, suspensionStart, release, serving, stepStart, nextWindow, newerPatch *prometheus.Desc
 }
 
 func newCollector(kind Kind, list func() []client.Object) *collector {
@@ -135,6 +137,7 @@ func newCollector(kind Kind, list func() []client.Object) *collector {
 			"When the suspension of a resource began, in seconds since 1970."),
 		release: describe("portcullis_release_info", "1 for each release, with its phase, the chart that runs and the chart it converges to.",
 			"phase", "version", "target_version", "gitlab_version"),
+		serving: describe("portcullis_release_serving", "1 for each release whose workloads all serve, also while a change is refused."),
 		stepStart: describe("portcullis_upgrade_step_start_timestamp_seconds",
 			"When the current step of an upgrade began, in seconds since 1970.", "version", "step"),
 		nextWindow: describe("portcullis_upgrade_next_window_timestamp_seconds",
@@ -146,7 +149,7 @@ func newCollector(kind Kind, list func() []client.Object) *collector {
 
 // Describe implements prometheus.Collector.
 func (c *collector) Describe(to chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{c.condition, c.suspended, c.suspensionStart, c.release, c.stepStart, c.nextWindow, c.newerPatch} {
+	for _, d := range []*prometheus.Desc{c.condition, c.suspended, c.suspensionStart, c.release, c.serving, c.stepStart, c.nextWindow, c.newerPatch} {
 		to <- d
 	}
 }
@@ -169,6 +172,9 @@ func (c *collector) Collect(to chan<- prometheus.Metric) {
 		}
 		if r := state.Release; r != nil {
 			send(c.release, 1, r.Phase, r.Version, r.TargetVersion, r.GitLabVersion)
+			if r.Serving {
+				send(c.serving, 1)
+			}
 		}
 		if step := state.Step; step != nil {
 			send(c.stepStart, step.StartedAt.Unix(), step.Version, step.Name)

@@ -61,7 +61,7 @@ func (r *Releases) Reviewer(c client.Client) *admit.Reviewer {
 // Engine performs plans through the given client, with a memory of its own: that of a manager that has just started.
 func (r *Releases) Engine(c client.Client, manager string, recorder events.EventRecorder) *release.Engine {
 	return &release.Engine{
-		Client: recordWrites(c), Manager: manager, Renderer: r, Memory: release.NewMemory(), Metadata: filledCache{c}, Events: RecordEvents(recorder), Now: time.Now,
+		Client: recordWrites(c), Manager: manager, Renderer: r, Memory: release.NewMemory(), Metadata: filledCache{c}, Events: RecordEvents(recorder),
 	}
 }
 

@@ -2,6 +2,7 @@ package gitlabcore_test
 
 import (
 	"context"
+	"errors"
 	"testing"
 	"time"
 
@@ -52,7 +53,7 @@ func BenchmarkUnchangedPass(b *testing.B) {
 	}
 	first := pass(request(namespace))
 	pass(request(namespace))
-	if err := world.RollOut(ctx, w.Live, namespace); err != nil {
+	if err := errors.Join(world.RollOut(ctx, w.Live, namespace), world.EndJobs(ctx, w.Live, namespace)); err != nil {
 		b.Fatal(err)
 	}
 	for range 3 {

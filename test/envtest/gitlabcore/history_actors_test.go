@@ -43,6 +43,14 @@ func (h *history) act(ctx context.Context, s historyStep) {
 		h.startOperator()
 	case "take an API away":
 		h.takeAway(cmp.Or(s.Target, []string{"flowcontrol.apiserver.k8s.io", "flowcontrol.apiserver.k8s.io", "policy", "autoscaling"}[s.Pick%4]))
+	case "autoscale":
+		h.autoscale(ctx)
+	case "KEDA scales":
+		h.scaleWithKEDA(ctx)
+	case "inject a sidecar":
+		h.injectSidecar(ctx)
+	case "delete an unused claim":
+		h.deleteUnusedClaim(ctx)
 	case "mirror images":
 		h.rules.mirrors = true
 	case "add a quota of Jobs":
@@ -87,11 +95,13 @@ func (h *history) actAsUser(ctx context.Context, s historyStep) {
 		next.sidekiqReplicas = 1 - next.sidekiqReplicas
 	case "upgrade":
 		next.chart = max(next.chart, []string{"10.4.0", "10.4.1"}[s.Pick%2])
+		next.cache = false
 	case "suspend":
 		next.suspended = !next.suspended
 	case "revert":
 		next = h.earlier
 		next.chart = h.declared.chart
+		next.cache = h.declared.cache
 	}
 	if next.marker < h.declared.marker || next.referenced < h.declared.referenced {
 		h.reverted = true

@@ -36,6 +36,8 @@ type historyCluster struct {
 	retained map[string]bool
 	// succeeded counts the successful runs of each Job.
 	succeeded map[string]int
+	// starting has the rounds until the added pods of a Deployment are available.
+	starting map[string]int
 	// failNextJob lets one Job fail.
 	failNextJob bool
 }
@@ -125,7 +127,8 @@ func (c *historyCluster) playDeployments(ctx context.Context) (moved bool) {
 	var deployments appsv1.DeploymentList
 	c.list(ctx, &deployments)
 	for _, d := range deployments.Items {
-		if d.Status.ObservedGeneration == d.Generation {
+		if d.Status.ObservedGeneration == d.Generation && d.Status.AvailableReplicas == d.Status.Replicas {
+			delete(c.starting, d.Name)
 			continue
 		}
 		// A paused Deployment scales the pods that it has, and gets no new ReplicaSet.
@@ -135,10 +138,20 @@ func (c *historyCluster) playDeployments(ctx context.Context) (moved bool) {
 		} else if d.Spec.Paused {
 			pods = runningPods{}
 		}
+		created := pods.count
+		before := c.pods[d.Name]
+		if c.starting[d.Name] > 0 && before.owner == d.UID && equality.Semantic.DeepEqual(before.template, pods.template) {
+			c.starting[d.Name]--
+			pods.count = min(created, before.count)
+		}
 		c.pods[d.Name] = pods
-		d.Status = appsv1.DeploymentStatus{ObservedGeneration: d.Generation, Replicas: pods.count, ReadyReplicas: pods.count, AvailableReplicas: pods.count}
+		d.Status = appsv1.DeploymentStatus{ObservedGeneration: d.Generation, Replicas: created, ReadyReplicas: pods.count, AvailableReplicas: pods.count}
 		if equality.Semantic.DeepEqual(pods.template, d.Spec.Template) {
-			d.Status.UpdatedReplicas = pods.count
+			d.Status.UpdatedReplicas = created
+			// Kubernetes keeps this condition while it only scales.
+			d.Status.Conditions = []appsv1.DeploymentCondition{
+				{Type: appsv1.DeploymentProgressing, Status: corev1.ConditionTrue, Reason: "NewReplicaSetAvailable"},
+			}
 		}
 		Expect(c.client.Status().Update(ctx, &d)).To(Succeed())
 		moved = true

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -29,6 +30,8 @@ type declaration struct {
 	gitalyMemory              int
 	sidekiqReplicas           int
 	noShell, hooks, suspended bool
+	// cache says that the release has the cacheServer.
+	cache bool
 }
 
 func (h *history) violate(format string, arguments ...any) {
@@ -52,10 +55,12 @@ func (h *history) judge(ctx context.Context) {
 		}
 	}
 	ready := h.ready(ctx)
+	h.judgeCalm(ctx, ready)
 	if ready.Status != metav1.ConditionTrue {
 		return
 	}
 	h.judgeData(ctx)
+	h.judgeWorkloadsExist(ctx)
 	if h.declared.suspended { // The user has asked that nothing be applied.
 		return
 	}
@@ -109,7 +114,8 @@ func (h *history) judgeData(ctx context.Context) {
 func (h *history) judgePods(workload *unstructured.Unstructured) {
 	name := workload.GetName()
 	pods := h.pods[name]
-	if strings.Contains(name, "sidekiq") && h.declared.sidekiqReplicas == 0 && pods.count == 0 {
+	mayIdle := h.declared.sidekiqReplicas == 0 || h.hasKEDA
+	if name == sidekiqName && mayIdle && pods.count == 0 {
 		return
 	}
 	if pods.count == 0 || pods.owner != workload.GetUID() {
@@ -128,5 +134,18 @@ func (h *history) judgePods(workload *unstructured.Unstructured) {
 	}
 	if !declared {
 		h.violate("Ready with pods of another template: %s runs %s", name, container.Image)
+	}
+}
+
+// judgeWorkloadsExist also holds for a suspended instance.
+func (h *history) judgeWorkloadsExist(ctx context.Context) {
+	if !h.get(ctx, gitalySet, &appsv1.StatefulSet{}) || !h.get(ctx, webserviceName, &appsv1.Deployment{}) {
+		h.violate("Ready without Gitaly or webservice")
+	}
+	for _, job := range h.objects(ctx, "batch/v1/Job") {
+		conditions, _, _ := unstructured.NestedSlice(job.Object, "status", "conditions")
+		if strings.Contains(job.GetName(), "migrations") && len(conditions) == 0 {
+			h.violate("Ready before the migrations: %s", job.GetName())
+		}
 	}
 }

@@ -51,6 +51,8 @@ type history struct {
 	reverted bool
 	// expectsEmptyVolume says that the instance is new, or that the user has accepted the loss of its data.
 	expectsEmptyVolume bool
+	// hasKEDA says that Sidekiq has a ScaledObject, and undisturbed that only harmless actors have acted since a rest.
+	hasKEDA, undisturbed bool
 	// installed names the objects that the first values gave, and claimSpec is that of Gitaly's first claim.
 	installed []string
 	claimSpec corev1.PersistentVolumeClaimSpec
@@ -69,6 +71,7 @@ func newHistory(ctx context.Context, policies *policyWebhook, chartVersion strin
 	Expect(err).NotTo(HaveOccurred())
 	h.historyCluster = historyCluster{
 		client: c, pods: map[string]runningPods{}, volumes: map[string]string{}, retained: map[string]bool{}, succeeded: map[string]int{},
+		starting: map[string]int{},
 	}
 	if policies != nil {
 		h.namespace = policies.namespace(ctx)
@@ -102,6 +105,10 @@ func (h *history) declare(ctx context.Context, d declaration) {
 	h.earlier = h.declared
 	h.declared = d
 	h.patch(ctx, h.valuesSource(), fmt.Sprintf(`{"data":{"values.yaml":"global: {extraEnv: {REFERENCED: '%d'}}"}}`, d.referenced))
+	if d.cache != h.earlier.cache {
+		extra := map[bool]string{true: cacheServer}[d.cache]
+		h.patch(ctx, h.core(ctx), `{"spec":{"chart":{"values":{"extraResources":[`+extra+`]}}}}`)
+	}
 	h.patch(ctx, h.core(ctx), fmt.Sprintf(`{"spec":{"suspend":%t,"version":{"version":%q},"chart":{"valuesFrom":[{"kind":"ConfigMap","name":"values"}],
 		"values":{"shared-secrets":{"enabled":%t},"global":{"extraEnv":{"MARKER":"%d"}},"gitlab":{"gitlab-shell":{"enabled":%t},"sidekiq":{"replicas":%d},
 		"gitaly":{"resources":{"requests":{"memory":"%dMi"}}}}}}}}`, d.suspended, d.chart, d.hooks, d.marker, !d.noShell, d.sidekiqReplicas, d.gitalyMemory))
@@ -173,6 +180,7 @@ func (h *history) run(ctx context.Context, rounds int) {
 
 func (h *history) take(ctx context.Context, s historyStep) {
 	h.log = append(h.log, s.Action)
+	h.undisturbed = h.undisturbed && slices.Contains(harmlessActions, s.Action)
 	h.act(ctx, s)
 	h.run(ctx, s.Rounds)
 }
@@ -211,13 +219,18 @@ func (h *history) expect(ctx context.Context, status metav1.ConditionStatus, rea
 	return says(h.core(ctx), v2alpha1.ConditionReady, status, reason)
 }
 
-// historySteps draws the steps of a history. The second actor takes about two of three.
+// historySteps draws the steps of a history. The second actor takes about two of three. Harmless actors
+// take two more at the start, and two in between.
 func historySteps(seed int) []historyStep {
 	random := rand.New(rand.NewPCG(uint64(seed), 0))
 	actions := slices.Concat(userActions, otherActions, policyActions)
 	steps := make([]historyStep, 4+random.IntN(4))
 	for i := range steps {
 		steps[i] = historyStep{Action: actions[random.IntN(len(actions))], Pick: random.IntN(1000), Rounds: []int{0, 1, 3, untilRest, untilRest}[random.IntN(5)]}
+	}
+	for _, at := range []int{1 + random.IntN(len(steps)), 1 + random.IntN(len(steps)), 0, 0} {
+		action := harmlessActions[random.IntN(len(harmlessActions))]
+		steps = slices.Insert(steps, at, historyStep{Action: action, Rounds: []int{1, untilRest}[random.IntN(2)]})
 	}
 	return steps
 }
@@ -227,6 +240,10 @@ func runHistory(ctx context.Context, policies *policyWebhook, seed int, steps []
 		policies = nil
 	}
 	h := newHistory(ctx, policies, []string{"10.3.0", "10.4.0"}[seed%2], seed%3 == 0)
+	if slices.ContainsFunc(steps, func(s historyStep) bool { return s.Action == "delete an unused claim" }) {
+		h.addCache(ctx)
+	}
+	h.undisturbed = true
 	for _, s := range steps {
 		if h.violation == "" {
 			h.take(ctx, s)
@@ -249,7 +266,7 @@ func shrink(ctx context.Context, policies *policyWebhook, seed int, failed *hist
 	return failed
 }
 
-// Law G10.
+// Laws G10 and G13.
 var _ = Describe("Whatever else acts on the cluster", Label("histories"), func() {
 	It("Ready means that the declared pods run on the recorded data, and that nothing undeclared is left", func(ctx context.Context) {
 		count := cmp.Or(*historyCount, 4)

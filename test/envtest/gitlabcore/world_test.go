@@ -23,7 +23,7 @@ import (
 // start starts the API server the specs share, with the charts of a manager on either side of an upgrade.
 func start(tb testing.TB) *engines.Releases {
 	tb.Helper()
-	server := world.Shared(tb, world.Own(tb), world.Routing(tb))
+	server := world.Shared(tb, world.Own(tb), world.Routing(tb), world.KEDA(tb))
 	return engines.New(tb, server, build.Catalogue(tb, build.Archives(tb, charts.GitLab(), "10.3.0", "10.4.0", "10.4.1", "10.5.0")))
 }
 

@@ -12,10 +12,8 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
-	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/yaml"
 
 	"github.com/portcullis-operator/portcullis/internal/operator"
 	"github.com/portcullis-operator/portcullis/test/envtest/managers"
@@ -37,12 +35,7 @@ func TestRole(t *testing.T) {
 	if !world.InOwnProcess(t) {
 		return
 	}
-	keda := &apiextensionsv1.CustomResourceDefinition{}
-	if err := yaml.Unmarshal([]byte(`{metadata: {name: scaledobjects.keda.sh}, spec: {group: keda.sh, scope: Namespaced, names: {kind: ScaledObject, plural: scaledobjects},
-  versions: [{name: v1alpha1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]}}`), keda); err != nil {
-		t.Fatal(err)
-	}
-	server := world.Start(t, world.Own(t), world.Policies(t), append(world.Routing(t), keda))
+	server := world.Start(t, world.Own(t), world.Policies(t), world.Routing(t), world.KEDA(t))
 	installed := managers.InstallOn(t, server, managers.StandIns(t), func(o *operator.Options) { o.WrapManager = polling.Disable })
 	live, denied = installed.Live, installed.Denied
 	BeforeSuite(func(ctx SpecContext) {

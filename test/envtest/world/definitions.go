@@ -64,6 +64,18 @@ func Routing(tb testing.TB) []*apiextensionsv1.CustomResourceDefinition {
 	return out
 }
 
+// KEDA returns a definition of ScaledObjects that accepts any fields.
+func KEDA(tb testing.TB) []*apiextensionsv1.CustomResourceDefinition {
+	tb.Helper()
+	out, err := definitions([]byte(`{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition,
+metadata: {name: scaledobjects.keda.sh},
+spec: {group: keda.sh, scope: Namespaced, names: {kind: ScaledObject, plural: scaledobjects}, versions: [{
+  name: v1alpha1, served: true, storage: true,
+  schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]}}`))
+	must(tb, err)
+	return out
+}
+
 // definitions reads a stream of definitions to its end. Anything else in it is an error, so that no suite runs without a
 // kind it believes to have; only a document that holds comments alone is passed over.
 func definitions(stream []byte) ([]*apiextensionsv1.CustomResourceDefinition, error) {

@@ -47,7 +47,11 @@ The end of a Job's name. A Job cannot be changed, so whatever could change its p
 chart version, application version and every value of the component, the globals among them.
 */}}
 {{- define "gitlab.jobSuffix" -}}
+{{- with (.Values.global.job).nameSuffixOverride -}}
+{{- tpl . $ -}}
+{{- else -}}
 {{- printf "%s/%s/%s" .Chart.Version .Chart.AppVersion (toYaml .Values) | sha256sum | trunc 7 -}}
+{{- end -}}
 {{- end -}}
 
 {{/* Environment entries every Rails component shares. */}}

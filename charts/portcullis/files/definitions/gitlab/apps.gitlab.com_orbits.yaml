@@ -628,6 +628,10 @@ spec:
                   type: string
                 type: array
                 x-kubernetes-list-type: set
+              serving:
+                description: Serving says that every workload serves, also while a
+                  change is refused or rolls out.
+                type: boolean
               skippedObjectsDigest:
                 description: |-
                   SkippedObjectsDigest tells one list of rendered RBAC and CRDs, which an administrator creates, from another. It is

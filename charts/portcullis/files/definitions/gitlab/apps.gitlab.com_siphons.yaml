@@ -660,6 +660,10 @@ spec:
                 description: ReplicationSlot is the name of the slot in PostgreSQL.
                   Deleting the Siphon leaves it.
                 type: string
+              serving:
+                description: Serving says that every workload serves, also while a
+                  change is refused or rolls out.
+                type: boolean
               skippedObjectsDigest:
                 description: |-
                   SkippedObjectsDigest tells one list of rendered RBAC and CRDs, which an administrator creates, from another. It is
