@@ -36,15 +36,12 @@ func (ob observer) observeComponents(ctx context.Context, inst instance, q hopQu
 	report := ob.Health(ctx, inst.Instance, query)
 	seen.patches = append(seen.patches, release.StopPatches(report)...)
 	for _, row := range report.Unhealthy() {
-		if q.stepApplied && row.Live == nil && (row.IsWorkload() || row.IsJob()) {
+		if q.stepApplied && row.Live == nil && !row.IsSecret() {
 			// Its labels, which say what waits for it, are gone with it. The next pass recreates it.
 			seen.needsRender = true
-			return seen, fmt.Errorf("%s was deleted after the step applied it", row.Name)
+			return seen, fmt.Errorf("after the step applied it, %s", row.Message)
 		}
-		// Within an upgrade a person may stop webservice and Sidekiq, which then cannot run on the wrong schema.
-		mayStop := q.stepApplied && slices.Contains(upgrade.Components(), row.App())
-		stopped := row.State == health.Stopped || row.State == health.Unreadable
-		if !stopped || !mayStop {
+		if closesGates(row, seen.facts) {
 			seen.facts.Unhealthy = append(seen.facts.Unhealthy, componentOf(row))
 		}
 	}
@@ -56,6 +53,17 @@ func (ob observer) observeComponents(ctx context.Context, inst instance, q hopQu
 	}
 	seen.facts.NoWebservice = !slices.ContainsFunc(seen.workloads, func(w *unstructured.Unstructured) bool { return appOf(w) == "webservice" })
 	return seen, nil
+}
+
+// closesGates has the two exceptions to the rule that an upgrade waits for every unhealthy row.
+func closesGates(row health.Row, facts decision.Observation) bool {
+	if row.IsSecret() { // A missing reference blocks the preflight, whose message has the field.
+		return facts.Unresolved == ""
+	}
+	// Within an upgrade a person may stop webservice and Sidekiq, which then cannot run on the wrong schema.
+	mayStop := facts.StepApplied && slices.Contains(upgrade.Components(), row.App())
+	hasNoReplicas := row.State == health.Stopped || row.State == health.Unreadable
+	return !mayStop || !hasNoReplicas
 }
 
 func componentOf(row health.Row) decision.Component {

@@ -209,6 +209,9 @@ func (o Object) Unfinished() bool {
 // IsJob reports whether the object is a Job.
 func (o Object) IsJob() bool { return o.Ref.GVK.Group == "batch" && o.Ref.GVK.Kind == "Job" }
 
+// IsSecret reports whether the object is a Secret.
+func (o Object) IsSecret() bool { return o.Ref.GVK.Kind == "Secret" }
+
 // IsWorkload reports whether the object is a Deployment or a StatefulSet.
 func (o Object) IsWorkload() bool {
 	return o.Ref.GVK.Group == "apps" && (o.Ref.GVK.Kind == "Deployment" || o.Ref.GVK.Kind == "StatefulSet")

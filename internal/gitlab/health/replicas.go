@@ -34,7 +34,8 @@ func (o Object) awaitsNewPods(now time.Time) bool {
 	if !o.IsWorkload() || !o.Unfinished() || !o.PodsKnown || readiness.Refused(o.Live) != "" {
 		return false
 	}
-	if !o.WasRolledOut && !readiness.TemplateRolledOut(o.Live) {
+	justScaled := o.WasRolledOut && !readiness.Observed(o.Live)
+	if !justScaled && !readiness.TemplateRolledOut(o.Live) {
 		return false
 	}
 	return !slices.ContainsFunc(readiness.Current(o.Pods), func(pod corev1.Pod) bool { return isLate(pod, now) })

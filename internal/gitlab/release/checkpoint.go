@@ -81,7 +81,10 @@ func (e *Engine) Prepare(ctx context.Context, inst Instance, pl plan.Plan) (Rend
 	if e.Drift == nil {
 		return rendering, c, decision.Ending{}
 	}
-	return rendering, c, decision.Recording.Fail(v2alpha1.ReasonDiscoveryFailed, e.Drift.Watch(c.kinds))
+	if err := e.Drift.Watch(c.kinds); err != nil {
+		return rendering, c, decision.Recording.Fail(v2alpha1.ReasonDiscoveryFailed, err)
+	}
+	return rendering, c, decision.Ending{}
 }
 
 // AttemptRequest describes an apply that is about to begin.

@@ -90,7 +90,7 @@ func (r Rollout) serves() bool {
 }
 
 func isMissingSecret(row health.Row) bool {
-	return row.State == health.Missing && row.Ref.GVK.Kind == "Secret"
+	return row.State == health.Missing && row.IsSecret()
 }
 
 func describe(rows health.Report) string { return condition.Join(rows.Describe()) }

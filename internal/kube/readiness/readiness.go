@@ -39,7 +39,7 @@ func Check(u *unstructured.Unstructured) (ready bool, message string) {
 		return false, fmt.Sprintf("%s is paused and has %d of %d pods available", name, available, desired)
 	case paused:
 		return true, ""
-	case number(u, 0, "status", "observedGeneration") < u.GetGeneration():
+	case !Observed(u):
 		return false, name + " has a new specification that its controller has not seen yet"
 	case updated < desired && total > updated && strategy == "OnDelete":
 		return false, fmt.Sprintf("%s has %d of %d pods updated; its strategy is OnDelete, so delete its old pods", name, updated, desired)
@@ -56,12 +56,17 @@ func Check(u *unstructured.Unstructured) (ready bool, message string) {
 // TemplateRolledOut reports whether the controller of a Deployment has completed the rollout of its template. That stays so
 // while only the number of replicas changes.
 func TemplateRolledOut(u *unstructured.Unstructured) bool {
-	observed := number(u, 0, "status", "observedGeneration") >= u.GetGeneration() && u.GetDeletionTimestamp() == nil
+	observed := Observed(u) && u.GetDeletionTimestamp() == nil
 	noOldPods := number(u, 0, "status", "replicas") == number(u, 0, "status", "updatedReplicas")
 	completed := slices.ContainsFunc(values.MapsAt(u.Object, "status", "conditions"), func(c map[string]any) bool {
 		return c["type"] == "Progressing" && c["reason"] == "NewReplicaSetAvailable"
 	})
 	return observed && noOldPods && completed
+}
+
+// Observed reports whether the status of a workload is about its current spec.
+func Observed(u *unstructured.Unstructured) bool {
+	return number(u, 0, "status", "observedGeneration") >= u.GetGeneration()
 }
 
 // Replicas is the number of pods that a workload should have.

@@ -46,7 +46,7 @@ var _ = Describe("A GitLabCore", Label("guard"), func() {
 		Expect(core.Status.Phase).To(Equal(v2alpha1.PhasePreparing), "nothing serves yet")
 		Expect(core.Status.RenderedKinds).To(ContainElements("v1/Secret", "v1/PersistentVolumeClaim"), "what is rendered stays on record, pruned or not")
 
-		i.rolledOut(ctx)
+		i.started(ctx)
 		core = i.pass(ctx)
 		says(core, v2alpha1.ConditionAvailable, metav1.ConditionTrue, v2alpha1.ReasonWorkloadsReady)
 		says(core, v2alpha1.ConditionReady, metav1.ConditionTrue, v2alpha1.ReasonReconcileSucceeded)

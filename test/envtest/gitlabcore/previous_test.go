@@ -53,7 +53,7 @@ var _ = Describe("An upgrade that the release fe1b9290 began", func() {
 		Expect(i.migrated(ctx)).To(HaveExactElements("10.5.0 BatchedMigrations", "10.5.0 Migrations", "10.5.0 PreMigrations"))
 		Expect(dependencies(i.webservice(ctx))).NotTo(ContainElement("BYPASS_SCHEMA_VERSION"))
 		i.pass(ctx)
-		i.rolledOut(ctx)
+		i.started(ctx)
 		core := i.pass(ctx)
 		says(core, v2alpha1.ConditionReady, metav1.ConditionTrue, v2alpha1.ReasonReconcileSucceeded)
 		Expect(core.Status.UpgradeHops).To(HaveExactElements(HaveField("Version", "10.5.0")))

@@ -146,7 +146,7 @@ var _ = Describe("A running manager whose GitLabCore has a GitLabSecrets", func(
 		i.becomes(ctx, time.Minute, metav1.ConditionTrue, v2alpha1.ReasonChartRendered)
 		i.settles()
 		// The pass this wakes leaves everything at rest: from then on the drift watch has no eye on the status of a GitLabSecrets.
-		i.rolledOut(ctx)
+		i.started(ctx)
 		Eventually(func() bool {
 			return apimeta.IsStatusConditionTrue(i.read(ctx).Status.Conditions, v2alpha1.ConditionReady)
 		},

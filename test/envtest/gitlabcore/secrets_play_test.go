@@ -100,7 +100,7 @@ func running(ctx context.Context) *instance {
 	i.pass(ctx)
 	i.ends(ctx, hookJob, batchv1.JobComplete)
 	i.pass(ctx)
-	i.rolledOut(ctx)
+	i.started(ctx)
 	i.pass(ctx)
 	core := i.pass(ctx)
 	says(core, v2alpha1.ConditionReady, metav1.ConditionTrue, v2alpha1.ReasonReconcileSucceeded)

@@ -141,6 +141,13 @@ func (i *instance) rolledOut(ctx context.Context) {
 	Expect(world.RollOut(ctx, w.Live, i.namespace)).To(Succeed())
 }
 
+// started also lets the Jobs succeed, which Ready waits for.
+func (i *instance) started(ctx context.Context) {
+	GinkgoHelper()
+	i.rolledOut(ctx)
+	Expect(world.EndJobs(ctx, w.Live, i.namespace)).To(Succeed())
+}
+
 // collected plays the garbage collector: an object that is being deleted goes.
 func (i *instance) collected(ctx context.Context, name string) {
 	GinkgoHelper()

@@ -73,7 +73,7 @@ var _ = Describe("A GitLabCore that follows releases", func() {
 		i.restart()
 		i.setValues(ctx, `{"global":{"extraEnv":{"PASSWORD":"hunter2"}}}`)
 		i.pass(ctx)
-		i.rolledOut(ctx)
+		i.started(ctx)
 		i.edit(ctx, func(core *v2alpha1.GitLabCore) {
 			core.Spec.Version = v2alpha1.VersionSpec{Type: v2alpha1.VersionLatest, Major: 10}
 		})

@@ -68,7 +68,7 @@ var _ = Describe("The workloads of a GitLabCore", func() {
 		i := create(ctx, withJob)
 		i.pass(ctx)
 		i.rolledOut(ctx)
-		says(i.pass(ctx), v2alpha1.ConditionReady, metav1.ConditionTrue, v2alpha1.ReasonReconcileSucceeded)
+		says(i.pass(ctx), v2alpha1.ConditionReady, metav1.ConditionUnknown, v2alpha1.ReasonWorkloadsNotReady)
 		i.ends(ctx, "import", batchv1.JobFailed)
 		core := i.pass(ctx)
 		says(core, v2alpha1.ConditionAvailable, metav1.ConditionTrue, v2alpha1.ReasonWorkloadsReady)
@@ -82,6 +82,8 @@ var _ = Describe("The workloads of a GitLabCore", func() {
 
 		Expect(w.Live.Delete(ctx, &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: i.namespace, Name: "import"}})).To(Succeed())
 		i.collected(ctx, "import")
+		says(i.pass(ctx), v2alpha1.ConditionReady, metav1.ConditionUnknown, v2alpha1.ReasonWorkloadsNotReady)
+		i.started(ctx)
 		says(i.pass(ctx), v2alpha1.ConditionReady, metav1.ConditionTrue, v2alpha1.ReasonReconcileSucceeded)
 		Expect(i.exists(ctx, &batchv1.Job{}, "import")).To(BeTrue())
 	})
