@@ -67,7 +67,7 @@ func (p *addonPlace) comesUp(ctx context.Context, o client.Object, name string) 
 	GinkgoHelper()
 	Eventually(func(g Gomega) {
 		g.Expect(releases.Live.Get(ctx, key(p.namespace, name), o)).To(Succeed())
-		g.Expect(world.RollOut(ctx, releases.Live, p.namespace)).To(Succeed())
+		g.Expect(world.RunPods(ctx, releases.Live, p.namespace)).To(Succeed())
 	}, woken, 200*time.Millisecond).Should(Succeed())
 	p.becomes(ctx, o, name, v2alpha1.ConditionReady, metav1.ConditionTrue, v2alpha1.ReasonReconcileSucceeded)
 }
@@ -177,7 +177,7 @@ var _ = Describe("A running manager", func() {
 		// The endpoint rolls the pods of the instance, and the Orbit waits until they are up again.
 		p.orbit(ctx, func(o *v2alpha1.Orbit) { o.Spec.TLS = nil })
 		Eventually(func(g Gomega) {
-			g.Expect(world.RollOut(ctx, releases.Live, p.namespace)).To(Succeed())
+			g.Expect(world.RunPods(ctx, releases.Live, p.namespace)).To(Succeed())
 			g.Expect(p.config(ctx, "gitlab-webservice")).NotTo(ContainSubstring(endpoint))
 		}, woken, 200*time.Millisecond).Should(Succeed())
 	})

@@ -2,7 +2,6 @@ package gitlabcore_test
 
 import (
 	"context"
-	"errors"
 	"testing"
 	"time"
 
@@ -53,7 +52,7 @@ func BenchmarkUnchangedPass(b *testing.B) {
 	}
 	first := pass(request(namespace))
 	pass(request(namespace))
-	if err := errors.Join(world.RollOut(ctx, w.Live, namespace), world.EndJobs(ctx, w.Live, namespace)); err != nil {
+	if err := world.RunPods(ctx, w.Live, namespace); err != nil {
 		b.Fatal(err)
 	}
 	for range 3 {

@@ -144,8 +144,7 @@ func (i *instance) rolledOut(ctx context.Context) {
 // started also lets the Jobs succeed, which Ready waits for.
 func (i *instance) started(ctx context.Context) {
 	GinkgoHelper()
-	i.rolledOut(ctx)
-	Expect(world.EndJobs(ctx, w.Live, i.namespace)).To(Succeed())
+	Expect(world.RunPods(ctx, w.Live, i.namespace)).To(Succeed())
 }
 
 // collected plays the garbage collector: an object that is being deleted goes.

@@ -56,7 +56,7 @@ func TestAReleaseHasTheRightsOfItsOwnServiceAccount(t *testing.T) {
 		awaitAccount(t, func() bool { return installed.Live.Create(ctx, accountInstance(namespace)) == nil })
 	}
 	awaitAccount(t, func() bool {
-		return world.RollOut(ctx, installed.Live, trusted) == nil && ready(trusted).Status == metav1.ConditionTrue
+		return world.RunPods(ctx, installed.Live, trusted) == nil && ready(trusted).Status == metav1.ConditionTrue
 	})
 	awaitAccount(t, func() bool {
 		return strings.Contains(ready(other).Message, `User "system:serviceaccount:`+other+`:gitlab" cannot`)

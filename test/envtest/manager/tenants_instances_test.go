@@ -43,7 +43,7 @@ func BenchmarkInstances(b *testing.B) {
 				Eventually(func(g Gomega) {
 					g.Expect(w.Live.Get(ctx, client.ObjectKeyFromObject(core), core)).To(Succeed())
 					if !apimeta.IsStatusConditionTrue(core.Status.Conditions, v2alpha1.ConditionReady) {
-						g.Expect(world.RollOut(ctx, w.Live, core.Namespace)).To(Succeed())
+						g.Expect(world.RunPods(ctx, w.Live, core.Namespace)).To(Succeed())
 					}
 					g.Expect(apimeta.IsStatusConditionTrue(core.Status.Conditions, condition)).To(BeTrue())
 				}, 10*time.Minute, time.Second).Should(Succeed())

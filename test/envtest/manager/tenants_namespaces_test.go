@@ -42,7 +42,7 @@ func (t tenant) becomes(ctx context.Context, name, conditionType string, status 
 	GinkgoHelper()
 	core, message := &v2alpha1.GitLabCore{}, ""
 	Eventually(func(g Gomega) {
-		g.Expect(world.RollOut(ctx, w.Live, t.namespace)).To(Succeed())
+		g.Expect(world.RunPods(ctx, w.Live, t.namespace)).To(Succeed())
 		g.Expect(t.Get(ctx, client.ObjectKey{Namespace: t.namespace, Name: name}, core)).To(Succeed())
 		c, found, err := expect.Condition(core, conditionType)
 		g.Expect(err).NotTo(HaveOccurred())

@@ -37,7 +37,7 @@ func (t tenant) running(ctx context.Context) {
 	build.WithClickHouse(core)
 	Expect(t.create(ctx, core)).To(Succeed())
 	Eventually(func(g Gomega) {
-		g.Expect(world.RollOut(ctx, w.Live, t.namespace)).To(Succeed())
+		g.Expect(world.RunPods(ctx, w.Live, t.namespace)).To(Succeed())
 		g.Expect(t.Get(ctx, client.ObjectKeyFromObject(core), core)).To(Succeed())
 		g.Expect(core).To(expect.HaveCondition(v2alpha1.ConditionReady, metav1.ConditionTrue, v2alpha1.ReasonReconcileSucceeded))
 	}, patience, poll).Should(Succeed())

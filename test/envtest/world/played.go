@@ -2,6 +2,7 @@ package world
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -45,6 +46,11 @@ func RollOut(ctx context.Context, c client.Client, namespace string, names ...st
 		}
 	}
 	return nil
+}
+
+// RunPods ends the Jobs of a namespace and rolls its workloads out. Ready waits for both.
+func RunPods(ctx context.Context, c client.Client, namespace string) error {
+	return errors.Join(EndJobs(ctx, c, namespace), RollOut(ctx, c, namespace))
 }
 
 // EndJob plays the Job controller: a Job ends with the condition Complete or Failed.
