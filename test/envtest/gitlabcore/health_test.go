@@ -99,7 +99,7 @@ var _ = Describe("The health of a release", Label("health"), func() {
 		Expect(h.expect(ctx, metav1.ConditionFalse, v2alpha1.ReasonMountedSecretMissing)).To(ContainSubstring(token.Name))
 		Expect(h.pages(ctx)).To(BeFalse())
 		h.requestReconcile(ctx)
-		Expect(h.succeeded).To(HaveKeyWithValue(MatchRegexp(`shared-secrets-\w+$`), 2))
+		Expect(h.succeeded).To(HaveKeyWithValue("instance-shared-secrets", 2))
 		token.ResourceVersion = ""
 		Expect(h.client.Create(ctx, token)).To(Succeed())
 		h.run(ctx, untilRest)
@@ -134,7 +134,9 @@ var _ = Describe("The health of a release", Label("health"), func() {
 		h := newHistory(ctx, nil, "10.4.0", true)
 		before := len(h.succeeded)
 		h.patch(ctx, h.core(ctx), `{"spec":{"chart":{"values":{"global":{"job":{"nameSuffixOverride":"{{ randNumeric 8 }}"}}}}}}`)
-		h.run(ctx, 10)
+		for range 5 {
+h.do(ctx, "clean up Jobs") // A deleted object causes a render.
+}
 		Expect(h.expect(ctx, metav1.ConditionFalse, v2alpha1.ReasonRenderFailed)).To(ContainSubstring("nameSuffixOverride"))
 		Expect(len(h.succeeded) - before).To(Equal(3))
 		h.patch(ctx, h.core(ctx), `{"spec":{"chart":{"values":{"global":{"job":null}}}}}`)
