@@ -12,7 +12,7 @@ import (
 type ChangedPaths struct {
 	// Compared files feed a build or a render that both revisions show.
 	Compared []string `json:"compared"`
-	// Harmless files are known to reach no cluster, are excluded and not applied, or differ only in comments.
+	// Harmless files are known to reach no cluster, are excluded and not applied, or are not Compared and differ only in comments.
 	Harmless []string `json:"harmless"`
 	// Unread are all others.
 	Unread []string `json:"unread"`
@@ -24,14 +24,18 @@ type ChangedPaths struct {
 	Hidden     bool     `json:"-"`
 	// SourceCode counts the Unread files that are source code or scripts, and that nothing is known to read.
 	SourceCode int `json:"-"`
+	// HarmlessEdits counts the Compared files whose edit cannot matter, such as a new comment.
+	HarmlessEdits int `json:"-"`
 }
 
 // AllHarmless reports whether no changed file can matter. The receiver may be nil.
-func (p *ChangedPaths) AllHarmless() bool { return p == nil || len(p.Compared)+len(p.Unread) == 0 }
+func (p *ChangedPaths) AllHarmless() bool { return p == nil || p.countRelevant() == 0 }
+
+func (p *ChangedPaths) countRelevant() int { return len(p.Compared) - p.HarmlessEdits + len(p.Unread) }
 
 // OnlySourceCode reports whether source code has changed, and every other file is harmless. The receiver may be nil.
 func (p *ChangedPaths) OnlySourceCode() bool {
-	return !p.AllHarmless() && len(p.Compared)+len(p.Unread) == p.SourceCode
+	return !p.AllHarmless() && p.countRelevant() == p.SourceCode
 }
 
 // PathLine names changed files that neither the diff nor a finding accounts for.

@@ -26,7 +26,7 @@ func TestAChangedModeGetsAVerdict(t *testing.T) {
 	for file, c := range map[string]testCase{
 		"shop/generate.sh": {Exit: []int{2}, Has: []string{`"unread": \[\s*"shop/generate.sh"`}},
 		"shop/README.md":   {Exit: []int{0}, Has: []string{`"harmless": \[\s*"shop/README.md"`}},
-		"app.yaml":         {Exit: []int{0}, Has: []string{`"harmless": \[\s*"app.yaml"`}},
+		"app.yaml":         {Exit: []int{0}, Has: []string{`"compared": \[\s*"app.yaml"`}, Lacks: []string{"withoutVisibleEffect"}},
 	} {
 		t.Run(file, func(t *testing.T) {
 			dir := committed(t, "changed-files/markdown-of-a-plugin")

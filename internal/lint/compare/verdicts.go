@@ -48,6 +48,9 @@ func (c *Comparison) JudgePaths(scope PathScope) {
 		switch {
 		case found == useVisible:
 			out.Compared = append(out.Compared, shown)
+		case found == useCompared && c.isHarmless(name, found):
+			out.Compared = append(out.Compared, shown)
+			out.HarmlessEdits++
 		case !slices.Contains(scope.Uncloned, name) && c.isHarmless(name, found):
 			out.Harmless = append(out.Harmless, shown)
 		case found == useCompared && isReported:
