@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 
@@ -27,15 +28,33 @@ func (u *fileUses) addVisible(c *Comparison) {
 			inputs.addNode(cmp.Or(ch.After, ch.Before))
 		}
 	})
+	encrypted := c.Head.encryptedManifests()
+	isEncrypted := func(name string) bool { return encrypted[name] }
 	for _, s := range u.sides {
 		var last []string
 		for _, d := range s.Snapshot.Documents {
 			if b := d.Built; b != nil && inputs.builds[buildName{b.Cluster, b.BuiltBy}] && !slices.Equal(b.Inputs, last) {
 				last = b.Inputs
-				u.add(useVisible, last...)
+				u.add(useVisible, slices.DeleteFunc(slices.Clone(last), isEncrypted)...)
 			}
 		}
 	}
+}
+
+// encryptedManifests returns the changed SOPS files that hold a Secret. Only their own objects account for them: new recipients
+// can stop a sync, whatever else the build shows.
+func (s *Side) encryptedManifests() map[string]bool {
+	out := map[string]bool{}
+	for _, n := range s.Nodes {
+		if n.Kind != "Secret" || n.Release != nil {
+			continue
+		}
+		if name := n.ownFile(); s.files.changed(name) {
+			before, _ := s.files.texts(name)
+			out[name] = bytes.Contains(before, []byte("ENC["))
+		}
+	}
+	return out
 }
 
 // buildName identifies a build in both revisions.
@@ -54,10 +73,10 @@ func (v visibleInputs) addNode(n *Node) {
 		return
 	}
 	v.nodes[n] = true
+	v.uses.add(useVisible, n.ownFile())
 	if built := n.Entry.Document.Built; built != nil {
 		v.builds[buildName{built.Cluster, built.BuiltBy}] = true
 	} else {
-		v.uses.add(useVisible, n.ownFile())
 		v.addReplacedBuild(n)
 	}
 	if n.Kind == argocd.KindApplicationSet {
