@@ -198,6 +198,9 @@ func (n *Node) stored() map[string]any {
 			set(value, "metadata", field, key)
 		}
 	}
+	if n.Kind == "Secret" && n.Text("type") == "" {
+		set("Opaque", "type")
+	}
 	if plain, ok := live["stringData"].(map[string]any); ok && n.Kind == "Secret" {
 		for key, value := range plain {
 			set(base64.StdEncoding.EncodeToString(fmt.Append(nil, value)), "data", key)
