@@ -18,6 +18,8 @@ type Diff struct {
 	Folded int `json:"folded"`
 	// Paths are the files that differ, by what the comparison has made of them.
 	Paths *lint.ChangedPaths `json:"changedPaths,omitempty"`
+	// InputsMayDiffer says that a Helm command, which has no Paths, is not known to keep its chart and values.
+	InputsMayDiffer bool `json:"-"`
 }
 
 // Hazard is a finding that the base does not have.

@@ -60,7 +60,7 @@ func summary(d *compare.Diff) string {
 		severities[h.Severity]++
 	}
 	out := "No changes"
-	if len(d.Releases)+len(d.Hazards) > 0 || !d.Paths.AllHarmless() {
+	if len(d.Releases)+len(d.Hazards) > 0 || !d.Paths.AllHarmless() || d.InputsMayDiffer {
 		out = count(objects, "object") + " changed, " + count(severities["error"], "error") + ", " + count(severities["warning"], "warning")
 	}
 	if gaps := len(slices.DeleteFunc(slices.Clone(d.Hazards), isHazard)); gaps > 0 {

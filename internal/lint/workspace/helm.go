@@ -66,8 +66,8 @@ type HelmRun struct {
 	checker *fleet.GitOps
 	// notes say what is assumed about the running release.
 	notes []string
-	// guessed says that an input of the running release is not known.
-	guessed bool
+	// guessedChart and guessedValues say which inputs of the running release are not known.
+	guessedChart, guessedValues bool
 }
 
 // helmInputs are what one revision of a release is made from.
@@ -148,6 +148,7 @@ func (r *HelmRun) Review(ctx context.Context) (result *lint.Result, found *compa
 	err = r.withComparison(ctx, func(comparison *compare.Comparison) error {
 		result = comparison.Result
 		found, err = comparison.Diff(ctx)
+		found.InputsMayDiffer = r.guessedValues || !hasSameInputs(comparison)
 		for i, hazard := range found.Hazards {
 			if hazard.Code == string(finding.ValuesReferenceInvalid) { // The objects were rendered without that file.
 				found.Hazards[i].Incomplete = true
@@ -204,6 +205,11 @@ func (r *HelmRun) withComparison(ctx context.Context, use func(*compare.Comparis
 	comparison, err := changechecks.Run(ctx, base, head, none.revisions(ctx), none.charts(ctx))
 	if err != nil {
 		return err
+	}
+	isRefused := slices.ContainsFunc(comparison.Result.Entries, (*lint.Entry).Refused)
+	if r.BaseValues != "" && !isRefused && hasSameInputs(comparison) {
+		r.notef("no change was checked, because the base has the same chart and values; " +
+			`after a failed upgrade, take both from the revision that "helm history" shows as deployed`)
 	}
 	comparison.Result.Notes = append(comparison.Result.Notes, r.notes...)
 	r.w.applyConfig(comparison.Result, head.Snapshot, false)

@@ -14,6 +14,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -22,9 +23,9 @@ func (r *HelmRun) notef(format string, args ...any) {
 	r.notes = append(r.notes, fmt.Sprintf(format, args...))
 }
 
-// assumef notes a guess about the running release.
+// assumef notes a guess about the values of the running release.
 func (r *HelmRun) assumef(format string, args ...any) {
-	r.guessed = true
+	r.guessedValues = true
 	r.notef(format, args...)
 }
 
@@ -32,7 +33,15 @@ func (r *HelmRun) assumef(format string, args ...any) {
 // after a failed upgrade, "helm get values" prints the values that failed.
 func (r *HelmRun) excuses(f lint.Finding) bool {
 	mayFail := f.Blocks() || f.Lowered != ""
-	return !r.guessed && !mayFail
+	return !r.guessedChart && !r.guessedValues && !mayFail
+}
+
+// hasSameInputs reports whether both revisions render the release from the same chart and values.
+func hasSameInputs(c *compare.Comparison) bool {
+	return slices.EqualFunc(c.Base.Releases, c.Head.Releases, func(before, after *compare.ReleaseNode) bool {
+		sameChart := before.Chart != nil && after.Chart != nil && before.Chart.Digest == after.Chart.Digest
+		return sameChart && reflect.DeepEqual(before.Effective.Values(), after.Effective.Values())
+	})
 }
 
 // openRevision returns the files of --base, and nil without that flag.
@@ -174,7 +183,8 @@ func (r *HelmRun) runningChart(revision fs.FS) (helmChart, error) {
 		if r.isPath(argument) {
 			flag = "--base-chart"
 		}
-		r.assumef("the running release is assumed to have chart %s; name another with %s", found.opened.Ref, flag)
+		r.guessedChart = true
+		r.notef("the running release is assumed to have chart %s; name another with %s", found.opened.Ref, flag)
 	}
 	if r.BaseVersion == "" {
 		return found, nil
