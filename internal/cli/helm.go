@@ -25,7 +25,7 @@ func (c *command) helmValidateCommand() *cobra.Command {
 		Long: "Checks a Helm release as an install. With a base, it reports what the upgrade from that base breaks or deletes.\n" +
 			helmArguments,
 		Example: "  portcullis helm validate gitlab gitlab/gitlab --version 10.3.0 -f values.yaml\n" +
-			"  helm get values gitlab | portcullis helm validate gitlab gitlab/gitlab -f values.yaml --base-values - --base-version 10.2.4",
+			"  helm get values gitlab --revision DEPLOYED | portcullis helm validate gitlab gitlab/gitlab -f values.yaml --base-values - --base-version 10.2.4",
 	}
 	flags := c.addHelmFlags(cmd)
 	c.addOutputFlag(cmd, report.Formats()...)

@@ -10,7 +10,7 @@ import (
 )
 
 var (
-	readmeCommand = regexp.MustCompile(`(?m)^(helm get values gitlab \| )?portcullis helm validate (.*\\\n)*.*`)
+	readmeCommand = regexp.MustCompile(`(?m)^(deployed=.*\n.*\nhelm get values .* \| )?portcullis helm validate (.*\\\n)*.*`)
 	advisedAPI    = regexp.MustCompile(` --api-versions \S+`)
 )
 
@@ -50,4 +50,21 @@ func TestHelmAgreesWithTheReadme(t *testing.T) {
 	s.succeed(t, "kubectl wait --for condition=Established crd --all")
 	s.succeed(t, commands[1]+strings.Join(advisedAPI.FindAllString(findings, -1), ""))
 	s.succeed(t, upgrade+"10.3.0")
+}
+
+// TestHelmAgreesOnARetry runs the README's check of an upgrade after that upgrade has failed.
+func TestHelmAgreesOnARetry(t *testing.T) {
+	kubeconfig := os.Getenv("JUDGE_KUBECONFIG")
+	if kubeconfig == "" {
+		t.Skip("JUDGE_KUBECONFIG is not set")
+	}
+	s := newShell(t, program.Command(t))
+	s.env = append(s.env, "KUBECONFIG="+kubeconfig, "HELM_NAMESPACE=helm-retry")
+	defer s.run(t, "helm uninstall shop")
+	s.succeed(t, "helm install shop ./shop --create-namespace && echo 'tier: front' >values.yaml")
+	trial{"helm upgrade shop ./shop -f values.yaml", 1, `immutable`}.check(t, s)
+
+	commands := readmeCommand.FindAllString(string(read(t, "../../README.md")), -1)
+	forShop := strings.NewReplacer("gitlab/gitlab", "./shop", "gitlab", "shop", "10.2.4", "1.0.0")
+	trial{forShop.Replace(commands[1]), 1, `UpdateRefused`}.check(t, s)
 }
