@@ -19,6 +19,8 @@ func TestACodeIsExplainedWithoutItsExamples(t *testing.T) {
 func TestAnEntryHasItsExampleAndItsPage(t *testing.T) {
 	const want = `The chart does not use the key. A key that is written once and also given to another chart of the same cluster, which may use it, is not reported. Neither is an empty list or map. One that resembles no key of the chart is minor (docs/command/check.md#minor-warnings).
 
+A key in a map that the templates copy, such as global.psql.user, is reported if a render shows that it reaches no object.
+
     # examples/shop/apps/shop.yaml, with:
     spec:
       values:
