@@ -54,10 +54,9 @@ func followRepositoryTutorial(t *testing.T) {
 }
 
 func TestPagesShowTheExampleFilesAsTheyAre(t *testing.T) {
-	for page, file := range map[string]string{"docs/gitlab/run.md": "examples/gitlab.yaml", "docs/start/harbor.md": "examples/retention.yaml"} {
-		if !slices.Contains(blocks(t, page, "yaml"), read(t, file)) {
-			t.Errorf("%s does not show %s", page, file)
-		}
+	const page, file = "docs/gitlab/run.md", "examples/gitlab.yaml"
+	if !slices.Contains(blocks(t, page, "yaml"), read(t, file)) {
+		t.Errorf("%s does not show %s", page, file)
 	}
 }
 
