@@ -43,6 +43,8 @@ type Object struct {
 	Succeeded bool
 	// WasRolledOut says that a workload was healthy before, and only its replicas have changed since.
 	WasRolledOut bool
+	// NeverCreated says that a change has added it, and the API server has refused it so far.
+	NeverCreated bool
 	// Contested says that another controller keeps changing it.
 	Contested bool
 }
@@ -114,7 +116,7 @@ func judgeMissing(o Object) Row {
 	case o.IsJob():
 		return unhealthy(Missing, readiness.Finding{Message: readiness.Missing(o.Ref)})
 	case o.IsWorkload():
-		return unhealthy(Missing, readiness.Finding{Message: readiness.Missing(o.Ref), Stuck: true, Down: true})
+		return unhealthy(Missing, readiness.Finding{Message: readiness.Missing(o.Ref), Stuck: true, Down: !o.NeverCreated})
 	}
 	return unhealthy(Missing, readiness.Finding{Stuck: true, Message: o.name() +
 		" was deleted, and new pods cannot start without it; restore it, or, if the chart generates it, " + requestReconcile})

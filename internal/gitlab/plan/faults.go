@@ -67,7 +67,7 @@ func releaseFaults(p *Plan) []finding.Fault {
 	}
 	if len(skipped) > 0 {
 		out = append(out, chartcheck.Fault(finding.Warning, finding.ObjectSkipped, "spec",
-			"RBAC and CRDs are not applied: "+listed(skipped)).Advise("an administrator creates them with: portcullis render --rbac -f FILE --charts DIR | kubectl apply -f -"))
+			"RBAC and CRDs are not applied: "+listed(skipped)).Advise("an administrator creates them with: portcullis render --rbac -f FILE --charts DIR -n NAMESPACE | kubectl apply -f -"))
 	}
 	for _, kind := range slices.Sorted(maps.Keys(unserved)) {
 		out = append(out, chartcheck.Fault(finding.Warning, finding.KindNotServed, "spec", fmt.Sprintf(

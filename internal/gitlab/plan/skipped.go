@@ -14,7 +14,7 @@ func SkippedDigest(message string) string {
 		return ""
 	}
 	// Stored digests are of this wording.
-	message = strings.Replace(message, "RBAC and CRDs", "RBAC and definitions", 1)
+	message = strings.NewReplacer("RBAC and CRDs", "RBAC and definitions", " -n NAMESPACE", "").Replace(message)
 	return values.Digest(map[string]any{"": message})
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
@@ -115,15 +116,16 @@ func (e *Engine) applyRendering(ctx context.Context, inst Instance, req ApplyReq
 // applyUncontested applies the objects that are not left to another controller.
 func (e *Engine) applyUncontested(ctx context.Context, inst Instance, rendering Rendering, digest string) Applied {
 	rendering, skipped := skipContested(rendering, inst.Owner, e.Memory.Contested(inst.UID(), digest, inst.Now))
-	rendering.revertsUndo = e.revertsUndo(inst)
+	rendering.revertsUndo = e.revertsUndo(inst, digest)
 	changes, o := e.ApplyObjects(ctx, inst.Owner, rendering)
 	return Applied{Digest: digest, Changes: slices.Concat(skipped, changes), Outcome: o}
 }
 
 // revertsUndo selects the workloads whose settings from kubectl rollout undo are removed: all for an edit or on request,
 // and otherwise those that changed while this process watched. The start of an operator restarts no pod.
-func (e *Engine) revertsUndo(inst Instance) func(*unstructured.Unstructured) bool {
-	asked := inst.Requested() || inst.OldStatus.HooksGeneration != inst.Object.GetGeneration()
+func (e *Engine) revertsUndo(inst Instance, digest string) func(*unstructured.Unstructured) bool {
+	appliesEdit := digest != repairDigest(inst) && inst.OldStatus.HooksGeneration != inst.Object.GetGeneration()
+	asked := inst.Requested() || appliesEdit
 	prints := e.Memory.recall(inst.UID()).prints
 	return func(live *unstructured.Unstructured) bool {
 		left, watched := prints[object.RefOf(live)]
@@ -217,6 +219,8 @@ func (e *Engine) remember(inst Instance, a Applied, secrets values.Redactor) {
 	// The reconcile that repeats the outcome makes no plan, so it does not know the secrets.
 	a.Outcome = withoutSecrets(a.Outcome, secrets)
 	a.At = inst.Now
+	available := apimeta.FindStatusCondition(inst.OldStatus.Conditions, v2alpha1.ConditionAvailable)
+	a.ServedWhileRefused = inst.OldStatus.Serving && available != nil && available.Reason == v2alpha1.ReasonApplyFailed
 	for _, ref := range e.Memory.Remember(inst.UID(), a) {
 		e.Events.Eventf(inst.Object, nil, corev1.EventTypeWarning, v2alpha1.EventDriftContested, "Apply",
 			"another controller keeps changing %s; the operator leaves it alone for five minutes", ref)

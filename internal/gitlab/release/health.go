@@ -35,18 +35,20 @@ type HealthQuery struct {
 func (r Reader) Health(ctx context.Context, inst Instance, q HealthQuery) health.Report {
 	facts := health.Facts{Now: inst.Now, Objects: r.readObjects(ctx, inst, q)}
 	contested := r.ContestedDrift(ctx, inst)
-	before := r.memory.recall(inst.UID()).rolledOut
+	before := r.memory.recall(inst.UID())
 	causes := 0
 	for i := range facts.Objects {
 		o := &facts.Objects[i]
 		o.Contested = slices.Contains(contested, o.Ref)
+		existed, applied := before.existed[o.Ref]
+		o.NeverCreated = applied && !existed
 		if !o.Unfinished() {
 			continue
 		}
-		o.WasRolledOut = before[o.Ref] == object.DigestWithoutReplicas(o.Live)
+		o.WasRolledOut = before.rolledOut[o.Ref] == object.DigestWithoutReplicas(o.Live)
+		o.Pods, o.PodsKnown = podsOf(ctx, r.Live, o.Live)
 		if causes < maxCauses || o.IsJob() {
 			causes++
-			o.Pods, o.PodsKnown = podsOf(ctx, r.Live, o.Live)
 			o.Cause = causeOf(ctx, r.Live, *o, inst.Now)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/object"
+	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
@@ -62,7 +63,8 @@ func (r Reader) inspectWorkloads(ctx context.Context, inst Instance, completed [
 
 // lostRoute reports whether a Service or a route that the release had is gone.
 func (r Reader) lostRoute(ctx context.Context, inst Instance) bool {
-	had := slices.Collect(maps.Keys(r.memory.recall(inst.UID()).prints))
+	existed := r.memory.recall(inst.UID()).existed
+	had := slices.DeleteFunc(slices.Collect(maps.Keys(existed)), func(ref object.Ref) bool { return !existed[ref] })
 	if len(had) == 0 {
 		var err error
 		if had, err = r.Inventory(ctx, inst); err != nil {
@@ -71,6 +73,22 @@ func (r Reader) lostRoute(ctx context.Context, inst Instance) bool {
 	}
 	routes := slices.DeleteFunc(had, func(ref object.Ref) bool { return ref.GVK.Group == "apps" || ref.GVK.Kind == "ConfigMap" })
 	return r.missingOf(ctx, routes) != ""
+}
+
+// existedAfter tells an object that the release has lost from one that it never had, whose absence is no outage. After a
+// restart of the operator only the status can tell, and in doubt an object counts as lost.
+func existedAfter(before *remembered, a Applied) map[object.Ref]bool {
+	existed := map[object.Ref]bool{}
+	for _, c := range a.Changes {
+		switch {
+		case c.Action == apply.Excluded:
+		case before != nil:
+			existed[c.Ref] = c.Live != nil || before.existed[c.Ref]
+		default:
+			existed[c.Ref] = !c.Absent || !a.ServedWhileRefused
+		}
+	}
+	return existed
 }
 
 // withoutHarmfulAdvice replaces the advice to start or replace pods where that would damage data.

@@ -57,6 +57,8 @@ type remembered struct {
 	contested map[object.Ref]time.Time
 	// ready holds the resource versions of the workloads when they were last seen rolled out.
 	ready map[object.Ref]string
+	// existed has every object of the pass. It is false for those that a change has added, and that could not be created.
+	existed map[object.Ref]bool
 	// scalable has the workloads whose replicas are left to others as they were applied, and rolledOut those that were
 	// healthy at the last look, each with its object.DigestWithoutReplicas.
 	scalable, rolledOut map[object.Ref]string
@@ -90,6 +92,8 @@ type Applied struct {
 	More bool
 	// PendingPrune is set if the prune did not get through. Later passes repeat it without applying anything.
 	PendingPrune *Wanted
+	// ServedWhileRefused says that the last status had a refused apply and no outage.
+	ServedWhileRefused bool
 	// At is the time of the pass.
 	At time.Time
 }
@@ -104,7 +108,7 @@ func (m *Memory) Remember(owner types.UID, a Applied) []object.Ref {
 	next := &remembered{
 		digest: a.Digest, at: a.At, settled: !a.Outcome.Stops() && !a.More, prints: map[object.Ref]string{}, workloads: Workloads(a.Changes), excluded: excluded(a.Changes),
 		repairs: map[object.Ref][]time.Time{}, contested: map[object.Ref]time.Time{}, claims: prunableClaims(a.Changes), pendingPrune: a.PendingPrune,
-		scalable: scalableOf(a.Changes),
+		scalable: scalableOf(a.Changes), existed: existedAfter(before, a),
 	}
 	if before != nil {
 		next.rolledOut = before.rolledOut

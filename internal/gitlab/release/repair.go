@@ -156,7 +156,7 @@ func (r Reader) missingOf(ctx context.Context, objects []object.Ref) string {
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
 	reader := cmp.Or[client.Reader](r.metadata, r.Live)
-	needed := []string{"Deployment", "StatefulSet", "Service", "ConfigMap", "Ingress", "Gateway", "HTTPRoute", "TCPRoute"}
+	needed := []string{"Deployment", "StatefulSet", "Service", "ConfigMap", "Ingress", "Gateway", "HTTPRoute", "TCPRoute", "IngressRouteTCP"}
 	var missing []string
 	for _, ref := range objects {
 		live := &metav1.PartialObjectMetadata{}

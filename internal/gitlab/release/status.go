@@ -129,6 +129,8 @@ func ready(inst Instance, e Evidence, blocked outcome.Outcome, conditions []meta
 	switch {
 	case inst.Suspended() && !failed(e.Result.Outcome) && !healthy.Stops() && runsAsApplied(inst, conditions):
 		return outcome.Continue{}
+	case e.Result.Reason() == v2alpha1.ReasonSuspended && slices.ContainsFunc(e.rollout().Report, isMissingSecret):
+		return healthy // No other condition names the Secret.
 	case e.Result.Stops():
 		// Every reconcile stops unless its keys and claims are sound, its hooks are done, every object is applied, and
 		// checkApplied has seen every workload rolled out.

@@ -39,8 +39,9 @@ func (in *Instance) dropRestartAdvice() {
 	if !slices.ContainsFunc(in.Problems, func(p Problem) bool { return decision.ReportsSecret(p.Reason) }) {
 		return
 	}
+	repeats := []string{v2alpha1.ReasonSecretChanged, v2alpha1.ReasonWaitingForSecrets, v2alpha1.ReasonMountedSecretMissing}
 	in.Problems = slices.DeleteFunc(in.Problems, func(p Problem) bool {
-		return p.Kind == in.Kind && (p.Reason == v2alpha1.ReasonSecretChanged || p.Reason == v2alpha1.ReasonWaitingForSecrets)
+		return p.Kind == in.Kind && slices.Contains(repeats, p.Reason)
 	})
 }
 

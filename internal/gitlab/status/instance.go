@@ -123,6 +123,7 @@ func ofRelease(objects []unstructured.Unstructured, kind string, o metav1.Object
 
 func (r *reader) addSecrets(in *Instance, core *v2alpha1.GitLabCore) {
 	in.Secrets.References = reasonOf(core.Status.Conditions, v2alpha1.ConditionReferencesResolved)
+	in.Secrets.mountMissing = in.Reason == v2alpha1.ReasonMountedSecretMissing
 	in.Secrets.KeysLost = apimeta.IsStatusConditionFalse(core.Status.Conditions, v2alpha1.ConditionKeysPresent) &&
 		reasonOf(core.Status.Conditions, v2alpha1.ConditionKeysPresent) != v2alpha1.ReasonSecretMissing
 	at := slices.IndexFunc(r.secrets, func(s v2alpha1.GitLabSecrets) bool { return metav1.IsControlledBy(&s, core) })

@@ -78,6 +78,8 @@ type Component struct {
 
 // Secrets is the state of the Secrets that the operator generates and of those that the spec names.
 type Secrets struct {
+	// mountMissing says that a Secret which the pods mount was deleted.
+	mountMissing bool
 	// Name is that of the GitLabSecrets. It is empty where there is none.
 	Name  string `json:"name,omitempty"`
 	Ready int    `json:"ready"`

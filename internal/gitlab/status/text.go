@@ -175,7 +175,7 @@ func (s Secrets) summary() string {
 		case v2alpha1.ReasonCertificateExpired:
 			parts = append(parts, "a certificate has expired")
 		case v2alpha1.ReasonReferencesFound:
-			if !s.KeysLost {
+			if !s.KeysLost && !s.mountMissing {
 				parts = append(parts, "all references exist")
 			}
 		case v2alpha1.ReasonReferenceNotFound:

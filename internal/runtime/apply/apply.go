@@ -98,8 +98,8 @@ func (e *Engine) send(ctx context.Context, owner Owner, desired request) Change 
 	ref := object.RefOf(desired.Unstructured)
 	reclaimed := desired.guarded
 	var err error
+	var live *unstructured.Unstructured
 	for range attempts {
-		var live *unstructured.Unstructured
 		if live, err = e.live(ctx, ref); err != nil {
 			return failed(ref, "applied", err)
 		}
@@ -133,7 +133,9 @@ func (e *Engine) send(ctx context.Context, owner Owner, desired request) Change 
 		}
 		reclaimed = true
 	}
-	return failed(ref, "applied", err)
+	change := failed(ref, "applied", err)
+	change.Absent = live == nil
+	return change
 }
 
 // live returns the object as it is stored, nil when it is not there.

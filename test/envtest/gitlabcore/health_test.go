@@ -78,6 +78,18 @@ var _ = Describe("The health of a release", Label("health"), func() {
 		Expect(h.pages(ctx)).To(BeFalse())
 		h.do(ctx, "deny CREATE: Service "+webserviceName, "delete: Service "+webserviceName)
 		Expect(h.pages(ctx)).To(BeTrue(), "the Service is gone")
+		h.do(ctx, "restart the operator")
+		Expect(h.pages(ctx)).To(BeTrue(), "it is still gone")
+	})
+
+	It("pages no one for a new workload that is refused", func(ctx context.Context) {
+		h := newHistory(ctx, startPolicyWebhook(ctx), "10.4.0", false)
+		h.do(ctx, "deny CREATE: Deployment")
+		h.addCache(ctx)
+		h.expect(ctx, metav1.ConditionFalse, v2alpha1.ReasonApplyFailed)
+		Expect(h.pages(ctx)).To(BeFalse())
+		h.do(ctx, "restart the operator")
+		Expect(h.pages(ctx)).To(BeFalse())
 	})
 
 	It("forgets the claim of a server as soon as an upgrade has pruned that", func(ctx context.Context) {
@@ -100,6 +112,9 @@ var _ = Describe("The health of a release", Label("health"), func() {
 		Expect(h.pages(ctx)).To(BeFalse())
 		h.requestReconcile(ctx)
 		Expect(h.succeeded).To(HaveKeyWithValue("instance-shared-secrets", 2))
+		h.do(ctx, "suspend")
+		h.expect(ctx, metav1.ConditionFalse, v2alpha1.ReasonMountedSecretMissing)
+		h.do(ctx, "suspend")
 		token.ResourceVersion = ""
 		Expect(h.client.Create(ctx, token)).To(Succeed())
 		h.run(ctx, untilRest)
@@ -126,7 +141,13 @@ var _ = Describe("The health of a release", Label("health"), func() {
 		h.do(ctx, "restart the operator")
 		Expect(h.expect(ctx, metav1.ConditionFalse, v2alpha1.ReasonDriftContested)).To(ContainSubstring("BYPASS_SCHEMA_VERSION"))
 		Expect(h.webservice(ctx).Generation).To(Equal(generation))
+		h.patch(ctx, h.core(ctx), `{"spec":{"chart":{"values":{"global":{"edition":"none"}}}}}`)
+		h.do(ctx, "restart the operator")
+		Expect(h.webservice(ctx).Generation).To(Equal(generation), "the edit is refused")
 		h.requestReconcile(ctx)
+		Expect(h.webservice(ctx).Generation).To(Equal(generation + 1))
+		h.patch(ctx, h.core(ctx), `{"spec":{"chart":{"values":{"global":{"edition":null}}}}}`)
+		h.run(ctx, untilRest)
 		isReverted()
 	})
 
@@ -135,8 +156,8 @@ var _ = Describe("The health of a release", Label("health"), func() {
 		before := len(h.succeeded)
 		h.patch(ctx, h.core(ctx), `{"spec":{"chart":{"values":{"global":{"job":{"nameSuffixOverride":"{{ randNumeric 8 }}"}}}}}}`)
 		for range 5 {
-h.do(ctx, "clean up Jobs") // A deleted object causes a render.
-}
+			h.do(ctx, "clean up Jobs") // A deleted object causes a render.
+		}
 		Expect(h.expect(ctx, metav1.ConditionFalse, v2alpha1.ReasonRenderFailed)).To(ContainSubstring("nameSuffixOverride"))
 		Expect(len(h.succeeded) - before).To(Equal(3))
 		h.patch(ctx, h.core(ctx), `{"spec":{"chart":{"values":{"global":{"job":null}}}}}`)
