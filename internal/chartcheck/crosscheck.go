@@ -109,7 +109,7 @@ func (r Release) CrossCheck(ctx context.Context, tools Tools, rendered render.Re
 	for i, n := range others {
 		out[i] = out[i].AndOthers(n)
 	}
-	return slices.Concat(out, r.printedCollections(ctx, rendered), r.zeroedTexts(ctx, tools, rendered))
+	return slices.Concat(out, r.printedCollections(ctx, tools, rendered), r.zeroedTexts(ctx, tools, rendered))
 }
 
 // isRefusedByOther reports whether an object beside the release, such as a Gateway or a quota, does not take a rendered one. The chart's

@@ -8,6 +8,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // duplicateKeys reports each key that is set twice at the first object that has it, and counts the others: one helper can reach them all.
@@ -63,4 +64,15 @@ func duplicatesOf(rendered render.Result) []render.Warning {
 		}
 	}
 	return append(ofObjects, ofHooks...)
+}
+
+// RepeatedValues warns of the keys that the text of a layer sets twice.
+func RepeatedValues(layer values.Layer, keys []values.Duplicate) []finding.Fault {
+	out := make([]finding.Fault, len(keys))
+	for i, key := range keys {
+		f := Fault(finding.Warning, finding.FieldDuplicate, "", "is written twice in its map, and Helm silently drops the first")
+		f.Value = finding.Digest(key.Path.String())
+		out[i] = f.Advise("merge the two").At(layer.OriginOf(key.Path))
+	}
+	return out
 }

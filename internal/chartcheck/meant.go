@@ -118,7 +118,7 @@ func (t *trace) among(ctx context.Context, one problem, suspects []values.Path) 
 	result, err := t.without(ctx, suspects...)
 	gone := !one.shows(result, err)
 	switch {
-	case err != nil && !chartSpoke(err), repeats(err, one.said):
+	case err != nil && !chartSpoke(err), one.persists(err):
 		return nil
 	case len(suspects) > 1:
 		half := (len(suspects) + 1) / 2

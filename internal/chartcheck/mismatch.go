@@ -14,6 +14,8 @@ type mismatch struct {
 	wrote, wants string
 	// defaults is the chart's map, if it has one.
 	defaults map[string]any
+	// guessed says that the chart has no default, and only a template seems to read below the value.
+	guessed bool
 }
 
 // The types of values as a person knows them.
@@ -26,6 +28,12 @@ const (
 
 // String returns the sentence without its subject.
 func (m mismatch) String() string { return "must be " + m.wants + ", not " + m.wrote }
+
+// explains reports whether the type is the reason of a problem. A chart that refuses a value says why itself, and a
+// template that reads below a text fails before it has any output.
+func (m mismatch) explains(one problem) bool {
+	return one.failure != nil && (!m.guessed || !isInOutput(one.failure))
+}
 
 // minor returns the warning for a mismatch that the chart seems to take, with the reason.
 func (m mismatch) minor(reason string) finding.Fault {
@@ -49,7 +57,7 @@ func (r Release) compare(tools Tools, written, fallback any, at values.Path, out
 		wants = aMap
 	}
 	if wrote != "" && wants != "" && wrote != wants {
-		out[at.String()] = mismatch{at, wrote, wants, defaults}
+		out[at.String()] = mismatch{at, wrote, wants, defaults, fallback == nil}
 		return
 	}
 	switch v := written.(type) {

@@ -27,7 +27,7 @@ type renderedText struct {
 const maxCollections = 2000
 
 // printedCollections warns of a written map or list that a template prints as Go does, map[a:b] or [a b], where it expects a string.
-func (r Release) printedCollections(ctx context.Context, rendered render.Result) []finding.Fault {
+func (r Release) printedCollections(ctx context.Context, tools Tools, rendered render.Result) []finding.Fault {
 	texts := bracketedTexts(r.Applied(rendered))
 	withMaps := slices.DeleteFunc(slices.Clone(texts), func(t renderedText) bool { return !strings.Contains(t.text, "map[") })
 	var out []finding.Fault
@@ -40,7 +40,7 @@ func (r Release) printedCollections(ctx context.Context, rendered render.Result)
 			among, shown = withMaps, "map[…]"
 		}
 		isReported := reported != nil && w.path.Within(reported)
-		if entries(w.value) == 0 || len(among) == 0 || isReported {
+		if entries(w.value) == 0 || len(among) == 0 || isReported || r.mayBeFlowList(tools, w) {
 			continue
 		}
 		if searched++; searched > maxCollections || ctx.Err() != nil {
@@ -66,6 +66,23 @@ func (r Release) printedCollections(ctx context.Context, rendered render.Result)
 	return out
 }
 
+// mayBeFlowList reports whether a template may write a list of one item as [a] on purpose, which is also YAML.
+func (r Release) mayBeFlowList(tools Tools, w writtenValue) bool {
+	list, _ := w.value.([]any)
+	if len(list) != 1 || !values.IsScalar(list[0]) {
+		return false
+	}
+	fallback := values.At(tools.Schemas.Known(r.Chart), w.path...)
+	wantsScalar := fallback != nil && values.IsScalar(fallback)
+	isSingular := fallback == nil && slices.Contains(scalarKeys(), w.path[len(w.path)-1])
+	return !r.StrictTypes || !wantsScalar && !isSingular
+}
+
+// scalarKeys name one thing each. GitLab's charts leave them out of their defaults.
+func scalarKeys() []string {
+	return []string{"host", "port", "database", "username", "scheme", "secret", "secretName", "key", "name", "class", "ssh"}
+}
+
 // isOfTwin reports whether a text shows an equal value under its key, and not the given one under its own.
 func isOfTwin(t renderedText, w writtenValue, written []writtenValue) bool {
 	form := printedForms(w.value)[0]
@@ -78,12 +95,10 @@ func isOfTwin(t renderedText, w writtenValue, written []writtenValue) bool {
 }
 
 // printedForms returns the texts that a printed collection leaves. A map may have got further keys from the chart's defaults.
-// A list of one item looks the same in YAML.
 func printedForms(value any) []string {
 	switch v := value.(type) {
 	case []any:
-		isOneScalar := len(v) == 1 && values.IsScalar(v[0])
-		if len(v) > 0 && !isOneScalar {
+		if len(v) > 0 {
 			return []string{fmt.Sprint(v)}
 		}
 	case map[string]any:

@@ -32,6 +32,8 @@ type problem struct {
 	said string
 	// shows reports whether another render of the chart has the problem as well, or is no witness.
 	shows func(render.Result, error) bool
+	// failure is the error of a template that broke. It is nil for a chart that refuses values in its own words.
+	failure *render.Error
 }
 
 // fault is the problem at a field.
@@ -69,12 +71,39 @@ func (r Release) problems(tools Tools, err error) []problem {
 		one.field = r.Fields.Chart
 	case render.Template, render.Values, render.Input:
 		one.traceable = e.Kind != render.Input
-		one.shows = func(_ render.Result, err error) bool {
-			other, ok := errors.AsType[*render.Error](err)
-			return ok && other.Kind == e.Kind && withoutPlace(other.Text) == withoutPlace(e.Text) && other.Template == e.Template
-		}
+		one.failure = e
+		one.shows = func(_ render.Result, err error) bool { return err != nil && !getsFurther(err, e) }
 	}
 	return []problem{one}
+}
+
+// persists reports whether another render has failed for the same reason.
+func (x problem) persists(err error) bool {
+	if x.failure == nil {
+		return repeats(err, x.said)
+	}
+	other, ok := errors.AsType[*render.Error](err)
+	return ok && other.Kind == x.failure.Kind && other.Template == x.failure.Template && withoutPlace(other.Text) == withoutPlace(x.failure.Text)
+}
+
+// getsFurther reports whether a failed render has got past the place of an earlier failure. Any other failure proves nothing.
+// Values are merged first, then all templates run, and then their outputs are read in the order of their names.
+func getsFurther(err error, first *render.Error) bool {
+	other, ok := errors.AsType[*render.Error](err)
+	switch {
+	case !ok || !chartSpoke(err):
+		return false
+	case first.Kind == render.Values:
+		return other.Kind != render.Values || other.Text != first.Text
+	case isInOutput(first):
+		return isInOutput(other) && other.Template > first.Template
+	}
+	return isInOutput(other)
+}
+
+// isInOutput reports whether the templates ran, and one of them wrote invalid YAML.
+func isInOutput(e *render.Error) bool {
+	return e.Kind == render.Template && placeInOutput.MatchString(e.Text)
 }
 
 // placeInOutput is where a fault of YAML stands in what a template renders.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"maps"
 	"slices"
 	"time"
 
@@ -92,7 +91,7 @@ func (t *trace) locate(ctx context.Context, problems []problem) bool {
 			t.add(one)
 			continue
 		}
-		if m, ok := t.mismatched[culprit.String()]; ok && one.said == "" { // A chart that refuses a value says why.
+		if m, ok := t.mismatched[culprit.String()]; ok && m.explains(one) {
 			one.text = m.String() + ": " + cmp.Or(one.noMapAt, one.text)
 		}
 		t.faults = append(t.faults, one.fault(t.release, t.release.Effective.Origin(culprit)))
@@ -128,11 +127,10 @@ func (t *trace) culprit(ctx context.Context, one problem) values.Path {
 	if found := t.mapMissing(one); found != nil {
 		return found
 	}
-	var mismatched []values.Path
-	for _, key := range slices.Sorted(maps.Keys(t.mismatched)) {
-		mismatched = append(mismatched, t.mismatched[key].path)
+	if one.failure != nil {
+		return t.breaking(ctx, one)
 	}
-	if found := t.search(ctx, one, mismatched); found != nil {
+	if found := t.search(ctx, one, t.mismatchedPaths()); found != nil {
 		return found
 	}
 	if found := t.meant(ctx, one); found != nil || len(one.named) > 0 {
@@ -141,7 +139,7 @@ func (t *trace) culprit(ctx context.Context, one problem) values.Path {
 	if found := t.valueRead(ctx, one); found != nil {
 		return found
 	}
-	if found := t.search(ctx, one, t.written()); found != nil || one.said == "" {
+	if found := t.search(ctx, one, t.written()); found != nil {
 		return found
 	}
 	return t.deepest(ctx, one)
@@ -203,12 +201,16 @@ var errNoTrials = errors.New("the chart was rendered often enough")
 
 // without renders the chart without some values, and without those that were found before.
 func (t *trace) without(ctx context.Context, paths ...values.Path) (render.Result, error) {
+	return t.try(ctx, t.release.Effective.Without(slices.Concat(t.removed, paths)...))
+}
+
+func (t *trace) try(ctx context.Context, effective values.Effective) (render.Result, error) {
 	if t.left == 0 {
 		return render.Result{}, errNoTrials
 	}
 	t.left--
 	request := t.release.Request()
-	request.Values = withExamples(t.release.Effective.Without(slices.Concat(t.removed, paths)...).Values(), t.assumed)
+	request.Values = withExamples(effective.Values(), t.assumed)
 	return t.tools.Renderer.Render(ctx, request)
 }
 

@@ -35,6 +35,7 @@ func (r Release) Confirmed(ctx context.Context, tools Tools, prober Prober, faul
 		return slices.ContainsFunc(faults, func(f finding.Fault) bool { return f.Code == finding.SchemaViolation && f.Field == s.Fault.Field })
 	}
 	unused, quoted := slices.DeleteFunc(slices.DeleteFunc(unused, refused), r.forAnotherTool), slices.DeleteFunc(r.quotedFalse(tools), refused)
+	unused = r.withLostKeys(ctx, tools, unused)
 	if err != nil || len(unused)+len(quoted) == 0 {
 		return faults, err
 	}
@@ -54,6 +55,15 @@ func (r Release) Confirmed(ctx context.Context, tools Tools, prober Prober, faul
 		}
 	}
 	return faults, nil
+}
+
+// withLostKeys puts the keys that copied maps lose in front of the other suspects.
+func (r Release) withLostKeys(ctx context.Context, tools Tools, others []schema.Suspect) []schema.Suspect {
+	lost := r.lostKeys(ctx, tools)
+	others = slices.DeleteFunc(others, func(other schema.Suspect) bool {
+		return slices.ContainsFunc(lost, func(s schema.Suspect) bool { return slices.Equal(s.Path, other.Path) })
+	})
+	return append(lost, others...)
 }
 
 // forAnotherTool reports whether a YAML file of the chart that Helm does not evaluate names the whole path of a key as a value.

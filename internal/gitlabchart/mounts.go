@@ -3,6 +3,7 @@ package gitlabchart
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -24,6 +25,10 @@ func mountFaults(r *review) []finding.Fault {
 	var out []finding.Fault
 	for _, m := range mounts[:min(len(mounts), maxLookups)] {
 		origin, named := r.chosen().Naming(m.Secret)
+		if !values.CanNameSecret(m.Secret) {
+			out = append(out, invalidSecretName(r, m.Secret))
+			continue
+		}
 		// A hook of the bundled Envoy Gateway creates its certificates, and names them nowhere.
 		byDefault := !named && generates && !isLeftOver(r, m) && m.Secret != "envoy-gateway"
 		if !byDefault && r.Audience == FileOwner {
@@ -53,13 +58,36 @@ func mountFaults(r *review) []finding.Fault {
 		default:
 			continue
 		}
-		if origin.Sensitive && r.Audience != FileOwner {
-			origin = values.Origin{Field: origin.In.Reference} // The path of the value is content of a Secret too.
-		}
-		origin.Field = cmp.Or(origin.Field, r.Fields.Spec)
-		out = append(out, f.Advise(f.Remedy).At(origin))
+		out = append(out, f.Advise(f.Remedy).At(visibleOrigin(r, origin)))
 	}
 	return out
+}
+
+func visibleOrigin(r *review, origin values.Origin) values.Origin {
+	if origin.Sensitive && r.Audience != FileOwner {
+		origin = values.Origin{Field: origin.In.Reference} // The path of the value is content of a Secret too.
+	}
+	origin.Field = cmp.Or(origin.Field, r.Fields.Spec)
+	return origin
+}
+
+// invalidSecretName does not print the name, which may be the password itself.
+func invalidSecretName(r *review, name string) finding.Fault {
+	var first values.Path
+	for path, text := range values.All[string](r.Effective.Values(), nil) {
+		namesSecret := text == name && strings.Contains(strings.ToLower(path.String()), "secret")
+		if namesSecret && (first == nil || slices.Compare(path, first) < 0) {
+			first = slices.Clone(path)
+		}
+	}
+	if first == nil {
+		problem := "a pod mounts a Secret with a name that no Secret can have, so it never starts"
+		return r.warn(finding.SettingInvalid, problem, values.Origin{Field: r.Fields.Spec}, problem, "correct that name in the values")
+	}
+	origin := r.Effective.Origin(first)
+	const problem = "is not a name that a Secret can have, so the pods that mount it never start"
+	return r.warn(finding.SettingInvalid, problem, visibleOrigin(r, origin), problem,
+		`write the name of a Secret, in lower-case letters, digits, "-" and "."`)
 }
 
 // isLeftOver reports whether a Secret is one of the bundled PostgreSQL, which the chart stops generating once the

@@ -57,7 +57,7 @@ func (f valueFile) addTo(out *layers, field string, helm3 bool) {
 		if f.decrypted {
 			delete(tree, "sops")
 		}
-		out.add(values.ReferenceTree(field, f.name, f.decrypted, tree))
+		out.addText(values.ReferenceTree(field, f.name, f.decrypted, tree), f.text)
 	}
 }
 

@@ -68,8 +68,9 @@ func (v argoValues) addInline(out *layers) {
 	}
 	if err != nil {
 		out.fault(finding.Error, finding.ValuesReferenceInvalid, v.field+".values", problemOf(err))
+		text = ""
 	}
-	out.add(values.Tree(values.FreeForm, v.field+".values", tree))
+	out.addText(values.Tree(values.FreeForm, v.field+".values", tree), []byte(text))
 }
 
 // addParameter sets a single value, as helm --set does. A comma of the value is a part of it, unless it is a list in braces.

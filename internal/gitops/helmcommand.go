@@ -108,7 +108,7 @@ func (c HelmCommand) addValuesFiles(l *layers, files []chart.File) {
 			l.add(values.ReferenceTree("", file.Name, true, tree))
 			tree = public
 		}
-		l.add(values.ReferenceTree("", file.Name, false, tree))
+		l.addText(values.ReferenceTree("", file.Name, false, tree), file.Data)
 	}
 }
 

@@ -52,8 +52,9 @@ func (r Release) declared(u *unstructured.Unstructured) Release {
 				out.lacks("file " + name)
 				invalid := chartcheck.Fault(finding.Error, finding.ValuesReferenceInvalid, "", problemOf(err))
 				out.faults = append(out.faults, invalid.At(values.InFile(item("valuesFiles", i), name, "")))
+				text = nil
 			}
-			out.add(values.ReferenceTree(item("valuesFiles", i), name, false, tree))
+			out.addText(values.ReferenceTree(item("valuesFiles", i), name, false, tree), text)
 		}
 		out.add(values.Tree(values.FreeForm, "values", install.sub("values")))
 		return out

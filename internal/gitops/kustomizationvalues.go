@@ -49,7 +49,7 @@ func (k kustomizedChart) layers(c *chart.Chart, cache *Cache) layers {
 
 func (l *layers) addFile(f valuesFile) {
 	if f.field != "" {
-		l.add(values.ReferenceTree(f.field, f.name, false, f.tree))
+		l.addText(values.ReferenceTree(f.field, f.name, false, f.tree), f.text)
 	}
 }
 

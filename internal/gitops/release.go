@@ -161,6 +161,12 @@ func (l *layers) lacks(name string) {
 	}
 }
 
+// addText adds a layer that was read from a text, in which a key may stand twice.
+func (l *layers) addText(layer values.Layer, text []byte) {
+	l.add(layer)
+	l.faults = append(l.faults, chartcheck.RepeatedValues(layer, l.cache.duplicates(text))...)
+}
+
 // conceal notes a file of values that exists and cannot be read here.
 func (l *layers) conceal(name string) {
 	if !slices.Contains(l.concealed, name) {
@@ -202,7 +208,10 @@ func (r Release) values(c *chart.Chart, cache *Cache) Values {
 	if err != nil {
 		l.invalidFile(r.Fields.Chart, file, err)
 	} else if len(tree) > 0 {
-		l.list = slices.Insert(l.list, 0, values.ReferenceTree(r.Fields.Chart, file, false, tree))
+		layer := values.ReferenceTree(r.Fields.Chart, file, false, tree)
+		l.list = slices.Insert(l.list, 0, layer)
+		text, _ := fs.ReadFile(r.Chart.Files, path.Join(r.Chart.Path, "values.yaml")) // The tree was read from it.
+		l.faults = append(l.faults, chartcheck.RepeatedValues(layer, cache.duplicates(text))...)
 	}
 	l.faults = append(l.faults, r.Chart.strayValues(r.Fields.Chart)...)
 	_, tooLarge := errors.AsType[*values.ExpansionError](err)

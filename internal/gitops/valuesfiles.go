@@ -30,3 +30,13 @@ func (c *Cache) valuesFile(text []byte, helm3 bool) (map[string]any, error) {
 	}
 	return values.DeepCopy(file.tree), file.err
 }
+
+// duplicates returns the keys that a values file sets twice.
+func (c *Cache) duplicates(text []byte) []values.Duplicate {
+	if c == nil {
+		return values.Duplicates(text)
+	}
+	return memo.Shared(c.Memo, ValuesFiles, memo.Sum(text, "duplicates"), func() ([]values.Duplicate, bool) {
+		return values.Duplicates(text), true
+	})
+}

@@ -3,10 +3,7 @@ package repo
 import (
 	"cmp"
 	"fmt"
-	"strconv"
 	"strings"
-
-	nodes "go.yaml.in/yaml/v3"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
@@ -98,33 +95,11 @@ func (d *Document) Duplicates() []Located {
 		return nil
 	}
 	var out []Located
-	var visit func(n *nodes.Node, p values.Path)
-	visit = func(n *nodes.Node, p values.Path) {
-		if n == nil {
-			return
-		}
-		lines := map[string]int{}
-		for i, child := range n.Content {
-			step := strconv.Itoa(i)
-			if n.Kind == nodes.MappingNode {
-				if i%2 == 1 {
-					continue
-				}
-				step, child = child.Value, n.Content[i+1]
-				key := n.Content[i]
-				if line, found := lines[step]; found && step != "<<" {
-					path := append(append(values.Path{}, p...), step)
-					out = append(out, Located{Position{d.File, d.offset + key.Line, key.Column}, finding.Fault{
-						Code: finding.FieldDuplicate, Field: path.String(),
-						Message: fmt.Sprintf("duplicate key, first set on line %d; kubectl silently uses the last one, so remove one", d.offset+line), Remedy: "remove one",
-					}})
-				} else {
-					lines[step] = key.Line
-				}
-			}
-			visit(child, append(append(values.Path{}, p...), step))
-		}
+	for _, key := range values.DuplicatesBelow(d.node()) {
+		out = append(out, Located{Position{d.File, d.offset + key.Line, key.Column}, finding.Fault{
+			Code: finding.FieldDuplicate, Field: key.Path.String(), Remedy: "remove one",
+			Message: fmt.Sprintf("duplicate key, first set on line %d; kubectl silently uses the last one, so remove one", d.offset+key.FirstLine),
+		}})
 	}
-	visit(d.node(), nil)
 	return out
 }

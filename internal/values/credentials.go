@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"k8s.io/apimachinery/pkg/util/validation"
 )
 
 // place is where a value stands in an object or in chart values. It is the one rule that says what a credential is: the data of a
@@ -61,7 +63,7 @@ func (p place) entry(table map[string]any, key string) place {
 		next.secretData = true // Data with a wrong key or indentation, which a finding will point at.
 	}
 	pointsAtKey := key == "key" && has("name", "secret", "secretName", "path", "property", "operator", "value")
-	pointsAtSecret := key == "secret" && p.evidence >= doubtful && has("key") && !looksRandom(textOf(table[key]))
+	pointsAtSecret := key == "secret" && p.evidence >= doubtful && has("key") && !looksRandom(textOf(table[key])) && CanNameSecret(textOf(table[key]))
 	if pointsAtKey || pointsAtSecret || key == "secretKey" && has("remoteRef", "secretName") {
 		next.evidence, next.setting = min(next.evidence, ifRandom), true
 	}
@@ -159,6 +161,8 @@ func (p place) aboutSetting(text string) evidence {
 	switch {
 	case p.inherited > 1 && identifier.MatchString(text): // Far below "secrets", a word says how they are made or used.
 		return harmless
+	case p.key == "secret" && p.parent == "password" && !CanNameSecret(text): // The password stands in place of the name.
+		return certain.about(text)
 	case p.last == "auth" && p.evidence == ifRandom && userAndPassword.MatchString(text):
 		return doubtful
 	case p.key == "secret" && p.evidence == doubtful && credentialQualifier.MatchString(p.parent) && passphrase.MatchString(text):
@@ -208,4 +212,9 @@ func textOf(value any) string {
 func NamesCredential(path Path) bool {
 	p := placeOf(nil, path)
 	return p.secretData || p.evidence >= certain || p.inherited == 1 && strings.HasSuffix(p.parent, "s")
+}
+
+// CanNameSecret reports whether a Secret can have a name, or may once its variables and templates are replaced.
+func CanNameSecret(text string) bool {
+	return len(validation.IsDNS1123Subdomain(text)) == 0 || Unknown(text) || strings.Contains(text, "{{") || placeholder.MatchString(text)
 }

@@ -118,6 +118,9 @@ func (n *node) find(p Path) (*node, Path) {
 	return n, nil
 }
 
+// OriginOf returns the origin that a value of this layer has or would have.
+func (l Layer) OriginOf(p Path) Origin { return l.origin(l.root, nil, p) }
+
 // origin returns the origin of a value of this layer, with a tail that lies below the node, in a list or not there yet.
 func (l Layer) origin(at *node, p, tail Path) Origin {
 	full := append(append(Path{}, p...), tail...)

@@ -36,6 +36,12 @@ type Suspect struct {
 	Fault finding.Fault
 	// Likely says that it is worth reporting even where nothing is rendered.
 	Likely bool
+	// Suggested is the key of the same map that the warning suggests, or empty.
+	Suggested string
+	// Siblings are the keys that the chart knows in that map, and WithoutSuggestion replaces Fault if the suggestion
+	// has no effect. Only InCopiedMaps sets them.
+	Siblings          []string
+	WithoutSuggestion finding.Fault
 }
 
 // Suspects returns the keys that may have no effect, the likely ones first: those of Unknown, keys that the chart declares and no template
@@ -56,14 +62,23 @@ func (k *Checker) Suspects(ctx context.Context, c *chart.Chart, e values.Effecti
 }
 
 func (k *Checker) unknown(ctx context.Context, c *chart.Chart, e values.Effective, rendered bool) ([]Suspect, error) {
+	s, err := k.finder(c, e, rendered)
+	if err != nil {
+		return nil, err
+	}
+	err = s.table(ctx, s.written, s.known.defaults, nil)
+	return s.found, err
+}
+
+func (k *Checker) finder(c *chart.Chart, e values.Effective, rendered bool) (*unknownFinder, error) {
 	p, err := k.plan(c)
 	if err != nil {
 		return nil, err
 	}
 	written := e.Written()
-	s := unknownFinder{reporter: reporter{plan: p, effective: e}, known: p.known(), texts: templatesIn(written), rendered: rendered}
-	err = s.table(ctx, written, s.known.defaults, nil)
-	return s.found, err
+	return &unknownFinder{
+		reporter: reporter{plan: p, effective: e}, known: p.known(), written: written, texts: templatesIn(written), rendered: rendered,
+	}, nil
 }
 
 // withoutRefused drops the warnings about nulls at fields where an error stands: a null that breaks the schema has an effect.
@@ -78,7 +93,8 @@ func withoutRefused(warnings, violations []finding.Fault) []finding.Fault {
 // unknownFinder walks what was written and what is known side by side.
 type unknownFinder struct {
 	reporter
-	known *known
+	known   *known
+	written map[string]any
 	// texts are the templates that a person wrote among the values.
 	texts []string
 	// rendered says that the caller confirms what is found, so that weaker signs count too.
@@ -233,6 +249,7 @@ func holdsAnchors(key string) bool {
 func (s *unknownFinder) unknown(path values.Path, likely bool, known func() []string) {
 	key, message, remedy := path[len(path)-1], "unknown key", ""
 	minor := false
+	suggested := ""
 	if len(s.found) < maxHints {
 		near := Nearest(key, known())
 		var places []values.Path
@@ -242,6 +259,9 @@ func (s *unknownFinder) unknown(path values.Path, likely bool, known func() []st
 		// A key that resembles nothing is mostly left over from an older chart.
 		minor = s.isSetAt(path, places) || near == "" && len(places) == 0
 		remedy = placesRemedy(path[:len(path)-1], places)
+		if remedy == "" {
+			suggested = near
+		}
 		if remedy = cmp.Or(remedy, finding.DidYouMean(near)); remedy == "" && s.rendered {
 			message += "; it has no effect"
 		} else if remedy == "" {
@@ -250,6 +270,7 @@ func (s *unknownFinder) unknown(path values.Path, likely bool, known func() []st
 	}
 	s.add(finding.UnknownValue, path, likely, message, remedy)
 	s.found[len(s.found)-1].Fault.Minor = minor
+	s.found[len(s.found)-1].Suggested = suggested
 }
 
 // unread reports a declared key that no template reads. The condition of a nested subchart declares its name at the top too.
@@ -271,8 +292,12 @@ func (s *unknownFinder) nullWithoutEffect(path values.Path) {
 }
 
 func (s *unknownFinder) add(code finding.Code, path values.Path, likely bool, message, remedy string) {
+	s.found = append(s.found, Suspect{Path: path, Fault: s.warning(code, path, message, remedy), Likely: likely})
+}
+
+func (s *unknownFinder) warning(code finding.Code, path values.Path, message, remedy string) finding.Fault {
 	value, _ := s.effective.Lookup(path)
 	fault := finding.Fault{Severity: finding.Warning, Code: code, Message: message, Value: values.Digest(map[string]any{"": value})}.Advise(remedy)
 	fault.Message += " " + s.source(nil, "")
-	s.found = append(s.found, Suspect{Path: path, Fault: fault.At(s.effective.Origin(path)), Likely: likely})
+	return fault.At(s.effective.Origin(path))
 }

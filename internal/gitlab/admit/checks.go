@@ -112,7 +112,7 @@ func (s *subject) run(ctx context.Context) (Review, error) {
 		s.noteCertain(ctx, c, found)
 		errors[c.holds] = append(errors[c.holds], finding.Verdict{Faults: found}.Errors()...)
 	}
-	verdict.Faults = withoutRefusedGaps(verdict.Faults)
+	verdict.Faults = s.plan.WithLostKeys(ctx, s.Tools, withoutRefusedGaps(verdict.Faults))
 	return Review{
 		Verdict: verdict, Plan: s.plan, History: s.history, errors: errors, unread: s.unread,
 		breaksOwnRule: s.breaksOwnRule(),

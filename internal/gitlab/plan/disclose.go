@@ -65,7 +65,7 @@ func (p *Plan) masked(faults []finding.Fault, effective values.Effective) []find
 func (in Inputs) public() (public Inputs, hidden []string) {
 	public, public.References = in, slices.Clone(in.References)
 	for i, r := range in.References {
-		if r.Missing || in.Audience == FileOwner || (in.Audience == ResourceReaders && !r.Sensitive) {
+		if r.Missing || in.mayRead(r) {
 			continue
 		}
 		public.References[i].Tree, public.References[i].Missing = nil, true
@@ -77,6 +77,11 @@ func (in Inputs) public() (public Inputs, hidden []string) {
 	}
 	slices.Sort(hidden)
 	return public, slices.Compact(hidden)
+}
+
+// mayRead reports whether the audience can read the content of a reference.
+func (in Inputs) mayRead(r Referenced) bool {
+	return in.Audience == FileOwner || in.Audience == ResourceReaders && !r.Sensitive
 }
 
 // names are the objects that were read, as kubectl names them.
@@ -162,4 +167,16 @@ func (p *Plan) showing(hidden []string) string {
 		objects, files = p.Release.Kind+"/"+p.Release.Name+" "+objects, "-"
 	}
 	return fmt.Sprintf("kubectl get -n %s %s -o yaml | portcullis validate %s", p.Release.Namespace, objects, files)
+}
+
+// WithLostKeys is chartcheck.Release.LostKeys. It renders without the hidden values, because the keys that it names could tell them.
+func (p *Plan) WithLostKeys(ctx context.Context, tools chartcheck.Tools, faults []finding.Fault) []finding.Fault {
+	if p.Rendered == nil {
+		return faults
+	}
+	release := p.Check()
+	if public, hidden := p.public(); len(hidden) > 0 {
+		release.Effective = public.Merged()
+	}
+	return release.LostKeys(ctx, tools, faults)
 }

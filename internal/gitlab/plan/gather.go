@@ -184,6 +184,7 @@ func reference(
 		return out, nil
 	}
 	out.Tree, out.Missing = tree, false
+	out.repeated = values.Duplicates([]byte(text))
 	return out, nil
 }
 

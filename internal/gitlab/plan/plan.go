@@ -68,6 +68,8 @@ type Referenced struct {
 	Unread bool
 	// Closed says that the object exists without the label or annotation that allows reading it.
 	Closed bool
+	// repeated are the keys that its text sets twice.
+	repeated []values.Duplicate
 }
 
 // Incomplete reports whether values may be missing that the object needs: those of a reference that is not there, unless it

@@ -33,6 +33,7 @@ type rule struct {
 func rules() []rule {
 	return slices.Concat(
 		timeZoneRules(), ldapRules(), omniAuthRules(), mailRules(), cronRules(), sidekiqRules(), pagesRules(), bucketRules(), proxyRules(), autoscalerRules(),
+		databaseRules(),
 	)
 }
 

@@ -1,6 +1,7 @@
 package lifecycle
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -68,13 +70,28 @@ func (r *Reconciler[P, R]) suspend(ctx context.Context, p *pass[P, R]) error {
 }
 
 // warnMisread reports stored rules that Harbor misreads. They stay in effect: they may be older than the check.
-func (r *Reconciler[P, R]) warnMisread(p *pass[P, R]) {
-	message := describe(rules.Misread(p.object))
+func (r *Reconciler[P, R]) warnMisread(ctx context.Context, p *pass[P, R]) {
+	message := describe(append(rules.Misread(p.object), r.labelFilters(ctx, p.object)...))
 	was := apimeta.FindStatusCondition(p.object.GetHarborStatus().Conditions, v1alpha1.ConditionSpecWarning)
 	if message != "" && (was == nil || was.Message != message) {
 		r.emit(p.object, corev1.EventTypeWarning, string(finding.RuleMisread), message)
 	}
 	r.flag(p, v1alpha1.ConditionSpecWarning, string(finding.RuleMisread), message)
+}
+
+// labelFilters checks a ReplicationPolicy against a source in its own namespace. The webhook cannot read that Registry.
+func (r *Reconciler[P, R]) labelFilters(ctx context.Context, o client.Object) []finding.Fault {
+	policy, replicates := o.(*v1alpha1.ReplicationPolicy)
+	if !replicates || policy.Spec.SourceRegistryRef == nil {
+		return nil
+	}
+	ref := policy.Spec.SourceRegistryRef
+	key := client.ObjectKey{Namespace: cmp.Or(ref.Namespace, policy.Namespace), Name: ref.Name}
+	var source v1alpha1.Registry
+	if key.Namespace != policy.Namespace || r.Client.Get(ctx, key, &source) != nil {
+		return nil // The condition Ready reports a source that cannot be read.
+	}
+	return rules.LabelFilters(policy.Spec, string(source.Spec.Type))
 }
 
 // refuseMisread keeps a rule that the webhook would have refused from reaching Harbor for the first time.

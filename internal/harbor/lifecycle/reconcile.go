@@ -81,7 +81,7 @@ func (r *Reconciler[P, R]) Reconcile(ctx context.Context, req ctrl.Request) (ctr
 	if o.GetDeletionTimestamp() != nil {
 		return r.finalize(ctx, p)
 	}
-	r.warnMisread(p)
+	r.warnMisread(ctx, p)
 	if o.GetPolicy().Harbor.Suspend {
 		return ctrl.Result{}, r.suspend(ctx, p)
 	}

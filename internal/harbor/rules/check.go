@@ -24,7 +24,7 @@ func Misread(obj runtime.Object) []finding.Fault {
 	case *v1alpha1.ReplicationPolicy:
 		found = checkReplication(o.Spec)
 	case *v1alpha1.Project:
-		found = checkProjectLimit(o.Spec)
+		found = append(checkProjectLimit(o.Spec), checkPullGuard(o.Spec)...)
 	case *v1alpha1.Quota:
 		found = checkQuota(o.Spec)
 	}
@@ -55,7 +55,8 @@ func checkKind(u *unstructured.Unstructured) []finding.Fault {
 		secrets := func(spec v1alpha1.RobotSpec) []finding.Fault { return checkRobotSecrets(u.GetName(), spec) }
 		return slices.Concat(permissionFaults(u), checkPushWithoutPull(u), withSpec(u, secrets))
 	case "Project":
-		return slices.Concat(checkPublicIsSet(u), withSpec(u, checkProject), withSpec(u, checkProxySettings), withSpec(u, checkProjectLimit))
+		return slices.Concat(checkPublicIsSet(u), withSpec(u, checkProject), withSpec(u, checkProxySettings), withSpec(u, checkProjectLimit),
+			withSpec(u, checkPullGuard))
 	case "Quota":
 		return withSpec(u, checkQuota)
 	case "Registry":

@@ -34,3 +34,23 @@ func checkProject(spec v1alpha1.ProjectSpec) []finding.Fault {
 	}
 	return out
 }
+
+// checkPullGuard reports vulnerability settings that block every new image, or none. An adopted project may have the
+// settings that the spec leaves out.
+func checkPullGuard(spec v1alpha1.ProjectSpec) []finding.Fault {
+	creates := spec.CreationPolicy == "" || spec.CreationPolicy == v1alpha1.CreationCreate
+	m := spec.Metadata
+	if m == nil {
+		return nil
+	}
+	neverScans := m.AutoScan == "false" || m.AutoScan == "" && creates
+	switch {
+	case m.PreventVul == "true" && neverScans:
+		return advise(warn(finding.RuleMisread, "spec.metadata.prevent_vul",
+			"also blocks each new image until it is scanned, and nothing scans on push"), `set metadata.auto_scan to "true"`)
+	case m.Severity != "" && m.PreventVul == "" && creates:
+		return advise(warn(finding.RuleMisread, "spec.metadata.severity", "blocks no image without metadata.prevent_vul"),
+			`set metadata.prevent_vul and metadata.auto_scan to "true", or remove this field`)
+	}
+	return nil
+}

@@ -59,6 +59,9 @@ func WithReferences(u *unstructured.Unstructured, found []finding.Fault, lookup 
 				"use one of %s", strings.Join(cacheableTypes(), ", "))...)
 		}
 	case "ReplicationPolicy":
+		found = append(found, withSpec(u, func(spec v1alpha1.ReplicationPolicySpec) []finding.Fault {
+			return LabelFilters(spec, text(follow("Registry", "sourceRegistryRef"), "type"))
+		})...)
 		name, _, _ := strings.Cut(text(u.Object, "destNamespace"), "/")
 		target := lookup("Project", u.GetNamespace(), name)
 		sameProject := cmp.Or(text(target, "name"), name) == name && text(target, "harborConnectionRef", "name") == text(u.Object, "harborConnectionRef", "name")

@@ -90,3 +90,19 @@ func checkRepeatedFilters(filters []v1alpha1.ReplicationFilter, kind string) []f
 	return advise(reject(finding.RuleMisread, fmt.Sprintf("spec.filters[%d]", last), "Harbor replicates only what matches all %d %s filters at once", len(patterns), kind),
 		"to replicate what matches any, write one filter with value %q", union(patterns...))
 }
+
+// LabelFilters reports the label filters of a policy whose source is a registry of a type without labels.
+func LabelFilters(spec v1alpha1.ReplicationPolicySpec, sourceType string) []finding.Fault {
+	if sourceType == "" || sourceType == "harbor" {
+		return nil
+	}
+	var out []finding.Fault
+	for i, filter := range spec.Filters {
+		if labels, _ := decode(filter.Value.Raw).([]any); filter.Type == "label" && len(labels) > 0 {
+			found := warn(finding.RuleMisread, fmt.Sprintf("spec.filters[%d]", i),
+				"matches no artifact, because a registry of type %q has no labels", sourceType)
+			out = append(out, advise(found, "filter by name or tag instead")...)
+		}
+	}
+	return out
+}

@@ -117,6 +117,7 @@ func (r *reader) field(v value, key string) value {
 	return r.follow(v, func(p *place) value {
 		p.readers |= scopeBit(r.scope)
 		if p.made {
+			r.nameInOriginals(p, key)
 			return p.held[key].and(p.held[anyKey])
 		}
 		child := r.child(p, key)
@@ -125,6 +126,15 @@ func (r *reader) field(v value, key string) value {
 		}
 		return value{places: []*place{child}}.and(p.held[key])
 	})
+}
+
+// nameInOriginals notes that a key of a copy is asked for, in each map whose entries a loop has put into that copy.
+func (r *reader) nameInOriginals(copied *place, key string) {
+	for _, entry := range copied.held[anyKey].places {
+		if entry.parent != nil && entry.parent.each == entry {
+			r.child(entry.parent, key)
+		}
+	}
 }
 
 // elements returns what the keys of maps and the items of lists lead to.

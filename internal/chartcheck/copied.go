@@ -1,0 +1,180 @@
+package chartcheck
+
+import (
+	"context"
+	"encoding/base64"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+
+	"github.com/portcullis-operator/portcullis/internal/chart/schema"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// LostKeys judges the keys of maps that the templates copy, whose text cannot show which keys count. It adds a warning
+// for each key that reaches no object, and takes a suggestion out of the findings if that would reach none either. It
+// renders at most once, and only if there is such a key.
+func (r Release) LostKeys(ctx context.Context, tools Tools, faults []finding.Fault) []finding.Fault {
+	for _, s := range r.lostKeys(ctx, tools) {
+		faults = slices.DeleteFunc(faults, func(f finding.Fault) bool { return f.Code == s.Fault.Code && f.Field == s.Fault.Field })
+		faults = append(faults, s.Fault)
+	}
+	return faults
+}
+
+func (r Release) lostKeys(ctx context.Context, tools Tools) []schema.Suspect {
+	suspects, _ := tools.Schemas.InCopiedMaps(ctx, r.Chart, r.Effective) // CheckValues reports a chart that does not load.
+	if len(suspects) == 0 {
+		return nil
+	}
+	request := r.Request()
+	m := marker{values: request.Values, defaults: tools.Schemas.Known(r.Chart), witnesses: map[string]string{}}
+	var marked []markedKey
+	for _, s := range suspects {
+		if witness := m.markWitness(s); witness != "" {
+			marked = append(marked, markedKey{Suspect: s, witness: witness, suggestion: m.markSuggestion(s), own: m.markKey(s)})
+		}
+	}
+	if len(marked) == 0 {
+		return nil
+	}
+	rendered, err := tools.Renderer.Render(ctx, request)
+	if err != nil { // A chart may refuse a mark, which says nothing about the other keys.
+		tools.markIfSkipped(err)
+		return nil
+	}
+	shown := marksIn(rendered)
+	var lost []schema.Suspect
+	for _, key := range marked {
+		if key.suggestion != "" && !shown[key.suggestion] {
+			key.Fault = key.WithoutSuggestion
+		}
+		if shown[key.witness] && !shown[key.own] {
+			lost = append(lost, key.Suspect)
+		}
+	}
+	return lost
+}
+
+// markedKey has the marks that a render shows if it uses the key, the suggested key, and the map that they are in.
+type markedKey struct {
+	schema.Suspect
+	own, suggestion, witness string
+}
+
+// A mark is a number, so that it survives a conversion and is valid in most names. Below a million, templates print it whole.
+const firstMark = 738000
+
+var markPattern = regexp.MustCompile(`738\d{3}`)
+
+// marker puts marks into the values of a request.
+type marker struct {
+	values, defaults map[string]any
+	witnesses        map[string]string
+	count            int
+}
+
+func (m *marker) next() string {
+	m.count++
+	return strconv.Itoa(firstMark + m.count)
+}
+
+func (m *marker) tableOf(s schema.Suspect) map[string]any {
+	table, _ := values.At(m.values, s.Path[:len(s.Path)-1]...).(map[string]any)
+	return table
+}
+
+// markWitness marks the longest text that the chart knows beside a key. If that does not show, the whole map is unused,
+// as for a component that is off, and says nothing about its keys.
+func (m *marker) markWitness(s schema.Suspect) string {
+	parent := s.Path[:len(s.Path)-1]
+	table := m.tableOf(s)
+	if mark, done := m.witnesses[parent.String()]; done || table == nil {
+		return mark
+	}
+	defaults, _ := values.At(m.defaults, parent...).(map[string]any)
+	for _, source := range []map[string]any{table, defaults} {
+		var witness, longest string
+		for _, name := range s.Siblings {
+			if text, _ := source[name].(string); len(text) > len(longest) {
+				witness = name
+				longest = text
+			}
+		}
+		if witness != "" {
+			m.witnesses[parent.String()] = m.next()
+			table[witness] = longest + m.witnesses[parent.String()]
+			break
+		}
+	}
+	return m.witnesses[parent.String()]
+}
+
+// markSuggestion sets the suggested key. Only a text or a number can show.
+func (m *marker) markSuggestion(s schema.Suspect) string {
+	table := m.tableOf(s)
+	value := table[s.Path[len(s.Path)-1]]
+	_, isSwitch := value.(bool)
+	canShow := scalarText(value) != "" && !isSwitch
+	if s.Suggested == "" || table[s.Suggested] != nil || !canShow {
+		return ""
+	}
+	mark := m.next()
+	table[s.Suggested] = withMark(value, mark)
+	return mark
+}
+
+// markKey marks a value, and adds a copy under a marked key for the templates that print only the keys.
+func (m *marker) markKey(s schema.Suspect) string {
+	table := m.tableOf(s)
+	key := s.Path[len(s.Path)-1]
+	mark := m.next()
+	table[key+mark] = table[key]
+	table[key] = withMark(table[key], mark)
+	return mark
+}
+
+// withMark returns a copy of a value that has the mark in each of its scalars.
+func withMark(value any, mark string) any {
+	switch v := value.(type) {
+	case map[string]any:
+		out := make(map[string]any, len(v))
+		for key, below := range v {
+			out[key] = withMark(below, mark)
+		}
+		return out
+	case []any:
+		out := make([]any, len(v))
+		for i, item := range v {
+			out[i] = withMark(item, mark)
+		}
+		return out
+	case string:
+		return v + mark
+	case float64:
+		number, _ := strconv.ParseFloat(mark, 64)
+		return number
+	}
+	return mark
+}
+
+func marksIn(rendered render.Result) map[string]bool {
+	shown := map[string]bool{}
+	note := func(text string) {
+		for _, mark := range markPattern.FindAllString(text, -1) {
+			shown[mark] = true
+		}
+	}
+	note(rendered.Notes)
+	for _, u := range rendered.WithHooks() {
+		note(fmt.Sprint(u.Object))
+		for _, text := range values.All[string]([]any{u.Object["data"], u.Object["binaryData"]}, nil) {
+			decoded, _ := base64.StdEncoding.DecodeString(text) // Other texts were searched as they are.
+			note(string(decoded))
+		}
+	}
+	return shown
+}
