@@ -2,6 +2,7 @@ package release
 
 import (
 	"context"
+	"maps"
 	"sync"
 	"time"
 
@@ -111,7 +112,10 @@ func (m *Memory) Remember(owner types.UID, a Applied) []object.Ref {
 		scalable: scalableOf(a.Changes), existed: existedAfter(before, a),
 	}
 	if before != nil {
-		next.rolledOut = before.rolledOut
+		next.rolledOut = maps.Clone(before.rolledOut)
+		for _, c := range a.Changes.Of(apply.Configured) {
+			delete(next.rolledOut, c.Ref) // Corrected drift gives the earlier spec, whose pods are gone by then.
+		}
 	}
 	if a.Outcome.Stops() {
 		next.failed, next.failures = a.Outcome, 1

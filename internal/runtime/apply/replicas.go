@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -39,21 +40,22 @@ func (e *Engine) autoscaled(ctx context.Context, owner Owner, objects []*unstruc
 }
 
 // Autoscalers returns the HorizontalPodAutoscalers and KEDA's ScaledObjects of a namespace. With an error, it returns those
-// that it has read until then.
+// of the other kind.
 func Autoscalers(ctx context.Context, c client.Reader, namespace string) ([]*unstructured.Unstructured, error) {
 	var found []*unstructured.Unstructured
+	var unread error
 	for _, gvk := range object.AutoscalerKinds() {
 		list := &unstructured.UnstructuredList{}
 		list.SetGroupVersionKind(gvk.GroupVersion().WithKind(gvk.Kind + "List"))
 		err := c.List(ctx, list, client.InNamespace(namespace))
 		if err != nil && !notServed(err) && !apierrors.IsNotFound(err) {
-			return found, fmt.Errorf("list every %s: %w", gvk.Kind, err)
+			unread = cmp.Or(unread, fmt.Errorf("list every %s: %w", gvk.Kind, err))
 		}
 		for i := range list.Items {
 			found = append(found, &list.Items[i])
 		}
 	}
-	return found, nil
+	return found, unread
 }
 
 // hasAutoscaler reports whether the replicas of a live workload are left alone. Where autoscalers may not be listed, a

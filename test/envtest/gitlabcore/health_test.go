@@ -73,6 +73,10 @@ var _ = Describe("The health of a release", Label("health"), func() {
 		Expect(h.transport.writes).To(BeEmpty())
 		h.isReady(ctx)
 
+		h.run(ctx, untilRest)
+		h.do(ctx, "change: Deployment "+webserviceName)
+		h.isReady(ctx)
+
 		h.do(ctx, "deny UPDATE: Deployment", "edit")
 		says(h.core(ctx), v2alpha1.ConditionAvailable, metav1.ConditionFalse, v2alpha1.ReasonApplyFailed)
 		Expect(h.pages(ctx)).To(BeFalse())
@@ -89,6 +93,8 @@ var _ = Describe("The health of a release", Label("health"), func() {
 		h.expect(ctx, metav1.ConditionFalse, v2alpha1.ReasonApplyFailed)
 		Expect(h.pages(ctx)).To(BeFalse())
 		h.do(ctx, "restart the operator")
+		Expect(h.pages(ctx)).To(BeFalse())
+		h.do(ctx, "KEDA scales", "take an API away: autoscaling")
 		Expect(h.pages(ctx)).To(BeFalse())
 	})
 
