@@ -127,6 +127,9 @@ func (t *trace) culprit(ctx context.Context, one problem) values.Path {
 	if found := t.mapMissing(one); found != nil {
 		return found
 	}
+	if found := t.misnamed(ctx, one); found != nil {
+		return found
+	}
 	if one.failure != nil {
 		return t.breaking(ctx, one)
 	}

@@ -44,6 +44,10 @@ func everywhere(gitLabChange, string) bool { return true }
 var intendedDifferences = []difference{
 	{"ObjectSkipped", "the operator applies no RBAC and no CRDs", everywhere},
 	{
+		"RenderUnstable", "Helm renders once for each upgrade, so a Job suffix from the clock works there",
+		func(c gitLabChange, _ string) bool { return c.after.sets(`"nameSuffixOverride"`) },
+	},
+	{
 		"NotProvided", "so only under the operator does the shared-secrets Job miss the Role that its values ask for",
 		func(c gitLabChange, _ string) bool { return c.after.sets(`"shared-secrets"`) },
 	},

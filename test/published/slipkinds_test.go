@@ -3,11 +3,13 @@
 package published_test
 
 import (
+	"bytes"
 	"math/rand/v2"
 	"slices"
 	"strings"
 
 	nodes "go.yaml.in/yaml/v3"
+	"sigs.k8s.io/yaml"
 )
 
 // entry is a key of a values file with its value.
@@ -133,6 +135,8 @@ func indentLine(e *entry, random *rand.Rand) bool {
 	}
 	at := 1 + random.IntN(len(lines)-2)
 	lines[at] = []string{" " + lines[at], "  " + lines[at], strings.TrimPrefix(lines[at], " ")}[random.IntN(3)]
+	before, _ := yaml.YAMLToJSON([]byte(e.value.Value))
 	e.value.Value = strings.Join(lines, "")
-	return true
+	after, _ := yaml.YAMLToJSON([]byte(e.value.Value)) // An invalid text gives none.
+	return !bytes.Equal(before, after)
 }
