@@ -19,7 +19,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata: {name: settings}
 data:
-  url: {{ $db.username }}@{{ $db.host }}
+  url: db://{{ $db.username }}@{{ $db.host }}
   {{- if .Values.vault }}
   mode: {{ $db.sslMode }}
   {{- end }}
