@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -20,25 +21,45 @@ func (t *trace) breaking(ctx context.Context, one problem) values.Path {
 	if found := t.valueRead(ctx, one); found != nil {
 		return found
 	}
-	// Without its switch a whole component is gone, whatever is wrong in it, so switches come last.
-	var collections, scalars, switches []values.Path
+	var blocks, collections, scalars, switches []values.Path
 	for _, path := range slices.DeleteFunc(t.written(), t.isRemoved) {
 		value, _ := t.release.Effective.Lookup(path)
 		switch {
+		case strings.Contains(scalarText(value), "\n"):
+			blocks = append(blocks, path)
+		case !values.IsScalar(value):
+			collections = append(collections, path)
 		case typeOf(value) == aBoolean:
 			switches = append(switches, path)
-		case !values.IsScalar(value) || strings.Contains(scalarText(value), "\n"):
-			collections = append(collections, path)
 		default:
 			scalars = append(scalars, path)
 		}
 	}
-	for _, group := range [][]values.Path{collections, scalars, switches} {
-		if found := t.among(ctx, one, group); found != nil {
-			return found
+	// A value without which the template writes nothing may only switch it on. It is the cause only if it is a list or a
+	// block, and no other value is.
+	var wholeInput values.Path
+	for i, group := range [][]values.Path{blocks, collections, scalars, switches} {
+		for found := t.among(ctx, one, group); found != nil; found = t.among(ctx, one, group) {
+			if t.keptOutputOf(one.template) {
+				return found
+			}
+			if isScalar := i >= 2; wholeInput == nil && !isScalar {
+				wholeInput = found
+			}
+			group = slices.DeleteFunc(group, func(path values.Path) bool { return slices.Equal(path, found) })
 		}
 	}
-	return nil
+	untried := t.left == 0 || ctx.Err() != nil
+	if untried && isInOutput(one.failure) { // Any text can make YAML invalid.
+		return nil
+	}
+	return wholeInput
+}
+
+// keptOutputOf reports whether the last trial still had an object from a template, as far as that can be told.
+func (t *trace) keptOutputOf(template string) bool {
+	writesObjects := strings.HasSuffix(template, ".yaml") || strings.HasSuffix(template, ".yml")
+	return !writesObjects || t.last.Templates == nil || slices.Contains(slices.Collect(maps.Values(t.last.Templates)), template)
 }
 
 // amongOdd is among for values that look wrong. Another broken template then counts as a second mistake.
@@ -64,8 +85,28 @@ func (t *trace) amongOdd(ctx context.Context, one problem, suspects []values.Pat
 	if samePhase && !t.mismatched[suspects[0].String()].guessed {
 		return suspects[0]
 	}
+	// The chart may need the value, so it gets the right type instead.
+	rest := t.release.Effective.Without(t.removed...)
+	value, _ := rest.Lookup(suspects[0])
+	if meant := unwrapped(value); meant != nil && !one.shows(t.try(ctx, rest.With(suspects[0], meant))) {
+		t.replaced = true
+		return suspects[0]
+	}
 	return nil
 }
+
+// unwrapped returns the switch in a quoted text, or the only item of a list. It is nil for any other value.
+func unwrapped(value any) any {
+	if list, _ := value.([]any); len(list) == 1 {
+		return list[0]
+	}
+	if value == "true" || value == "false" {
+		return value == "true"
+	}
+	return nil
+}
+
+var templateAction = regexp.MustCompile(`(?s)\{\{.*?\}\}`)
 
 // invalidBlocks returns the written texts of several lines that are no YAML, if a template has written none.
 func (t *trace) invalidBlocks(one problem) []values.Path {
@@ -75,10 +116,10 @@ func (t *trace) invalidBlocks(one problem) []values.Path {
 	return slices.DeleteFunc(t.written(), func(path values.Path) bool {
 		value, _ := t.release.Effective.Lookup(path)
 		text := scalarText(value)
-		if !strings.Contains(text, "\n") || strings.Contains(text, "{{") {
+		if !strings.Contains(text, "\n") {
 			return true
 		}
-		_, err := values.YAMLToJSON([]byte(text))
+		_, err := values.YAMLToJSON([]byte(templateAction.ReplaceAllString(text, "")))
 		return err == nil
 	})
 }

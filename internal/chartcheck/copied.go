@@ -1,6 +1,7 @@
 package chartcheck
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"fmt"
@@ -87,8 +88,8 @@ func (m *marker) tableOf(s schema.Suspect) map[string]any {
 	return table
 }
 
-// markWitness marks the longest text that the chart knows beside a key. If that does not show, the whole map is unused,
-// as for a component that is off, and says nothing about its keys.
+// markWitness marks the texts that the chart knows beside a key. If none shows, the whole map is unused, as for a
+// component that is off, and says nothing about its keys.
 func (m *marker) markWitness(s schema.Suspect) string {
 	parent := s.Path[:len(s.Path)-1]
 	table := m.tableOf(s)
@@ -96,22 +97,26 @@ func (m *marker) markWitness(s schema.Suspect) string {
 		return mark
 	}
 	defaults, _ := values.At(m.defaults, parent...).(map[string]any)
-	for _, source := range []map[string]any{table, defaults} {
-		var witness, longest string
-		for _, name := range s.Siblings {
-			if text, _ := source[name].(string); len(text) > len(longest) {
-				witness = name
-				longest = text
-			}
-		}
-		if witness != "" {
-			m.witnesses[parent.String()] = m.next()
-			table[witness] = longest + m.witnesses[parent.String()]
-			break
+	texts := map[string]string{}
+	for _, name := range s.Siblings {
+		text := cmp.Or(values.StringAt(table, name), values.StringAt(defaults, name))
+		if text != "" && takesAnyText.MatchString(name) {
+			texts[name] = text
 		}
 	}
-	return m.witnesses[parent.String()]
+	mark := ""
+	if len(texts) > 0 {
+		mark = m.next()
+	}
+	for name, text := range texts {
+		table[name] = text + mark
+	}
+	m.witnesses[parent.String()] = mark
+	return mark
 }
+
+// takesAnyText matches the keys whose value a chart does not compare with a list of choices, as it does a scheme.
+var takesAnyText = regexp.MustCompile(`(?i)(host|name|secret|key|address|url|uri|domain|database|user|bucket|path|repository)$`)
 
 // markSuggestion sets the suggested key. Only a text or a number can show.
 func (m *marker) markSuggestion(s schema.Suspect) string {

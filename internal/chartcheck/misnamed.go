@@ -20,20 +20,41 @@ func (t *trace) misnamed(ctx context.Context, one problem) values.Path {
 	tried := map[string]bool{}
 	for _, s := range slices.Concat(copied, unknown) {
 		value, _ := r.Effective.Lookup(s.Path)
+		if value == false && one.failure != nil { // Turning a component off hides whatever is wrong in it.
+			continue
+		}
 		for _, right := range rightPaths(s, one) {
 			trial := s.Path.String() + " " + right.String()
 			if tried[trial] || len(tried) == maxRenames || r.Effective.SetAnywhere(right) {
 				continue
 			}
 			tried[trial] = true
-			renamed := r.Effective.Without(t.removed...).With(right, value).Without(s.Path)
-			if !one.shows(t.try(ctx, renamed)) {
+			both := r.Effective.Without(t.removed...).With(right, value)
+			if !one.shows(t.try(ctx, both.Without(s.Path))) && t.isWrongKey(ctx, s, right, both) {
 				t.replaced = true // Without the key, the chart only misses it again.
 				return s.Path
 			}
 		}
 	}
+	// A chart may also refuse the keys that it does not know.
+	if len(copied) > 0 && one.said != "" && !t.isRemoved(copied[0].Path) && !one.shows(t.without(ctx, copied[0].Path)) {
+		return copied[0].Path
+	}
 	return nil
+}
+
+// isWrongKey reports whether a key is certainly a mistake. Under the name of a missing value, a correct key helps too.
+func (t *trace) isWrongKey(ctx context.Context, s schema.Suspect, right values.Path, renderable values.Effective) bool {
+	name := right[len(right)-1]
+	misplaced := s.Likely && name == s.Path[len(s.Path)-1]
+	if misplaced || name == s.Suggested {
+		return true
+	}
+	r := t.release
+	r.Effective = renderable
+	return slices.ContainsFunc(r.lostKeys(ctx, Tools{Schemas: t.tools.Schemas, Renderer: t.tools.Renderer}), func(lost schema.Suspect) bool {
+		return slices.Equal(lost.Path, s.Path)
+	})
 }
 
 // rightPaths returns the suggestion for a key, and the values beside it or of its name that a problem is about.

@@ -5,6 +5,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -74,14 +75,12 @@ func (r Release) mayBeFlowList(tools Tools, w writtenValue) bool {
 	}
 	fallback := values.At(tools.Schemas.Known(r.Chart), w.path...)
 	wantsScalar := fallback != nil && values.IsScalar(fallback)
-	isSingular := fallback == nil && slices.Contains(scalarKeys(), w.path[len(w.path)-1])
+	isSingular := fallback == nil && scalarKey.MatchString(w.path[len(w.path)-1])
 	return !r.StrictTypes || !wantsScalar && !isSingular
 }
 
-// scalarKeys name one thing each. GitLab's charts leave them out of their defaults.
-func scalarKeys() []string {
-	return []string{"host", "port", "database", "username", "scheme", "secret", "secretName", "key", "name", "class", "ssh"}
-}
+// scalarKey matches the keys that name one thing. GitLab's charts have no default for many of them.
+var scalarKey = regexp.MustCompile(`(?i)(host|port|database|name|scheme|secret|key|class|ssh|timeout)$`)
 
 // isOfTwin reports whether a text shows an equal value under its key, and not the given one under its own.
 func isOfTwin(t renderedText, w writtenValue, written []writtenValue) bool {

@@ -34,6 +34,8 @@ type trace struct {
 	replaced bool
 	// first are the problems that showed before anything was taken away. Another one may only miss that.
 	first map[string]bool
+	// last is the result of the latest trial.
+	last render.Result
 	// faults are what was found.
 	faults []finding.Fault
 }
@@ -214,7 +216,9 @@ func (t *trace) try(ctx context.Context, effective values.Effective) (render.Res
 	t.left--
 	request := t.release.Request()
 	request.Values = withExamples(effective.Values(), t.assumed)
-	return t.tools.Renderer.Render(ctx, request)
+	var err error
+	t.last, err = t.tools.Renderer.Render(ctx, request)
+	return t.last, err
 }
 
 func (t *trace) isRemoved(path values.Path) bool {

@@ -161,7 +161,7 @@ func (p place) aboutSetting(text string) evidence {
 	switch {
 	case p.inherited > 1 && identifier.MatchString(text): // Far below "secrets", a word says how they are made or used.
 		return harmless
-	case p.key == "secret" && p.parent == "password" && !CanNameSecret(text): // The password stands in place of the name.
+	case p.key == "secret" && mentionsCredential(p.parent) && !CanNameSecret(text): // The password stands in place of the name.
 		return certain.about(text)
 	case p.last == "auth" && p.evidence == ifRandom && userAndPassword.MatchString(text):
 		return doubtful

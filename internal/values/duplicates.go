@@ -8,7 +8,7 @@ import (
 )
 
 // maxDuplicates bounds the findings about one text.
-const maxDuplicates = 20
+const maxDuplicates = 100
 
 // Duplicate is a key that is set again in its map.
 type Duplicate struct {
@@ -25,6 +25,9 @@ func DuplicatesBelow(n *nodes.Node) []Duplicate {
 }
 
 func appendDuplicates(out []Duplicate, n *nodes.Node, at Path) []Duplicate {
+	if len(at) > NestingLimit { // Only a block that a later one replaces can be deeper.
+		return out
+	}
 	if n.Kind != nodes.MappingNode {
 		for i, item := range n.Content {
 			out = appendDuplicates(out, item, append(at, strconv.Itoa(i)))
@@ -33,7 +36,13 @@ func appendDuplicates(out []Duplicate, n *nodes.Node, at Path) []Duplicate {
 	}
 	lines := map[string]int{}
 	for entry := range slices.Chunk(n.Content, 2) {
+		if len(out) >= maxDuplicates {
+			break
+		}
 		key := entry[0]
+		if len(key.Value) > PathLimit {
+			continue
+		}
 		if first, found := lines[key.Value]; found && key.Value != "<<" {
 			out = append(out, Duplicate{Path: slices.Concat(at, Path{key.Value}), FirstLine: first, Line: key.Line, Column: key.Column})
 		} else {
@@ -54,10 +63,10 @@ func Duplicates(text []byte) []Duplicate {
 	for {
 		var document nodes.Node
 		if decoder.Decode(&document) != nil {
-			return out[:min(len(out), maxDuplicates)]
+			return out
 		}
 		for _, root := range document.Content {
-			out = append(out, DuplicatesBelow(root)...)
+			out = appendDuplicates(out, root, nil)
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package schema
 
 import (
-	"cmp"
 	"context"
 	"reflect"
 	"slices"
@@ -155,10 +154,18 @@ func (s *unknownFinder) inItems(value any, at values.Path) {
 		}
 		if path := join(at, key); s.isRead(path, nil) {
 			s.inItems(table[key], path)
-		} else if near := Nearest(key, s.namesRead(at)); near != "" && table[near] == nil {
+		} else if near := nearestInItem(key, s.namesRead(at)); near != "" && table[near] == nil {
 			s.unknown(path, false, func() []string { return []string{near} })
 		}
 	}
+}
+
+// nearestInItem also knows that charts differ in whether they write secret or secretName.
+func nearestInItem(key string, names []string) string {
+	if short, found := strings.CutSuffix(key, "Name"); found && slices.Contains(names, short) {
+		return short
+	}
+	return Nearest(key, names)
 }
 
 // isRead reports whether a template reads a key. One that is read only as any key of its map is still a mistake where it is
@@ -243,61 +250,4 @@ func freeFormKey(key string) bool {
 // holdsAnchors reports whether a key is one by which people mark maps that only hold YAML anchors.
 func holdsAnchors(key string) bool {
 	return strings.HasPrefix(key, ".") || strings.HasPrefix(key, "x-")
-}
-
-// unknown reports a key with what it could have been meant to be: one of the known names, or the same key at another depth.
-func (s *unknownFinder) unknown(path values.Path, likely bool, known func() []string) {
-	key, message, remedy := path[len(path)-1], "unknown key", ""
-	minor := false
-	suggested := ""
-	if len(s.found) < maxHints {
-		near := Nearest(key, known())
-		var places []values.Path
-		if near == "" || !misspelled(key, near) {
-			places = s.rightPlaces(path)
-		}
-		// A key that resembles nothing is mostly left over from an older chart.
-		minor = s.isSetAt(path, places) || near == "" && len(places) == 0
-		remedy = placesRemedy(path[:len(path)-1], places)
-		if remedy == "" {
-			suggested = near
-		}
-		if remedy = cmp.Or(remedy, finding.DidYouMean(near)); remedy == "" && s.rendered {
-			message += "; it has no effect"
-		} else if remedy == "" {
-			message += "; it may have no effect"
-		}
-	}
-	s.add(finding.UnknownValue, path, likely, message, remedy)
-	s.found[len(s.found)-1].Fault.Minor = minor
-	s.found[len(s.found)-1].Suggested = suggested
-}
-
-// unread reports a declared key that no template reads. The condition of a nested subchart declares its name at the top too.
-func (s *unknownFinder) unread(path values.Path) {
-	if places := s.inSubchart(path, len(path)-1); len(places) > 0 && !s.isChart(path) {
-		s.add(finding.UnknownValue, path, false, "unknown key", placesRemedy(path[:len(path)-1], places))
-		return
-	}
-	s.add(finding.UnknownValue, path, false, "the chart declares this key, but no template reads it, so it has no effect", "")
-}
-
-// nullWithoutEffect reports a null that deletes nothing, unless it takes away what a layer below it set. One that the chart's own
-// values have as well is left alone: people start from a copy of them.
-func (s *unknownFinder) nullWithoutEffect(path values.Path) {
-	if s.effective.SetAnywhere(path) {
-		return
-	}
-	s.add(finding.NullWithoutEffect, path, true, "null has no effect, since the chart has no default here", "remove it")
-}
-
-func (s *unknownFinder) add(code finding.Code, path values.Path, likely bool, message, remedy string) {
-	s.found = append(s.found, Suspect{Path: path, Fault: s.warning(code, path, message, remedy), Likely: likely})
-}
-
-func (s *unknownFinder) warning(code finding.Code, path values.Path, message, remedy string) finding.Fault {
-	value, _ := s.effective.Lookup(path)
-	fault := finding.Fault{Severity: finding.Warning, Code: code, Message: message, Value: values.Digest(map[string]any{"": value})}.Advise(remedy)
-	fault.Message += " " + s.source(nil, "")
-	return fault.At(s.effective.Origin(path))
 }

@@ -25,7 +25,7 @@ func referenceFaults(in Inputs) []finding.Fault {
 		case len(r.repeated) > 0 && in.mayRead(r):
 			layer := values.ReferenceTree(r.Field, r.Kind+" "+r.Name, r.Sensitive, nil).OfObject(r.Kind, r.Name)
 			out = append(out, chartcheck.RepeatedValues(layer, r.repeated)...)
-		case len(r.repeated) > 0:
+		case len(r.repeated) > 0 && in.Audience != AnyCaller:
 			f := chartcheck.Fault(finding.Warning, finding.FieldDuplicate, r.Field, "sets a key twice in one map, and the first is dropped")
 			out = append(out, f.Advise("to see the key, give that object to portcullis validate"))
 		}

@@ -81,7 +81,8 @@ func exempts(list, suffix string) bool {
 	for entry := range strings.FieldsSeq(strings.ReplaceAll(strings.ToLower(list), ",", " ")) {
 		host, _, _ := strings.Cut(entry, ":")
 		host = "." + strings.TrimLeft(host, "*.")
-		if entry == "*" || strings.HasSuffix(suffix, host) || strings.HasSuffix(host, suffix) {
+		mayNameRelease := strings.HasSuffix(host, suffix) && !strings.HasPrefix(host, ".kubernetes.default.")
+		if entry == "*" || strings.HasSuffix(suffix, host) || mayNameRelease {
 			return true
 		}
 	}

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"regexp"
@@ -100,7 +101,7 @@ func LabelFilters(spec v1alpha1.ReplicationPolicySpec, sourceType string) []find
 	for i, filter := range spec.Filters {
 		if labels, _ := decode(filter.Value.Raw).([]any); filter.Type == "label" && len(labels) > 0 {
 			found := warn(finding.RuleMisread, fmt.Sprintf("spec.filters[%d]", i),
-				"matches no artifact, because a registry of type %q has no labels", sourceType)
+				"%s no artifact, because a registry of type %q has no labels", cmp.Or(filter.Decoration, "matches"), sourceType)
 			out = append(out, advise(found, "filter by name or tag instead")...)
 		}
 	}
