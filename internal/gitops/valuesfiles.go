@@ -36,7 +36,7 @@ func (c *Cache) duplicates(text []byte) []values.Duplicate {
 	if c == nil {
 		return values.Duplicates(text)
 	}
-	return memo.Shared(c.Memo, ValuesFiles, memo.Sum(text, "duplicates"), func() ([]values.Duplicate, bool) {
+	return memo.Shared(c.Memo, "repeated keys", memo.Sum(text), func() ([]values.Duplicate, bool) {
 		return values.Duplicates(text), true
 	})
 }

@@ -89,12 +89,12 @@ func TestAFindingStaysOldWhenAWordOfItBecomesAPassword(t *testing.T) {
 	}
 }
 
-// The edit is no input of the build, so its cluster is only surveyed. The finding is printed because it hides that edit.
+// The password is known only from a cluster that the edit does not reach. The finding is printed because it hides that edit.
 func TestAPrintedFindingOfAClusterThatIsNotReachedIsMasked(t *testing.T) {
 	const password = "x7Kq92LmPz4Rt8"
 	verdict{files: Files{
 		"clusters/a/sync.yaml":     Cluster("a") + Object("v1", "Secret", "db, namespace: flux-system", "stringData: {password: "+password+"}"),
-		"loose/kustomization.yaml": "resources: [https://git.example.com/" + password + ".git//base]\n",
-		"loose/notes.txt":          "<<a|b>>",
+		"loose/kustomization.yaml": "resources: [https://git.example.com/" + password + ".git//base]\npatches: [{path: patch.yaml}]\n",
+		"loose/patch.yaml":         Object("v1", "ConfigMap", "remote", "data: {mode: <<a|b>>}"),
 	}, code: 2, has: `\[masked\]`, lacks: password}.check(t)
 }
