@@ -53,6 +53,7 @@ func TestGitAsPipelinesHaveIt(t *testing.T) {
 		spoilt   = `settings.yaml:4:.*FieldInvalid(?s:.*)exit 1`
 		passed   = `^[^\[]*exit 0`
 		shallow  = "submodule; clone; git -c protocol.file.allow=always submodule update -q --init --depth 1"
+		excluded = "printf 'version: 1\nexclude: [shop]\n' >.portcullis.yaml; "
 		elsewise = "mkdir other; cp shop/settings.yaml other; start; "
 		queue    = `GITHUB_REF_NAME=gh-readonly-queue/release/next/pr-1-abc RUNNER_TEMP=.. GITHUB_STEP_SUMMARY=../summary bash "$REVIEW" github`
 		queued   = "application 'path: shop, targetRevision: release/next'; spoil; start; git update-ref refs/remotes/origin/release/next main; "
@@ -60,16 +61,17 @@ func TestGitAsPipelinesHaveIt(t *testing.T) {
 	)
 	programs := buildPrograms(t)
 	for name, c := range map[string]struct{ setup, run, want string }{
-		"submodule bump":                {"submodule", base, lost},
-		"shallow submodule":             {shallow, base, `\.gitmodules:1.*shop is not compared.*git fetch origin [0-9a-f]{40}(?s:.*)exit 2`},
-		"shallow submodule in the diff": {shallow, "portcullis diff --base main", `shop is not compared(?s:.*)exit 2`},
-		"submodule not checked out":     {"submodule; clone", base, `git submodule update --init(?s:.*)exit 2`},
-		"submodule left behind":         {"submodule; git -C shop checkout -q HEAD~", base, `git submodule update --init(?s:.*)exit 2`},
-		"excluded submodule":            {"printf 'version: 1\nexclude: [shop]\n' >.portcullis.yaml; " + shallow, base, passed},
-		"unchanged file in LFS":         {"in_lfs", base, passed},
-		"removed file in LFS":           {"in_lfs; downloaded; rm shop/data.yaml", base, lost},
-		"file in LFS not downloaded":    {"in_lfs; rm shop/data.yaml", base, `data.yaml is not compared.*git lfs(?s:.*)exit 2`},
-		"pointer in the work tree":      {"in_lfs; downloaded; git checkout -q .", base, `data.yaml is not compared.*git lfs(?s:.*)exit 2`},
+		"submodule bump":                 {"submodule", base, lost},
+		"shallow submodule":              {shallow, base, `\.gitmodules:1.*shop is not compared.*git fetch origin [0-9a-f]{40}(?s:.*)exit 2`},
+		"shallow submodule in the diff":  {shallow, "portcullis diff --base main", `shop is not compared(?s:.*)exit 2`},
+		"submodule not checked out":      {"submodule; clone", base, `git submodule update --init(?s:.*)exit 2`},
+		"submodule left behind":          {"submodule; git -C shop checkout -q HEAD~", base, `git submodule update --init(?s:.*)exit 2`},
+		"excluded and applied submodule": {excluded + shallow, base, `shop is not compared(?s:.*)exit 2`},
+		"excluded submodule":             {excluded + "cp -r shop other; application 'path: other, targetRevision: main'; " + shallow, base, passed},
+		"unchanged file in LFS":          {"in_lfs", base, passed},
+		"removed file in LFS":            {"in_lfs; downloaded; rm shop/data.yaml", base, lost},
+		"file in LFS not downloaded":     {"in_lfs; rm shop/data.yaml", base, `data.yaml is not compared.*git lfs(?s:.*)exit 2`},
+		"pointer in the work tree":       {"in_lfs; downloaded; git checkout -q .", base, `data.yaml is not compared.*git lfs(?s:.*)exit 2`},
 		"chart archive as a pointer": {
 			"in_lfs; mkdir shop/charts; git show main:shop/data.yaml >shop/charts/db-1.0.0.tgz; printf 'apiVersion: v2\nname: shop\nversion: 1.0.0\n' >shop/Chart.yaml",
 			"portcullis validate .", `warning: .*pointer of Git LFS.*git lfs pull(?s:.*)exit 2`,

@@ -219,6 +219,7 @@ func (e *Engine) remember(inst Instance, a Applied, secrets values.Redactor) {
 	// The reconcile that repeats the outcome makes no plan, so it does not know the secrets.
 	a.Outcome = withoutSecrets(a.Outcome, secrets)
 	a.At = inst.Now
+	a.Namespace = inst.Owner.Release.Namespace
 	available := apimeta.FindStatusCondition(inst.OldStatus.Conditions, v2alpha1.ConditionAvailable)
 	a.ServedWhileRefused = inst.OldStatus.Serving && available != nil && available.Reason == v2alpha1.ReasonApplyFailed
 	for _, ref := range e.Memory.Remember(inst.UID(), a) {

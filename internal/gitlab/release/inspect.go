@@ -80,6 +80,7 @@ func (r Reader) lostRoute(ctx context.Context, inst Instance) bool {
 func existedAfter(before *remembered, a Applied) map[object.Ref]bool {
 	existed := map[object.Ref]bool{}
 	for _, c := range a.Changes {
+		c.Ref.Namespace = cmp.Or(c.Ref.Namespace, a.Namespace) // An object that failed early is named as it was rendered.
 		switch {
 		case c.Action == apply.Excluded:
 		case before != nil:

@@ -93,6 +93,8 @@ type Applied struct {
 	More bool
 	// PendingPrune is set if the prune did not get through. Later passes repeat it without applying anything.
 	PendingPrune *Wanted
+	// Namespace is that of the release.
+	Namespace string
 	// ServedWhileRefused says that the last status had a refused apply and no outage.
 	ServedWhileRefused bool
 	// At is the time of the pass.

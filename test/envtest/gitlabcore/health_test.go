@@ -2,6 +2,7 @@ package gitlabcore_test
 
 import (
 	"context"
+	"strings"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
@@ -79,7 +80,7 @@ var _ = Describe("The health of a release", Label("health"), func() {
 
 		h.do(ctx, "deny UPDATE: Deployment", "edit")
 		says(h.core(ctx), v2alpha1.ConditionAvailable, metav1.ConditionFalse, v2alpha1.ReasonApplyFailed)
-		Expect(h.pages(ctx)).To(BeFalse())
+		Expect(h.pages(ctx)).To(BeFalse(), "%s", strings.Join(h.log, "\n"))
 		h.do(ctx, "deny CREATE: Service "+webserviceName, "delete: Service "+webserviceName)
 		Expect(h.pages(ctx)).To(BeTrue(), "the Service is gone")
 		h.do(ctx, "restart the operator")
@@ -91,11 +92,11 @@ var _ = Describe("The health of a release", Label("health"), func() {
 		h.do(ctx, "deny CREATE: Deployment")
 		h.addCache(ctx)
 		h.expect(ctx, metav1.ConditionFalse, v2alpha1.ReasonApplyFailed)
-		Expect(h.pages(ctx)).To(BeFalse())
+		Expect(h.pages(ctx)).To(BeFalse(), "%s", strings.Join(h.log, "\n"))
 		h.do(ctx, "restart the operator")
-		Expect(h.pages(ctx)).To(BeFalse())
+		Expect(h.pages(ctx)).To(BeFalse(), "%s", strings.Join(h.log, "\n"))
 		h.do(ctx, "KEDA scales", "take an API away: autoscaling")
-		Expect(h.pages(ctx)).To(BeFalse())
+		Expect(h.pages(ctx)).To(BeFalse(), "%s", strings.Join(h.log, "\n"))
 	})
 
 	It("forgets the claim of a server as soon as an upgrade has pruned that", func(ctx context.Context) {
@@ -115,7 +116,7 @@ var _ = Describe("The health of a release", Label("health"), func() {
 		h.remove(ctx, token)
 		h.round(ctx)
 		Expect(h.expect(ctx, metav1.ConditionFalse, v2alpha1.ReasonMountedSecretMissing)).To(ContainSubstring(token.Name))
-		Expect(h.pages(ctx)).To(BeFalse())
+		Expect(h.pages(ctx)).To(BeFalse(), "%s", strings.Join(h.log, "\n"))
 		h.requestReconcile(ctx)
 		Expect(h.succeeded).To(HaveKeyWithValue("instance-shared-secrets", 2))
 		h.do(ctx, "suspend")
@@ -166,6 +167,7 @@ var _ = Describe("The health of a release", Label("health"), func() {
 		}
 		Expect(h.expect(ctx, metav1.ConditionFalse, v2alpha1.ReasonRenderFailed)).To(ContainSubstring("nameSuffixOverride"))
 		Expect(len(h.succeeded) - before).To(BeElementOf(1, 2, 3))
+		h.reverted = true
 		h.patch(ctx, h.core(ctx), `{"spec":{"chart":{"values":{"global":{"job":null}}}}}`)
 		h.run(ctx, untilRest)
 		h.isReady(ctx)
