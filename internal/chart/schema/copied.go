@@ -25,7 +25,8 @@ func (s *unknownFinder) copiedTable(ctx context.Context, written, defaults map[s
 	if err := canceled(ctx); err != nil {
 		return err
 	}
-	switchedOff := written["enabled"] == false || written["enabled"] == nil && defaults["enabled"] == false
+	offByDefault := written["enabled"] == nil && defaults["enabled"] == false
+	switchedOff := written["enabled"] == false || offByDefault
 	if switchedOff {
 		return nil
 	}

@@ -31,7 +31,8 @@ func (ob observer) observeComponents(ctx context.Context, inst instance, q hopQu
 		if live.GetKind() != "Job" {
 			return q.stepApplied && apply.HelmOwns(inst.Owner.Release, live)
 		}
-		return !slices.Contains(query.Expected, object.RefOf(live)) && (q.stepApplied || !ordinaryJob(live))
+		ofRunningVersion := !q.stepApplied && ordinaryJob(live)
+		return !ofRunningVersion && !slices.Contains(query.Expected, object.RefOf(live))
 	})
 	report := ob.Health(ctx, inst.Instance, query)
 	seen.patches = append(seen.patches, release.StopPatches(report)...)

@@ -216,7 +216,8 @@ func (o Object) IsSecret() bool { return o.Ref.GVK.Kind == "Secret" }
 
 // IsWorkload reports whether the object is a Deployment or a StatefulSet.
 func (o Object) IsWorkload() bool {
-	return o.Ref.GVK.Group == "apps" && (o.Ref.GVK.Kind == "Deployment" || o.Ref.GVK.Kind == "StatefulSet")
+	hasReplicas := o.Ref.GVK.Kind == "Deployment" || o.Ref.GVK.Kind == "StatefulSet"
+	return o.Ref.GVK.Group == "apps" && hasReplicas
 }
 
 // App is the label app of a live workload, such as gitaly. It is empty for any other object.

@@ -32,6 +32,7 @@ func correctedNamespace(n *compare.Node) string {
 func isNamedBeside(n *compare.Node, namespace string) bool {
 	isName := func(_ values.Path, value any) bool { return value == namespace }
 	return slices.ContainsFunc(n.Side.Nodes, func(other *compare.Node) bool {
-		return other.ID != n.ID && (other.ID.Namespace == namespace || values.Any(other.Object, nil, isName))
+		usesNamespace := other.ID.Namespace == namespace || values.Any(other.Object, nil, isName)
+		return other.ID != n.ID && usesNamespace
 	})
 }

@@ -115,7 +115,8 @@ func (c *Comparison) isUnapplied(n *Node) bool {
 	if n.Release != nil {
 		n = n.Release.Resource
 	}
-	isLeftOver := n.Entry.LeftOver || n.isUnappliedCopy() || n.Counterpart != nil && n.Owner == nil && n.Counterpart.isUnappliedCopy()
+	counterpartIsCopy := n.Counterpart != nil && n.Owner == nil && n.Counterpart.isUnappliedCopy()
+	isLeftOver := n.Entry.LeftOver || n.isUnappliedCopy() || counterpartIsCopy
 	return isLeftOver && !slices.Contains(c.readByUnbuilt, n.ownFile())
 }
 

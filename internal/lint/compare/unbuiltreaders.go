@@ -107,7 +107,8 @@ func (f *fileChanges) readByOtherTool(d *repo.Document) []string {
 		out := slices.DeleteFunc(f.matching(patterns), func(file string) bool {
 			// A wildcard matches the files of an unrelated overlay by chance.
 			isOfOverlay := f.head.ReadByBuild(file) || f.base.ReadByBuild(file)
-			return isOfOverlay && !lint.Below(file, patterns...) || f.differsOnlyInComments(file) || f.head.Excluded(file)
+			matchesByChance := isOfOverlay && !lint.Below(file, patterns...)
+			return matchesByChance || f.differsOnlyInComments(file) || f.head.Excluded(file)
 		})
 		if f.changed(name) {
 			out = append(out, name)
