@@ -53,7 +53,7 @@ manager:
   replicas: 2
   # How many charts are rendered at once. The memory limit follows: 400Mi, and 768Mi for each.
   renderWorkers: 2
-  # Further flags; docs/operator/configure.md lists them.
+  # Further flags; docs/reference/cli.md#manager lists them.
   args: []
   # Wins over the requests and limits that the chart sets.
   resources: {}
@@ -95,7 +95,7 @@ webhooks:
   # Admit a dry run whose check ran out of time, with a warning that Flux does not show. Otherwise it is refused with "try again".
   admitUncheckedDryRuns: false
 
-# Environment variables of all pods; docs/operator/configure.md lists those of the operator.
+# Environment variables of all pods; docs/reference/cli.md#manager lists those of the operator.
 env: []
 
 # The ConfigMap with the public keys that sign GitLab's charts, in its key "keyring". It replaces GitLab's key, which the image bundles.

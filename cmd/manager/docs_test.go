@@ -1,8 +1,8 @@
 package main
 
 import (
-	"flag"
 	"regexp"
+	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -10,46 +10,23 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
-// The tables of docs/operator/configure.md: a name, and the default in backquotes where it is not empty.
-var (
-	flagRow     = regexp.MustCompile("(?m)^\\| `--([a-z-]+)` \\| (?:`([^`]*)`)? *\\| .")
-	variableRow = regexp.MustCompile("(?m)^\\| `([A-Z_]+)` \\| (?:`([^`]*)`)? *\\| .")
-	variable    = regexp.MustCompile(`(?m)^\tenv\w+ += "([A-Z_]+)"$`)
-)
-
-func rows(t *testing.T, row *regexp.Regexp) map[string]string {
-	t.Helper()
-	out := map[string]string{}
-	for _, m := range row.FindAllStringSubmatch(testfile.Text(t, "../../docs/operator/configure.md"), -1) {
-		out[m[1]] = m[2]
-	}
-	return out
-}
-
-func TestEveryFlagIsDocumentedWithItsDefault(t *testing.T) {
-	want := map[string]string{}
-	(&settings{}).flags().VisitAll(func(f *flag.Flag) { want[f.Name] = f.DefValue })
-	if len(want) < 15 {
-		t.Fatalf("found only %d flags", len(want))
-	}
-	if diff := cmp.Diff(want, rows(t, flagRow)); diff != "" {
-		t.Errorf("the flags and docs/operator/configure.md differ, -flags +document:\n%s", diff)
-	}
-}
-
+// docs/reference/cli.md is generated from the help.
 func TestEveryVariableIsDocumented(t *testing.T) {
-	documented := rows(t, variableRow)
-	found := variable.FindAllStringSubmatch(testfile.Text(t, "settings.go"), -1)
-	if len(found) < 6 {
-		t.Fatalf("found only %d variables", len(found))
+	s, err := readSettings([]string{"--help"}, func(string) (string, bool) { return "", false })
+	if err != nil {
+		t.Fatal(err)
 	}
-	for _, m := range found {
-		if _, told := documented[m[1]]; !told {
-			t.Errorf("docs/operator/configure.md does not explain %s", m[1])
-		}
-		delete(documented, m[1])
+	var documented []string
+	for _, m := range regexp.MustCompile(`(?m)^  ([A-Z_]+)$`).FindAllStringSubmatch(s.help, -1) {
+		documented = append(documented, m[1])
 	}
-	for name := range documented {
-		t.Errorf("docs/operator/configure.md explains %s, which the manager does not read", name)
+	read := []string{"KUBECONFIG"} // controller-runtime reads this one.
+	for _, m := range regexp.MustCompile(`(?m)^\tenv\w+ += "([A-Z_]+)"$`).FindAllStringSubmatch(testfile.Text(t, "settings.go"), -1) {
+		read = append(read, m[1])
+	}
+	slices.Sort(documented)
+	slices.Sort(read)
+	if diff := cmp.Diff(read, documented); diff != "" {
+		t.Errorf("the variables and --help differ, -read +documented:\n%s", diff)
 	}
 }

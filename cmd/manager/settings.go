@@ -63,19 +63,19 @@ type settings struct {
 func (s *settings) flags() *flag.FlagSet {
 	flags := flag.NewFlagSet("manager", flag.ContinueOnError)
 	flags.StringVar(&s.watch, "watch-namespaces", "", "namespaces to watch, separated by commas; empty watches all")
-	flags.StringVar(&s.options.HealthAddress, "health-probe-bind-address", ":8081", "address of the health and readiness probes")
+	flags.StringVar(&s.options.HealthAddress, "health-probe-bind-address", ":8081", "address of the health and readiness probes; 0 serves none")
 	flags.StringVar(&s.options.MetricsAddress, "metrics-bind-address", ":8080", "address of the metrics; 0 serves none")
 	flags.BoolVar(&s.options.MetricsSecure, "metrics-secure", false, "serve the metrics over TLS, and only to callers that the API server allows to get /metrics")
 	flags.StringVar(&s.options.MetricsCertDir, "metrics-cert-dir", "", "folder with tls.crt and tls.key for --metrics-secure; empty: a self-signed certificate")
 	flags.BoolVar(&s.options.LeaderElection, "leader-elect", false, "elect one of several replicas to reconcile; all of them serve webhooks")
 	flags.BoolVar(&s.controllers, "controllers", true, "reconcile resources; false serves the webhooks only, beside a Deployment that reconciles with --webhook-port 0")
 	flags.StringVar(&s.options.TenantAccount, "default-service-account", "", "ServiceAccount of each release's namespace that its objects are applied as; empty: the manager's own")
-	flags.IntVar(&s.options.Concurrency, "concurrency", 8, "how many resources of one kind are reconciled at once")
+	flags.IntVar(&s.options.Concurrency, "concurrency", 8, "how many resources of one kind are reconciled at once, 1 to 100")
 	flags.IntVar(&s.options.RenderWorkers, "render-workers", 2, fmt.Sprintf("how many charts are rendered at once, each in a process that may take %s; with %s for the manager itself they must fit into its memory limit", mebibytes(renderMemory), mebibytes(managerMemory)))
 	flags.StringVar(&s.registries, "trusted-registries", "", "registries, as host or host:port separated by commas, that tables images may be read from and Harbor reached at although their address is loopback, link-local or the API server's")
 	flags.StringVar(&s.options.Webhooks.Host, "webhook-host", "", "address the webhook server listens on; empty listens on all")
 	flags.IntVar(&s.options.Webhooks.Port, "webhook-port", 9443, "port of the webhook server; 0 serves no webhooks")
-	flags.StringVar(&s.options.Webhooks.CertDir, "webhook-cert-dir", "", "folder with tls.crt and tls.key kept by another program, such as cert-manager; empty: the operator keeps its own certificate")
+	flags.StringVar(&s.options.Webhooks.CertDir, "webhook-cert-dir", "", "folder with tls.crt and tls.key kept by another program, such as cert-manager, which must also inject the CA; empty: the operator keeps its own certificate")
 	flags.StringVar(&s.dnsNames, "webhook-dns-names", "", "names the API server calls the webhooks by, separated by commas; empty: those of the Service portcullis-webhook")
 	flags.StringVar(&s.clientCA, "webhook-client-ca", "", "file with the certificate authorities that sign the API server's client certificate, which the webhooks then demand; empty: they answer everyone")
 	flags.BoolVar(&s.options.Webhooks.ConfigMaps, "configmap-webhook", false, "check the GitLab versions in ConfigMaps when these change; the API server asks only with the entry of config/configmap-webhook")
@@ -106,7 +106,7 @@ func readSettings(args []string, lookup func(string) (string, bool)) (settings, 
 	flags.SetOutput(&usage)
 	switch err := flags.Parse(args); {
 	case errors.Is(err, flag.ErrHelp):
-		return settings{help: usage.String()}, nil
+		return settings{help: usage.String() + environmentHelp}, nil
 	case err != nil:
 		return settings{}, fmt.Errorf("read the flags (--help lists them): %w", err)
 	}

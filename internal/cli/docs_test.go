@@ -3,12 +3,14 @@
 package cli_test
 
 import (
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/portcullis-operator/portcullis/internal/cli"
+	"github.com/portcullis-operator/portcullis/internal/testing/program"
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
@@ -52,8 +54,19 @@ func realLines(t *testing.T) map[string]bool {
 
 func TestGoldenReference(t *testing.T) {
 	text, withoutExample := cli.Reference()
-	compare(t, docs+"/reference/cli.md", text)
+	compare(t, docs+"/reference/cli.md", text+managerReference(t))
 	if len(withoutExample) > 0 {
 		t.Errorf("commands without an example: %q", withoutExample)
 	}
+}
+
+// managerReference has the flags with two dashes, because the operator's chart accepts only that form.
+func managerReference(t *testing.T) string {
+	t.Helper()
+	help, err := exec.CommandContext(t.Context(), program.Manager(t), "--help").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return "\n## manager\n\nThe operator's program. [Configure the operator](../operator/configure.md) shows how to set its flags and variables.\n\n```text\n" +
+		strings.NewReplacer("\n  -", "\n  --", "\t", "  ").Replace(string(help)) + "```\n"
 }

@@ -23,7 +23,7 @@ func TestQuickSelectsThePackagesThatAChangeCanBreak(t *testing.T) {
 			notSelected: []string{"./internal/values", "./internal/harbor/plan"},
 		},
 		"docs/operator/configure.md": {
-			selected:    []string{"./docs", "./cmd/manager", "./test/manual", "./test/monitoring"},
+			selected:    []string{"./docs", "./test/manual", "./test/monitoring"},
 			notSelected: []string{"./internal/memo"},
 		},
 		"test/applicationsets/cases/a/b":    {selected: []string{"./internal/repo/applicationset"}, notSelected: []string{"./internal/cli"}},

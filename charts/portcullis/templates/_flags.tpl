@@ -12,7 +12,7 @@
 {{- $_ := set $flags $awaitsValue . }}
 {{- $awaitsValue = "" }}
 {{- else if not (and (hasPrefix "-" .) (has $name $known)) }}
-{{- fail (printf "%s.args: unknown flag %q; write --NAME=VALUE with a name from docs/operator/configure.md" $.key $name) }}
+{{- fail (printf "%s.args: unknown flag %q; write --NAME=VALUE with a name from docs/reference/cli.md#manager" $.key $name) }}
 {{- else if contains "=" . }}
 {{- $_ := set $flags $name (regexReplaceAll "^[^=]*=" . "") }}
 {{- else if has $name $booleans }}
