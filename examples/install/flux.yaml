@@ -7,7 +7,9 @@ metadata:
 spec:
   interval: 1h
   url: oci://registry.example.com/charts/portcullis
+  # For a private registry, add a secretRef.
   ref:
+    # To upgrade, change this tag. The chart uses the images of its own version.
     tag: 0.0.0-snapshot
   layerSelector:
     mediaType: application/vnd.cncf.helm.chart.content.v1.tar+gzip

@@ -76,6 +76,7 @@ var _ = DescribeTable("The way back to Helm, as the manual has it", func(ctx con
 	Expect(fmt.Sprint(templates)).To(ContainSubstring("before-the-move"))
 
 	By("running the commands of the manual")
+	clone{folder: dir}.copy("../../examples/give-fields-to-helm.sh", "give-fields-to-helm.sh")
 	var script strings.Builder
 	for _, block := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(testfile.Text(GinkgoTB(), "../../docs/gitlab/back-to-helm.md"), -1) {
 		script.WriteString(block[1])

@@ -76,10 +76,11 @@ var _ = Describe("The operator, installed as the manual says", func() {
 	It("works with Kustomize, and leaves no finalizer", func(ctx context.Context) {
 		ns := namespace(ctx)
 		by := newClone(ctx, startNode(ctx), "")
-		by.write("operator/kustomization.yaml", manual.Example(GinkgoTB(), installPage, "operator/kustomization.yaml")+
+		const overlay = "examples/install/kustomize"
+		by.write(overlay+"/kustomization.yaml", testfile.Text(GinkgoTB(), "../../"+overlay+"/kustomization.yaml")+
 			"commonAnnotations: {portcullis.dev/simulate: hang}\nreplicas: [{name: portcullis-manager, count: 1}, {name: portcullis-webhooks, count: 1}]\n")
 		DeferCleanup(func(ctx context.Context) {
-			by.run(ctx, "kubectl delete --ignore-not-found -k operator; kubectl delete --ignore-not-found -f config/rbac/gitlab.yaml -f config/rbac/harbor.yaml")
+			by.run(ctx, "kubectl delete --ignore-not-found -k "+overlay+"; kubectl delete --ignore-not-found -f config/rbac/gitlab.yaml -f config/rbac/harbor.yaml")
 		})
 		by.run(ctx, manual.Script(GinkgoTB(), installPage, "kubectl apply --server-side"))
 		by.works(ctx, ns)

@@ -76,7 +76,7 @@ func (tr trial) reviewer() *admit.Reviewer {
 func gatewayOfTheManual(t *testing.T, kinds ...string) []*unstructured.Unstructured {
 	t.Helper()
 	var out []*unstructured.Unstructured
-	var documents []string
+	documents := []string{testfile.Text(t, "../../examples/envoy-gatewayclass.yaml")}
 	for _, match := range regexp.MustCompile(`(?s)apply -f - <<EOF\n(.*?)\nEOF`).FindAllStringSubmatch(testfile.Text(t, networkingPage), -1) {
 		documents = append(documents, match[1])
 	}

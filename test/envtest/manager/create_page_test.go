@@ -62,6 +62,7 @@ func TestCreateAnInstanceWorksAsWritten(t *testing.T) {
 		// Only the stand-in has this Role. test/pods requires that the published chart renders none for the example.
 		"        toolbox:\n", "        webservice: {rbac: {create: false}}\n        toolbox:\n",
 	)
+	must(t, os.WriteFile(filepath.Join(dir, "check-postgresql.sql"), []byte(testfile.Text(t, "../../../examples/check-postgresql.sql")), 0o600))
 	run := func(script string) (string, error) {
 		const prelude = `helm() { echo "version: 10.3.0"; }` + "\n"
 		cmd := exec.CommandContext(ctx, "bash", "-euo", "pipefail", "-c", prelude+local.Replace(script))
@@ -101,7 +102,7 @@ func TestCreateAnInstanceWorksAsWritten(t *testing.T) {
 			g.Expect(out).To(ContainSubstring("permission denied"))
 			postgresql.Exec("ALTER ROLE postgres SUPERUSER") // In place of the provider's role, which plain PostgreSQL lacks.
 		}
-		if strings.Contains(content, "current_setting") {
+		if strings.Contains(content, "check-postgresql.sql") {
 			untuned := servers.StartPostgreSQL(t, 16, servers.FreePort(t))
 			out, err := run("POSTGRESQL_PASSWORD=$PGPASSWORD\n" + strings.Replace(content, "postgresql.example.com", "127.0.0.1 -p "+strconv.Itoa(untuned.Port), 1))
 			g.Expect(out, err).To(And(ContainSubstring("|f"), Not(ContainSubstring("|t"))))
@@ -117,6 +118,8 @@ func TestCreateAnInstanceWorksAsWritten(t *testing.T) {
 			g.Expect(transcript.String()).To(ContainSubstring(start))
 		}
 	}
+	g.Expect(strings.Count(transcript.String(), "|t\n")).To(Equal(7), "the settings of PostgreSQL")
+	g.Expect(transcript.String()).To(ContainSubstring("redis_version:"))
 	g.Expect(transcript.String()).NotTo(ContainSubstring("Warning: "))
 	out, err = run(`kubectl -n gitlab get gitlabcore gitlab -o jsonpath='{range .status.conditions[*]}{.type}={.status} {end}'`)
 	g.Expect(out, err).To(And(ContainSubstring("ReferencesResolved=True"), Not(ContainSubstring("Warning"))))
