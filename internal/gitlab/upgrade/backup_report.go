@@ -56,6 +56,9 @@ func (r *Result) readBackup(job *unstructured.Unstructured, pods []corev1.Pod) {
 			r.Pooled = true
 		}
 	}
+	if r.State == readiness.Complete && r.Archive == "" {
+		r.NotVerified = cmp.Or(r.NotVerified, "the Job reported no archive, so look for it in the backup bucket")
+	}
 	r.Missing = append(r.Missing, unreadable...)
 	r.Missing = r.Missing[:min(len(r.Missing), maxMissing)]
 	if len(unreadable) > 0 {

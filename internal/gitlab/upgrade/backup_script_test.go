@@ -68,3 +68,16 @@ func TestABackupThatIsNotUnderstoodIsNotVerified(t *testing.T) {
 		}
 	}
 }
+
+func TestABackupWithoutAReportIsNotVerified(t *testing.T) {
+	job := backupJob(t, upgrade.Backup{})
+	job.Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Complete", "status": "True"}}}
+	for name, pods := range map[string][]corev1.Pod{
+		"the pod is gone":     nil,
+		"the report is empty": {podOf(map[string]corev1.ContainerState{"toolbox": exited(0, "")})},
+	} {
+		if got := upgrade.ResultOf(job, pods); got.State != readiness.Complete || !strings.Contains(got.Warning(), "not verified") {
+			t.Errorf("%s: got %+v", name, got)
+		}
+	}
+}
