@@ -69,7 +69,7 @@ func summariesLast(conditions []metav1.Condition) []metav1.Condition {
 func asWarning(p Problem, conditionType string) Problem {
 	p.Remedy, p.isFinding = "", true
 	if conditionType == v2alpha1.ConditionChangeWarning {
-		p.Remedy = "Check that you meant this change, and revert it if not. The warning blocks nothing, and goes away with the next change"
+		p.Remedy = "Check that you meant this change, and revert it if not. The warning blocks nothing, and goes away when other values or another version are applied"
 	}
 	if docs.Code(p.Reason) != "" {
 		p.Commands = append(p.Commands, "portcullis explain "+p.Reason)

@@ -189,6 +189,10 @@ func (c Context) origin(change Change, edited []values.Leaf) values.Origin {
 			// Of several values in one place, the new place tells which it is, unless that would reveal it.
 			if text := fmt.Sprint(leaf.Value); !c.Hidden && text != "" && strings.Contains(strings.Join(change.To.Fields(), "\n"), text) {
 				score += len(patterns)
+				// Without the old values all count as edited, also the host beside a new port.
+				if slices.Contains(change.To.Fields(), text) && !slices.Contains(change.From.Fields(), text) {
+					score += len(patterns)
+				}
 			}
 		} else if len(edited) == 1 {
 			score = 1
