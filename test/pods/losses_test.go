@@ -40,6 +40,9 @@ func excuses() []excuse {
 	return []excuse{
 		{loss: webRoute + "|" + sshRoute + "|" + policies + "|" + certificate, finding: noRoute},
 		{loss: webRoute + "|" + policies, replacement: ownIngress},
+		// Only a Gateway reads a BackendTLSPolicy.
+		{loss: `: BackendTLSPolicy `, finding: noRoute},
+		{loss: `: BackendTLSPolicy `, replacement: ownIngress},
 		{loss: webRoute, replacement: ownGateway},
 		{loss: sshRoute, finding: `^NoRoute: .*SSH`},
 		{loss: sshRoute, replacement: "gitlab.gitlab-shell.service.type|" + ownGateway},

@@ -92,13 +92,10 @@ func TestWhatAChartIgnoresOrStillInstallsIsWarnedOf(t *testing.T) {
 			{"9.11.4", unbundled, []string{"warning NoRoute spec.hostname"}}, // The class of its Ingress is that of the bundled NGINX.
 			{"9.11.4", ingress, []string{
 				"warning BundledServer spec.objectStorage.connectionSecretRef.name", "warning BundledServer spec.postgresql.host", "warning BundledServer spec.redis.host",
-				"warning NoRoute spec.networking",
+				"warning NoRoute spec.networking", "warning ValueDeprecated spec",
 			}},
 		} {
-			// Only the published chart 9 announces in its notes that the bundled servers will go.
-			faults := slices.DeleteFunc(review(t, r, nil, core(t, c.version, backups, c.part)).Verdict.Faults, func(f finding.Fault) bool {
-				return f.Code == finding.ValueDeprecated && c.version == "9.11.4"
-			})
+			faults := review(t, r, nil, core(t, c.version, backups, c.part)).Verdict.Faults
 			if diff := cmp.Diff(c.want, verdict(faults)); diff != "" {
 				t.Errorf("%s with %s (-want +got):\n%s", c.version, c.part, diff)
 			}
