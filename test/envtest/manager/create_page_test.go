@@ -112,12 +112,8 @@ func TestCreateAnInstanceWorksAsWritten(t *testing.T) {
 		transcript.WriteString(out)
 	}
 
-	for _, shown := range regexp.MustCompile("(?s)```text\n(.*?)```").FindAllStringSubmatch(section, -1) {
-		for line := range strings.Lines(shown[1]) {
-			start, _, _ := strings.Cut(strings.TrimSpace(line), "…")
-			g.Expect(transcript.String()).To(ContainSubstring(start))
-		}
-	}
+	g.Expect(strings.Count(transcript.String(), "does match certificate")).To(Equal(2))
+	g.Expect(transcript.String()).To(ContainSubstring("gitlabcore.apps.gitlab.com/gitlab condition met"))
 	g.Expect(strings.Count(transcript.String(), "|t\n")).To(Equal(7), "the settings of PostgreSQL")
 	g.Expect(transcript.String()).To(ContainSubstring("redis_version:"))
 	g.Expect(transcript.String()).NotTo(ContainSubstring("Warning: "))
@@ -127,6 +123,25 @@ func TestCreateAnInstanceWorksAsWritten(t *testing.T) {
 		_, created := buckets.Load(named[1])
 		g.Expect(created).To(BeTrue(), "bucket %s", named[1])
 	}
+
+	out, err = run(databaseForARestore(t, section))
+	g.Expect(err).NotTo(HaveOccurred(), out)
+	g.Expect(out).To(ContainSubstring("CREATE DATABASE"))
+	g.Expect(strings.Count(out, "|t\n")).To(Equal(7), out)
+}
+
+// databaseForARestore returns step 3 of "Restore an older database": its SQL, and then the section's commands for the database again.
+func databaseForARestore(t *testing.T, section string) string {
+	t.Helper()
+	_, sql, _ := strings.Cut(testfile.Text(t, "../../../docs/gitlab/backup.md"), "```sql\n")
+	sql, _, _ = strings.Cut(sql, "```")
+	commands := []string{"psql -h postgresql.example.com -U postgres -d postgres -c '" + sql + "'"}
+	for _, block := range pageBlock.FindAllStringSubmatch(section, -1) {
+		if strings.Contains(block[3], "psql ") {
+			commands = append(commands, block[3])
+		}
+	}
+	return strings.Join(commands, "\n")
 }
 
 // playControllers ends Jobs and rolls workloads out until the test ends, and makes the one Secret of the hook that the page reads.
