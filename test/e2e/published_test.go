@@ -5,6 +5,7 @@ package e2e
 import (
 	"context"
 	"os"
+	"strings"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -25,6 +26,18 @@ const publishedValues = `{
 	"gitlab": {"toolbox": {"backups": {"objectStorage": {"config": {"secret": "storage", "key": "connection"}}}}}
 }`
 
+// newestPatches keeps the last of each minor in ascending versions, because an upgrade goes through no other.
+func newestPatches(versions []string) []string {
+	var newest []string
+	for i, version := range versions {
+		minor := version[:strings.LastIndex(version, ".")+1]
+		if i == len(versions)-1 || !strings.HasPrefix(versions[i+1], minor) {
+			newest = append(newest, version)
+		}
+	}
+	return newest
+}
+
 var _ = Describe("The published charts of GitLab", func() {
 	It("are upgraded from the first to the last in a folder, minor by minor", func(ctx context.Context) {
 		folder := os.Getenv("PUBLISHED_CHARTS")
@@ -35,6 +48,7 @@ var _ = Describe("The published charts of GitLab", func() {
 		Expect(problems).To(BeEmpty())
 		versions, err := catalogue.Versions("gitlab")
 		Expect(err).NotTo(HaveOccurred())
+		versions = newestPatches(versions)
 		Expect(len(versions)).To(BeNumerically(">", 1))
 		first, last := versions[0], versions[len(versions)-1]
 

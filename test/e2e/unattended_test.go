@@ -29,7 +29,8 @@ import (
 // unattendedValues hold back the pods of all Jobs that are made of the migrations, so that the spec decides how they end.
 const unattendedValues = `{"installCertmanager": false, "nginx-ingress": {"enabled": false}, "gitlab-runner": {"install": false},
   "prometheus": {"install": false}, "registry": {"enabled": false}, "postgresql": {"install": false}, "redis": {"install": false},
-  "gitlab": {"gitaly": {"persistence": {"enabled": false}}, "migrations": {"backoffLimit": 0, "podAnnotations": {"portcullis.dev/simulate": "hang"}}},
+  "gitlab": {"gitaly": {"persistence": {"enabled": false}}, "migrations": {"backoffLimit": 0, "podAnnotations": {"portcullis.dev/simulate": "hang"}},
+    "toolbox": ` + backupStorage + `},
   "global": {"psql": {"port": %d}, "redis": {"port": %d}, "minio": {"enabled": false},
     "ingress": {"enabled": true, "class": "nginx", "configureCertmanager": false, "tls": {"secretName": "tls"}}}}`
 
@@ -140,8 +141,6 @@ var _ = Describe("An upgrade that is left unattended", func() {
 		}
 		Expect(cluster.Create(ctx, core)).To(Succeed())
 		Expect(u.until(ctx, v2alpha1.ConditionReady, v2alpha1.ReasonReconcileSucceeded).Version).To(Equal("9.11.4"))
-		Expect(patchSpec(ctx, u.ns, `{"chart":{"values":{"gitlab":{"toolbox":`+backupStorage+`}}}}`)).To(Succeed())
-		u.until(ctx, v2alpha1.ConditionReady, v2alpha1.ReasonReconcileSucceeded)
 		templates := podTemplates(ctx, u.ns)
 
 		By("waiting for the window")
@@ -173,8 +172,10 @@ var _ = Describe("An upgrade that is left unattended", func() {
 		step := func(name string, state status.State) OmegaMatcher {
 			return And(HaveField("Name", name), HaveField("State", state), HaveField("Warning", ""))
 		}
+		// A simulated pod reports no archive.
+		backup := And(HaveField("Name", "Backup"), HaveField("State", status.Complete), HaveField("Warning", ContainSubstring("not verified")))
 		Expect(says.Upgrade.Hops[0].Steps).To(HaveExactElements(step("Window", status.Complete), step("Preflight", status.Complete),
-			step("Backup", status.Complete), step("PreMigrations", status.Complete), step("Rollout", status.Complete), step("Migrations", status.Failed)))
+			backup, step("PreMigrations", status.Complete), step("Rollout", status.Complete), step("Migrations", status.Failed)))
 		u.firing(ctx, "PortcullisResourceStalled")
 
 		By("running the commands that the status gives")
