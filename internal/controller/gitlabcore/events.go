@@ -87,7 +87,10 @@ func (in *reportInput) waitingEvents(next *v2alpha1.GitLabCoreStatus) (events []
 }
 
 func backupEvent(version string, result upgrade.Result, warning string) notice {
-	message := fmt.Sprintf("chart %s is backed up to %s", version, cmp.Or(result.Archive, "the archive that the log of the Job names"))
+	message := fmt.Sprintf("chart %s is backed up to %s", version, result.Archive)
+	if result.Archive == "" {
+		message = fmt.Sprintf("the backup Job of chart %s succeeded", version)
+	}
 	if warning != "" {
 		message += "; " + warning
 	}
