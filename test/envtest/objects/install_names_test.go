@@ -16,7 +16,7 @@ import (
 func TestNoNameOfACRDShadowsABuiltInOne(t *testing.T) {
 	server := world.Shared(t)
 	_, lists, err := discovery.NewDiscoveryClientForConfigOrDie(server.Config).ServerGroupsAndResources()
-	if err != nil && !discovery.IsGroupDiscoveryFailedError(err) { // Other suites add groups meanwhile.
+	if err != nil {
 		t.Fatal(err)
 	}
 	builtIn := map[string]string{}

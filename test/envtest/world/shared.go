@@ -1,15 +1,14 @@
 package world
 
 import (
+	"slices"
 	"syscall"
 	"testing"
 	"time"
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/tools/clientcmd"
-	"k8s.io/client-go/util/retry"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 )
 
@@ -22,24 +21,35 @@ func Lean() map[string]string {
 	return map[string]string{"watch-cache": "false", "enable-priority-and-fairness": "false"}
 }
 
-// Shared is Start for a suite that keeps to its own namespaces, changes no definition and does not mind those of others. It
-// uses the server of test/envtest/share, and without that starts one like it.
+// Shared is Start for a suite that keeps to its own namespaces and changes no definition. It uses the server of
+// test/envtest/share, and without that starts one like it. The definitions must be among those of sharedDefinitions.
 func Shared(tb testing.TB, definitions ...[]*apiextensionsv1.CustomResourceDefinition) *Server {
 	tb.Helper()
+	all := sharedDefinitions(tb)
+	for _, needed := range slices.Concat(definitions...) {
+		if !slices.ContainsFunc(all, func(d *apiextensionsv1.CustomResourceDefinition) bool { return d.Name == needed.Name }) {
+			tb.Fatalf("the shared API server has no %s: add it to sharedDefinitions, or use Start", needed.Name)
+		}
+	}
 	// The path is new in every run, and os.Getenv would make it part of the key under which go test caches the result.
 	kubeconfig, _ := syscall.Getenv(SharedVariable)
 	if kubeconfig == "" {
-		return StartWith(tb, Lean(), definitions...)
+		return StartWith(tb, Lean(), all)
 	}
 	requireAssets(tb)
 	config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
 	must(tb, err)
-	for _, some := range definitions {
-		// Another suite may create a definition at the same moment.
-		must(tb, retry.OnError(wait.Backoff{Steps: len(some) + 1}, apierrors.IsAlreadyExists, func() error {
-			_, err := envtest.InstallCRDs(config, envtest.CRDInstallOptions{CRDs: some, MaxTime: time.Minute})
-			return err
-		}))
+	server := connect(tb, config)
+	for _, definition := range all {
+		must(tb, client.IgnoreAlreadyExists(server.Live.Create(tb.Context(), definition.DeepCopy())))
 	}
-	return connect(tb, config)
+	must(tb, envtest.WaitForCRDs(config, all, envtest.CRDInstallOptions{MaxTime: time.Minute, PollInterval: 100 * time.Millisecond}))
+	return connect(tb, config) // The first client has read discovery without these kinds.
+}
+
+// sharedDefinitions are all served before any suite begins. The cluster's APIs are an input of a render, so a definition that
+// came later would make the reconciler of another suite render again and replace its preflight Job.
+func sharedDefinitions(tb testing.TB) []*apiextensionsv1.CustomResourceDefinition {
+	tb.Helper()
+	return slices.Concat(Own(tb), Routing(tb), KEDA(tb), Harbor(tb))
 }
