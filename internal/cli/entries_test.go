@@ -160,13 +160,7 @@ func writeEntryFile(t *testing.T, dir, block string) {
 		t.Fatalf(`the block starts with %q, not with "# NAME" or "# examples/NAME, with:"`, first)
 	}
 	if header[2] != "" {
-		original, err := yaml.YAMLToJSON([]byte(testfile.Text(t, "../../"+header[1])))
-		noError(t, err)
-		patch, err := yaml.YAMLToJSON([]byte(cmp.Or(content, "{}")))
-		noError(t, err)
-		merged, err := jsonpatch.MergePatch(original, patch)
-		noError(t, err)
-		merged, err = yaml.JSONToYAML(merged)
+		merged, err := yaml.JSONToYAML(patchedFile(t, header[1], cmp.Or(content, "{}")))
 		noError(t, err)
 		content = string(merged)
 	}
@@ -177,7 +171,21 @@ func writeEntryFile(t *testing.T, dir, block string) {
 	}
 }
 
-// findMessage requires a finding of a code that reads as wanted. An ellipsis stands for any text.
+// patchedFile returns a YAML file of this repository as JSON, after merge patches.
+func patchedFile(t *testing.T, name string, patches ...string) []byte {
+	t.Helper()
+	merged, err := yaml.YAMLToJSON([]byte(testfile.Text(t, "../../"+name)))
+	noError(t, err)
+	for _, text := range patches {
+		patch, err := yaml.YAMLToJSON([]byte(text))
+		noError(t, err)
+		merged, err = jsonpatch.MergePatch(merged, patch)
+		noError(t, err)
+	}
+	return merged
+}
+
+// findMessage requires a finding of a code that reads as wanted.
 func findMessage(t *testing.T, got answer, code, want string) {
 	t.Helper()
 	var report struct {
@@ -186,7 +194,7 @@ func findMessage(t *testing.T, got answer, code, want string) {
 	if err := json.Unmarshal([]byte(got.stdout), &report); err != nil {
 		t.Fatalf("exit code %d: %v\n%s", got.code, err, got.stderr)
 	}
-	pattern := regexp.MustCompile("(?s)^" + strings.ReplaceAll(regexp.QuoteMeta(want), "…", ".*") + "$")
+	pattern := messagePattern(want)
 	var found []string
 	for _, r := range report.Results {
 		line := r.Severity + ": " + strings.TrimPrefix(r.Field+": ", ": ") + r.Message
@@ -196,6 +204,11 @@ func findMessage(t *testing.T, got answer, code, want string) {
 		found = append(found, "["+r.Code+"] "+line)
 	}
 	t.Errorf("the entry shows\n%s\nand the command reports\n%s\n%s", want, strings.Join(found, "\n"), got.stderr)
+}
+
+// messagePattern matches the message that an entry shows. An ellipsis stands for any text.
+func messagePattern(shown string) *regexp.Regexp {
+	return regexp.MustCompile("(?s)^" + strings.ReplaceAll(regexp.QuoteMeta(shown), "…", ".*") + "$")
 }
 
 func noError(t *testing.T, err error) {

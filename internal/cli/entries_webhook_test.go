@@ -1,0 +1,84 @@
+//go:build bridge
+
+package cli_test
+
+import (
+	"fmt"
+	"io/fs"
+	"os"
+	"strings"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
+	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/internal/testing/build"
+	"github.com/portcullis-operator/portcullis/test/charts"
+)
+
+// TestWebhookCodeEntries runs the examples that need a status or a chart index, which the command does not have, and then their fixes.
+func TestWebhookCodeEntries(t *testing.T) {
+	const (
+		fixedVersion   = `spec: {version: {type: Static, minor: null, version: 10.3.0}}`
+		runningVersion = `spec: {version: {type: Static, minor: null, version: 10.2.4}}`
+		edit           = `spec: {chart: {values: {global: {time_zone: Europe/Berlin}}}}`
+		waiting        = `
+spec:
+  upgrade: {window: {schedule: "0 1 * * SAT", duration: 4h}}
+status:
+  observedGeneration: 1
+  version: 10.2.4
+  targetVersion: 10.3.0
+  upgrade: {version: 10.3.0, step: Window, valuesHeld: true, nextWindow: "2026-05-09T01:00:00Z"}`
+	)
+	var shelf fs.FS = build.Archives(t, charts.GitLab(), "10.2.4", "10.3.0")
+	if published := os.Getenv("PUBLISHED_CHARTS"); published != "" {
+		shelf = os.DirFS(published)
+	}
+	reviewer := build.Reviewer(t, build.Facts{
+		Charts: build.Catalogue(t, shelf), Offline: true, Patches: map[string]chart.Patch{"10.3.0": {Version: "10.3.7", AppVersion: "v19.3.6"}},
+	}, render.Render)
+
+	for code, c := range map[finding.Code]struct{ stored, written, fixed *unstructured.Unstructured }{
+		finding.NewerPatch:      {written: exampleWith(t, fixedVersion), fixed: exampleWith(t)},
+		finding.ChangePostponed: {stored: exampleWith(t, waiting), written: exampleWith(t, waiting, edit), fixed: exampleWith(t, waiting, edit, runningVersion)},
+	} {
+		t.Run(string(code), func(t *testing.T) {
+			shown := strings.TrimSpace(fencedBlock.FindStringSubmatch(codeEntries(t)[string(code)])[2])
+			if got := admittedWith(t, reviewer, admit.Request{Old: c.stored, New: c.written}, code); !messagePattern(shown).MatchString(got) {
+				t.Errorf("the entry shows\n%s\nand the review reports\n%s", shown, got)
+			}
+			if got := admittedWith(t, reviewer, admit.Request{Old: c.stored, New: c.fixed}, code); got != "" {
+				t.Errorf("after the fix, the review still reports\n%s", got)
+			}
+		})
+	}
+}
+
+// exampleWith returns examples/gitlab.yaml in a namespace, with merge patches.
+func exampleWith(t *testing.T, patches ...string) *unstructured.Unstructured {
+	t.Helper()
+	core := &unstructured.Unstructured{}
+	noError(t, core.UnmarshalJSON(patchedFile(t, "examples/gitlab.yaml", patches...)))
+	core.SetNamespace("gitlab")
+	return core
+}
+
+// admittedWith requires that a request is rendered and admitted, and returns its finding of a code, or an empty string.
+func admittedWith(t *testing.T, reviewer *admit.Reviewer, request admit.Request, code finding.Code) string {
+	t.Helper()
+	review, err := reviewer.Review(t.Context(), request)
+	noError(t, err)
+	if finding.Refused(review.Verdict.Faults) || review.Plan.Rendered == nil {
+		t.Fatalf("refused or not rendered: %+v", review.Verdict.Faults)
+	}
+	for _, f := range review.Verdict.Faults {
+		if f.Code == code {
+			return fmt.Sprintf("%s: %s: %s", f.Severity, f.Field, f.Message)
+		}
+	}
+	return ""
+}
