@@ -257,9 +257,9 @@ var _ = Describe("On any Harbor, a Robot", func() {
 var _ = Describe("A deleted resource", func() {
 	It("hands nothing to another namespace, or to a connection that may not have it", func(ctx context.Context) {
 		s := open(ctx)
-		s.settings.Cached, s.settings.CrossNamespace = operator, true
-		s.restart()
 		tenant := w.Namespace(ctx, GinkgoTB())
+		s.settings.Cached, s.settings.CrossNamespace = scoped{operator, []string{s.namespace, tenant}}, true
+		s.restart()
 		shared := s.share(ctx, func(spec *v1alpha1.ClusterHarborConnectionSpec) {
 			spec.AllowedNamespaces = []string{s.namespace, tenant}
 		})

@@ -16,6 +16,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -24,15 +25,31 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
 )
 
-// scoped lists one namespace only, so that each stage is a cluster of its own.
+// scoped lists some namespaces only, so that each stage is a cluster of its own. Its Harbor may have the port of an earlier one,
+// and the resources that an earlier spec left would then own its objects.
 type scoped struct {
 	client.Reader
 
-	namespace string
+	namespaces []string
 }
 
 func (s scoped) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
-	return s.Reader.List(ctx, list, append(options, client.InNamespace(s.namespace))...)
+	if (&client.ListOptions{}).ApplyOptions(options).Namespace != "" {
+		return s.Reader.List(ctx, list, options...)
+	}
+	var all []runtime.Object
+	for _, namespace := range s.namespaces {
+		part := list.DeepCopyObject().(client.ObjectList)
+		if err := s.Reader.List(ctx, part, append(options, client.InNamespace(namespace))...); err != nil {
+			return err
+		}
+		items, err := apimeta.ExtractList(part)
+		if err != nil {
+			return err
+		}
+		all = append(all, items...)
+	}
+	return apimeta.SetList(list, all)
 }
 
 func kindNameOf(o lifecycle.Managed) string { return reflect.TypeOf(o).Elem().Name() }

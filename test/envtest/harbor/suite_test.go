@@ -88,7 +88,10 @@ func restricted(tb testing.TB) client.Client {
 	}
 	config := rest.CopyConfig(w.Config)
 	config.Impersonate.UserName = "system:serviceaccount:" + binding.Subjects[0].Namespace + ":" + binding.Subjects[0].Name
-	return w.Connect(tb, config)
+	c := w.Connect(tb, config)
+	// The API server learns of a binding a moment after it has stored it.
+	NewWithT(tb).Eventually(func() error { return c.List(tb.Context(), &v1alpha1.ProjectList{}) }).WithTimeout(time.Minute).Should(Succeed())
+	return c
 }
 
 // stage is a namespace with a connection to a Harbor of its own, and a reconciler for each kind.
@@ -118,7 +121,7 @@ func openFor(ctx context.Context, tb testing.TB, harbor *fakeharbor.Harbor) *sta
 		}},
 	})).To(Succeed())
 	s.settings = lifecycle.Settings{
-		Client: operator, Cached: scoped{operator, s.namespace}, Connections: &connection.Resolver{Cached: operator, Secrets: operator, Timeout: time.Minute},
+		Client: operator, Cached: scoped{operator, []string{s.namespace}}, Connections: &connection.Resolver{Cached: operator, Secrets: operator, Timeout: time.Minute},
 		Events: s.events, CreationPolicy: v1alpha1.CreationCreate, Now: time.Now, Jitter: func() float64 { return 0 },
 	}
 	s.restart()

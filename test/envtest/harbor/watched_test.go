@@ -52,7 +52,7 @@ var _ = Describe("With watchNamespaces, the manager", func() {
 	})
 
 	It("cleans up after a deleted namespace has lost its RoleBinding", func(ctx context.Context) {
-		s.settings.Client, s.settings.Cached = manager, scoped{manager, s.namespace}
+		s.settings.Client, s.settings.Cached = manager, scoped{manager, []string{s.namespace}}
 		s.settings.Connections = &connection.Resolver{Cached: manager, Secrets: manager, Timeout: time.Minute}
 		s.restart()
 		it := s.samples()["Robot"]

@@ -11,6 +11,7 @@ import (
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
+// This can only fail on a server that the Harbor suite has not used yet, as in the stage other_suites.
 func TestALaterSuiteDoesNotChangeTheAPIsOfTheSharedServer(t *testing.T) {
 	digest := func(server *world.Server) string {
 		t.Helper()
