@@ -57,7 +57,7 @@ jobs:
           export PUBLISHED_CHARTS=$RUNNER_TEMP/charts INGRESS_NGINX_CHART=$RUNNER_TEMP/ingress-nginx-4.15.1.tgz
           go test -tags bridge -count=1 ./test/install -run Published
       - name: Run the entries of the manual that need a published chart
-        run: PUBLISHED_CHARTS=$RUNNER_TEMP/charts go test -tags bridge -count=1 ./internal/cli -run TestCodeEntries
+        run: PUBLISHED_CHARTS=$RUNNER_TEMP/charts go test -tags bridge -count=1 ./internal/cli -run CodeEntries
       - name: Check the examples against all charts of CHART_VERSIONS, pinned or not
         run: |
           go run ./scripts/retrieve-charts -versions CHART_VERSIONS -to charts

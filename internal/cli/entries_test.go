@@ -114,8 +114,8 @@ func checkEntry(t *testing.T, code, text, shelf string) {
 		t.Fatal(`the entry needs a text block with the message, and a paragraph that starts with "Fix: "`)
 	}
 	if files == 0 {
-		if !strings.Contains(text, "<!-- not run: ") {
-			t.Fatal("the entry needs an input, or a comment <!-- not run: why -->")
+		if !strings.Contains(text, "<!-- no input: ") {
+			t.Fatal("the entry needs an input, or a comment <!-- no input: why -->")
 		}
 		return
 	}
