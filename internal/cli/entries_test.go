@@ -56,6 +56,18 @@ func TestCodeEntriesOnThePublishedCharts(t *testing.T) {
 	}
 }
 
+// A run without a base cannot tell whether the next merge request needs such an ignore.
+func TestAnIgnoreOfAFindingAboutAChangeIsNeverUnused(t *testing.T) {
+	files := webChart().with(tree{"apps/a.yaml": argoApp("a", "web", "{}")})
+	for code, text := range codeEntries(t) {
+		if strings.Contains(text, "```diff\n") {
+			t.Run(code, func(t *testing.T) {
+				files.with(tree{".portcullis.yaml": "version: 1\nignores: [{code: " + code + ", reason: r}]"}).expect(t, "validate .", 0, "!IgnoreUnused")
+			})
+		}
+	}
+}
+
 // codeEntries returns the text of each code's entry, followed by its example.
 func codeEntries(t *testing.T) map[string]string {
 	t.Helper()

@@ -95,12 +95,22 @@ func (w *Workspace) loadWithUsers(ctx context.Context, paths []string) (*repo.Sn
 	return snapshot, focus, err
 }
 
+// codesOfChanges are the codes of findings about a change. A run without a base cannot tell that their ignores are unused.
+func codesOfChanges() []finding.Code {
+	return []finding.Code{
+		finding.UpdateRefused, finding.DataLoss, finding.DataFormatChanged, finding.ValueDropped, finding.DefaultChanged, finding.CRDNotUpgraded,
+		finding.ChartDowngrade, finding.ChartNotDeployed, finding.ManifestNotListed, finding.SourceLeavesBranch, finding.SpecNotApplied, finding.NotCompared,
+		// GitLab
+		finding.VersionDowngrade, finding.UpgradePathBroken, finding.MajorUpgrade, finding.RouteRemoved, finding.DataDetached, finding.ServerRemoved,
+		// Harbor
+		finding.DeletedByMove, finding.DeletedByRename, finding.ImmutabilityRemoved, finding.ProjectMadePublic, finding.RetentionKeepsLess,
+		finding.TokenRevoked, finding.TokenSecretRenamed, finding.UntaggedDeleted,
+	}
+}
+
 // applyConfig applies severities and ignores. Only a complete run can tell that an ignore is unused.
 func (w *Workspace) applyConfig(result *lint.Result, snapshot *repo.Snapshot, complete bool) {
-	scope := config.Scope{NotRun: []finding.Code{
-		finding.UpdateRefused, finding.DataLoss, finding.ValueDropped, finding.DefaultChanged, finding.CRDNotUpgraded, finding.ChartDowngrade, finding.NotCompared,
-		finding.VersionDowngrade, finding.RouteRemoved,
-	}}
+	scope := config.Scope{NotRun: codesOfChanges()}
 	if len(w.Policies) == 0 {
 		scope.NotRun = append(scope.NotRun, finding.PolicyViolated, finding.PolicyUndecided)
 	}
