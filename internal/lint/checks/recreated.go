@@ -68,7 +68,8 @@ func recreation(o lint.Object) (objectcheck.Problem, bool) {
 		when = "whenever it changes"
 	}
 	return objectcheck.Problem{
-		Path: at(argocd.AnnotationSyncOptions), Rule: "has Force=true, which with Replace=true makes Argo CD delete the object " + when, Remedy: "remove Force=true",
+		Path: at(argocd.AnnotationSyncOptions), Rule: "has Force=true, which with Replace=true makes Argo CD delete the object " + when,
+		Remedy: argocd.StopRecreation,
 	}, s.Recreates && (h.Annotation == "" || h.Stays())
 }
 
