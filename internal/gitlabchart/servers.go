@@ -19,7 +19,7 @@ func bundledServerFaults(r *review) []finding.Fault {
 	for _, server := range []struct{ external, install, name string }{
 		{"global.psql.host", "postgresql.install", "PostgreSQL"},
 		{"global.redis.host", "redis.install", "Redis"},
-		{"global.appConfig.object_store.connection.secret", "global.minio.enabled", "MinIO, and backups go there"},
+		{"global.appConfig.object_store.connection.secret", "global.minio.enabled", "MinIO, where backups go by default"},
 	} {
 		named, _ := r.Settings.Written(server.external)
 		// A switch that is written is a choice, as while data is moved from one server to the other.
