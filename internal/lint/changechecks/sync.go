@@ -54,6 +54,9 @@ func syncs(ctx context.Context, c *compare.Comparison) []Finding {
 		at := func(annotation string) compare.Edit { return syncEdit(ctx, c, n, annotation, cause) }
 		apply := syncBy(n.Owner, old, n)
 		if how, ok := recreatedBySync(old, n); ok {
+			if step := old.Owner.OldSpec(); !n.Owner.Reconciles() && recreatedInStep(step, old) {
+				how.unless = step.Unless // Automated sync is turned off too late for this commit.
+			}
 			out = append(out, how.losses(c, old, n, func() compare.Edit { return at(how.annotation) })...)
 			if repo.IsOperatorResource(n.Unstructured) { // No webhook can prevent it.
 				f := finding.Fault{Code: finding.RecreatedOnSync, Message: n.String() + " is deleted and created again: " + how.why, Remedy: how.remedy}
@@ -97,6 +100,16 @@ func recreatedBySync(old, n *compare.Node) (recreation, bool) {
 	how.why, how.annotation = "Force=true with Replace=true deletes it"+everySync, argocd.AnnotationSyncOptions
 	how.remedy = forceReplaceRemedy(old, n)
 	return how, apply.Recreates && sent(n, apply)
+}
+
+// recreatedInStep reports whether a step, which may be nil, starts a sync that deletes an object of the base and creates it again.
+func recreatedInStep(step *compare.Step, old *compare.Node) bool {
+	before := step.Find(old)
+	if before == nil || before.Counterpart == nil || !before.Counterpart.SyncedByArgo() {
+		return false
+	}
+	how, recreated := recreatedBySync(before, before.Counterpart)
+	return recreated && how.unless == "" && outOfSync(step.Change)[before.Counterpart.Owner] != nil
 }
 
 // syncDoubt returns a condition under which a sync does not treat an object as the new revision says.

@@ -69,3 +69,20 @@ func TestWhenASyncDeletesAClaim(t *testing.T) {
 		"random name of a hook":     {Argo(random(hook), "web", prune), "", ""},
 	})
 }
+
+func TestTurningOffAutomatedSyncProtectsOnlyLaterCommits(t *testing.T) {
+	forced, turnedOff := SyncOptions("Force=true,Replace=true"), "syncPolicy: {<<automated: {prune: true}|>>}"
+	other := ConfigMap("a: <<b|c>>")
+	byValues := Argo(dataClaim(forced)+ConfigMap("a: '{{ .Values.a }}'"), "web", turnedOff).
+		With(Files{"apps/web.yaml": Application("web", "charts/web, helm: {valuesObject: {a: <<b|c>>}}", turnedOff)})
+	byHand := Chart(dataClaim(removed(forced))).With(Files{"web.yaml": Application("web", "charts/web", turnedOff)})
+	runStepCases(t, map[string]outcome{
+		"with the removal of the options": {Argo(dataClaim(removed(forced)), "web", turnedOff), lost, "first deploy a commit that turns off"},
+		"with an edit of another object":  {Argo(dataClaim(forced)+other, "web", turnedOff), lost, "Force=true with Replace=true"},
+		"beside a hook":                   {Argo(dataClaim(annotations("argocd.argoproj.io/hook: Sync"))+other, "web", turnedOff), lost, "it is a hook"},
+		"alone":                           {Argo(dataClaim(forced), "web", turnedOff), "", ""},
+		"in an earlier commit":            {Argo(dataClaim(removed(forced)), "web", ""), atRisk, "every manual sync"},
+		"with values in the same spec":    {byValues, atRisk, "every manual sync"},
+		"applied by hand":                 {byHand, atRisk, "is updated before the merge"},
+	})
+}
