@@ -97,6 +97,7 @@ func TestConfiguredIgnoresAndSeverities(t *testing.T) {
 		"ignores: [{resource: HelmRelease a, reason: r}]":                   unused,
 		"ignores: [{cluster: prod, reason: r}]":                             unused,
 		"ignores: [{code: DataLoss, reason: needs a base}]":                 "!IgnoreUnused",
+		"ignores: [{code: ExternalGitalyNotUpgraded, reason: r}]":           "!IgnoreUnused",
 		"exclude: [apps/**]":                                                "^0 passed, 0 failed, 0 warnings",
 	} {
 		files.with(tree{".portcullis.yaml": "version: 1\n" + config}).expect(t, "validate .", 0, want)

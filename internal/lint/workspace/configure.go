@@ -102,6 +102,7 @@ func codesOfChanges() []finding.Code {
 		finding.ChartDowngrade, finding.ChartNotDeployed, finding.ManifestNotListed, finding.SourceLeavesBranch, finding.SpecNotApplied, finding.NotCompared,
 		// GitLab
 		finding.VersionDowngrade, finding.UpgradePathBroken, finding.MajorUpgrade, finding.RouteRemoved, finding.DataDetached, finding.ServerRemoved,
+		finding.ExternalGitalyNotUpgraded,
 		// Harbor
 		finding.DeletedByMove, finding.DeletedByRename, finding.ImmutabilityRemoved, finding.ProjectMadePublic, finding.RetentionKeepsLess,
 		finding.TokenRevoked, finding.TokenSecretRenamed, finding.UntaggedDeleted,
