@@ -39,7 +39,8 @@ func ObjectOptions(u *unstructured.Unstructured) deploy.List {
 
 // StopRecreation is the advice for an object that each sync deletes, where it is not known whether the options are deployed.
 // Argo CD also reads those of the live object, so a sync after only one of the two edits still deletes it.
-const StopRecreation = "turn off automated sync, remove Force=true and Replace=true from both the manifest and the live object, merge, and only then sync"
+const StopRecreation = "first turn off automated sync and wait until that is deployed; " +
+	"then remove Force=true and Replace=true from both the manifest and the live object, merge, and only then sync"
 
 // RecreatedOnSync reports whether Argo CD deletes an object before it applies it.
 func RecreatedOnSync(annotations map[string]string) bool {
