@@ -17,9 +17,9 @@ import (
 
 // outOfSync returns the Applications of the new revision that the change puts out of sync, each with one change that does so.
 // Argo CD compares no hooks, and does not sync for what it may not prune.
-func outOfSync(c *compare.Comparison) map[*compare.Node]*compare.Change {
+func outOfSync(changes []*compare.Change) map[*compare.Node]*compare.Change {
 	out := map[*compare.Node]*compare.Change{}
-	for _, ch := range c.Changes {
+	for _, ch := range changes {
 		n := cmp.Or(ch.After, ch.Before)
 		if !n.SyncedByArgo() || n.Hook().Annotation != "" {
 			continue
@@ -41,9 +41,16 @@ func outOfSync(c *compare.Comparison) map[*compare.Node]*compare.Change {
 // syncs returns what a sync deletes or fails on although the object may not have changed.
 func syncs(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
-	causes := outOfSync(c)
+	causes := outOfSync(c.Changes)
 	for _, n := range c.Head.Nodes {
 		cause := causes[n.Owner]
+		var step *compare.Step
+		if cause == nil || !n.Owner.Reconciles() { // The commit may turn off pruning or automated sync, which is too late for itself.
+			step = recreatingStep(n.Counterpart)
+		}
+		if cause == nil && step != nil {
+			cause = removalFrom(c, step.Applier)
+		}
 		if cause == nil || n.Implied || !n.Known() {
 			continue
 		}
@@ -54,8 +61,8 @@ func syncs(ctx context.Context, c *compare.Comparison) []Finding {
 		at := func(annotation string) compare.Edit { return syncEdit(ctx, c, n, annotation, cause) }
 		apply := syncBy(n.Owner, old, n)
 		if how, ok := recreatedBySync(old, n); ok {
-			if step := old.Owner.OldSpec(); !n.Owner.Reconciles() && recreatedInStep(step, old) {
-				how.unless = step.Unless // Automated sync is turned off too late for this commit.
+			if step != nil {
+				how.unless = step.Unless
 			}
 			out = append(out, how.losses(c, old, n, func() compare.Edit { return at(how.annotation) })...)
 			if repo.IsOperatorResource(n.Unstructured) { // No webhook can prevent it.
@@ -102,14 +109,44 @@ func recreatedBySync(old, n *compare.Node) (recreation, bool) {
 	return how, apply.Recreates && sent(n, apply)
 }
 
-// recreatedInStep reports whether a step, which may be nil, starts a sync that deletes an object of the base and creates it again.
-func recreatedInStep(step *compare.Step, old *compare.Node) bool {
+// recreatingStep returns the step in which an Application syncs the commit with its old spec, if that deletes an object of the base and
+// creates it again. The object may be nil.
+func recreatingStep(old *compare.Node) *compare.Step {
+	if old == nil {
+		return nil
+	}
+	step := old.Owner.OldSpec()
 	before := step.Find(old)
 	if before == nil || before.Counterpart == nil || !before.Counterpart.SyncedByArgo() {
+		return nil
+	}
+	if how, recreated := recreatedBySync(before, before.Counterpart); !recreated || how.unless != "" {
+		return nil
+	}
+	noticed := slices.DeleteFunc(slices.Clone(step.Change.Changes), onlyRemovesReplacedFields)
+	if outOfSync(noticed)[before.Counterpart.Owner] == nil {
+		return nil
+	}
+	return step
+}
+
+// onlyRemovesReplacedFields reports whether a change only removes fields from an object with Replace=true. Argo CD does not
+// notice a key that is removed from such an object.
+func onlyRemovesReplacedFields(ch *compare.Change) bool {
+	if ch.Before == nil || ch.After == nil || ch.Random > 0 || !ch.Before.Apply().Replace {
 		return false
 	}
-	how, recreated := recreatedBySync(before, before.Counterpart)
-	return recreated && how.unless == "" && outOfSync(step.Change)[before.Counterpart.Owner] != nil
+	return !slices.ContainsFunc(ch.Fields, func(f diff.Field) bool { return f.After != nil })
+}
+
+// removalFrom returns the removal of an object from an Application of the base, or nil.
+func removalFrom(c *compare.Comparison, application *compare.Node) *compare.Change {
+	for _, ch := range c.Changes {
+		if ch.After == nil && ch.Before.Owner == application {
+			return ch
+		}
+	}
+	return nil
 }
 
 // syncDoubt returns a condition under which a sync does not treat an object as the new revision says.

@@ -75,14 +75,18 @@ func TestTurningOffAutomatedSyncProtectsOnlyLaterCommits(t *testing.T) {
 	other := ConfigMap("a: <<b|c>>")
 	byValues := Argo(dataClaim(forced)+ConfigMap("a: '{{ .Values.a }}'"), "web", turnedOff).
 		With(Files{"apps/web.yaml": Application("web", "charts/web, helm: {valuesObject: {a: <<b|c>>}}", turnedOff)})
-	byHand := Chart(dataClaim(removed(forced))).With(Files{"web.yaml": Application("web", "charts/web", turnedOff)})
+	byHand := Chart(dataClaim(forced) + other).With(Files{"web.yaml": Application("web", "charts/web", turnedOff)})
 	runStepCases(t, map[string]outcome{
-		"with the removal of the options": {Argo(dataClaim(removed(forced)), "web", turnedOff), lost, "first deploy a commit that turns off"},
-		"with an edit of another object":  {Argo(dataClaim(forced)+other, "web", turnedOff), lost, "Force=true with Replace=true"},
-		"beside a hook":                   {Argo(dataClaim(annotations("argocd.argoproj.io/hook: Sync"))+other, "web", turnedOff), lost, "it is a hook"},
-		"alone":                           {Argo(dataClaim(forced), "web", turnedOff), "", ""},
-		"in an earlier commit":            {Argo(dataClaim(removed(forced)), "web", ""), atRisk, "every manual sync"},
-		"with values in the same spec":    {byValues, atRisk, "every manual sync"},
-		"applied by hand":                 {byHand, atRisk, "is updated before the merge"},
+		"with only the removal of the options": {Argo(dataClaim(removed(forced)), "web", turnedOff), atRisk, "every manual sync"},
+		"with that and an edit":                {Argo(dataClaim(removed(forced))+other, "web", turnedOff), lost, "first deploy a commit that turns off"},
+		"with a pruned object":                 {Argo(dataClaim(forced)+removed(filler("a")), "web", turnedOff), lost, "Force=true with Replace=true"},
+		"only pruning is turned off":           {Argo(dataClaim(forced)+removed(filler("a")), "web", "syncPolicy: {automated: {prune: <<true|false>>} }"), lost, ""},
+		"without the options":                  {Argo(dataClaim("")+other+removed(filler("a")), "web", turnedOff), "", ""},
+		"with an edit of another object":       {Argo(dataClaim(forced)+other, "web", turnedOff), lost, "Force=true with Replace=true"},
+		"beside a hook":                        {Argo(dataClaim(annotations("argocd.argoproj.io/hook: Sync"))+other, "web", turnedOff), lost, "it is a hook"},
+		"alone":                                {Argo(dataClaim(forced), "web", turnedOff), "", ""},
+		"in an earlier commit":                 {Argo(dataClaim(removed(forced)), "web", ""), atRisk, "every manual sync"},
+		"with values in the same spec":         {byValues, atRisk, "every manual sync"},
+		"applied by hand":                      {byHand, atRisk, "is updated before the merge"},
 	})
 }

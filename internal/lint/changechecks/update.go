@@ -20,7 +20,7 @@ import (
 // updates judges each object that is updated in place.
 func updates(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
-	catalogs, synced := map[string]*definition.Catalog{}, outOfSync(c)
+	catalogs, synced := map[string]*definition.Catalog{}, outOfSync(c.Changes)
 	for _, ch := range updatedObjects(c) {
 		n, apply := ch.After, ch.After.Apply()
 		if apply.CreateOnly || apply.Recreates || !updatedInPlace(n, synced[n.Owner] != nil) || ch.Before.Deletion() != nil {

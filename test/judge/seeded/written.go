@@ -93,6 +93,14 @@ func WrittenArgoCD() []judge.Scenario {
 		before, after := encode(policy.manifest(&fleet{units: []*unit{blog, store}})), encode(policy.manifest(&fleet{units: []*unit{blog}}))
 		return flux.Files{"clusters/store.yaml": "<<" + before + "|" + after + ">>", "apps/blog/all.yaml": strings.ReplaceAll(claimText("data"), "data,", "posts,")}
 	}
+	automated := applicationSpec(gitSource("apps/store"), namespace, true)
+	manual := maps.Clone(automated)
+	delete(manual, "syncPolicy")
+	turnedOff := func(objects string) flux.Files {
+		store := "<<" + encode(application("store", automated)) + "|" + encode(application("store", manual)) + ">>"
+		return flux.Files{"clusters/store.yaml": store, "apps/store/all.yaml": objects}
+	}
+	forced, edited := ", annotations: {"+syncOptions+": 'Force=true,Replace=true'} ", claimText("logs<<|, labels: {a: b} >>")
 	all := []judge.Scenario{
 		with("root-drops-itself", flux.Files{"clusters/root.yaml": "<<" + encode(root) + "|>>"}),
 		with("root-drops-itself-finalizer", flux.Files{"clusters/root.yaml": "<<" + withFinalizer(root) + "|>>"}),
@@ -100,6 +108,13 @@ func WrittenArgoCD() []judge.Scenario {
 			"clusters/store.yaml": strings.Replace(base["clusters/store.yaml"], "ServerSideApply=true", "PruneLast=true", 1),
 			"apps/store/all.yaml": claimText("data, annotations: {"+syncOptions+": 'Force=true,Replace=true'}") + claimText("logs<<|, labels: {a: b} >>"),
 		}),
+		with("force-replace-turned-off-and-removed", turnedOff(claimText("data<<"+forced+"|>>"))),
+		with("force-replace-turned-off-with-an-edit", turnedOff(claimText("data"+forced)+edited)),
+		with("force-replace-turned-off-and-removed-with-an-edit", turnedOff(claimText("data<<"+forced+"|>>")+edited)),
+		with("hook-turned-off-with-an-edit", turnedOff(claimText("data, annotations: {argocd.argoproj.io/hook: Sync}")+edited)),
+		with("force-replace-turned-off-label-removed", turnedOff(claimText("data<<, labels: {a: b} |>>"+forced))),
+		with("force-replace-turned-off-other-label-removed", turnedOff(claimText("data"+forced)+claimText("logs<<, labels: {a: b} |>>"))),
+		with("force-replace-turned-off-pruned", turnedOff(claimText("data"+forced)+"<<---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: a} }\n|>>")),
 		with("application-renamed", flux.Files{
 			"clusters/store.yaml": strings.NewReplacer("name: store", "name: <<store|outlet>>", "selfHeal: true", "selfHeal: false").Replace(base["clusters/store.yaml"]),
 			"apps/store/all.yaml": strings.ReplaceAll(advised()["selector"], "<<a|b>>", "a"),
