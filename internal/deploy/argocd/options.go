@@ -37,6 +37,11 @@ func ObjectOptions(u *unstructured.Unstructured) deploy.List {
 	return deploy.ListOf(deploy.Annotation(u, AnnotationSyncOptions))
 }
 
+// IgnoresExtraneous reports whether an Application stays in sync when the object leaves its files.
+func IgnoresExtraneous(u *unstructured.Unstructured) bool {
+	return deploy.ListOf(deploy.Annotation(u, AnnotationCompareOptions)).Has("IgnoreExtraneous")
+}
+
 // StopRecreation is the advice for an object that each sync deletes, where it is not known whether the options are deployed.
 // Argo CD also reads those of the live object, so a sync after only one of the two edits still deletes it.
 const StopRecreation = "first turn off automated sync and wait until that is deployed; " +

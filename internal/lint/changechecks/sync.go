@@ -27,7 +27,7 @@ func outOfSync(changes []*compare.Change) map[*compare.Node]*compare.Change {
 		app, differs := n.Owner, ch.Before == nil || ch.Random > 0
 		if ch.After == nil {
 			app = app.Counterpart
-			differs = app != nil && app.Enabled("spec", "syncPolicy", "automated", "prune")
+			differs = app != nil && app.Enabled("spec", "syncPolicy", "automated", "prune") && !argocd.IgnoresExtraneous(n.Unstructured)
 		} else if !differs {
 			differs = len(slices.DeleteFunc(slices.Clone(ch.Fields), compare.IgnoredDifferences(n))) > 0
 		}
@@ -43,33 +43,40 @@ func syncs(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	causes := outOfSync(c.Changes)
 	for _, n := range c.Head.Nodes {
-		cause := causes[n.Owner]
-		var step *compare.Step
-		if cause == nil || !n.Owner.Reconciles() { // The commit may turn off pruning or automated sync, which is too late for itself.
-			step = recreatingStep(n.Counterpart)
-		}
-		if cause == nil && step != nil {
-			cause = removalFrom(c, step.Applier)
-		}
-		if cause == nil || n.Implied || !n.Known() {
-			continue
-		}
-		old := predecessor(n)
-		if old == nil {
+		old, cause := predecessor(n), causes[n.Owner]
+		if old == nil || n.Implied || !n.Known() {
 			continue
 		}
 		at := func(annotation string) compare.Edit { return syncEdit(ctx, c, n, annotation, cause) }
-		apply := syncBy(n.Owner, old, n)
-		if how, ok := recreatedBySync(old, n); ok {
-			if step != nil {
-				how.unless = step.Unless
+		var how recreation
+		var recreated bool
+		if cause != nil {
+			how, recreated = recreatedBySync(old, n)
+		}
+		if !recreated || how.unless != "" {
+			if early, ok := recreatedByOldSpec(old); ok {
+				how, recreated = early, true
 			}
-			out = append(out, how.losses(c, old, n, func() compare.Edit { return at(how.annotation) })...)
+		}
+		if recreated {
+			edit := func() compare.Edit {
+				if cause == nil && n.Release != nil {
+					tooLate, _ := changeOfSpec(ctx, c, old.Owner.OldSpec())
+					return tooLate
+				}
+				return at(how.annotation)
+			}
+			out = append(out, how.losses(c, old, n, edit)...)
 			if repo.IsOperatorResource(n.Unstructured) { // No webhook can prevent it.
 				f := finding.Fault{Code: finding.RecreatedOnSync, Message: n.String() + " is deleted and created again: " + how.why, Remedy: how.remedy}
-				out = append(out, harm(n, at(how.annotation), f, how.unless).covering(n))
+				out = append(out, harm(n, edit(), f, how.unless).covering(n))
 			}
-		} else if why, refused := hazard.SyncRefusal(n.Unstructured, apply); refused && sent(n, apply) {
+		}
+		if recreated || cause == nil {
+			continue
+		}
+		apply := syncBy(n.Owner, old, n)
+		if why, refused := hazard.SyncRefusal(n.Unstructured, apply); refused && sent(n, apply) {
 			unless := cmp.Or(why.Unless, syncDoubt(old, n), doubt(c, n, nil))
 			out = append(out, harm(n, at(argocd.AnnotationSyncOptions), refusal(n, why), unless).covering(n))
 		}
@@ -109,44 +116,34 @@ func recreatedBySync(old, n *compare.Node) (recreation, bool) {
 	return how, apply.Recreates && sent(n, apply)
 }
 
-// recreatingStep returns the step in which an Application syncs the commit with its old spec, if that deletes an object of the base and
-// creates it again. The object may be nil.
-func recreatingStep(old *compare.Node) *compare.Step {
-	if old == nil {
-		return nil
-	}
+// recreatedByOldSpec is recreatedBySync for the step in which an Application reads the commit with its old spec. A change to that spec,
+// such as turning off automated sync, comes too late for the commit that has it.
+func recreatedByOldSpec(old *compare.Node) (recreation, bool) {
 	step := old.Owner.OldSpec()
 	before := step.Find(old)
-	if before == nil || before.Counterpart == nil || !before.Counterpart.SyncedByArgo() {
-		return nil
+	if before == nil || len(lostWith(old)) == 0 && !repo.IsOperatorResource(old.Unstructured) {
+		return recreation{}, false
 	}
-	if how, recreated := recreatedBySync(before, before.Counterpart); !recreated || how.unless != "" {
-		return nil
+	for _, after := range step.Change.Head.Named[before.ID] {
+		if !after.OwnedBy(argocd.KindApplication) || predecessor(after) != before {
+			continue
+		}
+		if how, recreated := recreatedBySync(before, after); recreated && how.unless == "" {
+			how.unless = step.Unless
+			noticed := slices.DeleteFunc(slices.Clone(step.Change.Changes), onlyRemovesReplacedKeys)
+			return how, outOfSync(noticed)[after.Owner] != nil
+		}
 	}
-	noticed := slices.DeleteFunc(slices.Clone(step.Change.Changes), onlyRemovesReplacedFields)
-	if outOfSync(noticed)[before.Counterpart.Owner] == nil {
-		return nil
-	}
-	return step
+	return recreation{}, false
 }
 
-// onlyRemovesReplacedFields reports whether a change only removes fields from an object with Replace=true. Argo CD does not
-// notice a key that is removed from such an object.
-func onlyRemovesReplacedFields(ch *compare.Change) bool {
+// onlyRemovesReplacedKeys reports whether a change only removes map keys, or list items with a merge key, from an object with Replace=true.
+// Argo CD starts no sync for that.
+func onlyRemovesReplacedKeys(ch *compare.Change) bool {
 	if ch.Before == nil || ch.After == nil || ch.Random > 0 || !ch.Before.Apply().Replace {
 		return false
 	}
 	return !slices.ContainsFunc(ch.Fields, func(f diff.Field) bool { return f.After != nil })
-}
-
-// removalFrom returns the removal of an object from an Application of the base, or nil.
-func removalFrom(c *compare.Comparison, application *compare.Node) *compare.Change {
-	for _, ch := range c.Changes {
-		if ch.After == nil && ch.Before.Owner == application {
-			return ch
-		}
-	}
-	return nil
 }
 
 // syncDoubt returns a condition under which a sync does not treat an object as the new revision says.

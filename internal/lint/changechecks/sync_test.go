@@ -76,14 +76,30 @@ func TestTurningOffAutomatedSyncProtectsOnlyLaterCommits(t *testing.T) {
 	byValues := Argo(dataClaim(forced)+ConfigMap("a: '{{ .Values.a }}'"), "web", turnedOff).
 		With(Files{"apps/web.yaml": Application("web", "charts/web, helm: {valuesObject: {a: <<b|c>>}}", turnedOff)})
 	byHand := Chart(dataClaim(forced) + other).With(Files{"web.yaml": Application("web", "charts/web", turnedOff)})
+	hook := annotations("argocd.argoproj.io/hook: Sync")
+	extraneous := removed(filler("a" + annotations("argocd.argoproj.io/compare-options: IgnoreExtraneous")))
+	fewerPorts := Object("v1", "Service", "a"+SyncOptions("Replace=true"), "spec: {ports: [{name: a, port: 1}<<, {name: b, port: 2}|>>]}")
+	emptied := "syncPolicy: {<<automated: {prune: true}, syncOptions: [Replace=true]|>>}"
+	leftBehind := func(objects string) Files {
+		return Files{
+			"root.yaml": Application("root", "apps", prune), "apps/web.yaml": Application("web", "<<a|b>>", "syncPolicy: {automated: {} }"),
+			"a/all.yaml": objects + other, "b/all.yaml": filler("b"),
+		}
+	}
 	runStepCases(t, map[string]outcome{
+		"with a new hook":                      {Argo(dataClaim(added(hook))+other, "web", turnedOff), lost, "it is a hook"},
+		"with an extraneous object":            {Argo(dataClaim(forced)+extraneous, "web", turnedOff), "", ""},
+		"with a shorter list":                  {Argo(dataClaim(forced)+fewerPorts, "web", turnedOff), atRisk, ""},
+		"with the Application's Replace":       {Argo(dataClaim(SyncOptions("Force=true"))+other, "web", emptied), lost, ""},
+		"a Job in the former folder":           {leftBehind(fixedJob("j, namespace: web" + hook)), "", ""},
+		"a claim in the former folder":         {leftBehind(dataClaim(SyncOptions("Force=true,Replace=true,Prune=false"))), lost, ""},
 		"with only the removal of the options": {Argo(dataClaim(removed(forced)), "web", turnedOff), atRisk, "every manual sync"},
 		"with that and an edit":                {Argo(dataClaim(removed(forced))+other, "web", turnedOff), lost, "first deploy a commit that turns off"},
 		"with a pruned object":                 {Argo(dataClaim(forced)+removed(filler("a")), "web", turnedOff), lost, "Force=true with Replace=true"},
 		"only pruning is turned off":           {Argo(dataClaim(forced)+removed(filler("a")), "web", "syncPolicy: {automated: {prune: <<true|false>>} }"), lost, ""},
 		"without the options":                  {Argo(dataClaim("")+other+removed(filler("a")), "web", turnedOff), "", ""},
 		"with an edit of another object":       {Argo(dataClaim(forced)+other, "web", turnedOff), lost, "Force=true with Replace=true"},
-		"beside a hook":                        {Argo(dataClaim(annotations("argocd.argoproj.io/hook: Sync"))+other, "web", turnedOff), lost, "it is a hook"},
+		"beside a hook":                        {Argo(dataClaim(hook)+other, "web", turnedOff), lost, "it is a hook"},
 		"alone":                                {Argo(dataClaim(forced), "web", turnedOff), "", ""},
 		"in an earlier commit":                 {Argo(dataClaim(removed(forced)), "web", ""), atRisk, "every manual sync"},
 		"with values in the same spec":         {byValues, atRisk, "every manual sync"},

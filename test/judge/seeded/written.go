@@ -93,14 +93,6 @@ func WrittenArgoCD() []judge.Scenario {
 		before, after := encode(policy.manifest(&fleet{units: []*unit{blog, store}})), encode(policy.manifest(&fleet{units: []*unit{blog}}))
 		return flux.Files{"clusters/store.yaml": "<<" + before + "|" + after + ">>", "apps/blog/all.yaml": strings.ReplaceAll(claimText("data"), "data,", "posts,")}
 	}
-	automated := applicationSpec(gitSource("apps/store"), namespace, true)
-	manual := maps.Clone(automated)
-	delete(manual, "syncPolicy")
-	turnedOff := func(objects string) flux.Files {
-		store := "<<" + encode(application("store", automated)) + "|" + encode(application("store", manual)) + ">>"
-		return flux.Files{"clusters/store.yaml": store, "apps/store/all.yaml": objects}
-	}
-	forced, edited := ", annotations: {"+syncOptions+": 'Force=true,Replace=true'} ", claimText("logs<<|, labels: {a: b} >>")
 	all := []judge.Scenario{
 		with("root-drops-itself", flux.Files{"clusters/root.yaml": "<<" + encode(root) + "|>>"}),
 		with("root-drops-itself-finalizer", flux.Files{"clusters/root.yaml": "<<" + withFinalizer(root) + "|>>"}),
@@ -108,13 +100,6 @@ func WrittenArgoCD() []judge.Scenario {
 			"clusters/store.yaml": strings.Replace(base["clusters/store.yaml"], "ServerSideApply=true", "PruneLast=true", 1),
 			"apps/store/all.yaml": claimText("data, annotations: {"+syncOptions+": 'Force=true,Replace=true'}") + claimText("logs<<|, labels: {a: b} >>"),
 		}),
-		with("force-replace-turned-off-and-removed", turnedOff(claimText("data<<"+forced+"|>>"))),
-		with("force-replace-turned-off-with-an-edit", turnedOff(claimText("data"+forced)+edited)),
-		with("force-replace-turned-off-and-removed-with-an-edit", turnedOff(claimText("data<<"+forced+"|>>")+edited)),
-		with("hook-turned-off-with-an-edit", turnedOff(claimText("data, annotations: {argocd.argoproj.io/hook: Sync}")+edited)),
-		with("force-replace-turned-off-label-removed", turnedOff(claimText("data<<, labels: {a: b} |>>"+forced))),
-		with("force-replace-turned-off-other-label-removed", turnedOff(claimText("data"+forced)+claimText("logs<<, labels: {a: b} |>>"))),
-		with("force-replace-turned-off-pruned", turnedOff(claimText("data"+forced)+"<<---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: a} }\n|>>")),
 		with("application-renamed", flux.Files{
 			"clusters/store.yaml": strings.NewReplacer("name: store", "name: <<store|outlet>>", "selfHeal: true", "selfHeal: false").Replace(base["clusters/store.yaml"]),
 			"apps/store/all.yaml": strings.ReplaceAll(advised()["selector"], "<<a|b>>", "a"),
@@ -127,5 +112,48 @@ func WrittenArgoCD() []judge.Scenario {
 	for _, name := range slices.Sorted(maps.Keys(changes)) {
 		all = append(all, with("application-"+name, flux.Files{"apps/store/all.yaml": changes[name]}))
 	}
+	late := lateSpecs()
+	for _, name := range slices.Sorted(maps.Keys(late)) {
+		all = append(all, with("late-spec-"+name, late[name]))
+	}
 	return all
+}
+
+// lateSpecs returns commits that change an Application, mostly by turning off its automated sync, and also its files. Those have a
+// claim that every sync deletes.
+func lateSpecs() map[string]flux.Files {
+	automated := fields{"automated": fields{"prune": true}}
+	change := func(before, after fields, objects string) flux.Files {
+		store := func(policy fields) string {
+			spec := applicationSpec(gitSource("apps/store"), namespace, true)
+			spec["syncPolicy"] = policy
+			return encode(application("store", spec))
+		}
+		return flux.Files{"clusters/store.yaml": "<<" + store(before) + "|" + store(after) + ">>", "apps/store/all.yaml": objects}
+	}
+	turnedOff := func(objects string) flux.Files { return change(automated, fields{}, objects) }
+	options := func(list string) string { return ", annotations: {" + syncOptions + ": '" + list + "'} " }
+	removed := func(metadata string) string {
+		return "<<---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: a" + metadata + "} }\n|>>"
+	}
+	forced, hook := options("Force=true,Replace=true"), ", annotations: {argocd.argoproj.io/hook: Sync} "
+	claim, edited := claimText("data"+forced), claimText("logs<<|, labels: {a: b} >>")
+	fewerPorts := "---\n{apiVersion: v1, kind: Service, metadata: {name: a" + options("Replace=true") + "}, " +
+		"spec: {ports: [{name: a, port: 1}<<, {name: b, port: 2}|>>]} }\n"
+	replacing := fields{"automated": fields{"prune": true}, "syncOptions": []string{"Replace=true"}}
+	return map[string]flux.Files{
+		"edit":                     turnedOff(claim + edited),
+		"options-removed":          turnedOff(claimText("data<<" + forced + "|>>")),
+		"options-removed-and-edit": turnedOff(claimText("data<<"+forced+"|>>") + edited),
+		"hook":                     turnedOff(claimText("data"+hook) + edited),
+		"hook-added":               turnedOff(claimText("data<<|"+hook+">>") + edited),
+		"label-removed":            turnedOff(claimText("data<<, labels: {a: b} |>>" + forced)),
+		"other-label-removed":      turnedOff(claim + claimText("logs<<, labels: {a: b} |>>")),
+		"port-removed":             turnedOff(claim + fewerPorts),
+		"pruned":                   turnedOff(claim + removed("")),
+		"not-pruned":               turnedOff(claim + removed(options("Prune=false"))),
+		"extraneous":               turnedOff(claim + removed(", annotations: {argocd.argoproj.io/compare-options: IgnoreExtraneous} ")),
+		"pruning-off":              change(automated, fields{"automated": fields{"prune": false}}, claim+removed("")),
+		"replace-off":              change(replacing, fields{}, claimText("data<<|, labels: {a: b} >>"+options("Force=true"))),
+	}
 }
