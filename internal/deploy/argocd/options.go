@@ -44,7 +44,7 @@ func IgnoresExtraneous(u *unstructured.Unstructured) bool {
 
 // StopRecreation is the advice for an object that each sync deletes, where it is not known whether the options are deployed.
 // Argo CD also reads those of the live object, so a sync after only one of the two edits still deletes it.
-const StopRecreation = "first turn off automated sync and wait until that is deployed; " +
+const StopRecreation = "first turn off automated sync (in the cluster before Git, if the Application manages itself) and wait until that is deployed; " +
 	"then remove Force=true and Replace=true from both the manifest and the live object, merge, and only then sync"
 
 // RecreatedOnSync reports whether Argo CD deletes an object before it applies it.

@@ -69,7 +69,11 @@ func forceReplaceRemedy(old, n *compare.Node) string {
 		return remedy
 	}
 	if app := old.Owner; app != nil && argocd.SyncsAutomatically(app.Unstructured) {
-		remedy = "first deploy a commit that turns off the automated sync of " + app.String() + ", " + remedy
+		first := "first deploy a commit that turns off the automated sync of " + app.String()
+		if app.AppliesItself() { // It would sync to apply that commit.
+			first = "first turn off the automated sync of " + app.String() + " in the cluster and only then in Git"
+		}
+		remedy = first + ", " + remedy
 	}
 	command := "kubectl annotate " + hazard.Target(n.Unstructured) + " " + argocd.AnnotationSyncOptions + "-"
 	return remedy + ", and " + run([]string{command}) + " before the merge; sync only after it"

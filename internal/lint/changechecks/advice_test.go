@@ -44,6 +44,9 @@ func TestAdviceOnForceWithReplaceStartsNoSync(t *testing.T) {
 		return Claim("data, namespace: web"+metadata, "1Gi", "") + ConfigMap("a: <<b|c>>")
 	}
 	expectOutcomes(t, map[string]outcome{
+		"under an Application that manages itself": {
+			Files{"apps/root.yaml": Application("root", "apps", prune), "apps/all.yaml": claim(forced)}, loss, "argocd/root in the cluster and only then in Git, " + remove,
+		},
 		"on the live object": {Argo(claim(forced), "web", prune), loss, "turns off the automated sync of Application argocd/web, " + remove + `, and run "kubectl annotate`},
 		"added":              {Argo(claim("<<|"+forced+">>"), "web", prune), loss, "starts one; " + remove + "; to accept"},
 	})
