@@ -32,6 +32,7 @@ func (r reader) run(ctx context.Context, scripts ...string) string {
 		"WORKLOAD", "statefulset/gitlab-gitaly",
 	).Replace(strings.Join(scripts, "\n"))
 	cmd := exec.CommandContext(ctx, "bash", "-euo", "pipefail", "-c", withoutExec+script)
+	cmd.Env = append(cmd.Environ(), "namespace="+r.namespace, "name=gitlab", "archive=1767225600")
 	cmd.Dir = r.dir
 	cmd.Stderr = GinkgoWriter
 	out, err := cmd.Output()
@@ -103,10 +104,10 @@ var _ = Describe("The manual's procedures", Label("flux"), func() {
 
 		By("restoring data")
 		steps := procedure("backup.md", "Restore data at the same version")
-		r.run(ctx, steps[0])
+		r.run(ctx, steps[1])
 		commit()
 		Expect(r.run(ctx, suspended)).To(Equal("true"))
-		r.run(ctx, steps[1:]...)
+		r.run(ctx, steps[3], steps[4], steps[6]) // The other steps are for KEDA.
 		r.awaits(ctx, v2alpha1.ReasonReconcileSucceeded)
 
 		By("enlarging the volume")

@@ -207,6 +207,7 @@ func (a *admin) run(ctx context.Context, script string, replacements ...string) 
 	cmd := exec.CommandContext(limited, "bash", "-euo", "pipefail", "-c", shellPrelude+script)
 	cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = a.dir, &output, &output, time.Second
 	cmd.Env = append(os.Environ(), "KUBECONFIG="+filepath.Join(a.dir, "kubeconfig"), "KUBECACHEDIR="+filepath.Join(a.dir, "cache"), "POD="+a.files,
+		"namespace="+a.namespace, "name="+a.name,
 		"PATH="+os.Getenv("KUBEBUILDER_ASSETS")+string(os.PathListSeparator)+os.Getenv("PATH"))
 	ended := make(chan error, 1)
 	go func() { ended <- cmd.Run() }()

@@ -174,7 +174,7 @@ var _ = Describe("By the manual, a person", Label("manual"), func() {
 		}
 		generate()
 		password, certificate := a.secret(ctx, "root"), a.secret(ctx, "registry")
-		Expect(a.follow(ctx, "secrets.md", "Regenerate a value", "NAME", "root")).To(ContainSubstring("ReadyUnitMissing"))
+		Expect(a.follow(ctx, "secrets.md", "Regenerate a value", "SECRET", "root")).To(ContainSubstring("ReadyUnitMissing"))
 		generate() // The GitLabCore's reconcile would.
 		Expect(a.secret(ctx, "root")).To(And(HaveKey("password"), Not(Equal(password))))
 		a.follow(ctx, "secrets.md", "Renew a certificate", "NAME", "registry")

@@ -86,7 +86,7 @@ var _ = Describe("By the manual, a person", Label("manual"), func() {
 			"back-to-helm.md": "test/e2e", "configure.md": "test/manual",
 		}
 		specs := testfile.Text(GinkgoTB(), "manual_test.go") + testfile.Text(GinkgoTB(), "manual_keys_test.go") +
-			testfile.Text(GinkgoTB(), "../../e2e/procedures_test.go")
+			testfile.Text(GinkgoTB(), "manual_restore_test.go") + testfile.Text(GinkgoTB(), "../../e2e/procedures_test.go")
 		pages, err := filepath.Glob("../../../docs/gitlab/*.md")
 		Expect(err).NotTo(HaveOccurred())
 		for _, page := range pages {
@@ -205,7 +205,7 @@ var _ = Describe("By the manual, a person", Label("manual"), func() {
 		a.follow(ctx, "backup.md", "Restore an older database")
 		a.create(ctx, "10.2.1")
 		a.isReady(ctx)
-		a.follow(ctx, "backup.md", "Restore data at the same version")
+		a.restore(ctx, restoreSteps()...)
 		a.isReady(ctx)
 		Expect(a.podKeys()).To(Equal(keys))
 	})
@@ -233,14 +233,9 @@ var _ = Describe("By the manual, a person", Label("manual"), func() {
 		Expect(a.status(ctx).Instances[0].Follows).To(Equal("Patch of 10.2"))
 	})
 
-	It("keeps the keys under another name, and in another namespace", Label("slow"), func(ctx context.Context) {
-		a, staging := installed(ctx, "10.3.0"), newAdmin(ctx)
+	It("keeps the keys under another name", Label("slow"), func(ctx context.Context) {
+		a := installed(ctx, "10.3.0")
 		keys := a.podKeys()
-		a.follow(ctx, "backup.md", "Restore under another name or namespace", "-n staging", "-n "+staging.namespace)
-		staging.name = "copy"
-		staging.create(ctx, "10.3.0", "spec: {postgresql: {host: staging.example.com}}")
-		staging.isReady(ctx)
-		Expect(staging.podKeys()).To(Equal(keys))
 
 		a.run(ctx, "kubectl -n gitlab delete gitlabcore gitlab --cascade=foreground")
 		a.name = "renamed"
