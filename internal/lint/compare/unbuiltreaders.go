@@ -50,9 +50,15 @@ func (f *fileChanges) readByUnbuilt(e *lint.Entry) []string {
 	}
 	out := append(f.changedBelow(folders), f.matching(named)...)
 	if readsAll {
-		out = append(out, slices.DeleteFunc(f.matching([]string{"*"}), f.head.Excluded)...)
+		out = append(out, slices.DeleteFunc(f.matching([]string{"*"}), f.isExcludedSourceCode)...)
 	}
 	return out
+}
+
+// isExcludedSourceCode reports whether a plugin at the root is assumed not to read a file. Any other excluded file
+// may be a manifest or values, and exclude never hides those from an owner.
+func (f *fileChanges) isExcludedSourceCode(name string) bool {
+	return f.head.Excluded(name) && convention.IsSourceCode(name)
 }
 
 // isOwnRoot reports whether the folder of a source may be the root of this repository, where a plugin can read every file.
