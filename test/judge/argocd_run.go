@@ -108,6 +108,10 @@ func (r *argoRun) terminate(ctx context.Context, o object) error {
 
 // finish syncs what failed once more, and presses Sync, without Prune, for what is not automated.
 func (r *argoRun) finish(ctx context.Context) error {
+	if r.noManualSync {
+		return r.converge(ctx)
+	}
+
 	synced := map[string]bool{}
 	for {
 		if err := r.converge(ctx); err != nil {
@@ -149,4 +153,21 @@ func (r *argoRun) awaitCache(ctx context.Context) error {
 func (r *argoRun) sync(ctx context.Context, o object, prune bool) error {
 	sync := object{"prune": prune, "syncOptions": o.at("spec", "syncPolicy", "syncOptions")}
 	return patch(ctx, r.cluster, o, object{"operation": object{"sync": sync}, "status": object{"operationState": nil}})
+}
+
+// syncApplications syncs every Application, whether or not it is out of sync.
+func (t *trial) syncApplications(ctx context.Context) error {
+	applications, err := list(ctx, t.cluster, argoVersion, applicationKind, t.namespaces)
+	if err != nil {
+		return err
+	}
+
+	run := &argoRun{trial: t, seen: map[string]string{}}
+	for _, application := range applications {
+		if err := run.sync(ctx, application, false); err != nil {
+			return err
+		}
+	}
+
+	return run.converge(ctx)
 }

@@ -42,15 +42,16 @@ var (
 			return d.set(false, d.holderOf(m[1]), nil, strings.Split(m[1], ".")...)
 		}),
 		phrase(`(first )?remove its annotation ([\w./-]+)`+ownCommit, func(d *draft, m []string) bool {
+			d.SyncAtEnd = d.SyncAtEnd || d.finding.AboutEverySync()
 			return d.replace(m[1] != "", `(?m)^ *`+regexp.QuoteMeta(m[2])+`: .*\n|`+regexp.QuoteMeta(m[2])+`: ('[^']*'|"[^"]*"|[^,}\n]*),?`, "")
 		}),
 		phrase(`remove Force=true and Replace=true from its annotation [\w./-]+`, func(d *draft, _ []string) bool {
+			d.SyncAtEnd = true
 			return d.replace(false, `Force=true(, ?Replace=true)?`, "Validate=true")
 		}),
-		phrase(`first deploy a commit that turns off the automated sync of OBJECT`, func(d *draft, m []string) bool {
-			return d.set(true, subjectOf(m[1], m[2]), nil, "spec", "syncPolicy", "automated") ||
-				d.set(true, Subject{Kind: applicationSetKind}, nil, "spec", "template", "spec", "syncPolicy", "automated")
-		}),
+		phrase(`first deploy a commit that only turns off the automated sync of OBJECT while it is Synced`,
+			func(d *draft, m []string) bool { return d.turnOffSyncInGit(subjectOf(m[1], m[2])) }),
+		phrase(`first turn off the automated sync of (.*?) in the cluster and only then in Git`, (*draft).turnOffSyncByHand),
 		phrase(`first give it the name that it has in the cluster, in a commit of its own`, func(d *draft, _ []string) bool {
 			return d.replace(true, `\{\{ *\.Release\.Revision *\}\}`, "1")
 		}),
@@ -152,4 +153,33 @@ func (d *draft) takeEarly(s Subject) bool {
 		}
 		return o
 	})
+}
+
+// turnOffSyncInGit edits an Application from the first commit on, or else the template that generates it.
+func (d *draft) turnOffSyncInGit(s Subject) bool {
+	if s.Kind == applicationKind && d.set(true, s, nil, "spec", "syncPolicy", "automated") {
+		return true
+	}
+
+	return d.set(true, Subject{Kind: applicationSetKind}, nil, "spec", "template", "spec", "syncPolicy", "automated")
+}
+
+// turnOffSyncByHand patches the named Applications and ApplicationSets in their order, and then edits them in Git.
+func (d *draft) turnOffSyncByHand(m []string) bool {
+	for named := range strings.SplitSeq(m[1], " and then of ") {
+		kind, name, _ := strings.Cut(named, " ")
+		s := subjectOf(kind, name)
+
+		change := `{"spec":{"syncPolicy":{"automated":null}}}`
+		if kind == applicationSetKind {
+			change = `{"spec":{"template":` + change + `}}`
+		}
+
+		command := fmt.Sprintf("kubectl patch %s %s -n %s --type merge -p '%s'", kind, s.Name, s.Namespace, change)
+		if !addCommands(&d.AtStart, command) || !d.turnOffSyncInGit(s) {
+			return false
+		}
+	}
+
+	return true
 }

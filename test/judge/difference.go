@@ -24,7 +24,7 @@ var (
 	// ownVersion matches the version of a chart, and not those of its dependencies.
 	ownVersion = regexp.MustCompile(`(?m)(^|^\{.*?[ ,])version: [^\s,}]+`)
 	// history matches templates whose output depends on more than the files. A build renders them as a first install.
-	history = regexp.MustCompile(`\{\{[^}]*(\.Release\.(Revision|IsInstall|IsUpgrade)|\bnow\b|\brand[A-Z]|\buuidv4\b|\blookup\b)`)
+	history = regexp.MustCompile(`ARGOCD_APP_REVISION|\{\{[^}]*(\.Release\.(Revision|IsInstall|IsUpgrade)|\bnow\b|\brand[A-Z]|\buuidv4\b|\blookup\b)`)
 )
 
 // Differences lists how built objects differ from those that were applied. Of an object that several owners apply, any one

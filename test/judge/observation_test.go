@@ -15,9 +15,6 @@ import (
 	"github.com/portcullis-operator/portcullis/test/judge"
 )
 
-// failOnLoss is the setting that portcullis init writes.
-const failOnLoss = "\nseverity: {DataLoss: error}\n"
-
 // observation is a scenario with its outcome. Without a bench, only what is kept is compared.
 type observation struct {
 	judge.Scenario
@@ -65,10 +62,17 @@ func (o *observation) validate(t *testing.T) {
 	}
 }
 
-// observeAgain gives an error that was not borne out a new cluster, if its chart was not packaged, and then the other order.
+// observeAgain gives an error that was not borne out one more sync or a new cluster, if it speaks of every sync or
+// its chart was not packaged, and then the other order.
 func (o *observation) observeAgain(ctx context.Context) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, trialLimit)
 	defer cancel()
+	if o.NextSync == nil && slices.ContainsFunc(o.verdict().FalseErrors, judge.Finding.AboutEverySync) {
+		o.NextSync, err = o.bench.Follow(ctx, o.Scenario, judge.Plan{Final: o.Scenario.New, SyncAtEnd: true})
+		if err != nil {
+			return err
+		}
+	}
 	if len(o.verdict().FalseErrors) > 0 && o.Installed == nil && o.KeepsChartVersion() {
 		fresh := o.Scenario
 		fresh.Old = fresh.New
@@ -108,6 +112,7 @@ func (o *observation) compareVerdict(t *testing.T) {
 	count(len(v.Hidden) > 0, hiddenErrors, t.Logf, v.Hidden)
 	count(len(v.Races) > 0, races, t.Logf, v.Races)
 	count(len(v.Deferred) > 0, deferredErrors, t.Logf, v.Deferred)
+	count(len(v.AtNextSync) > 0, nextSyncErrors, nil, nil)
 	count(lost, losses, nil, nil)
 	count(len(v.SilentLosses) > 0, silentLosses, t.Errorf, all)
 	count(lost && passes, passedLosses, t.Logf, all)

@@ -34,6 +34,8 @@ type Outcome struct {
 	GoneSets []string `json:"goneSets,omitempty"`
 	// ParentsFirst is the outcome of that order, if it was needed to decide on an error.
 	ParentsFirst *Outcome `json:"parentsFirst,omitempty"`
+	// NextSync is the outcome with one more sync after the change, if it was needed to decide on an error.
+	NextSync *Outcome `json:"nextSync,omitempty"`
 	// Installed is the new revision on a new cluster, if it was needed to decide on an error in a chart that keeps its version.
 	Installed *State `json:"installed,omitempty"`
 	// Old and New are the states in which the controller settled.

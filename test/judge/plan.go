@@ -21,13 +21,24 @@ type Plan struct {
 	First, Final flux.Files
 	// Before and After are the commands around the merge of the change. After waits for a failure, and Finally does not.
 	Before, After, Finally []string
+	// AtStart are the commands that turn off automated sync before the first commit. That commit gets no manual sync.
+	AtStart []string
+	// SyncAtEnd asks for one more sync of every Application, which shows what the next sync would delete.
+	SyncAtEnd bool
+	// Ignores are the entries of .portcullis.yaml that the advice gives for its commits.
+	Ignores []string
 	// warnings tell of resources that stay without their files, and so fail whatever the plan does for the data.
 	warnings []Finding
 }
 
 // Digest identifies the steps, so that a kept outcome outlasts another wording.
 func (p Plan) Digest() string {
-	return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Appendf(nil, "%q %q %q %q", p.First, p.Final, p.Before, slices.Concat(p.After, p.Finally))))
+	steps := fmt.Appendf(nil, "%q %q %q %q", p.First, p.Final, p.Before, slices.Concat(p.After, p.Finally))
+	if p.SyncAtEnd || len(p.AtStart) > 0 {
+		steps = fmt.Appendf(steps, " %q %t", p.AtStart, p.SyncAtEnd)
+	}
+
+	return fmt.Sprintf("%.8x", sha256.Sum256(steps))
 }
 
 // ErrUnknownAdvice says that a finding offers a remedy which the suite does not run.
@@ -36,6 +47,8 @@ var ErrUnknownAdvice = errors.New("the suite cannot follow this advice")
 var (
 	acceptance  = regexp.MustCompile(`; to (accept the loss|let the check pass with those commands), .*`)
 	alternative = regexp.MustCompile(`[,;] or `)
+	// advisedIgnore captures the ignore that the commits of a remedy need.
+	advisedIgnore = regexp.MustCompile(`; for these steps only, add (\{.*?\}) to "ignores"`)
 	// trimmings are the purpose before a remedy, and the explanation after it.
 	trimmings = regexp.MustCompile(`^to \w+ (it|them), |(; |, because ).*`)
 	// needsNoRun matches the advice to take the edit back, which leads to the old revision, to tell the command more, and to restore a backup.
@@ -97,6 +110,9 @@ type draft struct {
 // follow adds the steps of a remedy, clause by clause.
 func (d *draft) follow(f Finding, remedy string) error {
 	d.finding = f
+	if ignore := advisedIgnore.FindStringSubmatch(f.Remedy); ignore != nil {
+		d.Ignores = append(d.Ignores, strings.Replace(ignore[1], "REASON", "the options are being removed", 1))
+	}
 	if !slices.Contains(d.Advice, remedy) {
 		d.Advice = append(d.Advice, remedy)
 	}

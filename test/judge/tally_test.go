@@ -20,6 +20,7 @@ const (
 	hiddenErrors       = "Errors hidden by another failure"
 	races              = "Races that did no harm"
 	deferredErrors     = "Errors that only a new cluster bears out"
+	nextSyncErrors     = "Errors that only the next sync bears out"
 	losses             = "Losses"
 	silentLosses       = "Losses that no finding names"
 	passedLosses       = "Losses with exit code 0"
@@ -62,7 +63,8 @@ func (c *tally) conclude(t *testing.T) {
 	sums := []string{noOutcome, changes, losses, failures, harmlessChanges, followedRemedies, workingRemedies, revisions}
 	var table strings.Builder
 	for _, row := range []string{
-		noOutcome, otherSources, changes, undecided, falseErrors, hiddenErrors, races, deferredErrors, losses, silentLosses, passedLosses, passedLossesStrict,
+		noOutcome, otherSources, changes, undecided, falseErrors, hiddenErrors, races, deferredErrors, nextSyncErrors,
+		losses, silentLosses, passedLosses, passedLossesStrict,
 		failures, missedFailures, passedFailures, harmlessChanges, harmlessUnchecked, followedRemedies, workingRemedies, undecidedRemedies,
 		incompleteRemedies, unknownRemedies, unrunRemedies, revisions, otherObjects,
 	} {

@@ -40,6 +40,8 @@ type trial struct {
 	awaited []string
 	// refused are the errors of what a person did.
 	refused []string
+	// noManualSync says that the person does not press Sync for the current commit.
+	noManualSync bool
 	// restore undoes the isolation in a text.
 	restore *strings.Replacer
 }
@@ -147,10 +149,15 @@ func (t *trial) run(ctx context.Context, p Plan) (*Outcome, error) {
 
 // follow makes the commits of a plan and runs its commands. Those after the merge wait for a failure, as the advice says.
 func (t *trial) follow(ctx context.Context, p Plan) (State, error) {
+	if err := t.byHand(ctx, p.AtStart); err != nil {
+		return State{}, err
+	}
 	if p.First != nil {
+		t.noManualSync = len(p.AtStart) > 0
 		if err := t.commitRevision(ctx, p.First); err != nil {
 			return State{}, err
 		}
+		t.noManualSync = false
 	}
 	if err := t.byHand(ctx, p.Before); err != nil {
 		return State{}, err
@@ -160,6 +167,11 @@ func (t *trial) follow(ctx context.Context, p Plan) (State, error) {
 	}
 	if err := t.byHand(ctx, p.Finally); err != nil {
 		return State{}, err
+	}
+	if p.SyncAtEnd {
+		if err := t.syncApplications(ctx); err != nil {
+			return State{}, err
+		}
 	}
 	state, err := t.state(ctx)
 	if err != nil || len(p.Advice) == 0 {

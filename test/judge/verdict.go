@@ -21,6 +21,8 @@ type Verdict struct {
 	Races []Finding
 	// Deferred are the errors in a chart that keeps its version, on which only a new cluster fails.
 	Deferred []Finding
+	// AtNextSync are the errors about an object that every sync deletes, if only a later sync deleted it.
+	AtNextSync []Finding
 	// Losses are the claims, Namespaces and CRDs that are lost or no longer mounted. No finding names the SilentLosses.
 	Losses, SilentLosses []string
 	// Failed says that the controller failed, Reported that a finding names what failed, and Blocked that this finding is an error.
@@ -51,6 +53,8 @@ func Judge(s Scenario, findings []Finding, o *Outcome) Verdict {
 			v.Races = append(v.Races, f)
 		case o.Installed != nil && f.explainsAny(s, &Outcome{New: *o.Installed}):
 			v.Deferred = append(v.Deferred, f)
+		case f.AboutEverySync() && o.NextSync != nil && f.confirmed(o.NextSync):
+			v.AtNextSync = append(v.AtNextSync, f)
 		default:
 			v.FalseErrors = append(v.FalseErrors, f)
 		}
@@ -61,6 +65,11 @@ func Judge(s Scenario, findings []Finding, o *Outcome) Verdict {
 		}
 	}
 	return v
+}
+
+// AboutEverySync says whether a finding predicts the loss in the next sync, and leaves open which commit starts it.
+func (f Finding) AboutEverySync() bool {
+	return strings.Contains(f.Message, " in every sync, and any commit can start one")
 }
 
 func (o *Outcome) losses() []string { return slices.Concat(o.Lost, o.Unmounted) }

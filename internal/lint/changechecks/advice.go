@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
-	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
@@ -57,24 +56,3 @@ func byHand(n *compare.Node, commands []string) string {
 }
 
 func run(commands []string) string { return `run "` + strings.Join(commands, `" and "`) + `"` }
-
-// forceReplaceRemedy says how to stop Argo CD from deleting an object in every sync. It reads the options of the live object
-// too. An edit of that object starts an automated sync, without selfHeal too if there was any commit since the last one.
-func forceReplaceRemedy(old, n *compare.Node) string {
-	remedy := "remove Force=true and Replace=true from its annotation " + argocd.AnnotationSyncOptions
-	if argocd.SyncOptions(n.Owner.Unstructured).Has("Replace=true") {
-		remedy += ", set Replace=true only on the objects that need it"
-	}
-	if !argocd.ObjectOptions(old.Unstructured).Has("Force=true") {
-		return remedy
-	}
-	if app := old.Owner; app != nil && argocd.SyncsAutomatically(app.Unstructured) {
-		first := "first deploy a commit that turns off the automated sync of " + app.String()
-		if app.AppliesItself() { // It would sync to apply that commit.
-			first = "first turn off the automated sync of " + app.String() + " in the cluster and only then in Git"
-		}
-		remedy = first + ", " + remedy
-	}
-	command := "kubectl annotate " + hazard.Target(n.Unstructured) + " " + argocd.AnnotationSyncOptions + "-"
-	return remedy + ", and " + run([]string{command}) + " before the merge; sync only after it"
-}

@@ -47,7 +47,15 @@ func TestAdviceOnForceWithReplaceStartsNoSync(t *testing.T) {
 		"under an Application that manages itself": {
 			Files{"apps/root.yaml": Application("root", "apps", prune), "apps/all.yaml": claim(forced)}, loss, "argocd/root in the cluster and only then in Git, " + remove,
 		},
-		"on the live object": {Argo(claim(forced), "web", prune), loss, "turns off the automated sync of Application argocd/web, " + remove + `, and run "kubectl annotate`},
-		"added":              {Argo(claim("<<|"+forced+">>"), "web", prune), loss, "starts one; " + remove + "; to accept"},
+		"beside another option": {
+			Argo(claim(SyncOptions("Force=true,Prune=false,Replace=true")), "web", prune), loss,
+			"data -n web argocd.argoproj.io/sync-options=Prune=false --overwrite",
+		},
+		"in a chart with random values": {
+			Argo(dataClaim(forced)+ConfigMap("a: <<b|c>>, b: '{{ randAlpha 9 }}'"), "web", prune), loss,
+			"of Application argocd/root and then of Application argocd/web in the cluster",
+		},
+		"on the live object": {Argo(claim(forced), "web", prune), loss, "turns off the automated sync of Application argocd/web while it is Synced, " + remove + `, and run "kubectl annotate`},
+		"added":              {Argo(claim("<<|"+forced+">>"), "web", prune), loss, "can start one; " + remove + "; to accept"},
 	})
 }

@@ -104,6 +104,7 @@ func outcomeOf(f Finding, at field, other lint.Finding, wanted ...outcome) (outc
 func merge(c *compare.Comparison, found []Finding) {
 	c.HideExisting()
 	rewordLateAdditions(c)
+	found = withoutWeakerLosses(found)
 	inherited := make([]string, len(found))
 	for i, f := range found {
 		inherited[i] = removeReplaced(f)
@@ -130,6 +131,19 @@ func merge(c *compare.Comparison, found []Finding) {
 			r.Entry.Findings[i] = f
 		}
 	}
+}
+
+// withoutWeakerLosses drops each warning about a loss that an error reports for the same object at the same position.
+func withoutWeakerLosses(found []Finding) []Finding {
+	isLoss := func(f Finding, severity finding.Severity) bool {
+		return f.Code == finding.DataLoss && f.Severity == severity && f.Subject != nil && f.At != nil
+	}
+
+	return slices.DeleteFunc(slices.Clone(found), func(f Finding) bool {
+		return isLoss(f, finding.Warning) && slices.ContainsFunc(found, func(other Finding) bool {
+			return isLoss(other, finding.Error) && other.Subject == f.Subject && other.At.Position == f.At.Position
+		})
+	})
 }
 
 // removeReplaced returns the fingerprint that the finding inherits through the first of its Covers, if any.

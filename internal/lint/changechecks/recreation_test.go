@@ -73,7 +73,7 @@ func TestWhichObjectASyncRecreates(t *testing.T) {
 		"b.yaml": Application("b", "b", prune), "b/all.yaml": dataClaim(removed(SyncOptions("Force=true,Replace=true"))) + other,
 	}
 	runStepCases(t, map[string]outcome{
-		"only a hook changes": {Argo(hook+Job("j"+HelmHook("pre-upgrade", "0"), ""), "web", prune), "", ""},
+		"only a hook changes": {Argo(hook+Job("j"+HelmHook("pre-upgrade", "0"), ""), "web", prune), lost, "it is a hook"},
 		"a generated name":    {Argo(strings.Replace(hook, "{name: data", "{generateName: data-", 1)+other, "web", prune), "", ""},
 		"a new Application": {Argo(hook+other, "web", prune).With(Files{
 			"apps/web.yaml": filler("root") + removed(dataClaim(SyncOptions("Prune=false"))) + added(Application("web", "charts/web", prune)),

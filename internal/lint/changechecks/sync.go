@@ -7,11 +7,9 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
-	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
-	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -38,49 +36,33 @@ func outOfSync(changes []*compare.Change) map[*compare.Node]*compare.Change {
 	return out
 }
 
-// syncs returns what a sync deletes or fails on although the object may not have changed.
-func syncs(ctx context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
+// syncRefusals returns the objects on which a sync fails, although they may not have changed.
+func syncRefusals(ctx context.Context, c *compare.Comparison) []Finding {
 	causes := outOfSync(c.Changes)
+
+	var out []Finding
 	for _, n := range c.Head.Nodes {
-		old, cause := predecessor(n), causes[n.Owner]
-		if old == nil || n.Implied || !n.Known() {
+		old := predecessor(n)
+		cause := causes[n.Owner]
+		if old == nil || cause == nil || n.Implied || !n.Known() {
 			continue
 		}
-		at := func(annotation string) compare.Edit { return syncEdit(ctx, c, n, annotation, cause) }
-		var how recreation
-		var recreated bool
-		if cause != nil {
-			how, recreated = recreatedBySync(old, n)
-		}
-		if !recreated || how.unless != "" {
-			if early, ok := recreatedByOldSpec(old); ok {
-				how, recreated = early, true
-			}
-		}
-		if recreated {
-			edit := func() compare.Edit {
-				if cause == nil && n.Release != nil {
-					tooLate, _ := changeOfSpec(ctx, c, old.Owner.OldSpec())
-					return tooLate
-				}
-				return at(how.annotation)
-			}
-			out = append(out, how.losses(c, old, n, edit)...)
-			if repo.IsOperatorResource(n.Unstructured) { // No webhook can prevent it.
-				f := finding.Fault{Code: finding.RecreatedOnSync, Message: n.String() + " is deleted and created again: " + how.why, Remedy: how.remedy}
-				out = append(out, harm(n, edit(), f, how.unless).covering(n))
-			}
-		}
-		if recreated || cause == nil {
+
+		if _, recreated := recreatedBySync(n.Owner, old, n); recreated {
 			continue
 		}
+
 		apply := syncBy(n.Owner, old, n)
-		if why, refused := hazard.SyncRefusal(n.Unstructured, apply); refused && sent(n, apply) {
-			unless := cmp.Or(why.Unless, syncDoubt(old, n), doubt(c, n, nil))
-			out = append(out, harm(n, at(argocd.AnnotationSyncOptions), refusal(n, why), unless).covering(n))
+		why, refused := hazard.SyncRefusal(n.Unstructured, apply)
+		if !refused || !sent(n, apply) {
+			continue
 		}
+
+		at := syncEdit(ctx, c, n, argocd.AnnotationSyncOptions, cause)
+		unless := cmp.Or(why.Unless, syncDoubt(n.Owner), lateReplace(old, n), doubt(c, n, nil))
+		out = append(out, harm(n, at, refusal(n, why), unless).covering(n))
 	}
+
 	return out
 }
 
@@ -97,68 +79,26 @@ func sent(n *compare.Node, apply deploy.Apply) bool {
 	return !apply.OnlyChanged || n.Counterpart == nil || len(slices.DeleteFunc(diff.Fields(n.Counterpart.Object, n.Object), compare.IgnoredDifferences(n))) > 0
 }
 
-func recreatedBySync(old, n *compare.Node) (recreation, bool) {
-	h, apply := n.Hook(), syncBy(n.Owner, old, n)
-	how := recreation{unless: syncDoubt(old, n)}
-	const everySync = " in every sync, and this change starts one"
-	switch {
-	case n.NamedPerRender():
-		rule := old.DeleteBy(n.Owner)
-		how.why, how.remedy, how.unless = "its name differs in every render", fixedName, rule.PruneUnless
-		return how, h.Annotation == "" && rule.Prunes
-	case h.DeletedOnUpdate():
-		how.why, how.annotation = "it is a hook that Argo CD deletes"+everySync, h.Annotation
-		how.remedy = "remove its annotation " + h.Annotation + "; a sync wave orders it without deleting it"
-		return how, true
-	}
-	how.why, how.annotation = "Force=true with Replace=true deletes it"+everySync, argocd.AnnotationSyncOptions
-	how.remedy = forceReplaceRemedy(old, n)
-	return how, apply.Recreates && sent(n, apply)
-}
-
-// recreatedByOldSpec is recreatedBySync for the step in which an Application reads the commit with its old spec. A change to that spec,
-// such as turning off automated sync, comes too late for the commit that has it.
-func recreatedByOldSpec(old *compare.Node) (recreation, bool) {
-	step := old.Owner.OldSpec()
-	before := step.Find(old)
-	if before == nil || len(lostWith(old)) == 0 && !repo.IsOperatorResource(old.Unstructured) {
-		return recreation{}, false
-	}
-	for _, after := range step.Change.Head.Named[before.ID] {
-		if !after.OwnedBy(argocd.KindApplication) || predecessor(after) != before {
-			continue
-		}
-		if how, recreated := recreatedBySync(before, after); recreated && how.unless == "" {
-			how.unless = step.Unless
-			noticed := slices.DeleteFunc(slices.Clone(step.Change.Changes), onlyRemovesReplacedKeys)
-			return how, outOfSync(noticed)[after.Owner] != nil
-		}
-	}
-	return recreation{}, false
-}
-
-// onlyRemovesReplacedKeys reports whether a change only removes map keys, or list items with a merge key, from an object with Replace=true.
-// Argo CD starts no sync for that.
-func onlyRemovesReplacedKeys(ch *compare.Change) bool {
-	if ch.Before == nil || ch.After == nil || ch.Random > 0 || !ch.Before.Apply().Replace {
-		return false
-	}
-	return !slices.ContainsFunc(ch.Fields, func(f diff.Field) bool { return f.After != nil })
-}
-
-// syncDoubt returns a condition under which a sync does not treat an object as the new revision says.
-func syncDoubt(old, n *compare.Node) string {
-	app := n.Owner
-	if app.Kind != argocd.KindApplication {
+// syncDoubt returns a condition for an owner that does not sync by itself. It is empty for an automated Application.
+func syncDoubt(owner *compare.Node) string {
+	if owner.Kind != argocd.KindApplication {
 		return "another tool than Argo CD applies it"
 	}
-	if !app.Reconciles() {
+
+	if !owner.Reconciles() {
 		return "it is left out of every manual sync"
 	}
-	replaces := func(app *compare.Node) bool { return syncBy(app, old, n).Replace }
-	if !n.Hook().DeletedOnUpdate() && app.Counterpart != nil && replaces(app) && !replaces(app.Counterpart) {
+
+	return ""
+}
+
+// lateReplace returns a condition for an object whose Application gets Replace=true from this change.
+func lateReplace(old, n *compare.Node) string {
+	before := n.Owner.Counterpart
+	if before != nil && syncBy(n.Owner, old, n).Replace && !syncBy(before, old, n).Replace {
 		return "the Application syncs before it gets Replace=true, which only puts it off until the next sync"
 	}
+
 	return ""
 }
 

@@ -26,7 +26,7 @@ func TestSyncs(t *testing.T) {
 		"own kind has the options":    {written(connection(SyncOptions("Force=true")), options("Replace=true")), "error RecreatedOnSync", "apps/all.yaml:9"},
 		"own kind with Force alone":   {written(connection(SyncOptions("Force=true")), prune), "", ""},
 		"a kind of GitLab's own":      {written(Object("apps.gitlab.com/v1beta2", "Runner", "a"+added(forced), "spec: {}"), prune), "", ""},
-		"no sync":                     {Argo(claim(forced)+Job("j"+annotations("argocd.argoproj.io/hook: PreSync"), ""), "web", prune), "", ""},
+		"only a hook changes":         {Argo(claim(forced)+Job("j"+annotations("argocd.argoproj.io/hook: PreSync"), ""), "web", prune), loss, ""},
 		"manual sync":                 {Argo(claim(forced)+other, "web", ""), "warning DataLoss", ""},
 		"Replace of the Application":  {Argo(claim(SyncOptions("Force=true"))+other, "web", options("Replace=true")), loss, ""},
 		"only changed objects":        {Argo(claim(forced)+other, "web", options("ApplyOutOfSyncOnly=true")), "", ""},
@@ -61,7 +61,7 @@ func TestWhenASyncDeletesAClaim(t *testing.T) {
 		"out of sync itself":        {Argo(dataClaim(forced+added(", labels: {a: b}")), "web", onlyChanged), lost, "Force=true with Replace=true"},
 		"no longer a hook":          {Argo(dataClaim("<<"+hook+"|"+forced+">>"), "web", onlyChanged), lost, "Force=true with Replace=true"},
 		"a hook that no sync runs":  {Argo(dataClaim("<<"+SyncOptions("Prune=false")+"|"+onDeletion+">>")+other, "web", prune), "", ""},
-		"Replace comes with it":     {Argo(dataClaim(SyncOptions("Force=true"))+other, "web", getsReplace), atRisk, "before it gets Replace=true"},
+		"Replace comes with it":     {Argo(dataClaim(SyncOptions("Force=true"))+other, "web", getsReplace), lost, ""},
 		"a hook needs no Replace":   {Argo(dataClaim(hook)+other, "web", getsReplace), lost, "it is a hook"},
 		"of a renamed Application":  {Argo(dataClaim(forced)+other, "<<web|shop>>", prune), lost, "Force=true with Replace=true"},
 		"random name":               {Argo(random(""), "web", prune), lost, "differs in every render"},
@@ -88,21 +88,59 @@ func TestTurningOffAutomatedSyncProtectsOnlyLaterCommits(t *testing.T) {
 	}
 	runStepCases(t, map[string]outcome{
 		"with a new hook":                      {Argo(dataClaim(added(hook))+other, "web", turnedOff), lost, "it is a hook"},
-		"with an extraneous object":            {Argo(dataClaim(forced)+extraneous, "web", turnedOff), "", ""},
-		"with a shorter list":                  {Argo(dataClaim(forced)+fewerPorts, "web", turnedOff), atRisk, ""},
+		"with an extraneous object":            {Argo(dataClaim(forced)+extraneous, "web", turnedOff), lost, ""},
+		"with a shorter list":                  {Argo(dataClaim(forced)+fewerPorts, "web", turnedOff), lost, ""},
 		"with the Application's Replace":       {Argo(dataClaim(SyncOptions("Force=true"))+other, "web", emptied), lost, ""},
 		"a Job in the former folder":           {leftBehind(fixedJob("j, namespace: web" + hook)), "", ""},
 		"a claim in the former folder":         {leftBehind(dataClaim(SyncOptions("Force=true,Replace=true,Prune=false"))), lost, ""},
-		"with only the removal of the options": {Argo(dataClaim(removed(forced)), "web", turnedOff), atRisk, "every manual sync"},
-		"with that and an edit":                {Argo(dataClaim(removed(forced))+other, "web", turnedOff), lost, "first deploy a commit that turns off"},
+		"with only the removal of the options": {Argo(dataClaim(removed(forced)), "web", turnedOff), lost, ""},
+		"with that and an edit":                {Argo(dataClaim(removed(forced))+other, "web", turnedOff), lost, "first deploy a commit that only turns off"},
 		"with a pruned object":                 {Argo(dataClaim(forced)+removed(filler("a")), "web", turnedOff), lost, "Force=true with Replace=true"},
 		"only pruning is turned off":           {Argo(dataClaim(forced)+removed(filler("a")), "web", "syncPolicy: {automated: {prune: <<true|false>>} }"), lost, ""},
 		"without the options":                  {Argo(dataClaim("")+other+removed(filler("a")), "web", turnedOff), "", ""},
 		"with an edit of another object":       {Argo(dataClaim(forced)+other, "web", turnedOff), lost, "Force=true with Replace=true"},
 		"beside a hook":                        {Argo(dataClaim(hook)+other, "web", turnedOff), lost, "it is a hook"},
-		"alone":                                {Argo(dataClaim(forced), "web", turnedOff), "", ""},
+		"alone":                                {Argo(dataClaim(forced), "web", turnedOff), lost, "for these steps only, add"},
 		"in an earlier commit":                 {Argo(dataClaim(removed(forced)), "web", ""), atRisk, "every manual sync"},
-		"with values in the same spec":         {byValues, atRisk, "every manual sync"},
-		"applied by hand":                      {byHand, atRisk, "is updated before the merge"},
+		"with values in the same spec":         {byValues, lost, ""},
+		"applied by hand":                      {byHand, lost, ""},
+	})
+}
+
+func TestWhichChangesReachAClaimThatEverySyncDeletes(t *testing.T) {
+	const revision = ", helm: {parameters: [{name: commit, value: $ARGOCD_APP_REVISION}]}"
+	const warned = "warning RecreatedOnSync"
+
+	claim := dataClaim(SyncOptions("Force=true,Replace=true"))
+	hook := dataClaim(annotations("argocd.argoproj.io/hook: Sync"))
+	onlyChanged := "syncPolicy: {automated: {prune: true}, syncOptions: [ApplyOutOfSyncOnly=true]}"
+	neverPrunes := "syncPolicy: {automated: {} }"
+
+	besideEditedBlog := func(source, spec string) Files {
+		return Argo(claim, "web", spec).With(Files{
+			"apps/web.yaml":           Application("web", "charts/web"+source, spec),
+			"apps/blog.yaml":          Application("blog", "blog", prune),
+			"blog/kustomization.yaml": "resources: [all.yaml]\n",
+			"blog/all.yaml":           ConfigMap("a: <<b|c>>"),
+		})
+	}
+	leavesChart := func(template, spec string) Files {
+		return Argo(template, "web", spec).With(Files{
+			"apps/web.yaml": Application("web", "<<charts/web|next>>", spec),
+			"next/all.yaml": filler("next"),
+		})
+	}
+
+	expectOutcomes(t, map[string]outcome{
+		"no change":                      {Argo(claim, "web", prune), "", ""},
+		"a label of the Application":     {Argo(claim, "web"+added(", labels: {a: b}"), prune), lost, ""},
+		"automated sync is turned on":    {Argo(claim, "web", added(prune)), lost, ""},
+		"a new name, only out of sync":   {Argo(claim, "<<web|shop>>", onlyChanged), lost, ""},
+		"another Application":            {besideEditedBlog("", prune), warned, "stays in sync"},
+		"another, with manual sync":      {besideEditedBlog(revision, ""), "", ""},
+		"another, with the revision":     {besideEditedBlog(revision, prune), lost, "uses $ARGOCD_APP_REVISION"},
+		"a new path with a manual prune": {leavesChart(claim, neverPrunes), lost, "in every sync"},
+		"a new path that prunes":         {leavesChart(claim, prune), lost, "to keep it"},
+		"a new path without the hook":    {leavesChart(hook, neverPrunes), lost, "it is a hook"},
 	})
 }

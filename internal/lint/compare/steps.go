@@ -9,6 +9,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -19,7 +20,8 @@ func (c *Comparison) buildSteps(ctx context.Context) {
 	concerned := map[*Node]bool{}
 	nodes := c.Base.Nodes
 	for _, n := range nodes {
-		if !n.HoldsData() {
+		isHookWithData := n.Role == deploy.Hook && n.SyncedByArgo() && hazard.Data(n.Unstructured) != ""
+		if !n.HoldsData() && !isHookWithData {
 			continue
 		}
 		for at := range n.Chain() {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // exampleCommit stands for the commit that Argo CD resolves a branch to. It is fixed, so that two revisions render the same.
@@ -36,4 +37,19 @@ func (s Source) Expand(application map[string]any, text string) string {
 		value, _ := variables[strings.Trim(found[1:], "{}")].(string)
 		return value
 	})
+}
+
+// UsesLatestCommit reports whether a source follows a Git branch or tag, and passes its commit to the build.
+func (s Source) UsesLatestCommit() bool {
+	if s.text("chart") != "" || s.IsOCI() || remote.IsCommit(s.text("targetRevision")) {
+		return false
+	}
+
+	for _, setting := range values.All[string](s.Spec, nil) {
+		if strings.Contains(setting, "$ARGOCD_APP_REVISION") || strings.Contains(setting, "${ARGOCD_APP_REVISION") {
+			return true
+		}
+	}
+
+	return false
 }

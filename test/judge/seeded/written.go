@@ -1,6 +1,7 @@
 package seeded
 
 import (
+	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -116,6 +117,10 @@ func WrittenArgoCD() []judge.Scenario {
 	for _, name := range slices.Sorted(maps.Keys(late)) {
 		all = append(all, with("late-spec-"+name, late[name]))
 	}
+	forced := forcedClaims()
+	for _, name := range slices.Sorted(maps.Keys(forced)) {
+		all = append(all, with("forced-claim-"+name, forced[name]))
+	}
 	return all
 }
 
@@ -142,6 +147,7 @@ func lateSpecs() map[string]flux.Files {
 		"spec: {ports: [{name: a, port: 1}<<, {name: b, port: 2}|>>]} }\n"
 	replacing := fields{"automated": fields{"prune": true}, "syncOptions": []string{"Replace=true"}}
 	return map[string]flux.Files{
+		"alone":                    turnedOff(claim),
 		"edit":                     turnedOff(claim + edited),
 		"options-removed":          turnedOff(claimText("data<<" + forced + "|>>")),
 		"options-removed-and-edit": turnedOff(claimText("data<<"+forced+"|>>") + edited),
@@ -155,5 +161,42 @@ func lateSpecs() map[string]flux.Files {
 		"extraneous":               turnedOff(claim + removed(", annotations: {argocd.argoproj.io/compare-options: IgnoreExtraneous} ")),
 		"pruning-off":              change(automated, fields{"automated": fields{"prune": false}}, claim+removed("")),
 		"replace-off":              change(replacing, fields{}, claimText("data<<|, labels: {a: b} >>"+options("Force=true"))),
+	}
+}
+
+// forcedClaims returns commits that edit another Application than the one whose syncs delete a claim. The root heals
+// itself, so it reverts an edit of a live Application.
+func forcedClaims() map[string]flux.Files {
+	const settings = "---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: settings, namespace: shop}, data: {a: '%s'} }\n"
+	claim := claimText("data, annotations: {" + syncOptions + ": 'Force=true,Replace=true,Prune=false'} ")
+
+	root := applicationSpec(gitSource("clusters"), argoNamespace, true)
+	root["syncPolicy"] = fields{"automated": fields{"prune": true, "selfHeal": true}}
+
+	source := gitSource("charts/store")
+	source["helm"] = fields{"parameters": []fields{{"name": "commit", "value": "$ARGOCD_APP_REVISION"}}}
+	withRevision := applicationSpec(source, namespace, true)
+	withoutRevision := applicationSpec(gitSource("charts/store"), namespace, true)
+	set := manifest("argoproj.io/v1alpha1", "ApplicationSet", argoNamespace, "stores", fields{"spec": fields{
+		"generators": []fields{{"list": fields{"elements": []fields{{"name": "store"}}}}},
+		"template":   fields{"metadata": fields{"name": "{{name}}"}, "spec": withRevision},
+	}})
+
+	besideBlog := func(store fields, value string) flux.Files {
+		return flux.Files{
+			"clusters/root.yaml":              encode(application("root", root)),
+			"clusters/store.yaml":             encode(store),
+			"clusters/blog.yaml":              encode(application("blog", applicationSpec(gitSource("apps/blog"), namespace, true))),
+			"apps/blog/all.yaml":              claimText("posts<<|, labels: {a: b} >>"),
+			"apps/store/all.yaml":             "",
+			"charts/store/Chart.yaml":         "apiVersion: v2\nname: store\nversion: 1.0.0\n",
+			"charts/store/templates/all.yaml": claim + fmt.Sprintf(settings, value),
+		}
+	}
+
+	return map[string]flux.Files{
+		"other-application": besideBlog(application("store", withoutRevision), "b"),
+		"revision":          besideBlog(application("store", withRevision), "{{ .Values.commit }}"),
+		"revision-of-a-set": besideBlog(set, "{{ .Values.commit }}"),
 	}
 }
