@@ -88,6 +88,7 @@ func Judge(facts Facts) Report {
 		row := facts.judge(o)
 		row.Object = o
 		row.Name = o.name()
+		row.Order = o.FailureOrder()
 		report = append(report, row)
 	}
 	return report
@@ -124,41 +125,16 @@ func judgeMissing(o Object) Row {
 
 const requestReconcile = "give the annotation " + v2alpha1.AnnotationReconcileRequest + " a new value"
 
-func judgeJob(o Object) Row {
-	result := readiness.JudgeJob(o.Live, o.Pods)
-	row := Row{Stop: result.Stop}
-	switch result.State {
-	case readiness.Failed:
-		row.State = Failed
-		row.Finding = readiness.Finding{Message: WhyJobFailed(o), Stuck: true, Down: true}
-	case readiness.Running:
-		stuck := o.Cause != ""
-		row.State = InProgress
-		row.Finding = readiness.Finding{Message: readiness.Explain(result.Message, o.Cause), Stuck: stuck, Down: stuck}
-	case readiness.Complete:
-	}
-	return row
-}
-
-// WhyJobFailed says why a Job failed for good.
-func WhyJobFailed(job Object) string {
-	message := readiness.JudgeJob(job.Live, job.Pods).Message
-	if last := readiness.LastFailure(job.Pods); last != "" {
-		return message + last
-	}
-	return readiness.Explain(message, job.Cause)
-}
-
 func (f Facts) judgeWorkload(o Object) Row {
 	rolledOut, message := readiness.Check(o.Live)
-	down := readiness.Down(o.Live)
+	down := readiness.Down(o.Live) || o.missesStorage()
 	switch {
 	case readiness.PausedByOthers(o.Live):
 		return unhealthy(Paused, readiness.Finding{Message: message, Stuck: true, Down: down || f.componentStopped(o)})
 	case !rolledOut && !f.onlyScales(o):
-		return unhealthy(InProgress, readiness.Finding{
-			Message: readiness.Explain(message, o.Cause), Stuck: o.Cause != "", Down: down || f.componentStopped(o),
-		})
+		finding := f.explainDelay(o, message)
+		finding.Down = down || f.componentStopped(o)
+		return unhealthy(InProgress, finding)
 	case o.stoppedByOthers() && !f.mayIdle(o):
 		return f.judgeStopped(o)
 	case f.componentStopped(o):
@@ -174,6 +150,23 @@ func (f Facts) judgeWorkload(o Object) Row {
 			o.name(), strings.TrimPrefix(first, "."), requestReconcile)})
 	}
 	return Row{}
+}
+
+// explainDelay says why a workload is not rolled out. Progress says how far it is.
+func (f Facts) explainDelay(o Object, progress string) readiness.Finding {
+	if job := f.awaitedMigrations(o); job != "" {
+		return readiness.Finding{Message: progress + ": its pods wait for Job " + job}
+	}
+	return readiness.Finding{Message: o.withCause(progress), Stuck: o.Cause != ""}
+}
+
+// withCause puts the failure of a pod first, because Ready shows only the start of a message. A refusal to create pods
+// names no pod, so it follows the name of the workload.
+func (o Object) withCause(progress string) string {
+	if o.Cause == "" || len(o.Pods) == 0 || readiness.Refused(o.Live) != "" {
+		return readiness.Explain(progress, o.Cause)
+	}
+	return o.Cause + ". " + progress
 }
 
 func (f Facts) judgeStopped(o Object) Row {

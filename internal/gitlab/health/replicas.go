@@ -42,13 +42,14 @@ func (o Object) awaitsNewPods(now time.Time) bool {
 }
 
 func isLate(pod corev1.Pod, now time.Time) bool {
-	ready := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-	})
-	if ready || pod.DeletionTimestamp != nil {
+	if readiness.PodReady(&pod) || pod.DeletionTimestamp != nil {
 		return false
 	}
-	pod.Status.Conditions = nil // A pod without a node may be waiting for the cluster's autoscaler.
+
+	// A pod without a node may be waiting for the cluster's autoscaler.
+	pod.Status.Conditions = slices.DeleteFunc(slices.Clone(pod.Status.Conditions), func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodScheduled
+	})
 	return readiness.Cause([]corev1.Pod{pod}) != "" || now.Sub(pod.CreationTimestamp.Time) > podStart
 }
 

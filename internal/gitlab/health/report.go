@@ -24,12 +24,12 @@ func (r Report) Workloads(states ...State) Report {
 	return r.Where(func(row Row) bool { return row.IsWorkload() && slices.Contains(states, row.State) })
 }
 
-// Down reports whether a workload is known not to serve.
+// Down reports whether a workload that users need is known not to serve.
 func (r Report) Down() bool {
-	return slices.ContainsFunc(r, func(row Row) bool { return row.IsWorkload() && row.Down })
+	return slices.ContainsFunc(r, func(row Row) bool { return row.servesUsers() && row.Down })
 }
 
-// Serves reports whether every workload was seen to serve.
+// Serves reports whether every workload could be read, and those that users need serve.
 func (r Report) Serves() bool { return !r.Down() && len(r.Workloads(Unreadable)) == 0 }
 
 // Describe says what is wrong with unhealthy rows, the worst first.
@@ -37,7 +37,8 @@ func (r Report) Describe() []string {
 	found := make([]readiness.Finding, len(r))
 	for i, row := range r {
 		found[i] = row.Finding
-		if row.State == Failed {
+		found[i].Order = row.FailureOrder()
+		if row.State == Failed && !row.MigrationsTimedOut() {
 			found[i].Message = readiness.WithRerun(row.Message, row.Live.GetNamespace(), row.Ref.Name)
 		}
 	}

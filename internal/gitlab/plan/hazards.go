@@ -9,6 +9,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
@@ -69,9 +70,16 @@ func (p *Plan) Hazards(ctx context.Context, tools chartcheck.Tools, applied Appl
 func (p *Plan) refusals(ctx context.Context, old, next *unstructured.Unstructured, applied Applied) []suspicion {
 	named := next.DeepCopy()
 	named.SetNamespace(p.Release.Namespace)
+
+	sent := next
+	if next.GetKind() == "Job" {
+		sent = next.DeepCopy()
+		upgrade.KeepMigrationsPods(sent, old)
+	}
+
 	var out []suspicion
 	// The operator removes the defaulted fields that would fail a plain server-side apply.
-	for _, r := range hazard.Refusals(ctx, old, next, false) {
+	for _, r := range hazard.Refusals(ctx, old, sent, false) {
 		f := finding.Fault{Code: finding.UpdateRefused}
 		edited := applied.edited(next, r)
 		if len(edited) > 0 {

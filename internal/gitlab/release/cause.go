@@ -1,7 +1,6 @@
 package release
 
 import (
-	"cmp"
 	"context"
 	"time"
 
@@ -16,9 +15,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
-// maxEvents is how many events of one workload are read. Controllers join similar ones, but anybody may write events.
-const maxEvents = 50
-
 // Cause asks the cluster what holds up a Deployment, StatefulSet, Job or Pod. It only adds to a message, so what cannot be read
 // is left out. Logs are never read, since they may hold secrets.
 func Cause(ctx context.Context, c client.Reader, live *unstructured.Unstructured) string {
@@ -26,28 +22,27 @@ func Cause(ctx context.Context, c client.Reader, live *unstructured.Unstructured
 	return causeOf(ctx, c, health.Object{Live: live, Pods: pods, PodsKnown: known}, time.Time{})
 }
 
-// causeOf also names a pod that should have been gone by a time.
+// causeOf also names a pod that should have been ready or gone by now.
 func causeOf(ctx context.Context, c client.Reader, o health.Object, now time.Time) string {
-	live := o.Live
-	pods := o.Pods
-	if why := readiness.Refused(live); why != "" {
-		return why
+	facts := readiness.PodFacts{Pods: o.Pods, Now: now}
+	if o.PodsKnown {
+		facts.Events = eventLister(ctx, c, o.Live.GetNamespace())
 	}
-	if why := cmp.Or(readiness.StuckTerminating(live, pods, now), readiness.Cause(pods)); why != "" || !o.PodsKnown {
-		return why
-	}
-	if why := setUpFailure(ctx, c, pods); why != "" || !readiness.TooFewPods(live, len(readiness.Current(pods))) {
-		return why
-	}
-	var events corev1.EventList
-	about := fields.Set{"involvedObject.uid": string(live.GetUID()), "reason": "FailedCreate", "type": corev1.EventTypeWarning}
-	if err := c.List(ctx, &events, client.InNamespace(live.GetNamespace()), client.MatchingFields(about), client.Limit(maxEvents)); err != nil {
-		return ""
-	}
-	return readiness.RefusedPods(events.Items)
+	return facts.Diagnose(o.Live).Cause
 }
 
-// podsOf returns the pods that a workload selects; a Pod is its own. Known is false where they cannot be read.
+func eventLister(ctx context.Context, c client.Reader, namespace string) readiness.ListEvents {
+	return func(selector fields.Set) []corev1.Event {
+		var events corev1.EventList
+		limit := client.Limit(readiness.MaxEvents)
+		if err := c.List(ctx, &events, client.InNamespace(namespace), client.MatchingFields(selector), limit); err != nil {
+			return nil // The message then goes without the cause.
+		}
+		return events.Items
+	}
+}
+
+// podsOf returns the pods of a workload or Job; a Pod is its own. Known is false where they cannot be read.
 func podsOf(ctx context.Context, c client.Reader, live *unstructured.Unstructured) (pods []corev1.Pod, known bool) {
 	if live.GetKind() == "Pod" {
 		var pod corev1.Pod
@@ -70,5 +65,5 @@ func podsOf(ctx context.Context, c client.Reader, live *unstructured.Unstructure
 	if err := c.List(ctx, &list, client.InNamespace(live.GetNamespace()), client.MatchingLabelsSelector{Selector: selector}); err != nil {
 		return nil, false
 	}
-	return list.Items, true
+	return readiness.OwnPods(live, list.Items), true
 }

@@ -18,6 +18,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
@@ -121,7 +122,7 @@ func (e *Engine) DryRun(ctx context.Context, owner apply.Owner, rendering Render
 }
 
 func (r Rendering) options() apply.Options {
-	options := apply.Options{Guarded: r.Guarded, RevertsUndo: r.revertsUndo}
+	options := apply.Options{Guarded: r.Guarded, RevertsUndo: r.revertsUndo, AdjustJob: upgrade.KeepMigrationsPods}
 	for _, job := range completedAmong(r.CompletedJobs, r.Objects) {
 		options.CompletedJobs = append(options.CompletedJobs, job.Name)
 	}

@@ -106,6 +106,10 @@ func (r Reader) WhyJobFailed(ctx context.Context, live *unstructured.Unstructure
 // JobProgress says how far a running Job is, and whether it failed before and is being tried again.
 func (r Reader) JobProgress(ctx context.Context, live *unstructured.Unstructured) (message string, retrying bool) {
 	pods := r.Pods(ctx, live)
+	if job := (health.Object{Live: live, Pods: pods}); job.MigrationsTimedOut() {
+		return health.DescribeDeadline(job), true
+	}
+
 	message = readiness.JudgeJob(live, pods).Message
 	if attempts := readiness.Attempts(live, pods); attempts != "" {
 		return readiness.Explain(message, attempts), true

@@ -77,7 +77,7 @@ func (e Evidence) Secrets() values.Redactor {
 	if e.TriedSecrets != nil {
 		return *e.TriedSecrets
 	}
-	return values.Redactor{}
+	return e.redactorWithoutPlan()
 }
 
 // rollout is the last observation of the workloads.
@@ -134,7 +134,7 @@ func ready(inst Instance, e Evidence, blocked outcome.Outcome, conditions []meta
 	case e.Result.Stops():
 		// Every reconcile stops unless its keys and claims are sound, its hooks are done, every object is applied, and
 		// checkApplied has seen every workload rolled out.
-		return e.Result.Outcome
+		return rootCause(e, conditions, inst.Now)
 	case e.Result.Stage != decision.CheckingWorkloads:
 		return notReady("the workloads are not checked yet")
 	case blocked != nil:

@@ -12,21 +12,26 @@ import (
 func (in *Instance) order() {
 	rank := func(p Problem) int {
 		own := p.Kind == in.Kind
+		ownError := own && p.Severity == severityError
 		switch {
 		case p.Reason == v2alpha1.ReasonSecretLost, decision.ReportsClaim(p.Reason):
 			return 0
 		case own && p.Reason == v2alpha1.ReasonSuspended:
 			return 1
-		case p.Severity == severityError && own && p.Reason == v2alpha1.ReasonReferenceNotFound:
+		case ownError && p.Reason == v2alpha1.ReasonReferenceNotFound:
 			return 2
-		case p.Severity == severityError && own && p.Reason == in.Reason:
+		case ownError && p.Reason == v2alpha1.ReasonMountedSecretMissing:
 			return 3
-		case p.Severity == severityError:
+		case ownError && p.Reason == v2alpha1.ReasonSecretChanged:
 			return 4
-		case !p.isFinding:
+		case ownError && p.Reason == in.Reason:
 			return 5
+		case p.Severity == severityError:
+			return 6
+		case !p.isFinding:
+			return 7
 		}
-		return 6
+		return 8
 	}
 	slices.SortStableFunc(in.Problems, func(a, b Problem) int { return cmp.Compare(rank(a), rank(b)) })
 }

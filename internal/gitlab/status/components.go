@@ -1,7 +1,6 @@
 package status
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -37,9 +36,10 @@ func (r *reader) judge(ctx context.Context, kind string, owner resource) health.
 	for _, live := range ofRelease(r.workloads, kind, owner) {
 		o := health.Object{Ref: object.RefOf(live), Live: live}
 		if o.Unfinished() {
-			o.Pods = r.podsOf(ctx, live)
+			o.Pods = readiness.OwnPods(live, r.podsOf(ctx, live))
 			o.PodsKnown = len(o.Pods) > 0
-			o.Cause = cmp.Or(readiness.Refused(live), readiness.StuckTerminating(live, o.Pods, r.query.Now), readiness.Cause(o.Pods))
+			r.diagnoses[o.Ref] = r.diagnose(ctx, o)
+			o.Cause = r.diagnoses[o.Ref].Cause
 		}
 		facts.Objects = append(facts.Objects, o)
 	}
@@ -115,6 +115,7 @@ func stateOf(row health.Row) string {
 // problemOf is nil for a row that is healthy, only takes its time, or has a reason of its own in the conditions.
 func (r *reader) problemOf(row health.Row) *Problem {
 	p := &Problem{Severity: severityError, Kind: row.Ref.GVK.Kind, Name: row.Ref.Name, Reason: stateOf(row), Cause: row.Message}
+	p.workload = row.Finding
 	switch {
 	case row.State == health.Paused:
 		p.Reason = componentPaused
@@ -123,9 +124,9 @@ func (r *reader) problemOf(row health.Row) *Problem {
 		p.Commands = []string{r.kubectl("get", "deployments,statefulsets", "-n", row.Ref.Namespace)}
 	case p.Reason == componentUnavailable:
 		p.Severity = severityWarning // Its pods may only be starting.
-		p.Commands = []string{r.inspect(row.Live, row.Pods)}
+		p.Commands = []string{r.inspect(row)}
 	case p.Reason == componentFailed, p.Reason == componentStuck:
-		p.Commands = []string{r.inspect(row.Live, row.Pods)}
+		p.Commands = []string{r.inspect(row)}
 	default:
 		return nil
 	}
@@ -139,7 +140,7 @@ func withWorkloadProblem(problems []Problem, c Component, p *Problem) []Problem 
 		return problems
 	}
 	at := slices.IndexFunc(problems, func(other Problem) bool {
-		return c.Kind == kindJob && other.Kind != kindJob && strings.Contains(other.Cause, c.Name)
+		return c.Kind == kindJob && other.workload.Name == "" && strings.Contains(other.Cause, c.Name)
 	})
 	if at < 0 {
 		if c.State == componentFailed {
@@ -164,24 +165,4 @@ func (r *reader) podsOf(ctx context.Context, live *unstructured.Unstructured) []
 		return nil
 	}
 	return decode[corev1.Pod](r, r.list(ctx, corev1.SchemeGroupVersion.WithResource("pods"), live.GetNamespace(), selector.String()))
-}
-
-// inspect returns the command that tells most about a workload: the log of a container that failed, or the events of a pod that does not start.
-func (r *reader) inspect(live *unstructured.Unstructured, pods []corev1.Pod) string {
-	namespace := live.GetNamespace()
-	if pod := readiness.Blamed(pods); pod != nil {
-		for _, s := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
-			if ended := s.State.Terminated; ended != nil && ended.ExitCode != 0 {
-				return r.kubectl("logs", "-n", namespace, pod.Name, "-c", s.Name)
-			}
-			if waiting := s.State.Waiting; waiting != nil && waiting.Reason == "CrashLoopBackOff" {
-				return r.kubectl("logs", "-n", namespace, pod.Name, "-c", s.Name, "--previous")
-			}
-		}
-		return r.kubectl("describe", "pod", "-n", namespace, pod.Name)
-	}
-	if pods = readiness.Current(pods); len(pods) > 0 {
-		return r.kubectl("describe", "pod", "-n", namespace, pods[0].Name)
-	}
-	return r.kubectl("describe", strings.ToLower(live.GetKind()), "-n", namespace, live.GetName())
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/health"
+	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -93,7 +94,10 @@ func (r *reader) release(ctx context.Context, kind string, o resource) (Release,
 		release.Phase, release.Ready = "Terminating", false
 	}
 	problems := r.problemsOf(kind, o, status.Conditions)
-	for _, row := range r.judge(ctx, kind, o) {
+	fromConditions := len(problems)
+
+	report := r.judge(ctx, kind, o)
+	for _, row := range report {
 		if row.IsJob() && row.State == health.Healthy {
 			continue
 		}
@@ -101,6 +105,14 @@ func (r *reader) release(ctx context.Context, kind string, o resource) (Release,
 		release.Components = append(release.Components, component)
 		problems = withWorkloadProblem(problems, component, r.problemOf(row))
 	}
+
+	// The problems of the conditions stay in front, and those of the workloads follow, the cause first.
+	slices.SortStableFunc(problems[fromConditions:], func(a, b Problem) int {
+		return readiness.CompareFindings(a.workload, b.workload)
+	})
+	r.adviseOnDeadline(problems, report, o)
+	r.escalateChangedSecret(problems, report, o)
+
 	for i, p := range problems {
 		if len(p.Commands) == 0 {
 			problems[i].Commands = r.defaultCommands(p, o.GetNamespace())

@@ -18,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
@@ -57,6 +58,8 @@ type reader struct {
 	workloads, ingresses, routes []unstructured.Unstructured
 	// workloadsKnown says that all workloads could be listed.
 	workloadsKnown bool
+	// diagnoses has an entry for each unfinished workload or Job.
+	diagnoses map[object.Ref]readiness.Diagnosis
 }
 
 // Read describes the instances of a query. It fails only if the GitLabCores cannot be listed; any other failure is named in the report.
@@ -69,7 +72,7 @@ func Read(ctx context.Context, cluster Lister, q Query) (Report, error) {
 	if err != nil {
 		return Report{}, err
 	}
-	r := &reader{cluster: cluster, query: q}
+	r := &reader{cluster: cluster, query: q, diagnoses: map[object.Ref]readiness.Diagnosis{}}
 	cores := decode[v2alpha1.GitLabCore](r, list.Items)
 	r.readDependents(ctx)
 	report := Report{Instances: []Instance{}, ResourceVersion: list.GetResourceVersion()}

@@ -7,6 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
 // Report is the output of portcullis status. It holds no time that is relative to now, so two reports are equal while nothing changes.
@@ -150,6 +151,8 @@ type Problem struct {
 
 	// isFinding says that Reason is the code of a warning, which blocks nothing.
 	isFinding bool
+	// workload is the verdict on a workload or Job. It is zero for the problem of a condition.
+	workload readiness.Finding
 }
 
 const (

@@ -3,7 +3,9 @@ package upgrade
 import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // annotationReplaces has the name of the chart's Job that the Job of the step Migrations is a copy of.
@@ -18,6 +20,31 @@ func Replaces(live, migrations *unstructured.Unstructured) bool {
 // ReplacedBy names the chart's Job that a Job of an upgrade stands for. It is empty for any other Job.
 func ReplacedBy(live *unstructured.Unstructured) string {
 	return live.GetAnnotations()[annotationReplaces]
+}
+
+// KeepMigrationsPods lets the chart's own migrations Job keep its failed pods, as the Jobs of an upgrade do. Live is the
+// existing Job of that name, or nil.
+func KeepMigrationsPods(job, live *unstructured.Unstructured) {
+	if job.GetLabels()[labelComponent] != layout.Migrations || !restartsInPlace(job) {
+		return
+	}
+	if live == nil {
+		keepFailedPods(job)
+		return
+	}
+
+	// The pod template of an existing Job is immutable, so the Job keeps its restart policy and its pods' deadline.
+	if restartsInPlace(live) {
+		return
+	}
+	keepFailedPods(job)
+	if deadline := values.At(live.Object, "spec", "template", "spec", "activeDeadlineSeconds"); deadline != nil {
+		_ = unstructured.SetNestedField(job.Object, deadline, "spec", "template", "spec", "activeDeadlineSeconds")
+	}
+}
+
+func restartsInPlace(job *unstructured.Unstructured) bool {
+	return values.At(job.Object, "spec", "template", "spec", "restartPolicy") == "OnFailure"
 }
 
 // keepFailedPods changes a Job so that its failed pods and their logs stay. Kubernetes deletes the active pod of a Job that reaches

@@ -34,7 +34,7 @@ func Attempts(job *unstructured.Unstructured, pods []corev1.Pod) string {
 }
 
 // LastFailure continues a sentence with the exit code of the container that failed last and the command that prints its log. It is
-// empty where none failed.
+// empty where no failed container has a log.
 func LastFailure(pods []corev1.Pod) string {
 	last := lastFailure{}
 	for i := range pods {
@@ -55,7 +55,10 @@ type lastFailure struct {
 
 func (f *lastFailure) consider(pod *corev1.Pod, s corev1.ContainerStatus) {
 	for _, t := range []*corev1.ContainerStateTerminated{s.LastTerminationState.Terminated, s.State.Terminated} {
-		if t != nil && t.ExitCode != 0 && (f.pod == nil || f.ended.FinishedAt.Before(&t.FinishedAt)) {
+		if t == nil || t.ExitCode == 0 || !hasLog(pod, t) {
+			continue
+		}
+		if f.pod == nil || f.ended.FinishedAt.Before(&t.FinishedAt) {
 			*f = lastFailure{pod: pod, name: s.Name, ended: *t, former: t == s.LastTerminationState.Terminated}
 		}
 	}

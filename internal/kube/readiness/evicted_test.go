@@ -26,11 +26,11 @@ func TestAnEvictedPodIsNotBlamedForItsSuccessor(t *testing.T) {
 		pods []corev1.Pod
 		want string
 	}{
-		{[]corev1.Pod{evicted, waiting("a", "ImagePullBackOff")}, "container sidekiq of pod a is waiting: ImagePullBackOff"},
-		{[]corev1.Pod{evicted, waiting("z", "ImagePullBackOff")}, "container sidekiq of pod z is waiting: ImagePullBackOff"},
+		{[]corev1.Pod{evicted, waiting("a", "ImagePullBackOff")}, "ImagePullBackOff: container sidekiq of pod a"},
+		{[]corev1.Pod{evicted, waiting("z", "ImagePullBackOff")}, "ImagePullBackOff: container sidekiq of pod z"},
 		{[]corev1.Pod{evicted, waiting("z", "ContainerCreating")}, ""},
-		{[]corev1.Pod{ofJob, waiting("z", "ImagePullBackOff")}, "container sidekiq of pod z is waiting: ImagePullBackOff"},
-		{[]corev1.Pod{ofJob}, "container sidekiq of pod m ended with exit code 137: ContainerStatusUnknown"},
+		{[]corev1.Pod{ofJob, waiting("z", "ImagePullBackOff")}, "ImagePullBackOff: container sidekiq of pod z"},
+		{[]corev1.Pod{ofJob}, "ContainerStatusUnknown: container sidekiq of pod m ended with exit code 137"},
 	} {
 		if got := readiness.Cause(c.pods); got != c.want {
 			t.Errorf("got %q, want %q", got, c.want)

@@ -157,12 +157,12 @@ func TestTheCause(t *testing.T) {
 		"is empty without pods":                       {nil, ""},
 		"is empty when containers are being created":  {[]corev1.Pod{pod("a", list{waiting("i", "ContainerCreating", "")}, list{waiting("c", "PodInitializing", "")})}, ""},
 		"is empty when an init container ended well":  {[]corev1.Pod{pod("a", list{ended("i", 0)}, nil)}, ""},
-		"names the container and the kubelet's words": {[]corev1.Pod{pod("a", nil, list{waiting("webservice", "ImagePullBackOff", "Back-off pulling\nimage \"x\"")})}, `container webservice of pod a is waiting: ImagePullBackOff (Back-off pulling image "x")`},
-		"names an init container before the others":   {[]corev1.Pod{pod("a", list{waiting("dependencies", "ErrImagePull", "")}, list{waiting("webservice", "ImagePullBackOff", "")})}, "container dependencies of pod a is waiting: ErrImagePull"},
-		"names the first pod that is stuck":           {[]corev1.Pod{pod("c", nil, list{waiting("x", "ErrImagePull", "")}), pod("b", nil, list{waiting("x", "ErrImagePull", "")}), pod("a", nil, nil)}, "container x of pod b is waiting: ErrImagePull"},
-		"tells how a looping container ended":         {[]corev1.Pod{pod("a", nil, list{looping})}, "container rails of pod a is waiting: CrashLoopBackOff (back-off 5m0s), last exit code 137: Error"},
-		"never quotes a container's last words":       {[]corev1.Pod{pod("a", nil, list{ended("setup", 1)})}, "container setup of pod a ended with exit code 1: Error"},
-		"is why a pod is not scheduled":               {[]corev1.Pod{unscheduled}, "pod a is not scheduled: Unschedulable (0/1 nodes are available: 1 Insufficient cpu.)"},
+		"names the container and the kubelet's words": {[]corev1.Pod{pod("a", nil, list{waiting("webservice", "ImagePullBackOff", "Back-off pulling\nimage \"x\"")})}, `ImagePullBackOff: Back-off pulling image "x" (container webservice of pod a)`},
+		"names an init container before the others":   {[]corev1.Pod{pod("a", list{waiting("dependencies", "ErrImagePull", "")}, list{waiting("webservice", "ImagePullBackOff", "")})}, "ErrImagePull: container dependencies of pod a"},
+		"names the first pod that is stuck":           {[]corev1.Pod{pod("c", nil, list{waiting("x", "ErrImagePull", "")}), pod("b", nil, list{waiting("x", "ErrImagePull", "")}), pod("a", nil, nil)}, "ErrImagePull: container x of pod b"},
+		"tells how a looping container ended":         {[]corev1.Pod{pod("a", nil, list{looping})}, "CrashLoopBackOff: container rails of pod a ended with exit code 137"},
+		"never quotes a container's last words":       {[]corev1.Pod{pod("a", nil, list{ended("setup", 1)})}, "Error: container setup of pod a ended with exit code 1"},
+		"is why a pod is not scheduled":               {[]corev1.Pod{unscheduled}, "Unschedulable: 0/1 nodes are available: 1 Insufficient cpu (pod a)"},
 		"ignores a pod that is being deleted":         {[]corev1.Pod{leaving}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {

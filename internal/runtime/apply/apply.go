@@ -76,6 +76,7 @@ func (e *Engine) applyOne(ctx context.Context, owner Owner, u *unstructured.Unst
 	}
 	desired.autoscalersUnknown = opts.autoscalersUnknown
 	desired.revertsUndo = opts.RevertsUndo
+	desired.adjustJob = opts.AdjustJob
 	desired.completed = IsJob(ref) && slices.Contains(opts.CompletedJobs, ref.Name)
 	return e.send(ctx, owner, desired)
 }
@@ -90,6 +91,7 @@ type request struct {
 	// These are the fields of Options.
 	autoscalersUnknown bool
 	revertsUndo        func(*unstructured.Unstructured) bool
+	adjustJob          func(job, live *unstructured.Unstructured)
 }
 
 // send reads the live object, decides whether it may be written and writes it; after a conflict, and once after it took
@@ -157,6 +159,9 @@ func (e *Engine) live(ctx context.Context, ref object.Ref) (*unstructured.Unstru
 // there is created rather than applied, so that one made in between is not overwritten.
 func (e *Engine) write(ctx context.Context, desired request, live *unstructured.Unstructured) (*unstructured.Unstructured, error) {
 	sent := desired.DeepCopy()
+	if desired.adjustJob != nil && IsJob(object.RefOf(sent)) {
+		desired.adjustJob(sent, live)
+	}
 	if live == nil && desired.guarded {
 		if err := e.Client.Create(ctx, sent, client.FieldOwner(e.Manager)); err != nil {
 			return nil, fmt.Errorf("create it: %w", err)

@@ -77,6 +77,9 @@ type Options struct {
 	Guarded []object.Ref
 	// CompletedJobs names the Jobs that have succeeded. If one of them is gone, it is not created and is left out of the changes.
 	CompletedJobs []string
+	// AdjustJob changes a Job just before it is sent, and may be nil. Live is nil for a new Job. The Job keeps the digest
+	// of its rendered spec, so an adjustment never makes a Job run again.
+	AdjustJob func(job, live *unstructured.Unstructured)
 
 	// autoscaled are the workloads whose replicas an autoscaler sets.
 	autoscaled []object.Ref

@@ -93,7 +93,7 @@ func table() []room {
 		{path: "internal/chart/pull", floor: 7, nature: effect},
 		{path: "internal/chart/schema", floor: 7, nature: pure},
 		{path: "internal/gitlabchart/binding", floor: 8, nature: pure},
-		{path: "internal/gitlab/health", floor: 7, nature: pure},
+		{path: "internal/gitlab/health", floor: 8, nature: pure},
 		{path: "internal/gitlab/rules", floor: 7, nature: pure},
 		{path: "internal/gitlab/secretgen", floor: 7, nature: pure},
 		{path: "internal/gitlab/tables", floor: 7, nature: mixed},

@@ -249,13 +249,13 @@ var _ = Describe("A hook that does not succeed", func() {
 		all := hooks(hookJob("setup", "0", ""))
 		w.waits(ctx, all)
 		stuck(ctx, w, "setup")
-		Expect(w.waits(ctx, all).Message).To(Equal("pre-install hook: Job setup is not complete: container work of pod setup-x7k2p is waiting: ImagePullBackOff"))
+		Expect(w.waits(ctx, all).Message).To(Equal("pre-install hook: Job setup is not complete: ImagePullBackOff: container work of pod setup-x7k2p"))
 		w.ends(ctx, "setup", batchv1.JobFailed)
 
 		err := w.fails(ctx, failed, all)
 		var failure *hookexec.FailedError
 		Expect(errors.As(err, &failure)).To(BeTrue(), "got %v", err)
-		Expect(failure.Message).To(Equal("Job setup failed: Ended (as the spec wants): container work of pod setup-x7k2p is waiting: ImagePullBackOff"))
+		Expect(failure.Message).To(Equal("Job setup failed: Ended (as the spec wants): ImagePullBackOff: container work of pod setup-x7k2p"))
 		_ = w.fails(ctx, failed, all)
 		old := w.job(ctx, "setup").UID
 
@@ -307,7 +307,7 @@ var _ = Describe("A hook that does not succeed", func() {
 		stuck(ctx, w, "setup")
 		failure := late(ctx, w, all)
 		Expect(failure.Running).To(BeFalse())
-		Expect(failure.Message).To(Equal("Job setup is not complete: container work of pod setup-x7k2p is waiting: ImagePullBackOff"))
+		Expect(failure.Message).To(Equal("Job setup is not complete: ImagePullBackOff: container work of pod setup-x7k2p"))
 		old := w.job(ctx, "setup").UID
 
 		w.run.Retry = true
