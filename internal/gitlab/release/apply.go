@@ -79,6 +79,7 @@ func (e *Engine) Apply(ctx context.Context, inst Instance, req ApplyRequest) (Ap
 	applied.Changes = slices.Concat(req.Before, applied.Changes)
 	applied.More = applied.More || len(req.Selection.Postponed) > 0
 	wanted := e.wantedAfter(inst, req, applied.Changes)
+	wanted.keep(applied.neededByKeptPods(), inst.OldStatus.RenderedKinds)
 	out.pruned = e.prune(ctx, inst, PruneRequest{Target: req.Target, Keep: wanted.objects, Checkpoint: req.Checkpoint}, wanted.kinds)
 	if !out.pruned.complete() {
 		applied.PendingPrune = &wanted
@@ -117,8 +118,12 @@ func (e *Engine) applyRendering(ctx context.Context, inst Instance, req ApplyReq
 func (e *Engine) applyUncontested(ctx context.Context, inst Instance, rendering Rendering, digest string) Applied {
 	rendering, skipped := skipContested(rendering, inst.Owner, e.Memory.Contested(inst.UID(), digest, inst.Now))
 	rendering.revertsUndo = e.revertsUndo(inst, digest)
-	changes, o := e.ApplyObjects(ctx, inst.Owner, rendering)
-	return Applied{Digest: digest, Changes: slices.Concat(skipped, changes), Outcome: o}
+
+	applied := e.applyStartable(ctx, inst, rendering)
+	applied.Digest = digest
+	applied.Changes = slices.Concat(skipped, applied.Changes)
+
+	return applied
 }
 
 // revertsUndo selects the workloads whose settings from kubectl rollout undo are removed: all for an edit or on request,

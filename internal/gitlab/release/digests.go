@@ -32,6 +32,9 @@ type Digests struct {
 	Keys *KeyDigests `json:"keys,omitempty"`
 	// Secret holds the digests, as it was read.
 	Secret *corev1.Secret `json:"-"`
+
+	// lost are the uses whose Secret or key has existed and is gone. Only updateDigests sets them.
+	lost []secretUse
 }
 
 // KeyDigests are the digests of the keys that stored data depends on. Unlike those of the uses, they do not follow a change by themselves.
@@ -133,6 +136,9 @@ func (e *Engine) updateDigests(ctx context.Context, inst Instance, uses []secret
 		versions[use.Name] = secrets[use.Name].ResourceVersion
 		if entry, known := stored.observe(use, secrets[use.Name], inst.Now); known {
 			next.Uses[use.String()] = entry
+		}
+		if stored.hasSeen(use) && !keysOf(secrets[use.Name]).provides(use) {
+			next.lost = append(next.lost, use)
 		}
 	}
 	versions[digestsName(key)], err = e.WriteDigests(ctx, inst, next)

@@ -5,15 +5,12 @@ import (
 	"fmt"
 	"slices"
 
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/health"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
-	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 )
@@ -55,8 +52,7 @@ func (r Reader) Health(ctx context.Context, inst Instance, q HealthQuery) health
 	if facts.NeedsAutoscalers() {
 		facts.Autoscalers, facts.AutoscalersErr = apply.Autoscalers(ctx, r.Live, inst.Owner.Release.Namespace)
 	}
-	facts.Objects = append(facts.Objects, r.deletedSecrets(ctx, inst, facts.Objects)...)
-	report := health.Judge(facts)
+	report := r.withMissingSecrets(ctx, inst, health.Judge(facts))
 
 	rolledOut := map[object.Ref]string{}
 	for _, row := range report.Workloads(health.Healthy) {
@@ -95,63 +91,12 @@ func (r Reader) get(ctx context.Context, ref object.Ref) (*unstructured.Unstruct
 	return live, nil
 }
 
-// deletedSecrets returns the Secrets that the pods of a GitLab must mount, and that existed and are gone or cannot be
-// read. A Secret that never existed shows in the pods that wait for it.
-func (r Reader) deletedSecrets(ctx context.Context, inst Instance, objects []health.Object) []health.Object {
-	var required []secretUse
-	for _, o := range objects {
-		if inst.tracksSecrets() && o.IsWorkload() && o.Live != nil && readiness.Replicas(o.Live) > 0 {
-			pod, _ := podSpecOf(o.Live) // The restart check reports a template that cannot be decoded.
-			required = append(required, secretUses(pod, false)...)
-		}
-	}
-	if len(required) == 0 {
-		return nil
-	}
-	secret := func(name string, err error) health.Object {
-		kind := corev1.SchemeGroupVersion.WithKind("Secret")
-		return health.Object{Ref: object.Ref{GVK: kind, Namespace: inst.Owner.Release.Namespace, Name: name}, Err: err}
-	}
-	names, err := r.secretsOnRecord(ctx, inst, required)
-	if err != nil {
-		return []health.Object{secret(digestsName(inst.Owner.Release), err)}
-	}
-	var deleted []health.Object
-	for _, name := range names {
-		cached := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}}
-		err := r.SecretVersions.Get(ctx, client.ObjectKey{Namespace: inst.Owner.Release.Namespace, Name: name}, cached)
-		if err != nil {
-			deleted = append(deleted, secret(name, client.IgnoreNotFound(err)))
-		}
-	}
-	return deleted
-}
-
-// secretsOnRecord names the Secrets whose digests show that they have existed.
-func (r Reader) secretsOnRecord(ctx context.Context, inst Instance, uses []secretUse) ([]string, error) {
-	c, err := r.tenant(inst.Owner.Release.Namespace)
-	if err != nil {
-		return nil, err
-	}
-	digests, err := ReadDigests(ctx, c, inst.Owner.Release)
-	if digests == nil {
-		return nil, err
-	}
-	var names []string
-	for _, use := range uses {
-		if _, seen := digests.Uses[use.String()]; seen {
-			names = append(names, use.Name)
-		}
-	}
-	return union(names, nil), nil
-}
-
 // tracksSecrets is false for the add-ons, which read no Secret.
 func (inst Instance) tracksSecrets() bool {
 	return inst.Owner.Release.Kind == plan.ReleaseKindGitLabCore
 }
 
-// MissesSecret reports whether a Secret that the running pods must mount was deleted.
+// MissesSecret reports whether a Secret or key that new pods must mount is missing.
 func (r Reader) MissesSecret(ctx context.Context, inst Instance) (bool, error) {
 	live, err := r.List(ctx, inst, inst.Owner.Release.Labels(), Deployments, StatefulSets)
 	if err != nil {

@@ -1,14 +1,12 @@
 package release
 
 import (
-	"context"
 	"maps"
 	"sync"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
@@ -65,6 +63,9 @@ type remembered struct {
 	scalable, rolledOut map[object.Ref]string
 	// secrets holds the resource versions of the Secrets that the pods were last seen up to date with.
 	secrets map[string]string
+	// secretKeys has the Secrets that were looked up since, by name.
+	secretKeys map[string]secretKeys
+	mounts     missingMounts
 	// claims are the name prefixes of the claims that need protection from Argo CD.
 	claims []string
 	// pendingPrune is set while the prune has not got through.
@@ -99,6 +100,8 @@ type Applied struct {
 	ServedWhileRefused bool
 	// At is the time of the pass.
 	At time.Time
+
+	mounts missingMounts
 }
 
 // Remember records a full pass, one in which objects failed too: what it did apply is still ours. It returns the objects
@@ -111,7 +114,7 @@ func (m *Memory) Remember(owner types.UID, a Applied) []object.Ref {
 	next := &remembered{
 		digest: a.Digest, at: a.At, settled: !a.Outcome.Stops() && !a.More, prints: map[object.Ref]string{}, workloads: Workloads(a.Changes), excluded: excluded(a.Changes),
 		repairs: map[object.Ref][]time.Time{}, contested: map[object.Ref]time.Time{}, claims: prunableClaims(a.Changes), pendingPrune: a.PendingPrune,
-		scalable: scalableOf(a.Changes), existed: existedAfter(before, a),
+		scalable: scalableOf(a.Changes), existed: existedAfter(before, a), mounts: a.mounts,
 	}
 	if before != nil {
 		next.rolledOut = maps.Clone(before.rolledOut)
@@ -249,45 +252,6 @@ func (m *Memory) update(owner types.UID, change func(*remembered)) {
 	if known := m.owners[owner]; known != nil {
 		change(known)
 	}
-}
-
-// Rest is what is left to do for a pass that has nothing to apply.
-type Rest struct {
-	// Workloads are those to judge.
-	Workloads []object.Ref
-	// Excluded names what the release may not apply, each with the reason.
-	Excluded []string
-	// Failed is how the last full pass ended, when it failed so short a while ago that another would end alike.
-	Failed outcome.Outcome
-	// PendingPrune is set while the prune has not got through.
-	PendingPrune *Wanted
-}
-
-// Unchanged reports whether a pass with these inputs has nothing to apply: the last full pass had the same inputs, every
-// object is as it left it, and it is recent; one that failed, more recent than the back-off of its failures. Reading
-// comes from the metadata cache and costs the API server nothing.
-func (m *Memory) Unchanged(ctx context.Context, metadata client.Reader, owner types.UID, digest string, now time.Time) (Rest, bool) {
-	known := m.recall(owner)
-	if metadata == nil || known.digest != digest || now.Sub(known.at) >= known.lasts() {
-		return Rest{}, false
-	}
-	rest := Rest{Workloads: known.workloads, Excluded: known.excluded, Failed: known.failed, PendingPrune: known.pendingPrune}
-	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
-	defer cancel()
-	for ref, left := range known.prints {
-		if known.isContested(ref, now) {
-			continue
-		}
-		live := &metav1.PartialObjectMetadata{}
-		live.SetGroupVersionKind(ref.GVK)
-		if err := metadata.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, live); err != nil {
-			return Rest{}, false
-		}
-		if object.Fingerprint(live) != left {
-			return Rest{}, false
-		}
-	}
-	return rest, true
 }
 
 // lasts is how long a pass may stand in for another full one.

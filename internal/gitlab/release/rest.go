@@ -4,8 +4,10 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/internal/gitlab/health"
@@ -52,10 +54,15 @@ func versions(ctx context.Context, metadata client.Reader, workloads []object.Re
 	return out
 }
 
-// unchanged is Memory.Unchanged, for which the replicas that an autoscaler sets are no change.
+// unchanged is Memory.Unchanged, for which the replicas that an autoscaler sets are no change. The arrival of a
+// Secret that the last apply missed is a change.
 func (r Reader) unchanged(ctx context.Context, inst Instance, digest string) (Rest, bool) {
-	rest, unchanged := r.memory.Unchanged(ctx, r.metadata, inst.UID(), digest, inst.Now)
 	known := r.memory.recall(inst.UID())
+	if !HaveVersions(ctx, r.SecretVersions, "Secret", inst.Owner.Release.Namespace, known.mounts.versions) {
+		return Rest{}, false
+	}
+
+	rest, unchanged := r.memory.Unchanged(ctx, r.metadata, inst.UID(), digest, inst.Now)
 	if unchanged || known.digest != digest || inst.Now.Sub(known.at) >= known.lasts() {
 		return rest, unchanged
 	}
@@ -80,4 +87,43 @@ func scalableOf(changes apply.ChangeSet) map[object.Ref]string {
 		}
 	}
 	return out
+}
+
+// Rest is what is left to do for a pass that has nothing to apply.
+type Rest struct {
+	// Workloads are those to judge.
+	Workloads []object.Ref
+	// Excluded names what the release may not apply, each with the reason.
+	Excluded []string
+	// Failed is how the last full pass ended, when it failed so short a while ago that another would end alike.
+	Failed outcome.Outcome
+	// PendingPrune is set while the prune has not got through.
+	PendingPrune *Wanted
+}
+
+// Unchanged reports whether a pass with these inputs has nothing to apply: the last full pass had the same inputs, every
+// object is as it left it, and it is recent; one that failed, more recent than the back-off of its failures. Reading
+// comes from the metadata cache and costs the API server nothing.
+func (m *Memory) Unchanged(ctx context.Context, metadata client.Reader, owner types.UID, digest string, now time.Time) (Rest, bool) {
+	known := m.recall(owner)
+	if metadata == nil || known.digest != digest || now.Sub(known.at) >= known.lasts() {
+		return Rest{}, false
+	}
+	rest := Rest{Workloads: known.workloads, Excluded: known.excluded, Failed: known.failed, PendingPrune: known.pendingPrune}
+	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
+	defer cancel()
+	for ref, left := range known.prints {
+		if known.isContested(ref, now) {
+			continue
+		}
+		live := &metav1.PartialObjectMetadata{}
+		live.SetGroupVersionKind(ref.GVK)
+		if err := metadata.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, live); err != nil {
+			return Rest{}, false
+		}
+		if object.Fingerprint(live) != left {
+			return Rest{}, false
+		}
+	}
+	return rest, true
 }

@@ -35,6 +35,8 @@ type workload struct {
 	pods []corev1.Pod
 	// changedAt is the last change of one of them that a pod has missed.
 	changedAt time.Time
+	// cannotStart says that its new pods would miss a Secret or a key.
+	cannotStart bool
 }
 
 // RestartRequest is about the pods that started before a Secret of theirs changed.
@@ -69,6 +71,9 @@ func (e *Engine) RestartPods(ctx context.Context, inst Instance, req RestartRequ
 	}
 	stale, changed, err := e.staleWorkloads(ctx, inst, req)
 	stale = slices.DeleteFunc(stale, func(w workload) bool { return req.AtRisk != nil && req.AtRisk(w.live) })
+	kept := slices.DeleteFunc(slices.Clone(stale), func(w workload) bool { return !w.cannotStart })
+	stale = slices.DeleteFunc(stale, func(w workload) bool { return w.cannotStart })
+
 	upgrading := req.Status.LastAttemptedVersion != req.Status.Version
 	restartable := slices.DeleteFunc(slices.Clone(stale), func(w workload) bool { return upgrading && (w.paused() || w.rollsOut()) })
 	if err == nil && req.Action == decision.RestartPods {
@@ -79,7 +84,13 @@ func (e *Engine) RestartPods(ctx context.Context, inst Instance, req RestartRequ
 		return RestartResult{}
 	}
 	c := condition.True(v2alpha1.ConditionRestartRequired, v2alpha1.ReasonRestarting, "pods started before the last change of Secret "+strings.Join(changed, ", "))
+	if len(kept) > 0 {
+		c.Message += "; do not restart " + strings.Join(namesOf(kept), ", ") + " until the missing Secret or key exists"
+	}
+
 	switch {
+	case len(stale) == 0 && len(kept) > 0:
+		c.Reason = v2alpha1.ReasonSecretChanged
 	case len(stale) == 0:
 		return RestartResult{checked: true}
 	case len(restartable) == 0 && !slices.ContainsFunc(stale, func(w workload) bool { return w.paused() }):
@@ -90,7 +101,12 @@ func (e *Engine) RestartPods(ctx context.Context, inst Instance, req RestartRequ
 		c.Message += "; restarting " + strings.Join(namesOf(restartable), ", ")
 	default:
 		c.Reason = v2alpha1.ReasonSecretChanged
-		c.Message += fmt.Sprintf("; to restart them, run: kubectl rollout restart -n %s %s", inst.Owner.Release.Namespace, strings.Join(namesOf(restartable), " "))
+		which := "them"
+		if len(kept) > 0 {
+			which = "the others"
+		}
+		c.Message += fmt.Sprintf("; to restart %s, run: kubectl rollout restart -n %s %s",
+			which, inst.Owner.Release.Namespace, strings.Join(namesOf(restartable), " "))
 	}
 	return RestartResult{checked: true, required: c}
 }
@@ -127,8 +143,7 @@ func (e *Engine) staleWorkloads(ctx context.Context, inst Instance, req RestartR
 	if err != nil {
 		return nil, nil, err
 	}
-	deleted := func(u secretUse) bool { return versions[u.Name] == "" && seen.Uses[u.String()].Sum != nil }
-	if slices.ContainsFunc(uses, deleted) { // That may have happened after the health was judged.
+	if len(seen.lost) > 0 { // That may have happened after the health was judged.
 		e.Memory.update(inst.UID(), func(known *remembered) { known.ready = nil })
 	}
 	for name, checked := range req.CheckedKeys {
@@ -146,6 +161,7 @@ func (e *Engine) staleWorkloads(ctx context.Context, inst Instance, req RestartR
 			return nil, nil, fmt.Errorf("cannot list the pods of %s %s", w.live.GetKind(), w.live.GetName())
 		}
 		w.pods = pods
+		w.cannotStart = e.Reader().missesMount(inst, w.live, seen.lost)
 		w.noteMissed(seen, firstStart(pods), names)
 		if !w.changedAt.IsZero() {
 			stale = append(stale, w)
@@ -175,12 +191,8 @@ func (r Reader) liveWorkloads(ctx context.Context, inst Instance) ([]workload, e
 	all, err := r.List(ctx, inst, inst.Owner.Release.Labels(), Deployments, StatefulSets)
 	out := make([]workload, 0, len(all))
 	for _, live := range all {
-		pod, err := podSpecOf(live)
-		if err != nil {
-			return nil, err
-		}
 		// A chart restarts the pods for its own Secrets, with a checksum.
-		out = append(out, workload{live: live, uses: slices.DeleteFunc(secretUses(pod, true), func(u secretUse) bool {
+		out = append(out, workload{live: live, uses: slices.DeleteFunc(secretUses(live), func(u secretUse) bool {
 			return r.memory.applied(inst.UID(), object.Ref{GVK: corev1.SchemeGroupVersion.WithKind("Secret"), Namespace: live.GetNamespace(), Name: u.Name})
 		})})
 	}
@@ -231,9 +243,14 @@ func (e *Engine) restart(ctx context.Context, inst Instance, stale []workload) e
 	return nil
 }
 
-// ReadsSecret reports whether the pods of a release were up to date with a Secret at the last look, so that its change concerns them.
+// ReadsSecret reports whether the pods of a release use or await a Secret, so that its change concerns them.
 func (m *Memory) ReadsSecret(owner types.UID, name string) bool {
-	_, reads := m.recall(owner).secrets[name]
+	known := m.recall(owner)
+	if _, required := known.secretKeys[name]; required {
+		return true
+	}
+
+	_, reads := known.secrets[name]
 	return reads && !strings.HasSuffix(name, digestsSuffix)
 }
 

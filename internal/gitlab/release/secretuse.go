@@ -2,79 +2,104 @@ package release
 
 import (
 	"cmp"
+	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/portcullis-operator/portcullis/internal/kube/references"
 )
 
 // secretUse is a key of a Secret that a pod reads. An empty Key stands for the whole Secret.
 type secretUse struct{ Name, Key string }
 
-func podSpecOf(workload *unstructured.Unstructured) (*corev1.PodSpec, error) {
-	written, _, _ := unstructured.NestedMap(workload.Object, "spec", "template", "spec")
-	pod := &corev1.PodSpec{}
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(written, pod); err != nil {
-		return pod, fmt.Errorf("read the pod of %s %s: %w", workload.GetKind(), workload.GetName(), err)
-	}
-	return pod, nil
+// secretUses returns the Secrets and keys that the containers of a workload read, including the optional ones.
+func secretUses(workload *unstructured.Unstructured) []secretUse {
+	return selectUses(workload, func(secret references.PodSecret) bool { return !secret.ForDriver })
 }
 
-// secretUses returns what the containers of a pod read from Secrets, through volumes and variables, sorted and without repeats.
-func secretUses(pod *corev1.PodSpec, withOptional bool) []secretUse {
-	var out []secretUse
-	add := func(name string, optional *bool, items ...corev1.KeyToPath) {
-		if ptr.Deref(optional, false) && !withOptional {
-			return
-		}
-		if len(items) == 0 {
-			out = append(out, secretUse{Name: name})
-		}
-		for _, item := range items {
-			out = append(out, secretUse{name, item.Key})
-		}
-	}
-	for _, v := range pod.Volumes {
-		addVolume(&v, add)
-	}
-	for _, c := range slices.Concat(pod.InitContainers, pod.Containers) {
-		addVariables(&c, add)
-	}
-	out = slices.DeleteFunc(out, func(u secretUse) bool { return u.Name == "" })
-	slices.SortFunc(out, func(a, b secretUse) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Key, b.Key)) })
-	return slices.Compact(out)
+// requiredSecrets returns the Secrets and keys without which the pods of a workload do not start.
+func requiredSecrets(workload *unstructured.Unstructured) []secretUse {
+	return selectUses(workload, func(secret references.PodSecret) bool { return secret.Required })
 }
 
-// addUse receives a reference to some keys of a Secret, or to all.
-type addUse func(name string, optional *bool, items ...corev1.KeyToPath)
-
-func addVolume(v *corev1.Volume, add addUse) {
-	if v.Secret != nil {
-		add(v.Secret.SecretName, v.Secret.Optional, v.Secret.Items...)
-	}
-	if v.Projected == nil {
-		return
-	}
-	for _, s := range v.Projected.Sources {
-		if s.Secret != nil {
-			add(s.Secret.Name, s.Secret.Optional, s.Secret.Items...)
+func selectUses(workload *unstructured.Unstructured, selected func(references.PodSecret) bool) []secretUse {
+	var uses []secretUse
+	for _, secret := range references.PodSecrets(workload) {
+		if selected(secret) {
+			uses = append(uses, secretUse{Name: secret.Name, Key: secret.Key})
 		}
 	}
+
+	return sortUses(uses)
 }
 
-func addVariables(c *corev1.Container, add addUse) {
-	for _, v := range c.Env {
-		if v.ValueFrom != nil && v.ValueFrom.SecretKeyRef != nil {
-			ref := v.ValueFrom.SecretKeyRef
-			add(ref.Name, ref.Optional, corev1.KeyToPath{Key: ref.Key})
+// sortUses sorts a list in place, and removes its repeats.
+func sortUses(uses []secretUse) []secretUse {
+	slices.SortFunc(uses, func(a, b secretUse) int {
+		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Key, b.Key))
+	})
+
+	return slices.Compact(uses)
+}
+
+// secretKeys has the names of the keys in a Secret, and none of their values.
+type secretKeys struct {
+	// version is the resource version. It is empty if the Secret does not exist.
+	version string
+	names   []string
+}
+
+func keysOf(secret *corev1.Secret) secretKeys {
+	return secretKeys{version: secret.ResourceVersion, names: slices.Collect(maps.Keys(secret.Data))}
+}
+
+func (k secretKeys) exists() bool { return k.version != "" }
+
+func (k secretKeys) provides(use secretUse) bool {
+	if use.Key == "" {
+		return k.exists()
+	}
+
+	return slices.Contains(k.names, use.Key)
+}
+
+// lookUpKeys returns the keys of a Secret. It asks the API server only if the Secret has changed since the last time.
+func (r Reader) lookUpKeys(ctx context.Context, inst Instance, name string) (secretKeys, error) {
+	namespace := inst.Owner.Release.Namespace
+
+	if keys, known := r.memory.recall(inst.UID()).secretKeys[name]; known {
+		cached := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}}
+		err := r.SecretVersions.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, cached)
+		if client.IgnoreNotFound(err) != nil {
+			return secretKeys{}, fmt.Errorf("read Secret %s: %w", name, err)
+		}
+		if cached.ResourceVersion == keys.version {
+			return keys, nil
 		}
 	}
-	for _, from := range c.EnvFrom {
-		if from.SecretRef != nil {
-			add(from.SecretRef.Name, from.SecretRef.Optional)
-		}
+
+	c, err := r.tenant(namespace)
+	if err != nil {
+		return secretKeys{}, err
 	}
+	secret, err := readSecret(ctx, c, namespace, name)
+	if err != nil {
+		return secretKeys{}, err
+	}
+
+	keys := keysOf(secret)
+	r.memory.update(inst.UID(), func(known *remembered) {
+		all := map[string]secretKeys{}
+		maps.Copy(all, known.secretKeys)
+		all[name] = keys
+		known.secretKeys = all
+	})
+
+	return keys, nil
 }

@@ -232,18 +232,17 @@ func (f *Files) Mounts(objects []*unstructured.Unstructured, namespace string) (
 	}
 	index := map[string]int{}
 	for _, c := range clients {
-		for _, need := range known.Needs(c.object, namespace) {
-			if need.Kind != "Secret" || need.Optional || need.Effect != references.PodsWait || provided[need.Name] {
+		for _, need := range references.PodSecrets(c.object) {
+			if !need.Required || provided[need.Name] {
 				continue
 			}
 			if _, listed := index[need.Name]; !listed {
 				index[need.Name] = len(mounts)
 				mounts = append(mounts, Mount{Secret: need.Name, Client: c.app})
 			}
-			for _, k := range need.Keys {
-				if m := &mounts[index[need.Name]]; !slices.Contains(m.Keys, k.Value) {
-					m.Keys = append(m.Keys, k.Value)
-				}
+			mount := &mounts[index[need.Name]]
+			if need.Key != "" && !slices.Contains(mount.Keys, need.Key) {
+				mount.Keys = append(mount.Keys, need.Key)
 			}
 		}
 	}
