@@ -54,6 +54,9 @@ func (ob observer) observeHop(ctx context.Context, inst instance, q hopQuery) (s
 		switch step := v2alpha1.UpgradeStep(live.GetLabels()[upgrade.LabelPreparation]); {
 		case step != "" && upgrade.VersionOf(live) == in.Target:
 			job, result := ob.observePreparation(ctx, live, step, preparationOf(inst, in, step))
+			if backup := upgradeSpec(inst.Core).Backup; backup != nil && step == v2alpha1.UpgradeBackup {
+				job.OtherArgs = job.Outdated && !upgrade.HasBackupArgs(live, backup.ExtraArgs)
+			}
 			seen.facts.Jobs = append(seen.facts.Jobs, job)
 			seen.reports[step] = &result
 			seen.patches = append(seen.patches, release.JobPatch{Job: live, Patch: result.Stop})
@@ -72,6 +75,7 @@ func (ob observer) observeHop(ctx context.Context, inst instance, q hopQuery) (s
 		}
 		seen.facts.LastBackup = q.observation.plannedHistory().LastBackup(in.Target)
 		seen.facts.ValuesChanged = valuesChanged(inst.Core, q.running)
+		seen.facts.WorkloadsPostponed = ob.PostponesWorkloads(inst.Instance)
 		seen.facts.RunningChartMissing = q.running.ChartErr != nil
 		seen.facts.ExternalGitaly = gitlabchart.HasExternalGitaly(settings.New(in.Merged(), nil))
 		if len(in.Missing) > 0 {
@@ -85,7 +89,7 @@ func (ob observer) observePreparation(ctx context.Context, live *unstructured.Un
 	result := upgrade.ResultOf(live, ob.Pods(ctx, live))
 	job := decision.Job{
 		Name: live.GetName(), Step: step, Version: upgrade.VersionOf(live), State: result.State, At: result.At, Message: result.Message,
-		Evicted: result.Evicted, Outdated: !wanted.SameInputs(live),
+		Evicted: result.Evicted, FilledDisk: result.FilledDisk, Outdated: !wanted.SameInputs(live),
 		Unverified: step == v2alpha1.UpgradeBackup && !upgrade.VerifiesArchive(live),
 	}
 	switch result.State {

@@ -26,6 +26,8 @@ type Observation struct {
 
 	// WorkloadsMissing says that the instance has no workload at all, or that one which was applied does not exist.
 	WorkloadsMissing bool
+	// WorkloadsPostponed says that the change of a workload waits for a Secret or a key.
+	WorkloadsPostponed bool
 	// NoWebservice says that no Deployment of webservice exists.
 	NoWebservice bool
 	// ExternalGitaly says that a Gitaly or a Praefect runs outside the release.
@@ -80,6 +82,10 @@ type Job struct {
 	Outdated bool
 	// OtherPod says that the step would now be run with another pod template.
 	OtherPod bool
+	// OtherArgs says that spec.upgrade.backup.extraArgs has changed since this backup was created.
+	OtherArgs bool
+	// FilledDisk says that this backup was evicted for a full disk. It is repeated only when a person asks for that.
+	FilledDisk bool
 	// Unverified says that an earlier operator created this backup, which checks neither its store nor its archive.
 	Unverified bool
 	// Evicted says that its last pod was evicted.

@@ -119,11 +119,12 @@ func (p preparation) decideBackup() Action {
 	case exists && !enabled:
 		return p.deleteJob(job)
 	case !exists && enabled && p.clear && !p.backedUpEarlier():
-		return p.start(StartBackup, v2alpha1.UpgradeBackup)
+		return p.startBackup()
 	case !exists:
 		return Action{}
 	}
-	old, retry := p.Now.Sub(job.At) >= maxResultAge, job.Outdated || p.Requested
+	old := p.Now.Sub(job.At) >= maxResultAge
+	retry := p.editMayFix(job) || p.Requested
 	message := p.obstacle(job)
 	failure := cannotStart(job, message)
 	switch job.State {
@@ -133,7 +134,11 @@ func (p preparation) decideBackup() Action {
 		}
 		return Action{}
 	case readiness.Failed:
-		message, failure, retry = job.Message+job.Logs, Failure{Finding: job.Message}, retry || old
+		message = job.Message + job.Logs
+		failure = Failure{Finding: job.Message}
+		if old && !job.FilledDisk {
+			retry = true
+		}
 	case readiness.Running:
 		if message == "" {
 			return p.running(job)
@@ -146,7 +151,7 @@ func (p preparation) decideBackup() Action {
 	if len(p.unhealthyOf(repositories()...)) > 0 {
 		wayOn = "leave out the repositories with [--skip, repositories] in spec.upgrade.backup.extraArgs, or " + wayOn
 	}
-	message = readiness.WithRerun(message+p.blame(wayOn), p.Core.Namespace, job.Name)
+	message = readiness.WithRerun(message+p.postponedFixAdvice()+p.blame(wayOn), p.Core.Namespace, job.Name)
 	action := p.hold(v2alpha1.UpgradeBackup, outcome.Refuse{Reason: v2alpha1.ReasonBackupFailed, Message: message})
 	action.Failure = &failure
 	return action

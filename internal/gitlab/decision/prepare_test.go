@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
@@ -70,5 +72,48 @@ func TestAnUnverifiedBackupIsReplacedOnlyBeforeItsHop(t *testing.T) {
 	o.Core.Status.LastAttemptedVersion = "10.4.1"
 	if got := decision.Decide(o); got.Kind != decision.ApplyStep {
 		t.Errorf("once it has begun: %+v", got)
+	}
+}
+
+func TestTheBackupWaitsForValuesThatCanBeApplied(t *testing.T) {
+	failApply := func(o *decision.Observation) {
+		o.Core.Status.Phase = v2alpha1.PhaseFailed
+		o.Core.Status.Conditions = []metav1.Condition{{Type: v2alpha1.ConditionAvailable, Reason: v2alpha1.ReasonApplyFailed}}
+	}
+
+	for name, tc := range map[string]struct {
+		change func(*decision.Observation)
+		waits  bool
+	}{
+		"nothing has changed":           {func(*decision.Observation) {}, false},
+		"the values have changed":       {func(o *decision.Observation) { o.ValuesChanged = true }, true},
+		"their hooks run":               {func(o *decision.Observation) { o.Core.Status.HooksValuesDigest = "earlier" }, true},
+		"a workload waits for a Secret": {func(o *decision.Observation) { o.WorkloadsPostponed = true }, true},
+		"Gitaly restarts":               {func(o *decision.Observation) { o.Unhealthy = []decision.Component{{App: "gitaly"}} }, true},
+		"their apply has failed":        {failApply, true},
+		"a person begins anyway": {func(o *decision.Observation) {
+			failApply(o)
+			o.Core.Annotations = map[string]string{v2alpha1.AnnotationIgnoreHealth: "10.4.1/Preflight"}
+		}, false},
+		"the running chart is gone": {func(o *decision.Observation) {
+			o.ValuesChanged = true
+			o.RunningChartMissing = true
+		}, false},
+	} {
+		o := beforePatch(decision.Job{})
+		o.Jobs = nil
+		o.Core.Status.TargetVersion = "10.4.1"
+		o.Core.Status.Upgrade = &v2alpha1.UpgradeStatus{
+			Version: "10.4.1", Step: v2alpha1.UpgradeBackup, StepStartedAt: metav1.NewTime(o.Now),
+		}
+		tc.change(&o)
+
+		want := decision.StartBackup
+		if tc.waits {
+			want = decision.HoldAndApplyValues
+		}
+		if got := decision.Decide(o).Kind; got != want {
+			t.Errorf("%s: got %s, want %s", name, got, want)
+		}
 	}
 }

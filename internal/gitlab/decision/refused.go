@@ -68,7 +68,11 @@ func (r refusal) holdsValues() bool {
 
 // applyFirst says how held values reach the running chart.
 func applyFirst(core *v2alpha1.GitLabCore) string {
-	advice := "to apply them now, set spec.version to " + core.Status.Version
+	return "to apply them now, " + setRunningVersion(core)
+}
+
+func setRunningVersion(core *v2alpha1.GitLabCore) string {
+	advice := "set spec.version to " + core.Status.Version
 	if core.Spec.Version.Type != v2alpha1.VersionStatic {
 		advice += " with type Static"
 	}

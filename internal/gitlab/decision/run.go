@@ -202,7 +202,7 @@ func RunUpgrade(do UpgradeActions) (last UpgradeResult, end Ending) {
 		case Hold:
 			return last, StageOfHold(&o.Core.Status.ReleaseStatus).End(last.Outcome)
 		case HoldAndApplyValues:
-			return last, do.ApplyRunning(last.Action)
+			return last, applyWhileWaiting(do, last.Action)
 		case Await:
 			return last, end.Stage.End(last.Outcome)
 		case NextStep, CompleteHop: // The next reconcile goes on, once the status has the step.
@@ -214,6 +214,16 @@ func RunUpgrade(do UpgradeActions) (last UpgradeResult, end Ending) {
 	}
 	return last, end.Stage.End(Wait(v2alpha1.ReasonUpgrading, fmt.Sprintf(
 		"the upgrade to chart %s waits until Job %s is deleted; check its finalizers", last.Upgrade.Version, last.Job)))
+}
+
+// applyWhileWaiting applies the running version. A healthy instance is not Ready yet if its backup comes next.
+func applyWhileWaiting(do UpgradeActions, action Action) Ending {
+	end := do.ApplyRunning(action)
+	if !end.Stops() && JobRuns(action.Outcome) {
+		return Upgrading.End(action.Outcome)
+	}
+
+	return end
 }
 
 // BegunHop returns the hop of a reconcile if one of its steps was applied, now or earlier, and otherwise nil. Floor is the new version floor.

@@ -95,6 +95,20 @@ func VerifiesArchive(job *unstructured.Unstructured) bool {
 	})
 }
 
+// HasBackupArgs reports whether a backup Job was created with these Backup.Args.
+func HasBackupArgs(job *unstructured.Unstructured, args []string) bool {
+	pod, err := templateOf(job)
+	if err != nil {
+		return false
+	}
+
+	return slices.ContainsFunc(pod.Spec.Containers, func(c corev1.Container) bool {
+		report := slices.Index(c.Args, corev1.TerminationMessagePathDefault)
+
+		return report >= 0 && slices.Equal(c.Args[report+1:], args)
+	})
+}
+
 // podFrom returns the pod to back up in, its main container, and the chart's command line that calls backup-utility there.
 func (b Backup) podFrom(toolbox *unstructured.Unstructured) (*corev1.PodTemplateSpec, *corev1.Container, string, error) {
 	if b.CronJob != nil && layout.IsBackupCronJob(b.CronJob) {

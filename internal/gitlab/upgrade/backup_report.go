@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
-	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -15,12 +14,8 @@ import (
 
 var archiveLine = regexp.MustCompile(`^archive ((?:s3://|gs://)?[\w.+/=:-]{1,480}\.tar)$`)
 
-const (
-	// maxMissing bounds the list in the status.
-	maxMissing = 24
-	// maxPressure is how often a node may evict a backup for lack of disk or memory. The backup itself is then the likely cause.
-	maxPressure = 3
-)
+// maxMissing bounds the list in the status.
+const maxMissing = 24
 
 // readBackup reads the report of backup.rb.
 func (r *Result) readBackup(job *unstructured.Unstructured, pods []corev1.Pod) {
@@ -66,18 +61,4 @@ func (r *Result) readBackup(job *unstructured.Unstructured, pods []corev1.Pod) {
 			"leave each out with --skip in spec.upgrade.backup.extraArgs", strings.Join(unreadable[:min(len(unreadable), maxMissing)], ", ")))
 	}
 	r.limitEvictions(job, pods)
-}
-
-// limitEvictions ends a backup that fills one node after the other. Pods that the kubelet evicts stay, while drained ones are gone.
-func (r *Result) limitEvictions(job *unstructured.Unstructured, pods []corev1.Pod) {
-	evicted := slices.DeleteFunc(slices.Clone(pods), func(pod corev1.Pod) bool { return pod.Status.Reason != "Evicted" })
-	if r.State != readiness.Running || len(evicted) < maxPressure {
-		return
-	}
-	r.State, r.Evicted = readiness.Failed, false
-	r.Failures = append(r.Failures, fmt.Sprintf("nodes that ran out of disk or memory evicted the backup %d times: "+
-		"give it a volume with gitlab.toolbox.backups.cron.persistence or gitlab.toolbox.persistence, or more memory", len(evicted)))
-	if suspended, _, _ := unstructured.NestedBool(job.Object, "spec", "suspend"); !suspended {
-		r.Stop = []byte(`{"spec":{"suspend":true}}`)
-	}
 }

@@ -178,3 +178,34 @@ func TestAToolboxThatIsNotUnderstoodMakesNoBackup(t *testing.T) {
 		t.Error("admission is not told")
 	}
 }
+
+func TestOneEvictionForAFullDiskEndsTheBackup(t *testing.T) {
+	const lowOnDisk = "The node was low on resource: ephemeral-storage. Threshold quantity: 1Gi, available: 900Mi. "
+	evicted := func(message string) corev1.PodStatus { return corev1.PodStatus{Reason: "Evicted", Message: message} }
+	disrupted := func(reason, message string) corev1.PodStatus {
+		return corev1.PodStatus{Conditions: []corev1.PodCondition{
+			{Type: corev1.DisruptionTarget, Status: corev1.ConditionTrue, Reason: reason, Message: message},
+		}}
+	}
+
+	for name, tc := range map[string]struct {
+		status corev1.PodStatus
+		ends   bool
+	}{
+		"the node's disk":       {evicted(lowOnDisk), true},
+		"only in the condition": {disrupted("TerminationByKubelet", lowOnDisk), true},
+		"the pod's limit":       {evicted("Pod ephemeral local storage usage exceeds the total limit of containers 50Mi. "), true},
+		"the container's limit": {evicted(`Container toolbox exceeded its local ephemeral storage limit "50Mi". `), true},
+		"the volume's limit":    {evicted(`Usage of EmptyDir volume "toolbox-tmp" exceeds the limit "50Mi". `), true},
+		"memory":                {evicted("The node was low on resource: memory. "), false},
+		"a pod that never ran":  {evicted("Pod was rejected: The node had condition: [DiskPressure]. "), false},
+		"a drain":               {disrupted("EvictionByEvictionAPI", "Eviction API: evicting"), false},
+	} {
+		got := upgrade.ResultOf(backupJob(t, upgrade.Backup{}), []corev1.Pod{{Status: tc.status}})
+
+		ended := got.State == readiness.Failed && got.Stop != nil && !got.Evicted
+		if ended != tc.ends || got.FilledDisk != tc.ends {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}

@@ -29,6 +29,8 @@ type Result struct {
 	NoInterpreter bool
 	// Evicted says that its last pod was evicted. A Job that has failed for that reason can be replaced at once.
 	Evicted bool
+	// FilledDisk says that a backup was evicted for a full disk. Its container is gone, and so is its log.
+	FilledDisk bool
 	// Stop is a JSON merge patch that ends what is left of the Job and keeps its report, nil where both are done.
 	Stop []byte
 	// Message says why it is not complete. Logs goes after it, and says how a failed container ended and how to read its log.
@@ -69,7 +71,7 @@ func ResultOf(job *unstructured.Unstructured, pods []corev1.Pod) Result {
 	case out.State == readiness.Complete && knownLines(out.Report) != job.GetAnnotations()[annotationReport]:
 		report, _ := json.Marshal(knownLines(out.Report)) // Strings always encode.
 		out.Stop = fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%s}}}`, annotationReport, report)
-	case out.State == readiness.Failed && judged.Pod != nil:
+	case out.State == readiness.Failed && judged.Pod != nil && !out.FilledDisk:
 		out.Logs = readiness.LastFailure([]corev1.Pod{withoutPulls(*judged.Pod)})
 	}
 	out.At, _ = time.Parse(time.RFC3339, job.GetAnnotations()[annotationCreated])

@@ -235,3 +235,26 @@ func (m *Model) checkRestarted(keysWereMissing bool) {
 		}
 	}
 }
+
+func (p *pass) noteDeletedBackup(name string) {
+	for _, j := range p.jobs {
+		if j.name == name && j.step == v2alpha1.UpgradeBackup && j.state == readiness.Failed && j.pod != Evict {
+			p.replacedBackup = &j
+		}
+	}
+}
+
+// checkBackupValues is called after each reconcile that ran to its end. A backup has the values of the spec unless they
+// are postponed, and then no edit repeats it. After a restore, nothing says which values the workloads have.
+func (p *pass) checkBackupValues(valuesKnown bool) {
+	if !p.backupOfOldValues || !valuesKnown {
+		return
+	}
+
+	if !strings.Contains(p.message, "values are postponed") {
+		p.violate("G15: a backup starts before the values are applied")
+	}
+	if p.replacedBackup != nil && p.now.Sub(p.replacedBackup.at) < 12*time.Hour {
+		p.violate("G15: an edit that is postponed repeats the failed backup")
+	}
+}

@@ -41,7 +41,9 @@ func (p *pass) observe(stepApplied bool) decision.Observation {
 		if name := "Deployment instance-" + w.app; w.gone {
 			o.Unhealthy = append(o.Unhealthy, decision.Component{Finding: readiness.Finding{Name: name, Message: name + " does not exist", Down: true}})
 		} else if !w.healthy() {
-			o.Unhealthy = append(o.Unhealthy, decision.Component{App: w.app, Finding: readiness.Finding{Name: name, Message: name + " is not rolled out", Down: w.down}})
+			stuck := w.broken || Breaks(w.wanted.values, w.app)
+			finding := readiness.Finding{Name: name, Message: name + " is not rolled out", Down: w.down, Stuck: stuck}
+			o.Unhealthy = append(o.Unhealthy, decision.Component{App: w.app, Finding: finding})
 		}
 	}
 	return o

@@ -23,6 +23,10 @@ type pass struct {
 	keys   storeddata.KeysVerdict
 	// appliedValues says that the workloads got the values of the spec.
 	appliedValues bool
+	// backupOfOldValues says that the pass has started a backup from workloads without the values of the spec.
+	backupOfOldValues bool
+	// replacedBackup is the failed backup that the pass has deleted, or nil.
+	replacedBackup *job
 	// raised is the floor once this pass has raised it, and hookToken the run of the hooks that it has come to.
 	raised, hookToken string
 	reason, message   string
@@ -62,6 +66,7 @@ func (m *Model) reconcile() {
 	m.noteUnknown()
 	keysMissing := len(m.lost) > 0
 	old := &m.core.Status
+	valuesKnown := old.EffectiveValuesDigest != ""
 	p := &pass{Model: m, status: *old.DeepCopy()}
 	state := p.read()
 	if old.Upgrade != nil {
@@ -98,6 +103,7 @@ func (m *Model) reconcile() {
 		m.checkRepaired()
 		m.facts.valuesEdited = m.facts.valuesEdited && !p.appliedValues
 		m.checkValuesApplied()
+		p.checkBackupValues(valuesKnown)
 		m.checkRestarted(keysMissing)
 	}
 }
@@ -125,10 +131,14 @@ func (p *pass) upgrade() (decision.UpgradeResult, decision.Ending) {
 		Decided:   p.noteAction,
 		DeleteJob: func(name string) error {
 			p.checkDeletion(name)
+			p.noteDeletedBackup(name)
 			p.deleteJobs(func(j job) bool { return j.name == name })
 			return nil
 		},
 		StartPreparation: func(step v2alpha1.UpgradeStep) (outcome.Outcome, decision.Ending) {
+			if step == v2alpha1.UpgradeBackup {
+				p.backupOfOldValues = p.workload("webservice").wanted.values != p.values
+			}
 			p.start(hop.Version, step)
 			return nil, decision.Ending{}
 		},
