@@ -40,6 +40,36 @@ func helmOfMajor(ctx context.Context, major string) string {
 	return ""
 }
 
+const orbitAddress = "orbit.example.com:50054"
+
+// connectOrbit creates an Orbit that reports an endpoint, and refers the GitLabCore to it.
+// The Orbit is suspended, so it needs no Siphon.
+func connectOrbit(ctx context.Context, core *v2alpha1.GitLabCore) {
+	GinkgoHelper()
+	orbit := build.Orbit(func(o *v2alpha1.Orbit) {
+		o.Namespace = core.Namespace
+		o.Spec.GitLabRef.Name = core.Name
+		o.Spec.Suspend = true
+	})
+	Expect(cluster.Create(ctx, orbit)).To(Succeed())
+
+	// The operator writes the status once, and would overwrite an endpoint that came earlier.
+	eventually(ctx, func(g Gomega) {
+		g.Expect(cluster.Get(ctx, client.ObjectKeyFromObject(orbit), orbit)).To(Succeed())
+		g.Expect(orbit.Status.Conditions).To(ContainElement(HaveField("Type", v2alpha1.ConditionSuspended)))
+		orbit.Status.GRPCEndpoint = "tls://" + orbitAddress
+		g.Expect(cluster.Status().Update(ctx, orbit)).To(Succeed())
+	}).Should(Succeed())
+
+	key := orbit.Spec.JWTSecretRef
+	Expect(cluster.Create(ctx, &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Namespace: core.Namespace, Name: key.Name},
+		StringData: map[string]string{key.Key: "for-a-test"},
+	})).To(Succeed())
+
+	core.Spec.OrbitRef = &v2alpha1.OrbitReference{Name: orbit.Name}
+}
+
 var _ = DescribeTable("The way back to Helm, as the manual has it", func(ctx context.Context, major, standIn string) {
 	if os.Getenv("PORTCULLIS") == "" {
 		Skip("PORTCULLIS names the command (task test:e2e)")
@@ -70,6 +100,10 @@ var _ = DescribeTable("The way back to Helm, as the manual has it", func(ctx con
 			"gitlab":{"toolbox":{"persistence":{"storageClass":"simulated"}}},"global":{
 			"gatewayApi":{"enabled":false,"configureCertmanager":false},"ingress":{"enabled":true,"configureCertmanager":false,"tls":{"secretName":"tls"}}}}`),
 	}
+	hasOrbit := version == "10.5.0"
+	if hasOrbit {
+		connectOrbit(ctx, core)
+	}
 	Expect(cluster.Create(ctx, core)).To(Succeed())
 	reports(ctx, ns, v2alpha1.ConditionReady, v2alpha1.ReasonReconcileSucceeded)
 	secrets, templates := secretDigests(ctx, ns), podTemplates(ctx, ns)
@@ -82,6 +116,11 @@ var _ = DescribeTable("The way back to Helm, as the manual has it", func(ctx con
 		script.WriteString(block[1])
 	}
 	shell(script.String())
+	saved := testfile.Text(GinkgoTB(), filepath.Join(dir, "values.yaml"))
+	Expect(saved).NotTo(ContainSubstring("\n---\n"), "the file has the values of a second resource")
+	if hasOrbit {
+		Expect(saved).To(ContainSubstring(orbitAddress))
+	}
 	Expect(podTemplates(ctx, ns)).To(BeComparableTo(templates))
 	after := secretDigests(ctx, ns)
 	for key, digest := range secrets {
@@ -103,5 +142,5 @@ var _ = DescribeTable("The way back to Helm, as the manual has it", func(ctx con
 	Expect(fmt.Sprint(podTemplates(ctx, ns))).To(And(ContainSubstring("after-the-move"), Not(ContainSubstring("before-the-move"))))
 },
 	Entry("restarts nothing with Helm 3", "3", "10.4.1", NodeTimeout(15*time.Minute)),
-	Entry("restarts nothing with Helm 4, where the operator generated the Secrets", "4", "10.5.0", NodeTimeout(15*time.Minute)),
+	Entry("restarts nothing with Helm 4, with an Orbit and generated Secrets", "4", "10.5.0", NodeTimeout(15*time.Minute)),
 )
