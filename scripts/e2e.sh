@@ -31,7 +31,6 @@ prepare() {
   build_command "$own"
   build_manager "$own"
   install_definitions
-  install_roles "$own/manager.kubeconfig"
   export MANAGER=$root/bin/manager PORTCULLIS=$root/bin/portcullis
 }
 
@@ -66,8 +65,6 @@ flux_part() {
   echo "== end-to-end specs with Flux"
   prepare
   cluster up --flux >/dev/null
-  # One manager of these specs also serves the webhook for HelmReleases, whose pods have a role of their own.
-  install_roles "$own/manager.kubeconfig" releases
   run flux ./test/e2e -ginkgo.label-filter=flux
   # A sample of the differential suite: a step between two revisions, upgrades, a harmless change, three remedies and a blind edit.
   JUDGE_KUBECONFIG=$KUBECONFIG JUDGE_SEEDS=20 JUDGE_ONLY='^(old-spec-prune-off|upgrade-render-(claim|fails|revision)|release-selector|seed-018)$' \

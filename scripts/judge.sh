@@ -50,7 +50,6 @@ argocd) JUDGE_KUBECONFIG=$KUBECONFIG go test -tags bridge,e2e -count=1 -timeout 
 journey)
   build_manager "$own"
   install_definitions
-  install_roles "$own/manager.kubeconfig"
   HELM_CHARTS=${charts:?} MANAGER=$root/bin/manager go test -tags bridge,e2e -count=1 -timeout 45m ./test/e2e -ginkgo.label-filter=argocd
   ;;
 esac

@@ -20,6 +20,7 @@ use_cluster() {
   eval "$settings"
   own_kubeconfig || return
   cluster_config=$KUBECONFIG
+  export AUDIT_LOG=${KUBECONFIG%/*}/logs/audit.log
 }
 
 # own_kubeconfig succeeds when KUBECONFIG is the file that test/cluster wrote for the cluster of this script.

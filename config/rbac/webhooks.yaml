@@ -91,6 +91,12 @@ rules:
     - ""
     resources:
     - configmaps
+    verbs:
+    - get
+    - list
+  - apiGroups:
+    - ""
+    resources:
     - namespaces
     verbs:
     - get

@@ -113,6 +113,16 @@ var _ = Describe("The chart, installed by Helm, with processes in place of its p
 		before = atRest(ctx, ready(ctx, ns))
 	}, NodeTimeout(10*time.Minute))
 
+	It("refuses a second instance on a database that is on record", func(ctx context.Context) {
+		second := instance(ns)
+		second.Name = "staging"
+		second.Spec.Hostname = "gitlab.staging.example.com"
+
+		err := answer(ctx, func() error { return cluster.Create(ctx, second, client.DryRunAll) })
+		Expect(err).To(MatchError(ContainSubstring("InstanceConflict")))
+		Expect(err).To(MatchError(ContainSubstring("use-database-of: NAME")), "any caller may ask, so no name is told")
+	}, NodeTimeout(10*time.Minute))
+
 	It("pulls a chart from a repository with a private CA", func(ctx context.Context) {
 		core := instance(namespace(ctx))
 		core.Spec.Version.Version = privateVersion
@@ -165,11 +175,6 @@ var _ = Describe("The chart, installed by Helm, with processes in place of its p
 		Expect(t.failed.Load()).To(BeZero(), "of %d", t.sent.Load())
 		Expect(t.broken.Load()).To(BeNumerically("<=", 3*callers), "those under way when one of three pods closed, of %d", t.sent.Load())
 	}, NodeTimeout(6*time.Minute))
-
-	It("asks for nothing that its roles do not grant", func() {
-		// A namespace that is being deleted forbids new objects, too, and names no user.
-		Expect(strings.Contains(n.logs(), "is forbidden: User")).To(BeFalse(), "the log of a process says so")
-	})
 
 	It("runs on after a failed uninstall, and can be upgraded after the manual's rollback", func(ctx context.Context) {
 		by.recoverFromFailedUninstall(ctx, ns)

@@ -3,7 +3,6 @@
 package e2e
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -51,6 +50,7 @@ var _ = BeforeSuite(func(ctx context.Context) {
 	cluster, err = client.New(config, client.Options{Scheme: scheme})
 	Expect(err).NotTo(HaveOccurred())
 	Expect(cluster.List(ctx, &v2alpha1.GitLabCoreList{})).To(Succeed(), "the definitions are not installed (task install_v2alpha1_crds)")
+	createAccounts(ctx)
 })
 
 // manager starts the manager without webhooks, and with settings over those of the environment. It is killed, not asked to stop.
@@ -67,8 +67,7 @@ func managerWith(flags []string, env ...string) *exec.Cmd {
 func startManager(program string, flags []string, env ...string) *exec.Cmd {
 	GinkgoHelper()
 	cmd := exec.Command(program, append([]string{"--metrics-bind-address", "0", "--health-probe-bind-address", freeAddress()}, flags...)...)
-	// The scripts write a kubeconfig that has only the shipped roles.
-	kubeconfig := cmp.Or(os.Getenv("MANAGER_KUBECONFIG"), os.Getenv("KUBECONFIG"))
+	kubeconfig := kubeconfigs[accountFor(flags)]
 	cmd.Env = append(append(os.Environ(), "KUBECONFIG="+kubeconfig, "ENABLE_BRIDGE=true", "ENABLE_DYNAMIC_CHART_PULL=false"), env...)
 	cmd.Stdout, cmd.Stderr = GinkgoWriter, GinkgoWriter
 	cmd.WaitDelay = 5 * time.Second

@@ -25,15 +25,12 @@ import (
 	. "github.com/onsi/gomega"
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	appsv1 "k8s.io/api/apps/v1"
-	authenticationv1 "k8s.io/api/authentication/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
-	"k8s.io/client-go/tools/clientcmd"
-	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
@@ -188,16 +185,8 @@ func (n *node) start(ctx context.Context, pod corev1.Pod) *process {
 func (n *node) kubeconfig(ctx context.Context, pod corev1.Pod) string {
 	GinkgoHelper()
 	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Spec.ServiceAccountName}}
-	token := &authenticationv1.TokenRequest{}
-	Expect(cluster.SubResource("token").Create(ctx, account, token)).To(Succeed())
-	config := clientcmdapi.NewConfig()
-	config.Clusters["c"] = &clientcmdapi.Cluster{Server: n.config.Host, CertificateAuthority: n.config.CAFile, CertificateAuthorityData: n.config.CAData}
-	config.AuthInfos["u"] = &clientcmdapi.AuthInfo{Token: token.Status.Token}
-	config.Contexts["x"] = &clientcmdapi.Context{Cluster: "c", AuthInfo: "u"}
-	config.CurrentContext = "x"
-	Expect(clientcmdapi.FlattenConfig(config)).To(Succeed())
 	file := filepath.Join(n.folder, string(pod.UID))
-	Expect(clientcmd.WriteToFile(*config, file)).To(Succeed())
+	writeKubeconfig(ctx, n.config, account, file)
 	return file
 }
 

@@ -8,6 +8,12 @@ rules:
   - ""
   resources:
   - configmaps
+  verbs:
+  - get
+  - list
+- apiGroups:
+  - ""
+  resources:
   - namespaces
   verbs:
   - get

@@ -12,6 +12,10 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
 )
 
+// A record outlives its GitLabCore, so only a list finds it.
+//
+// +kubebuilder:rbac:groups="",resources=configmaps,verbs=list
+
 var _ plan.RecordLister = (*Cluster)(nil)
 
 // Records returns the data of the version records of a namespace, by the names of their GitLabCores.

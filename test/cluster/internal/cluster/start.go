@@ -85,6 +85,9 @@ func (c *Cluster) prepare() (program.Place, error) {
 	if err := os.WriteFile(c.Run.Stages, stages, 0o600); err != nil {
 		return program.Place{}, fmt.Errorf("write the stages of kwok: %w", err)
 	}
+	if err := os.WriteFile(c.Run.AuditPolicy(), []byte(program.AuditPolicy), 0o600); err != nil {
+		return program.Place{}, fmt.Errorf("write the audit policy: %w", err)
+	}
 	place := c.place(ports)
 	return place, c.writeKubeconfigs(place)
 }

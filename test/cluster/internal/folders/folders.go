@@ -116,5 +116,8 @@ func RunFor(root, name string) (Run, error) {
 // Log is the file that the named program writes to.
 func (r Run) Log(program string) string { return filepath.Join(r.Logs, program+".log") }
 
+// AuditPolicy is the file that tells the API server which requests to log.
+func (r Run) AuditPolicy() string { return filepath.Join(r.Folder, "audit-policy.yaml") }
+
 // Client is the kubeconfig of the named program of the cluster.
 func (r Run) Client(program string) string { return filepath.Join(r.Clients, program+".kubeconfig") }

@@ -79,6 +79,15 @@ func etcd(p Place) []string {
 	}
 }
 
+// AuditPolicy logs the requests of all ServiceAccounts, except those of Kubernetes' own controllers.
+const AuditPolicy = `apiVersion: audit.k8s.io/v1
+kind: Policy
+omitStages: [RequestReceived, ResponseStarted]
+rules:
+  - {level: None, userGroups: ["system:serviceaccounts:kube-system"]}
+  - {level: Metadata, userGroups: ["system:serviceaccounts"]}
+`
+
 func apiServer(p Place) []string {
 	return []string{
 		"--etcd-servers=" + p.EtcdURL(),
@@ -87,6 +96,10 @@ func apiServer(p Place) []string {
 		// The API server refuses to advertise a loopback address, and nothing here would use it.
 		"--endpoint-reconciler-type=none",
 		"--authorization-mode=RBAC",
+		"--audit-policy-file=" + p.Run.AuditPolicy(),
+		"--audit-log-path=" + p.Run.Log("audit"),
+		"--audit-log-maxsize=2000", // megabytes, so that the log is not rotated during a run of the tests
+		"--audit-log-maxbackup=1",
 		"--allow-privileged=true",
 		"--client-ca-file=" + p.PKI.CA,
 		"--tls-cert-file=" + p.PKI.ServerCert,
