@@ -16,10 +16,23 @@
 #   slow    As without the annotation, but Ready only after 20 seconds, and a pod of a Job completed
 #           20 seconds after that.
 #
+# These values write the states that kubelet 1.34 was seen to write:
+#
+#   crash          The containers are running, terminated with code 1 and waiting in turn. After two
+#                  restarts they stay in CrashLoopBackOff. For pods that restart their containers.
+#   oom            As crash, with code 137 and the reason OOMKilled.
+#   init           As crash, for the last init container, which stays running after two restarts.
+#                  Webservice and Sidekiq do so while the migrations fail.
+#   liveness       Running and not ready, after three restarts with code 0. Only an event names the probe.
+#   evict          Evicted for a full node, and stopped cleanly: Succeeded. Only an event has the reason.
+#   evict-storage  Evicted for its own storage limit: Failed, and its containers and their logs are gone.
+#   deadline       Killed at its activeDeadlineSeconds: Failed, with code 137.
+#   lost           A ready pod whose node stops reporting: only the condition Ready changes.
+#
 # portcullis.dev/simulate-delay ("3s", "2m") sets the seconds of slow and the second before a fail.
 #
-# Put the annotations on the pod template. On a pod that exists they work too: "fail" breaks a
-# running one, and without the annotation a hanging or failing one goes on
+# Put the annotations on the pod template. On a pod that exists they work too: "fail" and "unready"
+# break a running one, and without the annotation a hanging or failing one goes on
 # ("kubectl annotate pod NAME portcullis.dev/simulate-").
 #
 # For each object at most one stage may match: among several, kwok would pick one by chance.
@@ -94,7 +107,7 @@ spec:
   selector:
     matchExpressions:
     - {key: '.metadata.deletionTimestamp', operator: DoesNotExist}
-    - {key: '.metadata.annotations["portcullis.dev/simulate"]', operator: NotIn, values: [hang, image, fail]}
+    - {key: '.metadata.annotations["portcullis.dev/simulate"]', operator: NotIn, values: [hang, image, fail, crash, oom, init, liveness, evict, evict-storage, deadline, lost]}
     - {key: '.status.phase', operator: In, values: [Pending, Running]}
     - {key: '.status.conditions[]? | select(.type == "Ready") | .status', operator: NotIn, values: ["True"]}
     # An unready pod stays as this stage has left it.
@@ -177,7 +190,7 @@ spec:
   selector:
     matchExpressions:
     - {key: '.metadata.deletionTimestamp', operator: DoesNotExist}
-    - {key: '.metadata.annotations["portcullis.dev/simulate"]', operator: NotIn, values: [hang, image, fail]}
+    - {key: '.metadata.annotations["portcullis.dev/simulate"]', operator: NotIn, values: [hang, image, fail, crash, oom, init, liveness, evict, evict-storage, deadline, lost]}
     - {key: '.spec.restartPolicy', operator: In, values: [Never, OnFailure]}
     - {key: '.status.phase', operator: In, values: [Running]}
     - {key: '.status.conditions[]? | select(.type == "Ready") | .status', operator: In, values: ["True"]}
@@ -331,6 +344,297 @@ spec:
         restartCount: {{ $restarts }}
         state: {waiting: {reason: CrashLoopBackOff, message: {{ printf "back-off restarting failed container=%s" .name | Quote }}}}
         lastState: {terminated: {exitCode: 1, reason: Error, startedAt: {{ $now | Quote }}, finishedAt: {{ $now | Quote }}}}
+      {{ end }}
+---
+apiVersion: kwok.x-k8s.io/v1alpha1
+kind: Stage
+metadata:
+  name: pod-crash-loop
+spec:
+  resourceRef: {apiGroup: v1, kind: Pod}
+  selector:
+    matchExpressions:
+    - {key: '.metadata.deletionTimestamp', operator: DoesNotExist}
+    - {key: '.metadata.annotations["portcullis.dev/simulate"]', operator: In, values: [crash, oom]}
+    - {key: '.status.phase', operator: In, values: [Pending, Running]}
+    - key: '.status.containerStatuses[0] | (.restartCount // 0) >= 2 and .state.waiting != null'
+      operator: NotIn
+      values: ["true"]
+  delay:
+    durationMilliseconds: 300
+  next:
+    statusTemplate: |
+      {{ $now := Now }}
+      {{ $before := dict "restartCount" 0 "state" (dict) }}
+      {{ with .status.containerStatuses }}{{ $before = first . }}{{ end }}
+      {{ $oom := eq (index .metadata.annotations "portcullis.dev/simulate") "oom" }}
+      {{ $exit := ternary "exitCode: 137, reason: OOMKilled" "exitCode: 1, reason: Error" $oom }}
+      phase: Running
+      conditions:
+      {{ range list "ContainersReady" "Ready" }}
+      - {type: {{ . }}, status: "False", reason: ContainersNotReady, lastTransitionTime: {{ $now | Quote }}}
+      {{ end }}
+      containerStatuses:
+      {{ range .spec.containers }}
+      - name: {{ .name | Quote }}
+        image: {{ .image | Quote }}
+        imageID: ""
+        ready: false
+        {{ if hasKey $before.state "running" }}
+        restartCount: {{ $before.restartCount }}
+        state: {terminated: { {{ $exit }}, startedAt: {{ $now | Quote }}, finishedAt: {{ $now | Quote }}}}
+        {{ else if hasKey $before.state "terminated" }}
+        restartCount: {{ $before.restartCount }}
+        state: {waiting: {reason: CrashLoopBackOff, message: {{ printf "back-off 10s restarting failed container=%s pod=%s_%s(%s)" .name $.metadata.name $.metadata.namespace $.metadata.uid | Quote }}}}
+        lastState: {terminated: { {{ $exit }}, startedAt: {{ $now | Quote }}, finishedAt: {{ $now | Quote }}}}
+        {{ else }}
+        restartCount: {{ add 1 $before.restartCount }}
+        state: {running: {startedAt: {{ $now | Quote }}}}
+        lastState: {terminated: { {{ $exit }}, startedAt: {{ $now | Quote }}, finishedAt: {{ $now | Quote }}}}
+        {{ end }}
+      {{ end }}
+---
+apiVersion: kwok.x-k8s.io/v1alpha1
+kind: Stage
+metadata:
+  name: pod-init-loop
+spec:
+  resourceRef: {apiGroup: v1, kind: Pod}
+  selector:
+    matchExpressions:
+    - {key: '.metadata.deletionTimestamp', operator: DoesNotExist}
+    - {key: '.metadata.annotations["portcullis.dev/simulate"]', operator: In, values: [init]}
+    - {key: '.status.phase', operator: In, values: [Pending, Running]}
+    - {key: '.spec.initContainers', operator: Exists}
+    - key: '(.status.initContainerStatuses[-1].restartCount // 0) >= 2'
+      operator: NotIn
+      values: ["true"]
+  delay:
+    durationMilliseconds: 300
+  next:
+    statusTemplate: |
+      {{ $now := Now }}
+      {{ $before := dict "restartCount" 0 "state" (dict) }}
+      {{ with .status.initContainerStatuses }}{{ $before = last . }}{{ end }}
+      phase: Pending
+      conditions:
+      {{ range list "ContainersReady" "Ready" }}
+      - {type: {{ . }}, status: "False", reason: ContainersNotReady, lastTransitionTime: {{ $now | Quote }}}
+      {{ end }}
+      - {type: Initialized, status: "False", reason: ContainersNotInitialized, lastTransitionTime: {{ $now | Quote }}}
+      initContainerStatuses:
+      {{ range .spec.initContainers }}
+      - name: {{ .name | Quote }}
+        image: {{ .image | Quote }}
+        imageID: ""
+        {{ if eq .name (last $.spec.initContainers).name }}
+        ready: false
+        {{ if hasKey $before.state "running" }}
+        restartCount: {{ $before.restartCount }}
+        state: {terminated: {exitCode: 1, reason: Error, startedAt: {{ $now | Quote }}, finishedAt: {{ $now | Quote }}}}
+        {{ else if hasKey $before.state "terminated" }}
+        restartCount: {{ $before.restartCount }}
+        state: {waiting: {reason: CrashLoopBackOff, message: {{ printf "back-off 10s restarting failed container=%s pod=%s_%s(%s)" .name $.metadata.name $.metadata.namespace $.metadata.uid | Quote }}}}
+        lastState: {terminated: {exitCode: 1, reason: Error, startedAt: {{ $now | Quote }}, finishedAt: {{ $now | Quote }}}}
+        {{ else }}
+        restartCount: {{ add 1 $before.restartCount }}
+        state: {running: {startedAt: {{ $now | Quote }}}}
+        lastState: {terminated: {exitCode: 1, reason: Error, startedAt: {{ $now | Quote }}, finishedAt: {{ $now | Quote }}}}
+        {{ end }}
+        {{ else }}
+        ready: true
+        restartCount: 0
+        state: {terminated: {exitCode: 0, reason: Completed, startedAt: {{ $now | Quote }}, finishedAt: {{ $now | Quote }}}}
+        {{ end }}
+      {{ end }}
+      containerStatuses:
+      {{ range .spec.containers }}
+      - name: {{ .name | Quote }}
+        image: {{ .image | Quote }}
+        imageID: ""
+        ready: false
+        restartCount: 0
+        state: {waiting: {reason: PodInitializing}}
+      {{ end }}
+---
+# An event of kwok is fixed text, so this one suits only a container named sidekiq.
+apiVersion: kwok.x-k8s.io/v1alpha1
+kind: Stage
+metadata:
+  name: pod-liveness
+spec:
+  resourceRef: {apiGroup: v1, kind: Pod}
+  selector:
+    matchExpressions:
+    - {key: '.metadata.deletionTimestamp', operator: DoesNotExist}
+    - {key: '.metadata.annotations["portcullis.dev/simulate"]', operator: In, values: [liveness]}
+    - {key: '.status.phase', operator: In, values: [Pending, Running]}
+    - key: '(.status.containerStatuses[0].restartCount // 0) >= 3'
+      operator: NotIn
+      values: ["true"]
+  next:
+    event: {type: Normal, reason: Killing, message: "Container sidekiq failed liveness probe, will be restarted"}
+    statusTemplate: |
+      {{ $now := Now }}
+      phase: Running
+      conditions:
+      {{ range list "ContainersReady" "Ready" }}
+      - {type: {{ . }}, status: "False", reason: ContainersNotReady, lastTransitionTime: {{ $now | Quote }}}
+      {{ end }}
+      containerStatuses:
+      {{ range .spec.containers }}
+      - name: {{ .name | Quote }}
+        image: {{ .image | Quote }}
+        imageID: ""
+        ready: false
+        started: true
+        restartCount: 3
+        state: {running: {startedAt: {{ $now | Quote }}}}
+        lastState: {terminated: {exitCode: 0, reason: Completed, startedAt: {{ $now | Quote }}, finishedAt: {{ $now | Quote }}}}
+      {{ end }}
+---
+# The delay puts the failure into a later second than the start of the containers.
+apiVersion: kwok.x-k8s.io/v1alpha1
+kind: Stage
+metadata:
+  name: pod-unready
+spec:
+  resourceRef: {apiGroup: v1, kind: Pod}
+  selector:
+    matchExpressions:
+    - {key: '.metadata.deletionTimestamp', operator: DoesNotExist}
+    - {key: '.metadata.annotations["portcullis.dev/simulate"]', operator: In, values: [unready]}
+    - {key: '.status.phase', operator: In, values: [Pending, Running]}
+    - {key: '.status.conditions[]? | select(.type == "Ready") | .status', operator: In, values: ["True"]}
+    - {key: '.spec.restartPolicy', operator: In, values: [Always]}
+  delay:
+    durationMilliseconds: 1100
+  next:
+    statusTemplate: |
+      {{ $now := Now }}
+      conditions:
+      {{ range list "ContainersReady" "Ready" }}
+      - {type: {{ . }}, status: "False", reason: ContainersNotReady, lastTransitionTime: {{ $now | Quote }}}
+      {{ end }}
+      containerStatuses:
+      {{ range .status.containerStatuses }}
+      - name: {{ .name | Quote }}
+        image: {{ .image | Quote }}
+        imageID: ""
+        ready: false
+        started: true
+        restartCount: {{ .restartCount }}
+        state: {{ .state | toJson }}
+      {{ end }}
+---
+apiVersion: kwok.x-k8s.io/v1alpha1
+kind: Stage
+metadata:
+  name: pod-node-lost
+spec:
+  resourceRef: {apiGroup: v1, kind: Pod}
+  selector:
+    matchExpressions:
+    - {key: '.metadata.deletionTimestamp', operator: DoesNotExist}
+    - {key: '.metadata.annotations["portcullis.dev/simulate"]', operator: In, values: [lost]}
+    - {key: '.status.phase', operator: In, values: [Pending, Running]}
+    - {key: '.status.conditions[]? | select(.type == "Ready") | .status', operator: In, values: ["True"]}
+  next:
+    statusTemplate: |
+      {{ $now := Now }}
+      conditions:
+      - {type: Ready, status: "False", lastTransitionTime: {{ $now | Quote }}}
+---
+apiVersion: kwok.x-k8s.io/v1alpha1
+kind: Stage
+metadata:
+  name: pod-evict
+spec:
+  resourceRef: {apiGroup: v1, kind: Pod}
+  selector:
+    matchExpressions:
+    - {key: '.metadata.deletionTimestamp', operator: DoesNotExist}
+    - {key: '.metadata.annotations["portcullis.dev/simulate"]', operator: In, values: [evict]}
+    - {key: '.status.phase', operator: In, values: [Pending, Running]}
+  next:
+    event: {type: Warning, reason: Evicted, message: "The node was low on resource: ephemeral-storage. "}
+    statusTemplate: |
+      {{ $now := Now }}
+      phase: Succeeded
+      conditions:
+      {{ range list "ContainersReady" "Ready" }}
+      - {type: {{ . }}, status: "False", reason: PodCompleted, lastTransitionTime: {{ $now | Quote }}}
+      {{ end }}
+      containerStatuses:
+      {{ range .spec.containers }}
+      - name: {{ .name | Quote }}
+        image: {{ .image | Quote }}
+        imageID: ""
+        ready: false
+        restartCount: 0
+        state: {terminated: {exitCode: 0, reason: Completed, startedAt: {{ $now | Quote }}, finishedAt: {{ $now | Quote }}}}
+      {{ end }}
+---
+apiVersion: kwok.x-k8s.io/v1alpha1
+kind: Stage
+metadata:
+  name: pod-evict-storage
+spec:
+  resourceRef: {apiGroup: v1, kind: Pod}
+  selector:
+    matchExpressions:
+    - {key: '.metadata.deletionTimestamp', operator: DoesNotExist}
+    - {key: '.metadata.annotations["portcullis.dev/simulate"]', operator: In, values: [evict-storage]}
+    - {key: '.status.phase', operator: In, values: [Pending, Running]}
+  next:
+    statusTemplate: |
+      {{ $now := Now }}
+      phase: Failed
+      reason: Evicted
+      message: "Pod ephemeral local storage usage exceeds the total limit of containers 50Mi. "
+      conditions:
+      {{ range list "ContainersReady" "Ready" }}
+      - {type: {{ . }}, status: "False", reason: PodFailed, lastTransitionTime: {{ $now | Quote }}}
+      {{ end }}
+      containerStatuses:
+      {{ range .spec.containers }}
+      - name: {{ .name | Quote }}
+        image: {{ .image | Quote }}
+        imageID: ""
+        ready: false
+        restartCount: 0
+        state: {terminated: {exitCode: 137, reason: ContainerStatusUnknown, message: The container could not be located when the pod was terminated}}
+      {{ end }}
+---
+apiVersion: kwok.x-k8s.io/v1alpha1
+kind: Stage
+metadata:
+  name: pod-deadline
+spec:
+  resourceRef: {apiGroup: v1, kind: Pod}
+  selector:
+    matchExpressions:
+    - {key: '.metadata.deletionTimestamp', operator: DoesNotExist}
+    - {key: '.metadata.annotations["portcullis.dev/simulate"]', operator: In, values: [deadline]}
+    - {key: '.status.phase', operator: In, values: [Pending, Running]}
+  next:
+    statusTemplate: |
+      {{ $now := Now }}
+      phase: Failed
+      reason: DeadlineExceeded
+      message: Pod was active on the node longer than the specified deadline
+      conditions:
+      {{ range list "ContainersReady" "Ready" }}
+      - {type: {{ . }}, status: "False", reason: PodFailed, lastTransitionTime: {{ $now | Quote }}}
+      {{ end }}
+      containerStatuses:
+      {{ range .spec.containers }}
+      - name: {{ .name | Quote }}
+        image: {{ .image | Quote }}
+        imageID: ""
+        ready: false
+        restartCount: 0
+        state: {terminated: {exitCode: 137, reason: Error, startedAt: {{ $now | Quote }}, finishedAt: {{ $now | Quote }}}}
       {{ end }}
 ---
 # A kubelet fails an evicted pod before it deletes it, and a Job with a podFailurePolicy waits for that. The weight puts this first.

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -72,6 +73,39 @@ func TestARunningPodCanBeBrokenAndMended(t *testing.T) {
 	p.Annotations = nil
 	if p, _ = live(t, engine, p); !isReady(p) {
 		t.Errorf("the pod is not mended: %+v", p.Status)
+	}
+}
+
+func TestTheFailuresOfARealKubelet(t *testing.T) {
+	engine := podStages(t)
+	for simulate, want := range map[string]struct {
+		phase corev1.PodPhase
+		// text is part of the last status, as JSON.
+		text string
+	}{
+		"crash":         {corev1.PodRunning, `"reason":"CrashLoopBackOff"`},
+		"oom":           {corev1.PodRunning, `"lastState":{"terminated":{"exitCode":137,"reason":"OOMKilled"`},
+		"init":          {corev1.PodPending, `"name":"before","state":{"running"`},
+		"liveness":      {corev1.PodRunning, `"lastState":{"terminated":{"exitCode":0`},
+		"unready":       {corev1.PodRunning, `"name":"main","state":{"running"`},
+		"lost":          {corev1.PodRunning, `"type":"ContainersReady","status":"True"`},
+		"evict":         {corev1.PodSucceeded, `"reason":"PodCompleted"`},
+		"evict-storage": {corev1.PodFailed, `"reason":"ContainerStatusUnknown"`},
+		"deadline":      {corev1.PodFailed, `"reason":"DeadlineExceeded"`},
+	} {
+		t.Run(simulate, func(t *testing.T) {
+			running, _ := live(t, engine, pod("", corev1.RestartPolicyAlways, false))
+			running.Annotations = map[string]string{"portcullis.dev/simulate": simulate}
+			failed, _ := live(t, engine, running)
+
+			status, err := json.Marshal(failed.Status)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if isReady(failed) || failed.Status.Phase != want.phase || !strings.Contains(string(status), want.text) {
+				t.Errorf("want %+v, got %s", want, status)
+			}
+		})
 	}
 }
 
