@@ -43,9 +43,12 @@ type Revision struct {
 	Settings  settings.Release
 	// Rendered is nil without a render.
 	Rendered *render.Result
-	// Incomplete says that further values are not known, and Doubt words that for a finding.
+	// Unknown are the sources of further values that cannot be read.
+	Unknown values.UnknownSources
+	// Incomplete says that those sources can add objects or settings, so that nothing counts as missing.
 	Incomplete bool
-	Doubt      finding.Doubt
+	// Doubt, if set, is the reason of a finding that those sources can prevent. Otherwise the reason names the source.
+	Doubt finding.Doubt
 	// Hidden says that some values come from a Secret, or that the audience may be unable to read them.
 	Hidden bool
 	// VersionRefused says that the version which the values select has an error already.

@@ -59,8 +59,13 @@ const (
 // NotByThisEdit is the doubt about a hazard that the stored spec has too.
 func NotByThisEdit() finding.Doubt { return finding.Because("this edit does not cause it") }
 
-// PlaceChange puts the finding of a change at its value. Unless the resource has that, unknown values may avert it.
+// PlaceChange puts the finding of a change at its value. It is a warning if an unknown source can set that value.
 func (i Installer) PlaceChange(r Revision, f finding.Fault, path values.Path) finding.Fault {
+	return i.placeAt(r, r.lowerIfUnknown(f, path), path)
+}
+
+// placeAt puts the finding of a change at a value, or at the spec if the path is nil.
+func (i Installer) placeAt(r Revision, f finding.Fault, path values.Path) finding.Fault {
 	f.Field = i.Fields.Spec
 	f.Transition = true
 	origin := r.Effective.Origin(path)
@@ -70,9 +75,6 @@ func (i Installer) PlaceChange(r Revision, f finding.Fault, path values.Path) fi
 		f.Field = origin.In.Reference
 	default:
 		f = f.At(origin)
-	}
-	if r.Incomplete && (path == nil || origin.Kind != values.FreeForm) {
-		f = f.Lower(r.Doubt)
 	}
 	if i.Audience == FileOwner {
 		f = chartcheck.Masked([]finding.Fault{f}, r.Effective.ForOwner(), r.Key.Name, r.Key.Namespace)[0]

@@ -19,15 +19,16 @@ func lostRouteFaults(r *review) []finding.Fault {
 	before := sync.OnceValue(func() Routes { return r.Previous.Running().Routes() })
 	after := r.routes()
 	var out []finding.Fault
-	refuse := func(field, route string, kinds []string, remedy string) {
+	refuse := func(field, route string, kinds []string, remedy, deciding string) {
 		message := fmt.Sprintf("chart %s removes the last route %s (%s)", r.Version, route, strings.Join(kinds, ", "))
-		out = append(out, chartcheck.Fault(finding.Error, finding.RouteRemoved, field, message).Advise(remedy))
+		f := chartcheck.Fault(finding.Error, finding.RouteRemoved, field, message).Advise(remedy)
+		out = append(out, r.lowerIfEitherUnknown(f, deciding))
 	}
 	if needsRoute(r, "http") && after.Webservice && len(after.HTTP) == 0 {
 		had := before().HTTP
 		askedFor := turnsOff(r, "global.ingress.enabled") && slices.Equal(had, []string{"Ingress"})
 		if len(had) > 0 && !askedFor && !hasOwnWebRoute(r) {
-			refuse(r.Fields.Hostname, "to the hostname", had, remedyHTTP(r, finding.RouteRemoved))
+			refuse(r.Fields.Hostname, "to the hostname", had, remedyHTTP(r, finding.RouteRemoved), httpValues)
 		}
 	}
 	if needsRoute(r, "ssh") && after.Shell && len(after.SSH) == 0 && !after.Forwarded {
@@ -38,10 +39,10 @@ func lostRouteFaults(r *review) []finding.Fault {
 			had = []string{"the TCP ConfigMap of NGINX"}
 		}
 		if len(had) > 0 && !hasOwnSSHRoute(r) {
-			refuse(r.Fields.Networking, "for Git over SSH", had, remedySSH(r, finding.RouteRemoved))
+			refuse(r.Fields.Networking, "for Git over SSH", had, remedySSH(r, finding.RouteRemoved), sshValues)
 		}
 	}
-	return finding.Soften(out, r.Doubt, func(finding.Fault) bool { return r.Incomplete })
+	return out
 }
 
 // lostIngressFaults refuses a new chart whose defaults take away the Ingress or its controller, as those of chart 10
@@ -54,8 +55,7 @@ func lostIngressFaults(r *review) []finding.Fault {
 		return nil
 	}
 	old := r.Previous.Running()
-	if old.Rendered == nil || slices.Contains(r.routes().HTTP, "Service") || !hasServedIngress(r.with(old)) ||
-		hasOwnWebRoute(r) {
+	if old.Rendered == nil || !hasServedIngress(r.with(old)) || hasOwnWebRoute(r) {
 		return nil
 	}
 	keep := []string{"global.ingress.enabled: true"}
@@ -74,7 +74,25 @@ func lostIngressFaults(r *review) []finding.Fault {
 	if fixedAddress && slices.Contains(r.routes().HTTP, "HTTPRoute") {
 		f = f.Lower(finding.Unless("the new Gateway takes over global.hosts.externalIP"))
 	}
-	return finding.Soften([]finding.Fault{f}, r.Doubt, func(finding.Fault) bool { return r.Incomplete })
+	if hasWebAddress(r) {
+		f = f.Lower(finding.Unless("the hostname points to the Service of webservice"))
+	}
+
+	return []finding.Fault{r.lowerIfEitherUnknown(f, httpValues)}
+}
+
+// hasWebAddress reports whether a Service of webservice has an address that DNS can point to. A NodePort has none: it
+// is often only the backend of the cloud load balancer that serves the Ingress.
+func hasWebAddress(r *review) bool {
+	return slices.ContainsFunc(r.Rendered.Objects, func(o *unstructured.Unstructured) bool {
+		if o.GetKind() != "Service" || o.GetLabels()["app"] != "webservice" {
+			return false
+		}
+
+		addresses, _ := values.At(o.Object, "spec", "externalIPs").([]any)
+
+		return len(addresses) > 0 || values.StringAt(o.Object, "spec", "type") == "LoadBalancer"
+	})
 }
 
 func hasServedIngress(r *review) bool {

@@ -48,9 +48,13 @@ func requiredStopFaults(r *review) []finding.Fault {
 	checked := !r.SkipsHooks && slices.ContainsFunc(r.Rendered.Hooks, func(h render.Hook) bool {
 		return h.Object.GetKind() == "Job" && strings.HasSuffix(h.Object.GetName(), "-upgrade-check")
 	})
-	if checked && known && !r.Incomplete && !r.Previous.Edited().Incomplete {
+	if checked && known {
 		f.Severity = finding.Error
 		f.Message += ", so the chart's upgrade check fails"
+
+		// The check passes if it is turned off, or if either GitLab version is no semantic version.
+		f = r.lowerIfUnknown(f, r.pathsOf("upgradeCheck.enabled")...)
+		f = r.lowerIfEitherUnknown(f, "global.gitlabVersion")
 	}
 	return []finding.Fault{f}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/removal"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // bundledServerFaults warns of an external server beside the chart's own, which charts before 10 install by default.
@@ -66,7 +67,7 @@ func removedServerFaults(r *review) []finding.Fault {
 func removalFault(r *review, removed binding.Removal, applied []*unstructured.Unstructured) finding.Fault {
 	removed.AcceptedBy = r.AcceptedBy
 	cause := removed.Cause(r.Effective)
-	f := r.PlaceChange(r.Revision, removed.Fault(), cause)
+	f := r.placeAt(r.Revision, lowerUncertainRemoval(r, removed, cause), cause)
 	if cause == nil && changesMajor(r.Previous.Version, r.Version) {
 		f.Field = r.Fields.Version
 	}
@@ -78,6 +79,22 @@ func removalFault(r *review, removed binding.Removal, applied []*unstructured.Un
 		return f.Lower(NotByThisEdit())
 	}
 	return f
+}
+
+// lowerUncertainRemoval returns the finding of a removal, as a warning if unknown values can keep the server or do
+// without it.
+func lowerUncertainRemoval(r *review, removed binding.Removal, cause values.Path) finding.Fault {
+	f := removed.Fault()
+	deciding := serverValues(removed.Service)
+
+	switch {
+	case r.Operator:
+		return r.lowerIfUnknown(f, cause)
+	case removed.Data != "": // No value of the new revision brings the server back.
+		return r.lowerIfWasUnknown(f, deciding)
+	}
+
+	return r.lowerIfEitherUnknown(f, deciding)
 }
 
 // wasRemoved reports whether the edited revision makes the same removal. Other edits stay possible while that is

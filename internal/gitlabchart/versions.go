@@ -2,6 +2,7 @@ package gitlabchart
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/Masterminds/semver/v3"
 
@@ -99,7 +100,7 @@ func versionFaults(r *review) []finding.Fault {
 			return out // The operator checks again once it has the chart and the values.
 		}
 		out = stepFaults(r, from, to, step)
-		if !r.Incomplete || to.pinned {
+		if to.pinned || !r.MayHaveUnknown(versionValues) {
 			out = append(out, mixedFaults(r, to, step)...)
 		}
 		if finding.Refused(out) {
@@ -108,7 +109,9 @@ func versionFaults(r *review) []finding.Fault {
 		from = to.version
 	}
 	why := finding.Because("this may change with the values that were not read")
-	return finding.Soften(out, why, func(f finding.Fault) bool { return r.Incomplete && f.Source.Reference != "" })
+	return finding.Soften(out, why, func(f finding.Fault) bool {
+		return f.Source.Reference != "" && r.Unknown.CanSet(strings.Split(f.Source.Path, "."))
+	})
 }
 
 // stepFaults compares the migrations of a step with the state of the database before it.
@@ -129,8 +132,10 @@ func stepFaults(r *review, from *semver.Version, to image, step Step) []finding.
 	case lower && to.pinned:
 		return refuse(fmt.Sprintf("%s to %s", from, to), fmt.Sprintf("use %s or later", from))
 	case lower:
-		return refuse(fmt.Sprintf("%s to %s, which chart %s deploys", from, to, step.Version),
+		faults := refuse(fmt.Sprintf("%s to %s, which chart %s deploys", from, to, step.Version),
 			fmt.Sprintf("keep global.gitlabVersion at %s until the chart deploys that version", from))
+
+		return []finding.Fault{r.lowerIfEitherUnknown(faults[0], versionValues)}
 	case known && r.Operator && !versioning.SameMinor(from, to.version):
 		return nextMinorFaults(r, from, to, step)
 	}

@@ -34,7 +34,11 @@ func (v argoValues) layers(cache *Cache) layers {
 	if v.inferred {
 		out.lacks("what the generators know")
 	}
+
+	out.readsFiles = true
 	v.addFiles(&out)
+	out.readsFiles = false
+
 	v.addInline(&out)
 	for _, texts := range []bool{false, true} {
 		for i, p := range v.helm.maps("parameters") {

@@ -57,6 +57,7 @@ func (r Release) inputs(req Request, known Values) memo.Digest {
 	key, err := json.Marshal([]any{
 		release{r, source{Source: r.Chart}}, r.overrides, request{Request: req},
 		req.Chart.Ref, req.Chart.Digest, known.Effective.Fingerprint(), known.Missing, known.Concealed, known.AnyKey, known.Faults,
+		known.Unknown,
 	})
 	if err != nil {
 		return memo.Digest{}

@@ -72,7 +72,7 @@ func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 	if undecided(r.Key.Name, true) {
 		release.Key.Name = defaultReleaseName
 	}
-	gitlab, isGitLab := r.GitLabInput(req.Tools, release, out.Missing)
+	gitlab, isGitLab := r.GitLabInput(req.Tools, release, out.Unknown)
 	if isGitLab {
 		release.StrictTypes = true
 		release.UnusedRoutes = gitlabchart.UnusedRoutes(gitlab.Installer.Annotations)
@@ -87,7 +87,9 @@ func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 		return Checked{}, err
 	}
 	out.Rendered, out.Input, out.Tools = judged.rendered, judged.release, req.Tools
-	found = out.provisional(found)
+	if !r.failsWithAnyContent(ctx, req, judged, out.Values) {
+		found = out.lowerForUnknownSources(found)
+	}
 	if isGitLab {
 		out.Input.StrictTypes = len(judged.standIns) == 0 // A stand-in for an unknown number may be a text.
 		gitlab.Current.Rendered = out.Rendered
@@ -174,6 +176,7 @@ func (r Release) renderDespite(ctx context.Context, req Request, release chartch
 	if err == nil && out.rendered != nil && without.rendered == nil { // The chart requires them.
 		without.faults, err = r.faultsOfKnownValues(ctx, req, out, unknown)
 	}
+	correctBlame(req.Tools, out, without.faults, unknown)
 	if out.faults = softened(out.faults, without.faults, unknown.fields); out.rendered == nil {
 		out.faults = r.askForExample(out.faults, written, unknown)
 	}
@@ -248,16 +251,6 @@ func softened(faults, without []finding.Fault, unknown []string) []finding.Fault
 	uncertain := func(f finding.Fault) bool { return f.Severity == finding.Error && !said[sentence{f.Field, f.Message}] }
 	faults = slices.DeleteFunc(faults, func(f finding.Fault) bool { return uncertain(f) && slices.Contains(unknown, f.Field) })
 	return finding.Soften(faults, finding.Because("this may change once the variables of the values are known"), uncertain)
-}
-
-// provisional is Provisional, but for the objects of a render in which every unknown value has a stand-in. No value is added to those.
-func (v Values) provisional(faults []finding.Fault) []finding.Fault {
-	for i, f := range faults {
-		if v.AnyKey || f.Code != finding.ObjectInvalid {
-			Provisional(faults[i:i+1], v.Missing)
-		}
-	}
-	return faults
 }
 
 // Provisional turns into warnings what values that are missing here may resolve: a key that is not set, and what the templates say.

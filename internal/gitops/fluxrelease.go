@@ -29,7 +29,7 @@ func (r Release) asFluxFails(c *chart.Chart, checked Checked) []finding.Fault {
 	version, _, _ := strings.Cut(c.Ref.Version, "+")
 	for i, f := range faults {
 		switch {
-		case f.Code == finding.FieldDuplicate && f.Template != "" && len(checked.Missing) == 0:
+		case f.Code == finding.FieldDuplicate && f.Template != "" && len(checked.DecisiveSources()) == 0:
 			if w, refused := r.refusedDuplicate(c, *checked.Rendered, f); refused {
 				f.Severity, f.Remedy = finding.Error, "set it only once"
 				f.Message = chartcheck.DuplicateMessage(c.Ref, w.WithEffect("which Flux refuses"), w.Template)

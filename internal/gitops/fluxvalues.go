@@ -88,7 +88,7 @@ func (l *layers) addTarget(field string, ref fields, namespace string, facts Fac
 	switch {
 	case err == nil:
 		l.anyKey = anyKey
-		l.add(layer.OfObject(ref.text("kind"), ref.text("name")))
+		l.list = append(l.list, layer.OfObject(ref.text("kind"), ref.text("name")))
 	case l.takesValue(path, err):
 		l.fault(severityOf(err), finding.ValuesReferenceInvalid, field, fmt.Sprintf(
 			"%s: key %q cannot be set at %s, because helm --set reads its commas and braces as syntax; escape them with a backslash",

@@ -11,7 +11,6 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
-	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
@@ -34,7 +33,9 @@ func GitLabOf(tools chartcheck.Tools, c *chart.Chart, effective values.Effective
 
 // GitLabInput returns a release as the rules of GitLab's chart read it, and false for any other chart. The caller adds
 // the objects, the surroundings and the previous release, if its stage needs them.
-func (r Release) GitLabInput(tools chartcheck.Tools, of chartcheck.Release, missing []string) (gitlabchart.Input, bool) {
+func (r Release) GitLabInput(
+	tools chartcheck.Tools, of chartcheck.Release, unknown values.UnknownSources,
+) (gitlabchart.Input, bool) {
 	release, found := GitLabOf(tools, of.Chart, of.Effective)
 	if !found {
 		return gitlabchart.Input{}, false
@@ -47,10 +48,10 @@ func (r Release) GitLabInput(tools chartcheck.Tools, of chartcheck.Release, miss
 	if len(release.Prefix()) > 0 {
 		current.Step, current.Settings = r.unwrapGitLab(tools, current)
 	}
-	if len(missing) > 0 {
-		current.Incomplete = true
-		current.Doubt = finding.Unless("the values of " + missing[0] + " prevent it")
-	}
+
+	current.Unknown = unknown
+	current.Incomplete = len(decisiveSources(tools, of, unknown)) > 0
+
 	return gitlabchart.Input{Current: current, Installer: r.gitLabInstaller(), Files: &binding.Files{}}, true
 }
 

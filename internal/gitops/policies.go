@@ -40,9 +40,10 @@ func (o Outcome) CheckPolicies(ctx context.Context, policies policy.Set, resourc
 		release.ObjectField = "spec.template"
 	}
 	missing := strings.Join(o.Missing, ", ")
-	if missing != "" {
-		release.Provisional = finding.Because("this may change once " + missing + " is known")
-	} else if release.Input.ChartName == "" {
+	if decisive := o.DecisiveSources(); len(decisive) > 0 {
+		release.Provisional = finding.Because("this may change once " + strings.Join(decisive, ", ") + " is known")
+	}
+	if missing == "" && release.Input.ChartName == "" {
 		missing = "the chart"
 	}
 	release.Undecided = finding.Because("not checked, because " + cmp.Or(missing, "a value that it reads") + " is not known here")
@@ -65,7 +66,11 @@ func (o Outcome) policyInput() policy.Input {
 		in.Unknown = func(at values.Path, _ bool) bool {
 			// A missing file or object may override another one, but not what the resource itself sets.
 			_, written := o.Effective.Lookup(at)
-			return !written || len(o.Missing) > 0 && o.Effective.Origin(at).In.Name != ""
+			if !written {
+				return in.ChartName == "" || o.Unknown.CanSet(at)
+			}
+
+			return o.Effective.Origin(at).In.Name != "" && o.Unknown.CanSet(at)
 		}
 	}
 	if generated := o.Release.Application != ""; generated || len(variables(o.Effective, values.Placeholders{Variables: true})) > 0 {

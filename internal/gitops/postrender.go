@@ -230,7 +230,7 @@ func (r Release) checkPostRendered(ctx context.Context, req Request, known Value
 		return out, nil
 	}
 	failure := *renderer.failure
-	uncertain := undecided || len(out.Missing) > 0
+	uncertain := undecided || len(out.DecisiveSources()) > 0
 	if in := r.PostRender.Inflated; in != nil {
 		uncertain = uncertain || in.Incomplete
 		// Helm accepts both, and Kustomize neither.

@@ -127,6 +127,8 @@ type Values struct {
 	Effective values.Effective
 	// Missing names what further values come from and is not known here, such as «Secret default/app».
 	Missing []string
+	// Unknown says which values each of those sources can set.
+	Unknown values.UnknownSources
 	// Concealed are those of Missing that are whole files of values which are encrypted, or which Git ignores.
 	Concealed []string
 	// AnyKey says that what is Missing may set any key. Otherwise each key that it sets has a stand-in.
@@ -146,19 +148,21 @@ type layers struct {
 	faults    []finding.Fault
 	// anyKey says that what is missing may set any key, and not only those that have a stand-in.
 	anyKey bool
+	// unknown says which values each missing source can set.
+	unknown values.UnknownSources
+	// readsFiles is set while sources are read that each later layer wins over.
+	readsFiles bool
+	// overridable are the indexes in unknown of such sources.
+	overridable []int
 	// items counts those that single values add to lists.
 	items int
 	// cache has the values files that were decoded. It may be nil.
 	cache *Cache
 }
 
-func (l *layers) add(layer values.Layer) { l.list = append(l.list, layer) }
-
-func (l *layers) lacks(name string) {
-	l.anyKey = true
-	if !slices.Contains(l.missing, name) {
-		l.missing = append(l.missing, name)
-	}
+func (l *layers) add(layer values.Layer) {
+	l.list = append(l.list, layer)
+	l.overrideUnknown(layer)
 }
 
 // addText adds a layer that was read from a text, in which a key may stand twice.
@@ -215,7 +219,10 @@ func (r Release) values(c *chart.Chart, cache *Cache) Values {
 	}
 	l.faults = append(l.faults, r.Chart.strayValues(r.Fields.Chart)...)
 	_, tooLarge := errors.AsType[*values.ExpansionError](err)
-	return Values{Effective: values.Merge(l.list...), Missing: l.missing, Concealed: l.concealed, AnyKey: l.anyKey, Faults: l.faults, defaultsTooLarge: tooLarge}
+	return Values{
+		Effective: values.Merge(l.list...), Missing: l.missing, Unknown: l.unknown, Concealed: l.concealed,
+		AnyKey: l.anyKey, Faults: l.faults, defaultsTooLarge: tooLarge,
+	}
 }
 
 // Kinds are the resources of a cluster that Releases reads.

@@ -172,6 +172,10 @@ func folderRelease(u *unstructured.Unstructured, facts Facts) Release {
 		Key:    object.ReleaseKey{Name: name, Namespace: name},
 		Chart:  Source{Name: path.Base(u.GetName()), Path: u.GetName(), Files: workTree(facts), standalone: true},
 		Fields: chartcheck.Fields{Spec: "dependencies", Chart: "dependencies"}, KeepsLast: true, Applier: chartcheck.Helm,
-		layers: func(*chart.Chart, *Cache) layers { return layers{missing: []string{"the release that installs it"}} },
+		layers: func(*chart.Chart, *Cache) layers {
+			const source = "the release that installs it"
+
+			return layers{missing: []string{source}, unknown: values.UnknownSources{{Name: source}}}
+		},
 	}
 }

@@ -27,7 +27,7 @@ type target struct {
 // fluxLayers are the values of a HelmRelease: the files of spec.valuesFrom, then spec.values, and among or above those the single values
 // of spec.valuesFrom that have a target path.
 func fluxLayers(spec fields, namespace string, facts Facts) layers {
-	var out layers
+	out := layers{readsFiles: true}
 	refs := spec.maps("valuesFrom")
 	filesBefore := make([]int, len(refs))
 	for i, ref := range refs {
@@ -35,6 +35,8 @@ func fluxLayers(spec fields, namespace string, facts Facts) layers {
 			out.addReference(item("spec.valuesFrom", i), ref, namespace, facts)
 		}
 	}
+	out.readsFiles = false
+
 	files := slices.Clone(out.list)
 	out.add(values.Tree(values.FreeForm, "spec.values", spec.sub("values")))
 	var targets []target
@@ -43,8 +45,21 @@ func fluxLayers(spec fields, namespace string, facts Facts) layers {
 			continue
 		}
 		field := item("spec.valuesFrom", i)
-		if added, unknown := out.addTarget(field, ref, namespace, facts); added {
-			targets = append(targets, target{field, out.list[len(out.list)-1], filesBefore[i], strings.Contains(ref.text("targetPath"), "["), unknown})
+		firstUnknown := len(out.unknown)
+		added, unknown := out.addTarget(field, ref, namespace, facts)
+		out.limitUnknown(firstUnknown, ref.text("targetPath"))
+		if !added {
+			continue
+		}
+
+		layer := out.list[len(out.list)-1]
+		inList := strings.Contains(ref.text("targetPath"), "[")
+		targets = append(targets, target{field, layer, filesBefore[i], inList, unknown})
+
+		// In an older Flux, a later file wins over the target path.
+		fileFollows := slices.ContainsFunc(refs[i:], func(later fields) bool { return later.text("targetPath") == "" })
+		if !inList && !fileFollows {
+			out.overrideUnknown(layer)
 		}
 	}
 	if len(targets) > 0 {
@@ -52,6 +67,7 @@ func fluxLayers(spec fields, namespace string, facts Facts) layers {
 	}
 	if spec.sub("upgrade").is("preserveValues") {
 		out.lacks("the previous release")
+		out.unknown[len(out.unknown)-1].Overrides = slices.Clone(out.list)
 	}
 	return out
 }

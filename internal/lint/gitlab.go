@@ -18,7 +18,7 @@ func (r *Release) GitLabInput() (gitlabchart.Input, bool) {
 	if r.GitOps == nil || r.Rendered == nil {
 		return gitlabchart.Input{}, false
 	}
-	in, found := r.GitOps.GitLabInput(r.Tools, r.Check, r.Missing)
+	in, found := r.GitOps.GitLabInput(r.Tools, r.Check, r.UnknownSources)
 	in.Current.Rendered = r.Rendered
 	return in, found
 }

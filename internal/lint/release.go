@@ -25,6 +25,10 @@ type Release struct {
 	// Effective are the values above the chart's defaults, and Missing names the sources of further ones that are not known.
 	Effective values.Effective
 	Missing   []string
+	// UnknownSources says which values each of Missing can set.
+	UnknownSources values.UnknownSources
+	// DecisiveSources are those of Missing that can change the render by more than the text of a stand-in.
+	DecisiveSources []string
 	// Inputs identifies all that the check of a Flux, Argo CD or Kustomize release depends on. It is zero if that is not known.
 	Inputs memo.Digest
 	// Rendered is nil if nothing was rendered.

@@ -210,7 +210,7 @@ func (e *Entry) AddRendered(faults ...finding.Fault) {
 		}
 	}
 	finding.Soften(faults, finding.Because("this may change once all values are known"), func(f finding.Fault) bool {
-		return (len(r.Missing) > 0 && f.NeedsMoreValues()) || slices.Contains(unresolved, f.Field)
+		return (len(r.DecisiveSources) > 0 && f.NeedsMoreValues()) || slices.Contains(unresolved, f.Field)
 	})
 	e.Add(faults...)
 }

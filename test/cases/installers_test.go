@@ -23,7 +23,7 @@ import (
 
 var (
 	mixes        = flag.Int("mixes", 2, "how many seeded mixes of switches each installer of GitLab gets")
-	otherCommand = flag.String("command", "", "compare the installers of GitLab with this built command")
+	otherCommand = flag.String("command", "", "test the installers of GitLab and unknown values with this built command")
 )
 
 const (
@@ -31,6 +31,8 @@ const (
 	byHelm     = "helm"
 	byFlux     = "HelmRelease"
 	byArgoCD   = "Application"
+	// byFluxWithSecret takes the sender of mail from a Secret that is not among the files.
+	byFluxWithSecret = "HelmRelease with valuesFrom"
 )
 
 // difference is a code that a GitLabCore and another installer need not agree on.
@@ -77,7 +79,9 @@ var intendedDifferences = []difference{
 	},
 	{
 		"UpgradePathBroken", "the operator goes through each minor; the others go at once, and must not skip a required stop",
-		func(c gitLabChange, _ string) bool { return c.skipsMinor },
+		func(c gitLabChange, _ string) bool {
+			return c.skipsMinor || strings.Contains(c.found["error UpgradePathBroken"], "one minor at a time")
+		},
 	},
 	{
 		"MinorUnmaintained", "a chart that Helm gets as a file does not tell the newest version",
@@ -193,6 +197,7 @@ var mistakes = map[string]mistake{
 	"one older tag":       {"", "10.3.0", `gitlab: {sidekiq: {image: {tag: v19.2.1}}}`, "error VersionDowngrade"},
 	"skipped stop":        {"10.1.2", "10.3.0", "", ""},
 	"lost Ingress":        {"9.11.4", "10.0.2", `global: {ingress: {enabled: null}}`, "error RouteRemoved"},
+	"other Rails keys":    {"10.3.0", "10.3.0", `global: {railsSecrets: {secret: other}}`, "error DataDetached"},
 	"host with port":      {"", "10.3.0", `global: {psql: {host: "db:5432"}}`, "error HostInvalid"},
 	"host with scheme":    {"", "10.3.0", `global: {redis: {host: "redis://redis"}}`, "error HostInvalid"},
 	"images held back":    {"10.2.1", "10.2.4", `global: {gitlabVersion: 19.2.1}`, "warning ImagesHeldBack"},
@@ -263,14 +268,7 @@ func switched(t *testing.T, version string, names []string) gitLabRevision {
 	for _, name := range names {
 		edits = append(edits, mistakes[name].edit)
 	}
-	tree := map[string]any{}
-	for _, edit := range edits {
-		var patch map[string]any
-		must(t, yaml.Unmarshal([]byte(edit), &patch))
-		tree = values.MergePatch(tree, patch)
-	}
-	text, err := json.Marshal(tree)
-	must(t, err)
+	text := mergedValues(t, edits)
 	core := &v2alpha1.GitLabCore{}
 	must(t, yaml.Unmarshal(fmt.Appendf(nil, resources[byOperator], "gitlab", "code", version, text), core))
 	return gitLabRevision{core: core}
@@ -321,7 +319,11 @@ func (r gitLabRevision) write(t *testing.T, folder, installer string) {
 	must(t, err)
 	effective, err := json.Marshal(values.Merge(layers...).Values())
 	must(t, err)
-	text := fmt.Sprintf(resources[installer], r.core.Name, r.core.Namespace, version, effective)
+	format := resources[installer]
+	if installer == byFluxWithSecret {
+		format = fluxWithSecret("global.email.from")
+	}
+	text := fmt.Sprintf(format, r.core.Name, r.core.Namespace, version, effective)
 	if installer != byHelm {
 		text += r.beside
 	}
@@ -352,11 +354,7 @@ func (c gitLabChange) verdict(t *testing.T, installer string) map[string]string 
 			args = append(args, "--base", "old")
 		}
 	}
-	command := runner(inProcess)
-	if *otherCommand != "" {
-		command = asProgram(*otherCommand)
-	}
-	text, _ := output(t, command, work, append(args, "-o", "json")...)
+	text, _ := output(t, commandUnderTest(), work, append(args, "-o", "json")...)
 	var report struct {
 		Results []struct{ Severity, Code, Field, Message string }
 	}
@@ -373,7 +371,7 @@ func (c gitLabChange) compare(t *testing.T) []string {
 	t.Helper()
 	want := c.verdict(t, byOperator)
 	c.found = want
-	for _, installer := range []string{byHelm, byFlux, byArgoCD} {
+	for _, installer := range []string{byHelm, byFlux, byFluxWithSecret, byArgoCD} {
 		got := c.verdict(t, installer)
 		for found, message := range want {
 			if got[found] == "" && !c.mayDiffer(found, installer) {

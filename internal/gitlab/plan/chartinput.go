@@ -4,6 +4,7 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // ChartInput returns the plan as the rules of GitLab's chart read it. The caller adds the surroundings and the previous
@@ -27,8 +28,24 @@ func (p *Plan) Revision() gitlabchart.Revision {
 	return gitlabchart.Revision{
 		Step: p.stepOf(Hop{Version: p.Target, Chart: p.Chart}), Key: p.Release, Chart: p.Chart,
 		Effective: p.Effective, Settings: *release, Rendered: p.Rendered,
-		Incomplete: p.Incomplete(), Doubt: p.provisional(), Hidden: p.hidesValues(),
+		Unknown: p.unknownSources(), Incomplete: p.Incomplete(), Doubt: p.provisional(), Hidden: p.hidesValues(),
 	}
+}
+
+// unknownSources describes the values that were not read as one file, which spec.chart.values wins over.
+func (p *Plan) unknownSources() values.UnknownSources {
+	if !p.Incomplete() {
+		return nil
+	}
+
+	inline := values.NewBuilder(values.FreeForm)
+	for _, leaf := range p.Effective.Leaves() {
+		if leaf.Origin.Kind == values.FreeForm {
+			inline.Set(leaf.Origin.Field, leaf.Value, leaf.Path...)
+		}
+	}
+
+	return values.UnknownSources{{Name: p.Resource.missing(), Overrides: []values.Layer{inline.Layer()}}}
 }
 
 func (in Inputs) stepOf(hop Hop) gitlabchart.Step {

@@ -32,6 +32,9 @@ type Context struct {
 	Hidden bool
 	// NoDigest keeps the digest of the places from the reader too. The kind alone then accepts a change, and the reconciler asks again.
 	NoDigest bool
+	// Lower, if set, returns an error as a warning where it is not certain. It gets the changes of that error, and the
+	// edited value behind them, whose path is nil if none is found.
+	Lower func(f finding.Fault, changes []Change, edited values.Leaf) finding.Fault
 }
 
 // Faults returns one finding for the changes that one value causes, leaving out those that are accepted.
@@ -56,7 +59,7 @@ func Faults(changes []Change, c Context) []finding.Fault {
 		if change.Refused && (slices.Contains(accepted, entries[change.Kind]) || (c.NoDigest && slices.Contains(accepted, string(change.Kind)))) {
 			continue
 		}
-		by := cause{change.Kind, change.Refused, c.origin(change, edited)}
+		by := cause{change.Kind, change.Refused, c.editBehind(change, edited).Origin}
 		if groups[by] == nil {
 			causes = append(causes, by)
 		}
@@ -65,6 +68,9 @@ func Faults(changes []Change, c Context) []finding.Fault {
 	out := make([]finding.Fault, len(causes))
 	for i, by := range causes {
 		out[i] = c.fault(groups[by], entries[by.kind]).At(by.origin)
+		if by.refused && c.Lower != nil {
+			out[i] = c.Lower(out[i], groups[by], c.editBehind(groups[by][0], edited))
+		}
 	}
 	return out
 }
@@ -178,9 +184,9 @@ func editedValues(before, after values.Effective) []values.Leaf {
 	return slices.DeleteFunc(out, func(leaf values.Leaf) bool { return leaf.Origin.Field == "" })
 }
 
-// origin returns the edited value that most likely causes a change. It takes no render.
-func (c Context) origin(change Change, edited []values.Leaf) values.Origin {
-	best, most := values.Origin{Field: c.Field}, 0
+// editBehind returns the edited value that most likely causes a change. It takes no render.
+func (c Context) editBehind(change Change, edited []values.Leaf) values.Leaf {
+	best, most := values.Leaf{Origin: values.Origin{Field: c.Field}}, 0
 	patterns := strings.Fields(rules()[change.Kind].values)
 	for _, leaf := range edited {
 		score := 0
@@ -198,11 +204,11 @@ func (c Context) origin(change Change, edited []values.Leaf) values.Origin {
 			score = 1
 		}
 		if score > most {
-			best, most = leaf.Origin, score
+			best, most = leaf, score
 		}
 	}
-	if best.Kind == values.Reference && c.Hidden {
-		return values.Origin{Field: best.In.Reference}
+	if best.Origin.Kind == values.Reference && c.Hidden {
+		best.Origin = values.Origin{Field: best.Origin.In.Reference}
 	}
 	return best
 }

@@ -115,8 +115,8 @@ func doubt(c *compare.Comparison, n *compare.Node, fields []diff.Field) string {
 		if u.RendererIsGuessed() {
 			return "the change upgrades the Argo CD of another cluster"
 		}
-		if missing := slices.Concat(u.After.Missing, u.Before.Missing); len(missing) > 0 {
-			return "the values of " + missing[0] + " prevent it"
+		if source := u.SourceThatMayPrevent(n, fields); source != "" {
+			return "the values of " + source + " prevent it"
 		}
 		if slices.ContainsFunc(u.After.Rendered.Lookups, func(key render.LookupKey) bool { return key.Kind == n.GetKind() }) {
 			return "the chart's lookup of the live object prevents it"

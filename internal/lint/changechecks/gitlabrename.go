@@ -54,7 +54,8 @@ func freshKeys(old, r *compare.ReleaseNode) []finding.Fault {
 	})
 	// The operator guards its own kind, and the files do not show a Secret that was copied to another namespace.
 	for i := range changes {
-		changes[i].Refused = changes[i].Refused && !isGitLabCore(r) && !moved && len(old.Missing)+len(r.Missing) == 0
+		isKnown := !mayHaveOtherData(old, changes[i].Kind) && !mayHaveOtherData(r, changes[i].Kind)
+		changes[i].Refused = changes[i].Refused && !isGitLabCore(r) && !moved && isKnown
 	}
 	faults := binding.Faults(changes, binding.Context{
 		Before: old.Effective, After: old.Effective, Hidden: hasSecretValues(old) || hasSecretValues(r),
@@ -67,6 +68,15 @@ func freshKeys(old, r *compare.ReleaseNode) []finding.Fault {
 		}
 	}
 	return faults
+}
+
+// mayHaveOtherData reports whether unknown values can give a release another database, or other keys of a kind.
+func mayHaveOtherData(r *compare.ReleaseNode, keys binding.Kind) bool {
+	const database = "global.psql.host global.psql.port global.psql.database global.psql.main "
+
+	in, isGitLab := r.GitLabInput()
+
+	return isGitLab && in.Current.MayHaveUnknown(database+keys.Values())
 }
 
 // isRenamedGitaly reports whether the replacement of a StatefulSet is reported as DataDetached, which has an acceptance of its own.

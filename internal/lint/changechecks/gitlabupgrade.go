@@ -1,7 +1,6 @@
 package changechecks
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -48,15 +47,16 @@ func gitLabFaults(u *compare.Upgrade) []finding.Fault {
 	faults := slices.DeleteFunc(gitlabchart.Check(in, stages...), func(f finding.Fault) bool {
 		return slices.Contains(reported, f)
 	})
-	why := cmp.Or(old.Current.Doubt, in.Current.Doubt)
-	if u.After.Entry.Guessed() {
-		why = finding.Unless("the root chart is installed with other values")
+	if !u.After.Entry.Guessed() {
+		return faults
 	}
+
+	why := finding.Unless("the root chart is installed with other values")
 	_, pinned := in.Current.Migrates()
 	lowersVersion := pinned || versioning.Older(in.Current.Version, old.Current.Version)
 	return finding.Soften(faults, why, func(f finding.Fault) bool {
 		certain := f.Code == finding.UpgradePathBroken || f.Code == finding.VersionDowngrade && lowersVersion
-		return why.Reason != "" && !certain
+		return !certain
 	})
 }
 

@@ -113,7 +113,7 @@ func idlePostRenderers(_ context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, r := range c.Head.Releases {
 		u := c.Upgrades[r]
-		if u == nil || r.Resource.Kind != flux.KindHelmRelease || len(r.Missing) > 0 {
+		if u == nil || r.Resource.Kind != flux.KindHelmRelease || len(r.DecisiveSources) > 0 {
 			continue
 		}
 		// A new patch may be the one that deletes or renames the object.

@@ -59,8 +59,8 @@ func takeover(c *compare.Comparison, old, r *compare.ReleaseNode) (out []Finding
 	if r.Resource.Text("spec", "releaseName") != "" {
 		at = r.FieldEdit("spec.releaseName")
 	}
-	if len(r.Missing) > 0 {
-		unless = "the values of " + r.Missing[0] + " prevent it"
+	if len(r.DecisiveSources) > 0 {
+		unless = "the values of " + r.DecisiveSources[0] + " prevent it"
 	}
 	for _, n := range old.Objects {
 		if rendered[n.ID] || !n.Delete().Prunes || n.Deletion() != nil {

@@ -175,9 +175,14 @@ func atUpgrade(r *compare.ReleaseNode, faults []finding.Fault, unless string) []
 
 // upgradeFailures words the faults that only an upgrade has, and lowers them if something unknown may prevent them.
 func upgradeFailures(r *compare.ReleaseNode, faults []finding.Fault, unless string) (out []finding.Fault) {
-	if len(r.Missing) > 0 {
-		unless = "the values of " + r.Missing[0] + " prevent it"
-	} else if slices.ContainsFunc(r.Effective.Leaves(), func(leaf values.Leaf) bool { return r.Resource.Placeholder(leaf.Value) }) {
+	// DecisiveSources covers the stand-ins of target paths.
+	hasPlaceholder := func(leaf values.Leaf) bool {
+		return leaf.Value != values.UnknownText && r.Resource.Placeholder(leaf.Value)
+	}
+
+	if len(r.DecisiveSources) > 0 {
+		unless = "the values of " + r.DecisiveSources[0] + " prevent it"
+	} else if slices.ContainsFunc(r.Effective.Leaves(), hasPlaceholder) {
 		unless = "a value that only the cluster knows prevents it"
 	}
 	for _, f := range chartcheck.Masked(faults, r.Effective, r.Key.Name, r.Key.Namespace, r.Chart.Ref.Name) {

@@ -49,7 +49,7 @@ func TestUpgrades(t *testing.T) {
 		"hooks share a name":          {Flux(fixedJob("j")+"<<|"+fixedJob("j"+annotations("helm.sh/hook: pre-delete"))+">>", "postRenderStrategy: combined"), "error PostRenderFailed", ""},
 		"hooks kept apart":            {Flux(fixedJob("j")+"<<|"+fixedJob("j"+annotations("helm.sh/hook: pre-delete"))+">>", "postRenderStrategy: separate"), "", ""},
 		"preserved value":             {Flux(onlyIf(".Values.claim", claim), "upgrade: {preserveValues: true}\n  <<values: {claim: true}|>>"), "", ""},
-		"preserved value turned off":  {Flux(onlyIf(".Values.claim", claim), "upgrade: {preserveValues: true}\n  values: {claim: <<true|false>>}"), mayLose, ""},
+		"preserved value turned off":  {Flux(onlyIf(".Values.claim", claim), "upgrade: {preserveValues: true}\n  values: {claim: <<true|false>>}"), "error DataLoss", ""},
 		"schema off for upgrades":     {Flux(claim, "upgrade: {disableSchemaValidation: true}\n  values: {a: <<1|x>>}").With(schema), "warning SchemaViolation", ""},
 		"schema on for the install": {Flux(claim, "").With(schema).With(Files{
 			"apps/ns.yaml": Object("v1", "Namespace", "web", ""), "apps/web.yaml": "<<|" + HelmRelease("web", "upgrade: {disableSchemaValidation: true}\n  values: {a: x}") + ">>",

@@ -97,7 +97,7 @@ func conflict(u *unstructured.Unstructured, first, second *lint.Entry) objectche
 	for _, e := range []*lint.Entry{first, second} {
 		spec, _ := e.Installer().Object["spec"].(map[string]any)
 		// Suspending one is how an object moves between releases.
-		if len(e.Release.Missing) > 0 || spec["suspend"] == true || (e.Applier() == nil && e.Document.File != first.Document.File) {
+		if len(e.Release.DecisiveSources) > 0 || spec["suspend"] == true || (e.Applier() == nil && e.Document.File != first.Document.File) {
 			return p
 		}
 		strict = strict || argocd.SyncOptions(e.Installer()).Has("FailOnSharedResource=true") || values.At(spec, "install", "disableTakeOwnership") == true

@@ -81,7 +81,7 @@ func isReported(e *lint.Entry, f finding.Fault) bool {
 
 // dependsOnUnknownValues reports whether values that are not known may remove a finding that no written value causes.
 func dependsOnUnknownValues(r *lint.Release, f finding.Fault) bool {
-	return len(r.Missing) > 0 && f.Code != finding.NamespaceMissing && (f.Field == r.Check.Fields.Spec || f.Code == finding.QuotaViolated)
+	return len(r.DecisiveSources) > 0 && f.Code != finding.NamespaceMissing && (f.Field == r.Check.Fields.Spec || f.Code == finding.QuotaViolated)
 }
 
 // crossInput returns what an API server gets.

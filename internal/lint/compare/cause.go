@@ -29,6 +29,11 @@ type Upgrade struct {
 	// settings are the changed fields of the resource that shape the output.
 	settings []diff.Field
 	versions []Bump
+
+	// valueTrials returns the effects that the single unknown values of both revisions can have.
+	valueTrials func() []valueTrial
+	// inputsBehind returns the inputs that change a field of an object or, without a field, that add or remove it.
+	inputsBehind func(*Node, *diff.Field) []Input
 }
 
 // probe is what reverting some inputs does to the objects of the release.

@@ -184,7 +184,7 @@ func check(ctx context.Context, base, head Revision, reached map[string]bool) (*
 			r.Entry.State = lint.Checked
 		}
 		if !r.Same && r.Rendered != nil && r.Counterpart != nil && r.Counterpart.Rendered != nil {
-			c.Upgrades[r] = &Upgrade{Before: r.Counterpart, After: r}
+			c.Upgrades[r] = newUpgrade(ctx, r.Counterpart, r)
 		}
 	}
 	for _, n := range c.Head.Nodes {

@@ -106,7 +106,7 @@ func (r *Fleet) belowUnknownValues(e *lint.Entry, faults []finding.Fault) []find
 		faults = gitops.Provisional(faults, []string{"the Flux Kustomization that applies and patches it"})
 	}
 	for above := e.Parent; above != nil && !e.Guessed(); above = above.Parent {
-		faults = gitops.Provisional(faults, above.Release.Missing)
+		faults = gitops.Provisional(faults, above.Release.DecisiveSources)
 	}
 	return faults
 }

@@ -104,7 +104,7 @@ func releaseOf(o gitops.Outcome, charts *gitops.Charts) *lint.Release {
 	return &lint.Release{
 		Key: o.Release.Key, Applier: o.Release.Applier, GitOps: new(o.Release), Chart: o.Chart,
 		Effective: o.Effective.ForOwner(), Missing: o.Missing, Rendered: o.Rendered, Check: o.Input, Tools: o.Tools, Inputs: o.Inputs,
-		Renamed: renamed, Charts: charts,
+		Renamed: renamed, Charts: charts, UnknownSources: o.Unknown, DecisiveSources: o.DecisiveSources(),
 	}
 }
 

@@ -22,7 +22,7 @@ func UnnamedObjects(_ context.Context, c *lint.Cluster) error {
 		}
 		if u, p := firstUnnamed(e, c.Flux); u != nil {
 			p.Code = finding.PostRenderFailed
-			if len(e.Release.Missing) > 0 {
+			if len(e.Release.DecisiveSources) > 0 {
 				p = p.Warn("this may change once all values are known")
 			}
 			lint.Object{Unstructured: u, Entry: e, Rendered: true}.Report(p)

@@ -116,7 +116,7 @@ func sharedWith(c *lint.Cluster, written lint.Object, release *lint.Entry) objec
 		return p
 	}
 	p.Note = "with disableTakeOwnership Helm fails if the object exists; keep it in one of them"
-	if refuses("install") && refuses("upgrade") && len(release.Release.Missing) == 0 && c.Owners.OfRelease(release).StartsAfter(c.Owners.Of(written)) {
+	if refuses("install") && refuses("upgrade") && len(release.Release.DecisiveSources) == 0 && c.Owners.OfRelease(release).StartsAfter(c.Owners.Of(written)) {
 		p.Severity = finding.Error
 	}
 	return p

@@ -1,0 +1,247 @@
+//go:build bridge
+
+package cases_test
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
+	"github.com/portcullis-operator/portcullis/test/charts"
+)
+
+// wholeFile stands for an entry of valuesFrom without a targetPath.
+const wholeFile = "file"
+
+// harmfulEdit is a change of a HelmRelease that is an error where all values are known.
+type harmfulEdit struct {
+	code string
+	// from and to are the chart versions. An empty to is the same as from.
+	from, to string
+	// before and after are the values of the two revisions.
+	before, after string
+	// unrelated are the target paths that cannot prevent the harm, separated by spaces.
+	unrelated string
+	// related are the target paths that can.
+	related string
+}
+
+// Law C11 in both directions, on GitLab's chart. PUBLISHED_CHARTS takes the place of the stand-ins.
+func TestUnknownSourcesOfGitLab(t *testing.T) {
+	folder, published := os.LookupEnv("PUBLISHED_CHARTS")
+	if !published {
+		folder = t.TempDir()
+		must(t, charts.GitLab().WriteArchives(folder, charts.Published()...))
+	}
+
+	const (
+		common = "{certmanager-issuer: {email: ops@example.com}, registry: {storage: {secret: registry}}}"
+		check  = "{upgradeCheck: {enabled: true}, global: {gitlabVersion: %s}}"
+	)
+
+	edits := map[string]harmfulEdit{
+		"keys are named": {
+			code: "DataDetached", from: "10.3.0", after: "global: {railsSecrets: {secret: new}}",
+			unrelated: "global.email.from global.psql.host", related: wholeFile,
+		},
+		"keys are renamed": {
+			code: "DataDetached", from: "10.3.0",
+			before: "global: {railsSecrets: {secret: old}}", after: "global: {railsSecrets: {secret: new}}",
+			unrelated: wholeFile,
+		},
+		"keys are no longer named": {
+			code: "DataDetached", from: "10.3.0", before: "global: {railsSecrets: {secret: old}}",
+			unrelated: "global.smtp.enabled", related: wholeFile,
+		},
+		"PostgreSQL is removed": {
+			code: "ServerRemoved", from: "9.11.4",
+			before: "global: {psql: null}", after: "{global: {psql: {host: null}}, postgresql: {install: false}}",
+			unrelated: "global.email.from", related: wholeFile,
+		},
+		"PostgreSQL is left with the upgrade": {
+			code: "ServerRemoved", from: "9.11.4", to: "10.0.2", before: "global: {psql: null}",
+			unrelated: "global.email.from", related: wholeFile,
+		},
+		"Ingress is lost": {
+			code: "RouteRemoved", from: "9.11.4", to: "10.0.2", before: noServers,
+			unrelated: "global.email.from global.hosts.domain", related: wholeFile,
+		},
+		"stop is skipped": {
+			code: "UpgradePathBroken", from: "10.1.2", to: "10.3.0",
+			unrelated: "global.email.from", related: wholeFile,
+		},
+	}
+	if published { // The stand-ins have no upgradeCheck.enabled.
+		edits["stop is skipped in writing"] = harmfulEdit{
+			code: "UpgradePathBroken", from: "10.1.2", to: "10.3.0",
+			before: fmt.Sprintf(check, "19.1.2"), after: fmt.Sprintf(check, "19.3.0"),
+			unrelated: wholeFile, related: "upgradeCheck.enabled",
+		}
+	}
+
+	for name, edit := range edits {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			edit.check(t, folder, "gitlab", workingValues, common)
+		})
+	}
+}
+
+const (
+	shopDefaults = `
+mode: single
+password: ""
+token: ""
+metrics: {enabled: false}
+cache: {enabled: true}
+data: {enabled: true, class: slow, keep: false}
+mail: {enabled: false, host: ""}`
+
+	shopClaims = `{{- if and .Values.data.enabled (ne .Values.mode "stateless") }}
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: data
+  {{- if eq (toString .Values.data.keep) "true" }}
+  annotations: {helm.sh/resource-policy: keep}
+  {{- end }}
+spec: {storageClassName: {{ .Values.data.class }}, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+{{- end }}`
+
+	shopCache = `{{- if .Values.cache.enabled }}
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: cache}
+spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+{{- end }}`
+
+	shopSettings = `apiVersion: v1
+kind: Secret
+metadata: {name: settings}
+stringData:
+  password: {{ quote .Values.password }}
+  metrics: {{ quote .Values.metrics.enabled }}
+  {{- if .Values.mail.enabled }}
+  mail: {{ required "set mail.host" .Values.mail.host | quote }}
+  {{- end }}
+  {{- if and .Values.signed (ne (len .Values.token) 64) }}{{ fail "cannot sign" }}{{ end }}`
+)
+
+// Law C11 in both directions, on a chart that the command has no rules for.
+func TestUnknownSourcesOfAnyChart(t *testing.T) {
+	folder := t.TempDir()
+	must(t, os.CopyFS(folder, fstest.MapFS{
+		"shop/Chart.yaml":              {Data: []byte("{apiVersion: v2, name: shop, version: 1.0.0}")},
+		"shop/values.yaml":             {Data: []byte(shopDefaults)},
+		"shop/templates/claims.yaml":   {Data: []byte(shopClaims)},
+		"shop/templates/cache.yaml":    {Data: []byte(shopCache)},
+		"shop/templates/settings.yaml": {Data: []byte(shopSettings)},
+	}))
+
+	edits := map[string]harmfulEdit{
+		"claim that values can keep": {
+			code: "DataLoss", before: "data: {enabled: true}", after: "data: {enabled: false}",
+			unrelated: "password metrics.enabled", related: wholeFile + " data.keep mode",
+		},
+		"claim that no value can keep": {
+			code: "DataLoss", before: "cache: {enabled: true}", after: "cache: {enabled: false}",
+			unrelated: wholeFile + " mode",
+		},
+		"claim that was on by default": {
+			code: "DataLoss", after: "cache: {enabled: false}", unrelated: "password", related: wholeFile,
+		},
+		"class is changed": {
+			code: "UpdateRefused", before: "data: {class: slow}", after: "data: {class: fast}",
+			unrelated: wholeFile + " password", related: "data.enabled",
+		},
+		"class is named": {
+			code: "UpdateRefused", after: "data: {class: fast}", unrelated: "password", related: wholeFile,
+		},
+		"required value is missing": {
+			code: "RenderFailed", after: "mail: {enabled: true}",
+			unrelated: "password token metrics.enabled", related: wholeFile,
+		},
+		"form of a value is checked": {
+			code: "RenderFailed", after: "signed: true", unrelated: "password", related: "token",
+		},
+	}
+	for name, edit := range edits {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+
+			edit.from = "1.0.0"
+			edit.check(t, folder, "shop")
+		})
+	}
+}
+
+// check requires an error with each unrelated source, and a warning with each related source.
+func (e harmfulEdit) check(t *testing.T, chartFolder, chart string, common ...string) {
+	t.Helper()
+
+	before := mergedValues(t, append(slices.Clip(common), e.before))
+	after := mergedValues(t, append(slices.Clip(common), e.after))
+
+	for want, targets := range map[string]string{"error": e.unrelated, "warning": e.related} {
+		for target := range strings.FieldsSeq(targets) {
+			work := t.TempDir()
+			must(t, os.CopyFS(work, fstest.MapFS{
+				"old/release.yaml": releaseWithSecret(chart, e.from, before, target),
+				"new/release.yaml": releaseWithSecret(chart, cmp.Or(e.to, e.from), after, target),
+			}))
+
+			run := testCase{
+				Why:  "the unknown source is " + target,
+				Args: []string{"validate", "--charts", chartFolder, "--base", "old", "new"},
+				Exit: []int{1},
+				Has:  []string{want + ": .*" + e.code},
+			}
+			if want == "warning" {
+				run.Exit = []int{0, 2}
+			}
+
+			t.Run(target, func(t *testing.T) { run.check(t, commandUnderTest(), work) })
+		}
+	}
+}
+
+// mergedValues applies YAML texts as merge patches, and returns JSON.
+func mergedValues(t *testing.T, edits []string) []byte {
+	t.Helper()
+
+	tree := map[string]any{}
+	for _, edit := range edits {
+		var patch map[string]any
+		must(t, yaml.Unmarshal([]byte(edit), &patch))
+		tree = values.MergePatch(tree, patch)
+	}
+
+	text, err := json.Marshal(tree)
+	must(t, err)
+
+	return text
+}
+
+func releaseWithSecret(chart, version string, inline []byte, target string) *fstest.MapFile {
+	format := strings.Replace(fluxWithSecret(target), "chart: gitlab", "chart: "+chart, 1)
+
+	return &fstest.MapFile{Data: fmt.Appendf(nil, format, chart, "code", version, inline)}
+}
+
+// fluxWithSecret is the format of a HelmRelease that takes a target path, or wholeFile, from an unknown Secret.
+func fluxWithSecret(target string) string {
+	entry := "kind: Secret, name: site"
+	if target != wholeFile {
+		entry += ", valuesKey: value, targetPath: " + target
+	}
+
+	return strings.Replace(resources[byFlux], "  values:", "  valuesFrom: [{"+entry+"}]\n  values:", 1)
+}

@@ -1,0 +1,123 @@
+//go:build bridge
+
+package cases_test
+
+import (
+	"encoding/json"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// unrelatedInputs are entries of valuesFrom that no repository provides, for a value that no chart reads.
+var unrelatedInputs = map[string]string{
+	"Secret":          "{kind: Secret, name: zq-site, valuesKey: note, targetPath: global.zqNote}",
+	"optional Secret": "{kind: Secret, name: zq-site, valuesKey: note, targetPath: zqNote, optional: true}",
+}
+
+// changedByAnyValue has the cases that still fail with a further value, but at another field.
+var changedByAnyValue = map[string]string{
+	"results/output-control-characters": "the schema of its chart refuses any further key",
+	"flux/values-files-version":         "beside a Secret, the rendered text that points to valuesFiles is withheld",
+}
+
+// Law C11: a case keeps its errors when each HelmRelease gets an unknown value that has nothing to do with them.
+func TestUnrelatedUnknownValueKeepsErrors(t *testing.T) {
+	hasError := func(c testCase) bool { return c.isValidation() && slices.Equal(c.Exit, []int{1}) }
+
+	for _, name := range sampled(t, hasError, "unknown-inputs/") {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+
+			if reason := changedByAnyValue[name]; reason != "" {
+				t.Skip(reason)
+			}
+
+			var want []reportedError
+			for input, entry := range unrelatedInputs {
+				work := filepath.Join(t.TempDir(), "case")
+				c := checkout(t, name, work)
+				if !addValuesFrom(t, work, entry) {
+					t.Skip("no HelmRelease to add a value to")
+				}
+
+				if want == nil {
+					original := filepath.Join(t.TempDir(), "case")
+					want = checkout(t, name, original).errorsIn(t, original)
+				}
+
+				got := c.errorsIn(t, work)
+				for _, wanted := range want {
+					if !slices.Contains(got, wanted) {
+						t.Errorf("an unknown %s removes the error %+v", input, wanted)
+					}
+				}
+			}
+		})
+	}
+}
+
+// reportedError identifies a finding without its line, which an added value moves.
+type reportedError struct{ Severity, Code, File, Field string }
+
+func (c testCase) errorsIn(t *testing.T, work string) []reportedError {
+	t.Helper()
+
+	text, _ := output(t, commandUnderTest(), work, append(slices.Clip(c.Args), "-o", "json")...)
+
+	var report struct{ Results []reportedError }
+	must(t, json.Unmarshal(text, &report))
+
+	return slices.DeleteFunc(report.Results, func(r reportedError) bool { return r.Severity != "error" })
+}
+
+// commandUnderTest is the program of the flag -command, or else this revision.
+func commandUnderTest() runner {
+	if *otherCommand != "" {
+		return asProgram(*otherCommand)
+	}
+
+	return inProcess
+}
+
+var (
+	helmReleaseKind = regexp.MustCompile(`(?m)^kind: HelmRelease$`)
+	blockSpec       = regexp.MustCompile(`(?m)^spec:\n( +)`)
+	flowSpec        = regexp.MustCompile(`(?m)^spec: \{`)
+)
+
+// addValuesFrom gives an entry to each HelmRelease that has no valuesFrom, and reports whether it found any.
+// It edits the text, because some cases are about mistakes that a YAML encoder would correct.
+func addValuesFrom(t *testing.T, work, entry string) bool {
+	t.Helper()
+
+	added := false
+	must(t, filepath.WalkDir(work, func(path string, file fs.DirEntry, err error) error {
+		if err != nil || !file.Type().IsRegular() {
+			return err
+		}
+
+		text, err := os.ReadFile(path)
+		must(t, err)
+
+		documents := strings.Split(string(text), "\n---\n")
+		for i, document := range documents {
+			isRelease := helmReleaseKind.MatchString(document) && strings.Contains(document, "chart")
+			if !isRelease || strings.Contains(document, "valuesFrom") {
+				continue
+			}
+
+			edited := blockSpec.ReplaceAllString(document, "spec:\n${1}valuesFrom: ["+entry+"]\n${1}")
+			documents[i] = flowSpec.ReplaceAllString(edited, "spec: {valuesFrom: ["+entry+"], ")
+			added = added || documents[i] != document
+		}
+
+		return os.WriteFile(path, []byte(strings.Join(documents, "\n---\n")), 0o644)
+	}))
+
+	return added
+}
