@@ -107,7 +107,7 @@ func TestARequiredValueMayComeFromAnEncryptedSecret(t *testing.T) {
 	}
 	checkAll(t, map[string]expectation{
 		"that value":    {supplied("api.key"), "", "0 skipped\n"},
-		"another value": {supplied("api.user"), "warning RenderFailed", "set api.key"},
+		"another value": {supplied("api.user"), "error RenderFailed", "set api.key"},
 	})
 }
 
