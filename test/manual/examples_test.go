@@ -34,7 +34,7 @@ func validateExamples(t *testing.T) {
 	pages, err := fs.Glob(os.DirFS(root), "docs/*/*.md")
 	must(t, err)
 	resources := 0
-	for _, page := range append(pages, "README.md") {
+	for _, page := range pages {
 		for n, example := range blocks(t, page, "yaml") {
 			t.Run(fmt.Sprint(page, "#", n+1), func(t *testing.T) {
 				document, err := yaml.YAMLToJSONStrict([]byte(example))

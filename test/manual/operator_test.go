@@ -3,6 +3,8 @@
 package manual_test
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -19,7 +21,7 @@ func TestOperatorTutorials(t *testing.T) {
 	s := newSession(t)
 	cleanUp := last - 1
 	s.follow(t, gitlab[:cleanUp])
-	followREADMERefusal(t, s)
+	followREADMERefusals(t, s)
 	s.follow(t, gitlab[cleanUp:])
 	if output := find(t, gitlab, "apply -f tutorial").output; strings.Contains(output, "Warning:") {
 		t.Errorf("the tutorial's GitLabCore gets a warning:\n%s", output)
@@ -27,12 +29,31 @@ func TestOperatorTutorials(t *testing.T) {
 	picture(t, "docs/images/gitlab.svg", find(t, gitlab, "NGINX"), find(t, gitlab, "apply -f tutorial"), find(t, gitlab, "--for=condition=Ready"), find(t, gitlab, "get ingress"))
 }
 
-// followREADMERefusal runs the README's kubectl command on the tutorial's instance. The README has the answer for the published chart.
-func followREADMERefusal(t *testing.T, s *session) {
+// followREADMERefusals runs the README's kubectl commands on edited copies of the tutorial's GitLabCore.
+func followREADMERefusals(t *testing.T, s *session) {
 	t.Helper()
-	shown := find(t, steps(t, "README.md", "shellsession"), "kubectl patch")
-	output, code := s.run(t, shown.command+" -n tutorial")
-	if want := unwrapped(shown.want); code != 1 || !strings.Contains(strings.ReplaceAll(output, standInNote, ""), want) {
-		t.Errorf("%s: exit code %d; output:\n%s\nthe README shows:\n%s", shown.command, code, output, want)
+	tutorial, _ := s.run(t, "cat tutorial.yaml")
+	running := patched(t, []byte(tutorial), atPublishedVersion)
+
+	for _, example := range readmeExamples {
+		if example.command == "" {
+			continue
+		}
+
+		edited := patched(t, running, example.edit)
+		if !example.isUpdate {
+			edited = patched(t, edited, "metadata: {namespace: default}")
+		}
+		file := filepath.Join(t.TempDir(), "gitlab.yaml")
+		must(t, os.WriteFile(file, edited, 0o600))
+
+		shown := find(t, steps(t, "README.md", "shellsession"), example.command)
+		output, code := s.run(t, strings.Replace(shown.command, "gitlab.yaml", file, 1))
+
+		// The README has the answer for the published chart.
+		output = strings.ReplaceAll(output, standInNote, "")
+		if code != 1 || !strings.Contains(output, unwrapped(shown.want)) {
+			t.Errorf("%s: exit code %d; output:\n%s\nthe README shows:\n%s", shown.command, code, output, shown.want)
+		}
 	}
 }

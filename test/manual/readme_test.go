@@ -32,31 +32,32 @@ func TestManual(t *testing.T) {
 	t.Run("examples", validateExamples)
 }
 
-// followRepositoryTutorial also produces the comment that the README quotes.
 func followRepositoryTutorial(t *testing.T) {
 	const page = "docs/start/repository.md"
 	t.Setenv("TMPDIR", t.TempDir())
 	all := steps(t, page, "console")
 	newSession(t).follow(t, all)
 	picture(t, "docs/images/data-loss.svg", find(t, all, "existingClaim"), find(t, all, "validate --base main ."))
-	comment, quoted := find(t, all, "-o markdown").output, 0
-	for line := range strings.Lines(read(t, "README.md")) {
-		if line, ok := strings.CutPrefix(line, "> "); ok {
-			quoted++
-			if !(step{want: strings.TrimSpace(line)}).matches(comment) {
-				t.Errorf("the README quotes %q, and the comment is:\n%s", line, comment)
-			}
-		}
-	}
-	if quoted == 0 {
-		t.Error("the README quotes no comment")
-	}
 }
 
 func TestPagesShowTheExampleFilesAsTheyAre(t *testing.T) {
-	const page, file = "docs/gitlab/run.md", "examples/gitlab.yaml"
-	if !slices.Contains(blocks(t, page, "yaml"), read(t, file)) {
-		t.Errorf("%s does not show %s", page, file)
+	for page, file := range map[string]string{
+		"docs/gitlab/run.md":           exampleInstance,
+		"docs/operator/webhooktest.md": "examples/testdata/webhook_test.go",
+	} {
+		language := strings.TrimPrefix(filepath.Ext(file), ".")
+		if !slices.Contains(blocks(t, page, language), read(t, file)) {
+			t.Errorf("%s does not show %s", page, file)
+		}
+	}
+}
+
+func TestTheREADMEShowsAnExcerptOfTheExample(t *testing.T) {
+	example := []byte(read(t, exampleInstance))
+	excerpt := blocks(t, "README.md", "yaml")[0]
+
+	if !slices.Equal(patched(t, example, excerpt), patched(t, example, "{}")) {
+		t.Errorf("the README's GitLabCore has a value that %s lacks:\n%s", exampleInstance, excerpt)
 	}
 }
 

@@ -17,9 +17,11 @@ import (
 
 const (
 	// publishedVersion is the chart that the demo says gives the same refusals.
-	publishedVersion = "10.3.0"
-	demoInstance     = "scripts/demo/gitlab.yaml"
-	standInNote      = " (stand-in chart, not the published one)"
+	publishedVersion   = "10.3.0"
+	atPublishedVersion = "spec: {version: {version: " + publishedVersion + "}}"
+	exampleInstance    = "examples/gitlab.yaml"
+	demoInstance       = "scripts/demo/gitlab.yaml"
+	standInNote        = " (stand-in chart, not the published one)"
 )
 
 var (
@@ -31,21 +33,20 @@ var (
 	errorLine      = regexp.MustCompile(`(?m): error: GitLabCore \S+ (\S+): .*\[(\w+)\]$`)
 )
 
-// TestTheShownRefusalsHoldOnThePublishedChart repeats each refusal of the demo and the README with the command: on the stand-in, and
+// TestTheShownRefusalsHoldOnThePublishedChart repeats each refusal of the demo with the command: on the stand-in, and
 // on the published chart in the folder PUBLISHED_CHARTS. Both must give one error, with the same code at the same field.
 func TestTheShownRefusalsHoldOnThePublishedChart(t *testing.T) {
 	command := program.Command(t)
 	standIns := t.TempDir()
 	must(t, charts.GitLab().Marked().WriteArchives(standIns, charts.Published()...))
 	t.Run("Helm values", func(t *testing.T) { followHelmRefusal(t, command, cmp.Or(os.Getenv("PUBLISHED_CHARTS"), standIns)) })
-	readme := find(t, steps(t, "README.md", "shellsession"), "kubectl patch")
-	shown := map[string]string{readme.command: "DataDetached"}
+	shown := map[string]string{}
 	for _, match := range refusedLine.FindAllStringSubmatch(read(t, "scripts/demo.sh"), -1) {
 		if !withoutStandIn.MatchString(match[2]) && !strings.HasPrefix(match[2], "portcullis helm ") {
 			shown[match[2]] = match[1]
 		}
 	}
-	if len(shown) < 5 {
+	if len(shown) < 4 {
 		t.Fatalf("found only these refusals: %v", shown)
 	}
 	for line, code := range shown {
@@ -70,17 +71,14 @@ func TestTheShownRefusalsHoldOnThePublishedChart(t *testing.T) {
 			if publishedField != field || strings.Contains(text, standInNote) {
 				t.Errorf("the stand-in refuses %s, and the published chart says%s", field, text)
 			}
-			if _, quoted, _ := strings.Cut(unwrapped(readme.want), "\n* "); line == readme.command && !strings.HasSuffix(text, quoted) {
-				t.Errorf("the README shows\n%s\nand the published chart gives\n%s", quoted, text)
-			}
 		})
 	}
 }
 
-// followHelmRefusal runs the first command of the README on the edit that it describes, which is also the demo's first scene.
+// followHelmRefusal runs the example of the page about Helm on the edit that it describes, which is also the demo's first scene.
 func followHelmRefusal(t *testing.T, command, folder string) {
 	t.Helper()
-	shown := steps(t, "README.md", "shellsession")[0]
+	shown := steps(t, "docs/command/helm.md", "shellsession")[0]
 	archive := filepath.Join(folder, "gitlab-"+publishedVersion+".tgz")
 	s := newSession(t)
 	s.follow(t, []step{{command: `example=$PWD/examples/helm/values.yaml && cd '` + t.TempDir() + `' && cp "$example" . &&
@@ -90,10 +88,10 @@ func followHelmRefusal(t *testing.T, command, folder string) {
 	if strings.Contains(output, standInNote) { // Its summary has a note.
 		want, _, _ = strings.Cut(want, "\n\n")
 	}
-	// The README wraps a cause and a fix earlier than a terminal does.
+	// The page wraps a cause and a fix earlier than a terminal does.
 	joined := strings.NewReplacer("\n         ", " ").Replace
 	if code != 1 || !strings.HasPrefix(joined(strings.ReplaceAll(output, standInNote, "")), joined(want)) {
-		t.Errorf("exit code %d; output:\n%s\nthe README shows:\n%s", code, output, shown.want)
+		t.Errorf("exit code %d; output:\n%s\nthe page shows:\n%s", code, output, shown.want)
 	}
 }
 
@@ -105,12 +103,11 @@ func validateShown(t *testing.T, command, folder, line string) string {
 		must(t, os.Mkdir(filepath.Join(dir, revision), 0o750))
 		must(t, os.WriteFile(filepath.Join(dir, revision, "gitlab.yaml"), document, 0o600))
 	}
-	atPublished := "spec: {version: {version: " + publishedVersion + "}}"
 	args := []string{"validate", "--no-cache", "--charts", folder}
 	if file := refusedFile.FindStringSubmatch(line); file != nil {
-		write("new", patched(t, []byte(read(t, file[1])), atPublished))
+		write("new", patched(t, []byte(read(t, file[1])), atPublishedVersion))
 	} else if edit := refusedEdit.FindStringSubmatch(line); edit != nil {
-		running := patched(t, []byte(read(t, demoInstance)), atPublished)
+		running := patched(t, []byte(read(t, demoInstance)), atPublishedVersion)
 		write("old", running)
 		write("new", patched(t, running, edit[1]))
 		args = append(args, "--base", "old")

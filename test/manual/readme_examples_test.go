@@ -1,0 +1,129 @@
+package manual_test
+
+import (
+	"cmp"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/portcullis-operator/portcullis/internal/testing/program"
+	"github.com/portcullis-operator/portcullis/test/charts"
+)
+
+// readmeExample is a mistake in a GitLabCore that the README says is rejected.
+type readmeExample struct {
+	// words is how the README names the mistake.
+	words string
+	// edit is a merge patch that makes the mistake.
+	edit string
+	// before is a merge patch for the instance that is edited, if the demo's instance does not fit.
+	before   string
+	isUpdate bool
+	code     string
+	// command is the kubectl command whose answer the README shows, if there is one.
+	command string
+}
+
+var readmeExamples = []readmeExample{
+	{
+		words:   "`time_zone: Europe/Berln`",
+		edit:    chartValues("global: {time_zone: Europe/Berln}"),
+		code:    "SettingInvalid",
+		command: "kubectl apply -f gitlab.yaml",
+	},
+	{
+		words: "`sshDaemon: sshd`",
+		edit:  chartValues("gitlab: {gitlab-shell: {sshDaemon: sshd}}"),
+		code:  "SchemaViolation",
+	},
+	{
+		words:    "Chart 10.3.0 to 10.2.4",
+		edit:     "spec: {version: {version: 10.2.4}}",
+		isUpdate: true,
+		code:     "VersionDowngrade",
+	},
+	{
+		words: "`limits.memory: 4GB`",
+		edit:  chartValues("gitlab: {webservice: {resources: {limits: {memory: 4GB}}}}"),
+		code:  "ObjectInvalid",
+	},
+	{
+		words:    "Another size for Gitaly's volume",
+		edit:     chartValues("gitlab: {gitaly: {persistence: {size: 80Gi}}}"),
+		isUpdate: true,
+		code:     "UpdateRefused",
+	},
+	{
+		words:    "A new name for the Rails Secret",
+		edit:     chartValues("global: {railsSecrets: {secret: gitlab-keys}}"),
+		isUpdate: true,
+		code:     "DataDetached",
+		command:  "kubectl apply --server-side -f gitlab.yaml",
+	},
+	{
+		words:    "Reordered Gitaly storages",
+		before:   chartValues("global: {gitaly: {internal: {names: [default, second]}}}"),
+		edit:     chartValues("global: {gitaly: {internal: {names: [second, default]}}}"),
+		isUpdate: true,
+		code:     "DataDetached",
+	},
+}
+
+func chartValues(values string) string {
+	return "spec: {chart: {values: {" + values + "}}}"
+}
+
+// TestTheRefusalsOfTheREADME uses the charts in PUBLISHED_CHARTS, or else the stand-ins.
+func TestTheRefusalsOfTheREADME(t *testing.T) {
+	command := program.Command(t)
+	chartFolder := os.Getenv("PUBLISHED_CHARTS")
+	if chartFolder == "" {
+		chartFolder = t.TempDir()
+		must(t, charts.GitLab().WriteArchives(chartFolder, charts.Published()...))
+	}
+
+	for _, example := range readmeExamples {
+		t.Run(example.words, func(t *testing.T) {
+			if !strings.Contains(read(t, "README.md"), example.words) {
+				t.Fatal("the README does not have this example")
+			}
+
+			output := example.validate(t, command, chartFolder)
+			wanted := regexp.MustCompile(`(?m): error: GitLabCore \S+ (.*\[` + example.code + `\])$`)
+			found := wanted.FindStringSubmatch(output)
+			if found == nil {
+				t.Fatalf("want the error %s, got:\n%s", example.code, output)
+			}
+			if example.command == "" {
+				return
+			}
+
+			shown := find(t, steps(t, "README.md", "shellsession"), example.command)
+			if !strings.HasSuffix(unwrapped(shown.want), found[1]) {
+				t.Errorf("the README shows\n%s\nand the finding is\n%s", shown.want, found[1])
+			}
+		})
+	}
+}
+
+// validate makes the mistake in the demo's instance, and returns the output of the CLI.
+func (e readmeExample) validate(t *testing.T, command, chartFolder string) string {
+	t.Helper()
+	correct := patched(t, []byte(read(t, demoInstance)), atPublishedVersion)
+	correct = patched(t, correct, cmp.Or(e.before, "{}"))
+
+	dir := t.TempDir()
+	for revision, document := range map[string][]byte{"old": correct, "new": patched(t, correct, e.edit)} {
+		must(t, os.Mkdir(filepath.Join(dir, revision), 0o750))
+		must(t, os.WriteFile(filepath.Join(dir, revision, "gitlab.yaml"), document, 0o600))
+	}
+
+	args := []string{"validate", "--no-cache", "--charts", chartFolder, "new"}
+	if e.isUpdate {
+		args = append(args, "--base", "old")
+	}
+	output, _ := run(t, dir, command, args...)
+	return output
+}
