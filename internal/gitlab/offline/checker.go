@@ -138,7 +138,10 @@ func (k *Checker) confirmed(ctx context.Context, release chartcheck.Release, fau
 
 func outcome(review admit.Review, tools chartcheck.Tools) *lint.Outcome {
 	p := review.Plan
-	return &lint.Outcome{Faults: rules.AdviseChartValues(review.Verdict.Faults), Release: &lint.Release{
-		Key: p.Release, Chart: p.Chart, Effective: p.Effective, Rendered: p.Rendered, Tools: tools, Check: p.Check(),
-	}}
+	release := &lint.Release{Key: p.Release, Chart: p.Chart, Effective: p.Effective, Rendered: p.Rendered, Tools: tools}
+	if p.Resource != nil { // A resource over its size limit is refused before it gets a plan.
+		release.Check = p.Check()
+	}
+
+	return &lint.Outcome{Faults: rules.AdviseChartValues(review.Verdict.Faults), Release: release}
 }
