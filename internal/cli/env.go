@@ -38,7 +38,7 @@ type Env struct {
 	// Helm returns what downloads for the helm commands; it is nil in a program that has no network.
 	Helm func(context.Context, HelmDownload) workspace.HelmClient
 	// Clones returns what reads pinned revisions and other Git repositories; nil to read only work trees.
-	Clones func(ctx context.Context, pull, plainHTTP bool) remote.Git
+	Clones func(context.Context, PullOptions) remote.Git
 	// MergeBase opens the merge base of a revision and HEAD in the checkout at dir, whose files are work; nil without Git.
 	MergeBase func(ctx context.Context, dir, revision string, work fs.FS) (workspace.Revision, error)
 	// Branches returns the current and the default branch of the checkout at dir; nil without Git.
@@ -80,7 +80,7 @@ func (c *command) system(ctx context.Context, useCache bool) workspace.System {
 		s.Publisher = c.GitLabCharts(ctx, PullOptions{Offline: !c.Pull, PlainHTTP: c.plainHTTP, Logf: c.logf})
 	}
 	if c.Clones != nil {
-		s.Git = c.Clones(ctx, c.Pull, c.plainHTTP)
+		s.Git = c.Clones(ctx, PullOptions{Offline: !c.Pull, PlainHTTP: c.plainHTTP, Logf: c.logf})
 	}
 	if c.Branches != nil {
 		s.Branches = func(dir string) []string { return c.Branches(ctx, dir) }

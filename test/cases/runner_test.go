@@ -94,7 +94,7 @@ func inProcess(t *testing.T, dir string, stdout, stderr io.Writer, args []string
 			t.Cleanup(func() { _ = root.Close() })
 			return root.FS(), nil
 		},
-		Clones: func(ctx context.Context, _, _ bool) remote.Git {
+		Clones: func(ctx context.Context, _ cli.PullOptions) remote.Git {
 			return clone.New(ctx, clone.Options{Folder: filepath.Join(cache, "git")})
 		},
 		MergeBase: func(ctx context.Context, dir, revision string, work fs.FS) (workspace.Revision, error) {

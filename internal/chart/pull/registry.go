@@ -92,7 +92,7 @@ func (r Registry) puller() (*remote.Puller, error) {
 		credentials = remote.WithAuthFromKeychain(r.Keychain)
 	}
 	puller, err := remote.NewPuller(credentials, remote.WithTransport(guard{inner: Retrying{inner}, plain: r.AllowHTTP}),
-		remote.WithRetryStatusCodes(http.StatusRequestTimeout, http.StatusInternalServerError))
+		remote.WithRetryStatusCodes(http.StatusRequestTimeout))
 	if err != nil {
 		return nil, fmt.Errorf("prepare the download: %w", err)
 	}

@@ -96,6 +96,16 @@ type answer struct {
 func get(ctx context.Context, client *http.Client, from *url.URL, limit int64, header http.Header) (answer, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTime)
 	defer cancel()
+
+	got, err := getOnce(ctx, client, from, limit, header.Clone())
+	if isDropped(err) {
+		return getOnce(ctx, client, from, limit, header)
+	}
+
+	return got, err
+}
+
+func getOnce(ctx context.Context, client *http.Client, from *url.URL, limit int64, header http.Header) (answer, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, from.String(), http.NoBody)
 	if err != nil {
 		return answer{}, fmt.Errorf("request to %s: %w", from.Host, ErrAddress)

@@ -1,9 +1,12 @@
 package pull
 
 import (
+	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"strconv"
+	"syscall"
 	"time"
 )
 
@@ -14,7 +17,7 @@ const (
 	maxDelay = 8 * time.Second
 )
 
-// Retrying repeats a request that a server answers with 429, 502, 503 or 504, after the time that it asks for.
+// Retrying repeats a request that a server answers with 429, 500, 502, 503 or 504, after the time that it asks for.
 type Retrying struct {
 	// Transport sends the requests.
 	Transport http.RoundTripper
@@ -32,7 +35,7 @@ func (r Retrying) RoundTrip(request *http.Request) (*http.Response, error) {
 		if seconds, err := strconv.ParseInt(response.Header.Get("Retry-After"), 10, 32); err == nil {
 			delay = time.Duration(seconds) * time.Second
 		}
-		if !repeatable || !overloaded(response.StatusCode) || attempt == maxRetries || delay > maxDelay {
+		if !repeatable || !isTemporary(response.StatusCode) || attempt == maxRetries || delay > maxDelay {
 			return response, nil
 		}
 		_ = response.Body.Close()
@@ -44,6 +47,17 @@ func (r Retrying) RoundTrip(request *http.Request) (*http.Response, error) {
 	}
 }
 
-func overloaded(status int) bool {
-	return status == http.StatusTooManyRequests || status >= http.StatusBadGateway && status <= http.StatusGatewayTimeout
+func isTemporary(status int) bool {
+	switch status {
+	case http.StatusTooManyRequests, http.StatusInternalServerError, http.StatusBadGateway,
+		http.StatusServiceUnavailable, http.StatusGatewayTimeout:
+		return true
+	}
+
+	return false
+}
+
+// isDropped reports whether a server closed the connection before its answer was complete.
+func isDropped(err error) bool {
+	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, syscall.ECONNRESET)
 }

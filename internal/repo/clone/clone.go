@@ -5,6 +5,7 @@
 package clone
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -27,6 +28,8 @@ type Options struct {
 	Folder string
 	// Pull allows downloads; PlainHTTP also those without TLS.
 	Pull, PlainHTTP bool
+	// Logf reports that a cached revision is used because its server failed. It may be nil.
+	Logf func(format string, args ...any)
 }
 
 // Cache implements remote.Git with the git program and the user's credentials.
@@ -35,6 +38,8 @@ type Cache struct {
 	options Options
 	// listed holds the refs of each URL, so that an unreachable repository is tried once.
 	listed sync.Map
+	// warned holds the warnings that were logged, since both revisions of a comparison ask for the same refs.
+	warned sync.Map
 }
 
 // New returns a cache whose files can be read until the context ends.
@@ -79,6 +84,13 @@ func (c *Cache) Clone(url, ref string) (files fs.FS, stale bool, err error) {
 	if errors.Is(err, remote.ErrNoRevision) {
 		return nil, false, err
 	}
+	if cachedID := string(last); err != nil && remote.IsCommit(cachedID) {
+		cached, cacheErr := c.open(filepath.Join(folder, cachedID), cachedID)
+		if cacheErr == nil {
+			c.warnOfCache(url, ref, err)
+			return cached, true, nil
+		}
+	}
 	if err == nil {
 		files, err = c.fetched(url, id, folder)
 	}
@@ -92,6 +104,15 @@ func (c *Cache) Clone(url, ref string) (files fs.FS, stale bool, err error) {
 		prune(folder, pointer, string(last))
 	}
 	return files, false, nil
+}
+
+func (c *Cache) warnOfCache(url, ref string, cause error) {
+	revision := fmt.Sprintf("%q of %s", cmp.Or(ref, "HEAD"), remote.Key(url))
+
+	_, repeated := c.warned.LoadOrStore(revision, true)
+	if !repeated && c.options.Logf != nil {
+		c.options.Logf("warning: using cached revision %s: %v", revision, cause)
+	}
 }
 
 // prune removes the commits of a repository that no ref points to. The previous one and those fetched within a day stay, since
