@@ -80,6 +80,8 @@ type Fault struct {
 	Template, Subject string
 	// OfDefaults and OfDependencies say which part of a chart keeps it from being used: its values.yaml, or a dependency.
 	OfDefaults, OfDependencies bool
+	// NotServed marks a chart version or Git revision that its server does not have now, but may have had earlier.
+	NotServed bool
 	// SharedCause is equal for findings that one edit resolves, although their messages start differently. Reports fold them.
 	SharedCause string
 	// Others counts the further problems that the finding stands for.

@@ -91,6 +91,7 @@ func refusals(source argosource.Source, field string) []finding.Fault {
 		out.fault(finding.Error, finding.FieldInvalid, field+".path", refusedPath(source))
 	case errors.Is(source.Err, remote.ErrNoRevision):
 		out.fault(finding.Error, finding.ReferenceMissing, field+".targetRevision", source.Err.Error())
+		out.faults[len(out.faults)-1].NotServed = true
 	case source.Tree.Files == nil || argosource.Undecided(source.Dir):
 	case source.Tree.Lacks(source.Dir):
 		out.fault(finding.Error, finding.ReferenceMissing, field+".path", fmt.Sprintf("folder %q not found", source.Tree.Label(source.Dir)))

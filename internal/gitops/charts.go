@@ -28,6 +28,9 @@ type Charts struct {
 	Limits chart.Limits
 }
 
+// errNotServed is chart.ErrUnavailable as the answer of a chart repository, which can change over time.
+var errNotServed = fmt.Errorf("%w", chart.ErrUnavailable)
+
 // UnreadError says why a chart was not read, so that nothing was checked against it.
 type UnreadError struct {
 	Reason string
@@ -62,6 +65,7 @@ func (r Release) Unchecked(err error, withoutChart Values) []finding.Fault {
 	}
 	if errors.Is(err, chart.ErrUnavailable) {
 		why = chartcheck.Fault(finding.Error, finding.ChartNotFound, r.Fields.Chart, err.Error())
+		why.NotServed = errors.Is(err, errNotServed)
 	}
 	if _, ok := errors.AsType[dependencyError](err); ok {
 		why.OfDependencies = true
@@ -186,7 +190,7 @@ func asPulled(q chart.Query, err error) error {
 	}
 	repository := values.WithoutCredentials(finding.WithoutCredentials(q.Repository))
 	if errors.Is(err, chart.ErrUnavailable) {
-		return impossible("%v (repository %s)", err, repository)
+		return &chart.Problem{Sentence: fmt.Sprintf("%v (repository %s)", err, repository), Cause: errNotServed}
 	}
 	return &UnreadError{Reason: fmt.Sprintf("chart %s cannot be pulled from %s: %v", q, repository, err), Failed: true}
 }

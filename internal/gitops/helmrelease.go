@@ -56,6 +56,7 @@ func helmRelease(u *unstructured.Unstructured, facts Facts) Release {
 		out := fluxLayers(spec, u.GetNamespace(), facts)
 		if refused != nil {
 			out.fault(finding.Error, finding.ReferenceMissing, r.Fields.Chart, refused.Error())
+			out.faults[len(out.faults)-1].NotServed = errors.Is(refused, remote.ErrNoRevision)
 		}
 		return out
 	}

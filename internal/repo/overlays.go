@@ -160,6 +160,7 @@ func (r *Snapshot) builtDocuments(built *build.Result) []*Document {
 		failed(p.Name, p.File, p.Line, finding.Fault{Code: finding.ManifestInvalid, Message: p.Name + ": " + p.Message})
 		out[len(out)-1].ofEnvFile = p.OfEnvFile
 		out[len(out)-1].OfEmptyBase = p.OfEmptyBase
+		out[len(out)-1].Problem.NotServed = p.NotServed
 	}
 	for i := range built.Resources {
 		one := &built.Resources[i]

@@ -24,6 +24,8 @@ func uncompared(_ context.Context, c *compare.Comparison) []Finding {
 	for _, g := range c.Gaps() {
 		f := finding.Fault{Severity: finding.Warning, Code: finding.NotCompared, Unchecked: "base not rendered", Remedy: compareDeployed}
 		switch {
+		case g.MayBeWithdrawn() && !g.Still:
+			f.Remedy = withdrawnRemedy(c, g)
 		case build.NeedsEdit(string(g.Problem.Unchecked)): // No edit reaches the base.
 			f.Remedy = reviewByHand
 		case g.Problem.Unchecked != "" && g.Problem.Remedy != "":
@@ -51,6 +53,22 @@ func uncompared(_ context.Context, c *compare.Comparison) []Finding {
 	return out
 }
 
+// withdrawnRemedy names an ignore, because --allow-unchecked in a pipeline would apply to every merge request.
+func withdrawnRemedy(c *compare.Comparison, g compare.Gap) string {
+	const remedy = "the cluster may still run that version, so review the change by hand, " +
+		`and add {code: NotCompared, %s: %q, reason: REASON} to "ignores" in .portcullis.yaml`
+
+	if g.Release != nil {
+		return fmt.Sprintf(remedy, "resource", g.Release.Resource.String())
+	}
+	if g.Application != nil {
+		return fmt.Sprintf(remedy, "resource", g.Application.String())
+	}
+
+	file, _ := c.Base.Snapshot.Inside(g.Entry.Document.File)
+	return fmt.Sprintf(remedy, "file", file)
+}
+
 // behindPlaceholder returns the finding for an Application of the base that a placeholder may stand for in the new revision.
 func behindPlaceholder(application *compare.Node) Finding {
 	set := application.Owner.Counterpart
@@ -66,11 +84,13 @@ func behindPlaceholder(application *compare.Node) Finding {
 
 // unbuiltSource completes the fault for a source of Argo CD.
 func unbuiltSource(g compare.Gap, f finding.Fault) Finding {
-	if f.Unchecked = "base not built"; g.Problem.Unchecked != remote.Cause {
+	f.Unchecked = "base not built"
+	canBeFetched := g.Problem.Unchecked == remote.Cause
+	if !canBeFetched && !g.MayBeWithdrawn() {
 		f.Remedy = reviewByHand
 	}
 	if next := g.Application.Counterpart; next != nil {
-		if f.Remedy != reviewByHand { // The old source may never have existed.
+		if canBeFetched { // The old source may never have existed.
 			f.Remedy += "; or " + reviewByHand
 		}
 		f.Message = notCompared(g, "build")

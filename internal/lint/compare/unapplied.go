@@ -40,7 +40,21 @@ func (c *Comparison) InRepairedBuild(n *Node) bool {
 
 // Repaired reports whether a gap is a failure that no controller gets past, and that the new revision does not have.
 func (g Gap) Repaired() bool {
-	return !g.Still && g.Problem.Code != "" && g.Problem.Severity == finding.Error
+	fails := g.Problem.Code != "" && g.Problem.Severity == finding.Error
+	return fails && !g.Still && !g.MayBeWithdrawn()
+}
+
+// MayBeWithdrawn reports whether the base names a chart version or Git revision that its server does not have.
+// The cluster may have installed it before it was deleted there.
+func (g Gap) MayBeWithdrawn() bool {
+	if g.Release == nil {
+		return g.Problem.NotServed
+	}
+
+	return slices.ContainsFunc(g.Entry.Findings, func(f lint.Finding) bool {
+		ofGitLabCore := f.Code == finding.VersionUnavailable && f.Severity == finding.Error
+		return f.NotServed || ofGitLabCore
+	})
 }
 
 // RepairsValues reports whether the base seems to misname a source of values, which would stop its controller, and the change corrects

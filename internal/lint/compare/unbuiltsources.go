@@ -35,7 +35,11 @@ func (n *Node) unbuiltSource() (finding.Fault, bool) {
 		return finding.Fault{}, false
 	}
 	for _, e := range n.Checks {
-		if i := slices.IndexFunc(e.Findings, func(f lint.Finding) bool { return f.Code == finding.NotBuilt }); i >= 0 {
+		isUnbuilt := func(f lint.Finding) bool {
+			lacksRevision := f.NotServed && e.Release == nil // A release has a gap of its own.
+			return f.Code == finding.NotBuilt || lacksRevision
+		}
+		if i := slices.IndexFunc(e.Findings, isUnbuilt); i >= 0 {
 			return e.Findings[i].Fault, true
 		}
 	}

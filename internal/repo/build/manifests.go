@@ -146,6 +146,8 @@ type Problem struct {
 	OfEnvFile bool
 	// OfEmptyBase says that the kustomization file of a base is empty.
 	OfEmptyBase bool
+	// NotServed says that a Git server does not have the revision to build.
+	NotServed bool
 }
 
 // Resource is an object as it would be applied.

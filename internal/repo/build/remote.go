@@ -52,6 +52,7 @@ func (w *rewriter) remoteFolder(url string, add func(dir string), field ...strin
 	}
 	if errors.Is(err, remote.ErrNoRevision) {
 		w.problem(err.Error(), field...)
+		w.folder.problems[len(w.folder.problems)-1].NotServed = true
 		return
 	}
 	if err != nil {

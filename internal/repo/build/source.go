@@ -27,6 +27,8 @@ type obstacle struct {
 	ofEnvFile bool
 	// ofEmptyBase says that the kustomization file of a base is empty.
 	ofEmptyBase bool
+	// notServed says that a Git server does not have the revision to build.
+	notServed bool
 	// inputs are the files whose content may cause it.
 	inputs []string
 }
@@ -76,7 +78,11 @@ func (r *run) gitFolder(cluster string, source map[string]any, wanted string) (l
 		tree, err = git.Open(files.resolver.OpenOther, wanted)
 	}
 	if err != nil {
-		return location{}, &obstacle{reason: err.Error(), cause: remote.Cause, remedy: remote.Remedy(err), certain: errors.Is(err, remote.ErrNoRevision)}
+		notServed := errors.Is(err, remote.ErrNoRevision)
+		return location{}, &obstacle{
+			reason: err.Error(), cause: remote.Cause, remedy: remote.Remedy(err),
+			certain: notServed, notServed: notServed,
+		}
 	}
 	dir, ok := resolve(files.mount(tree, git.URL, git.Ref), wanted)
 	if !ok || !r.repository.isDir(dir) || remote.EmptySubmodule(tree.Files, wanted) != "" {
