@@ -68,4 +68,5 @@ runs:
         COMMENT: ${{ inputs.comment }}
         PORTCULLIS_TOKEN: ${{ inputs.token }}
         PORTCULLIS_PULL_REQUEST: ${{ github.event.pull_request.number }}
+        PORTCULLIS_PULL_REQUEST_HEAD: ${{ github.event.pull_request.head.sha }}
       run: PATH="$RUNNER_TEMP/portcullis-bin:$PATH" bash "$GITHUB_ACTION_PATH/ci/review.sh" github

@@ -47,6 +47,9 @@ func (a *commentAPI) serve(t *testing.T, github bool) string {
 			defer a.mu.Unlock()
 			sent, token := own, r.Header.Get("Authorization")
 			switch writes := r.Method != http.MethodGet; {
+			case token == "Bearer limited":
+				w.Header().Set("Retry-After", "60")
+				http.Error(w, `{"message": "rate limit exceeded"}`, http.StatusForbidden)
 			case token != "Bearer write" && token != "Bearer read":
 				w.WriteHeader(http.StatusUnauthorized)
 			case writes && token != "Bearer write", github && r.URL.Path == "/user":
@@ -114,8 +117,11 @@ func TestPipelinesKeepOneCommentUpToDate(t *testing.T) {
 			url, temp, mirror := api.serve(t, platform == "GitHub"), t.TempDir(), r.mirror(t)
 			run := func(token string) (string, bool) {
 				if platform == "GitHub" {
-					return r.action(t, temp, map[string]string{"inputs.comment": "true", "github.token": token, "github.event.pull_request.number": "7"},
-						"GITHUB_API_URL="+url, "GITHUB_REPOSITORY=o/r", "GITHUB_BASE_REF=main")
+					expressions := map[string]string{
+						"inputs.comment": "true", "github.token": token,
+						"github.event.pull_request.number": "7", "github.event.pull_request.head.sha": base,
+					}
+					return r.action(t, temp, expressions, "GITHUB_API_URL="+url, "GITHUB_REPOSITORY=o/r", "GITHUB_BASE_REF=main")
 				}
 				return r.component(t, mirror, map[string]string{"comment": "true"}, "PORTCULLIS_TOKEN="+token,
 					"CI_API_V4_URL="+url, "CI_MERGE_REQUEST_PROJECT_ID=3", "CI_MERGE_REQUEST_IID=7", "CI_MERGE_REQUEST_DIFF_BASE_SHA="+base)
@@ -129,7 +135,8 @@ func TestPipelinesKeepOneCommentUpToDate(t *testing.T) {
 				{edit: "mkdir src && echo 'print(1)' > src/main.py", token: "write", log: "src/main.py"},
 				{edit: "rm -r src", token: "write"},
 				{edit: "echo '    existingClaim: shop-data' >> apps/shop.yaml", token: "write", log: "DataLoss", comment: "DataLoss", fails: true, writes: 1},
-				{token: "write", comment: "DataLoss", fails: true, writes: 1},
+				{token: "write", comment: "Result for commit " + base, fails: true, writes: 1},
+				{token: "limited", log: "403 Forbidden: \"rate limit exceeded\"\n", fails: true, writes: 1},
 				{edit: "git checkout -q apps", token: "read", log: "The comment was not updated", comment: "DataLoss", writes: 1},
 				{token: "write", comment: "No changes", writes: 2},
 				{edit: "git checkout -q --orphan alone", token: "write", log: "fetch-depth: 0", comment: "No changes", writes: 2},

@@ -10,6 +10,7 @@ unset PORTCULLIS_TOKEN
 if [[ $platform == github ]]; then
   target=${GITHUB_BASE_REF:+origin/$GITHUB_BASE_REF} reports=$RUNNER_TEMP max_bytes=65536
   request=${PORTCULLIS_PULL_REQUEST:-}
+  request_head=${PORTCULLIS_PULL_REQUEST_HEAD:-}
   # A merge queue runs on gh-readonly-queue/TARGET/pr-NUMBER-COMMIT. The target gets the whole group at once, so all of it is the change.
   if [[ -z $target && ${GITHUB_REF_NAME:-} =~ ^gh-readonly-queue/(.+)/[^/]+$ ]]; then
     target=origin/${BASH_REMATCH[1]}
@@ -18,13 +19,59 @@ else
   # A merged results pipeline has the tip of the target branch in HEAD, and only it sets the first variable.
   target=${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-${CI_MERGE_REQUEST_DIFF_BASE_SHA:-}} reports=. max_bytes=1000000
   request=${CI_MERGE_REQUEST_IID:-}
+  request_head=${CI_MERGE_REQUEST_SOURCE_BRANCH_SHA:-}
 fi
 
 warn() {
   if [[ $platform == github ]]; then echo "::warning::$1"; else echo "warning: $1"; fi
 }
 
+# Fetches all branches and tags, as fetch-depth: 0 does, because the files may pin any of them.
+# HEAD is named too, because the merge commit of a pull request is on no branch.
+fetch_history() {
+  local fetch=(git -c http.lowSpeedLimit=1 -c http.lowSpeedTime=60 fetch --quiet --unshallow --tags
+    --no-recurse-submodules origin '+refs/heads/*:refs/remotes/origin/*')
+
+  echo "The checkout is shallow, so its history is fetched."
+  # The server refuses HEAD if an earlier step of the job made that commit.
+  GIT_TERMINAL_PROMPT=0 "${fetch[@]}" "$(git rev-parse HEAD)" || GIT_TERMINAL_PROMPT=0 "${fetch[@]}"
+}
+
+# Succeeds in the job of a GitHub pull request whose changes are not checked out.
+lacks_pull_request() {
+  [[ $platform == github && -n ${GITHUB_BASE_REF:-} ]] || return 1
+
+  # An earlier step may have copied the files of the pull request over the base.
+  git diff --quiet HEAD -- 2>/dev/null || return 1
+
+  if [[ -n $request_head ]] && git merge-base --is-ancestor "$request_head" HEAD 2>/dev/null; then
+    return 1
+  fi
+
+  # By default, pull_request_target checks out GITHUB_SHA, which may be on another branch than the target.
+  if [[ ${GITHUB_EVENT_NAME:-} == pull_request_target && $(git rev-parse HEAD) == "${GITHUB_SHA:-}" ]]; then
+    return 0
+  fi
+
+  git merge-base --is-ancestor HEAD "$base" 2>/dev/null
+}
+
 base=${BASE:-${target:-none}}
+if [[ " ${FLAGS:-} " == *" --no-render "* ]]; then
+  base=none
+fi
+
+if [[ $base != none && $(git rev-parse --is-shallow-repository 2>/dev/null) == true ]]; then
+  fetch_history
+fi
+
+# With a folder as the base, the pull request may be in a checkout of its own.
+if [[ $base != none && ! -d $base ]] && lacks_pull_request; then
+  echo "::error::The checkout lacks the pull request, so nothing was checked." \
+    "Set ref: refs/pull/NUMBER/merge in actions/checkout, or use the trigger pull_request."
+  exit 2
+fi
+
 if [[ -z ${BASE:-} && $base != none ]] && ! git merge-base "$base" HEAD >/dev/null 2>&1; then
   warn "The checkout has no merge base, so the change is not compared and everything is checked. Set fetch-depth: 0 or GIT_DEPTH: 0."
   base=none
@@ -32,10 +79,8 @@ fi
 
 # shellcheck disable=SC2206 # FLAGS and PATHS are lists of words and patterns
 arguments=(${CHARTS:+--charts "$CHARTS"} ${FLAGS:-} ${PATHS:-.})
-if [[ $base != none && " ${FLAGS:-} " != *" --no-render "* ]]; then
+if [[ $base != none ]]; then
   arguments+=(--base "$base")
-else
-  base=none
 fi
 
 markdown=$reports/portcullis-diff.md html=$reports/portcullis-diff.html quality=gl-code-quality-report.json
@@ -65,7 +110,10 @@ fi
 [[ $platform != github ]] || cat "$markdown" >>"$GITHUB_STEP_SUMMARY"
 
 if [[ ${COMMENT:-} == true && -n $request ]]; then
+  # If a later job fails to update the comment, the commit shows that the comment is out of date.
+  text=$(printf 'Result for commit %s\n\n' "${request_head:-$(git rev-parse HEAD)}" && cat "$markdown")
+
   # Pull requests from forks get a read-only token, which must not fail the check.
-  PORTCULLIS_TOKEN=$token portcullis-comment "${comment[@]}" <"$markdown" || warn "The comment was not updated."
+  PORTCULLIS_TOKEN=$token portcullis-comment "${comment[@]}" <<<"$text" || warn "The comment was not updated."
 fi
 exit "$status"

@@ -11,7 +11,11 @@ import (
 	"strings"
 )
 
-const pageSize = 100
+const (
+	pageSize = 100
+	// maxErrorBytes is how much is read of the answer to a failed request.
+	maxErrorBytes = 4 << 10
+)
 
 var errForbidden = errors.New("the token needs pull-requests: write on GitHub, or the api scope on GitLab")
 
@@ -98,14 +102,32 @@ func (t thread) call(ctx context.Context, method, path string, send *comment, an
 		return err
 	}
 	defer func() { _ = response.Body.Close() }()
-	switch {
-	case response.StatusCode == http.StatusForbidden:
-		return fmt.Errorf("%s %s: %s; %w", method, path, response.Status, errForbidden)
-	case response.StatusCode >= http.StatusMultipleChoices:
-		return fmt.Errorf("%s %s: %s", method, path, response.Status)
+	if response.StatusCode >= http.StatusMultipleChoices {
+		return fmt.Errorf("%s %s: %w", method, path, responseError(response))
 	}
 	if err := json.NewDecoder(io.LimitReader(response.Body, 128<<20)).Decode(answer); err != nil {
 		return fmt.Errorf("%s %s: read the answer: %w", method, path, err)
 	}
 	return nil
+}
+
+// responseError returns the status of a failed request, with the server's own message if it sent one.
+func responseError(response *http.Response) error {
+	var body struct {
+		Message string `json:"message"`
+	}
+	_ = json.NewDecoder(io.LimitReader(response.Body, maxErrorBytes)).Decode(&body) // A proxy may answer with HTML.
+
+	reason := response.Status
+	if body.Message != "" {
+		reason += fmt.Sprintf(": %q", body.Message)
+	}
+
+	// GitHub also answers 403 at a rate limit, which no permission cures.
+	rateLimited := response.Header.Get("Retry-After") != "" || response.Header.Get("X-Ratelimit-Remaining") == "0"
+	if response.StatusCode == http.StatusForbidden && !rateLimited {
+		return fmt.Errorf("%s; %w", reason, errForbidden)
+	}
+
+	return errors.New(reason)
 }
