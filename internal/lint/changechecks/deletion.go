@@ -51,7 +51,7 @@ func deletion(ctx context.Context, c *compare.Comparison, k keeper, n *compare.N
 		}
 	}
 	if d == nil {
-		return nil
+		return unappliedKeepAnnotation(ctx, c, k, n)
 	}
 	at, why := explain(ctx, c, n, d)
 	f := loss(n, why, "to keep it, first deploy "+d.Keep)

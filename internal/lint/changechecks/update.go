@@ -36,8 +36,8 @@ func updates(ctx context.Context, c *compare.Comparison) []Finding {
 		for _, r := range refusals {
 			out = append(out, refusedUpdate(ctx, c, ch, r)...)
 		}
-		if len(refusals) == 0 && apply.RecreatesRefused {
-			out = append(out, forcedInvalid(c, ch)...)
+		if len(refusals) == 0 {
+			out = append(out, possibleForcedLosses(ctx, c, ch)...)
 		}
 	}
 	return out

@@ -9,13 +9,23 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
-// regenerated returns the further fields to which every "helm upgrade" gives a new value, such as a random password.
+// regenerated returns the further fields to which every Helm upgrade gives a new value, such as a random password.
 func (ch *Change) regenerated() []diff.Field {
 	n := ch.After
-	if n.Again == nil || n.Role != deploy.Regular || n.Release.Applier != chartcheck.HelmCommand {
+	if n.Again == nil || n.Role != deploy.Regular || !n.Release.upgradedByHelm() {
 		return nil
 	}
 	return slices.DeleteFunc(diff.Fields(n.Object, n.Again), func(f diff.Field) bool { return diff.Touches(ch.Fields, f.Name) })
+}
+
+// upgradedByHelm reports whether a person or Flux upgrades the release. Under Flux it must also render as an upgrade,
+// because only then does lookup find the passwords that a chart keeps.
+func (r *ReleaseNode) upgradedByHelm() bool {
+	if r.Applier == chartcheck.HelmCommand {
+		return true
+	}
+
+	return r.Upgrade != nil && r.Upgrade.Err == nil
 }
 
 // describeRegenerated names those fields without their values, and returns how many of the random ones stay folded.

@@ -1,0 +1,71 @@
+package changechecks
+
+import (
+	"context"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/kube/apiserver"
+	"github.com/portcullis-operator/portcullis/internal/kube/diff"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+)
+
+// possibleForcedLosses warns of data that a force setting may delete, although no immutable field is known to change.
+func possibleForcedLosses(ctx context.Context, c *compare.Comparison, ch *compare.Change) []Finding {
+	if ch.After.Apply().RecreatesRefused {
+		if findings := forcedInvalid(c, ch); len(findings) > 0 {
+			return findings
+		}
+	}
+
+	return forcedCustomResource(ctx, c, ch)
+}
+
+// forcedCustomResource warns when a custom resource with data gets another spec under a force setting.
+// The files do not show what its operator refuses. CloudNativePG, for example, refuses smaller storage.
+func forcedCustomResource(ctx context.Context, c *compare.Comparison, ch *compare.Change) []Finding {
+	live := ch.Before
+	isBuiltIn := apiserver.Knows(live.GroupVersionKind()) || live.Kind == deploy.KindCRD
+	if isBuiltIn || !live.HoldsData() || !isForced(ch) {
+		return nil
+	}
+
+	field, changed := firstSpecChange(ch)
+	if !changed {
+		return nil
+	}
+
+	remedy := "to keep it, first deploy a commit that turns the force setting off"
+	if !live.Apply().RecreatesRefused {
+		remedy = "keep the force setting off"
+	}
+
+	fault := loss(live, "its spec changes, and the force setting recreates it after a refused update", remedy)
+	edit := c.Causes(ctx, ch, &field)[0]
+	return []Finding{harm(ch.After, edit, fault, "its operator accepts the new spec")}
+}
+
+// isForced reports whether an update may be sent with a force setting.
+func isForced(ch *compare.Change) bool {
+	if ch.After.Apply().RecreatesRefused {
+		return true
+	}
+
+	// A commit that turns the setting off can reach the owner before the owner's new spec does.
+	early := ch.Before.Owner.OldSpec().Find(ch.Before)
+	if early == nil || early.Counterpart == nil {
+		return false
+	}
+	return early.SpecChanged() && early.Counterpart.Apply().RecreatesRefused
+}
+
+// firstSpecChange returns the first changed field of the spec that the owner does not ignore.
+func firstSpecChange(ch *compare.Change) (diff.Field, bool) {
+	isIgnored := compare.IgnoredDifferences(ch.After)
+	for _, field := range ch.Fields {
+		if diff.Within(field.Name, "spec") && !isIgnored(field) {
+			return field, true
+		}
+	}
+
+	return diff.Field{}, false
+}
