@@ -34,6 +34,7 @@ var otherObjects = map[string]string{
 	"flux/upgrade-differs-from-install":            renderedAsUpgrade,
 	"flux/upgrade-differs-from-install-d":          renderedAsUpgrade,
 	"flux/upgrade-render-claim":                    renderedAsUpgrade,
+	"losses/new-password-under-flux-ok":            renderedAsUpgrade,
 	"unknown-inputs/first-value-file-drops-claim":  "only the other revision tells that the cluster exists",
 }
 

@@ -32,8 +32,8 @@ spec:
 ---
 apiVersion: v1
 kind: Secret
-metadata: {name: web}
-stringData: {given: '{{ .Values.password }}', generated: '{{ randAlpha 12 }}'}
+metadata: {name: web, annotations: {id: '{{ randAlpha 12 }}'}}
+stringData: {given: '{{ .Values.password }}'}
 `
 
 const defaults = "replicas: 1\ntag: v1\npassword: ''\nenv: []\n"

@@ -12,20 +12,28 @@ import (
 // regenerated returns the further fields to which every Helm upgrade gives a new value, such as a random password.
 func (ch *Change) regenerated() []diff.Field {
 	n := ch.After
-	if n.Again == nil || n.Role != deploy.Regular || !n.Release.upgradedByHelm() {
+	if n.Again == nil || n.Role != deploy.Regular {
 		return nil
 	}
-	return slices.DeleteFunc(diff.Fields(n.Object, n.Again), func(f diff.Field) bool { return diff.Touches(ch.Fields, f.Name) })
-}
 
-// upgradedByHelm reports whether a person or Flux upgrades the release. Under Flux it must also render as an upgrade,
-// because only then does lookup find the passwords that a chart keeps.
-func (r *ReleaseNode) upgradedByHelm() bool {
-	if r.Applier == chartcheck.HelmCommand {
-		return true
+	// Under Flux the release must render as an upgrade, because only then does lookup find a password that is kept.
+	byHelmCommand := n.Release.Applier == chartcheck.HelmCommand
+	renderedAsUpgrade := n.Release.Upgrade != nil && n.Release.Upgrade.Err == nil
+	if !byHelmCommand && !renderedAsUpgrade {
+		return nil
 	}
 
-	return r.Upgrade != nil && r.Upgrade.Err == nil
+	var fields []diff.Field
+	for _, f := range diff.Fields(n.Object, n.Again) {
+		// In the diff of a repository, timestamps and other random output stay folded.
+		isSecretData := n.Kind == "Secret" && !diff.Within(f.Name, "metadata")
+		isNamed := byHelmCommand || isSecretData
+		if isNamed && !diff.Touches(ch.Fields, f.Name) {
+			fields = append(fields, f)
+		}
+	}
+
+	return fields
 }
 
 // describeRegenerated names those fields without their values, and returns how many of the random ones stay folded.
