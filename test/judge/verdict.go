@@ -55,6 +55,8 @@ func Judge(s Scenario, findings []Finding, o *Outcome) Verdict {
 			v.Deferred = append(v.Deferred, f)
 		case f.AboutEverySync() && o.NextSync != nil && f.confirmed(o.NextSync):
 			v.AtNextSync = append(v.AtNextSync, f)
+		case f.AboutEverySync() && o.NextSync != nil && len(o.NextSync.timeOuts()) > 0:
+			v.Hidden = append(v.Hidden, f)
 		default:
 			v.FalseErrors = append(v.FalseErrors, f)
 		}
