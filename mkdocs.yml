@@ -15,7 +15,6 @@ validation:
 # The four pages only tell the readers of old messages where to go.
 exclude_docs: |
   *.go
-  /reference/codes/examples/
   /gitlab.md
   /harbor.md
   /move-from-helm.md

@@ -10,13 +10,10 @@ import (
 	"strings"
 )
 
-// Both the pages and the files with their examples have a section "### CODE" for each code.
-const (
-	codePages    = "reference/codes/*.md"
-	codeExamples = "reference/codes/examples/*.txt"
-)
+// codePages have a section "### CODE" for each code.
+const codePages = "reference/codes/*.md"
 
-//go:embed reference/codes/*.md reference/codes/examples/*.txt
+//go:embed reference/codes/*.md
 var pages embed.FS
 
 var (
@@ -25,9 +22,9 @@ var (
 	block = regexp.MustCompile("(?ms)^```.*?^```$|^[^\n]+(?:\n[^\n]+)*")
 )
 
-// eachEntry calls visit with the file, code and Markdown of every entry in the files that match a pattern.
-func eachEntry(pattern string, visit func(file, code, text string)) {
-	files, _ := fs.Glob(pages, pattern) // Embedded files can always be read.
+// eachEntry calls visit with the file, code and Markdown of every entry.
+func eachEntry(visit func(file, code, text string)) {
+	files, _ := fs.Glob(pages, codePages) // Embedded files can always be read.
 	for _, file := range files {
 		text, _ := pages.ReadFile(file)
 		for _, entry := range strings.Split(string(text), "\n### ")[1:] {
@@ -39,9 +36,9 @@ func eachEntry(pattern string, visit func(file, code, text string)) {
 }
 
 // blocks returns the paragraphs, tables and fenced blocks of a code's entry. Their links start at the folder docs.
-func blocks(pattern, code string) []string {
+func blocks(code string) []string {
 	var out []string
-	eachEntry(pattern, func(page, name, text string) {
+	eachEntry(func(page, name, text string) {
 		if name != code {
 			return
 		}
@@ -76,7 +73,7 @@ func withoutMarkdown(text string) string {
 // Codes returns the documented finding codes, sorted.
 func Codes() []string {
 	var out []string
-	eachEntry(codePages, func(_, code, _ string) { out = append(out, code) })
+	eachEntry(func(_, code, _ string) { out = append(out, code) })
 	slices.Sort(out)
 	return out
 }
@@ -84,7 +81,7 @@ func Codes() []string {
 // Code returns what the manual says of a code, as Markdown without the examples; empty for one that it does not explain.
 func Code(code string) string {
 	var paragraphs []string
-	for _, b := range blocks(codePages, code) {
+	for _, b := range blocks(code) {
 		if strings.HasPrefix(b, "|") {
 			paragraphs = append(paragraphs, b)
 		} else if !strings.HasPrefix(b, "```") {
@@ -101,12 +98,8 @@ func Plain(code string) string {
 
 // Entry returns the whole entry of a code for a terminal: Plain with the examples, indented, and the path of its page.
 func Entry(code string) string {
-	entry := blocks(codePages, code)
-	if fix := slices.IndexFunc(entry, func(b string) bool { return strings.HasPrefix(b, "Fix: ") }); fix >= 0 {
-		entry = slices.Insert(entry, fix, blocks(codeExamples, code)...)
-	}
 	var parts []string
-	for _, b := range entry {
+	for _, b := range blocks(code) {
 		switch {
 		case strings.HasPrefix(b, "```"):
 			lines := strings.Split(b, "\n")
@@ -117,7 +110,7 @@ func Entry(code string) string {
 			parts = append(parts, withoutMarkdown(strings.ReplaceAll(b, "\n", " ")))
 		}
 	}
-	eachEntry(codePages, func(page, name, _ string) {
+	eachEntry(func(page, name, _ string) {
 		if name == code {
 			parts = append(parts, "Manual: docs/"+page+"#"+strings.ToLower(code))
 		}

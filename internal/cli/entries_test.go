@@ -68,18 +68,16 @@ func TestAnIgnoreOfAFindingAboutAChangeIsNeverUnused(t *testing.T) {
 	}
 }
 
-// codeEntries returns the text of each code's entry, followed by its example.
+// codeEntries returns the text of each code's entry.
 func codeEntries(t *testing.T) map[string]string {
 	t.Helper()
 	entries := map[string]string{}
-	for _, pattern := range []string{"*.md", "examples/*.txt"} {
-		files, err := filepath.Glob(docs + "/reference/codes/" + pattern)
-		noError(t, err)
-		for _, file := range files {
-			for _, entry := range strings.Split(testfile.Text(t, file), "\n### ")[1:] {
-				code, text, _ := strings.Cut(entry, "\n")
-				entries[code] += text
-			}
+	files, err := filepath.Glob(docs + "/reference/codes/*.md")
+	noError(t, err)
+	for _, file := range files {
+		for _, entry := range strings.Split(testfile.Text(t, file), "\n### ")[1:] {
+			code, text, _ := strings.Cut(entry, "\n")
+			entries[code] = text
 		}
 	}
 	return entries
