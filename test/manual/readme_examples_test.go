@@ -127,3 +127,12 @@ func (e readmeExample) validate(t *testing.T, command, chartFolder string) strin
 	output, _ := run(t, dir, command, args...)
 	return output
 }
+
+func TestPagesOpenWithTheRefusalOfTheREADME(t *testing.T) {
+	want := blocks(t, "README.md", "shellsession")[0]
+	for _, page := range []string{"docs/README.md", "docs/operator/admission.md"} {
+		if got := blocks(t, page, "shellsession")[0]; got != want {
+			t.Errorf("%s shows\n%s\nand the README shows\n%s", page, got, want)
+		}
+	}
+}
