@@ -22,11 +22,9 @@ spec:
             {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:
             - {name: config, mountPath: /etc/docker/registry}
-[%- if since "10.6.0" %]
             {{- if .Values.storage.secret }}
             - {name: registry-secrets, mountPath: /config}
             {{- end }}
-[%- end %]
       volumes:
         - name: config
           configMap:
