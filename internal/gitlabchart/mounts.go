@@ -36,8 +36,9 @@ func mountFaults(r *review) []finding.Fault {
 		}
 		presence, key := lookUpSecret(r, m)
 		secret := fmt.Sprintf("Secret %q", m.Secret)
+		shownKey := key
 		if r.Audience != FileOwner && r.Hidden {
-			key = "that the values name"
+			shownKey = "that the values name"
 			if !named || origin.Sensitive {
 				secret = "a Secret"
 			}
@@ -45,7 +46,11 @@ func mountFaults(r *review) []finding.Fault {
 		f := finding.Fault{Severity: finding.Warning, Code: finding.ReferenceMissing}
 		switch {
 		case presence == WithoutKey:
-			f.Message = fmt.Sprintf("%s mounts %s, which has no key %s", m.Client, secret, key)
+			if path := findKeyReference(r, m.Secret, key); path != nil {
+				origin = r.Effective.Origin(path)
+			}
+			client := cmp.Or(m.ClientOfKey[key], m.Client)
+			f.Message = fmt.Sprintf("%s mounts %s, which has no key %s", client, secret, shownKey)
 			f.Remedy = "add it, or correct the key"
 		case presence != Present && byDefault:
 			f.Code = finding.NotProvided
@@ -61,6 +66,26 @@ func mountFaults(r *review) []finding.Fault {
 		out = append(out, f.Advise(f.Remedy).At(visibleOrigin(r, origin)))
 	}
 	return out
+}
+
+// findKeyReference returns the path of the value "secret" in {secret: NAME, key: KEY}, or nil. Several settings can
+// use different keys of one Secret, such as "connection" for Rails and "s3cfg" for backups.
+func findKeyReference(r *review, secret, key string) values.Path {
+	var first values.Path
+	for path, text := range values.All[string](r.Effective.Values(), nil) {
+		if text != secret {
+			continue
+		}
+
+		parent := slices.Clone(path[:len(path)-1])
+		if sibling, _ := r.Effective.Lookup(append(parent, "key")); sibling != key {
+			continue
+		}
+		if first == nil || slices.Compare(path, first) < 0 {
+			first = slices.Clone(path)
+		}
+	}
+	return first
 }
 
 func visibleOrigin(r *review, origin values.Origin) values.Origin {

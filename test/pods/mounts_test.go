@@ -1,6 +1,7 @@
 package pods_test
 
 import (
+	"context"
 	"slices"
 	"testing"
 
@@ -43,6 +44,41 @@ func TestAClusterIsAskedForTheSecretsThatPodsMount(t *testing.T) {
 		if err != nil || !slices.Equal(got, c.want) {
 			t.Errorf("%s: got %q (%v)", name, got, err)
 		}
+	}
+}
+
+// withoutKey is a cluster in which no Secret has a certain key.
+type withoutKey struct {
+	build.Facts
+
+	key string
+}
+
+func (f withoutKey) Exists(_ context.Context, _ string, o plan.NamedObject) plan.Presence {
+	if o.Key == f.key {
+		return plan.WithoutKey
+	}
+	return plan.Present
+}
+
+func TestAMissingKeyIsBlamedOnTheComponentAndTheValueThatUseIt(t *testing.T) {
+	const (
+		field   = "spec.chart.values.registry.storage.secret"
+		shared  = `{registry: {enabled: true, storage: {secret: gitlab-postgresql, key: images}}}`
+		message = `registry mounts Secret "gitlab-postgresql", which has no key images; add it, or correct the key`
+	)
+	facts := build.Facts{
+		Charts: build.Catalogue(t, build.Archives(t, charts.GitLab(), "10.3.0")),
+		Reader: new(plan.ResourceReaders),
+	}
+	gate := build.Reviewer(t, withoutKey{facts, "images"}, render.NewInProcess().Render)
+
+	review, err := gate.Review(t.Context(), admit.Request{New: trial{version: "10.3.0"}.instance(t, example, shared)})
+	found := slices.ContainsFunc(review.Verdict.Faults, func(f finding.Fault) bool {
+		return f.Field == field && f.Text() == message
+	})
+	if err != nil || !found {
+		t.Errorf("got %v (%v)", review.Verdict.Faults, err)
 	}
 }
 

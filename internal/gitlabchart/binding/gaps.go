@@ -207,6 +207,8 @@ type Mount struct {
 	Secret, Client string
 	// Keys are those that the pods name.
 	Keys []string
+	// ClientOfKey has the first component that needs each key.
+	ClientOfKey map[string]string
 }
 
 var (
@@ -238,11 +240,12 @@ func (f *Files) Mounts(objects []*unstructured.Unstructured, namespace string) (
 			}
 			if _, listed := index[need.Name]; !listed {
 				index[need.Name] = len(mounts)
-				mounts = append(mounts, Mount{Secret: need.Name, Client: c.app})
+				mounts = append(mounts, Mount{Secret: need.Name, Client: c.app, ClientOfKey: map[string]string{}})
 			}
 			mount := &mounts[index[need.Name]]
 			if need.Key != "" && !slices.Contains(mount.Keys, need.Key) {
 				mount.Keys = append(mount.Keys, need.Key)
+				mount.ClientOfKey[need.Key] = c.app
 			}
 		}
 	}
