@@ -1,0 +1,18 @@
+#!/usr/bin/env bash
+# Builds the stand-in under the name of each image that the suite runs, and prints those names.
+set -euo pipefail
+charts=${1:?usage: bash test/kubelet/image/build.sh FOLDER_WITH_CHARTS}
+here=$(dirname "$0")
+
+images=$(
+  for version in 10.2.4 10.3.0; do
+    sed "s/VERSION/$version/; s/NAMESPACE/gitlab/" "$here/../testdata/gitlab.yaml" |
+      portcullis render --charts "$charts" -f - || exit
+  done | grep -o 'registry\.gitlab\.com/[a-z/-]*:[a-z0-9.-]*' | sort -u
+)
+
+for image in $images registry.example.com/servers:stand-in; do
+  role=$(basename "${image%:*}" -ee)
+  docker build --quiet --tag "$image" --build-arg "ROLE=${role#gitlab-}" --build-arg "TAG=${image##*:}" "$here" >&2
+  echo "$image"
+done
