@@ -91,6 +91,8 @@ var _ = Describe("By the manual, a person", Label("manual"), func() {
 		staging.isReady(ctx)
 		Expect(staging.podKeys()).To(Equal(production.podKeys()))
 
+		By("making the backup only now, which names production again")
+		variables += "namespace=gitlab name=gitlab\n" + drill[2]
 		output := staging.run(ctx, variables+strings.Join(restoreSteps(), ""), namespaces...)
 		Expect(output).To(ContainSubstring("copy-webservice-default scaled"))
 		Expect(output).To(ContainSubstring("copy-toolbox"))
