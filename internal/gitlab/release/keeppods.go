@@ -194,12 +194,15 @@ func (f mountFacts) provides(use secretUse) bool {
 	return values.At(secret.Object, "data", use.Key) != nil || values.At(secret.Object, "stringData", use.Key) != nil
 }
 
-// hasPodsToLose is false for a workload that has no available pod, and cannot start one with its current template.
+// hasPodsToLose is false for a workload whose pods have never started, because they still wait for a Secret or key.
+// A pod that started before its Secret was deleted counts even while it is not ready, since it may recover.
 func (f mountFacts) hasPodsToLose(live *unstructured.Unstructured) bool {
 	available, _, _ := unstructured.NestedInt64(live.Object, "status", "availableReplicas")
-	cannotStart := slices.ContainsFunc(requiredSecrets(live), func(use secretUse) bool { return !f.provides(use) })
+	neverStarted := slices.ContainsFunc(requiredSecrets(live), func(use secretUse) bool {
+		return !f.provides(use) && !f.record.hasSeen(use)
+	})
 
-	return available > 0 || !cannotStart
+	return available > 0 || !neverStarted
 }
 
 // replacesPods asks the API server whether an apply would start a rollout. Without an answer, it assumes so.

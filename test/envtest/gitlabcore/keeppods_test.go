@@ -112,6 +112,41 @@ var _ = Describe("A workload whose new pods need a missing Secret", func() {
 		says(i.pass(ctx), v2alpha1.ConditionReady, metav1.ConditionTrue, v2alpha1.ReasonReconcileSucceeded)
 	})
 
+	It("keeps a pod that is not ready at the moment", func(ctx context.Context) {
+		i := old(ctx)
+		i.createPartnerSecret(ctx, "ca")
+		i.declareStorage(ctx, partnerVolume)
+		Expect(i.storageGeneration(ctx)).To(Equal(1))
+		i.pass(ctx)
+
+		i.patchSecret(ctx, "partner", `{"data":{"ca":null}}`)
+		i.takeDown(ctx, "gitaly")
+		i.declareStorage(ctx, partnerVolume+`,{"name":"b","emptyDir":{}}`)
+		Expect(i.storageGeneration(ctx)).To(Equal(1))
+
+		i.patchSecret(ctx, "partner", `{"stringData":{"ca":"x"}}`)
+		Expect(i.storageGeneration(ctx)).To(Equal(2))
+	})
+
+	It("stays paused in an upgrade, which goes on when the key is back", func(ctx context.Context) {
+		i := old(ctx)
+		i.asks(ctx, "10.4.1")
+		i.begin(ctx)
+		Expect(i.webservice(ctx).Spec.Paused).To(BeTrue())
+
+		i.patchSecret(ctx, "redis", `{"data":{"password":null}}`)
+		for range 5 {
+			i.ended(ctx, nil)
+			i.rolledOut(ctx)
+			Expect(i.pass(ctx).Status.Upgrade.Step).NotTo(Equal(v2alpha1.UpgradeMigrations))
+		}
+		Expect(i.webservice(ctx).Spec.Paused).To(BeTrue())
+		Expect(i.missedMount(ctx)).To(HavePrefix("Secret redis has no key password"))
+
+		i.patchSecret(ctx, "redis", `{"stringData":{"password":"first"}}`)
+		Expect(i.upgraded(ctx).Status.Version).To(Equal("10.4.1"))
+	})
+
 	It("is applied if it is new, or if its pods can start all the same", func(ctx context.Context) {
 		i := old(ctx)
 		for n, step := range []struct {
