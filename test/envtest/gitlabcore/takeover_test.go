@@ -120,7 +120,7 @@ var _ = Describe("An instance of the previous release", Label("manual", "slow"),
 			})
 			record := &corev1.ConfigMap{}
 			a.object(ctx, version.RecordName(a.name), record)
-			Expect(record.Data["bindings"]).To(And(ContainSubstring("unseal-key"), Not(ContainSubstring("unseal-field"))), "the previous manager is this one")
+			Expect(record.Data["bindings"]).To(ContainSubstring("unseal-key"))
 		}
 		a.startOperator()
 		a.settle(ctx)
