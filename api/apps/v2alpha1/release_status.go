@@ -30,7 +30,7 @@ type ReleaseStatus struct {
 	// Phase is the one-word summary.
 	// +optional
 	Phase Phase `json:"phase,omitempty"`
-	// Serving says that every workload serves, also while a change is refused or rolls out.
+	// Serving says that every workload that users need serves, also while a change is refused or rolls out.
 	// +optional
 	Serving bool `json:"serving,omitempty"`
 	// Version is the chart version that is applied.

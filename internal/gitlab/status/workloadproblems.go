@@ -55,7 +55,8 @@ func (r *reader) adviseOnDeadline(problems []Problem, report health.Report, owne
 	for _, job := range report.Unhealthy().Where(health.Row.MigrationsTimedOut) {
 		for i := range problems {
 			if problem := &problems[i]; strings.Contains(problem.Cause, job.Message) {
-				problem.Remedy = "Raise `" + health.MigrationsDeadlineSetting + "` in the chart values, which starts a new Job"
+				problem.Remedy = "Raise `" + health.MigrationsDeadlineSetting + "` in the chart values. " +
+					"If no new Job starts, delete the failed Job"
 				problem.Commands = []string{r.kubectl("edit", "gitlabcore", "-n", owner.GetNamespace(), owner.GetName())}
 			}
 		}

@@ -137,7 +137,7 @@ func newCollector(kind Kind, list func() []client.Object) *collector {
 			"When the suspension of a resource began, in seconds since 1970."),
 		release: describe("portcullis_release_info", "1 for each release, with its phase, the chart that runs and the chart it converges to.",
 			"phase", "version", "target_version", "gitlab_version"),
-		serving: describe("portcullis_release_serving", "1 for each release whose workloads all serve, also while a change is refused."),
+		serving: describe("portcullis_release_serving", "1 for each release that serves its users, also while a change is refused."),
 		stepStart: describe("portcullis_upgrade_step_start_timestamp_seconds",
 			"When the current step of an upgrade began, in seconds since 1970.", "version", "step"),
 		nextWindow: describe("portcullis_upgrade_next_window_timestamp_seconds",
