@@ -96,7 +96,7 @@ func secretsOf(pl *plan.Plan) *values.Redactor {
 	if pl == nil {
 		return nil
 	}
-	return new(pl.Effective.Secrets())
+	return new(release.RedactorOf(*pl))
 }
 
 // tryFirstStep asks the cluster whether it would accept what the first step to a version applies.

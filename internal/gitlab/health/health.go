@@ -77,6 +77,8 @@ type Row struct {
 	State State
 	// Finding is zero for a healthy object.
 	readiness.Finding
+	// MissingKeys are the keys that pods need and that a Secret does not provide.
+	MissingKeys []string
 	// Stop is the patch that ends the sidecars of a Job, or nil.
 	Stop []byte
 }

@@ -44,7 +44,7 @@ type CheckRequest struct {
 // objects have a condition of their own.
 func NewCheck(inst Instance, req CheckRequest) *Check {
 	c := &Check{
-		Secrets: redactorOf(req.Plan), effectiveDigest: req.Plan.ValuesDigest(), writtenDigest: req.Plan.WrittenDigest(),
+		Secrets: RedactorOf(req.Plan), effectiveDigest: req.Plan.ValuesDigest(), writtenDigest: req.Plan.WrittenDigest(),
 		policies: inst.policiesAfter(req.Plan, req.Target.Part), checked: req.Checked,
 	}
 	c.changed = inst.OldStatus.EffectiveValuesDigest != c.effectiveDigest || inst.OldStatus.RanVersion() != req.Target.Version()

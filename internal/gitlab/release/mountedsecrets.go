@@ -84,11 +84,17 @@ func (r Reader) missingSecretRows(ctx context.Context, inst Instance, uses []sec
 		}
 
 		row := secretRow(inst, first.Name, err)
+		for _, use := range missing {
+			if use.Key != "" {
+				row.MissingKeys = append(row.MissingKeys, use.Key)
+			}
+		}
+
 		existed := slices.ContainsFunc(missing, record.hasSeen)
 		switch {
-		case err != nil:
+		case err != nil: // The row already says why the Secret cannot be read.
 		case keys.exists():
-			row.Message = describeMissingKeys(missing, existed)
+			row.Message = describeMissingKeys(row, existed)
 		case !existed:
 			row.Message = row.Name + " does not exist, and new pods cannot start without it; " +
 				"create it, or correct its name in the values"
@@ -99,12 +105,7 @@ func (r Reader) missingSecretRows(ctx context.Context, inst Instance, uses []sec
 	return rows
 }
 
-func describeMissingKeys(missing []secretUse, existed bool) string {
-	keys := make([]string, len(missing))
-	for i, use := range missing {
-		keys[i] = use.Key
-	}
-
+func describeMissingKeys(secret health.Row, existed bool) string {
 	advice := "add the key, or correct its name in the values"
 	if existed {
 		advice = "restore the key, or, if the chart generates it, give the annotation " +
@@ -112,7 +113,7 @@ func describeMissingKeys(missing []secretUse, existed bool) string {
 	}
 
 	return fmt.Sprintf("Secret %s has no key %s, and new pods cannot start without it; %s",
-		missing[0].Name, strings.Join(keys, " or "), advice)
+		secret.Ref.Name, strings.Join(secret.MissingKeys, " or "), advice)
 }
 
 // secretRow is the row of a Secret that was deleted or, with an error, cannot be read.

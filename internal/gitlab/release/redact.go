@@ -8,9 +8,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// redactorOf masks the secrets in the values of a plan. The names and keys of the Secrets that its objects refer to
+// RedactorOf masks the secrets in the values of a plan. The names and keys of the Secrets that its objects refer to
 // stay readable, unless they come from the values in another Secret.
-func redactorOf(p plan.Plan) values.Redactor {
+func RedactorOf(p plan.Plan) values.Redactor {
 	if p.Rendered == nil {
 		return p.Effective.Secrets()
 	}
@@ -34,8 +34,8 @@ func redactorOf(p plan.Plan) values.Redactor {
 	return p.Effective.Secrets(slices.Compact(names)...)
 }
 
-// redactorWithoutPlan masks the names of missing Secrets that come from the values in another Secret. A reconcile that
-// renders nothing quotes no other value.
+// redactorWithoutPlan masks the names of missing Secrets and keys that come from the values in another Secret.
+// A reconcile that renders nothing quotes no other value.
 func (e Evidence) redactorWithoutPlan() values.Redactor {
 	missing := e.rollout().Where(isMissingSecret)
 	if len(missing) == 0 || e.Inputs == nil {
@@ -46,8 +46,10 @@ func (e Evidence) redactorWithoutPlan() values.Redactor {
 	fromSecrets.AddSecretLayers(e.Inputs.Merged())
 	secretValues := values.NewRedactor(&fromSecrets)
 	for _, row := range missing {
-		if secretValues.Clean(row.Ref.Name) == values.Mask {
-			hiddenNames.AddFromSecret(row.Ref.Name)
+		for _, name := range append([]string{row.Ref.Name}, row.MissingKeys...) {
+			if secretValues.Clean(name) == values.Mask {
+				hiddenNames.AddFromSecret(name)
+			}
 		}
 	}
 	return values.NewRedactor(&hiddenNames)

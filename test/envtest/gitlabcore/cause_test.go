@@ -2,12 +2,15 @@ package gitlabcore_test
 
 import (
 	"context"
+	"fmt"
+	"strings"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
@@ -65,4 +68,43 @@ var _ = Describe("The cause of a failure", func() {
 		Entry("a name from another Secret",
 			`{"valuesFrom":[{"kind":"ConfigMap","name":"values"},{"kind":"Secret","name":"more"}]}`, "Secret [masked] "),
 	)
+
+	It("masks a missing key whose name comes from another Secret", func(ctx context.Context) {
+		i := old(ctx)
+		i.createPartnerSecret(ctx, "ca")
+		i.declareStorage(ctx, emptyVolume)
+		Expect(i.storageGeneration(ctx)).To(Equal(1))
+
+		const key = "Zk81hQp0vLx93"
+		volume := strings.Replace(partnerVolume, `"key":"ca"`, `"key":"`+key+`"`, 1)
+		Expect(w.Live.Create(ctx, &corev1.Secret{
+			ObjectMeta: metav1.ObjectMeta{
+				Namespace: i.namespace, Name: "more", Annotations: map[string]string{object.AnnotationConfigSource: "true"},
+			},
+			StringData: map[string]string{"values.yaml": `{"extraResources":[` + fmt.Sprintf(storageFormat, volume) + `]}`},
+		})).To(Succeed())
+		const patch = `{"spec":{"chart":{"values":{"extraResources":null},"valuesFrom":[{"kind":"Secret","name":"more"}]}}}`
+		Expect(w.Live.Patch(ctx, i.read(ctx), client.RawPatch(types.MergePatchType, []byte(patch)))).To(Succeed())
+
+		Expect(i.storageGeneration(ctx)).To(Equal(1))
+		for range 3 { // The last reconcile renders nothing.
+			Expect(i.missedMount(ctx)).To(ContainSubstring("has no key [masked]"))
+			Expect(fmt.Sprint(i.read(ctx).Status.Conditions)).NotTo(ContainSubstring(key))
+		}
+	})
+
+	It("names a missing Secret while an upgrade waits for it", func(ctx context.Context) {
+		i := old(ctx)
+		i.createPartnerSecret(ctx, "ca")
+		i.declareStorage(ctx, partnerVolume)
+		Expect(i.storageGeneration(ctx)).To(Equal(1))
+		i.pass(ctx)
+
+		i.patchSecret(ctx, "partner", `{"data":{"ca":null}}`)
+		i.asks(ctx, "10.4.1")
+		i.setValues(ctx, `{"global":{"extraEnv":{"NEW":"x"}}}`)
+		for range 2 {
+			Expect(i.missedMount(ctx)).To(HavePrefix("Secret partner has no key ca"))
+		}
+	})
 })
