@@ -56,7 +56,8 @@ func uncompared(_ context.Context, c *compare.Comparison) []Finding {
 // withdrawnRemedy names an ignore, because --allow-unchecked in a pipeline would apply to every merge request.
 func withdrawnRemedy(c *compare.Comparison, g compare.Gap) string {
 	const remedy = "the cluster may still run that version, so review the change by hand, " +
-		`and add {code: NotCompared, %s: %q, reason: REASON} to "ignores" in .portcullis.yaml`
+		`and add {code: NotCompared, %s: %q, reason: REASON} to "ignores" in .portcullis.yaml; ` +
+		"remove it after the merge"
 
 	if g.Release != nil {
 		return fmt.Sprintf(remedy, "resource", g.Release.Resource.String())
