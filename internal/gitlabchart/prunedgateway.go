@@ -44,7 +44,7 @@ func prunedGatewayFaults(r *review) []finding.Fault {
 	var out []finding.Fault
 	for _, u := range named {
 		if isPruned(r, u, before) {
-			out = append(out, r.lowerIfWasUnknown(prunedFault(r, u), gatewayValues))
+			out = append(out, r.lowerIfWasUnknown(prunedFault(r, u), gatewayValues()))
 		}
 	}
 	// While the reconciler blocks a stored change, other edits stay possible.

@@ -53,8 +53,8 @@ func requiredStopFaults(r *review) []finding.Fault {
 		f.Message += ", so the chart's upgrade check fails"
 
 		// The check passes if it is turned off, or if either GitLab version is no semantic version.
-		f = r.lowerIfUnknown(f, r.pathsOf("upgradeCheck.enabled")...)
-		f = r.lowerIfEitherUnknown(f, "global.gitlabVersion")
+		f = r.lowerIfUnknown(f, r.pathsOf([]string{"upgradeCheck.enabled"})...)
+		f = r.lowerIfEitherUnknown(f, []string{"global.gitlabVersion"})
 	}
 	return []finding.Fault{f}
 }

@@ -100,7 +100,7 @@ func versionFaults(r *review) []finding.Fault {
 			return out // The operator checks again once it has the chart and the values.
 		}
 		out = stepFaults(r, from, to, step)
-		if to.pinned || !r.MayHaveUnknown(versionValues) {
+		if to.pinned || !r.MayHaveUnknown(versionValues()) {
 			out = append(out, mixedFaults(r, to, step)...)
 		}
 		if finding.Refused(out) {
@@ -135,7 +135,7 @@ func stepFaults(r *review, from *semver.Version, to image, step Step) []finding.
 		faults := refuse(fmt.Sprintf("%s to %s, which chart %s deploys", from, to, step.Version),
 			fmt.Sprintf("keep global.gitlabVersion at %s until the chart deploys that version", from))
 
-		return []finding.Fault{r.lowerIfEitherUnknown(faults[0], versionValues)}
+		return []finding.Fault{r.lowerIfEitherUnknown(faults[0], versionValues())}
 	case known && r.Operator && !versioning.SameMinor(from, to.version):
 		return nextMinorFaults(r, from, to, step)
 	}

@@ -28,10 +28,10 @@ type harmfulEdit struct {
 	from, to string
 	// before and after are the values of the two revisions.
 	before, after string
-	// unrelated are the target paths that cannot prevent the harm, separated by spaces.
-	unrelated string
+	// unrelated are the target paths that cannot prevent the harm.
+	unrelated []string
 	// related are the target paths that can.
-	related string
+	related []string
 }
 
 // Law C11 in both directions, on GitLab's chart. PUBLISHED_CHARTS takes the place of the stand-ins.
@@ -50,40 +50,47 @@ func TestUnknownSourcesOfGitLab(t *testing.T) {
 	edits := map[string]harmfulEdit{
 		"keys are named": {
 			code: "DataDetached", from: "10.3.0", after: "global: {railsSecrets: {secret: new}}",
-			unrelated: "global.email.from global.psql.host", related: wholeFile,
+			unrelated: []string{"global.email.from", "global.psql.host"},
+			related:   []string{wholeFile},
 		},
 		"keys are renamed": {
 			code: "DataDetached", from: "10.3.0",
 			before: "global: {railsSecrets: {secret: old}}", after: "global: {railsSecrets: {secret: new}}",
-			unrelated: wholeFile,
+			unrelated: []string{wholeFile},
 		},
 		"keys are no longer named": {
 			code: "DataDetached", from: "10.3.0", before: "global: {railsSecrets: {secret: old}}",
-			unrelated: "global.smtp.enabled", related: wholeFile,
+			unrelated: []string{"global.smtp.enabled"},
+			related:   []string{wholeFile},
 		},
 		"PostgreSQL is removed": {
 			code: "ServerRemoved", from: "9.11.4",
 			before: "global: {psql: null}", after: "{global: {psql: {host: null}}, postgresql: {install: false}}",
-			unrelated: "global.email.from", related: wholeFile,
+			unrelated: []string{"global.email.from"},
+			related:   []string{wholeFile},
 		},
 		"PostgreSQL is left with the upgrade": {
 			code: "ServerRemoved", from: "9.11.4", to: "10.0.2", before: "global: {psql: null}",
-			unrelated: "global.email.from", related: wholeFile,
+			unrelated: []string{"global.email.from"},
+			related:   []string{wholeFile},
 		},
 		"Ingress is lost": {
 			code: "RouteRemoved", from: "9.11.4", to: "10.0.2", before: noServers,
-			unrelated: "global.email.from global.hosts.domain", related: wholeFile,
+			unrelated: []string{"global.email.from", "global.hosts.domain"},
+			related:   []string{wholeFile},
 		},
 		"stop is skipped": {
 			code: "UpgradePathBroken", from: "10.1.2", to: "10.3.0",
-			unrelated: "global.email.from", related: wholeFile,
+			unrelated: []string{"global.email.from"},
+			related:   []string{wholeFile},
 		},
 	}
 	if published { // The stand-ins have no upgradeCheck.enabled.
 		edits["stop is skipped in writing"] = harmfulEdit{
 			code: "UpgradePathBroken", from: "10.1.2", to: "10.3.0",
 			before: fmt.Sprintf(check, "19.1.2"), after: fmt.Sprintf(check, "19.3.0"),
-			unrelated: wholeFile, related: "upgradeCheck.enabled",
+			unrelated: []string{wholeFile},
+			related:   []string{"upgradeCheck.enabled"},
 		}
 	}
 
@@ -149,28 +156,37 @@ func TestUnknownSourcesOfAnyChart(t *testing.T) {
 	edits := map[string]harmfulEdit{
 		"claim that values can keep": {
 			code: "DataLoss", before: "data: {enabled: true}", after: "data: {enabled: false}",
-			unrelated: "password metrics.enabled", related: wholeFile + " data.keep mode",
+			unrelated: []string{"password", "metrics.enabled"},
+			related:   []string{wholeFile, "data.keep", "mode"},
 		},
 		"claim that no value can keep": {
 			code: "DataLoss", before: "cache: {enabled: true}", after: "cache: {enabled: false}",
-			unrelated: wholeFile + " mode",
+			unrelated: []string{wholeFile, "mode"},
 		},
 		"claim that was on by default": {
-			code: "DataLoss", after: "cache: {enabled: false}", unrelated: "password", related: wholeFile,
+			code: "DataLoss", after: "cache: {enabled: false}",
+			unrelated: []string{"password"},
+			related:   []string{wholeFile},
 		},
 		"class is changed": {
 			code: "UpdateRefused", before: "data: {class: slow}", after: "data: {class: fast}",
-			unrelated: wholeFile + " password", related: "data.enabled",
+			unrelated: []string{wholeFile, "password"},
+			related:   []string{"data.enabled"},
 		},
 		"class is named": {
-			code: "UpdateRefused", after: "data: {class: fast}", unrelated: "password", related: wholeFile,
+			code: "UpdateRefused", after: "data: {class: fast}",
+			unrelated: []string{"password"},
+			related:   []string{wholeFile},
 		},
 		"required value is missing": {
 			code: "RenderFailed", after: "mail: {enabled: true}",
-			unrelated: "password token metrics.enabled", related: wholeFile,
+			unrelated: []string{"password", "token", "metrics.enabled"},
+			related:   []string{wholeFile},
 		},
 		"form of a value is checked": {
-			code: "RenderFailed", after: "signed: true", unrelated: "password", related: "token",
+			code: "RenderFailed", after: "signed: true",
+			unrelated: []string{"password"},
+			related:   []string{"token"},
 		},
 	}
 	for name, edit := range edits {
@@ -190,8 +206,8 @@ func (e harmfulEdit) check(t *testing.T, chartFolder, chart string, common ...st
 	before := mergedValues(t, append(slices.Clip(common), e.before))
 	after := mergedValues(t, append(slices.Clip(common), e.after))
 
-	for want, targets := range map[string]string{"error": e.unrelated, "warning": e.related} {
-		for target := range strings.FieldsSeq(targets) {
+	for want, targets := range map[string][]string{"error": e.unrelated, "warning": e.related} {
+		for _, target := range targets {
 			work := t.TempDir()
 			must(t, os.CopyFS(work, fstest.MapFS{
 				"old/release.yaml": releaseWithSecret(chart, e.from, before, target),

@@ -187,7 +187,7 @@ func editedValues(before, after values.Effective) []values.Leaf {
 // editBehind returns the edited value that most likely causes a change. It takes no render.
 func (c Context) editBehind(change Change, edited []values.Leaf) values.Leaf {
 	best, most := values.Leaf{Origin: values.Origin{Field: c.Field}}, 0
-	patterns := strings.Fields(rules()[change.Kind].values)
+	patterns := change.Kind.Values()
 	for _, leaf := range edited {
 		score := 0
 		if i := slices.IndexFunc(patterns, func(pattern string) bool { return below(leaf.Path, pattern) }); i >= 0 {

@@ -72,11 +72,11 @@ func freshKeys(old, r *compare.ReleaseNode) []finding.Fault {
 
 // mayHaveOtherData reports whether unknown values can give a release another database, or other keys of a kind.
 func mayHaveOtherData(r *compare.ReleaseNode, keys binding.Kind) bool {
-	const database = "global.psql.host global.psql.port global.psql.database global.psql.main "
+	database := []string{"global.psql.host", "global.psql.port", "global.psql.database", "global.psql.main"}
 
 	in, isGitLab := r.GitLabInput()
 
-	return isGitLab && in.Current.MayHaveUnknown(database+keys.Values())
+	return isGitLab && in.Current.MayHaveUnknown(slices.Concat(database, keys.Values()))
 }
 
 // isRenamedGitaly reports whether the replacement of a StatefulSet is reported as DataDetached, which has an acceptance of its own.
