@@ -117,9 +117,11 @@ apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
   name: data
-  {{- if eq (toString .Values.data.keep) "true" }}
-  annotations: {helm.sh/resource-policy: keep}
-  {{- end }}
+  annotations:
+    checksum/password: {{ sha256sum .Values.password | quote }}
+    {{- if eq (toString .Values.data.keep) "true" }}
+    helm.sh/resource-policy: keep
+    {{- end }}
 spec: {storageClassName: {{ .Values.data.class }}, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
 {{- end }}`
 

@@ -91,10 +91,27 @@ func (t valueTrial) mayPrevent(n *Node, fields []diff.Field) bool {
 	}
 
 	changesField := slices.ContainsFunc(fields, func(f diff.Field) bool { return t.effect.undoes(n, &f) })
-	// An annotation can keep an object, or make it a hook.
-	changesAnnotation := t.effect.fields[n.ID].Touches("metadata.annotations")
 
-	return t.effect.toggled[n.ID] || changesField || changesAnnotation
+	return t.effect.toggled[n.ID] || changesField || changesToolAnnotation(t.effect.fields[n.ID])
+}
+
+// toolAnnotation matches the field of an annotation that Helm, Flux or Argo CD reads.
+var toolAnnotation = regexp.MustCompile(`^metadata\.annotations.*\b(helm\.sh|fluxcd\.io|argoproj\.io)/`)
+
+// changesToolAnnotation reports whether the changed fields may have an annotation that keeps an object or makes it a
+// hook. Other annotations, such as the checksum of a password, prevent nothing.
+func changesToolAnnotation(changed diff.Index) bool {
+	if changed["metadata.annotations"] { // The whole map is added or removed.
+		return true
+	}
+
+	for field := range changed {
+		if toolAnnotation.MatchString(field) {
+			return true
+		}
+	}
+
+	return false
 }
 
 // fileMayPrevent is false only if the edited values that cause a change win over the file.
