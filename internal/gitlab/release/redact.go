@@ -3,6 +3,7 @@ package release
 import (
 	"slices"
 
+	"github.com/portcullis-operator/portcullis/internal/gitlab/health"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -34,23 +35,37 @@ func RedactorOf(p plan.Plan) values.Redactor {
 	return p.Effective.Secrets(slices.Compact(names)...)
 }
 
-// redactorWithoutPlan masks the names of missing Secrets and keys that come from the values in another Secret.
-// A reconcile that renders nothing quotes no other value.
+// redactorWithoutPlan masks the names of Secrets and keys as RedactorOf does, in a reconcile that renders nothing.
 func (e Evidence) redactorWithoutPlan() values.Redactor {
-	missing := e.rollout().Where(isMissingSecret)
-	if len(missing) == 0 || e.Inputs == nil {
+	names := quotedSecretNames(e.rollout().Report)
+	if len(names) == 0 || e.Inputs == nil {
 		return values.Redactor{}
 	}
 
-	var fromSecrets, hiddenNames values.Credentials
-	fromSecrets.AddSecretLayers(e.Inputs.Merged())
-	secretValues := values.NewRedactor(&fromSecrets)
-	for _, row := range missing {
-		for _, name := range append([]string{row.Ref.Name}, row.MissingKeys...) {
-			if secretValues.Clean(name) == values.Mask {
-				hiddenNames.AddFromSecret(name)
-			}
+	allSecrets := e.Inputs.Merged().Secrets(names...)
+
+	var hiddenNames values.Credentials
+	for _, name := range names {
+		if allSecrets.Clean(name) == values.Mask {
+			hiddenNames.AddFromSecret(name)
 		}
 	}
 	return values.NewRedactor(&hiddenNames)
+}
+
+// quotedSecretNames returns the names of the Secrets and keys that the messages of a report may quote.
+func quotedSecretNames(report health.Report) []string {
+	var names []string
+	for _, row := range report {
+		switch {
+		case isMissingSecret(row):
+			names = append(names, row.Ref.Name)
+			names = append(names, row.MissingKeys...)
+		case row.Cause != "": // The kubelet names the Secret or key that it cannot mount.
+			for _, use := range requiredSecrets(row.Live) {
+				names = append(names, use.Name, use.Key)
+			}
+		}
+	}
+	return slices.DeleteFunc(names, func(name string) bool { return name == "" })
 }

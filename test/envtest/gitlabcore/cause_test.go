@@ -18,6 +18,19 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/expect"
 )
 
+// declareStorageInSecret moves the second Gitaly into a Secret of valuesFrom.
+func (i *instance) declareStorageInSecret(ctx context.Context, volume string) {
+	GinkgoHelper()
+	Expect(w.Live.Create(ctx, &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: i.namespace, Name: "more", Annotations: map[string]string{object.AnnotationConfigSource: "true"},
+		},
+		StringData: map[string]string{"values.yaml": `{"extraResources":[` + fmt.Sprintf(storageFormat, volume) + `]}`},
+	})).To(Succeed())
+	const patch = `{"spec":{"chart":{"values":{"extraResources":null},"valuesFrom":[{"kind":"Secret","name":"more"}]}}}`
+	Expect(w.Live.Patch(ctx, i.read(ctx), client.RawPatch(types.MergePatchType, []byte(patch)))).To(Succeed())
+}
+
 var _ = Describe("The cause of a failure", func() {
 	It("is the first migrations Job, which keeps its pods, and not the workloads that wait for it", func(ctx context.Context) {
 		i := create(ctx, small)
@@ -76,20 +89,30 @@ var _ = Describe("The cause of a failure", func() {
 		Expect(i.storageGeneration(ctx)).To(Equal(1))
 
 		const key = "Zk81hQp0vLx93"
-		volume := strings.Replace(partnerVolume, `"key":"ca"`, `"key":"`+key+`"`, 1)
-		Expect(w.Live.Create(ctx, &corev1.Secret{
-			ObjectMeta: metav1.ObjectMeta{
-				Namespace: i.namespace, Name: "more", Annotations: map[string]string{object.AnnotationConfigSource: "true"},
-			},
-			StringData: map[string]string{"values.yaml": `{"extraResources":[` + fmt.Sprintf(storageFormat, volume) + `]}`},
-		})).To(Succeed())
-		const patch = `{"spec":{"chart":{"values":{"extraResources":null},"valuesFrom":[{"kind":"Secret","name":"more"}]}}}`
-		Expect(w.Live.Patch(ctx, i.read(ctx), client.RawPatch(types.MergePatchType, []byte(patch)))).To(Succeed())
+		i.declareStorageInSecret(ctx, strings.Replace(partnerVolume, `"key":"ca"`, `"key":"`+key+`"`, 1))
 
 		Expect(i.storageGeneration(ctx)).To(Equal(1))
 		for range 3 { // The last reconcile renders nothing.
 			Expect(i.missedMount(ctx)).To(ContainSubstring("has no key [masked]"))
 			Expect(fmt.Sprint(i.read(ctx).Status.Conditions)).NotTo(ContainSubstring(key))
+		}
+	})
+
+	It("masks a name from another Secret in the kubelet's message", func(ctx context.Context) {
+		i := old(ctx)
+		i.declareStorageInSecret(ctx, partnerVolume)
+		i.pass(ctx)
+
+		pod := &corev1.Pod{
+			ObjectMeta: metav1.ObjectMeta{Namespace: i.namespace, Name: "storage-0", Labels: map[string]string{"storage": "2"}},
+			Spec:       corev1.PodSpec{NodeName: "node", Containers: []corev1.Container{{Name: "gitaly", Image: "gitaly:1"}}},
+		}
+		Expect(w.Live.Create(ctx, pod)).To(Succeed())
+		i.event(ctx, pod, corev1.EventTypeWarning, "FailedMount", `secret "partner" not found`)
+
+		for range 3 {
+			message := says(i.pass(ctx), v2alpha1.ConditionReady, metav1.ConditionFalse, v2alpha1.ReasonWorkloadsNotReady)
+			Expect(message).To(HavePrefix(`FailedMount: secret "[masked]" not found`))
 		}
 	})
 
