@@ -1,5 +1,6 @@
 // Package fakeharbor is a Harbor in memory for tests. It refuses what the real one refuses: every rule here was seen in the answers of a
-// Harbor 2.16. A body that it accepts and Harbor does not is a defect.
+// development build after 2.15, or is that of the release which SetVersion names.
+// A body that it accepts and Harbor does not is a defect.
 package fakeharbor
 
 import (
@@ -52,6 +53,10 @@ type Harbor struct {
 	ahead time.Duration
 	// login is the password that is accepted.
 	login string
+	// version is the version that the simulator answers as.
+	version Version
+	// dropped are the fields that are removed from every write.
+	dropped []string
 	// behind has the objects where this one only stands before a real Harbor.
 	behind *behind
 }
@@ -59,6 +64,7 @@ type Harbor struct {
 // New returns a Harbor for a server to serve.
 func New() *Harbor {
 	h := &Harbor{mux: http.NewServeMux(), objects: map[string]map[int64]Object{}, sequences: map[string]int64{}, login: Password}
+	h.version = Development
 	h.system()
 	h.projects()
 	h.labels()
@@ -170,6 +176,7 @@ func (h *Harbor) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if h.behind == nil {
 		w.Header().Set("Date", h.now().Format(http.TimeFormat))
 	}
+	h.dropFields(r)
 	fault := h.hit(r.Method, at)
 	if fault != nil && !fault.After {
 		fail(w, fault)

@@ -17,6 +17,7 @@ func (h *Harbor) ofAllHarbor() {
 		info := Object{"auth_mode": "db_auth"}
 		if h.loggedIn(r) {
 			info["registry_url"] = RegistryURL
+			info["harbor_version"] = "v" + string(h.version) + "-0a1b2c3d"
 		}
 		send(w, info)
 	})

@@ -18,6 +18,7 @@ func (h *Harbor) ofProjects() {
 	h.webhooks()
 	h.retentions()
 	h.executions()
+	h.handle("DELETE /projects/{project}/metadatas/{key}", h.deleteMetadata)
 }
 
 // parts are the sorts of objects that go with their project.
@@ -55,8 +56,8 @@ func (h *Harbor) shown(project Object) Object {
 	metadata, _ := out["metadata"].(Object)
 	metadata = maps.Clone(metadata)
 	for id, o := range h.objects["retentions"] {
-		if whole(o, "project") == whole(project, "project_id") {
-			metadata["retention_id"] = strconv.FormatInt(id, 10)
+		if whole(o, "project") == whole(project, "project_id") && o[unlinked] != true {
+			metadata[retentionKey] = strconv.FormatInt(id, 10)
 		}
 	}
 	out["metadata"] = metadata

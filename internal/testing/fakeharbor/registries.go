@@ -9,6 +9,9 @@ import (
 // Dead is what the host of a registry or a scanner begins with that does not answer.
 const Dead = "dead"
 
+// PrivateCA is what the host of a registry begins with that Harbor trusts only with a ca_certificate.
+const PrivateCA = "private-ca"
+
 var registryTypes = []string{
 	"github-ghcr", "ali-acr", "aws-ecr", "azure-acr", "docker-hub", "docker-registry", "google-gcr", "harbor", "huawei-SWR",
 	"jfrog-artifactory", "tencent-tcr", "volcengine-cr", "quay", "gitlab", "dtr",
@@ -71,7 +74,8 @@ func healthy(w http.ResponseWriter, o Object) bool {
 		refuse(w, http.StatusBadRequest, "invalid URL")
 		return false
 	}
-	if strings.HasPrefix(host, Dead) {
+	untrusted := strings.HasPrefix(host, PrivateCA) && text(o, "ca_certificate") == ""
+	if strings.HasPrefix(host, Dead) || untrusted {
 		refuse(w, http.StatusBadRequest, "the registry is unhealthy")
 		return false
 	}
@@ -119,7 +123,7 @@ func (h *Harbor) updateRegistry(w http.ResponseWriter, r *http.Request) {
 	if !healthy(w, next) {
 		return
 	}
-	if next["url"] != o["url"] {
+	if next["url"] != o["url"] && !h.olderThan(Development) {
 		delete(credential, "access_secret")
 	}
 	for field, to := range map[string]string{"credential_type": "type", "access_key": "access_key", "access_secret": "access_secret"} {

@@ -50,6 +50,9 @@ func (h *Harbor) replication(w http.ResponseWriter, r *http.Request, id int64) (
 	for _, flag := range []string{"deletion", "override", "enabled", "copy_by_chunk", "single_active_replication"} {
 		out[flag] = o[flag] == true
 	}
+	if h.olderThan("2.14.0") {
+		delete(out, "single_active_replication")
+	}
 	out["replicate_deletion"] = out["deletion"]
 	out["speed"] = max(0, float64(whole(o, "speed")))
 	out["dest_namespace_replace_count"] = -1.0

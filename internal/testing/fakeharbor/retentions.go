@@ -27,7 +27,7 @@ func (h *Harbor) retentions() {
 		case noCron(o):
 			w.WriteHeader(http.StatusInternalServerError)
 		default:
-			delete(h.objects["retentions"], whole(o, "id"))
+			h.deleteRetention(o)
 		}
 	})
 }
@@ -60,15 +60,15 @@ func (h *Harbor) addRetention(w http.ResponseWriter, r *http.Request) {
 	}
 	scope, _ := o["scope"].(Object)
 	rules, _ := o["rules"].([]any)
-	_, known := h.objects["projects"][whole(scope, "ref")]
+	project, known := h.objects["projects"][whole(scope, "ref")]
 	o["project"] = scope["ref"]
 	switch {
 	case trigger(o) == nil:
 		w.WriteHeader(http.StatusInternalServerError)
 	case len(rules) > 15 || text(scope, "level") != "project" || !known:
 		refuse(w, http.StatusBadRequest, "invalid Project id, or more than 15 rules")
-	case h.taken("retentions", o, 0, "project"):
-		refuse(w, http.StatusBadRequest, "project already has retention policy")
+	case h.retentionOf(project) != "":
+		refuse(w, http.StatusBadRequest, "project already has retention policy "+h.retentionOf(project))
 	default:
 		created(w, r, h.add("retentions", o))
 	}

@@ -95,6 +95,11 @@ func (h *Harbor) createRobot(w http.ResponseWriter, r *http.Request) {
 	if !ok {
 		return
 	}
+	creator, _, _ := r.BasicAuth()
+	if creator == Robot && project != nil && h.olderThan("2.14.1") {
+		refuse(w, http.StatusForbidden, "denied")
+		return
+	}
 	if duration == 0 {
 		refuse(w, http.StatusBadRequest, "bad request error duration input: 0")
 		return

@@ -57,13 +57,23 @@ func (h *Harbor) setSchedule(w http.ResponseWriter, r *http.Request, job string)
 	schedule, _ := o["schedule"].(Object)
 	parameters, _ := o["parameters"].(Object)
 	workers, counted := parameters["workers"]
+
+	maxWorkers := int64(10)
+	purgeSelector := "include_event_types"
+	if h.olderThan("2.13.0") {
+		maxWorkers = 5
+		purgeSelector = "include_operations"
+	}
+
 	switch kind := text(schedule, "type"); {
 	case schedule == nil || job == "gc" && parameters == nil:
 		w.WriteHeader(http.StatusInternalServerError)
-	case job == "gc" && counted && (whole(parameters, "workers") < 1 || whole(parameters, "workers") > 10):
-		refuse(w, http.StatusBadRequest, "workers must be between 1 and 10")
-	case job == "purgeaudit" && (parameters["audit_retention_hour"] == nil || parameters["include_event_types"] == nil):
-		refuse(w, http.StatusBadRequest, "audit_retention_hour and include_event_types should be provided")
+	case job == "gc" && counted && (whole(parameters, "workers") < 1 || whole(parameters, "workers") > maxWorkers):
+		refuse(w, http.StatusBadRequest, "workers must be between 1 and "+decimal(maxWorkers))
+	case job == "purgeaudit" && parameters["audit_retention_hour"] == nil:
+		refuse(w, http.StatusBadRequest, "audit_retention_hour should provide")
+	case job == "purgeaudit" && parameters[purgeSelector] == nil:
+		refuse(w, http.StatusBadRequest, purgeSelector+" should provide")
 	case job == "scanAll" && kind == "Manual":
 		refuse(w, http.StatusBadRequest, "fail to update scan all schedule as wrong schedule type: Manual")
 	case kind == "None":
