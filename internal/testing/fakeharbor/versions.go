@@ -53,7 +53,6 @@ func (h *Harbor) unknownFields() []string {
 		"metadata.proxy_cache_filter_pattern":     Development,
 		"metadata.proxy_cache_filter_kind":        Development,
 		"metadata.proxy_referrer_api":             Development,
-		"parameters.include_event_types":          "2.13.0",
 	}
 
 	var unknown []string
