@@ -10,6 +10,8 @@ const (
 
 	// ReasonInvalidSpec says that Harbor refuses the spec. Only a change of it helps.
 	ReasonInvalidSpec = "InvalidSpec"
+	// ReasonFieldsNotStored says that Harbor accepted a write without storing some fields, usually because it is too old.
+	ReasonFieldsNotStored = "FieldsNotStored"
 	// ReasonConflict says that Harbor already has an object of that name; creationPolicy decides whether it is taken over.
 	ReasonConflict = "Conflict"
 	// ReasonNotFound says that the object to adopt does not exist yet.

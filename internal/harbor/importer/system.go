@@ -74,14 +74,31 @@ func (b *builder) addSchedules(ctx context.Context, s *state) {
 		b.add(ctx, gc, &v1alpha1.GCScheduleSpec{SettingsSpec: common, CreationPolicy: adopt, Schedule: s.gc.Schedule, Parameters: p.GCParameters})
 	}
 	if p, ok := b.scheduled(purge, s.purge); ok {
-		b.add(ctx, purge, &v1alpha1.PurgeAuditScheduleSpec{
-			SettingsSpec: common, CreationPolicy: adopt, Schedule: s.purge.Schedule,
-			Parameters: v1alpha1.PurgeAuditParameters{AuditRetentionHour: p.RetentionHours, IncludeEventTypes: p.EventTypes, DryRun: p.DryRun},
-		})
+		b.addPurge(ctx, purge, s.purge.Schedule, p)
 	}
 	if _, ok := b.scheduled(scan, s.scanAll); ok {
 		b.add(ctx, scan, &v1alpha1.ScanAllScheduleSpec{SettingsSpec: common, CreationPolicy: adopt, Schedule: s.scanAll.Schedule})
 	}
+}
+
+func (b *builder) addPurge(ctx context.Context, id identity, when v1alpha1.Schedule, p jobParameters) {
+	if p.EventTypes == "" {
+		b.omit(id, "it has no event types, probably because it was set on an older Harbor; "+
+			"a PurgeAuditSchedule needs Harbor 2.13 or later")
+
+		return
+	}
+
+	b.add(ctx, id, &v1alpha1.PurgeAuditScheduleSpec{
+		SettingsSpec:   b.adopting().SettingsSpec,
+		CreationPolicy: v1alpha1.CreationAdopt,
+		Schedule:       when,
+		Parameters: v1alpha1.PurgeAuditParameters{
+			AuditRetentionHour: p.RetentionHours,
+			IncludeEventTypes:  p.EventTypes,
+			DryRun:             p.DryRun,
+		},
+	})
 }
 
 // scheduled returns the parameters of a job, and whether there is a schedule to import.

@@ -64,6 +64,8 @@ func configuration() lifecycle.Registrable {
 		Shared:         true,
 		SecretField:    "a password in settings",
 		HasSecrets:     hasPasswords,
+		// Harbor caches its settings for a minute. Update refuses a setting that Harbor does not know.
+		CachedByHarbor: func(field string) bool { return field != allowlistField },
 		WithoutSecrets: func(want configurationBody) configurationBody {
 			want = maps.Clone(want)
 			maps.DeleteFunc(want, func(name string, _ setting) bool { return isHidden(name) })

@@ -176,7 +176,7 @@ func (projects) Diff(live, want projectBody) []string {
 // sameMetadata compares as Harbor reads: a switch is stored as it was sent, such as "True" or "1".
 func sameMetadata(key, live, want string) bool {
 	switch {
-	case live == "":
+	case live == "" && want != "":
 		return key == reuseAllowlist && want == "true" || key == "public" && want == "false"
 	case want == "true" || want == "false":
 		return (strings.EqualFold(live, "true") || live == "1") == (want == "true")

@@ -107,7 +107,7 @@ func (registries) Desired(ctx context.Context, refs *lifecycle.References, o *v1
 // Create makes the registry.
 func (r registries) Create(ctx context.Context, want registryBody) (string, error) {
 	id, err := r.collection.Create(ctx, want)
-	return id, unhealthy(err)
+	return id, r.explainUnhealthy(ctx, want, err)
 }
 
 // Update changes the registry. The names of the fields are others than at its creation, and a new address clears a secret that is not sent.
@@ -129,7 +129,7 @@ func (r registries) Update(ctx context.Context, id string, live, want registryBo
 		return &harborclient.Error{Method: http.MethodPut, Path: "/registries/" + id, Class: harborclient.Invalid,
 			Message: "a new spec.url would erase the credential of this adopted registry; set spec.credential, or keep " + live.URL}
 	}
-	return unhealthy(r.harbor.Put(ctx, "/registries/"+id, body))
+	return r.explainUnhealthy(ctx, want, r.harbor.Put(ctx, "/registries/"+id, body))
 }
 
 func (b registryBody) withoutSecret() registryBody {
@@ -163,13 +163,12 @@ func sameAccount(live, want *registryCredential) bool {
 	return live.AccessKey == want.AccessKey && (want.Type == "" || live.Type == want.Type)
 }
 
-// sameCA accepts an absent certificate: Harbor before 2.15 shows none.
 func sameCA(live, want string) bool {
-	return live == "" || strings.TrimSpace(live) == strings.TrimSpace(want)
+	return strings.TrimSpace(live) == strings.TrimSpace(want)
 }
 
-// unhealthy corrects the class of an answer: Harbor calls a request invalid while it cannot use the registry, which may pass.
-func unhealthy(err error) error {
+// explainUnhealthy corrects the class of an answer: Harbor calls a request invalid while it cannot use the registry, which may pass.
+func (r registries) explainUnhealthy(ctx context.Context, want registryBody, err error) error {
 	e, ok := errors.AsType[*harborclient.Error](err)
 	if !ok || e.Class != harborclient.Invalid || !strings.Contains(e.Message, "unhealthy") {
 		return err
@@ -177,5 +176,12 @@ func unhealthy(err error) error {
 	corrected := *e
 	corrected.Class = harborclient.Unavailable
 	corrected.Message += ": Harbor cannot reach it, or it does not accept the credential"
-	return &corrected
+	if want.CA == "" {
+		return &corrected
+	}
+
+	const hint = "on Harbor before 2.15, the likely cause is that it ignores the CA certificate in the spec: " +
+		"upgrade Harbor, or add the CA to Harbor's own trust store"
+
+	return withVersionHint(ctx, r.harbor, &corrected, hint)
 }

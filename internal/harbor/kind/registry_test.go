@@ -41,9 +41,13 @@ func TestARegistryThatDoesNotAnswerIsTriedAgain(t *testing.T) {
 	fails(t, err, harborclient.Invalid)
 }
 
-func TestAHarborWithoutCertificateAuthoritiesIsNotAskedForOneWithEachPass(t *testing.T) {
+func TestAnAbsentCertificateAuthorityDiffers(t *testing.T) {
 	want := registryBody{URL: "https://a", CA: "PEM"}
-	if f := registryFields(); f.Diff(registryBody{URL: "https://a/"}, want) != nil || f.Diff(registryBody{URL: "https://a", CA: "other"}, want) == nil {
-		t.Fatal("only a certificate authority that Harbor shows can be compared")
+
+	for stored, differs := range map[string]bool{"": true, "other": true, "PEM\n": false} {
+		fields := registryFields().Diff(registryBody{URL: "https://a/", CA: stored}, want)
+		if (len(fields) > 0) != differs {
+			t.Errorf("with the CA %q, the differences are %v", stored, fields)
+		}
 	}
 }

@@ -121,6 +121,14 @@ func (r *robots) Create(ctx context.Context, want robotBody) (string, error) {
 	var made tokenBody
 	id, err := r.harbor.Post(ctx, "/robots", want, &made)
 	r.token = made.Secret
+
+	if want.Level == "project" && refusedWith(err, harborclient.Forbidden, "denied") {
+		const hint = "if the connection logs in as a system robot, the likely cause is Harbor's version: " +
+			"such a robot needs Harbor 2.14.1 or later to create project robots"
+
+		return id, withVersionHint(ctx, r.harbor, err, hint)
+	}
+
 	return id, err
 }
 

@@ -31,6 +31,12 @@ type scheduleTime struct {
 // never is the type of a job that does not run. Harbor keeps no schedule of it.
 const never = "None"
 
+// A purge selects audit records by event type since Harbor 2.13, and by operation before.
+const (
+	purgeEventTypes = "include_event_types"
+	purgeOperations = "include_operations"
+)
+
 // schedules speaks of one job.
 type schedules[P lifecycle.Managed] struct {
 	harbor    *harborclient.Client
@@ -101,7 +107,7 @@ func purgeAuditSchedule() lifecycle.Registrable {
 		func(o *v1alpha1.PurgeAuditSchedule) scheduleBody {
 			p := o.Spec.Parameters
 			return scheduleBody{Schedule: timeOf(o.Spec.Schedule), Parameters: map[string]any{
-				"audit_retention_hour": p.AuditRetentionHour, "include_event_types": p.IncludeEventTypes, "dry_run": p.DryRun,
+				"audit_retention_hour": p.AuditRetentionHour, purgeEventTypes: p.IncludeEventTypes, "dry_run": p.DryRun,
 			}}
 		})
 }
@@ -143,7 +149,20 @@ func (s schedules[P]) Update(ctx context.Context, _ string, live, want scheduleB
 			delete(want.Parameters, "workers") // Harbor shows 0 for its default, and refuses it.
 		}
 	}
-	return s.harbor.Put(ctx, s.path, want)
+
+	// With its operations, an old Harbor would accept the schedule, and purge records that the spec does not select.
+	if want.isSet() && want.Parameters[purgeEventTypes] != nil {
+		delete(want.Parameters, purgeOperations)
+	}
+
+	err := s.harbor.Put(ctx, s.path, want)
+	if refusedWith(err, harborclient.Invalid, purgeOperations) {
+		const hint = "the likely cause is Harbor's version: a PurgeAuditSchedule needs Harbor 2.13 or later"
+
+		return withVersionHint(ctx, s.harbor, err, hint)
+	}
+
+	return err
 }
 
 // Delete leaves the schedule as it is.
@@ -158,11 +177,27 @@ func (s schedules[P]) Diff(live, want scheduleBody) []string {
 		names = append(names, "schedule")
 	}
 	for _, name := range slices.Sorted(maps.Keys(want.Parameters)) {
-		if is, shown := live.Parameters[name]; shown && want.isSet() && textOf(is) != textOf(want.Parameters[name]) {
+		if live.isSet() && want.isSet() && !live.hasParameter(name, want.Parameters[name]) {
 			names = append(names, parameterField(s.job, name))
 		}
 	}
 	return names
+}
+
+// hasParameter reports whether a stored schedule runs with the wanted value, as far as Harbor shows it.
+func (b scheduleBody) hasParameter(name string, want any) bool {
+	stored, shown := b.Parameters[name]
+
+	switch {
+	case name == purgeEventTypes && b.Parameters[purgeOperations] != nil:
+		return false // An old Harbor shows the event types that it was sent, but ignores them.
+	case shown:
+		return textOf(stored) == textOf(want)
+	case name == "dry_run":
+		return true // Garbage collection honours this parameter without showing it.
+	default:
+		return isZero(want)
+	}
 }
 
 // Preserve drops the parameters that are not named, which Update takes from Harbor.
@@ -184,7 +219,7 @@ func (s schedules[P]) Reset(live, want scheduleBody, reset func(field string) bo
 // parameterField is the field of the spec for a parameter of a job.
 func parameterField(job, name string) string {
 	if job == "purgeaudit" {
-		name = map[string]string{"audit_retention_hour": "auditRetentionHour", "include_event_types": "includeEventTypes", "dry_run": "dryRun"}[name]
+		name = map[string]string{"audit_retention_hour": "auditRetentionHour", purgeEventTypes: "includeEventTypes", "dry_run": "dryRun"}[name]
 	}
 	return "parameters." + name
 }

@@ -2,7 +2,7 @@
 //
 // It knows no kind. A kind is an Adapter, which speaks with Harbor about one sort of object and sees no status, and a row of traits.
 //
-//	connection ► bound? ► what is wanted ► what is there ► the only owner? ─┬─ nothing: create ─┬► same? ► change ► publish ► report
+//	connection ► bound? ► what is wanted ► what is there ► the only owner? ─┬─ nothing: create ─┬► same? ► change ► read back ► publish ► report
 //	                                                                        └─ not ours: adopt ─┘
 package lifecycle
 
@@ -155,6 +155,8 @@ type Kind[P Managed, R any] struct {
 	HasSecrets func(live, want R) bool
 	// WithoutSecrets returns what is wanted without them. Update gets that where Harbor has them already; nil means that it always gets them.
 	WithoutSecrets func(R) R
+	// CachedByHarbor reports whether Harbor may still show the old value of a field after an update. It may be nil.
+	CachedByHarbor func(field string) bool
 	// BeforeWrite may stop the creation or an update of the object. The id is empty for a creation. It may be nil.
 	BeforeWrite func(ctx context.Context, s *Scope[P, R], id string, want R) outcome.Outcome
 	// Preview adds to a plan what BeforeWrite and Publish would do, and only reads. The id is empty for a creation. It may be nil.

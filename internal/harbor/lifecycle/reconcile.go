@@ -23,6 +23,8 @@ import (
 type Reconciler[P Managed, R any] struct {
 	Settings
 	Kind Kind[P, R]
+
+	dropped droppedWrites
 }
 
 // pass is one look at one resource.
@@ -39,6 +41,8 @@ type pass[P Managed, R any] struct {
 	id         string
 	// created and acquired say that this pass made the object, or began to manage an existing one.
 	created, acquired bool
+	// unconfirmed says why Harbor is not known to have stored an accepted update. It is nil otherwise.
+	unconfirmed outcome.Outcome
 	// successor names the resource that gets the object of a deleted one. deleted says that the object was deleted instead.
 	successor string
 	deleted   bool
@@ -66,6 +70,7 @@ func (r *Reconciler[P, R]) Reconcile(ctx context.Context, req ctrl.Request) (ctr
 	ctx = r.Wake.Begin(ctx, wake.Key{Kind: r.Kind.Name, Namespace: req.Namespace, Name: req.Name})
 	o, named, err := r.read(ctx, req.NamespacedName)
 	if apierrors.IsNotFound(err) {
+		r.dropped.forget(req.NamespacedName)
 		return ctrl.Result{}, nil
 	}
 	if err != nil {
@@ -119,11 +124,24 @@ func (r *Reconciler[P, R]) perform(ctx context.Context, p *pass[P, R]) outcome.O
 	if o.Stops() {
 		return o
 	}
-	if r.releaseRemoved(p); r.Kind.Publish == nil {
+
+	if p.unconfirmed == nil {
+		r.releaseRemoved(p)
+	}
+
+	// Publish also follows an unconfirmed update, because Harbor shows the token of a new robot only once.
+	if r.Kind.Publish != nil {
+		p.again, o = r.Kind.Publish(ctx, r.scope(p), p.id, p.want)
+	}
+	if o.Stops() || p.unconfirmed == nil {
 		return o
 	}
-	p.again, o = r.Kind.Publish(ctx, r.scope(p), p.id, p.want)
-	return o
+
+	if _, refused := p.unconfirmed.(outcome.Refuse); refused {
+		p.retry = r.next(p) // Drift detection and token rotation keep their schedule.
+	}
+
+	return p.unconfirmed
 }
 
 func (r *Reconciler[P, R]) scope(p *pass[P, R]) *Scope[P, R] {

@@ -3,9 +3,11 @@ package lifecycle
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
@@ -91,8 +93,15 @@ func (r *Reconciler[P, R]) update(ctx context.Context, p *pass[P, R]) outcome.Ou
 	status, hash := p.object.GetHarborStatus(), r.hash(p, p.want)
 	changed := r.differences(p, hash)
 	if len(changed) == 0 {
+		r.dropped.forget(client.ObjectKeyFromObject(p.object))
 		return outcome.Continue{}
 	}
+
+	if r.wouldDropAgain(ctx, p, changed) {
+		p.unconfirmed = r.dropped.get(p.object).refusal()
+		return outcome.Continue{}
+	}
+
 	want := p.want
 	if status.AppliedSecretsHash == hash && r.Kind.WithoutSecrets != nil && r.hasSecrets(p) {
 		want = r.Kind.WithoutSecrets(want)
@@ -106,13 +115,38 @@ func (r *Reconciler[P, R]) update(ctx context.Context, p *pass[P, R]) outcome.Ou
 	if err := p.adapter.Update(ctx, p.id, p.live, want); err != nil {
 		return connection.Outcome(err)
 	}
-	switch fields := strings.Join(changed, ", "); {
-	case p.created:
-	case !p.acquired && status.AppliedSecretsHash == hash && status.ObservedGeneration == p.object.GetGeneration():
+
+	sameSpec := status.AppliedSecretsHash == hash && status.ObservedGeneration == p.object.GetGeneration()
+	status.AppliedSecretsHash = hash
+	p.own().Fingerprint = cmp.Or(r.fingerprint(want), p.own().Fingerprint)
+	r.confirmUpdate(ctx, p, changed, sameSpec)
+
+	return outcome.Continue{}
+}
+
+// confirmUpdate reads an update back. It reports the stored fields in an event, and the others in p.unconfirmed.
+func (r *Reconciler[P, R]) confirmUpdate(ctx context.Context, p *pass[P, R], changed Fields, sameSpec bool) {
+	stored, dropped, err := r.readBack(ctx, p)
+	applied := slices.DeleteFunc(changed, dropped.Has)
+	correctedDrift := err == nil && sameSpec && !p.acquired && !r.droppedBefore(p, applied)
+
+	fields := strings.Join(applied, ", ")
+	switch {
+	case p.created, len(applied) == 0:
+	case correctedDrift:
 		p.tell(v1alpha1.EventDriftCorrected, "the object with id %s differed from the spec; changed: %s", p.id, fields)
 	default:
 		p.tell(v1alpha1.EventUpdated, "updated the object with id %s; changed: %s", p.id, fields)
 	}
-	status.AppliedSecretsHash, p.own().Fingerprint = hash, cmp.Or(r.fingerprint(want), p.own().Fingerprint)
-	return outcome.Continue{}
+
+	switch {
+	case err != nil:
+		p.unconfirmed = connection.Outcome(err)
+	case len(dropped) > 0:
+		// Where the content is the fingerprint, the next reconcile must recognize the content that Harbor kept.
+		p.own().Fingerprint = r.fingerprint(stored)
+		p.unconfirmed = r.rememberDropped(ctx, p, dropped)
+	default:
+		r.dropped.forget(client.ObjectKeyFromObject(p.object))
+	}
 }

@@ -1,0 +1,140 @@
+package lifecycle
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
+)
+
+// Dropped fields are written again after a pause that doubles, because an upgrade may not show in Harbor's version.
+const (
+	firstRewritePause = time.Hour
+	maxRewritePause   = 24 * time.Hour
+)
+
+// writeTarget identifies one spec and the object in Harbor that it was written to.
+type writeTarget struct {
+	uid        types.UID
+	generation int64
+	baseURL    string
+	id         string
+}
+
+func (p *pass[P, R]) writeTarget() writeTarget {
+	return writeTarget{uid: p.object.GetUID(), generation: p.object.GetGeneration(), baseURL: p.harbor.BaseURL, id: p.id}
+}
+
+// droppedWrite is a write that Harbor accepted without storing all of its fields.
+type droppedWrite struct {
+	target writeTarget
+	fields Fields
+	// version is Harbor's version after the write, empty if it is unknown.
+	version string
+	written time.Time
+	pause   time.Duration
+}
+
+func (d droppedWrite) refusal() outcome.Outcome {
+	harbor := strings.TrimSpace("Harbor " + d.version)
+	fields := "spec." + strings.Join(d.fields, ", spec.")
+
+	return outcome.Refuse{
+		Reason: v1alpha1.ReasonFieldsNotStored,
+		Message: fmt.Sprintf("%s accepted the request but did not store %s; "+
+			"the likely cause is that this version of Harbor lacks the feature", harbor, fields),
+	}
+}
+
+// droppedWrites holds the last dropped write of each resource. A restart empties it, which costs each one more write.
+type droppedWrites struct{ byResource sync.Map }
+
+func (d *droppedWrites) get(resource client.Object) droppedWrite {
+	stored, _ := d.byResource.Load(client.ObjectKeyFromObject(resource))
+	write, _ := stored.(droppedWrite)
+
+	return write
+}
+
+func (d *droppedWrites) set(resource client.Object, write droppedWrite) {
+	d.byResource.Store(client.ObjectKeyFromObject(resource), write)
+}
+
+func (d *droppedWrites) forget(key client.ObjectKey) { d.byResource.Delete(key) }
+
+// wouldDropAgain reports whether writing the changed fields would only repeat the last dropped write.
+func (r *Reconciler[P, R]) wouldDropAgain(ctx context.Context, p *pass[P, R], changed Fields) bool {
+	last := r.dropped.get(p.object)
+	if last.target != p.writeTarget() || !slices.Equal(last.fields, changed) {
+		return false
+	}
+
+	if r.Now().Sub(last.written) >= last.pause {
+		return false
+	}
+
+	version := p.harbor.Client.Version(ctx)
+
+	return version == "" || version == last.version
+}
+
+// readBack reads the object after an update, and returns it with the fields that still differ from the spec.
+func (r *Reconciler[P, R]) readBack(ctx context.Context, p *pass[P, R]) (R, Fields, error) {
+	// An adapter may keep its last read for Publish, so a read that can fail gets an adapter of its own.
+	reader := r.Kind.Adapter(p.harbor.Client)
+
+	find := reader.Find
+	if renamable, ok := reader.(Renamable[R]); ok {
+		find = renamable.FindRenamed
+	}
+
+	_, stored, err := find(ctx, p.id, p.want)
+	if err != nil {
+		return stored, nil, fmt.Errorf("read the object back after its update: %w", err)
+	}
+
+	dropped := reader.Diff(stored, p.want)
+	if r.Kind.CachedByHarbor != nil {
+		dropped = slices.DeleteFunc(dropped, r.Kind.CachedByHarbor)
+	}
+
+	return stored, dropped, nil
+}
+
+// rememberDropped records the fields that an update did not store, and returns the refusal that names them.
+func (r *Reconciler[P, R]) rememberDropped(ctx context.Context, p *pass[P, R], dropped Fields) outcome.Outcome {
+	write := droppedWrite{
+		target:  p.writeTarget(),
+		fields:  dropped,
+		version: p.harbor.Client.Version(ctx),
+		written: r.Now(),
+		pause:   firstRewritePause,
+	}
+
+	last := r.dropped.get(p.object)
+	if last.target == write.target && last.version == write.version {
+		write.pause = min(2*last.pause, maxRewritePause)
+	}
+
+	r.dropped.set(p.object, write)
+
+	return write.refusal()
+}
+
+// droppedBefore reports whether Harbor may have dropped one of the fields earlier. Its arrival then corrects no drift.
+func (r *Reconciler[P, R]) droppedBefore(p *pass[P, R], fields Fields) bool {
+	last := r.dropped.get(p.object)
+	if last.target == p.writeTarget() {
+		return slices.ContainsFunc(fields, last.fields.Has)
+	}
+
+	return readyReason(p.before) == v1alpha1.ReasonFieldsNotStored
+}
