@@ -5,7 +5,7 @@ info:
   title: The part of Harbor's API that Portcullis uses
   version: "2.16"
   description: |
-    Only the calls and fields that Portcullis uses, with the behaviour of Harbor 2.16 that its code relies on.
+    Only the calls and fields that Portcullis uses, with the behaviour that its code relies on. "2.16" is a development build of Harbor.
 
     - An error is {"errors": [{"code", "message"}]}. The status is reliable and the code is not. A 404 in another form is not Harbor's.
     - Every response sets a cookie, and a write that returns it needs a CSRF token. Keep no cookies.
@@ -99,6 +99,12 @@ paths:
     get:
       description: Gives the tags of a signature or the children of an untagged index within another, which no list has.
       responses: {"200": {description: OK, content: {application/json: {schema: {type: object}}}}}
+  /projects/{project}/metadatas/retention_id:
+    parameters:
+      - {name: project, in: path, required: true, schema: {type: string}}
+    delete:
+      description: Removes the id of a deleted retention policy. A policy that still exists would keep running.
+      responses: {"200": {description: OK}}
   /projects/{project}/scanner:
     parameters:
       - {name: project, in: path, required: true, schema: {type: string}}
@@ -259,13 +265,13 @@ paths:
       requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/Retention"}}}}
       responses: {"200": {description: OK}}
     delete:
-      description: A missing policy is 400.
+      description: A missing policy is 400. Before 2.14, the project keeps its retention_id and can get no new policy.
       responses: {"200": {description: OK}}
   /retentions/{id}/executions:
     parameters:
       - {name: id, in: path, required: true, schema: {type: string}}
     get:
-      description: Lists runs with their status.
+      description: Lists runs with their status. A missing policy is 400, "no such Retention policy".
       parameters:
         - {name: page, in: query, schema: {type: integer}}
         - {name: page_size, in: query, schema: {type: integer}}
@@ -827,5 +833,6 @@ components:
     SystemInfo:
       type: object
       properties:
+        harbor_version: {type: string}
         registry_url: {type: string}
         external_url: {type: string}

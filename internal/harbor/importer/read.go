@@ -127,8 +127,23 @@ func (r *reader) content(ctx context.Context, p *project) {
 	p.quotas, err = harborclient.List[quota](ctx, r.client, "/quotas", url.Values{"reference": {"project"}, "reference_id": {id}})
 	r.note("quota"+of, err)
 	if policy := p.Metadata["retention_id"]; policy != "" {
-		r.note("retention policy"+of, r.client.Get(ctx, "/retentions/"+url.PathEscape(policy), &p.retention))
+		r.note("retention policy"+of, r.readRetention(ctx, policy, &p.retention))
 	}
+}
+
+// readRetention reads a retention policy, unless it is deleted. Before 2.14, a project keeps the id of such a policy.
+func (r *reader) readRetention(ctx context.Context, id string, policy *retention) error {
+	err := r.client.Get(ctx, "/retentions/"+url.PathEscape(id), policy)
+	if !harborclient.Is(err, harborclient.Unavailable) {
+		return err
+	}
+
+	// If this request fails too, the first error is the one to report.
+	if deleted, _ := r.client.RetentionPolicyDeleted(ctx, id); deleted {
+		return nil
+	}
+
+	return err
 }
 
 func list[T named](ctx context.Context, r *reader, what, path string, query url.Values) []T {

@@ -33,6 +33,8 @@ type retentionBody struct {
 	previewOnly bool
 	// interrupted says that Harbor still has the trial rules of a dry run in place of these.
 	interrupted bool
+	// recorded are the ids of the policies that the resource manages or has managed.
+	recorded []string
 }
 
 type retentionScopeBody struct {

@@ -61,6 +61,7 @@ func (retentions) Desired(ctx context.Context, refs *lifecycle.References, o *v1
 		Algorithm: "or", Rules: rules, Trigger: scheduled(cronOf(o)), Scope: retentionScopeBody{Level: "project", Ref: number(project.ID)},
 		project: project.ID, projectName: project.Name, owner: string(o.UID), dryRun: o.Spec.DryRun,
 		previewOnly: o.Spec.DryRun && o.Status.PreviewOnly,
+		recorded:    recordedPolicies(o),
 	}, wait
 }
 
@@ -86,11 +87,17 @@ func (r retentions) Find(ctx context.Context, id string, want retentionBody) (st
 	case err != nil:
 		return "", live, err
 	case current == own && failed != nil:
+		if r.isStale(ctx, own, failed) {
+			return "", live, harborclient.Missing("/retentions/" + own)
+		}
 		return "", live, failed
 	case current == "", id != "":
 		return "", live, harborclient.Missing("/retentions/" + own)
 	}
 	err = r.harbor.GetObject(ctx, "/retentions/"+current, &live)
+	if r.isStale(ctx, current, err) {
+		return "", live, staleIDError(current, want)
+	}
 	return want.project + "/" + current, live.withoutTrial(), err
 }
 
@@ -114,6 +121,10 @@ func (r retentions) current(ctx context.Context, project string) (string, error)
 
 // Create makes the policy. A dry run needs one to exist, and gets one without rules, which deletes nothing.
 func (r retentions) Create(ctx context.Context, want retentionBody) (string, error) {
+	if err := r.CleanUp(ctx, want); err != nil {
+		return "", err
+	}
+
 	if want.dryRun {
 		want.Rules, want.Trigger = []retentionRuleBody{}, scheduled("")
 	}
@@ -167,10 +178,14 @@ func putRetention(ctx context.Context, harbor *harborclient.Client, id string, w
 	return harbor.Put(ctx, "/retentions/"+own, want)
 }
 
-// Delete deletes the policy. Harbor calls it a bad request if the policy does not exist.
+// Delete deletes the policy, and then its id in the project.
+// Harbor calls it a bad request if the policy does not exist.
 func (r retentions) Delete(ctx context.Context, id string) error {
 	project, own, _ := strings.Cut(id, "/")
 	err := r.harbor.Delete(ctx, "/retentions/"+own)
+	if err == nil {
+		return r.removeStaleID(ctx, project, []string{own})
+	}
 	if !harborclient.Is(err, harborclient.Invalid) {
 		return err
 	}

@@ -126,6 +126,10 @@ func (r *Reconciler[P, R]) delete(ctx context.Context, p *pass[P, R]) outcome.Ou
 		return o
 	}
 	if err := r.findForDeletion(ctx, p); harborclient.Is(err, harborclient.NotFound) {
+		if err := r.cleanUp(ctx, p); err != nil {
+			return connection.Outcome(err)
+		}
+
 		// It went with its project, or somebody else was faster. An object that was only requested may be another's, and still there.
 		hadObject := owns(p.object) || len(p.own().Previous) > 0
 		p.deleted = hadObject && !keeps && p.namespaceDeleted == nil

@@ -19,6 +19,11 @@ func (h *Harbor) executions() {
 		}
 	})
 	h.handle("GET "+at, func(w http.ResponseWriter, r *http.Request) {
+		if _, ok := h.retention(r); !ok {
+			refuse(w, http.StatusBadRequest, "no such Retention policy with id "+r.PathValue("id"))
+			return
+		}
+
 		runs := slices.DeleteFunc(h.sorted("executions"), func(o Object) bool { return o["policy"] != r.PathValue("id") })
 		for _, o := range runs {
 			if policy, ok := h.retention(r); ok && o["status"] == "Running" && o["listed"] == true {

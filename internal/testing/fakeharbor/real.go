@@ -104,12 +104,28 @@ func (r *behind) find(sort string) []found {
 				out = append(out, found{"/projects/" + name + "/repositories/" + own, f.object})
 			}
 		case "retentions":
-			if metadata, _ := project.object["metadata"].(Object); text(metadata, "retention_id") != "" {
-				out = append(out, r.one("/retentions/"+text(metadata, "retention_id"))...)
-			}
+			out = append(out, r.retentionOf(project.object)...)
 		}
 	}
 	return out
+}
+
+// retentionOf returns the retention policy of a project, if it has one.
+// Before 2.14, the project may name a deleted policy, whose runs cannot be listed.
+func (r *behind) retentionOf(project Object) []found {
+	r.tb.Helper()
+
+	id := text(metadataOf(project), retentionKey)
+	if id == "" {
+		return nil
+	}
+
+	policy := "/retentions/" + id
+	if status, _ := r.send(http.MethodGet, policy+"/executions", nil); status == http.StatusBadRequest {
+		return nil
+	}
+
+	return r.one(policy)
 }
 
 // list returns what an address lists, without the first user, who is the administrator.
@@ -202,12 +218,16 @@ func (r *behind) awaitRuns(policy string) {
 func (r *behind) empty() {
 	r.tb.Helper()
 	r.ask(http.MethodPut, "/configurations", Object{"read_only": false, "session_timeout": 60}, nil)
+
+	// Harbor 2.13 replaced include_operations with include_event_types. Each version requires its own.
+	parameters := Object{"audit_retention_hour": 1, "include_event_types": "pull_artifact", "include_operations": "pull"}
 	for _, job := range []string{"gc", "purgeaudit"} {
-		r.ask(http.MethodPut, single()[job], Object{"schedule": Object{"type": "None"}, "parameters": Object{"audit_retention_hour": 1, "include_event_types": "pull_artifact"}}, nil)
+		r.ask(http.MethodPut, single()[job], Object{"schedule": Object{"type": "None"}, "parameters": parameters}, nil)
 	}
 	if len(r.one(single()["scanAll"])) > 0 {
 		r.ask(http.MethodPut, single()["scanAll"], Object{"schedule": Object{"type": "None"}}, nil)
 	}
+	r.ask(http.MethodPut, "/system/CVEAllowlist", Object{"items": []any{}}, nil)
 	for _, sort := range []string{"replications", "retentions", "tagrules", "repositories", "robots", "labels", "projects", "registries", "users", "groups", "scanners"} {
 		r.remove(sort)
 	}
@@ -215,6 +235,22 @@ func (r *behind) empty() {
 
 // ask sends a request. What Harbor refuses fails the test, but for an object that is not there.
 func (r *behind) ask(method, path string, body, answer any) {
+	r.tb.Helper()
+
+	status, text := r.send(method, path, body)
+	switch {
+	case status == http.StatusNotFound, status == http.StatusPreconditionFailed && method == http.MethodGet:
+	case status >= http.StatusBadRequest:
+		r.tb.Fatalf("%s %s: %d: %s", method, path, status, text)
+	case answer != nil && len(bytes.TrimSpace(text)) > 0:
+		if err := json.Unmarshal(text, answer); err != nil {
+			r.tb.Fatalf("%s %s: %v", method, path, err)
+		}
+	}
+}
+
+// send returns the status and the body of Harbor's answer.
+func (r *behind) send(method, path string, body any) (int, []byte) {
 	r.tb.Helper()
 	text, err := json.Marshal(body)
 	if err != nil {
@@ -232,15 +268,9 @@ func (r *behind) ask(method, path string, body, answer any) {
 	}
 	defer func() { _ = response.Body.Close() }()
 	text, err = io.ReadAll(response.Body)
-	switch {
-	case err != nil:
+	if err != nil {
 		r.tb.Fatalf("%s %s: %v", method, path, err)
-	case response.StatusCode == http.StatusNotFound, response.StatusCode == http.StatusPreconditionFailed && method == http.MethodGet:
-	case response.StatusCode >= http.StatusBadRequest:
-		r.tb.Fatalf("%s %s: %s: %s", method, path, response.Status, text)
-	case answer != nil && len(bytes.TrimSpace(text)) > 0:
-		if err := json.Unmarshal(text, answer); err != nil {
-			r.tb.Fatalf("%s %s: %v", method, path, err)
-		}
 	}
+
+	return response.StatusCode, text
 }

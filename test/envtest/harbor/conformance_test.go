@@ -21,6 +21,7 @@ import (
 func begin(ctx context.Context, kindName string) (*stage, sample) {
 	GinkgoHelper()
 	s := open(ctx)
+	s.skipUnsupportedKind(kindName)
 	it, known := s.samples()[kindName]
 	Expect(known).To(BeTrue(), "samples has an entry for each kind")
 	for _, n := range it.needs {

@@ -73,7 +73,7 @@ func newRepository(ctx context.Context, seed uint64) *repository {
 	withSpec(all["Configuration"].object, `"settings":{"session_timeout":{"value":90}}`)
 	samples := []sample{{object: r.project().object}, {object: r.user("alice")}, all["Registry"], all["ScannerRegistration"], all["UserGroupClaim"]}
 	for _, name := range names() {
-		if !slices.Contains([]string{"Registry", "ScannerRegistration", "UserGroupClaim"}, name) {
+		if r.supportsKind(name) && !slices.Contains([]string{"Registry", "ScannerRegistration", "UserGroupClaim"}, name) {
 			samples = append(samples, all[name])
 		}
 	}

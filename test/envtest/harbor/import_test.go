@@ -38,6 +38,10 @@ func (s *stage) populateForImport(ctx context.Context, more string) {
 	Expect(err).NotTo(HaveOccurred())
 	ids := []string{"<outside>", outside}
 	for line := range strings.Lines(testfile.Text(GinkgoTB(), "testdata/populated.txt") + more) {
+		if strings.Contains(line, "/purgeaudit/") && !s.supportsKind("PurgeAuditSchedule") {
+			continue
+		}
+
 		switch parts := strings.SplitN(strings.NewReplacer(ids...).Replace(line), " ", 4); parts[1] {
 		case http.MethodPut:
 			Expect(harbor.Put(ctx, parts[2], json.RawMessage(parts[3]))).To(Succeed(), line)
@@ -75,7 +79,9 @@ var _ = Describe("Every kind, imported from a populated Harbor,", func() {
 		Expect(result.Warnings).To(ConsistOf(ContainSubstring("team-chat: spec.targets is left out")))
 		Expect(text).NotTo(Or(ContainSubstring("s3cret"), ContainSubstring(fakeharbor.Password)))
 		for _, k := range kind.All() {
-			Expect(names).To(ContainElement(HavePrefix(k.KindName() + "/")))
+			if s.supportsKind(k.KindName()) {
+				Expect(names).To(ContainElement(HavePrefix(k.KindName() + "/")))
+			}
 		}
 		for _, value := range []string{"name: Docker Hub", "latestPushedK: 50", "storage: 10737418240", "CVE-2024-1", "role: maintainer", "speed: 512"} {
 			Expect(text).To(ContainSubstring(value))

@@ -54,6 +54,8 @@ var _ = Describe("On any Harbor, a setting", func() {
 	})
 
 	It("of a proxy cache is applied and imported", func(ctx context.Context) {
+		s.skipBefore(fakeharbor.Development, "proxy_cache_filter_pattern")
+
 		registry := &v1alpha1.Registry{ObjectMeta: s.at("upstream"), Spec: v1alpha1.RegistrySpec{OwnedSpec: owned(), Type: "docker-registry", URL: outside}}
 		o := project(`"registryRef":{"name":"upstream"},"metadata":{"max_upstream_conn":"4","proxy_cache_filter_pattern":"library/**",` +
 			`"proxy_cache_local_on_not_found":"true","proxy_referrer_api":"true"}`)

@@ -53,6 +53,7 @@ var _ = Describe("Every kind", func() {
 	for _, t := range spec.Sample(trials, 3) {
 		It(t.kind+" "+t.text, func(ctx context.Context) {
 			s := open(ctx)
+			s.skipUnsupportedKind(t.kind)
 			t.run(ctx, s, s.samples()[t.kind])
 		})
 	}
