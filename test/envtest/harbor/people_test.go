@@ -58,7 +58,8 @@ var _ = Describe("People", func() {
 		s.ready(ctx, "Project", project)
 		in := float64(project.(*v1alpha1.Project).Status.HarborProjectID)
 		s.harbor.Add("webhooks", fakeharbor.Object{"project": in, "name": "chat"})
-		s.harbor.Add("retentions", fakeharbor.Object{"project": in, "algorithm": "or"})
+		scope := fakeharbor.Object{"level": "project", "ref": in}
+		s.harbor.Add("retentions", fakeharbor.Object{"project": in, "scope": scope, "algorithm": "or"})
 
 		samples := s.ofProjects()
 		hook := samples["WebhookPolicy"].object.(*v1alpha1.WebhookPolicy)
