@@ -175,6 +175,10 @@ func (s *stage) judge(ctx context.Context, project *v1alpha1.Project, policies [
 		Expect(named).To(ContainElements(deleted(rules, true)), asJSON(rules))
 		Expect(deleted(rules, false)).To(ContainElements(named), asJSON(rules))
 		s.harbor.Remove("retentions")
+
+		// Before 2.14, the id of the deleted policy would block the next one.
+		staleID := fmt.Sprintf("/projects/%d/metadatas/retention_id", project.Status.HarborProjectID)
+		Expect(s.asAdmin().Delete(ctx, staleID)).To(Succeed())
 	}
 }
 
