@@ -158,6 +158,8 @@ func (projects) Diff(live, want projectBody) []string {
 		switch {
 		case sameMetadata(key, live.Metadata[key], want.Metadata[key]):
 		case !isProxy && (strings.HasPrefix(key, "proxy_") || key == "max_upstream_conn"): // Harbor drops these.
+		case isProxy && key == "enable_content_trust" && want.Metadata[key] == "false" && live.Metadata[key] == "":
+			// Every Harbor drops this key of a proxy cache, where the setting is always off.
 		case key == "public":
 			names = append(names, key)
 		default:

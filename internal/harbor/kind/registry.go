@@ -181,7 +181,7 @@ func (r registries) explainUnhealthy(ctx context.Context, want registryBody, err
 	}
 
 	const hint = "on Harbor before 2.15, the likely cause is that it ignores the CA certificate in the spec: " +
-		"upgrade Harbor, or add the CA to Harbor's own trust store"
+		"upgrade Harbor, or move the CA from the spec to Harbor's own trust store"
 
 	return withVersionHint(ctx, r.harbor, &corrected, hint)
 }

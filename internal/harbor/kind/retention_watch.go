@@ -20,6 +20,13 @@ func publishRetention(ctx context.Context, s *retentionScope, id string, want re
 	if want.dryRun {
 		armed = storedPolicy(s.Live, want)
 	}
+
+	// The status and the limit are about the policy that will run, also if Harbor did not store a change.
+	if s.StoredInstead != nil {
+		armed.Rules = s.StoredInstead.Rules
+		armed.Trigger = s.StoredInstead.Trigger
+	}
+
 	if pending := status.Pending; pending != nil {
 		// The forecast of the change has compared it with the last rules only.
 		if status.Forecast, status.NextForecast = nil, nil; describes(pending.Forecast, s.Object, armed) && len(status.EarlierRules) == 1 {

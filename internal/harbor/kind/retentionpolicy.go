@@ -69,7 +69,7 @@ func cronOf(o *v1alpha1.RetentionPolicy) string {
 	return cmp.Or(o.Spec.Trigger, &v1alpha1.RetentionTrigger{}).Settings.Cron
 }
 
-// Find reads the policy. Harbor answers for one that does not exist as if it had failed; its project tells the two apart.
+// Find reads the policy. Harbor answers for a deleted policy as it does in an outage; isStale tells the two apart.
 func (r retentions) Find(ctx context.Context, id string, want retentionBody) (string, retentionBody, error) {
 	var live retentionBody
 	var failed error
@@ -86,7 +86,8 @@ func (r retentions) Find(ctx context.Context, id string, want retentionBody) (st
 	switch {
 	case err != nil:
 		return "", live, err
-	case current == own && failed != nil:
+	case failed != nil:
+		// A policy keeps running even if its project no longer names it, so Harbor must confirm that it is gone.
 		if r.isStale(ctx, own, failed) {
 			return "", live, harborclient.Missing("/retentions/" + own)
 		}

@@ -178,6 +178,8 @@ type Scope[P Managed, R any] struct {
 	Object P
 	// Live is the object as it was read at the start of the pass, zero for none.
 	Live R
+	// StoredInstead is the object in Harbor if an update did not store all of its fields. It is nil otherwise.
+	StoredInstead *R
 	// Record writes the status at once.
 	Record func(context.Context) outcome.Outcome
 	// Harbor is the connection.

@@ -34,16 +34,18 @@ func (p *pass[P, R]) writeTarget() writeTarget {
 }
 
 // droppedWrite is a write that Harbor accepted without storing all of its fields.
-type droppedWrite struct {
+type droppedWrite[R any] struct {
 	target writeTarget
 	fields Fields
+	// stored is the object as Harbor showed it after the write.
+	stored R
 	// version is Harbor's version after the write, empty if it is unknown.
 	version string
 	written time.Time
 	pause   time.Duration
 }
 
-func (d droppedWrite) refusal() outcome.Outcome {
+func (d droppedWrite[R]) refusal() outcome.Outcome {
 	harbor := strings.TrimSpace("Harbor " + d.version)
 	fields := "spec." + strings.Join(d.fields, ", spec.")
 
@@ -55,25 +57,31 @@ func (d droppedWrite) refusal() outcome.Outcome {
 }
 
 // droppedWrites holds the last dropped write of each resource. A restart empties it, which costs each one more write.
-type droppedWrites struct{ byResource sync.Map }
+type droppedWrites[R any] struct{ byResource sync.Map }
 
-func (d *droppedWrites) get(resource client.Object) droppedWrite {
+func (d *droppedWrites[R]) get(resource client.Object) droppedWrite[R] {
 	stored, _ := d.byResource.Load(client.ObjectKeyFromObject(resource))
-	write, _ := stored.(droppedWrite)
+	write, _ := stored.(droppedWrite[R])
 
 	return write
 }
 
-func (d *droppedWrites) set(resource client.Object, write droppedWrite) {
+func (d *droppedWrites[R]) set(resource client.Object, write droppedWrite[R]) {
 	d.byResource.Store(client.ObjectKeyFromObject(resource), write)
 }
 
-func (d *droppedWrites) forget(key client.ObjectKey) { d.byResource.Delete(key) }
+func (d *droppedWrites[R]) forget(key client.ObjectKey) { d.byResource.Delete(key) }
 
 // wouldDropAgain reports whether writing the changed fields would only repeat the last dropped write.
 func (r *Reconciler[P, R]) wouldDropAgain(ctx context.Context, p *pass[P, R], changed Fields) bool {
 	last := r.dropped.get(p.object)
 	if last.target != p.writeTarget() || !slices.Equal(last.fields, changed) {
+		return false
+	}
+
+	// A field such as a list may be stored in part. A later change of that part in Harbor is drift.
+	changedInHarbor := p.adapter.Diff(p.live, last.stored)
+	if slices.ContainsFunc(changedInHarbor, last.fields.Has) {
 		return false
 	}
 
@@ -110,10 +118,13 @@ func (r *Reconciler[P, R]) readBack(ctx context.Context, p *pass[P, R]) (R, Fiel
 }
 
 // rememberDropped records the fields that an update did not store, and returns the refusal that names them.
-func (r *Reconciler[P, R]) rememberDropped(ctx context.Context, p *pass[P, R], dropped Fields) outcome.Outcome {
-	write := droppedWrite{
+func (r *Reconciler[P, R]) rememberDropped(
+	ctx context.Context, p *pass[P, R], stored R, dropped Fields,
+) outcome.Outcome {
+	write := droppedWrite[R]{
 		target:  p.writeTarget(),
 		fields:  dropped,
+		stored:  stored,
 		version: p.harbor.Client.Version(ctx),
 		written: r.Now(),
 		pause:   firstRewritePause,

@@ -24,7 +24,7 @@ type Reconciler[P Managed, R any] struct {
 	Settings
 	Kind Kind[P, R]
 
-	dropped droppedWrites
+	dropped droppedWrites[R]
 }
 
 // pass is one look at one resource.
@@ -43,6 +43,8 @@ type pass[P Managed, R any] struct {
 	created, acquired bool
 	// unconfirmed says why Harbor is not known to have stored an accepted update. It is nil otherwise.
 	unconfirmed outcome.Outcome
+	// storedInstead is the object in Harbor if an update did not store all of its fields. It is nil otherwise.
+	storedInstead *R
 	// successor names the resource that gets the object of a deleted one. deleted says that the object was deleted instead.
 	successor string
 	deleted   bool
@@ -151,6 +153,8 @@ func (r *Reconciler[P, R]) scope(p *pass[P, R]) *Scope[P, R] {
 		Record:     func(ctx context.Context) outcome.Outcome { return r.record(ctx, p) },
 		Warn:       func(reason, message string) { r.emit(p.object, corev1.EventTypeWarning, reason, message) },
 		RetryAfter: func(after Again) { p.retry = after },
+
+		StoredInstead: p.storedInstead,
 	}
 }
 

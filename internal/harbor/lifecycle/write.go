@@ -99,6 +99,8 @@ func (r *Reconciler[P, R]) update(ctx context.Context, p *pass[P, R]) outcome.Ou
 
 	if r.wouldDropAgain(ctx, p, changed) {
 		p.unconfirmed = r.dropped.get(p.object).refusal()
+		p.storedInstead = &p.live
+
 		return outcome.Continue{}
 	}
 
@@ -145,7 +147,8 @@ func (r *Reconciler[P, R]) confirmUpdate(ctx context.Context, p *pass[P, R], cha
 	case len(dropped) > 0:
 		// Where the content is the fingerprint, the next reconcile must recognize the content that Harbor kept.
 		p.own().Fingerprint = r.fingerprint(stored)
-		p.unconfirmed = r.rememberDropped(ctx, p, dropped)
+		p.unconfirmed = r.rememberDropped(ctx, p, stored, dropped)
+		p.storedInstead = &stored
 	default:
 		r.dropped.forget(client.ObjectKeyFromObject(p.object))
 	}
