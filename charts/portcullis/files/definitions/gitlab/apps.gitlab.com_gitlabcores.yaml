@@ -1050,8 +1050,8 @@ spec:
                 type: array
                 x-kubernetes-list-type: set
               serving:
-                description: Serving says that every workload serves, also while a
-                  change is refused or rolls out.
+                description: Serving says that every workload that users need serves,
+                  also while a change is refused or rolls out.
                 type: boolean
               skippedObjectsDigest:
                 description: |-

@@ -661,8 +661,8 @@ spec:
                   Deleting the Siphon leaves it.
                 type: string
               serving:
-                description: Serving says that every workload serves, also while a
-                  change is refused or rolls out.
+                description: Serving says that every workload that users need serves,
+                  also while a change is refused or rolls out.
                 type: boolean
               skippedObjectsDigest:
                 description: |-
