@@ -25,7 +25,7 @@ func secretUses(workload *unstructured.Unstructured) []secretUse {
 
 // requiredSecrets returns the Secrets and keys without which the pods of a workload do not start.
 func requiredSecrets(workload *unstructured.Unstructured) []secretUse {
-	return selectUses(workload, func(secret references.PodSecret) bool { return secret.Required })
+	return selectUses(workload, references.PodSecret.Required)
 }
 
 func selectUses(workload *unstructured.Unstructured, selected func(references.PodSecret) bool) []secretUse {

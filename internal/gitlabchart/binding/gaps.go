@@ -235,7 +235,7 @@ func (f *Files) Mounts(objects []*unstructured.Unstructured, namespace string) (
 	index := map[string]int{}
 	for _, c := range clients {
 		for _, need := range references.PodSecrets(c.object) {
-			if !need.Required || provided[need.Name] {
+			if need.Optional || provided[need.Name] {
 				continue
 			}
 			if _, listed := index[need.Name]; !listed {

@@ -14,11 +14,16 @@ type PodSecret struct {
 	Name string
 	// Key is empty if the pod takes the whole Secret.
 	Key string
-	// Required says that the pod does not start without it.
-	Required bool
+	// Optional says that the pod's spec marks it as optional.
+	Optional bool
+	// Unmounted says that it is in a volume that no container mounts.
+	Unmounted bool
 	// ForDriver says that a CSI driver reads the Secret, and no container does.
 	ForDriver bool
 }
+
+// Required reports whether the pod does not start without the Secret or key.
+func (s PodSecret) Required() bool { return !s.Optional && !s.Unmounted }
 
 // PodSecrets lists the Secrets and keys that the pods of an object use. An entry may be repeated.
 func PodSecrets(workload *unstructured.Unstructured) []PodSecret {
@@ -35,7 +40,8 @@ func PodSecrets(workload *unstructured.Unstructured) []PodSecret {
 
 		use := PodSecret{
 			Name:      need.Name,
-			Required:  !need.Optional && !pod.inUnusedVolume(need.Path),
+			Optional:  need.Optional,
+			Unmounted: pod.inUnusedVolume(need.Path),
 			ForDriver: slices.Contains(need.Path, "csi"),
 		}
 		if len(need.Keys) == 0 {
