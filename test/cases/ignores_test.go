@@ -123,6 +123,7 @@ func TestRecordReleasedFindings(t *testing.T) {
 var otherFindings = map[string]string{
 	"14ee4862 repositories/chart-output-kustomize-refuses":     "accepting a warning about a duplicate key must not hide that Kustomize builds nothing",
 	"14ee4862 unknown-inputs/one-loss-behind-two-placeholders": "7a5bacce names it alike, and released another fingerprint",
+	"1600aa5e gitlab/gitlabcore-over-its-size-limit":           "accepting a crash of the check must not hide that the resource is refused",
 }
 
 // An ignore that a released commit accepted still matches: with one for each finding, as that commit named it, the exit code is 0.
