@@ -115,7 +115,7 @@ func TestTheManagersRoleIsNoWiderThanItsWork(t *testing.T) {
 // certificate authority, and they write nothing but what the API server trusts.
 func TestThePodsThatAnyoneReachesReadNoSecret(t *testing.T) {
 	want := map[string]string{
-		"configmaps": "get",
+		"configmaps": "get list", // Only a list finds the version record of a deleted GitLabCore.
 		"gateway.networking.k8s.io/gatewayclasses": "get",
 		"gateway.networking.k8s.io/gateways":       "get",
 		"cert-manager.io/issuers":                  "get",
