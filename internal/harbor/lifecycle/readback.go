@@ -52,7 +52,7 @@ func (d droppedWrite[R]) refusal() outcome.Outcome {
 	return outcome.Refuse{
 		Reason: v1alpha1.ReasonFieldsNotStored,
 		Message: fmt.Sprintf("%s accepted the request but did not store %s; "+
-			"the likely cause is that this version of Harbor lacks the feature", harbor, fields),
+			"the likely cause is that this version of Harbor does not support the feature", harbor, fields),
 	}
 }
 

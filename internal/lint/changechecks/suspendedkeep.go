@@ -51,7 +51,7 @@ func suspendedOwner(n *compare.Node) *compare.Node {
 	return nil
 }
 
-// deletionWithoutAnnotation returns how the change deletes an object that lacks its keep annotation, or nil.
+// deletionWithoutAnnotation returns how the change deletes an object without its keep annotation, or nil.
 func deletionWithoutAnnotation(n *compare.Node) *compare.Deletion {
 	key, _, _ := strings.Cut(n.Delete().KeepAnnotation, ": ")
 	if n.Value("metadata", "annotations", key) == nil && n.Value("metadata", "labels", key) == nil {
