@@ -73,7 +73,7 @@ nav:
       - harbor/manage.md
       - harbor/retention.md
       - harbor/import.md
-  - Command:
+  - CLI:
       - command/helm.md
       - command/check.md
       - command/review.md
@@ -94,7 +94,7 @@ nav:
       - Conditions of GitLab: reference/conditions-gitlab.md
       - Conditions of Harbor: reference/conditions-harbor.md
       - reference/labels.md
-      - Commands: reference/cli.md
+      - CLI commands: reference/cli.md
       - reference/output.md
       - reference/limits.md
       - reference/compatibility.md
