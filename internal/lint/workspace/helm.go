@@ -1,6 +1,7 @@
 package workspace
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
@@ -42,6 +44,8 @@ type HelmUpgrade struct {
 	Accepted []string
 	// Helm downloads charts and values files.
 	Helm HelmClient
+	// Renderer renders both revisions. The default is Set.Renderer.
+	Renderer chartcheck.Renderer
 }
 
 // HelmClient downloads with Helm's code and the user's settings for Helm.
@@ -239,7 +243,8 @@ func (r *HelmRun) load(ctx context.Context, in helmInputs, former []chart.File) 
 	}
 	if r.checker == nil {
 		r.checker = new(r.w.gitopsChecker(ctx))
-		r.checker.Tools.Renderer = r.Set.Renderer() // "helm get values" does not tell integers, so the running release gets the same.
+		// "helm get values" does not tell integers, so the running release gets the same.
+		r.checker.Tools.Renderer = cmp.Or(r.Renderer, r.Set.Renderer())
 	}
 	checker := fleet.HelmCommand{GitOps: *r.checker, Release: release}
 	checker.Charts = func() (gitops.Charts, error) { return r.charts(in.chart), nil }
