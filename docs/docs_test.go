@@ -17,9 +17,7 @@ func TestACodeIsExplainedWithoutItsExamples(t *testing.T) {
 }
 
 func TestAnEntryHasItsExampleAndItsPage(t *testing.T) {
-	const want = `The chart does not use the key. A key that is written once and also given to another chart of the same cluster, which may use it, is not reported. Neither is an empty list or map. One that resembles no key of the chart is minor (docs/command/check.md#minor-warnings).
-
-A key in a map that the templates copy, such as global.psql.user, is reported if a render shows that it reaches no object.
+	const want = `The chart does not use the key.
 
     # examples/shop/apps/shop.yaml, with:
     spec:
@@ -29,6 +27,12 @@ A key in a map that the templates copy, such as global.psql.user, is reported if
     warning: spec.values.replica: unknown key; did you mean "replicas"? (chart shop 1.0.0)
 
 Fix: correct its spelling or indentation, or remove it.
+
+A key that resembles no key of the chart gets only a minor warning (docs/command/check.md#minor-warnings). An empty list or map is not reported.
+
+If several charts of one cluster share the same written key, it is not reported while one of those charts may use it.
+
+A key in a map that the templates copy, such as global.psql.user, is reported if a render shows that it reaches no object.
 
 Manual: docs/reference/codes/values.md#unknownvalue`
 	if got := docs.Entry("UnknownValue"); got != want {
