@@ -41,9 +41,17 @@ func followRepositoryTutorial(t *testing.T) {
 }
 
 func TestPagesShowTheExampleFilesAsTheyAre(t *testing.T) {
-	for page, file := range map[string]string{
-		"docs/gitlab/run.md":           exampleInstance,
-		"docs/operator/webhooktest.md": "examples/testdata/webhook_test.go",
+	for file, page := range map[string]string{
+		exampleInstance: "docs/gitlab/run.md",
+
+		"config/samples/harbor/project.yaml":            "docs/start/harbor.md",
+		"config/samples/policies/replicas_test.yaml":    "docs/operator/policies.md",
+		"examples/install/argocd-health.yaml":           "docs/operator/flux-and-argocd.md",
+		"examples/install/argocd.yaml":                  "docs/operator/install.md",
+		"examples/install/flux.yaml":                    "docs/operator/install.md",
+		"examples/install/kustomize/kustomization.yaml": "docs/operator/install.md",
+		"examples/retention.yaml":                       "docs/start/harbor.md",
+		"examples/testdata/webhook_test.go":             "docs/operator/webhooktest.md",
 	} {
 		language := strings.TrimPrefix(filepath.Ext(file), ".")
 		if !slices.Contains(blocks(t, page, language), read(t, file)) {
