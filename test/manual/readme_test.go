@@ -18,6 +18,8 @@ const root = "../.."
 
 var fenced = regexp.MustCompile("(?ms)^( *)```(\\w*)\n(.*?)^ *```$")
 
+var commentOrBlank = regexp.MustCompile(`(?m)^ *(#.*)?\n`)
+
 // TestManual runs the README first, because it installs the command that validates the examples.
 func TestManual(t *testing.T) {
 	program.DependOn(t, "cmd/portcullis", "bridge")
@@ -55,6 +57,25 @@ func TestPagesShowTheExampleFilesAsTheyAre(t *testing.T) {
 	} {
 		language := strings.TrimPrefix(filepath.Ext(file), ".")
 		if !slices.Contains(blocks(t, page, language), read(t, file)) {
+			t.Errorf("%s does not show %s", page, file)
+		}
+	}
+
+	// These pages explain the files in their own text, so they may leave out comments and blank lines.
+	for file, page := range map[string]string{
+		"config/samples/orbit_v2alpha1.yaml":  "docs/gitlab/addons.md",
+		"config/samples/siphon_v2alpha1.yaml": "docs/gitlab/addons.md",
+		"examples/bundled/cert-manager.yaml":  "docs/gitlab/from-helm.md",
+		"examples/bundled/envoy-gateway.yaml": "docs/gitlab/from-helm.md",
+		"examples/bundled/nginx.yaml":         "docs/gitlab/from-helm.md",
+		"examples/bundled/runner.yaml":        "docs/gitlab/from-helm.md",
+		"examples/envoy-gatewayclass.yaml":    "docs/gitlab/networking.md",
+		"examples/envoy-policies.yaml":        "docs/gitlab/networking.md",
+	} {
+		want := commentOrBlank.ReplaceAllString(read(t, file), "")
+		showsFile := func(block string) bool { return commentOrBlank.ReplaceAllString(block, "") == want }
+
+		if !slices.ContainsFunc(blocks(t, page, "yaml"), showsFile) {
 			t.Errorf("%s does not show %s", page, file)
 		}
 	}
