@@ -23,24 +23,23 @@ func TestOperatorTutorials(t *testing.T) {
 	s.follow(t, gitlab[:cleanUp])
 	followREADMERefusals(t, s)
 	s.follow(t, gitlab[cleanUp:])
-	if output := find(t, gitlab, "apply -f tutorial").output; strings.Contains(output, "Warning:") {
+	if output := find(t, gitlab, "-f tutorial.yaml").output; strings.Contains(output, "Warning:") {
 		t.Errorf("the tutorial's GitLabCore gets a warning:\n%s", output)
 	}
-	picture(t, "docs/images/gitlab.svg", find(t, gitlab, "NGINX"), find(t, gitlab, "apply -f tutorial"), find(t, gitlab, "--for=condition=Ready"), find(t, gitlab, "get ingress"))
+	picture(t, "docs/images/gitlab.svg", find(t, gitlab, "NGINX"), find(t, gitlab, "-f tutorial.yaml"), find(t, gitlab, "--for=condition=Ready"), find(t, gitlab, "get ingress"))
 }
 
 // followREADMERefusals runs the README's kubectl commands on edited copies of the tutorial's GitLabCore.
 func followREADMERefusals(t *testing.T, s *session) {
 	t.Helper()
 	tutorial, _ := s.run(t, "cat tutorial.yaml")
-	running := patched(t, []byte(tutorial), atPublishedVersion)
 
 	for _, example := range readmeExamples {
 		if example.command == "" {
 			continue
 		}
 
-		edited := patched(t, running, example.edit)
+		edited := patched(t, []byte(tutorial), example.edit)
 		if !example.isUpdate {
 			edited = patched(t, edited, "metadata: {namespace: default}")
 		}
