@@ -116,7 +116,7 @@ tasks:
     cmd: '{{.CLUSTER}} down'
 
   demo:
-    desc: Start a local cluster and the operator, and show a tour of six scenes.
+    desc: Start a local cluster and the operator, and show a tour of the webhook and the controller.
     cmd: bash scripts/demo.sh
 
   demo:down:

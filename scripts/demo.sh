@@ -1,6 +1,9 @@
 #!/usr/bin/env bash
-# A tour of the operator in seven scenes. It shows each command with its real output, and fails if a command ends otherwise than
-# it should. test/demo/scenes.sh has the scenes that are only tests.
+# A tour in the order of the README: what the webhook refuses, what the controller does, and where else the checks run.
+# It shows each command with its real output, and fails if a command ends otherwise than it should.
+# test/demo/scenes.sh has the scenes that are only tests.
+#
+# test/manual repeats the refusals of GitLab on the published chart. It reads the lines that start with "edit" and "refused".
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=demo_lib.sh
 source "$(dirname "$0")/demo_lib.sh"
@@ -21,12 +24,115 @@ say_what_is_simulated() {
   cat <<'TEXT'
 The API server, its controllers and Portcullis are real. The rest is simulated:
   - Pods become Ready without running a container, so no GitLab runs.
-  - The GitLab charts are small stand-ins. The published chart 10.3.0 gives the same refusals.
-  - Harbor is a simulator of Harbor's API.
+  - The charts are small stand-ins. GitLab's published chart 10.3.0 gives the same refusals.
 TEXT
 }
 
-# test/manual repeats each refusal of this file on the published chart. It finds them by the word "refused".
+schema() {
+  title "1. The webhook refuses a value that the chart's schema does not allow"
+  echo "gitlab.yaml is a copy of scripts/demo/gitlab.yaml. The demo undoes each edit that is refused."
+  edit 'sshDaemon: openssh' 'sshDaemon: sshd'
+  refused SchemaViolation kubectl apply --server-side -f gitlab.yaml
+  undo_edit
+}
+
+install() {
+  title "2. Without the mistake, the file is accepted and GitLab becomes Ready"
+  show kubectl apply --server-side -f gitlab.yaml
+  show kubectl -n gitlab wait --for=condition=Ready gitlabcore/gitlab --timeout=5m
+  show kubectl -n gitlab get deployments
+}
+
+downgrade() {
+  title "3. The webhook refuses a downgrade"
+  edit 'version: 10.5.0' 'version: 10.2.1'
+  refused VersionDowngrade kubectl apply --server-side -f gitlab.yaml
+  undo_edit
+}
+
+orbit_option() {
+  title "4. The webhook refuses an unsupported option of Orbit, GitLab's knowledge graph add-on"
+  show tail -n 3 orbit.yaml
+  refused OptionRefused kubectl apply --server-side -f orbit.yaml
+}
+
+rails_secret() {
+  title "5. The webhook refuses a valid Helm value that would replace GitLab's encryption keys"
+  edit 'secret: gitlab-rails-secret' 'secret: gitlab-keys'
+  refused DataDetached kubectl apply --server-side -f gitlab.yaml
+  undo_edit
+}
+
+prune() {
+  title "6. The controller prunes the objects that the chart no longer renders"
+  echo "This edit turns off GitLab Shell, so the Deployment gitlab-gitlab-shell is deleted."
+  kubectl -n gitlab get deployment gitlab-gitlab-shell >/dev/null
+  edit '  enabled: true' '  enabled: false'
+  show kubectl apply --server-side -f gitlab.yaml
+  wait_until 90 "the Deployment to be pruned" none deployment gitlab-gitlab-shell
+  kubectl -n gitlab wait --for=condition=Ready gitlabcore/gitlab --timeout=5m >/dev/null
+  show kubectl -n gitlab get deployments
+}
+
+generated_secrets() {
+  title "7. The controller has generated GitLab's Secrets, such as the encryption keys and the root password"
+  show kubectl -n gitlab get gitlabsecrets
+  show kubectl -n gitlab get secrets gitlab-rails-secret gitlab-gitlab-initial-root-password
+}
+
+upgrade() {
+  title "8. The controller upgrades GitLab step by step"
+  edit 'version: 10.5.0' 'version: 10.6.0'
+  show kubectl apply --server-side -f gitlab.yaml
+  watch_upgrade gitlab 10.6.0 || fail "the upgrade did not reach chart 10.6.0"
+  kubectl -n gitlab wait --for=condition=Ready gitlabcore/gitlab --timeout=5m >/dev/null
+}
+
+dry_run() {
+  title "9. A server-side dry run, as Flux sends it, gets the same checks and stores nothing"
+  echo "The webhook renders the chart and checks each object. Helm would stop halfway, at this Deployment."
+  edit 'memory: 4Gi' 'memory: 4GB'
+  refused ObjectInvalid kubectl apply --server-side --dry-run=server -f gitlab.yaml
+
+  echo
+  echo "The CLI finds the same mistake without a cluster:"
+  refused ObjectInvalid portcullis validate gitlab.yaml
+  undo_edit
+}
+
+tour() {
+  clean_up_on_exit
+  say_what_is_simulated
+
+  title "Starting a cluster with the operator"
+  start_cluster
+  start_operator
+  reset_gitlab
+
+  cp scripts/demo/gitlab.yaml scripts/demo/orbit.yaml "$state"
+  (
+    cd "$state"
+    schema
+    install
+    downgrade
+    orbit_option
+    rails_secret
+    prune
+    generated_secrets
+    upgrade
+    dry_run
+  )
+
+  title "What to try next. The cluster and the operator still run"
+  cat <<'TEXT'
+Use this cluster:           eval "$(go run -C test/cluster . env)"; bin/portcullis status gitlab -n gitlab
+Check your own values:      bin/portcullis helm validate RELEASE CHART -f values.yaml
+Check a Flux repository:    bash scripts/demo.sh offline
+Follow a tutorial:          docs/start/gitlab.md, docs/start/harbor.md
+Stop the cluster:           bash scripts/demo.sh down
+TEXT
+}
+
 helm_values() {
   title "1. A valid Helm value that would cost data is refused, without a cluster"
   echo "With Helm, a new name for the Rails Secret gives GitLab new encryption keys."
@@ -39,87 +145,18 @@ helm_values() {
   )
 }
 
-wrong_values() {
-  title "2. The webhook refuses wrong values, and nothing is stored"
-  echo "It checks the values against the chart's schema:"
-  refused SchemaViolation kubectl apply -f scripts/demo/wrong-value.yaml
-  echo
-  echo "It also renders the chart and checks each object. Helm would stop at this Deployment in the middle of the install:"
-  refused ObjectInvalid kubectl apply -f scripts/demo/wrong-unit.yaml
-}
-
-install() {
-  title "3. A valid GitLab becomes Ready, with Secrets that the operator generates"
-  show kubectl apply -f scripts/demo/gitlab.yaml
-  show kubectl -n gitlab wait --for=condition=Ready gitlabcore/gitlab --timeout=5m
-  show kubectl -n gitlab get gitlabcore,gitlabsecrets
-}
-
-rails_secret() {
-  title "4. The webhook refuses the renamed Secret too"
-  refused DataDetached kubectl -n gitlab patch gitlabcore gitlab --type merge -p 'spec: {chart: {values: {global: {railsSecrets: {secret: gitlab-keys}}}}}'
-}
-
-upgrade() {
-  title "5. A downgrade is refused, and an upgrade runs step by step"
-  refused VersionDowngrade kubectl -n gitlab patch gitlabcore gitlab --type merge -p 'spec: {version: {version: 10.2.1}}'
-  echo
-  show kubectl -n gitlab patch gitlabcore gitlab --type merge -p 'spec: {version: {version: 10.6.0}}'
-  watch_upgrade gitlab 10.6.0 || fail "the upgrade did not reach chart 10.6.0"
-}
-
-drift() {
-  title "6. A deleted object comes back"
-  kubectl -n gitlab wait --for=condition=Ready gitlabcore/gitlab --timeout=5m >/dev/null
-  show kubectl -n gitlab delete deployment gitlab-webservice-default
-  wait_until 60 "the Deployment to come back" kubectl -n gitlab get deployment gitlab-webservice-default
-  show kubectl -n gitlab get deployment gitlab-webservice-default
-}
-
-registry() {
-  title "7. Harbor gets a project and a robot account, and a retention rule that would delete every image is refused"
-  reset_harbor
-  show kubectl -n registry apply -f scripts/demo/harbor.yaml
-  kubectl -n registry wait --for=condition=Ready harbor --all --timeout=2m >/dev/null
-  show kubectl -n registry get project,robot
-  echo
-  refused RuleMisread kubectl -n registry apply -f scripts/demo/wrong-retention.yaml
-  # The simulator stops with this script, so its resources must go first.
-  kubectl -n registry delete harbor --all --timeout=2m >/dev/null
-}
-
-tour() {
-  clean_up_on_exit
-  say_what_is_simulated
-  echo
-  build_command
-  helm_values
-  title "The other scenes need a cluster"
-  start_cluster
-  start_operator
-  reset_gitlab
-  wrong_values
-  install
-  rails_secret
-  upgrade
-  drift
-  registry
-  title "What to try next. The cluster and the operator still run"
-  cat <<'TEXT'
-Use this cluster:           eval "$(go run -C test/cluster . env)"; bin/portcullis status gitlab -n gitlab
-Check your own values:      bin/portcullis helm validate RELEASE CHART -f values.yaml
-Check a Flux repository:    bash scripts/demo.sh offline
-Follow a tutorial:          docs/start/gitlab.md, docs/start/harbor.md
-Stop the cluster:           bash scripts/demo.sh down
-TEXT
-}
-
 offline() {
   build_command
   helm_values
 
   title "2. A GitLabCore is checked without a cluster. Its chart is a stand-in; the published chart 10.3.0 refuses the same"
-  refused SchemaViolation portcullis validate scripts/demo/wrong-value.yaml
+  cp scripts/demo/gitlab.yaml "$state"
+  (
+    cd "$state"
+    edit 'sshDaemon: openssh' 'sshDaemon: sshd'
+    refused SchemaViolation portcullis validate gitlab.yaml
+    undo_edit
+  )
 
   title "3. So is any Helm release of Flux or Argo CD, here in a repository with two clusters"
   rm -rf "$state/fleet"

@@ -60,6 +60,28 @@ refused() {
   [[ $output == *"$code"* ]] || fail "the command above must be refused with $code, and failed for another reason: $*"
 }
 
+# edit OLD NEW replaces a text in the gitlab.yaml of the current folder, and prints the line before and after.
+edit() {
+  local old=$1 new=$2 line text
+  [[ $(grep -cF -- "$old" gitlab.yaml) == 1 ]] || fail "gitlab.yaml must have exactly one line with \"$old\""
+  line=$(grep -F -- "$old" gitlab.yaml)
+  text=$(cat gitlab.yaml)
+
+  cp gitlab.yaml gitlab.yaml.bak
+  printf '%s\n' "${text/"$old"/$new}" >gitlab.yaml
+
+  printf '%sEdit gitlab.yaml:%s\n' "$cyan" "$plain"
+  printf '%s\n' "-$line" "+${line/"$old"/$new}"
+}
+
+undo_edit() { mv gitlab.yaml.bak gitlab.yaml; }
+
+# none KIND [NAME] succeeds when the cluster answers that there is no such object.
+none() {
+  local left
+  left=$(kubectl -n gitlab get "$@" --ignore-not-found -o name) && [[ -z $left ]]
+}
+
 # ended stops what the script started in the background. After a failure the cluster keeps running, so that it can be inspected.
 ended() {
   local status=$? pid
@@ -86,8 +108,8 @@ start_cluster() {
   quiet_build -C test/cluster -o "$root/bin/cluster" .
   bin/cluster fetch --name "$cluster_name" &
   fetch_pid=$!
-  echo "compiling the operator and the cluster, which takes some minutes the first time ..."
-  build_programs ./cmd/portcullis ./cmd/manager ./test/charts/generate ./test/harbor
+  echo "compiling the operator and the cluster, which takes 8 to 20 minutes the first time ..."
+  build_programs ./cmd/portcullis ./cmd/manager ./test/charts/generate
   write_charts
   bin/generate -versions 10.6.0 -o "$charts"
   write_layouts
@@ -157,12 +179,12 @@ YAML
 watch_upgrade() {
   local format='jsonpath={.status.version} {.status.upgrade.step}{"\n"}'
   printf "%s$ kubectl -n gitlab get gitlabcore %s --watch -o '%s' | uniq%s\n" "$cyan" "$1" "$format" "$plain"
-  rm -f "$state/steps"
-  mkfifo "$state/steps"
+  rm -f "$root/$state/steps"
+  mkfifo "$root/$state/steps"
   # In a log, uniq prints only when its input ends, so the next scene waits for that.
-  uniq <"$state/steps" &
+  uniq <"$root/$state/steps" &
   local printing=$!
-  (exec kubectl --kubeconfig "${cluster_config:?}" -n gitlab get gitlabcore "$1" --watch -o "$format") >"$state/steps" &
+  (exec kubectl --kubeconfig "${cluster_config:?}" -n gitlab get gitlabcore "$1" --watch -o "$format") >"$root/$state/steps" &
   local watching=$! status=0
   kubectl -n gitlab wait "gitlabcore/$1" --for=jsonpath='{.status.version}'="$2" --timeout=240s >/dev/null || status=1
   kill "$watching" 2>/dev/null

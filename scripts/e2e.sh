@@ -79,8 +79,8 @@ demo_part() {
   {
     bash scripts/demo.sh
   } 2>&1 | tee "$own/tour.txt"
-  if (($(wc -l <"$own/tour.txt") > 150)); then
-    echo "the demo printed more than 150 lines; move a scene to test/demo/scenes.sh" >&2
+  if (($(wc -l <"$own/tour.txt") > 180)); then
+    echo "the demo printed more than 180 lines; move a scene to test/demo/scenes.sh" >&2
     return 1
   fi
   bash test/demo/scenes.sh

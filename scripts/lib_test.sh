@@ -102,6 +102,13 @@ it "the demo breaks off where a command fails for another reason" breaks_off 're
 prints_as_typed() { demo "show echo -p '{\"a\": 1}'" && grep -qF "$ echo -p '{\"a\": 1}'" "$work/output"; }
 it "the demo prints a command as it can be typed" prints_as_typed
 
+with_file="cd '$work'; printf '%s\n' 'min: 1' 'max: 1' >gitlab.yaml"
+file_after() { goes_on "$with_file; $1" && [[ $(cat "$work/gitlab.yaml") == "$2" ]]; }
+it "the demo edits one line" file_after "edit 'max: 1' 'max: 2'" $'min: 1\nmax: 2'
+it "the demo undoes only its last edit" file_after "edit min low; edit max high; undo_edit" $'low: 1\nmax: 1'
+it "the demo breaks off where an edit matches no line" breaks_off "$with_file; edit 3 4"
+it "the demo breaks off where an edit matches two lines" breaks_off "$with_file; edit 1 2"
+
 # clean runs the script of that name.
 clean() { bash "$checkout/scripts/clean.sh" >"$work/output" 2>&1; }
 nothing_is_removed() { ! PLAYED_EXIT=1 clean && [[ -f $own ]]; }

@@ -5,12 +5,6 @@ set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=../../scripts/demo_lib.sh
 source "$(dirname "$0")/../../scripts/demo_lib.sh"
 
-# none KIND [NAME] succeeds when the cluster answers that there is no such object.
-none() {
-  local left
-  left=$(kubectl -n gitlab get "$@" --ignore-not-found -o name) && [[ -z $left ]]
-}
-
 clean_up_on_exit
 start_cluster
 charts_port=$(free_port 18285)
@@ -21,9 +15,6 @@ kubectl delete --ignore-not-found -f test/demo/policy.yaml >/dev/null
 title "A file with several mistakes gets one answer"
 refused SchemaViolation portcullis validate test/demo/refused.yaml
 refused SchemaViolation kubectl apply -f test/demo/refused.yaml
-
-title "And from a server-side dry run"
-refused SchemaViolation kubectl apply --dry-run=server -f test/demo/refused.yaml
 
 title "A HelmRelease of Flux, in a namespace that asks for it: refused by the cluster as well"
 for definitions in $(bash scripts/release_definitions.sh flux); do
@@ -76,10 +67,10 @@ show portcullis status older -n gitlab
 watch_upgrade older 10.5.0 || fail "the upgrade did not reach chart 10.5.0"
 show kubectl -n gitlab delete gitlabcore older --timeout=90s
 
-title "A component switched off: its objects are pruned"
-show kubectl -n gitlab patch gitlabcore demo --type merge -p '{"spec":{"chart":{"values":{"gitlab":{"gitlab-shell":{"enabled":false}}}}}}'
-wait_until 90 "the Deployment to be pruned" none deployment demo-gitlab-shell
-show kubectl -n gitlab get deployments
+title "A deleted object comes back"
+show kubectl -n gitlab delete deployment demo-webservice-default
+wait_until 60 "the Deployment to come back" kubectl -n gitlab get deployment demo-webservice-default
+show kubectl -n gitlab get deployment demo-webservice-default
 
 title "A Secret that holds data, deleted by hand: reported, not regenerated"
 ready_is() { [[ $(kubectl -n gitlab get gitlabsecrets demo -o 'jsonpath={.status.conditions[?(@.type=="Ready")].status}') == "$1" ]]; }
@@ -135,6 +126,9 @@ show harbor GET /projects/apps
 
 title "A schedule and a permission that Harbor would refuse: refused at once"
 refused CronInvalid kubectl -n registry apply -f test/demo/refused-harbor.yaml
+
+title "A retention rule that would delete every image is refused"
+refused RuleMisread kubectl -n registry apply -f test/demo/refused-retention.yaml
 
 title "Deleted with their resources"
 show kubectl -n registry delete harbor --all --timeout=60s

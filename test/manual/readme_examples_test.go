@@ -3,8 +3,8 @@ package manual_test
 import (
 	"cmp"
 	"os"
-	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -75,20 +75,35 @@ func chartValues(values string) string {
 	return "spec: {chart: {values: {" + values + "}}}"
 }
 
-// TestTheRefusalsOfTheREADME uses the charts in PUBLISHED_CHARTS, or else the stand-ins.
+// gitLabCharts returns the folder PUBLISHED_CHARTS, or else a folder with the stand-ins.
+func gitLabCharts(t *testing.T) string {
+	t.Helper()
+	if published := os.Getenv("PUBLISHED_CHARTS"); published != "" {
+		return published
+	}
+
+	folder := t.TempDir()
+	must(t, charts.GitLab().WriteArchives(folder, charts.Published()...))
+	return folder
+}
+
+func requireInREADME(t *testing.T, example string) {
+	t.Helper()
+	if !strings.Contains(read(t, "README.md"), example) {
+		t.Fatalf("the README does not have the example %s", example)
+	}
+}
+
 func TestTheRefusalsOfTheREADME(t *testing.T) {
 	command := program.Command(t)
-	chartFolder := os.Getenv("PUBLISHED_CHARTS")
-	if chartFolder == "" {
-		chartFolder = t.TempDir()
-		must(t, charts.GitLab().WriteArchives(chartFolder, charts.Published()...))
-	}
+	chartFolder := gitLabCharts(t)
+
+	t.Run("Orbit option", func(t *testing.T) { checkOrbitOption(t, command) })
+	t.Run("misspelled key", func(t *testing.T) { checkMisspelledKey(t, command, chartFolder) })
 
 	for _, example := range readmeExamples {
 		t.Run(example.words, func(t *testing.T) {
-			if !strings.Contains(read(t, "README.md"), example.words) {
-				t.Fatal("the README does not have this example")
-			}
+			requireInREADME(t, example.words)
 
 			output := example.validate(t, command, chartFolder)
 			wanted := regexp.MustCompile(`(?m): error: GitLabCore \S+ (.*\[` + example.code + `\])$`)
@@ -108,17 +123,57 @@ func TestTheRefusalsOfTheREADME(t *testing.T) {
 	}
 }
 
+func checkOrbitOption(t *testing.T, command string) {
+	t.Helper()
+	requireInREADME(t, "`dashboards.enabled: true`")
+
+	chartFolder := t.TempDir()
+	must(t, charts.Orbit().WriteArchives(chartFolder))
+	orbit := []byte(read(t, demoOrbit))
+	dir := writeRevisions(t, patched(t, orbit, chartValues("dashboards: {enabled: false}")), orbit)
+
+	if output, exitCode := validateJSON(t, command, chartFolder, dir, "old"); exitCode != 0 {
+		t.Errorf("the Orbit without dashboards gets exit code %d:\n%s", exitCode, output)
+	}
+
+	output, exitCode := validateJSON(t, command, chartFolder, dir, "new")
+	want := []result{{Severity: "error", Code: "OptionRefused", Field: "spec.chart.values.dashboards.enabled"}}
+	if exitCode != 1 || !slices.Equal(parseResults(t, output), want) {
+		t.Errorf("want exit code 1 and %v, got exit code %d:\n%s", want, exitCode, output)
+	}
+}
+
+func checkMisspelledKey(t *testing.T, command, chartFolder string) {
+	t.Helper()
+	requireInREADME(t, "`minReplica")
+
+	const field = "spec.chart.values.gitlab.webservice.minReplica"
+	want := result{Severity: "warning", Code: "UnknownValue", Field: field}
+	wantExitCode := 0
+	if os.Getenv("PUBLISHED_CHARTS") == "" {
+		// The schema of the stand-in's webservice forbids unknown keys.
+		want = result{Severity: "error", Code: "SchemaViolation", Field: field}
+		wantExitCode = 1
+	}
+
+	correct := patched(t, []byte(read(t, demoInstance)), atPublishedVersion)
+	dir := writeRevisions(t, correct, patched(t, correct, chartValues("gitlab: {webservice: {minReplica: 2}}")))
+
+	output, exitCode := validateJSON(t, command, chartFolder, dir, "--base", "old", "new")
+	if exitCode != wantExitCode || !slices.Equal(parseResults(t, output), []result{want}) {
+		t.Errorf("want exit code %d and %v, got exit code %d:\n%s", wantExitCode, want, exitCode, output)
+	}
+	if !strings.Contains(output, "minReplicas") {
+		t.Errorf("the finding does not suggest the right key:\n%s", output)
+	}
+}
+
 // validate makes the mistake in the demo's instance, and returns the output of the CLI.
 func (e readmeExample) validate(t *testing.T, command, chartFolder string) string {
 	t.Helper()
 	correct := patched(t, []byte(read(t, demoInstance)), atPublishedVersion)
 	correct = patched(t, correct, cmp.Or(e.before, "{}"))
-
-	dir := t.TempDir()
-	for revision, document := range map[string][]byte{"old": correct, "new": patched(t, correct, e.edit)} {
-		must(t, os.Mkdir(filepath.Join(dir, revision), 0o750))
-		must(t, os.WriteFile(filepath.Join(dir, revision, "gitlab.yaml"), document, 0o600))
-	}
+	dir := writeRevisions(t, correct, patched(t, correct, e.edit))
 
 	args := []string{"validate", "--no-cache", "--charts", chartFolder, "new"}
 	if e.isUpdate {

@@ -2,9 +2,11 @@ package manual_test
 
 import (
 	"cmp"
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -21,17 +23,27 @@ const (
 	atPublishedVersion = "spec: {version: {version: " + publishedVersion + "}}"
 	exampleInstance    = "examples/gitlab.yaml"
 	demoInstance       = "scripts/demo/gitlab.yaml"
+	demoOrbit          = "scripts/demo/orbit.yaml"
 	standInNote        = " (stand-in chart, not the published one)"
 )
 
 var (
 	refusedLine = regexp.MustCompile(`(?m)^ *refused (\w+) (.*)$`)
-	refusedFile = regexp.MustCompile(`^(?:kubectl apply -f|portcullis validate) (scripts/demo/\S+)$`)
-	refusedEdit = regexp.MustCompile(`patch gitlabcore gitlab --type merge -p '(.*)'$`)
-	// withoutStandIn matches the demo's other refusals: Harbor's, and those of the example repositories, which have their own charts.
-	withoutStandIn = regexp.MustCompile(`^kubectl -n registry |^portcullis validate (?:apps clusters|--base main \.)$`)
-	errorLine      = regexp.MustCompile(`(?m): error: GitLabCore \S+ (\S+): .*\[(\w+)\]$`)
+	editLine    = regexp.MustCompile(`(?m)^ *edit '(.*)' '(.*)'$`)
+	// otherRefusal matches the demo's refusals that are not about its GitLabCore. Orbit and the Helm values have
+	// their own tests, and the example repositories have their own charts.
+	otherRefusal = regexp.MustCompile(`-f orbit\.yaml$|^portcullis (?:helm |validate (?:apps clusters|--base main \.)$)`)
 )
+
+// refusedEdit is a replacement in the text of the demo's GitLabCore, with the code that refuses it.
+type refusedEdit struct{ from, to, code string }
+
+// result is a finding in the JSON output of the CLI, without its wording.
+type result struct {
+	Severity string `json:"severity"`
+	Code     string `json:"code"`
+	Field    string `json:"field"`
+}
 
 // TestTheShownRefusalsHoldOnThePublishedChart repeats each refusal of the demo with the command: on the stand-in, and
 // on the published chart in the folder PUBLISHED_CHARTS. Both must give one error, with the same code at the same field.
@@ -40,42 +52,58 @@ func TestTheShownRefusalsHoldOnThePublishedChart(t *testing.T) {
 	standIns := t.TempDir()
 	must(t, charts.GitLab().Marked().WriteArchives(standIns, charts.Published()...))
 	t.Run("Helm values", func(t *testing.T) { followHelmRefusal(t, command, cmp.Or(os.Getenv("PUBLISHED_CHARTS"), standIns)) })
-	shown := map[string]string{}
-	for _, match := range refusedLine.FindAllStringSubmatch(read(t, "scripts/demo.sh"), -1) {
-		if !withoutStandIn.MatchString(match[2]) && !strings.HasPrefix(match[2], "portcullis helm ") {
-			shown[match[2]] = match[1]
-		}
-	}
-	if len(shown) < 4 {
-		t.Fatalf("found only these refusals: %v", shown)
-	}
-	for line, code := range shown {
-		t.Run(code, func(t *testing.T) {
-			verdict := func(folder string) (text, field string) {
-				output := validateShown(t, command, folder, line)
-				found := errorLine.FindAllStringSubmatch(output, -1)
-				if len(found) != 1 || found[0][2] != code {
-					t.Fatalf("%s with the charts in %s: want one error %s, got:\n%s", line, folder, code, output)
-				}
-				return found[0][0], found[0][1]
+
+	for _, edit := range refusedEdits(t) {
+		t.Run(edit.code, func(t *testing.T) {
+			output, field := edit.validate(t, command, standIns)
+			if !strings.Contains(output, "stand-in") {
+				t.Errorf("the answer does not say that it comes from a stand-in:\n%s", output)
 			}
-			text, field := verdict(standIns)
-			if !strings.Contains(text, standInNote) {
-				t.Errorf("the finding does not say that it comes from a stand-in: %s", text)
-			}
+
 			published := os.Getenv("PUBLISHED_CHARTS")
 			if published == "" {
 				t.Skip("PUBLISHED_CHARTS is not set")
 			}
-			text, publishedField := verdict(published)
-			if publishedField != field || strings.Contains(text, standInNote) {
-				t.Errorf("the stand-in refuses %s, and the published chart says%s", field, text)
+
+			output, publishedField := edit.validate(t, command, published)
+			if publishedField != field || strings.Contains(output, "stand-in") {
+				t.Errorf("the stand-in refuses %s, and the published chart says:\n%s", field, output)
 			}
 		})
 	}
 }
 
-// followHelmRefusal runs the example of the page about Helm on the edit that it describes, which is also the demo's first scene.
+// refusedEdits pairs each refusal of gitlab.yaml in the demo with the edit before it.
+func refusedEdits(t *testing.T) []refusedEdit {
+	t.Helper()
+	var edits []refusedEdit
+	var last refusedEdit
+	for line := range strings.Lines(read(t, "scripts/demo.sh")) {
+		if edit := editLine.FindStringSubmatch(line); edit != nil {
+			last = refusedEdit{from: edit[1], to: edit[2]}
+		}
+
+		refusal := refusedLine.FindStringSubmatch(line)
+		if refusal == nil || otherRefusal.MatchString(refusal[2]) {
+			continue
+		}
+		if !strings.HasSuffix(refusal[2], " gitlab.yaml") {
+			t.Fatalf("this test cannot repeat %q on the published chart", refusal[2])
+		}
+
+		last.code = refusal[1]
+		if !slices.Contains(edits, last) {
+			edits = append(edits, last)
+		}
+	}
+
+	if len(edits) < 4 {
+		t.Fatalf("found only these refusals: %v", edits)
+	}
+	return edits
+}
+
+// followHelmRefusal runs the example of the page about Helm on the edit that it describes, which the offline demo shows too.
 func followHelmRefusal(t *testing.T, command, folder string) {
 	t.Helper()
 	shown := steps(t, "docs/command/helm.md", "shellsession")[0]
@@ -95,27 +123,51 @@ func followHelmRefusal(t *testing.T, command, folder string) {
 	}
 }
 
-// validateShown returns what the command says about the file or the patch of a command line.
-func validateShown(t *testing.T, command, folder, line string) string {
+// validate checks that the CLI refuses the edit with one error, and returns the output and the field of that error.
+func (e refusedEdit) validate(t *testing.T, command, chartFolder string) (output, field string) {
+	t.Helper()
+	instance := read(t, demoInstance)
+	running := patched(t, []byte(instance), atPublishedVersion)
+	edited := []byte(strings.Replace(instance, e.from, e.to, 1))
+	if !strings.HasPrefix(e.to, "version:") {
+		edited = patched(t, edited, atPublishedVersion)
+	}
+
+	output, exitCode := validateJSON(t, command, chartFolder, writeRevisions(t, running, edited), "--base", "old", "new")
+	found := slices.DeleteFunc(parseResults(t, output), func(r result) bool { return r.Severity != "error" })
+	if exitCode != 1 || len(found) != 1 || found[0].Code != e.code {
+		t.Fatalf("%q with the charts in %s: want one error %s, got exit code %d:\n%s",
+			e.to, chartFolder, e.code, exitCode, output)
+	}
+	return output, found[0].Field
+}
+
+// writeRevisions returns a folder with old/gitlab.yaml and new/gitlab.yaml.
+func writeRevisions(t *testing.T, before, after []byte) string {
 	t.Helper()
 	dir := t.TempDir()
-	write := func(revision string, document []byte) {
+	for revision, document := range map[string][]byte{"old": before, "new": after} {
 		must(t, os.Mkdir(filepath.Join(dir, revision), 0o750))
 		must(t, os.WriteFile(filepath.Join(dir, revision, "gitlab.yaml"), document, 0o600))
 	}
-	args := []string{"validate", "--no-cache", "--charts", folder}
-	if file := refusedFile.FindStringSubmatch(line); file != nil {
-		write("new", patched(t, []byte(read(t, file[1])), atPublishedVersion))
-	} else if edit := refusedEdit.FindStringSubmatch(line); edit != nil {
-		running := patched(t, []byte(read(t, demoInstance)), atPublishedVersion)
-		write("old", running)
-		write("new", patched(t, running, edit[1]))
-		args = append(args, "--base", "old")
-	} else {
-		t.Fatalf("this test cannot repeat %q on the published chart", line)
+	return dir
+}
+
+func validateJSON(t *testing.T, command, chartFolder, dir string, args ...string) (output string, exitCode int) {
+	t.Helper()
+	common := []string{"validate", "--no-cache", "--output", "json", "--charts", chartFolder}
+	return run(t, dir, command, slices.Concat(common, args)...)
+}
+
+func parseResults(t *testing.T, output string) []result {
+	t.Helper()
+	var report struct {
+		Results []result `json:"results"`
 	}
-	output, _ := run(t, dir, command, append(args, "new")...)
-	return output
+	if err := json.Unmarshal([]byte(output), &report); err != nil {
+		t.Fatalf("the output is not JSON: %v\n%s", err, output)
+	}
+	return report.Results
 }
 
 func patched(t *testing.T, document []byte, patch string) []byte {

@@ -18,7 +18,7 @@ const (
 var (
 	sceneTitle = regexp.MustCompile(`(?m)^ *title "(.*)"$`)
 	// machineOutput matches what the demo prints while it compiles and starts its cluster.
-	machineOutput = regexp.MustCompile(`(?m)^compiling .*\n\n?|^── The other scenes need a cluster\n(?s:.*?)\n(── )`)
+	machineOutput = regexp.MustCompile(`(?m)^── Starting a cluster with the operator\n(?s:.*?)\n(── )`)
 	// varyingOutput matches the output of kubectl get and delete, which depends on timing and on kubectl's version.
 	varyingOutput = regexp.MustCompile(`(?m)^(\$ kubectl -n \w+ (?:get|delete) .*\n)(?:[^$─\n].*\n|\n)*`)
 )
@@ -26,7 +26,7 @@ var (
 func TestTheTranscriptHasEverySceneOfTheDemo(t *testing.T) {
 	scenes, _, _ := strings.Cut(read(t, "scripts/demo.sh"), "\ntour() {")
 	transcript := unwrapped(read(t, transcriptFile))
-	for _, pattern := range []*regexp.Regexp{sceneTitle, refusedLine} {
+	for _, pattern := range []*regexp.Regexp{sceneTitle, editLine, refusedLine} {
 		found := pattern.FindAllStringSubmatch(scenes, -1)
 		if len(found) == 0 {
 			t.Fatalf("nothing in the demo matches %s", pattern)
