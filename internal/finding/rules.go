@@ -76,7 +76,7 @@ type Fault struct {
 	// Suggestion is the field of a CRD that an unknown one resembles.
 	Suggestion string
 	// Template is the template in which a render failed, or that has a duplicate key. Subject names the object with that key,
-	// or the patch that stops a Kustomize build.
+	// the patch that stops a Kustomize build, or the route of GitLab that is missing, such as "ssh".
 	Template, Subject string
 	// OfDefaults and OfDependencies say which part of a chart keeps it from being used: its values.yaml, or a dependency.
 	OfDefaults, OfDependencies bool

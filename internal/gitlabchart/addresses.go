@@ -18,7 +18,7 @@ import (
 func addressFaults(r *review) []finding.Fault {
 	if len(unroutedFaults(r)) > 0 {
 		if !hasOwnWebRoute(r) {
-			return nil // The hostname needs a route first, and that choice decides the rest.
+			return faultsBesideUnroutedHostname(r)
 		}
 		return slices.Concat(sshFaults(r), siblingsBesideOwnRoute(r), portFaults(r))
 	}
@@ -43,9 +43,12 @@ func sshFaults(r *review) []finding.Fault {
 	}
 	origin, _ := r.chosen().At("gitlab.gitlab-shell.gatewayRoute.enabled", "gitlab.gitlab-shell.service.type")
 	origin.Field = cmp.Or(origin.Field, r.Fields.Networking)
-	return []finding.Fault{r.warn(finding.NoRoute, "ssh", origin,
+	f := r.warn(finding.NoRoute, "ssh", origin,
 		"GitLab shows SSH clone addresses, but no route leads to gitlab-shell"+r.unlessElsewhere(),
-		remedySSH(r, finding.NoRoute))}
+		remedySSH(r, finding.NoRoute))
+	f.Minor = r.isHelmCommand() && turnsOff(r, "gitlab.gitlab-shell.gatewayRoute.enabled")
+
+	return []finding.Fault{aboutRoute("ssh", f)}
 }
 
 // sibling is a component with a hostname of its own.
@@ -84,9 +87,11 @@ func siblingFaults(r *review) []finding.Fault {
 		} else if _, hasClass := r.chosen().At("global.ingress.class"); !hasClass {
 			setting += ", and name the class of your controller in global.ingress.class"
 		}
-		out = append(out, r.warn(finding.NoRoute, s.name, origin,
+		f := r.warn(finding.NoRoute, s.name, origin,
 			"GitLab shows the address of "+s.title+", but no route leads there"+r.unlessElsewhere(),
-			setting+"; for a route of your own, "+r.adviseExternalRoute(finding.NoRoute, s.name)))
+			setting+"; for a route of your own, "+r.adviseExternalRoute(finding.NoRoute, s.name))
+		f.Minor = r.isHelmCommand() && turnsOffHTTPRoute(r, s.key)
+		out = append(out, aboutRoute(s.name, f))
 	}
 	return out
 }
@@ -107,10 +112,11 @@ func siblingsBesideOwnRoute(r *review) []finding.Fault {
 			continue
 		}
 		origin, _ := r.chosen().At(s.toggle)
-		out = append(out, r.warn(finding.NoRoute, s.name, origin,
+		f := r.warn(finding.NoRoute, s.name, origin,
 			"GitLab shows the address of "+s.title+", but no route leads there",
 			"create a route to "+r.describe("Service", servicesOf(r.Rendered.Objects, s.app)[0])+
-				"; for a route elsewhere, "+r.adviseExternalRoute(finding.NoRoute, s.name)))
+				"; for a route elsewhere, "+r.adviseExternalRoute(finding.NoRoute, s.name))
+		out = append(out, aboutRoute(s.name, f))
 	}
 	return out
 }

@@ -96,11 +96,12 @@ func (i Installer) warn(code finding.Code, id string, origin values.Origin, mess
 func (i Installer) isPlaceholder(text string) bool { return !i.Operator && values.Unknown(text) }
 
 // adviseExternalRoute says how to add an entry to AnnotationExternalRoutes without losing those that it has.
+// An installer without annotations gets an ignore for that one route.
 func (i Installer) adviseExternalRoute(code finding.Code, entry string) string {
 	if i.Kind == "" {
-		return AdviseIgnore(code)
+		return adviseIgnoreWith(fmt.Sprintf("code: %s, route: %s", code, entry))
 	}
-	entries := slices.DeleteFunc([]string{"http", "ssh", "registry", "kas", "pages"}, func(known string) bool {
+	entries := slices.DeleteFunc(RouteNames(), func(known string) bool {
 		return known != entry && !slices.Contains(ExternalRoutes(i.Annotations), known)
 	})
 	return "annotate the " + i.Kind + " with " + AnnotationExternalRoutes + "=" + strings.Join(entries, ",")
@@ -117,5 +118,9 @@ func (i Installer) adviseRollback() string {
 
 // AdviseIgnore says how a user of the command accepts a finding.
 func AdviseIgnore(code finding.Code) string {
-	return fmt.Sprintf(`add {code: %s, reason: REASON} to "ignores" in .portcullis.yaml, which starts with "version: 1"`, code)
+	return adviseIgnoreWith("code: " + string(code))
+}
+
+func adviseIgnoreWith(fields string) string {
+	return "add {" + fields + `, reason: REASON} to "ignores" in .portcullis.yaml, which starts with "version: 1"`
 }

@@ -19,16 +19,16 @@ func lostRouteFaults(r *review) []finding.Fault {
 	before := sync.OnceValue(func() Routes { return r.Previous.Running().Routes() })
 	after := r.routes()
 	var out []finding.Fault
-	refuse := func(field, route string, kinds []string, remedy string, deciding []string) {
-		message := fmt.Sprintf("chart %s removes the last route %s (%s)", r.Version, route, strings.Join(kinds, ", "))
+	refuse := func(route, field, purpose string, kinds []string, remedy string, deciding []string) {
+		message := fmt.Sprintf("chart %s removes the last route %s (%s)", r.Version, purpose, strings.Join(kinds, ", "))
 		f := chartcheck.Fault(finding.Error, finding.RouteRemoved, field, message).Advise(remedy)
-		out = append(out, r.lowerIfEitherUnknown(f, deciding))
+		out = append(out, r.lowerIfEitherUnknown(aboutRoute(route, f), deciding))
 	}
 	if needsRoute(r, "http") && after.Webservice && len(after.HTTP) == 0 {
 		had := before().HTTP
 		askedFor := turnsOff(r, "global.ingress.enabled") && slices.Equal(had, []string{"Ingress"})
 		if len(had) > 0 && !askedFor && !hasOwnWebRoute(r) {
-			refuse(r.Fields.Hostname, "to the hostname", had, remedyHTTP(r, finding.RouteRemoved), httpValues())
+			refuse("http", r.Fields.Hostname, "to the hostname", had, remedyHTTP(r, finding.RouteRemoved), httpValues())
 		}
 	}
 	if needsRoute(r, "ssh") && after.Shell && len(after.SSH) == 0 && !after.Forwarded {
@@ -39,7 +39,7 @@ func lostRouteFaults(r *review) []finding.Fault {
 			had = []string{"the TCP ConfigMap of NGINX"}
 		}
 		if len(had) > 0 && !hasOwnSSHRoute(r) {
-			refuse(r.Fields.Networking, "for Git over SSH", had, remedySSH(r, finding.RouteRemoved), sshValues())
+			refuse("ssh", r.Fields.Networking, "for Git over SSH", had, remedySSH(r, finding.RouteRemoved), sshValues())
 		}
 	}
 	return out
@@ -78,7 +78,7 @@ func lostIngressFaults(r *review) []finding.Fault {
 		f = f.Lower(finding.Unless("the hostname points to the Service of webservice"))
 	}
 
-	return []finding.Fault{r.lowerIfEitherUnknown(f, httpValues())}
+	return []finding.Fault{r.lowerIfEitherUnknown(aboutRoute("http", f), httpValues())}
 }
 
 // hasWebAddress reports whether a Service of webservice has an address that DNS can point to. A NodePort has none: it

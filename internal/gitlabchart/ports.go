@@ -49,7 +49,8 @@ func portFaults(r *review) []finding.Fault {
 		own := ownRoutes(r, e.app, e.kinds, e.hosts)
 		if len(own) > 0 && !slices.ContainsFunc(own, arrives) {
 			remedy := remedyPort(r, e, own[0], listening)
-			out = append(out, r.warn(finding.NoRoute, "port for "+e.protocol, values.Origin{Field: e.field}, e.problem, remedy))
+			f := r.warn(finding.NoRoute, "port for "+e.protocol, values.Origin{Field: e.field}, e.problem, remedy)
+			out = append(out, aboutRoute(e.protocol, f))
 		}
 	}
 	return out
@@ -150,10 +151,12 @@ func sshListenerFaults(r *review) []finding.Fault {
 		return nil
 	}
 	origin, _ := r.chosen().At("global.shell.port", "global.gatewayApi.gatewayRef.name", "global.gatewayApi.enabled")
-	return []finding.Fault{r.warn(finding.NoRoute, "listener for ssh", origin,
+	f := r.warn(finding.NoRoute, "listener for ssh", origin,
 		"the SSH clone addresses have another port than the Gateway's listener for SSH",
 		"give global.shell.port and the listener the same port; if a load balancer maps the port, "+
-			r.adviseExternalRoute(finding.NoRoute, "ssh"))}
+			r.adviseExternalRoute(finding.NoRoute, "ssh"))
+
+	return []finding.Fault{aboutRoute("ssh", f)}
 }
 
 // mayListenOn is false only for a TCPRoute whose listeners are all known, and have other ports.

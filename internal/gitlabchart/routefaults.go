@@ -71,7 +71,9 @@ func unroutedFaults(r *review) []finding.Fault {
 	if r.routes().Webservice && len(r.routes().HTTP) == 0 {
 		message := "no Ingress or HTTPRoute serves the hostname"
 		at := values.Origin{Field: r.Fields.Hostname}
-		out = append(out, r.warn(finding.NoRoute, message, at, message+r.unlessElsewhere(), remedyHTTP(r, finding.NoRoute)))
+		f := r.warn(finding.NoRoute, message, at, message+r.unlessElsewhere(), remedyHTTP(r, finding.NoRoute))
+		f.Minor = r.isHelmCommand() && turnsOffHTTPRoute(r, "gitlab.webservice")
+		out = append(out, aboutRoute("http", f))
 	}
 	return out
 }
@@ -90,7 +92,7 @@ func classFaults(r *review) []finding.Fault {
 		if !r.showsNames() {
 			message = fmt.Sprintf("the %s has the class of the chart's bundled controller, %s", route, why)
 		}
-		out = append(out, r.warn(finding.NoRoute, message, origin, message, remedy))
+		out = append(out, aboutRoute("http", r.warn(finding.NoRoute, message, origin, message, remedy)))
 	}
 	// Chart 9 renders its Ingress beside any other route.
 	otherRoute := slices.ContainsFunc(r.routes().HTTP, func(kind string) bool { return kind != "Ingress" })

@@ -84,6 +84,10 @@ var intendedDifferences = []difference{
 		},
 	},
 	{
+		"NoRoute", "Helm only notes a route that the values turn off, as the operator's defaults do",
+		func(c gitLabChange, installer string) bool { return installer == byHelm && c.notesRoute },
+	},
+	{
 		"MinorUnmaintained", "a chart that Helm gets as a file does not tell the newest version",
 		func(_ gitLabChange, installer string) bool { return installer == byHelm },
 	},
@@ -111,6 +115,8 @@ type gitLabChange struct {
 	skipsMinor    bool
 	// found is the verdict of the GitLabCore.
 	found map[string]string
+	// notesRoute says that the last verdict had a note about a missing route.
+	notesRoute bool
 }
 
 // Law G7, on the cases that have a GitLabCore.
@@ -337,7 +343,7 @@ func (c gitLabChange) chartOf(r gitLabRevision) string {
 }
 
 // verdict returns the severities and codes that an installer gets, and their messages.
-func (c gitLabChange) verdict(t *testing.T, installer string) map[string]string {
+func (c *gitLabChange) verdict(t *testing.T, installer string) map[string]string {
 	t.Helper()
 	work := t.TempDir()
 	c.after.write(t, filepath.Join(work, "new"), installer)
@@ -359,6 +365,7 @@ func (c gitLabChange) verdict(t *testing.T, installer string) map[string]string 
 		Results []struct{ Severity, Code, Field, Message string }
 	}
 	must(t, json.Unmarshal(text, &report))
+	c.notesRoute = strings.Contains(string(text), "the release has no route for")
 	out := map[string]string{}
 	for _, r := range report.Results {
 		out[r.Severity+" "+r.Code] = r.Field + ": " + r.Message

@@ -9,6 +9,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
@@ -119,6 +120,10 @@ func (c *Config) rules(at repo.Location, scope Scope) []*rule {
 			at: repo.Position{File: c.file, Line: c.lines[item("ignores", i)], Column: 1}, code: ignore.Code,
 			covered: lint.Below(c.path(ignore.File), scope.Paths...),
 			matches: func(e *lint.Entry, f lint.Finding) bool {
+				if ignore.Route != "" && ignore.Route != gitlabchart.RouteOf(f.Reported()) {
+					return false
+				}
+
 				name, _ := at.Inside(f.File)
 				inCluster := cluster.MatchString(e.Cluster) || e.Document.StartsFrom(ignore.Cluster)
 				return (ignore.File == "" || file.MatchString(name)) && inCluster && slices.ContainsFunc(append(f.Keys(), formerKeys(f)...), key.MatchString) &&

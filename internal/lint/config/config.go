@@ -89,6 +89,7 @@ type Ignore struct {
 	Resource string       `yaml:"resource,omitempty" doc:"Resource or rendered object as Kind namespace/name; * matches any text."`
 	Cluster  string       `yaml:"cluster,omitempty" doc:"Cluster name; * matches any text."`
 	Key      string       `yaml:"key,omitempty" doc:"Values key or field, with everything below it; * matches any text."`
+	Route    string       `yaml:"route,omitempty" doc:"One route of GitLab: http, ssh, registry, kas or pages."`
 	Reason   string       `yaml:"reason" doc:"Why the finding is accepted."`
 }
 

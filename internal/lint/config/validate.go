@@ -3,9 +3,11 @@ package config
 import (
 	"io/fs"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
@@ -44,6 +46,14 @@ func (p *parser) validate() {
 		if ignore == (Ignore{Reason: ignore.Reason}) {
 			p.problem(item("ignores", i), "would ignore everything; set code, file, resource, cluster or key")
 		}
+		p.checkRoute(item("ignores", i)+".route", ignore.Route)
+	}
+}
+
+func (p *parser) checkRoute(field, route string) {
+	known := gitlabchart.RouteNames()
+	if route != "" && !slices.Contains(known, route) {
+		p.problem(field, "unknown route %q; use one of %s", route, strings.Join(known, ", "))
 	}
 }
 

@@ -175,6 +175,7 @@ func (r *HelmRun) WithoutBase(ctx context.Context) (*lint.Result, error) {
 		return nil, err
 	}
 	r.w.applyConfig(result, next.Snapshot, false)
+	noteMissingRoutes(result, nil)
 	return result, nil
 }
 
@@ -217,6 +218,7 @@ func (r *HelmRun) withComparison(ctx context.Context, use func(*compare.Comparis
 	}
 	comparison.Result.Notes = append(comparison.Result.Notes, r.notes...)
 	r.w.applyConfig(comparison.Result, head.Snapshot, false)
+	noteMissingRoutes(comparison.Result, comparison.Base.Entries)
 	comparison.MaskResult()
 	return use(comparison)
 }
