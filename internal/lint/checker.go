@@ -43,6 +43,8 @@ type Request struct {
 	Entry *Entry
 	// ChartFiles replace the files of the snapshot for its chart, unless they are nil.
 	ChartFiles fs.FS
+	// RunningChart is the chart version that a resource of the operator has in the base revision, or empty.
+	RunningChart string
 }
 
 // Outcome is what a Checker found for one release, or for a resource that has none.

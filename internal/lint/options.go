@@ -34,6 +34,8 @@ type Options struct {
 	// ChartFiles returns the files that the HelmRelease of an entry has its chart from, in place of those of the snapshot. It and its
 	// result may be nil.
 	ChartFiles func(*Entry) fs.FS
+	// RunningChart returns the Request.RunningChart of an entry. It is nil without a base revision.
+	RunningChart func(*Entry) string
 	// Overview says that the whole repository is checked, rather than named paths or a change.
 	Overview bool
 	// Progress, if not nil, is called concurrently for each document that is done.

@@ -75,7 +75,8 @@ func (k *Checker) reviewer(req lint.Request, others ...v2alpha1.VersionSpec) (*a
 
 // Check reviews a resource as the webhook does.
 func (k *Checker) Check(ctx context.Context, req lint.Request) ([]lint.Outcome, error) {
-	reviewer, err := k.reviewer(req)
+	req, running := k.keepRunningMinor(req)
+	reviewer, err := k.reviewer(req, running...)
 	if err != nil {
 		return nil, err
 	}

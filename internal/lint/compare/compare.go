@@ -101,12 +101,15 @@ func Run(ctx context.Context, base, head Revision) (*Comparison, error) {
 func runDeployed(ctx context.Context, base, head Revision) (*Comparison, error) {
 	stale, deployed := unbumped{}, head
 	deployed.Options.ChartFiles = stale.chartFiles(base)
+	running := runningCharts{}
+	deployed.Options.RunningChart = running.versionOf
 	before, after := base.opened(), deployed.opened()
 	reached, err := reachedClusters(ctx, before, after)
 	if err != nil {
 		return nil, err
 	}
 	stale.add(before, after)
+	running.add(before)
 	c, err := checkWithSteps(ctx, before, after, reached)
 	if err != nil {
 		return nil, err

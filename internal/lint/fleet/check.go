@@ -126,6 +126,9 @@ func (r *Fleet) check(ctx context.Context, e *lint.Entry) ([]lint.Outcome, error
 	if r.options.ChartFiles != nil {
 		req.ChartFiles = r.options.ChartFiles(e)
 	}
+	if r.options.RunningChart != nil {
+		req.RunningChart = r.options.RunningChart(e)
+	}
 	if c.Policies != nil && !req.Survey {
 		req.Policies = c.Policies(e.Object.GetNamespace())
 	}
