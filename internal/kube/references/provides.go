@@ -50,7 +50,7 @@ type Provided struct {
 // Provides returns an object itself, followed by what controllers make of it. Namespace is where its applier puts an object that names none.
 func (t *Table) Provides(u *unstructured.Unstructured, namespace string) []Provided {
 	id := IDOf(u, namespace)
-	out := []Provided{{ID: id, By: u, Itself: true, Keys: ownKeys(u)}}
+	out := []Provided{{ID: id, By: u, Itself: true, Keys: OwnKeys(u)}}
 	for _, p := range t.providers[id.GroupKind] {
 		if (p.When == "" || holds(u.Object, p.When)) && !holds(u.Object, p.Unless) {
 			out = append(out, p.provided(u, cmp.Or(id.Namespace, "*"))...)
@@ -147,17 +147,24 @@ func (p Provider) keys(cause map[string]any) []string {
 	return out
 }
 
-// ownKeys is nil for an object without data, which is usually filled at run time, and for one that asks a controller for more.
-func ownKeys(u *unstructured.Unstructured) []string {
-	if !IsData(u.GetKind()) {
+// OwnKeys returns the keys of a ConfigMap or Secret.
+// It is nil for an object without data, which is usually filled at run time, and for one that asks a controller for more.
+func OwnKeys(u *unstructured.Unstructured) []string {
+	if !IsData(u.GetKind()) || GetsKeysAtRunTime(u) {
 		return nil
 	}
+
+	return Provider{Keys: []string{"{data}", "{stringData}", "{binaryData}"}}.keys(u.Object)
+}
+
+// GetsKeysAtRunTime reports whether a ConfigMap or Secret is marked so that a controller can add keys to it.
+func GetsKeysAtRunTime(u *unstructured.Unstructured) bool {
 	filled := "type=kubernetes.io/service-account-token|metadata.annotations[sealedsecrets.bitnami.com/patch]|" +
 		"metadata.annotations[secret-generator.v1.mittwald.de/autogenerate]|metadata.annotations[secret-generator.v1.mittwald.de/type]|" +
 		"metadata.annotations[replicator.v1.mittwald.de/replicate-from]|metadata.annotations[reflector.v1.k8s.emberstack.com/reflects]|" +
 		"metadata.annotations[" + flux.KeySSA + "]|metadata.annotations[service.beta.openshift.io/inject-cabundle]"
 	// The Secret of Argo CD gets its signing key and certificate from the server.
-	return Provider{Keys: []string{"{data}", "{stringData}", "{binaryData}"}, MoreKeys: filled + "|metadata.name=argocd-secret"}.keys(u.Object)
+	return holds(u.Object, filled+"|metadata.name=argocd-secret")
 }
 
 // copiedToNamespaces reports whether an object, or the Secret that it makes, is marked for a controller that copies it.

@@ -10,14 +10,12 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/lint"
-	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -58,7 +56,7 @@ func (v *variableCheck) sources(k *lint.Owner) (known bool) {
 	known = true
 	index := v.cluster.IndexAt(v.cluster.APIServerOf(k.Object))
 	for i, ref := range values.MapsAt(k.Object.Object, "spec", "postBuild", "substituteFrom") {
-		id := object.ID{GroupKind: schema.GroupKind{Kind: values.StringAt(ref, "kind")}, Namespace: k.Namespace, Name: values.StringAt(ref, "name")}
+		id := sourceID(k, ref)
 		provided := index.Find(id)
 		known = known && len(provided) == 1 && provided[0].Itself && provided[0].Keys != nil
 		if written := slices.IndexFunc(provided, func(p references.Provided) bool { return p.Itself }); written >= 0 {
@@ -114,7 +112,10 @@ func (v *variableCheck) undefined(k *lint.Owner, sourcesKnown bool) {
 			continue
 		}
 		for _, variable := range o.Entry.Document.Built.Undefined {
-			if !v.isReplacedByParent(k, o, variable) && v.first("variable", variable.Name, variable.Field) {
+			if v.isReplacedByParent(k, o, variable) || v.isSetByController(k, variable.Name) {
+				continue
+			}
+			if v.first("variable", variable.Name, variable.Field) {
 				v.reportUndefined(k, o, variable, sourcesKnown)
 			}
 		}
