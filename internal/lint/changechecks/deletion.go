@@ -20,7 +20,7 @@ func deletions(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	k := newKeeper(c)
 	for _, n := range c.Base.Nodes {
-		if n.HoldsData() && n.Known() && !hasInvalidName(n) {
+		if n.HoldsData() && n.Known() && !hasInvalidName(n) && !n.RefusedWithoutNamespace() {
 			out = append(out, deletion(ctx, c, k, n)...)
 		}
 	}

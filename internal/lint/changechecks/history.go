@@ -26,7 +26,7 @@ func compareWithHistory(ctx context.Context, c *compare.Comparison, head compare
 			return err
 		}
 		var working []compare.Gap
-		if working, gaps = sortGaps(gaps, earlier.Gaps()); len(working) > 0 {
+		if working, gaps = sortGaps(gaps, append(earlier.Gaps(), earlier.NamespaceGaps()...)); len(working) > 0 {
 			runWithPending(ctx, earlier)
 		}
 		for _, g := range working {
@@ -37,6 +37,20 @@ func compareWithHistory(ctx context.Context, c *compare.Comparison, head compare
 		}
 	}
 	return nil
+}
+
+// noteNeverApplied states the assumption about each missing namespace that no earlier commit could confirm.
+func noteNeverApplied(c *compare.Comparison, gaps []compare.Gap) {
+	const format = "%s fails in the base for a missing namespace, so the objects without one count as never applied; " +
+		"if an earlier commit gave them a namespace, pass that commit to --base"
+
+	for _, g := range gaps {
+		compared := slices.ContainsFunc(c.Earlier, func(earlier compare.Earlier) bool { return earlier.Gap.Entry == g.Entry })
+		note := fmt.Sprintf(format, g.Name())
+		if !compared && !slices.Contains(c.Result.Notes, note) {
+			c.Result.Notes = append(c.Result.Notes, note)
+		}
+	}
 }
 
 // sortGaps returns the gaps that an earlier commit shows whole, and those that fail there too. Of any other, the commit may have been
@@ -69,10 +83,7 @@ func closeGap(c *compare.Comparison, earlier compare.Earlier, commit string) {
 			takeFindings(c, e)
 		}
 	}
-	name := g.Entry.Document.FailedBuild
-	if g.Release != nil {
-		name = g.Release.Resource.String()
-	}
+	name := g.Name()
 	c.Earlier = append(c.Earlier, earlier)
 	if note := fmt.Sprintf("%s fails in the base, so it is compared with commit %s, the last in which it does not", name, commit); !slices.Contains(c.Result.Notes, note) {
 		c.Result.Notes = append(c.Result.Notes, note)

@@ -63,7 +63,7 @@ func abandonedVolumes(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, ch := range c.Changes {
 		old := ch.Before
-		if old == nil || !hazard.HasOperatorVolumes(old.Unstructured) {
+		if old == nil || !hazard.HasOperatorVolumes(old.Unstructured) || old.RefusedWithoutNamespace() {
 			continue
 		}
 		if n := ch.After; n != nil && !hazard.HasOperatorVolumes(n.Unstructured) {

@@ -15,14 +15,16 @@ func Run(ctx context.Context, base, head compare.Revision, history History, char
 		return nil, err
 	}
 	repaired := slices.DeleteFunc(c.Gaps(), func(g compare.Gap) bool { return !g.Repaired() })
+	withoutNamespace := c.NamespaceGaps()
 	runWithPending(ctx, c)
 	lint.Guard(c.Result.Entries, func() { err = addPackagedLosses(ctx, c, charts) })
 	if err != nil {
 		return nil, err
 	}
-	if err := compareWithHistory(ctx, c, head, repaired, history); err != nil {
+	if err := compareWithHistory(ctx, c, head, slices.Concat(repaired, withoutNamespace), history); err != nil {
 		return nil, err
 	}
+	noteNeverApplied(c, withoutNamespace)
 	lint.Guard(c.Result.Entries, func() { reportHidden(c) })
 	return c, compare.Interrupted(ctx)
 }

@@ -51,6 +51,7 @@ func continuedWorkloads(c *compare.Comparison) []*compare.Change {
 	for _, ch := range c.Changes {
 		switch n := cmp.Or(ch.After, ch.Before); {
 		case n.Role != deploy.Regular:
+		case ch.After == nil && n.RefusedWithoutNamespace(): // It never ran.
 		case len(ch.Fields) > 0:
 			out = append(out, ch)
 		case n.Counterpart != nil || !hazard.IsWorkload(n.Unstructured):

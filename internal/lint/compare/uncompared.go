@@ -36,6 +36,15 @@ type Gap struct {
 	owners []*Node
 }
 
+// Name returns the name of the build or the resource that fails.
+func (g Gap) Name() string {
+	if failed := g.Entry.Document.FailedBuild; failed != "" {
+		return failed
+	}
+
+	return g.owners[0].String()
+}
+
 // Gaps returns those that the change repairs or deletes, and those that it edits and leaves broken.
 func (c *Comparison) Gaps() []Gap {
 	type failure struct{ build, file string }
@@ -188,7 +197,7 @@ func (n *Node) sourceChanged() bool {
 	source := n.source("sourceRef")
 	otherSource := source != nil && source.Counterpart != nil && source.relevantSpecChanged()
 	variables := slices.Concat(n.referenced("spec", "postBuild", "substituteFrom"), n.Counterpart.referenced("spec", "postBuild", "substituteFrom"))
-	otherVariables := slices.ContainsFunc(variables, func(source *Node) bool { return !source.Unchanged() })
+	otherVariables := slices.ContainsFunc(variables, (*Node).mayGiveOtherVariables)
 	return n.relevantSpecChanged() || otherVariables || otherSource || n.mayReadChangedFile()
 }
 
