@@ -179,11 +179,29 @@ func (projects) Diff(live, want projectBody) []string {
 func sameMetadata(key, live, want string) bool {
 	switch {
 	case live == "" && want != "":
-		return key == reuseAllowlist && want == "true" || key == "public" && want == "false"
+		return absenceMeans(key, want)
 	case want == "true" || want == "false":
 		return (strings.EqualFold(live, "true") || live == "1") == (want == "true")
 	}
 	return live == want
+}
+
+// absenceMeans reports whether a project without a metadata key already behaves as the value asks.
+// For example, a Harbor that does not know proxy_referrer_api drops the key, and so satisfies "false".
+func absenceMeans(key, value string) bool {
+	switch key {
+	case reuseAllowlist:
+		return value == "true"
+	case "public", "enable_content_trust_cosign", "auto_sbom_generation",
+		"proxy_cache_local_on_not_found", "proxy_referrer_api":
+		return value == "false"
+	case "proxy_speed_kb", "max_upstream_conn":
+		return value == "-1" || value == "0" // Harbor applies only a positive limit.
+	case "proxy_cache_filter_kind":
+		return value == "doublestar"
+	default:
+		return false
+	}
 }
 
 // Preserve keeps the visibility and the half of the allowlist that are not named. Harbor merges metadata itself.

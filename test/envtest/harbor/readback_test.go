@@ -15,6 +15,10 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/spec"
 )
 
+// defaultProxySettings are settings that Harbor 2.12 does not know, each with the value that it has when absent.
+const defaultProxySettings = `{"max_upstream_conn":"-1","proxy_cache_local_on_not_found":"false",
+	"proxy_referrer_api":"false"}`
+
 // simulating opens a stage whose Harbor is always the simulator.
 func simulating(ctx context.Context, version fakeharbor.Version) *stage {
 	GinkgoHelper()
@@ -108,6 +112,23 @@ var _ = Describe("Reading back: Ready means that Harbor stored the spec", func()
 		s.harbor.SetVersion(fakeharbor.Development)
 		s.ready(ctx, "Project", project)
 		Expect(s.drainEvents()).NotTo(ContainSubstring(v1alpha1.EventDriftCorrected))
+	})
+
+	It("names only the dropped settings that would have an effect", func(ctx context.Context) {
+		s := simulating(ctx, fakeharbor.Release212)
+		project := s.filteredCache(ctx)
+		patch(ctx, project, `{"spec":{"metadata":`+defaultProxySettings+`}}`)
+		Expect(s.notStored(ctx, project)).To(ContainSubstring("store spec.metadata.proxy_cache_filter_pattern;"))
+
+		patch(ctx, project, `{"spec":{"metadata":{"proxy_referrer_api":"true"}}}`)
+		Expect(s.notStored(ctx, project)).To(ContainSubstring("proxy_referrer_api"))
+
+		By("still writing a default over another value")
+		s.harbor.SetVersion(fakeharbor.Development)
+		s.ready(ctx, "Project", project)
+		patch(ctx, project, `{"spec":{"metadata":`+defaultProxySettings+`}}`)
+		s.ready(ctx, "Project", project)
+		Expect(s.harbor.Objects("projects")[0]["metadata"]).To(HaveKeyWithValue("proxy_referrer_api", "false"))
 	})
 
 	It("writes again after growing pauses if Harbor's version is unknown", func(ctx context.Context) {

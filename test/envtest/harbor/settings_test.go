@@ -68,6 +68,12 @@ var _ = Describe("On any Harbor, a setting", func() {
 		Expect(everything(ctx)).NotTo(ContainSubstring("library/**"))
 	})
 
+	It("of a proxy cache may be at its default, even if Harbor does not know it", func(ctx context.Context) {
+		o := project(`"registryRef":{"name":"upstream"},"metadata":` + defaultProxySettings)
+		s.establish(ctx, s.registry().object, o)
+		s.untouched(ctx, o)
+	})
+
 	It("in the system CVE allowlist is applied, imported, and reset when it is removed", func(ctx context.Context) {
 		o := withSpec(&v1alpha1.Configuration{ObjectMeta: s.at("all"), Spec: v1alpha1.ConfigurationSpec{SettingsSpec: settings()}}, allowlist)
 		s.establish(ctx, o)
