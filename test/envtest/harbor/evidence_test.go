@@ -3,7 +3,6 @@ package harbor_test
 import (
 	"context"
 	"net/http"
-	"os"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -25,7 +24,15 @@ var _ = Describe("Every kind", func() {
 			s, it := begin(ctx, name)
 			s.harbor.Fail(fakeharbor.Fault{Method: http.MethodPost, Status: http.StatusBadGateway, Proxy: true, Times: 1})
 			Expect(s.attempt(ctx, it.object)).To(Equal(v1alpha1.ReasonHarborUnavailable))
-			team, theirs := createByHand(ctx, s, name, true)
+
+			// Tag rules with other selectors do not collide, so only the time can differ.
+			canDiffer := name != "ImmutableTagRule"
+			if !canDiffer {
+				requested := it.object.GetHarborStatus().Ownership.CreationRequested.Add(-time.Hour)
+				patchStatus(ctx, it.object, `"ownership":{"creationRequested":`+asJSON(requested)+`}`)
+			}
+
+			team, theirs := createByHand(ctx, s, name, canDiffer)
 			s.readsOnly(func() {
 				Expect(s.step(ctx, it.object)).To(Equal(v1alpha1.ReasonConflict))
 				s.discard(ctx, it.object)
@@ -67,13 +74,8 @@ func createByHand(ctx context.Context, s *stage, kind string, different bool) (*
 	for _, n := range theirs.needs {
 		team.establish(ctx, withSpec(n.object, adopting))
 	}
-	if different && kind != "ImmutableTagRule" {
+	if different {
 		theirs.change(theirs.object)
-	} else if different {
-		if os.Getenv("HARBOR_URL") != "" {
-			Skip("it needs a clock that can be set")
-		}
-		s.harbor.Advance(time.Hour) // Rules with other selectors do not collide, so only the time can differ.
 	}
 	team.establish(ctx, theirs.object)
 	return team, theirs.object
