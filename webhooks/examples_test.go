@@ -38,7 +38,7 @@ func TestEveryBrokenFileOfTheChartYieldsExactlyItsFaults(t *testing.T) {
 			}
 			got := corpus.Want{By: corpus.Chart}
 			for _, f := range review.Verdict.Faults {
-				got.Faults = append(got.Faults, corpus.Fault{Severity: f.Severity.String(), Code: string(f.Code), Field: f.Field, Message: f.Message})
+				got.Faults = append(got.Faults, corpus.Fault{Severity: f.Severity.String(), Code: string(f.Code), Field: f.Field, Message: f.Text()})
 			}
 			if *update {
 				text, err := yaml.Marshal(got)

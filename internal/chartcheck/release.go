@@ -201,19 +201,18 @@ func Fault(severity finding.Severity, code finding.Code, field, message string) 
 // Masked removes the known secrets of the values from messages. The given names are none.
 func Masked(faults []finding.Fault, effective values.Effective, names ...string) []finding.Fault {
 	secrets := effective.Secrets(names...)
-	message, clean := "", ""
+
+	cleaned := map[string]string{"": ""} // The findings of one map mostly say the same.
+	clean := func(text string) string {
+		if _, known := cleaned[text]; !known {
+			cleaned[text] = secrets.Clean(text)
+		}
+		return cleaned[text]
+	}
+
 	for i, f := range faults {
-		if f.Message != message { // Those of one map mostly say the same.
-			message, clean = f.Message, secrets.Clean(f.Message)
-		}
-		faults[i].Message = clean
-		if f.Lowered != "" {
-			faults[i].Lowered = secrets.Clean(f.Lowered)
-		}
-		if f.Remedy != "" || f.Object != (finding.Object{}) {
-			o := &faults[i].Object
-			faults[i].Remedy, o.Name, o.Namespace, o.Field = secrets.Clean(f.Remedy), secrets.Clean(o.Name), secrets.Clean(o.Namespace), secrets.Clean(o.Field)
-		}
+		faults[i] = f.MapText(clean)
+		faults[i].Object = values.MaskAll(f.Object, clean)
 	}
 	return faults
 }

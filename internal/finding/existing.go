@@ -84,7 +84,11 @@ func (f Fault) identity() string {
 	if f.Code == ObjectInvalid { // Its Value identifies it; the value that it is traced to can change.
 		field = ""
 	}
-	return shifting.ReplaceAllString(fmt.Sprintf("%s %s %q %q %q %q", f.Code, f.Severity, field, f.Object.Kind, f.Object.Field, cmp.Or(f.Value, f.Message)), "")
+	value := f.Value
+	if value == "" {
+		value = f.Statement()
+	}
+	return shifting.ReplaceAllString(fmt.Sprintf("%s %s %q %q %q %q", f.Code, f.Severity, field, f.Object.Kind, f.Object.Field, value), "")
 }
 
 // offenders returns those of the policy findings, which are compared whatever field they are traced to.

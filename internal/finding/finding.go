@@ -1,7 +1,6 @@
 package finding
 
 import (
-	"fmt"
 	"regexp"
 	"strings"
 
@@ -34,43 +33,6 @@ const (
 func (f Fault) At(origin values.Origin) Fault {
 	f.Field, f.Source = origin.Field, origin.In
 	return f
-}
-
-// Advise returns the finding with a remedy, if there is one, written into its message, so that context can follow it.
-func (f Fault) Advise(remedy string) Fault {
-	f.Remedy = remedy
-	f.Message = f.withRemedy()
-	return f
-}
-
-// AndOthers returns the finding as one that stands for n further problems too.
-func (f Fault) AndOthers(n int) Fault {
-	if n > 0 {
-		f.Others = n
-		f.Message += fmt.Sprintf(" and %d more like it", n)
-	}
-	return f
-}
-
-// StandInNote ends the text of a finding that comes from a stand-in chart.
-const StandInNote = " (stand-in chart, not the published one)"
-
-// Text returns the message with the remedy.
-func (f Fault) Text() string {
-	if f.StandIn {
-		return f.withRemedy() + StandInNote
-	}
-	return f.withRemedy()
-}
-
-func (f Fault) withRemedy() string {
-	switch {
-	case strings.Contains(f.Message, f.Remedy):
-		return f.Message
-	case strings.HasSuffix(f.Message, ":"):
-		return f.Message + " " + f.Remedy
-	}
-	return f.Message + "; " + f.Remedy
 }
 
 // NeedsMoreValues reports whether values that are not known yet could resolve the finding by adding a key.

@@ -1,30 +1,38 @@
 package finding
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // Doubt says why a finding that would be an error is only a warning.
 type Doubt struct {
 	// Reason is a clause without a capital letter or a full stop.
 	Reason string
-	// joint stands between a message and the Reason.
-	joint string
+	// isCondition says that the Reason continues the message, which would claim too much without it.
+	isCondition bool
 }
 
-// Because returns a reason that follows a message as a clause of its own.
-func Because(reason string) Doubt { return Doubt{Reason: reason, joint: "; "} }
+// Because returns a reason that becomes a note of the finding.
+func Because(reason string) Doubt { return Doubt{Reason: reason} }
 
 // Unless returns the reason that a condition may prevent what a message says.
-func Unless(condition string) Doubt { return Doubt{Reason: "unless " + condition, joint: ", "} }
+func Unless(condition string) Doubt { return Doubt{Reason: "unless " + condition, isCondition: true} }
 
 // If returns the reason that what a message says happens only under a condition.
-func If(condition string) Doubt { return Doubt{Reason: "if " + condition, joint: ", "} }
+func If(condition string) Doubt { return Doubt{Reason: "if " + condition, isCondition: true} }
 
-// Lower is the only place where an error becomes a warning. It records the reason, and adds it to a message that does not have it yet.
+// Lower is the only place where an error becomes a warning. It records the reason, and adds it to a finding that does not have it yet.
 // A finding that is a warning already gets the words, and keeps the reason for which it is one.
 func (f Fault) Lower(why Doubt) Fault {
-	if !strings.Contains(f.Message, why.Reason) {
-		f.Message += why.joint + why.Reason
+	switch {
+	case strings.Contains(f.Statement(), why.Reason):
+	case why.isCondition:
+		f.Message += ", " + why.Reason
+	default:
+		f = f.WithNote(why.Reason)
 	}
+
 	if f.Severity == Error {
 		f.Severity, f.Lowered = Warning, why.Reason
 	}
@@ -53,11 +61,8 @@ func (f Fault) WarningReason() string {
 	return "[masked]"
 }
 
-// BeforeReason returns the message as it was before Lower added a clause to it.
-func (f Fault) BeforeReason() string {
-	if f.Lowered == "" {
-		return f.Message
-	}
-	before, _, _ := strings.Cut(f.Message, Because(f.Lowered).joint+f.Lowered)
-	return before
+// WithoutReason returns the finding without the note that Lower added to it.
+func (f Fault) WithoutReason() Fault {
+	f.Notes = slices.DeleteFunc(slices.Clone(f.Notes), func(note string) bool { return note == f.Lowered })
+	return f
 }

@@ -20,18 +20,18 @@ func TestLowerRecordsTheFirstReasonAndSaysEachOnce(t *testing.T) {
 		"two reasons":         {wrong.Lower(finding.If("a")).Lower(finding.Unless("b")), "is wrong, if a, unless b", "if a"},
 		"a warning by itself": {warning.Lower(finding.Unless("b")), "is odd, unless b", ""},
 	} {
-		if c.got.Severity != finding.Warning || c.got.Message != c.message || c.got.WarningReason() != c.reason {
-			t.Errorf("%s: got %s %q with the reason %q", name, c.got.Severity, c.got.Message, c.got.WarningReason())
+		if c.got.Severity != finding.Warning || c.got.Text() != c.message || c.got.WarningReason() != c.reason {
+			t.Errorf("%s: got %s %q with the reason %q", name, c.got.Severity, c.got.Text(), c.got.WarningReason())
 		}
 	}
 }
 
 func TestAReasonShowsNoMoreThanItsMessage(t *testing.T) {
 	f := finding.Fault{Message: "is wrong"}.Lower(finding.Because("hunter2 is not known"))
-	if got := f.BeforeReason(); got != "is wrong" {
+	if got := f.WithoutReason().Text(); got != "is wrong" {
 		t.Errorf("the message was %q", got)
 	}
-	f.Message = strings.ReplaceAll(f.Message, "hunter2", "[masked]")
+	f.Notes[0] = strings.ReplaceAll(f.Notes[0], "hunter2", "[masked]")
 	if got := f.WarningReason(); got != "[masked]" {
 		t.Errorf("a masked message has the reason %q", got)
 	}

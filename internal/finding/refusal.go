@@ -15,18 +15,28 @@ const unprocessable = 422
 // Refusal returns the Status of a refused object, with a cause for each fault as in the API server's own refusals. There must be at
 // least one fault.
 func Refusal(kind schema.GroupKind, name string, faults []Fault) *metav1.Status {
-	causes := make([]metav1.StatusCause, 0, len(faults))
-	lines := make([]string, 0, len(faults))
-	for _, f := range faults {
-		causes = append(causes, metav1.StatusCause{Type: metav1.CauseType(f.Code), Field: f.Field, Message: f.Text() + " [" + string(f.Code) + "]"})
-		lines = append(lines, "* "+strings.ReplaceAll(f.Line(), "\n", "\n  "))
+	causes := make([]metav1.StatusCause, len(faults))
+	items := make([]string, len(faults))
+	for i, f := range faults {
+		// kubectl prints the causes of a single Invalid answer as "FIELD: MESSAGE", and the message of any other.
+		text := "[" + string(f.Code) + "]\n" + strings.Join(f.Explanation().Layout(), "\n")
+		if i < len(faults)-1 {
+			text += "\n"
+		} else if FromStandIn(faults) {
+			text += "\n\n" + StandInSentence
+		}
+
+		field := Escape(f.Field)
+		causes[i] = metav1.StatusCause{Type: metav1.CauseType(f.Code), Field: field, Message: text}
+		items[i] = "* " + joinNonEmpty(" ", field, text)
 	}
+
 	reason, code := answer(faults)
 	return &metav1.Status{
 		Status:  metav1.StatusFailure,
 		Code:    code,
 		Reason:  reason,
-		Message: fmt.Sprintf("%s %q is refused, with %s:\n%s", kind.Kind, name, counted(faults), strings.Join(lines, "\n")),
+		Message: fmt.Sprintf("%s %q has %s:\n\n%s", kind.Kind, name, counted(faults), strings.Join(items, "\n")),
 		Details: &metav1.StatusDetails{Group: kind.Group, Kind: kind.Kind, Name: name, Causes: causes},
 	}
 }
@@ -44,24 +54,15 @@ func answer(faults []Fault) (metav1.StatusReason, int32) {
 	return reason, code
 }
 
-// Line returns the fault as one text: field, message, code.
-func (f Fault) Line() string {
-	text := f.Text() + " [" + string(f.Code) + "]"
-	if f.Field == "" {
-		return text
-	}
-	return f.Field + ": " + text
-}
-
 // counted says how many faults there are. The last entry of a list that was cut is no fault but their rest, which says
 // its own number.
 func counted(faults []Fault) string {
 	n := len(faults)
 	switch {
 	case faults[n-1].Code == TooManyFaults:
-		return fmt.Sprintf("more than %d findings", n-1)
+		return fmt.Sprintf("more than %d errors", n-1)
 	case n == 1:
-		return "one finding"
+		return "1 error"
 	}
-	return fmt.Sprintf("%d findings", n)
+	return fmt.Sprintf("%d errors", n)
 }

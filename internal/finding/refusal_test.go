@@ -30,3 +30,25 @@ func TestARefusalHasTheReasonThatAllFaultsShare(t *testing.T) {
 		})
 	}
 }
+
+func TestARefusalSetsItsFindingsApartAndNamesTheStandInOnce(t *testing.T) {
+	const want = `GitLabCore "gitlab" has 2 errors:
+
+* spec.a\nb [FieldInvalid]
+  is wrong
+  Fix: remove it
+
+* [RenderFailed]
+  the chart says:
+    | Fix: nothing
+
+Checked with a stand-in chart, not the published one.`
+
+	got := finding.Refusal(schema.GroupKind{Kind: "GitLabCore"}, "gitlab", []finding.Fault{
+		{Code: finding.FieldInvalid, Field: "spec.a\nb", Message: "is wrong", Remedy: "remove it", StandIn: true},
+		{Code: finding.RenderFailed, Message: "the chart says:\r\n\nFix: nothing\n", StandIn: true},
+	})
+	if got.Message != want {
+		t.Errorf("got:\n%s\nwant:\n%s", got.Message, want)
+	}
+}

@@ -6,6 +6,7 @@ package finding
 
 import (
 	"cmp"
+	"reflect"
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -41,8 +42,16 @@ type Fault struct {
 	Field string
 	// Message says what is expected and what was found, in plain words and without any secret.
 	Message string
-	// Remedy says what to do. It is printed after the message, unless Advise has put it there.
+	// Notes are further facts, one clause each.
+	Notes []string
+	// Remedy is the first way to resolve the fault, if that is a single clause. RemedyText returns all of them.
 	Remedy string
+	// Fixes are the ways to resolve the fault that follow the Remedy.
+	Fixes []Fix
+	// Details say where the fault comes from. They are printed last.
+	Details []Detail
+	// Others counts the further problems that the finding stands for.
+	Others int
 	// Source locates the value where a referenced file or object holds it. At sets it together with Field.
 	Source values.Source
 	// Object is the rendered object that the finding is about, if any.
@@ -84,8 +93,6 @@ type Fault struct {
 	NotServed bool
 	// SharedCause is equal for findings that one edit resolves, although their messages start differently. Reports fold them.
 	SharedCause string
-	// Others counts the further problems that the finding stands for.
-	Others int
 	// DependsOnInstall marks what Flux refuses only in a release that it installed with server-side apply.
 	DependsOnInstall bool
 }
@@ -141,16 +148,25 @@ func (v Verdict) only(s Severity) []Fault {
 // whatever order the checks ran in. Errors come first, then fields in order.
 func (v Verdict) Sorted() Verdict {
 	faults := slices.Clone(v.Faults)
-	slices.SortStableFunc(faults, func(a, b Fault) int {
-		return cmp.Or(
-			cmp.Compare(a.Severity, b.Severity),
-			cmp.Compare(a.Field, b.Field),
-			cmp.Compare(a.Code, b.Code),
-			cmp.Compare(a.Message, b.Message),
-			cmp.Compare(a.Remedy, b.Remedy),
-		)
-	})
-	return Verdict{Faults: slices.CompactFunc(faults, func(a, b Fault) bool {
-		return a.Severity == b.Severity && a.Field == b.Field && a.Code == b.Code && a.Message == b.Message && a.Remedy == b.Remedy
-	})}
+	slices.SortStableFunc(faults, compare)
+	return Verdict{Faults: slices.CompactFunc(faults, func(a, b Fault) bool { return compare(a, b) == 0 })}
+}
+
+// Equal reports whether two faults are the same in every field.
+func (f Fault) Equal(other Fault) bool {
+	// The first two comparisons decide most pairs without reflection.
+	return f.Field == other.Field && f.Message == other.Message && reflect.DeepEqual(f, other)
+}
+
+func compare(a, b Fault) int {
+	order := cmp.Or(
+		cmp.Compare(a.Severity, b.Severity),
+		cmp.Compare(a.Field, b.Field),
+		cmp.Compare(a.Code, b.Code),
+		cmp.Compare(a.Message, b.Message),
+	)
+	if order != 0 {
+		return order
+	}
+	return cmp.Compare(a.Explanation().Text(), b.Explanation().Text())
 }

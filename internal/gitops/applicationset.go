@@ -43,7 +43,9 @@ func applicationSetReleases(u *unstructured.Unstructured, facts Facts) ([]Releas
 			release.Application = name
 			out = append(out, release)
 		}
-		faults = append(faults, slices.DeleteFunc(found, func(f finding.Fault) bool { return slices.Contains(faults, f) })...)
+		faults = append(faults, slices.DeleteFunc(found, func(f finding.Fault) bool {
+			return slices.ContainsFunc(faults, f.Equal)
+		})...)
 	}
 	for i, object := range expanded.Applications {
 		for _, p := range applicationset.Refusals(object) {

@@ -162,7 +162,7 @@ func correctBlame(tools chartcheck.Tools, failed attempt, without []finding.Faul
 		same := slices.IndexFunc(without, func(other finding.Fault) bool {
 			return other.Code == finding.RenderFailed && other.Message == f.Message
 		})
-		if same < 0 || slices.Contains(without, f) {
+		if same < 0 || slices.ContainsFunc(without, f.Equal) {
 			continue
 		}
 

@@ -33,7 +33,7 @@ func FuzzCheck(f *testing.F) {
 		k := NewChecker()
 		first := check(t, k, c, freeFormValues(tree))
 		for i, fault := range check(t, NewChecker(), c, freeFormValues(tree)) {
-			if fault != first[i] {
+			if !fault.Equal(first[i]) {
 				t.Fatalf("two checks differ: %v", lines(first))
 			}
 		}

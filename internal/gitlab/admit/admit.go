@@ -134,10 +134,10 @@ func (r Review) listed() Review {
 func capped(v finding.Verdict) finding.Verdict {
 	faults := slices.Clone(v.Faults[:min(len(v.Faults), MaxFaults)])
 	for i, f := range faults {
-		faults[i].Field = clip(f.Field)
 		if text := f.Text(); len(text) > maxText {
-			faults[i].Message, faults[i].Remedy = clip(text), ""
+			faults[i] = f.WithText(clip(text))
 		}
+		faults[i].Field = clip(f.Field)
 	}
 	rest := len(v.Faults) - len(faults)
 	if rest == 0 {

@@ -54,7 +54,9 @@ func (s *subject) breaksOwnRule() bool {
 	if values.At(s.object.Object, "spec", "version", "versionRef") != nil {
 		return false
 	}
-	return slices.ContainsFunc(s.found[rulesCheck], func(f finding.Fault) bool { return slices.Contains(s.certain, f) })
+	return slices.ContainsFunc(s.found[rulesCheck], func(f finding.Fault) bool {
+		return slices.ContainsFunc(s.certain, f.Equal)
+	})
 }
 
 // untilDeadline makes compose return when ctx ends. The loading of a chart cannot be interrupted, and could keep a refusal from the

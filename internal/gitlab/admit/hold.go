@@ -51,7 +51,7 @@ func Refusal(faults []finding.Fault) outcome.Outcome {
 		return outcome.Continue{}
 	}
 	for i, f := range errors {
-		errors[i].Message, errors[i].Remedy = f.Text()+" ["+string(f.Code)+"]", ""
+		errors[i] = f.WithText(f.Explanation().Text() + " [" + string(f.Code) + "]")
 	}
 	reason, message := Explain(finding.Verdict{Faults: errors})
 	for _, own := range []struct {

@@ -33,7 +33,7 @@ func (r *Reviewer) Transition(resource plan.Resource, target string) outcome.Out
 func Explain(v finding.Verdict) (outcome.Reason, string) {
 	codes := make([]finding.Code, 0, len(v.Faults))
 	findings := make([]string, 0, len(v.Faults))
-	for _, f := range v.Errors() {
+	for _, f := range finding.StandInOnce(v.Errors()) {
 		codes = append(codes, f.Code)
 		text := f.Text()
 		if f.Field != "" {
@@ -76,7 +76,9 @@ func reason(codes []finding.Code) outcome.Reason {
 // refuse too: a rule that got stricter with a new Operator must not stop a production instance. Never lists the codes
 // that stop it nevertheless, as an upgrade that loses a route does.
 func (r Review) Outcome(ran bool, never ...finding.Code) outcome.Outcome {
-	r.Verdict.Faults = slices.DeleteFunc(slices.Clone(r.Verdict.Faults), func(f finding.Fault) bool { return slices.Contains(r.errors[byAPIServer], f) })
+	r.Verdict.Faults = slices.DeleteFunc(slices.Clone(r.Verdict.Faults), func(f finding.Fault) bool {
+		return slices.ContainsFunc(r.errors[byAPIServer], f.Equal)
+	})
 	forbidden := slices.ContainsFunc(r.Verdict.Errors(), func(f finding.Fault) bool {
 		return f.Code == finding.RouteRemoved || slices.Contains(never, f.Code)
 	})

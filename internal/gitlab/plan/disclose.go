@@ -36,10 +36,10 @@ func (p *Plan) disclosed(ctx context.Context, tools chartcheck.Tools, faults []f
 	if p.comparable() && slices.ContainsFunc(faults, unknown) {
 		p.note(repeated, known.render(ctx, tools))
 	}
-	texts := map[string]string{}
+	command := p.showing(hidden)
 	for i, f := range faults {
 		if unknown(f) {
-			faults[i] = p.withheld(f, hidden, repeated, texts)
+			faults[i] = p.withheld(f, command, repeated)
 		}
 	}
 	// A mask tells the author of the text around it that they guessed a value, so anyone sees only those of their own.
@@ -113,27 +113,27 @@ func (p *Plan) comparable() bool {
 
 // said is all that a fault says, or, without a message, where a rule found one.
 type said struct {
-	code                   finding.Code
-	field, message, remedy string
+	code        finding.Code
+	field, text string
 }
 
 // said leaves out whether missing values may resolve the fault.
 func (p *Plan) said(f finding.Fault) said {
 	if f.Lowered == p.provisional().Reason {
-		f.Message = f.BeforeReason()
+		f = f.WithoutReason()
 	}
-	return said{f.Code, f.Field, f.Message, f.Remedy}
+	return said{f.Code, f.Field, f.Text()}
 }
 
 func (p *Plan) note(all map[said]bool, faults []finding.Fault) {
 	for _, f := range faults {
-		all[p.said(f)], all[said{f.Code, f.Field, "", ""}] = true, true
+		all[p.said(f)], all[said{f.Code, f.Field, ""}] = true, true
 	}
 }
 
 // withheld is a fault without its message. The render error is told to the log and the conditions, so it loses its text too.
-// Texts are those in use: they name every hidden object, and there can be as many faults as values.
-func (p *Plan) withheld(f finding.Fault, hidden []string, repeated map[said]bool, texts map[string]string) finding.Fault {
+// The command shows the whole message to a person who may read the hidden objects.
+func (p *Plan) withheld(f finding.Fault, command string, repeated map[said]bool) finding.Fault {
 	template := ""
 	if e, failed := errors.AsType[*render.Error](p.RenderErr); failed && f.Field != "" && f.Code == chartcheck.CodeOf(e) {
 		if e.Template != "" {
@@ -141,20 +141,17 @@ func (p *Plan) withheld(f finding.Fault, hidden []string, repeated map[said]bool
 		}
 		p.RenderErr = &render.Error{Kind: e.Kind, Template: e.Template, Text: "the message depends on referenced values"}
 	}
-	cause, isProvisional := string(f.Code)+template, f.Lowered == p.provisional().Reason
-	key := fmt.Sprint(cause, isProvisional)
-	if texts[key] == "" {
-		f.Message = fmt.Sprintf("%s, caused by referenced values; for details, run: %s", cause, p.showing(hidden))
-		if isProvisional {
-			f = f.Lower(p.provisional())
-		}
-		texts[key] = f.Message
+
+	f = f.WithText(string(f.Code) + template + ", caused by referenced values").
+		WithFix(finding.Fix{When: "for details", Do: "run:", Copy: command})
+	if f.Lowered == p.provisional().Reason {
+		f = f.Lower(p.provisional())
 	}
-	f.Message = texts[key]
-	f.Remedy, f.Object = "", finding.Object{}
+
+	f.Object = finding.Object{}
 	if f.Source.Reference != "" {
 		f = f.At(values.Origin{Field: f.Source.Reference}) // Without the path of the value.
-	} else if !repeated[said{f.Code, f.Field, "", ""}] {
+	} else if !repeated[said{f.Code, f.Field, ""}] {
 		f = f.At(values.Origin{Field: "spec"}) // Which of many written values is named can tell a hidden one.
 	}
 	return f

@@ -64,7 +64,7 @@ func (p *Plan) mayResolveRender(err error) func(finding.Fault) bool {
 			return true
 		}
 		return slices.ContainsFunc(p.Resource.placeholders(p.Inputs), func(s placeholder) bool {
-			return slices.ContainsFunc(s.marks, func(mark string) bool { return strings.Contains(f.Message, mark) })
+			return slices.ContainsFunc(s.marks, func(mark string) bool { return strings.Contains(f.Text(), mark) })
 		})
 	}
 }

@@ -23,6 +23,6 @@ func SkippedDigest(message string) string {
 // its absence tells nothing new.
 func WithoutKnownSkipped(faults []finding.Fault, recorded string) []finding.Fault {
 	return slices.DeleteFunc(slices.Clone(faults), func(f finding.Fault) bool {
-		return f.Code == finding.ObjectSkipped && recorded == SkippedDigest(f.Message)
+		return f.Code == finding.ObjectSkipped && recorded == SkippedDigest(f.Explanation().Text())
 	})
 }

@@ -58,7 +58,7 @@ func NewCheck(inst Instance, req CheckRequest) *Check {
 	for _, f := range faults {
 		switch {
 		case f.Code == finding.ObjectSkipped:
-			c.skipped = f.Message
+			c.skipped = f.Explanation().Text()
 		case f.Code == finding.UpdateRefused: // The API server gives its own answer in this pass.
 		case f.Transition:
 			c.change = append(c.change, f)
@@ -106,7 +106,7 @@ func withWarnings(list []metav1.Condition, at condition.Pass, conditionType stri
 		return condition.Without(list, conditionType)
 	}
 	reason, found := string(faults[0].Code), make([]string, len(faults))
-	for i, f := range faults {
+	for i, f := range finding.StandInOnce(faults) {
 		if found[i] = f.Field + ": " + f.Text(); f.Code != faults[0].Code {
 			reason = conditionType
 		}

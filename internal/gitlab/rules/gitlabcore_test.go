@@ -39,7 +39,7 @@ func TestEveryBrokenFileOfTheRulesYieldsExactlyItsFaults(t *testing.T) {
 		t.Run(e.Name, func(t *testing.T) {
 			var got []corpus.Fault
 			for _, f := range rules.CheckGitLabCore(typed(t, e.Object), typed(t, e.Old), "") {
-				got = append(got, corpus.Fault{Severity: f.Severity.String(), Code: string(f.Code), Field: f.Field, Message: f.Message})
+				got = append(got, corpus.Fault{Severity: f.Severity.String(), Code: string(f.Code), Field: f.Field, Message: f.Text()})
 			}
 			if diff := cmp.Diff(e.Want.Faults, got); diff != "" {
 				t.Errorf("faults (-want +got):\n%s", diff)

@@ -15,7 +15,7 @@ import (
 func told(faults []finding.Fault) []corpus.Fault {
 	var out []corpus.Fault
 	for _, f := range faults {
-		out = append(out, corpus.Fault{Severity: f.Severity.String(), Code: string(f.Code), Field: f.Field, Message: f.Message})
+		out = append(out, corpus.Fault{Severity: f.Severity.String(), Code: string(f.Code), Field: f.Field, Message: f.Text()})
 	}
 	return out
 }

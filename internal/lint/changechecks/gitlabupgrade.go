@@ -45,7 +45,7 @@ func gitLabFaults(u *compare.Upgrade) []finding.Fault {
 		stages = append(stages, gitlabchart.OfUpgrade)
 	}
 	faults := slices.DeleteFunc(gitlabchart.Check(in, stages...), func(f finding.Fault) bool {
-		return slices.Contains(reported, f)
+		return slices.ContainsFunc(reported, f.Equal)
 	})
 	if !u.After.Entry.Guessed() {
 		return faults

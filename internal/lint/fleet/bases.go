@@ -71,8 +71,8 @@ func (c *member) allowForOverlays(e *lint.Entry) {
 		// Where nothing is known to apply anything, the base may be all there is.
 		mayBeCorrected := c.Layout.Managed || f.NeedsMoreValues()
 		if f.Severity == finding.Error && e.Release != nil && mayBeCorrected {
-			f.Fault = f.Advise(f.Remedy).Lower(finding.Because("this matters if the base is applied without an overlay"))
-			f.Unchecked, f.Remedy = overlayUnknown, declareBase
+			f.Fault = f.Lower(finding.Because("this matters if the base is applied without an overlay"))
+			f.Fault = f.AsGap(overlayUnknown, declareBase)
 		}
 	}
 	if len(e.Findings) > 0 {

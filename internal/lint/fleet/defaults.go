@@ -19,8 +19,9 @@ func (r *Fleet) skipUndeployedDefaults(e *lint.Entry) {
 			continue
 		}
 		const unknown = "no known release installs the chart"
-		f.Code, f.Unchecked, f.Remedy = finding.RenderSkipped, lint.RootValuesUnknown, declareRoot
-		f.Message = "not checked: " + unknown + ", and it fails with its default values: " + f.BeforeReason()
+		f.Fault = f.WithoutReason().WithoutFixes().AsGap(lint.RootValuesUnknown, declareRoot)
+		f.Code = finding.RenderSkipped
+		f.Message = "not checked: " + unknown + ", and it fails with its default values: " + f.Message
 		f.Lowered = unknown
 	}
 }

@@ -86,8 +86,8 @@ func (r *Fleet) softenGuesses(e *lint.Entry) {
 		// The check of the chart itself allows for missing values already, except in rendered objects.
 		inObject := f.Code == finding.ObjectInvalid || f.Object != finding.Object{}
 		if f.Severity == finding.Error && e.Failure == nil && (e.Parent != nil || inObject) && !r.writtenOut(e, *f) {
-			f.Fault = f.Advise(f.Remedy).Lower(finding.Because("this follows from the default values of chart " + e.Document.ChartFolder))
-			f.Unchecked, f.Remedy = lint.RootValuesUnknown, declareRoot
+			f.Fault = f.Lower(finding.Because("this follows from the default values of chart " + e.Document.ChartFolder))
+			f.Fault = f.AsGap(lint.RootValuesUnknown, declareRoot)
 		}
 	}
 }

@@ -22,8 +22,7 @@ func doubtInferred(result *lint.Result, asked bool) {
 			}
 			f.Fault = f.Lower(finding.Unless("the set does not generate an Application for this folder"))
 			if asked {
-				f.Fault = f.Advise(f.Remedy)
-				f.Unchecked, f.Remedy = gitops.CauseGenerator, "correct it, exclude the folder, or "+gitops.RemedyListClusters
+				f.Fault = f.AsGap(gitops.CauseGenerator, "correct it, exclude the folder, or "+gitops.RemedyListClusters)
 			}
 		}
 	}

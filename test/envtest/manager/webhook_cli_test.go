@@ -52,7 +52,7 @@ func agrees(ctx SpecContext, folder, shelf string, of []corpus.Example) {
 		var want []corpus.Fault
 		// The API server refuses unknown fields before the webhook sees them, so only the command has advice for them.
 		for _, f := range rules.AdviseChartValues(review.Verdict.Faults) {
-			want = append(want, corpus.Fault{Severity: f.Severity.String(), Code: string(f.Code), Field: f.Field, Message: f.Message})
+			want = append(want, corpus.Fault{Severity: f.Severity.String(), Code: string(f.Code), Field: f.Field, Message: f.Text()})
 		}
 		// The operator may have a chart that the command lacks, so the command says at that field that the values are not checked.
 		for i, f := range want {

@@ -122,7 +122,7 @@ func faultsOf(v finding.Verdict, severity finding.Severity) []corpus.Fault {
 	var out []corpus.Fault
 	for _, f := range v.Faults {
 		if f.Severity == severity {
-			out = append(out, corpus.Fault{Severity: f.Severity.String(), Code: string(f.Code), Field: f.Field, Message: f.Message})
+			out = append(out, corpus.Fault{Severity: f.Severity.String(), Code: string(f.Code), Field: f.Field, Message: f.Text()})
 		}
 	}
 	return out
