@@ -51,6 +51,23 @@ func TestNoRefusedUpdateReadsAsAReasonToDelete(t *testing.T) {
 	}
 }
 
+func TestNoPartOrLineBreakOfALayoutReadsAsAReasonToDelete(t *testing.T) {
+	deletes := regexp.MustCompile(`is\s+immutable|immutable\s+field`)
+	update := request(t, object(t, good), object(t, good))
+
+	for column := range finding.Width {
+		text := strings.Repeat("x", column) + " is immutable field, immutable field, is\nimmutable"
+		fix := finding.Fix{When: text, Do: text, Copy: text, Steps: []finding.Step{{Do: text, Copy: text}}}
+		f := finding.Fault{Field: text, Message: text, Remedy: text}.WithNote(text).WithFix(fix).WithSource(text)
+
+		refused := refusal(object(t, good), finding.Verdict{Faults: []finding.Fault{f, f}})
+		status := withoutForcedDeletion(update, refused).Result
+		if status.Reason != metav1.StatusReasonForbidden || deletes.MatchString(status.String()) {
+			t.Errorf("Flux would delete the object after %s", status)
+		}
+	}
+}
+
 func TestOnlyTheDryRunOfAGitOpsControllerIsStaged(t *testing.T) {
 	verdicts := memory()
 	for _, c := range []struct {

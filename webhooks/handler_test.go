@@ -69,17 +69,26 @@ func TestARefusalListsEveryFaultAtItsField(t *testing.T) {
 		Status: metav1.StatusFailure, Code: http.StatusUnprocessableEntity, Reason: metav1.StatusReasonInvalid,
 		Details: &metav1.StatusDetails{Group: "apps.gitlab.com", Kind: "GitLabCore", Name: "gitlab"},
 	}
-	lines := []string{`GitLabCore "gitlab" is refused, with 3 findings:`}
-	for _, f := range []struct{ field, code, text string }{
-		{"spec.chart.values.global.hosts.https", "SchemaViolation", "must be a boolean or null, not a string (chart gitlab 10.4.1, values.schema.json /$defs/gitlab.values.v1.Global.Hosts/properties/https)"},
-		{"spec.hostname", "FieldInvalid", "must be a string, not a whole number: write it in quotes"},
-		{"spec.upgrade.skipBatchedMigrationCheck", "FieldInvalid", "must be true or false, not a string"},
-	} {
-		text := f.text + " [" + f.code + "]"
-		want.Details.Causes = append(want.Details.Causes, metav1.StatusCause{Type: metav1.CauseType(f.code), Field: f.field, Message: text})
-		lines = append(lines, "* "+f.field+": "+text)
+	want.Details.Causes = []metav1.StatusCause{
+		{
+			Type: "SchemaViolation", Field: "spec.chart.values.global.hosts.https",
+			Message: "[SchemaViolation]\n  must be a boolean or null, not a string\n" +
+				"  Source: chart gitlab 10.4.1, values.schema.json\n" +
+				"    /$defs/gitlab.values.v1.Global.Hosts/properties/https\n",
+		},
+		{
+			Type: "FieldInvalid", Field: "spec.hostname",
+			Message: "[FieldInvalid]\n  must be a string, not a whole number: write it in quotes\n",
+		},
+		{
+			Type: "FieldInvalid", Field: "spec.upgrade.skipBatchedMigrationCheck",
+			Message: "[FieldInvalid]\n  must be true or false, not a string",
+		},
 	}
-	want.Message = strings.Join(lines, "\n")
+	want.Message = "GitLabCore \"gitlab\" has 3 errors:\n"
+	for _, cause := range want.Details.Causes {
+		want.Message += "\n* " + cause.Field + " " + cause.Message
+	}
 	if got.Allowed {
 		t.Error("let through")
 	}
@@ -120,7 +129,7 @@ func TestAGeneratedNameIsCheckedAsIfItWereThereAndPrintedAsItWasWritten(t *testi
 	u.SetName("")
 	u.SetGenerateName("gitlab-")
 	got := h.Handle(t.Context(), request(t, u, nil))
-	if got.Allowed || !strings.HasPrefix(got.Result.Message, `GitLabCore "gitlab-*" is refused, with one finding:`) || got.Result.Details.Name != "gitlab-*" {
+	if got.Allowed || !strings.HasPrefix(got.Result.Message, `GitLabCore "gitlab-*" has 1 error:`) || got.Result.Details.Name != "gitlab-*" {
 		t.Errorf("answered with %+v", got.Result)
 	}
 }

@@ -47,7 +47,10 @@ func nameOf(u *unstructured.Unstructured) string {
 
 // warnings returns as many warnings as fit, then how many do not.
 func warnings(verdict finding.Verdict) []string {
-	faults := verdict.Warnings()
+	// The errors come first, because their refusal says already that a chart is a stand-in.
+	errors := verdict.Errors()
+	faults := finding.StandInOnce(append(errors, verdict.Warnings()...))[len(errors):]
+
 	var out []string
 	left := warningBudget - restReserve
 	for i, f := range faults {

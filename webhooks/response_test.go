@@ -71,7 +71,7 @@ func TestWarningsNeverPassWhatTheAPIServerTakes(t *testing.T) {
 
 func TestTheLinesOfAFaultStayTogether(t *testing.T) {
 	got := refusal(object(t, good), finding.Verdict{Faults: []finding.Fault{{Code: finding.RenderFailed, Field: "spec", Message: "the chart says:\none\ntwo"}}})
-	want := "GitLabCore \"gitlab\" is refused, with one finding:\n* spec: the chart says:\n  one\n  two [RenderFailed]"
+	want := "GitLabCore \"gitlab\" has 1 error:\n\n* spec [RenderFailed]\n  the chart says:\n    | one\n    | two"
 	if diff := cmp.Diff(want, got.Result.Message); diff != "" {
 		t.Errorf("message (-want +got):\n%s", diff)
 	}
@@ -80,8 +80,21 @@ func TestTheLinesOfAFaultStayTogether(t *testing.T) {
 func TestAListThatWasCutSaysSo(t *testing.T) {
 	faults := []finding.Fault{{Code: finding.FieldInvalid, Field: "spec.a", Message: "is wrong"}, {Code: finding.FieldInvalid, Field: "spec.b", Message: "is wrong"}, {Code: finding.TooManyFaults, Message: "7 more findings are not listed"}}
 	got := refusal(object(t, good), finding.Verdict{Faults: faults})
-	want := "GitLabCore \"gitlab\" is refused, with more than 2 findings:\n* spec.a: is wrong [FieldInvalid]\n* spec.b: is wrong [FieldInvalid]\n* 7 more findings are not listed [TooManyFaults]"
+	want := "GitLabCore \"gitlab\" has more than 2 errors:\n\n* spec.a [FieldInvalid]\n  is wrong\n\n" +
+		"* spec.b [FieldInvalid]\n  is wrong\n\n* [TooManyFaults]\n  7 more findings are not listed"
 	if diff := cmp.Diff(want, got.Result.Message); diff != "" {
 		t.Errorf("message (-want +got):\n%s", diff)
+	}
+}
+
+func TestAnAnswerNamesTheStandInOnce(t *testing.T) {
+	wrong := finding.Fault{Message: "is wrong", StandIn: true}
+	odd := wrong.Lower(finding.Because("it may change"))
+
+	for _, faults := range [][]finding.Fault{{wrong, wrong}, {odd, odd}, {odd, wrong}} {
+		got := (&Handler{Warn: true}).answer(object(t, good), finding.Verdict{Faults: faults})
+		if text := fmt.Sprint(got.Warnings, got.Result.Message); strings.Count(text, "stand-in") != 1 {
+			t.Errorf("the answer is %s", text)
+		}
 	}
 }

@@ -54,7 +54,8 @@ func (c *command) diff(ctx context.Context, subject workspace.Subject, exitCode 
 	if err != nil {
 		return 0, err
 	}
-	err = diffreport.Write(c.Stdout, c.output, found, diffreport.Options{Colour: c.colour(), MaxBytes: c.maxBytes})
+	printed := diffreport.Options{Terminal: c.StdoutTerminal, Colour: c.colour(), MaxBytes: c.maxBytes}
+	err = diffreport.Write(c.Stdout, c.output, found, printed)
 	switch {
 	case !c.allowUnchecked && slices.ContainsFunc(found.Hazards, func(h compare.Hazard) bool { return h.Incomplete }):
 		return ExitFailure, err

@@ -29,8 +29,10 @@ func TestATerminalShowsTheSourceLine(t *testing.T) {
 	const want = `:10:27: warning: Application argocd/a [UnknownValue]
     10 |     helm: {valuesObject: {replica: 2}}
        |                           ^^^^^^^
-  cause: spec.source.helm.valuesObject.replica: unknown key (chart web 1.0.0)
-    fix: did you mean "replicas"?
+* spec.source.helm.valuesObject.replica
+  unknown key
+  Fix: did you mean "replicas"?
+  Source: chart web 1.0.0
 
 1 passed, 0 failed, 1 warning, 0 skipped
 `
@@ -44,10 +46,10 @@ func TestATerminalShowsTheSourceLine(t *testing.T) {
 func TestTheCacheKeepsTheFormsOfTerminalAndPipeApart(t *testing.T) {
 	files, store := webChart().with(tree{"a.yaml": argoApp("a", "web", "{valuesObject: {replica: 2}}")}), &countingStore{}
 	piped := store.run(t, files, "validate .")
-	if got := files.onTerminal(t, store, "validate ."); !strings.Contains(got, "cause:") {
+	if got := files.onTerminal(t, store, "validate ."); !strings.Contains(got, "Fix:") {
 		t.Errorf("a terminal gets:\n%s", got)
 	}
-	if got := store.run(t, files, "validate ."); got != piped || strings.Contains(got, "cause:") {
+	if got := store.run(t, files, "validate ."); got != piped || strings.Contains(got, "Fix:") {
 		t.Errorf("a pipe gets:\n%s", got)
 	}
 }

@@ -107,7 +107,16 @@ var _ = Describe("Flux with force and wait", Label("flux"), Ordered, ContinueOnF
 		git := cases[name]
 		git.lands(ctx, first[name])
 		before, templates := readyNow(ctx, git.namespace, "gitlab", "10.5.0"), podTemplates(ctx, git.namespace)
-		git.fails(ctx, git.commit(ctx, files(name, "new")), "global.hosts.https")
+
+		By("showing the layout of the refusal in the status of the Kustomization")
+		const layout = "has 1 error:\n\n* spec.chart.values.global.hosts.https [SchemaViolation]\n  "
+		git.fails(ctx, git.commit(ctx, files(name, "new")), layout)
+
+		By("quoting a value with the words after which Flux deletes an object")
+		const quoted = "https: true\n      gitlab: {webservice: {resources: {limits: {memory: field is immutable}}}}"
+		quoting := strings.Replace(files(name, "new")["all.yaml"], "https: 'yes'", quoted, 1)
+		git.fails(ctx, git.commit(ctx, flux.Files{"all.yaml": quoting}), "field is unchangeable")
+
 		after := readyNow(ctx, git.namespace, "gitlab", "10.5.0")
 		Expect(after.UID).To(Equal(before.UID))
 		Expect(after.Generation).To(Equal(before.Generation))

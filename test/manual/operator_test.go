@@ -49,9 +49,7 @@ func followREADMERefusals(t *testing.T, s *session) {
 		shown := find(t, steps(t, "README.md", "shellsession"), example.command)
 		output, code := s.run(t, strings.Replace(shown.command, "gitlab.yaml", file, 1))
 
-		// The README has the answer for the published chart.
-		output = strings.ReplaceAll(output, standInNote, "")
-		if code != 1 || !strings.Contains(output, unwrapped(shown.want)) {
+		if code != 1 || !strings.Contains(unwrapped(output), unwrapped(shown.want)) {
 			t.Errorf("%s: exit code %d; output:\n%s\nthe README shows:\n%s", shown.command, code, output, shown.want)
 		}
 	}

@@ -2,11 +2,13 @@ package manual_test
 
 import (
 	"cmp"
+	"encoding/json"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/internal/testing/program"
 	"github.com/portcullis-operator/portcullis/test/charts"
@@ -106,18 +108,14 @@ func TestTheRefusalsOfTheREADME(t *testing.T) {
 			requireInREADME(t, example.words)
 
 			output := example.validate(t, command, chartFolder)
-			wanted := regexp.MustCompile(`(?m): error: GitLabCore \S+ (.*\[` + example.code + `\])$`)
-			found := wanted.FindStringSubmatch(output)
-			if found == nil {
-				t.Fatalf("want the error %s, got:\n%s", example.code, output)
-			}
+			cause := causeWithCode(t, output, example.code)
 			if example.command == "" {
 				return
 			}
 
 			shown := find(t, steps(t, "README.md", "shellsession"), example.command)
-			if !strings.HasSuffix(unwrapped(shown.want), found[1]) {
-				t.Errorf("the README shows\n%s\nand the finding is\n%s", shown.want, found[1])
+			if !strings.Contains(shown.want, cause.Field) || !strings.HasSuffix(shown.want, cause.Message) {
+				t.Errorf("the README shows\n%s\nand the finding is\n%s %s", shown.want, cause.Field, cause.Message)
 			}
 		})
 	}
@@ -168,6 +166,23 @@ func checkMisspelledKey(t *testing.T, command, chartFolder string) {
 	}
 }
 
+// causeWithCode returns an error from the output of "validate -o status", which has the answers of the webhook.
+func causeWithCode(t *testing.T, output, code string) metav1.StatusCause {
+	t.Helper()
+	var answers struct{ Items []metav1.Status }
+	must(t, json.Unmarshal([]byte(output), &answers))
+
+	for _, answer := range answers.Items {
+		for _, cause := range answer.Details.Causes {
+			if string(cause.Type) == code {
+				return cause
+			}
+		}
+	}
+	t.Fatalf("want the error %s, got:\n%s", code, output)
+	return metav1.StatusCause{}
+}
+
 // validate makes the mistake in the demo's instance, and returns the output of the CLI.
 func (e readmeExample) validate(t *testing.T, command, chartFolder string) string {
 	t.Helper()
@@ -175,7 +190,7 @@ func (e readmeExample) validate(t *testing.T, command, chartFolder string) strin
 	correct = patched(t, correct, cmp.Or(e.before, "{}"))
 	dir := writeRevisions(t, correct, patched(t, correct, e.edit))
 
-	args := []string{"validate", "--no-cache", "--charts", chartFolder, "new"}
+	args := []string{"validate", "-o", "status", "--no-cache", "--charts", chartFolder, "new"}
 	if e.isUpdate {
 		args = append(args, "--base", "old")
 	}

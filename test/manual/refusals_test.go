@@ -24,7 +24,6 @@ const (
 	exampleInstance    = "examples/gitlab.yaml"
 	demoInstance       = "scripts/demo/gitlab.yaml"
 	demoOrbit          = "scripts/demo/orbit.yaml"
-	standInNote        = " (stand-in chart, not the published one)"
 )
 
 var (
@@ -113,12 +112,10 @@ func followHelmRefusal(t *testing.T, command, folder string) {
 		git init -q && git add . && git commit -qm deploy && sed s/gitlab-rails-secret/gitlab-keys/ "$example" >values.yaml`}})
 	output, code := s.run(t, strings.NewReplacer("portcullis", "NO_COLOR=1 '"+command+"'", "gitlab/gitlab", "'"+archive+"'").Replace(shown.command))
 	want := shown.want + "\n"
-	if strings.Contains(output, standInNote) { // Its summary has a note.
+	if strings.Contains(output, "is a stand-in") { // Its summary has a note.
 		want, _, _ = strings.Cut(want, "\n\n")
 	}
-	// The page wraps a cause and a fix earlier than a terminal does.
-	joined := strings.NewReplacer("\n         ", " ").Replace
-	if code != 1 || !strings.HasPrefix(joined(strings.ReplaceAll(output, standInNote, "")), joined(want)) {
+	if code != 1 || !strings.HasPrefix(output, want) {
 		t.Errorf("exit code %d; output:\n%s\nthe page shows:\n%s", code, output, shown.want)
 	}
 }

@@ -78,7 +78,7 @@ func (h plannedHop) news(told map[string]string) []report.Line {
 		case repeated && r.Severity == finding.Warning.String():
 			continue
 		case repeated && earlier != h.Chart:
-			r.Message = "as for chart " + earlier
+			r = r.WithExplanation(finding.Explanation{Message: "as for chart " + earlier})
 		default:
 			told[key] = h.Chart
 		}

@@ -250,15 +250,12 @@ func (c *Comparison) hazards() []Hazard {
 			mask := masker.For(f)
 			f.Fault = values.MaskAll(f.Fault, mask)
 			h := Hazard{
-				Severity: f.Severity.String(), Code: string(f.Code), File: finding.WithoutCredentials(f.File), Line: f.Position.Line, Message: strings.TrimPrefix(f.Field+": "+f.Message, ": "),
-				Remedy: f.Remedy, WarningReason: f.WarningReason(), Incomplete: f.Unchecked != "" || f.Code == finding.CheckFailed,
+				Severity: f.Severity.String(), Code: string(f.Code), File: finding.WithoutCredentials(f.File), Line: f.Position.Line, Message: strings.TrimPrefix(f.Field+": "+f.Statement(), ": "),
+				Field: f.Field, Explanation: f.Explanation(), StandIn: f.StandIn,
+				Remedy: f.RemedyText(), WarningReason: f.WarningReason(), Incomplete: f.Unchecked != "" || f.Code == finding.CheckFailed,
 			}
 			if f.StandIn {
 				h.Message += finding.StandInNote
-				f.StandIn = false
-			}
-			if f.Text() == f.Message {
-				h.Remedy = "" // It is printed below the message, which has it already.
 			}
 			if e.Resource != nil {
 				h.Resource = values.MaskAll(e.Resource, mask).String()

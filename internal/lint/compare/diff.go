@@ -3,6 +3,7 @@ package compare
 import (
 	"strconv"
 
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
@@ -36,6 +37,13 @@ type Hazard struct {
 	WarningReason string `json:"warningReason,omitempty"`
 	// Incomplete says that the diff is missing something because of this finding.
 	Incomplete bool `json:"incomplete,omitempty"`
+
+	// Field is the path with which Message starts, if any.
+	Field string `json:"-"`
+	// Explanation has the parts from which Message and Remedy are derived.
+	Explanation finding.Explanation `json:"-"`
+	// StandIn says that the finding comes from a stand-in chart.
+	StandIn bool `json:"-"`
 }
 
 // Release is the change of one Helm release, or of the plain manifests that are applied together.

@@ -44,7 +44,7 @@ func sameInputs(base, head Revision, before, after *lint.Cluster) bool {
 }
 
 func sameDocument(a, b *lint.Entry) bool {
-	sameFinding := func(a, b lint.Finding) bool { return a.Fingerprint == b.Fingerprint && a.Message == b.Message }
+	sameFinding := func(a, b lint.Finding) bool { return a.Fingerprint == b.Fingerprint && a.Statement() == b.Statement() }
 	return a.Failure == nil && b.Failure == nil && a.Document.File == b.Document.File && bytes.Equal(a.Document.FileText(), b.Document.FileText()) &&
 		reflect.DeepEqual(a.Document.Object, b.Document.Object) && reflect.DeepEqual(a.Applier(), b.Applier()) && slices.EqualFunc(a.Findings, b.Findings, sameFinding)
 }

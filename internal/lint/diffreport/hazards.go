@@ -2,6 +2,7 @@ package diffreport
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
@@ -38,8 +39,40 @@ func byCause(all []compare.Hazard) []compare.Hazard {
 			for j, h := range group {
 				positions[j] = position(h)
 			}
-			out[i].Message += report.AlsoAt(positions)
+			out[i].Explanation = out[i].Explanation.WithDetail("Count", report.AlsoAt(positions))
 		}
 	}
 	return out
+}
+
+// standInSentence is empty unless a finding comes from a stand-in chart.
+func standInSentence(d *compare.Diff) string {
+	if slices.ContainsFunc(d.Hazards, func(h compare.Hazard) bool { return h.StandIn }) {
+		return finding.StandInSentence
+	}
+	return ""
+}
+
+// subject names the resource and the field of a finding. It is empty if the finding has neither.
+func subject(h compare.Hazard) string {
+	resource := h.Resource + inClusters(h.Clusters)
+	if resource == "" || h.Field == "" {
+		return resource + h.Field
+	}
+	return resource + ": " + h.Field
+}
+
+// statement returns a finding on one line, without its fixes.
+func statement(h compare.Hazard) string {
+	h.Explanation.Fixes = nil
+	return strings.TrimPrefix(subject(h)+": "+h.Explanation.Text(), ": ")
+}
+
+// layout returns the lines that a person reads below the position and the code of a finding.
+func layout(h compare.Hazard) []string {
+	lines := h.Explanation.Layout()
+	if subject(h) == "" {
+		return lines
+	}
+	return slices.Insert(lines, 0, subject(h))
 }

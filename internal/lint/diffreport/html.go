@@ -14,8 +14,8 @@ var pageTemplate string
 
 func writeHTML(w io.Writer, d *compare.Diff) error {
 	parsed, err := template.New("page").Funcs(template.FuncMap{
-		"summary": summary, "overview": overview, "title": title, "position": position, "statement": statement,
-		"hazards": hazards, "notChecked": notChecked, "style": style, "plain": plain,
+		"summary": summary, "overview": overview, "title": title, "position": position, "layout": layout,
+		"hazards": hazards, "notChecked": notChecked, "style": style, "plain": plain, "standIn": standInSentence,
 	}).Parse(pageTemplate)
 	if err == nil {
 		err = parsed.Execute(w, d)

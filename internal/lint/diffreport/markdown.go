@@ -58,6 +58,9 @@ func (p *page) add(heading string, blocks []block) int {
 func markdown(d *compare.Diff, maxBytes int) string {
 	p := page{budget: maxBytes - reserved}
 	p.WriteString("### Portcullis\n\n" + summary(d) + ".\n")
+	if sentence := standInSentence(d); sentence != "" {
+		p.WriteString("\n" + sentence + "\n")
+	}
 	p.addPaths(d)
 	if len(d.Releases)+len(d.Hazards) == 0 && d.Paths.OnlySourceCode() {
 		p.WriteString("\n" + markOnlySourceCode + "\n")
@@ -109,11 +112,13 @@ func gapBlock(h compare.Hazard) block { return findingBlock("- ", h) }
 func findingBlock(start string, h compare.Hazard) block {
 	head := start + h.Code + " at " + code(position(h))
 	stated := head + ": " + code(statement(h))
-	full := stated
-	if h.Remedy != "" {
-		full += "<br>" + code(h.Remedy)
+
+	var full strings.Builder
+	full.WriteString(head + "\n")
+	for line := range strings.Lines(fenced("text", layout(h))) {
+		full.WriteString("  " + line) // The indentation keeps the block inside its list item.
 	}
-	return block{head + "\n", stated + "\n", full + "\n"}
+	return block{head + "\n", stated + "\n", full.String()}
 }
 
 // releaseBlock does not repeat the tags that are listed under Images.
@@ -141,7 +146,7 @@ func releaseBlock(r compare.Release, listed []retag) block {
 		}
 	}
 	details := func(lines []string) string {
-		return head + "<details><summary>" + count(len(r.Objects), "object") + "</summary>\n\n" + fenced(lines) + "\n</details>\n\n"
+		return head + "<details><summary>" + count(len(r.Objects), "object") + "</summary>\n\n" + fenced("diff", lines) + "\n</details>\n\n"
 	}
 	return block{head, details(names), details(excerpt), details(all)}
 }
@@ -156,13 +161,13 @@ func code(text string) string {
 	return ticks + text + ticks
 }
 
-func fenced(lines []string) string {
+func fenced(language string, lines []string) string {
 	var body strings.Builder
 	for _, line := range lines {
 		body.WriteString(plain(line) + "\n")
 	}
 	fence := delimiter(body.String(), 3)
-	return fence + "diff\n" + body.String() + fence + "\n"
+	return fence + language + "\n" + body.String() + fence + "\n"
 }
 
 // delimiter returns more backticks than the text has in a row.

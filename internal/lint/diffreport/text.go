@@ -20,15 +20,16 @@ func (t *terminal) line(depth int, style, text string) {
 	t.WriteString(strings.Repeat("  ", depth) + text + "\n")
 }
 
-func text(d *compare.Diff, colour bool) string {
+func text(d *compare.Diff, options Options) string {
 	var t terminal
-	if colour {
+	if options.Colour {
 		t.colours = map[string]string{"title": "1", "error": "31", "removed": "31", "added": "32", "warning": "33", "field": "36"}
 	}
 	for _, h := range append(hazards(d), notChecked(d)...) {
-		t.line(0, h.Severity, position(h)+": "+h.Severity+": "+statement(h)+" ["+h.Code+"]")
-		if h.Remedy != "" {
-			t.line(1, "", h.Remedy)
+		if options.Terminal {
+			t.findingLayout(h)
+		} else {
+			t.findingLine(h)
 		}
 		t.WriteString("\n")
 	}
@@ -49,8 +50,25 @@ func text(d *compare.Diff, colour bool) string {
 	for _, line := range d.Paths.Lines() {
 		t.line(0, "", line.String())
 	}
+	if sentence := standInSentence(d); sentence != "" {
+		t.line(0, "", sentence)
+	}
 	t.line(0, "", summary(d))
 	return t.String()
+}
+
+func (t *terminal) findingLayout(h compare.Hazard) {
+	t.line(0, h.Severity, position(h)+": "+h.Severity+": ["+h.Code+"]")
+	for _, line := range layout(h) {
+		t.line(0, "", line)
+	}
+}
+
+func (t *terminal) findingLine(h compare.Hazard) {
+	t.line(0, h.Severity, position(h)+": "+h.Severity+": "+statement(h)+" ["+h.Code+"]")
+	if h.Remedy != "" {
+		t.line(1, "", h.Remedy)
+	}
 }
 
 func (t *terminal) object(o compare.Object) {

@@ -23,6 +23,8 @@ const (
 
 // Options adjust the output.
 type Options struct {
+	// Terminal says that a person reads the text, so that findings take several lines.
+	Terminal bool
 	// Colour adds ANSI colours to text.
 	Colour bool
 	// MaxBytes bounds Markdown.
@@ -43,7 +45,7 @@ func Write(w io.Writer, format string, d *compare.Diff, options Options) error {
 	case "html":
 		err = writeHTML(w, d)
 	default:
-		_, err = io.WriteString(w, text(d, options.Colour))
+		_, err = io.WriteString(w, text(d, options))
 	}
 	if err != nil {
 		return fmt.Errorf("write the diff: %w", err)
@@ -97,10 +99,6 @@ func title(r compare.Release) string {
 }
 
 func position(h compare.Hazard) string { return h.File + ":" + strconv.Itoa(h.Line) }
-
-func statement(h compare.Hazard) string {
-	return strings.TrimPrefix(h.Resource+inClusters(h.Clusters)+": "+h.Message, ": ")
-}
 
 // list is a titled list that stands between the hazards and the objects.
 type list struct {

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/lint/diffreport"
 )
@@ -24,6 +25,7 @@ func sample(text string, hazards, releases int) *compare.Diff {
 	for i := range hazards {
 		d.Hazards = append(d.Hazards, compare.Hazard{
 			Severity: "error", Code: "DataLoss", File: text, Line: i + 1, Resource: text, Message: text, Remedy: text + " keep it",
+			Field: text, Explanation: finding.Fault{Message: text, Remedy: text + " keep it"}.Explanation(),
 		})
 	}
 	for i := range releases {
@@ -47,16 +49,38 @@ func write(t *testing.T, format string, d *compare.Diff, options diffreport.Opti
 
 func TestUserTextStaysText(t *testing.T) {
 	d := sample(markup, 1, 1)
-	if out := write(t, "text", d, diffreport.Options{}); regexp.MustCompile(`(?m)^\s*::|\x1b`).MatchString(out) {
-		t.Errorf("text has a command or an escape:\n%s", out)
+	for _, options := range []diffreport.Options{{}, {Terminal: true}} {
+		if out := write(t, "text", d, options); regexp.MustCompile(`(?m)^\s*::|\x1b`).MatchString(out) {
+			t.Errorf("text has a command or an escape:\n%s", out)
+		}
 	}
-	outside := regexp.MustCompile("(?s:````diff\n.*?\n````\n)|```` .*? ````").ReplaceAllString(write(t, "markdown", d, diffreport.Options{}), "")
+	outside := regexp.MustCompile("(?s:````diff\n.*?\n````\n)|  ````text\n(  .*\n)*?  ````\n|```` .*? ````").ReplaceAllString(write(t, "markdown", d, diffreport.Options{}), "")
 	if strings.ContainsAny(outside, "@[`") {
 		t.Errorf("Markdown has user text outside code:\n%s", outside)
 	}
+
+	// JSON has the one-line form alone.
+	d.Hazards[0].Field = ""
+	d.Hazards[0].Explanation = finding.Explanation{}
 	var decoded compare.Diff
 	if err := json.Unmarshal([]byte(write(t, "json", d, diffreport.Options{})), &decoded); err != nil || !reflect.DeepEqual(&decoded, d) {
 		t.Errorf("JSON decodes as %+v, %v", decoded, err)
+	}
+}
+
+func TestAPersonGetsTheLayoutAndOneNoteAboutAStandIn(t *testing.T) {
+	d := sample("a", 2, 0)
+	for i := range d.Hazards {
+		d.Hazards[i].StandIn = true
+		d.Hazards[i].Explanation.Fixes = []finding.Fix{{Do: "run", Copy: "kubectl get pvc"}}
+	}
+
+	laidOut := regexp.MustCompile(`\n +Fix: run:\n +kubectl get pvc\n`)
+	for _, format := range []string{"text", "markdown", "html"} {
+		out := write(t, format, d, diffreport.Options{Terminal: true})
+		if len(laidOut.FindAllString(out, -1)) != 2 || strings.Count(out, "stand-in") != 1 {
+			t.Errorf("%s is:\n%s", format, out)
+		}
 	}
 }
 
@@ -75,7 +99,7 @@ func TestMarkdownFitsAndCutsHazardsLast(t *testing.T) {
 		switch {
 		case len(out) > budget:
 			t.Errorf("%d bytes for a budget of %d", len(out), budget)
-		case whole < hazards && (budget > 2500 || strings.Contains(out, "cluster-")):
+		case whole < hazards && (budget > 3000 || strings.Contains(out, "cluster-")):
 			t.Errorf("%d: hazards are cut before the rest:\n%s", budget, out)
 		case listed < hazards && !strings.Contains(out, fmt.Sprintf("%d more hazard", hazards-listed)):
 			t.Errorf("%d: omitted hazards are not counted:\n%s", budget, out)

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 // WriteJSON prints a value as indented JSON that is as safe in a terminal or a CI log as Plain text.
@@ -41,7 +43,7 @@ func writeYAML(w io.Writer, value any) error {
 func escape(text, reference string) string {
 	var b strings.Builder
 	for i, r := range text {
-		if isControl(r) || r == '[' && (strings.HasSuffix(text[:i], "##") || strings.HasSuffix(text[:i], "##vso")) {
+		if finding.IsControl(r) || r == '[' && (strings.HasSuffix(text[:i], "##") || strings.HasSuffix(text[:i], "##vso")) {
 			printf(&b, reference, r)
 		} else {
 			b.WriteRune(r)

@@ -71,17 +71,3 @@ func TestTheMarkStaysUnderItsWord(t *testing.T) {
 		t.Errorf("a line that is masked before the column gives %+v", got)
 	}
 }
-
-func TestTheFixIsTheFindingsOwnRemedy(t *testing.T) {
-	for _, c := range []struct {
-		line       Line
-		cause, fix string
-	}{
-		{Line{Field: "a", Message: "unknown key; did you mean b? (chart web)", Remedy: "did you mean b?"}, "a: unknown key (chart web)", "did you mean b?"},
-		{Line{Message: "no such field", Code: "FieldUnknown"}, "no such field", ""},
-	} {
-		if cause, fix := c.line.causeAndFix(); cause != c.cause || fix != c.fix {
-			t.Errorf("%q gives %q and %q", c.line.Message, cause, fix)
-		}
-	}
-}

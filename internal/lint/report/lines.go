@@ -37,10 +37,29 @@ type Line struct {
 	Count    int    `json:"count,omitempty"`
 	RepeatOf string `json:"repeatOf,omitempty"`
 
-	// said is the Message without the names of other resources.
-	said string
+	// explanation has the masked parts from which Message and Remedy are derived.
+	explanation finding.Explanation
+	// standIn says that the Message ends with the note about a stand-in chart.
+	standIn bool
+	// said is the explanation without the names of other resources.
+	said finding.Explanation
 	// sharedCause takes its place where results are folded, unless it is empty.
 	sharedCause string
+}
+
+// WithExplanation returns the line with other words, which must be masked already.
+func (f Line) WithExplanation(explanation finding.Explanation) Line {
+	f.explanation = explanation
+	f.Remedy = explanation.RemedyText()
+	f.Message = explanation.Text()
+	if f.standIn {
+		f.Message += finding.StandInNote
+	}
+	return f
+}
+
+func (f Line) withDetail(label, text string) Line {
+	return f.WithExplanation(f.explanation.WithDetail(label, text))
 }
 
 // Affected is one occurrence of a finding.
@@ -104,7 +123,7 @@ func fold(entries []*lint.Entry, errorsPerResource bool) []*group {
 		for _, f := range e.Findings {
 			key := groupKey{at: f.Position, severity: f.Severity, code: f.Code, topic: f.Topic}
 			if f.Code == finding.SchemaUnreadable { // It is about the chart, not about one release.
-				key.at, key.topic = repo.Position{}, f.Message
+				key.at, key.topic = repo.Position{}, f.Statement()
 			} else if errorsPerResource && f.Severity == finding.Error {
 				key.resource = fmt.Sprint(e.Resource)
 			}
@@ -163,14 +182,20 @@ func (g *group) countPositions() {
 // line takes the number of releases that the resource of the first entry has.
 func (g *group) line(releases int, m maskers) Line {
 	first := g.entries[0]
+	mask := m.of(first).For(g.Finding)
+	masked := g.MapText(mask)
+
 	out := values.MaskAll(Line{
 		File: finding.WithoutCredentials(g.File), Line: g.Position.Line, Column: g.Column, Resource: first.Root().Shown(), Severity: g.Severity.String(),
-		Field: g.field(), Message: g.Text(), Code: g.Code, Remedy: g.Remedy, Object: g.Object, Fingerprint: g.Fingerprint,
-		WarningReason: g.WarningReason(),
-	}, m.of(first).For(g.Finding))
-	out.said = out.Message
+		Field: g.field(), Code: g.Code, Object: g.Object, Fingerprint: g.Fingerprint,
+	}, mask)
+	out.WarningReason = masked.WarningReason()
+	out.standIn = g.StandIn
+	out.said = masked.Explanation()
+	out = out.WithExplanation(out.said)
+
 	if g.SharedCause != "" {
-		out.sharedCause = strings.Join([]string{g.SharedCause, g.Object.Template, g.Remedy}, "\x00")
+		out.sharedCause = strings.Join([]string{g.SharedCause, g.Object.Template, g.RemedyText()}, "\x00")
 	}
 	var applications, others []string
 	for _, e := range g.entries {
@@ -189,10 +214,10 @@ func (g *group) line(releases int, m maskers) Line {
 		}
 	}
 	if len(applications) > 0 && len(applications) < releases {
-		out.Message += " (Application " + few(slices.Compact(applications)) + ")"
+		out = out.withDetail("Where", "Application "+few(slices.Compact(applications)))
 	}
 	if slices.Sort(others); len(others) > 0 {
-		out.Message += " (also in " + few(slices.Compact(others)) + ")"
+		out = out.withDetail("Where", "also in "+few(slices.Compact(others)))
 	}
 	return out
 }

@@ -1,32 +1,26 @@
 package report
 
 import (
-	"strconv"
 	"strings"
-	"unicode"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 // Plain makes text from a repository or a chart safe for a terminal and a CI log. It escapes control characters other than newline
 // and tab, and breaks up what GitHub Actions and Azure Pipelines would run as a command.
 func Plain(text string) string {
-	var b strings.Builder
-	for line := range strings.Lines(strings.ReplaceAll(text, "\r\n", "\n")) {
-		if strings.HasPrefix(strings.TrimSpace(line), "::") {
-			line = strings.Replace(line, "::", `\::`, 1)
-		}
-		for _, r := range line {
-			if isControl(r) {
-				b.WriteString(strings.Trim(strconv.QuoteRuneToASCII(r), "'"))
-			} else {
-				b.WriteRune(r)
-			}
-		}
+	lines := strings.Split(strings.ReplaceAll(text, "\r\n", "\n"), "\n")
+	for i, line := range lines {
+		lines[i] = withoutCICommands(finding.Escape(line))
 	}
-	return strings.ReplaceAll(strings.ReplaceAll(b.String(), "##[", `##\[`), "##vso[", `##vso\[`)
+	return strings.Join(lines, "\n")
 }
 
-func isControl(r rune) bool {
-	return r != '\n' && r != '\t' && (r < ' ' || r > '~') && unicode.In(r, unicode.Cc, unicode.Bidi_Control, unicode.Zl, unicode.Zp)
+func withoutCICommands(line string) string {
+	if strings.HasPrefix(strings.TrimSpace(line), "::") {
+		line = strings.Replace(line, "::", `\::`, 1)
+	}
+	return strings.ReplaceAll(strings.ReplaceAll(line, "##[", `##\[`), "##vso[", `##vso\[`)
 }
 
 // oneLine is Plain for a name, which must not start a new line.

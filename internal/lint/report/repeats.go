@@ -38,7 +38,7 @@ func repeats[T any](items []T, cause func(T) string, limit func(T) int) [][]T {
 
 // AlsoAt counts the positions of a finding, and names some after the first.
 func AlsoAt(positions []string) string {
-	return fmt.Sprintf(" (%d times; also at %s)", len(positions), few(positions[1:]))
+	return fmt.Sprintf("%d times; also at %s", len(positions), few(positions[1:]))
 }
 
 // byCause makes one line of a finding that says the same in many places, for the formats that people read.
@@ -53,7 +53,7 @@ func byCause(results []Line) []Line {
 		for j, l := range group {
 			positions[j] = fmt.Sprintf("%s:%d", l.File, l.Line)
 		}
-		out[i].Message = group[0].said + AlsoAt(positions)
+		out[i] = group[0].WithExplanation(group[0].said.WithDetail("Count", AlsoAt(positions)))
 	}
 	return out
 }
@@ -90,5 +90,5 @@ func (f Line) cause() string {
 	if slices.Contains([]finding.Code{finding.ReferenceMissing, finding.AppliedTooLate}, f.Code) {
 		f.Field = ""
 	}
-	return fmt.Sprint(f.Severity, f.Code, "\x00", listIndex.ReplaceAllString(f.Field, ""), "\x00", listIndex.ReplaceAllString(cmp.Or(f.sharedCause, f.said), ""))
+	return fmt.Sprint(f.Severity, f.Code, "\x00", listIndex.ReplaceAllString(f.Field, ""), "\x00", listIndex.ReplaceAllString(cmp.Or(f.sharedCause, f.said.Text()), ""))
 }

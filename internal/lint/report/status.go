@@ -32,7 +32,11 @@ func (v verdict) status() metav1.Status {
 		causes := v.causes()
 		faults := make([]finding.Fault, len(causes))
 		for i, f := range causes {
-			faults[i] = finding.Fault{Code: f.Code, Field: f.Field, Message: f.Message}
+			parts := f.explanation
+			faults[i] = finding.Fault{
+				Code: f.Code, Field: f.Field, StandIn: f.standIn,
+				Message: parts.Message, Notes: parts.Notes, Fixes: parts.Fixes, Details: parts.Details,
+			}
 		}
 		status = finding.Refusal(kind, name, faults)
 	}

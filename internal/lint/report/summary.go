@@ -110,10 +110,10 @@ func (s *Summary) addGaps(e *lint.Entry, m maskers) bool {
 			continue
 		}
 		unchecked = true
-		f.Remedy = cmp.Or(m.of(e).Text(f.Remedy), "see: portcullis explain "+string(f.Code))
-		i := slices.IndexFunc(s.NotChecked, func(g Gap) bool { return g.Cause == f.Unchecked && g.Remedy == f.Remedy })
+		remedy := cmp.Or(m.of(e).Text(f.GapRemedy()), "see: portcullis explain "+string(f.Code))
+		i := slices.IndexFunc(s.NotChecked, func(g Gap) bool { return g.Cause == f.Unchecked && g.Remedy == remedy })
 		if i < 0 {
-			i, s.NotChecked = len(s.NotChecked), append(s.NotChecked, Gap{Cause: f.Unchecked, Remedy: f.Remedy})
+			i, s.NotChecked = len(s.NotChecked), append(s.NotChecked, Gap{Cause: f.Unchecked, Remedy: remedy})
 		}
 		what, known := m.fullName(e), slices.Contains(counted, i)
 		if f.OfUnknownRoot() { // The chart counts once, with all that it renders.

@@ -15,19 +15,14 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// textWidth is the number of characters at which a cause or fix is wrapped, and to which a source line is shortened.
-const textWidth = 100
+// textWidth is the number of characters to which a source line is shortened.
+const textWidth = finding.Width
 
-var (
-	// markedWord matches what is underlined: the key or value that starts at the column of a finding.
-	markedWord = regexp.MustCompile(`^("[^"]*"|[^\s:,\]}]+)`)
-	// wrappedWord matches what stays on one line: a word, with the spaces of any quotation in it.
-	wrappedWord = regexp.MustCompile(`("[^"]*"|\S)+`)
-	// shellCommand matches text that is meant to be copied, which a line break would spoil.
-	shellCommand = regexp.MustCompile(`\b(kubectl|portcullis|helm|git) [a-z-]`)
-)
+// markedWord matches what is underlined: the key or value that starts at the column of a finding.
+var markedWord = regexp.MustCompile(`^("[^"]*"|[^\s:,\]}]+)`)
 
-// writeTerminal prints each result as a compiler does: its position, the source line, the cause and the fix.
+// writeTerminal prints each result as a compiler does: its position, the source line, the field and the layout.
+// The notes of the summary say which charts are stand-ins.
 func writeTerminal(r *report, w io.Writer) {
 	for _, f := range withoutRepeatedCharts(byCause(r.results)) {
 		severity, subject := f.Severity, ""
@@ -41,13 +36,7 @@ func writeTerminal(r *report, w io.Writer) {
 		if line, ok := r.source(f); ok {
 			r.writeSource(w, f, line)
 		}
-		cause, fix := f.causeAndFix()
-		r.writeParagraph(w, "cause:", cause)
-		if fix != "" {
-			r.writeParagraph(w, "  fix:", fix)
-		} else { // The fix in the manual is for all findings of a code, and may not fit this one.
-			r.writeParagraph(w, "  see:", "portcullis explain "+string(f.Code))
-		}
+		r.writeExplanation(w, f)
 		printf(w, "\n")
 	}
 }
@@ -74,42 +63,20 @@ func (r *report) writeSource(w io.Writer, f Line, line sourceLine) {
 	}
 }
 
-func (r *report) writeParagraph(w io.Writer, label, text string) {
-	margin := "  " + r.styled(cyan, label)
-	for line := range strings.Lines(Plain(text)) {
-		for _, part := range wrap(strings.TrimSpace(line)) {
-			printf(w, "%s %s\n", margin, Plain(part)) // Wrapping may have moved a CI command to the start of a line.
-			margin = strings.Repeat(" ", 2+len(label))
-		}
-	}
-}
-
-func wrap(line string) []string {
-	if shellCommand.MatchString(line) {
-		return []string{line}
-	}
-	var out []string
-	for _, word := range wrappedWord.FindAllString(line, -1) {
-		if last := len(out) - 1; last >= 0 && utf8.RuneCountInString(out[last]+word) < textWidth {
-			out[last] += " " + word
-		} else {
-			out = append(out, word)
-		}
-	}
-	return out
-}
-
-// causeAndFix takes the remedy out of the message.
-func (f Line) causeAndFix() (cause, fix string) {
-	cause = strings.TrimSpace(f.Message)
-	if f.Remedy != "" {
-		cause = strings.Replace(cause, ": "+f.Remedy+finding.StandInNote, finding.StandInNote, 1)
-		cause = strings.Replace(strings.TrimSuffix(cause, ": "+f.Remedy), "; "+f.Remedy, "", 1)
-	}
+func (r *report) writeExplanation(w io.Writer, f Line) {
 	if f.Field != "" {
-		cause = oneLine(f.Field) + ": " + cause
+		printf(w, "* %s\n", r.styled(bold, oneLine(f.Field)))
 	}
-	return cause, f.Remedy
+
+	explanation := f.explanation
+	if len(explanation.Fixes) == 0 { // The fix in the manual is for all findings of a code, and may not fit this one.
+		explanation.Fixes = []finding.Fix{{When: "for help", Do: "portcullis explain " + string(f.Code)}}
+	}
+
+	inCyan := func(label string) string { return r.styled(cyan, label) }
+	for _, line := range explanation.StyledLayout(inCyan) {
+		printf(w, "%s\n", withoutCICommands(line))
+	}
 }
 
 // sources finds the source lines of findings. It parses each file once.

@@ -40,7 +40,7 @@ func writeText(r *report, w io.Writer) error {
 
 // WriteLines prints a line for each result, and one for each chart that was not read. Further lines of a chart's message are indented.
 func WriteLines(w io.Writer, results []Line, colour bool) {
-	for _, f := range withoutRepeatedCharts(byCause(results)) {
+	for _, f := range withStandInOnce(withoutRepeatedCharts(byCause(results))) {
 		severity := f.Severity
 		if colour {
 			severity = coloured(severity)
@@ -53,6 +53,19 @@ func WriteLines(w io.Writer, results []Line, colour bool) {
 			}
 		}
 	}
+}
+
+// withStandInOnce leaves the note about a stand-in chart only on the first result that has it. It works in place.
+func withStandInOnce(results []Line) []Line {
+	said := false
+	for i, f := range results {
+		if f.standIn && said {
+			f.standIn = false
+			results[i] = f.WithExplanation(f.explanation)
+		}
+		said = said || f.standIn
+	}
+	return results
 }
 
 // withoutRepeatedCharts keeps one result for each chart that was not read, which counts the others.
@@ -72,7 +85,7 @@ func withoutRepeatedCharts(results []Line) []Line {
 			}
 			pending[f.Message] = 0
 			if more > 0 {
-				f.Message += fmt.Sprintf(" (and for %d more)", more)
+				f = f.withDetail("Count", fmt.Sprintf("and for %d more", more))
 			}
 		}
 		out = append(out, f)

@@ -103,8 +103,9 @@ var (
 	typedPatch = regexp.MustCompile(`^failed to create typed patch object \([^)]*\): `)
 )
 
-// plain removes what only a programmer can read.
+// plain removes what only a programmer can read. It also joins the lines of a webhook's refusal, to fit a condition.
 func plain(message string) string {
+	message = strings.Join(strings.Fields(message), " ")
 	return typedPatch.ReplaceAllString(typeDump.ReplaceAllString(message, "$1"), "it does not fit its kind: ")
 }
 

@@ -29,10 +29,8 @@ func mayReadText() map[string]string {
 		"gitlab/plan/skipped.go": stored + "the digest of a message in the status",
 		"gitlab/status":          stored + "conditions, which any release of the operator may have written",
 
-		"finding/finding.go":       layout + "the Remedy stands once",
 		"finding/lower.go":         layout + "the reason of a warning stands once",
 		"gitlab/secretgen/plan.go": layout + "a full stop",
-		"lint/report/terminal.go":  layout + "the Remedy gets its own line",
 	}
 }
 
@@ -86,12 +84,13 @@ func readsText(n ast.Node) bool {
 func isMessage(e ast.Expr) bool {
 	switch e := e.(type) {
 	case *ast.SelectorExpr:
-		return slices.Contains([]string{"Message", "Remedy", "Rule", "Note", "said"}, e.Sel.Name)
+		return slices.Contains([]string{"Message", "Remedy", "Rule", "Note", "said", "When", "Do", "Copy"}, e.Sel.Name)
 	case *ast.BinaryExpr:
 		return isMessage(e.X) || isMessage(e.Y)
 	case *ast.CallExpr:
 		called, ok := e.Fun.(*ast.SelectorExpr)
-		return ok && len(e.Args) == 0 && slices.Contains([]string{"Message", "Text"}, called.Sel.Name)
+		texts := []string{"Message", "Text", "Statement", "RemedyText"}
+		return ok && len(e.Args) == 0 && slices.Contains(texts, called.Sel.Name)
 	}
 	return false
 }

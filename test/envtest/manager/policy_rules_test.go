@@ -5,6 +5,7 @@ package manager_test
 import (
 	"context"
 	"errors"
+	"strings"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
@@ -17,7 +18,7 @@ import (
 	"github.com/portcullis-operator/portcullis/api/policy/v1alpha1"
 )
 
-// causes are the fields and texts of a refusal.
+// causes are the field, text and code of each finding of a refusal, on one line.
 func causes(err error) []string {
 	var status apierrors.APIStatus
 	if !errors.As(err, &status) || status.Status().Details == nil {
@@ -25,7 +26,8 @@ func causes(err error) []string {
 	}
 	var out []string
 	for _, c := range status.Status().Details.Causes {
-		out = append(out, c.Field+": "+c.Message)
+		code, layout, _ := strings.Cut(c.Message, "\n")
+		out = append(out, c.Field+": "+inOneLine(layout)+" "+code)
 	}
 	return out
 }

@@ -108,11 +108,23 @@ func refusedAs(reason metav1.StatusReason, err error) []corpus.Fault {
 	Expect(status.Status().Details).NotTo(BeNil())
 	var out []corpus.Fault
 	for _, c := range status.Status().Details.Causes {
-		suffix := " [" + string(c.Type) + "]"
-		Expect(c.Message).To(HaveSuffix(suffix))
-		message := strings.TrimSuffix(c.Message, suffix)
-		Expect(status.Status().Message).To(ContainSubstring(strings.ReplaceAll(message, "\n", "\n  ")), "kubectl apply prints the message alone")
+		heading := "[" + string(c.Type) + "]\n"
+		Expect(c.Message).To(HavePrefix(heading))
+		Expect(status.Status().Message).To(ContainSubstring(c.Message), "kubectl apply prints the message alone")
+		message := inOneLine(strings.TrimPrefix(c.Message, heading))
 		out = append(out, corpus.Fault{Severity: "error", Code: string(c.Type), Field: c.Field, Message: message})
+	}
+	return out
+}
+
+// inOneLine joins the lines of a layout, so that a test does not depend on where they are wrapped.
+func inOneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
+
+// laidOut returns the errors of a verdict as refusedAs reads them.
+func laidOut(v finding.Verdict) []corpus.Fault {
+	out := faultsOf(v, finding.Error)
+	for i, f := range v.Errors() {
+		out[i].Message = inOneLine(strings.Join(f.Explanation().Layout(), "\n"))
 	}
 	return out
 }
@@ -177,7 +189,7 @@ var _ = Describe("A broken resource", func() {
 					if e.Old != nil {
 						causes = refusedUpdate
 					}
-					Expect(causes(answer)).To(Equal(wanted), "the webhook and the check without a cluster")
+					Expect(causes(answer)).To(Equal(laidOut(review.Verdict)), "the webhook and the check without a cluster")
 					Expect(wanted).To(ContainElements(errorsOf(e.Want.Faults)), "every fault in one answer")
 				}
 				if e.Want.By == corpus.Chart {

@@ -56,7 +56,7 @@ var _ = Describe("A good GitLabCore", func() {
 		Expect(core.Name).To(HavePrefix("gitlab-"))
 		wrong := with(core, `global: {hosts: {https: "yes"}}`)
 		wrong.ObjectMeta = metav1.ObjectMeta{GenerateName: "gitlab-", Namespace: core.Namespace}
-		Expect(webhookSuite.Live.Create(ctx, wrong)).To(MatchError(ContainSubstring(`GitLabCore "gitlab-*" is refused, with one finding:`)))
+		Expect(webhookSuite.Live.Create(ctx, wrong)).To(MatchError(ContainSubstring(`GitLabCore "gitlab-*" has 1 error:`)))
 	})
 })
 

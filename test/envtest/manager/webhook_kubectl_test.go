@@ -1,0 +1,69 @@
+package manager_test
+
+import (
+	"bytes"
+	"context"
+	"os"
+	"os/exec"
+	"path/filepath"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	"sigs.k8s.io/yaml"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/test/envtest/managers"
+)
+
+// kubectlApply applies a resource with the real kubectl, and returns all that it prints.
+func kubectlApply(ctx context.Context, mode string, core *v2alpha1.GitLabCore) (string, error) {
+	GinkgoHelper()
+	manifest, err := yaml.Marshal(untyped(core).Object)
+	Expect(err).NotTo(HaveOccurred())
+
+	kubectl := filepath.Join(os.Getenv("KUBEBUILDER_ASSETS"), "kubectl")
+	command := exec.CommandContext(ctx, kubectl, "apply", mode, "-f", "-")
+	command.Env = []string{
+		"KUBECONFIG=" + managers.Kubeconfig(GinkgoTB(), webhookSuite.Server),
+		"HOME=" + GinkgoT().TempDir(),
+	}
+	command.Stdin = bytes.NewReader(manifest)
+
+	output, err := command.CombinedOutput()
+	GinkgoWriter.Printf("$ kubectl apply %s\n%s", mode, output)
+	return string(output), err
+}
+
+var _ = DescribeTable("kubectl apply prints the layout of each finding",
+	func(ctx SpecContext, namespace, mode, beforeRefusedUpdate string) {
+		const (
+			wrongZone = `global: {time_zone: Europe/Berln}`
+			zone      = `spec.chart.values.global.time_zone:? \[SettingInvalid\]\n` +
+				`(  .+\n)+  Fix: did you mean "Europe/Berlin"\?\n  Source: .+\n`
+			wrongTypes = `{global: {hosts: {https: "yes"}}, gitlab: {webservice: {minReplicas: two}}}`
+			types      = `\* \S+minReplicas:? \[SchemaViolation\]\n(  .+\n)+\n` +
+				`\* \S+https:? \[SchemaViolation\]\n(  .+\n)+`
+		)
+		core := good(webhookSuite.namespace(ctx, namespace))
+		refused := func(values string) string {
+			output, err := kubectlApply(ctx, mode, with(core, values))
+			Expect(err).To(HaveOccurred(), output)
+			return output
+		}
+
+		By("refusing a creation, of which kubectl prints the causes")
+		invalid := `(?m)^The GitLabCore "gitlab" is invalid: `
+		Expect(refused(wrongZone)).To(MatchRegexp(invalid + zone + `\z`))
+		Expect(refused(wrongTypes)).To(MatchRegexp(invalid + `\n` + types + `\z`))
+
+		Expect(kubectlApply(ctx, mode, core)).To(ContainSubstring("gitlabcore.apps.gitlab.com/gitlab"))
+
+		By("refusing an update, of which kubectl prints the message")
+		forbidden := `(?m)^Error from server \(Forbidden\): ` + beforeRefusedUpdate +
+			`admission webhook \S+ denied the request: GitLabCore "gitlab" has `
+		Expect(refused(wrongZone)).To(MatchRegexp(forbidden + `1 error:\n\n\* ` + zone + `\z`))
+		Expect(refused(wrongTypes)).To(MatchRegexp(forbidden + `2 errors:\n\n` + types + `\z`))
+	},
+	Entry("below its JSON", "client-side", "--server-side=false", `error when applying patch:\n\{(.+\n)+for: .+`),
+	Entry("without JSON for a server-side apply", "server-side", "--server-side", ""),
+)
