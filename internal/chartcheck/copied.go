@@ -17,7 +17,7 @@ import (
 
 // LostKeys judges the keys of maps that the templates copy, whose text cannot show which keys count. It adds a warning
 // for each key that reaches no object, and takes a suggestion out of the findings if that would reach none either. It
-// renders at most once, and only if there is such a key.
+// renders only if there is such a key: once, or twice if the chart refuses a marked number.
 func (r Release) LostKeys(ctx context.Context, tools Tools, faults []finding.Fault) []finding.Fault {
 	for _, s := range r.lostKeys(ctx, tools) {
 		faults = slices.DeleteFunc(faults, func(f finding.Fault) bool { return f.Code == s.Fault.Code && f.Field == s.Fault.Field })
@@ -31,22 +31,31 @@ func (r Release) lostKeys(ctx context.Context, tools Tools) []schema.Suspect {
 	if len(suspects) == 0 {
 		return nil
 	}
+
 	request := r.Request()
-	m := marker{values: request.Values, defaults: tools.Schemas.Known(r.Chart), witnesses: map[string]string{}}
-	var marked []markedKey
-	for _, s := range suspects {
-		if witness := m.markWitness(s); witness != "" {
-			marked = append(marked, markedKey{Suspect: s, witness: witness, suggestion: m.markSuggestion(s), own: m.markKey(s)})
-		}
-	}
+	m := r.newMarker(tools, request)
+	marked := m.markAll(suspects)
 	if len(marked) == 0 {
 		return nil
 	}
+
 	rendered, err := tools.Renderer.Render(ctx, request)
+	if chartSpoke(err) && m.hasNumberWitness {
+		// A number that is out of the chart's range must not hide the lost keys of other maps.
+		request = r.Request()
+		m = r.newMarker(tools, request)
+		m.mayMarkNumber = func(values.Path) bool { return false }
+		marked = m.markAll(suspects)
+		if len(marked) == 0 {
+			return nil
+		}
+		rendered, err = tools.Renderer.Render(ctx, request)
+	}
 	if err != nil { // A chart may refuse a mark, which says nothing about the other keys.
 		tools.markIfSkipped(err)
 		return nil
 	}
+
 	shown := marksIn(rendered)
 	var lost []schema.Suspect
 	for _, key := range marked {
@@ -76,6 +85,42 @@ type marker struct {
 	values, defaults map[string]any
 	witnesses        map[string]string
 	count            int
+	// mayMarkNumber reports whether the number at a path can be replaced by a much larger one.
+	mayMarkNumber func(values.Path) bool
+	// hasNumberWitness says that such a number was replaced.
+	hasNumberWitness bool
+}
+
+// countsNothing matches the keys of numbers that no template loops over.
+var countsNothing = regexp.MustCompile(`(?i)(port|timeout|seconds|interval)$`)
+
+func (r Release) newMarker(tools Tools, request render.Request) *marker {
+	return &marker{
+		values:    request.Values,
+		defaults:  tools.Schemas.Known(r.Chart),
+		witnesses: map[string]string{},
+		// A mark in "range until (int .replicas)" would render 738,001 items. Such a loop needs the conversion.
+		mayMarkNumber: func(path values.Path) bool {
+			return countsNothing.MatchString(path[len(path)-1]) || !tools.Schemas.Converts(r.Chart, path)
+		},
+	}
+}
+
+// markAll marks the keys whose map has a witness, and returns them.
+func (m *marker) markAll(suspects []schema.Suspect) []markedKey {
+	var marked []markedKey
+	for _, s := range suspects {
+		witness := m.markWitness(s)
+		if witness == "" {
+			continue
+		}
+
+		suggestion := m.markSuggestion(s)
+		own := m.markKey(s)
+		marked = append(marked, markedKey{Suspect: s, witness: witness, suggestion: suggestion, own: own})
+	}
+
+	return marked
 }
 
 func (m *marker) next() string {
@@ -88,31 +133,68 @@ func (m *marker) tableOf(s schema.Suspect) map[string]any {
 	return table
 }
 
-// markWitness marks the texts that the chart knows beside a key. If none shows, the whole map is unused, as for a
-// component that is off, and says nothing about its keys.
+// markWitness marks the texts that the chart knows beside a key, or else the numbers. If none shows, the whole map is
+// unused, as for a component that is off, and says nothing about its keys.
 func (m *marker) markWitness(s schema.Suspect) string {
 	parent := s.Path[:len(s.Path)-1]
 	table := m.tableOf(s)
 	if mark, done := m.witnesses[parent.String()]; done || table == nil {
 		return mark
 	}
-	defaults, _ := values.At(m.defaults, parent...).(map[string]any)
-	texts := map[string]string{}
+
+	witnesses := m.textsBeside(s)
+	if len(witnesses) == 0 {
+		witnesses = m.numbersBeside(s)
+		m.hasNumberWitness = m.hasNumberWitness || len(witnesses) > 0
+	}
+
+	mark := ""
+	if len(witnesses) > 0 {
+		mark = m.next()
+	}
+	for name, value := range witnesses {
+		table[name] = withMark(value, mark)
+	}
+	m.witnesses[parent.String()] = mark
+
+	return mark
+}
+
+// textsBeside returns the known texts in the map of a key that can take a mark.
+func (m *marker) textsBeside(s schema.Suspect) map[string]any {
+	texts := map[string]any{}
 	for _, name := range s.Siblings {
-		text := cmp.Or(values.StringAt(table, name), values.StringAt(defaults, name))
+		path := siblingPath(s.Path, name)
+		text := cmp.Or(values.StringAt(m.values, path...), values.StringAt(m.defaults, path...))
 		if text != "" && takesAnyText.MatchString(name) {
 			texts[name] = text
 		}
 	}
-	mark := ""
-	if len(texts) > 0 {
-		mark = m.next()
+
+	return texts
+}
+
+// numbersBeside returns the known numbers in the map of a key that can take a mark. A zero often means "off", and stays.
+func (m *marker) numbersBeside(s schema.Suspect) map[string]any {
+	numbers := map[string]any{}
+	for _, name := range s.Siblings {
+		path := siblingPath(s.Path, name)
+		value, written := values.Lookup(m.values, path)
+		if !written {
+			value = values.At(m.defaults, path...)
+		}
+
+		number, _ := value.(float64)
+		if number != 0 && m.mayMarkNumber(path) {
+			numbers[name] = number
+		}
 	}
-	for name, text := range texts {
-		table[name] = text + mark
-	}
-	m.witnesses[parent.String()] = mark
-	return mark
+
+	return numbers
+}
+
+func siblingPath(path values.Path, name string) values.Path {
+	return slices.Concat(path[:len(path)-1], values.Path{name})
 }
 
 // takesAnyText matches the keys whose value a chart does not compare with a list of choices, as it does a scheme.

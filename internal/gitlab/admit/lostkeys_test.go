@@ -25,12 +25,28 @@ data:
   {{- end }}
   pool: {{ .Values.pool.name }}
   options: {{ toJson .Values.pool | quote }}
+  {{- $server := dict }}
+  {{- range $key, $value := .Values.server }}{{ $_ := set $server $key $value }}{{ end }}
+  port: {{ quote $server.port }}
+  peers: "{{ range until (int $server.peers) }}{{ if gt . 9 }}{{ fail "a long loop" }}{{ end }}x{{ end }}"
+  {{- if gt .Values.queue.depth 100.0 }}{{ fail "the queue is too deep" }}{{ end }}
+  queue: {{ toJson .Values.queue | quote }}
+  ttl: {{ quote .Values.cache.ttl }}
+  cache: {{ toJson .Values.cache | quote }}
+`
+
+const copiedDefaults = `
+database: {host: db}
+pool: {name: main}
+server: {port: 4, peers: 2}
+queue: {depth: 10}
+cache: {ttl: 60}
 `
 
 func TestLostKeysCostOneRender(t *testing.T) {
 	catalogue := build.Catalogue(t, fstest.MapFS{
 		"gitlab/Chart.yaml":              {Data: []byte("{apiVersion: v2, name: gitlab, version: 10.4.1, appVersion: v19.4.1}")},
-		"gitlab/values.yaml":             {Data: []byte("{database: {host: db}, pool: {name: main}}")},
+		"gitlab/values.yaml":             {Data: []byte(copiedDefaults)},
 		"gitlab/templates/settings.yaml": {Data: []byte(copyingChart)},
 	})
 	for written, want := range map[string]struct {
@@ -42,6 +58,12 @@ func TestLostKeysCostOneRender(t *testing.T) {
 		"database: {usernam: a}":                          {2, `database.usernam did you mean "username"?`},
 		"database: {sslmode: all}":                        {2, "database.sslmode"},
 		"database: {tls: true, user: a}, pool: {size: 3}": {2, "database.tls database.user"},
+		"server: {port: 2}":                               {1, ""},
+		"server: {forks: 2}":                              {2, "server.forks"},
+		"cache: {size: 3}":                                {2, ""},
+		// The chart refuses the marked depth, which costs a further render only if other keys wait for an answer.
+		"queue: {size: 3}":                        {2, ""},
+		"queue: {size: 3}, database: {tls: true}": {3, "database.tls"},
 	} {
 		renders := 0
 		r := build.Reviewer(t, build.Facts{Offline: true, Charts: catalogue}, func(ctx context.Context, req render.Request) (render.Result, error) {
