@@ -86,6 +86,7 @@ func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 	if err != nil {
 		return Checked{}, err
 	}
+	found = append(found, req.Tools.Schemas.IgnoredConditions(req.Chart, release.Effective)...)
 	out.Rendered, out.Input, out.Tools = judged.rendered, judged.release, req.Tools
 	if !r.failsWithAnyContent(ctx, req, judged, out.Values) {
 		found = out.lowerForUnknownSources(found)
