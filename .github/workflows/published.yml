@@ -58,6 +58,8 @@ jobs:
           go test -tags bridge -count=1 ./test/install -run Published
       - name: Run the entries of the manual that need a published chart
         run: PUBLISHED_CHARTS=$RUNNER_TEMP/charts go test -tags bridge -count=1 ./internal/cli -run CodeEntries
+      - name: Count the renders of an upgrade with long values
+        run: PUBLISHED_CHARTS=$RUNNER_TEMP/charts go test -tags bridge -count=1 ./internal/lint/changechecks -run LongValues
       - name: Check the examples against all charts of CHART_VERSIONS, pinned or not
         run: |
           go run ./scripts/retrieve-charts -versions CHART_VERSIONS -to charts

@@ -27,14 +27,24 @@ func cpuSeconds(b *testing.B, name string, arguments ...string) float64 {
 
 // BenchmarkAgainstHelmTemplate compares the CPU time of whole processes, by default on the charts in PUBLISHED_CHARTS.
 func BenchmarkAgainstHelmTemplate(b *testing.B) {
-	inputs := strings.Split(*upgradeFlag, ",")
-	if published := os.Getenv("PUBLISHED_CHARTS"); published != "" && *upgradeFlag == "" {
-		inputs = []string{published + "/gitlab-10.2.4.tgz", published + "/gitlab-10.3.0.tgz", "../../examples/helm/values.yaml"}
+	if inputs := strings.Split(*upgradeFlag, ","); len(inputs) == 3 {
+		measureUpgrade(b, inputs[0], inputs[1], inputs[2])
+		return
 	}
-	if len(inputs) != 3 {
+
+	published := os.Getenv("PUBLISHED_CHARTS")
+	if published == "" || *upgradeFlag != "" {
 		b.Skip("set PUBLISHED_CHARTS, or -upgrade OLD,NEW,VALUES")
 	}
-	old, next, values := inputs[0], inputs[1], inputs[2]
+
+	old := published + "/gitlab-10.2.4.tgz"
+	next := published + "/gitlab-10.3.0.tgz"
+	b.Run("short values", func(b *testing.B) { measureUpgrade(b, old, next, "../../examples/helm/values.yaml") })
+	b.Run("long values", func(b *testing.B) { measureUpgrade(b, old, next, "testdata/gitlab-long-values.yaml") })
+}
+
+func measureUpgrade(b *testing.B, old, next, values string) {
+	b.Helper()
 	command := program.Command(b)
 	var renderOld, renderNext, install, validate, diff float64
 	for b.Loop() {

@@ -74,6 +74,9 @@ func chartBump(ctx context.Context, c *compare.Comparison, u *compare.Upgrade) (
 		if dropped.MovedTo != nil {
 			f.Remedy = "it is probably " + dropped.MovedTo.String() + " now"
 		}
+		if dropped.StillRead {
+			f.Remedy = "the chart still has this key, so check whether the upgrade turns its feature off"
+		}
 		out = append(out, Finding{Fault: f, Entry: u.After.Entry}.covering(u.After.Resource))
 	}
 	return out

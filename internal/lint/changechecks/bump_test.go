@@ -23,3 +23,22 @@ func TestBumps(t *testing.T) {
 		"CRDs replaced":      {Flux("", "upgrade: {crds: CreateReplace}").With(Files{"charts/web/crds/a.yaml": CRD("example.com", "<<|a: {type: string}>>")}), "", ""},
 	})
 }
+
+// The templates decide which values get a trial render. In each case they name the last key as often as before.
+func TestAValueBelowARenamedMapIsDropped(t *testing.T) {
+	const port = "{{ .Values.<<web|server>>.port }}"
+	cases := map[string]outcome{}
+	for name, text := range map[string]string{
+		"read by its path":        port,
+		"read in a with block":    "{{ with .Values.<<web|server>> }}{{ .port }}{{ end }}",
+		"read through a variable": "{{ $own := .Values.<<web|server>> }}{{ $own.port }}",
+		"printed with its map":    "{{ toJson .Values.<<web|server>> }}",
+		"still read by idle code": port + "{{ if .Values.legacy }}{{ .Values.web.port }}{{ end }}",
+	} {
+		release := Flux(ConfigMap("a: '"+text+"'"), "values: {web: {port: 81}}")
+		files := Bumped(release, "{web: {port: 80}, server: {port: 80}}")
+		cases[name] = outcome{files, "warning ValueDropped", "web.port"}
+	}
+
+	expectOutcomes(t, cases)
+}

@@ -26,10 +26,9 @@ func (s *storeInMemory) Put(key, value []byte) {
 	s.Map.Get(string(key), func() []byte { return value })
 }
 
-// compared compares the revisions in a directory from Write. It returns the workspace, which has counted its work, and the messages.
-func compared(t *testing.T, dir string, store memo.Store) (*workspace.Workspace, string) {
+func systemIn(t *testing.T, dir string, store memo.Store) workspace.System {
 	t.Helper()
-	w := workspace.New(workspace.System{
+	return workspace.System{
 		WorkingDir: dir, Store: store, Logf: t.Logf, Lookup: func(string) (string, bool) { return "", false },
 		DirFS: func(name string) fs.FS {
 			if !filepath.IsAbs(name) {
@@ -37,7 +36,13 @@ func compared(t *testing.T, dir string, store memo.Store) (*workspace.Workspace,
 			}
 			return os.DirFS(name)
 		},
-	}, workspace.Options{Base: "old", KubeVersion: "1.37.2"}, func(*workspace.Workspace) lint.Checkers { return nil })
+	}
+}
+
+// compared compares the revisions in a directory from Write. It returns the workspace, which has counted its work, and the messages.
+func compared(t *testing.T, dir string, store memo.Store) (*workspace.Workspace, string) {
+	t.Helper()
+	w := workspace.New(systemIn(t, dir, store), workspace.Options{Base: "old", KubeVersion: "1.37.2"}, noOtherCheckers)
 	result, err := w.Validate(t.Context(), []string{"new"})
 	if err != nil {
 		t.Fatal(err)
