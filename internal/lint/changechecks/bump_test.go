@@ -34,9 +34,12 @@ func TestAValueBelowARenamedMapIsDropped(t *testing.T) {
 		"read through a variable": "{{ $own := .Values.<<web|server>> }}{{ $own.port }}",
 		"printed with its map":    "{{ toJson .Values.<<web|server>> }}",
 		"still read by idle code": port + "{{ if .Values.legacy }}{{ .Values.web.port }}{{ end }}",
+		"still printed by idle code": "{{ toJson .Values.<<web|server>> }}" +
+			"{{ if .Values.legacy }}{{ toJson .Values.web }}{{ end }}",
+		"behind another switch": "{{ if .Values.<<web|server>>.enabled }}{{ .Values.web.port }}{{ end }}",
 	} {
 		release := Flux(ConfigMap("a: '"+text+"'"), "values: {web: {port: 81}}")
-		files := Bumped(release, "{web: {port: 80}, server: {port: 80}}")
+		files := Bumped(release, "{web: {port: 80, enabled: true}, server: {port: 80}}")
 		cases[name] = outcome{files, "warning ValueDropped", "web.port"}
 	}
 

@@ -96,3 +96,17 @@ func (c mentionChange) endIsRarer(path values.Path) bool {
 func (c mentionChange) parentIsRarer(path values.Path) bool {
 	return slices.ContainsFunc(path[:len(path)-1], c.isRarer) || c.isRarer("Values."+path[0])
 }
+
+// mapIsRarer asks about the whole path of a map, as the chart or one of its dependencies writes it.
+// The map global itself is left out, because its keys have nothing in common.
+func (c mentionChange) mapIsRarer(path values.Path) bool {
+	if len(path) == 0 || path[len(path)-1] == "global" {
+		return false
+	}
+	if c.isRarer("Values." + strings.Join(path, ".")) {
+		return true
+	}
+
+	inDependency := path[1:]
+	return len(inDependency) > 0 && c.isRarer("Values."+strings.Join(inDependency, "."))
+}
