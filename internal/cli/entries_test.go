@@ -4,7 +4,6 @@ package cli_test
 
 import (
 	"cmp"
-	"encoding/json"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -31,7 +30,8 @@ var (
 	fileHeader  = regexp.MustCompile(`^ ?# (\S+?)(, with:)?$`)
 )
 
-// TestCodeEntries runs the input of each entry in docs/reference/codes, and looks for the message that the entry shows.
+// TestCodeEntries runs the input of each entry in docs/reference/codes, and compares the output that the entry shows.
+// With -update, it writes that output into the page.
 func TestCodeEntries(t *testing.T) {
 	shelf := t.TempDir()
 	for _, chart := range charts.All() {
@@ -39,7 +39,14 @@ func TestCodeEntries(t *testing.T) {
 	}
 	noError(t, charts.GitLab().WriteArchives(shelf, charts.Published()...))
 	for code, text := range codeEntries(t) {
-		t.Run(code, func(t *testing.T) { checkEntry(t, code, text, shelf) })
+		t.Run(code, func(t *testing.T) {
+			if !strings.Contains(text, "\n```text\n") || !strings.Contains(text, "\nFix: ") {
+				t.Fatal(`the entry needs a text block for the output, and a paragraph that starts with "Fix: "`)
+			}
+			if !strings.Contains(text, "<!-- no input: ") {
+				expectShown(t, code, runEntry(t, code, text, shelf))
+			}
+		})
 	}
 }
 
@@ -51,7 +58,15 @@ func TestCodeEntriesOnThePublishedCharts(t *testing.T) {
 	}
 	for code, text := range codeEntries(t) {
 		if strings.Contains(text, "# examples/gitlab.yaml") {
-			t.Run(code, func(t *testing.T) { checkEntry(t, code, text, published) })
+			t.Run(code, func(t *testing.T) {
+				_, shown := outputBlock(text)
+				got := runEntry(t, code, text, published)
+
+				// The lines below the heading name the versions, templates and objects of the chart.
+				if headingOf(got) != headingOf(shown) {
+					t.Errorf("the entry shows\n%s\nand the published chart gives\n%s", shown, got)
+				}
+			})
 		}
 	}
 }
@@ -83,7 +98,8 @@ func codeEntries(t *testing.T) map[string]string {
 	return entries
 }
 
-func checkEntry(t *testing.T, code, text, shelf string) {
+// runEntry validates the input of an entry, and returns the first finding of its code.
+func runEntry(t *testing.T, code, text, shelf string) string {
 	t.Helper()
 	if strings.Contains(text, "<!-- needs the published chart") {
 		if shelf = os.Getenv("PUBLISHED_CHARTS"); shelf == "" {
@@ -91,7 +107,9 @@ func checkEntry(t *testing.T, code, text, shelf string) {
 		}
 	}
 	dir := t.TempDir()
-	args, want, files := []string{"validate", "-o", "json", "--charts", shelf}, "", 0
+	flags, _ := outputBlock(text)
+	args := append([]string{"validate", "--charts", shelf}, flags...)
+	files := 0
 	for _, revision := range []string{"old", "new"} {
 		noError(t, os.MkdirAll(filepath.Join(dir, revision, ".git"), 0o700))
 		noError(t, os.WriteFile(filepath.Join(dir, revision, ".git", "config"), []byte(gitConfig), 0o600))
@@ -112,39 +130,33 @@ func checkEntry(t *testing.T, code, text, shelf string) {
 			files++
 			writeEntryFile(t, filepath.Join(dir, "old"), sideOfDiff(content, "+"))
 			writeEntryFile(t, filepath.Join(dir, "new"), sideOfDiff(content, "-"))
-		case "text":
-			if command, ok := strings.CutPrefix(content, "$ portcullis validate "); ok {
-				command, content, _ = strings.Cut(command, "\n")
-				args = append(args, strings.Fields(strings.TrimSuffix(command, " ."))...)
-			}
-			want = strings.TrimSpace(content)
 		}
-	}
-	if want == "" || !strings.Contains(text, "\nFix: ") {
-		t.Fatal(`the entry needs a text block with the message, and a paragraph that starts with "Fix: "`)
 	}
 	if files == 0 {
-		if !strings.Contains(text, "<!-- no input: ") {
-			t.Fatal("the entry needs an input, or a comment <!-- no input: why -->")
-		}
-		return
+		t.Fatal("the entry needs an input, or a comment <!-- no input: why -->")
 	}
-	findMessage(t, runFromFolder(t, filepath.Join(dir, "new"), append(args, ".")), code, want)
+
+	return firstFinding(t, runFromFolder(t, filepath.Join(dir, "new"), append(args, ".")), code)
 }
 
-// runFromFolder runs the command with a working directory.
+// runFromFolder runs the CLI in a working directory, on a terminal without colours.
 func runFromFolder(t *testing.T, dir string, args []string) answer {
 	t.Helper()
 	var stdout, stderr strings.Builder
 	code := cli.Run(t.Context(), cli.Env{
-		Name: "portcullis", Stdout: &stdout, Stderr: &stderr, WorkingDir: dir,
+		Name: "portcullis", Stdout: &stdout, Stderr: &stderr, WorkingDir: dir, StdoutTerminal: true,
 		DirFS: func(path string) fs.FS {
 			if !filepath.IsAbs(path) {
 				path = filepath.Join(dir, path)
 			}
 			return os.DirFS(path)
 		},
-		Lookup: func(string) (string, bool) { return "", false },
+		Lookup: func(name string) (string, bool) {
+			if name == "NO_COLOR" {
+				return "1", true
+			}
+			return "", false
+		},
 	}, args)
 	return answer{stdout.String(), stderr.String(), code}
 }
@@ -193,32 +205,6 @@ func patchedFile(t *testing.T, name string, patches ...string) []byte {
 		noError(t, err)
 	}
 	return merged
-}
-
-// findMessage requires a finding of a code that reads as wanted.
-func findMessage(t *testing.T, got answer, code, want string) {
-	t.Helper()
-	var report struct {
-		Results []struct{ Severity, Code, Field, Message string }
-	}
-	if err := json.Unmarshal([]byte(got.stdout), &report); err != nil {
-		t.Fatalf("exit code %d: %v\n%s", got.code, err, got.stderr)
-	}
-	pattern := messagePattern(want)
-	var found []string
-	for _, r := range report.Results {
-		line := r.Severity + ": " + strings.TrimPrefix(r.Field+": ", ": ") + r.Message
-		if r.Code == code && pattern.MatchString(line) {
-			return
-		}
-		found = append(found, "["+r.Code+"] "+line)
-	}
-	t.Errorf("the entry shows\n%s\nand the command reports\n%s\n%s", want, strings.Join(found, "\n"), got.stderr)
-}
-
-// messagePattern matches the message that an entry shows. An ellipsis stands for any text.
-func messagePattern(shown string) *regexp.Regexp {
-	return regexp.MustCompile("(?s)^" + strings.ReplaceAll(regexp.QuoteMeta(shown), "…", ".*") + "$")
 }
 
 func noError(t *testing.T, err error) {

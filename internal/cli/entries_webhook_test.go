@@ -3,10 +3,8 @@
 package cli_test
 
 import (
-	"fmt"
 	"io/fs"
 	"os"
-	"strings"
 	"testing"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -47,10 +45,8 @@ status:
 		finding.ChangePostponed: {stored: exampleWith(t, waiting), written: exampleWith(t, waiting, edit), fixed: exampleWith(t, waiting, edit, runningVersion)},
 	} {
 		t.Run(string(code), func(t *testing.T) {
-			shown := strings.TrimSpace(fencedBlock.FindStringSubmatch(codeEntries(t)[string(code)])[2])
-			if got := admittedWith(t, reviewer, admit.Request{Old: c.stored, New: c.written}, code); !messagePattern(shown).MatchString(got) {
-				t.Errorf("the entry shows\n%s\nand the review reports\n%s", shown, got)
-			}
+			expectShown(t, string(code), admittedWith(t, reviewer, admit.Request{Old: c.stored, New: c.written}, code))
+
 			if got := admittedWith(t, reviewer, admit.Request{Old: c.stored, New: c.fixed}, code); got != "" {
 				t.Errorf("after the fix, the review still reports\n%s", got)
 			}
@@ -77,7 +73,8 @@ func admittedWith(t *testing.T, reviewer *admit.Reviewer, request admit.Request,
 	}
 	for _, f := range review.Verdict.Faults {
 		if f.Code == code {
-			return fmt.Sprintf("%s: %s: %s", f.Severity, f.Field, f.Message)
+			f.StandIn = false // The entry holds for the published chart too.
+			return "Warning: " + f.Line()
 		}
 	}
 	return ""

@@ -1,0 +1,79 @@
+//go:build bridge
+
+package cli_test
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
+)
+
+var (
+	// textBlock matches the output of an entry. Its first line may be a command with flags.
+	textBlock = regexp.MustCompile("(?ms)^```text\n(?:\\$ portcullis validate ([^\n]*) \\.\n)?(.*?)^```$")
+	// sourceExcerpt matches the quoted line of a file, and the marker below it.
+	sourceExcerpt = regexp.MustCompile(`(?m)^[ \d]{6} \|.*\n`)
+)
+
+// outputBlock returns the flags that an entry is validated with, and the output that it shows.
+func outputBlock(entry string) (flags []string, output string) {
+	match := textBlock.FindStringSubmatch(entry)
+	return strings.Fields(match[1]), strings.TrimSpace(match[2])
+}
+
+// firstFinding returns the first finding of a code in a terminal's output. It leaves out the position and the source
+// line, because they are those of a merged file that the page does not show.
+func firstFinding(t *testing.T, got answer, code string) string {
+	t.Helper()
+
+	paragraph := regexp.MustCompile(`(?m)^.*:\d+:\d+: ((?:error|warning): .*\[` + code + `\]\n(?:.+\n)+)`)
+	match := paragraph.FindStringSubmatch(got.stdout)
+	if match == nil {
+		t.Fatalf("no finding has the code %s:\n%s%s", code, got.stdout, got.stderr)
+	}
+
+	return strings.TrimSpace(sourceExcerpt.ReplaceAllString(match[1], ""))
+}
+
+// headingOf returns the lines of a finding that have its severity, resource, code and field.
+func headingOf(output string) string {
+	heading, _, _ := strings.Cut(output, "\n  ")
+	return heading
+}
+
+// expectShown requires that the entry of a code shows an output. With -update, it rewrites the entry.
+func expectShown(t *testing.T, code, output string) {
+	t.Helper()
+
+	entry := codeEntries(t)[code]
+	_, shown := outputBlock(entry)
+	switch {
+	case output == "":
+		t.Errorf("no finding has the code %s", code)
+	case *update:
+		rewriteOutput(t, entry, output)
+	case shown != output:
+		t.Errorf("the entry shows\n%s\nand the output is\n%s\nRun the test with -update to rewrite it.", shown, output)
+	}
+}
+
+func rewriteOutput(t *testing.T, entry, output string) {
+	t.Helper()
+
+	groups := textBlock.FindStringSubmatchIndex(entry)
+	beforeOutput := entry[:groups[4]]
+	afterOutput := entry[groups[5]:]
+	rewritten := beforeOutput + output + "\n" + afterOutput
+
+	pages, err := filepath.Glob(docs + "/reference/codes/*.md")
+	noError(t, err)
+	for _, page := range pages {
+		if before, after, found := strings.Cut(testfile.Text(t, page), entry); found {
+			noError(t, os.WriteFile(page, []byte(before+rewritten+after), 0o600))
+		}
+	}
+}
