@@ -151,7 +151,7 @@ func install(tb testing.TB, archive []byte, renderer build.Renderer) *instance {
 	status := map[string]any{"version": ran, "lastAttemptedVersion": ran}
 	for _, f := range review.Verdict.Faults {
 		if f.Code == finding.ObjectSkipped {
-			status["skippedObjectsDigest"] = plan.SkippedDigest(f.Message)
+			status["skippedObjectsDigest"] = plan.SkippedDigest(f)
 		}
 	}
 	i.stored.Object["status"] = status

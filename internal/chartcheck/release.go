@@ -154,8 +154,10 @@ func (r Release) objectFaults(ctx context.Context, tools Tools, rendered render.
 	out = append(out, r.removalNotices(rendered.Notes)...)
 	out = append(out, r.scaledTwice(ctx, tools, rendered.Objects)...)
 	for _, ref := range rendered.DuplicateObjects(r.Key.Namespace) {
-		out = append(out, Fault(finding.Error, finding.DuplicateObject, r.Fields.Spec, fmt.Sprintf(
-			"chart %s renders %s more than once with these values; one would overwrite the other", r.Chart.Ref, ref)))
+		f := Fault(finding.Error, finding.DuplicateObject, r.Fields.Spec, fmt.Sprintf(
+			"chart %s renders %s more than once with these values; one would overwrite the other", r.Chart.Ref, ref))
+		f.Value = finding.Digest(fmt.Sprintf(keyDuplicateObject, r.Chart.Ref, ref))
+		out = append(out, f)
 	}
 	return out
 }
@@ -194,6 +196,7 @@ func (r Release) scaledTwice(ctx context.Context, tools Tools, objects []*unstru
 }
 
 // Fault makes a fault whose message is also what tells it from another one when an old object is compared with a new.
+// An error that a running instance can tolerate needs a Value of its own, because that is stored: see storedkeys.go.
 func Fault(severity finding.Severity, code finding.Code, field, message string) finding.Fault {
 	return finding.Fault{Severity: severity, Code: code, Field: field, Message: message, Value: finding.Digest(message)}
 }
@@ -213,6 +216,9 @@ func Masked(faults []finding.Fault, effective values.Effective, names ...string)
 	for i, f := range faults {
 		faults[i] = f.MapText(clean)
 		faults[i].Object = values.MaskAll(f.Object, clean)
+		if f.Code == finding.ObjectSkipped { // The status shows a digest of its Subject.
+			faults[i].Subject = clean(f.Subject)
+		}
 	}
 	return faults
 }

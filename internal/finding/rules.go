@@ -86,6 +86,7 @@ type Fault struct {
 	Suggestion string
 	// Template is the template in which a render failed, or that has a duplicate key. Subject names the object with that key,
 	// the patch that stops a Kustomize build, or the route of GitLab that is missing, such as "ssh".
+	// For ObjectSkipped, Subject is the key of status.skippedObjectsDigest, and is masked and withheld with the Message.
 	Template, Subject string
 	// OfDefaults and OfDependencies say which part of a chart keeps it from being used: its values.yaml, or a dependency.
 	OfDefaults, OfDependencies bool

@@ -22,7 +22,12 @@ func (p *Plan) BackupFaults(running func() *Plan) []finding.Fault {
 	spec := core.Spec.Upgrade.Backup
 	var out []finding.Fault
 	for _, problem := range upgrade.CheckBackupArgs(spec.ExtraArgs) {
-		out = append(out, chartcheck.Fault(finding.Error, finding.BackupUnusable, fmt.Sprintf("spec.upgrade.backup.extraArgs[%d]", problem.Index), problem.Message))
+		out = append(out, finding.Fault{
+			Code:    finding.BackupUnusable,
+			Field:   fmt.Sprintf("spec.upgrade.backup.extraArgs[%d]", problem.Index),
+			Value:   finding.Digest(problem.Key),
+			Message: problem.Message,
+		})
 	}
 	if p.Rendered == nil {
 		return out
@@ -62,7 +67,13 @@ func (p *Plan) storageFaults(spec *v2alpha1.BackupBeforeUpgrade, target upgrade.
 	// A Secret that the values name and that no known file comes from is reported as not understood.
 	named := values.StringAt(p.Effective.Values(), "gitlab", "toolbox", "backups", "objectStorage", "config", "secret")
 	if target.NoStorage && named == "" {
-		return refuse("the backup has no storage", "name a Secret with the configuration of s3cmd in gitlab.toolbox.backups.objectStorage.config")
+		return []finding.Fault{{
+			Code:    finding.BackupUnusable,
+			Field:   fieldBackup,
+			Value:   finding.Digest(keyNoBackupStorage),
+			Message: "the backup has no storage",
+			Remedy:  "name a Secret with the configuration of s3cmd in gitlab.toolbox.backups.objectStorage.config",
+		}}
 	}
 	return nil
 }

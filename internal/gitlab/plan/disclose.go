@@ -148,6 +148,10 @@ func (p *Plan) withheld(f finding.Fault, command string, repeated map[said]bool)
 		f = f.Lower(p.provisional())
 	}
 
+	if f.Code == finding.ObjectSkipped {
+		f.Subject = fmt.Sprintf(keySkippedWithheld, command)
+	}
+
 	f.Object = finding.Object{}
 	if f.Source.Reference != "" {
 		f = f.At(values.Origin{Field: f.Source.Reference}) // Without the path of the value.

@@ -72,8 +72,10 @@ func releaseFaults(p *Plan) []finding.Fault {
 		}
 	}
 	if len(skipped) > 0 {
-		out = append(out, chartcheck.Fault(finding.Warning, finding.ObjectSkipped, "spec",
-			"RBAC and CRDs are not applied: "+listed(skipped)).Advise("an administrator creates them with: portcullis render --rbac -f FILE --charts DIR -n NAMESPACE | kubectl apply -f -"))
+		f := chartcheck.Fault(finding.Warning, finding.ObjectSkipped, "spec",
+			"RBAC and CRDs are not applied: "+listed(skipped)).Advise("an administrator creates them with: portcullis render --rbac -f FILE --charts DIR -n NAMESPACE | kubectl apply -f -")
+		f.Subject = fmt.Sprintf(keySkipped, listed(skipped))
+		out = append(out, f)
 	}
 	for _, kind := range slices.Sorted(maps.Keys(unserved)) {
 		out = append(out, chartcheck.Fault(finding.Warning, finding.KindNotServed, "spec", fmt.Sprintf(
@@ -87,6 +89,7 @@ func serves(c Capabilities, gvk schema.GroupVersionKind) bool {
 	return slices.Contains(c.APIVersions, gvk.GroupVersion().String()+"/"+gvk.Kind)
 }
 
+// listed is part of a stored key, so its format has to stay.
 func listed(names map[string][]string) string {
 	parts := make([]string, 0, len(names))
 	for _, kind := range slices.Sorted(maps.Keys(names)) {

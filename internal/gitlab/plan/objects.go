@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/runtime/boundary"
@@ -27,8 +26,14 @@ func boundaryFaults(p *Plan) []finding.Fault {
 		if written == nil {
 			written = sourcesOf(p.Effective)
 		}
-		out = append(out, chartcheck.Fault(finding.Error, finding.ObjectRefused, "",
-			fmt.Sprintf("%s: %s", object.RefOf(o), refusal.Text)).At(written.field(object.RefOf(o), refusal)))
+
+		ref := object.RefOf(o)
+		f := finding.Fault{
+			Code:    finding.ObjectRefused,
+			Value:   finding.Digest(fmt.Sprintf(keyObjectRefused, ref, refusal.Text)),
+			Message: fmt.Sprintf("%s: %s", ref, refusal.Text),
+		}
+		out = append(out, f.At(written.field(ref, refusal)))
 	}
 	return out
 }

@@ -28,6 +28,8 @@ type Check struct {
 	changed bool
 	// skipped names the rendered objects that an administrator creates. Most charts have some, so only an event names them.
 	skipped string
+	// skippedDigest identifies those objects in the status.
+	skippedDigest string
 }
 
 // CheckRequest is a plan that was reviewed.
@@ -59,6 +61,7 @@ func NewCheck(inst Instance, req CheckRequest) *Check {
 		switch {
 		case f.Code == finding.ObjectSkipped:
 			c.skipped = f.Explanation().Text()
+			c.skippedDigest = plan.SkippedDigest(f)
 		case f.Code == finding.UpdateRefused: // The API server gives its own answer in this pass.
 		case f.Transition:
 			c.change = append(c.change, f)

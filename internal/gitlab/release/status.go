@@ -39,7 +39,7 @@ func (r Result) Progress(inst Instance) v2alpha1.ReleaseStatus {
 		next.EffectiveValuesDigest = r.Check.effectiveDigest
 		next.WrittenValuesDigest = r.Check.writtenDigest
 		next.Policies = r.Check.policies
-		next.SkippedObjectsDigest = plan.SkippedDigest(r.Check.skipped)
+		next.SkippedObjectsDigest = r.Check.skippedDigest
 	}
 	if r.Hooks.completed != nil {
 		r.Hooks.completed.Record(&next)

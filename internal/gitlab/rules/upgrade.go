@@ -18,7 +18,9 @@ func WindowIsInvalid(spec *v2alpha1.Upgrade) []finding.Fault {
 	faults := make([]finding.Fault, 0, len(problems))
 	for _, p := range problems {
 		faults = append(faults, finding.Fault{
-			Severity: finding.Error, Code: finding.FieldInvalid, Field: "spec.upgrade.window." + p.Field, Message: p.Message, Value: finding.Digest(p.Message),
+			Severity: finding.Error, Code: finding.FieldInvalid, Field: "spec.upgrade.window." + p.Field,
+			Value:   finding.Digest(p.Key),
+			Message: p.Message,
 		})
 	}
 	return faults

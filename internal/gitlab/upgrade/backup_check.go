@@ -25,6 +25,8 @@ const (
 // ArgProblem is an argument with which backup-utility makes no backup.
 type ArgProblem struct {
 	Index int
+	// Key identifies the problem in stored digests, whatever its wording.
+	Key string
 	// Message says what is wrong and what to do. It repeats no value.
 	Message string
 }
@@ -44,53 +46,86 @@ func CheckBackupArgs(args []string) []ArgProblem {
 	withValue := optionsWithValue()
 	mayBeValue := false
 	for i := 0; i < len(args); i++ {
-		arg, message, unknown := args[i], "", false
+		var problem ArgProblem
+		arg := args[i]
+		unknown := false
+
 		switch {
 		case slices.Contains([]string{"--cleanup", "--help", "-h"}, arg):
-			message = fmt.Sprintf("with %s, backup-utility makes no backup; remove it", arg)
+			problem = ArgProblem{
+				Key:     fmt.Sprintf(keyNoBackup, arg),
+				Message: fmt.Sprintf("with %s, backup-utility makes no backup; remove it", arg),
+			}
 		case arg == "--restore":
-			message = "with --restore, backup-utility overwrites the instance and makes no backup; remove it"
+			problem = ArgProblem{
+				Key:     keyRestore,
+				Message: "with --restore, backup-utility overwrites the instance and makes no backup; remove it",
+			}
 		case slices.Contains(withValue, arg) && i+1 == len(args):
-			message = arg + " has no value; add it as the next item"
+			problem = ArgProblem{
+				Key:     fmt.Sprintf(keyNoValue, arg),
+				Message: arg + " has no value; add it as the next item",
+			}
 		case slices.Contains(withValue, arg):
 			i++
-			message = checkBackupOption(arg, args[i])
+			problem = checkBackupOption(arg, args[i])
 		case !strings.HasPrefix(arg, "-"):
 			if !mayBeValue {
-				message = "backup-utility refuses an argument that is not an option; repeat the option before each value"
+				problem = ArgProblem{
+					Key:     keyNotAnOption,
+					Message: "backup-utility refuses an argument that is not an option; repeat the option before each value",
+				}
 			}
 		case strings.ContainsAny(arg, " \t="):
-			message = "backup-utility refuses an option and its value in one argument; write them as two items"
+			problem = ArgProblem{
+				Key:     keyJoinedValue,
+				Message: "backup-utility refuses an option and its value in one argument; write them as two items",
+			}
 		default:
 			unknown = arg != "--rsyncable"
 		}
-		if mayBeValue = unknown; message != "" {
-			problems = append(problems, ArgProblem{i, message})
+
+		mayBeValue = unknown
+		if problem.Key != "" {
+			problem.Index = i
+			problems = append(problems, problem)
 		}
 	}
 	return problems
 }
 
-func checkBackupOption(option, value string) string {
+func checkBackupOption(option, value string) ArgProblem {
 	switch option {
 	case "--skip":
 		if slices.Contains(strings.FieldsFunc(value, func(r rune) bool { return r == ',' || r == ' ' }), "db") {
-			return "a backup without the database cannot undo a migration; remove --skip db, or set spec.upgrade.backup.enabled to false"
+			return ArgProblem{
+				Key:     keySkipsDatabase,
+				Message: "a backup without the database cannot undo a migration; remove --skip db, or set spec.upgrade.backup.enabled to false",
+			}
 		}
 	case "--s3tool":
 		if value != "s3cmd" && value != "awscli" {
-			return "backup-utility uploads nothing with this --s3tool; use s3cmd or awscli"
+			return ArgProblem{
+				Key:     keyS3Tool,
+				Message: "backup-utility uploads nothing with this --s3tool; use s3cmd or awscli",
+			}
 		}
 	case "--backend":
 		if !slices.Contains([]string{"s3", "gcs", "azure"}, value) {
-			return "backup-utility uploads nothing with this --backend; use s3, gcs or azure"
+			return ArgProblem{
+				Key:     keyBackend,
+				Message: "backup-utility uploads nothing with this --backend; use s3, gcs or azure",
+			}
 		}
 	case "--maximum-backups":
 		if n, err := strconv.Atoi(value); err != nil || n < 1 {
-			return "--maximum-backups keeps no backup; use a number from 1"
+			return ArgProblem{
+				Key:     keyMaximumBackups,
+				Message: "--maximum-backups keeps no backup; use a number from 1",
+			}
 		}
 	}
-	return ""
+	return ArgProblem{}
 }
 
 // BackupSetup is what the objects of a release say about a backup made in it.

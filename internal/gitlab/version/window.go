@@ -23,6 +23,8 @@ type WindowProblem struct {
 	// Field is schedule, duration or timeZone.
 	Field   string
 	Message string
+	// Key identifies the problem in stored digests, whatever its wording.
+	Key string
 }
 
 // ParseWindow reads a maintenance window, which may be nil. The Window is usable only without problems.
@@ -32,35 +34,56 @@ func ParseWindow(spec *v2alpha1.MaintenanceWindow) (Window, []WindowProblem) {
 	}
 	var w Window
 	var problems []WindowProblem
-	var problem string
-	if w.schedule, problem = parseSchedule(spec.Schedule); problem != "" {
-		problems = append(problems, WindowProblem{"schedule", problem})
+	var problem *WindowProblem
+	if w.schedule, problem = parseSchedule(spec.Schedule); problem != nil {
+		problems = append(problems, *problem)
 	}
 	var err error
 	if w.duration, err = time.ParseDuration(spec.Duration); err != nil || w.duration < time.Minute {
-		problems = append(problems, WindowProblem{"duration", fmt.Sprintf(
-			"must be at least one minute, written in hours and minutes such as 4h or 1h30m; found %q", spec.Duration)})
+		problems = append(problems, WindowProblem{
+			Field: "duration",
+			Key:   fmt.Sprintf(keyDuration, spec.Duration),
+			Message: fmt.Sprintf(
+				"must be at least one minute, written in hours and minutes such as 4h or 1h30m; found %q", spec.Duration),
+		})
 	}
 	// Local would be the zone of whichever machine reads it.
 	if w.zone, err = time.LoadLocation(spec.TimeZone); err != nil || spec.TimeZone == "Local" {
-		problems = append(problems, WindowProblem{"timeZone", fmt.Sprintf("unknown time zone %q; use an IANA name such as Europe/Berlin", spec.TimeZone)})
+		problems = append(problems, WindowProblem{
+			Field:   "timeZone",
+			Key:     fmt.Sprintf(keyTimeZone, spec.TimeZone),
+			Message: fmt.Sprintf("unknown time zone %q; use an IANA name such as Europe/Berlin", spec.TimeZone),
+		})
 	}
 	return w, problems
 }
 
-func parseSchedule(text string) (schedule cron.Schedule, problem string) {
+func parseSchedule(text string) (cron.Schedule, *WindowProblem) {
 	if strings.Contains(text, "TZ=") {
-		return nil, "must not name a time zone; set timeZone instead"
+		return nil, &WindowProblem{
+			Field:   "schedule",
+			Key:     keyZoneInSchedule,
+			Message: "must not name a time zone; set timeZone instead",
+		}
 	}
 	schedule, err := parseWeekdays(text)
 	if err != nil {
-		return nil, fmt.Sprintf(`must be a cron expression of minute, hour, day, month and weekday, such as "0 2 * * SAT": %q`, err.Error())
+		return nil, &WindowProblem{
+			Field: "schedule",
+			Key:   fmt.Sprintf(keyNotCron, err.Error()),
+			Message: fmt.Sprintf(
+				`must be a cron expression of minute, hour, day, month and weekday, such as "0 2 * * SAT": %q`, err.Error()),
+		}
 	}
 	// The library searches five years, so every date that exists is found.
 	if schedule.Next(time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)).IsZero() {
-		return nil, fmt.Sprintf("%q names a date that does not exist, so the window would never open", text)
+		return nil, &WindowProblem{
+			Field:   "schedule",
+			Key:     fmt.Sprintf(keyNoSuchDate, text),
+			Message: fmt.Sprintf("%q names a date that does not exist, so the window would never open", text),
+		}
 	}
-	return schedule, ""
+	return schedule, nil
 }
 
 // At reports whether the window is open, and otherwise when it opens next.

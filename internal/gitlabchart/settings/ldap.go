@@ -16,7 +16,7 @@ const (
 func ldapRules() []rule {
 	return []rule{
 		{
-			at: ldapServer + "encryption", severity: finding.Error,
+			at: ldapServer + "encryption", severity: finding.Error, key: keyLDAPEncryption,
 			broken:  when(func(s setting) bool { return !s.off() && !isEncryption(strings.ToLower(s.text())) }),
 			problem: "unknown encryption, so every LDAP sign-in fails", remedy: `use "simple_tls", "start_tls" or "plain"`,
 			source: "omniauth-ldap, adaptor.rb",
@@ -42,7 +42,7 @@ func ldapRules() []rule {
 			problem: "port 389 does not begin with TLS, so LDAP sign-in fails", remedy: "set encryption: start_tls, or use port 636", source: ldapConfig,
 		},
 		{
-			at: ldapServer + "user_filter", severity: finding.Error,
+			at: ldapServer + "user_filter", severity: finding.Error, key: keyLDAPFilter,
 			broken:  when(func(s setting) bool { return s.on() && strings.TrimSpace(s.text()) != "" && !isFilter(s.text()) }),
 			problem: "is not an LDAP filter, so LDAP sign-in cannot be set up",
 			remedy:  "check the parentheses, as in (&(objectClass=person)(memberOf=cn=gitlab,dc=example,dc=com))", source: ldapConfig,

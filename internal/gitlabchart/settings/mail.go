@@ -35,7 +35,7 @@ func mailRules() []rule {
 			problem: "GitLab signs in to the mail server with an empty user name", remedy: `set it, or set authentication: ""`, source: smtpTemplate,
 		},
 		{
-			at: smtp + "starttls_auto", severity: finding.Error,
+			at: smtp + "starttls_auto", severity: finding.Error, key: keySMTPStartTLS,
 			broken:  whenSending(func(s setting) bool { return s.on() && usesTLS(s) }),
 			problem: "tls and starttls_auto exclude each other, so no mail is sent", remedy: "keep tls for port 465, and starttls_auto for any other",
 			source: smtpLibrary,
@@ -62,7 +62,7 @@ func mailRules() []rule {
 			source: smtpTemplate,
 		},
 		{
-			at: smtp + "openssl_verify_mode", severity: finding.Error,
+			at: smtp + "openssl_verify_mode", severity: finding.Error, key: keySMTPVerifyMode,
 			broken: whenSending(func(s setting) bool {
 				encrypts := usesTLS(s) || s.sibling("starttls_auto").value == true
 				return encrypts && s.on() && !oneOf(strings.ToLower(s.text()), "none", "peer", "client_once", "fail_if_no_peer_cert")

@@ -75,8 +75,13 @@ func (r Release) sharedSecretKeys() []finding.Fault {
 		if use.Format == RegistryStorage {
 			severity = finding.Error
 		}
-		out = append(out, use.fault(severity, fmt.Sprintf("names the same Secret key as %s, but needs %s, not %s",
-			first.at.path, use.Format.name(), first.Format.name())))
+
+		f := use.fault(severity, fmt.Sprintf("names the same Secret key as %s, but needs %s, not %s",
+			first.at.path, use.Format.name(), first.Format.name()))
+
+		key := fmt.Sprintf(keySharedSecret, first.at.path, use.Format.key(), first.Format.key())
+		f.Value = values.Digest(map[string]any{key: use.at.value})
+		out = append(out, f)
 	}
 	return out
 }

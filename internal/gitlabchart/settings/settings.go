@@ -3,6 +3,7 @@
 package settings
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strconv"
@@ -21,6 +22,8 @@ type rule struct {
 	at string
 	// severity is Error only where the source makes the failure certain.
 	severity finding.Severity
+	// key identifies an error in stored digests, whatever its wording. A warning needs none.
+	key string
 	// absent says that the finding is about a key that is not set, which values that are not known may set.
 	absent bool
 	// broken reports whether the value breaks the rule. A hint takes the place of the remedy.
@@ -234,7 +237,7 @@ func (s setting) fault(rule rule, hint string) finding.Fault {
 	}
 	f := finding.Fault{
 		Severity: rule.severity, Code: finding.SettingInvalid, Message: rule.problem,
-		Value: values.Digest(map[string]any{rule.problem: s.value}),
+		Value: values.Digest(map[string]any{cmp.Or(rule.key, rule.problem): s.value}),
 	}.Advise(hint)
 	f.Message += " (" + rule.source + ")"
 	return f.At(origin)

@@ -165,6 +165,14 @@ func TestEveryRuleHasASourceAndAnExample(t *testing.T) {
 	}
 }
 
+func TestEveryErrorHasAStoredKey(t *testing.T) {
+	for _, rule := range rules() {
+		if rule.severity == finding.Error && rule.key == "" {
+			t.Errorf("the rule at %s has no key, so its wording would be stored", rule.at)
+		}
+	}
+}
+
 func TestAKeyThatUnknownValuesMaySetIsNotMissed(t *testing.T) {
 	r := release(t, "global: {time_zone: Mars, smtp: {enabled: true, port: 465}, appConfig: {ldap: {servers: {main: {label: a}}}}}")
 	if got := places(r.Check(true)); got != "error time_zone" {

@@ -19,7 +19,7 @@ const (
 func sidekiqRules() []rule {
 	return []rule{
 		{
-			at: routingRules + ".*.0", severity: finding.Error,
+			at: routingRules + ".*.0", severity: finding.Error, key: keyWorkerQuery,
 			broken:  when(func(s setting) bool { return slices.Contains(attributesOf(s.text()), "") }),
 			problem: "is not a worker query, so webservice and Sidekiq fail when they route a job",
 			remedy:  `write "*", or terms such as urgency=high joined by & or | without spaces`, source: matcherSource,

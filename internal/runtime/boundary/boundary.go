@@ -20,7 +20,8 @@ type Refusal struct {
 	Field string
 	// Value is the text at Field, empty where no single text is at fault.
 	Value string
-	// Text says what is wrong, what is expected and what to do.
+	// Text says what is wrong, what is expected and what to do. Running instances store a digest of it to
+	// remember that they tolerate the refusal, so a new wording needs a field of its own.
 	Text string
 }
 
