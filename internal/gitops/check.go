@@ -247,9 +247,11 @@ func softened(faults, without []finding.Fault, unknown []string) []finding.Fault
 	type sentence struct{ field, message string }
 	said := map[sentence]bool{}
 	for _, f := range without {
-		said[sentence{f.Field, f.Message}] = true
+		said[sentence{f.Field, f.Statement()}] = true
 	}
-	uncertain := func(f finding.Fault) bool { return f.Severity == finding.Error && !said[sentence{f.Field, f.Message}] }
+	uncertain := func(f finding.Fault) bool {
+		return f.Severity == finding.Error && !said[sentence{f.Field, f.Statement()}]
+	}
 	faults = slices.DeleteFunc(faults, func(f finding.Fault) bool { return uncertain(f) && slices.Contains(unknown, f.Field) })
 	return finding.Soften(faults, finding.Because("this may change once the variables of the values are known"), uncertain)
 }

@@ -35,9 +35,10 @@ func (r Release) asFluxFails(c *chart.Chart, checked Checked) []finding.Fault {
 				f.Message = chartcheck.DuplicateMessage(c.Ref, w.WithEffect("which Flux refuses"), w.Template)
 				faults[i] = chartcheck.Masked([]finding.Fault{f.AndOthers(f.Others)}, checked.Effective, r.Key.Name, r.Key.Namespace, c.Ref.Name)[0]
 			}
-		case f.Code == finding.ObjectInvalid && len(r.Chart.ValuesFiles) > 0 && strings.Contains(f.Message, version+valuesFilesSuffix):
-			faults[i].Message += "; with valuesFiles, Flux appends " + valuesFilesSuffix + " to the chart version"
-			faults[i].Field, faults[i].Remedy = r.Fields.Chart+".spec.valuesFiles", VersionSuffixRemedy(f.Object.Field)
+		case f.Code == finding.ObjectInvalid && len(r.Chart.ValuesFiles) > 0 && strings.Contains(f.Statement(), version+valuesFilesSuffix):
+			f.Field = r.Fields.Chart + ".spec.valuesFiles"
+			f = f.WithNote("with valuesFiles, Flux appends " + valuesFilesSuffix + " to the chart version")
+			faults[i] = f.WithoutFixes().Advise(VersionSuffixRemedy(f.Object.Field))
 		}
 	}
 	return faults

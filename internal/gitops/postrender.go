@@ -177,7 +177,7 @@ func (p PostRender) Render(ctx context.Context, renderer chartcheck.Renderer, re
 	patching := &postRenderer{Renderer: renderer, steps: p}
 	rendered, err := patching.Render(ctx, req)
 	if err == nil && patching.failure != nil {
-		err = errors.New(patching.failure.Message)
+		err = errors.New(patching.failure.Statement())
 	}
 	return rendered, err
 }
@@ -225,7 +225,7 @@ func (r Release) checkPostRendered(ctx context.Context, req Request, known Value
 	undecided := values.HasVariable(fmt.Sprint(r.PostRender.Steps))
 	if renderer.failure == nil {
 		out.Faults = finding.Soften(out.Faults, finding.Because("this may change once the variables of the patches are known"), func(f finding.Fault) bool {
-			return undecided && ofObject(f) && strings.Contains(f.Message+f.Value, "${")
+			return undecided && ofObject(f) && strings.Contains(f.Statement()+f.Value, "${")
 		})
 		return out, nil
 	}

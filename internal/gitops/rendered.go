@@ -28,13 +28,10 @@ func Installing(rendered []*unstructured.Unstructured) []*unstructured.Unstructu
 func (r Release) Within(u *unstructured.Unstructured, f finding.Fault, effective values.Effective) finding.Fault {
 	name := object.RefOf(u).String()
 	if f.Source.Name != "" {
-		f.Message += " (" + name + ")"
-		return f
+		return f.WithDetail("Resource", name)
 	}
 	if origin := r.sourceOf(u, f.Field, effective); origin.Field != "" {
-		f = f.At(origin)
-		f.Message += " (" + name + ")"
-		return f
+		return f.At(origin).WithDetail("Resource", name)
 	}
 	if template := r.templateOf(u); template != "" {
 		return f.At(values.InFile(r.Fields.Chart, r.Chart.label(template), f.Field))

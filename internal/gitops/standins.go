@@ -141,7 +141,7 @@ func (r Release) askForExample(faults []finding.Fault, effective values.Effectiv
 		f.Unchecked, f.Remedy = finding.DependsOnCluster, remedy
 		return append(faults, f)
 	}
-	if i >= 0 && faults[i].Remedy == "" && !strings.HasPrefix(faults[i].Field, r.ValuesField+".") {
+	if i >= 0 && faults[i].RemedyText() == "" && !strings.HasPrefix(faults[i].Field, r.ValuesField+".") {
 		faults[i].Remedy = remedy
 	}
 	return faults
@@ -205,7 +205,7 @@ func (r Release) fillRequired(ctx context.Context, req Request, failed attempt, 
 		return next, err
 	}
 	for i, f := range failed.faults {
-		if f.Code == finding.RenderFailed && !f.OfTemplate && f.Remedy == "" {
+		if f.Code == finding.RenderFailed && !f.OfTemplate && f.RemedyText() == "" {
 			failed.faults[i].Remedy = fmt.Sprintf("if %s sets the value, give it an example in a source of values that comes before", sources)
 		}
 	}

@@ -160,7 +160,7 @@ func failAlike(ctx context.Context, tools chartcheck.Tools, release chartcheck.R
 func correctBlame(tools chartcheck.Tools, failed attempt, without []finding.Fault, unknown unknownPaths) {
 	for i, f := range failed.faults {
 		same := slices.IndexFunc(without, func(other finding.Fault) bool {
-			return other.Code == finding.RenderFailed && other.Message == f.Message
+			return other.Code == finding.RenderFailed && other.Statement() == f.Statement()
 		})
 		if same < 0 || slices.ContainsFunc(without, f.Equal) {
 			continue

@@ -98,7 +98,8 @@ func (d *Document) Duplicates() []Located {
 	for _, key := range values.DuplicatesBelow(d.node()) {
 		out = append(out, Located{Position{d.File, d.offset + key.Line, key.Column}, finding.Fault{
 			Code: finding.FieldDuplicate, Field: key.Path.String(), Remedy: "remove one",
-			Message: fmt.Sprintf("duplicate key, first set on line %d; kubectl silently uses the last one, so remove one", d.offset+key.FirstLine),
+			Notes:   []string{"kubectl silently uses the last one"},
+			Message: fmt.Sprintf("duplicate key, first set on line %d", d.offset+key.FirstLine),
 		}})
 	}
 	return out

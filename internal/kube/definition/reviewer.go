@@ -40,7 +40,7 @@ func (r *Reviewer) Verdict(ctx context.Context, next, stored *unstructured.Unstr
 		return finding.Verdict{}, fmt.Errorf("check %s %s: %w", next.GetKind(), next.GetName(), err)
 	}
 	for i, fault := range defined {
-		if r.Remedy != nil && fault.Remedy == "" {
+		if r.Remedy != nil && fault.RemedyText() == "" {
 			defined[i].Remedy = r.Remedy(next, fault.Field)
 		}
 	}

@@ -105,7 +105,7 @@ func (t Target) malformed(u *unstructured.Unstructured, m apiserver.Malformed) P
 		p.Code, p.Rule = finding.FieldUnknown, "is an unknown field"
 		if near := definition.Suggest(m.Path[len(m.Path)-1], m.Known); near != "" {
 			p.Suggestion, p.Remedy = near, "did you mean "+near+"?"
-			p.Rule += " (" + p.Remedy + ")"
+			p.Key = misspelledFieldKey(near)
 		}
 		if t.minor() > builtin.Release {
 			return p.Warn(fmt.Sprintf("it may be newer than Kubernetes 1.%d", builtin.Release))
@@ -192,7 +192,7 @@ func Size(u *unstructured.Unstructured, t Target) []Problem {
 	}
 	return []Problem{{
 		Code: finding.ObjectTooLarge, Rule: "does not fit into the 256 KiB annotation of client-side apply",
-		Found: fmt.Sprintf("%d KiB", (len(data)+1023)>>10), Note: "set the sync option ServerSideApply=true",
+		Found: fmt.Sprintf("%d KiB", (len(data)+1023)>>10), Remedy: "set the sync option ServerSideApply=true",
 	}}
 }
 

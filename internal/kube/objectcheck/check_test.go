@@ -41,7 +41,8 @@ func expect(t *testing.T, problems []objectcheck.Problem, want string) {
 	t.Helper()
 	var lines []string
 	for _, p := range problems {
-		lines = append(lines, p.Severity.String()+" "+p.Path.String()+" "+p.Message()+"$")
+		text := p.Fault(&unstructured.Unstructured{}).Text()
+		lines = append(lines, p.Severity.String()+" "+p.Path.String()+" "+text+"$")
 	}
 	if got := strings.Join(lines, "\n"); len(lines) != min(1, len(want)) || !strings.HasPrefix(got, want) {
 		t.Errorf("got  %s\nwant %s", got, want)
@@ -64,7 +65,7 @@ func TestCheck(t *testing.T) {
 		"over the limit":   {pod("resources: {limits: {cpu: 1}, requests: {cpu: 2}}", ""), target{}, "error spec.containers[0].resources.requests.cpu must be less"},
 		"type":             {pod("volumeMounts: [{name: a, mountPath: /a}]", "volumes: {name: a}"), target{}, "error spec.volumes must be a list, not a map$"},
 		"invalid volume":   {pod("volumeMounts: [{name: a, mountPath: /a}]", "volumes: [{name: a, secret: {}}]"), target{}, "error spec.volumes[0].secret.secretName is required$"},
-		"unknown field":    {pod("comand: [a]", ""), target{}, "error spec.containers[0].comand is an unknown field (did you mean command?)"},
+		"unknown field":    {pod("comand: [a]", ""), target{}, "error spec.containers[0].comand is an unknown field; did you mean command?$"},
 		"dropped field":    {pod("comand: [a]", ""), client, "warning spec.containers[0].comand"},
 		"dropped by Flux":  {pod("comand: [a]", ""), target{Normalizes: true}, "warning spec.containers[0].comand"},
 		"kept by Flux":     {manifest("rbac.authorization.k8s.io/v1", "Role", "rule: []"), target{Normalizes: true}, "error rule is an unknown field"},

@@ -80,7 +80,7 @@ var boundOutsideFormat = regexp.MustCompile(`^(?:Maximum|Minimum) boundary value
 func (t Target) unusableField(path values.Path, format string) []Problem {
 	const firstRefusing = 36
 	p := Problem{Code: finding.FieldInvalid, Path: path, Remedy: "upgrade the CRD"}
-	p.Rule = "cannot be set, because its CRD has a bound that does not fit the format " + format + "; " + p.Remedy
+	p.Rule = "cannot be set, because its CRD has a bound that does not fit the format " + format
 	if t.minor() < firstRefusing {
 		return nil
 	}
@@ -130,7 +130,6 @@ func deprecated(u *unstructured.Unstructured, crd *definition.CRD) Problem {
 	if len(current) > 0 {
 		best := slices.MaxFunc(current, func(a, b definition.Version) int { return kubeversion.CompareKubeAwareVersionStrings(a.Name, b.Name) })
 		p.Remedy = "use " + crd.Kind.Group + "/" + best.Name
-		p.Rule += "; " + p.Remedy
 	}
 	return p
 }

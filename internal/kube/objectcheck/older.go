@@ -25,11 +25,11 @@ func (t Target) validate(ctx context.Context, u *unstructured.Unstructured) (api
 		}
 		if f.Dropped {
 			dropped := fmt.Sprintf("is dropped by Kubernetes 1.%d unless its feature gate is enabled", t.minor())
-			p.Rule = dropped + "; " + p.Remedy
+			p.Rule = dropped
 			p = p.Warn(dropped)
 		} else {
 			// Flux keeps the field: its own Go types have it.
-			p.Rule = fmt.Sprintf("is an unknown field in Kubernetes 1.%d; %s", t.minor(), p.Remedy)
+			p.Rule = fmt.Sprintf("is an unknown field in Kubernetes 1.%d", t.minor())
 			p = t.underServerSide(p, DroppedByServer)
 		}
 		out[i] = p

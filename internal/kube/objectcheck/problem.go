@@ -21,8 +21,13 @@ type Problem struct {
 	Path values.Path
 	// Rule says what is wrong, as a predicate of the field: "must be a list, not a map".
 	Rule string
-	// Remedy is the part of Rule that says what to do. An unknown field has one if it is close to a known one.
+	// Key takes the place of Rule in the Identity, and is never printed. The operator stores the identities of errors,
+	// so an error whose Rule is reworded keeps the earlier text here.
+	Key string
+	// Remedy says what to do. An unknown field has one if it is close to a known one.
 	Remedy string
+	// Fixes are further ways out, after the Remedy.
+	Fixes []finding.Fix
 	// Found is the printable value, and Note what else the reader needs. Both may be empty.
 	Found, Note string
 	// Local says that the value is wrong whatever the other fields are.
@@ -46,14 +51,11 @@ type Problem struct {
 // DroppedByServer is the Note of an unknown field that does not keep its object from being applied.
 const DroppedByServer = "the API server drops it"
 
-// Message returns the problem without its subject.
+// Message says what is wrong, without the subject, the note and the fixes.
 func (p Problem) Message() string {
 	text := p.Rule
 	if p.Found != "" {
 		text += " (found " + p.Found + ")"
-	}
-	if p.Note != "" {
-		text += "; " + p.Note
 	}
 	return text
 }
@@ -65,7 +67,7 @@ func (p Problem) Warn(reason string) Problem {
 	}
 	f := finding.Fault{Message: p.Rule}.Lower(finding.Because(reason))
 	p.Severity, p.Lowered, p.DependsOnInstall = f.Severity, f.Lowered, false
-	if f.Message != p.Rule {
+	if len(f.Notes) > 0 {
 		p.Note = reason
 	}
 	return p
@@ -78,15 +80,16 @@ func (p Problem) Identity(u *unstructured.Unstructured) string {
 		value = nil
 	}
 	keys := slices.DeleteFunc(slices.Clone(p.Path), func(key string) bool { return strings.Trim(key, "0123456789") == "" })
-	return values.Digest(map[string]any{"kind": u.GetKind(), "field": keys.String(), "rule": strings.TrimSuffix(p.Rule, "; "+p.Remedy), "value": value})
+	return values.Digest(map[string]any{"kind": u.GetKind(), "field": keys.String(), "rule": cmp.Or(p.Key, p.Rule), "value": value})
 }
 
 // Fault returns the finding at the field of the object itself.
 func (p Problem) Fault(u *unstructured.Unstructured) finding.Fault {
-	return finding.Fault{
+	f := finding.Fault{
 		Severity: p.Severity, Code: p.Code, Field: p.Path.String(), Message: p.Message(), Remedy: p.Remedy, Value: p.Identity(u),
 		Unchecked: p.Unchecked, Lowered: p.Lowered, Minor: p.Minor, DependsOnInstall: p.DependsOnInstall,
 	}
+	return f.WithNote(p.Note).WithFix(p.Fixes...)
 }
 
 func unchecked(cause finding.Cause, detail string) Problem {

@@ -42,7 +42,6 @@ func Served(u *unstructured.Unstructured, t Target) []Problem {
 	}
 	if current, ok := apiserver.Current(gvk.GroupKind()); ok && current != gvk {
 		p.Remedy = "use " + current.GroupVersion().String()
-		p.Rule += "; " + p.Remedy
 	}
 	if t.VersionAssumed {
 		p = p.Warn("set --kube-version to check against your cluster's version")
@@ -75,7 +74,6 @@ func (t Target) neverServed(gvk schema.GroupVersionKind) []Problem {
 	switch current, ok := apiserver.Current(gvk.GroupKind()); {
 	case ok && (!dotted || current.Group == gvk.Group):
 		p.Remedy = fmt.Sprintf("use apiVersion %s and kind %s", current.GroupVersion(), current.Kind)
-		p.Rule += "; " + p.Remedy
 	case !apiserver.ReservedGroup(gvk.Group) || t.Fragment:
 		return nil
 	}
