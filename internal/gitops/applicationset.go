@@ -36,7 +36,8 @@ func applicationSetReleases(u *unstructured.Unstructured, facts Facts) ([]Releas
 		name := app.resource.GetName()
 		if names[name]++; names[name] == 2 && !app.assumed && !applicationset.HasMark(name) {
 			faults = append(faults, chartcheck.Fault(finding.Error, finding.ManifestInvalid, "spec.template.metadata.name",
-				fmt.Sprintf("gives several Applications the name %q, and Argo CD creates none of those", name)))
+				fmt.Sprintf("gives several Applications the name %q, and Argo CD creates none of those", name)).
+				Advise("add a parameter to the name that differs between them"))
 		}
 		releases, found := app.releases()
 		for _, release := range releases {

@@ -26,7 +26,8 @@ func TestWhatIsWrongWithAResourceOfArgoCDIsSaid(t *testing.T) {
 		want []string
 	}{
 		"values beside valuesObject": {argo("{source: {path: web, helm: {values: 'a: 1', valuesObject: {b: 1}}}}"),
-			[]string{"warning spec.source.helm.values: has no effect, since valuesObject is set"}},
+			[]string{"warning spec.source.helm.values: has no effect, since valuesObject is set; " +
+				"move the values that you need into valuesObject, and remove this field"}},
 		"a reference to no source": {argo("{sources: [{path: web, helm: {valueFiles: [$vals/web.yaml]}}, {repoURL: x, ref: values}]}"),
 			[]string{`error spec.sources[0].helm.valueFiles[0]: no source has ref "vals"`}},
 		"values of a chart that no dependency has": {argo("{source: {path: team}}"), []string{
@@ -41,7 +42,8 @@ func TestWhatIsWrongWithAResourceOfArgoCDIsSaid(t *testing.T) {
 		"a parameter that no generator gives": {appset("{generators: [{list: {elements: [{cluster: a}]}}], " + template + "}"),
 			[]string{"error spec.template.metadata.name: has a parameter that no generator gives: web-{{name}}"}},
 		"the same name twice": {appset("{generators: [{list: {elements: [{name: a}, {name: a}]}}], " + template + "}"),
-			[]string{`error spec.template.metadata.name: gives several Applications the name "web-a", and Argo CD creates none of those`}},
+			[]string{`error spec.template.metadata.name: gives several Applications the name "web-a", and Argo CD creates none of those; ` +
+				"add a parameter to the name that differs between them"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			releases, faults := Releases(c.of, facts)
@@ -50,7 +52,7 @@ func TestWhatIsWrongWithAResourceOfArgoCDIsSaid(t *testing.T) {
 			}
 			var got []string
 			for _, f := range faults {
-				got = append(got, f.Severity.String()+" "+f.Field+": "+f.Message)
+				got = append(got, f.Severity.String()+" "+f.Field+": "+f.Text())
 			}
 			if diff := cmp.Diff(c.want, got); diff != "" {
 				t.Errorf("-want +got:\n%s", diff)

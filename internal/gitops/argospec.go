@@ -39,6 +39,7 @@ func (a application) specFaults() []finding.Fault {
 			out.fault(finding.Error, finding.FieldInvalid, field, `may only have letters, digits, "_" and "-"`)
 		case refs[ref]:
 			out.fault(finding.Error, finding.FieldInvalid, field, fmt.Sprintf("another source has ref %q", ref))
+			out.advise("give each source a ref of its own")
 		}
 		refs[ref] = true
 	}
@@ -94,7 +95,7 @@ func (a application) incomplete(source argosource.Source, field string) []findin
 			needs = "path, chart or ref"
 		}
 		out.fault(finding.Error, finding.FieldInvalid, field, "a source needs "+needs)
-		out.advise(`the root of a repository is path: "."`)
+		out.advise(`for the root of a repository, set path: "."`)
 	case spec.text("chart") != "" && spec.text("targetRevision") == "":
 		out.fault(finding.Error, finding.FieldInvalid, field+".targetRevision", "must be set for a chart")
 		out.advise(`set its version, or "*" for the newest`)

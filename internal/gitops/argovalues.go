@@ -59,6 +59,7 @@ func (v argoValues) addInline(out *layers) {
 	if _, object := v.helm["valuesObject"].(map[string]any); object || text == "" {
 		if text != "" {
 			out.fault(finding.Warning, finding.ShadowedField, v.field+".values", "has no effect, since valuesObject is set")
+			out.advise("move the values that you need into valuesObject, and remove this field")
 		}
 		out.add(values.Tree(values.FreeForm, v.field+".valuesObject", v.helm.sub("valuesObject")))
 		return

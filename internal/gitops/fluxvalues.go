@@ -27,7 +27,9 @@ func (l *layers) read(field string, ref fields, namespace string, facts Facts) (
 			return "", source, absent
 		}
 		if !values.HasVariable(name) {
-			l.fault(finding.Warning, finding.ReferenceMissing, field, source+" is not among the files, so its values are not checked; the release fails without it")
+			l.fault(finding.Warning, finding.ReferenceMissing, field, source+" is not among the files, so its values are not checked")
+			l.addNote("the release fails without it")
+			l.advise("check its name, and make sure that the cluster has it")
 		}
 		return "", source, elsewhere
 	}
@@ -35,6 +37,7 @@ func (l *layers) read(field string, ref fields, namespace string, facts Facts) (
 	switch {
 	case found == absent && !ref.is("optional"):
 		l.fault(finding.Error, finding.ReferenceMissing, field, fmt.Sprintf("key %q is missing in %s", key, source))
+		l.advise("add the key, or set valuesKey to one that exists")
 		l.lacks(source)
 	case found == concealed:
 		l.lacks(source)

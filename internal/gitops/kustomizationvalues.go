@@ -37,6 +37,7 @@ func (k kustomizedChart) layers(c *chart.Chart, cache *Cache) layers {
 		out.add(values.Tree(values.FreeForm, k.field+".valuesInline", inline))
 		if file != "" && len(inline) > 0 {
 			out.fault(finding.Warning, finding.ShadowedField, k.field+".valuesFile", "has no effect, since valuesMerge is replace")
+			out.advise("remove it, or set valuesMerge to override to use the file too")
 		} else if file != "" {
 			out.addFile(k.read(&out, k.field+".valuesFile", file))
 		}
@@ -133,6 +134,7 @@ func (k kustomizedChart) merge(out *layers, inline map[string]any, preferFile bo
 			out.advise("use additionalValuesFiles to replace it")
 		case preferFile && at.differs():
 			out.fault(finding.Warning, finding.ShadowedField, at.path.Under(field), "has no effect, since valuesMerge is merge and "+file.name+" sets it too")
+			out.advise("set the value in only one of the two places")
 		case !preferFile && own == nil && defaults.sets(at.path):
 			out.fault(finding.Warning, finding.NullWithoutEffect, at.path.Under(field),
 				"null does not remove the chart's default: Kustomize drops it")

@@ -53,5 +53,6 @@ func unknownField(kind, field, near string) finding.Fault {
 	if near != "" {
 		return chartcheck.Fault(finding.Error, finding.FieldUnknown, field, "is not a field of "+kind).Advise("did you mean " + near + "?")
 	}
-	return chartcheck.Fault(finding.Warning, finding.FieldUnknown, field, "is not a known field of "+kind+"; Kustomize refuses unknown fields")
+	return chartcheck.Fault(finding.Warning, finding.FieldUnknown, field, "is not a known field of "+kind).
+		WithNote("Kustomize refuses unknown fields")
 }

@@ -186,6 +186,12 @@ func (l *layers) fault(severity finding.Severity, code finding.Code, field, mess
 // advise gives the last finding its remedy.
 func (l *layers) advise(remedy string) { l.faults[len(l.faults)-1].Remedy = remedy }
 
+// addNote adds a further fact to the last finding.
+func (l *layers) addNote(note string) {
+	last := len(l.faults) - 1
+	l.faults[last] = l.faults[last].WithNote(note)
+}
+
 // invalidFile reports a file that is no map of values, at the line where it goes wrong.
 func (l *layers) invalidFile(field, file string, err error) {
 	l.fault(finding.Error, finding.ValuesReferenceInvalid, field, file+" "+problemOf(err))

@@ -137,7 +137,7 @@ func (r Release) askForExample(faults []finding.Fault, effective values.Effectiv
 	remedy := fmt.Sprintf("if the chart checks the form of %s, give it an example in a ConfigMap that comes first in valuesFrom", strings.Join(names, " or "))
 	i := slices.IndexFunc(faults, func(f finding.Fault) bool { return f.Code == finding.RenderFailed })
 	if i < 0 && !finding.Refused(faults) {
-		f := chartcheck.Fault(finding.Warning, finding.RenderSkipped, r.Fields.Spec, "not rendered: the chart refuses the stand-in for a value that is not known here")
+		f := chartcheck.Fault(finding.Warning, finding.RenderSkipped, r.Fields.Spec, "not rendered: the chart refuses the placeholder for a value that is not known here")
 		f.Unchecked, f.Remedy = finding.DependsOnCluster, remedy
 		return append(faults, f)
 	}
@@ -188,7 +188,8 @@ func (r Release) fillRequired(ctx context.Context, req Request, failed attempt, 
 		if at == nil {
 			break
 		}
-		note := chartcheck.Fault(finding.Warning, finding.ReferenceMissing, at.Under(r.ValuesField), "the chart needs this value; make sure that "+sources+" sets it")
+		note := chartcheck.Fault(finding.Warning, finding.ReferenceMissing, at.Under(r.ValuesField), "the chart needs this value")
+		note.Remedy = "make sure that " + sources + " sets it"
 		note.Minor = true
 		assumed = append(assumed, note)
 		var err error

@@ -88,13 +88,19 @@ func (l *layers) orderTargets(files []values.Layer, written values.Layer, target
 			switch {
 			case t.unknown, isInline && wins && t.inList:
 			case isInline && wins:
-				l.fault(finding.Warning, finding.ShadowedField, leaf.Path.Under("spec.values"), "has no effect, since "+t.field+" sets the same value"+unlessOlder(version, "this one"))
+				l.fault(finding.Warning, finding.ShadowedField, leaf.Path.Under("spec.values"), "has no effect, since "+t.field+" sets the same value")
+				l.addNote(unlessOlder(version, "this one"))
+				l.advise("set the value in only one of the two places")
 			case isInline:
 				l.fault(finding.Warning, finding.ShadowedField, t.field, fmt.Sprintf("has no effect, since %s prefers %s", version, leaf.Path.Under("spec.values")))
+				l.advise("set the value in only one of the two places")
 			case inLaterFile && !wins:
-				l.fault(finding.Warning, finding.ShadowedField, t.field, fmt.Sprintf("has no effect, since a later file sets %s too; move it to the end", leaf.Path))
+				l.fault(finding.Warning, finding.ShadowedField, t.field, fmt.Sprintf("has no effect, since a later file sets %s too", leaf.Path))
+				l.advise("move it to the end of valuesFrom")
 			case inLaterFile && version.Since(targetPathsWin) == flux.Unknown:
-				l.fault(finding.Warning, finding.ShadowedField, t.field, fmt.Sprintf("a later file sets %s too%s; move this entry to the end", leaf.Path, unlessOlder(version, "that value")))
+				l.fault(finding.Warning, finding.ShadowedField, t.field, fmt.Sprintf("a later file sets %s too", leaf.Path))
+				l.addNote(unlessOlder(version, "that value"))
+				l.advise("move this entry to the end of valuesFrom")
 			}
 		}
 		if below = append(below, t.layer); wins {
@@ -110,7 +116,7 @@ func unlessOlder(version flux.Version, other string) string {
 	if version.Since(targetPathsWin) != flux.Unknown {
 		return ""
 	}
-	return "; helm-controller before 1.7 may take " + other + " instead"
+	return "helm-controller before 1.7 may take " + other + " instead"
 }
 
 // changesInline reports whether helm-controller 1.1 to 1.6 writes a target path into spec.values itself, which it merges last. It

@@ -1,7 +1,6 @@
 package repo
 
 import (
-	"cmp"
 	"io/fs"
 	"slices"
 
@@ -105,8 +104,13 @@ func (r *Snapshot) addRefused(built *build.Result) {
 				break
 			}
 		}
-		problem.Message += "; " + p.Name + " applies nothing"
-		problem.Remedy = cmp.Or(problem.Remedy, `move the file, list it under directory.exclude, or add the comment "# +argocd:skip-file-rendering"`)
+		problem.Fault = problem.WithNote(p.Name + " applies nothing")
+		if problem.RemedyText() == "" {
+			problem.Fault = problem.WithFix(
+				finding.Fix{Do: "move the file"},
+				finding.Fix{Do: "list it under directory.exclude"},
+				finding.Fix{Do: "add the comment", Copy: "# +argocd:skip-file-rendering"})
+		}
 		if p.Uncertain {
 			problem.Fault = problem.Lower(finding.Because("only Argo CD knows whether it reads this source"))
 		}

@@ -25,7 +25,8 @@ var (
 func otherToolFault(what, command string) finding.Fault {
 	return finding.Fault{
 		Severity: finding.Warning, Code: finding.NotBuilt, Unchecked: OtherTool,
-		Message: what + " is not checked", Remedy: "run: " + command + " | portcullis validate -",
+		Message: what + " is not checked",
+		Fixes:   []finding.Fix{{Do: "run:", Copy: command + " | portcullis validate -"}},
 	}
 }
 

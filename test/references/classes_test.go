@@ -26,7 +26,7 @@ func TestAClassThatIsKnownFromElsewhereIsNoSlip(t *testing.T) {
 		"a wrong separator":   {wanted: "nfs-client", class: "nfsclient", want: `did you mean "nfsclient"?`},
 		"a slip of one in use": {
 			wanted: "bulks-a1", class: "bulk-a1", more: changes.Claim("logs, namespace: web", "1Gi", "storageClassName: bulk-a1"),
-			want: `already; the files have "bulk-a1", which is in use`,
+			want: `already; check the name: the files have "bulk-a1", which is in use`,
 		},
 	} {
 		objects := changes.Object("storage.k8s.io/v1", "StorageClass", c.class, "provisioner: a.example.com") +

@@ -140,11 +140,16 @@ func (r *Reviewer) verdict(ctx context.Context, next, stored *unstructured.Unstr
 
 // enforced says whose decision a refusal is, and who else waits for it.
 func enforced(u *unstructured.Unstructured) finding.Fault {
-	message := fmt.Sprintf(`rejected because namespace %s is labelled %s=%s; set the label to "warn" to allow the release`, u.GetNamespace(), LabelGate, GateEnforce)
-	if name := u.GetLabels()[flux.LabelKustomizationName]; name != "" {
-		message += "; until it passes, Flux applies no other resource of Kustomization " + name
+	f := finding.Fault{
+		Code:    finding.GateEnforced,
+		Field:   "metadata.namespace",
+		Message: fmt.Sprintf("rejected because namespace %s is labelled %s=%s", u.GetNamespace(), LabelGate, GateEnforce),
+		Remedy:  "correct the other errors",
 	}
-	return finding.Fault{Code: finding.GateEnforced, Field: "metadata.namespace", Message: message}
+	if name := u.GetLabels()[flux.LabelKustomizationName]; name != "" {
+		f = f.WithNote("until it passes, Flux applies no other resource of Kustomization " + name)
+	}
+	return f.Advise(`set the label to "warn" to allow the release`)
 }
 
 // gate reads the label of a namespace.

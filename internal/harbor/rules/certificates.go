@@ -9,7 +9,12 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-const expectedPEM = `must be the content of a PEM certificate, starting with the line "-----BEGIN CERTIFICATE-----"; to read it from a Secret, use `
+// invalidPEM reports a text that is no certificate. secretField is the field that reads one from a Secret.
+func invalidPEM(code finding.Code, field, text, secretField string) []finding.Fault {
+	const message = `must be the content of a PEM certificate, starting with the line "-----BEGIN CERTIFICATE-----"`
+	fromSecret := finding.Fix{When: "to read it from a Secret", Do: "use " + secretField}
+	return []finding.Fault{fault(code, field, text, message).WithFix(fromSecret)}
+}
 
 // checkRegistry follows Harbor, which needs at least one certificate and rejects any that does not parse.
 func checkRegistry(spec v1alpha1.RegistrySpec) []finding.Fault {
@@ -27,12 +32,12 @@ func checkRegistry(spec v1alpha1.RegistrySpec) []finding.Fault {
 	if valid {
 		return nil
 	}
-	return []finding.Fault{fault(finding.HarborValueInvalid, "spec.caCertificate", text, expectedPEM+"caCertificateRef")}
+	return invalidPEM(finding.HarborValueInvalid, "spec.caCertificate", text, "caCertificateRef")
 }
 
 func checkConnection(spec v1alpha1.HarborConnectionSpec) []finding.Fault {
 	if spec.CABundle == "" || x509.NewCertPool().AppendCertsFromPEM([]byte(spec.CABundle)) {
 		return nil
 	}
-	return []finding.Fault{fault(finding.FieldInvalid, "spec.caBundle", spec.CABundle, expectedPEM+"caBundleSecretRef")}
+	return invalidPEM(finding.FieldInvalid, "spec.caBundle", spec.CABundle, "caBundleSecretRef")
 }

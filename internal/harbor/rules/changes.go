@@ -3,6 +3,7 @@ package rules
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"reflect"
 	"slices"
 	"strings"
@@ -139,22 +140,35 @@ func deletesObject(u *unstructured.Unstructured) bool {
 
 // removal returns the warnings about an object that is deleted in Harbor. Project is the Project that is removed with it, nil for none.
 func removal(u, project *unstructured.Unstructured) []finding.Fault {
-	const orphan = "to keep it in Harbor, first deploy deletionPolicy: Orphan"
+	orphan := finding.Fix{When: "to keep it in Harbor", Do: "first deploy deletionPolicy: Orphan"}
+
 	switch {
 	case u.GetKind() == "Robot":
-		return advise(warn(finding.TokenRevoked, "", "account %q is deleted in Harbor, which revokes its token", harborName(u)),
-			"to rename the resource, keep its namespace and project and set spec.name to %q; "+orphan, harborName(u))
+		found := warn(finding.TokenRevoked, "", "account %q is deleted in Harbor, which revokes its token", harborName(u))
+		rename := finding.Fix{
+			When: "to rename the resource",
+			Do:   fmt.Sprintf("keep its namespace and project and set spec.name to %q", harborName(u)),
+		}
+		return withFixes(found, rename, orphan)
 	case u.GetKind() != "ImmutableTagRule" || specFlag(u, "disabled"):
 		return nil
 	case project == nil:
-		return advise(warn(finding.ImmutabilityRemoved, "", unprotected, "deleted in Harbor"), orphan)
+		return withFixes(warn(finding.ImmutabilityRemoved, "", unprotected, "deleted in Harbor"), orphan)
 	case deletesObject(project):
-		return advise(warn(finding.ImmutabilityRemoved, "", "the rule is removed with its project, which Harbor refuses to delete while it has images; "+
-			"the rule then stays too, unless it is pruned before the Project"),
-			"to keep the project, first deploy deletionPolicy: Orphan for it and its resources; to move it, then adopt them with creationPolicy: Adopt")
+		const orphanAll = "first deploy deletionPolicy: Orphan for it and its resources"
+		found := warn(finding.ImmutabilityRemoved, "",
+			"the rule is removed with its project, which Harbor refuses to delete while it has images")
+		found = withNote(found, "the rule then stays too, unless it is pruned before the Project")
+		return withFixes(found,
+			finding.Fix{When: "to keep the project", Do: orphanAll},
+			finding.Fix{When: "to move it", Do: "do the same, then adopt them with creationPolicy: Adopt"})
 	}
-	return advise(warn(finding.ImmutabilityRemoved, "", "the rule is removed with its Project, which leaves the project in Harbor; "+
-		"the rule is deleted there if the project has no images, or if it is pruned before the Project"), orphan)
+
+	found := warn(finding.ImmutabilityRemoved, "",
+		"the rule is removed with its Project, which leaves the project in Harbor")
+	found = withNote(found,
+		"the rule is deleted there if the project has no images, or if it is pruned before the Project")
+	return withFixes(found, orphan)
 }
 
 // RefusedUpdate returns the changes to immutable fields of a resource.
@@ -163,7 +177,10 @@ func RefusedUpdate(ctx context.Context, set *definition.Set, before, after *unst
 	for i := range refused {
 		refused[i].Code = finding.UpdateRefused
 		if strings.HasSuffix(refused[i].Field, "Ref") || refused[i].Field == "spec.permissions" || strings.HasPrefix(refused[i].Field, "spec.member") {
-			refused[i].Remedy = "if only the referenced resource is renamed, rename this one too and keep its name in Harbor; the object is handed over"
+			refused[i] = refused[i].WithFix(finding.Fix{
+				When: "if only the referenced resource is renamed",
+				Do:   "rename this one too and keep its name in Harbor, so that the object is handed over",
+			})
 		}
 	}
 	return refused

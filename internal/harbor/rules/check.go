@@ -101,6 +101,23 @@ func advise(found []finding.Fault, format string, args ...any) []finding.Fault {
 	return found
 }
 
+// withFixes is advise for several ways out, or for one with a condition, steps or a text to copy.
+func withFixes(found []finding.Fault, fixes ...finding.Fix) []finding.Fault {
+	for i := range found {
+		found[i] = found[i].WithFix(fixes...)
+		found[i].Value = finding.Digest(found[i].Text())
+	}
+	return found
+}
+
+// withNote adds a further fact to findings.
+func withNote(found []finding.Fault, note string) []finding.Fault {
+	for i := range found {
+		found[i] = found[i].WithNote(note)
+	}
+	return found
+}
+
 // ofDisabledRule lowers the errors of a rule that Harbor does not use.
 func ofDisabledRule(found []finding.Fault) []finding.Fault {
 	return finding.Soften(found, finding.Because("the rule is disabled"), func(finding.Fault) bool { return true })

@@ -70,7 +70,7 @@ func syntaxError(pattern string, of subject) error {
 		case strings.ContainsRune(`\^$|()+`, r):
 			return fmt.Errorf("it is a glob, not a regular expression, so %c does not work as an operator", r)
 		case r == '!':
-			return errors.New(`"!" does not negate it, the decoration excludes does`)
+			return errors.New(`"!" does not negate it, only "decoration: excludes" does`)
 		default:
 			return fmt.Errorf("no %s contains %q", of, string(r))
 		}

@@ -60,7 +60,7 @@ func checkProtectsLess(before, after v1alpha1.ImmutableTagRuleSpec) []finding.Fa
 			}
 			return advise(warn(finding.ImmutabilityRemoved, field,
 				"the rule no longer protects tags such as %q, so they can be overwritten and deleted unless another rule does", repository+":"+tag),
-				"unless that is meant, keep this rule and add another one")
+				"if they must stay protected, keep this rule as it was and add another one")
 		}
 	}
 	return nil

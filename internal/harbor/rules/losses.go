@@ -112,7 +112,7 @@ func deletedByRename(before, after *unstructured.Unstructured) []finding.Fault {
 	case "Label":
 		loss = fmt.Sprintf("label %q is deleted in Harbor, which removes it from every artifact", harborName(before))
 	case "Project":
-		loss = fmt.Sprintf("project %q is deleted in Harbor, or stays with DeletionBlocked if it has images; project %q does not get them",
+		loss = fmt.Sprintf("project %q is deleted in Harbor, or stays with DeletionBlocked if it has images, and project %q does not get them",
 			harborName(before), harborName(after))
 	}
 	if nameOf(before) == nameOf(after) {
@@ -146,7 +146,8 @@ func checkDeletesUntagged(u *unstructured.Unstructured) []finding.Fault {
 	if !deletesUntagged(u) {
 		return nil
 	}
-	return advise(warn(finding.UntaggedDeleted, "spec.parameters.delete_untagged",
+	return withFixes(warn(finding.UntaggedDeleted, "spec.parameters.delete_untagged",
 		"garbage collection begins to delete the untagged artifacts of every project, also those that retention rules retain or that are deployed by digest"),
-		"unless that is meant, remove it and leave them to retention policies; dry_run: true logs what would be deleted")
+		finding.Fix{Do: "remove this parameter, and leave untagged artifacts to retention policies"},
+		finding.Fix{When: "if you intend this", Do: "first set dry_run: true, which logs what would be deleted"})
 }

@@ -14,7 +14,21 @@ import (
 
 // MoveSteps says how to move a resource out of a namespace and keep its object.
 func MoveSteps(from string) string {
-	return fmt.Sprintf("first deploy deletionPolicy: Orphan for it in namespace %s, then move it with creationPolicy: Adopt in a second commit", from)
+	steps := moveFix(from).Steps
+	return "first " + steps[0].Do + ", then " + steps[1].Do
+}
+
+// moveFix is MoveSteps as a procedure. The namespace is empty if the manifest has none.
+func moveFix(from string) finding.Fix {
+	orphan := "deploy deletionPolicy: Orphan for it"
+	if from != "" {
+		orphan += " in namespace " + from
+	}
+
+	return finding.Fix{
+		Do:    "use two commits",
+		Steps: []finding.Step{{Do: orphan}, {Do: "move it with creationPolicy: Adopt in a second commit"}},
+	}
 }
 
 // arrivals has the added resources whose objects no earlier resource of their namespace had, by the names of these objects in any Harbor.
@@ -44,10 +58,10 @@ func (a arrivals) moved(u *unstructured.Unstructured, old, next revision) (*unst
 		return nil, nil
 	}
 	const loss = "so its object may be deleted in Harbor and created again"
-	message, steps := fmt.Sprintf("the resource moves from namespace %s in one step, %s", u.GetNamespace(), loss), MoveSteps(u.GetNamespace())
+	steps := moveFix(u.GetNamespace())
+	message := fmt.Sprintf("the resource moves from namespace %s in one step, %s", u.GetNamespace(), loss)
 	if u.GetNamespace() == "" {
 		message = "the resource moves in one step, " + loss
-		steps = "first deploy deletionPolicy: Orphan for it, then move it with creationPolicy: Adopt in a second commit"
 	}
 	var possible *unstructured.Unstructured
 	var doubt string
@@ -64,13 +78,13 @@ func (a arrivals) moved(u *unstructured.Unstructured, old, next revision) (*unst
 		case !sameProject(old, u, next, other):
 			possible, doubt = other, "both references name one project in Harbor"
 		default:
-			return other, advise(reject(finding.DeletedByMove, "metadata.namespace", "%s", message), "%s", steps)
+			return other, withFixes(reject(finding.DeletedByMove, "metadata.namespace", "%s", message), steps)
 		}
 	}
 	if possible == nil {
 		return nil, nil
 	}
-	return possible, advise(warn(finding.DeletedByMove, "metadata.namespace", "if %s, %s", doubt, message), "%s", steps)
+	return possible, withFixes(warn(finding.DeletedByMove, "metadata.namespace", "if %s, %s", doubt, message), steps)
 }
 
 // sameProject reports whether the repository shows that two objects of one name are in one project, or in none. A Project that is defined

@@ -30,7 +30,7 @@ func checkProject(spec v1alpha1.ProjectSpec) []finding.Fault {
 	}
 	if spec.CVEAllowlist != nil && len(spec.CVEAllowlist.Items) > 0 && spec.Metadata.ReuseSysCVEAllowlist == "true" {
 		out = append(out, advise(warn(finding.HarborFieldIgnored, "spec.cve_allowlist", `has no effect while metadata.reuse_sys_cve_allowlist is "true"`),
-			`set that to "false"`)...)
+			`set metadata.reuse_sys_cve_allowlist to "false"`)...)
 	}
 	return out
 }

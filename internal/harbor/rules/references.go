@@ -72,20 +72,26 @@ func removedReferences(u *unstructured.Unstructured, old, next revision, deleted
 			continue // MisspelledReferences reports it.
 		}
 		effect := "this resource waits and takes no more changes"
-		remedy := "remove this resource too; to keep its object in Harbor, first deploy deletionPolicy: Orphan for it"
+		fixes := []finding.Fix{
+			{Do: "remove this resource too"},
+			{When: "to keep its object in Harbor", Do: "first deploy deletionPolicy: Orphan for it"},
+		}
 		switch {
 		case u.GetKind() == "RetentionPolicy" && specText(u, "trigger", "settings", "cron") != "":
 			effect += ", while Harbor goes on running its schedule"
 		case u.GetKind() == "Quota":
-			remedy = "remove this resource too"
+			fixes = []finding.Fix{{Do: "remove this resource too"}}
 		case u.GetKind() == "Robot":
 			effect += ", and its token is no longer renewed"
 			if specText(u, "level") != "project" {
-				remedy = "remove this permission"
+				fixes = []finding.Fix{{Do: "remove this permission"}}
 			}
 		}
-		out = append(out, advise(warn(finding.ReferenceMissing, ref.field+".name", "this change removes %s %q, so %s", ref.target.kind, ref.target.name, effect),
-			"keep the %s, or %s", ref.target.kind, remedy)...)
+
+		found := warn(finding.ReferenceMissing, ref.field+".name",
+			"this change removes %s %q, so %s", ref.target.kind, ref.target.name, effect)
+		found = advise(found, "keep the %s", ref.target.kind)
+		out = append(out, withFixes(found, fixes...)...)
 	}
 	return out
 }

@@ -20,7 +20,8 @@ func checkReplication(spec v1alpha1.ReplicationPolicySpec) []finding.Fault {
 		out = append(out, checkFilter(fmt.Sprintf("spec.filters[%d].value", i), filter)...)
 	}
 	if spec.SourceRegistryRef != nil && spec.DestinationRegistryRef != nil {
-		out = append(out, advise(warn(finding.HarborValueInvalid, "spec.destinationRegistryRef", "Harbor refuses two registries, so one of them must have its own address"),
+		out = append(out, advise(warn(finding.HarborValueInvalid, "spec.destinationRegistryRef",
+			"Harbor refuses two registries, unless one of them has the address of this Harbor"),
 			"remove the reference that stands for this Harbor")...)
 	}
 	if spec.DestNamespace != "" && !repositoryName.MatchString(spec.DestNamespace) {

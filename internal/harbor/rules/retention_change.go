@@ -130,8 +130,11 @@ func (s *samples) keepsLess(lost sampledRule, next []sampledRule, repository, ta
 	if lost.index < 0 {
 		was = "no earlier rule applied to " + what
 	}
-	return advise(warn(finding.RetentionKeepsLess, field, "the next run can delete more: %s; %s", was, now),
-		"unless that is meant, keep a rule for them; dryRun: true lists what would be deleted")
+
+	found := warn(finding.RetentionKeepsLess, field, "the next run can delete more: %s", was)
+	return withFixes(withNote(found, now),
+		finding.Fix{Do: "keep a rule that retains them"},
+		finding.Fix{When: "if you intend this", Do: "first set dryRun: true, which lists what would be deleted"})
 }
 
 // checkCleanupOnly reports rules that read as "thin out these tags" and delete all others, because no rule retains those.
@@ -151,8 +154,8 @@ func checkCleanupOnly(spec v1alpha1.RetentionPolicySpec) []finding.Fault {
 		}
 		for tag, name := range s.tags {
 			if name != "" && !slices.ContainsFunc(rules, func(r sampledRule) bool { return r.selects[tag] }) {
-				return advise(warn(finding.RuleMisread, fmt.Sprintf("spec.rules[%d].tagSelectors", rules[0].index),
-					"Harbor deletes every tag that no rule selects, such as %q, however new it is", name), "%s", retainOthers(rules))
+				return withFixes(warn(finding.RuleMisread, fmt.Sprintf("spec.rules[%d].tagSelectors", rules[0].index),
+					"Harbor deletes every tag that no rule selects, such as %q, however new it is", name), retainOthers(rules))
 			}
 		}
 	}
@@ -160,7 +163,7 @@ func checkCleanupOnly(spec v1alpha1.RetentionPolicySpec) []finding.Fault {
 }
 
 // retainOthers advises a rule for the tags that the given rules do not select.
-func retainOthers(rules []sampledRule) string {
+func retainOthers(rules []sampledRule) finding.Fix {
 	var matching, excluding []string
 	for _, rule := range rules {
 		matches, excluded := selectorList{items: rule.TagSelectors}.patterns()
@@ -170,9 +173,14 @@ func retainOthers(rules []sampledRule) string {
 	if len(excluding) > 0 {
 		selector = fmt.Sprintf("{pattern: %q}", union(excluding...))
 	}
-	advice := "to keep the others, add the rule {template: always, tagSelectors: [" + selector + "]}"
-	if slices.Contains(rules[0].covers, false) {
-		advice += " with the same scopeSelectors"
+
+	fix := finding.Fix{
+		When: "to keep the others",
+		Do:   "add the rule",
+		Copy: "{template: always, tagSelectors: [" + selector + "]}",
 	}
-	return advice
+	if slices.Contains(rules[0].covers, false) {
+		fix.Do = "add this rule with the same scopeSelectors:"
+	}
+	return fix
 }

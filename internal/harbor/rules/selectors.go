@@ -55,6 +55,7 @@ func (l selectorList) checkEach(project string) []finding.Fault {
 				"name what to exclude")
 		case excludes(s) && (s.Pattern == everything || s.Pattern == "*" && l.of == tags):
 			found = warn(finding.RuleMisread, field, "excludes every %s, so the rule protects none", l.of)
+			found = advise(found, "exclude less, or use a decoration that matches")
 		case l.of == repositories && slices.ContainsFunc(alternatives(s.Pattern), prefixed):
 			found = advise(warn(finding.RuleMisread, field, "Harbor matches repository names without their project"),
 				"remove %q unless the name repeats it", project+"/")
@@ -75,8 +76,9 @@ func (l selectorList) checkIntersection() []finding.Fault {
 		return advise(reject(finding.RuleMisread, l.field, "%q is both matched and excluded, so the rule retains nothing", matching[0]),
 			"remove one selector")
 	case len(l.items) > 1:
-		return warn(finding.RuleMisread, l.field, "selectors intersect: this rule retains only what matches %q and does not match %q",
+		found := warn(finding.RuleMisread, l.field, "selectors intersect: this rule retains only what matches %q and does not match %q",
 			cmp.Or(union(matching...), everything), union(excluding...))
+		return advise(found, "if you meant them as alternatives, write one rule for each selector")
 	}
 	return nil
 }

@@ -142,7 +142,7 @@ func choose(wrong string, names []string, otherwise string) (remedy, suggestion 
 	if len(names) == 0 {
 		return otherwise, ""
 	}
-	return "it has " + quoted(names), ""
+	return "use one that it has: " + quoted(names), ""
 }
 
 // nearest returns the name that a wrong one is a slip of, if any.

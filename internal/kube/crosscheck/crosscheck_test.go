@@ -164,7 +164,7 @@ func TestProblems(t *testing.T) {
 		"labelled later":  {"", web("", "", ""), service("web-hook", "selector: {example.com/hook: ready}")},
 		"elected pod":     {"", web("", "", ""), service("web", "selector: {app: web, role: primary}")},
 		"operator's pods": {"", web("", "", ""), service("cache", "selector: {app: cache}"), object("example.com/v1/Redis", "cache", "spec: {}")},
-		"named port":      {`it has "http"`, web("", "", http), service("web", "selector: {app: web}, ports: [{port: 80, targetPort: web}]")},
+		"named port":      {`use one that it has: "http"`, web("", "", http), service("web", "selector: {app: web}, ports: [{port: 80, targetPort: web}]")},
 		"no target port":  {"set targetPort to 8080", web("", "", http), service("web", "selector: {app: web}, ports: [{port: 80}]")},
 		"second port is undeclared": {
 			"", web("", "", "ports: [{containerPort: 8150}, {containerPort: 8155}]"), service("web", "selector: {app: web}, ports: [{port: 8150}, {port: 8153}]"),
@@ -202,7 +202,7 @@ func TestProblems(t *testing.T) {
 			service("web-metrics", "selector: {app: web}, ports: [{port: 9090}]"),
 		},
 		"similar name in use": {
-			`it has "http"`, web("", "", http), service("web", "selector: {app: web}, ports: [{port: 80, targetPort: http}, {port: 443, targetPort: https}]"),
+			`use one that it has: "http"`, web("", "", http), service("web", "selector: {app: web}, ports: [{port: 80, targetPort: http}, {port: 443, targetPort: https}]"),
 		},
 		"slip in a named port": {`did you mean "http"?`, web("", "", http), service("web", "selector: {app: web}, ports: [{port: 80, targetPort: htp}]")},
 		"action of a load balancer": {

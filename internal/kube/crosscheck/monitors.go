@@ -43,7 +43,7 @@ func (c *Cluster) monitor(n *node) []Problem {
 		return []Problem{{
 			Code: finding.SelectorUnmatched, Path: []string{"spec", "namespaceSelector", "matchNames", "0"}, Subject: what, Other: own[0].Unstructured,
 			Rule:   fmt.Sprintf("is %q, where the selector matches no %s, so nothing is scraped", namespaces[0], what),
-			Remedy: fmt.Sprintf("%s is in namespace %q", own[0], n.id.Namespace),
+			Remedy: fmt.Sprintf("correct the namespace: %s is in namespace %q", own[0], n.id.Namespace),
 		}}
 	}
 	if found := c.unmatched(n, s, all, what, "nothing is scraped"); len(found) > 0 || operated {
@@ -104,7 +104,7 @@ func missingEndpoints(endpoints []item, targets []*node, ofPods bool) []Problem 
 		}
 		remedy, suggestion := choose(port, names, "give the port a name")
 		if isNumber(port) {
-			remedy, suggestion = "this field takes the name of a port; "+remedy, ""
+			remedy, suggestion = "this field takes the name of a port, so "+remedy, ""
 		}
 		if len(out) < maxProblems {
 			out = append(out, Problem{

@@ -61,7 +61,7 @@ func (c *Cluster) missingNamespaces() map[*node]Problem {
 		case c.mayCreateNamespace(wanted.Name):
 			continue
 		case n.Creates != "" && !used[n.Creates] && !unknown(n.Creates):
-			p.Remedy = fmt.Sprintf("the release or Application creates Namespace %q instead", n.Creates)
+			p.Remedy = fmt.Sprintf("check the name: the release or Application creates Namespace %q instead", n.Creates)
 		case createsAll, c.input.Whole && p.Gap != nil && !p.Gap.IsRelease(): // The manifests of the gap may create the others too.
 			p.Remedy = "add a Namespace, or declare it under providers in .portcullis.yaml"
 		default:

@@ -61,14 +61,14 @@ func (c *Cluster) missingObject(n *node, need references.Need) []Problem {
 	if found && references.ComesWithCluster(need.Kind) {
 		p.Unless = "the cluster has it already"
 		if _, used := c.needed[meant.ID]; used { // It may be for other needs.
-			p.Remedy, p.Suggestion = fmt.Sprintf("the files have %q, which is in use", meant.Name), ""
+			p.Remedy, p.Suggestion = fmt.Sprintf("check the name: the files have %q, which is in use", meant.Name), ""
 		}
 	}
 	if meant.Evidence == references.Hash && c.nodes[meant.By].Group == n.Group {
 		p.Gap = nil
 	}
 	if meant.Evidence == references.OtherNamespace {
-		p.Remedy = fmt.Sprintf("there is one in namespace %q", meant.Namespace) // As the rule quotes the other one.
+		p.Remedy = fmt.Sprintf("check the namespace: there is one in namespace %q", meant.Namespace)
 		if need.NamespacePath != nil {
 			p.Path, p.Rule = need.NamespacePath, fmt.Sprintf("has no %s %q, so %s", need.Kind, need.Name, need.Effect)
 		}

@@ -77,7 +77,7 @@ func (c *Cluster) attach(route *node, parent item, gateway *node, listeners []it
 		}, true
 	case none(func(l item) bool { return allowsHosts(l.text("hostname"), route.at("spec", "hostnames")) }):
 		return Problem{
-			Path: values.Path{"spec", "hostnames", "0"}, Rule: fmt.Sprintf("matches the hostname of no listener that the route names at %s", gateway),
+			Path: values.Path{"spec", "hostnames", "0"}, Rule: fmt.Sprintf("does not match the hostname of any listener that the route uses at %s", gateway),
 			Remedy: "use a name that matches " + quoted(texts("hostname")),
 		}, true
 	}

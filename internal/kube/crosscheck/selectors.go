@@ -155,6 +155,8 @@ func (c *Cluster) unmatched(n *node, s selector, among []*node, what, effect str
 	if meant.pod.Spec != nil && !meant.is("Pod") {
 		remedy = "the pod template of " + remedy
 	}
+	remedy = "correct the selector: " + remedy
+
 	return []Problem{{
 		Code: finding.SelectorUnmatched, Path: append(slices.Clip(s.path), key), Subject: what, Other: meant.Unstructured, Remedy: remedy,
 		Gap:  c.gapAgainst(n, s, meant, differing),

@@ -79,7 +79,7 @@ func chooseName(service *node, wrong string, names []string) (remedy, suggestion
 	if len(names) == 0 {
 		return "name a port of the container, or use its number", ""
 	}
-	return "it has " + quoted(names), ""
+	return "use one that it has: " + quoted(names), ""
 }
 
 func retarget(numbers []string) string {

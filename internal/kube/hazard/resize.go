@@ -50,7 +50,7 @@ func ResizeRefusal(before, after *unstructured.Unstructured, classes []*unstruct
 			return Refusal{}, false
 		}
 		r.Detail = "StorageClass " + class.GetName() + " does not allow volume expansion"
-		r.Remedy = "keep the size, or first deploy allowVolumeExpansion: true on StorageClass " + class.GetName() + "; its provisioner must support that"
+		r.Remedy = "keep the size, or first deploy allowVolumeExpansion: true on StorageClass " + class.GetName() + " if its provisioner supports that"
 		if !named {
 			r.Unless = "the claim got another class than this default"
 		}

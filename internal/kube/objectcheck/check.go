@@ -209,7 +209,8 @@ func PodSecurity(u *unstructured.Unstructured, namespaceLabels map[string]string
 	}
 	return []Problem{{
 		Severity: finding.Warning, Code: finding.PodSecurityViolated, Path: values.Path(violations[0].Path),
-		Rule: fmt.Sprintf("violates Pod Security %q of its Namespace, so its pods are refused: %s", violations[0].Level, strings.Join(reasons, ", ")),
-		Note: violations[0].Detail,
+		Rule:   fmt.Sprintf("violates Pod Security %q of its Namespace, so its pods are refused: %s", violations[0].Level, strings.Join(reasons, ", ")),
+		Note:   violations[0].Detail,
+		Remedy: "change these settings of the pod, or run it in a Namespace whose level allows them",
 	}}
 }

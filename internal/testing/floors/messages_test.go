@@ -20,7 +20,7 @@ func mayReadText() map[string]string {
 		"harborclient":                  foreign + "Harbor's",
 		"kube/definition/duration.go":   foreign + "the CEL expression of a CRD",
 		"kube/objectcheck/custom.go":    foreign + "the API server's",
-		"kube/objectcheck/problem.go":   foreign + "the API server's; Identity takes the Remedy out",
+		"kube/objectcheck/problem.go":   foreign + "the API server's",
 		"lint/checks/numbers.go":        foreign + "the Text of a value",
 		"lint/workspace/policytest.go":  foreign + "the user's policy and its test",
 		"policy/compile.go":             foreign + "CEL's",
