@@ -151,7 +151,7 @@ func (c *command) existingObjects() ([]*unstructured.Unstructured, error) {
 	objects := make([]*unstructured.Unstructured, 0, len(documents))
 	for _, d := range documents {
 		if d.Problem != nil {
-			return nil, fmt.Errorf("--existing: %s: %s", d.File, d.Problem.Message)
+			return nil, fmt.Errorf("--existing: %s: %s", d.File, d.Problem.Text())
 		}
 		objects = append(objects, &d.Unstructured)
 	}

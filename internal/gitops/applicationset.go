@@ -72,7 +72,7 @@ func applicationSetReleases(u *unstructured.Unstructured, facts Facts) ([]Releas
 		if p.Remedy != "" {
 			f.Code, f.Unchecked, f.Remedy = finding.NotBuilt, remote.Cause, p.Remedy
 		}
-		faults = append(faults, f)
+		faults = append(faults, f.Advise(p.Fix))
 	}
 	return out, append(faults, leftOutOfRollout(u, expanded)...)
 }

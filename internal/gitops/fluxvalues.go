@@ -94,8 +94,9 @@ func (l *layers) addTarget(field string, ref fields, namespace string, facts Fac
 		l.list = append(l.list, layer.OfObject(ref.text("kind"), ref.text("name")))
 	case l.takesValue(path, err):
 		l.fault(severityOf(err), finding.ValuesReferenceInvalid, field, fmt.Sprintf(
-			"%s: key %q cannot be set at %s, because helm --set reads its commas and braces as syntax; escape them with a backslash",
+			"%s: key %q cannot be set at %s, because helm --set reads its commas and braces as syntax",
 			source, cmp.Or(ref.text("valuesKey"), "values.yaml"), path))
+		l.advise("escape them with a backslash")
 		l.lacks(source)
 	default:
 		l.invalidPath(field, path, err)

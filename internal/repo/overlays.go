@@ -157,7 +157,8 @@ func (r *Snapshot) builtDocuments(built *build.Result) []*Document {
 		failed(s.Name, s.File, s.Line, fault)
 	}
 	for _, p := range built.Problems {
-		failed(p.Name, p.File, p.Line, finding.Fault{Code: finding.ManifestInvalid, Message: p.Name + ": " + p.Message})
+		fault := finding.Fault{Code: finding.ManifestInvalid, Message: p.Name + ": " + p.Message, Remedy: p.Remedy}
+		failed(p.Name, p.File, p.Line, fault)
 		out[len(out)-1].ofEnvFile = p.OfEnvFile
 		out[len(out)-1].OfEmptyBase = p.OfEmptyBase
 		out[len(out)-1].Problem.NotServed = p.NotServed

@@ -60,6 +60,8 @@ type Problem struct {
 	Doubt string
 	// Message is one sentence without a final stop.
 	Message string
+	// Fix says how to correct the ApplicationSet. It may be empty.
+	Fix string
 	// Remedy is set if a Git repository is not available, and says how to provide it.
 	Remedy string
 	// Limit says that the expansion was given up, although Argo CD may finish it.
@@ -122,8 +124,11 @@ func (e *expansion) expand(set map[string]any) {
 func (e *expansion) readOptions(options []any) bool {
 	for i, option := range options {
 		if e.missingKey = text(option); e.goTemplate && !slices.Contains(templateOptions(), e.missingKey) {
-			e.problem(fmt.Sprintf("spec.goTemplateOptions[%d]", i),
-				fmt.Sprintf("unknown option %q, so Argo CD generates nothing; use one of %s", e.missingKey, strings.Join(templateOptions(), ", ")))
+			e.note(Problem{
+				Field:   fmt.Sprintf("spec.goTemplateOptions[%d]", i),
+				Message: fmt.Sprintf("unknown option %q, so Argo CD generates nothing", e.missingKey),
+				Fix:     "use one of " + strings.Join(templateOptions(), ", "),
+			})
 			return false
 		}
 	}
@@ -142,11 +147,13 @@ func (e *expansion) failed(field string, err error, p parameters) {
 	}
 	p.local = p.local && (strings.Contains(err.Error(), "metadata") || strings.Contains(err.Error(), "nil"))
 	e.localFails = e.localFails || p.local
+
+	var fix string
 	message := err.Error()
 	if e.controller.Complete && strings.Contains(message, "<.metadata.") {
-		message += "; if the cluster has it, add it to its entry under argocd.clusters in .portcullis.yaml"
+		fix = "if the cluster has it, add it to its entry under argocd.clusters in .portcullis.yaml"
 	}
-	e.note(Problem{Field: field, Message: message, Passes: p.local, Doubt: unlessLocalSecret(p)})
+	e.note(Problem{Field: field, Message: message, Fix: fix, Passes: p.local, Doubt: unlessLocalSecret(p)})
 }
 
 func (e *expansion) problem(field, message string) { e.note(Problem{Field: field, Message: message}) }

@@ -66,7 +66,11 @@ func (e *expansion) generateOne(field, kind string, of map[string]any, outer par
 			"sha", "short_sha", "short_sha_7", "labels")
 	case "plugin", "clusterDecisionResource":
 	default:
-		e.problem(field, "is not a generator; use list, git, clusters, matrix, merge, plugin, pullRequest, scmProvider or clusterDecisionResource")
+		e.note(Problem{
+			Field:   field,
+			Message: "is not a generator",
+			Fix:     "use list, git, clusters, matrix, merge, plugin, pullRequest, scmProvider or clusterDecisionResource",
+		})
 		return nil
 	}
 	e.out.Unknown = append(e.out.Unknown, field)

@@ -17,7 +17,7 @@ const (
 	causeEncrypted  = "kind encrypted with SOPS"
 	remedyEncrypted = "encrypt only the secret values, with encrypted_regex in .sops.yaml"
 	remedyDecrypt   = "set spec.decryption of the Kustomization"
-	notDecrypted    = "the file is encrypted with SOPS and is not decrypted, so nothing is applied; "
+	notDecrypted    = "the file is encrypted with SOPS and is not decrypted, so nothing is applied"
 )
 
 // hidesKind reports whether SOPS has encrypted what an object is. Flux builds it as it stands, and decrypts the result.
@@ -38,18 +38,20 @@ func encryptedFile(name string) Skipped {
 // leaveEncrypted reports a resource of an unknown kind: as a fault if its Kustomization cannot decrypt it, and else as a gap.
 func (r *run) leaveEncrypted(resource Resource, k *fluxKustomization) {
 	file, spec := resource.at().File, k.resource.Object["spec"]
-	var fault string
+	var fault, remedy string
 	switch {
 	case values.At(spec, "decryption") == nil:
-		fault = notDecrypted + remedyDecrypt
+		fault = notDecrypted
+		remedy = remedyDecrypt
 	case resource.Undecryptable != nil:
-		fault = fmt.Sprintf("%s is a plain or incomplete value in the encrypted part of a SOPS file, so nothing is applied; %s", resource.Undecryptable, remedyEncrypted)
+		fault = fmt.Sprintf("%s is a plain or incomplete value in the encrypted part of a SOPS file, so nothing is applied", resource.Undecryptable)
+		remedy = remedyEncrypted
 	}
 	if fault == "" || !resource.Settled || values.At(spec, "suspend") == true {
 		r.skip(encryptedFile(file))
 		return
 	}
-	r.problem(Problem{File: file, Line: 1, Name: resource.BuiltBy, Message: fault})
+	r.problem(Problem{File: file, Line: 1, Name: resource.BuiltBy, Message: fault, Remedy: remedy})
 }
 
 // encryptedEnv is an env file as it is written, with its path in the copy.
@@ -113,7 +115,7 @@ func (r *run) refusePatches(b kustomized, name, remedy string, decrypted map[str
 	for i, f := range b.folders {
 		for _, patch := range f.encryptedPatches {
 			if file := patch.source.name; !decrypted[file] {
-				r.problem(Problem{File: file, Line: 1, Name: name, Message: notDecrypted + remedy})
+				r.problem(Problem{File: file, Line: 1, Name: name, Message: notDecrypted, Remedy: remedy})
 				b.folders[i] = b.folders[i].clone()
 				b.folders[i].skipped = slices.DeleteFunc(b.folders[i].skipped, func(s Skipped) bool { return s == encryptedFile(file) })
 			}

@@ -161,7 +161,7 @@ func (r *run) stopped(at Position, name string, by obstacle) {
 	if by.certain {
 		r.problem(Problem{
 			File: at.File, Line: at.Line, Name: name, Message: by.reason, OfEnvFile: by.ofEnvFile, OfEmptyBase: by.ofEmptyBase,
-			NotServed: by.notServed,
+			NotServed: by.notServed, Remedy: by.fix,
 		})
 		return
 	}

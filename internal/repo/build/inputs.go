@@ -91,7 +91,8 @@ func (w *rewriter) withoutMalformedLines(source *file, text []byte) []byte {
 	}
 	w.folder.problems = append(w.folder.problems, Problem{
 		File: source.label, Line: first, Name: w.folder.dir,
-		Message: "the line gives the Secret an invalid key; write KEY=VALUE, with only letters, digits, '-', '_' and '.' in the key",
+		Message: "the line gives the Secret an invalid key",
+		Remedy:  "write KEY=VALUE, with only letters, digits, '-', '_' and '.' in the key",
 	})
 	return []byte(strings.Join(lines, "\n"))
 }

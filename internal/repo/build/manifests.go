@@ -142,6 +142,8 @@ type Problem struct {
 	Name string
 	// Message is one sentence without a final stop.
 	Message string
+	// Remedy says what to do. It may be empty.
+	Remedy string
 	// OfEnvFile says that the env file of a generator is not UTF-8. Kustomize does not tell which.
 	OfEnvFile bool
 	// OfEmptyBase says that the kustomization file of a base is empty.

@@ -51,7 +51,8 @@ func (w *rewriter) readAsKustomize4(data []byte) bool {
 	}
 	w.folder.kustomization, w.plainPatches = k, true
 	if w.kustomize4 == nil || !w.kustomize4() {
-		w.problem("Kustomize 5 refuses plain file names under patches; rename the field to patchesStrategicMerge", "patches")
+		w.problem("Kustomize 5 refuses plain file names under patches", "patches")
+		w.advise("rename the field to patchesStrategicMerge")
 	}
 	return true
 }

@@ -77,7 +77,8 @@ func (w *rewriter) resource(i int, name string) {
 	case ok && w.repository.isFile(full):
 		w.manifest(full, "resources", index(i))
 	case ok && w.repository.kustomizationFile(full) != "" && w.planner.folder(full).kustomization.Kind == types.ComponentKind:
-		w.problem(fmt.Sprintf("%q is a component; list it under components", name), "resources", index(i))
+		w.problem(fmt.Sprintf("%q is a component", name), "resources", index(i))
+		w.advise("list it under components")
 	case ok && w.repository.kustomizationFile(full) != "":
 		w.base(full)
 	case ok && w.repository.isDir(full) && w.complete(full):
@@ -133,7 +134,8 @@ func (w *rewriter) add(target string, source *file, as role) {
 	content.ofFile = source.digest
 	w.folder.copied[target] = content
 	if isUTF16(source.text) && len(source.roots()) > 1 {
-		w.problemAt(&origin{place: source.place(), at: source.roots()[1]}, "Kustomize drops all but the first document of a UTF-16 file; save it as UTF-8")
+		w.problemAt(&origin{place: source.place(), at: source.roots()[1]}, "Kustomize drops all but the first document of a UTF-16 file")
+		w.advise("save it as UTF-8")
 	}
 	if as == asResource {
 		w.folder.entries = append(w.folder.entries, source.name)
@@ -148,6 +150,11 @@ func (w *rewriter) problem(message string, field ...string) {
 func (w *rewriter) problemAt(o *origin, message string) {
 	at := o.position()
 	w.folder.problems = append(w.folder.problems, Problem{File: at.File, Line: at.Line, Name: w.folder.dir, Message: message})
+}
+
+// advise gives the last problem its remedy.
+func (w *rewriter) advise(remedy string) {
+	w.folder.problems[len(w.folder.problems)-1].Remedy = remedy
 }
 
 // manifest adds a file with resources.

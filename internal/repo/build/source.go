@@ -31,6 +31,8 @@ type obstacle struct {
 	notServed bool
 	// inputs are the files whose content may cause it.
 	inputs []string
+	// fix corrects a certain failure, whereas remedy gets a skipped build checked.
+	fix string
 }
 
 // sourceFolder returns the folder that a Kustomization applies, or why it applies none.

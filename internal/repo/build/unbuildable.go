@@ -67,8 +67,9 @@ func (r *run) refuseCharts(b kustomized, k *fluxKustomization) {
 				line = key.Line
 			}
 		}
-		reason := fmt.Sprintf("Flux runs Kustomize without --enable-helm, so chart %q in %s fails the build; install it with a HelmRelease", f.charts[0].name, field)
-		r.stopped(Position{File: f.file, Line: line}, k.name(), obstacle{reason: reason, certain: true})
+		reason := fmt.Sprintf("Flux runs Kustomize without --enable-helm, so chart %q in %s fails the build", f.charts[0].name, field)
+		stop := obstacle{reason: reason, fix: "install it with a HelmRelease", certain: true}
+		r.stopped(Position{File: f.file, Line: line}, k.name(), stop)
 	}
 }
 
@@ -86,12 +87,13 @@ func (r *run) refuseStrayFiles(f *folder, k *fluxKustomization) {
 				break
 			}
 		}
-		reason := "a document without apiVersion or kind fails the build, since Flux applies every YAML file of a folder without a kustomization.yaml; "
-		r.stopped(at, k.name(), obstacle{reason: reason + "correct the file, or " + remedyIgnore, certain: true})
+		reason := "a document without apiVersion or kind fails the build, since Flux applies every YAML file of a folder without a kustomization.yaml"
+		r.stopped(at, k.name(), obstacle{reason: reason, fix: "correct the file, or " + remedyIgnore, certain: true})
 	}
 	for _, file := range f.chartFiles {
-		reason := "a chart fails the build, since Flux applies every YAML file of a folder without a kustomization.yaml; move the chart, or add that file"
-		r.stopped(Position{File: file, Line: 1}, k.name(), obstacle{reason: reason, certain: true})
+		reason := "a chart fails the build, since Flux applies every YAML file of a folder without a kustomization.yaml"
+		stop := obstacle{reason: reason, fix: "move the chart, or add that file", certain: true}
+		r.stopped(Position{File: file, Line: 1}, k.name(), stop)
 	}
 }
 
@@ -101,19 +103,21 @@ func (r *run) refuseIgnored(b kustomized, from location, k *fluxKustomization) {
 		if name == b.folders[0].file || mountOf(name) != mountOf(from.dir) || !fs.ValidPath(name) {
 			continue
 		}
-		var reason string
+		var reason, fix string
 		switch patterns, inner := r.ignoreOf(name, from.ignore); {
 		case !from.ignore.ChecksOut(inner):
 			reason = fmt.Sprintf("the build needs %q, which sparseCheckout leaves out of the source", name)
 		case patterns.Excludes(inner):
 			reason = fmt.Sprintf("the build needs %q, which .sourceignore or spec.ignore leaves out of the source", name)
 		case from.known && patterns.ExcludesByDefault(inner) && patterns.UsesDefaults():
-			reason = fmt.Sprintf("the build needs %q, which Flux leaves out of a source by default; add \"!%s\" to .sourceignore", name, path.Base(name))
+			reason = fmt.Sprintf("the build needs %q, which Flux leaves out of a source by default", name)
+			fix = fmt.Sprintf(`add "!%s" to .sourceignore`, path.Base(name))
 		default:
 			continue
 		}
 		if from.known || !r.liesOutsideSource(k, name) {
-			r.stopped(k.position("spec", "path"), k.name(), obstacle{reason: reason, certain: true, inputs: []string{name}})
+			stop := obstacle{reason: reason, fix: fix, certain: true, inputs: []string{name}}
+			r.stopped(k.position("spec", "path"), k.name(), stop)
 		}
 		return
 	}
