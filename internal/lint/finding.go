@@ -30,8 +30,6 @@ type Finding struct {
 // Late is what a comparison needs to know of a wrong order.
 type Late struct {
 	Needed object.ID
-	// MessageIfNew replaces the message if no cluster has the object yet.
-	MessageIfNew string
 }
 
 // Reported returns the fault as its check gave it, before it was traced through parent releases.

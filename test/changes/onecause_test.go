@@ -155,7 +155,7 @@ func TestAdviceToMergeNamesTheIgnoreThatLetsTheCheckPass(t *testing.T) {
 		return Manifests(Files{"apps/all.yaml": InWeb("Service", "web", "spec:\n  ports: [{port: 80}]\n  clusterIP: <<10.96.0.9|None"+comment+">>")}).Write(t)
 	}
 	out, code := Run(t, service(""), "validate")
-	advice := regexp.MustCompile(`merge it and.* add "(# portcullis:ignore .*?)" to this line`).FindStringSubmatch(out)
+	advice := regexp.MustCompile(`to the reported line: (# portcullis:ignore .*?); \(2\) merge`).FindStringSubmatch(out)
 	if code != 1 || advice == nil {
 		t.Fatalf("want an error with its ignore, got exit code %d:\n%s", code, out)
 	}

@@ -192,10 +192,12 @@ func compareShortcuts(t *testing.T, files Files) []reported {
 
 // inANewCluster turns the warnings about what only a running cluster accepts back into errors.
 func inANewCluster(found []reported) []reported {
+	const note = "; the running cluster accepts it while the field stays as it is, but a new cluster fails"
+
 	out := slices.Clone(found)
 	for i, r := range out {
-		if message, _, tolerated := strings.Cut(r.Message, "; the running cluster accepts it"); tolerated {
-			out[i].Severity, out[i].Message = "error", message
+		if before, after, tolerated := strings.Cut(r.Message, note); tolerated {
+			out[i].Severity, out[i].Message = "error", before+after
 		}
 	}
 	return out

@@ -61,7 +61,7 @@ func testArguments(t *testing.T, command string) {
 		"a malformed flag":           {validate + "--set password=x,hunter2", 2, `--set number 1 is not valid`},
 		"a variable is text":         {validate + "--set-literal 'tier=${TIER}'", 1, `ObjectInvalid`},
 		"a missing dependency":       {"echo 'dependencies: [{name: db, version: 1.0.0}]' >>shop/Chart.yaml;" + validate, 2, `helm dependency build`},
-		"a deleted claim":            {deployed + noClaim + validate + "-f v.yaml --base HEAD", 1, `^v.yaml:2:11: error: .*kubectl annotate.*to this line`},
+		"a deleted claim":            {deployed + noClaim + validate + "-f v.yaml --base HEAD", 1, `^v.yaml:2:11: error: .*kubectl annotate.*to the reported line`},
 		"its ignore":                 {deployed + "echo '# portcullis:ignore DataLoss empty' >>v.yaml;" + noClaim + validate + "-f v.yaml --base HEAD", 0, `1 ignored`},
 		"a flag takes no comment":    {"echo null |" + validate + "--set uploads.enabled=false --base-values -", 1, `"ignores" in .portcullis.yaml`},
 		"a claim becomes a hook":     {deployed + `printf 'replicas: 3\nuploads: {hook: true}' >v.yaml;` + validate + "-f v.yaml --base HEAD", 1, `^v.yaml:2:11: error: .*becomes a hook.*; revert`},

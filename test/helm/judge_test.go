@@ -104,7 +104,7 @@ type prediction struct {
 	}
 }
 
-var advisedCommand = regexp.MustCompile(`"(kubectl [^"]*)"`)
+var advisedCommand = regexp.MustCompile(`: (kubectl [^;\n]*);`)
 
 func judge(t *testing.T, s shell, seed uint64) {
 	t.Helper()

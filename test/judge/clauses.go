@@ -21,20 +21,30 @@ func phrase(form string, add func(*draft, []string) bool) clause {
 	return clause{regexp.MustCompile("^" + strings.ReplaceAll(form, "OBJECT", `([A-Z]\w+) ([\w./-]+)`)), add}
 }
 
-const ownCommit = `(?: in a commit of its own)?`
+const (
+	ownCommit   = `(?: in a commit of its own)?`
+	deployEarly = `first deploy|before this change, also deploy`
+)
 
 var (
 	clauses = []clause{
-		phrase(`merge it and, once the update has failed, run "(.*)"$`, func(d *draft, m []string) bool { return addCommands(&d.After, m[1]) }),
-		phrase(`run "(.*)" once OBJECT is gone`, func(d *draft, m []string) bool { return addCommands(&d.Finally, m[1]) }),
-		phrase(`run "(.*)" before the merge`, func(d *draft, m []string) bool { return addCommands(&d.Before, m[1]) }),
-		phrase(`(first deploy|add) the annotation (\S+): (\S+) on OBJECT`+ownCommit, func(d *draft, m []string) bool {
+		phrase(`merge the change, and wait until the update has failed\n\w+ the object.*?: (.*)\nretry the update: (.*)`,
+			func(d *draft, m []string) bool { return addCommands(&d.After, m[1], m[2]) }),
+		phrase(`merge this change, and sync the new owner once OBJECT is gone: (.*)`,
+			func(d *draft, m []string) bool { return addCommands(&d.Finally, m[3]) }),
+		phrase(`(?:annotate|remove the options from) the live object before the merge: (.*)`,
+			func(d *draft, m []string) bool { return addCommands(&d.Before, m[1]) }),
+		// An ignore does not reach the cluster, every plan ends with the merge, and no outcome has the size of a claim.
+		phrase(`(?:to let this check pass|for these steps only), add this .*`, addNothing),
+		phrase(`merge, and only then sync`, addNothing),
+		phrase(`expand each of its PersistentVolumeClaims .*`, addNothing),
+		phrase(`(`+deployEarly+`|add) the annotation (\S+): (\S+) on OBJECT`+ownCommit, func(d *draft, m []string) bool {
 			return d.set(m[1] != "add", subjectOf(m[4], m[5]), m[3], "metadata", "annotations", m[2])
 		}),
 		phrase(`annotate the Job with (\S+): (\S+) to run it in every sync`, func(d *draft, m []string) bool {
 			return d.set(false, d.finding.subject(), m[2], "metadata", "annotations", m[1])
 		}),
-		phrase(`(first deploy|set) ([\w.]+): (\w+)(?: on OBJECT)?`+ownCommit, func(d *draft, m []string) bool {
+		phrase(`(`+deployEarly+`|set) ([\w.]+): (\w+)(?: on OBJECT)?`+ownCommit, func(d *draft, m []string) bool {
 			value := cmp.Or(map[string]any{"true": true, "false": false}[m[3]], any(m[3]))
 			return d.set(m[1] != "set", cmp.Or(subjectOf(m[4], m[5]), d.holderOf(m[2])), value, strings.Split(m[2], ".")...)
 		}),
@@ -98,8 +108,9 @@ func (d *draft) holderOf(field string) Subject {
 	return d.finding.subject()
 }
 
-func addCommands(to *[]string, quoted string) bool {
-	commands := strings.Split(quoted, `" and "`)
+func addNothing(*draft, []string) bool { return true }
+
+func addCommands(to *[]string, commands ...string) bool {
 	if !slices.Contains(*to, commands[0]) {
 		*to = append(*to, commands...)
 	}

@@ -93,15 +93,17 @@ func TestPlansFollowEachAlternative(t *testing.T) {
 	advise := func(remedy string) ([]Plan, bool, error) {
 		return Plans(s, []Finding{{Severity: "error", Code: "UpdateRefused", Remedy: remedy}})
 	}
-	plans, complete, err := advise(`revert the change, or merge it and, once the update has failed, run "kubectl delete job migrate -n shop" and ` +
-		`"argocd app sync argocd/shop"; it runs again, or to keep it, first deploy the annotation a/b: c on Job shop/migrate`)
+	const replace = "replace it by hand: (1) merge the change, and wait until the update has failed; " +
+		"(2) delete the object (it runs again): kubectl delete job migrate -n shop; (3) retry the update: "
+	plans, complete, err := advise("revert the change, or " + replace + "argocd app sync argocd/shop" +
+		"; or to keep it, first deploy the annotation a/b: c on Job shop/migrate")
 	if err != nil || !complete || len(plans) != 2 || len(plans[0].After) != 2 || plans[0].First != nil || !strings.Contains(plans[1].First["a.yaml"], "a/b: c") {
 		t.Errorf("plans %v, complete %t, error %v", plans, complete, err)
 	}
 	if plans, complete, _ := advise("revert the change"); complete || len(plans) > 0 {
 		t.Errorf("a withdrawal gives the plans %v", plans)
 	}
-	for _, remedy := range []string{"restart it", `merge it and, once the update has failed, run "helm rollback"`, "remove its annotation a/b"} {
+	for _, remedy := range []string{"restart it", replace + "helm rollback", "remove its annotation a/b"} {
 		if _, _, err := advise(remedy); !errors.Is(err, ErrUnknownAdvice) {
 			t.Errorf("%s: %v", remedy, err)
 		}

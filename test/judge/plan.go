@@ -45,12 +45,14 @@ func (p Plan) Digest() string {
 var ErrUnknownAdvice = errors.New("the suite cannot follow this advice")
 
 var (
-	acceptance  = regexp.MustCompile(`; to (accept the loss|let the check pass with those commands), .*`)
+	acceptance  = regexp.MustCompile(`; to accept the loss, .*`)
 	alternative = regexp.MustCompile(`[,;] or `)
 	// advisedIgnore captures the ignore that the commits of a remedy need.
-	advisedIgnore = regexp.MustCompile(`; for these steps only, add (\{.*?\}) to "ignores"`)
+	advisedIgnore = regexp.MustCompile(`for these steps only, add this to "ignores" in \S+ (\{.*?\})`)
+	// stepNumber starts a step of a procedure.
+	stepNumber = regexp.MustCompile(`(^|[:;] )\(\d+\) `)
 	// trimmings are the purpose before a remedy, and the explanation after it.
-	trimmings = regexp.MustCompile(`^to \w+ (it|them), |(; |, because ).*`)
+	trimmings = regexp.MustCompile(`^(to \w+ (it|them)|\w+ it by hand)?(, |\n)|(; |, because | \(a sync wave ).*`)
 	// needsNoRun matches the advice to take the edit back, which leads to the old revision, to tell the command more, and to restore a backup.
 	needsNoRun = regexp.MustCompile(`^(keep|revert|mount|correct|list the clusters|restore the data) `)
 )
@@ -60,10 +62,11 @@ func (f Finding) Advises() bool {
 	return f.Remedy != "" && slices.Contains([]finding.Code{finding.DataLoss, finding.UpdateRefused, finding.RecreatedOnSync}, finding.Code(f.Code))
 }
 
-// remedies returns the alternatives of a finding that make the change.
+// remedies returns the alternatives of a finding that make the change, with a line for each step.
 func (f Finding) remedies() []string {
 	var found []string
 	for _, text := range alternative.Split(acceptance.ReplaceAllString(f.Remedy, ""), -1) {
+		text = stepNumber.ReplaceAllString(text, "\n")
 		if text = trimmings.ReplaceAllString(text, ""); f.Advises() && !needsNoRun.MatchString(text) {
 			found = append(found, text)
 		}
@@ -125,7 +128,7 @@ func (d *draft) follow(f Finding, remedy string) error {
 		if !clauses[at].add(d, match) {
 			return fmt.Errorf("%q has nothing to act on in these files: %w", match[0], ErrUnknownAdvice)
 		}
-		rest = strings.TrimPrefix(strings.TrimPrefix(rest[len(match[0]):], ", "), "and ")
+		rest = strings.TrimPrefix(strings.TrimLeft(rest[len(match[0]):], ", \n"), "and ")
 	}
 	return nil
 }

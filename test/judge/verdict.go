@@ -105,7 +105,7 @@ func (f Finding) subject() Subject {
 }
 
 // statement is the message without the advice, which names objects for other reasons.
-func (f Finding) statement() string { return strings.TrimSuffix(f.Message, f.Remedy) }
+func (f Finding) statement() string { return strings.Replace(f.Message, f.Remedy, "", 1) }
 
 // names says whether a finding is about an object, or has its kind and name in its message.
 func (f Finding) names(o Subject) bool {

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -44,8 +45,14 @@ func IgnoresExtraneous(u *unstructured.Unstructured) bool {
 
 // StopRecreation is the advice for an object that each sync deletes, where it is not known whether the options are deployed.
 // Argo CD also reads those of the live object, so a sync after only one of the two edits still deletes it.
-const StopRecreation = "first turn off automated sync (in the cluster before Git, if the Application manages itself) and wait until that is deployed; " +
-	"then remove Force=true and Replace=true from both the manifest and the live object, merge, and only then sync"
+func StopRecreation() finding.Fix {
+	return finding.Fix{Steps: []finding.Step{
+		{Do: "first turn off automated sync (in the cluster before Git, if the Application manages itself) " +
+			"and wait until that is deployed"},
+		{Do: "remove Force=true and Replace=true from both the manifest and the live object"},
+		{Do: "merge, and only then sync"},
+	}}
+}
 
 // RecreatedOnSync reports whether Argo CD deletes an object before it applies it.
 func RecreatedOnSync(annotations map[string]string) bool {

@@ -54,7 +54,10 @@ func SyncedBefore(first, second *unstructured.Unstructured) bool {
 func (a Application) Stages(objects []deploy.Object) deploy.Order {
 	const skipDryRun = "SkipDryRunOnMissingResource=true"
 	customHealth, shared := a.Settings.CustomHealth, SyncOptions(a.Resource)
-	order := deploy.Order{Remedy: "give it an earlier phase or a lower " + AnnotationWave, AwaitsChildren: customHealth[KindApplication.Name()]}
+	order := deploy.Order{
+		Remedy:         "give the needed object an earlier phase or a lower " + AnnotationWave,
+		AwaitsChildren: customHealth[KindApplication.Name()],
+	}
 	definitions, dryRun := deploy.Stage{Name: "with the CRDs and Namespaces"}, deploy.Stage{Name: "in the dry run"}
 	waves := map[wave][]deploy.Object{}
 	for _, o := range objects {

@@ -51,7 +51,7 @@ func (k Kustomization) Stages(objects []deploy.Object) deploy.Order {
 	if values.At(k.Resource.Object, "spec", "wait") == true {
 		rest.Awaits = func(u *unstructured.Unstructured) bool { return !HasHealthExpression(k.Resource, u.GetKind()) }
 	}
-	return deploy.Order{Stages: stages, Remedy: "move it to a Kustomization that comes earlier"}
+	return deploy.Order{Stages: stages, Remedy: "move the needed object to a Kustomization that comes earlier"}
 }
 
 // HasHealthExpression reports whether spec.healthCheckExprs of a resource replaces the health check of a kind.

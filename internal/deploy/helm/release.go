@@ -49,7 +49,7 @@ func (r Release) Marks(o deploy.Object) deploy.Marks {
 // Stages returns an install, whose hooks are given in the order in which they run. Helm resolves the kinds of all templates before
 // it runs a hook or creates anything.
 func (r Release) Stages(objects []deploy.Object) deploy.Order {
-	order := deploy.Order{Remedy: "make it a hook that runs earlier, or apply it outside the chart"}
+	order := deploy.Order{Remedy: "make the needed object a hook that runs earlier, or apply it outside the chart"}
 	crds, templates := deploy.Stage{Name: "from the crds folder"}, deploy.Stage{Name: "as a regular template", Awaits: r.awaits}
 	var before, after []deploy.Stage
 	for _, o := range objects {

@@ -11,13 +11,15 @@ import (
 
 // Replacement is how to delete an object whose update is refused, so that its applier can create it again.
 type Replacement struct {
-	// Commands are empty if it cannot be replaced without harm to data.
-	Commands []string
-	// Effect says what the commands do to pods and claims, or why there are none. It may be empty.
+	// Command is empty if it cannot be replaced without harm to data.
+	Command string
+	// Effect says what the command does to pods and claims, or why there is none. It may be empty.
 	Effect string
+	// ResizesClaims says that the new state asks for another size, which the existing claims do not get by themselves.
+	ResizesClaims bool
 }
 
-// ReplacementOf returns the commands that make way for the new state of an object, and leave its data in use.
+// ReplacementOf returns the command that makes way for the new state of an object, and leaves its data in use.
 func ReplacementOf(before, after *unstructured.Unstructured) Replacement {
 	remove := "kubectl delete " + Target(after)
 	switch {
@@ -28,9 +30,9 @@ func ReplacementOf(before, after *unstructured.Unstructured) Replacement {
 	case is(after, "PersistentVolume") || !apiserver.Knows(after.GroupVersionKind()):
 		return Replacement{} // What its controller deletes with it is not known.
 	case is(after, "Deployment.apps") || is(after, "DaemonSet.apps"):
-		return Replacement{Commands: []string{remove}, Effect: "its pods stop in between"}
+		return Replacement{Command: remove, Effect: "its pods stop in between"}
 	}
-	return Replacement{Commands: []string{remove}}
+	return Replacement{Command: remove}
 }
 
 func statefulSetReplacement(before, after *unstructured.Unstructured) Replacement {
@@ -38,18 +40,19 @@ func statefulSetReplacement(before, after *unstructured.Unstructured) Replacemen
 		return Replacement{Effect: "a new StatefulSet would not mount the existing claims"}
 	}
 	remove := "kubectl delete " + Target(after)
-	r := Replacement{Commands: []string{remove + " --cascade=orphan"}, Effect: "its pods keep running"}
+	r := Replacement{Command: remove + " --cascade=orphan", Effect: "its pods keep running"}
 	// A set with another selector does not adopt the old pods, and cannot create its own under their names.
 	if len(Changed(before, after, "spec.selector")) > 0 {
 		if Data(before) != "" {
 			return Replacement{Effect: "replacing it deletes " + Data(before)}
 		}
-		r = Replacement{Commands: []string{remove}, Effect: "its pods stop in between"}
+		r = Replacement{Command: remove, Effect: "its pods stop in between"}
 	}
 	resized := slices.ContainsFunc(Changed(before, after, "spec.volumeClaimTemplates"), func(f diff.Field) bool { return f.Key() == "storage" })
 	switch {
 	case HasVolumes(before) && resized:
-		r.Effect += ", and its existing claims keep their size, so expand each of its PersistentVolumeClaims too (none can shrink)"
+		r.Effect += ", and its existing claims keep their size"
+		r.ResizesClaims = true
 	case HasVolumes(before):
 		r.Effect += ", and its existing claims stay as they are"
 	}

@@ -110,7 +110,13 @@ func (r review) ask(ctx context.Context, b binding, q question, verb string) []o
 func problemsOf(b binding, denials []denial, verb, doubt string) []objectcheck.Problem {
 	var out []objectcheck.Problem
 	for _, d := range denials {
-		p := objectcheck.Problem{Code: finding.AdmissionDenied, Rule: fmt.Sprintf("%s ValidatingAdmissionPolicy %s: %s", verb, b.PolicyName, strings.TrimSuffix(d.message, "."))}
+		message := strings.TrimSuffix(d.message, ".")
+		p := objectcheck.Problem{
+			Code:   finding.AdmissionDenied,
+			Rule:   fmt.Sprintf("%s ValidatingAdmissionPolicy %s: %s", verb, b.PolicyName, message),
+			Remedy: "change the object so that it meets the policy",
+			Fixes:  []finding.Fix{{Do: "exempt it in the policy's binding"}},
+		}
 		if !b.Denies() {
 			p = p.Warn("binding " + b.written.Sent.GetName() + " only warns")
 		} else if doubt != "" {
@@ -135,7 +141,7 @@ func (r review) doubt(b binding, request validating.Request, match validating.Ma
 	})
 	switch {
 	case !r.together(r.applied, b.written):
-		return "this matters only if both go to one cluster; declare the clusters in .portcullis.yaml"
+		return "this matters only if both go to one cluster (declare the clusters in .portcullis.yaml)"
 	case match == validating.Converted:
 		return "the policy reads another API version, whose fields may differ"
 	case match == validating.Probably:

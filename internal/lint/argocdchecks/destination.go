@@ -32,7 +32,8 @@ func ObjectsWithoutNamespace(_ context.Context, c *lint.Cluster) error {
 				reported[ref] = true
 				o.Report(objectcheck.Problem{
 					Code: finding.FieldInvalid, Path: values.Path{"metadata", "namespace"}, Missing: true,
-					Rule: "must be set, since " + ref.String() + " has no spec.destination.namespace", Note: "Argo CD syncs nothing until one of the two is",
+					Rule: "must be set, since " + ref.String() + " has no spec.destination.namespace",
+					Note: "Argo CD syncs nothing until one of the two is set",
 				})
 			}
 		}

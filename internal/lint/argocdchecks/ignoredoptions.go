@@ -24,7 +24,7 @@ func IgnoredOptions(_ context.Context, c *lint.Cluster) error {
 				if problem, remedy := gitops.IgnoredSyncOption(option, true); problem != "" {
 					o.Report(objectcheck.Problem{
 						Severity: finding.Warning, Code: finding.FieldUnknown, Path: values.Path{"metadata", "annotations", argocd.AnnotationSyncOptions},
-						Rule: problem + "; " + remedy, Remedy: remedy, Local: true,
+						Rule: problem, Remedy: remedy, Local: true,
 					})
 				}
 			}

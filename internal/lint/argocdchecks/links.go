@@ -24,7 +24,8 @@ func Links(_ context.Context, c *lint.Cluster) error {
 			Severity: finding.Warning, Code: finding.ManifestInvalid, Value: finding.Digest(link.File),
 			Message: "the link " + link.File + " is absolute or leaves the repository, so Argo CD builds no Application of this repository, " +
 				"unless reposerver.allow.oob.symlinks is set",
-			Remedy: "remove the link, or make it a relative one inside the repository",
+			Remedy: "remove the link",
+			Fixes:  []finding.Fix{{Do: "make it a relative one inside the repository"}},
 		}})
 	}
 	return nil

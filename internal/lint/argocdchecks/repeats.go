@@ -109,7 +109,8 @@ func (r repeats) compareRendered(o lint.Object) {
 		r.reported[pair] = true
 		o.Report(objectcheck.Problem{
 			Severity: finding.Warning, Code: finding.OwnerConflict, Rule: pair[0].String() + " applies too",
-			Note: "they overwrite each other, and removing either can delete it",
+			Note:  "they overwrite each other, and removing either can delete it",
+			Fixes: []finding.Fix{lint.KeepInOneOwner()},
 		})
 	}
 }
@@ -134,7 +135,10 @@ func repeatFault(name object.ID, earlier lint.Object, second *unstructured.Unstr
 		f.Severity, f.Message = finding.Error, fmt.Sprintf("%s belongs to both %s and %s, so the second to apply it fails", name, one, other)
 	case other.String() == name.String(): // Without its name, all such Applications of one parent are one line.
 		f.Message = fmt.Sprintf("the Application applies its own manifest, and so does %s; they overwrite each other", one)
-		return f.Advise("annotate it with the sync option Prune=false in a commit of its own, and then exclude it from its own source")
+		return f.WithFix(finding.Fix{Steps: []finding.Step{
+			{Do: "annotate it with the sync option Prune=false in a commit of its own"},
+			{Do: "exclude it from its own source"},
+		}})
 	}
 	if generated {
 		f.Field = "spec.template.metadata.name"

@@ -20,7 +20,6 @@ func SyncFailures(_ context.Context, c *lint.Cluster) error {
 			continue
 		}
 		if p, fails := syncFailure(o); fails {
-			p.Rule += "; " + p.Remedy
 			o.Report(p)
 		}
 	}
@@ -37,14 +36,16 @@ func syncFailure(o lint.Object) (objectcheck.Problem, bool) {
 		return objectcheck.Problem{
 			Code: finding.FieldInvalid, Path: values.Path{"metadata", "annotations", argocd.AnnotationSyncOptions}, Local: true,
 			Rule:   "has Force=true, which Argo CD cannot use with ServerSideApply=true, so every sync fails",
-			Remedy: "remove Force=true, or add ServerSideApply=false to the annotation",
+			Remedy: "remove Force=true",
+			Fixes:  []finding.Fix{{Do: "add ServerSideApply=false to the annotation"}},
 		}, true
 	case o.GetName() == "":
 		// With Replace it is created, which takes a generated name.
 		return objectcheck.Problem{
 			Code: finding.FieldInvalid, Path: values.Path{"metadata", "generateName"}, Local: true,
 			Rule:   "cannot be applied, so every sync fails",
-			Remedy: "set metadata.name, or make the object a hook with " + argocd.AnnotationHook,
+			Remedy: "set metadata.name",
+			Fixes:  []finding.Fix{{Do: "make the object a hook with " + argocd.AnnotationHook}},
 		}, o.GetGenerateName() != "" && !isHook && !s.Replace
 	}
 	refusal, refused := hazard.SyncRefusal(o.Unstructured, s)

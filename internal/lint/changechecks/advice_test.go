@@ -8,15 +8,18 @@ import (
 )
 
 func TestAdviceDependsOnTheTool(t *testing.T) {
-	const refused, remove = "error UpdateRefused", `once the update has failed, run "kubectl delete job j -n web" and `
+	const (
+		refused = "error UpdateRefused"
+		remove  = "until the update has failed; (3) delete the object: kubectl delete job j -n web; (4) retry the update: "
+	)
 	job := Job("j, namespace: web", "")
 	recreate := Workload("Deployment", "web, namespace: web", "a", "a", "<<|strategy: {type: Recreate}>>")
 	expectOutcomes(t, map[string]outcome{
-		"Kustomization": {plain(job, "prune: true"), refused, remove + `"flux reconcile kustomization apps -n flux-system"`},
-		"HelmRelease":   {Flux(job, ""), refused, remove + `"flux reconcile helmrelease web -n web --force"`},
-		"Application":   {Argo(job, "web", prune), refused, remove + `"argocd app sync argocd/web --prune"`},
-		"manual sync":   {Argo(job, "web", "syncPolicy: {}"), refused, remove + `"argocd app sync argocd/web"`},
-		"patch":         {plain(recreate, "prune: true"), refused, `once the update has failed, run "kubectl patch deployment web -n web -p`},
+		"Kustomization": {plain(job, "prune: true"), refused, remove + "flux reconcile kustomization apps -n flux-system;"},
+		"HelmRelease":   {Flux(job, ""), refused, remove + "flux reconcile helmrelease web -n web --force ["},
+		"Application":   {Argo(job, "web", prune), refused, remove + "argocd app sync argocd/web --prune ["},
+		"manual sync":   {Argo(job, "web", "syncPolicy: {}"), refused, remove + "argocd app sync argocd/web ["},
+		"patch":         {plain(recreate, "prune: true"), refused, "has failed; (3) patch the object: kubectl patch deployment web -n web -p"},
 	})
 }
 
@@ -24,8 +27,8 @@ func TestAdviceDeletesNoData(t *testing.T) {
 	const refused, deletes = "error UpdateRefused", "persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete}"
 	set := func(size, spec string) string { return Database("a, namespace: web", "pg", size, spec) }
 	expectOutcomes(t, map[string]outcome{
-		"claim":          {plain(Claim("data, namespace: web", "1Gi", "storageClassName: <<a|b>>"), "prune: true"), refused, "revert the change; replacing it deletes"},
-		"larger volumes": {plain(set("<<1|2>>Gi", deletes), "prune: true"), refused, `statefulset a -n web --cascade=orphan"`},
+		"claim":          {plain(Claim("data, namespace: web", "1Gi", "storageClassName: <<a|b>>"), "prune: true"), refused, "replacing it deletes its data; revert the change ["},
+		"larger volumes": {plain(set("<<1|2>>Gi", deletes), "prune: true"), refused, `statefulset a -n web --cascade=orphan;`},
 		"their claims":   {plain(set("<<1|2>>Gi", ""), "prune: true"), refused, "expand each of its PersistentVolumeClaims"},
 		"forced":         {plain(set("<<1|2>>Gi", deletes), "prune: true, force: true"), "error DataLoss", "; revert the change; to accept"},
 		"renamed claim template": {
@@ -45,7 +48,7 @@ func TestAdviceOnForceWithReplaceStartsNoSync(t *testing.T) {
 	}
 	expectOutcomes(t, map[string]outcome{
 		"under an Application that manages itself": {
-			Files{"apps/root.yaml": Application("root", "apps", prune), "apps/all.yaml": claim(forced)}, loss, "argocd/root in the cluster and only then in Git, " + remove,
+			Files{"apps/root.yaml": Application("root", "apps", prune), "apps/all.yaml": claim(forced)}, loss, "argocd/root in the cluster and only then in Git; (3) " + remove,
 		},
 		"beside another option": {
 			Argo(claim(SyncOptions("Force=true,Prune=false,Replace=true")), "web", prune), loss,
@@ -55,7 +58,8 @@ func TestAdviceOnForceWithReplaceStartsNoSync(t *testing.T) {
 			Argo(dataClaim(forced)+ConfigMap("a: <<b|c>>, b: '{{ randAlpha 9 }}'"), "web", prune), loss,
 			"of Application argocd/root and then of Application argocd/web in the cluster",
 		},
-		"on the live object": {Argo(claim(forced), "web", prune), loss, "turns off the automated sync of Application argocd/web while it is Synced, " + remove + `, and run "kubectl annotate`},
-		"added":              {Argo(claim("<<|"+forced+">>"), "web", prune), loss, "can start one; " + remove + "; to accept"},
+		"on the live object": {Argo(claim(forced), "web", prune), loss, "turns off the automated sync of Application argocd/web while it is Synced; (3) " + remove +
+			"; (4) remove the options from the live object before the merge: kubectl annotate"},
+		"added": {Argo(claim("<<|"+forced+">>"), "web", prune), loss, "can start one; " + remove + "; to accept"},
 	})
 }

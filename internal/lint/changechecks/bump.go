@@ -41,7 +41,7 @@ func chartBump(ctx context.Context, c *compare.Comparison, u *compare.Upgrade) (
 		which := "which upgrades do not keep up to date"
 		remedy := "set spec.upgrade.crds: CreateReplace"
 		if byHelmCommand(u.After) {
-			remedy = `apply these CRDs before the upgrade; "helm show crds" prints them`
+			remedy = `apply these CRDs before the upgrade ("helm show crds" prints them)`
 		} else if u.After.Resource.HelmRelease().UpgradesCRDs() == flux.Unknown {
 			which += " before Flux 2.8"
 		}
@@ -64,7 +64,7 @@ func chartBump(ctx context.Context, c *compare.Comparison, u *compare.Upgrade) (
 			changed[i] = fmt.Sprintf("%s (%s -> %s)", in.Path, c.Fields().Value(in.Path, in.Before), c.Fields().Value(in.Path, in.After))
 		}
 		warn(finding.DefaultChanged, "chart "+u.BumpText()+" changes defaults that this release uses: "+listed(changed),
-			"set those that must not change in the release's values")
+			"to keep an old default, set it in the release's values")
 	}
 	for _, dropped := range u.DroppedValues(ctx) {
 		f := finding.Fault{
@@ -72,7 +72,7 @@ func chartBump(ctx context.Context, c *compare.Comparison, u *compare.Upgrade) (
 			Message: "worked before and has no effect now (chart " + cmp.Or(u.BumpText(), u.After.Chart.Ref.String()) + ")",
 		}.At(dropped.Origin)
 		if dropped.MovedTo != nil {
-			f.Remedy = "it is probably " + dropped.MovedTo.String() + " now"
+			f.Remedy = "it is probably " + dropped.MovedTo.String() + " now, so move the value there"
 		}
 		if dropped.StillRead {
 			f.Remedy = "the chart still has this key, so check whether the upgrade turns its feature off"

@@ -54,25 +54,13 @@ func deletion(ctx context.Context, c *compare.Comparison, k keeper, n *compare.N
 		return unappliedKeepAnnotation(ctx, c, k, n)
 	}
 	at, why := explain(ctx, c, n, d)
-	f := loss(n, why, "to keep it, first deploy "+d.Keep)
-	if d.Trigger.AppliesItself() {
-		f.Remedy = keepRoot(d.Trigger, n)
-	}
-	if d.Trigger.Stage == compare.InstallOnly || byHelmCommand(d.Trigger.Release) {
-		f.Remedy = "to keep it, " + annotateByHand(d.Trigger)
-	}
+	f := loss(n, why).WithFix(k.fixesFor(n, d)...)
 	if h, moves := compare.HandoverOf(d.Trigger); moves {
-		f.Remedy = "to move it, first deploy " + cmp.Or(d.Trigger.KeepSetting(), d.Keep) + " in a commit of its own" + letTakeOver(h.Receiver)
-		if obstacle := h.Obstacle(); obstacle != "" {
-			f.Message += "; " + obstacle
-		}
-	}
-	if !d.Trigger.AppliesItself() { // Keeping that resource keeps everything.
-		f.Remedy = k.remedy(n, d.Keep, f.Remedy+syncOfHeir(n, d))
+		f = f.WithNote(h.Obstacle())
 	}
 	if hook := n.Heir(); hook != nil && d.Trigger == n && hook.OfHelmRelease() && hook.Hook().DeletedOnUpdate() { // No annotation keeps a hook.
 		at = causeAt(ctx, c, &compare.Change{Before: n, After: hook, Fields: diff.Fields(n.Object, hook.Object)})
-		f = loss(n, "it becomes a hook, which Helm deletes in every upgrade", revert)
+		f = loss(n, "it becomes a hook, which Helm deletes in every upgrade").Advise(revert)
 	}
 	if unless := neverApplied(c, n, d); unless != "" {
 		unapplied := harm(n, at, f, unless)
@@ -89,7 +77,7 @@ func neverApplied(c *compare.Comparison, n *compare.Node, d *compare.Deletion) s
 	case d.LeftOver():
 		return cmp.Or(d.Unless, "it is not applied, as the files suggest")
 	case u != nil && u.RepairsValues():
-		return "the base was never installed, for want of " + u.Before.Missing[0]
+		return "the base was never installed, because " + u.Before.Missing[0] + " was missing"
 	case c.InRepairedBuild(n):
 		return "it was added after its build began to fail"
 	}
@@ -116,7 +104,7 @@ func certainty(unless, race string) int {
 // racingLoss is harm for a loss that an order of the controllers, if one is named, would prevent.
 func racingLoss(n *compare.Node, at compare.Edit, f finding.Fault, unless, race string) Finding {
 	if certainty(unless, race) == dependsOnOrder {
-		f.Message += "; nothing ensures that " + race
+		f = f.WithNote("nothing ensures that " + race)
 	}
 	return harm(n, at, f, unless)
 }

@@ -28,7 +28,9 @@ func movedOwners(ctx context.Context, c *compare.Comparison) []Finding {
 		const own = "its own cluster"
 		at, _ := firstEdit(ctx, c, n)
 		out = append(out, harm(n, at, finding.Fault{
-			Code: finding.DataLoss, Remedy: "restore the data in the new cluster, or keep the destination",
+			Code:    finding.DataLoss,
+			Remedy:  "restore the data in the new cluster",
+			Fixes:   []finding.Fix{{Do: "keep the destination"}},
 			Message: fmt.Sprintf("%s moves from %s to %s, and the data of %s stays behind", n, cmp.Or(old.Target(), own), cmp.Or(n.Target(), own), listed(left)),
 		}, "both are the same cluster"))
 	}

@@ -55,7 +55,7 @@ func rewordLateAdditions(c *compare.Comparison) {
 				return n.Entry.Cluster == e.Cluster && n.Counterpart == nil && n.Compared() && n.Owner != nil && n.Owner.Counterpart != nil
 			}
 			if slices.ContainsFunc(c.Head.Named[f.Late.Needed], isAdded) {
-				e.Findings[i].Message = f.Late.MessageIfNew
+				e.Findings[i].Notes = []string{"this change adds it, so the running cluster stops too"}
 				e.Findings[i].SharedCause += "\x00new" // It does not fold with those that spare the running cluster.
 			}
 		}
@@ -108,8 +108,9 @@ func earlyNeed(ctx context.Context, c *compare.Comparison, ch *compare.Change, u
 	}
 	f := harm(n, at, finding.Fault{
 		Code:    finding.AppliedTooLate,
-		Message: fmt.Sprintf("this change adds %s, but %s waits for %s first, which needs it; the update never finishes", what, n.Owner, user),
-		Remedy:  "add it in a change of its own first, or apply it in an earlier hook or wave",
+		Message: fmt.Sprintf("this change adds %s, but %s waits for %s first, which needs it, so the update never finishes", what, n.Owner, user),
+		Remedy:  "add it in a change of its own first",
+		Fixes:   []finding.Fix{{Do: "apply it in an earlier hook or wave"}},
 	}, cmp.Or(doubt(c, n, nil), unless))
 	f.Covers = []field{{user, need.Path}}
 	return []Finding{f}

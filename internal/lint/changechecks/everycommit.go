@@ -51,7 +51,7 @@ func failedByCommit(ctx context.Context, r *compare.ReleaseNode) []Finding {
 	faults := upgradeFailures(r, r.Check.Failure(r.Tools, err), unansweredLookup(r, old))
 	out := make([]Finding, len(faults))
 	for i, f := range faults {
-		f.Message += "; with reconcileStrategy Revision every commit starts an upgrade"
+		f = f.WithNote("with reconcileStrategy Revision every commit starts an upgrade")
 		switch {
 		case r.Counterpart == nil || old.ReinstalledFor() != "":
 			f = f.Lower(finding.Because("this change installs the release, and the next commit fails"))
@@ -82,7 +82,8 @@ func changedByCommit(ctx context.Context, c *compare.Comparison, n *compare.Node
 		if !n.HoldsData() || !n.Delete().Prunes {
 			return nil
 		}
-		return []Finding{harm(n, at, loss(n, why+", which is a part of its name", "keep the version out of its name"), cmp.Or(unless, retained(n)))}
+		f := loss(n, why+", which is a part of its name").Advise("keep the version out of its name")
+		return []Finding{harm(n, at, f, cmp.Or(unless, retained(n)))}
 	}
 	if reflect.DeepEqual(n.Object, next[i].Object) {
 		return nil
@@ -91,8 +92,7 @@ func changedByCommit(ctx context.Context, c *compare.Comparison, n *compare.Node
 	if len(refusals) == 0 {
 		return nil
 	}
-	f := refusal(n, refusals[0])
-	f.Message += "; " + why
+	f := refusal(n, refusals[0]).WithoutFixes().WithNote(why)
 	f.Remedy = "keep the version out of that field: write the value that the running object has into the template"
 	return []Finding{harm(n, at, f, cmp.Or(unless, refusals[0].Unless)).covering(n)}
 }

@@ -57,14 +57,21 @@ func harm(n *compare.Node, at compare.Edit, f finding.Fault, unless string) Find
 		f = f.Lower(finding.Unless(unless))
 	}
 	if f.Code == finding.DataLoss {
-		f.Remedy += "; to accept the loss, " + acceptance(f.Code, n, at)
+		f = f.WithFix(acceptLoss(n, at))
 	}
 	return Finding{Fault: f, Entry: entryFor(n), At: &at, Subject: n}
 }
 
 // loss returns the fault of an object that is deleted with its data.
-func loss(n *compare.Node, why, remedy string) finding.Fault {
-	return finding.Fault{Code: finding.DataLoss, Message: n.String() + " is deleted with " + hazard.Data(n.Unstructured) + ": " + why, Remedy: remedy}
+func loss(n *compare.Node, why string) finding.Fault {
+	message := n.String() + " is deleted with " + hazard.Data(n.Unstructured) + ": " + why
+
+	return finding.Fault{Code: finding.DataLoss, Message: message}
+}
+
+// acceptLoss is the last fix of each loss.
+func acceptLoss(n *compare.Node, at compare.Edit) finding.Fix {
+	return procedure("to accept the loss", acceptance(finding.DataLoss, n, at))
 }
 
 // refusal returns the fault of an object that cannot be updated.
@@ -84,13 +91,17 @@ func entryFor(n *compare.Node) *lint.Entry {
 	return n.Entry
 }
 
-// acceptance names the ignore for a finding about an object.
-func acceptance(code finding.Code, n *compare.Node, at compare.Edit) string {
+// acceptance is the step that ignores a finding about an object.
+func acceptance(code finding.Code, n *compare.Node, at compare.Edit) finding.Step {
 	hasLine := !byHelmCommand(n.Release) || isEditedFile(n.Side, at.Position.File)
 	if hasLine && !at.Cause.Removed && !at.InChart {
-		return fmt.Sprintf(`add "# portcullis:ignore %s REASON" to this line`, code)
+		return finding.Step{
+			Do:   "add this comment to the reported line:",
+			Copy: fmt.Sprintf("# portcullis:ignore %s REASON", code),
+		}
 	}
-	return fmt.Sprintf(`add {code: %s, resource: %q, reason: REASON} to "ignores" in .portcullis.yaml`, code, n)
+
+	return addIgnore(code, "resource", n.String())
 }
 
 // doubt names what the files do not tell and could change an object or some of its fields.

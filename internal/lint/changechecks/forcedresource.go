@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/apiserver"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
@@ -34,12 +35,12 @@ func forcedCustomResource(ctx context.Context, c *compare.Comparison, ch *compar
 		return nil
 	}
 
-	remedy := "to keep it, first deploy a commit that turns the force setting off"
+	fix := procedure(toKeep, deployFirst("a commit that turns the force setting off"))
 	if !live.Apply().RecreatesRefused {
-		remedy = "keep the force setting off"
+		fix = finding.Fix{Do: "keep the force setting off"}
 	}
 
-	fault := loss(live, "its spec changes, and the force setting recreates it after a refused update", remedy)
+	fault := loss(live, "its spec changes, and the force setting recreates it after a refused update").WithFix(fix)
 	edit := c.Causes(ctx, ch, &field)[0]
 	return []Finding{harm(ch.After, edit, fault, "its operator accepts the new spec")}
 }

@@ -25,10 +25,11 @@ func forcedUpgrades(_ context.Context, c *compare.Comparison) []Finding {
 			if !refused || n.Role != deploy.Regular || n.Counterpart == nil || !n.Apply().Replace {
 				continue
 			}
-			if why.Remedy = "remove " + setting; n.Apply().ServerSide {
+			if n.Apply().ServerSide {
 				why.Unless = "Flux upgrades the release server-side, which ignores the setting"
 			}
-			out = append(out, harm(n, r.FieldEdit(setting), refusal(n, why), cmp.Or(why.Unless, doubt(c, n, nil))).covering(n))
+			f := refusal(n, why).WithoutFixes().Advise("remove " + setting)
+			out = append(out, harm(n, r.FieldEdit(setting), f, cmp.Or(why.Unless, doubt(c, n, nil))).covering(n))
 		}
 	}
 	return out

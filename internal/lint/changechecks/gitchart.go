@@ -24,7 +24,8 @@ func undeployedCharts(ctx context.Context, c *compare.Comparison) []Finding {
 		out = append(out, atEdit(u.Deployed.Entry, compare.EditAt(version, false), finding.Fault{
 			Severity: finding.Warning, Code: finding.ChartNotDeployed,
 			Message: fmt.Sprintf("the changes to chart %s are not deployed: Flux packages it again only when its version changes", folder),
-			Remedy:  "raise the version in Chart.yaml, or set reconcileStrategy: Revision",
+			Remedy:  "raise the version in Chart.yaml",
+			Fixes:   []finding.Fix{{Do: "set reconcileStrategy: Revision"}},
 		}))
 	}
 	return out
@@ -80,8 +81,12 @@ func addPackagedLosses(ctx context.Context, c *compare.Comparison, history compa
 		folder, _ := r.Folder()
 		written[i].KeptOnlyInGit = true
 		f.Subject, f.Entry = written[i], entryFor(written[i])
-		f.Message += fmt.Sprintf("; the cluster has chart %s as of commit %s, because the later edits kept its version", folder, commit)
-		f.Remedy = "to keep it, first raise the version in Chart.yaml in a commit of its own; to accept the loss, " + acceptance(finding.DataLoss, f.Subject, *f.At)
+
+		const note = "the cluster has chart %s as of commit %s, because the later edits kept its version"
+		raiseVersion := finding.Fix{When: toKeep, Do: "first raise the version in Chart.yaml in a commit of its own"}
+		f.Fault = f.WithNote(fmt.Sprintf(note, folder, commit))
+		f.Fault = f.WithoutFixes().WithFix(raiseVersion, acceptLoss(f.Subject, *f.At))
+
 		removeReplaced(f.covering(f.Subject))
 		add(c, f)
 	}

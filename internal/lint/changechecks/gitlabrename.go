@@ -64,7 +64,10 @@ func freshKeys(old, r *compare.ReleaseNode) []finding.Fault {
 	for i := range faults {
 		faults[i].Message = "it takes over the database of " + old.Resource.String() + ", but " + faults[i].Message
 		if isGitLabCore(r) && !moved {
-			faults[i].Remedy += " and add the annotation " + annotationUseDatabaseOf + ": " + old.Key.Name
+			faults[i] = withLastStep(faults[i], finding.Step{
+				Do:   "add the annotation",
+				Copy: annotationUseDatabaseOf + ": " + old.Key.Name,
+			})
 		}
 	}
 	return faults
@@ -102,4 +105,16 @@ func hasSecretValues(r *compare.ReleaseNode) bool {
 
 func boundPlaces(r *compare.ReleaseNode) binding.Set {
 	return binding.Of(r.Rendered.WithHooks(), r.Key.Namespace)
+}
+
+// withLastStep adds a step to the last fix of a finding, which is the fix that makes the change.
+func withLastStep(f finding.Fault, step finding.Step) finding.Fault {
+	fixes := f.AllFixes()
+	last := &fixes[len(fixes)-1]
+	if len(last.Steps) == 0 {
+		*last = finding.Fix{When: last.When, Steps: []finding.Step{{Do: last.Do, Copy: last.Copy}}}
+	}
+
+	last.Steps = append(slices.Clip(last.Steps), step)
+	return f.WithoutFixes().WithFix(fixes...)
 }

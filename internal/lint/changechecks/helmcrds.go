@@ -37,7 +37,10 @@ func unservedObjects(_ context.Context, c *compare.Comparison) []Finding {
 			Code: finding.CRDNotUpgraded,
 			Message: fmt.Sprintf("the upgrade fails until CRD %s is applied: %s needs %s, and Helm does not upgrade the crds folder",
 				crd.GetName(), n, n.GetAPIVersion()),
-			Remedy: `apply that CRD, which "helm show crds" prints, and then run this check with --api-versions ` + api,
+			Fixes: []finding.Fix{{Steps: []finding.Step{
+				{Do: `apply that CRD, which "helm show crds" prints`},
+				{Do: "run this check again with", Copy: "--api-versions " + api},
+			}}},
 		}, ""))
 	}
 	return out

@@ -140,7 +140,8 @@ func idlePatch(kind, name string, objects []*compare.Node) finding.Fault {
 	f := finding.Fault{
 		Severity: finding.Warning, Code: finding.ReferenceMissing, Object: finding.Object{Field: "patch of " + kind + " " + name},
 		Message: fmt.Sprintf("the target of this patch, %s %q, selects nothing, so Kustomize skips the patch", cmp.Or(kind, "object"), name),
-		Remedy:  "correct the target, or remove the patch",
+		Remedy:  "correct the target",
+		Fixes:   []finding.Fix{{Do: "remove the patch"}},
 	}
 	var added []string
 	for _, n := range objects {
@@ -150,7 +151,7 @@ func idlePatch(kind, name string, objects []*compare.Node) finding.Fault {
 		}
 	}
 	if len(added) > 0 {
-		f.Message += "; the change adds " + finding.List(added, 3)
+		f = f.WithNote("the change adds " + finding.List(added, 3))
 	}
 	return f
 }

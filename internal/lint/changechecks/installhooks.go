@@ -51,9 +51,11 @@ func skippedHook(ctx context.Context, c *compare.Comparison, table *references.T
 				what = fmt.Sprintf("its new key %q", missing[0].Value)
 			}
 			return []Finding{harm(hook, causeAt(ctx, c, compare.ChangeOf(hook)), finding.Fault{
-				Code:    finding.ReferenceMissing,
-				Message: fmt.Sprintf("%s is an install hook, which this upgrade does not run; %s needs %s, so %s", hook, user, what, need.Effect),
-				Remedy:  "make it a regular template, or add pre-upgrade to its annotation " + helm.AnnotationHook,
+				Code: finding.ReferenceMissing,
+				Message: fmt.Sprintf("%s is an install hook, which this upgrade does not run, but %s needs %s, so %s",
+					hook, user, what, need.Effect),
+				Remedy: "make it a regular template",
+				Fixes:  []finding.Fix{{Do: "add pre-upgrade to its annotation " + helm.AnnotationHook}},
 			}, "the cluster has it already")}
 		}
 	}

@@ -39,8 +39,10 @@ func installOnlyObjects(c *compare.Comparison) []Finding {
 			}
 			delete(gone, key)
 			out = append(out, harm(n, c.UpgradeOf(n).Trigger(), finding.Fault{
-				Severity: finding.Warning, Code: finding.ReferenceMissing, Remedy: "render it on upgrades too, or " + annotateByHand(n),
-				Message: "the chart renders " + n.String() + " only at install, so the upgrade deletes it; " + user.String() + " needs it: " + string(need.Effect),
+				Severity: finding.Warning, Code: finding.ReferenceMissing,
+				Message: "the chart renders " + n.String() + " only at install, so the upgrade deletes it",
+				Notes:   []string{user.String() + " needs it: " + string(need.Effect)},
+				Fixes:   []finding.Fix{{Do: "render it on upgrades too"}, procedure("", annotateByHand(n))},
 			}, ""))
 		}
 	}

@@ -1,10 +1,12 @@
 package changechecks
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
@@ -27,25 +29,56 @@ func newKeeper(c *compare.Comparison) keeper {
 	return k
 }
 
-// remedy returns the advice for an object, which its setting keeps, with what else has to be kept.
-func (k keeper) remedy(n *compare.Node, setting, advice string) string {
+// fixesFor returns the ways to keep an object that the change deletes.
+func (k keeper) fixesFor(n *compare.Node, d *compare.Deletion) []finding.Fix {
+	handover, moves := compare.HandoverOf(d.Trigger)
+	purpose := toKeep
+
+	var steps []finding.Step
+	switch {
+	case moves:
+		purpose = toMove
+		setting := cmp.Or(d.Trigger.KeepSetting(), d.Keep)
+		steps = append(steps, deployFirst(setting+" in a commit of its own"))
+		steps = append(steps, letTakeOver(handover.Receiver)...)
+	case d.Trigger.Stage == compare.InstallOnly || byHelmCommand(d.Trigger.Release):
+		steps = append(steps, annotateByHand(d.Trigger))
+	case d.Trigger.AppliesItself():
+		return keepRoot(d.Trigger, n)
+	default:
+		steps = append(steps, deployFirst(d.Keep))
+	}
+
+	if d.Trigger.AppliesItself() { // Keeping that resource keeps everything.
+		return []finding.Fix{procedure(purpose, steps...)}
+	}
+
+	steps = append(steps, syncOfHeir(n, d)...)
+	return []finding.Fix{k.completeFix(n, d.Keep, purpose, steps...)}
+}
+
+// completeFix returns the fix for an object that a setting keeps. After the first of the given steps, it adds one for
+// each Namespace or CRD that has to be kept too.
+func (k keeper) completeFix(n *compare.Node, setting, purpose string, steps ...finding.Step) finding.Fix {
 	if user := k.startsWithout(n); user != nil {
 		withdrawal := "keep it mounted: "
 		if n.Kind != kindClaim {
 			withdrawal = "keep its name: "
 		}
 		if byHelmCommand(n.Release) {
-			return withdrawal + user.String() + " would start without the data"
+			return finding.Fix{Do: withdrawal + user.String() + " would start without the data"}
 		}
-		return withdrawal + setting + " saves the data, but " + user.String() + " starts without it"
+		return finding.Fix{Do: withdrawal + setting + " saves the data, but " + user.String() + " starts without it"}
 	}
-	steps := []string{advice}
+
+	var containerSteps []finding.Step
 	for _, container := range k.containers {
 		if keep := container.Deletion().Keep; keep != "" && keep != setting && contains(container, n) {
-			steps = append(steps, keep)
+			containerSteps = append(containerSteps, finding.Step{Do: "before this change, also deploy " + keep})
 		}
 	}
-	return strings.Join(steps, ", and first deploy ")
+
+	return procedure(purpose, slices.Concat(steps[:1], containerSteps, steps[1:])...)
 }
 
 // startsWithout returns a workload of the new revision that goes on without the data of a claim or StatefulSet of the base, or nil.
@@ -72,11 +105,15 @@ func contains(container, n *compare.Node) bool {
 }
 
 // annotateByHand is the advice for an object that only an install renders. Deploying its annotation is an upgrade, which deletes it.
-func annotateByHand(n *compare.Node) string {
+func annotateByHand(n *compare.Node) finding.Step {
 	annotation := strings.Replace(n.Delete().KeepAnnotation, ": ", "=", 1)
 	moment := "merge"
 	if byHelmCommand(n.Release) {
 		moment = "upgrade"
 	}
-	return `run "kubectl annotate ` + hazard.Target(n.Unstructured) + " " + annotation + `" before the ` + moment
+
+	return finding.Step{
+		Do:   "annotate the live object before the " + moment + ":",
+		Copy: "kubectl annotate " + hazard.Target(n.Unstructured) + " " + annotation,
+	}
 }

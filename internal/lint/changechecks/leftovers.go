@@ -30,7 +30,7 @@ func oneForEachLeftover(losses []Finding) []Finding {
 		first[folder], out = len(out), append(out, f)
 	}
 	for at, names := range others {
-		out[at].Message += "; the same holds for " + listed(names)
+		out[at].Fault = out[at].WithNote("the same holds for " + listed(names))
 	}
 	return out
 }

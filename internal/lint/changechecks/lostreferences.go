@@ -137,7 +137,8 @@ func hasNewFinding(c *compare.Comparison, at field) bool {
 }
 
 func retargetRemedy(former object.ID) string {
-	return fmt.Sprintf("it named %q before; correct the name, add the object, or declare it under providers in .portcullis.yaml", former.Name)
+	return fmt.Sprintf("correct the name (it named %q before), add the object, "+
+		"or declare it under providers in .portcullis.yaml", former.Name)
 }
 
 // loserOf returns the change that takes away what an object refers to, or nil. Kustomize gives a reference the prefix, suffix and hash

@@ -31,7 +31,7 @@ func lostSources(ctx context.Context, c *compare.Comparison) []Finding {
 			continue
 		}
 		out = append(out, harm(n, c.Causes(ctx, &compare.Change{Before: n}, nil)[0], finding.Fault{
-			Code: finding.SpecNotApplied, Remedy: "keep its files until it is deleted",
+			Code: finding.SpecNotApplied, Remedy: "keep its files until it is deleted from the cluster",
 			Message: n.String() + " is removed from the repository and stays in the cluster, where " + lost,
 		}, unless))
 	}

@@ -52,7 +52,9 @@ func scaledAway(ctx context.Context, c *compare.Comparison) []Finding {
 		}
 		out = append(out, harm(n, causeAt(ctx, c, ch, path), finding.Fault{
 			Code: finding.DataLoss, Message: n.String() + " is scaled down and deletes the volumes of the removed pods",
-			Remedy: "to keep them, set spec.persistentVolumeClaimRetentionPolicy.whenScaled: Retain",
+			Fixes: []finding.Fix{
+				{When: "to keep them", Do: "set spec.persistentVolumeClaimRetentionPolicy.whenScaled: Retain"},
+			},
 		}, unless))
 	}
 	return out

@@ -5,45 +5,50 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
 // keepRoot returns the advice for an object of the base that goes with a root which prunes itself. A root that a setting keeps still
 // applies the commit, so the setting is offered only if that prunes neither the object nor anything that the root may need, such
 // as its source.
-func keepRoot(root, n *compare.Node) string {
-	const remedy = "keep that resource among the manifests that it applies"
+func keepRoot(root, n *compare.Node) []finding.Fix {
+	keepManifest := finding.Fix{Do: "keep that resource among the manifests that it applies"}
 	step := root.OldSpec()
 	pruned := func(other *compare.Node) bool {
 		found := step.Find(other)
 		return other.ID != root.ID && found != nil && found.Counterpart == nil
 	}
 	if pruned(n) || slices.ContainsFunc(root.Children(), pruned) {
-		return remedy
+		return []finding.Fix{keepManifest}
 	}
-	return remedy + ", or first deploy " + root.KeepSetting()
+	return []finding.Fix{keepManifest, procedure("", deployFirst(root.KeepSetting()))}
 }
 
-// syncOfHeir returns the rest of the advice for an object that another Application takes over from a deleted one. The deletion may
+// syncOfHeir returns the further step for an object that another Application takes over from a deleted one. The deletion may
 // come last and take all other objects, which an automated sync does not create again for the same commit.
-func syncOfHeir(n *compare.Node, d *compare.Deletion) string {
+func syncOfHeir(n *compare.Node, d *compare.Deletion) []finding.Step {
 	heir := n.Heir()
 	if heir == nil || d.Trigger != n.Owner || d.Trigger.Heir() != nil {
-		return ""
+		return nil
 	}
 	if !n.OwnedBy(argocd.KindApplication) || !heir.OwnedBy(argocd.KindApplication) || heir.Owner.ID.Name == "" {
-		return ""
+		return nil
 	}
-	return ", and " + run([]string{tools.RetryCommand(heir.Owner.Unstructured, heir.Owner.ID.Namespace)}) + " once " + n.Owner.String() + " is gone"
+
+	return []finding.Step{{
+		Do:   "merge this change, and sync the new owner once " + n.Owner.String() + " is gone:",
+		Copy: tools.RetryCommand(heir.Owner.Unstructured, heir.Owner.ID.Namespace),
+	}}
 }
 
-// letTakeOver returns the rest of the advice for a receiver that refuses an object as long as it has the mark of its old owner.
-func letTakeOver(receiver *compare.Node) string {
+// letTakeOver returns the further step for a receiver that refuses an object as long as it has the mark of its old owner.
+func letTakeOver(receiver *compare.Node) []finding.Step {
 	const option = "FailOnSharedResource=true"
 	if !argocd.SyncOptions(receiver.Unstructured).Has(option) {
-		return ""
+		return nil
 	}
-	return ", and remove " + option + " from " + receiver.String()
+	return []finding.Step{{Do: "remove " + option + " from " + receiver.String()}}
 }
 
 // goesWith reports whether removing nothing but one of its owners from the repository deletes an object of the base.

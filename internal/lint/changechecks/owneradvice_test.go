@@ -33,7 +33,7 @@ func TestTheSuccessorOfAnApplicationIsSyncedAgain(t *testing.T) {
 		return Files{"apps/root.yaml": Application("root", "apps", prune), "apps/db.yaml": db, "db/all.yaml": dataClaim("")}
 	}
 	runStepCases(t, map[string]outcome{
-		"renamed": {apps(Application("<<db|data>>"+finalizer, "db", prune)), lost, `, and run "argocd app sync argocd/data --prune" once Application argocd/db is gone;`},
+		"renamed": {apps(Application("<<db|data>>"+finalizer, "db", prune)), lost, `once Application argocd/db is gone: argocd app sync argocd/data --prune;`},
 		"removed": {apps(removed(Application("db"+finalizer, "db", prune))), lost, "on PersistentVolumeClaim web/data; to accept"},
 	})
 }
@@ -43,7 +43,7 @@ func TestAReceiverThatRefusesSharedObjects(t *testing.T) {
 		"apps/all.yaml": Application("root", "apps", prune) + Application("a", "a", prune) +
 			Application("b", "b", "syncPolicy: {automated: {prune: true}, syncOptions: [FailOnSharedResource=true]}"),
 		"a/all.yaml": filler("a") + removed(dataClaim("")), "b/all.yaml": filler("b") + added(dataClaim("")),
-	}, lost, "in a commit of its own, and remove FailOnSharedResource=true from Application argocd/b;"}})
+	}, lost, `in a commit of its own; \(2\) remove FailOnSharedResource=true from Application argocd/b;`}})
 }
 
 func TestRemovingAnApplierFirstMustNotDeleteTheData(t *testing.T) {

@@ -25,7 +25,8 @@ func droppedPermissions(ctx context.Context, c *compare.Comparison) []Finding {
 			out = append(out, harm(ch.After, causeAt(ctx, c, ch, path), finding.Fault{
 				Severity: finding.Warning, Code: finding.ProjectViolated, Object: finding.Object{Field: path.String()},
 				Message: ch.After.String() + " loses " + list + ", and Argo CD does not restore its wildcard, so that list permits nothing",
-				Remedy:  "write what it permits, or [] to deny everything",
+				Remedy:  "keep the list, with the entries that the project should permit",
+				Fixes:   []finding.Fix{{When: "to deny everything", Do: "set it to []"}},
 			}, ""))
 		}
 	}

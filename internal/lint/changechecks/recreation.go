@@ -5,12 +5,15 @@ import (
 	"context"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
 // recreation says why an object is deleted whenever its applier runs, whether or not the object itself has changed.
 type recreation struct {
-	why, remedy, unless string
+	why, unless string
+	// steps end the recreation.
+	steps []finding.Step
 	// annotation is the one that asks for it, if any.
 	annotation string
 }
@@ -49,8 +52,8 @@ func recreatedByInstall(_, n *compare.Node) (recreation, bool) {
 	h := n.Hook()
 	deleted := h.DeletedBefore || h.DeletedAfter
 	return recreation{
-		why:    "it is a hook that Helm deletes when it installs the release, which this change makes it do",
-		remedy: "remove its annotation " + helm.AnnotationHook,
+		why:   "it is a hook that Helm deletes in an install, and this change starts one",
+		steps: []finding.Step{{Do: "remove its annotation " + helm.AnnotationHook}},
 	}, h.OnInstall && deleted && !n.NamedPerRender()
 }
 
@@ -63,11 +66,12 @@ func upgradedByEveryCommit(r *compare.ReleaseNode) bool {
 func recreatedByUpgrade(old, n *compare.Node) (recreation, bool) {
 	h := n.Hook()
 	if n.NamedPerRender() {
-		return recreation{why: "its name differs in every upgrade", remedy: fixedName}, old.DeleteBy(n.Owner).Prunes
+		how := recreation{why: "its name differs in every upgrade", steps: []finding.Step{{Do: fixedName}}}
+		return how, old.DeleteBy(n.Owner).Prunes
 	}
 	how := recreation{
 		why: "it is a hook that Helm deletes in every upgrade, and this change starts one", annotation: h.Annotation,
-		remedy: "first remove its annotation " + helm.AnnotationHook + " in a commit of its own",
+		steps: []finding.Step{{Do: "first remove its annotation " + helm.AnnotationHook + " in a commit of its own"}},
 	}
 	if before := old.Hook(); before.Annotation != "" && !before.OnInstall {
 		how.unless = firstUpgrade
@@ -105,9 +109,10 @@ func (how recreation) losses(c *compare.Comparison, old, n *compare.Node, at fun
 	for i, victim := range lost {
 		subject, why := n, how.why
 		if victim != old {
-			subject, why = victim, n.String()+" takes it along, because "+why
+			subject, why = victim, "it goes with "+n.String()+", which is deleted because "+why
 		}
-		out[i] = harm(subject, at(), loss(victim, why, how.remedy), cmp.Or(how.unless, retained(victim), doubt(c, n, nil))).covering(n)
+		f := loss(victim, why).WithFix(procedure("", how.steps...))
+		out[i] = harm(subject, at(), f, cmp.Or(how.unless, retained(victim), doubt(c, n, nil))).covering(n)
 	}
 	return out
 }

@@ -157,17 +157,19 @@ func breakages(ctx context.Context, c *compare.Comparison, all []breakage) Findi
 	f.Message = fmt.Sprintf("%s breaks %s, whose %s %s", lead, b.userWithOrigin(), b.Path, b.Rule)
 	if b.Effect != "" && n.Deletion() != nil && b.cause.After == nil && b.Missing.Kind == n.ID.Kind && b.Missing.Name == n.ID.Name {
 		f.Message = fmt.Sprintf("this change deletes %s, but %s still uses it, so %s", n, b.userWithOrigin(), b.Effect)
-		f.Remedy = cmp.Or(f.Remedy, fmt.Sprintf("keep it, or also change %s of the %s", b.Path, b.user.ID.Kind))
+		if f.RemedyText() == "" {
+			f = f.Advise("keep it").Advise(fmt.Sprintf("also change %s of the %s", b.Path, b.user.ID.Kind))
+		}
 	}
 	if others := slices.CompactFunc(slices.Clone(all), func(a, b breakage) bool { return a.user == b.user })[1:]; len(others) > 0 {
 		names := make([]string, len(others))
 		for i, other := range others {
 			names[i] = other.userWithOrigin()
 		}
-		f.Message += "; it also breaks " + finding.List(names, 3)
+		f = f.WithNote("it also breaks " + finding.List(names, 3))
 	}
-	if f.Remedy == "" {
-		f.Remedy = "keep it, or also change the reference to it"
+	if f.RemedyText() == "" {
+		f = f.Advise("keep it").Advise("also change the reference to it")
 	} else if b.Suggestion != "" {
 		f.Remedy = "change the reference too: " + f.Remedy
 	}

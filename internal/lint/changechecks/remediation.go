@@ -77,8 +77,10 @@ func uninstall(c *compare.Comparison, r *compare.ReleaseNode, at compare.Edit, u
 			continue
 		}
 		for _, victim := range lostWith(n.Counterpart) {
-			f := loss(victim, "the upgrade fails, and spec.upgrade.remediation then uninstalls the release",
-				"correct the upgrade, or set spec.upgrade.remediation.strategy: rollback, or add "+n.KeepSetting())
+			f := loss(victim, "the upgrade fails, and spec.upgrade.remediation then uninstalls the release").
+				Advise("correct the upgrade").
+				Advise("set spec.upgrade.remediation.strategy: rollback").
+				Advise("add " + n.KeepSetting())
 			out = append(out, harm(victim, at, f, cmp.Or(unless, retained(victim), doubt(c, n, nil))).covering(n))
 		}
 	}

@@ -109,13 +109,15 @@ func lateCRD(ctx context.Context, c *compare.Comparison, n *compare.Node, runnin
 	}
 	f := harm(n, causeAt(ctx, c, ch, path), finding.Fault{
 		Code: finding.AppliedTooLate, Object: finding.Object{Field: path.String()},
-		Message: fmt.Sprintf("%s needs the CRD that this change brings: %s; %s therefore fails, and %s is never applied", n, problem, n.Owner, held),
+		Message: fmt.Sprintf("%s needs the CRD that this change brings: %s", n, problem),
+		Notes:   []string{fmt.Sprintf("%s therefore fails, and %s is never applied", n.Owner, held)},
 		Remedy:  "commit the change to " + held.String() + " first, and the rest once that is applied",
 	}, cmp.Or(unless, doubt(c, n, ch.Fields)))
 	if byHelmCommand(n.Release) {
 		f.Remedy = "upgrade without " + n.String() + " first"
 		if n.Counterpart != nil { // Helm would delete it.
-			f.Remedy = "upgrade with " + n.String() + " unchanged first, or to a version of the chart that changes only the CRD"
+			f.Remedy = "upgrade with " + n.String() + " unchanged first"
+			f.Fault = f.Advise("first upgrade to a version of the chart that changes only the CRD")
 		}
 	}
 	f.Covers = []field{{n, values.Path{"kind"}}}

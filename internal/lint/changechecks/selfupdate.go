@@ -15,7 +15,7 @@ func selfUpdates(ctx context.Context, c *compare.Comparison) []Finding {
 		s := n.OldSpec()
 		if s != nil && n.LeftBehind() && s.BuildsNothing() {
 			out = append(out, harm(n, c.Causes(ctx, &compare.Change{Before: n}, nil)[0], finding.Fault{
-				Code: finding.SpecNotApplied, Remedy: "keep its files until it is deleted",
+				Code: finding.SpecNotApplied, Remedy: "keep its files until it is deleted from the cluster",
 				Message: n.String() + " is removed from the repository and stays in the cluster, where its old spec can no longer build its source",
 			}, "it is deleted by hand"))
 		}
@@ -34,7 +34,8 @@ func selfUpdates(ctx context.Context, c *compare.Comparison) []Finding {
 		out = append(out, atEdit(n.Counterpart.Entry, at, finding.Fault{
 			Severity: finding.Warning, Code: finding.SpecNotApplied,
 			Message: n.String() + " applies itself, and its old spec cannot build this commit, so it never gets the change to " + what,
-			Remedy:  "keep the old files until the new spec is applied, or apply it by hand after the merge",
+			Remedy:  "keep the old files until the new spec is applied",
+			Fixes:   []finding.Fix{{Do: "apply the new spec by hand after the merge"}},
 		}))
 	}
 	return out

@@ -9,6 +9,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
@@ -84,10 +85,17 @@ func (l *stepLoss) finding(ctx context.Context, c *compare.Comparison, k keeper,
 	if inStep := s.Find(n); order == "" && s.Applier.Counterpart == nil && inStep != nil {
 		k.workloads, kept = continuedWorkloads(s.Change), inStep
 	}
-	remedy := cmp.Or(order, "to keep it, first deploy "+cmp.Or(l.keep, "a commit that turns the force setting off"))
-	remedy = k.remedy(kept, cmp.Or(l.keep, n.KeepSetting()), remedy)
+
+	purpose := ""
+	step := finding.Step{Do: order}
+	if order == "" {
+		purpose = toKeep
+		step = deployFirst(cmp.Or(l.keep, "a commit that turns the force setting off"))
+	}
+
+	fix := k.completeFix(kept, cmp.Or(l.keep, n.KeepSetting()), purpose, step)
 	unless := cmp.Or(l.unless, retained(n), doubt(s.Change, s.Find(l.trigger), nil))
-	return racingLoss(n, at, loss(n, describe(s, what)+", and "+l.effect, remedy), unless, l.race)
+	return racingLoss(n, at, loss(n, describe(s, what)+", and "+l.effect).WithFix(fix), unless, l.race)
 }
 
 func describe(s *compare.Step, what string) string {
@@ -251,7 +259,7 @@ func uncheckedLoss(ctx context.Context, s *compare.Step, n *compare.Node) *stepL
 		return loss
 	}
 	if field := forcedBy(ctx, found); field != "" && forcedBy(ctx, n) == "" {
-		return &stepLoss{step: s, trigger: n, effect: "replaces it by force, because " + field + " is immutable"}
+		return &stepLoss{step: s, trigger: n, effect: "replaces it by force, because " + field + " cannot be changed"}
 	}
 	return nil
 }

@@ -20,10 +20,11 @@ func unappliedKeepAnnotation(ctx context.Context, c *compare.Comparison, k keepe
 			if deletion := deletionWithoutAnnotation(annotated); deletion != nil {
 				edit, why := explain(ctx, c, data, deletion)
 				setting := annotated.KeepSetting()
-				resume := fmt.Sprintf("to keep it, first deploy spec.suspend: false on %s in a commit of its own", suspended)
+				resume := deployFirst(fmt.Sprintf("spec.suspend: false on %s in a commit of its own", suspended))
+				fix := k.completeFix(data, setting, toKeep, resume)
 				unless := fmt.Sprintf("%s was applied before %s was suspended", setting, suspended)
 
-				return []Finding{harm(data, edit, loss(data, why, k.remedy(data, setting, resume)), unless)}
+				return []Finding{harm(data, edit, loss(data, why).WithFix(fix), unless)}
 			}
 		}
 

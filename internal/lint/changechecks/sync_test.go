@@ -33,7 +33,7 @@ func TestSyncs(t *testing.T) {
 		"live annotation counts":      {Argo(claim("<<"+forced+"|>>"), "web", prune), loss, "kubectl annotate"},
 		"new claim":                   {Argo("<<|"+claim(forced)+">>"+other, "web", prune), "warning RecreatedOnSync", ""},
 		"Namespaces are updated":      {Argo(namespace+other, "web", prune), "", ""},
-		"child with a finalizer":      {Argo(claim(""), "web"+finalizer+forced, prune).With(Files{"apps/other.yaml": other}), loss, "takes it along"},
+		"child with a finalizer":      {Argo(claim(""), "web"+finalizer+forced, prune).With(Files{"apps/other.yaml": other}), loss, "it goes with Application"},
 		"child without a finalizer":   {Argo(claim(""), "web"+forced, prune).With(Files{"apps/other.yaml": other}), "", ""},
 		"Helm's install hook":         {Argo(claim(annotations("helm.sh/hook: post-install"))+other, "web", prune), loss, ""},
 		"hook deleted on failure":     {Argo(claim(annotations("argocd.argoproj.io/hook: Sync, argocd.argoproj.io/hook-delete-policy: HookFailed"))+other, "web", prune), "", ""},

@@ -1,7 +1,6 @@
 package changechecks
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -12,23 +11,28 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// forceReplaceRemedy says how to stop Argo CD from deleting an object in every sync. Argo CD reads the options of the
+// forceReplaceSteps says how to stop Argo CD from deleting an object in every sync. Argo CD reads the options of the
 // live object too, and an edit of that object can start an automated sync. test/judge runs this text against Argo CD.
-func forceReplaceRemedy(application, live *compare.Node) string {
-	remedy := "remove Force=true and Replace=true from its annotation " + argocd.AnnotationSyncOptions
+func forceReplaceSteps(application, live *compare.Node) []finding.Step {
+	steps := []finding.Step{
+		{Do: "remove Force=true and Replace=true from its annotation " + argocd.AnnotationSyncOptions},
+	}
 	if argocd.SyncOptions(application.Unstructured).Has("Replace=true") {
-		remedy += ", set Replace=true only on the objects that need it"
+		steps = append(steps, finding.Step{Do: "set Replace=true only on the objects that need it"})
 	}
 
 	if !hasForce(live) {
-		return remedy
+		return steps
 	}
 
 	if live.Owner != nil && argocd.SyncsAutomatically(live.Owner.Unstructured) {
-		remedy = turnOffAutomatedSync(live.Owner) + ", " + remedy
+		steps = slices.Insert(steps, 0, finding.Step{Do: turnOffAutomatedSync(live.Owner)})
 	}
 
-	return remedy + ", and " + run([]string{removeLiveOptions(live)}) + " before the merge; sync only after it"
+	return append(steps,
+		finding.Step{Do: "remove the options from the live object before the merge:", Copy: removeLiveOptions(live)},
+		finding.Step{Do: "merge, and only then sync"},
+	)
 }
 
 func hasForce(n *compare.Node) bool {
@@ -77,13 +81,14 @@ func removeLiveOptions(live *compare.Node) string {
 	return command + "=" + deploy.ShellWord(strings.Join(kept, ",")) + " --overwrite"
 }
 
-// remedyWithIgnore adds the ignore that the commits of the remedy need. A comment would go with the annotation's line.
-func (r syncRecreation) remedyWithIgnore(code finding.Code, subject *compare.Node) string {
+// fixWithIgnore adds the ignore that the commits of the remedy need. A comment would go with the annotation's line.
+func (r syncRecreation) fixWithIgnore(code finding.Code, subject *compare.Node) finding.Fix {
 	if !r.needsIgnore {
-		return r.remedy
+		return procedure("", r.steps...)
 	}
 
-	ignore := fmt.Sprintf("{code: %s, resource: %q, reason: REASON}", code, subject)
+	ignore := addIgnore(code, "resource", subject.String())
+	ignore.Do = "for these steps only, " + ignore.Do
 
-	return r.remedy + "; for these steps only, add " + ignore + ` to "ignores" in .portcullis.yaml`
+	return finding.Fix{Steps: append([]finding.Step{ignore}, r.steps...)}
 }

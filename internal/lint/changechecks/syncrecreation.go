@@ -154,14 +154,16 @@ func recreatedBySync(application, live, manifest *compare.Node) (syncRecreation,
 	case manifest.NamedPerRender():
 		rule := live.DeleteBy(application)
 		r.why = "its name differs in every render"
-		r.remedy = fixedName
+		r.steps = []finding.Step{{Do: fixedName}}
 		r.unless = rule.PruneUnless
 
 		return r, hook.Annotation == "" && rule.Prunes
 	case hook.DeletedOnUpdate():
 		r.why = "it is a hook that Argo CD deletes" + when
 		r.annotation = hook.Annotation
-		r.remedy = "remove its annotation " + hook.Annotation + "; a sync wave orders it without deleting it"
+		r.steps = []finding.Step{
+			{Do: "remove its annotation " + hook.Annotation + " (a sync wave orders it without deleting it)"},
+		}
 
 		return r, true
 	}
@@ -177,7 +179,7 @@ func recreatedBySync(application, live, manifest *compare.Node) (syncRecreation,
 
 	r.why = "Force=true with Replace=true deletes it" + when
 	r.annotation = argocd.AnnotationSyncOptions
-	r.remedy = forceReplaceRemedy(application, live)
+	r.steps = forceReplaceSteps(application, live)
 	r.needsIgnore = hasForce(live)
 
 	return r, true
@@ -206,7 +208,7 @@ func (r syncRecreation) report(ctx context.Context, c *compare.Comparison, cause
 		f := finding.Fault{
 			Code:    finding.RecreatedOnSync,
 			Message: r.subject.String() + " is deleted and created again: " + r.why,
-			Remedy:  r.remedyWithIgnore(finding.RecreatedOnSync, r.subject),
+			Fixes:   []finding.Fix{r.fixWithIgnore(finding.RecreatedOnSync, r.subject)},
 		}
 		out = append(out, harm(r.subject, at, f, r.unless).covering(r.subject))
 	}
@@ -217,10 +219,10 @@ func (r syncRecreation) report(ctx context.Context, c *compare.Comparison, cause
 func (r syncRecreation) lossOf(c *compare.Comparison, victim, subject *compare.Node, at compare.Edit) Finding {
 	why := r.why
 	if victim != r.live {
-		why = r.subject.String() + " takes it along, because " + why
+		why = "it goes with " + r.subject.String() + ", which is deleted because " + why
 	}
 
-	f := loss(victim, why, r.remedyWithIgnore(finding.DataLoss, subject))
+	f := loss(victim, why).WithFix(r.fixWithIgnore(finding.DataLoss, subject))
 	unless := cmp.Or(r.unless, retained(victim), doubt(c, r.subject, nil))
 
 	return harm(subject, at, f, unless).covering(r.subject)
@@ -249,10 +251,10 @@ func (r syncRecreation) warning(ctx context.Context, c *compare.Comparison) Find
 	f := finding.Fault{
 		Code:    finding.RecreatedOnSync,
 		Message: r.subject.String() + " is deleted and created again: " + r.why,
-		Remedy:  r.remedy,
+		Fixes:   []finding.Fix{procedure("", r.steps...)},
 	}
 	if slices.Contains(lostWith(r.live), r.live) {
-		f.Remedy = r.remedyWithIgnore(finding.DataLoss, r.subject)
+		f.Fixes = []finding.Fix{r.fixWithIgnore(finding.DataLoss, r.subject)}
 	}
 
 	return harm(r.subject, r.edit(ctx, c, nil), f, "its Application stays in sync").covering(r.subject)

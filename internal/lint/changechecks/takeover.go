@@ -67,8 +67,8 @@ func takeover(c *compare.Comparison, old, r *compare.ReleaseNode) (out []Finding
 			continue
 		}
 		for _, victim := range lostWith(n) {
-			f := loss(victim, r.Resource.String()+" has the release name of "+old.Resource.String()+", and replaces that release",
-				"correct spec.releaseName so that the two differ")
+			f := loss(victim, r.Resource.String()+" has the release name of "+old.Resource.String()+", and replaces that release").
+				Advise("correct spec.releaseName so that the two differ")
 			out = append(out, harm(victim, at, f, cmp.Or(unless, retained(victim), doubt(c, n, nil))))
 		}
 	}
@@ -92,9 +92,9 @@ func refusedTakeovers(ctx context.Context, c *compare.Comparison) []Finding {
 			continue
 		}
 		r := refusals[0]
-		r.Remedy = "keep " + r.Field + " as " + ch.Before.Owner.String() + " has it"
-		f := refusal(n, r)
-		f.Message += fmt.Sprintf("; %s therefore fails, and the running object is never deleted", n.Owner)
+		f := refusal(n, r).WithoutFixes().
+			WithNote(fmt.Sprintf("%s therefore fails, and the running object is never deleted", n.Owner)).
+			Advise("keep " + r.Field + " as " + ch.Before.Owner.String() + " has it")
 		out = append(out, harm(n, causeAt(ctx, c, ch, values.PathOf(n.Object, r.Field)), f, cmp.Or(r.Unless, doubt(c, n, r.Changed))))
 	}
 	return out

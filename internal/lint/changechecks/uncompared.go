@@ -15,23 +15,25 @@ import (
 
 const (
 	reviewByHand    = "review the change by hand and pass --allow-unchecked"
-	compareDeployed = "pass the last revision that was deployed to --base, or " + reviewByHand
+	compareDeployed = "pass the last revision that was deployed to --base"
 )
 
 // uncompared names the builds and releases whose objects the base does not show, so that a deletion would go unnoticed.
 func uncompared(_ context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, g := range c.Gaps() {
-		f := finding.Fault{Severity: finding.Warning, Code: finding.NotCompared, Unchecked: "base not rendered", Remedy: compareDeployed}
+		f := finding.Fault{Severity: finding.Warning, Code: finding.NotCompared, Unchecked: "base not rendered"}
 		switch {
 		case g.MayBeWithdrawn() && !g.Still:
-			f.Remedy = withdrawnRemedy(c, g)
+			f = f.WithNote("the cluster may still run that version").WithFix(withdrawnFix(c, g))
 		case build.NeedsEdit(string(g.Problem.Unchecked)): // No edit reaches the base.
 			f.Remedy = reviewByHand
-		case g.Problem.Unchecked != "" && g.Problem.Remedy != "":
-			f.Remedy = g.Problem.Remedy
+		case g.Problem.Unchecked != "" && g.Problem.GapRemedy() != "":
+			f.Remedy = g.Problem.GapRemedy()
 		case g.Still && g.Problem.Unchecked == "":
-			f.Remedy = "fix it first"
+			f.Remedy = "correct that error first"
+		default:
+			f = f.Advise(compareDeployed).Advise(reviewByHand)
 		}
 		switch r := g.Release; {
 		case g.Application != nil:
@@ -40,7 +42,7 @@ func uncompared(_ context.Context, c *compare.Comparison) []Finding {
 			f.Unchecked, f.Message = "base not built", notCompared(g, "build")
 			out = append(out, atEdit(g.Entry, compare.EditAt(g.Entry.Document.Problem.Position, !g.Still), f))
 		case r.Counterpart == nil:
-			f.Message = "what the removal of this release deletes is not known: " + g.Problem.Message
+			f.Message = "cannot tell which objects the removal of this release deletes: " + g.Problem.Statement()
 			out = append(out, atEdit(r.Entry, r.Resource.Whole(), f))
 		case !g.Still || !slices.ContainsFunc(c.NewFindings(r.Counterpart.Entry), compare.StopsRender):
 			f.Message = notCompared(g, "render")
@@ -53,21 +55,24 @@ func uncompared(_ context.Context, c *compare.Comparison) []Finding {
 	return out
 }
 
-// withdrawnRemedy names an ignore, because --allow-unchecked in a pipeline would apply to every merge request.
-func withdrawnRemedy(c *compare.Comparison, g compare.Gap) string {
-	const remedy = "the cluster may still run that version, so review the change by hand, " +
-		`and add {code: NotCompared, %s: %q, reason: REASON} to "ignores" in .portcullis.yaml; ` +
-		"remove it after the merge"
-
-	if g.Release != nil {
-		return fmt.Sprintf(remedy, "resource", g.Release.Resource.String())
+// withdrawnFix names an ignore, because --allow-unchecked in a pipeline would apply to every merge request.
+func withdrawnFix(c *compare.Comparison, g compare.Gap) finding.Fix {
+	var ignore finding.Step
+	switch {
+	case g.Release != nil:
+		ignore = addIgnore(finding.NotCompared, "resource", g.Release.Resource.String())
+	case g.Application != nil:
+		ignore = addIgnore(finding.NotCompared, "resource", g.Application.String())
+	default:
+		file, _ := c.Base.Snapshot.Inside(g.Entry.Document.File)
+		ignore = addIgnore(finding.NotCompared, "file", file)
 	}
-	if g.Application != nil {
-		return fmt.Sprintf(remedy, "resource", g.Application.String())
-	}
 
-	file, _ := c.Base.Snapshot.Inside(g.Entry.Document.File)
-	return fmt.Sprintf(remedy, "file", file)
+	return finding.Fix{Steps: []finding.Step{
+		{Do: "review the change by hand"},
+		ignore,
+		{Do: "remove the ignore after the merge"},
+	}}
 }
 
 // behindPlaceholder returns the finding for an Application of the base that a placeholder may stand for in the new revision.
@@ -75,7 +80,7 @@ func behindPlaceholder(application *compare.Node) Finding {
 	set := application.Owner.Counterpart
 	f := finding.Fault{
 		Severity: finding.Warning, Code: finding.NotCompared, Unchecked: gitops.CauseGenerator, Remedy: reviewByHand,
-		Message: "the change is not compared, because only Argo CD knows what it makes of Application " + application.ID.Name,
+		Message: "the change is not compared, because only Argo CD knows how it affects Application " + application.ID.Name,
 	}
 	if set.Expansion().UnknownClusters() > 0 {
 		f.Remedy = gitops.RemedyListClusters
@@ -88,24 +93,24 @@ func unbuiltSource(g compare.Gap, f finding.Fault) Finding {
 	f.Unchecked = "base not built"
 	canBeFetched := g.Problem.Unchecked == remote.Cause
 	if !canBeFetched && !g.MayBeWithdrawn() {
-		f.Remedy = reviewByHand
+		f = f.WithoutFixes().Advise(reviewByHand)
 	}
 	if next := g.Application.Counterpart; next != nil {
 		if canBeFetched { // The old source may never have existed.
-			f.Remedy += "; or " + reviewByHand
+			f = f.Advise(reviewByHand)
 		}
 		f.Message = notCompared(g, "build")
 		return Finding{Fault: f, Entry: next.OwnEntry()}
 	}
-	f.Message = "what its removal deletes is not known: " + g.Problem.Message
+	f.Message = "cannot tell which objects its removal deletes: " + g.Problem.Statement()
 	return atEdit(g.Entry, g.Application.Whole(), f)
 }
 
 func notCompared(g compare.Gap, verb string) string {
 	if g.Still {
-		return "the change is not compared, because neither revision " + verb + "s: " + g.Problem.Message
+		return "the change is not compared, because neither revision " + verb + "s: " + g.Problem.Statement()
 	}
-	return "the change is not compared, because the base revision does not " + verb + ": " + g.Problem.Message
+	return "the change is not compared, because the base revision does not " + verb + ": " + g.Problem.Statement()
 }
 
 // reportHidden keeps a change from passing while a gap hides whether it deletes an object, and no other finding says so.
@@ -122,7 +127,7 @@ func reportHidden(c *compare.Comparison) {
 		reported[n.Owner] = true
 		add(c, atEdit(n.Entry, n.Whole(), finding.Fault{
 			Severity: finding.Warning, Code: finding.NotCompared, Unchecked: finding.PartNotBuilt, Remedy: reviewByHand,
-			Message: fmt.Sprintf("whether the change deletes %s is not known, because a part of %s is not built or rendered", n, n.Owner),
+			Message: fmt.Sprintf("cannot tell whether the change deletes %s, because a part of %s is not built or rendered", n, n.Owner),
 		}))
 	}
 }

@@ -15,7 +15,7 @@ func TestFailingRenders(t *testing.T) {
 		"render is fixed":   {ChartInCluster(removed(claim+fails), ""), 2, `base revision does not render.*\[NotCompared\]`, ""},
 		"edited, not fixed": {ChartInCluster(removed(claim)+fails, ""), 2, "neither revision renders", ""},
 		"edit elsewhere":    {ChartInCluster(fails, "").With(Files{"apps/more.yaml": added(filler("more"))}), 0, "1 existing", anyFinding},
-		"removed":           {ChartInCluster(fails, "").With(Files{"apps/web.yaml": filler("a") + "---\n" + removed(HelmRelease("web", ""))}), 2, "what the removal", ""},
+		"removed":           {ChartInCluster(fails, "").With(Files{"apps/web.yaml": filler("a") + "---\n" + removed(HelmRelease("web", ""))}), 2, "which objects the removal", ""},
 		"build breaks":      {ChartInCluster(claim, "").With(Files{"apps/kustomization.yaml": "resources: [web.yaml<<|, gone.yaml>>]\n"}), 1, "ManifestInvalid", "DataLoss"},
 	} {
 		t.Run(name, v.check)
@@ -97,7 +97,7 @@ func TestASourceOfArgoCDThatTheBaseDoesNotBuild(t *testing.T) {
 		return foreign(Object("argoproj.io/v1alpha1", "ApplicationSet", "db, namespace: argocd", "spec: {"+spec+
 			"generators: [{list: {elements: [{name: db}]}}], template: {metadata: {name: '{{name}}'}, spec: "+ApplicationSpec("db", prune)+"}}"))
 	}
-	const unknown = `what its removal deletes is not known.*\[NotCompared\]`
+	const unknown = `cannot tell which objects its removal deletes.*\[NotCompared\]`
 	db := Application("db"+finalizer, "db", prune)
 	for name, v := range map[string]verdict{
 		"removed":                {beside(removed(foreign(db))), 2, unknown, ""},

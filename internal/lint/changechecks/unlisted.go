@@ -26,6 +26,8 @@ var notForClusters = regexp.MustCompile(`(?i)(^|[/._-])(examples?|samples?|templ
 // unlistedManifests finds the manifests and overlays that the change adds beside a kustomization file which does not list them,
 // or to the folder of an Application that does not read them.
 func unlistedManifests(_ context.Context, c *compare.Comparison) []Finding {
+	const onPurpose = "if it is left out on purpose"
+
 	var out []Finding
 	seen := map[string]bool{}
 	for _, ch := range c.Changes {
@@ -48,25 +50,29 @@ func unlistedManifests(_ context.Context, c *compare.Comparison) []Finding {
 			out = append(out, atEdit(n.Entry, compare.EditAt(n.Entry.Document.Position("kind"), false), finding.Fault{
 				Severity: finding.Warning, Code: finding.ManifestNotListed,
 				Message: fmt.Sprintf("%s is never applied: directory.include of Application %s does not match it", path.Base(name), by.Unstructured().GetName()),
-				Remedy:  "rename the file or widen the pattern, or list it under directory.exclude if it is left out on purpose",
+				Remedy:  "rename the file or widen the pattern",
+				Fixes:   []finding.Fix{{When: onPurpose, Do: "list it under directory.exclude"}},
 			}))
 		} else if file, entry := omittedBy(c.Head.Snapshot.Files, name, appliedFolder(n)); file != "" {
 			out = append(out, atEdit(n.Entry, compare.EditAt(n.Entry.Document.Position("kind"), false), finding.Fault{
 				Severity: finding.Warning, Code: finding.ManifestNotListed,
 				Message: fmt.Sprintf("%s is never applied: %s does not list it", entry, c.Head.Snapshot.Display(file)),
-				Remedy:  "add it to resources there, or name it in a comment if it is left out on purpose",
+				Remedy:  "add it to resources there",
+				Fixes:   []finding.Fix{{When: onPurpose, Do: "name it in a comment"}},
 			}))
 		} else if by, dir := unreadSubfolder(c.Head, n, name); by != "" {
 			out = append(out, atEdit(n.Entry, compare.EditAt(n.Entry.Document.Position("kind"), false), finding.Fault{
 				Severity: finding.Warning, Code: finding.ManifestNotListed,
 				Message: fmt.Sprintf("%s is never applied: Application %s does not read the subfolders of %s", path.Base(name), by, c.Head.Snapshot.Display(dir)),
-				Remedy:  "move the file up or set directory.recurse: true, or list it under directory.exclude if it is left out on purpose",
+				Remedy:  "move the file up or set directory.recurse: true",
+				Fixes:   []finding.Fix{{When: onPurpose, Do: "list it under directory.exclude"}},
 			}))
 		} else if by := unreadOverlay(c.Head, n, name); by != "" {
 			out = append(out, atEdit(n.Entry, compare.EditAt(n.Entry.Document.Position("kind"), false), finding.Fault{
 				Severity: finding.Warning, Code: finding.ManifestNotListed,
 				Message: fmt.Sprintf("%s is never applied: Application %s does not read the subfolders of %s", path.Base(name), by, c.Head.Snapshot.Display(path.Dir(name))),
-				Remedy:  "add an Application for it, or list its files under directory.exclude if it is left out on purpose",
+				Remedy:  "add an Application for it",
+				Fixes:   []finding.Fix{{When: onPurpose, Do: "list its files under directory.exclude"}},
 			}))
 		}
 	}

@@ -102,7 +102,7 @@ func refusalsOf(ctx context.Context, n *compare.Node, catalog *definition.Catalo
 			out = hazard.OlderRefusals(before, after, n.Side.Options.Cluster(n.Entry.Cluster).Capabilities.KubeVersion)
 		}
 		for _, f := range catalog.Transitions(ctx, before, after) {
-			out = append(out, hazard.Refusal{Field: f.Field, Detail: f.Message, Changed: hazard.Changed(before, after, f.Field)})
+			out = append(out, hazard.Refusal{Field: f.Field, Detail: f.Statement(), Changed: hazard.Changed(before, after, f.Field)})
 		}
 		if len(out) == 0 && hazard.Grows(before, after) {
 			if r, refused := hazard.ResizeRefusal(before, after, storageClasses(n)); refused {
@@ -155,26 +155,30 @@ func refusedUpdate(ctx context.Context, c *compare.Comparison, ch *compare.Chang
 	} else if len(fields) == 0 || argocd.SyncOptions(n.Owner.Unstructured).Has("RespectIgnoreDifferences=true") {
 		return nil
 	} else {
-		r.Unless = "Argo CD never syncs it; ignoreDifferences applies to a sync only with RespectIgnoreDifferences=true"
+		r.Unless = "Argo CD never syncs it (ignoreDifferences applies to a sync only with RespectIgnoreDifferences=true)"
 	}
 	if r.ServerSideOnly && apply.OnlyServerSide && n.Counterpart.Apply().OnlyServerSide {
 		r.Unless = ""
 	}
 	unless := cmp.Or(r.Unless, mayNotBeUpdated(n), doubt(c, n, fields))
-	remedy, hasCommands := refusalRemedy(ch, r)
-	r.Remedy = remedy
-	f, at := refusal(n, r), func() compare.Edit { return c.Causes(ctx, ch, &fields[0])[0] }
-	if apply.RecreatesRefused && !r.Forbidden {
-		f.Remedy = revert // The force setting acts before any command could.
-		return forced(ch, f, unless, at)
+	at := func() compare.Edit { return c.Causes(ctx, ch, &fields[0])[0] }
+	if apply.RecreatesRefused && !r.Forbidden { // The force setting acts before any command could.
+		return forced(ch, refusal(n, r).WithoutFixes().Advise(revert), unless, at)
 	}
-	if apply.ForceAnnotation != "" && n.Kind == "Job.batch" {
-		f.Remedy += ", or add the annotation " + apply.ForceAnnotation + " on " + n.String()
-	}
+
 	edit := at()
-	if hasCommands && unless == "" { // The commands do not change the files, so the error stays.
-		f.Remedy += "; to let the check pass with those commands, " + acceptance(f.Code, n, edit)
+	var preparation []finding.Step
+	if unless == "" { // A command does not change the files, so the error stays.
+		ignore := acceptance(finding.UpdateRefused, n, edit)
+		ignore.Do = "to let this check pass, " + ignore.Do
+		preparation = append(preparation, ignore)
 	}
+
+	f := refusalWithFixes(ch, r, preparation)
+	if apply.ForceAnnotation != "" && n.Kind == "Job.batch" {
+		f = f.Advise("add the annotation " + apply.ForceAnnotation + " on " + n.String())
+	}
+
 	return []Finding{harm(n, edit, f, unless)}
 }
 
@@ -212,7 +216,7 @@ func forcedInvalid(c *compare.Comparison, ch *compare.Change) []Finding {
 	for _, f := range c.NewFindings(n.Entry) {
 		invalid := f.Code == finding.FieldInvalid || f.Code == finding.RuleViolated || f.Code == finding.ObjectInvalid
 		if invalid && f.Severity == finding.Error && isSubjectOf(n, f) {
-			return forced(ch, finding.Fault{Message: n.String() + " is invalid", Remedy: "correct it"},
+			return forced(ch, finding.Fault{Message: n.String() + " is invalid", Remedy: "correct its other error"},
 				"the API server cannot even decode it", func() compare.Edit { return compare.EditAt(f.Position, false) })
 		}
 	}

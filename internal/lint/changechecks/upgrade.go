@@ -80,7 +80,7 @@ func skippedSchema(ctx context.Context, r *compare.ReleaseNode) []Finding {
 	var out []Finding
 	for _, f := range faults {
 		if f.Code == finding.SchemaViolation && f.Severity == finding.Error {
-			f.Message += "; this change is an " + action + ", and only spec." + other + " skips schema validation"
+			f = f.WithNote("this change is an " + action + ", and only spec." + other + " skips schema validation")
 			out = append(out, Finding{Fault: f, Entry: r.Entry, Rendered: true}.covering(r.Resource))
 		}
 	}

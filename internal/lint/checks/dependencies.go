@@ -71,7 +71,7 @@ func reportHealthCycle(o *lint.Owner, cycles cycles[lint.Milestone]) {
 // cycle describes a way that ends where it starts. The notes explain the links that no dependsOn entry shows.
 func cycle(way []lint.Milestone) objectcheck.Problem {
 	names, notes := append(make([]string, 0, len(way)), way[0].Owner.Key()), []string{}
-	p := objectcheck.Problem{Code: finding.DependencyCycle}
+	p := objectcheck.Problem{Code: finding.DependencyCycle, Remedy: "remove one of these dependencies"}
 	for i, to := range way[1:] {
 		from := way[i]
 		switch {
@@ -111,7 +111,12 @@ func missingDependency(c *lint.Cluster, o *lint.Owner, d lint.Dependency) object
 	if shown := known || meant.Evidence == references.OtherNamespace; !shown || index.Hides(id, meant.Evidence) {
 		return objectcheck.Problem{}
 	}
-	p := objectcheck.Problem{Severity: finding.Warning, Code: finding.DependencyMissing, Rule: fmt.Sprintf("waits for %s, which this cluster does not define", id)}
+	p := objectcheck.Problem{
+		Severity: finding.Warning, Code: finding.DependencyMissing,
+		Rule:   fmt.Sprintf("waits for %s, which this cluster does not define", id),
+		Remedy: "correct the entry in dependsOn",
+		Fixes:  []finding.Fix{{When: "if another repository defines it", Do: "ignore this finding"}},
+	}
 	if meant.Evidence == references.OtherKind {
 		p.Note = fmt.Sprintf("a %s cannot depend on %s", id.Kind, meant.ID)
 	} else if found {

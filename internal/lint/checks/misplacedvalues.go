@@ -30,8 +30,9 @@ func withMisplacedValues(c *lint.Cluster, d *repo.Document, problems []objectche
 		if at := slices.IndexFunc(certain, func(other objectcheck.Problem) bool { return other.Code == p.Code && slices.Equal(other.Path, p.Path) }); at >= 0 {
 			p = certain[at]
 		}
-		p.Rule = rule + "; " + remedy
+		p.Rule = rule
 		p.Remedy = remedy
+		p.Fixes = nil
 		problems[i] = p
 	}
 	return problems

@@ -44,7 +44,7 @@ func checkNumbers(c *lint.Cluster, e *lint.Entry) {
 			continue
 		}
 		f := chartcheck.Fault(finding.Warning, finding.ValueMisread, "", fmt.Sprintf("%s is a number, which templates print as %s", literal, printed))
-		f.Remedy = fmt.Sprintf("write %q", literal)
+		f.Remedy = fmt.Sprintf("write %q, with the quotes", literal)
 		e.Add(f.At(leaf.Origin))
 	}
 }

@@ -50,20 +50,10 @@ func order(ctx context.Context, c *lint.Cluster) error {
 		added.Involves = slices.Concat(why.owners, []string{r.what})
 		if !r.binds {
 			added.SharedCause = why.reason // One edit brings all that waits for the same release.
-			added.Late = lateness(r, p)
+			added.Late = &lint.Late{Needed: r.id}
 		}
 	}
 	return nil
-}
-
-// lateness has the message for a change that adds what is needed.
-func lateness(r *requirement, p objectcheck.Problem) *lint.Late {
-	p.Note = "this change adds it, so the running cluster stops too"
-	fault, e := p.Fault(r.by.Unstructured), r.by.Entry
-	if r.by.Rendered {
-		fault = e.Release.Check.FaultOf(r.by.Unstructured, p, *e.Release.Rendered)
-	}
-	return &lint.Late{Needed: r.id, MessageIfNew: fault.Message}
 }
 
 // mayBeForArgoCD reports whether an entry is a chart that nothing known installs, beside Applications. Its order need not be Helm's.
@@ -157,7 +147,7 @@ type explanation struct {
 }
 
 func (s *startup) explain(r *requirement) explanation {
-	const earlier = "apply it separately and earlier"
+	const earlier = "apply the needed object separately and earlier"
 	waiter, provider, own := r.blocks.owner, r.providers[0], s.stepOf(r.by)
 	steps := s.owners[waiter]
 	why := explanation{remedy: earlier, owners: []string{waiter.String(), provider.owner.String()}}

@@ -91,7 +91,8 @@ func ownerName(e *lint.Entry) string { return object.RefOf(e.Installer()).String
 func conflict(u *unstructured.Unstructured, first, second *lint.Entry) objectcheck.Problem {
 	p := objectcheck.Problem{
 		Severity: finding.Warning, Code: finding.OwnerConflict, Rule: ownerName(first) + " renders too",
-		Note: "they overwrite each other, and removing either can delete it",
+		Note:  "they overwrite each other, and removing either can delete it",
+		Fixes: []finding.Fix{lint.KeepInOneOwner()},
 	}
 	strict := false
 	for _, e := range []*lint.Entry{first, second} {

@@ -75,6 +75,8 @@ func (known projects) denies(application *unstructured.Unstructured, at values.P
 	name := values.StringAt(application.Object, "spec", "project")
 	return objectcheck.Problem{
 		Severity: finding.Warning, Code: finding.ProjectViolated, Path: at, Rule: fmt.Sprintf("%s is not permitted by AppProject %s", subject, name),
+		Remedy: "change the Application",
+		Fixes:  []finding.Fix{{Do: "permit it in the AppProject"}},
 	}, len(known[name]) > 0 && !slices.ContainsFunc(known[name], permits)
 }
 

@@ -36,9 +36,9 @@ func recreatedObjects(_ context.Context, c *lint.Cluster) error {
 				return f.Code == p.Code && f.Severity == finding.Warning && !o.Rendered
 			})
 		} else {
-			p = objectcheck.Problem{Severity: finding.Warning, Code: p.Code, Path: p.Path, Rule: p.Rule + ", with " + data, Remedy: p.Remedy}
+			p.Severity = finding.Warning
+			p.Rule += ", with " + data
 		}
-		p.Rule += "; " + p.Remedy
 		o.Report(p)
 	}
 	return nil
@@ -60,7 +60,8 @@ func recreation(o lint.Object) (objectcheck.Problem, bool) {
 	h := argocd.HookOf(o.Unstructured)
 	if h.Stays() && h.DeletedOnUpdate() && (application != nil || h.Annotation == argocd.AnnotationHook) {
 		return objectcheck.Problem{
-			Path: at(h.Annotation), Rule: "makes Argo CD delete the object in every sync", Remedy: "remove it; a sync wave orders an object without deleting it",
+			Path: at(h.Annotation), Rule: "makes Argo CD delete the object in every sync",
+			Remedy: "remove the annotation (a sync wave orders an object without deleting it)",
 		}, true
 	}
 	s, when := argocd.Application{Resource: application}.Apply(o.Deployed(), nil), "in every sync"
@@ -69,7 +70,7 @@ func recreation(o lint.Object) (objectcheck.Problem, bool) {
 	}
 	return objectcheck.Problem{
 		Path: at(argocd.AnnotationSyncOptions), Rule: "has Force=true, which with Replace=true makes Argo CD delete the object " + when,
-		Remedy: argocd.StopRecreation,
+		Fixes: []finding.Fix{argocd.StopRecreation()},
 	}, s.Recreates && (h.Annotation == "" || h.Stays())
 }
 

@@ -67,7 +67,8 @@ func tooLarge(cache *memo.Cache, r *lint.Release) []finding.Fault {
 	return []finding.Fault{{
 		Severity: severity, Code: finding.ReleaseTooLarge, Field: r.Check.Fields.Chart, Lacking: true,
 		Message: fmt.Sprintf("the compressed release takes about %.1f MiB, and Helm's release Secret holds 1 MiB", float64(size)/maxSecret),
-		Remedy:  "install large objects separately, or list unneeded files in .helmignore",
+		Remedy:  "install large objects separately",
+		Fixes:   []finding.Fix{{Do: "list unneeded files in .helmignore"}},
 	}}
 }
 

@@ -58,7 +58,11 @@ func randomOutput(ctx context.Context, e *lint.Entry) (*unstructured.Unstructure
 			return u, objectcheck.Problem{
 				Severity: finding.Warning, Code: finding.RenderUnstable,
 				Path: difference(u.Object, again.Objects[i].Object), Rule: "differs in every render, so Argo CD keeps changing it",
-				Note: "set the value, use an existing Secret, or add ignoreDifferences",
+				Fixes: []finding.Fix{
+					{Do: "set the value yourself"},
+					{Do: "use an existing Secret"},
+					{Do: "add the field to ignoreDifferences of the Application"},
+				},
 			}, nil
 		}
 	}
@@ -88,8 +92,9 @@ func lookupOutput(e *lint.Entry) (*unstructured.Unstructured, objectcheck.Proble
 			key := rendered.Lookups[foreign]
 			return u, objectcheck.Problem{
 				Severity: finding.Warning, Code: finding.RenderUnstable,
-				Rule:  fmt.Sprintf("uses lookup (%s); under Argo CD lookup finds nothing", strings.TrimSpace(key.Kind+" "+key.Name)),
-				Minor: e.Release.Check.IsPublished(rendered.Templates[object.RefOf(u)]),
+				Rule:   fmt.Sprintf("uses lookup (%s), but under Argo CD lookup finds nothing", strings.TrimSpace(key.Kind+" "+key.Name)),
+				Remedy: "check the rendered object, and set the looked-up value yourself if it is needed",
+				Minor:  e.Release.Check.IsPublished(rendered.Templates[object.RefOf(u)]),
 			}
 		}
 	}

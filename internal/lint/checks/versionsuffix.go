@@ -49,7 +49,7 @@ func brokenBySuffix(ctx context.Context, r *lint.Release, byCommit bool) ([]find
 			if !byCommit {
 				p = p.Warn("Flux appends +digest to the version of an OCIRepository's chart, unless DisableChartDigestTracking is on")
 			}
-			f := r.Check.FaultOf(u, p, *rendered)
+			f := r.Check.FaultOf(u, p, *rendered).WithoutFixes()
 			f.Field, f.Remedy = r.Check.Fields.Chart, gitops.VersionSuffixRemedy(p.Path.String())
 			return []finding.Fault{f}, nil
 		}

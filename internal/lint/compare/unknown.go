@@ -73,12 +73,12 @@ func (s *Side) OwnProblems() []*repo.Document {
 	shared := map[string]bool{}
 	for _, d := range s.Other.Snapshot.Documents {
 		if d.Problem != nil {
-			shared[d.Problem.File+d.Problem.Message] = true
+			shared[d.Problem.File+d.Problem.Statement()] = true
 		}
 	}
 	var out []*repo.Document
 	for _, d := range s.Snapshot.Documents {
-		if d.Problem != nil && !shared[d.Problem.File+d.Problem.Message] {
+		if d.Problem != nil && !shared[d.Problem.File+d.Problem.Statement()] {
 			out = append(out, d)
 		}
 	}

@@ -131,7 +131,11 @@ func onlyGaps(e *lint.Entry) {
 	switch {
 	case e.Release == nil, slices.ContainsFunc(e.Findings, explains):
 	case e.Release.Rendered == nil:
-		e.Add(finding.Fault{Severity: finding.Warning, Code: finding.RenderSkipped, Field: "spec", Message: "not rendered; portcullis validate says why"})
+		e.Add(finding.Fault{
+			Severity: finding.Warning, Code: finding.RenderSkipped, Field: "spec",
+			Message: "not rendered",
+			Notes:   []string{"portcullis validate says why"},
+		})
 	case len(e.Release.Missing) > 0:
 		e.Add(finding.Fault{
 			Severity: finding.Warning, Code: finding.ReferenceMissing, Field: "spec",

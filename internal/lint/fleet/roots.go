@@ -143,6 +143,6 @@ func countUnrendered(e *lint.Entry) {
 	f := &e.Findings[i]
 	f.Unchecked = finding.DependsOnCluster
 	if e.Guessed() && e.Parent == nil {
-		f.Unchecked, f.Remedy = lint.RootValuesUnknown, declareRoot
+		f.Fault = f.AsGap(lint.RootValuesUnknown, declareRoot)
 	}
 }

@@ -29,7 +29,8 @@ func HealthCheckTargets(_ context.Context, c *lint.Cluster) error {
 			if hint, against, missing := missingTarget(index, k, check.ID, checks); missing && !index.Hides(check.ID, against) {
 				k.Object.Report(objectcheck.Problem{
 					Severity: finding.Warning, Code: finding.DependencyMissing, Path: check.Path, Note: hint,
-					Rule: fmt.Sprintf("waits for %s, which nothing in this cluster creates, so the Kustomization never becomes ready", check.ID),
+					Rule:   fmt.Sprintf("waits for %s, which nothing in this cluster creates, so the Kustomization never becomes ready", check.ID),
+					Remedy: "correct the health check",
 				})
 			}
 		}

@@ -42,8 +42,10 @@ func firstUnnamed(e *lint.Entry, version flux.Version) (*unstructured.Unstructur
 	strategy, seen := values.StringAt(e.Installer().Object, "spec", "postRenderStrategy"), map[kustomizeID]bool{}
 	for _, u := range e.Release.Rendered.Objects {
 		if u.GetName() == "" {
-			const remedy = "give it a name"
-			return u, objectcheck.Problem{Rule: "has generateName and no metadata.name, so Flux fails to post-render the release; " + remedy, Remedy: remedy}
+			return u, objectcheck.Problem{
+				Rule:   "has generateName and no metadata.name, so Flux fails to post-render the release",
+				Remedy: "give it a name",
+			}
 		}
 		seen[kustomizeIDOf(u)] = strategy != "separate"
 	}
@@ -60,9 +62,9 @@ func firstUnnamed(e *lint.Entry, version flux.Version) (*unstructured.Unstructur
 			seen[id] = true
 			continue
 		}
-		p.Rule += ", so Flux fails to post-render the release; " + p.Remedy
+		p.Rule += ", so Flux fails to post-render the release"
 		if postRendered == flux.Unknown {
-			p = p.Warn("this matters from Flux 2.9 on; " + flux.VersionRemedy)
+			p = p.Warn("this matters from Flux 2.9 on (" + flux.VersionRemedy + ")")
 		}
 		return h.Object, p
 	}

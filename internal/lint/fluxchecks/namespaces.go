@@ -35,7 +35,8 @@ func RenamedNamespaces(_ context.Context, c *lint.Cluster) error {
 				Severity: finding.Warning, Code: finding.NamespaceRenamed, Field: "metadata.name",
 				Message: fmt.Sprintf("spec.targetNamespace of Kustomization %s/%s renames %q to %q, so it owns that namespace and does not create this one",
 					o.Owner.GetNamespace(), o.Owner.GetName(), written, o.GetName()),
-				Remedy: fmt.Sprintf("name it %q, or apply it from a Kustomization without targetNamespace", o.GetName()),
+				Remedy: fmt.Sprintf("name it %q", o.GetName()),
+				Fixes:  []finding.Fix{{Do: "apply it from a Kustomization without targetNamespace"}},
 			}})
 		}
 	}

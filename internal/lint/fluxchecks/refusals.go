@@ -36,7 +36,8 @@ func AppliedObjects(_ context.Context, c *lint.Cluster) error {
 		reportFirst(k, withoutNamespace, objectcheck.Problem{
 			Code: finding.FieldInvalid, Path: values.Path{"metadata", "namespace"},
 			Rule:   fmt.Sprintf("is not set and Flux has no default, so %s applies nothing", k),
-			Remedy: "set it, or spec.targetNamespace of the Kustomization",
+			Remedy: "set it",
+			Fixes:  []finding.Fix{{Do: "set spec.targetNamespace of the Kustomization"}},
 		})
 	}
 	return nil

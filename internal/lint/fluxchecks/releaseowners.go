@@ -37,8 +37,10 @@ func SharedReleaseNames(_ context.Context, c *lint.Cluster) error {
 			continue
 		}
 		f := finding.Fault{
-			Code: finding.OwnerConflict, Field: "spec.releaseName", Remedy: "give it another spec.releaseName, or suspend the HelmRelease that hands the release over",
-			Message: fmt.Sprintf("%s has the release name %q in the storage namespace %q too; each replaces the release of the other, and deletes its objects",
+			Code: finding.OwnerConflict, Field: "spec.releaseName",
+			Remedy: "give it another spec.releaseName",
+			Fixes:  []finding.Fix{{Do: "suspend the HelmRelease that hands the release over"}},
+			Message: fmt.Sprintf("%s has the release name %q in the storage namespace %q too, so each replaces the release of the other, and deletes its objects",
 				first.Resource, key.Name, key.Namespace),
 		}
 		if values.At(e.Installer().Object, "spec", "releaseName") == nil {
@@ -106,7 +108,11 @@ func sharesFields(o lint.Object) bool {
 func sharedWith(c *lint.Cluster, written lint.Object, release *lint.Entry) objectcheck.Problem {
 	p := objectcheck.Problem{
 		Severity: finding.Warning, Code: finding.OwnerConflict, Rule: object.RefOf(written.Owner).String() + " applies too",
-		Note: "they overwrite each other, and removing either can delete it; turn off the pruning of the manifest in a commit of its own, and then remove it",
+		Note: "they overwrite each other, and removing either can delete it",
+		Fixes: []finding.Fix{{Steps: []finding.Step{
+			{Do: "turn off the pruning of the manifest in a commit of its own"},
+			{Do: "remove the manifest"},
+		}}},
 	}
 	labelled := deploy.Annotation(written.Unstructured, helm.AnnotationReleaseName) == release.Release.Key.Name
 	refuses := func(action string) bool {
@@ -115,7 +121,8 @@ func sharedWith(c *lint.Cluster, written lint.Object, release *lint.Entry) objec
 	if labelled || !refuses("install") && !refuses("upgrade") {
 		return p
 	}
-	p.Note = "with disableTakeOwnership Helm fails if the object exists; keep it in one of them"
+	p.Note = "with disableTakeOwnership Helm fails if the object exists"
+	p.Fixes = []finding.Fix{lint.KeepInOneOwner()}
 	if refuses("install") && refuses("upgrade") && len(release.Release.DecisiveSources) == 0 && c.Owners.OfRelease(release).StartsAfter(c.Owners.Of(written)) {
 		p.Severity = finding.Error
 	}

@@ -26,7 +26,10 @@ func UninstallRemediation(_ context.Context, c *lint.Cluster) error {
 					Severity: finding.Warning, Code: finding.DataLoss, Field: "spec.upgrade.remediation.strategy", Value: "uninstall",
 					Object:  finding.Object{APIVersion: u.GetAPIVersion(), Kind: u.GetKind(), Name: u.GetName()},
 					Message: "after any failed upgrade Flux uninstalls the release, which deletes " + object.RefOf(u).String() + " with " + data,
-					Remedy:  "set it to rollback, or give the object the annotation " + object.AnnotationResourcePolicy + ": keep",
+					Remedy:  "set it to rollback",
+					Fixes: []finding.Fix{
+						{Do: "give the object the annotation", Copy: object.AnnotationResourcePolicy + ": keep"},
+					},
 				})
 				break
 			}

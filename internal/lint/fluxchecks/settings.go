@@ -49,7 +49,8 @@ func repositoryType(o lint.Object) []objectcheck.Problem {
 	case strings.HasPrefix(url, "oci://") && kind != "oci":
 		p.Rule, p.Remedy = "is an oci:// address, which Flux refuses in a repository of the default type", "set spec.type: oci"
 	case strings.HasPrefix(url, "http") && kind == "oci":
-		p.Rule, p.Remedy = "must start with oci:// in a repository of type oci", "change the address, or remove spec.type"
+		p.Rule, p.Remedy = "must start with oci:// in a repository of type oci", "change the address"
+		p.Fixes = []finding.Fix{{Do: "remove spec.type"}}
 	default:
 		return nil
 	}
@@ -87,7 +88,8 @@ func commonMetadata(o lint.Object) []objectcheck.Problem {
 			}
 			if built := o.Entry.Document.Built; values.HasVariable(text) && o.Entry.Literal() && built.Settled && !o.Rendered {
 				p.Rule = "has a variable, but Flux adds these " + field + " after it has replaced variables, so the API server refuses every object"
-				p.Remedy = "write the value, or set the variable in the Kustomization that applies this resource"
+				p.Remedy = "write the value"
+				p.Fixes = []finding.Fix{{Do: "set the variable in the Kustomization that applies this resource"}}
 			} else if values.Unknown(text) {
 				continue
 			}

@@ -35,8 +35,9 @@ func SharedData(_ context.Context, c *lint.Cluster) error {
 			o.Entry.State = lint.Checked
 			o.Entry.Add(finding.Fault{
 				Severity: finding.Warning, Code: finding.OwnerConflict, Field: "metadata.name",
-				Message: fmt.Sprintf("%s belongs to both %s and %s; they overwrite each other, and removing either can delete it", at.ID, first, owner),
-				Remedy:  "turn its pruning off in a commit of its own, and then keep it in one of the two",
+				Message: fmt.Sprintf("%s belongs to both %s and %s", at.ID, first, owner),
+				Notes:   []string{"they overwrite each other, and removing either can delete it"},
+				Fixes:   []finding.Fix{lint.KeepInOneOwner()},
 			})
 		}
 		owners[at] = owner

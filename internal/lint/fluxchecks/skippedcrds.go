@@ -40,9 +40,12 @@ func SkippedCRDs(_ context.Context, c *lint.Cluster) error {
 			field = "spec.install.skipCRDs"
 		}
 		e.Add(finding.Fault{
-			Severity: finding.Warning, Code: finding.AppliedTooLate, Field: field, Remedy: "let the release install its CRDs, or apply them earlier",
-			Message: fmt.Sprintf("skips the CRD of %s, which this cluster uses and nothing else installs; this works only while it exists already, "+
-				"and fails on a new cluster", server.Objects[i].GroupVersionKind().GroupKind()),
+			Severity: finding.Warning, Code: finding.AppliedTooLate, Field: field,
+			Remedy: "let the release install its CRDs",
+			Fixes:  []finding.Fix{{Do: "apply them earlier"}},
+			Message: fmt.Sprintf("skips the CRD of %s, which this cluster uses and nothing else installs",
+				server.Objects[i].GroupVersionKind().GroupKind()),
+			Notes: []string{"this works only while it exists already, and fails on a new cluster"},
 		})
 	}
 	return nil

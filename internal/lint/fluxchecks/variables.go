@@ -142,12 +142,20 @@ func (v *variableCheck) reportUndefined(k *lint.Owner, o lint.Object, variable b
 		if !sourcesKnown {
 			p = p.Warn("this matters unless the cluster has more variables than the files")
 		}
-		p.Path, p.Remedy = variable.Field, fmt.Sprintf("set it, or write $${%s} to keep the text", variable.Name)
-		if sets, maySet := e.Document.SetElsewhere(variable); sets {
+		p.Path = variable.Field
+		p.Remedy = "set it in spec.postBuild of the Kustomization"
+
+		escape := fmt.Sprintf("write $${%s} to keep the text", variable.Name)
+		switch sets, maySet := e.Document.SetElsewhere(variable); {
+		case sets:
 			p.Remedy = "set it, as another Kustomization does for this file"
-		} else if maySet {
-			p.Remedy += ", unless another Kustomization sets it for this file from a source outside the repository"
+		case maySet:
+			const unless = ", unless another Kustomization sets it for this file from a source outside the repository"
+			p.Fixes = []finding.Fix{{Do: escape + unless}}
+		default:
+			p.Fixes = []finding.Fix{{Do: escape}}
 		}
+
 		return p.Fault(&unstructured.Unstructured{})
 	}
 	f := faultIn(v.cluster.Flux)

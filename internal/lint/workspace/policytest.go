@@ -204,5 +204,5 @@ func (w expectedViolation) matches(f finding.Fault) bool {
 		action = v1alpha1.Warn
 	}
 	anywhere := w.Field == "" || w.Field == "spec" && f.Object.Kind != "" // Whichever value the object is traced to.
-	return (anywhere || w.Field == f.Field) && strings.Contains(f.Message, w.Message) && (w.Action == "" || w.Action == action)
+	return (anywhere || w.Field == f.Field) && strings.Contains(f.Text(), w.Message) && (w.Action == "" || w.Action == action)
 }
