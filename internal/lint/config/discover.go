@@ -164,7 +164,7 @@ const hints = `
 
 # ignores:
 #   - code: UnknownValue
-#     key: global.region
+#     key: region
 #     reason: read by the deployment script
 `
 
