@@ -24,7 +24,7 @@ type printer func(objects []report.BuiltObject, findings []report.Line) error
 
 func (c *command) buildCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "build [flags] PATH...", Short: "Print everything that the clusters get, as Flux or Argo CD would apply it",
+		Use: "build [flags] PATH...", Short: "Print every manifest that Flux or Argo CD would apply",
 		Example: "  portcullis build --pull --cluster clusters/production .\n  portcullis build --output-dir built . && kube-linter lint built",
 	}
 	c.addOutputFlag(cmd, outputYAML, outputJSON)
@@ -51,7 +51,7 @@ func (c *command) buildCommand() *cobra.Command {
 
 func (c *command) imagesCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "images [flags] PATH...", Short: "List the container images of the clusters, with the release that uses each",
+		Use: "images [flags] PATH...", Short: "List the container images that would be deployed, and their releases",
 		Example: "  portcullis images --pull .\n  portcullis images -o name . | xargs -n1 trivy image",
 	}
 	c.addOutputFlag(cmd, outputText, outputJSON, outputName)
@@ -74,8 +74,10 @@ func (c *command) printsBuild(cmd *cobra.Command, write printer) {
 	c.addChartsFlag(cmd)
 	c.addClusterFlags(cmd)
 	c.addShowSecretsFlag(cmd)
-	clusters := cmd.Flags().StringArray("cluster", nil, "`NAME` of a cluster to print; repeatable (default: all)")
-	cmd.Flags().StringArrayVar(&c.CRDs, "crds", nil, "`PATH` of a file or folder with CRDs that the repository does not install; repeatable")
+	clusters := cmd.Flags().StringArray("cluster", nil,
+		"print only the cluster with this `NAME`; repeatable (default: all clusters)")
+	cmd.Flags().StringArrayVar(&c.CRDs, "crds", nil,
+		"check custom resources against the CRDs in `PATH`, if your files do not install those CRDs; repeatable")
 	cmd.Flags().BoolVar(&c.allowUnchecked, "allow-unchecked", false, "exit with 0 even if something could not be built or rendered")
 	c.addPaths(cmd)
 	cmd.RunE = c.run(func(ctx context.Context, paths []string) (int, error) {

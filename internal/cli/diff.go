@@ -18,7 +18,8 @@ func (c *command) diffCommand() *cobra.Command {
 		Example: "  portcullis diff --base origin/main\n" +
 			"  portcullis diff --base origin/main -o html > diff.html\n  portcullis diff --base old new",
 	}
-	c.addBaseFlag(cmd)
+	c.addBaseFlag(cmd, "show the changes since a Git revision (its merge base), or against a directory; `REV|DIR` "+
+		"is usually origin/main")
 	_ = cmd.MarkFlagRequired("base")
 	c.addOutputFlag(cmd, diffreport.Formats()...)
 	exitCode := cmd.Flags().Bool("exit-code", false, "exit with 1 if there are differences")

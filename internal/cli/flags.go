@@ -37,16 +37,18 @@ type options struct {
 }
 
 func (o *options) addClusterFlags(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&o.KubeVersion, "kube-version", o.KubeVersion, "`VERSION` of Kubernetes to render for")
+	cmd.Flags().StringVar(&o.KubeVersion, "kube-version", o.KubeVersion,
+		"render charts and check objects for this Kubernetes `VERSION`")
 	cmd.Flags().StringSliceVar(&o.APIVersions, "api-versions", nil,
-		"`LIST` of APIs the cluster serves besides the built-in ones, as group/version or group/version/Kind")
+		"tell charts which APIs your cluster adds to the built-in ones: a `LIST` such as "+
+			"cert-manager.io/v1,monitoring.coreos.com/v1/ServiceMonitor")
 }
 
 // outputFormats is the annotation of --output that lists the formats of a command.
 const outputFormats = "formats"
 
 func (c *command) addOutputFlag(cmd *cobra.Command, formats ...string) {
-	cmd.Flags().StringVarP(&c.output, "output", "o", c.output, "`FORMAT` of the output: "+joinWords(formats))
+	cmd.Flags().StringVarP(&c.output, "output", "o", c.output, "output `FORMAT`: "+joinWords(formats))
 	_ = cmd.Flags().SetAnnotation("output", outputFormats, formats)
 	// Cobra keeps a flag with a completion in a global map, and with it all that the run has read. Only a shell's request needs one.
 	if slices.Contains(c.args, cobra.ShellCompRequestCmd) || slices.Contains(c.args, cobra.ShellCompNoDescRequestCmd) {
@@ -58,18 +60,6 @@ func (c *command) addOutputFlag(cmd *cobra.Command, formats ...string) {
 func joinWords(words []string) string {
 	last := len(words) - 1
 	return strings.Join(words[:last], ", ") + " or " + words[last]
-}
-
-// addFileFlag makes a command read files that -f names, and no others.
-func (o *options) addFileFlag(cmd *cobra.Command) {
-	cmd.Flags().StringArrayVarP(&o.files, "filename", "f", nil, "`FILE` or directory to read; - reads standard input")
-	_ = cmd.MarkFlagRequired("filename")
-	cmd.Args = func(_ *cobra.Command, args []string) error {
-		if len(args) > 0 {
-			return fmt.Errorf("unexpected argument %q; name files with -f", args[0])
-		}
-		return nil
-	}
 }
 
 func (o *options) addShowSecretsFlag(cmd *cobra.Command) {
@@ -118,8 +108,8 @@ func isVersion(text string) bool {
 	return err == nil
 }
 
-func (o *options) addBaseFlag(cmd *cobra.Command) {
-	cmd.Flags().Func("base", "`REV|DIR` to compare with: the merge base of a Git revision, or another copy of the repository", func(base string) error {
+func (o *options) addBaseFlag(cmd *cobra.Command, usage string) {
+	cmd.Flags().Func("base", usage, func(base string) error {
 		if o.Base = base; base == "" { // An unset variable must not turn the comparison off.
 			return errors.New("name a revision or a directory")
 		}
@@ -128,15 +118,20 @@ func (o *options) addBaseFlag(cmd *cobra.Command) {
 }
 
 func (o *options) addChartsFlag(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&o.Charts, "charts", "", "`DIR` with the charts, as archives or unpacked (default: HELM_CHARTS, then ./charts)")
+	cmd.Flags().StringVar(&o.Charts, "charts", "",
+		"use the chart archives and unpacked charts in `DIR` (default: $HELM_CHARTS, then ./charts)")
 	_ = cmd.MarkFlagDirname("charts") // fails for an undefined flag only, as the calls below do
-	cmd.Flags().BoolVar(&o.Pull, "pull", false, "get missing charts from their repositories")
+	cmd.Flags().BoolVar(&o.Pull, "pull", false, "download the charts that are not available locally")
 	cmd.Flags().BoolVar(&o.plainHTTP, "plain-http", false, "let --pull use repositories and registries without TLS")
 }
 
+// pathsHelp describes the arguments of a command with addPaths.
+const pathsHelp = "Each PATH is a file, a directory, or - for standard input."
+
 // addPaths makes a command take its paths as arguments, or with -f as kubectl does. It needs at least one.
 func (o *options) addPaths(cmd *cobra.Command) {
-	cmd.Flags().StringArrayVarP(&o.paths, "filename", "f", nil, "`FILE` or directory to read, like a PATH; - reads standard input")
+	cmd.Flags().StringArrayVarP(&o.paths, "filename", "f", nil,
+		"read this `FILE` or directory, the same as a PATH argument; - reads standard input")
 	cmd.Args = o.needsPaths("must specify a file or directory, or - for standard input")
 }
 

@@ -21,8 +21,8 @@ func gitlab(w *workspace.Workspace) *offline.Checker {
 	return checker
 }
 
-func (c *command) planSecrets(ctx context.Context, _ []string) (int, error) {
-	return c.plan(ctx, "GitLabSecrets", gitlab(c.work), func(p offline.Planner) (bool, error) {
+func (c *command) planSecrets(ctx context.Context, paths []string) (int, error) {
+	return c.plan(ctx, paths, "GitLabSecrets", gitlab(c.work), func(p offline.Planner) (bool, error) {
 		if len(c.existing) == 0 {
 			return p.Secrets(nil)
 		}
@@ -34,14 +34,22 @@ func (c *command) planSecrets(ctx context.Context, _ []string) (int, error) {
 	})
 }
 
-func (c *command) planUpgrades(ctx context.Context, _ []string) (int, error) {
+func (c *command) planUpgrades(ctx context.Context, paths []string) (int, error) {
 	checker := gitlab(c.work)
 	checker.FieldsOnly = true
-	return c.plan(ctx, "GitLabCore", checker, func(p offline.Planner) (bool, error) { return p.Upgrades(ctx, checker, c.work.Target, c.from, c.to) })
+	return c.plan(ctx, paths, "GitLabCore", checker, func(p offline.Planner) (bool, error) {
+		return p.Upgrades(ctx, checker, c.work.Target, c.from, c.to)
+	})
 }
 
-func (c *command) plan(ctx context.Context, kind string, checker lint.Checker, write func(offline.Planner) (failed bool, err error)) (int, error) {
-	snapshot, result, err := c.work.Kind(ctx, c.files, kind, lint.Checkers{checker})
+func (c *command) plan(
+	ctx context.Context,
+	paths []string,
+	kind string,
+	checker lint.Checker,
+	write func(offline.Planner) (failed bool, err error),
+) (int, error) {
+	snapshot, result, err := c.work.Kind(ctx, paths, kind, lint.Checkers{checker})
 	if err != nil {
 		return 0, err
 	}

@@ -15,16 +15,16 @@ import (
 
 func gitlabCheckers(*workspace.Workspace) lint.Checkers { return nil }
 
-func (c *command) planSecrets(ctx context.Context, _ []string) (int, error) {
-	return c.unsupported(ctx, "GitLabSecrets")
+func (c *command) planSecrets(ctx context.Context, paths []string) (int, error) {
+	return c.unsupported(ctx, paths, "GitLabSecrets")
 }
-func (c *command) planUpgrades(ctx context.Context, _ []string) (int, error) {
-	return c.unsupported(ctx, "GitLabCore")
+func (c *command) planUpgrades(ctx context.Context, paths []string) (int, error) {
+	return c.unsupported(ctx, paths, "GitLabCore")
 }
 
 // unsupported reports each resource of a kind that this build does not have.
-func (c *command) unsupported(ctx context.Context, kind string) (int, error) {
-	_, result, err := c.work.Kind(ctx, c.files, kind, nil)
+func (c *command) unsupported(ctx context.Context, paths []string, kind string) (int, error) {
+	_, result, err := c.work.Kind(ctx, paths, kind, nil)
 	if err != nil {
 		return 0, err
 	}

@@ -15,14 +15,16 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/workspace"
 )
 
-const helmArguments = "It takes the arguments of \"helm upgrade\" and contacts no cluster. CHART is a folder, an archive, REPO/NAME, a URL, or a name with --repo.\n" +
-	"Helm's other flags, such as --install, --wait and --username, are accepted too, except those for post-renderers."
+const helmArguments = "It takes the arguments of \"helm upgrade\" and contacts no cluster.\n" +
+	"CHART is a folder, an archive, REPO/NAME, a URL, or a name with --repo.\n" +
+	"Helm's other flags, such as --install and --wait, are accepted too, except those for post-renderers."
 
 func (c *command) helmValidateCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "validate [flags] RELEASE CHART",
 		Short: "Check the values of a Helm release, or an upgrade of it",
-		Long: "Checks a Helm release as an install. With a base, it reports what the upgrade from that base breaks or deletes.\n" +
+		Long: "Checks that a Helm release would install. To see what an upgrade would break or delete, describe\n" +
+			"the running release with --base, --base-values, --base-version or --base-chart.\n\n" +
 			helmArguments,
 		Example: "  portcullis helm validate gitlab gitlab/gitlab --version 10.3.0 -f values.yaml\n" +
 			"  helm get values gitlab --revision DEPLOYED | portcullis helm validate gitlab gitlab/gitlab -f values.yaml --base-values - --base-version 10.2.4",
@@ -37,9 +39,11 @@ func (c *command) helmValidateCommand() *cobra.Command {
 
 func (c *command) helmDiffCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:     "diff [flags] RELEASE CHART",
-		Short:   "Show what an upgrade does to the objects of a Helm release, and which lines cause it",
-		Long:    "Shows what the upgrade from a base does to the objects of a Helm release.\n" + helmArguments,
+		Use:   "diff [flags] RELEASE CHART",
+		Short: "Show what an upgrade does to the objects of a Helm release, and which lines cause it",
+		Long: "Shows how an upgrade would change the objects of a Helm release. Describe the running release\n" +
+			"with --base, --base-values, --base-version or --base-chart.\n\n" +
+			helmArguments,
 		Example: "  portcullis helm diff gitlab gitlab/gitlab --version 10.3.0 -f values.yaml --base HEAD",
 	}
 	flags := c.addHelmFlags(cmd)

@@ -28,16 +28,25 @@ type helmFlags struct {
 func (c *command) addHelmFlags(cmd *cobra.Command) *helmFlags {
 	f := &helmFlags{}
 	flags := cmd.Flags()
-	flags.StringVarP(&f.download.ReleaseNamespace, "namespace", "n", "", "`NAMESPACE` of the release (default: $HELM_NAMESPACE, then the kubeconfig)")
-	flags.StringVar(&f.Version, "version", "", "`VERSION` of the chart, or a range (default: the newest)")
-	flags.StringVar(&f.download.Repo, "repo", "", "`URL` of the chart's repository")
-	flags.StringSliceVarP(&f.ValuesFiles, "values", "f", nil, "values `FILE` or URL; - reads standard input; repeatable")
-	flags.StringArrayVar(&f.Set.Plain, "set", nil, "set `KEY=VALUE`; also --set-string, --set-file, --set-json and --set-literal")
+	flags.StringVarP(&f.download.ReleaseNamespace, "namespace", "n", "",
+		"render the release in this `NAMESPACE` (default: $HELM_NAMESPACE, then the kubeconfig)")
+	flags.StringVar(&f.Version, "version", "",
+		"use this chart `VERSION`, or the newest in a range (default: the newest)")
+	flags.StringVar(&f.download.Repo, "repo", "", "download the chart from the repository at this `URL`")
+	flags.StringSliceVarP(&f.ValuesFiles, "values", "f", nil,
+		"read chart values from this `FILE` or URL; - reads standard input; repeatable")
+	flags.StringArrayVar(&f.Set.Plain, "set", nil,
+		"set a chart value as `KEY=VALUE`; --set-string, --set-file, --set-json and --set-literal work too")
 	flags.StringVar(&c.Base, "base", "", "compare with the same files at the merge base of the Git revision `REV`")
-	flags.StringVar(&f.BaseValues, "base-values", "", "compare with `FILE`, the output of helm get values; - reads standard input")
-	flags.StringVar(&f.BaseVersion, "base-version", "", "chart `VERSION` of the running release (default: the same chart)")
-	flags.StringVar(&f.BaseChart, "base-chart", "", "`CHART` of the running release, such as another archive")
-	flags.StringSliceVar(&f.Accepted, binding.FlagAccept, nil, "accept the change to GitLab's data for which an error gave this `VALUE`")
+	flags.StringVar(&f.BaseValues, "base-values", "",
+		"compare with the running release's values in `FILE`, the output of \"helm get values\"; - reads standard "+
+			"input")
+	flags.StringVar(&f.BaseVersion, "base-version", "",
+		"compare with this chart `VERSION`, which runs now (default: the same chart)")
+	flags.StringVar(&f.BaseChart, "base-chart", "",
+		"compare with this `CHART`, if the release now runs another archive, folder or URL")
+	flags.StringSliceVar(&f.Accepted, binding.FlagAccept, nil,
+		"allow a change that an error reports as a risk to GitLab's data; copy the `VALUE` from that error")
 	shared := c.validateCommand().Flags()
 	for _, name := range []string{"kube-version", "api-versions", "crds", "allow-unchecked", "fail-on-warning", "report", "max-bytes"} {
 		flags.AddFlag(shared.Lookup(name))

@@ -19,12 +19,15 @@ func (c *command) importGitLabCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "gitlab {PATH... | --values FILE --chart-version VERSION --namespace NAMESPACE}",
 		Short: "Write a GitLabCore that adopts a Helm release",
-		Long: "Converts a Flux HelmRelease, or the output of helm get values, into a GitLabCore. What would change, and the remaining steps, go to standard error.\n" +
-			"Each PATH is a file, a folder or - with the HelmRelease and the sources, ConfigMaps and Secrets that it refers to.\n" +
+		Long: "Converts a Flux HelmRelease, or the output of \"helm get values\", into a GitLabCore.\n" +
+			"A report on standard error says what the adoption would change, and which steps remain.\n" +
 			"Values that look like credentials are moved to a Secret, which --print-secret prints.\n\n" +
+			"Each PATH is a file, a directory, or - for standard input. Pass the HelmRelease together with\n" +
+			"the sources, ConfigMaps and Secrets that it refers to.\n\n" +
 			"Exit codes: 0 the resource is valid, 1 the operator would refuse it, 2 the command failed.",
-		Example: "  kustomize build apps/gitlab | portcullis import gitlab - > gitlab.yaml\n" +
-			"  helm -n gitlab get values gitlab | portcullis import gitlab -f - --chart-version 9.7.1 -n gitlab > gitlab.yaml",
+		Example: "  kustomize build apps/gitlab | portcullis import gitlab --pull - > gitlab.yaml\n" +
+			"  helm -n gitlab get values gitlab |\n" +
+			"    portcullis import gitlab --pull -f - --chart-version 9.7.1 -n gitlab > gitlab.yaml",
 	}
 	cmd.RunE = c.run(func(ctx context.Context, paths []string) (int, error) {
 		if !cmd.Flags().Changed("name") {
@@ -33,12 +36,15 @@ func (c *command) importGitLabCommand() *cobra.Command {
 		return c.importGitLab(ctx, release, paths, printSecret)
 	})
 	flags := cmd.Flags()
-	flags.StringVarP(&release.File, "values", "f", "", "`FILE` with the output of helm get values, or with a HelmRelease; - reads standard input")
-	flags.StringVar(&c.chartVersion, "chart-version", "", "`VERSION` of the running chart, as in helm list (default: that of the HelmRelease)")
-	flags.StringVar(&release.Name, "name", "gitlab", "`NAME` of the Helm release, or of one among several HelmReleases")
+	flags.StringVarP(&release.File, "values", "f", "",
+		"convert this `FILE`: the output of \"helm get values\", or a HelmRelease; - reads standard input")
+	flags.StringVar(&c.chartVersion, "chart-version", "",
+		"chart `VERSION` that runs now, as \"helm list\" shows it (default: the HelmRelease's version)")
+	flags.StringVar(&release.Name, "name", "gitlab",
+		"`NAME` of the Helm release to adopt; also selects one of several HelmReleases")
 	flags.StringVarP(&release.Namespace, "namespace", "n", "", "`NAMESPACE` of the Helm release or the HelmRelease")
-	flags.StringVar(&c.Charts, "charts", "", "`DIR` with that chart (default: HELM_CHARTS, then ./charts)")
 	flags.BoolVar(&printSecret, "print-secret", false, "print the Secret with the credentials instead of the GitLabCore")
+	c.addChartsFlag(cmd)
 	c.addClusterFlags(cmd)
 	return cmd
 }

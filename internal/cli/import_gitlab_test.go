@@ -58,7 +58,7 @@ func TestImportGitLab(t *testing.T) {
 		"an empty pipe":       {"", "", cli.ExitFailure, []string{"stdin is empty"}},
 		"invalid YAML":        {helmValues + "a: b: c\n", "", cli.ExitFailure, []string{"line 9"}},
 		"too large":           {strings.Repeat("#", 2<<20), "", cli.ExitFailure, []string{"1 MiB"}},
-		"a missing chart":     {helmValues, "--chart-version 9.7.1", cli.ExitFailure, []string{"helm pull"}},
+		"a missing chart":     {helmValues, "--chart-version 9.7.1", cli.ExitFailure, []string{"9.7.1", "--pull", "--charts"}},
 	} {
 		got := run(c.values, importArgs+c.args)
 		for _, want := range c.want {

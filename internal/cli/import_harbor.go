@@ -32,18 +32,23 @@ func (c *command) importHarborCommand() *cobra.Command {
 	var f harborImportFlags
 	cmd := &cobra.Command{
 		Use: "harbor --url URL", Short: "Write resources that adopt the configuration of a running Harbor", Args: cobra.NoArgs,
-		Long: "Reads a Harbor and prints resources with creationPolicy Adopt, deletionPolicy Orphan and no secret values.\n" +
-			"Neither the command nor applying its output changes Harbor. The password comes from $HARBOR_PASSWORD or --password-stdin.\n\n" +
+		Long: "Prints the configuration of a running Harbor as resources, so that you can manage it from Git.\n" +
+			"They have creationPolicy Adopt, deletionPolicy Orphan and no secret values.\n" +
+			"Neither the command nor applying its output changes Harbor.\n" +
+			"The password comes from $HARBOR_PASSWORD or --password-stdin.\n\n" +
 			"Exit codes: 0 everything was imported, 2 the command failed or left something out.",
 		Example: "  portcullis import harbor --url https://harbor.example.com --namespace registry > harbor.yaml",
 		RunE:    c.run(func(ctx context.Context, _ []string) (int, error) { return c.importHarbor(ctx, f) }),
 	}
 	f.addConnectionFlags(cmd)
 	flags := cmd.Flags()
-	flags.StringVarP(&f.Namespace, "namespace", "n", "", "`NAMESPACE` of the resources")
-	flags.StringSliceVar(&f.Projects, "project", nil, "import only the projects in `LIST` and what they refer to")
-	flags.StringVar(&f.connection, "connection", "", "refer to the HarborConnection `NAME` instead of writing one")
-	flags.StringVar(&f.clusterConnection, "cluster-connection", "", "refer to the ClusterHarborConnection `NAME` instead")
+	flags.StringVarP(&f.Namespace, "namespace", "n", "", "put the generated resources into this `NAMESPACE`")
+	flags.StringSliceVar(&f.Projects, "project", nil,
+		"import only this comma-separated `LIST` of projects, and the objects that they refer to")
+	flags.StringVar(&f.connection, "connection", "",
+		"use the existing HarborConnection `NAME` instead of generating a connection")
+	flags.StringVar(&f.clusterConnection, "cluster-connection", "",
+		"use the existing ClusterHarborConnection `NAME` instead of generating a connection")
 	cmd.MarkFlagsMutuallyExclusive("connection", "cluster-connection")
 	return cmd
 }
@@ -51,12 +56,14 @@ func (c *command) importHarborCommand() *cobra.Command {
 // addConnectionFlags adds the flags that reach a Harbor.
 func (f *harborImportFlags) addConnectionFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringVar(&f.URL, "url", "", "`URL` of Harbor (default $HARBOR_URL)")
-	flags.StringVarP(&f.Username, "username", "u", "", "`NAME` of the account (default $HARBOR_USERNAME, or admin)")
+	flags.StringVar(&f.URL, "url", "", "connect to the Harbor at this `URL` (default: $HARBOR_URL)")
+	flags.StringVarP(&f.Username, "username", "u", "",
+		"log in to Harbor as `NAME` (default: $HARBOR_USERNAME, then admin)")
 	flags.BoolVar(&f.passwordStdin, "password-stdin", false, "read the password from standard input")
 	flags.BoolVar(&f.Bearer, "bearer", false, "send the password as a bearer token, without a username")
-	flags.StringVar(&f.headersFile, "headers-file", "", "`FILE` with further HTTP headers, one \"Name: value\" a line")
-	flags.StringVar(&f.caFile, "ca-file", "", "PEM `FILE` with the CA of Harbor's certificate")
+	flags.StringVar(&f.headersFile, "headers-file", "",
+		"send the HTTP headers in `FILE` with every request, such as for a proxy; one \"Name: value\" per line")
+	flags.StringVar(&f.caFile, "ca-file", "", "trust the CA in this PEM `FILE` when verifying Harbor's certificate")
 }
 
 func (c *command) importHarbor(ctx context.Context, f harborImportFlags) (int, error) {

@@ -14,7 +14,7 @@ func (c *command) initCommand() *cobra.Command {
 	var dryRun bool
 	cmd := &cobra.Command{
 		Use: "init [flags] [DIR]", Args: cobra.MaximumNArgs(1),
-		Short:   "Write " + config.FileName + " with the clusters and root charts of a repository",
+		Short:   "Create " + config.FileName + ", with the clusters and root charts found in your repository",
 		Example: "  portcullis init\n  portcullis init --dry-run",
 		RunE: c.run(func(ctx context.Context, args []string) (int, error) {
 			return ExitOK, c.initConfig(ctx, cmp.Or(cmp.Or(args...), "."), dryRun)

@@ -12,12 +12,17 @@ import (
 )
 
 func (c *command) valuesCommand() *cobra.Command {
-	cmd := &cobra.Command{Use: "values [flags] PATH...", Short: "Print the effective chart values", RunE: c.run(c.values)}
+	cmd := &cobra.Command{
+		Use:   "values [flags] PATH...",
+		Short: "Print the merged values that each release passes to its chart",
+		RunE:  c.run(c.values),
+	}
 	cmd.Example = "  portcullis values --origins apps/production"
 	c.addPaths(cmd)
 	c.addChartsFlag(cmd)
 	c.addShowSecretsFlag(cmd)
-	cmd.Flags().BoolVar(&c.listing.Origins, "origins", false, "list each value with the layer, the field and the line that set it")
+	cmd.Flags().BoolVar(&c.listing.Origins, "origins", false,
+		"show where each value was set: its layer, field and line")
 	cmd.Flags().BoolVar(&c.listing.Defaults, "defaults", false, "include the chart's default values")
 	return cmd
 }
@@ -25,13 +30,19 @@ func (c *command) valuesCommand() *cobra.Command {
 func (c *command) renderCommand() *cobra.Command {
 	var namespace string
 	render := func(ctx context.Context, paths []string) (int, error) { return c.list(ctx, paths, namespace) }
-	cmd := &cobra.Command{Use: "render [flags] PATH...", Short: "Print the rendered objects in apply order", RunE: c.run(render)}
+	cmd := &cobra.Command{
+		Use:   "render [flags] PATH...",
+		Short: "Print only the objects that Helm charts render, in apply order",
+		RunE:  c.run(render),
+	}
 	cmd.Example = "  portcullis render --pull apps/production\n  portcullis render --rbac -n gitlab -f gitlab.yaml --charts charts | kubectl apply -f -"
 	c.addPaths(cmd)
 	c.addChartsFlag(cmd)
 	c.addClusterFlags(cmd)
 	c.addShowSecretsFlag(cmd)
-	cmd.Flags().StringVarP(&namespace, "namespace", "n", "", "namespace of the GitLab resources that name none, and of their ConfigMaps and Secrets")
+	cmd.Flags().StringVarP(&namespace, "namespace", "n", "",
+		"use this `NAMESPACE` for GitLab resources without metadata.namespace, and for their ConfigMaps and "+
+			"Secrets")
 	cmd.Flags().BoolVar(&c.listing.RBAC, "rbac", false, "print only the RBAC objects and CRDs that the operator leaves to an administrator")
 	return cmd
 }

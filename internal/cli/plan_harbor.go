@@ -34,11 +34,12 @@ type harborPlanFlags struct {
 func (c *command) planHarborCommand() *cobra.Command {
 	var f harborPlanFlags
 	cmd := &cobra.Command{
-		Use: "harbor [flags] PATH...", Short: "Show what the operator would create, adopt, change or hold in a running Harbor",
-		Long: "Compares the Harbor resources in files and directories with a Harbor, as the operator does, and forecasts what retention policies\n" +
-			"would delete. It only reads. The password comes from $HARBOR_PASSWORD or --password-stdin.\n\n" +
-			"Exit codes: 0 every resource would apply, 1 a resource is blocked, 2 the command failed or something was not planned.\n" +
-			"With --detailed-exitcode, 0 means that nothing changes, and 3 that every resource would apply and something changes.",
+		Use: "harbor [flags] PATH...", Short: "Preview what the operator would change in a running Harbor",
+		Long: "Compares the Harbor resources in your files with a running Harbor, and shows what the operator would\n" +
+			"create, adopt, change or block. It also forecasts what retention policies would delete.\n" +
+			"It changes nothing. The password comes from $HARBOR_PASSWORD or --password-stdin.\n\n" +
+			"Exit codes: 0 every resource would apply, 1 a resource is blocked, 2 the command failed or something\n" +
+			"was not planned. With --detailed-exitcode, a plan that applies and has changes exits with 3.",
 		Example: "  portcullis plan harbor --url https://harbor.example.com registry/\n" +
 			"  kubectl get harbor -A -o yaml | portcullis plan harbor --existing - --prune -o markdown .",
 		RunE: c.run(func(ctx context.Context, paths []string) (int, error) { return c.planHarbor(ctx, f, paths) }),
@@ -48,14 +49,22 @@ func (c *command) planHarborCommand() *cobra.Command {
 	c.addChartsFlag(cmd)
 	c.addOutputFlag(cmd, outputText, "markdown", outputJSON)
 	flags := cmd.Flags()
-	flags.StringVarP(&f.Namespace, "namespace", "n", "", "`NAMESPACE` of resources that name none")
-	flags.StringVar(&f.cluster, "cluster", "", "`NAME` of the cluster to plan, in a repository that has several")
-	flags.StringArrayVar(&c.existing, "existing", nil, "`PATH` of the cluster's resources, as \"kubectl get harbor -A -o yaml\" prints them; repeatable")
-	flags.BoolVar(&f.prune, "prune", false, "plan the deletion of existing resources that the paths do not have, in the namespaces that they use")
+	flags.StringVarP(&f.Namespace, "namespace", "n", "",
+		"use this `NAMESPACE` for resources without metadata.namespace")
+	flags.StringVar(&f.cluster, "cluster", "", "plan the cluster with this `NAME`, if the repository has several")
+	flags.StringArrayVar(&c.existing, "existing", nil,
+		"tell the plan which resources the cluster already has: `PATH` is the output of \"kubectl get harbor -A "+
+			"-o yaml\"; repeatable")
+	flags.BoolVar(&f.prune, "prune", false,
+		"also plan to delete the --existing resources that are not in your files; covers only the namespaces "+
+			"that your files use")
 	flags.BoolVarP(&f.allNamespaces, "all-namespaces", "A", false, "with --prune, plan deletions in every namespace of --existing")
 	flags.BoolVar(&f.detailed, "detailed-exitcode", false, "exit with 3 if there are changes")
-	flags.StringVar(&f.creationPolicy, "default-creation-policy", string(v1alpha1.CreationCreate), "`POLICY` of resources that name none, as the operator has it")
-	flags.BoolVar(&f.crossNamespace, "allow-cross-namespace-references", false, "plan for an operator that has this flag")
+	flags.StringVar(&f.creationPolicy, "default-creation-policy", string(v1alpha1.CreationCreate),
+		"use this `POLICY` for resources without a creationPolicy: Create, Adopt or CreateOrAdopt; match the "+
+			"operator's flag")
+	flags.BoolVar(&f.crossNamespace, "allow-cross-namespace-references", false,
+		"let resources refer to projects and registries in other namespaces; match the operator's flag")
 	return cmd
 }
 

@@ -10,7 +10,7 @@ import (
 
 func (c *command) policyTestCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "test [flags] PATH...", Short: "Run policies against examples with expected violations",
+		Use: "test [flags] PATH...", Short: "Check that your ReleasePolicies accept and refuse the right examples",
 		Example: "  portcullis policy test --charts charts policies/",
 		RunE:    c.run(c.testPolicies),
 	}

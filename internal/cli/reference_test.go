@@ -11,19 +11,28 @@ import (
 // Reference returns the text of docs/reference/cli.md, and the commands that have no example.
 func Reference() (text string, withoutExample []string) {
 	var b strings.Builder
-	b.WriteString("<!-- Generated from the help texts by task test:golden. Do not edit. -->\n\n# Command reference\n")
+	b.WriteString("<!-- Generated from the help texts by task test:golden. Do not edit. -->\n\n# CLI reference\n")
 	var write func(cmd *cobra.Command)
 	write = func(cmd *cobra.Command) {
+		if cmd.Hidden {
+			return
+		}
+
 		if !cmd.HasParent() {
-			fmt.Fprintf(&b, "\n%s See [output.md](output.md) for the formats.\n\n```text\n%s```\n", cmd.Long, cmd.PersistentFlags().FlagUsages())
+			fmt.Fprintf(&b, "\n%s.\n\n```text\n%s\n```\n", rootSummary, rootExamples)
+			fmt.Fprintf(&b, "\n%s See [output.md](output.md) for the formats.\n\n```text\n%s```\n",
+				rootExitCodes, cmd.PersistentFlags().FlagUsagesWrapped(helpWidth))
 		} else if !cmd.HasSubCommands() {
 			if cmd.Example == "" {
 				withoutExample = append(withoutExample, cmd.CommandPath())
 			}
 			fmt.Fprintf(&b, "\n## %s\n\n%s\n\n```text\nUsage:\n  %s\n\nExamples:\n%s\n",
 				strings.TrimPrefix(cmd.CommandPath(), "portcullis "), cmp.Or(cmd.Long, cmd.Short+"."), cmd.UseLine(), cmd.Example)
+			if len(cmd.Aliases) > 0 {
+				fmt.Fprintf(&b, "\nAliases:\n  %s\n", cmd.NameAndAliases())
+			}
 			if cmd.HasAvailableLocalFlags() {
-				b.WriteString("\nFlags:\n" + cmd.LocalFlags().FlagUsages())
+				b.WriteString("\nFlags:\n" + cmd.LocalFlags().FlagUsagesWrapped(helpWidth))
 			}
 			b.WriteString("```\n")
 		}

@@ -30,7 +30,9 @@ func (c *command) addReportFlags(cmd *cobra.Command) {
 	for _, format := range diffreport.Formats() {
 		formats = append(formats, diffPrefix+format)
 	}
-	cmd.Flags().Func("report", "also write `FORMAT=FILE`: a format of --output, or of diff as in diff-markdown; repeatable",
+	cmd.Flags().Func("report",
+		"also save a report, given as `FORMAT=FILE`: sarif=out.sarif, diff-markdown=diff.md; takes the formats "+
+			"of validate, and those of diff after \"diff-\"; repeatable",
 		func(value string) error {
 			format, name, _ := strings.Cut(value, "=")
 			if name == "" || !slices.Contains(formats, format) {
@@ -39,7 +41,8 @@ func (c *command) addReportFlags(cmd *cobra.Command) {
 			c.reports = append(c.reports, reportFile{format, name})
 			return nil
 		})
-	cmd.Flags().IntVar(&c.maxBytes, "max-bytes", diffreport.DefaultMaxBytes, "limit of the Markdown diff in `BYTES`")
+	cmd.Flags().IntVar(&c.maxBytes, "max-bytes", diffreport.DefaultMaxBytes,
+		"shorten the Markdown diff to at most `N` bytes, so that it fits into a comment")
 }
 
 func (c *command) checkMaxBytes() error {

@@ -62,39 +62,60 @@ func Run(ctx context.Context, env Env, args []string) int {
 	return ExitFailure
 }
 
+// The parts of the help of the root command.
+const (
+	rootSummary = "Run the checks of the Portcullis webhook on your files, before they reach a cluster"
+
+	rootExamples = `Examples:
+  portcullis validate --pull gitlab.yaml              # a GitLab or Harbor resource
+  portcullis validate --pull --base origin/main .     # a Flux or Argo CD repository
+  portcullis helm validate NAME CHART -f values.yaml  # any Helm release`
+
+	rootExitCodes = "Exit codes: 0 no errors, 1 at least one error, 2 the command failed or something was not checked."
+)
+
+// helpWidth is the column at which the help of a flag wraps.
+const helpWidth = 100
+
 // root returns the tree of commands.
 func (c *command) root() *cobra.Command {
 	root := &cobra.Command{
-		Use:         "portcullis",
-		Annotations: map[string]string{cobra.CommandDisplayNameAnnotation: c.Name},
-		Short:       "Check Helm releases without a cluster",
-		Long: "Check a Helm release, or all those in a Flux, Argo CD or Kustomize repository, without a cluster.\nAlso checks GitLab and Harbor resources, and shows the status of running GitLab instances.\n\n" +
-			"Exit codes: 0 no errors, 1 at least one error, 2 the command failed or something was not checked.",
+		Use:           "portcullis",
+		Annotations:   map[string]string{cobra.CommandDisplayNameAnnotation: c.Name},
+		Short:         rootSummary,
+		Long:          rootSummary + ".\n\n" + rootExamples + "\n\n" + rootExitCodes,
 		SilenceErrors: true,
 		SilenceUsage:  true,
 	}
-	version := root.Flags().Bool("version", false, "print the version, as the command version does")
+	version := root.Flags().Bool("version", false, "print the version and the supported kinds")
 	root.RunE = func(cmd *cobra.Command, args []string) error {
 		if *version && len(args) == 0 {
 			return c.run(c.version)(cmd, args)
 		}
 		return c.listCommands(cmd, args)
 	}
-	root.PersistentFlags().StringVar(&c.ConfigFile, "config", "", "configuration `FILE` (default: the nearest .portcullis.yaml in the repository)")
+	root.PersistentFlags().StringVar(&c.ConfigFile, "config", "",
+		"read settings and ignores from `FILE` (default: the nearest .portcullis.yaml in the repository)")
 	root.SetOut(c.Stdout)
 	root.SetErr(c.Stderr)
+
+	wrappedFlags := fmt.Sprintf(".FlagUsagesWrapped %d", helpWidth)
+	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages", wrappedFlags))
+
 	addTask(root, "Check a release, a repository or a change:",
 		c.group("helm", "Check a plain Helm release, with the arguments of helm upgrade", c.helmValidateCommand(), c.helmDiffCommand()),
 		c.validateCommand(), c.diffCommand(), c.explainCommand())
 	addTask(root, "Print what a repository deploys:", c.buildCommand(), c.imagesCommand(), c.valuesCommand(), c.renderCommand())
 	addTask(root, "Run GitLab and Harbor with the operator:", c.statusCommand(),
-		c.group("secrets", "Plan the Secrets that a GitLabSecrets declares", c.secretsPlanCommand()),
-		c.group("upgrade", "Plan the upgrade of a GitLabCore", c.upgradePlanCommand()),
-		c.group("plan", "Show what the operator would do in a running system", c.planHarborCommand()),
-		c.group("import", "Write resources for an existing installation", c.importHarborCommand(), c.importGitLabCommand()))
+		c.group("plan", "Preview a GitLab upgrade, generated Secrets, or changes to Harbor",
+			c.planUpgradeCommand(), c.planSecretsCommand(), c.planHarborCommand()),
+		c.group("import", "Convert a Helm release of GitLab, or Harbor's settings, into resources",
+			c.importHarborCommand(), c.importGitLabCommand()))
 	addTask(root, "Set up the checks:", c.initCommand(), c.schemaCommand(),
-		c.group("policy", "Test the policies of a cluster", c.policyTestCommand()))
+		c.group("policy", "Test your ReleasePolicies before you enforce them", c.policyTestCommand()))
 	root.AddCommand(c.versionCommand())
+	root.AddCommand(c.formerPlanCommand(c.planUpgradeCommand()), c.formerPlanCommand(c.planSecretsCommand()))
+
 	return root
 }
 

@@ -15,7 +15,7 @@ import (
 func (c *command) schemaCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "schema [flags] KIND | config | -f FILE",
-		Short:   "Print a JSON schema for editors: of a kind with its chart's values, or of .portcullis.yaml",
+		Short:   "Print a JSON schema, so that your editor can check chart values or .portcullis.yaml",
 		Example: "  portcullis schema --pull -f release.yaml > release.schema.json\n  portcullis schema config",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args)+len(c.files) != 1 {
@@ -26,8 +26,10 @@ func (c *command) schemaCommand() *cobra.Command {
 		RunE: c.run(c.schema),
 	}
 	c.addChartsFlag(cmd)
-	cmd.Flags().StringArrayVarP(&c.files, "filename", "f", nil, "`FILE` with a resource, whose kind and version are used; - reads standard input")
-	cmd.Flags().StringVar(&c.chartVersion, "chart-version", "", "`VERSION` of the chart (default: the newest)")
+	cmd.Flags().StringArrayVarP(&c.files, "filename", "f", nil,
+		"print the schema for the kind and chart of the resource in `FILE`; - reads standard input")
+	cmd.Flags().StringVar(&c.chartVersion, "chart-version", "",
+		"describe the values of this chart `VERSION` (default: the newest)")
 	return cmd
 }
 

@@ -64,33 +64,40 @@ func (c *command) statusCommand() *cobra.Command {
 	var f statusFlags
 	cmd := &cobra.Command{
 		Use: "status [NAME]", Short: "Show the GitLab instances and Harbor resources of a cluster, and what is wrong", Args: cobra.MaximumNArgs(1),
-		Long: "Shows a GitLabCore, or all in the namespace: version, address, Secrets, upgrade, components, Siphon and Orbit.\n" +
-			"It also shows the Harbor resources, or the one named NAME or KIND/NAME, with what each retention policy will delete.\n" +
-			"Each finding has its cause and the next command to run. It finds the cluster as kubectl does, and reads no Secret.\n\n" +
-			"Exit codes: 0 the status was read, whatever it says, 2 all or part of it could not be read.",
+		Long: "Shows each GitLabCore of the namespace: its version, address, Secrets, upgrade, components, Siphon\n" +
+			"and Orbit. It also shows the Harbor resources, and what each retention policy will delete.\n" +
+			"Each finding has its cause and the next command to run.\n\n" +
+			"To see one resource, pass its NAME. For a Harbor resource, KIND/NAME works too.\n" +
+			"The command finds the cluster as kubectl does, and reads no Secret.\n\n" +
+			"Exit codes: 0 the status was read, even if it shows failures, 2 all or part of it could not be read.",
 		Example: "  portcullis status gitlab -n gitlab --watch\n  kubectl portcullis status --all-namespaces -o json",
 		RunE:    c.run(func(ctx context.Context, args []string) (int, error) { return c.status(ctx, f, args) }),
 	}
 	c.addOutputFlag(cmd, outputText, outputJSON)
 	flags := cmd.Flags()
 	flags.BoolVarP(&f.watch, "watch", "w", false, "print the status again whenever it changes")
-	flags.BoolVarP(&f.allNamespaces, "all-namespaces", "A", false, "show the instances of all namespaces")
-	flags.StringVarP(&f.Namespace, "namespace", "n", "", "`NAMESPACE` of the instances (default: that of the context)")
-	flags.StringVar(&f.Kubeconfig, "kubeconfig", "", "kubeconfig `FILE` (default: $KUBECONFIG, then ~/.kube/config)")
-	flags.StringVar(&f.Context, "context", "", "`NAME` of the kubeconfig context")
-	flags.StringVar(&f.Cluster, "cluster", "", "`NAME` of the kubeconfig cluster")
-	flags.StringVar(&f.User, "user", "", "`NAME` of the kubeconfig user")
-	flags.StringVarP(&f.Server, "server", "s", "", "`URL` of the API server")
-	flags.StringVar(&f.TLSServerName, "tls-server-name", "", "`NAME` to verify the server's certificate for")
-	flags.StringVar(&f.CertificateAuthority, "certificate-authority", "", "`FILE` with the CA of the server's certificate")
+	flags.BoolVarP(&f.allNamespaces, "all-namespaces", "A", false, "show the resources of all namespaces")
+	flags.StringVarP(&f.Namespace, "namespace", "n", "",
+		"show the resources of this `NAMESPACE` (default: the context's namespace)")
+	flags.StringVar(&f.Kubeconfig, "kubeconfig", "",
+		"use this kubeconfig `FILE` (default: $KUBECONFIG, then ~/.kube/config)")
+	flags.StringVar(&f.Context, "context", "", "use the kubeconfig context with this `NAME`")
+	flags.StringVar(&f.Cluster, "cluster", "", "use the kubeconfig cluster with this `NAME`")
+	flags.StringVar(&f.User, "user", "", "use the kubeconfig user with this `NAME`")
+	flags.StringVarP(&f.Server, "server", "s", "", "connect to the API server at this `URL`")
+	flags.StringVar(&f.TLSServerName, "tls-server-name", "", "expect this `NAME` in the API server's certificate")
+	flags.StringVar(&f.CertificateAuthority, "certificate-authority", "",
+		"verify the API server's certificate with the CA in `FILE`")
 	flags.BoolVar(&f.InsecureSkipTLSVerify, "insecure-skip-tls-verify", false, "do not verify the server's certificate")
-	flags.StringVar(&f.Token, "token", "", "bearer `TOKEN` for the API server")
-	flags.StringVar(&f.ClientCertificate, "client-certificate", "", "`FILE` with a client certificate")
-	flags.StringVar(&f.ClientKey, "client-key", "", "`FILE` with its key")
-	flags.StringVar(&f.As, "as", "", "`USER` to impersonate")
-	flags.StringVar(&f.AsUID, "as-uid", "", "`UID` to impersonate")
-	flags.StringArrayVar(&f.AsGroups, "as-group", nil, "`GROUP` to impersonate; can be repeated")
-	flags.StringVar(&f.RequestTimeout, "request-timeout", "30s", "`DURATION` to wait for each answer; 0 waits without limit")
+	flags.StringVar(&f.Token, "token", "", "authenticate with this bearer `TOKEN`")
+	flags.StringVar(&f.ClientCertificate, "client-certificate", "",
+		"authenticate with the client certificate in `FILE`")
+	flags.StringVar(&f.ClientKey, "client-key", "", "read the private key of --client-certificate from `FILE`")
+	flags.StringVar(&f.As, "as", "", "impersonate this `USER`")
+	flags.StringVar(&f.AsUID, "as-uid", "", "impersonate this `UID`")
+	flags.StringArrayVar(&f.AsGroups, "as-group", nil, "impersonate this `GROUP`; repeatable")
+	flags.StringVar(&f.RequestTimeout, "request-timeout", "30s",
+		"give up a request after this `DURATION`; 0 waits without limit")
 	return cmd
 }
 

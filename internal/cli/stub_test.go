@@ -12,7 +12,7 @@ import (
 )
 
 func TestBuildWithoutTheGitLabKindsRefusesThem(t *testing.T) {
-	for _, args := range []string{"validate -", "values -f -", "render -f -", "secrets plan -f -", "upgrade plan -f -"} {
+	for _, args := range []string{"validate -", "values -f -", "render -f -", "secrets plan -f -", "plan upgrade -"} {
 		kind := "GitLabCore"
 		if strings.HasPrefix(args, "secrets") {
 			kind = "GitLabSecrets"

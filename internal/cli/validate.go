@@ -17,23 +17,37 @@ import (
 func (c *command) validateCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "validate [flags] PATH...",
-		Short:   "Check the releases and resources in files and directories, or - for standard input",
-		Example: "  portcullis validate --pull .\n  portcullis validate --base origin/main .\n  kustomize build overlays/prod | portcullis validate -",
-		RunE:    c.run(c.validate),
+		Aliases: []string{"lint", "check"},
+		Short:   "Check GitLab and Harbor resources, or a Flux, Argo CD or Kustomize repository",
+		Long: "Checks the resources and Helm releases in your files, and the objects that their charts render.\n" +
+			"It contacts no cluster. " + pathsHelp,
+		Example: "  portcullis validate --pull gitlab.yaml\n" +
+			"  portcullis validate --pull .\n" +
+			"  portcullis validate --pull --base origin/main .\n" +
+			"  kustomize build overlays/prod | portcullis validate -",
+		RunE: c.run(c.validate),
 	}
 	c.addPaths(cmd)
-	c.addBaseFlag(cmd)
+	c.addBaseFlag(cmd, "report only what your change breaks, compared with a Git revision (its merge base) or a "+
+		"directory; `REV|DIR` is usually origin/main")
 	c.addChartsFlag(cmd)
 	c.addClusterFlags(cmd)
-	cmd.Flags().StringArrayVar(&c.CRDs, "crds", nil, "`PATH` of a file or folder with CRDs that the repository does not install; repeatable")
+	cmd.Flags().StringArrayVar(&c.CRDs, "crds", nil,
+		"check custom resources against the CRDs in `PATH`, if your files do not install those CRDs; repeatable")
 	c.addOutputFlag(cmd, report.Formats()...)
-	cmd.Flags().BoolVar(&c.NoRender, "no-render", false, "do not render the chart's templates")
-	cmd.Flags().Func("shard", "check only part `I/N`, counted from 1", c.Shard.Parse)
-	cmd.Flags().Bool("no-cache", false, "neither reuse nor store results; downloaded charts are still used")
-	cmd.Flags().StringArrayVar(&c.Policies, "policies", nil, "`PATH` of a file or directory of ReleasePolicies to enforce")
+	cmd.Flags().BoolVar(&c.NoRender, "no-render", false,
+		"check faster by not rendering charts; this misses the errors in their templates and objects")
+	cmd.Flags().Func("shard",
+		"split the work between N jobs, and run job I; for four jobs, `I/N` is 1/4 to 4/4", c.Shard.Parse)
+	cmd.Flags().Bool("no-cache", false,
+		"check everything again, without reading or saving cached results; downloaded charts are still used")
+	cmd.Flags().StringArrayVar(&c.Policies, "policies", nil,
+		"also enforce the ReleasePolicies in `PATH`, a file or directory; repeatable")
 	cmd.Flags().BoolVar(&c.allowUnchecked, "allow-unchecked", false, "exit with 0 even if something could not be checked")
-	cmd.Flags().BoolVar(&c.failOnWarning, "fail-on-warning", false, "treat warnings as failures, except ObjectSkipped and IgnoreUnused")
-	cmd.Flags().BoolVar(&c.AllWarnings, "all-warnings", false, "list minor warnings also when the whole repository is checked; implied by --fail-on-warning")
+	cmd.Flags().BoolVar(&c.failOnWarning, "fail-on-warning", false,
+		"exit with 1 for warnings too, except ObjectSkipped and IgnoreUnused")
+	cmd.Flags().BoolVar(&c.AllWarnings, "all-warnings", false,
+		"list the minor warnings, which a check of a whole repository only counts; implied by --fail-on-warning")
 	c.addReportFlags(cmd)
 	return cmd
 }

@@ -28,7 +28,12 @@ func TestReleasedInterfacesStillExist(t *testing.T) {
 	if *update {
 		must(t, os.WriteFile("released.txt", []byte(strings.Join(releasedFeatures(t), "\n")+"\n"), 0o644))
 	}
-	current := features(t, "../..", program.Manager(t), program.Command(t))
+	command := program.Command(t)
+	current := features(t, "../..", program.Manager(t), command)
+	for _, hidden := range []string{"secrets", "upgrade"} { // They work, but the help does not list them.
+		current = append(current, flagsOf(t, filepath.Dir(command), filepath.Base(command), hidden)...)
+	}
+
 	found, reviewed := breaks(lines(t, "released.txt"), current), lines(t, "reviewed.txt")
 	for _, change := range found {
 		if !slices.Contains(reviewed, change) {

@@ -73,8 +73,7 @@ func (k *Checker) Import(ctx context.Context, from HelmRelease, target lint.Targ
 		return nil, err
 	}
 	if i.after.Chart == nil {
-		return nil, fmt.Errorf("chart gitlab %[1]s is not in the directory of --charts; download it with: "+
-			"helm pull gitlab --repo https://charts.gitlab.io --version %[1]s --destination DIR", from.ChartVersion)
+		return nil, i.missingChartError()
 	}
 	defaults, err := k.tools.Schemas.Defaults(i.after.Chart)
 	if err != nil {
@@ -93,6 +92,17 @@ func (k *Checker) Import(ctx context.Context, from HelmRelease, target lint.Targ
 		i.before, i.after = k.renderInstalled(ctx, *i.after, helm, patches), after
 	}
 	return i, nil
+}
+
+// missingChartError says why the check had no chart, such as a download that failed.
+func (i *Import) missingChartError() error {
+	for _, f := range i.findings {
+		if f.Code == finding.VersionUnavailable {
+			return fmt.Errorf("cannot import the release: %s", f.Text())
+		}
+	}
+
+	return fmt.Errorf("cannot import the release without chart gitlab %s; use --pull or --charts DIR", i.from.ChartVersion)
 }
 
 // renderInstalled renders a release as in a cluster where lookup finds its generated Secrets, so that they make no difference.

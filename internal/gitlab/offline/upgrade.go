@@ -31,7 +31,7 @@ func (c Planner) Upgrades(ctx context.Context, k *Checker, target func(cluster s
 	}
 	err = c.writeUpgrades(out)
 	if out.missing {
-		c.Logf("put missing charts into the directory of --charts or HELM_CHARTS; to download them, add their versions to CHART_VERSIONS and run: task retrieve-charts")
+		c.Logf("download the missing charts with --pull, or put them into the directory of --charts or HELM_CHARTS")
 	}
 	return out.refused, err
 }
