@@ -59,7 +59,7 @@ title "Two minors later: what each chart on the way refuses and changes, and the
 show kubectl apply -f test/demo/upgrade.yaml
 show kubectl -n gitlab wait --for=condition=Ready gitlabcore/older --timeout=180s
 kubectl -n gitlab get gitlabcore older -o yaml >"$state/older.yaml"
-show portcullis upgrade plan -f "$state/older.yaml" --to 10.5.0
+show portcullis plan upgrade --to 10.5.0 "$state/older.yaml"
 show kubectl -n gitlab patch gitlabcore older --type merge -p '{"spec":{"version":{"version":"10.5.0"}}}'
 past_first_hop() { [[ $(kubectl -n gitlab get gitlabcore older -o 'jsonpath={.status.upgrade.hop} {.status.version}') =~ ^2|10\.5\.0$ ]]; }
 wait_until 240 "the second upgrade step" past_first_hop
@@ -85,7 +85,7 @@ kubectl -n gitlab get gitlabsecrets demo -o yaml >"$state/gitlabsecrets.yaml"
 command_line kubectl -n gitlab get secrets -o yaml
 echo "and, with that as its input:"
 kubectl -n gitlab get secrets -o yaml |
-  refused reported portcullis secrets plan -f "$state/gitlabsecrets.yaml" --existing -
+  refused reported portcullis plan secrets "$state/gitlabsecrets.yaml" --existing -
 
 title "Restored from a backup, or forced: with the record gone, fresh values are made"
 show kubectl -n gitlab delete gitlabsecrets demo
