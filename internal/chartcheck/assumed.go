@@ -148,7 +148,7 @@ func (r Release) VersionWarning(byDefault string) []finding.Fault {
 	}
 	f := Fault(finding.Warning, finding.KubeVersionAssumed, r.Fields.Chart, fmt.Sprintf(
 		"chart %s does not render for the default Kubernetes version %s, so it is checked for %s", r.Chart.Ref, byDefault, r.Capabilities.KubeVersion))
-	f.Remedy = "set --kube-version to that of the cluster"
+	f.Remedy = "set --kube-version to your cluster's version"
 	return []finding.Fault{f}
 }
 
@@ -162,8 +162,9 @@ func (r Release) AfterLookup(faults []finding.Fault, err error) []finding.Fault 
 		if f := &faults[i]; f.Code == finding.RenderFailed {
 			why := finding.Because("a template fails after lookup, which finds nothing without a cluster")
 			f.Code, f.Unchecked, f.Message = finding.RenderSkipped, finding.NeedsLookup, why.Reason+": "+f.Message
-			*f = f.Lower(why)
-			f.Remedy = "pass the looked-up data as values, or ignore RenderSkipped for this release"
+			*f = f.Lower(why).WithoutFixes().
+				Advise("pass the looked-up data as values").
+				Advise("ignore RenderSkipped for this release")
 		}
 	}
 	return faults

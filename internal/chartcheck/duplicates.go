@@ -36,6 +36,7 @@ func (r Release) duplicateKeys(rendered render.Result) []finding.Fault {
 			continue
 		}
 		f := Fault(finding.Warning, finding.FieldDuplicate, r.Fields.Spec, DuplicateMessage(r.Chart.Ref, w.Text, w.Template))
+		f.Remedy = "set it only once, in your values or in the template"
 		f.Template, f.Subject = w.Template, w.Object.String()
 		out, others = append(out, f), append(others, 0)
 	}

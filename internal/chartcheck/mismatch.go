@@ -37,9 +37,15 @@ func (m mismatch) explains(one problem) bool {
 
 // minor returns the warning for a mismatch that the chart seems to take, with the reason.
 func (m mismatch) minor(reason string) finding.Fault {
-	f := Fault(finding.Warning, finding.TableReplaced, "", "is "+m.wrote+", but the chart's default is "+m.wants+"; "+reason)
+	f := Fault(finding.Warning, finding.TableReplaced, "", "is "+m.wrote+", but the chart's default is "+m.wants).WithNote(reason)
 	f.Minor = true
 	return f
+}
+
+// warning returns the finding for a mismatch. The effect continues its sentence.
+func (m mismatch) warning(effect string) finding.Fault {
+	return Fault(finding.Warning, finding.TableReplaced, "", m.String()+effect).
+		Advise("write " + m.wants + ", as in the chart's values.yaml")
 }
 
 // mismatches compares written values with the defaults of the chart and with what its templates read, by their paths. A default
@@ -86,16 +92,16 @@ func (r Release) lostDefaults(tools Tools, violations []finding.Fault) []finding
 		replacesScalar := wantsScalar && wroteCollection
 		switch {
 		case r.missesSubcharts(tools, m):
-			out = append(out, Fault(finding.Warning, finding.TableReplaced, "", m.String()+": Helm does not pass it to the subcharts").At(origin))
+			out = append(out, m.warning(": Helm does not pass it to the subcharts").At(origin))
 		case tools.Schemas.AsksType(r.Chart, m.path), r.switchesOff(tools, m.path):
 		case r.listsAllDefaults(tools, m):
 			out = append(out, m.minor("the list names every key of that map").At(origin))
 		case len(m.defaults) > 0:
-			out = append(out, Fault(finding.Warning, finding.TableReplaced, "", m.String()+": all defaults of the chart there are lost").At(origin))
+			out = append(out, m.warning(": all defaults of the chart there are lost").At(origin))
 		case replacesScalar && tools.Schemas.PassesOn(r.Chart, m.path):
 			out = append(out, m.minor("the templates only pass it on").At(origin))
 		case replacesScalar:
-			out = append(out, Fault(finding.Warning, finding.TableReplaced, "", m.String()+", as the chart's default is").At(origin))
+			out = append(out, m.warning(", as the chart's default is").At(origin))
 		}
 	}
 	for _, s := range r.quotedFalse(tools) {

@@ -121,7 +121,9 @@ func (r Release) CheckObjects(ctx context.Context, tools Tools, rendered render.
 		out[i] = out[i].AndOthers(n)
 	}
 	if rest > 0 {
-		out = append(out, Fault(finding.Warning, finding.TooManyFaults, r.Fields.Spec, fmt.Sprintf("%d more findings in rendered objects are not listed", rest)))
+		out = append(out, Fault(finding.Warning, finding.TooManyFaults, r.Fields.Spec,
+			fmt.Sprintf("%d more findings in rendered objects are not listed", rest)).
+			Advise("correct the listed ones, and check again"))
 	}
 	return out
 }
@@ -175,6 +177,10 @@ func (r Release) objectFault(p objectProblem, cause values.Path, rendered render
 	p.Problem = r.withoutGuesses(p, cause != nil, copied, rendered)
 	p.Minor = cause == nil && r.isPublishersField(p)
 	f := r.FaultOf(p.object, p.Problem, rendered).At(origin)
+	if cause == nil && f.Code == finding.ObjectInvalid && f.RemedyText() == "" {
+		f = f.Advise("correct the template, or the value that it reads for this field")
+	}
+
 	indirect := !copied && p.Code != finding.FieldUnknown && values.IsScalar(written)
 	f.Lacking = !p.Local || cause == nil || value == "" || indirect
 	return f
@@ -203,30 +209,4 @@ func (r Release) withoutGuesses(p objectProblem, traced, copied bool, rendered r
 
 func deploys(event string) bool {
 	return strings.HasSuffix(event, "-install") || strings.HasSuffix(event, "-upgrade")
-}
-
-// FaultOf returns a problem of a rendered object as a finding of the release as a whole.
-func (r Release) FaultOf(u *unstructured.Unstructured, p objectcheck.Problem, rendered render.Result) finding.Fault {
-	f, ref := p.Fault(u), object.RefOf(u)
-	if f.Code == finding.AdmissionDenied || f.Code == finding.RuleViolated { // Their expressions can quote any field, also a default of the chart.
-		var own values.Credentials
-		own.Add(u.Object)
-		f.Message = values.NewRedactor(&own).Clean(f.Message)
-	}
-	f.Object = finding.Object{
-		APIVersion: u.GetAPIVersion(), Kind: u.GetKind(), Namespace: ref.Namespace, Name: ref.Name, Field: f.Field, Template: rendered.Templates[ref],
-	}
-	subject, source := "which", "chart "+r.Chart.Ref.String()
-	if f.Field != "" {
-		subject = "whose " + f.Field
-	}
-	if f.Object.Template != "" {
-		source += ", " + f.Object.Template
-	}
-	if f.Code == finding.FieldInvalid || f.Code == finding.FieldUnknown || f.Code == finding.RuleViolated {
-		f.Code = finding.ObjectInvalid
-	}
-	f.Field, f.Message = r.Fields.Spec, fmt.Sprintf("renders %s, %s %s (%s)", ref, subject, f.Message, source)
-	f.Value = values.Digest(map[string]any{f.Object.Template: f.Value})
-	return f
 }

@@ -57,11 +57,10 @@ func (r Release) printedCollections(ctx context.Context, tools Tools, rendered r
 		if isOfTwin(among[i], w, written) {
 			continue
 		}
-		const remedy = "write a string"
 		reported = w.path
 		out = append(out, r.FaultOf(among[i].object, objectcheck.Problem{
-			Severity: finding.Warning, Code: finding.ValueMisread, Path: among[i].path, Remedy: remedy,
-			Rule: fmt.Sprintf("holds this value as the text %s, because the template prints it and it is %s; %s", shown, values.TypeName(w.value), remedy),
+			Severity: finding.Warning, Code: finding.ValueMisread, Path: among[i].path, Remedy: "write a string",
+			Rule: fmt.Sprintf("holds this value as the text %s, because the template prints it and it is %s", shown, values.TypeName(w.value)),
 		}, rendered).At(r.Effective.Origin(w.path)))
 	}
 	return out

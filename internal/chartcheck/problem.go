@@ -18,6 +18,8 @@ type problem struct {
 	code     finding.Code
 	// text is the reason; template is the one that said it, or that rendered the object.
 	text, template string
+	// remedy is empty where only the chart's own text can say what to do.
+	remedy string
 	// noMapAt is that of render.Error.
 	noMapAt string
 	// field is where it lies when no value is found: the spec as a whole, or the version.
@@ -38,12 +40,15 @@ type problem struct {
 
 // fault is the problem at a field.
 func (x problem) fault(r Release, at values.Origin) finding.Fault {
-	source := fmt.Sprintf(" (chart %s %s", r.Chart.Ref.Name, r.Chart.Ref.Version)
+	source := fmt.Sprintf("chart %s %s", r.Chart.Ref.Name, r.Chart.Ref.Version)
 	if x.template != "" {
 		source += ", " + x.template
 	}
-	f := Fault(x.severity, x.code, "", x.text+source+")").At(at)
+
+	f := Fault(x.severity, x.code, "", x.text).WithSource(source).At(at)
+	f.Value = finding.Digest(x.text + " (" + source + ")") // Two templates can fail with the same text.
 	f.OfTemplate, f.Template = x.unparsable, x.template
+	f.Remedy = x.remedy
 	return f
 }
 
@@ -67,6 +72,7 @@ func (r Release) problems(tools Tools, err error) []problem {
 		one.severity, one.text = finding.Warning, "not rendered completely, so the templates are not checked: "+e.Text
 	case render.Limit:
 		one.text = "render limit exceeded: " + e.Text
+		one.remedy = "reduce the value that multiplies the output, or split the release"
 	case render.Chart:
 		one.field = r.Fields.Chart
 	case render.Template, render.Values, render.Input:

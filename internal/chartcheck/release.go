@@ -133,7 +133,9 @@ func (r Release) CheckValues(ctx context.Context, tools Tools) (faults []finding
 // chartUnusable turns an archive that does not load into a fault of the chart; anything else stays an error.
 func (r Release) chartUnusable(err error) ([]finding.Fault, bool, error) {
 	if problem, ok := errors.AsType[*chart.Problem](err); ok {
-		return []finding.Fault{Fault(finding.Error, finding.ChartFault, r.Fields.Chart, fmt.Sprintf("chart %s cannot be used: %s", r.Chart.Ref, problem.Sentence))}, false, nil
+		message := fmt.Sprintf("chart %s cannot be used: %s", r.Chart.Ref, problem.Sentence)
+		f := Fault(finding.Error, finding.ChartFault, r.Fields.Chart, message)
+		return []finding.Fault{f.Advise("correct the chart").Advise("use another version of it")}, false, nil
 	}
 	return nil, false, fmt.Errorf("check values against chart %s: %w", r.Chart.Ref, err)
 }
@@ -155,9 +157,9 @@ func (r Release) objectFaults(ctx context.Context, tools Tools, rendered render.
 	out = append(out, r.scaledTwice(ctx, tools, rendered.Objects)...)
 	for _, ref := range rendered.DuplicateObjects(r.Key.Namespace) {
 		f := Fault(finding.Error, finding.DuplicateObject, r.Fields.Spec, fmt.Sprintf(
-			"chart %s renders %s more than once with these values; one would overwrite the other", r.Chart.Ref, ref))
+			"chart %s renders %s more than once with these values, so one would overwrite the other", r.Chart.Ref, ref))
 		f.Value = finding.Digest(fmt.Sprintf(keyDuplicateObject, r.Chart.Ref, ref))
-		out = append(out, f)
+		out = append(out, f.Advise("give the objects different names").Advise("disable one of them"))
 	}
 	return out
 }
@@ -178,10 +180,11 @@ func (r Release) scaledTwice(ctx context.Context, tools Tools, objects []*unstru
 			}
 			format := "%s %s sets the replicas of %s %s, so spec.replicas %v of the chart is ignored"
 			if r.Applier != Operator {
-				format = "%[3]s %[4]s sets spec.replicas and is also scaled by %[1]s %[2]s; applying the release can reset it to %[5]v"
+				format = "%[3]s %[4]s sets spec.replicas and is also scaled by %[1]s %[2]s, so applying the release can reset it to %[5]v"
 			}
 			f := Fault(finding.Warning, finding.ReplicasIgnored, r.Fields.Spec, fmt.Sprintf(format,
-				autoscaler.GetKind(), autoscaler.GetName(), o.GetKind(), o.GetName(), replicas)).Advise("remove one of the two from the values")
+				autoscaler.GetKind(), autoscaler.GetName(), o.GetKind(), o.GetName(), replicas)).
+				Advise("remove the replica count or the autoscaler from the values")
 			out, symptoms = append(out, f), append(symptoms, Symptom{Object: o, Field: values.Path{"spec", "replicas"}, Quick: true})
 		}
 	}

@@ -43,10 +43,9 @@ func (r Release) zeroedTexts(ctx context.Context, tools Tools, rendered render.R
 			if field == nil {
 				continue
 			}
-			const remedy = "write a number"
 			out = append(out, r.FaultOf(u, objectcheck.Problem{
-				Severity: finding.Warning, Code: finding.ValueMisread, Path: field, Remedy: remedy,
-				Rule: "holds this value as 0, because the template converts it to a number; " + remedy,
+				Severity: finding.Warning, Code: finding.ValueMisread, Path: field, Remedy: "write a number",
+				Rule: "holds this value as 0, because the template converts it to a number",
 			}, rendered).At(leaf.Origin))
 			break
 		}

@@ -44,8 +44,8 @@ func sshFaults(r *review) []finding.Fault {
 	origin, _ := r.chosen().At("gitlab.gitlab-shell.gatewayRoute.enabled", "gitlab.gitlab-shell.service.type")
 	origin.Field = cmp.Or(origin.Field, r.Fields.Networking)
 	f := r.warn(finding.NoRoute, "ssh", origin,
-		"GitLab shows SSH clone addresses, but no route leads to gitlab-shell"+r.unlessElsewhere(),
-		remedySSH(r, finding.NoRoute))
+		"GitLab shows SSH clone addresses, but no route leads to gitlab-shell"+r.unlessElsewhere(), "").
+		WithFix(sshFixes(r, finding.NoRoute)...)
 	f.Minor = r.isHelmCommand() && turnsOff(r, "gitlab.gitlab-shell.gatewayRoute.enabled")
 
 	return []finding.Fault{aboutRoute("ssh", f)}
@@ -89,7 +89,8 @@ func siblingFaults(r *review) []finding.Fault {
 		}
 		f := r.warn(finding.NoRoute, s.name, origin,
 			"GitLab shows the address of "+s.title+", but no route leads there"+r.unlessElsewhere(),
-			setting+"; for a route of your own, "+r.adviseExternalRoute(finding.NoRoute, s.name))
+			setting).
+			WithFix(r.externalRouteFix("for a route of your own", finding.NoRoute, s.name))
 		f.Minor = r.isHelmCommand() && turnsOffHTTPRoute(r, s.key)
 		out = append(out, aboutRoute(s.name, f))
 	}
@@ -114,8 +115,8 @@ func siblingsBesideOwnRoute(r *review) []finding.Fault {
 		origin, _ := r.chosen().At(s.toggle)
 		f := r.warn(finding.NoRoute, s.name, origin,
 			"GitLab shows the address of "+s.title+", but no route leads there",
-			"create a route to "+r.describe("Service", servicesOf(r.Rendered.Objects, s.app)[0])+
-				"; for a route elsewhere, "+r.adviseExternalRoute(finding.NoRoute, s.name))
+			"create a route to "+r.describe("Service", servicesOf(r.Rendered.Objects, s.app)[0])).
+			WithFix(r.externalRouteFix("for a route elsewhere", finding.NoRoute, s.name))
 		out = append(out, aboutRoute(s.name, f))
 	}
 	return out

@@ -64,17 +64,19 @@ func sharedCertificateFaults(r *review, served []servedCertificate) []finding.Fa
 		// Without tls.enabled, the pods mount a self-signed CA that is no longer generated.
 		remedy := "give each Ingress its own Secret in " + keys +
 			" and registry.ingress.tls.secretName, and set global.ingress.tls.enabled: true"
+		own := finding.Fix{When: "if you provide this certificate"}
 		origin, named := r.chosen().Naming(c.secret)
 		switch {
 		case !named:
 			origin, _ = r.chosen().At("global.ingress.enabled", "gitlab.webservice.ingress.enabled", "global.ingress.class")
 		case hasChartsIssuer(r, c.by):
-			remedy += "; if you provide this certificate, set global.ingress.configureCertmanager: false instead"
+			own.Do = "set global.ingress.configureCertmanager: false instead"
 		default:
-			remedy += "; if you provide this certificate, remove cert-manager's annotation instead"
+			own.Do = "remove cert-manager's annotation instead"
 		}
 		return []finding.Fault{r.warn(finding.NotProvided, "shared certificate", origin,
-			"several Ingresses ask cert-manager to write the same Secret, so only one Ingress gets its certificate", remedy)}
+			"several Ingresses ask cert-manager to write the same Secret, so only one Ingress gets its certificate", remedy).
+			WithFix(own)}
 	}
 	return nil
 }
@@ -94,9 +96,9 @@ func ingressCertificateFault(r *review, c servedCertificate) (finding.Fault, boo
 	}
 	return r.warn(finding.NotProvided, "self-signed certificate", routing,
 		"the Ingress gets a self-signed certificate, which runners and Git clients reject",
-		"name your certificate in global.ingress.tls.secretName, "+
-			"or set global.ingress.configureCertmanager: true and certmanager-issuer.email; "+
-			"to keep the self-signed one, set global.ingress.configureCertmanager: false"), true
+		"name your certificate in global.ingress.tls.secretName").
+		Advise("set global.ingress.configureCertmanager: true and certmanager-issuer.email").
+		WithFix(finding.Fix{When: "to keep the self-signed one", Do: "set global.ingress.configureCertmanager: false"}), true
 }
 
 // listenerCertificateFault judges a Secret of the release's Gateway that the user did not name.
@@ -115,10 +117,12 @@ func listenerCertificateFault(r *review, c servedCertificate) (finding.Fault, bo
 		issue = "set " + field
 	}
 	return r.warn(finding.NotProvided, "certificate of the Gateway", routing,
-		"nothing issues the certificates of the release's Gateway",
-		issue+"; for certificates of your own, "+
-			"set global.gatewayApi.configureCertmanager: false and create the Secrets that its listeners name, such as "+
-			r.describe("Secret", c.secret)), true
+		"nothing issues the certificates of the release's Gateway", issue).
+		WithFix(finding.Fix{
+			When: "for certificates of your own",
+			Do: "set global.gatewayApi.configureCertmanager: false and create the Secrets that its listeners name, such as " +
+				r.describe("Secret", c.secret),
+		}), true
 }
 
 const noWildcard = "nothing issues the certificate of Pages, because the chart's issuer cannot get a wildcard"

@@ -102,7 +102,7 @@ func envoyFaults(r *review) []finding.Fault {
 			switch winners := winningPolicies(policies, gateway, listener); {
 			case len(winners) == 0:
 				return []finding.Fault{r.warn(finding.NotProvided, "Envoy's policies", gatewayOrigin(r),
-					"the chart's traffic policies are not rendered; without a ClientTrafficPolicy, "+
+					"the chart's traffic policies are not rendered, and without a ClientTrafficPolicy, "+
 						"Envoy Gateway redirects API paths with %2F, and GitLab answers 404", remedy)}
 			case slices.ContainsFunc(winners, unescapesSlashes):
 				return []finding.Fault{r.warn(finding.NotProvided, "Envoy's policies", gatewayOrigin(r),

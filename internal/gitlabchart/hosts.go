@@ -31,13 +31,13 @@ func hostFaults(r *review) []finding.Fault {
 			continue
 		}
 		for at, host := range values.All[string](leaf.Value, leaf.Path) {
-			problem := hostFault(at[skipped:], host)
+			problem, remedy := hostFault(at[skipped:], host)
 			if problem == "" || r.isPlaceholder(host) {
 				continue
 			}
 			f := finding.Fault{Code: finding.HostInvalid, Value: finding.Digest(host)}
 			f.Message = problem + foundHost(e, at, host)
-			faults = append(faults, f.At(e.Origin(at)))
+			faults = append(faults, f.Advise(remedy).At(e.Origin(at)))
 		}
 	}
 	return faults
@@ -51,16 +51,17 @@ func isGlobalOfGitLab(at values.Path) bool {
 
 // hostFault says what is wrong with a value that names a host, and nothing of any other. A template is left to the
 // render.
-func hostFault(at values.Path, text string) string {
+func hostFault(at values.Path, text string) (problem, remedy string) {
 	switch {
 	case strings.Contains(text, "{{"), strings.Contains(text, "<%"):
 	case slices.Contains(at, "psql") && strings.HasPrefix(text, "/"): // The folder of a socket.
 	case isServerHost(at) && !isHost(text):
-		return "must be a host name or an IP address, without scheme, port or path; set the port in its own key"
+		return "must be a host name or an IP address, without scheme, port or path",
+			"write only the host, and set the port in its own key"
 	case isSiteHost(at) && strings.Contains(text, "/"):
-		return "must be a DNS name, without scheme or path"
+		return "must be a DNS name, without scheme or path", ""
 	}
-	return ""
+	return "", ""
 }
 
 // isServerHost reports whether a path leads to the host of a database, of Redis or of ClickHouse. The charts take one

@@ -110,6 +110,8 @@ func imageFault(r *review, c releasedContainer, offered *semver.Version) (findin
 	return heldBackFault(r, c, runs, offered, origin), true
 }
 
+const raiseGradually = "first back up and raise it one minor at a time"
+
 // unversionedImageFault warns of a written tag that is no version, such as a branch or a digest. Its age is unknown,
 // but no chart moves it.
 func unversionedImageFault(r *review, c releasedContainer) (finding.Fault, bool) {
@@ -120,8 +122,8 @@ func unversionedImageFault(r *review, c releasedContainer) (finding.Fault, bool)
 		if written && strings.Contains(image, fmt.Sprint(tag)) {
 			return r.warn(finding.ImagesHeldBack, c.tag, origin,
 				"fixes the tag of an image, so the patches that spec.version follows will not reach it",
-				"remove the tag, so that the images follow the chart; if it runs an older minor, "+
-					"first back up and raise it one minor at a time"), true
+				"remove the tag, so that the images follow the chart").
+				WithFix(finding.Fix{When: "if it runs an older minor", Do: raiseGradually}), true
 		}
 	}
 	return finding.Fault{}, false
@@ -146,9 +148,11 @@ func heldBackFault(r *review, c releasedContainer, runs, offered *semver.Version
 		message = fmt.Sprintf("keeps %s at GitLab %s, so the patches that spec.version follows will not reach it",
 			c.name, runs)
 	}
-	remedy := "remove the version from the values, so that the images follow the chart"
+
+	f := r.warn(finding.ImagesHeldBack, c.tag, origin, message,
+		"remove the version from the values, so that the images follow the chart")
 	if !versioning.SameMinor(runs, offered) {
-		remedy += "; if that version has run, first back up and raise it one minor at a time"
+		f = f.WithFix(finding.Fix{When: "if that version has run", Do: raiseGradually})
 	}
-	return r.warn(finding.ImagesHeldBack, c.tag, origin, message, remedy)
+	return f
 }

@@ -2,9 +2,6 @@ package gitlabchart
 
 import (
 	"cmp"
-	"fmt"
-	"slices"
-	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -94,33 +91,3 @@ func (i Installer) warn(code finding.Code, id string, origin values.Origin, mess
 
 // isPlaceholder reports whether a text is replaced before the chart gets it.
 func (i Installer) isPlaceholder(text string) bool { return !i.Operator && values.Unknown(text) }
-
-// adviseExternalRoute says how to add an entry to AnnotationExternalRoutes without losing those that it has.
-// An installer without annotations gets an ignore for that one route.
-func (i Installer) adviseExternalRoute(code finding.Code, entry string) string {
-	if i.Kind == "" {
-		return adviseIgnoreWith(fmt.Sprintf("code: %s, route: %s", code, entry))
-	}
-	entries := slices.DeleteFunc(RouteNames(), func(known string) bool {
-		return known != entry && !slices.Contains(ExternalRoutes(i.Annotations), known)
-	})
-	return "annotate the " + i.Kind + " with " + AnnotationExternalRoutes + "=" + strings.Join(entries, ",")
-}
-
-// adviseRollback ends the advice about a downgrade.
-func (i Installer) adviseRollback() string {
-	if i.Operator {
-		return ". To go back with an older database, see: portcullis explain VersionDowngrade"
-	}
-	return "; if you have restored the database, or the upgrade never ran, " + AdviseIgnore(finding.VersionDowngrade) +
-		" for this change only"
-}
-
-// AdviseIgnore says how a user of the command accepts a finding.
-func AdviseIgnore(code finding.Code) string {
-	return adviseIgnoreWith("code: " + string(code))
-}
-
-func adviseIgnoreWith(fields string) string {
-	return "add {" + fields + `, reason: REASON} to "ignores" in .portcullis.yaml, which starts with "version: 1"`
-}

@@ -21,7 +21,7 @@ func jobSuffixFaults(r *review) []finding.Fault {
 	}
 	const problem = "depends on the time or on chance, so the Jobs get new names without a change and run again"
 	return []finding.Fault{r.warn(finding.RenderUnstable, problem, r.originOf(path), problem,
-		"remove it; the chart then renames its Jobs whenever the version or a value changes")}
+		"remove it, and the chart renames its Jobs whenever the version or a value changes")}
 }
 
 func callsVolatileFunction(template string) bool {

@@ -19,16 +19,16 @@ func lostRouteFaults(r *review) []finding.Fault {
 	before := sync.OnceValue(func() Routes { return r.Previous.Running().Routes() })
 	after := r.routes()
 	var out []finding.Fault
-	refuse := func(route, field, purpose string, kinds []string, remedy string, deciding []string) {
+	refuse := func(route, field, purpose string, kinds []string, fixes []finding.Fix, deciding []string) {
 		message := fmt.Sprintf("chart %s removes the last route %s (%s)", r.Version, purpose, strings.Join(kinds, ", "))
-		f := chartcheck.Fault(finding.Error, finding.RouteRemoved, field, message).Advise(remedy)
+		f := chartcheck.Fault(finding.Error, finding.RouteRemoved, field, message).WithFix(fixes...)
 		out = append(out, r.lowerIfEitherUnknown(aboutRoute(route, f), deciding))
 	}
 	if needsRoute(r, "http") && after.Webservice && len(after.HTTP) == 0 {
 		had := before().HTTP
 		askedFor := turnsOff(r, "global.ingress.enabled") && slices.Equal(had, []string{"Ingress"})
 		if len(had) > 0 && !askedFor && !hasOwnWebRoute(r) {
-			refuse("http", r.Fields.Hostname, "to the hostname", had, remedyHTTP(r, finding.RouteRemoved), httpValues())
+			refuse("http", r.Fields.Hostname, "to the hostname", had, httpFixes(r, finding.RouteRemoved), httpValues())
 		}
 	}
 	if needsRoute(r, "ssh") && after.Shell && len(after.SSH) == 0 && !after.Forwarded {
@@ -39,7 +39,7 @@ func lostRouteFaults(r *review) []finding.Fault {
 			had = []string{"the TCP ConfigMap of NGINX"}
 		}
 		if len(had) > 0 && !hasOwnSSHRoute(r) {
-			refuse("ssh", r.Fields.Networking, "for Git over SSH", had, remedySSH(r, finding.RouteRemoved), sshValues())
+			refuse("ssh", r.Fields.Networking, "for Git over SSH", had, sshFixes(r, finding.RouteRemoved), sshValues())
 		}
 	}
 	return out
@@ -67,9 +67,17 @@ func lostIngressFaults(r *review) []finding.Fault {
 	f := chartcheck.Fault(finding.Error, finding.RouteRemoved, r.Fields.Hostname,
 		"chart "+r.Version+" removes the Ingress of the hostname or its controller, "+
 			"so the current address stops serving GitLab")
-	f.Remedy = "set " + strings.Join(keep, ", ") +
-		", and turn off enabled, installEnvoy and configureCertmanager in global.gatewayApi; " +
-		"to move to the chart's Gateway, set global.gatewayApi.enabled: true and point DNS to its address"
+	f = f.WithFix(
+		finding.Fix{
+			When: "to keep the Ingress",
+			Do: "set " + strings.Join(keep, ", ") +
+				", and turn off enabled, installEnvoy and configureCertmanager in global.gatewayApi",
+		},
+		finding.Fix{
+			When: "to move to the chart's Gateway",
+			Do:   "set global.gatewayApi.enabled: true and point DNS to its address",
+		},
+	)
 	_, fixedAddress := r.chosen().At("global.hosts.externalIP")
 	if fixedAddress && slices.Contains(r.routes().HTTP, "HTTPRoute") {
 		f = f.Lower(finding.Unless("the new Gateway takes over global.hosts.externalIP"))

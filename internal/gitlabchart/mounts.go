@@ -63,7 +63,7 @@ func mountFaults(r *review) []finding.Fault {
 		default:
 			continue
 		}
-		out = append(out, f.Advise(f.Remedy).At(visibleOrigin(r, origin)))
+		out = append(out, f.At(visibleOrigin(r, origin)))
 	}
 	return out
 }

@@ -153,8 +153,8 @@ func sshListenerFaults(r *review) []finding.Fault {
 	origin, _ := r.chosen().At("global.shell.port", "global.gatewayApi.gatewayRef.name", "global.gatewayApi.enabled")
 	f := r.warn(finding.NoRoute, "listener for ssh", origin,
 		"the SSH clone addresses have another port than the Gateway's listener for SSH",
-		"give global.shell.port and the listener the same port; if a load balancer maps the port, "+
-			r.adviseExternalRoute(finding.NoRoute, "ssh"))
+		"give global.shell.port and the listener the same port").
+		WithFix(r.externalRouteFix("if a load balancer maps the port", finding.NoRoute, "ssh"))
 
 	return []finding.Fault{aboutRoute("ssh", f)}
 }

@@ -70,12 +70,14 @@ func prunedFault(r *review, u unrendered) finding.Fault {
 	f.Message = "this change deletes the release's own " + r.describe(u.kind, u.name)
 	if u.kind == "GatewayClass" {
 		f.Message += ", while its Gateway still names it"
-		f.Remedy = "name a GatewayClass that you created, or undo the change"
+		f = f.Advise("name a GatewayClass that you created").Advise("undo the change")
 		return r.PlaceChange(r.Revision, f, r.Settings.PathOf("gatewayApiResources.class.name"))
 	}
 	f.Message += " with its address, while the routes still name it"
-	f.Remedy = "name a Gateway that you created, or undo the change; to keep this Gateway and manage it yourself, " +
-		"first apply gatewayApiResources.gateway.annotations: {" + object.AnnotationResourcePolicy +
-		": keep} in a change of its own"
+	f = f.Advise("name a Gateway that you created").Advise("undo the change").WithFix(finding.Fix{
+		When: "to keep this Gateway and manage it yourself",
+		Do: "first apply gatewayApiResources.gateway.annotations: {" + object.AnnotationResourcePolicy +
+			": keep} in a change of its own",
+	})
 	return r.PlaceChange(r.Revision, f, r.Settings.PathOf("global.gatewayApi.gatewayRef.name"))
 }

@@ -37,8 +37,8 @@ func requiredStopFaults(r *review) []finding.Fault {
 	switch {
 	case versioning.Older(from, chartStop) && versioning.Older(from, r.Version):
 		f.Message = fmt.Sprintf("the upgrade from chart %s to %s skips the required stop %s", from, r.Version, chartStop)
-		f.Remedy = "upgrade to the latest " + chartStop +
-			".x first, in a change of its own; that chart may require an earlier stop"
+		f.Remedy = "upgrade to the latest " + chartStop + ".x first, in a change of its own"
+		f = f.WithNote("chart " + chartStop + " may require an earlier stop")
 	case known && stop != nil && ran.LessThan(stop) && runs.GreaterThan(stop) && !versioning.SameMinor(runs, stop):
 		f.Message = fmt.Sprintf("the upgrade from GitLab %s to %s skips the required stop %s", ran, runs, minor(stop))
 		f.Remedy = "upgrade to the latest GitLab " + minor(stop) + ".x first, in a change of its own"

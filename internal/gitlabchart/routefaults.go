@@ -17,18 +17,21 @@ import (
 // "ssh", "registry", "kas" and "pages", separated by commas.
 const AnnotationExternalRoutes = "operator.gitlab.com/external-routes"
 
-// remedyHTTP names the certificate too, because chart 10 no longer asks cert-manager for that of an Ingress.
-func remedyHTTP(r *review, code finding.Code) string {
-	return "set global.ingress.enabled: true, global.ingress.class and global.ingress.tls.secretName, or " +
-		remedyGateway(r) + "; for a route of your own, " + r.adviseExternalRoute(code, "http")
+// httpFixes names the certificate too, because chart 10 no longer asks cert-manager for that of an Ingress.
+func httpFixes(r *review, code finding.Code) []finding.Fix {
+	return []finding.Fix{
+		{Do: "set global.ingress.enabled: true, global.ingress.class and global.ingress.tls.secretName"},
+		{Do: remedyGateway(r)},
+		r.externalRouteFix("for a route of your own", code, "http"),
+	}
 }
 
-func remedySSH(r *review, code finding.Code) string {
+func sshFixes(r *review, code finding.Code) []finding.Fix {
 	route := "set gitlab.gitlab-shell.service.type: LoadBalancer, and a DNS name for it in global.hosts.ssh"
 	if slices.Contains(r.routes().HTTP, "HTTPRoute") {
 		route = remedyGatewayRoute(r, "gitlab.gitlab-shell")
 	}
-	return route + "; for a route of your own or no SSH, " + r.adviseExternalRoute(code, "ssh")
+	return []finding.Fix{{Do: route}, r.externalRouteFix("for a route of your own or no SSH", code, "ssh")}
 }
 
 // ExternalRoutes returns the entries of AnnotationExternalRoutes.
@@ -71,7 +74,7 @@ func unroutedFaults(r *review) []finding.Fault {
 	if r.routes().Webservice && len(r.routes().HTTP) == 0 {
 		message := "no Ingress or HTTPRoute serves the hostname"
 		at := values.Origin{Field: r.Fields.Hostname}
-		f := r.warn(finding.NoRoute, message, at, message+r.unlessElsewhere(), remedyHTTP(r, finding.NoRoute))
+		f := r.warn(finding.NoRoute, message, at, message+r.unlessElsewhere(), "").WithFix(httpFixes(r, finding.NoRoute)...)
 		f.Minor = r.isHelmCommand() && turnsOffHTTPRoute(r, "gitlab.webservice")
 		out = append(out, aboutRoute("http", f))
 	}

@@ -30,7 +30,7 @@ func bundledServerFaults(r *review) []finding.Fault {
 		}
 		f := finding.Fault{Severity: finding.Warning, Code: finding.BundledServer}
 		f.Message = "names an external server, but the chart still installs its bundled " + server.name
-		f = f.Advise("once it holds no data that you need, set " + server.install + ": false in " + r.Fields.Values)
+		f = f.Advise("once the bundled server holds no data that you need, set " + server.install + ": false in " + r.Fields.Values)
 		faults = append(faults, f.At(r.originOf(server.external)))
 	}
 	return faults
@@ -139,8 +139,8 @@ func externalGitalyFaults(r *review) []finding.Fault {
 	}
 	if r.Operator {
 		f.Message += ", so each new minor waits for approval"
-		f.Remedy = "upgrade it and approve the upgrade, one minor at a time; " +
-			"if you always upgrade it in time, set spec.upgrade.externalGitalyKeptAhead"
+		f.Remedy = "upgrade it and approve the upgrade, one minor at a time"
+		f = f.WithFix(GitalyKeptAheadFix())
 	}
 	return []finding.Fault{f}
 }

@@ -40,8 +40,8 @@ func timeoutFaults(r *review) []finding.Fault {
 		}
 		return []finding.Fault{r.warn(finding.RouteTimeout, "timeout", origin,
 			"the HTTPRoute has a timeout of at most 15s, which ends longer "+ended,
-			"use the default route of chart 10.2 or later, "+
-				"or set the values that 'portcullis explain RouteTimeout' links to")}
+			"use the default route of chart 10.2 or later").
+			Advise("set the values that 'portcullis explain RouteTimeout' links to")}
 	}
 	return nil
 }

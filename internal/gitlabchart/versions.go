@@ -118,7 +118,8 @@ func versionFaults(r *review) []finding.Fault {
 func stepFaults(r *review, from *semver.Version, to image, step Step) []finding.Fault {
 	refuse := func(versions, remedy string) []finding.Fault {
 		message := "cannot downgrade GitLab from " + versions
-		return []finding.Fault{to.fault(finding.Error, finding.VersionDowngrade, step, message, remedy+r.adviseRollback())}
+		f := to.fault(finding.Error, finding.VersionDowngrade, step, message, remedy)
+		return []finding.Fault{f.WithFix(r.rollbackFix())}
 	}
 	known := from != nil && to.version != nil
 	lower := known && to.version.LessThan(from)
@@ -150,12 +151,14 @@ func nextMinorFaults(r *review, from *semver.Version, to image, step Step) []fin
 		if to.pinned {
 			remedy = fmt.Sprintf("go to the latest %s.x first", minor(skipped))
 		}
-		if to.pinned && len(r.Steps) > 1 {
-			remedy = "remove this value, so that each chart on the way runs its own version, or " + remedy
-		}
 		message := fmt.Sprintf("GitLab must be upgraded one minor at a time, but with chart %s it would go from %s to %s",
 			step.Version, from, to)
-		return []finding.Fault{to.fault(finding.Error, finding.UpgradePathBroken, step, message, remedy)}
+
+		f := to.fault(finding.Error, finding.UpgradePathBroken, step, message, "")
+		if to.pinned && len(r.Steps) > 1 {
+			f = f.Advise("remove this value, so that each chart on the way runs its own version")
+		}
+		return []finding.Fault{f.Advise(remedy)}
 	case step.Resumed:
 		message := fmt.Sprintf("the upgrade to GitLab %s has not finished, so %s cannot follow yet", from, to)
 		remedy := "wait until status.version is " + step.Version

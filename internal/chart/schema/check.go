@@ -39,14 +39,18 @@ func (p *plan) check(ctx context.Context, e values.Effective) ([]finding.Fault, 
 	}
 	r.notRead()
 	slices.SortStableFunc(r.faults, func(a, b pendingFault) int {
-		return cmp.Or(cmp.Compare(a.Severity, b.Severity), cmp.Compare(a.Field, b.Field), cmp.Compare(a.Message, b.Message), cmp.Compare(a.rest, b.rest))
+		order := cmp.Or(cmp.Compare(a.Severity, b.Severity), cmp.Compare(a.Field, b.Field), cmp.Compare(a.Message, b.Message))
+		if order != 0 {
+			return order
+		}
+		return cmp.Compare(a.Text(), b.Text())
 	})
 	// Several parts of a schema may say the same of a value.
 	r.faults = slices.CompactFunc(r.faults, func(a, b pendingFault) bool {
 		return a.Severity == b.Severity && a.Field == b.Field && a.Message == b.Message && a.Code == b.Code && a.hint == nil && b.hint == nil
 	})
 	return slices.CompactFunc(complete(r.faults), func(a, b finding.Fault) bool {
-		return a.Field == b.Field && a.Message == b.Message && a.Code == b.Code
+		return a.Field == b.Field && a.Code == b.Code && a.Text() == b.Text()
 	}), nil
 }
 

@@ -58,5 +58,5 @@ func (s *unknownFinder) copiedKey(path values.Path, siblings []string) {
 	suspect := &s.found[len(s.found)-1]
 	suspect.Siblings = siblings
 	suspect.Fault.Minor = false // Its map is in use, so it is seldom a leftover.
-	suspect.WithoutSuggestion = s.warning(finding.UnknownValue, path, "unknown key; it has no effect", "")
+	suspect.WithoutSuggestion = s.warning(finding.UnknownValue, path, "unknown key; it has no effect", unknownKeyRemedy)
 }

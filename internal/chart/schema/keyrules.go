@@ -52,12 +52,12 @@ func (s keyRules) allows(name string) bool {
 }
 
 // hint says which key was probably meant, or which ones there are.
-func (s keyRules) hint(name string) (text, remedy string) {
+func (s keyRules) hint(name string) (note, remedy string) {
 	if remedy = finding.DidYouMean(Nearest(name, s.names)); remedy != "" {
-		return "; " + remedy, remedy
+		return "", remedy
 	}
 	if len(s.names) > 0 && len(s.names) <= listed {
-		return "; known keys: " + strings.Join(s.names, ", "), ""
+		return "known keys: " + strings.Join(s.names, ", "), unknownKeyRemedy
 	}
-	return "", ""
+	return "", unknownKeyRemedy
 }

@@ -1,7 +1,6 @@
 package schema
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -29,27 +28,30 @@ const maxFindings = 2000
 // about a fault, and no verdict lists more.
 const maxHints = 100
 
-// hint returns what follows a message, and the remedy in that.
-type hint func() (text, remedy string)
+// hint returns a note and a remedy that say what was probably meant. Both can be empty.
+type hint func() (note, remedy string)
 
-// pendingFault is a fault whose message ends with a hint, and what follows that.
+// pendingFault is a fault whose hint has not been computed yet.
 type pendingFault struct {
 	finding.Fault
 	hint hint // nil without one
-	rest string
 }
 
-// complete returns faults with their whole messages.
+// complete returns faults with their hints.
 func complete(faults []pendingFault) []finding.Fault {
 	out := make([]finding.Fault, 0, len(faults))
 	hints := 0
 	for _, f := range faults {
 		if f.hint != nil && hints < maxHints {
 			hints++
-			text, remedy := f.hint()
-			f.Message, f.Remedy = f.Message+text, cmp.Or(f.Remedy, remedy)
+			note, remedy := f.hint()
+			f.Fault = f.WithNote(note)
+			if f.Remedy == "" {
+				f.Remedy = remedy
+			} else if remedy != unknownKeyRemedy { // The user cannot remove a key that is a default.
+				f.Fault = f.WithNote(remedy)
+			}
 		}
-		f.Message += f.rest
 		out = append(out, f.Fault)
 	}
 	return out
@@ -68,30 +70,37 @@ func (r *reporter) report(f violation, given map[string]any, at []string) {
 	if written {
 		fault.Value = values.Digest(map[string]any{"": value})
 	}
-	before, after := "", finding.Fault{}.Advise(f.quotes.hint(origin))
+
+	fault.Message = f.words
 	if f.found {
 		found, _ := values.Lookup(given, f.at)
-		after = finding.Fault{Message: foundWords(path, found, origin)}
+		fault.Message += foundWords(path, found, origin)
+	} else {
+		fault = fault.Advise(f.quotes.hint(origin))
 	}
+
 	switch {
 	case f.missing && written && value == nil:
-		after.Message += ": the null removes it"
+		fault.Message += ": the null removes it"
+		fault = fault.Advise("write a value instead of null")
 	case f.missing:
 		if origin.Kind != values.FreeForm && origin.Kind != values.Reference {
 			fault.Field = r.effective.FieldFor(path)
 		}
 	case origin.Kind == values.Override && origin.Field == "":
 		fault.Code = finding.ChartFault
-		before = "the Operator sets " + path.String() + ", but the chart refuses it: "
+		fault.Message = "the Operator sets " + path.String() + ", but the chart refuses it: " + fault.Message
 	case written && origin.Field == "":
 		fault.Field = r.effective.FieldFor(path)
-		before, after = "the chart refuses the Operator's default: ", after.Advise("set another value")
+		fault.Message = "the chart refuses the Operator's default: " + fault.Message
+		fault = fault.Advise("set another value")
 	case !written:
 		fault.Code, fault.Field, fault.Source = finding.ChartFault, "", values.Source{}
-		before, after = "the chart refuses its own default of "+path.String()+": ", after.Advise("set "+r.effective.FieldFor(path)+" to override it")
+		fault.Message = "the chart refuses its own default of " + path.String() + ": " + fault.Message
+		fault = fault.Advise("set " + r.effective.FieldFor(path) + " to override it")
 	}
-	fault.Message, fault.Remedy = before+f.words, after.Remedy
-	r.faults = append(r.faults, pendingFault{Fault: fault, hint: f.hint, rest: after.Message + " " + r.source(at, f.where)})
+
+	r.faults = append(r.faults, pendingFault{Fault: fault.WithSource(r.source(at, f.where)), hint: f.hint})
 }
 
 // refuseGlobal reports a subchart whose schema does not take the global that Helm adds to its values. No value can correct that.
@@ -99,8 +108,8 @@ func (r *reporter) refuseGlobal(f violation, at []string) {
 	fault := finding.Fault{
 		Code: finding.ChartFault, Value: values.Digest(map[string]any{"": values.Path(at).String()}),
 		Message: fmt.Sprintf(`Helm adds "global" to the values of subchart %s, whose schema refuses it`, values.Path(at)),
-	}.Advise(`allow "global" in that schema, disable the subchart, or skip the schema validation`)
-	r.faults = append(r.faults, pendingFault{Fault: fault, rest: " " + r.source(at, f.where)})
+	}.Advise(`allow "global" in that schema`).Advise("disable the subchart").Advise("skip the schema validation")
+	r.faults = append(r.faults, pendingFault{Fault: fault.WithSource(r.source(at, f.where))})
 }
 
 // path returns where a finding lies in the values of the release. A global of a subchart was put there by Helm unless
@@ -135,14 +144,14 @@ func foundWords(path values.Path, value any, origin values.Origin) string {
 
 // source names the chart and the place in its schema.
 func (r *reporter) source(at []string, where string) string {
-	text := "(chart " + r.plan.ref.String()
+	text := "chart " + r.plan.ref.String()
 	if len(at) > 0 {
 		text += ", subchart " + dotted(at)
 	}
 	if where != "" {
 		text += ", " + where
 	}
-	return text + ")"
+	return text
 }
 
 // misplaced reports something else than a map where the values of a subchart belong.
@@ -151,7 +160,7 @@ func (r *reporter) misplaced(place []string) {
 	origin := r.effective.Origin(path)
 	value, written := r.effective.Lookup(path)
 	if !written {
-		r.faults = append(r.faults, pendingFault{Fault: r.broken("its default values for the subchart " + dotted(place) + " are no map")})
+		r.faults = append(r.faults, pendingFault{Fault: r.broken("its default values for the subchart " + dotted(place) + " are not a map")})
 		return
 	}
 	fault := finding.Fault{Code: finding.ValuesTypeMismatch, Field: origin.Field, Source: origin.In, Value: values.Digest(map[string]any{"": value})}
@@ -161,17 +170,19 @@ func (r *reporter) misplaced(place []string) {
 	about := "the subchart " + dotted(place)
 	if sub, ok := r.plan.find(place); !ok {
 		about = "a subchart of that name"
-	} else if len(sub.switches) > 0 && value == nil {
-		fault.Remedy = "to switch it off set " + sub.switches[0] + " to false"
-		about += "; " + fault.Remedy
+	} else if len(sub.switches) > 0 && (value == nil || value == false) {
+		fault = fault.WithFix(finding.Fix{When: "to switch it off", Do: "set " + sub.switches[0] + " to false"})
 	}
-	fault.Message = "must be a map, not " + shape(value, nil) + ": it holds the values of " + about + " " + r.source(nil, "")
-	r.faults = append(r.faults, pendingFault{Fault: fault})
+	fault.Message = "must be a map, not " + shape(value, nil) + ": it holds the values of " + about
+	r.faults = append(r.faults, pendingFault{Fault: fault.WithSource(r.source(nil, ""))})
 }
 
 // broken reports a chart that Helm refuses whatever a person writes.
 func (r *reporter) broken(why string) finding.Fault {
-	return finding.Fault{Code: finding.ChartFault, Message: "the chart cannot be used: " + why + " " + r.source(nil, "")}
+	return finding.Fault{Code: finding.ChartFault, Message: "the chart cannot be used: " + why}.
+		Advise("use another version of the chart").
+		Advise("correct its values.yaml").
+		WithSource(r.source(nil, ""))
 }
 
 // unreadable reports what of a schema is not checked, once for each chart.
@@ -182,8 +193,8 @@ func (r *reporter) unreadable(at []string, gaps []string) {
 	}
 	r.faults = append(r.faults, pendingFault{Fault: finding.Fault{
 		Severity: finding.Warning, Code: finding.SchemaUnreadable, Unchecked: cause,
-		Message: "the chart's values.schema.json is not checked in full: " + strings.Join(gaps, "; ") + " " + r.source(at, ""),
-	}})
+		Message: "the chart's values.schema.json is not checked in full: " + strings.Join(gaps, "; "),
+	}.WithSource(r.source(at, ""))})
 }
 
 // notRead reports the documents outside the chart that its schemas need, once for all of them.

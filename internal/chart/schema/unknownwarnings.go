@@ -7,6 +7,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
+// unknownKeyRemedy is the advice for a key that resembles no key of the chart.
+const unknownKeyRemedy = "correct its spelling or indentation, or remove it"
+
 // unknown reports a key with what it could have been meant to be: one of the known names, or the same key at another depth.
 func (s *unknownFinder) unknown(path values.Path, likely bool, known func() []string) {
 	key, message, remedy := path[len(path)-1], "unknown key", ""
@@ -26,8 +29,10 @@ func (s *unknownFinder) unknown(path values.Path, likely bool, known func() []st
 		}
 		if remedy = cmp.Or(remedy, finding.DidYouMean(near)); remedy == "" && s.rendered {
 			message += "; it has no effect"
+			remedy = unknownKeyRemedy
 		} else if remedy == "" {
 			message += "; it may have no effect"
+			remedy = "check its spelling and indentation"
 		}
 	}
 	s.add(finding.UnknownValue, path, likely, message, remedy)
@@ -41,7 +46,7 @@ func (s *unknownFinder) unread(path values.Path) {
 		s.add(finding.UnknownValue, path, false, "unknown key", placesRemedy(path[:len(path)-1], places))
 		return
 	}
-	s.add(finding.UnknownValue, path, false, "the chart declares this key, but no template reads it, so it has no effect", "")
+	s.add(finding.UnknownValue, path, false, "the chart declares this key, but no template reads it, so it has no effect", "remove it")
 }
 
 // nullWithoutEffect reports a null that deletes nothing, unless it takes away what a layer below it set. One that the chart's own
@@ -60,6 +65,5 @@ func (s *unknownFinder) add(code finding.Code, path values.Path, likely bool, me
 func (s *unknownFinder) warning(code finding.Code, path values.Path, message, remedy string) finding.Fault {
 	value, _ := s.effective.Lookup(path)
 	fault := finding.Fault{Severity: finding.Warning, Code: code, Message: message, Value: values.Digest(map[string]any{"": value})}.Advise(remedy)
-	fault.Message += " " + s.source(nil, "")
-	return fault.At(s.effective.Origin(path))
+	return fault.WithSource(s.source(nil, "")).At(s.effective.Origin(path))
 }

@@ -107,10 +107,7 @@ func enumHint(allowed []any, value any) hint {
 		return nil
 	}
 	return func() (string, string) {
-		if remedy := finding.DidYouMean(Nearest(wrong, texts(allowed))); remedy != "" {
-			return " (" + remedy + ")", remedy
-		}
-		return "", ""
+		return "", finding.DidYouMean(Nearest(wrong, texts(allowed)))
 	}
 }
 

@@ -234,10 +234,10 @@ func missingInput(inst instance, req deployRequest) outcome.Outcome {
 	}
 	for _, ref := range in.References {
 		if ref.Invalid {
-			return outcome.Refuse{Reason: v2alpha1.ReasonValuesReferenceInvalid, Message: ref.Field + ": " + ref.Problem}
+			return outcome.Refuse{Reason: v2alpha1.ReasonValuesReferenceInvalid, Message: ref.Field + ": " + ref.Explain()}
 		}
 		if ref.Incomplete() {
-			return outcome.Wait{Reason: v2alpha1.ReasonValuesReferenceNotFound, Message: ref.Field + ": " + ref.Problem, After: reconciler.Interval}
+			return outcome.Wait{Reason: v2alpha1.ReasonValuesReferenceNotFound, Message: ref.Field + ": " + ref.Explain(), After: reconciler.Interval}
 		}
 	}
 	return outcome.Continue{}

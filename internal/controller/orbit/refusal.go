@@ -41,7 +41,7 @@ func named(o outcome.Outcome, verdict finding.Verdict) outcome.Outcome {
 	for _, f := range verdict.Errors() {
 		if f.Code == finding.OptionRefused {
 			fields = append(fields, f.Field)
-			findings = append(findings, f.Field+": "+f.Message)
+			findings = append(findings, f.Field+": "+f.Explanation().Text())
 		}
 	}
 	if len(fields) < 2 {

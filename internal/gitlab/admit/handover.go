@@ -40,6 +40,7 @@ func checkHandOver(ctx context.Context, s *subject) ([]finding.Fault, error) {
 		return []finding.Fault{{
 			Severity: finding.Warning, Code: finding.NotCompared, Field: field,
 			Message: "the operator is not allowed to list HelmReleases, so it cannot tell whether Flux still manages the release",
+			Fixes:   []finding.Fix{{When: "if Flux manages it", Do: "suspend its HelmRelease first"}},
 		}}, nil
 	}
 	if err != nil {
@@ -57,9 +58,12 @@ func checkHandOver(ctx context.Context, s *subject) ([]finding.Fault, error) {
 		}
 		return []finding.Fault{{
 			Severity: finding.Error, Code: finding.OwnerConflict, Field: field,
-			Message: fmt.Sprintf("%s still manages the release %s/%s and is not suspended: Flux would undo the operator's changes, "+
-				"and removing the HelmRelease would uninstall the release", who, key.Namespace, key.Name),
-			Remedy: "set spec.suspend: true on the HelmRelease in a commit of its own, and replace it once Flux has applied that",
+			Message: fmt.Sprintf("%s still manages the release %s/%s and is not suspended", who, key.Namespace, key.Name),
+			Notes:   []string{"Flux would undo the operator's changes, and removing the HelmRelease would uninstall the release"},
+			Fixes: []finding.Fix{{Steps: []finding.Step{
+				{Do: "set spec.suspend: true on the HelmRelease in a commit of its own"},
+				{Do: "replace the HelmRelease once Flux has applied that commit"},
+			}}},
 		}}, nil
 	}
 	return nil, nil

@@ -27,7 +27,7 @@ func checkExternalGitaly(_ context.Context, s *subject) ([]finding.Fault, error)
 		Severity: finding.Warning, Code: finding.ExternalGitalyNotUpgraded, Field: "spec.version.type",
 		Message: "a Gitaly outside the release must be upgraded before GitLab, " +
 			"so an upgrade to a new minor does not begin automatically",
-		Remedy: "set spec.upgrade.requireApproval or use type Patch; " +
-			"if you always upgrade it in time, set spec.upgrade.externalGitalyKeptAhead",
+		Remedy: "set spec.upgrade.requireApproval",
+		Fixes:  []finding.Fix{{Do: "use type Patch"}, gitlabchart.GitalyKeptAheadFix()},
 	}}, nil
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 )
 
@@ -54,6 +55,6 @@ func checkLoweredMinor(ctx context.Context, s *subject) ([]finding.Fault, error)
 		Field: "spec.version",
 		Message: "selects chart " + selected + ", but the instance stays on the minor of chart " + ran +
 			" and gets its patches",
-		Remedy: "to go back with an older database, see: portcullis explain VersionDowngrade",
+		Fixes: []finding.Fix{gitlabchart.RestoreFix()},
 	}}, nil
 }

@@ -23,27 +23,30 @@ func checkPostponed(_ context.Context, s *subject) ([]finding.Fault, error) {
 		apiequality.Semantic.DeepEqual(plan.ValueFields(stored.Spec), plan.ValueFields(next.Spec)) {
 		return nil, nil
 	}
-	until, remedy := postponement(stored, next, s.plan.Target)
+	until, fix := postponement(stored, next, s.plan.Target)
 	if until == "" {
 		return nil, nil
 	}
 	f := finding.Fault{Severity: finding.Warning, Code: finding.ChangePostponed, Field: "spec", Message: "this edit is not applied until " + until}
-	return []finding.Fault{f.Advise(remedy)}, nil
+	return []finding.Fault{f.WithFix(fix)}, nil
 }
 
 // postponement says what changed values wait for, and how to apply them now. Both are empty if they do not wait, or only for a preflight.
-func postponement(stored, next *v2alpha1.GitLabCore, target string) (until, remedy string) {
+func postponement(stored, next *v2alpha1.GitLabCore, target string) (until string, fix finding.Fix) {
 	status := &stored.Status
 	if keys := apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionKeysPresent); keys != nil && decision.ReportsSecret(keys.Reason) {
-		return "the lost keys are restored", "see the condition KeysPresent"
+		return "the lost keys are restored", finding.Fix{Do: "see the condition KeysPresent"}
 	}
 	if ready := apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionReady); ready != nil && decision.ReportsClaim(ready.Reason) {
-		return "the deleted PersistentVolumeClaim is restored", "see the condition Ready"
+		return "the deleted PersistentVolumeClaim is restored", finding.Fix{Do: "see the condition Ready"}
 	}
 	if !decision.Cancelable(status) || target == status.Version {
-		return "", ""
+		return "", finding.Fix{}
 	}
-	remedy = "to apply it now, set spec.version to " + status.Version + " with type Static, and keep only values that suit that chart"
+	fix = finding.Fix{
+		When: "to apply it now",
+		Do:   "set spec.version to " + status.Version + " with type Static, and keep only values that suit that chart",
+	}
 	var upgrade v2alpha1.Upgrade
 	if next.Spec.Upgrade != nil {
 		upgrade = *next.Spec.Upgrade
@@ -53,20 +56,20 @@ func postponement(stored, next *v2alpha1.GitLabCore, target string) (until, reme
 	progress := apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionProgressing)
 	switch {
 	case !newVersion && progress != nil && progress.Reason == string(v2alpha1.UpgradeBackup):
-		return "the backup before the upgrade has ended", remedy
+		return "the backup before the upgrade has ended", fix
 	case !newVersion && !decision.ValuesPostponed(status):
-		return "", ""
+		return "", finding.Fix{}
 	case !newVersion && decision.HeldValues(status) != nil:
-		return "the requested version can be deployed (see the condition Upgradeable)", remedy
+		return "the requested version can be deployed (see the condition Upgradeable)", fix
 	case upgrade.Window != nil && hop != nil && hop.NextWindow != nil && apiequality.Semantic.DeepEqual(stored.Spec.Upgrade, next.Spec.Upgrade):
 		begins += ", in the maintenance window at " + hop.NextWindow.UTC().Format(time.RFC3339)
 	case upgrade.Window != nil:
 		begins += fmt.Sprintf(", in the maintenance window %q", upgrade.Window.Schedule)
 	case newVersion && !upgrade.RequireApproval:
-		return "", ""
+		return "", finding.Fix{}
 	}
 	if upgrade.RequireApproval {
 		begins += ", after its approval"
 	}
-	return begins, remedy
+	return begins, fix
 }

@@ -26,7 +26,8 @@ func (s *subject) checkWithoutChart(ctx context.Context, known finding.Verdict) 
 	notice := finding.Fault{
 		Severity: finding.Warning, Code: finding.ChartPending, Field: "spec.version",
 		Message: "the chart of this version is not available yet, so its schema, the rendered objects and their effect on the running instance are not checked",
-		Remedy:  "the operator checks these before it applies the version; to see the result first, repeat the dry run",
+		Notes:   []string{"the operator checks these before it applies the version"},
+		Fixes:   []finding.Fix{{When: "to see the result first", Do: "repeat the dry run"}},
 	}
 	running := s.core().Status.RanVersion()
 	if running == "" || s.changesOnlyVersion() {
@@ -34,16 +35,16 @@ func (s *subject) checkWithoutChart(ctx context.Context, known finding.Verdict) 
 	}
 	second, err := s.reviewWithChart(ctx, running)
 	if err != nil {
-		notice.Message += fmt.Sprintf("; the values could not be checked against the running chart %s either", running)
+		notice = notice.WithNote(fmt.Sprintf("the values could not be checked against the running chart %s either", running))
 		return []finding.Fault{notice}
 	}
 	switch {
 	case second.Plan.Rendered == nil:
-		notice.Message += fmt.Sprintf("; the running chart %s did not render the values either", running)
+		notice = notice.WithNote(fmt.Sprintf("the running chart %s did not render the values either", running))
 	case second.unread != nil || ctx.Err() != nil:
-		notice.Message += fmt.Sprintf("; the check against the running chart %s did not finish either", running)
+		notice = notice.WithNote(fmt.Sprintf("the check against the running chart %s did not finish either", running))
 	default:
-		notice.Message += fmt.Sprintf("; the values were checked against the running chart %s instead", running)
+		notice = notice.WithNote(fmt.Sprintf("the values were checked against the running chart %s instead", running))
 	}
 	return append(ofRunningChart(known.Faults, second.Verdict.Faults, running), notice)
 }

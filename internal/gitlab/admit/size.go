@@ -24,10 +24,10 @@ func tooLarge(next, stored *unstructured.Unstructured) []finding.Fault {
 	var f finding.Fault
 	var grows bool
 	if size := sizeOf(content); size > MaxSize {
-		f = finding.Fault{Message: fmt.Sprintf("is too large (%.1f MiB; the limit is %d MiB):", math.Ceil(float64(size)/MaxSize*10)/10, MaxSize>>20)}
+		f = finding.Fault{Message: fmt.Sprintf("is too large (%.1f MiB; the limit is %d MiB)", math.Ceil(float64(size)/MaxSize*10)/10, MaxSize>>20)}
 		grows = size > sizeOf(before)
 	} else if count := values.Count(content); count > values.CountLimit {
-		f = finding.Fault{Message: fmt.Sprintf("has too many keys and list items (%d; the limit is %d):", count, values.CountLimit)}
+		f = finding.Fault{Message: fmt.Sprintf("has too many keys and list items (%d; the limit is %d)", count, values.CountLimit)}
 		grows = count > values.Count(before)
 	} else {
 		return nil

@@ -114,14 +114,15 @@ func (s chartSource) markUnchecked(faults []finding.Fault, target string) {
 		if target == "" {
 			name = "a chart " + gitLabChart + " of this version"
 		}
-		f.Message = "the values are not checked: " + name + " is not available locally"
-		f.Remedy = "use --pull or --charts DIR"
-		if !errors.Is(cause, chart.ErrNotCached) {
+
+		f = finding.Fault{Severity: finding.Warning, Code: f.Code, Field: f.Field, Unchecked: finding.ChartUnavailable}
+		if errors.Is(cause, chart.ErrNotCached) {
+			f.Message = "the values are not checked: " + name + " is not available locally"
+			f = f.Advise("use --pull or --charts DIR")
+		} else {
 			f.Message = fmt.Sprintf("the values are not checked: %s cannot be pulled: %v", name, cause)
-			f.Remedy = "check the connection, DYNAMIC_CHART_REPOSITORY and DYNAMIC_CHART_KEYRING, or use --charts DIR"
+			f = f.Advise("check the connection, DYNAMIC_CHART_REPOSITORY and DYNAMIC_CHART_KEYRING").Advise("use --charts DIR")
 		}
-		faults[i] = finding.Fault{
-			Severity: finding.Warning, Code: f.Code, Field: f.Field, Message: f.Message, Remedy: f.Remedy, Unchecked: finding.ChartUnavailable,
-		}
+		faults[i] = f
 	}
 }

@@ -56,7 +56,7 @@ func (k *Checker) CheckUpdate(ctx context.Context, before, after lint.Request) (
 	older := versioning.Older(review.Plan.Target, ran.Target) || versioning.Older(review.Plan.Migrates(), ran.Migrates())
 	for i, f := range faults {
 		if f.Code == finding.VersionDowngrade && f.Severity == finding.Error && older {
-			faults[i].Message += "; if the base revision never ran, " + gitlabchart.AdviseIgnore(f.Code)
+			faults[i] = f.WithFix(gitlabchart.IgnoreFix("if the base revision never ran", f.Code))
 		}
 	}
 	kind, _, _ := unstructured.NestedString(before.Object.Object, "spec", "version", "type")

@@ -27,6 +27,7 @@ func (p *Plan) BackupFaults(running func() *Plan) []finding.Fault {
 			Field:   fmt.Sprintf("spec.upgrade.backup.extraArgs[%d]", problem.Index),
 			Value:   finding.Digest(problem.Key),
 			Message: problem.Message,
+			Remedy:  problem.Remedy,
 		})
 	}
 	if p.Rendered == nil {

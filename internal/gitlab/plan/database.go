@@ -98,14 +98,9 @@ func (p *Plan) DatabaseFaults(ctx context.Context, facts Facts, h History) ([]fi
 	if other == "" || other == core.Annotations[version.AnnotationUseDatabaseOf] {
 		return nil, nil
 	}
-	who := "GitLabCore " + other
-	if p.Audience == AnyCaller {
-		who, other = "another GitLabCore of this namespace (find its NAME with kubectl get configmap -L operator.gitlab.com/record-of)", "NAME"
-	}
-	f := finding.Fault{Code: finding.InstanceConflict, Value: finding.Digest(id), Message: who + " has used this database, and different Rails keys cannot decrypt its data"}.
-		Advise(fmt.Sprintf("use another database; to take this database over, as after a rename, add the annotation %s: %s; if you emptied it, delete ConfigMap %s",
-			version.AnnotationUseDatabaseOf, other, version.RecordName(other))).
-		At(p.Effective.Origin(values.Path{"global", "psql", "host"}))
+
+	f := databaseInUse(other, p.Audience).At(p.Effective.Origin(values.Path{"global", "psql", "host"}))
+	f.Value = finding.Digest(id)
 	if p.Incomplete() {
 		f = f.Lower(finding.Because("this may change with the values that were not read"))
 	}
@@ -122,4 +117,29 @@ func furthest(records map[string]map[string]string, id, preferred string) (name 
 		}
 	}
 	return name
+}
+
+// databaseInUse returns the finding about the database of another instance. A caller of the webhook is not told its name.
+func databaseInUse(other string, audience Audience) finding.Fault {
+	who := "GitLabCore " + other
+	var lookUp finding.Fix
+	if audience == AnyCaller {
+		who = "another GitLabCore of this namespace"
+		other = "NAME"
+		lookUp = finding.Fix{When: "to find NAME", Do: "run", Copy: "kubectl get configmap -L operator.gitlab.com/record-of"}
+	}
+
+	return finding.Fault{
+		Code:    finding.InstanceConflict,
+		Message: who + " has used this database, and new encryption keys cannot decrypt its data",
+		Remedy:  "use another database",
+	}.WithFix(
+		finding.Fix{
+			When: "to take this database over, as after a rename",
+			Do:   "add the annotation",
+			Copy: version.AnnotationUseDatabaseOf + ": " + other,
+		},
+		finding.Fix{When: "if you emptied the database", Do: "delete ConfigMap " + version.RecordName(other)},
+		lookUp,
+	)
 }

@@ -98,14 +98,24 @@ func missingWarnings(presence Presence, field, who string) []finding.Fault {
 	if presence != Missing {
 		return nil
 	}
-	return []finding.Fault{chartcheck.Fault(finding.Warning, finding.ReferenceMissing, field, who+" does not exist in this namespace; nothing is applied until it does")}
+	f := chartcheck.Fault(finding.Warning, finding.ReferenceMissing, field, who+" does not exist in this namespace")
+	return []finding.Fault{f.WithNote("nothing is applied until it does").Advise("create it, or correct the name")}
 }
 
 // mismatchWarnings says that a dependency cannot be worked with, as a warning too: it may be replaced before this resource is.
 func mismatchWarnings(m DependencyCheck) []finding.Fault {
-	refusal, refused := m.Outcome.(outcome.Refuse)
-	if !refused {
+	if m.mismatch == "" {
 		return nil
 	}
-	return []finding.Fault{chartcheck.Fault(finding.Warning, finding.NeighbourUnfit, m.Field, refusal.Message)}
+	return []finding.Fault{chartcheck.Fault(finding.Warning, finding.NeighbourUnfit, m.Field, m.mismatch).Advise(m.remedy)}
+}
+
+// refuseDependency returns the result for a dependency that the resource cannot work with.
+func refuseDependency(field string, reason outcome.Reason, mismatch, remedy string) DependencyCheck {
+	return DependencyCheck{
+		Field:    field,
+		Outcome:  outcome.Refuse{Reason: reason, Message: mismatch + ": " + remedy},
+		mismatch: mismatch,
+		remedy:   remedy,
+	}
 }

@@ -21,13 +21,13 @@ func referenceFaults(in Inputs) []finding.Fault {
 		case r.Invalid:
 			out = append(out, chartcheck.Fault(finding.Error, finding.ValuesReferenceInvalid, r.Field, r.Problem))
 		case r.Problem != "" && r.Incomplete():
-			out = append(out, chartcheck.Fault(finding.Warning, finding.ReferenceMissing, r.Field, r.Problem))
+			out = append(out, chartcheck.Fault(finding.Warning, finding.ReferenceMissing, r.Field, r.Problem).WithFix(r.Fix))
 		case len(r.repeated) > 0 && in.mayRead(r):
 			layer := values.ReferenceTree(r.Field, r.Kind+" "+r.Name, r.Sensitive, nil).OfObject(r.Kind, r.Name)
 			out = append(out, chartcheck.RepeatedValues(layer, r.repeated)...)
 		case len(r.repeated) > 0 && in.Audience != AnyCaller:
 			f := chartcheck.Fault(finding.Warning, finding.FieldDuplicate, r.Field, "sets a key twice in one map, and the first is dropped")
-			out = append(out, f.Advise("to see the key, give that object to portcullis validate"))
+			out = append(out, f.WithFix(finding.Fix{When: "to see the key", Do: "give that object to portcullis validate"}))
 		}
 	}
 	return out
@@ -73,14 +73,18 @@ func releaseFaults(p *Plan) []finding.Fault {
 	}
 	if len(skipped) > 0 {
 		f := chartcheck.Fault(finding.Warning, finding.ObjectSkipped, "spec",
-			"RBAC and CRDs are not applied: "+listed(skipped)).Advise("an administrator creates them with: portcullis render --rbac -f FILE --charts DIR -n NAMESPACE | kubectl apply -f -")
+			"RBAC and CRDs are not applied: "+listed(skipped))
+		f = f.WithFix(finding.Fix{
+			Do:   "have an administrator create them:",
+			Copy: "portcullis render --rbac -f FILE --charts DIR -n NAMESPACE | kubectl apply -f -",
+		})
 		f.Subject = fmt.Sprintf(keySkipped, listed(skipped))
 		out = append(out, f)
 	}
 	for _, kind := range slices.Sorted(maps.Keys(unserved)) {
 		out = append(out, chartcheck.Fault(finding.Warning, finding.KindNotServed, "spec", fmt.Sprintf(
-			"the cluster does not serve %s, so %s cannot be applied:", kind, strings.Join(unserved[kind], ", "))).
-			Advise("install that API, or turn the component off in spec.chart.values"))
+			"the cluster does not serve %s, so %s cannot be applied", kind, strings.Join(unserved[kind], ", "))).
+			Advise("install that API").Advise("turn the component off in spec.chart.values"))
 	}
 	return out
 }

@@ -172,9 +172,12 @@ func reference(
 	if content.Presence == Deferred {
 		return out, nil
 	}
-	text, problem := usable(content, namespace, ref)
+	text, problem := usable(content, ref)
 	if problem != "" {
 		out.Problem, out.Closed = problem, content.Presence == Present && !allowed(content, ref.Kind)
+		if out.Closed {
+			out.Fix = allowFix(namespace, ref)
+		}
 		return out, nil
 	}
 	tree, err := budget.Decode([]byte(text))
@@ -189,16 +192,14 @@ func reference(
 }
 
 // usable returns the text of a reference, or what keeps it from being read.
-func usable(content Content, namespace string, ref v2alpha1.ValuesReference) (text, problem string) {
+func usable(content Content, ref v2alpha1.ValuesReference) (text, problem string) {
 	switch {
 	case content.Presence == Unknown:
 		return "", fmt.Sprintf("%s %s was not read, so its values are not checked", ref.Kind, ref.Name)
 	case content.Presence == Missing:
 		return "", fmt.Sprintf("%s %s does not exist", ref.Kind, ref.Name)
-	case ref.Kind == v2alpha1.ValuesReferenceSecret && !allowed(content, ref.Kind):
-		return "", closed("annotate secret", object.AnnotationConfigSource, namespace, ref)
 	case !allowed(content, ref.Kind):
-		return "", closed("label configmap", object.LabelConfigSource, namespace, ref)
+		return "", fmt.Sprintf("%s %s is not allowed as a source of chart values", ref.Kind, ref.Name)
 	}
 	text, ok := content.Data[ref.Key()]
 	if !ok {
@@ -215,10 +216,13 @@ func allowed(content Content, kind v2alpha1.ValuesReferenceKind) bool {
 	return content.Labels[object.LabelConfigSource] == "true"
 }
 
-// closed says that chart values may not be read from an object, and the command that allows it.
-func closed(verb, key, namespace string, ref v2alpha1.ValuesReference) string {
-	return fmt.Sprintf("%s %s is not allowed as a source of chart values; to allow it, run: kubectl %s %s -n %s %s=true",
-		ref.Kind, ref.Name, verb, ref.Name, namespace, key)
+// allowFix returns the command that lets the operator read chart values from an object.
+func allowFix(namespace string, ref v2alpha1.ValuesReference) finding.Fix {
+	command := fmt.Sprintf("kubectl label configmap %s -n %s %s=true", ref.Name, namespace, object.LabelConfigSource)
+	if ref.Kind == v2alpha1.ValuesReferenceSecret {
+		command = fmt.Sprintf("kubectl annotate secret %s -n %s %s=true", ref.Name, namespace, object.AnnotationConfigSource)
+	}
+	return finding.Fix{When: "to allow it", Do: "run:", Copy: command}
 }
 
 // Digest identifies the inputs without telling the content of any Secret: two passes with one digest do the same.

@@ -84,11 +84,13 @@ func (r gitlabCore) dependencyWarnings(in Inputs) []finding.Fault {
 	case r.Spec.OrbitRef == nil:
 	case orbit.Presence == Missing:
 		out = append(out, chartcheck.Fault(finding.Warning, finding.ReferenceMissing, field, fmt.Sprintf(
-			"Orbit %s does not exist in this namespace; GitLab runs without Orbit until that Orbit reports its endpoint", r.Spec.OrbitRef.Name)))
+			"Orbit %s does not exist in this namespace", r.Spec.OrbitRef.Name)).
+			WithNote("GitLab runs without Orbit until that Orbit reports its endpoint"))
 	case orbit.Object != nil && in.Dependencies.orbitSecretMissing():
 		key := orbit.Object.Spec.JWTSecretRef
 		out = append(out, chartcheck.Fault(finding.Warning, finding.ReferenceMissing, field, fmt.Sprintf(
-			"Secret %s with the key %s, which Orbit %s names, does not exist; GitLab runs without Orbit until it does", key.Name, key.Key, orbit.Object.Name)))
+			"Secret %s with the key %s, which Orbit %s names, does not exist", key.Name, key.Key, orbit.Object.Name)).
+			WithNote("GitLab runs without Orbit until it does"))
 	}
 	return out
 }

@@ -138,7 +138,11 @@ func (p *Plan) emptyVolumes(old *unstructured.Unstructured, applied Applied) []s
 		f := finding.Fault{
 			Code:    finding.DataLoss,
 			Message: "StatefulSet " + old.GetName() + " gets a new name, so it starts on empty volumes",
-			Remedy:  "keep the name, or first create the new claims with the data; to accept the loss, add the annotation " + binding.AnnotationAccept + ": " + entry,
+			Remedy:  "keep the name",
+			Fixes: []finding.Fix{
+				{Do: "first create the new claims with the data"},
+				{When: "to accept the loss", Do: "add the annotation", Copy: binding.AnnotationAccept + ": " + entry},
+			},
 		}
 		if applied.stored(next) != nil {
 			f = f.Lower(gitlabchart.NotByThisEdit())

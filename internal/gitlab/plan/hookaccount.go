@@ -43,5 +43,6 @@ func hookAccountFaults(p *Plan, chosen settings.Choices) []finding.Fault {
 		Severity: finding.Warning, Code: finding.NotProvided, Value: finding.Digest("Role of the Secrets Job"),
 		Message: "the shared-secrets Job runs as ServiceAccount " + account + ", but the operator does not create its Role, so the Job cannot create GitLab's Secrets",
 	}.Advise("remove shared-secrets.rbac and shared-secrets.serviceAccount, and create the ServiceAccount " + p.Settings.ManagerServiceAccount +
-		" with its Role; or name a ServiceAccount that has those rights, and set shared-secrets.rbac.create: false").At(origin)}
+		" with its Role").
+		Advise("name a ServiceAccount that has those rights, and set shared-secrets.rbac.create: false").At(origin)}
 }

@@ -35,8 +35,7 @@ func (p *Plan) hopFaults(ctx context.Context, tools chartcheck.Tools) ([]finding
 		}
 		// The chart says of a field that is too new for it what its rule says, in other words.
 		for _, f := range slices.Concat(unsaid(told, in.Rules(nil)), unsaid(told, at.Faults)) {
-			f.Message += p.passing(f)
-			out = append(out, f)
+			out = append(out, p.passing(f))
 		}
 	}
 	return out, nil
@@ -60,10 +59,14 @@ func unsaid(told map[string]bool, faults []finding.Fault) []finding.Fault {
 }
 
 // passing says why a chart matters that is not the target, and what to do about a value that the target accepts.
-func (p *Plan) passing(f finding.Fault) string {
-	text := fmt.Sprintf("; the upgrade to %s goes through this chart", p.Target)
+func (p *Plan) passing(f finding.Fault) finding.Fault {
+	f = f.WithNote(fmt.Sprintf("the upgrade to %s goes through this chart", p.Target))
 	if f.Code == finding.ChartFault || f.Value == finding.Absent {
-		return text
+		return f
 	}
-	return text + fmt.Sprintf(", so remove or change this value until %s runs", p.Target)
+
+	// The target accepts the value, so this comes before a guess at its spelling.
+	return f.WithoutFixes().
+		Advise(fmt.Sprintf("remove or change this value until %s runs", p.Target)).
+		WithFix(f.AllFixes()...)
 }

@@ -33,7 +33,7 @@ type NamedObject struct {
 type MissingObject struct {
 	// Field is the one that names it, such as spec.redis.passwordSecretRef.name.
 	Field string
-	// Message names the object and says what to do.
+	// Message names the object.
 	Message string
 	// Remedy says what to do.
 	Remedy string

@@ -91,23 +91,23 @@ func (r orbitResource) age(in Inputs) DependencyCheck {
 	if version == "" || !rules.GitLabTooOld(version) {
 		return satisfied()
 	}
-	return DependencyCheck{Field: fieldGitLabRef, Outcome: outcome.Refuse{Reason: v2alpha1.ReasonGitLabTooOld, Message: fmt.Sprintf(
-		"GitLabCore %s runs GitLab %s, and Orbit needs %s or later: upgrade the instance first", r.Spec.GitLabRef.Name, version, rules.OrbitOldestGitLab)}}
+	mismatch := fmt.Sprintf("GitLabCore %s runs GitLab %s, and Orbit needs %s or later",
+		r.Spec.GitLabRef.Name, version, rules.OrbitOldestGitLab)
+	return refuseDependency(fieldGitLabRef, v2alpha1.ReasonGitLabTooOld, mismatch, "upgrade the instance first")
 }
 
 // fit refuses a Siphon that Orbit cannot use.
 func (r orbitResource) fit(siphon *v2alpha1.Siphon) DependencyCheck {
-	refuse := func(reason outcome.Reason, text string) DependencyCheck {
-		return DependencyCheck{Field: fieldSiphonRef, Outcome: outcome.Refuse{Reason: reason, Message: text}}
-	}
 	switch {
 	case siphon == nil:
 	case siphon.Spec.GitLabRef.Name != r.Spec.GitLabRef.Name:
-		return refuse(v2alpha1.ReasonGitLabMismatch, fmt.Sprintf(
-			"Siphon %s belongs to GitLabCore %s and this Orbit to GitLabCore %s: name a Siphon of the same instance", siphon.Name, siphon.Spec.GitLabRef.Name, r.Spec.GitLabRef.Name))
+		mismatch := fmt.Sprintf("Siphon %s belongs to GitLabCore %s and this Orbit to GitLabCore %s",
+			siphon.Name, siphon.Spec.GitLabRef.Name, r.Spec.GitLabRef.Name)
+		return refuseDependency(fieldSiphonRef, v2alpha1.ReasonGitLabMismatch, mismatch, "name a Siphon of the same instance")
 	case siphon.Spec.Queue.Auth != nil:
-		return refuse(v2alpha1.ReasonSiphonUsesCredentials, fmt.Sprintf(
-			"Siphon %s sets spec.queue.auth, and Orbit cannot log in to NATS: use a NATS without credentials, or with client certificates (spec.queue.tls)", siphon.Name))
+		return refuseDependency(fieldSiphonRef, v2alpha1.ReasonSiphonUsesCredentials,
+			"Siphon "+siphon.Name+" sets spec.queue.auth, and Orbit cannot log in to NATS",
+			"use a NATS without credentials, or with client certificates (spec.queue.tls)")
 	}
 	return satisfied()
 }

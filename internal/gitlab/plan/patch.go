@@ -61,5 +61,6 @@ func (in Inputs) PatchFaults(facts Objects) []finding.Fault {
 	minor := found.Version[:strings.LastIndex(found.Version, ".")]
 	return []finding.Fault{chartcheck.Fault(finding.Warning, finding.NewerPatch, in.versionField(),
 		fmt.Sprintf("chart %s has the newer patch %s, which may contain security fixes", in.Target, newer)).
-		Advise(fmt.Sprintf("use %s, or follow patches with spec.version: {type: Patch, minor: %q}", found.Version, minor))}
+		Advise("use " + found.Version).
+		Advise(fmt.Sprintf("follow patches with spec.version: {type: Patch, minor: %q}", minor))}
 }

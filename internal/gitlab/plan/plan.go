@@ -62,6 +62,8 @@ type Referenced struct {
 	Identity string
 	// Problem says why the entry gives no values, in a sentence without a subject; empty when it does.
 	Problem string
+	// Fix resolves the Problem. It is zero where the Problem says enough.
+	Fix finding.Fix
 	// Invalid says that the object is there and holds no table of values.
 	Invalid bool
 	// Unread says that the object was not read: it may be there.
@@ -76,6 +78,11 @@ type Referenced struct {
 // is optional, and those of any reference that was not read or may not be, since it may well hold values.
 func (r Referenced) Incomplete() bool {
 	return r.Unread || r.Closed || (r.Problem != "" && !r.Invalid && !r.Optional)
+}
+
+// Explain returns the Problem and its Fix on one line.
+func (r Referenced) Explain() string {
+	return finding.Fault{Message: r.Problem}.WithFix(r.Fix).Text()
 }
 
 // Plan is what a pass would do and what is wrong with it.

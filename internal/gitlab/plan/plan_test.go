@@ -172,8 +172,8 @@ func TestAReference(t *testing.T) {
 			if r.Invalid != tc.invalid || r.Incomplete() != tc.lacking {
 				t.Errorf("invalid %v, lacking %v: %q", r.Invalid, r.Incomplete(), r.Problem)
 			}
-			if !tc.invalid && r.Problem != tc.problem {
-				t.Errorf("problem %q, want %q", r.Problem, tc.problem)
+			if !tc.invalid && r.Explain() != tc.problem {
+				t.Errorf("problem %q, want %q", r.Explain(), tc.problem)
 			}
 			if tc.invalid && (r.Problem == "" || strings.Contains(r.Problem, secret)) {
 				t.Error("the problem must be named, and nothing of the Secret with it")

@@ -45,14 +45,14 @@ func (p *Plan) RenderPath(ctx context.Context, tools chartcheck.Tools, known []f
 		earlier := slices.Concat(known, out)
 		for _, f := range found {
 			if !slices.ContainsFunc(earlier, func(e finding.Fault) bool { return e.Code == f.Code && e.Field == f.Field }) {
-				f.Message += fmt.Sprintf("; the upgrade to %s goes through chart %s", p.Target, hop.Version)
-				out = append(out, f)
+				out = append(out, f.WithNote(fmt.Sprintf("the upgrade to %s goes through chart %s", p.Target, hop.Version)))
 			}
 		}
 	}
 	if len(unchecked) > 0 {
 		out = append(out, chartcheck.Fault(finding.Warning, finding.RenderSkipped, p.versionField(), fmt.Sprintf(
-			"not rendered on the way to %s: chart %s; the operator renders every chart before the upgrade begins", p.Target, strings.Join(unchecked, ", "))))
+			"not rendered on the way to %s: chart %s", p.Target, strings.Join(unchecked, ", "))).
+			WithNote("the operator renders every chart before the upgrade begins"))
 	}
 	return out
 }

@@ -87,6 +87,11 @@ type DependencyCheck struct {
 	Field string
 	// Outcome is Continue, a Wait that resolves without a change of the resource, or a Refuse.
 	Outcome outcome.Outcome
+
+	// mismatch says why a dependency is refused. It is empty for any other outcome.
+	mismatch string
+	// remedy resolves the mismatch.
+	remedy string
 }
 
 // Satisfied reports whether the resource may go on.

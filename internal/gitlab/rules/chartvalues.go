@@ -28,9 +28,12 @@ func AdviseChartValues(faults []finding.Fault) []finding.Fault {
 		case IsMisplacedValues(f) && f.Field == "spec.values":
 			faults[i] = f.Advise("move it to spec.chart.values")
 		case IsMisplacedValues(f):
-			faults[i] = f.Advise("if it is a chart value, indent it under spec.chart.values")
+			faults[i] = f.WithFix(finding.Fix{When: "if it is a chart value", Do: "indent it under spec.chart.values"})
 		case f.Field == "spec.redis.passwordSecretRef" && f.Value == finding.Absent:
-			faults[i] = f.Advise("for a Redis without a password, remove spec.redis and set global.redis.host and global.redis.auth.enabled: false in spec.chart.values")
+			faults[i] = f.WithFix(finding.Fix{
+				When: "for a Redis without a password",
+				Do:   "remove spec.redis and set global.redis.host and global.redis.auth.enabled: false in spec.chart.values",
+			})
 		}
 	}
 	return faults

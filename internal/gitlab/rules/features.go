@@ -26,14 +26,15 @@ func NetworkingNeedsNewerChart(n *v2alpha1.Networking, target *semver.Version) [
 		if mode.set {
 			faults = append(faults, finding.Fault{
 				Code: finding.FeatureNeedsVersion, Field: "spec.networking." + mode.name, Value: finding.Digest(target.Original()),
-				Message: fmt.Sprintf("needs chart %s or later, and the version is %s:", gatewayChart, target.Original()),
-			}.Advise("choose a later version, or use spec.networking.gateway"))
+				Message: fmt.Sprintf("needs chart %s or later, and the version is %s", gatewayChart, target.Original()),
+			}.Advise("choose a later version").Advise("use spec.networking.gateway"))
 		}
 	}
 	if n.Gateway != nil && n.Gateway.ConfigureEnvoy {
 		faults = append(faults, finding.Fault{
 			Severity: finding.Warning, Code: finding.FeatureNeedsVersion, Field: "spec.networking.gateway.configureEnvoy", Value: finding.Digest(target.Original()),
 			Message: fmt.Sprintf("has no effect below chart %s, and the version is %s", gatewayChart, target.Original()),
+			Remedy:  "upgrade first, or remove the field",
 		})
 	}
 	return faults
@@ -47,6 +48,7 @@ func OrbitNeedsNewerChart(ref *v2alpha1.OrbitReference, target *semver.Version) 
 	return []finding.Fault{{
 		Severity: finding.Warning, Code: finding.FeatureNeedsVersion, Field: "spec.orbitRef", Value: finding.Digest(target.Original()),
 		Message: fmt.Sprintf("has no effect below chart %s, and the version is %s", gatewayChart, target.Original()),
+		Remedy:  "upgrade first, or remove the field",
 	}}
 }
 

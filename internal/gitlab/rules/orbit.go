@@ -79,7 +79,11 @@ func kedaOptions(e values.Effective) []option {
 	}
 	out := make([]option, len(paths))
 	for i, path := range paths {
-		out[i] = option{path, "it needs the metrics of healthCheck, which cannot be turned on either", "set a number of replicas instead"}
+		out[i] = option{
+			path,
+			"KEDA needs the metrics of Orbit's healthCheck, which the operator does not support",
+			"give the pool a fixed number of replicas",
+		}
 	}
 	return out
 }
@@ -97,14 +101,17 @@ func (o option) fault(e values.Effective) []finding.Fault {
 	if !found || !isOn(value) {
 		return nil
 	}
-	hint := ""
-	if _, text := value.(string); text {
-		hint = ", without quotes, because the chart treats any string as true"
-	}
-	return []finding.Fault{finding.Fault{
+
+	f := finding.Fault{
 		Code: finding.OptionRefused, Field: fieldOf(e, at), Source: e.Origin(at).In, Value: finding.Digest(fmt.Sprint(value)),
-		Message: fmt.Sprintf("%s cannot be turned on: %s", at, o.why),
-	}.Advise("remove it or set it to false" + hint + ", and " + o.instead)}
+		Message: "cannot be turned on: " + o.why,
+	}
+	turnOff := "remove it or set it to false"
+	if _, isText := value.(string); isText {
+		f = f.WithNote("the chart treats any string as true")
+		turnOff += " without quotes"
+	}
+	return []finding.Fault{f.Advise(turnOff + ", and " + o.instead)}
 }
 
 // noIndexerPool refuses values that leave the chart without a pool. Maps merge, so that the pools the chart comes with
@@ -117,8 +124,8 @@ func noIndexerPool(e values.Effective, pools []string) []finding.Fault {
 		}
 		return []finding.Fault{finding.Fault{
 			Code: finding.NoIndexerPool, Field: fieldOf(e, at), Source: e.Origin(at).In, Value: finding.Digest(fmt.Sprint(value)),
-			Message: "leaves no indexer pool, so nothing would be indexed:",
-		}.Advise("keep one of the chart's pools, " + strings.Join(pools, " and ") + ", or add one of your own")}
+			Message: "leaves no indexer pool, so nothing would be indexed",
+		}.Advise("keep one of the chart's pools, " + strings.Join(pools, " and ")).Advise("add one of your own")}
 	}
 	return nil
 }

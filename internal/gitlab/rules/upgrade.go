@@ -35,14 +35,17 @@ func WindowOpensOnDayOrWeekday(spec *v2alpha1.Upgrade) []finding.Fault {
 	if !either {
 		return nil
 	}
-	advice := "set one of them to *; the first Saturday of the month is the weekday SAT#1"
+	fixes := []finding.Fix{
+		{Do: "set one of them to *"},
+		{When: "for the first Saturday of the month", Do: "write * as the day and SAT#1 as the weekday"},
+	}
 	if meant != "" {
-		advice = fmt.Sprintf("to require both, write %q", meant)
+		fixes = []finding.Fix{{When: "to require both", Do: fmt.Sprintf("write %q", meant)}}
 	}
 	return []finding.Fault{finding.Fault{
 		Severity: finding.Warning, Code: finding.WindowDayOrWeekday, Field: "spec.upgrade.window.schedule", Value: finding.Digest(spec.Window.Schedule),
 		Message: "sets both a day of the month and a weekday, so the window opens when either matches",
-	}.Advise(advice)}
+	}.WithFix(fixes...)}
 }
 
 // BackupNeedsToolbox refuses a backup before upgrades where the values switch off the toolbox that makes it.
@@ -53,5 +56,5 @@ func BackupNeedsToolbox(spec *v2alpha1.Upgrade, e values.Effective) []finding.Fa
 	}
 	return []finding.Fault{finding.Fault{
 		Severity: finding.Error, Code: finding.FieldInvalid, Message: "the toolbox is turned off, but spec.upgrade.backup needs it",
-	}.Advise("enable the toolbox, or set spec.upgrade.backup.enabled to false").At(e.Origin(at))}
+	}.Advise("enable the toolbox").Advise("set spec.upgrade.backup.enabled to false").At(e.Origin(at))}
 }

@@ -68,6 +68,7 @@ func AppliedVersionUnreadable(spec v2alpha1.VersionSpec, ran string) []finding.F
 	return []finding.Fault{{
 		Code: finding.VersionInvalid, Field: versionField(spec), Value: finding.Digest(ran), Transition: true,
 		Message: fmt.Sprintf("cannot change while status.version is not a semantic version (found %q): "+
-			"the operator cannot rule out a downgrade; you can still change other fields", ran),
+			"the operator cannot rule out a downgrade", ran),
+		Notes: []string{"you can still change other fields"},
 	}}
 }

@@ -56,7 +56,8 @@ type Backup struct {
 // backup has to be made by the version that runs. The error says why no backup can be made that outlasts the hop, and what to do.
 func (b Backup) Job(toolbox *unstructured.Unstructured) (*unstructured.Unstructured, error) {
 	if problems := CheckBackupArgs(b.Args); len(problems) > 0 {
-		return nil, fmt.Errorf("spec.upgrade.backup.extraArgs[%d]: %s", problems[0].Index, problems[0].Message)
+		first := problems[0]
+		return nil, fmt.Errorf("spec.upgrade.backup.extraArgs[%d]: %s; %s", first.Index, first.Message, first.Remedy)
 	}
 	held, err := templateOf(toolbox)
 	if err != nil {

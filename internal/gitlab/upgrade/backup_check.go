@@ -27,8 +27,10 @@ type ArgProblem struct {
 	Index int
 	// Key identifies the problem in stored digests, whatever its wording.
 	Key string
-	// Message says what is wrong and what to do. It repeats no value.
+	// Message says what is wrong. It repeats no value.
 	Message string
+	// Remedy says what to do.
+	Remedy string
 }
 
 // optionsWithValue are the known options of backup-utility that take a value.
@@ -54,17 +56,20 @@ func CheckBackupArgs(args []string) []ArgProblem {
 		case slices.Contains([]string{"--cleanup", "--help", "-h"}, arg):
 			problem = ArgProblem{
 				Key:     fmt.Sprintf(keyNoBackup, arg),
-				Message: fmt.Sprintf("with %s, backup-utility makes no backup; remove it", arg),
+				Message: fmt.Sprintf("with %s, backup-utility makes no backup", arg),
+				Remedy:  "remove it",
 			}
 		case arg == "--restore":
 			problem = ArgProblem{
 				Key:     keyRestore,
-				Message: "with --restore, backup-utility overwrites the instance and makes no backup; remove it",
+				Message: "with --restore, backup-utility overwrites the instance and makes no backup",
+				Remedy:  "remove it",
 			}
 		case slices.Contains(withValue, arg) && i+1 == len(args):
 			problem = ArgProblem{
 				Key:     fmt.Sprintf(keyNoValue, arg),
-				Message: arg + " has no value; add it as the next item",
+				Message: arg + " has no value",
+				Remedy:  "add it as the next item",
 			}
 		case slices.Contains(withValue, arg):
 			i++
@@ -73,13 +78,15 @@ func CheckBackupArgs(args []string) []ArgProblem {
 			if !mayBeValue {
 				problem = ArgProblem{
 					Key:     keyNotAnOption,
-					Message: "backup-utility refuses an argument that is not an option; repeat the option before each value",
+					Message: "backup-utility refuses an argument that is not an option",
+					Remedy:  "repeat the option before each value",
 				}
 			}
 		case strings.ContainsAny(arg, " \t="):
 			problem = ArgProblem{
 				Key:     keyJoinedValue,
-				Message: "backup-utility refuses an option and its value in one argument; write them as two items",
+				Message: "backup-utility refuses an option and its value in one argument",
+				Remedy:  "write them as two items",
 			}
 		default:
 			unknown = arg != "--rsyncable"
@@ -100,28 +107,32 @@ func checkBackupOption(option, value string) ArgProblem {
 		if slices.Contains(strings.FieldsFunc(value, func(r rune) bool { return r == ',' || r == ' ' }), "db") {
 			return ArgProblem{
 				Key:     keySkipsDatabase,
-				Message: "a backup without the database cannot undo a migration; remove --skip db, or set spec.upgrade.backup.enabled to false",
+				Message: "a backup without the database cannot undo a migration",
+				Remedy:  "remove --skip db, or set spec.upgrade.backup.enabled to false",
 			}
 		}
 	case "--s3tool":
 		if value != "s3cmd" && value != "awscli" {
 			return ArgProblem{
 				Key:     keyS3Tool,
-				Message: "backup-utility uploads nothing with this --s3tool; use s3cmd or awscli",
+				Message: "backup-utility uploads nothing with this --s3tool",
+				Remedy:  "use s3cmd or awscli",
 			}
 		}
 	case "--backend":
 		if !slices.Contains([]string{"s3", "gcs", "azure"}, value) {
 			return ArgProblem{
 				Key:     keyBackend,
-				Message: "backup-utility uploads nothing with this --backend; use s3, gcs or azure",
+				Message: "backup-utility uploads nothing with this --backend",
+				Remedy:  "use s3, gcs or azure",
 			}
 		}
 	case "--maximum-backups":
 		if n, err := strconv.Atoi(value); err != nil || n < 1 {
 			return ArgProblem{
 				Key:     keyMaximumBackups,
-				Message: "--maximum-backups keeps no backup; use a number from 1",
+				Message: "--maximum-backups keeps no backup",
+				Remedy:  "use a number from 1",
 			}
 		}
 	}

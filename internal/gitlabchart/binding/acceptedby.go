@@ -1,5 +1,7 @@
 package binding
 
+import "github.com/portcullis-operator/portcullis/internal/finding"
+
 // FlagAccept is the flag of "portcullis helm" that takes the entries of AnnotationAccept.
 const FlagAccept = "accept-data-change"
 
@@ -12,10 +14,10 @@ const (
 	ByFlag
 )
 
-// advice says how to accept one entry.
-func (by AcceptedBy) advice(entry string) string {
+// fix says how to accept one entry under a condition.
+func (by AcceptedBy) fix(when, entry string) finding.Fix {
 	if by == ByFlag {
-		return "run this check with --" + FlagAccept + "=" + entry
+		return finding.Fix{When: when, Do: "run this check with", Copy: "--" + FlagAccept + "=" + entry}
 	}
-	return "add the annotation " + AnnotationAccept + ": " + entry
+	return finding.Fix{When: when, Do: "add the annotation", Copy: AnnotationAccept + ": " + entry}
 }

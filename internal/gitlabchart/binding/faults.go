@@ -98,45 +98,72 @@ func (c Context) fault(changes []Change, acceptance string) finding.Fault {
 			others = append(others, change)
 		}
 	}
-	subject, effect, preparation := rule.name(alike), rule.effect, rule.first
-	if rule.prepare != nil && !c.Hidden {
-		preparation = rule.prepare(changes)
-	}
+
+	effect := rule.effect
 	if rule.explain != nil && !c.Hidden {
 		effect = rule.explain(alike)
 	}
 	if first.To.Type == typePodDisk {
 		effect += ", and new data is lost when the pod is replaced"
 	}
-	what := fmt.Sprintf("changes from %s to %s", first.From, first.To)
-	switch {
-	case first.To.IsZero():
-		what = "is dropped"
-	case c.Hidden:
-		what = "changes"
-	case len(c.Before.Values()) == 0: // The old place may have come from a Secret.
-		what = "changes to " + first.To.String()
-	}
-	if c.Hidden {
-		subject = strings.Replace(rule.subject, "%s", "(name not shown)", 1)
-	} else if len(others) > 0 {
-		what += ", and " + rule.name(others) + " changes too"
-	}
 
 	f := finding.Fault{
 		Severity: finding.Warning, Code: finding.DataDetached, Transition: true,
-		Message: fmt.Sprintf("%s %s: %s", subject, what, effect), Remedy: "revert the change, or first " + preparation,
+		Message: c.describe(rule, alike), Remedy: "revert the change",
 	}
-	switch {
-	case first.Refused && c.NoDigest:
-		f.Remedy += fmt.Sprintf(" and add the annotation %s: %s; the status then shows the full value to use", AnnotationAccept, first.Kind)
-	case first.Refused:
-		f.Remedy += " and " + c.AcceptedBy.advice(acceptance)
+	if len(others) > 0 && !c.Hidden {
+		f.Message += ", and " + rule.name(others) + " changes too"
 	}
 	if first.Refused {
 		f.Severity = finding.Error
 	}
-	return f
+	return f.WithNote(effect).WithFix(c.keepFix(rule, changes, acceptance))
+}
+
+// describe says what happens in changes that have the same places, as far as the reader may know it.
+func (c Context) describe(rule rule, alike []Change) string {
+	first := alike[0]
+	subject := rule.name(alike)
+	if c.Hidden {
+		subject = strings.Replace(rule.subject, "%s", "(name not shown)", 1)
+	}
+
+	switch {
+	case first.To.IsZero():
+		return subject + " is dropped"
+	case c.Hidden:
+		return subject + " changes"
+	case len(c.Before.Values()) == 0: // The old place may have come from a Secret.
+		return subject + " changes to " + first.To.String()
+	case rule.reading != "":
+		return fmt.Sprintf("%s from %s instead of %s", rule.reading, first.To, first.From)
+	}
+	return fmt.Sprintf("%s changes from %s to %s", subject, first.From, first.To)
+}
+
+// keepFix says how to make the changes on purpose.
+func (c Context) keepFix(rule rule, changes []Change, acceptance string) finding.Fix {
+	const when = "to keep the change"
+
+	preparation := "first " + rule.first
+	if rule.prepare != nil && !c.Hidden {
+		preparation = "first " + rule.prepare(changes)
+	}
+
+	switch {
+	case !changes[0].Refused:
+		return finding.Fix{When: when, Do: preparation, Copy: rule.command}
+	case c.NoDigest:
+		return finding.Fix{When: when, Steps: []finding.Step{
+			{Do: preparation},
+			{Do: "add the annotation", Copy: AnnotationAccept + ": " + string(changes[0].Kind)},
+			{Do: "replace its value with the full one, which the status then shows"},
+		}}
+	}
+
+	fix := c.AcceptedBy.fix(when, acceptance)
+	fix.Do = preparation + ", then " + fix.Do
+	return fix
 }
 
 // name is the subject of a sentence about some changes.
@@ -232,5 +259,6 @@ func NotRead(before, after Set, field string) []finding.Fault {
 	return []finding.Fault{{
 		Severity: finding.Warning, Code: finding.NotCompared, Field: field,
 		Message: fmt.Sprintf("the rendered %s is not valid YAML, so the stores and databases in it are not compared", strings.Join(files, ", ")),
+		Remedy:  "check yourself that the change keeps them",
 	}}
 }

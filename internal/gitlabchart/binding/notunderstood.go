@@ -55,6 +55,7 @@ func (n NotUnderstood) Fault(chart string) finding.Fault {
 		Severity: finding.Warning, Code: finding.NotCompared,
 		Message: fmt.Sprintf("%s is not understood in %s (not found: %s), so nothing guards %s",
 			n.Component, chart, strings.Join(n.Missing, ", "), strings.Join(n.Guards, ", or ")),
-		Remedy: "review such changes yourself; unless a value such as nameOverride causes this, update Portcullis",
+		Remedy: "review such changes yourself",
+		Fixes:  []finding.Fix{{When: "unless a value such as nameOverride causes this", Do: "update Portcullis"}},
 	}
 }

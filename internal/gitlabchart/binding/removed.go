@@ -86,16 +86,17 @@ func (r Removal) Accepted(annotation string) bool {
 
 // Fault returns the finding without its field. It names the Service and components, and no value.
 func (r Removal) Fault() finding.Fault {
-	accept := r.AcceptedBy.advice(acceptServer + r.Service)
+	entry := acceptServer + r.Service
 	f := finding.Fault{Code: finding.ServerRemoved, Transition: true}
 	if r.Data != "" {
 		f.Message = "the upgrade removes the server behind Service " + r.Service + ", which the running release uses as " + r.Data
-		f.Remedy = "move GitLab to the new server with the running version first, and upgrade once that works; if the data is moved already, " + accept
-		return f
+		f.Remedy = "move GitLab to the new server with the running version first, and upgrade once that works"
+		return f.WithFix(r.AcceptedBy.fix("if the data is moved already", entry))
 	}
 	f.Message = "the change removes the server behind Service " + r.Service + ", which is still in the configuration of " + joinNames(r.Clients)
-	f.Remedy = "keep the server, or first point GitLab to another server or turn off the feature that uses it; if the Service is provided outside the release, " + accept
-	return f
+	return f.Advise("keep the server").
+		Advise("first point GitLab to another server or turn off the feature that uses it").
+		WithFix(r.AcceptedBy.fix("if the Service is provided outside the release", entry))
 }
 
 // Cause returns the path of the written value that names the server, or else of a switch of its component. It is nil without either.

@@ -25,6 +25,10 @@ type rule struct {
 	sameData func(c Change, before, after Set) bool
 	// values are the parts of the chart's values that can set it, the most specific first. * is any key.
 	values string
+	// reading, if set, begins the message about a key that comes from another Secret.
+	reading string
+	// command does what first says. Only a change that is never refused has one.
+	command string
 }
 
 func always(v verdict) func(Change) verdict { return func(Change) verdict { return v } }
@@ -81,8 +85,9 @@ func rules() map[Kind]rule {
 	return map[Kind]rule{
 		RailsKeys: {
 			subject: "the source of the Rails keys", judge: always(lost), first: copySecret,
-			effect: "GitLab cannot decrypt its CI variables, tokens and two-factor secrets with different keys",
-			values: "global.railsSecrets",
+			reading: "GitLab would read its encryption keys",
+			effect:  "GitLab cannot decrypt its CI variables, tokens and two-factor secrets with different keys",
+			values:  "global.railsSecrets",
 		},
 		RailsEnvironment: {
 			subject: "the environment of the Rails keys", judge: always(lost), first: "back up the Rails secret",
@@ -140,8 +145,9 @@ func rules() map[Kind]rule {
 		},
 		UnsealKey: {
 			subject: "the source of OpenBao's unseal key", judge: always(lost), first: copySecret,
-			effect: "OpenBao stays sealed with a different key",
-			values: "global.openbao.unseal openbao.config.unseal openbao.staticUnsealSecret openbao",
+			reading: "OpenBao would read its unseal key",
+			effect:  "OpenBao stays sealed with a different key",
+			values:  "global.openbao.unseal openbao.config.unseal openbao.staticUnsealSecret openbao",
 		},
 		UnsealField: {
 			subject: "the source of OpenBao's unseal key %s", judge: always(lost), sameData: judgedWithTheSeal, first: "copy the key there",
@@ -155,14 +161,16 @@ func rules() map[Kind]rule {
 		},
 		LDAPServer: {
 			subject: "LDAP server %s", judge: always(moved), sameData: sameDirectory,
-			first:  `move the identities to the new key with "gitlab-rake gitlab:ldap:rename_provider[ldapOLD,ldapNEW]"`,
-			effect: "each user's identity contains the server's key, so these users can no longer sign in to their accounts",
-			values: "global.appConfig.ldap.servers.*.host global.appConfig.ldap.servers",
+			first:   "move the identities to the new key with",
+			command: "gitlab-rake gitlab:ldap:rename_provider[ldapOLD,ldapNEW]",
+			effect:  "each user's identity contains the server's key, so these users can no longer sign in to their accounts",
+			values:  "global.appConfig.ldap.servers.*.host global.appConfig.ldap.servers",
 		},
 		HostKeys: {
 			subject: "the source of the SSH host keys", judge: always(moved), first: copySecret,
-			effect: "SSH clients refuse to connect when the host keys change",
-			values: "global.shell.hostKeys",
+			reading: "GitLab would read its SSH host keys",
+			effect:  "SSH clients refuse to connect when the host keys change",
+			values:  "global.shell.hostKeys",
 		},
 	}
 }

@@ -239,8 +239,7 @@ func (s setting) fault(rule rule, hint string) finding.Fault {
 		Severity: rule.severity, Code: finding.SettingInvalid, Message: rule.problem,
 		Value: values.Digest(map[string]any{cmp.Or(rule.key, rule.problem): s.value}),
 	}.Advise(hint)
-	f.Message += " (" + rule.source + ")"
-	return f.At(origin)
+	return f.WithSource(rule.source).At(origin)
 }
 
 // when makes the test of a rule that has no hint.

@@ -25,7 +25,8 @@ func (r Release) finding(v traced, secrets values.Redactor) Finding {
 	if v.State == policy.Undecided {
 		f.Code = finding.PolicyUndecided
 	}
-	f.Message = fmt.Sprintf("%s (%s)", v.Message, strings.Join(details, ", "))
+	f.Message = v.Message
+	f = f.WithDetail("Details", strings.Join(details, ", "))
 	for _, why := range r.doubts(v) {
 		f = f.Lower(why)
 	}
