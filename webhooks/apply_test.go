@@ -69,7 +69,7 @@ func applies(with edition) []apply {
 			says: "maxUnavailable: renders", only: publishedChart, renders: 2,
 		},
 		// A refusal renders the stored spec too, whose own faults would pass.
-		{name: "refusal of the README", chart: "values: {global: {ingress: {class: NGINX}}}", says: "ingress.class: renders", refused: true, renders: 3},
+		{name: "refusal of the README", chart: "values: {global: {ingress: {class: NGINX}}}", says: `ingress.class: the value "NGINX"`, refused: true, renders: 3},
 		{
 			name: "refusal by a schema", chart: "values: {gitlab: {webservice: {minReplicas: two}}}",
 			says: "minReplicas: ", refused: true, only: fixtureChart, renders: 2,
@@ -80,7 +80,7 @@ func applies(with edition) []apply {
 		},
 		{
 			name: "refusal of a label", chart: "values: {gitlab: {webservice: {podLabels: {team: not a label}}}}",
-			says: "podLabels.team: renders", refused: true, only: publishedChart, renders: 2,
+			says: `podLabels.team: the value "not a label"`, refused: true, only: publishedChart, renders: 2,
 		},
 		{
 			name: "refusal by a template", chart: "values: {gitlab: {sidekiq: {timeout: 40}}}",

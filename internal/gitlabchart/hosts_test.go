@@ -1,6 +1,7 @@
 package gitlabchart_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -12,7 +13,7 @@ import (
 
 func TestAHostInTheValuesIsAHostAlone(t *testing.T) {
 	const (
-		server = "must be a host name or an IP address, without scheme, port or path; set the port in its own key"
+		server = "must be a host name or an IP address, without scheme, port or path"
 		site   = "must be a DNS name, without scheme or path"
 	)
 	cases := map[string]struct {
@@ -75,6 +76,9 @@ func TestAHostInTheValuesIsAHostAlone(t *testing.T) {
 			got := map[string]string{}
 			for _, f := range gitlabchart.HostValues(values.Merge(layer)) {
 				got[f.Field] = f.Message
+				if strings.HasPrefix(f.Message, server) && !strings.HasSuffix(f.Remedy, "set the port in its own key") {
+					t.Errorf("%s has the remedy %q", f.Field, f.Remedy)
+				}
 			}
 			if diff := cmp.Diff(c.want, got); diff != "" {
 				t.Errorf("faults (-want +got):\n%s", diff)

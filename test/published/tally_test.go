@@ -114,7 +114,7 @@ func (t *tally) miss(where, what string, ours verdict, judged string) {
 	lines := []string{fmt.Sprintf("%s, %s: %s", t.chart, where, what)}
 	for _, f := range ours.faults {
 		if f.Severity == finding.Error {
-			lines = append(lines, fmt.Sprintf("    we: %s: %s: %s", f.Code, f.Field, firstLines(f.Message)))
+			lines = append(lines, fmt.Sprintf("    we: %s: %s: %s", f.Code, f.Field, firstLines(f.Text())))
 		}
 	}
 	if judged != "" {

@@ -153,7 +153,7 @@ func TestAnOldPatchIsWarnedOfWhenItIsWritten(t *testing.T) {
 	} {
 		faults := review(t, c.reviewer, c.old, c.next).Verdict.Faults
 		warned := slices.ContainsFunc(faults, func(f finding.Fault) bool {
-			return f.Code == finding.NewerPatch && f.Severity == finding.Warning && strings.Contains(f.Message, "10.2.4 (GitLab 19.2.3)")
+			return f.Code == finding.NewerPatch && f.Severity == finding.Warning && strings.Contains(f.Text(), "10.2.4 (GitLab 19.2.3)")
 		})
 		if warned != c.warned {
 			t.Errorf("%s: got %v", name, faults)
@@ -197,7 +197,7 @@ func TestTheNameOfAMissingSecretIsPrinted(t *testing.T) {
 	r.Facts = facts
 	for _, name := range []string{"storage", "gitlab-storage"} {
 		faults := review(t, r, nil, core(t, "10.3.0", backups, `objectStorage: {connectionSecretRef: {name: `+name+`}}`)).Verdict.Faults
-		if !slices.ContainsFunc(faults, func(f finding.Fault) bool { return strings.HasPrefix(f.Message, "Secret "+name+" is not") }) {
+		if !slices.ContainsFunc(faults, func(f finding.Fault) bool { return strings.HasPrefix(f.Text(), "Secret "+name+" is not") }) {
 			t.Errorf("%s: got %v", name, faults)
 		}
 	}

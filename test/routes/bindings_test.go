@@ -249,7 +249,7 @@ func TestARenamedGitalyIsOneErrorWithOneAcceptance(t *testing.T) {
 	if len(found) != 1 || found[0].Code != finding.DataDetached {
 		t.Fatalf("got %v", found)
 	}
-	next.SetAnnotations(map[string]string{binding.AnnotationAccept: acceptance.FindStringSubmatch(found[0].Remedy)[1]})
+	next.SetAnnotations(map[string]string{binding.AnnotationAccept: acceptance.FindStringSubmatch(found[0].RemedyText())[1]})
 	if found = errors(); len(found) > 0 {
 		t.Errorf("the advice does not work: %v", found)
 	}

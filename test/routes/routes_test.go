@@ -154,7 +154,7 @@ func TestARenderedGitLabSecretsIsCheckedAgainstItsDefinition(t *testing.T) {
 		found := review(t, r, nil, core(t, "10.4.1", fmt.Sprintf(`chart: {values: {extraResources: [{apiVersion: apps.gitlab.com/v2alpha1, kind: GitLabSecrets,
   metadata: {name: more}, spec: {secrets: [{name: token, generators: [{type: %s, key: token, charset: alphanumeric, length: 32}]}]}}]}}`, generator)))
 		named := slices.ContainsFunc(found.Verdict.Errors(), func(f finding.Fault) bool {
-			return f.Code == finding.ObjectInvalid && strings.Contains(f.Message, "spec.secrets[0].generators[0].type")
+			return f.Code == finding.ObjectInvalid && strings.Contains(f.Text(), "spec.secrets[0].generators[0].type")
 		})
 		if found.Verdict.Refused() != refused || named != refused {
 			t.Errorf("a generator of type %s: %v", generator, found.Verdict.Faults)

@@ -42,7 +42,7 @@ func checkRemovals(t *testing.T, r *admit.Reviewer, cases map[string]removalCase
 		if got := strings.TrimPrefix(strings.Join(verdict(found), "; "), "error ServerRemoved "); got != c.want {
 			t.Errorf("%s: got %q, want %q\n%v", name, got, c.want, found)
 		} else if got != "" {
-			next.SetAnnotations(map[string]string{binding.AnnotationAccept: entry.FindString(found[0].Remedy)})
+			next.SetAnnotations(map[string]string{binding.AnnotationAccept: entry.FindString(found[0].RemedyText())})
 			if again := removed(); len(again) > 0 {
 				t.Errorf("%s: the advice does not work: %v", name, again)
 			}

@@ -159,7 +159,7 @@ func checkShapes(t *testing.T, catalogue *chart.Catalogue, version string) {
 			}
 			found := withCode(reviewEdit(t, r, version, e.before, e.values), finding.DataDetached, finding.NotCompared)
 			if !slices.ContainsFunc(found, func(f finding.Fault) bool {
-				return f.Code == finding.DataDetached || strings.Contains(f.Message, e.guard)
+				return f.Code == finding.DataDetached || strings.Contains(f.Text(), e.guard)
 			}) {
 				t.Errorf("seed %d, %q: the edit of %s gets %v", *shapeSeed, current, e.guard, found)
 			}

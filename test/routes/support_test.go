@@ -94,7 +94,7 @@ func noneOf(faults []finding.Fault) error {
 	var all []error
 	for _, f := range faults {
 		if f.Code != finding.ObjectSkipped { // The operator applies no chart's RBAC.
-			all = append(all, fmt.Errorf("%s: %s [%s]", f.Field, f.Message, f.Code))
+			all = append(all, fmt.Errorf("%s: %s [%s]", f.Field, f.Text(), f.Code))
 		}
 	}
 	return errors.Join(all...)

@@ -98,7 +98,7 @@ func TestFaultsAreAtTheFieldThePersonWrote(t *testing.T) {
 		},
 		"a nested subchart": {
 			values: "gitlab: {gitlab-shell: {sshDaemon: gitlab-sshh}}",
-			want:   []string{`error: spec.chart.values.gitlab.gitlab-shell.sshDaemon: must be one of "openssh" or "gitlab-sshd" (did you mean "gitlab-sshd"?), not "gitlab-sshh" (chart gitlab 10.4.1, subchart gitlab.gitlab-shell, values.schema.json /properties/sshDaemon) [SchemaViolation]`},
+			want:   []string{`error: spec.chart.values.gitlab.gitlab-shell.sshDaemon: must be one of "openssh" or "gitlab-sshd", not "gitlab-sshh"; did you mean "gitlab-sshd"? (chart gitlab 10.4.1, subchart gitlab.gitlab-shell, values.schema.json /properties/sshDaemon) [SchemaViolation]`},
 		},
 		"a subchart under its alias": {
 			values: "certmanager: {install: true, installCRDs: 5}",

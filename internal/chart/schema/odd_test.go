@@ -18,7 +18,7 @@ func messagesOf(t *testing.T, schema, given string) []string {
 	c := made{name: "odd", schema: schema}.chart(t)
 	var out []string
 	for _, f := range check(t, NewChecker(), c, freeFormValues(decode(t, given))) {
-		text, _, _ := strings.Cut(f.Message, " (chart odd")
+		text, _, _ := strings.Cut(f.Text(), " (chart odd")
 		out = append(out, string(f.Code)+" "+strings.TrimPrefix(f.Field, "spec.chart.values.")+": "+text)
 	}
 	return out
@@ -214,7 +214,7 @@ func TestEveryKeywordHasPlainWords(t *testing.T) {
 		},
 		"a kind that no form has": {
 			`{"oneOf": [{"properties": {"kind": {"const": "disk"}}, "required": ["size"]}, {"anyOf": [{"properties": {"kind": {"const": "tape"}}}, {"properties": {"kind": {"enum": ["nfs"]}}}]}]}`,
-			`{kind: dsik}`, `v.kind: must be one of "disk", "tape" or "nfs" (did you mean "disk"?), not "dsik"`,
+			`{kind: dsik}`, `v.kind: must be one of "disk", "tape" or "nfs", not "dsik"; did you mean "disk"?`,
 		},
 		"a key that every form needs": {
 			`{"oneOf": [{"properties": {"kind": {"const": "disk"}}, "required": ["kind", "size"]}, {"properties": {"kind": {"const": "tape"}}, "required": ["kind"]}]}`,

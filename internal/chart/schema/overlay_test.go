@@ -72,7 +72,7 @@ func TestASchemaSeesThroughTheSubchartsBetween(t *testing.T) {
 				t.Fatal("Helm accepts the defaults")
 			}
 			faults := check(t, NewChecker(), c, freeFormValues(nil))
-			if len(faults) != 1 || !strings.Contains(faults[0].Message, "set "+tc.field) {
+			if len(faults) != 1 || !strings.Contains(faults[0].Text(), "set "+tc.field) {
 				t.Errorf("got %v, want one fault of %s", lines(faults), tc.field)
 			}
 		})

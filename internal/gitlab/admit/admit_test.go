@@ -178,7 +178,7 @@ func TestNothingOfASecretIsInAVerdict(t *testing.T) {
 	if !review.Verdict.Refused() {
 		t.Fatal("the values of the Secret break the schema, and the verdict does not say so")
 	}
-	if slices.ContainsFunc(review.Verdict.Faults, func(f finding.Fault) bool { return strings.Contains(f.Message+f.Field, password) }) {
+	if slices.ContainsFunc(review.Verdict.Faults, func(f finding.Fault) bool { return strings.Contains(f.Text()+f.Field, password) }) {
 		t.Error("a value of the Secret is in the verdict")
 	}
 }

@@ -88,7 +88,7 @@ func TestAnObjectThatIsTooLarge(t *testing.T) {
 	sized := func(bytes int) *unstructured.Unstructured {
 		return object(t, good+"  chart: {values: {gitlab: {webservice: {annotations: {a: "+strings.Repeat("x", bytes)+"}}}}}\n", "status: {version: 10.4.1, conditions: []}\n")
 	}
-	const large = ": is too large (1.3 MiB; the limit is 1 MiB): move values into ConfigMaps named in spec.chart.valuesFrom"
+	const large = ": is too large (1.3 MiB; the limit is 1 MiB); move values into ConfigMaps named in spec.chart.valuesFrom"
 	cases := map[string]struct {
 		next, stored *unstructured.Unstructured
 		want         []string
@@ -107,7 +107,7 @@ func TestAnObjectThatIsTooLarge(t *testing.T) {
 			}
 			var got []string
 			for _, f := range review.Verdict.Faults {
-				got = append(got, f.Severity.String()+f.Field+": "+f.Message)
+				got = append(got, f.Severity.String()+f.Field+": "+f.Text())
 				if f.Code != finding.FieldInvalid {
 					t.Errorf("code %s", f.Code)
 				}
@@ -127,8 +127,8 @@ func TestTheClusterDoesNotCountAgainstAPerson(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, f := range review.Verdict.Faults {
-		if strings.Contains(f.Message, "MiB") {
-			t.Error(f.Message)
+		if strings.Contains(f.Text(), "MiB") {
+			t.Error(f.Text())
 		}
 	}
 }

@@ -55,8 +55,8 @@ func TestWhatAnEditWaitsFor(t *testing.T) {
 		stored.Status.Upgrade, stored.Status.Conditions = c.hop, []metav1.Condition{c.condition}
 		next := stored.DeepCopy()
 		next.Spec.Version.Version = c.after
-		if got, remedy := postponement(stored, next, c.after); got != c.want || (remedy == "") != (c.want == "") {
-			t.Errorf("%s: got %q and %q, want %q", name, got, remedy, c.want)
+		if got, fix := postponement(stored, next, c.after); got != c.want || (fix.Do == "") != (c.want == "") {
+			t.Errorf("%s: got %q and %q, want %q", name, got, fix.Do, c.want)
 		}
 	}
 }

@@ -61,7 +61,7 @@ func known(t *testing.T, of charts.Chart, version string, e values.Effective) {
 		t.Fatal(err)
 	}
 	for _, f := range append(faults, unknown...) {
-		t.Errorf("chart %s %s: %s %s", of.Name(), version, f.Field, f.Message)
+		t.Errorf("chart %s %s: %s %s", of.Name(), version, f.Field, f.Text())
 	}
 }
 

@@ -192,7 +192,7 @@ func TestAnOrbitIsConfiguredOnceItsSecretIsThere(t *testing.T) {
 				t.Errorf("GitLab connects to Orbit: %v, want %v", set, c.configured)
 			}
 			warned := slices.ContainsFunc(composed.Faults, func(f finding.Fault) bool {
-				return f.Code == finding.ReferenceMissing && f.Field == "spec.orbitRef.name" && strings.Contains(f.Message, "orbit-jwt")
+				return f.Code == finding.ReferenceMissing && f.Field == "spec.orbitRef.name" && strings.Contains(f.Text(), "orbit-jwt")
 			})
 			if warned == c.configured {
 				t.Errorf("warned of the Secret: %v", warned)

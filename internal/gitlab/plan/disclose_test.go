@@ -31,7 +31,7 @@ func says(t *testing.T, audience plan.Audience, core *v2alpha1.GitLabCore, refer
 	}
 	for _, f := range append(p.Faults, p.Render(t.Context(), build.Tools(render.Render))...) {
 		if f.Code == code {
-			return f.Field + ": " + f.Message, p
+			return f.Field + ": " + f.Text(), p
 		}
 	}
 	t.Fatalf("no fault %s among %+v", code, p.Faults)
@@ -137,7 +137,7 @@ func TestANeighbourIsNotToldToAnyone(t *testing.T) {
 		facts := around(gitLab(func(c *v2alpha1.GitLabCore) { c.Spec.Hostname = hidden + ".example.com" }), events(nil))
 		facts.Charts, facts.Reader = small(t), &audience
 		p := composed(t, gathered(t, facts, graphWith(`{"email":"a"}`)))
-		if len(p.Faults) == 0 || p.Faults[0].Code != finding.SchemaViolation || strings.Contains(p.Faults[0].Message, hidden) != told {
+		if len(p.Faults) == 0 || p.Faults[0].Code != finding.SchemaViolation || strings.Contains(p.Faults[0].Text(), hidden) != told {
 			t.Errorf("audience %d is told %+v", audience, p.Faults)
 		}
 	}
@@ -168,7 +168,7 @@ func TestWhenAChartIsRenderedAgain(t *testing.T) {
 				t.Fatal(err)
 			}
 			faults := p.Render(t.Context(), tools)
-			if len(faults) != 1 || strings.Contains(faults[0].Message, "these words") != c.told || renders != c.renders {
+			if len(faults) != 1 || strings.Contains(faults[0].Text(), "these words") != c.told || renders != c.renders {
 				t.Errorf("%d renders: %+v", renders, faults)
 			}
 		})

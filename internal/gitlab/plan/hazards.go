@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -88,7 +87,10 @@ func (p *Plan) refusals(ctx context.Context, old, next *unstructured.Unstructure
 			continue // Admission webhooks add to the pods of Jobs, and server-side apply keeps that.
 		}
 		f.Message = r.Message(object.RefOf(named).String())
-		f.Remedy = cmp.Or(r.Remedy, "revert the change, or set spec.suspend: true, "+hazard.Procedure(named, r)+", then apply the change and resume")
+		f.Remedy = r.Remedy
+		if r.Remedy == "" {
+			f = f.Advise("revert the change").WithFix(replacementFix(named, r))
+		}
 		if r.Unless != "" {
 			f = f.Lower(finding.Unless(r.Unless))
 		} else if len(edited) == 0 {
@@ -117,6 +119,15 @@ func (a Applied) stored(like *unstructured.Unstructured) *unstructured.Unstructu
 		return counterpart(rendered.Objects, like)
 	}
 	return nil
+}
+
+// replacementFix says how to replace an object whose update is refused.
+func replacementFix(u *unstructured.Unstructured, r hazard.Refusal) finding.Fix {
+	return finding.Fix{Do: "replace it by hand", Steps: slices.Concat(
+		[]finding.Step{{Do: "set spec.suspend: true"}},
+		hazard.Procedure(u, r),
+		[]finding.Step{{Do: "apply the change, and set spec.suspend: false"}},
+	)}
 }
 
 // emptyVolumes looks for the successor of a StatefulSet that is no longer rendered. One whose claims exist has its data.

@@ -55,7 +55,7 @@ func TestValuesAreCheckedAgainstEveryChartOnTheWay(t *testing.T) {
 			}
 			var got []string
 			for _, f := range (finding.Verdict{Faults: p.Faults}).Errors() {
-				got = append(got, f.Field+refusedBy(f.Message, tc.to))
+				got = append(got, f.Field+refusedBy(f.Text(), tc.to))
 			}
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("errors (-want +got):\n%s\n%+v", diff, p.Faults)
@@ -64,11 +64,11 @@ func TestValuesAreCheckedAgainstEveryChartOnTheWay(t *testing.T) {
 	}
 }
 
-// refusedBy names the one chart version that a message is about, apart from the target it ends with.
+// refusedBy names the one chart version that a message is about, apart from the target of the upgrade.
 func refusedBy(message, target string) string {
-	before, _, passing := strings.Cut(message, "; the upgrade to "+target+" goes through this chart")
+	passing := strings.Contains(message, "; the upgrade to "+target+" goes through this chart")
 	for _, v := range []string{"10.2.1", "10.3.0", "10.4.1", "10.5.0"} {
-		if strings.Contains(before, "gitlab "+v) || strings.Contains(before, "the version is "+v) {
+		if strings.Contains(message, "gitlab "+v) || strings.Contains(message, "the version is "+v) {
 			if passing {
 				return " " + v + " on the way"
 			}

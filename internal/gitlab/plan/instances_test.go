@@ -92,7 +92,7 @@ func TestTwoInstancesShareNothing(t *testing.T) {
 					if got == nil {
 						got = map[string]string{}
 					}
-					got[f.Field] = f.Message
+					got[f.Field] = f.Text()
 				}
 			}
 			if diff := cmp.Diff(c.want, got); diff != "" {

@@ -62,8 +62,8 @@ func (s softening) check(t *testing.T) {
 		if f.Code != s.code {
 			continue
 		}
-		if f.Severity != s.want || strings.Contains(f.Message, "this may change once") != (s.want == finding.Warning) {
-			t.Errorf("%s at %s: %s, want %s", f.Severity, f.Field, f.Message, s.want)
+		if f.Severity != s.want || strings.Contains(f.Text(), "this may change once") != (s.want == finding.Warning) {
+			t.Errorf("%s at %s: %s, want %s", f.Severity, f.Field, f.Text(), s.want)
 		}
 		return
 	}

@@ -203,8 +203,8 @@ func TestMissingValuesSoftenOnlyWhatTheyMayMend(t *testing.T) {
 				if f.Code != tc.code {
 					continue
 				}
-				if f.Severity != tc.want || strings.Contains(f.Message, "spec.chart.valuesFrom") != (tc.want == finding.Warning) {
-					t.Errorf("%s %q, want %s", f.Severity, f.Message, tc.want)
+				if f.Severity != tc.want || strings.Contains(f.Text(), "spec.chart.valuesFrom") != (tc.want == finding.Warning) {
+					t.Errorf("%s %q, want %s", f.Severity, f.Text(), tc.want)
 				}
 				return
 			}

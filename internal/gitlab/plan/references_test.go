@@ -40,7 +40,7 @@ func TestReferencedValuesAreBoundedTogether(t *testing.T) {
 			var got []string
 			for _, f := range compose(t, gather(t, &build.Facts{Objects: c.objects}, instance("", c.from...)), false).Faults {
 				if strings.HasPrefix(f.Field, "spec.chart.valuesFrom") {
-					got = append(got, f.Field+": "+f.Message)
+					got = append(got, f.Field+": "+f.Text())
 				}
 			}
 			if diff := cmp.Diff(c.want, got); diff != "" {

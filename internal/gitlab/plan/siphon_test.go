@@ -58,7 +58,7 @@ func warned(p plan.Plan) []string {
 	var out []string
 	for _, f := range p.Faults {
 		if f.Code != finding.VersionUnavailable {
-			out = append(out, f.Severity.String()+" "+string(f.Code)+" "+f.Field+": "+f.Message)
+			out = append(out, f.Severity.String()+" "+string(f.Code)+" "+f.Field+": "+f.Text())
 		}
 	}
 	return out

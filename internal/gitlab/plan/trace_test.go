@@ -72,7 +72,7 @@ func TestAProblemOfTheTemplatesIsToldAtTheValueBehindIt(t *testing.T) {
 			}
 			got := []string{}
 			for i, f := range (finding.Verdict{Faults: p.Render(t.Context(), build.Tools(render.Render))}).Sorted().Faults {
-				line := f.Field + ": " + f.Message
+				line := f.Field + ": " + f.Text()
 				if i < len(c.want) && strings.HasPrefix(line, c.want[i]) {
 					line = c.want[i]
 				}

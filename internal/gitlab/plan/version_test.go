@@ -100,7 +100,7 @@ func TestWhatIsSaidOfAVersion(t *testing.T) {
 			}
 			var says []string
 			for _, f := range p.Faults {
-				says = append(says, f.Severity.String()+" "+f.Field+": "+f.Message)
+				says = append(says, f.Severity.String()+" "+f.Field+": "+f.Text())
 			}
 			if diff := cmp.Diff(tc.says, says); diff != "" {
 				t.Errorf("says (-want +got):\n%s", diff)

@@ -72,9 +72,8 @@ func TestRefusedOptionsOfAnOrbit(t *testing.T) {
 				t.Errorf("faults (-want +got):\n%s", diff)
 			}
 			for _, f := range faults {
-				path := strings.TrimPrefix(f.Field, "spec.chart.values.")
-				if !strings.HasPrefix(f.Message, path+" cannot be turned on: ") || f.Value == "" {
-					t.Errorf("the message does not name the value: %s", f.Message)
+				if !strings.HasPrefix(f.Message, "cannot be turned on: ") || f.Value == "" {
+					t.Errorf("the message does not say what is refused: %s", f.Text())
 				}
 			}
 		})
@@ -83,9 +82,10 @@ func TestRefusedOptionsOfAnOrbit(t *testing.T) {
 
 func TestARefusalSaysWhyAndWhatToDo(t *testing.T) {
 	got := rules.OrbitValues(orbitValues(t, `indexer: {pools: {code: {keda: {enabled: "no"}}}}`))
-	want := "indexer.pools.code.keda.enabled cannot be turned on: it needs the metrics of healthCheck, which cannot be turned on either; " +
-		"remove it or set it to false, without quotes, because the chart treats any string as true, and set a number of replicas instead"
-	if len(got) != 1 || got[0].Message != want {
+	want := "cannot be turned on: KEDA needs the metrics of Orbit's healthCheck, which the operator does not support; " +
+		"the chart treats any string as true; " +
+		"remove it or set it to false without quotes, and give the pool a fixed number of replicas"
+	if len(got) != 1 || got[0].Text() != want {
 		t.Errorf("got %+v", got)
 	}
 }

@@ -168,7 +168,7 @@ func TestFeaturesThatNeedANewerChart(t *testing.T) {
 // Who may write the resource need not be allowed to read the ConfigMap it names.
 func TestTheContentOfAConfigMapIsNotQuoted(t *testing.T) {
 	for _, f := range rules.CheckGitLabCore(instance(fromConfigMap(), ""), nil, "s3cret-content") {
-		if f.Code != finding.VersionInvalid || f.Message != "key chartVersion of ConfigMap platform-versions must hold a semantic version such as 10.4.1" {
+		if f.Code != finding.VersionInvalid || f.Text() != "key chartVersion of ConfigMap platform-versions must hold a semantic version such as 10.4.1" {
 			t.Errorf("unexpected fault %+v", f)
 		}
 	}

@@ -76,9 +76,9 @@ func TestWhatAChangeOfTheConfigurationIsTold(t *testing.T) {
 		"another name to resolve":    {storageAt("dns://10.0.0.1:53/a.example:2305"), storageAt("dns://10.0.0.1:53/b.example:2305"), "error: Gitaly storage"},
 
 		"PgBouncer is added": {files{"database": mainDB}, files{"database": pooledDB},
-			"warning: the database changes from pg:5432/gitlab to pgbouncer:6432/gitlab: unless this is a pooler"},
+			"warning: the database changes from pg:5432/gitlab to pgbouncer:6432/gitlab; unless this is a pooler"},
 		"sec gets a database": {files{"database": mainDB}, files{"database": mainDB + ", sec: {host: pg, database: sec}"},
-			"warning: the sec database changes from pg:5432/gitlab to pg:5432/sec: its tables stay"},
+			"warning: the sec database changes from pg:5432/gitlab to pg:5432/sec; its tables stay"},
 		"sec loses it":            {files{"database": mainDB + ", sec: {host: pg, database: sec}"}, files{"database": mainDB}, "warning: the sec database"},
 		"sec is spelled out":      {files{"database": mainDB}, files{"database": mainDB + ", sec: {host: pg.prod.svc, database: gitlab}"}, ""},
 		"migrations go direct":    {files{"database": mainDB}, files{"database": mainDB, "migrations/database": "main: {host: primary, database: gitlab}"}, ""},
@@ -117,7 +117,7 @@ func TestWhatAChangeOfTheConfigurationIsTold(t *testing.T) {
 		shown := values.Merge(values.Tree(values.FreeForm, "values", map[string]any{"a": "b"}))
 		var got []string
 		for _, f := range Faults(Compare(before, after), Context{Before: shown, After: shown}) {
-			got = append(got, f.Severity.String()+": "+f.Message)
+			got = append(got, f.Severity.String()+": "+f.Text())
 		}
 		if len(before.Places) == 0 || len(got) != min(1, len(c.want)) || !strings.HasPrefix(strings.Join(got, ""), c.want) {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/apiserver"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -159,20 +160,22 @@ func defaultedByCluster(before, after *unstructured.Unstructured, serverSide boo
 }
 
 // Procedure says how to replace an object whose update is refused, while its applier is suspended.
-func Procedure(u *unstructured.Unstructured, r Refusal) string {
+func Procedure(u *unstructured.Unstructured, r Refusal) []finding.Step {
+	command := "kubectl delete " + Target(u)
 	switch {
 	case Data(u) != "" && !is(u, kindStatefulSet) || is(u, "PersistentVolume"):
-		return "create one with another name and move the data"
+		return []finding.Step{{Do: "create one with another name and move the data"}}
 	case !is(u, kindStatefulSet):
-		return `run "kubectl delete ` + Target(u) + `" so that it is created again`
+		return []finding.Step{{Do: "delete the object, so that it is created again:", Copy: command}}
 	case r.Field == "spec.selector" && Data(u) == "":
-		return `run "kubectl delete ` + Target(u) + `", which stops its pods and keeps its volumes`
+		return []finding.Step{{Do: "delete the StatefulSet, which stops its pods and keeps its volumes:", Copy: command}}
 	}
-	orphan := `run "kubectl delete ` + Target(u) + ` --cascade=orphan", which keeps its pods and volumes`
+
+	orphan := finding.Step{Do: "delete the StatefulSet, but keep its pods and volumes:", Copy: command + " --cascade=orphan"}
 	if slices.ContainsFunc(r.Changed, func(f diff.Field) bool { return f.Key() == "storage" }) {
-		return "expand each of its PersistentVolumeClaims (none can shrink) and " + orphan
+		return []finding.Step{{Do: "expand each of the StatefulSet's PersistentVolumeClaims (none can shrink)"}, orphan}
 	}
-	return orphan
+	return []finding.Step{orphan}
 }
 
 // Target names an object in the arguments of kubectl.

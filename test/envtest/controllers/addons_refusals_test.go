@@ -36,7 +36,7 @@ var _ = Describe("What an Orbit refuses", func() {
 		for _, field := range refusedFields() {
 			Expect(message).To(ContainSubstring(field))
 		}
-		Expect(message).To(ContainSubstring("clickhouseSetup.enabled cannot be turned on: it creates users in ClickHouse"), "with why, as far as there is room")
+		Expect(message).To(ContainSubstring("clickhouseSetup.enabled: cannot be turned on: it creates users in ClickHouse"), "with why, as far as there is room")
 		says(o, v2alpha1.ConditionAvailable, metav1.ConditionUnknown, v2alpha1.ReasonValueRefused)
 		says(o, v2alpha1.ConditionStalled, metav1.ConditionTrue, v2alpha1.ReasonValueRefused)
 		Expect(o.Status.Phase).To(Equal(v2alpha1.PhaseFailed))
