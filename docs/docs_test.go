@@ -24,7 +24,11 @@ func TestAnEntryHasItsExampleAndItsPage(t *testing.T) {
       values:
         replica: 3
 
-    warning: spec.values.replica: unknown key; did you mean "replicas"? (chart shop 1.0.0)
+    warning: HelmRelease shop/shop [UnknownValue]
+    * spec.values.replica
+      unknown key
+      Fix: did you mean "replicas"?
+      Source: chart shop 1.0.0
 
 Fix: correct its spelling or indentation, or remove it.
 
@@ -33,6 +37,8 @@ A key that resembles no key of the chart gets only a minor warning (docs/command
 If several charts of one cluster share the same written key, it is not reported while one of those charts may use it.
 
 A key in a map that the templates copy, such as global.psql.user, is reported if a render shows that it reaches no object.
+
+In a chart that wraps GitLab's chart, Helm ignores gitlab.global.gatewayApi.installEnvoy: false and installs Envoy Gateway. The warning names the path that works: global.gatewayApi.installEnvoy, at the top level. A top-level global reaches every dependency, and turning a subchart off deletes its objects, so read the diff of that edit.
 
 Manual: docs/reference/codes/values.md#unknownvalue`
 	if got := docs.Entry("UnknownValue"); got != want {
