@@ -6,12 +6,8 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 )
-
-// RestoreFix leads to the steps for going back to an older version under the operator.
-func RestoreFix() finding.Fix {
-	return finding.Fix{When: "to go back with an older database", Do: "see:", Copy: "portcullis explain VersionDowngrade"}
-}
 
 // GitalyKeptAheadFix is for users who upgrade their external Gitaly without being asked.
 func GitalyKeptAheadFix() finding.Fix {
@@ -51,7 +47,7 @@ func (i Installer) externalRouteFix(when string, code finding.Code, entry string
 // rollbackFix is for users who mean to downgrade.
 func (i Installer) rollbackFix() finding.Fix {
 	if i.Operator {
-		return RestoreFix()
+		return versioning.RestoreFix()
 	}
 
 	fix := IgnoreFix("if you have restored the database, or the upgrade never ran", finding.VersionDowngrade)

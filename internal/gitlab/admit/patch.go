@@ -8,7 +8,6 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
-	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 )
 
@@ -55,6 +54,6 @@ func checkLoweredMinor(ctx context.Context, s *subject) ([]finding.Fault, error)
 		Field: "spec.version",
 		Message: "selects chart " + selected + ", but the instance stays on the minor of chart " + ran +
 			" and gets its patches",
-		Fixes: []finding.Fix{gitlabchart.RestoreFix()},
+		Fixes: []finding.Fix{versioning.RestoreFix()},
 	}}, nil
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 )
 
 // CheckGitLabCore returns the faults of a GitLabCore that passed its definition, in canonical order.
@@ -49,7 +49,7 @@ func transitions(fresh, old *v2alpha1.GitLabCore, target *semver.Version) []find
 	}
 	faults := DowngradeOfAppliedVersion(fresh.Spec.Version, target, ran)
 	for i := range faults {
-		faults[i] = faults[i].WithFix(gitlabchart.RestoreFix())
+		faults[i] = faults[i].WithFix(versioning.RestoreFix())
 		if sameVersion && !reflect.DeepEqual(fresh.Spec, old.Spec) {
 			faults[i] = faults[i].Lower(finding.Because("this edit does not change the version"))
 		}

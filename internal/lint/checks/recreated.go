@@ -36,8 +36,10 @@ func recreatedObjects(_ context.Context, c *lint.Cluster) error {
 				return f.Code == p.Code && f.Severity == finding.Warning && !o.Rendered
 			})
 		} else {
-			p.Severity = finding.Warning
-			p.Rule += ", with " + data
+			p = objectcheck.Problem{
+				Severity: finding.Warning, Code: p.Code, Path: p.Path,
+				Rule: p.Rule + ", with " + data, Remedy: p.Remedy, Fixes: p.Fixes,
+			}
 		}
 		o.Report(p)
 	}

@@ -37,6 +37,7 @@ func table() []room {
 		{path: "internal/values", floor: 0, nature: pure},
 		{path: "internal/parallel", floor: 0, nature: pure},
 		{path: "internal/repo/convention", floor: 0, nature: pure},
+		{path: "internal/finding", floor: 1, nature: pure},
 		{path: "internal/deploy", floor: 1, nature: pure},
 		{path: "internal/deploy/helm", floor: 2, nature: pure},
 		{path: "internal/deploy/argocd", floor: 3, nature: pure},
@@ -69,7 +70,6 @@ func table() []room {
 		{path: "internal/runtime/turns", floor: 5, nature: pure},
 
 		{path: "internal/chart", floor: 6, nature: pure},
-		{path: "internal/finding", floor: 6, nature: pure},
 		{path: "internal/gitlab/derive", floor: 6, nature: pure},
 		{path: "internal/gitlabchart/layout", floor: 5, nature: pure},
 		{path: "internal/gitlabchart/removal", floor: 6, nature: pure},
