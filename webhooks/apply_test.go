@@ -69,18 +69,18 @@ func applies(with edition) []apply {
 			says: "maxUnavailable: renders", only: publishedChart, renders: 2,
 		},
 		// A refusal renders the stored spec too, whose own faults would pass.
-		{name: "refusal of the README", chart: "values: {global: {ingress: {class: NGINX}}}", says: `ingress.class: the value "NGINX"`, refused: true, renders: 3},
+		{name: "refusal of the README", chart: "values: {global: {ingress: {class: NGINX}}}", says: "ingress.class [ObjectInvalid]", refused: true, renders: 3},
 		{
 			name: "refusal by a schema", chart: "values: {gitlab: {webservice: {minReplicas: two}}}",
-			says: "minReplicas: ", refused: true, only: fixtureChart, renders: 2,
+			says: "minReplicas [", refused: true, only: fixtureChart, renders: 2,
 		},
 		{
 			name: "refusal of a type", chart: "values: {gitlab: {webservice: {minReplicas: two}}}",
-			says: "minReplicas: ", refused: true, only: publishedChart, renders: 3,
+			says: "minReplicas [", refused: true, only: publishedChart, renders: 3,
 		},
 		{
 			name: "refusal of a label", chart: "values: {gitlab: {webservice: {podLabels: {team: not a label}}}}",
-			says: `podLabels.team: the value "not a label"`, refused: true, only: publishedChart, renders: 2,
+			says: "podLabels.team [ObjectInvalid]", refused: true, only: publishedChart, renders: 2,
 		},
 		{
 			name: "refusal by a template", chart: "values: {gitlab: {sidekiq: {timeout: 40}}}",
@@ -88,7 +88,7 @@ func applies(with edition) []apply {
 		},
 		{
 			name: "refusal of an immutable field", chart: "values: {gitlab: {gitaly: {persistence: {size: 70Gi}}}}",
-			says: "persistence.size: StatefulSet", refused: true, only: publishedChart, renders: 3,
+			says: "persistence.size [UpdateRefused]", refused: true, only: publishedChart, renders: 3,
 		},
 	}, func(a apply) bool { return a.only != "" && a.only != with })
 }

@@ -31,7 +31,7 @@ func TestADowngradeInAConfigMapIsRefused(t *testing.T) {
 		}}, nil
 	})}
 	got := h.Handle(t.Context(), request(t, object(t, versionMap), object(t, strings.Replace(versionMap, "10.3.0", "10.4.1", 1))))
-	if got.Allowed || got.Result.Code != http.StatusForbidden || !strings.Contains(got.Result.Message, "data.gitlab: too low [VersionDowngrade]") || len(got.Warnings) != 1 {
+	if got.Allowed || got.Result.Code != http.StatusForbidden || !strings.Contains(got.Result.Message, "data.gitlab [VersionDowngrade]\n  too low") || len(got.Warnings) != 1 {
 		t.Errorf("answered with %+v", got.AdmissionResponse)
 	}
 }

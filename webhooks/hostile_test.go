@@ -138,7 +138,8 @@ func processorTime(b *testing.B) time.Duration {
 func TestAnObjectWithMoreValuesThanAnyChartTakes(t *testing.T) {
 	u := objectOf(t, hostile()["unknown keys"](values.CountLimit))
 	answer := handlerOf(t, nothing).Handle(t.Context(), request(t, u, nil))
-	want := "has too many keys and list items (50013; the limit is 50000); move values into ConfigMaps named in spec.chart.valuesFrom"
+	want := "has too many keys and list items (50013; the limit is 50000)\n" +
+		"  Fix: move values into ConfigMaps named in spec.chart.valuesFrom"
 	if answer.Allowed || !strings.Contains(answer.Result.Message, want) {
 		text, _ := json.Marshal(answer.Result)
 		t.Errorf("answered with %s, want %q", text, want)

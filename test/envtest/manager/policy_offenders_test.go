@@ -49,7 +49,7 @@ var _ = Describe("A rule over objects", func() {
 		Eventually(recorded, patience, poll).ShouldNot(BeEmpty())
 		both := len(recorded(Default))
 		Expect(causes(setEnv(`{"C":"debug-gamma"}`))).To(And(
-			HaveEach(HavePrefix("spec.chart.values.global.extraEnv.C: no debugging (")), ContainElement(ContainSubstring("(Job "))))
+			HaveEach(HavePrefix("spec.chart.values.global.extraEnv.C: no debugging Details: ")), ContainElement(ContainSubstring("Details: Job "))))
 		Expect(setEnv(`{"A":null}`)).To(Succeed())
 		Eventually(recorded, patience, poll).Should(HaveLen(both / 2))
 

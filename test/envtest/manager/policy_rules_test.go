@@ -51,9 +51,9 @@ var _ = Describe("A policy", func() {
 		known(ctx, "fields")
 		namespace := selected(ctx, "fields")
 		field := "spec.chart.values.gitlab.webservice.minReplicas: " + message
-		Expect(causes(write(ctx, withReplicas(namespace, "1")))).To(ConsistOf(field + " (found 1, ReleasePolicy fields) [PolicyViolated]"))
+		Expect(causes(write(ctx, withReplicas(namespace, "1")))).To(ConsistOf(field + " Details: found 1, ReleasePolicy fields [PolicyViolated]"))
 		Expect(causes(write(ctx, withReplicas(namespace, "")))).To(ConsistOf(
-			field + " (found 1, the default of chart gitlab 10.4.1, ReleasePolicy fields) [PolicyViolated]"))
+			field + " Details: found 1, the default of chart gitlab 10.4.1, ReleasePolicy fields [PolicyViolated]"))
 		Expect(write(ctx, withReplicas(namespace, "2"))).To(Succeed())
 		Expect(write(ctx, withReplicas(policyWorld.Namespace(ctx, GinkgoTB()), "1"))).To(Succeed())
 	})
@@ -84,7 +84,7 @@ var _ = Describe("A policy", func() {
 		Expect(policyWorld.Live.Create(ctx, settings(namespace, "1"))).To(Succeed())
 		from := v2alpha1.ValuesReference{Kind: v2alpha1.ValuesReferenceConfigMap, Name: "settings"}
 		Expect(causes(write(ctx, withReplicas(namespace, "", from)))).To(ConsistOf(
-			"spec.chart.valuesFrom[0]: " + message + " (ReleasePolicy quiet) [PolicyViolated]"))
+			"spec.chart.valuesFrom[0]: " + message + " Details: ReleasePolicy quiet [PolicyViolated]"))
 		Expect(causes(write(ctx, withReplicas(namespace, "1")))).To(ConsistOf(ContainSubstring("found 1 replicas")))
 	})
 })

@@ -83,7 +83,8 @@ var _ = Describe("An Application", func() {
 		source := "source: " + chartWith("{replicas: many}")
 		refusal := releaseWorld.Live.Create(ctx, application(namespace(ctx, admission.GateEnforce), "web", source))
 		Expect(apierrors.IsInvalid(refusal)).To(BeTrue())
-		Expect(refusal).To(MatchError(ContainSubstring(fault)))
+		Expect(refusal).To(MatchError(ContainSubstring(
+			"spec.source.helm.valuesObject.replicas [SchemaViolation]\n  must be a whole number, not a string\n  Source: chart web 1.0.0")))
 
 		c, heard := listening()
 		Expect(c.Create(ctx, application(namespace(ctx, admission.GateOff), "web", source))).To(Succeed())
@@ -107,7 +108,7 @@ var _ = Describe("An Application", func() {
 		}
 		Expect(c.Create(ctx, application(in, "right", sources("{replicas: 2}")))).To(Succeed())
 		Expect(*heard).To(BeEmpty())
-		Expect(c.Create(ctx, application(in, "wrong", sources("{replicas: many}")))).To(MatchError(ContainSubstring("spec.sources[2].helm.valuesObject.replicas: must be")))
+		Expect(c.Create(ctx, application(in, "wrong", sources("{replicas: many}")))).To(MatchError(ContainSubstring("spec.sources[2].helm.valuesObject.replicas [SchemaViolation]")))
 	})
 
 	It("without a chart passes", func(ctx SpecContext) {

@@ -35,7 +35,8 @@ spec:
 			`[{expression: "values.hosts.all(h, h.endsWith('.com'))", message: wrong domain}, {expression: "size(objects) > 99"}]`)
 		dryRun := func(u *unstructured.Unstructured) error { return releaseWorld.Live.Create(ctx, u, client.DryRunAll) }
 		Eventually(func() error { return dryRun(release(enforced, "new", "2, hosts: [a.com, b.test]")) }, chartPatience, chartPoll).
-			Should(MatchError(ContainSubstring(`spec.values.hosts[1]: wrong domain (found "b.test", ReleasePolicy hosts)`)))
+			Should(MatchError(ContainSubstring(
+				"spec.values.hosts[1] [PolicyViolated]\n  wrong domain\n  Details: found \"b.test\", ReleasePolicy hosts")))
 		Expect(dryRun(release(enforced, "new", "2, hosts: [a.com]"))).To(Succeed())
 		Expect(dryRun(release(warned, "new", "2, hosts: [a.test]"))).To(Succeed())
 		Expect(dryRun(read(`apiVersion: argoproj.io/v1alpha1
@@ -45,7 +46,7 @@ spec:
   project: default
   destination: {name: in-cluster, namespace: web}
   source: {repoURL: "` + webRepository.URL + `", chart: web, targetRevision: 1.0.0, helm: {valuesObject: {hosts: [a.test]}}}`))).
-			To(MatchError(ContainSubstring("spec.source.helm.valuesObject.hosts[0]: wrong domain")))
+			To(MatchError(ContainSubstring("spec.source.helm.valuesObject.hosts[0] [PolicyViolated]\n  wrong domain")))
 
 		By("leaving a value undecided that valuesFrom may set")
 		open := release(enforced, "new", "2")

@@ -167,7 +167,7 @@ var _ = Describe("A HelmRelease with a wrong value", func() {
 		}, chartPatience, chartPoll).ShouldNot(Succeed())
 		Expect(apierrors.IsInvalid(refusal)).To(BeTrue(), refusal.Error())
 		Expect(refusal.Error()).To(And(
-			ContainSubstring("spec.values.replicas: must be a whole number, not a string (chart web 1.0.0"),
+			ContainSubstring("spec.values.replicas [SchemaViolation]\n  must be a whole number, not a string\n  Source: chart web 1.0.0"),
 			ContainSubstring("Flux applies no other resource of Kustomization apps"),
 		))
 

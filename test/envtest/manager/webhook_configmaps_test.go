@@ -35,7 +35,8 @@ var _ = Describe("A ConfigMap that a GitLabCore reads its version from", func() 
 		Expect(change("10.5.0")).To(Succeed())
 		err := change("10.3.0")
 		Expect(apierrors.IsForbidden(err)).To(BeTrue(), "%v", err)
-		Expect(err).To(MatchError(ContainSubstring("data.gitlab: GitLabCore " + core.Name + ": cannot downgrade GitLab from chart 10.4.1 to 10.3.0")))
+		Expect(err).To(MatchError(ContainSubstring(
+			"data.gitlab [VersionDowngrade]\n  GitLabCore " + core.Name + ": cannot downgrade GitLab from chart 10.4.1 to 10.3.0")))
 		Expect(change("newest")).To(MatchError(ContainSubstring("must hold a semantic version")))
 
 		By("leaving labels, other ConfigMaps and deletions alone")

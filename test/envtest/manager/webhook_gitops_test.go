@@ -90,6 +90,6 @@ var _ = Describe("A commit that a GitOps controller applies", func() {
 		Expect(change(ctx, in, func(core *v2alpha1.GitLabCore) {
 			core.Annotations = map[string]string{argocd.AnnotationSyncOptions: "Force=true,Replace=true"}
 		})).To(Succeed())
-		Expect(webhookSuite.warned.take()).To(ContainElement(HaveSuffix("and the live object, merge, and only then sync [RecreatedOnSync]")))
+		Expect(webhookSuite.warned.take()).To(ContainElement(HaveSuffix("and the live object; (3) merge, and only then sync [RecreatedOnSync]")))
 	})
 })
