@@ -114,7 +114,7 @@ func TestTheRefusalsOfTheREADME(t *testing.T) {
 			}
 
 			shown := find(t, steps(t, "README.md", "shellsession"), example.command)
-			if !strings.Contains(shown.want, cause.Field) || !strings.HasSuffix(shown.want, cause.Message) {
+			if !strings.Contains(shown.want, cause.Field) || !strings.HasSuffix(unwrapped(shown.want), unwrapped(cause.Message)) {
 				t.Errorf("the README shows\n%s\nand the finding is\n%s %s", shown.want, cause.Field, cause.Message)
 			}
 		})

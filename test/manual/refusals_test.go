@@ -27,6 +27,8 @@ const (
 )
 
 var (
+	indentedBreak = regexp.MustCompile(`\n +`)
+
 	refusedLine = regexp.MustCompile(`(?m)^ *refused (\w+) (.*)$`)
 	editLine    = regexp.MustCompile(`(?m)^ *edit '(.*)' '(.*)'$`)
 	// otherRefusal matches the demo's refusals that are not about its GitLabCore. Orbit and the Helm values have
@@ -180,5 +182,5 @@ func patched(t *testing.T, document []byte, patch string) []byte {
 	return text
 }
 
-// unwrapped joins the lines of a finding that the README has wrapped.
-func unwrapped(text string) string { return strings.ReplaceAll(text, "\n  ", " ") }
+// unwrapped joins each indented line to the line before it, so that it does not matter where a page wraps its output.
+func unwrapped(text string) string { return indentedBreak.ReplaceAllString(text, " ") }
