@@ -65,6 +65,7 @@ func (r Release) Unchecked(err error, withoutChart Values) []finding.Fault {
 	}
 	if errors.Is(err, chart.ErrUnavailable) {
 		why = chartcheck.Fault(finding.Error, finding.ChartNotFound, r.Fields.Chart, err.Error())
+		why.Remedy = "check the chart's path, name and version, and its source"
 		why.NotServed = errors.Is(err, errNotServed)
 	}
 	if _, ok := errors.AsType[dependencyError](err); ok {

@@ -122,6 +122,7 @@ func (in *Inflated) Fault(err error) finding.Fault {
 	}
 	if ok && refused.Patch != "" {
 		f.Subject, f.Message = refused.Patch, cannotPatch+err.Error()
+		f.Remedy = remedyPatch
 	}
 	return f
 }

@@ -131,7 +131,10 @@ func (p PostRender) run(objects []map[string]any) ([]map[string]any, *finding.Fa
 			if failed, ok := errors.AsType[*build.PatchError](err); ok && failed.Index >= 0 {
 				field = item(field, failed.Index)
 			}
-			return nil, &finding.Fault{Code: finding.PostRenderFailed, Field: field, Message: cannotPatch + err.Error()}
+			return nil, &finding.Fault{
+				Code: finding.PostRenderFailed, Field: field, Message: cannotPatch + err.Error(),
+				Remedy: remedyPatch,
+			}
 		}
 	}
 	return objects, nil
@@ -247,6 +250,9 @@ func (r Release) checkPostRendered(ctx context.Context, req Request, known Value
 	out.Faults = append(slices.DeleteFunc(out.Faults, ofObject), chartcheck.Masked([]finding.Fault{failure}, out.Effective, r.Key.Name, r.Key.Namespace)...)
 	return out, nil
 }
+
+// remedyPatch is the advice for a patch that Kustomize cannot apply.
+const remedyPatch = "correct the patch: the chart must render its target, and the parent of each path"
 
 // UncertainPatch returns a PostRenderFailed as the warning for a build that may have more than is known.
 func UncertainPatch(failure finding.Fault) finding.Fault {

@@ -29,8 +29,8 @@ func Changes(before, after *unstructured.Unstructured) []finding.Fault {
 		}
 	case "Project":
 		if specFlag(after, "public") && !specFlag(before, "public") {
-			return advise(warn(finding.ProjectMadePublic, "spec.public", "project %q becomes public: anyone who reaches Harbor can pull its images", harborName(after)),
-				"to let only some clients pull, keep it private and give them a Robot")
+			return withFixes(warn(finding.ProjectMadePublic, "spec.public", "project %q becomes public: anyone who reaches Harbor can pull its images", harborName(after)),
+				finding.Fix{When: "to let only some clients pull", Do: "keep it private and give them a Robot"})
 		}
 	case "ImmutableTagRule":
 		if specFlag(after, "disabled") && !specFlag(before, "disabled") {
@@ -71,9 +71,13 @@ func robotChanges(before, after *unstructured.Unstructured) []finding.Fault {
 			"to keep it, first copy it there from Secret %q", secret(before))
 	}
 	if before.GetName() != after.GetName() && specText(after, "secretRef", "name") == "" && secret(before) != secret(after) {
-		out = append(out, advise(warn(finding.TokenSecretRenamed, "metadata.name",
+		keep := finding.Fix{
+			When: "to keep the old Secret",
+			Do:   fmt.Sprintf("set spec.secretRef.name to %q", secret(before)),
+		}
+		out = append(out, withFixes(warn(finding.TokenSecretRenamed, "metadata.name",
 			"the token moves to Secret %q, and Secret %q is no longer updated when the token is replaced", secret(after), secret(before)),
-			"to keep using it, set spec.secretRef.name to %q", secret(before))...)
+			keep)...)
 	}
 	return out
 }

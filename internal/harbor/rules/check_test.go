@@ -67,7 +67,7 @@ func TestTagPatterns(t *testing.T) {
 		`^v\d*.*`:        `error ~ write "v[0-9]*"`,
 		".*":             `error ~ write "**"`,
 		"[!a]*":          `error ~ write "[^a]*"`,
-		"!dev":           "error ~ decoration excludes",
+		"!dev":           "error ~ decoration: excludes",
 		"{v*,latest":     "error ~ not closed",
 		"v[0-9":          "error ~ not closed",
 		"[a-z-]*":        "error ~ malformed",

@@ -123,7 +123,10 @@ func deletedByRename(before, after *unstructured.Unstructured) []finding.Fault {
 	if before.GetNamespace() != after.GetNamespace() || harborName(before) == harborName(after) {
 		return advise(found, "to move it, first deploy deletionPolicy: Orphan, then adopt it with spec.name %q", harborName(before))
 	}
-	return advise(found, "if this resource is %s under a new name, set spec.name to %q", before.GetName(), harborName(before))
+	return withFixes(found, finding.Fix{
+		When: fmt.Sprintf("if you only renamed the resource %q", before.GetName()),
+		Do:   fmt.Sprintf("set spec.name to %q", harborName(before)),
+	})
 }
 
 // deletesUntagged reports whether a GCSchedule has Harbor delete untagged artifacts.

@@ -38,7 +38,12 @@ type Refusal struct {
 
 // Message says that the named object cannot be updated, and why.
 func (r Refusal) Message(object string) string {
-	text := object + " cannot be updated: " + r.Field + ": " + r.Detail
+	reason := r.Detail
+	if !strings.HasPrefix(reason, r.Field+" ") { // Some of the API server's reasons start with the field.
+		reason = r.Field + ": " + reason
+	}
+
+	text := object + " cannot be updated: " + reason
 	if len(r.Changed) > 0 && diff.Within(r.Changed[0].Shape, r.Field) && r.Changed[0].Shape != r.Field {
 		text += " (" + r.Changed[0].Shape + " changes)"
 	}

@@ -93,7 +93,9 @@ func (t Target) unusableField(path values.Path, format string) []Problem {
 func (s Schema) check(ctx context.Context, u *unstructured.Unstructured, crd *definition.CRD, version definition.Version, t Target) []Problem {
 	set, err := version.Compiled()
 	if err != nil {
-		return []Problem{unchecked("CRD not usable", err.Error())}
+		p := unchecked("CRD not usable", err.Error())
+		p.Remedy = "correct the CRD"
+		return []Problem{p}
 	}
 	var out []Problem
 	for _, f := range slices.Concat(set.Check(ctx, u, nil), set.Unknown(u)) {

@@ -165,8 +165,10 @@ func TestAFaultyFileIsReportedAndTheRestIsBuilt(t *testing.T) {
 	named(t, result, "HelmRelease", "web")
 	want := []Problem{
 		{File: "apps/broken.yaml", Line: 2, Name: "apps", Message: "apps/broken.yaml is not valid YAML (line 2): mapping values are not allowed in this context"},
-		{File: "apps/kustomization.yaml", Line: 3, Name: "apps", Message: `resource "absent.yaml" not found`},
-		{File: "apps/kustomization.yaml", Line: 6, Name: "apps", Message: `patch "gone.yaml" not found`},
+		{File: "apps/kustomization.yaml", Line: 3, Name: "apps", Message: `resource "absent.yaml" not found`,
+			Remedy: "correct the path, or add the missing file"},
+		{File: "apps/kustomization.yaml", Line: 6, Name: "apps", Message: `patch "gone.yaml" not found`,
+			Remedy: "correct the path, or add the missing file"},
 	}
 	if diff := cmp.Diff(want, result.Problems); diff != "" || !result.Consumed["apps/broken.yaml"] {
 		t.Errorf("-want +got:\n%s\nconsumed %v", diff, result.Consumed)

@@ -101,6 +101,7 @@ func (w *rewriter) missing(what, name string, field ...string) {
 		return
 	}
 	w.problem(fmt.Sprintf("%s %q not found", what, name), field...)
+	w.advise("correct the path, or add the missing file")
 }
 
 // complete reports whether the checkout has all that the repository has at a path.

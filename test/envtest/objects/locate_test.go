@@ -46,7 +46,7 @@ func TestFindingsStandAtTheirCause(t *testing.T) {
 			Effective: values.Merge(values.ReferenceTree("spec.valuesFrom[0]", "Secret web", true, tree)),
 		}
 		_, faults, err := release.Render(t.Context(), chartcheck.Tools{Renderer: render.NewInProcess()})
-		if err != nil || len(faults) != 1 || !strings.HasSuffix(faults[0].Field, want+")") || strings.Contains(faults[0].Message, "HUNTER2") {
+		if err != nil || len(faults) != 1 || !strings.HasSuffix(faults[0].Field, want+")") || strings.Contains(faults[0].Text(), "HUNTER2") {
 			t.Errorf("%s: want one finding at %s without the secret, got %+v, %v", written, want, faults, err)
 		}
 	}
