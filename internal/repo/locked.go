@@ -13,7 +13,7 @@ import (
 func Locked(f finding.Fault, name string) finding.Fault {
 	why := finding.Because(name + " is encrypted with git-crypt")
 	f.Code, f.Unchecked, f.Lowered = finding.NotBuilt, "file encrypted with git-crypt", why.Reason
-	f.Message, f.Remedy = "not checked: "+why.Reason, "run git-crypt unlock first"
+	f = f.WithText("not checked: " + why.Reason).Advise("run git-crypt unlock first")
 	return f.Lower(why)
 }
 

@@ -43,11 +43,17 @@ func (r Refusal) Message(object string) string {
 		reason = r.Field + ": " + reason
 	}
 
-	text := object + " cannot be updated: " + reason
-	if len(r.Changed) > 0 && diff.Within(r.Changed[0].Shape, r.Field) && r.Changed[0].Shape != r.Field {
-		text += " (" + r.Changed[0].Shape + " changes)"
+	start := object + " cannot be updated: "
+	hasNarrowerField := len(r.Changed) > 0 && diff.Within(r.Changed[0].Shape, r.Field) && r.Changed[0].Shape != r.Field
+
+	switch {
+	case !hasNarrowerField:
+		return start + r.Field + ": " + r.Detail
+	case r.Field == "spec": // The API server's text does not say which field is wrong.
+		return start + r.Changed[0].Shape + " changes, but " + r.Detail
 	}
-	return text
+
+	return start + r.Field + ": " + r.Detail + " (" + r.Changed[0].Shape + " changes)"
 }
 
 // Refusals returns why the API server refuses to update a built-in object. Before is the previous manifest or the live object.

@@ -17,8 +17,8 @@ func TestAdviceDependsOnTheTool(t *testing.T) {
 	expectOutcomes(t, map[string]outcome{
 		"Kustomization": {plain(job, "prune: true"), refused, remove + "flux reconcile kustomization apps -n flux-system;"},
 		"HelmRelease":   {Flux(job, ""), refused, remove + "flux reconcile helmrelease web -n web --force ["},
-		"Application":   {Argo(job, "web", prune), refused, remove + "argocd app sync argocd/web --prune ["},
-		"manual sync":   {Argo(job, "web", "syncPolicy: {}"), refused, remove + "argocd app sync argocd/web ["},
+		"Application":   {Argo(job, "web", prune), refused, remove + "argocd app sync argocd/web --prune;"},
+		"manual sync":   {Argo(job, "web", "syncPolicy: {}"), refused, remove + "argocd app sync argocd/web;"},
 		"patch":         {plain(recreate, "prune: true"), refused, "has failed; (3) patch the object: kubectl patch deployment web -n web -p"},
 	})
 }
@@ -27,7 +27,7 @@ func TestAdviceDeletesNoData(t *testing.T) {
 	const refused, deletes = "error UpdateRefused", "persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete}"
 	set := func(size, spec string) string { return Database("a, namespace: web", "pg", size, spec) }
 	expectOutcomes(t, map[string]outcome{
-		"claim":          {plain(Claim("data, namespace: web", "1Gi", "storageClassName: <<a|b>>"), "prune: true"), refused, "replacing it deletes its data; revert the change ["},
+		"claim":          {plain(Claim("data, namespace: web", "1Gi", "storageClassName: <<a|b>>"), "prune: true"), refused, "replacing it deletes the data on its volume; revert the change ["},
 		"larger volumes": {plain(set("<<1|2>>Gi", deletes), "prune: true"), refused, `statefulset a -n web --cascade=orphan;`},
 		"their claims":   {plain(set("<<1|2>>Gi", ""), "prune: true"), refused, "expand each of its PersistentVolumeClaims"},
 		"forced":         {plain(set("<<1|2>>Gi", deletes), "prune: true, force: true"), "error DataLoss", "; revert the change; to accept"},

@@ -33,8 +33,8 @@ func chartBumps(ctx context.Context, c *compare.Comparison) []Finding {
 }
 
 func chartBump(ctx context.Context, c *compare.Comparison, u *compare.Upgrade) (out []Finding) {
-	warn := func(code finding.Code, message, remedy string) {
-		f := finding.Fault{Severity: finding.Warning, Code: code, Message: message, Remedy: remedy}
+	warn := func(code finding.Code, message string, fix finding.Fix) {
+		f := finding.Fault{Severity: finding.Warning, Code: code, Message: message}.WithFix(fix)
 		out = append(out, atEdit(u.After.Entry, u.ChartEdit("", diff.Field{}), f).covering(u.After.Resource))
 	}
 	if skipped := skippedCRDs(u.After); len(skipped) > 0 {
@@ -45,7 +45,8 @@ func chartBump(ctx context.Context, c *compare.Comparison, u *compare.Upgrade) (
 		} else if u.After.Resource.HelmRelease().UpgradesCRDs() == flux.Unknown {
 			which += " before Flux 2.8"
 		}
-		warn(finding.CRDNotUpgraded, "CRDs change in the chart's crds folder, "+which+": "+listed(skipped), remedy)
+		warn(finding.CRDNotUpgraded, "CRDs change in the chart's crds folder, "+which+": "+listed(skipped),
+			finding.Fix{Do: remedy})
 	}
 	// A GitLabCore that follows releases stays on its minor, which its review says.
 	follows := isGitLabCore(u.After) && u.After.Resource.Text("spec", "version", "type") != "Static"
@@ -55,7 +56,7 @@ func chartBump(ctx context.Context, c *compare.Comparison, u *compare.Upgrade) (
 	for _, b := range u.Bumps() {
 		if versioning.Older(b.To, b.From) {
 			warn(finding.ChartDowngrade, fmt.Sprintf("chart %s is downgraded from %s to %s", b.Name, b.From, b.To),
-				"check that the older version can read the data and CRDs of the newer one")
+				finding.Fix{Do: "check that the older version can read the data and CRDs of the newer one"})
 		}
 	}
 	if defaults := u.ChangedDefaults(ctx); len(defaults) > 0 {
@@ -64,7 +65,7 @@ func chartBump(ctx context.Context, c *compare.Comparison, u *compare.Upgrade) (
 			changed[i] = fmt.Sprintf("%s (%s -> %s)", in.Path, c.Fields().Value(in.Path, in.Before), c.Fields().Value(in.Path, in.After))
 		}
 		warn(finding.DefaultChanged, "chart "+u.BumpText()+" changes defaults that this release uses: "+listed(changed),
-			"to keep an old default, set it in the release's values")
+			finding.Fix{When: "to keep an old default", Do: "set it in the release's values"})
 	}
 	for _, dropped := range u.DroppedValues(ctx) {
 		f := finding.Fault{

@@ -18,7 +18,7 @@ func TestHelmRecreates(t *testing.T) {
 	expectOutcomes(t, map[string]outcome{
 		"claim named by revision":    {Flux(Claim("'data-{{ .Release.Revision }}'", "1Gi", ""), changed), loss, "name differs"},
 		"hook claim":                 {Flux(hookClaim(""), changed), loss, "its volume: it is a hook that Helm deletes in every upgrade"},
-		"install hook of a new name": {Flux(Claim("data"+annotations("helm.sh/hook: pre-install"), "1Gi", ""), "<<|releaseName: shop>>"), loss, "installs the release"},
+		"install hook of a new name": {Flux(Claim("data"+annotations("helm.sh/hook: pre-install"), "1Gi", ""), "<<|releaseName: shop>>"), loss, "deletes in an install"},
 		"new hook claim":             {Flux("<<|"+hookClaim("")+">>", ""), "warning RecreatedOnSync", ""},
 		"scratch hook claim":         {Flux(hookClaim(", helm.sh/hook-delete-policy: 'before-hook-creation,hook-succeeded'"), changed), "", ""},
 		"upgrade hooks disabled":     {Flux(hookClaim(""), "upgrade: {disableHooks: true}\n  "+changed), "", ""},
@@ -45,12 +45,12 @@ func TestWhenHelmRunsAHookAgain(t *testing.T) {
 		"kept at install":               {Flux(hook("pre-install", ", helm.sh/hook-delete-policy: hook-failed"), renamed), "", ""},
 		"not run by an install":         {Flux(hook("pre-upgrade", ""), renamed), "", ""},
 		"a kept claim becomes a hook":   {Flux("<<"+dataClaim(keep)+"|"+hook(always, "")+">>", ""), lost, "every upgrade"},
-		"installed by another resource": {Flux(hook("pre-install", ""), "").With(Files{"apps/web.yaml": HelmRelease("<<web|shop>>", "")}), lost, "installs the release"},
+		"installed by another resource": {Flux(hook("pre-install", ""), "").With(Files{"apps/web.yaml": HelmRelease("<<web|shop>>", "")}), lost, "deletes in an install"},
 		"a random name at install":      {Flux(Claim("'data-{{ randNumeric 9 }}'"+annotations("helm.sh/hook: pre-install"), "1Gi", ""), renamed), "", ""},
 		"the base does not render": {Flux(removed(`{{ fail "no" }}`)+hook(always, ""), "").With(Files{
 			"apps/data.yaml": removed(dataClaim(annotations("kustomize.toolkit.fluxcd.io/prune: disabled"))),
 		}), "", "NotCompared"},
-		"deleted after an install": {Flux("<<"+dataClaim(keep)+"|"+hook("pre-install", ", helm.sh/hook-delete-policy: hook-succeeded")+">>", renamed), lost, "installs the release"},
+		"deleted after an install": {Flux("<<"+dataClaim(keep)+"|"+hook("pre-install", ", helm.sh/hook-delete-policy: hook-succeeded")+">>", renamed), lost, "deletes in an install"},
 	})
 }
 

@@ -23,6 +23,8 @@ func uncompared(_ context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, g := range c.Gaps() {
 		f := finding.Fault{Severity: finding.Warning, Code: finding.NotCompared, Unchecked: "base not rendered"}
+		f = f.WithNote(g.Problem.Statement())
+
 		switch {
 		case g.MayBeWithdrawn() && !g.Still:
 			f = f.WithNote("the cluster may still run that version").WithFix(withdrawnFix(c, g))
@@ -42,7 +44,7 @@ func uncompared(_ context.Context, c *compare.Comparison) []Finding {
 			f.Unchecked, f.Message = "base not built", notCompared(g, "build")
 			out = append(out, atEdit(g.Entry, compare.EditAt(g.Entry.Document.Problem.Position, !g.Still), f))
 		case r.Counterpart == nil:
-			f.Message = "cannot tell which objects the removal of this release deletes: " + g.Problem.Statement()
+			f.Message = "cannot tell which objects the removal of this release deletes"
 			out = append(out, atEdit(r.Entry, r.Resource.Whole(), f))
 		case !g.Still || !slices.ContainsFunc(c.NewFindings(r.Counterpart.Entry), compare.StopsRender):
 			f.Message = notCompared(g, "render")
@@ -102,15 +104,15 @@ func unbuiltSource(g compare.Gap, f finding.Fault) Finding {
 		f.Message = notCompared(g, "build")
 		return Finding{Fault: f, Entry: next.OwnEntry()}
 	}
-	f.Message = "cannot tell which objects its removal deletes: " + g.Problem.Statement()
+	f.Message = "cannot tell which objects its removal deletes"
 	return atEdit(g.Entry, g.Application.Whole(), f)
 }
 
 func notCompared(g compare.Gap, verb string) string {
 	if g.Still {
-		return "the change is not compared, because neither revision " + verb + "s: " + g.Problem.Statement()
+		return "the change is not compared, because neither revision " + verb + "s"
 	}
-	return "the change is not compared, because the base revision does not " + verb + ": " + g.Problem.Statement()
+	return "the change is not compared, because the base revision does not " + verb
 }
 
 // reportHidden keeps a change from passing while a gap hides whether it deletes an object, and no other finding says so.

@@ -65,7 +65,11 @@ func (r *Fleet) resource(ctx context.Context, base *lint.Entry, levels [][]*lint
 		return nil, err
 	}
 	if errors.Is(err, errTimedOut) {
-		outcomes = []lint.Outcome{{Faults: []finding.Fault{{Severity: finding.Warning, Code: finding.CheckFailed, Message: err.Error(), Unchecked: finding.TimedOut}}}}
+		outcomes = []lint.Outcome{{Faults: []finding.Fault{{
+			Severity: finding.Warning, Code: finding.CheckFailed, Unchecked: finding.TimedOut,
+			Message: err.Error(),
+			Remedy:  "try again on a less busy machine",
+		}}}}
 	} else if err != nil {
 		base.Failure, outcomes = err, []lint.Outcome{{Faults: []finding.Fault{{Code: finding.CheckFailed, Message: err.Error()}}}}
 	}

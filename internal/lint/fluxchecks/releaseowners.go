@@ -106,11 +106,12 @@ func sharesFields(o lint.Object) bool {
 }
 
 func sharedWith(c *lint.Cluster, written lint.Object, release *lint.Entry) objectcheck.Problem {
+	pruning := flux.Kustomization{Resource: written.Owner}.Delete(written.Deployed(), deploy.OwnerState{})
 	p := objectcheck.Problem{
 		Severity: finding.Warning, Code: finding.OwnerConflict, Rule: object.RefOf(written.Owner).String() + " applies too",
 		Note: "they overwrite each other, and removing either can delete it",
 		Fixes: []finding.Fix{{Steps: []finding.Step{
-			{Do: "turn off the pruning of the manifest in a commit of its own"},
+			{Do: "give the manifest this annotation in a commit of its own:", Copy: pruning.KeepAnnotation},
 			{Do: "remove the manifest"},
 		}}},
 	}
