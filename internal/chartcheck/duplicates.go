@@ -35,7 +35,8 @@ func (r Release) duplicateKeys(rendered render.Result) []finding.Fault {
 		if !adds && len(repeats) > 0 {
 			continue
 		}
-		f := Fault(finding.Warning, finding.FieldDuplicate, r.Fields.Spec, DuplicateMessage(r.Chart.Ref, w.Text, w.Template))
+		f := Fault(finding.Warning, finding.FieldDuplicate, r.Fields.Spec, DuplicateMessage(r.Chart.Ref, w.Text))
+		f = f.WithSource(w.Template)
 		f.Remedy = "set it only once, in your values or in the template"
 		f.Template, f.Subject = w.Template, w.Object.String()
 		out, others = append(out, f), append(others, 0)
@@ -48,8 +49,8 @@ func (r Release) duplicateKeys(rendered render.Result) []finding.Fault {
 }
 
 // DuplicateMessage returns the message for the text of a warning about a template.
-func DuplicateMessage(of chart.Ref, text, template string) string {
-	return fmt.Sprintf("chart %s: %s (%s)", of, text, template)
+func DuplicateMessage(of chart.Ref, text string) string {
+	return fmt.Sprintf("chart %s: %s", of, text)
 }
 
 // duplicatesOf returns the warnings about duplicate keys. Those of hooks come last, since Flux may accept a hook and refuses the others.

@@ -18,11 +18,26 @@ const maxInlineField = 40
 
 // FaultOf returns a problem of a rendered object as a finding of the release as a whole.
 func (r Release) FaultOf(u *unstructured.Unstructured, p objectcheck.Problem, rendered render.Result) finding.Fault {
-	found := p.Found
-	p.Found = ""
+	return r.objectFinding(u, p, rendered, false)
+}
+
+// objectFinding is FaultOf. If atValue is set, the finding will stand at the wrong value, whose key it need not repeat.
+func (r Release) objectFinding(
+	u *unstructured.Unstructured, p objectcheck.Problem, rendered render.Result, atValue bool,
+) finding.Fault {
+	found := ""
+	if len(p.Path) > 0 { // For a whole object, Found is a measure such as its size.
+		found = p.Found
+		p.Found = ""
+	}
+
 	f := p.Fault(u)
-	if found != "" {
-		f.Message = "the value " + found + " " + f.Message
+	field := shortField(p.Path)
+	switch {
+	case found != "" && atValue:
+		f.Message = fmt.Sprintf("the value %s %s", found, f.Message)
+	case found != "":
+		f.Message = fmt.Sprintf("the value %s of %s %s", found, field, f.Message)
 	}
 
 	// Their expressions can quote any field, also a default of the chart.
@@ -39,10 +54,10 @@ func (r Release) FaultOf(u *unstructured.Unstructured, p objectcheck.Problem, re
 		f = f.WithDetail("Object", location)
 	case f.Field == "":
 		f.Message = fmt.Sprintf("renders %s, which %s", ref, f.Message)
-	case len(f.Field) <= maxInlineField:
+	case field == f.Field:
 		f.Message = fmt.Sprintf("renders %s, whose %s %s", ref, f.Field, f.Message)
 	default:
-		f.Message = fmt.Sprintf("renders %s, whose %s %s", ref, lastTwoKeys(p.Path), f.Message)
+		f.Message = fmt.Sprintf("renders %s, whose %s %s", ref, field, f.Message)
 		f = f.WithDetail("Object", location)
 	}
 
@@ -63,8 +78,13 @@ func (r Release) FaultOf(u *unstructured.Unstructured, p objectcheck.Problem, re
 	return f.WithSource(source)
 }
 
-// lastTwoKeys shortens spec.containers[0].env[1].value to env[1].value.
-func lastTwoKeys(path values.Path) values.Path {
+// shortField returns only the last two keys of a long path, such as env[1].value.
+func shortField(path values.Path) string {
+	whole := path.String()
+	if len(whole) <= maxInlineField {
+		return whole
+	}
+
 	keys := 0
 	for i := len(path) - 1; i > 0; i-- {
 		isIndex := strings.Trim(path[i], "0123456789") == ""
@@ -72,8 +92,8 @@ func lastTwoKeys(path values.Path) values.Path {
 			keys++
 		}
 		if keys == 2 {
-			return path[i:]
+			return path[i:].String()
 		}
 	}
-	return path
+	return whole
 }

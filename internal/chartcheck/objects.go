@@ -176,7 +176,7 @@ func (r Release) objectFault(p objectProblem, cause values.Path, rendered render
 	}
 	p.Problem = r.withoutGuesses(p, cause != nil, copied, rendered)
 	p.Minor = cause == nil && r.isPublishersField(p)
-	f := r.FaultOf(p.object, p.Problem, rendered).At(origin)
+	f := r.objectFinding(p.object, p.Problem, rendered, cause != nil).At(origin)
 	if cause == nil && f.Code == finding.ObjectInvalid && f.RemedyText() == "" {
 		f = f.Advise("correct the template, or the value that it reads for this field")
 	}

@@ -45,7 +45,12 @@ func (x problem) fault(r Release, at values.Origin) finding.Fault {
 		source += ", " + x.template
 	}
 
-	f := Fault(x.severity, x.code, "", x.text).WithSource(source).At(at)
+	label := "Source"
+	if x.said != "" {
+		label = "Rejected by"
+	}
+
+	f := Fault(x.severity, x.code, "", x.text).WithDetail(label, source).At(at)
 	f.Value = finding.Digest(x.text + " (" + source + ")") // Two templates can fail with the same text.
 	f.OfTemplate, f.Template = x.unparsable, x.template
 	f.Remedy = x.remedy
@@ -75,6 +80,7 @@ func (r Release) problems(tools Tools, err error) []problem {
 		one.remedy = "reduce the value that multiplies the output, or split the release"
 	case render.Chart:
 		one.field = r.Fields.Chart
+		one.remedy = "use another chart or version, or correct this one"
 	case render.Template, render.Values, render.Input:
 		one.traceable = e.Kind != render.Input
 		one.failure = e

@@ -32,7 +32,7 @@ func (r Release) asFluxFails(c *chart.Chart, checked Checked) []finding.Fault {
 		case f.Code == finding.FieldDuplicate && f.Template != "" && len(checked.DecisiveSources()) == 0:
 			if w, refused := r.refusedDuplicate(c, *checked.Rendered, f); refused {
 				f.Severity, f.Remedy = finding.Error, "set it only once"
-				f.Message = chartcheck.DuplicateMessage(c.Ref, w.WithEffect("which Flux refuses"), w.Template)
+				f.Message = chartcheck.DuplicateMessage(c.Ref, w.WithEffect("which Flux refuses"))
 				faults[i] = chartcheck.Masked([]finding.Fault{f.AndOthers(f.Others)}, checked.Effective, r.Key.Name, r.Key.Namespace, c.Ref.Name)[0]
 			}
 		case f.Code == finding.ObjectInvalid && len(r.Chart.ValuesFiles) > 0 && strings.Contains(f.Statement(), version+valuesFilesSuffix):

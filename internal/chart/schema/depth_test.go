@@ -36,6 +36,8 @@ func TestAKeyAtTheWrongDepthNamesItsPlace(t *testing.T) {
 	} {
 		if want != "" {
 			want = "did you mean " + want + "?"
+		} else {
+			want = "check its spelling and indentation"
 		}
 		got, err := k.Unknown(t.Context(), c, freeFormValues(decode(t, written)), nil)
 		if err != nil || len(got) != 1 || got[0].Remedy != want {

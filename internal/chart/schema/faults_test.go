@@ -103,7 +103,7 @@ func TestFaultsAreAtTheFieldThePersonWrote(t *testing.T) {
 		"a subchart under its alias": {
 			values: "certmanager: {install: true, installCRDs: 5}",
 			want: []string{
-				`error: spec.chart.values.certmanager.install: unknown key; known keys: global, installCRDs (chart gitlab 10.4.1, subchart certmanager, values.schema.json) [SchemaViolation]`,
+				`error: spec.chart.values.certmanager.install: unknown key; known keys: global, installCRDs; correct its spelling or indentation, or remove it (chart gitlab 10.4.1, subchart certmanager, values.schema.json) [SchemaViolation]`,
 				`error: spec.chart.values.certmanager.installCRDs: must be a boolean, not a number (chart gitlab 10.4.1, subchart certmanager, values.schema.json /properties/installCRDs) [SchemaViolation]`,
 			},
 		},
@@ -124,7 +124,7 @@ func TestFaultsAreAtTheFieldThePersonWrote(t *testing.T) {
 			want:   []string{`error: spec.chart.values.gitlab.gitlab-shell: must be a map, not null: it holds the values of the subchart gitlab.gitlab-shell (chart gitlab 10.4.1) [ValuesTypeMismatch]`},
 		},
 		"a null that the chart's default table takes away": {values: "certmanager: null", want: []string{}},
-		"a null that removes a required default":           {values: "edition: null", want: []string{`error: spec.chart.values.edition: is required and not set: the null removes it (chart gitlab 10.4.1, values.schema.json) [SchemaViolation]`}},
+		"a null that removes a required default":           {values: "edition: null", want: []string{`error: spec.chart.values.edition: is required and not set: the null removes it; write a value instead of null (chart gitlab 10.4.1, values.schema.json) [SchemaViolation]`}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := gitlab()
@@ -151,7 +151,7 @@ func structured(field string, value any, path ...string) values.Layer {
 func TestAFaultOfTheChartIsNotThePersons(t *testing.T) {
 	m := gitlab()
 	m.values["edition"], m.values["port"] = "ee", "80"
-	want := []string{`error: : the chart refuses its own default of port: must be a whole number, not a string; write it without quotes; set spec.chart.values.port to override it (chart gitlab 10.4.1, values.schema.json /properties/port) [ChartFault]`}
+	want := []string{`error: : the chart refuses its own default of port: must be a whole number, not a string; write it without quotes, or set spec.chart.values.port to override it (chart gitlab 10.4.1, values.schema.json /properties/port) [ChartFault]`}
 	if diff := cmp.Diff(want, lines(check(t, NewChecker(), m.chart(t), freeFormValues(nil)))); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
@@ -190,7 +190,7 @@ func TestASubchartThatRefusesGlobalFailsAsInHelm(t *testing.T) {
 		t.Errorf("a disabled subchart: %v", lines(got))
 	}
 	got = check(t, NewChecker(), c, freeFormValues(decode(t, "certmanager: {install: true, global: {x: 1}}")))
-	want := []string{`error: spec.chart.values.certmanager.global: unknown key; known keys: install, installCRDs (chart gitlab 10.4.1, subchart certmanager, values.schema.json) [SchemaViolation]`}
+	want := []string{`error: spec.chart.values.certmanager.global: unknown key; known keys: install, installCRDs; correct its spelling or indentation, or remove it (chart gitlab 10.4.1, subchart certmanager, values.schema.json) [SchemaViolation]`}
 	if diff := cmp.Diff(want, lines(got)); diff != "" {
 		t.Errorf("a global the person wrote there (-want +got):\n%s", diff)
 	}

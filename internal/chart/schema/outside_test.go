@@ -12,7 +12,7 @@ func TestDocumentsThatAreNotReadAreToldOnce(t *testing.T) {
 	k := NewChecker()
 	k.FetchAdvice = "use --pull"
 	want := []string{"warning: : the chart's values.schema.json is not checked in full: it refers to https://example.org/x.json and 2 other documents, " +
-		"which are outside the chart and are not read (chart site 1.0.0); use --pull [SchemaUnreadable]"}
+		"which are outside the chart and are not read; use --pull (chart site 1.0.0) [SchemaUnreadable]"}
 	if diff := cmp.Diff(want, lines(check(t, k, c, freeFormValues(nil)))); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}

@@ -88,16 +88,17 @@ func TestAnObjectThatIsTooLarge(t *testing.T) {
 	sized := func(bytes int) *unstructured.Unstructured {
 		return object(t, good+"  chart: {values: {gitlab: {webservice: {annotations: {a: "+strings.Repeat("x", bytes)+"}}}}}\n", "status: {version: 10.4.1, conditions: []}\n")
 	}
-	const large = ": is too large (1.3 MiB; the limit is 1 MiB); move values into ConfigMaps named in spec.chart.valuesFrom"
+	const large = ": is too large (1.3 MiB; the limit is 1 MiB)"
+	const fix = "; move values into ConfigMaps named in spec.chart.valuesFrom"
 	cases := map[string]struct {
 		next, stored *unstructured.Unstructured
 		want         []string
 	}{
-		"is refused, without a look at the rest of it":       {next: sized(1300000), want: []string{"error" + large}},
+		"is refused, without a look at the rest of it":       {next: sized(1300000), want: []string{"error" + large + fix}},
 		"is no fault below the bound":                        {next: sized(1040000)},
-		"is refused when it grows past the bound":            {next: sized(1300000), stored: sized(1040000), want: []string{"error" + large}},
-		"is warned of while it gets smaller step by step":    {next: sized(1300000), stored: sized(1310000), want: []string{"warning" + large + "; this edit does not make it larger"}},
-		"is refused when it grows and was too large already": {next: sized(1300000), stored: sized(1290000), want: []string{"error" + large}},
+		"is refused when it grows past the bound":            {next: sized(1300000), stored: sized(1040000), want: []string{"error" + large + fix}},
+		"is warned of while it gets smaller step by step":    {next: sized(1300000), stored: sized(1310000), want: []string{"warning" + large + "; this edit does not make it larger" + fix}},
+		"is refused when it grows and was too large already": {next: sized(1300000), stored: sized(1290000), want: []string{"error" + large + fix}},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {

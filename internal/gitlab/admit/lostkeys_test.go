@@ -77,7 +77,8 @@ func TestLostKeysCostOneRender(t *testing.T) {
 		var found []string
 		for _, f := range review.Verdict.Faults {
 			if f.Code == finding.UnknownValue {
-				found = append(found, strings.TrimSpace(strings.TrimPrefix(f.Field, "spec.chart.values.")+" "+f.Remedy))
+				suggestion := strings.TrimPrefix(f.Remedy, "correct its spelling or indentation, or remove it")
+				found = append(found, strings.TrimSpace(strings.TrimPrefix(f.Field, "spec.chart.values.")+" "+suggestion))
 			}
 		}
 		if strings.Join(found, " ") != want.findings || renders != want.renders {

@@ -33,6 +33,9 @@ func boundaryFaults(p *Plan) []finding.Fault {
 			Value:   finding.Digest(fmt.Sprintf(keyObjectRefused, ref, refusal.Text)),
 			Message: fmt.Sprintf("%s: %s", ref, refusal.Text),
 		}
+		if refusal.Field == "metadata.namespace" { // The other texts say what to do.
+			f = f.Advise("remove the object from the values, and have an administrator create it")
+		}
 		out = append(out, f.At(written.field(ref, refusal)))
 	}
 	return out

@@ -3,6 +3,7 @@ package plan_test
 import (
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -84,9 +85,13 @@ func TestAnOrbitMeetsItsSiphon(t *testing.T) {
 }
 
 func TestAnOrbitGreetsItsNeighbours(t *testing.T) {
-	const noCore = "warning ReferenceMissing spec.gitlabRef.name: GitLabCore gitlab does not exist in this namespace; nothing is applied until it does"
-	const noSiphon = "warning ReferenceMissing spec.siphonRef.name: Siphon events does not exist in this namespace; nothing is applied until it does"
+	const noCore = "warning ReferenceMissing spec.gitlabRef.name: GitLabCore gitlab does not exist in this namespace; nothing is applied until it does" +
+		"; create it, or correct the name"
+	const noSiphon = "warning ReferenceMissing spec.siphonRef.name: Siphon events does not exist in this namespace; nothing is applied until it does" +
+		"; create it, or correct the name"
 	const unfit = "warning NeighbourUnfit "
+	// A condition has a colon before its remedy.
+	asFinding := strings.NewReplacer(": ", "; ").Replace
 	old := gitLab(func(c *v2alpha1.GitLabCore) { c.Status.GitLabVersion = "19.2.1" })
 	for name, tc := range map[string]struct {
 		core   *v2alpha1.GitLabCore
@@ -95,9 +100,9 @@ func TestAnOrbitGreetsItsNeighbours(t *testing.T) {
 	}{
 		"both missing, with a warning each":            {nil, nil, []string{noCore, noSiphon}},
 		"both there, with no word":                     {gitLab(nil), events(nil), nil},
-		"an instance too old":                          {old, events(nil), []string{unfit + "spec.gitlabRef.name: " + tooOld}},
-		"a Siphon that logs in, before it is ready":    {gitLab(nil), events(func(s *v2alpha1.Siphon) { withCredentials(s); s.Status = v2alpha1.SiphonStatus{} }), []string{unfit + "spec.siphonRef.name: " + usesSecret}},
-		"a Siphon of another instance, without either": {nil, events(func(s *v2alpha1.Siphon) { s.Spec.GitLabRef.Name = "other" }), []string{noCore, unfit + "spec.siphonRef.name: " + mismatch}},
+		"an instance too old":                          {old, events(nil), []string{unfit + "spec.gitlabRef.name: " + asFinding(tooOld)}},
+		"a Siphon that logs in, before it is ready":    {gitLab(nil), events(func(s *v2alpha1.Siphon) { withCredentials(s); s.Status = v2alpha1.SiphonStatus{} }), []string{unfit + "spec.siphonRef.name: " + asFinding(usesSecret)}},
+		"a Siphon of another instance, without either": {nil, events(func(s *v2alpha1.Siphon) { s.Spec.GitLabRef.Name = "other" }), []string{noCore, unfit + "spec.siphonRef.name: " + asFinding(mismatch)}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := warned(composed(t, gathered(t, around(tc.core, tc.siphon), plan.OfOrbit(build.Orbit()))))

@@ -96,7 +96,8 @@ func TestABrokenPolicyStandsAtTheFieldThatSetTheValue(t *testing.T) {
 		},
 		"a ConfigMap that is not there yet": {
 			rule: replicas, core: instance("", from(v2alpha1.ValuesReferenceConfigMap)),
-			want: "warning spec: not so (ReleasePolicy house); not checked until the missing values of spec.chart.valuesFrom are known [PolicyUndecided]",
+			want: "warning spec: this rule cannot be decided yet: not so; " +
+				"not checked until the missing values of spec.chart.valuesFrom are known (ReleasePolicy house) [PolicyUndecided]",
 		},
 		"the resource itself": {
 			rule: "object.metadata.name != 'instance'", core: instance(""),
@@ -109,7 +110,7 @@ func TestABrokenPolicyStandsAtTheFieldThatSetTheValue(t *testing.T) {
 		"a warning": {
 			rule: "values.global.hosts.https == false", core: instance(""),
 			change: func(s *v1alpha1.ReleasePolicySpec) { s.ValidationActions = []v1alpha1.ValidationAction{v1alpha1.Warn} },
-			want:   "warning spec.chart.values.global.hosts.https: not so (found true, the default of chart gitlab 10.4.1, ReleasePolicy house); the policy does not deny it [PolicyViolated]",
+			want:   "warning spec.chart.values.global.hosts.https: not so; the policy does not deny it (found true, the default of chart gitlab 10.4.1, ReleasePolicy house) [PolicyViolated]",
 		},
 		"a message with a secret": {
 			rule: "false", core: build.GitLabCore(func(c *v2alpha1.GitLabCore) {
@@ -130,7 +131,7 @@ func TestABrokenPolicyStandsAtTheFieldThatSetTheValue(t *testing.T) {
 			change: func(s *v1alpha1.ReleasePolicySpec) {
 				s.MatchConditions = []v1alpha1.MatchCondition{{Name: "a", Expression: "namespaceObject.metadata.name == 'a'"}}
 			},
-			want: "warning spec: not so (ReleasePolicy house); the policy may not apply here: the labels of the namespace, or a condition, are not known [PolicyViolated]",
+			want: "warning spec: not so; the policy may not apply here: the labels of the namespace, or a condition, are not known (ReleasePolicy house) [PolicyViolated]",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -65,7 +65,8 @@ func warned(p plan.Plan) []string {
 }
 
 func TestASiphonGreetsItsInstance(t *testing.T) {
-	const missing = "warning ReferenceMissing spec.gitlabRef.name: GitLabCore gitlab does not exist in this namespace; nothing is applied until it does"
+	const missing = "warning ReferenceMissing spec.gitlabRef.name: GitLabCore gitlab does not exist in this namespace; nothing is applied until it does" +
+		"; create it, or correct the name"
 	unlisted := around(nil, nil)
 	unlisted.Offline = true
 	for name, tc := range map[string]struct {

@@ -124,7 +124,12 @@ func unresolvedFaults(in Inputs) []finding.Fault {
 		if !reference.Missing {
 			severity = finding.Error
 		}
-		return []finding.Fault{chartcheck.Fault(severity, finding.VersionUnresolved, "spec.version.versionRef", reference.Text)}
+
+		f := chartcheck.Fault(severity, finding.VersionUnresolved, "spec.version.versionRef", reference.Text)
+		if reference.Missing && in.Audience == FileOwner {
+			f = f.Advise("add the ConfigMap to the checked files, with a chart version under that key")
+		}
+		return []finding.Fault{f}
 	}
 	return nil
 }

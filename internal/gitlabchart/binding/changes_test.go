@@ -90,7 +90,7 @@ func TestWhatAChangeOfTheConfigurationIsTold(t *testing.T) {
 		"a URL does not parse":    {files{"database": mainDB}, databaseURL("postgres://u:1/hunter2@b/gitlab"), "warning: the database changes from pg:5432/gitlab to the URL in"},
 		"a URL has a user with @": {files{"database": mainDB}, databaseURL("postgres://b/gitlab?user=u@b&password=hunter2"), "warning: the database changes from pg:5432/gitlab to b:5432/gitlab"},
 		"a URL is in a Secret":    {files{"database": mainDB}, files{"database": mainDB, "env": "{name: DATABASE_URL, valueFrom: {secretKeyRef: {name: a, key: b}}}"}, "warning: the database"},
-		"another Redis":           {files{"resque": mainRedis}, files{"resque": `url: "redis://:hunter2@b"`}, "warning: Redis changes from redis:6379/0 to b:6379/0:"},
+		"another Redis":           {files{"resque": mainRedis}, files{"resque": `url: "redis://:hunter2@b"`}, "warning: Redis changes from redis:6379/0 to b:6379/0;"},
 		"another port of Redis":   {files{"resque": mainRedis}, files{"resque": `url: "redis://redis:6380"`}, "warning: Redis changes"},
 		"Redis gets TLS":          {files{"resque": mainRedis}, files{"resque": `url: "rediss://redis:6380"`}, ""},
 		"queues are split off":    {files{"resque": mainRedis}, files{"resque": mainRedis, "redis.queues": `url: "redis://b"`}, "warning: the Redis for queues changes"},

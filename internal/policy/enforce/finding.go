@@ -22,10 +22,11 @@ func (r Release) finding(v traced, secrets values.Redactor) Finding {
 	if origin.Field != "" {
 		f = f.At(origin)
 	}
+	f.Message = v.Message
 	if v.State == policy.Undecided {
 		f.Code = finding.PolicyUndecided
+		f.Message = "this rule cannot be decided yet: " + v.Message
 	}
-	f.Message = v.Message
 	f = f.WithDetail("Details", strings.Join(details, ", "))
 	for _, why := range r.doubts(v) {
 		f = f.Lower(why)

@@ -72,7 +72,7 @@ func TestAdmission(t *testing.T) {
 	refusal := func(pattern string) gomega.OmegaMatcher { return gomega.MatchError(gomega.MatchRegexp(pattern)) }
 
 	update(service("new", 80000)).Should(refusal(`extraResources\[0\].spec.ports\[0\].port \[ObjectInvalid\]\s+the value 80000 (?s:.*)Object: Service new`))
-	update(monitor(0)).Should(refusal(`extraResources\[0\].probe.port \[ObjectInvalid\]\s+renders PodMonitor more, (?s:.*)must\s+be\s+positive`))
+	update(monitor(0)).Should(refusal(`extraResources\[0\].probe.port \[ObjectInvalid\]\s+the value 0 (?s:.*)must be positive(?s:.*)Object: PodMonitor more`))
 	update(monitor(1)+","+service("old", 70000)).Should(gomega.Succeed(), "the old finding has only moved")
 	update(service("old", 70000) + "," + service("new", 80000)).Should(refusal(`extraResources\[1\]`))
 }
