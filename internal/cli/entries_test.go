@@ -22,6 +22,9 @@ import (
 // exampleRepository is the folder that an entry starts from if it names a file in it.
 const exampleRepository = "examples/shop/"
 
+// webhookOnly starts the comment of an entry whose input the CLI cannot check.
+const webhookOnly = "<!-- only the webhook reports it"
+
 // gitConfig makes a folder a checkout of the repository that the examples name.
 const gitConfig = "[remote \"origin\"]\n\turl = https://git.example.com/fleet.git\n"
 
@@ -43,7 +46,7 @@ func TestCodeEntries(t *testing.T) {
 			if !strings.Contains(text, "\n```text\n") || !strings.Contains(text, "\nFix: ") {
 				t.Fatal(`the entry needs a text block for the output, and a paragraph that starts with "Fix: "`)
 			}
-			if !strings.Contains(text, "<!-- no input: ") {
+			if !strings.Contains(text, webhookOnly) {
 				expectShown(t, code, runEntry(t, code, text, shelf))
 			}
 		})
@@ -57,7 +60,7 @@ func TestCodeEntriesOnThePublishedCharts(t *testing.T) {
 		t.Skip("PUBLISHED_CHARTS is not set")
 	}
 	for code, text := range codeEntries(t) {
-		if strings.Contains(text, "# examples/gitlab.yaml") {
+		if strings.Contains(text, "# examples/gitlab.yaml") && !strings.Contains(text, webhookOnly) {
 			t.Run(code, func(t *testing.T) {
 				_, shown := outputBlock(text)
 				got := runEntry(t, code, text, published)
@@ -133,7 +136,7 @@ func runEntry(t *testing.T, code, text, shelf string) string {
 		}
 	}
 	if files == 0 {
-		t.Fatal("the entry needs an input, or a comment <!-- no input: why -->")
+		t.Fatal("the entry needs an input")
 	}
 
 	return firstFinding(t, runFromFolder(t, filepath.Join(dir, "new"), append(args, ".")), code)

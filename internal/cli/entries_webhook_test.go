@@ -20,9 +20,7 @@ import (
 // TestWebhookCodeEntries runs the examples that need a status or a chart index, which the command does not have, and then their fixes.
 func TestWebhookCodeEntries(t *testing.T) {
 	const (
-		fixedVersion   = `spec: {version: {type: Static, minor: null, version: 10.3.0}}`
 		runningVersion = `spec: {version: {type: Static, minor: null, version: 10.2.4}}`
-		edit           = `spec: {chart: {values: {global: {time_zone: Europe/Berlin}}}}`
 		waiting        = `
 spec:
   upgrade: {window: {schedule: "0 1 * * SAT", duration: 4h}}
@@ -32,6 +30,9 @@ status:
   targetVersion: 10.3.0
   upgrade: {version: 10.3.0, step: Window, valuesHeld: true, nextWindow: "2026-05-09T01:00:00Z"}`
 	)
+	fixedVersion := entryInput(t, finding.NewerPatch)
+	edit := entryInput(t, finding.ChangePostponed)
+
 	var shelf fs.FS = build.Archives(t, charts.GitLab(), "10.2.4", "10.3.0")
 	if published := os.Getenv("PUBLISHED_CHARTS"); published != "" {
 		shelf = os.DirFS(published)
@@ -52,6 +53,12 @@ status:
 			}
 		})
 	}
+}
+
+// entryInput returns the first block of a code's entry.
+func entryInput(t *testing.T, code finding.Code) string {
+	t.Helper()
+	return fencedBlock.FindStringSubmatch(codeEntries(t)[string(code)])[2]
 }
 
 // exampleWith returns examples/gitlab.yaml in a namespace, with merge patches.
