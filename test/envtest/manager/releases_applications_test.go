@@ -79,7 +79,8 @@ var _ = Describe("An Application", func() {
 	BeforeEach(followed)
 
 	It("with a wrong value is refused, warned of or left alone, as its namespace says", func(ctx SpecContext) {
-		const fault = "spec.source.helm.valuesObject.replicas: must be a whole number, not a string (chart web 1.0.0"
+		const fault = "spec.source.helm.valuesObject.replicas: must be a whole number, not a string; " +
+			"this namespace does not enforce the checks (chart web 1.0.0"
 		source := "source: " + chartWith("{replicas: many}")
 		refusal := releaseWorld.Live.Create(ctx, application(namespace(ctx, admission.GateEnforce), "web", source))
 		Expect(apierrors.IsInvalid(refusal)).To(BeTrue())
