@@ -110,7 +110,13 @@ func imageFault(r *review, c releasedContainer, offered *semver.Version) (findin
 	return heldBackFault(r, c, runs, offered, origin), true
 }
 
-const raiseGradually = "first back up and raise it one minor at a time"
+// unpinFix puts the upgrades before the removal of a version, which could otherwise skip a minor.
+func unpinFix(condition, removal string) finding.Fix {
+	return finding.Fix{Steps: []finding.Step{
+		{Do: condition + ", first back up and raise it one minor at a time"},
+		{Do: removal},
+	}}
+}
 
 // unversionedImageFault warns of a written tag that is no version, such as a branch or a digest. Its age is unknown,
 // but no chart moves it.
@@ -121,9 +127,8 @@ func unversionedImageFault(r *review, c releasedContainer) (finding.Fault, bool)
 		tag, _ := r.Settings.Written(path)
 		if written && strings.Contains(image, fmt.Sprint(tag)) {
 			return r.warn(finding.ImagesHeldBack, c.tag, origin,
-				"fixes the tag of an image, so the patches that spec.version follows will not reach it",
-				"remove the tag, so that the images follow the chart").
-				WithFix(finding.Fix{When: "if it runs an older minor", Do: raiseGradually}), true
+				"fixes the tag of an image, so the patches that spec.version follows will not reach it", "").
+				WithFix(unpinFix("if it runs an older minor", "remove the tag, so that the images follow the chart")), true
 		}
 	}
 	return finding.Fault{}, false
@@ -149,10 +154,11 @@ func heldBackFault(r *review, c releasedContainer, runs, offered *semver.Version
 			c.name, runs)
 	}
 
-	f := r.warn(finding.ImagesHeldBack, c.tag, origin, message,
-		"remove the version from the values, so that the images follow the chart")
-	if !versioning.SameMinor(runs, offered) {
-		f = f.WithFix(finding.Fix{When: "if that version has run", Do: raiseGradually})
+	const removal = "remove the version from the values, so that the images follow the chart"
+
+	f := r.warn(finding.ImagesHeldBack, c.tag, origin, message, "")
+	if versioning.SameMinor(runs, offered) {
+		return f.Advise(removal)
 	}
-	return f
+	return f.WithFix(unpinFix("if that version has run", removal))
 }
