@@ -214,3 +214,14 @@ func TestANewFaultOfAMapIsNotItsOldOne(t *testing.T) {
 		t.Error("a fault that is new passes as the one that was there")
 	}
 }
+
+func TestTheUserIsNotToldToRemoveAKeyOfTheOperator(t *testing.T) {
+	m := gitlab()
+	m.values["edition"] = "ee"
+	override := values.Tree(values.Override, "", decode(t, "global: {hosts: {unheardOf: x}}"))
+
+	got := check(t, NewChecker(), m.chart(t), values.Merge(override))
+	if len(got) != 1 || got[0].Code != finding.ChartFault || got[0].RemedyText() != "" {
+		t.Errorf("got %v, want one ChartFault without a fix", lines(got))
+	}
+}

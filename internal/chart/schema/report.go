@@ -46,9 +46,11 @@ func complete(faults []pendingFault) []finding.Fault {
 			hints++
 			note, remedy := f.hint()
 			f.Fault = f.WithNote(note)
-			if f.Remedy == "" {
+
+			isUsersValue := f.Remedy == "" && f.Code != finding.ChartFault
+			if isUsersValue {
 				f.Remedy = remedy
-			} else if remedy != unknownKeyRemedy { // The user cannot remove a key that is a default.
+			} else if remedy != unknownKeyRemedy { // The user cannot remove a key of the chart or the operator.
 				f.Fault = f.WithNote(remedy)
 			}
 		}
