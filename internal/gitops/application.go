@@ -84,11 +84,15 @@ func refusals(source argosource.Source, field string) []finding.Fault {
 			out.invalidFile(field+".path", source.Tree.Label(override.File), override.Err)
 		}
 	}
+	pathProblem, pathRemedy := refusedPath(source)
+
 	switch {
 	case source.Conflict != "":
 		out.fault(finding.Error, finding.FieldInvalid, field+"."+string(source.Conflict), fmt.Sprintf("a source cannot have both %s and %s", source.Tool, source.Conflict))
-	case refusedPath(source) != "":
-		out.fault(finding.Error, finding.FieldInvalid, field+".path", refusedPath(source))
+	case pathProblem != "":
+		f := chartcheck.Fault(finding.Error, finding.FieldInvalid, field+".path", pathProblem).Advise(pathRemedy)
+		f.Value = finding.Digest(f.Text()) // The remedy has the path, which tells two errors apart.
+		out.faults = append(out.faults, f)
 	case errors.Is(source.Err, remote.ErrNoRevision):
 		out.fault(finding.Error, finding.ReferenceMissing, field+".targetRevision", source.Err.Error())
 		out.faults[len(out.faults)-1].NotServed = true

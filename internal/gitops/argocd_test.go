@@ -41,6 +41,8 @@ func TestWhatIsWrongWithAResourceOfArgoCDIsSaid(t *testing.T) {
 			[]string{"warning spec.generators[0].git: matches nothing in this repository, so nothing is generated"}},
 		"a parameter that no generator gives": {appset("{generators: [{list: {elements: [{cluster: a}]}}], " + template + "}"),
 			[]string{"error spec.template.metadata.name: has a parameter that no generator gives: web-{{name}}"}},
+		"a number in a list generator": {appset("{generators: [{list: {elements: [{name: 1}]}}], " + template + "}"),
+			[]string{"error spec.generators[0].list.elements[0]: name must be a string; set spec.goTemplate to use other types"}},
 		"the same name twice": {appset("{generators: [{list: {elements: [{name: a}, {name: a}]}}], " + template + "}"),
 			[]string{`error spec.template.metadata.name: gives several Applications the name "web-a", and Argo CD creates none of those; ` +
 				"add a parameter to the name that differs between them"}},

@@ -112,17 +112,17 @@ func lacking(faults ...finding.Fault) []finding.Fault {
 }
 
 // refusedPath returns why Argo CD does not open the folder of a source, empty if it does.
-func refusedPath(source argosource.Source) string {
+func refusedPath(source argosource.Source) (problem, remedy string) {
 	written := values.StringAt(source.Spec, "path")
 	switch {
 	case source.Dir == "":
-		return ""
+		return "", ""
 	case path.IsAbs(written):
-		return fmt.Sprintf("must not be absolute; write %q", source.Dir)
+		return "must not be absolute", fmt.Sprintf("write %q", source.Dir)
 	case leavesRoot(written):
-		return "leads out of the repository"
+		return "leads out of the repository", ""
 	}
-	return ""
+	return "", ""
 }
 
 // leavesRoot reports whether the parts of a path, joined below a root, lead above it.

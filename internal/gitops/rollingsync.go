@@ -21,9 +21,10 @@ func leftOutOfRollout(set *unstructured.Unstructured, expanded applicationset.Ex
 	if len(names) == 0 {
 		return nil
 	}
-	message := "no step selects the Application " + finding.List(names, 3) + "; RollingSync turns automated sync off, so it is never synced"
+	message := "no step selects the Application " + finding.List(names, 3)
 	return []finding.Fault{
 		chartcheck.Fault(finding.Warning, finding.FieldInvalid, "spec.strategy.rollingSync.steps", message).
+			WithNote("RollingSync turns automated sync off, so it is never synced").
 			Advise("add a step that selects its labels, with maxUpdate: 0 if a person syncs it"),
 	}
 }

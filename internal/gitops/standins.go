@@ -134,15 +134,20 @@ func (r Release) askForExample(faults []finding.Fault, effective values.Effectiv
 	if len(names) == 0 || r.Applier != chartcheck.Flux {
 		return faults
 	}
-	remedy := fmt.Sprintf("if the chart checks the form of %s, give it an example in a ConfigMap that comes first in valuesFrom", strings.Join(names, " or "))
+
+	fix := finding.Fix{
+		When: "if the chart checks the form of " + strings.Join(names, " or "),
+		Do:   "give it an example in a ConfigMap that comes first in valuesFrom",
+	}
+
 	i := slices.IndexFunc(faults, func(f finding.Fault) bool { return f.Code == finding.RenderFailed })
 	if i < 0 && !finding.Refused(faults) {
 		f := chartcheck.Fault(finding.Warning, finding.RenderSkipped, r.Fields.Spec, "not rendered: the chart refuses the placeholder for a value that is not known here")
-		f.Unchecked, f.Remedy = finding.DependsOnCluster, remedy
-		return append(faults, f)
+		f.Unchecked = finding.DependsOnCluster
+		return append(faults, f.WithFix(fix))
 	}
 	if i >= 0 && faults[i].RemedyText() == "" && !strings.HasPrefix(faults[i].Field, r.ValuesField+".") {
-		faults[i].Remedy = remedy
+		faults[i] = faults[i].WithFix(fix)
 	}
 	return faults
 }
@@ -207,7 +212,10 @@ func (r Release) fillRequired(ctx context.Context, req Request, failed attempt, 
 	}
 	for i, f := range failed.faults {
 		if f.Code == finding.RenderFailed && !f.OfTemplate && f.RemedyText() == "" {
-			failed.faults[i].Remedy = fmt.Sprintf("if %s sets the value, give it an example in a source of values that comes before", sources)
+			failed.faults[i] = f.WithFix(finding.Fix{
+				When: fmt.Sprintf("if %s sets the value", sources),
+				Do:   "give it an example in a source of values that comes before",
+			})
 		}
 	}
 	return failed, err

@@ -67,8 +67,11 @@ func robotChanges(before, after *unstructured.Unstructured) []finding.Fault {
 		out = advise(warn(finding.TokenRevoked, "spec.tokenNonce", "the token of account %q is revoked and replaced", harborName(after)),
 			"afterwards, update every copy of it from Secret %q", secret(after))
 	case "tokenFrom":
-		out = advise(warn(finding.TokenRevoked, "spec.tokenFrom", "the token of account %q is revoked, unless this Secret has the same one", harborName(after)),
-			"to keep it, first copy it there from Secret %q", secret(before))
+		out = withFixes(warn(finding.TokenRevoked, "spec.tokenFrom", "the token of account %q is revoked, unless this Secret has the same one", harborName(after)),
+			finding.Fix{
+				When: "to keep it",
+				Do:   fmt.Sprintf("first copy it there from Secret %q", secret(before)),
+			})
 	}
 	if before.GetName() != after.GetName() && specText(after, "secretRef", "name") == "" && secret(before) != secret(after) {
 		keep := finding.Fix{

@@ -4,6 +4,7 @@ import (
 	"encoding/pem"
 	"fmt"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -249,5 +250,15 @@ func TestAStoredRuleStaysUpdatable(t *testing.T) {
 	}
 	if got := rules.Misread(&v1alpha1.Project{}); got != nil {
 		t.Errorf("Misread of a Project = %+v", got)
+	}
+}
+
+func TestThePurposeOfAFixIsItsLabel(t *testing.T) {
+	const rule = "{template: always, tagSelectors: [{pattern: a}, {pattern: b}]}"
+	const want = `  To retain what matches any: write one selector with pattern "{a,b}"`
+
+	found := review(t, resource(t, "RetentionPolicy", "{projectRef: {name: apps}, rules: ["+rule+"]}"), nil).Errors()
+	if len(found) != 1 || !slices.Contains(found[0].Explanation().Layout(), want) {
+		t.Errorf("got %+v", found)
 	}
 }

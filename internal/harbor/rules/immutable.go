@@ -58,9 +58,12 @@ func checkProtectsLess(before, after v1alpha1.ImmutableTagRuleSpec) []finding.Fa
 			if is.selects[j] {
 				field = "spec.scopeSelectors"
 			}
-			return advise(warn(finding.ImmutabilityRemoved, field,
+			return withFixes(warn(finding.ImmutabilityRemoved, field,
 				"the rule no longer protects tags such as %q, so they can be overwritten and deleted unless another rule does", repository+":"+tag),
-				"if they must stay protected, keep this rule as it was and add another one")
+				finding.Fix{
+					When: "if they must stay protected",
+					Do:   "keep this rule as it was and add another one",
+				})
 		}
 	}
 	return nil

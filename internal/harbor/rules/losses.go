@@ -116,12 +116,18 @@ func deletedByRename(before, after *unstructured.Unstructured) []finding.Fault {
 			harborName(before), harborName(after))
 	}
 	if nameOf(before) == nameOf(after) {
-		return advise(warn(finding.DeletedByRename, "spec.name", "%s", loss),
-			"to keep it, set spec.name to %q, or first deploy deletionPolicy: Orphan", harborName(before))
+		return withFixes(warn(finding.DeletedByRename, "spec.name", "%s", loss),
+			finding.Fix{
+				When: "to keep it",
+				Do:   fmt.Sprintf("set spec.name to %q, or first deploy deletionPolicy: Orphan", harborName(before)),
+			})
 	}
 	found := warn(finding.DeletedByRename, "metadata.name", "%s", loss)
 	if before.GetNamespace() != after.GetNamespace() || harborName(before) == harborName(after) {
-		return advise(found, "to move it, first deploy deletionPolicy: Orphan, then adopt it with spec.name %q", harborName(before))
+		return withFixes(found, finding.Fix{
+			When: "to move it",
+			Do:   fmt.Sprintf("first deploy deletionPolicy: Orphan, then adopt it with spec.name %q", harborName(before)),
+		})
 	}
 	return withFixes(found, finding.Fix{
 		When: fmt.Sprintf("if you only renamed the resource %q", before.GetName()),

@@ -68,7 +68,8 @@ func permissionFault(place, resource, action string) (finding.Fault, bool) {
 		}
 		slices.Sort(names)
 		f := fault(finding.PermissionUnknown, "resource", place+"/"+resource, fmt.Sprintf(
-			"unsupported resource %q for kind %s; allowed: %s", resource, place, strings.Join(names, ", ")))
+			"unsupported resource %q for kind %s", resource, place))
+		f = f.WithNote("allowed: " + strings.Join(names, ", "))
 		if resource != "*" {
 			f = f.Lower(finding.Because("a newer Harbor may have it"))
 		}
@@ -77,6 +78,8 @@ func permissionFault(place, resource, action string) (finding.Fault, bool) {
 	if slices.Contains(strings.Fields(actions), action) {
 		return finding.Fault{}, false
 	}
-	return fault(finding.PermissionUnknown, "action", place+"/"+resource+"/"+action, fmt.Sprintf(
-		"unsupported action %q for resource %s; allowed: %s", action, resource, strings.ReplaceAll(actions, " ", ", "))), true
+
+	f := fault(finding.PermissionUnknown, "action", place+"/"+resource+"/"+action, fmt.Sprintf(
+		"unsupported action %q for resource %s", action, resource))
+	return f.WithNote("allowed: " + strings.ReplaceAll(actions, " ", ", ")), true
 }

@@ -70,8 +70,11 @@ func checkLabels(field string, filter v1alpha1.ReplicationFilter) []finding.Faul
 		return reject(finding.HarborValueInvalid, field, "a label filter takes a list of strings (found %s)", encode(decode(filter.Value.Raw)))
 	}
 	if len(labels) > 1 && filter.Decoration == "excludes" {
-		return advise(warn(finding.RuleMisread, field, "Harbor excludes only artifacts that have all of these labels"),
-			"to exclude any of them, write one filter per label")
+		return withFixes(warn(finding.RuleMisread, field, "Harbor excludes only artifacts that have all of these labels"),
+			finding.Fix{
+				When: "to exclude any of them",
+				Do:   "write one filter per label",
+			})
 	}
 	return nil
 }
@@ -89,8 +92,11 @@ func checkRepeatedFilters(filters []v1alpha1.ReplicationFilter, kind string) []f
 	if len(patterns) <= 1 {
 		return nil
 	}
-	return advise(reject(finding.RuleMisread, fmt.Sprintf("spec.filters[%d]", last), "Harbor replicates only what matches all %d %s filters at once", len(patterns), kind),
-		"to replicate what matches any, write one filter with value %q", union(patterns...))
+	return withFixes(reject(finding.RuleMisread, fmt.Sprintf("spec.filters[%d]", last), "Harbor replicates only what matches all %d %s filters at once", len(patterns), kind),
+		finding.Fix{
+			When: "to replicate what matches any",
+			Do:   fmt.Sprintf("write one filter with value %q", union(patterns...)),
+		})
 }
 
 // LabelFilters reports the label filters of a policy whose source is a registry of a type without labels.

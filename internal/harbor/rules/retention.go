@@ -94,23 +94,24 @@ func parameterValue(raw []byte) any {
 }
 
 func (p parameter) check(field string, value any) []finding.Fault {
-	const keepAll = "to retain everything, use the template always"
+	keepAll := finding.Fix{When: "to retain everything", Do: "use the template always"}
+
 	switch n, isNumber := value.(float64); {
 	case !isNumber:
 		return advise(reject(finding.RuleMisread, field, "%s is not a number, so Harbor falls back to %d %s", encode(value), p.fallback, p.unit),
 			"write %s", p.correction(value))
 	case n < 0:
-		return advise(reject(finding.RuleMisread, field, "%s is negative, so Harbor falls back to %d %s", encode(n), p.fallback, p.unit),
-			"%s", keepAll)
+		return withFixes(reject(finding.RuleMisread, field, "%s is negative, so Harbor falls back to %d %s", encode(n), p.fallback, p.unit),
+			keepAll)
 	case n > float64(p.limit):
-		return advise(reject(finding.RuleMisread, field, "%s %s overflow in Harbor, which may then retain nothing; the maximum is %d", encode(n), p.unit, p.limit),
-			"%s", keepAll)
+		return withFixes(reject(finding.RuleMisread, field, "%s %s overflow in Harbor, which may then retain nothing; the maximum is %d", encode(n), p.unit, p.limit),
+			keepAll)
 	case n != math.Trunc(n):
 		return advise(reject(finding.RuleMisread, field, "Harbor rounds %v down to %.0f", n, math.Trunc(n)),
 			"write a whole number, such as %.0f", math.Ceil(n))
 	case n == 0:
-		return advise(warn(finding.RuleMisread, field, "0 retains nothing, it does not mean unlimited"),
-			"%s", keepAll)
+		return withFixes(warn(finding.RuleMisread, field, "0 retains nothing, it does not mean unlimited"),
+			keepAll)
 	}
 	return nil
 }

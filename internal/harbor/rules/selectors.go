@@ -70,15 +70,21 @@ func (l selectorList) checkIntersection() []finding.Fault {
 	matching, excluding := l.patterns()
 	switch {
 	case len(matching) > 1:
-		return advise(reject(finding.RuleMisread, l.field, "Harbor retains only what matches all %d selectors at once", len(matching)),
-			"to retain what matches any, write one selector with pattern %q", union(matching...))
+		return withFixes(reject(finding.RuleMisread, l.field, "Harbor retains only what matches all %d selectors at once", len(matching)),
+			finding.Fix{
+				When: "to retain what matches any",
+				Do:   fmt.Sprintf("write one selector with pattern %q", union(matching...)),
+			})
 	case len(matching) == 1 && slices.Contains(excluding, matching[0]):
 		return advise(reject(finding.RuleMisread, l.field, "%q is both matched and excluded, so the rule retains nothing", matching[0]),
 			"remove one selector")
 	case len(l.items) > 1:
 		found := warn(finding.RuleMisread, l.field, "selectors intersect: this rule retains only what matches %q and does not match %q",
 			cmp.Or(union(matching...), everything), union(excluding...))
-		return advise(found, "if you meant them as alternatives, write one rule for each selector")
+		return withFixes(found, finding.Fix{
+			When: "if you meant them as alternatives",
+			Do:   "write one rule for each selector",
+		})
 	}
 	return nil
 }

@@ -38,22 +38,17 @@ type Refusal struct {
 
 // Message says that the named object cannot be updated, and why.
 func (r Refusal) Message(object string) string {
-	reason := r.Detail
-	if !strings.HasPrefix(reason, r.Field+" ") { // Some of the API server's reasons start with the field.
-		reason = r.Field + ": " + reason
-	}
-
 	start := object + " cannot be updated: "
 	hasNarrowerField := len(r.Changed) > 0 && diff.Within(r.Changed[0].Shape, r.Field) && r.Changed[0].Shape != r.Field
 
 	switch {
 	case !hasNarrowerField:
 		return start + r.Field + ": " + r.Detail
-	case r.Field == "spec": // The API server's text does not say which field is wrong.
+	case r.Field == "spec": // The API server's text names the spec itself.
 		return start + r.Changed[0].Shape + " changes, but " + r.Detail
 	}
 
-	return start + r.Field + ": " + r.Detail + " (" + r.Changed[0].Shape + " changes)"
+	return start + r.Changed[0].Shape + " changes (" + r.Field + ": " + r.Detail + ")"
 }
 
 // Refusals returns why the API server refuses to update a built-in object. Before is the previous manifest or the live object.

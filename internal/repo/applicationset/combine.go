@@ -26,7 +26,7 @@ func (e *expansion) matrix(field string, of map[string]any, outer parameters) []
 		for _, second := range e.child(field, generators, 1, above) {
 			p, err := e.combined(first, second)
 			if err != nil {
-				e.problem(field, err.Error())
+				e.refused(field, err)
 				return nil
 			}
 			if out = append(out, p); len(out) > maxApplications {
@@ -96,7 +96,7 @@ func (e *expansion) merge(field string, of map[string]any, outer parameters) []p
 		}
 		var err error
 		if out, err = overriddenBy(out, found, keys); err != nil {
-			e.problem(at, err.Error())
+			e.refused(at, err)
 			return nil
 		}
 	}

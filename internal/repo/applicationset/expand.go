@@ -148,7 +148,7 @@ func (e *expansion) failed(field string, err error, p parameters) {
 	p.local = p.local && (strings.Contains(err.Error(), "metadata") || strings.Contains(err.Error(), "nil"))
 	e.localFails = e.localFails || p.local
 
-	var fix string
+	fix := fixFor(err)
 	message := err.Error()
 	if e.controller.Complete && strings.Contains(message, "<.metadata.") {
 		fix = "if the cluster has it, add it to its entry under argocd.clusters in .portcullis.yaml"
@@ -157,6 +157,24 @@ func (e *expansion) failed(field string, err error, p parameters) {
 }
 
 func (e *expansion) problem(field, message string) { e.note(Problem{Field: field, Message: message}) }
+
+// refused notes an error for which Argo CD refuses a generator.
+func (e *expansion) refused(field string, err error) {
+	e.note(Problem{Field: field, Message: err.Error(), Fix: fixFor(err)})
+}
+
+// fixFor returns the advice for an error, or "" if there is none.
+func fixFor(err error) string {
+	switch {
+	case errors.Is(err, errNotText):
+		return "set spec.goTemplate to use other types"
+	case errors.Is(err, errMixedMaps):
+		return "use another key"
+	case errors.Is(err, errValuesObject):
+		return "set it in one of the two"
+	}
+	return ""
+}
 
 // doubt notes something that Argo CD takes.
 func (e *expansion) doubt(field, message string) {

@@ -109,7 +109,7 @@ func (e *expansion) elements(field string, elements []any) []parameters {
 			values, err = flattenedElement(values)
 		}
 		if err != nil {
-			e.problem(fmt.Sprintf("%s.elements[%d]", field, i), err.Error())
+			e.refused(fmt.Sprintf("%s.elements[%d]", field, i), err)
 			continue
 		}
 		out = append(out, parameters{values: values})
@@ -119,7 +119,7 @@ func (e *expansion) elements(field string, elements []any) []parameters {
 
 var (
 	// errNotText is a value that a set without Go templates cannot have.
-	errNotText   = errors.New("must be a string; set spec.goTemplate to use other types")
+	errNotText   = errors.New("must be a string")
 	errNoElement = errors.New("must be a map")
 )
 

@@ -50,7 +50,7 @@ func (e *expansion) git(field string, of map[string]any) []parameters {
 		for _, name := range chosen(e.listed(from, files), list(of["files"]), e.matchFile) {
 			found, err := e.fileParameters(files, name, prefix)
 			if err != nil {
-				e.problem(field+".files", err.Error())
+				e.refused(field+".files", err)
 				return nil
 			}
 			out = append(out, found...)

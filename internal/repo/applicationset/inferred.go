@@ -55,7 +55,11 @@ func (e *expansion) inferFromPaths(field string, of map[string]any, from listing
 
 // inferredFails notes a failure that Argo CD has only if a mark gets the value that a file suggests.
 func (e *expansion) inferredFails(field string, err error) {
-	e.note(Problem{Field: field, Passes: true, Limit: true, Message: "an Application that it may generate is not checked: " + err.Error()})
+	e.note(Problem{
+		Field: field, Passes: true, Limit: true,
+		Message: "an Application that it may generate is not checked: " + err.Error(),
+		Fix:     fixFor(err),
+	})
 }
 
 // saysNothing reports whether a path has only marks, stars and an extension, and so matches files of any purpose.

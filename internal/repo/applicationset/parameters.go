@@ -97,7 +97,7 @@ func isLeaf(value any) bool {
 	return true
 }
 
-var errMixedMaps = errors.New("gives a map that Argo CD cannot merge with the values, labels or annotations of the other generator; use another key")
+var errMixedMaps = errors.New("gives a map that Argo CD cannot merge with the values, labels or annotations of the other generator")
 
 // joined returns the parameters of two generators; those of the first win.
 func joined(first, second parameters) (out parameters, err error) {

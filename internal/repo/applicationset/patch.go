@@ -69,7 +69,7 @@ var (
 	// errNoMap is a patch that changes nothing.
 	errNoMap = errors.New("must be YAML with a map once it is rendered")
 	// errValuesObject is what Argo CD says in words of its own.
-	errValuesObject = errors.New("cannot change a map or list of helm.valuesObject that the template has as well; set it in one of the two")
+	errValuesObject = errors.New("cannot change a map or list of helm.valuesObject that the template has as well")
 )
 
 func union(first, second []any) []any {

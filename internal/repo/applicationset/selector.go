@@ -77,7 +77,7 @@ func (r requirement) problem(ofLabels bool) string {
 	case HasMark(r.key + r.operator):
 		return ""
 	case !takesValues && r.operator != "Exists" && r.operator != "DoesNotExist":
-		return fmt.Sprintf("unknown operator %q; use In, NotIn, Exists or DoesNotExist", r.operator)
+		return fmt.Sprintf("operator %q must be In, NotIn, Exists or DoesNotExist", r.operator)
 	case len(validation.IsQualifiedName(r.key)) > 0:
 		return fmt.Sprintf("%q is not a valid label key", r.key)
 	case takesValues && len(r.values) == 0:

@@ -23,15 +23,20 @@ func (r *run) refuseEdit(dir string, options kustomizeOptions, application *Reso
 	if content, err := values.Decode(source.text); err != nil || convert(content, &written) != nil {
 		return // The build reports it.
 	}
-	option, reason := options.refusal(&written)
+	option, reason, remedy := options.refusal(&written)
 	if reason != "" {
 		at := application.at(slices.Concat(field, []string{"kustomize"}, option)...)
-		r.problem(Problem{File: at.File, Line: at.Line, Name: application.name(), Message: "kustomize." + option[0] + ": " + reason})
+		r.problem(Problem{
+			File: at.File, Line: at.Line, Name: application.name(),
+			Message: "kustomize." + option[0] + ": " + reason,
+			Remedy:  remedy,
+		})
 	}
 }
 
-// refusal returns the option on which "kustomize edit" fails for a kustomization file, and why. Both are empty if it succeeds.
-func (o *kustomizeOptions) refusal(k *types.Kustomization) (field []string, reason string) {
+// refusal returns the option on which "kustomize edit" fails for a kustomization file, why, and what to do.
+// All are empty if it succeeds.
+func (o *kustomizeOptions) refusal(k *types.Kustomization) (field []string, reason, remedy string) {
 	labels := k.CommonLabels //nolint:staticcheck // it is the field that Argo CD edits
 	if o.LabelWithoutSelector {
 		labels = nil
@@ -39,17 +44,20 @@ func (o *kustomizeOptions) refusal(k *types.Kustomization) (field []string, reas
 			labels = k.Labels[i].Pairs
 		}
 	}
-	const exists = "the kustomization file has the %s %q already, so Argo CD builds nothing; set %s: true, or remove one of the two"
+	const exists = "the kustomization file has the %s %q already, so Argo CD builds nothing"
+	const force = "set %s: true, or remove one of the two"
 	if len(o.CommonLabels) > 0 && o.LabelIncludeTemplates && !o.LabelWithoutSelector {
-		return []string{"labelIncludeTemplates"}, "Argo CD builds nothing unless labelWithoutSelector is set too"
+		return []string{"labelIncludeTemplates"}, "Argo CD builds nothing unless labelWithoutSelector is set too", ""
 	}
 	if key := keyOfBoth(o.CommonLabels, labels); key != "" && !o.ForceCommonLabels {
-		return []string{"commonLabels", key}, fmt.Sprintf(exists, "label", key, "forceCommonLabels")
+		return []string{"commonLabels", key}, fmt.Sprintf(exists, "label", key),
+			fmt.Sprintf(force, "forceCommonLabels")
 	}
 	if key := keyOfBoth(o.CommonAnnotations, k.CommonAnnotations); key != "" && !o.ForceCommonAnnotations {
-		return []string{"commonAnnotations", key}, fmt.Sprintf(exists, "annotation", key, "forceCommonAnnotations")
+		return []string{"commonAnnotations", key}, fmt.Sprintf(exists, "annotation", key),
+			fmt.Sprintf(force, "forceCommonAnnotations")
 	}
-	return nil, ""
+	return nil, "", ""
 }
 
 // labelsEntry returns the index of the item of labels that Kustomize adds labels without selector to, or -1.

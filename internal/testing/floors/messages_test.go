@@ -27,8 +27,7 @@ func mayReadText() map[string]string {
 		"policy/compile.go":             foreign + "CEL's",
 		"policy/validating/evaluate.go": foreign + "the API server's",
 
-		"gitlab/plan/skipped.go": stored + "the digest of a message in the status",
-		"gitlab/status":          stored + "conditions, which any release of the operator may have written",
+		"gitlab/status": stored + "conditions, which any release of the operator may have written",
 
 		"finding/lower.go":         layout + "the reason of a warning stands once",
 		"gitlab/secretgen/plan.go": layout + "a full stop",
