@@ -18,8 +18,10 @@ type problem struct {
 	code     finding.Code
 	// text is the reason; template is the one that said it, or that rendered the object.
 	text, template string
-	// remedy is empty where only the chart's own text can say what to do.
-	remedy string
+	// fixes is empty where only the chart's own text can say what to do.
+	fixes []finding.Fix
+	// cause says why a render did not finish.
+	cause string
 	// noMapAt is that of render.Error.
 	noMapAt string
 	// field is where it lies when no value is found: the spec as a whole, or the version.
@@ -53,8 +55,7 @@ func (x problem) fault(r Release, at values.Origin) finding.Fault {
 	f := Fault(x.severity, x.code, "", x.text).WithDetail(label, source).At(at)
 	f.Value = finding.Digest(x.text + " (" + source + ")") // Two templates can fail with the same text.
 	f.OfTemplate, f.Template = x.unparsable, x.template
-	f.Remedy = x.remedy
-	return f
+	return f.WithNote(x.cause).WithFix(x.fixes...)
 }
 
 // problems returns what is wrong with a render.
@@ -64,7 +65,10 @@ func (r Release) problems(tools Tools, err error) []problem {
 	}
 	e, ok := errors.AsType[*render.Error](err)
 	if !ok {
-		return []problem{{severity: finding.Warning, code: finding.RenderSkipped, field: r.Fields.Spec, text: "not rendered, so the templates are not checked: " + err.Error()}}
+		return []problem{{
+			severity: finding.Warning, code: finding.RenderSkipped, field: r.Fields.Spec,
+			text: "not rendered, so the templates are not checked", cause: err.Error(),
+		}}
 	}
 	one := problem{
 		severity: finding.Error, code: CodeOf(e), template: e.Template, field: r.Fields.Spec, text: e.Text, noMapAt: e.NoMapAt,
@@ -74,13 +78,14 @@ func (r Release) problems(tools Tools, err error) []problem {
 	case render.Failed:
 		return r.refusals(tools, one)
 	case render.Canceled, render.Internal:
-		one.severity, one.text = finding.Warning, "not rendered completely, so the templates are not checked: "+e.Text
+		one.severity, one.text = finding.Warning, "not rendered completely, so the templates are not checked"
+		one.cause = e.Text
 	case render.Limit:
 		one.text = "render limit exceeded: " + e.Text
-		one.remedy = "reduce the value that multiplies the output, or split the release"
+		one.fixes = []finding.Fix{{Do: "reduce the value that multiplies the output"}, {Do: "split the release"}}
 	case render.Chart:
 		one.field = r.Fields.Chart
-		one.remedy = "use another chart or version, or correct this one"
+		one.fixes = []finding.Fix{{Do: "use another chart or version"}, {Do: "correct this one"}}
 	case render.Template, render.Values, render.Input:
 		one.traceable = e.Kind != render.Input
 		one.failure = e

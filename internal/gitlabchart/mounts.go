@@ -51,15 +51,17 @@ func mountFaults(r *review) []finding.Fault {
 			}
 			client := cmp.Or(m.ClientOfKey[key], m.Client)
 			f.Message = fmt.Sprintf("%s mounts %s, which has no key %s", client, secret, shownKey)
-			f.Remedy = "add it, or correct the key"
+			f.Remedy = "add it"
+			f.Fixes = []finding.Fix{{Do: "correct the key"}}
 		case presence != Present && byDefault:
 			f.Code = finding.NotProvided
 			f.Message = fmt.Sprintf("%s mounts %s, which nothing generates, so its pods start only if you create it",
 				m.Client, secret)
-			origin, f.Remedy = secretAdvice(r, m)
+			origin, f.Fixes = secretAdvice(r, m)
 		case presence == Missing:
 			f.Message = fmt.Sprintf("%s mounts %s, which does not exist", m.Client, secret)
-			f.Remedy = "create it, or correct the name"
+			f.Remedy = "create it"
+			f.Fixes = []finding.Fix{{Do: "correct the name"}}
 		default:
 			continue
 		}
@@ -138,13 +140,19 @@ func lookUpSecret(r *review, m binding.Mount) (presence Presence, key string) {
 }
 
 // secretAdvice returns the value that causes a default name of a Secret, and what to write instead.
-func secretAdvice(r *review, m binding.Mount) (values.Origin, string) {
+func secretAdvice(r *review, m binding.Mount) (values.Origin, []finding.Fix) {
 	if origin, askedFor := r.chosen().At("postgresql.install"); askedFor && m.Client == "postgresql" {
-		return origin, "set postgresql.install: false, or create the Secret"
+		return origin, []finding.Fix{{Do: "set postgresql.install: false"}, {Do: "create the Secret"}}
 	}
+	if strings.Contains(m.Secret, "-redis-secret") {
+		origin, _ := r.chosen().At("global.redis.host", "redis.install")
+		return origin, []finding.Fix{
+			{Do: "name your Secret in global.redis.auth.secret"},
+			{Do: "set global.redis.auth.enabled: false"},
+		}
+	}
+
 	for _, row := range []struct{ part, at, remedy string }{
-		{"-redis-secret", "global.redis.host redis.install",
-			"name your Secret in global.redis.auth.secret, or set global.redis.auth.enabled: false"},
 		{"-postgresql-password", "global.psql.host postgresql.install", "name your Secret in global.psql.password.secret"},
 		{"-registry-database-password", "registry.database.enabled",
 			"name your Secret in registry.database.password.secret"},
@@ -152,8 +160,11 @@ func secretAdvice(r *review, m binding.Mount) (values.Origin, string) {
 	} {
 		if strings.Contains(m.Secret, row.part) {
 			origin, _ := r.chosen().At(strings.Fields(row.at)...)
-			return origin, row.remedy
+			return origin, []finding.Fix{{Do: row.remedy}}
 		}
 	}
-	return values.Origin{}, "create it and write its name in the chart values, or turn off the feature that needs it"
+	return values.Origin{}, []finding.Fix{
+		{Do: "create it and write its name in the chart values"},
+		{Do: "turn off the feature that needs it"},
+	}
 }

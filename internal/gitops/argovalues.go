@@ -73,6 +73,7 @@ func (v argoValues) addInline(out *layers) {
 	}
 	if err != nil {
 		out.fault(finding.Error, finding.ValuesReferenceInvalid, v.field+".values", problemOf(err))
+		out.advise(remedyInvalidValues)
 		text = ""
 	}
 	out.addText(values.Tree(values.FreeForm, v.field+".values", tree), []byte(text))

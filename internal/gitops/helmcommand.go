@@ -99,6 +99,7 @@ func (c HelmCommand) addValuesFiles(l *layers, files []chart.File) {
 		tree, err := values.DecodeFile(file.Data)
 		if err != nil {
 			invalid := chartcheck.Fault(finding.Error, finding.ValuesReferenceInvalid, "", "the file "+problemOf(err))
+			invalid.Remedy = remedyInvalidValues
 			l.faults = append(l.faults, invalid.At(values.InFile("", file.Name, "")))
 			l.lacks("the invalid file")
 			continue

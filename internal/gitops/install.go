@@ -51,6 +51,7 @@ func (r Release) declared(u *unstructured.Unstructured) Release {
 			if err != nil {
 				out.lacks("file " + name)
 				invalid := chartcheck.Fault(finding.Error, finding.ValuesReferenceInvalid, "", problemOf(err))
+				invalid.Remedy = remedyInvalidValues
 				out.faults = append(out.faults, invalid.At(values.InFile(item("valuesFiles", i), name, "")))
 				text = nil
 			}

@@ -10,8 +10,15 @@ import (
 func recoverAt(e *Entry) {
 	if cause := recover(); cause != nil {
 		e.State, e.Failure = Checked, fmt.Errorf("the check stopped unexpectedly: %v", cause)
-		e.Add(finding.Fault{Code: finding.CheckFailed, Message: e.Failure.Error()})
+		e.Add(FailedCheck(e.Failure))
 	}
+}
+
+// FailedCheck returns the finding for a check that ended with an error of its own.
+func FailedCheck(err error) finding.Fault {
+	return finding.Fault{Code: finding.CheckFailed, Message: err.Error()}.
+		Advise("try again").
+		WithFix(finding.Fix{When: "if it fails again", Do: "report a bug in Portcullis, with this message"})
 }
 
 // Guard runs work that concerns all entries. A panic stands at the first.

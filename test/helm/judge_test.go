@@ -104,7 +104,24 @@ type prediction struct {
 	}
 }
 
-var advisedCommand = regexp.MustCompile(`: (kubectl [^;\n]*);`)
+var advisedCommand = regexp.MustCompile(`: (kubectl [^;]*)`)
+
+// advisedCommands returns the commands in the fixes of the hazards. It fails the test if it cannot read one of them.
+func (p prediction) advisedCommands(t *testing.T) []string {
+	t.Helper()
+
+	var commands []string
+	for _, h := range p.Hazards {
+		matches := advisedCommand.FindAllStringSubmatch(h.Remedy, -1)
+		if len(matches) != strings.Count(h.Remedy, "kubectl ") {
+			t.Fatalf("the pattern %s misses a command in the advice: %s", advisedCommand, h.Remedy)
+		}
+		for _, match := range matches {
+			commands = append(commands, match[1])
+		}
+	}
+	return commands
+}
 
 func judge(t *testing.T, s shell, seed uint64) {
 	t.Helper()
@@ -134,10 +151,10 @@ func judge(t *testing.T, s shell, seed uint64) {
 	if removed := predicted.removed(); !failed && !slices.Equal(removed, deleted) {
 		t.Errorf("predicted the deletion of %q\n%s", removed, findings)
 	}
-	if advice := advisedCommand.FindAllStringSubmatch(findings, -1); len(advice) > 0 && failures+losses == 1 {
+	if advice := predicted.advisedCommands(t); len(advice) > 0 && failures+losses == 1 {
 		s.succeed(t, "helm rollback shop 1")
 		for _, command := range advice {
-			s.succeed(t, command[1])
+			s.succeed(t, command)
 		}
 		answer, failed, deleted = upgradeWithHelm(t, s, upgrade)
 		t.Log("followed the advice")

@@ -38,9 +38,10 @@ var (
 		phrase(`(?:to let this check pass|for these steps only), add this .*`, addNothing),
 		phrase(`merge, and only then sync`, addNothing),
 		phrase(`expand each of its PersistentVolumeClaims .*`, addNothing),
-		phrase(`(`+deployEarly+`|add) the annotation (\S+): (\S+) on OBJECT`+ownCommit, func(d *draft, m []string) bool {
-			return d.set(m[1] != "add", subjectOf(m[4], m[5]), m[3], "metadata", "annotations", m[2])
-		}),
+		phrase(`(?:in a commit of its own, )?(`+deployEarly+`|add) this annotation on OBJECT: (\S+): (\S+)`,
+			func(d *draft, m []string) bool {
+				return d.set(m[1] != "add", subjectOf(m[2], m[3]), m[5], "metadata", "annotations", m[4])
+			}),
 		phrase(`annotate the Job with (\S+): (\S+) to run it in every sync`, func(d *draft, m []string) bool {
 			return d.set(false, d.finding.subject(), m[2], "metadata", "annotations", m[1])
 		}),

@@ -96,7 +96,7 @@ func TestPlansFollowEachAlternative(t *testing.T) {
 	const replace = "replace it by hand: (1) merge the change, and wait until the update has failed; " +
 		"(2) delete the object (it runs again): kubectl delete job migrate -n shop; (3) retry the update: "
 	plans, complete, err := advise("revert the change, or " + replace + "argocd app sync argocd/shop" +
-		"; or to keep it, first deploy the annotation a/b: c on Job shop/migrate")
+		"; or to keep it, first deploy this annotation on Job shop/migrate: a/b: c")
 	if err != nil || !complete || len(plans) != 2 || len(plans[0].After) != 2 || plans[0].First != nil || !strings.Contains(plans[1].First["a.yaml"], "a/b: c") {
 		t.Errorf("plans %v, complete %t, error %v", plans, complete, err)
 	}

@@ -30,8 +30,14 @@ func (d decider) decidePreparation() (action Action, passed []v2alpha1.UpgradeSt
 	p := preparation{decider: d}
 	window, problems := version.ParseWindow(d.spec.Window)
 	if len(problems) > 0 {
+		first := problems[0]
+		message := "spec.upgrade.window." + first.Field + ": " + first.Message
+		if first.Remedy != "" {
+			message += "; " + first.Remedy
+		}
+
 		return p.hold(v2alpha1.UpgradeWindow, outcome.Refuse{
-			Reason: v2alpha1.ReasonAdmissionRefused, Message: "spec.upgrade.window." + problems[0].Field + ": " + problems[0].Message,
+			Reason: v2alpha1.ReasonAdmissionRefused, Message: message,
 		}), nil
 	}
 	open, next := window.At(d.Now)

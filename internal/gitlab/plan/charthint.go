@@ -20,7 +20,7 @@ type hintedError struct {
 	hint string
 }
 
-func (e *hintedError) Error() string { return e.error.Error() + e.hint }
+func (e *hintedError) Error() string { return e.error.Error() + "; " + e.hint }
 func (e *hintedError) Unwrap() error { return e.error }
 
 // hintOf returns what withChartHint added to an error.
@@ -53,7 +53,7 @@ func withChartHint(facts Facts, resource Resource, written string, err error) er
 	default:
 		name = chartOf(facts, chart.Ref{Name: resource.chart(), Version: name}, v, released)
 	}
-	return &hintedError{err, fmt.Sprintf("; %s is a version of GitLab, and its chart is %s", written, name)}
+	return &hintedError{err, fmt.Sprintf("%s is a version of GitLab, and its chart is %s", written, name)}
 }
 
 // chartOf returns the chart of a minor that deploys a GitLab version. A fix of the chart alone puts its patch number ahead.

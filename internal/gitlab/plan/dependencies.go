@@ -99,7 +99,7 @@ func missingWarnings(presence Presence, field, who string) []finding.Fault {
 		return nil
 	}
 	f := chartcheck.Fault(finding.Warning, finding.ReferenceMissing, field, who+" does not exist in this namespace")
-	return []finding.Fault{f.WithNote("nothing is applied until it does").Advise("create it, or correct the name")}
+	return []finding.Fault{f.WithNote("nothing is applied until it does").Advise("create it").Advise("correct the name")}
 }
 
 // mismatchWarnings says that a dependency cannot be worked with, as a warning too: it may be replaced before this resource is.

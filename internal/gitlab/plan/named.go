@@ -37,6 +37,14 @@ type MissingObject struct {
 	Message string
 	// Remedy says what to do.
 	Remedy string
+	// Alternative is a second way out, if there is one.
+	Alternative string
+}
+
+// Fault returns the warning about the object.
+func (m MissingObject) Fault() finding.Fault {
+	f := chartcheck.Fault(finding.Warning, finding.ReferenceMissing, m.Field, m.Message)
+	return f.Advise(m.Remedy).Advise(m.Alternative)
 }
 
 // objectField is a field that names an object, and the field of its key.
@@ -161,13 +169,16 @@ func missingObjects(ctx context.Context, facts Facts, resource Resource) []Missi
 		missing := MissingObject{Field: f.field}
 		switch facts.Exists(ctx, resource.Object().GetNamespace(), f.object) {
 		case Missing:
-			missing.Message, missing.Remedy = fmt.Sprintf("%s %s does not exist", f.object.Kind, f.object.Name), "create it, or correct the name"
+			missing.Message, missing.Remedy = fmt.Sprintf("%s %s does not exist", f.object.Kind, f.object.Name), "create it"
+			missing.Alternative = "correct the name"
 			if facts.Audience() == FileOwner {
 				missing.Message, missing.Remedy = fmt.Sprintf("%s %s is not among the files", f.object.Kind, f.object.Name), "correct the name, unless the cluster has it"
+				missing.Alternative = ""
 			}
 		case WithoutKey:
 			missing.Field = f.keyField
-			missing.Message, missing.Remedy = fmt.Sprintf("%s %s has no key %s", f.object.Kind, f.object.Name, f.object.Key), "add it, or correct the key"
+			missing.Message, missing.Remedy = fmt.Sprintf("%s %s has no key %s", f.object.Kind, f.object.Name, f.object.Key), "add it"
+			missing.Alternative = "correct the key"
 		case Present, Unknown, Deferred:
 			continue
 		}
@@ -182,7 +193,7 @@ func missingObjects(ctx context.Context, facts Facts, resource Resource) []Missi
 func missingFaults(in Inputs) []finding.Fault {
 	out := make([]finding.Fault, 0, len(in.Missing))
 	for _, m := range in.Missing {
-		out = append(out, chartcheck.Fault(finding.Warning, finding.ReferenceMissing, m.Field, m.Message).Advise(m.Remedy))
+		out = append(out, m.Fault())
 	}
 	return out
 }

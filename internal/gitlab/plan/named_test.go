@@ -60,7 +60,10 @@ func TestEverySecretThatIsNamedIsLookedFor(t *testing.T) {
 				at = field
 			}
 			got := missing(t, resource, map[string]plan.Presence{"Secret " + name: plan.Missing})
-			expected := []plan.MissingObject{{Field: at, Message: "Secret " + name + " does not exist", Remedy: "create it, or correct the name"}}
+			expected := []plan.MissingObject{{
+				Field: at, Message: "Secret " + name + " does not exist",
+				Remedy: "create it", Alternative: "correct the name",
+			}}
 			if diff := cmp.Diff(expected, got); diff != "" {
 				t.Errorf("%s (-want +got):\n%s", name, diff)
 			}
@@ -124,7 +127,7 @@ func TestWhatIsSaidOfAnObjectThatIsNamed(t *testing.T) {
 				if got == nil {
 					got = map[string]string{}
 				}
-				got[m.Field] = m.Message + "; " + m.Remedy
+				got[m.Field] = m.Fault().Text()
 			}
 			if diff := cmp.Diff(c.want, got); diff != "" {
 				t.Errorf("missing (-want +got):\n%s", diff)
@@ -138,7 +141,10 @@ func TestAKeyThatASecretLacksIsNamed(t *testing.T) {
 		c.Spec.Redis = &v2alpha1.Connection{Host: "redis", PasswordSecretRef: v2alpha1.SecretKeyRef{Name: "redis", Key: "passwd"}}
 	})
 	got := missing(t, plan.OfGitLabCore(core), map[string]plan.Presence{"Secret redis": plan.WithoutKey})
-	want := []plan.MissingObject{{Field: "spec.redis.passwordSecretRef.key", Message: "Secret redis has no key passwd", Remedy: "add it, or correct the key"}}
+	want := []plan.MissingObject{{
+		Field: "spec.redis.passwordSecretRef.key", Message: "Secret redis has no key passwd",
+		Remedy: "add it", Alternative: "correct the key",
+	}}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("missing (-want +got):\n%s", diff)
 	}

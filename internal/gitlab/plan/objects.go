@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -31,10 +32,10 @@ func boundaryFaults(p *Plan) []finding.Fault {
 		f := finding.Fault{
 			Code:    finding.ObjectRefused,
 			Value:   finding.Digest(fmt.Sprintf(keyObjectRefused, ref, refusal.Text)),
-			Message: fmt.Sprintf("%s: %s", ref, refusal.Text),
+			Message: fmt.Sprintf("%s: %s", ref, cmp.Or(refusal.Problem, refusal.Text)),
 		}
-		if refusal.Field == "metadata.namespace" { // The other texts say what to do.
-			f = f.Advise("remove the object from the values, and have an administrator create it")
+		for _, remedy := range refusal.Remedies {
+			f = f.Advise(remedy)
 		}
 		out = append(out, f.At(written.field(ref, refusal)))
 	}

@@ -108,7 +108,7 @@ func TestAVersionThatIsNotAtHand(t *testing.T) {
 			if got.Severity != finding.Error || got.Code != finding.VersionUnavailable || got.Field != tc.field {
 				t.Errorf("got %s %s at %s", got.Severity, got.Code, got.Field)
 			}
-			if diff := cmp.Diff(tc.want, got.Message); diff != "" {
+			if diff := cmp.Diff(tc.want, got.Text()); diff != "" {
 				t.Errorf("message (-want +got):\n%s", diff)
 			}
 		})

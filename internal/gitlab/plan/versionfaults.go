@@ -41,7 +41,7 @@ func (in Inputs) UpgradeFaults() []finding.Fault {
 	}
 	for _, hop := range in.Path {
 		if missing, ok := errors.AsType[*chart.NotFoundError](hop.Err); ok && hop.Version != in.Target {
-			out = append(out, chartcheck.Fault(finding.Error, finding.VersionUnavailable, in.versionField(), unavailable(missing)))
+			out = append(out, unavailable(missing, in.versionField()))
 		}
 	}
 	return out
@@ -71,12 +71,12 @@ func chartFaults(in Inputs) []finding.Fault {
 	if !ok {
 		return nil
 	}
-	message := unavailable(missing) + hintOf(in.ChartErr)
+	f := unavailable(missing, in.versionField()).WithNote(hintOf(in.ChartErr))
 	if in.Audience == AnyCaller && in.versionReferenced() {
 		ref := in.Resource.version().VersionRef
-		message = fmt.Sprintf("chart %s not found in the version that key %s of ConfigMap %s holds", missing.Ref.Name, ref.Key, ref.Name)
+		message := fmt.Sprintf("chart %s not found in the version that key %s of ConfigMap %s holds", missing.Ref.Name, ref.Key, ref.Name)
+		f = chartcheck.Fault(finding.Error, finding.VersionUnavailable, in.versionField(), message)
 	}
-	f := chartcheck.Fault(finding.Error, finding.VersionUnavailable, in.versionField(), message)
 	if missing.MayExist {
 		f = f.Lower(finding.Because(askedAgain))
 	}
@@ -86,16 +86,20 @@ func chartFaults(in Inputs) []finding.Fault {
 const askedAgain = "the repository is asked again"
 
 // unavailable names the missing chart and the nearest versions there are.
-func unavailable(missing *chart.NotFoundError) string {
-	suffix := ""
+func unavailable(missing *chart.NotFoundError, field string) finding.Fault {
+	message := fmt.Sprintf("chart %s %s not found", missing.Ref.Name, missing.Ref.Version)
+	f := chartcheck.Fault(finding.Error, finding.VersionUnavailable, field, message)
+
+	if nearest := missing.Available[:min(3, len(missing.Available))]; len(nearest) > 0 {
+		f = f.WithNote("available: " + strings.Join(nearest, ", "))
+	} else {
+		f = f.Advise("put its archive into the folder of HELM_CHARTS")
+	}
+
 	if missing.MayExist {
-		suffix = "; " + askedAgain
+		f = f.WithNote(askedAgain)
 	}
-	if len(missing.Available) == 0 {
-		return fmt.Sprintf("chart %s %s not found; put its archive into the folder of HELM_CHARTS%s", missing.Ref.Name, missing.Ref.Version, suffix)
-	}
-	nearest := missing.Available[:min(3, len(missing.Available))]
-	return fmt.Sprintf("chart %s %s not found; available: %s%s", missing.Ref.Name, missing.Ref.Version, strings.Join(nearest, ", "), suffix)
+	return f
 }
 
 // majorFault warns of an upgrade that follows releases into another major: it goes on to whatever comes out there.
@@ -114,7 +118,8 @@ func majorFault(in Inputs) (finding.Fault, bool) {
 // unresolvedFaults speaks of versions that are referenced or followed: what is wrong with a written one is a rule of its own.
 func unresolvedFaults(in Inputs) []finding.Fault {
 	if unreleased, ok := errors.AsType[*version.UnreleasedError](in.VersionErr); ok {
-		return []finding.Fault{chartcheck.Fault(finding.Error, finding.VersionUnavailable, in.versionField(), unreleased.Error()+hintOf(in.VersionErr))}
+		f := chartcheck.Fault(finding.Error, finding.VersionUnavailable, in.versionField(), unreleased.Error())
+		return []finding.Fault{f.WithNote(hintOf(in.VersionErr))}
 	}
 	if unread, ok := errors.AsType[*chart.IndexError](in.VersionErr); ok {
 		return []finding.Fault{chartcheck.Fault(finding.Warning, finding.VersionUnresolved, in.versionField(), unread.Error()+", so the version is not checked")}

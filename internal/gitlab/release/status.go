@@ -246,7 +246,7 @@ func referencesCondition(in *plan.Inputs) *metav1.Condition {
 	}
 	findings := make([]string, 0, len(in.Missing))
 	for _, m := range in.Missing {
-		findings = append(findings, m.Field+": "+m.Message+"; "+m.Remedy)
+		findings = append(findings, m.Field+": "+m.Fault().Text())
 	}
 	return condition.False(v2alpha1.ConditionReferencesResolved, v2alpha1.ReasonReferenceNotFound, condition.Join(findings))
 }

@@ -34,7 +34,8 @@ func NetworkingNeedsNewerChart(n *v2alpha1.Networking, target *semver.Version) [
 		faults = append(faults, finding.Fault{
 			Severity: finding.Warning, Code: finding.FeatureNeedsVersion, Field: "spec.networking.gateway.configureEnvoy", Value: finding.Digest(target.Original()),
 			Message: fmt.Sprintf("has no effect below chart %s, and the version is %s", gatewayChart, target.Original()),
-			Remedy:  "upgrade first, or remove the field",
+			Remedy:  "upgrade first",
+			Fixes:   []finding.Fix{{Do: "remove the field"}},
 		})
 	}
 	return faults
@@ -48,7 +49,8 @@ func OrbitNeedsNewerChart(ref *v2alpha1.OrbitReference, target *semver.Version) 
 	return []finding.Fault{{
 		Severity: finding.Warning, Code: finding.FeatureNeedsVersion, Field: "spec.orbitRef", Value: finding.Digest(target.Original()),
 		Message: fmt.Sprintf("has no effect below chart %s, and the version is %s", gatewayChart, target.Original()),
-		Remedy:  "upgrade first, or remove the field",
+		Remedy:  "upgrade first",
+		Fixes:   []finding.Fix{{Do: "remove the field"}},
 	}}
 }
 

@@ -21,6 +21,7 @@ func WindowIsInvalid(spec *v2alpha1.Upgrade) []finding.Fault {
 			Severity: finding.Error, Code: finding.FieldInvalid, Field: "spec.upgrade.window." + p.Field,
 			Value:   finding.Digest(p.Key),
 			Message: p.Message,
+			Remedy:  p.Remedy,
 		})
 	}
 	return faults

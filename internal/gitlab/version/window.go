@@ -23,6 +23,8 @@ type WindowProblem struct {
 	// Field is schedule, duration or timeZone.
 	Field   string
 	Message string
+	// Remedy is empty where the Message says what is expected.
+	Remedy string
 	// Key identifies the problem in stored digests, whatever its wording.
 	Key string
 }
@@ -52,7 +54,8 @@ func ParseWindow(spec *v2alpha1.MaintenanceWindow) (Window, []WindowProblem) {
 		problems = append(problems, WindowProblem{
 			Field:   "timeZone",
 			Key:     fmt.Sprintf(keyTimeZone, spec.TimeZone),
-			Message: fmt.Sprintf("unknown time zone %q; use an IANA name such as Europe/Berlin", spec.TimeZone),
+			Message: fmt.Sprintf("unknown time zone %q", spec.TimeZone),
+			Remedy:  "use an IANA name such as Europe/Berlin",
 		})
 	}
 	return w, problems
@@ -63,7 +66,8 @@ func parseSchedule(text string) (cron.Schedule, *WindowProblem) {
 		return nil, &WindowProblem{
 			Field:   "schedule",
 			Key:     keyZoneInSchedule,
-			Message: "must not name a time zone; set timeZone instead",
+			Message: "must not name a time zone",
+			Remedy:  "set timeZone instead",
 		}
 	}
 	schedule, err := parseWeekdays(text)

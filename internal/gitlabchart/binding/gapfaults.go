@@ -25,7 +25,12 @@ type Choices interface {
 const maxGaps = 20
 
 // advice is what is said about a gap, and the values that the finding stands at: the first of them that the user has set.
-type advice struct{ problem, remedy, at string }
+type advice struct {
+	problem string
+	// remedies are alternatives.
+	remedies []string
+	at       string
+}
 
 // NotProvided reports what the pods of a release are told to use, where only a default names it and nothing provides it. Field takes
 // the findings that no value causes.
@@ -40,7 +45,11 @@ func (f *Files) NotProvided(objects []*unstructured.Unstructured, release object
 			continue
 		}
 		a := g.advice(release.Name, chosen)
-		f := finding.Fault{Severity: finding.Warning, Code: finding.NotProvided, Field: field, Message: a.problem, Value: id}.Advise(a.remedy)
+		f := finding.Fault{Severity: finding.Warning, Code: finding.NotProvided, Field: field, Message: a.problem, Value: id}
+		for _, remedy := range a.remedies {
+			f = f.Advise(remedy)
+		}
+
 		// The user can create a Service or a database apart from the release. Nothing there gives Pages a store.
 		if g.name == pagesWithoutAny {
 			f.Severity = finding.Error
@@ -89,16 +98,37 @@ func (g gap) isChosen(release string, chosen Choices) bool {
 func serviceAdvice() map[string]advice {
 	return map[string]advice{
 		"registry": {
-			", so projects cannot be deleted or transferred",
-			"set registry.enabled and global.registry.enabled to the same value, or name another registry in global.registry.api.host",
-			"global.registry.enabled registry.enabled global.registry.host",
+			problem: ", so projects cannot be deleted or transferred",
+			remedies: []string{
+				"set registry.enabled and global.registry.enabled to the same value",
+				"name another registry in global.registry.api.host",
+			},
+			at: "global.registry.enabled registry.enabled global.registry.host",
 		},
-		"postgresql":         {"", "name your server in global.psql.host", "postgresql.install"},
-		"redis-master":       {"", "name your server in global.redis.host", "redis.install"},
-		"minio-svc":          {"", "name your object storage in global.appConfig.object_store.connection", "global.minio.enabled"},
-		"gitaly":             {"", "turn Gitaly on, or name your servers in global.gitaly.external", "global.gitaly.enabled gitlab.gitaly.enabled"},
-		"kas":                {"", "use only global.kas.enabled to turn KAS on or off", "global.appConfig.gitlab_kas.enabled gitlab.kas.enabled global.kas.enabled"},
-		"webservice-default": {"", "turn webservice on, or name another one in global.workhorse.host", "gitlab.webservice.enabled gitlab.webservice.deployments"},
+		"postgresql": {
+			remedies: []string{"name your server in global.psql.host"},
+			at:       "postgresql.install",
+		},
+		"redis-master": {
+			remedies: []string{"name your server in global.redis.host"},
+			at:       "redis.install",
+		},
+		"minio-svc": {
+			remedies: []string{"name your object storage in global.appConfig.object_store.connection"},
+			at:       "global.minio.enabled",
+		},
+		"gitaly": {
+			remedies: []string{"turn Gitaly on", "name your servers in global.gitaly.external"},
+			at:       "global.gitaly.enabled gitlab.gitaly.enabled",
+		},
+		"kas": {
+			remedies: []string{"use only global.kas.enabled to turn KAS on or off"},
+			at:       "global.appConfig.gitlab_kas.enabled gitlab.kas.enabled global.kas.enabled",
+		},
+		"webservice-default": {
+			remedies: []string{"turn webservice on", "name another one in global.workhorse.host"},
+			at:       "gitlab.webservice.enabled gitlab.webservice.deployments",
+		},
 	}
 }
 
@@ -107,20 +137,30 @@ func (g gap) advice(release string, chosen Choices) advice {
 	case gapService:
 		a, known := serviceAdvice()[strings.TrimPrefix(g.name, release+"-")]
 		if !known {
-			a.remedy = "turn that component on, or name your own server"
+			a.remedies = []string{"turn that component on", "name your own server"}
 		}
 		// Each component of Rails has a switch of its own too, which can only turn the registry on.
 		if _, global := chosen.At(strings.Fields(a.at)...); !global && g.name == release+"-registry" {
 			a.at = "gitlab." + g.client + ".registry.enabled"
-			a.remedy = "remove this value, set registry.enabled: true, or name another registry in global.registry.api.host"
+			a.remedies = []string{
+				"remove this value",
+				"set registry.enabled: true",
+				"name another registry in global.registry.api.host",
+			}
 		}
 		a.problem = fmt.Sprintf("%s connects to Service %q, which the release does not have%s", g.client, g.name, a.problem)
 		return a
 	case gapFile:
-		a := advice{problem: fmt.Sprintf("%s reads %s, which nothing mounts", g.client, g.name), remedy: "name the Secret with that file, or turn off the feature that reads it"}
+		a := advice{
+			problem:  fmt.Sprintf("%s reads %s, which nothing mounts", g.client, g.name),
+			remedies: []string{"name the Secret with that file", "turn off the feature that reads it"},
+		}
 		if strings.HasSuffix(g.name, "/.s3cfg") {
 			a.problem += ", so it exits at start"
-			a.remedy = "name a Secret with the configuration of s3cmd in gitlab.toolbox.backups.objectStorage.config, or set gitlab.toolbox.enabled: false"
+			a.remedies = []string{
+				"name a Secret with the configuration of s3cmd in gitlab.toolbox.backups.objectStorage.config",
+				"set gitlab.toolbox.enabled: false",
+			}
 			a.at = "gitlab.toolbox.backups.objectStorage.backend gitlab.toolbox.enabled gitlab.toolbox"
 		}
 		return a
@@ -129,47 +169,67 @@ func (g gap) advice(release string, chosen Choices) advice {
 	const pagesRemedy = "keep global.pages.objectStore.enabled on, and name a connection there or in global.appConfig.object_store"
 	return map[string]advice{
 		uploadsOnDisk: {
-			"uploads have no bucket, so they fail, or go onto the disk of one pod and are lost with it",
-			"keep global.appConfig.uploads.enabled on, and name a connection there or in global.appConfig.object_store",
-			"global.appConfig.uploads.enabled global.appConfig.object_store.enabled global.minio.enabled",
+			problem: "uploads have no bucket, so they fail, or go onto the disk of one pod and are lost with it",
+			remedies: []string{
+				"keep global.appConfig.uploads.enabled on, and name a connection there or in global.appConfig.object_store",
+			},
+			at: "global.appConfig.uploads.enabled global.appConfig.object_store.enabled global.minio.enabled",
 		},
 		imagesOnDisk: {
-			"the registry has no storage, so images go onto the disk of one pod and are lost with it", "name a Secret with its storage settings in registry.storage.secret",
-			"registry.enabled global.minio.enabled",
+			problem:  "the registry has no storage, so images go onto the disk of one pod and are lost with it",
+			remedies: []string{"name a Secret with its storage settings in registry.storage.secret"},
+			at:       "registry.enabled global.minio.enabled",
 		},
 		gitalyOnDisk: {
-			"Gitaly has no volume, so repositories go onto the disk of its pod and are lost with it", "keep Gitaly's persistence on",
-			"gitlab.gitaly.persistence.enabled global.praefect.virtualStorages",
+			problem:  "Gitaly has no volume, so repositories go onto the disk of its pod and are lost with it",
+			remedies: []string{"keep Gitaly's persistence on"},
+			at:       "gitlab.gitaly.persistence.enabled global.praefect.virtualStorages",
 		},
 		gitalyPod: {
-			"this renames Gitaly's StatefulSet, but GitLab still connects to the default pod name, so no repository can be reached", "remove this value",
-			"gitlab.gitaly.fullnameOverride gitlab.gitaly.nameOverride",
+			problem:  "this renames Gitaly's StatefulSet, but GitLab still connects to the default pod name, so no repository can be reached",
+			remedies: []string{"remove this value"},
+			at:       "gitlab.gitaly.fullnameOverride gitlab.gitaly.nameOverride",
 		},
 		registryTokens: {
-			"the registry runs but is turned off in GitLab, so GitLab issues no tokens and every push and pull fails",
-			"set registry.enabled and global.registry.enabled to the same value", "global.registry.enabled",
+			problem:  "the registry runs but is turned off in GitLab, so GitLab issues no tokens and every push and pull fails",
+			remedies: []string{"set registry.enabled and global.registry.enabled to the same value"},
+			at:       "global.registry.enabled",
 		},
 		pagesOnDisk: {
-			"Pages sites go onto the disk of one pod, and are lost with it", "mount a shared volume at global.pages.localStore.path, or " + pagesRemedy,
-			"global.pages.localStore.enabled",
+			problem:  "Pages sites go onto the disk of one pod, and are lost with it",
+			remedies: []string{"mount a shared volume at global.pages.localStore.path", pagesRemedy},
+			at:       "global.pages.localStore.enabled",
 		},
 		pagesWithoutAny: {
-			"Pages has neither an object store nor a local store, so Rails exits at start", pagesRemedy, "global.pages.objectStore.enabled global.pages.enabled",
+			problem:  "Pages has neither an object store nor a local store, so Rails exits at start",
+			remedies: []string{pagesRemedy},
+			at:       "global.pages.objectStore.enabled global.pages.enabled",
 		},
 		backupsToMinIO: {
-			"the scheduled backup goes to the bundled MinIO, which is off", "name a Secret with the configuration of s3cmd in gitlab.toolbox.backups.objectStorage.config",
-			"gitlab.toolbox.backups.cron.enabled",
+			problem: "the scheduled backup goes to the bundled MinIO, which is off",
+			remedies: []string{
+				"name a Secret with the configuration of s3cmd in gitlab.toolbox.backups.objectStorage.config",
+			},
+			at: "gitlab.toolbox.backups.cron.enabled",
 		},
 		backupsWithoutAny: {
-			"the scheduled backup has no storage", "name a Secret with the configuration of s3cmd in gitlab.toolbox.backups.objectStorage.config",
-			"gitlab.toolbox.backups.cron.enabled",
+			problem: "the scheduled backup has no storage",
+			remedies: []string{
+				"name a Secret with the configuration of s3cmd in gitlab.toolbox.backups.objectStorage.config",
+			},
+			at: "gitlab.toolbox.backups.cron.enabled",
 		},
 		praefectDatabase: {
-			"Praefect needs a database and a user, which the chart does not create",
-			"create them, and name the server in global.praefect.psql.host and the password in global.praefect.dbSecret", "global.praefect.enabled",
+			problem: "Praefect needs a database and a user, which the chart does not create",
+			remedies: []string{
+				"create them, and name the server in global.praefect.psql.host and the password in global.praefect.dbSecret",
+			},
+			at: "global.praefect.enabled",
 		},
 		openBaoServer: {
-			"Rails is told to use OpenBao, which is not installed", "set openbao.install: true, or name your server in global.openbao.url", "openbao.install global.openbao.enabled",
+			problem:  "Rails is told to use OpenBao, which is not installed",
+			remedies: []string{"set openbao.install: true", "name your server in global.openbao.url"},
+			at:       "openbao.install global.openbao.enabled",
 		},
 	}[g.name]
 }

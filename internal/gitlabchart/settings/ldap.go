@@ -39,7 +39,8 @@ func ldapRules() []rule {
 		{
 			at: ldapServer + "port", severity: finding.Warning,
 			broken:  when(func(s setting) bool { return s.text() == "389" && oneOf(encryptionOf(s), "simple_tls", "ssl") }),
-			problem: "port 389 does not begin with TLS, so LDAP sign-in fails", remedy: "set encryption: start_tls, or use port 636", source: ldapConfig,
+			problem: "port 389 does not begin with TLS, so LDAP sign-in fails", remedy: "set encryption: start_tls",
+			alternative: "use port 636", source: ldapConfig,
 		},
 		{
 			at: ldapServer + "user_filter", severity: finding.Error, key: keyLDAPFilter,

@@ -32,7 +32,8 @@ func mailRules() []rule {
 			broken: whenSending(func(s setting) bool {
 				return signsIn(s) && !s.on() && !s.sibling("user_name_secret").get("secret").on()
 			}),
-			problem: "GitLab signs in to the mail server with an empty user name", remedy: `set it, or set authentication: ""`, source: smtpTemplate,
+			problem: "GitLab signs in to the mail server with an empty user name", remedy: "set it",
+			alternative: `set authentication: ""`, source: smtpTemplate,
 		},
 		{
 			at: smtp + "starttls_auto", severity: finding.Error, key: keySMTPStartTLS,

@@ -29,6 +29,8 @@ type rule struct {
 	// broken reports whether the value breaks the rule. A hint takes the place of the remedy.
 	broken          func(s setting) (broken bool, hint string)
 	problem, remedy string
+	// alternative is a second way out, if there is one.
+	alternative string
 	// source is the code or the page that the rule was read from.
 	source string
 }
@@ -238,7 +240,7 @@ func (s setting) fault(rule rule, hint string) finding.Fault {
 	f := finding.Fault{
 		Severity: rule.severity, Code: finding.SettingInvalid, Message: rule.problem,
 		Value: values.Digest(map[string]any{cmp.Or(rule.key, rule.problem): s.value}),
-	}.Advise(hint)
+	}.Advise(hint).Advise(rule.alternative)
 	return f.WithSource(rule.source).At(origin)
 }
 

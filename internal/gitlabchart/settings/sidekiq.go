@@ -49,8 +49,10 @@ func ignoredAt(at string, decides func(setting) bool) rule {
 		broken: when(func(s setting) bool {
 			return !s.top(routingRules).on() && decides(s) && len(unservedQueues(s.top("gitlab.sidekiq"))) > 0
 		}),
-		problem: "selects queues, which has no effect without routing rules: every pod serves default and mailers",
-		remedy:  "remove the queues, or set " + routingRules + " and let the pods serve every queue", source: "GitLab, sidekiq_cluster/cli.rb",
+		problem:     "selects queues, which has no effect without routing rules: every pod serves default and mailers",
+		remedy:      "remove the queues",
+		alternative: "set " + routingRules + " and let the pods serve every queue",
+		source:      "GitLab, sidekiq_cluster/cli.rb",
 	}
 }
 

@@ -22,6 +22,8 @@ type Problem struct {
 	Path values.Path
 	// Rule says what is wrong, as a predicate of the field, and Remedy what to do.
 	Rule, Remedy string
+	// Fixes are further ways out, after the Remedy.
+	Fixes []finding.Fix
 	// Suggestion is the name that was probably meant, if the Remedy only asks whether it was.
 	Suggestion string
 	// Unless is a clause that may be true of the running cluster, and would make the Rule void.
@@ -45,6 +47,11 @@ type Problem struct {
 	Idle bool
 	// Used says that it is about a port of a Service that something routes to or scrapes.
 	Used bool
+}
+
+// RemedyText returns all ways out on one line.
+func (p Problem) RemedyText() string {
+	return finding.Fault{Remedy: p.Remedy, Fixes: p.Fixes}.RemedyText()
 }
 
 // Needed names what would resolve the problem.

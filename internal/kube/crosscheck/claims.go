@@ -33,9 +33,11 @@ func (c *Cluster) singleWriter(n *node) []Problem {
 		var effect string
 		unproven := false
 		remedy := "use the strategy Recreate"
+		var fixes []finding.Fix
 		switch {
 		case onePod && replicas > 1:
-			effect, remedy = fmt.Sprintf("only one of the %d pods can start", replicas), "run one replica, or give each pod a claim of its own"
+			effect, remedy = fmt.Sprintf("only one of the %d pods can start", replicas), "run one replica"
+			fixes = []finding.Fix{{Do: "give each pod a claim of its own"}}
 		case !keepsOldPods(n, replicas):
 			continue
 		case onePod:
@@ -48,7 +50,7 @@ func (c *Cluster) singleWriter(n *node) []Problem {
 		}
 		return []Problem{{
 			Code: finding.RolloutBlocked, Path: need.Path, Subject: need.Name, Other: claims[0].Unstructured, Unproven: unproven,
-			Rule: fmt.Sprintf("names the %s claim %q, so %s", modes[0], need.Name, effect), Remedy: remedy,
+			Rule: fmt.Sprintf("names the %s claim %q, so %s", modes[0], need.Name, effect), Remedy: remedy, Fixes: fixes,
 		}}
 	}
 	return nil

@@ -70,8 +70,8 @@ func problems(in crosscheck.Input) []string {
 	cluster := crosscheck.New(in)
 	for _, o := range in.Objects {
 		for _, p := range cluster.Check(o.Unstructured) {
-			if suggestsPort := strings.Contains(p.Remedy, "set targetPort"); !p.Unproven || suggestsPort { // A change is its evidence.
-				out = append(out, fmt.Sprintf("%s %s: %s; %s", p.Code, p.Path, p.Rule, p.Remedy))
+			if suggestsPort := strings.Contains(p.RemedyText(), "set targetPort"); !p.Unproven || suggestsPort { // A change is its evidence.
+				out = append(out, fmt.Sprintf("%s %s: %s; %s", p.Code, p.Path, p.Rule, p.RemedyText()))
 			}
 		}
 	}

@@ -63,7 +63,8 @@ func (c *Cluster) missingNamespaces() map[*node]Problem {
 		case n.Creates != "" && !used[n.Creates] && !unknown(n.Creates):
 			p.Remedy = fmt.Sprintf("check the name: the release or Application creates Namespace %q instead", n.Creates)
 		case createsAll, c.input.Whole && p.Gap != nil && !p.Gap.IsRelease(): // The manifests of the gap may create the others too.
-			p.Remedy = "add a Namespace, or declare it under providers in .portcullis.yaml"
+			p.Remedy = "add a Namespace"
+			p.Fixes = []finding.Fix{{Do: "declare it under providers in .portcullis.yaml"}}
 		default:
 			continue
 		}

@@ -47,11 +47,13 @@ func (c *Cluster) quotas(n *node) []Problem {
 			case unset >= 0 && c.input.Complete:
 				p.Path, p.Gap = containers[unset].path, c.gapWithLimitRange(n.id.Namespace)
 				p.Rule = fmt.Sprintf("sets no %s.%s, which %s demands, so its pods are refused", field, res, quota)
-				p.Remedy = "set it, or add a LimitRange with a default"
+				p.Remedy = "set it"
+				p.Fixes = []finding.Fix{{Do: "add a LimitRange with a default"}}
 			case used.exceeds(hard, name):
 				p.Path = usagePath(n, containers, field, res)
 				p.Rule = fmt.Sprintf("needs %s of %s in all, and %s allows %s", used.text(name), name, quota, hard.text(name))
-				p.Remedy = "ask for less, or raise the quota"
+				p.Remedy = "ask for less"
+				p.Fixes = []finding.Fix{{Do: "raise the quota"}}
 			default:
 				continue
 			}
@@ -140,8 +142,9 @@ func (c *Cluster) quotaTotals(n *node) []Problem {
 	for _, name := range slices.Sorted(maps.Keys(hard)) {
 		if total.exceeds(hard, name) {
 			out = append(out, Problem{
-				Code: finding.QuotaViolated, Path: values.Path{"spec", "hard", name}, Subject: name, Remedy: "raise the quota, or ask for less",
-				Rule: fmt.Sprintf("is %s, and the objects of namespace %q need %s, so some are refused", hard.text(name), n.id.Namespace, total.text(name)),
+				Code: finding.QuotaViolated, Path: values.Path{"spec", "hard", name}, Subject: name, Remedy: "raise the quota",
+				Fixes: []finding.Fix{{Do: "ask for less"}},
+				Rule:  fmt.Sprintf("is %s, and the objects of namespace %q need %s, so some are refused", hard.text(name), n.id.Namespace, total.text(name)),
 			})
 		}
 	}

@@ -73,7 +73,8 @@ func (c *Cluster) attach(route *node, parent item, gateway *node, listeners []it
 	case none(func(l item) bool { return allowsKind(l, route.id.Kind) }):
 		return Problem{
 			Path: parent.at("name"), Rule: fmt.Sprintf("names %s, whose listeners take no %s", gateway, route.id.Kind),
-			Remedy: "add a listener with a protocol for it, or list the kind in allowedRoutes",
+			Remedy: "add a listener with a protocol for it",
+			Fixes:  []finding.Fix{{Do: "list the kind in allowedRoutes"}},
 		}, true
 	case none(func(l item) bool { return allowsHosts(l.text("hostname"), route.at("spec", "hostnames")) }):
 		return Problem{

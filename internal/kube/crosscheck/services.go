@@ -50,7 +50,10 @@ func (c *Cluster) service(n *node) []Problem {
 			if free := c.meantPorts(n, pods, target); len(free) > 0 {
 				p.Unproven = true // The program may listen there all the same.
 				p.Rule = fmt.Sprintf("sends traffic to port %s, which no container of %s declares", target, pods[0])
-				p.Remedy = "if the program listens there, declare it as containerPort; otherwise " + retarget(c.fittingPorts(n, port, pods, free))
+				p.Fixes = []finding.Fix{
+					{When: "if the program listens there", Do: "declare it as containerPort"},
+					{When: "otherwise", Do: retarget(c.fittingPorts(n, port, pods, free))},
+				}
 				out = append(out, p)
 			}
 		}

@@ -29,7 +29,8 @@ func (c *Cluster) runsAsRoot(n *node) []Problem {
 			out = append(out, Problem{
 				Code: finding.RunsAsRoot, Path: user, Subject: values.StringAt(n.at(user[:len(user)-2]...), "name"),
 				Rule:   fmt.Sprintf("is 0 while runAsNonRoot is true, so the kubelet never starts container %q", values.StringAt(container.Spec, "name")),
-				Remedy: "choose another user, or set runAsNonRoot to false for the container",
+				Remedy: "choose another user",
+				Fixes:  []finding.Fix{{Do: "set runAsNonRoot to false for the container"}},
 			})
 		}
 	}
@@ -110,10 +111,12 @@ func (c *Cluster) budget(n *node) []Problem {
 	case limited && unavailable == 0:
 		// It names no workload, so that a repository which does this everywhere gets one finding.
 		p.Path, p.Rule = values.Path{"spec", "maxUnavailable"}, "never allows evicting a pod, so node drains hang"
-		p.Remedy = "allow at least 1, or add an ignore if drains are meant to wait for a person"
+		p.Remedy = "allow at least 1"
+		p.Fixes = []finding.Fix{{Do: "add an ignore if drains are meant to wait for a person"}}
 		return []Problem{p}
 	case required && available >= total && !mayBeOperated(s, in):
-		p.Path, p.Remedy = values.Path{"spec", "minAvailable"}, "add a replica, or set maxUnavailable: 1 instead"
+		p.Path, p.Remedy = values.Path{"spec", "minAvailable"}, "add a replica"
+		p.Fixes = []finding.Fix{{Do: "set maxUnavailable: 1 instead"}}
 		p.Gap = c.releaseNamedBy(s, n.id.Namespace)
 	default:
 		return nil

@@ -110,7 +110,7 @@ func (r repeats) compareRendered(o lint.Object) {
 		o.Report(objectcheck.Problem{
 			Severity: finding.Warning, Code: finding.OwnerConflict, Rule: pair[0].String() + " applies too",
 			Note:  "they overwrite each other, and removing either can delete it",
-			Fixes: []finding.Fix{lint.KeepInOneOwner()},
+			Fixes: []finding.Fix{lint.KeepInOneOwner(o.Unstructured, manifest.Owner, o.Owner)},
 		})
 	}
 }

@@ -79,7 +79,8 @@ func lostParameters(ctx context.Context, c *compare.Comparison, all []admissionp
 		}
 		b.Problem = crosscheck.Problem{
 			Code: finding.ReferenceMissing, Path: values.Path{"spec", "paramRef"}, Subject: parameter.String() + " " + binding.ID.Name,
-			Rule: "then finds no " + parameter.ID.Kind + ", so " + effect, Remedy: "keep the parameter, or also change or remove the binding",
+			Rule: "then finds no " + parameter.ID.Kind + ", so " + effect, Remedy: "keep the parameter",
+			Fixes: []finding.Fix{{Do: "also change or remove the binding"}},
 		}
 		if !b.keptOnPurpose() {
 			out = append(out, breakages(ctx, c, []breakage{b}))

@@ -37,6 +37,15 @@ func deployFirst(setting string) finding.Step {
 	return finding.Step{Do: "first deploy " + setting}
 }
 
+// keepStep is the step that does something with a setting, such as "first deploy". An annotation gets its own line.
+func keepStep(action string, setting compare.KeepSetting) finding.Step {
+	if setting.Annotation == "" {
+		return finding.Step{Do: action + " " + setting.String()}
+	}
+
+	return finding.Step{Do: action + " this annotation on " + setting.Object + ":", Copy: setting.Annotation}
+}
+
 // addIgnore is the step that ignores the findings of a code for one "resource" or "file".
 func addIgnore(code finding.Code, key, value string) finding.Step {
 	return finding.Step{

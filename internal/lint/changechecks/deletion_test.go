@@ -36,7 +36,7 @@ func TestDeletions(t *testing.T) {
 		"release listed":         {Flux(claim, "").With(Files{"apps/ns.yaml": Object("v1", "Namespace", "web", ""), "apps/kustomization.yaml": "resources:\n- ns.yaml\n<<# |>>- web.yaml\n"}), "", ""},
 		"storage namespace":      {Flux(claim, "<<|storageNamespace: other>>"), loss, "apps/web.yaml:7"},
 		"chart renamed":          {Flux(claim, "").With(Files{"charts/web/Chart.yaml": "apiVersion: v2\nname: <<web|shop>>\nversion: 1.0.0\n"}), loss, "uninstalls"},
-		"keep comes too late":    {Flux(Claim("data<<|"+keep+">>", "1Gi", ""), "<<|releaseName: shop>>"), loss, "first deploy the annotation helm.sh/resource-policy"},
+		"keep comes too late":    {Flux(Claim("data<<|"+keep+">>", "1Gi", ""), "<<|releaseName: shop>>"), loss, "first deploy this annotation on [^;]*: helm.sh/resource-policy"},
 		"loss accepted":          {Flux(claim, "<<|releaseName: shop # portcullis:ignore DataLoss only a cache>>"), "", ""},
 		"removal accepted":       {plain(removed(namespace), "prune: true").With(Files{".portcullis.yaml": `<<|{version: 1, ignores: [{code: DataLoss, resource: "Namespace shop", reason: unused}]}>>`}), "", ""},
 		"unknown values":         {Flux(removed(claim), "valuesFrom: [{kind: Secret, name: more}]"), mayLose, "Secret more"},
@@ -232,7 +232,7 @@ func TestDeletionsThroughAnApplicationSet(t *testing.T) {
 	}
 	const orphaning, createOnly = "syncPolicy: {automated: {prune: true}, syncOptions: [PrunePropagationPolicy=orphan]}", "syncPolicy: {applicationsSync: create-only}"
 	runStepCases(t, map[string]outcome{
-		"set removed":                  {below(prune, removed(set("{id: web}", "web", ""))), lost, "Delete=false on PersistentVolumeClaim web/data"},
+		"set removed":                  {below(prune, removed(set("{id: web}", "web", ""))), lost, "on PersistentVolumeClaim web/data: [^;]*Delete=false"},
 		"set orphans its Applications": {below(orphaning, removed(set("{id: web}", "web", ""))), "", ""},
 		"a finalizer orphans nothing":  {below(orphaning, removed(Application("web"+finalizer, "web", prune))), lost, ""},
 		"create-only set removed":      {below(prune, removed(set("{id: web}", "web", createOnly))), lost, "releases Application argocd/web first"},

@@ -25,7 +25,7 @@ func TestGitCharts(t *testing.T) {
 		"only a comment":         {release("{{/* <<a|b>> */}}\n"+ConfigMap("a: b"), "{}", same), "", ""},
 		"loss waits for a bump":  {release(filler("web")+removed(dataClaim("")), "{}", same), atRisk + ", " + notDeployed, "once the chart is deployed"},
 		"new values, old chart":  {release(renamedKey, "{<<old|new>>: true}", same), lost + ", " + notDeployed, ""},
-		"key renamed":            {release(renamedKey, "{<<old|new>>: true}", raised), lost, "before the new chart arrives(?s:.*)first deploy the annotation"},
+		"key renamed":            {release(renamedKey, "{<<old|new>>: true}", raised), lost, "before the new chart arrives(?s:.*)first deploy this annotation"},
 		"chart takes both keys":  {release(optional("<<.Values.old|or .Values.old .Values.new>>"), "{<<old|new>>: true}", raised), lost, "commit the chart first"},
 		"values have both keys":  {release(renamedKey, "{old: true<<|, new: true>>}", raised), lost, "commit the new values first"},
 		"unrelated value":        {release(optional(".Values.old")+"<<|\n# b>>", "{old: true, a: <<1|2>>}", raised), "", ""},

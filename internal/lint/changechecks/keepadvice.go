@@ -39,14 +39,14 @@ func (k keeper) fixesFor(n *compare.Node, d *compare.Deletion) []finding.Fix {
 	case moves:
 		purpose = toMove
 		setting := cmp.Or(d.Trigger.KeepSetting(), d.Keep)
-		steps = append(steps, deployFirst(setting+" in a commit of its own"))
+		steps = append(steps, keepStep("in a commit of its own, first deploy", setting))
 		steps = append(steps, letTakeOver(handover.Receiver)...)
 	case d.Trigger.Stage == compare.InstallOnly || byHelmCommand(d.Trigger.Release):
 		steps = append(steps, annotateByHand(d.Trigger))
 	case d.Trigger.AppliesItself():
 		return keepRoot(d.Trigger, n)
 	default:
-		steps = append(steps, deployFirst(d.Keep))
+		steps = append(steps, keepStep("first deploy", d.Keep))
 	}
 
 	if d.Trigger.AppliesItself() { // Keeping that resource keeps everything.
@@ -59,7 +59,9 @@ func (k keeper) fixesFor(n *compare.Node, d *compare.Deletion) []finding.Fix {
 
 // completeFix returns the fix for an object that a setting keeps. After the first of the given steps, it adds one for
 // each Namespace or CRD that has to be kept too.
-func (k keeper) completeFix(n *compare.Node, setting, purpose string, steps ...finding.Step) finding.Fix {
+func (k keeper) completeFix(
+	n *compare.Node, setting compare.KeepSetting, purpose string, steps ...finding.Step,
+) finding.Fix {
 	if user := k.startsWithout(n); user != nil {
 		withdrawal := "keep it mounted: "
 		if n.Kind != kindClaim {
@@ -68,13 +70,15 @@ func (k keeper) completeFix(n *compare.Node, setting, purpose string, steps ...f
 		if byHelmCommand(n.Release) {
 			return finding.Fix{Do: withdrawal + user.String() + " would start without the data"}
 		}
-		return finding.Fix{Do: withdrawal + setting + " saves the data, but " + user.String() + " starts without it"}
+		return finding.Fix{
+			Do: withdrawal + setting.String() + " saves the data, but " + user.String() + " starts without it",
+		}
 	}
 
 	var containerSteps []finding.Step
 	for _, container := range k.containers {
-		if keep := container.Deletion().Keep; keep != "" && keep != setting && contains(container, n) {
-			containerSteps = append(containerSteps, finding.Step{Do: "before this change, also deploy " + keep})
+		if keep := container.Deletion().Keep; keep.Exists() && keep != setting && contains(container, n) {
+			containerSteps = append(containerSteps, keepStep("before this change, also deploy", keep))
 		}
 	}
 

@@ -16,11 +16,11 @@ func TestAdviceKeepsWhatHoldsTheData(t *testing.T) {
 	mounting := strings.Replace(PodOf("Deployment", "web, namespace: web", "<<volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]|>>"),
 		"'a:1'", "'a:1'<<, volumeMounts: [{name: data, mountPath: /data}]|>>", 1)
 	runStepCases(t, map[string]outcome{
-		"Namespace":       {apps(removed(namespace + claim)), both, `on PersistentVolumeClaim shop/data; \(2\) before this change, also deploy the annotation .* on Namespace shop;`},
-		"other Namespace": {apps(removed(namespace + dataClaim(""))), both, `on PersistentVolumeClaim web/data; to accept`},
+		"Namespace":       {apps(removed(namespace + claim)), both, `on PersistentVolumeClaim shop/data: [^;]+; \(2\) before this change, also deploy this annotation on Namespace shop: [^;]+;`},
+		"other Namespace": {apps(removed(namespace + dataClaim(""))), both, `on PersistentVolumeClaim web/data: [^;]+; to accept`},
 		"CRD": {
 			apps(removed(CRD("example.com", "storage: {type: string}") + disk("v1", "storage: 1Gi"))), lost + ", " + atRisk,
-			`on Disk web/a; \(2\) before this change, also deploy the annotation .* on CustomResourceDefinition disks.example.com;`,
+			`on Disk web/a: [^;]+; \(2\) before this change, also deploy this annotation on CustomResourceDefinition disks.example.com: [^;]+;`,
 		},
 		"only at install": {
 			Flux(filler("a")+onlyIf(".Release.IsInstall", Claim("data", "1Gi", "")), "values: {a: <<1|2>>}"), lost,

@@ -101,7 +101,8 @@ func (p *placeChange) lostDefinition(c *compare.Comparison, n *compare.Node) []b
 	}
 	return []breakage{{user: n, cause: cause, Problem: crosscheck.Problem{
 		Code: finding.ReferenceMissing, Path: values.Path{"kind"}, Subject: id.String(), Rule: "then has no CRD, so it cannot be applied",
-		Remedy: "keep the CRD, or also remove its resources",
+		Remedy: "keep the CRD",
+		Fixes:  []finding.Fix{{Do: "also remove its resources"}},
 	}}}
 }
 

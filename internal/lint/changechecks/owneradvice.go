@@ -22,7 +22,7 @@ func keepRoot(root, n *compare.Node) []finding.Fix {
 	if pruned(n) || slices.ContainsFunc(root.Children(), pruned) {
 		return []finding.Fix{keepManifest}
 	}
-	return []finding.Fix{keepManifest, procedure("", deployFirst(root.KeepSetting()))}
+	return []finding.Fix{keepManifest, procedure("", keepStep("first deploy", root.KeepSetting()))}
 }
 
 // syncOfHeir returns the further step for an object that another Application takes over from a deleted one. The deletion may

@@ -20,11 +20,11 @@ func TestAKeptResourceMustNotLoseTheData(t *testing.T) {
 		return files.With(Files{"clusters/prod/apps.yaml": removed(files["clusters/prod/apps.yaml"])})
 	}
 	runStepCases(t, map[string]outcome{
-		"only the root goes":     {argo(dataClaim("")), lost, "or first deploy the annotation .* on Application argocd/root"},
+		"only the root goes":     {argo(dataClaim("")), lost, "or first deploy this annotation on Application argocd/root"},
 		"the claim goes too":     {argo(removed(dataClaim(""))), lost, alone},
 		"its source goes too":    {Files{"clusters/prod/sync.yaml": removed(Cluster("prod")), "clusters/prod/data.yaml": dataClaim("")}, lost, alone},
-		"a release stays intact": {dropped(false), lost, "first deploy the annotation .* on HelmRelease"},
-		"its chart goes too":     {dropped(true), lost, "first deploy the annotation helm.sh/resource-policy: keep on PersistentVolumeClaim"},
+		"a release stays intact": {dropped(false), lost, "first deploy this annotation on HelmRelease"},
+		"its chart goes too":     {dropped(true), lost, "first deploy this annotation on PersistentVolumeClaim [^;]*: helm.sh/resource-policy: keep"},
 	})
 }
 
@@ -34,7 +34,7 @@ func TestTheSuccessorOfAnApplicationIsSyncedAgain(t *testing.T) {
 	}
 	runStepCases(t, map[string]outcome{
 		"renamed": {apps(Application("<<db|data>>"+finalizer, "db", prune)), lost, `once Application argocd/db is gone: argocd app sync argocd/data --prune;`},
-		"removed": {apps(removed(Application("db"+finalizer, "db", prune))), lost, "on PersistentVolumeClaim web/data; to accept"},
+		"removed": {apps(removed(Application("db"+finalizer, "db", prune))), lost, "on PersistentVolumeClaim web/data: [^;]+; to accept"},
 	})
 }
 
@@ -43,7 +43,7 @@ func TestAReceiverThatRefusesSharedObjects(t *testing.T) {
 		"apps/all.yaml": Application("root", "apps", prune) + Application("a", "a", prune) +
 			Application("b", "b", "syncPolicy: {automated: {prune: true}, syncOptions: [FailOnSharedResource=true]}"),
 		"a/all.yaml": filler("a") + removed(dataClaim("")), "b/all.yaml": filler("b") + added(dataClaim("")),
-	}, lost, `in a commit of its own; \(2\) remove FailOnSharedResource=true from Application argocd/b;`}})
+	}, lost, `in a commit of its own, first deploy [^;]+; \(2\) remove FailOnSharedResource=true from Application argocd/b;`}})
 }
 
 func TestRemovingAnApplierFirstMustNotDeleteTheData(t *testing.T) {
@@ -53,7 +53,7 @@ func TestRemovingAnApplierFirstMustNotDeleteTheData(t *testing.T) {
 			"db/all.yaml":            filler("db") + removed(dataClaim("")),
 		}
 	}
-	for metadata, advice := range map[string]string{"": "; remove Application argocd/db in a commit of its own", finalizer: "; to keep it, first deploy the annotation"} {
+	for metadata, advice := range map[string]string{"": "; remove Application argocd/db in a commit of its own", finalizer: "; to keep it, first deploy this annotation"} {
 		if out, _ := Run(t, gone(metadata).Write(t), "validate"); !strings.Contains(out, advice) {
 			t.Errorf("want %q:\n%s", advice, out)
 		}

@@ -125,7 +125,7 @@ func TestHowFarADeletionReaches(t *testing.T) {
 		"orphans only one level": {belowRoot(orphaning, removed(Application("sets"+finalizer, "sets", prune))).With(Files{
 			"sets/all.yaml": setOf("a", "{id: web}"),
 		}), lost, ""},
-		"through a release":        {Flux(dataClaim(""), "").With(ownerRemoved), lost, "prune: disabled on HelmRelease web/web"},
+		"through a release":        {Flux(dataClaim(""), "").With(ownerRemoved), lost, "on HelmRelease web/web: [^;]*prune: disabled"},
 		"marked in the same merge": {fluxApps("", dataClaim(added(keepsIt))).With(ownerRemoved), lost, "applies the new setting that keeps it first"},
 		"an owner is left behind": {fluxApps("", removed(dataClaim(""))).With(Files{
 			"clusters/prod/apps.yaml": removed(Kustomization("apps"+keepsIt, "./apps", "prune: true")),

@@ -112,7 +112,8 @@ func (p *placeChange) lostPods(n *compare.Node) []breakage {
 	}
 	return []breakage{{user: n, cause: p.left[i], Problem: crosscheck.Problem{
 		Code: finding.SelectorUnmatched, Path: values.Path{"spec", "selector"}, Subject: "pods",
-		Rule: "selects no other pod, so the Service has no endpoints", Remedy: "keep the labels of the pods, or change or remove the Service too",
+		Rule: "selects no other pod, so the Service has no endpoints", Remedy: "keep the labels of the pods",
+		Fixes: []finding.Fix{{Do: "change or remove the Service too"}},
 	}}}
 }
 
@@ -138,6 +139,7 @@ func (b breakage) reportedAtItsValue(c *compare.Comparison) bool {
 func breakages(ctx context.Context, c *compare.Comparison, all []breakage) Finding {
 	b, n := all[0], all[0].cause.Before
 	f := finding.Fault{Severity: finding.Warning, Code: b.Code, Object: finding.Object{Field: b.Subject}, Remedy: b.Remedy}
+	f = f.WithFix(b.Fixes...)
 	var at compare.Edit
 	var lead, unless string
 	switch d := n.Deletion(); {

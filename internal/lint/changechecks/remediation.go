@@ -80,7 +80,7 @@ func uninstall(c *compare.Comparison, r *compare.ReleaseNode, at compare.Edit, u
 			f := loss(victim, "the upgrade fails, and spec.upgrade.remediation then uninstalls the release").
 				Advise("correct the upgrade").
 				Advise("set spec.upgrade.remediation.strategy: rollback").
-				Advise("add " + n.KeepSetting())
+				WithFix(procedure("", keepStep("add", n.KeepSetting())))
 			out = append(out, harm(victim, at, f, cmp.Or(unless, retained(victim), doubt(c, n, nil))).covering(n))
 		}
 	}

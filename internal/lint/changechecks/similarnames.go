@@ -56,7 +56,7 @@ func (p *placeChange) writtenReferences(ctx context.Context, c *compare.Comparis
 			if p.releaseNeeded(n.Release, id) || isPrepared(n.Release, id) {
 				continue
 			}
-			if problem.Remedy == "" {
+			if problem.RemedyText() == "" {
 				problem.Remedy = retargetRemedy(former)
 			}
 			out = append(out, p.unlessInGap(ctx, c, written.Change, problem)...)
@@ -120,6 +120,7 @@ func writtenProblem(ctx context.Context, c *compare.Comparison, ch *compare.Chan
 	n := ch.After
 	f := harm(n, editOf(ctx, c, ch, diff.Field{Path: problem.Path, After: value}), finding.Fault{
 		Severity: finding.Warning, Code: problem.Code, Object: finding.Object{Field: problem.Subject}, Remedy: problem.Remedy,
+		Fixes:   problem.Fixes,
 		Message: fmt.Sprintf("%s of %s %s", problem.Path, n, problem.Rule),
 	}, "")
 	f.Covers = []field{{n, problem.Path}}

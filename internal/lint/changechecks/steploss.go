@@ -90,7 +90,10 @@ func (l *stepLoss) finding(ctx context.Context, c *compare.Comparison, k keeper,
 	step := finding.Step{Do: order}
 	if order == "" {
 		purpose = toKeep
-		step = deployFirst(cmp.Or(l.keep, "a commit that turns the force setting off"))
+		step = deployFirst("a commit that turns the force setting off")
+		if l.keep.Exists() {
+			step = keepStep("first deploy", l.keep)
+		}
 	}
 
 	fix := k.completeFix(kept, cmp.Or(l.keep, n.KeepSetting()), purpose, step)
@@ -214,8 +217,9 @@ type stepLoss struct {
 	// trigger is the object of the base that the step prunes or replaces: the lost one, or one of its owners.
 	trigger *compare.Node
 	// effect is what the applier does, such as "prunes it".
-	effect             string
-	keep, unless, race string
+	effect       string
+	unless, race string
+	keep         compare.KeepSetting
 }
 
 // destroys returns nil if an object of the base survives the step.

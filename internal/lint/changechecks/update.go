@@ -176,7 +176,7 @@ func refusedUpdate(ctx context.Context, c *compare.Comparison, ch *compare.Chang
 
 	f := refusalWithFixes(ch, r, preparation)
 	if apply.ForceAnnotation != "" && n.Kind == "Job.batch" {
-		f = f.Advise("add the annotation " + apply.ForceAnnotation + " on " + n.String())
+		f = f.WithFix(finding.Fix{Do: "add this annotation on " + n.String() + ":", Copy: apply.ForceAnnotation})
 	}
 
 	return []Finding{harm(n, edit, f, unless)}

@@ -87,5 +87,5 @@ func TestForceDeletesWhatIsInvalid(t *testing.T) {
 }
 
 func TestHelmHasNoForceAnnotation(t *testing.T) {
-	verdict{Flux(Job("j", ""), ""), 1, "UpdateRefused", "add the annotation  on"}.check(t)
+	verdict{Flux(Job("j", ""), ""), 1, "UpdateRefused", "add this annotation on"}.check(t)
 }

@@ -92,7 +92,7 @@ func conflict(u *unstructured.Unstructured, first, second *lint.Entry) objectche
 	p := objectcheck.Problem{
 		Severity: finding.Warning, Code: finding.OwnerConflict, Rule: ownerName(first) + " renders too",
 		Note:  "they overwrite each other, and removing either can delete it",
-		Fixes: []finding.Fix{lint.KeepInOneOwner()},
+		Fixes: []finding.Fix{lint.KeepInOneOwner(u, first.Installer(), second.Installer())},
 	}
 	strict := false
 	for _, e := range []*lint.Entry{first, second} {

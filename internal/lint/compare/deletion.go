@@ -21,7 +21,7 @@ type Deletion struct {
 	// Manual says that only a manual sync deletes it.
 	Manual bool
 	// Keep is the setting that prevents it.
-	Keep string
+	Keep KeepSetting
 	// orphans says that Kubernetes leaves what has an owner reference to the trigger.
 	orphans bool
 }
@@ -65,7 +65,7 @@ func (n *Node) cascade() *Deletion {
 	if direct && d.orphans && n.OwnedBy(argocd.KindApplicationSet) {
 		return nil
 	}
-	if direct || d.Keep == "" || n.Owner.keptWithOtherFiles() {
+	if direct || !d.Keep.Exists() || n.Owner.keptWithOtherFiles() {
 		d.Keep = n.KeepSetting()
 	}
 	if rule.CascadeRaces {

@@ -88,15 +88,37 @@ func (n *Node) DeleteBy(owner *Node) deploy.Delete {
 	return n.toolOf(owner).Delete(n.Deployed(), state)
 }
 
-// KeepSetting names the setting that keeps the object from being deleted. It is empty if its tool has none.
-func (n *Node) KeepSetting() string {
+// KeepSetting is a setting that keeps an object from being deleted. The zero value says that there is none.
+type KeepSetting struct {
+	// Object names the object that takes the setting.
+	Object string
+	// Annotation is "key: value". It is empty if the tool that applies the object is not known.
+	Annotation string
+}
+
+// Exists reports whether there is such a setting.
+func (s KeepSetting) Exists() bool { return s.Object != "" }
+
+// String names the setting within a sentence.
+func (s KeepSetting) String() string {
+	switch {
+	case !s.Exists():
+		return ""
+	case s.Annotation == "":
+		return "a setting that turns pruning off for " + s.Object
+	}
+	return "the annotation " + s.Annotation + " on " + s.Object
+}
+
+// KeepSetting returns the setting that keeps the object from being deleted, if its tool has one.
+func (n *Node) KeepSetting() KeepSetting {
 	if !n.ToolKnown() {
-		return "a setting that turns pruning off for " + n.String()
+		return KeepSetting{Object: n.String()}
 	}
 	if annotation := n.Delete().KeepAnnotation; annotation != "" {
-		return "the annotation " + annotation + " on " + n.String()
+		return KeepSetting{Object: n.String(), Annotation: annotation}
 	}
-	return ""
+	return KeepSetting{}
 }
 
 // Reconciles reports whether a resource applies a commit without being told to.

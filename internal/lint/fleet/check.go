@@ -71,7 +71,7 @@ func (r *Fleet) resource(ctx context.Context, base *lint.Entry, levels [][]*lint
 			Remedy:  "try again on a less busy machine",
 		}}}}
 	} else if err != nil {
-		base.Failure, outcomes = err, []lint.Outcome{{Faults: []finding.Fault{{Code: finding.CheckFailed, Message: err.Error()}}}}
+		base.Failure, outcomes = err, []lint.Outcome{{Faults: []finding.Fault{lint.FailedCheck(err)}}}
 	}
 	var out []*lint.Entry
 	for _, o := range outcomes {

@@ -21,7 +21,7 @@ func (r *Fleet) skipUndeployedDefaults(e *lint.Entry) {
 		const unknown = "no known release installs the chart"
 		f.Fault = f.WithoutReason().WithoutFixes().AsGap(lint.RootValuesUnknown, declareRoot)
 		f.Code = finding.RenderSkipped
-		f.Message = "not checked: " + unknown + ", and it fails with its default values: " + f.Message
+		f.Message = "not checked, because " + unknown + " and it fails with its default values: " + f.Message
 		f.Lowered = unknown
 	}
 }

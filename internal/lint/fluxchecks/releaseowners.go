@@ -123,7 +123,7 @@ func sharedWith(c *lint.Cluster, written lint.Object, release *lint.Entry) objec
 		return p
 	}
 	p.Note = "with disableTakeOwnership Helm fails if the object exists"
-	p.Fixes = []finding.Fix{lint.KeepInOneOwner()}
+	p.Fixes = []finding.Fix{lint.KeepInOneOwner(written.Unstructured, written.Owner, release.Installer())}
 	if refuses("install") && refuses("upgrade") && len(release.Release.DecisiveSources) == 0 && c.Owners.OfRelease(release).StartsAfter(c.Owners.Of(written)) {
 		p.Severity = finding.Error
 	}

@@ -37,7 +37,7 @@ func SharedData(_ context.Context, c *lint.Cluster) error {
 				Severity: finding.Warning, Code: finding.OwnerConflict, Field: "metadata.name",
 				Message: fmt.Sprintf("%s belongs to both %s and %s", at.ID, first, owner),
 				Notes:   []string{"they overwrite each other, and removing either can delete it"},
-				Fixes:   []finding.Fix{lint.KeepInOneOwner()},
+				Fixes:   []finding.Fix{lint.KeepInOneOwner(o.Unstructured, o.Owner)},
 			})
 		}
 		owners[at] = owner

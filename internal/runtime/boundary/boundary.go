@@ -23,6 +23,10 @@ type Refusal struct {
 	// Text says what is wrong, what is expected and what to do. Running instances store a digest of it to
 	// remember that they tolerate the refusal, so a new wording needs a field of its own.
 	Text string
+	// Problem is what a finding says in place of a Text that includes advice. It is empty for any other Text.
+	Problem string
+	// Remedies are the ways out that a finding offers.
+	Remedies []string
 }
 
 // isGatewayClass reports whether a kind is the cluster-scoped one that a release may apply.
@@ -44,11 +48,20 @@ func Check(release object.ReleaseKey, o *unstructured.Unstructured, namespaced b
 		return checkClusterScoped(release, o)
 	}
 	if found := o.GetNamespace(); found != "" && found != release.Namespace {
-		return &Refusal{Field: "metadata.namespace", Value: found, Text: fmt.Sprintf(
-			"metadata.namespace must be %q: a release applies nothing in other namespaces", release.Namespace)}
+		return &Refusal{
+			Field: "metadata.namespace", Value: found,
+			Text: fmt.Sprintf(
+				"metadata.namespace must be %q: a release applies nothing in other namespaces", release.Namespace),
+			Remedies: []string{"remove the object from the values, and have an administrator create it"},
+		}
 	}
 	if isOurs(gvk.GroupKind()) {
-		return &Refusal{Field: "kind", Value: gvk.Kind, Text: fmt.Sprintf("a release cannot contain a %s: apply it on its own", gvk.Kind)}
+		return &Refusal{
+			Field: "kind", Value: gvk.Kind,
+			Text:     fmt.Sprintf("a release cannot contain a %s: apply it on its own", gvk.Kind),
+			Problem:  "a release cannot contain a " + gvk.Kind,
+			Remedies: []string{"apply it on its own"},
+		}
 	}
 	return checkFields(release, o)
 }
@@ -56,12 +69,22 @@ func Check(release object.ReleaseKey, o *unstructured.Unstructured, namespaced b
 // checkClusterScoped allows the one GatewayClass that belongs to the release.
 func checkClusterScoped(release object.ReleaseKey, o *unstructured.Unstructured) *Refusal {
 	if !isGatewayClass(o.GroupVersionKind().GroupKind()) {
-		return &Refusal{Field: "kind", Value: o.GetKind(), Text: "a release applies no cluster-scoped objects except its own GatewayClass: " +
-			"have an administrator create it, or turn it off in the chart's values"}
+		return &Refusal{
+			Field: "kind", Value: o.GetKind(),
+			Text: "a release applies no cluster-scoped objects except its own GatewayClass: " +
+				"have an administrator create it, or turn it off in the chart's values",
+			Problem:  "a release applies no cluster-scoped objects except its own GatewayClass",
+			Remedies: []string{"have an administrator create it", "turn it off in the chart's values"},
+		}
 	}
 	if own := release.ClusterName(); o.GetName() != own {
-		return &Refusal{Field: "metadata.name", Value: o.GetName(), Text: fmt.Sprintf(
-			"metadata.name must be %q, the one GatewayClass this release owns; to use an existing one, set spec.networking.gatewayClass", own)}
+		return &Refusal{
+			Field: "metadata.name", Value: o.GetName(),
+			Text: fmt.Sprintf(
+				"metadata.name must be %q, the one GatewayClass this release owns; to use an existing one, set spec.networking.gatewayClass", own),
+			Problem:  fmt.Sprintf("metadata.name must be %q, the one GatewayClass this release owns", own),
+			Remedies: []string{"use that name", "set spec.networking.gatewayClass to use an existing class"},
+		}
 	}
 	namespace, _, _ := unstructured.NestedString(o.Object, "spec", "parametersRef", "namespace")
 	if namespace != "" && namespace != release.Namespace {

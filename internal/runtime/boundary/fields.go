@@ -26,7 +26,12 @@ func checkFields(release object.ReleaseKey, o *unstructured.Unstructured) *Refus
 	case schema.GroupKind{Group: groupEnvoy, Kind: "EnvoyPatchPolicy"}:
 		return checkEnvoyPatchPolicy(o)
 	case schema.GroupKind{Group: groupEnvoy, Kind: "EnvoyExtensionPolicy"}:
-		return &Refusal{Field: "kind", Value: o.GetKind(), Text: "an EnvoyExtensionPolicy runs code in the proxies of Envoy Gateway: have an administrator create it"}
+		return &Refusal{
+			Field: "kind", Value: o.GetKind(),
+			Text:     "an EnvoyExtensionPolicy runs code in the proxies of Envoy Gateway: have an administrator create it",
+			Problem:  "an EnvoyExtensionPolicy runs code in the proxies of Envoy Gateway",
+			Remedies: []string{"have an administrator create it"},
+		}
 	case schema.GroupKind{Group: groupMonitoring, Kind: "ServiceMonitor"}, schema.GroupKind{Group: groupMonitoring, Kind: "PodMonitor"}:
 		return checkMonitor(release, o)
 	case schema.GroupKind{Group: "networking.k8s.io", Kind: "Ingress"}:
@@ -37,7 +42,12 @@ func checkFields(release object.ReleaseKey, o *unstructured.Unstructured) *Refus
 		return checkTraefikRoute(release, o)
 	case schema.GroupKind{Group: "app.k8s.io", Kind: "Application"}:
 		if adopts, _, _ := unstructured.NestedBool(o.Object, "spec", "addOwnerRef"); adopts {
-			return &Refusal{Field: "spec.addOwnerRef", Text: "spec.addOwnerRef would delete any selected object with the release: remove it"}
+			return &Refusal{
+				Field:    "spec.addOwnerRef",
+				Text:     "spec.addOwnerRef would delete any selected object with the release: remove it",
+				Problem:  "spec.addOwnerRef would delete any selected object with the release",
+				Remedies: []string{"remove it"},
+			}
 		}
 	}
 	return nil
@@ -77,21 +87,44 @@ func envoyProxy() allowed {
 // hintEnvoyProxy says why, and what to do instead.
 const hintEnvoyProxy = "Envoy Gateway applies it in its own namespace. Have an administrator create a GatewayClass with this setting, and name it in spec.networking.gatewayClass"
 
+// A finding has the two halves of hintEnvoyProxy on separate lines.
+const (
+	reasonEnvoyProxy = ", because Envoy Gateway applies it in its own namespace"
+	remedyEnvoyProxy = "have an administrator create a GatewayClass with this setting, " +
+		"and name it in spec.networking.gatewayClass"
+)
+
 func checkEnvoyProxy(o *unstructured.Unstructured) *Refusal {
 	spec, _ := o.Object["spec"].(map[string]any)
 	if field := envoyProxy().first(spec, "spec"); field != "" {
-		return &Refusal{Field: field, Text: field + " cannot be set by a release: " + hintEnvoyProxy}
+		return &Refusal{
+			Field:    field,
+			Text:     field + " cannot be set by a release: " + hintEnvoyProxy,
+			Problem:  field + " cannot be set by a release" + reasonEnvoyProxy,
+			Remedies: []string{remedyEnvoyProxy},
+		}
 	}
 	for _, kind := range []string{"envoyDeployment", "envoyDaemonSet"} {
 		field := []string{"spec", "provider", "kubernetes", kind}
 		image, _, _ := unstructured.NestedString(o.Object, append(slices.Clone(field), "container", "image")...)
 		if image != "" && !strings.HasPrefix(strings.TrimPrefix(image, "docker.io/"), "envoyproxy/envoy:") {
-			return &Refusal{Field: strings.Join(field, ".") + ".container.image", Value: image, Text: kind + ".container.image must be an image of docker.io/envoyproxy/envoy: " + hintEnvoyProxy}
+			return &Refusal{
+				Field: strings.Join(field, ".") + ".container.image", Value: image,
+				Text:     kind + ".container.image must be an image of docker.io/envoyproxy/envoy: " + hintEnvoyProxy,
+				Problem:  kind + ".container.image must be an image of docker.io/envoyproxy/envoy" + reasonEnvoyProxy,
+				Remedies: []string{remedyEnvoyProxy},
+			}
 		}
 		annotations, _, _ := unstructured.NestedMap(o.Object, append(slices.Clone(field), "pod", "annotations")...)
 		for _, key := range slices.Sorted(maps.Keys(annotations)) {
 			if !strings.HasPrefix(key, "gitlab.com/") && !strings.HasPrefix(key, "prometheus.io/") {
-				return &Refusal{Field: strings.Join(field, ".") + ".pod.annotations", Value: key, Text: fmt.Sprintf("%s.pod.annotations cannot contain %q, only gitlab.com/* and prometheus.io/*: %s", kind, key, hintEnvoyProxy)}
+				return &Refusal{
+					Field: strings.Join(field, ".") + ".pod.annotations", Value: key,
+					Text: fmt.Sprintf("%s.pod.annotations cannot contain %q, only gitlab.com/* and prometheus.io/*: %s", kind, key, hintEnvoyProxy),
+					Problem: fmt.Sprintf("%s.pod.annotations cannot contain %q, only gitlab.com/* and prometheus.io/*%s",
+						kind, key, reasonEnvoyProxy),
+					Remedies: []string{remedyEnvoyProxy},
+				}
 			}
 		}
 	}
@@ -123,8 +156,12 @@ func checkEnvoyPatchPolicy(o *unstructured.Unstructured) *Refusal {
 		path, _, _ := unstructured.NestedString(operation, "operation", "path")
 		value, _, _ := unstructured.NestedFieldNoCopy(operation, "operation", "value")
 		if _, isText := value.(string); !isText || !strings.HasSuffix(path, "/path_with_escaped_slashes_action") {
-			return &Refusal{Field: fmt.Sprintf("spec.jsonPatches[%d]", i), Value: path,
-				Text: "a release patches nothing of Envoy but path_with_escaped_slashes_action: have an administrator create the EnvoyPatchPolicy"}
+			return &Refusal{
+				Field: fmt.Sprintf("spec.jsonPatches[%d]", i), Value: path,
+				Text:     "a release patches nothing of Envoy but path_with_escaped_slashes_action: have an administrator create the EnvoyPatchPolicy",
+				Problem:  "a release patches nothing of Envoy but path_with_escaped_slashes_action",
+				Remedies: []string{"have an administrator create the EnvoyPatchPolicy"},
+			}
 		}
 	}
 	return nil
@@ -148,7 +185,12 @@ func checkMonitor(release object.ReleaseKey, o *unstructured.Unstructured) *Refu
 		for _, path := range [][]string{{"bearerTokenFile"}, {"tlsConfig", "caFile"}, {"tlsConfig", "certFile"}, {"tlsConfig", "keyFile"}} {
 			if file, _, _ := unstructured.NestedString(fields, path...); file != "" {
 				field := fmt.Sprintf("spec.endpoints[%d].%s", i, strings.Join(path, "."))
-				return &Refusal{Field: field, Value: file, Text: field + " reads a file of the Prometheus server: refer to a Secret or ConfigMap instead"}
+				return &Refusal{
+					Field: field, Value: file,
+					Text:     field + " reads a file of the Prometheus server: refer to a Secret or ConfigMap instead",
+					Problem:  field + " reads a file of the Prometheus server",
+					Remedies: []string{"refer to a Secret or ConfigMap instead"},
+				}
 			}
 		}
 	}

@@ -15,7 +15,9 @@ func checkScaledObject(o *unstructured.Unstructured) *Refusal {
 		if values.StringAt(trigger, "authenticationRef", "kind") == shared {
 			return &Refusal{
 				Field: fmt.Sprintf("spec.triggers[%d].authenticationRef.kind", i), Value: shared,
-				Text: "a " + shared + " has credentials from outside the namespace: use a TriggerAuthentication, or have an administrator create the ScaledObject",
+				Text:     "a " + shared + " has credentials from outside the namespace: use a TriggerAuthentication, or have an administrator create the ScaledObject",
+				Problem:  "a " + shared + " has credentials from outside the namespace",
+				Remedies: []string{"use a TriggerAuthentication", "have an administrator create the ScaledObject"},
 			}
 		}
 	}

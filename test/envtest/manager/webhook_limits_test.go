@@ -40,7 +40,7 @@ var _ = Describe("Values that make the render explode", func() {
 		if err := webhookSuite.Live.Create(ctx, endless, client.DryRunAll); !apierrors.IsTimeout(err) {
 			Expect(refusal(err)).To(HaveExactElements(And(HaveField("Code", "RenderLimit"), HaveField("Field", "spec"))))
 		} else {
-			Expect(webhookSuite.warned.take()).To(ContainElement(And(ContainSubstring("so the templates are not checked: "), HaveSuffix("[RenderSkipped]"))))
+			Expect(webhookSuite.warned.take()).To(ContainElement(And(ContainSubstring("so the templates are not checked; "), HaveSuffix("[RenderSkipped]"))))
 		}
 		next(ctx)
 	})
