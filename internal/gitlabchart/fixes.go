@@ -11,7 +11,7 @@ import (
 
 // GitalyKeptAheadFix is for users who upgrade their external Gitaly without being asked.
 func GitalyKeptAheadFix() finding.Fix {
-	return finding.Fix{When: "if you always upgrade it in time", Do: "set spec.upgrade.externalGitalyKeptAhead"}
+	return finding.Fix{When: "if you always upgrade Gitaly in time", Do: "set spec.upgrade.externalGitalyKeptAhead"}
 }
 
 // IgnoreFix says how a user of the CLI accepts a finding under a condition.

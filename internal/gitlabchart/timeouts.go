@@ -41,7 +41,10 @@ func timeoutFaults(r *review) []finding.Fault {
 		return []finding.Fault{r.warn(finding.RouteTimeout, "timeout", origin,
 			"the HTTPRoute has a timeout of at most 15s, which ends longer "+ended,
 			"use the default route of chart 10.2 or later").
-			Advise("set the values that 'portcullis explain RouteTimeout' links to")}
+			WithFix(finding.Fix{
+				Do:   "set the timeouts in webservice's gatewayRoute.rules to 0s, as in the guide that this command names:",
+				Copy: "portcullis explain RouteTimeout",
+			})}
 	}
 	return nil
 }

@@ -138,7 +138,7 @@ func (k kustomizedChart) merge(out *layers, inline map[string]any, preferFile bo
 		case !preferFile && own == nil && defaults.sets(at.path):
 			out.fault(finding.Warning, finding.NullWithoutEffect, at.path.Under(field),
 				"null does not remove the chart's default: Kustomize drops it")
-			out.advise("use additionalValuesFiles to remove it")
+			out.advise("move the null to a values file, and list that file under additionalValuesFiles")
 		}
 	}
 }

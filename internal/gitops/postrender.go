@@ -252,7 +252,8 @@ func (r Release) checkPostRendered(ctx context.Context, req Request, known Value
 }
 
 // remedyPatch is the advice for a patch that Kustomize cannot apply.
-const remedyPatch = "correct the patch: the chart must render its target, and the parent of each path"
+const remedyPatch = "correct the patch: the chart must render its target, and the parent of each path " +
+	`(in a path, write a "/" inside a key as "~1")`
 
 // UncertainPatch returns a PostRenderFailed as the warning for a build that may have more than is known.
 func UncertainPatch(failure finding.Fault) finding.Fault {

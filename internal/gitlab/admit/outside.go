@@ -27,7 +27,10 @@ func checkExternalGitaly(_ context.Context, s *subject) ([]finding.Fault, error)
 		Severity: finding.Warning, Code: finding.ExternalGitalyNotUpgraded, Field: "spec.version.type",
 		Message: "a Gitaly outside the release must be upgraded before GitLab, " +
 			"so an upgrade to a new minor does not begin automatically",
-		Remedy: "set spec.upgrade.requireApproval",
-		Fixes:  []finding.Fix{{Do: "use type Patch"}, gitlabchart.GitalyKeptAheadFix()},
+		Remedy: "set spec.upgrade.requireApproval: true, and approve each upgrade after you have upgraded Gitaly",
+		Fixes: []finding.Fix{
+			{Do: "use type Patch, which stays on one minor"},
+			gitlabchart.GitalyKeptAheadFix(),
+		},
 	}}, nil
 }

@@ -45,7 +45,8 @@ func postponement(stored, next *v2alpha1.GitLabCore, target string) (until strin
 	}
 	fix = finding.Fix{
 		When: "to apply it now",
-		Do:   "set spec.version to " + status.Version + " with type Static, and keep only values that suit that chart",
+		Do: "set spec.version to " + status.Version + " (the running version) with type Static, " +
+			"which cancels the upgrade, and remove any values that need the newer chart",
 	}
 	var upgrade v2alpha1.Upgrade
 	if next.Spec.Upgrade != nil {

@@ -23,7 +23,8 @@ func TestWhatAVersionInAConfigMapDoesToItsReaders(t *testing.T) {
 			}}
 		}}, changes...)...)
 	}
-	const reset = "; to go back with an older database, start with portcullis explain VersionDowngrade"
+	const reset = "; to go back with an older database, follow the restore guide that this command names: " +
+		"portcullis explain VersionDowngrade"
 	const downgrade = "error data.gitlab: GitLabCore gitlab: cannot downgrade GitLab from chart 10.4.1 to 10.3.0; use 10.4.1 or later" + reset
 	cases := map[string]struct {
 		readers      []plan.Object

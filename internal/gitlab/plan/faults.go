@@ -73,10 +73,15 @@ func releaseFaults(p *Plan) []finding.Fault {
 		}
 	}
 	if len(skipped) > 0 {
+		what := "RBAC objects"
+		if len(skipped["CustomResourceDefinition"]) > 0 {
+			what = "RBAC objects or CRDs"
+		}
+
 		f := chartcheck.Fault(finding.Warning, finding.ObjectSkipped, "spec",
-			"RBAC and CRDs are not applied: "+listed(skipped))
+			"for security, the operator never applies a chart's "+what+", so it skips "+listed(skipped))
 		f = f.WithFix(finding.Fix{
-			Do:   "have an administrator create them:",
+			Do:   "have an administrator create them (FILE is this manifest, DIR is a folder with its chart):",
 			Copy: "portcullis render --rbac -f FILE --charts DIR -n NAMESPACE | kubectl apply -f -",
 		})
 		f.Subject = fmt.Sprintf(keySkipped, listed(skipped))

@@ -73,7 +73,8 @@ func TestWhatIsSaidOfAVersion(t *testing.T) {
 			path: []string{"10.6.0", "10.7.0", "10.8.0", "10.9.0", "10.10.0", "10.11.0", "11.0.0"},
 			says: []string{
 				"warning spec.version.major: chart gitlab 11.0.0 is in the repository and not pulled yet, so the values are not checked against it",
-				"warning spec.version.major: this upgrades from major 10 to 11: chart 10.5.0 ran, and type Latest selects 11.0.0; read what GitLab 20 removes first",
+				"warning spec.version.major: this upgrades from major 10 to 11: chart 10.5.0 ran, and type Latest selects 11.0.0; " +
+					"before you upgrade, check that you use no feature that GitLab 20 removes",
 			}},
 		"versions are not known before the index was read": {
 			facts: repository{unread: &chart.IndexError{Repository: "https://charts.example.com", Err: down}}, spec: latest(10), ran: "10.5.0",

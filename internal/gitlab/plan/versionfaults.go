@@ -112,7 +112,8 @@ func majorFault(in Inputs) (finding.Fault, bool) {
 	return chartcheck.Fault(finding.Warning, finding.MajorUpgrade, in.versionField(), fmt.Sprintf(
 		"this upgrades from major %d to %d: chart %s ran, and type %s selects %s",
 		ran.Major(), target.Major(), ran.Original(), in.Resource.version().Type, target.Original())).
-		Advise(fmt.Sprintf("read what GitLab %d removes first", target.Major()+versioning.MajorsAhead)), true
+		Advise(fmt.Sprintf("before you upgrade, check that you use no feature that GitLab %d removes",
+			target.Major()+versioning.MajorsAhead)), true
 }
 
 // unresolvedFaults speaks of versions that are referenced or followed: what is wrong with a written one is a rule of its own.

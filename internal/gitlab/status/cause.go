@@ -78,8 +78,9 @@ func (r *reader) addPostponedValues(in *Instance, core *v2alpha1.GitLabCore) {
 	}
 	in.Problems = append(in.Problems, Problem{
 		Severity: severityWarning, Kind: in.Kind, Name: in.Name, Reason: v2alpha1.ReasonValuesHeld,
-		Cause:    "your changes to the values are not applied until the upgrade to chart " + hop.Version + " begins",
-		Remedy:   "Wait. To apply them now, set spec.version to " + running + " with type Static, and keep only values that suit that chart",
+		Cause: "your changes to the values are not applied until the upgrade to chart " + hop.Version + " begins",
+		Remedy: "Wait. To apply them now, set spec.version to " + running + " (the running version) with type Static, " +
+			"and remove any values that need the newer chart",
 		Commands: []string{r.kubectl("edit", "gitlabcore", "-n", core.Namespace, core.Name)},
 	})
 }

@@ -29,7 +29,9 @@ func (f Format) name() string {
 
 func (f Format) example() string {
 	return [...]string{
-		`a map with "provider: AWS", Google or AzureRM`, "a map with one driver, such as s3, gcs or azure",
+		`a map with "provider: AWS", Google or AzureRM`,
+		"a map with one driver such as s3, gcs or azure, for example " +
+			`"s3: {bucket: my-registry, region: us-east-1, accesskey: ..., secretkey: ...}"`,
 		`lines such as "access_key = ..."`, `one map with a name, such as "name: saml"`,
 	}[f]
 }

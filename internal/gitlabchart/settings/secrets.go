@@ -110,5 +110,5 @@ func (u SecretUse) Fault(problem string) finding.Fault {
 func (u SecretUse) fault(severity finding.Severity, message string) finding.Fault {
 	return finding.Fault{
 		Severity: severity, Code: finding.SecretFormat, Message: message, Value: values.Digest(map[string]any{message: u.at.value}),
-	}.Advise("name a key that holds " + u.Format.example()).At(u.at.origin())
+	}.Advise("name a Secret key that holds " + u.Format.example()).At(u.at.origin())
 }

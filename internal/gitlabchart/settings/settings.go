@@ -16,6 +16,9 @@ import (
 // maxFindings bounds the findings of one rule, and so the work on values with thousands of entries.
 const maxFindings = 20
 
+// maxQuoted is the length of the longest value that a finding repeats.
+const maxQuoted = 64
+
 // rule is one row of what is known about GitLab.
 type rule struct {
 	// at is the value that a finding stands at. A * stands for each key of a map or item of a list.
@@ -26,6 +29,8 @@ type rule struct {
 	key string
 	// absent says that the finding is about a key that is not set, which values that are not known may set.
 	absent bool
+	// quotes says that the finding repeats the value, unless it comes from a Secret.
+	quotes bool
 	// broken reports whether the value breaks the rule. A hint takes the place of the remedy.
 	broken          func(s setting) (broken bool, hint string)
 	problem, remedy string
@@ -241,6 +246,10 @@ func (s setting) fault(rule rule, hint string) finding.Fault {
 		Severity: rule.severity, Code: finding.SettingInvalid, Message: rule.problem,
 		Value: values.Digest(map[string]any{cmp.Or(rule.key, rule.problem): s.value}),
 	}.Advise(hint).Advise(rule.alternative)
+
+	if text := s.text(); rule.quotes && !origin.Sensitive && text != "" && len(text) <= maxQuoted {
+		f.Message += " (found " + strconv.Quote(text) + ")"
+	}
 	return f.WithSource(rule.source).At(origin)
 }
 

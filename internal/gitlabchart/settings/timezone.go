@@ -12,7 +12,7 @@ import (
 
 func timeZoneRules() []rule {
 	return []rule{{
-		at: "global.time_zone", severity: finding.Error, key: keyTimeZone,
+		at: "global.time_zone", severity: finding.Error, key: keyTimeZone, quotes: true,
 		broken: func(s setting) (bool, string) {
 			if isZone(s.text()) {
 				return false, ""

@@ -34,7 +34,8 @@ func Changes(before, after *unstructured.Unstructured) []finding.Fault {
 		}
 	case "ImmutableTagRule":
 		if specFlag(after, "disabled") && !specFlag(before, "disabled") {
-			return advise(warn(finding.ImmutabilityRemoved, "spec.disabled", unprotected, "disabled"), "enable it again once the tags are corrected")
+			return advise(warn(finding.ImmutabilityRemoved, "spec.disabled", unprotected, "disabled"),
+				"set spec.disabled back to false as soon as nobody needs to overwrite or delete these tags")
 		}
 		return withSpec(before, func(old v1alpha1.ImmutableTagRuleSpec) []finding.Fault {
 			return withSpec(after, func(next v1alpha1.ImmutableTagRuleSpec) []finding.Fault { return checkProtectsLess(old, next) })

@@ -69,7 +69,8 @@ func chartBump(ctx context.Context, c *compare.Comparison, u *compare.Upgrade) (
 	}
 	for _, dropped := range u.DroppedValues(ctx) {
 		f := finding.Fault{
-			Severity: finding.Warning, Code: finding.ValueDropped, Remedy: "look for its replacement in the chart's upgrade notes",
+			Severity: finding.Warning, Code: finding.ValueDropped,
+			Remedy:  "move the value to the key that replaces it (see the chart's upgrade notes), or remove it if none does",
 			Message: "worked before and has no effect now (chart " + cmp.Or(u.BumpText(), u.After.Chart.Ref.String()) + ")",
 		}.At(dropped.Origin)
 		if dropped.MovedTo != nil {

@@ -7,6 +7,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
+const keepOldFiles = "keep the old files in this commit, with the new spec in them, " +
+	"and delete them after the cluster has applied it"
+
 // selfUpdates returns the resources that cannot build the commit with their old spec, and never get another: those that apply
 // themselves, and those that are left behind.
 func selfUpdates(ctx context.Context, c *compare.Comparison) []Finding {
@@ -24,7 +27,7 @@ func selfUpdates(ctx context.Context, c *compare.Comparison) []Finding {
 			out = append(out, atEdit(n.Counterpart.Entry, at, finding.Fault{
 				Severity: finding.Error, Code: finding.SpecNotApplied,
 				Message: n.String() + " first applies this commit with its old spec, which prunes " + source.String() + ", so it can read no commit after that",
-				Remedy:  "keep the old files until the new spec is applied",
+				Remedy:  keepOldFiles,
 			}))
 		}
 		if s == nil || n.Counterpart == nil || !n.AppliesItself() || !n.SpecChanged() || !n.Counterpart.AppliesItself() || !s.BuildsNothing() {
@@ -33,9 +36,10 @@ func selfUpdates(ctx context.Context, c *compare.Comparison) []Finding {
 		at, what := firstEdit(ctx, c, n.Counterpart)
 		out = append(out, atEdit(n.Counterpart.Entry, at, finding.Fault{
 			Severity: finding.Warning, Code: finding.SpecNotApplied,
-			Message: n.String() + " applies itself, and its old spec cannot build this commit, so it never gets the change to " + what,
-			Remedy:  "keep the old files until the new spec is applied",
-			Fixes:   []finding.Fix{{Do: "apply the new spec by hand after the merge"}},
+			Message: n.String() + " applies itself: the cluster builds this commit with the old spec, " +
+				"which fails, so it never gets the change to " + what,
+			Remedy: keepOldFiles,
+			Fixes:  []finding.Fix{{Do: "apply the new spec with kubectl after the merge"}},
 		}))
 	}
 	return out

@@ -58,7 +58,7 @@ func unlistedManifests(_ context.Context, c *compare.Comparison) []Finding {
 				Severity: finding.Warning, Code: finding.ManifestNotListed,
 				Message: fmt.Sprintf("%s is never applied: %s does not list it", entry, c.Head.Snapshot.Display(file)),
 				Remedy:  "add it to resources there",
-				Fixes:   []finding.Fix{{When: onPurpose, Do: "name it in a comment"}},
+				Fixes:   []finding.Fix{{When: onPurpose, Do: "write its file name in a comment in that kustomization"}},
 			}))
 		} else if by, dir := unreadSubfolder(c.Head, n, name); by != "" {
 			out = append(out, atEdit(n.Entry, compare.EditAt(n.Entry.Document.Position("kind"), false), finding.Fault{

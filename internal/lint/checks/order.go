@@ -147,7 +147,8 @@ type explanation struct {
 }
 
 func (s *startup) explain(r *requirement) explanation {
-	const earlier = "apply the needed object separately and earlier"
+	const earlier = "apply the needed object separately and earlier, " +
+		"such as from a Kustomization or Application that is deployed first"
 	waiter, provider, own := r.blocks.owner, r.providers[0], s.stepOf(r.by)
 	steps := s.owners[waiter]
 	why := explanation{remedy: earlier, owners: []string{waiter.String(), provider.owner.String()}}

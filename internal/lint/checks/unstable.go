@@ -59,7 +59,7 @@ func randomOutput(ctx context.Context, e *lint.Entry) (*unstructured.Unstructure
 				Severity: finding.Warning, Code: finding.RenderUnstable,
 				Path: difference(u.Object, again.Objects[i].Object), Rule: "differs in every render, so Argo CD keeps changing it",
 				Fixes: []finding.Fix{
-					{Do: "set the value yourself"},
+					{Do: "set a fixed value in the release's values"},
 					{Do: "use an existing Secret"},
 					{Do: "add the field to ignoreDifferences of the Application"},
 				},

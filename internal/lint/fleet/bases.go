@@ -11,7 +11,7 @@ import (
 
 const (
 	overlayUnknown finding.Cause = "overlay of a base not known"
-	declareBase    string        = "add an overlay, list the base under clusters in .portcullis.yaml, or exclude it"
+	declareBase    string        = "add an overlay, or list the base under clusters or exclude in .portcullis.yaml"
 )
 
 // overlaidFiles returns, by cluster, the files of unapplied bases that other builds read too.

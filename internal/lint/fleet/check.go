@@ -12,6 +12,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/parallel"
 	"github.com/portcullis-operator/portcullis/internal/repo"
@@ -231,5 +232,17 @@ func unsupportedFault(gvk schema.GroupVersionKind, supported []schema.GroupVersi
 	if slices.ContainsFunc(supported, func(k schema.GroupVersionKind) bool { return k.Kind == gvk.Kind }) {
 		field = "apiVersion"
 	}
-	return finding.Fault{Code: finding.KindUnknown, Field: field, Message: lint.Unsupported(gvk, supported)}
+
+	f := finding.Fault{Code: finding.KindUnknown, Field: field, Message: lint.Unsupported(gvk, supported)}
+	if field != "kind" {
+		return f
+	}
+
+	var kinds []string
+	for _, known := range supported {
+		if known.Group == gvk.Group {
+			kinds = append(kinds, known.Kind)
+		}
+	}
+	return f.Advise(finding.DidYouMean(definition.Suggest(gvk.Kind, kinds)))
 }

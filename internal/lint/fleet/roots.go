@@ -3,6 +3,7 @@ package fleet
 import (
 	"bytes"
 	"cmp"
+	"fmt"
 	"io/fs"
 	"maps"
 	"path"
@@ -17,7 +18,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
-const declareRoot = `list the chart under rootCharts in .portcullis.yaml ("portcullis init" writes the file), or exclude it`
+const declareRoot = `list the chart under rootCharts in .portcullis.yaml ("portcullis init" writes the file), ` +
+	"or under exclude to skip it"
 
 // rootDocument returns the resource of a root chart, nil where the snapshot does not have the chart.
 func (r *Fleet) rootDocument(root lint.RootChart) *repo.Document {
@@ -70,13 +72,35 @@ func (r *Fleet) nameUnread(e *lint.Entry, read map[string]bool) bool {
 	if len(r.options.Roots) > 0 && !unread.AppOfApps {
 		return false // The root charts are known, and none of them turns this one on.
 	}
+
+	example := rootExample(unread)
 	for _, file := range slices.Sorted(maps.Values(unread.Files)) {
 		e.AddAt(repo.Located{Position: repo.Position{File: r.snapshot.Display(file), Line: 1, Column: 1}, Fault: finding.Fault{
-			Severity: finding.Warning, Code: finding.ValuesFileUnused, Unchecked: lint.RootValuesUnknown, Remedy: declareRoot,
+			Severity: finding.Warning, Code: finding.ValuesFileUnused,
 			Message: path.Base(file) + " is not checked: no known release installs the chart with it",
-		}})
+		}.AsGap(lint.RootValuesUnknown, declareRoot).WithFix(example...)})
 	}
 	return true
+}
+
+// rootExample returns the lines of configuration that check a chart with its first unread file, or skip the chart.
+func rootExample(unread lint.UnreadValues) []finding.Fix {
+	name := slices.Min(slices.Collect(maps.Keys(unread.Files)))
+	root := fmt.Sprintf("{path: %q, valuesFiles: [%q]}", unread.Folder, unread.Files[name])
+	fixes := []finding.Fix{{
+		When: "to check the chart",
+		Do:   "add an entry like this, with paths relative to .portcullis.yaml:",
+		Copy: fmt.Sprintf("clusters: [{name: %q, rootCharts: [%s]}]", name, root),
+	}}
+	if unread.Folder == "." {
+		return fixes // Excluding this folder would skip the whole repository.
+	}
+
+	return append(fixes, finding.Fix{
+		When: "if the chart is not deployed",
+		Do:   "add:",
+		Copy: fmt.Sprintf("exclude: [%q]", unread.Folder),
+	})
 }
 
 // softenGuesses turns into warnings the errors that other values of a root chart could resolve.
