@@ -89,7 +89,7 @@ func rootExample(unread lint.UnreadValues) []finding.Fix {
 	root := fmt.Sprintf("{path: %q, valuesFiles: [%q]}", unread.Folder, unread.Files[name])
 	fixes := []finding.Fix{{
 		When: "to check the chart",
-		Do:   "add an entry like this, with paths relative to .portcullis.yaml:",
+		Do:   `add this, with paths relative to .portcullis.yaml (a new file starts with "version: 1"):`,
 		Copy: fmt.Sprintf("clusters: [{name: %q, rootCharts: [%s]}]", name, root),
 	}}
 	if unread.Folder == "." {
