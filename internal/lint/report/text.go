@@ -9,6 +9,8 @@ import (
 )
 
 // writeText prints the results, what was not checked, and the counts.
+//
+//nolint:unparam // Every format has this signature.
 func writeText(r *report, w io.Writer) error {
 	if r.Terminal {
 		writeTerminal(r, w)
