@@ -79,7 +79,7 @@ func (ob observer) observeHop(ctx context.Context, inst instance, q hopQuery) (s
 		seen.facts.RunningChartMissing = q.running.ChartErr != nil
 		seen.facts.ExternalGitaly = gitlabchart.HasExternalGitaly(settings.New(in.Merged(), nil))
 		if len(in.Missing) > 0 {
-			seen.facts.Unresolved = in.Missing[0].Field + ": " + in.Missing[0].Message + "; " + in.Missing[0].Remedy
+			seen.facts.Unresolved = in.Missing[0].Field + ": " + in.Missing[0].Fault().Text()
 		}
 	}
 	return ob.observeComponents(ctx, inst, q, seen)
