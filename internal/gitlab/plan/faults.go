@@ -19,8 +19,7 @@ func referenceFaults(in Inputs) []finding.Fault {
 	for _, r := range in.References {
 		switch {
 		case r.Invalid:
-			f := chartcheck.Fault(finding.Error, finding.ValuesReferenceInvalid, r.Field, r.Problem)
-			out = append(out, f.Advise("write the content of that key like a values.yaml file"))
+			out = append(out, chartcheck.Fault(finding.Error, finding.ValuesReferenceInvalid, r.Field, r.Problem))
 		case r.Problem != "" && r.Incomplete():
 			out = append(out, chartcheck.Fault(finding.Warning, finding.ReferenceMissing, r.Field, r.Problem).WithFix(r.Fix))
 		case len(r.repeated) > 0 && in.mayRead(r):

@@ -36,7 +36,7 @@ func TestDeletions(t *testing.T) {
 		"release listed":         {Flux(claim, "").With(Files{"apps/ns.yaml": Object("v1", "Namespace", "web", ""), "apps/kustomization.yaml": "resources:\n- ns.yaml\n<<# |>>- web.yaml\n"}), "", ""},
 		"storage namespace":      {Flux(claim, "<<|storageNamespace: other>>"), loss, "apps/web.yaml:7"},
 		"chart renamed":          {Flux(claim, "").With(Files{"charts/web/Chart.yaml": "apiVersion: v2\nname: <<web|shop>>\nversion: 1.0.0\n"}), loss, "uninstalls"},
-		"keep comes too late":    {Flux(Claim("data<<|"+keep+">>", "1Gi", ""), "<<|releaseName: shop>>"), loss, "first deploy this annotation on [^;]*: helm.sh/resource-policy"},
+		"keep comes too late":    {Flux(Claim("data<<|"+keep+">>", "1Gi", ""), "<<|releaseName: shop>>"), loss, "first deploy this annotation on PersistentVolumeClaim web/data: helm.sh/resource-policy"},
 		"loss accepted":          {Flux(claim, "<<|releaseName: shop # portcullis:ignore DataLoss only a cache>>"), "", ""},
 		"removal accepted":       {plain(removed(namespace), "prune: true").With(Files{".portcullis.yaml": `<<|{version: 1, ignores: [{code: DataLoss, resource: "Namespace shop", reason: unused}]}>>`}), "", ""},
 		"unknown values":         {Flux(removed(claim), "valuesFrom: [{kind: Secret, name: more}]"), mayLose, "Secret more"},
