@@ -1,3 +1,5 @@
+//go:build bridge
+
 package manager_test
 
 import (
