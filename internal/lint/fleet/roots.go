@@ -87,20 +87,21 @@ func (r *Fleet) nameUnread(e *lint.Entry, read map[string]bool) bool {
 func rootExample(unread lint.UnreadValues) []finding.Fix {
 	name := slices.Min(slices.Collect(maps.Keys(unread.Files)))
 	root := fmt.Sprintf("{path: %q, valuesFiles: [%q]}", unread.Folder, unread.Files[name])
-	fixes := []finding.Fix{{
+	check := finding.Fix{
 		When: "to check the chart",
 		Do:   `add this, with paths relative to .portcullis.yaml (a new file starts with "version: 1"):`,
 		Copy: fmt.Sprintf("clusters: [{name: %q, rootCharts: [%s]}]", name, root),
-	}}
+	}
 	if unread.Folder == "." {
-		return fixes // Excluding this folder would skip the whole repository.
+		return []finding.Fix{check} // Excluding this folder would skip the whole repository.
 	}
 
-	return append(fixes, finding.Fix{
+	skip := finding.Fix{
 		When: "if the chart is not deployed",
 		Do:   "add:",
 		Copy: fmt.Sprintf("exclude: [%q]", unread.Folder),
-	})
+	}
+	return []finding.Fix{check, skip}
 }
 
 // softenGuesses turns into warnings the errors that other values of a root chart could resolve.
