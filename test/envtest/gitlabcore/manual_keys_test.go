@@ -97,7 +97,7 @@ var _ = Describe("By the manual, a person", Label("manual"), func() {
 		report := a.follow(ctx, "status.md", "Find out why an instance is not Ready")
 		Expect(report).To(And(ContainSubstring("SecretLost\n  Cause:"), Not(ContainSubstring("rollout restart"))))
 		Expect(strings.Count(report, "Cause:")).To(Equal(1))
-		Expect(a.follow(ctx, "status.md", "Without the command")).NotTo(ContainSubstring("RestartRequired"))
+		Expect(a.follow(ctx, "status.md", "Without the CLI")).NotTo(ContainSubstring("RestartRequired"))
 		Expect(a.follow(ctx, "status.md", "In a script")).To(Equal(a.namespace + "/gitlab\n"))
 		a.repairsService(ctx)
 

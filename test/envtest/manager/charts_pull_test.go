@@ -78,7 +78,8 @@ func TestAnInstanceRunsAChartFromARepository(t *testing.T) {
 
 	t.Log("where the chart cannot be had, the running one checks the values")
 	firstAnswer(t, repository, "10.4.0", func() string { return update("10.4.0", noVolume) },
-		"refused", "gitaly.persistence.enabled: with the running chart 10.2.1", "10.4.0 cannot be pulled", withoutChart)
+		"refused", "gitaly.persistence.enabled [DataDetached]\n  with the running chart 10.2.1",
+		"10.4.0 cannot be pulled", withoutChart)
 
 	t.Log("the version that the instance can go to is pulled before anything asks for it")
 	await(t, core, func() bool { return repository.pulled("10.2.4") })
