@@ -68,7 +68,7 @@ var _ = Describe("Values that are bound to stored data", func() {
 
 		By("applying a move of the database, with an event")
 		set("global: {railsSecrets: {secret: other}, psql: {database: moved}}")
-		Expect(i.told(v2alpha1.ReasonDataDetached)).To(ContainElement(ContainSubstring("/moved: an empty database")))
+		Expect(i.told(v2alpha1.ReasonDataDetached)).To(ContainElement(ContainSubstring("/moved; an empty database")))
 	}, Entry("by the version record", true), Entry("by the live objects, where an earlier operator wrote the record", false))
 
 	DescribeTable("hold nothing and warn of nothing because an earlier operator wrote the record", func(ctx context.Context, release string) {
