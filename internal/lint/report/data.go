@@ -43,7 +43,8 @@ func writeYAML(w io.Writer, value any) error {
 func escape(text, reference string) string {
 	var b strings.Builder
 	for i, r := range text {
-		if finding.IsControl(r) || r == '[' && (strings.HasSuffix(text[:i], "##") || strings.HasSuffix(text[:i], "##vso")) {
+		startsCICommand := r == '[' && (strings.HasSuffix(text[:i], "##") || strings.HasSuffix(text[:i], "##vso"))
+		if finding.IsControl(r) || startsCICommand {
 			printf(&b, reference, r)
 		} else {
 			b.WriteRune(r)

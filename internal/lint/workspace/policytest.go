@@ -204,5 +204,8 @@ func (w expectedViolation) matches(f finding.Fault) bool {
 		action = v1alpha1.Warn
 	}
 	anywhere := w.Field == "" || w.Field == "spec" && f.Object.Kind != "" // Whichever value the object is traced to.
-	return (anywhere || w.Field == f.Field) && strings.Contains(f.Text(), w.Message) && (w.Action == "" || w.Action == action)
+	fieldMatches := anywhere || w.Field == f.Field
+	actionMatches := w.Action == "" || w.Action == action
+
+	return fieldMatches && actionMatches && strings.Contains(f.Text(), w.Message)
 }
