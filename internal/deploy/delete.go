@@ -21,6 +21,6 @@ type Delete struct {
 	Orphans bool
 	// Cascades says that it is deleted with its owner. With CascadeRaces, the owner may release it first.
 	Cascades, CascadeRaces bool
-	// KeepAnnotation prevents both, as "key: value". It is empty if there is none.
+	// KeepAnnotation prevents both, as "key: value". It is empty if the tool has no such annotation.
 	KeepAnnotation string
 }

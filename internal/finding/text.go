@@ -43,7 +43,7 @@ func (f Fault) Text() string {
 // Statement is Text without the fixes and without the note about a stand-in chart.
 func (f Fault) Statement() string { return f.WithoutFixes().Explanation().Text() }
 
-// RemedyText returns all fixes on one line. It is empty if there is none.
+// RemedyText returns all fixes on one line. It is empty for a finding without a fix.
 func (f Fault) RemedyText() string { return Explanation{Fixes: f.AllFixes()}.RemedyText() }
 
 // Line returns the fault as one text: field, message, code.

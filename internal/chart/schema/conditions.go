@@ -64,7 +64,7 @@ func globalConditions(o *outline, at values.Path) []globalCondition {
 }
 
 // writtenBelowTop returns the outermost place that sets the condition, and its value.
-// The path is nil if there is none, or if the top level sets the condition too and so overrides it on purpose.
+// The path is nil if no such place exists, or if the top level sets the condition too and so overrides it on purpose.
 func (c globalCondition) writtenBelowTop(e values.Effective) (path values.Path, value bool) {
 	if e.SetAnywhere(c.global) {
 		return nil, false

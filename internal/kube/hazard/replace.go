@@ -13,7 +13,7 @@ import (
 type Replacement struct {
 	// Command is empty if it cannot be replaced without harm to data.
 	Command string
-	// Effect says what the command does to pods and claims, or why there is none. It may be empty.
+	// Effect says what the command does to pods and claims, or why no command is given. It may be empty.
 	Effect string
 	// ResizesClaims says that the new state asks for another size, which the existing claims do not get by themselves.
 	ResizesClaims bool

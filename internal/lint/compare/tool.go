@@ -88,7 +88,7 @@ func (n *Node) DeleteBy(owner *Node) deploy.Delete {
 	return n.toolOf(owner).Delete(n.Deployed(), state)
 }
 
-// KeepSetting is a setting that keeps an object from being deleted. The zero value says that there is none.
+// KeepSetting is a setting that keeps an object from being deleted. The zero value means that no setting keeps it.
 type KeepSetting struct {
 	// Object names the object that takes the setting.
 	Object string

@@ -163,7 +163,7 @@ func (e *expansion) refused(field string, err error) {
 	e.note(Problem{Field: field, Message: err.Error(), Fix: fixFor(err)})
 }
 
-// fixFor returns the advice for an error, or "" if there is none.
+// fixFor returns the advice for an error, or "" for an error without a known fix.
 func fixFor(err error) string {
 	switch {
 	case errors.Is(err, errNotText):
