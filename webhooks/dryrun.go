@@ -17,8 +17,8 @@ var errUnfinished = errors.New("the check of this dry run did not finish in time
 
 type checkFunc = func(ctx context.Context, next, stored *unstructured.Unstructured) (finding.Verdict, error)
 
-// finished makes a check fail where it would admit an object that it has not checked completely. No controller repeats the check of a
-// dry run, and Flux shows no warnings.
+// finished makes a check fail where it would admit an object that it has not checked completely. No
+// controller repeats the check of a dry run, and Flux shows no warnings.
 func finished(check checkFunc) checkFunc {
 	return func(ctx context.Context, next, stored *unstructured.Unstructured) (finding.Verdict, error) {
 		verdict, err := check(ctx, next, stored)
@@ -29,7 +29,8 @@ func finished(check checkFunc) checkFunc {
 	}
 }
 
-// tryAgain refuses a dry run, with the warnings that say what was left out. A forced apply deletes nothing after a Timeout.
+// tryAgain refuses a dry run, with the warnings that say what was left out. A forced apply deletes
+// nothing after a Timeout.
 func (h *Handler) tryAgain(verdict finding.Verdict) admission.Response {
 	response := unanswered(http.StatusGatewayTimeout, metav1.StatusReasonTimeout, errUnfinished)
 	if h.Warn {

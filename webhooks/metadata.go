@@ -9,8 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// The API server's rules for the keys of labels and annotations and for the values of labels. CEL has them as functions only
-// from Kubernetes 1.31 on.
+// The API server's rules for the keys of labels and annotations and for the values of labels. CEL
+// has them as functions only from Kubernetes 1.31 on.
 const (
 	labelName   = `[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?`
 	domainPart  = `[a-z0-9]([-a-z0-9]*[a-z0-9])?`
@@ -21,8 +21,9 @@ const (
 		` || object.metadata.?annotations.orValue({}).exists(key, !key.lowerAscii().matches('` + keyPattern + `') || ` + longPrefix + `)`
 )
 
-// metadataRefusal is what the API server would answer to the labels and annotations of an object, nil if it takes them. It would
-// call an update Invalid, and a forced apply would then delete the object and fail to create it again.
+// metadataRefusal is what the API server would answer to the labels and annotations of an object,
+// nil if it takes them. It would call an update Invalid, and a forced apply would then delete the
+// object and fail to create it again.
 func metadataRefusal(u *unstructured.Unstructured) *metav1.Status {
 	at := field.NewPath("metadata")
 	faults := metav1validation.ValidateLabels(u.GetLabels(), at.Child("labels"))

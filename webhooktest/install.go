@@ -37,10 +37,13 @@ func install(config *rest.Config, gitlab bool) (*installation, error) {
 	if err != nil {
 		return nil, fmt.Errorf("list the Harbor kinds: %w", err)
 	}
-	checked, sources := harbor.Resources(), []func() ([][]byte, error){crd.Harbor, crd.Policies}
+
+	checked := harbor.Resources()
+	sources := []func() ([][]byte, error){crd.Harbor, crd.Policies}
 	if gitlab {
 		checked, sources = append(checked, kinds.Checked()...), append(sources, crd.Files)
 	}
+
 	options := envtest.CRDInstallOptions{MaxTime: time.Minute}
 	for _, source := range sources {
 		files, err := source()
@@ -55,6 +58,7 @@ func install(config *rest.Config, gitlab bool) (*installation, error) {
 			options.CRDs = append(options.CRDs, definition)
 		}
 	}
+
 	if _, err := envtest.InstallCRDs(config, options); err != nil {
 		return nil, fmt.Errorf("install the CRDs: %w", err)
 	}
@@ -66,8 +70,12 @@ func install(config *rest.Config, gitlab bool) (*installation, error) {
 	if err := i.serving.PrepWithoutInstalling(); err != nil {
 		return nil, fmt.Errorf("make a certificate for the webhooks: %w", err)
 	}
+
 	address := net.JoinHostPort(i.serving.LocalServingHost, strconv.Itoa(i.serving.LocalServingPort))
-	mutating, validating := webhooks.Configurations(webhooks.Target{URL: "https://" + address, CABundle: i.serving.LocalServingCAData}, checked...)
+	mutating, validating := webhooks.Configurations(webhooks.Target{
+		URL:      "https://" + address,
+		CABundle: i.serving.LocalServingCAData,
+	}, checked...)
 	// The mutating one is created last, so that its first answer shows that the API server knows both.
 	i.configurations = []client.Object{validating, mutating}
 	return i, nil
@@ -80,6 +88,7 @@ func (i *installation) await(ctx context.Context) error {
 			return fmt.Errorf("register the webhooks: %w", err)
 		}
 	}
+
 	var last error
 	err := wait.PollUntilContextCancel(ctx, 100*time.Millisecond, true, func(ctx context.Context) (bool, error) {
 		last = i.probe(ctx)
@@ -88,6 +97,7 @@ func (i *installation) await(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("wait for the first answer: %w", errors.Join(err, last))
 	}
+
 	return nil
 }
 

@@ -28,11 +28,14 @@ import (
 
 // Options say what runs beside the webhooks of the Harbor kinds and of policies.
 type Options struct {
-	// Charts is a folder with archives of the charts gitlab, siphon and orbit. It turns the GitLab kinds on. No chart is pulled.
+	// Charts is a folder with archives of the charts gitlab, siphon and orbit. It turns the GitLab
+	// kinds on. No chart is pulled.
 	Charts fs.FS
-	// Controllers also runs the reconcilers. An envtest has no kubelet, so a GitLabCore waits for its first Job unless the test completes it.
+	// Controllers also runs the reconcilers. An envtest has no kubelet, so a GitLabCore waits for
+	// its first Job unless the test completes it.
 	Controllers bool
-	// TrustedHosts are the loopback addresses, as host or host:port, at which a reconciler may reach a Harbor or a registry.
+	// TrustedHosts are the loopback addresses, as host or host:port, at which a reconciler may
+	// reach a Harbor or a registry.
 	TrustedHosts []string
 }
 
@@ -52,6 +55,7 @@ func Start(ctx context.Context, env *envtest.Environment, options Options) (stop
 			return nil, err
 		}
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, startTime)
 	defer cancel()
 	config := rest.CopyConfig(env.Config)
@@ -77,13 +81,15 @@ func Start(ctx context.Context, env *envtest.Environment, options Options) (stop
 	if err := installed.await(ctx); err != nil {
 		return nil, fmt.Errorf("start the webhooks: %w", cmp.Or(stop(), err))
 	}
+
 	return stop, nil
 }
 
 // checkCharts fails for a folder that cannot be read. The manager would start, and refuse every version as unavailable.
 func checkCharts(charts fs.FS) error {
 	if _, err := fs.ReadDir(charts, "."); err != nil {
-		if folder := reflect.ValueOf(charts); folder.Kind() == reflect.String { // The errors of os.DirFS leave its folder out.
+		folder := reflect.ValueOf(charts)
+		if folder.Kind() == reflect.String { // The errors of os.DirFS leave its folder out.
 			return fmt.Errorf("read the folder %q of Options.Charts: %w", folder.String(), err)
 		}
 		return fmt.Errorf("read the folder of Options.Charts: %w", err)
@@ -93,13 +99,26 @@ func checkCharts(charts fs.FS) error {
 
 func managerOptions(options Options, serving *envtest.WebhookInstallOptions) operator.Options {
 	return operator.Options{
-		Bridge: options.Charts != nil, Charts: options.Charts, WebhooksOnly: !options.Controllers, TrustedRegistries: options.TrustedHosts,
-		ManagerServiceAccount: "gitlab-manager", Namespace: corev1.NamespaceDefault, Concurrency: 4, HealthAddress: "0", MetricsAddress: "0",
-		InTest: true, Now: time.Now, //nolint:forbidigo // this is the main of the manager in a test
-		Webhooks: operator.WebhookOptions{Host: serving.LocalServingHost, Port: serving.LocalServingPort, CertDir: serving.LocalServingCertDir},
+		Bridge:                options.Charts != nil,
+		Charts:                options.Charts,
+		WebhooksOnly:          !options.Controllers,
+		TrustedRegistries:     options.TrustedHosts,
+		ManagerServiceAccount: "gitlab-manager",
+		Namespace:             corev1.NamespaceDefault,
+		Concurrency:           4,
+		HealthAddress:         "0",
+		MetricsAddress:        "0",
+		InTest:                true,
+		Now:                   time.Now, //nolint:forbidigo // this is the main of the manager in a test
+		Webhooks: operator.WebhookOptions{
+			Host:    serving.LocalServingHost,
+			Port:    serving.LocalServingPort,
+			CertDir: serving.LocalServingCertDir,
+		},
 		Harbor: operator.HarborOptions{
-			CreationPolicy: harborv1alpha1.CreationCreate, RequestTimeout: 30 * time.Second,
-			Jitter: rand.Float64, //nolint:forbidigo // as the clock
+			CreationPolicy: harborv1alpha1.CreationCreate,
+			RequestTimeout: 30 * time.Second,
+			Jitter:         rand.Float64, //nolint:forbidigo // as the clock
 		},
 	}
 }

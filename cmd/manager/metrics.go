@@ -7,7 +7,8 @@ import (
 	"path/filepath"
 )
 
-// checkMetrics refuses a certificate that cannot be used. The server would silently replace a missing one with a self-signed one.
+// checkMetrics refuses a certificate that cannot be used. The server would silently replace a
+// missing one with a self-signed one.
 func (s *settings) checkMetrics() []error {
 	dir := s.options.MetricsCertDir
 	if dir == "" {

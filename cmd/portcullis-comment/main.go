@@ -47,12 +47,27 @@ func currentThread() (thread, error) {
 	}
 	if iid := os.Getenv("CI_MERGE_REQUEST_IID"); iid != "" {
 		notes := "/projects/" + os.Getenv("CI_MERGE_REQUEST_PROJECT_ID") + "/merge_requests/" + iid + "/notes"
-		return thread{api: os.Getenv("CI_API_V4_URL"), token: token, list: notes, edit: notes, editMethod: http.MethodPut}, nil
+		return thread{
+			api:        os.Getenv("CI_API_V4_URL"),
+			token:      token,
+			list:       notes,
+			edit:       notes,
+			editMethod: http.MethodPut,
+		}, nil
 	}
-	api, number := os.Getenv("GITHUB_API_URL"), os.Getenv("PORTCULLIS_PULL_REQUEST")
+
+	api := os.Getenv("GITHUB_API_URL")
+	number := os.Getenv("PORTCULLIS_PULL_REQUEST")
 	if api == "" || number == "" {
 		return thread{}, errors.New("this job does not belong to a pull request or merge request")
 	}
+
 	issues := "/repos/" + os.Getenv("GITHUB_REPOSITORY") + "/issues/"
-	return thread{api: api, token: token, list: issues + number + "/comments", edit: issues + "comments", editMethod: http.MethodPatch}, nil
+	return thread{
+		api:        api,
+		token:      token,
+		list:       issues + number + "/comments",
+		edit:       issues + "comments",
+		editMethod: http.MethodPatch,
+	}, nil
 }

@@ -61,15 +61,23 @@ func (t thread) publish(ctx context.Context, marker, text string, create bool) e
 	return nil
 }
 
-// find returns the token's own comment with the marker. A person's comment is never overwritten, even if it copies the marker.
+// find returns the token's own comment with the marker. A person's comment is never overwritten,
+// even if it copies the marker.
 func (t thread) find(ctx context.Context, marker string) (comment, error) {
 	var self account
 	if err := t.call(ctx, http.MethodGet, "/user", nil, &self); err != nil && !errors.Is(err, errForbidden) {
 		return comment{}, err
 	}
+
 	for page := 1; ; page++ {
 		var comments []comment
-		if err := t.call(ctx, http.MethodGet, fmt.Sprintf("%s?per_page=%d&page=%d", t.list, pageSize, page), nil, &comments); err != nil {
+		if err := t.call(
+			ctx,
+			http.MethodGet,
+			fmt.Sprintf("%s?per_page=%d&page=%d", t.list, pageSize, page),
+			nil,
+			&comments,
+		); err != nil {
 			return comment{}, err
 		}
 		// GitLab filters notes after paging, so a short page need not be the last.
@@ -91,16 +99,19 @@ func (t thread) call(ctx context.Context, method, path string, send *comment, an
 			return fmt.Errorf("encode the comment: %w", err)
 		}
 	}
+
 	request, err := http.NewRequestWithContext(ctx, method, t.api+path, &body)
 	if err != nil {
 		return fmt.Errorf("%s %s: %w", method, path, err)
 	}
+
 	request.Header.Set("Authorization", "Bearer "+t.token)
 	request.Header.Set("Content-Type", "application/json")
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {
 		return err
 	}
+
 	defer func() { _ = response.Body.Close() }()
 	if response.StatusCode >= http.StatusMultipleChoices {
 		return fmt.Errorf("%s %s: %w", method, path, responseError(response))
@@ -108,6 +119,7 @@ func (t thread) call(ctx context.Context, method, path string, send *comment, an
 	if err := json.NewDecoder(io.LimitReader(response.Body, 128<<20)).Decode(answer); err != nil {
 		return fmt.Errorf("%s %s: read the answer: %w", method, path, err)
 	}
+
 	return nil
 }
 

@@ -24,7 +24,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/workspace"
 )
 
-// helmClient downloads with Helm's own code, so it uses the repositories, logins, plugins and cache that "helm upgrade" uses.
+// helmClient downloads with Helm's own code, so it uses the repositories, logins, plugins and cache
+// that "helm upgrade" uses.
 type helmClient struct {
 	cli.HelmDownload
 	settings *helmcli.EnvSettings
@@ -46,7 +47,8 @@ func newHelmClient(ctx context.Context, flags cli.HelmDownload) workspace.HelmCl
 	return helmClient{HelmDownload: flags, settings: settings, getters: findGetters(settings), interrupted: ctx.Done()}
 }
 
-// findGetters returns Helm's getters and those of its plugins. A plugin runs $HELM_BIN, which Helm's code always takes from os.Args.
+// findGetters returns Helm's getters and those of its plugins. A plugin runs $HELM_BIN, which
+// Helm's code always takes from os.Args.
 func findGetters(settings *helmcli.EnvSettings) getter.Providers {
 	own := os.Args[0]
 	defer func() { os.Args[0] = own }()
@@ -69,6 +71,7 @@ func (h helmClient) File(address string) ([]byte, error) {
 	if err != nil {
 		return nil, errors.New("the address is invalid")
 	}
+
 	return h.await(func() ([]byte, error) {
 		client, err := h.getters.ByScheme(parsed.Scheme)
 		if err != nil {
@@ -105,6 +108,7 @@ func (h helmClient) await(download func() ([]byte, error)) ([]byte, error) {
 		message := pluginDump.ReplaceAllString(err.Error(), "")
 		return nil, errors.New(urlQuery.ReplaceAllString(message, "$1"))
 	}
+
 	return content, nil
 }
 
@@ -112,9 +116,20 @@ func (h helmClient) download(reference, version string) ([]byte, error) {
 	login := getter.WithBasicAuth(h.Username, h.Password)
 	if h.Repo != "" {
 		var err error
-		reference, err = repo.FindChartInRepoURL(h.Repo, reference, h.getters, repo.WithChartVersion(version),
-			repo.WithUsernamePassword(h.Username, h.Password), repo.WithPassCredentialsAll(h.PassCredentials),
-			repo.WithClientTLS(h.CertFile, h.KeyFile, h.CAFile), repo.WithInsecureSkipTLSVerify(h.InsecureSkipTLSVerify))
+		reference, err = repo.FindChartInRepoURL(
+			h.Repo,
+			reference,
+			h.getters,
+			repo.WithChartVersion(version),
+			repo.WithUsernamePassword(h.Username, h.Password),
+			repo.WithPassCredentialsAll(h.PassCredentials),
+			repo.WithClientTLS(
+				h.CertFile,
+				h.KeyFile,
+				h.CAFile,
+			),
+			repo.WithInsecureSkipTLSVerify(h.InsecureSkipTLSVerify),
+		)
 		if err != nil {
 			return nil, err
 		}
@@ -122,46 +137,82 @@ func (h helmClient) download(reference, version string) ([]byte, error) {
 			login = getter.WithBasicAuth("", "")
 		}
 	}
+
 	registries, err := h.registryClient()
 	if err != nil {
 		return nil, err
 	}
+
 	charts := downloader.ChartDownloader{
-		Out: io.Discard, Getters: h.getters, RegistryClient: registries,
-		RepositoryConfig: h.settings.RepositoryConfig, RepositoryCache: h.settings.RepositoryCache, ContentCache: h.settings.ContentCache,
+		Out:              io.Discard,
+		Getters:          h.getters,
+		RegistryClient:   registries,
+		RepositoryConfig: h.settings.RepositoryConfig,
+		RepositoryCache:  h.settings.RepositoryCache,
+		ContentCache:     h.settings.ContentCache,
 		Options: []getter.Option{
-			login, getter.WithPassCredentialsAll(h.PassCredentials), getter.WithPlainHTTP(h.PlainHTTP), getter.WithRegistryClient(registries),
-			getter.WithTLSClientConfig(h.CertFile, h.KeyFile, h.CAFile), getter.WithInsecureSkipVerifyTLS(h.InsecureSkipTLSVerify),
+			login,
+			getter.WithPassCredentialsAll(h.PassCredentials),
+			getter.WithPlainHTTP(h.PlainHTTP),
+			getter.WithRegistryClient(registries),
+			getter.WithTLSClientConfig(
+				h.CertFile,
+				h.KeyFile,
+				h.CAFile,
+			),
+			getter.WithInsecureSkipVerifyTLS(h.InsecureSkipTLSVerify),
 		},
 	}
 	if h.Verify {
 		home, _ := os.UserHomeDir() // Without one, the keyring is not found.
 		charts.Verify = downloader.VerifyAlways
-		charts.Keyring = cmp.Or(h.Keyring, filepath.Join(cmp.Or(os.Getenv("GNUPGHOME"), filepath.Join(home, ".gnupg")), "pubring.gpg"))
+		charts.Keyring = cmp.Or(
+			h.Keyring,
+			filepath.Join(cmp.Or(os.Getenv("GNUPGHOME"), filepath.Join(home, ".gnupg")), "pubring.gpg"),
+		)
 	}
+
 	archive, _, err := charts.DownloadToCache(reference, version)
 	if err != nil && h.Repo == "" && !hasScheme(reference) {
-		return nil, fmt.Errorf(`%w; run "helm repo add" and "helm repo update", or pass the chart's name with --repo URL`, err)
+		return nil, fmt.Errorf(
+			`%w; run "helm repo add" and "helm repo update", or pass the chart's name with --repo URL`,
+			err,
+		)
 	}
 	if err != nil {
 		return nil, err
 	}
+
 	return os.ReadFile(archive)
 }
 
 func (h helmClient) registryClient() (*registry.Client, error) {
-	tls := once.Repository{CAFile: h.CAFile, CertFile: h.CertFile, KeyFile: h.KeyFile, SkipTLSVerify: h.InsecureSkipTLSVerify}
+	tls := once.Repository{
+		CAFile:        h.CAFile,
+		CertFile:      h.CertFile,
+		KeyFile:       h.KeyFile,
+		SkipTLSVerify: h.InsecureSkipTLSVerify,
+	}
 	transport, err := tls.Transport(http.DefaultTransport)
 	if err != nil {
 		return nil, err
 	}
+
 	options := []registry.ClientOption{
-		registry.ClientOptWriter(io.Discard), registry.ClientOptEnableCache(true), registry.ClientOptHTTPClient(&http.Client{Transport: transport}),
-		registry.ClientOptCredentialsFile(h.settings.RegistryConfig), registry.ClientOptBasicAuth(h.Username, h.Password),
+		registry.ClientOptWriter(
+			io.Discard,
+		),
+		registry.ClientOptEnableCache(true),
+		registry.ClientOptHTTPClient(&http.Client{Transport: transport}),
+		registry.ClientOptCredentialsFile(
+			h.settings.RegistryConfig,
+		),
+		registry.ClientOptBasicAuth(h.Username, h.Password),
 	}
 	if h.PlainHTTP {
 		options = append(options, registry.ClientOptPlainHTTP())
 	}
+
 	return registry.NewClient(options...)
 }
 

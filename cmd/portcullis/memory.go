@@ -7,12 +7,14 @@ import (
 	"runtime/metrics"
 )
 
-// Between two collections the heap may grow by a headroom, or by minPercent if that is more. Templates and Kustomize make much garbage
-// beside little live data, so Go's default of doubling would collect hundreds of times in a short run.
+// Between two collections the heap may grow by a headroom, or by minPercent if that is more.
+// Templates and Kustomize make much garbage beside little live data, so Go's default of doubling
+// would collect hundreds of times in a short run.
 const (
 	minHeadroom, maxHeadroom = 96 << 20, 192 << 20
 	minPercent               = 70
-	// headroomShare is the part of all that a run has allocated which becomes its headroom, so that a short run stays small.
+	// headroomShare is the part of all that a run has allocated which becomes its headroom, so that
+	// a short run stays small.
 	headroomShare = 16
 )
 
@@ -24,7 +26,8 @@ func tuneGC() {
 	heap := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"}}
 	metrics.Read(heap)
 	allocated := float64(heap[1].Value.Uint64())
-	if len(os.Args) > 1 && os.Args[1] == "helm" { // One release keeps little alive, so it can have the largest headroom at once.
+	if len(os.Args) > 1 &&
+		os.Args[1] == "helm" { // One release keeps little alive, so it can have the largest headroom at once.
 		allocated = maxHeadroom * headroomShare
 	}
 	debug.SetGCPercent(growthPercent(float64(heap[0].Value.Uint64()), allocated))

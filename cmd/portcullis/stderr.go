@@ -8,14 +8,17 @@ import (
 	"sigs.k8s.io/kustomize/api/types"
 )
 
-// hideVarsNotice keeps Kustomize from printing that vars is deprecated: it has no option for that, and no other field does what vars
-// does. All else that is written to os.Stderr gets through at once, such as the prompt of a credential helper. Call restore before exiting.
+// hideVarsNotice keeps Kustomize from printing that vars is deprecated: it has no option for that,
+// and no other field does what vars does. All else that is written to os.Stderr gets through at
+// once, such as the prompt of a credential helper. Call restore before exiting.
 func hideVarsNotice() (restore func()) {
 	reader, writer, err := os.Pipe()
 	if err != nil {
 		return func() {} // A notice is no reason to stop.
 	}
-	stderr, done := os.Stderr, make(chan struct{})
+
+	stderr := os.Stderr
+	done := make(chan struct{})
 	os.Stderr = writer
 	go func() {
 		defer close(done)

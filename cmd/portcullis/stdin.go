@@ -11,7 +11,8 @@ type lazyReader func() io.Reader
 
 func (open lazyReader) Read(p []byte) (int, error) { return open().Read(p) }
 
-// interruptible returns a reader that fails once the context ends. A read from a terminal or a pipe would go on waiting.
+// interruptible returns a reader that fails once the context ends. A read from a terminal or a pipe
+// would go on waiting.
 func interruptible(ctx context.Context, source io.Reader) io.Reader {
 	return lazyReader(sync.OnceValue(func() io.Reader {
 		reader, writer := io.Pipe()

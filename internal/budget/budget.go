@@ -12,8 +12,9 @@ import (
 // ErrLimit says that a Budget is spent.
 var ErrLimit = errors.New("output limit exceeded")
 
-// Budget limits all that some templates outside a chart produce together, such as those of one ApplicationSet. It counts work and not time,
-// so that the result is the same on every machine. It is not safe for concurrent use.
+// Budget limits all that some templates outside a chart produce together, such as those of one
+// ApplicationSet. It counts work and not time, so that the result is the same on every machine. It
+// is not safe for concurrent use.
 type Budget struct{ left float64 }
 
 // New returns a budget of some bytes.
@@ -56,7 +57,8 @@ func (w *spendingWriter) Write(data []byte) (int, error) {
 	return len(data), nil
 }
 
-// CountSteps makes each turn of a loop and each call of a named template write, so that one without output ends with the budget too.
+// CountSteps makes each turn of a loop and each call of a named template write, so that one without
+// output ends with the budget too.
 func CountSteps(t *template.Template) {
 	for _, defined := range t.Templates() {
 		if defined.Tree != nil {
@@ -69,6 +71,7 @@ func countSteps(block *parse.ListNode, repeats bool) {
 	if block == nil {
 		return
 	}
+
 	for _, node := range block.Nodes {
 		var branch *parse.BranchNode
 		switch n := node.(type) {
@@ -84,7 +87,11 @@ func countSteps(block *parse.ListNode, repeats bool) {
 		countSteps(branch.List, node.Type() == parse.NodeRange)
 		countSteps(branch.ElseList, false)
 	}
+
 	if repeats {
-		block.Nodes = slices.Insert(block.Nodes, 0, parse.Node(&parse.TextNode{NodeType: parse.NodeText, Pos: block.Pos}))
+		block.Nodes = slices.Insert(block.Nodes, 0, parse.Node(&parse.TextNode{
+			NodeType: parse.NodeText,
+			Pos:      block.Pos,
+		}))
 	}
 }

@@ -30,9 +30,11 @@ func Bound(all template.FuncMap, reserve func(size float64) error) {
 	number := func(v reflect.Value) float64 { return float64(v.Int()) }
 	all["print"], all["printf"] = fmt.Sprint, fmt.Sprintf
 	for names, size := range map[string]func(arguments) float64{
-		RandomOfLength:   func(a arguments) float64 { return number(a[0]) },
-		"repeat":         func(a arguments) float64 { return number(a[0]) * float64(a[1].Len()) },
-		"indent nindent": func(a arguments) float64 { return number(a[0]) * float64(1+strings.Count(a[1].String(), "\n")) },
+		RandomOfLength: func(a arguments) float64 { return number(a[0]) },
+		"repeat":       func(a arguments) float64 { return number(a[0]) * float64(a[1].Len()) },
+		"indent nindent": func(a arguments) float64 {
+			return number(a[0]) * float64(1+strings.Count(a[1].String(), "\n"))
+		},
 		"replace": func(a arguments) float64 {
 			return float64(a[1].Len()) * float64(strings.Count(a[2].String(), a[0].String()))
 		},

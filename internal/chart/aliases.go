@@ -10,7 +10,8 @@ import (
 // parsedByLoader matches the files of a chart and of its unpacked subcharts that Helm's loader reads as YAML.
 var parsedByLoader = regexp.MustCompile(`^(charts/[^/_.][^/]*/)*(values\.yaml|(Chart|requirements)\.(yaml|lock))$`)
 
-// checkAliases refuses the files of a chart whose aliases stand for too much, since Helm's loader would expand them without a limit.
+// checkAliases refuses the files of a chart whose aliases stand for too much, since Helm's loader
+// would expand them without a limit.
 func checkAliases(files []File, limits Limits, budget *values.ExpansionBudget) error {
 	for _, f := range files {
 		switch {
@@ -25,5 +26,6 @@ func checkAliases(files []File, limits Limits, budget *values.ExpansionBudget) e
 			}
 		}
 	}
+
 	return nil
 }

@@ -7,13 +7,15 @@ import (
 	"helm.sh/helm/v3/pkg/chartutil"
 )
 
-// ProcessDependencies does what Helm 3 does before a render: it removes the disabled subcharts and adds the defaults of the others to
-// those of their parents. Helm copies all defaults by reflection at every level of the chart, so it gets only those that can decide.
-// The maps in the result are shared, and must be copied before they are changed. Errors have Helm's wording.
+// ProcessDependencies does what Helm 3 does before a render: it removes the disabled subcharts and
+// adds the defaults of the others to those of their parents. Helm copies all defaults by reflection
+// at every level of the chart, so it gets only those that can decide. The maps in the result are
+// shared, and must be copied before they are changed. Errors have Helm's wording.
 func ProcessDependencies(c *helmchart.Chart, values map[string]any) error {
 	if importsValues(c) {
 		return chartutil.ProcessDependenciesWithMerge(c, values) //nolint:wrapcheck // the callers read its text
 	}
+
 	// Helm copies a subchart for each of its names, so the way back to its defaults stands among its values.
 	const number = "\x00number"
 	var defaults []map[string]any
@@ -27,8 +29,10 @@ func ProcessDependencies(c *helmchart.Chart, values map[string]any) error {
 	if err := chartutil.ProcessDependenciesWithMerge(c, values); err != nil {
 		return err //nolint:wrapcheck // as above
 	}
+
 	_ = eachChart(c, func(c *helmchart.Chart) error {
-		if i, projected := c.Values[number].(int); projected { // Aliases share their subcharts, which are then met again.
+		i, projected := c.Values[number].(int)
+		if projected { // Aliases share their subcharts, which are then met again.
 			c.Values = defaults[i]
 		}
 		return nil

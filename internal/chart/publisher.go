@@ -1,6 +1,7 @@
 package chart
 
-// Publisher has the published versions of one chart. Both errors wrap ErrNotCached if the answer needs a download, and those are off.
+// Publisher has the published versions of one chart. Both errors wrap ErrNotCached if the answer
+// needs a download, and those are off.
 type Publisher interface {
 	// Versions returns the versions, ascending. With an error, they are those that an earlier run saw.
 	Versions() ([]string, error)

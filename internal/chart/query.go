@@ -10,7 +10,8 @@ import (
 
 // Query asks a chart repository or an OCI registry for one chart. Digest wins over Tag, and Tag over Version.
 type Query struct {
-	// Repository is an https://, http:// or oci:// address without the chart's name, or a Helm alias: @name or alias:name.
+	// Repository is an https://, http:// or oci:// address without the chart's name, or a Helm
+	// alias: @name or alias:name.
 	Repository string
 	// Name is the chart's name in the index, or the last element of its OCI repository.
 	Name string
@@ -34,23 +35,25 @@ func (q Query) String() string {
 }
 
 var (
-	// ErrUnavailable is the cause of a Problem with a Query that the controller certainly cannot satisfy either: the repository answered,
-	// and has no such chart or version.
+	// ErrUnavailable is the cause of a Problem with a Query that the controller certainly cannot
+	// satisfy either: the repository answered, and has no such chart or version.
 	ErrUnavailable = errors.New("not available")
 	// ErrNotCached says that the answer to a Query is not on disk and downloads are off.
 	ErrNotCached = errors.New("not in the cache")
 )
 
-// Select returns the version that the query asks for among the given ones, which ascend. A digest matches none: only its registry knows
-// what it stands for. The error is a *Problem.
+// Select returns the version that the query asks for among the given ones, which ascend. A digest
+// matches none: only its registry knows what it stands for. The error is a *Problem.
 func (q Query) Select(versions []string) (string, error) {
 	filter, err := regexp.Compile(q.TagFilter)
 	if err != nil {
 		return "", problem(ErrUnavailable, "invalid tag filter: %v", err)
 	}
+
 	candidates := slices.DeleteFunc(slices.Clone(versions), func(version string) bool {
 		tag := strings.ReplaceAll(version, "+", "_")
-		return q.Digest != "" || q.Tag != "" && strings.TrimPrefix(q.Tag, "v") != strings.TrimPrefix(tag, "v") || !filter.MatchString(tag)
+		return q.Digest != "" || (q.Tag != "" && strings.TrimPrefix(q.Tag, "v") != strings.TrimPrefix(tag, "v")) ||
+			!filter.MatchString(tag)
 	})
 	if q.Tag != "" && len(candidates) > 0 {
 		return candidates[0], nil
@@ -58,6 +61,7 @@ func (q Query) Select(versions []string) (string, error) {
 	if version, ok := NewestOf(candidates, q.Version); ok {
 		return version, nil
 	}
+
 	return "", q.Missing(versions)
 }
 
@@ -67,5 +71,10 @@ func (q Query) Missing(versions []string) error {
 		return problem(ErrUnavailable, "chart %s not found", q)
 	}
 	nearest := Nearest(versions, cmp.Or(q.Tag, q.Version))
-	return problem(ErrUnavailable, "chart %s not found; available: %s", q, strings.Join(nearest[:min(len(nearest), 3)], ", "))
+	return problem(
+		ErrUnavailable,
+		"chart %s not found; available: %s",
+		q,
+		strings.Join(nearest[:min(len(nearest), 3)], ", "),
+	)
 }

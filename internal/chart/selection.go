@@ -24,7 +24,9 @@ func switchKeysOf(c *helmchart.Chart) switchKeys {
 func (k switchKeys) add(c *helmchart.Chart) {
 	names := []string{c.Name()}
 	for _, d := range c.Metadata.Dependencies {
-		names = append(append(append(names, d.Name, d.Alias), d.Tags...), strings.Split(strings.TrimSpace(d.Condition), ",")...)
+		names = append(
+			append(append(names, d.Name, d.Alias), d.Tags...),
+			strings.Split(strings.TrimSpace(d.Condition), ",")...)
 	}
 	for _, name := range names {
 		k[name] = true
@@ -77,7 +79,8 @@ func appendSwitches(out []byte, value any) []byte {
 type Selections[T any] struct {
 	keys  switchKeys
 	known *lru.Cache
-	// processing holds a lock for each first byte of a key, so that requests that arrive together process a new selection once.
+	// processing holds a lock for each first byte of a key, so that requests that arrive together
+	// process a new selection once.
 	processing *[256]sync.Mutex
 }
 
@@ -86,21 +89,25 @@ func NewSelections[T any](c *helmchart.Chart, limit int) Selections[T] {
 	return Selections[T]{switchKeysOf(c), lru.New(limit), new([256]sync.Mutex)}
 }
 
-// Get returns the shared result for some values, or else that of process, which gets a copy of those that can switch a subchart.
+// Get returns the shared result for some values, or else that of process, which gets a copy of
+// those that can switch a subchart.
 func (s Selections[T]) Get(values map[string]any, process func(switches map[string]any) (T, error)) (T, error) {
 	switches := s.keys.project(values).(map[string]any)
 	key := sha256.Sum256(appendSwitches(nil, switches))
 	if result, ok := s.known.Get(key); ok {
 		return result.(T), nil
 	}
+
 	s.processing[key[0]].Lock()
 	defer s.processing[key[0]].Unlock()
 	if result, ok := s.known.Get(key); ok {
 		return result.(T), nil
 	}
+
 	result, err := process(switches)
 	if err == nil {
 		s.known.Add(key, result)
 	}
+
 	return result, err
 }

@@ -29,7 +29,8 @@ const (
 	maxAPIGuesses = 8
 )
 
-// Fitted returns the release with capabilities under which a failed render gets further, and false if no assumption is behind the failure.
+// Fitted returns the release with capabilities under which a failed render gets further, and false
+// if no assumption is behind the failure.
 func (r Release) Fitted(ctx context.Context, tools Tools, assumed Assumed, err error) (Release, bool) {
 	g := guess{release: r, renderer: tools.Renderer}
 	g.failure, _ = errors.AsType[*render.Error](err)
@@ -86,16 +87,20 @@ func (g *guess) moreAPIs(ctx context.Context) bool {
 		if len(missing) == 0 {
 			break
 		}
+
 		trial.release.Capabilities.APIVersions = append(slices.Clip(served), missing[len(missing)-1])
-		if trial = trial.rendered(ctx); trial.getsPast(g.failure) {
+		trial = trial.rendered(ctx)
+		if trial.getsPast(g.failure) {
 			*g = trial
 			return true
 		}
 	}
+
 	return false
 }
 
-// isRetired recognizes the old APIs of Kubernetes that charts fall back to. Assuming one would hide a failure on every current cluster.
+// isRetired recognizes the old APIs of Kubernetes that charts fall back to. Assuming one would hide
+// a failure on every current cluster.
 func isRetired(api string) bool {
 	group, _, _ := strings.Cut(api, "/")
 	isBuiltIn := !strings.Contains(group, ".") || group == "networking.k8s.io"
@@ -104,7 +109,9 @@ func isRetired(api string) bool {
 
 func (g *guess) otherVersion(ctx context.Context) bool {
 	// A template that does not speak of Kubernetes must render completely: the version may only have led it to another failure.
-	aboutVersion := func(e *render.Error) bool { return e != nil && strings.Contains(strings.ToLower(e.Text), "kubernetes") }
+	aboutVersion := func(e *render.Error) bool {
+		return e != nil && strings.Contains(strings.ToLower(e.Text), "kubernetes")
+	}
 	for _, version := range g.versions() {
 		trial := *g
 		trial.release.Capabilities.KubeVersion = version
@@ -115,10 +122,12 @@ func (g *guess) otherVersion(ctx context.Context) bool {
 			return true
 		}
 	}
+
 	return false
 }
 
-// versions returns those to try: the nearest that Chart.yaml allows, or some recent ones if a template may have looked at the version.
+// versions returns those to try: the nearest that Chart.yaml allows, or some recent ones if a
+// template may have looked at the version.
 func (g guess) versions() []string {
 	name := func(offset, patch int) string { return fmt.Sprintf("v1.%d.%d", builtin.Release+offset, patch) }
 	if allowed := g.failure.KubeVersions; allowed != "" {
@@ -133,11 +142,14 @@ func (g guess) versions() []string {
 	if loaded, err := g.release.Chart.Shared(); err != nil || !chartSpoke(g.failure) || !readsKubeVersion(loaded) {
 		return nil
 	}
+
 	return []string{name(-1, 0), name(-3, 0), name(-5, 0), name(-8, 0), name(1, 0)}
 }
 
 func readsKubeVersion(c *helmchart.Chart) bool {
-	return slices.ContainsFunc(c.Templates, func(f *helmchart.File) bool { return bytes.Contains(f.Data, []byte(".KubeVersion")) }) ||
+	return slices.ContainsFunc(c.Templates, func(f *helmchart.File) bool {
+		return bytes.Contains(f.Data, []byte(".KubeVersion"))
+	}) ||
 		slices.ContainsFunc(c.Dependencies(), readsKubeVersion)
 }
 
@@ -147,17 +159,24 @@ func (r Release) VersionWarning(byDefault string) []finding.Fault {
 		return nil
 	}
 	f := Fault(finding.Warning, finding.KubeVersionAssumed, r.Fields.Chart, fmt.Sprintf(
-		"chart %s does not render for the default Kubernetes version %s, so it is checked for %s", r.Chart.Ref, byDefault, r.Capabilities.KubeVersion))
+		"chart %s does not render for the default Kubernetes version %s, so it is checked for %s",
+		r.Chart.Ref,
+		byDefault,
+		r.Capabilities.KubeVersion,
+	))
 	f.Remedy = "set --kube-version to your cluster's version"
 	return []finding.Fault{f}
 }
 
-// AfterLookup turns the findings of a render that failed after a lookup into "not checked". Argo CD and Kustomize run "helm template",
-// whose lookups find nothing either, so for them the failure is certain.
+// AfterLookup turns the findings of a render that failed after a lookup into "not checked". Argo CD
+// and Kustomize run "helm template", whose lookups find nothing either, so for them the failure is
+// certain.
 func (r Release) AfterLookup(faults []finding.Fault, err error) []finding.Fault {
-	if failure, ok := errors.AsType[*render.Error](err); !ok || !failure.AfterLookup || r.Applier == ArgoCD || r.Applier == Kustomize {
+	failure, ok := errors.AsType[*render.Error](err)
+	if !ok || !failure.AfterLookup || r.Applier == ArgoCD || r.Applier == Kustomize {
 		return faults
 	}
+
 	for i := range faults {
 		if f := &faults[i]; f.Code == finding.RenderFailed {
 			why := finding.Because("a template fails after lookup, which finds nothing without a cluster")
@@ -167,5 +186,6 @@ func (r Release) AfterLookup(faults []finding.Fault, err error) []finding.Fault 
 				Advise("ignore RenderSkipped for this release")
 		}
 	}
+
 	return faults
 }

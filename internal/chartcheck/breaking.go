@@ -21,6 +21,7 @@ func (t *trace) breaking(ctx context.Context, one problem) values.Path {
 	if found := t.valueRead(ctx, one); found != nil {
 		return found
 	}
+
 	var blocks, collections, scalars, switches []values.Path
 	for _, path := range slices.DeleteFunc(t.written(), t.isRemoved) {
 		value, _ := t.release.Effective.Lookup(path)
@@ -35,8 +36,9 @@ func (t *trace) breaking(ctx context.Context, one problem) values.Path {
 			scalars = append(scalars, path)
 		}
 	}
-	// A value without which the template writes nothing may only switch it on. It is the cause only if it is a list or a
-	// block, and no other value is.
+
+	// A value without which the template writes nothing may only switch it on. It is the cause only
+	// if it is a list or a block, and no other value is.
 	var wholeInput values.Path
 	for i, group := range [][]values.Path{blocks, collections, scalars, switches} {
 		for found := t.among(ctx, one, group); found != nil; found = t.among(ctx, one, group) {
@@ -49,17 +51,20 @@ func (t *trace) breaking(ctx context.Context, one problem) values.Path {
 			group = slices.DeleteFunc(group, func(path values.Path) bool { return slices.Equal(path, found) })
 		}
 	}
+
 	untried := t.left == 0 || ctx.Err() != nil
 	if untried && isInOutput(one.failure) { // Any text can make YAML invalid.
 		return nil
 	}
+
 	return wholeInput
 }
 
 // keptOutputOf reports whether the last trial still had an object from a template, as far as that can be told.
 func (t *trace) keptOutputOf(template string) bool {
 	writesObjects := strings.HasSuffix(template, ".yaml") || strings.HasSuffix(template, ".yml")
-	return !writesObjects || t.last.Templates == nil || slices.Contains(slices.Collect(maps.Values(t.last.Templates)), template)
+	return !writesObjects || t.last.Templates == nil ||
+		slices.Contains(slices.Collect(maps.Values(t.last.Templates)), template)
 }
 
 // amongOdd is among for values that look wrong. Another broken template then counts as a second mistake.
@@ -67,6 +72,7 @@ func (t *trace) amongOdd(ctx context.Context, one problem, suspects []values.Pat
 	if len(suspects) == 0 {
 		return nil
 	}
+
 	_, err := t.without(ctx, suspects...)
 	switch {
 	case err != nil && !chartSpoke(err), one.persists(err):
@@ -80,11 +86,13 @@ func (t *trace) amongOdd(ctx context.Context, one problem, suspects []values.Pat
 	case err == nil || getsFurther(err, one.failure):
 		return suspects[0]
 	}
+
 	other, _ := errors.AsType[*render.Error](err)
 	samePhase := other.Kind == one.failure.Kind && isInOutput(other) == isInOutput(one.failure)
 	if samePhase && !t.mismatched[suspects[0].String()].guessed {
 		return suspects[0]
 	}
+
 	// The chart may need the value, so it gets the right type instead.
 	rest := t.release.Effective.Without(t.removed...)
 	value, _ := rest.Lookup(suspects[0])
@@ -92,6 +100,7 @@ func (t *trace) amongOdd(ctx context.Context, one problem, suspects []values.Pat
 		t.replaced = true
 		return suspects[0]
 	}
+
 	return nil
 }
 

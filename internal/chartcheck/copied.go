@@ -20,14 +20,20 @@ import (
 // renders only if there is such a key: once, or twice if the chart refuses a marked number.
 func (r Release) LostKeys(ctx context.Context, tools Tools, faults []finding.Fault) []finding.Fault {
 	for _, s := range r.lostKeys(ctx, tools) {
-		faults = slices.DeleteFunc(faults, func(f finding.Fault) bool { return f.Code == s.Fault.Code && f.Field == s.Fault.Field })
+		faults = slices.DeleteFunc(faults, func(f finding.Fault) bool {
+			return f.Code == s.Fault.Code && f.Field == s.Fault.Field
+		})
 		faults = append(faults, s.Fault)
 	}
 	return faults
 }
 
 func (r Release) lostKeys(ctx context.Context, tools Tools) []schema.Suspect {
-	suspects, _ := tools.Schemas.InCopiedMaps(ctx, r.Chart, r.Effective) // CheckValues reports a chart that does not load.
+	suspects, _ := tools.Schemas.InCopiedMaps(
+		ctx,
+		r.Chart,
+		r.Effective,
+	) // CheckValues reports a chart that does not load.
 	if len(suspects) == 0 {
 		return nil
 	}
@@ -66,6 +72,7 @@ func (r Release) lostKeys(ctx context.Context, tools Tools) []schema.Suspect {
 			lost = append(lost, key.Suspect)
 		}
 	}
+
 	return lost
 }
 
@@ -75,7 +82,8 @@ type markedKey struct {
 	own, suggestion, witness string
 }
 
-// A mark is a number, so that it survives a conversion and is valid in most names. Below a million, templates print it whole.
+// A mark is a number, so that it survives a conversion and is valid in most names. Below a million,
+// templates print it whole.
 const firstMark = 738000
 
 var markPattern = regexp.MustCompile(`738\d{3}`)
@@ -152,9 +160,11 @@ func (m *marker) markWitness(s schema.Suspect) string {
 	if len(witnesses) > 0 {
 		mark = m.next()
 	}
+
 	for name, value := range witnesses {
 		table[name] = withMark(value, mark)
 	}
+
 	m.witnesses[parent.String()] = mark
 
 	return mark
@@ -174,7 +184,8 @@ func (m *marker) textsBeside(s schema.Suspect) map[string]any {
 	return texts
 }
 
-// numbersBeside returns the known numbers in the map of a key that can take a mark. A zero often means "off", and stays.
+// numbersBeside returns the known numbers in the map of a key that can take a mark. A zero often
+// means "off", and stays.
 func (m *marker) numbersBeside(s schema.Suspect) map[string]any {
 	numbers := map[string]any{}
 	for _, name := range s.Siblings {
@@ -198,7 +209,9 @@ func siblingPath(path values.Path, name string) values.Path {
 }
 
 // takesAnyText matches the keys whose value a chart does not compare with a list of choices, as it does a scheme.
-var takesAnyText = regexp.MustCompile(`(?i)(host|name|secret|key|address|url|uri|domain|database|user|bucket|path|repository)$`)
+var takesAnyText = regexp.MustCompile(
+	`(?i)(host|name|secret|key|address|url|uri|domain|database|user|bucket|path|repository)$`,
+)
 
 // markSuggestion sets the suggested key. Only a text or a number can show.
 func (m *marker) markSuggestion(s schema.Suspect) string {
@@ -245,6 +258,7 @@ func withMark(value any, mark string) any {
 		number, _ := strconv.ParseFloat(mark, 64)
 		return number
 	}
+
 	return mark
 }
 
@@ -263,5 +277,6 @@ func marksIn(rendered render.Result) map[string]bool {
 			note(string(decoded))
 		}
 	}
+
 	return shown
 }

@@ -25,7 +25,8 @@ type Symptom struct {
 	Persists func(render.Result) bool
 	// Quick limits the search to values that resemble the field.
 	Quick bool
-	// inherent, if set, makes it Quick where it returns true. It costs a render, so it is asked only if those values are not the cause.
+	// inherent, if set, makes it Quick where it returns true. It costs a render, so it is asked
+	// only if those values are not the cause.
 	inherent func() bool
 }
 
@@ -42,15 +43,24 @@ func (r Release) Locate(ctx context.Context, tools Tools, symptoms []Symptom) []
 	if len(symptoms) == 0 {
 		return nil
 	}
+
 	ctx, cancel := tracingContext(ctx)
 	defer cancel()
-	l := locator{release: r, tools: tools, symptoms: symptoms, written: writtenValues(r.Effective), trials: map[string][]outcome{}, altered: map[string][]bool{}}
+	l := locator{
+		release:  r,
+		tools:    tools,
+		symptoms: symptoms,
+		written:  writtenValues(r.Effective),
+		trials:   map[string][]outcome{},
+		altered:  map[string][]bool{},
+	}
 	out := make([]values.Path, len(symptoms))
 	for i := range symptoms {
 		if ctx.Err() == nil || i < maxTrials { // Out of time, the first ones still get their likeliest value.
 			out[i] = l.locate(ctx, i)
 		}
 	}
+
 	return out
 }
 
@@ -94,14 +104,17 @@ func (l *locator) locate(ctx context.Context, symptom int) values.Path {
 	if len(suspects) == 0 {
 		return nil
 	}
+
 	for suspects[0].distinctive && l.coincides(ctx, symptom, suspects[0]) {
 		suspects[0].copied, suspects[0].distinctive = false, false
 		suspects = append(suspects[1:], suspects[0])
 	}
+
 	hasRival := len(suspects) > 1 && suspects[1].copied
 	if suspects[0].distinctive && !hasRival {
 		return suspects[0].path
 	}
+
 	for i, s := range suspects[:min(maxSingles, len(suspects))] {
 		if isFirstGuess := i == 0 && !s.copied && !l.symptoms[symptom].isQuick(); !s.copied && !isFirstGuess {
 			break
@@ -114,17 +127,20 @@ func (l *locator) locate(ctx context.Context, symptom int) values.Path {
 			return s.path
 		}
 	}
+
 	if suspects[0].distinctive { // Written twice, or in two layers.
 		return suspects[0].path
 	}
 	if l.symptoms[symptom].isQuick() {
 		return nil
 	}
+
 	return l.bisect(ctx, symptom, suspects)
 }
 
-// coincides reports whether a value only has the same text as the field: with another text in its place, the field stays as it is.
-// The webhook has no time to doubt a value that also has the field's key.
+// coincides reports whether a value only has the same text as the field: with another text in its
+// place, the field stays as it is. The webhook has no time to doubt a value that also has the
+// field's key.
 func (l *locator) coincides(ctx context.Context, symptom int, s suspect) bool {
 	tree := l.release.Effective.Values()
 	text, isText := values.At(tree, s.path...).(string)
@@ -132,11 +148,13 @@ func (l *locator) coincides(ctx context.Context, symptom int, s suspect) bool {
 	if !isText || !s.copied || trusted {
 		return false
 	}
+
 	key := s.path.String()
 	if l.altered[key] == nil {
 		if len(l.altered) >= maxTrials || ctx.Err() != nil {
 			return false
 		}
+
 		last := s.path[len(s.path)-1]
 		switch parent := values.At(tree, s.path[:len(s.path)-1]...).(type) {
 		case map[string]any:
@@ -145,13 +163,18 @@ func (l *locator) coincides(ctx context.Context, symptom int, s suspect) bool {
 			index, _ := strconv.Atoi(last)
 			parent[index] = "x" + text
 		}
+
 		request := l.release.Request()
 		request.Values = l.release.Moment.withReused(tree)
 		result, err := l.tools.Renderer.Render(ctx, request)
 		for _, other := range l.symptoms {
-			l.altered[key] = append(l.altered[key], err == nil && Symptom{Object: other.Object, Field: other.Field}.in(result))
+			l.altered[key] = append(l.altered[key], err == nil && Symptom{
+				Object: other.Object,
+				Field:  other.Field,
+			}.in(result))
 		}
 	}
+
 	return l.altered[key][symptom]
 }
 
@@ -167,9 +190,11 @@ func (l *locator) bisect(ctx context.Context, symptom int, suspects []suspect) v
 			if got := l.without(ctx, symptom, suspects[:middle]); got == persists {
 				low = middle
 			} else {
-				high, last = middle, got
+				high = middle
+				last = got
 			}
 		}
+
 		switch last {
 		case cured:
 			return suspects[low].path
@@ -179,14 +204,17 @@ func (l *locator) bisect(ctx context.Context, symptom int, suspects []suspect) v
 			return nil
 		}
 	}
+
 	return nil
 }
 
 func (l *locator) without(ctx context.Context, symptom int, suspects []suspect) outcome {
-	paths, names := make([]values.Path, len(suspects)), make([]string, len(suspects))
+	paths := make([]values.Path, len(suspects))
+	names := make([]string, len(suspects))
 	for i, s := range suspects {
 		paths[i], names[i] = s.unit, s.unit.String()
 	}
+
 	slices.Sort(names)
 	key := strings.Join(names, "\n")
 	if l.trials[key] == nil {
@@ -195,6 +223,7 @@ func (l *locator) without(ctx context.Context, symptom int, suspects []suspect) 
 		}
 		l.trials[key] = l.try(ctx, paths)
 	}
+
 	return l.trials[key][symptom]
 }
 
@@ -214,6 +243,7 @@ func (l *locator) try(ctx context.Context, removed []values.Path) []outcome {
 			out[i] = cured
 		}
 	}
+
 	return out
 }
 
@@ -231,7 +261,8 @@ func (s Symptom) in(other render.Result) bool {
 	})
 }
 
-// counterparts returns the same object in another render, or all of its kind if none has its name: values can change names.
+// counterparts returns the same object in another render, or all of its kind if none has its name:
+// values can change names.
 func counterparts(u *unstructured.Unstructured, other render.Result) []*unstructured.Unstructured {
 	var kind, named []*unstructured.Unstructured
 	for _, candidate := range other.WithHooks() {

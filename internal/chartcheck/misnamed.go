@@ -15,7 +15,11 @@ const maxRenames = 3
 // the neighbour of the missing value would be taken for the cause.
 func (t *trace) misnamed(ctx context.Context, one problem) values.Path {
 	r := t.release
-	copied, _ := t.tools.Schemas.InCopiedMaps(ctx, r.Chart, r.Effective) // CheckValues reports a chart that does not load.
+	copied, _ := t.tools.Schemas.InCopiedMaps(
+		ctx,
+		r.Chart,
+		r.Effective,
+	) // CheckValues reports a chart that does not load.
 	unknown, _ := t.tools.Schemas.Suspects(ctx, r.Chart, r.Effective)
 	tried := map[string]bool{}
 	for _, s := range slices.Concat(copied, unknown) {
@@ -23,6 +27,7 @@ func (t *trace) misnamed(ctx context.Context, one problem) values.Path {
 		if value == false && one.failure != nil { // Turning a component off hides whatever is wrong in it.
 			continue
 		}
+
 		for _, right := range rightPaths(s, one) {
 			trial := s.Path.String() + " " + right.String()
 			if tried[trial] || len(tried) == maxRenames || r.Effective.SetAnywhere(right) {
@@ -36,10 +41,12 @@ func (t *trace) misnamed(ctx context.Context, one problem) values.Path {
 			}
 		}
 	}
+
 	// A chart may also refuse the keys that it does not know.
 	if len(copied) > 0 && one.said != "" && !t.isRemoved(copied[0].Path) && !one.shows(t.without(ctx, copied[0].Path)) {
 		return copied[0].Path
 	}
+
 	return nil
 }
 
@@ -52,7 +59,10 @@ func (t *trace) isWrongKey(ctx context.Context, s schema.Suspect, right values.P
 	}
 	r := t.release
 	r.Effective = renderable
-	return slices.ContainsFunc(r.lostKeys(ctx, Tools{Schemas: t.tools.Schemas, Renderer: t.tools.Renderer}), func(lost schema.Suspect) bool {
+	return slices.ContainsFunc(r.lostKeys(ctx, Tools{
+		Schemas:  t.tools.Schemas,
+		Renderer: t.tools.Renderer,
+	}), func(lost schema.Suspect) bool {
 		return slices.Equal(lost.Path, s.Path)
 	})
 }

@@ -62,8 +62,12 @@ func (r Release) objectFinding(
 	}
 
 	f.Object = finding.Object{
-		APIVersion: u.GetAPIVersion(), Kind: u.GetKind(), Namespace: ref.Namespace, Name: ref.Name,
-		Field: f.Field, Template: rendered.Templates[ref],
+		APIVersion: u.GetAPIVersion(),
+		Kind:       u.GetKind(),
+		Namespace:  ref.Namespace,
+		Name:       ref.Name,
+		Field:      f.Field,
+		Template:   rendered.Templates[ref],
 	}
 	f.Field = r.Fields.Spec
 	f.Value = values.Digest(map[string]any{f.Object.Template: f.Value})
@@ -75,6 +79,7 @@ func (r Release) objectFinding(
 	if f.Object.Template != "" {
 		source += ", " + f.Object.Template
 	}
+
 	return f.WithSource(source)
 }
 
@@ -95,5 +100,6 @@ func shortField(path values.Path) string {
 			return path[i:].String()
 		}
 	}
+
 	return whole
 }

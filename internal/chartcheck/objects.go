@@ -54,6 +54,7 @@ func (r Release) Applied(rendered render.Result) []*unstructured.Unstructured {
 			out = append(out, hook.Object)
 		}
 	}
+
 	return slices.DeleteFunc(out, func(u *unstructured.Unstructured) bool {
 		_, never := object.NeverApplied(u)
 		return never && r.Applier == Operator
@@ -67,42 +68,55 @@ func (r Release) invalidObjects(ctx context.Context, tools Tools, rendered rende
 	if tools.CRDs != nil {
 		crds = tools.CRDs(ctx, tools.MarkUnfinished)
 	}
+
 	return r.CheckObjects(ctx, tools, rendered, func(u *unstructured.Unstructured) []objectcheck.Problem {
 		if r.AsApplied != nil {
 			u = r.AsApplied(u)
 		}
-		found, gvk := tools.Passed.Check(ctx, u, target), u.GroupVersionKind()
+
+		found := tools.Passed.Check(ctx, u, target)
+		gvk := u.GroupVersionKind()
 		for _, p := range objectcheck.Kubelet(u, target) {
 			if r.Applier == Operator {
 				p = p.Warn("it is applied anyway, so that the operator can correct drift on the running instance")
 			}
 			found = append(found, p)
 		}
+
 		if tools.CRDs == nil { // A live cluster says itself what it serves.
 			found = append(found, objectcheck.Served(u, target)...)
 		}
 		if crds != nil && !objectcheck.BuiltIn(gvk) {
 			found = append(found, objectcheck.CheckCustom(ctx, u, objectcheck.Schema{CRDs: crds(gvk)}, target)...)
 		}
+
 		return found
 	})
 }
 
 // CheckObjects runs a check on each applied object, and places every problem at the written value that causes it.
 // One value gives one finding, however many objects it reaches.
-func (r Release) CheckObjects(ctx context.Context, tools Tools, rendered render.Result, check ObjectCheck) []finding.Fault {
+func (r Release) CheckObjects(
+	ctx context.Context,
+	tools Tools,
+	rendered render.Result,
+	check ObjectCheck,
+) []finding.Fault {
 	var problems []objectProblem
 	for _, u := range r.Applied(rendered) {
 		for _, p := range check(u) {
 			problems = append(problems, objectProblem{p, u, rendered.Templates[object.RefOf(u)]})
 		}
 	}
+
 	slices.SortStableFunc(problems, func(a, b objectProblem) int { return cmp.Compare(a.Severity, b.Severity) })
 	rest := len(problems) - maxProblems
 	problems = problems[:min(len(problems), maxProblems)]
 	var out []finding.Fault
 	var others []int
-	fromSecrets := len(problems) > 0 && slices.ContainsFunc(r.Effective.Leaves(), func(l values.Leaf) bool { return l.Origin.Sensitive })
+	fromSecrets := len(problems) > 0 && slices.ContainsFunc(r.Effective.Leaves(), func(l values.Leaf) bool {
+		return l.Origin.Sensitive
+	})
 	seen := map[string]int{}
 	for i, cause := range r.Locate(ctx, tools, symptomsOf(problems, check)) {
 		p := problems[i]
@@ -117,18 +131,22 @@ func (r Release) CheckObjects(ctx context.Context, tools Tools, rendered render.
 		seen[key] = len(out)
 		out, others = append(out, r.objectFault(p, cause, rendered, fromSecrets)), append(others, 0)
 	}
+
 	for i, n := range others {
 		out[i] = out[i].AndOthers(n)
 	}
+
 	if rest > 0 {
 		out = append(out, Fault(finding.Warning, finding.TooManyFaults, r.Fields.Spec,
 			fmt.Sprintf("%d more findings in rendered objects are not listed", rest)).
 			Advise("correct the listed ones, and check again"))
 	}
+
 	return out
 }
 
-// group is equal for the problems that one finding stands for. Warnings are folded further: one flaw of a chart can cause dozens.
+// group is equal for the problems that one finding stands for. Warnings are folded further: one
+// flaw of a chart can cause dozens.
 func (p objectProblem) group(cause values.Path) string {
 	if p.Severity == finding.Warning {
 		return fmt.Sprint(len(cause), cause[:max(0, len(cause)-1)], p.Rule)
@@ -151,29 +169,42 @@ func symptomsOf(problems []objectProblem, check ObjectCheck) []Symptom {
 	for i, p := range problems {
 		identity := p.Identity(p.object)
 		out[i] = Symptom{
-			Object: p.object, Field: p.Path, Hint: p.Rule + " " + p.Found,
+			Object: p.object,
+			Field:  p.Path,
+			Hint:   p.Rule + " " + p.Found,
 			// Many charts have harmless flaws of their own, which are not worth a search in every release.
-			Quick: p.Severity == finding.Warning && p.Code != finding.APINotServed && p.Code != finding.PodSecurityViolated,
+			Quick: p.Severity == finding.Warning && p.Code != finding.APINotServed &&
+				p.Code != finding.PodSecurityViolated,
 			Persists: func(other render.Result) bool {
-				return slices.ContainsFunc(counterparts(p.object, other), func(u *unstructured.Unstructured) bool { return has(u, identity) })
+				return slices.ContainsFunc(counterparts(p.object, other), func(u *unstructured.Unstructured) bool {
+					return has(u, identity)
+				})
 			},
 		}
 	}
+
 	return out
 }
 
-func (r Release) objectFault(p objectProblem, cause values.Path, rendered render.Result, fromSecrets bool) finding.Fault {
+func (r Release) objectFault(
+	p objectProblem,
+	cause values.Path,
+	rendered render.Result,
+	fromSecrets bool,
+) finding.Fault {
 	value, _ := values.Nearest(p.object.Object, p.Path)
 	written, _ := r.Effective.Lookup(cause)
 	origin := values.Origin{Field: r.Fields.Spec}
 	if cause != nil {
 		origin = r.Effective.Origin(cause)
 	}
+
 	copied := cause != nil && alike(written, value)
 	mayHideSecret := !copied && fromSecrets // A template can change a secret so that no mask finds it.
 	if values.Printable(cause, "x", origin) != `"x"` || mayHideSecret {
 		p.Found = ""
 	}
+
 	p.Problem = r.withoutGuesses(p, cause != nil, copied, rendered)
 	p.Minor = cause == nil && r.isPublishersField(p)
 	f := r.objectFinding(p.object, p.Problem, rendered, cause != nil).At(origin)
@@ -194,7 +225,9 @@ func (r Release) withoutGuesses(p objectProblem, traced, copied bool, rendered r
 	emptyAfterLookup := !traced && empty && len(rendered.Lookups) > 0
 	mayNeedLookup := slices.Contains(rendered.LookedUp, p.template) || emptyAfterLookup
 	switch {
-	case slices.ContainsFunc(rendered.Hooks, func(h render.Hook) bool { return h.Object == p.object && !slices.ContainsFunc(r.Events(h), deploys) }):
+	case slices.ContainsFunc(rendered.Hooks, func(h render.Hook) bool {
+		return h.Object == p.object && !slices.ContainsFunc(r.Events(h), deploys)
+	}):
 		return p.Warn("the hook runs only on deletion or rollback")
 	case copied && !p.Missing:
 	case r.Applier == Helm && mayLackValues:
@@ -204,6 +237,7 @@ func (r Release) withoutGuesses(p objectProblem, traced, copied bool, rendered r
 	case r.Applier != Operator && p.Missing && p.object.GetKind() == "Secret":
 		return p.Warn("the API server accepts the key with a null value") // The render has dropped such keys.
 	}
+
 	return p.Problem
 }
 

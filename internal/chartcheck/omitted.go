@@ -14,33 +14,39 @@ type OmittedField struct {
 	Example map[string]any
 }
 
-// withoutOmissions adds what a chart refuses only for want of an omitted field, once for each field, and returns the other problems.
+// withoutOmissions adds what a chart refuses only for want of an omitted field, once for each
+// field, and returns the other problems.
 func (t *trace) withoutOmissions(ctx context.Context, problems []problem) []problem {
 	omitted := t.release.Omitted
 	if len(omitted) == 0 || problems[0].said == "" {
 		return problems
 	}
+
 	withAll := t.renderWith(ctx, omitted)
 	isResolved := func(one problem) bool { return !one.shows(render.Result{}, withAll) }
 	for i, field := range omitted {
 		if !slices.ContainsFunc(problems, isResolved) {
 			break
 		}
+
 		needsField := isResolved
 		if len(omitted) > 1 {
 			withOthers := t.renderWith(ctx, slices.Concat(omitted[:i], omitted[i+1:]))
 			needsField = func(one problem) bool { return isResolved(one) && repeats(withOthers, one.said) }
 		}
+
 		first := slices.IndexFunc(problems, needsField)
 		if first < 0 {
 			continue
 		}
+
 		one := problems[first]
 		one.text = "is not set, and the chart needs it: " + one.text
 		t.faults = append(t.faults, one.fault(t.release, values.Origin{Field: field.Field}))
 		t.assumed = append(t.assumed, field)
 		problems = slices.DeleteFunc(problems, needsField)
 	}
+
 	return problems
 }
 

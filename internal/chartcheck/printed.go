@@ -27,42 +27,62 @@ type renderedText struct {
 // maxCollections is how many written maps and lists are looked for in the rendered strings.
 const maxCollections = 2000
 
-// printedCollections warns of a written map or list that a template prints as Go does, map[a:b] or [a b], where it expects a string.
+// printedCollections warns of a written map or list that a template prints as Go does, map[a:b] or
+// [a b], where it expects a string.
 func (r Release) printedCollections(ctx context.Context, tools Tools, rendered render.Result) []finding.Fault {
 	texts := bracketedTexts(r.Applied(rendered))
-	withMaps := slices.DeleteFunc(slices.Clone(texts), func(t renderedText) bool { return !strings.Contains(t.text, "map[") })
+	withMaps := slices.DeleteFunc(slices.Clone(texts), func(t renderedText) bool {
+		return !strings.Contains(t.text, "map[")
+	})
 	var out []finding.Fault
 	var reported values.Path
 	searched := 0
 	written := writtenValues(r.Effective)
 	for _, w := range written {
-		among, shown := texts, "[…]"
+		among := texts
+		shown := "[…]"
 		if _, isMap := w.value.(map[string]any); isMap {
-			among, shown = withMaps, "map[…]"
+			among = withMaps
+			shown = "map[…]"
 		}
+
 		isReported := reported != nil && w.path.Within(reported)
 		if entries(w.value) == 0 || len(among) == 0 || isReported || r.mayBeFlowList(tools, w) {
 			continue
 		}
-		if searched++; searched > maxCollections || ctx.Err() != nil {
+
+		searched++
+		if searched > maxCollections || ctx.Err() != nil {
 			break
 		}
+
 		forms := printedForms(w.value)
 		i := slices.IndexFunc(among, func(t renderedText) bool {
 			return slices.ContainsFunc(forms, func(form string) bool { return strings.Contains(t.text, form) })
 		})
-		if i < 0 || values.AnyString(r.Effective.Values(), func(text string) bool { return strings.Contains(text, forms[0]) }) {
+		if i < 0 || values.AnyString(r.Effective.Values(), func(text string) bool {
+			return strings.Contains(text, forms[0])
+		}) {
 			continue
 		}
 		if isOfTwin(among[i], w, written) {
 			continue
 		}
+
 		reported = w.path
 		out = append(out, r.FaultOf(among[i].object, objectcheck.Problem{
-			Severity: finding.Warning, Code: finding.ValueMisread, Path: among[i].path, Remedy: "write a string",
-			Rule: fmt.Sprintf("holds this value as the text %s, because the template prints it and it is %s", shown, values.TypeName(w.value)),
+			Severity: finding.Warning,
+			Code:     finding.ValueMisread,
+			Path:     among[i].path,
+			Remedy:   "write a string",
+			Rule: fmt.Sprintf(
+				"holds this value as the text %s, because the template prints it and it is %s",
+				shown,
+				values.TypeName(w.value),
+			),
 		}, rendered).At(r.Effective.Origin(w.path)))
 	}
+
 	return out
 }
 
@@ -75,7 +95,7 @@ func (r Release) mayBeFlowList(tools Tools, w writtenValue) bool {
 	fallback := values.At(tools.Schemas.Known(r.Chart), w.path...)
 	wantsScalar := fallback != nil && values.IsScalar(fallback)
 	isSingular := fallback == nil && scalarKey.MatchString(w.path[len(w.path)-1])
-	return !r.StrictTypes || !wantsScalar && !isSingular
+	return !r.StrictTypes || (!wantsScalar && !isSingular)
 }
 
 // scalarKey matches the keys that name one thing. GitLab's charts have no default for many of them.
@@ -92,7 +112,8 @@ func isOfTwin(t renderedText, w writtenValue, written []writtenValue) bool {
 	})
 }
 
-// printedForms returns the texts that a printed collection leaves. A map may have got further keys from the chart's defaults.
+// printedForms returns the texts that a printed collection leaves. A map may have got further keys
+// from the chart's defaults.
 func printedForms(value any) []string {
 	switch v := value.(type) {
 	case []any:
@@ -116,17 +137,22 @@ func bracketedTexts(objects []*unstructured.Unstructured) []renderedText {
 		if u.GetKind() == "CustomResourceDefinition" {
 			continue
 		}
+
 		first := len(out)
 		for path, text := range values.All[string](u.Object, nil) {
 			if u.GetKind() == "Secret" && path[0] == "data" {
-				decoded, _ := base64.StdEncoding.DecodeString(text) // The check of the object reports what is not base64.
+				decoded, _ := base64.StdEncoding.DecodeString(
+					text,
+				) // The check of the object reports what is not base64.
 				text = string(decoded)
 			}
 			if strings.Contains(text, "[") {
 				out = append(out, renderedText{u, slices.Clone(path), text})
 			}
 		}
+
 		slices.SortFunc(out[first:], func(a, b renderedText) int { return slices.Compare(a.path, b.path) })
 	}
+
 	return out
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// IsPublished reports whether what a template renders is its publisher's work alone: it comes from a chart repository, with the chart or
-// with a dependency of it, and no patch follows.
+// IsPublished reports whether what a template renders is its publisher's work alone: it comes from
+// a chart repository, with the chart or with a dependency of it, and no patch follows.
 func (r Release) IsPublished(template string) bool {
 	if r.Patched {
 		return false
@@ -30,13 +30,17 @@ func (r Release) IsPublished(template string) bool {
 	})
 }
 
-// isPublishersField reports whether a problem is a field that a published template adds by itself, and that the API server drops.
+// isPublishersField reports whether a problem is a field that a published template adds by itself,
+// and that the API server drops.
 func (r Release) isPublishersField(p objectProblem) bool {
-	if p.Code != finding.FieldUnknown || p.Note != objectcheck.DroppedByServer || len(p.Path) == 0 || !r.IsPublished(p.template) {
+	if p.Code != finding.FieldUnknown || p.Note != objectcheck.DroppedByServer || len(p.Path) == 0 ||
+		!r.IsPublished(p.template) {
 		return false
 	}
 	key := p.Path[len(p.Path)-1]
-	isWritten := values.Any(r.Effective.Values(), nil, func(at values.Path, _ any) bool { return len(at) > 0 && at[len(at)-1] == key })
+	isWritten := values.Any(r.Effective.Values(), nil, func(at values.Path, _ any) bool {
+		return len(at) > 0 && at[len(at)-1] == key
+	})
 	return !isWritten || key == "enabled" // Templates print their own switch with the rest of its map.
 }
 

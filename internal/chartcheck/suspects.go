@@ -27,13 +27,15 @@ func writtenValues(effective values.Effective) []writtenValue {
 		table, _ := w.value.(map[string]any)
 		list, _ := w.value.([]any)
 		if !inList {
-			if w.group = len(table) > 0; w.unit == nil {
+			w.group = len(table) > 0
+			if w.unit == nil {
 				w.unit = w.path
 			}
 			if !w.group && effective.Origin(w.path).Field == "" {
 				return
 			}
 		}
+
 		isWritten := !w.group || effective.Origin(w.path).Field != ""
 		if len(w.path) > 0 && isWritten {
 			out = append(out, w)
@@ -41,11 +43,23 @@ func writtenValues(effective values.Effective) []writtenValue {
 		if w.group && len(table) > 1 {
 			w.unit = nil
 		}
+
 		for _, key := range slices.Sorted(maps.Keys(table)) {
-			visit(writtenValue{path: append(slices.Clip(w.path), key), unit: w.unit, value: table[key], parent: w.value}, inList)
+			visit(writtenValue{
+				path:   append(slices.Clip(w.path), key),
+				unit:   w.unit,
+				value:  table[key],
+				parent: w.value,
+			}, inList)
 		}
+
 		for i, item := range list {
-			visit(writtenValue{path: append(slices.Clip(w.path), strconv.Itoa(i)), unit: w.unit, value: item, parent: w.value}, true)
+			visit(writtenValue{
+				path:   append(slices.Clip(w.path), strconv.Itoa(i)),
+				unit:   w.unit,
+				value:  item,
+				parent: w.value,
+			}, true)
 		}
 	}
 	visit(writtenValue{value: effective.Values()}, false)
@@ -74,39 +88,48 @@ func rank(written []writtenValue, s Symptom) []suspect {
 	value, depth := values.Nearest(s.Object.Object, s.Field)
 	e := evidence{path: s.Field[:depth], value: value}
 	e.parent, _ = values.Nearest(s.Object.Object, s.Field[:max(0, depth-1)])
-	e.words = strings.ToLower(strings.Join(slices.Concat(s.Field, []string{s.Object.GetKind(), s.Object.GetName(), s.Hint}), " "))
+	e.words = strings.ToLower(
+		strings.Join(slices.Concat(s.Field, []string{s.Object.GetKind(), s.Object.GetName(), s.Hint}), " "),
+	)
 	var out []suspect
 	for _, w := range written {
 		if table, ok := w.value.(map[string]any); ok && table["kind"] == s.Object.GetKind() {
-			if name, _ := values.Nearest(table, values.Path{"metadata", "name"}); name == any(s.Object.GetName()) { // The values hold the whole object.
+			name, _ := values.Nearest(table, values.Path{"metadata", "name"})
+			if name == any(s.Object.GetName()) { // The values hold the whole object.
 				_, written := values.Nearest(table, s.Field)
 				return []suspect{{path: slices.Concat(w.path, s.Field[:written]), distinctive: true}}
 			}
 		}
+
 		next := e.weigh(w)
 		switch last := len(out) - 1; {
 		case w.group && !next.copied:
 		case last < 0 || !slices.Equal(out[last].unit, w.unit):
 			out = append(out, next)
-		case next.score >= out[last].score && next.copied, next.score > out[last].score: // Of two equal items the second is the duplicate.
+		case next.score >= out[last].score && next.copied,
+			next.score > out[last].score: // Of two equal items the second is the duplicate.
 			out[last] = next
 		}
 	}
+
 	slices.SortStableFunc(out, func(a, b suspect) int { return cmp.Compare(b.score, a.score) })
 	return out
 }
 
 func (e evidence) weigh(w writtenValue) suspect {
 	s := suspect{path: w.path, unit: w.unit}
-	key, shared := w.path[len(w.path)-1], sharedSuffix(w.path, e.path)
-	text, rendered := scalarText(w.value), scalarText(e.value)
+	key := w.path[len(w.path)-1]
+	shared := sharedSuffix(w.path, e.path)
+	text := scalarText(w.value)
+	rendered := scalarText(e.value)
 	_, isString := w.value.(string)
 	_, isSwitch := w.value.(bool)
 	isCommonSwitch := isSwitch && key == "enabled" && shared <= 1
 	isText := text != "" && !isSwitch
 	switch {
 	case alike(w.value, e.value) && !isCommonSwitch:
-		s.score, s.copied = 40, true
+		s.score = 40
+		s.copied = true
 		isWord := isString && len(text) > 3 && !strings.ContainsAny(text[:1], "0123456789")
 		isNamedCollection := shared > 0 && !w.group && entries(w.value) > 0
 		s.distinctive = isWord || isNamedCollection
@@ -114,9 +137,11 @@ func (e evidence) weigh(w writtenValue) suspect {
 			s.score += 10
 		}
 	case len(text) > 2 && !isSwitch && strings.Contains(rendered, text):
-		s.score, s.copied = 20+15*len(text)/len(rendered), true
+		s.score = 20 + 15*len(text)/len(rendered)
+		s.copied = true
 	case len(key) > 2 && key == rendered: // A key becomes a name.
-		s.score, s.copied = 30, true
+		s.score = 30
+		s.copied = true
 	case isText && holds(e.value, text), isText && holds(e.parent, text):
 		s.score = 3
 	case w.value == nil || w.value == "":
@@ -124,12 +149,14 @@ func (e evidence) weigh(w writtenValue) suspect {
 	case key == "enabled" || key == "create" || key == "install": // Without it the whole object is gone, whatever is wrong in it.
 		s.score = -20
 	}
+
 	s.score += 2 * shared
 	for _, part := range w.path {
 		if len(part) > 2 && strings.Contains(e.words, strings.TrimSuffix(strings.ToLower(part), "s")) {
 			s.score += 2
 		}
 	}
+
 	return s
 }
 

@@ -21,39 +21,59 @@ type Prober interface {
 	Probe(ctx context.Context, req render.Request) (digest string, err error)
 }
 
-// maxProbes is how many renders may be spent on each kind of warning of one release. What is not confirmed by then is not reported.
+// maxProbes is how many renders may be spent on each kind of warning of one release. What is not
+// confirmed by then is not reported.
 const maxProbes = 48
 
-// Confirmed replaces the warnings of CheckValues about unused keys and quoted booleans by those that rendering confirms. They stay as they
-// are if the release does not render.
-func (r Release) Confirmed(ctx context.Context, tools Tools, prober Prober, faults []finding.Fault) ([]finding.Fault, error) {
+// Confirmed replaces the warnings of CheckValues about unused keys and quoted booleans by those
+// that rendering confirms. They stay as they are if the release does not render.
+func (r Release) Confirmed(
+	ctx context.Context,
+	tools Tools,
+	prober Prober,
+	faults []finding.Fault,
+) ([]finding.Fault, error) {
 	unused, err := tools.Schemas.Suspects(ctx, r.Chart, r.Effective)
 	if _, unusable := errors.AsType[*chart.Problem](err); unusable {
 		return faults, nil // They say so.
 	}
+
 	refused := func(s schema.Suspect) bool {
-		return slices.ContainsFunc(faults, func(f finding.Fault) bool { return f.Code == finding.SchemaViolation && f.Field == s.Fault.Field })
+		return slices.ContainsFunc(faults, func(f finding.Fault) bool {
+			return f.Code == finding.SchemaViolation && f.Field == s.Fault.Field
+		})
 	}
-	unused, quoted := slices.DeleteFunc(slices.DeleteFunc(unused, refused), r.forAnotherTool), slices.DeleteFunc(r.quotedFalse(tools), refused)
+	unused, quoted := slices.DeleteFunc(
+		slices.DeleteFunc(unused, refused),
+		r.forAnotherTool,
+	), slices.DeleteFunc(
+		r.quotedFalse(tools),
+		refused,
+	)
 	unused = r.withLostKeys(ctx, tools, unused)
 	if err != nil || len(unused)+len(quoted) == 0 {
 		return faults, err
 	}
+
 	x := experiment{release: r, prober: prober, left: maxProbes}
 	if x.baseline, err = prober.Probe(ctx, r.Request()); err != nil {
 		return faults, nil //nolint:nilerr // the render reports why it fails
 	}
+
 	faults = slices.DeleteFunc(faults, func(f finding.Fault) bool {
 		ofRender := f.Object != finding.Object{}
-		return f.Code == finding.UnknownValue || f.Code == finding.ValueMisread && !ofRender
+		return f.Code == finding.UnknownValue || (f.Code == finding.ValueMisread && !ofRender)
 	})
 	faults = append(faults, x.withoutEffect(ctx, unused)...)
 	x.left = maxProbes
 	for _, s := range quoted {
-		if x.left > 0 && !x.same(ctx, []schema.Suspect{s}, func(table map[string]any, key string) { table[key] = false }) {
+		if x.left > 0 && !x.same(ctx, []schema.Suspect{s}, func(table map[string]any, key string) {
+			table[key] = false
+		}) {
 			faults = append(faults, s.Fault)
 		}
 	}
+
 	return faults, nil
 }
 
@@ -66,14 +86,16 @@ func (r Release) withLostKeys(ctx context.Context, tools Tools, others []schema.
 	return append(lost, others...)
 }
 
-// forAnotherTool reports whether a YAML file of the chart that Helm does not evaluate names the whole path of a key as a value.
+// forAnotherTool reports whether a YAML file of the chart that Helm does not evaluate names the
+// whole path of a key as a value.
 func (r Release) forAnotherTool(s schema.Suspect) bool {
 	if s.Likely {
 		return false
 	}
 	loaded, err := r.Chart.Shared()
 	return err == nil && slices.ContainsFunc(loaded.Files, func(f *helmchart.File) bool {
-		return strings.HasSuffix(f.Name, ".yaml") && !strings.Contains(f.Name, "/") && bytes.Contains(f.Data, []byte(": "+s.Path.String()+"\n"))
+		return strings.HasSuffix(f.Name, ".yaml") && !strings.Contains(f.Name, "/") &&
+			bytes.Contains(f.Data, []byte(": "+s.Path.String()+"\n"))
 	})
 }
 
@@ -85,8 +107,9 @@ type experiment struct {
 	left     int
 }
 
-// withoutEffect returns the warnings about the keys that change nothing. All are tried at once, and a batch with an effect is halved.
-// A new value does not show a key that only has to be set, and a new name does not show one that repeats a fallback, so both are tried.
+// withoutEffect returns the warnings about the keys that change nothing. All are tried at once, and
+// a batch with an effect is halved. A new value does not show a key that only has to be set, and a
+// new name does not show one that repeats a fallback, so both are tried.
 func (x *experiment) withoutEffect(ctx context.Context, batch []schema.Suspect) []finding.Fault {
 	if len(batch) == 0 || x.left <= 0 {
 		return nil
@@ -101,12 +124,17 @@ func (x *experiment) withoutEffect(ctx context.Context, batch []schema.Suspect) 
 	if len(batch) == 1 {
 		return nil
 	}
+
 	half := len(batch) / 2
 	return append(x.withoutEffect(ctx, batch[:half]), x.withoutEffect(ctx, batch[half:])...)
 }
 
 // same reports whether the release renders as before with an edit at each key. A render that fails shows an effect.
-func (x *experiment) same(ctx context.Context, batch []schema.Suspect, edit func(table map[string]any, key string)) bool {
+func (x *experiment) same(
+	ctx context.Context,
+	batch []schema.Suspect,
+	edit func(table map[string]any, key string),
+) bool {
 	x.left--
 	request := x.release.Request()
 	for _, s := range batch {
@@ -149,6 +177,7 @@ func changed(value any) any {
 		v[probeMark] = probeMark
 		return v
 	}
+
 	return probeMark
 }
 
@@ -157,9 +186,11 @@ func (r Release) quotedFalse(tools Tools) []schema.Suspect {
 	var out []schema.Suspect
 	for _, leaf := range r.Effective.Leaves() {
 		text, _ := leaf.Value.(string)
-		if len(text) > len("false") || !slices.Contains([]string{"false", "no", "off", "0"}, strings.ToLower(text)) || leaf.Origin.Field == "" {
+		if len(text) > len("false") || !slices.Contains([]string{"false", "no", "off", "0"}, strings.ToLower(text)) ||
+			leaf.Origin.Field == "" {
 			continue
 		}
+
 		key := leaf.Path[len(leaf.Path)-1]
 		fallback := values.At(tools.Schemas.Known(r.Chart), leaf.Path...)
 		tested := tools.Schemas.Tests(r.Chart, leaf.Path)
@@ -168,11 +199,18 @@ func (r Release) quotedFalse(tools Tools) []schema.Suspect {
 		if !isBoolean && !isUndeclaredSwitch {
 			continue
 		}
-		f := Fault(finding.Warning, finding.ValueMisread, "", "is a string where the chart expects a boolean, and any string counts as true").At(leaf.Origin)
+
+		f := Fault(
+			finding.Warning,
+			finding.ValueMisread,
+			"",
+			"is a string where the chart expects a boolean, and any string counts as true",
+		).At(leaf.Origin)
 		f.Remedy = "write false without quotes"
 		// GitLab's charts ask for the type of a switch to see whether it is set, not to read a string.
 		mayReadString := !r.StrictTypes && tools.Schemas.AsksType(r.Chart, leaf.Path)
 		out = append(out, schema.Suspect{Path: leaf.Path, Fault: f, Likely: tested && !mayReadString})
 	}
+
 	return out
 }

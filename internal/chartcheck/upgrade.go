@@ -17,7 +17,8 @@ type Moment struct {
 	// Live are the objects that lookup finds.
 	Live        map[render.LookupKey]map[string]any
 	ClockOffset time.Duration
-	// Reused are the values of the previous revision, if they lie below the new ones as with helm upgrade --reuse-values.
+	// Reused are the values of the previous revision, if they lie below the new ones as with helm
+	// upgrade --reuse-values.
 	Reused map[string]any
 }
 
@@ -28,7 +29,8 @@ func (m Moment) withReused(own map[string]any) map[string]any {
 	return values.Merge(values.Tree(values.FreeForm, "", m.Reused), values.Tree(values.FreeForm, "", own)).Values()
 }
 
-// Next returns the moment of a later render. Every part of the date and time differs, and so does the revision of an upgrade.
+// Next returns the moment of a later render. Every part of the date and time differs, and so does
+// the revision of an upgrade.
 func (m Moment) Next() Moment {
 	const day = 24 * time.Hour
 	m.ClockOffset += 430*day + 2*time.Hour + 2*time.Minute + 2*time.Second
@@ -40,7 +42,9 @@ func (m Moment) Next() Moment {
 
 // Events returns the events at which the applier runs a hook.
 func (r Release) Events(hook render.Hook) []string {
-	return slices.DeleteFunc(slices.Clone(hook.Events), func(event string) bool { return slices.Contains(r.SkippedHooks, event) })
+	return slices.DeleteFunc(slices.Clone(hook.Events), func(event string) bool {
+		return slices.Contains(r.SkippedHooks, event)
+	})
 }
 
 // Failure returns the findings of a failed render, without a search for the values behind them.
@@ -55,5 +59,7 @@ func (r Release) Failure(tools Tools, err error) []finding.Fault {
 
 // Refused returns the errors in the objects of a render.
 func (r Release) Refused(ctx context.Context, tools Tools, rendered render.Result) []finding.Fault {
-	return slices.DeleteFunc(r.invalidObjects(ctx, tools, rendered), func(f finding.Fault) bool { return f.Severity != finding.Error })
+	return slices.DeleteFunc(r.invalidObjects(ctx, tools, rendered), func(f finding.Fault) bool {
+		return f.Severity != finding.Error
+	})
 }

@@ -22,12 +22,14 @@ const (
 	maxZeroed = 4
 )
 
-// zeroedTexts warns of a written text that a template converts to a number, which gives 0 without any error. The evidence is a second
-// render, with a number in place of the text, that has this number where the first has 0.
+// zeroedTexts warns of a written text that a template converts to a number, which gives 0 without
+// any error. The evidence is a second render, with a number in place of the text, that has this
+// number where the first has 0.
 func (r Release) zeroedTexts(ctx context.Context, tools Tools, rendered render.Result) []finding.Fault {
 	if !r.StrictTypes {
 		return nil
 	}
+
 	suspects := r.convertedTexts(tools)
 	var out []finding.Fault
 	for _, leaf := range suspects[:min(len(suspects), maxZeroed)] {
@@ -38,18 +40,23 @@ func (r Release) zeroedTexts(ctx context.Context, tools Tools, rendered render.R
 			tools.markIfSkipped(err)
 			continue
 		}
+
 		for _, u := range r.Applied(rendered) {
 			field := zeroedField(u, marked)
 			if field == nil {
 				continue
 			}
 			out = append(out, r.FaultOf(u, objectcheck.Problem{
-				Severity: finding.Warning, Code: finding.ValueMisread, Path: field, Remedy: "write a number",
-				Rule: "holds this value as 0, because the template converts it to a number",
+				Severity: finding.Warning,
+				Code:     finding.ValueMisread,
+				Path:     field,
+				Remedy:   "write a number",
+				Rule:     "holds this value as 0, because the template converts it to a number",
 			}, rendered).At(leaf.Origin))
 			break
 		}
 	}
+
 	return out
 }
 
@@ -58,7 +65,8 @@ func (r Release) convertedTexts(tools Tools) []values.Leaf {
 	var out []values.Leaf
 	for _, leaf := range r.Effective.Leaves() {
 		text, _ := leaf.Value.(string)
-		if text == "" || leaf.Origin.Field == "" || !tools.Schemas.Converts(r.Chart, leaf.Path) || values.Unknown(text) {
+		if text == "" || leaf.Origin.Field == "" || !tools.Schemas.Converts(r.Chart, leaf.Path) ||
+			values.Unknown(text) {
 			continue
 		}
 		_, err := strconv.ParseFloat(text, 64)
@@ -75,7 +83,8 @@ func zeroedField(u *unstructured.Unstructured, marked render.Result) values.Path
 	for _, other := range counterparts(u, marked) {
 		for path, value := range values.All[any](other.Object, nil) {
 			isEarlier := first == nil || slices.Compare(path, first) < 0
-			if isEarlier && values.IsScalar(value) && hasZeroForMarker(fmt.Sprint(values.At(u.Object, path...)), fmt.Sprint(value)) {
+			if isEarlier && values.IsScalar(value) &&
+				hasZeroForMarker(fmt.Sprint(values.At(u.Object, path...)), fmt.Sprint(value)) {
 				first = slices.Clone(path)
 			}
 		}

@@ -13,9 +13,19 @@ type Cluster interface {
 	// Namespace is that of --namespace, or of the context.
 	Namespace() string
 	// List lists a resource in a namespace, or in all if that is empty.
-	List(ctx context.Context, resource schema.GroupVersionResource, namespace string, options metav1.ListOptions) (*unstructured.UnstructuredList, error)
+	List(
+		ctx context.Context,
+		resource schema.GroupVersionResource,
+		namespace string,
+		options metav1.ListOptions,
+	) (*unstructured.UnstructuredList, error)
 	// WaitForChange returns at the first change after options.ResourceVersion, or when ctx ends.
-	WaitForChange(ctx context.Context, resource schema.GroupVersionResource, namespace string, options metav1.ListOptions)
+	WaitForChange(
+		ctx context.Context,
+		resource schema.GroupVersionResource,
+		namespace string,
+		options metav1.ListOptions,
+	)
 }
 
 // ClusterFlags are kubectl's flags of the same names.

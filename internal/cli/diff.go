@@ -28,6 +28,7 @@ func (c *command) diffCommand() *cobra.Command {
 	for _, name := range []string{"no-render", "fail-on-warning", "shard", "report"} {
 		_ = cmd.Flags().MarkHidden(name)
 	}
+
 	cmd.RunE = c.run(func(ctx context.Context, paths []string) (int, error) {
 		if len(paths) == 0 {
 			paths = []string{"."}
@@ -44,10 +45,12 @@ func (c *command) diff(ctx context.Context, subject workspace.Subject, exitCode 
 	if err := c.removeOldReports(); err != nil {
 		return 0, err
 	}
+
 	result, found, err := subject.Review(ctx)
 	if err != nil {
 		return 0, err
 	}
+
 	options, err := c.reportOptions(ctx, subject)
 	if err == nil {
 		err = c.writeReports(result, found, options)
@@ -55,13 +58,17 @@ func (c *command) diff(ctx context.Context, subject workspace.Subject, exitCode 
 	if err != nil {
 		return 0, err
 	}
+
 	printed := diffreport.Options{Terminal: c.StdoutTerminal, Colour: c.colour(), MaxBytes: c.maxBytes}
 	err = diffreport.Write(c.Stdout, c.output, found, printed)
 	switch {
 	case !c.allowUnchecked && slices.ContainsFunc(found.Hazards, func(h compare.Hazard) bool { return h.Incomplete }):
 		return ExitFailure, err
-	case exitCode && (len(found.Releases) > 0 || slices.ContainsFunc(found.Hazards, func(h compare.Hazard) bool { return h.Severity == "error" })):
+	case exitCode && (len(found.Releases) > 0 || slices.ContainsFunc(found.Hazards, func(h compare.Hazard) bool {
+		return h.Severity == "error"
+	})):
 		return ExitFaults, err
 	}
+
 	return ExitOK, err
 }

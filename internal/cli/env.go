@@ -22,8 +22,8 @@ type Env struct {
 	Stdin io.Reader
 	// Stdout takes the output, Stderr warnings and errors.
 	Stdout, Stderr io.Writer
-	// StdoutTerminal and StderrTerminal say that a person reads them as they are written: text gets colours there, and a long run
-	// says how far it is.
+	// StdoutTerminal and StderrTerminal say that a person reads them as they are written: text gets
+	// colours there, and a long run says how far it is.
 	StdoutTerminal, StderrTerminal bool
 	// DirFS opens a directory, as os.DirFS does.
 	DirFS func(dir string) fs.FS
@@ -39,7 +39,8 @@ type Env struct {
 	Helm func(context.Context, HelmDownload) workspace.HelmClient
 	// Clones returns what reads pinned revisions and other Git repositories; nil to read only work trees.
 	Clones func(context.Context, PullOptions) remote.Git
-	// MergeBase opens the merge base of a revision and HEAD in the checkout at dir, whose files are work; nil without Git.
+	// MergeBase opens the merge base of a revision and HEAD in the checkout at dir, whose files are
+	// work; nil without Git.
 	MergeBase func(ctx context.Context, dir, revision string, work fs.FS) (workspace.Revision, error)
 	// Branches returns the current and the default branch of the checkout at dir; nil without Git.
 	Branches func(ctx context.Context, dir string) []string
@@ -72,9 +73,21 @@ type PullOptions struct {
 }
 
 func (c *command) system(ctx context.Context, useCache bool) workspace.System {
-	s := workspace.System{Stdin: c.Stdin, WorkingDir: c.WorkingDir, DirFS: c.DirFS, Root: c.Root, Lookup: c.Lookup, MergeBase: c.MergeBase, Logf: c.logf}
+	s := workspace.System{
+		Stdin:      c.Stdin,
+		WorkingDir: c.WorkingDir,
+		DirFS:      c.DirFS,
+		Root:       c.Root,
+		Lookup:     c.Lookup,
+		MergeBase:  c.MergeBase,
+		Logf:       c.logf,
+	}
 	if c.Puller != nil { // It logs through the workspace, so that a replayed run repeats its warnings.
-		s.Puller = c.Puller(PullOptions{Offline: !c.Pull, PlainHTTP: c.plainHTTP, Logf: func(format string, args ...any) { c.work.Logf(format, args...) }})
+		s.Puller = c.Puller(PullOptions{
+			Offline:   !c.Pull,
+			PlainHTTP: c.plainHTTP,
+			Logf:      func(format string, args ...any) { c.work.Logf(format, args...) },
+		})
 	}
 	if c.GitLabCharts != nil {
 		s.Publisher = c.GitLabCharts(ctx, PullOptions{Offline: !c.Pull, PlainHTTP: c.plainHTTP, Logf: c.logf})
@@ -91,6 +104,7 @@ func (c *command) system(ctx context.Context, useCache bool) workspace.System {
 	if useCache && c.Cache != nil {
 		s.Store = c.Cache()
 	}
+
 	return s
 }
 

@@ -12,8 +12,12 @@ import (
 )
 
 // CheckChange returns the updates that the API server refuses, and what the change destroys in Harbor.
-func (c harborChecker) CheckChange(ctx context.Context, change compare.ResourceChange) (map[*unstructured.Unstructured][]finding.Fault, error) {
-	deleted, refused := maps.Clone(change.Deleted), map[*unstructured.Unstructured][]finding.Fault{}
+func (c harborChecker) CheckChange(
+	ctx context.Context,
+	change compare.ResourceChange,
+) (map[*unstructured.Unstructured][]finding.Fault, error) {
+	deleted := maps.Clone(change.Deleted)
+	refused := map[*unstructured.Unstructured][]finding.Fault{}
 	for before, after := range change.Updates {
 		reviewer, err := c.reviewer()
 		if err != nil {
@@ -25,9 +29,11 @@ func (c harborChecker) CheckChange(ctx context.Context, change compare.ResourceC
 			refused[after] = faults
 		}
 	}
+
 	found := rules.Compare(change.Before, change.After, func(u *unstructured.Unstructured) bool { return deleted[u] })
 	for u, faults := range refused {
 		found[u] = append(faults, found[u]...)
 	}
+
 	return found, nil
 }

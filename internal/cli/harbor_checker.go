@@ -22,7 +22,10 @@ type harborChecker struct {
 
 func newHarborChecker() harborChecker {
 	reviewer := sync.OnceValues(rules.NewReviewer)
-	return harborChecker{lint.Admitted(v1alpha1.Kinds(), reviewer, crd.Harbor, string(v1alpha1.KindClusterHarborConnection)), reviewer}
+	return harborChecker{
+		lint.Admitted(v1alpha1.Kinds(), reviewer, crd.Harbor, string(v1alpha1.KindClusterHarborConnection)),
+		reviewer,
+	}
 }
 
 // Check returns the one outcome of a Harbor resource.
@@ -31,20 +34,27 @@ func (c harborChecker) Check(ctx context.Context, req lint.Request) ([]lint.Outc
 	if err != nil || req.Resources == nil {
 		return outcomes, err
 	}
-	outcomes[0].Faults = rules.WithReferences(req.Object, outcomes[0].Faults, func(kind, namespace, name string) map[string]any {
-		return req.Resources.Resource(v1alpha1.GroupVersion.Group, kind, namespace, name)
-	})
-	outcomes[0].Faults = append(outcomes[0].Faults, rules.MisspelledReferences(req.Object, func(kind, namespace string) map[string]string {
-		if !c.Namespaced(kind) {
-			namespace = ""
-		}
-		names := map[string]string{}
-		for name, d := range req.Resources.All(kind, namespace) {
-			if d.GroupVersionKind().Group == v1alpha1.GroupName {
-				names[name], _, _ = unstructured.NestedString(d.Object, "spec", "name")
+
+	outcomes[0].Faults = rules.WithReferences(
+		req.Object,
+		outcomes[0].Faults,
+		func(kind, namespace, name string) map[string]any {
+			return req.Resources.Resource(v1alpha1.GroupVersion.Group, kind, namespace, name)
+		},
+	)
+	outcomes[0].Faults = append(
+		outcomes[0].Faults,
+		rules.MisspelledReferences(req.Object, func(kind, namespace string) map[string]string {
+			if !c.Namespaced(kind) {
+				namespace = ""
 			}
-		}
-		return names
-	})...)
+			names := map[string]string{}
+			for name, d := range req.Resources.All(kind, namespace) {
+				if d.GroupVersionKind().Group == v1alpha1.GroupName {
+					names[name], _, _ = unstructured.NestedString(d.Object, "spec", "name")
+				}
+			}
+			return names
+		})...)
 	return outcomes, nil
 }

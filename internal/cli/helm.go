@@ -62,7 +62,10 @@ func (c *command) helmDiffCommand() *cobra.Command {
 }
 
 // runHelm adapts a function of a release to cobra.
-func (c *command) runHelm(f *helmFlags, do func(context.Context, *workspace.HelmRun) (int, error)) func(*cobra.Command, []string) error {
+func (c *command) runHelm(
+	f *helmFlags,
+	do func(context.Context, *workspace.HelmRun) (int, error),
+) func(*cobra.Command, []string) error {
 	run := c.run(func(ctx context.Context, args []string) (int, error) {
 		upgrade, err := c.helmUpgrade(ctx, *f, args[0], args[1])
 		if err != nil {
@@ -79,7 +82,8 @@ func (c *command) runHelm(f *helmFlags, do func(context.Context, *workspace.Helm
 			return errors.New(`must specify the name of the release and its chart, as for "helm upgrade"`)
 		}
 		for _, name := range []string{"base", "base-values", "base-version", "base-chart"} {
-			if flag := cmd.Flag(name); flag.Changed && flag.Value.String() == "" { // An unset variable must not turn the comparison off.
+			flag := cmd.Flag(name)
+			if flag.Changed && flag.Value.String() == "" { // An unset variable must not turn the comparison off.
 				return fmt.Errorf("--%s is empty", name)
 			}
 		}
@@ -94,27 +98,38 @@ func (c *command) helmUpgrade(ctx context.Context, f helmFlags, name, chart stri
 	if c.Helm == nil {
 		return upgrade, errors.New("this program cannot find charts as Helm does")
 	}
+
 	upgrade.Helm = c.Helm(ctx, f.download)
 	upgrade.Name = name
 	upgrade.Chart = chart
 	upgrade.Namespace = upgrade.Helm.Namespace()
 	upgrade.HasRepo = f.download.Repo != ""
-	upgrade.Wait = f.rollsBack || f.wait != "hookOnly" && f.wait != "false"
+	upgrade.Wait = f.rollsBack || (f.wait != "hookOnly" && f.wait != "false")
 	if f.devel && f.Version == "" {
 		upgrade.Version = ">0.0.0-0"
 	}
+
 	reuses := (f.ReuseValues || f.ResetThenReuseValues) && !f.ResetValues
 	switch {
 	case chartutil.ValidateReleaseName(name) != nil:
-		return upgrade, fmt.Errorf("invalid release name %q; use at most 53 lower-case letters, digits, dashes and dots", name)
+		return upgrade, fmt.Errorf(
+			"invalid release name %q; use at most 53 lower-case letters, digits, dashes and dots",
+			name,
+		)
 	case len(validation.IsDNS1123Label(upgrade.Namespace)) > 0:
-		return upgrade, fmt.Errorf("invalid --namespace %q; use lower-case letters, digits and dashes", upgrade.Namespace)
+		return upgrade, fmt.Errorf(
+			"invalid --namespace %q; use lower-case letters, digits and dashes",
+			upgrade.Namespace,
+		)
 	case !slices.Contains([]string{"true", "false", "auto"}, f.ServerSide):
 		return upgrade, fmt.Errorf("invalid --server-side %q; use true, false or auto", f.ServerSide)
 	case f.BaseValues == "-" && slices.Contains(f.ValuesFiles, "-"):
 		return upgrade, errors.New("standard input can be only one of --values and --base-values")
 	case reuses && f.BaseValues == "":
-		return upgrade, errors.New(`to reuse the values of the running release, pass the output of "helm get values" to --base-values`)
+		return upgrade, errors.New(
+			`to reuse the values of the running release, pass the output of "helm get values" to --base-values`,
+		)
 	}
+
 	return upgrade, nil
 }

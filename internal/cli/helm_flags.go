@@ -51,50 +51,95 @@ func (c *command) addHelmFlags(cmd *cobra.Command) *helmFlags {
 	for _, name := range []string{"kube-version", "api-versions", "crds", "allow-unchecked", "fail-on-warning", "report", "max-bytes"} {
 		flags.AddFlag(shared.Lookup(name))
 	}
+
 	f.addUnlistedFlags(cmd)
 	return f
 }
 
-// addUnlistedFlags adds the other flags of "helm upgrade", so that a command line can be pasted. Helm's own help describes them.
+// addUnlistedFlags adds the other flags of "helm upgrade", so that a command line can be pasted.
+// Helm's own help describes them.
 func (f *helmFlags) addUnlistedFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	hide := func(name string) { flags.Lookup(name).Hidden = true }
 	for name, list := range map[string]*[]string{
-		"set-string": &f.Set.String, "set-file": &f.Set.File, "set-json": &f.Set.JSON, "set-literal": &f.Set.Literal,
+		"set-string":  &f.Set.String,
+		"set-file":    &f.Set.File,
+		"set-json":    &f.Set.JSON,
+		"set-literal": &f.Set.Literal,
 	} {
 		flags.StringArrayVar(list, name, nil, "")
 		hide(name)
 	}
+
 	d := &f.download
 	ignoredText := new(string)
 	for name, text := range map[string]*string{
-		"username": &d.Username, "password": &d.Password, "ca-file": &d.CAFile, "cert-file": &d.CertFile, "key-file": &d.KeyFile,
-		"keyring": &d.Keyring, "repository-config": &d.RepositoryConfig, "repository-cache": &d.RepositoryCache, "registry-config": &d.RegistryConfig,
-		"kube-context": &d.KubeContext, "kubeconfig": &d.KubeConfig,
+		"username":          &d.Username,
+		"password":          &d.Password,
+		"ca-file":           &d.CAFile,
+		"cert-file":         &d.CertFile,
+		"key-file":          &d.KeyFile,
+		"keyring":           &d.Keyring,
+		"repository-config": &d.RepositoryConfig,
+		"repository-cache":  &d.RepositoryCache,
+		"registry-config":   &d.RegistryConfig,
+		"kube-context":      &d.KubeContext,
+		"kubeconfig":        &d.KubeConfig,
 
-		"timeout": ignoredText, "history-max": ignoredText, "description": ignoredText, "dry-run": ignoredText,
-		"burst-limit": ignoredText, "qps": ignoredText,
-		"kube-apiserver": ignoredText, "kube-token": ignoredText, "kube-ca-file": ignoredText, "kube-tls-server-name": ignoredText,
-		"kube-as-user": ignoredText, "kube-as-group": ignoredText, "color": ignoredText, "content-cache": ignoredText,
+		"timeout":              ignoredText,
+		"history-max":          ignoredText,
+		"description":          ignoredText,
+		"dry-run":              ignoredText,
+		"burst-limit":          ignoredText,
+		"qps":                  ignoredText,
+		"kube-apiserver":       ignoredText,
+		"kube-token":           ignoredText,
+		"kube-ca-file":         ignoredText,
+		"kube-tls-server-name": ignoredText,
+		"kube-as-user":         ignoredText,
+		"kube-as-group":        ignoredText,
+		"color":                ignoredText,
+		"content-cache":        ignoredText,
 	} {
 		flags.StringVar(text, name, "", "")
 		hide(name)
 	}
+
 	ignored := new(bool)
 	for name, on := range map[string]*bool{
-		"insecure-skip-tls-verify": &d.InsecureSkipTLSVerify, "plain-http": &d.PlainHTTP, "pass-credentials": &d.PassCredentials, "verify": &d.Verify,
-		"devel": &f.devel, "dependency-update": &f.DependencyUpdate, "skip-schema-validation": &f.SkipSchemaValidation,
-		"reuse-values": &f.ReuseValues, "reset-then-reuse-values": &f.ResetThenReuseValues, "reset-values": &f.ResetValues,
-		"no-hooks": &f.NoHooks, "skip-crds": &f.SkipCRDs, "wait-for-jobs": &f.WaitForJobs, "force": &f.ForceReplace, "force-replace": &f.ForceReplace,
-		"atomic": &f.rollsBack, "rollback-on-failure": &f.rollsBack,
+		"insecure-skip-tls-verify": &d.InsecureSkipTLSVerify,
+		"plain-http":               &d.PlainHTTP,
+		"pass-credentials":         &d.PassCredentials,
+		"verify":                   &d.Verify,
+		"devel":                    &f.devel,
+		"dependency-update":        &f.DependencyUpdate,
+		"skip-schema-validation":   &f.SkipSchemaValidation,
+		"reuse-values":             &f.ReuseValues,
+		"reset-then-reuse-values":  &f.ResetThenReuseValues,
+		"reset-values":             &f.ResetValues,
+		"no-hooks":                 &f.NoHooks,
+		"skip-crds":                &f.SkipCRDs,
+		"wait-for-jobs":            &f.WaitForJobs,
+		"force":                    &f.ForceReplace,
+		"force-replace":            &f.ForceReplace,
+		"atomic":                   &f.rollsBack,
+		"rollback-on-failure":      &f.rollsBack,
 
-		"create-namespace": ignored, "cleanup-on-fail": ignored, "force-conflicts": ignored, "take-ownership": ignored, "debug": ignored,
-		"disable-openapi-validation": ignored, "hide-notes": ignored, "hide-secret": ignored, "render-subchart-notes": ignored,
+		"create-namespace":              ignored,
+		"cleanup-on-fail":               ignored,
+		"force-conflicts":               ignored,
+		"take-ownership":                ignored,
+		"debug":                         ignored,
+		"disable-openapi-validation":    ignored,
+		"hide-notes":                    ignored,
+		"hide-secret":                   ignored,
+		"render-subchart-notes":         ignored,
 		"kube-insecure-skip-tls-verify": ignored,
 	} {
 		flags.BoolVar(on, name, false, "")
 		hide(name)
 	}
+
 	flags.BoolVarP(ignored, "install", "i", false, "")
 	flags.StringVarP(ignoredText, "labels", "l", "", "")
 	flags.StringVar(&f.ServerSide, "server-side", "auto", "")
@@ -102,6 +147,7 @@ func (f *helmFlags) addUnlistedFlags(cmd *cobra.Command) {
 	for _, name := range []string{"install", "labels", "server-side", "wait"} {
 		hide(name)
 	}
+
 	flags.Lookup("wait").NoOptDefVal = "watcher"
 	flags.Lookup("dry-run").NoOptDefVal = "client"
 }

@@ -43,13 +43,23 @@ func (c *command) importGitLabCommand() *cobra.Command {
 	flags.StringVar(&release.Name, "name", "gitlab",
 		"`NAME` of the Helm release to adopt; also selects one of several HelmReleases")
 	flags.StringVarP(&release.Namespace, "namespace", "n", "", "`NAMESPACE` of the Helm release or the HelmRelease")
-	flags.BoolVar(&printSecret, "print-secret", false, "print the Secret with the credentials instead of the GitLabCore")
+	flags.BoolVar(
+		&printSecret,
+		"print-secret",
+		false,
+		"print the Secret with the credentials instead of the GitLabCore",
+	)
 	c.addChartsFlag(cmd)
 	c.addClusterFlags(cmd)
 	return cmd
 }
 
-func (c *command) importGitLab(ctx context.Context, release offline.HelmRelease, paths []string, printSecret bool) (int, error) {
+func (c *command) importGitLab(
+	ctx context.Context,
+	release offline.HelmRelease,
+	paths []string,
+	printSecret bool,
+) (int, error) {
 	if len(paths) == 0 && release.File == "" {
 		return ExitFailure, errors.New("a PATH with a HelmRelease, or --values, is required")
 	}
@@ -59,8 +69,11 @@ func (c *command) importGitLab(ctx context.Context, release offline.HelmRelease,
 			return ExitFailure, err
 		}
 	}
-	if release.ChartVersion = c.chartVersion; release.File == "-" {
-		release.File, release.Values = "stdin", c.Stdin
+
+	release.ChartVersion = c.chartVersion
+	if release.File == "-" {
+		release.File = "stdin"
+		release.Values = c.Stdin
 	} else if release.File != "" {
 		file, err := c.DirFS(filepath.Dir(release.File)).Open(filepath.Base(release.File))
 		if err != nil {
@@ -69,19 +82,23 @@ func (c *command) importGitLab(ctx context.Context, release offline.HelmRelease,
 		defer func() { _ = file.Close() }()
 		release.Values = file
 	}
+
 	imported, err := gitlab(c.work).Import(ctx, release, c.work.Target(""))
 	if err != nil {
 		return ExitFailure, err
 	}
+
 	manifest := imported.Secret
 	if !printSecret {
 		manifest = imported.Resource
 		printf(c.Stderr, "%s", imported.Report())
 	}
+
 	text, err := manifest()
 	printf(c.Stdout, "%s", text)
 	if imported.Refused() {
 		return ExitFaults, err
 	}
+
 	return ExitOK, err
 }

@@ -31,7 +31,9 @@ type harborImportFlags struct {
 func (c *command) importHarborCommand() *cobra.Command {
 	var f harborImportFlags
 	cmd := &cobra.Command{
-		Use: "harbor --url URL", Short: "Write resources that adopt the configuration of a running Harbor", Args: cobra.NoArgs,
+		Use:   "harbor --url URL",
+		Short: "Write resources that adopt the configuration of a running Harbor",
+		Args:  cobra.NoArgs,
 		Long: "Prints the configuration of a running Harbor as resources, so that you can manage it from Git.\n" +
 			"They have creationPolicy Adopt, deletionPolicy Orphan and no secret values.\n" +
 			"Neither the command nor applying its output changes Harbor.\n" +
@@ -84,7 +86,13 @@ func (c *command) importHarbor(ctx context.Context, f harborImportFlags) (int, e
 
 func (c *command) harborImportOptions(f harborImportFlags) (importer.Options, error) {
 	o := f.Options
-	o.URL, o.Username = cmp.Or(o.URL, c.work.Variable("HARBOR_URL", "")), cmp.Or(o.Username, c.work.Variable("HARBOR_USERNAME", "admin"))
+	o.URL, o.Username = cmp.Or(
+		o.URL,
+		c.work.Variable("HARBOR_URL", ""),
+	), cmp.Or(
+		o.Username,
+		c.work.Variable("HARBOR_USERNAME", "admin"),
+	)
 	switch {
 	case o.URL == "":
 		return o, errors.New("no Harbor to read; set --url or HARBOR_URL")
@@ -93,8 +101,12 @@ func (c *command) harborImportOptions(f harborImportFlags) (importer.Options, er
 	case f.connection != "":
 		o.Connection = &v1alpha1.HarborConnectionReference{Name: f.connection}
 	case f.clusterConnection != "":
-		o.Connection = &v1alpha1.HarborConnectionReference{Name: f.clusterConnection, Kind: v1alpha1.KindClusterHarborConnection}
+		o.Connection = &v1alpha1.HarborConnectionReference{
+			Name: f.clusterConnection,
+			Kind: v1alpha1.KindClusterHarborConnection,
+		}
 	}
+
 	if f.headersFile != "" {
 		headers, err := fs.ReadFile(c.DirFS(filepath.Dir(f.headersFile)), filepath.Base(f.headersFile))
 		if err != nil {
@@ -109,7 +121,9 @@ func (c *command) harborImportOptions(f harborImportFlags) (importer.Options, er
 		}
 		o.CABundle = strings.TrimPrefix(string(bundle), "\ufeff")
 	}
-	if o.Password = c.work.Variable("HARBOR_PASSWORD", ""); f.passwordStdin {
+
+	o.Password = c.work.Variable("HARBOR_PASSWORD", "")
+	if f.passwordStdin {
 		password, err := io.ReadAll(io.LimitReader(c.Stdin, maxPassword))
 		if err != nil {
 			return o, fmt.Errorf("read the password: %w", err)
@@ -119,5 +133,6 @@ func (c *command) harborImportOptions(f harborImportFlags) (importer.Options, er
 	if o.Password == "" {
 		return o, errors.New("no password; set HARBOR_PASSWORD or use --password-stdin")
 	}
+
 	return o, nil
 }

@@ -13,7 +13,8 @@ import (
 func (c *command) initCommand() *cobra.Command {
 	var dryRun bool
 	cmd := &cobra.Command{
-		Use: "init [flags] [DIR]", Args: cobra.MaximumNArgs(1),
+		Use:     "init [flags] [DIR]",
+		Args:    cobra.MaximumNArgs(1),
 		Short:   "Create " + config.FileName + ", with the clusters and root charts found in your repository",
 		Example: "  portcullis init\n  portcullis init --dry-run",
 		RunE: c.run(func(ctx context.Context, args []string) (int, error) {
@@ -30,18 +31,32 @@ func (c *command) initConfig(ctx context.Context, dir string, dryRun bool) error
 	if err != nil {
 		return err
 	}
+
 	text, err := found.Text()
 	if dryRun || err != nil {
 		printf(c.Stdout, "%s", text)
 		return err
 	}
+
 	file := at.Display(config.FileName)
 	if err := c.CreateFile(file, text); err != nil {
 		return fmt.Errorf("write the configuration: %w", err)
 	}
-	printf(c.Stdout, "wrote %s (clusters: %d); review it, then run: %s validate %s\n", file, len(found.Clusters), c.Name, at.Display("."))
+
+	printf(
+		c.Stdout,
+		"wrote %s (clusters: %d); review it, then run: %s validate %s\n",
+		file,
+		len(found.Clusters),
+		c.Name,
+		at.Display("."),
+	)
 	if found.NeedsArgoCDClusters() {
-		printf(c.Stdout, "an ApplicationSet selects clusters that are not in the repository; list them under argocd.clusters\n")
+		printf(
+			c.Stdout,
+			"an ApplicationSet selects clusters that are not in the repository; list them under argocd.clusters\n",
+		)
 	}
+
 	return nil
 }

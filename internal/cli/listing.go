@@ -43,12 +43,14 @@ func (c *command) renderCommand() *cobra.Command {
 	cmd.Flags().StringVarP(&namespace, "namespace", "n", "",
 		"use this `NAMESPACE` for GitLab resources without metadata.namespace, and for their ConfigMaps and "+
 			"Secrets")
-	cmd.Flags().BoolVar(&c.listing.RBAC, "rbac", false, "print only the RBAC objects and CRDs that the operator leaves to an administrator")
+	cmd.Flags().
+		BoolVar(&c.listing.RBAC, "rbac", false, "print only the RBAC objects and CRDs that the operator leaves to an administrator")
 	return cmd
 }
 
 func (c *command) values(ctx context.Context, args []string) (int, error) {
-	c.work.NoRender, c.listing.OnlyValues = true, true
+	c.work.NoRender = true
+	c.listing.OnlyValues = true
 	return c.list(ctx, args, "")
 }
 
@@ -57,18 +59,22 @@ func (c *command) list(ctx context.Context, paths []string, namespace string) (i
 	if namespace != "" && len(validation.IsDNS1123Label(namespace)) > 0 {
 		return 0, fmt.Errorf("--namespace must be the name of a namespace, such as gitlab (found %q)", namespace)
 	}
+
 	result, err := c.work.Releases(ctx, paths, namespace)
 	if err != nil {
 		return 0, err
 	}
+
 	printed, err := c.listing.Write(result)
 	if err != nil {
 		return 0, err
 	}
+
 	report.WriteLines(c.Stderr, report.Lines(result.Entries...), false)
 	summary := report.Summarize(result, report.Options{})
 	if printed == 0 && summary.Failed == 0 {
 		return 0, fmt.Errorf("no resources with chart values found in %s", strings.Join(paths, ", "))
 	}
+
 	return c.exitCode(summary), nil
 }

@@ -7,27 +7,35 @@ import (
 	"regexp"
 )
 
-// removeOldReports deletes what an earlier run wrote to the files of --report, so that it is neither read as input nor taken for the
-// result of a run that fails. It refuses any other file, and any link.
+// removeOldReports deletes what an earlier run wrote to the files of --report, so that it is
+// neither read as input nor taken for the result of a run that fails. It refuses any other file,
+// and any link.
 func (c *command) removeOldReports() error {
 	for _, r := range c.reports {
-		dir, name := c.DirFS(filepath.Dir(r.name)), filepath.Base(r.name)
+		dir := c.DirFS(filepath.Dir(r.name))
+		name := filepath.Base(r.name)
 		info, err := fs.Lstat(dir, name)
 		if err != nil {
 			continue
 		}
+
 		isOwn := false
 		if info.Mode().IsRegular() && c.RemoveFile != nil {
 			text, err := fs.ReadFile(dir, name)
 			isOwn = err == nil && isReport(r.format, text)
 		}
 		if !isOwn {
-			return fmt.Errorf("--report: %q already exists, and is no %s report; remove it, or name another file", r.name, r.format)
+			return fmt.Errorf(
+				"--report: %q already exists, and is no %s report; remove it, or name another file",
+				r.name,
+				r.format,
+			)
 		}
 		if err := c.RemoveFile(r.name); err != nil {
 			return fmt.Errorf("--report: %w", err)
 		}
 	}
+
 	return nil
 }
 
@@ -46,5 +54,5 @@ func isReport(format string, text []byte) bool {
 		"diff-markdown": `^### Portcullis\n`,
 		"diff-html":     `<h1>Portcullis diff</h1>`,
 	}[format]
-	return len(text) == 0 || known && regexp.MustCompile(frame).Match(text)
+	return len(text) == 0 || (known && regexp.MustCompile(frame).Match(text))
 }

@@ -34,7 +34,8 @@ type harborPlanFlags struct {
 func (c *command) planHarborCommand() *cobra.Command {
 	var f harborPlanFlags
 	cmd := &cobra.Command{
-		Use: "harbor [flags] PATH...", Short: "Preview what the operator would change in a running Harbor",
+		Use:   "harbor [flags] PATH...",
+		Short: "Preview what the operator would change in a running Harbor",
 		Long: "Compares the Harbor resources in your files with a running Harbor, and shows what the operator would\n" +
 			"create, adopt, change or block. It also forecasts what retention policies would delete.\n" +
 			"It changes nothing. The password comes from $HARBOR_PASSWORD or --password-stdin.\n\n" +
@@ -58,7 +59,13 @@ func (c *command) planHarborCommand() *cobra.Command {
 	flags.BoolVar(&f.prune, "prune", false,
 		"also plan to delete the --existing resources that are not in your files; covers only the namespaces "+
 			"that your files use")
-	flags.BoolVarP(&f.allNamespaces, "all-namespaces", "A", false, "with --prune, plan deletions in every namespace of --existing")
+	flags.BoolVarP(
+		&f.allNamespaces,
+		"all-namespaces",
+		"A",
+		false,
+		"with --prune, plan deletions in every namespace of --existing",
+	)
 	flags.BoolVar(&f.detailed, "detailed-exitcode", false, "exit with 3 if there are changes")
 	flags.StringVar(&f.creationPolicy, "default-creation-policy", string(v1alpha1.CreationCreate),
 		"use this `POLICY` for resources without a creationPolicy: Create, Adopt or CreateOrAdopt; match the "+
@@ -70,9 +77,13 @@ func (c *command) planHarborCommand() *cobra.Command {
 
 func (c *command) checkHarborPlanFlags(f harborPlanFlags, paths []string) error {
 	inputs := slices.DeleteFunc(slices.Concat(paths, c.existing), func(path string) bool { return path != "-" })
-	policies := []v1alpha1.CreationPolicy{v1alpha1.CreationCreate, v1alpha1.CreationAdopt, v1alpha1.CreationCreateOrAdopt}
+	policies := []v1alpha1.CreationPolicy{
+		v1alpha1.CreationCreate,
+		v1alpha1.CreationAdopt,
+		v1alpha1.CreationCreateOrAdopt,
+	}
 	switch {
-	case len(inputs) > 1 || len(inputs) == 1 && f.passwordStdin:
+	case len(inputs) > 1 || (len(inputs) == 1 && f.passwordStdin):
 		return errors.New("standard input can be only one of the resources, --existing and the password")
 	case f.prune && len(c.existing) == 0:
 		return errors.New("--prune needs --existing")
@@ -88,22 +99,34 @@ func (c *command) planHarbor(ctx context.Context, f harborPlanFlags, paths []str
 	if err := c.checkHarborPlanFlags(f, paths); err != nil {
 		return ExitFailure, err
 	}
+
 	login, err := c.harborImportOptions(f.harborImportFlags)
 	if err != nil {
 		return ExitFailure, err
 	}
+
 	options := plan.Options{
-		URL: login.URL, Namespace: f.Namespace, Prune: f.prune, CreationPolicy: v1alpha1.CreationPolicy(f.creationPolicy), CrossNamespace: f.crossNamespace, Now: c.Now,
-		AllNamespaces: f.allNamespaces,
+		URL:            login.URL,
+		Namespace:      f.Namespace,
+		Prune:          f.prune,
+		CreationPolicy: v1alpha1.CreationPolicy(f.creationPolicy),
+		CrossNamespace: f.crossNamespace,
+		Now:            c.Now,
+		AllNamespaces:  f.allNamespaces,
 	}
-	built, err := c.work.Build(ctx, paths, slices.DeleteFunc([]string{f.cluster}, func(name string) bool { return name == "" }))
+	built, err := c.work.Build(ctx, paths, slices.DeleteFunc([]string{f.cluster}, func(name string) bool {
+		return name == ""
+	}))
 	if err != nil {
 		return ExitFailure, err
 	}
+
 	report.WriteLines(c.Stderr, report.Lines(built.Result.Entries...), false)
 	incomplete := c.exitCode(report.Summarize(built.Result, report.Options{}))
 	if incomplete != ExitOK && f.prune {
-		return ExitFailure, errors.New("--prune needs a complete build; a resource that was not built would be planned as deleted")
+		return ExitFailure, errors.New(
+			"--prune needs a complete build; a resource that was not built would be planned as deleted",
+		)
 	}
 	if options.Resources, err = harborResources(built); err != nil {
 		return ExitFailure, err
@@ -117,10 +140,12 @@ func (c *command) planHarbor(ctx context.Context, f harborPlanFlags, paths []str
 	if options.Harbor, err = importer.Connect(ctx, login); err != nil {
 		return ExitFailure, err
 	}
+
 	planned, err := plan.Make(ctx, options)
 	if err == nil {
 		err = c.printHarborPlan(values.MaskAll(planned, built.Objects[0].Source.Entry.Secrets().Clean))
 	}
+
 	switch {
 	case err != nil || planned.Incomplete():
 		return ExitFailure, err
@@ -133,6 +158,7 @@ func (c *command) planHarbor(ctx context.Context, f harborPlanFlags, paths []str
 	case len(planned.NotPruned) > 0:
 		return ExitFailure, errors.New("cannot tell that nothing changes, because namespaces were not pruned")
 	}
+
 	return ExitOK, nil
 }
 
@@ -142,11 +168,16 @@ func harborResources(built *lint.Built) ([]*unstructured.Unstructured, error) {
 	clusters := map[string]bool{}
 	for _, a := range built.Objects {
 		if a.Sent.GroupVersionKind().Group == v1alpha1.GroupName {
-			resources, clusters[a.Destination] = append(resources, a.Sent), true
+			resources = append(resources, a.Sent)
+			clusters[a.Destination] = true
 		}
 	}
-	if delete(clusters, ""); len(clusters) > 1 {
-		return nil, fmt.Errorf("several clusters have Harbor resources; choose one with --cluster: %q", slices.Sorted(maps.Keys(clusters)))
+	delete(clusters, "")
+	if len(clusters) > 1 {
+		return nil, fmt.Errorf(
+			"several clusters have Harbor resources; choose one with --cluster: %q",
+			slices.Sorted(maps.Keys(clusters)),
+		)
 	}
 	return resources, nil
 }

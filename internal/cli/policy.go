@@ -10,7 +10,8 @@ import (
 
 func (c *command) policyTestCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "test [flags] PATH...", Short: "Check that your ReleasePolicies accept and refuse the right examples",
+		Use:     "test [flags] PATH...",
+		Short:   "Check that your ReleasePolicies accept and refuse the right examples",
 		Example: "  portcullis policy test --charts charts policies/",
 		RunE:    c.run(c.testPolicies),
 	}

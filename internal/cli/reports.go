@@ -30,6 +30,7 @@ func (c *command) addReportFlags(cmd *cobra.Command) {
 	for _, format := range diffreport.Formats() {
 		formats = append(formats, diffPrefix+format)
 	}
+
 	cmd.Flags().Func("report",
 		"also save a report, given as `FORMAT=FILE`: sarif=out.sarif, diff-markdown=diff.md; takes the formats "+
 			"of validate, and those of diff after \"diff-\"; repeatable",
@@ -67,6 +68,7 @@ func (c *command) findings(ctx context.Context, subject workspace.Subject) (*lin
 	if err := c.checkMaxBytes(); err != nil {
 		return nil, nil, err
 	}
+
 	return subject.Review(ctx)
 }
 
@@ -85,7 +87,12 @@ func (c *command) writeReports(result *lint.Result, change *compare.Diff, option
 		var text bytes.Buffer
 		var err error
 		if r.isDiff() {
-			err = diffreport.Write(&text, strings.TrimPrefix(r.format, diffPrefix), change, diffreport.Options{MaxBytes: c.maxBytes})
+			err = diffreport.Write(
+				&text,
+				strings.TrimPrefix(r.format, diffPrefix),
+				change,
+				diffreport.Options{MaxBytes: c.maxBytes},
+			)
 		} else {
 			_, err = report.Write(&text, r.format, result, options)
 		}
@@ -96,5 +103,6 @@ func (c *command) writeReports(result *lint.Result, change *compare.Diff, option
 			return fmt.Errorf("--report: %w", err)
 		}
 	}
+
 	return nil
 }

@@ -16,11 +16,20 @@ import (
 type gitlabStatus = status.Report
 
 func (q statusQuery) gitlab() status.Query {
-	return status.Query{Namespace: q.Namespace, Name: strings.TrimPrefix(q.Name, "gitlabcore/"), KubectlFlags: q.KubectlFlags}
+	return status.Query{
+		Namespace:    q.Namespace,
+		Name:         strings.TrimPrefix(q.Name, "gitlabcore/"),
+		KubectlFlags: q.KubectlFlags,
+	}
 }
 
 // readGitLab also reports whether its error only means that the cluster or the user has no GitLab.
-func readGitLab(ctx context.Context, cluster Cluster, q statusQuery, now time.Time) (read gitlabStatus, absent bool, err error) {
+func readGitLab(
+	ctx context.Context,
+	cluster Cluster,
+	q statusQuery,
+	now time.Time,
+) (read gitlabStatus, absent bool, err error) {
 	if strings.Contains(q.gitlab().Name, "/") {
 		return gitlabStatus{Instances: []status.Instance{}}, true, nil
 	}
@@ -31,7 +40,10 @@ func readGitLab(ctx context.Context, cluster Cluster, q statusQuery, now time.Ti
 	}
 	resource, options := q.gitlab().GitLabCores()
 	_, cause := cluster.List(ctx, resource, q.Namespace, options)
-	return gitlabStatus{Instances: []status.Instance{}}, apierrors.IsNotFound(cause) || apierrors.IsForbidden(cause), err
+	return gitlabStatus{
+			Instances: []status.Instance{},
+		}, apierrors.IsNotFound(cause) ||
+			apierrors.IsForbidden(cause), err
 }
 
 // waitForGitLab returns when a GitLabCore changes or ctx ends.

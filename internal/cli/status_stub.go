@@ -25,7 +25,11 @@ func (s gitlabStatus) Text(time.Time) string {
 }
 
 func readGitLab(context.Context, Cluster, statusQuery, time.Time) (read gitlabStatus, absent bool, err error) {
-	return gitlabStatus{Instances: []struct{}{}}, true, errors.New("GitLabCore is not supported by this build of portcullis; rebuild it with -tags bridge")
+	return gitlabStatus{
+			Instances: []struct{}{},
+		}, true, errors.New(
+			"GitLabCore is not supported by this build of portcullis; rebuild it with -tags bridge",
+		)
 }
 
 func waitForGitLab(ctx context.Context, _ Cluster, _ statusQuery, _ gitlabStatus) { <-ctx.Done() }

@@ -14,7 +14,8 @@ type Apply struct {
 	Force bool
 	// RecreatesRefused deletes and creates the object if its update is refused. Recreates does so whenever it is sent.
 	RecreatesRefused, Recreates bool
-	// ForceAnnotation turns RecreatesRefused on for one object, as "key: value". It is empty if no annotation is recommended.
+	// ForceAnnotation turns RecreatesRefused on for one object, as "key: value". It is empty if no
+	// annotation is recommended.
 	ForceAnnotation string
 	// OnlyChanged says that the object is not sent unless it differs from the live one.
 	OnlyChanged bool

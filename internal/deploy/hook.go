@@ -6,7 +6,8 @@ type HookRun struct {
 	Annotation string
 	// OnInstall and OnUpdate say that it runs in the first release or sync, and in each later one.
 	OnInstall, OnUpdate bool
-	// DeletedBefore says that the previous object is deleted before the hook runs, and DeletedAfter that it is deleted once it succeeds.
+	// DeletedBefore says that the previous object is deleted before the hook runs, and DeletedAfter
+	// that it is deleted once it succeeds.
 	DeletedBefore, DeletedAfter bool
 }
 

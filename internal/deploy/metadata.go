@@ -9,8 +9,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Annotation returns one annotation of an object, which may be nil. Unlike GetAnnotations, it copies nothing, and another annotation
-// of the wrong type does not hide it.
+// Annotation returns one annotation of an object, which may be nil. Unlike GetAnnotations, it
+// copies nothing, and another annotation of the wrong type does not hide it.
 func Annotation(u *unstructured.Unstructured, key string) string {
 	if u == nil {
 		return ""
@@ -25,7 +25,8 @@ type List []string
 func ListOf(text string) List {
 	var out List
 	for entry := range strings.SplitSeq(text, ",") {
-		if entry = strings.TrimSpace(entry); entry != "" {
+		entry = strings.TrimSpace(entry)
+		if entry != "" {
 			out = append(out, entry)
 		}
 	}
@@ -39,5 +40,9 @@ func (l List) Has(wanted ...string) bool {
 
 // NewNamespace returns a Namespace with some metadata.
 func NewNamespace(metadata map[string]any) *unstructured.Unstructured {
-	return &unstructured.Unstructured{Object: map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": metadata}}
+	return &unstructured.Unstructured{Object: map[string]any{
+		"apiVersion": "v1",
+		"kind":       "Namespace",
+		"metadata":   metadata,
+	}}
 }

@@ -5,8 +5,9 @@ import (
 	"slices"
 )
 
-// RelevantSpec returns the spec of an owner or a source without the fields that only say when it is reconciled, how long it waits and how
-// it logs in. Any other field may change which objects a cluster gets.
+// RelevantSpec returns the spec of an owner or a source without the fields that only say when it is
+// reconciled, how long it waits and how it logs in. Any other field may change which objects a
+// cluster gets.
 func RelevantSpec(resource map[string]any) map[string]any {
 	harmless := []string{
 		"interval", "retryInterval", "timeout", "wait", "dependsOn", "healthChecks", "healthCheckExprs", "maxHistory",
@@ -23,5 +24,6 @@ func RelevantSpec(resource map[string]any) map[string]any {
 			delete(spec, "syncPolicy")
 		}
 	}
+
 	return spec
 }

@@ -1,5 +1,5 @@
-// Package deploy describes what a deployment tool does with the objects that it applies. Packages flux, argocd and helm hold the rules
-// of one tool each, and package tools chooses among them.
+// Package deploy describes what a deployment tool does with the objects that it applies. Packages
+// flux, argocd and helm hold the rules of one tool each, and package tools chooses among them.
 package deploy
 
 import (
@@ -7,8 +7,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// Tool is the controller of one owner, such as a HelmRelease or an Application. Only the tool of an object's owner reads that
-// object's annotations.
+// Tool is the controller of one owner, such as a HelmRelease or an Application. Only the tool of an
+// object's owner reads that object's annotations.
 type Tool interface {
 	// Role says whether and how the tool applies an object.
 	Role(o Object) Role

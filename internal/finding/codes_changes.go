@@ -4,7 +4,8 @@ package finding
 const (
 	// UpdateRefused is a change to an existing object that the API server refuses, such as one to an immutable field.
 	UpdateRefused Code = "UpdateRefused"
-	// DataLoss is a change that deletes a PersistentVolumeClaim, CRD or Namespace, or starts a StatefulSet on empty volumes.
+	// DataLoss is a change that deletes a PersistentVolumeClaim, CRD or Namespace, or starts a
+	// StatefulSet on empty volumes.
 	DataLoss Code = "DataLoss"
 	// DataFormatChanged is a database image whose new version does not start on the files of the old one.
 	DataFormatChanged Code = "DataFormatChanged"

@@ -4,7 +4,8 @@ package finding
 const (
 	// NoRoute is an address of an instance to which no route leads.
 	NoRoute Code = "NoRoute"
-	// RouteRemoved is an upgrade that removes the last route for HTTP or SSH, or a change that deletes a Gateway which the routes name.
+	// RouteRemoved is an upgrade that removes the last route for HTTP or SSH, or a change that
+	// deletes a Gateway which the routes name.
 	RouteRemoved Code = "RouteRemoved"
 	// NewerPatch is a fixed chart version whose minor has a newer patch.
 	NewerPatch Code = "NewerPatch"

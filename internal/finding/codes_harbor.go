@@ -2,7 +2,8 @@ package finding
 
 // The codes of the Harbor kinds. docs/reference/codes/harbor.md explains them.
 const (
-	// RuleMisread is a selector, pattern or parameter that Harbor stores and then applies differently from how it reads.
+	// RuleMisread is a selector, pattern or parameter that Harbor stores and then applies
+	// differently from how it reads.
 	RuleMisread Code = "RuleMisread"
 	// HarborValueInvalid is a value that the CRD allows and Harbor rejects.
 	HarborValueInvalid Code = "HarborValueInvalid"

@@ -12,7 +12,8 @@ const (
 	ImmutabilityRemoved Code = "ImmutabilityRemoved"
 	// DeletedByRename is a renamed Project, User or Label whose object is deleted in Harbor, and created again.
 	DeletedByRename Code = "DeletedByRename"
-	// DeletedByMove is a resource that moves to another namespace in one step, so that its object may be deleted in Harbor.
+	// DeletedByMove is a resource that moves to another namespace in one step, so that its object
+	// may be deleted in Harbor.
 	DeletedByMove Code = "DeletedByMove"
 	// UntaggedDeleted is a garbage collection that begins to delete untagged artifacts.
 	UntaggedDeleted Code = "UntaggedDeleted"

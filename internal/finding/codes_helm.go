@@ -4,7 +4,8 @@ package finding
 const (
 	// ChartNotFound is a chart folder, chart or version that certainly does not exist.
 	ChartNotFound Code = "ChartNotFound"
-	// ValueMisread is a value whose YAML type changes its meaning: the string "false", which is true, or the number 4.10, which is 4.1.
+	// ValueMisread is a value whose YAML type changes its meaning: the string "false", which is
+	// true, or the number 4.10, which is 4.1.
 	ValueMisread Code = "ValueMisread"
 	// KubeVersionAssumed is a chart that refuses the default Kubernetes version and was checked with another one.
 	KubeVersionAssumed Code = "KubeVersionAssumed"

@@ -12,8 +12,8 @@ const (
 	ValueDeprecated Code = "ValueDeprecated"
 )
 
-// StopsRender reports whether an error makes rendering pointless. One about a setting does not: the chart renders all the same, and an
-// instance that runs with that setting is still repaired.
+// StopsRender reports whether an error makes rendering pointless. One about a setting does not: the
+// chart renders all the same, and an instance that runs with that setting is still repaired.
 func StopsRender(faults []Fault) bool {
 	return slices.ContainsFunc(faults, func(f Fault) bool {
 		return f.Severity == Error && f.Code != SettingInvalid && f.Code != SecretFormat

@@ -27,15 +27,18 @@ func Identities(faults []Fault) []string {
 	return out
 }
 
-// Existing reports for each finding of after whether before has it too: the same code and severity for the same value of the same
-// field. One of before excuses one of after, that at the same list index first. Admission and --base both go by this rule.
+// Existing reports for each finding of after whether before has it too: the same code and severity
+// for the same value of the same field. One of before excuses one of after, that at the same list
+// index first. Admission and --base both go by this rule.
 func Existing(before, after []Fault) []bool {
-	atField, anywhere := map[[2]string]int{}, map[string]int{}
+	atField := map[[2]string]int{}
+	anywhere := map[string]int{}
 	for _, f := range before {
 		id := f.identity()
 		atField[[2]string{id, f.Field}]++
 		anywhere[id]++
 	}
+
 	out := make([]bool, len(after))
 	for _, moved := range []bool{false, true} {
 		for i, f := range after {
@@ -46,16 +49,19 @@ func Existing(before, after []Fault) []bool {
 			}
 		}
 	}
+
 	old, _ := offenders(before)
 	next, indexes := offenders(after)
 	for i, existed := range ExistingOffenders(old, next) {
 		out[indexes[i]] = existed
 	}
+
 	markExistingOccurrences(before, after, out)
 	return out
 }
 
-// markExistingOccurrences decides on the findings that stand for several: before must have each one, in whichever of its findings.
+// markExistingOccurrences decides on the findings that stand for several: before must have each
+// one, in whichever of its findings.
 func markExistingOccurrences(before, after []Fault, existed []bool) {
 	unused := map[string]int{}
 	for _, f := range before {
@@ -88,7 +94,10 @@ func (f Fault) identity() string {
 	if value == "" {
 		value = f.Statement()
 	}
-	return shifting.ReplaceAllString(fmt.Sprintf("%s %s %q %q %q %q", f.Code, f.Severity, field, f.Object.Kind, f.Object.Field, value), "")
+	return shifting.ReplaceAllString(
+		fmt.Sprintf("%s %s %q %q %q %q", f.Code, f.Severity, field, f.Object.Kind, f.Object.Field, value),
+		"",
+	)
 }
 
 // offenders returns those of the policy findings, which are compared whatever field they are traced to.
@@ -101,8 +110,8 @@ func offenders(faults []Fault) (found []string, indexes []int) {
 	return found, indexes
 }
 
-// Ratchet returns the findings of an update, with a warning for each error that the stored resource has too, so that it can be
-// corrected step by step. Errors of the change itself stay.
+// Ratchet returns the findings of an update, with a warning for each error that the stored resource
+// has too, so that it can be corrected step by step. Errors of the change itself stay.
 func Ratchet(stored, next []Fault) []Fault {
 	out := slices.Clone(next)
 	for i, existed := range Existing(stored, next) {

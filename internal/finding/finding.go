@@ -31,7 +31,8 @@ const (
 
 // At returns the finding placed at the value that has the given origin.
 func (f Fault) At(origin values.Origin) Fault {
-	f.Field, f.Source = origin.Field, origin.In
+	f.Field = origin.Field
+	f.Source = origin.In
 	return f
 }
 
@@ -40,7 +41,8 @@ func (f Fault) NeedsMoreValues() bool { return f.Value == Absent || f.Lacking }
 
 var urlInText = regexp.MustCompile(`\w+:/\S*[^\s:,.)]`)
 
-// WithoutCredentials removes the user information from the URLs in a text, and masks the tokens in their paths and queries.
+// WithoutCredentials removes the user information from the URLs in a text, and masks the tokens in
+// their paths and queries.
 func WithoutCredentials(text string) string {
 	if !strings.Contains(text, ":/") {
 		return text

@@ -50,9 +50,11 @@ func (e Explanation) StyledLayout(style LabelStyle) []string {
 	if slices.Contains(e.Notes, e.Lowered) {
 		lines = append(lines, style.paragraph("Only a warning", e.Lowered)...)
 	}
+
 	for _, detail := range e.Details {
 		lines = append(lines, style.paragraph(detail.Label, detail.Text)...)
 	}
+
 	return lines
 }
 
@@ -131,6 +133,7 @@ func wrap(start, indent, text string) []string {
 		lines = append(lines, line)
 		line = indent + strings.TrimSpace(word)
 	}
+
 	return append(lines, line)
 }
 

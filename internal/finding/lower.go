@@ -22,8 +22,9 @@ func Unless(condition string) Doubt { return Doubt{Reason: "unless " + condition
 // If returns the reason that what a message says happens only under a condition.
 func If(condition string) Doubt { return Doubt{Reason: "if " + condition, isCondition: true} }
 
-// Lower is the only place where an error becomes a warning. It records the reason, and adds it to a finding that does not have it yet.
-// A finding that is a warning already gets the words, and keeps the reason for which it is one.
+// Lower is the only place where an error becomes a warning. It records the reason, and adds it to a
+// finding that does not have it yet. A finding that is a warning already gets the words, and keeps
+// the reason for which it is one.
 func (f Fault) Lower(why Doubt) Fault {
 	switch {
 	case strings.Contains(f.Statement(), why.Reason):
@@ -34,7 +35,8 @@ func (f Fault) Lower(why Doubt) Fault {
 	}
 
 	if f.Severity == Error {
-		f.Severity, f.Lowered = Warning, why.Reason
+		f.Severity = Warning
+		f.Lowered = why.Reason
 	}
 	return f
 }
@@ -49,8 +51,9 @@ func Soften(faults []Fault, why Doubt, uncertain func(Fault) bool) []Fault {
 	return faults
 }
 
-// WarningReason returns why a warning is not an error, as its text has it. It is empty for an error, and for a finding that its check
-// reports as a warning. Where a mask has changed the text, the reason is masked whole, so that it shows no more than that.
+// WarningReason returns why a warning is not an error, as its text has it. It is empty for an
+// error, and for a finding that its check reports as a warning. Where a mask has changed the text,
+// the reason is masked whole, so that it shows no more than that.
 func (f Fault) WarningReason() string {
 	switch {
 	case f.Severity != Warning:

@@ -78,21 +78,25 @@ type Fault struct {
 
 	// The fields below hold what Message and Remedy say in words, so that no code reads those. They are neither masked nor printed.
 
-	// Rule is the Message without the value that it quotes. Only the check against a CRD sets it, and only if it quotes one.
+	// Rule is the Message without the value that it quotes. Only the check against a CRD sets it,
+	// and only if it quotes one.
 	Rule string
 	// Expected is set by the same check.
 	Expected Expectation
 	// Suggestion is the field of a CRD that an unknown one resembles.
 	Suggestion string
-	// Template is the template in which a render failed, or that has a duplicate key. Subject names the object with that key,
-	// the patch that stops a Kustomize build, or the route of GitLab that is missing, such as "ssh".
-	// For ObjectSkipped, Subject is the key of status.skippedObjectsDigest, and is masked and withheld with the Message.
+	// Template is the template in which a render failed, or that has a duplicate key. Subject names
+	// the object with that key, the patch that stops a Kustomize build, or the route of GitLab that
+	// is missing, such as "ssh". For ObjectSkipped, Subject is the key of
+	// status.skippedObjectsDigest, and is masked and withheld with the Message.
 	Template, Subject string
-	// OfDefaults and OfDependencies say which part of a chart keeps it from being used: its values.yaml, or a dependency.
+	// OfDefaults and OfDependencies say which part of a chart keeps it from being used: its
+	// values.yaml, or a dependency.
 	OfDefaults, OfDependencies bool
 	// NotServed marks a chart version or Git revision that its server does not have now, but may have had earlier.
 	NotServed bool
-	// SharedCause is equal for findings that one edit resolves, although their messages start differently. Reports fold them.
+	// SharedCause is equal for findings that one edit resolves, although their messages start
+	// differently. Reports fold them.
 	SharedCause string
 	// DependsOnInstall marks what Flux refuses only in a release that it installed with server-side apply.
 	DependsOnInstall bool

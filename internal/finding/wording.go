@@ -13,10 +13,13 @@ func Distance(a, b string, limit int) int {
 	if a == b {
 		return 0
 	}
-	before, above := make([]int, len(b)+1), make([]int, len(b)+1)
+
+	before := make([]int, len(b)+1)
+	above := make([]int, len(b)+1)
 	for j := range above {
 		above[j] = j
 	}
+
 	for i := 1; i <= len(a); i++ {
 		row := make([]int, len(b)+1)
 		row[0] = i
@@ -30,8 +33,11 @@ func Distance(a, b string, limit int) int {
 				row[j] = min(row[j], before[j-2]+1)
 			}
 		}
-		before, above = above, row
+
+		before = above
+		above = row
 	}
+
 	return above[len(b)]
 }
 

@@ -22,6 +22,7 @@ func addressFaults(r *review) []finding.Fault {
 		}
 		return slices.Concat(sshFaults(r), siblingsBesideOwnRoute(r), portFaults(r))
 	}
+
 	out := slices.Concat(
 		sshFaults(r), parentFaults(r), listenerFaults(r), askedPolicyFaults(r),
 		portFaults(r),
@@ -29,6 +30,7 @@ func addressFaults(r *review) []finding.Fault {
 	if needsRoute(r, "http") {
 		out = slices.Concat(out, siblingFaults(r), certificateFaults(r), envoyFaults(r), timeoutFaults(r))
 	}
+
 	return out
 }
 
@@ -41,6 +43,7 @@ func sshFaults(r *review) []finding.Fault {
 	if len(routes.SSH) > 0 || routes.Forwarded || hasOwnSSHRoute(r) {
 		return sshListenerFaults(r)
 	}
+
 	origin, _ := r.chosen().At("gitlab.gitlab-shell.gatewayRoute.enabled", "gitlab.gitlab-shell.service.type")
 	origin.Field = cmp.Or(origin.Field, r.Fields.Networking)
 	f := r.warn(finding.NoRoute, "ssh", origin,
@@ -78,15 +81,17 @@ func siblingFaults(r *review) []finding.Fault {
 			origin = values.Origin{Field: r.Fields.Hostname}
 			caused = true
 		}
-		if !caused || s.name == "kas" && kasIsElsewhere(r) || !lacksRoute(r, s) {
+		if !caused || (s.name == "kas" && kasIsElsewhere(r)) || !lacksRoute(r, s) {
 			continue
 		}
+
 		setting := "set " + s.key + ".ingress.enabled: true"
 		if slices.Contains(r.routes().HTTP, "HTTPRoute") {
 			setting = remedyGatewayRoute(r, s.key)
 		} else if _, hasClass := r.chosen().At("global.ingress.class"); !hasClass {
 			setting += ", and name the class of your controller in global.ingress.class"
 		}
+
 		f := r.warn(finding.NoRoute, s.name, origin,
 			"GitLab shows the address of "+s.title+", but no route leads there"+r.unlessElsewhere(),
 			setting).
@@ -94,6 +99,7 @@ func siblingFaults(r *review) []finding.Fault {
 		f.Minor = r.isHelmCommand() && turnsOffHTTPRoute(r, s.key)
 		out = append(out, aboutRoute(s.name, f))
 	}
+
 	return out
 }
 
@@ -137,7 +143,7 @@ func renderedRoutesTo(r *review, services []string) []*unstructured.Unstructured
 	for _, o := range r.Rendered.Objects {
 		isLoadBalancer := o.GetKind() == "Service" && exposed(o) && slices.Contains(services, o.GetName())
 		isRoute := slices.ContainsFunc(kinds, func(kind schema.GroupKind) bool { return kind.Kind == o.GetKind() })
-		if isLoadBalancer || isRoute && mentions(o.Object["spec"], services) && !isUnserved(r, o) {
+		if isLoadBalancer || (isRoute && mentions(o.Object["spec"], services) && !isUnserved(r, o)) {
 			out = append(out, o)
 		}
 	}

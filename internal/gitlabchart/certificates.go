@@ -23,12 +23,14 @@ func certificateFaults(r *review) []finding.Fault {
 	if https, _ := r.Settings.Written("global.hosts.https"); https == false {
 		return nil
 	}
+
 	served := servedCertificates(r)
 	out := sharedCertificateFaults(r, served)
 	for _, c := range served {
 		if _, named := r.chosen().Naming(c.secret); named {
 			continue
 		}
+
 		f, found := listenerCertificateFault(r, c)
 		if c.listener == "" {
 			f, found = ingressCertificateFault(r, c)
@@ -42,6 +44,7 @@ func certificateFaults(r *review) []finding.Fault {
 			out = append(out, f)
 		}
 	}
+
 	return out
 }
 
@@ -57,10 +60,12 @@ func sharedCertificateFaults(r *review, served []servedCertificate) []finding.Fa
 		if c.listener != "" || !asks || !shared {
 			continue
 		}
+
 		keys := "gitlab.webservice.ingress.tls.secretName, gitlab.kas.ingress.tls.secretName"
 		if len(servicesOf(r.Rendered.Objects, "gitlab-pages")) > 0 {
 			keys += ", gitlab.gitlab-pages.ingress.tls.secretName"
 		}
+
 		// Without tls.enabled, the pods mount a self-signed CA that is no longer generated.
 		remedy := "give each Ingress its own Secret in " + keys +
 			" and registry.ingress.tls.secretName, and set global.ingress.tls.enabled: true"
@@ -68,16 +73,24 @@ func sharedCertificateFaults(r *review, served []servedCertificate) []finding.Fa
 		origin, named := r.chosen().Naming(c.secret)
 		switch {
 		case !named:
-			origin, _ = r.chosen().At("global.ingress.enabled", "gitlab.webservice.ingress.enabled", "global.ingress.class")
+			origin, _ = r.chosen().
+				At("global.ingress.enabled", "gitlab.webservice.ingress.enabled", "global.ingress.class")
 		case hasChartsIssuer(r, c.by):
 			own.Do = "set global.ingress.configureCertmanager: false instead"
 		default:
 			own.Do = "remove cert-manager's annotation instead"
 		}
-		return []finding.Fault{r.warn(finding.NotProvided, "shared certificate", origin,
-			"several Ingresses ask cert-manager to write the same Secret, so only one Ingress gets its certificate", remedy).
+
+		return []finding.Fault{r.warn(
+			finding.NotProvided,
+			"shared certificate",
+			origin,
+			"several Ingresses ask cert-manager to write the same Secret, so only one Ingress gets its certificate",
+			remedy,
+		).
 			WithFix(own)}
 	}
+
 	return nil
 }
 
@@ -94,11 +107,15 @@ func ingressCertificateFault(r *review, c servedCertificate) (finding.Fault, boo
 	case !selfSigned || isIssued(c.by) || generates == false || turnsOff(r, "global.ingress.configureCertmanager"):
 		return finding.Fault{}, false
 	}
+
 	return r.warn(finding.NotProvided, "self-signed certificate", routing,
 		"the Ingress gets a self-signed certificate, which runners and Git clients reject",
 		"name your certificate in global.ingress.tls.secretName").
 		Advise("set global.ingress.configureCertmanager: true and certmanager-issuer.email").
-		WithFix(finding.Fix{When: "to keep the self-signed one", Do: "set global.ingress.configureCertmanager: false"}), true
+		WithFix(finding.Fix{
+			When: "to keep the self-signed one",
+			Do:   "set global.ingress.configureCertmanager: false",
+		}), true
 }
 
 // listenerCertificateFault judges a Secret of the release's Gateway that the user did not name.
@@ -111,17 +128,22 @@ func listenerCertificateFault(r *review, c servedCertificate) (finding.Fault, bo
 	if isIssued(c.by) || turnsOff(r, "global.gatewayApi.configureCertmanager") {
 		return finding.Fault{}, false
 	}
+
 	routing, _ := r.chosen().At("global.gatewayApi.enabled")
 	issue := "set certmanager-issuer.email and global.gatewayApi.configureCertmanager: true"
 	if field := r.Fields.Issuers[routing.Field]; field != "" {
 		issue = "set " + field
 	}
+
 	return r.warn(finding.NotProvided, "certificate of the Gateway", routing,
 		"nothing issues the certificates of the release's Gateway", issue).
 		WithFix(finding.Fix{
 			When: "for certificates of your own",
 			Do: "set global.gatewayApi.configureCertmanager: false and create the Secrets that its listeners name, such as " +
-				r.describe("Secret", c.secret),
+				r.describe(
+					"Secret",
+					c.secret,
+				),
 		}), true
 }
 
@@ -152,9 +174,13 @@ func isIssued(o *unstructured.Unstructured) bool {
 	annotations, _ := values.At(o.Object, "metadata", "annotations").(map[string]any)
 	for key := range annotations {
 		if strings.HasPrefix(key, "alb.ingress.kubernetes.io/") || slices.Contains([]string{
-			"cert-manager.io/issuer", "cert-manager.io/cluster-issuer", "kubernetes.io/tls-acme",
-			"networking.gke.io/managed-certificates", "ingress.gcp.kubernetes.io/pre-shared-cert",
-			"appgw.ingress.kubernetes.io/appgw-ssl-certificate", "traefik.ingress.kubernetes.io/router.tls.certresolver",
+			"cert-manager.io/issuer",
+			"cert-manager.io/cluster-issuer",
+			"kubernetes.io/tls-acme",
+			"networking.gke.io/managed-certificates",
+			"ingress.gcp.kubernetes.io/pre-shared-cert",
+			"appgw.ingress.kubernetes.io/appgw-ssl-certificate",
+			"traefik.ingress.kubernetes.io/router.tls.certresolver",
 		}, key) {
 			return true
 		}
@@ -178,12 +204,15 @@ func servedCertificates(r *review) []servedCertificate {
 			for _, listener := range values.MapsAt(o.Object, "spec", "listeners") {
 				for _, ref := range values.MapsAt(listener, "tls", "certificateRefs") {
 					out = append(out, servedCertificate{
-						by: o, secret: values.StringAt(ref, "name"), listener: values.StringAt(listener, "name"),
-						host: values.StringAt(listener, "hostname"),
+						by:       o,
+						secret:   values.StringAt(ref, "name"),
+						listener: values.StringAt(listener, "name"),
+						host:     values.StringAt(listener, "hostname"),
 					})
 				}
 			}
 		}
 	}
+
 	return slices.DeleteFunc(out[:min(len(out), maxLookups)], func(c servedCertificate) bool { return c.secret == "" })
 }

@@ -24,6 +24,7 @@ func webListeners(r *review, gateway *unstructured.Unstructured) []string {
 			}
 		}
 	}
+
 	byProtocol := map[string][]string{}
 	for _, listener := range values.MapsAt(gateway.Object, "spec", "listeners") {
 		if coversHost(cmp.Or(values.StringAt(listener, "hostname"), "*"), hostsOf(r.Settings)) {
@@ -31,15 +32,21 @@ func webListeners(r *review, gateway *unstructured.Unstructured) []string {
 			byProtocol[protocol] = append(byProtocol[protocol], values.StringAt(listener, "name"))
 		}
 	}
+
 	if len(byProtocol["HTTPS"]) > 0 {
 		return byProtocol["HTTPS"]
 	}
+
 	return byProtocol["HTTP"]
 }
 
 // winningPolicies returns the ClientTrafficPolicy that Envoy Gateway applies to a listener: the listener's own before
 // the Gateway's, and of those the oldest. It returns all that may win if the age of one is not known, as in a file.
-func winningPolicies(policies []*unstructured.Unstructured, gateway *unstructured.Unstructured, listener string) []*unstructured.Unstructured {
+func winningPolicies(
+	policies []*unstructured.Unstructured,
+	gateway *unstructured.Unstructured,
+	listener string,
+) []*unstructured.Unstructured {
 	for _, section := range []string{listener, ""} {
 		rivals := slices.DeleteFunc(slices.Clone(policies), func(policy *unstructured.Unstructured) bool {
 			return !targets(policy, gateway, section)
@@ -47,6 +54,7 @@ func winningPolicies(policies []*unstructured.Unstructured, gateway *unstructure
 		if len(rivals) == 0 {
 			continue
 		}
+
 		oldest := slices.MinFunc(rivals, func(a, b *unstructured.Unstructured) int {
 			return cmp.Or(a.GetCreationTimestamp().Compare(b.GetCreationTimestamp().Time),
 				cmp.Compare(a.GetName(), b.GetName()))
@@ -55,8 +63,10 @@ func winningPolicies(policies []*unstructured.Unstructured, gateway *unstructure
 		if created.IsZero() {
 			return rivals
 		}
+
 		return []*unstructured.Unstructured{oldest}
 	}
+
 	return nil
 }
 
@@ -68,6 +78,7 @@ func targets(policy, gateway *unstructured.Unstructured, section string) bool {
 			return true
 		}
 	}
+
 	own := labels.Set(references.Labels(values.At(gateway.Object, "metadata", "labels")))
 	selectors := values.MapsAt(policy.Object, "spec", "targetSelectors")
 	return section == "" && slices.ContainsFunc(selectors, func(target map[string]any) bool {

@@ -12,18 +12,23 @@ import (
 func dataFaults(r *review) []finding.Fault {
 	recorded, err := r.Previous.Bindings()
 	if err != nil {
-		return notCompared("the live objects could not be read, so changes to databases, stores and keys are not checked")
+		return notCompared(
+			"the live objects could not be read, so changes to databases, stores and keys are not checked",
+		)
 	}
+
 	next := r.bindingsOf(r.Revision)
 	known := len(recorded.Places) > 0
 	changes := binding.Compare(recorded, next)
 	if known && len(changes) == 0 && len(next.Unread) == 0 {
 		return nil // Most updates, and they need no second render.
 	}
+
 	var old Revision
 	if r.Previous.Version != "" {
 		old = r.Previous.Edited()
 	}
+
 	switch {
 	case old.Rendered != nil:
 		// An edit that is blocked can be undone, and other edits stay possible beside it.
@@ -34,6 +39,7 @@ func dataFaults(r *review) []finding.Fault {
 		found := bindingFaults(r, changes, Revision{Hidden: r.Audience == AnyCaller}, known)
 		return append(found, binding.NotRead(recorded, next, r.Fields.Spec)...)
 	}
+
 	return nil
 }
 
@@ -41,8 +47,12 @@ func dataFaults(r *review) []finding.Fault {
 func bindingFaults(r *review, changes []binding.Change, old Revision, recorded bool) []finding.Fault {
 	hidden := r.Hidden || old.Hidden
 	return binding.Faults(changes, binding.Context{
-		Before: old.Effective, After: r.Effective, Field: r.Fields.Spec, Hidden: hidden,
-		Accepted: r.Annotations[binding.AnnotationAccept], AcceptedBy: r.AcceptedBy,
+		Before:     old.Effective,
+		After:      r.Effective,
+		Field:      r.Fields.Spec,
+		Hidden:     hidden,
+		Accepted:   r.Annotations[binding.AnnotationAccept],
+		AcceptedBy: r.AcceptedBy,
 		// A caller of the webhook could make a template put a hidden value where its digest is taken.
 		NoDigest: hidden && r.Audience == AnyCaller,
 		Lower: func(f finding.Fault, changes []binding.Change, edited values.Leaf) finding.Fault {
@@ -100,7 +110,7 @@ func previousBindings(r *review) (binding.Set, error) {
 		return recorded, err
 	}
 	old := r.Previous.Edited()
-	if old.Rendered == nil || old.Incomplete && r.Operator { // The operator checks again once it has all values.
+	if old.Rendered == nil || (old.Incomplete && r.Operator) { // The operator checks again once it has all values.
 		return binding.Set{}, nil
 	}
 	return r.bindingsOf(old), nil

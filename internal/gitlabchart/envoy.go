@@ -27,7 +27,12 @@ type askedPolicy struct {
 func askedPolicies() []askedPolicy {
 	return []askedPolicy{
 		{"gatewayApiResources.envoy.securityPolicySpec", "SecurityPolicy", "", "these rules protect nothing"},
-		{"gatewayApiResources.envoy.clientTrafficPolicySpec", "ClientTrafficPolicy", "", "these settings have no effect"},
+		{
+			"gatewayApiResources.envoy.clientTrafficPolicySpec",
+			"ClientTrafficPolicy",
+			"",
+			"these settings have no effect",
+		},
 		{"global.shell.tcp.proxyProtocol", "BackendTrafficPolicy", "proxyProtocol",
 			"Envoy Gateway sends gitlab-shell no PROXY header"},
 		{"global.appConfig.smartcard.enabled", "ClientTrafficPolicy", "tls.clientValidation",
@@ -45,18 +50,20 @@ func askedPolicyFaults(r *review) []finding.Fault {
 		origin, written := r.chosen().At(asked.value)
 		value, _ := r.Settings.Written(asked.value)
 		table, isTable := value.(map[string]any)
-		if !written || value == false || isTable && len(table) == 0 || len(parents) == 0 {
+		if !written || value == false || (isTable && len(table) == 0) || len(parents) == 0 {
 			continue
 		}
 		// Smartcards, Geo and the PROXY protocol also work with other controllers.
 		if !strings.Contains(asked.value, ".envoy.") && !isServedByEnvoy(r, gatewayOf(r, parents[0])) {
 			continue
 		}
+
 		kind := schema.GroupKind{Group: groupEnvoy, Kind: asked.kind}
 		namespace := r.Key.Namespace
 		if r.Audience == FileOwner {
 			namespace = parents[0].namespace
 		}
+
 		own, _ := r.List(namespace, kind)
 		if slices.ContainsFunc(slices.Concat(own, r.Rendered.Objects), func(o *unstructured.Unstructured) bool {
 			return o.GroupVersionKind().GroupKind() == kind &&
@@ -64,13 +71,16 @@ func askedPolicyFaults(r *review) []finding.Fault {
 		}) {
 			continue
 		}
+
 		remedy := "create that " + asked.kind + " yourself"
 		if !versioning.Older(r.Version, firstToConfigureEnvoy) && parents[0].namespace == r.Key.Namespace {
 			remedy = remedyConfigureEnvoy(r)
 		}
+
 		out = append(out, r.warn(finding.NotProvided, asked.value, origin,
 			"the chart's "+asked.kind+" for this value is not rendered, so "+asked.effect, remedy))
 	}
+
 	return out
 }
 
@@ -86,10 +96,12 @@ func envoyFaults(r *review) []finding.Fault {
 		if !isServedByEnvoy(r, gateway) {
 			continue
 		}
+
 		policies, known := r.List(named.namespace, kind)
 		if !known {
 			continue
 		}
+
 		remedy := "create a ClientTrafficPolicy for the Gateway with path.escapedSlashesAction: KeepUnchanged, " +
 			"and the other policies that 'portcullis explain NotProvided' links to"
 		if named.namespace == r.Key.Namespace {
@@ -98,6 +110,7 @@ func envoyFaults(r *review) []finding.Fault {
 				remedy = remedyConfigureEnvoy(r)
 			}
 		}
+
 		for _, listener := range webListeners(r, gateway) {
 			switch winners := winningPolicies(policies, gateway, listener); {
 			case len(winners) == 0:
@@ -113,6 +126,7 @@ func envoyFaults(r *review) []finding.Fault {
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -131,6 +145,7 @@ func isServedByEnvoy(r *review, gateway *unstructured.Unstructured) bool {
 	if gateway == nil {
 		return false
 	}
+
 	name := values.StringAt(gateway.Object, "spec", "gatewayClassName")
 	class := findRendered(r, "GatewayClass", name)
 	if class == nil {
@@ -141,6 +156,7 @@ func isServedByEnvoy(r *review, gateway *unstructured.Unstructured) bool {
 		bundled := name == "gitlab-gw" && !r.Adopts
 		return r.Audience == FileOwner && (bundled || name == "eg" || name == "envoy" || name == "envoy-gateway")
 	}
+
 	return strings.HasPrefix(values.StringAt(class.Object, "spec", "controllerName"), groupEnvoy+"/")
 }
 

@@ -68,25 +68,30 @@ func listenerFaults(r *review) []finding.Fault {
 	if r.Audience == FileOwner {
 		return nil
 	}
+
 	var out []finding.Fault
 	for _, named := range parentsOf(r, r.Rendered.Objects) {
 		if findRendered(r, "Gateway", named.name) != nil {
 			continue
 		}
+
 		gateway := r.Get("Gateway", named.namespace, named.name)
 		if gateway == nil {
 			continue
 		}
+
 		for _, problem := range chartcheck.UnattachedRoutes(r.Rendered.Objects, gateway, r.Key.Namespace) {
 			route := problem.Object
 			protocol := "http"
 			if route.GetKind() == "TCPRoute" {
 				protocol = "ssh"
 			}
+
 			message := "the Gateway rejects at least one " + route.GetKind() + " of the release"
 			if r.showsNames() {
 				message = fmt.Sprintf("%s %s: %s %s", route.GetKind(), route.GetName(), problem.Path, problem.Rule)
 			}
+
 			f := r.warn(finding.RouteNotAccepted, problem.Subject, gatewayOrigin(r), message,
 				"give the Gateway the listeners that the routes name, with the same hostnames")
 			repeats := func(other finding.Fault) bool { return other.Value == f.Value || other.Message == f.Message }
@@ -95,6 +100,7 @@ func listenerFaults(r *review) []finding.Fault {
 			}
 		}
 	}
+
 	return out
 }
 
@@ -106,6 +112,7 @@ func parentFaults(r *review) []finding.Fault {
 			r.Get("Gateway", named.namespace, named.name) != nil {
 			continue
 		}
+
 		origin, caused := r.chosen().At("gitlab.gitlab-shell.gatewayRoute.enabled", "gitlab.kas.gatewayRoute.enabled",
 			"registry.gatewayRoute.enabled", "gitlab.gitlab-pages.gatewayRoute.enabled", "gitlab.webservice.gatewayRoute.enabled")
 		if !caused {
@@ -117,6 +124,7 @@ func parentFaults(r *review) []finding.Fault {
 				"a route names "+r.describe("Gateway", named.name)+", which nothing creates", remedyGateway(r))}
 		}
 	}
+
 	return nil
 }
 

@@ -27,9 +27,10 @@ func hostFaults(r *review) []finding.Fault {
 		if isGlobalOfGitLab(leaf.Path) {
 			skipped = 0
 		}
-		if !written || skipped > 0 && !leaf.Path.Within(prefix) {
+		if !written || (skipped > 0 && !leaf.Path.Within(prefix)) {
 			continue
 		}
+
 		for at, host := range values.All[string](leaf.Value, leaf.Path) {
 			problem, remedy := hostFault(at[skipped:], host)
 			if problem == "" || r.isPlaceholder(host) {
@@ -40,6 +41,7 @@ func hostFaults(r *review) []finding.Fault {
 			faults = append(faults, f.Advise(remedy).At(e.Origin(at)))
 		}
 	}
+
 	return faults
 }
 

@@ -101,11 +101,13 @@ func imageFault(r *review, c releasedContainer, offered *semver.Version) (findin
 	if runs == nil || runs.GreaterThan(offered) {
 		return finding.Fault{}, false
 	}
+
 	origin, pinned := r.chosen().At(valuesWithVersion(r, runs, c.tag, "global.gitlabVersion")...)
 	missesNextPatch := r.FollowsPatches && pinned
 	if runs.Equal(offered) && !missesNextPatch {
 		return finding.Fault{}, false
 	}
+
 	origin.Field = cmp.Or(origin.Field, r.Fields.Images)
 	return heldBackFault(r, c, runs, offered, origin), true
 }
@@ -127,8 +129,9 @@ func unversionedImageFault(r *review, c releasedContainer) (finding.Fault, bool)
 		tag, _ := r.Settings.Written(path)
 		if written && strings.Contains(image, fmt.Sprint(tag)) {
 			return r.warn(finding.ImagesHeldBack, c.tag, origin,
-				"fixes the tag of an image, so the patches that spec.version follows will not reach it", "").
-				WithFix(unpinFix("if it runs an older minor", "remove the tag, so that the images follow the chart")), true
+					"fixes the tag of an image, so the patches that spec.version follows will not reach it", "").
+					WithFix(unpinFix("if it runs an older minor", "remove the tag, so that the images follow the chart")),
+				true
 		}
 	}
 	return finding.Fault{}, false
@@ -160,5 +163,6 @@ func heldBackFault(r *review, c releasedContainer, runs, offered *semver.Version
 	if versioning.SameMinor(runs, offered) {
 		return f.Advise(removal)
 	}
+
 	return f.WithFix(unpinFix("if that version has run", removal))
 }

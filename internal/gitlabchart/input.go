@@ -62,8 +62,8 @@ type Previous struct {
 	Migrated *semver.Version
 	// UpgradeBegun says that the change can no longer be taken back.
 	UpgradeBegun bool
-	// Edited returns the revision that the change edits, and Running the one with the chart that runs. They differ while
-	// an upgrade waits. An unknown revision is zero.
+	// Edited returns the revision that the change edits, and Running the one with the chart that
+	// runs. They differ while an upgrade waits. An unknown revision is zero.
 	Edited, Running func() Revision
 	// Objects returns those that the change is applied over. A cluster gives only kinds with immutable fields.
 	Objects func() ([]*unstructured.Unstructured, error)
@@ -78,7 +78,10 @@ func (r Revision) AsPrevious() Previous {
 	migrated, _ := r.Migrates()
 	itself := func() Revision { return r }
 	return Previous{
-		Version: r.Version, Migrated: migrated, Edited: itself, Running: itself,
+		Version:    r.Version,
+		Migrated:   migrated,
+		Edited:     itself,
+		Running:    itself,
 		Objects:    func() ([]*unstructured.Unstructured, error) { return r.Rendered.Objects, nil },
 		LastRender: func() []*unstructured.Unstructured { return r.Rendered.Objects },
 		Bindings:   func() (binding.Set, error) { return binding.Set{}, nil },

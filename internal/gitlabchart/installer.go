@@ -73,15 +73,17 @@ func (i Installer) placeAt(r Revision, f finding.Fault, path values.Path) findin
 	default:
 		f = f.At(origin)
 	}
+
 	if i.Audience == FileOwner {
 		f = chartcheck.Masked([]finding.Fault{f}, r.Effective.ForOwner(), r.Key.Name, r.Key.Namespace)[0]
 	}
+
 	return f
 }
 
 // warn returns a warning at a value. A value that the audience may be unable to read is named by its reference.
 func (i Installer) warn(code finding.Code, id string, origin values.Origin, message, remedy string) finding.Fault {
-	if origin.Kind == values.Reference && i.Audience == AnyCaller || origin.Sensitive && i.Audience != FileOwner {
+	if (origin.Kind == values.Reference && i.Audience == AnyCaller) || (origin.Sensitive && i.Audience != FileOwner) {
 		origin = values.Origin{Field: origin.In.Reference}
 	}
 	origin.Field = cmp.Or(origin.Field, i.Fields.Spec)

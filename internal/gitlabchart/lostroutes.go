@@ -42,6 +42,7 @@ func lostRouteFaults(r *review) []finding.Fault {
 			refuse("ssh", r.Fields.Networking, "for Git over SSH", had, sshFixes(r, finding.RouteRemoved), sshValues())
 		}
 	}
+
 	return out
 }
 
@@ -51,19 +52,23 @@ func lostIngressFaults(r *review) []finding.Fault {
 	_, named := r.chosen().At("global.gatewayApi.gatewayRef.name")
 	enabled, _ := r.Settings.Written("global.gatewayApi.enabled")
 	askedFor := named || enabled == true || turnsOff(r, "global.ingress.enabled")
-	if askedFor || !needsRoute(r, "http") || len(r.routes().HTTP) == 0 || hasServedIngress(r) && !losesBundledClass(r) {
+	if askedFor || !needsRoute(r, "http") || len(r.routes().HTTP) == 0 ||
+		(hasServedIngress(r) && !losesBundledClass(r)) {
 		return nil
 	}
+
 	old := r.Previous.Running()
 	if old.Rendered == nil || !hasServedIngress(r.with(old)) || hasOwnWebRoute(r) {
 		return nil
 	}
+
 	keep := []string{"global.ingress.enabled: true"}
 	for _, path := range []string{"nginx-ingress.enabled", "global.ingress.configureCertmanager"} {
 		if old.Settings.Value(path) == true && r.Settings.Value(path) != true {
 			keep = append(keep, path+": true")
 		}
 	}
+
 	f := chartcheck.Fault(finding.Error, finding.RouteRemoved, r.Fields.Hostname,
 		"chart "+r.Version+" removes the Ingress of the hostname or its controller, "+
 			"so the current address stops serving GitLab")
@@ -107,15 +112,20 @@ func hasServedIngress(r *review) bool {
 	return slices.Contains(r.routes().HTTP, "Ingress") && missingClass(r, "Ingress", "ingressClassName") == ""
 }
 
-// losesBundledClass reports whether an Ingress names the class of a bundled controller that the chart's new defaults turn off.
+// losesBundledClass reports whether an Ingress names the class of a bundled controller that the
+// chart's new defaults turn off.
 func losesBundledClass(r *review) bool {
-	if _, chosen := r.Settings.Written("nginx-ingress.enabled"); chosen || r.Operator { // The operator installs no controller.
+	_, chosen := r.Settings.Written("nginx-ingress.enabled")
+	if chosen || r.Operator { // The operator installs no controller.
 		return false
 	}
 	before := r.Previous.LastRender()
 	return slices.ContainsFunc(r.Rendered.Objects, func(o *unstructured.Unstructured) bool {
 		class := values.StringAt(o.Object, "spec", "ingressClassName")
-		isClass := func(c *unstructured.Unstructured) bool { return c.GetKind() == "IngressClass" && c.GetName() == class }
-		return slices.ContainsFunc(before, isClass) && !slices.ContainsFunc(r.Rendered.Objects, isClass) && r.Get("IngressClass", "", class) == nil
+		isClass := func(c *unstructured.Unstructured) bool {
+			return c.GetKind() == "IngressClass" && c.GetName() == class
+		}
+		return slices.ContainsFunc(before, isClass) && !slices.ContainsFunc(r.Rendered.Objects, isClass) &&
+			r.Get("IngressClass", "", class) == nil
 	})
 }

@@ -21,6 +21,7 @@ func mountFaults(r *review) []finding.Fault {
 	if r.Audience == AnyCaller && r.Hidden {
 		return nil
 	}
+
 	mounts, generates := r.Files.Mounts(r.Rendered.WithHooks(), r.Key.Namespace)
 	var out []finding.Fault
 	for _, m := range mounts[:min(len(mounts), maxLookups)] {
@@ -29,11 +30,13 @@ func mountFaults(r *review) []finding.Fault {
 			out = append(out, invalidSecretName(r, m.Secret))
 			continue
 		}
+
 		// A hook of the bundled Envoy Gateway creates its certificates, and names them nowhere.
 		byDefault := !named && generates && !isLeftOver(r, m) && m.Secret != "envoy-gateway"
 		if !byDefault && r.Audience == FileOwner {
 			continue
 		}
+
 		presence, key := lookUpSecret(r, m)
 		secret := fmt.Sprintf("Secret %q", m.Secret)
 		shownKey := key
@@ -43,6 +46,7 @@ func mountFaults(r *review) []finding.Fault {
 				secret = "a Secret"
 			}
 		}
+
 		f := finding.Fault{Severity: finding.Warning, Code: finding.ReferenceMissing}
 		switch {
 		case presence == WithoutKey:
@@ -65,8 +69,10 @@ func mountFaults(r *review) []finding.Fault {
 		default:
 			continue
 		}
+
 		out = append(out, f.At(visibleOrigin(r, origin)))
 	}
+
 	return out
 }
 
@@ -87,6 +93,7 @@ func findKeyReference(r *review, secret, key string) values.Path {
 			first = slices.Clone(path)
 		}
 	}
+
 	return first
 }
 
@@ -107,10 +114,18 @@ func invalidSecretName(r *review, name string) finding.Fault {
 			first = slices.Clone(path)
 		}
 	}
+
 	if first == nil {
 		problem := "a pod mounts a Secret with a name that no Secret can have, so it never starts"
-		return r.warn(finding.SettingInvalid, problem, values.Origin{Field: r.Fields.Spec}, problem, "correct that name in the values")
+		return r.warn(
+			finding.SettingInvalid,
+			problem,
+			values.Origin{Field: r.Fields.Spec},
+			problem,
+			"correct that name in the values",
+		)
 	}
+
 	origin := r.Effective.Origin(first)
 	const problem = "is not a name that a Secret can have, so the pods that mount it never start"
 	return r.warn(finding.SettingInvalid, problem, visibleOrigin(r, origin), problem,
@@ -163,6 +178,7 @@ func secretAdvice(r *review, m binding.Mount) (values.Origin, []finding.Fix) {
 			return origin, []finding.Fix{{Do: row.remedy}}
 		}
 	}
+
 	return values.Origin{}, []finding.Fix{
 		{Do: "create it and write its name in the chart values"},
 		{Do: "turn off the feature that needs it"},

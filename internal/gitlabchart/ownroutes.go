@@ -49,6 +49,7 @@ func ownRoutes(r *review, app string, kinds []schema.GroupKind, hosts []string) 
 			}
 		}
 	}
+
 	others, _ := r.List(r.Key.Namespace, schema.GroupKind{Kind: "Service"})
 	for _, service := range others {
 		release := values.StringAt(service.Object, "spec", "selector", "release")
@@ -57,6 +58,7 @@ func ownRoutes(r *review, app string, kinds []schema.GroupKind, hosts []string) 
 			out = append(out, service)
 		}
 	}
+
 	return out
 }
 

@@ -22,18 +22,23 @@ func poolerFaults(r *review) []finding.Fault {
 	if !pooled || layout.MayDumpDirectly(objects, toolbox.findIn(objects)) {
 		return nil
 	}
+
 	const problem = "the database seems to be behind PgBouncer, " +
 		"and a backup through PgBouncer breaks the queries of other clients"
 	if r.Fields.Backup != "" {
 		origin := values.Origin{Field: r.Fields.Backup}
 		return []finding.Fault{r.warn(finding.BackupThroughPooler, problem, origin, problem, layout.PoolerRemedy)}
 	}
+
 	arguments := r.Settings.Value("gitlab.toolbox.backups.cron.extraArgs")
 	if !slices.ContainsFunc(objects, layout.IsBackupCronJob) || values.AnyString(arguments, skipsDatabase.MatchString) {
 		return nil
 	}
+
 	origin := r.originOf("gitlab.toolbox.backups.cron.enabled")
-	return []finding.Fault{r.warn(finding.BackupThroughPooler, "scheduled backup", origin, problem, layout.PoolerRemedy)}
+	return []finding.Fault{
+		r.warn(finding.BackupThroughPooler, "scheduled backup", origin, problem, layout.PoolerRemedy),
+	}
 }
 
 func toolboxDatabase(r *review, key string) string {

@@ -26,13 +26,21 @@ type entrance struct {
 func portFaults(r *review) []finding.Fault {
 	entrances := []entrance{
 		{
-			protocol: "http", app: "webservice", portName: "http-workhorse", kinds: httpRouteKinds(),
-			hosts: hostsOf(r.Settings), field: r.Fields.Hostname,
-			problem: "the route to the hostname does not lead to Workhorse, so Git over HTTPS and uploads fail",
+			protocol: "http",
+			app:      "webservice",
+			portName: "http-workhorse",
+			kinds:    httpRouteKinds(),
+			hosts:    hostsOf(r.Settings),
+			field:    r.Fields.Hostname,
+			problem:  "the route to the hostname does not lead to Workhorse, so Git over HTTPS and uploads fail",
 		},
 		{
-			protocol: "ssh", app: "gitlab-shell", portName: "ssh", kinds: tcpRouteKinds(), field: r.Fields.Networking,
-			problem: "the route for SSH leads to a port on which gitlab-shell does not take SSH connections",
+			protocol: "ssh",
+			app:      "gitlab-shell",
+			portName: "ssh",
+			kinds:    tcpRouteKinds(),
+			field:    r.Fields.Networking,
+			problem:  "the route for SSH leads to a port on which gitlab-shell does not take SSH connections",
 		},
 	}
 	var out []finding.Fault
@@ -41,11 +49,13 @@ func portFaults(r *review) []finding.Fault {
 		if !needsRoute(r, e.protocol) || len(listening) == 0 {
 			continue
 		}
+
 		services := servicesOf(r.Rendered.Objects, e.app)
 		arrives := func(route *unstructured.Unstructured) bool { return mayArrive(r, route, services, listening) }
 		if slices.ContainsFunc(renderedRoutesTo(r, services), arrives) {
 			continue
 		}
+
 		own := ownRoutes(r, e.app, e.kinds, e.hosts)
 		if len(own) > 0 && !slices.ContainsFunc(own, arrives) {
 			remedy := remedyPort(r, e, own[0], listening)
@@ -53,6 +63,7 @@ func portFaults(r *review) []finding.Fault {
 			out = append(out, aboutRoute(e.protocol, f))
 		}
 	}
+
 	return out
 }
 
@@ -108,6 +119,7 @@ func mayArrive(r *review, route *unstructured.Unstructured, services, listening 
 		named = backendPorts(route, services)
 		right = servicePortsTo(r, services, listening)
 	}
+
 	return len(named) == 0 || slices.ContainsFunc(named, func(port string) bool {
 		return port == "" || values.Unknown(port) || slices.Contains(right, port)
 	})
@@ -146,10 +158,12 @@ func sshListenerFaults(r *review) []finding.Fault {
 	if values.Unknown(advertised) || r.routes().Forwarded || slices.ContainsFunc(routes, mayListen) {
 		return nil
 	}
+
 	own := ownRoutes(r, "gitlab-shell", tcpRouteKinds(), nil)
 	if len(routes)+len(own) == 0 || slices.ContainsFunc(own, mayListen) {
 		return nil
 	}
+
 	origin, _ := r.chosen().At("global.shell.port", "global.gatewayApi.gatewayRef.name", "global.gatewayApi.enabled")
 	f := r.warn(finding.NoRoute, "listener for ssh", origin,
 		"the SSH clone addresses have another port than the Gateway's listener for SSH",
@@ -175,5 +189,6 @@ func mayListenOn(r *review, route *unstructured.Unstructured, port string) bool 
 			}
 		}
 	}
+
 	return len(ports) == 0 || slices.Contains(ports, port) || values.Unknown(strings.Join(ports, " "))
 }

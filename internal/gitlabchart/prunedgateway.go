@@ -21,6 +21,7 @@ func findUnrendered(r *review) []unrendered {
 			out = append(out, unrendered{"Gateway", named.namespace, named.name})
 		}
 	}
+
 	class := r.Key.ClusterName() // The operator lets a release own only the class of this name.
 	for _, o := range r.Rendered.Objects {
 		namesClass := isGateway(o) && values.StringAt(o.Object, "spec", "gatewayClassName") == class
@@ -28,6 +29,7 @@ func findUnrendered(r *review) []unrendered {
 			return append(out, unrendered{kind: "GatewayClass", name: class})
 		}
 	}
+
 	return out
 }
 
@@ -37,16 +39,19 @@ func prunedGatewayFaults(r *review) []finding.Fault {
 	if len(named) == 0 {
 		return nil
 	}
+
 	before, err := r.Previous.Objects()
 	if err != nil {
 		return notCompared("the live objects could not be read, so the deletion of a Gateway is not checked")
 	}
+
 	var out []finding.Fault
 	for _, u := range named {
 		if isPruned(r, u, before) {
 			out = append(out, r.lowerIfWasUnknown(prunedFault(r, u), gatewayValues()))
 		}
 	}
+
 	// While the reconciler blocks a stored change, other edits stay possible.
 	return finding.Soften(out, NotByThisEdit(), func(finding.Fault) bool {
 		old := r.Previous.Edited()
@@ -73,6 +78,7 @@ func prunedFault(r *review, u unrendered) finding.Fault {
 		f = f.Advise("name a GatewayClass that you created").Advise("undo the change")
 		return r.PlaceChange(r.Revision, f, r.Settings.PathOf("gatewayApiResources.class.name"))
 	}
+
 	f.Message += " with its address, while the routes still name it"
 	f = f.Advise("name a Gateway that you created").Advise("undo the change").WithFix(finding.Fix{
 		When: "to keep this Gateway and manage it yourself",

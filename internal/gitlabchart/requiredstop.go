@@ -27,6 +27,7 @@ func requiredStopFaults(r *review) []finding.Fault {
 	if r.Operator { // It goes through each minor.
 		return nil
 	}
+
 	from := r.Previous.Version
 	ran := r.Previous.Migrated
 	runs, _ := r.Migrates()
@@ -36,7 +37,12 @@ func requiredStopFaults(r *review) []finding.Fault {
 	f := finding.Fault{Severity: finding.Warning, Code: finding.UpgradePathBroken, Field: r.Fields.Version}
 	switch {
 	case versioning.Older(from, chartStop) && versioning.Older(from, r.Version):
-		f.Message = fmt.Sprintf("the upgrade from chart %s to %s skips the required stop %s", from, r.Version, chartStop)
+		f.Message = fmt.Sprintf(
+			"the upgrade from chart %s to %s skips the required stop %s",
+			from,
+			r.Version,
+			chartStop,
+		)
 		f.Remedy = "upgrade to the latest " + chartStop + ".x first, in a change of its own"
 		f = f.WithNote("chart " + chartStop + " may require an earlier stop")
 	case known && stop != nil && ran.LessThan(stop) && runs.GreaterThan(stop) && !versioning.SameMinor(runs, stop):
@@ -45,6 +51,7 @@ func requiredStopFaults(r *review) []finding.Fault {
 	default:
 		return nil
 	}
+
 	checked := !r.SkipsHooks && slices.ContainsFunc(r.Rendered.Hooks, func(h render.Hook) bool {
 		return h.Object.GetKind() == "Job" && strings.HasSuffix(h.Object.GetName(), "-upgrade-check")
 	})
@@ -56,6 +63,7 @@ func requiredStopFaults(r *review) []finding.Fault {
 		f = r.lowerIfUnknown(f, r.pathsOf([]string{"upgradeCheck.enabled"})...)
 		f = r.lowerIfEitherUnknown(f, []string{"global.gitlabVersion"})
 	}
+
 	return []finding.Fault{f}
 }
 

@@ -74,7 +74,8 @@ func unroutedFaults(r *review) []finding.Fault {
 	if r.routes().Webservice && len(r.routes().HTTP) == 0 {
 		message := "no Ingress or HTTPRoute serves the hostname"
 		at := values.Origin{Field: r.Fields.Hostname}
-		f := r.warn(finding.NoRoute, message, at, message+r.unlessElsewhere(), "").WithFix(httpFixes(r, finding.NoRoute)...)
+		f := r.warn(finding.NoRoute, message, at, message+r.unlessElsewhere(), "").
+			WithFix(httpFixes(r, finding.NoRoute)...)
 		f.Minor = r.isHelmCommand() && turnsOffHTTPRoute(r, "gitlab.webservice")
 		out = append(out, aboutRoute("http", f))
 	}
@@ -87,6 +88,7 @@ func classFaults(r *review) []finding.Fault {
 	if r.Operator {
 		why = "which the operator does not run"
 	}
+
 	var out []finding.Fault
 	warn := func(route, class, toggles, remedy string) {
 		origin, _ := r.chosen().At(strings.Fields(toggles)...)
@@ -107,6 +109,7 @@ func classFaults(r *review) []finding.Fault {
 		warn("Gateway", class, "global.gatewayApi.enabled",
 			"name the class of your controller in gatewayApiResources.class.name")
 	}
+
 	return out
 }
 
@@ -115,16 +118,21 @@ func missingClass(r *review, kind, field string) string {
 	for _, o := range r.Rendered.Objects {
 		class := values.StringAt(o.Object, "spec", field)
 		_, named := r.chosen().Naming(class)
-		named = named || r.Settings.Value("global.ingress.class") == class // A copy of the chart may have it as a default.
+		named = named ||
+			r.Settings.Value("global.ingress.class") == class // A copy of the chart may have it as a default.
 		if o.GetKind() != kind || class == "" || named {
 			continue
 		}
-		isClass := func(c *unstructured.Unstructured) bool { return c.GetKind() == kind+"Class" && c.GetName() == class }
+
+		isClass := func(c *unstructured.Unstructured) bool {
+			return c.GetKind() == kind+"Class" && c.GetName() == class
+		}
 		// In a cluster, the class may be left over from a bundled controller.
 		declared := r.Audience == FileOwner && r.Get(kind+"Class", "", class) != nil
 		if !declared && !slices.ContainsFunc(r.Rendered.Objects, isClass) {
 			return class
 		}
 	}
+
 	return ""
 }

@@ -18,8 +18,8 @@ type Routes struct {
 	HTTP, SSH []string
 	// Webservice and Shell say that there is a Service to lead to.
 	Webservice, Shell bool
-	// TCPServices says that a ConfigMap lists gitlab-shell for an NGINX ingress controller. The chart renders it with or
-	// without one.
+	// TCPServices says that a ConfigMap lists gitlab-shell for an NGINX ingress controller. The
+	// chart renders it with or without one.
 	TCPServices bool
 	// Forwarded says that a bundled controller reads that ConfigMap.
 	Forwarded bool
@@ -56,6 +56,7 @@ func RoutesOf(objects []*unstructured.Unstructured, release settings.Release) Ro
 			}
 		}
 	}
+
 	routes.HTTP = slices.Sorted(maps.Keys(http))
 	routes.SSH = slices.Sorted(maps.Keys(ssh))
 	return routes
@@ -127,7 +128,7 @@ func servesHost(route *unstructured.Unstructured, hosts []string) bool {
 	named := len(hosts) > 0 && !values.Unknown(hosts[0])
 	var patterns []string
 	for at, text := range values.All[string](route.Object["spec"], nil) {
-		if len(at) > 0 && (at[0] == "hostnames" || at[0] == "hosts" || at[len(at)-1] == "host" && len(at) <= 3 ||
+		if len(at) > 0 && (at[0] == "hostnames" || at[0] == "hosts" || (at[len(at)-1] == "host" && len(at) <= 3) ||
 			at[len(at)-1] == "fqdn") {
 			patterns = append(patterns, strings.ToLower(text))
 		}
@@ -141,7 +142,7 @@ func servesHost(route *unstructured.Unstructured, hosts []string) bool {
 func coversHost(pattern string, hosts []string) bool {
 	suffix, wildcard := strings.CutPrefix(pattern, "*")
 	return slices.ContainsFunc(hosts, func(host string) bool {
-		return strings.EqualFold(host, pattern) || wildcard && strings.HasSuffix(strings.ToLower(host), suffix)
+		return strings.EqualFold(host, pattern) || (wildcard && strings.HasSuffix(strings.ToLower(host), suffix))
 	})
 }
 

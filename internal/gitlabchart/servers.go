@@ -30,9 +30,12 @@ func bundledServerFaults(r *review) []finding.Fault {
 		}
 		f := finding.Fault{Severity: finding.Warning, Code: finding.BundledServer}
 		f.Message = "names an external server, but the chart still installs its bundled " + server.name
-		f = f.Advise("once the bundled server holds no data that you need, set " + server.install + ": false in " + r.Fields.Values)
+		f = f.Advise(
+			"once the bundled server holds no data that you need, set " + server.install + ": false in " + r.Fields.Values,
+		)
 		faults = append(faults, f.At(r.originOf(server.external)))
 	}
+
 	return faults
 }
 
@@ -43,10 +46,12 @@ func removedServerFaults(r *review) []finding.Fault {
 	if err != nil {
 		return notCompared("the live objects" + unchecked)
 	}
+
 	servers := removal.Servers(applied, r.Rendered.Objects)
 	if len(servers) == 0 {
 		return nil
 	}
+
 	removals := binding.StillUsed(servers, r.Rendered.Objects, r.Key.Namespace)
 	if changesMajor(r.Previous.Version, r.Version) {
 		before, err := previousBindings(r)
@@ -55,12 +60,14 @@ func removedServerFaults(r *review) []finding.Fault {
 		}
 		removals = append(removals, binding.LeftTooLate(servers, binding.Compare(before, r.bindingsOf(r.Revision)))...)
 	}
+
 	var out []finding.Fault
 	for _, removed := range removals {
 		if !removed.Accepted(r.Annotations[binding.AnnotationAccept]) {
 			out = append(out, removalFault(r, removed, applied))
 		}
 	}
+
 	return out
 }
 
@@ -71,6 +78,7 @@ func removalFault(r *review, removed binding.Removal, applied []*unstructured.Un
 	if cause == nil && changesMajor(r.Previous.Version, r.Version) {
 		f.Field = r.Fields.Version
 	}
+
 	switch {
 	case f.Severity != finding.Error:
 	case r.Previous.UpgradeBegun: // To block it would not bring the server back.
@@ -78,6 +86,7 @@ func removalFault(r *review, removed binding.Removal, applied []*unstructured.Un
 	case wasRemoved(r, removed, applied):
 		return f.Lower(NotByThisEdit())
 	}
+
 	return f
 }
 
@@ -122,7 +131,7 @@ func changesMajor(from, to string) bool {
 func HasExternalGitaly(release settings.Release) bool {
 	storages, _ := release.Value("global.gitaly.external").([]any)
 	host := release.Value("global.gitaly.host")
-	return len(storages) > 0 || host != nil && host != ""
+	return len(storages) > 0 || (host != nil && host != "")
 }
 
 // externalGitalyFaults warns of an upgrade to a new minor, because the release does not upgrade such a Gitaly.
@@ -132,15 +141,20 @@ func externalGitalyFaults(r *review) []finding.Fault {
 	if !newMinor || r.GitalyKeptAhead || !HasExternalGitaly(r.Settings) {
 		return nil
 	}
+
 	f := finding.Fault{
-		Severity: finding.Warning, Code: finding.ExternalGitalyNotUpgraded, Field: r.Fields.Chart, Transition: true,
-		Message: "a Gitaly outside the release must be upgraded before GitLab",
-		Remedy:  "upgrade it to " + versioning.GitLabMinor(r.Version) + " first",
+		Severity:   finding.Warning,
+		Code:       finding.ExternalGitalyNotUpgraded,
+		Field:      r.Fields.Chart,
+		Transition: true,
+		Message:    "a Gitaly outside the release must be upgraded before GitLab",
+		Remedy:     "upgrade it to " + versioning.GitLabMinor(r.Version) + " first",
 	}
 	if r.Operator {
 		f.Message += ", so each new minor waits for approval"
 		f.Remedy = "upgrade it and approve the upgrade, one minor at a time"
 		f = f.WithFix(GitalyKeptAheadFix())
 	}
+
 	return []finding.Fault{f}
 }

@@ -30,14 +30,17 @@ func timeoutFaults(r *review) []finding.Fault {
 		if root < 0 || !endsEarly(rules[root]) || !servesHost(route, hostsOf(r.Settings)) {
 			continue
 		}
+
 		ended := "clones, pushes, and transfers of LFS objects and artifacts"
 		if slices.ContainsFunc(rules, exemptsGit) {
 			ended = "transfers of LFS objects and artifacts"
 		}
+
 		origin, written := r.chosen().At("gitlab.webservice.deployments.default.gatewayRoute.rules")
 		if !written {
 			origin = gatewayOrigin(r)
 		}
+
 		return []finding.Fault{r.warn(finding.RouteTimeout, "timeout", origin,
 			"the HTTPRoute has a timeout of at most 15s, which ends longer "+ended,
 			"use the default route of chart 10.2 or later").
@@ -46,6 +49,7 @@ func timeoutFaults(r *review) []finding.Fault {
 				Copy: "portcullis explain RouteTimeout",
 			})}
 	}
+
 	return nil
 }
 

@@ -16,7 +16,8 @@ import (
 type image struct {
 	// version is nil where the tag is no version.
 	version *semver.Version
-	// origin is the value that selects it, if pinned; otherwise the chart does, and it is the field of the chart version.
+	// origin is the value that selects it, if pinned; otherwise the chart does, and it is the field
+	// of the chart version.
 	origin values.Origin
 	pinned bool
 	// hidden says that the audience may be unable to read the value.
@@ -52,8 +53,9 @@ func imageOf(r *review, component string, step Step) image {
 		}
 		out = image{version: versioning.OfTag(fmt.Sprint(value)), origin: r.originOf(path)}
 		out.pinned = !r.isPlaceholder(fmt.Sprint(value))
-		out.hidden = out.origin.Sensitive || r.Audience == AnyCaller && out.origin.In.Reference != ""
+		out.hidden = out.origin.Sensitive || (r.Audience == AnyCaller && out.origin.In.Reference != "")
 	}
+
 	container := releasedContainer{app: component, name: component}
 	if r.Rendered != nil && container.findIn(r.Rendered.Objects) != nil {
 		out.version = container.versionIn(r.Rendered.Objects)
@@ -61,6 +63,7 @@ func imageOf(r *review, component string, step Step) image {
 	if out.pinned && out.version != nil && out.version.Major() < firstMajorWithChart {
 		out.version = nil // A custom image with version numbers of its own.
 	}
+
 	return out
 }
 
@@ -92,11 +95,12 @@ func versionFaults(r *review) []finding.Fault {
 	if len(steps) == 0 {
 		steps = []Step{r.Step}
 	}
+
 	from := r.Previous.Migrated
 	var out []finding.Fault
 	for _, step := range steps {
 		to := imageOf(r, "migrations", step)
-		if step.Unavailable || r.Operator && r.Incomplete && !to.pinned {
+		if step.Unavailable || (r.Operator && r.Incomplete && !to.pinned) {
 			return out // The operator checks again once it has the chart and the values.
 		}
 		out = stepFaults(r, from, to, step)
@@ -108,6 +112,7 @@ func versionFaults(r *review) []finding.Fault {
 		}
 		from = to.version
 	}
+
 	why := finding.Because("this may change with the values that were not read")
 	return finding.Soften(out, why, func(f finding.Fault) bool {
 		return f.Source.Reference != "" && r.Unknown.CanSet(strings.Split(f.Source.Path, "."))
@@ -124,7 +129,7 @@ func stepFaults(r *review, from *semver.Version, to image, step Step) []finding.
 	known := from != nil && to.version != nil
 	lower := known && to.version.LessThan(from)
 	switch ran := r.Previous.Version; {
-	case !r.Operator && versioning.Older(step.Version, ran) && (lower || !known && !keepsTag(r)): // The operator asks its record.
+	case !r.Operator && versioning.Older(step.Version, ran) && (lower || (!known && !keepsTag(r))): // The operator asks its record.
 		return refuse("chart "+ran+" to "+step.Version, "use "+ran+" or later")
 	case to.version == nil && to.pinned:
 		return []finding.Fault{to.fault(finding.Warning, finding.VersionUnresolved, step,
@@ -140,6 +145,7 @@ func stepFaults(r *review, from *semver.Version, to image, step Step) []finding.
 	case known && r.Operator && !versioning.SameMinor(from, to.version):
 		return nextMinorFaults(r, from, to, step)
 	}
+
 	return nil
 }
 
@@ -151,8 +157,12 @@ func nextMinorFaults(r *review, from *semver.Version, to image, step Step) []fin
 		if to.pinned {
 			remedy = fmt.Sprintf("go to the latest %s.x first", minor(skipped))
 		}
-		message := fmt.Sprintf("GitLab must be upgraded one minor at a time, but with chart %s it would go from %s to %s",
-			step.Version, from, to)
+		message := fmt.Sprintf(
+			"GitLab must be upgraded one minor at a time, but with chart %s it would go from %s to %s",
+			step.Version,
+			from,
+			to,
+		)
 
 		f := to.fault(finding.Error, finding.UpgradePathBroken, step, message, "")
 		if to.pinned && len(r.Steps) > 1 {
@@ -166,10 +176,17 @@ func nextMinorFaults(r *review, from *semver.Version, to image, step Step) []fin
 	case len(r.Steps) == 0:
 		message := fmt.Sprintf("GitLab goes from %s to %s with the same chart, "+
 			"so the operator applies it at once, without window, preflight or backup", from, to)
-		f := to.fault(finding.Warning, finding.UpgradePathBroken, step, message, "raise spec.version in the same change")
+		f := to.fault(
+			finding.Warning,
+			finding.UpgradePathBroken,
+			step,
+			message,
+			"raise spec.version in the same change",
+		)
 		f.Transition = true
 		return []finding.Fault{f}
 	}
+
 	return nil
 }
 
@@ -181,12 +198,14 @@ func mixedFaults(r *review, migrations image, step Step) []finding.Fault {
 	if r.Settings.Value("gitlab.migrations.enabled") == false {
 		return nil // They run elsewhere, with an image that is not known.
 	}
+
 	var out []finding.Fault
 	for _, component := range []string{"webservice", "sidekiq", "toolbox"} {
 		own := imageOf(r, component, step)
 		if r.Settings.Value("gitlab."+component+".enabled") == false || !own.differsFrom(migrations) {
 			continue
 		}
+
 		message := fmt.Sprintf("with chart %s, %s would run GitLab %s, but the migrations would run %s",
 			step.Version, component, own, migrations)
 		at := own
@@ -194,6 +213,7 @@ func mixedFaults(r *review, migrations image, step Step) []finding.Fault {
 		if tag == nil || tag == "" {
 			at = migrations
 		}
+
 		f := at.fault(finding.Warning, finding.UpgradePathBroken, step, message, remedy)
 		if component != "toolbox" && !versioning.SameMinor(own.version, migrations.version) {
 			f.Severity = finding.Error
@@ -205,6 +225,7 @@ func mixedFaults(r *review, migrations image, step Step) []finding.Fault {
 			out = append(out, f)
 		}
 	}
+
 	return out
 }
 

@@ -31,8 +31,8 @@ func targetUnder(version flux.Version, u *unstructured.Unstructured) objectcheck
 	}
 }
 
-// helmTarget is certain only where the spec asks for server-side apply: by default Flux upgrades a release the way it was installed,
-// perhaps by Helm 3.
+// helmTarget is certain only where the spec asks for server-side apply: by default Flux upgrades a
+// release the way it was installed, perhaps by Helm 3.
 func helmTarget(version flux.Version, u *unstructured.Unstructured) objectcheck.Target {
 	written := flux.HelmRelease{Resource: u}
 	if written.InstallsServerSide() == flux.Yes || written.UpgradesServerSide() == flux.Yes {

@@ -42,5 +42,6 @@ func (unknownArgoCD) ObjectsAfter(map[string]any, int) []*unstructured.Unstructu
 // Generated returns the Applications of an ApplicationSet.
 func Generated(set *unstructured.Unstructured, facts Facts) applicationset.Expansion {
 	argoCD := ArgoCDOf(facts)
-	return argoCD.Expansions().Expand(set.Object, facts.Repository, argoCD.ArgoCDController(values.StringAt(set.Object, "metadata", "namespace")))
+	return argoCD.Expansions().
+		Expand(set.Object, facts.Repository, argoCD.ArgoCDController(values.StringAt(set.Object, "metadata", "namespace")))
 }

@@ -28,16 +28,19 @@ func isGlob(name string) bool { return strings.ContainsAny(name, "*?[") }
 func (v argoValues) addFiles(out *layers) {
 	names := v.helm.texts("valueFiles")
 	found := make([][]valueFile, len(names))
-	listed, added := map[string]bool{}, map[string]bool{}
+	listed := map[string]bool{}
+	added := map[string]bool{}
 	for i, name := range names {
-		if found[i] = v.open(out, item(v.field+".valueFiles", i), name); !isGlob(name) && len(found[i]) > 0 {
+		found[i] = v.open(out, item(v.field+".valueFiles", i), name)
+		if !isGlob(name) && len(found[i]) > 0 {
 			listed[found[i][0].name] = true
 		}
 	}
+
 	for i, name := range names {
 		field := item(v.field+".valueFiles", i)
 		for _, file := range found[i] {
-			if added[file.name] || isGlob(name) && listed[file.name] {
+			if added[file.name] || (isGlob(name) && listed[file.name]) {
 				continue
 			}
 			added[file.name] = true
@@ -61,8 +64,9 @@ func (f valueFile) addTo(out *layers, field string, helm3 bool) {
 	}
 }
 
-// secretsFile returns the file behind a URL of helm-secrets: secrets://FILE, or secrets+age-import://KEY?FILE and its relatives.
-// A question mark before the file makes it optional.
+// secretsFile returns the file behind a URL of helm-secrets: secrets://FILE, or
+// secrets+age-import://KEY?FILE and its relatives. A question mark before the file makes it
+// optional.
 func secretsFile(url string) (name string, optional, ok bool) {
 	scheme, name, _ := strings.Cut(url, "://")
 	if strings.HasPrefix(scheme, "secrets+") && strings.Contains(scheme, "-import") {
@@ -88,10 +92,11 @@ var (
 	errOutsideRoot = errors.New("leads out of its repository or chart, which Argo CD refuses")
 )
 
-// resolve reads a path from the folder of the chart, from the root of the repository if it starts with a slash, or from the root of
-// another source if it starts with its reference.
+// resolve reads a path from the folder of the chart, from the root of the repository if it starts
+// with a slash, or from the root of another source if it starts with its reference.
 func (v argoValues) resolve(name string) (filePattern, error) {
-	if ref, below, _ := strings.Cut(name, "/"); strings.HasPrefix(ref, "$") && !strings.HasPrefix(ref, "$ARGOCD_") && !strings.HasPrefix(ref, "${") {
+	ref, below, _ := strings.Cut(name, "/")
+	if strings.HasPrefix(ref, "$") && !strings.HasPrefix(ref, "$ARGOCD_") && !strings.HasPrefix(ref, "${") {
 		i := slices.IndexFunc(v.sources, func(s argosource.Source) bool { return s.Spec["ref"] == ref[1:] })
 		if i < 0 {
 			return filePattern{}, fmt.Errorf("%w %q", errNoRef, ref[1:])
@@ -102,6 +107,7 @@ func (v argoValues) resolve(name string) (filePattern, error) {
 		tree, err := v.sources[i].Repository(v.facts.Repository)
 		return filePattern{folderFiles{tree.Files}, tree, relative(v.expand(below))}, err
 	}
+
 	name = v.expand(name)
 	switch {
 	case argosource.Undecided(v.source.Dir) && !path.IsAbs(name) && v.from.Files == nil:
@@ -115,13 +121,17 @@ func (v argoValues) resolve(name string) (filePattern, error) {
 	case v.chart != nil:
 		return filePattern{in: chartFiles(v.chart.Files()), name: relative(name)}, nil
 	}
+
 	return filePattern{}, nil
 }
 
 // open reads the files that an entry stands for.
 func (v argoValues) open(out *layers, field, name string) []valueFile {
 	if file, optional, ok := secretsFile(name); ok {
-		if pattern, err := v.resolve(file); optional && err == nil && pattern.in != nil && len(pattern.in.match(pattern.name)) == 0 {
+		if pattern, err := v.resolve(
+			file,
+		); optional && err == nil && pattern.in != nil &&
+			len(pattern.in.match(pattern.name)) == 0 {
 			return nil
 		}
 		found := v.open(out, field, file)
@@ -130,6 +140,7 @@ func (v argoValues) open(out *layers, field, name string) []valueFile {
 		}
 		return found
 	}
+
 	pattern, err := v.resolve(name)
 	switch {
 	case strings.Contains(name, "://"):
@@ -141,18 +152,20 @@ func (v argoValues) open(out *layers, field, name string) []valueFile {
 		out.unreadFile(field, name, err.Error(), v.remedy)
 	case err != nil:
 		out.unreadFile(field, name, err.Error(), remote.Remedy(err))
-	case pattern.in == nil || v.hasMark(name) && (v.inferred || v.helm.is("ignoreMissingValueFiles")):
+	case pattern.in == nil || (v.hasMark(name) && (v.inferred || v.helm.is("ignoreMissingValueFiles"))):
 		out.lacks("file " + name)
 	case v.hasMark(name):
 		out.unreadFile(field, name, "its name "+argosource.ErrUndecided.Error(), v.remedy)
 	default:
 		return v.read(out, field, pattern)
 	}
+
 	return nil
 }
 
 func (v argoValues) read(out *layers, field string, pattern filePattern) []valueFile {
-	names, label := pattern.in.match(pattern.name), pattern.tree.Label(pattern.name)
+	names := pattern.in.match(pattern.name)
+	label := pattern.tree.Label(pattern.name)
 	switch {
 	case len(names) > 0:
 	case pattern.tree.Files == nil && v.from.ByName:
@@ -161,11 +174,17 @@ func (v argoValues) read(out *layers, field string, pattern filePattern) []value
 		out.unreadFile(field, label, "its repository is not checked out", remote.RemedyCheckOut)
 	case v.helm.is("ignoreMissingValueFiles"):
 	case v.inferred:
-		out.unreadFile(field, label, "it does not exist, but only Argo CD knows whether this Application does", v.remedy)
+		out.unreadFile(
+			field,
+			label,
+			"it does not exist, but only Argo CD knows whether this Application does",
+			v.remedy,
+		)
 	default:
 		out.lacks("file " + label)
 		out.fault(finding.Error, finding.ReferenceMissing, field, fmt.Sprintf("file %q not found", label))
 	}
+
 	found := make([]valueFile, 0, len(names))
 	for _, name := range names {
 		text, err := pattern.in.read(name)
@@ -178,5 +197,6 @@ func (v argoValues) read(out *layers, field string, pattern filePattern) []value
 		}
 		found = append(found, valueFile{name: pattern.tree.Label(name), text: applicationset.Unmarked(text)})
 	}
+
 	return found
 }

@@ -19,20 +19,40 @@ import (
 func (a application) specFaults() []finding.Fault {
 	var out layers
 	destination := fields(a.resource.Object).sub("spec").sub("destination")
-	name, server := destination.text("name"), destination.text("server")
+	name := destination.text("name")
+	server := destination.text("server")
 	switch {
 	case name != "" && server != "" && !a.mayBeEmpty(name) && !a.mayBeEmpty(server):
-		out.fault(finding.Error, finding.FieldInvalid, a.field+".destination.name", "a destination cannot have both name and server")
+		out.fault(
+			finding.Error,
+			finding.FieldInvalid,
+			a.field+".destination.name",
+			"a destination cannot have both name and server",
+		)
 		out.advise("remove one of the two")
 	case name == "" && server == "" && a.isWhole():
-		out.faults = lacking(chartcheck.Fault(finding.Error, finding.FieldInvalid, a.field+".destination", "a destination needs server or name"))
+		out.faults = lacking(
+			chartcheck.Fault(
+				finding.Error,
+				finding.FieldInvalid,
+				a.field+".destination",
+				"a destination needs server or name",
+			),
+		)
 	case !a.assumed && !mayBeAmong(ArgoCDOf(a.facts).DeclaredClusters(), name, server):
-		out.fault(finding.Error, finding.ReferenceMissing, a.field+".destination", fmt.Sprintf("cluster %q is not registered with Argo CD", name+server))
+		out.fault(
+			finding.Error,
+			finding.ReferenceMissing,
+			a.field+".destination",
+			fmt.Sprintf("cluster %q is not registered with Argo CD", name+server),
+		)
 		out.advise("correct it, or add it to argocd.clusters in .portcullis.yaml")
 	}
+
 	refs := map[string]bool{}
 	for _, source := range a.sources {
-		ref, field := fields(source.Spec).text("ref"), source.Field.Under(a.field)+".ref"
+		ref := fields(source.Spec).text("ref")
+		field := source.Field.Under(a.field) + ".ref"
 		switch {
 		case ref == "" || argosource.Undecided(ref):
 		case !validRef.MatchString(ref):
@@ -43,6 +63,7 @@ func (a application) specFaults() []finding.Fault {
 		}
 		refs[ref] = true
 	}
+
 	for i, option := range fields(a.resource.Object).sub("spec").sub("syncPolicy").texts("syncOptions") {
 		if problem, remedy := IgnoredSyncOption(option, false); problem != "" {
 			out.fault(finding.Warning, finding.FieldUnknown, item(a.field+".syncPolicy.syncOptions", i), problem)
@@ -53,23 +74,27 @@ func (a application) specFaults() []finding.Fault {
 			}
 		}
 	}
+
 	return out.faults
 }
 
-// mayBeAmong reports whether a destination may be Argo CD's own cluster or one of a complete list, which is nil if it is not known.
+// mayBeAmong reports whether a destination may be Argo CD's own cluster or one of a complete list,
+// which is nil if it is not known.
 func mayBeAmong(clusters []applicationset.Cluster, name, server string) bool {
 	if clusters == nil || name+server == "" || argosource.Undecided(name+server) {
 		return true
 	}
 	local := applicationset.Cluster{Name: argocd.LocalName, Server: argocd.LocalServer}
 	return slices.ContainsFunc(append(slices.Clip(clusters), local), func(c applicationset.Cluster) bool {
-		return c.Name == name || server != "" && (applicationset.HasMark(c.Server) || strings.TrimRight(c.Server, "/") == strings.TrimRight(server, "/"))
+		return c.Name == name ||
+			(server != "" && (applicationset.HasMark(c.Server) || strings.TrimRight(c.Server, "/") == strings.TrimRight(server, "/")))
 	})
 }
 
 var validRef = regexp.MustCompile(`^[a-zA-Z0-9_-]+$`)
 
-// isWhole reports whether a field that the spec does not have is really missing. One without a project or destination is a patch, or its schema refuses it.
+// isWhole reports whether a field that the spec does not have is really missing. One without a
+// project or destination is a patch, or its schema refuses it.
 func (a application) isWhole() bool {
 	spec := fields(a.resource.Object).sub("spec")
 	return !a.partial && spec["project"] != nil && spec["destination"] != nil
@@ -79,10 +104,12 @@ func (a application) mayBeEmpty(text string) bool { return a.partial || argosour
 
 // incomplete returns what a source lacks.
 func (a application) incomplete(source argosource.Source, field string) []finding.Fault {
-	spec, several := fields(source.Spec), source.Field[0] == "sources"
+	spec := fields(source.Spec)
+	several := source.Field[0] == "sources"
 	if !a.isWhole() || source.Field[0] == "sourceHydrator" {
 		return nil
 	}
+
 	var out layers
 	switch {
 	case source.Spec == nil:
@@ -100,6 +127,7 @@ func (a application) incomplete(source argosource.Source, field string) []findin
 		out.fault(finding.Error, finding.FieldInvalid, field+".targetRevision", "must be set for a chart")
 		out.advise(`set its version, or "*" for the newest`)
 	}
+
 	return lacking(out.faults...)
 }
 

@@ -20,7 +20,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
-// Cache reuses the check of a release that has the same chart, values, settings and cluster capabilities. Nil caches nothing.
+// Cache reuses the check of a release that has the same chart, values, settings and cluster
+// capabilities. Nil caches nothing.
 type Cache struct {
 	// Memo keeps the results for later runs. It may be nil.
 	Memo *memo.Cache
@@ -29,7 +30,8 @@ type Cache struct {
 	slots    memo.Map[memo.Digest, *slot]
 }
 
-// slot lets identical releases of several clusters and revisions share one check, for as long as any of them holds its objects.
+// slot lets identical releases of several clusters and revisions share one check, for as long as
+// any of them holds its objects.
 type slot struct {
 	sync.Mutex
 	// summary is a storedCheck as JSON.
@@ -37,7 +39,8 @@ type slot struct {
 	rendered weak.Pointer[render.Result]
 }
 
-// omitted hides the field of the same name in an embedded struct from JSON. Fields that such a struct gains are included by default.
+// omitted hides the field of the same name in an embedded struct from JSON. Fields that such a
+// struct gains are included by default.
 type omitted struct{}
 
 // inputs identifies everything that the check of a release depends on. It is zero if they cannot be encoded.
@@ -55,13 +58,22 @@ func (r Release) inputs(req Request, known Values) memo.Digest {
 		Tools, Chart omitted
 	}
 	key, err := json.Marshal([]any{
-		release{r, source{Source: r.Chart}}, r.overrides, request{Request: req},
-		req.Chart.Ref, req.Chart.Digest, known.Effective.Fingerprint(), known.Missing, known.Concealed, known.AnyKey, known.Faults,
+		release{r, source{Source: r.Chart}},
+		r.overrides,
+		request{Request: req},
+		req.Chart.Ref,
+		req.Chart.Digest,
+		known.Effective.Fingerprint(),
+		known.Missing,
+		known.Concealed,
+		known.AnyKey,
+		known.Faults,
 		known.Unknown,
 	})
 	if err != nil {
 		return memo.Digest{}
 	}
+
 	return memo.Sum("release", key)
 }
 
@@ -70,6 +82,7 @@ func (c *Cache) check(ctx context.Context, r Release, req Request, known Values,
 	if c == nil || !ok || key == (memo.Digest{}) {
 		return r.checkPostRendered(ctx, req, known)
 	}
+
 	watch := &watched{probingRenderer: renderer, cache: c}
 	req.Tools.Renderer = watch
 	own := c.slots.Get(key, func() *slot { return &slot{} })
@@ -78,6 +91,7 @@ func (c *Cache) check(ctx context.Context, r Release, req Request, known Values,
 	if stored, rendered, found := c.find(key, own); found {
 		return stored.restore(r, req, known, rendered), nil
 	}
+
 	out, err := r.checkPostRendered(ctx, req, known)
 	transient := func(f finding.Fault) bool {
 		return f.Code == finding.RenderSkipped || f.Code == finding.SchemaUnreadable
@@ -91,26 +105,32 @@ func (c *Cache) check(ctx context.Context, r Release, req Request, known Values,
 			c.Memo.Put(key, memo.Encode(append([]any{summary}, contentsOf(out.Rendered)...)))
 		}
 	}
+
 	return out, nil
 }
 
 // find returns a check from this run or from an earlier one.
 func (c *Cache) find(key memo.Digest, own *slot) (stored storedCheck, rendered *render.Result, found bool) {
 	if jsonnumbers.Unmarshal(own.summary, &stored) == nil {
-		if rendered = own.rendered.Value(); rendered != nil || stored.Rendered == nil {
+		rendered = own.rendered.Value()
+		if rendered != nil || stored.Rendered == nil {
 			return stored, rendered, true
 		}
 	}
+
 	data, _ := c.Memo.Get(key)
 	tree, _ := memo.Decode(string(data)) // What cannot be read is a miss.
 	parts, _ := tree.([]any)
 	if len(parts) == 0 {
 		return stored, nil, false
 	}
+
 	summary, _ := parts[0].(string)
-	if stored = (storedCheck{}); jsonnumbers.Unmarshal([]byte(summary), &stored) != nil {
+	stored = (storedCheck{})
+	if jsonnumbers.Unmarshal([]byte(summary), &stored) != nil {
 		return stored, nil, false
 	}
+
 	rendered = stored.Rendered.with(parts[1:])
 	own.summary, own.rendered = []byte(summary), weak.Make(rendered)
 	return stored, rendered, true
@@ -151,7 +171,7 @@ func (w *watched) Probe(ctx context.Context, req render.Request) (string, error)
 }
 
 func (w *watched) note(ctx context.Context, err error) error {
-	if failed, ok := errors.AsType[*render.Error](err); ok && failed.Kind == render.Canceled || ctx.Err() != nil {
+	if failed, ok := errors.AsType[*render.Error](err); (ok && failed.Kind == render.Canceled) || ctx.Err() != nil {
 		w.timedOut.Store(true)
 		w.cache.TimedOut.Store(true)
 	}

@@ -10,7 +10,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/memo"
 )
 
-// Folders keeps the chart folders of a run with their dependencies: hundreds of releases may install the same one. The zero value is ready.
+// Folders keeps the chart folders of a run with their dependencies: hundreds of releases may
+// install the same one. The zero value is ready.
 type Folders struct {
 	opened memo.Results[folderKey, *chart.Chart]
 }

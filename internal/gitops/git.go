@@ -27,14 +27,17 @@ func gitChart(tree remote.Tree, err error, folder string) Source {
 		source.Unresolved, source.Cause, source.Remedy = err.Error(), remote.Cause, remote.Remedy(err)
 		source.unavailable = !errors.Is(err, remote.ErrPinned)
 		source.ByName = errors.Is(err, remote.ErrNotCloned) && !errors.Is(err, remote.ErrPinned)
-	case !exists(tree.Files, folder) && !tree.Lacks(folder) || remote.EmptySubmodule(tree.Files, folder) != "":
-		source.Unresolved, source.Cause, source.Remedy = "folder "+tree.Label(folder)+" not found", remote.CauseNotCheckedOut, remote.RemedyCheckOut
+	case (!exists(tree.Files, folder) && !tree.Lacks(folder)) || remote.EmptySubmodule(tree.Files, folder) != "":
+		source.Unresolved = "folder " + tree.Label(folder) + " not found"
+		source.Cause = remote.CauseNotCheckedOut
+		source.Remedy = remote.RemedyCheckOut
 	default:
 		source.Files = tree.Files
 		if tree.Key != "" {
 			source.Label = tree.Label
 		}
 	}
+
 	return source
 }
 
@@ -50,8 +53,8 @@ func (s Source) unread() []string {
 	return out
 }
 
-// unread returns the paths that a source may read from the checkout although they could not be opened. Of those with a placeholder, it
-// returns the edited ones that match.
+// unread returns the paths that a source may read from the checkout although they could not be
+// opened. Of those with a placeholder, it returns the edited ones that match.
 func (a application) unread(source argosource.Source) []string {
 	own, _ := a.facts.Repository("", "") // The tree is empty after an error.
 	var out []string
@@ -62,6 +65,7 @@ func (a application) unread(source argosource.Source) []string {
 			out = append(out, name)
 		}
 	}
+
 	switch {
 	case source.Err == nil || errors.Is(source.Err, remote.ErrPinned):
 	case a.hasMark(source.Dir):
@@ -70,10 +74,12 @@ func (a application) unread(source argosource.Source) []string {
 	case errors.Is(source.Err, argosource.ErrUndecided):
 		out = append(out, source.Dir)
 	}
+
 	return out
 }
 
-// valueFileNames returns the files that a source takes values from, as they are written and without the scheme of helm-secrets.
+// valueFileNames returns the files that a source takes values from, as they are written and without
+// the scheme of helm-secrets.
 func valueFileNames(source argosource.Source) []string {
 	helm := fields(source.Spec).sub("helm")
 	names := helm.texts("valueFiles")
@@ -95,7 +101,9 @@ func (a application) unreadFiles(source argosource.Source) []string {
 	for _, name := range valueFileNames(source) {
 		ref, below, _ := strings.Cut(name, "/")
 		name = source.Expand(a.resource.Object, name)
-		i := slices.IndexFunc(a.sources, func(s argosource.Source) bool { return "$"+fields(s.Spec).text("ref") == ref })
+		i := slices.IndexFunc(a.sources, func(s argosource.Source) bool {
+			return "$"+fields(s.Spec).text("ref") == ref
+		})
 		switch {
 		case i >= 0:
 			if _, err := a.sources[i].Repository(a.facts.Repository); unavailable(err) {
@@ -108,6 +116,7 @@ func (a application) unreadFiles(source argosource.Source) []string {
 			out = append(out, path.Join(source.Dir, name))
 		}
 	}
+
 	return out
 }
 

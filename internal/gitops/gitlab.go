@@ -40,10 +40,16 @@ func (r Release) GitLabInput(
 	if !found {
 		return gitlabchart.Input{}, false
 	}
+
 	current := gitlabchart.Revision{
-		Step: gitlabchart.Step{Version: of.Chart.Ref.Version, AppVersion: of.Chart.AppVersion},
-		Key:  of.Key, Chart: of.Chart, Effective: of.Effective, Settings: release,
-		Hidden: slices.ContainsFunc(of.Effective.Leaves(), func(leaf values.Leaf) bool { return leaf.Origin.Sensitive }),
+		Step:      gitlabchart.Step{Version: of.Chart.Ref.Version, AppVersion: of.Chart.AppVersion},
+		Key:       of.Key,
+		Chart:     of.Chart,
+		Effective: of.Effective,
+		Settings:  release,
+		Hidden: slices.ContainsFunc(of.Effective.Leaves(), func(leaf values.Leaf) bool {
+			return leaf.Origin.Sensitive
+		}),
 	}
 	if len(release.Prefix()) > 0 {
 		current.Step, current.Settings = r.unwrapGitLab(tools, current)
@@ -63,15 +69,18 @@ func (r Release) unwrapGitLab(tools chartcheck.Tools, of gitlabchart.Revision) (
 	if err != nil { // The check of the values reports it.
 		return step, of.Settings
 	}
+
 	for _, dependency := range wrapper.Dependencies() {
 		if dependency.Name() == "gitlab" || dependency.Name() == of.Settings.Prefix()[0] {
 			step = gitlabchart.Step{Version: dependency.Metadata.Version, AppVersion: dependency.AppVersion()}
 		}
 	}
+
 	globals, _ := wrapper.Values["global"].(map[string]any)
 	if len(globals) == 0 || r.Chart.Files == nil {
 		return step, of.Settings
 	}
+
 	file := r.Chart.label(path.Join(r.Chart.Path, "values.yaml"))
 	layer := values.ReferenceTree(r.Fields.Chart, file, false, map[string]any{"global": globals})
 	release, _ := GitLabOf(tools, of.Chart, of.Effective.Over(layer))
@@ -82,12 +91,19 @@ func (r Release) gitLabInstaller() gitlabchart.Installer {
 	spec := r.Fields.Spec
 	resource := cmp.Or(r.Resource, &unstructured.Unstructured{}) // A chart folder has none.
 	out := gitlabchart.Installer{
-		Audience: gitlabchart.FileOwner, Annotations: resource.GetAnnotations(),
+		Audience:    gitlabchart.FileOwner,
+		Annotations: resource.GetAnnotations(),
 		SkipsHooks: r.Applier == chartcheck.Kustomize ||
 			values.At(resource.Object, "spec", "upgrade", "disableHooks") == true,
 		Fields: gitlabchart.Fields{
-			Spec: spec, Chart: r.Fields.Chart, Version: spec, Images: spec, Hostname: spec, Networking: spec,
-			Values: "the values", Gateway: "global.gatewayApi.gatewayRef, with global.gatewayApi.enabled: true",
+			Spec:       spec,
+			Chart:      r.Fields.Chart,
+			Version:    spec,
+			Images:     spec,
+			Hostname:   spec,
+			Networking: spec,
+			Values:     "the values",
+			Gateway:    "global.gatewayApi.gatewayRef, with global.gatewayApi.enabled: true",
 		},
 	}
 	if r.Applier == chartcheck.Flux || r.Applier == chartcheck.ArgoCD {
@@ -96,6 +112,7 @@ func (r Release) gitLabInstaller() gitlabchart.Installer {
 	if r.Applier == chartcheck.HelmCommand {
 		out.AcceptedBy = binding.ByFlag
 	}
+
 	return out
 }
 
@@ -107,15 +124,18 @@ func (c Charts) NewestGitLab(ctx context.Context, from Source) []string {
 	if from.Files != nil || from.Path != "" {
 		return nil
 	}
+
 	query := chart.Query{Repository: from.Repository, Name: from.Name, Version: AnyVersion, Flux: from.Flux}
 	newest, err := c.named(ctx, query, from.Unresolved)
 	if err != nil || newest.Ref.Name != "gitlab" {
 		return nil
 	}
+
 	// A folder of charts may have a wrapper of that name, with versions of its own.
 	app := versioning.OfTag(newest.AppVersion)
 	if app == nil || !strings.HasPrefix(app.String(), versioning.GitLabMinor(newest.Ref.Version)+".") {
 		return nil
 	}
+
 	return []string{newest.Ref.Version}
 }

@@ -40,7 +40,8 @@ type HelmCommand struct {
 	Public      []values.Path
 }
 
-// SetFlags are the arguments of --set-json, --set, --set-string, --set-file and --set-literal. Helm applies them in this order.
+// SetFlags are the arguments of --set-json, --set, --set-string, --set-file and --set-literal. Helm
+// applies them in this order.
 type SetFlags struct{ JSON, Plain, String, File, Literal []string }
 
 // IsEmpty reports whether no flag was given.
@@ -55,13 +56,19 @@ func (c HelmCommand) Release() (Release, error) {
 	if err := c.addSetFlags(&own); err != nil {
 		return Release{}, err
 	}
+
 	c.addValuesFiles(&reused, c.Reused) // The check of the running release reports a file that cannot be read.
 	old := values.Merge(reused.list...)
 	for _, leaf := range values.Merge(own.list...).Leaves() {
-		if leaf.Value == nil && old.SetAnywhere(leaf.Path) { // Helm then keeps the old value or takes the default, depending on the flag.
-			return Release{}, fmt.Errorf("%s: a null that removes a reused value cannot be checked; pass all values instead of reusing them", leaf.Path)
+		if leaf.Value == nil &&
+			old.SetAnywhere(leaf.Path) { // Helm then keeps the old value or takes the default, depending on the flag.
+			return Release{}, fmt.Errorf(
+				"%s: a null that removes a reused value cannot be checked; pass all values instead of reusing them",
+				leaf.Path,
+			)
 		}
 	}
+
 	return Release{
 		Key:         object.ReleaseKey{Name: c.Resource.GetName(), Namespace: c.Resource.GetNamespace()},
 		Chart:       c.Chart,
@@ -80,7 +87,8 @@ func (c HelmCommand) Release() (Release, error) {
 	}, nil
 }
 
-// PublicPaths returns the paths at which the command sets a value that is not secret, and whether any of its inputs is secret.
+// PublicPaths returns the paths at which the command sets a value that is not secret, and whether
+// any of its inputs is secret.
 func (c HelmCommand) PublicPaths() (public []values.Path, hasSecrets bool) {
 	var own layers
 	c.addValuesFiles(&own, c.Files)
@@ -109,6 +117,7 @@ func (c HelmCommand) addValuesFiles(l *layers, files []chart.File) {
 			l.add(values.ReferenceTree("", file.Name, true, tree))
 			tree = public
 		}
+
 		l.addText(values.ReferenceTree("", file.Name, false, tree), file.Data)
 	}
 }
@@ -146,7 +155,10 @@ func (c HelmCommand) addSetFlags(out *layers) error {
 		typing    values.Typing
 	}{
 		{"--set-json", c.Set.JSON, setJSON, values.Typing{}},
-		{"--set", c.Set.Plain, strvals.ParseInto, values.Typing{ToText: "use --set-string", FromText: "use --set-json"}},
+		{"--set", c.Set.Plain, strvals.ParseInto, values.Typing{
+			ToText:   "use --set-string",
+			FromText: "use --set-json",
+		}},
 		{"--set-string", c.Set.String, strvals.ParseIntoString, asText},
 		{"--set-file", c.Set.File, setFile, asText},
 		{"--set-literal", c.Set.Literal, strvals.ParseLiteralInto, asText},
@@ -163,21 +175,28 @@ func (c HelmCommand) addSetFlags(out *layers) error {
 			case errors.Is(err, errItems):
 				return fmt.Errorf("%s %w", flag.name, err)
 			case err != nil: // Helm's message can quote a password.
-				return fmt.Errorf(`%s number %d is not valid for Helm; write KEY=VALUE, a comma in a value as "\,", and no key below a single value`, flag.name, i+1)
+				return fmt.Errorf(
+					`%s number %d is not valid for Helm; write KEY=VALUE, a comma in a value as "\,", and no key below a single value`,
+					flag.name,
+					i+1,
+				)
 			}
+
 			if flag.name == "--set-json" && !isJSONObject(argument) {
 				out.clearReplaced(flag.name, argument)
 			}
+
 			out.add(layer.Typed(flag.typing))
 		}
 	}
+
 	return nil
 }
 
 // readsSecret reports whether an argument of --set-file names a secret file.
 func (c HelmCommand) readsSecret(assignment string) (secret bool) {
 	_, _ = strvals.ParseFile(assignment, func(name []rune) (any, error) { // addSetFlags reports the error.
-		secret = secret || c.IsSecret != nil && c.IsSecret(string(name))
+		secret = secret || (c.IsSecret != nil && c.IsSecret(string(name)))
 		return "", nil
 	})
 	return secret
@@ -193,7 +212,10 @@ func (l *layers) clearReplaced(field, assignment string) {
 	nulls := map[string]any{}
 	for _, leaf := range before.Leaves() {
 		if _, depth := values.Nearest(after, leaf.Path); depth > 0 && depth < len(leaf.Path) {
-			_ = unstructured.SetNestedField(nulls, nil, leaf.Path[:depth]...) // It fails below a map that is cleared already.
+			_ = unstructured.SetNestedField(
+				nulls,
+				nil,
+				leaf.Path[:depth]...) // It fails below a map that is cleared already.
 		}
 	}
 	l.add(values.ReferenceTree(field, "", false, nulls))

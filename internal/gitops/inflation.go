@@ -46,7 +46,8 @@ func (in *Inflated) with(req Request, known Values) *Inflated {
 	return &out
 }
 
-// ChartOfBuild returns the render of a release of a kustomization file as a part of its build. Assumed is that of its Request.
+// ChartOfBuild returns the render of a release of a kustomization file as a part of its build.
+// Assumed is that of its Request.
 func (r Release) ChartOfBuild(c *chart.Chart, rendered render.Result, missing []string, assumed bool) *build.Chart {
 	return r.PostRender.Inflated.with(Request{Chart: c, Assumed: assumed}, Values{Missing: missing}).chart(rendered)
 }
@@ -64,12 +65,17 @@ func (in *Inflated) chart(rendered render.Result) *build.Chart {
 
 var writtenKind = regexp.MustCompile(`(?m)^kind:\s*["']?(\w+)`)
 
-// conditionalKinds returns the kinds that a chart may render only in a cluster with further APIs: those of the templates that ask
-// for an API and, since a helper may ask for them, those that it has not rendered at all.
+// conditionalKinds returns the kinds that a chart may render only in a cluster with further APIs:
+// those of the templates that ask for an API and, since a helper may ask for them, those that it
+// has not rendered at all.
 func conditionalKinds(c *chart.Chart, rendered render.Result) []string {
 	asks := func(f chart.File) bool { return bytes.Contains(f.Data, []byte("APIVersions")) }
-	templates := slices.DeleteFunc(c.AllFiles(), func(f chart.File) bool { return !strings.Contains(f.Name, "templates/") })
-	helperAsks := slices.ContainsFunc(templates, func(f chart.File) bool { return strings.HasPrefix(path.Base(f.Name), "_") && asks(f) })
+	templates := slices.DeleteFunc(c.AllFiles(), func(f chart.File) bool {
+		return !strings.Contains(f.Name, "templates/")
+	})
+	helperAsks := slices.ContainsFunc(templates, func(f chart.File) bool {
+		return strings.HasPrefix(path.Base(f.Name), "_") && asks(f)
+	})
 	objects := rendered.WithHooks()
 	var kinds []string
 	for _, f := range templates {
@@ -78,11 +84,14 @@ func conditionalKinds(c *chart.Chart, rendered render.Result) []string {
 		}
 		for _, found := range writtenKind.FindAllSubmatch(f.Data, -1) {
 			kind := string(found[1])
-			if asks(f) || !slices.ContainsFunc(objects, func(u *unstructured.Unstructured) bool { return u.GetKind() == kind }) {
+			if asks(f) || !slices.ContainsFunc(objects, func(u *unstructured.Unstructured) bool {
+				return u.GetKind() == kind
+			}) {
 				kinds = append(kinds, kind)
 			}
 		}
 	}
+
 	slices.Sort(kinds)
 	return slices.Compact(kinds)
 }
@@ -92,14 +101,17 @@ func (in *Inflated) apply(rendered render.Result) (render.Result, *finding.Fault
 	if in.IsDeferred {
 		return rendered, nil
 	}
+
 	objects, err := cmp.Or(in.series, &build.ChartSeries{}).Apply(in.Inflation, in.chart(rendered))
 	if err != nil {
 		return rendered, new(in.Fault(err))
 	}
+
 	rebuilt := make([]render.Rebuilt, len(objects))
 	for i, o := range objects {
 		rebuilt[i] = render.Rebuilt{Object: o.Object, From: rendered.Printed[o.Document], Was: o.Was}
 	}
+
 	out, err := rendered.With(rebuilt)
 	if err != nil {
 		return rendered, new(in.Fault(err))
@@ -107,22 +119,39 @@ func (in *Inflated) apply(rendered render.Result) (render.Result, *finding.Fault
 	if !in.Separate { // No later build needs the text.
 		out.Printed = nil
 	}
+
 	return out, nil
 }
 
 // Fault returns the finding for a build that Kustomize refuses. Its Subject is the patch to blame, if there is one.
 func (in *Inflated) Fault(err error) finding.Fault {
-	f := finding.Fault{Code: finding.PostRenderFailed, Field: in.Field, Message: "the Kustomize build fails with what the chart renders: " + err.Error()}
+	f := finding.Fault{
+		Code:    finding.PostRenderFailed,
+		Field:   in.Field,
+		Message: "the Kustomize build fails with what the chart renders: " + err.Error(),
+	}
 	refused, ok := errors.AsType[*build.ChartError](err)
 	if ok && refused.TooLarge {
-		return finding.Fault{Severity: finding.Warning, Code: finding.RenderSkipped, Field: in.Field, Message: "not checked: " + err.Error(), Unchecked: build.CauseTooLarge}
+		return finding.Fault{
+			Severity:  finding.Warning,
+			Code:      finding.RenderSkipped,
+			Field:     in.Field,
+			Message:   "not checked: " + err.Error(),
+			Unchecked: build.CauseTooLarge,
+		}
 	}
 	if ok && refused.Elsewhere {
-		return finding.Fault{Severity: finding.Warning, Code: finding.RenderSkipped, Field: in.Field, Message: "not checked: its Kustomize build fails"}
+		return finding.Fault{
+			Severity: finding.Warning,
+			Code:     finding.RenderSkipped,
+			Field:    in.Field,
+			Message:  "not checked: its Kustomize build fails",
+		}
 	}
 	if ok && refused.Patch != "" {
 		f.Subject, f.Message = refused.Patch, cannotPatch+err.Error()
 		f.Remedy = remedyPatch
 	}
+
 	return f
 }

@@ -29,7 +29,10 @@ func InstallNamespace(u *unstructured.Unstructured) string {
 // Declare records the installation in a resource of ChartKind, whose values are then completely known.
 func (i Install) Declare(u *unstructured.Unstructured) {
 	fields(u.Object).sub("metadata")["install"] = values.DeepCopy(map[string]any{
-		"name": i.Name, "namespace": i.Namespace, "valuesFiles": i.ValuesFiles, "values": i.Values,
+		"name":        i.Name,
+		"namespace":   i.Namespace,
+		"valuesFiles": i.ValuesFiles,
+		"values":      i.Values,
 	})
 }
 
@@ -39,7 +42,14 @@ func (r Release) declared(u *unstructured.Unstructured) Release {
 	if install == nil || u.GroupVersionKind() != ChartKind() {
 		return r
 	}
-	r.Key.Name, r.Key.Namespace = cmp.Or(install.text("name"), r.Key.Name), cmp.Or(install.text("namespace"), r.Key.Namespace)
+
+	r.Key.Name, r.Key.Namespace = cmp.Or(
+		install.text("name"),
+		r.Key.Name,
+	), cmp.Or(
+		install.text("namespace"),
+		r.Key.Namespace,
+	)
 	r.layers = func(_ *chart.Chart, cache *Cache) layers {
 		var out layers
 		for i, name := range install.texts("valuesFiles") {
@@ -57,6 +67,7 @@ func (r Release) declared(u *unstructured.Unstructured) Release {
 			}
 			out.addText(values.ReferenceTree(item("valuesFiles", i), name, false, tree), text)
 		}
+
 		out.add(values.Tree(values.FreeForm, "values", install.sub("values")))
 		return out
 	}

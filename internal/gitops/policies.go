@@ -15,7 +15,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// PolicySubject returns what policies select and see as object: the resource, or the Application that it generates for the release.
+// PolicySubject returns what policies select and see as object: the resource, or the Application
+// that it generates for the release.
 func (r Release) PolicySubject(resource *unstructured.Unstructured) *unstructured.Unstructured {
 	if r.Application == "" {
 		return resource
@@ -26,19 +27,28 @@ func (r Release) PolicySubject(resource *unstructured.Unstructured) *unstructure
 	return app
 }
 
-// CheckPolicies evaluates the policies that cover a release of a resource. Stored is nil outside an update. Without a chart, rules
-// are decided as far as the written values allow.
-func (o Outcome) CheckPolicies(ctx context.Context, policies policy.Set, resource, stored *unstructured.Unstructured) ([]finding.Fault, error) {
+// CheckPolicies evaluates the policies that cover a release of a resource. Stored is nil outside an
+// update. Without a chart, rules are decided as far as the written values allow.
+func (o Outcome) CheckPolicies(
+	ctx context.Context,
+	policies policy.Set,
+	resource, stored *unstructured.Unstructured,
+) ([]finding.Fault, error) {
 	subject := o.Release.PolicySubject(resource)
-	if policies = policies.For(policy.TargetOf(subject)); len(policies.Policies) == 0 {
+	policies = policies.For(policy.TargetOf(subject))
+	if len(policies.Policies) == 0 {
 		return nil, nil
 	}
+
 	release := enforce.Release{Release: o.Input, Tools: o.Tools, Rendered: o.Rendered, Input: o.policyInput()}
-	release.Effective, release.Fields = o.Effective, o.Release.Fields
-	release.Input.Object, release.Input.OldObject = subject, stored
+	release.Effective = o.Effective
+	release.Fields = o.Release.Fields
+	release.Input.Object = subject
+	release.Input.OldObject = stored
 	if o.Release.Application != "" {
 		release.ObjectField = "spec.template"
 	}
+
 	missing := strings.Join(o.Missing, ", ")
 	if decisive := o.DecisiveSources(); len(decisive) > 0 {
 		release.Provisional = finding.Because("this may change once " + strings.Join(decisive, ", ") + " is known")
@@ -46,20 +56,32 @@ func (o Outcome) CheckPolicies(ctx context.Context, policies policy.Set, resourc
 	if missing == "" && release.Input.ChartName == "" {
 		missing = "the chart"
 	}
-	release.Undecided = finding.Because("not checked, because " + cmp.Or(missing, "a value that it reads") + " is not known here")
+
+	release.Undecided = finding.Because(
+		"not checked, because " + cmp.Or(missing, "a value that it reads") + " is not known here",
+	)
 	found, err := release.Check(ctx, policies)
 	faults := make([]finding.Fault, len(found))
 	for i, f := range found {
 		faults[i] = f.Fault
 	}
-	return chartcheck.Masked(faults, o.Effective, o.Release.Key.Name, o.Release.Key.Namespace, release.Input.ChartName), err
+
+	return chartcheck.Masked(
+		faults,
+		o.Effective,
+		o.Release.Key.Name,
+		o.Release.Key.Namespace,
+		release.Input.ChartName,
+	), err
 }
 
 func (o Outcome) policyInput() policy.Input {
 	in := policy.Input{Values: o.Effective.Values()}
 	if c := o.Input.Chart; c != nil {
 		if complete, err := o.Tools.Schemas.Complete(c, o.Effective); err == nil {
-			in.Values, in.ChartName, in.ChartVersion = complete, c.Ref.Name, c.Ref.Version
+			in.Values = complete
+			in.ChartName = c.Ref.Name
+			in.ChartVersion = c.Ref.Version
 		}
 	}
 	if len(o.Missing) > 0 || in.ChartName == "" {
@@ -73,8 +95,11 @@ func (o Outcome) policyInput() policy.Input {
 			return o.Effective.Origin(at).In.Name != "" && o.Unknown.CanSet(at)
 		}
 	}
-	if generated := o.Release.Application != ""; generated || len(variables(o.Effective, values.Placeholders{Variables: true})) > 0 {
+
+	generated := o.Release.Application != ""
+	if generated || len(variables(o.Effective, values.Placeholders{Variables: true})) > 0 {
 		in.Placeholder = func(text string) bool { return undecided(text, generated) }
 	}
+
 	return in
 }

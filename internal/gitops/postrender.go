@@ -29,7 +29,8 @@ type PostRender struct {
 	Steps []PostRenderStep
 	// Metadata is added after the steps.
 	Metadata build.CommonMetadata
-	// SkipsHooks says that hooks stay as they are, and HooksForCertain that they do not, whatever release of Flux the cluster runs.
+	// SkipsHooks says that hooks stay as they are, and HooksForCertain that they do not, whatever
+	// release of Flux the cluster runs.
 	SkipsHooks, HooksForCertain bool
 	// Inflated takes the place of the steps for the chart of a kustomization file.
 	Inflated *Inflated
@@ -47,7 +48,7 @@ type PostRenderStep struct {
 
 // patches reports whether Kustomize may change the objects.
 func (p PostRender) patches() bool {
-	return len(p.Steps) > 0 || p.Inflated != nil && p.Inflated.ID != memo.Digest{}
+	return len(p.Steps) > 0 || (p.Inflated != nil && p.Inflated.ID != memo.Digest{})
 }
 
 func (p PostRender) changes() bool {
@@ -55,7 +56,8 @@ func (p PostRender) changes() bool {
 }
 
 func fluxPostRender(release flux.HelmRelease) PostRender {
-	spec, hooks := fields(release.Resource.Object).sub("spec"), release.PostRendersHooks()
+	spec := fields(release.Resource.Object).sub("spec")
+	hooks := release.PostRendersHooks()
 	out := PostRender{SkipsHooks: hooks == flux.No, HooksForCertain: hooks == flux.Yes}
 	var common build.CommonMetadata
 	if data, err := json.Marshal(spec["commonMetadata"]); err == nil && json.Unmarshal(data, &common) == nil {
@@ -70,7 +72,8 @@ func fluxPostRender(release flux.HelmRelease) PostRender {
 // add leaves out settings of the wrong type, which the check of the resource itself reports.
 func (p *PostRender) add(field string, settings fields) {
 	step := PostRenderStep{Field: field}
-	if data, err := json.Marshal(settings); err == nil && json.Unmarshal(data, &step) == nil && len(step.Patches)+len(step.Images) > 0 {
+	data, err := json.Marshal(settings)
+	if err == nil && json.Unmarshal(data, &step) == nil && len(step.Patches)+len(step.Images) > 0 {
 		p.Steps = append(p.Steps, step)
 	}
 }
@@ -86,25 +89,31 @@ func (p PostRender) apply(rendered render.Result) (render.Result, *finding.Fault
 	if p.Inflated != nil {
 		return p.Inflated.apply(rendered)
 	}
+
 	all := rendered.Objects
 	if !p.SkipsHooks {
 		all = rendered.WithHooks()
 	}
+
 	objects := make([]map[string]any, len(all))
 	for i, u := range all {
 		objects[i] = maps.Clone(u.Object)
 		objects[i][indexKey] = int64(i)
 	}
+
 	objects, failure := p.run(objects)
 	if failure != nil {
 		return rendered, failure
 	}
+
 	out := rendered
-	out.Objects, out.Templates = nil, map[object.Ref]string{}
+	out.Objects = nil
+	out.Templates = map[object.Ref]string{}
 	maps.Copy(out.Templates, rendered.Templates)
 	if !p.SkipsHooks {
 		out.Hooks = nil
 	}
+
 	for _, content := range objects {
 		index, _ := content[indexKey].(int64)
 		delete(content, indexKey)
@@ -119,6 +128,7 @@ func (p PostRender) apply(rendered render.Result) (render.Result, *finding.Fault
 			out.Hooks = append(out.Hooks, hook)
 		}
 	}
+
 	return out, nil
 }
 
@@ -132,15 +142,19 @@ func (p PostRender) run(objects []map[string]any) ([]map[string]any, *finding.Fa
 				field = item(field, failed.Index)
 			}
 			return nil, &finding.Fault{
-				Code: finding.PostRenderFailed, Field: field, Message: cannotPatch + err.Error(),
-				Remedy: remedyPatch,
+				Code:    finding.PostRenderFailed,
+				Field:   field,
+				Message: cannotPatch + err.Error(),
+				Remedy:  remedyPatch,
 			}
 		}
 	}
+
 	return objects, nil
 }
 
-// postRenderer patches every render of a release, so that whatever checks and traces objects sees what the cluster gets.
+// postRenderer patches every render of a release, so that whatever checks and traces objects sees
+// what the cluster gets.
 type postRenderer struct {
 	chartcheck.Renderer
 
@@ -155,25 +169,33 @@ func (p *postRenderer) Render(ctx context.Context, req render.Request) (render.R
 	if in := p.steps.Inflated; in != nil {
 		req.Print = &in.Flags
 	}
+
 	rendered, err := p.Renderer.Render(ctx, req)
 	if err != nil {
 		return rendered, err
 	}
+
 	steps := p.steps
 	steps.SkipsHooks = steps.SkipsHooks || (steps.patches() && sharesNames(rendered))
 	rendered, failure := steps.apply(steps.Replaced.drop(rendered))
 	for _, u := range rendered.Objects {
 		object.DropNulls(u)
 	}
+
 	for _, hook := range rendered.Hooks {
 		object.DropNulls(hook.Object)
 	}
+
 	p.first.Do(func() { p.failure = failure })
 	return rendered, nil
 }
 
 // Render renders a release and applies the steps to it.
-func (p PostRender) Render(ctx context.Context, renderer chartcheck.Renderer, req render.Request) (render.Result, error) {
+func (p PostRender) Render(
+	ctx context.Context,
+	renderer chartcheck.Renderer,
+	req render.Request,
+) (render.Result, error) {
 	if !p.changes() {
 		return renderer.Render(ctx, req)
 	}
@@ -185,7 +207,8 @@ func (p PostRender) Render(ctx context.Context, renderer chartcheck.Renderer, re
 	return rendered, err
 }
 
-// sharesNames reports whether a hook has no name of its own. Kustomize refuses that, so the release works only where hooks are kept apart.
+// sharesNames reports whether a hook has no name of its own. Kustomize refuses that, so the release
+// works only where hooks are kept apart.
 func sharesNames(rendered render.Result) bool {
 	seen := map[object.Ref]bool{}
 	for _, u := range rendered.Objects {
@@ -214,31 +237,39 @@ func (r Release) checkPostRendered(ctx context.Context, req Request, known Value
 	if (r.PostRender.changes() || len(r.PostRender.Replaced.Names) > 0) && !req.NoRender {
 		req.Tools.Renderer = renderer
 	}
+
 	out, err := r.Check(ctx, req)
 	for i, f := range out.Faults {
 		out.Faults[i] = r.overridden(f)
 	}
+
 	if err != nil || out.Rendered == nil {
 		return out, err
 	}
 	if r.Applier == chartcheck.Flux {
 		out.Faults = r.asFluxFails(req.Chart, out)
 	}
+
 	ofObject := func(f finding.Fault) bool { return f.Object != finding.Object{} }
 	undecided := values.HasVariable(fmt.Sprint(r.PostRender.Steps))
 	if renderer.failure == nil {
-		out.Faults = finding.Soften(out.Faults, finding.Because("this may change once the variables of the patches are known"), func(f finding.Fault) bool {
-			return undecided && ofObject(f) && strings.Contains(f.Statement()+f.Value, "${")
-		})
+		out.Faults = finding.Soften(
+			out.Faults,
+			finding.Because("this may change once the variables of the patches are known"),
+			func(f finding.Fault) bool {
+				return undecided && ofObject(f) && strings.Contains(f.Statement()+f.Value, "${")
+			},
+		)
 		return out, nil
 	}
+
 	failure := *renderer.failure
 	uncertain := undecided || len(out.DecisiveSources()) > 0
 	if in := r.PostRender.Inflated; in != nil {
 		uncertain = uncertain || in.Incomplete
 		// Helm accepts both, and Kustomize neither.
 		out.Faults = slices.DeleteFunc(out.Faults, func(f finding.Fault) bool {
-			return f.Code == finding.FieldDuplicate && f.Template != "" || f.Code == finding.DuplicateObject
+			return (f.Code == finding.FieldDuplicate && f.Template != "") || f.Code == finding.DuplicateObject
 		})
 	} else {
 		uncertain = uncertain || mayRenderMore(req, out, failure)
@@ -246,8 +277,11 @@ func (r Release) checkPostRendered(ctx context.Context, req Request, known Value
 	if uncertain && failure.Severity == finding.Error {
 		failure = UncertainPatch(failure)
 	}
+
 	out.Rendered = nil
-	out.Faults = append(slices.DeleteFunc(out.Faults, ofObject), chartcheck.Masked([]finding.Fault{failure}, out.Effective, r.Key.Name, r.Key.Namespace)...)
+	out.Faults = append(
+		slices.DeleteFunc(out.Faults, ofObject),
+		chartcheck.Masked([]finding.Fault{failure}, out.Effective, r.Key.Name, r.Key.Namespace)...)
 	return out, nil
 }
 
@@ -265,5 +299,6 @@ func UncertainPatch(failure finding.Fault) finding.Fault {
 // mayRenderMore reports whether a patch misses an object that the chart may render in the real cluster.
 func mayRenderMore(req Request, checked Checked, failure finding.Fault) bool {
 	asks := func(f chart.File) bool { return bytes.Contains(f.Data, []byte("APIVersions.Has")) }
-	return strings.Contains(failure.Message, "no matches") && (len(checked.Rendered.Lookups) > 0 || req.Assumed && slices.ContainsFunc(req.Chart.Files(), asks))
+	return strings.Contains(failure.Message, "no matches") &&
+		(len(checked.Rendered.Lookups) > 0 || (req.Assumed && slices.ContainsFunc(req.Chart.Files(), asks)))
 }

@@ -12,7 +12,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
-// Replaced names the objects of the later sources of an Application. Of those with one name, Argo CD applies only the last.
+// Replaced names the objects of the later sources of an Application. Of those with one name, Argo
+// CD applies only the last.
 type Replaced struct {
 	Names []object.ID
 	// Namespace is that of the destination.
@@ -51,13 +52,17 @@ func (r Replaced) drop(rendered render.Result) render.Result {
 	if len(r.Names) == 0 {
 		return rendered
 	}
+
 	names := make(map[object.ID]bool, len(r.Names))
 	for _, name := range r.Names {
 		names[name] = true
 	}
+
 	isReplaced := func(u *unstructured.Unstructured) bool { return names[object.IDIn(u, r.Namespace)] }
 	rendered.Objects = slices.DeleteFunc(slices.Clone(rendered.Objects), isReplaced)
 	rendered.Definitions = slices.DeleteFunc(slices.Clone(rendered.Definitions), isReplaced)
-	rendered.Hooks = slices.DeleteFunc(slices.Clone(rendered.Hooks), func(hook render.Hook) bool { return isReplaced(hook.Object) })
+	rendered.Hooks = slices.DeleteFunc(slices.Clone(rendered.Hooks), func(hook render.Hook) bool {
+		return isReplaced(hook.Object)
+	})
 	return rendered
 }

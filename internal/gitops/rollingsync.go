@@ -10,7 +10,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// leftOutOfRollout warns of the Applications that no step of their set selects. It holds only if Argo CD has progressive syncs enabled.
+// leftOutOfRollout warns of the Applications that no step of their set selects. It holds only if
+// Argo CD has progressive syncs enabled.
 func leftOutOfRollout(set *unstructured.Unstructured, expanded applicationset.Expansion) []finding.Fault {
 	var names []string
 	for i, application := range expanded.Applications {
@@ -18,9 +19,11 @@ func leftOutOfRollout(set *unstructured.Unstructured, expanded applicationset.Ex
 			names = append(names, values.StringAt(application, "metadata", "name"))
 		}
 	}
+
 	if len(names) == 0 {
 		return nil
 	}
+
 	message := "no step selects the Application " + finding.List(names, 3)
 	return []finding.Fault{
 		chartcheck.Fault(finding.Warning, finding.FieldInvalid, "spec.strategy.rollingSync.steps", message).

@@ -15,7 +15,8 @@ import (
 )
 
 const (
-	// plainText stands in where a chart refuses values.UnknownText. It is a valid name and valid base64, and long enough for a key.
+	// plainText stands in where a chart refuses values.UnknownText. It is a valid name and valid
+	// base64, and long enough for a key.
 	plainText = "unknownunknownunknownunknown0000"
 	// otherText differs from it in content and length.
 	otherText = "another0"
@@ -62,7 +63,12 @@ func (r Release) attemptWith(ctx context.Context, req Request, from attempt, mor
 }
 
 // faultsOfKnownValues returns the findings that stand at a written value, and that other stand-ins lead to as well.
-func (r Release) faultsOfKnownValues(ctx context.Context, req Request, rendered attempt, unknown unknownPaths) ([]finding.Fault, error) {
+func (r Release) faultsOfKnownValues(
+	ctx context.Context,
+	req Request,
+	rendered attempt,
+	unknown unknownPaths,
+) ([]finding.Fault, error) {
 	others := make([]standIn, 0, len(unknown.leaves))
 	for _, at := range unknown.leaves {
 		value, _ := rendered.release.Effective.Lookup(at)
@@ -78,10 +84,14 @@ func (r Release) faultsOfKnownValues(ctx context.Context, req Request, rendered 
 	}), err
 }
 
-// replaceUnknown returns a render without errors in which other values stand in for the unknown ones, or else the failed one.
+// replaceUnknown returns a render without errors in which other values stand in for the unknown
+// ones, or else the failed one.
 func (r Release) replaceUnknown(ctx context.Context, req Request, failed attempt) (attempt, error) {
 	defaults, _ := req.Tools.Schemas.Defaults(req.Chart) // Without them the stand-ins only fit less well.
-	placeholders := values.Placeholders{Variables: !failed.release.Target.Literal, NoPlugins: failed.release.Target.NoPlugins}
+	placeholders := values.Placeholders{
+		Variables: !failed.release.Target.Literal,
+		NoPlugins: failed.release.Target.NoPlugins,
+	}
 	var tried [][]standIn
 	for _, way := range []struct {
 		examples bool
@@ -99,11 +109,16 @@ func (r Release) replaceUnknown(ctx context.Context, req Request, failed attempt
 			}
 			standIns = append(standIns, standIn{slices.Clone(at), value})
 		}
+
 		slices.SortFunc(standIns, func(a, b standIn) int { return slices.Compare(a.Path, b.Path) })
-		isRepeated := slices.ContainsFunc(tried, func(other []standIn) bool { return reflect.DeepEqual(other, standIns) })
-		if tried = append(tried, standIns); len(standIns) == 0 || isRepeated {
+		isRepeated := slices.ContainsFunc(tried, func(other []standIn) bool {
+			return reflect.DeepEqual(other, standIns)
+		})
+		tried = append(tried, standIns)
+		if len(standIns) == 0 || isRepeated {
 			continue
 		}
+
 		// A render by itself is much cheaper than the search for the cause of its failure.
 		trial := failed.release
 		trial.Effective = withStandIns(trial.Effective, standIns)
@@ -114,23 +129,30 @@ func (r Release) replaceUnknown(ctx context.Context, req Request, failed attempt
 			return next, err
 		}
 	}
+
 	return failed, nil
 }
 
-// exampleAt returns the value that an unknown one replaces. Its author chose it, so it is the likeliest to have the right form.
+// exampleAt returns the value that an unknown one replaces. Its author chose it, so it is the
+// likeliest to have the right form.
 func exampleAt(effective values.Effective, at values.Path) (any, bool) {
 	example, found := effective.Without(at).Lookup(at)
 	return example, found && example != nil && example != ""
 }
 
 // askForExample completes the faults of a render that failed with every stand-in for the value of a target path.
-func (r Release) askForExample(faults []finding.Fault, effective values.Effective, unknown unknownPaths) []finding.Fault {
+func (r Release) askForExample(
+	faults []finding.Fault,
+	effective values.Effective,
+	unknown unknownPaths,
+) []finding.Fault {
 	var names []string
 	for _, leaf := range unknown.leaves {
 		if value, _ := effective.Lookup(leaf); value == values.UnknownText {
 			names = append(names, leaf.String())
 		}
 	}
+
 	if len(names) == 0 || r.Applier != chartcheck.Flux {
 		return faults
 	}
@@ -142,13 +164,19 @@ func (r Release) askForExample(faults []finding.Fault, effective values.Effectiv
 
 	i := slices.IndexFunc(faults, func(f finding.Fault) bool { return f.Code == finding.RenderFailed })
 	if i < 0 && !finding.Refused(faults) {
-		f := chartcheck.Fault(finding.Warning, finding.RenderSkipped, r.Fields.Spec, "not rendered: the chart refuses the placeholder for a value that is not known here")
+		f := chartcheck.Fault(
+			finding.Warning,
+			finding.RenderSkipped,
+			r.Fields.Spec,
+			"not rendered: the chart refuses the placeholder for a value that is not known here",
+		)
 		f.Unchecked = finding.DependsOnCluster
 		return append(faults, f.WithFix(fix))
 	}
 	if i >= 0 && faults[i].RemedyText() == "" && !strings.HasPrefix(faults[i].Field, r.ValuesField+".") {
 		faults[i] = faults[i].WithFix(fix)
 	}
+
 	return faults
 }
 
@@ -183,17 +211,23 @@ func asNumber(_ string, byDefault any) any {
 	return float64(1)
 }
 
-// fillRequired gives a stand-in to each value whose absence fails a render, since a concealed file may set it. If that does not help,
-// it returns the failed render with a remedy.
+// fillRequired gives a stand-in to each value whose absence fails a render, since a concealed file
+// may set it. If that does not help, it returns the failed render with a remedy.
 func (r Release) fillRequired(ctx context.Context, req Request, failed attempt, concealed []string) (attempt, error) {
-	next, sources := failed, strings.Join(concealed, " or ")
+	next := failed
+	sources := strings.Join(concealed, " or ")
 	var assumed []finding.Fault
 	for next.rendered == nil && len(assumed) < maxFilled {
 		at := r.unsetValue(req, next)
 		if at == nil {
 			break
 		}
-		note := chartcheck.Fault(finding.Warning, finding.ReferenceMissing, at.Under(r.ValuesField), "the chart needs this value")
+		note := chartcheck.Fault(
+			finding.Warning,
+			finding.ReferenceMissing,
+			at.Under(r.ValuesField),
+			"the chart needs this value",
+		)
 		note.Remedy = "make sure that " + sources + " sets it"
 		note.Minor = true
 		assumed = append(assumed, note)
@@ -202,6 +236,7 @@ func (r Release) fillRequired(ctx context.Context, req Request, failed attempt, 
 			return failed, err
 		}
 	}
+
 	var err error
 	if finding.Refused(next.faults) {
 		next, err = r.replaceUnknown(ctx, req, next)
@@ -210,6 +245,7 @@ func (r Release) fillRequired(ctx context.Context, req Request, failed attempt, 
 		next.faults = append(next.faults, assumed...)
 		return next, err
 	}
+
 	for i, f := range failed.faults {
 		if f.Code == finding.RenderFailed && !f.OfTemplate && f.RemedyText() == "" {
 			failed.faults[i] = f.WithFix(finding.Fix{
@@ -218,17 +254,21 @@ func (r Release) fillRequired(ctx context.Context, req Request, failed attempt, 
 			})
 		}
 	}
+
 	return failed, err
 }
 
-// unsetValue returns a value that a failed render names, and that neither the release nor the chart sets. It returns nil otherwise.
+// unsetValue returns a value that a failed render names, and that neither the release nor the chart
+// sets. It returns nil otherwise.
 func (r Release) unsetValue(req Request, failed attempt) values.Path {
 	var named []values.Path
 	for _, f := range failed.faults {
-		if field, below := strings.CutPrefix(f.Field, r.ValuesField+"."); below && f.Code == finding.RenderFailed && !strings.Contains(field, "[") {
+		field, below := strings.CutPrefix(f.Field, r.ValuesField+".")
+		if below && f.Code == finding.RenderFailed && !strings.Contains(field, "[") {
 			named = append(named, strings.Split(field, "."))
 		}
 	}
+
 	defaults, _ := req.Tools.Schemas.Defaults(req.Chart) // A chart that renders has them.
 	for _, at := range append(named, failed.read...) {
 		written, isWritten := failed.release.Effective.Lookup(at)
@@ -239,5 +279,6 @@ func (r Release) unsetValue(req Request, failed attempt) values.Path {
 			return at
 		}
 	}
+
 	return nil
 }

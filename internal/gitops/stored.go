@@ -41,14 +41,17 @@ func storedOf(checked Checked) storedCheck {
 	if r == nil {
 		return out
 	}
+
 	s := &storedRender{Result: *r, Objects: len(r.Objects), Definitions: len(r.Definitions)}
 	s.Hooks = slices.Clone(r.Hooks)
 	for i := range s.Hooks {
 		s.Hooks[i].Object = nil
 	}
+
 	for ref, name := range r.Templates {
 		s.Templates = append(s.Templates, storedTemplate{ref, name})
 	}
+
 	out.Rendered = s
 	return out
 }
@@ -73,6 +76,7 @@ func (s *storedRender) with(contents []any) *render.Result {
 	if s == nil {
 		return nil
 	}
+
 	next := func() *unstructured.Unstructured {
 		content, _ := contents[0].(map[string]any)
 		contents = contents[1:]
@@ -82,23 +86,29 @@ func (s *storedRender) with(contents []any) *render.Result {
 	for range s.Objects {
 		out.Objects = append(out.Objects, next())
 	}
+
 	for range s.Definitions {
 		out.Definitions = append(out.Definitions, next())
 	}
+
 	for i := range out.Hooks {
 		out.Hooks[i].Object = next()
 	}
+
 	out.Templates = make(map[object.Ref]string, len(s.Templates))
 	for _, t := range s.Templates {
 		out.Templates[t.Object] = t.Name
 	}
+
 	return &out
 }
 
 func (s storedCheck) restore(r Release, req Request, known Values, rendered *render.Result) Checked {
 	known.Effective = withStandIns(known.Effective, s.StandIns)
 	out := Checked{Values: known, Input: s.Input.Release, Tools: req.Tools, Rendered: rendered, standIns: s.StandIns}
-	out.Faults, out.Input.Chart, out.Input.Effective = s.Faults, req.Chart, known.Effective
+	out.Faults = s.Faults
+	out.Input.Chart = req.Chart
+	out.Input.Effective = known.Effective
 	if r.PostRender.changes() {
 		out.Tools.Renderer = r.postRenderer(req, known)
 	}

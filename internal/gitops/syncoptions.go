@@ -54,12 +54,13 @@ func policyField(written string) values.Path {
 	return nil
 }
 
-// IgnoredSyncOption says why Argo CD silently ignores an item of syncOptions, or of the annotation of an object, and what to do.
-// Both are empty for one that it reads.
+// IgnoredSyncOption says why Argo CD silently ignores an item of syncOptions, or of the annotation
+// of an object, and what to do. Both are empty for one that it reads.
 func IgnoredSyncOption(written string, onObject bool) (problem, remedy string) {
 	if written == "" || argosource.Undecided(written) {
 		return "", ""
 	}
+
 	problem = fmt.Sprintf("Argo CD ignores the sync option %q", written)
 	name, value, _ := strings.Cut(strings.Replace(written, ":", "=", 1), "=")
 	name, value = strings.ToLower(strings.TrimSpace(name)), strings.ToLower(strings.Trim(value, ` "'`))
@@ -69,6 +70,7 @@ func IgnoredSyncOption(written string, onObject bool) (problem, remedy string) {
 	if i := slices.IndexFunc(options, func(o syncOption) bool { return strings.ToLower(o.name) == name }); i >= 0 {
 		options = options[i : i+1]
 	}
+
 	option := slices.MinFunc(options, func(a, b syncOption) int { return distance(a) - distance(b) })
 	allowed := strings.Fields(option.values)
 	switch {
@@ -77,7 +79,10 @@ func IgnoredSyncOption(written string, onObject bool) (problem, remedy string) {
 	case name == "serversidediff":
 		return problem, "it belongs in the annotation " + argocd.AnnotationCompareOptions
 	case policyField(written) != nil:
-		return problem, "remove it; that setting is the field " + policyField(written).Under("spec.syncPolicy") + " of the Application"
+		return problem, "remove it; that setting is the field " + policyField(
+			written,
+		).Under("spec.syncPolicy") +
+			" of the Application"
 	case distance(option) > typos:
 		return problem, "remove it"
 	case !slices.Contains(allowed, value):
@@ -87,5 +92,6 @@ func IgnoredSyncOption(written string, onObject bool) (problem, remedy string) {
 	case onObject && !option.onObjects:
 		return problem + " on an object", "move it to spec.syncPolicy.syncOptions of the Application"
 	}
+
 	return "", ""
 }

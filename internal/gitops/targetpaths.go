@@ -24,17 +24,19 @@ type target struct {
 	unknown bool
 }
 
-// fluxLayers are the values of a HelmRelease: the files of spec.valuesFrom, then spec.values, and among or above those the single values
-// of spec.valuesFrom that have a target path.
+// fluxLayers are the values of a HelmRelease: the files of spec.valuesFrom, then spec.values, and
+// among or above those the single values of spec.valuesFrom that have a target path.
 func fluxLayers(spec fields, namespace string, facts Facts) layers {
 	out := layers{readsFiles: true}
 	refs := spec.maps("valuesFrom")
 	filesBefore := make([]int, len(refs))
 	for i, ref := range refs {
-		if filesBefore[i] = len(out.list); ref.text("targetPath") == "" {
+		filesBefore[i] = len(out.list)
+		if ref.text("targetPath") == "" {
 			out.addReference(item("spec.valuesFrom", i), ref, namespace, facts)
 		}
 	}
+
 	out.readsFiles = false
 
 	files := slices.Clone(out.list)
@@ -44,6 +46,7 @@ func fluxLayers(spec fields, namespace string, facts Facts) layers {
 		if ref.text("targetPath") == "" {
 			continue
 		}
+
 		field := item("spec.valuesFrom", i)
 		firstUnknown := len(out.unknown)
 		added, unknown := out.addTarget(field, ref, namespace, facts)
@@ -62,6 +65,7 @@ func fluxLayers(spec fields, namespace string, facts Facts) layers {
 			out.overrideUnknown(layer)
 		}
 	}
+
 	if len(targets) > 0 {
 		out.orderTargets(files, out.list[len(files)], targets, fluxOf(facts))
 	}
@@ -69,18 +73,22 @@ func fluxLayers(spec fields, namespace string, facts Facts) layers {
 		out.lacks("the previous release")
 		out.unknown[len(out.unknown)-1].Overrides = slices.Clone(out.list)
 	}
+
 	return out
 }
 
-// orderTargets reports the values that two sources set, and leaves the target paths on top unless an older Flux is known to take the
-// other value.
+// orderTargets reports the values that two sources set, and leaves the target paths on top unless
+// an older Flux is known to take the other value.
 func (l *layers) orderTargets(files []values.Layer, written values.Layer, targets []target, version flux.Version) {
-	inline, older := values.Merge(written), version.Before(targetPathsWin)
+	inline := values.Merge(written)
+	older := version.Before(targetPathsWin)
 	var below, above []values.Layer
 	placed := 0
 	for i, t := range targets {
-		below, placed = append(below, files[placed:t.files]...), t.files
-		wins, later := !older, values.Merge(files[t.files:]...)
+		below = append(below, files[placed:t.files]...)
+		placed = t.files
+		wins := !older
+		later := values.Merge(files[t.files:]...)
 		for _, leaf := range values.Merge(t.layer).Leaves() {
 			_, isInline := inline.Lookup(leaf.Path)
 			_, inLaterFile := later.Lookup(leaf.Path)
@@ -88,25 +96,48 @@ func (l *layers) orderTargets(files []values.Layer, written values.Layer, target
 			switch {
 			case t.unknown, isInline && wins && t.inList:
 			case isInline && wins:
-				l.fault(finding.Warning, finding.ShadowedField, leaf.Path.Under("spec.values"), "has no effect, since "+t.field+" sets the same value")
+				l.fault(
+					finding.Warning,
+					finding.ShadowedField,
+					leaf.Path.Under("spec.values"),
+					"has no effect, since "+t.field+" sets the same value",
+				)
 				l.addNote(unlessOlder(version, "this one"))
 				l.advise("set the value in only one of the two places")
 			case isInline:
-				l.fault(finding.Warning, finding.ShadowedField, t.field, fmt.Sprintf("has no effect, since %s prefers %s", version, leaf.Path.Under("spec.values")))
+				l.fault(
+					finding.Warning,
+					finding.ShadowedField,
+					t.field,
+					fmt.Sprintf("has no effect, since %s prefers %s", version, leaf.Path.Under("spec.values")),
+				)
 				l.advise("set the value in only one of the two places")
 			case inLaterFile && !wins:
-				l.fault(finding.Warning, finding.ShadowedField, t.field, fmt.Sprintf("has no effect, since a later file sets %s too", leaf.Path))
+				l.fault(
+					finding.Warning,
+					finding.ShadowedField,
+					t.field,
+					fmt.Sprintf("has no effect, since a later file sets %s too", leaf.Path),
+				)
 				l.advise("move it to the end of valuesFrom")
 			case inLaterFile && version.Since(targetPathsWin) == flux.Unknown:
-				l.fault(finding.Warning, finding.ShadowedField, t.field, fmt.Sprintf("a later file sets %s too", leaf.Path))
+				l.fault(
+					finding.Warning,
+					finding.ShadowedField,
+					t.field,
+					fmt.Sprintf("a later file sets %s too", leaf.Path),
+				)
 				l.addNote(unlessOlder(version, "that value"))
 				l.advise("move this entry to the end of valuesFrom")
 			}
 		}
-		if below = append(below, t.layer); wins {
+
+		below = append(below, t.layer)
+		if wins {
 			above = append(above, t.layer)
 		}
 	}
+
 	if older {
 		l.list = slices.Concat(below, files[placed:], []values.Layer{written}, above)
 	}
@@ -119,20 +150,23 @@ func unlessOlder(version flux.Version, other string) string {
 	return "helm-controller before 1.7 may take " + other + " instead"
 }
 
-// changesInline reports whether helm-controller 1.1 to 1.6 writes a target path into spec.values itself, which it merges last. It
-// shares their lists, and those of their maps that it has not merged with another: none after the first target path.
+// changesInline reports whether helm-controller 1.1 to 1.6 writes a target path into spec.values
+// itself, which it merges last. It shares their lists, and those of their maps that it has not
+// merged with another: none after the first target path.
 func changesInline(path values.Path, inline, before values.Effective, first bool) bool {
 	for depth := 1; depth <= len(path); depth++ {
 		switch values.At(inline.Values(), path[:depth]...).(type) {
 		case []any:
 			return true
 		case map[string]any:
-			if _, merged := values.At(before.Values(), path[:depth]...).(map[string]any); first && !merged && depth < len(path) {
+			_, merged := values.At(before.Values(), path[:depth]...).(map[string]any)
+			if first && !merged && depth < len(path) {
 				return true
 			}
 		default:
 			return false
 		}
 	}
+
 	return false
 }

@@ -17,6 +17,7 @@ func (c *Cache) valuesFile(text []byte, helm3 bool) (map[string]any, error) {
 	if c == nil {
 		return decode(text)
 	}
+
 	type decoded struct {
 		tree map[string]any
 		err  error
@@ -28,6 +29,7 @@ func (c *Cache) valuesFile(text []byte, helm3 bool) (map[string]any, error) {
 	if file.tree == nil {
 		return nil, file.err
 	}
+
 	return values.DeepCopy(file.tree), file.err
 }
 

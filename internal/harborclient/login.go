@@ -22,8 +22,9 @@ const (
 	maxLoginPause   = 5 * time.Minute
 )
 
-// Login keeps the clients that share a password from repeating it after Harbor refused it. Each wrong password locks the account for
-// 1.5 seconds, for everyone, even where Harbor then answers the request as an anonymous one.
+// Login keeps the clients that share a password from repeating it after Harbor refused it. Each
+// wrong password locks the account for 1.5 seconds, for everyone, even where Harbor then answers
+// the request as an anonymous one.
 type Login struct {
 	now    func() time.Time
 	checks singleflight.Group
@@ -75,6 +76,7 @@ func (c *Client) guarded(ctx context.Context, r call) (answer, error) {
 	if login == nil {
 		return c.exchange(ctx, r)
 	}
+
 	var failed error
 	refusal := login.admit(func() error {
 		_, failed = c.exchange(ctx, call{method: http.MethodGet, path: loginPath})
@@ -85,10 +87,12 @@ func (c *Client) guarded(ctx context.Context, r call) (answer, error) {
 		unsent.Arrived = false
 		return answer{}, &unsent
 	}
+
 	a, err := c.exchange(ctx, r)
 	if Is(err, Unauthorized) {
 		login.expire()
 	}
+
 	return a, err
 }
 
@@ -105,11 +109,13 @@ func (c *Client) CheckLogin(ctx context.Context) error {
 	return c.decode(ctx, r, a, new([]json.RawMessage))
 }
 
-// Accepts reports whether Harbor accepts other credentials. A refusal is confirmed once, since Harbor also answers 401 when its database
-// fails during the login.
+// Accepts reports whether Harbor accepts other credentials. A refusal is confirmed once, since
+// Harbor also answers 401 when its database fails during the login.
 func (c *Client) Accepts(ctx context.Context, username, password string) (bool, error) {
 	other := &Client{options: c.options, base: c.base, http: c.http}
-	other.options.Username, other.options.Password, other.options.Login = username, password, nil
+	other.options.Username = username
+	other.options.Password = password
+	other.options.Login = nil
 	for range 2 {
 		err := other.CheckLogin(ctx)
 		if e, ok := errors.AsType[*Error](err); !ok || e.Class != Unauthorized || !e.spoken {

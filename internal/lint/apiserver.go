@@ -49,7 +49,9 @@ func (c *crds) add(u *unstructured.Unstructured) {
 	if *c == nil {
 		*c = crds{}
 	}
-	(*c)[read.Kind] = append((*c)[read.Kind], crd{read, sync.OnceValue(func() memo.Digest { return memo.Sum(u.Object["spec"]) })})
+	(*c)[read.Kind] = append((*c)[read.Kind], crd{read, sync.OnceValue(func() memo.Digest {
+		return memo.Sum(u.Object["spec"])
+	})})
 }
 
 // KnownCRDs are those that every cluster has besides the ones it installs.
@@ -111,7 +113,8 @@ func (s Schema) Digest() memo.Digest {
 	return memo.Sum(s.Bundled, s.Mutated, written)
 }
 
-// Schema prefers the CRDs that the cluster installs, then the given ones, then the bundled ones. The error says that the bundle is damaged.
+// Schema prefers the CRDs that the cluster installs, then the given ones, then the bundled ones.
+// The error says that the bundle is damaged.
 func (s *APIServer) Schema(u *unstructured.Unstructured) (Schema, error) {
 	kind := u.GroupVersionKind().GroupKind()
 	out := Schema{Schema: objectcheck.Schema{Mutated: s.mutated[kind.Group]}, written: s.crds[kind]}
@@ -122,18 +125,23 @@ func (s *APIServer) Schema(u *unstructured.Unstructured) (Schema, error) {
 		}
 		out.written = known
 	}
+
 	for _, c := range out.written {
 		out.CRDs = append(out.CRDs, c.CRD)
 	}
+
 	if len(out.CRDs) > 0 || s.known == nil {
 		return out, nil
 	}
+
 	bundled, err := s.known.bundled.Lookup(kind)
 	if bundled != nil {
 		if _, served := bundled.Version(u.GroupVersionKind().Version); served {
-			out.CRDs, out.Bundled = []*definition.CRD{bundled}, true
+			out.CRDs = []*definition.CRD{bundled}
+			out.Bundled = true
 		}
 	}
+
 	return out, err
 }
 
@@ -166,7 +174,13 @@ func (s *APIServer) add(o Object) {
 }
 
 func (s *APIServer) addManagedNamespace(application *unstructured.Unstructured) {
-	labels, found, _ := unstructured.NestedStringMap(application.Object, "spec", "syncPolicy", "managedNamespaceMetadata", "labels")
+	labels, found, _ := unstructured.NestedStringMap(
+		application.Object,
+		"spec",
+		"syncPolicy",
+		"managedNamespaceMetadata",
+		"labels",
+	)
 	if name := argocd.DestinationOf(application).Namespace; found {
 		s.namespaces[name] = append(s.namespaces[name], labels)
 	}
@@ -175,7 +189,9 @@ func (s *APIServer) addManagedNamespace(application *unstructured.Unstructured) 
 // Labels returns those of a Namespace, and nil where its declarations disagree.
 func (s *APIServer) Labels(namespace string) map[string]string {
 	all := s.namespaces[namespace]
-	if len(all) == 0 || slices.ContainsFunc(all, func(labels map[string]string) bool { return !maps.Equal(labels, all[0]) }) {
+	if len(all) == 0 || slices.ContainsFunc(all, func(labels map[string]string) bool {
+		return !maps.Equal(labels, all[0])
+	}) {
 		return nil
 	}
 	return all[0]

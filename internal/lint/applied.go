@@ -20,7 +20,8 @@ import (
 type Applied struct {
 	// Source is the object as it is written or rendered. Findings are reported there.
 	Source Object
-	// Sent has the namespace, labels and annotations that the applier adds. It shares all but its metadata with the Source.
+	// Sent has the namespace, labels and annotations that the applier adds. It shares all but its
+	// metadata with the Source.
 	Sent *unstructured.Unstructured
 	// By applies it; nil if the repository does not say.
 	By *unstructured.Unstructured
@@ -44,11 +45,13 @@ func (c *Cluster) Applied() []Applied {
 	return slices.Concat(servers...)
 }
 
-// AppliedAt returns what the appliers send to one API server. It is not safe for concurrent use, and the caller must not change the result.
+// AppliedAt returns what the appliers send to one API server. It is not safe for concurrent use,
+// and the caller must not change the result.
 func (c *Cluster) AppliedAt(at *APIServer) []Applied {
 	if at.applied != nil {
 		return at.applied
 	}
+
 	installed := c.Tools()
 	namespaces := map[string]bool{"": true}
 	for _, o := range at.Objects {
@@ -56,10 +59,12 @@ func (c *Cluster) AppliedAt(at *APIServer) []Applied {
 			namespaces[o.GetName()] = true
 		}
 	}
+
 	out := make([]Applied, 0, len(at.Objects))
 	for _, o := range at.Objects {
 		by := applierOf(o)
-		tool, destination := installed.Of(by), c.destination(at.Name, by)
+		tool := installed.Of(by)
+		destination := c.destination(at.Name, by)
 		if namespace := tool.Destination().Created; namespace != nil && !namespaces[namespace.GetName()] {
 			namespaces[namespace.GetName()] = true
 			out = append(out, Applied{Source: o, Sent: namespace, By: by, Destination: destination, Implied: true})
@@ -70,11 +75,13 @@ func (c *Cluster) AppliedAt(at *APIServer) []Applied {
 		}
 		out = append(out, c.AppliedInstead(a, o.Unstructured, at))
 	}
+
 	at.applied = out
 	return out
 }
 
-// AppliedInstead returns what the applier of an object would send for another one, such as that of a render with other values.
+// AppliedInstead returns what the applier of an object would send for another one, such as that of
+// a render with other values.
 func (c *Cluster) AppliedInstead(a Applied, u *unstructured.Unstructured, at *APIServer) Applied {
 	a.Source.Unstructured = u
 	placed := a.Source.Place(func(u *unstructured.Unstructured) (bool, bool) { return c.Namespaced(u, at) })
@@ -88,7 +95,8 @@ func (c *Cluster) AppliedInstead(a Applied, u *unstructured.Unstructured, at *AP
 	return a
 }
 
-// addMetadata replaces the map of labels or annotations, which other objects share. Values of the wrong type stay as they are.
+// addMetadata replaces the map of labels or annotations, which other objects share. Values of the
+// wrong type stay as they are.
 func addMetadata(sent *unstructured.Unstructured, field string, added map[string]string) {
 	metadata, ok := sent.Object["metadata"].(map[string]any)
 	if !ok || len(added) == 0 {
@@ -123,7 +131,8 @@ func (c *Cluster) Destinations(e *Entry) []string {
 	return []string{c.destination(documentServer(e), e.Applier()), c.destination(releaseServer(e), e.Installer())}
 }
 
-// destination names an API server. Argo CD's names hold everywhere, while that of a kubeconfig Secret holds only within its cluster.
+// destination names an API server. Argo CD's names hold everywhere, while that of a kubeconfig
+// Secret holds only within its cluster.
 func (c *Cluster) destination(server string, by *unstructured.Unstructured) string {
 	if server == "" || c.Name == "" || isApplication(by) {
 		return cmp.Or(server, c.Name)

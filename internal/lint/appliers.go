@@ -32,7 +32,8 @@ func (e *Entry) ReadsThisRepository() bool {
 
 // Literal reports whether Flux applies the document of an entry without replacing its variables.
 func (e *Entry) Literal() bool {
-	by, d := e.Applier(), e.Document
+	by := e.Applier()
+	d := e.Document
 	return deploy.KindOf(by) == flux.KindKustomization && d.Built != nil && !d.Built.Substituted
 }
 
@@ -53,8 +54,9 @@ func (r *Release) sendsCRDs(orUpgrade bool) bool {
 	if r.GitOps.Resource != nil {
 		spec = r.GitOps.Resource.Object["spec"]
 	}
-	skipped := r.GitOps.SkipsCRDs || values.StringAt(spec, "install", "crds") == "Skip" || values.At(spec, "install", "skipCRDs") == true
-	return !skipped || orUpgrade && strings.HasPrefix(values.StringAt(spec, "upgrade", "crds"), "Create")
+	skipped := r.GitOps.SkipsCRDs || values.StringAt(spec, "install", "crds") == "Skip" ||
+		values.At(spec, "install", "skipCRDs") == true
+	return !skipped || (orUpgrade && strings.HasPrefix(values.StringAt(spec, "upgrade", "crds"), "Create"))
 }
 
 // documentServer names the API server of an entry's resource, and releaseServer that of the objects which it renders.
@@ -85,8 +87,8 @@ func (e *Entry) Scope() string {
 	return e.Applier().GetName()
 }
 
-// ConflictScope is equal for entries whose owners can take an object from each other. Applications of different environments are in
-// different clusters already, wherever their files are.
+// ConflictScope is equal for entries whose owners can take an object from each other. Applications
+// of different environments are in different clusters already, wherever their files are.
 func (e *Entry) ConflictScope() string {
 	underArgoCD := IsArgoOwner(e.Document) || isApplication(e.Applier())
 	if scope := e.Scope(); !underArgoCD || convention.Samples.In(scope) {
@@ -106,5 +108,6 @@ func remote(owner *unstructured.Unstructured) string { return tools.APIServerOf(
 // Guessed reports whether the entry follows from the bare defaults of a chart that no known release installs.
 func (e *Entry) Guessed() bool { return e.Document.ChartFolder != "" && e.Document.Cluster == "" }
 
-// ReadElsewhere reports whether a path that the resource of an entry cannot read is certainly one of another repository.
+// ReadElsewhere reports whether a path that the resource of an entry cannot read is certainly one
+// of another repository.
 func (e *Entry) ReadElsewhere(name string) bool { return e.snapshot.ReadElsewhere(name) }

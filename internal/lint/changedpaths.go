@@ -8,18 +8,22 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// ChangedPaths has each file that differs between two revisions in exactly one of the sorted lists Compared, Harmless and Unread.
+// ChangedPaths has each file that differs between two revisions in exactly one of the sorted lists
+// Compared, Harmless and Unread.
 type ChangedPaths struct {
 	// Compared files feed a build or a render that both revisions show.
 	Compared []string `json:"compared"`
-	// Harmless files are known to reach no cluster, are excluded and not applied, or are not Compared and differ only in comments.
+	// Harmless files are known to reach no cluster, are excluded and not applied, or are not
+	// Compared and differ only in comments.
 	Harmless []string `json:"harmless"`
 	// Unread are all others.
 	Unread []string `json:"unread"`
-	// WithoutEffect are the Compared files whose builds and renders show no difference, and that have no blocking finding.
+	// WithoutEffect are the Compared files whose builds and renders show no difference, and that
+	// have no blocking finding.
 	WithoutEffect []string `json:"withoutVisibleEffect,omitempty"`
 
-	// Unreported are those of Unread at which no finding says so. Hidden says that one of them may feed something that was not compared.
+	// Unreported are those of Unread at which no finding says so. Hidden says that one of them may
+	// feed something that was not compared.
 	Unreported []string `json:"-"`
 	Hidden     bool     `json:"-"`
 	// SourceCode counts the Unread files that are source code or scripts, and that nothing is known to read.
@@ -79,7 +83,8 @@ func (l PathLine) String() string { return l.Label + l.Names() }
 func byFolder(names []string, depth int) []string {
 	var out []string
 	for len(names) > 0 {
-		parts, count := strings.Split(names[0], "/"), 1
+		parts := strings.Split(names[0], "/")
+		count := 1
 		folder := strings.Join(parts[:min(depth, len(parts))], "/") + "/"
 		for count < len(names) && strings.HasPrefix(names[count], folder) {
 			count++
@@ -91,5 +96,6 @@ func byFolder(names []string, depth int) []string {
 		}
 		names = names[count:]
 	}
+
 	return out
 }

@@ -14,7 +14,8 @@ import (
 // VersionSuffix stands for the commit or digest that Flux appends to a chart's version.
 const VersionSuffix = "+0123456789ab"
 
-// HelmChartSpec returns the spec of the HelmChart of a HelmRelease: its template, or that of the resource which spec.chartRef names.
+// HelmChartSpec returns the spec of the HelmChart of a HelmRelease: its template, or that of the
+// resource which spec.chartRef names.
 func (e *Entry) HelmChartSpec() any {
 	ref := values.At(e.Object.Object, "spec", "chartRef")
 	if values.StringAt(ref, "kind") != "HelmChart" {
@@ -27,10 +28,12 @@ func (e *Entry) HelmChartSpec() any {
 // VersionHasRevision reports whether Flux appends the revision of its source to the chart version of a HelmRelease.
 func (e *Entry) VersionHasRevision() bool {
 	spec := e.HelmChartSpec()
-	return values.StringAt(spec, "reconcileStrategy") == "Revision" && values.StringAt(spec, "sourceRef", "kind") != "HelmRepository"
+	return values.StringAt(spec, "reconcileStrategy") == "Revision" &&
+		values.StringAt(spec, "sourceRef", "kind") != "HelmRepository"
 }
 
-// MayReadVersion reports whether the text of a template may read the version of its chart, also through "with .Chart" or a variable.
+// MayReadVersion reports whether the text of a template may read the version of its chart, also
+// through "with .Chart" or a variable.
 func MayReadVersion(text []byte) bool {
 	return bytes.Count(text, []byte(".Version")) > bytes.Count(text, []byte("KubeVersion.Version"))
 }

@@ -22,7 +22,8 @@ type Checker interface {
 	Kinds() []schema.GroupVersionKind
 	// Namespaced reports whether a resource of one of its kinds gets the default namespace.
 	Namespaced(kind string) bool
-	// Check returns one outcome per release of a resource, or one without a release. It may leave rendering to Outcome.Render.
+	// Check returns one outcome per release of a resource, or one without a release. It may leave
+	// rendering to Outcome.Render.
 	Check(ctx context.Context, req Request) ([]Outcome, error)
 	// Schema returns the JSON schema of a resource, with the values of its chart.
 	Schema(ctx context.Context, req Request) (map[string]any, error)
@@ -51,8 +52,9 @@ type Request struct {
 type Outcome struct {
 	Release *Release
 	Faults  []finding.Fault
-	// Render, unless it is nil, returns the final outcome of a release that has only its chart and values so far. The releases of a
-	// resource are rendered from the last to the first, because the last source of an Application wins.
+	// Render, unless it is nil, returns the final outcome of a release that has only its chart and
+	// values so far. The releases of a resource are rendered from the last to the first, because
+	// the last source of an Application wins.
 	Render func(context.Context) (Outcome, error)
 }
 
@@ -84,7 +86,12 @@ func (c Checkers) For(gvk schema.GroupVersionKind) Checker {
 }
 
 // Admitted returns a Checker that asks the reviewer of a webhook, which is created on first use.
-func Admitted(kinds []schema.GroupVersionKind, reviewer func() (*definition.Reviewer, error), crds func() ([][]byte, error), clusterScoped ...string) Checker {
+func Admitted(
+	kinds []schema.GroupVersionKind,
+	reviewer func() (*definition.Reviewer, error),
+	crds func() ([][]byte, error),
+	clusterScoped ...string,
+) Checker {
 	return admitted{kinds, sync.OnceValues(reviewer), crds, clusterScoped}
 }
 

@@ -18,7 +18,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// Check looks at one cluster and adds its findings to the entries. Package checks has the list. Clusters are checked concurrently.
+// Check looks at one cluster and adds its findings to the entries. Package checks has the list.
+// Clusters are checked concurrently.
 type Check func(ctx context.Context, cluster *Cluster) error
 
 // Cluster is everything that one cluster gets. The one without a name holds the files that stand for themselves.
@@ -28,9 +29,11 @@ type Cluster struct {
 	Snapshot *repo.Snapshot
 	Target
 	Surroundings
-	// Entries are its documents and releases. A release whose chart is missing, or that does not render, is among them without objects.
+	// Entries are its documents and releases. A release whose chart is missing, or that does not
+	// render, is among them without objects.
 	Entries []*Entry
-	// APIServers are the API servers that its objects go to, with its own under the empty name. Argo CD and Flux can apply to others.
+	// APIServers are the API servers that its objects go to, with its own under the empty name.
+	// Argo CD and Flux can apply to others.
 	APIServers map[string]*APIServer
 	// Owners are the resources that apply its objects.
 	Owners *Owners
@@ -61,7 +64,8 @@ type Object struct {
 	// Entry is its origin: that of its document, or of the release that renders it.
 	Entry    *Entry
 	Rendered bool
-	// Owner is the Kustomization, HelmRelease, ResourceSet or Application that applies it; nil if the repository does not say.
+	// Owner is the Kustomization, HelmRelease, ResourceSet or Application that applies it; nil if
+	// the repository does not say.
 	Owner *unstructured.Unstructured
 
 	inCRDFolder bool
@@ -101,6 +105,7 @@ func objectsOf(entries []*Entry, layout Layout) iter.Seq[Object] {
 			if e.Release == nil || e.Release.Rendered == nil {
 				continue
 			}
+
 			for _, o := range e.Sends(e.Release.Rendered, false) {
 				if !yield(o) {
 					return
@@ -115,23 +120,30 @@ func (c *Cluster) Collect(known *KnownCRDs) {
 	c.APIServers = map[string]*APIServer{}
 	server := func(name string) *APIServer {
 		if c.APIServers[name] == nil {
-			c.APIServers[name] = &APIServer{Name: name, known: known, namespaces: map[string][]map[string]string{}, mutated: map[string]bool{}}
+			c.APIServers[name] = &APIServer{
+				Name:       name,
+				known:      known,
+				namespaces: map[string][]map[string]string{},
+				mutated:    map[string]bool{},
+			}
 		}
 		return c.APIServers[name]
 	}
 	for o := range objectsOf(c.Entries, c.Layout) {
 		server(o.server()).add(o)
 	}
+
 	for _, e := range c.Entries {
 		if e.Release != nil && e.Release.Rendered != nil {
 			server(releaseServer(e)).addManagedNamespace(e.Installer())
 		}
 	}
+
 	c.Owners = NewOwners(c.Entries)
 }
 
-// Free releases the APIServers and Owners. If keepApplied is set and a check has asked AppliedAt, it releases only the indexes: the
-// comparison of that cluster asks again.
+// Free releases the APIServers and Owners. If keepApplied is set and a check has asked AppliedAt,
+// it releases only the indexes: the comparison of that cluster asks again.
 func (c *Cluster) Free(keepApplied bool) {
 	asked := false
 	for _, at := range c.APIServers {
@@ -139,7 +151,8 @@ func (c *Cluster) Free(keepApplied bool) {
 		asked = asked || at.applied != nil
 	}
 	if !keepApplied || !asked {
-		c.APIServers, c.Owners = nil, nil
+		c.APIServers = nil
+		c.Owners = nil
 	}
 }
 
@@ -155,7 +168,10 @@ func (c *Cluster) Namespaced(u *unstructured.Unstructured, at *APIServer) (names
 	if schema, _ := at.Schema(u); len(schema.CRDs) > 0 { // The check of the object reports the error.
 		return schema.CRDs[0].Namespaced, true
 	}
-	return c.Capabilities.Namespaced(kind), objectcheck.BuiltIn(u.GroupVersionKind()) && kind.Kind != "PodSecurityPolicy"
+	return c.Capabilities.Namespaced(
+			kind,
+		), objectcheck.BuiltIn(u.GroupVersionKind()) &&
+			kind.Kind != "PodSecurityPolicy"
 }
 
 // Releases returns the entries that have a release.
@@ -177,7 +193,8 @@ func Each(ctx context.Context, entries []*Entry, do func(*Entry)) error {
 	})
 }
 
-// LinesFrom returns the lines of a file from a position on, for checks of how a value is spelled. A file outside the repository has none.
+// LinesFrom returns the lines of a file from a position on, for checks of how a value is spelled. A
+// file outside the repository has none.
 func (c *Cluster) LinesFrom(at repo.Position) []string {
 	lines := c.lines.Get(at.File, func() []string {
 		name, inside := c.Snapshot.Inside(at.File)

@@ -12,7 +12,8 @@ import (
 type Finding struct {
 	repo.Position
 	finding.Fault
-	// Fingerprint identifies it by cluster, resource, release, code, field and object. It depends on no file, line or wording.
+	// Fingerprint identifies it by cluster, resource, release, code, field and object. It depends
+	// on no file, line or wording.
 	Fingerprint string
 	// Topic is equal for findings at one position that say the same about different releases.
 	Topic string
@@ -35,7 +36,8 @@ type Late struct {
 // Reported returns the fault as its check gave it, before it was traced through parent releases.
 func (f Finding) Reported() finding.Fault { return f.reported }
 
-// Keys returns the ways to name what the finding is about: as a field, as a chart value, or as a field of a rendered object.
+// Keys returns the ways to name what the finding is about: as a field, as a chart value, or as a
+// field of a rendered object.
 func (f Finding) Keys() []string {
 	keys := []string{f.Field, f.Source.Path, f.reported.Field, f.reported.Source.Path, f.Object.Field}
 	for _, parent := range []string{".values.", ".valuesObject.", ".valuesInline."} {
@@ -49,7 +51,8 @@ func (f Finding) Keys() []string {
 // RootValuesUnknown is the cause of what is not checked because no known release installs a chart.
 const RootValuesUnknown finding.Cause = "values of a root chart not known"
 
-// OfUnknownRoot reports whether a finding only says that the real values of the chart at the Root of its entry are not known.
+// OfUnknownRoot reports whether a finding only says that the real values of the chart at the Root
+// of its entry are not known.
 func (f Finding) OfUnknownRoot() bool {
 	saysNothingElse := f.Code == finding.RenderSkipped || f.Code == finding.ValuesFileUnused
 	return saysNothingElse && f.Unchecked == RootValuesUnknown

@@ -15,7 +15,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Gap is a part of a cluster that has no entry in it: a build that failed, or a release that the files do not assign to a cluster.
+// Gap is a part of a cluster that has no entry in it: a build that failed, or a release that the
+// files do not assign to a cluster.
 type Gap struct {
 	*references.Gap
 	// APIServer names the API server that gets its objects, unless it is Anywhere.
@@ -29,7 +30,10 @@ type Gap struct {
 func (x *Index) addGaps(at *APIServer) {
 	c := x.cluster
 	x.owners = map[*references.Gap]*Owner{}
-	add := func(g *references.Gap, owner *Owner) { x.Gaps, x.owners[g] = append(x.Gaps, g), owner }
+	add := func(g *references.Gap, owner *Owner) {
+		x.Gaps = append(x.Gaps, g)
+		x.owners[g] = owner
+	}
 	for _, e := range c.Entries {
 		r := e.Release
 		switch {
@@ -39,10 +43,12 @@ func (x *Index) addGaps(at *APIServer) {
 			add(documentGap(e.Document), c.Owners.OfDocument(e))
 		}
 	}
+
 	owners := map[object.ID]*Owner{}
 	for _, o := range c.Owners.All {
 		owners[references.IDOf(o.Object.Unstructured, "")] = o
 	}
+
 	for _, g := range c.Gaps {
 		if g.Anywhere || c.Snapshot.Cluster(c.Name).APIServer(g.APIServer) == at.Name {
 			add(g.Gap, owners[g.By])
@@ -50,7 +56,8 @@ func (x *Index) addGaps(at *APIServer) {
 	}
 }
 
-// isUnread reports whether a document is meant for the cluster and was not understood. Builds and other tools have a Gap instead.
+// isUnread reports whether a document is meant for the cluster and was not understood. Builds and
+// other tools have a Gap instead.
 func (c *Cluster) isUnread(d *repo.Document) bool {
 	if d.Problem == nil || d.FailedBuild != "" || d.OtherRelease != nil {
 		return false
@@ -71,7 +78,8 @@ func documentGap(d *repo.Document) *references.Gap {
 
 // releaseGap has no values for a release that is rendered without some of them.
 func releaseGap(e *Entry) *references.Gap {
-	r, installer := e.Release, e.Installer()
+	r := e.Release
+	installer := e.Installer()
 	names := []string{r.Key.Name, installer.GetName()}
 	if r.GitOps != nil {
 		names = append(names, r.GitOps.Chart.Name)
@@ -80,7 +88,12 @@ func releaseGap(e *Entry) *references.Gap {
 	if r.Rendered == nil {
 		settings = []any{r.Effective.Values(), installer.Object["spec"]}
 	}
-	return references.ReleaseGap(object.RefOf(installer).String(), cmp.Or(r.Key.Namespace, e.Object.GetNamespace()), names, settings)
+	return references.ReleaseGap(
+		object.RefOf(installer).String(),
+		cmp.Or(r.Key.Namespace, e.Object.GetNamespace()),
+		names,
+		settings,
+	)
 }
 
 // OwnerOf returns the owner that applies a gap, or nil.

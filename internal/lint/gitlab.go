@@ -32,6 +32,7 @@ func GitLabSurroundings(e *Entry, entries []*Entry) gitlabchart.Surroundings {
 			others = append(others, o)
 		}
 	}
+
 	partial := e.Release.Applier == chartcheck.HelmCommand || e.Release.Applier == chartcheck.Helm
 	return gitlabchart.Surroundings{
 		Partial: partial,
@@ -54,7 +55,9 @@ func GitLabSurroundings(e *Entry, entries []*Entry) gitlabchart.Surroundings {
 		},
 		// NGINX and HAProxy take NAMESPACE/SERVICE:PORT, in a ConfigMap or in the values of their release.
 		Forwards: func(service string) bool {
-			namesService := func(text string) bool { return strings.Contains(text, e.Release.Key.Namespace+"/"+service+":") }
+			namesService := func(text string) bool {
+				return strings.Contains(text, e.Release.Key.Namespace+"/"+service+":")
+			}
 			return slices.ContainsFunc(others, func(o Object) bool { return values.AnyString(o.Object, namesService) })
 		},
 	}

@@ -24,8 +24,8 @@ const (
 	ForValidate Hidden = "forValidate"
 )
 
-// Hide is the only place where an entry loses a finding. It records the reason for each one that a function chooses, by its index
-// before the call, and returns their number.
+// Hide is the only place where an entry loses a finding. It records the reason for each one that a
+// function chooses, by its index before the call, and returns their number.
 func (e *Entry) Hide(why Hidden, chosen func(i int, f Finding) bool) int {
 	var kept []Finding
 	for i, f := range e.Findings {

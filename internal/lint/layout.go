@@ -46,17 +46,19 @@ type likelihood int
 
 const (
 	notApplied likelihood = iota
-	// mayBeApplied is a manifest that something outside the repository may apply, such as an Application made in Argo CD's web UI.
+	// mayBeApplied is a manifest that something outside the repository may apply, such as an
+	// Application made in Argo CD's web UI.
 	mayBeApplied
 	isApplied
 )
 
-// Applies reports whether the document of an entry is meant for a cluster. Where a repository says what it applies, other
-// files are examples, fixtures and leftovers.
+// Applies reports whether the document of an entry is meant for a cluster. Where a repository says
+// what it applies, other files are examples, fixtures and leftovers.
 func (l Layout) Applies(e *Entry) bool { return l.likelihoodOf(e) == isApplied }
 
-// MayApply reports whether a change of an object can harm a cluster. That holds for what build prints and for the manifests that
-// may be applied from outside, but not for the defaults of a chart that nothing installs.
+// MayApply reports whether a change of an object can harm a cluster. That holds for what build
+// prints and for the manifests that may be applied from outside, but not for the defaults of a
+// chart that nothing installs.
 func (l Layout) MayApply(o Object) bool {
 	switch {
 	case o.Entry.Guessed():
@@ -69,7 +71,8 @@ func (l Layout) MayApply(o Object) bool {
 	return l.likelihoodOf(o.Entry) != notApplied
 }
 
-// IsLooseRelease reports whether an entry comes from a HelmRelease in a file that nothing applies, beside others that something does.
+// IsLooseRelease reports whether an entry comes from a HelmRelease in a file that nothing applies,
+// beside others that something does.
 func (l Layout) IsLooseRelease(e *Entry) bool {
 	d := e.Document
 	isPlainFile := e.Cluster == "" && d.Built == nil && d.AppliedBy() == nil
@@ -77,10 +80,17 @@ func (l Layout) IsLooseRelease(e *Entry) bool {
 }
 
 func (l Layout) likelihoodOf(e *Entry) likelihood {
-	d, annotations := e.Document, e.Document.GetAnnotations()
+	d := e.Document
+	annotations := e.Document.GetAnnotations()
 	switch group := d.GroupVersionKind().Group; {
-	case e.Parent != nil, d.Problem != nil, d.ChartFolder != "", d.GetKind() == "", d.GetAPIVersion() == "", strings.HasSuffix(group, "config.k8s.io"),
-		annotations["config.kubernetes.io/local-config"] == "true", e.snapshot.Overridden(d):
+	case e.Parent != nil,
+		d.Problem != nil,
+		d.ChartFolder != "",
+		d.GetKind() == "",
+		d.GetAPIVersion() == "",
+		strings.HasSuffix(group, "config.k8s.io"),
+		annotations["config.kubernetes.io/local-config"] == "true",
+		e.snapshot.Overridden(d):
 		return notApplied
 	case tools.Of(e.Applier()).Role(deploy.Object{Unstructured: &d.Unstructured}) == deploy.Ignored:
 		return notApplied
@@ -91,5 +101,6 @@ func (l Layout) likelihoodOf(e *Entry) likelihood {
 	case l.Managed, l.Apart(d) && IsSample(d.File):
 		return mayBeApplied
 	}
+
 	return isApplied
 }

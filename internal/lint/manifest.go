@@ -27,12 +27,14 @@ type Staged struct {
 	Object *unstructured.Unstructured
 }
 
-// Manifest returns the objects of a release that was rendered. Its Objects are those that Entry.Sends returns for an install.
+// Manifest returns the objects of a release that was rendered. Its Objects are those that
+// Entry.Sends returns for an install.
 func (r *Release) Manifest() Manifest {
 	sent := map[*unstructured.Unstructured]bool{}
 	for _, u := range slices.Concat(r.sends(r.Rendered, false)) {
 		sent[u] = true
 	}
+
 	byOperator := r.Applier == chartcheck.Operator
 	var m Manifest
 	// An empty reason says that the release needs the object, whoever applies it.
@@ -53,18 +55,22 @@ func (r *Release) Manifest() Manifest {
 	for _, d := range r.Rendered.Definitions {
 		add(Staged{Object: d}, "the release skips the crds folder")
 	}
+
 	for _, h := range r.Rendered.Hooks {
 		events, reason := r.describeEvents(h)
 		add(Staged{fmt.Sprintf("%s hook, weight %d", events, h.Weight), h.Object}, reason)
 	}
+
 	for _, u := range r.Rendered.Objects {
 		add(Staged{Object: u}, "")
 	}
+
 	for _, w := range r.Rendered.Warnings {
 		if byOperator && w.Reason == render.UnknownHookEvent {
 			m.NotApplied = append(m.NotApplied, w.Text)
 		}
 	}
+
 	return m
 }
 

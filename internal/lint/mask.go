@@ -9,9 +9,11 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Masker removes secrets from the output about some entries. Findings, names and notes keep their secrets until they are printed.
+// Masker removes secrets from the output about some entries. Findings, names and notes keep their
+// secrets until they are printed.
 type Masker struct {
-	// suspects are cheap to make, and may take a name for a secret. Few texts have a suspect, and only those need the rendered objects.
+	// suspects are cheap to make, and may take a name for a secret. Few texts have a suspect, and
+	// only those need the rendered objects.
 	suspects func() []values.Redactor
 	secrets  func() values.Redactor
 }
@@ -23,14 +25,19 @@ func NewMasker(entries ...*Entry) Masker {
 	}
 	change := entries[0].change
 	return Masker{
-		suspects: sync.OnceValue(func() []values.Redactor { return append(slices.Clip(change.suspects()), secretsOfValues(entries)) }),
-		secrets:  sync.OnceValue(func() values.Redactor { return change.secrets().With(SecretValues(entries...)) }),
+		suspects: sync.OnceValue(func() []values.Redactor {
+			return append(slices.Clip(change.suspects()), secretsOfValues(entries))
+		}),
+		secrets: sync.OnceValue(func() values.Redactor { return change.secrets().With(SecretValues(entries...)) }),
 	}
 }
 
-// ChangeMasker returns the Masker for a comparison, given the entries of all its revisions. It also knows what the change removes.
+// ChangeMasker returns the Masker for a comparison, given the entries of all its revisions. It also
+// knows what the change removes.
 func ChangeMasker(entries []*Entry) *Masker {
-	return newMasker(entries, slices.DeleteFunc(slices.Clone(entries), func(e *Entry) bool { return e.State == Unchanged }))
+	return newMasker(entries, slices.DeleteFunc(slices.Clone(entries), func(e *Entry) bool {
+		return e.State == Unchanged
+	}))
 }
 
 // newMasker takes the entries whose credentials are masked, and those among them that the output is about.
@@ -63,7 +70,9 @@ func (r *Result) MaskLike(other *Result) { r.MaskWith(other.change) }
 
 // Masker returns the one for the texts that belong to no entry.
 func (r *Result) Masker() Masker {
-	checked := slices.DeleteFunc(slices.Clone(r.Entries), func(e *Entry) bool { return e.Release != nil && e.State == Unchanged })
+	checked := slices.DeleteFunc(slices.Clone(r.Entries), func(e *Entry) bool {
+		return e.Release != nil && e.State == Unchanged
+	})
 	if len(checked) == 0 && r.change != nil {
 		return *r.change
 	}
@@ -84,7 +93,8 @@ func (m Masker) Text(text string) string {
 	return finding.WithoutCredentials(text)
 }
 
-// Quotation is Text for a text that may quote any value of the files, so it also masks what has the form of a credential.
+// Quotation is Text for a text that may quote any value of the files, so it also masks what has the
+// form of a credential.
 func (m Masker) Quotation(text string) string {
 	return finding.WithoutCredentials(m.secrets().Text(text))
 }
@@ -110,7 +120,8 @@ func needsObjects[T any](m Masker, value T) (needs bool) {
 	return needs
 }
 
-// KeepForMasking saves the rendered objects that the output about the cluster needs. Only they tell a name from a secret.
+// KeepForMasking saves the rendered objects that the output about the cluster needs. Only they tell
+// a name from a secret.
 func (c *Cluster) KeepForMasking() {
 	rendered := slices.DeleteFunc(slices.Clone(c.Entries), func(e *Entry) bool {
 		return e.Parent == nil && (e.Release == nil || e.Release.Rendered == nil)

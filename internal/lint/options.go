@@ -1,5 +1,6 @@
-// Package lint is the model that checks read and write: clusters with their entries, objects, owners, gaps and findings.
-// Package fleet assembles it. Neither knows a product: the kinds come from Checkers.
+// Package lint is the model that checks read and write: clusters with their entries, objects,
+// owners, gaps and findings. Package fleet assembles it. Neither knows a product: the kinds come
+// from Checkers.
 package lint
 
 import (
@@ -31,8 +32,8 @@ type Options struct {
 	// CRDs and Cache are handed to the Checks. Both may be nil.
 	CRDs  *KnownCRDs
 	Cache *memo.Cache
-	// ChartFiles returns the files that the HelmRelease of an entry has its chart from, in place of those of the snapshot. It and its
-	// result may be nil.
+	// ChartFiles returns the files that the HelmRelease of an entry has its chart from, in place of
+	// those of the snapshot. It and its result may be nil.
 	ChartFiles func(*Entry) fs.FS
 	// RunningChart returns the Request.RunningChart of an entry. It is nil without a base revision.
 	RunningChart func(*Entry) string

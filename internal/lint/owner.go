@@ -12,8 +12,8 @@ import (
 
 // Owner is a resource that applies objects, as a node of the graph in Owners.
 type Owner struct {
-	// Object is the resource. Its Entry is nil if the graph knows it only as the applier of something else, as with an Application
-	// that is written outside the cluster.
+	// Object is the resource. Its Entry is nil if the graph knows it only as the applier of
+	// something else, as with an Application that is written outside the cluster.
 	Object Object
 	Kind   deploy.Kind
 	// Namespace is the one that it gets, whether or not it is written.
@@ -79,33 +79,43 @@ func (o *Owner) Below(other *Owner) bool {
 // Beside reports whether two owners are on one API server, so that they can name each other.
 func (o *Owner) Beside(other *Owner) bool { return o.place == other.place }
 
-// DoneBefore reports whether, on a running cluster, the owner has applied and pruned a commit before another one starts on it.
-// Only dependsOn between Kustomizations of one source promises that: Flux compares no other revisions, and Argo CD's waves do not
-// keep a child Application from syncing by itself. Either owner may be nil.
+// DoneBefore reports whether, on a running cluster, the owner has applied and pruned a commit
+// before another one starts on it. Only dependsOn between Kustomizations of one source promises
+// that: Flux compares no other revisions, and Argo CD's waves do not keep a child Application from
+// syncing by itself. Either owner may be nil.
 func (o *Owner) DoneBefore(other *Owner) bool {
 	if o == nil || other == nil || o == other || o.Kind != flux.KindKustomization {
 		return false
 	}
-	seen, todo := map[*Owner]bool{other: true}, []*Owner{other}
+
+	seen := map[*Owner]bool{other: true}
+	todo := []*Owner{other}
 	for len(todo) > 0 {
 		at := todo[0]
 		todo = todo[1:]
 		for _, d := range at.DependsOn {
-			if d.Owner != nil && d.Ready && !seen[d.Owner] && d.Owner.Kind == at.Kind && d.Owner.source() == at.source() {
+			if d.Owner != nil && d.Ready && !seen[d.Owner] && d.Owner.Kind == at.Kind &&
+				d.Owner.source() == at.source() {
 				seen[d.Owner], todo = true, append(todo, d.Owner)
 			}
 		}
 	}
+
 	return seen[o]
 }
 
 func (o *Owner) source() [3]string {
 	ref := o.Spec("sourceRef")
-	return [3]string{values.StringAt(ref, "kind"), cmp.Or(values.StringAt(ref, "namespace"), o.Namespace), values.StringAt(ref, "name")}
+	return [3]string{
+		values.StringAt(ref, "kind"),
+		cmp.Or(values.StringAt(ref, "namespace"), o.Namespace),
+		values.StringAt(ref, "name"),
+	}
 }
 
-// StartsAfter reports whether the owner, when it is new, applies nothing until another one has applied its objects: that one creates
-// it, or it waits for that one through dependsOn, wait and health checks. Either owner may be nil.
+// StartsAfter reports whether the owner, when it is new, applies nothing until another one has
+// applied its objects: that one creates it, or it waits for that one through dependsOn, wait and
+// health checks. Either owner may be nil.
 func (o *Owner) StartsAfter(other *Owner) bool {
 	if o == nil || other == nil || o == other {
 		return false
@@ -130,14 +140,17 @@ func (m Milestone) Prerequisites() []Milestone {
 		}
 		return out
 	}
+
 	for _, d := range o.DependsOn {
 		if d.Owner != nil && d.Ready {
 			out = append(out, Milestone{d.Owner, true})
 		}
 	}
+
 	if o.Parent != nil && !o.Shared {
 		out = append(out, Milestone{Owner: o.Parent})
 	}
+
 	return out
 }
 
@@ -159,5 +172,6 @@ func (m Milestone) WayTo(goal Milestone) []Milestone {
 			}
 		}
 	}
+
 	return nil
 }

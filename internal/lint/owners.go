@@ -23,7 +23,8 @@ type Owners struct {
 	All []*Owner
 
 	byName map[ownerName]*Owner
-	// written finds the appliers of documents. A build knows them only as they are written, and not always with their cluster.
+	// written finds the appliers of documents. A build knows them only as they are written, and not
+	// always with their cluster.
 	written  map[object.ID][]*Owner
 	appliers map[applierKey]*Owner
 	// declared has the owner that a document is, and installers the one that installs the release of an entry.
@@ -48,8 +49,11 @@ type applierKey struct {
 // NewOwners returns the graph of some entries, which may be those of several clusters.
 func NewOwners(entries []*Entry) *Owners {
 	g := &Owners{
-		byName: map[ownerName]*Owner{}, written: map[object.ID][]*Owner{}, appliers: map[applierKey]*Owner{},
-		declared: map[*repo.Document]*Owner{}, installers: map[*Entry]*Owner{},
+		byName:     map[ownerName]*Owner{},
+		written:    map[object.ID][]*Owner{},
+		appliers:   map[applierKey]*Owner{},
+		declared:   map[*repo.Document]*Owner{},
+		installers: map[*Entry]*Owner{},
 	}
 	var objects []Object
 	for o := range objectsOf(entries, Layout{}) {
@@ -61,11 +65,13 @@ func NewOwners(entries []*Entry) *Owners {
 			g.declared[o.Entry.Document] = owner
 		}
 	}
+
 	for _, e := range entries {
 		if e.Release != nil {
 			g.addRelease(e)
 		}
 	}
+
 	for _, o := range objects {
 		by := g.Of(o)
 		if by != nil {
@@ -75,9 +81,11 @@ func NewOwners(entries []*Entry) *Owners {
 			g.add(o).adopt(by)
 		}
 	}
+
 	for _, o := range g.All {
 		g.link(o)
 	}
+
 	return g
 }
 
@@ -89,8 +97,9 @@ func (g *Owners) Of(o Object) *Owner {
 	return g.applier(o.Entry, o.Entry.Document.AppliedBy())
 }
 
-// OfRelease returns the owner that applies what an entry renders, or nil. For an ApplicationSet it is the generated Application,
-// and for a chart in a kustomization file it is the applier of that file.
+// OfRelease returns the owner that applies what an entry renders, or nil. For an ApplicationSet it
+// is the generated Application, and for a chart in a kustomization file it is the applier of that
+// file.
 func (g *Owners) OfRelease(e *Entry) *Owner { return g.installers[e] }
 
 // OfDocument returns the owner that applies the resource of an entry, or nil.
@@ -126,7 +135,10 @@ func resourceOf(e *Entry) Object {
 }
 
 func nameOfOwner(o Object) ownerName {
-	return ownerName{ownerPlace{o.Entry.Cluster, o.Entry.Scope(), o.server()}, nameOf(deploy.KindOf(o.Unstructured), o.AppliedNamespace(), o.GetName())}
+	return ownerName{
+		ownerPlace{o.Entry.Cluster, o.Entry.Scope(), o.server()},
+		nameOf(deploy.KindOf(o.Unstructured), o.AppliedNamespace(), o.GetName()),
+	}
 }
 
 // add returns the owner that an object is, and creates it at its first mention.
@@ -139,7 +151,13 @@ func (g *Owners) add(o Object) *Owner {
 }
 
 func (g *Owners) create(o Object, name ownerName) *Owner {
-	owner := &Owner{Object: o, Kind: deploy.KindOf(o.Unstructured), Namespace: name.Namespace, Name: name.Name, place: name.place}
+	owner := &Owner{
+		Object:    o,
+		Kind:      deploy.KindOf(o.Unstructured),
+		Namespace: name.Namespace,
+		Name:      name.Name,
+		place:     name.place,
+	}
 	written := nameOf(owner.Kind, o.GetNamespace(), owner.Name)
 	g.All, g.written[written] = append(g.All, owner), append(g.written[written], owner)
 	return owner
@@ -172,15 +190,19 @@ func (g *Owners) applier(e *Entry, by *build.Resource) *Owner {
 	u := &unstructured.Unstructured{Object: by.Object}
 	owner := g.asWritten(u, e.Cluster, by.Cluster, "")
 	if owner == nil {
-		owner = g.create(Object{Unstructured: u}, ownerName{ownerPlace{cluster: e.Cluster}, nameOf(deploy.KindOf(u), NamespaceOf(u, ""), u.GetName())})
+		owner = g.create(
+			Object{Unstructured: u},
+			ownerName{ownerPlace{cluster: e.Cluster}, nameOf(deploy.KindOf(u), NamespaceOf(u, ""), u.GetName())},
+		)
 		owner.adopt(g.applier(e, by.AppliedBy))
 	}
 	g.appliers[key] = owner
 	return owner
 }
 
-// asWritten returns the owner with the name of a resource, from the first of some clusters that has one. Files outside any cluster may
-// repeat a name for each environment, so an Application must have the same spec too.
+// asWritten returns the owner with the name of a resource, from the first of some clusters that has
+// one. Files outside any cluster may repeat a name for each environment, so an Application must
+// have the same spec too.
 func (g *Owners) asWritten(u *unstructured.Unstructured, clusters ...string) *Owner {
 	candidates := g.written[nameOf(deploy.KindOf(u), u.GetNamespace(), u.GetName())]
 	for _, cluster := range clusters {
@@ -198,6 +220,7 @@ func (g *Owners) asWritten(u *unstructured.Unstructured, clusters ...string) *Ow
 			return namesake
 		}
 	}
+
 	return nil
 }
 
@@ -217,8 +240,13 @@ func (g *Owners) link(o *Owner) {
 	if !flux.IsOwner(o.Kind) {
 		return
 	}
+
 	for _, ref := range values.MapsAt(o.Object.Object, "spec", "dependsOn") {
-		d := Dependency{Kind: o.Kind, Namespace: cmp.Or(values.StringAt(ref, "namespace"), o.Namespace), Name: values.StringAt(ref, "name")}
+		d := Dependency{
+			Kind:      o.Kind,
+			Namespace: cmp.Or(values.StringAt(ref, "namespace"), o.Namespace),
+			Name:      values.StringAt(ref, "name"),
+		}
 		d.Ready = ref["readyExpr"] == nil && (o.Kind != flux.KindResourceSet || ref["ready"] == true)
 		if ref["kind"] != nil {
 			d.Kind = deploy.KindIn(ref)
@@ -226,23 +254,29 @@ func (g *Owners) link(o *Owner) {
 		if !flux.IsOwner(d.Kind) {
 			d.Kind = ""
 		}
+
 		d.Owner = g.Find(o, d.Kind, d.Namespace, d.Name)
 		o.DependsOn = append(o.DependsOn, d)
 	}
+
 	if o.Kind == flux.KindHelmRelease {
 		return
 	}
+
 	awaited := o.Children
 	if o.Spec("wait") != true {
 		awaited = nil
 		for _, ref := range values.MapsAt(o.Object.Object, "spec", "healthChecks") {
 			kind := deploy.KindIn(ref)
-			if named := g.Find(o, kind, values.StringAt(ref, "namespace"), values.StringAt(ref, "name")); named != nil && remote(o.Object.Unstructured) == "" {
+			named := g.Find(o, kind, values.StringAt(ref, "namespace"), values.StringAt(ref, "name"))
+			if named != nil && remote(o.Object.Unstructured) == "" {
 				awaited = append(awaited, named)
 			}
 		}
 	}
+
 	o.Awaits = slices.DeleteFunc(slices.Clone(awaited), func(other *Owner) bool {
-		return other == o || !flux.IsOwner(other.Kind) || flux.HasHealthExpression(o.Object.Unstructured, other.Object.GetKind())
+		return other == o || !flux.IsOwner(other.Kind) ||
+			flux.HasHealthExpression(o.Object.Unstructured, other.Object.GetKind())
 	})
 }

@@ -9,7 +9,9 @@ import (
 
 // Below reports whether a name is one of the paths, or lies below one.
 func Below(name string, paths ...string) bool {
-	return slices.ContainsFunc(paths, func(p string) bool { return p == "." || name == p || strings.HasPrefix(name, p+"/") })
+	return slices.ContainsFunc(paths, func(p string) bool {
+		return p == "." || name == p || strings.HasPrefix(name, p+"/")
+	})
 }
 
 // FolderAbove returns the nearest folder above a name that has one of the files, empty for none.

@@ -15,10 +15,11 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
 )
 
-// Placed says which object of which API server an applier makes of a written or rendered one. What build prints, what admission
-// policies review and what a comparison pairs all start from it.
+// Placed says which object of which API server an applier makes of a written or rendered one. What
+// build prints, what admission policies review and what a comparison pairs all start from it.
 type Placed struct {
-	// Unstructured has the namespace that it gets, so that spelling out the default changes nothing. It may be the written object.
+	// Unstructured has the namespace that it gets, so that spelling out the default changes
+	// nothing. It may be the written object.
 	*unstructured.Unstructured
 	// ID has the generateName of an object without a name.
 	ID   object.ID
@@ -45,7 +46,8 @@ func (o Object) Place(scope Scope) Placed {
 	return out
 }
 
-// PlaceGenerated is Place for the resource of the entry, or for an Application that it generates, with a default namespace.
+// PlaceGenerated is Place for the resource of the entry, or for an Application that it generates,
+// with a default namespace.
 func (e *Entry) PlaceGenerated(u *unstructured.Unstructured, namespace string) Placed {
 	out := placed(u, cmp.Or(u.GetNamespace(), namespace))
 	out.Server = Object{Entry: e}.writtenServer()
@@ -72,13 +74,18 @@ func placed(u *unstructured.Unstructured, namespace string) Placed {
 // Identify names an object as it is written. One without a name goes by its generateName.
 func Identify(content map[string]any) object.ID {
 	u := unstructured.Unstructured{Object: content}
-	return object.ID{GroupKind: u.GroupVersionKind().GroupKind(), Namespace: u.GetNamespace(), Name: cmp.Or(u.GetName(), u.GetGenerateName())}
+	return object.ID{
+		GroupKind: u.GroupVersionKind().GroupKind(),
+		Namespace: u.GetNamespace(),
+		Name:      cmp.Or(u.GetName(), u.GetGenerateName()),
+	}
 }
 
 // DefaultNamespace returns that of the object's applier. A Flux Kustomization has none.
 func (o Object) DefaultNamespace() string {
 	by := applierOf(o)
-	if !o.Rendered || o.Entry.Release.Applier == chartcheck.Kustomize { // Helm's namespace reaches only the templates that write it.
+	if !o.Rendered ||
+		o.Entry.Release.Applier == chartcheck.Kustomize { // Helm's namespace reaches only the templates that write it.
 		return tools.Of(by).Destination().Namespace
 	}
 	if written := argocd.DestinationOf(by).Namespace; written != "" && !applicationset.HasMark(written) {
@@ -109,14 +116,20 @@ func (e *Entry) Written() Object {
 	return Object{Unstructured: &e.Document.Unstructured, Entry: e, Owner: e.Applier()}
 }
 
-// Sends returns what the applier of the entry's release sends of a render, which may be a later one than the release has. With
-// orUpgrade it includes what only an upgrade sends.
+// Sends returns what the applier of the entry's release sends of a render, which may be a later one
+// than the release has. With orUpgrade it includes what only an upgrade sends.
 func (e *Entry) Sends(rendered *render.Result, orUpgrade bool) []Object {
 	definitions, others := e.Release.sends(rendered, orUpgrade)
 	all := slices.Concat(definitions, others)
 	out := make([]Object, len(all))
 	for i, u := range all {
-		out[i] = Object{Unstructured: u, Entry: e, Rendered: true, Owner: e.Installer(), inCRDFolder: i < len(definitions)}
+		out[i] = Object{
+			Unstructured: u,
+			Entry:        e,
+			Rendered:     true,
+			Owner:        e.Installer(),
+			inCRDFolder:  i < len(definitions),
+		}
 	}
 	return out
 }

@@ -42,11 +42,13 @@ type Stage struct {
 
 // Plan returns what the owner's tool does with its objects. The caller adds what the owner itself waits for.
 func (o *Owner) Plan(installed tools.Installed) Plan {
-	deployed, original := make([]deploy.Object, len(o.Objects)), make(map[deploy.Object]Object, len(o.Objects))
+	deployed := make([]deploy.Object, len(o.Objects))
+	original := make(map[deploy.Object]Object, len(o.Objects))
 	for i, applied := range o.Objects {
 		deployed[i] = applied.Deployed()
 		original[deployed[i]] = applied
 	}
+
 	originals := func(objects []deploy.Object) []Object {
 		out := make([]Object, len(objects))
 		for i, d := range objects {
@@ -57,8 +59,12 @@ func (o *Owner) Plan(installed tools.Installed) Plan {
 	order := installed.Of(o.Object.Unstructured).Stages(deployed)
 	plan := Plan{Later: originals(order.Later), AwaitsChildren: order.AwaitsChildren, Remedy: order.Remedy}
 	for _, s := range order.Stages {
-		plan.Stages = append(plan.Stages, Stage{s.Name, originals(s.Objects), originals(s.Resolved), s.Atomic, s.Awaits})
+		plan.Stages = append(
+			plan.Stages,
+			Stage{s.Name, originals(s.Objects), originals(s.Resolved), s.Atomic, s.Awaits},
+		)
 	}
+
 	return plan
 }
 
@@ -71,10 +77,11 @@ func RunsPods(u *unstructured.Unstructured) bool {
 	return diff.RollsOut(u)
 }
 
-// Preinstalled reports whether the kind of an object needs no CRD from the repository: it was given with --crds, or belongs to Flux or
-// Argo CD, which are installed before they apply anything.
+// Preinstalled reports whether the kind of an object needs no CRD from the repository: it was given
+// with --crds, or belongs to Flux or Argo CD, which are installed before they apply anything.
 func (s *APIServer) Preinstalled(u *unstructured.Unstructured) bool {
-	return tools.IsResource(u) || tools.IsOwner(deploy.KindOf(u)) || s.known != nil && s.known.has(u.GroupVersionKind().GroupKind())
+	return tools.IsResource(u) || tools.IsOwner(deploy.KindOf(u)) ||
+		(s.known != nil && s.known.has(u.GroupVersionKind().GroupKind()))
 }
 
 // APIServerOf returns where an object is applied.

@@ -30,12 +30,14 @@ func (c *Cluster) IndexAt(at *APIServer) *Index {
 	if at.index != nil {
 		return at.index
 	}
+
 	table := c.References()
 	x := &Index{Index: table.NewIndex(), Table: table, cluster: c, objects: map[*unstructured.Unstructured][]Object{}}
 	for _, o := range at.Objects {
 		x.Add(o.Unstructured, o.AppliedNamespace())
 		x.objects[o.Unstructured] = append(x.objects[o.Unstructured], o)
 	}
+
 	// The resource of an owner may be generated, or be on another API server.
 	for _, o := range c.Owners.All {
 		resource := o.Object.Unstructured
@@ -47,6 +49,7 @@ func (c *Cluster) IndexAt(at *APIServer) *Index {
 			x.Insert(references.Provided{ID: references.Namespace(o.Namespace), By: resource})
 		}
 	}
+
 	x.addGaps(at)
 	at.index = x
 	return x

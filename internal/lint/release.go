@@ -14,7 +14,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Release is a chart with its values. Chart, Rendered and Check are dropped after the checks, unless Options.Keep is set.
+// Release is a chart with its values. Chart, Rendered and Check are dropped after the checks,
+// unless Options.Keep is set.
 type Release struct {
 	Key     object.ReleaseKey
 	Applier chartcheck.Applier
@@ -22,14 +23,16 @@ type Release struct {
 	GitOps *gitops.Release
 	// Chart is nil if it is not available.
 	Chart *chart.Chart
-	// Effective are the values above the chart's defaults, and Missing names the sources of further ones that are not known.
+	// Effective are the values above the chart's defaults, and Missing names the sources of further
+	// ones that are not known.
 	Effective values.Effective
 	Missing   []string
 	// UnknownSources says which values each of Missing can set.
 	UnknownSources values.UnknownSources
 	// DecisiveSources are those of Missing that can change the render by more than the text of a stand-in.
 	DecisiveSources []string
-	// Inputs identifies all that the check of a Flux, Argo CD or Kustomize release depends on. It is zero if that is not known.
+	// Inputs identifies all that the check of a Flux, Argo CD or Kustomize release depends on. It
+	// is zero if that is not known.
 	Inputs memo.Digest
 	// Rendered is nil if nothing was rendered.
 	Rendered *render.Result
@@ -59,7 +62,8 @@ const (
 	Unrendered
 )
 
-// RenderSkipped renders a release that a survey left out. It returns nil for any other, and for one that does not render.
+// RenderSkipped renders a release that a survey left out. It returns nil for any other, and for one
+// that does not render.
 func (r *Release) RenderSkipped(ctx context.Context) *render.Result {
 	if r.Deferred == nil {
 		return nil
@@ -74,7 +78,8 @@ func (r *Release) RenderSkipped(ctx context.Context) *render.Result {
 // Rerender renders the release with another chart or other values.
 func (r *Release) Rerender(ctx context.Context, c *chart.Chart, effective values.Effective) (*render.Result, error) {
 	check := r.Check
-	check.Chart, check.Effective = c, effective
+	check.Chart = c
+	check.Effective = effective
 	rendered, err := r.Tools.Renderer.Render(ctx, check.Request())
 	if err != nil {
 		return nil, err

@@ -62,7 +62,8 @@ func (c Checkers) resource(d *unstructured.Unstructured) *Resource {
 	return &r
 }
 
-// InNamespace returns a resource in the namespace that kubectl would put it into. The result shares content with the argument.
+// InNamespace returns a resource in the namespace that kubectl would put it into. The result shares
+// content with the argument.
 func (c Checkers) InNamespace(u *unstructured.Unstructured) *unstructured.Unstructured {
 	metadata, ok := u.Object["metadata"].(map[string]any)
 	if !ok || metadata["namespace"] != nil || c.namespace(u) == "" {
@@ -76,27 +77,38 @@ func (c Checkers) InNamespace(u *unstructured.Unstructured) *unstructured.Unstru
 
 func (c Checkers) namespace(u *unstructured.Unstructured) string {
 	checker := c.For(u.GroupVersionKind())
-	if u.GetNamespace() != "" || checker == nil && object.LooksClusterScoped(u) || checker != nil && !checker.Namespaced(u.GetKind()) {
+	if u.GetNamespace() != "" || (checker == nil && object.LooksClusterScoped(u)) ||
+		(checker != nil && !checker.Namespaced(u.GetKind())) {
 		return u.GetNamespace()
 	}
 	return repo.DefaultNamespace
 }
 
-// Unsupported names what the person may have meant: the kinds of the group, or, where it is missing, those of the same name.
+// Unsupported names what the person may have meant: the kinds of the group, or, where it is
+// missing, those of the same name.
 func Unsupported(gvk schema.GroupVersionKind, supported []schema.GroupVersionKind) string {
 	sameGroup := func(k schema.GroupVersionKind) bool {
-		return k.Group == gvk.Group || gvk.Group == "" && k.Kind == gvk.Kind
+		return k.Group == gvk.Group || (gvk.Group == "" && k.Kind == gvk.Kind)
 	}
 	if slices.ContainsFunc(supported, sameGroup) {
-		supported = slices.DeleteFunc(slices.Clone(supported), func(k schema.GroupVersionKind) bool { return !sameGroup(k) })
+		supported = slices.DeleteFunc(slices.Clone(supported), func(k schema.GroupVersionKind) bool {
+			return !sameGroup(k)
+		})
 	}
+
 	switch {
 	case gvk.Group == repo.GroupApps && !slices.ContainsFunc(supported, sameGroup):
 		return gvk.Kind + " is not supported by this build of portcullis; rebuild it with -tags bridge"
 	case gvk.Kind == "" || gvk.Version == "":
 		return "must be set; supported: " + JoinKinds(supported)
 	}
-	return fmt.Sprintf("no matches for kind %q in version %q; supported: %s", gvk.Kind, gvk.GroupVersion(), JoinKinds(supported))
+
+	return fmt.Sprintf(
+		"no matches for kind %q in version %q; supported: %s",
+		gvk.Kind,
+		gvk.GroupVersion(),
+		JoinKinds(supported),
+	)
 }
 
 // JoinKinds lists kinds by group: GitLabCore and GitLabSecrets of apps.gitlab.com/v2alpha1.
@@ -104,9 +116,11 @@ func JoinKinds(kinds []schema.GroupVersionKind) string {
 	if len(kinds) == 0 {
 		return "none"
 	}
+
 	var groups []string
 	for i := 0; i < len(kinds); {
-		version, names := kinds[i].GroupVersion(), []string{}
+		version := kinds[i].GroupVersion()
+		names := []string{}
 		for ; i < len(kinds) && kinds[i].GroupVersion() == version; i++ {
 			names = append(names, kinds[i].Kind)
 		}
@@ -116,5 +130,6 @@ func JoinKinds(kinds []schema.GroupVersionKind) string {
 		}
 		groups = append(groups, text+" of "+version.String())
 	}
+
 	return strings.Join(groups, ", ")
 }

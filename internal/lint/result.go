@@ -56,7 +56,8 @@ type Entry struct {
 	Failure error
 	// LeftOver says that the repository shows what its clusters get, and that none of them gets the document.
 	LeftOver bool
-	// Surveyed says that its cluster was only surveyed, and not checked. Its findings are then mostly counted, not printed.
+	// Surveyed says that its cluster was only surveyed, and not checked. Its findings are then
+	// mostly counted, not printed.
 	Surveyed bool
 
 	snapshot *repo.Snapshot
@@ -131,12 +132,17 @@ func (e *Entry) AddAt(found ...repo.Located) {
 // add takes the identity from the fault as the check reported it, before it was traced through parent releases.
 func (e *Entry) add(reported finding.Fault, f repo.Located) {
 	f.Unchecked = cmp.Or(f.Unchecked, map[finding.Code]finding.Cause{
-		finding.ChartPending: finding.ChartUnavailable, finding.NotBuilt: finding.PartNotBuilt, finding.RenderSkipped: finding.NotRendered,
+		finding.ChartPending:  finding.ChartUnavailable,
+		finding.NotBuilt:      finding.PartNotBuilt,
+		finding.RenderSkipped: finding.NotRendered,
 	}[f.Code])
 	if e.Release != nil && e.Release.Chart != nil && e.Release.Chart.StandIn {
 		f.StandIn = true
 	}
-	field, message, release := cmp.Or(reported.Source.Path, reported.Field), reported.Text(), ""
+
+	field := cmp.Or(reported.Source.Path, reported.Field)
+	message := reported.Text()
+	release := ""
 	if e.Release != nil && e.Release.Key.Name != "" {
 		release = e.Release.Key.Name
 		// Rendered objects are named after the release; the chart may be too.
@@ -145,20 +151,38 @@ func (e *Entry) add(reported finding.Fault, f repo.Located) {
 	if f.Code == finding.UnknownValue {
 		message = "" // It names the chart, and one key may be given to several.
 	}
-	o, subject := reported.Object, field
+
+	o := reported.Object
+	subject := field
 	if f.Code == finding.PolicyViolated {
 		offender := finding.ParseOffender(reported.Value)
-		o, subject = finding.Object{}, offender.Rule+offender.Place
+		o = finding.Object{}
+		subject = offender.Rule + offender.Place
 	}
+
 	sum := sha256.Sum256(fmt.Appendf(nil, "%q", []string{
-		e.fingerprintedCluster(), fmt.Sprint(e.Resource), e.Application(), release, string(f.Code), subject, o.Kind, o.Namespace, o.Name, o.Field,
+		e.fingerprintedCluster(),
+		fmt.Sprint(e.Resource),
+		e.Application(),
+		release,
+		string(f.Code),
+		subject,
+		o.Kind,
+		o.Namespace,
+		o.Name,
+		o.Field,
 	}))
 	e.Findings = append(e.Findings, Finding{
-		Position: f.Position, Fault: f.Fault, Fingerprint: hex.EncodeToString(sum[:16]), Topic: field + "\x00" + message, reported: reported,
+		Position:    f.Position,
+		Fault:       f.Fault,
+		Fingerprint: hex.EncodeToString(sum[:16]),
+		Topic:       field + "\x00" + message,
+		reported:    reported,
 	})
 }
 
-// fingerprintedCluster is empty for a file that is applied as it is. Its findings stay the same when its root gets or loses a cluster.
+// fingerprintedCluster is empty for a file that is applied as it is. Its findings stay the same
+// when its root gets or loses a cluster.
 func (e *Entry) fingerprintedCluster() string {
 	if e.Document.Built == nil && e.Document.ChartFolder == "" {
 		return ""
@@ -184,16 +208,24 @@ func (e *Entry) Refused() bool {
 
 // NewEntry returns an entry without findings for a document, which need not be one of the snapshot.
 func NewEntry(snapshot *repo.Snapshot, d *repo.Document, checkers Checkers) *Entry {
-	return &Entry{Cluster: d.Cluster, Document: d, Resource: checkers.resource(&d.Unstructured), Object: &d.Unstructured, snapshot: snapshot}
+	return &Entry{
+		Cluster:  d.Cluster,
+		Document: d,
+		Resource: checkers.resource(&d.Unstructured),
+		Object:   &d.Unstructured,
+		snapshot: snapshot,
+	}
 }
 
-// Repeatable reports whether the result depends on its inputs alone, not on the speed of the machine. Looking for the cause of an
-// error in one of the operator's releases has a time limit too.
+// Repeatable reports whether the result depends on its inputs alone, not on the speed of the
+// machine. Looking for the cause of an error in one of the operator's releases has a time limit
+// too.
 func (r *Result) Repeatable() bool {
 	return !slices.ContainsFunc(r.Entries, func(e *Entry) bool {
-		return e.Release != nil && e.Release.GitOps == nil && e.Refused() || slices.ContainsFunc(e.Findings, func(f Finding) bool {
-			return f.Code == finding.CheckFailed || f.Unchecked == finding.NotRendered
-		})
+		return (e.Release != nil && e.Release.GitOps == nil && e.Refused()) ||
+			slices.ContainsFunc(e.Findings, func(f Finding) bool {
+				return f.Code == finding.CheckFailed || f.Unchecked == finding.NotRendered
+			})
 	})
 }
 
@@ -202,6 +234,7 @@ func (e *Entry) AddRendered(faults ...finding.Fault) {
 	if len(faults) == 0 {
 		return
 	}
+
 	r := e.Release
 	var unresolved []string
 	for _, leaf := range r.Effective.Leaves() {
@@ -209,15 +242,17 @@ func (e *Entry) AddRendered(faults ...finding.Fault) {
 			unresolved = append(unresolved, leaf.Origin.Field)
 		}
 	}
+
 	finding.Soften(faults, finding.Because("this may change once all values are known"), func(f finding.Fault) bool {
 		return (len(r.DecisiveSources) > 0 && f.NeedsMoreValues()) || slices.Contains(unresolved, f.Field)
 	})
 	e.Add(faults...)
 }
 
-// Absent reports whether the entry stands for objects that are not known: a part that was not built, or a release that was not rendered.
+// Absent reports whether the entry stands for objects that are not known: a part that was not
+// built, or a release that was not rendered.
 func (e *Entry) Absent() bool {
-	return e.Document.Problem != nil || e.Release != nil && e.Release.Rendered == nil
+	return e.Document.Problem != nil || (e.Release != nil && e.Release.Rendered == nil)
 }
 
 // UnreadValues are the values files of a chart that no known release installs.

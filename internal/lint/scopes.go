@@ -38,6 +38,7 @@ func NewScopes(entries []*Entry, options Options) *Scopes {
 			}
 		}
 	}
+
 	return s
 }
 

@@ -9,17 +9,21 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Secrets returns what masks the output about some entries: it knows the credentials of their repositories, and of the values and
-// rendered objects of their releases. Values that a release reads from a Secret come on top; see SecretValues.
+// Secrets returns what masks the output about some entries: it knows the credentials of their
+// repositories, and of the values and rendered objects of their releases. Values that a release
+// reads from a Secret come on top; see SecretValues.
 func Secrets(entries ...*Entry) values.Redactor {
 	var releases values.Credentials
-	sources, seen := []*values.Credentials{&releases}, map[*Entry]bool{}
+	sources := []*values.Credentials{&releases}
+	seen := map[*Entry]bool{}
 	for _, e := range entries {
 		if written := e.snapshot.Credentials(); e.snapshot != nil && !slices.Contains(sources, written) {
 			sources = append(sources, written)
 		}
+
 		for at := e; at != nil && !seen[at]; at = at.Parent {
-			if seen[at] = true; at.Release == nil {
+			seen[at] = true
+			if at.Release == nil {
 				continue
 			}
 			releases.AddNames(at.Release.Key.Name, at.Release.Key.Namespace)
@@ -29,6 +33,7 @@ func Secrets(entries ...*Entry) values.Redactor {
 			}
 		}
 	}
+
 	return values.NewRedactor(sources...)
 }
 
@@ -40,8 +45,8 @@ func (r *Release) objects() []*unstructured.Unstructured {
 	return r.keptForMasking
 }
 
-// SecretValues returns all that the releases of some entries, and those that render them, read from Secrets. Most of it is no
-// credential, so it is masked only in what these releases lead to.
+// SecretValues returns all that the releases of some entries, and those that render them, read from
+// Secrets. Most of it is no credential, so it is masked only in what these releases lead to.
 func SecretValues(entries ...*Entry) *values.Credentials {
 	var c values.Credentials
 	for _, e := range entries {
@@ -62,10 +67,12 @@ func (e *Entry) Secrets() values.Redactor {
 	return e.snapshot.Secrets()
 }
 
-// CredentialSearches is the kind of result under which a memo.Cache counts the values that were searched for credentials.
+// CredentialSearches is the kind of result under which a memo.Cache counts the values that were
+// searched for credentials.
 const CredentialSearches = "credentials of values"
 
-// secretsOfValues knows those of the releases of some entries and of the releases above them, but not the names of their objects.
+// secretsOfValues knows those of the releases of some entries and of the releases above them, but
+// not the names of their objects.
 func secretsOfValues(entries []*Entry) values.Redactor {
 	var all values.Credentials
 	included := map[*values.Credentials]bool{}
@@ -87,9 +94,11 @@ func (e *Entry) credentialsOfValues() *values.Credentials {
 			all, inputs = append(all, at.Release.Effective), append(inputs, at.Release.Effective.CredentialInputs())
 		}
 	}
+
 	if len(all) == 0 {
 		return nil
 	}
+
 	return memo.Shared(e.snapshot.Memo(), CredentialSearches, memo.Sum(inputs...), func() (*values.Credentials, bool) {
 		own := SecretValues(e)
 		for _, effective := range all {

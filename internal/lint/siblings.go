@@ -23,7 +23,12 @@ type siblingKey struct{ group, kind, namespace, name string }
 func siblingsOf(r *Release) siblings {
 	out := siblings{}
 	for _, u := range r.Rendered.Objects {
-		key := siblingKey{u.GroupVersionKind().Group, u.GetKind(), cmp.Or(u.GetNamespace(), r.Key.Namespace), u.GetName()}
+		key := siblingKey{
+			u.GroupVersionKind().Group,
+			u.GetKind(),
+			cmp.Or(u.GetNamespace(), r.Key.Namespace),
+			u.GetName(),
+		}
 		switch holdsValues := key.kind == "ConfigMap" || key.kind == "Secret"; {
 		case holdsValues && slices.Contains(r.Rendered.LookedUp, r.Rendered.Templates[object.RefOf(u)]):
 			// It exists, but the cluster decides what it holds. Facts say that by naming the kind of its generator.
@@ -37,18 +42,28 @@ func siblingsOf(r *Release) siblings {
 
 // Children returns an entry for each resource that the entry's release renders, and that installs charts itself.
 func (e *Entry) Children(checkers Checkers) []*Entry {
-	installing, beside := gitops.Installing(Objects(e.Release.Manifest().Objects)), siblingsOf(e.Release)
+	installing := gitops.Installing(Objects(e.Release.Manifest().Objects))
+	beside := siblingsOf(e.Release)
 	out := make([]*Entry, len(installing))
 	for i, u := range installing {
-		if deploy.KindOf(u) == flux.KindHelmRelease && u.GetNamespace() == "" { // Its references start from where Helm puts it.
+		if deploy.KindOf(u) == flux.KindHelmRelease &&
+			u.GetNamespace() == "" { // Its references start from where Helm puts it.
 			u = u.DeepCopy()
 			u.SetNamespace(e.Release.Key.Namespace)
 		}
+
 		out[i] = &Entry{
-			Cluster: e.Cluster, Document: e.Document, Parent: e, Resource: checkers.resource(u), Object: u, Surveyed: e.Surveyed,
-			snapshot: e.snapshot, siblings: beside,
+			Cluster:  e.Cluster,
+			Document: e.Document,
+			Parent:   e,
+			Resource: checkers.resource(u),
+			Object:   u,
+			Surveyed: e.Surveyed,
+			snapshot: e.snapshot,
+			siblings: beside,
 		}
 	}
+
 	return out
 }
 
@@ -62,12 +77,16 @@ func (e *Entry) Sibling(group, kind, namespace, name string) *unstructured.Unstr
 	return nil
 }
 
-// inParent restates a finding as one of the release that renders the entry's resource, or the ConfigMap or Secret with the value.
+// inParent restates a finding as one of the release that renders the entry's resource, or the
+// ConfigMap or Secret with the value.
 func (e *Entry) inParent(f finding.Fault) finding.Fault {
 	holder := e.Object
 	if u := e.siblings[siblingKey{"", f.Source.Kind, holder.GetNamespace(), f.Source.Name}]; u != nil {
 		reference := strings.FieldsFunc(f.Source.Reference, func(c rune) bool { return strings.ContainsRune(".[]", c) })
-		data := values.Path{"data", cmp.Or(values.StringAt(holder.Object, append(reference, "valuesKey")...), "values.yaml")}
+		data := values.Path{
+			"data",
+			cmp.Or(values.StringAt(holder.Object, append(reference, "valuesKey")...), "values.yaml"),
+		}
 		if u.Object["stringData"] != nil {
 			data[0] = "stringData"
 		}

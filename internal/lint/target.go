@@ -22,10 +22,11 @@ type Target struct {
 	Providers []references.Provider
 }
 
-// NewTarget returns a cluster that serves APIs besides the built-in ones. Only when apiVersions lists kinds, and no bare
-// group/version, is a kind that is not listed known to be missing.
+// NewTarget returns a cluster that serves APIs besides the built-in ones. Only when apiVersions
+// lists kinds, and no bare group/version, is a kind that is not listed known to be missing.
 func NewTarget(kubeVersion string, apiVersions []string) Target {
-	capabilities, assumed := render.BuiltIn(kubeVersion), len(apiVersions) == 0
+	capabilities := render.BuiltIn(kubeVersion)
+	assumed := len(apiVersions) == 0
 	for _, api := range apiVersions {
 		parts := strings.Split(api, "/")
 		group := api
@@ -40,6 +41,7 @@ func NewTarget(kubeVersion string, apiVersions []string) Target {
 			}
 		}
 	}
+
 	slices.Sort(capabilities.APIVersions)
 	return Target{Capabilities: capabilities, Assumed: assumed}
 }

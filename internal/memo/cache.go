@@ -8,8 +8,9 @@ import (
 	"sync"
 )
 
-// Store keeps bytes for later runs of the same build, and may lose them. Values can hold secrets that are among the inputs of their key,
-// so a Store on a disk must not reveal a value to a reader who lacks its key.
+// Store keeps bytes for later runs of the same build, and may lose them. Values can hold secrets
+// that are among the inputs of their key, so a Store on a disk must not reveal a value to a reader
+// who lacks its key.
 type Store interface {
 	Get(key []byte) ([]byte, bool)
 	Put(key, value []byte)
@@ -47,7 +48,8 @@ type slot struct {
 	data []byte
 }
 
-// New returns a cache that lasts for this run, and for later ones if there is a store. Runs with the same scope share their facts.
+// New returns a cache that lasts for this run, and for later ones if there is a store. Runs with
+// the same scope share their facts.
 func New(store Store, scope string) *Cache {
 	c := &Cache{store: store, scope: Sum("facts", scope), facts: map[Digest]bool{}}
 	c.saved = sync.OnceValue(func() []Digest {
@@ -79,14 +81,15 @@ func (c *Cache) Put(key Digest, value []byte) {
 	}
 }
 
-// Value returns a small result that survives a round trip through JSON. Compute reports whether it would give the same one again.
-// Callers with the same key wait for each other.
+// Value returns a small result that survives a round trip through JSON. Compute reports whether it
+// would give the same one again. Callers with the same key wait for each other.
 func Value[T any](c *Cache, key Digest, compute func() (value T, repeatable bool)) T {
 	var value T
 	if c == nil {
 		value, _ = compute()
 		return value
 	}
+
 	own := c.values.Get(key, func() *slot { return &slot{} })
 	own.Lock()
 	defer own.Unlock()
@@ -98,29 +101,35 @@ func Value[T any](c *Cache, key Digest, compute func() (value T, repeatable bool
 		own.data = data
 		return value
 	}
+
 	value, repeatable := compute()
 	if data, err := json.Marshal(value); err == nil && repeatable {
 		own.data = data
 		c.Put(key, data)
 	}
+
 	return value
 }
 
-// Holds returns the result of a test, and does not repeat one that has passed. Such facts are too many for an entry each.
+// Holds returns the result of a test, and does not repeat one that has passed. Such facts are too
+// many for an entry each.
 func (c *Cache) Holds(fact Digest, test func() bool) bool {
 	if c == nil {
 		return test()
 	}
+
 	c.mu.Lock()
 	known := c.facts[fact]
 	c.mu.Unlock()
 	if known {
 		return true
 	}
+
 	_, saved := slices.BinarySearchFunc(c.saved(), fact, compare)
 	if !saved && !test() {
 		return false
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.facts[fact], c.learned = true, c.learned || !saved
@@ -134,23 +143,28 @@ func (c *Cache) Save() {
 	if !c.Persistent() {
 		return
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !c.learned {
 		return
 	}
+
 	var all []Digest
 	if len(c.saved())+len(c.facts) <= maxFacts {
 		all = slices.Clone(c.saved())
 	}
+
 	for fact := range c.facts {
 		all = append(all, fact)
 	}
+
 	slices.SortFunc(all, compare)
 	data := make([]byte, 0, len(all)*sha256.Size)
 	for _, fact := range slices.Compact(all) {
 		data = append(data, fact[:]...)
 	}
+
 	c.Put(c.scope, data)
 	c.learned = false
 }

@@ -1,4 +1,5 @@
-// Package memo avoids repeated work: within a run by a Map, and between runs by a Cache whose keys are digests of the inputs.
+// Package memo avoids repeated work: within a run by a Map, and between runs by a Cache whose keys
+// are digests of the inputs.
 package memo
 
 import "sync"

@@ -17,12 +17,14 @@ type sharedResult struct {
 	value any
 }
 
-// Shared is Value for a result that is kept in memory, for this run only. All callers get the same one, so none may change it.
+// Shared is Value for a result that is kept in memory, for this run only. All callers get the same
+// one, so none may change it.
 func Shared[T any](c *Cache, kind string, key Digest, compute func() (value T, repeatable bool)) T {
 	if c == nil {
 		value, _ := compute()
 		return value
 	}
+
 	all := c.sharedKind(kind)
 	own := all.results.Get(key, func() *sharedResult { return &sharedResult{} })
 	own.Lock()
@@ -30,11 +32,13 @@ func Shared[T any](c *Cache, kind string, key Digest, compute func() (value T, r
 	if value, known := own.value.(T); known {
 		return value
 	}
+
 	all.computed.Add(1)
 	value, repeatable := compute()
 	if repeatable {
 		own.value = value
 	}
+
 	return value
 }
 

@@ -26,8 +26,8 @@ const (
 // ErrEncoding says that a text is not the encoding of a tree of JSON types.
 var ErrEncoding = errors.New("invalid encoding")
 
-// Encode returns a text that is the same for equal values. Decode reads it back if it has only the types of an unstructured object,
-// and does so several times faster than a JSON parser.
+// Encode returns a text that is the same for equal values. Decode reads it back if it has only the
+// types of an unstructured object, and does so several times faster than a JSON parser.
 func Encode(value any) []byte { return appendValue(nil, value) }
 
 func appendHead(out []byte, tag byte, number int) []byte {
@@ -66,10 +66,12 @@ func appendValue(out []byte, value any) []byte {
 	case map[string]any:
 		return appendMap(out, v)
 	}
+
 	text, err := json.Marshal(value)
 	if err != nil {
 		text = fmt.Appendf(nil, "%#v", value) // JSON has no NaN.
 	}
+
 	return appendText(out, tagOther, text)
 }
 
@@ -106,11 +108,15 @@ func (d *decoder) head() (tag byte, number uint64) {
 	if d.rest == "" {
 		return tagOther, 0
 	}
-	if tag, d.rest = d.rest[0], d.rest[1:]; tag <= tagTrue {
+
+	tag = d.rest[0]
+	d.rest = d.rest[1:]
+	if tag <= tagTrue {
 		return tag, 0
 	}
 	if d.rest != "" && d.rest[0] < 0x80 {
-		number, d.rest = uint64(d.rest[0]), d.rest[1:]
+		number = uint64(d.rest[0])
+		d.rest = d.rest[1:]
 	} else {
 		reader := strings.NewReader(d.rest)
 		var err error
@@ -122,6 +128,7 @@ func (d *decoder) head() (tag byte, number uint64) {
 	if tag >= tagString && number > uint64(len(d.rest)) {
 		return tagOther, 0
 	}
+
 	return tag, number
 }
 
@@ -152,7 +159,9 @@ func (d *decoder) value() any {
 	case tagMap:
 		return d.table(number)
 	}
-	d.rest, d.failed = "", true
+
+	d.rest = ""
+	d.failed = true
 	return nil
 }
 
@@ -161,7 +170,8 @@ func (d *decoder) table(size uint64) map[string]any {
 	for range size {
 		tag, length := d.head()
 		if tag != tagString {
-			d.rest, d.failed = "", true
+			d.rest = ""
+			d.failed = true
 			return nil
 		}
 		key := d.text(length)

@@ -15,7 +15,8 @@ type ID struct {
 
 // IDIn returns the identity of an object that is applied with a default namespace.
 func IDIn(u *unstructured.Unstructured, namespace string) ID {
-	if namespace = cmp.Or(u.GetNamespace(), namespace); LooksClusterScoped(u) {
+	namespace = cmp.Or(u.GetNamespace(), namespace)
+	if LooksClusterScoped(u) {
 		namespace = ""
 	}
 	return ID{u.GroupVersionKind().GroupKind(), namespace, u.GetName()}

@@ -11,8 +11,9 @@ import (
 // imageReference has a registry, a folder, a tag or a digest. In a custom resource, a bare word may name anything.
 var imageReference = regexp.MustCompile(`^[a-z0-9$\[][\w.${}\[\]-]*([/:@][\w.${}\[\]+=-]+)+$`)
 
-// Images returns the images that an object runs or mounts, sorted and each once. It finds containers and image volumes at any
-// depth, and the fields image and imageName of custom resources.
+// Images returns the images that an object runs or mounts, sorted and each once. It finds
+// containers and image volumes at any depth, and the fields image and imageName of custom
+// resources.
 func Images(u *unstructured.Unstructured) []string {
 	group := u.GroupVersionKind().Group
 	describesPods := strings.HasSuffix(group, "kyverno.io") || strings.HasSuffix(group, "gatekeeper.sh")

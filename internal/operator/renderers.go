@@ -22,8 +22,17 @@ func newRenderers(options Options) renderers {
 		here := render.NewInProcess()
 		return renderers{reviews: here, reconciles: here, close: func() {}}
 	}
+
 	pool := sandbox.New(sandbox.Config{
-		Command: options.RenderCommand, Workers: options.RenderWorkers, MemoryLimit: options.RenderMemory, Now: options.Now,
+		Command:     options.RenderCommand,
+		Workers:     options.RenderWorkers,
+		MemoryLimit: options.RenderMemory,
+		Now:         options.Now,
 	})
-	return renderers{reviews: pool.ForReviews(), reconciles: pool.ForReconciles(), accounts: pool.Accounts, close: pool.Close}
+	return renderers{
+		reviews:    pool.ForReviews(),
+		reconciles: pool.ForReconciles(),
+		accounts:   pool.Accounts,
+		close:      pool.Close,
+	}
 }

@@ -13,7 +13,8 @@ import (
 
 // exportState adds the state metrics of kinds that the manager reconciles, and so has in its cache.
 func exportState(mgr manager.Manager, kinds []statemetrics.Kind) error {
-	if err := mgr.Add(statemetrics.Exporter{Cache: mgr.GetCache(), Registry: metrics.Registry, Kinds: kinds}); err != nil {
+	err := mgr.Add(statemetrics.Exporter{Cache: mgr.GetCache(), Registry: metrics.Registry, Kinds: kinds})
+	if err != nil {
 		return fmt.Errorf("add the state metrics: %w", err)
 	}
 	return nil

@@ -30,20 +30,33 @@ func gitlabState(o client.Object) statemetrics.State {
 			state.NewerPatch = &statemetrics.Patch{Version: patch.Version, GitLabVersion: patch.GitLabVersion}
 		}
 		if u := o.Status.Upgrade; u != nil {
-			if state.NextWindow = u.NextWindow; u.Step != v2alpha1.UpgradeWindow {
-				state.Step = &statemetrics.Step{Name: string(u.Step), Version: u.Version, StartedAt: u.StepStartedAt.Time}
+			state.NextWindow = u.NextWindow
+			if u.Step != v2alpha1.UpgradeWindow {
+				state.Step = &statemetrics.Step{
+					Name:      string(u.Step),
+					Version:   u.Version,
+					StartedAt: u.StepStartedAt.Time,
+				}
 			}
 		}
+
 		return state
 	case plan.Object:
 		return releaseState(o.GetReleaseStatus())
 	}
+
 	return statemetrics.State{}
 }
 
 func releaseState(status *v2alpha1.ReleaseStatus) statemetrics.State {
-	return statemetrics.State{Conditions: status.Conditions, Release: &statemetrics.Release{
-		Phase: string(status.Phase), Version: status.Version, TargetVersion: status.TargetVersion, GitLabVersion: status.GitLabVersion,
-		Serving: status.Serving,
-	}}
+	return statemetrics.State{
+		Conditions: status.Conditions,
+		Release: &statemetrics.Release{
+			Phase:         string(status.Phase),
+			Version:       status.Version,
+			TargetVersion: status.TargetVersion,
+			GitLabVersion: status.GitLabVersion,
+			Serving:       status.Serving,
+		},
+	}
 }

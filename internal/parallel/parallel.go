@@ -10,8 +10,9 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// Each calls a function for each index below count, on as many of them at once as there are cores. A render takes more than
-// 100 MB, so there are never more. It returns the first error, and starts no call after it.
+// Each calls a function for each index below count, on as many of them at once as there are cores.
+// A render takes more than 100 MB, so there are never more. It returns the first error, and starts
+// no call after it.
 func Each(ctx context.Context, count int, do func(ctx context.Context, i int) error) error {
 	return Limited(ctx, runtime.GOMAXPROCS(0), count, do)
 }
@@ -33,5 +34,6 @@ func Limited(ctx context.Context, limit, count int, do func(ctx context.Context,
 			return nil
 		})
 	}
+
 	return group.Wait() //nolint:wrapcheck // it comes from the function above
 }

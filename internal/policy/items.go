@@ -38,11 +38,13 @@ func (i item) place() *place {
 func (s *search) with(loop ast.ComprehensionExpr, one item) *search {
 	inner := *s
 	inner.depth++
-	if one.at = one.place(); one.at.inObject() || one.at != nil && !s.subject.inObject() {
+	one.at = one.place()
+	if one.at.inObject() || (one.at != nil && !s.subject.inObject()) {
 		inner.subject = one.at
 	} else if text, isString := one.value.(types.String); isString {
 		inner.items += strconv.Quote(string(text))
 	}
+
 	inner.locals = make(map[string]item, len(s.locals)+1)
 	maps.Copy(inner.locals, s.locals)
 	inner.locals[loop.IterVar()] = one
@@ -52,6 +54,7 @@ func (s *search) with(loop ast.ComprehensionExpr, one item) *search {
 	if loop.HasIterVar2() || one.ofMap {
 		inner.locals[loop.IterVar()] = item{value: one.key, at: one.at}
 	}
+
 	return &inner
 }
 
@@ -72,11 +75,13 @@ func (s *search) elements(e ast.Expr) []item {
 	}
 	if traced := s.trace(e); len(traced) == len(out) {
 		for i, t := range traced {
-			if out[i].from, out[i].filter = t.from, t.filter; out[i].at == nil {
+			out[i].from, out[i].filter = t.from, t.filter
+			if out[i].at == nil {
 				out[i].at = t.at
 			}
 		}
 	}
+
 	return out
 }
 
@@ -99,6 +104,7 @@ func itemsOf(value ref.Val) []item {
 			out = append(out, one)
 		}
 	}
+
 	return out
 }
 
@@ -120,6 +126,7 @@ func (s *search) trace(e ast.Expr) []item {
 		}
 	case ast.UnspecifiedExprKind, ast.LiteralKind, ast.MapKind, ast.SelectKind, ast.StructKind:
 	}
+
 	return out
 }
 
@@ -137,6 +144,7 @@ func (s *search) traceCall(call ast.CallExpr) []item {
 			}
 		}
 	}
+
 	return out
 }
 
@@ -150,6 +158,7 @@ func (s *search) traceLoop(loop ast.ComprehensionExpr) []item {
 	if step.FunctionName() != operators.Add || step.Args()[1].AsList().Size() != 1 {
 		return nil
 	}
+
 	var out []item
 	for _, one := range s.elements(loop.IterRange()) {
 		inner := s.with(loop, one)
@@ -160,5 +169,6 @@ func (s *search) traceLoop(loop ast.ComprehensionExpr) []item {
 			out = append(out, item{from: closure{inner, step.Args()[1].AsList().Elements()[0]}, filter: one.filter})
 		}
 	}
+
 	return out
 }

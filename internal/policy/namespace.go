@@ -6,7 +6,8 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 )
 
-// NamespaceObject returns a namespace as Set.Namespace takes it, with the name label that the API server adds and a manifest lacks.
+// NamespaceObject returns a namespace as Set.Namespace takes it, with the name label that the API
+// server adds and a manifest lacks.
 func NamespaceObject(namespace metav1.Object) map[string]any {
 	var out unstructured.Unstructured
 	out.SetName(namespace.GetName())

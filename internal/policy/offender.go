@@ -47,8 +47,9 @@ func digest(value any) string {
 
 var hashInName = regexp.MustCompile(`\b[0-9a-f]{5,}\b`)
 
-// stableName identifies an object without the generated parts of its name. A Job or Pod cannot be updated, so charts give it a new
-// name each time, in any format; its first container stands in for the name.
+// stableName identifies an object without the generated parts of its name. A Job or Pod cannot be
+// updated, so charts give it a new name each time, in any format; its first container stands in for
+// the name.
 func stableName(u *unstructured.Unstructured) string {
 	var name any = hashInName.ReplaceAllString(u.GetName(), "")
 	switch u.GetKind() {
@@ -65,7 +66,8 @@ func stablePath(value any, path values.Path) string {
 	keys := slices.Clone(path)
 	for i := range path {
 		_, isList := value.([]any)
-		if value = values.At(value, path[i]); isList {
+		value = values.At(value, path[i])
+		if isList {
 			keys[i], _ = values.At(value, "name").(string)
 		}
 	}

@@ -13,7 +13,8 @@ import (
 
 const wildcard = "*"
 
-// gitOpsResources are selected only by a rule that names them: a stored wildcard policy was written for the GitLab kinds.
+// gitOpsResources are selected only by a rule that names them: a stored wildcard policy was written
+// for the GitLab kinds.
 func gitOpsResources() []schema.GroupVersionResource {
 	helmReleases := schema.GroupResource{Group: flux.GroupHelm, Resource: "helmreleases"}
 	return []schema.GroupVersionResource{
@@ -27,14 +28,15 @@ func lists(list []string, name string) bool {
 }
 
 func matches(r v1alpha1.ResourceRule, resource schema.GroupVersionResource) bool {
-	return lists(r.APIGroups, resource.Group) && lists(r.APIVersions, resource.Version) && lists(r.Resources, resource.Resource)
+	return lists(r.APIGroups, resource.Group) && lists(r.APIVersions, resource.Version) &&
+		lists(r.Resources, resource.Resource)
 }
 
 // includes is matches for resourceRules, where wildcards alone select only Resources.
 func includes(r v1alpha1.ResourceRule, resource schema.GroupVersionResource) bool {
 	named := slices.Contains(r.APIGroups, resource.Group) || slices.Contains(r.Resources, resource.Resource)
 	return matches(r, resource) && writeOperations(r) > 0 &&
-		(slices.Contains(Resources(), resource) || named && slices.Contains(gitOpsResources(), resource))
+		(slices.Contains(Resources(), resource) || (named && slices.Contains(gitOpsResources(), resource)))
 }
 
 func excludes(r v1alpha1.ResourceRule, resource schema.GroupVersionResource) bool {
@@ -57,7 +59,11 @@ func (c constraints) selects(o Target) bool {
 	return c.anyRule(c.ResourceRules, o, includes) && !c.anyRule(c.ExcludeResourceRules, o, excludes)
 }
 
-func (c constraints) anyRule(rules []v1alpha1.ResourceRule, o Target, match func(v1alpha1.ResourceRule, schema.GroupVersionResource) bool) bool {
+func (c constraints) anyRule(
+	rules []v1alpha1.ResourceRule,
+	o Target,
+	match func(v1alpha1.ResourceRule, schema.GroupVersionResource) bool,
+) bool {
 	versions := append(slices.DeleteFunc(gitOpsResources(), func(other schema.GroupVersionResource) bool {
 		return c.MatchPolicy == "Exact" || other.GroupResource() != o.Resource.GroupResource()
 	}), o.Resource)
@@ -70,17 +76,31 @@ func (c constraints) anyRule(rules []v1alpha1.ResourceRule, o Target, match func
 // Skips reports whether a wildcard of the policy reads as if it selected a resource, and does not.
 func (p *Policy) Skips(o Target) bool {
 	c := p.match
-	return c.anyRule(c.ResourceRules, o, matches) && !c.anyRule(c.ResourceRules, o, includes) && !c.anyRule(c.ExcludeResourceRules, o, excludes)
+	return c.anyRule(c.ResourceRules, o, matches) && !c.anyRule(c.ResourceRules, o, includes) &&
+		!c.anyRule(c.ExcludeResourceRules, o, excludes)
 }
 
 func (c *compilation) checkResourceRule(field string, r v1alpha1.ResourceRule) {
 	switch {
 	case writeOperations(r) == 0:
-		c.fault(field+".operations", fmt.Sprint(r), "must include CREATE or UPDATE: a release is not checked on any other operation")
-	case !slices.ContainsFunc(append(Resources(), gitOpsResources()...), func(known schema.GroupVersionResource) bool { return includes(r, known) }):
-		c.fault(field, fmt.Sprint(r), "matches no resource that has a release; these are gitlabcores, siphons, orbits of apps.gitlab.com/v2alpha1, "+
-			"helmreleases of "+flux.GroupHelm+"/v2 and applications of "+argocd.Group+"/v1alpha1")
+		c.fault(
+			field+".operations",
+			fmt.Sprint(r),
+			"must include CREATE or UPDATE: a release is not checked on any other operation",
+		)
+	case !slices.ContainsFunc(append(Resources(), gitOpsResources()...), func(known schema.GroupVersionResource) bool {
+		return includes(r, known)
+	}):
+		c.fault(
+			field,
+			fmt.Sprint(r),
+			"matches no resource that has a release; these are gitlabcores, siphons, orbits of apps.gitlab.com/v2alpha1, "+
+				"helmreleases of "+flux.GroupHelm+"/v2 and applications of "+argocd.Group+"/v1alpha1",
+		)
 	case writeOperations(r) == 1:
-		c.warn(field+".operations", "a release is checked on both CREATE and UPDATE; to tell them apart, compare oldObject with null in a matchCondition")
+		c.warn(
+			field+".operations",
+			"a release is checked on both CREATE and UPDATE; to tell them apart, compare oldObject with null in a matchCondition",
+		)
 	}
 }

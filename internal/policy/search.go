@@ -10,8 +10,9 @@ import (
 	"github.com/google/cel-go/common/types"
 )
 
-// search finds the offenders of a rule. CEL returns only false, so the search follows the expression down to each part that
-// decided it, through every item of its loops, and from there to the value that the part reads.
+// search finds the offenders of a rule. CEL returns only false, so the search follows the
+// expression down to each part that decided it, through every item of its loops, and from there to
+// the value that the part reads.
 type search struct {
 	*scope
 	position
@@ -59,10 +60,13 @@ func (s *search) offences(e ast.Expr, is bool) []offence {
 	if found := s.descend(e, is); len(found) > 0 {
 		return found
 	}
+
 	// A join or a constant reads nothing of the item that it rejects.
-	if o.at = s.source(e); o.at == nil || s.subject.inObject() && !o.at.inObject() {
+	o.at = s.source(e)
+	if o.at == nil || (s.subject.inObject() && !o.at.inObject()) {
 		o.at = s.subject
 	}
+
 	return []offence{o}
 }
 
@@ -98,9 +102,11 @@ func (s *search) call(call ast.CallExpr, is bool) []offence {
 			return s.offences(args[0], is == (bool(constant) == (name == operators.Equals)))
 		}
 	}
+
 	if list := overlongList(call, is); list != nil && placeOf(s.value(list)) == nil {
 		return s.members(list)
 	}
+
 	return nil
 }
 
@@ -117,12 +123,15 @@ func (s *search) each(args []ast.Expr, is bool) []offence {
 	out := make([]offence, 0, len(args))
 	for _, arg := range args {
 		guarded := len(out) > 0 // In has(a.b) && a.b.c, the failure of the second says nothing new.
-		out = append(out, slices.DeleteFunc(s.offences(arg, is), func(o offence) bool { return guarded && o.err != nil && o.depth == s.depth })...)
+		out = append(out, slices.DeleteFunc(s.offences(arg, is), func(o offence) bool {
+			return guarded && o.err != nil && o.depth == s.depth
+		})...)
 	}
 	return out
 }
 
-// likeliest is for operands that decide only together, as in a false a || b. One is the requirement, the others guard it.
+// likeliest is for operands that decide only together, as in a false a || b. One is the
+// requirement, the others guard it.
 func (s *search) likeliest(args []ast.Expr, is bool) []offence {
 	var best []offence
 	for _, arg := range args {
@@ -137,10 +146,12 @@ func (s *search) likeliest(args []ast.Expr, is bool) []offence {
 			best = found
 		}
 	}
+
 	return best
 }
 
-// rank prefers a loop, then a field that does not merely identify its object, then one of the current item, then the deeper one.
+// rank prefers a loop, then a field that does not merely identify its object, then one of the
+// current item, then the deeper one.
 func (o offence) rank() []int {
 	switch {
 	case o.at == nil:
@@ -172,14 +183,18 @@ func (s *search) loop(loop ast.ComprehensionExpr, is bool) []offence {
 	return out
 }
 
-// unmatched is for a loop in which no item decides. In allowed.exists(r, c.image.startsWith(r)) the image offends, not the list.
+// unmatched is for a loop in which no item decides. In allowed.exists(r, c.image.startsWith(r)) the
+// image offends, not the list.
 func (s *search) unmatched(loop ast.ComprehensionExpr, predicate ast.Expr, items []item, is bool) []offence {
-	if len(items) == 0 || s.subject.contains(items[0].place()) || items[0].place().inObject() && len(items[0].place().path) == 1 {
+	if len(items) == 0 || s.subject.contains(items[0].place()) ||
+		(items[0].place().inObject() && len(items[0].place().path) == 1) {
 		return nil
 	}
 	inner := s.with(loop, items[0])
 	inner.position = s.position
-	return slices.DeleteFunc(inner.offences(predicate, is), func(o offence) bool { return o.at == nil || items[0].place().contains(o.at) })
+	return slices.DeleteFunc(inner.offences(predicate, is), func(o offence) bool {
+		return o.at == nil || items[0].place().contains(o.at)
+	})
 }
 
 // quantifier returns the predicate of all() or exists(), and the result of it that ends the loop; nil for another loop.
@@ -201,7 +216,9 @@ func overlongList(call ast.CallExpr, is bool) ast.Expr {
 	if !slices.Contains(short, call.FunctionName()) {
 		return nil
 	}
-	left, right := call.Args()[0], call.Args()[1]
+
+	left := call.Args()[0]
+	right := call.Args()[1]
 	switch size := left.AsCall(); {
 	case right.Kind() == ast.ListKind && right.AsList().Size() == 0:
 		return left

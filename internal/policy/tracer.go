@@ -25,8 +25,9 @@ const (
 	varRequestResource = "authorizer.requestResource"
 )
 
-// Tracer follows the expressions of a ValidatingAdmissionPolicy through a request. It decides nothing. It tells what the API
-// server's evaluator does not: which fields break a validation, and whether a result depends on something unknown.
+// Tracer follows the expressions of a ValidatingAdmissionPolicy through a request. It decides
+// nothing. It tells what the API server's evaluator does not: which fields break a validation, and
+// whether a result depends on something unknown.
 type Tracer struct{ policy *Policy }
 
 // TracerCompiler makes Tracers. It is safe for concurrent use.
@@ -37,14 +38,19 @@ type TracerCompiler struct {
 // NewTracerCompiler returns a compiler that makes its environment when it is first used.
 func NewTracerCompiler() *TracerCompiler {
 	return &TracerCompiler{sync.OnceValues(func() (*environment.EnvSet, error) {
-		return environment.MustBaseEnvSet(environment.DefaultCompatibilityVersion()).Extend(environment.VersionedOptions{
-			IntroducedVersion: version.MajorMinor(1, 0),
-			EnvOptions: []cel.EnvOption{
-				cel.Variable(varObject, cel.DynType), cel.Variable(varOldObject, cel.DynType), cel.Variable(varParams, cel.DynType),
-				cel.Variable(varRequest, cel.DynType), cel.Variable(varNamespace, cel.DynType),
-				cel.Variable(varAuthorizer, library.AuthorizerType), cel.Variable(varRequestResource, library.ResourceCheckType),
-			},
-		})
+		return environment.MustBaseEnvSet(environment.DefaultCompatibilityVersion()).
+			Extend(environment.VersionedOptions{
+				IntroducedVersion: version.MajorMinor(1, 0),
+				EnvOptions: []cel.EnvOption{
+					cel.Variable(varObject, cel.DynType),
+					cel.Variable(varOldObject, cel.DynType),
+					cel.Variable(varParams, cel.DynType),
+					cel.Variable(varRequest, cel.DynType),
+					cel.Variable(varNamespace, cel.DynType),
+					cel.Variable(varAuthorizer, library.AuthorizerType),
+					cel.Variable(varRequestResource, library.ResourceCheckType),
+				},
+			})
 	})}
 }
 
@@ -54,27 +60,36 @@ func (c *TracerCompiler) Compile(spec admissionregistrationv1.ValidatingAdmissio
 	if err != nil {
 		return nil, fmt.Errorf("extend the API server's environment: %w", err)
 	}
+
 	var from v1alpha1.ReleasePolicy
 	for _, v := range spec.Variables {
 		from.Spec.Variables = append(from.Spec.Variables, v1alpha1.Variable{Name: v.Name, Expression: v.Expression})
 	}
+
 	for _, m := range spec.MatchConditions {
-		from.Spec.MatchConditions = append(from.Spec.MatchConditions, v1alpha1.MatchCondition{Name: m.Name, Expression: m.Expression})
+		from.Spec.MatchConditions = append(from.Spec.MatchConditions, v1alpha1.MatchCondition{
+			Name:       m.Name,
+			Expression: m.Expression,
+		})
 	}
+
 	for _, v := range spec.Validations {
 		from.Spec.Validations = append(from.Spec.Validations, v1alpha1.Validation{Expression: v.Expression})
 	}
+
 	p := compile(&from, set.StoredExpressionsEnv())
 	if len(p.faults) > 0 {
 		return nil, fmt.Errorf("%s: %s", p.faults[0].Field, p.faults[0].Message)
 	}
+
 	return &Tracer{p}, nil
 }
 
 // TracedValue is the value of one variable. Without Content it is null.
 type TracedValue struct {
 	Content map[string]any
-	// Unknown, if not nil, reports whether the field at a path, which the content has or not, may be different in the cluster.
+	// Unknown, if not nil, reports whether the field at a path, which the content has or not, may
+	// be different in the cluster.
 	Unknown func(at values.Path, found bool) bool
 }
 
@@ -94,7 +109,13 @@ type Trace struct {
 // Trace starts to follow a request.
 func (t *Tracer) Trace(ctx context.Context, in TracedRequest) *Trace {
 	out := &Trace{review: review{rules: budget{maxReviewCost}, texts: budget{maxReviewCost}}}
-	s := &scope{policy: t.policy, ctx: ctx, budget: &out.review.rules, counted: new(bool), evaluated: map[string]ref.Val{}}
+	s := &scope{
+		policy:    t.policy,
+		ctx:       ctx,
+		budget:    &out.review.rules,
+		counted:   new(bool),
+		evaluated: map[string]ref.Val{},
+	}
 	root := func(name string, at values.Path, v TracedValue) ref.Val {
 		if v.Content == nil {
 			return types.NullValue
@@ -107,10 +128,13 @@ func (t *Tracer) Trace(ctx context.Context, in TracedRequest) *Trace {
 	}
 	s.roots = map[string]ref.Val{
 		// The search prefers offenders in rendered objects, so the object stands as the first of those.
-		varObject:    root(varObjects, values.Path{"0"}, in.Object),
-		varOldObject: root(varOldObject, nil, in.OldObject), varParams: root(varParams, nil, in.Params),
-		varRequest: root(varRequest, nil, in.Request), varNamespace: root(varNamespace, nil, in.Namespace),
-		varAuthorizer: unknownVal(varAuthorizer), varRequestResource: unknownVal(varAuthorizer),
+		varObject:          root(varObjects, values.Path{"0"}, in.Object),
+		varOldObject:       root(varOldObject, nil, in.OldObject),
+		varParams:          root(varParams, nil, in.Params),
+		varRequest:         root(varRequest, nil, in.Request),
+		varNamespace:       root(varNamespace, nil, in.Namespace),
+		varAuthorizer:      unknownVal(varAuthorizer),
+		varRequestResource: unknownVal(varAuthorizer),
 	}
 	out.scope = s
 	return out
@@ -131,11 +155,14 @@ func (t *Trace) Applies() (may, certain bool) {
 
 // Result reports whether a validation holds, and whether that is known. One that cannot be evaluated does not hold.
 func (t *Trace) Result(validation int) (holds, known bool) {
-	holds, known, _ = t.scope.truth(t.scope.policy.rules[validation].expression) // The API server's evaluator reports the error.
+	holds, known, _ = t.scope.truth(
+		t.scope.policy.rules[validation].expression,
+	) // The API server's evaluator reports the error.
 	return holds, known
 }
 
-// Offenders returns the fields of the object for which a validation is false or fails. A field may be missing from the object.
+// Offenders returns the fields of the object for which a validation is false or fails. A field may
+// be missing from the object.
 func (t *Trace) Offenders(validation int) []values.Path {
 	s := *t.scope
 	var out []values.Path

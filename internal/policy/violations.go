@@ -18,7 +18,11 @@ const maxOffenders = 1000
 // offences searches a rule that is false or fails, on the budget for explanations.
 func (r *review) offences(s *scope, of rule) []offence {
 	s.budget = &r.texts
-	found := (&search{scope: s, expression: of.expression, programs: map[int64]cel.Program{}}).offences(of.ast.NativeRep().Expr(), false)
+	found := (&search{
+		scope:      s,
+		expression: of.expression,
+		programs:   map[int64]cel.Program{},
+	}).offences(of.ast.NativeRep().Expr(), false)
 	seen := map[string]bool{}
 	found = slices.DeleteFunc(found, func(o offence) bool {
 		repeated := seen[o.key()]
@@ -31,7 +35,8 @@ func (r *review) offences(s *scope, of rule) []offence {
 
 func (o offence) key() string { return fmt.Sprint(o.at, o.items) }
 
-// violations returns one for each offender of a false rule. One that offends only with what the reader cannot see is hidden.
+// violations returns one for each offender of a false rule. One that offends only with what the
+// reader cannot see is hidden.
 func (r *review) violations(ctx context.Context, broken rule, s scope, v Violation) []Violation {
 	if broken.text != nil {
 		as := r.asReader()
@@ -41,7 +46,9 @@ func (r *review) violations(ctx context.Context, broken rule, s scope, v Violati
 			v.Message = strings.TrimSpace(string(text.(types.String)))
 		}
 	}
-	found, visible := r.offences(&s, broken), map[string]bool{}
+
+	found := r.offences(&s, broken)
+	visible := map[string]bool{}
 	if r.Reader.Hidden != nil {
 		reader := r.scope(ctx, s.policy, r.asReader())
 		if is, known, err := reader.truth(broken.expression); !is && known && err == nil {
@@ -53,13 +60,15 @@ func (r *review) violations(ctx context.Context, broken rule, s scope, v Violati
 	if out := r.perOffender(&s, v, found, visible); len(out) > 0 {
 		return out
 	}
+
 	return []Violation{v}
 }
 
 // failures returns a violation for each item that a rule cannot be evaluated for, or one for the whole rule.
 func (r *review) failures(failed rule, s scope, v Violation, err error) []Violation {
 	if s.policy.spec.FailurePolicy != v1alpha1.Ignore && !s.atLimit(err) {
-		if found := r.offences(&s, failed); slices.ContainsFunc(found, func(o offence) bool { return o.subject != nil }) {
+		found := r.offences(&s, failed)
+		if slices.ContainsFunc(found, func(o offence) bool { return o.subject != nil }) {
 			return r.perOffender(&s, v, found, nil)
 		}
 	}
@@ -78,9 +87,11 @@ func (r *review) perOffender(s *scope, of Violation, found []offence, visible ma
 			out = append(out, v)
 		}
 	}
+
 	if s.truncated {
 		of.Truncated = true
 		out = append(out, of)
 	}
+
 	return out
 }

@@ -16,7 +16,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/render/templates"
 )
 
-// executeHelm4 runs the templates with the steps of Helm 4. After a template fails, the output still says what was asked.
+// executeHelm4 runs the templates with the steps of Helm 4. After a template fails, the output
+// still says what was asked.
 func (p *Prepared) executeHelm4(ctx context.Context, req Request) (output, error) {
 	pristine, err := p.helm4()
 	if err != nil {
@@ -32,16 +33,28 @@ func (p *Prepared) executeHelm4(ctx context.Context, req Request) (output, error
 // helm4Data returns the chart with its enabled subcharts, and what its templates see.
 func (p *Prepared) helm4Data(req Request, pristine *chart4.Chart) (*chart4.Chart, common.Values, error) {
 	if chartutil4.ValidateReleaseName(req.Release.Name) != nil {
-		return nil, nil, &Error{Kind: Input, Text: fmt.Sprintf(
-			`invalid release name %q (%d characters): Helm allows at most 53 lowercase letters, digits, "-" and "."`, req.Release.Name, len(req.Release.Name))}
+		return nil, nil, &Error{
+			Kind: Input,
+			Text: fmt.Sprintf(
+				`invalid release name %q (%d characters): Helm allows at most 53 lowercase letters, digits, "-" and "."`,
+				req.Release.Name,
+				len(req.Release.Name),
+			),
+		}
 	}
+
 	version, err := common.ParseKubeVersion(req.Capabilities.KubeVersion)
 	if err != nil {
-		return nil, nil, &Error{Kind: Input, Text: fmt.Sprintf("invalid Kubernetes version %q", req.Capabilities.KubeVersion), Cause: err}
+		return nil, nil, &Error{
+			Kind:  Input,
+			Text:  fmt.Sprintf("invalid Kubernetes version %q", req.Capabilities.KubeVersion),
+			Cause: err,
+		}
 	}
 	if err := installable(p.pristine, version.String()); err != nil {
 		return nil, nil, err
 	}
+
 	c, err := p.processed4.Get(req.Values, func(map[string]any) (*chart4.Chart, error) {
 		c := copyChart4(pristine)
 		return c, chartutil4.ProcessDependencies(c, req.Values)
@@ -49,17 +62,24 @@ func (p *Prepared) helm4Data(req Request, pristine *chart4.Chart) (*chart4.Chart
 	if err != nil {
 		return nil, nil, explainValues(asHelm3(c), err)
 	}
+
 	capabilities := common.DefaultCapabilities.Copy()
-	capabilities.KubeVersion, capabilities.APIVersions = *version, req.Capabilities.APIVersions
+	capabilities.KubeVersion = *version
+	capabilities.APIVersions = req.Capabilities.APIVersions
 	// The SDK names no patch version, and charts match the three numbers of a released Helm.
 	capabilities.HelmVersion.Version += ".0"
 	options := common.ReleaseOptions{
-		Name: req.Release.Name, Namespace: req.Release.Namespace, Revision: max(req.Revision, 1), IsInstall: req.Revision <= 1, IsUpgrade: req.Revision > 1,
+		Name:      req.Release.Name,
+		Namespace: req.Release.Namespace,
+		Revision:  max(req.Revision, 1),
+		IsInstall: req.Revision <= 1,
+		IsUpgrade: req.Revision > 1,
 	}
 	data, err := commonutil.ToRenderValuesWithSchemaValidation(c, req.Values, options, capabilities, true)
 	if err != nil {
 		return nil, nil, explainValues(asHelm3(c), err)
 	}
+
 	return c, data, nil
 }
 
@@ -73,12 +93,15 @@ func asHelm4(c *helmchart.Chart) (*chart4.Chart, error) {
 	if err != nil {
 		return nil, fmt.Errorf("convert Chart.yaml of %s: %w", c.Name(), err)
 	}
+
 	for _, f := range c.Templates {
 		out.Templates = append(out.Templates, &common.File{Name: f.Name, Data: f.Data})
 	}
+
 	for _, f := range c.Files {
 		out.Files = append(out.Files, &common.File{Name: f.Name, Data: f.Data})
 	}
+
 	for _, sub := range c.Dependencies() {
 		converted, err := asHelm4(sub)
 		if err != nil {
@@ -86,6 +109,7 @@ func asHelm4(c *helmchart.Chart) (*chart4.Chart, error) {
 		}
 		out.AddDependency(converted)
 	}
+
 	return out, nil
 }
 

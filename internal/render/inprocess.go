@@ -52,6 +52,7 @@ func (r *InProcess) Render(ctx context.Context, req Request) (Result, error) {
 	if err != nil {
 		return Result{}, fmt.Errorf("prepare the chart: %w", err)
 	}
+
 	limited, cancel := context.WithTimeout(ctx, renderLimit)
 	defer cancel()
 	release, err := prepared.Render(limited, req)
@@ -61,6 +62,7 @@ func (r *InProcess) Render(ctx context.Context, req Request) (Result, error) {
 	if err != nil {
 		return Result{}, fmt.Errorf("render: %w", err)
 	}
+
 	return release, nil
 }
 

@@ -5,8 +5,9 @@ import (
 	"unicode"
 )
 
-// manifest returns the documents of a rendered file as Helm sends them to the cluster: each ends in a newline, which a block scalar at its
-// end keeps. Helm 3 trims the white space before that newline, and Helm 4 does not.
+// manifest returns the documents of a rendered file as Helm sends them to the cluster: each ends in
+// a newline, which a block scalar at its end keeps. Helm 3 trims the white space before that
+// newline, and Helm 4 does not.
 func manifest(text string, helm4 bool) []string {
 	if !helm4 {
 		parts := splitDocuments(text)
@@ -15,16 +16,20 @@ func manifest(text string, helm4 bool) []string {
 		}
 		return parts
 	}
+
 	var parts []string
 	text = "\n" + strings.TrimLeftFunc(text, unicode.IsSpace)
 	for found := true; found; {
 		var part string
-		if part, text, found = strings.Cut(text, "\n---"); found {
+		part, text, found = strings.Cut(text, "\n---")
+		if found {
 			part += "\n"
 		}
-		if part = strings.TrimLeftFunc(part, unicode.IsSpace); part != "" {
+		part = strings.TrimLeftFunc(part, unicode.IsSpace)
+		if part != "" {
 			parts = append(parts, part+"\n")
 		}
 	}
+
 	return parts
 }

@@ -41,9 +41,14 @@ func (flags PrintFlags) printed(out output, helm4 bool) []Printed {
 	var texts []Printed
 	if flags.IncludeCRDs {
 		for _, file := range out.chart.CRDObjects() {
-			texts = append(texts, Printed{Template: file.Filename, Text: string(file.File.Data) + "\n", IsDefinition: true})
+			texts = append(texts, Printed{
+				Template:     file.Filename,
+				Text:         string(file.File.Data) + "\n",
+				IsDefinition: true,
+			})
 		}
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(out.Files)) {
 		if strings.HasPrefix(path.Base(name), "_") {
 			continue
@@ -54,6 +59,7 @@ func (flags PrintFlags) printed(out output, helm4 bool) []Printed {
 			}
 		}
 	}
+
 	return texts
 }
 
@@ -88,19 +94,27 @@ func (r Result) With(objects []Rebuilt) (Result, error) {
 			docs = append(docs, document{template: o.From.Template, content: o.Object})
 		}
 	}
+
 	split, err := splitHooks(Request{Helm4: true, KeepNulls: true}, docs)
 	if err != nil {
 		return Result{}, err
 	}
-	r.Objects, r.Hooks, r.Templates = split.Objects, split.Hooks, split.Templates
-	r.Renamed, r.Definitions = renamed, nil
+
+	r.Objects = split.Objects
+	r.Hooks = split.Hooks
+	r.Templates = split.Templates
+	r.Renamed = renamed
+	r.Definitions = nil
 	for _, o := range definitions {
 		u := &unstructured.Unstructured{Object: o.Object}
 		object.DropNulls(u)
 		r.Definitions = append(r.Definitions, u)
 		r.Templates[object.RefOf(u)] = o.From.Template
 	}
+
 	object.SortInstall(r.Definitions)
-	r.Warnings = slices.DeleteFunc(slices.Clone(r.Warnings), func(w Warning) bool { return w.Reason == DuplicateKey && !kept[w.Object] })
+	r.Warnings = slices.DeleteFunc(slices.Clone(r.Warnings), func(w Warning) bool {
+		return w.Reason == DuplicateKey && !kept[w.Object]
+	})
 	return r, nil
 }

@@ -9,8 +9,9 @@ import (
 	"slices"
 )
 
-// Probe returns a digest of what the templates write for a request, with random values, the time and checksums held constant. Two requests
-// have the same digest if the values in which they differ have no effect. It is cheaper than Render, since nothing is decoded.
+// Probe returns a digest of what the templates write for a request, with random values, the time
+// and checksums held constant. Two requests have the same digest if the values in which they differ
+// have no effect. It is cheaper than Render, since nothing is decoded.
 func (p *Prepared) Probe(ctx context.Context, req Request) (string, error) {
 	req = isolate(req)
 	req.probe = true

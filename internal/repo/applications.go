@@ -27,7 +27,9 @@ type sourced struct {
 type applicationKey memo.Digest
 
 func keyOfApplication(application map[string]any) applicationKey {
-	return applicationKey(memo.Sum(values.StringAt(application, "metadata", "name"), values.At(application, "spec", "sources")))
+	return applicationKey(
+		memo.Sum(values.StringAt(application, "metadata", "name"), values.At(application, "spec", "sources")),
+	)
 }
 
 // Name returns that of the object which the Application makes of the document.
@@ -60,7 +62,8 @@ func (r *Snapshot) indexApplications() {
 		name object.ID
 	}
 	r.manifests, r.overridden = map[applicationKey][]sourced{}, map[*Document]bool{}
-	keys, last := map[*build.Resource]applicationKey{}, map[applied]int{}
+	keys := map[*build.Resource]applicationKey{}
+	last := map[applied]int{}
 	var uses []sourced
 	for _, d := range r.Documents {
 		use, ok := d.use()
@@ -71,8 +74,18 @@ func (r *Snapshot) indexApplications() {
 			keys[use.By] = keyOfApplication(use.By.Object)
 		}
 		at := applied{use.By, use.Name()}
-		last[at], r.manifests[keys[use.By]], uses = max(last[at], use.Source), append(r.manifests[keys[use.By]], use), append(uses, use)
+		last[at], r.manifests[keys[use.By]], uses = max(
+			last[at],
+			use.Source,
+		), append(
+			r.manifests[keys[use.By]],
+			use,
+		), append(
+			uses,
+			use,
+		)
 	}
+
 	for _, use := range uses {
 		r.overridden[use.Document] = last[applied{use.By, use.Name()}] > use.Source
 	}
@@ -104,6 +117,7 @@ func (r *Snapshot) addRefused(built *build.Result) {
 				break
 			}
 		}
+
 		problem.Fault = problem.WithNote(p.Name + " applies nothing")
 		if problem.RemedyText() == "" {
 			problem.Fault = problem.WithFix(
@@ -114,6 +128,7 @@ func (r *Snapshot) addRefused(built *build.Result) {
 		if p.Uncertain {
 			problem.Fault = problem.Lower(finding.Because("only Argo CD knows whether it reads this source"))
 		}
+
 		r.Documents = slices.DeleteFunc(r.Documents, func(d *Document) bool { return d.File == file && d.Built == nil })
 		r.Documents = append(r.Documents, &Document{File: file, Problem: &problem, FailedBuild: p.Name})
 	}

@@ -46,42 +46,51 @@ func (r *Snapshot) argoFiles() []argoFile {
 		if !slices.ContainsFunc(keywords, func(word string) bool { return bytes.Contains(text, []byte(word)) }) {
 			return
 		}
+
 		file := argoFile{name: name}
 		for _, d := range documents(source{name: name, text: text, wanted: wanted, cache: r.Memo()}) {
-			if file.objects = append(file.objects, d.Object); d.Problem != nil {
+			file.objects = append(file.objects, d.Object)
+			if d.Problem != nil {
 				file.unreadable = text
 			}
 		}
+
 		out = append(out, file)
 	})
 	return out
 }
 
-// installation returns Argo CD as the files show it. Of the cluster Secrets that a build reads or leaves out, its result counts.
+// installation returns Argo CD as the files show it. Of the cluster Secrets that a build reads or
+// leaves out, its result counts.
 func (r *Snapshot) installation(files []argoFile, built *build.Result) *argoinstall.Installation {
 	out := &argoinstall.Installation{Settings: r.options.ArgoCD}
 	for _, file := range files {
 		out.AddUnreadable(file.unreadable)
-		replaced := built.Consumed[file.name] || built.Files[file.name].AppliedBy == nil && built.Consumed[path.Join(path.Dir(file.name), "kustomization.yaml")]
+		replaced := built.Consumed[file.name] ||
+			(built.Files[file.name].AppliedBy == nil && built.Consumed[path.Join(path.Dir(file.name), "kustomization.yaml")])
 		for _, object := range file.objects {
 			if !replaced || !argoinstall.IsClusterSecret(object) {
 				out.Add("", object)
 			}
 		}
 	}
+
 	for _, resource := range built.Resources {
 		name := resource.Object["metadata"]
-		if metadata, _ := name.(map[string]any); metadata["name"] == "argocd-cmd-params-cm" || argoinstall.IsClusterSecret(resource.Object) {
+		metadata, _ := name.(map[string]any)
+		if metadata["name"] == "argocd-cmd-params-cm" || argoinstall.IsClusterSecret(resource.Object) {
 			if !convention.Samples.In(resource.Cluster) {
 				out.Add(resource.Cluster, resource.Object)
 			}
 		}
 	}
+
 	return out
 }
 
-// buildWithArgoCD builds the paths, and does so again if the builds change the clusters or settings that an ApplicationSet has used.
-// Only a repository with an ApplicationSet, or with a chart that Argo CD renders, is searched for those.
+// buildWithArgoCD builds the paths, and does so again if the builds change the clusters or settings
+// that an ApplicationSet has used. Only a repository with an ApplicationSet, or with a chart that
+// Argo CD renders, is searched for those.
 func (r *Snapshot) buildWithArgoCD(ctx context.Context, paths []string) (*build.Result, error) {
 	files := sync.OnceValue(r.argoFiles)
 	written := sync.OnceValue(func() *argoinstall.Installation { return r.installation(files(), &build.Result{}) })
@@ -94,6 +103,7 @@ func (r *Snapshot) buildWithArgoCD(ctx context.Context, paths []string) (*build.
 	if err != nil {
 		return nil, err
 	}
+
 	r.helms = sync.OnceValue(func() argoHelms { return r.argoHelms(files()) })
 	installed := sync.OnceValue(func() *argoinstall.Installation { return r.installation(files(), built) })
 	r.controller = func(scope, namespace string) applicationset.Controller {
@@ -104,6 +114,7 @@ func (r *Snapshot) buildWithArgoCD(ctx context.Context, paths []string) (*build.
 			return r.buildOverlays(ctx, paths, files)
 		}
 	}
+
 	return built, nil
 }
 

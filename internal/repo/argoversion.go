@@ -18,9 +18,11 @@ type argoHelms struct {
 	applied, read map[string]argoinstall.Helm
 	// unapplied is from the other files, such as those of a bootstrap script, and all from every file.
 	unapplied, all argoinstall.Helm
-	// inFolder is from the unapplied files, by each name in their paths. A folder with the name of a cluster is for that one.
+	// inFolder is from the unapplied files, by each name in their paths. A folder with the name of
+	// a cluster is for that one.
 	inFolder map[string]argoinstall.Helm
-	// withHelm3 counts the files that install a release with Helm 3, and upgraded says that the next revision has fewer.
+	// withHelm3 counts the files that install a release with Helm 3, and upgraded says that the
+	// next revision has fewer.
 	withHelm3 int
 	upgraded  bool
 }
@@ -39,13 +41,20 @@ func (r *Snapshot) argoHelms(files []argoFile) argoHelms {
 	if declared := argoinstall.HelmOfRelease(r.options.ArgoCD.Version); declared != 0 {
 		return argoHelms{all: declared}
 	}
-	h := argoHelms{applied: map[string]argoinstall.Helm{}, read: map[string]argoinstall.Helm{}, inFolder: map[string]argoinstall.Helm{}}
-	inFile, isRead := map[string]argoinstall.Helm{}, map[string]bool{}
+
+	h := argoHelms{
+		applied:  map[string]argoinstall.Helm{},
+		read:     map[string]argoinstall.Helm{},
+		inFolder: map[string]argoinstall.Helm{},
+	}
+	inFile := map[string]argoinstall.Helm{}
+	isRead := map[string]bool{}
 	for _, file := range files {
 		for _, object := range file.objects {
 			inFile[file.name] |= argoinstall.HelmOf(object)
 		}
 	}
+
 	for _, d := range r.Documents {
 		by := d.AppliedBy()
 		if by == nil || by.APIServer() != "" {
@@ -58,8 +67,10 @@ func (r *Snapshot) argoHelms(files []argoFile) argoHelms {
 			}
 		}
 	}
+
 	for name, found := range inFile {
-		if h.all |= found; found&argoinstall.Helm3 != 0 {
+		h.all |= found
+		if found&argoinstall.Helm3 != 0 {
 			h.withHelm3++
 		}
 		if isRead[name] {
@@ -70,6 +81,7 @@ func (r *Snapshot) argoHelms(files []argoFile) argoHelms {
 			h.inFolder[folder] |= found
 		}
 	}
+
 	return h
 }
 
@@ -78,22 +90,26 @@ func (r *Snapshot) hasKustomize4(files []argoFile) bool {
 	if declared := r.options.ArgoCD.Version; declared != "" {
 		return argoinstall.HasKustomize4(declared)
 	}
+
 	found := false
 	for _, file := range files {
 		for _, object := range file.objects {
 			if argoinstall.HelmOf(object) == 0 { // It installs none.
 				continue
 			}
-			if found = argoinstall.InstallsKustomize4(object); !found {
+			found = argoinstall.InstallsKustomize4(object)
+			if !found {
 				return false
 			}
 		}
 	}
+
 	return found
 }
 
-// ComesBefore tells the snapshot which revision it is compared with. If that upgrades one of several installations of Argo CD, each
-// cluster that may run it is taken to have Helm 3 here. It must be called before the snapshot is shared.
+// ComesBefore tells the snapshot which revision it is compared with. If that upgrades one of
+// several installations of Argo CD, each cluster that may run it is taken to have Helm 3 here. It
+// must be called before the snapshot is shared.
 func (r *Snapshot) ComesBefore(next *Snapshot) {
 	own := r.helms
 	r.helms = sync.OnceValue(func() argoHelms {
@@ -103,22 +119,31 @@ func (r *Snapshot) ComesBefore(next *Snapshot) {
 	})
 }
 
-// filesBehind returns the files that a document is made of. An Application adds those that say what its chart folders install.
+// filesBehind returns the files that a document is made of. An Application adds those that say what
+// its chart folders install.
 func (r *Snapshot) filesBehind(d *Document) []string {
 	name, _ := r.Inside(d.File)
 	names := []string{name}
 	if d.Built != nil {
 		names = append(names, d.Built.Inputs...)
 	}
-	if deploy.KindOf(&d.Unstructured) != argocd.KindApplication || argocd.DestinationOf(&d.Unstructured).APIServer() != "" {
+	if deploy.KindOf(&d.Unstructured) != argocd.KindApplication ||
+		argocd.DestinationOf(&d.Unstructured).APIServer() != "" {
 		return names
 	}
+
 	source, _ := values.At(d.Object, "spec", "source").(map[string]any)
 	for _, source := range append(values.MapsAt(d.Object, "spec", "sources"), source) {
 		if dir := values.StringAt(source, "path"); dir != "" {
-			names = append(names, path.Join(dir, "Chart.yaml"), path.Join(dir, "values.yaml"), path.Join(dir, "kustomization.yaml"))
+			names = append(
+				names,
+				path.Join(dir, "Chart.yaml"),
+				path.Join(dir, "values.yaml"),
+				path.Join(dir, "kustomization.yaml"),
+			)
 		}
 	}
+
 	return names
 }
 
@@ -130,7 +155,8 @@ func (c *Cluster) ArgoCDHasHelm3() bool {
 	return c.snapshot.helms().of(c.name) == argoinstall.Helm3
 }
 
-// ArgoCDIsAmbiguous reports whether the files have releases of Argo CD with either Helm, and do not say which one the cluster runs.
+// ArgoCDIsAmbiguous reports whether the files have releases of Argo CD with either Helm, and do not
+// say which one the cluster runs.
 func (c *Cluster) ArgoCDIsAmbiguous() bool {
 	return c.snapshot.helms().of(c.name) == argoinstall.Helm3|argoinstall.Helm4
 }
@@ -149,9 +175,14 @@ func (r *Snapshot) kustomize(files func() []argoFile) argoinstall.Kustomize {
 	return found
 }
 
-// WithKustomize57 returns the snapshot as it is if that version builds the overlays in some folders. It has no charts yet.
+// WithKustomize57 returns the snapshot as it is if that version builds the overlays in some
+// folders. It has no charts yet.
 func (r *Snapshot) WithKustomize57(ctx context.Context, roots []string) (*Snapshot, error) {
-	out, err := r.reload(ctx, Options{rendered: r.options.rendered, formerRoots: r.options.formerRoots, kustomize57: roots})
+	out, err := r.reload(ctx, Options{
+		rendered:    r.options.rendered,
+		formerRoots: r.options.formerRoots,
+		kustomize57: roots,
+	})
 	if err != nil {
 		return nil, err
 	}

@@ -13,9 +13,10 @@ func (r *Snapshot) Consumed(file string) bool {
 	return r.consumed[name] && !r.built.Ignored[name]
 }
 
-// ReadByBuild reports whether a build that succeeded, or a generator of Applications, has read a path of the repository.
+// ReadByBuild reports whether a build that succeeded, or a generator of Applications, has read a
+// path of the repository.
 func (r *Snapshot) ReadByBuild(name string) bool {
-	return r.consumed[name] && !r.built.Ignored[name] || slices.Contains(r.built.GeneratorFiles, name)
+	return (r.consumed[name] && !r.built.Ignored[name]) || slices.Contains(r.built.GeneratorFiles, name)
 }
 
 // OpaqueFiles returns the paths that a build needs, and of which SOPS hides what they hold.

@@ -19,8 +19,9 @@ const (
 	maxLinks = 20
 )
 
-// withoutGit hides what Git keeps for itself, such as the credentials of a pipeline: a chart could print what it is given as a value.
-// It lists each folder once, reads each manifest once, and answers from those lists whether a file exists.
+// withoutGit hides what Git keeps for itself, such as the credentials of a pipeline: a chart could
+// print what it is given as a value. It lists each folder once, reads each manifest once, and
+// answers from those lists whether a file exists.
 type withoutGit struct {
 	fs.FS
 	*listing
@@ -34,17 +35,23 @@ type listing struct {
 
 func hideGit(files fs.FS) withoutGit { return withoutGit{ReadOnce(files), &listing{}} }
 
-// hideIgnored sets the files of the snapshot. Charts that were downloaded into the work tree stay readable, since the controllers download them too.
+// hideIgnored sets the files of the snapshot. Charts that were downloaded into the work tree stay
+// readable, since the controllers download them too.
 func (r *Snapshot) hideIgnored(files fs.FS) {
-	visible, downloaded, excluded := hideGit(files), map[string]bool{}, r.options.Exclude
+	visible := hideGit(files)
+	downloaded := map[string]bool{}
+	excluded := r.options.Exclude
 	visible.hidden = map[string]bool{}
 	for _, name := range r.options.Ignored {
 		downloaded[name] = hideAllButCharts(files, name, visible.hidden)
 	}
-	r.Files, r.options.Exclude = visible, func(name string) bool { return downloaded[name] || excluded != nil && excluded(name) }
+	r.Files, r.options.Exclude = visible, func(name string) bool {
+		return downloaded[name] || (excluded != nil && excluded(name))
+	}
 }
 
-// hideAllButCharts hides a file or folder, except the downloaded charts that it is or holds. It reports whether there are any.
+// hideAllButCharts hides a file or folder, except the downloaded charts that it is or holds. It
+// reports whether there are any.
 func hideAllButCharts(files fs.FS, name string, hidden map[string]bool) (kept bool) {
 	if convention.IsDownloadedChart(name) {
 		if path.Ext(name) == ".tgz" || path.Base(name) == "Chart.lock" || build.IsChart(files, name) {
@@ -110,49 +117,65 @@ func (f withoutGit) list(dir string) ([]fs.DirEntry, error) {
 // find fails for a path that may not be read. It returns the entry of one that goes through no link.
 func (f withoutGit) find(name string) (fs.DirEntry, error) {
 	var entry fs.DirEntry
-	at, end := ".", -1
+	at := "."
+	end := -1
 	for part := range strings.SplitSeq(name, "/") {
-		if entry != nil && !entry.IsDir() || part == "." || part == ".." || part == "" {
+		if (entry != nil && !entry.IsDir()) || part == "." || part == ".." || part == "" {
 			return nil, f.follow(name)
 		}
+
 		entries, err := f.list(at)
 		if err != nil {
 			return nil, f.follow(name)
 		}
-		i, found := slices.BinarySearchFunc(entries, part, func(e fs.DirEntry, name string) int { return strings.Compare(e.Name(), name) })
+
+		i, found := slices.BinarySearchFunc(entries, part, func(e fs.DirEntry, name string) int {
+			return strings.Compare(e.Name(), name)
+		})
 		if !found {
 			return nil, fs.ErrNotExist
 		}
+
 		end += 1 + len(part)
-		entry, at = entries[i], name[:end]
+		entry = entries[i]
+		at = name[:end]
 	}
+
 	if entry.Type()&fs.ModeSymlink != 0 {
 		return nil, f.follow(name)
 	}
+
 	return entry, nil
 }
 
 // follow fails for a path that leads into the folder of Git, by its names or by links, or whose links have no end.
 func (f withoutGit) follow(name string) error {
-	at, links := ".", 0
+	at := "."
+	links := 0
 	for parts := strings.Split(name, "/"); len(parts) > 0; {
 		next := path.Join(at, parts[0])
 		if strings.EqualFold(parts[0], gitFolder) {
 			return fs.ErrNotExist
 		}
+
 		parts = parts[1:]
 		if info, err := fs.Lstat(f.FS, next); err != nil || info.Mode()&fs.ModeSymlink == 0 {
 			at = next
 			continue
 		}
+
 		target, err := fs.ReadLink(f.FS, next)
 		if err != nil {
 			return fs.ErrNotExist
 		}
-		if links++; links > maxLinks {
+
+		links++
+		if links > maxLinks {
 			return fmt.Errorf("%w: %w", fs.ErrNotExist, build.ErrLinkCycle)
 		}
+
 		parts = append(strings.Split(filepath.ToSlash(target), "/"), parts...)
 	}
+
 	return nil
 }

@@ -20,8 +20,8 @@ const (
 // DefaultNamespace is that of a resource without a namespace, as with kubectl.
 const DefaultNamespace = "default"
 
-// IsOperatorResource reports whether an object has one of the operator's kinds, or is meant to. GitLab's own operators share GroupApps,
-// with kinds such as GitLab and Runner.
+// IsOperatorResource reports whether an object has one of the operator's kinds, or is meant to.
+// GitLab's own operators share GroupApps, with kinds such as GitLab and Runner.
 func IsOperatorResource(u *unstructured.Unstructured) bool {
 	group := GroupOf(u.GetAPIVersion())
 	if group != GroupApps {
@@ -33,7 +33,8 @@ func IsOperatorResource(u *unstructured.Unstructured) bool {
 	// No other operator has the kind GitLab in our version, and it is an easy slip for GitLabCore.
 	isSlip := kind == "gitlab" && u.GetAPIVersion() == GroupApps+"/v2alpha1"
 	incomplete := kind == "" || u.GetAPIVersion() == GroupApps
-	return incomplete || isSlip || slices.ContainsFunc([]string{"gitlabcore", "gitlabsecrets", "orbit", "siphon"}, isMeant)
+	return incomplete || isSlip ||
+		slices.ContainsFunc([]string{"gitlabcore", "gitlabsecrets", "orbit", "siphon"}, isMeant)
 }
 
 // GroupOf returns the group of an apiVersion. It also accepts a group without a version, which is a common mistake.

@@ -26,20 +26,32 @@ func (r *Snapshot) inspect(built *build.Result) {
 	for _, d := range r.Documents {
 		name, inside := r.Inside(d.File)
 		file := built.Files[name]
-		if d.appliedBy, d.source = file.AppliedBy, file.Source; d.Built == nil && d.Problem == nil {
+		d.appliedBy = file.AppliedBy
+		d.source = file.Source
+		if d.Built == nil && d.Problem == nil {
 			d.Cluster = file.Cluster
 		}
+
 		withoutVersion := d.GetAPIVersion() == "" && d.GetKind() != "" && d.AppliedBy() != nil
 		mayBeResource := d.Object["spec"] != nil || withoutVersion
 		if d.Problem != nil || d.Object["metadata"] == nil || !mayBeResource {
 			continue
 		}
+
 		f := mistakenType(d.GetAPIVersion(), d.GetKind())
 		if withoutVersion && f.Code == "" {
-			f = finding.Fault{Code: finding.ManifestInvalid, Field: "apiVersion", Message: "must be set, or nothing of its build is applied"}
+			f = finding.Fault{
+				Code:    finding.ManifestInvalid,
+				Field:   "apiVersion",
+				Message: "must be set, or nothing of its build is applied",
+			}
 		}
 		if deploy.KindOf(&d.Unstructured) == flux.KindResourceSet && d.Built == nil && (d.File == stdin || !inside) {
-			f = finding.Fault{Severity: finding.Warning, Code: finding.NotBuilt, Message: "a ResourceSet is rendered only from a file of the repository"}
+			f = finding.Fault{
+				Severity: finding.Warning,
+				Code:     finding.NotBuilt,
+				Message:  "a ResourceSet is rendered only from a file of the repository",
+			}
 		}
 		if d.GetKind() == "HelmChart" && GroupOf(d.GetAPIVersion()) == "helm.cattle.io" {
 			f = otherToolFault("the release of k3s", "helm template CHART -f VALUES")
@@ -54,16 +66,24 @@ func (r *Snapshot) inspect(built *build.Result) {
 func mistakenType(apiVersion, kind string) (unknown finding.Fault) {
 	group := GroupOf(apiVersion)
 	for _, known := range tools.APIs() {
-		kinds, versions := known.Kinds, known.Versions
-		served := slices.ContainsFunc(versions, func(version string) bool { return apiVersion == known.Group+"/"+version })
+		kinds := known.Kinds
+		versions := known.Versions
+		served := slices.ContainsFunc(versions, func(version string) bool {
+			return apiVersion == known.Group+"/"+version
+		})
 		// Other projects have an Application, a Bucket and a HelmChart too.
 		meant := oneTypoApart(group, known.Group) || flux.IsGroup(group) ||
-			group == "" && (apiVersion == "" || kind == flux.KindHelmRelease.Name())
+			(group == "" && (apiVersion == "" || kind == flux.KindHelmRelease.Name()))
 		if !meant {
 			continue
 		}
+
 		near := slices.IndexFunc(kinds, func(other string) bool { return oneTypoApart(kind, other) })
-		f := finding.Fault{Code: finding.KindUnknown, Field: "kind", Message: fmt.Sprintf("no matches for kind %q in version %q", kind, apiVersion)}
+		f := finding.Fault{
+			Code:    finding.KindUnknown,
+			Field:   "kind",
+			Message: fmt.Sprintf("no matches for kind %q in version %q", kind, apiVersion),
+		}
 		switch {
 		case served && kind == "":
 			f.Message = "must be set"
@@ -80,12 +100,15 @@ func mistakenType(apiVersion, kind string) (unknown finding.Fault) {
 		default:
 			f.Field, f.Remedy = "apiVersion", finding.DidYouMean(known.Group+"/"+versions[0])
 		}
+
 		return f
 	}
+
 	return unknown
 }
 
-// oneTypoApart reports whether two names differ at most in case and in one added, dropped or changed letter, or two swapped ones.
+// oneTypoApart reports whether two names differ at most in case and in one added, dropped or
+// changed letter, or two swapped ones.
 func oneTypoApart(a, b string) bool {
 	return finding.Distance(strings.ToLower(a), strings.ToLower(b), 1) <= 1
 }

@@ -15,28 +15,35 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
-// Leftovers returns the names under which the overlays and Flux Kustomizations are checked that no cluster gets. An overlay is left over
-// if anything else has an applier. A Kustomization may be applied from outside the repository, so it must be switched off.
+// Leftovers returns the names under which the overlays and Flux Kustomizations are checked that no
+// cluster gets. An overlay is left over if anything else has an applier. A Kustomization may be
+// applied from outside the repository, so it must be switched off.
 func (r *Snapshot) Leftovers() []string {
-	leftovers, clusters := map[string]bool{}, map[string]bool{"": true}
+	leftovers := map[string]bool{}
+	clusters := map[string]bool{"": true}
 	for _, declared := range r.options.Clusters {
 		clusters[declared.Name] = true
 	}
-	managed, listings := false, r.listingsOfFlux()
+
+	managed := false
+	listings := r.listingsOfFlux()
 	for _, d := range r.Documents {
 		leftovers[d.Cluster], managed = true, managed || d.AppliedBy() != nil
-		isOverlay := d.Built != nil && d.AppliedBy() == nil && !d.Built.AppliesOthers() && !r.built.MayGenerate(d.Built.BuiltBy)
+		isOverlay := d.Built != nil && d.AppliedBy() == nil && !d.Built.AppliesOthers() &&
+			!r.built.MayGenerate(d.Built.BuiltBy)
 		if !clusters[d.Cluster] && !isOverlay && !r.isSwitchedOff(d, listings) {
 			clusters[d.Cluster] = true
 		}
 	}
+
 	maps.DeleteFunc(leftovers, func(name string, _ bool) bool { return clusters[name] || !managed })
 	return slices.Sorted(maps.Keys(leftovers))
 }
 
 // listingsOfFlux returns, by folder, a cluster in which Flux builds the kustomization file of that folder.
 func (r *Snapshot) listingsOfFlux() map[string]string {
-	listings, seen := map[string]string{}, map[*build.Resource]bool{}
+	listings := map[string]string{}
+	seen := map[*build.Resource]bool{}
 	for _, d := range r.Documents {
 		by := d.AppliedBy()
 		if d.Built == nil || seen[by] || deploy.KindOf(by.Unstructured()) != flux.KindKustomization {
@@ -49,14 +56,17 @@ func (r *Snapshot) listingsOfFlux() map[string]string {
 			}
 		}
 	}
+
 	return listings
 }
 
-// isSwitchedOff reports whether a document comes from a root of Flux that a kustomization file above it, of another cluster, leaves out.
+// isSwitchedOff reports whether a document comes from a root of Flux that a kustomization file
+// above it, of another cluster, leaves out.
 func (r *Snapshot) isSwitchedOff(d *Document, listings map[string]string) bool {
 	if d.Built != nil && d.Built.Settled {
 		return false
 	}
+
 	kind := deploy.KindOf(&d.Unstructured)
 	file, _ := r.Inside(d.File)
 	if resource := cmp.Or(d.Built, d.AppliedBy()); resource != nil {
@@ -66,11 +76,13 @@ func (r *Snapshot) isSwitchedOff(d *Document, listings map[string]string) bool {
 	if kind == flux.KindInstance || argocd.IsOwner(kind) {
 		return false
 	}
+
 	for folder := path.Dir(file); folder != "." && folder != "/"; folder = path.Dir(folder) {
 		if cluster, listed := listings[folder]; listed {
 			return cluster != d.Cluster
 		}
 	}
+
 	return false
 }
 
@@ -79,8 +91,9 @@ func (d *Document) IsOfUnappliedBase() bool {
 	return d.IsOfBareBase() && !d.snapshot.built.MayGenerate(d.Built.BuiltBy)
 }
 
-// IsOfBareBase reports whether a document was built from a folder that is named like a base, only because nothing else builds that
-// folder. A base that the configuration lists as a cluster is applied.
+// IsOfBareBase reports whether a document was built from a folder that is named like a base, only
+// because nothing else builds that folder. A base that the configuration lists as a cluster is
+// applied.
 func (d *Document) IsOfBareBase() bool {
 	if d.Built == nil || d.snapshot == nil || d.AppliedBy() != nil || !convention.Bases.In(d.Built.BuiltBy) {
 		return false

@@ -11,26 +11,31 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
-// LinksThatStopArgoCD returns the symbolic links in the loaded folders that are absolute or lead out of the repository, unless a file lets
-// Argo CD accept those.
+// LinksThatStopArgoCD returns the symbolic links in the loaded folders that are absolute or lead
+// out of the repository, unless a file lets Argo CD accept those.
 func (r *Snapshot) LinksThatStopArgoCD() []string {
 	var links []string
 	for _, dir := range r.dirs {
 		_ = fs.WalkDir(r.Files, dir, func(name string, entry fs.DirEntry, err error) error {
-			if err == nil && entry.Type()&fs.ModeSymlink != 0 && r.leavesRepository(name) && !slices.Contains(links, name) {
+			if err == nil && entry.Type()&fs.ModeSymlink != 0 && r.leavesRepository(name) &&
+				!slices.Contains(links, name) {
 				links = append(links, name)
 			}
 			return nil
 		})
 	}
+
 	if len(links) == 0 {
 		return nil
 	}
+
 	settings := []string{"reposerver.allow.oob.symlinks", "--allow-oob-symlinks"}
 	r.eachYAML(func(_ string, text []byte) {
 		for line := range bytes.Lines(text) {
 			// Argo CD's own manifests pass the parameter on to the variable, whatever it is.
-			isSetting := slices.ContainsFunc(settings, func(setting string) bool { return bytes.Contains(line, []byte(setting)) })
+			isSetting := slices.ContainsFunc(settings, func(setting string) bool {
+				return bytes.Contains(line, []byte(setting))
+			})
 			if isSetting && !bytes.Contains(line, []byte("key:")) && !bytes.Contains(line, []byte("false")) {
 				links = nil
 			}
@@ -56,5 +61,7 @@ func (r *Snapshot) leavesRepository(link string) bool {
 
 // ReadByArgoCD reports whether the spec of an Application or ApplicationSet names a path in the files of the snapshot.
 func (r *Snapshot) ReadByArgoCD(spec any) bool {
-	return slices.ContainsFunc(argoUses(spec), func(use remote.Use) bool { return r.options.Repositories.MayBe(use.URL) })
+	return slices.ContainsFunc(argoUses(spec), func(use remote.Use) bool {
+		return r.options.Repositories.MayBe(use.URL)
+	})
 }

@@ -9,10 +9,13 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Locked returns a fault as what it is if git-crypt has encrypted the file that causes it: not checked. The cluster may have the key.
+// Locked returns a fault as what it is if git-crypt has encrypted the file that causes it: not
+// checked. The cluster may have the key.
 func Locked(f finding.Fault, name string) finding.Fault {
 	why := finding.Because(name + " is encrypted with git-crypt")
-	f.Code, f.Unchecked, f.Lowered = finding.NotBuilt, "file encrypted with git-crypt", why.Reason
+	f.Code = finding.NotBuilt
+	f.Unchecked = "file encrypted with git-crypt"
+	f.Lowered = why.Reason
 	f = f.WithText("not checked: " + why.Reason).Advise("run git-crypt unlock first")
 	return f.Lower(why)
 }

@@ -21,8 +21,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 )
 
-// buildOverlays builds the Kustomize overlays and the Flux Kustomizations below the paths that are directories. Of a path that is a
-// kustomization file, it returns what has its charts.
+// buildOverlays builds the Kustomize overlays and the Flux Kustomizations below the paths that are
+// directories. Of a path that is a kustomization file, it returns what has its charts.
 func (r *Snapshot) buildOverlays(ctx context.Context, paths []string, files func() []argoFile) (*build.Result, error) {
 	var dirs, single []string
 	for _, p := range paths {
@@ -35,28 +35,50 @@ func (r *Snapshot) buildOverlays(ctx context.Context, paths []string, files func
 			single = append(single, name)
 		}
 	}
+
 	r.dirs = dirs
 	kustomize4 := sync.OnceValue(func() bool { return r.hasKustomize4(files()) })
 	installed := sync.OnceValue(func() argoinstall.Kustomize { return r.kustomize(files) })
 	kustomize57 := func(root string) (chosen, possible bool) {
-		return installed() == argoinstall.Kustomize57 || slices.Contains(r.options.kustomize57, root), installed() != argoinstall.Kustomize58
+		return installed() == argoinstall.Kustomize57 ||
+			slices.Contains(r.options.kustomize57, root), installed() != argoinstall.Kustomize58
 	}
 	built, err := build.Build(ctx, r.Files, dirs, build.Options{
-		Repositories: r.options.Repositories, Fetch: r.options.Fetch, Clusters: r.options.Clusters, Exclude: r.options.Exclude, Files: single,
-		Cache: r.options.Cache, ArgoCD: r.controller, Rendered: r.options.rendered, FormerRoots: r.options.formerRoots, Charts: r.options.charts,
-		Kustomize57: kustomize57, Kustomize4: kustomize4,
+		Repositories: r.options.Repositories,
+		Fetch:        r.options.Fetch,
+		Clusters:     r.options.Clusters,
+		Exclude:      r.options.Exclude,
+		Files:        single,
+		Cache:        r.options.Cache,
+		ArgoCD:       r.controller,
+		Rendered:     r.options.rendered,
+		FormerRoots:  r.options.formerRoots,
+		Charts:       r.options.charts,
+		Kustomize57:  kustomize57,
+		Kustomize4:   kustomize4,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("build the overlays: %w", err)
 	}
+
 	for _, name := range single {
-		if charted, ok := build.Charted(r.Files, name, build.Options{Kustomize57: kustomize57, Kustomize4: kustomize4}); ok && !built.Consumed[name] {
-			built.Resources, built.Consumed[name] = append(built.Resources, charted), true
+		if charted, ok := build.Charted(r.Files, name, build.Options{
+			Kustomize57: kustomize57,
+			Kustomize4:  kustomize4,
+		}); ok && !built.Consumed[name] {
+			built.Resources = append(built.Resources, charted)
+			built.Consumed[name] = true
 		}
 	}
+
 	if ignored := slices.Sorted(maps.Keys(built.Ignored)); len(ignored) > 0 {
-		r.logf("skipped what .sourceignore or spec.ignore keeps from Flux: %q (%d in all)", r.Display(ignored[0]), len(ignored))
+		r.logf(
+			"skipped what .sourceignore or spec.ignore keeps from Flux: %q (%d in all)",
+			r.Display(ignored[0]),
+			len(ignored),
+		)
 	}
+
 	return built, nil
 }
 
@@ -69,7 +91,8 @@ func (r *Snapshot) FilesOfOverlays(name string) map[string]bool { return r.built
 // MayGenerate reports whether an ApplicationSet may apply a folder, from parameters that are not known.
 func (r *Snapshot) MayGenerate(dir string) bool { return r.built.MayGenerate(dir) }
 
-// MayBeGenerated reports whether an ApplicationSet may apply a folder that holds a file, from parameters that are not known.
+// MayBeGenerated reports whether an ApplicationSet may apply a folder that holds a file, from
+// parameters that are not known.
 func (r *Snapshot) MayBeGenerated(file string) bool {
 	for dir := path.Dir(file); dir != "." && dir != "/"; dir = path.Dir(dir) {
 		if r.built.MayGenerate(dir) {
@@ -82,7 +105,8 @@ func (r *Snapshot) MayBeGenerated(file string) bool {
 // NotIncludedBy returns an Application whose directory.include leaves out a file of its folder, or nil.
 func (r *Snapshot) NotIncludedBy(name string) *build.Resource { return r.built.NotIncluded[name] }
 
-// UnreadBy returns an Application that would read a file with directory.recurse, and its folder. It returns nil otherwise.
+// UnreadBy returns an Application that would read a file with directory.recurse, and its folder. It
+// returns nil otherwise.
 func (r *Snapshot) UnreadBy(name string) (application *build.Resource, dir string) {
 	return r.built.UnreadBy(name)
 }
@@ -90,22 +114,27 @@ func (r *Snapshot) UnreadBy(name string) (application *build.Resource, dir strin
 // Guesses returns the Applications that may be in one cluster, and are not taken for that.
 func (r *Snapshot) Guesses() build.Guesses { return r.built.Guesses }
 
-// UnappliedFailures returns the overlays with an error that nothing applies, in a repository that applies something else. One at the
-// top is named by its kustomization file, since its folder holds everything.
+// UnappliedFailures returns the overlays with an error that nothing applies, in a repository that
+// applies something else. One at the top is named by its kustomization file, since its folder holds
+// everything.
 func (r *Snapshot) UnappliedFailures() []string {
 	// clusters are those whose first overlay is applied: a root of Flux that does not build has no owner.
-	clusters, managed := map[string]bool{}, false
+	clusters := map[string]bool{}
+	managed := false
 	for _, d := range r.Documents {
 		if by := d.AppliedBy(); by != nil {
 			managed, clusters[d.Cluster] = true, clusters[d.Cluster] || !argocd.IsOwner(deploy.KindIn(by.Object))
 		}
 	}
+
 	if !managed {
 		return nil
 	}
+
 	for _, declared := range r.options.Clusters {
 		clusters[declared.Name] = true
 	}
+
 	delete(clusters, "")
 	var out []string
 	for _, p := range r.built.Problems {
@@ -130,6 +159,7 @@ func (r *Snapshot) UnappliedFailures() []string {
 			out = append(out, p.Name)
 		}
 	}
+
 	slices.Sort(out)
 	return slices.Compact(out)
 }
@@ -147,15 +177,23 @@ func (r *Snapshot) builtDocuments(built *build.Result) []*Document {
 	out := make([]*Document, 0, len(built.Skipped)+len(built.Problems)+len(built.Resources))
 	failed := func(name, file string, line int, fault finding.Fault) {
 		out = append(out, &Document{
-			File: r.Display(file), Problem: &Located{Position{r.Display(file), line, 1}, fault},
-			FailedBuild: name, Suspects: built.Suspects[build.Position{File: file, Line: line}],
+			File:        r.Display(file),
+			Problem:     &Located{Position{r.Display(file), line, 1}, fault},
+			FailedBuild: name,
+			Suspects:    built.Suspects[build.Position{File: file, Line: line}],
 		})
 	}
 	for _, s := range built.Skipped {
-		fault := finding.Fault{Severity: finding.Warning, Code: finding.NotBuilt, Message: s.Name + " is not checked: " + s.Reason}
-		fault.Unchecked, fault.Remedy = finding.Cause(s.Cause), s.Remedy
+		fault := finding.Fault{
+			Severity: finding.Warning,
+			Code:     finding.NotBuilt,
+			Message:  s.Name + " is not checked: " + s.Reason,
+		}
+		fault.Unchecked = finding.Cause(s.Cause)
+		fault.Remedy = s.Remedy
 		failed(s.Name, s.File, s.Line, fault)
 	}
+
 	for _, p := range built.Problems {
 		fault := finding.Fault{Code: finding.ManifestInvalid, Message: p.Name + ": " + p.Message, Remedy: p.Remedy}
 		failed(p.Name, p.File, p.Line, fault)
@@ -163,32 +201,43 @@ func (r *Snapshot) builtDocuments(built *build.Result) []*Document {
 		out[len(out)-1].OfEmptyBase = p.OfEmptyBase
 		out[len(out)-1].Problem.NotServed = p.NotServed
 	}
+
 	for i := range built.Resources {
 		one := &built.Resources[i]
-		out = append(out, &Document{Unstructured: unstructured.Unstructured{Object: one.Object}, Built: one, snapshot: r, Cluster: one.Cluster})
+		out = append(out, &Document{
+			Unstructured: unstructured.Unstructured{Object: one.Object},
+			Built:        one,
+			snapshot:     r,
+			Cluster:      one.Cluster,
+		})
 	}
+
 	return out
 }
 
-// StartsFrom reports whether a name is that of a folder which is built for a document or for one of its owners, or which holds its root.
-// An ignore and --cluster may name a cluster by such a folder, and so outlive a change in how the roots are sorted into clusters.
-// The form "FOLDER (APPLICATION)" chooses one of the Applications that build a folder.
+// StartsFrom reports whether a name is that of a folder which is built for a document or for one of
+// its owners, or which holds its root. An ignore and --cluster may name a cluster by such a folder,
+// and so outlive a change in how the roots are sorted into clusters. The form "FOLDER
+// (APPLICATION)" chooses one of the Applications that build a folder.
 func (d *Document) StartsFrom(name string) bool {
 	for at := cmp.Or(d.Built, d.AppliedBy()); at != nil; at = at.AppliedBy {
 		folders := []string{at.Folder()}
 		if at.AppliedBy == nil && len(at.Inputs) == 1 {
 			folders = append(folders, path.Dir(at.Inputs[0]))
 		}
+
 		wanted := name
 		if at.AppliedBy != nil {
 			wanted = strings.TrimSuffix(name, " ("+at.AppliedBy.Unstructured().GetName()+")")
 		}
+
 		isNamed := func(folder string) bool {
-			return folder == wanted || folder != "" && d.snapshot != nil && d.snapshot.built.NameOf(folder) == wanted
+			return folder == wanted || (folder != "" && d.snapshot != nil && d.snapshot.built.NameOf(folder) == wanted)
 		}
 		if slices.ContainsFunc(folders, isNamed) {
 			return true
 		}
 	}
+
 	return false
 }

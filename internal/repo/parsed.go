@@ -19,7 +19,8 @@ const Parses = "parsed document"
 type parsed struct {
 	value any
 	err   error
-	// node parses the text again for the positions of its fields, which few documents are asked for. Its result may be nil.
+	// node parses the text again for the positions of its fields, which few documents are asked
+	// for. Its result may be nil.
 	node func() *nodes.Node
 	// uniqueKeys says that no map has a key twice. If it is false, only the node tells.
 	uniqueKeys bool
@@ -28,7 +29,10 @@ type parsed struct {
 func parseDocument(text []byte) parsed {
 	out := parsed{node: sync.OnceValue(func() *nodes.Node {
 		var root nodes.Node
-		if positions, err := values.YAMLNodes(text); err == nil && positions.Decode(&root) == nil && len(root.Content) > 0 {
+		if positions, err := values.YAMLNodes(
+			text,
+		); err == nil && positions.Decode(&root) == nil &&
+			len(root.Content) > 0 {
 			return root.Content[0]
 		}
 		return nil
@@ -36,13 +40,16 @@ func parseDocument(text []byte) parsed {
 	data := text
 	if trimmed := bytes.TrimSpace(text); len(trimmed) == 0 || !json.Valid(trimmed) {
 		if object, ok := values.PlainObject(text); ok {
-			out.value, out.uniqueKeys = object, true
+			out.value = object
+			out.uniqueKeys = true
 			return out
 		}
-		if data, out.err = values.YAMLToJSON(text); out.err != nil {
+		data, out.err = values.YAMLToJSON(text)
+		if out.err != nil {
 			return out
 		}
 	}
+
 	out.err = jsonnumbers.Unmarshal(data, &out.value)
 	return out
 }

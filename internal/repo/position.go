@@ -62,7 +62,8 @@ func (d *Document) SetElsewhere(v build.Variable) (sets, maySet bool) {
 	return d.snapshot.built.Sets(v.Name, d.Built.PositionOf(v).File)
 }
 
-// Locate returns where the value of a finding about a document was written, which may be a file or object that it refers to.
+// Locate returns where the value of a finding about a document was written, which may be a file or
+// object that it refers to.
 func (r *Snapshot) Locate(d *Document, f finding.Fault) Position {
 	if f.Source.Name != "" {
 		if found, ok := r.written(d, f.Source); ok && found.File != "" {
@@ -81,7 +82,10 @@ func (r *Snapshot) written(d *Document, in values.Source) (Position, bool) {
 	if !known {
 		return Position{}, false
 	}
-	key := cmp.Or(values.StringAt(d.Object, append(values.PathOf(d.Object, in.Reference), "valuesKey")...), "values.yaml")
+	key := cmp.Or(
+		values.StringAt(d.Object, append(values.PathOf(d.Object, in.Reference), "valuesKey")...),
+		"values.yaml",
+	)
 	field := "data"
 	if texts, ok := object.Object["stringData"].(map[string]any); ok && texts[key] != nil {
 		field = "stringData"
@@ -94,13 +98,17 @@ func (d *Document) Duplicates() []Located {
 	if d.node == nil || d.uniqueKeys {
 		return nil
 	}
+
 	var out []Located
 	for _, key := range values.DuplicatesBelow(d.node()) {
 		out = append(out, Located{Position{d.File, d.offset + key.Line, key.Column}, finding.Fault{
-			Code: finding.FieldDuplicate, Field: key.Path.String(), Remedy: "remove one",
+			Code:    finding.FieldDuplicate,
+			Field:   key.Path.String(),
+			Remedy:  "remove one",
 			Notes:   []string{"kubectl silently uses the last one"},
 			Message: fmt.Sprintf("duplicate key, first set on line %d", d.offset+key.FirstLine),
 		}})
 	}
+
 	return out
 }

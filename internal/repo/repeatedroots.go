@@ -40,19 +40,22 @@ func (r *Snapshot) RepeatedRoots() []RootFile {
 		}
 		return 2
 	}
-	slices.SortStableFunc(roots, func(a, b RootFile) int { return cmp.Or(rank(a)-rank(b), len(b.objects)-len(a.objects)) })
+	slices.SortStableFunc(roots, func(a, b RootFile) int {
+		return cmp.Or(rank(a)-rank(b), len(b.objects)-len(a.objects))
+	})
 	var applied RootFile
 	for _, d := range r.Documents {
 		if d.AppliedBy() != nil && argocd.IsOwner(deploy.KindOf(&d.Unstructured)) {
 			applied.objects = append(applied.objects, d)
 		}
 	}
+
 	var copies, originals []RootFile
 	for _, root := range roots {
 		// If both are named so, "backup" is the name of an application.
 		isOriginal := func(other RootFile) bool { return !convention.IsCopy(other.Name) && root.repeats(other) }
 		repeats := func() bool {
-			return slices.ContainsFunc(originals, isOriginal) || convention.IsCopy(root.Name) && root.repeats(applied)
+			return slices.ContainsFunc(originals, isOriginal) || (convention.IsCopy(root.Name) && root.repeats(applied))
 		}
 		if r.mayBeCopy(root) && repeats() {
 			copies = append(copies, root)
@@ -60,9 +63,12 @@ func (r *Snapshot) RepeatedRoots() []RootFile {
 			originals = append(originals, root)
 		}
 	}
+
 	// A cluster with roots of its own is another one.
 	return slices.DeleteFunc(copies, func(root RootFile) bool {
-		hasOriginal := slices.ContainsFunc(originals, func(other RootFile) bool { return other.Cluster == root.Cluster && root.repeats(other) })
+		hasOriginal := slices.ContainsFunc(originals, func(other RootFile) bool {
+			return other.Cluster == root.Cluster && root.repeats(other)
+		})
 		hasOthers := slices.ContainsFunc(originals, func(other RootFile) bool { return other.Cluster == root.Cluster })
 		return hasOthers && !hasOriginal && !convention.IsCopy(root.Name)
 	})
@@ -70,7 +76,8 @@ func (r *Snapshot) RepeatedRoots() []RootFile {
 
 // rootFiles returns them in the order of their names.
 func (r *Snapshot) rootFiles() []RootFile {
-	found, parents := map[string]RootFile{}, map[string]bool{}
+	found := map[string]RootFile{}
+	parents := map[string]bool{}
 	for _, d := range r.Documents {
 		isOwner := argocd.IsOwner(deploy.KindOf(&d.Unstructured))
 		if by := d.AppliedBy(); by != nil {
@@ -79,43 +86,53 @@ func (r *Snapshot) rootFiles() []RootFile {
 			}
 			continue
 		}
+
 		name, inside := r.Inside(d.File)
 		files := []string{name}
 		if d.Built != nil && len(d.Built.Inputs) > 0 {
-			name, inside, files = d.Built.Inputs[0], true, d.Built.Inputs
+			name = d.Built.Inputs[0]
+			inside = true
+			files = d.Built.Inputs
 		}
 		if !inside {
 			continue
 		}
+
 		root := found[name]
 		root.Name, root.Cluster, root.Files, root.objects = name, d.Cluster, files, append(root.objects, d)
 		root.hasOwner, root.isOverlay = root.hasOwner || isOwner, d.Built != nil && d.Built.Folder() != ""
 		found[name] = root
 	}
+
 	maps.DeleteFunc(found, func(_ string, root RootFile) bool { return !root.hasOwner })
 	out := make([]RootFile, 0, len(found))
 	for _, name := range slices.Sorted(maps.Keys(found)) {
 		root := found[name]
 		root.isParent = parents[name]
-		root.Files = slices.DeleteFunc(slices.Clone(root.Files), func(file string) bool { return !isWithin(file, path.Dir(name)) })
+		root.Files = slices.DeleteFunc(slices.Clone(root.Files), func(file string) bool {
+			return !isWithin(file, path.Dir(name))
+		})
 		out = append(out, root)
 	}
+
 	return out
 }
 
-// mayBeCopy is false for what people repeat on purpose, for each of their clusters: Applications of workloads, overlays, and anything
-// in the folder of an environment.
+// mayBeCopy is false for what people repeat on purpose, for each of their clusters: Applications of
+// workloads, overlays, and anything in the folder of an environment.
 func (r *Snapshot) mayBeCopy(root RootFile) bool {
 	if r.declares(root) {
 		return false
 	}
 	isEnvironment := len(convention.EnvironmentsOf([]string{strings.TrimSuffix(root.Name, path.Ext(root.Name))})) > 0
-	return !isEnvironment && (convention.IsCopy(root.Name) || root.isParent && !root.isOverlay)
+	return !isEnvironment && (convention.IsCopy(root.Name) || (root.isParent && !root.isOverlay))
 }
 
 func (r *Snapshot) declares(root RootFile) bool {
 	for _, cluster := range r.options.Clusters {
-		if slices.ContainsFunc(cluster.Paths, func(entry string) bool { return isWithin(root.Name, path.Clean(entry)) }) {
+		if slices.ContainsFunc(cluster.Paths, func(entry string) bool {
+			return isWithin(root.Name, path.Clean(entry))
+		}) {
 			return true
 		}
 	}
@@ -125,7 +142,9 @@ func (r *Snapshot) declares(root RootFile) bool {
 // repeats reports whether another root has all objects of this one.
 func (f RootFile) repeats(other RootFile) bool {
 	for _, d := range f.objects {
-		isEqual := func(o *Document) bool { return o.GetName() == d.GetName() && memo.Sum(o.Object) == memo.Sum(d.Object) }
+		isEqual := func(o *Document) bool {
+			return o.GetName() == d.GetName() && memo.Sum(o.Object) == memo.Sum(d.Object)
+		}
 		if d.Problem != nil || !slices.ContainsFunc(other.objects, isEqual) {
 			return false
 		}

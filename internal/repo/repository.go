@@ -31,6 +31,7 @@ func Find(paths []string, workingDir string, dirFS func(dir string) fs.FS) Locat
 	if i := slices.IndexFunc(paths, func(p string) bool { return p != "-" }); i >= 0 {
 		start, l.FullPaths = l.absolute(paths[i]), filepath.IsAbs(paths[i])
 	}
+
 	for dir := start; ; dir = filepath.Dir(dir) {
 		if _, err := fs.Stat(dirFS(dir), gitFolder); err == nil {
 			l.Root = dir
@@ -40,9 +41,11 @@ func Find(paths []string, workingDir string, dirFS func(dir string) fs.FS) Locat
 			break
 		}
 	}
+
 	if _, below := l.Inside(start); !below {
 		l.Root = start
 	}
+
 	return l
 }
 
@@ -83,7 +86,8 @@ func (l Location) Display(file string) string {
 // findGroup reads the resources of an API group from all files.
 func (r *Snapshot) findGroup(group string) []*Document {
 	wanted := func(text []byte) bool { // Flux's own CRDs name the group too, and are large.
-		return bytes.Contains(text, []byte(group)) && !bytes.Contains(text, []byte("\nkind: CustomResourceDefinition\n"))
+		return bytes.Contains(text, []byte(group)) &&
+			!bytes.Contains(text, []byte("\nkind: CustomResourceDefinition\n"))
 	}
 	var out []*Document
 	r.eachYAML(func(name string, text []byte) {
@@ -143,6 +147,7 @@ func (r *Snapshot) position(file, field string) (Position, bool) {
 	if field != "" && !strings.Contains("/"+file, "/templates/") {
 		slices.Reverse(found) // In a values file the last document wins.
 	}
+
 	// A template may have several resources: the field is that of the one which has most of it.
 	deepest := slices.MaxFunc(found, func(a, b *Document) int {
 		return len(values.PathOf(a.Object, field)) - len(values.PathOf(b.Object, field))
@@ -164,14 +169,17 @@ func (r *Snapshot) documentsOf(file string) []*Document {
 	if found, ok := known.([]*Document); ok {
 		return found
 	}
+
 	text, err := fs.ReadFile(r.Files, file)
 	if err != nil {
 		return nil
 	}
+
 	found := documents(source{name: r.Display(file), text: text, cache: r.Memo()})
 	if slices.ContainsFunc(found, func(d *Document) bool { return d.Problem != nil }) {
 		found = documents(source{name: r.Display(file), text: values.Untemplated(text)})
 	}
+
 	r.located.Store(file, found)
 	return found
 }

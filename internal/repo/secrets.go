@@ -35,7 +35,8 @@ func (r *Snapshot) keepSecrets(variables []string) {
 	s := &secrets{common: func() (*values.Credentials, objectSet) { return &values.Credentials{}, objectSet{} }}
 	s.found = sync.OnceValue(func() *values.Credentials {
 		common, searched := s.common()
-		c, seen := common.Clone(), maps.Clone(searched)
+		c := common.Clone()
+		seen := maps.Clone(searched)
 		for _, d := range r.Documents {
 			if seen.add(d) {
 				c.Add(d.Object)
@@ -67,10 +68,13 @@ func (r *Snapshot) documentFiles(yield func(string) bool) {
 	}
 }
 
-// ShareSecrets lets two snapshots search the objects that both have for credentials once. It must not be called while either is being read.
+// ShareSecrets lets two snapshots search the objects that both have for credentials once. It must
+// not be called while either is being read.
 func (r *Snapshot) ShareSecrets(other *Snapshot) {
 	common := sync.OnceValues(func() (*values.Credentials, objectSet) {
-		c, own, both := &values.Credentials{}, objectSet{}, objectSet{}
+		c := &values.Credentials{}
+		own := objectSet{}
+		both := objectSet{}
 		for _, d := range r.Documents {
 			own.add(d)
 		}
@@ -84,7 +88,8 @@ func (r *Snapshot) ShareSecrets(other *Snapshot) {
 	r.secrets.common, other.secrets.common = common, common
 }
 
-// Credentials returns those of all documents, with the values that Flux substitutes from Secrets. The caller must not add to them.
+// Credentials returns those of all documents, with the values that Flux substitutes from Secrets.
+// The caller must not add to them.
 func (r *Snapshot) Credentials() *values.Credentials {
 	if r == nil || r.secrets == nil {
 		return &values.Credentials{}

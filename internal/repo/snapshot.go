@@ -1,5 +1,5 @@
-// Package repo reads a repository into documents: its files, and what its Kustomize overlays and Flux Kustomizations build.
-// It knows files and positions, not charts.
+// Package repo reads a repository into documents: its files, and what its Kustomize overlays and
+// Flux Kustomizations build. It knows files and positions, not charts.
 package repo
 
 import (
@@ -26,7 +26,8 @@ type Options struct {
 	Location
 	// Fetch downloads a remote resource of a kustomization; nil leaves those out.
 	Fetch func(url string) ([]byte, error)
-	// Repositories finds other repositories and revisions. The files of its own checkout are replaced by those given to Load.
+	// Repositories finds other repositories and revisions. The files of its own checkout are
+	// replaced by those given to Load.
 	Repositories *remote.Resolver
 	// Clusters are those that the user declared.
 	Clusters []build.Cluster
@@ -38,8 +39,8 @@ type Options struct {
 	Ignored []string
 	// Stdin is read for the path "-".
 	Stdin io.Reader
-	// Outside opens a directory of the machine, for named files and for folders outside the repository. If it is nil, only the
-	// repository is read.
+	// Outside opens a directory of the machine, for named files and for folders outside the
+	// repository. If it is nil, only the repository is read.
 	Outside func(dir string) fs.FS
 	// Cache may be nil.
 	Cache *build.Cache
@@ -90,7 +91,8 @@ type Snapshot struct {
 	sources, appliers func() []*Document
 }
 
-// Load reads and builds the paths, which are written as on a command line. The error for a missing path wraps fs.ErrNotExist.
+// Load reads and builds the paths, which are written as on a command line. The error for a missing
+// path wraps fs.ErrNotExist.
 func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*Snapshot, error) {
 	r := &Snapshot{Location: options.Location, options: options}
 	r.hideIgnored(files)
@@ -98,8 +100,11 @@ func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*S
 	r.options.Stdin = io.TeeReader(options.Stdin, &input)
 	r.reload = func(ctx context.Context, next Options) (*Snapshot, error) {
 		again := options
-		again.Stdin, again.Logf = bytes.NewReader(input.Bytes()), nil
-		again.rendered, again.formerRoots, again.charts = next.rendered, next.formerRoots, next.charts
+		again.Stdin = bytes.NewReader(input.Bytes())
+		again.Logf = nil
+		again.rendered = next.rendered
+		again.formerRoots = next.formerRoots
+		again.charts = next.charts
 		again.kustomize57 = next.kustomize57
 		return Load(ctx, files, paths, again)
 	}
@@ -111,6 +116,7 @@ func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*S
 	if err != nil {
 		return nil, err
 	}
+
 	r.built, r.consumed = built, built.Consumed
 	sources, err := r.read(paths)
 	if err != nil {
@@ -119,10 +125,12 @@ func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*S
 	if r.Documents, err = r.parse(ctx, r.withoutBuilt(sources, built)); err != nil {
 		return nil, err
 	}
+
 	r.Documents = append(r.Documents, r.builtDocuments(built)...)
 	for _, d := range r.Documents {
 		d.snapshot = r
 	}
+
 	r.inspect(built)
 	r.addRefused(built)
 	r.skipLocked()
@@ -132,7 +140,8 @@ func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*S
 	return r, nil
 }
 
-// WithRendered returns the snapshot as it is if some Applications and ApplicationSets that charts render are followed too.
+// WithRendered returns the snapshot as it is if some Applications and ApplicationSets that charts
+// render are followed too.
 func (r *Snapshot) WithRendered(ctx context.Context, rendered []build.Rendered) (*Snapshot, error) {
 	out, err := r.reload(ctx, Options{rendered: rendered, formerRoots: r.options.formerRoots})
 	if err != nil {
@@ -147,7 +156,12 @@ func (r *Snapshot) WithRendered(ctx context.Context, rendered []build.Rendered) 
 
 // WithCharts returns the snapshot as it is if the objects of some charts are built together with those around them.
 func (r *Snapshot) WithCharts(ctx context.Context, charts []*build.Chart) (*Snapshot, error) {
-	out, err := r.reload(ctx, Options{rendered: r.options.rendered, formerRoots: r.options.formerRoots, charts: charts, kustomize57: r.options.kustomize57})
+	out, err := r.reload(ctx, Options{
+		rendered:    r.options.rendered,
+		formerRoots: r.options.formerRoots,
+		charts:      charts,
+		kustomize57: r.options.kustomize57,
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -155,8 +169,8 @@ func (r *Snapshot) WithCharts(ctx context.Context, charts []*build.Chart) (*Snap
 	return out, nil
 }
 
-// WithRootsOf returns the snapshot as it is if the roots of an earlier one still read their folders, which the files alone may not tell.
-// It is nil if that changes nothing.
+// WithRootsOf returns the snapshot as it is if the roots of an earlier one still read their
+// folders, which the files alone may not tell. It is nil if that changes nothing.
 func (r *Snapshot) WithRootsOf(ctx context.Context, base *Snapshot) (*Snapshot, error) {
 	lost := r.built.FormerRoots(base.built)
 	if len(lost) == 0 {
@@ -202,7 +216,8 @@ func (r *Snapshot) documentsIn(s source) []*Document {
 	return documents(s)
 }
 
-// chartFolder marks the document of a Chart.yaml. One that cannot be read is reported by the releases that install the chart.
+// chartFolder marks the document of a Chart.yaml. One that cannot be read is reported by the
+// releases that install the chart.
 func (r *Snapshot) chartFolder(file string, found []*Document) []*Document {
 	folder, ok := r.Inside(path.Dir(file))
 	if len(found) != 1 || found[0].Object == nil || !ok {

@@ -18,8 +18,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
-// Cluster holds by name what the resources of one cluster refer to: others of that cluster, files that stand for themselves, and
-// the chart sources of any cluster.
+// Cluster holds by name what the resources of one cluster refer to: others of that cluster, files
+// that stand for themselves, and the chart sources of any cluster.
 type Cluster struct {
 	snapshot *Snapshot
 	name     string
@@ -56,7 +56,8 @@ func (r *Snapshot) SetNamespace(namespace string) {
 
 // index sorts the documents into their clusters. Files that stand for themselves see the resources of every cluster.
 func (r *Snapshot) index() {
-	all, shared := store{}, store{}
+	all := store{}
+	shared := store{}
 	r.generators = map[string]*Document{}
 	r.clusters = map[string]*Cluster{"": {snapshot: r, own: store{}, shared: []store{all}}}
 	for _, d := range r.Documents {
@@ -69,6 +70,7 @@ func (r *Snapshot) index() {
 		if !d.referable() {
 			continue
 		}
+
 		r.clusters[d.Cluster].own.add(d)
 		all.add(d)
 		if d.Cluster == "" || GroupOf(d.GetAPIVersion()) == flux.GroupSource {
@@ -77,7 +79,8 @@ func (r *Snapshot) index() {
 	}
 }
 
-// RoutesIn returns a cluster that has only the routes, Gateways and policies among some documents. One without a namespace gets the given one.
+// RoutesIn returns a cluster that has only the routes, Gateways and policies among some documents.
+// One without a namespace gets the given one.
 func RoutesIn(namespace string, documents []*Document) *Cluster {
 	r := &Snapshot{}
 	for _, d := range documents {
@@ -99,13 +102,17 @@ func (r *Snapshot) Cluster(name string) *Cluster { return cmp.Or(r.clusters[name
 
 // referable reports whether other resources may refer to a document, and reads the data of a ConfigMap or Secret.
 func (d *Document) referable() bool {
-	kind, version := d.GetKind(), d.GetAPIVersion()
-	if version != "v1" || kind != "ConfigMap" && kind != "Secret" {
-		return GroupOf(version) == GroupApps || GroupOf(version) == flux.GroupSource || version == "v1" && kind == "Namespace" ||
-			GroupOf(version) == argocd.Group && d.File != stdin || GroupOf(version) == groupHarbor || routesTraffic(GroupOf(version), kind)
+	kind := d.GetKind()
+	version := d.GetAPIVersion()
+	if version != "v1" || (kind != "ConfigMap" && kind != "Secret") {
+		return GroupOf(version) == GroupApps || GroupOf(version) == flux.GroupSource || (version == "v1" && kind == "Namespace") ||
+			(GroupOf(version) == argocd.Group && d.File != stdin) ||
+			GroupOf(version) == groupHarbor ||
+			routesTraffic(GroupOf(version), kind)
 	}
 	d.Data, d.DataFaults = d.ReadData()
-	if d.StringMap("labels")[object.LabelConfigSource] != "true" && d.StringMap("annotations")[object.AnnotationConfigSource] != "true" {
+	if d.StringMap("labels")[object.LabelConfigSource] != "true" &&
+		d.StringMap("annotations")[object.AnnotationConfigSource] != "true" {
 		d.DataFaults = nil
 	}
 	return true
@@ -119,7 +126,10 @@ func routesTraffic(group, kind string) bool {
 	case "":
 		return kind == "Service"
 	}
-	return slices.Contains([]string{"Ingress", "Route", "IngressRoute", "IngressRouteTCP", "HTTPProxy", "VirtualService"}, kind)
+	return slices.Contains(
+		[]string{"Ingress", "Route", "IngressRoute", "IngressRouteTCP", "HTTPProxy", "VirtualService"},
+		kind,
+	)
 }
 
 // Find returns a resource; an empty namespace is the default one.
@@ -134,7 +144,8 @@ func (c *Cluster) Find(kind, namespace, name string) (*Document, bool) {
 
 // All returns the resources of a kind and a namespace by name.
 func (c *Cluster) All(kind, namespace string) map[string]*Document {
-	in, out := collection{kind, cmp.Or(namespace, DefaultNamespace)}, map[string]*Document{}
+	in := collection{kind, cmp.Or(namespace, DefaultNamespace)}
+	out := map[string]*Document{}
 	for _, s := range slices.Backward(c.shared) {
 		maps.Copy(out, s[in])
 	}
@@ -142,8 +153,9 @@ func (c *Cluster) All(kind, namespace string) map[string]*Document {
 	return out
 }
 
-// Resource returns the content of a resource, nil for an unknown one. The source of a chart may stand anywhere in the repository. For a
-// Secret that a controller creates, it returns the resource that asks for it, such as an ExternalSecret.
+// Resource returns the content of a resource, nil for an unknown one. The source of a chart may
+// stand anywhere in the repository. For a Secret that a controller creates, it returns the resource
+// that asks for it, such as an ExternalSecret.
 func (c *Cluster) Resource(group, kind, namespace, name string) map[string]any {
 	if found, ok := c.Find(kind, namespace, name); ok {
 		return found.Object
@@ -165,7 +177,8 @@ func (c *Cluster) Repository(url, ref string) (remote.Tree, error) {
 // generatedName returns the name of the Secret or ConfigMap that a controller makes from a resource, empty for none.
 func (d *Document) generatedName() string {
 	kind := d.GetKind()
-	if kind == "Secret" || !strings.HasSuffix(kind, "Secret") && !slices.Contains([]string{"Certificate", "OnePasswordItem", "ObjectBucketClaim", "Bundle"}, kind) {
+	if kind == "Secret" ||
+		(!strings.HasSuffix(kind, "Secret") && !slices.Contains([]string{"Certificate", "OnePasswordItem", "ObjectBucketClaim", "Bundle"}, kind)) {
 		return ""
 	}
 	for _, field := range [][]string{{"spec", "target", "name"}, {"spec", "destination", "name"}, {"spec", "secretName"}} {
@@ -176,29 +189,37 @@ func (d *Document) generatedName() string {
 	return d.GetName()
 }
 
-// ReadData returns the data of a ConfigMap or a Secret as the API server would store it, and the faults it would refuse. They
-// never quote a value.
+// ReadData returns the data of a ConfigMap or a Secret as the API server would store it, and the
+// faults it would refuse. They never quote a value.
 func (d *Document) ReadData() (map[string]string, []finding.Fault) {
-	out, isSecret := map[string]string{}, d.GetKind() == "Secret"
+	out := map[string]string{}
+	isSecret := d.GetKind() == "Secret"
 	fields := []string{"data"}
 	if isSecret {
 		fields = append(fields, "stringData")
 	}
+
 	var faults []finding.Fault
 	for _, field := range fields {
 		table, ok := d.Object[field].(map[string]any)
 		if !ok && d.Object[field] != nil {
 			faults = append(faults, finding.Fault{Code: finding.FieldInvalid, Field: field, Message: "must be a map"})
 		}
+
 		for _, key := range slices.Sorted(maps.Keys(table)) {
 			value, problem, remedy := dataValue(table[key], isSecret && field == "data")
 			if problem != "" {
-				faults = append(faults, finding.Fault{Code: finding.FieldInvalid, Field: field + "." + key, Message: problem}.Advise(remedy))
+				faults = append(faults, finding.Fault{
+					Code:    finding.FieldInvalid,
+					Field:   field + "." + key,
+					Message: problem,
+				}.Advise(remedy))
 				continue
 			}
 			out[key] = value
 		}
 	}
+
 	return out, faults
 }
 
@@ -212,15 +233,17 @@ func dataValue(value any, encoded bool) (text, problem, remedy string) {
 	case !encoded:
 		return text, "", ""
 	}
+
 	decoded, err := base64.StdEncoding.DecodeString(text)
 	if err != nil {
 		return "", "invalid base64", "use stringData for plain text"
 	}
+
 	return string(decoded), "", ""
 }
 
-// StringMap returns the texts of the labels or the annotations. A value of another type, which the API server refuses, does
-// not hide the others.
+// StringMap returns the texts of the labels or the annotations. A value of another type, which the
+// API server refuses, does not hide the others.
 func (d *Document) StringMap(field string) map[string]string {
 	metadata, _ := d.Object["metadata"].(map[string]any)
 	table, _ := metadata[field].(map[string]any)

@@ -5,7 +5,8 @@ import (
 	"strings"
 )
 
-// Terraformed are the objects that Terraform or OpenTofu files make under a literal name, for any cluster and namespace.
+// Terraformed are the objects that Terraform or OpenTofu files make under a literal name, for any
+// cluster and namespace.
 type Terraformed map[terraformObject]bool
 
 // terraformObject has its kind in lower case.
@@ -34,7 +35,8 @@ func (r *Snapshot) readTerraform() Terraformed {
 
 func (t Terraformed) add(text string) {
 	for _, resource := range terraformResource.FindAllStringSubmatch(text, -1) {
-		kind, body := strings.ReplaceAll(resource[1], "_", ""), resource[2]
+		kind := strings.ReplaceAll(resource[1], "_", "")
+		body := resource[2]
 		if written := terraformKind.FindStringSubmatch(body); kind == "manifest" && written != nil {
 			kind = strings.ToLower(written[1])
 		}

@@ -12,28 +12,36 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// uses returns what the resources of Flux and Argo CD read from Git, as they are written. It searches the whole repository, so that a
-// run on one folder takes the checkout for the same repository as a run on all.
+// uses returns what the resources of Flux and Argo CD read from Git, as they are written. It
+// searches the whole repository, so that a run on one folder takes the checkout for the same
+// repository as a run on all.
 func (r *Snapshot) uses() []remote.Use {
 	var out []remote.Use
 	for _, d := range r.withoutSamples(r.findGroup(argocd.Group)) {
 		out = append(out, argoUses(d.Object["spec"])...)
 	}
-	sources := slices.DeleteFunc(r.withoutSamples(r.sources()), func(d *Document) bool { return d.GetKind() != "GitRepository" })
+
+	sources := slices.DeleteFunc(r.withoutSamples(r.sources()), func(d *Document) bool {
+		return d.GetKind() != "GitRepository"
+	})
 	if len(sources) == 0 {
 		return out
 	}
+
 	for _, d := range r.withoutSamples(r.appliers()) {
 		out = append(out, fluxUses(sources, d.Object["spec"], "path")...)
 	}
+
 	for _, d := range r.withoutSamples(r.findGroup(flux.GroupHelm)) {
 		out = append(out, fluxUses(sources, values.At(d.Object, "spec", "chart", "spec"), "chart")...)
 	}
+
 	return out
 }
 
-// UnavailablePaths returns the files and folders that the spec of an Application or ApplicationSet names in repositories that are not
-// available. One of those may be the checkout under another address.
+// UnavailablePaths returns the files and folders that the spec of an Application or ApplicationSet
+// names in repositories that are not available. One of those may be the checkout under another
+// address.
 func (r *Snapshot) UnavailablePaths(spec any) []string {
 	var out []string
 	for _, use := range argoUses(spec) {
@@ -52,12 +60,17 @@ func (r *Snapshot) withoutSamples(documents []*Document) []*Document {
 	})
 }
 
-// fluxUses returns the path in a field of a spec for each source that its sourceRef may name. Namespaces are often set by an overlay.
+// fluxUses returns the path in a field of a spec for each source that its sourceRef may name.
+// Namespaces are often set by an overlay.
 func fluxUses(sources []*Document, spec any, field string) []remote.Use {
 	var out []remote.Use
 	for _, source := range sources {
-		if values.StringAt(spec, "sourceRef", "kind") == source.GetKind() && values.StringAt(spec, "sourceRef", "name") == source.GetName() {
-			out = append(out, remote.Use{URL: remote.ReadGitRepository(source.Object).URL, Path: values.StringAt(spec, field)})
+		if values.StringAt(spec, "sourceRef", "kind") == source.GetKind() &&
+			values.StringAt(spec, "sourceRef", "name") == source.GetName() {
+			out = append(out, remote.Use{
+				URL:  remote.ReadGitRepository(source.Object).URL,
+				Path: values.StringAt(spec, field),
+			})
 		}
 	}
 	return out
@@ -80,11 +93,13 @@ func argoUses(node any) []remote.Use {
 			return append(out, valueFileUses(values.MapsAt(node, "sources"))...)
 		}
 		for _, entry := range slices.Concat([]map[string]any{node}, values.MapsAt(node, "directories"), values.MapsAt(node, "files")) {
-			if name := values.StringAt(entry, "path"); name != "" && values.StringAt(node, "chart") == "" && !strings.HasPrefix(url, "oci://") {
+			name := values.StringAt(entry, "path")
+			if name != "" && values.StringAt(node, "chart") == "" && !strings.HasPrefix(url, "oci://") {
 				out = append(out, remote.Use{URL: url, Path: name})
 			}
 		}
 	}
+
 	return out
 }
 
@@ -94,6 +109,7 @@ func valueFileUses(sources []map[string]any) []remote.Use {
 	for _, source := range sources {
 		urls["$"+values.StringAt(source, "ref")] = values.StringAt(source, "repoURL")
 	}
+
 	var out []remote.Use
 	for _, source := range sources {
 		files, _ := values.At(source, "helm", "valueFiles").([]any)
@@ -104,6 +120,7 @@ func valueFileUses(sources []map[string]any) []remote.Use {
 			}
 		}
 	}
+
 	return out
 }
 

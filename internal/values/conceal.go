@@ -11,7 +11,8 @@ import (
 // Text returns a message or a name without the known secrets, and without what has the form of a credential.
 func (r Redactor) Text(text string) string { return r.without(text, inProse(text, false)) }
 
-// File is Text for the content of a file, whose credentials also show by their place in it. Every line keeps its number.
+// File is Text for the content of a file, whose credentials also show by their place in it. Every
+// line keeps its number.
 func (r Redactor) File(text string) string {
 	var lines []span
 	for _, s := range r.spans(text, place{}.inText(text)) {
@@ -32,15 +33,19 @@ func (r Redactor) without(text string, found []span) string {
 
 // spans returns the known secrets in a text, and those of the found ones that are no names.
 func (r Redactor) spans(text string, found []span) []span {
-	return append(slices.DeleteFunc(found, func(s span) bool { return !r.hides(s.secret, s.evidence) }), r.known(text)...)
+	return append(slices.DeleteFunc(found, func(s span) bool {
+		return !r.hides(s.secret, s.evidence)
+	}), r.known(text)...)
 }
 
-// Value returns a copy of the value at a path without its secrets. The root, which may be nil, is the object or the values around it.
+// Value returns a copy of the value at a path without its secrets. The root, which may be nil, is
+// the object or the values around it.
 func (r Redactor) Value(root any, path Path, value any) any {
 	return concealer{Redactor: r}.value(placeOf(root, path), value)
 }
 
-// Object returns a copy of an object without its secrets. Where a field has a syntax, the mask follows it, so that the object stays valid.
+// Object returns a copy of an object without its secrets. Where a field has a syntax, the mask
+// follows it, so that the object stays valid.
 func (r Redactor) Object(content map[string]any) map[string]any {
 	out, _ := concealer{r, true}.value(place{}, content).(map[string]any)
 	// A Secret that holds whole objects must not mask the kind of every object.
@@ -77,11 +82,13 @@ func (c concealer) value(p place, value any) any {
 		}
 		return out
 	}
+
 	return c.scalar(p, value)
 }
 
 func (c concealer) scalar(p place, value any) any {
-	text, masked := textOf(value), Mask
+	text := textOf(value)
+	masked := Mask
 	byPlace := text != "" && (p.secretData || c.hides(text, p.about(text)))
 	if !byPlace {
 		masked = c.without(text, p.inText(text))
@@ -89,6 +96,7 @@ func (c concealer) scalar(p place, value any) any {
 	if decoded := p.decoded(text); !byPlace && decoded != text && c.without(decoded, p.inText(decoded)) != decoded {
 		masked = Mask
 	}
+
 	_, isString := value.(string)
 	switch {
 	case masked == text:
@@ -101,6 +109,7 @@ func (c concealer) scalar(p place, value any) any {
 		}
 		return int64(1)
 	}
+
 	return p.standIn(text, masked)
 }
 
@@ -116,6 +125,7 @@ func (p place) standIn(text, masked string) string {
 			masked = "{} # " + Mask
 		}
 	}
+
 	switch address, err := netip.ParseAddr(strings.Split(text, "/")[0]); {
 	case p.encoded, p.binary, p.key == "caBundle":
 		return base64.StdEncoding.EncodeToString([]byte(masked))
@@ -132,5 +142,6 @@ func (p place) standIn(text, masked string) string {
 	case err == nil:
 		return "2001:db8::" + text[len(strings.Split(text, "/")[0]):]
 	}
+
 	return strings.ReplaceAll(masked, Mask, bareMask)
 }

@@ -12,22 +12,26 @@ var (
 	longSegment = regexp.MustCompile(`[\w.~+%-]{12,}`)
 )
 
-// inWebhookAddress returns all of an address but its scheme and host, since services put their token into the path. Only the segments that
-// look like a token are also masked in other places: "api/v1/events" may be the path of an Ingress too.
+// inWebhookAddress returns all of an address but its scheme and host, since services put their
+// token into the path. Only the segments that look like a token are also masked in other places:
+// "api/v1/events" may be the path of an Ingress too.
 func inWebhookAddress(text string) []span {
 	var out []span
 	match := addressParts.FindStringSubmatchIndex(text)
 	for group := 2; group < len(match); group += 2 {
-		start, end := match[group], match[group+1]
+		start := match[group]
+		end := match[group+1]
 		if start == end {
 			continue
 		}
 		out = append(out, span{start: start, end: end, evidence: certain})
 		for _, segment := range longSegment.FindAllString(text[start:end], -1) {
-			if looksRandom(segment) || strings.ContainsAny(segment, "0123456789") && !hyphenatedWords.MatchString(segment) {
+			if looksRandom(segment) ||
+				(strings.ContainsAny(segment, "0123456789") && !hyphenatedWords.MatchString(segment)) {
 				out = append(out, span{start: start, end: end, secret: segment, evidence: certain})
 			}
 		}
 	}
+
 	return out
 }

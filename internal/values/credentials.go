@@ -9,8 +9,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 )
 
-// place is where a value stands in an object or in chart values. It is the one rule that says what a credential is: the data of a
-// Secret, a value named like a credential, and what has the form of one inside a string (see place.inText).
+// place is where a value stands in an object or in chart values. It is the one rule that says what
+// a credential is: the data of a Secret, a value named like a credential, and what has the form of
+// one inside a string (see place.inText).
 type place struct {
 	name
 	// key is the last key as it is written, and parent the last word of the one before.
@@ -51,26 +52,34 @@ func placeOf(root any, path Path) place {
 func (p place) entry(table map[string]any, key string) place {
 	isSecret := strings.EqualFold(textOf(table["kind"]), "Secret")
 	p.ofSecret = p.ofSecret || isSecret || textOf(At(table["target"], "kind")) == "Secret"
-	p.ofWebhookPolicy = p.ofWebhookPolicy || textOf(table["kind"]) == "WebhookPolicy" || textOf(At(table["target"], "kind")) == "WebhookPolicy"
+	p.ofWebhookPolicy = p.ofWebhookPolicy || textOf(table["kind"]) == "WebhookPolicy" ||
+		textOf(At(table["target"], "kind")) == "WebhookPolicy"
 	has := func(keys ...string) bool {
 		return slices.ContainsFunc(keys, func(key string) bool { return table[key] != nil })
 	}
 	if key == "value" {
 		return p.value(table)
 	}
+
 	next := p.below(key)
-	if isSecret && has("metadata") && !slices.Contains([]string{"apiVersion", "kind", "metadata", "type", "sops"}, key) {
+	if isSecret && has("metadata") &&
+		!slices.Contains([]string{"apiVersion", "kind", "metadata", "type", "sops"}, key) {
 		next.secretData = true // Data with a wrong key or indentation, which a finding will point at.
 	}
+
 	pointsAtKey := key == "key" && has("name", "secret", "secretName", "path", "property", "operator", "value")
-	pointsAtSecret := key == "secret" && p.evidence >= doubtful && has("key") && !looksRandom(textOf(table[key])) && CanNameSecret(textOf(table[key]))
-	if pointsAtKey || pointsAtSecret || key == "secretKey" && has("remoteRef", "secretName") {
-		next.evidence, next.setting = min(next.evidence, ifRandom), true
+	pointsAtSecret := key == "secret" && p.evidence >= doubtful && has("key") && !looksRandom(textOf(table[key])) &&
+		CanNameSecret(textOf(table[key]))
+	if pointsAtKey || pointsAtSecret || (key == "secretKey" && has("remoteRef", "secretName")) {
+		next.evidence = min(next.evidence, ifRandom)
+		next.setting = true
 	}
+
 	return next
 }
 
-// value returns the place of the entry "value". A variable, a Helm parameter and a JSON patch name it in an entry beside it.
+// value returns the place of the entry "value". A variable, a Helm parameter and a JSON patch name
+// it in an entry beside it.
 func (p place) value(table map[string]any) place {
 	if pointer, ok := strings.CutPrefix(textOf(table["path"]), "/"); ok {
 		for step := range strings.SplitSeq(pointer, "/") {
@@ -78,6 +87,7 @@ func (p place) value(table map[string]any) place {
 		}
 		return p
 	}
+
 	for _, key := range []string{"name", "key"} {
 		if text := textOf(table[key]); text != "" {
 			p = p.below(text)
@@ -85,24 +95,31 @@ func (p place) value(table map[string]any) place {
 			return p
 		}
 	}
+
 	p.key = "value"
 	return p
 }
 
-// below returns the place under a key. What is under the name of a credential is doubtful, unless its own name says more.
+// below returns the place under a key. What is under the name of a credential is doubtful, unless
+// its own name says more.
 func (p place) below(key string) place {
 	if p.schema || key == "openAPIV3Schema" {
 		return place{schema: true, name: name{setting: true}}
 	}
+
 	next := p
-	next.name, next.key, next.parent, next.inherited = nameOf(key), key, p.last, 0
+	next.name = nameOf(key)
+	next.key = key
+	next.parent = p.last
+	next.inherited = 0
 	next.reference = next.reference || p.reference
 	switch {
 	case next.last == "": // An index.
 		return p
 	case p.secretData:
 	case key == "stringData", key == "encryptedData", key == "data" && p.ofSecret:
-		next.secretData, next.encoded = true, key == "data"
+		next.secretData = true
+		next.encoded = key == "data"
 	case key == "binaryData":
 		next.binary = true
 	case p.binary && slices.Contains([]string{"jks", "p", "pfx", "keystore", "keytab"}, next.last): // The words of "a.p12" end in "p".
@@ -116,22 +133,26 @@ func (p place) below(key string) place {
 	case next.evidence >= doubtful:
 	case p.last == "passwords", p.last == "tokens", p.last == "secrets" && key == "database" && p.evidence >= doubtful,
 		p.evidence >= doubtful && !next.setting, key == "key" && credentialQualifier.MatchString(p.last):
-		next.evidence, next.inherited = doubtful, p.inherited+1
+		next.evidence = doubtful
+		next.inherited = p.inherited + 1
 	}
+
 	return next
 }
 
 // item returns the place of an item of a list, which in a list of arguments may follow a flag such as --db-password.
 func (p place) item(list []any, i int) place {
 	if p.evidence == certain && !strings.HasSuffix(p.last, "s") { // A list under "id_token" has its claims.
-		p.evidence, p.inherited = doubtful, 2
+		p.evidence = doubtful
+		p.inherited = 2
 	}
 	if i < 1 || i >= len(list) {
 		return p
 	}
 	flag := textOf(list[i-1])
 	if strings.HasPrefix(flag, "-") && !strings.ContainsAny(flag, "= ") && !strings.HasPrefix(textOf(list[i]), "--") {
-		p.name, p.inherited = nameOf(flag), 0
+		p.name = nameOf(flag)
+		p.inherited = 0
 	}
 	return p
 }
@@ -141,6 +162,7 @@ func (p place) about(text string) evidence {
 	if !p.secretData {
 		return p.aboutSetting(text)
 	}
+
 	// A Secret also holds hosts, users and settings, which stand in other objects as well. The path of a URL may be a token.
 	_, address, _ := strings.Cut(text, "://")
 	switch {
@@ -151,6 +173,7 @@ func (p place) about(text string) evidence {
 	case p.setting:
 		return harmless
 	}
+
 	return max(p.evidence, doubtful).about(text)
 }
 
@@ -170,6 +193,7 @@ func (p place) aboutSetting(text string) evidence {
 	case found == doubtful && mayNameOne && !credentialQualifier.MatchString(p.parent) && hyphenatedWords.MatchString(text):
 		return nameOrSecret
 	}
+
 	return found
 }
 
@@ -211,10 +235,11 @@ func textOf(value any) string {
 // NamesCredential reports whether the path of a value says by itself that it is a credential.
 func NamesCredential(path Path) bool {
 	p := placeOf(nil, path)
-	return p.secretData || p.evidence >= certain || p.inherited == 1 && strings.HasSuffix(p.parent, "s")
+	return p.secretData || p.evidence >= certain || (p.inherited == 1 && strings.HasSuffix(p.parent, "s"))
 }
 
 // CanNameSecret reports whether a Secret can have a name, or may once its variables and templates are replaced.
 func CanNameSecret(text string) bool {
-	return len(validation.IsDNS1123Subdomain(text)) == 0 || Unknown(text) || strings.Contains(text, "{{") || placeholder.MatchString(text)
+	return len(validation.IsDNS1123Subdomain(text)) == 0 || Unknown(text) || strings.Contains(text, "{{") ||
+		placeholder.MatchString(text)
 }

@@ -59,11 +59,12 @@ var forms = sync.OnceValue(func() []form {
 	} {
 		out = append(out, form{f[0], regexp.MustCompile(f[1])})
 	}
+
 	return out
 })
 
-// inText returns the credentials inside a string: by their form, by the name that they are assigned to, and by their place if the
-// string is YAML or JSON.
+// inText returns the credentials inside a string: by their form, by the name that they are assigned
+// to, and by their place if the string is YAML or JSON.
 func (p place) inText(text string) []span {
 	if len(text) < minSecret || p.schema {
 		return nil
@@ -83,9 +84,11 @@ func inProse(text string, parsed bool) []span {
 			out = append(out, matches(text, f.pattern)...)
 		}
 	}
+
 	if !strings.ContainsAny(text, "=:> ") || !mentionsCredential(text) {
 		return out
 	}
+
 	for start, end := range runs(text, 3, isNameByte) {
 		if !mentionsCredential(text[start:end]) {
 			continue
@@ -94,6 +97,7 @@ func inProse(text string, parsed bool) []span {
 			out = append(out, s)
 		}
 	}
+
 	return out
 }
 
@@ -105,15 +109,19 @@ func matches(text string, pattern *regexp.Regexp) []span {
 	return out
 }
 
-func isNameByte(c byte) bool { return c == '.' || c != '+' && c != '/' && isBase64(c) }
+func isNameByte(c byte) bool { return c == '.' || (c != '+' && c != '/' && isBase64(c)) }
 
 var (
-	// separator stands between a name and its value: in a variable of YAML, an assignment, XML, a command, or PHP's define.
-	separator   = regexp.MustCompile(`^\\?["']?\]?(?:(?:,|\s*\n)\s*"?(value)"?: *|(?: value|[ \t]*)(=>|:=|=|:)[ \t]*|(>)|( )[ \t]*|(,) *)`)
+	// separator stands between a name and its value: in a variable of YAML, an assignment, XML, a
+	// command, or PHP's define.
+	separator = regexp.MustCompile(
+		`^\\?["']?\]?(?:(?:,|\s*\n)\s*"?(value)"?: *|(?: value|[ \t]*)(=>|:=|=|:)[ \t]*|(>)|( )[ \t]*|(,) *)`,
+	)
 	quotedValue = regexp.MustCompile(`^(?:"""([^"\n]+)"""|"((?:[^"\\\n]|\\.)*)"|'([^'\n]*)'|\\"([^"\n]*)\\")`)
 	// expression computes a value or opens a block.
 	expression = regexp.MustCompile("^(?:[$<{\\[(=`*&#%!|\\\\-]|[\\w.:]+[(\\[]|[a-z_]+(?:\\.[a-zA-Z_]+)+$)")
-	// generated looks like an expression, but is a password as generators make them when it follows NAME= in an env file.
+	// generated looks like an expression, but is a password as generators make them when it follows
+	// NAME= in an env file.
 	generated = regexp.MustCompile(`^(?:[!#%&*=|-][^\s$]{5,}|[\w.:]+[(\[][^\s$"')\]]+)$`)
 	// computed is the text in quotes that reads a variable or captures a part of a line.
 	computed   = regexp.MustCompile(`^(?:\$(?:[({]|\D*$)|\\?\(\[\^)`)
@@ -131,18 +139,23 @@ func assigned(text string, start, end int, parsed bool) span {
 	if match == nil {
 		return span{}
 	}
-	key, sign := text[start:end], strings.Join(match[1:], "")
+
+	key := text[start:end]
+	sign := strings.Join(match[1:], "")
 	before := text[max(0, start-maxLine):start]
 	before = before[strings.LastIndexByte(before, '\n')+1:]
 	a := assignment{key: key, sign: sign, written: match[0], before: before, after: rest[len(match[0]):]}
 	if parsed && (sign == ":" || sign == "value") && !strings.Contains(before, "#") {
 		return span{}
 	}
+
 	named := nameOf(key).evidence
 	inQuery := strings.HasSuffix(before, "?") || strings.HasSuffix(before, "&") || strings.HasSuffix(before, ";")
-	if lower := strings.ToLower(key); inQuery && (lower == "sig" || lower == "key" || strings.HasSuffix(lower, "signature")) {
+	lower := strings.ToLower(key)
+	if inQuery && (lower == "sig" || lower == "key" || strings.HasSuffix(lower, "signature")) {
 		named = certain
 	}
+
 	offset, value := a.value(named)
 	at := end + len(match[0]) + offset
 	return span{at, at + len(value), value, named.about(value)}
@@ -162,7 +175,8 @@ func (a assignment) value(named evidence) (offset int, value string) {
 	startsLine := strings.Trim(a.before, " \t#") == "" || strings.Trim(a.before, " \t") == "-"
 	isOption := strings.HasPrefix(a.key, "-") || a.key == "requirepass" || a.key == "masterauth"
 	alone := startsLine && !strings.ContainsAny(line, " \t")
-	isSetting := named == certain && (a.key == "PASSWORD" && strings.HasPrefix(line, "'") || alone && !plainWord.MatchString(line))
+	isSetting := named == certain &&
+		((a.key == "PASSWORD" && strings.HasPrefix(line, "'")) || (alone && !plainWord.MatchString(line)))
 	switch {
 	case a.sign == ">":
 		if value, _, closed := strings.Cut(line, "</"+a.key); closed && !expression.MatchString(value) {
@@ -175,23 +189,29 @@ func (a assignment) value(named evidence) (offset int, value string) {
 		return 0, ""
 	case named == certain && a.setsVariable() && generated.MatchString(line):
 		return 0, line
-	case strings.HasSuffix(a.before, `"$`), strings.HasSuffix(a.before, "${") && a.sign != ":=": // A script reads a variable.
+	case strings.HasSuffix(a.before, `"$`),
+		strings.HasSuffix(a.before, "${") && a.sign != ":=": // A script reads a variable.
 		return 0, ""
 	case blockStart.MatchString(a.after):
 		return a.block()
 	}
+
 	if match := quotedValue.FindStringSubmatch(line); match != nil {
-		if value = strings.Join(match[1:], ""); computed.MatchString(value) {
+		value = strings.Join(match[1:], "")
+		if computed.MatchString(value) {
 			return 0, ""
 		}
 		return (len(match[0]) - len(value)) / 2, value
 	}
-	wholeLine := alone || a.sign == "value" || startsLine && strings.HasSuffix(a.written, " ") && a.sign != " "
+
+	wholeLine := alone || a.sign == "value" || (startsLine && strings.HasSuffix(a.written, " ") && a.sign != " ")
 	value = a.unquoted(line, wholeLine)
-	inSentence := a.sign == ":" && !wholeLine && (plainWord.MatchString(value) || strings.HasPrefix(line[len(value):], " "))
-	if inSentence || expression.MatchString(value) || a.sign == ":" && sentence.MatchString(value) {
+	inSentence := a.sign == ":" && !wholeLine &&
+		(plainWord.MatchString(value) || strings.HasPrefix(line[len(value):], " "))
+	if inSentence || expression.MatchString(value) || (a.sign == ":" && sentence.MatchString(value)) {
 		return 0, ""
 	}
+
 	return 0, value
 }
 
@@ -213,16 +233,19 @@ func (a assignment) unquoted(line string, wholeLine bool) string {
 	case a.sign == ":":
 		ends += ",})"
 	}
+
 	if end := strings.IndexAny(line, ends); end >= 0 {
 		return line[:end]
 	}
+
 	return line
 }
 
 // block returns the lines of a block scalar in a text that is not valid YAML.
 func (a assignment) block() (offset int, value string) {
 	header := len(blockStart.FindString(a.after))
-	body, size := a.after[header:], 0
+	body := a.after[header:]
+	size := 0
 	for line := range strings.Lines(body) {
 		if strings.TrimSpace(line) != "" && len(line)-len(strings.TrimLeft(line, " ")) <= len(a.before) {
 			break

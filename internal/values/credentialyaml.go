@@ -29,13 +29,20 @@ func (p place) inDocument(text string) (found []span, parsed bool) {
 	if !structured || p.depth >= maxDocuments || !mayHoldOne {
 		return nil, false
 	}
+
 	trees, unread := treesOf(text)
 	if trees == nil {
 		return nil, false
 	}
+
 	// A file in a Secret has settings too, which are only as secret as their names say.
-	inside := place{name: name{evidence: min(p.evidence, doubtful)}, ofSecret: p.ofSecret && !p.secretData, depth: p.depth + 1}
-	positions, read := positionsIn(text), map[readNode]bool{}
+	inside := place{
+		name:     name{evidence: min(p.evidence, doubtful)},
+		ofSecret: p.ofSecret && !p.secretData,
+		depth:    p.depth + 1,
+	}
+	positions := positionsIn(text)
+	read := map[readNode]bool{}
 	inside.visit(trees, func(at place, scalar any) {
 		n, _ := scalar.(scalarNode)
 		if key := (readNode{n.Node, at}); n.Anchor != "" || len(n.Value) > maxPrinted {
@@ -44,10 +51,13 @@ func (p place) inDocument(text string) (found []span, parsed bool) {
 			}
 			read[key] = true
 		}
+
 		whole := at.about(n.Value)
-		if whole == harmless && !at.secretData && !strings.ContainsAny(n.Value, ":=") && !strings.Contains(n.Value, "--") {
+		if whole == harmless && !at.secretData && !strings.ContainsAny(n.Value, ":=") &&
+			!strings.Contains(n.Value, "--") {
 			return
 		}
+
 		start, end := scalarExtent(text, positions(n.Node), n.Node)
 		switch {
 		case start == end:
@@ -63,35 +73,42 @@ func (p place) inDocument(text string) (found []span, parsed bool) {
 		start, end := scalarExtent(text, positions(n), n)
 		found = append(found, span{start, end, n.Value, certain})
 	}
+
 	return found, true
 }
 
-// inScalar returns the credentials inside a scalar of a text. One that only shows once its escapes are undone takes the whole scalar.
+// inScalar returns the credentials inside a scalar of a text. One that only shows once its escapes
+// are undone takes the whole scalar.
 func (p place) inScalar(text string, start, end int, value string) []span {
 	written := text[start:end]
 	if strings.Contains(value, "\n") && strings.Contains(written, "\n") { // A block is a document with its indentation.
 		indented := len(strings.TrimRight(text[:start], " "))
-		start, written = indented, text[indented:end]
+		start = indented
+		written = text[indented:end]
 		value = written
 	}
+
 	found := p.inText(value)
 	for i, s := range found {
-		if found[i].start, found[i].end = start, end; written == value {
+		found[i].start, found[i].end = start, end
+		if written == value {
 			found[i].start, found[i].end = start+s.start, start+s.end
 		} else if at := strings.Index(written, s.secret); s.secret != "" && strings.Count(written, s.secret) == 1 {
 			found[i].start, found[i].end = start+at, start+at+len(s.secret)
 		}
 	}
+
 	return found
 }
 
-// treesOf returns the documents of a text with scalarNodes as leaves. They are nil unless they are maps or lists. Unread are the scalars
-// that are left out at some of their aliases.
+// treesOf returns the documents of a text with scalarNodes as leaves. They are nil unless they are
+// maps or lists. Unread are the scalars that are left out at some of their aliases.
 func treesOf(text string) (trees []any, unread []*nodes.Node) {
 	decoder, err := YAMLNodes([]byte(text))
 	if err != nil || strings.ContainsAny(strings.ReplaceAll(text, "\r\n", ""), "\r\x00\ufeff\u0085\u2028\u2029") {
 		return nil, nil // The parser would count lines and columns in another way.
 	}
+
 	budget := aliasBudget{extent: extent{values: 2 * len(text), bytes: len(text) + maxGrowth}}
 	for {
 		var root nodes.Node
@@ -114,8 +131,9 @@ type aliasBudget struct {
 	unread []*nodes.Node
 }
 
-// treeOf follows aliases within a budget of nodes. The values of a key that is repeated become a list. Once aliases have added more
-// bytes than any document may have, a long text stands only where it is written.
+// treeOf follows aliases within a budget of nodes. The values of a key that is repeated become a
+// list. Once aliases have added more bytes than any document may have, a long text stands only
+// where it is written.
 func treeOf(n *nodes.Node, budget *aliasBudget, inAlias bool) any {
 	exceeds := func(text string) bool {
 		if !inAlias || len(text) <= maxPrinted {
@@ -124,7 +142,8 @@ func treeOf(n *nodes.Node, budget *aliasBudget, inAlias bool) any {
 		budget.bytes -= len(text)
 		return budget.bytes < 0
 	}
-	if budget.values--; budget.values < 0 {
+	budget.values--
+	if budget.values < 0 {
 		return nil
 	}
 	if n.Kind == nodes.ScalarNode && exceeds(n.Value) {
@@ -133,6 +152,7 @@ func treeOf(n *nodes.Node, budget *aliasBudget, inAlias bool) any {
 		}
 		return nil
 	}
+
 	switch n.Kind { //nolint:exhaustive // a scalar is read below
 	case nodes.AliasNode:
 		return treeOf(n.Alias, budget, true)
@@ -147,7 +167,8 @@ func treeOf(n *nodes.Node, budget *aliasBudget, inAlias bool) any {
 	case nodes.MappingNode:
 		out := make(map[string]any, len(n.Content)/2)
 		for i := 0; i+1 < len(n.Content); i += 2 {
-			key, value := n.Content[i].Value, treeOf(n.Content[i+1], budget, inAlias)
+			key := n.Content[i].Value
+			value := treeOf(n.Content[i+1], budget, inAlias)
 			if exceeds(key) {
 				continue
 			}
@@ -158,12 +179,14 @@ func treeOf(n *nodes.Node, budget *aliasBudget, inAlias bool) any {
 		}
 		return out
 	}
+
 	if n.Tag == "!!null" || n.Tag == "!secret" || n.Tag == "!env" || n.Tag == "!env_var" {
 		return nil
 	}
 	if n.Value == "" && n.Style&nodes.TaggedStyle != 0 { // A password that starts with "!" is read as a tag.
 		n.Value = n.Tag
 	}
+
 	return scalarNode{n}
 }
 
@@ -174,7 +197,8 @@ func positionsIn(text string) func(*nodes.Node) int {
 		if lines == nil {
 			lines = []int{0}
 			for offset, r := range text {
-				if offsets = append(offsets, offset); r == '\n' {
+				offsets = append(offsets, offset)
+				if r == '\n' {
 					lines = append(lines, len(offsets))
 				}
 			}
@@ -192,7 +216,8 @@ var (
 
 // scalarExtent returns where the content of a scalar is written, from the offset of its node.
 func scalarExtent(text string, offset int, n *nodes.Node) (start, end int) {
-	if start = offset; n.Value != n.Tag {
+	start = offset
+	if n.Value != n.Tag {
 		start += len(beforeScalar.FindString(text[offset:]))
 	}
 	if n.Style&(nodes.DoubleQuotedStyle|nodes.SingleQuotedStyle) != 0 {
@@ -200,6 +225,7 @@ func scalarExtent(text string, offset int, n *nodes.Node) (start, end int) {
 			return start + 1, start + len(quoted) - 1
 		}
 	}
+
 	end = start
 	for word := range strings.FieldsSeq(n.Value) {
 		at := strings.Index(text[end:], word)
@@ -208,5 +234,6 @@ func scalarExtent(text string, offset int, n *nodes.Node) (start, end int) {
 		}
 		end += at + len(word)
 	}
+
 	return start, end
 }

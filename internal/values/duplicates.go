@@ -34,22 +34,31 @@ func appendDuplicates(out []Duplicate, n *nodes.Node, at Path) []Duplicate {
 		}
 		return out
 	}
+
 	lines := map[string]int{}
 	for entry := range slices.Chunk(n.Content, 2) {
 		if len(out) >= maxDuplicates {
 			break
 		}
+
 		key := entry[0]
 		if len(key.Value) > PathLimit {
 			continue
 		}
 		if first, found := lines[key.Value]; found && key.Value != "<<" {
-			out = append(out, Duplicate{Path: slices.Concat(at, Path{key.Value}), FirstLine: first, Line: key.Line, Column: key.Column})
+			out = append(out, Duplicate{
+				Path:      slices.Concat(at, Path{key.Value}),
+				FirstLine: first,
+				Line:      key.Line,
+				Column:    key.Column,
+			})
 		} else {
 			lines[key.Value] = key.Line
 		}
+
 		out = appendDuplicates(out, entry[1], append(at, key.Value))
 	}
+
 	return out
 }
 
@@ -59,6 +68,7 @@ func Duplicates(text []byte) []Duplicate {
 	if err != nil {
 		return nil
 	}
+
 	var out []Duplicate
 	for {
 		var document nodes.Node

@@ -5,8 +5,9 @@ import (
 	"strings"
 )
 
-// CutField splits the first key off a field as Path and Kubernetes print it: a.b, [0], ["a.b"] or [a.b]. Kubernetes also prints a key
-// with dots as it is, so the longest key that the value has wins.
+// CutField splits the first key off a field as Path and Kubernetes print it: a.b, [0], ["a.b"] or
+// [a.b]. Kubernetes also prints a key with dots as it is, so the longest key that the value has
+// wins.
 func CutField(value any, field string) (key, rest string) {
 	if inside, ok := strings.CutPrefix(field, "["); ok {
 		key, rest, _ = strings.Cut(inside, "]")
@@ -16,11 +17,13 @@ func CutField(value any, field string) (key, rest string) {
 		}
 		return key, strings.TrimPrefix(rest, ".")
 	}
+
 	for end := len(field); end > 0; end = strings.LastIndexAny(field[:end], ".[") {
 		if _, ok := child(value, field[:end]); ok || !strings.ContainsAny(field[:end], ".[") {
 			return field[:end], strings.TrimPrefix(field[end:], ".")
 		}
 	}
+
 	return field, ""
 }
 
@@ -45,11 +48,16 @@ func follow(root any, field string) (path Path, value any, found bool) {
 			}
 			value = tree
 		}
+
 		key, rest := CutField(value, field)
-		if value, found = child(value, key); !found {
+		value, found = child(value, key)
+		if !found {
 			return path, nil, false
 		}
-		path, field = append(path, key), rest
+
+		path = append(path, key)
+		field = rest
 	}
+
 	return path, value, true
 }

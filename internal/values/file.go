@@ -5,8 +5,8 @@ import (
 	"errors"
 )
 
-// DecodeFile reads a values file as "helm --values" does in Helm 4: all its YAML documents, merged in order. The errors are those of
-// Decode, with lines counted from the start of the file.
+// DecodeFile reads a values file as "helm --values" does in Helm 4: all its YAML documents, merged
+// in order. The errors are those of Decode, with lines counted from the start of the file.
 func DecodeFile(text []byte) (map[string]any, error) {
 	if bytes.HasPrefix(text, []byte("\xff\xfe")) {
 		// Helm splits the bytes into lines first, which only big-endian text survives.
@@ -15,10 +15,12 @@ func DecodeFile(text []byte) (map[string]any, error) {
 	if len(text) > TextLimit {
 		return nil, &SizeError{}
 	}
+
 	documents, err := splitFile(text)
 	if err != nil {
 		return nil, err
 	}
+
 	var budget Budget
 	layers := make([]Layer, 0, len(documents))
 	for _, d := range documents {
@@ -31,6 +33,7 @@ func DecodeFile(text []byte) (map[string]any, error) {
 		}
 		layers = append(layers, Tree(FreeForm, "", tree))
 	}
+
 	return Merge(layers...).Values(), nil
 }
 
@@ -44,20 +47,27 @@ func splitFile(text []byte) ([]fileDocument, error) {
 	if !bytes.HasSuffix(text, []byte("\n")) {
 		text = append(bytes.Clone(text), '\n')
 	}
+
 	var out []fileDocument
-	start, end, number, before := 0, 0, 0, 0
+	start := 0
+	end := 0
+	number := 0
+	before := 0
 	for line := range bytes.Lines(text) {
 		number++
 		if rest, ok := bytes.CutPrefix(line, []byte("---")); ok {
-			if rest = bytes.TrimSpace(rest); len(rest) > 0 && rest[0] != '#' {
+			rest = bytes.TrimSpace(rest)
+			if len(rest) > 0 && rest[0] != '#' {
 				return nil, &SyntaxError{Format: "YAML", Line: number, Problem: "Helm allows only a comment after ---"}
 			}
 			if end > start {
 				out = append(out, fileDocument{text[start:end], before})
 			}
-			start, before = end+len(line), number
+			start = end + len(line)
+			before = number
 		}
 		end += len(line)
 	}
+
 	return append(out, fileDocument{text[start:], before}), nil
 }

@@ -8,8 +8,9 @@ import (
 	"strings"
 )
 
-// Credentials collects the credentials of objects and chart values, so that a Redactor masks them wherever they are copied to. It also
-// collects the names and words that stand in the open, which a Redactor leaves alone. The zero value is empty.
+// Credentials collects the credentials of objects and chart values, so that a Redactor masks them
+// wherever they are copied to. It also collects the names and words that stand in the open, which a
+// Redactor leaves alone. The zero value is empty.
 type Credentials struct {
 	found map[string]evidence
 	// names are those of objects and of what they refer to, and words are keys, images and settings.
@@ -30,15 +31,26 @@ type readText struct {
 func (c *Credentials) init() {
 	if c.found == nil {
 		*c = Credentials{
-			found: map[string]evidence{}, names: map[string]bool{}, words: map[string]bool{}, identifiers: map[string]bool{}, read: map[readText]bool{},
-			written: c.written,
+			found:       map[string]evidence{},
+			names:       map[string]bool{},
+			words:       map[string]bool{},
+			identifiers: map[string]bool{},
+			read:        map[readText]bool{},
+			written:     c.written,
 		}
 	}
 }
 
 // Clone returns a copy that can be added to.
 func (c *Credentials) Clone() *Credentials {
-	return &Credentials{maps.Clone(c.found), maps.Clone(c.names), maps.Clone(c.words), maps.Clone(c.identifiers), maps.Clone(c.read), c.written}
+	return &Credentials{
+		maps.Clone(c.found),
+		maps.Clone(c.names),
+		maps.Clone(c.words),
+		maps.Clone(c.identifiers),
+		maps.Clone(c.read),
+		c.written,
+	}
 }
 
 // Include adds what another one has collected.
@@ -68,7 +80,8 @@ func (c *Credentials) addKey(key string) {
 // isOneName is false for a text that can hold a credential beside other things, as an address or a line of a file does.
 func isOneName(text string) bool { return !strings.ContainsAny(text, ":=@ \n") }
 
-// isEncodedLine reports whether a key is a line of base64. An env file makes a key of each further line of a wrapped value.
+// isEncodedLine reports whether a key is a line of base64. An env file makes a key of each further
+// line of a wrapped value.
 func isEncodedLine(key string) bool {
 	return looksRandom(key) && strings.ContainsAny(key, "0123456789") && !strings.ContainsAny(key, "_-")
 }
@@ -125,7 +138,8 @@ func (e Effective) CredentialInputs() []any {
 	return out
 }
 
-// derivedSecretNames returns the Secrets that the fields of a resource name. Such a field holds a name, wherever the values repeat it.
+// derivedSecretNames returns the Secrets that the fields of a resource name. Such a field holds a
+// name, wherever the values repeat it.
 func (e Effective) derivedSecretNames() []string {
 	var names []string
 	for _, layer := range e.layers {
@@ -142,7 +156,9 @@ func (e Effective) derivedSecretNames() []string {
 }
 
 func (e Effective) writtenLayers() []Layer {
-	return slices.DeleteFunc(slices.Clone(e.layers), func(l Layer) bool { return l.root == nil || l.kind != FreeForm && l.kind != Reference })
+	return slices.DeleteFunc(slices.Clone(e.layers), func(l Layer) bool {
+		return l.root == nil || (l.kind != FreeForm && l.kind != Reference)
+	})
 }
 
 func (c *Credentials) add(text string, e evidence) {
@@ -159,10 +175,12 @@ func (c *Credentials) addScalar(p place, scalar any) {
 		}
 		c.read[key] = true
 	}
+
 	text = p.decoded(text)
 	if p.secretData && strings.Trim(text, "=") == "" && isEncodedLine(p.key) {
 		c.add(p.key, certain)
 	}
+
 	whole := p.about(text)
 	c.add(text, whole)
 	for _, s := range p.inText(text) {
@@ -171,14 +189,20 @@ func (c *Credentials) addScalar(p place, scalar any) {
 			c.add(s.secret, s.evidence)
 		}
 	}
+
 	if !p.secretData && whole == harmless && p.namesAnything() && isOneName(text) {
 		c.identifiers[text] = true
 	}
+
 	switch {
 	case p.secretData, whole != harmless, !p.setting:
 	case p.namesObject(), enumOrQuantity.MatchString(text):
 		c.names[text] = true
-	case plainWord.MatchString(text), p.key == "secretKey", p.last == "image", p.key == "repoURL", p.key == "url" && p.parent == "spec",
+	case plainWord.MatchString(text),
+		p.key == "secretKey",
+		p.last == "image",
+		p.key == "repoURL",
+		p.key == "url" && p.parent == "spec",
 		strings.HasSuffix(p.key, "ClassName"):
 		c.words[text] = true
 	}
@@ -197,12 +221,14 @@ func (p place) namesObject() bool {
 	return false
 }
 
-// namesAnything reports whether a value is a name or a reference. The value of a variable is neither, whatever the variable is called.
+// namesAnything reports whether a value is a name or a reference. The value of a variable is
+// neither, whatever the variable is called.
 func (p place) namesAnything() bool {
 	if !p.setting || p.key == "value" {
 		return false
 	}
-	return p.reference || p.namesObject() || slices.Contains([]string{"name", "namespace", "audience", "service", "role"}, strings.TrimSuffix(p.last, "s"))
+	return p.reference || p.namesObject() ||
+		slices.Contains([]string{"name", "namespace", "audience", "service", "role"}, strings.TrimSuffix(p.last, "s"))
 }
 
 // decoded returns the data of a Secret as it is used.

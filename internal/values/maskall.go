@@ -2,9 +2,10 @@ package values
 
 import "reflect"
 
-// MaskAll returns a copy of a value that is about to be printed, in which every string has gone through mask. It follows exported
-// fields, pointers and slices. It leaves alone named string types, which are enumerations, and fields with the tag `mask:"-"`.
-// So a field that is added to an output is masked by default.
+// MaskAll returns a copy of a value that is about to be printed, in which every string has gone
+// through mask. It follows exported fields, pointers and slices. It leaves alone named string
+// types, which are enumerations, and fields with the tag `mask:"-"`. So a field that is added to an
+// output is masked by default.
 func MaskAll[T any](value T, mask func(string) string) T {
 	maskValue(reflect.ValueOf(&value).Elem(), mask)
 	return value

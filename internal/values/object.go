@@ -8,11 +8,13 @@ import (
 	jsonnumbers "k8s.io/apimachinery/pkg/util/json"
 )
 
-// PlainObject returns what YAMLToJSONStrict and a JSON parser would make of a text, without writing the JSON. It is false for anything
-// but a valid map with string keys and no aliases, which the caller then reads in the slower way.
+// PlainObject returns what YAMLToJSONStrict and a JSON parser would make of a text, without writing
+// the JSON. It is false for anything but a valid map with string keys and no aliases, which the
+// caller then reads in the slower way.
 func PlainObject(text []byte) (map[string]any, bool) {
 	var tree any
-	if checkDirectives(text) != nil || mayHaveAlias(text) || yaml.UnmarshalStrict(text, &tree) != nil { //nolint:forbidigo // the text has no alias
+	if checkDirectives(text) != nil || mayHaveAlias(text) ||
+		yaml.UnmarshalStrict(text, &tree) != nil { //nolint:forbidigo // the text has no alias
 		return nil, false
 	}
 	converted, ok := asJSON(tree)
@@ -35,7 +37,8 @@ func asJSON(value any) (_ any, ok bool) {
 		return number, ok
 	case []any:
 		for i := range v {
-			if v[i], ok = asJSON(v[i]); !ok {
+			v[i], ok = asJSON(v[i])
+			if !ok {
 				return nil, false
 			}
 		}
@@ -43,6 +46,7 @@ func asJSON(value any) (_ any, ok bool) {
 	case map[any]any:
 		return asJSONMap(v)
 	}
+
 	return nil, false
 }
 

@@ -14,8 +14,12 @@ func (r Redactor) With(sources ...*Credentials) Redactor {
 	r.open = slices.Clip(r.open)
 	for _, c := range sources {
 		all := slices.Concat(slices.Collect(maps.Keys(c.names)), slices.Collect(maps.Keys(c.words)))
-		r.open = append(r.open, openTexts{c, strings.Join(all, "\x00"), strings.Join(slices.Collect(maps.Keys(c.identifiers)), "\x00")})
+		r.open = append(
+			r.open,
+			openTexts{c, strings.Join(all, "\x00"), strings.Join(slices.Collect(maps.Keys(c.identifiers)), "\x00")},
+		)
 	}
+
 	texts := map[string]bool{}
 	for _, c := range sources {
 		for text, e := range c.found {
@@ -24,13 +28,16 @@ func (r Redactor) With(sources ...*Credentials) Redactor {
 			}
 		}
 	}
+
 	if len(texts) > 0 {
 		r.sets = append(slices.Clip(r.sets), newTextSet(texts))
 	}
+
 	return r
 }
 
-// secretLines returns the lines of a credential that are masked by themselves. As with a whole value of a Secret, the name of an object is not.
+// secretLines returns the lines of a credential that are masked by themselves. As with a whole
+// value of a Secret, the name of an object is not.
 func (r Redactor) secretLines(text string, e evidence) []string {
 	if e == doubtful && strings.Contains(text, " ") {
 		return nil
@@ -40,7 +47,9 @@ func (r Redactor) secretLines(text string, e evidence) []string {
 		if e == fromSecret {
 			return r.isName(line)
 		}
-		return isMadeOfWords(line) && slices.ContainsFunc(r.open, func(o openTexts) bool { return o.source.identifiers[line] })
+		return isMadeOfWords(line) && slices.ContainsFunc(r.open, func(o openTexts) bool {
+			return o.source.identifiers[line]
+		})
 	})
 }
 
@@ -50,14 +59,16 @@ type openTexts struct {
 	all, identifiers string
 }
 
-// isInIdentifier reports whether a text is made of words and is a part of a name. Masking it there would rewrite the name, and tell the
-// reader the value.
+// isInIdentifier reports whether a text is made of words and is a part of a name. Masking it there
+// would rewrite the name, and tell the reader the value.
 func (r Redactor) isInIdentifier(text string) bool {
-	return isMadeOfWords(text) && slices.ContainsFunc(r.open, func(o openTexts) bool { return strings.Contains(o.identifiers, text) })
+	return isMadeOfWords(text) && slices.ContainsFunc(r.open, func(o openTexts) bool {
+		return strings.Contains(o.identifiers, text)
+	})
 }
 
 func isMadeOfWords(text string) bool {
-	return hyphenatedWords.MatchString(text) || !strings.ContainsAny(text, "0123456789") && !looksRandom(text)
+	return hyphenatedWords.MatchString(text) || (!strings.ContainsAny(text, "0123456789") && !looksRandom(text))
 }
 
 func (r Redactor) isName(text string) bool {
@@ -65,10 +76,11 @@ func (r Redactor) isName(text string) bool {
 		return slices.ContainsFunc(r.open, func(o openTexts) bool { return o.source.names[name] })
 	}
 	namespace, name, _ := strings.Cut(text, "/")
-	return has(text) || name != "" && has(namespace) && has(name)
+	return has(text) || (name != "" && has(namespace) && has(name))
 }
 
-// startsWithName reports whether a text is the name of an object with further words, as the names of an application's Secrets are.
+// startsWithName reports whether a text is the name of an object with further words, as the names
+// of an application's Secrets are.
 func (r Redactor) startsWithName(text string) bool {
 	for i, c := range text {
 		if c == '-' && r.isName(text[:i]) {
@@ -82,8 +94,8 @@ func (r Redactor) isOpen(text string) bool {
 	return slices.ContainsFunc(r.open, func(o openTexts) bool { return strings.Contains(o.all, text) })
 }
 
-// searches reports whether a credential is also masked away from its place. A password such as "postgres" is not, if that would
-// blank names and images.
+// searches reports whether a credential is also masked away from its place. A password such as
+// "postgres" is not, if that would blank names and images.
 func (r Redactor) searches(text string, e evidence) bool {
 	const shortest, shortestWord = 3, 8
 	word := plainWord.MatchString(text)
@@ -91,7 +103,8 @@ func (r Redactor) searches(text string, e evidence) bool {
 	case len(text) < shortest:
 		return false
 	case e == fromSecret:
-		return (!r.isName(text) || looksRandom(text)) && !placeholder.MatchString(text) && (!word || len(text) >= 2*minSecret || !r.isOpen(text))
+		return (!r.isName(text) || looksRandom(text)) && !placeholder.MatchString(text) &&
+			(!word || len(text) >= 2*minSecret || !r.isOpen(text))
 	case e == nameOrSecret && r.startsWithName(text), r.isInIdentifier(text):
 		return false
 	case e == certain && hyphenatedWords.MatchString(text) && r.isName(text): // A made-up key for a server that checks none.
@@ -101,6 +114,7 @@ func (r Redactor) searches(text string, e evidence) bool {
 	case e == certain:
 		return len(text) >= minSecret && !r.isOpen(text)
 	}
+
 	return len(text) >= minSecret && (!word || len(text) >= shortestWord) && !r.isOpen(text)
 }
 

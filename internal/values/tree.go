@@ -52,24 +52,29 @@ func StringAt(root any, path ...string) string {
 	return text
 }
 
-// Any reports whether a value, or one below it, matches. A map comes before its entries, which have no fixed order. The path is valid
-// during the call only.
+// Any reports whether a value, or one below it, matches. A map comes before its entries, which have
+// no fixed order. The path is valid during the call only.
 func Any(value any, at Path, matches func(Path, any) bool) bool {
 	if matches(at, value) {
 		return true
 	}
+
 	table, _ := value.(map[string]any)
 	for key, below := range table {
-		if at = slices.Grow(at, 1); Any(below, append(at, key), matches) {
+		at = slices.Grow(at, 1)
+		if Any(below, append(at, key), matches) {
 			return true
 		}
 	}
+
 	list, _ := value.([]any)
 	for i, below := range list {
-		if at = slices.Grow(at, 1); Any(below, append(at, strconv.Itoa(i)), matches) {
+		at = slices.Grow(at, 1)
+		if Any(below, append(at, strconv.Itoa(i)), matches) {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -87,7 +92,7 @@ func All[T any](value any, at Path) iter.Seq2[Path, T] {
 func AnyString(value any, matches func(string) bool) bool {
 	return Any(value, nil, func(at Path, below any) bool {
 		text, ok := below.(string)
-		return ok && matches(text) || len(at) > 0 && matches(at[len(at)-1])
+		return (ok && matches(text)) || (len(at) > 0 && matches(at[len(at)-1]))
 	})
 }
 
@@ -112,7 +117,8 @@ func TypeName(value any) string {
 	}
 }
 
-// MergePatch returns a copy of an object with a JSON merge patch applied: maps merge, a null removes, anything else replaces.
+// MergePatch returns a copy of an object with a JSON merge patch applied: maps merge, a null
+// removes, anything else replaces.
 func MergePatch(object, patch map[string]any) map[string]any {
 	out := make(map[string]any, len(object)+len(patch))
 	maps.Copy(out, object)
@@ -128,5 +134,6 @@ func MergePatch(object, patch map[string]any) map[string]any {
 			out[key] = value
 		}
 	}
+
 	return out
 }

@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// MarkStart and MarkEnd enclose a parameter that only the controller of an ApplicationSet knows. They have no meaning in YAML.
+// MarkStart and MarkEnd enclose a parameter that only the controller of an ApplicationSet knows.
+// They have no meaning in YAML.
 const (
 	MarkStart = "⟦"
 	MarkEnd   = "⟧"
@@ -58,7 +59,8 @@ func (p Placeholders) In(value any) bool {
 // Unknown reports whether a value has a placeholder of any kind.
 func Unknown(value any) bool { return Placeholders{Variables: true, Marks: true}.In(value) }
 
-// variable is the start of an expression that Flux or Argo CD replaces. A field may have only a part of it, or a shortened one.
+// variable is the start of an expression that Flux or Argo CD replaces. A field may have only a
+// part of it, or a shortened one.
 var variable = regexp.MustCompile(`\$\{#?[A-Za-z_]\w*([:=/#%,^}-]|$)`)
 
 // HasVariable reports whether a text has a variable of Flux or Argo CD: ${name}, with or without a default.

@@ -22,23 +22,29 @@ func (c *Credentials) WrittenIn(files iter.Seq[string]) {
 	})
 }
 
-// isPartOfName reports whether a secret stands inside a longer name by chance, as "db-password" does in "db-passwords". Masking it
-// would rewrite the name, and tell the reader the value. A name that a variable or a template made of the secret is in no file.
+// isPartOfName reports whether a secret stands inside a longer name by chance, as "db-password"
+// does in "db-passwords". Masking it would rewrite the name, and tell the reader the value. A name
+// that a variable or a template made of the secret is in no file.
 func (r Redactor) isPartOfName(text string, found span) bool {
-	start, end := found.start, found.end
+	start := found.start
+	end := found.end
 	for start > 0 && isNameByte(text[start-1]) {
 		start--
 	}
+
 	for end < len(text) && isNameByte(text[end]) {
 		end++
 	}
-	secret, name := text[found.start:found.end], strings.TrimRight(text[start:end], ".")
+
+	secret := text[found.start:found.end]
+	name := strings.TrimRight(text[start:end], ".")
 	if len(name) <= len(secret) || looksRandom(secret) {
 		return false
 	}
+
 	endsInsideWord := isMadeOfWords(secret) && found.end < end && text[found.end] >= 'a' && text[found.end] <= 'z'
 	return slices.ContainsFunc(r.open, func(o openTexts) bool {
 		source := o.source
-		return source.identifiers[name] && (endsInsideWord || source.written != nil && source.written()[name])
+		return source.identifiers[name] && (endsInsideWord || (source.written != nil && source.written()[name]))
 	})
 }

@@ -28,8 +28,8 @@ type Artifact struct {
 	puller *remote.Puller
 }
 
-// Resolve reads the manifest of a reference such as oci://HOST/PATH:TAG or oci://HOST/PATH@DIGEST. An empty layerType accepts the layers that
-// Helm and Flux write.
+// Resolve reads the manifest of a reference such as oci://HOST/PATH:TAG or oci://HOST/PATH@DIGEST.
+// An empty layerType accepts the layers that Helm and Flux write.
 func (r Registry) Resolve(ctx context.Context, reference, layerType string) (Artifact, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTime)
 	defer cancel()
@@ -37,20 +37,29 @@ func (r Registry) Resolve(ctx context.Context, reference, layerType string) (Art
 	if err != nil {
 		return Artifact{}, fmt.Errorf("%w or %sHOST/PATH", ErrAddress, RegistryScheme)
 	}
+
 	host := ref.Context().RegistryStr()
 	puller, err := r.puller()
 	if err != nil {
 		return Artifact{}, err
 	}
+
 	top, err := puller.Get(ctx, ref)
 	if err != nil {
 		return Artifact{}, fmt.Errorf("%s: %w", host, withoutBody(err))
 	}
+
 	layer, err := chartLayerOf(top.Manifest, types.MediaType(layerType))
 	if err != nil {
 		return Artifact{}, fmt.Errorf("%s: %w", host, err)
 	}
-	return Artifact{Digest: layer.Hex, Manifest: top.Digest.Hex, layer: ref.Context().Digest(layer.String()), puller: puller}, nil
+
+	return Artifact{
+		Digest:   layer.Hex,
+		Manifest: top.Digest.Hex,
+		layer:    ref.Context().Digest(layer.String()),
+		puller:   puller,
+	}, nil
 }
 
 func chartLayerOf(text []byte, only types.MediaType) (v1.Hash, error) {
@@ -58,17 +67,22 @@ func chartLayerOf(text []byte, only types.MediaType) (v1.Hash, error) {
 	if err != nil {
 		return v1.Hash{}, ErrNoChart
 	}
+
 	accepted := []types.MediaType{chartLayer, legacyLayer, fluxLayer}
 	if only != "" {
 		accepted = []types.MediaType{only}
 	}
-	i := slices.IndexFunc(manifest.Layers, func(layer v1.Descriptor) bool { return slices.Contains(accepted, layer.MediaType) })
+
+	i := slices.IndexFunc(manifest.Layers, func(layer v1.Descriptor) bool {
+		return slices.Contains(accepted, layer.MediaType)
+	})
 	switch {
 	case i < 0:
 		return v1.Hash{}, fmt.Errorf("%w: it has no layer of type %s", ErrNoChart, accepted[0])
 	case manifest.Layers[i].Size > maxArchive:
 		return v1.Hash{}, fmt.Errorf("%w: more than %d MiB", ErrTooLarge, maxArchive>>20)
 	}
+
 	return manifest.Layers[i].Digest, nil
 }
 

@@ -13,7 +13,8 @@ const (
 	quotaWindow       = 10 * time.Minute
 	maxReviewPulls    = 24
 	maxNamespacePulls = 8
-	// maxPrefetched is how many versions are kept ahead of any request, and how many of their pulls start in a quotaWindow.
+	// maxPrefetched is how many versions are kept ahead of any request, and how many of their pulls
+	// start in a quotaWindow.
 	maxPrefetched = 8
 	// reviewPause is how long after a failure a review may start the pull again.
 	reviewPause = 30 * time.Second
@@ -35,6 +36,7 @@ func (s *Shelf) Fetch(ctx context.Context, namespace string, versions []string) 
 	if s.options.Repository == nil || s.CheckKeyring() != nil {
 		return false
 	}
+
 	changed := false
 	tried := map[string]bool{}
 	for {
@@ -51,7 +53,8 @@ func (s *Shelf) Fetch(ctx context.Context, namespace string, versions []string) 
 	}
 }
 
-// startFetch starts what a review needs and has not tried yet. It returns what to wait for, or nil if nothing is under way.
+// startFetch starts what a review needs and has not tried yet. It returns what to wait for, or nil
+// if nothing is under way.
 func (s *Shelf) startFetch(namespace string, versions []string, tried map[string]bool) <-chan struct{} {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -75,6 +78,7 @@ func (s *Shelf) startFetch(namespace string, versions []string, tried map[string
 			waits = true
 		}
 	}
+
 	// A repository that did not answer last time is not waited for.
 	if unlisted && s.indexErr == nil && now.Sub(s.indexTried) >= indexPause {
 		s.askForIndex()
@@ -83,15 +87,18 @@ func (s *Shelf) startFetch(namespace string, versions []string, tried map[string
 	if !waits {
 		return nil
 	}
+
 	return s.progress
 }
 
-// Prefetch keeps the charts of the first maxPrefetched versions that are not bundled. It starts one pull at most, and none beside
-// another optional one, so that a review finds a free worker. Call it again when Options.Changed is called.
+// Prefetch keeps the charts of the first maxPrefetched versions that are not bundled. It starts one
+// pull at most, and none beside another optional one, so that a review finds a free worker. Call it
+// again when Options.Changed is called.
 func (s *Shelf) Prefetch(versions []string) {
 	if s.options.Repository == nil || s.CheckKeyring() != nil {
 		return
 	}
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	versions = slices.DeleteFunc(slices.Clone(versions), s.bundles)
@@ -112,15 +119,18 @@ func (s *Shelf) startOptional(key string, pull optionalPull) {
 	if a == nil {
 		a = &attempt{optional: true}
 	}
+
 	next := a.next
 	if !pull.prefetch {
 		next = next.Add(reviewPause - pullPause)
 	}
+
 	// Until the instances are listed, any chart in the cache may be one that runs.
 	mayEvictRunning := func() bool { return !s.priorities.runningKnown() && !s.hasRoomBelow(priorityReviewed) }
 	if a.waits || pull.at.Before(next) || !s.withinQuota(pull) || mayEvictRunning() {
 		return
 	}
+
 	select {
 	case s.optional <- key:
 		a.waits = true
@@ -132,7 +142,8 @@ func (s *Shelf) startOptional(key string, pull optionalPull) {
 
 func (s *Shelf) withinQuota(pull optionalPull) bool {
 	s.started = slices.DeleteFunc(s.started, func(p optionalPull) bool { return pull.at.Sub(p.at) >= quotaWindow })
-	all, own := 0, 0
+	all := 0
+	own := 0
 	for _, earlier := range s.started {
 		if earlier.prefetch != pull.prefetch {
 			continue
@@ -142,13 +153,16 @@ func (s *Shelf) withinQuota(pull optionalPull) bool {
 			own++
 		}
 	}
+
 	if pull.prefetch {
 		return all < maxPrefetched
 	}
+
 	return all < maxReviewPulls && own < maxNamespacePulls
 }
 
-// hasRoomBelow reports whether one more chart fits, beside those under way, without evicting any of this priority or a higher one.
+// hasRoomBelow reports whether one more chart fits, beside those under way, without evicting any of
+// this priority or a higher one.
 func (s *Shelf) hasRoomBelow(priority int) bool {
 	taken := 0
 	for version := range s.cache.Charts() {

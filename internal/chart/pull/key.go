@@ -20,7 +20,8 @@ const (
 // ErrWrongKey says that a text does not hold a usable key with the pinned fingerprint.
 var ErrWrongKey = errors.New("not the pinned signing key")
 
-// DownloadKey asks a key server for a key, with the protocol that gpg uses. Only PinnedKey can tell whether it is that key.
+// DownloadKey asks a key server for a key, with the protocol that gpg uses. Only PinnedKey can tell
+// whether it is that key.
 func DownloadKey(ctx context.Context, server, fingerprint string, allowHTTP bool) ([]byte, error) {
 	address, err := url.JoinPath(server, "pks/lookup")
 	if err != nil {
@@ -29,13 +30,15 @@ func DownloadKey(ctx context.Context, server, fingerprint string, allowHTTP bool
 	return File(ctx, address+"?op=get&options=mr&search=0x"+fingerprint, allowHTTP, nil)
 }
 
-// PinnedKey returns a keyring with only the key of a text whose primary key has the fingerprint. It must be able to sign at the given
-// time: no signature of a key that has expired or is revoked would be accepted.
+// PinnedKey returns a keyring with only the key of a text whose primary key has the fingerprint. It
+// must be able to sign at the given time: no signature of a key that has expired or is revoked
+// would be accepted.
 func PinnedKey(text []byte, fingerprint string, now time.Time) ([]byte, error) {
 	keys, err := readKeys(text)
 	if err != nil {
 		return nil, fmt.Errorf("%w: no public key can be read: %w", ErrWrongKey, err)
 	}
+
 	for _, key := range keys {
 		if !strings.EqualFold(fmt.Sprintf("%X", key.PrimaryKey.Fingerprint), fingerprint) {
 			continue
@@ -49,6 +52,7 @@ func PinnedKey(text []byte, fingerprint string, now time.Time) ([]byte, error) {
 		}
 		return keyring.Bytes(), nil
 	}
+
 	return nil, fmt.Errorf("%w: no key has the fingerprint %s", ErrWrongKey, fingerprint)
 }
 

@@ -27,8 +27,8 @@ func (i *Index) NewerPatch(version string) chart.Patch {
 	return chart.Patch{}
 }
 
-// NewerPatch asks the index about the GitLab chart. It finds nothing without a repository, and returns a *chart.IndexError as long as
-// the index was never read.
+// NewerPatch asks the index about the GitLab chart. It finds nothing without a repository, and
+// returns a *chart.IndexError as long as the index was never read.
 func (c Charts) NewerPatch(version string) (chart.Patch, error) {
 	s := c.shelf
 	s.mu.Lock()

@@ -16,10 +16,12 @@ const (
 	priorityRunning
 )
 
-// priorityLife is how long a priority lasts after it was last asked for. A refused resource is reconciled every ten minutes.
+// priorityLife is how long a priority lasts after it was last asked for. A refused resource is
+// reconciled every ten minutes.
 const priorityLife = 15 * time.Minute
 
-// priorities ranks the versions for the cache. It has a lock of its own, because the cache asks while it holds its lock.
+// priorities ranks the versions for the cache. It has a lock of its own, because the cache asks
+// while it holds its lock.
 type priorities struct {
 	now func() time.Time
 

@@ -31,6 +31,7 @@ func (r Retrying) RoundTrip(request *http.Request) (*http.Response, error) {
 		if err != nil {
 			return nil, err //nolint:wrapcheck // a round tripper hands on the error of the one below it
 		}
+
 		delay := firstDelay << attempt
 		if seconds, err := strconv.ParseInt(response.Header.Get("Retry-After"), 10, 32); err == nil {
 			delay = time.Duration(seconds) * time.Second
@@ -38,6 +39,7 @@ func (r Retrying) RoundTrip(request *http.Request) (*http.Response, error) {
 		if !repeatable || !isTemporary(response.StatusCode) || attempt == maxRetries || delay > maxDelay {
 			return response, nil
 		}
+
 		_ = response.Body.Close()
 		select {
 		case <-time.After(delay):

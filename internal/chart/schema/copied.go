@@ -25,18 +25,21 @@ func (s *unknownFinder) copiedTable(ctx context.Context, written, defaults map[s
 	if err := canceled(ctx); err != nil {
 		return err
 	}
+
 	offByDefault := written["enabled"] == nil && defaults["enabled"] == false
 	switchedOff := written["enabled"] == false || offByDefault
 	if switchedOff {
 		return nil
 	}
+
 	schemaKeys := keyRulesOf(s.schemasAt(at))
 	names := s.namesRead(at)
 	for _, key := range sortedKeys(written) {
 		path := join(at, key)
 		fallback, declared := defaults[key]
 		below, isTable := written[key].(map[string]any)
-		isKnown := declared || schemaKeys.closed || slices.Contains(schemaKeys.names, key) || slices.Contains(names, key)
+		isKnown := declared || schemaKeys.closed || slices.Contains(schemaKeys.names, key) ||
+			slices.Contains(names, key)
 		switch {
 		case len(s.found) >= maxHints:
 			return nil
@@ -50,6 +53,7 @@ func (s *unknownFinder) copiedTable(ctx context.Context, written, defaults map[s
 			s.copiedKey(path, slices.Concat(sortedKeys(defaults), names))
 		}
 	}
+
 	return nil
 }
 

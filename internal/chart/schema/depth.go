@@ -23,16 +23,21 @@ func (s *unknownFinder) rightPlaces(path values.Path) []values.Path {
 	if _, known := values.Lookup(s.known.defaults, at); !known && len(at) > 1 {
 		return nil // An item of a list, or an entry of a map with names of the user's choice.
 	}
+
 	for _, places := range s.candidates(path, isMap(value)) {
-		places = slices.DeleteFunc(places, func(place values.Path) bool { return slices.Equal(place, path) || !s.takes(place, value) })
+		places = slices.DeleteFunc(places, func(place values.Path) bool {
+			return slices.Equal(place, path) || !s.takes(place, value)
+		})
 		if len(places) > 0 {
 			return s.likeliest(places)
 		}
 	}
+
 	return nil
 }
 
-// isSetAt reports whether the value of a key is already that of some places, as their default or because it is written there too.
+// isSetAt reports whether the value of a key is already that of some places, as their default or
+// because it is written there too.
 func (s *unknownFinder) isSetAt(path values.Path, places []values.Path) bool {
 	value, _ := s.effective.Lookup(path)
 	return len(places) > 0 && !values.Any(value, nil, func(below values.Path, wanted any) bool {
@@ -49,7 +54,8 @@ func (s *unknownFinder) isSetAt(path values.Path, places []values.Path) bool {
 
 // candidates returns groups of places where a key may belong, the likeliest group first.
 func (s *unknownFinder) candidates(path values.Path, isTable bool) [][]values.Path {
-	at, key := path[:len(path)-1], path[len(path)-1]
+	at := path[:len(path)-1]
+	key := path[len(path)-1]
 	var groups [][]values.Path
 	if isTable {
 		groups = append(groups, s.inSubchart(path, len(at)))
@@ -57,6 +63,7 @@ func (s *unknownFinder) candidates(path values.Path, isTable bool) [][]values.Pa
 	if len(at) == 1 && s.hasSubcharts(at) {
 		groups = append(groups, s.inGlobals(path, isTable, 0))
 	}
+
 	switch key {
 	case "enabled", "name":
 	case "port": // Any other map with a port describes another server.
@@ -64,25 +71,31 @@ func (s *unknownFinder) candidates(path values.Path, isTable bool) [][]values.Pa
 	default:
 		groups = append(groups, withKeys(s.below(at, 1), key))
 	}
+
 	// A short word, such as host, stands in many places by chance.
 	if isTable || key != strings.ToLower(key) || strings.Contains(key, "_") {
 		groups = append(groups, s.above(path, 1), withKeys(s.below(at, 2), key), s.above(path, 2))
 	}
+
 	for i := range slices.Backward(at) {
 		groups = append(groups, s.inSubchart(path, i))
 	}
+
 	return append(groups, s.inGlobals(path, isTable, 0), s.inGlobals(path, isTable, 1), s.movedTo(path))
 }
 
-// movedTo returns the one section at the top of a chart that declares a key and is named after its first word, as backupStore is after
-// backupTarget. In any other section the key configures something else, and so does a class of storage or a key of a component.
+// movedTo returns the one section at the top of a chart that declares a key and is named after its
+// first word, as backupStore is after backupTarget. In any other section the key configures
+// something else, and so does a class of storage or a key of a component.
 func (s *unknownFinder) movedTo(path values.Path) []values.Path {
-	at, key := path[:len(path)-1], path[len(path)-1]
+	at := path[:len(path)-1]
+	key := path[len(path)-1]
 	subject := key[:max(0, strings.IndexFunc(key, unicode.IsUpper))]
 	isDistinctive := len(subject) > len("tls") && subject != "storage"
 	if !isDistinctive || len(at) == 0 || s.isComponent(at) || !s.isChart(at[:len(at)-1]) {
 		return nil
 	}
+
 	sections := slices.DeleteFunc(s.below(at[:len(at)-1], 1), func(section values.Path) bool {
 		_, declared := values.Lookup(s.known.defaults, join(section, key))
 		_, written := s.effective.Lookup(join(section, key))
@@ -91,6 +104,7 @@ func (s *unknownFinder) movedTo(path values.Path) []values.Path {
 	if len(sections) != 1 || s.isComponent(sections[0]) {
 		return nil
 	}
+
 	return withKeys(sections, key)
 }
 
@@ -107,7 +121,8 @@ func withKeys(places []values.Path, keys ...string) []values.Path {
 	return places
 }
 
-// below returns the maps of the defaults that lie some levels below a path. Those of metrics repeat the keys of their component.
+// below returns the maps of the defaults that lie some levels below a path. Those of metrics repeat
+// the keys of their component.
 func (s *unknownFinder) below(at values.Path, levels int) []values.Path {
 	if levels == 0 {
 		return []values.Path{at}
@@ -123,13 +138,15 @@ func (s *unknownFinder) below(at values.Path, levels int) []values.Path {
 	return out
 }
 
-// above returns the place of a key some levels further up. It does not leave a component, and moves a setting of pods only out of their
-// workload: elsewhere the key would configure other pods.
+// above returns the place of a key some levels further up. It does not leave a component, and moves
+// a setting of pods only out of their workload: elsewhere the key would configure other pods.
 func (s *unknownFinder) above(path values.Path, levels int) []values.Path {
-	at, key := path[:len(path)-1], path[len(path)-1]
-	ofPods := slices.Contains([]string{"resources", "image", "affinity", "tolerations", "securityContext"}, key) || freeFormKey(key)
+	at := path[:len(path)-1]
+	key := path[len(path)-1]
+	ofPods := slices.Contains([]string{"resources", "image", "affinity", "tolerations", "securityContext"}, key) ||
+		freeFormKey(key)
 	for ; levels > 0; levels-- {
-		if s.isComponent(at) || ofPods && !isWorkload(at[len(at)-1]) {
+		if s.isComponent(at) || (ofPods && !isWorkload(at[len(at)-1])) {
 			return nil
 		}
 		at = at[:len(at)-1]
@@ -152,13 +169,13 @@ func (s *unknownFinder) inSubchart(path values.Path, index int) []values.Path {
 	return out
 }
 
-// inGlobals returns the places of a path some levels below global. A key of a component, such as its ingress, has none: as a global it
-// would reach all others.
+// inGlobals returns the places of a path some levels below global. A key of a component, such as
+// its ingress, has none: as a global it would reach all others.
 func (s *unknownFinder) inGlobals(path values.Path, isTable bool, levels int) []values.Path {
 	var out []values.Path
 	for i := range min(len(path), 2) {
 		namesMap := isTable || i < len(path)-1
-		outsideComponents := i == 0 && !s.isChart(path[:1]) || i == 1 && s.hasSubcharts(path[:1])
+		outsideComponents := (i == 0 && !s.isChart(path[:1])) || (i == 1 && s.hasSubcharts(path[:1]))
 		if namesMap && outsideComponents {
 			out = append(out, withKeys(s.below(values.Path{chartutil.GlobalKey}, levels), path[i:]...)...)
 		}
@@ -177,18 +194,20 @@ func (s *unknownFinder) hasSubcharts(at values.Path) bool {
 	return table["image"] == nil && slices.ContainsFunc(s.below(at, 1), s.isChart)
 }
 
-// takes reports whether the chart knows a place, and a value has the shape that it expects there. A map needs a default: templates also
-// ask for maps that were removed, to refuse them.
+// takes reports whether the chart knows a place, and a value has the shape that it expects there. A
+// map needs a default: templates also ask for maps that were removed, to refuse them.
 func (s *unknownFinder) takes(place values.Path, value any) bool {
 	fallback, declared := values.Lookup(s.known.defaults, place)
 	if !declared && (isMap(value) || !slices.Contains(s.plan.reads().Keys(place[:len(place)-1]), place[len(place)-1])) {
 		return false
 	}
+
 	table, isTable := value.(map[string]any)
 	if !isTable {
 		bothScalars := values.IsScalar(fallback) && values.IsScalar(value)
 		return fallback == nil || bothScalars || values.TypeName(fallback) == values.TypeName(value)
 	}
+
 	defaults, _ := fallback.(map[string]any)
 	names := append(sortedKeys(defaults), s.plan.reads().Keys(place)...)
 	known := slices.DeleteFunc(sortedKeys(table), func(key string) bool { return !slices.Contains(names, key) })
@@ -196,7 +215,8 @@ func (s *unknownFinder) takes(place values.Path, value any) bool {
 	return (fallback == nil || defaults != nil) && (takesAny || 2*len(known) >= len(table))
 }
 
-// likeliest prefers the places that the defaults declare, and of those the one for the workload itself to that of a sidecar.
+// likeliest prefers the places that the defaults declare, and of those the one for the workload
+// itself to that of a sidecar.
 func (s *unknownFinder) likeliest(places []values.Path) []values.Path {
 	declared := func(place values.Path) bool {
 		_, found := values.Lookup(s.known.defaults, place)
@@ -216,13 +236,18 @@ func placesRemedy(at values.Path, places []values.Path) string {
 	if len(places) == 0 || len(places) > maxPlaces {
 		return ""
 	}
-	start, words := len(at), ""
+
+	start := len(at)
+	words := ""
 	if slices.ContainsFunc(places, func(place values.Path) bool { return !place.Within(at) }) {
-		start, words = 0, "the full path "
+		start = 0
+		words = "the full path "
 	}
+
 	names := make([]string, len(places))
 	for i, place := range places {
 		names[i] = strconv.Quote(place[start:].String())
 	}
+
 	return fmt.Sprintf("did you mean %s%s?", words, strings.Join(names, " or "))
 }

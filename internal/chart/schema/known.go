@@ -43,6 +43,7 @@ func addNull(into map[string]any, path []string) {
 			return
 		}
 	}
+
 	if last := path[len(path)-1]; into[last] == nil {
 		into[last] = nil
 	}
@@ -59,6 +60,8 @@ func (o *outline) collectGlobals(into map[string]any) {
 
 // hasTags reports whether the key tags switches any subchart.
 func (o *outline) hasTags() bool {
-	return slices.ContainsFunc(o.meta.Dependencies, func(d *helmchart.Dependency) bool { return d != nil && len(d.Tags) > 0 }) ||
+	return slices.ContainsFunc(o.meta.Dependencies, func(d *helmchart.Dependency) bool {
+		return d != nil && len(d.Tags) > 0
+	}) ||
 		slices.ContainsFunc(o.deps, (*outline).hasTags)
 }

@@ -16,11 +16,17 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Unknown returns warnings for what a person wrote without effect: keys that neither the default values of the chart and
-// its subcharts nor their schemas have and that no template reads at that place, with the nearest known key, and nulls that
-// delete nothing. Maps in which any key is as good as another (labels, annotations) are left alone, and so is what Check
-// refuses, whose faults it takes. The error says that the chart cannot be loaded, or that ctx ended.
-func (k *Checker) Unknown(ctx context.Context, c *chart.Chart, e values.Effective, violations []finding.Fault) ([]finding.Fault, error) {
+// Unknown returns warnings for what a person wrote without effect: keys that neither the default
+// values of the chart and its subcharts nor their schemas have and that no template reads at that
+// place, with the nearest known key, and nulls that delete nothing. Maps in which any key is as
+// good as another (labels, annotations) are left alone, and so is what Check refuses, whose faults
+// it takes. The error says that the chart cannot be loaded, or that ctx ended.
+func (k *Checker) Unknown(
+	ctx context.Context,
+	c *chart.Chart,
+	e values.Effective,
+	violations []finding.Fault,
+) ([]finding.Fault, error) {
 	found, err := k.unknown(ctx, c, e, false)
 	faults := make([]finding.Fault, len(found))
 	for i, suspect := range found {
@@ -43,8 +49,9 @@ type Suspect struct {
 	WithoutSuggestion finding.Fault
 }
 
-// Suspects returns the keys that may have no effect, the likely ones first: those of Unknown, keys that the chart declares and no template
-// seems to read, and keys that no template mentions in a chart that passes its values around as a whole.
+// Suspects returns the keys that may have no effect, the likely ones first: those of Unknown, keys
+// that the chart declares and no template seems to read, and keys that no template mentions in a
+// chart that passes its values around as a whole.
 func (k *Checker) Suspects(ctx context.Context, c *chart.Chart, e values.Effective) ([]Suspect, error) {
 	found, err := k.unknown(ctx, c, e, true)
 	var likely, others []Suspect
@@ -76,17 +83,24 @@ func (k *Checker) finder(c *chart.Chart, e values.Effective, rendered bool) (*un
 	}
 	written := e.Written()
 	return &unknownFinder{
-		reporter: reporter{plan: p, effective: e}, known: p.known(), written: written, texts: templatesIn(written), rendered: rendered,
+		reporter: reporter{plan: p, effective: e},
+		known:    p.known(),
+		written:  written,
+		texts:    templatesIn(written),
+		rendered: rendered,
 	}, nil
 }
 
-// withoutRefused drops the warnings about nulls at fields where an error stands: a null that breaks the schema has an effect.
+// withoutRefused drops the warnings about nulls at fields where an error stands: a null that breaks
+// the schema has an effect.
 func withoutRefused(warnings, violations []finding.Fault) []finding.Fault {
 	refused := map[string]bool{}
 	for _, f := range violations {
 		refused[f.Field] = refused[f.Field] || f.Severity == finding.Error
 	}
-	return slices.DeleteFunc(warnings, func(f finding.Fault) bool { return f.Code == finding.NullWithoutEffect && refused[f.Field] })
+	return slices.DeleteFunc(warnings, func(f finding.Fault) bool {
+		return f.Code == finding.NullWithoutEffect && refused[f.Field]
+	})
 }
 
 // unknownFinder walks what was written and what is known side by side.
@@ -105,17 +119,21 @@ func (s *unknownFinder) table(ctx context.Context, written, defaults map[string]
 	if err := canceled(ctx); err != nil {
 		return err
 	}
+
 	schemaKeys := sync.OnceValue(func() keyRules { return keyRulesOf(s.schemasAt(at)) })
 	_, isChart := s.plan.find(at)
 	for _, key := range sortedKeys(written) {
 		if len(s.found) >= maxFindings {
 			return nil
 		}
+
 		path := join(at, key)
 		fallback, there := defaults[key]
 		if key == chartutil.GlobalKey && isChart {
-			fallback, there = s.known.globals, true
+			fallback = s.known.globals
+			there = true
 		}
+
 		below, isTable := written[key].(map[string]any)
 		declared := there || holdsAnchors(key) || schemaKeys().closed || schemaKeys().allows(key)
 		names := func() []string { return slices.Concat(sortedKeys(defaults), schemaKeys().names, s.namesRead(at)) }
@@ -129,7 +147,7 @@ func (s *unknownFinder) table(ctx context.Context, written, defaults map[string]
 		case written[key] == nil && !there && (!s.plan.dropsNulls || s.plan.reads().Of(path) == reads.Never): // Helm 4 shows it to templates.
 			s.nullWithoutEffect(path)
 		case isTable:
-			if known, _ := fallback.(map[string]any); len(known) > 0 && !freeFormKey(key) || s.readsOnlyNames(path) {
+			if known, _ := fallback.(map[string]any); (len(known) > 0 && !freeFormKey(key)) || s.readsOnlyNames(path) {
 				if err := s.table(ctx, below, known, path); err != nil {
 					return err
 				}
@@ -138,15 +156,18 @@ func (s *unknownFinder) table(ctx context.Context, written, defaults map[string]
 			s.inItems(written[key], path)
 		}
 	}
+
 	return nil
 }
 
-// inItems nominates the near misses among the keys of list items. Defaults rarely show an item, so the templates decide.
+// inItems nominates the near misses among the keys of list items. Defaults rarely show an item, so
+// the templates decide.
 func (s *unknownFinder) inItems(value any, at values.Path) {
 	items, _ := value.([]any)
 	for i, item := range items {
 		s.inItems(item, join(at, strconv.Itoa(i)))
 	}
+
 	table, _ := value.(map[string]any)
 	for _, key := range sortedKeys(table) {
 		if len(s.found) >= maxHints {
@@ -168,21 +189,25 @@ func nearestInItem(key string, names []string) string {
 	return Nearest(key, names)
 }
 
-// isRead reports whether a template reads a key. One that is read only as any key of its map is still a mistake where it is
-// nearly the name of another.
+// isRead reports whether a template reads a key. One that is read only as any key of its map is
+// still a mistake where it is nearly the name of another.
 func (s *unknownFinder) isRead(path values.Path, siblings map[string]any) bool {
 	key := path[len(path)-1]
 	if s.inTexts(key) {
 		return true
 	}
+
 	switch s.plan.reads().Of(path) {
 	case reads.ByName:
 		return true
 	case reads.AsAny:
 		known := append(sortedKeys(siblings), s.namesRead(path[:len(path)-1])...)
-		return slices.Contains(known, key) || !slices.ContainsFunc(known, func(name string) bool { return misspelled(key, name) })
+		return slices.Contains(known, key) || !slices.ContainsFunc(known, func(name string) bool {
+			return misspelled(key, name)
+		})
 	case reads.Never:
 	}
+
 	return false
 }
 
@@ -235,8 +260,9 @@ func templatesIn(value any) (found []string) {
 	return found
 }
 
-// freeFormKey reports whether a map of that name takes any key, unless templates read it by name only. Of the names that end in config
-// only the plain one does: charts hand such a map on as a file.
+// freeFormKey reports whether a map of that name takes any key, unless templates read it by name
+// only. Of the names that end in config only the plain one does: charts hand such a map on as a
+// file.
 func freeFormKey(key string) bool {
 	lower := strings.ToLower(key)
 	for _, ending := range []string{"labels", "annotations", "nodeselector", "env"} {

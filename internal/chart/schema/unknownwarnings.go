@@ -10,9 +10,12 @@ import (
 // unknownKeyRemedy is the advice for a key that resembles no key of the chart.
 const unknownKeyRemedy = "correct its spelling or indentation, or remove it"
 
-// unknown reports a key with what it could have been meant to be: one of the known names, or the same key at another depth.
+// unknown reports a key with what it could have been meant to be: one of the known names, or the
+// same key at another depth.
 func (s *unknownFinder) unknown(path values.Path, likely bool, known func() []string) {
-	key, message, remedy := path[len(path)-1], "unknown key", ""
+	key := path[len(path)-1]
+	message := "unknown key"
+	remedy := ""
 	minor := false
 	suggested := ""
 	if len(s.found) < maxHints {
@@ -21,13 +24,16 @@ func (s *unknownFinder) unknown(path values.Path, likely bool, known func() []st
 		if near == "" || !misspelled(key, near) {
 			places = s.rightPlaces(path)
 		}
+
 		// A key that resembles nothing is mostly left over from an older chart.
-		minor = s.isSetAt(path, places) || near == "" && len(places) == 0
+		minor = s.isSetAt(path, places) || (near == "" && len(places) == 0)
 		remedy = placesRemedy(path[:len(path)-1], places)
 		if remedy == "" {
 			suggested = near
 		}
-		if remedy = cmp.Or(remedy, finding.DidYouMean(near)); remedy == "" && s.rendered {
+
+		remedy = cmp.Or(remedy, finding.DidYouMean(near))
+		if remedy == "" && s.rendered {
 			message += "; it has no effect"
 			remedy = unknownKeyRemedy
 		} else if remedy == "" {
@@ -35,22 +41,31 @@ func (s *unknownFinder) unknown(path values.Path, likely bool, known func() []st
 			remedy = "check its spelling and indentation"
 		}
 	}
+
 	s.add(finding.UnknownValue, path, likely, message, remedy)
 	s.found[len(s.found)-1].Fault.Minor = minor
 	s.found[len(s.found)-1].Suggested = suggested
 }
 
-// unread reports a declared key that no template reads. The condition of a nested subchart declares its name at the top too.
+// unread reports a declared key that no template reads. The condition of a nested subchart declares
+// its name at the top too.
 func (s *unknownFinder) unread(path values.Path) {
 	if places := s.inSubchart(path, len(path)-1); len(places) > 0 && !s.isChart(path) {
 		s.add(finding.UnknownValue, path, false, "unknown key", placesRemedy(path[:len(path)-1], places))
 		return
 	}
-	s.add(finding.UnknownValue, path, false, "the chart declares this key, but no template reads it, so it has no effect", "remove it")
+	s.add(
+		finding.UnknownValue,
+		path,
+		false,
+		"the chart declares this key, but no template reads it, so it has no effect",
+		"remove it",
+	)
 }
 
-// nullWithoutEffect reports a null that deletes nothing, unless it takes away what a layer below it set. One that the chart's own
-// values have as well is left alone: people start from a copy of them.
+// nullWithoutEffect reports a null that deletes nothing, unless it takes away what a layer below it
+// set. One that the chart's own values have as well is left alone: people start from a copy of
+// them.
 func (s *unknownFinder) nullWithoutEffect(path values.Path) {
 	if s.effective.SetAnywhere(path) {
 		return
@@ -64,6 +79,11 @@ func (s *unknownFinder) add(code finding.Code, path values.Path, likely bool, me
 
 func (s *unknownFinder) warning(code finding.Code, path values.Path, message, remedy string) finding.Fault {
 	value, _ := s.effective.Lookup(path)
-	fault := finding.Fault{Severity: finding.Warning, Code: code, Message: message, Value: values.Digest(map[string]any{"": value})}.Advise(remedy)
+	fault := finding.Fault{
+		Severity: finding.Warning,
+		Code:     code,
+		Message:  message,
+		Value:    values.Digest(map[string]any{"": value}),
+	}.Advise(remedy)
 	return fault.WithSource(s.source(nil, "")).At(s.effective.Origin(path))
 }

@@ -89,19 +89,23 @@ func (r *Reconciler) applyVersion(ctx context.Context, inst instance, req deploy
 		}
 		return deployment{inst: inst, result: result}
 	}
+
 	out, objects := r.render(ctx, inst, req)
 	if out.result.Stops() {
 		return out
 	}
+
 	var err error
 	if objects.selection, err = r.selectAtRest(ctx, out.inst, objects.Objects); err != nil {
 		return out.endAt(decision.Preparing.Fail(v2alpha1.ReasonDiscoveryFailed, err))
 	}
+
 	objects.selection.NotPruned = slices.Concat(req.notPruned, objects.selection.NotPruned)
 	out = r.deploy(ctx, req, out, objects)
 	if out.result.Stage == decision.CheckingWorkloads {
 		r.guard().RecordRenderedClaims(ctx, out.inst, req.data, objects.Objects)
 	}
+
 	return out
 }
 
@@ -118,18 +122,25 @@ func (r *Reconciler) resume(ctx context.Context, inst instance, req deployReques
 	if req.hop != nil && rest.Failed == nil {
 		return out.endAt(decision.Upgrading.End(outcome.Continue{})), true
 	}
-	out.result.Applied, out.result.Ending = r.Engine.Resume(ctx, inst.Instance, release.ResumeRequest{Target: req.target, Rest: rest, NotPruned: req.notPruned})
+
+	out.result.Applied, out.result.Ending = r.Engine.Resume(ctx, inst.Instance, release.ResumeRequest{
+		Target:    req.target,
+		Rest:      rest,
+		NotPruned: req.notPruned,
+	})
 	return out, true
 }
 
-// runsWithoutChart reports whether an instance is unedited and its chart has to be pulled again, as after a restart of the operator.
+// runsWithoutChart reports whether an instance is unedited and its chart has to be pulled again, as
+// after a restart of the operator.
 func (ob observer) runsWithoutChart(ctx context.Context, inst instance, req deployRequest) bool {
 	in := req.target.Inputs
 	_, pending := errors.AsType[*chart.PendingError](in.ChartErr)
 	if !pending || inst.Recovered || req.data.KeysVerdict.Outcome.Stops() || in.Incomplete() {
 		return false
 	}
-	return decision.AppliedAsIs(inst.Core, in.Target) && !valuesChanged(inst.Core, in) && !ob.secretsReady(ctx, inst).Stops()
+	return decision.AppliedAsIs(inst.Core, in.Target) && !valuesChanged(inst.Core, in) &&
+		!ob.secretsReady(ctx, inst).Stops()
 }
 
 // render takes the release up to its hooks: it is planned and checked, and its Secrets are generated.
@@ -165,18 +176,25 @@ func (r *Reconciler) prepare(ctx context.Context, inst instance, req deployReque
 	if out.result.Stops() {
 		return out, objects
 	}
+
 	usage, o := r.guard().CheckPlan(ctx, inst, req.data, &review.Plan, review.History)
 	if o.Stops() {
 		return out.endAt(decision.Planning.End(o)), objects
 	}
+
 	// Only now is there a Check, so that the status never has the digest of values that are blocked.
 	o = review.Outcome(inst.Ran(), inst.CheckPolicies(review.Plan, req.target.Part)...)
 	out.result.Check = release.NewCheck(inst.Instance, release.CheckRequest{
-		Target: req.target, Plan: review.Plan, Verdict: review.Verdict, Checked: review.Checked(), Outcome: o,
+		Target:  req.target,
+		Plan:    review.Plan,
+		Verdict: review.Verdict,
+		Checked: review.Checked(),
+		Outcome: o,
 	})
 	if o.Stops() {
 		return out.endAt(decision.Planning.End(o)), objects
 	}
+
 	objects.usage = usage
 	objects.Rendering, out.result.Checkpoint, out.result.Ending = r.Engine.Prepare(ctx, inst.Instance, review.Plan)
 	return out, objects
@@ -188,6 +206,7 @@ func (ob observer) review(ctx context.Context, inst instance, req deployRequest)
 	if o := missingInput(inst, req); o.Stops() {
 		return admit.Review{}, out.endAt(decision.Planning.End(o))
 	}
+
 	baseline := ob.Baseline(inst.Instance, ob.reviewer.Facts)
 	review, err := ob.reviewer.Review(ctx, admit.Request{Inputs: &req.target.Inputs, Baseline: baseline})
 	if err != nil {
@@ -196,6 +215,7 @@ func (ob observer) review(ctx context.Context, inst instance, req deployRequest)
 	if awaitsChart(inst, req, review) {
 		return review, out.endAt(decision.Planning.End(req.upgradeable))
 	}
+
 	o := review.Hold(ctx, baseline)
 	refusal, refused := o.(outcome.Refuse)
 	if !refused {
@@ -204,6 +224,7 @@ func (ob observer) review(ctx context.Context, inst instance, req deployRequest)
 	if refusal.Reason == v2alpha1.ReasonDowngradeRefused || refusal.Reason == v2alpha1.ReasonUpgradePathBroken {
 		out.refusedVersion = o
 	}
+
 	return review, out.endAt(decision.Planning.End(o))
 }
 
@@ -216,7 +237,8 @@ func awaitsChart(inst instance, req deployRequest, review admit.Review) bool {
 		return false
 	}
 	applied := !inst.Recovered && inst.OldStatus.EffectiveValuesDigest == pl.ValuesDigest()
-	return !applied && pl.PinsGitLab() && pl.Migrates() != cmp.Or(review.History.Migrated, inst.Core.Status.GitLabVersion)
+	return !applied && pl.PinsGitLab() &&
+		pl.Migrates() != cmp.Or(review.History.Migrated, inst.Core.Status.GitLabVersion)
 }
 
 // missingInput waits for what spec.version or spec.chart.valuesFrom names and is not there yet.
@@ -229,39 +251,67 @@ func missingInput(inst instance, req deployRequest) outcome.Outcome {
 		return unavailable(in.ChartErr)
 	}
 	if in.ChartErr != nil && inst.Ran() {
-		return outcome.Refuse{Reason: v2alpha1.ReasonChartUnavailable, Message: fmt.Sprintf(
-			"%s; the instance runs this version, and drift is not corrected without its chart: put its archive into the folder of HELM_CHARTS", in.ChartErr)}
+		return outcome.Refuse{
+			Reason: v2alpha1.ReasonChartUnavailable,
+			Message: fmt.Sprintf(
+				"%s; the instance runs this version, and drift is not corrected without its chart: put its archive into the folder of HELM_CHARTS",
+				in.ChartErr,
+			),
+		}
 	}
+
 	for _, ref := range in.References {
 		if ref.Invalid {
-			return outcome.Refuse{Reason: v2alpha1.ReasonValuesReferenceInvalid, Message: ref.Field + ": " + ref.Explain()}
+			return outcome.Refuse{
+				Reason:  v2alpha1.ReasonValuesReferenceInvalid,
+				Message: ref.Field + ": " + ref.Explain(),
+			}
 		}
 		if ref.Incomplete() {
-			return outcome.Wait{Reason: v2alpha1.ReasonValuesReferenceNotFound, Message: ref.Field + ": " + ref.Explain(), After: reconciler.Interval}
+			return outcome.Wait{
+				Reason:  v2alpha1.ReasonValuesReferenceNotFound,
+				Message: ref.Field + ": " + ref.Explain(),
+				After:   reconciler.Interval,
+			}
 		}
 	}
+
 	return outcome.Continue{}
 }
 
-// deploy runs the hooks of a rendered release, records the attempt and applies it. It adds the results to those of the render.
+// deploy runs the hooks of a rendered release, records the attempt and applies it. It adds the
+// results to those of the render.
 func (r *Reconciler) deploy(ctx context.Context, req deployRequest, out deployment, objects rendered) deployment {
 	inst := out.inst.Instance
 	out.result.Ending = decision.RunDeployment(decision.DeploymentActions{
 		RunHooks: func() (end decision.Ending) {
-			out.result.Hooks, end = r.Engine.RunHooks(ctx, inst, release.HooksRequest{Target: req.target, Rendering: objects.Rendering, Check: *out.result.Check})
+			out.result.Hooks, end = r.Engine.RunHooks(ctx, inst, release.HooksRequest{
+				Target:    req.target,
+				Rendering: objects.Rendering,
+				Check:     *out.result.Check,
+			})
 			return end.Stage.End(storeddata.ExplainHookFailure(end.Outcome, req.target.Version(), req.data.Keys))
 		},
 		RecordAttempt: func() (end decision.Ending) {
 			out.result.Checkpoint, end = r.Engine.RecordAttempt(ctx, inst, release.AttemptRequest{
-				Target: req.target, Rendering: objects.Rendering, Selection: objects.selection, Checkpoint: out.result.Checkpoint,
+				Target:     req.target,
+				Rendering:  objects.Rendering,
+				Selection:  objects.selection,
+				Checkpoint: out.result.Checkpoint,
 			})
 			if end.Stops() {
 				return end
 			}
-			status := v2alpha1.GitLabCoreStatus{ReleaseStatus: out.status(req.finalVersion), Upgrade: cmp.Or(out.hop, req.hop), LastBackup: req.backup}
+
+			status := v2alpha1.GitLabCoreStatus{
+				ReleaseStatus: out.status(req.finalVersion),
+				Upgrade:       cmp.Or(out.hop, req.hop),
+				LastBackup:    req.backup,
+			}
 			if err := r.guard().RecordAttempt(ctx, out.inst, status, objects.usage); err != nil {
 				return decision.Preparing.Fail(v2alpha1.ReasonRecordFailed, err)
 			}
+
 			return end
 		},
 		Apply: func() (end decision.Ending) {
@@ -269,9 +319,15 @@ func (r *Reconciler) deploy(ctx context.Context, req deployRequest, out deployme
 			if out.hop != nil {
 				operation = r.Engine.ApplyPart
 			}
+
 			out.result.Applied, end = operation(ctx, inst, release.ApplyRequest{
-				Target: req.target, Rendering: objects.Rendering, Selection: objects.selection, Before: objects.secrets,
-				Check: *out.result.Check, Hooks: out.result.Hooks, Checkpoint: out.result.Checkpoint,
+				Target:     req.target,
+				Rendering:  objects.Rendering,
+				Selection:  objects.selection,
+				Before:     objects.secrets,
+				Check:      *out.result.Check,
+				Hooks:      out.result.Hooks,
+				Checkpoint: out.result.Checkpoint,
 			})
 			return end
 		},

@@ -33,11 +33,21 @@ func (in *reportInput) statusEvents(next *v2alpha1.GitLabCoreStatus) (events []n
 			fmt.Sprintf("the target version changed from %s to %s", old.TargetVersion, next.TargetVersion)})
 	}
 	if hop := next.BegunHop(); hop != nil && (old.BegunHop() == nil || old.Upgrade.Version != hop.Version) {
-		events = append(events, upgradeNotice(v2alpha1.EventUpgradeStarted, fmt.Sprintf("upgrading %s (%d of %d)", decision.FromTo(old.Version, hop.Version), hop.Hop, hop.Hops)))
+		events = append(
+			events,
+			upgradeNotice(
+				v2alpha1.EventUpgradeStarted,
+				fmt.Sprintf("upgrading %s (%d of %d)", decision.FromTo(old.Version, hop.Version), hop.Hop, hop.Hops),
+			),
+		)
 	}
 	if in.hop() != nil && old.Version != next.Version {
-		events = append(events, upgradeNotice(v2alpha1.EventUpgradeComplete, "upgraded "+decision.FromTo(old.Version, next.Version)))
+		events = append(
+			events,
+			upgradeNotice(v2alpha1.EventUpgradeComplete, "upgraded "+decision.FromTo(old.Version, next.Version)),
+		)
 	}
+
 	for _, told := range []struct {
 		condition, event string
 		reasons          []string
@@ -60,10 +70,14 @@ func (in *reportInput) statusEvents(next *v2alpha1.GitLabCoreStatus) (events []n
 			events = append(events, notice{corev1.EventTypeWarning, told.event, "Reconcile", c.Message})
 		}
 	}
+
 	for _, name := range in.done.protection.Rotated {
-		events = append(events, upgradeWarning(v2alpha1.ReasonSecretChanged,
-			"Secret "+name+" has new SSH host keys. Once GitLab Shell has restarted, SSH clients report a changed host key"))
+		events = append(events, upgradeWarning(
+			v2alpha1.ReasonSecretChanged,
+			"Secret "+name+" has new SSH host keys. Once GitLab Shell has restarted, SSH clients report a changed host key",
+		))
 	}
+
 	return events
 }
 
@@ -73,8 +87,12 @@ func (in *reportInput) waitingEvents(next *v2alpha1.GitLabCoreStatus) (events []
 	waited := old.Upgrade != nil && old.Upgrade.Step.Prepares()
 	dropped := next.Upgrade == nil && next.Version == old.Version
 	if _, valid := in.upgradeable().(outcome.Continue); waited && dropped && valid {
-		events = append(events, upgradeNotice(v2alpha1.EventUpgradeCanceled, "the upgrade to chart "+old.Upgrade.Version+" is canceled"))
+		events = append(
+			events,
+			upgradeNotice(v2alpha1.EventUpgradeCanceled, "the upgrade to chart "+old.Upgrade.Version+" is canceled"),
+		)
 	}
+
 	was := apimeta.FindStatusCondition(old.Conditions, v2alpha1.ConditionUpgradeable)
 	is := apimeta.FindStatusCondition(next.Conditions, v2alpha1.ConditionUpgradeable)
 	failed := is != nil && (is.Reason == v2alpha1.ReasonPreflightFailed || is.Reason == v2alpha1.ReasonBackupFailed)
@@ -83,6 +101,7 @@ func (in *reportInput) waitingEvents(next *v2alpha1.GitLabCoreStatus) (events []
 	if failed && (was == nil || was.Reason != is.Reason || otherFinding) {
 		events = append(events, upgradeWarning(is.Reason, is.Message))
 	}
+
 	return events
 }
 

@@ -18,22 +18,33 @@ import (
 
 // observeComponents adds the unhealthy objects to the input of a decision. Before a hop these are all of the instance,
 // Helm's included. Within one they are those that its step has applied, and the workloads that it has yet to prune.
-func (ob observer) observeComponents(ctx context.Context, inst instance, q hopQuery, seen hopObservation) (hopObservation, error) {
+func (ob observer) observeComponents(
+	ctx context.Context,
+	inst instance,
+	q hopQuery,
+	seen hopObservation,
+) (hopObservation, error) {
 	var err error
-	if seen.workloads, err = ob.ListOwn(ctx, inst.Instance, nil, release.Deployments, release.StatefulSets); err != nil {
+	seen.workloads, err = ob.ListOwn(ctx, inst.Instance, nil, release.Deployments, release.StatefulSets)
+	if err != nil {
 		return seen, err
 	}
+
 	query := release.HealthQuery{CompletedJobs: q.completedJobs}
 	if query.Expected, err = ob.Expected(ctx, inst.Instance); err != nil {
 		return seen, err
 	}
-	query.Live = slices.DeleteFunc(slices.Concat(seen.workloads, seen.jobs), func(live *unstructured.Unstructured) bool {
-		if live.GetKind() != "Job" {
-			return q.stepApplied && apply.HelmOwns(inst.Owner.Release, live)
-		}
-		ofRunningVersion := !q.stepApplied && ordinaryJob(live)
-		return !ofRunningVersion && !slices.Contains(query.Expected, object.RefOf(live))
-	})
+
+	query.Live = slices.DeleteFunc(
+		slices.Concat(seen.workloads, seen.jobs),
+		func(live *unstructured.Unstructured) bool {
+			if live.GetKind() != "Job" {
+				return q.stepApplied && apply.HelmOwns(inst.Owner.Release, live)
+			}
+			ofRunningVersion := !q.stepApplied && ordinaryJob(live)
+			return !ofRunningVersion && !slices.Contains(query.Expected, object.RefOf(live))
+		},
+	)
 	report := ob.Health(ctx, inst.Instance, query)
 	seen.patches = append(seen.patches, release.StopPatches(report)...)
 	for _, row := range report.Unhealthy() {
@@ -46,13 +57,17 @@ func (ob observer) observeComponents(ctx context.Context, inst instance, q hopQu
 			seen.facts.Unhealthy = append(seen.facts.Unhealthy, componentOf(row))
 		}
 	}
+
 	seen.facts.WorkloadsMissing = len(report.Workloads(health.Missing)) > 0
 	if !q.stepApplied && len(seen.workloads) == 0 && !seen.facts.WorkloadsMissing {
 		seen.facts.WorkloadsMissing = true
 		none := readiness.Finding{Name: "webservice", Message: "no workload of the release exists", Down: true}
 		seen.facts.Unhealthy = append(seen.facts.Unhealthy, decision.Component{Finding: none})
 	}
-	seen.facts.NoWebservice = !slices.ContainsFunc(seen.workloads, func(w *unstructured.Unstructured) bool { return appOf(w) == "webservice" })
+
+	seen.facts.NoWebservice = !slices.ContainsFunc(seen.workloads, func(w *unstructured.Unstructured) bool {
+		return appOf(w) == "webservice"
+	})
 	return seen, nil
 }
 
@@ -68,7 +83,12 @@ func closesGates(row health.Row, facts decision.Observation) bool {
 }
 
 func componentOf(row health.Row) decision.Component {
-	c := decision.Component{Finding: row.Finding, App: row.App(), Paused: row.State == health.Paused, IsJob: row.IsJob()}
+	c := decision.Component{
+		Finding: row.Finding,
+		App:     row.App(),
+		Paused:  row.State == health.Paused,
+		IsJob:   row.IsJob(),
+	}
 	if row.State == health.Failed {
 		c.FailedJob = row.Ref.Name
 	}

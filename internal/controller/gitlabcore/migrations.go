@@ -15,37 +15,56 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 )
 
-// migrationJobs returns the Jobs that work on the database of the instance, from any creator: this resource, an earlier one
-// of its name, or Helm.
+// migrationJobs returns the Jobs that work on the database of the instance, from any creator: this
+// resource, an earlier one of its name, or Helm.
 func (ob observer) migrationJobs(ctx context.Context, inst instance) ([]*unstructured.Unstructured, error) {
 	jobs, err := ob.ListOwn(ctx, inst.Instance, nil, release.Jobs)
 	return slices.DeleteFunc(jobs, func(job *unstructured.Unstructured) bool { return !upgrade.Migrates(job) }), err
 }
 
 // judgeMigration returns the state of such a Job, and the patch that ends its sidecars.
-func (ob observer) judgeMigration(ctx context.Context, inst instance, live *unstructured.Unstructured) (decision.Job, release.JobPatch) {
+func (ob observer) judgeMigration(
+	ctx context.Context,
+	inst instance,
+	live *unstructured.Unstructured,
+) (decision.Job, release.JobPatch) {
 	result := ob.JudgeJob(ctx, live)
 	return decision.Job{
-		Name: live.GetName(), Step: v2alpha1.UpgradeStep(live.GetLabels()[upgrade.LabelStep]), Version: upgrade.VersionOf(live),
-		State: result.State, Evicted: result.Evicted, Batched: upgrade.WaitsForBatched(live), Helm: apply.HelmOwns(inst.Owner.Release, live),
+		Name:    live.GetName(),
+		Step:    v2alpha1.UpgradeStep(live.GetLabels()[upgrade.LabelStep]),
+		Version: upgrade.VersionOf(live),
+		State:   result.State,
+		Evicted: result.Evicted,
+		Batched: upgrade.WaitsForBatched(live),
+		Helm:    apply.HelmOwns(inst.Owner.Release, live),
 	}, release.JobPatch{Job: live, Patch: result.Stop}
 }
 
-// selectAtRest chooses the objects of a release outside an upgrade. The chart's migrations Job is left out if a Job of the last upgrade
-// has done its work, or while an earlier Job is at work. Neither of those is pruned.
-func (r *Reconciler) selectAtRest(ctx context.Context, inst instance, objects []*unstructured.Unstructured) (release.Selection, error) {
+// selectAtRest chooses the objects of a release outside an upgrade. The chart's migrations Job is
+// left out if a Job of the last upgrade has done its work, or while an earlier Job is at work.
+// Neither of those is pruned.
+func (r *Reconciler) selectAtRest(
+	ctx context.Context,
+	inst instance,
+	objects []*unstructured.Unstructured,
+) (release.Selection, error) {
 	wanted := upgrade.Split(objects).Migrations
 	if wanted == nil || inst.Core.Status.RanVersion() == "" {
 		return release.Selection{Pick: upgrade.AtRest}, nil
 	}
+
 	withoutWanted := func(objects []*unstructured.Unstructured) []*unstructured.Unstructured {
-		return slices.DeleteFunc(upgrade.AtRest(objects), func(u *unstructured.Unstructured) bool { return object.RefOf(u) == object.RefOf(wanted) })
+		return slices.DeleteFunc(upgrade.AtRest(objects), func(u *unstructured.Unstructured) bool {
+			return object.RefOf(u) == object.RefOf(wanted)
+		})
 	}
 	ob := r.observer()
 	jobs, err := ob.migrationJobs(ctx, inst)
-	if at := slices.IndexFunc(jobs, func(job *unstructured.Unstructured) bool { return upgrade.Replaces(job, wanted) }); at >= 0 {
+	at := slices.IndexFunc(jobs, func(job *unstructured.Unstructured) bool { return upgrade.Replaces(job, wanted) })
+	if at >= 0 {
 		return release.Selection{Pick: withoutWanted, NotPruned: []object.Ref{object.RefOf(jobs[at])}}, nil
 	}
+
 	var working []object.Ref
 	for _, live := range jobs {
 		job, patch := ob.judgeMigration(ctx, inst, live)
@@ -55,8 +74,10 @@ func (r *Reconciler) selectAtRest(ctx context.Context, inst instance, objects []
 			working = append(working, object.RefOf(live))
 		}
 	}
+
 	if len(working) > 0 {
 		return release.Selection{Pick: withoutWanted, Postponed: append(working, object.RefOf(wanted))}, nil
 	}
+
 	return release.Selection{Pick: upgrade.AtRest}, err
 }

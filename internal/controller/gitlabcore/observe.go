@@ -35,7 +35,14 @@ type observer struct {
 
 func (r *Reconciler) observer() observer {
 	data := r.guard().Observer
-	return observer{Reader: data.Reader, data: data, reviewer: r.Reviewer, dryRun: r.Engine.DryRun, preflights: &r.preflights, failureOf: r.failures.Load}
+	return observer{
+		Reader:     data.Reader,
+		data:       data,
+		reviewer:   r.Reviewer,
+		dryRun:     r.Engine.DryRun,
+		preflights: &r.preflights,
+		failureOf:  r.failures.Load,
+	}
 }
 
 // observation is everything that a reconcile reads before it changes anything.
@@ -51,11 +58,12 @@ type observation struct {
 
 // target is the version to go to, and the way there.
 type target struct {
-	// requested are the inputs of the version that the spec selects, and upgradeable says whether the instance can go there. Each is
-	// nil if it is not known.
+	// requested are the inputs of the version that the spec selects, and upgradeable says whether
+	// the instance can go there. Each is nil if it is not known.
 	requested   *plan.Inputs
 	upgradeable outcome.Outcome
-	// version is the requested one, or the running one if that cannot be deployed. Rejected is the version that the preflight refused.
+	// version is the requested one, or the running one if that cannot be deployed. Rejected is the
+	// version that the preflight refused.
 	version, rejected string
 	// path are the chart versions up to it, and inputs those of the chart that the reconcile works on.
 	path   []string
@@ -92,13 +100,19 @@ func (ob observer) observe(ctx context.Context, stored release.Instance) observa
 // state is the input of the decisions.
 func (o observation) state() decision.State {
 	s := decision.State{
-		Core: o.inst.Core, Recovered: o.inst.Recovered, Unresolved: o.unresolved, Data: o.data.Verdict(),
-		Asked: o.target.asked(), Upgradeable: o.target.upgradeable, Path: o.target.path,
+		Core:        o.inst.Core,
+		Recovered:   o.inst.Recovered,
+		Unresolved:  o.unresolved,
+		Data:        o.data.Verdict(),
+		Asked:       o.target.asked(),
+		Upgradeable: o.target.upgradeable,
+		Path:        o.target.path,
 	}
 	if !o.unresolved.Stops() {
 		s.Incomplete = o.target.inputs.Incomplete()
 		s.ValuesChanged = s.Upgradeable.Stops() && valuesChanged(s.Core, o.target.inputs)
 	}
+
 	return s
 }
 
@@ -119,6 +133,7 @@ func (ob observer) readRequested(ctx context.Context, inst instance) (target, de
 	if err != nil {
 		return target{}, decision.ReadFailed(err)
 	}
+
 	t := target{requested: &in, inputs: in, upgradeable: ob.checkVersion(in)}
 	// Without all values no chart can be checked, and the reconcile stops at missingInput.
 	if len(in.Path) > 0 && !t.upgradeable.Stops() && !in.Incomplete() {
@@ -137,6 +152,7 @@ func (ob observer) readRequested(ctx context.Context, inst instance) (target, de
 	if !inst.Recovered || !t.upgradeable.Stops() || staysReady(inst.Core, t.upgradeable, decision.Action{}) {
 		return t, decision.Ending{}
 	}
+
 	starts, err := ob.startsRecorded(ctx, inst, in.Target)
 	if err != nil {
 		return t, decision.ReadFailed(err)
@@ -144,10 +160,12 @@ func (ob observer) readRequested(ctx context.Context, inst instance) (target, de
 	if starts {
 		return t, decision.Ending{}
 	}
+
 	return t, decision.Planning.End(t.upgradeable)
 }
 
-// findPath adds the version to go to and the charts on the way. A running instance stays at its version if it cannot go to the requested one.
+// findPath adds the version to go to and the charts on the way. A running instance stays at its
+// version if it cannot go to the requested one.
 func (ob observer) findPath(ctx context.Context, inst instance, t target) (target, decision.Ending) {
 	in := t.inputs
 	t.inputs = plan.Inputs{}
@@ -157,6 +175,7 @@ func (ob observer) findPath(ctx context.Context, inst instance, t target) (targe
 			return t, decision.Gathering.Fail(v2alpha1.ReasonChartUnavailable, err)
 		}
 	}
+
 	t.rejected = ""
 	if isRejection(t.upgradeable) {
 		t.rejected = t.asked()
@@ -164,36 +183,52 @@ func (ob observer) findPath(ctx context.Context, inst instance, t target) (targe
 	if in.Path, t.jobPatches, err = ob.finishHopFirst(ctx, inst, in); err != nil {
 		return t, decision.ReadFailed(err)
 	}
+
 	t.version = in.Target
 	t.inputs = in
 	for _, hop := range in.Path {
 		t.path = append(t.path, hop.Version)
 	}
+
 	if len(in.Path) > 0 {
 		t.inputs = in.AtHop(in.Path[0])
 	}
+
 	return t, decision.Ending{}
 }
 
-// finishHopFirst returns a path on which the hop that has begun comes before a later patch, unless that may take its place.
-func (ob observer) finishHopFirst(ctx context.Context, inst instance, in plan.Inputs) ([]plan.Hop, []release.JobPatch, error) {
+// finishHopFirst returns a path on which the hop that has begun comes before a later patch, unless
+// that may take its place.
+func (ob observer) finishHopFirst(
+	ctx context.Context,
+	inst instance,
+	in plan.Inputs,
+) ([]plan.Hop, []release.JobPatch, error) {
 	if len(in.Path) == 0 || !decision.ReplacesHop(&inst.Core.Status, []string{in.Path[0].Version}) {
 		return in.Path, nil, nil
 	}
+
 	live, err := ob.migrationJobs(ctx, inst)
 	jobs := make([]decision.Job, len(live))
 	patches := make([]release.JobPatch, len(live))
 	for i, job := range live {
 		jobs[i], patches[i] = ob.judgeMigration(ctx, inst, job)
 	}
+
 	if err != nil || decision.MayReplaceHop(inst.Core, in.Path[0].Version, jobs) {
 		return in.Path, patches, err
 	}
+
 	begun, err := in.At(ob.reviewer.Facts, inst.Core.Status.RanVersion())
-	return slices.Concat([]plan.Hop{{Version: begun.Target, Chart: begun.Chart, Err: begun.ChartErr}}, in.Path), patches, err
+	return slices.Concat([]plan.Hop{{
+		Version: begun.Target,
+		Chart:   begun.Chart,
+		Err:     begun.ChartErr,
+	}}, in.Path), patches, err
 }
 
-// keptVersion is used when the requested version is unavailable: the running version or, if the request is not known, the last target.
+// keptVersion is used when the requested version is unavailable: the running version or, if the
+// request is not known, the last target.
 func keptVersion(core *v2alpha1.GitLabCore, in plan.Inputs) string {
 	if in.VersionErr != nil && core.Status.Upgrading() {
 		return core.Status.TargetVersion
@@ -206,32 +241,43 @@ func valuesChanged(core *v2alpha1.GitLabCore, running plan.Inputs) bool {
 	return decision.ValuesChanged(core, running.MergedDigest(), running.WrittenDigest())
 }
 
-// checkVersion says whether the instance can go to the version the resource asks for: there is one, each chart on the way is on disk,
-// and it is no downgrade.
+// checkVersion says whether the instance can go to the version the resource asks for: there is one,
+// each chart on the way is on disk, and it is no downgrade.
 func (ob observer) checkVersion(in plan.Inputs) outcome.Outcome {
 	_, waits := errors.AsType[*version.ReferenceError](in.VersionErr)
 	_, unread := errors.AsType[*chart.IndexError](in.VersionErr)
 	switch {
 	case unread:
-		return outcome.Wait{Reason: v2alpha1.ReasonRepositoryUnreachable, Message: in.VersionErr.Error(), After: reconciler.Interval}
+		return outcome.Wait{
+			Reason:  v2alpha1.ReasonRepositoryUnreachable,
+			Message: in.VersionErr.Error(),
+			After:   reconciler.Interval,
+		}
 	case waits:
-		return outcome.Wait{Reason: v2alpha1.ReasonVersionUnresolved, Message: in.VersionErr.Error(), After: reconciler.Interval}
+		return outcome.Wait{
+			Reason:  v2alpha1.ReasonVersionUnresolved,
+			Message: in.VersionErr.Error(),
+			After:   reconciler.Interval,
+		}
 	case in.VersionErr != nil:
 		return outcome.Refuse{Reason: v2alpha1.ReasonVersionUnresolved, Message: in.VersionErr.Error()}
 	case in.ChartErr != nil:
 		return unavailable(in.ChartErr)
 	}
+
 	if o := ob.reviewer.Transition(in.Resource, in.Target); o.Stops() {
 		return o
 	}
 	if in.PathErr != nil {
 		return outcome.Refuse{Reason: v2alpha1.ReasonUpgradePathBroken, Message: in.PathErr.Error()}
 	}
+
 	for _, hop := range in.Path {
 		if hop.Err != nil {
 			return unavailable(hop.Err)
 		}
 	}
+
 	return outcome.Continue{}
 }
 

@@ -35,7 +35,8 @@ type hopObservation struct {
 	jobs, workloads []*unstructured.Unstructured
 	// reports are those of the preflight and the backup.
 	reports map[v2alpha1.UpgradeStep]*upgrade.Result
-	// patches have to be sent, and needsRender says that the next reconcile has to render. Both also hold after an error.
+	// patches have to be sent, and needsRender says that the next reconcile has to render. Both
+	// also hold after an error.
 	patches     []release.JobPatch
 	needsRender bool
 }
@@ -45,11 +46,17 @@ func (ob observer) observeHop(ctx context.Context, inst instance, q hopQuery) (s
 	in := q.observation.target.inputs
 	seen.reports = map[v2alpha1.UpgradeStep]*upgrade.Result{}
 	seen.facts = decision.Observation{
-		Core: inst.Core, Path: q.observation.target.path, Now: inst.Now, Requested: inst.Requested(), StepApplied: q.stepApplied, LastFailure: q.observation.lastFailure,
+		Core:        inst.Core,
+		Path:        q.observation.target.path,
+		Now:         inst.Now,
+		Requested:   inst.Requested(),
+		StepApplied: q.stepApplied,
+		LastFailure: q.observation.lastFailure,
 	}
 	if seen.jobs, err = ob.ListOwn(ctx, inst.Instance, nil, release.Jobs); err != nil {
 		return seen, err
 	}
+
 	for _, live := range seen.jobs {
 		switch step := v2alpha1.UpgradeStep(live.GetLabels()[upgrade.LabelPreparation]); {
 		case step != "" && upgrade.VersionOf(live) == in.Target:
@@ -69,6 +76,7 @@ func (ob observer) observeHop(ctx context.Context, inst instance, q hopQuery) (s
 			}
 		}
 	}
+
 	if !q.stepApplied {
 		if !decision.Cancelable(&inst.Core.Status) {
 			return seen, nil
@@ -82,49 +90,79 @@ func (ob observer) observeHop(ctx context.Context, inst instance, q hopQuery) (s
 			seen.facts.Unresolved = in.Missing[0].Field + ": " + in.Missing[0].Fault().Text()
 		}
 	}
+
 	return ob.observeComponents(ctx, inst, q, seen)
 }
 
-func (ob observer) observePreparation(ctx context.Context, live *unstructured.Unstructured, step v2alpha1.UpgradeStep, wanted upgrade.Preparation) (decision.Job, upgrade.Result) {
+func (ob observer) observePreparation(
+	ctx context.Context,
+	live *unstructured.Unstructured,
+	step v2alpha1.UpgradeStep,
+	wanted upgrade.Preparation,
+) (decision.Job, upgrade.Result) {
 	result := upgrade.ResultOf(live, ob.Pods(ctx, live))
 	job := decision.Job{
-		Name: live.GetName(), Step: step, Version: upgrade.VersionOf(live), State: result.State, At: result.At, Message: result.Message,
-		Evicted: result.Evicted, FilledDisk: result.FilledDisk, Outdated: !wanted.SameInputs(live),
+		Name:       live.GetName(),
+		Step:       step,
+		Version:    upgrade.VersionOf(live),
+		State:      result.State,
+		At:         result.At,
+		Message:    result.Message,
+		Evicted:    result.Evicted,
+		FilledDisk: result.FilledDisk,
+		Outdated:   !wanted.SameInputs(live),
 		Unverified: step == v2alpha1.UpgradeBackup && !upgrade.VerifiesArchive(live),
 	}
 	switch result.State {
 	case readiness.Running:
 		activity := ob.JobActivity(ctx, live)
-		job.Working, job.NeverStarted, job.Obstacle = activity.Working, activity.NeverStarted, activity.Cause
-		job.Unscheduled, job.ContainerStuck = activity.Unscheduled, activity.ContainerStuck
+		job.Working = activity.Working
+		job.NeverStarted = activity.NeverStarted
+		job.Obstacle = activity.Cause
+		job.Unscheduled = activity.Unscheduled
+		job.ContainerStuck = activity.ContainerStuck
 	case readiness.Failed:
-		job.Logs, job.BatchedPending = result.Logs, result.BatchedPending
+		job.Logs = result.Logs
+		job.BatchedPending = result.BatchedPending
 		if len(result.Failures) > 0 {
 			job.Message = strings.Join(result.Failures[:min(len(result.Failures), 4)], "; ")
 		}
 	case readiness.Complete:
 	}
+
 	return job, result
 }
 
-func (ob observer) observeMigration(ctx context.Context, inst instance, live, stepJob *unstructured.Unstructured) (decision.Job, []release.JobPatch) {
+func (ob observer) observeMigration(
+	ctx context.Context,
+	inst instance,
+	live, stepJob *unstructured.Unstructured,
+) (decision.Job, []release.JobPatch) {
 	job, stop := ob.judgeMigration(ctx, inst, live)
 	patches := []release.JobPatch{stop}
 	if job.Step != "" && job.State != readiness.Complete {
-		same, mark := upgrade.SameSpec(live, inst.Core, apimeta.IsStatusConditionTrue(inst.OldStatus.Conditions, v2alpha1.ConditionSuspended))
+		same, mark := upgrade.SameSpec(
+			live,
+			inst.Core,
+			apimeta.IsStatusConditionTrue(inst.OldStatus.Conditions, v2alpha1.ConditionSuspended),
+		)
 		patches = append(patches, release.JobPatch{Job: live, Patch: mark})
 		job.Outdated = !same || live.GetDeletionTimestamp() != nil
 	}
+
 	switch job.State {
 	case readiness.Running:
 		activity := ob.JobActivity(ctx, live)
-		job.Working, job.NeverStarted, job.Obstacle = activity.Working, activity.NeverStarted, activity.Cause
+		job.Working = activity.Working
+		job.NeverStarted = activity.NeverStarted
+		job.Obstacle = activity.Cause
 		job.Message, job.Retrying = ob.JobProgress(ctx, live)
 		job.OtherPod = stepJob != nil && !upgrade.SameTemplate(live, stepJob)
 	case readiness.Failed:
 		job.Message = ob.WhyJobFailed(ctx, live)
 	case readiness.Complete:
 	}
+
 	return job, patches
 }
 
@@ -132,7 +170,10 @@ func appOf(o *unstructured.Unstructured) string { return o.GetLabels()[upgrade.L
 
 // byName is nil where there is no such object.
 func byName(objects []*unstructured.Unstructured, kind, name string) *unstructured.Unstructured {
-	if at := slices.IndexFunc(objects, func(o *unstructured.Unstructured) bool { return o.GetKind() == kind && o.GetName() == name }); at >= 0 {
+	at := slices.IndexFunc(objects, func(o *unstructured.Unstructured) bool {
+		return o.GetKind() == kind && o.GetName() == name
+	})
+	if at >= 0 {
 		return objects[at]
 	}
 	return nil

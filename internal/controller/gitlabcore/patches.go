@@ -31,7 +31,8 @@ func (in *reportInput) staleIndex() string {
 		return in.done.patches.releases.Stale.Error()
 	}
 	was := apimeta.FindStatusCondition(in.next.Conditions, v2alpha1.ConditionUpgradeable)
-	if in.done.patches.releases.Unread && was != nil && was.Reason == v2alpha1.ReasonRepositoryUnreachable && was.ObservedGeneration == in.core.Generation {
+	if in.done.patches.releases.Unread && was != nil && was.Reason == v2alpha1.ReasonRepositoryUnreachable &&
+		was.ObservedGeneration == in.core.Generation {
 		return "new patches are not known: the index of the chart repository has not been read since the manager started"
 	}
 	return ""
@@ -45,18 +46,25 @@ func (in *reportInput) patchesStopped() *metav1.Condition {
 	if check != nil {
 		cause = check.ConfigWarning(finding.ImagesHeldBack)
 	}
+
 	rendered := check != nil && in.done.Ending.Stage > decision.Planning
 	if cause == nil && !rendered && was != nil && was.Reason == v2alpha1.ReasonImagesHeldBack {
 		return was
 	}
 	if cause == nil {
-		cause = gitlabchart.UnmaintainedMinor(cmp.Or(in.next.Version, in.next.TargetVersion), "spec.version", in.done.patches.releases.Versions)
+		cause = gitlabchart.UnmaintainedMinor(
+			cmp.Or(in.next.Version, in.next.TargetVersion),
+			"spec.version",
+			in.done.patches.releases.Versions,
+		)
 	}
 	if cause != nil {
 		return condition.True(v2alpha1.ConditionPatchesStopped, string(cause.Code), cause.Field+": "+cause.Text())
 	}
-	if in.done.patches.releases.Unread && was != nil && was.Reason == v2alpha1.ReasonMinorUnmaintained && in.next.Version == in.core.Status.Version {
+	if in.done.patches.releases.Unread && was != nil && was.Reason == v2alpha1.ReasonMinorUnmaintained &&
+		in.next.Version == in.core.Status.Version {
 		return was
 	}
+
 	return nil
 }

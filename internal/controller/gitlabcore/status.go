@@ -28,28 +28,44 @@ type report struct {
 type reportInput struct {
 	observed observation
 	done     results
-	// core is the stored resource. It takes on no version in a reconcile that applies nothing, so deleting the record still starts afresh.
+	// core is the stored resource. It takes on no version in a reconcile that applies nothing, so
+	// deleting the record still starts afresh.
 	core *v2alpha1.GitLabCore
 	// next has the new versions, and the conditions of the last reconcile.
 	next    v2alpha1.ReleaseStatus
 	secrets values.Redactor
 }
 
-// newReport computes the status from the old status, the observation and the results. It is a pure function, and release.Status
-// decides about Ready.
+// newReport computes the status from the old status, the observation and the results. It is a pure
+// function, and release.Status decides about Ready.
 func newReport(observed observation, done results) report {
 	inst := done.deployed.inst
 	evidence := release.Evidence{
-		Result: done.deployed.endAt(done.Ending).result, Inputs: observed.target.requested, TargetVersion: observed.target.version,
-		Inspection: done.inspection, Restart: done.restart, TriedSecrets: cmp.Or(done.upgraded.triedSecrets, observed.target.triedSecrets),
+		Result:        done.deployed.endAt(done.Ending).result,
+		Inputs:        observed.target.requested,
+		TargetVersion: observed.target.version,
+		Inspection:    done.inspection,
+		Restart:       done.restart,
+		TriedSecrets:  cmp.Or(done.upgraded.triedSecrets, observed.target.triedSecrets),
 	}
 	if done.remainingDrift != nil {
 		evidence.Result.RemainingDrift = done.remainingDrift
 	}
-	in := &reportInput{observed: observed, done: done, core: inst.Stored(), next: done.deployed.status(observed.target.version), secrets: evidence.Secrets()}
+
+	in := &reportInput{
+		observed: observed,
+		done:     done,
+		core:     inst.Stored(),
+		next:     done.deployed.status(observed.target.version),
+		secrets:  evidence.Secrets(),
+	}
 	stepEnded := done.upgraded.Kind == decision.NextStep || done.upgraded.Kind == decision.CompleteHop
 	if stepEnded && done.Ending.Reason() == v2alpha1.ReasonUpgrading {
-		evidence.Result.Outcome = outcome.Wait{Reason: v2alpha1.ReasonUpgrading, Message: in.progress().Message, After: reconciler.FirstRetry}
+		evidence.Result.Outcome = outcome.Wait{
+			Reason:  v2alpha1.ReasonUpgrading,
+			Message: in.progress().Message,
+			After:   reconciler.FirstRetry,
+		}
 	}
 
 	after := in.core.DeepCopy()
@@ -61,7 +77,11 @@ func newReport(observed observation, done results) report {
 	after.Status.Upgrade = done.upgraded.Status(&in.core.Status, &in.next, in.begunHop(), inst.Now)
 	history, preparations := in.preparedHistory()
 	after.Status.UpgradeHops = in.finishHistory(history, after.Status.Upgrade)
-	return report{after: after, evidence: evidence, events: slices.Concat(in.statusEvents(&after.Status), preparations, in.waitingEvents(&after.Status))}
+	return report{
+		after:    after,
+		evidence: evidence,
+		events:   slices.Concat(in.statusEvents(&after.Status), preparations, in.waitingEvents(&after.Status)),
+	}
 }
 
 // ownConditions returns the conditions and messages that only a GitLabCore has.
@@ -70,17 +90,24 @@ func (in *reportInput) ownConditions() release.Report {
 	if in.done.upgraded.Holds() {
 		rendered = in.core.Status.Version
 	}
+
 	patchesStopped := in.patchesStopped()
 	out := release.Report{
 		Ready:       fmt.Sprintf("GitLab %s (chart %s) runs", in.next.GitLabVersion, in.next.Version),
 		Initialized: fmt.Sprintf("chart %s is rendered and its hooks are done", rendered),
 		Available:   "every Deployment and StatefulSet of the release is rolled out",
 		Blocked:     in.blockedVersion(),
-		Conditions:  []*metav1.Condition{in.upgradeableCondition(), in.progressingCondition(), in.done.Keys, patchesStopped},
+		Conditions: []*metav1.Condition{
+			in.upgradeableCondition(),
+			in.progressingCondition(),
+			in.done.Keys,
+			patchesStopped,
+		},
 	}
 	if patchesStopped == nil {
 		out.Removed = []string{v2alpha1.ConditionPatchesStopped}
 	}
+
 	return out
 }
 
@@ -90,7 +117,8 @@ func (in *reportInput) upgradeable() outcome.Outcome {
 	deployed := &in.done.deployed
 	// A hop that gets as far as its GitLabSecrets reports the loss only in Initialized.
 	beforeSecrets := deployed.result.Check == nil || deployed.inst.Recovered
-	stoppedByKeys := in.done.Ending.Stage == decision.Preparing && decision.KeysLost(in.done.protection.Condition) && beforeSecrets
+	stoppedByKeys := in.done.Ending.Stage == decision.Preparing && decision.KeysLost(in.done.protection.Condition) &&
+		beforeSecrets
 	switch {
 	case deployed.refusedVersion != nil:
 		return deployed.refusedVersion
@@ -100,6 +128,7 @@ func (in *reportInput) upgradeable() outcome.Outcome {
 	case stoppedByKeys && in.observed.hop() != nil:
 		return in.done.Ending.Outcome
 	}
+
 	return observed
 }
 
@@ -111,15 +140,19 @@ func (in *reportInput) upgradeableCondition() *metav1.Condition {
 	if stale := in.staleIndex(); stale != "" && in.hop() == nil && !upgradeable.Stops() {
 		return condition.False(v2alpha1.ConditionUpgradeable, v2alpha1.ReasonRepositoryUnreachable, stale)
 	}
+
 	c := condition.Rule{
-		Type: v2alpha1.ConditionUpgradeable, Done: v2alpha1.ReasonUpgradePathValid, Waiting: metav1.ConditionFalse,
+		Type:        v2alpha1.ConditionUpgradeable,
+		Done:        v2alpha1.ReasonUpgradePathValid,
+		Waiting:     metav1.ConditionFalse,
 		DoneMessage: fmt.Sprintf("chart %s is available", in.next.TargetVersion),
 	}.From(upgradeable)
 	c.Message = in.secrets.Clean(c.Message)
 	return &c
 }
 
-// blockedVersion keeps Ready from being True while the requested version is refused, however well the running one does. It is nil otherwise.
+// blockedVersion keeps Ready from being True while the requested version is refused, however well
+// the running one does. It is nil otherwise.
 func (in *reportInput) blockedVersion() outcome.Outcome {
 	upgradeable := in.upgradeable()
 	switch {
@@ -133,8 +166,8 @@ func (in *reportInput) blockedVersion() outcome.Outcome {
 	return nil
 }
 
-// staysReady reports whether an instance that follows releases is as it should be although it cannot go on: the newer version is
-// rejected or waits, or the repository does not answer.
+// staysReady reports whether an instance that follows releases is as it should be although it
+// cannot go on: the newer version is rejected or waits, or the repository does not answer.
 func staysReady(core *v2alpha1.GitLabCore, upgradeable outcome.Outcome, action decision.Action) bool {
 	wait, waits := upgradeable.(outcome.Wait)
 	unreachable := waits && wait.Reason == v2alpha1.ReasonRepositoryUnreachable
@@ -143,15 +176,18 @@ func staysReady(core *v2alpha1.GitLabCore, upgradeable outcome.Outcome, action d
 	return follows && (isRejection(upgradeable) || action.Holds() || runsWithoutIndex)
 }
 
-// newerReleaseUnavailable reports whether a running instance follows releases, and the charts of a newer one are not pulled, not
-// checked yet or not all in the repository. Only Upgradeable reports that, unless the spec has moved on to another major or minor.
+// newerReleaseUnavailable reports whether a running instance follows releases, and the charts of a
+// newer one are not pulled, not checked yet or not all in the repository. Only Upgradeable reports
+// that, unless the spec has moved on to another major or minor.
 func newerReleaseUnavailable(inst instance, upgradeable outcome.Outcome) bool {
-	if inst.Core.Spec.Version.Type == v2alpha1.VersionStatic || inst.Recovered || !version.Covers(inst.Core.Spec.Version, inst.OldStatus.Version) {
+	if inst.Core.Spec.Version.Type == v2alpha1.VersionStatic || inst.Recovered ||
+		!version.Covers(inst.Core.Spec.Version, inst.OldStatus.Version) {
 		return false
 	}
 	switch o := upgradeable.(type) {
 	case outcome.Wait:
-		return o.Reason == v2alpha1.ReasonChartPulling || o.Reason == v2alpha1.ReasonChartPullFailed || o.Reason == v2alpha1.ReasonUpgrading
+		return o.Reason == v2alpha1.ReasonChartPulling || o.Reason == v2alpha1.ReasonChartPullFailed ||
+			o.Reason == v2alpha1.ReasonUpgrading
 	case outcome.Refuse:
 		return o.Reason == v2alpha1.ReasonUpgradePathBroken
 	case outcome.Continue, outcome.Fail:

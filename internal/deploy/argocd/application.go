@@ -37,7 +37,11 @@ func DestinationOf(application *unstructured.Unstructured) Destination {
 		return Destination{}
 	}
 	d := values.At(application.Object, "spec", "destination")
-	return Destination{Server: values.StringAt(d, "server"), Name: values.StringAt(d, "name"), Namespace: values.StringAt(d, "namespace")}
+	return Destination{
+		Server:    values.StringAt(d, "server"),
+		Name:      values.StringAt(d, "name"),
+		Namespace: values.StringAt(d, "namespace"),
+	}
 }
 
 // APIServer names the cluster of a destination, and is empty for the one that Argo CD runs in.
@@ -72,25 +76,39 @@ func (a Application) Marks(o deploy.Object) deploy.Marks {
 	if deploy.KindOf(o.Unstructured) == deploy.KindCRD {
 		return deploy.Marks{}
 	}
-	name, namespace := a.Resource.GetName(), a.Resource.GetNamespace()
+
+	name := a.Resource.GetName()
+	namespace := a.Resource.GetNamespace()
 	if own := a.Settings.Namespace; own != "" && namespace != "" && namespace != own {
 		name = namespace + "_" + name
 	}
+
 	var marks deploy.Marks
 	label := cmp.Or(a.Settings.InstanceLabel, "app.kubernetes.io/instance")
 	switch a.Settings.TrackingMethod {
 	case "label":
 		return deploy.Marks{Labels: map[string]string{label: name}}
 	case "annotation+label":
-		marks.Labels = map[string]string{label: strings.TrimRight(name[:min(len(name), validation.LabelValueMaxLength)], "-_.")}
+		marks.Labels = map[string]string{
+			label: strings.TrimRight(name[:min(len(name), validation.LabelValueMaxLength)], "-_."),
+		}
 	}
+
 	namespace = cmp.Or(o.GetNamespace(), DestinationOf(a.Resource).Namespace)
 	marks.Annotations = map[string]string{
-		AnnotationTrackingID: fmt.Sprintf("%s:%s/%s:%s/%s", name, o.GroupVersionKind().Group, o.GetKind(), namespace, o.GetName()),
+		AnnotationTrackingID: fmt.Sprintf(
+			"%s:%s/%s:%s/%s",
+			name,
+			o.GroupVersionKind().Group,
+			o.GetKind(),
+			namespace,
+			o.GetName(),
+		),
 	}
 	if id := a.Settings.InstallationID; id != "" {
 		marks.Annotations["argocd.argoproj.io/installation-id"] = id
 	}
+
 	return marks
 }
 

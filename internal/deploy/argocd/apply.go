@@ -19,7 +19,8 @@ func SyncsAutomatically(application *unstructured.Unstructured) bool {
 // Apply reads the options of the Application, of the object and of the live one. The Application's Resource may be nil.
 // Argo CD takes Force only from annotations, and no annotation turns the Application's Replace off.
 func (a Application) Apply(o deploy.Object, live *unstructured.Unstructured) deploy.Apply {
-	shared, own := SyncOptions(a.Resource), ObjectOptions(o.Unstructured)
+	shared := SyncOptions(a.Resource)
+	own := ObjectOptions(o.Unstructured)
 	annotated := slices.Concat(own, ObjectOptions(live))
 	apply := deploy.Apply{
 		CreateOnly:      a.Role(o) == deploy.Ignored,
@@ -34,6 +35,7 @@ func (a Application) Apply(o deploy.Object, live *unstructured.Unstructured) dep
 		apply.RecreatesRefused = apply.Recreates
 		return apply
 	}
+
 	apply.ServerSide = slices.Concat(own, shared).Has("ServerSideApply=true") && !own.Has("ServerSideApply=false")
 	apply.OnlyServerSide = apply.ServerSide
 	apply.RecreatesRefused = apply.Force && !apply.ServerSide
@@ -41,9 +43,12 @@ func (a Application) Apply(o deploy.Object, live *unstructured.Unstructured) dep
 }
 
 func (a Application) ignoresKind(kind string) bool {
-	return slices.ContainsFunc(values.MapsAt(a.Resource.Object, "spec", "ignoreDifferences"), func(rule map[string]any) bool {
-		return rule["kind"] == kind || rule["kind"] == "*"
-	})
+	return slices.ContainsFunc(
+		values.MapsAt(a.Resource.Object, "spec", "ignoreDifferences"),
+		func(rule map[string]any) bool {
+			return rule["kind"] == kind || rule["kind"] == "*"
+		},
+	)
 }
 
 // Apply follows spec.syncPolicy.applicationsSync.

@@ -20,8 +20,10 @@ func (a Application) Delete(o deploy.Object, state deploy.OwnerState) deploy.Del
 	if deploy.KindOf(o.Unstructured) == deploy.KindCRD {
 		return d
 	}
+
 	options := slices.Concat(ObjectOptions(o.Unstructured), SyncOptions(a.Resource))
-	prune, deletion := optionValue(options, "Prune"), optionValue(options, "Delete")
+	prune := optionValue(options, "Prune")
+	deletion := optionValue(options, "Delete")
 	kept := deletion == "false" || deletion == "confirm" || object.Kept(o)
 	d.Prunes = prune != "false"
 	d.Cascades = a.hasFinalizer(state.Parent) && !kept
@@ -30,21 +32,26 @@ func (a Application) Delete(o deploy.Object, state deploy.OwnerState) deploy.Del
 	automated := values.At(a.Resource.Object, "spec", "syncPolicy", "automated")
 	switch {
 	case prune == "confirm" || !SyncsAutomatically(a.Resource) || values.At(automated, "prune") != true:
-		d.Manual, d.PruneUnless = true, "it is left out of every manual prune"
+		d.Manual = true
+		d.PruneUnless = "it is left out of every manual prune"
 	case state.Empty && values.At(automated, "allowEmpty") != true:
 		d.Manual = true
 		d.PruneUnless = "its Application stays empty and is never pruned by hand (automated sync needs allowEmpty to remove the last object)"
 	}
+
 	return d
 }
 
-// hasFinalizer reports whether the Application deletes its objects when it goes. An ApplicationSet adds the finalizer by default.
+// hasFinalizer reports whether the Application deletes its objects when it goes. An ApplicationSet
+// adds the finalizer by default.
 func (a Application) hasFinalizer(parent *unstructured.Unstructured) bool {
 	finalizers := a.Resource.GetFinalizers()
 	if len(finalizers) == 0 && deploy.KindOf(parent) == KindApplicationSet {
 		return values.At(parent.Object, "spec", "syncPolicy", "preserveResourcesOnDeletion") != true
 	}
-	return slices.ContainsFunc(finalizers, func(name string) bool { return strings.HasPrefix(name, "resources-finalizer.argocd."+Group) })
+	return slices.ContainsFunc(finalizers, func(name string) bool {
+		return strings.HasPrefix(name, "resources-finalizer.argocd."+Group)
+	})
 }
 
 // optionValue returns the value of the first option with a name.
@@ -57,13 +64,15 @@ func optionValue(options deploy.List, name string) string {
 	return ""
 }
 
-// Delete leaves the Applications of a deleted set to the garbage collector of Kubernetes, which races with a policy that keeps them.
+// Delete leaves the Applications of a deleted set to the garbage collector of Kubernetes, which
+// races with a policy that keeps them.
 func (s ApplicationSet) Delete(deploy.Object, deploy.OwnerState) deploy.Delete {
 	keeps := s.policy() == "create-only" || s.policy() == "create-update"
 	return deploy.Delete{Prunes: !keeps, Cascades: true, CascadeRaces: keeps}
 }
 
-// PrunesLast reports whether an Application prunes an object only after all others are synced. Otherwise each wave prunes first.
+// PrunesLast reports whether an Application prunes an object only after all others are synced.
+// Otherwise each wave prunes first.
 func PrunesLast(application, u *unstructured.Unstructured) bool {
 	return slices.Concat(SyncOptions(application), ObjectOptions(u)).Has("PruneLast=true")
 }

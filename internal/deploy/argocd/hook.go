@@ -16,7 +16,8 @@ const (
 	AnnotationHookDeletePolicy = "argocd.argoproj.io/hook-delete-policy"
 )
 
-// RoleOf returns what Argo CD takes an object for. It reads Helm's annotation on a plain manifest too, except for crd-install.
+// RoleOf returns what Argo CD takes an object for. It reads Helm's annotation on a plain manifest
+// too, except for crd-install.
 func RoleOf(u *unstructured.Unstructured) deploy.Role {
 	switch {
 	case slices.Equal(ownPhases(u), deploy.List{"Skip"}):
@@ -32,7 +33,9 @@ func RoleOf(u *unstructured.Unstructured) deploy.Role {
 // ownPhases returns the valid entries of Argo CD's own annotation.
 func ownPhases(u *unstructured.Unstructured) deploy.List {
 	valid := deploy.List{"PreSync", "Sync", "PostSync", "SyncFail", "Skip"}
-	return slices.DeleteFunc(deploy.ListOf(deploy.Annotation(u, AnnotationHook)), func(phase string) bool { return !valid.Has(phase) })
+	return slices.DeleteFunc(deploy.ListOf(deploy.Annotation(u, AnnotationHook)), func(phase string) bool {
+		return !valid.Has(phase)
+	})
 }
 
 // phasesOf returns the phases in which a sync applies an object. Helm's install and upgrade hooks run in every sync.
@@ -40,10 +43,12 @@ func phasesOf(u *unstructured.Unstructured) deploy.List {
 	if RoleOf(u) == deploy.Regular {
 		return deploy.List{"Sync"}
 	}
+
 	phases := ownPhases(u)
 	if len(phases) > 0 {
 		return phases
 	}
+
 	events := deploy.ListOf(deploy.Annotation(u, helm.AnnotationHook))
 	if events.Has("pre-install", "pre-upgrade") {
 		phases = append(phases, "PreSync")
@@ -51,6 +56,7 @@ func phasesOf(u *unstructured.Unstructured) deploy.List {
 	if events.Has("post-install", "post-upgrade") {
 		phases = append(phases, "PostSync")
 	}
+
 	return phases
 }
 
@@ -64,7 +70,9 @@ func HookOf(u *unstructured.Unstructured) deploy.HookRun {
 	if len(ownPhases(u)) == 0 && helm.IsHook(u) {
 		h.Annotation = helm.AnnotationHook
 	}
-	policies := deploy.ListOf(deploy.Annotation(u, AnnotationHookDeletePolicy) + "," + deploy.Annotation(u, helm.AnnotationHookDeletePolicy))
+	policies := deploy.ListOf(
+		deploy.Annotation(u, AnnotationHookDeletePolicy) + "," + deploy.Annotation(u, helm.AnnotationHookDeletePolicy),
+	)
 	h.DeletedAfter = policies.Has("HookSucceeded", "hook-succeeded")
 	byDefault := !h.DeletedAfter && !policies.Has("HookFailed", "hook-failed")
 	h.DeletedBefore = byDefault || policies.Has("BeforeHookCreation", "before-hook-creation")

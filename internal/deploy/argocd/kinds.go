@@ -21,5 +21,9 @@ func IsOwner(kind deploy.Kind) bool { return kind == KindApplication || kind == 
 
 // API returns the kinds of Argo CD.
 func API() deploy.API {
-	return deploy.API{Group: Group, Kinds: []string{"Application", "ApplicationSet", "AppProject"}, Versions: []string{"v1alpha1"}}
+	return deploy.API{
+		Group:    Group,
+		Kinds:    []string{"Application", "ApplicationSet", "AppProject"},
+		Versions: []string{"v1alpha1"},
+	}
 }

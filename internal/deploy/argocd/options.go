@@ -20,7 +20,8 @@ const (
 	AnnotationCompareOptions = "argocd.argoproj.io/compare-options"
 )
 
-// SyncOptions returns spec.syncPolicy.syncOptions of an Application, which may be nil. Argo CD compares each item as it is written.
+// SyncOptions returns spec.syncPolicy.syncOptions of an Application, which may be nil. Argo CD
+// compares each item as it is written.
 func SyncOptions(application *unstructured.Unstructured) deploy.List {
 	if application == nil {
 		return nil
@@ -43,8 +44,9 @@ func IgnoresExtraneous(u *unstructured.Unstructured) bool {
 	return deploy.ListOf(deploy.Annotation(u, AnnotationCompareOptions)).Has("IgnoreExtraneous")
 }
 
-// StopRecreation is the advice for an object that each sync deletes, where it is not known whether the options are deployed.
-// Argo CD also reads those of the live object, so a sync after only one of the two edits still deletes it.
+// StopRecreation is the advice for an object that each sync deletes, where it is not known whether
+// the options are deployed. Argo CD also reads those of the live object, so a sync after only one
+// of the two edits still deletes it.
 func StopRecreation() finding.Fix {
 	return finding.Fix{Steps: []finding.Step{
 		{Do: "first turn off automated sync (in the cluster before Git, if the Application manages itself) " +
@@ -60,13 +62,15 @@ func RecreatedOnSync(annotations map[string]string) bool {
 	return set.Has("Force=true") && set.Has("Replace=true")
 }
 
-// PruneProtection returns the missing annotations that an object needs for Argo CD to leave it alone. With label tracking, Argo CD prunes
-// every object without an owner whose instance label names an Application. An object without such a label needs none.
+// PruneProtection returns the missing annotations that an object needs for Argo CD to leave it
+// alone. With label tracking, Argo CD prunes every object without an owner whose instance label
+// names an Application. An object without such a label needs none.
 func PruneProtection(labels, annotations map[string]string) map[string]string {
 	isInstance := func(key string) bool { return strings.HasSuffix("/"+key, "/instance") }
 	if !slices.ContainsFunc(slices.Collect(maps.Keys(labels)), isInstance) {
 		return nil
 	}
+
 	missing := map[string]string{}
 	for key, wanted := range map[string][]string{
 		AnnotationSyncOptions:    {"Prune=false", "Delete=false"},
@@ -80,5 +84,6 @@ func PruneProtection(labels, annotations map[string]string) map[string]string {
 			}
 		}
 	}
+
 	return missing
 }

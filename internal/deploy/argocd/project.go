@@ -60,16 +60,20 @@ func initialSpec(name string) map[string]any {
 	}
 }
 
-// ReadAppliedProject returns the restrictions that hold once an AppProject is applied over the one that Argo CD creates: the lists
-// that the manifest omits stay.
+// ReadAppliedProject returns the restrictions that hold once an AppProject is applied over the one
+// that Argo CD creates: the lists that the manifest omits stay.
 func ReadAppliedProject(u *unstructured.Unstructured) (Project, error) {
 	spec := initialSpec(u.GetName())
 	written, _ := u.Object["spec"].(map[string]any)
 	maps.Copy(spec, written)
-	return ReadProject(&unstructured.Unstructured{Object: map[string]any{"metadata": u.Object["metadata"], "spec": spec}})
+	return ReadProject(&unstructured.Unstructured{Object: map[string]any{
+		"metadata": u.Object["metadata"],
+		"spec":     spec,
+	}})
 }
 
-// DroppedLists returns the fields that ReadAppliedProject takes for kept, although applying a project over its earlier manifest deletes them.
+// DroppedLists returns the fields that ReadAppliedProject takes for kept, although applying a
+// project over its earlier manifest deletes them.
 func DroppedLists(before, after *unstructured.Unstructured, serverSide bool) []string {
 	old, _ := before.Object["spec"].(map[string]any)
 	next, _ := after.Object["spec"].(map[string]any)
@@ -107,17 +111,20 @@ func normalize(url string) string {
 	return strings.TrimPrefix(url, "ssh://")
 }
 
-// PermitsDestination reports whether an Application may deploy to a namespace of a cluster. Only Argo CD knows which name
-// belongs to which address, so an entry that identifies clusters the other way is taken to match.
+// PermitsDestination reports whether an Application may deploy to a namespace of a cluster. Only
+// Argo CD knows which name belongs to which address, so an entry that identifies clusters the other
+// way is taken to match.
 func (p Project) PermitsDestination(d Destination) bool {
 	permitted := false
 	for _, entry := range p.Destinations {
-		byServer, byName := d.Server != "" && allows(entry.Server, d.Server), d.Name != "" && allows(entry.Name, d.Name)
+		byServer := d.Server != "" && allows(entry.Server, d.Server)
+		byName := d.Name != "" && allows(entry.Name, d.Name)
 		cluster := byServer || byName || (d.Server == "" && entry.Server != "") || (d.Name == "" && entry.Name != "")
 		switch namespace := allows(entry.Namespace, d.Namespace); {
 		case cluster && namespace:
 			permitted = true
-		case namespace && (negated(entry.Server) || negated(entry.Name)), negated(entry.Namespace) && (byServer || entry.Server == "*"):
+		case namespace && (negated(entry.Server) || negated(entry.Name)),
+			negated(entry.Namespace) && (byServer || entry.Server == "*"):
 			return false
 		}
 	}
@@ -128,11 +135,13 @@ func (p Project) PermitsDestination(d Destination) bool {
 func (p Project) PermitsObject(kind schema.GroupKind, name string, namespaced bool) bool {
 	listed := func(list []ResourcePattern) bool {
 		return slices.ContainsFunc(list, func(r ResourcePattern) bool {
-			return matchesName(r.Group, kind.Group) && matchesName(r.Kind, kind.Kind) && (r.Name == "" || matchesName(r.Name, name))
+			return matchesName(r.Group, kind.Group) && matchesName(r.Kind, kind.Kind) &&
+				(r.Name == "" || matchesName(r.Name, name))
 		})
 	}
 	if namespaced {
-		return (p.NamespaceResourceWhitelist == nil || listed(p.NamespaceResourceWhitelist)) && !listed(p.NamespaceResourceBlacklist)
+		return (p.NamespaceResourceWhitelist == nil || listed(p.NamespaceResourceWhitelist)) &&
+			!listed(p.NamespaceResourceBlacklist)
 	}
 	return listed(p.ClusterResourceWhitelist) && !listed(p.ClusterResourceBlacklist)
 }

@@ -6,13 +6,15 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// LeftOutOfRollout reports whether an ApplicationSet has the strategy RollingSync, and none of its steps selects an Application.
-// That strategy turns automated sync off, so only a person syncs such an Application.
+// LeftOutOfRollout reports whether an ApplicationSet has the strategy RollingSync, and none of its
+// steps selects an Application. That strategy turns automated sync off, so only a person syncs such
+// an Application.
 func LeftOutOfRollout(set, application map[string]any) bool {
 	strategy := values.At(set, "spec", "strategy")
 	steps := values.MapsAt(strategy, "rollingSync", "steps")
 	labels, _ := values.At(application, "metadata", "labels").(map[string]any)
-	if values.StringAt(strategy, "type") != "RollingSync" || len(steps) == 0 || values.Unknown(strategy) || values.Unknown(labels) {
+	if values.StringAt(strategy, "type") != "RollingSync" || len(steps) == 0 || values.Unknown(strategy) ||
+		values.Unknown(labels) {
 		return false
 	}
 	return !slices.ContainsFunc(steps, func(step map[string]any) bool { return stepSelects(step, labels) })
@@ -38,5 +40,6 @@ func stepSelects(step, labels map[string]any) bool {
 			}
 		}
 	}
+
 	return true
 }

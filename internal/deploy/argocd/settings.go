@@ -22,6 +22,7 @@ func SettingsIn(u *unstructured.Unstructured) (Settings, bool) {
 	if u.GetKind() != "ConfigMap" || u.GetName() != "argocd-cm" {
 		return Settings{}, false
 	}
+
 	data, _ := u.Object["data"].(map[string]any)
 	s := Settings{
 		Namespace:      u.GetNamespace(),
@@ -33,10 +34,12 @@ func SettingsIn(u *unstructured.Unstructured) (Settings, bool) {
 	if strings.Contains(values.StringAt(data, "resource.customizations"), Group+"/Application:") {
 		s.CustomHealth[KindApplication.Name()] = true
 	}
+
 	for key := range data {
 		if kind, found := strings.CutPrefix(key, "resource.customizations.health."); found {
 			s.CustomHealth[kind[strings.LastIndex(kind, "_")+1:]] = true
 		}
 	}
+
 	return s, true
 }

@@ -48,21 +48,25 @@ func SyncedBefore(first, second *unstructured.Unstructured) bool {
 	return syncsFirst && syncsSecond && compareWaves(a, b) < 0
 }
 
-// Stages returns the first sync. Argo CD resolves all kinds before it applies anything, moves Namespaces and CRDs in front of their
-// users, and waits for each wave but the last to be healthy. What a custom health check waits for is not known, except that one for
-// Applications makes a wave wait for them.
+// Stages returns the first sync. Argo CD resolves all kinds before it applies anything, moves
+// Namespaces and CRDs in front of their users, and waits for each wave but the last to be healthy.
+// What a custom health check waits for is not known, except that one for Applications makes a wave
+// wait for them.
 func (a Application) Stages(objects []deploy.Object) deploy.Order {
 	const skipDryRun = "SkipDryRunOnMissingResource=true"
-	customHealth, shared := a.Settings.CustomHealth, SyncOptions(a.Resource)
+	customHealth := a.Settings.CustomHealth
+	shared := SyncOptions(a.Resource)
 	order := deploy.Order{
 		Remedy:         "give the needed object an earlier phase or a lower " + AnnotationWave,
 		AwaitsChildren: customHealth[KindApplication.Name()],
 	}
-	definitions, dryRun := deploy.Stage{Name: "with the CRDs and Namespaces"}, deploy.Stage{Name: "in the dry run"}
+	definitions := deploy.Stage{Name: "with the CRDs and Namespaces"}
+	dryRun := deploy.Stage{Name: "in the dry run"}
 	waves := map[wave][]deploy.Object{}
 	for _, o := range objects {
 		switch w, synced := waveOf(o.Unstructured); {
-		case values.Unknown(deploy.Annotation(o.Unstructured, AnnotationWave)), synced && deploy.IsNamespaceOrCRD(o.Unstructured):
+		case values.Unknown(deploy.Annotation(o.Unstructured, AnnotationWave)),
+			synced && deploy.IsNamespaceOrCRD(o.Unstructured):
 			definitions.Objects = append(definitions.Objects, o)
 		case !synced:
 			order.Later = append(order.Later, o)
@@ -73,10 +77,12 @@ func (a Application) Stages(objects []deploy.Object) deploy.Order {
 			}
 		}
 	}
+
 	order.Stages = []deploy.Stage{definitions, dryRun}
 	awaits := func(u *unstructured.Unstructured) bool { return !customHealth[u.GetKind()] }
 	for _, w := range slices.SortedFunc(maps.Keys(waves), compareWaves) {
 		order.Stages = append(order.Stages, deploy.Stage{Name: w.String(), Objects: waves[w], Awaits: awaits})
 	}
+
 	return order
 }

@@ -15,7 +15,8 @@ func (r HelmRelease) SkippedHooks() []string {
 
 // UninstallsAfterFailure reports whether Flux uninstalls the release when an upgrade fails.
 func (r HelmRelease) UninstallsAfterFailure() bool {
-	if r.spec("upgrade", "remediation", "strategy") != "uninstall" || r.spec("upgrade", "strategy", "name") == "RetryOnFailure" {
+	if r.spec("upgrade", "remediation", "strategy") != "uninstall" ||
+		r.spec("upgrade", "strategy", "name") == "RetryOnFailure" {
 		return false
 	}
 	return r.ReinstallsAfterFailure() || r.spec("upgrade", "remediation", "remediateLastFailure") == true
@@ -42,5 +43,9 @@ type Storage struct {
 // Storage returns where the release is recorded under its name.
 func (r HelmRelease) Storage(name string) Storage {
 	namespace, _ := r.spec("storageNamespace").(string)
-	return Storage{APIServer: apiServerOf(r.Resource), Namespace: cmp.Or(namespace, r.Resource.GetNamespace()), Name: name}
+	return Storage{
+		APIServer: apiServerOf(r.Resource),
+		Namespace: cmp.Or(namespace, r.Resource.GetNamespace()),
+		Name:      name,
+	}
 }

@@ -41,9 +41,12 @@ func (k Kustomization) leavesAlone(o deploy.Object) bool {
 func (k Kustomization) Apply(o deploy.Object, _ *unstructured.Unstructured) deploy.Apply {
 	force := k.spec("force") == true || k.marked(o, keyForce, "enabled")
 	return deploy.Apply{
-		CreateOnly: k.leavesAlone(o) || k.marked(o, KeySSA, "IfNotPresent"),
-		ServerSide: true, OnlyServerSide: true,
-		Force: force, RecreatesRefused: force, ForceAnnotation: keyForce + ": enabled",
+		CreateOnly:       k.leavesAlone(o) || k.marked(o, KeySSA, "IfNotPresent"),
+		ServerSide:       true,
+		OnlyServerSide:   true,
+		Force:            force,
+		RecreatesRefused: force,
+		ForceAnnotation:  keyForce + ": enabled",
 	}
 }
 
@@ -64,7 +67,8 @@ func (r HelmRelease) Apply(o deploy.Object, _ *unstructured.Unstructured) deploy
 	}
 }
 
-// UpgradesCRDs answers whether an upgrade updates the crds folder. The default, Create, does so only with server-side apply.
+// UpgradesCRDs answers whether an upgrade updates the crds folder. The default, Create, does so
+// only with server-side apply.
 func (r HelmRelease) UpgradesCRDs() Answer {
 	switch r.spec("upgrade", "crds") {
 	case "CreateReplace":

@@ -75,5 +75,6 @@ func ReinstalledFor(before, after Installation) string {
 	case after.text("chartRef", "name") != "":
 		return "spec.chartRef.name"
 	}
+
 	return "spec.chart.spec.chart"
 }

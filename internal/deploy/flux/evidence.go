@@ -25,10 +25,11 @@ type Evidence struct {
 	confined map[string]bool
 }
 
-// Add reads an object: a controller of gotk-components.yaml, a FluxInstance, the HelmRelease of the chart flux-instance, or the
-// OCIRepository of Flux's manifests. It ignores any other.
+// Add reads an object: a controller of gotk-components.yaml, a FluxInstance, the HelmRelease of the
+// chart flux-instance, or the OCIRepository of Flux's manifests. It ignores any other.
 func (e *Evidence) Add(object map[string]any) {
-	spec, name := object["spec"], values.StringAt(object, "metadata", "name")
+	spec := object["spec"]
+	name := values.StringAt(object, "metadata", "name")
 	switch object["kind"] {
 	case "Deployment":
 		if name == "kustomize-controller" || name == "helm-controller" {
@@ -37,7 +38,8 @@ func (e *Evidence) Add(object map[string]any) {
 	case "FluxInstance":
 		e.addInstance(spec)
 	case "HelmRelease":
-		if name == "flux-instance" || values.StringAt(spec, "chart", "spec", "chart") == "flux-instance" || values.StringAt(spec, "chartRef", "name") == "flux-instance" {
+		if name == "flux-instance" || values.StringAt(spec, "chart", "spec", "chart") == "flux-instance" ||
+			values.StringAt(spec, "chartRef", "name") == "flux-instance" {
 			e.addInstance(values.At(spec, "values", "instance"))
 		}
 	case "OCIRepository":
@@ -53,22 +55,27 @@ func (e *Evidence) addController(deployment map[string]any) {
 	if values.StringAt(deployment, "metadata", "name") == "helm-controller" {
 		kind = "HelmRelease"
 	}
+
 	for _, container := range containers {
 		e.addGates(container["args"])
 		arguments, _ := container["args"].([]any)
-		if slices.Contains(arguments, "--no-cross-namespace-refs=true") || slices.Contains(arguments, "--no-cross-namespace-refs") {
+		if slices.Contains(arguments, "--no-cross-namespace-refs=true") ||
+			slices.Contains(arguments, "--no-cross-namespace-refs") {
 			e.confine(kind)
 		}
 	}
+
 	if kind == "HelmRelease" {
 		return
 	}
+
 	for _, container := range containers {
 		if found := controllerImage.FindStringSubmatch(values.StringAt(container, "image")); found != nil {
 			e.addVersion("2." + found[1])
 			return
 		}
 	}
+
 	e.addVersion(values.StringAt(deployment, "metadata", "labels", "app.kubernetes.io/version"))
 }
 
@@ -76,7 +83,8 @@ func (e *Evidence) addInstance(spec any) {
 	e.addVersion(values.StringAt(spec, "distribution", "version"))
 	patches := values.At(spec, "kustomize", "patches")
 	e.addGates(patches)
-	if values.At(spec, "cluster", "multitenant") == true && !strings.Contains(fmt.Sprint(patches), "no-cross-namespace-refs") {
+	if values.At(spec, "cluster", "multitenant") == true &&
+		!strings.Contains(fmt.Sprint(patches), "no-cross-namespace-refs") {
 		e.confine("Kustomization")
 		e.confine("HelmRelease")
 	}

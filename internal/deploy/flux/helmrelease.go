@@ -30,7 +30,8 @@ func (r HelmRelease) Destination() deploy.Destination {
 	return d
 }
 
-// Marks returns Helm's, and the labels that name the HelmRelease. A post-renderer sets those, so a hook may not get them.
+// Marks returns Helm's, and the labels that name the HelmRelease. A post-renderer sets those, so a
+// hook may not get them.
 func (r HelmRelease) Marks(o deploy.Object) deploy.Marks {
 	marks := helm.Release{}.Marks(o)
 	if r.Role(o) == deploy.Hook && r.PostRendersHooks() == No {

@@ -32,7 +32,8 @@ func IsOwner(kind deploy.Kind) bool {
 	return kind == KindKustomization || kind == KindHelmRelease || kind == KindResourceSet
 }
 
-// IsOperatorKind reports whether a value names a kind of the Flux operator, which adds its kinds to the enums of Flux's CRDs.
+// IsOperatorKind reports whether a value names a kind of the Flux operator, which adds its kinds to
+// the enums of Flux's CRDs.
 func IsOperatorKind(name any) bool {
 	return name == "FluxInstance" || name == "ResourceSet" || name == "ResourceSetInputProvider"
 }
@@ -43,9 +44,21 @@ func APIs() []deploy.API {
 		{Group: GroupHelm, Kinds: []string{"HelmRelease"}, Versions: []string{"v2", "v2beta2", "v2beta1"}},
 		{Group: GroupKustomize, Kinds: []string{"Kustomization"}, Versions: []string{"v1", "v1beta2", "v1beta1"}},
 		{
-			Group: GroupSource, Kinds: []string{"GitRepository", "HelmRepository", "HelmChart", "OCIRepository", "Bucket", "ExternalArtifact"},
+			Group: GroupSource,
+			Kinds: []string{
+				"GitRepository",
+				"HelmRepository",
+				"HelmChart",
+				"OCIRepository",
+				"Bucket",
+				"ExternalArtifact",
+			},
 			Versions: []string{"v1", "v1beta2", "v1beta1"},
 		},
-		{Group: GroupOperator, Kinds: []string{"ResourceSet", "ResourceSetInputProvider", "FluxInstance", "FluxReport"}, Versions: []string{"v1"}},
+		{
+			Group:    GroupOperator,
+			Kinds:    []string{"ResourceSet", "ResourceSetInputProvider", "FluxInstance", "FluxReport"},
+			Versions: []string{"v1"},
+		},
 	}
 }

@@ -33,11 +33,18 @@ func (k Kustomization) Marks(deploy.Object) deploy.Marks {
 
 // Stages returns definitions, classes and the rest. Each stage is tried as a whole before any of it is applied.
 func (k Kustomization) Stages(objects []deploy.Object) deploy.Order {
-	stages := []deploy.Stage{{Name: "with the CRDs and Namespaces"}, {Name: "with the classes"}, {Name: "with the other objects"}}
-	definitions, classes, rest := &stages[0], &stages[1], &stages[2]
+	stages := []deploy.Stage{
+		{Name: "with the CRDs and Namespaces"},
+		{Name: "with the classes"},
+		{Name: "with the other objects"},
+	}
+	definitions := &stages[0]
+	classes := &stages[1]
+	rest := &stages[2]
 	for _, o := range objects {
 		switch {
-		case deploy.IsNamespaceOrCRD(o.Unstructured), deploy.KindOf(o.Unstructured) == "ClusterRole.rbac.authorization.k8s.io":
+		case deploy.IsNamespaceOrCRD(o.Unstructured),
+			deploy.KindOf(o.Unstructured) == "ClusterRole.rbac.authorization.k8s.io":
 			definitions.Objects = append(definitions.Objects, o)
 		case strings.HasSuffix(o.GetKind(), "Class"):
 			classes.Objects = append(classes.Objects, o)
@@ -45,12 +52,15 @@ func (k Kustomization) Stages(objects []deploy.Object) deploy.Order {
 			rest.Objects = append(rest.Objects, o)
 		}
 	}
+
 	for i := range stages {
 		stages[i].Atomic, stages[i].Resolved = true, stages[i].Objects
 	}
+
 	if values.At(k.Resource.Object, "spec", "wait") == true {
 		rest.Awaits = func(u *unstructured.Unstructured) bool { return !HasHealthExpression(k.Resource, u.GetKind()) }
 	}
+
 	return deploy.Order{Stages: stages, Remedy: "move the needed object to a Kustomization that comes earlier"}
 }
 

@@ -27,12 +27,15 @@ const (
 
 // Marked reports whether a label or an annotation of an object has a value. Flux reads both, in any case.
 func Marked(u *unstructured.Unstructured, key, value string) bool {
-	return strings.EqualFold(deploy.Annotation(u, key), value) || strings.EqualFold(values.StringAt(u.Object, "metadata", "labels", key), value)
+	return strings.EqualFold(deploy.Annotation(u, key), value) ||
+		strings.EqualFold(values.StringAt(u.Object, "metadata", "labels", key), value)
 }
 
-// Substitutes reports whether a Kustomization replaces the variables of an object. For this key the case of the value matters.
+// Substitutes reports whether a Kustomization replaces the variables of an object. For this key the
+// case of the value matters.
 func Substitutes(u *unstructured.Unstructured) bool {
-	return deploy.Annotation(u, KeySubstitute) != "disabled" && values.StringAt(u.Object, "metadata", "labels", KeySubstitute) != "disabled"
+	return deploy.Annotation(u, KeySubstitute) != "disabled" &&
+		values.StringAt(u.Object, "metadata", "labels", KeySubstitute) != "disabled"
 }
 
 // Decrypts reports whether a Kustomization that has a key decrypts an object.
@@ -52,14 +55,26 @@ func Watched(u *unstructured.Unstructured) bool {
 }
 
 func ownerLabels(prefix string, owner *unstructured.Unstructured) map[string]string {
-	return map[string]string{prefix + "/name": owner.GetName(), prefix + "/namespace": cmp.Or(owner.GetNamespace(), "default")}
+	return map[string]string{
+		prefix + "/name":      owner.GetName(),
+		prefix + "/namespace": cmp.Or(owner.GetNamespace(), "default"),
+	}
 }
 
-// apiServerOf names the other API server that a resource applies to by its kubeconfig. The name holds only within its cluster.
+// apiServerOf names the other API server that a resource applies to by its kubeconfig. The name
+// holds only within its cluster.
 func apiServerOf(owner *unstructured.Unstructured) string {
 	config := values.At(owner.Object, "spec", "kubeConfig")
 	if config == nil {
 		return ""
 	}
-	return owner.GetNamespace() + "/" + values.StringAt(config, "secretRef", "name") + values.StringAt(config, "configMapRef", "name")
+	return owner.GetNamespace() + "/" + values.StringAt(
+		config,
+		"secretRef",
+		"name",
+	) + values.StringAt(
+		config,
+		"configMapRef",
+		"name",
+	)
 }

@@ -7,7 +7,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// TargetNamespace returns the namespace that a Kustomization moves all its objects to. It is empty for any other resource.
+// TargetNamespace returns the namespace that a Kustomization moves all its objects to. It is empty
+// for any other resource.
 func TargetNamespace(resource *unstructured.Unstructured) string {
 	if deploy.KindOf(resource) != KindKustomization {
 		return ""
@@ -15,10 +16,12 @@ func TargetNamespace(resource *unstructured.Unstructured) string {
 	return values.StringAt(resource.Object, "spec", "targetNamespace")
 }
 
-// CreatesOwnNamespace reports whether a HelmRelease asks Helm to create the namespace that the HelmRelease itself is in.
+// CreatesOwnNamespace reports whether a HelmRelease asks Helm to create the namespace that the
+// HelmRelease itself is in.
 func CreatesOwnNamespace(resource *unstructured.Unstructured) bool {
 	spec := resource.Object["spec"]
-	return deploy.KindOf(resource) == KindHelmRelease && values.At(spec, "install", "createNamespace") == true && values.At(spec, "targetNamespace") == nil
+	return deploy.KindOf(resource) == KindHelmRelease && values.At(spec, "install", "createNamespace") == true &&
+		values.At(spec, "targetNamespace") == nil
 }
 
 // SourceField returns the path of the reference to the source of a resource of Flux, or nil.

@@ -23,11 +23,19 @@ func UninstallsFlux(u *unstructured.Unstructured) bool {
 // DefaultRoot is the name and the namespace of the source and the Kustomization that Flux installs itself with.
 const DefaultRoot = "flux-system"
 
-// Root returns the first Kustomization of a cluster, as flux bootstrap and the operator write it. It has the name of its source.
+// Root returns the first Kustomization of a cluster, as flux bootstrap and the operator write it.
+// It has the name of its source.
 func Root(sourceKind, namespace, name, dir string) map[string]any {
 	return map[string]any{
-		"apiVersion": GroupKustomize + "/v1", "kind": KindKustomization.Name(), "metadata": map[string]any{"name": name, "namespace": namespace},
-		"spec": map[string]any{"interval": "10m", "path": dir, "prune": true, "sourceRef": map[string]any{"kind": sourceKind, "name": name}},
+		"apiVersion": GroupKustomize + "/v1",
+		"kind":       KindKustomization.Name(),
+		"metadata":   map[string]any{"name": name, "namespace": namespace},
+		"spec": map[string]any{
+			"interval":  "10m",
+			"path":      dir,
+			"prune":     true,
+			"sourceRef": map[string]any{"kind": sourceKind, "name": name},
+		},
 	}
 }
 
@@ -35,7 +43,8 @@ func Root(sourceKind, namespace, name, dir string) map[string]any {
 func SyncObjects(instance map[string]any) []map[string]any {
 	setting := func(name string) string { return values.StringAt(instance, "spec", "sync", name) }
 	namespace := cmp.Or(values.StringAt(instance, "metadata", "namespace"), DefaultRoot)
-	kind, name := cmp.Or(setting("kind"), "GitRepository"), cmp.Or(setting("name"), namespace)
+	kind := cmp.Or(setting("kind"), "GitRepository")
+	name := cmp.Or(setting("name"), namespace)
 	source := map[string]any{"interval": "1m"}
 	switch kind {
 	case "Bucket":
@@ -45,8 +54,14 @@ func SyncObjects(instance map[string]any) []map[string]any {
 	default:
 		source["url"], source["ref"] = setting("url"), map[string]any{"name": setting("ref")}
 	}
+
 	return []map[string]any{
-		{"apiVersion": GroupSource + "/v1", "kind": kind, "metadata": map[string]any{"name": name, "namespace": namespace}, "spec": source},
+		{
+			"apiVersion": GroupSource + "/v1",
+			"kind":       kind,
+			"metadata":   map[string]any{"name": name, "namespace": namespace},
+			"spec":       source,
+		},
 		Root(kind, namespace, name, setting("path")),
 	}
 }

@@ -19,8 +19,8 @@ func HasCiphertext(text string) bool { return strings.Contains(text, sopsValue) 
 // IsEncryptedEnv reports whether Flux takes a text for an env file that SOPS has encrypted.
 func IsEncryptedEnv(text string) bool { return strings.Contains(text, "sops_mac=ENC[") }
 
-// HidesStructure reports whether a text is a ciphertext, or an encrypted file that is another document once Flux has decrypted it: one
-// in the env, INI or binary format of SOPS.
+// HidesStructure reports whether a text is a ciphertext, or an encrypted file that is another
+// document once Flux has decrypted it: one in the env, INI or binary format of SOPS.
 func HidesStructure(text string) bool {
 	if !HasCiphertext(text) {
 		return false
@@ -32,13 +32,16 @@ func HidesStructure(text string) bool {
 	return len(tree) == 2 && tree["sops"] != nil && HasCiphertext(values.StringAt(tree, "data"))
 }
 
-// Undecryptable returns the first value of an object that is plain or cut off although the object's SOPS metadata says that it is encrypted.
-// Flux skips the checksum of the file, but SOPS refuses such a value. The result is nil if there is none, or if comments decide.
+// Undecryptable returns the first value of an object that is plain or cut off although the object's
+// SOPS metadata says that it is encrypted. Flux skips the checksum of the file, but SOPS refuses
+// such a value. The result is nil if there is none, or if comments decide.
 func Undecryptable(object map[string]any) values.Path {
 	metadata, _ := object["sops"].(map[string]any)
-	if metadata["mac"] == nil || metadata["encrypted_comment_regex"] != nil || metadata["unencrypted_comment_regex"] != nil {
+	if metadata["mac"] == nil || metadata["encrypted_comment_regex"] != nil ||
+		metadata["unencrypted_comment_regex"] != nil {
 		return nil
 	}
+
 	content := maps.Clone(object)
 	delete(content, "sops")
 	encrypts := encryptsUnder(metadata)
@@ -48,6 +51,7 @@ func Undecryptable(object map[string]any) values.Path {
 			return value.Path
 		}
 	}
+
 	return nil
 }
 
@@ -62,7 +66,9 @@ type Value struct {
 
 // Ciphertexts returns the values of an object that SOPS has encrypted, but for shortened ones, which stand in for any.
 func Ciphertexts(object map[string]any) []Value {
-	return slices.DeleteFunc(leaves(object, nil, nil), func(value Value) bool { return !wholeCiphertext.MatchString(value.Text) })
+	return slices.DeleteFunc(leaves(object, nil, nil), func(value Value) bool {
+		return !wholeCiphertext.MatchString(value.Text)
+	})
 }
 
 var wholeCiphertext = regexp.MustCompile(`^ENC\[AES256_GCM,data:.+,iv:.{44},tag:.{24},type:\w+\]`)
@@ -86,6 +92,7 @@ func encryptsUnder(metadata map[string]any) func(keys []string) bool {
 	case setting("unencrypted_suffix") != "":
 		return matching(regexp.QuoteMeta(setting("unencrypted_suffix"))+"$", false)
 	}
+
 	// SOPS records its setting, the default too. Metadata without one is shortened, and does not say what is encrypted.
 	return func([]string) bool { return false }
 }
@@ -107,5 +114,6 @@ func leaves(tree any, path values.Path, keys []string) []Value {
 			out = append(out, Value{text, path, keys})
 		}
 	}
+
 	return out
 }

@@ -14,7 +14,8 @@ type Version struct {
 	// Minor is the N of 2.N. Unless Exact is set, the cluster may run any later release.
 	Minor int
 	Exact bool
-	// LikelyBefore is a minor version that the cluster has probably not reached, to judge by the other clusters. It is 0 for none.
+	// LikelyBefore is a minor version that the cluster has probably not reached, to judge by the
+	// other clusters. It is 0 for none.
 	LikelyBefore int
 	// Gates are the feature gates that the arguments of the controllers set.
 	Gates map[string]bool
@@ -22,7 +23,8 @@ type Version struct {
 	OwnNamespaceOnly map[string]bool
 }
 
-// ParseVersion reads a version such as 2.9 or v2.9.1, or a range. Of a range with an upper bound, the highest version counts.
+// ParseVersion reads a version such as 2.9 or v2.9.1, or a range. Of a range with an upper bound,
+// the highest version counts.
 func ParseVersion(text string) (Version, bool) {
 	if v, err := semver.NewVersion(text); err == nil && text != "2" && text != "v2" {
 		if v.Major() != 2 {
@@ -30,23 +32,28 @@ func ParseVersion(text string) (Version, bool) {
 		}
 		return Version{Minor: int(min(v.Minor(), 1000)), Exact: true}, true //nolint:gosec // it is at most 1000
 	}
+
 	allowed, err := semver.NewConstraint(text)
 	if err != nil {
 		return Version{}, false
 	}
+
 	var minors []int
 	for minor := range 100 {
-		first, last := semver.New(2, uint64(minor), 0, "", ""), semver.New(2, uint64(minor), 99, "", "")
+		first := semver.New(2, uint64(minor), 0, "", "")
+		last := semver.New(2, uint64(minor), 99, "", "")
 		if allowed.Check(first) || allowed.Check(last) {
 			minors = append(minors, minor)
 		}
 	}
+
 	if len(minors) == 0 {
 		return Version{}, false
 	}
 	if highest := minors[len(minors)-1]; highest <= Newest || len(minors) == 1 {
 		return Version{Minor: highest, Exact: true}, true
 	}
+
 	return Version{Minor: minors[0]}, true
 }
 
@@ -88,7 +95,8 @@ func (v Version) Since(minor int) Answer {
 	return Unknown
 }
 
-// StrictVariables answers whether a variable without a value and a default fails a Kustomization. Otherwise it becomes empty.
+// StrictVariables answers whether a variable without a value and a default fails a Kustomization.
+// Otherwise it becomes empty.
 func (v Version) StrictVariables() Answer {
 	switch on, set := v.Gates["StrictPostBuildSubstitutions"]; {
 	case on:

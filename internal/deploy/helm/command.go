@@ -7,7 +7,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// KindRelease is the kind of the resource that stands for a "helm upgrade" command. No file or cluster has such a resource.
+// KindRelease is the kind of the resource that stands for a "helm upgrade" command. No file or
+// cluster has such a resource.
 const KindRelease deploy.Kind = "Release.helm.sh"
 
 // Flags are the flags of "helm upgrade" that decide how the objects are applied.
@@ -17,19 +18,25 @@ type Flags struct {
 	ServerSide string
 }
 
-// Resource returns the resource of KindRelease for a release. Its fields have the names that a HelmRelease has for the same flags.
+// Resource returns the resource of KindRelease for a release. Its fields have the names that a
+// HelmRelease has for the same flags.
 func (f Flags) Resource(namespace, name string) *unstructured.Unstructured {
 	return &unstructured.Unstructured{Object: map[string]any{
 		"apiVersion": "helm.sh/v2",
 		"kind":       KindRelease.Name(),
 		"metadata": map[string]any{
-			"namespace": namespace, "name": name, "annotations": map[string]any{"config.kubernetes.io/local-config": "true"},
+			"namespace":   namespace,
+			"name":        name,
+			"annotations": map[string]any{"config.kubernetes.io/local-config": "true"},
 		},
 		"spec": map[string]any{
 			"install": map[string]any{"skipCRDs": f.SkipCRDs},
 			"upgrade": map[string]any{
-				"disableHooks": f.NoHooks, "disableWait": !f.Wait, "disableWaitForJobs": !f.WaitForJobs,
-				"force": f.ForceReplace, "serverSideApply": f.ServerSide,
+				"disableHooks":       f.NoHooks,
+				"disableWait":        !f.Wait,
+				"disableWaitForJobs": !f.WaitForJobs,
+				"force":              f.ForceReplace,
+				"serverSideApply":    f.ServerSide,
 			},
 		},
 	}}
@@ -49,7 +56,9 @@ func CommandOf(resource *unstructured.Unstructured) Command {
 	upgrade, _ := values.At(resource.Object, "spec", "upgrade").(map[string]any)
 	return Command{
 		Release: Release{
-			NoHooks: upgrade["disableHooks"] == true, NoWait: upgrade["disableWait"] == true, NoWaitForJobs: upgrade["disableWaitForJobs"] == true,
+			NoHooks:       upgrade["disableHooks"] == true,
+			NoWait:        upgrade["disableWait"] == true,
+			NoWaitForJobs: upgrade["disableWaitForJobs"] == true,
 		},
 		Replaces:         upgrade["force"] == true,
 		AlwaysServerSide: upgrade["serverSideApply"] == "true",

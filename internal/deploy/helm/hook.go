@@ -19,7 +19,8 @@ const (
 	AnnotationHookDeletePolicy = "helm.sh/hook-delete-policy"
 )
 
-// IsHook reports whether Helm keeps an object out of the release because of its hook annotation, whatever events that names.
+// IsHook reports whether Helm keeps an object out of the release because of its hook annotation,
+// whatever events that names.
 func IsHook(u *unstructured.Unstructured) bool {
 	annotations, _ := values.At(u.Object, "metadata", "annotations").(map[string]any)
 	_, annotated := annotations[AnnotationHook]
@@ -31,7 +32,8 @@ func Events(u *unstructured.Unstructured) deploy.List {
 	return deploy.ListOf(strings.ToLower(deploy.Annotation(u, AnnotationHook)))
 }
 
-// Weight returns the weight of a hook. A chart may write it without quotes, and one that is no whole number counts as 0.
+// Weight returns the weight of a hook. A chart may write it without quotes, and one that is no
+// whole number counts as 0.
 func Weight(u *unstructured.Unstructured) int {
 	weight, err := strconv.Atoi(fmt.Sprint(values.At(u.Object, "metadata", "annotations", AnnotationHookWeight)))
 	if err != nil {
@@ -48,12 +50,14 @@ func DeletePolicies(u *unstructured.Unstructured) deploy.List {
 	return deploy.List{"before-hook-creation"}
 }
 
-// HookOf reads an object as Helm does, which never deletes a CRD that is a hook. Skipped are the events whose hooks are disabled.
+// HookOf reads an object as Helm does, which never deletes a CRD that is a hook. Skipped are the
+// events whose hooks are disabled.
 func HookOf(u *unstructured.Unstructured, skipped []string) deploy.HookRun {
 	events := Events(u)
 	if len(events) == 0 {
 		return deploy.HookRun{}
 	}
+
 	events = slices.DeleteFunc(events, func(event string) bool { return slices.Contains(skipped, event) })
 	h := deploy.HookRun{
 		Annotation: AnnotationHook,
@@ -63,5 +67,6 @@ func HookOf(u *unstructured.Unstructured, skipped []string) deploy.HookRun {
 	if policies := DeletePolicies(u); deploy.KindOf(u) != deploy.KindCRD {
 		h.DeletedBefore, h.DeletedAfter = policies.Has("before-hook-creation"), policies.Has("hook-succeeded")
 	}
+
 	return h
 }

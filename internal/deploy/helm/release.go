@@ -41,16 +41,20 @@ func (r Release) Marks(o deploy.Object) deploy.Marks {
 		return deploy.Marks{}
 	}
 	return deploy.Marks{
-		Labels:      map[string]string{"app.kubernetes.io/managed-by": "Helm"},
-		Annotations: map[string]string{AnnotationReleaseName: o.Release.Name, AnnotationReleaseNamespace: o.Release.Namespace},
+		Labels: map[string]string{"app.kubernetes.io/managed-by": "Helm"},
+		Annotations: map[string]string{
+			AnnotationReleaseName:      o.Release.Name,
+			AnnotationReleaseNamespace: o.Release.Namespace,
+		},
 	}
 }
 
-// Stages returns an install, whose hooks are given in the order in which they run. Helm resolves the kinds of all templates before
-// it runs a hook or creates anything.
+// Stages returns an install, whose hooks are given in the order in which they run. Helm resolves
+// the kinds of all templates before it runs a hook or creates anything.
 func (r Release) Stages(objects []deploy.Object) deploy.Order {
 	order := deploy.Order{Remedy: "make the needed object a hook that runs earlier, or apply it outside the chart"}
-	crds, templates := deploy.Stage{Name: "from the crds folder"}, deploy.Stage{Name: "as a regular template", Awaits: r.awaits}
+	crds := deploy.Stage{Name: "from the crds folder"}
+	templates := deploy.Stage{Name: "as a regular template", Awaits: r.awaits}
 	var before, after []deploy.Stage
 	for _, o := range objects {
 		switch role, events := r.Role(o), Events(o.Unstructured); {
@@ -66,6 +70,7 @@ func (r Release) Stages(objects []deploy.Object) deploy.Order {
 			order.Later = append(order.Later, o)
 		}
 	}
+
 	lookup := deploy.Stage{Name: templates.Name, Resolved: templates.Objects}
 	order.Stages = slices.Concat([]deploy.Stage{crds, lookup}, before, []deploy.Stage{templates}, after)
 	return order
@@ -83,7 +88,10 @@ func (r Release) awaits(u *unstructured.Unstructured) bool {
 func hookStage(event string, hook deploy.Object) deploy.Stage {
 	objects := []deploy.Object{hook}
 	return deploy.Stage{
-		Name: fmt.Sprintf("as a %s hook of weight %d", event, Weight(hook.Unstructured)), Objects: objects, Resolved: objects, Atomic: true,
-		Awaits: func(u *unstructured.Unstructured) bool { return u.GetKind() == "Job" || u.GetKind() == "Pod" },
+		Name:     fmt.Sprintf("as a %s hook of weight %d", event, Weight(hook.Unstructured)),
+		Objects:  objects,
+		Resolved: objects,
+		Atomic:   true,
+		Awaits:   func(u *unstructured.Unstructured) bool { return u.GetKind() == "Job" || u.GetKind() == "Pod" },
 	}
 }

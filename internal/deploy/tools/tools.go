@@ -19,12 +19,13 @@ type Installed struct {
 	ArgoCD argocd.Settings
 }
 
-// Of returns the tool of the resource that applies an object, which is nil if the repository does not say. A resource of neither
-// Flux nor Argo CD installs a chart as Helm does.
+// Of returns the tool of the resource that applies an object, which is nil if the repository does
+// not say. A resource of neither Flux nor Argo CD installs a chart as Helm does.
 func (i Installed) Of(owner *unstructured.Unstructured) deploy.Tool {
 	if owner == nil {
 		return unknown{}
 	}
+
 	switch deploy.KindOf(owner) { //nolint:exhaustive // any kind may occur
 	case flux.KindKustomization:
 		return flux.Kustomization{Resource: owner}
@@ -46,7 +47,8 @@ func (i Installed) Of(owner *unstructured.Unstructured) deploy.Tool {
 // Of returns the tool of an owner, for a question that depends on no version or setting.
 func Of(owner *unstructured.Unstructured) deploy.Tool { return Installed{}.Of(owner) }
 
-// APIServerOf returns the APIServer of an owner's Destination. It is asked for every object, so it does not make the rest of that.
+// APIServerOf returns the APIServer of an owner's Destination. It is asked for every object, so it
+// does not make the rest of that.
 func APIServerOf(owner *unstructured.Unstructured) string {
 	if deploy.KindOf(owner) == argocd.KindApplication {
 		return argocd.DestinationOf(owner).APIServer()
@@ -82,7 +84,8 @@ func IsTemplateOfRelease(text []byte) bool {
 // APIs returns the kinds of both tools that decide what a cluster gets.
 func APIs() []deploy.API { return append(flux.APIs(), argocd.API()) }
 
-// unknown is the tool of a manifest that no known resource applies. Its annotations are the only hint at the tool, so all of them count.
+// unknown is the tool of a manifest that no known resource applies. Its annotations are the only
+// hint at the tool, so all of them count.
 type unknown struct{}
 
 func (unknown) Role(o deploy.Object) deploy.Role {

@@ -31,7 +31,8 @@ type Observation struct {
 
 	// gathered are the inputs as they are now, nil if they were not read.
 	gathered *plan.Inputs
-	// awaits is the wait for a dependency, during which Target has the inputs of the last apply, so that drift is corrected.
+	// awaits is the wait for a dependency, during which Target has the inputs of the last apply, so
+	// that drift is corrected.
 	awaits outcome.Outcome
 }
 
@@ -40,10 +41,12 @@ func Observe(ctx context.Context, reviewer *admit.Reviewer, inst release.Instanc
 	if inst.Suspended() {
 		return Observation{Instance: inst, Ending: release.Suspension()}
 	}
+
 	gathered, err := plan.Gather(ctx, reviewer.Facts, resource, reviewer.Settings)
 	if err != nil {
 		return Observation{Instance: inst, Ending: decision.ReadFailed(err)}
 	}
+
 	out := Observation{Instance: inst, gathered: &gathered}
 	in := gathered
 	if o := resource.CheckDependencies(in).Outcome; o.Stops() {
@@ -55,10 +58,12 @@ func Observe(ctx context.Context, reviewer *admit.Reviewer, inst release.Instanc
 		in = recorded
 		out.awaits = o
 	}
+
 	out.Ending = decision.Planning.End(checkVersion(in))
 	if !out.Stops() {
 		out.Target = release.NewTarget(in, "")
 	}
+
 	return out
 }
 
@@ -71,7 +76,11 @@ func (o Observation) targetVersion() string {
 
 func checkVersion(in plan.Inputs) outcome.Outcome {
 	if reference, ok := errors.AsType[*version.ReferenceError](in.VersionErr); ok {
-		return outcome.Wait{Reason: v2alpha1.ReasonVersionUnresolved, Message: reference.Error(), After: reconciler.Interval}
+		return outcome.Wait{
+			Reason:  v2alpha1.ReasonVersionUnresolved,
+			Message: reference.Error(),
+			After:   reconciler.Interval,
+		}
 	}
 	if in.VersionErr != nil {
 		return outcome.Refuse{Reason: v2alpha1.ReasonVersionUnresolved, Message: in.VersionErr.Error()}
@@ -79,6 +88,7 @@ func checkVersion(in plan.Inputs) outcome.Outcome {
 	if in.ChartErr != nil {
 		return outcome.Refuse{Reason: v2alpha1.ReasonChartVersionUnavailable, Message: unavailable(in.ChartErr)}
 	}
+
 	return outcome.Continue{}
 }
 
@@ -89,13 +99,28 @@ func unavailable(err error) string {
 		return err.Error()
 	}
 	if len(missing.Available) == 0 {
-		return fmt.Sprintf("chart %s %s not found; this operator has no version of it", missing.Ref.Name, missing.Ref.Version)
+		return fmt.Sprintf(
+			"chart %s %s not found; this operator has no version of it",
+			missing.Ref.Name,
+			missing.Ref.Version,
+		)
 	}
-	return fmt.Sprintf("chart %s %s not found; available: %s", missing.Ref.Name, missing.Ref.Version, strings.Join(missing.Available, ", "))
+	return fmt.Sprintf(
+		"chart %s %s not found; available: %s",
+		missing.Ref.Name,
+		missing.Ref.Version,
+		strings.Join(missing.Available, ", "),
+	)
 }
 
 // Review makes the plan and checks it. Never lists the codes that stop even a release that runs.
-func Review(ctx context.Context, reader release.Reader, reviewer *admit.Reviewer, observed Observation, never ...finding.Code) (admit.Review, release.Result) {
+func Review(
+	ctx context.Context,
+	reader release.Reader,
+	reviewer *admit.Reviewer,
+	observed Observation,
+	never ...finding.Code,
+) (admit.Review, release.Result) {
 	inst := observed.Instance
 	baseline := reader.Baseline(inst, reviewer.Facts)
 	review, err := reviewer.Review(ctx, admit.Request{Inputs: &observed.Target.Inputs, Baseline: baseline})
@@ -105,26 +130,50 @@ func Review(ctx context.Context, reader release.Reader, reviewer *admit.Reviewer
 	if o := review.Hold(ctx, baseline); o.Stops() {
 		return review, release.Result{Ending: decision.Planning.End(o)}
 	}
+
 	o := review.Outcome(inst.Ran(), append(inst.CheckPolicies(review.Plan, ""), never...)...)
-	check := release.NewCheck(inst, release.CheckRequest{Target: observed.Target, Plan: review.Plan, Verdict: review.Verdict, Outcome: o})
+	check := release.NewCheck(inst, release.CheckRequest{
+		Target:  observed.Target,
+		Plan:    review.Plan,
+		Verdict: review.Verdict,
+		Outcome: o,
+	})
 	return review, release.Result{Ending: decision.Planning.End(o), Check: check}
 }
 
 // Deploy runs the hooks of a prepared rendering and applies it. It adds the results to those of Review and Prepare.
-func Deploy(ctx context.Context, engine *release.Engine, observed Observation, rendering release.Rendering, out release.Result) release.Result {
+func Deploy(
+	ctx context.Context,
+	engine *release.Engine,
+	observed Observation,
+	rendering release.Rendering,
+	out release.Result,
+) release.Result {
 	inst := observed.Instance
 	out.Ending = decision.RunDeployment(decision.DeploymentActions{
 		RunHooks: func() (end decision.Ending) {
-			out.Hooks, end = engine.RunHooks(ctx, inst, release.HooksRequest{Target: observed.Target, Rendering: rendering, Check: *out.Check})
+			out.Hooks, end = engine.RunHooks(ctx, inst, release.HooksRequest{
+				Target:    observed.Target,
+				Rendering: rendering,
+				Check:     *out.Check,
+			})
 			return end
 		},
 		RecordAttempt: func() (end decision.Ending) {
-			out.Checkpoint, end = engine.RecordAttempt(ctx, inst, release.AttemptRequest{Target: observed.Target, Rendering: rendering, Checkpoint: out.Checkpoint})
+			out.Checkpoint, end = engine.RecordAttempt(ctx, inst, release.AttemptRequest{
+				Target:     observed.Target,
+				Rendering:  rendering,
+				Checkpoint: out.Checkpoint,
+			})
 			return end
 		},
 		Apply: func() (end decision.Ending) {
 			out.Applied, end = engine.Apply(ctx, inst, release.ApplyRequest{
-				Target: observed.Target, Rendering: rendering, Check: *out.Check, Hooks: out.Hooks, Checkpoint: out.Checkpoint,
+				Target:     observed.Target,
+				Rendering:  rendering,
+				Check:      *out.Check,
+				Hooks:      out.Hooks,
+				Checkpoint: out.Checkpoint,
 			})
 			return end
 		},
@@ -139,19 +188,29 @@ func Inspect(ctx context.Context, reader release.Reader, observed Observation, r
 	}
 	if observed.awaits != nil {
 		if failure, failed := result.Outcome.(outcome.Fail); failed {
-			logf.FromContext(ctx).Error(failure.Err, "cannot correct drift on the release while a dependency is not available")
+			logf.FromContext(ctx).
+				Error(failure.Err, "cannot correct drift on the release while a dependency is not available")
 		}
 		result.Ending = decision.Planning.End(observed.awaits)
 	}
+
 	return release.Evidence{
-		Result: result, Inputs: observed.gathered, TargetVersion: observed.targetVersion(), Inspection: reader.Inspect(ctx, observed.Instance, result, nil),
+		Result:        result,
+		Inputs:        observed.gathered,
+		TargetVersion: observed.targetVersion(),
+		Inspection:    reader.Inspect(ctx, observed.Instance, result, nil),
 	}
 }
 
 // Status is release.Status with the messages of Ready and Initialized that both add-ons have.
 func Status(inst release.Instance, evidence release.Evidence, report release.Report) v2alpha1.ReleaseStatus {
 	next := evidence.Result.Progress(inst)
-	report.Ready = fmt.Sprintf("%s chart %s runs beside GitLab %s", inst.Owner.GVK.Kind, next.Version, next.GitLabVersion)
+	report.Ready = fmt.Sprintf(
+		"%s chart %s runs beside GitLab %s",
+		inst.Owner.GVK.Kind,
+		next.Version,
+		next.GitLabVersion,
+	)
 	report.Initialized = fmt.Sprintf("chart %s is rendered", evidence.TargetVersion)
 	return release.Status(inst, evidence, report)
 }

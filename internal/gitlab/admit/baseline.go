@@ -8,8 +8,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
-// Baseline is the release that a change would replace. The ways in differ only in what they know of it: the webhook has the stored
-// resource, the reconciler what it applied last, and the command another revision or the chart before.
+// Baseline is the release that a change would replace. The ways in differ only in what they know of
+// it: the webhook has the stored resource, the reconciler what it applied last, and the command
+// another revision or the chart before.
 type Baseline interface {
 	// Plan returns its plan, rendered if that is possible. It is nil where its values are not known.
 	Plan(ctx context.Context) *plan.Plan
@@ -36,12 +37,15 @@ func (b storedBaseline) Applied(ctx context.Context, next *plan.Plan) (plan.Appl
 		return plan.Applied{}, nil
 	}
 	live, err := plan.LiveOf(ctx, b.of.Facts, next.Release)
-	return plan.Applied{Objects: live, Stored: func() *render.Result {
-		if stored := b.Plan(ctx); stored != nil {
-			return stored.Rendered
-		}
-		return nil
-	}}, err
+	return plan.Applied{
+		Objects: live,
+		Stored: func() *render.Result {
+			if stored := b.Plan(ctx); stored != nil {
+				return stored.Rendered
+			}
+			return nil
+		},
+	}, err
 }
 
 func (b storedBaseline) Bindings(_ context.Context, next *plan.Plan, record plan.History) (binding.Set, error) {
@@ -51,7 +55,8 @@ func (b storedBaseline) Bindings(_ context.Context, next *plan.Plan, record plan
 	return record.Bindings, nil
 }
 
-// Planned is the baseline of a release that is known only from files. The function returns its rendered plan, or nil for none.
+// Planned is the baseline of a release that is known only from files. The function returns its
+// rendered plan, or nil for none.
 type Planned func() *plan.Plan
 
 // Plan calls the function.

@@ -14,7 +14,8 @@ type check struct {
 	run func(context.Context, *subject) ([]finding.Fault, error)
 	// needs is what must be known of the subject before it runs.
 	needs stage
-	// ofFields says that it judges the resource's own fields. What the chart says about the same field is then left out.
+	// ofFields says that it judges the resource's own fields. What the chart says about the same
+	// field is then left out.
 	ofFields bool
 	// ratchets turns an error into a warning where the stored resource has it too.
 	ratchets bool
@@ -62,7 +63,8 @@ const (
 	gitLabVersionCheck = "GitLab version"
 )
 
-// checks returns the table. The checks that can refuse without a render come first and the path last, since time may run out.
+// checks returns the table. The checks that can refuse without a render come first and the path
+// last, since time may run out.
 func checks() []check {
 	return []check{
 		{name: definitionCheck, run: checkDefinition, needs: decoded, ofFields: true},
@@ -95,6 +97,7 @@ func (s *subject) run(ctx context.Context) (Review, error) {
 		if s.resource == nil && c.name != definitionCheck {
 			continue // A kind without a chart.
 		}
+
 		found, err := s.check(ctx, c)
 		if err != nil {
 			return Review{}, err
@@ -102,19 +105,26 @@ func (s *subject) run(ctx context.Context) (Review, error) {
 		if c.ratchets && finding.Refused(found) {
 			found = s.ratchet(ctx, c, found)
 		}
+
 		s.found[c.name] = found
 		if c.ofFields {
 			ofFields.Add(found...)
 		} else {
 			found = withoutRepeats(ofFields, found)
 		}
+
 		verdict.Add(found...)
 		s.noteCertain(ctx, c, found)
 		errors[c.holds] = append(errors[c.holds], finding.Verdict{Faults: found}.Errors()...)
 	}
+
 	verdict.Faults = s.plan.WithLostKeys(ctx, s.Tools, withoutRefusedGaps(verdict.Faults))
 	return Review{
-		Verdict: verdict, Plan: s.plan, History: s.history, errors: errors, unread: s.unread,
+		Verdict:       verdict,
+		Plan:          s.plan,
+		History:       s.history,
+		errors:        errors,
+		unread:        s.unread,
 		breaksOwnRule: s.breaksOwnRule(),
 		invalid:       finding.Refused(s.found[definitionCheck]),
 		unrenderable:  finding.Refused(slices.Concat(s.found[valuesCheck], s.found[renderCheck])),
@@ -130,8 +140,8 @@ func (s *subject) check(ctx context.Context, c check) ([]finding.Fault, error) {
 	return c.run(ctx, s)
 }
 
-// ratchet lets the errors pass that the stored resource has as well. Where that cannot be checked in time, nothing is known of
-// their age, and they stand.
+// ratchet lets the errors pass that the stored resource has as well. Where that cannot be checked
+// in time, nothing is known of their age, and they stand.
 func (s *subject) ratchet(ctx context.Context, c check, found []finding.Fault) []finding.Fault {
 	previous := s.previous(ctx, c.needs)
 	if previous == nil {

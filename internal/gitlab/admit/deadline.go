@@ -17,7 +17,8 @@ func timedOut(ctx context.Context, err error) bool {
 	return ctx.Err() != nil || errors.Is(err, context.DeadlineExceeded)
 }
 
-// noteCertain keeps the errors of a check, except those that the stored resource may have too, if there was no time to look.
+// noteCertain keeps the errors of a check, except those that the stored resource may have too, if
+// there was no time to look.
 func (s *subject) noteCertain(ctx context.Context, c check, found []finding.Fault) {
 	mayBeOld := c.ratchets && s.request.Old != nil && ctx.Err() != nil
 	for _, f := range found {
@@ -40,11 +41,15 @@ func (s *subject) refusalSoFar(cause error) (Review, error) {
 	if len(s.certain) == 0 {
 		return Review{}, cause
 	}
+
 	s.Tools.MarkUnfinished()
 	review := Review{Plan: s.plan, invalid: finding.Refused(s.found[definitionCheck]), breaksOwnRule: s.breaksOwnRule()}
 	review.Verdict.Add(s.certain...)
 	review.Verdict.Add(finding.Fault{
-		Severity: finding.Warning, Code: finding.RenderSkipped, Field: "spec", Message: "the remaining checks ran out of time, so there may be more findings",
+		Severity: finding.Warning,
+		Code:     finding.RenderSkipped,
+		Field:    "spec",
+		Message:  "the remaining checks ran out of time, so there may be more findings",
 	})
 	return review, nil
 }
@@ -59,13 +64,14 @@ func (s *subject) breaksOwnRule() bool {
 	})
 }
 
-// untilDeadline makes compose return when ctx ends. The loading of a chart cannot be interrupted, and could keep a refusal from the
-// API server until that stops waiting.
+// untilDeadline makes compose return when ctx ends. The loading of a chart cannot be interrupted,
+// and could keep a refusal from the API server until that stops waiting.
 func untilDeadline(ctx context.Context, compose func() (plan.Plan, error)) func() (plan.Plan, error) {
 	_, limited := ctx.Deadline()
 	if !limited {
 		return compose
 	}
+
 	result := sync.OnceValues(compose)
 	return func() (plan.Plan, error) {
 		done := make(chan struct{})

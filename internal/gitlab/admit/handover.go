@@ -16,8 +16,8 @@ import (
 
 // LiveHelmReleases is implemented by the Facts that can read a cluster.
 type LiveHelmReleases interface {
-	// HelmReleases returns the Flux HelmReleases that may install into a namespace. The error wraps fs.ErrPermission where
-	// none may be read.
+	// HelmReleases returns the Flux HelmReleases that may install into a namespace. The error wraps
+	// fs.ErrPermission where none may be read.
 	HelmReleases(ctx context.Context, namespace string) ([]unstructured.Unstructured, error)
 }
 
@@ -33,39 +33,59 @@ func checkHandOver(ctx context.Context, s *subject) ([]finding.Fault, error) {
 	if len(s.plan.Resource.Object().GetReleaseStatus().RenderedKinds) > 0 {
 		return nil, nil
 	}
+
 	const field = "spec.adoptHelmRelease"
 	key := s.plan.Resource.Release()
 	found, err := cluster.HelmReleases(ctx, key.Namespace)
 	if errors.Is(err, fs.ErrPermission) {
-		return []finding.Fault{{
-			Severity: finding.Warning, Code: finding.NotCompared, Field: field,
-			Message: "the operator is not allowed to list HelmReleases, so it cannot tell whether Flux still manages the release",
-			Fixes:   []finding.Fix{{When: "if Flux manages it", Do: "suspend its HelmRelease first"}},
-		}}, nil
+		return []finding.Fault{
+			{
+				Severity: finding.Warning,
+				Code:     finding.NotCompared,
+				Field:    field,
+				Message:  "the operator is not allowed to list HelmReleases, so it cannot tell whether Flux still manages the release",
+				Fixes:    []finding.Fix{{When: "if Flux manages it", Do: "suspend its HelmRelease first"}},
+			},
+		}, nil
 	}
 	if err != nil {
 		return nil, fmt.Errorf("look for a HelmRelease of %s: %w", key, err)
 	}
+
 	for _, u := range found {
 		installs := gitops.KeyOfHelmRelease(&u)
 		if installs.Name != key.Name || installs.Namespace != key.Namespace ||
 			values.At(u.Object, "spec", "suspend") == true || values.At(u.Object, "spec", "kubeConfig") != nil {
 			continue
 		}
+
 		who := "a Flux HelmRelease"
 		if u.GetNamespace() == key.Namespace && s.plan.Audience != plan.AnyCaller {
 			who = "the Flux HelmRelease " + u.GetName()
 		}
-		return []finding.Fault{{
-			Severity: finding.Error, Code: finding.OwnerConflict, Field: field,
-			Message: fmt.Sprintf("%s still manages the release %s/%s and is not suspended", who, key.Namespace, key.Name),
-			Notes:   []string{"Flux would undo the operator's changes, and removing the HelmRelease would uninstall the release"},
-			Fixes: []finding.Fix{{Steps: []finding.Step{
-				{Do: "set spec.suspend: true on the HelmRelease in a commit of its own"},
-				{Do: "replace the HelmRelease once Flux has applied that commit"},
-			}}},
-		}}, nil
+
+		return []finding.Fault{
+			{
+				Severity: finding.Error,
+				Code:     finding.OwnerConflict,
+				Field:    field,
+				Message: fmt.Sprintf(
+					"%s still manages the release %s/%s and is not suspended",
+					who,
+					key.Namespace,
+					key.Name,
+				),
+				Notes: []string{
+					"Flux would undo the operator's changes, and removing the HelmRelease would uninstall the release",
+				},
+				Fixes: []finding.Fix{{Steps: []finding.Step{
+					{Do: "set spec.suspend: true on the HelmRelease in a commit of its own"},
+					{Do: "replace the HelmRelease once Flux has applied that commit"},
+				}}},
+			},
+		}, nil
 	}
+
 	return nil, nil
 }
 

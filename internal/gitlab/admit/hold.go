@@ -16,8 +16,9 @@ type LastCheck interface {
 	Tolerance(ctx context.Context, next *plan.Plan) (plan.Tolerance, error)
 }
 
-// Hold stops a change that the webhook would have refused. It holds only what has changed since the release was last applied, so a
-// rule that is new stops nothing that runs. A plan without a render is left to Outcome.
+// Hold stops a change that the webhook would have refused. It holds only what has changed since the
+// release was last applied, so a rule that is new stops nothing that runs. A plan without a render
+// is left to Outcome.
 func (r Review) Hold(ctx context.Context, last LastCheck) outcome.Outcome {
 	if r.Plan.Rendered == nil {
 		return outcome.Continue{}
@@ -25,6 +26,7 @@ func (r Review) Hold(ctx context.Context, last LastCheck) outcome.Outcome {
 	if r.unread != nil {
 		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: r.unread}
 	}
+
 	held := slices.Clone(r.errors[always])
 	if len(r.errors[whenNew])+len(r.errors[unlessTolerated]) > 0 {
 		tolerance, err := last.Tolerance(ctx, &r.Plan)
@@ -36,23 +38,28 @@ func (r Review) Hold(ctx context.Context, last LastCheck) outcome.Outcome {
 			held = append(held, tolerance.New(r.errors[whenNew])...)
 		}
 	}
+
 	return Refusal(held)
 }
 
-// Checked returns what the reconciler stores with the objects when it applies the plan, for the Hold of the next change.
+// Checked returns what the reconciler stores with the objects when it applies the plan, for the
+// Hold of the next change.
 func (r Review) Checked() plan.Checked {
 	return r.Plan.Checked(slices.Concat(r.errors[unlessTolerated], r.errors[whenNew]))
 }
 
-// Refusal is the outcome of the errors among the faults. Its message has the code of each, as the answer of the webhook does.
+// Refusal is the outcome of the errors among the faults. Its message has the code of each, as the
+// answer of the webhook does.
 func Refusal(faults []finding.Fault) outcome.Outcome {
 	errors := capped(finding.Verdict{Faults: faults}).Errors()
 	if len(errors) == 0 {
 		return outcome.Continue{}
 	}
+
 	for i, f := range errors {
 		errors[i] = f.WithText(f.Explanation().Text() + " [" + string(f.Code) + "]")
 	}
+
 	reason, message := Explain(finding.Verdict{Faults: errors})
 	for _, own := range []struct {
 		code   finding.Code
@@ -70,5 +77,6 @@ func Refusal(faults []finding.Fault) outcome.Outcome {
 			return outcome.Refuse{Reason: own.reason, Message: message}
 		}
 	}
+
 	return outcome.Refuse{Reason: reason, Message: message}
 }

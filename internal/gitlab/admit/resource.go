@@ -11,7 +11,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 )
 
-// checkDefinition checks an object against its CRD. What the stored object has too passes exactly where the API server lets it.
+// checkDefinition checks an object against its CRD. What the stored object has too passes exactly
+// where the API server lets it.
 func checkDefinition(ctx context.Context, s *subject) ([]finding.Fault, error) {
 	written := s.request.New
 	if written == nil {
@@ -45,9 +46,13 @@ func checkRender(_ context.Context, s *subject) ([]finding.Fault, error) {
 	lacksFields := slices.ContainsFunc(s.found[definitionCheck], func(f finding.Fault) bool {
 		return f.Severity == finding.Error && f.Value == finding.Absent
 	})
-	return finding.Soften(faults, finding.Because("this may change once the missing fields are there"), func(f finding.Fault) bool {
-		return lacksFields && f.Code == finding.RenderFailed
-	}), nil
+	return finding.Soften(
+		faults,
+		finding.Because("this may change once the missing fields are there"),
+		func(f finding.Fault) bool {
+			return lacksFields && f.Code == finding.RenderFailed
+		},
+	), nil
 }
 
 // checkDeclaredSecrets checks the GitLabSecrets that the chart renders against its CRD.
@@ -57,7 +62,8 @@ func checkDeclaredSecrets(ctx context.Context, s *subject) ([]finding.Fault, err
 	}), nil
 }
 
-// checkPolicies asks the policies. They are about the values as well, so that they are asked whether the chart was rendered or not.
+// checkPolicies asks the policies. They are about the values as well, so that they are asked
+// whether the chart was rendered or not.
 func checkPolicies(ctx context.Context, s *subject) ([]finding.Fault, error) {
 	return s.plan.CheckPolicies(ctx, s.Tools, s.object, s.request.Old), nil
 }

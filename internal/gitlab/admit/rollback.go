@@ -23,13 +23,17 @@ func checkRollback(ctx context.Context, s *subject) ([]finding.Fault, error) {
 	if s.core() != nil || s.plan.Rendered == nil {
 		return nil, nil
 	}
+
 	var found []finding.Fault
-	f, to := finding.Fault{Severity: finding.Warning, Code: finding.ChartDowngrade, Field: "spec.version"}, s.plan.Chart.Ref
+	f := finding.Fault{Severity: finding.Warning, Code: finding.ChartDowngrade, Field: "spec.version"}
+	to := s.plan.Chart.Ref
 	ran, err := s.ranVersions(ctx, s.plan)
 	if err != nil {
-		f.Code, f.Message = finding.NotCompared, "the live objects could not be read, so the running chart version is not known"
+		f.Code = finding.NotCompared
+		f.Message = "the live objects could not be read, so the running chart version is not known"
 		found = append(found, f)
 	}
+
 	target, _ := semver.NewVersion(to.Version)
 	for _, text := range ran {
 		if from, err := semver.StrictNewVersion(text); err == nil && target != nil && target.LessThan(from) {
@@ -38,10 +42,12 @@ func checkRollback(ctx context.Context, s *subject) ([]finding.Fault, error) {
 			return append(found, f), nil
 		}
 	}
+
 	return found, nil
 }
 
-// ranVersions returns the chart versions of the status and of the Deployments: an adopted, restored or re-created resource has no status.
+// ranVersions returns the chart versions of the status and of the Deployments: an adopted, restored
+// or re-created resource has no status.
 func (r *Reviewer) ranVersions(ctx context.Context, p plan.Plan) ([]string, error) {
 	status := p.Resource.Object().GetReleaseStatus()
 	cluster, live := r.Facts.(LiveCharts)
@@ -49,12 +55,15 @@ func (r *Reviewer) ranVersions(ctx context.Context, p plan.Plan) ([]string, erro
 	if !live {
 		return ran, nil
 	}
+
 	labels, err := cluster.ChartLabels(ctx, p.Release.Namespace)
 	for _, o := range p.Rendered.Objects {
-		if version, ok := strings.CutPrefix(labels[o.GetName()], p.Chart.Ref.Name+"-"); ok && o.GetKind() == "Deployment" {
+		version, ok := strings.CutPrefix(labels[o.GetName()], p.Chart.Ref.Name+"-")
+		if ok && o.GetKind() == "Deployment" {
 			version, _, _ = strings.Cut(version, "_") // A label has build metadata after an underscore.
 			ran = append(ran, version)
 		}
 	}
+
 	return ran, err
 }

@@ -17,27 +17,36 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 )
 
-// checkWithoutChart is for a write whose chart has not arrived. Most values mean the same to the running chart, so changed ones are
-// checked against that. The last finding says which checks were not made.
+// checkWithoutChart is for a write whose chart has not arrived. Most values mean the same to the
+// running chart, so changed ones are checked against that. The last finding says which checks were
+// not made.
 func (s *subject) checkWithoutChart(ctx context.Context, known finding.Verdict) []finding.Fault {
-	if s.request.Inputs != nil || s.request.Baseline != nil || s.plan.Resource == nil || s.core() == nil || !awaitsChart(s.plan.Inputs) {
+	if s.request.Inputs != nil || s.request.Baseline != nil || s.plan.Resource == nil || s.core() == nil ||
+		!awaitsChart(s.plan.Inputs) {
 		return nil
 	}
+
 	notice := finding.Fault{
-		Severity: finding.Warning, Code: finding.ChartPending, Field: "spec.version",
-		Message: "the chart of this version is not available yet, so its schema, the rendered objects and their effect on the running instance are not checked",
-		Notes:   []string{"the operator checks these before it applies the version"},
-		Fixes:   []finding.Fix{{When: "to see the result first", Do: "repeat the dry run"}},
+		Severity: finding.Warning,
+		Code:     finding.ChartPending,
+		Field:    "spec.version",
+		Message:  "the chart of this version is not available yet, so its schema, the rendered objects and their effect on the running instance are not checked",
+		Notes:    []string{"the operator checks these before it applies the version"},
+		Fixes:    []finding.Fix{{When: "to see the result first", Do: "repeat the dry run"}},
 	}
 	running := s.core().Status.RanVersion()
 	if running == "" || s.changesOnlyVersion() {
 		return []finding.Fault{notice}
 	}
+
 	second, err := s.reviewWithChart(ctx, running)
 	if err != nil {
-		notice = notice.WithNote(fmt.Sprintf("the values could not be checked against the running chart %s either", running))
+		notice = notice.WithNote(
+			fmt.Sprintf("the values could not be checked against the running chart %s either", running),
+		)
 		return []finding.Fault{notice}
 	}
+
 	switch {
 	case second.Plan.Rendered == nil:
 		notice = notice.WithNote(fmt.Sprintf("the running chart %s did not render the values either", running))
@@ -46,6 +55,7 @@ func (s *subject) checkWithoutChart(ctx context.Context, known finding.Verdict) 
 	default:
 		notice = notice.WithNote(fmt.Sprintf("the values were checked against the running chart %s instead", running))
 	}
+
 	return append(ofRunningChart(known.Faults, second.Verdict.Faults, running), notice)
 }
 
@@ -54,12 +64,16 @@ func awaitsChart(in plan.Inputs) bool {
 	_, unread := errors.AsType[*chart.IndexError](in.VersionErr)
 	_, pending := errors.AsType[*chart.PendingError](in.ChartErr)
 	missing, notFound := errors.AsType[*chart.NotFoundError](in.ChartErr)
-	return unread || pending || notFound && missing.MayExist
+	return unread || pending || (notFound && missing.MayExist)
 }
 
 func (s *subject) changesOnlyVersion() bool {
 	old := s.request.Old
-	return old != nil && apiequality.Semantic.DeepEqual(withVersion(old, "").Object["spec"], withVersion(s.request.New, "").Object["spec"])
+	return old != nil &&
+		apiequality.Semantic.DeepEqual(
+			withVersion(old, "").Object["spec"],
+			withVersion(s.request.New, "").Object["spec"],
+		)
 }
 
 // reviewWithChart makes the review again, as if the write and the stored resource both named another chart version.
@@ -69,6 +83,7 @@ func (s *subject) reviewWithChart(ctx context.Context, version string) (Review, 
 	if req.Old != nil {
 		req.Old = withVersion(req.Old, version)
 	}
+
 	other, err := s.subjectOf(req)
 	if err == nil {
 		err = other.reach(ctx, gathered)
@@ -79,6 +94,7 @@ func (s *subject) reviewWithChart(ctx context.Context, version string) (Review, 
 	if other.plan.Chart == nil {
 		return Review{}, fmt.Errorf("open chart %s: %w", version, other.plan.ChartErr)
 	}
+
 	return other.run(ctx)
 }
 
@@ -93,11 +109,17 @@ func withVersion(u *unstructured.Unstructured, version string) *unstructured.Uns
 	return &unstructured.Unstructured{Object: content}
 }
 
-// ofRunningChart returns the findings of the running chart that are not known yet. An invalid object or a danger to data stays an
-// error. Any other is a warning, since the values may be written for the newer chart.
+// ofRunningChart returns the findings of the running chart that are not known yet. An invalid
+// object or a danger to data stays an error. Any other is a warning, since the values may be
+// written for the newer chart.
 func ofRunningChart(known, found []finding.Fault, running string) []finding.Fault {
 	refusing := []finding.Code{
-		finding.ObjectInvalid, finding.UpdateRefused, finding.DataLoss, finding.DataDetached, finding.ServerRemoved, finding.InstanceConflict,
+		finding.ObjectInvalid,
+		finding.UpdateRefused,
+		finding.DataLoss,
+		finding.DataDetached,
+		finding.ServerRemoved,
+		finding.InstanceConflict,
 	}
 	ofVersion := []finding.Code{finding.VersionDowngrade, finding.UpgradePathBroken}
 	var out []finding.Fault
@@ -112,5 +134,6 @@ func ofRunningChart(known, found []finding.Fault, running string) []finding.Faul
 		f.Message = fmt.Sprintf("with the running chart %s: %s", running, f.Message)
 		out = append(out, f)
 	}
+
 	return out
 }

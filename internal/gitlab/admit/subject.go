@@ -57,7 +57,13 @@ type subject struct {
 
 // subjectOf decodes the objects of a request.
 func (r *Reviewer) subjectOf(req Request) (*subject, error) {
-	s := &subject{Reviewer: r, request: req, baseline: req.Baseline, reached: decoded, found: map[string][]finding.Fault{}}
+	s := &subject{
+		Reviewer: r,
+		request:  req,
+		baseline: req.Baseline,
+		reached:  decoded,
+		found:    map[string][]finding.Fault{},
+	}
 	if s.baseline == nil {
 		s.baseline = storedBaseline{s}
 	}
@@ -68,16 +74,20 @@ func (r *Reviewer) subjectOf(req Request) (*subject, error) {
 		if err != nil {
 			return nil, fmt.Errorf("read %s: %w", s.resource.Release(), err)
 		}
-		s.object, s.renders = &unstructured.Unstructured{Object: content}, !req.NoRender
+		s.object = &unstructured.Unstructured{Object: content}
+		s.renders = !req.NoRender
 		s.object.SetGroupVersionKind(v2alpha1.GroupVersion.WithKind(kinds.Of(typed)))
 		return s, nil
 	}
+
 	s.object = withStatusOf(req.Old, req.New)
 	resource, whole, err := read(s.object)
 	if err != nil || resource == nil {
 		return s, err
 	}
-	s.resource, s.renders = resource, whole && !req.NoRender
+
+	s.resource = resource
+	s.renders = whole && !req.NoRender
 	if req.Old != nil {
 		old, _, err := read(req.Old)
 		if err != nil {
@@ -87,6 +97,7 @@ func (r *Reviewer) subjectOf(req Request) (*subject, error) {
 			s.before = old.Object()
 		}
 	}
+
 	return s, nil
 }
 
@@ -122,10 +133,12 @@ func (s *subject) gather(ctx context.Context) error {
 			return err
 		}
 	}
+
 	in, err := plan.Gather(ctx, s.Facts, s.resource, s.Settings)
 	if err != nil {
 		return fmt.Errorf("gather what the check needs: %w", err)
 	}
+
 	s.plan.Inputs = in
 	return nil
 }
@@ -137,6 +150,7 @@ func (s *subject) compose(ctx context.Context) error {
 	if len(s.certain) > 0 {
 		compose = untilDeadline(ctx, compose)
 	}
+
 	made, err := compose()
 	if err == nil && !finding.Refused(made.Faults) {
 		err = ctx.Err()
@@ -144,6 +158,7 @@ func (s *subject) compose(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("check %s: %w", s.resource.Release(), err)
 	}
+
 	s.plan = made
 	return nil
 }
@@ -158,7 +173,8 @@ func withStatusOf(stored, u *unstructured.Unstructured) *unstructured.Unstructur
 	return &unstructured.Unstructured{Object: content}
 }
 
-// previous returns the stored resource as a subject of its own. It is nil where there is none, or it cannot be read in time.
+// previous returns the stored resource as a subject of its own. It is nil where there is none, or
+// it cannot be read in time.
 func (s *subject) previous(ctx context.Context, wanted stage) *subject {
 	s.storedOnce.Do(func() {
 		if s.request.Old == nil {
@@ -175,12 +191,13 @@ func (s *subject) previous(ctx context.Context, wanted stage) *subject {
 	return s.stored
 }
 
-// render renders the chart once, unless its values are refused already: what its templates say of those is the same in other
-// words. Nothing is found of a stored resource, so that is rendered whatever is wrong with its values.
+// render renders the chart once, unless its values are refused already: what its templates say of
+// those is the same in other words. Nothing is found of a stored resource, so that is rendered
+// whatever is wrong with its values.
 func (s *subject) render(ctx context.Context) {
 	skip := s.request.SkipRender
 	switch {
-	case !s.renders || skip != nil && skip(s.plan):
+	case !s.renders || (skip != nil && skip(s.plan)):
 	case !finding.StopsRender(s.found[valuesCheck]):
 		s.rendering = s.plan.Render(ctx, s.Tools)
 	case s.request.RenderRefused:
@@ -213,11 +230,15 @@ func (s *subject) notRead(err error, message string) []finding.Fault {
 	return []finding.Fault{{Severity: finding.Warning, Code: finding.NotCompared, Message: message}}
 }
 
-// storedSuspended lets the webhook store a change of a suspended resource that would be refused. Nothing is applied before it is
-// resumed, and the reconciler checks it then.
+// storedSuspended lets the webhook store a change of a suspended resource that would be refused.
+// Nothing is applied before it is resumed, and the reconciler checks it then.
 func (s *subject) storedSuspended(faults []finding.Fault) []finding.Fault {
 	suspended, _, _ := unstructured.NestedBool(s.object.Object, "spec", "suspend")
-	return finding.Soften(faults, finding.Because("nothing is applied while the resource is suspended"), func(finding.Fault) bool {
-		return suspended && s.request.Baseline == nil
-	})
+	return finding.Soften(
+		faults,
+		finding.Because("nothing is applied while the resource is suspended"),
+		func(finding.Fault) bool {
+			return suspended && s.request.Baseline == nil
+		},
+	)
 }

@@ -78,31 +78,40 @@ func Decide(o Observation) Action {
 	if o.StepApplied {
 		return d.decideStep()
 	}
+
 	var passed []v2alpha1.UpgradeStep
 	if Cancelable(&o.Core.Status) {
 		var action Action
-		if action, passed = d.decidePreparation(); action.Kind != "" {
+		action, passed = d.decidePreparation()
+		if action.Kind != "" {
 			action.Passed = passed
 			return action
 		}
 	} else if o.Core.Status.Upgrade != nil && o.Core.Status.Upgrade.Step.Prepares() {
 		passed = d.succeeded() // The operator stopped between raising the floor and writing the status.
 	}
+
 	action := d.decideApply()
 	action.Passed = passed
 	return action
 }
 
-// Cancelable reports whether the next hop has changed nothing yet, so that it can wait. A half-migrated database never waits: see
-// ReplacesHop for the patch that takes its place.
+// Cancelable reports whether the next hop has changed nothing yet, so that it can wait. A
+// half-migrated database never waits: see ReplacesHop for the patch that takes its place.
 func Cancelable(s *v2alpha1.GitLabCoreStatus) bool {
 	begun := s.BegunHop()
 	return s.Version != "" && s.RanVersion() == s.Version && (begun == nil || begun.Version == s.Version)
 }
 
-// Hop returns the first hop of a path: at the step that the status has on record, or else at the first one that changes something.
+// Hop returns the first hop of a path: at the step that the status has on record, or else at the
+// first one that changes something.
 func Hop(s *v2alpha1.GitLabCoreStatus, path []string, now time.Time) v2alpha1.UpgradeStatus {
-	hop := v2alpha1.UpgradeStatus{Version: path[0], Hop: 1, Step: upgrade.Steps()[0], StepStartedAt: metav1.NewTime(now)}
+	hop := v2alpha1.UpgradeStatus{
+		Version:       path[0],
+		Hop:           1,
+		Step:          upgrade.Steps()[0],
+		StepStartedAt: metav1.NewTime(now),
+	}
 	switch before := s.Upgrade; {
 	case before == nil:
 	case before.Step.Prepares():
@@ -114,6 +123,7 @@ func Hop(s *v2alpha1.GitLabCoreStatus, path []string, now time.Time) v2alpha1.Up
 	default:
 		hop.Hop = before.Hop
 	}
+
 	hop.Hops = hop.Hop + int32(len(path)) - 1 //nolint:gosec // a path has a hop for each minor
 	return hop
 }

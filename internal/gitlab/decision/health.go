@@ -8,7 +8,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
-// maxFinding and maxFindings bound what a message says of one component and of all, so that the advice after it fits into a condition.
+// maxFinding and maxFindings bound what a message says of one component and of all, so that the
+// advice after it fits into a condition.
 const (
 	maxFinding  = 300
 	maxFindings = 480
@@ -25,8 +26,9 @@ func (d decider) unhealthyOf(apps ...string) []Component {
 	return slices.DeleteFunc(slices.Clone(d.Unhealthy), func(c Component) bool { return !slices.Contains(apps, c.App) })
 }
 
-// ignoresHealth reports whether a person has let this one step of this one hop go on. Each gate is opened separately: an
-// instance whose Gitaly is down may begin a hop, and still not migrate before the new Gitaly runs.
+// ignoresHealth reports whether a person has let this one step of this one hop go on. Each gate is
+// opened separately: an instance whose Gitaly is down may begin a hop, and still not migrate before
+// the new Gitaly runs.
 func (d decider) ignoresHealth(step v2alpha1.UpgradeStep) bool {
 	return strings.TrimSpace(d.Core.Annotations[v2alpha1.AnnotationIgnoreHealth]) == d.gate(step)
 }
@@ -42,13 +44,15 @@ func (d decider) ignoreCommand(step v2alpha1.UpgradeStep) string {
 func (d decider) describe(components []Component) string {
 	found := make([]readiness.Finding, len(components))
 	for i, c := range components {
-		if found[i] = c.Finding; len(c.Message) > maxFinding {
+		found[i] = c.Finding
+		if len(c.Message) > maxFinding {
 			found[i].Message = strings.ToValidUTF8(c.Message[:maxFinding], "") + "..."
 		}
 		if c.FailedJob != "" {
 			found[i].Message = readiness.WithRerun(found[i].Message, d.Core.Namespace, c.FailedJob)
 		}
 	}
+
 	said := readiness.Findings(found)
 	text := said[0]
 	for _, next := range said[1:] {
@@ -57,11 +61,13 @@ func (d decider) describe(components []Component) string {
 		}
 		text += "; " + next
 	}
+
 	return text
 }
 
-// blame names the unhealthy workloads as the possible cause of a failed preflight or backup, and the way on without them. A later
-// patch that would repair them waits for those Jobs too. It is empty where every workload is healthy.
+// blame names the unhealthy workloads as the possible cause of a failed preflight or backup, and
+// the way on without them. A later patch that would repair them waits for those Jobs too. It is
+// empty where every workload is healthy.
 func (d decider) blame(wayOn string) string {
 	var names []string
 	for _, c := range d.Unhealthy {
@@ -78,7 +84,8 @@ func (d decider) blame(wayOn string) string {
 	return ". Unhealthy workloads may be the cause: " + strings.Join(names, ", ") + ". Fix them, or " + wayOn
 }
 
-// paused returns the Deployments that others have paused. No upgrade can replace their pods, so no annotation lets one begin.
+// paused returns the Deployments that others have paused. No upgrade can replace their pods, so no
+// annotation lets one begin.
 func (d decider) paused() []Component {
 	return slices.DeleteFunc(slices.Clone(d.Unhealthy), func(c Component) bool { return !c.Paused })
 }

@@ -9,8 +9,9 @@ import (
 type HookRun struct {
 	Generation int64
 	Version    string
-	// Values is the digest of the effective values, which the hooks are rendered from. Unlike a digest of the rendered hooks, it needs
-	// no render, tells nothing of a Secret, and stays the same for a hook with random text.
+	// Values is the digest of the effective values, which the hooks are rendered from. Unlike a
+	// digest of the rendered hooks, it needs no render, tells nothing of a Secret, and stays the
+	// same for a hook with random text.
 	Values string
 }
 
@@ -30,7 +31,9 @@ func (r HookRun) Done(s *v2alpha1.ReleaseStatus) bool {
 
 // Record notes in a status that the run is complete.
 func (r HookRun) Record(s *v2alpha1.ReleaseStatus) {
-	s.HooksGeneration, s.HooksVersion, s.HooksValuesDigest = r.Generation, r.Version, r.Values
+	s.HooksGeneration = r.Generation
+	s.HooksVersion = r.Version
+	s.HooksValuesDigest = r.Values
 }
 
 // AdoptHookRun completes the status of an earlier operator, whose hooks count as run for the values that it applied.
@@ -40,8 +43,9 @@ func AdoptHookRun(s *v2alpha1.ReleaseStatus) {
 	}
 }
 
-// HooksAgain reports whether the hooks have to run again after the outcome that Initialized reports: a spec that gives no release, a
-// hook that failed, a GitLabSecrets that the API server refused. A wait, a failed read and a check that the webhook missed are no reason.
+// HooksAgain reports whether the hooks have to run again after the outcome that Initialized
+// reports: a spec that gives no release, a hook that failed, a GitLabSecrets that the API server
+// refused. A wait, a failed read and a check that the webhook missed are no reason.
 func HooksAgain(initialized outcome.Outcome) bool {
 	switch o := initialized.(type) {
 	case outcome.Refuse:

@@ -45,7 +45,8 @@ type Observation struct {
 	// LastFailure is Action.Failure of the last reconcile that held the hop. It is nil after a restart of the operator.
 	LastFailure *Failure
 
-	// NotStarted says why StartPreflight or StartBackup created no Job in this reconcile. Continue means that there is nothing to run.
+	// NotStarted says why StartPreflight or StartBackup created no Job in this reconcile. Continue
+	// means that there is nothing to run.
 	NotStarted map[v2alpha1.UpgradeStep]outcome.Outcome
 	// StepApplied says that ApplyStep has succeeded in this reconcile.
 	StepApplied bool
@@ -78,7 +79,8 @@ type Job struct {
 	// BatchedPending says that a preflight has found batched background migrations that are pending.
 	BatchedPending bool
 
-	// Outdated says that a person has changed the spec since it was created, or is deleting it. Suspending is no such change.
+	// Outdated says that a person has changed the spec since it was created, or is deleting it.
+	// Suspending is no such change.
 	Outdated bool
 	// OtherPod says that the step would now be run with another pod template.
 	OtherPod bool
@@ -90,7 +92,8 @@ type Job struct {
 	Unverified bool
 	// Evicted says that its last pod was evicted.
 	Evicted bool
-	// Working says that a container runs, and NeverStarted that none has although its pods are there or cannot be created.
+	// Working says that a container runs, and NeverStarted that none has although its pods are
+	// there or cannot be created.
 	Working, NeverStarted bool
 	// Retrying says that a pod has failed and Kubernetes starts another.
 	Retrying bool

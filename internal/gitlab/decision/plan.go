@@ -19,7 +19,8 @@ const (
 	Gathering Stage = iota
 	// Planning checks the spec and renders its chart; Initialized says how it ended.
 	Planning
-	// Recording writes the kinds of the release into the status. A reconcile that ends here says nothing about the resource.
+	// Recording writes the kinds of the release into the status. A reconcile that ends here says
+	// nothing about the resource.
 	Recording
 	// Preparing generates Secrets and runs the hooks; Initialized says how it ended.
 	Preparing
@@ -96,7 +97,8 @@ func (e Ending) waitsBriefly() bool {
 
 // State is what a reconcile has read before it changes anything.
 type State struct {
-	// Core is the resource. Recovered says that its version was found in the namespace, and is not in the stored status yet.
+	// Core is the resource. Recovered says that its version was found in the namespace, and is not
+	// in the stored status yet.
 	Core      *v2alpha1.GitLabCore
 	Recovered bool
 	// Unresolved stops where the resource is suspended, or there is no version to work on.
@@ -119,9 +121,11 @@ type Data struct {
 	Keys, Claims outcome.Outcome
 	// ClaimsErr says why the claims could not be read.
 	ClaimsErr error
-	// HasGenerator says that a GitLabSecrets declares the lost Secrets, and GeneratorReports that its status reports the loss.
+	// HasGenerator says that a GitLabSecrets declares the lost Secrets, and GeneratorReports that
+	// its status reports the loss.
 	HasGenerator, GeneratorReports bool
-	// AwaitsCopy describes a deleted Secret that the workloads mount and whose copy the values name. It is nil if there is none.
+	// AwaitsCopy describes a deleted Secret that the workloads mount and whose copy the values
+	// name. It is nil if there is none.
 	AwaitsCopy *metav1.Condition
 }
 
@@ -147,13 +151,14 @@ type Plan struct {
 	HeldValues *metav1.Condition
 }
 
-// Choose returns the plan of a reconcile. A claim at risk comes before every other reason to stop, since no other condition reports it.
-// A lost Secret comes next, except for a suspension.
+// Choose returns the plan of a reconcile. A claim at risk comes before every other reason to stop,
+// since no other condition reports it. A lost Secret comes next, except for a suspension.
 func Choose(s State) Plan {
 	p := Plan{Ending: s.Unresolved, HeldValues: HeldValues(&s.Core.Status)}
 	if !p.Ending.Stops() {
 		p.HeldValues, p.Ending = s.postponeValues()
 	}
+
 	switch {
 	case s.Data.Claims.Stops():
 		p.Ending = Ending{Outcome: s.Data.Claims}
@@ -165,6 +170,7 @@ func Choose(s State) Plan {
 	default:
 		p.Ending = Ending{Stage: Preparing, Outcome: s.Data.Keys}
 	}
+
 	switch {
 	case p.Ending.Stops():
 		p.Task = Stop
@@ -173,6 +179,7 @@ func Choose(s State) Plan {
 	default:
 		p.Task = ApplyVersion
 	}
+
 	return p
 }
 
@@ -187,14 +194,17 @@ func (s State) postponeValues() (*metav1.Condition, Ending) {
 	case status.Version == "" || s.Recovered:
 		return nil, Ending{}
 	}
+
 	held, o := holdValues(refusal{Core: s.Core, Version: s.Asked, Why: s.Upgradeable, ValuesChanged: s.ValuesChanged})
 	if !o.Stops() {
 		return nil, Ending{}
 	}
+
 	return held, Ending{Stage: StageOfHold(&status.ReleaseStatus), Outcome: o}
 }
 
-// StageOfHold is the stage of a reconcile that postpones a change. It leaves Initialized alone if that is True for the running version.
+// StageOfHold is the stage of a reconcile that postpones a change. It leaves Initialized alone if
+// that is True for the running version.
 func StageOfHold(s *v2alpha1.ReleaseStatus) Stage {
 	if apimeta.IsStatusConditionTrue(s.Conditions, v2alpha1.ConditionInitialized) {
 		return Gathering

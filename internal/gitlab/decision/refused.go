@@ -22,21 +22,25 @@ type refusal struct {
 	ValuesChanged bool
 }
 
-// holdValues keeps the values that came with a refused version from the running chart, as the gates of a hop do. It returns the
-// condition Progressing, by which the next reconcile knows of it, and what this one ends with. The condition is nil where the values are applied.
+// holdValues keeps the values that came with a refused version from the running chart, as the gates
+// of a hop do. It returns the condition Progressing, by which the next reconcile knows of it, and
+// what this one ends with. The condition is nil where the values are applied.
 func holdValues(r refusal) (*metav1.Condition, outcome.Outcome) {
 	if !r.holdsValues() {
 		return nil, outcome.Continue{}
 	}
 	return &metav1.Condition{
-		Type: v2alpha1.ConditionProgressing, Status: metav1.ConditionFalse, Reason: v2alpha1.ReasonValuesHeld,
+		Type:    v2alpha1.ConditionProgressing,
+		Status:  metav1.ConditionFalse,
+		Reason:  v2alpha1.ReasonValuesHeld,
 		Message: "the changed values are postponed until the requested version can be deployed; " + applyFirst(r.Core),
 	}, WithIntro("the changed values are postponed ("+applyFirst(r.Core)+")", r.Why)
 }
 
 // HeldValues returns the condition of holdValues if the status has it.
 func HeldValues(s *v2alpha1.GitLabCoreStatus) *metav1.Condition {
-	if c := apimeta.FindStatusCondition(s.Conditions, v2alpha1.ConditionProgressing); c != nil && c.Reason == v2alpha1.ReasonValuesHeld {
+	c := apimeta.FindStatusCondition(s.Conditions, v2alpha1.ConditionProgressing)
+	if c != nil && c.Reason == v2alpha1.ReasonValuesHeld {
 		return c
 	}
 	return nil
@@ -45,7 +49,8 @@ func HeldValues(s *v2alpha1.GitLabCoreStatus) *metav1.Condition {
 func (r refusal) holdsValues() bool {
 	status := &r.Core.Status
 	waiting := status.Upgrade != nil && status.Upgrade.Step.Prepares()
-	followsRunning := r.Core.Spec.Version.Type != v2alpha1.VersionStatic && version.Covers(r.Core.Spec.Version, status.Version)
+	followsRunning := r.Core.Spec.Version.Type != v2alpha1.VersionStatic &&
+		version.Covers(r.Core.Spec.Version, status.Version)
 	switch {
 	case !r.ValuesChanged || !Cancelable(status) || r.Version == status.Version:
 		return false
@@ -60,10 +65,12 @@ func (r refusal) holdsValues() bool {
 	case status.RejectedVersion != "":
 		return status.RejectedVersion != r.Version
 	}
+
 	before := apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionUpgradeable)
 	now := condition.Rule{}.From(r.Why)
 	// The status does not have the version, but another one is refused in other words.
-	return before == nil || before.Reason != now.Reason || !followsRunning && before.Message != condition.Truncate(now.Message)
+	return before == nil || before.Reason != now.Reason ||
+		(!followsRunning && before.Message != condition.Truncate(now.Message))
 }
 
 // applyFirst says how held values reach the running chart.

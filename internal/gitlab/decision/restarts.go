@@ -17,10 +17,12 @@ const (
 	ForbidRestart
 )
 
-// RestartAfter chooses by the end of a reconcile of a release that has run and is not suspended. A restart changes no template, so a
-// change that waits or is refused does not hold it up, and neither does an upgrade.
+// RestartAfter chooses by the end of a reconcile of a release that has run and is not suspended. A
+// restart changes no template, so a change that waits or is refused does not hold it up, and
+// neither does an upgrade.
 func RestartAfter(e Ending, policy v2alpha1.SecretChangePolicy, keysMissing bool) Restart {
-	secretsChange := e.Stage == Preparing && (e.Reason() == v2alpha1.ReasonHooksRunning || e.Reason() == v2alpha1.ReasonWaitingForSecrets)
+	secretsChange := e.Stage == Preparing &&
+		(e.Reason() == v2alpha1.ReasonHooksRunning || e.Reason() == v2alpha1.ReasonWaitingForSecrets)
 	keysUnchecked := e.Stage < Upgrading && e.callFailed()
 	switch {
 	case keysMissing:
@@ -41,6 +43,6 @@ type StalePods struct {
 	Stale, Old int64
 }
 
-// RolloutReplaces reports whether a rollout that is under way replaces the pods. New pods that started too early still need a restart:
-// with a wrong password they would never become ready.
-func (s StalePods) RolloutReplaces() bool { return s.Unobserved || s.Old > 0 && s.Stale <= s.Old }
+// RolloutReplaces reports whether a rollout that is under way replaces the pods. New pods that
+// started too early still need a restart: with a wrong password they would never become ready.
+func (s StalePods) RolloutReplaces() bool { return s.Unobserved || (s.Old > 0 && s.Stale <= s.Old) }

@@ -12,18 +12,19 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// Actions are the changes that a reconcile can make before it stores its status and its version record. The reconciler performs them
-// on the cluster, and the simulation on its model.
+// Actions are the changes that a reconcile can make before it stores its status and its version
+// record. The reconciler performs them on the cluster, and the simulation on its model.
 type Actions struct {
 	// PatchJobs stops the sidecars of the observed Jobs that have succeeded.
 	PatchJobs func()
-	// ProtectKeys records the keys, and deletes the hook Jobs that could replace a lost Secret or have to run again. It returns the
-	// condition KeysPresent, or nil to leave it.
+	// ProtectKeys records the keys, and deletes the hook Jobs that could replace a lost Secret or
+	// have to run again. It returns the condition KeysPresent, or nil to leave it.
 	ProtectKeys func() (*metav1.Condition, outcome.Outcome)
 	// RecordClaims records the claims that hold data.
 	RecordClaims func() error
-	// ApplyVersion calls RunRender and RunDeployment for the whole release. If nothing has changed, it repeats an incomplete prune instead,
-	// or corrects drift while the chart is being pulled. It also stops sidecars, and protects claims from Argo CD's pruning.
+	// ApplyVersion calls RunRender and RunDeployment for the whole release. If nothing has changed,
+	// it repeats an incomplete prune instead, or corrects drift while the chart is being pulled. It
+	// also stops sidecars, and protects claims from Argo CD's pruning.
 	ApplyVersion func() Ending
 	// Upgrade calls RunUpgrade.
 	Upgrade func() Ending
@@ -40,7 +41,8 @@ type Actions struct {
 // Summary is how a reconcile went.
 type Summary struct {
 	Ending Ending
-	// HeldValues is the condition Progressing while values are postponed, and Keys the condition KeysPresent. Either may be nil.
+	// HeldValues is the condition Progressing while values are postponed, and Keys the condition
+	// KeysPresent. Either may be nil.
 	HeldValues, Keys *metav1.Condition
 }
 
@@ -65,6 +67,7 @@ func Run(s State, do Actions) Summary {
 	if upkeep := UpkeepAfter(end, KeysLost(keys)); upkeep != LeaveAlone && !s.Core.Spec.Suspend {
 		do.CorrectDrift(upkeep, end)
 	}
+
 	do.Inspect(end)
 	reported := cmp.Or(keys, apimeta.FindStatusCondition(s.Core.Status.Conditions, v2alpha1.ConditionKeysPresent))
 	keysMissing := reported != nil && reported.Status == metav1.ConditionFalse
@@ -91,8 +94,8 @@ func runTask(s State, plan Plan, do Actions) Ending {
 // KeysLost reports whether a condition KeysPresent, which may be nil, stops every change.
 func KeysLost(keys *metav1.Condition) bool { return keys != nil && ReportsSecret(keys.Reason) }
 
-// copyIsOverdue reports whether a deleted Secret counts as lost, because the change to its copy is not on its way. A loss that was
-// reported stays so until the change is applied.
+// copyIsOverdue reports whether a deleted Secret counts as lost, because the change to its copy is
+// not on its way. A loss that was reported stays so until the change is applied.
 func copyIsOverdue(core *v2alpha1.GitLabCore, e Ending) bool {
 	if e.Stage >= Upgrading {
 		return false
@@ -104,7 +107,8 @@ func copyIsOverdue(core *v2alpha1.GitLabCore, e Ending) bool {
 
 // RenderActions take a version up to its hooks. A nil action is left out.
 type RenderActions struct {
-	// CheckPlan renders and checks the release. It deletes the running hook Jobs if the values name a Secret that lacks the keys.
+	// CheckPlan renders and checks the release. It deletes the running hook Jobs if the values name
+	// a Secret that lacks the keys.
 	CheckPlan func() Ending
 	// RecheckClaims finds a claim that was deleted during the render.
 	RecheckClaims func() Ending
@@ -121,7 +125,8 @@ func RunRender(do RenderActions) Ending {
 
 // DeploymentActions put a rendered version, or one step of an upgrade, into the cluster.
 type DeploymentActions struct {
-	// RunHooks creates the hooks and stops their sidecars. It deletes them by their policy, and before it runs them again.
+	// RunHooks creates the hooks and stops their sidecars. It deletes them by their policy, and
+	// before it runs them again.
 	RunHooks func() Ending
 	// RecordAttempt raises the version floor, so that no earlier version can follow a migration.
 	RecordAttempt func() Ending
@@ -156,12 +161,15 @@ type UpgradeActions struct {
 	Decided func(Action)
 	// DeleteJob deletes a migration, preflight or backup Job that is outdated, evicted or due for a retry.
 	DeleteJob func(name string) error
-	// StartPreparation creates the preflight or the backup Job. See Observation.NotStarted for the outcome, which is nil for a new Job.
+	// StartPreparation creates the preflight or the backup Job. See Observation.NotStarted for the
+	// outcome, which is nil for a new Job.
 	StartPreparation func(v2alpha1.UpgradeStep) (notStarted outcome.Outcome, end Ending)
-	// ApplyStep calls RunRender and RunDeployment for one step, and prunes only workloads, among them the webservice and Sidekiq
-	// Deployments that an adopted Helm release has left. A chart without migrations is applied whole.
+	// ApplyStep calls RunRender and RunDeployment for one step, and prunes only workloads, among
+	// them the webservice and Sidekiq Deployments that an adopted Helm release has left. A chart
+	// without migrations is applied whole.
 	ApplyStep func() Ending
-	// StartJob creates the Job of the step. If the reconcile has not rendered that Job yet, it does the work of ApplyStep instead.
+	// StartJob creates the Job of the step. If the reconcile has not rendered that Job yet, it does
+	// the work of ApplyStep instead.
 	StartJob func() Ending
 	// ApplyRunning is Actions.ApplyVersion for the running version, while the action keeps the upgrade from beginning.
 	ApplyRunning func(Action) Ending
@@ -183,6 +191,7 @@ func RunUpgrade(do UpgradeActions) (last UpgradeResult, end Ending) {
 		if err != nil {
 			return last, end.Stage.Fail(v2alpha1.ReasonDiscoveryFailed, err)
 		}
+
 		o.NotStarted = notStarted
 		last = UpgradeResult{Action: Decide(o), sameValues: !o.ValuesChanged}
 		do.Decided(last.Action)
@@ -208,10 +217,12 @@ func RunUpgrade(do UpgradeActions) (last UpgradeResult, end Ending) {
 		case NextStep, CompleteHop: // The next reconcile goes on, once the status has the step.
 			return last, end.Stage.End(outcome.Wait{Reason: v2alpha1.ReasonUpgrading})
 		}
+
 		if end.Stops() || end.Stage > Upgrading {
 			return last, end
 		}
 	}
+
 	return last, end.Stage.End(Wait(v2alpha1.ReasonUpgrading, fmt.Sprintf(
 		"the upgrade to chart %s waits until Job %s is deleted; check its finalizers", last.Upgrade.Version, last.Job)))
 }
@@ -226,8 +237,14 @@ func applyWhileWaiting(do UpgradeActions, action Action) Ending {
 	return end
 }
 
-// BegunHop returns the hop of a reconcile if one of its steps was applied, now or earlier, and otherwise nil. Floor is the new version floor.
-func BegunHop(old *v2alpha1.GitLabCoreStatus, hop *v2alpha1.UpgradeStatus, stage Stage, floor string) *v2alpha1.UpgradeStatus {
+// BegunHop returns the hop of a reconcile if one of its steps was applied, now or earlier, and
+// otherwise nil. Floor is the new version floor.
+func BegunHop(
+	old *v2alpha1.GitLabCoreStatus,
+	hop *v2alpha1.UpgradeStatus,
+	stage Stage,
+	floor string,
+) *v2alpha1.UpgradeStatus {
 	switch {
 	case hop == nil || stage >= Upgrading:
 		return hop
@@ -240,7 +257,12 @@ func BegunHop(old *v2alpha1.GitLabCoreStatus, hop *v2alpha1.UpgradeStatus, stage
 }
 
 // Status returns status.upgrade, given the new versions and the result of BegunHop.
-func (r UpgradeResult) Status(old *v2alpha1.GitLabCoreStatus, next *v2alpha1.ReleaseStatus, begun *v2alpha1.UpgradeStatus, now time.Time) *v2alpha1.UpgradeStatus {
+func (r UpgradeResult) Status(
+	old *v2alpha1.GitLabCoreStatus,
+	next *v2alpha1.ReleaseStatus,
+	begun *v2alpha1.UpgradeStatus,
+	now time.Time,
+) *v2alpha1.UpgradeStatus {
 	switch {
 	case next.Version == next.TargetVersion:
 		return nil

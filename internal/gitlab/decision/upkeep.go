@@ -9,8 +9,9 @@ type Upkeep int
 const (
 	// Repair puts back what was applied last.
 	Repair Upkeep = iota
-	// RepairUpdatable leaves out what a change that only waits for its hooks could not update. A person has deleted it to make room.
-	// While the change is not rendered yet, that may be any StatefulSet.
+	// RepairUpdatable leaves out what a change that only waits for its hooks could not update. A
+	// person has deleted it to make room. While the change is not rendered yet, that may be any
+	// StatefulSet.
 	RepairUpdatable
 	// RepairWithoutPods leaves out the workloads and Jobs, whose pods may have the last copy of lost keys.
 	RepairWithoutPods
@@ -20,8 +21,9 @@ const (
 	LeaveAlone
 )
 
-// UpkeepAfter chooses the upkeep by the end of the reconcile. Nothing is applied while a GitLabSecrets is not ready, or after a call that
-// the cluster refused or did not answer. A hook that is stuck says nothing about either, and may last for days.
+// UpkeepAfter chooses the upkeep by the end of the reconcile. Nothing is applied while a
+// GitLabSecrets is not ready, or after a call that the cluster refused or did not answer. A hook
+// that is stuck says nothing about either, and may last for days.
 func UpkeepAfter(e Ending, keysLost bool) Upkeep {
 	switch {
 	case e.Stage >= Upgrading || e.Reason() == v2alpha1.ReasonHelmReleaseExists:
@@ -37,5 +39,6 @@ func UpkeepAfter(e Ending, keysLost bool) Upkeep {
 	case e.waitsBriefly():
 		return RepairUpdatable
 	}
+
 	return Repair
 }

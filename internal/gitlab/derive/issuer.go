@@ -6,8 +6,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// defaultIssuer turns the chart's ACME issuer off unless the written values have the email address without which it does not
-// render. The issuer that is on by default is that of the Ingress before chart 10, and that of the Gateway from then on.
+// defaultIssuer turns the chart's ACME issuer off unless the written values have the email address
+// without which it does not render. The issuer that is on by default is that of the Ingress before
+// chart 10, and that of the Gateway from then on.
 func defaultIssuer(b *values.Builder, chartVersion string, written []values.Layer) {
 	if textAt(values.Merge(written...), "certmanager-issuer", "email") != "" {
 		return

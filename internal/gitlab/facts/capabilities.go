@@ -12,7 +12,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/render/capabilities"
 )
 
-// ReadCapabilities asks the cluster which APIs it serves. If only some groups do not answer, the result is marked as partial.
+// ReadCapabilities asks the cluster which APIs it serves. If only some groups do not answer, the
+// result is marked as partial.
 func ReadCapabilities(ctx context.Context, d discovery.DiscoveryInterface) (plan.Capabilities, error) {
 	served, err := capabilities.Read(ctx, d)
 	if partial, ok := errors.AsType[*capabilities.PartialError](err); ok {

@@ -24,24 +24,28 @@ func (c WithSecrets) SecretProblem(ctx context.Context, namespace string, use se
 		problem, _ := plan.ReadSecretProblem(ctx, c, namespace, use)
 		return problem
 	}
+
 	limited, cancel := context.WithTimeout(ctx, cacheTimeout)
 	defer cancel()
 	cached := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: plan.KindSecret}}
 	if c.Seen.SecretVersions.Get(limited, client.ObjectKey{Namespace: namespace, Name: use.Name}, cached) != nil {
 		return ""
 	}
+
 	c.Seen.mu.Lock()
 	problem, known := c.Seen.formats[formatCheck{content(&cached.ObjectMeta, nil).Identity, use.Key, use.Bucket, use.Format}]
 	c.Seen.mu.Unlock()
 	if known {
 		return problem
 	}
+
 	problem, identity := plan.ReadSecretProblem(ctx, c, namespace, use)
 	c.Seen.mu.Lock()
 	defer c.Seen.mu.Unlock()
 	if c.Seen.formats == nil || len(c.Seen.formats) >= maxSeen {
 		c.Seen.formats = map[formatCheck]string{}
 	}
+
 	c.Seen.formats[formatCheck{identity, use.Key, use.Bucket, use.Format}] = problem
 	return problem
 }

@@ -16,18 +16,21 @@ import (
 
 // +kubebuilder:rbac:groups=helm.toolkit.fluxcd.io,resources=helmreleases,verbs=list
 
-// HelmReleases returns the HelmReleases of the cluster, since any of them may install into the namespace. An operator that is
-// confined to some namespaces gets those of that namespace. A cluster without Flux has none.
+// HelmReleases returns the HelmReleases of the cluster, since any of them may install into the
+// namespace. An operator that is confined to some namespaces gets those of that namespace. A
+// cluster without Flux has none.
 func (c *Cluster) HelmReleases(ctx context.Context, namespace string) ([]unstructured.Unstructured, error) {
 	if !c.watches(namespace) {
 		return nil, nil
 	}
+
 	var list unstructured.UnstructuredList
 	list.SetGroupVersionKind(schema.GroupVersionKind{Group: flux.GroupHelm, Version: "v2", Kind: "HelmReleaseList"})
 	err := c.Objects.live.List(ctx, &list)
 	if apierrors.IsForbidden(err) {
 		err = c.Objects.live.List(ctx, &list, client.InNamespace(namespace))
 	}
+
 	switch {
 	case apimeta.IsNoMatchError(err) || apierrors.IsNotFound(err):
 		return nil, nil
@@ -36,5 +39,6 @@ func (c *Cluster) HelmReleases(ctx context.Context, namespace string) ([]unstruc
 	case err != nil:
 		return nil, fmt.Errorf("list HelmReleases: %w", err)
 	}
+
 	return list.Items, nil
 }

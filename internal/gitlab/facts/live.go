@@ -21,11 +21,13 @@ import (
 // maxLive bounds the objects of one kind that an admission request reads.
 const maxLive = 500
 
-// Live returns the workloads and Services of a release, and the claims of its namespace: those of a StatefulSet have no release labels.
+// Live returns the workloads and Services of a release, and the claims of its namespace: those of a
+// StatefulSet have no release labels.
 func (c *Cluster) Live(ctx context.Context, release object.ReleaseKey) ([]*unstructured.Unstructured, error) {
 	if !c.watches(release.Namespace) {
 		return nil, nil
 	}
+
 	claims := schema.GroupVersionKind{Version: "v1", Kind: "PersistentVolumeClaimList"}
 	apps := schema.GroupVersion{Group: "apps", Version: "v1"}.WithKind
 	kinds := []schema.GroupVersionKind{
@@ -49,9 +51,11 @@ func (c *Cluster) Live(ctx context.Context, release object.ReleaseKey) ([]*unstr
 			return err //nolint:wrapcheck // wrapped below
 		})
 	}
+
 	if err := group.Wait(); err != nil {
 		return nil, fmt.Errorf("list the objects of %s: %w", release, err)
 	}
+
 	return slices.Concat(found...), nil
 }
 
@@ -61,13 +65,23 @@ func (c *Cluster) ChartLabels(ctx context.Context, namespace string) (map[string
 	if !c.watches(namespace) {
 		return nil, nil
 	}
+
 	list := metav1.PartialObjectMetadataList{TypeMeta: metav1.TypeMeta{APIVersion: "apps/v1", Kind: "DeploymentList"}}
-	if err := c.Objects.live.List(ctx, &list, client.InNamespace(namespace), client.HasLabels{label}, client.Limit(maxLive)); err != nil {
+	err := c.Objects.live.List(
+		ctx,
+		&list,
+		client.InNamespace(namespace),
+		client.HasLabels{label},
+		client.Limit(maxLive),
+	)
+	if err != nil {
 		return nil, fmt.Errorf("list the Deployments of namespace %s: %w", namespace, err)
 	}
+
 	labels := make(map[string]string, len(list.Items))
 	for _, d := range list.Items {
 		labels[d.Name] = d.Labels[label]
 	}
+
 	return labels, nil
 }

@@ -24,15 +24,24 @@ func (c *Cluster) Records(ctx context.Context, namespace string) (map[string]map
 	if !c.watches(namespace) {
 		return records, nil
 	}
+
 	var list corev1.ConfigMapList
-	err := c.Objects.live.List(ctx, &list, client.InNamespace(namespace), client.HasLabels{"operator.gitlab.com/record-of"}, client.Limit(maxLive))
+	err := c.Objects.live.List(
+		ctx,
+		&list,
+		client.InNamespace(namespace),
+		client.HasLabels{"operator.gitlab.com/record-of"},
+		client.Limit(maxLive),
+	)
 	if err != nil && !apierrors.IsForbidden(err) {
 		return nil, fmt.Errorf("list the version records of namespace %s: %w", namespace, err)
 	}
+
 	for i := range list.Items {
 		if owner, ok := version.RecordOwner(list.Items[i].Name); ok {
 			records[owner] = list.Items[i].Data
 		}
 	}
+
 	return records, nil
 }

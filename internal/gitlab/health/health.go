@@ -119,10 +119,18 @@ func judgeMissing(o Object) Row {
 	case o.IsJob():
 		return unhealthy(Missing, readiness.Finding{Message: readiness.Missing(o.Ref)})
 	case o.IsWorkload():
-		return unhealthy(Missing, readiness.Finding{Message: readiness.Missing(o.Ref), Stuck: true, Down: !o.NeverCreated})
+		return unhealthy(Missing, readiness.Finding{
+			Message: readiness.Missing(o.Ref),
+			Stuck:   true,
+			Down:    !o.NeverCreated,
+		})
 	}
-	return unhealthy(Missing, readiness.Finding{Stuck: true, Message: o.name() +
-		" was deleted, and new pods cannot start without it; restore it, or, if the chart generates it, " + requestReconcile})
+
+	return unhealthy(Missing, readiness.Finding{
+		Stuck: true,
+		Message: o.name() +
+			" was deleted, and new pods cannot start without it; restore it, or, if the chart generates it, " + requestReconcile,
+	})
 }
 
 const requestReconcile = "give the annotation " + v2alpha1.AnnotationReconcileRequest + " a new value"
@@ -140,17 +148,26 @@ func (f Facts) judgeWorkload(o Object) Row {
 	case o.stoppedByOthers() && !f.mayIdle(o):
 		return f.judgeStopped(o)
 	case f.componentStopped(o):
-		return unhealthy(Stopped, readiness.Finding{Stuck: true, Down: true, Message: o.essentialComponent() +
-			" is scaled to zero replicas; where an autoscaler manages it, start it again with kubectl scale"})
+		return unhealthy(Stopped, readiness.Finding{
+			Stuck: true,
+			Down:  true,
+			Message: o.essentialComponent() +
+				" is scaled to zero replicas; where an autoscaler manages it, start it again with kubectl scale",
+		})
 	case o.Contested:
 		return unhealthy(Drifted, readiness.Finding{Message: DescribeContested(o.Ref), Stuck: true})
 	}
+
 	if undone := undo.Fields(o.Live); !undone.Empty() {
 		first, _, _ := strings.Cut(undone.String(), "\n")
-		return unhealthy(Drifted, readiness.Finding{Stuck: true, Message: fmt.Sprintf(
-			"%s has settings from kubectl rollout undo, such as %s; to remove them, which replaces its pods, %s",
-			o.name(), strings.TrimPrefix(first, "."), requestReconcile)})
+		return unhealthy(Drifted, readiness.Finding{
+			Stuck: true,
+			Message: fmt.Sprintf(
+				"%s has settings from kubectl rollout undo, such as %s; to remove them, which replaces its pods, %s",
+				o.name(), strings.TrimPrefix(first, "."), requestReconcile),
+		})
 	}
+
 	return Row{}
 }
 
@@ -174,20 +191,32 @@ func (o Object) withCause(progress string) string {
 func (f Facts) judgeStopped(o Object) Row {
 	if f.AutoscalersErr != nil && !f.componentStopped(o) {
 		return unhealthy(Unreadable, readiness.Finding{
-			Message: fmt.Sprintf("%s has zero replicas, and its autoscaler cannot be read: %v", o.name(), f.AutoscalersErr),
+			Message: fmt.Sprintf(
+				"%s has zero replicas, and its autoscaler cannot be read: %v",
+				o.name(),
+				f.AutoscalersErr,
+			),
 		})
 	}
+
 	// Any other stopped workload leaves the release available, so that its add-ons go on.
 	down := f.componentStopped(o) || slices.Contains([]string{"gitaly", "praefect", "sidekiq"}, o.App())
-	return unhealthy(Stopped, readiness.Finding{Stuck: true, Down: down, Message: fmt.Sprintf(
-		"%s is scaled to zero replicas; to start it, run: kubectl scale -n %s %s/%s --replicas=1",
-		o.name(), o.Live.GetNamespace(), strings.ToLower(o.Ref.GVK.Kind), o.Ref.Name)})
+	return unhealthy(Stopped, readiness.Finding{
+		Stuck: true,
+		Down:  down,
+		Message: fmt.Sprintf(
+			"%s is scaled to zero replicas; to start it, run: kubectl scale -n %s %s/%s --replicas=1",
+			o.name(), o.Live.GetNamespace(), strings.ToLower(o.Ref.GVK.Kind), o.Ref.Name),
+	})
 }
 
 // DescribeContested gives the cause and the next step for an object that another controller keeps changing.
 func DescribeContested(ref object.Ref) string {
-	return fmt.Sprintf("another controller keeps changing %s %s; stop it, and the operator corrects the object within five minutes",
-		ref.GVK.Kind, ref.Name)
+	return fmt.Sprintf(
+		"another controller keeps changing %s %s; stop it, and the operator corrects the object within five minutes",
+		ref.GVK.Kind,
+		ref.Name,
+	)
 }
 
 // Unfinished reports whether the verdict on an object depends on its pods.

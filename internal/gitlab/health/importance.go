@@ -34,10 +34,17 @@ func (o Object) servesUsers() bool {
 		return !slices.ContainsFunc(suffixes, func(suffix string) bool { return strings.HasSuffix(o.Ref.Name, suffix) })
 	}
 
-	auxiliary := []string{layout.Toolbox, "gitlab-exporter", "prometheus", "kube-state-metrics", "prometheus-pushgateway"}
+	auxiliary := []string{
+		layout.Toolbox,
+		"gitlab-exporter",
+		"prometheus",
+		"kube-state-metrics",
+		"prometheus-pushgateway",
+	}
 	if app := o.App(); app != "" {
 		return !slices.Contains(auxiliary, app)
 	}
+
 	return !slices.Contains(auxiliary, o.label("app.kubernetes.io/name"))
 }
 

@@ -29,6 +29,7 @@ func judgeJob(o Object) Row {
 		}
 	case readiness.Complete:
 	}
+
 	return row
 }
 
@@ -50,6 +51,7 @@ func WhyJobFailed(job Object) string {
 	case lastFailure != "":
 		return result.Message + lastFailure
 	}
+
 	return job.withCause(result.Message)
 }
 

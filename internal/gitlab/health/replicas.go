@@ -29,7 +29,8 @@ func (f Facts) onlyScales(o Object) bool {
 	return serves && len(f.autoscalersOf(o)) > 0 && o.awaitsNewPods(f.Now)
 }
 
-// awaitsNewPods reports whether the rollout of a workload's template is over, and only pods that start as usual are missing.
+// awaitsNewPods reports whether the rollout of a workload's template is over, and only pods that
+// start as usual are missing.
 func (o Object) awaitsNewPods(now time.Time) bool {
 	if !o.IsWorkload() || !o.Unfinished() || !o.PodsKnown || readiness.Refused(o.Live) != "" {
 		return false
@@ -102,5 +103,5 @@ func scalesToZero(autoscaler *unstructured.Unstructured) bool {
 	}
 	minimum, _, _ := unstructured.NestedInt64(autoscaler.Object, "spec", "minReplicaCount") // KEDA's default is zero.
 	idle, idles, _ := unstructured.NestedInt64(autoscaler.Object, "spec", "idleReplicaCount")
-	return minimum == 0 || idles && idle == 0
+	return minimum == 0 || (idles && idle == 0)
 }

@@ -1,4 +1,5 @@
-// Package inventory has the format of the ConfigMap that lists the objects of a release, one "apiVersion/Kind name" a line.
+// Package inventory has the format of the ConfigMap that lists the objects of a release, one
+// "apiVersion/Kind name" a line.
 package inventory
 
 import (
@@ -36,7 +37,8 @@ func Parse(inventory *corev1.ConfigMap) []object.Ref {
 	var out []object.Ref
 	for line := range strings.Lines(inventory.Data[key]) {
 		kind, name, _ := strings.Cut(strings.TrimSpace(line), " ")
-		if gvk, ok := object.ParseKind(kind); ok && len(validation.IsDNS1123Subdomain(name)) == 0 && len(out) < maxObjects {
+		gvk, ok := object.ParseKind(kind)
+		if ok && len(validation.IsDNS1123Subdomain(name)) == 0 && len(out) < maxObjects {
 			out = append(out, object.Ref{GVK: gvk, Namespace: inventory.Namespace, Name: name})
 		}
 	}

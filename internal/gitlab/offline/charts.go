@@ -19,7 +19,8 @@ import (
 
 const gitLabChart = "gitlab"
 
-// chartSource has the charts for one review: those of the folder, and for a version that is not there, the published ones.
+// chartSource has the charts for one review: those of the folder, and for a version that is not
+// there, the published ones.
 type chartSource struct {
 	folder *chart.Catalogue
 	// published is nil if it is not needed, or cannot be asked.
@@ -33,7 +34,8 @@ func (k *Checker) chartsFor(u *unstructured.Unstructured, others []v2alpha1.Vers
 		return chartSource{}, err
 	}
 	source := chartSource{folder: folder}
-	if k.Published != nil && u.GetKind() == v2alpha1.KindGitLabCore && slices.ContainsFunc(append(others, versionOf(u)), source.needsPull) {
+	if k.Published != nil && u.GetKind() == v2alpha1.KindGitLabCore &&
+		slices.ContainsFunc(append(others, versionOf(u)), source.needsPull) {
 		source.published = k.Published()
 	}
 	return source, nil
@@ -86,8 +88,8 @@ func (s chartSource) Chart(ref chart.Ref) (*chart.Chart, error) {
 	return nil, fmt.Errorf("open the chart: %w", err)
 }
 
-// whyMissing returns why the chart of a target cannot be opened, or nil if it is certainly not published. The target is empty if
-// no known version fits the resource.
+// whyMissing returns why the chart of a target cannot be opened, or nil if it is certainly not
+// published. The target is empty if no known version fits the resource.
 func (s chartSource) whyMissing(target string) error {
 	if s.published == nil {
 		return chart.ErrNotCached
@@ -100,16 +102,19 @@ func (s chartSource) whyMissing(target string) error {
 	return err
 }
 
-// markUnchecked turns the error about the missing chart of a GitLabCore into "not checked", since the operator may pull that chart.
+// markUnchecked turns the error about the missing chart of a GitLabCore into "not checked", since
+// the operator may pull that chart.
 func (s chartSource) markUnchecked(faults []finding.Fault, target string) {
 	for i, f := range faults {
 		if f.Code != finding.VersionUnavailable {
 			continue
 		}
+
 		cause := s.whyMissing(target)
 		if cause == nil {
 			continue
 		}
+
 		name := "chart " + gitLabChart + " " + target
 		if target == "" {
 			name = "a chart " + gitLabChart + " of this version"
@@ -121,8 +126,10 @@ func (s chartSource) markUnchecked(faults []finding.Fault, target string) {
 			f = f.Advise("use --pull or --charts DIR")
 		} else {
 			f.Message = fmt.Sprintf("the values are not checked: %s cannot be pulled: %v", name, cause)
-			f = f.Advise("check the connection, DYNAMIC_CHART_REPOSITORY and DYNAMIC_CHART_KEYRING").Advise("use --charts DIR")
+			f = f.Advise("check the connection, DYNAMIC_CHART_REPOSITORY and DYNAMIC_CHART_KEYRING").
+				Advise("use --charts DIR")
 		}
+
 		faults[i] = f
 	}
 }

@@ -49,15 +49,21 @@ func New(charts func() (*chart.Catalogue, error), serviceAccount string) *Checke
 	values := schemas.NewChecker()
 	values.KeepsCharts = true
 	return &Checker{
-		charts: sync.OnceValues(charts), settings: derive.Settings{ManagerServiceAccount: serviceAccount},
-		tools: chartcheck.Tools{Schemas: values, Renderer: render.NewInProcess(), Passed: objectcheck.NewPassed()},
+		charts:   sync.OnceValues(charts),
+		settings: derive.Settings{ManagerServiceAccount: serviceAccount},
+		tools:    chartcheck.Tools{Schemas: values, Renderer: render.NewInProcess(), Passed: objectcheck.NewPassed()},
 	}
 }
 
 // Kinds returns the GitLab kinds.
 func (*Checker) Kinds() []schema.GroupVersionKind {
 	of := v2alpha1.GroupVersion.WithKind
-	return []schema.GroupVersionKind{of(v2alpha1.KindGitLabCore), of(v2alpha1.KindGitLabSecrets), of(v2alpha1.KindOrbit), of(v2alpha1.KindSiphon)}
+	return []schema.GroupVersionKind{
+		of(v2alpha1.KindGitLabCore),
+		of(v2alpha1.KindGitLabSecrets),
+		of(v2alpha1.KindOrbit),
+		of(v2alpha1.KindSiphon),
+	}
 }
 
 // Namespaced is true for all of them.
@@ -70,7 +76,12 @@ func (k *Checker) reviewer(req lint.Request, others ...v2alpha1.VersionSpec) (*a
 		return &admit.Reviewer{Definitions: definitions}, err
 	}
 	charts, err := k.chartsFor(req.Object, others)
-	return &admit.Reviewer{Definitions: definitions, Tools: k.tools, Facts: &fileFacts{charts, req, &k.instances}, Settings: k.settings}, err
+	return &admit.Reviewer{
+		Definitions: definitions,
+		Tools:       k.tools,
+		Facts:       &fileFacts{charts, req, &k.instances},
+		Settings:    k.settings,
+	}, err
 }
 
 // Check reviews a resource as the webhook does.
@@ -84,14 +95,21 @@ func (k *Checker) Check(ctx context.Context, req lint.Request) ([]lint.Outcome, 
 		faults := append(reviewer.Definitions.Check(ctx, req.Object, nil), reviewer.Definitions.Unknown(req.Object)...)
 		return []lint.Outcome{{Faults: rules.AdviseChartValues(faults)}}, nil
 	}
+
 	skipped := false
-	review, err := reviewer.Review(ctx, admit.Request{New: req.Object, Strict: true, NoRender: req.NoRender, SkipRender: func(plan.Plan) bool {
-		skipped = req.Survey
-		return skipped
-	}})
+	review, err := reviewer.Review(ctx, admit.Request{
+		New:      req.Object,
+		Strict:   true,
+		NoRender: req.NoRender,
+		SkipRender: func(plan.Plan) bool {
+			skipped = req.Survey
+			return skipped
+		},
+	})
 	if err != nil {
 		return nil, fmt.Errorf("internal error: %w", err)
 	}
+
 	review.Verdict.Faults, err = withoutConsequences(ctx, reviewer, req, review.Verdict.Faults)
 	if err != nil {
 		return nil, err
@@ -102,6 +120,7 @@ func (k *Checker) Check(ctx context.Context, req lint.Request) ([]lint.Outcome, 
 	if req.Object.GetKind() == v2alpha1.KindGitLabSecrets {
 		return []lint.Outcome{{Faults: review.Verdict.Faults}}, nil
 	}
+
 	out := outcome(review, k.tools)
 	if skipped {
 		req.Survey = false
@@ -116,17 +135,24 @@ func (k *Checker) Check(ctx context.Context, req lint.Request) ([]lint.Outcome, 
 	if review.Plan.Rendered != nil {
 		out.Faults, err = k.confirmed(ctx, out.Release.Check, out.Faults)
 	}
+
 	return []lint.Outcome{*out}, err
 }
 
-// confirmed drops the warnings about unknown keys that rendering refutes, and adds those that only it finds. The webhook has no time
-// for these renders. What both report, at a key or the map around it, keeps the webhook's wording.
-func (k *Checker) confirmed(ctx context.Context, release chartcheck.Release, faults []finding.Fault) ([]finding.Fault, error) {
+// confirmed drops the warnings about unknown keys that rendering refutes, and adds those that only
+// it finds. The webhook has no time for these renders. What both report, at a key or the map around
+// it, keeps the webhook's wording.
+func (k *Checker) confirmed(
+	ctx context.Context,
+	release chartcheck.Release,
+	faults []finding.Fault,
+) ([]finding.Fault, error) {
 	prober, _ := k.tools.Renderer.(chartcheck.Prober)
 	confirmed, err := release.Confirmed(ctx, k.tools, prober, slices.Clone(faults))
 	in := func(list []finding.Fault, f finding.Fault) bool {
 		return slices.ContainsFunc(list, func(other finding.Fault) bool {
-			return other.Code == f.Code && (strings.HasPrefix(other.Field+".", f.Field+".") || strings.HasPrefix(f.Field, other.Field+"."))
+			return other.Code == f.Code &&
+				(strings.HasPrefix(other.Field+".", f.Field+".") || strings.HasPrefix(f.Field, other.Field+"."))
 		})
 	}
 	if err != nil || in(faults, finding.Fault{Code: finding.TooManyFaults}) {

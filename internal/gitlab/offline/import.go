@@ -26,8 +26,8 @@ type HelmRelease struct {
 	// Values is the output of helm get values in any of its formats, and File its name in messages.
 	Values io.Reader
 	File   string
-	// Manifests hold a Flux HelmRelease and what it refers to. Values may hold them too. Name and Namespace then only choose
-	// among several HelmReleases, and ChartVersion may be empty.
+	// Manifests hold a Flux HelmRelease and what it refers to. Values may hold them too. Name and
+	// Namespace then only choose among several HelmReleases, and ChartVersion may be empty.
 	Manifests []*repo.Document
 }
 
@@ -58,15 +58,23 @@ type valueChange struct {
 // Refused reports whether admission would refuse the resource.
 func (i *Import) Refused() bool { return finding.Refused(i.findings) }
 
-// Import converts a Helm release into a GitLabCore that renders the same objects, as far as the operator's overrides allow.
+// Import converts a Helm release into a GitLabCore that renders the same objects, as far as the
+// operator's overrides allow.
 func (k *Checker) Import(ctx context.Context, from HelmRelease, target lint.Target) (*Import, error) {
 	i := &Import{from: from}
 	if err := i.read(); err != nil {
 		return nil, err
 	}
-	if from = i.from; len(validation.IsDNS1123Subdomain(from.Name))+len(validation.IsDNS1123Label(from.Namespace)) > 0 {
-		return nil, fmt.Errorf("invalid --name %q or --namespace %q; use those that helm list shows", from.Name, from.Namespace)
+
+	from = i.from
+	if len(validation.IsDNS1123Subdomain(from.Name))+len(validation.IsDNS1123Label(from.Namespace)) > 0 {
+		return nil, fmt.Errorf(
+			"invalid --name %q or --namespace %q; use those that helm list shows",
+			from.Name,
+			from.Namespace,
+		)
 	}
+
 	helm := values.Merge(values.Tree(values.FreeForm, valuesField, i.allValues()))
 	request := lint.Request{Target: target, Resources: repo.RoutesIn(from.Namespace, i.beside), NoRender: true}
 	if err := i.check(ctx, k, request); err != nil {
@@ -75,22 +83,29 @@ func (k *Checker) Import(ctx context.Context, from HelmRelease, target lint.Targ
 	if i.after.Chart == nil {
 		return nil, i.missingChartError()
 	}
+
 	defaults, err := k.tools.Schemas.Defaults(i.after.Chart)
 	if err != nil {
 		return nil, fmt.Errorf("read the chart's defaults: %w", err)
 	}
-	i.keepChartDefaults(values.Merge(values.Tree(values.FreeForm, "", defaults), values.Tree(values.FreeForm, "", helm.Values())))
+
+	i.keepChartDefaults(
+		values.Merge(values.Tree(values.FreeForm, "", defaults), values.Tree(values.FreeForm, "", helm.Values())),
+	)
 	request.NoRender = false
 	if err := i.check(ctx, k, request); err != nil || i.after.Rendered == nil {
 		return i, err
 	}
+
 	var patches gitops.PostRender
 	if i.flux != nil {
 		patches = i.flux.postRender
 	}
 	if after := k.renderInstalled(ctx, *i.after, i.after.Effective, gitops.PostRender{}); after != nil {
-		i.before, i.after = k.renderInstalled(ctx, *i.after, helm, patches), after
+		i.before = k.renderInstalled(ctx, *i.after, helm, patches)
+		i.after = after
 	}
+
 	return i, nil
 }
 
@@ -102,24 +117,40 @@ func (i *Import) missingChartError() error {
 		}
 	}
 
-	return fmt.Errorf("cannot import the release without chart gitlab %s; use --pull or --charts DIR", i.from.ChartVersion)
+	return fmt.Errorf(
+		"cannot import the release without chart gitlab %s; use --pull or --charts DIR",
+		i.from.ChartVersion,
+	)
 }
 
-// renderInstalled renders a release as in a cluster where lookup finds its generated Secrets, so that they make no difference.
-// It returns nil if that fails: Helm may have seen other APIs.
-func (k *Checker) renderInstalled(ctx context.Context, release lint.Release, with values.Effective, patches gitops.PostRender) *lint.Release {
-	release.Effective, release.Check.Effective = with, with
+// renderInstalled renders a release as in a cluster where lookup finds its generated Secrets, so
+// that they make no difference. It returns nil if that fails: Helm may have seen other APIs.
+func (k *Checker) renderInstalled(
+	ctx context.Context,
+	release lint.Release,
+	with values.Effective,
+	patches gitops.PostRender,
+) *lint.Release {
+	release.Effective = with
+	release.Check.Effective = with
 	request := release.Check.Request()
 	request.Found = map[render.LookupKey]map[string]any{}
 	for _, u := range release.Rendered.Objects {
 		if u.GetKind() == "Secret" {
-			request.Found[render.LookupKey{APIVersion: "v1", Kind: "Secret", Namespace: release.Key.Namespace, Name: u.GetName()}] = u.Object
+			request.Found[render.LookupKey{
+				APIVersion: "v1",
+				Kind:       "Secret",
+				Namespace:  release.Key.Namespace,
+				Name:       u.GetName(),
+			}] = u.Object
 		}
 	}
+
 	rendered, err := patches.Render(ctx, k.tools.Renderer, request)
 	if err != nil {
 		return nil
 	}
+
 	release.Rendered = &rendered
 	return &release
 }
@@ -129,14 +160,21 @@ func (i *Import) allValues() map[string]any {
 	if i.flux == nil {
 		return values.DeepCopy(i.values)
 	}
-	return values.Merge(values.Tree(values.FreeForm, "", i.flux.all), values.Tree(values.FreeForm, "", i.values)).Values()
+	return values.Merge(values.Tree(values.FreeForm, "", i.flux.all), values.Tree(values.FreeForm, "", i.values)).
+		Values()
 }
 
 func (i *Import) check(ctx context.Context, k *Checker, request lint.Request) error {
 	request.Object = i.resource(i.allValues(), nil)
 	if unread := i.flux.unreadReferences(); len(unread) > 0 {
 		// With them, the check knows that values are missing.
-		if err := unstructured.SetNestedSlice(request.Object.Object, unread, "spec", "chart", "valuesFrom"); err != nil {
+		if err := unstructured.SetNestedSlice(
+			request.Object.Object,
+			unread,
+			"spec",
+			"chart",
+			"valuesFrom",
+		); err != nil {
 			return fmt.Errorf("add the references of the HelmRelease: %w", err)
 		}
 	}
@@ -148,8 +186,9 @@ func (i *Import) check(ctx context.Context, k *Checker, request lint.Request) er
 	return nil
 }
 
-// keepChartDefaults undoes the operator's defaults, which would turn off a running registry, and records what cannot be undone.
-// The settings of shared-secrets stay, because its Job cannot get RBAC from the operator.
+// keepChartDefaults undoes the operator's defaults, which would turn off a running registry, and
+// records what cannot be undone. The settings of shared-secrets stay, because its Job cannot get
+// RBAC from the operator.
 func (i *Import) keepChartDefaults(helm values.Effective) {
 	pins := values.NewBuilder(values.FreeForm)
 	for _, leaf := range i.after.Effective.Leaves() {
@@ -160,7 +199,10 @@ func (i *Import) keepChartDefaults(helm values.Effective) {
 			pins.Set("", was, leaf.Path...)
 			i.pinned = append(i.pinned, values.Leaf{Path: leaf.Path, Value: was})
 		case leaf.Origin.Kind == values.Derived || leaf.Origin.Kind == values.Override:
-			i.overrides = append(i.overrides, valueChange{leaf.Path, values.Masked(leaf.Path, was), values.Masked(leaf.Path, leaf.Value)})
+			i.overrides = append(
+				i.overrides,
+				valueChange{leaf.Path, values.Masked(leaf.Path, was), values.Masked(leaf.Path, leaf.Value)},
+			)
 		}
 	}
 	i.values = values.Merge(values.Tree(values.FreeForm, "", i.values), pins.Layer()).Values()
@@ -174,6 +216,7 @@ func (i *Import) resource(inline map[string]any, references []v2alpha1.ValuesRef
 	if len(references) > 0 {
 		chart["valuesFrom"] = references
 	}
+
 	spec := map[string]any{
 		"adoptHelmRelease": true,
 		"version":          map[string]any{"type": "Static", "version": i.from.ChartVersion},

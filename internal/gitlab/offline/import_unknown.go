@@ -23,12 +23,13 @@ func (f *fluxRelease) unreadReferences() []any {
 	return out
 }
 
-// withoutGuesses drops the errors at values that Flux substitutes or decrypts, and makes warnings of those that such values may cause.
-// References that were not read have a warning of their own.
+// withoutGuesses drops the errors at values that Flux substitutes or decrypts, and makes warnings
+// of those that such values may cause. References that were not read have a warning of their own.
 func (i *Import) withoutGuesses(faults []finding.Fault) []finding.Fault {
 	if i.flux == nil {
 		return faults
 	}
+
 	all := i.allValues()
 	faults = slices.DeleteFunc(faults, func(f finding.Fault) bool {
 		if f.Code == finding.ReferenceMissing && strings.HasPrefix(f.Field, "spec.chart.valuesFrom") {
@@ -38,9 +39,13 @@ func (i *Import) withoutGuesses(faults []finding.Fault) []finding.Fault {
 		value, _ := values.LookupField(all, below)
 		return inValues && f.Severity == finding.Error && values.IsScalar(value) && values.Unknown(value)
 	})
-	return finding.Soften(faults, finding.Because("this may change once the variables of the values are known"), func(f finding.Fault) bool {
-		return f.Code == finding.RenderFailed && values.Unknown(all)
-	})
+	return finding.Soften(
+		faults,
+		finding.Because("this may change once the variables of the values are known"),
+		func(f finding.Fault) bool {
+			return f.Code == finding.RenderFailed && values.Unknown(all)
+		},
+	)
 }
 
 // unknownInputs names what Helm has rendered the release from, and the import does not know.
@@ -48,6 +53,8 @@ func (i *Import) unknownInputs() []string {
 	if i.flux == nil {
 		return nil
 	}
-	names := linesOf(i.flux.unread, func(ref v2alpha1.ValuesReference) string { return string(ref.Kind) + " " + ref.Name })
+	names := linesOf(i.flux.unread, func(ref v2alpha1.ValuesReference) string {
+		return string(ref.Kind) + " " + ref.Name
+	})
 	return slices.Compact(append(names, i.flux.lostInputs...))
 }

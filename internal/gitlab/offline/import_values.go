@@ -35,6 +35,7 @@ func (i *Import) read() error {
 	if i.from.Values == nil {
 		return i.readFlux(i.from.Manifests)
 	}
+
 	text, err := io.ReadAll(io.LimitReader(i.from.Values, admit.MaxSize+1))
 	if err != nil {
 		return fmt.Errorf("--values: %w", err)
@@ -42,10 +43,12 @@ func (i *Import) read() error {
 	if len(text) > admit.MaxSize {
 		return fmt.Errorf("%s exceeds the limit of 1 MiB", i.from.File)
 	}
+
 	text = build.UTF8(text) // Windows PowerShell redirects output as UTF-16.
 	if len(bytes.TrimSpace(text)) == 0 {
 		return fmt.Errorf("%s is empty; did helm get values fail?", i.from.File)
 	}
+
 	documents, err := repo.Read([]string{"-"}, repo.Options{Stdin: bytes.NewReader(text)})
 	if err == nil && slices.ContainsFunc(documents, isHelmRelease) {
 		for _, d := range documents {
@@ -54,8 +57,12 @@ func (i *Import) read() error {
 		return i.readFlux(append(documents, i.from.Manifests...))
 	}
 	if i.from.ChartVersion == "" || i.from.Namespace == "" || len(i.from.Manifests) > 0 {
-		return fmt.Errorf("%s holds no HelmRelease; with the output of helm get values, --chart-version and --namespace are required, and no path is read", i.from.File)
+		return fmt.Errorf(
+			"%s holds no HelmRelease; with the output of helm get values, --chart-version and --namespace are required, and no path is read",
+			i.from.File,
+		)
 	}
+
 	i.from.Name = cmp.Or(i.from.Name, "gitlab")
 	return i.decode(text)
 }
@@ -69,12 +76,14 @@ func (i *Import) decode(text []byte) (err error) {
 	return nil
 }
 
-// split separates the values that hold credentials from the rest. A list stays whole, because Helm does not merge lists.
+// split separates the values that hold credentials from the rest. A list stays whole, because Helm
+// does not merge lists.
 func (i *Import) split() (inline map[string]any, secret values.Effective) {
-	open, closed := values.NewBuilder(values.FreeForm), values.NewBuilder(values.FreeForm)
+	open := values.NewBuilder(values.FreeForm)
+	closed := values.NewBuilder(values.FreeForm)
 	for _, leaf := range values.Merge(values.Tree(values.FreeForm, "", i.values)).Leaves() {
 		fromSecret := i.flux != nil && slices.ContainsFunc(i.flux.fromSecrets, leaf.Path.Within)
-		if fromSecret || len(leaf.Path) > 0 && holdsCredential(leaf.Path[len(leaf.Path)-1], leaf.Value) {
+		if fromSecret || (len(leaf.Path) > 0 && holdsCredential(leaf.Path[len(leaf.Path)-1], leaf.Value)) {
 			closed.Set("", leaf.Value, leaf.Path...)
 		} else {
 			open.Set("", leaf.Value, leaf.Path...)
@@ -102,6 +111,7 @@ func holdsCredential(key string, value any) bool {
 			return true
 		}
 	}
+
 	return values.Concealed(values.Path{key}, value) != value && !namesObject(key, value)
 }
 
@@ -116,15 +126,18 @@ func (i *Import) locate(field string) string {
 		at := i.flux.document.Position(strings.Replace(field, valuesField, "spec.values", 1))
 		return fmt.Sprintf("%s:%d:%d", i.flux.document.File, at.Line, at.Column)
 	}
+
 	var document yaml.Node
 	decoder, err := values.YAMLNodes(i.text)
 	if err != nil || decoder.Decode(&document) != nil || len(document.Content) == 0 {
 		return i.from.File
 	}
+
 	below, inValues := strings.CutPrefix(field, valuesField)
 	if path := values.PathOf(i.values, strings.TrimPrefix(below, ".")); inValues && len(path) > 0 {
 		key := build.Locate(i.from.File, i.text, 0, document.Content[0], path)
 		return fmt.Sprintf("%s:%d:%d", i.from.File, key.Line, key.Column)
 	}
+
 	return i.from.File
 }

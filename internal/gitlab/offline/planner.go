@@ -12,7 +12,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// Planner prints plans for the valid resources of a result. It adds what keeps a resource from having a plan to that result.
+// Planner prints plans for the valid resources of a result. It adds what keeps a resource from
+// having a plan to that result.
 type Planner struct {
 	Snapshot       *repo.Snapshot
 	Result         *lint.Result
@@ -23,7 +24,9 @@ type Planner struct {
 
 // valid returns the entries that can be planned.
 func (c Planner) valid() []*lint.Entry {
-	return slices.DeleteFunc(slices.Clone(c.Result.Entries), func(e *lint.Entry) bool { return e.Resource == nil || e.State == lint.Skipped || e.Refused() })
+	return slices.DeleteFunc(slices.Clone(c.Result.Entries), func(e *lint.Entry) bool {
+		return e.Resource == nil || e.State == lint.Skipped || e.Refused()
+	})
 }
 
 // printf ignores errors: the caller checks its output when it flushes it.

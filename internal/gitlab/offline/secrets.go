@@ -11,8 +11,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// Secrets prints what the operator would do with the Secrets of each GitLabSecrets, and reports whether a person has to act.
-// It generates and prints no value.
+// Secrets prints what the operator would do with the Secrets of each GitLabSecrets, and reports
+// whether a person has to act. It generates and prints no value.
 func (c Planner) Secrets(documents []*repo.Document) (reported bool, err error) {
 	out := &secretsReport{}
 	existing, readable := c.readExisting(documents)
@@ -26,9 +26,11 @@ func (c Planner) Secrets(documents []*repo.Document) (reported bool, err error) 
 		}
 		out.add(plan)
 	}
+
 	if documents == nil && len(out.plans) > 0 {
 		c.Logf("warning: without --existing, every Secret is planned as missing")
 	}
+
 	return out.summary.Reported > 0, c.writePlans(out)
 }
 
@@ -42,7 +44,9 @@ func (c Planner) plan(e *lint.Entry, existing []*repo.Document) (secretsPlan, er
 	}
 	plan, err := planGitLabSecrets(e, secrets)
 	at := e.Document.Position("")
-	plan.File, plan.Line, plan.Resource = at.File, at.Line, e.Resource
+	plan.File = at.File
+	plan.Line = at.Line
+	plan.Resource = e.Resource
 	return plan, err
 }
 
@@ -61,19 +65,26 @@ func (c Planner) readExisting(documents []*repo.Document) (out []*repo.Document,
 				return other.GetName() == d.GetName() && other.GetNamespace() == d.GetNamespace()
 			}
 			if i := slices.IndexFunc(out, same); i >= 0 {
-				e.Add(finding.Fault{Code: finding.FieldDuplicate, Field: "metadata.name", Message: "duplicate Secret, also in " + out[i].FileLine(), Remedy: "remove one"})
+				e.Add(finding.Fault{
+					Code:    finding.FieldDuplicate,
+					Field:   "metadata.name",
+					Message: "duplicate Secret, also in " + out[i].FileLine(),
+					Remedy:  "remove one",
+				})
 			}
+
 			out = append(out, d)
 		}
 		if len(e.Findings) > 0 {
 			c.Result.Entries, readable = append(c.Result.Entries, e), readable && !e.Refused()
 		}
 	}
+
 	return out, readable
 }
 
-// inNamespaceOf returns the Secrets in the namespace of a document by name, and how many others there are. A namespace that is
-// set on one side only counts as the same.
+// inNamespaceOf returns the Secrets in the namespace of a document by name, and how many others
+// there are. A namespace that is set on one side only counts as the same.
 func inNamespaceOf(e *lint.Entry, secrets []*repo.Document) (found map[string]*repo.Document, ignored int, err error) {
 	found = make(map[string]*repo.Document, len(secrets))
 	for _, s := range secrets {
@@ -82,8 +93,13 @@ func inNamespaceOf(e *lint.Entry, secrets []*repo.Document) (found map[string]*r
 			continue
 		}
 		if other, duplicate := found[s.GetName()]; duplicate {
-			return nil, 0, fmt.Errorf("found Secret %s in several namespaces, at %s and %s; set metadata.namespace of %s",
-				s.GetName(), other.FileLine(), s.FileLine(), e.Resource)
+			return nil, 0, fmt.Errorf(
+				"found Secret %s in several namespaces, at %s and %s; set metadata.namespace of %s",
+				s.GetName(),
+				other.FileLine(),
+				s.FileLine(),
+				e.Resource,
+			)
 		}
 		found[s.GetName()] = s
 	}

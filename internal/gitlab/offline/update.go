@@ -20,20 +20,23 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
-// CheckUpdate returns what the webhook says about a change of a GitLabCore whose previous revision runs: its errors, and the warnings
-// that the check of one revision cannot give.
+// CheckUpdate returns what the webhook says about a change of a GitLabCore whose previous revision
+// runs: its errors, and the warnings that the check of one revision cannot give.
 func (k *Checker) CheckUpdate(ctx context.Context, before, after lint.Request) ([]finding.Fault, error) {
 	if k.FieldsOnly || after.Object.GetKind() != v2alpha1.KindGitLabCore {
 		return nil, nil
 	}
+
 	ran, err := k.planOf(ctx, before)
 	if err != nil || ran.Target == "" {
 		return nil, err
 	}
+
 	reviewer, err := k.reviewer(after, versionOf(before.Object))
 	if err != nil {
 		return nil, err
 	}
+
 	status := map[string]any{"version": ran.Target, "gitlabVersion": ran.Migrates()}
 	next := after.Object.DeepCopy()
 	next.Object["status"] = status
@@ -48,25 +51,33 @@ func (k *Checker) CheckUpdate(ctx context.Context, before, after lint.Request) (
 	if facts, ok := reviewer.Facts.(*fileFacts); ok {
 		facts.markUnchecked(review.Verdict.Faults, review.Plan.Target)
 	}
+
 	faults := slices.DeleteFunc(review.Verdict.Faults, func(f finding.Fault) bool {
 		// The comparison of the two revisions reports a refused update itself, for objects of any kind.
-		return f.Code == finding.UpdateRefused || f.Severity != finding.Error && !f.Transition &&
-			!slices.Contains([]finding.Code{finding.MajorUpgrade, finding.UpgradePathBroken, finding.NotCompared}, f.Code)
+		return f.Code == finding.UpdateRefused || (f.Severity != finding.Error && !f.Transition &&
+			!slices.Contains([]finding.Code{finding.MajorUpgrade, finding.UpgradePathBroken, finding.NotCompared}, f.Code))
 	})
-	older := versioning.Older(review.Plan.Target, ran.Target) || versioning.Older(review.Plan.Migrates(), ran.Migrates())
+	older := versioning.Older(review.Plan.Target, ran.Target) ||
+		versioning.Older(review.Plan.Migrates(), ran.Migrates())
 	for i, f := range faults {
 		if f.Code == finding.VersionDowngrade && f.Severity == finding.Error && older {
 			faults[i] = f.WithFix(gitlabchart.IgnoreFix("if the base revision never ran", f.Code))
 		}
 	}
+
 	kind, _, _ := unstructured.NestedString(before.Object.Object, "spec", "version", "type")
-	return finding.Soften(faults, finding.If("chart "+ran.Target+" runs as the base revision suggests"), func(f finding.Fault) bool {
-		removes := f.Code == finding.ServerRemoved || f.Code == finding.RouteRemoved
-		if f.Code == finding.DataDetached || f.Code == finding.DataLoss || removes && ran.Target == review.Plan.Target {
-			return ran.Incomplete()
-		}
-		return kind != string(v2alpha1.VersionStatic) || ran.Incomplete() && ran.Target == review.Plan.Target
-	}), nil
+	return finding.Soften(
+		faults,
+		finding.If("chart "+ran.Target+" runs as the base revision suggests"),
+		func(f finding.Fault) bool {
+			removes := f.Code == finding.ServerRemoved || f.Code == finding.RouteRemoved
+			if f.Code == finding.DataDetached || f.Code == finding.DataLoss ||
+				(removes && ran.Target == review.Plan.Target) {
+				return ran.Incomplete()
+			}
+			return kind != string(v2alpha1.VersionStatic) || (ran.Incomplete() && ran.Target == review.Plan.Target)
+		},
+	), nil
 }
 
 // planOf returns the version and the values of a GitLabCore, and an empty plan for one that cannot be read.

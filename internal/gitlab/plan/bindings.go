@@ -18,5 +18,7 @@ func (p *Plan) Bindings() binding.Set {
 func (in Inputs) hidesValues() bool {
 	in.Dependencies = Dependencies{}
 	_, hidden := in.public()
-	return len(hidden) > 0 || slices.ContainsFunc(in.References, func(r Referenced) bool { return r.Sensitive && !r.Missing })
+	return len(hidden) > 0 || slices.ContainsFunc(in.References, func(r Referenced) bool {
+		return r.Sensitive && !r.Missing
+	})
 }

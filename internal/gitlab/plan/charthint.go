@@ -37,14 +37,18 @@ func withChartHint(facts Facts, resource Resource, written string, err error) er
 	if invalid != nil || resource.Release().Kind != ReleaseKindGitLabCore || v.Major() <= versioning.MajorsAhead {
 		return err
 	}
+
 	major := v.Major() - versioning.MajorsAhead
 	released, _ := facts.Versions(resource.chart())
 	has := func(major uint64) bool {
-		return slices.ContainsFunc(released, func(r string) bool { return strings.HasPrefix(r, fmt.Sprintf("%d.", major)) })
+		return slices.ContainsFunc(released, func(r string) bool {
+			return strings.HasPrefix(r, fmt.Sprintf("%d.", major))
+		})
 	}
-	if has(v.Major()) || !has(major) && !has(major+1) {
+	if has(v.Major()) || (!has(major) && !has(major+1)) {
 		return err
 	}
+
 	name := fmt.Sprintf("%d.%d", major, v.Minor())
 	switch strings.Count(written, ".") {
 	case 0:
@@ -53,10 +57,12 @@ func withChartHint(facts Facts, resource Resource, written string, err error) er
 	default:
 		name = chartOf(facts, chart.Ref{Name: resource.chart(), Version: name}, v, released)
 	}
+
 	return &hintedError{err, fmt.Sprintf("%s is a version of GitLab, and its chart is %s", written, name)}
 }
 
-// chartOf returns the chart of a minor that deploys a GitLab version. A fix of the chart alone puts its patch number ahead.
+// chartOf returns the chart of a minor that deploys a GitLab version. A fix of the chart alone puts
+// its patch number ahead.
 func chartOf(facts Facts, of chart.Ref, gitlab *semver.Version, released []string) string {
 	const maxAhead = 2
 	for patch := gitlab.Patch(); patch <= gitlab.Patch()+maxAhead; patch++ {

@@ -11,8 +11,10 @@ import (
 // release, if its stage needs them.
 func (p *Plan) ChartInput() gitlabchart.Input {
 	return gitlabchart.Input{
-		Current: p.Revision(), Installer: p.installer(), Files: p.files,
-		Previous: gitlabchart.Previous{Version: p.Resource.running().Version},
+		Current:   p.Revision(),
+		Installer: p.installer(),
+		Files:     p.files,
+		Previous:  gitlabchart.Previous{Version: p.Resource.running().Version},
 	}
 }
 
@@ -21,14 +23,23 @@ func (p *Plan) Revision() gitlabchart.Revision {
 	if p == nil || p.Resource == nil {
 		return gitlabchart.Revision{}
 	}
+
 	release := p.settings
 	if release == nil {
 		release = new(settings.New(p.Effective, nil))
 	}
+
 	return gitlabchart.Revision{
-		Step: p.stepOf(Hop{Version: p.Target, Chart: p.Chart}), Key: p.Release, Chart: p.Chart,
-		Effective: p.Effective, Settings: *release, Rendered: p.Rendered,
-		Unknown: p.unknownSources(), Incomplete: p.Incomplete(), Doubt: p.provisional(), Hidden: p.hidesValues(),
+		Step:       p.stepOf(Hop{Version: p.Target, Chart: p.Chart}),
+		Key:        p.Release,
+		Chart:      p.Chart,
+		Effective:  p.Effective,
+		Settings:   *release,
+		Rendered:   p.Rendered,
+		Unknown:    p.unknownSources(),
+		Incomplete: p.Incomplete(),
+		Doubt:      p.provisional(),
+		Hidden:     p.hidesValues(),
 	}
 }
 
@@ -53,19 +64,29 @@ func (in Inputs) stepOf(hop Hop) gitlabchart.Step {
 	if !isCore || hop.Chart == nil {
 		return gitlabchart.Step{Version: hop.Version, Unavailable: true}
 	}
-	return gitlabchart.Step{Version: hop.Version, AppVersion: hop.Chart.AppVersion,
-		Resumed: resumesHop(&core.Status, hop)}
+	return gitlabchart.Step{
+		Version:    hop.Version,
+		AppVersion: hop.Chart.AppVersion,
+		Resumed:    resumesHop(&core.Status, hop),
+	}
 }
 
 func (in Inputs) installer() gitlabchart.Installer {
 	out := gitlabchart.Installer{
-		Operator: true, Audience: in.Audience,
-		Kind: v2alpha1.KindGitLabCore, Annotations: in.Resource.Object().GetAnnotations(),
+		Operator:       true,
+		Audience:       in.Audience,
+		Kind:           v2alpha1.KindGitLabCore,
+		Annotations:    in.Resource.Object().GetAnnotations(),
 		FollowsPatches: in.Resource.version().Type != v2alpha1.VersionStatic,
 		Fields: gitlabchart.Fields{
-			Spec: "spec", Chart: "spec.version", Version: in.versionField(), Images: "spec.chart",
-			Hostname: "spec.hostname", Networking: "spec.networking",
-			Values: "spec.chart.values", Gateway: "spec.networking.gateway",
+			Spec:       "spec",
+			Chart:      "spec.version",
+			Version:    in.versionField(),
+			Images:     "spec.chart",
+			Hostname:   "spec.hostname",
+			Networking: "spec.networking",
+			Values:     "spec.chart.values",
+			Gateway:    "spec.networking.gateway",
 			Issuers: map[string]string{
 				"spec.networking.gatewayClass":           "spec.networking.gatewayClass.certManager.issuerRef",
 				"spec.networking.envoyGatewayController": "spec.networking.envoyGatewayController.certManager.issuerRef",
@@ -75,6 +96,7 @@ func (in Inputs) installer() gitlabchart.Installer {
 	for _, hop := range in.Path {
 		out.Steps = append(out.Steps, in.stepOf(hop))
 	}
+
 	if core, isCore := in.Resource.(gitlabCore); isCore {
 		out.Adopts = core.Spec.AdoptHelmRelease
 		if upgrade := core.Spec.Upgrade; upgrade != nil {
@@ -84,5 +106,6 @@ func (in Inputs) installer() gitlabchart.Installer {
 			}
 		}
 	}
+
 	return out
 }

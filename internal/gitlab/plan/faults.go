@@ -21,15 +21,27 @@ func referenceFaults(in Inputs) []finding.Fault {
 		case r.Invalid:
 			out = append(out, chartcheck.Fault(finding.Error, finding.ValuesReferenceInvalid, r.Field, r.Problem))
 		case r.Problem != "" && r.Incomplete():
-			out = append(out, chartcheck.Fault(finding.Warning, finding.ReferenceMissing, r.Field, r.Problem).WithFix(r.Fix))
+			out = append(
+				out,
+				chartcheck.Fault(finding.Warning, finding.ReferenceMissing, r.Field, r.Problem).WithFix(r.Fix),
+			)
 		case len(r.repeated) > 0 && in.mayRead(r):
 			layer := values.ReferenceTree(r.Field, r.Kind+" "+r.Name, r.Sensitive, nil).OfObject(r.Kind, r.Name)
 			out = append(out, chartcheck.RepeatedValues(layer, r.repeated)...)
 		case len(r.repeated) > 0 && in.Audience != AnyCaller:
-			f := chartcheck.Fault(finding.Warning, finding.FieldDuplicate, r.Field, "sets a key twice in one map, and the first is dropped")
-			out = append(out, f.WithFix(finding.Fix{When: "to see the key", Do: "give that object to portcullis validate"}))
+			f := chartcheck.Fault(
+				finding.Warning,
+				finding.FieldDuplicate,
+				r.Field,
+				"sets a key twice in one map, and the first is dropped",
+			)
+			out = append(out, f.WithFix(finding.Fix{
+				When: "to see the key",
+				Do:   "give that object to portcullis validate",
+			}))
 		}
 	}
+
 	return out
 }
 
@@ -41,7 +53,10 @@ func shadowFaults(effective values.Effective) []finding.Fault {
 		if s.Kind == values.OverrideReplaced && s.Path.Within(values.Path{"gitlab-runner"}) {
 			remedy += ", and install the Runner from its own chart (docs/gitlab/configure.md#add-a-runner)"
 		}
-		out = append(out, chartcheck.Fault(finding.Warning, shadowCode(s.Kind), "", problem).Advise(remedy).At(s.Origin()))
+		out = append(
+			out,
+			chartcheck.Fault(finding.Warning, shadowCode(s.Kind), "", problem).Advise(remedy).At(s.Origin()),
+		)
 	}
 	return out
 }
@@ -61,7 +76,8 @@ func shadowCode(kind values.ShadowKind) finding.Code {
 // releaseFaults says what the rendered objects show.
 func releaseFaults(p *Plan) []finding.Fault {
 	out := slices.Concat(boundaryFaults(p), needFaults(p))
-	skipped, unserved := map[string][]string{}, map[string][]string{}
+	skipped := map[string][]string{}
+	unserved := map[string][]string{}
 	for _, o := range p.Rendered.Objects {
 		gvk := o.GroupVersionKind()
 		if _, never := object.NeverApplied(o); never {
@@ -71,6 +87,7 @@ func releaseFaults(p *Plan) []finding.Fault {
 			unserved[key] = append(unserved[key], o.GetName())
 		}
 	}
+
 	if len(skipped) > 0 {
 		what := "RBAC objects"
 		if len(skipped["CustomResourceDefinition"]) > 0 {
@@ -86,11 +103,13 @@ func releaseFaults(p *Plan) []finding.Fault {
 		f.Subject = fmt.Sprintf(keySkipped, listed(skipped))
 		out = append(out, f)
 	}
+
 	for _, kind := range slices.Sorted(maps.Keys(unserved)) {
 		out = append(out, chartcheck.Fault(finding.Warning, finding.KindNotServed, "spec", fmt.Sprintf(
 			"the cluster does not serve %s, so %s cannot be applied", kind, strings.Join(unserved[kind], ", "))).
 			Advise("install that API").Advise("turn the component off in spec.chart.values"))
 	}
+
 	return out
 }
 

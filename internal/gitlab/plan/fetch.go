@@ -12,8 +12,9 @@ import (
 
 // ChartFetcher is implemented by the Facts that can pull GitLab charts while a review waits.
 type ChartFetcher interface {
-	// FetchCharts waits until the versions are on disk, or cannot be had, or ctx ends. Without versions it only brings the list of
-	// versions up to date. It reports whether anything has changed.
+	// FetchCharts waits until the versions are on disk, or cannot be had, or ctx ends. Without
+	// versions it only brings the list of versions up to date. It reports whether anything has
+	// changed.
 	FetchCharts(ctx context.Context, namespace string, versions []string) bool
 }
 
@@ -33,15 +34,17 @@ func (in Inputs) withFetchedTarget(ctx context.Context, facts Facts) (Inputs, er
 	if !fetches || in.Resource.Release().Kind != ReleaseKindGitLabCore {
 		return found, err
 	}
+
 	waiting, cancel := context.WithTimeout(ctx, maxFetchWait)
 	defer cancel()
 	if deadline, ok := ctx.Deadline(); ok {
 		waiting, cancel = context.WithDeadline(waiting, deadline.Add(-checkTime))
 		defer cancel()
 	}
+
 	for range maxFetches {
 		missing := found.missingCharts()
-		if err != nil || len(missing) == 0 && !found.needsIndex() {
+		if err != nil || (len(missing) == 0 && !found.needsIndex()) {
 			break
 		}
 		changed := fetcher.FetchCharts(waiting, in.Resource.Object().GetNamespace(), missing)
@@ -50,6 +53,7 @@ func (in Inputs) withFetchedTarget(ctx context.Context, facts Facts) (Inputs, er
 			break
 		}
 	}
+
 	return found, err
 }
 

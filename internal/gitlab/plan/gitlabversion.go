@@ -44,7 +44,8 @@ func (in Inputs) GitLabVersionFaults(migrated string) []finding.Fault {
 // GitLabVersionFaults is the method of Inputs, with the values that the plan has merged.
 func (p *Plan) GitLabVersionFaults(migrated string) []finding.Fault {
 	core, ok := p.Resource.Object().(*v2alpha1.GitLabCore)
-	if !ok || p.settings == nil || p.Chart == nil || p.PathErr != nil || len(p.References) < len(p.Resource.valuesFrom()) {
+	if !ok || p.settings == nil || p.Chart == nil || p.PathErr != nil ||
+		len(p.References) < len(p.Resource.valuesFrom()) {
 		return nil
 	}
 	if ran := core.Status.RanVersion(); len(p.Path) == 0 && ran != "" && ran != p.Target {
@@ -73,5 +74,6 @@ func ranGitLab(s *v2alpha1.GitLabCoreStatus, migrated string, pinned bool) *semv
 
 // resumesHop reports whether a hop is one that has begun and not ended.
 func resumesHop(s *v2alpha1.GitLabCoreStatus, hop Hop) bool {
-	return s.BegunHop() != nil && s.Upgrade.GitLabVersion != "" && s.Upgrade.Version != s.Version && s.Upgrade.Version == hop.Version
+	return s.BegunHop() != nil && s.Upgrade.GitLabVersion != "" && s.Upgrade.Version != s.Version &&
+		s.Upgrade.Version == hop.Version
 }

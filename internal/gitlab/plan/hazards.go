@@ -20,13 +20,16 @@ import (
 
 // Applied is what a plan would be applied over.
 type Applied struct {
-	// Objects are live objects of the namespace, or the render of the running chart. Only those of the release are compared.
+	// Objects are live objects of the namespace, or the render of the running chart. Only those of
+	// the release are compared.
 	Objects []*unstructured.Unstructured
-	// Stored, if set, returns the render of the stored spec. A hazard that it has too is a warning, so that other edits stay possible.
+	// Stored, if set, returns the render of the stored spec. A hazard that it has too is a warning,
+	// so that other edits stay possible.
 	Stored func() *render.Result
 }
 
-// acceptEmptyVolumes and the name of a StatefulSet are the entry of binding.AnnotationAccept that lets another one replace it.
+// acceptEmptyVolumes and the name of a StatefulSet are the entry of binding.AnnotationAccept that
+// lets another one replace it.
 const acceptEmptyVolumes = "empty-volumes."
 
 // suspicion is a hazard before it is traced to a value.
@@ -35,12 +38,13 @@ type suspicion struct {
 	symptom chartcheck.Symptom
 }
 
-// Hazards returns the updates of a rendered plan that the API server would refuse, and the StatefulSets that would lose their volumes.
-// The messages quote no value of a live object.
+// Hazards returns the updates of a rendered plan that the API server would refuse, and the
+// StatefulSets that would lose their volumes. The messages quote no value of a live object.
 func (p *Plan) Hazards(ctx context.Context, tools chartcheck.Tools, applied Applied) []finding.Fault {
 	if p.Rendered == nil {
 		return nil
 	}
+
 	var found []suspicion
 	for _, old := range applied.Objects {
 		owner, _ := object.ReleaseOf(old)
@@ -53,16 +57,21 @@ func (p *Plan) Hazards(ctx context.Context, tools chartcheck.Tools, applied Appl
 			found = append(found, p.emptyVolumes(old, applied)...)
 		}
 	}
+
 	if len(found) == 0 {
 		return nil
 	}
-	symptoms, faults := make([]chartcheck.Symptom, len(found)), make([]finding.Fault, len(found))
+
+	symptoms := make([]chartcheck.Symptom, len(found))
+	faults := make([]finding.Fault, len(found))
 	for i, s := range found {
 		symptoms[i] = s.symptom
 	}
+
 	for i, path := range p.Check().Locate(ctx, tools, symptoms) {
 		faults[i] = p.installer().PlaceChange(p.Revision(), found[i].Fault, path)
 	}
+
 	return faults
 }
 
@@ -86,6 +95,7 @@ func (p *Plan) refusals(ctx context.Context, old, next *unstructured.Unstructure
 		} else if len(r.Changed) == 0 || next.GetKind() == "Job" {
 			continue // Admission webhooks add to the pods of Jobs, and server-side apply keeps that.
 		}
+
 		f.Message = r.Message(object.RefOf(named).String())
 		f.Remedy = r.Remedy
 		if r.Remedy == "" {
@@ -96,8 +106,10 @@ func (p *Plan) refusals(ctx context.Context, old, next *unstructured.Unstructure
 		} else if len(edited) == 0 {
 			f = f.Lower(gitlabchart.NotByThisEdit())
 		}
+
 		out = append(out, suspicion{f, chartcheck.Symptom{Object: next, Field: r.Changed[0].Path}})
 	}
+
 	return out
 }
 
@@ -123,14 +135,18 @@ func (a Applied) stored(like *unstructured.Unstructured) *unstructured.Unstructu
 
 // replacementFix says how to replace an object whose update is refused.
 func replacementFix(u *unstructured.Unstructured, r hazard.Refusal) finding.Fix {
-	return finding.Fix{Do: "replace it by hand", Steps: slices.Concat(
-		[]finding.Step{{Do: "set spec.suspend: true"}},
-		hazard.Procedure(u, r),
-		[]finding.Step{{Do: "apply the change, and set spec.suspend: false"}},
-	)}
+	return finding.Fix{
+		Do: "replace it by hand",
+		Steps: slices.Concat(
+			[]finding.Step{{Do: "set spec.suspend: true"}},
+			hazard.Procedure(u, r),
+			[]finding.Step{{Do: "apply the change, and set spec.suspend: false"}},
+		),
+	}
 }
 
-// emptyVolumes looks for the successor of a StatefulSet that is no longer rendered. One whose claims exist has its data.
+// emptyVolumes looks for the successor of a StatefulSet that is no longer rendered. One whose
+// claims exist has its data.
 func (p *Plan) emptyVolumes(old *unstructured.Unstructured, applied Applied) []suspicion {
 	entry := acceptEmptyVolumes + old.GetName()
 	if slices.Contains(binding.Entries(p.Resource.Object().GetAnnotations()[binding.AnnotationAccept]), entry) {
@@ -140,11 +156,16 @@ func (p *Plan) emptyVolumes(old *unstructured.Unstructured, applied Applied) []s
 	if hazard.HasVolumes(old) && p.Resource.running().Version != "" && p.Bindings().ReportsRenameOf(old) {
 		return nil
 	}
+
 	for _, next := range p.Rendered.Objects {
-		if hazard.EmptyVolumes(old, next) == "" || !hazard.SameApplication(old, next) || counterpart(applied.Objects, next) != nil ||
-			slices.ContainsFunc(applied.Objects, func(claim *unstructured.Unstructured) bool { return hazard.Uses(next, claim) }) {
+		if hazard.EmptyVolumes(old, next) == "" || !hazard.SameApplication(old, next) ||
+			counterpart(applied.Objects, next) != nil ||
+			slices.ContainsFunc(applied.Objects, func(claim *unstructured.Unstructured) bool {
+				return hazard.Uses(next, claim)
+			}) {
 			continue
 		}
+
 		// The new name is left out: a chart can make it of referenced values.
 		f := finding.Fault{
 			Code:    finding.DataLoss,
@@ -159,16 +180,28 @@ func (p *Plan) emptyVolumes(old *unstructured.Unstructured, applied Applied) []s
 			f = f.Lower(gitlabchart.NotByThisEdit())
 		}
 		if p.Audience == FileOwner { // An ignore may name it.
-			f.Object = finding.Object{APIVersion: next.GetAPIVersion(), Kind: next.GetKind(), Namespace: p.Release.Namespace, Name: next.GetName()}
+			f.Object = finding.Object{
+				APIVersion: next.GetAPIVersion(),
+				Kind:       next.GetKind(),
+				Namespace:  p.Release.Namespace,
+				Name:       next.GetName(),
+			}
 		}
+
 		persists := func(other render.Result) bool { return counterpart(other.Objects, next) != nil }
-		return []suspicion{{f, chartcheck.Symptom{Object: next, Field: values.Path{"metadata", "name"}, Persists: persists}}}
+		return []suspicion{{f, chartcheck.Symptom{
+			Object:   next,
+			Field:    values.Path{"metadata", "name"},
+			Persists: persists,
+		}}}
 	}
+
 	return nil
 }
 
-// OrLive completes the objects that were applied last with those of a plan that are live already, as if these were unchanged.
-// Admission may have altered a live object, so nothing is refused because of it alone.
+// OrLive completes the objects that were applied last with those of a plan that are live already,
+// as if these were unchanged. Admission may have altered a live object, so nothing is refused
+// because of it alone.
 func (p *Plan) OrLive(applied, live []*unstructured.Unstructured) *render.Result {
 	all := slices.Clone(applied)
 	for _, o := range p.Rendered.Objects {

@@ -26,7 +26,8 @@ func needFaults(p *Plan) []finding.Fault {
 	return slices.Concat(found, issuerFaults(p, chosen), hookAccountFaults(p, chosen))
 }
 
-// issuerFaults warns of the chart's own Issuer in a cluster without cert-manager. A Job creates it, so no rendered object has its kind.
+// issuerFaults warns of the chart's own Issuer in a cluster without cert-manager. A Job creates it,
+// so no rendered object has its kind.
 func issuerFaults(p *Plan, chosen settings.Choices) []finding.Fault {
 	issuer := schema.FromAPIVersionAndKind(versionCertManager, "Issuer")
 	origin, hasEmail := chosen.At("certmanager-issuer.email")
@@ -35,8 +36,12 @@ func issuerFaults(p *Plan, chosen settings.Choices) []finding.Fault {
 	}
 	for _, o := range p.Rendered.Objects {
 		if values.StringAt(o.Object, "metadata", "annotations", "cert-manager.io/issuer") != "" {
-			return []finding.Fault{chartcheck.Fault(finding.Warning, finding.NotProvided, "",
-				"the certificates need cert-manager, but the cluster does not have it and the operator does not install it").Advise("install cert-manager").At(origin)}
+			return []finding.Fault{chartcheck.Fault(
+				finding.Warning,
+				finding.NotProvided,
+				"",
+				"the certificates need cert-manager, but the cluster does not have it and the operator does not install it",
+			).Advise("install cert-manager").At(origin)}
 		}
 	}
 	return nil

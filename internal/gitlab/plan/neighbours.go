@@ -11,10 +11,12 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// Neighbours is implemented by the Facts that can read the routes, Gateways and traffic policies beside a release. No message may
-// quote their content, because the caller of a webhook may be unable to read them.
+// Neighbours is implemented by the Facts that can read the routes, Gateways and traffic policies
+// beside a release. No message may quote their content, because the caller of a webhook may be
+// unable to read them.
 type Neighbours interface {
-	// Neighbour returns an object that a release of a namespace names. It is nil if the object is missing or cannot be read.
+	// Neighbour returns an object that a release of a namespace names. It is nil if the object is
+	// missing or cannot be read.
 	Neighbour(ctx context.Context, namespace string, o NamedObject) *unstructured.Unstructured
 	// Neighbours returns the objects of a kind in a namespace, and false if they cannot be read.
 	Neighbours(ctx context.Context, namespace string, kind schema.GroupKind) ([]*unstructured.Unstructured, bool)
@@ -43,7 +45,8 @@ func (in Inputs) Surroundings(ctx context.Context, facts Objects) gitlabchart.Su
 		Secret: func(name, key string) Presence {
 			secret := NamedObject{versionCore, KindSecret, release.Namespace, name, key}
 			for _, f := range in.Resource.named() {
-				if f.object == secret || f.object.Kind == KindSecret && f.object.Name == name && in.isMissing(f.field) {
+				if f.object == secret ||
+					(f.object.Kind == KindSecret && f.object.Name == name && in.isMissing(f.field)) {
 					return Present // A structured field has its own finding.
 				}
 			}

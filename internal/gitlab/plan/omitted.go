@@ -5,12 +5,13 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// omittedServers returns the fields of a GitLabCore for the servers that neither it nor its chart values name. Each may cost a render, so
-// the likeliest comes first.
+// omittedServers returns the fields of a GitLabCore for the servers that neither it nor its chart
+// values name. Each may cost a render, so the likeliest comes first.
 func (p *Plan) omittedServers() []chartcheck.OmittedField {
 	if p.Release.Kind != ReleaseKindGitLabCore {
 		return nil
 	}
+
 	type tree = map[string]any
 	const host = "server.example.com"
 	secret := tree{"secret": "server", "key": "key"}

@@ -9,13 +9,15 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 )
 
-// Database is what the version record says of the database beyond the status. Records of earlier operators have none of it.
+// Database is what the version record says of the database beyond the status. Records of earlier
+// operators have none of it.
 type Database struct {
 	// ID is a digest of its host, port and name, empty for a bundled one.
 	ID string
 	// Migrated is the last GitLab version whose migrations may have started.
 	Migrated string
-	// Secrets are the generated Secrets that its data depends on and that were seen to exist. Nil says that they are not known.
+	// Secrets are the generated Secrets that its data depends on and that were seen to exist. Nil
+	// says that they are not known.
 	Secrets []string
 	// Bindings are the places of the data that the instance was last applied with.
 	Bindings binding.Set

@@ -25,10 +25,12 @@ func Recover(ctx context.Context, objects Objects, core *v2alpha1.GitLabCore, ch
 	if core.Name == "" || strings.ContainsAny(core.Name, "/%") {
 		return out, nil // The CRD refuses the name, and a client could not ask for it.
 	}
+
 	owner, content, err := recordOf(ctx, objects, core)
 	if err != nil {
 		return Recovery{}, err
 	}
+
 	record := version.RecordName(owner)
 	for _, name := range append([]string{record, version.ChartInfoName(core.Name)}, chartInfos...) {
 		if name != record {
@@ -40,16 +42,24 @@ func Recover(ctx context.Context, objects Objects, core *v2alpha1.GitLabCore, ch
 		if content.Presence != Present {
 			continue
 		}
+
 		parse := version.ParseChartInfo
 		if name == record {
 			parse = version.ParseRecord
 		}
+
 		switch found, invalid := parse(content.Data); {
 		case invalid != nil && out.Floor() == "":
-			out.Problem = fmt.Sprintf("the version that ran is not known: in ConfigMap %s, %v; correct it, or delete it for a fresh install", name, invalid)
+			out.Problem = fmt.Sprintf(
+				"the version that ran is not known: in ConfigMap %s, %v; correct it, or delete it for a fresh install",
+				name,
+				invalid,
+			)
 		case found.Ahead(out.Record):
-			out.Record, out.Source = found, name
+			out.Record = found
+			out.Source = name
 		}
 	}
+
 	return out, nil
 }

@@ -12,8 +12,8 @@ import (
 // renderRetry is when a render that got no process is tried again.
 const renderRetry = 5 * time.Second
 
-// RenderOutcome is how a reconcile ends whose render gave no result. An error that does not come from the render itself, such
-// as a full queue, says nothing about the release and is a wait.
+// RenderOutcome is how a reconcile ends whose render gave no result. An error that does not come
+// from the render itself, such as a full queue, says nothing about the release and is a wait.
 func RenderOutcome(err error) outcome.Outcome {
 	if e, ok := errors.AsType[*render.Error](err); ok && e.Kind != render.Canceled {
 		return outcome.Fail{Reason: v2alpha1.ReasonRenderFailed, Err: err}

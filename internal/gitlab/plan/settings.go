@@ -32,10 +32,12 @@ func secretFaults(ctx context.Context, facts Facts, in Inputs) []finding.Fault {
 	if in.Audience == AnyCaller || release.Kind != ReleaseKindGitLabCore {
 		return nil
 	}
+
 	layers, err := in.Resource.layers(in)
 	if err != nil {
 		return nil // Compose reports it.
 	}
+
 	var out []finding.Fault
 	written := settings.New(values.Merge(layers...), nil)
 	uses := written.SecretUses()
@@ -43,6 +45,7 @@ func secretFaults(ctx context.Context, facts Facts, in Inputs) []finding.Fault {
 	if core, _ := in.Resource.Object().(*v2alpha1.GitLabCore); core != nil && !in.Incomplete() {
 		uses = append(uses, written.BackupUses(backupArguments(core))...)
 	}
+
 	for _, use := range uses {
 		var problem string
 		if remembering, ok := facts.(SecretFormats); ok {
@@ -53,12 +56,15 @@ func secretFaults(ctx context.Context, facts Facts, in Inputs) []finding.Fault {
 		if problem == "" {
 			continue
 		}
+
 		f := use.Fault(problem)
 		if f.Source.Kind == KindSecret && in.Audience != FileOwner {
 			f = f.At(values.Origin{Field: f.Source.Reference}) // The path of the value is content of a Secret too.
 		}
+
 		out = append(out, f)
 	}
+
 	return out
 }
 
@@ -69,9 +75,14 @@ func backupArguments(core *v2alpha1.GitLabCore) []string {
 	return nil
 }
 
-// ReadSecretProblem returns what is wrong with the format of a key, and the identity of the Secret that was read. A Secret that cannot
-// be read has no problem: that is no reason to hold a release.
-func ReadSecretProblem(ctx context.Context, facts Objects, namespace string, use settings.SecretUse) (problem, identity string) {
+// ReadSecretProblem returns what is wrong with the format of a key, and the identity of the Secret
+// that was read. A Secret that cannot be read has no problem: that is no reason to hold a release.
+func ReadSecretProblem(
+	ctx context.Context,
+	facts Objects,
+	namespace string,
+	use settings.SecretUse,
+) (problem, identity string) {
 	content, err := facts.Secret(ctx, namespace, use.Name)
 	if text, found := content.Data[use.Key]; err == nil && found {
 		problem = use.Problem(text)

@@ -7,8 +7,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Checked is what the check of an applied plan found. It is stored in the Secret of what was last applied, because an identity is
-// a digest of a value that may be secret.
+// Checked is what the check of an applied plan found. It is stored in the Secret of what was last
+// applied, because an identity is a digest of a value that may be secret.
 type Checked struct {
 	// Inputs is a digest of the spec, the values and the chart version.
 	Inputs string `json:"inputs"`

@@ -7,8 +7,9 @@ import (
 	"strings"
 )
 
-// RenderMayLackObjects reports whether the render may depend on an API that did not answer, so that nothing may be pruned by it.
-// That is an API whose kinds the release has, or that a template or a value names, since it may ask the capabilities for it.
+// RenderMayLackObjects reports whether the render may depend on an API that did not answer, so that
+// nothing may be pruned by it. That is an API whose kinds the release has, or that a template or a
+// value names, since it may ask the capabilities for it.
 func (in Inputs) RenderMayLackObjects() bool {
 	if !in.Capabilities.Partial {
 		return false
@@ -16,6 +17,7 @@ func (in Inputs) RenderMayLackObjects() bool {
 	if len(in.Capabilities.Unanswered) == 0 || in.Chart == nil {
 		return true
 	}
+
 	written, _ := json.Marshal(in.Merged().Values()) // Values that are no JSON are not rendered.
 	texts := [][]byte{written}
 	for _, file := range in.Chart.AllFiles() {
@@ -23,6 +25,7 @@ func (in Inputs) RenderMayLackObjects() bool {
 			texts = append(texts, file.Data)
 		}
 	}
+
 	kinds := in.Resource.Object().GetReleaseStatus().RenderedKinds
 	for _, api := range in.Capabilities.Unanswered {
 		group, _, _ := strings.Cut(api, "/")
@@ -32,5 +35,6 @@ func (in Inputs) RenderMayLackObjects() bool {
 			return true
 		}
 	}
+
 	return false
 }

@@ -15,8 +15,9 @@ func ValueFields(spec v2alpha1.GitLabCoreSpec) v2alpha1.GitLabCoreSpec {
 	return spec
 }
 
-// WrittenDigest identifies the values that a person wrote for a GitLabCore, in its spec and its valuesFrom. It goes by the identity of a
-// Secret, never by its content, and is empty for another kind.
+// WrittenDigest identifies the values that a person wrote for a GitLabCore, in its spec and its
+// valuesFrom. It goes by the identity of a Secret, never by its content, and is empty for another
+// kind.
 func (in Inputs) WrittenDigest() string {
 	core, ok := in.Resource.(gitlabCore)
 	if !ok {

@@ -21,8 +21,8 @@ import (
 // sourceRef is a ConfigMap or Secret that a resource takes its version or its values from.
 type sourceRef struct{ kind, name string }
 
-// Track watches the kinds that an instance has on record, also in a process that may not apply them for a while. If the reconcile
-// annotation asks for it, it ends every back-off.
+// Track watches the kinds that an instance has on record, also in a process that may not apply them
+// for a while. If the reconcile annotation asks for it, it ends every back-off.
 func (e *Engine) Track(inst Instance) {
 	if e.Drift != nil {
 		_ = e.Drift.Watch(inst.OldStatus.RenderedKinds) // Prepare tries again, and reports the error.
@@ -33,28 +33,36 @@ func (e *Engine) Track(inst Instance) {
 	}
 }
 
-// Announce withdraws the last verdict when the object behind versionRef or valuesFrom has changed. Such a change leaves the
-// generation as it is, so Flux and Argo CD would take the old status for the answer to their commit. They look within
-// milliseconds, which is why this comes first in a pass and reads only the cache. It returns the instance as it is stored then.
+// Announce withdraws the last verdict when the object behind versionRef or valuesFrom has changed.
+// Such a change leaves the generation as it is, so Flux and Argo CD would take the old status for
+// the answer to their commit. They look within milliseconds, which is why this comes first in a
+// pass and reads only the cache. It returns the instance as it is stored then.
 func (e *Engine) Announce(ctx context.Context, inst Instance, cached client.Reader) Instance {
 	seen, err := sourceVersions(ctx, cached, inst.Object)
 	if err != nil {
 		return inst // The pass reads them again, and reports what goes wrong.
 	}
+
 	changed := e.Memory.changedSources(inst.UID(), seen)
-	judged := inst.OldStatus.ObservedGeneration == inst.Object.GetGeneration() && !apimeta.IsStatusConditionTrue(inst.OldStatus.Conditions, condition.Reconciling)
+	judged := inst.OldStatus.ObservedGeneration == inst.Object.GetGeneration() &&
+		!apimeta.IsStatusConditionTrue(inst.OldStatus.Conditions, condition.Reconciling)
 	if len(changed) == 0 || !judged || inst.Suspended() {
 		return inst
 	}
+
 	after := inst.copyObject()
 	status := after.GetReleaseStatus()
 	status.Conditions = condition.Summarise(status.Conditions, inst.stamp(), condition.Summary{
-		Outcome: outcome.Wait{Reason: v2alpha1.ReasonRenderPending, Message: strings.Join(changed, " and ") + " changed, so the chart is rendered again"},
+		Outcome: outcome.Wait{
+			Reason:  v2alpha1.ReasonRenderPending,
+			Message: strings.Join(changed, " and ") + " changed, so the chart is rendered again",
+		},
 	})
 	if _, err := reconciler.WriteStatus(ctx, e.Client, inst.Object, after); err != nil {
 		logf.FromContext(ctx).V(1).Info("the status stays as it is until the end of the reconcile", "cause", err)
 		return inst
 	}
+
 	inst.Object = after // OldStatus keeps the last verdict, so that no event is sent again for a refusal that stays.
 	return inst
 }
@@ -66,7 +74,8 @@ func sourceVersions(ctx context.Context, cached client.Reader, o plan.Object) (m
 	seen := map[sourceRef]string{}
 	for _, s := range sourcesOf(o) {
 		live := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: s.kind}}
-		if err := cached.Get(ctx, client.ObjectKey{Namespace: o.GetNamespace(), Name: s.name}, live); client.IgnoreNotFound(err) != nil {
+		err := cached.Get(ctx, client.ObjectKey{Namespace: o.GetNamespace(), Name: s.name}, live)
+		if client.IgnoreNotFound(err) != nil {
 			return nil, err //nolint:wrapcheck // it is not shown
 		}
 		seen[s] = live.ResourceVersion
@@ -88,13 +97,16 @@ func sourcesOf(o plan.Object) []sourceRef {
 	case *v2alpha1.Orbit:
 		version = o.Spec.Version.VersionRef
 	}
+
 	var sources []sourceRef
 	if version != nil {
 		sources = append(sources, sourceRef{kind: string(v2alpha1.VersionReferenceConfigMap), name: version.Name})
 	}
+
 	for _, ref := range valuesFrom {
 		sources = append(sources, sourceRef{kind: string(ref.Kind), name: ref.Name})
 	}
+
 	return sources
 }
 

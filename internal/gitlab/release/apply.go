@@ -21,8 +21,8 @@ import (
 type Selection struct {
 	// Pick returns the objects to apply.
 	Pick func([]*unstructured.Unstructured) []*unstructured.Unstructured
-	// Postponed are Jobs that Pick leaves out for now. They are not pruned, Ready waits for them, and the next reconcile
-	// renders again.
+	// Postponed are Jobs that Pick leaves out for now. They are not pruned, Ready waits for them,
+	// and the next reconcile renders again.
 	Postponed []object.Ref
 	// NotPruned stay although Pick leaves them out, and leave nothing for the next reconcile to do.
 	NotPruned []object.Ref
@@ -52,7 +52,8 @@ type ApplyRequest struct {
 type ApplyResult struct {
 	// Version is set if the release is applied whole, and GitLabVersion is the version of GitLab then.
 	Version, GitLabVersion string
-	// Rendered are all objects. They differ from those of the request if the chart was rendered again with generated Secrets.
+	// Rendered are all objects. They differ from those of the request if the chart was rendered
+	// again with generated Secrets.
 	Rendered []*unstructured.Unstructured
 	// LastAppliedDigest identifies the stored copy of the objects. It is nil if the apply did not come to store them.
 	LastAppliedDigest *string
@@ -63,7 +64,8 @@ type ApplyResult struct {
 	rollout  Rollout
 }
 
-// Health returns the verdict on the applied workloads. It is empty if they are known to be healthy, or were not checked.
+// Health returns the verdict on the applied workloads. It is empty if they are known to be healthy,
+// or were not checked.
 func (a ApplyResult) Health() health.Report { return a.rollout.Report }
 
 // Apply applies a release, prunes it and checks its workloads.
@@ -74,16 +76,22 @@ func (e *Engine) Apply(ctx context.Context, inst Instance, req ApplyRequest) (Ap
 		e.remember(inst, applied, req.Check.Secrets)
 		return out, end
 	}
+
 	out.Version = req.Target.Version()
 	out.GitLabVersion = req.Rendering.AppVersion
 	applied.Changes = slices.Concat(req.Before, applied.Changes)
 	applied.More = applied.More || len(req.Selection.Postponed) > 0
 	wanted := e.wantedAfter(inst, req, applied.Changes)
 	wanted.keep(applied.neededByKeptPods(), inst.OldStatus.RenderedKinds)
-	out.pruned = e.prune(ctx, inst, PruneRequest{Target: req.Target, Keep: wanted.objects, Checkpoint: req.Checkpoint}, wanted.kinds)
+	out.pruned = e.prune(ctx, inst, PruneRequest{
+		Target:     req.Target,
+		Keep:       wanted.objects,
+		Checkpoint: req.Checkpoint,
+	}, wanted.kinds)
 	if !out.pruned.complete() {
 		applied.PendingPrune = &wanted
 	}
+
 	e.remember(inst, applied, req.Check.Secrets)
 	out.rollout, end = e.checkApplied(ctx, inst, slices.Concat(Workloads(applied.Changes), req.Selection.Postponed))
 	return out, end
@@ -103,14 +111,24 @@ func (e *Engine) applyRendering(ctx context.Context, inst Instance, req ApplyReq
 	if o.Stops() {
 		return ApplyResult{}, Applied{Digest: req.Target.digest, Outcome: o}
 	}
+
 	out := ApplyResult{Rendered: rendering.Objects}
 	rendering.CompletedJobs = completedAmong(inst.OldStatus.CompletedJobs, rendering.Objects)
 	rendering.Objects = req.Selection.pick(rendering.Objects)
-	out.LastAppliedDigest = new(e.saveLastApplied(ctx, inst, rendering, lastApplied{Version: req.Target.Version(), Checked: &req.Check.checked}))
+	out.LastAppliedDigest = new(e.saveLastApplied(ctx, inst, rendering, lastApplied{
+		Version: req.Target.Version(),
+		Checked: &req.Check.checked,
+	}))
 	applied := e.applyUncontested(ctx, inst, rendering, req.Target.digest)
 	applied.More = req.Hooks.completed != nil // The next reconcile deletes the finished hooks.
 	out.excluded = excluded(applied.Changes)
-	e.logChanges(ctx, inst, req.Target.Version(), applied.Changes, e.Memory.Drifted(inst.UID(), applied.Digest, applied.Changes))
+	e.logChanges(
+		ctx,
+		inst,
+		req.Target.Version(),
+		applied.Changes,
+		e.Memory.Drifted(inst.UID(), applied.Digest, applied.Changes),
+	)
 	return out, applied
 }
 
@@ -126,20 +144,21 @@ func (e *Engine) applyUncontested(ctx context.Context, inst Instance, rendering 
 	return applied
 }
 
-// revertsUndo selects the workloads whose settings from kubectl rollout undo are removed: all for an edit or on request,
-// and otherwise those that changed while this process watched. The start of an operator restarts no pod.
+// revertsUndo selects the workloads whose settings from kubectl rollout undo are removed: all for
+// an edit or on request, and otherwise those that changed while this process watched. The start of
+// an operator restarts no pod.
 func (e *Engine) revertsUndo(inst Instance, digest string) func(*unstructured.Unstructured) bool {
 	appliesEdit := digest != repairDigest(inst) && inst.OldStatus.HooksGeneration != inst.Object.GetGeneration()
 	asked := inst.Requested() || appliesEdit
 	prints := e.Memory.recall(inst.UID()).prints
 	return func(live *unstructured.Unstructured) bool {
 		left, watched := prints[object.RefOf(live)]
-		return asked || watched && left != object.Fingerprint(live)
+		return asked || (watched && left != object.Fingerprint(live))
 	}
 }
 
-// Unchanged returns the work that an earlier reconcile with this target has left. It reports false if the release has to be applied,
-// because the inputs or an object have changed.
+// Unchanged returns the work that an earlier reconcile with this target has left. It reports false
+// if the release has to be applied, because the inputs or an object have changed.
 func (r Reader) Unchanged(ctx context.Context, inst Instance, target Target) (Rest, bool) {
 	rest, unchanged := r.unchanged(ctx, inst, target.digest)
 	return rest, unchanged && inst.HooksDone(target.Version())
@@ -154,23 +173,29 @@ type ResumeRequest struct {
 	NotPruned []object.Ref
 }
 
-// Resume repeats an incomplete prune and checks the workloads. If the last apply failed a moment ago, that is still the outcome.
+// Resume repeats an incomplete prune and checks the workloads. If the last apply failed a moment
+// ago, that is still the outcome.
 func (e *Engine) Resume(ctx context.Context, inst Instance, req ResumeRequest) (out ApplyResult, end decision.Ending) {
 	out.excluded = req.Rest.Excluded
 	if req.Rest.Failed != nil {
 		return out, decision.Applying.End(req.Rest.Failed)
 	}
 	if wanted := req.Rest.PendingPrune; wanted != nil {
-		out.pruned = e.prune(ctx, inst, PruneRequest{Target: req.Target, Keep: slices.Concat(wanted.objects, req.NotPruned)}, wanted.kinds)
+		out.pruned = e.prune(ctx, inst, PruneRequest{
+			Target: req.Target,
+			Keep:   slices.Concat(wanted.objects, req.NotPruned),
+		}, wanted.kinds)
 		if out.pruned.complete() {
 			e.Memory.update(inst.UID(), func(known *remembered) { known.pendingPrune = nil })
 		}
 	}
+
 	out.rollout, end = e.checkApplied(ctx, inst, req.Rest.Workloads)
 	return out, end
 }
 
-// checkApplied ends the reconcile of a release that is applied whole. No other ending lets Ready become True, except a suspension.
+// checkApplied ends the reconcile of a release that is applied whole. No other ending lets Ready
+// become True, except a suspension.
 func (e *Engine) checkApplied(ctx context.Context, inst Instance, workloads []object.Ref) (Rollout, decision.Ending) {
 	if inst.Workloads != nil {
 		workloads = inst.Workloads
@@ -178,7 +203,10 @@ func (e *Engine) checkApplied(ctx context.Context, inst Instance, workloads []ob
 	if err := e.protectClaims(ctx, inst); err != nil {
 		logf.FromContext(ctx).Error(err, "a claim stays unprotected until the next reconcile")
 	}
-	rollout := e.Reader().CheckWorkloads(ctx, inst, HealthQuery{Expected: workloads, CompletedJobs: inst.OldStatus.CompletedJobs})
+	rollout := e.Reader().CheckWorkloads(ctx, inst, HealthQuery{
+		Expected:      workloads,
+		CompletedJobs: inst.OldStatus.CompletedJobs,
+	})
 	e.PatchJobs(ctx, StopPatches(rollout.Report))
 	rollout.contested = e.Reader().ContestedDrift(ctx, inst)
 	return rollout, decision.CheckingWorkloads.End(rollout.Available)
@@ -203,10 +231,16 @@ func skipContested(rendering Rendering, owner apply.Owner, contested []object.Re
 		if inside.Namespace == "" {
 			inside.Namespace = owner.Release.Namespace
 		}
+
 		at := slices.IndexFunc(contested, func(c object.Ref) bool { return c.Same(ref) || c.Same(inside) })
 		if at >= 0 {
-			left = append(left, apply.Change{Ref: contested[at], Action: apply.Skipped, Reason: "another controller keeps changing it"})
+			left = append(left, apply.Change{
+				Ref:    contested[at],
+				Action: apply.Skipped,
+				Reason: "another controller keeps changing it",
+			})
 		}
+
 		return at >= 0
 	})
 	return rendering, left

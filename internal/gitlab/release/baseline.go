@@ -16,8 +16,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
-// Baseline is what a release was last applied as, for the check of its next plan. It compares with that and not with an earlier
-// spec, so a change counts whichever object it comes through.
+// Baseline is what a release was last applied as, for the check of its next plan. It compares with
+// that and not with an earlier spec, so a change counts whichever object it comes through.
 type Baseline struct {
 	reader Reader
 	inst   Instance
@@ -47,10 +47,13 @@ func (b *Baseline) Applied(ctx context.Context, next *plan.Plan) (plan.Applied, 
 		return plan.Applied{}, nil
 	}
 	live, err := plan.LiveOf(ctx, b.facts, next.Release)
-	return plan.Applied{Objects: live, Stored: sync.OnceValue(func() *render.Result {
-		last, _ := b.read(ctx) // Without it a loss is still held, and the API server refuses the rest itself.
-		return next.OrLive(last.Objects, live)
-	})}, err
+	return plan.Applied{
+		Objects: live,
+		Stored: sync.OnceValue(func() *render.Result {
+			last, _ := b.read(ctx) // Without it a loss is still held, and the API server refuses the rest itself.
+			return next.OrLive(last.Objects, live)
+		}),
+	}, err
 }
 
 // Bindings returns those of the version record. Helm or an earlier operator left none, and the live objects tell them.
@@ -59,19 +62,22 @@ func (b *Baseline) Bindings(ctx context.Context, next *plan.Plan, record plan.Hi
 		return record.Bindings, nil
 	}
 	ran := next.Resource.Object().GetReleaseStatus().RanVersion()
-	if ran == "" && !b.inst.Owner.AdoptHelm || ran == next.Target && b.inst.OldStatus.EffectiveValuesDigest == next.ValuesDigest() {
+	if (ran == "" && !b.inst.Owner.AdoptHelm) ||
+		(ran == next.Target && b.inst.OldStatus.EffectiveValuesDigest == next.ValuesDigest()) {
 		return binding.Set{}, nil
 	}
 	live, err := b.liveCounterparts(ctx, next)
 	return binding.Of(live, next.Release.Namespace), err
 }
 
-// Tolerance returns the errors that the release was last applied with. Without a record of them, the status tells whether the values
-// are the same, and that there were none: ConfigWarning would list them.
+// Tolerance returns the errors that the release was last applied with. Without a record of them,
+// the status tells whether the values are the same, and that there were none: ConfigWarning would
+// list them.
 func (b *Baseline) Tolerance(ctx context.Context, next *plan.Plan) (plan.Tolerance, error) {
 	if !b.inst.Ran() {
 		return plan.Tolerance{}, nil
 	}
+
 	last, err := b.read(ctx)
 	if err == nil && len(last.Objects) == 0 && b.inst.keepsLastApplied() {
 		last.Checked, err = b.reader.unconfirmedCheck(ctx, b.inst)
@@ -79,6 +85,7 @@ func (b *Baseline) Tolerance(ctx context.Context, next *plan.Plan) (plan.Toleran
 	if last.Checked != nil {
 		return last.Checked.Tolerance(next), nil
 	}
+
 	status := b.inst.OldStatus
 	// A copy without the record is an earlier operator's, which had other rules.
 	lost := b.inst.keepsLastApplied() && len(last.Objects) == 0 && status.EffectiveValuesDigest != ""
@@ -94,6 +101,7 @@ func (b *Baseline) liveCounterparts(ctx context.Context, pl *plan.Plan) ([]*unst
 	if err != nil {
 		return nil, err
 	}
+
 	var out []*unstructured.Unstructured
 	for _, rendered := range pl.Rendered.Objects {
 		if !slices.Contains([]string{"ConfigMap", "Deployment", "StatefulSet"}, rendered.GetKind()) {
@@ -103,11 +111,17 @@ func (b *Baseline) liveCounterparts(ctx context.Context, pl *plan.Plan) ([]*unst
 		live.SetGroupVersionKind(rendered.GroupVersionKind())
 		err := c.Get(ctx, client.ObjectKey{Namespace: pl.Release.Namespace, Name: rendered.GetName()}, live)
 		if client.IgnoreNotFound(err) != nil {
-			return nil, fmt.Errorf("read %s %s to compare where its data is: %w", rendered.GetKind(), rendered.GetName(), err)
+			return nil, fmt.Errorf(
+				"read %s %s to compare where its data is: %w",
+				rendered.GetKind(),
+				rendered.GetName(),
+				err,
+			)
 		}
 		if err == nil {
 			out = append(out, live)
 		}
 	}
+
 	return out, nil
 }

@@ -26,7 +26,8 @@ type Check struct {
 	config, change []finding.Fault
 	// changed says that the values or the chart are not those of the last reconcile.
 	changed bool
-	// skipped names the rendered objects that an administrator creates. Most charts have some, so only an event names them.
+	// skipped names the rendered objects that an administrator creates. Most charts have some, so
+	// only an event names them.
 	skipped string
 	// skippedDigest identifies those objects in the status.
 	skippedDigest string
@@ -42,20 +43,28 @@ type CheckRequest struct {
 	Outcome outcome.Outcome
 }
 
-// NewCheck keeps the findings that do not stop the reconcile: warnings, and the errors that a running release goes on with. Missing
-// objects have a condition of their own.
+// NewCheck keeps the findings that do not stop the reconcile: warnings, and the errors that a
+// running release goes on with. Missing objects have a condition of their own.
 func NewCheck(inst Instance, req CheckRequest) *Check {
 	c := &Check{
-		Secrets: RedactorOf(req.Plan), effectiveDigest: req.Plan.ValuesDigest(), writtenDigest: req.Plan.WrittenDigest(),
-		policies: inst.policiesAfter(req.Plan, req.Target.Part), checked: req.Checked,
+		Secrets:         RedactorOf(req.Plan),
+		effectiveDigest: req.Plan.ValuesDigest(),
+		writtenDigest:   req.Plan.WrittenDigest(),
+		policies:        inst.policiesAfter(req.Plan, req.Target.Part),
+		checked:         req.Checked,
 	}
-	c.changed = inst.OldStatus.EffectiveValuesDigest != c.effectiveDigest || inst.OldStatus.RanVersion() != req.Target.Version()
+	c.changed = inst.OldStatus.EffectiveValuesDigest != c.effectiveDigest ||
+		inst.OldStatus.RanVersion() != req.Target.Version()
 	faults := req.Verdict.Faults
 	if req.Outcome.Stops() {
 		faults = req.Verdict.Warnings()
 	}
+
 	faults = slices.DeleteFunc(slices.Clone(faults), func(f finding.Fault) bool {
-		return f.Code == finding.ReferenceMissing && slices.ContainsFunc(req.Plan.Missing, func(m plan.MissingObject) bool { return m.Field == f.Field })
+		return f.Code == finding.ReferenceMissing &&
+			slices.ContainsFunc(req.Plan.Missing, func(m plan.MissingObject) bool {
+				return m.Field == f.Field
+			})
 	})
 	for _, f := range faults {
 		switch {
@@ -69,6 +78,7 @@ func NewCheck(inst Instance, req CheckRequest) *Check {
 			c.config = append(c.config, f)
 		}
 	}
+
 	return c
 }
 
@@ -103,16 +113,31 @@ func (c Check) conditions(list []metav1.Condition, at condition.Pass) []metav1.C
 	return list
 }
 
-// withWarnings sets a condition that lists findings, or removes it for none. Its reason is the code that all have in common.
-func withWarnings(list []metav1.Condition, at condition.Pass, conditionType string, faults []finding.Fault) []metav1.Condition {
+// withWarnings sets a condition that lists findings, or removes it for none. Its reason is the code
+// that all have in common.
+func withWarnings(
+	list []metav1.Condition,
+	at condition.Pass,
+	conditionType string,
+	faults []finding.Fault,
+) []metav1.Condition {
 	if len(faults) == 0 {
 		return condition.Without(list, conditionType)
 	}
-	reason, found := string(faults[0].Code), make([]string, len(faults))
+
+	reason := string(faults[0].Code)
+	found := make([]string, len(faults))
 	for i, f := range finding.StandInOnce(faults) {
-		if found[i] = f.Field + ": " + f.Text(); f.Code != faults[0].Code {
+		found[i] = f.Field + ": " + f.Text()
+		if f.Code != faults[0].Code {
 			reason = conditionType
 		}
 	}
-	return condition.Merge(list, at, metav1.Condition{Type: conditionType, Status: metav1.ConditionTrue, Reason: reason, Message: condition.Join(found)})
+
+	return condition.Merge(list, at, metav1.Condition{
+		Type:    conditionType,
+		Status:  metav1.ConditionTrue,
+		Reason:  reason,
+		Message: condition.Join(found),
+	})
 }

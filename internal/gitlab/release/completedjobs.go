@@ -48,27 +48,41 @@ func JobCompleted(completed []v2alpha1.CompletedJob, name string) bool {
 	return slices.ContainsFunc(completed, func(job v2alpha1.CompletedJob) bool { return job.Name == name })
 }
 
-// completedJobs returns the Jobs of a status and those that have succeeded since, also with an error. It reads only Jobs that changed.
-func (r Reader) completedJobs(ctx context.Context, inst Instance, status v2alpha1.ReleaseStatus) ([]v2alpha1.CompletedJob, error) {
+// completedJobs returns the Jobs of a status and those that have succeeded since, also with an
+// error. It reads only Jobs that changed.
+func (r Reader) completedJobs(
+	ctx context.Context,
+	inst Instance,
+	status v2alpha1.ReleaseStatus,
+) ([]v2alpha1.CompletedJob, error) {
 	completed := slices.Clone(status.CompletedJobs)
 	kind := batchv1.SchemeGroupVersion.WithKind("Job")
 	if !slices.Contains(status.RenderedKinds, object.KindKey(kind)) {
 		return completed, nil
 	}
+
 	cached := &metav1.PartialObjectMetadataList{}
 	cached.SetGroupVersionKind(batchv1.SchemeGroupVersion.WithKind("JobList"))
 	limited, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
 	reader := cmp.Or[client.Reader](r.metadata, r.Live)
-	if err := reader.List(limited, cached, client.InNamespace(inst.Owner.Release.Namespace), client.MatchingLabels(inst.Owner.Release.Labels())); err != nil {
+	if err := reader.List(
+		limited,
+		cached,
+		client.InNamespace(inst.Owner.Release.Namespace),
+		client.MatchingLabels(inst.Owner.Release.Labels()),
+	); err != nil {
 		return completed, fmt.Errorf("list the Jobs of the release: %w", err)
 	}
+
 	before := r.memory.recall(inst.UID()).jobs
 	now := map[string]seenJob{}
 	for _, job := range cached.Items {
-		if JobCompleted(completed, job.Name) || job.Annotations["helm.sh/hook"] != "" || !metav1.IsControlledBy(&job, inst.Object) {
+		if JobCompleted(completed, job.Name) || job.Annotations["helm.sh/hook"] != "" ||
+			!metav1.IsControlledBy(&job, inst.Object) {
 			continue
 		}
+
 		seen := before[job.Name]
 		if seen.resourceVersion != job.ResourceVersion {
 			live := &unstructured.Unstructured{}
@@ -78,16 +92,20 @@ func (r Reader) completedJobs(ctx context.Context, inst Instance, status v2alpha
 			}
 			seen = seenJob{resourceVersion: job.ResourceVersion, completed: completedBy(live)}
 		}
+
 		now[job.Name] = seen
-		if seen.completed.Name != "" && !JobCompleted(completed, seen.completed.Name) && len(completed) < maxCompletedJobs {
+		if seen.completed.Name != "" && !JobCompleted(completed, seen.completed.Name) &&
+			len(completed) < maxCompletedJobs {
 			completed = append(completed, seen.completed)
 		}
 	}
+
 	r.memory.update(inst.UID(), func(known *remembered) { known.jobs = now })
 	return completed, nil
 }
 
-// completedBy returns the rendered Job whose work a live Job has done. One Job of an upgrade stands for the chart's migrations.
+// completedBy returns the rendered Job whose work a live Job has done. One Job of an upgrade stands
+// for the chart's migrations.
 func completedBy(live *unstructured.Unstructured) v2alpha1.CompletedJob {
 	if state, _ := readiness.CheckJob(live); state != readiness.Complete {
 		return v2alpha1.CompletedJob{}

@@ -22,8 +22,8 @@ import (
 // digestsKey is the one key of the Secret that holds the digests.
 const digestsKey = "digests.json"
 
-// Digests tell a changed password from a changed label of its Secret. They are derived from the content of Secrets, so they are
-// kept in a Secret of the same namespace and nowhere else.
+// Digests tell a changed password from a changed label of its Secret. They are derived from the
+// content of Secrets, so they are kept in a Secret of the same namespace and nowhere else.
 type Digests struct {
 	Salt string `json:"salt"`
 	// Uses has an entry for each NAME/KEY that was seen.
@@ -37,7 +37,8 @@ type Digests struct {
 	lost []secretUse
 }
 
-// KeyDigests are the digests of the keys that stored data depends on. Unlike those of the uses, they do not follow a change by themselves.
+// KeyDigests are the digests of the keys that stored data depends on. Unlike those of the uses,
+// they do not follow a change by themselves.
 type KeyDigests struct {
 	// By is the resource that saw them.
 	By types.UID `json:"by"`
@@ -57,7 +58,8 @@ const digestsSuffix = "-secret-digests"
 
 func digestsName(key object.ReleaseKey) string { return key.Name + "-" + key.Kind + digestsSuffix }
 
-// ReadDigests returns nil if a foreign Secret has their name. A missing or unreadable Secret gives no digests and a new salt.
+// ReadDigests returns nil if a foreign Secret has their name. A missing or unreadable Secret gives
+// no digests and a new salt.
 func ReadDigests(ctx context.Context, c client.Reader, of object.ReleaseKey) (*Digests, error) {
 	live, err := readSecret(ctx, c, of.Namespace, digestsName(of))
 	if err != nil || isForeign(live, of) {
@@ -72,57 +74,74 @@ func ReadDigests(ctx context.Context, c client.Reader, of object.ReleaseKey) (*D
 
 func (u secretUse) String() string { return u.Name + "/" + u.Key }
 
-// observe returns the entry of a use after a look at its Secret. What is missing keeps its entry, since it may come back unchanged.
+// observe returns the entry of a use after a look at its Secret. What is missing keeps its entry,
+// since it may come back unchanged.
 func (d Digests) observe(use secretUse, secret *corev1.Secret, now time.Time) (digest, bool) {
 	before, known := d.Uses[use.String()]
-	mac, found := hmac.New(sha256.New, []byte(d.Salt)), false
+	mac := hmac.New(sha256.New, []byte(d.Salt))
+	found := false
 	for _, key := range slices.Sorted(maps.Keys(secret.Data)) {
 		if use.Key == "" || use.Key == key {
 			found = true
 			_, _ = fmt.Fprintf(mac, "%q=%x;", key, secret.Data[key])
 		}
 	}
+
 	switch sum := mac.Sum(nil); {
 	case found && !known:
 		return digest{Sum: sum}, true
 	case found && !hmac.Equal(sum, before.Sum):
 		return digest{Sum: sum, ChangedAt: lastWrite(secret, before.ChangedAt, now)}, true
 	}
+
 	return before, known
 }
 
-// lastWrite is when the data of a Secret was written, by the API server's record: pods may have restarted before the operator looked.
+// lastWrite is when the data of a Secret was written, by the API server's record: pods may have
+// restarted before the operator looked.
 func lastWrite(secret *corev1.Secret, after, now time.Time) time.Time {
 	var last time.Time
 	for _, entry := range secret.ManagedFields {
 		if entry.Time == nil || entry.FieldsV1 == nil || !entry.Time.After(last) {
 			continue
 		}
-		if raw := entry.FieldsV1.GetRawBytes(); bytes.Contains(raw, []byte(`"f:data"`)) || bytes.Contains(raw, []byte(`"f:stringData"`)) {
+		raw := entry.FieldsV1.GetRawBytes()
+		if bytes.Contains(raw, []byte(`"f:data"`)) || bytes.Contains(raw, []byte(`"f:stringData"`)) {
 			last = entry.Time.Time
 		}
 	}
+
 	if !last.After(after) {
 		last = now
 	}
+
 	return last.UTC().Truncate(time.Second)
 }
 
-// updateDigests reads the Secrets that the pods use and stores their digests. It also returns the resource version of each,
-// empty for one that does not exist.
-func (e *Engine) updateDigests(ctx context.Context, inst Instance, uses []secretUse) (Digests, map[string]string, error) {
+// updateDigests reads the Secrets that the pods use and stores their digests. It also returns the
+// resource version of each, empty for one that does not exist.
+func (e *Engine) updateDigests(
+	ctx context.Context,
+	inst Instance,
+	uses []secretUse,
+) (Digests, map[string]string, error) {
 	key := inst.Owner.Release
 	c, err := e.ClientFor(key.Namespace)
 	if err != nil {
 		return Digests{}, nil, err
 	}
+
 	stored, err := ReadDigests(ctx, c, key)
 	if err != nil {
 		return Digests{}, nil, err
 	}
 	if stored == nil {
-		return Digests{}, nil, fmt.Errorf("the operator needs the name of Secret %s and did not write it: rename it", digestsName(key))
+		return Digests{}, nil, fmt.Errorf(
+			"the operator needs the name of Secret %s and did not write it: rename it",
+			digestsName(key),
+		)
 	}
+
 	next := *stored
 	next.Uses = map[string]digest{}
 	secrets := map[string]*corev1.Secret{}
@@ -141,6 +160,7 @@ func (e *Engine) updateDigests(ctx context.Context, inst Instance, uses []secret
 			next.lost = append(next.lost, use)
 		}
 	}
+
 	versions[digestsName(key)], err = e.WriteDigests(ctx, inst, next)
 	return next, versions, err
 }

@@ -49,15 +49,18 @@ func (r Reader) Health(ctx context.Context, inst Instance, q HealthQuery) health
 			o.Cause = causeOf(ctx, r.Live, *o, inst.Now)
 		}
 	}
+
 	if facts.NeedsAutoscalers() {
 		facts.Autoscalers, facts.AutoscalersErr = apply.Autoscalers(ctx, r.Live, inst.Owner.Release.Namespace)
 	}
+
 	report := r.withMissingSecrets(ctx, inst, health.Judge(facts))
 
 	rolledOut := map[object.Ref]string{}
 	for _, row := range report.Workloads(health.Healthy) {
 		rolledOut[row.Ref] = object.DigestWithoutReplicas(row.Live)
 	}
+
 	r.memory.update(inst.UID(), func(known *remembered) { known.rolledOut = rolledOut })
 	return report
 }
@@ -67,6 +70,7 @@ func (r Reader) readObjects(ctx context.Context, inst Instance, q HealthQuery) [
 	for _, live := range q.Live {
 		objects = append(objects, health.Object{Ref: object.RefOf(live), Live: live})
 	}
+
 	for _, ref := range q.Expected {
 		ref.Namespace = inst.Owner.Release.Namespace
 		if slices.ContainsFunc(objects, func(o health.Object) bool { return o.Ref == ref }) {
@@ -74,10 +78,13 @@ func (r Reader) readObjects(ctx context.Context, inst Instance, q HealthQuery) [
 		}
 		live, err := r.get(ctx, ref)
 		objects = append(objects, health.Object{
-			Ref: ref, Live: live, Err: client.IgnoreNotFound(err),
+			Ref:       ref,
+			Live:      live,
+			Err:       client.IgnoreNotFound(err),
 			Succeeded: apply.IsJob(ref) && JobCompleted(q.CompletedJobs, ref.Name),
 		})
 	}
+
 	return objects
 }
 

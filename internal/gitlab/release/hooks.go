@@ -43,8 +43,9 @@ func (h HooksResult) Includes(hook metav1.Object) bool {
 	return h.token != "" && hook.GetAnnotations()[object.AnnotationHookRun] == h.token
 }
 
-// RunHooks takes the hooks as far as they go without waiting, unless they ran for this generation, version and values. It deletes
-// finished hooks only once the status has their run, so that a crash in between never runs them again.
+// RunHooks takes the hooks as far as they go without waiting, unless they ran for this generation,
+// version and values. It deletes finished hooks only once the status has their run, so that a crash
+// in between never runs them again.
 func (e *Engine) RunHooks(ctx context.Context, inst Instance, req HooksRequest) (HooksResult, decision.Ending) {
 	run := inst.hookRun(req.Target.Version(), req.Check.effectiveDigest)
 	token := inst.hookToken(run)
@@ -52,6 +53,7 @@ func (e *Engine) RunHooks(ctx context.Context, inst Instance, req HooksRequest) 
 	if o := e.Memory.checkJobNames(inst, req.Target, req.Rendering); o.Stops() {
 		return HooksResult{}, decision.Planning.End(o)
 	}
+
 	c, err := e.ClientFor(inst.Owner.Release.Namespace)
 	if err != nil && run.Done(&inst.OldStatus) {
 		return HooksResult{token: token}, decision.Ending{} // The apply reports the error.
@@ -59,6 +61,7 @@ func (e *Engine) RunHooks(ctx context.Context, inst Instance, req HooksRequest) 
 	if err != nil {
 		return waiting, decision.Preparing.Fail(v2alpha1.ReasonApplyFailed, &decision.HookError{Err: err})
 	}
+
 	execution := e.hookExecution(inst, token)
 	if earlier := inst.earlierHookToken(run); earlier != "" {
 		if err := hookexec.TakeOver(ctx, c, execution, req.Rendering.Hooks, earlier); err != nil {
@@ -71,10 +74,12 @@ func (e *Engine) RunHooks(ctx context.Context, inst Instance, req HooksRequest) 
 		}
 		return HooksResult{token: token}, decision.Ending{}
 	}
+
 	execution.Retry = inst.hooksFailed()
 	if pause := e.Memory.hooksPause(inst.UID(), token, inst.Now); execution.Retry && pause.Stops() {
 		return waiting, decision.Preparing.End(pause)
 	}
+
 	o := hookexec.Step(ctx, c, execution, req.Rendering.Hooks)
 	switch failure, fails := o.(outcome.Fail); {
 	case !o.Stops():
@@ -85,6 +90,7 @@ func (e *Engine) RunHooks(ctx context.Context, inst Instance, req HooksRequest) 
 	case fails:
 		return waiting, decision.Preparing.Fail(failure.Reason, &decision.HookError{Err: failure.Err})
 	}
+
 	return waiting, decision.Preparing.End(o)
 }
 
@@ -97,15 +103,21 @@ func (e *Engine) hookExecution(inst Instance, token string) hookexec.Run {
 		Event:     "pre-install",
 		Token:     token,
 		Now:       inst.Now,
-		Cause:     func(ctx context.Context, live *unstructured.Unstructured) string { return Cause(ctx, e.Client, live) },
+		Cause: func(ctx context.Context, live *unstructured.Unstructured) string {
+			return Cause(ctx, e.Client, live)
+		},
 		Reasons: hookexec.Reasons{
-			Running: v2alpha1.ReasonHooksRunning, Blocked: v2alpha1.ReasonHooksBlocked, Failed: v2alpha1.ReasonHooksFailed, Unapplied: v2alpha1.ReasonApplyFailed,
+			Running:   v2alpha1.ReasonHooksRunning,
+			Blocked:   v2alpha1.ReasonHooksBlocked,
+			Failed:    v2alpha1.ReasonHooksFailed,
+			Unapplied: v2alpha1.ReasonApplyFailed,
 		},
 	}
 }
 
-// earlierHookToken returns the token without values that an earlier operator gave this run, or nothing. Its hooks need the new token,
-// because only the first reconcile can tell that operator's status from ours.
+// earlierHookToken returns the token without values that an earlier operator gave this run, or
+// nothing. Its hooks need the new token, because only the first reconcile can tell that operator's
+// status from ours.
 func (inst Instance) earlierHookToken(run decision.HookRun) string {
 	earlierOperator := inst.OldStatus.EffectiveValuesDigest != "" && inst.OldStatus.WrittenValuesDigest == ""
 	sameValues := inst.OldStatus.EffectiveValuesDigest == run.Values || len(sourcesOf(inst.Object)) == 0
@@ -115,7 +127,8 @@ func (inst Instance) earlierHookToken(run decision.HookRun) string {
 	return inst.hookToken(inst.hookRun(run.Version, ""))
 }
 
-// HooksDone reports whether the status has the hooks of a chart version as complete, for this generation and the applied values.
+// HooksDone reports whether the status has the hooks of a chart version as complete, for this
+// generation and the applied values.
 func (inst Instance) HooksDone(version string) bool {
 	return inst.hookRun(version, inst.OldStatus.EffectiveValuesDigest).Done(&inst.OldStatus)
 }

@@ -27,7 +27,8 @@ type Inspection struct {
 	adopted *metav1.Condition
 }
 
-// Inspect reads the facts that the status needs however the reconcile has ended. ClaimsAtRisk names the deleted or lost claims.
+// Inspect reads the facts that the status needs however the reconcile has ended. ClaimsAtRisk names
+// the deleted or lost claims.
 func (r Reader) Inspect(ctx context.Context, inst Instance, result Result, claimsAtRisk []string) Inspection {
 	completed, err := r.completedJobs(ctx, inst, result.Progress(inst))
 	if err != nil {
@@ -42,7 +43,8 @@ func (r Reader) Inspect(ctx context.Context, inst Instance, result Result, claim
 	return out
 }
 
-// inspectWorkloads checks the workloads of the last apply, and any others of the release, in a reconcile that ended before them.
+// inspectWorkloads checks the workloads of the last apply, and any others of the release, in a
+// reconcile that ended before them.
 func (r Reader) inspectWorkloads(ctx context.Context, inst Instance, completed []v2alpha1.CompletedJob) *Rollout {
 	q := HealthQuery{Expected: inst.Workloads, CompletedJobs: completed}
 	if q.Expected == nil {
@@ -54,8 +56,12 @@ func (r Reader) inspectWorkloads(ctx context.Context, inst Instance, completed [
 		q.Expected = slices.Concat(applied, running)
 	}
 	if len(q.Expected) == 0 {
-		return &Rollout{Available: notReady("no Deployment and no StatefulSet of the release exists"), unreachable: true}
+		return &Rollout{
+			Available:   notReady("no Deployment and no StatefulSet of the release exists"),
+			unreachable: true,
+		}
 	}
+
 	rollout := r.CheckWorkloads(ctx, inst, q)
 	rollout.unreachable = r.lostRoute(ctx, inst)
 	return &rollout
@@ -71,16 +77,22 @@ func (r Reader) lostRoute(ctx context.Context, inst Instance) bool {
 			return true
 		}
 	}
-	routes := slices.DeleteFunc(had, func(ref object.Ref) bool { return ref.GVK.Group == "apps" || ref.GVK.Kind == "ConfigMap" })
+	routes := slices.DeleteFunc(had, func(ref object.Ref) bool {
+		return ref.GVK.Group == "apps" || ref.GVK.Kind == "ConfigMap"
+	})
 	return r.missingOf(ctx, routes) != ""
 }
 
-// existedAfter tells an object that the release has lost from one that it never had, whose absence is no outage. After a
-// restart of the operator only the status can tell, and in doubt an object counts as lost.
+// existedAfter tells an object that the release has lost from one that it never had, whose absence
+// is no outage. After a restart of the operator only the status can tell, and in doubt an object
+// counts as lost.
 func existedAfter(before *remembered, a Applied) map[object.Ref]bool {
 	existed := map[object.Ref]bool{}
 	for _, c := range a.Changes {
-		c.Ref.Namespace = cmp.Or(c.Ref.Namespace, a.Namespace) // An object that failed early is named as it was rendered.
+		c.Ref.Namespace = cmp.Or(
+			c.Ref.Namespace,
+			a.Namespace,
+		) // An object that failed early is named as it was rendered.
 		switch {
 		case c.Action == apply.Excluded:
 		case before != nil:
@@ -99,14 +111,17 @@ func withoutHarmfulAdvice(available outcome.Outcome, inst Instance, claimsAtRisk
 	case !waits:
 		return available
 	case len(claimsAtRisk) > 0: // It would destroy the volume or create an empty one.
-		return notReady("not every workload is rolled out; first restore PersistentVolumeClaim " + strings.Join(claimsAtRisk, ", "))
+		return notReady(
+			"not every workload is rolled out; first restore PersistentVolumeClaim " + strings.Join(claimsAtRisk, ", "),
+		)
 	case wait.Reason == v2alpha1.ReasonScaledToZero && inst.Suspended(): // It would start GitLab in the middle of a restore.
 		wait.Message = "workloads are scaled to zero replicas while the resource is suspended"
 	}
 	return wait
 }
 
-// ContestedDrift returns the objects that are left to another controller for now, and that are not as they were applied.
+// ContestedDrift returns the objects that are left to another controller for now, and that are not
+// as they were applied.
 func (r Reader) ContestedDrift(ctx context.Context, inst Instance) []object.Ref {
 	var drifted []object.Ref
 	known := r.memory.recall(inst.UID())

@@ -16,7 +16,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
-// Instance is a resource as one reconcile has read it. Operations take it by value and change nothing that it points to.
+// Instance is a resource as one reconcile has read it. Operations take it by value and change
+// nothing that it points to.
 type Instance struct {
 	// Object is the stored resource.
 	Object plan.Object
@@ -32,20 +33,32 @@ type Instance struct {
 
 // NewInstance returns the instance of a resource of a kind.
 func NewInstance(resource plan.Resource, kind string, now time.Time) Instance {
-	inst := Instance{Object: resource.Object(), Owner: OwnerOf(resource, kind), Now: now, OldStatus: *resource.Object().GetReleaseStatus()}
+	inst := Instance{
+		Object:    resource.Object(),
+		Owner:     OwnerOf(resource, kind),
+		Now:       now,
+		OldStatus: *resource.Object().GetReleaseStatus(),
+	}
 	_, inst.Owner.AdoptHelm = switches(inst.Object)
 	if inst.Owner.AdoptHelm && kind == v2alpha1.KindOrbit {
-		inst.Owner.AdoptChart = plan.ChartOf(resource) // An Orbit reads no Secret, so each object has to name its chart.
+		inst.Owner.AdoptChart = plan.ChartOf(
+			resource,
+		) // An Orbit reads no Secret, so each object has to name its chart.
 	}
 	if kind == v2alpha1.KindGitLabCore {
 		decision.AdoptHookRun(&inst.OldStatus)
 	}
+
 	return inst
 }
 
 // OwnerOf is a resource as the owner of its release.
 func OwnerOf(resource plan.Resource, kind string) apply.Owner {
-	return apply.Owner{Release: resource.Release(), Object: resource.Object(), GVK: v2alpha1.GroupVersion.WithKind(kind)}
+	return apply.Owner{
+		Release: resource.Release(),
+		Object:  resource.Object(),
+		GVK:     v2alpha1.GroupVersion.WithKind(kind),
+	}
 }
 
 // switches returns the fields that the specs of all kinds share.
@@ -75,7 +88,11 @@ func (inst Instance) Suspended() bool {
 
 // Suspension is the ending of a suspended reconcile.
 func Suspension() decision.Ending {
-	return decision.Ending{Outcome: outcome.Wait{Reason: v2alpha1.ReasonSuspended, Message: condition.SuspendedMessage, After: reconciler.Interval}}
+	return decision.Ending{Outcome: outcome.Wait{
+		Reason:  v2alpha1.ReasonSuspended,
+		Message: condition.SuspendedMessage,
+		After:   reconciler.Interval,
+	}}
 }
 
 // Requested reports whether the reconcile annotation asks for this reconcile, which then skips every back-off.
@@ -103,7 +120,11 @@ type Target struct {
 
 // NewTarget returns the target for the chart version of the inputs.
 func NewTarget(in plan.Inputs, part string) Target {
-	return Target{Inputs: in, Part: part, digest: fmt.Sprintf("%d/%s/%s", in.Resource.Object().GetGeneration(), in.Digest(), part)}
+	return Target{
+		Inputs: in,
+		Part:   part,
+		digest: fmt.Sprintf("%d/%s/%s", in.Resource.Object().GetGeneration(), in.Digest(), part),
+	}
 }
 
 // Version is the chart version.

@@ -15,15 +15,16 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 )
 
-// readInventory reads the ConfigMap from which a re-created or restored resource learns what to prune. Its owner reference
-// shows how the resource is being deleted: the garbage collector removes it for an orphaning deletion, and unlike those of
-// applied objects no reconcile that is still under way puts it back.
+// readInventory reads the ConfigMap from which a re-created or restored resource learns what to
+// prune. Its owner reference shows how the resource is being deleted: the garbage collector removes
+// it for an orphaning deletion, and unlike those of applied objects no reconcile that is still
+// under way puts it back.
 func (r Reader) readInventory(ctx context.Context, of object.ReleaseKey) (*corev1.ConfigMap, error) {
 	return r.ReadRecord(ctx, of.Namespace, inventory.Name(of))
 }
 
-// Inventory returns the objects on record for the release, also by the resource that this one was restored from. During an upgrade
-// they include those that were pruned.
+// Inventory returns the objects on record for the release, also by the resource that this one was
+// restored from. During an upgrade they include those that were pruned.
 func (r Reader) Inventory(ctx context.Context, inst Instance) ([]object.Ref, error) {
 	live, err := r.readInventory(ctx, inst.Owner.Release)
 	if err != nil || live.Labels[labelRecord] != inst.Owner.Release.Name {
@@ -32,7 +33,8 @@ func (r Reader) Inventory(ctx context.Context, inst Instance) ([]object.Ref, err
 	return inventory.Parse(live), nil
 }
 
-// writeInventory lists the objects that are about to be applied. It returns the kinds of the objects that it took from a predecessor.
+// writeInventory lists the objects that are about to be applied. It returns the kinds of the
+// objects that it took from a predecessor.
 func (e *Engine) writeInventory(ctx context.Context, inst Instance, req AttemptRequest) ([]string, error) {
 	live, err := e.Reader().readInventory(ctx, inst.Owner.Release)
 	if err != nil {
@@ -41,13 +43,17 @@ func (e *Engine) writeInventory(ctx context.Context, inst Instance, req AttemptR
 	if err := CheckRecord(live, inst.Owner.Release); err != nil {
 		return nil, err
 	}
+
 	objects := req.Selection.pick(req.Rendering.Objects)
-	applied := slices.DeleteFunc(RefsOf(objects), func(ref object.Ref) bool { return object.IsRBAC(ref.GVK) || object.IsDefinition(ref.GVK) })
+	applied := slices.DeleteFunc(RefsOf(objects), func(ref object.Ref) bool {
+		return object.IsRBAC(ref.GVK) || object.IsDefinition(ref.GVK)
+	})
 	listed := slices.Concat(applied, req.Selection.Postponed)
 	earlier := inventory.Parse(live)
 	if req.Target.Part != "" {
 		listed = append(listed, earlier...) // An upgrade prunes at its end.
 	}
+
 	next := live.DeepCopy()
 	next.Data = inventory.Data(listed)
 	if metav1.IsControlledBy(live, inst.Object) {
@@ -56,13 +62,22 @@ func (e *Engine) writeInventory(ctx context.Context, inst Instance, req AttemptR
 		}
 		return nil, e.WriteRecord(ctx, inst.Owner.Release, live, next)
 	}
+
 	return e.takeInventory(ctx, inst, live, next, slices.DeleteFunc(earlier, func(old object.Ref) bool {
-		return slices.ContainsFunc(applied, func(ref object.Ref) bool { return ref.GVK == old.GVK && ref.Name == old.Name })
+		return slices.ContainsFunc(applied, func(ref object.Ref) bool {
+			return ref.GVK == old.GVK && ref.Name == old.Name
+		})
 	}))
 }
 
-// takeInventory makes the resource the owner of the inventory, and of what a predecessor left that this pass does not apply.
-func (e *Engine) takeInventory(ctx context.Context, inst Instance, live, next *corev1.ConfigMap, left []object.Ref) (kinds []string, err error) {
+// takeInventory makes the resource the owner of the inventory, and of what a predecessor left that
+// this pass does not apply.
+func (e *Engine) takeInventory(
+	ctx context.Context,
+	inst Instance,
+	live, next *corev1.ConfigMap,
+	left []object.Ref,
+) (kinds []string, err error) {
 	engine, err := e.applier(inst.Owner)
 	if err != nil {
 		return kinds, err
@@ -70,6 +85,7 @@ func (e *Engine) takeInventory(ctx context.Context, inst Instance, live, next *c
 	if err := e.checkAlive(ctx, inst.Owner); err != nil {
 		return kinds, err
 	}
+
 	for _, ref := range left {
 		switch err := engine.Claim(ctx, inst.Owner, ref); {
 		case err == nil:
@@ -78,17 +94,23 @@ func (e *Engine) takeInventory(ctx context.Context, inst Instance, live, next *c
 			return kinds, err
 		}
 	}
+
 	next.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(inst.Object, inst.Owner.GVK)}
 	if err := e.WriteRecord(ctx, inst.Owner.Release, live, next); err != nil {
 		return kinds, err
 	}
+
 	// A deletion that began meanwhile may have been through with orphaning before the reference was there.
 	return kinds, e.checkAlive(ctx, inst.Owner)
 }
 
 // checkAlive returns errGone unless the API server has the owner and it is not being deleted.
 func (e *Engine) checkAlive(ctx context.Context, owner apply.Owner) error {
-	live, err := e.Reader().metadataOf(ctx, object.Ref{GVK: owner.GVK, Namespace: owner.Release.Namespace, Name: owner.Object.GetName()})
+	live, err := e.Reader().metadataOf(ctx, object.Ref{
+		GVK:       owner.GVK,
+		Namespace: owner.Release.Namespace,
+		Name:      owner.Object.GetName(),
+	})
 	if err == nil && (live.UID != owner.Object.GetUID() || live.DeletionTimestamp != nil) {
 		return errGone
 	}

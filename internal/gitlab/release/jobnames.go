@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// maxJobNames is how many different sets of Jobs the same inputs may render within jobNamesWindow. A name may follow
-	// the date, or a Secret that a hook generates.
+	// maxJobNames is how many different sets of Jobs the same inputs may render within
+	// jobNamesWindow. A name may follow the date, or a Secret that a hook generates.
 	maxJobNames    = 3
 	jobNamesWindow = time.Hour
 )
@@ -31,6 +31,7 @@ func (m *Memory) checkJobNames(inst Instance, target Target, rendering Rendering
 			names = append(names, ref.Name)
 		}
 	}
+
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	seen := m.jobNames[inst.UID()]
@@ -45,7 +46,11 @@ func (m *Memory) checkJobNames(inst Instance, target Target, rendering Rendering
 	if len(seen.names) <= maxJobNames {
 		return outcome.Continue{}
 	}
-	return outcome.Refuse{Reason: v2alpha1.ReasonRenderFailed, Message: "every render gives the Jobs new names, " +
-		"so the operator creates no more of them; remove the time or random text from their names, " +
-		"as in global.job.nameSuffixOverride"}
+
+	return outcome.Refuse{
+		Reason: v2alpha1.ReasonRenderFailed,
+		Message: "every render gives the Jobs new names, " +
+			"so the operator creates no more of them; remove the time or random text from their names, " +
+			"as in global.job.nameSuffixOverride",
+	}
 }

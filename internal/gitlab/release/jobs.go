@@ -17,7 +17,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
-// JudgeJob judges a live Job by its main container. The caller passes the result's Stop to PatchJobs, which ends the sidecars.
+// JudgeJob judges a live Job by its main container. The caller passes the result's Stop to
+// PatchJobs, which ends the sidecars.
 func (r Reader) JudgeJob(ctx context.Context, job *unstructured.Unstructured) readiness.JobResult {
 	if state, _ := readiness.CheckJob(job); state == readiness.Complete {
 		return readiness.JobResult{State: state}
@@ -34,12 +35,19 @@ type JobPatch struct {
 // PatchJobs sends each patch once. A failure is only logged, since the next reconcile finds the same patch.
 func (e *Engine) PatchJobs(ctx context.Context, patches []JobPatch) {
 	for i, p := range patches {
-		if p.Patch == nil || slices.ContainsFunc(patches[:i], func(sent JobPatch) bool { return sent.Job == p.Job && bytes.Equal(sent.Patch, p.Patch) }) {
+		if p.Patch == nil || slices.ContainsFunc(patches[:i], func(sent JobPatch) bool {
+			return sent.Job == p.Job && bytes.Equal(sent.Patch, p.Patch)
+		}) {
 			continue
 		}
 		c, err := e.ClientFor(p.Job.GetNamespace())
 		if err == nil {
-			err = c.Patch(ctx, p.Job.DeepCopy(), client.RawPatch(types.MergePatchType, p.Patch), client.FieldOwner(e.Manager))
+			err = c.Patch(
+				ctx,
+				p.Job.DeepCopy(),
+				client.RawPatch(types.MergePatchType, p.Patch),
+				client.FieldOwner(e.Manager),
+			)
 		}
 		if client.IgnoreNotFound(err) != nil {
 			logf.FromContext(ctx).Error(err, "cannot patch a Job, retrying later", "job", p.Job.GetName())
@@ -51,7 +59,14 @@ func (e *Engine) PatchJobs(ctx context.Context, patches []JobPatch) {
 func (e *Engine) DeleteJob(ctx context.Context, job *unstructured.Unstructured) error {
 	c, err := e.ClientFor(job.GetNamespace())
 	if err == nil {
-		err = client.IgnoreNotFound(c.Delete(ctx, job.DeepCopy(), client.PropagationPolicy(metav1.DeletePropagationBackground), client.Preconditions{UID: new(job.GetUID())}))
+		err = client.IgnoreNotFound(
+			c.Delete(
+				ctx,
+				job.DeepCopy(),
+				client.PropagationPolicy(metav1.DeletePropagationBackground),
+				client.Preconditions{UID: new(job.GetUID())},
+			),
+		)
 	}
 	if err != nil {
 		return fmt.Errorf("delete Job %s: %w", job.GetName(), err)
@@ -83,6 +98,7 @@ func (r Reader) JobActivity(ctx context.Context, job *unstructured.Unstructured)
 	if !known {
 		return JobActivity{Working: true}
 	}
+
 	out := JobActivity{Cause: Cause(ctx, r.Live, job)}
 	working, started := readiness.Activity(job, pods)
 	out.Working, out.NeverStarted = working, !started && (len(pods) > 0 || out.Cause != "")
@@ -94,6 +110,7 @@ func (r Reader) JobActivity(ctx context.Context, job *unstructured.Unstructured)
 	for i := range pods {
 		pods[i].Status.Conditions = nil // Only the containers are left to give a cause.
 	}
+
 	out.ContainerStuck = out.Cause != "" && out.Cause == readiness.Cause(pods)
 	return out
 }

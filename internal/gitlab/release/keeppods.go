@@ -106,7 +106,10 @@ func (e *Engine) findUnstartable(
 		ref := object.RefOf(update.live)
 		mounts.postponed[ref] = missing
 		skipped = append(skipped, apply.Change{
-			Ref: ref, Action: apply.Skipped, Live: update.live, Reason: "its new pods would miss a Secret or a key",
+			Ref:    ref,
+			Action: apply.Skipped,
+			Live:   update.live,
+			Reason: "its new pods would miss a Secret or a key",
 		})
 	}
 

@@ -33,8 +33,9 @@ type lastApplied struct {
 	Checked *plan.Checked `json:"checked,omitempty"`
 }
 
-// lastAppliedDigest goes into the status, so that the right to write Secrets is not enough to have objects applied. It is keyed
-// with the Secret's UID, so that a reader of the status cannot test guesses of secret values against it.
+// lastAppliedDigest goes into the status, so that the right to write Secrets is not enough to have
+// objects applied. It is keyed with the Secret's UID, so that a reader of the status cannot test
+// guesses of secret values against it.
 func lastAppliedDigest(secret *corev1.Secret) string {
 	mac := hmac.New(sha256.New, []byte(secret.UID))
 	mac.Write(secret.Data[lastAppliedKey])
@@ -62,14 +63,22 @@ func (r Reader) readLastApplied(ctx context.Context, of object.ReleaseKey) (*cor
 	return readSecret(ctx, c, of.Namespace, of.Name+"-last-applied")
 }
 
-// saveLastApplied stores the objects before the first of them is applied, so that a repair never goes back behind a change that
-// has begun. A failure stops nothing, and leaves no copy to repair from.
-func (e *Engine) saveLastApplied(ctx context.Context, inst Instance, rendering Rendering, content lastApplied) (digest string) {
+// saveLastApplied stores the objects before the first of them is applied, so that a repair never
+// goes back behind a change that has begun. A failure stops nothing, and leaves no copy to repair
+// from.
+func (e *Engine) saveLastApplied(
+	ctx context.Context,
+	inst Instance,
+	rendering Rendering,
+	content lastApplied,
+) (digest string) {
 	if !inst.keepsLastApplied() {
 		return ""
 	}
 	content.Objects = slices.DeleteFunc(slices.Clone(rendering.Objects), func(o *unstructured.Unstructured) bool {
-		return o.GetKind() == "Secret" && slices.ContainsFunc(rendering.Guarded, func(g object.Ref) bool { return g.Name == o.GetName() })
+		return o.GetKind() == "Secret" && slices.ContainsFunc(rendering.Guarded, func(g object.Ref) bool {
+			return g.Name == o.GetName()
+		})
 	})
 	digest, err := e.writeLastApplied(ctx, inst, content)
 	if err != nil {
@@ -87,6 +96,7 @@ func (e *Engine) writeLastApplied(ctx context.Context, inst Instance, content la
 	if err != nil {
 		return "", fmt.Errorf("encode the applied objects: %w", err)
 	}
+
 	live, err := e.Reader().readLastApplied(ctx, inst.Owner.Release)
 	if err != nil {
 		return "", err
@@ -94,15 +104,17 @@ func (e *Engine) writeLastApplied(ctx context.Context, inst Instance, content la
 	if isForeign(live, inst.Owner.Release) {
 		return "", fmt.Errorf("the operator needs the name of Secret %s and did not write it: rename it", live.Name)
 	}
+
 	stored, err := e.writeSecret(ctx, inst, live, lastAppliedKey, packed.Bytes())
 	if err != nil {
 		return "", err
 	}
+
 	return lastAppliedDigest(stored), nil
 }
 
-// LastApplied returns the objects that were applied last. There are none where the stored copy is gone, was changed, or is of
-// another version than the one that ran.
+// LastApplied returns the objects that were applied last. There are none where the stored copy is
+// gone, was changed, or is of another version than the one that ran.
 func (r Reader) LastApplied(ctx context.Context, inst Instance) ([]*unstructured.Unstructured, error) {
 	content, err := r.decodeLastApplied(ctx, inst)
 	return content.Objects, err
@@ -126,8 +138,9 @@ func (r Reader) decodeLastApplied(ctx context.Context, inst Instance) (lastAppli
 // maxUnconfirmed bounds the unpacked size of a copy that anybody may have written.
 const maxUnconfirmed = 16 << 20
 
-// unconfirmedCheck returns the check in a copy whose digest the status does not have, or nil. The status is written after the copy and
-// read from a cache, so it is often a pass behind. Such a copy is never applied, and its check can only hold a change.
+// unconfirmedCheck returns the check in a copy whose digest the status does not have, or nil. The
+// status is written after the copy and read from a cache, so it is often a pass behind. Such a copy
+// is never applied, and its check can only hold a change.
 func (r Reader) unconfirmedCheck(ctx context.Context, inst Instance) (*plan.Checked, error) {
 	live, err := r.readLastApplied(ctx, inst.Owner.Release)
 	if err != nil || !metav1.IsControlledBy(live, inst.Object) {

@@ -38,6 +38,7 @@ func (r Reader) withMissingSecrets(ctx context.Context, inst Instance, report he
 			mounted = append(mounted, requiredSecrets(row.Live)...)
 		}
 	}
+
 	if len(mounted) == 0 && len(awaited) == 0 {
 		return report
 	}
@@ -46,6 +47,7 @@ func (r Reader) withMissingSecrets(ctx context.Context, inst Instance, report he
 	if err != nil {
 		return append(report, secretRow(inst, digestsName(inst.Owner.Release), err))
 	}
+
 	mounted = slices.DeleteFunc(mounted, func(use secretUse) bool { return !record.hasSeen(use) })
 
 	return append(report, r.missingSecretRows(ctx, inst, sortUses(slices.Concat(mounted, awaited)), record)...)
@@ -99,6 +101,7 @@ func (r Reader) missingSecretRows(ctx context.Context, inst Instance, uses []sec
 			row.Message = row.Name + " does not exist, and new pods cannot start without it; " +
 				"create it, or correct its name in the values"
 		}
+
 		rows = append(rows, row)
 	}
 

@@ -9,9 +9,10 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 )
 
-// CheckPolicies returns the code that stops a plan although the release ran: it has an offender that what runs does not have, and the policy is as it
-// was, so that what is new is the release. Rules that came later, and offenders that run already, stop nothing, and an
-// upgrade under way is never stopped.
+// CheckPolicies returns the code that stops a plan although the release ran: it has an offender
+// that what runs does not have, and the policy is as it was, so that what is new is the release.
+// Rules that came later, and offenders that run already, stop nothing, and an upgrade under way is
+// never stopped.
 func (inst Instance) CheckPolicies(pl plan.Plan, part string) []finding.Code {
 	if part != "" || len(inst.newlyBroken(pl)) == 0 {
 		return nil
@@ -40,29 +41,36 @@ func (inst Instance) policiesAfter(pl plan.Plan, part string) *v2alpha1.PolicySt
 	default:
 		return &v2alpha1.PolicyStatus{Evaluated: evaluated, Broken: pl.BrokenRules, Offenders: pl.Offenders}
 	}
+
 	return inst.OldStatus.Policies
 }
 
-// newlyBroken returns the rules for which a plan has an offender that is not on record. A rule is excused where its own policy is another one since:
-// which others apply depends on labels of the resource, and says nothing.
+// newlyBroken returns the rules for which a plan has an offender that is not on record. A rule is
+// excused where its own policy is another one since: which others apply depends on labels of the
+// resource, and says nothing.
 func (inst Instance) newlyBroken(pl plan.Plan) []string {
-	record, now := inst.recorded(), evaluated(pl)
+	record := inst.recorded()
+	now := evaluated(pl)
 	return slices.DeleteFunc(slices.Clone(pl.BrokenRules), func(rule string) bool {
 		name, _, _ := strings.Cut(rule, "/")
 		same := slices.ContainsFunc(now, func(state string) bool {
 			return strings.HasPrefix(state, name+"@") && slices.Contains(record.Evaluated, state)
 		})
-		return !same && !slices.Contains(record.Refused, rule) || onRecord(record, rule, pl.Offenders)
+		return (!same && !slices.Contains(record.Refused, rule)) || onRecord(record, rule, pl.Offenders)
 	})
 }
 
-// onRecord reports whether every offender of a rule runs already. A record without its offenders, as older versions wrote, covers all.
+// onRecord reports whether every offender of a rule runs already. A record without its offenders,
+// as older versions wrote, covers all.
 func onRecord(record v2alpha1.PolicyStatus, rule string, offenders []string) bool {
 	ofRule := func(all []string) []string {
-		return slices.DeleteFunc(slices.Clone(all), func(o string) bool { return finding.ParseOffender(o).Rule != rule })
+		return slices.DeleteFunc(slices.Clone(all), func(o string) bool {
+			return finding.ParseOffender(o).Rule != rule
+		})
 	}
 	before := ofRule(record.Offenders)
-	return slices.Contains(record.Broken, rule) && (len(before) == 0 || !slices.Contains(finding.ExistingOffenders(before, ofRule(offenders)), false))
+	return slices.Contains(record.Broken, rule) &&
+		(len(before) == 0 || !slices.Contains(finding.ExistingOffenders(before, ofRule(offenders)), false))
 }
 
 func (inst Instance) recorded() v2alpha1.PolicyStatus {

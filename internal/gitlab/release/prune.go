@@ -35,7 +35,8 @@ type pruneResult struct {
 	ran bool
 	// kinds are those that the release may still own.
 	kinds []string
-	// undeleted has a sentence for the objects that are known to remain, and unlisted names the kinds that could not be searched.
+	// undeleted has a sentence for the objects that are known to remain, and unlisted names the
+	// kinds that could not be searched.
 	undeleted, unlisted []string
 }
 
@@ -43,17 +44,22 @@ func (p pruneResult) complete() bool { return len(p.undeleted) == 0 && len(p.unl
 
 // wantedAfter returns the objects and kinds that an applied release consists of.
 func (e *Engine) wantedAfter(inst Instance, req ApplyRequest, changes apply.ChangeSet) Wanted {
-	wanted := Wanted{objects: slices.Concat(changes.Refs(), req.Selection.Postponed, req.Selection.NotPruned), kinds: e.Kinds(inst.Owner.Release, req.Rendering.Result)}
+	wanted := Wanted{
+		objects: slices.Concat(changes.Refs(), req.Selection.Postponed, req.Selection.NotPruned),
+		kinds:   e.Kinds(inst.Owner.Release, req.Rendering.Result),
+	}
 	for _, h := range req.Rendering.Hooks {
 		ref := object.RefOf(h.Object)
 		ref.Namespace = cmp.Or(ref.Namespace, inst.Object.GetNamespace())
 		wanted.objects = append(wanted.objects, ref)
 	}
+
 	for _, c := range changes {
 		if c.Action != apply.Skipped && c.Action != apply.Excluded {
 			wanted.kinds = append(wanted.kinds, object.KindKey(c.Ref.GVK))
 		}
 	}
+
 	return wanted
 }
 
@@ -63,10 +69,12 @@ func (e *Engine) prune(ctx context.Context, inst Instance, req PruneRequest, wan
 	if err := Failures(result.Changes); err != nil {
 		logf.FromContext(ctx).Error(err, "prune incomplete, retrying later")
 	}
+
 	out := pruneResult{ran: true, kinds: union(wantedKinds, result.Remaining)}
 	if postponed != "" {
 		out.undeleted = []string{postponed}
 	}
+
 	for _, c := range result.Changes.Failed() {
 		if c.Ref.Name == "" {
 			out.unlisted = append(out.unlisted, cmp.Or(c.Ref.GVK.Kind, "any kind"))
@@ -74,11 +82,12 @@ func (e *Engine) prune(ctx context.Context, inst Instance, req PruneRequest, wan
 			out.undeleted = append(out.undeleted, c.Err.Error())
 		}
 	}
+
 	return out
 }
 
-// PruneWorkloads deletes the workloads of a release that are not kept. An upgrade does not leave them to its final prune,
-// since they would run old code on a migrated database.
+// PruneWorkloads deletes the workloads of a release that are not kept. An upgrade does not leave
+// them to its final prune, since they would run old code on a migrated database.
 func (e *Engine) PruneWorkloads(ctx context.Context, inst Instance, req PruneRequest) outcome.Outcome {
 	kinds := slices.DeleteFunc(slices.Clone(req.Checkpoint.Over(inst.OldStatus).RenderedKinds), func(kind string) bool {
 		return !strings.HasPrefix(kind, "apps/") && !strings.HasSuffix(kind, "/CronJob")
@@ -93,8 +102,14 @@ func (e *Engine) PruneWorkloads(ctx context.Context, inst Instance, req PruneReq
 	return outcome.Continue{}
 }
 
-// pruneKinds deletes nothing by a render that may lack objects. Postponed then names the objects that it would have deleted.
-func (e *Engine) pruneKinds(ctx context.Context, inst Instance, req PruneRequest, kinds []string) (result apply.PruneResult, postponed string) {
+// pruneKinds deletes nothing by a render that may lack objects. Postponed then names the objects
+// that it would have deleted.
+func (e *Engine) pruneKinds(
+	ctx context.Context,
+	inst Instance,
+	req PruneRequest,
+	kinds []string,
+) (result apply.PruneResult, postponed string) {
 	engine, err := e.applier(inst.Owner)
 	if err != nil {
 		return apply.PruneResult{Changes: failure(err), Remaining: kinds}, ""
@@ -104,11 +119,17 @@ func (e *Engine) pruneKinds(ctx context.Context, inst Instance, req PruneRequest
 		e.logPruned(ctx, inst, req.Target.Version(), result.Changes)
 		return result, ""
 	}
+
 	result = engine.DryPrune(ctx, inst.Owner, req.Keep, kinds)
 	result.Remaining = kinds
 	if left := result.Changes.Of(apply.Deleted); len(left) > 0 {
 		api := cmp.Or(strings.Join(req.Target.Inputs.Capabilities.Unanswered, ", "), "a part of the cluster's API")
-		postponed = fmt.Sprintf("nothing is pruned while %s does not answer; fix that API, or delete %s", api, named(left))
+		postponed = fmt.Sprintf(
+			"nothing is pruned while %s does not answer; fix that API, or delete %s",
+			api,
+			named(left),
+		)
 	}
+
 	return result, postponed
 }

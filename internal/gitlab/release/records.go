@@ -13,11 +13,12 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// labelRecord marks the ConfigMaps that the operator keeps about a resource, with the name of that resource. They have no release
-// labels, so that no prune finds them.
+// labelRecord marks the ConfigMaps that the operator keeps about a resource, with the name of that
+// resource. They have no release labels, so that no prune finds them.
 const labelRecord = "operator.gitlab.com/record-of"
 
-// ReadRecord reads one of the operator's own ConfigMaps live. One that does not exist comes back without a resource version.
+// ReadRecord reads one of the operator's own ConfigMaps live. One that does not exist comes back
+// without a resource version.
 func (r Reader) ReadRecord(ctx context.Context, namespace, name string) (*corev1.ConfigMap, error) {
 	live := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
 	if err := r.Live.Get(ctx, client.ObjectKeyFromObject(live), live); client.IgnoreNotFound(err) != nil {
@@ -29,8 +30,12 @@ func (r Reader) ReadRecord(ctx context.Context, namespace, name string) (*corev1
 // CheckRecord refuses a foreign ConfigMap that has the name of one of the operator's.
 func CheckRecord(live *corev1.ConfigMap, of object.ReleaseKey) error {
 	if isForeign(live, of) {
-		return fmt.Errorf("the operator needs the name of ConfigMap %s and did not write it: rename it, or hand it over with the label %s=%s",
-			live.Name, labelRecord, of.Name)
+		return fmt.Errorf(
+			"the operator needs the name of ConfigMap %s and did not write it: rename it, or hand it over with the label %s=%s",
+			live.Name,
+			labelRecord,
+			of.Name,
+		)
 	}
 	return nil
 }
@@ -41,7 +46,13 @@ func (e *Engine) WriteRecord(ctx context.Context, of object.ReleaseKey, live, ne
 }
 
 // writeSecret gives one of the operator's own Secrets a single key, and returns it as it is stored.
-func (e *Engine) writeSecret(ctx context.Context, inst Instance, live *corev1.Secret, key string, content []byte) (*corev1.Secret, error) {
+func (e *Engine) writeSecret(
+	ctx context.Context,
+	inst Instance,
+	live *corev1.Secret,
+	key string,
+	content []byte,
+) (*corev1.Secret, error) {
 	if bytes.Equal(live.Data[key], content) && metav1.IsControlledBy(live, inst.Object) {
 		return live, nil
 	}
@@ -70,14 +81,21 @@ func (e *Engine) writeOwn(ctx context.Context, of object.ReleaseKey, kind string
 	if err != nil {
 		return err
 	}
+
 	next.SetLabels(labels.Merge(next.GetLabels(), labels.Set{labelRecord: of.Name}))
 	if live.GetResourceVersion() == "" {
 		err = c.Create(ctx, next, client.FieldOwner(e.Manager))
 	} else {
-		err = c.Patch(ctx, next, client.MergeFromWithOptions(live, client.MergeFromWithOptimisticLock{}), client.FieldOwner(e.Manager))
+		err = c.Patch(
+			ctx,
+			next,
+			client.MergeFromWithOptions(live, client.MergeFromWithOptimisticLock{}),
+			client.FieldOwner(e.Manager),
+		)
 	}
 	if err != nil {
 		return fmt.Errorf("write %s %s: %w", kind, live.GetName(), err)
 	}
+
 	return nil
 }

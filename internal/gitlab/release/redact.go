@@ -50,6 +50,7 @@ func (e Evidence) redactorWithoutPlan() values.Redactor {
 			hiddenNames.AddFromSecret(name)
 		}
 	}
+
 	return values.NewRedactor(&hiddenNames)
 }
 

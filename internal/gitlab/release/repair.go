@@ -47,7 +47,10 @@ func (req DriftRequest) leavesOut(ctx context.Context, old *unstructured.Unstruc
 	case req.Pending == nil:
 		return old.GetKind() == "StatefulSet" // A person deletes it to enlarge its volumes.
 	}
-	at := slices.IndexFunc(req.Pending, func(o *unstructured.Unstructured) bool { return object.RefOf(o) == object.RefOf(old) })
+
+	at := slices.IndexFunc(req.Pending, func(o *unstructured.Unstructured) bool {
+		return object.RefOf(o) == object.RefOf(old)
+	})
 	return at >= 0 && len(hazard.Refusals(ctx, old, req.Pending[at], false)) > 0
 }
 
@@ -57,21 +60,27 @@ func (req DriftRequest) explainMissing(missing string) outcome.Outcome {
 	case missing == "" || req.Upkeep == decision.Repair:
 		return nil
 	case req.Upkeep == decision.RepairWithoutPods:
-		return outcome.Wait{Reason: v2alpha1.ReasonObjectsMissing, Message: missing + "; the operator creates no pods until the keys are back", After: reconciler.Interval}
+		return outcome.Wait{
+			Reason:  v2alpha1.ReasonObjectsMissing,
+			Message: missing + "; the operator creates no pods until the keys are back",
+			After:   reconciler.Interval,
+		}
 	case req.Upkeep == decision.RepairUpdatable && req.Pending == nil:
 		return notReady(missing + "; the operator creates it when the chart is rendered")
 	case req.Upkeep == decision.RepairUpdatable:
 		return notReady(missing + "; the operator creates the changed object when the hooks are done")
 	}
+
 	message := "drift is not corrected until you fix the cause in the condition Ready: " + missing
 	if wait, waits := req.Stopped.(outcome.Wait); waits { // The phase stays that of the wait.
 		return outcome.Wait{Reason: v2alpha1.ReasonObjectsMissing, Message: message, After: wait.After}
 	}
+
 	return outcome.Refuse{Reason: v2alpha1.ReasonObjectsMissing, Message: message}
 }
 
-// CorrectDrift applies the stored copy of the last apply again, and prunes nothing. If drift remains, it returns the outcome for the
-// condition Available, and otherwise nil.
+// CorrectDrift applies the stored copy of the last apply again, and prunes nothing. If drift
+// remains, it returns the outcome for the condition Available, and otherwise nil.
 func (e *Engine) CorrectDrift(ctx context.Context, inst Instance, req DriftRequest) outcome.Outcome {
 	rest, intact := e.Reader().unchanged(ctx, inst, e.Memory.recall(inst.UID()).digest)
 	switch onlyReports := req.Upkeep == decision.ReportMissing; {
@@ -82,6 +91,7 @@ func (e *Engine) CorrectDrift(ctx context.Context, inst Instance, req DriftReque
 	case onlyReports:
 		return req.explainMissing(e.Reader().missingObjects(ctx, inst))
 	}
+
 	objects, err := e.Reader().LastApplied(ctx, inst)
 	if err != nil {
 		logf.FromContext(ctx).Error(err, "cannot correct drift on the running version")
@@ -89,15 +99,25 @@ func (e *Engine) CorrectDrift(ctx context.Context, inst Instance, req DriftReque
 	if len(objects) > 0 {
 		return e.applyAgain(ctx, inst, req, objects)
 	}
+
 	e.Memory.ForceFullPass(inst.UID())
 	if missing := e.Reader().missingObjects(ctx, inst); missing != "" {
-		return outcome.Refuse{Reason: v2alpha1.ReasonObjectsMissing, Message: missing + "; the operator cannot re-create objects " +
-			"while a change waits: set spec.version and the values back to those that ran"}
+		return outcome.Refuse{
+			Reason: v2alpha1.ReasonObjectsMissing,
+			Message: missing + "; the operator cannot re-create objects " +
+				"while a change waits: set spec.version and the values back to those that ran",
+		}
 	}
+
 	return nil
 }
 
-func (e *Engine) applyAgain(ctx context.Context, inst Instance, req DriftRequest, objects []*unstructured.Unstructured) (remaining outcome.Outcome) {
+func (e *Engine) applyAgain(
+	ctx context.Context,
+	inst Instance,
+	req DriftRequest,
+	objects []*unstructured.Unstructured,
+) (remaining outcome.Outcome) {
 	rendering := Rendering{CompletedJobs: inst.OldStatus.CompletedJobs}
 	var left apply.ChangeSet
 	for _, o := range objects {
@@ -109,30 +129,45 @@ func (e *Engine) applyAgain(ctx context.Context, inst Instance, req DriftRequest
 		ref.Namespace = inst.Owner.Release.Namespace
 		left = append(left, apply.Change{Ref: ref, Action: apply.Skipped, Reason: "its drift is not corrected for now"})
 	}
+
 	applied := e.applyUncontested(ctx, inst, rendering, repairDigest(inst))
 	applied.Changes = append(applied.Changes, left...)
 	applied.More = len(left) > 0
-	e.logChanges(ctx, inst, inst.OldStatus.RanVersion(), applied.Changes, e.Memory.Drifted(inst.UID(), e.Memory.recall(inst.UID()).digest, applied.Changes))
+	e.logChanges(
+		ctx,
+		inst,
+		inst.OldStatus.RanVersion(),
+		applied.Changes,
+		e.Memory.Drifted(inst.UID(), e.Memory.recall(inst.UID()).digest, applied.Changes),
+	)
 	if onlyJobsFailed(applied.Outcome) {
-		logf.FromContext(ctx).Info("a Job of the running version cannot be created", "jobs", refs(applied.Changes.Failed()))
+		logf.FromContext(ctx).
+			Info("a Job of the running version cannot be created", "jobs", refs(applied.Changes.Failed()))
 		applied.Outcome = outcome.Continue{}
 		applied.More = true
 	}
 	if applied.Outcome.Stops() {
 		// The API server's words can quote values of that earlier render, which this reconcile cannot mask.
-		remaining = outcome.Refuse{Reason: v2alpha1.ReasonApplyFailed, Message: "drift on the running version cannot be corrected; not applied: " + named(applied.Changes.Failed())}
+		remaining = outcome.Refuse{
+			Reason: v2alpha1.ReasonApplyFailed,
+			Message: "drift on the running version cannot be corrected; not applied: " + named(
+				applied.Changes.Failed(),
+			),
+		}
 		applied.Outcome = remaining
 	} else {
 		remaining = req.explainMissing(e.Reader().missingOf(ctx, Workloads(left)))
 	}
+
 	e.remember(inst, applied, values.Redactor{})
 	return remaining
 }
 
 func repairDigest(inst Instance) string { return "repair/" + inst.confirmedDigest() }
 
-// KeepApplied stands in for Apply while the chart of an unchanged release is not available. It corrects drift from the stored copy and
-// checks the workloads. It reports false if it could not apply that copy whole.
+// KeepApplied stands in for Apply while the chart of an unchanged release is not available. It
+// corrects drift from the stored copy and checks the workloads. It reports false if it could not
+// apply that copy whole.
 func (e *Engine) KeepApplied(ctx context.Context, inst Instance) (out Result, kept bool) {
 	out.RemainingDrift = e.CorrectDrift(ctx, inst, DriftRequest{Upkeep: decision.Repair})
 	known := e.Memory.recall(inst.UID())
@@ -143,7 +178,8 @@ func (e *Engine) KeepApplied(ctx context.Context, inst Instance) (out Result, ke
 	return out, true
 }
 
-// missingObjects names the deleted objects that the release cannot serve without. It is empty if no such object is known.
+// missingObjects names the deleted objects that the release cannot serve without. It is empty if no
+// such object is known.
 func (r Reader) missingObjects(ctx context.Context, inst Instance) string {
 	inventory, err := r.Inventory(ctx, inst)
 	if err != nil {
@@ -156,14 +192,28 @@ func (r Reader) missingOf(ctx context.Context, objects []object.Ref) string {
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
 	reader := cmp.Or[client.Reader](r.metadata, r.Live)
-	needed := []string{"Deployment", "StatefulSet", "Service", "ConfigMap", "Ingress", "Gateway", "HTTPRoute", "TCPRoute", "IngressRouteTCP"}
+	needed := []string{
+		"Deployment",
+		"StatefulSet",
+		"Service",
+		"ConfigMap",
+		"Ingress",
+		"Gateway",
+		"HTTPRoute",
+		"TCPRoute",
+		"IngressRouteTCP",
+	}
 	var missing []string
 	for _, ref := range objects {
 		live := &metav1.PartialObjectMetadata{}
 		live.SetGroupVersionKind(ref.GVK)
-		if slices.Contains(needed, ref.GVK.Kind) && apierrors.IsNotFound(reader.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, live)) {
+		if slices.Contains(needed, ref.GVK.Kind) && apierrors.IsNotFound(reader.Get(ctx, client.ObjectKey{
+			Namespace: ref.Namespace,
+			Name:      ref.Name,
+		}, live)) {
 			missing = append(missing, ref.GVK.Kind+" "+ref.Name+" does not exist")
 		}
 	}
+
 	return condition.Join(missing)
 }

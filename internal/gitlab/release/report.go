@@ -19,15 +19,28 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// refusedInterval is when a refused resource is reconciled again although nothing it depends on was seen to change: an API
-// may have been installed.
+// refusedInterval is when a refused resource is reconciled again although nothing it depends on was
+// seen to change: an API may have been installed.
 const refusedInterval = 20 * reconciler.Interval
 
-// WriteStatus writes the status of after, sends the events that every kind has, and says when to reconcile again. Written is false if
-// the write failed, as when the reconcile began from an old read.
-func (e *Engine) WriteStatus(ctx context.Context, inst Instance, evidence Evidence, after plan.Object) (written bool, result ctrl.Result, err error) {
+// WriteStatus writes the status of after, sends the events that every kind has, and says when to
+// reconcile again. Written is false if the write failed, as when the reconcile began from an old
+// read.
+func (e *Engine) WriteStatus(
+	ctx context.Context,
+	inst Instance,
+	evidence Evidence,
+	after plan.Object,
+) (written bool, result ctrl.Result, err error) {
 	o := withoutSecrets(evidence.Result.Outcome, evidence.Secrets())
-	written, result, err = reconciler.Report(ctx, e.Client, evidence.Result.Checkpoint.Base(inst), after, o, inst.pauseAfter(o))
+	written, result, err = reconciler.Report(
+		ctx,
+		e.Client,
+		evidence.Result.Checkpoint.Base(inst),
+		after,
+		o,
+		inst.pauseAfter(o),
+	)
 	if written {
 		conditions := after.GetReleaseStatus().Conditions
 		e.sendEvents(inst, after, evidence.Result.Check)
@@ -41,12 +54,15 @@ func (e *Engine) WriteStatus(ctx context.Context, inst Instance, evidence Eviden
 	if err != nil {
 		return written, result, fmt.Errorf("reconcile %s: %w", inst.Owner.Release, err)
 	}
+
 	return written, result, nil
 }
 
-// pauseAfter is when a refused resource is reconciled again. No watch tells that the HelmRelease in the way was suspended.
+// pauseAfter is when a refused resource is reconciled again. No watch tells that the HelmRelease in
+// the way was suspended.
 func (inst Instance) pauseAfter(o outcome.Outcome) time.Duration {
-	if refused, ok := o.(outcome.Refuse); ok && refused.Reason == v2alpha1.ReasonHelmReleaseExists && inst.Owner.AdoptHelm {
+	refused, ok := o.(outcome.Refuse)
+	if ok && refused.Reason == v2alpha1.ReasonHelmReleaseExists && inst.Owner.AdoptHelm {
 		return reconciler.Interval
 	}
 	return refusedInterval
@@ -69,13 +85,32 @@ func (e *Engine) sendEvents(inst Instance, after plan.Object, check *Check) {
 	} {
 		was := apimeta.FindStatusCondition(inst.OldStatus.Conditions, c.condition)
 		is := apimeta.FindStatusCondition(after.GetReleaseStatus().Conditions, c.condition)
-		if is == nil || c.reason != "" && is.Reason != c.reason || was != nil && was.Reason == is.Reason && was.Message == is.Message {
+		if is == nil || (c.reason != "" && is.Reason != c.reason) ||
+			(was != nil && was.Reason == is.Reason && was.Message == is.Message) {
 			continue
 		}
-		e.Events.Eventf(after, nil, corev1.EventTypeWarning, cmp.Or(c.event, is.Reason), "Reconcile", "%s", eventText(is.Message))
+		e.Events.Eventf(
+			after,
+			nil,
+			corev1.EventTypeWarning,
+			cmp.Or(c.event, is.Reason),
+			"Reconcile",
+			"%s",
+			eventText(is.Message),
+		)
 	}
-	if check != nil && check.skipped != "" && inst.OldStatus.SkippedObjectsDigest != after.GetReleaseStatus().SkippedObjectsDigest {
-		e.Events.Eventf(after, nil, corev1.EventTypeNormal, v2alpha1.EventObjectsSkipped, "Reconcile", "%s", eventText(check.skipped))
+
+	if check != nil && check.skipped != "" &&
+		inst.OldStatus.SkippedObjectsDigest != after.GetReleaseStatus().SkippedObjectsDigest {
+		e.Events.Eventf(
+			after,
+			nil,
+			corev1.EventTypeNormal,
+			v2alpha1.EventObjectsSkipped,
+			"Reconcile",
+			"%s",
+			eventText(check.skipped),
+		)
 	}
 }
 
@@ -83,7 +118,7 @@ func (e *Engine) sendEvents(inst Instance, after plan.Object, check *Check) {
 func (e *Engine) sendRotationEvent(inst Instance, after client.Object, conditions []metav1.Condition) {
 	was := apimeta.FindStatusCondition(inst.OldStatus.Conditions, v2alpha1.ConditionRestartRequired)
 	is := apimeta.FindStatusCondition(conditions, v2alpha1.ConditionRestartRequired)
-	if is == nil || was != nil && was.Reason == is.Reason {
+	if is == nil || (was != nil && was.Reason == is.Reason) {
 		return
 	}
 	eventType := corev1.EventTypeWarning

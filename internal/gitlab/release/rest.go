@@ -16,8 +16,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// CheckWorkloads judges the expected objects. If they were healthy and have not changed since, they are not read again: their
-// versions come from the metadata cache, so a resource at rest costs the API server nothing.
+// CheckWorkloads judges the expected objects. If they were healthy and have not changed since, they
+// are not read again: their versions come from the metadata cache, so a resource at rest costs the
+// API server nothing.
 func (r Reader) CheckWorkloads(ctx context.Context, inst Instance, q HealthQuery) Rollout {
 	seen := versions(ctx, r.metadata, q.Expected)
 	ready := r.memory.recall(inst.UID()).ready
@@ -25,11 +26,13 @@ func (r Reader) CheckWorkloads(ctx context.Context, inst Instance, q HealthQuery
 	if unchanged && (!inst.tracksSecrets() || r.secretsUnchanged(ctx, inst)) {
 		return Rollout{Available: outcome.Continue{}, secretsUnchanged: true}
 	}
+
 	report := r.Health(ctx, inst, q)
 	// The pod that an autoscaler has added can fail without a change of its workload.
 	if len(report.Unhealthy()) > 0 || slices.ContainsFunc(report, health.Row.Unfinished) {
 		seen = nil
 	}
+
 	// The versions were taken before the workloads were read: one that moved in between is read again.
 	r.memory.update(inst.UID(), func(known *remembered) { known.ready = seen })
 	return newRollout(report)
@@ -40,6 +43,7 @@ func versions(ctx context.Context, metadata client.Reader, workloads []object.Re
 	if metadata == nil {
 		return nil
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
 	out := make(map[object.Ref]string, len(workloads))
@@ -51,6 +55,7 @@ func versions(ctx context.Context, metadata client.Reader, workloads []object.Re
 		}
 		out[ref] = live.ResourceVersion
 	}
+
 	return out
 }
 
@@ -66,15 +71,18 @@ func (r Reader) unchanged(ctx context.Context, inst Instance, digest string) (Re
 	if unchanged || known.digest != digest || inst.Now.Sub(known.at) >= known.lasts() {
 		return rest, unchanged
 	}
+
 	prints := maps.Clone(known.prints)
 	for ref, applied := range known.scalable {
 		if live, err := r.get(ctx, ref); err == nil && object.DigestWithoutReplicas(live) == applied {
 			prints[ref] = object.Fingerprint(live)
 		}
 	}
+
 	if maps.Equal(prints, known.prints) {
 		return rest, false
 	}
+
 	r.memory.update(inst.UID(), func(known *remembered) { known.prints = prints })
 	return r.memory.Unchanged(ctx, r.metadata, inst.UID(), digest, inst.Now)
 }
@@ -101,15 +109,28 @@ type Rest struct {
 	PendingPrune *Wanted
 }
 
-// Unchanged reports whether a pass with these inputs has nothing to apply: the last full pass had the same inputs, every
-// object is as it left it, and it is recent; one that failed, more recent than the back-off of its failures. Reading
-// comes from the metadata cache and costs the API server nothing.
-func (m *Memory) Unchanged(ctx context.Context, metadata client.Reader, owner types.UID, digest string, now time.Time) (Rest, bool) {
+// Unchanged reports whether a pass with these inputs has nothing to apply: the last full pass had
+// the same inputs, every object is as it left it, and it is recent; one that failed, more recent
+// than the back-off of its failures. Reading comes from the metadata cache and costs the API server
+// nothing.
+func (m *Memory) Unchanged(
+	ctx context.Context,
+	metadata client.Reader,
+	owner types.UID,
+	digest string,
+	now time.Time,
+) (Rest, bool) {
 	known := m.recall(owner)
 	if metadata == nil || known.digest != digest || now.Sub(known.at) >= known.lasts() {
 		return Rest{}, false
 	}
-	rest := Rest{Workloads: known.workloads, Excluded: known.excluded, Failed: known.failed, PendingPrune: known.pendingPrune}
+
+	rest := Rest{
+		Workloads:    known.workloads,
+		Excluded:     known.excluded,
+		Failed:       known.failed,
+		PendingPrune: known.pendingPrune,
+	}
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
 	for ref, left := range known.prints {
@@ -125,5 +146,6 @@ func (m *Memory) Unchanged(ctx context.Context, metadata client.Reader, owner ty
 			return Rest{}, false
 		}
 	}
+
 	return rest, true
 }

@@ -24,7 +24,8 @@ import (
 const (
 	// annotationRestarted is what kubectl rollout restart sets.
 	annotationRestarted = "kubectl.kubernetes.io/restartedAt"
-	// restartManager is not the manager of the release, whose next apply would remove the annotation and restart the pods again.
+	// restartManager is not the manager of the release, whose next apply would remove the
+	// annotation and restart the pods again.
 	restartManager = "portcullis-restart"
 )
 
@@ -46,7 +47,8 @@ type RestartRequest struct {
 	// Status has the versions after the changes of this reconcile.
 	Status     v2alpha1.ReleaseStatus
 	Inspection Inspection
-	// CheckedKeys has the resource versions at which the Secrets with keys were found sound. No pod is restarted for a later version.
+	// CheckedKeys has the resource versions at which the Secrets with keys were found sound. No pod
+	// is restarted for a later version.
 	CheckedKeys map[string]string
 	// AtRisk reports whether a workload uses a deleted or lost claim. Its restart is neither made nor advised.
 	AtRisk func(*unstructured.Unstructured) bool
@@ -59,7 +61,8 @@ type RestartResult struct {
 	required *metav1.Condition
 }
 
-// RestartPods finds those pods, and restarts their workloads if the action says so. An error is logged and fails nothing.
+// RestartPods finds those pods, and restarts their workloads if the action says so. An error is
+// logged and fails nothing.
 func (e *Engine) RestartPods(ctx context.Context, inst Instance, req RestartRequest) RestartResult {
 	switch {
 	case req.Action == decision.ForbidRestart:
@@ -69,13 +72,16 @@ func (e *Engine) RestartPods(ctx context.Context, inst Instance, req RestartRequ
 	case req.Inspection.secretsUnchanged || e.Reader().secretsUnchanged(ctx, inst):
 		return RestartResult{checked: true}
 	}
+
 	stale, changed, err := e.staleWorkloads(ctx, inst, req)
 	stale = slices.DeleteFunc(stale, func(w workload) bool { return req.AtRisk != nil && req.AtRisk(w.live) })
 	kept := slices.DeleteFunc(slices.Clone(stale), func(w workload) bool { return !w.cannotStart })
 	stale = slices.DeleteFunc(stale, func(w workload) bool { return w.cannotStart })
 
 	upgrading := req.Status.LastAttemptedVersion != req.Status.Version
-	restartable := slices.DeleteFunc(slices.Clone(stale), func(w workload) bool { return upgrading && (w.paused() || w.rollsOut()) })
+	restartable := slices.DeleteFunc(slices.Clone(stale), func(w workload) bool {
+		return upgrading && (w.paused() || w.rollsOut())
+	})
 	if err == nil && req.Action == decision.RestartPods {
 		err = e.restart(ctx, inst, restartable)
 	}
@@ -83,7 +89,12 @@ func (e *Engine) RestartPods(ctx context.Context, inst Instance, req RestartRequ
 		logf.FromContext(ctx).Error(err, "condition RestartRequired is unchanged")
 		return RestartResult{}
 	}
-	c := condition.True(v2alpha1.ConditionRestartRequired, v2alpha1.ReasonRestarting, "pods started before the last change of Secret "+strings.Join(changed, ", "))
+
+	c := condition.True(
+		v2alpha1.ConditionRestartRequired,
+		v2alpha1.ReasonRestarting,
+		"pods started before the last change of Secret "+strings.Join(changed, ", "),
+	)
 	if len(kept) > 0 {
 		c.Message += "; do not restart " + strings.Join(namesOf(kept), ", ") + " until the missing Secret or key exists"
 	}
@@ -108,6 +119,7 @@ func (e *Engine) RestartPods(ctx context.Context, inst Instance, req RestartRequ
 		c.Message += fmt.Sprintf("; to restart %s, run: kubectl rollout restart -n %s %s",
 			which, inst.Owner.Release.Namespace, strings.Join(namesOf(restartable), " "))
 	}
+
 	return RestartResult{checked: true, required: c}
 }
 
@@ -120,7 +132,8 @@ func namesOf(workloads []workload) []string {
 	return names
 }
 
-// secretsUnchanged reports whether all pods were up to date at the last look, and no Secret of theirs was written since.
+// secretsUnchanged reports whether all pods were up to date at the last look, and no Secret of
+// theirs was written since.
 func (r Reader) secretsUnchanged(ctx context.Context, inst Instance) bool {
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
@@ -128,17 +141,24 @@ func (r Reader) secretsUnchanged(ctx context.Context, inst Instance) bool {
 	return seen != nil && HaveVersions(ctx, r.SecretVersions, "Secret", inst.Owner.Release.Namespace, seen)
 }
 
-// staleWorkloads returns the workloads with a pod that started before a Secret it reads changed, and the names of those Secrets.
-func (e *Engine) staleWorkloads(ctx context.Context, inst Instance, req RestartRequest) (stale []workload, changed []string, err error) {
+// staleWorkloads returns the workloads with a pod that started before a Secret it reads changed,
+// and the names of those Secrets.
+func (e *Engine) staleWorkloads(
+	ctx context.Context,
+	inst Instance,
+	req RestartRequest,
+) (stale []workload, changed []string, err error) {
 	e.Memory.update(inst.UID(), func(known *remembered) { known.secrets = nil })
 	workloads, err := e.Reader().liveWorkloads(ctx, inst)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	var uses []secretUse
 	for _, w := range workloads {
 		uses = append(uses, w.uses...)
 	}
+
 	seen, versions, err := e.updateDigests(ctx, inst, uses)
 	if err != nil {
 		return nil, nil, err
@@ -146,11 +166,16 @@ func (e *Engine) staleWorkloads(ctx context.Context, inst Instance, req RestartR
 	if len(seen.lost) > 0 { // That may have happened after the health was judged.
 		e.Memory.update(inst.UID(), func(known *remembered) { known.ready = nil })
 	}
+
 	for name, checked := range req.CheckedKeys {
 		if live, used := versions[name]; used && live != checked && req.Policy == v2alpha1.SecretChangeRestart {
-			return nil, nil, fmt.Errorf("the keys in Secret %s changed during the reconcile; the next one checks them", name)
+			return nil, nil, fmt.Errorf(
+				"the keys in Secret %s changed during the reconcile; the next one checks them",
+				name,
+			)
 		}
 	}
+
 	names := map[string]bool{}
 	for _, w := range workloads {
 		if !slices.ContainsFunc(w.uses, func(u secretUse) bool { return !seen.Uses[u.String()].ChangedAt.IsZero() }) {
@@ -167,9 +192,11 @@ func (e *Engine) staleWorkloads(ctx context.Context, inst Instance, req RestartR
 			stale = append(stale, w)
 		}
 	}
+
 	if len(stale) == 0 {
 		e.Memory.update(inst.UID(), func(known *remembered) { known.secrets = versions })
 	}
+
 	return stale, slices.Sorted(maps.Keys(names)), nil
 }
 
@@ -192,21 +219,31 @@ func (r Reader) liveWorkloads(ctx context.Context, inst Instance) ([]workload, e
 	out := make([]workload, 0, len(all))
 	for _, live := range all {
 		// A chart restarts the pods for its own Secrets, with a checksum.
-		out = append(out, workload{live: live, uses: slices.DeleteFunc(secretUses(live), func(u secretUse) bool {
-			return r.memory.applied(inst.UID(), object.Ref{GVK: corev1.SchemeGroupVersion.WithKind("Secret"), Namespace: live.GetNamespace(), Name: u.Name})
-		})})
+		out = append(out, workload{
+			live: live,
+			uses: slices.DeleteFunc(secretUses(live), func(u secretUse) bool {
+				return r.memory.applied(inst.UID(), object.Ref{
+					GVK:       corev1.SchemeGroupVersion.WithKind("Secret"),
+					Namespace: live.GetNamespace(),
+					Name:      u.Name,
+				})
+			}),
+		})
 	}
+
 	return out, err
 }
 
-// firstStart is when the oldest pod first read its Secrets, zero where none has. GitLab's pods copy them in an init container, so a
-// restart of another container does not help.
+// firstStart is when the oldest pod first read its Secrets, zero where none has. GitLab's pods copy
+// them in an init container, so a restart of another container does not help.
 func firstStart(pods []corev1.Pod) time.Time {
 	var times []time.Time
 	for i := range pods {
 		pod := &pods[i]
 		owner := metav1.GetControllerOf(pod)
-		if pod.DeletionTimestamp != nil || pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed || owner != nil && owner.Kind == "Job" {
+		if pod.DeletionTimestamp != nil || pod.Status.Phase == corev1.PodSucceeded ||
+			pod.Status.Phase == corev1.PodFailed ||
+			(owner != nil && owner.Kind == "Job") {
 			continue
 		}
 		for _, s := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
@@ -217,9 +254,12 @@ func firstStart(pods []corev1.Pod) time.Time {
 			}
 		}
 	}
-	if times = slices.DeleteFunc(times, time.Time.IsZero); len(times) == 0 {
+
+	times = slices.DeleteFunc(times, time.Time.IsZero)
+	if len(times) == 0 {
 		return time.Time{}
 	}
+
 	return slices.MinFunc(times, time.Time.Compare)
 }
 
@@ -229,17 +269,31 @@ func (e *Engine) restart(ctx context.Context, inst Instance, stale []workload) e
 	if err != nil {
 		return err
 	}
+
 	for _, w := range stale {
-		written, _, _ := unstructured.NestedString(w.live.Object, "spec", "template", "metadata", "annotations", annotationRestarted)
+		written, _, _ := unstructured.NestedString(
+			w.live.Object,
+			"spec",
+			"template",
+			"metadata",
+			"annotations",
+			annotationRestarted,
+		)
 		if last, err := time.Parse(time.RFC3339, written); err == nil && !last.Before(w.changedAt) {
 			continue
 		}
 		at := slices.MaxFunc([]time.Time{inst.Now, w.changedAt}, time.Time.Compare).UTC().Format(time.RFC3339)
 		patch := fmt.Appendf(nil, `{"spec":{"template":{"metadata":{"annotations":{%q:%q}}}}}`, annotationRestarted, at)
-		if err := c.Patch(ctx, w.live, client.RawPatch(types.MergePatchType, patch), client.FieldOwner(restartManager)); err != nil {
+		if err := c.Patch(
+			ctx,
+			w.live,
+			client.RawPatch(types.MergePatchType, patch),
+			client.FieldOwner(restartManager),
+		); err != nil {
 			return fmt.Errorf("restart %s %s: %w", w.live.GetKind(), w.live.GetName(), err)
 		}
 	}
+
 	return nil
 }
 
@@ -272,11 +326,15 @@ func (w *workload) rollsOut() bool {
 		n, _, _ := unstructured.NestedInt64(w.live.Object, "status", field)
 		return n
 	}
-	pods := decision.StalePods{Unobserved: status("observedGeneration") < w.live.GetGeneration(), Old: status("replicas") - status("updatedReplicas")}
+	pods := decision.StalePods{
+		Unobserved: status("observedGeneration") < w.live.GetGeneration(),
+		Old:        status("replicas") - status("updatedReplicas"),
+	}
 	for i := range w.pods {
 		if started := firstStart([]corev1.Pod{w.pods[i]}); !started.IsZero() && w.changedAt.After(started) {
 			pods.Stale++
 		}
 	}
+
 	return pods.RolloutReplaces()
 }

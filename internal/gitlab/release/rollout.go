@@ -54,6 +54,7 @@ func newRollout(report health.Report) Rollout {
 	case len(unreadable) > 0:
 		out.Available = unknown(errors.New(describe(unreadable)))
 	}
+
 	return out
 }
 
@@ -73,12 +74,14 @@ func (r Rollout) ready() outcome.Outcome {
 			return outcome.Refuse{Reason: refusal.reason, Message: describe(refusal.rows)}
 		}
 	}
+
 	switch {
 	case len(r.contested) > 0:
 		return outcome.Refuse{Reason: v2alpha1.ReasonDriftContested, Message: health.DescribeContested(r.contested[0])}
 	case len(unhealthy) > 0:
 		return notReady(describe(unhealthy))
 	}
+
 	return outcome.Continue{}
 }
 

@@ -36,16 +36,22 @@ func rootCause(e Evidence, conditions []metav1.Condition, now time.Time) outcome
 	}
 
 	restartAdvice := adviceForChangedSecret(report, conditions, now)
-	failedMigrations := report.Where(func(row health.Row) bool { return row.State == health.Failed && row.IsMigrations() })
+	failedMigrations := report.Where(func(row health.Row) bool {
+		return row.State == health.Failed && row.IsMigrations()
+	})
 
 	switch {
 	case len(failedMigrations) > 0 && restartAdvice != "":
-		return outcome.Refuse{Reason: v2alpha1.ReasonJobFailed, Message: restartAdvice + "; " + describe(failedMigrations)}
+		return outcome.Refuse{
+			Reason:  v2alpha1.ReasonJobFailed,
+			Message: restartAdvice + "; " + describe(failedMigrations),
+		}
 	case len(failedMigrations) > 0:
 		return outcome.Refuse{Reason: v2alpha1.ReasonJobFailed, Message: describe(failedMigrations)}
 	case restartAdvice != "":
 		return notReady(restartAdvice + "; the condition Available names the failing pods")
 	}
+
 	return wait
 }
 

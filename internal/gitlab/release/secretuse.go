@@ -88,6 +88,7 @@ func (r Reader) lookUpKeys(ctx context.Context, inst Instance, name string) (sec
 	if err != nil {
 		return secretKeys{}, err
 	}
+
 	secret, err := readSecret(ctx, c, namespace, name)
 	if err != nil {
 		return secretKeys{}, err

@@ -29,7 +29,8 @@ type Result struct {
 	RemainingDrift outcome.Outcome
 }
 
-// Progress returns the old status with the versions, digests and kinds that follow from the results. Status adds the verdict.
+// Progress returns the old status with the versions, digests and kinds that follow from the
+// results. Status adds the verdict.
 func (r Result) Progress(inst Instance) v2alpha1.ReleaseStatus {
 	next := r.Checkpoint.Over(inst.OldStatus)
 	if inst.Requested() {
@@ -54,6 +55,7 @@ func (r Result) Progress(inst Instance) v2alpha1.ReleaseStatus {
 		next.Version = cmp.Or(r.Applied.Version, next.Version)
 		next.GitLabVersion = r.Applied.GitLabVersion
 	}
+
 	return next
 }
 
@@ -89,8 +91,8 @@ type Report struct {
 	Ready, Initialized, Available string
 	// Blocked is what Ready reports in place of a pass that got through; nil for nothing.
 	Blocked outcome.Outcome
-	// UnknownUntilChecked makes Available Unknown, instead of leaving it as it was or False, in a pass that ends before the
-	// workloads are checked, by a wait or by a failure.
+	// UnknownUntilChecked makes Available Unknown, instead of leaving it as it was or False, in a
+	// pass that ends before the workloads are checked, by a wait or by a failure.
 	UnknownUntilChecked bool
 	// Conditions are the kind's own, among which a nil one is skipped. Removed are the types that it drops otherwise.
 	Conditions []*metav1.Condition
@@ -105,16 +107,20 @@ func Status(inst Instance, e Evidence, report Report) v2alpha1.ReleaseStatus {
 	if decision.HooksAgain(e.Result.Initialized()) {
 		next.HooksGeneration = 0
 	}
+
 	next.Conditions = conditions(inst, e, report)
 	verdict := ready(inst, e, report.Blocked, next.Conditions)
 	summary := condition.Summary{
-		Outcome: withoutSecrets(verdict, e.Secrets()), Done: v2alpha1.ReasonReconcileSucceeded, DoneMessage: report.Ready + e.Result.Applied.describeOmissions(),
-		Of: []string{v2alpha1.ConditionInitialized, v2alpha1.ConditionAvailable},
+		Outcome:     withoutSecrets(verdict, e.Secrets()),
+		Done:        v2alpha1.ReasonReconcileSucceeded,
+		DoneMessage: report.Ready + e.Result.Applied.describeOmissions(),
+		Of:          []string{v2alpha1.ConditionInitialized, v2alpha1.ConditionAvailable},
 	}
 	if inst.Suspended() {
 		summary.Done = v2alpha1.ReasonSuspended
 		summary.DoneMessage = condition.SuspendedMessage
 	}
+
 	next.Conditions = condition.Summarise(next.Conditions, inst.stamp(), summary)
 	next.Conditions = condition.WithSuspension(next.Conditions, inst.stamp(), inst.Suspended())
 	next.ObservedGeneration = condition.ObservedGeneration(next.ObservedGeneration, inst.stamp(), verdict)
@@ -123,7 +129,8 @@ func Status(inst Instance, e Evidence, report Report) v2alpha1.ReleaseStatus {
 	return next
 }
 
-// ready decides the condition Ready, which is True if and only if it returns Continue. Blocked is a version that the instance cannot go to.
+// ready decides the condition Ready, which is True if and only if it returns Continue. Blocked is a
+// version that the instance cannot go to.
 func ready(inst Instance, e Evidence, blocked outcome.Outcome, conditions []metav1.Condition) outcome.Outcome {
 	healthy := e.rollout().ready()
 	switch {
@@ -142,15 +149,21 @@ func ready(inst Instance, e Evidence, blocked outcome.Outcome, conditions []meta
 	case healthy.Stops():
 		return healthy
 	case len(e.Result.Applied.pruned.undeleted) > 0:
-		return outcome.Wait{Reason: v2alpha1.ReasonPruneIncomplete, Message: condition.Join(e.Result.Applied.pruned.undeleted), After: reconciler.Interval}
+		return outcome.Wait{
+			Reason:  v2alpha1.ReasonPruneIncomplete,
+			Message: condition.Join(e.Result.Applied.pruned.undeleted),
+			After:   reconciler.Interval,
+		}
 	}
+
 	return outcome.Continue{}
 }
 
 // runsAsApplied reports whether a release is initialized and available, and no upgrade stands half done.
 func runsAsApplied(inst Instance, conditions []metav1.Condition) bool {
 	atRest := inst.Ran() && inst.OldStatus.RanVersion() == inst.OldStatus.Version
-	return atRest && apimeta.IsStatusConditionTrue(conditions, v2alpha1.ConditionInitialized) && apimeta.IsStatusConditionTrue(conditions, v2alpha1.ConditionAvailable)
+	return atRest && apimeta.IsStatusConditionTrue(conditions, v2alpha1.ConditionInitialized) &&
+		apimeta.IsStatusConditionTrue(conditions, v2alpha1.ConditionAvailable)
 }
 
 // describeOmissions names the objects that are not applied or not pruned although the release is Ready.
@@ -167,7 +180,14 @@ func (a ApplyResult) describeOmissions() (text string) {
 // conditions returns all conditions but the summaries. A condition without new evidence stays as it was.
 func conditions(inst Instance, e Evidence, report Report) []metav1.Condition {
 	set := slices.Concat(report.Conditions, []*metav1.Condition{
-		initializedCondition(e, report), availableCondition(inst, e, report), referencesCondition(e.Inputs), e.Inspection.adopted, e.Restart.required,
+		initializedCondition(
+			e,
+			report,
+		),
+		availableCondition(inst, e, report),
+		referencesCondition(e.Inputs),
+		e.Inspection.adopted,
+		e.Restart.required,
 	})
 	removed := slices.Clone(report.Removed)
 	if !inst.Owner.AdoptHelm {
@@ -176,16 +196,19 @@ func conditions(inst Instance, e Evidence, report Report) []metav1.Condition {
 	if e.Restart.checked && e.Restart.required == nil {
 		removed = append(removed, v2alpha1.ConditionRestartRequired)
 	}
+
 	changed := make([]metav1.Condition, 0, len(set))
 	for _, c := range set {
 		if c != nil {
 			changed = append(changed, *c)
 		}
 	}
+
 	list := condition.Merge(condition.Without(inst.OldStatus.Conditions, removed...), inst.stamp(), changed...)
 	if e.Result.Check != nil {
 		return e.Result.Check.conditions(list, inst.stamp())
 	}
+
 	return list
 }
 
@@ -193,7 +216,12 @@ func initializedCondition(e Evidence, report Report) *metav1.Condition {
 	if e.Result.Initialized() == nil {
 		return nil
 	}
-	rule := condition.Rule{Type: v2alpha1.ConditionInitialized, Done: v2alpha1.ReasonChartRendered, Waiting: metav1.ConditionFalse, DoneMessage: report.Initialized}
+	rule := condition.Rule{
+		Type:        v2alpha1.ConditionInitialized,
+		Done:        v2alpha1.ReasonChartRendered,
+		Waiting:     metav1.ConditionFalse,
+		DoneMessage: report.Initialized,
+	}
 	return new(rule.From(withoutSecrets(e.Result.Initialized(), e.Secrets())))
 }
 
@@ -216,11 +244,16 @@ func (r Result) decidesAvailable(inst Instance) bool {
 		return false
 	}
 	_, fails := r.Outcome.(outcome.Fail)
-	return r.Stage >= decision.Applying || r.Stage == decision.Upgrading && fails
+	return r.Stage >= decision.Applying || (r.Stage == decision.Upgrading && fails)
 }
 
 func availableCondition(inst Instance, e Evidence, report Report) *metav1.Condition {
-	rule := condition.Rule{Type: v2alpha1.ConditionAvailable, Done: v2alpha1.ReasonWorkloadsReady, Waiting: metav1.ConditionFalse, DoneMessage: report.Available}
+	rule := condition.Rule{
+		Type:        v2alpha1.ConditionAvailable,
+		Done:        v2alpha1.ReasonWorkloadsReady,
+		Waiting:     metav1.ConditionFalse,
+		DoneMessage: report.Available,
+	}
 	available := availability(inst, e, report)
 	if report.UnknownUntilChecked || isUnknown(available) {
 		rule.Failing = metav1.ConditionUnknown
@@ -231,34 +264,48 @@ func availableCondition(inst Instance, e Evidence, report Report) *metav1.Condit
 	if !report.UnknownUntilChecked {
 		return nil
 	}
+
 	c := rule.From(withoutSecrets(e.Result.Outcome, e.Secrets()))
 	c.Status = metav1.ConditionUnknown
 	return &c
 }
 
-// referencesCondition names the missing objects that the spec refers to. Nothing waits for them: pods that need none of them start.
+// referencesCondition names the missing objects that the spec refers to. Nothing waits for them:
+// pods that need none of them start.
 func referencesCondition(in *plan.Inputs) *metav1.Condition {
 	if in == nil {
 		return nil
 	}
 	if len(in.Missing) == 0 {
-		return condition.True(v2alpha1.ConditionReferencesResolved, v2alpha1.ReasonReferencesFound, "every object that the spec names exists")
+		return condition.True(
+			v2alpha1.ConditionReferencesResolved,
+			v2alpha1.ReasonReferencesFound,
+			"every object that the spec names exists",
+		)
 	}
 	findings := make([]string, 0, len(in.Missing))
 	for _, m := range in.Missing {
 		findings = append(findings, m.Field+": "+m.Fault().Text())
 	}
-	return condition.False(v2alpha1.ConditionReferencesResolved, v2alpha1.ReasonReferenceNotFound, condition.Join(findings))
+	return condition.False(
+		v2alpha1.ConditionReferencesResolved,
+		v2alpha1.ReasonReferenceNotFound,
+		condition.Join(findings),
+	)
 }
 
-// phase is the one-word summary. A release whose next version is refused keeps running, and so does one that waits, except
-// for what it builds on. One that does not serve is not called running. Failed means that a person has to look.
+// phase is the one-word summary. A release whose next version is refused keeps running, and so does
+// one that waits, except for what it builds on. One that does not serve is not called running.
+// Failed means that a person has to look.
 func phase(status v2alpha1.ReleaseStatus, e Evidence, ready, available outcome.Outcome) v2alpha1.Phase {
 	initialized := e.Result.Initialized()
-	if _, refused := ready.(outcome.Refuse); failed(initialized) || failed(available) || refused && e.Result.Stage == decision.Upgrading {
+	_, refused := ready.(outcome.Refuse)
+	if failed(initialized) || failed(available) || (refused && e.Result.Stage == decision.Upgrading) {
 		return v2alpha1.PhaseFailed
 	}
-	if wait, ok := initialized.(outcome.Wait); ok && (wait.Reason == v2alpha1.ReasonHooksFailed || wait.Reason == v2alpha1.ReasonChartPullFailed) {
+
+	wait, ok := initialized.(outcome.Wait)
+	if ok && (wait.Reason == v2alpha1.ReasonHooksFailed || wait.Reason == v2alpha1.ReasonChartPullFailed) {
 		return v2alpha1.PhaseFailed
 	} else if ok && preparing(wait.Reason) {
 		return v2alpha1.PhasePreparing
@@ -269,6 +316,7 @@ func phase(status v2alpha1.ReleaseStatus, e Evidence, ready, available outcome.O
 	if status.Version != "" && !e.rollout().down() {
 		return v2alpha1.PhaseRunning
 	}
+
 	return v2alpha1.PhasePreparing
 }
 

@@ -33,13 +33,17 @@ func (r Reader) Expected(ctx context.Context, inst Instance) ([]object.Ref, erro
 	if known := r.memory.recall(inst.UID()); known.digest != "" {
 		return known.workloads, nil
 	}
+
 	objects, err := r.LastApplied(ctx, inst)
 	upgrading := inst.OldStatus.RanVersion() != inst.OldStatus.Version
 	if err == nil && len(objects) == 0 && !upgrading {
 		// The inventory also lists Jobs that were never created or are rightly gone.
 		listed, unread := r.Inventory(ctx, inst)
-		return slices.DeleteFunc(listed, func(ref object.Ref) bool { return !health.Object{Ref: ref}.IsWorkload() }), unread
+		return slices.DeleteFunc(listed, func(ref object.Ref) bool {
+			return !health.Object{Ref: ref}.IsWorkload()
+		}), unread
 	}
+
 	return slices.DeleteFunc(RefsOf(objects), func(ref object.Ref) bool {
 		elsewhere := ref.Namespace != "" && ref.Namespace != inst.Owner.Release.Namespace
 		return elsewhere || !slices.Contains([]string{Deployments, StatefulSets, Jobs}, object.KindKey(ref.GVK))
@@ -54,7 +58,12 @@ func (r Reader) Running(ctx context.Context, owner apply.Owner) ([]object.Ref, e
 		gvk := appsv1.SchemeGroupVersion.WithKind(kind)
 		list := &metav1.PartialObjectMetadataList{}
 		list.SetGroupVersionKind(gvk.GroupVersion().WithKind(kind + "List"))
-		err := r.Live.List(ctx, list, client.InNamespace(owner.Release.Namespace), client.MatchingLabels(owner.Release.Labels()))
+		err := r.Live.List(
+			ctx,
+			list,
+			client.InNamespace(owner.Release.Namespace),
+			client.MatchingLabels(owner.Release.Labels()),
+		)
 		if err != nil {
 			return nil, fmt.Errorf("list every %s of %s: %w", kind, owner.Release, err)
 		}
@@ -62,5 +71,6 @@ func (r Reader) Running(ctx context.Context, owner apply.Owner) ([]object.Ref, e
 			out = append(out, object.Ref{GVK: gvk, Namespace: o.Namespace, Name: o.Name})
 		}
 	}
+
 	return out, nil
 }

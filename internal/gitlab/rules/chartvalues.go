@@ -6,8 +6,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// AdviseChartValues names the chart value to write where a GitLabCore is refused for a setting of a server that has no field,
-// and the place for chart values that are written elsewhere.
+// AdviseChartValues names the chart value to write where a GitLabCore is refused for a setting of a
+// server that has no field, and the place for chart values that are written elsewhere.
 func AdviseChartValues(faults []finding.Fault) []finding.Fault {
 	instead := map[string]string{
 		"spec.postgresql.port":     "global.psql.port",
@@ -36,14 +36,17 @@ func AdviseChartValues(faults []finding.Fault) []finding.Fault {
 			})
 		}
 	}
+
 	return faults
 }
 
-// IsMisplacedValues reports whether a finding is about an unknown field that looks like chart values outside spec.chart.values.
+// IsMisplacedValues reports whether a finding is about an unknown field that looks like chart
+// values outside spec.chart.values.
 func IsMisplacedValues(f finding.Fault) bool {
 	if f.Code != finding.FieldUnknown || f.Suggestion != "" {
 		return false
 	}
 	key, besideValues := strings.CutPrefix(f.Field, "spec.chart.")
-	return f.Field == "spec.values" || f.Field == "spec.global" || besideValues && key != "version" && key != "valuesFrom" && !strings.ContainsAny(key, ".[")
+	return f.Field == "spec.values" || f.Field == "spec.global" ||
+		(besideValues && key != "version" && key != "valuesFrom" && !strings.ContainsAny(key, ".["))
 }

@@ -31,54 +31,73 @@ func (in *Instance) order() {
 		case !p.isFinding:
 			return 7
 		}
+
 		return 8
 	}
 	slices.SortStableFunc(in.Problems, func(a, b Problem) int { return cmp.Compare(rank(a), rank(b)) })
 }
 
-// dropRestartAdvice drops the advice that would destroy a volume or the last copy of lost keys, and the problems that repeat the loss.
+// dropRestartAdvice drops the advice that would destroy a volume or the last copy of lost keys, and
+// the problems that repeat the loss.
 func (in *Instance) dropRestartAdvice() {
 	if slices.ContainsFunc(in.Problems, func(p Problem) bool { return decision.ReportsClaim(p.Reason) }) {
-		in.Problems = slices.DeleteFunc(in.Problems, func(p Problem) bool { return p.Kind == "StatefulSet" || p.Kind == "Deployment" })
+		in.Problems = slices.DeleteFunc(in.Problems, func(p Problem) bool {
+			return p.Kind == "StatefulSet" || p.Kind == "Deployment"
+		})
 	}
 	if !slices.ContainsFunc(in.Problems, func(p Problem) bool { return decision.ReportsSecret(p.Reason) }) {
 		return
 	}
-	repeats := []string{v2alpha1.ReasonSecretChanged, v2alpha1.ReasonWaitingForSecrets, v2alpha1.ReasonMountedSecretMissing}
+	repeats := []string{
+		v2alpha1.ReasonSecretChanged,
+		v2alpha1.ReasonWaitingForSecrets,
+		v2alpha1.ReasonMountedSecretMissing,
+	}
 	in.Problems = slices.DeleteFunc(in.Problems, func(p Problem) bool {
 		return p.Kind == in.Kind && slices.Contains(repeats, p.Reason)
 	})
 }
 
-// dropStartAdvice leaves a suspended instance without advice that starts pods. A restore stops them on purpose, and a resumed
-// operator would start some too.
+// dropStartAdvice leaves a suspended instance without advice that starts pods. A restore stops them
+// on purpose, and a resumed operator would start some too.
 func (r *reader) dropStartAdvice(in *Instance) {
 	if !in.Suspended {
 		return
 	}
+
 	look := []string{r.kubectl("get", "deployments,statefulsets,jobs", "-n", in.Namespace)}
 	for i, p := range in.Problems {
 		switch {
 		case p.Reason == v2alpha1.ReasonSuspended && p.Kind == in.Kind && !in.Ready:
 			in.Problems[i].Remedy = "First finish the work that the instance is suspended for, such as a restore, and start no pod until then. Then remove `spec.suspend`"
 			in.Problems[i].Commands = look
-		case p.Reason == v2alpha1.ReasonScaledToZero, p.Reason == v2alpha1.ReasonSecretChanged, p.Kind == "Deployment", p.Kind == "StatefulSet":
+		case p.Reason == v2alpha1.ReasonScaledToZero,
+			p.Reason == v2alpha1.ReasonSecretChanged,
+			p.Kind == "Deployment",
+			p.Kind == "StatefulSet":
 			in.Problems[i].Remedy = "Wait until the suspension ends"
 			in.Problems[i].Commands = look
 		}
 	}
 }
 
-// addPostponedValues tells of values that wait for an upgrade, which a condition only mentions beside what the upgrade waits for.
+// addPostponedValues tells of values that wait for an upgrade, which a condition only mentions
+// beside what the upgrade waits for.
 func (r *reader) addPostponedValues(in *Instance, core *v2alpha1.GitLabCore) {
-	running, hop := core.Status.Version, core.Status.Upgrade
+	running := core.Status.Version
+	hop := core.Status.Upgrade
 	listed := slices.ContainsFunc(in.Problems, func(p Problem) bool { return p.Reason == v2alpha1.ReasonValuesHeld })
-	if listed || hop == nil || hop.Step != v2alpha1.UpgradeWindow || !hop.ValuesHeld || !plainVersion.MatchString(running) {
+	if listed || hop == nil || hop.Step != v2alpha1.UpgradeWindow || !hop.ValuesHeld ||
+		!plainVersion.MatchString(running) {
 		return
 	}
+
 	in.Problems = append(in.Problems, Problem{
-		Severity: severityWarning, Kind: in.Kind, Name: in.Name, Reason: v2alpha1.ReasonValuesHeld,
-		Cause: "your changes to the values are not applied until the upgrade to chart " + hop.Version + " begins",
+		Severity: severityWarning,
+		Kind:     in.Kind,
+		Name:     in.Name,
+		Reason:   v2alpha1.ReasonValuesHeld,
+		Cause:    "your changes to the values are not applied until the upgrade to chart " + hop.Version + " begins",
 		Remedy: "Wait. To apply them now, set spec.version to " + running + " (the running version) with type Static, " +
 			"and remove any values that need the newer chart",
 		Commands: []string{r.kubectl("edit", "gitlabcore", "-n", core.Namespace, core.Name)},

@@ -43,12 +43,14 @@ func (r *reader) judge(ctx context.Context, kind string, owner resource) health.
 		}
 		facts.Objects = append(facts.Objects, o)
 	}
+
 	for _, ref := range r.expected(ctx, kind, owner) {
 		exists := slices.ContainsFunc(facts.Objects, func(o health.Object) bool { return o.Ref == ref })
 		if o := (health.Object{Ref: ref}); o.IsWorkload() && !exists {
 			facts.Objects = append(facts.Objects, o)
 		}
 	}
+
 	if facts.NeedsAutoscalers() {
 		for _, kind := range object.AutoscalerKinds() {
 			plural, _ := apimeta.UnsafeGuessKindToResource(kind)
@@ -57,6 +59,7 @@ func (r *reader) judge(ctx context.Context, kind string, owner resource) health.
 			}
 		}
 	}
+
 	return health.Judge(facts)
 }
 
@@ -68,6 +71,7 @@ func (r *reader) expected(ctx context.Context, kind string, owner resource) []ob
 	if !atRest || !r.workloadsKnown || apimeta.IsStatusConditionTrue(status.Conditions, v2alpha1.ConditionAvailable) {
 		return nil
 	}
+
 	name := inventory.Name(object.ReleaseKey{Name: owner.GetName(), Kind: strings.ToLower(kind)})
 	options := metav1.ListOptions{FieldSelector: fields.OneTermEqualSelector("metadata.name", name).String()}
 	listed := r.listWith(ctx, corev1.SchemeGroupVersion.WithResource("configmaps"), owner.GetNamespace(), options)
@@ -76,6 +80,7 @@ func (r *reader) expected(ctx context.Context, kind string, owner resource) []ob
 			return inventory.Parse(&record)
 		}
 	}
+
 	return nil
 }
 
@@ -109,12 +114,19 @@ func stateOf(row health.Row) string {
 	case readiness.Replicas(row.Live) == 0:
 		return "ScaledToZero"
 	}
+
 	return "Ready"
 }
 
 // problemOf is nil for a row that is healthy, only takes its time, or has a reason of its own in the conditions.
 func (r *reader) problemOf(row health.Row) *Problem {
-	p := &Problem{Severity: severityError, Kind: row.Ref.GVK.Kind, Name: row.Ref.Name, Reason: stateOf(row), Cause: row.Message}
+	p := &Problem{
+		Severity: severityError,
+		Kind:     row.Ref.GVK.Kind,
+		Name:     row.Ref.Name,
+		Reason:   stateOf(row),
+		Cause:    row.Message,
+	}
 	p.workload = row.Finding
 	switch {
 	case row.State == health.Paused:
@@ -130,15 +142,18 @@ func (r *reader) problemOf(row health.Row) *Problem {
 	default:
 		return nil
 	}
+
 	return p
 }
 
-// withWorkloadProblem adds the problem of a workload. Where a condition reports the same Job, it only adds the command for its log.
-// A failed Job that no condition names is a leftover that holds nothing up.
+// withWorkloadProblem adds the problem of a workload. Where a condition reports the same Job, it
+// only adds the command for its log. A failed Job that no condition names is a leftover that holds
+// nothing up.
 func withWorkloadProblem(problems []Problem, c Component, p *Problem) []Problem {
 	if p == nil {
 		return problems
 	}
+
 	at := slices.IndexFunc(problems, func(other Problem) bool {
 		return c.Kind == kindJob && other.workload.Name == "" && strings.Contains(other.Cause, c.Name)
 	})
@@ -148,9 +163,12 @@ func withWorkloadProblem(problems []Problem, c Component, p *Problem) []Problem 
 		}
 		return append(problems, *p)
 	}
-	if !slices.ContainsFunc(problems[at].Commands, func(command string) bool { return strings.Contains(command, " logs ") }) {
+	if !slices.ContainsFunc(problems[at].Commands, func(command string) bool {
+		return strings.Contains(command, " logs ")
+	}) {
 		problems[at].Commands = slices.Concat(p.Commands, problems[at].Commands)
 	}
+
 	return problems
 }
 
@@ -164,5 +182,8 @@ func (r *reader) podsOf(ctx context.Context, live *unstructured.Unstructured) []
 	if err != nil || selector.Empty() {
 		return nil
 	}
-	return decode[corev1.Pod](r, r.list(ctx, corev1.SchemeGroupVersion.WithResource("pods"), live.GetNamespace(), selector.String()))
+	return decode[corev1.Pod](
+		r,
+		r.list(ctx, corev1.SchemeGroupVersion.WithResource("pods"), live.GetNamespace(), selector.String()),
+	)
 }

@@ -25,8 +25,14 @@ type resource interface {
 }
 
 func (r *reader) instance(ctx context.Context, core *v2alpha1.GitLabCore) Instance {
-	in := Instance{Namespace: core.Namespace, Follows: follows(core.Spec.Version), Addresses: r.addresses(core), Upgrade: upgradeOf(core)}
-	in.Backup, in.NewerPatch = core.Status.LastBackup, core.Status.NewerPatch
+	in := Instance{
+		Namespace: core.Namespace,
+		Follows:   follows(core.Spec.Version),
+		Addresses: r.addresses(core),
+		Upgrade:   upgradeOf(core),
+	}
+	in.Backup = core.Status.LastBackup
+	in.NewerPatch = core.Status.NewerPatch
 	in.Release, in.Problems = r.release(ctx, v2alpha1.KindGitLabCore, core)
 	r.addApproval(&in, core)
 	r.addPostponedValues(&in, core)
@@ -41,7 +47,10 @@ func (r *reader) missingInstances(ctx context.Context, existing []Instance) []In
 	add := func(namespace, name string) {
 		same := func(in Instance) bool { return in.Namespace == namespace && in.Name == name }
 		if !slices.ContainsFunc(existing, same) && !slices.ContainsFunc(missing, same) {
-			in := Instance{Release: Release{Kind: v2alpha1.KindGitLabCore, Name: name, Phase: PhaseNotFound}, Namespace: namespace}
+			in := Instance{
+				Release:   Release{Kind: v2alpha1.KindGitLabCore, Name: name, Phase: PhaseNotFound},
+				Namespace: namespace,
+			}
 			r.addAddons(ctx, &in)
 			missing = append(missing, in)
 		}
@@ -49,9 +58,11 @@ func (r *reader) missingInstances(ctx context.Context, existing []Instance) []In
 	for _, siphon := range r.siphons {
 		add(siphon.Namespace, siphon.Spec.GitLabRef.Name)
 	}
+
 	for _, orbit := range r.orbits {
 		add(orbit.Namespace, orbit.Spec.GitLabRef.Name)
 	}
+
 	return missing
 }
 
@@ -67,12 +78,15 @@ func (r *reader) addAddons(ctx context.Context, in *Instance) {
 	for i, siphon := range r.siphons {
 		add(v2alpha1.KindSiphon, &r.siphons[i], siphon.Spec.GitLabRef.Name, siphon.Status.StreamName)
 	}
+
 	for i, orbit := range r.orbits {
 		add(v2alpha1.KindOrbit, &r.orbits[i], orbit.Spec.GitLabRef.Name, orbit.Status.GRPCEndpoint)
 	}
+
 	if in.Problems == nil {
 		in.Problems = []Problem{}
 	}
+
 	in.dropRestartAdvice()
 	r.dropStartAdvice(in)
 	in.order()
@@ -81,18 +95,28 @@ func (r *reader) addAddons(ctx context.Context, in *Instance) {
 func (r *reader) release(ctx context.Context, kind string, o resource) (Release, []Problem) {
 	status := o.GetReleaseStatus()
 	release := Release{
-		Kind: kind, Name: o.GetName(), Phase: cmp.Or(string(status.Phase), "Pending"), Conditions: status.Conditions,
-		Version: status.Version, TargetVersion: status.TargetVersion, GitLabVersion: status.GitLabVersion,
-		Suspended: apimeta.IsStatusConditionTrue(status.Conditions, v2alpha1.ConditionSuspended),
+		Kind:          kind,
+		Name:          o.GetName(),
+		Phase:         cmp.Or(string(status.Phase), "Pending"),
+		Conditions:    status.Conditions,
+		Version:       status.Version,
+		TargetVersion: status.TargetVersion,
+		GitLabVersion: status.GitLabVersion,
+		Suspended:     apimeta.IsStatusConditionTrue(status.Conditions, v2alpha1.ConditionSuspended),
 	}
-	if ready := apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionReady); ready != nil && ready.ObservedGeneration == o.GetGeneration() {
-		release.Ready, release.Reason, release.Message = ready.Status == metav1.ConditionTrue, ready.Reason, ready.Message
+	ready := apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionReady)
+	if ready != nil && ready.ObservedGeneration == o.GetGeneration() {
+		release.Ready = ready.Status == metav1.ConditionTrue
+		release.Reason = ready.Reason
+		release.Message = ready.Message
 	} else {
 		release.Reason = reasonNotReconciled
 	}
 	if o.GetDeletionTimestamp() != nil {
-		release.Phase, release.Ready = "Terminating", false
+		release.Phase = "Terminating"
+		release.Ready = false
 	}
+
 	problems := r.problemsOf(kind, o, status.Conditions)
 	fromConditions := len(problems)
 
@@ -118,15 +142,18 @@ func (r *reader) release(ctx context.Context, kind string, o resource) (Release,
 			problems[i].Commands = r.defaultCommands(p, o.GetNamespace())
 		}
 	}
+
 	return release, problems
 }
 
-// ofRelease returns the objects of a resource. Those of an early operator have no label for the kind, and belong to a GitLabCore.
+// ofRelease returns the objects of a resource. Those of an early operator have no label for the
+// kind, and belong to a GitLabCore.
 func ofRelease(objects []unstructured.Unstructured, kind string, o metav1.Object) []*unstructured.Unstructured {
 	var out []*unstructured.Unstructured
 	for i := range objects {
 		key, _ := object.ReleaseOf(&objects[i])
-		if key.Name == o.GetName() && objects[i].GetNamespace() == o.GetNamespace() && strings.EqualFold(cmp.Or(key.Kind, v2alpha1.KindGitLabCore), kind) {
+		if key.Name == o.GetName() && objects[i].GetNamespace() == o.GetNamespace() &&
+			strings.EqualFold(cmp.Or(key.Kind, v2alpha1.KindGitLabCore), kind) {
 			out = append(out, &objects[i])
 		}
 	}
@@ -142,6 +169,7 @@ func (r *reader) addSecrets(in *Instance, core *v2alpha1.GitLabCore) {
 	if at < 0 {
 		return
 	}
+
 	secrets := &r.secrets[at]
 	in.Secrets.Name, in.Secrets.Total = secrets.Name, max(len(secrets.Spec.Secrets), len(secrets.Status.Secrets))
 	in.Secrets.Certificates = reasonOf(secrets.Status.Conditions, v2alpha1.ConditionCertificatesValid)
@@ -152,12 +180,15 @@ func (r *reader) addSecrets(in *Instance, core *v2alpha1.GitLabCore) {
 			in.Secrets.NotReady = append(in.Secrets.NotReady, secret.Name)
 		}
 	}
+
 	for _, p := range r.problemsOf(v2alpha1.KindGitLabSecrets, secrets, secrets.Status.Conditions) {
 		if len(p.Commands) == 0 {
 			p.Commands = r.defaultCommands(p, core.Namespace)
 		}
 		if p.Reason == v2alpha1.ReasonUnitsReported { // The GitLabCore only repeats it.
-			in.Problems = slices.DeleteFunc(in.Problems, func(other Problem) bool { return other.Reason == v2alpha1.ReasonWaitingForSecrets })
+			in.Problems = slices.DeleteFunc(in.Problems, func(other Problem) bool {
+				return other.Reason == v2alpha1.ReasonWaitingForSecrets
+			})
 		}
 		in.Problems = append(in.Problems, p)
 	}
@@ -168,7 +199,8 @@ func (r *reader) addresses(core *v2alpha1.GitLabCore) []Address {
 	var out []Address
 	add := func(host any, source string, rules any) {
 		name, _ := host.(string)
-		if address := (Address{Host: name, Source: source}); name != "" && leadsToWebservice(rules) && !slices.Contains(out, address) {
+		address := (Address{Host: name, Source: source})
+		if name != "" && leadsToWebservice(rules) && !slices.Contains(out, address) {
 			out = append(out, address)
 		}
 	}
@@ -180,15 +212,18 @@ func (r *reader) addresses(core *v2alpha1.GitLabCore) []Address {
 			}
 		}
 	}
+
 	for _, route := range ofRelease(r.routes, v2alpha1.KindGitLabCore, core) {
 		hosts, _ := values.At(route.Object, "spec", "hostnames").([]any)
 		for _, host := range hosts {
 			add(host, "HTTPRoute", values.At(route.Object, "spec", "rules"))
 		}
 	}
+
 	if len(out) == 0 && core.Spec.Hostname != "" {
 		out = append(out, Address{Host: core.Spec.Hostname, Source: "spec.hostname"})
 	}
+
 	return out
 }
 

@@ -24,7 +24,12 @@ import (
 
 // Lister lists a resource in a namespace, or in all if that is empty.
 type Lister interface {
-	List(ctx context.Context, resource schema.GroupVersionResource, namespace string, options metav1.ListOptions) (*unstructured.UnstructuredList, error)
+	List(
+		ctx context.Context,
+		resource schema.GroupVersionResource,
+		namespace string,
+		options metav1.ListOptions,
+	) (*unstructured.UnstructuredList, error)
 }
 
 // Query selects instances.
@@ -62,16 +67,20 @@ type reader struct {
 	diagnoses map[object.Ref]readiness.Diagnosis
 }
 
-// Read describes the instances of a query. It fails only if the GitLabCores cannot be listed; any other failure is named in the report.
+// Read describes the instances of a query. It fails only if the GitLabCores cannot be listed; any
+// other failure is named in the report.
 func Read(ctx context.Context, cluster Lister, q Query) (Report, error) {
 	resource, options := q.GitLabCores()
 	list, err := cluster.List(ctx, resource, q.Namespace, options)
 	if apierrors.IsNotFound(err) {
-		return Report{}, errors.New("the cluster does not serve GitLabCores; install the operator, or choose another cluster with --context")
+		return Report{}, errors.New(
+			"the cluster does not serve GitLabCores; install the operator, or choose another cluster with --context",
+		)
 	}
 	if err != nil {
 		return Report{}, err
 	}
+
 	r := &reader{cluster: cluster, query: q, diagnoses: map[object.Ref]readiness.Diagnosis{}}
 	cores := decode[v2alpha1.GitLabCore](r, list.Items)
 	r.readDependents(ctx)
@@ -79,9 +88,11 @@ func Read(ctx context.Context, cluster Lister, q Query) (Report, error) {
 	for i := range cores {
 		report.Instances = append(report.Instances, r.instance(ctx, &cores[i]))
 	}
+
 	if q.Name == "" {
 		report.Instances = append(report.Instances, r.missingInstances(ctx, report.Instances)...)
 	}
+
 	report.Unread = r.unread
 	return report, nil
 }
@@ -102,7 +113,11 @@ func (r *reader) readDependents(ctx context.Context) {
 	r.ingresses = list(networkingv1.SchemeGroupVersion, "ingresses", object.LabelReleaseName)
 
 	// Most clusters have no Gateway API, and Kubernetes' role "view" does not cover it. The address then comes from the spec.
-	routes, err := r.cluster.List(ctx, schema.GroupVersionResource{Group: "gateway.networking.k8s.io", Version: "v1", Resource: "httproutes"},
+	routes, err := r.cluster.List(ctx, schema.GroupVersionResource{
+		Group:    "gateway.networking.k8s.io",
+		Version:  "v1",
+		Resource: "httproutes",
+	},
 		r.query.Namespace, metav1.ListOptions{LabelSelector: object.LabelReleaseName})
 	if err == nil {
 		r.routes = routes.Items
@@ -110,11 +125,20 @@ func (r *reader) readDependents(ctx context.Context) {
 }
 
 // list returns nothing for a resource that the cluster does not serve.
-func (r *reader) list(ctx context.Context, resource schema.GroupVersionResource, namespace, selector string) []unstructured.Unstructured {
+func (r *reader) list(
+	ctx context.Context,
+	resource schema.GroupVersionResource,
+	namespace, selector string,
+) []unstructured.Unstructured {
 	return r.listWith(ctx, resource, namespace, metav1.ListOptions{LabelSelector: selector})
 }
 
-func (r *reader) listWith(ctx context.Context, resource schema.GroupVersionResource, namespace string, options metav1.ListOptions) []unstructured.Unstructured {
+func (r *reader) listWith(
+	ctx context.Context,
+	resource schema.GroupVersionResource,
+	namespace string,
+	options metav1.ListOptions,
+) []unstructured.Unstructured {
 	list, err := r.cluster.List(ctx, resource, namespace, options)
 	if err == nil {
 		return list.Items
@@ -130,7 +154,10 @@ func decode[T any](r *reader, items []unstructured.Unstructured) []T {
 	for _, item := range items {
 		var typed T
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(item.Object, &typed); err != nil {
-			r.unread = append(r.unread, fmt.Sprintf("read %s %s/%s: %v", item.GetKind(), item.GetNamespace(), item.GetName(), err))
+			r.unread = append(
+				r.unread,
+				fmt.Sprintf("read %s %s/%s: %v", item.GetKind(), item.GetNamespace(), item.GetName(), err),
+			)
 			continue
 		}
 		out = append(out, typed)

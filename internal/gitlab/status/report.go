@@ -10,7 +10,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
-// Report is the output of portcullis status. It holds no time that is relative to now, so two reports are equal while nothing changes.
+// Report is the output of portcullis status. It holds no time that is relative to now, so two
+// reports are equal while nothing changes.
 type Report struct {
 	Instances []Instance `json:"instances"`
 	// Unread says what could not be read, and so is missing from the report.
@@ -45,7 +46,8 @@ type Release struct {
 	Kind  string `json:"kind"`
 	Name  string `json:"name"`
 	Phase string `json:"phase"`
-	// Ready, Reason and Message are those of the condition Ready. Ready is false while the operator has not seen the current spec.
+	// Ready, Reason and Message are those of the condition Ready. Ready is false while the operator
+	// has not seen the current spec.
 	Ready         bool   `json:"ready"`
 	Reason        string `json:"reason,omitempty"`
 	Message       string `json:"message,omitempty"`

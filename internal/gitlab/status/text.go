@@ -23,12 +23,14 @@ func (r Report) Text(now time.Time) string {
 		}
 		p.instance(in)
 	}
+
 	if len(r.Unread) > 0 {
 		p.section("Not read, so missing above")
 		for _, cause := range r.Unread {
 			p.item(cause)
 		}
 	}
+
 	_ = p.out.Flush() // A strings.Builder does not fail.
 	return b.String()
 }
@@ -38,7 +40,8 @@ type printer struct {
 	now time.Time
 }
 
-// row writes cells that line up with those of the rows around it. Text from the cluster stays on its line and in its cell.
+// row writes cells that line up with those of the rows around it. Text from the cluster stays on
+// its line and in its cell.
 func (p printer) row(cells ...string) { p.write("", cells) }
 
 func (p printer) item(cells ...string) { p.write("  ", cells) }
@@ -65,12 +68,18 @@ func (p printer) instance(in Instance) {
 	if in.Upgrade != nil {
 		p.upgrade(*in.Upgrade)
 	}
+
 	p.components(in)
 	if len(in.Addons) > 0 {
 		p.section("Add-ons")
 		p.item("NAME", "CHART", "STATUS", "ENDPOINT")
 		for _, addon := range in.Addons {
-			p.item(strings.ToLower(addon.Kind)+"/"+addon.Name, cmp.Or(addon.Version, "-"), addon.summary(), cmp.Or(addon.Endpoint, "-"))
+			p.item(
+				strings.ToLower(addon.Kind)+"/"+addon.Name,
+				cmp.Or(addon.Version, "-"),
+				addon.summary(),
+				cmp.Or(addon.Endpoint, "-"),
+			)
 		}
 	}
 	if len(in.Problems) > 0 {
@@ -85,6 +94,7 @@ func (p printer) problems(first Problem, others []Problem) {
 	if first.Remedy != "" {
 		p.item("Fix:", first.Remedy)
 	}
+
 	for i, command := range first.Commands {
 		label := "Next:"
 		if i > 0 {
@@ -92,9 +102,11 @@ func (p printer) problems(first Problem, others []Problem) {
 		}
 		p.item(label, command)
 	}
+
 	if len(others) > 0 {
 		p.section("Also reported (-o json has the details)")
 	}
+
 	for _, other := range others {
 		if other.isFinding {
 			p.item(other.title() + ": " + other.Cause)
@@ -138,13 +150,27 @@ func (p printer) overview(in Instance) {
 		p.row("Follows:", in.Follows)
 	}
 	if patch := in.NewerPatch; patch != nil {
-		p.row("Newer patch:", fmt.Sprintf("GitLab %s (chart %s); to install it, change spec.version", cmp.Or(patch.GitLabVersion, "unknown"), patch.Version))
+		p.row(
+			"Newer patch:",
+			fmt.Sprintf(
+				"GitLab %s (chart %s); to install it, change spec.version",
+				cmp.Or(patch.GitLabVersion, "unknown"),
+				patch.Version,
+			),
+		)
 	}
+
 	for _, address := range in.Addresses {
 		p.row("Address:", fmt.Sprintf("%s (%s)", address.Host, address.Source))
 	}
+
 	if b := in.Backup; b != nil && b.Archive != "" {
-		text := fmt.Sprintf("%s (chart %s, %s)", b.Archive, b.Version, b.FinishedAt.In(p.now.Location()).Format(timeFormat))
+		text := fmt.Sprintf(
+			"%s (chart %s, %s)",
+			b.Archive,
+			b.Version,
+			b.FinishedAt.In(p.now.Location()).Format(timeFormat),
+		)
 		if len(b.Missing) > 0 {
 			text += ", without " + strings.Join(b.Missing, ", ")
 		}
@@ -166,6 +192,7 @@ func (s Secrets) summary() string {
 	if s.KeysLost {
 		parts = append(parts, "keys that stored data depends on are lost")
 	}
+
 	for _, reason := range []string{s.Certificates, s.References} {
 		switch reason {
 		case v2alpha1.ReasonCertificatesValid:
@@ -182,6 +209,7 @@ func (s Secrets) summary() string {
 			parts = append(parts, "a reference is missing")
 		}
 	}
+
 	return strings.Join(parts, "; ")
 }
 
@@ -196,9 +224,17 @@ func (p printer) upgrade(u Upgrade) {
 	default:
 		p.section(fmt.Sprintf("Upgrade: %s, chart %d of %d", u.State, u.Hop, u.HopCount))
 	}
+
 	if next := u.NextWindow; next != nil {
-		p.item(fmt.Sprintf("The next window opens at %s, in %s.", next.In(p.now.Location()).Format(timeFormat), humanDuration(next.Sub(p.now))))
+		p.item(
+			fmt.Sprintf(
+				"The next window opens at %s, in %s.",
+				next.In(p.now.Location()).Format(timeFormat),
+				humanDuration(next.Sub(p.now)),
+			),
+		)
 	}
+
 	var warnings []string
 	p.item("CHART", "STEP", "STATE", "STARTED", "DURATION")
 	for _, hop := range u.Hops {
@@ -207,12 +243,20 @@ func (p printer) upgrade(u Upgrade) {
 			p.item(chart, "-", "NotStarted", "-", "-")
 		}
 		for _, step := range hop.Steps {
-			p.item(chart, step.Name, string(step.State), step.StartedAt.In(p.now.Location()).Format(timeFormat), p.took(step))
-			if chart = ""; step.Warning != "" {
+			p.item(
+				chart,
+				step.Name,
+				string(step.State),
+				step.StartedAt.In(p.now.Location()).Format(timeFormat),
+				p.took(step),
+			)
+			chart = ""
+			if step.Warning != "" {
 				warnings = append(warnings, fmt.Sprintf("%s of %s: %s", step.Name, hop.Version, step.Warning))
 			}
 		}
 	}
+
 	for _, warning := range warnings {
 		p.item(warning)
 	}
@@ -236,15 +280,19 @@ func (p printer) components(in Instance) {
 	for _, addon := range in.Addons {
 		all = append(all, addon.Components...)
 	}
+
 	if len(all) == 0 {
 		return
 	}
+
 	p.section("Components")
 	p.item("NAME", "AVAILABLE", "UP-TO-DATE", "STATE")
 	for _, c := range all {
-		available, updated := fmt.Sprintf("%d/%d", c.Available, c.Desired), fmt.Sprintf("%d/%d", c.Updated, c.Desired)
+		available := fmt.Sprintf("%d/%d", c.Available, c.Desired)
+		updated := fmt.Sprintf("%d/%d", c.Updated, c.Desired)
 		if c.Kind == kindJob {
-			available, updated = "-", "-"
+			available = "-"
+			updated = "-"
 		}
 		p.item(strings.ToLower(c.Kind)+"/"+c.Name, available, updated, c.State)
 	}

@@ -47,6 +47,7 @@ func (r *reader) inspect(row health.Row) string {
 			return r.kubectl("describe", "pod", "-n", namespace, pod.Name)
 		}
 	}
+
 	return r.kubectl("describe", strings.ToLower(row.Ref.GVK.Kind), "-n", namespace, row.Ref.Name)
 }
 
@@ -57,7 +58,9 @@ func (r *reader) adviseOnDeadline(problems []Problem, report health.Report, owne
 			if problem := &problems[i]; strings.Contains(problem.Cause, job.Message) {
 				problem.Remedy = "Raise `" + health.MigrationsDeadlineSetting + "` in the chart values. " +
 					"If no new Job starts, delete the failed Job"
-				problem.Commands = []string{r.kubectl("edit", "gitlabcore", "-n", owner.GetNamespace(), owner.GetName())}
+				problem.Commands = []string{
+					r.kubectl("edit", "gitlabcore", "-n", owner.GetNamespace(), owner.GetName()),
+				}
 			}
 		}
 	}
@@ -81,7 +84,10 @@ func (r *reader) escalateChangedSecret(problems []Problem, report health.Report,
 	// The restarted pods would wait for the failed migrations.
 	for _, row := range report {
 		if row.IsMigrations() && row.State == health.Failed {
-			changed.Commands = append(changed.Commands, r.kubectl("delete", "job", "-n", row.Ref.Namespace, row.Ref.Name))
+			changed.Commands = append(
+				changed.Commands,
+				r.kubectl("delete", "job", "-n", row.Ref.Namespace, row.Ref.Name),
+			)
 		}
 	}
 }

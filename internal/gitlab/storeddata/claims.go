@@ -25,7 +25,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// maxNamedClaims bounds the claims in one message, so that its command fits into a condition. The next message names the others.
+// maxNamedClaims bounds the claims in one message, so that its command fits into a condition. The
+// next message names the others.
 const maxNamedClaims = 3
 
 // Claims is one observation of the PersistentVolumeClaims of an instance.
@@ -46,8 +47,8 @@ type ClaimsVerdict struct {
 	Record []version.Claim
 }
 
-// CheckClaims finds the claims whose data is about to go or is gone. Kubernetes keeps a deleted claim only while its pod runs, and a
-// StatefulSet then replaces it with an empty one.
+// CheckClaims finds the claims whose data is about to go or is gone. Kubernetes keeps a deleted
+// claim only while its pod runs, and a StatefulSet then replaces it with an empty one.
 func CheckClaims(core *v2alpha1.GitLabCore, claims Claims) ClaimsVerdict {
 	verdict := ClaimsVerdict{Outcome: outcome.Continue{}}
 	accepted := decision.AnnotationEntries(core, v2alpha1.AnnotationAcceptLostClaims)
@@ -62,19 +63,32 @@ func CheckClaims(core *v2alpha1.GitLabCore, claims Claims) ClaimsVerdict {
 		record[recorded.Name] = recorded
 		if cause != "" {
 			verdict.AtRisk = append(verdict.AtRisk, recorded.Name)
-			causes = append(causes, fmt.Sprintf("PersistentVolumeClaim %s %s; its data was on volume %s", recorded.Name, cause, recorded.Volume))
+			causes = append(
+				causes,
+				fmt.Sprintf(
+					"PersistentVolumeClaim %s %s; its data was on volume %s",
+					recorded.Name,
+					cause,
+					recorded.Volume,
+				),
+			)
 			entries = append(entries, entry)
 		}
 	}
+
 	if n := min(len(causes), maxNamedClaims); n > 0 {
-		verdict.Outcome = outcome.Refuse{Reason: v2alpha1.ReasonClaimLost, Message: strings.Join(causes[:n], ". ") +
-			". Restore the claim; the operator applies no change until then. To continue on a new volume, run: " +
-			decision.AnnotateCommand(core, v2alpha1.AnnotationAcceptLostClaims, strings.Join(entries[:n], ","))}
+		verdict.Outcome = outcome.Refuse{
+			Reason: v2alpha1.ReasonClaimLost,
+			Message: strings.Join(causes[:n], ". ") +
+				". Restore the claim; the operator applies no change until then. To continue on a new volume, run: " +
+				decision.AnnotateCommand(core, v2alpha1.AnnotationAcceptLostClaims, strings.Join(entries[:n], ",")),
+		}
 	}
 
 	var terminating, volumes []string
 	for _, live := range claims.Live {
-		if live.Status.Phase != corev1.ClaimBound || live.Spec.VolumeName == "" || slices.Contains(verdict.AtRisk, live.Name) {
+		if live.Status.Phase != corev1.ClaimBound || live.Spec.VolumeName == "" ||
+			slices.Contains(verdict.AtRisk, live.Name) {
 			continue
 		}
 		record[live.Name] = version.Claim{Name: live.Name, UID: string(live.UID), Volume: live.Spec.VolumeName}
@@ -83,17 +97,25 @@ func CheckClaims(core *v2alpha1.GitLabCore, claims Claims) ClaimsVerdict {
 			volumes = append(volumes, live.Spec.VolumeName)
 		}
 	}
+
 	if len(terminating) > 0 { // These can still be saved, so they come first.
 		verdict.AtRisk = append(verdict.AtRisk, terminating...)
-		verdict.Outcome = outcome.Refuse{Reason: v2alpha1.ReasonClaimTerminating, Message: fmt.Sprintf(
-			"PersistentVolumeClaim %s is being deleted. Do not restart its pod, because the volume can go with it. "+
-				"The operator applies no change until you have bound a new claim to the volume. "+
-				`First keep the volume: kubectl patch pv %s -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`,
-			finding.List(terminating, maxNamedClaims), strings.Join(volumes, " "))}
+		verdict.Outcome = outcome.Refuse{
+			Reason: v2alpha1.ReasonClaimTerminating,
+			Message: fmt.Sprintf(
+				"PersistentVolumeClaim %s is being deleted. Do not restart its pod, because the volume can go with it. "+
+					"The operator applies no change until you have bound a new claim to the volume. "+
+					`First keep the volume: kubectl patch pv %s -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`,
+				finding.List(terminating, maxNamedClaims),
+				strings.Join(volumes, " "),
+			),
+		}
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(record)) {
 		verdict.Record = append(verdict.Record, record[name])
 	}
+
 	return verdict
 }
 
@@ -113,27 +135,31 @@ func lossOf(recorded version.Claim, claims []corev1.PersistentVolumeClaim) strin
 	return "was replaced by a new one that names no source of data"
 }
 
-// isRestored reports whether a claim got its content from somewhere: a snapshot or another claim, a volume that its author chose, or
-// Velero's data mover. The labels of a backup tool prove nothing, since it also restores claims without their content.
+// isRestored reports whether a claim got its content from somewhere: a snapshot or another claim, a
+// volume that its author chose, or Velero's data mover. The labels of a backup tool prove nothing,
+// since it also restores claims without their content.
 func isRestored(claim *corev1.PersistentVolumeClaim) bool {
-	provisioned := claim.Spec.VolumeName == "pvc-"+string(claim.UID) || claim.Annotations["pv.kubernetes.io/bound-by-controller"] != ""
+	provisioned := claim.Spec.VolumeName == "pvc-"+string(claim.UID) ||
+		claim.Annotations["pv.kubernetes.io/bound-by-controller"] != ""
 	chosen := claim.Spec.VolumeName != "" && !provisioned
 	moved := claim.Spec.Selector != nil && claim.Spec.Selector.MatchLabels["velero.io/dynamic-pv-restore"] != ""
 	return chosen || moved || claim.Spec.DataSource != nil || claim.Spec.DataSourceRef != nil
 }
 
-// KeepsDataIn reports whether an object is a workload that keeps data in a claim. The toolbox has only temporary files, and Prometheus
-// only metrics.
+// KeepsDataIn reports whether an object is a workload that keeps data in a claim. The toolbox has
+// only temporary files, and Prometheus only metrics.
 func KeepsDataIn(workload *unstructured.Unstructured, claim string) bool {
 	labels := workload.GetLabels()
 	app := cmp.Or(labels["app"], labels["app.kubernetes.io/name"])
-	return workload.GetAPIVersion() == "apps/v1" && !slices.Contains([]string{"toolbox", "prometheus", "alertmanager"}, app) && mountsClaim(workload, claim)
+	return workload.GetAPIVersion() == "apps/v1" &&
+		!slices.Contains([]string{"toolbox", "prometheus", "alertmanager"}, app) &&
+		mountsClaim(workload, claim)
 }
 
 // TouchesClaim reports whether an object is one of the claims, or has pods that mount one.
 func TouchesClaim(o *unstructured.Unstructured, claims []string) bool {
 	return slices.ContainsFunc(claims, func(claim string) bool {
-		return o.GetKind() == "PersistentVolumeClaim" && o.GetName() == claim || mountsClaim(o, claim)
+		return (o.GetKind() == "PersistentVolumeClaim" && o.GetName() == claim) || mountsClaim(o, claim)
 	})
 }
 
@@ -145,20 +171,27 @@ func mountsClaim(workload *unstructured.Unstructured, claim string) bool {
 			return true
 		}
 	}
+
 	replicas, set, _ := unstructured.NestedNumberAsFloat64(workload.Object, "spec", "replicas")
 	if !set {
 		replicas = 1
 	}
+
 	for _, template := range values.MapsAt(workload.Object, "spec", "volumeClaimTemplates") {
-		suffix, matches := strings.CutPrefix(claim, values.StringAt(template, "metadata", "name")+"-"+workload.GetName()+"-")
+		suffix, matches := strings.CutPrefix(
+			claim,
+			values.StringAt(template, "metadata", "name")+"-"+workload.GetName()+"-",
+		)
 		if ordinal, err := strconv.ParseUint(suffix, 10, 31); matches && err == nil {
 			return replicas == 0 || float64(ordinal) < replicas
 		}
 	}
+
 	return false
 }
 
-// seenClaims is one observation, with the resource versions of the record and of all claims in the namespace at that time.
+// seenClaims is one observation, with the resource versions of the record and of all claims in the
+// namespace at that time.
 type seenClaims struct {
 	Claims
 	record   *corev1.ConfigMap
@@ -170,28 +203,40 @@ func (o Observer) observeClaims(ctx context.Context, inst Instance) (seenClaims,
 	if seen := o.Cache.claims.Load(instance); seen.record != nil && o.claimsUnchanged(ctx, seen) {
 		return seen, nil
 	}
+
 	workloads, err := o.Reader.ListOwn(ctx, inst.Instance, nil, release.Deployments, release.StatefulSets)
 	if err != nil {
 		return seenClaims{}, err
 	}
 	if inst.Core.Status.LastAppliedDigest != "" { // Workloads that are still Helm's are not part of the release.
-		workloads = slices.DeleteFunc(workloads, func(w *unstructured.Unstructured) bool { return apply.HelmOwns(inst.Owner.Release, w) })
+		workloads = slices.DeleteFunc(workloads, func(w *unstructured.Unstructured) bool {
+			return apply.HelmOwns(inst.Owner.Release, w)
+		})
 	}
+
 	seen, err := o.readClaims(ctx, inst.Core, workloads)
 	if err == nil {
 		o.Cache.claims.Store(instance, seen)
 	}
+
 	return seen, err
 }
 
 // claimsUnchanged asks the cache whether the record and the claims are as they were read.
 func (o Observer) claimsUnchanged(ctx context.Context, seen seenClaims) bool {
-	if !release.HaveVersions(ctx, o.Cached, "ConfigMap", seen.record.Namespace, map[string]string{seen.record.Name: seen.record.ResourceVersion}) {
+	if !release.HaveVersions(
+		ctx,
+		o.Cached,
+		"ConfigMap",
+		seen.record.Namespace,
+		map[string]string{seen.record.Name: seen.record.ResourceVersion},
+	) {
 		return false
 	}
 	claims := &metav1.PartialObjectMetadataList{}
 	claims.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("PersistentVolumeClaimList"))
-	if o.Cached.List(ctx, claims, client.InNamespace(seen.record.Namespace)) != nil || len(claims.Items) != len(seen.versions) {
+	if o.Cached.List(ctx, claims, client.InNamespace(seen.record.Namespace)) != nil ||
+		len(claims.Items) != len(seen.versions) {
 		return false
 	}
 	return !slices.ContainsFunc(claims.Items, func(claim metav1.PartialObjectMetadata) bool {
@@ -200,15 +245,21 @@ func (o Observer) claimsUnchanged(ctx context.Context, seen seenClaims) bool {
 }
 
 // readClaims reads the recorded claims and the claims in which the workloads keep data, without a cache.
-func (o Observer) readClaims(ctx context.Context, core *v2alpha1.GitLabCore, workloads []*unstructured.Unstructured) (seenClaims, error) {
+func (o Observer) readClaims(
+	ctx context.Context,
+	core *v2alpha1.GitLabCore,
+	workloads []*unstructured.Unstructured,
+) (seenClaims, error) {
 	record, err := o.Reader.ReadRecord(ctx, core.Namespace, version.RecordName(core.Name))
 	if err != nil {
 		return seenClaims{}, err
 	}
+
 	var list corev1.PersistentVolumeClaimList
 	if err := o.Reader.Live.List(ctx, &list, client.InNamespace(core.Namespace)); err != nil {
 		return seenClaims{}, fmt.Errorf("list the PersistentVolumeClaims of the instance: %w", err)
 	}
+
 	seen := seenClaims{record: record, versions: map[string]string{}}
 	seen.Recorded = version.ParseClaims(record.Data)
 	for _, claim := range list.Items {
@@ -218,6 +269,7 @@ func (o Observer) readClaims(ctx context.Context, core *v2alpha1.GitLabCore, wor
 			seen.Live = append(seen.Live, claim)
 		}
 	}
+
 	return seen, nil
 }
 
@@ -226,7 +278,11 @@ func keepDataIn(workloads []*unstructured.Unstructured, claim string) bool {
 }
 
 // RecheckClaims reads the claims again between the render and the apply, because a render can take seconds.
-func (o Observer) RecheckClaims(ctx context.Context, inst Instance, rendered []*unstructured.Unstructured) (atRisk []string, end decision.Ending) {
+func (o Observer) RecheckClaims(
+	ctx context.Context,
+	inst Instance,
+	rendered []*unstructured.Unstructured,
+) (atRisk []string, end decision.Ending) {
 	if inst.Core.Status.RanVersion() == "" {
 		return nil, decision.Ending{}
 	}

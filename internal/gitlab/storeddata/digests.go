@@ -23,7 +23,8 @@ import (
 // keyDigests are the stored digests of the keys of an instance.
 type keyDigests struct {
 	release.Digests
-	// KeyDigests are empty if the stored ones are those of an earlier resource and not inherited: a new installation has new keys.
+	// KeyDigests are empty if the stored ones are those of an earlier resource and not inherited: a
+	// new installation has new keys.
 	release.KeyDigests
 	inherited bool
 }
@@ -41,7 +42,13 @@ func (o Observer) readDigests(ctx context.Context, inst Instance) (*keyDigests, 
 	return out, nil
 }
 
-func (g Guard) writeDigests(ctx context.Context, inst Instance, read *keyDigests, secrets map[string][]string, fields map[string]string) error {
+func (g Guard) writeDigests(
+	ctx context.Context,
+	inst Instance,
+	read *keyDigests,
+	secrets map[string][]string,
+	fields map[string]string,
+) error {
 	next := read.Digests
 	next.Keys = &release.KeyDigests{By: inst.UID(), Secrets: secrets, Fields: fields}
 	_, err := g.Engine.WriteDigests(ctx, inst.Instance, next)
@@ -60,16 +67,23 @@ func (d *keyDigests) Of(keys []string) []string {
 	return slices.Compact(out)
 }
 
-// railsKeyFields are the fields of the Rails Secret that stored data is encrypted or signed with. The chart's hook rewrites the file:
-// it keeps these, adds those that are missing, and drops any that it does not know.
+// railsKeyFields are the fields of the Rails Secret that stored data is encrypted or signed with.
+// The chart's hook rewrites the file: it keeps these, adds those that are missing, and drops any
+// that it does not know.
 func railsKeyFields() []string {
 	return []string{
-		"secret_key_base", "otp_key_base", "db_key_base", "encrypted_settings_key_base",
-		"active_record_encryption_primary_key", "active_record_encryption_deterministic_key", "active_record_encryption_key_derivation_salt",
+		"secret_key_base",
+		"otp_key_base",
+		"db_key_base",
+		"encrypted_settings_key_base",
+		"active_record_encryption_primary_key",
+		"active_record_encryption_deterministic_key",
+		"active_record_encryption_key_derivation_salt",
 	}
 }
 
-// railsKeys returns each key of the file with the name of its field. A field may be a list, to which a rotation appends.
+// railsKeys returns each key of the file with the name of its field. A field may be a list, to
+// which a rotation appends.
 func railsKeys(file []byte) []string {
 	var content struct {
 		Production map[string]json.RawMessage `json:"production"`
@@ -77,6 +91,7 @@ func railsKeys(file []byte) []string {
 	if text, err := values.YAMLToJSON(file); err != nil || json.Unmarshal(text, &content) != nil {
 		return nil
 	}
+
 	var keys []string
 	for _, field := range railsKeyFields() {
 		var list []json.RawMessage
@@ -89,6 +104,7 @@ func railsKeys(file []byte) []string {
 			}
 		}
 	}
+
 	return keys
 }
 
@@ -99,11 +115,19 @@ func fieldOf(key string) string {
 }
 
 // readKeySecret reads a Secret, and returns it with its keys and its resource version.
-func (o Observer) readKeySecret(ctx context.Context, inst Instance, secret KeySecret) (_ KeySecret, keys []string, resourceVersion string, err error) {
+func (o Observer) readKeySecret(
+	ctx context.Context,
+	inst Instance,
+	secret KeySecret,
+) (_ KeySecret, keys []string, resourceVersion string, err error) {
 	var live corev1.Secret
-	if err := o.Reader.Live.Get(ctx, client.ObjectKey{Namespace: inst.Core.Namespace, Name: secret.Name}, &live); client.IgnoreNotFound(err) != nil {
+	if err := o.Reader.Live.Get(ctx, client.ObjectKey{
+		Namespace: inst.Core.Namespace,
+		Name:      secret.Name,
+	}, &live); client.IgnoreNotFound(err) != nil {
 		return secret, nil, "", fmt.Errorf("look for Secret %s: %w", secret.Name, err)
 	}
+
 	secret.Empty = live.ResourceVersion != ""
 	for key, value := range live.Data {
 		if len(value) > 0 {
@@ -111,12 +135,14 @@ func (o Observer) readKeySecret(ctx context.Context, inst Instance, secret KeySe
 			secret.Present = secret.Present || !secret.Rails || key == railsKeysFile
 		}
 	}
+
 	keys = keysIn(secret, live.Data)
 	for i := 1; secret.Rails && i < len(keys); i++ {
 		if fieldOf(keys[i]) == fieldOf(keys[i-1]) {
 			secret.ListedTwice = fieldOf(keys[i])
 		}
 	}
+
 	return secret, keys, live.ResourceVersion, nil
 }
 
@@ -134,22 +160,26 @@ func keysIn(secret KeySecret, data map[string][]byte) []string {
 	return keys
 }
 
-// hasOtherKeys compares the digests of a Secret with its earlier ones. Rails needs every key. Host keys and unseal keys are rotated
-// one by one, so there a single one that is left shows that the Secret was not replaced.
+// hasOtherKeys compares the digests of a Secret with its earlier ones. Rails needs every key. Host
+// keys and unseal keys are rotated one by one, so there a single one that is left shows that the
+// Secret was not replaced.
 func hasOtherKeys(secret KeySecret, before, now []string) bool {
 	kept := slices.DeleteFunc(slices.Clone(before), func(digest string) bool { return !slices.Contains(now, digest) })
 	return secret.Present && len(kept) < len(before) && (secret.Rails || len(kept) == 0)
 }
 
-// compareKeys notes which of the Secrets have other keys than before. Keys has the content of those that are compared, by name.
+// compareKeys notes which of the Secrets have other keys than before. Keys has the content of those
+// that are compared, by name.
 func (o Observer) compareKeys(ctx context.Context, inst Instance, seen *seenKeys, keys map[string][]string) error {
 	if !slices.ContainsFunc(seen.secrets, func(s KeySecret) bool { return s.Present || s.Recorded }) {
 		return nil
 	}
+
 	stored, err := o.readDigests(ctx, inst)
 	if stored == nil {
 		return err
 	}
+
 	seen.stored = stored
 	seen.digests = map[string][]string{}
 	for i, secret := range seen.secrets {
@@ -163,6 +193,7 @@ func (o Observer) compareKeys(ctx context.Context, inst Instance, seen *seenKeys
 			seen.noteFields(&seen.secrets[i], content)
 		}
 	}
+
 	return nil
 }
 
@@ -183,30 +214,37 @@ func (s *seenKeys) noteFields(rails *KeySecret, keys []string) {
 	slices.Sort(rails.LostFields)
 }
 
-// recordDigests stores the digests of the keys that are sound or accepted. A Secret that is lost keeps its earlier ones.
+// recordDigests stores the digests of the keys that are sound or accepted. A Secret that is lost
+// keeps its earlier ones.
 func (g Guard) recordDigests(ctx context.Context, inst Instance, seen seenKeys, givenUp []string) error {
-	if seen.stored == nil || len(givenUp) == 0 && (inst.Suspended() || inst.Recovered) {
+	if seen.stored == nil || (len(givenUp) == 0 && (inst.Suspended() || inst.Recovered)) {
 		return nil
 	}
-	next, fields := map[string][]string{}, map[string]string{}
+
+	next := map[string][]string{}
+	fields := map[string]string{}
 	for _, secret := range seen.secrets {
 		digests, compared := seen.digests[secret.Name]
-		lost, accepted := !secret.Present || secret.OtherKeys, slices.Contains(givenUp, secret.Name)
+		lost := !secret.Present || secret.OtherKeys
+		accepted := slices.Contains(givenUp, secret.Name)
 		if compared && lost && !accepted {
 			digests = seen.stored.Secrets[secret.Name]
 		}
 		if len(digests) > 0 {
 			next[secret.Name] = digests
 		}
+
 		for _, digest := range digests {
 			if field := cmp.Or(seen.fields[digest], seen.stored.Fields[digest]); field != "" {
 				fields[digest] = field
 			}
 		}
 	}
+
 	if maps.EqualFunc(next, seen.stored.Secrets, slices.Equal) && maps.Equal(fields, seen.stored.Fields) {
 		return nil
 	}
+
 	err := g.writeDigests(ctx, inst, seen.stored, next, fields)
 	seen.expired = true // The next reconcile reads the Secrets again. They still wake the instance.
 	g.Cache.keys.Store(client.ObjectKeyFromObject(inst.Core), seen)
@@ -214,5 +252,6 @@ func (g Guard) recordDigests(ctx context.Context, inst Instance, seen seenKeys, 
 		logf.FromContext(ctx).Error(err, "new keys are not on record until the next reconcile")
 		return nil
 	}
+
 	return err
 }

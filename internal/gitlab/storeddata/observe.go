@@ -40,7 +40,8 @@ type seenKeys struct {
 	listed   bool
 	record   string
 	versions map[string]string
-	// digests are those of the keys in each Secret that is compared, and stored the earlier ones. Both are nil where none is.
+	// digests are those of the keys in each Secret that is compared, and stored the earlier ones.
+	// Both are nil where none is.
 	digests map[string][]string
 	stored  *keyDigests
 	// fields names the field of each digest of a Rails key.
@@ -59,8 +60,8 @@ func (s seenKeys) hasDigests() bool {
 	return false
 }
 
-// SecretUsers returns the instances that have their keys in a Secret, or whose pods read it. A refused instance is seldom reconciled
-// by itself.
+// SecretUsers returns the instances that have their keys in a Secret, or whose pods read it. A
+// refused instance is seldom reconciled by itself.
 func (g Guard) SecretUsers(_ context.Context, secret *metav1.PartialObjectMetadata) []reconcile.Request {
 	var out []reconcile.Request
 	for instance, seen := range g.Cache.keys.All {
@@ -99,7 +100,13 @@ func (o Observer) keysUnchanged(ctx context.Context, inst Instance, seen seenKey
 	if seen.hasDigests() {
 		secrets[seen.stored.Secret.Name] = seen.stored.Secret.ResourceVersion
 	}
-	return release.HaveVersions(ctx, o.Cached, "ConfigMap", inst.Core.Namespace, map[string]string{version.RecordName(inst.Core.Name): seen.record}) &&
+	return release.HaveVersions(
+		ctx,
+		o.Cached,
+		"ConfigMap",
+		inst.Core.Namespace,
+		map[string]string{version.RecordName(inst.Core.Name): seen.record},
+	) &&
 		release.HaveVersions(ctx, o.Reader.SecretVersions, "Secret", inst.Core.Namespace, secrets)
 }
 
@@ -108,31 +115,46 @@ func (o Observer) readKeys(ctx context.Context, inst Instance, in plan.Inputs) (
 	if err != nil {
 		return seenKeys{}, err
 	}
+
 	database := plan.ParseDatabase(record.Data)
 	names, err := o.keySecretNames(ctx, inst, in, database)
 	if err != nil {
 		return seenKeys{}, err
 	}
-	seen := seenKeys{owner: inst.Core.UID, mounted: names, listed: database.Secrets != nil, record: record.ResourceVersion, versions: map[string]string{}}
+
+	seen := seenKeys{
+		owner:    inst.Core.UID,
+		mounted:  names,
+		listed:   database.Secrets != nil,
+		record:   record.ResourceVersion,
+		versions: map[string]string{},
+	}
 	// Other Secrets on the record hold passwords and certificates, which are rotated.
-	compared, keys := slices.Concat(names.all(), keyNamesOf(database.Bindings).all()), map[string][]string{}
+	compared := slices.Concat(names.all(), keyNamesOf(database.Bindings).all())
+	keys := map[string][]string{}
 	for _, name := range slices.Concat(names.all(), database.Secrets) {
 		if _, read := seen.versions[name]; read || !isSecretName(name) || len(seen.secrets) == maxKeySecrets {
 			continue
 		}
+
 		secret, content, resourceVersion, err := o.readKeySecret(ctx, inst, KeySecret{
-			Name: name, Rails: name == names.rails, HostKeys: name == names.hostKeys, Recorded: slices.Contains(database.Secrets, name),
-			Unseal: name == names.unseal || name == keyNamesOf(database.Bindings).unseal,
+			Name:     name,
+			Rails:    name == names.rails,
+			HostKeys: name == names.hostKeys,
+			Recorded: slices.Contains(database.Secrets, name),
+			Unseal:   name == names.unseal || name == keyNamesOf(database.Bindings).unseal,
 		})
 		if err != nil {
 			return seenKeys{}, err
 		}
+
 		seen.secrets = append(seen.secrets, secret)
 		seen.versions[name] = resourceVersion
 		if slices.Contains(compared, name) {
 			keys[name] = content
 		}
 	}
+
 	err = o.compareKeys(ctx, inst, &seen, keys)
 	return seen, err
 }
@@ -141,10 +163,15 @@ func (o Observer) readKeys(ctx context.Context, inst Instance, in plan.Inputs) (
 type keyNames struct{ rails, hostKeys, unseal string }
 
 func keyNamesOf(set binding.Set) keyNames {
-	return keyNames{rails: set.SecretOf(binding.RailsKeys), hostKeys: set.SecretOf(binding.HostKeys), unseal: set.SecretOf(binding.UnsealKey)}
+	return keyNames{
+		rails:    set.SecretOf(binding.RailsKeys),
+		hostKeys: set.SecretOf(binding.HostKeys),
+		unseal:   set.SecretOf(binding.UnsealKey),
+	}
 }
 
-// keyNamesIn returns the Secrets that the values name for the Rails keys and the host keys. No value names that of the unseal key.
+// keyNamesIn returns the Secrets that the values name for the Rails keys and the host keys. No
+// value names that of the unseal key.
 func keyNamesIn(in plan.Inputs) keyNames {
 	merged := in.Merged()
 	nameAt := func(suffix string, path ...string) string {
@@ -162,9 +189,14 @@ func (n keyNames) all() []string {
 	return slices.DeleteFunc([]string{n.rails, n.hostKeys, n.unseal}, func(name string) bool { return name == "" })
 }
 
-// keySecretNames returns those of the live workloads, so none of a component that is switched off. The Rails Secret counts without
-// them too: the record names it, or else the values.
-func (o Observer) keySecretNames(ctx context.Context, inst Instance, in plan.Inputs, recorded plan.Database) (keyNames, error) {
+// keySecretNames returns those of the live workloads, so none of a component that is switched off.
+// The Rails Secret counts without them too: the record names it, or else the values.
+func (o Observer) keySecretNames(
+	ctx context.Context,
+	inst Instance,
+	in plan.Inputs,
+	recorded plan.Database,
+) (keyNames, error) {
 	workloads, err := o.Reader.ListOwn(ctx, inst.Instance, nil, release.Deployments, release.StatefulSets)
 	if err != nil {
 		return keyNames{}, err
@@ -177,17 +209,19 @@ func (o Observer) keySecretNames(ctx context.Context, inst Instance, in plan.Inp
 	return names, nil
 }
 
-// withCopies marks the missing Secrets whose keys are in the Secret that the values name instead. One with other keys stays lost,
-// since pods could start with those before the change is applied.
+// withCopies marks the missing Secrets whose keys are in the Secret that the values name instead.
+// One with other keys stays lost, since pods could start with those before the change is applied.
 func (o Observer) withCopies(ctx context.Context, inst Instance, in plan.Inputs, seen seenKeys) (seenKeys, error) {
 	if seen.stored == nil || in.Resource == nil || in.Incomplete() {
 		return seen, nil
 	}
+
 	seen.secrets = slices.Clone(seen.secrets) // The original stays in the cache.
 	for i, old := range seen.secrets {
-		if old.Present || !old.Recorded || !old.Rails && !old.HostKeys {
+		if old.Present || !old.Recorded || (!old.Rails && !old.HostKeys) {
 			continue
 		}
+
 		names := keyNamesIn(in)
 		successor := KeySecret{Name: names.hostKeys}
 		if old.Rails {
@@ -196,10 +230,12 @@ func (o Observer) withCopies(ctx context.Context, inst Instance, in plan.Inputs,
 		if successor.Name == old.Name || !isSecretName(successor.Name) {
 			continue
 		}
+
 		successor, keys, _, err := o.readKeySecret(ctx, inst, successor)
 		if err != nil {
 			return seen, err
 		}
+
 		// Without digests nothing shows that it is a copy. Host keys may be new ones.
 		recorded := seen.stored.Secrets[old.Name]
 		sameKeys := len(recorded) > 0 && !hasOtherKeys(successor, recorded, seen.stored.Of(keys))
@@ -207,23 +243,32 @@ func (o Observer) withCopies(ctx context.Context, inst Instance, in plan.Inputs,
 			seen.secrets[i].Copied, seen.secrets[i].Copy = true, successor.Name
 		}
 	}
+
 	return seen, nil
 }
 
 func isSecretName(name string) bool { return len(validation.IsDNS1123Subdomain(name)) == 0 }
 
-// withGenerator adds the GitLabSecrets of the release. It counts only if it declares every missing Secret, and so reports the whole loss.
+// withGenerator adds the GitLabSecrets of the release. It counts only if it declares every missing
+// Secret, and so reports the whole loss.
 func (o Observer) withGenerator(ctx context.Context, inst Instance, keys Keys) (*Keys, error) {
-	missing := slices.DeleteFunc(slices.Clone(keys.Secrets), func(s KeySecret) bool { return s.Present || s.Copied || !s.Recorded })
-	generated := slices.Contains(inst.OldStatus.RenderedKinds, object.KindKey(v2alpha1.GroupVersion.WithKind(v2alpha1.KindGitLabSecrets)))
+	missing := slices.DeleteFunc(slices.Clone(keys.Secrets), func(s KeySecret) bool {
+		return s.Present || s.Copied || !s.Recorded
+	})
+	generated := slices.Contains(
+		inst.OldStatus.RenderedKinds,
+		object.KindKey(v2alpha1.GroupVersion.WithKind(v2alpha1.KindGitLabSecrets)),
+	)
 	replaced := slices.ContainsFunc(keys.Secrets, func(s KeySecret) bool { return s.OtherKeys && !s.HostKeys })
-	if !generated || inst.OldStatus.HooksVersion == "" || len(missing) == 0 && !replaced {
+	if !generated || inst.OldStatus.HooksVersion == "" || (len(missing) == 0 && !replaced) {
 		return &keys, nil
 	}
+
 	var list v2alpha1.GitLabSecretsList
 	if err := o.Reader.Live.List(ctx, &list, client.InNamespace(inst.Core.Namespace)); err != nil {
 		return nil, fmt.Errorf("list the GitLabSecrets of the release: %w", err)
 	}
+
 	at := slices.IndexFunc(list.Items, func(s v2alpha1.GitLabSecrets) bool {
 		return metav1.IsControlledBy(&s, inst.Core) && s.DeletionTimestamp.IsZero()
 	})
@@ -231,12 +276,14 @@ func (o Observer) withGenerator(ctx context.Context, inst Instance, keys Keys) (
 		keys.GeneratorDeleted = true
 		return &keys, nil
 	}
+
 	generator := &list.Items[at]
 	keys.GeneratorCreated = generator.CreationTimestamp.Time
 	declared := persistentIn(&generator.Spec)
 	if replaced || slices.ContainsFunc(missing, func(s KeySecret) bool { return !slices.Contains(declared, s.Name) }) {
 		return &keys, nil
 	}
+
 	keys.Generator, keys.GeneratorReports = generator.Name, WaitForSecrets(generator).Stops()
 	return &keys, nil
 }
@@ -259,5 +306,6 @@ func WaitForSecrets(secrets *v2alpha1.GitLabSecrets) outcome.Outcome {
 	default:
 		return outcome.Continue{}
 	}
+
 	return wait
 }

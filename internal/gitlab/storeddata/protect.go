@@ -61,8 +61,12 @@ func (g Guard) protectKeys(ctx context.Context, inst Instance, data Observation)
 		return Protection{Condition: verdict.Condition}, outcome.Continue{}
 	}
 	if err := g.recordDigests(ctx, inst, data.seenKeys, verdict.GivenUp); err != nil {
-		return Protection{}, outcome.Fail{Reason: v2alpha1.ReasonRecordFailed, Err: err} // The next reconcile finds the acceptance again.
+		return Protection{}, outcome.Fail{
+			Reason: v2alpha1.ReasonRecordFailed,
+			Err:    err,
+		} // The next reconcile finds the acceptance again.
 	}
+
 	out := Protection{Condition: verdict.Condition, Rotated: verdict.Rotated, CheckedKeys: data.seenKeys.versions}
 	if inst.Suspended() {
 		return out, outcome.Continue{}
@@ -75,14 +79,17 @@ func (g Guard) protectKeys(ctx context.Context, inst Instance, data Observation)
 			return out, outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: err}
 		}
 	}
+
 	out.RerunHooks = verdict.Regenerate
 	if err := g.recordKeys(ctx, inst, *data.Keys, verdict.Known); err != nil {
 		return out, outcome.Fail{Reason: v2alpha1.ReasonRecordFailed, Err: err}
 	}
+
 	return out, outcome.Continue{}
 }
 
-// HookSelection chooses hook Jobs. The zero value chooses those that have not ended, since they could replace a lost Secret.
+// HookSelection chooses hook Jobs. The zero value chooses those that have not ended, since they
+// could replace a lost Secret.
 type HookSelection struct {
 	// Finished adds the other Jobs, so that they run again.
 	Finished bool
@@ -96,6 +103,7 @@ func (g Guard) DeleteHooks(ctx context.Context, inst Instance, chosen HookSelect
 	if err != nil {
 		return err
 	}
+
 	for _, job := range jobs {
 		state, _ := readiness.CheckJob(job)
 		ownHook := job.GetAnnotations()["helm.sh/hook"] != "" && !apply.HelmOwns(inst.Owner.Release, job)
@@ -107,6 +115,7 @@ func (g Guard) DeleteHooks(ctx context.Context, inst Instance, chosen HookSelect
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -117,32 +126,55 @@ type Usage struct {
 	moves []KeyMove
 }
 
-// CheckPlan stops a plan that would generate keys for an existing database. The webhook cannot check that, since it reads no Secret.
-func (g Guard) CheckPlan(ctx context.Context, inst Instance, data Observation, pl *plan.Plan, history plan.History) (Usage, outcome.Outcome) {
+// CheckPlan stops a plan that would generate keys for an existing database. The webhook cannot
+// check that, since it reads no Secret.
+func (g Guard) CheckPlan(
+	ctx context.Context,
+	inst Instance,
+	data Observation,
+	pl *plan.Plan,
+	history plan.History,
+) (Usage, outcome.Outcome) {
 	if pl.Rendered == nil {
 		return Usage{}, outcome.Continue{} // It is not applied.
 	}
-	usage := Usage{database: plan.Database{ID: pl.DatabaseID(), Migrated: pl.Migrates(), Secrets: persistentSecrets(pl), Bindings: pl.Bindings()}}
+
+	usage := Usage{database: plan.Database{
+		ID:       pl.DatabaseID(),
+		Migrated: pl.Migrates(),
+		Secrets:  persistentSecrets(pl),
+		Bindings: pl.Bindings(),
+	}}
 	if history.Of != "" && inst.OldStatus.RanVersion() == "" {
 		if o := g.awaitSecrets(ctx, inst, data, usage.database.Secrets, history); o.Stops() {
 			return usage, o
 		}
 	}
+
 	var err error
 	if usage.moves, err = g.findMoves(ctx, inst, data, keyNamesOf(usage.database.Bindings), history); err != nil {
 		return usage, outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
 	}
+
 	o := CheckMoves(inst.Core, usage.moves)
 	if o.Stops() { // The Secret may have been deleted under a hook of this change.
 		if err := g.DeleteHooks(ctx, inst, HookSelection{}); err != nil {
 			return usage, outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: err}
 		}
 	}
+
 	return usage, o
 }
 
-// awaitSecrets waits for the Secrets that belong to a recorded database. Those that a later chart adds are generated as usual.
-func (o Observer) awaitSecrets(ctx context.Context, inst Instance, data Observation, planned []string, history plan.History) outcome.Outcome {
+// awaitSecrets waits for the Secrets that belong to a recorded database. Those that a later chart
+// adds are generated as usual.
+func (o Observer) awaitSecrets(
+	ctx context.Context,
+	inst Instance,
+	data Observation,
+	planned []string,
+	history plan.History,
+) outcome.Outcome {
 	var missing []string
 	for n, name := range planned {
 		// The Rails secret counts under any name, and for a record that lists none because an earlier operator wrote it.
@@ -159,24 +191,32 @@ func (o Observer) awaitSecrets(ctx context.Context, inst Instance, data Observat
 			missing = append(missing, name)
 		}
 	}
+
 	if len(missing) == 0 || data.lossAccepted() {
 		return outcome.Continue{}
 	}
+
 	how := "restore them"
 	if history.Of != inst.Core.Name {
 		how = "copy those of GitLabCore " + history.Of + " to these names"
 	}
+
 	record := version.RecordName(history.Of)
-	return outcome.Wait{Reason: v2alpha1.ReasonWaitingForSecrets, After: reconciler.Interval, Message: fmt.Sprintf(
-		"ConfigMap %s shows that GitLab ran here, and Secrets that its data depends on are missing: %s; %s. "+
-			"To generate new keys, which cannot decrypt the existing database, run: kubectl delete configmap -n %s %s",
-		record, strings.Join(missing, ", "), how, inst.Core.Namespace, record)}
+	return outcome.Wait{
+		Reason: v2alpha1.ReasonWaitingForSecrets,
+		After:  reconciler.Interval,
+		Message: fmt.Sprintf(
+			"ConfigMap %s shows that GitLab ran here, and Secrets that its data depends on are missing: %s; %s. "+
+				"To generate new keys, which cannot decrypt the existing database, run: kubectl delete configmap -n %s %s",
+			record, strings.Join(missing, ", "), how, inst.Core.Namespace, record),
+	}
 }
 
 // secretFilled reports whether a Secret exists and has a value: an empty one would be filled with new keys.
 func (o Observer) secretFilled(ctx context.Context, namespace, name string) (bool, error) {
 	var secret corev1.Secret
-	if err := o.Reader.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, &secret); client.IgnoreNotFound(err) != nil {
+	err := o.Reader.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, &secret)
+	if client.IgnoreNotFound(err) != nil {
 		return false, fmt.Errorf("look for Secret %s: %w", name, err)
 	}
 	for _, value := range secret.Data {
@@ -187,7 +227,8 @@ func (o Observer) secretFilled(ctx context.Context, namespace, name string) (boo
 	return false, nil
 }
 
-// persistentSecrets returns the Secrets that a release generates and that stored data or clients depend on, the Rails secret first.
+// persistentSecrets returns the Secrets that a release generates and that stored data or clients
+// depend on, the Rails secret first.
 func persistentSecrets(pl *plan.Plan) []string {
 	for _, o := range pl.Rendered.Objects {
 		var declared v2alpha1.GitLabSecrets
@@ -196,9 +237,11 @@ func persistentSecrets(pl *plan.Plan) []string {
 			return persistentIn(&declared.Spec)
 		}
 	}
+
 	if enabled, found := pl.Effective.Lookup(values.Path{"shared-secrets", "enabled"}); found && enabled == false {
 		return nil
 	}
+
 	// The chart's Job generates them.
 	named := func(suffix string, at ...string) string {
 		if name, found := pl.Effective.Lookup(at); found && name != nil && name != "" {
@@ -224,6 +267,7 @@ func persistentSecrets(pl *plan.Plan) []string {
 	if isSet("global", "praefect", "enabled") && !isSet("global", "praefect", "psql", "host") {
 		names = append(names, named("-praefect-dbsecret", "global", "praefect", "dbSecret", "secret"))
 	}
+
 	return names
 }
 
@@ -238,9 +282,11 @@ func persistentIn(spec *v2alpha1.GitLabSecretsSpec) []string {
 			}
 		}
 	}
+
 	for _, set := range spec.Certificates {
 		others = append(others, set.TLSSecret, set.CASecret, set.ChainSecret)
 	}
+
 	slices.Sort(others)
 	return append(rails, slices.Compact(others)...)
 }

@@ -24,8 +24,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 )
 
-// annotationStamp identifies the state of the resource that the version record was written for, so that the metadata cache can
-// tell that there is nothing to read or write.
+// annotationStamp identifies the state of the resource that the version record was written for, so
+// that the metadata cache can tell that there is nothing to read or write.
 const annotationStamp = "operator.gitlab.com/written-for"
 
 func stamp(core *v2alpha1.GitLabCore) string {
@@ -51,10 +51,12 @@ func (g Guard) SaveRecord(ctx context.Context, core *v2alpha1.GitLabCore) error 
 
 // writeRecord keeps what the record says of the database, unless a plan is about to be applied to it.
 func (g Guard) writeRecord(ctx context.Context, core *v2alpha1.GitLabCore, planned *plan.Database) error {
-	record, key := version.RecordOf(&core.Status), plan.OfGitLabCore(core).Release()
+	record := version.RecordOf(&core.Status)
+	key := plan.OfGitLabCore(core).Release()
 	if record.Floor() == "" {
 		return nil
 	}
+
 	live, err := g.Reader.ReadRecord(ctx, core.Namespace, version.RecordName(core.Name))
 	if err != nil {
 		return err
@@ -62,13 +64,15 @@ func (g Guard) writeRecord(ctx context.Context, core *v2alpha1.GitLabCore, plann
 	if err := release.CheckRecord(live, key); err != nil {
 		return err
 	}
+
 	stored, _ := version.ParseRecord(live.Data)
 	if stored.Ahead(record) {
 		return nil
 	}
-	if record.Backup == nil || stored.Backup != nil && record.Backup.FinishedAt.Before(&stored.Backup.FinishedAt) {
+	if record.Backup == nil || (stored.Backup != nil && record.Backup.FinishedAt.Before(&stored.Backup.FinishedAt)) {
 		record.Backup = stored.Backup // A re-created or restored resource does not know the last one.
 	}
+
 	database := plan.ParseDatabase(live.Data)
 	if planned != nil {
 		merged, err := g.mergeDatabase(ctx, core.Namespace, database, *planned)
@@ -77,6 +81,7 @@ func (g Guard) writeRecord(ctx context.Context, core *v2alpha1.GitLabCore, plann
 		}
 		database = withKeySecrets(merged, database, *planned)
 	}
+
 	next := live.DeepCopy()
 	next.Data = record.Data()
 	maps.Copy(next.Data, database.Data())
@@ -84,6 +89,7 @@ func (g Guard) writeRecord(ctx context.Context, core *v2alpha1.GitLabCore, plann
 	if live.Annotations[annotationStamp] == stamp(core) && maps.Equal(live.Data, next.Data) {
 		return nil
 	}
+
 	metav1.SetMetaDataAnnotation(&next.ObjectMeta, annotationStamp, stamp(core))
 	return g.Engine.WriteRecord(ctx, key, live, next)
 }
@@ -96,14 +102,17 @@ func (g Guard) RecordAttempt(ctx context.Context, inst Instance, status v2alpha1
 	database := usage.database
 	for _, move := range usage.moves {
 		if !slices.Contains(database.Secrets, move.To.Name) {
-			database.Secrets = append(slices.Clip(database.Secrets), move.To.Name) // The record lists it only if it exists.
+			database.Secrets = append(
+				slices.Clip(database.Secrets),
+				move.To.Name,
+			) // The record lists it only if it exists.
 		}
 	}
 	return g.writeRecord(ctx, &v2alpha1.GitLabCore{ObjectMeta: inst.Core.ObjectMeta, Status: status}, &database)
 }
 
-// SaveAtDeletion covers a resource that only an earlier operator has reconciled. A failure does not block the deletion: in a
-// namespace that is being deleted nothing can be created.
+// SaveAtDeletion covers a resource that only an earlier operator has reconciled. A failure does not
+// block the deletion: in a namespace that is being deleted nothing can be created.
 func (g Guard) SaveAtDeletion(ctx context.Context, core *v2alpha1.GitLabCore) {
 	if !controllerutil.ContainsFinalizer(core, v2alpha1.FinalizerGitLabCore) {
 		return
@@ -113,13 +122,21 @@ func (g Guard) SaveAtDeletion(ctx context.Context, core *v2alpha1.GitLabCore) {
 	}
 }
 
-// mergeDatabase returns what the record says of the database once a plan is applied. Its GitLab version never goes down.
-func (o Observer) mergeDatabase(ctx context.Context, namespace string, stored, planned plan.Database) (plan.Database, error) {
+// mergeDatabase returns what the record says of the database once a plan is applied. Its GitLab
+// version never goes down.
+func (o Observer) mergeDatabase(
+	ctx context.Context,
+	namespace string,
+	stored, planned plan.Database,
+) (plan.Database, error) {
 	out := plan.Database{ID: planned.ID, Migrated: planned.Migrated, Secrets: []string{}}
 	out.Bindings = planned.Bindings.Over(stored.Bindings)
-	if before, now := versioning.OfTag(stored.Migrated), versioning.OfTag(planned.Migrated); before != nil && (now == nil || now.LessThan(before)) {
+	before := versioning.OfTag(stored.Migrated)
+	now := versioning.OfTag(planned.Migrated)
+	if before != nil && (now == nil || now.LessThan(before)) {
 		out.Migrated = stored.Migrated
 	}
+
 	for _, name := range planned.Secrets {
 		seen := slices.Contains(stored.Secrets, name)
 		if !seen {
@@ -132,6 +149,7 @@ func (o Observer) mergeDatabase(ctx context.Context, namespace string, stored, p
 			out.Secrets = append(out.Secrets, name)
 		}
 	}
+
 	return out, nil
 }
 
@@ -153,18 +171,21 @@ func (g Guard) recordKeys(ctx context.Context, inst Instance, keys Keys, known [
 			recorded = append(recorded, secret.Name)
 		}
 	}
+
 	// A record without a list is also how that of an earlier operator is known, which the first plan has to see.
 	checkedBefore := apimeta.FindStatusCondition(inst.OldStatus.Conditions, v2alpha1.ConditionKeysPresent) != nil
-	if slices.Equal(recorded, known) || !inst.RecordRead || !keys.Listed && !checkedBefore {
+	if slices.Equal(recorded, known) || !inst.RecordRead || (!keys.Listed && !checkedBefore) {
 		return nil
 	}
 	if err := g.SaveRecord(ctx, inst.Core); err != nil {
 		return err
 	}
+
 	live, err := g.Reader.ReadRecord(ctx, inst.Core.Namespace, version.RecordName(inst.Core.Name))
 	if err != nil || len(live.Data) == 0 {
 		return err
 	}
+
 	next := live.DeepCopy()
 	maps.Copy(next.Data, plan.Database{Secrets: append([]string{}, known...)}.Data())
 	return g.Engine.WriteRecord(ctx, inst.Owner.Release, live, next)
@@ -179,6 +200,7 @@ func (g Guard) writeClaims(ctx context.Context, inst Instance, seen seenClaims, 
 	if slices.Equal(seen.Recorded, claims) {
 		return nil
 	}
+
 	live, err := g.Reader.ReadRecord(ctx, inst.Core.Namespace, version.RecordName(inst.Core.Name))
 	if err != nil || len(live.Data) == 0 {
 		return err
@@ -186,22 +208,32 @@ func (g Guard) writeClaims(ctx context.Context, inst Instance, seen seenClaims, 
 	if err := release.CheckRecord(live, inst.Owner.Release); err != nil {
 		return err
 	}
+
 	g.Cache.claims.Delete(client.ObjectKeyFromObject(inst.Core))
 	next := live.DeepCopy()
 	version.SetClaims(next.Data, claims)
 	return g.Engine.WriteRecord(ctx, inst.Owner.Release, live, next)
 }
 
-// RecordRenderedClaims limits the record to the claims of a release whose workloads are applied and pruned. Only the values can end the guard of a
-// claim, never a workload that was deleted or scaled down.
-func (g Guard) RecordRenderedClaims(ctx context.Context, inst Instance, data Observation, rendered []*unstructured.Unstructured) {
+// RecordRenderedClaims limits the record to the claims of a release whose workloads are applied and
+// pruned. Only the values can end the guard of a claim, never a workload that was deleted or scaled
+// down.
+func (g Guard) RecordRenderedClaims(
+	ctx context.Context,
+	inst Instance,
+	data Observation,
+	rendered []*unstructured.Unstructured,
+) {
 	if len(data.seenClaims.versions) == 0 {
 		return // The namespace has no claim yet.
 	}
+
 	seen, err := g.readClaims(ctx, inst.Core, rendered)
 	if err == nil {
 		claims := CheckClaims(inst.Core, seen.Claims).Record
-		err = g.writeClaims(ctx, inst, seen, slices.DeleteFunc(claims, func(c version.Claim) bool { return !keepDataIn(rendered, c.Name) }))
+		err = g.writeClaims(ctx, inst, seen, slices.DeleteFunc(claims, func(c version.Claim) bool {
+			return !keepDataIn(rendered, c.Name)
+		}))
 	}
 	if err != nil {
 		logf.FromContext(ctx).Error(err, "the list of claims is not up to date until the next reconcile")

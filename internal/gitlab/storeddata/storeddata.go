@@ -85,14 +85,21 @@ func (o Observer) Observe(ctx context.Context, inst Instance, in plan.Inputs) Ob
 		out.seenClaims, out.claimsErr = o.observeClaims(ctx, inst)
 		out.seenKeys, out.keysErr = o.observeKeys(ctx, inst, in)
 		if out.keysErr == nil && len(out.seenKeys.secrets) > 0 {
-			out.Keys, out.keysErr = o.withGenerator(ctx, inst, Keys{Core: inst.Core, Now: inst.Now, Secrets: out.seenKeys.secrets, Listed: out.seenKeys.listed})
+			out.Keys, out.keysErr = o.withGenerator(ctx, inst, Keys{
+				Core:    inst.Core,
+				Now:     inst.Now,
+				Secrets: out.seenKeys.secrets,
+				Listed:  out.seenKeys.listed,
+			})
 		}
 	case inst.RecordRead: // A record that was deleted to start afresh takes its losses along.
 		out.Keys = &Keys{Core: inst.Core}
 	}
+
 	if out.Keys != nil {
 		out.KeysVerdict = CheckKeys(*out.Keys)
 	}
+
 	out.ClaimsVerdict = CheckClaims(inst.Core, out.seenClaims.Claims)
 	return out
 }
@@ -103,19 +110,33 @@ func (o Observation) Verdict() decision.Data {
 	if o.Keys != nil {
 		keys = *o.Keys
 	}
+
 	data := decision.Data{
-		Keys: o.KeysVerdict.Outcome, Claims: o.ClaimsVerdict.Outcome, ClaimsErr: o.claimsErr, HasGenerator: keys.Generator != "", GeneratorReports: keys.GeneratorReports,
+		Keys:             o.KeysVerdict.Outcome,
+		Claims:           o.ClaimsVerdict.Outcome,
+		ClaimsErr:        o.claimsErr,
+		HasGenerator:     keys.Generator != "",
+		GeneratorReports: keys.GeneratorReports,
 	}
 	var causes []string
 	for _, s := range keys.Secrets {
 		if s.Copied {
-			causes = append(causes, fmt.Sprintf("Secret %s is missing or has no keys, and the change to Secret %s is not applied yet. "+
-				"Do not restart any pod. Copy Secret %[2]s to the name %[1]s", s.Name, s.Copy))
+			causes = append(
+				causes,
+				fmt.Sprintf("Secret %s is missing or has no keys, and the change to Secret %s is not applied yet. "+
+					"Do not restart any pod. Copy Secret %[2]s to the name %[1]s", s.Name, s.Copy),
+			)
 		}
 	}
+
 	if len(causes) > 0 {
-		data.AwaitsCopy = condition.False(v2alpha1.ConditionKeysPresent, v2alpha1.ReasonSecretLost, strings.Join(causes, ". "))
+		data.AwaitsCopy = condition.False(
+			v2alpha1.ConditionKeysPresent,
+			v2alpha1.ReasonSecretLost,
+			strings.Join(causes, ". "),
+		)
 	}
+
 	return data
 }
 

@@ -31,10 +31,12 @@ func MarkSpec(job *unstructured.Unstructured, spec v2alpha1.GitLabCoreSpec) {
 // VersionOf is the chart version that a Job of an upgrade was created for, empty for any other Job.
 func VersionOf(job *unstructured.Unstructured) string { return job.GetAnnotations()[annotationVersion] }
 
-// SameSpec reports whether the Job of a step was created for the current spec. An earlier operator noted only the generation, which
-// suspending raises too: such a Job is current in that generation and in the reconcile that resumes, and gets a merge patch that marks it.
+// SameSpec reports whether the Job of a step was created for the current spec. An earlier operator
+// noted only the generation, which suspending raises too: such a Job is current in that generation
+// and in the reconcile that resumes, and gets a merge patch that marks it.
 func SameSpec(job *unstructured.Unstructured, core *v2alpha1.GitLabCore, resuming bool) (same bool, patch []byte) {
-	annotations, digest := job.GetAnnotations(), SpecDigest(core.Spec)
+	annotations := job.GetAnnotations()
+	digest := SpecDigest(core.Spec)
 	if marked, ok := annotations[annotationSpec]; ok {
 		return marked == digest, nil
 	}

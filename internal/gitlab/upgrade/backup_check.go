@@ -36,13 +36,24 @@ type ArgProblem struct {
 // optionsWithValue are the known options of backup-utility that take a value.
 func optionsWithValue() []string {
 	return []string{
-		"--skip", "--backend", "--s3tool", "--s3config", "--storage-class", "--maximum-backups", "-t", "--timestamp", "-f", "--file",
-		"--aws-kms-key-id", "--aws-s3-endpoint-url", "--aws-region",
+		"--skip",
+		"--backend",
+		"--s3tool",
+		"--s3config",
+		"--storage-class",
+		"--maximum-backups",
+		"-t",
+		"--timestamp",
+		"-f",
+		"--file",
+		"--aws-kms-key-id",
+		"--aws-s3-endpoint-url",
+		"--aws-region",
 	}
 }
 
-// CheckBackupArgs finds the arguments that keep backup-utility from making a backup. Unknown options pass, since newer images add
-// some, and leave the backup not verified.
+// CheckBackupArgs finds the arguments that keep backup-utility from making a backup. Unknown
+// options pass, since newer images add some, and leave the backup not verified.
 func CheckBackupArgs(args []string) []ArgProblem {
 	var problems []ArgProblem
 	withValue := optionsWithValue()
@@ -98,6 +109,7 @@ func CheckBackupArgs(args []string) []ArgProblem {
 			problems = append(problems, problem)
 		}
 	}
+
 	return problems
 }
 
@@ -136,6 +148,7 @@ func checkBackupOption(option, value string) ArgProblem {
 			}
 		}
 	}
+
 	return ArgProblem{}
 }
 
@@ -162,11 +175,14 @@ func BackupSetupOf(objects []*unstructured.Unstructured, args []string) BackupSe
 	if at < 0 {
 		return setup
 	}
+
 	toolbox := objects[at]
 	var backup Backup
-	if at = slices.IndexFunc(objects, layout.IsBackupCronJob); at >= 0 {
+	at = slices.IndexFunc(objects, layout.IsBackupCronJob)
+	if at >= 0 {
 		backup.CronJob = objects[at]
 	}
+
 	pod, main, command, err := backup.podFrom(toolbox)
 	if err != nil {
 		setup.NotUnderstood = true
@@ -174,20 +190,29 @@ func BackupSetupOf(objects []*unstructured.Unstructured, args []string) BackupSe
 	}
 	if needsS3Config(pod.Spec, *main) {
 		// Before chart 10 the init container writes a file for MinIO, also without MinIO. Up to 10.3 the copy then fails, whatever the tool.
-		other, written := usesOtherTool(*main, args), configHas(objects, layout.ConfigureScript, "host_base")
-		copyFails := !written && slices.Contains(layout.RequiredFiles(command), layout.SecretsFolder+layout.S3cmdSettings)
+		other := usesOtherTool(*main, args)
+		written := configHas(objects, layout.ConfigureScript, "host_base")
+		copyFails := !written &&
+			slices.Contains(layout.RequiredFiles(command), layout.SecretsFolder+layout.S3cmdSettings)
 		setup.Bundled = setup.HasMinIO && !other
 		setup.NoStorage = !setup.HasMinIO && (!other || copyFails)
 	}
+
 	setup.Endpoint = endpointHost(*main, args)
-	words := strings.FieldsFunc(strings.Join(backupArgs(*main, args), " "), func(r rune) bool { return r == ' ' || r == ',' })
+	words := strings.FieldsFunc(strings.Join(backupArgs(*main, args), " "), func(r rune) bool {
+		return r == ' ' || r == ','
+	})
 	databases := otherDatabases(objects)
 	for _, component := range []string{"registry", "openbao"} {
 		prefix := strings.ToUpper(component) + "_DATABASE_"
-		if _, used := databases[component]; used && configHas(objects, "db-connection.env", prefix+"HOST") && !configHas(objects, "backup-user", prefix+"USER") && !slices.Contains(words, component) {
+		_, used := databases[component]
+		if used && configHas(objects, "db-connection.env", prefix+"HOST") &&
+			!configHas(objects, "backup-user", prefix+"USER") &&
+			!slices.Contains(words, component) {
 			setup.LeftOut = append(setup.LeftOut, component)
 		}
 	}
+
 	return setup
 }
 
@@ -199,15 +224,18 @@ func configHas(objects []*unstructured.Unstructured, file, text string) bool {
 	})
 }
 
-// needsS3Config reports whether a pod copies the configuration of s3cmd, while no volume or container of the user provides one.
+// needsS3Config reports whether a pod copies the configuration of s3cmd, while no volume or
+// container of the user provides one.
 func needsS3Config(pod corev1.PodSpec, main corev1.Container) bool {
 	const file = layout.S3cmdSettings
-	if !strings.Contains(commandLine(main), layout.SecretsFolder+file) || slices.ContainsFunc(secretFiles(pod), layout.SecretFile.IsS3cmdSettings) {
+	if !strings.Contains(commandLine(main), layout.SecretsFolder+file) ||
+		slices.ContainsFunc(secretFiles(pod), layout.SecretFile.IsS3cmdSettings) {
 		return false
 	}
 	for _, c := range slices.Concat(pod.InitContainers, []corev1.Container{{VolumeMounts: main.VolumeMounts}}) {
 		mounts := slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool {
-			return strings.HasSuffix(m.MountPath, file) || strings.HasSuffix(strings.TrimSuffix(m.MountPath, "/"), "/objectstorage")
+			return strings.HasSuffix(m.MountPath, file) ||
+				strings.HasSuffix(strings.TrimSuffix(m.MountPath, "/"), "/objectstorage")
 		})
 		if mounts || strings.Contains(strings.Join(slices.Concat(c.Command, c.Args), " "), file) {
 			return false
@@ -219,6 +247,8 @@ func needsS3Config(pod corev1.PodSpec, main corev1.Container) bool {
 // usesOtherTool reports whether backup-utility is told not to use that configuration.
 func usesOtherTool(main corev1.Container, args []string) bool {
 	words := backupArgs(main, args)
-	return slices.ContainsFunc(words, func(word string) bool { return slices.Contains([]string{"awscli", "--s3config", "gcs", "azure"}, word) }) ||
+	return slices.ContainsFunc(words, func(word string) bool {
+		return slices.Contains([]string{"awscli", "--s3config", "gcs", "azure"}, word)
+	}) ||
 		slices.ContainsFunc(main.Env, func(e corev1.EnvVar) bool { return e.Name == "S3_TOOL" && e.Value != "s3cmd" })
 }

@@ -47,9 +47,11 @@ func (r *Result) limitEvictions(job *unstructured.Unstructured, pods []corev1.Po
 		failure = "the backup was evicted because it exceeded its limit of ephemeral storage: raise the limit, or " +
 			volumeRemedy
 	case evictedRepeatedly:
-		failure = fmt.Sprintf("nodes under pressure evicted the backup %d times: check the nodes, or request more memory "+
-			"in gitlab.toolbox.resources or, if the backup CronJob is enabled, in gitlab.toolbox.backups.cron.resources",
-			maxEvictions)
+		failure = fmt.Sprintf(
+			"nodes under pressure evicted the backup %d times: check the nodes, or request more memory "+
+				"in gitlab.toolbox.resources or, if the backup CronJob is enabled, in gitlab.toolbox.backups.cron.resources",
+			maxEvictions,
+		)
 	default:
 		return
 	}
@@ -59,7 +61,12 @@ func (r *Result) limitEvictions(job *unstructured.Unstructured, pods []corev1.Po
 	r.FilledDisk = cause != evictedRepeatedly
 	r.Failures = append(r.Failures, failure)
 	if !recorded {
-		r.Stop = fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}},"spec":{"suspend":true}}`, annotationEviction, cause)
+		r.Stop = fmt.Appendf(
+			nil,
+			`{"metadata":{"annotations":{%q:%q}},"spec":{"suspend":true}}`,
+			annotationEviction,
+			cause,
+		)
 	}
 }
 

@@ -32,15 +32,16 @@ type Preflight struct {
 	GitLabVersion string
 	// SkipBatched leaves out the check for pending batched background migrations.
 	SkipBatched bool
-	// Running are the live workloads, whose images are not pulled again, with the Services and the ConfigMaps of the toolbox.
+	// Running are the live workloads, whose images are not pulled again, with the Services and the
+	// ConfigMaps of the toolbox.
 	Running []*unstructured.Unstructured
 }
 
 // ErrNoMigrations says that the chart renders no Job to take the image and the connections from.
 var ErrNoMigrations = errors.New("the chart renders no migrations Job")
 
-// annotationMinimum has the PostgreSQL version that a preflight Job asks for, and annotationConfig starts the names of the pod
-// annotations that hold its files.
+// annotationMinimum has the PostgreSQL version that a preflight Job asks for, and annotationConfig
+// starts the names of the pod annotations that hold its files.
 const (
 	annotationMinimum = "operator.gitlab.com/minimum-postgresql"
 	annotationConfig  = "preflight.operator.gitlab.com/"
@@ -69,27 +70,41 @@ func minimumRedis(gitLabVersion string) int {
 
 const redisForGitLab19 = 7
 
-// Job returns the preflight Job for the rendered objects of the new chart. Its pod is that of the migrations, so it has their image,
-// credentials, certificates and network policies, and it needs no other object of the new chart.
+// Job returns the preflight Job for the rendered objects of the new chart. Its pod is that of the
+// migrations, so it has their image, credentials, certificates and network policies, and it needs
+// no other object of the new chart.
 func (c Preflight) Job(objects []*unstructured.Unstructured) (*unstructured.Unstructured, error) {
 	migrations := Split(objects).Migrations
 	if migrations == nil {
 		return nil, ErrNoMigrations
 	}
+
 	pod, main, err := podOf(migrations, containerMigrations)
 	if err != nil {
 		return nil, err
 	}
-	minimum, batched := strconv.Itoa(minimumPostgreSQL(c.GitLabVersion)), "check-batched"
+
+	minimum := strconv.Itoa(minimumPostgreSQL(c.GitLabVersion))
+	batched := "check-batched"
 	if c.SkipBatched {
 		batched = "skip-batched"
 	}
+
 	// The image's entry point stays: it renders the configuration.
-	main.Args = []string{"ruby", "-e", preflightScript, corev1.TerminationMessagePathDefault, minimum, batched, strconv.Itoa(minimumRedis(c.GitLabVersion))}
+	main.Args = []string{
+		"ruby",
+		"-e",
+		preflightScript,
+		corev1.TerminationMessagePathDefault,
+		minimum,
+		batched,
+		strconv.Itoa(minimumRedis(c.GitLabVersion)),
+	}
 	main.Env = append(main.Env, databaseEnv(otherDatabases(objects))...)
 	if removed := removedEnv(c.Running, objects); removed != nil {
 		main.Env = slices.Concat(main.Env, removed, registryStorageEnv(objects))
 	}
+
 	reports(pod, main)
 	addPulls(pod, *main, objects, c.Running)
 	for i := range pod.Spec.Volumes {
@@ -99,13 +114,15 @@ func (c Preflight) Job(objects []*unstructured.Unstructured) (*unstructured.Unst
 		}
 		makeOptional(source)
 	}
+
 	job := c.job(v2alpha1.UpgradePreflight, migrations, pod)
 	metav1.SetMetaDataAnnotation(&job.ObjectMeta, annotationMinimum, minimum)
 	return encode(job)
 }
 
-// connectionFiles returns the files that describe PostgreSQL, Redis and ClickHouse, if the volume is the ConfigMap that has them.
-// The other templates are left out because they may read Secrets that the new chart has not generated yet.
+// connectionFiles returns the files that describe PostgreSQL, Redis and ClickHouse, if the volume
+// is the ConfigMap that has them. The other templates are left out because they may read Secrets
+// that the new chart has not generated yet.
 func connectionFiles(source *corev1.VolumeSource, objects []*unstructured.Unstructured) map[string]string {
 	at := slices.IndexFunc(objects, func(o *unstructured.Unstructured) bool {
 		return source.ConfigMap != nil && o.GetKind() == "ConfigMap" && o.GetName() == source.ConfigMap.Name
@@ -113,17 +130,22 @@ func connectionFiles(source *corev1.VolumeSource, objects []*unstructured.Unstru
 	if at < 0 {
 		return nil
 	}
+
 	data, _ := objects[at].Object["data"].(map[string]any)
 	if data[layout.DatabaseSettings] == nil {
 		return nil
 	}
+
 	files := map[string]string{}
 	for name, content := range data {
 		text, _ := content.(string)
-		if name == layout.ConfigureScript || name == layout.DatabaseSettings || name == layout.RedisSettings || name == layout.ClickHouseSettings || strings.HasPrefix(name, "redis.") {
+		if name == layout.ConfigureScript || name == layout.DatabaseSettings || name == layout.RedisSettings ||
+			name == layout.ClickHouseSettings ||
+			strings.HasPrefix(name, "redis.") {
 			files[name] = text
 		}
 	}
+
 	return files
 }
 
@@ -133,7 +155,10 @@ func inline(pod *corev1.PodTemplateSpec, files map[string]string) corev1.VolumeS
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		metav1.SetMetaDataAnnotation(&pod.ObjectMeta, annotationConfig+name, files[name])
 		volume.Items = append(volume.Items, corev1.DownwardAPIVolumeFile{
-			Path: name, FieldRef: &corev1.ObjectFieldSelector{FieldPath: fmt.Sprintf("metadata.annotations['%s%s']", annotationConfig, name)},
+			Path: name,
+			FieldRef: &corev1.ObjectFieldSelector{
+				FieldPath: fmt.Sprintf("metadata.annotations['%s%s']", annotationConfig, name),
+			},
 		})
 	}
 	return corev1.VolumeSource{DownwardAPI: volume}
@@ -160,7 +185,8 @@ func makeOptional(source *corev1.VolumeSource) {
 
 // reports makes a container the one whose report is read, and whose log kubectl shows.
 func reports(pod *corev1.PodTemplateSpec, main *corev1.Container) {
-	main.TerminationMessagePath, main.TerminationMessagePolicy = corev1.TerminationMessagePathDefault, corev1.TerminationMessageReadFile
+	main.TerminationMessagePath = corev1.TerminationMessagePathDefault
+	main.TerminationMessagePolicy = corev1.TerminationMessageReadFile
 	metav1.SetMetaDataAnnotation(&pod.ObjectMeta, "kubectl.kubernetes.io/default-container", main.Name)
 }
 

@@ -15,8 +15,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 )
 
-// database is a PostgreSQL database of a component other than Rails, in the words of database.yml. One without a host or a password
-// is named as not checked.
+// database is a PostgreSQL database of a component other than Rails, in the words of database.yml.
+// One without a host or a password is named as not checked.
 type database struct {
 	Host    string `json:"host,omitempty"`
 	Port    string `json:"port,omitempty"`
@@ -37,20 +37,26 @@ var (
 	settingLine     = regexp.MustCompile(`(?m)^(?:  )?(\w+)(?::| =) *['"]?([^'"\n]*)`)
 )
 
-// otherDatabases finds the databases of the registry, Praefect and OpenBao in the configuration that the chart renders for them.
+// otherDatabases finds the databases of the registry, Praefect and OpenBao in the configuration
+// that the chart renders for them.
 func otherDatabases(objects []*unstructured.Unstructured) map[string]database {
 	found := map[string]database{}
 	for _, o := range objects {
 		if o.GetKind() != "ConfigMap" {
 			continue
 		}
+
 		file := func(name string) string {
 			text, _, _ := unstructured.NestedString(o.Object, "data", name)
 			return text
 		}
 		switch component := layout.ComponentOf(o); component {
 		case layout.Registry:
-			if settings := section(registrySection, file(layout.RegistrySettings)); settings["enabled"] != "" && settings["enabled"] != "false" {
+			if settings := section(
+				registrySection,
+				file(layout.RegistrySettings),
+			); settings["enabled"] != "" &&
+				settings["enabled"] != "false" {
 				found[component] = fromSettings(settings).usedBy(objects, component)
 			}
 		case layout.Praefect:
@@ -63,6 +69,7 @@ func otherDatabases(objects []*unstructured.Unstructured) map[string]database {
 			}
 		}
 	}
+
 	return found
 }
 
@@ -77,7 +84,14 @@ func section(pattern *regexp.Regexp, text string) map[string]string {
 }
 
 func fromSettings(s map[string]string) database {
-	return database{Host: s["host"], Port: s["port"], Name: s["dbname"], User: s["user"], SSLMode: s["sslmode"], Versioned: true}
+	return database{
+		Host:      s["host"],
+		Port:      s["port"],
+		Name:      s["dbname"],
+		User:      s["user"],
+		SSLMode:   s["sslmode"],
+		Versioned: true,
+	}
 }
 
 func fromURL(quoted string) database {
@@ -87,14 +101,25 @@ func fromURL(quoted string) database {
 	if err != nil {
 		return database{}
 	}
-	return database{Host: u.Hostname(), Port: u.Port(), Name: strings.TrimPrefix(u.Path, "/"), User: u.User.Username(), SSLMode: u.Query().Get("sslmode")}
+	return database{
+		Host:    u.Hostname(),
+		Port:    u.Port(),
+		Name:    strings.TrimPrefix(u.Path, "/"),
+		User:    u.User.Username(),
+		SSLMode: u.Query().Get("sslmode"),
+	}
 }
 
-// usedBy adds the password that the workload of a component gets. A database behind a proxy in that pod is out of reach.
+// usedBy adds the password that the workload of a component gets. A database behind a proxy in that
+// pod is out of reach.
 func (d database) usedBy(objects []*unstructured.Unstructured, component string) database {
-	own := slices.DeleteFunc(slices.Clone(objects), func(o *unstructured.Unstructured) bool { return layout.ComponentOf(o) != component })
+	own := slices.DeleteFunc(slices.Clone(objects), func(o *unstructured.Unstructured) bool {
+		return layout.ComponentOf(o) != component
+	})
 	for _, spec := range podSpecs(own) {
-		sidecar := len(spec.Containers) > 1 || slices.ContainsFunc(spec.InitContainers, func(c corev1.Container) bool { return c.RestartPolicy != nil })
+		sidecar := len(spec.Containers) > 1 || slices.ContainsFunc(spec.InitContainers, func(c corev1.Container) bool {
+			return c.RestartPolicy != nil
+		})
 		if sidecar && slices.Contains([]string{"127.0.0.1", "localhost", "::1"}, d.Host) {
 			return database{}
 		}
@@ -102,6 +127,7 @@ func (d database) usedBy(objects []*unstructured.Unstructured, component string)
 			d.password = passwordOf(spec)
 		}
 	}
+
 	return d
 }
 
@@ -127,7 +153,11 @@ func secretFiles(spec corev1.PodSpec) []layout.SecretFile {
 }
 
 func optionalKey(file layout.SecretFile) *corev1.SecretKeySelector {
-	return &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: file.Secret}, Key: file.Key, Optional: new(true)}
+	return &corev1.SecretKeySelector{
+		LocalObjectReference: corev1.LocalObjectReference{Name: file.Secret},
+		Key:                  file.Key,
+		Optional:             new(true),
+	}
 }
 
 // databaseEnv hands the databases to the script.
@@ -135,13 +165,18 @@ func databaseEnv(databases map[string]database) []corev1.EnvVar {
 	if len(databases) == 0 {
 		return nil
 	}
+
 	encoded, _ := json.Marshal(databases) // Strings always encode.
 	env := []corev1.EnvVar{{Name: "PREFLIGHT_DATABASES", Value: strings.ReplaceAll(string(encoded), "$", "$$")}}
 	for _, name := range slices.Sorted(maps.Keys(databases)) {
 		if password := databases[name].password; password != nil {
 			password.Optional = new(true) // The hop may be what generates it.
-			env = append(env, corev1.EnvVar{Name: "PREFLIGHT_PASSWORD_" + strings.ToUpper(name), ValueFrom: &corev1.EnvVarSource{SecretKeyRef: password}})
+			env = append(env, corev1.EnvVar{
+				Name:      "PREFLIGHT_PASSWORD_" + strings.ToUpper(name),
+				ValueFrom: &corev1.EnvVarSource{SecretKeyRef: password},
+			})
 		}
 	}
+
 	return env
 }

@@ -14,8 +14,9 @@ import (
 // pullPrefix starts the name of a container that is in the preflight only to have its image pulled.
 const pullPrefix = "pull-image-"
 
-// addPulls adds a container for each image of the new objects that neither the pod nor a running workload has, and its pull secrets.
-// It runs nothing of the image but "true". An image without that program fails to start, which proves the pull as well.
+// addPulls adds a container for each image of the new objects that neither the pod nor a running
+// workload has, and its pull secrets. It runs nothing of the image but "true". An image without
+// that program fails to start, which proves the pull as well.
 func addPulls(pod *corev1.PodTemplateSpec, main corev1.Container, objects, running []*unstructured.Unstructured) {
 	known := map[string]bool{"": true}
 	for _, spec := range append(podSpecs(running), pod.Spec) {
@@ -23,21 +24,35 @@ func addPulls(pod *corev1.PodTemplateSpec, main corev1.Container, objects, runni
 			known[c.Image] = true
 		}
 	}
+
 	// A quota may ask every container for requests and limits, and a LimitRange gives its default to each that has none.
 	little := resource.MustParse("32Mi")
-	limits := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("100m"), corev1.ResourceMemory: little, corev1.ResourceEphemeralStorage: little}
-	small := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("10m"), corev1.ResourceMemory: little, corev1.ResourceEphemeralStorage: little}
+	limits := corev1.ResourceList{
+		corev1.ResourceCPU:              resource.MustParse("100m"),
+		corev1.ResourceMemory:           little,
+		corev1.ResourceEphemeralStorage: little,
+	}
+	small := corev1.ResourceList{
+		corev1.ResourceCPU:              resource.MustParse("10m"),
+		corev1.ResourceMemory:           little,
+		corev1.ResourceEphemeralStorage: little,
+	}
 	count := 0
 	for _, spec := range podSpecs(objects) {
 		for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
 			if known[c.Image] {
 				continue
 			}
+
 			known[c.Image] = true
 			count++
 			pod.Spec.Containers = append(pod.Spec.Containers, corev1.Container{
-				Name: pullPrefix + strconv.Itoa(count), Image: c.Image, ImagePullPolicy: c.ImagePullPolicy, Command: []string{"true"},
-				SecurityContext: main.SecurityContext, Resources: corev1.ResourceRequirements{Requests: small, Limits: limits},
+				Name:            pullPrefix + strconv.Itoa(count),
+				Image:           c.Image,
+				ImagePullPolicy: c.ImagePullPolicy,
+				Command:         []string{"true"},
+				SecurityContext: main.SecurityContext,
+				Resources:       corev1.ResourceRequirements{Requests: small, Limits: limits},
 			})
 			for _, secret := range spec.ImagePullSecrets {
 				if !slices.Contains(pod.Spec.ImagePullSecrets, secret) {
@@ -48,7 +63,8 @@ func addPulls(pod *corev1.PodTemplateSpec, main corev1.Container, objects, runni
 	}
 }
 
-// podSpecs returns the pods of the workloads, Jobs and CronJobs among the objects. The API server refuses one that cannot be read.
+// podSpecs returns the pods of the workloads, Jobs and CronJobs among the objects. The API server
+// refuses one that cannot be read.
 func podSpecs(objects []*unstructured.Unstructured) []corev1.PodSpec {
 	var out []corev1.PodSpec
 	for _, o := range objects {
@@ -70,27 +86,39 @@ func checkPulls(job *unstructured.Unstructured, pod *corev1.Pod) (failures []str
 			images[c.Name] = c.Image
 		}
 	}
+
 	for _, s := range pod.Status.ContainerStatuses {
 		if !strings.HasPrefix(s.Name, pullPrefix) {
 			continue
 		}
 		switch waiting, ended := s.State.Waiting, s.State.Terminated; {
 		case ended != nil:
-			pending = pending || ended.Reason == "ContainerStatusUnknown" // The pod ended before the container was created.
+			pending = pending ||
+				ended.Reason == "ContainerStatusUnknown" // The pod ended before the container was created.
 		case waiting == nil || slices.Contains([]string{"CreateContainerConfigError", "CreateContainerError", "RunContainerError"}, waiting.Reason):
 		case waiting.Reason == "" || waiting.Reason == "ContainerCreating" || waiting.Reason == "PodInitializing":
 			pending = true
 		default:
-			failures = append(failures, fmt.Sprintf("image %q cannot be pulled: add it to the registry, or correct its name or pull secret", images[s.Name]))
+			failures = append(
+				failures,
+				fmt.Sprintf(
+					"image %q cannot be pulled: add it to the registry, or correct its name or pull secret",
+					images[s.Name],
+				),
+			)
 		}
 	}
+
 	return failures, pending
 }
 
 // withoutPulls leaves out the containers whose exit code means nothing.
 func withoutPulls(pod corev1.Pod) corev1.Pod {
-	pod.Status.ContainerStatuses = slices.DeleteFunc(slices.Clone(pod.Status.ContainerStatuses), func(s corev1.ContainerStatus) bool {
-		return strings.HasPrefix(s.Name, pullPrefix)
-	})
+	pod.Status.ContainerStatuses = slices.DeleteFunc(
+		slices.Clone(pod.Status.ContainerStatuses),
+		func(s corev1.ContainerStatus) bool {
+			return strings.HasPrefix(s.Name, pullPrefix)
+		},
+	)
 	return pod
 }

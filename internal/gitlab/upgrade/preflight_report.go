@@ -23,13 +23,17 @@ func Findings(job *unstructured.Unstructured, report string) (failures, unchecke
 		if m == nil {
 			continue
 		}
-		code, number, which := m[1], m[3], ""
+
+		code := m[1]
+		number := m[3]
+		which := ""
 		if m[2] != "main" {
 			which = " (" + m[2] + ")"
 		}
 		if text := failure(code, which, number, minimum); text != "" {
 			failures = append(failures, text)
 		}
+
 		switch code {
 		case "postgresql-unchecked":
 			unchecked = append(unchecked, "PostgreSQL"+which)
@@ -45,6 +49,7 @@ func Findings(job *unstructured.Unstructured, report string) (failures, unchecke
 			unchecked = append(unchecked, "batched background migrations"+which)
 		}
 	}
+
 	return failures, unchecked
 }
 
@@ -61,7 +66,12 @@ func reportHas(report, code string) bool {
 func failure(code, which, number string, minimum int) string {
 	switch code {
 	case "postgresql-version":
-		return fmt.Sprintf("PostgreSQL%s has version %s, and the new GitLab needs %d or later: upgrade PostgreSQL", which, number, minimum)
+		return fmt.Sprintf(
+			"PostgreSQL%s has version %s, and the new GitLab needs %d or later: upgrade PostgreSQL",
+			which,
+			number,
+			minimum,
+		)
 	case "postgresql-login":
 		return "PostgreSQL" + which + " refuses the login: correct the user, the password in its Secret, or pg_hba.conf"
 	case "postgresql-database":
@@ -73,7 +83,12 @@ func failure(code, which, number string, minimum int) string {
 	case "redis-unreachable":
 		return "Redis" + which + " does not answer: check its host, port and network policies"
 	case "redis-version":
-		return fmt.Sprintf("Redis%s has version %s, and the new GitLab needs %d or later: upgrade Redis", which, number, redisForGitLab19)
+		return fmt.Sprintf(
+			"Redis%s has version %s, and the new GitLab needs %d or later: upgrade Redis",
+			which,
+			number,
+			redisForGitLab19,
+		)
 	case "clickhouse-login":
 		return "ClickHouse" + which + " refuses the login: correct the user, or the password in its Secret"
 	case "clickhouse-database":
@@ -84,9 +99,18 @@ func failure(code, which, number string, minimum int) string {
 		return "the connection of the object store" + which + " names a server that the upgrade removes: copy the objects to another store, " +
 			"and change the Secret with the running version first"
 	case "batched-pending":
-		return fmt.Sprintf("batched background migrations%s are pending (%s): wait for them, and resume paused ones", which, number)
+		return fmt.Sprintf(
+			"batched background migrations%s are pending (%s): wait for them, and resume paused ones",
+			which,
+			number,
+		)
 	case "batched-failed":
-		return fmt.Sprintf("batched background migrations%s have failed (%s): retry them under Admin > Monitoring > Background migrations", which, number)
+		return fmt.Sprintf(
+			"batched background migrations%s have failed (%s): retry them under Admin > Monitoring > Background migrations",
+			which,
+			number,
+		)
 	}
+
 	return ""
 }

@@ -16,7 +16,8 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 )
 
-// LabelPreparation marks the Jobs that run before a hop with their step. They have no LabelStep, since they migrate nothing.
+// LabelPreparation marks the Jobs that run before a hop with their step. They have no LabelStep,
+// since they migrate nothing.
 const LabelPreparation = "operator.gitlab.com/upgrade-preparation"
 
 const (
@@ -34,9 +35,13 @@ type Preparation struct {
 	Now time.Time
 }
 
-// job wraps a pod in a Job that tries once, evictions aside, and leaves the pod for its log. It has the labels of the workload that
-// the pod is from, which policies may ask for.
-func (p Preparation) job(step v2alpha1.UpgradeStep, from *unstructured.Unstructured, pod *corev1.PodTemplateSpec) *batchv1.Job {
+// job wraps a pod in a Job that tries once, evictions aside, and leaves the pod for its log. It has
+// the labels of the workload that the pod is from, which policies may ask for.
+func (p Preparation) job(
+	step v2alpha1.UpgradeStep,
+	from *unstructured.Unstructured,
+	pod *corev1.PodTemplateSpec,
+) *batchv1.Job {
 	name := strings.ToLower(string(step))
 	sum := sha256.Sum256(fmt.Appendf(nil, "%s/%s/%s", p.Release, p.Version, p.Inputs))
 	suffix := "-" + name + "-" + hex.EncodeToString(sum[:4])
@@ -48,14 +53,24 @@ func (p Preparation) job(step v2alpha1.UpgradeStep, from *unstructured.Unstructu
 	return &batchv1.Job{
 		TypeMeta: metav1.TypeMeta{APIVersion: "batch/v1", Kind: "Job"},
 		ObjectMeta: metav1.ObjectMeta{
-			Name: strings.TrimRight(p.Release[:min(len(p.Release), maxName-len(suffix))], "-") + suffix, Namespace: from.GetNamespace(), Labels: labels,
-			Annotations: map[string]string{annotationVersion: p.Version, annotationInputs: p.Inputs, annotationCreated: p.Now.UTC().Format(time.RFC3339)},
+			Name:      strings.TrimRight(p.Release[:min(len(p.Release), maxName-len(suffix))], "-") + suffix,
+			Namespace: from.GetNamespace(),
+			Labels:    labels,
+			Annotations: map[string]string{
+				annotationVersion: p.Version,
+				annotationInputs:  p.Inputs,
+				annotationCreated: p.Now.UTC().Format(time.RFC3339),
+			},
 		},
 		Spec: batchv1.JobSpec{
-			BackoffLimit: new(int32(0)), Template: *pod,
+			BackoffLimit: new(int32(0)),
+			Template:     *pod,
 			PodFailurePolicy: &batchv1.PodFailurePolicy{Rules: []batchv1.PodFailurePolicyRule{{
-				Action:          batchv1.PodFailurePolicyActionIgnore,
-				OnPodConditions: []batchv1.PodFailurePolicyOnPodConditionsPattern{{Type: corev1.DisruptionTarget, Status: corev1.ConditionTrue}},
+				Action: batchv1.PodFailurePolicyActionIgnore,
+				OnPodConditions: []batchv1.PodFailurePolicyOnPodConditionsPattern{{
+					Type:   corev1.DisruptionTarget,
+					Status: corev1.ConditionTrue,
+				}},
 			}}},
 		},
 	}

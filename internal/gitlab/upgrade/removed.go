@@ -23,24 +23,29 @@ func hasMinIO(objects []*unstructured.Unstructured) bool {
 	})
 }
 
-// removedHosts describes the servers that a hop removes, by each of their hostnames. A name that ends in .svc also stands for itself
-// with any cluster domain. Next is nil where the hop's objects are not known.
+// removedHosts describes the servers that a hop removes, by each of their hostnames. A name that
+// ends in .svc also stands for itself with any cluster domain. Next is nil where the hop's objects
+// are not known.
 func removedHosts(running, next []*unstructured.Unstructured) map[string]string {
 	if next == nil {
 		return nil
 	}
+
 	hosts := map[string]string{}
 	for _, server := range removal.Servers(running, next) {
 		service := server.Service.GetName()
 		inNamespace := service + "." + server.Service.GetNamespace()
-		names, description := []string{service, inNamespace, inNamespace + ".svc"}, "Service "+service
+		names := []string{service, inNamespace, inNamespace + ".svc"}
+		description := "Service " + service
 		if server.IsMinIO() {
-			names, description = append(names, publicMinIOHosts(running)...), "the bundled MinIO"
+			names = append(names, publicMinIOHosts(running)...)
+			description = "the bundled MinIO"
 		}
 		for _, name := range names {
 			hosts[name] = description
 		}
 	}
+
 	return hosts
 }
 
@@ -64,23 +69,30 @@ func removedEnv(running, next []*unstructured.Unstructured) []corev1.EnvVar {
 	return []corev1.EnvVar{{Name: removedVariable, Value: strings.Join(hosts, " ")}}
 }
 
-// registryStorageEnv hands the preflight the Secret of the registry's storage, which the pod of the migrations does not mount.
+// registryStorageEnv hands the preflight the Secret of the registry's storage, which the pod of the
+// migrations does not mount.
 func registryStorageEnv(objects []*unstructured.Unstructured) []corev1.EnvVar {
-	registry := slices.DeleteFunc(slices.Clone(objects), func(o *unstructured.Unstructured) bool { return layout.ComponentOf(o) != layout.Registry })
+	registry := slices.DeleteFunc(slices.Clone(objects), func(o *unstructured.Unstructured) bool {
+		return layout.ComponentOf(o) != layout.Registry
+	})
 	for _, spec := range podSpecs(registry) {
 		for _, file := range secretFiles(spec) {
 			if file.IsRegistryStorage() {
-				return []corev1.EnvVar{{Name: "PREFLIGHT_REGISTRY_STORAGE", ValueFrom: &corev1.EnvVarSource{SecretKeyRef: optionalKey(file)}}}
+				return []corev1.EnvVar{{
+					Name:      "PREFLIGHT_REGISTRY_STORAGE",
+					ValueFrom: &corev1.EnvVarSource{SecretKeyRef: optionalKey(file)},
+				}}
 			}
 		}
 	}
+
 	return nil
 }
 
 // RemovedServer describes the server at a host if a hop removes it, and is empty otherwise.
 func RemovedServer(running, next []*unstructured.Unstructured, host string) string {
 	for name, description := range removedHosts(running, next) {
-		if host == name || strings.HasSuffix(name, ".svc") && strings.HasPrefix(host, name+".") {
+		if host == name || (strings.HasSuffix(name, ".svc") && strings.HasPrefix(host, name+".")) {
 			return description
 		}
 	}
@@ -95,15 +107,18 @@ func endpointHost(main corev1.Container, args []string) string {
 			endpoint = e.Value
 		}
 	}
+
 	words := backupArgs(main, args)
 	for i := 1; i < len(words); i++ {
 		if words[i-1] == "--aws-s3-endpoint-url" {
 			endpoint = strings.Trim(words[i], `"'`)
 		}
 	}
+
 	address, err := url.Parse(endpoint)
 	if err != nil || !usesOtherTool(main, args) {
 		return ""
 	}
+
 	return strings.TrimSuffix(strings.ToLower(address.Hostname()), ".")
 }

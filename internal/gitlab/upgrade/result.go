@@ -33,7 +33,8 @@ type Result struct {
 	FilledDisk bool
 	// Stop is a JSON merge patch that ends what is left of the Job and keeps its report, nil where both are done.
 	Stop []byte
-	// Message says why it is not complete. Logs goes after it, and says how a failed container ended and how to read its log.
+	// Message says why it is not complete. Logs goes after it, and says how a failed container
+	// ended and how to read its log.
 	Message, Logs string
 	// Failures say what a Job that failed has found, and what to do. Without any, Message is all that is known.
 	Failures []string
@@ -53,10 +54,16 @@ type Result struct {
 // ResultOf judges a preflight or a backup by readiness.JudgeJob, and reads its report.
 func ResultOf(job *unstructured.Unstructured, pods []corev1.Pod) Result {
 	judged := readiness.JudgeJob(job, pods)
-	out := Result{State: judged.State, Evicted: judged.Evicted, Message: judged.Message, Report: job.GetAnnotations()[annotationReport]}
+	out := Result{
+		State:   judged.State,
+		Evicted: judged.Evicted,
+		Message: judged.Message,
+		Report:  job.GetAnnotations()[annotationReport],
+	}
 	ended := endOf(job)
 	if judged.Exit != nil {
-		if out.Report = judged.Exit.Message; ended.IsZero() {
+		out.Report = judged.Exit.Message
+		if ended.IsZero() {
 			ended = judged.Exit.FinishedAt.Time
 		}
 	}
@@ -65,6 +72,7 @@ func ResultOf(job *unstructured.Unstructured, pods []corev1.Pod) Result {
 	} else {
 		out.readBackup(job, pods)
 	}
+
 	switch {
 	case out.State == readiness.Complete && judged.Stop != nil:
 		out.Stop = readiness.StopPatch(ended, map[string]string{annotationReport: knownLines(out.Report)})
@@ -74,10 +82,12 @@ func ResultOf(job *unstructured.Unstructured, pods []corev1.Pod) Result {
 	case out.State == readiness.Failed && judged.Pod != nil && !out.FilledDisk:
 		out.Logs = readiness.LastFailure([]corev1.Pod{withoutPulls(*judged.Pod)})
 	}
+
 	out.At, _ = time.Parse(time.RFC3339, job.GetAnnotations()[annotationCreated])
 	if created := job.GetCreationTimestamp().Time; ended.After(created) && out.State != readiness.Running {
 		out.At = out.At.Add(ended.Sub(created))
 	}
+
 	return out
 }
 
@@ -91,7 +101,10 @@ func (r Result) Warning() string {
 		parts = append(parts, "not checked: "+strings.Join(r.Unchecked[:min(len(r.Unchecked), 16)], ", "))
 	}
 	if r.Pooled {
-		parts = append(parts, "the database was dumped through PgBouncer, which can break other clients: "+layout.PoolerRemedy)
+		parts = append(
+			parts,
+			"the database was dumped through PgBouncer, which can break other clients: "+layout.PoolerRemedy,
+		)
 	}
 	return strings.Join(parts, "; ")
 }
@@ -100,19 +113,24 @@ func (r *Result) readPreflight(job *unstructured.Unstructured, judged readiness.
 	r.Failures, r.Unchecked = Findings(job, r.Report)
 	r.BatchedPending = reportHas(r.Report, "batched-pending")
 	if judged.Exit != nil && judged.Exit.ExitCode == exitNotFound {
-		r.State, r.NoInterpreter, r.Unchecked = readiness.Complete, true, []string{"PostgreSQL and Redis, because the image has no Ruby"}
+		r.State = readiness.Complete
+		r.NoInterpreter = true
+		r.Unchecked = []string{"PostgreSQL and Redis, because the image has no Ruby"}
 	}
+
 	own, message := readiness.CheckJob(job)
 	if judged.Exit == nil || own == readiness.Complete {
 		return
 	}
+
 	failures, pending := checkPulls(job, judged.Pod)
 	switch r.Failures = append(r.Failures, failures...); {
 	case r.State != readiness.Complete:
 	case len(failures) > 0:
 		r.State, r.Message = readiness.Failed, "Job "+job.GetName()+" failed"
 	case pending:
-		r.State, r.Message = own, message
+		r.State = own
+		r.Message = message
 	}
 }
 
@@ -130,7 +148,8 @@ func endOf(job *unstructured.Unstructured) time.Time {
 	}
 	conditions, _, _ := unstructured.NestedSlice(job.Object, "status", "conditions")
 	for _, entry := range conditions {
-		if c, ok := entry.(map[string]any); ok && c["status"] == "True" && (c["type"] == "Complete" || c["type"] == "Failed") {
+		c, ok := entry.(map[string]any)
+		if ok && c["status"] == "True" && (c["type"] == "Complete" || c["type"] == "Failed") {
 			text, _ := c["lastTransitionTime"].(string)
 			at, _ := time.Parse(time.RFC3339, text)
 			return at

@@ -17,14 +17,17 @@ type Claim struct {
 	Volume string `json:"volume"`
 }
 
-// ParseClaims reads the claims in the data of a version record. It leaves out entries that no claim can have, since they go into commands.
+// ParseClaims reads the claims in the data of a version record. It leaves out entries that no claim
+// can have, since they go into commands.
 func ParseClaims(data map[string]string) []Claim {
 	var claims []Claim
 	if json.Unmarshal([]byte(data[keyClaims]), &claims) != nil {
 		return nil
 	}
 	return slices.DeleteFunc(claims, func(c Claim) bool {
-		return slices.ContainsFunc([]string{c.Name, c.UID, c.Volume}, func(text string) bool { return len(validation.IsDNS1123Subdomain(text)) > 0 })
+		return slices.ContainsFunc([]string{c.Name, c.UID, c.Volume}, func(text string) bool {
+			return len(validation.IsDNS1123Subdomain(text)) > 0
+		})
 	})
 }
 

@@ -2,7 +2,8 @@ package version
 
 import "strings"
 
-// AnnotationUseDatabaseOf on a new GitLabCore names the GitLabCore of its namespace whose recorded database it is meant to use.
+// AnnotationUseDatabaseOf on a new GitLabCore names the GitLabCore of its namespace whose recorded
+// database it is meant to use.
 const AnnotationUseDatabaseOf = "operator.gitlab.com/use-database-of"
 
 // RecordOwner is the inverse of RecordName.

@@ -33,7 +33,13 @@ type Record struct {
 
 // RecordOf returns the record of a status.
 func RecordOf(s *v2alpha1.GitLabCoreStatus) Record {
-	r := Record{Version: s.Version, GitLabVersion: s.GitLabVersion, Attempted: s.LastAttemptedVersion, Upgrade: s.BegunHop(), Backup: s.LastBackup}
+	r := Record{
+		Version:       s.Version,
+		GitLabVersion: s.GitLabVersion,
+		Attempted:     s.LastAttemptedVersion,
+		Upgrade:       s.BegunHop(),
+		Backup:        s.LastBackup,
+	}
 	if r.Upgrade != nil {
 		r.Target = s.TargetVersion
 	}
@@ -81,18 +87,25 @@ const (
 
 // Data returns the record as the data of its ConfigMap.
 func (r Record) Data() map[string]string {
-	data := map[string]string{keyVersion: r.Version, keyGitLab: r.GitLabVersion, keyAttempted: r.Attempted, keyTarget: r.Target}
+	data := map[string]string{
+		keyVersion:   r.Version,
+		keyGitLab:    r.GitLabVersion,
+		keyAttempted: r.Attempted,
+		keyTarget:    r.Target,
+	}
 	if text, err := json.Marshal(r.Upgrade); err == nil && r.Upgrade != nil {
 		data[keyUpgrade] = string(text)
 	}
 	if text, err := json.Marshal(r.Backup); err == nil && r.Backup != nil {
 		data[keyBackup] = string(text)
 	}
+
 	maps.DeleteFunc(data, func(_, value string) bool { return value == "" })
 	return data
 }
 
-// ParseRecord is the inverse of Data. Its errors never quote the data, which the reader of the message may not be allowed to see.
+// ParseRecord is the inverse of Data. Its errors never quote the data, which the reader of the
+// message may not be allowed to see.
 func ParseRecord(data map[string]string) (Record, error) {
 	read := func(key string) string { return strings.TrimSpace(data[key]) }
 	for _, key := range []string{keyVersion, keyAttempted, keyTarget} {
@@ -100,7 +113,13 @@ func ParseRecord(data map[string]string) (Record, error) {
 			return Record{}, fmt.Errorf("key %s must hold a semantic version such as 10.4.1", key)
 		}
 	}
-	r := Record{Version: read(keyVersion), GitLabVersion: gitLabVersion(data), Attempted: read(keyAttempted), Target: read(keyTarget)}
+
+	r := Record{
+		Version:       read(keyVersion),
+		GitLabVersion: gitLabVersion(data),
+		Attempted:     read(keyAttempted),
+		Target:        read(keyTarget),
+	}
 	if r.Floor() == "" {
 		return Record{}, fmt.Errorf("key %s is missing", keyVersion)
 	}
@@ -110,16 +129,23 @@ func ParseRecord(data map[string]string) (Record, error) {
 			return Record{}, fmt.Errorf("key %s must hold status.upgrade as JSON", keyUpgrade)
 		}
 	}
+
 	// It only informs, so one that cannot be read does not make the version unknown.
-	if backup := new(v2alpha1.BackupRecord); json.Unmarshal([]byte(read(keyBackup)), backup) == nil && !backup.FinishedAt.IsZero() {
+	backup := new(v2alpha1.BackupRecord)
+	if json.Unmarshal([]byte(read(keyBackup)), backup) == nil && !backup.FinishedAt.IsZero() {
 		r.Backup = backup
 	}
+
 	return r, nil
 }
 
 func validUpgrade(u *v2alpha1.UpgradeStatus) bool {
 	switch u.Step {
-	case v2alpha1.UpgradePreMigrations, v2alpha1.UpgradeRollout, v2alpha1.UpgradeMigrations, v2alpha1.UpgradeRestart, v2alpha1.UpgradeBatchedMigrations:
+	case v2alpha1.UpgradePreMigrations,
+		v2alpha1.UpgradeRollout,
+		v2alpha1.UpgradeMigrations,
+		v2alpha1.UpgradeRestart,
+		v2alpha1.UpgradeBatchedMigrations:
 		_, err := parse(u.Version)
 		return err == nil && !u.StepStartedAt.IsZero()
 	case v2alpha1.UpgradeWindow, v2alpha1.UpgradePreflight, v2alpha1.UpgradeBackup:

@@ -12,18 +12,20 @@ import (
 // lastWeek is the position of SAT#L.
 const lastWeek = -1
 
-// nthWeekday is a schedule whose weekday counts only at one position in the month, as SAT#1 does. Position 0 is every one.
+// nthWeekday is a schedule whose weekday counts only at one position in the month, as SAT#1 does.
+// Position 0 is every one.
 type nthWeekday struct {
 	cron.Schedule
 	position int
 }
 
-// Next returns the first opening after a time, or zero if the window does not open within 40 years: the longest gap, of a fifth weekday in February.
+// Next returns the first opening after a time, or zero if the window does not open within 40 years:
+// the longest gap, of a fifth weekday in February.
 func (s nthWeekday) Next(after time.Time) time.Time {
 	limit := after.AddDate(41, 0, 0)
 	for next := s.Schedule.Next(after); !next.IsZero() && next.Before(limit); next = s.Schedule.Next(after) {
 		last := next.AddDate(0, 0, 7).Month() != next.Month()
-		if s.position == 0 || s.position == (next.Day()+6)/7 || s.position == lastWeek && last {
+		if s.position == 0 || s.position == (next.Day()+6)/7 || (s.position == lastWeek && last) {
 			return next
 		}
 		after = time.Date(next.Year(), next.Month(), next.Day(), 23, 59, 59, 0, next.Location())
@@ -48,7 +50,9 @@ func (all anyOf) Next(after time.Time) (first time.Time) {
 }
 
 func parseCron(text string) (cron.Schedule, error) {
-	return cron.NewParser(cron.Minute | cron.Hour | cron.Dom | cron.Month | cron.Dow).Parse(text) //nolint:wrapcheck // the caller quotes it
+	return cron.NewParser(cron.Minute | cron.Hour | cron.Dom | cron.Month | cron.Dow).
+		Parse(text)
+	//nolint:wrapcheck // the caller quotes it
 }
 
 // parseWeekdays reads a cron expression whose weekdays may have a position, as in Quartz and Spring.
@@ -60,6 +64,7 @@ func parseWeekdays(text string) (cron.Schedule, error) {
 	if fields[2] != "*" && fields[2] != "?" {
 		return nil, fmt.Errorf("the day must be * with the weekday %s", fields[4])
 	}
+
 	var all anyOf
 	for entry := range strings.SplitSeq(fields[4], ",") {
 		weekday, written, positioned := strings.Cut(entry, "#")
@@ -76,11 +81,12 @@ func parseWeekdays(text string) (cron.Schedule, error) {
 		}
 		all = append(all, nthWeekday{schedule, position})
 	}
+
 	return all, nil
 }
 
-// DayOrWeekday reports whether a schedule restricts both the day and the weekday, so that cron opens on either. Meant is the
-// schedule for both at once, or "" if no such schedule exists.
+// DayOrWeekday reports whether a schedule restricts both the day and the weekday, so that cron
+// opens on either. Meant is the schedule for both at once, or "" if no such schedule exists.
 func DayOrWeekday(text string) (either bool, meant string) {
 	const star = 1 << 63 // The library's mark of a field that is not restricted.
 	schedule, _ := parseSchedule(text)

@@ -34,19 +34,24 @@ func ParseWindow(spec *v2alpha1.MaintenanceWindow) (Window, []WindowProblem) {
 	if spec == nil {
 		return Window{}, nil
 	}
+
 	var w Window
 	var problems []WindowProblem
 	var problem *WindowProblem
-	if w.schedule, problem = parseSchedule(spec.Schedule); problem != nil {
+	w.schedule, problem = parseSchedule(spec.Schedule)
+	if problem != nil {
 		problems = append(problems, *problem)
 	}
+
 	var err error
 	if w.duration, err = time.ParseDuration(spec.Duration); err != nil || w.duration < time.Minute {
 		problems = append(problems, WindowProblem{
 			Field: "duration",
 			Key:   fmt.Sprintf(keyDuration, spec.Duration),
 			Message: fmt.Sprintf(
-				"must be at least one minute, written in hours and minutes such as 4h or 1h30m; found %q", spec.Duration),
+				"must be at least one minute, written in hours and minutes such as 4h or 1h30m; found %q",
+				spec.Duration,
+			),
 		})
 	}
 	// Local would be the zone of whichever machine reads it.
@@ -58,6 +63,7 @@ func ParseWindow(spec *v2alpha1.MaintenanceWindow) (Window, []WindowProblem) {
 			Remedy:  "use an IANA name such as Europe/Berlin",
 		})
 	}
+
 	return w, problems
 }
 
@@ -70,13 +76,16 @@ func parseSchedule(text string) (cron.Schedule, *WindowProblem) {
 			Remedy:  "set timeZone instead",
 		}
 	}
+
 	schedule, err := parseWeekdays(text)
 	if err != nil {
 		return nil, &WindowProblem{
 			Field: "schedule",
 			Key:   fmt.Sprintf(keyNotCron, err.Error()),
 			Message: fmt.Sprintf(
-				`must be a cron expression of minute, hour, day, month and weekday, such as "0 2 * * SAT": %q`, err.Error()),
+				`must be a cron expression of minute, hour, day, month and weekday, such as "0 2 * * SAT": %q`,
+				err.Error(),
+			),
 		}
 	}
 	// The library searches five years, so every date that exists is found.
@@ -87,6 +96,7 @@ func parseSchedule(text string) (cron.Schedule, *WindowProblem) {
 			Message: fmt.Sprintf("%q names a date that does not exist, so the window would never open", text),
 		}
 	}
+
 	return schedule, nil
 }
 

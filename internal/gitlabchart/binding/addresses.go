@@ -24,8 +24,9 @@ type Address struct {
 	Provided bool
 }
 
-// Addresses lists the Services that the pods of a release connect to, by their configuration files and variables. It is sorted, and has
-// each Service once for each client. A host name without a domain counts as a Service.
+// Addresses lists the Services that the pods of a release connect to, by their configuration files
+// and variables. It is sorted, and has each Service once for each client. A host name without a
+// domain counts as a Service.
 func Addresses(objects []*unstructured.Unstructured, namespace string) []Address {
 	r := new(Files).reader(objects, namespace)
 	return r.addresses(r.clients())
@@ -36,10 +37,16 @@ func (r *reader) addresses(clients []client) []Address {
 	for _, c := range clients {
 		for _, host := range c.hosts() {
 			if service := r.serviceOf(host); service != "" {
-				out = append(out, Address{Service: service, Host: host, Client: c.app, Provided: r.object("Service", service) != nil})
+				out = append(out, Address{
+					Service:  service,
+					Host:     host,
+					Client:   c.app,
+					Provided: r.object("Service", service) != nil,
+				})
 			}
 		}
 	}
+
 	slices.SortStableFunc(out, func(a, b Address) int {
 		return cmp.Or(cmp.Compare(a.Service, b.Service), cmp.Compare(a.Client, b.Client))
 	})
@@ -59,7 +66,8 @@ func (r *reader) clients() []client {
 	var out []client
 	for _, u := range r.objects {
 		pod, found := references.PodOf(u)
-		if !found || u.GetKind() == "Pod" || references.Text(values.At(u.Object, "spec", "replicas")) == "0" || values.At(u.Object, "spec", "suspend") == true {
+		if !found || u.GetKind() == "Pod" || references.Text(values.At(u.Object, "spec", "replicas")) == "0" ||
+			values.At(u.Object, "spec", "suspend") == true {
 			continue
 		}
 		c := client{app: cmp.Or(layout.ComponentOf(u), u.GetName()), object: u, pod: pod}
@@ -72,7 +80,10 @@ func (r *reader) clients() []client {
 }
 
 func (r *reader) object(kind, name string) *unstructured.Unstructured {
-	if i := slices.IndexFunc(r.objects, func(u *unstructured.Unstructured) bool { return u.GetKind() == kind && u.GetName() == name }); i >= 0 {
+	i := slices.IndexFunc(r.objects, func(u *unstructured.Unstructured) bool {
+		return u.GetKind() == kind && u.GetName() == name
+	})
+	if i >= 0 {
 		return r.objects[i]
 	}
 	return nil
@@ -150,16 +161,19 @@ func (r *reader) serviceOf(host string) string {
 	if _, err := netip.ParseAddr(host); err == nil || short == "localhost" || short == "unknown" {
 		return ""
 	}
+
 	pod, service, isPod := strings.Cut(short, ".")
 	if !isPod {
 		return short
 	}
+
 	// Without its namespace, the name of a pod looks like a host in any domain.
 	qualified := strings.Contains(host, "."+r.namespace+".svc")
 	knownService := r.object("Service", service) != nil || slices.Contains(r.removed, service)
-	if !strings.Contains(service, ".") && (qualified || podName.MatchString(pod) && knownService) {
+	if !strings.Contains(service, ".") && (qualified || (podName.MatchString(pod) && knownService)) {
 		return service
 	}
+
 	return ""
 }
 

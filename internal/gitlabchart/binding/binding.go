@@ -76,7 +76,8 @@ func (f *Files) read(objects []*unstructured.Unstructured, namespace string, cha
 	return r
 }
 
-// SecretOf returns the name of the Secret that holds the keys of a kind, such as RailsKeys. It is empty if the set has none.
+// SecretOf returns the name of the Secret that holds the keys of a kind, such as RailsKeys. It is
+// empty if the set has none.
 func (s Set) SecretOf(kind Kind) string { return s.Places[ID{Kind: kind}].SecretName() }
 
 // ids returns the bindings in the order on which the values of AnnotationAccept depend.
@@ -99,8 +100,8 @@ type Change struct {
 	coarseTo Place
 }
 
-// Compare returns the changes that may separate an instance from its data, sorted. What is added changes nothing, and neither does a
-// component that is switched off: its data stays where it is.
+// Compare returns the changes that may separate an instance from its data, sorted. What is added
+// changes nothing, and neither does a component that is switched off: its data stays where it is.
 func Compare(before, after Set) []Change {
 	var out []Change
 	all := rules()
@@ -109,6 +110,7 @@ func Compare(before, after Set) []Change {
 		if before.coarse {
 			c.To = c.coarseTo
 		}
+
 		rule, known := all[c.Kind]
 		switchedOff := c.To.IsZero() && !after.drops(id)
 		if !known || c.From == c.To || c.From.losesData() || switchedOff {
@@ -122,6 +124,7 @@ func Compare(before, after Set) []Change {
 			out = append(out, c)
 		}
 	}
+
 	return out
 }
 
@@ -150,11 +153,11 @@ func (s Set) drops(id ID) bool {
 // Restores reports whether a change leads to what the set has.
 func (s Set) Restores(c Change) bool {
 	place := s.Places[c.ID]
-	return len(s.Places) > 0 && (place == c.To || s.coarse && !place.IsZero() && place == c.coarseTo)
+	return len(s.Places) > 0 && (place == c.To || (s.coarse && !place.IsZero() && place == c.coarseTo))
 }
 
-// Over returns the places to remember once the set is applied over recorded ones. Those of a component that is switched off
-// stay, so that it cannot come back on other data.
+// Over returns the places to remember once the set is applied over recorded ones. Those of a
+// component that is switched off stay, so that it cannot come back on other data.
 func (s Set) Over(recorded Set) Set {
 	out := Set{Places: map[ID]Place{}, coarse: recorded.coarse && len(s.Places) == 0}
 	for id, place := range recorded.Places {

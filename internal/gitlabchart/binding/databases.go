@@ -24,9 +24,14 @@ func databaseApps() []string { return append(railsApps(), layout.Migrations) }
 func (r *reader) readDatabases(settings string) {
 	for name, server := range table(r.decode(settings, layout.ClickHouseSettings), "production") {
 		if at := address(values.StringAt(server, "url")); at.Host != "" {
-			r.addPlace(databaseOf(clickHouse, name), Place{Type: typeServer, Host: r.host(at.Hostname()), Database: references.Text(values.At(server, "database"))})
+			r.addPlace(databaseOf(clickHouse, name), Place{
+				Type:     typeServer,
+				Host:     r.host(at.Hostname()),
+				Database: references.Text(values.At(server, "database")),
+			})
 		}
 	}
+
 	for _, app := range databaseApps() {
 		for name, db := range table(r.decode(app, layout.DatabaseSettings), "production") {
 			place := r.database(values.At(db, "host"), values.At(db, "port"), values.At(db, "database"))
@@ -36,6 +41,7 @@ func (r *reader) readDatabases(settings string) {
 			}
 			r.addPlace(databaseOf(app, name), place)
 		}
+
 		// Tables without a database of their own are in the main one.
 		main := r.set.Places[databaseOf(app, mainDatabase)]
 		for _, id := range []ID{databaseOf(app, "ci"), databaseOf(app, "sec")} {
@@ -59,6 +65,7 @@ func (r *reader) databaseURL(app, name string, db any) Place {
 	if ref := table(variable, "valueFrom", "configMapKeyRef"); ref != nil {
 		return Place{Type: typeURLInConfigMap, Name: references.Text(ref["name"]), Key: references.Text(ref["key"])}
 	}
+
 	text := values.StringAt(variable, "value")
 	at := serverAddress(text)
 	switch {
@@ -67,8 +74,13 @@ func (r *reader) databaseURL(app, name string, db any) Place {
 	case at.Host == "": // It may hold a password.
 		return Place{Type: typeURLInVariable, Name: values.StringAt(variable, "name")}
 	}
+
 	setting := func(name string) string { return references.Text(values.At(db, name)) }
-	return r.database(at.Hostname(), cmp.Or(at.Port(), setting("port")), cmp.Or(strings.Trim(at.Path, "/"), setting("database")))
+	return r.database(
+		at.Hostname(),
+		cmp.Or(at.Port(), setting("port")),
+		cmp.Or(strings.Trim(at.Path, "/"), setting("database")),
+	)
 }
 
 // variable returns the entry of env that the first container of a component to have one gets.
@@ -86,22 +98,25 @@ func (r *reader) variable(app, name string) map[string]any {
 			}
 		}
 	}
+
 	return nil
 }
 
 // poolerHost matches the names that PgBouncer's Services have by default, also under the common PostgreSQL operators.
 var poolerHost = regexp.MustCompile(`(?i)pg-?bouncer|pooler`)
 
-// IsPooler goes by the name and the port of a database server: PgBouncer listens on 6432, which a forwarded port often ends in.
+// IsPooler goes by the name and the port of a database server: PgBouncer listens on 6432, which a
+// forwarded port often ends in.
 func IsPooler(host, port string) bool {
 	return poolerHost.MatchString(host) || strings.HasSuffix(port, "6432")
 }
 
-// bypassesPooler recognises the migrations, or the toolbox, leaving or joining the server of webservice under the same database name.
-// GitLab recommends that they connect to PostgreSQL itself. For the toolbox, which makes the backups, the pooler must be evident.
+// bypassesPooler recognises the migrations, or the toolbox, leaving or joining the server of
+// webservice under the same database name. GitLab recommends that they connect to PostgreSQL
+// itself. For the toolbox, which makes the backups, the pooler must be evident.
 func bypassesPooler(c Change, before, after Set) bool {
 	served := databaseOf(layout.Webservice, c.Name)
-	if !sameDatabaseName(c) || c.Component != layout.Migrations && c.Component != layout.Toolbox {
+	if !sameDatabaseName(c) || (c.Component != layout.Migrations && c.Component != layout.Toolbox) {
 		return false
 	}
 	for _, shared := range [][2]Place{{c.From, before.Places[served]}, {c.To, after.Places[served]}} {
@@ -131,9 +146,11 @@ func databaseLabel(changes []Change) string {
 			labels = append(labels, "the database "+others[c.Component])
 		}
 	}
+
 	if len(databases) == 0 {
 		return joinNames(labels)
 	}
+
 	slices.Sort(databases)
 	slices.Sort(apps)
 	label := "the database"
@@ -143,6 +160,7 @@ func databaseLabel(changes []Change) string {
 	if !slices.Contains(apps, layout.Webservice) {
 		label += " of " + joinNames(slices.Compact(apps))
 	}
+
 	return joinNames(append([]string{label}, labels...))
 }
 

@@ -11,7 +11,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// AnnotationAccept lists the refused changes that are meant. Each entry is KIND.DIGEST and covers one move from one place to another.
+// AnnotationAccept lists the refused changes that are meant. Each entry is KIND.DIGEST and covers
+// one move from one place to another.
 const AnnotationAccept = "operator.gitlab.com/accept-data-change"
 
 // Entries splits the value of AnnotationAccept.
@@ -30,7 +31,8 @@ type Context struct {
 	Field string
 	// Hidden says that the reader may not see all values, so that no name and no place is told.
 	Hidden bool
-	// NoDigest keeps the digest of the places from the reader too. The kind alone then accepts a change, and the reconciler asks again.
+	// NoDigest keeps the digest of the places from the reader too. The kind alone then accepts a
+	// change, and the reconciler asks again.
 	NoDigest bool
 	// Lower, if set, returns an error as a warning where it is not certain. It gets the changes of that error, and the
 	// edited value behind them, whose path is nil if none is found.
@@ -42,6 +44,7 @@ func Faults(changes []Change, c Context) []finding.Fault {
 	if len(changes) == 0 {
 		return nil
 	}
+
 	type cause struct {
 		kind    Kind
 		refused bool
@@ -56,7 +59,8 @@ func Faults(changes []Change, c Context) []finding.Fault {
 		if entries[change.Kind] == "" {
 			entries[change.Kind] = acceptance(changes, change.Kind)
 		}
-		if change.Refused && (slices.Contains(accepted, entries[change.Kind]) || (c.NoDigest && slices.Contains(accepted, string(change.Kind)))) {
+		if change.Refused &&
+			(slices.Contains(accepted, entries[change.Kind]) || (c.NoDigest && slices.Contains(accepted, string(change.Kind)))) {
 			continue
 		}
 		by := cause{change.Kind, change.Refused, c.editBehind(change, edited).Origin}
@@ -65,6 +69,7 @@ func Faults(changes []Change, c Context) []finding.Fault {
 		}
 		groups[by] = append(groups[by], change)
 	}
+
 	out := make([]finding.Fault, len(causes))
 	for i, by := range causes {
 		out[i] = c.fault(groups[by], entries[by.kind]).At(by.origin)
@@ -72,6 +77,7 @@ func Faults(changes []Change, c Context) []finding.Fault {
 			out[i] = c.Lower(out[i], groups[by], c.editBehind(groups[by][0], edited))
 		}
 	}
+
 	return out
 }
 
@@ -108,8 +114,11 @@ func (c Context) fault(changes []Change, acceptance string) finding.Fault {
 	}
 
 	f := finding.Fault{
-		Severity: finding.Warning, Code: finding.DataDetached, Transition: true,
-		Message: c.describe(rule, alike), Remedy: "revert the change",
+		Severity:   finding.Warning,
+		Code:       finding.DataDetached,
+		Transition: true,
+		Message:    c.describe(rule, alike),
+		Remedy:     "revert the change",
 	}
 	if len(others) > 0 && !c.Hidden {
 		f.Message += ", and " + rule.name(others) + " changes too"
@@ -117,6 +126,7 @@ func (c Context) fault(changes []Change, acceptance string) finding.Fault {
 	if first.Refused {
 		f.Severity = finding.Error
 	}
+
 	return f.WithNote(effect).WithFix(c.keepFix(rule, changes, acceptance))
 }
 
@@ -138,6 +148,7 @@ func (c Context) describe(rule rule, alike []Change) string {
 	case rule.reading != "":
 		return fmt.Sprintf("%s from %s instead of %s", rule.reading, first.To, first.From)
 	}
+
 	return fmt.Sprintf("%s changes from %s to %s", subject, first.From, first.To)
 }
 
@@ -154,11 +165,14 @@ func (c Context) keepFix(rule rule, changes []Change, acceptance string) finding
 	case !changes[0].Refused:
 		return finding.Fix{When: when, Do: preparation, Copy: rule.command}
 	case c.NoDigest:
-		return finding.Fix{When: when, Steps: []finding.Step{
-			{Do: preparation},
-			{Do: "add the annotation", Copy: AnnotationAccept + ": " + string(changes[0].Kind)},
-			{Do: "replace its value with the full one, which the status then shows"},
-		}}
+		return finding.Fix{
+			When: when,
+			Steps: []finding.Step{
+				{Do: preparation},
+				{Do: "add the annotation", Copy: AnnotationAccept + ": " + string(changes[0].Kind)},
+				{Do: "replace its value with the full one, which the status then shows"},
+			},
+		}
 	}
 
 	fix := c.AcceptedBy.fix(when, acceptance)
@@ -213,14 +227,16 @@ func editedValues(before, after values.Effective) []values.Leaf {
 
 // editBehind returns the edited value that most likely causes a change. It takes no render.
 func (c Context) editBehind(change Change, edited []values.Leaf) values.Leaf {
-	best, most := values.Leaf{Origin: values.Origin{Field: c.Field}}, 0
+	best := values.Leaf{Origin: values.Origin{Field: c.Field}}
+	most := 0
 	patterns := change.Kind.Values()
 	for _, leaf := range edited {
 		score := 0
 		if i := slices.IndexFunc(patterns, func(pattern string) bool { return below(leaf.Path, pattern) }); i >= 0 {
 			score = 1 + len(patterns) - i
 			// Of several values in one place, the new place tells which it is, unless that would reveal it.
-			if text := fmt.Sprint(leaf.Value); !c.Hidden && text != "" && strings.Contains(strings.Join(change.To.Fields(), "\n"), text) {
+			text := fmt.Sprint(leaf.Value)
+			if !c.Hidden && text != "" && strings.Contains(strings.Join(change.To.Fields(), "\n"), text) {
 				score += len(patterns)
 				// Without the old values all count as edited, also the host beside a new port.
 				if slices.Contains(change.To.Fields(), text) && !slices.Contains(change.From.Fields(), text) {
@@ -231,12 +247,15 @@ func (c Context) editBehind(change Change, edited []values.Leaf) values.Leaf {
 			score = 1
 		}
 		if score > most {
-			best, most = leaf, score
+			best = leaf
+			most = score
 		}
 	}
+
 	if best.Origin.Kind == values.Reference && c.Hidden {
 		best.Origin = values.Origin{Field: best.Origin.In.Reference}
 	}
+
 	return best
 }
 
@@ -256,9 +275,16 @@ func NotRead(before, after Set, field string) []finding.Fault {
 	if len(files) == 0 {
 		return nil
 	}
-	return []finding.Fault{{
-		Severity: finding.Warning, Code: finding.NotCompared, Field: field,
-		Message: fmt.Sprintf("the rendered %s is not valid YAML, so the stores and databases in it are not compared", strings.Join(files, ", ")),
-		Remedy:  "check yourself that the change keeps them",
-	}}
+	return []finding.Fault{
+		{
+			Severity: finding.Warning,
+			Code:     finding.NotCompared,
+			Field:    field,
+			Message: fmt.Sprintf(
+				"the rendered %s is not valid YAML, so the stores and databases in it are not compared",
+				strings.Join(files, ", "),
+			),
+			Remedy: "check yourself that the change keeps them",
+		},
+	}
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Files reads each configuration file once, however many checks and renders of a request have it. The zero value is ready, and safe
-// for concurrent use.
+// Files reads each configuration file once, however many checks and renders of a request have it.
+// The zero value is ready, and safe for concurrent use.
 type Files struct {
 	decoded memo.Results[string, map[string]any]
 	files   memo.Map[[2]string, *configFile]
@@ -23,7 +23,8 @@ type Files struct {
 	size atomic.Int64
 }
 
-// configFile is a key of a ConfigMap. Settings is its content if it is YAML or JSON, without the sections that are turned off.
+// configFile is a key of a ConfigMap. Settings is its content if it is YAML or JSON, without the
+// sections that are turned off.
 type configFile struct {
 	name, text string
 	settings   map[string]any
@@ -36,7 +37,12 @@ func (f *Files) reader(objects []*unstructured.Unstructured, namespace string) *
 	if f == nil {
 		f = &Files{}
 	}
-	return &reader{Files: f, namespace: namespace, objects: objects, set: Set{Places: map[ID]Place{}, coarsePlaces: map[ID]Place{}}}
+	return &reader{
+		Files:     f,
+		namespace: namespace,
+		objects:   objects,
+		set:       Set{Places: map[ID]Place{}, coarsePlaces: map[ID]Place{}},
+	}
 }
 
 // decodeERB is DecodeERB for a caller that only reads the result.
@@ -76,8 +82,8 @@ func (f *Files) newFile(name, text string) *configFile {
 	return file
 }
 
-// withoutDisabled returns a copy in which the maps with enabled: false are empty. The chart writes the default address of a component
-// there all the same.
+// withoutDisabled returns a copy in which the maps with enabled: false are empty. The chart writes
+// the default address of a component there all the same.
 func withoutDisabled(section map[string]any) map[string]any {
 	if section["enabled"] == false {
 		return map[string]any{}

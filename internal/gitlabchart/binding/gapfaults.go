@@ -13,7 +13,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Choices tells what the user of a release has written from what defaults have produced. settings.Choices implements it.
+// Choices tells what the user of a release has written from what defaults have produced.
+// settings.Choices implements it.
 type Choices interface {
 	// At returns the origin of the first of some dotted paths that the user has set.
 	At(paths ...string) (values.Origin, bool)
@@ -24,7 +25,8 @@ type Choices interface {
 // maxGaps bounds the findings of one release.
 const maxGaps = 20
 
-// advice is what is said about a gap, and the values that the finding stands at: the first of them that the user has set.
+// advice is what is said about a gap, and the values that the finding stands at: the first of them
+// that the user has set.
 type advice struct {
 	problem string
 	// remedies are alternatives.
@@ -32,20 +34,35 @@ type advice struct {
 	at       string
 }
 
-// NotProvided reports what the pods of a release are told to use, where only a default names it and nothing provides it. Field takes
-// the findings that no value causes.
-func (f *Files) NotProvided(objects []*unstructured.Unstructured, release object.ReleaseKey, chosen Choices, field string) []finding.Fault {
+// NotProvided reports what the pods of a release are told to use, where only a default names it and
+// nothing provides it. Field takes the findings that no value causes.
+func (f *Files) NotProvided(
+	objects []*unstructured.Unstructured,
+	release object.ReleaseKey,
+	chosen Choices,
+	field string,
+) []finding.Fault {
 	var out []finding.Fault
 	whole := slices.ContainsFunc(objects, func(u *unstructured.Unstructured) bool {
 		return u.GetKind() == "Service" && layout.ComponentOf(u) == layout.Webservice
 	})
 	for _, g := range f.reader(objects, release.Namespace).gaps() {
 		id := finding.Digest(string(g.kind) + "/" + g.name)
-		if len(out) == maxGaps || g.isChosen(release.Name, chosen) || slices.ContainsFunc(out, func(f finding.Fault) bool { return f.Value == id }) {
+		if len(out) == maxGaps || g.isChosen(release.Name, chosen) ||
+			slices.ContainsFunc(out, func(f finding.Fault) bool {
+				return f.Value == id
+			}) {
 			continue
 		}
+
 		a := g.advice(release.Name, chosen)
-		f := finding.Fault{Severity: finding.Warning, Code: finding.NotProvided, Field: field, Message: a.problem, Value: id}
+		f := finding.Fault{
+			Severity: finding.Warning,
+			Code:     finding.NotProvided,
+			Field:    field,
+			Message:  a.problem,
+			Value:    id,
+		}
 		for _, remedy := range a.remedies {
 			f = f.Advise(remedy)
 		}
@@ -58,11 +75,13 @@ func (f *Files) NotProvided(objects []*unstructured.Unstructured, release object
 			f = f.At(origin)
 		} else if a.at == "postgresql.install" || a.at == "redis.install" {
 			continue // A published chart either has that server by default, or refuses to render without one.
-		} else if !whole && (g.kind == gapService && a.at != "" || slices.Contains([]string{gitalyOnDisk, gitalyPod, registryTokens}, g.name)) {
+		} else if !whole && ((g.kind == gapService && a.at != "") || slices.Contains([]string{gitalyOnDisk, gitalyPod, registryTokens}, g.name)) {
 			continue // No value has caused it, and this is not a chart that we know.
 		}
+
 		out = append(out, f)
 	}
+
 	return out
 }
 
@@ -71,13 +90,14 @@ func (g gap) isChosen(release string, chosen Choices) bool {
 	if _, named := chosen.Naming(g.written); named {
 		return true
 	}
+
 	switch {
 	case g.kind == gapService:
 		// The chart puts the name of the release before its own names, and before a serviceName of the user.
 		component, own := strings.CutPrefix(g.name, release+"-")
 		_, known := serviceAdvice()[component]
 		_, named := chosen.Naming(component)
-		return !own || named && !known
+		return !own || (named && !known)
 	case g.name == backupsWithoutAny || g.name == layout.SecretsFolder+layout.S3cmdSettings:
 		_, named := chosen.At("gitlab.toolbox.backups.objectStorage.config.secret")
 		return named
@@ -85,12 +105,17 @@ func (g gap) isChosen(release string, chosen Choices) bool {
 		_, named := chosen.At("registry.storage.secret")
 		return named
 	case g.kind == gapServer && g.name == praefectDatabase:
-		_, prepared := chosen.At("global.praefect.psql.host", "global.praefect.psql.dbName", "global.praefect.dbSecret.secret")
+		_, prepared := chosen.At(
+			"global.praefect.psql.host",
+			"global.praefect.psql.dbName",
+			"global.praefect.dbSecret.secret",
+		)
 		return prepared
 	case g.kind == gapServer && g.name == registryTokens:
 		_, elsewhere := chosen.At("registry.authEndpoint")
 		return elsewhere
 	}
+
 	return false
 }
 
@@ -148,7 +173,13 @@ func (g gap) advice(release string, chosen Choices) advice {
 				"name another registry in global.registry.api.host",
 			}
 		}
-		a.problem = fmt.Sprintf("%s connects to Service %q, which the release does not have%s", g.client, g.name, a.problem)
+
+		a.problem = fmt.Sprintf(
+			"%s connects to Service %q, which the release does not have%s",
+			g.client,
+			g.name,
+			a.problem,
+		)
 		return a
 	case gapFile:
 		a := advice{
@@ -166,6 +197,7 @@ func (g gap) advice(release string, chosen Choices) advice {
 		return a
 	case gapStore, gapServer:
 	}
+
 	const pagesRemedy = "keep global.pages.objectStore.enabled on, and name a connection there or in global.appConfig.object_store"
 	return map[string]advice{
 		uploadsOnDisk: {

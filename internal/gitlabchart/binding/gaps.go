@@ -56,6 +56,7 @@ func (r *reader) gaps() []gap {
 			out = append(out, gap{gapService, a.Service, a.Client, a.Host})
 		}
 	}
+
 	for _, c := range clients {
 		for _, file := range c.reads() {
 			if !c.has(file) {
@@ -63,13 +64,16 @@ func (r *reader) gaps() []gap {
 			}
 		}
 	}
+
 	return slices.Concat(out, r.storeGaps(clients), r.serverGaps())
 }
 
 var (
 	namedFile = regexp.MustCompile(`^(/etc/gitlab/[\w./-]+)$`)
 	// readFile matches a tag of ERB that prints a file, whether it exists or not.
-	readFile = regexp.MustCompile(`<%= ?(?:ERB::Util::url_encode\()?(?:File\.read|YAML\.load_file)\(["'](/etc/gitlab/[\w./-]+)["']\)`)
+	readFile = regexp.MustCompile(
+		`<%= ?(?:ERB::Util::url_encode\()?(?:File\.read|YAML\.load_file)\(["'](/etc/gitlab/[\w./-]+)["']\)`,
+	)
 )
 
 // reads returns the files of Secrets that the containers of the pod read.
@@ -87,10 +91,12 @@ func (c client) reads() []string {
 		for _, word := range values.All[string]([]any{container.Spec["command"], container.Spec["args"]}, nil) {
 			out = append(out, layout.RequiredFiles(word)...)
 		}
-		evaluates = evaluates || slices.ContainsFunc(values.MapsAt(container.Spec, "env"), func(variable map[string]any) bool {
-			return variable["name"] == "CONFIG_TEMPLATE_DIRECTORY"
-		})
+		evaluates = evaluates ||
+			slices.ContainsFunc(values.MapsAt(container.Spec, "env"), func(variable map[string]any) bool {
+				return variable["name"] == "CONFIG_TEMPLATE_DIRECTORY"
+			})
 	}
+
 	for _, file := range c.files {
 		if evaluates && strings.HasSuffix(file.name, ".erb") {
 			add(readFile, file.text)
@@ -102,11 +108,13 @@ func (c client) reads() []string {
 			}
 		}
 	}
+
 	slices.Sort(out)
 	return slices.Compact(out)
 }
 
-// has reports whether the pod may have a file. Its init container moves files between folders, so a file of that name in any volume counts.
+// has reports whether the pod may have a file. Its init container moves files between folders, so a
+// file of that name in any volume counts.
 func (c client) has(file string) bool {
 	name := path.Base(file)
 	for at, text := range values.All[string](c.pod.Spec["volumes"], nil) {
@@ -114,16 +122,21 @@ func (c client) has(file string) bool {
 			return true
 		}
 	}
+
 	for _, container := range c.pod.Containers() {
 		for _, mount := range values.MapsAt(container.Spec, "volumeMounts") {
-			if at := path.Clean(values.StringAt(mount, "mountPath")); strings.HasPrefix(at, "/etc/gitlab/") && strings.HasPrefix(file+"/", at+"/") {
+			if at := path.Clean(
+				values.StringAt(mount, "mountPath"),
+			); strings.HasPrefix(at, "/etc/gitlab/") &&
+				strings.HasPrefix(file+"/", at+"/") {
 				return true
 			}
 		}
 	}
+
 	written := regexp.MustCompile(`> *"?\S*/` + regexp.QuoteMeta(name) + `\b`)
 	return slices.ContainsFunc(c.files, func(f *configFile) bool {
-		return f.name == name || f.name == layout.ConfigureScript && written.MatchString(f.text)
+		return f.name == name || (f.name == layout.ConfigureScript && written.MatchString(f.text))
 	})
 }
 
@@ -134,9 +147,12 @@ func (r *reader) storeGaps(clients []client) []gap {
 	if places[ID{Kind: RegistryStorage}].losesData() {
 		out = append(out, gap{kind: gapStore, name: imagesOnDisk})
 	}
-	if slices.ContainsFunc(r.gitalies(), func(u *unstructured.Unstructured) bool { return repositoriesOf(u).losesData() }) {
+	if slices.ContainsFunc(r.gitalies(), func(u *unstructured.Unstructured) bool {
+		return repositoriesOf(u).losesData()
+	}) {
 		out = append(out, gap{kind: gapStore, name: gitalyOnDisk})
 	}
+
 	for _, c := range clients {
 		if c.object.GetKind() != "CronJob" || !c.backsUpWithDefaultS3cmd() || len(r.workloads("minio")) > 0 {
 			continue
@@ -151,16 +167,22 @@ func (r *reader) storeGaps(clients []client) []gap {
 			out = append(out, gap{kind: gapStore, name: backupsWithoutAny})
 		}
 	}
+
 	web := r.workloads(layout.Webservice)
 	if len(web) == 0 {
 		return out
 	}
-	if places[ID{Kind: ObjectStore, Name: "uploads"}].losesData() && volumeAt(web[0], "/srv/gitlab/public/uploads").losesData() {
+	if places[ID{
+		Kind: ObjectStore,
+		Name: "uploads",
+	}].losesData() && volumeAt(web[0], "/srv/gitlab/public/uploads").losesData() {
 		out = append(out, gap{kind: gapStore, name: uploadsOnDisk})
 	}
+
 	settings := table(r.decode(layout.Webservice, layout.RailsSettings), "production")
 	pages := table(settings, "pages")
-	inBucket := values.At(pages, "object_store", "enabled") == true || values.At(settings, "object_store", "objects", "pages", "bucket") != nil
+	inBucket := values.At(pages, "object_store", "enabled") == true ||
+		values.At(settings, "object_store", "objects", "pages", "bucket") != nil
 	switch local := table(pages, "local_store"); {
 	case pages["enabled"] != true || inBucket:
 	case local["enabled"] == false:
@@ -168,6 +190,7 @@ func (r *reader) storeGaps(clients []client) []gap {
 	case volumeAt(web[0], cmp.Or(values.StringAt(local, "path"), "/srv/gitlab/shared/pages")).losesData():
 		out = append(out, gap{kind: gapStore, name: pagesOnDisk})
 	}
+
 	return out
 }
 
@@ -186,19 +209,25 @@ func (r *reader) serverGaps() []gap {
 	if r.text(layout.Praefect, layout.PraefectSettings) != "" { // The chart creates no database or user for it.
 		out = append(out, gap{kind: gapServer, name: praefectDatabase})
 	}
+
 	settings := table(r.decode(layout.Webservice, layout.RailsSettings), "production")
-	if at := address(values.StringAt(settings, "openbao", "url")); at.Host != "" && len(r.workloads(layout.OpenBao)) == 0 {
+	if at := address(
+		values.StringAt(settings, "openbao", "url"),
+	); at.Host != "" &&
+		len(r.workloads(layout.OpenBao)) == 0 {
 		out = append(out, gap{kind: gapServer, name: openBaoServer, written: at.Hostname()})
 	}
 	if values.At(settings, "registry", "enabled") == false && len(r.workloads(layout.Registry)) > 0 {
 		out = append(out, gap{kind: gapServer, name: registryTokens})
 	}
+
 	for _, storage := range table(settings, "repositories", "storages") {
 		at := address(values.StringAt(storage, "gitaly_address"))
 		if pod := r.ownPod(at.Hostname()); pod != "" && r.renamed(pod) {
 			out = append(out, gap{kind: gapServer, name: gitalyPod, written: at.Hostname()})
 		}
 	}
+
 	return out
 }
 
@@ -216,10 +245,11 @@ var (
 	certificateName = regexp.MustCompile(`\bcertname=(\S+)`)
 )
 
-// Mounts lists the Secrets that pods need, and that the release neither renders nor generates. Generates says whether it generates
-// any: without that, the user creates all of them.
+// Mounts lists the Secrets that pods need, and that the release neither renders nor generates.
+// Generates says whether it generates any: without that, the user creates all of them.
 func (f *Files) Mounts(objects []*unstructured.Unstructured, namespace string) (mounts []Mount, generates bool) {
-	clients, known := f.reader(objects, namespace).clients(), references.NewTable()
+	clients := f.reader(objects, namespace).clients()
+	known := references.NewTable()
 	provided := map[string]bool{}
 	for _, u := range objects {
 		generates = generates || u.GetKind() == "GitLabSecrets"
@@ -227,11 +257,13 @@ func (f *Files) Mounts(objects []*unstructured.Unstructured, namespace string) (
 			provided[p.Name] = provided[p.Name] || p.Kind == "Secret"
 		}
 	}
+
 	for _, c := range clients {
 		for _, name := range c.createdSecrets() {
 			provided[name], generates = true, true
 		}
 	}
+
 	index := map[string]int{}
 	for _, c := range clients {
 		for _, need := range references.PodSecrets(c.object) {
@@ -249,6 +281,7 @@ func (f *Files) Mounts(objects []*unstructured.Unstructured, namespace string) (
 			}
 		}
 	}
+
 	return mounts, generates
 }
 
@@ -257,13 +290,16 @@ func (c client) createdSecrets() []string {
 	if c.object.GetKind() != "Job" {
 		return nil
 	}
+
 	var scripts, out []string
 	for _, file := range c.files {
 		scripts = append(scripts, file.text)
 	}
+
 	for _, text := range values.All[string](c.pod.Spec["containers"], nil) {
 		scripts = append(scripts, text)
 	}
+
 	for _, script := range scripts {
 		if !strings.Contains(script, "create secret") {
 			continue
@@ -273,5 +309,6 @@ func (c client) createdSecrets() []string {
 			out = append(out, name[1]+"-ca", name[1]+"-chain")
 		}
 	}
+
 	return out
 }

@@ -22,11 +22,17 @@ func (r *reader) readStorage(name, text string) {
 		r.set.coarsePlaces[ID{Kind: GitalyStorage, Name: name}] = r.gitaly(name, at)
 		at.Host = target
 	}
+
 	r.add(GitalyStorage, name, r.gitaly(name, at))
 	if at.Host == "" {
 		return
 	}
-	r.add(gitalyEndpoint, name, Place{Type: typeEndpoint, Host: r.host(at.Hostname()), TLS: strings.HasSuffix(at.Scheme, "tls")})
+
+	r.add(gitalyEndpoint, name, Place{
+		Type: typeEndpoint,
+		Host: r.host(at.Hostname()),
+		TLS:  strings.HasSuffix(at.Scheme, "tls"),
+	})
 }
 
 // gitaly returns the node behind the address of a storage.
@@ -47,6 +53,7 @@ func (r *reader) gitaly(storage string, at url.URL) Place {
 	case slices.Contains([]string{"", "8075", "8076"}, at.Port()):
 		return Place{Type: typeAddress, Host: r.host(host)}
 	}
+
 	return Place{Type: typeAddress, Host: r.host(host) + ":" + at.Port()}
 }
 
@@ -62,7 +69,9 @@ func (r *reader) ownPod(host string) string {
 // renamed reports whether the release has a Gitaly, and none that a pod belongs to.
 func (r *reader) renamed(pod string) bool {
 	all := r.gitalies()
-	return len(all) > 0 && !slices.ContainsFunc(all, func(u *unstructured.Unstructured) bool { return u.GetName() == pod[:strings.LastIndex(pod, "-")] })
+	return len(all) > 0 && !slices.ContainsFunc(all, func(u *unstructured.Unstructured) bool {
+		return u.GetName() == pod[:strings.LastIndex(pod, "-")]
+	})
 }
 
 // sameGitaly recognises TLS being turned on or off, which moves a storage to another port of its host.
@@ -70,23 +79,30 @@ func sameGitaly(c Change, before, after Set) bool {
 	if c.From.Type != typeAddress || c.To.Type != typeAddress {
 		return false
 	}
+
 	usual := strings.NewReplacer(":9999\n", "", ":3305\n", ":2305", "\n", "")
-	from, to := usual.Replace(c.From.Host+"\n"), usual.Replace(c.To.Host+"\n")
+	from := usual.Replace(c.From.Host + "\n")
+	to := usual.Replace(c.To.Host + "\n")
 	if from == to {
 		return true
 	}
+
 	id := ID{Kind: gitalyEndpoint, Name: c.Name}
-	old, next := before.Places[id], after.Places[id]
-	if old.Host == "" || old.Host != next.Host || old.TLS == next.TLS || !strings.HasPrefix(from, old.Host) || !strings.HasPrefix(to, old.Host) {
+	old := before.Places[id]
+	next := after.Places[id]
+	if old.Host == "" || old.Host != next.Host || old.TLS == next.TLS || !strings.HasPrefix(from, old.Host) ||
+		!strings.HasPrefix(to, old.Host) {
 		return false
 	}
+
 	// From Gitaly's port to Praefect's, or back, is another server.
 	known := []string{old.Host, old.Host + ":2305"}
 	return !slices.Contains(known, from) || !slices.Contains(known, to)
 }
 
-// ReportsRenameOf reports whether a StatefulSet that the set no longer has is a Gitaly whose loss Compare reports, as a storage
-// that gets another pod. A second finding would ask for a second acceptance.
+// ReportsRenameOf reports whether a StatefulSet that the set no longer has is a Gitaly whose loss
+// Compare reports, as a storage that gets another pod. A second finding would ask for a second
+// acceptance.
 func (s Set) ReportsRenameOf(removed *unstructured.Unstructured) bool {
 	r := reader{objects: []*unstructured.Unstructured{removed}}
 	if len(r.gitalies()) == 0 {

@@ -96,7 +96,19 @@ func (p Place) SecretName() string {
 
 // Fields returns the texts that identify the place.
 func (p Place) Fields() []string {
-	return []string{p.Name, p.Namespace, p.Key, p.Folder, p.Host, p.Port, p.Database, p.Nodes, p.Provider, p.PreviousName, p.PreviousKey}
+	return []string{
+		p.Name,
+		p.Namespace,
+		p.Key,
+		p.Folder,
+		p.Host,
+		p.Port,
+		p.Database,
+		p.Nodes,
+		p.Provider,
+		p.PreviousName,
+		p.PreviousKey,
+	}
 }
 
 // losesData reports whether nothing that is written there lasts.
@@ -140,6 +152,7 @@ func (p Place) String() string {
 	case p.TLS:
 		return text + " with TLS"
 	}
+
 	return text
 }
 

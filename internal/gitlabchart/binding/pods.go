@@ -32,7 +32,9 @@ func (r *reader) workloads(apps ...string) []*unstructured.Unstructured {
 }
 
 func (r *reader) jobs(app string) []*unstructured.Unstructured {
-	return slices.DeleteFunc(slices.Clone(r.objects), func(u *unstructured.Unstructured) bool { return u.GetKind() != "Job" || layout.ComponentOf(u) != app })
+	return slices.DeleteFunc(slices.Clone(r.objects), func(u *unstructured.Unstructured) bool {
+		return u.GetKind() != "Job" || layout.ComponentOf(u) != app
+	})
 }
 
 // configMapsOf returns the names of the ConfigMaps in the volumes of some workloads.
@@ -110,17 +112,21 @@ func (r *reader) readPods() {
 			r.add(row.kind, "", Place{Type: typeSecret, Name: file.Secret})
 		}
 	}
+
 	for _, u := range r.gitalies() {
 		r.add(Volume, u.GetName(), repositoriesOf(u))
 	}
+
 	if file, found := r.secret(layout.SecretFile.IsBackupStore, layout.Toolbox); found {
 		r.add(ObjectStore, backups, secretKey(file))
 	}
+
 	for app, folder := range map[string]string{"minio": "/export", "postgresql": "/bitnami/postgresql"} {
 		for _, u := range r.workloads(app) {
 			r.add(Volume, u.GetName(), volumeAt(u, folder))
 		}
 	}
+
 	for _, u := range r.workloads(layout.Toolbox) {
 		pod, _ := references.PodOf(u)
 		for _, container := range values.MapsAt(pod.Spec, "containers") {
@@ -136,7 +142,8 @@ func (r *reader) readPods() {
 // backups is the name of the toolbox's bucket and store.
 const backups = "backups"
 
-// repositoriesOf returns the volume of a Gitaly's repositories. It is zero if the pods mount their claim at a path that we do not know.
+// repositoriesOf returns the volume of a Gitaly's repositories. It is zero if the pods mount their
+// claim at a path that we do not know.
 func repositoriesOf(gitaly *unstructured.Unstructured) Place {
 	place := volumeAt(gitaly, layout.RepositoriesFolder)
 	if !place.losesData() {
@@ -144,7 +151,9 @@ func repositoriesOf(gitaly *unstructured.Unstructured) Place {
 	}
 	mounts := values.MapsAt(containerOf(gitaly, "containers", layout.Gitaly), "volumeMounts")
 	for _, claim := range values.MapsAt(gitaly.Object, "spec", "volumeClaimTemplates") {
-		if slices.ContainsFunc(mounts, func(mount map[string]any) bool { return mount["name"] == values.StringAt(claim, "metadata", "name") }) {
+		if slices.ContainsFunc(mounts, func(mount map[string]any) bool {
+			return mount["name"] == values.StringAt(claim, "metadata", "name")
+		}) {
 			return Place{}
 		}
 	}
@@ -158,17 +167,21 @@ func volumeAt(u *unstructured.Unstructured, folder string) Place {
 	for _, container := range values.MapsAt(pod.Spec, "containers") {
 		for _, m := range values.MapsAt(container, "volumeMounts") {
 			at := values.StringAt(m, "mountPath")
-			if strings.HasPrefix(folder+"/", strings.TrimSuffix(at, "/")+"/") && len(at) > len(values.StringAt(mount, "mountPath")) {
+			if strings.HasPrefix(folder+"/", strings.TrimSuffix(at, "/")+"/") &&
+				len(at) > len(values.StringAt(mount, "mountPath")) {
 				mount = m
 			}
 		}
 	}
-	name, subPath := values.StringAt(mount, "name"), values.StringAt(mount, "subPath")
+
+	name := values.StringAt(mount, "name")
+	subPath := values.StringAt(mount, "subPath")
 	for _, claim := range values.MapsAt(u.Object, "spec", "volumeClaimTemplates") {
 		if values.StringAt(claim, "metadata", "name") == name {
 			return Place{Type: typeClaimTemplate, Name: name, Folder: subPath}
 		}
 	}
+
 	for _, volume := range values.MapsAt(pod.Spec, "volumes") {
 		if _, temporary := volume["emptyDir"]; volume["name"] != name || temporary || len(volume) == 1 {
 			continue
@@ -178,5 +191,6 @@ func volumeAt(u *unstructured.Unstructured, folder string) Place {
 		}
 		return Place{Type: typeVolume, Name: name, Folder: subPath}
 	}
+
 	return Place{Type: typePodDisk}
 }

@@ -14,14 +14,17 @@ import (
 // readRails finds the storages, buckets and databases in the configuration of Rails.
 func (r *reader) readRails() {
 	app := "" // Any component, for ConfigMaps without labels.
-	if i := slices.IndexFunc(railsApps(), func(app string) bool { return r.text(app, layout.RailsSettings) != "" }); i >= 0 {
+	i := slices.IndexFunc(railsApps(), func(app string) bool { return r.text(app, layout.RailsSettings) != "" })
+	if i >= 0 {
 		app = railsApps()[i]
 	}
+
 	settings := table(r.decode(app, layout.RailsSettings), "production")
 	r.hasRailsSettings = len(settings) > 0
 	for name, storage := range table(settings, "repositories", "storages") {
 		r.readStorage(name, values.StringAt(storage, "gitaly_address"))
 	}
+
 	r.readStores(settings)
 	r.readLDAP(settings)
 	r.readRedis(app)
@@ -61,6 +64,7 @@ func (r *reader) readStores(settings map[string]any) {
 		if values.At(section, "enabled") == false && name != "uploads" { // GitLab always takes uploads.
 			continue
 		}
+
 		own := table(section, "object_store")
 		switch bucket := values.At(common, "objects", name, "bucket"); {
 		case own["connection"] != nil && own["enabled"] != false:
@@ -70,7 +74,10 @@ func (r *reader) readStores(settings map[string]any) {
 			r.add(Bucket, name, named(references.Text(bucket)))
 			r.add(ObjectStore, name, r.connection(common["connection"]))
 		case values.At(section, "local_store", "enabled") == true:
-			r.add(ObjectStore, name, Place{Type: typeLocalStore, Folder: values.StringAt(section, "local_store", "path")})
+			r.add(ObjectStore, name, Place{
+				Type:   typeLocalStore,
+				Folder: values.StringAt(section, "local_store", "path"),
+			})
 			r.set.coarsePlaces[ID{Kind: ObjectStore, Name: name}] = Place{Type: typeLocalStore}
 		case name == "uploads" || name == "pages":
 			r.add(ObjectStore, name, Place{Type: typePodDisk})
@@ -92,11 +99,13 @@ func (r *reader) connection(value any) Place {
 
 var environmentLine = regexp.MustCompile(`(?m)^\s*env=(\S+)$`)
 
-// readEnvironment finds the section of secrets.yml that keys are generated for. The chart's Job replaces the whole file if that is missing.
+// readEnvironment finds the section of secrets.yml that keys are generated for. The chart's Job
+// replaces the whole file if that is missing.
 func (r *reader) readEnvironment() {
 	if line := environmentLine.FindStringSubmatch(r.text("", layout.SecretsScript)); line != nil {
 		r.add(RailsEnvironment, "", named(line[1]))
 	}
+
 	for _, u := range r.objects {
 		if u.GetKind() != "GitLabSecrets" {
 			continue

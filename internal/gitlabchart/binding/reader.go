@@ -73,12 +73,14 @@ func (r *reader) text(app, file string) string {
 			others = append(others, u)
 		}
 	}
+
 	// Flux's commonMetadata can replace the labels of an object, but not those of its pods.
 	for _, u := range others {
 		if slices.Contains(configMapsOf(slices.Concat(r.workloads(app), r.jobs(app))), u.GetName()) {
 			return values.StringAt(u.Object, "data", file)
 		}
 	}
+
 	return ""
 }
 
@@ -101,7 +103,8 @@ var (
 // loaded stands in a decoded file before the path of a file that a container loads in its place.
 const loaded = "loaded-from:"
 
-// DecodeERB decodes a YAML file that a container completes when it starts, with ERB or gomplate. What that prints becomes a word.
+// DecodeERB decodes a YAML file that a container completes when it starts, with ERB or gomplate.
+// What that prints becomes a word.
 func DecodeERB(text string) (map[string]any, error) {
 	if strings.Contains(text, "{%") {
 		text = actionLine.ReplaceAllString(text, "")
@@ -141,7 +144,12 @@ func (r *reader) database(host, port, name any) Place {
 	if references.Text(host) == "" {
 		return Place{}
 	}
-	return Place{Type: typeServer, Host: r.host(references.Text(host)), Port: cmp.Or(references.Text(port), "5432"), Database: references.Text(name)}
+	return Place{
+		Type:     typeServer,
+		Host:     r.host(references.Text(host)),
+		Port:     cmp.Or(references.Text(port), "5432"),
+		Database: references.Text(name),
+	}
 }
 
 // address takes a URL apart. It is empty for one that does not parse.

@@ -12,11 +12,12 @@ const (
 	entrySize = 256
 )
 
-// Recent keeps Files between requests, since an edit of an instance changes few of its files. It is safe for concurrent use, and nil
-// keeps nothing.
+// Recent keeps Files between requests, since an edit of an instance changes few of its files. It is
+// safe for concurrent use, and nil keeps nothing.
 type Recent struct{ files atomic.Pointer[Files] }
 
-// Borrow returns the Files for a request, and a function to call at its end. That forgets them all once they are too large.
+// Borrow returns the Files for a request, and a function to call at its end. That forgets them all
+// once they are too large.
 func (r *Recent) Borrow() (files *Files, done func()) {
 	files = &Files{}
 	if r == nil {

@@ -31,21 +31,25 @@ func (s Set) MarshalJSON() ([]byte, error) {
 	return text, nil
 }
 
-// ParseSet reads what MarshalJSON wrote, or the descriptions that earlier operators stored. It is empty for anything else.
+// ParseSet reads what MarshalJSON wrote, or the descriptions that earlier operators stored. It is
+// empty for anything else.
 func ParseSet(text []byte) Set {
 	var described map[string]string
 	if json.Unmarshal(text, &described) == nil {
 		return parseDescriptions(described)
 	}
+
 	var stored storedSet
 	if json.Unmarshal(text, &stored) != nil {
 		return Set{}
 	}
+
 	set := Set{Places: map[ID]Place{}, coarse: stored.Coarse}
 	for _, b := range stored.Bindings {
 		if !b.Place.IsZero() {
 			set.Places[b.ID] = b.Place
 		}
 	}
+
 	return set
 }

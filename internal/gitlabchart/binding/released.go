@@ -12,7 +12,8 @@ import (
 // This file has the words with which releases up to 14ee4862 stored bindings. They must never change: records have them, and the
 // values of AnnotationAccept in users' repositories are digests of them. Messages use Place.String instead.
 
-// wording is one form of a released description. In its text, {FIELD} stands for a field, and {"FIELD"} for a quoted one.
+// wording is one form of a released description. In its text, {FIELD} stands for a field, and
+// {"FIELD"} for a quoted one.
 type wording struct {
 	kinds   []Kind
 	base    Place
@@ -94,16 +95,27 @@ func releasedWordings() wordings {
 
 func (p *Place) field(name string) *string {
 	return map[string]*string{
-		"name": &p.Name, "namespace": &p.Namespace, "key": &p.Key, "folder": &p.Folder, "host": &p.Host, "port": &p.Port, "database": &p.Database,
-		"nodes": &p.Nodes, "provider": &p.Provider, "previousName": &p.PreviousName, "previousKey": &p.PreviousKey,
+		"name":         &p.Name,
+		"namespace":    &p.Namespace,
+		"key":          &p.Key,
+		"folder":       &p.Folder,
+		"host":         &p.Host,
+		"port":         &p.Port,
+		"database":     &p.Database,
+		"nodes":        &p.Nodes,
+		"provider":     &p.Provider,
+		"previousName": &p.PreviousName,
+		"previousKey":  &p.PreviousKey,
 	}[name]
 }
 
 func (w wording) parse(text string) (Place, bool) {
-	found, place := w.pattern.FindStringSubmatch(text), w.base
+	found := w.pattern.FindStringSubmatch(text)
+	place := w.base
 	if found == nil {
 		return Place{}, false
 	}
+
 	for i, field := range placeholder.FindAllStringSubmatch(w.text, -1) {
 		value := found[i+1]
 		if unquoted, err := strconv.Unquote(value); field[1] != "" && err == nil {
@@ -111,6 +123,7 @@ func (w wording) parse(text string) (Place, bool) {
 		}
 		*place.field(field[2]) = value
 	}
+
 	place.Nodes = strings.ReplaceAll(place.Nodes, ", ", ",")
 	return place, true
 }
@@ -129,7 +142,7 @@ func (w wording) format(place Place) string {
 // parsePlace reads a released description.
 func (all wordings) parsePlace(kind Kind, text string) Place {
 	for _, w := range all {
-		if text == "" || len(w.kinds) > 0 && !slices.Contains(w.kinds, kind) {
+		if text == "" || (len(w.kinds) > 0 && !slices.Contains(w.kinds, kind)) {
 			continue
 		}
 		if place, fits := w.parse(text); fits {
@@ -139,7 +152,8 @@ func (all wordings) parsePlace(kind Kind, text string) Place {
 	return Place{}
 }
 
-// describe is the inverse of parsePlace: the shortest wording that has every field. A place without one is told apart by its fields.
+// describe is the inverse of parsePlace: the shortest wording that has every field. A place without
+// one is told apart by its fields.
 func (all wordings) describe(p Place) string {
 	var texts []string
 	for _, w := range all {
@@ -150,18 +164,25 @@ func (all wordings) describe(p Place) string {
 			texts = append(texts, w.format(p))
 		}
 	}
+
 	switch {
 	case p.IsZero():
 		return ""
 	case len(texts) == 0:
 		return fmt.Sprintf("%s %q", p.Type, p.Fields())
 	}
+
 	return slices.MinFunc(texts, func(a, b string) int { return cmp.Compare(len(a), len(b)) })
 }
 
 // releasedComponents are the ends of the released names of databases that do not belong to Rails.
 func releasedComponents() map[string]string {
-	return map[string]string{clickHouse: " in ClickHouse", praefect: "of Praefect", registry: "of the registry", openBao: "of OpenBao"}
+	return map[string]string{
+		clickHouse: " in ClickHouse",
+		praefect:   "of Praefect",
+		registry:   "of the registry",
+		openBao:    "of OpenBao",
+	}
 }
 
 // releasedName is the part of a released key after the kind.
@@ -187,7 +208,8 @@ func parseID(key string) ID {
 	return id
 }
 
-// parseDescriptions reads a released record, which has a description for each KIND or KIND/NAME. That of bbbcee83 has no key "format".
+// parseDescriptions reads a released record, which has a description for each KIND or KIND/NAME.
+// That of bbbcee83 has no key "format".
 func parseDescriptions(described map[string]string) Set {
 	const keyFormat = "format"
 	set := Set{Places: map[ID]Place{}, coarse: described[keyFormat] == ""}

@@ -25,16 +25,20 @@ type Removal struct {
 	Data string
 }
 
-// StillUsed returns the servers that the new objects of a release are told to use, although they replace those that provided them.
+// StillUsed returns the servers that the new objects of a release are told to use, although they
+// replace those that provided them.
 func StillUsed(servers []removal.Server, after []*unstructured.Unstructured, namespace string) []Removal {
 	if len(servers) == 0 {
 		return nil
 	}
+
 	r := new(Files).reader(after, namespace)
 	for _, server := range servers {
 		r.removed = append(r.removed, server.Service.GetName())
 	}
-	addresses, places := r.addresses(r.clients()), r.Of(after, namespace)
+
+	addresses := r.addresses(r.clients())
+	places := r.Of(after, namespace)
 	var out []Removal
 	for _, server := range servers {
 		if len(r.gitalies()) > 0 && slices.ContainsFunc(server.Workloads, places.ReportsRenameOf) {
@@ -50,11 +54,13 @@ func StillUsed(servers []removal.Server, after []*unstructured.Unstructured, nam
 			out = append(out, found)
 		}
 	}
+
 	return out
 }
 
-// LeftTooLate returns the servers that held a database or objects until the very change that removes them. Where that change is an
-// upgrade to a chart without them, nothing brings them back if the data was not copied.
+// LeftTooLate returns the servers that held a database or objects until the very change that
+// removes them. Where that change is an upgrade to a chart without them, nothing brings them back
+// if the data was not copied.
 func LeftTooLate(servers []removal.Server, changes []Change) []Removal {
 	var out []Removal
 	for _, server := range servers {
@@ -62,20 +68,23 @@ func LeftTooLate(servers []removal.Server, changes []Change) []Removal {
 		for _, c := range changes {
 			database := c.Kind == Database && c.From.Host == server.Service.GetName() && c.From.Port != ""
 			// A refused change has its error.
-			if !c.Refused && (database || server.IsMinIO() && c.From.Type == typeMinIO) {
+			if !c.Refused && (database || (server.IsMinIO() && c.From.Type == typeMinIO)) {
 				byKind[c.Kind] = append(byKind[c.Kind], c)
 			}
 		}
+
 		var data []string
 		for _, kind := range []Kind{Database, ObjectStore, RegistryStorage} {
 			if len(byKind[kind]) > 0 {
 				data = append(data, rules()[kind].name(byKind[kind]))
 			}
 		}
+
 		if len(data) > 0 {
 			out = append(out, Removal{Service: server.Service.GetName(), Data: strings.Join(data, ", and ")})
 		}
 	}
+
 	return out
 }
 
@@ -93,19 +102,23 @@ func (r Removal) Fault() finding.Fault {
 		f.Remedy = "move GitLab to the new server with the running version first, and upgrade once that works"
 		return f.WithFix(r.AcceptedBy.fix("if the data is moved already", entry))
 	}
-	f.Message = "the change removes the server behind Service " + r.Service + ", which is still in the configuration of " + joinNames(r.Clients)
+	f.Message = "the change removes the server behind Service " + r.Service + ", which is still in the configuration of " + joinNames(
+		r.Clients,
+	)
 	return f.Advise("keep the server").
 		Advise("first point GitLab to another server or turn off the feature that uses it").
 		WithFix(r.AcceptedBy.fix("if the Service is provided outside the release", entry))
 }
 
-// Cause returns the path of the written value that names the server, or else of a switch of its component. It is nil without either.
+// Cause returns the path of the written value that names the server, or else of a switch of its
+// component. It is nil without either.
 func (r Removal) Cause(e values.Effective) values.Path {
 	for _, leaf := range e.Leaves() {
 		if r.Host != "" && leaf.Origin.Field != "" && values.AnyString(leaf.Value, r.isNamedBy) {
 			return leaf.Path
 		}
 	}
+
 	for component, a := range serviceAdvice() {
 		if r.Host == "" || !strings.HasSuffix(r.Service, "-"+component) {
 			continue
@@ -117,9 +130,12 @@ func (r Removal) Cause(e values.Effective) values.Path {
 			}
 		}
 	}
+
 	return nil
 }
 
 func (r Removal) isNamedBy(text string) bool {
-	return slices.Contains(strings.FieldsFunc(text, func(c rune) bool { return strings.ContainsRune(":/@ ", c) }), r.Host)
+	return slices.Contains(strings.FieldsFunc(text, func(c rune) bool {
+		return strings.ContainsRune(":/@ ", c)
+	}), r.Host)
 }

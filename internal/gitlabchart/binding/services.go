@@ -13,9 +13,11 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// readPraefect finds the virtual storages, their nodes and the database. The file is a template, which no TOML parser reads.
+// readPraefect finds the virtual storages, their nodes and the database. The file is a template,
+// which no TOML parser reads.
 func (r *reader) readPraefect() {
-	section, database := "", map[string]string{}
+	section := ""
+	database := map[string]string{}
 	for line := range strings.Lines(r.text(layout.Praefect, layout.PraefectSettings)) {
 		line = strings.TrimSpace(line)
 		name, value, _ := strings.Cut(line, " = ")
@@ -31,15 +33,18 @@ func (r *reader) readPraefect() {
 			database[name] = value
 		}
 	}
+
 	r.addPlace(databaseOf(praefect, ""), r.database(database["host"], database["port"], database["dbname"]))
 }
 
 // readRegistry finds where the images and their metadata are.
 func (r *reader) readRegistry() {
-	settings, pods := r.decode(layout.Registry, layout.RegistrySettings), r.workloads(layout.Registry)
+	settings := r.decode(layout.Registry, layout.RegistrySettings)
+	pods := r.workloads(layout.Registry)
 	if len(settings) == 0 || len(pods) == 0 {
 		return
 	}
+
 	secret, hasSecret := r.secret(layout.SecretFile.IsRegistryStorage, layout.Registry)
 	switch storage := table(settings, "storage"); {
 	case hasSecret:
@@ -52,10 +57,12 @@ func (r *reader) readRegistry() {
 	case len(storage) > 0 && storage["gcs"] == nil && storage["azure"] == nil && storage["s3_v2"] == nil && storage["azure_v2"] == nil:
 		r.add(RegistryStorage, "", Place{Type: typeNoStorage})
 	}
+
 	db := table(settings, "database")
 	if asked := r.value("registry.database.enabled"); db["enabled"] == nil && (asked == true || asked == "prefer") {
 		return // The chart configures it in a way that we do not know.
 	}
+
 	switch fmt.Sprint(db["enabled"]) {
 	case "true":
 		r.add(RegistryMetadata, "", Place{Type: typeInDatabase})
@@ -65,6 +72,7 @@ func (r *reader) readRegistry() {
 		r.add(RegistryMetadata, "", Place{Type: typeInStorage})
 		return
 	}
+
 	r.addPlace(databaseOf(registry, ""), r.database(db["host"], db["port"], db["dbname"]))
 }
 
@@ -77,7 +85,8 @@ func (r *reader) readOpenBao() {
 	seals := table(settings, "seal")
 	for _, kind := range slices.Sorted(maps.Keys(seals)) {
 		key := func(which string) (id, file string) {
-			if written := values.StringAt(seals[kind], which+"_key"); strings.HasPrefix(written, "file://") { // Anything else is the key itself.
+			written := values.StringAt(seals[kind], which+"_key")
+			if strings.HasPrefix(written, "file://") { // Anything else is the key itself.
 				file = path.Base(written)
 			}
 			return values.StringAt(seals[kind], which+"_key_id") + values.StringAt(seals[kind], "kms_key_id"), file
@@ -87,6 +96,7 @@ func (r *reader) readOpenBao() {
 		if values.StringAt(seals[kind], "previous_key_id") != "" {
 			place.PreviousName, place.PreviousKey = key("previous")
 		}
+
 		r.add(Seal, "", place)
 		for _, which := range []string{"current", "previous"} {
 			if file, isFile := strings.CutPrefix(values.StringAt(seals[kind], which+"_key"), "file://"); isFile {
@@ -97,13 +107,14 @@ func (r *reader) readOpenBao() {
 	}
 }
 
-// serverAddress takes a URL with credentials apart. It is empty where a password with a slash would be taken for the path.
+// serverAddress takes a URL with credentials apart. It is empty where a password with a slash would
+// be taken for the path.
 func serverAddress(text string) url.URL {
 	at := address(text)
 	query, _, found := strings.Cut(at.RawQuery, "@")
 	// As in /database?user=name@server, which Azure asks for.
 	inParameter := at.Path != "" && strings.Contains(query, "=")
-	if strings.Contains(at.Path+at.Fragment, "@") || found && !inParameter {
+	if strings.Contains(at.Path+at.Fragment, "@") || (found && !inParameter) {
 		return url.URL{}
 	}
 	return at

@@ -14,7 +14,7 @@ const PoolerRemedy = "set GITLAB_BACKUP_PGHOST and GITLAB_BACKUP_PGPORT in gitla
 
 // IsBackupCronJob reports whether an object is the chart's backup CronJob. The toolbox has other CronJobs too.
 func IsBackupCronJob(o *unstructured.Unstructured) bool {
-	if o.GetKind() != "CronJob" || o.GetLabels()[LabelComponent] != Toolbox && ComponentOf(o) != Toolbox {
+	if o.GetKind() != "CronJob" || (o.GetLabels()[LabelComponent] != Toolbox && ComponentOf(o) != Toolbox) {
 		return false
 	}
 	_, calls := BackupArgs(Script(CommandOf(scheduledContainer(o))))

@@ -1,5 +1,6 @@
-// Package layout knows what is private to GitLab's chart: the labels, containers, files and volumes that it renders, and the shell text
-// of its pods. Unlike the chart's values, these change without notice. binding.Files.NotUnderstood reports those that a render lacks.
+// Package layout knows what is private to GitLab's chart: the labels, containers, files and volumes
+// that it renders, and the shell text of its pods. Unlike the chart's values, these change without
+// notice. binding.Files.NotUnderstood reports those that a render lacks.
 package layout
 
 import (
@@ -39,7 +40,8 @@ const (
 	RegistrySettings   = "config.yml.tpl"
 	PraefectSettings   = "config.toml.tpl"
 	OpenBaoSettings    = "config.json"
-	// ConfigureScript copies the files of Secrets to where they are read. Charts from 10.6 on begin to mount them there instead.
+	// ConfigureScript copies the files of Secrets to where they are read. Charts from 10.6 on begin
+	// to mount them there instead.
 	ConfigureScript = "configure"
 	// SecretsScript generates the Secrets, in a hook.
 	SecretsScript = "generate-secrets"

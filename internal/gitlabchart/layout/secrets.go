@@ -12,11 +12,13 @@ import (
 // SecretFile is a Secret in a volume of a pod, or one key of it.
 type SecretFile struct {
 	Volume, Secret string
-	// Key and Path are empty for a whole Secret. Path is where a container mounts the key by itself, or else its path in the volume.
+	// Key and Path are empty for a whole Secret. Path is where a container mounts the key by
+	// itself, or else its path in the volume.
 	Key, Path string
 }
 
-// SecretFiles follows the files in the spec of a pod to their Secrets and keys. A key can be in the list under several paths.
+// SecretFiles follows the files in the spec of a pod to their Secrets and keys. A key can be in the
+// list under several paths.
 func SecretFiles(pod map[string]any) []SecretFile {
 	inVolumes := secretsInVolumes(pod)
 	var mounted []SecretFile
@@ -29,8 +31,8 @@ func SecretFiles(pod map[string]any) []SecretFile {
 	return append(inVolumes, mounted...)
 }
 
-// SecretFileAt returns the key that the containers of a pod read at an absolute path. If no mount leads there, an init container
-// copies the file, and keeps the path that it has in its volume.
+// SecretFileAt returns the key that the containers of a pod read at an absolute path. If no mount
+// leads there, an init container copies the file, and keeps the path that it has in its volume.
 func SecretFileAt(pod map[string]any, at string) (SecretFile, bool) {
 	inVolumes := secretsInVolumes(pod)
 	var nearest volumeMount
@@ -39,15 +41,18 @@ func SecretFileAt(pod map[string]any, at string) (SecretFile, bool) {
 			nearest = mount
 		}
 	}
+
 	below := strings.Trim(path.Join(nearest.subPath, strings.TrimPrefix(at, nearest.path)), "/")
 	if file, found := fileIn(inVolumes, nearest.volume, below); found {
 		return file, true
 	}
+
 	for _, file := range inVolumes {
 		if file.Path != "" && strings.HasSuffix(at, "/"+file.Path) {
 			return file, true
 		}
 	}
+
 	return SecretFile{}, false
 }
 
@@ -56,6 +61,7 @@ func fileIn(files []SecretFile, volume, at string) (SecretFile, bool) {
 	if at == "" {
 		return SecretFile{}, false
 	}
+
 	var whole []string
 	for _, file := range files {
 		switch {
@@ -66,9 +72,11 @@ func fileIn(files []SecretFile, volume, at string) (SecretFile, bool) {
 			whole = append(whole, file.Secret)
 		}
 	}
+
 	if len(whole) != 1 || strings.Contains(at, "/") {
 		return SecretFile{}, false
 	}
+
 	return SecretFile{Volume: volume, Secret: whole[0], Key: at, Path: at}, true
 }
 
@@ -76,7 +84,10 @@ func secretsInVolumes(pod map[string]any) []SecretFile {
 	var out []SecretFile
 	for _, volume := range values.MapsAt(pod, "volumes") {
 		for _, source := range append(values.MapsAt(volume, "projected", "sources"), volume) {
-			file := SecretFile{Volume: textAt(volume, "name"), Secret: cmp.Or(textAt(source, "secret", "name"), textAt(source, "secret", "secretName"))}
+			file := SecretFile{
+				Volume: textAt(volume, "name"),
+				Secret: cmp.Or(textAt(source, "secret", "name"), textAt(source, "secret", "secretName")),
+			}
 			items := values.MapsAt(source, "secret", "items")
 			if file.Secret != "" && len(items) == 0 {
 				out = append(out, file)
@@ -87,6 +98,7 @@ func secretsInVolumes(pod map[string]any) []SecretFile {
 			}
 		}
 	}
+
 	return out
 }
 
@@ -96,7 +108,11 @@ func mountsOf(pod map[string]any) []volumeMount {
 	var out []volumeMount
 	for _, container := range values.MapsAt(pod, "containers") {
 		for _, mount := range values.MapsAt(container, "volumeMounts") {
-			out = append(out, volumeMount{volume: textAt(mount, "name"), path: path.Clean(textAt(mount, "mountPath")), subPath: textAt(mount, "subPath")})
+			out = append(out, volumeMount{
+				volume:  textAt(mount, "name"),
+				path:    path.Clean(textAt(mount, "mountPath")),
+				subPath: textAt(mount, "subPath"),
+			})
 		}
 	}
 	return out

@@ -13,10 +13,12 @@ import (
 // BackupUtility is the toolbox's program that makes a backup.
 const BackupUtility = "backup-utility"
 
-// maxScript bounds the text that is parsed. The chart's command lines have about a hundred bytes, and values can add any script.
+// maxScript bounds the text that is parsed. The chart's command lines have about a hundred bytes,
+// and values can add any script.
 const maxScript = 16 << 10
 
-// ErrNoWait says that a toolbox does something other than set itself up and wait. It quotes nothing, since a command can hold a password.
+// ErrNoWait says that a toolbox does something other than set itself up and wait. It quotes
+// nothing, since a command can hold a password.
 var ErrNoWait = errors.New("the toolbox's command does not end in a wait, such as sleep inf")
 
 // parse returns an empty script if the text is not valid shell.
@@ -49,11 +51,13 @@ func Script(command []string) string {
 	return command[2]
 }
 
-// BackupScript returns what the command line of a toolbox does to set up its credentials, with BackupUtility in place of its final wait.
+// BackupScript returns what the command line of a toolbox does to set up its credentials, with
+// BackupUtility in place of its final wait.
 func BackupScript(command []string) (string, error) {
 	if len(command) == 0 || isWait(command) { // It sets nothing up.
 		return BackupUtility, nil
 	}
+
 	script := Script(command)
 	var wait *syntax.Stmt
 	for _, statement := range slices.Backward(parse(script).Stmts) {
@@ -66,9 +70,11 @@ func BackupScript(command []string) (string, error) {
 		}
 		break
 	}
+
 	if wait == nil {
 		return "", ErrNoWait
 	}
+
 	return script[:wait.Pos().Offset()] + BackupUtility, nil
 }
 
@@ -100,7 +106,8 @@ func onlyWaits(statement *syntax.Stmt) bool {
 	return waits
 }
 
-// commandsIn returns the words of each simple command below a node. A test in [[ ]] counts as one with the command test.
+// commandsIn returns the words of each simple command below a node. A test in [[ ]] counts as one
+// with the command test.
 func commandsIn(root syntax.Node) [][]string {
 	var out [][]string
 	syntax.Walk(root, func(node syntax.Node) bool {
@@ -137,8 +144,8 @@ func literal(word syntax.Node) string {
 	return text.String()
 }
 
-// BackupArgs returns the arguments with which a script calls BackupUtility, and false if it does not call it by that name. Only such
-// a call can be wrapped in a shell function.
+// BackupArgs returns the arguments with which a script calls BackupUtility, and false if it does
+// not call it by that name. Only such a call can be wrapped in a shell function.
 func BackupArgs(script string) ([]string, bool) {
 	for _, words := range commandsIn(parse(script)) {
 		if words[0] == BackupUtility {
@@ -148,11 +155,13 @@ func BackupArgs(script string) ([]string, bool) {
 	return nil, false
 }
 
-// RequiredFiles returns the files in SecretsFolder that a script copies without a test that they exist, and without going on after a failure.
+// RequiredFiles returns the files in SecretsFolder that a script copies without a test that they
+// exist, and without going on after a failure.
 func RequiredFiles(script string) []string {
 	if !strings.Contains(script, SecretsFolder) {
 		return nil
 	}
+
 	file := parse(script)
 	var copied, optional []string
 	syntax.Walk(file, func(node syntax.Node) bool {
@@ -170,7 +179,9 @@ func RequiredFiles(script string) []string {
 			copied = append(copied, words[:len(words)-1]...)
 		}
 	}
+
 	return slices.DeleteFunc(copied, func(word string) bool {
-		return !strings.HasPrefix(word, SecretsFolder) || strings.ContainsAny(word, "$*?") || slices.Contains(optional, word)
+		return !strings.HasPrefix(word, SecretsFolder) || strings.ContainsAny(word, "$*?") ||
+			slices.Contains(optional, word)
 	})
 }

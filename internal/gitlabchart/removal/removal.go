@@ -1,5 +1,5 @@
-// Package removal finds the servers that a change of a release takes away. The gate asks whether pods are still told to use one, and the
-// Jobs before an upgrade whether a Secret names one.
+// Package removal finds the servers that a change of a release takes away. The gate asks whether
+// pods are still told to use one, and the Jobs before an upgrade whether a Secret names one.
 package removal
 
 import (
@@ -19,7 +19,8 @@ type Server struct {
 	Workloads []*unstructured.Unstructured
 }
 
-// Servers compares the objects of a release, rendered or live, with those that replace them. The result is sorted by name.
+// Servers compares the objects of a release, rendered or live, with those that replace them. The
+// result is sorted by name.
 func Servers(before, after []*unstructured.Unstructured) []Server {
 	remaining := slices.Clone(after)
 	for _, u := range before {
@@ -27,18 +28,22 @@ func Servers(before, after []*unstructured.Unstructured) []Server {
 			remaining = append(remaining, u)
 		}
 	}
+
 	var out []Server
 	for _, service := range before {
 		if service.GetKind() != "Service" || service.GetDeletionTimestamp() != nil {
 			continue
 		}
-		server, next := Server{service, selected(service, before)}, find(remaining, service)
+		server := Server{service, selected(service, before)}
+		next := find(remaining, service)
 		// Another selector may be for pods outside the release.
-		emptied := next != nil && len(server.Workloads) > 0 && maps.Equal(selector(service), selector(next)) && len(selected(next, remaining)) == 0
+		emptied := next != nil && len(server.Workloads) > 0 && maps.Equal(selector(service), selector(next)) &&
+			len(selected(next, remaining)) == 0
 		if next == nil || emptied {
 			out = append(out, server)
 		}
 	}
+
 	slices.SortFunc(out, func(a, b Server) int { return strings.Compare(a.Service.GetName(), b.Service.GetName()) })
 	return out
 }
@@ -78,5 +83,6 @@ func selected(service *unstructured.Unstructured, objects []*unstructured.Unstru
 			out = append(out, u)
 		}
 	}
+
 	return out
 }

@@ -43,22 +43,34 @@ func buckets() []bucket {
 func bucketRules() []rule {
 	leftAtDefault := func(at string) rule {
 		return rule{
-			at: at, severity: finding.Warning, absent: true, broken: isLeftAtDefault,
-			problem: "a bucket in use keeps the chart's default name while others have names of your own, and nothing creates it",
-			remedy:  "create a bucket and name it here, or write the default name if you have that bucket", source: "chart manual, external object storage",
+			at:       at,
+			severity: finding.Warning,
+			absent:   true,
+			broken:   isLeftAtDefault,
+			problem:  "a bucket in use keeps the chart's default name while others have names of your own, and nothing creates it",
+			remedy:   "create a bucket and name it here, or write the default name if you have that bucket",
+			source:   "chart manual, external object storage",
 		}
 	}
 	return []rule{
-		leftAtDefault("global.appConfig.*.bucket"), leftAtDefault(restoreBucket), leftAtDefault(pagesBucket),
+		leftAtDefault("global.appConfig.*.bucket"),
+		leftAtDefault(restoreBucket),
+		leftAtDefault(pagesBucket),
 		{
-			at: backupBucket, severity: finding.Warning, broken: when(isBackedUp),
-			problem: "is also a bucket that backups copy, so each backup contains all earlier ones, and a restore empties the bucket",
-			remedy:  "give the backups a bucket of their own", source: "backup-utility",
+			at:       backupBucket,
+			severity: finding.Warning,
+			broken:   when(isBackedUp),
+			problem:  "is also a bucket that backups copy, so each backup contains all earlier ones, and a restore empties the bucket",
+			remedy:   "give the backups a bucket of their own",
+			source:   "backup-utility",
 		},
 		{
-			at: restoreBucket, severity: finding.Warning, broken: when(isBackedUp),
-			problem: "is also a bucket that a restore empties, so the restore deletes the copy that it has made of the old data",
-			remedy:  "name a bucket that holds nothing else", source: "backup-utility",
+			at:       restoreBucket,
+			severity: finding.Warning,
+			broken:   when(isBackedUp),
+			problem:  "is also a bucket that a restore empties, so the restore deletes the copy that it has made of the old data",
+			remedy:   "name a bucket that holds nothing else",
+			source:   "backup-utility",
 		},
 	}
 }
@@ -77,18 +89,25 @@ func (b bucket) inUse(root setting) bool {
 		configured := name.written() || backups.get("objectStorage.config").on() || backups.get("cron.enabled").on()
 		return configured && !root.get("gitlab.toolbox.enabled").off()
 	}
+
 	return true
 }
 
-// isLeftAtDefault finds a bucket that was forgotten. A private store may well have the default names, so most written names must differ.
+// isLeftAtDefault finds a bucket that was forgotten. A private store may well have the default
+// names, so most written names must differ.
 func isLeftAtDefault(s setting) (bool, string) {
-	root, path := s.release.root(), strings.Join(s.path, ".")
-	inBundledMinIO := root.get("global.minio.enabled").on() && !root.get("global.appConfig.object_store.enabled").on() && !s.sibling("connection").on()
+	root := s.release.root()
+	path := strings.Join(s.path, ".")
+	inBundledMinIO := root.get("global.minio.enabled").on() &&
+		!root.get("global.appConfig.object_store.enabled").on() &&
+		!s.sibling("connection").on()
 	if s.value == nil || s.written() || inBundledMinIO {
 		return false, ""
 	}
+
 	used := slices.DeleteFunc(buckets(), func(b bucket) bool { return !b.inUse(root) })
-	renamed, confirmed := 0, 0
+	renamed := 0
+	confirmed := 0
 	for _, b := range used {
 		name := root.get(b.at)
 		if name.written() && name.text() != b.byDefault {
@@ -97,8 +116,10 @@ func isLeftAtDefault(s setting) (bool, string) {
 			confirmed++
 		}
 	}
+
 	isUsed := slices.ContainsFunc(used, func(b bucket) bool { return b.at == path })
-	return isUsed && renamed > 1 && renamed > confirmed, "create a bucket and name it in " + path + ", or write " + s.text() + " there if you have that bucket"
+	return isUsed && renamed > 1 &&
+		renamed > confirmed, "create a bucket and name it in " + path + ", or write " + s.text() + " there if you have that bucket"
 }
 
 // isBackedUp reports whether a value names a bucket that backups copy, or a folder in it.
@@ -108,7 +129,10 @@ func isBackedUp(s setting) bool {
 		return false
 	}
 	skipped := strings.Fields(root.get("gitlab.toolbox.backups.cron.extraArgs").text())
-	return slices.ContainsFunc(append(buckets(), bucket{at: registryBucket, backedUpAs: "registry"}), func(b bucket) bool {
+	return slices.ContainsFunc(append(buckets(), bucket{
+		at:         registryBucket,
+		backedUpAs: "registry",
+	}), func(b bucket) bool {
 		copied := b.backedUpAs != "" && b.inUse(root) && !slices.Contains(skipped, b.backedUpAs)
 		return copied && strings.HasPrefix(s.text()+"/", root.get(b.at).text()+"/")
 	})

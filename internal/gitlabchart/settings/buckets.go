@@ -11,15 +11,17 @@ import (
 
 var skipsRegistry = regexp.MustCompile(`--skip[ =]+registry\b`)
 
-// BackupUses returns the key that says where the registry keeps its images, if backups are to include them. Arguments are further ones
-// of backup-utility.
+// BackupUses returns the key that says where the registry keeps its images, if backups are to
+// include them. Arguments are further ones of backup-utility.
 func (r Release) BackupUses(arguments []string) []SecretUse {
 	root := r.root()
 	bucket := root.get("global.registry.bucket")
 	all := strings.Join(arguments, " ") + " " + root.get("gitlab.toolbox.backups.cron.extraArgs").text()
-	if root.get("gitlab.toolbox.enabled").off() || root.get("global.registry.enabled").off() || bucket.unknown() || skipsRegistry.MatchString(all) {
+	if root.get("gitlab.toolbox.enabled").off() || root.get("global.registry.enabled").off() || bucket.unknown() ||
+		skipsRegistry.MatchString(all) {
 		return nil
 	}
+
 	for _, use := range r.SecretUses() {
 		if use.Format == RegistryStorage {
 			use.Bucket = cmp.Or(bucket.text(), "registry")
@@ -29,6 +31,7 @@ func (r Release) BackupUses(arguments []string) []SecretUse {
 			return []SecretUse{use}
 		}
 	}
+
 	return nil
 }
 
@@ -39,7 +42,8 @@ func (u SecretUse) Problem(content string) string {
 	}
 	tree, _ := values.Decode([]byte(content)) // The check of the format reports a text that is no map.
 	for _, path := range [][]string{{"s3", "bucket"}, {"s3_v2", "bucket"}, {"gcs", "bucket"}, {"azure", "container"}, {"azure_v2", "container"}} {
-		if bucket := values.StringAt(tree, path...); bucket != "" && bucket != u.Bucket && !values.Unknown(bucket) && !strings.Contains(bucket, "{") {
+		bucket := values.StringAt(tree, path...)
+		if bucket != "" && bucket != u.Bucket && !values.Unknown(bucket) && !strings.Contains(bucket, "{") {
 			return "names a different bucket"
 		}
 	}
@@ -48,7 +52,9 @@ func (u SecretUse) Problem(content string) string {
 
 func (u SecretUse) bucketFault(problem string) finding.Fault {
 	return finding.Fault{
-		Severity: finding.Warning, Code: finding.BackupIncomplete, Value: finding.Digest("the registry's bucket"),
-		Message: "the registry's storage Secret " + problem + " than global.registry.bucket, so backups miss the images",
+		Severity: finding.Warning,
+		Code:     finding.BackupIncomplete,
+		Value:    finding.Digest("the registry's bucket"),
+		Message:  "the registry's storage Secret " + problem + " than global.registry.bucket, so backups miss the images",
 	}.Advise("set global.registry.bucket to the bucket in that Secret").At(u.at.origin())
 }

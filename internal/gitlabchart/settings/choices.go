@@ -34,6 +34,7 @@ func (r Release) Choices() Choices {
 			}
 		}
 	}
+
 	delete(c.words, "")
 	return c
 }
@@ -48,8 +49,8 @@ func (c Choices) At(paths ...string) (values.Origin, bool) {
 	return values.Origin{}, false
 }
 
-// Naming returns the origin of a value that has a name, host or path as a word. A template such as {{ .Release.Name }}-db has every
-// name with that end.
+// Naming returns the origin of a value that has a name, host or path as a word. A template such as
+// {{ .Release.Name }}-db has every name with that end.
 func (c Choices) Naming(word string) (values.Origin, bool) {
 	for rest := word; rest != ""; {
 		if origin, found := c.words[rest]; found {

@@ -38,20 +38,24 @@ func (f Format) example() string {
 
 var iniLine = regexp.MustCompile(`(?m)^\s*(\[\w+\]\s*$|\w+\s*=)`)
 
-// Problem says what is wrong with the content of a key, or "". It is one of a few fixed phrases, so it repeats nothing of the content.
+// Problem says what is wrong with the content of a key, or "". It is one of a few fixed phrases, so
+// it repeats nothing of the content.
 func (f Format) Problem(content string) string {
 	if values.Unknown(content) || strings.Contains(content, "{{") {
 		return ""
 	}
+
 	tree, err := values.Decode([]byte(content))
 	if f.fits(content, tree) {
 		return ""
 	}
+
 	for _, other := range []Format{RailsConnection, RegistryStorage, S3cmdConfig} {
 		if other.fits(content, tree) && (other != S3cmdConfig || iniLine.MatchString(content)) {
 			return "holds " + other.name()
 		}
 	}
+
 	switch {
 	case err != nil || len(tree) == 0:
 		return "is not a YAML map"
@@ -60,6 +64,7 @@ func (f Format) Problem(content string) string {
 	case f == RegistryStorage && tree["storage"] != nil:
 		return "has its driver one level too deep, below storage"
 	}
+
 	return "has a different format"
 }
 
@@ -78,5 +83,6 @@ func (f Format) fits(content string, tree map[string]any) bool {
 	case OmniAuthProvider:
 		return tree["name"] != nil
 	}
+
 	return false
 }

@@ -9,12 +9,15 @@ import (
 func pagesRules() []rule {
 	onOwnHost := func(at string, counts func(setting) bool) rule {
 		return rule{
-			at: at, severity: finding.Warning,
+			at:       at,
+			severity: finding.Warning,
 			broken: when(func(s setting) bool {
-				return s.on() && s.top("global.pages.enabled").on() && counts(s) && strings.EqualFold(s.text(), gitLabHost(s.top("global.hosts")))
+				return s.on() && s.top("global.pages.enabled").on() && counts(s) &&
+					strings.EqualFold(s.text(), gitLabHost(s.top("global.hosts")))
 			}),
 			problem: "is GitLab's own host, so Pages gets requests that are meant for GitLab, and every site can read GitLab's session cookies",
-			remedy:  "give Pages a domain of its own", source: "GitLab manual, Pages administration",
+			remedy:  "give Pages a domain of its own",
+			source:  "GitLab manual, Pages administration",
 		}
 	}
 	return []rule{

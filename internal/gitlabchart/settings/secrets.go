@@ -25,7 +25,12 @@ type SecretUse struct {
 func (r Release) allUses() []SecretUse {
 	var out []SecretUse
 	add := func(at setting, defaultKey string, format Format) {
-		if name, key := at.get("secret"), at.get("key"); name.text() != "" && !name.unknown() && !key.unknown() && len(out) < maxFindings {
+		if name, key := at.get(
+			"secret",
+		), at.get(
+			"key",
+		); name.text() != "" && !name.unknown() && !key.unknown() &&
+			len(out) < maxFindings {
 			out = append(out, SecretUse{Name: name.text(), Key: cmp.Or(key.text(), defaultKey), Format: format, at: at})
 		}
 	}
@@ -45,6 +50,7 @@ func (r Release) allUses() []SecretUse {
 	if registry := root.get("registry"); !registry.get("enabled").off() {
 		add(registry.get("storage"), "config", RegistryStorage)
 	}
+
 	toolbox := root.get("gitlab.toolbox")
 	backups := toolbox.get("backups.objectStorage")
 	usesAWSCLI := strings.Contains(toolbox.get("backups.cron.extraArgs").text(), "awscli")
@@ -56,6 +62,7 @@ func (r Release) allUses() []SecretUse {
 			add(provider, "provider", OmniAuthProvider)
 		}
 	}
+
 	return out
 }
 
@@ -70,6 +77,7 @@ func (r Release) sharedSecretKeys() []finding.Fault {
 		if first.Format == use.Format || use.at.origin().Field == "" {
 			continue
 		}
+
 		// Backups may be made with another tool, while Rails and the registry do not start.
 		severity := finding.Warning
 		if use.Format == RegistryStorage {
@@ -83,15 +91,19 @@ func (r Release) sharedSecretKeys() []finding.Fault {
 		f.Value = values.Digest(map[string]any{key: use.at.value})
 		out = append(out, f)
 	}
+
 	return out
 }
 
-// SecretUses returns the keys whose content is worth checking, each once. One that has two formats is reported by Check.
+// SecretUses returns the keys whose content is worth checking, each once. One that has two formats
+// is reported by Check.
 func (r Release) SecretUses() []SecretUse {
 	var out []SecretUse
 	uses := r.allUses()
 	for _, use := range uses {
-		disputed := slices.ContainsFunc(uses, func(other SecretUse) bool { return use.sameKey(other) && use.Format != other.Format })
+		disputed := slices.ContainsFunc(uses, func(other SecretUse) bool {
+			return use.sameKey(other) && use.Format != other.Format
+		})
 		if !disputed && !slices.ContainsFunc(out, use.sameKey) && use.at.origin().Field != "" {
 			out = append(out, use)
 		}
@@ -99,16 +111,23 @@ func (r Release) SecretUses() []SecretUse {
 	return out
 }
 
-// Fault returns the finding for a problem that Problem found. It is a warning, since the Secret changes apart from the release.
+// Fault returns the finding for a problem that Problem found. It is a warning, since the Secret
+// changes apart from the release.
 func (u SecretUse) Fault(problem string) finding.Fault {
 	if u.Bucket != "" {
 		return u.bucketFault(problem)
 	}
-	return u.fault(finding.Warning, fmt.Sprintf("needs %s, but the Secret key that it names %s", u.Format.name(), problem))
+	return u.fault(
+		finding.Warning,
+		fmt.Sprintf("needs %s, but the Secret key that it names %s", u.Format.name(), problem),
+	)
 }
 
 func (u SecretUse) fault(severity finding.Severity, message string) finding.Fault {
 	return finding.Fault{
-		Severity: severity, Code: finding.SecretFormat, Message: message, Value: values.Digest(map[string]any{message: u.at.value}),
+		Severity: severity,
+		Code:     finding.SecretFormat,
+		Message:  message,
+		Value:    values.Digest(map[string]any{message: u.at.value}),
 	}.Advise("name a Secret key that holds " + u.Format.example()).At(u.at.origin())
 }

@@ -1,5 +1,6 @@
-// Package settings knows what GitLab does with the values that its chart passes on unread: those that stop it at start, and those that
-// break sign-in, mail or jobs without a message. It goes by the values alone, whatever installs the chart, and renders nothing.
+// Package settings knows what GitLab does with the values that its chart passes on unread: those
+// that stop it at start, and those that break sign-in, mail or jobs without a message. It goes by
+// the values alone, whatever installs the chart, and renders nothing.
 package settings
 
 import (
@@ -42,7 +43,16 @@ type rule struct {
 
 func rules() []rule {
 	return slices.Concat(
-		timeZoneRules(), ldapRules(), omniAuthRules(), mailRules(), cronRules(), sidekiqRules(), pagesRules(), bucketRules(), proxyRules(), autoscalerRules(),
+		timeZoneRules(),
+		ldapRules(),
+		omniAuthRules(),
+		mailRules(),
+		cronRules(),
+		sidekiqRules(),
+		pagesRules(),
+		bucketRules(),
+		proxyRules(),
+		autoscalerRules(),
 		databaseRules(),
 	)
 }
@@ -61,12 +71,14 @@ func New(effective values.Effective, defaults map[string]any) Release {
 	return Release{effective: effective, tree: values.MergePatch(defaults, effective.Values())}
 }
 
-// Find returns the release if a chart is GitLab's, or has it as a dependency that is not turned off. Defaults are those of the chart, with
-// the globals of its dependencies. Several other charts are called gitlab too, so their shape decides.
+// Find returns the release if a chart is GitLab's, or has it as a dependency that is not turned
+// off. Defaults are those of the chart, with the globals of its dependencies. Several other charts
+// are called gitlab too, so their shape decides.
 func Find(chartName string, effective values.Effective, defaults map[string]any) (Release, bool) {
 	if values.At(defaults, "global", "appConfig") == nil || values.At(defaults, "global", "psql") == nil {
 		return Release{}, false
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(defaults)) {
 		if values.At(defaults, name, "gitlab", "webservice") == nil {
 			continue
@@ -74,11 +86,17 @@ func Find(chartName string, effective values.Effective, defaults map[string]any)
 		written := effective.Values()
 		own, _ := written[name].(map[string]any)
 		tree := values.MergePatch(values.MergePatch(mapOf(defaults[name]), globalsOf(defaults)), own)
-		return Release{effective, values.Path{name}, values.MergePatch(tree, globalsOf(written))}, tree["enabled"] != false
+		return Release{
+			effective,
+			values.Path{name},
+			values.MergePatch(tree, globalsOf(written)),
+		}, tree["enabled"] != false
 	}
+
 	if chartName != "gitlab" && values.At(defaults, "gitlab", "webservice") == nil {
 		return Release{}, false
 	}
+
 	return New(effective, defaults), true
 }
 
@@ -108,7 +126,7 @@ func (r Release) apply(rule rule) []finding.Fault {
 		if len(out) == maxFindings {
 			break
 		}
-		if s.value == nil && !rule.absent || values.IsScalar(s.value) && s.unknown() {
+		if (s.value == nil && !rule.absent) || (values.IsScalar(s.value) && s.unknown()) {
 			continue
 		}
 		if broken, hint := rule.broken(s); broken && s.origin().Field != "" {
@@ -205,14 +223,16 @@ func (s setting) on() bool {
 // off reports whether a switch is certainly false.
 func (s setting) off() bool { return s.value == false }
 
-// unknown reports whether something replaces a part of the value later: the applier, a template, or ERB when GitLab starts.
+// unknown reports whether something replaces a part of the value later: the applier, a template, or
+// ERB when GitLab starts.
 func (s setting) unknown() bool {
 	return values.Unknown(s.value) || values.AnyString(s.value, func(text string) bool {
 		return strings.Contains(text, "<%") || strings.Contains(text, "{{")
 	})
 }
 
-// writtenAt returns where the values of the release have the setting. A global of the parent chart wins over that of its dependency.
+// writtenAt returns where the values of the release have the setting. A global of the parent chart
+// wins over that of its dependency.
 func (s setting) writtenAt() values.Path {
 	if s.path[0] == "global" {
 		inner := slices.Concat(s.release.prefix, s.path)
@@ -242,14 +262,18 @@ func (s setting) fault(rule rule, hint string) finding.Fault {
 	if hint == "" || origin.Sensitive {
 		hint = rule.remedy
 	}
+
 	f := finding.Fault{
-		Severity: rule.severity, Code: finding.SettingInvalid, Message: rule.problem,
-		Value: values.Digest(map[string]any{cmp.Or(rule.key, rule.problem): s.value}),
+		Severity: rule.severity,
+		Code:     finding.SettingInvalid,
+		Message:  rule.problem,
+		Value:    values.Digest(map[string]any{cmp.Or(rule.key, rule.problem): s.value}),
 	}.Advise(hint).Advise(rule.alternative)
 
 	if text := s.text(); rule.quotes && !origin.Sensitive && text != "" && len(text) <= maxQuoted {
 		f.Message += " (found " + strconv.Quote(text) + ")"
 	}
+
 	return f.WithSource(rule.source).At(origin)
 }
 

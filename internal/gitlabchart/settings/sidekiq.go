@@ -19,33 +19,52 @@ const (
 func sidekiqRules() []rule {
 	return []rule{
 		{
-			at: routingRules + ".*.0", severity: finding.Error, key: keyWorkerQuery,
-			broken:  when(func(s setting) bool { return slices.Contains(attributesOf(s.text()), "") }),
-			problem: "is not a worker query, so webservice and Sidekiq fail when they route a job",
-			remedy:  `write "*", or terms such as urgency=high joined by & or | without spaces`, source: matcherSource,
+			at:       routingRules + ".*.0",
+			severity: finding.Error,
+			key:      keyWorkerQuery,
+			broken:   when(func(s setting) bool { return slices.Contains(attributesOf(s.text()), "") }),
+			problem:  "is not a worker query, so webservice and Sidekiq fail when they route a job",
+			remedy:   `write "*", or terms such as urgency=high joined by & or | without spaces`,
+			source:   matcherSource,
 		},
 		{
-			at: routingRules + ".*.0", severity: finding.Warning,
+			at:       routingRules + ".*.0",
+			severity: finding.Warning,
 			broken: when(func(s setting) bool {
 				return slices.ContainsFunc(attributesOf(s.text()), func(name string) bool {
-					return !oneOf(name, "", "feature_category", "has_external_dependencies", "name", "queue_namespace", "resource_boundary", "tags",
-						"urgency", "worker_name")
+					return !oneOf(
+						name,
+						"",
+						"feature_category",
+						"has_external_dependencies",
+						"name",
+						"queue_namespace",
+						"resource_boundary",
+						"tags",
+						"urgency",
+						"worker_name",
+					)
 				})
 			}),
 			problem: "asks for an unknown attribute of workers, so GitLab drops all routing rules",
-			remedy:  "use feature_category, has_external_dependencies, name, resource_boundary, tags, urgency or worker_name", source: matcherSource,
+			remedy:  "use feature_category, has_external_dependencies, name, resource_boundary, tags, urgency or worker_name",
+			source:  matcherSource,
 		},
-		unservedBy("gitlab.sidekiq.pods", setting.written), unservedBy("gitlab.sidekiq.queues", withoutPods),
-		ignoredAt("gitlab.sidekiq.pods", setting.written), ignoredAt("gitlab.sidekiq.queues", withoutPods),
+		unservedBy("gitlab.sidekiq.pods", setting.written),
+		unservedBy("gitlab.sidekiq.queues", withoutPods),
+		ignoredAt("gitlab.sidekiq.pods", setting.written),
+		ignoredAt("gitlab.sidekiq.queues", withoutPods),
 	}
 }
 
 func withoutPods(s setting) bool { return !s.sibling("pods").written() }
 
-// ignoredAt is the rule that lists of queues which leave one out have routing rules. Without those Sidekiq does not read the lists.
+// ignoredAt is the rule that lists of queues which leave one out have routing rules. Without those
+// Sidekiq does not read the lists.
 func ignoredAt(at string, decides func(setting) bool) rule {
 	return rule{
-		at: at, severity: finding.Warning,
+		at:       at,
+		severity: finding.Warning,
 		broken: when(func(s setting) bool {
 			return !s.top(routingRules).on() && decides(s) && len(unservedQueues(s.top("gitlab.sidekiq"))) > 0
 		}),
@@ -56,34 +75,43 @@ func ignoredAt(at string, decides func(setting) bool) rule {
 	}
 }
 
-// unservedBy is the rule that the pods listen to every queue that gets jobs. It stands at a value if that decides on the queues.
+// unservedBy is the rule that the pods listen to every queue that gets jobs. It stands at a value
+// if that decides on the queues.
 func unservedBy(at string, decides func(setting) bool) rule {
 	return rule{
-		at: at, severity: finding.Warning,
+		at:       at,
+		severity: finding.Warning,
 		broken: func(s setting) (bool, string) {
 			queues := unservedQueues(s.top("gitlab.sidekiq"))
 			if len(queues) == 0 || !decides(s) || !s.top(routingRules).on() {
 				return false, ""
 			}
-			if slices.ContainsFunc(queues, func(q string) bool { return !oneOf(q, "default", "mailers") }) && s.top(routingRules).origin().Sensitive {
+			if slices.ContainsFunc(queues, func(q string) bool {
+				return !oneOf(q, "default", "mailers")
+			}) && s.top(routingRules).origin().Sensitive {
 				return true, ""
 			}
 			return true, fmt.Sprintf("add %s to the queues of a pod", finding.List(queues, 5))
 		},
-		problem: "some jobs go to a queue that no pod serves, so they never run", remedy: "list mailers and the queue of every routing rule", source: queuesSource,
+		problem: "some jobs go to a queue that no pod serves, so they never run",
+		remedy:  "list mailers and the queue of every routing rule",
+		source:  queuesSource,
 	}
 }
 
 // unservedQueues returns the queues that get jobs and that no pod listens to. A pod without a list listens to all.
 func unservedQueues(sidekiq setting) []string {
-	pods, routes := sidekiq.get("pods").children(), sidekiq.top(routingRules)
+	pods := sidekiq.get("pods").children()
+	routes := sidekiq.top(routingRules)
 	if sidekiq.get("enabled").off() || len(pods) == 0 || routes.unknown() {
 		return nil
 	}
+
 	needed := map[string]bool{"mailers": true}
 	if !routes.on() {
 		needed["default"] = true
 	}
+
 	for _, route := range routes.children() {
 		if queue := route.child("1").text(); queue != "" {
 			needed[queue] = true
@@ -92,6 +120,7 @@ func unservedQueues(sidekiq setting) []string {
 			break // The first rule that matches wins.
 		}
 	}
+
 	for _, pod := range pods {
 		queues := pod.get("queues")
 		if !queues.on() {
@@ -105,12 +134,14 @@ func unservedQueues(sidekiq setting) []string {
 			delete(needed, queue)
 		}
 	}
+
 	return slices.Sorted(maps.Keys(needed))
 }
 
 var queryTerm = regexp.MustCompile(`(?m)^(\w+)!?=[\w:,]`)
 
-// attributesOf returns the attribute that each term of a worker query asks for, and "" for a term that GitLab cannot read.
+// attributesOf returns the attribute that each term of a worker query asks for, and "" for a term
+// that GitLab cannot read.
 func attributesOf(query string) []string {
 	if strings.TrimSpace(query) == "*" {
 		return nil

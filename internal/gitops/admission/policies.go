@@ -20,7 +20,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/turns"
 )
 
-// policyListTime bounds the wait for a cache that never fills, as under an older role, so that the rest of the check still answers.
+// policyListTime bounds the wait for a cache that never fills, as under an older role, so that the
+// rest of the check still answers.
 const policyListTime = time.Second
 
 // policyStore holds the compiled policies of the cluster. The zero value is ready for concurrent use.
@@ -30,19 +31,30 @@ type policyStore struct {
 	turns    *turns.Queue
 }
 
-// check evaluates the policies for each release of a resource. Policies that cannot be read or evaluated in time are a warning.
-func (s *policyStore) check(ctx context.Context, from client.Reader, releases []gitops.Outcome, u, stored *unstructured.Unstructured) []finding.Fault {
+// check evaluates the policies for each release of a resource. Policies that cannot be read or
+// evaluated in time are a warning.
+func (s *policyStore) check(
+	ctx context.Context,
+	from client.Reader,
+	releases []gitops.Outcome,
+	u, stored *unstructured.Unstructured,
+) []finding.Fault {
 	var out, found []finding.Fault
 	set, err := s.read(ctx, from, u.GetNamespace())
 	for i := 0; i < len(releases) && err == nil; i++ {
 		found, err = releases[i].CheckPolicies(ctx, set, u, stored)
 		out = append(out, found...)
 	}
+
 	if err != nil {
 		out = append(out, finding.Fault{
-			Severity: finding.Warning, Code: finding.PolicyUndecided, Field: "spec", Message: "the policies of the cluster are not checked: " + err.Error(),
+			Severity: finding.Warning,
+			Code:     finding.PolicyUndecided,
+			Field:    "spec",
+			Message:  "the policies of the cluster are not checked: " + err.Error(),
 		})
 	}
+
 	return out
 }
 
@@ -56,16 +68,19 @@ func (s *policyStore) read(ctx context.Context, from client.Reader, namespace st
 	if err := from.List(ctx, &list, client.UnsafeDisableDeepCopy); err != nil && !apimeta.IsNoMatchError(err) {
 		return policy.Set{}, fmt.Errorf("list ReleasePolicies: %w", err)
 	}
+
 	compiled, err := s.compiled.Compile(list.Items)
 	set := policy.Set{Policies: compiled, Turns: s.turns}
 	if err != nil || !policy.NeedNamespace(compiled) {
 		return set, err
 	}
+
 	found := &metav1.PartialObjectMetadata{}
 	found.SetGroupVersionKind(schema.GroupVersionKind{Version: "v1", Kind: "Namespace"})
 	if err := from.Get(ctx, client.ObjectKey{Name: namespace}, found); err != nil {
 		return set, fmt.Errorf("read namespace %s: %w", namespace, err)
 	}
+
 	set.Namespace = policy.NamespaceObject(found)
 	return set, nil
 }

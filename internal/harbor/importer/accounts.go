@@ -24,7 +24,12 @@ func (u user) harborName() string { return u.Username }
 func (b *builder) addUser(ctx context.Context, u user) {
 	id := b.identify("User", nil, u.Username)
 	b.add(ctx, id, &v1alpha1.UserSpec{
-		OwnedSpec: b.adopting(), Name: id.specName, Email: u.Email, Realname: u.Realname, Comment: u.Comment, SysAdmin: unlessZero(u.SysAdmin),
+		OwnedSpec: b.adopting(),
+		Name:      id.specName,
+		Email:     u.Email,
+		Realname:  u.Realname,
+		Comment:   u.Comment,
+		SysAdmin:  unlessZero(u.SysAdmin),
 	})
 }
 
@@ -43,7 +48,10 @@ func (b *builder) offerGroups(ctx context.Context, groups []group) {
 		id := b.identify("UserGroupClaim", nil, g.Name)
 		b.groups[g.ID] = sync.OnceValue(func() *v1alpha1.ResourceReference {
 			return b.add(ctx, id, &v1alpha1.UserGroupClaimSpec{
-				HarborSpec: b.adopting().HarborSpec, GroupName: g.Name, GroupType: g.Type, LDAPGroupDN: g.DN,
+				HarborSpec:  b.adopting().HarborSpec,
+				GroupName:   g.Name,
+				GroupType:   g.Type,
+				LDAPGroupDN: g.DN,
 			})
 		})
 	}
@@ -68,11 +76,14 @@ func (b *builder) addMember(ctx context.Context, project *v1alpha1.ResourceRefer
 		b.add(ctx, b.identify("Member", project, m.EntityName), &spec)
 		return
 	}
-	id, claim := b.identify("Member", project, "group-"+m.EntityName), b.groups.reference(m.EntityID)
+
+	id := b.identify("Member", project, "group-"+m.EntityName)
+	claim := b.groups.reference(m.EntityID)
 	if claim == nil {
 		b.omit(id, "its group is not imported")
 		return
 	}
+
 	spec.MemberGroup = &v1alpha1.MemberGroup{GroupClaimRef: *claim}
 	b.add(ctx, id, &spec)
 }
@@ -105,8 +116,14 @@ func (b *builder) addRobot(ctx context.Context, project *v1alpha1.ResourceRefere
 		b.omit(id, "only a Harbor administrator can read the prefix of its name")
 		return
 	}
+
 	spec := v1alpha1.RobotSpec{
-		OwnedSpec: b.adopting(), Name: id.specName, Level: r.Level, Description: r.Description, Disable: unlessZero(r.Disable), Duration: r.Duration,
+		OwnedSpec:   b.adopting(),
+		Name:        id.specName,
+		Level:       r.Level,
+		Description: r.Description,
+		Disable:     unlessZero(r.Disable),
+		Duration:    r.Duration,
 	}
 	// Harbor returns permissions in a different order each time.
 	slices.SortFunc(r.Permissions, func(x, y permission) int { return cmp.Compare(x.Namespace, y.Namespace) })
@@ -118,7 +135,12 @@ func (b *builder) addRobot(ctx context.Context, project *v1alpha1.ResourceRefere
 		slices.SortFunc(p.Access, func(x, y v1alpha1.RobotAccess) int {
 			return cmp.Or(cmp.Compare(x.Resource, y.Resource), cmp.Compare(x.Action, y.Action))
 		})
-		spec.Permissions = append(spec.Permissions, v1alpha1.RobotPermission{Kind: p.Kind, ProjectRef: b.projects[p.Namespace], Access: p.Access})
+		spec.Permissions = append(spec.Permissions, v1alpha1.RobotPermission{
+			Kind:       p.Kind,
+			ProjectRef: b.projects[p.Namespace],
+			Access:     p.Access,
+		})
 	}
+
 	b.add(ctx, id, &spec)
 }

@@ -75,6 +75,7 @@ func (b *builder) add(ctx context.Context, id identity, spec any) *v1alpha1.Reso
 		b.omit(id, err.Error())
 		return nil
 	}
+
 	u.SetNamespace(b.options.Namespace)
 	b.Resources = append(b.Resources, u)
 	return &v1alpha1.ResourceReference{Name: id.name}
@@ -84,6 +85,7 @@ func (b *builder) admit(ctx context.Context, id identity, u *unstructured.Unstru
 	if address, _, _ := unstructured.NestedString(u.Object, "spec", "url"); strings.ContainsAny(address, "@?#") {
 		return errors.New("its URL contains credentials or a query") // A finding would quote it.
 	}
+
 	verdict, err := b.reviewer.Verdict(ctx, u, nil)
 	if err != nil {
 		return err
@@ -95,9 +97,11 @@ func (b *builder) admit(ctx context.Context, id identity, u *unstructured.Unstru
 		}
 		return errors.New(strings.Join(lines, "; "))
 	}
+
 	for _, f := range rules.WithReferences(u, verdict.Faults, b.imported) {
 		b.warn(id, f.Line())
 	}
+
 	return nil
 }
 
@@ -131,16 +135,23 @@ func (b *builder) addConnection(ctx context.Context) {
 	if b.options.Connection != nil {
 		return
 	}
+
 	spec := &v1alpha1.HarborConnectionSpec{
-		BaseURL: strings.TrimRight(b.options.URL, "/"), CABundle: b.options.CABundle,
-		Credentials: &v1alpha1.Credentials{Username: b.options.Username, PasswordSecretRef: v1alpha1.SecretReference{Name: SecretName, Key: SecretKey}},
+		BaseURL:  strings.TrimRight(b.options.URL, "/"),
+		CABundle: b.options.CABundle,
+		Credentials: &v1alpha1.Credentials{
+			Username:          b.options.Username,
+			PasswordSecretRef: v1alpha1.SecretReference{Name: SecretName, Key: SecretKey},
+		},
 	}
 	if b.options.Bearer {
-		spec.Credentials.Type, spec.Credentials.Username = v1alpha1.CredentialsBearer, ""
+		spec.Credentials.Type = v1alpha1.CredentialsBearer
+		spec.Credentials.Username = ""
 	}
 	if b.options.Headers != "" {
 		spec.HeadersSecretRef = &v1alpha1.SecretReference{Name: SecretName, Key: HeadersKey}
 	}
+
 	b.add(ctx, b.identify("HarborConnection", nil, ConnectionName), spec)
 }
 

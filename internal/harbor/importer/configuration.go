@@ -51,7 +51,12 @@ func (b *builder) addConfiguration(ctx context.Context, s settings, allowlist v1
 			values[name] = v1alpha1.ConfigurationValue{Value: new(s[name].Value)}
 		}
 	}
-	spec := &v1alpha1.ConfigurationSpec{SettingsSpec: b.adopting().SettingsSpec, CreationPolicy: v1alpha1.CreationAdopt, Settings: values}
+
+	spec := &v1alpha1.ConfigurationSpec{
+		SettingsSpec:   b.adopting().SettingsSpec,
+		CreationPolicy: v1alpha1.CreationAdopt,
+		Settings:       values,
+	}
 	if len(allowlist.Items) > 0 {
 		spec.CVEAllowlist = &allowlist
 	}

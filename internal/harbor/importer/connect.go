@@ -26,12 +26,13 @@ func (t readOnly) RoundTrip(r *http.Request) (*http.Response, error) {
 	return t.RoundTripper.RoundTrip(r) //nolint:wrapcheck // the client looks at the cause
 }
 
-// Connect returns a client that only reads. It checks the login first: Harbor answers some lists with only the public entries when the
-// password is wrong.
+// Connect returns a client that only reads. It checks the login first: Harbor answers some lists
+// with only the public entries when the password is wrong.
 func Connect(ctx context.Context, options Options) (*harborclient.Client, error) {
 	if strings.ContainsAny(options.URL, "@?#") {
 		return nil, errors.New("the URL of Harbor must not contain credentials, a query or a fragment")
 	}
+
 	roots, err := x509.SystemCertPool()
 	if err != nil {
 		roots = x509.NewCertPool()
@@ -40,21 +41,33 @@ func Connect(ctx context.Context, options Options) (*harborclient.Client, error)
 		return nil, errors.New("the CA file contains no PEM certificate")
 	}
 	if strings.Contains(options.CABundle, "PRIVATE KEY") {
-		return nil, errors.New("the CA file contains a private key; it is copied into the HarborConnection, so pass only certificates")
+		return nil, errors.New(
+			"the CA file contains a private key; it is copied into the HarborConnection, so pass only certificates",
+		)
 	}
+
 	token := ""
 	if options.Bearer {
-		token, options.Username = options.Password, ""
+		token = options.Password
+		options.Username = ""
 	}
+
 	transport, err := harborclient.WithHeaders(&http.Transport{
-		Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: projectsAtOnce, IdleConnTimeout: requestTimeout,
-		TLSClientConfig: &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12},
+		Proxy:               http.ProxyFromEnvironment,
+		MaxIdleConnsPerHost: projectsAtOnce,
+		IdleConnTimeout:     requestTimeout,
+		TLSClientConfig:     &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12},
 	}, options.Headers, token)
 	if err != nil {
 		return nil, err
 	}
+
 	client, err := harborclient.New(harborclient.Options{
-		BaseURL: options.URL, Username: options.Username, Password: options.Password, Timeout: requestTimeout, Transport: readOnly{transport},
+		BaseURL:   options.URL,
+		Username:  options.Username,
+		Password:  options.Password,
+		Timeout:   requestTimeout,
+		Transport: readOnly{transport},
 	})
 	if err == nil {
 		err = client.CheckLogin(ctx)
@@ -65,5 +78,6 @@ func Connect(ctx context.Context, options Options) (*harborclient.Client, error)
 	if err != nil {
 		return nil, fmt.Errorf("log in to %s as %q: %w", options.URL, cmp.Or(options.Username, "bearer token"), err)
 	}
+
 	return client, nil
 }

@@ -50,17 +50,20 @@ type Result struct {
 	Warnings []string
 }
 
-// Import reads a Harbor. An object that cannot be imported is listed in the result; the error is for a Harbor that cannot be read.
+// Import reads a Harbor. An object that cannot be imported is listed in the result; the error is
+// for a Harbor that cannot be read.
 func Import(ctx context.Context, options Options) (*Result, error) {
 	reviewer, err := rules.NewReviewer()
 	if err != nil {
 		return nil, err
 	}
+
 	b := &builder{options: options, reviewer: reviewer, names: names{}}
 	state, err := read(ctx, options)
 	if err != nil {
 		return nil, err
 	}
+
 	b.addConnection(ctx)
 	b.offerRegistries(ctx, state.registries)
 	b.offerGroups(ctx, state.groups)
@@ -71,6 +74,7 @@ func Import(ctx context.Context, options Options) (*Result, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("import Harbor: %w", err)
 	}
+
 	b.Omitted = slices.Concat(state.unread, b.Omitted)
 	return &b.Result, nil
 }
@@ -99,7 +103,11 @@ func (r *Result) Log(options Options, logf func(format string, args ...any)) {
 	}
 	logf("resources written: %d, not imported: %d", len(r.Resources), len(r.Omitted))
 	if options.Connection == nil {
-		logf("the connection reads its password from key %q of Secret %q; create it in the same namespace", SecretKey, SecretName)
+		logf(
+			"the connection reads its password from key %q of Secret %q; create it in the same namespace",
+			SecretKey,
+			SecretName,
+		)
 		if options.Headers != "" {
 			logf("it reads its headers from key %q of that Secret", HeadersKey)
 		}

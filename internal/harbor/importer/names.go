@@ -28,10 +28,13 @@ type object struct {
 
 func (o object) harborName() string { return o.Name }
 
-// sortByName makes the output reproducible. Names that Kubernetes allows come first, so that team-a is not taken by team_a.
+// sortByName makes the output reproducible. Names that Kubernetes allows come first, so that team-a
+// is not taken by team_a.
 func sortByName[T named](entries []T) {
 	rank := func(entry T) int { return min(len(validation.IsDNS1123Subdomain(entry.harborName())), 1) }
-	slices.SortStableFunc(entries, func(a, b T) int { return cmp.Or(rank(a)-rank(b), cmp.Compare(a.harborName(), b.harborName())) })
+	slices.SortStableFunc(entries, func(a, b T) int {
+		return cmp.Or(rank(a)-rank(b), cmp.Compare(a.harborName(), b.harborName()))
+	})
 }
 
 // names are the resource names in use, as KIND/NAME.

@@ -48,7 +48,8 @@ func (b *builder) addProjects(ctx context.Context, projects []project) {
 		if !p.selected {
 			continue
 		}
-		if b.projects[p.Name] = b.addProject(ctx, id, p); b.projects[p.Name] == nil {
+		b.projects[p.Name] = b.addProject(ctx, id, p)
+		if b.projects[p.Name] == nil {
 			b.omit(id, "its members, robots, labels, quota and rules are omitted with it")
 			continue
 		}
@@ -59,7 +60,10 @@ func (b *builder) addProjects(ctx context.Context, projects []project) {
 func (b *builder) addProject(ctx context.Context, id identity, p project) *v1alpha1.ResourceReference {
 	public, err := strconv.ParseBool(p.Metadata["public"])
 	spec := v1alpha1.ProjectSpec{
-		OwnedSpec: b.adopting(), Name: id.specName, Public: err == nil && public, Metadata: unlessZero(p.metadata()),
+		OwnedSpec:   b.adopting(),
+		Name:        id.specName,
+		Public:      err == nil && public,
+		Metadata:    unlessZero(p.metadata()),
 		RegistryRef: b.registries.reference(p.RegistryID),
 	}
 	if p.RegistryID > 0 && spec.RegistryRef == nil {
@@ -73,6 +77,7 @@ func (b *builder) addProject(ctx context.Context, id identity, p project) *v1alp
 	if p.Metadata["reuse_sys_cve_allowlist"] == "false" && len(p.Allowlist.Items) > 0 {
 		spec.CVEAllowlist = &p.Allowlist
 	}
+
 	return b.add(ctx, id, &spec)
 }
 
@@ -86,48 +91,72 @@ func (p project) metadata() v1alpha1.ProjectMetadata {
 	}
 	flag := func(key string) v1alpha1.Switch { return v1alpha1.Switch(oneOf(key, "true", "false")) }
 	m := v1alpha1.ProjectMetadata{
-		EnableContentTrust: flag("enable_content_trust"), EnableContentTrustCosign: flag("enable_content_trust_cosign"),
-		PreventVul: flag("prevent_vul"), Severity: oneOf("severity", "none", "low", "medium", "high", "critical"),
-		AutoScan: flag("auto_scan"), AutoSBOMGeneration: flag("auto_sbom_generation"),
-		ReuseSysCVEAllowlist: flag("reuse_sys_cve_allowlist"),
+		EnableContentTrust:       flag("enable_content_trust"),
+		EnableContentTrustCosign: flag("enable_content_trust_cosign"),
+		PreventVul:               flag("prevent_vul"),
+		Severity:                 oneOf("severity", "none", "low", "medium", "high", "critical"),
+		AutoScan:                 flag("auto_scan"),
+		AutoSBOMGeneration:       flag("auto_sbom_generation"),
+		ReuseSysCVEAllowlist:     flag("reuse_sys_cve_allowlist"),
 	}
 	if p.RegistryID > 0 {
-		m.ProxySpeedKB, m.MaxUpstreamConn = p.Metadata["proxy_speed_kb"], p.Metadata["max_upstream_conn"]
-		m.ProxyCacheLocalOnNotFound, m.ProxyReferrerAPI = flag("proxy_cache_local_on_not_found"), flag("proxy_referrer_api")
-		if m.ProxyCacheFilterKind = oneOf("proxy_cache_filter_kind", "doublestar", "regex"); m.ProxyCacheFilterKind != "" {
+		m.ProxySpeedKB = p.Metadata["proxy_speed_kb"]
+		m.MaxUpstreamConn = p.Metadata["max_upstream_conn"]
+		m.ProxyCacheLocalOnNotFound, m.ProxyReferrerAPI = flag(
+			"proxy_cache_local_on_not_found",
+		), flag(
+			"proxy_referrer_api",
+		)
+		m.ProxyCacheFilterKind = oneOf("proxy_cache_filter_kind", "doublestar", "regex")
+		if m.ProxyCacheFilterKind != "" {
 			m.ProxyCacheFilterPattern = p.Metadata["proxy_cache_filter_pattern"]
 		}
 	}
+
 	return m
 }
 
 func (b *builder) addContent(ctx context.Context, ref *v1alpha1.ResourceReference, p project) {
 	if len(p.quotas) > 0 && p.quotas[0].Hard.Storage > 0 {
 		b.add(ctx, b.identify("Quota", nil, ref.Name), &v1alpha1.QuotaSpec{
-			SettingsSpec: b.adopting().SettingsSpec, CreationPolicy: v1alpha1.CreationAdopt, ProjectRef: *ref, Hard: p.quotas[0].Hard,
+			SettingsSpec:   b.adopting().SettingsSpec,
+			CreationPolicy: v1alpha1.CreationAdopt,
+			ProjectRef:     *ref,
+			Hard:           p.quotas[0].Hard,
 		})
 	}
+
 	for _, m := range p.members {
 		b.addMember(ctx, ref, m)
 	}
+
 	for _, r := range p.robots {
 		b.addRobot(ctx, ref, r, p.Name+"+")
 	}
+
 	for _, l := range p.labels {
 		b.addLabel(ctx, ref, l)
 	}
+
 	for _, w := range p.webhooks {
 		b.addWebhook(ctx, ref, w)
 	}
+
 	for _, rule := range p.immutableRules {
 		b.addImmutableRule(ctx, ref, rule)
 	}
+
 	b.addRetention(ctx, ref, p.retention)
 }
 
 func (b *builder) addLabel(ctx context.Context, project *v1alpha1.ResourceReference, l label) {
 	id := b.identify("Label", project, l.Name)
 	b.add(ctx, id, &v1alpha1.LabelSpec{
-		OwnedSpec: b.adopting(), Name: id.specName, Scope: l.Scope, ProjectRef: project, Description: l.Description, Color: l.Color,
+		OwnedSpec:   b.adopting(),
+		Name:        id.specName,
+		Scope:       l.Scope,
+		ProjectRef:  project,
+		Description: l.Description,
+		Color:       l.Color,
 	})
 }

@@ -46,16 +46,21 @@ func read(ctx context.Context, options Options) (*state, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	ctx, abort := context.WithCancelCause(ctx)
 	defer abort(nil)
-	r, s, all := &reader{client: client, abort: abort}, &state{}, len(options.Projects) == 0
+	r := &reader{client: client, abort: abort}
+	s := &state{}
+	all := len(options.Projects) == 0
 	if s.projects, err = r.projects(ctx, options.Projects); err != nil {
 		return nil, err
 	}
 	if all || slices.ContainsFunc(s.projects, func(p project) bool { return p.selected && p.RegistryID > 0 }) {
 		s.registries = list[registry](ctx, r, "registries", "/registries", nil)
 	}
-	if all || slices.ContainsFunc(s.projects, func(p project) bool { return slices.ContainsFunc(p.members, member.isGroup) }) {
+	if all || slices.ContainsFunc(s.projects, func(p project) bool {
+		return slices.ContainsFunc(p.members, member.isGroup)
+	}) {
 		s.groups = list[group](ctx, r, "user groups", "/usergroups", nil)
 	}
 	if all {
@@ -64,6 +69,7 @@ func read(ctx context.Context, options Options) (*state, error) {
 	if err := context.Cause(ctx); err != nil {
 		return nil, fmt.Errorf("read Harbor: %w", err)
 	}
+
 	s.unread = slices.Sorted(slices.Values(r.unread))
 	return s, nil
 }
@@ -73,6 +79,7 @@ func (r *reader) system(ctx context.Context, s *state) {
 	if s.settings.text("auth_mode") == "db_auth" { // Other users belong to the identity provider.
 		s.users = list[user](ctx, r, "users", "/users", nil)
 	}
+
 	r.note("system CVE allowlist", r.client.Get(ctx, "/system/CVEAllowlist", &s.allowlist))
 	s.robots = list[robot](ctx, r, "system robots", "/robots", nil)
 	s.labels = list[label](ctx, r, "global labels", "/labels", url.Values{"scope": {"g"}})
@@ -93,16 +100,19 @@ func (r *reader) projects(ctx context.Context, only []string) ([]project, error)
 	if err != nil {
 		return nil, fmt.Errorf("list projects: %w", err)
 	}
+
 	for _, name := range only {
 		if !slices.ContainsFunc(all, func(p project) bool { return p.Name == name }) {
 			return nil, fmt.Errorf("project %q does not exist, or this account may not see it", name)
 		}
 	}
+
 	sortByName(all)
 	var running sync.WaitGroup
 	slots := make(chan struct{}, projectsAtOnce)
 	for i := range all {
-		if all[i].selected = len(only) == 0 || slices.Contains(only, all[i].Name); all[i].selected {
+		all[i].selected = len(only) == 0 || slices.Contains(only, all[i].Name)
+		if all[i].selected {
 			slots <- struct{}{}
 			running.Go(func() {
 				r.content(ctx, &all[i])
@@ -110,13 +120,15 @@ func (r *reader) projects(ctx context.Context, only []string) ([]project, error)
 			})
 		}
 	}
+
 	running.Wait()
 	return all, nil
 }
 
 func (r *reader) content(ctx context.Context, p *project) {
 	id := strconv.FormatInt(p.ID, 10)
-	at, of := "/projects/"+id, fmt.Sprintf(" of project %q", p.Name)
+	at := "/projects/" + id
+	of := fmt.Sprintf(" of project %q", p.Name)
 	p.members = list[member](ctx, r, "members"+of, at+"/members", nil)
 	p.robots = list[robot](ctx, r, "robots"+of, "/robots", url.Values{"q": {"Level=project,ProjectID=" + id}})
 	p.labels = list[label](ctx, r, "labels"+of, "/labels", url.Values{"scope": {"p"}, "project_id": {id}})
@@ -124,7 +136,10 @@ func (r *reader) content(ctx context.Context, p *project) {
 	p.immutableRules = list[immutableRule](ctx, r, "immutable tag rules"+of, at+"/immutabletagrules", nil)
 	r.note("scanner"+of, r.client.Get(ctx, at+"/scanner", &p.scanner))
 	var err error
-	p.quotas, err = harborclient.List[quota](ctx, r.client, "/quotas", url.Values{"reference": {"project"}, "reference_id": {id}})
+	p.quotas, err = harborclient.List[quota](ctx, r.client, "/quotas", url.Values{
+		"reference":    {"project"},
+		"reference_id": {id},
+	})
 	r.note("quota"+of, err)
 	if policy := p.Metadata["retention_id"]; policy != "" {
 		r.note("retention policy"+of, r.readRetention(ctx, policy, &p.retention))

@@ -21,7 +21,14 @@ func (b *builder) offerRegistries(ctx context.Context, registries []registry) {
 	b.registries = onDemand{}
 	for _, r := range registries {
 		id := b.identify("Registry", nil, r.Name)
-		spec := v1alpha1.RegistrySpec{OwnedSpec: b.adopting(), Name: id.specName, Type: r.Type, URL: r.URL, Description: r.Description, Insecure: r.Insecure}
+		spec := v1alpha1.RegistrySpec{
+			OwnedSpec:   b.adopting(),
+			Name:        id.specName,
+			Type:        r.Type,
+			URL:         r.URL,
+			Description: r.Description,
+			Insecure:    r.Insecure,
+		}
 		if !strings.Contains(r.CA, "PRIVATE KEY") { // Harbor stores whatever was pasted beside the certificate.
 			spec.CACertificate = r.CA
 		}
@@ -52,19 +59,29 @@ type replication struct {
 func (b *builder) addReplication(ctx context.Context, r replication) {
 	id := b.identify("ReplicationPolicy", nil, r.Name)
 	spec := v1alpha1.ReplicationPolicySpec{
-		OwnedSpec: b.adopting(), Name: id.specName, Description: r.Description, Enabled: &r.Enabled, Override: &r.Override,
-		SourceRegistryRef: b.registries.reference(r.Source.ID), DestinationRegistryRef: b.registries.reference(r.Destination.ID),
-		DestNamespace: r.DestNamespace, DestNamespaceReplaceCount: r.ReplaceCount, Filters: r.Filters,
-		ReplicateDeletion: unlessZero(r.Deletion), Speed: unlessZero(max(r.Speed, 0)), CopyByChunk: unlessZero(r.CopyByChunk),
-		SingleActiveReplication: unlessZero(r.SingleActive),
+		OwnedSpec:                 b.adopting(),
+		Name:                      id.specName,
+		Description:               r.Description,
+		Enabled:                   &r.Enabled,
+		Override:                  &r.Override,
+		SourceRegistryRef:         b.registries.reference(r.Source.ID),
+		DestinationRegistryRef:    b.registries.reference(r.Destination.ID),
+		DestNamespace:             r.DestNamespace,
+		DestNamespaceReplaceCount: r.ReplaceCount,
+		Filters:                   r.Filters,
+		ReplicateDeletion:         unlessZero(r.Deletion),
+		Speed:                     unlessZero(max(r.Speed, 0)),
+		CopyByChunk:               unlessZero(r.CopyByChunk),
+		SingleActiveReplication:   unlessZero(r.SingleActive),
 	}
 	if spec.SourceRegistryRef == nil && spec.DestinationRegistryRef == nil {
 		b.omit(id, "its registry is not imported")
 		return
 	}
 	// A trigger that once was scheduled may still carry its cron, which naming the trigger would clear.
-	if t := r.Trigger; t.Type == "scheduled" || t.Type != "" && t.Settings.Cron == "" {
+	if t := r.Trigger; t.Type == "scheduled" || (t.Type != "" && t.Settings.Cron == "") {
 		spec.Trigger = &v1alpha1.ReplicationTrigger{Type: t.Type, Settings: unlessZero(t.Settings)}
 	}
+
 	b.add(ctx, id, &spec)
 }

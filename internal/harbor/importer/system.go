@@ -13,24 +13,31 @@ func (b *builder) addSystem(ctx context.Context, s *state) {
 	for _, r := range s.registries {
 		b.registries.reference(r.ID)
 	}
+
 	for _, r := range s.replications {
 		b.addReplication(ctx, r)
 	}
+
 	for _, g := range s.groups {
 		b.groups.reference(g.ID)
 	}
+
 	for _, u := range s.users {
 		b.addUser(ctx, u)
 	}
+
 	for _, r := range s.robots {
 		b.addRobot(ctx, nil, r, cmp.Or(s.settings.text("robot_name_prefix"), "robot$"))
 	}
+
 	for _, l := range s.labels {
 		b.addLabel(ctx, nil, l)
 	}
+
 	for _, scanner := range s.scanners {
 		b.addScanner(ctx, scanner)
 	}
+
 	b.addSchedules(ctx, s)
 	b.addConfiguration(ctx, s.settings, s.allowlist)
 }
@@ -48,8 +55,14 @@ type scanner struct {
 func (b *builder) addScanner(ctx context.Context, s scanner) {
 	id := b.identify("ScannerRegistration", nil, s.Name)
 	b.add(ctx, id, &v1alpha1.ScannerRegistrationSpec{
-		OwnedSpec: b.adopting(), Name: id.specName, URL: s.URL, Description: s.Description,
-		SkipCertVerify: s.SkipCertVerify, UseInternalAddr: s.UseInternalAddr, Disabled: s.Disabled, Default: s.Default,
+		OwnedSpec:       b.adopting(),
+		Name:            id.specName,
+		URL:             s.URL,
+		Description:     s.Description,
+		SkipCertVerify:  s.SkipCertVerify,
+		UseInternalAddr: s.UseInternalAddr,
+		Disabled:        s.Disabled,
+		Default:         s.Default,
 	})
 }
 
@@ -68,16 +81,28 @@ type jobParameters struct {
 }
 
 func (b *builder) addSchedules(ctx context.Context, s *state) {
-	common, adopt := b.adopting().SettingsSpec, v1alpha1.CreationAdopt
-	gc, purge, scan := b.identify("GCSchedule", nil, "gc"), b.identify("PurgeAuditSchedule", nil, "purge"), b.identify("ScanAllSchedule", nil, "scan")
+	common := b.adopting().SettingsSpec
+	adopt := v1alpha1.CreationAdopt
+	gc := b.identify("GCSchedule", nil, "gc")
+	purge := b.identify("PurgeAuditSchedule", nil, "purge")
+	scan := b.identify("ScanAllSchedule", nil, "scan")
 	if p, ok := b.scheduled(gc, s.gc); ok {
-		b.add(ctx, gc, &v1alpha1.GCScheduleSpec{SettingsSpec: common, CreationPolicy: adopt, Schedule: s.gc.Schedule, Parameters: p.GCParameters})
+		b.add(ctx, gc, &v1alpha1.GCScheduleSpec{
+			SettingsSpec:   common,
+			CreationPolicy: adopt,
+			Schedule:       s.gc.Schedule,
+			Parameters:     p.GCParameters,
+		})
 	}
 	if p, ok := b.scheduled(purge, s.purge); ok {
 		b.addPurge(ctx, purge, s.purge.Schedule, p)
 	}
 	if _, ok := b.scheduled(scan, s.scanAll); ok {
-		b.add(ctx, scan, &v1alpha1.ScanAllScheduleSpec{SettingsSpec: common, CreationPolicy: adopt, Schedule: s.scanAll.Schedule})
+		b.add(ctx, scan, &v1alpha1.ScanAllScheduleSpec{
+			SettingsSpec:   common,
+			CreationPolicy: adopt,
+			Schedule:       s.scanAll.Schedule,
+		})
 	}
 }
 

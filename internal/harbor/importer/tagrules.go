@@ -44,7 +44,11 @@ func (b *builder) addImmutableRule(ctx context.Context, project *v1alpha1.Resour
 		return
 	}
 	b.add(ctx, id, &v1alpha1.ImmutableTagRuleSpec{
-		OwnedSpec: b.adopting(), ProjectRef: *project, Disabled: rule.Disabled, TagSelectors: rule.Tags, ScopeSelectors: rule.Scope,
+		OwnedSpec:      b.adopting(),
+		ProjectRef:     *project,
+		Disabled:       rule.Disabled,
+		TagSelectors:   rule.Tags,
+		ScopeSelectors: rule.Scope,
 	})
 }
 
@@ -70,28 +74,44 @@ func (b *builder) addRetention(ctx context.Context, project *v1alpha1.ResourceRe
 	if len(policy.Rules) == 0 {
 		return // Removing the last rule leaves a policy that does nothing.
 	}
+
 	id := b.identify("RetentionPolicy", nil, project.Name)
 	if policy.Trigger.Settings.Saved != "" {
 		b.omit(id, "it has the trial rules of a dry run; import again when the operator has put the earlier ones back")
 		return
 	}
-	spec := v1alpha1.RetentionPolicySpec{SettingsSpec: b.adopting().SettingsSpec, CreationPolicy: v1alpha1.CreationAdopt, ProjectRef: *project}
+
+	spec := v1alpha1.RetentionPolicySpec{
+		SettingsSpec:   b.adopting().SettingsSpec,
+		CreationPolicy: v1alpha1.CreationAdopt,
+		ProjectRef:     *project,
+	}
 	for _, rule := range policy.Rules {
 		if !rule.complete() || rule.Action != "retain" {
 			b.omit(id, incompleteRule)
 			return
 		}
 		spec.Rules = append(spec.Rules, v1alpha1.RetentionRule{
-			Disabled: rule.Disabled, Template: rule.Template, Params: rule.Params, TagSelectors: rule.Tags, ScopeSelectors: rule.Scope,
+			Disabled:       rule.Disabled,
+			Template:       rule.Template,
+			Params:         rule.Params,
+			TagSelectors:   rule.Tags,
+			ScopeSelectors: rule.Scope,
 		})
 	}
-	cron, scheduled := policy.Trigger.Settings.Cron, policy.Trigger.Kind == "Schedule"
+
+	cron := policy.Trigger.Settings.Cron
+	scheduled := policy.Trigger.Kind == "Schedule"
 	if cron != nil && *cron != "" {
-		spec.Trigger = &v1alpha1.RetentionTrigger{Kind: policy.Trigger.Kind, Settings: v1alpha1.RetentionSettings{Cron: *cron}}
+		spec.Trigger = &v1alpha1.RetentionTrigger{
+			Kind:     policy.Trigger.Kind,
+			Settings: v1alpha1.RetentionSettings{Cron: *cron},
+		}
 	}
-	if scheduled && cron == nil || !scheduled && spec.Trigger != nil {
+	if (scheduled && cron == nil) || (!scheduled && spec.Trigger != nil) {
 		b.omit(id, "the kind and the cron of its trigger disagree, and adoption would change when it runs")
 		return
 	}
+
 	b.add(ctx, id, &spec)
 }

@@ -8,10 +8,13 @@ import (
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 )
 
-// plainAddress has no credentials and no query, and its path has only words that say nothing of the sender. A token can look like any other
-// word, and services that catch requests put it into the host name.
-var plainAddress = regexp.MustCompile(`^https?://(([a-z]{1,15}\d{0,2}|\d{1,3})[.-])*([a-z]{1,15}\d{0,2}|\d{1,3})(:\d+)?` +
-	`(/(api|v\d|harbor|registry|(web)?hooks?|events?|notify|notifications?|[_-])*)*$`)
+// plainAddress has no credentials and no query, and its path has only words that say nothing of the
+// sender. A token can look like any other word, and services that catch requests put it into the
+// host name.
+var plainAddress = regexp.MustCompile(
+	`^https?://(([a-z]{1,15}\d{0,2}|\d{1,3})[.-])*([a-z]{1,15}\d{0,2}|\d{1,3})(:\d+)?` +
+		`(/(api|v\d|harbor|registry|(web)?hooks?|events?|notify|notifications?|[_-])*)*$`,
+)
 
 type webhook struct {
 	object
@@ -29,8 +32,12 @@ type webhook struct {
 func (b *builder) addWebhook(ctx context.Context, project *v1alpha1.ResourceReference, w webhook) {
 	id := b.identify("WebhookPolicy", project, w.Name)
 	spec := v1alpha1.WebhookPolicySpec{
-		OwnedSpec: b.adopting(), Name: id.specName, ProjectRef: *project, Description: w.Description, Enabled: &w.Enabled,
-		EventTypes: slices.Sorted(slices.Values(w.EventTypes)),
+		OwnedSpec:   b.adopting(),
+		Name:        id.specName,
+		ProjectRef:  *project,
+		Description: w.Description,
+		Enabled:     &w.Enabled,
+		EventTypes:  slices.Sorted(slices.Values(w.EventTypes)),
 	}
 	for _, t := range w.Targets {
 		if t.Type != "http" || !plainAddress.MatchString(t.Address) {
@@ -39,8 +46,12 @@ func (b *builder) addWebhook(ctx context.Context, project *v1alpha1.ResourceRefe
 			break
 		}
 		spec.Targets = append(spec.Targets, v1alpha1.WebhookTarget{
-			Type: t.Type, Address: t.Address, PayloadFormat: t.PayloadFormat, SkipCertVerify: t.SkipCertVerify,
+			Type:           t.Type,
+			Address:        t.Address,
+			PayloadFormat:  t.PayloadFormat,
+			SkipCertVerify: t.SkipCertVerify,
 		})
 	}
+
 	b.add(ctx, id, &spec)
 }

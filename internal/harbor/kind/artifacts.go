@@ -24,7 +24,13 @@ type artifactVisitor interface {
 
 // scanProject reads the artifacts of a project page by page, and keeps none of them. The context has the scanTimeout.
 // The query is that of the lists of artifacts.
-func scanProject(ctx context.Context, harbor *harborclient.Client, project string, query url.Values, v artifactVisitor) error {
+func scanProject(
+	ctx context.Context,
+	harbor *harborclient.Client,
+	project string,
+	query url.Values,
+	v artifactVisitor,
+) error {
 	type repositoryBody struct {
 		Name string `json:"name"`
 	}
@@ -33,7 +39,8 @@ func scanProject(ctx context.Context, harbor *harborclient.Client, project strin
 	digest := func(a artifact) string { return a.Digest }
 	var failed error
 	err := eachOnce(ctx, harbor, at, nil, repositoryName, func(r repositoryBody) bool {
-		name, more := strings.TrimPrefix(r.Name, project+"/"), true
+		name := strings.TrimPrefix(r.Name, project+"/")
+		more := true
 		if v.enter(name) {
 			failed = eachOnce(ctx, harbor, artifactsPath(project, name), query, digest, func(a artifact) bool {
 				more = v.visit(a)
@@ -45,6 +52,7 @@ func scanProject(ctx context.Context, harbor *harborclient.Client, project strin
 	if errors.Is(context.Cause(ctx), context.DeadlineExceeded) {
 		return fmt.Errorf("reading the project takes more than %.0f minutes", scanTimeout.Minutes())
 	}
+
 	return errors.Join(err, failed)
 }
 
@@ -53,8 +61,16 @@ func artifactsPath(project, repository string) string {
 	return "/projects/" + project + "/repositories/" + url.PathEscape(url.PathEscape(repository)) + "/artifacts"
 }
 
-// eachOnce calls visit for the entries of a list until it returns false. A push moves entries to the next page, where they are skipped.
-func eachOnce[T any](ctx context.Context, harbor *harborclient.Client, at string, query url.Values, key func(T) string, visit func(T) bool) error {
+// eachOnce calls visit for the entries of a list until it returns false. A push moves entries to
+// the next page, where they are skipped.
+func eachOnce[T any](
+	ctx context.Context,
+	harbor *harborclient.Client,
+	at string,
+	query url.Values,
+	key func(T) string,
+	visit func(T) bool,
+) error {
 	var previous map[string]bool
 	for page, err := range harborclient.Pages[T](ctx, harbor, at, query) {
 		if err != nil {
@@ -69,6 +85,7 @@ func eachOnce[T any](ctx context.Context, harbor *harborclient.Client, at string
 		}
 		previous = seen
 	}
+
 	return nil
 }
 

@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// nonZeroDefault returns the value that a fresh installation has for a setting, as a text. It is empty where that is false, 0 or no text.
+// nonZeroDefault returns the value that a fresh installation has for a setting, as a text. It is
+// empty where that is false, 0 or no text.
 func nonZeroDefault(name string) string {
 	switch name {
 	case "auth_mode":
@@ -19,7 +20,11 @@ func nonZeroDefault(name string) string {
 		return "cn"
 	case "ldap_group_membership_attribute":
 		return "memberof"
-	case "ldap_verify_cert", "http_authproxy_verify_cert", "oidc_verify_cert", "notification_enable", "quota_per_project_enable":
+	case "ldap_verify_cert",
+		"http_authproxy_verify_cert",
+		"oidc_verify_cert",
+		"notification_enable",
+		"quota_per_project_enable":
 		return "true"
 	case "project_creation_restriction":
 		return "everyone"
@@ -34,6 +39,7 @@ func nonZeroDefault(name string) string {
 	case "storage_per_project":
 		return "-1"
 	}
+
 	return ""
 }
 
@@ -60,11 +66,21 @@ func (configurations) Reset(live, want configurationBody, reset func(field strin
 			want[name] = setting{Value: false}
 		}
 	}
+
 	return want
 }
 
-// KeepsRemoved selects the settings that logins depend on. Their defaults would lock out people, robots and perhaps the operator.
+// KeepsRemoved selects the settings that logins depend on. Their defaults would lock out people,
+// robots and perhaps the operator.
 func (configurations) KeepsRemoved(field string) bool {
-	logins := []string{"auth_mode", "primary_auth_mode", "robot_name_prefix", "ldap_", "oidc_", "uaa_", "http_authproxy_"}
+	logins := []string{
+		"auth_mode",
+		"primary_auth_mode",
+		"robot_name_prefix",
+		"ldap_",
+		"oidc_",
+		"uaa_",
+		"http_authproxy_",
+	}
 	return slices.ContainsFunc(logins, func(prefix string) bool { return strings.HasPrefix(field, "settings."+prefix) })
 }

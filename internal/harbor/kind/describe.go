@@ -55,7 +55,8 @@ func roleName(id int64) string {
 }
 
 func describeCertificate(pem string) string {
-	if pem = strings.TrimSpace(pem); pem == "" {
+	pem = strings.TrimSpace(pem)
+	if pem == "" {
 		return none
 	}
 	return fmt.Sprintf("PEM with SHA-256 %.6x", sha256.Sum256([]byte(pem)))
@@ -67,10 +68,12 @@ func describeTargets(b webhookBody) string {
 	for _, t := range b.Targets {
 		address := lifecycle.Masked
 		if at, err := url.Parse(t.Address); err == nil && at.Host != "" {
-			if address = at.Scheme + "://" + at.Host; strings.TrimSuffix(t.Address, "/") != address {
+			address = at.Scheme + "://" + at.Host
+			if strings.TrimSuffix(t.Address, "/") != address {
 				address += "/" + lifecycle.Masked
 			}
 		}
+
 		parts := []string{t.Type, address, t.PayloadFormat}
 		if t.AuthHeader != "" {
 			parts = append(parts, "authHeader="+lifecycle.Masked)
@@ -78,8 +81,12 @@ func describeTargets(b webhookBody) string {
 		if t.SkipCertVerify {
 			parts = append(parts, "skipCertVerify")
 		}
-		targets = append(targets, strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), " "))
+
+		targets = append(targets, strings.Join(slices.DeleteFunc(parts, func(part string) bool {
+			return part == ""
+		}), " "))
 	}
+
 	return describeList(targets, "; ")
 }
 
@@ -103,7 +110,10 @@ func describeSchedule(kind, cron string) string {
 func describeFilters(b replicationBody) string {
 	filters := make([]string, 0, len(b.Filters))
 	for _, f := range b.Filters {
-		filters = append(filters, fmt.Sprintf("%s %s %s", f.Type, cmp.Or(f.Decoration, "matches"), describeValue(f.Value)))
+		filters = append(
+			filters,
+			fmt.Sprintf("%s %s %s", f.Type, cmp.Or(f.Decoration, "matches"), describeValue(f.Value)),
+		)
 	}
 	return describeList(filters, "; ")
 }
@@ -213,7 +223,13 @@ func (configurations) Describe(field string, live, want configurationBody) (old,
 // Describe returns the values of the schedule or of a parameter.
 func (s schedules[P]) Describe(field string, live, want scheduleBody) (old, next string, known bool) {
 	if field == "schedule" {
-		return describeSchedule(live.Schedule.Type, live.Schedule.Cron), describeSchedule(want.Schedule.Type, want.Schedule.Cron), true
+		return describeSchedule(
+				live.Schedule.Type,
+				live.Schedule.Cron,
+			), describeSchedule(
+				want.Schedule.Type,
+				want.Schedule.Cron,
+			), true
 	}
 	for name, value := range want.Parameters {
 		if parameterField(s.job, name) != field {

@@ -33,7 +33,11 @@ type fields[R any] []field[R]
 
 // plain is a field whose values are compared with ==.
 func plain[R any, V comparable](name string, at func(*R) *V) field[R] {
-	return compared(name, at, func(live, want V) bool { return live == want }).shownAs(func(o R) string { return describeValue(*at(&o)) })
+	return compared(name, at, func(live, want V) bool {
+		return live == want
+	}).shownAs(func(o R) string {
+		return describeValue(*at(&o))
+	})
 }
 
 // optional is a field that is not managed while it is nil. Harbor omits zero values from its answers.
@@ -47,18 +51,21 @@ func optional[R any, V comparable](name string, at func(*R) **V) field[R] {
 // nameField is the name of an object that can be renamed in Harbor. It is managed whether the spec has it or not.
 func nameField[R any](of func(R) string) field[R] {
 	return field[R]{
-		name: "name", equal: func(live, want R) bool { return of(live) == of(want) }, keep: func(R, *R) {},
-		show: func(o R) string { return describeValue(of(o)) },
+		name:  "name",
+		equal: func(live, want R) bool { return of(live) == of(want) },
+		keep:  func(R, *R) {},
+		show:  func(o R) string { return describeValue(of(o)) },
 	}
 }
 
 // compared is a field with a comparison of its own. Its value is masked unless shownAs says otherwise.
 func compared[R, V any](name string, at func(*R) *V, equal func(live, want V) bool, aliases ...string) field[R] {
 	return field[R]{
-		name: name, aliases: aliases,
-		equal: func(live, want R) bool { return equal(*at(&live), *at(&want)) },
-		keep:  func(live R, want *R) { *at(want) = *at(&live) },
-		show:  func(R) string { return lifecycle.Masked },
+		name:    name,
+		aliases: aliases,
+		equal:   func(live, want R) bool { return equal(*at(&live), *at(&want)) },
+		keep:    func(live R, want *R) { *at(want) = *at(&live) },
+		show:    func(R) string { return lifecycle.Masked },
 	}
 }
 

@@ -16,8 +16,14 @@ import (
 
 type tagRuleScope = lifecycle.Scope[*v1alpha1.ImmutableTagRule, tagRuleBody]
 
-// publishTagMatch reports a rule that protects none of the project's tags. It looks again until the rule has matched one.
-func publishTagMatch(ctx context.Context, s *tagRuleScope, _ string, want tagRuleBody) (lifecycle.Again, outcome.Outcome) {
+// publishTagMatch reports a rule that protects none of the project's tags. It looks again until the
+// rule has matched one.
+func publishTagMatch(
+	ctx context.Context,
+	s *tagRuleScope,
+	_ string,
+	want tagRuleBody,
+) (lifecycle.Again, outcome.Outcome) {
 	status := &s.Object.Status
 	if want.Disabled {
 		status.Match = nil
@@ -25,12 +31,16 @@ func publishTagMatch(ctx context.Context, s *tagRuleScope, _ string, want tagRul
 		s.Flag(v1alpha1.ConditionArtifactsUnchecked, "", "")
 		return 0, outcome.Continue{}
 	}
-	if m := status.Match; m == nil || m.ObservedGeneration != s.Object.Generation || m.NextCheck != nil && !s.Now().Before(m.NextCheck.Time) {
+
+	m := status.Match
+	if m == nil || m.ObservedGeneration != s.Object.Generation ||
+		(m.NextCheck != nil && !s.Now().Before(m.NextCheck.Time)) {
 		status.Match = matchTags(ctx, s, want)
 	}
 	if status.Match.NextCheck == nil {
 		return 0, outcome.Continue{}
 	}
+
 	return max(status.Match.NextCheck.Sub(s.Now()), time.Second), outcome.Continue{}
 }
 
@@ -39,17 +49,24 @@ func matchTags(ctx context.Context, s *tagRuleScope, want tagRuleBody) *v1alpha1
 	defer cancel()
 	search := &tagSearch{matcher: newMatcher(ctx), rule: want}
 	match := &v1alpha1.TagMatch{ObservedGeneration: s.Object.Generation}
-	if err := cmp.Or(scanProject(ctx, s.Harbor.Client, want.projectName, nil, search), search.matcher.Err()); err != nil {
+	err := cmp.Or(scanProject(ctx, s.Harbor.Client, want.projectName, nil, search), search.matcher.Err())
+	if err != nil {
 		match.NextCheck = &metav1.Time{Time: s.Now().Add(flagUnchecked(s, err))}
 		return match
 	}
+
 	message := ""
-	if match.Example = search.protected; match.Example == "" {
+	match.Example = search.protected
+	if match.Example == "" {
 		match.NextCheck = &metav1.Time{Time: s.Now().Add(scanPause(search.seen, time.Hour))}
 		if search.open != "" {
-			message = fmt.Sprintf("the rule matches no tag of the project, so tags such as %.200s can be overwritten; check its patterns", search.open)
+			message = fmt.Sprintf(
+				"the rule matches no tag of the project, so tags such as %.200s can be overwritten; check its patterns",
+				search.open,
+			)
 		}
 	}
+
 	s.Flag(v1alpha1.ConditionArtifactsUnchecked, "", "")
 	flagWarning(s, v1alpha1.ConditionRuleUnmatched, v1alpha1.ReasonNoMatch, message)
 	return match

@@ -23,7 +23,8 @@ const maxGroupName = 255
 // directorySearch is where Harbor looks for a group in the directory.
 const directorySearch = "/ldap/groups/search"
 
-// searchFailed tells the answer that Harbor gives alike for a DN that is malformed or absent, and for a directory that it cannot reach.
+// searchFailed tells the answer that Harbor gives alike for a DN that is malformed or absent, and
+// for a directory that it cannot reach.
 func searchFailed(err error) bool {
 	e, ok := errors.AsType[*harborclient.Error](err)
 	return ok && e.Status == http.StatusInternalServerError
@@ -31,7 +32,8 @@ func searchFailed(err error) bool {
 
 func (g groupBody) hasDN() bool { return g.Type == ldapGroup && g.DN != "" }
 
-// normalDN spells equal distinguished names alike: in lower case, without spaces around separators, and with one form of each escape.
+// normalDN spells equal distinguished names alike: in lower case, without spaces around separators,
+// and with one form of each escape.
 func normalDN(dn string) string {
 	parsed, err := ldap.ParseDN(dn)
 	if err != nil {
@@ -48,15 +50,19 @@ func normalDN(dn string) string {
 	return strings.ToLower(strings.Join(names, ","))
 }
 
-// loginDN returns the DN under which a login finds a group: the directory's own spelling in lower case. Directories differ in how they escape,
-// so the normalized DN only stands in where Harbor does not tell.
+// loginDN returns the DN under which a login finds a group: the directory's own spelling in lower
+// case. Directories differ in how they escape, so the normalized DN only stands in where Harbor
+// does not tell.
 func (g groups) loginDN(ctx context.Context, dn string) (string, error) {
 	var found []groupBody
 	err := g.harbor.Search(ctx, directorySearch, url.Values{"groupdn": {dn}}, &found)
 	switch {
 	case len(found) == 1 && found[0].DN != "":
 		return strings.ToLower(strings.TrimSpace(found[0].DN)), nil
-	case err == nil, harborclient.Is(err, harborclient.Forbidden), harborclient.Is(err, harborclient.NotFound), harborclient.Is(err, harborclient.Invalid):
+	case err == nil,
+		harborclient.Is(err, harborclient.Forbidden),
+		harborclient.Is(err, harborclient.NotFound),
+		harborclient.Is(err, harborclient.Invalid):
 		return normalDN(dn), nil
 	}
 	return "", err
@@ -82,13 +88,20 @@ func (g groups) Create(ctx context.Context, want groupBody) (string, error) {
 	if !want.hasDN() {
 		return g.collection.Create(ctx, want)
 	}
+
 	var err error
 	if want.DN, err = g.loginDN(ctx, want.DN); searchFailed(err) {
-		return "", &harborclient.Error{Method: http.MethodGet, Path: directorySearch, Class: harborclient.NotFound, Message: "spec.ldapGroupDN: " +
-			"Harbor cannot find the group in the directory; check the DN, and that Harbor's LDAP settings are complete and the directory answers"}
+		return "", &harborclient.Error{
+			Method: http.MethodGet,
+			Path:   directorySearch,
+			Class:  harborclient.NotFound,
+			Message: "spec.ldapGroupDN: " +
+				"Harbor cannot find the group in the directory; check the DN, and that Harbor's LDAP settings are complete and the directory answers",
+		}
 	} else if err != nil {
 		return "", err
 	}
+
 	id, err := g.collection.Create(ctx, want)
 	if !harborclient.Is(err, harborclient.Conflict) {
 		return id, err
@@ -97,12 +110,18 @@ func (g groups) Create(ctx context.Context, want groupBody) (string, error) {
 	if id, _, err := g.Find(ctx, "", want); !harborclient.Is(err, harborclient.NotFound) {
 		return id, err
 	}
+
 	want.Name = strings.ToValidUTF8(want.DN[:min(len(want.DN), maxGroupName)], "")
 	return g.collection.Create(ctx, want)
 }
 
 // reportMismatch warns of a recorded group that logins do not use. Replacing it unasked would grant new access.
-func reportMismatch(ctx context.Context, s *lifecycle.Scope[*v1alpha1.UserGroupClaim, groupBody], id string, _ groupBody) (lifecycle.Again, outcome.Outcome) {
+func reportMismatch(
+	ctx context.Context,
+	s *lifecycle.Scope[*v1alpha1.UserGroupClaim, groupBody],
+	id string,
+	_ groupBody,
+) (lifecycle.Again, outcome.Outcome) {
 	message := ""
 	if stored := s.Live.DN; s.Live.hasDN() && stored != normalDN(stored) {
 		dn, err := s.Adapter.(groups).loginDN(ctx, stored) //nolint:forcetypeassert // it is that of the kind
@@ -110,8 +129,13 @@ func reportMismatch(ctx context.Context, s *lifecycle.Scope[*v1alpha1.UserGroupC
 			return 0, connection.Outcome(err)
 		}
 		if err == nil && dn != stored {
-			message = fmt.Sprintf("Harbor stores the group as %q and logins use %q, so it grants nothing; delete the group with id %s in Harbor, "+
-				"then change spec.reconcileNonce", stored, dn, id)
+			message = fmt.Sprintf(
+				"Harbor stores the group as %q and logins use %q, so it grants nothing; delete the group with id %s in Harbor, "+
+					"then change spec.reconcileNonce",
+				stored,
+				dn,
+				id,
+			)
 		}
 	}
 	s.Flag(v1alpha1.ConditionGroupMismatch, v1alpha1.ReasonDNNotNormalized, message)

@@ -13,7 +13,10 @@ import (
 // namesMember reports whether a Member names the person or group of a fingerprint, through whatever resource.
 func namesMember(ctx context.Context, resources client.Reader, o *v1alpha1.Member, fingerprint string) bool {
 	read := func(ref v1alpha1.ResourceReference, into client.Object) bool {
-		return resources.Get(ctx, client.ObjectKey{Namespace: cmp.Or(ref.Namespace, o.Namespace), Name: ref.Name}, into) == nil
+		return resources.Get(ctx, client.ObjectKey{
+			Namespace: cmp.Or(ref.Namespace, o.Namespace),
+			Name:      ref.Name,
+		}, into) == nil
 	}
 	switch person := o.Spec.MemberUser; {
 	case person == nil:
@@ -22,7 +25,7 @@ func namesMember(ctx context.Context, resources client.Reader, o *v1alpha1.Membe
 			return false
 		}
 		group := groupOf(claim)
-		return fingerprint == "g/"+group.Name || group.hasDN() && fingerprint == "ldap/"+normalDN(group.DN)
+		return fingerprint == "g/"+group.Name || (group.hasDN() && fingerprint == "ldap/"+normalDN(group.DN))
 	case person.Username != "":
 		return strings.EqualFold(fingerprint, "u/"+person.Username)
 	default:

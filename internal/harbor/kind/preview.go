@@ -12,16 +12,35 @@ import (
 )
 
 // previewStorageLimit adds what publishStorageLimit would do.
-func previewStorageLimit(ctx context.Context, s *projectScope, id string, want projectBody, planned *lifecycle.Planned) outcome.Outcome {
+func previewStorageLimit(
+	ctx context.Context,
+	s *projectScope,
+	id string,
+	want projectBody,
+	planned *lifecycle.Planned,
+) outcome.Outcome {
 	if id == "" {
 		return outcome.Continue{}
 	}
-	quota, message, err := quotaToChange(ctx, s.Harbor.Client, id, s.Object.Status.StorageLimit, *cmp.Or(want.StorageLimit, new(int64)))
+	quota, message, err := quotaToChange(
+		ctx,
+		s.Harbor.Client,
+		id,
+		s.Object.Status.StorageLimit,
+		*cmp.Or(want.StorageLimit, new(int64)),
+	)
 	switch {
 	case quota != "":
-		planned.ChangeValue("storage_limit", describeLimit(s.Object.Status.StorageLimit), describeLimit(want.StorageLimit))
+		planned.ChangeValue(
+			"storage_limit",
+			describeLimit(s.Object.Status.StorageLimit),
+			describeLimit(want.StorageLimit),
+		)
 	case message != "" && planned.Assumed:
-		planned.NotCompared = append(planned.NotCompared, "storage_limit") // Only the status tells an edit from a quota set in Harbor.
+		planned.NotCompared = append(
+			planned.NotCompared,
+			"storage_limit",
+		) // Only the status tells an edit from a quota set in Harbor.
 	case message != "":
 		planned.Warnings = append(planned.Warnings, message)
 	}
@@ -29,37 +48,60 @@ func previewStorageLimit(ctx context.Context, s *projectScope, id string, want p
 }
 
 // previewToken adds what publishToken would do with the lifetime of an account.
-func previewToken(_ context.Context, s *robotScope, id string, want robotBody, planned *lifecycle.Planned) outcome.Outcome {
+func previewToken(
+	_ context.Context,
+	s *robotScope,
+	id string,
+	want robotBody,
+	planned *lifecycle.Planned,
+) outcome.Outcome {
 	if id == "" {
 		return outcome.Continue{}
 	}
 	if s.Object.Status.Ownership.Origin == v1alpha1.OriginAdopted && want.made.IsZero() {
 		if spec := s.Object.Spec; s.Object.Status.Username == "" && spec.TokenNonce == "" && spec.TokenFrom == nil {
 			name, _ := tokenSecret(s.Object)
-			planned.Warnings = append(planned.Warnings, fmt.Sprintf("the adopted account keeps its token, which Harbor does not show, so the Robot writes no Secret; "+
-				"put the token into Secret %s, or set spec.tokenNonce to revoke it and get a new one", name))
+			planned.Warnings = append(
+				planned.Warnings,
+				fmt.Sprintf(
+					"the adopted account keeps its token, which Harbor does not show, so the Robot writes no Secret; "+
+						"put the token into Secret %s, or set spec.tokenNonce to revoke it and get a new one",
+					name,
+				),
+			)
 		}
 		return outcome.Continue{}
 	}
+
 	account := &robots{live: s.Live}
 	if want.made.IsZero() {
 		want.made = want.issued(s.Live, s.Now())
 	}
-	if account.live.Duration = want.days(s.Live); account.live.Duration != s.Live.Duration {
+
+	account.live.Duration = want.days(s.Live)
+	if account.live.Duration != s.Live.Duration {
 		planned.ChangeValue("duration", describeDuration(s.Live.Duration), describeDuration(account.live.Duration))
 	}
 	if left, expires := account.left(want, s.Now()); expires && left <= 0 && s.Object.Spec.TokenFrom == nil {
 		planned.ChangeValue("token", lifecycle.Masked, lifecycle.Masked)
 		planned.Warnings = append(planned.Warnings, "the token is about to expire, so it is replaced")
 	}
+
 	return outcome.Continue{}
 }
 
 // previewRetention adds the forecast, and what checkRetentionChange and publishRetention would make of it.
-func previewRetention(ctx context.Context, s *retentionScope, _ string, want retentionBody, planned *lifecycle.Planned) outcome.Outcome {
+func previewRetention(
+	ctx context.Context,
+	s *retentionScope,
+	_ string,
+	want retentionBody,
+	planned *lifecycle.Planned,
+) outcome.Outcome {
 	d := decideRetention(ctx, s.Harbor.Client, s.Object, s.Live, want, s.Now())
 	planned.Forecast, planned.ForecastFailed = d.Forecast, d.Forecast == nil
-	if planned.Warnings = append(planned.Warnings, d.Warnings...); want.dryRun {
+	planned.Warnings = append(planned.Warnings, d.Warnings...)
+	if want.dryRun {
 		planned.Warnings = append(planned.Warnings, "dryRun is set, so the rules in Harbor stay as they are")
 	}
 	if d.Disarm && s.Live.Trigger.cron() != "" {
@@ -67,6 +109,7 @@ func previewRetention(ctx context.Context, s *retentionScope, _ string, want ret
 	} else if want.dryRun || d.Held != nil {
 		previewStoredLimit(ctx, s, storedPolicy(s.Live, want), planned)
 	}
+
 	switch {
 	case d.Held != nil:
 		return outcome.Refuse{Reason: v1alpha1.ReasonRetentionHeld, Message: d.Message}
@@ -74,6 +117,7 @@ func previewRetention(ctx context.Context, s *retentionScope, _ string, want ret
 		planned.Warnings = nil
 		return outcome.Refuse{Reason: v1alpha1.ReasonRetentionHeld, Message: limitMessage(d.Forecast, s.Object)}
 	}
+
 	return outcome.Continue{}
 }
 
@@ -87,6 +131,9 @@ func previewStoredLimit(ctx context.Context, s *retentionScope, stored retention
 		planned.ForecastFailed = true
 	case exceeds(f, s.Object):
 		planned.ChangeValue("trigger", describeTrigger(stored), none)
-		planned.Warnings = append(planned.Warnings, "the schedule of the rules in Harbor is removed: "+limitMessage(f, s.Object))
+		planned.Warnings = append(
+			planned.Warnings,
+			"the schedule of the rules in Harbor is removed: "+limitMessage(f, s.Object),
+		)
 	}
 }

@@ -21,6 +21,7 @@ func (p projects) chooseScanner(ctx context.Context, id, name string) error {
 	if err != nil {
 		return err
 	}
+
 	names := make([]string, 0, len(candidates))
 	for _, c := range candidates {
 		if c.Name == name {
@@ -28,6 +29,12 @@ func (p projects) chooseScanner(ctx context.Context, id, name string) error {
 		}
 		names = append(names, c.Name)
 	}
-	return &harborclient.Error{Method: http.MethodPut, Path: at, Class: harborclient.NotFound, Message: fmt.Sprintf(
-		"spec.scanner: Harbor has no scanner %q; available: %q", name, names)}
+
+	return &harborclient.Error{
+		Method: http.MethodPut,
+		Path:   at,
+		Class:  harborclient.NotFound,
+		Message: fmt.Sprintf(
+			"spec.scanner: Harbor has no scanner %q; available: %q", name, names),
+	}
 }

@@ -17,7 +17,11 @@ func (r registries) FindRenamed(ctx context.Context, id string, want registryBod
 }
 
 // FindRenamed reads the policy under any name.
-func (r replications) FindRenamed(ctx context.Context, id string, want replicationBody) (string, replicationBody, error) {
+func (r replications) FindRenamed(
+	ctx context.Context,
+	id string,
+	want replicationBody,
+) (string, replicationBody, error) {
 	return r.findAnyName(ctx, id, want)
 }
 
@@ -44,11 +48,12 @@ func (w webhooks) FindRenamed(ctx context.Context, id string, want webhookBody) 
 	return w.part.Find(ctx, id, want)
 }
 
-// Find reads the policy. An update without a creation time erases it in Harbor. Such a policy is known under another name by what it delivers.
+// Find reads the policy. An update without a creation time erases it in Harbor. Such a policy is
+// known under another name by what it delivers.
 func (w webhooks) Find(ctx context.Context, id string, want webhookBody) (string, webhookBody, error) {
 	if id != "" {
 		w.is = func(entry, want webhookBody) bool {
-			return entry.Name == want.Name || entry.Created.IsZero() && entry.sameDelivery(want)
+			return entry.Name == want.Name || (entry.Created.IsZero() && entry.sameDelivery(want))
 		}
 	}
 	return w.part.Find(ctx, id, want)

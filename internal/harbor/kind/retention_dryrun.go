@@ -46,9 +46,11 @@ type taskBody struct {
 func publishDryRun(ctx context.Context, s *retentionScope, id string, live, want retentionBody) outcome.Outcome {
 	status := &s.Object.Status
 	if !want.dryRun {
-		status.DryRun, status.PreviewOnly = nil, false
+		status.DryRun = nil
+		status.PreviewOnly = false
 		return outcome.Continue{}
 	}
+
 	status.PreviewOnly = status.PreviewOnly && live.Trigger.Settings.Owner != string(s.Object.UID)
 	if status.DryRun == nil || status.DryRun.ObservedGeneration != s.Object.Generation {
 		status.DryRun = &v1alpha1.RetentionDryRun{ObservedGeneration: s.Object.Generation}
@@ -70,6 +72,7 @@ func publishDryRun(ctx context.Context, s *retentionScope, id string, live, want
 		}
 		status.DryRun.ExecutionID = number(execution)
 	}
+
 	_, own, _ := strings.Cut(id, "/")
 	return awaitDryRun(ctx, s, "/retentions/"+own+"/executions")
 }
@@ -80,21 +83,41 @@ func awaitDryRun(ctx context.Context, s *retentionScope, at string) outcome.Outc
 	if err != nil {
 		return connection.Outcome(err)
 	}
+
 	state := "Missing"
-	if i := slices.IndexFunc(executions, func(e executionBody) bool { return e.ID == run.ExecutionID && e.DryRun }); i >= 0 {
+	i := slices.IndexFunc(executions, func(e executionBody) bool { return e.ID == run.ExecutionID && e.DryRun })
+	if i >= 0 {
 		state = executions[i].Status
 	}
+
 	switch state {
 	case "Error", "Stopped", "Missing":
-		return outcome.Refuse{Reason: v1alpha1.ReasonDryRunFailed, Message: fmt.Sprintf(
-			"dry run %d has status %s in Harbor; read its log there, and change spec.reconcileNonce to run it again", run.ExecutionID, state)}
+		return outcome.Refuse{
+			Reason: v1alpha1.ReasonDryRunFailed,
+			Message: fmt.Sprintf(
+				"dry run %d has status %s in Harbor; read its log there, and change spec.reconcileNonce to run it again",
+				run.ExecutionID,
+				state,
+			),
+		}
 	case "Success":
-		if run.Result, err = dryRunResult(ctx, s.Harbor.Client, fmt.Sprintf("%s/%d/tasks", at, run.ExecutionID)); err == nil {
-			s.Tell(v1alpha1.EventDryRunFinished, "the rules would delete %d of %d artifacts; see status.dryRun", run.Result.WouldDelete, run.Result.Total)
+		run.Result, err = dryRunResult(ctx, s.Harbor.Client, fmt.Sprintf("%s/%d/tasks", at, run.ExecutionID))
+		if err == nil {
+			s.Tell(
+				v1alpha1.EventDryRunFinished,
+				"the rules would delete %d of %d artifacts; see status.dryRun",
+				run.Result.WouldDelete,
+				run.Result.Total,
+			)
 		}
 		return connection.Outcome(err)
 	}
-	return outcome.Wait{Reason: v1alpha1.ReasonDryRunRunning, Message: fmt.Sprintf("waiting for dry run %d in Harbor", run.ExecutionID), After: dryRunPoll}
+
+	return outcome.Wait{
+		Reason:  v1alpha1.ReasonDryRunRunning,
+		Message: fmt.Sprintf("waiting for dry run %d in Harbor", run.ExecutionID),
+		After:   dryRunPoll,
+	}
 }
 
 func dryRunResult(ctx context.Context, harbor *harborclient.Client, at string) (*v1alpha1.RetentionResult, error) {
@@ -102,6 +125,7 @@ func dryRunResult(ctx context.Context, harbor *harborclient.Client, at string) (
 	if err != nil {
 		return nil, err
 	}
+
 	slices.SortFunc(tasks, func(a, b taskBody) int { return cmp.Compare(a.Repository, b.Repository) })
 	result := &v1alpha1.RetentionResult{}
 	for _, task := range tasks {
@@ -114,10 +138,17 @@ func dryRunResult(ctx context.Context, harbor *harborclient.Client, at string) (
 		log, _ := harbor.GetText(ctx, fmt.Sprintf("%s/%d", at, task.ID))
 		names := deletedIn(task.Repository, log)
 		if len(names) == 0 {
-			names = []string{fmt.Sprintf("%.255s (%d artifacts; the log could not be read)", task.Repository, task.Total-task.Retained)}
+			names = []string{
+				fmt.Sprintf(
+					"%.255s (%d artifacts; the log could not be read)",
+					task.Repository,
+					task.Total-task.Retained,
+				),
+			}
 		}
 		result.Artifacts = append(result.Artifacts, names[:min(len(names), maxArtifacts-len(result.Artifacts))]...)
 	}
+
 	return result, nil
 }
 

@@ -34,9 +34,11 @@ func checkRetentionChange(ctx context.Context, s *retentionScope, id string, wan
 			return o
 		}
 	}
+
 	forgetRulesThatRan(status, s.Now())
 	change := &v1alpha1.RetentionChange{Schedule: want.Trigger.cron()}
-	if inEffect := rulesInEffect(s.Object, s.Live, want); !keepsAll(inEffect, want.Rules) || awaitsReading(s.Object, s.Live) {
+	inEffect := rulesInEffect(s.Object, s.Live, want)
+	if !keepsAll(inEffect, want.Rules) || awaitsReading(s.Object, s.Live) {
 		if o := disarmFirst(ctx, s, id, want); o.Stops() {
 			return o
 		}
@@ -50,7 +52,9 @@ func checkRetentionChange(ctx context.Context, s *retentionScope, id string, wan
 			announce(s, d)
 		}
 	}
-	status.Pending, status.NextForecast = change, nil
+
+	status.Pending = change
+	status.NextForecast = nil
 	return s.Record(ctx)
 }
 
@@ -68,7 +72,8 @@ func disarmFirst(ctx context.Context, s *retentionScope, id string, want retenti
 
 // decideOnce does not read a large project again for each attempt to write the same change.
 func decideOnce(ctx context.Context, s *retentionScope, want retentionBody) retentionDecision {
-	if pending := s.Object.Status.Pending; pending != nil && describes(pending.Forecast, s.Object, want) && s.Now().Before(freshUntil(pending.Forecast)) {
+	pending := s.Object.Status.Pending
+	if pending != nil && describes(pending.Forecast, s.Object, want) && s.Now().Before(freshUntil(pending.Forecast)) {
 		return decideByForecast(pending.Forecast, s.Object, s.Live, want)
 	}
 	d := decideRetention(ctx, s.Harbor.Client, s.Object, s.Live, want, s.Now())
@@ -79,31 +84,49 @@ func decideOnce(ctx context.Context, s *retentionScope, want retentionBody) rete
 // announce tells what a change newly deletes, or that this is not known.
 func announce(s *retentionScope, d retentionDecision) {
 	var message string
-	conditionType, reason := v1alpha1.ConditionArtifactsUnchecked, v1alpha1.ReasonReadFailed
+	conditionType := v1alpha1.ConditionArtifactsUnchecked
+	reason := v1alpha1.ReasonReadFailed
 	if d.Forecast == nil {
 		message = d.Warnings[0]
 	} else {
-		conditionType, reason, message = v1alpha1.ConditionDeletesMore, runReason(d.Forecast), deletesMoreMessage(d.Forecast)
+		conditionType, reason, message = v1alpha1.ConditionDeletesMore, runReason(
+			d.Forecast,
+		), deletesMoreMessage(
+			d.Forecast,
+		)
 	}
-	if was := apimeta.FindStatusCondition(s.Object.Status.Conditions, conditionType); message != "" && (was == nil || was.Message != message) {
+	was := apimeta.FindStatusCondition(s.Object.Status.Conditions, conditionType)
+	if message != "" && (was == nil || was.Message != message) {
 		s.Warn(conditionType, message)
 		s.Flag(conditionType, reason, message)
 	}
 }
 
 // holdChange leaves the rules as they are. What stays armed is still watched.
-func holdChange(ctx context.Context, s *retentionScope, id string, want retentionBody, d retentionDecision) outcome.Outcome {
+func holdChange(
+	ctx context.Context,
+	s *retentionScope,
+	id string,
+	want retentionBody,
+	d retentionDecision,
+) outcome.Outcome {
 	armed := storedPolicy(s.Live, want)
 	s.Object.Status.Pending = nil
 	if _, o := watchSchedule(ctx, s, id, &armed); o.Stops() {
 		return o
 	}
+
 	s.Object.Status.Held = d.Held
 	if d.Forecast != nil && exceeds(d.Forecast, s.Object) && sameRules(s.Live.Rules, want.Rules) {
-		s.Flag(v1alpha1.ConditionLimitUnchecked, "", "") // The run is checked now, and the limit keeps its schedule away.
+		s.Flag(
+			v1alpha1.ConditionLimitUnchecked,
+			"",
+			"",
+		) // The run is checked now, and the limit keeps its schedule away.
 	} else if armed.Trigger.cron() == "" {
 		confirmRemoval(s)
 	}
+
 	var o outcome.Outcome = outcome.Refuse{Reason: v1alpha1.ReasonRetentionHeld, Message: d.Message}
 	retry := scanPause(d.Held.Total, heldRecheck)
 	if d.Forecast == nil {
@@ -115,6 +138,7 @@ func holdChange(ctx context.Context, s *retentionScope, id string, want retentio
 	if renewal := untilRenewal(s); renewal > 0 {
 		retry = min(retry, renewal)
 	}
+
 	s.RetryAfter(retry)
 	return o
 }
@@ -138,9 +162,11 @@ func earlierRules(status *v1alpha1.RetentionPolicyStatus) [][]retentionRuleBody 
 	return earlier
 }
 
-// forgetRulesThatRan ends the comparison with earlier rules once the schedule has run: what it deletes from then on is routine.
+// forgetRulesThatRan ends the comparison with earlier rules once the schedule has run: what it
+// deletes from then on is routine.
 func forgetRulesThatRan(status *v1alpha1.RetentionPolicyStatus, now time.Time) {
 	if f := status.Forecast; f != nil && f.NextRun != nil && now.After(f.NextRun.Time) {
-		status.EarlierRules, status.Forecast = nil, nil
+		status.EarlierRules = nil
+		status.Forecast = nil
 	}
 }

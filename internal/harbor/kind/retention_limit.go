@@ -19,7 +19,8 @@ import (
 )
 
 const (
-	// guardLead is how long before a run a failed check removes the schedule. Before that, a later check can still vouch for the run.
+	// guardLead is how long before a run a failed check removes the schedule. Before that, a later
+	// check can still vouch for the run.
 	guardLead = 15 * time.Minute
 	// guardLag is how long after its time a run is still looked for, in order to stop it.
 	guardLag = time.Minute
@@ -27,7 +28,8 @@ const (
 	removalTime = 10 * time.Second
 )
 
-// deletionLimit enforces spec.maxDeletions whatever becomes of a reconcile: a schedule stays in Harbor only for a run that was checked.
+// deletionLimit enforces spec.maxDeletions whatever becomes of a reconcile: a schedule stays in
+// Harbor only for a run that was checked.
 type deletionLimit struct{}
 
 // armedSchedules returns the schedules that Harbor may have according to the status.
@@ -62,7 +64,8 @@ func (deletionLimit) TimeLeft(o *v1alpha1.RetentionPolicy, now time.Time) time.D
 	return max(left-removalTime, left/2)
 }
 
-// Enforce checks the next run if the reconcile did not get that far, and removes the schedule before a run that cannot be checked.
+// Enforce checks the next run if the reconcile did not get that far, and removes the schedule
+// before a run that cannot be checked.
 func (l deletionLimit) Enforce(
 	ctx context.Context, s *retentionScope, o outcome.Outcome, connect func(context.Context) outcome.Outcome,
 ) (outcome.Outcome, time.Time) {
@@ -73,35 +76,48 @@ func (l deletionLimit) Enforce(
 		}
 		return o, removeUnwanted(ctx, s, o, connect)
 	}
+
 	reason := condition.Rule{}.From(o).Reason
 	if !isRecorded(policy) || reason == v1alpha1.ReasonOwnedByAnother {
 		return o, time.Time{}
 	}
+
 	var failed error
 	if o.Stops() && reason != v1alpha1.ReasonRetentionHeld { // A blocked change has had this check.
 		failed = l.checkRecorded(ctx, s, connect)
 	}
+
 	switch cause := uncheckedCause(s, failed); {
 	case errors.Is(failed, errPolicyGone):
 		return o, time.Time{}
 	case cause != "":
 		return failClosed(ctx, s, o, connect, cause)
 	case policy.Status.Schedule == "" && failed != nil:
-		return o, retryTime(s.Now(), firstRun(s.Now().Add(-guardLag), cronOf(policy))) // A run may still have to be stopped.
+		return o, retryTime(
+			s.Now(),
+			firstRun(s.Now().Add(-guardLag), cronOf(policy)),
+		) // A run may still have to be stopped.
 	case policy.Status.Schedule == "":
 		return o, time.Time{}
 	}
+
 	s.Flag(v1alpha1.ConditionLimitUnchecked, "", "")
 	return o, cmp.Or(policy.Status.NextForecast, &metav1.Time{}).Time
 }
 
 // isRecorded reports whether the status names a policy that Harbor may have.
 func isRecorded(o *v1alpha1.RetentionPolicy) bool {
-	return o.Status.Ownership != nil && o.Status.Ownership.Project != "" && (o.GetRemoteID() != "" || o.Status.CreationStarted)
+	return o.Status.Ownership != nil && o.Status.Ownership.Project != "" &&
+		(o.GetRemoteID() != "" || o.Status.CreationStarted)
 }
 
-// checkRecorded compares the policy that the status records with the limit. It needs neither the Project nor valid rules in the spec.
-func (l deletionLimit) checkRecorded(ctx context.Context, s *retentionScope, connect func(context.Context) outcome.Outcome) error {
+// checkRecorded compares the policy that the status records with the limit. It needs neither the
+// Project nor valid rules in the spec.
+func (l deletionLimit) checkRecorded(
+	ctx context.Context,
+	s *retentionScope,
+	connect func(context.Context) outcome.Outcome,
+) error {
 	ctx, cancel := lifecycle.WithTimeLeft(ctx, l.TimeLeft(s.Object, s.Now()))
 	defer cancel()
 	id, stored, err := findRecordedPolicy(ctx, s, connect)
@@ -115,36 +131,48 @@ func (l deletionLimit) checkRecorded(ctx context.Context, s *retentionScope, con
 		}
 		return errorOf(o)
 	}
+
 	confirmRemoval(s)
 	noteNoSchedule(s)
 	if run := firstRun(s.Now().Add(-guardLag), cronOf(s.Object)); run.IsZero() || run.After(s.Now()) {
 		return nil
 	}
+
 	return errorOf(stopExcessiveRuns(ctx, s, id, stored, nil))
 }
 
-// uncheckedCause says why nothing vouches for the next run of the schedule in Harbor. It is empty if a forecast does, or if there is no
-// schedule. Failed is the error of this reconcile's attempt to check.
+// uncheckedCause says why nothing vouches for the next run of the schedule in Harbor. It is empty
+// if a forecast does, or if there is no schedule. Failed is the error of this reconcile's attempt
+// to check.
 func uncheckedCause(s *retentionScope, failed error) string {
 	status := &s.Object.Status
 	if firstRun(s.Now().Add(-guardLag), armedSchedules(s.Object)...).IsZero() {
 		return ""
 	}
-	if unread := apimeta.FindStatusCondition(status.Conditions, v1alpha1.ConditionArtifactsUnchecked); unread != nil && failed == nil && status.Schedule != "" {
+
+	unread := apimeta.FindStatusCondition(status.Conditions, v1alpha1.ConditionArtifactsUnchecked)
+	if unread != nil && failed == nil && status.Schedule != "" {
 		return unread.Message
 	}
+
 	f := status.Forecast
-	current := f != nil && !exceeds(f, s.Object) && status.Pending == nil && status.NextForecast != nil && s.Now().Before(status.NextForecast.Time) &&
+	current := f != nil && !exceeds(f, s.Object) && status.Pending == nil && status.NextForecast != nil &&
+		s.Now().Before(status.NextForecast.Time) &&
 		!apimeta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionArtifactsUnchecked)
 	if failed == nil || current {
 		return ""
 	}
+
 	return failed.Error()
 }
 
 // failClosed removes the schedule if a run is near, or else has the project read again when it is.
 func failClosed(
-	ctx context.Context, s *retentionScope, o outcome.Outcome, connect func(context.Context) outcome.Outcome, cause string,
+	ctx context.Context,
+	s *retentionScope,
+	o outcome.Outcome,
+	connect func(context.Context) outcome.Outcome,
+	cause string,
 ) (outcome.Outcome, time.Time) {
 	status := &s.Object.Status
 	run := firstRun(s.Now().Add(-guardLag), armedSchedules(s.Object)...)
@@ -154,55 +182,78 @@ func failClosed(
 		}
 		return o, near
 	}
+
 	latest := s.Now().Add(heldRecheck)
 	if err := removeUnchecked(ctx, s, connect, cause); err != nil {
 		latest = retryTime(s.Now(), run)
 		if status.Schedule != "" {
 			flagLimitUnchecked(s, v1alpha1.ReasonScheduleNotRemoved, fmt.Sprintf(
-				"the next run cannot be checked against spec.maxDeletions, and its schedule could not be removed: %s; remove the schedule in Harbor", err))
+				"the next run cannot be checked against spec.maxDeletions, and its schedule could not be removed: %s; remove the schedule in Harbor",
+				err,
+			))
 		}
 	}
 	if unchecked := limitUnchecked(s.Object); unchecked != nil && !o.Stops() && !s.Object.Spec.DryRun {
 		o = outcome.Wait{Reason: v1alpha1.ReasonRetentionHeld, Message: unchecked.Message, After: reconciler.Interval}
 	}
+
 	return o, latest
 }
 
 // removeUnchecked removes the schedule, and stops a run that has begun.
-func removeUnchecked(ctx context.Context, s *retentionScope, connect func(context.Context) outcome.Outcome, cause string) error {
+func removeUnchecked(
+	ctx context.Context,
+	s *retentionScope,
+	connect func(context.Context) outcome.Outcome,
+	cause string,
+) error {
 	ctx, cancel := lifecycle.WithTimeLeft(ctx, deletionLimit{}.TimeLeft(s.Object, s.Now()))
 	defer cancel()
 	id, stored, err := findRecordedPolicy(ctx, s, connect)
 	if err != nil {
 		return err
 	}
-	if s.Object.Status.Schedule = stored.Trigger.cron(); s.Object.Status.Schedule != "" {
+
+	s.Object.Status.Schedule = stored.Trigger.cron()
+	if s.Object.Status.Schedule != "" {
 		if o := disarm(ctx, s, id, "the next run cannot be checked against spec.maxDeletions"); o.Stops() {
 			return errorOf(o)
 		}
 		flagScheduleRemoved(s, cause)
 	}
+
 	s.Object.Status.Pending = nil
 	noteNoSchedule(s)
 	return errorOf(stopUncheckedRuns(ctx, s, id))
 }
 
-// removeUnwanted applies the removal of spec.trigger if the reconcile did not get that far: the schedule would go on running, and no longer
-// be checked against the limit. It returns when to try again, zero for no need.
-func removeUnwanted(ctx context.Context, s *retentionScope, o outcome.Outcome, connect func(context.Context) outcome.Outcome) time.Time {
+// removeUnwanted applies the removal of spec.trigger if the reconcile did not get that far: the
+// schedule would go on running, and no longer be checked against the limit. It returns when to try
+// again, zero for no need.
+func removeUnwanted(
+	ctx context.Context,
+	s *retentionScope,
+	o outcome.Outcome,
+	connect func(context.Context) outcome.Outcome,
+) time.Time {
 	policy := s.Object
 	run := firstRun(s.Now(), armedSchedules(policy)...)
-	if !o.Stops() || policy.Spec.MaxDeletions == nil || run.IsZero() || !isRecorded(policy) || policy.Status.PreviewOnly ||
+	if !o.Stops() || policy.Spec.MaxDeletions == nil || run.IsZero() || !isRecorded(policy) ||
+		policy.Status.PreviewOnly ||
 		(condition.Rule{}).From(o).Reason == v1alpha1.ReasonOwnedByAnother {
 		return time.Time{}
 	}
-	if own := policy.Status.Ownership; own.Origin == v1alpha1.OriginAdopted && !lifecycle.Fields(own.Fields).Has("trigger") {
+
+	own := policy.Status.Ownership
+	if own.Origin == v1alpha1.OriginAdopted && !lifecycle.Fields(own.Fields).Has("trigger") {
 		return time.Time{} // The schedule was never the resource's.
 	}
+
 	id, stored, err := findRecordedPolicy(ctx, s, connect)
 	if err == nil && stored.Trigger.cron() != "" {
 		err = errorOf(disarm(ctx, s, id, "the spec has no trigger"))
 	}
+
 	switch {
 	case errors.Is(err, errPolicyGone):
 	case err != nil:
@@ -211,15 +262,18 @@ func removeUnwanted(ctx context.Context, s *retentionScope, o outcome.Outcome, c
 		policy.Status.Pending = nil
 		noteNoSchedule(s)
 	}
+
 	return time.Time{}
 }
 
-// noteNoSchedule records that Harbor has no schedule. The earlier rules stay: the run that would end the comparison with them has not happened.
+// noteNoSchedule records that Harbor has no schedule. The earlier rules stay: the run that would
+// end the comparison with them has not happened.
 func noteNoSchedule(s *retentionScope) {
 	status := &s.Object.Status
 	status.Schedule = ""
 	if status.Forecast != nil && status.Forecast.Schedule != "" {
-		status.Forecast, status.NextForecast = nil, nil
+		status.Forecast = nil
+		status.NextForecast = nil
 	}
 	flagForecast(s)
 }
@@ -232,7 +286,8 @@ func retryTime(now, run time.Time) time.Time {
 	return now.Add(min(max(run.Sub(now)/8, time.Second), reconciler.Interval))
 }
 
-// limitUnchecked returns the condition LimitUnchecked, or nil. While a resource has it, a missing schedule is one that the operator removed.
+// limitUnchecked returns the condition LimitUnchecked, or nil. While a resource has it, a missing
+// schedule is one that the operator removed.
 func limitUnchecked(o *v1alpha1.RetentionPolicy) *metav1.Condition {
 	return apimeta.FindStatusCondition(o.Status.Conditions, v1alpha1.ConditionLimitUnchecked)
 }

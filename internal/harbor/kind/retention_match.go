@@ -56,7 +56,8 @@ func (a artifact) tagNames() []string {
 
 // lastUse is the time by which a template ranks an artifact, in seconds.
 func (a artifact) lastUse(template string) int64 {
-	pushed, pulled := a.Pushed.Unix(), a.Pulled.Unix()
+	pushed := a.Pushed.Unix()
+	pulled := a.Pulled.Unix()
 	for _, tag := range a.Tags {
 		pushed, pulled = max(pushed, tag.Pushed.Unix()), max(pulled, tag.Pulled.Unix())
 	}
@@ -83,15 +84,20 @@ func newMatcher(ctx context.Context) *matcher {
 
 // covers reports whether a rule applies to a repository, which is named without its project.
 func (m *matcher) covers(rule retentionRuleBody, name string) bool {
-	return !rule.Disabled && !slices.ContainsFunc(rule.Scope[repository], func(s selectorBody) bool { return !m.PassesName(v1alpha1.Selector(s), name) })
+	return !rule.Disabled && !slices.ContainsFunc(rule.Scope[repository], func(s selectorBody) bool {
+		return !m.PassesName(v1alpha1.Selector(s), name)
+	})
 }
 
 // selects reports whether an artifact with these tags passes every tag selector of a rule.
 func (m *matcher) selects(rule retentionRuleBody, tags []string) bool {
-	return !slices.ContainsFunc(rule.Tags, func(s selectorBody) bool { return !m.PassesTags(v1alpha1.Selector(s), tags) })
+	return !slices.ContainsFunc(rule.Tags, func(s selectorBody) bool {
+		return !m.PassesTags(v1alpha1.Selector(s), tags)
+	})
 }
 
-// protects reports whether an immutable tag rule keeps a retention run from deleting an artifact. Harbor reads the first selector of each list.
+// protects reports whether an immutable tag rule keeps a retention run from deleting an artifact.
+// Harbor reads the first selector of each list.
 func (m *matcher) protects(rule tagRuleBody, name string, tags []string) bool {
 	if rule.Disabled || len(rule.Tags) == 0 || len(rule.Scope[repository]) == 0 {
 		return false
@@ -101,8 +107,9 @@ func (m *matcher) protects(rule tagRuleBody, name string, tags []string) bool {
 	return m.PassesName(v1alpha1.Selector(rule.Scope[repository][0]), name) && m.PassesTags(ofTags, tags)
 }
 
-// provenBy reports whether a selected artifact shows that the patterns of a rule match. By default Harbor selects an artifact without tags
-// whatever the pattern is, so such an artifact says nothing about a pattern that asks for certain tags.
+// provenBy reports whether a selected artifact shows that the patterns of a rule match. By default
+// Harbor selects an artifact without tags whatever the pattern is, so such an artifact says nothing
+// about a pattern that asks for certain tags.
 func (r retentionRuleBody) provenBy(selected artifact) bool {
 	return len(selected.Tags) > 0 || !slices.ContainsFunc(r.Tags, func(s selectorBody) bool {
 		return s.Decoration != "excludes" && strings.Trim(s.Pattern, "*") != ""
@@ -130,11 +137,13 @@ func (r retentionRuleBody) counts() bool { return strings.HasPrefix(r.Template, 
 
 // retains reports whether a rule that does not count retains an artifact that it selects.
 func (r retentionRuleBody) retains(a artifact, now time.Time) bool {
-	return !strings.Contains(r.Template, "Days") || a.lastUse(r.Template) >= now.Add(-24*time.Hour*time.Duration(r.number())).Unix()
+	return !strings.Contains(r.Template, "Days") ||
+		a.lastUse(r.Template) >= now.Add(-24*time.Hour*time.Duration(r.number())).Unix()
 }
 
-// includes reports whether a rule that counts retains whatever another one does in a repository that both cover. Harbor sorts the same
-// artifacts in the same way for both, so that holds among ties too.
+// includes reports whether a rule that counts retains whatever another one does in a repository
+// that both cover. Harbor sorts the same artifacts in the same way for both, so that holds among
+// ties too.
 func (r retentionRuleBody) includes(other retentionRuleBody) bool {
 	return r.Template == other.Template && r.number() >= other.number() && slices.Equal(r.Tags, other.Tags)
 }
@@ -144,17 +153,18 @@ func keepsAll(earlier, next []retentionRuleBody) bool {
 	everywhere := selectorsOf(nil, nil)
 	for _, rule := range next {
 		// A rule exposes the repositories that it covers, unless it retains everything in them.
-		harmless := rule.Disabled || rule.Template == "always" && slices.Equal(rule.Tags, everywhere.Tags)
+		harmless := rule.Disabled || (rule.Template == "always" && slices.Equal(rule.Tags, everywhere.Tags))
 		if !harmless && !slices.ContainsFunc(earlier, func(old retentionRuleBody) bool {
 			return !old.Disabled && (sameScope(old.Scope, rule.Scope) || sameScope(old.Scope, everywhere.Scope))
 		}) {
 			return false
 		}
 	}
+
 	return !slices.ContainsFunc(earlier, func(old retentionRuleBody) bool {
 		return !old.Disabled && !slices.ContainsFunc(next, func(rule retentionRuleBody) bool {
 			return !rule.Disabled && rule.selectorsBody.same(old.selectorsBody) &&
-				(rule.Template == "always" || rule.Template == old.Template && rule.number() >= old.number())
+				(rule.Template == "always" || (rule.Template == old.Template && rule.number() >= old.number()))
 		})
 	})
 }

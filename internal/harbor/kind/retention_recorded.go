@@ -13,9 +13,14 @@ import (
 
 var errPolicyGone = errors.New("the policy in the status is no longer in Harbor")
 
-// findRecordedPolicy reads the policy that the status records. The marker identifies it; a policy without one also needs its project to be
-// the recorded one, since a restored Harbor gives out ids again.
-func findRecordedPolicy(ctx context.Context, s *retentionScope, connect func(context.Context) outcome.Outcome) (string, retentionBody, error) {
+// findRecordedPolicy reads the policy that the status records. The marker identifies it; a policy
+// without one also needs its project to be the recorded one, since a restored Harbor gives out ids
+// again.
+func findRecordedPolicy(
+	ctx context.Context,
+	s *retentionScope,
+	connect func(context.Context) outcome.Outcome,
+) (string, retentionBody, error) {
 	if o := connect(ctx); o.Stops() {
 		return "", retentionBody{}, errorOf(o)
 	}
@@ -26,13 +31,24 @@ func findRecordedPolicy(ctx context.Context, s *retentionScope, connect func(con
 	return id, stored, err
 }
 
-func readRecordedPolicy(ctx context.Context, harbor *harborclient.Client, o *v1alpha1.RetentionPolicy) (string, retentionBody, error) {
-	own, id := o.Status.Ownership, o.GetRemoteID()
+func readRecordedPolicy(
+	ctx context.Context,
+	harbor *harborclient.Client,
+	o *v1alpha1.RetentionPolicy,
+) (string, retentionBody, error) {
+	own := o.Status.Ownership
+	id := o.GetRemoteID()
 	want := retentionBody{projectName: own.Project, owner: string(o.UID)}
 	want.project, _, _ = strings.Cut(id, "/")
 	want.Rules, _ = retentionRules(o.Spec.Rules)
 	if !isMarker(own.Fingerprint) {
-		projectID, project, err := projects{harbor: harbor}.Find(ctx, want.project, projectBody{ProjectName: own.Project})
+		projectID, project, err := projects{
+			harbor: harbor,
+		}.Find(
+			ctx,
+			want.project,
+			projectBody{ProjectName: own.Project},
+		)
 		if err == nil && own.ProjectFingerprint != "" && project.fingerprint() != own.ProjectFingerprint {
 			err = harborclient.Missing("/projects/" + projectID)
 		}
@@ -41,12 +57,16 @@ func readRecordedPolicy(ctx context.Context, harbor *harborclient.Client, o *v1a
 		}
 		want.project = projectID
 	}
+
 	want.Scope.Ref = number(want.project)
 	adapter := retentions{harbor: harbor}
 	found, stored, err := adapter.Find(ctx, id, want)
-	if err == nil && !adapter.Marked(stored, want) && (id == "" || !adapter.Recognizes(cmp.Or(own.Fingerprint, unmarked), stored, want)) {
+	if err == nil && !adapter.Marked(stored, want) &&
+		(id == "" || !adapter.Recognizes(cmp.Or(own.Fingerprint, unmarked), stored, want)) {
 		err = harborclient.Missing("/retentions")
 	}
-	stored.project, stored.projectName = want.project, want.projectName
+
+	stored.project = want.project
+	stored.projectName = want.projectName
 	return found, stored, err
 }

@@ -89,8 +89,13 @@ func staleIDError(policy string, want retentionBody) error {
 		return harborclient.Missing(path)
 	}
 
-	message := fmt.Sprintf("the policy is deleted, but project %q still has retention_id %s and can get no new policy; "+
-		"remove the id with DELETE /api/v2.0%s", want.projectName, policy, retentionIDPath(want.project))
+	message := fmt.Sprintf(
+		"the policy is deleted, but project %q still has retention_id %s and can get no new policy; "+
+			"remove the id with DELETE /api/v2.0%s",
+		want.projectName,
+		policy,
+		retentionIDPath(want.project),
+	)
 
 	return &harborclient.Error{Method: http.MethodGet, Path: path, Class: harborclient.Blocked, Message: message}
 }

@@ -10,8 +10,9 @@ import (
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 )
 
-// tally works out what retention rules may delete, from artifacts that it sees once. It holds only those whose fate is still open: the ones
-// that a counting rule may retain, and indexes and their children.
+// tally works out what retention rules may delete, from artifacts that it sees once. It holds only
+// those whose fate is still open: the ones that a counting rule may retain, and indexes and their
+// children.
 type tally struct {
 	matcher *matcher
 	now     time.Time
@@ -26,7 +27,8 @@ type tally struct {
 	active     []*activeRule
 	// uncovered has 1 for each policy that leaves the repository alone.
 	uncovered []int
-	// indexes has the indexes that may stay, by the digests of their children. Harbor lists an index before its children, which are older.
+	// indexes has the indexes that may stay, by the digests of their children. Harbor lists an
+	// index before its children, which are older.
 	indexes map[string][]*candidate
 	// children are the listed ones among those, in the order of the list.
 	children []*candidate
@@ -41,7 +43,8 @@ type activeRule struct {
 	retentionRuleBody
 
 	policy, index int
-	// newest are the artifacts that a counting rule may retain so far, newest first. They exceed its number if several tie for the last place.
+	// newest are the artifacts that a counting rule may retain so far, newest first. They exceed
+	// its number if several tie for the last place.
 	newest []ranked
 }
 
@@ -69,7 +72,12 @@ type candidate struct {
 }
 
 func newTally(m *matcher, now time.Time, rules []retentionRuleBody, earlier ...[]retentionRuleBody) *tally {
-	return &tally{matcher: m, now: now, policies: append([][]retentionRuleBody{rules}, earlier...), matched: make([]bool, len(rules))}
+	return &tally{
+		matcher:  m,
+		now:      now,
+		policies: append([][]retentionRuleBody{rules}, earlier...),
+		matched:  make([]bool, len(rules)),
+	}
 }
 
 func (t *tally) enter(repository string) bool {
@@ -78,7 +86,8 @@ func (t *tally) enter(repository string) bool {
 	for policy, rules := range t.policies {
 		for index, rule := range rules {
 			if t.matcher.covers(rule, repository) {
-				t.active, t.uncovered[policy] = append(t.active, &activeRule{retentionRuleBody: rule, policy: policy, index: index}), 0
+				t.active = append(t.active, &activeRule{retentionRuleBody: rule, policy: policy, index: index})
+				t.uncovered[policy] = 0
 			}
 		}
 	}
@@ -89,9 +98,12 @@ func (t *tally) visit(a artifact) bool {
 	t.total++
 	tags := a.tagNames()
 	c := &candidate{
-		name: artifactName(t.repository, a.Digest, strings.Join(tags, ",")), tagged: len(tags) > 0,
-		protected: t.isImmutable(tags), signatures: t.signaturesOf(a),
-		retainedBy: slices.Clone(t.uncovered), undecided: 1, // Until every rule has seen it.
+		name:       artifactName(t.repository, a.Digest, strings.Join(tags, ",")),
+		tagged:     len(tags) > 0,
+		protected:  t.isImmutable(tags),
+		signatures: t.signaturesOf(a),
+		retainedBy: slices.Clone(t.uncovered),
+		undecided:  1, // Until every rule has seen it.
 	}
 	t.link(c, a)
 	for _, rule := range t.active {
@@ -107,6 +119,7 @@ func (t *tally) visit(a artifact) bool {
 			c.retainedBy[rule.policy]++
 		}
 	}
+
 	t.decide(c)
 	return t.matcher.Err() == nil
 }
@@ -120,14 +133,17 @@ func (t *tally) rank(rule *activeRule, r ranked) {
 	if int64(len(rule.newest)) <= places {
 		return
 	}
+
 	end := 0
 	if places > 0 {
 		end = rule.firstOlder(rule.newest[places-1].lastUse)
 	}
+
 	for _, older := range rule.newest[end:] {
 		older.retainedBy[rule.policy]--
 		t.decide(older.candidate)
 	}
+
 	rule.newest = slices.Delete(rule.newest, end, len(rule.newest))
 }
 
@@ -135,8 +151,8 @@ func (r *activeRule) firstOlder(lastUse int64) int {
 	return sort.Search(len(r.newest), func(i int) bool { return r.newest[i].lastUse < lastUse })
 }
 
-// ties returns the artifacts that compete for the last places of a rule, and the number of those places. Harbor's sort is not stable, so
-// any of them may go.
+// ties returns the artifacts that compete for the last places of a rule, and the number of those
+// places. Harbor's sort is not stable, so any of them may go.
 func (r *activeRule) ties() (tied []ranked, places int64) {
 	if int64(len(r.newest)) <= r.number() {
 		return nil, 0
@@ -147,12 +163,16 @@ func (r *activeRule) ties() (tied []ranked, places int64) {
 
 // decide notes that one more rule is done with an artifact, and counts the artifact after the last.
 func (t *tally) decide(c *candidate) {
-	if c.undecided--; c.undecided > 0 || c.protected || c.retainedBy[0] > 0 {
+	c.undecided--
+	if c.undecided > 0 || c.protected || c.retainedBy[0] > 0 {
 		return
 	}
-	if c.protected = t.hasImmutableSignature(c); c.protected {
+
+	c.protected = t.hasImmutableSignature(c)
+	if c.protected {
 		return
 	}
+
 	c.deletable = true
 	t.deleted.add(c)
 	if slices.Max(c.retainedBy) > 0 {
@@ -162,7 +182,8 @@ func (t *tally) decide(c *candidate) {
 	}
 }
 
-// leave ends a repository. A tie counts against the artifact under the rules to forecast, and for it under an earlier rule that they weaken.
+// leave ends a repository. A tie counts against the artifact under the rules to forecast, and for
+// it under an earlier rule that they weaken.
 func (t *tally) leave() {
 	for _, rule := range t.active {
 		if t.isInForce(rule) {
@@ -175,6 +196,7 @@ func (t *tally) leave() {
 			t.decide(r.candidate)
 		}
 	}
+
 	t.decideChildren()
 	t.tiesRetained += t.retainedAmongTies()
 	t.active = nil
@@ -182,10 +204,13 @@ func (t *tally) leave() {
 
 // isInForce reports whether a rule is one of those to forecast, or one of those includes it.
 func (t *tally) isInForce(rule *activeRule) bool {
-	return slices.ContainsFunc(t.active, func(other *activeRule) bool { return other.policy == 0 && other.includes(rule.retentionRuleBody) })
+	return slices.ContainsFunc(t.active, func(other *activeRule) bool {
+		return other.policy == 0 && other.includes(rule.retentionRuleBody)
+	})
 }
 
-// retainedAmongTies is how many deletable artifacts of the repository stay at least: places go first to ties that stay in any case.
+// retainedAmongTies is how many deletable artifacts of the repository stay at least: places go
+// first to ties that stay in any case.
 func (t *tally) retainedAmongTies() int64 {
 	var most int64
 	for _, rule := range t.active {
@@ -200,6 +225,7 @@ func (t *tally) retainedAmongTies() int64 {
 		}
 		most = max(most, places)
 	}
+
 	return most
 }
 
@@ -207,9 +233,15 @@ func (t *tally) retainedAmongTies() int64 {
 func (t *tally) forecast() v1alpha1.RetentionForecast {
 	t.leave()
 	f := v1alpha1.RetentionForecast{
-		RetentionResult: v1alpha1.RetentionResult{Total: t.total, WouldDelete: t.deleted.count, Artifacts: t.deleted.names()},
-		TiesRetained:    t.tiesRetained,
-		NewlyDeleted:    t.newlyDeleted.count, NewlyDeletedArtifacts: t.newlyDeleted.names(), Digest: digestOf(t.policies[0]),
+		RetentionResult: v1alpha1.RetentionResult{
+			Total:       t.total,
+			WouldDelete: t.deleted.count,
+			Artifacts:   t.deleted.names(),
+		},
+		TiesRetained:          t.tiesRetained,
+		NewlyDeleted:          t.newlyDeleted.count,
+		NewlyDeletedArtifacts: t.newlyDeleted.names(),
+		Digest:                digestOf(t.policies[0]),
 	}
 	var i int32
 	for _, rule := range t.policies[0] {
@@ -218,6 +250,7 @@ func (t *tally) forecast() v1alpha1.RetentionForecast {
 		}
 		i++
 	}
+
 	return f
 }
 

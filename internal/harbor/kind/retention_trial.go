@@ -10,7 +10,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/harborclient"
 )
 
-// savedPolicy is what a dry run replaced. It is stored in the trial policy, in the same write, so no crash or restore can separate the two.
+// savedPolicy is what a dry run replaced. It is stored in the trial policy, in the same write, so
+// no crash or restore can separate the two.
 type savedPolicy struct {
 	Rules []retentionRuleBody `json:"rules"`
 	Cron  string              `json:"cron"`
@@ -18,28 +19,40 @@ type savedPolicy struct {
 	Trial string `json:"trial"`
 }
 
-// withoutTrial returns the policy as it was before an interrupted dry run. Rules or a schedule that were set in Harbor since then stay.
+// withoutTrial returns the policy as it was before an interrupted dry run. Rules or a schedule that
+// were set in Harbor since then stay.
 func (b retentionBody) withoutTrial() retentionBody {
 	var saved savedPolicy
 	if json.Unmarshal([]byte(b.Trigger.Settings.Saved), &saved) != nil {
 		return b
 	}
-	b.interrupted, b.Trigger.Settings.Saved = true, ""
+
+	b.interrupted = true
+	b.Trigger.Settings.Saved = ""
 	if saved.Trial != digestOf(b.Rules) {
 		return b
 	}
-	if b.Rules = saved.Rules; b.Trigger.cron() == "" {
+
+	b.Rules = saved.Rules
+	if b.Trigger.cron() == "" {
 		b.Trigger.Settings.Cron = &saved.Cron
 	}
 	if b.Trigger.Kind != onSchedule && saved.Cron != "" {
 		b.Trigger.Kind = onSchedule
 	}
+
 	return b
 }
 
-// startTrial starts a dry run of other rules and puts the policy back. Harbor reads the policy before it answers, so the run does not need
-// the rules to stay. It returns the id of the run.
-func startTrial(ctx context.Context, harbor *harborclient.Client, id string, live retentionBody, rules []retentionRuleBody) (string, error) {
+// startTrial starts a dry run of other rules and puts the policy back. Harbor reads the policy
+// before it answers, so the run does not need the rules to stay. It returns the id of the run.
+func startTrial(
+	ctx context.Context,
+	harbor *harborclient.Client,
+	id string,
+	live retentionBody,
+	rules []retentionRuleBody,
+) (string, error) {
 	_, own, _ := strings.Cut(id, "/")
 	run := func() (string, error) {
 		return harbor.Post(ctx, "/retentions/"+own+"/executions", executionBody{DryRun: true}, nil)
@@ -47,10 +60,12 @@ func startTrial(ctx context.Context, harbor *harborclient.Client, id string, liv
 	if sameRules(live.Rules, rules) {
 		return run()
 	}
+
 	saved, err := json.Marshal(savedPolicy{Rules: live.Rules, Cron: live.Trigger.cron(), Trial: digestOf(rules)})
 	if err != nil {
 		return "", fmt.Errorf("save the retention policy: %w", err)
 	}
+
 	trial := live
 	trial.ID, trial.Rules, trial.Trigger = 0, rules, scheduled("")
 	trial.Trigger.Settings.Owner, trial.Trigger.Settings.Saved = live.Trigger.Settings.Owner, string(saved)
@@ -58,6 +73,7 @@ func startTrial(ctx context.Context, harbor *harborclient.Client, id string, liv
 	if err = putRetention(ctx, harbor, id, live.Trigger, trial); err == nil {
 		execution, err = run()
 	}
+
 	// A failed write may have arrived, and a manager that shuts down still finishes this.
 	return execution, errors.Join(err, restoreRetention(context.WithoutCancel(ctx), harbor, id, false))
 }
@@ -70,7 +86,8 @@ func undoTrial(ctx context.Context, harbor *harborclient.Client, id string, live
 	return restoreRetention(ctx, harbor, id, false)
 }
 
-// restoreRetention takes back the trial rules of a dry run, and with disarm removes the schedule. It changes nothing else.
+// restoreRetention takes back the trial rules of a dry run, and with disarm removes the schedule.
+// It changes nothing else.
 func restoreRetention(ctx context.Context, harbor *harborclient.Client, id string, disarm bool) error {
 	_, own, _ := strings.Cut(id, "/")
 	var stored retentionBody

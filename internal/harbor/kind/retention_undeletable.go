@@ -26,7 +26,9 @@ func (t *tally) query() url.Values {
 }
 
 func (t *tally) isImmutable(tags []string) bool {
-	return slices.ContainsFunc(t.immutable, func(rule tagRuleBody) bool { return t.matcher.protects(rule, t.repository, tags) })
+	return slices.ContainsFunc(t.immutable, func(rule tagRuleBody) bool {
+		return t.matcher.protects(rule, t.repository, tags)
+	})
 }
 
 // signaturesOf returns the Cosign signatures of an artifact if the tag that Cosign gives them is immutable.
@@ -43,7 +45,8 @@ func (t *tally) signaturesOf(a artifact) []string {
 	return digests
 }
 
-// hasImmutableSignature reports whether Harbor fails to delete a signature, and so its artifact. One that was pushed as a referrer has no tag.
+// hasImmutableSignature reports whether Harbor fails to delete a signature, and so its artifact.
+// One that was pushed as a referrer has no tag.
 func (t *tally) hasImmutableSignature(c *candidate) bool {
 	return slices.ContainsFunc(c.signatures, func(digest string) bool {
 		tags := t.readSignature(t.repository, digest).tagNames()
@@ -53,10 +56,12 @@ func (t *tally) hasImmutableSignature(c *candidate) bool {
 
 // link ties an artifact to the indexes that have it, and an index to its children.
 func (t *tally) link(c *candidate, a artifact) {
-	if c.parents = slices.Clone(t.indexes[a.Digest]); len(c.parents) > 0 {
+	c.parents = slices.Clone(t.indexes[a.Digest])
+	if len(c.parents) > 0 {
 		c.undecided++
 		t.children = append(t.children, c)
 	}
+
 	references := t.referencesOf(a)
 	if len(references) == 0 || len(t.indexes)+len(references) > maxChildren {
 		return
@@ -64,14 +69,15 @@ func (t *tally) link(c *candidate, a artifact) {
 	if t.indexes == nil {
 		t.indexes = map[string][]*candidate{}
 	}
+
 	c.references = references
 	for _, reference := range references {
 		t.indexes[reference.Child] = append(t.indexes[reference.Child], c)
 	}
 }
 
-// referencesOf returns the children of an index, with those of the untagged indexes within it. Harbor does not list such an index, and keeps
-// it as long as its parent.
+// referencesOf returns the children of an index, with those of the untagged indexes within it.
+// Harbor does not list such an index, and keeps it as long as its parent.
 func (t *tally) referencesOf(a artifact) []artifactReference {
 	references := slices.Clone(a.References)
 	for i := 0; i < len(references) && len(references) <= maxChildren; i++ {
@@ -88,14 +94,17 @@ func (t *tally) referencesOf(a artifact) []artifactReference {
 // unlink forgets an index that no policy retains.
 func (t *tally) unlink(c *candidate) {
 	for _, reference := range c.references {
-		t.indexes[reference.Child] = slices.DeleteFunc(t.indexes[reference.Child], func(index *candidate) bool { return index == c })
+		t.indexes[reference.Child] = slices.DeleteFunc(t.indexes[reference.Child], func(index *candidate) bool {
+			return index == c
+		})
 		if len(t.indexes[reference.Child]) == 0 {
 			delete(t.indexes, reference.Child)
 		}
 	}
 }
 
-// decideChildren keeps the children of an index that stays: Harbor refuses to delete them. Each comes after its parents.
+// decideChildren keeps the children of an index that stays: Harbor refuses to delete them. Each
+// comes after its parents.
 func (t *tally) decideChildren() {
 	for _, c := range t.children {
 		for _, parent := range c.parents {
@@ -106,7 +115,8 @@ func (t *tally) decideChildren() {
 		}
 		t.decide(c)
 	}
-	t.indexes, t.children = nil, nil
+	t.indexes = nil
+	t.children = nil
 }
 
 // artifactReader reads single artifacts.
@@ -118,10 +128,12 @@ type artifactReader struct {
 	err   error
 }
 
-// read returns an empty artifact for one that is gone, that the account may not read, or that comes after an error or after too many others.
+// read returns an empty artifact for one that is gone, that the account may not read, or that comes
+// after an error or after too many others.
 func (r *artifactReader) read(ctx context.Context, repository, digest string) artifact {
 	var a artifact
-	if r.reads++; r.reads > maxReads || r.err != nil {
+	r.reads++
+	if r.reads > maxReads || r.err != nil {
 		return a
 	}
 	err := r.harbor.GetObject(ctx, artifactsPath(r.project, repository)+"/"+url.PathEscape(digest), &a)

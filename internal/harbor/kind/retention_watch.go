@@ -15,8 +15,14 @@ import (
 )
 
 // publishRetention reports what is armed in Harbor, and the result of a dry run.
-func publishRetention(ctx context.Context, s *retentionScope, id string, want retentionBody) (lifecycle.Again, outcome.Outcome) {
-	status, armed := &s.Object.Status, want
+func publishRetention(
+	ctx context.Context,
+	s *retentionScope,
+	id string,
+	want retentionBody,
+) (lifecycle.Again, outcome.Outcome) {
+	status := &s.Object.Status
+	armed := want
 	if want.dryRun {
 		armed = storedPolicy(s.Live, want)
 	}
@@ -29,11 +35,14 @@ func publishRetention(ctx context.Context, s *retentionScope, id string, want re
 
 	if pending := status.Pending; pending != nil {
 		// The forecast of the change has compared it with the last rules only.
-		if status.Forecast, status.NextForecast = nil, nil; describes(pending.Forecast, s.Object, armed) && len(status.EarlierRules) == 1 {
+		status.Forecast = nil
+		status.NextForecast = nil
+		if describes(pending.Forecast, s.Object, armed) && len(status.EarlierRules) == 1 {
 			keepForecast(s, pending.Forecast)
 		}
 		status.Pending = nil
 	}
+
 	exceeded, o := watchSchedule(ctx, s, id, &armed)
 	if o.Stops() {
 		return 0, o
@@ -43,33 +52,46 @@ func publishRetention(ctx context.Context, s *retentionScope, id string, want re
 		s.RetryAfter(scanPause(exceeded.Total, heldRecheck))
 		return 0, outcome.Refuse{Reason: v1alpha1.ReasonRetentionHeld, Message: limitMessage(exceeded, s.Object)}
 	}
+
 	return untilRenewal(s), publishDryRun(ctx, s, id, armed, want)
 }
 
-// storedPolicy is what Harbor has after a pass that writes no rules: the policy as it was read, without a trigger that the spec removed.
+// storedPolicy is what Harbor has after a pass that writes no rules: the policy as it was read,
+// without a trigger that the spec removed.
 func storedPolicy(live, want retentionBody) retentionBody {
 	if disarms(live, want) {
 		live.Trigger.Settings.Cron = new("")
 	}
-	live.project, live.projectName = want.project, want.projectName
+	live.project = want.project
+	live.projectName = want.projectName
 	return live
 }
 
-// watchSchedule keeps the status true to the policy in Harbor. If its next run exceeds the limit, it removes the schedule there and in
-// armed, stops a run that has begun, and returns the forecast of that run.
-func watchSchedule(ctx context.Context, s *retentionScope, id string, armed *retentionBody) (*v1alpha1.RetentionForecast, outcome.Outcome) {
+// watchSchedule keeps the status true to the policy in Harbor. If its next run exceeds the limit,
+// it removes the schedule there and in armed, stops a run that has begun, and returns the forecast
+// of that run.
+func watchSchedule(
+	ctx context.Context,
+	s *retentionScope,
+	id string,
+	armed *retentionBody,
+) (*v1alpha1.RetentionForecast, outcome.Outcome) {
 	status := &s.Object.Status
 	status.Schedule = armed.Trigger.cron()
 	renewForecast(ctx, s, *armed)
 	f := status.Forecast
-	if flagForecast(s); f == nil || !exceeds(f, s.Object) {
+	flagForecast(s)
+	if f == nil || !exceeds(f, s.Object) {
 		return nil, outcome.Continue{}
 	}
 	if o := disarm(ctx, s, id, limitMessage(f, s.Object)); o.Stops() {
 		return nil, o
 	}
+
 	armed.Trigger.Settings.Cron = new("")
-	status.Forecast, status.NextForecast, status.EarlierRules = nil, nil, nil
+	status.Forecast = nil
+	status.NextForecast = nil
+	status.EarlierRules = nil
 	flagForecast(s)
 	s.Flag(v1alpha1.ConditionLimitUnchecked, "", "")
 	return f, stopExcessiveRuns(ctx, s, id, *armed, f)
@@ -82,24 +104,35 @@ func disarm(ctx context.Context, s *retentionScope, id, why string) outcome.Outc
 	if err := restoreRetention(ctx, s.Harbor.Client, id, true); err != nil {
 		return connection.Outcome(err)
 	}
-	s.Tell(v1alpha1.EventUpdated, "removed the schedule %q from the object with id %s: %s", s.Object.Status.Schedule, id, why)
+	s.Tell(
+		v1alpha1.EventUpdated,
+		"removed the schedule %q from the object with id %s: %s",
+		s.Object.Status.Schedule,
+		id,
+		why,
+	)
 	s.Object.Status.Schedule = ""
 	return outcome.Continue{}
 }
 
 // renewForecast reads the project if the forecast in the status is due, or is not that of the policy in Harbor.
 func renewForecast(ctx context.Context, s *retentionScope, armed retentionBody) {
-	status, now := &s.Object.Status, s.Now()
+	status := &s.Object.Status
+	now := s.Now()
 	if armed.Trigger.cron() == "" && len(status.EarlierRules) == 0 {
-		status.Forecast, status.NextForecast = nil, nil
+		status.Forecast = nil
+		status.NextForecast = nil
 		s.Flag(v1alpha1.ConditionArtifactsUnchecked, "", "")
 		return
 	}
+
 	failed := apimeta.FindStatusCondition(status.Conditions, v1alpha1.ConditionArtifactsUnchecked)
-	known := describes(status.Forecast, s.Object, armed) || failed != nil && failed.ObservedGeneration == s.Object.Generation
+	known := describes(status.Forecast, s.Object, armed) ||
+		(failed != nil && failed.ObservedGeneration == s.Object.Generation)
 	if known && status.NextForecast != nil && now.Before(status.NextForecast.Time) {
 		return
 	}
+
 	forgetRulesThatRan(status, now)
 	f, err := forecastRun(ctx, s.Harbor.Client, armed, now, earlierRules(status)...)
 	if err == nil {
@@ -111,6 +144,7 @@ func renewForecast(ctx context.Context, s *retentionScope, armed retentionBody) 
 	if !describes(status.Forecast, s.Object, armed) {
 		status.Forecast = nil
 	}
+
 	status.NextForecast = &metav1.Time{Time: now.Add(flagUnchecked(s, err))}
 }
 
@@ -121,10 +155,15 @@ func keepForecast(s *retentionScope, f *v1alpha1.RetentionForecast) {
 		renewal = beforeRun(f, renewal, readingLead(f))
 		renewal = beforeRun(f, renewal, finalLead)
 	}
-	status.Forecast, status.NextForecast = f, &metav1.Time{Time: renewal}
+
+	status.Forecast = f
+	status.NextForecast = &metav1.Time{Time: renewal}
 	if f.Schedule == "" && f.NewlyDeleted == 0 {
-		status.Forecast, status.NextForecast, status.EarlierRules = nil, nil, nil
+		status.Forecast = nil
+		status.NextForecast = nil
+		status.EarlierRules = nil
 	}
+
 	s.Flag(v1alpha1.ConditionArtifactsUnchecked, "", "")
 }
 
@@ -144,7 +183,10 @@ func flagForecast(s *retentionScope) {
 		reason, deletesMore, unmatched = runReason(f), deletesMoreMessage(f), unmatchedMessage(f, s.Object)
 	}
 	if s.Object.Spec.DryRun && status.Schedule != "" {
-		preview = fmt.Sprintf("Harbor still runs the earlier rules on the schedule %q; status.forecast shows what they delete", status.Schedule)
+		preview = fmt.Sprintf(
+			"Harbor still runs the earlier rules on the schedule %q; status.forecast shows what they delete",
+			status.Schedule,
+		)
 	}
 	flagWarning(s, v1alpha1.ConditionDeletesMore, reason, deletesMore)
 	flagWarning(s, v1alpha1.ConditionRuleUnmatched, v1alpha1.ReasonNoMatch, unmatched)
@@ -169,7 +211,8 @@ func flagWarning[P lifecycle.Managed, R any](s *lifecycle.Scope[P, R], condition
 // flagUnchecked reports that the artifacts could not be read, and returns the pause before the next attempt.
 func flagUnchecked[P lifecycle.Managed, R any](s *lifecycle.Scope[P, R], err error) time.Duration {
 	since := s.Now()
-	if failed := apimeta.FindStatusCondition(s.Object.GetHarborStatus().Conditions, v1alpha1.ConditionArtifactsUnchecked); failed != nil {
+	failed := apimeta.FindStatusCondition(s.Object.GetHarborStatus().Conditions, v1alpha1.ConditionArtifactsUnchecked)
+	if failed != nil {
 		since = failed.LastTransitionTime.Time
 	}
 	flagWarning(s, v1alpha1.ConditionArtifactsUnchecked, v1alpha1.ReasonReadFailed, uncheckedMessage(err))

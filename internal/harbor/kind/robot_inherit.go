@@ -16,26 +16,40 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// inheritSecret takes over a Secret that ownSecret refused, if the operator wrote it for a Robot that no longer exists. Its token must be
-// revoked, or be for this Robot's own account name: that of an orphaned account may be the only copy, and a refused login proves nothing.
-func inheritSecret(ctx context.Context, s *robotScope, secret *corev1.Secret, kind corev1.SecretType, refused outcome.Outcome) (*corev1.Secret, outcome.Outcome) {
+// inheritSecret takes over a Secret that ownSecret refused, if the operator wrote it for a Robot
+// that no longer exists. Its token must be revoked, or be for this Robot's own account name: that
+// of an orphaned account may be the only copy, and a refused login proves nothing.
+func inheritSecret(
+	ctx context.Context,
+	s *robotScope,
+	secret *corev1.Secret,
+	kind corev1.SecretType,
+	refused outcome.Outcome,
+) (*corev1.Secret, outcome.Outcome) {
 	if secret == nil || !refused.Stops() || secret.Type != kind {
 		return secret, refused
 	}
+
 	owner := &v1alpha1.Robot{}
-	owner.Namespace, owner.Name = s.Object.Namespace, secret.Annotations[v1alpha1.AnnotationOwnerName]
+	owner.Namespace = s.Object.Namespace
+	owner.Name = secret.Annotations[v1alpha1.AnnotationOwnerName]
 	if owner.Name == "" || !writtenFor(secret, owner) {
 		return secret, refused
 	}
 	if err := s.Client.Get(ctx, client.ObjectKeyFromObject(owner), owner); err == nil {
 		return secret, refused
 	} else if !apierrors.IsNotFound(err) {
-		return nil, outcome.Fail{Reason: v1alpha1.ReasonDependencyNotReady, Err: fmt.Errorf("read Robot %s: %w", owner.Name, err)}
+		return nil, outcome.Fail{
+			Reason: v1alpha1.ReasonDependencyNotReady,
+			Err:    fmt.Errorf("read Robot %s: %w", owner.Name, err),
+		}
 	}
+
 	revoked := secret.Annotations[v1alpha1.AnnotationTokenRevoked] != ""
 	if !revoked && !isFor(secret, s.Object.Status.Username) {
 		return secret, refused
 	}
+
 	next := secret.DeepCopy()
 	next.Annotations[v1alpha1.AnnotationOwnerName] = s.Object.Name
 	if kind == corev1.SecretTypeOpaque {
@@ -46,9 +60,17 @@ func inheritSecret(ctx context.Context, s *robotScope, secret *corev1.Secret, ki
 			next.Data = nil
 		}
 	}
-	if err := s.Client.Patch(ctx, next, client.MergeFromWithOptions(secret, client.MergeFromWithOptimisticLock{})); err != nil {
-		return nil, outcome.Fail{Reason: v1alpha1.ReasonDependencyNotReady, Err: fmt.Errorf("take over Secret %s: %w", secret.Name, err)}
+	if err := s.Client.Patch(
+		ctx,
+		next,
+		client.MergeFromWithOptions(secret, client.MergeFromWithOptimisticLock{}),
+	); err != nil {
+		return nil, outcome.Fail{
+			Reason: v1alpha1.ReasonDependencyNotReady,
+			Err:    fmt.Errorf("take over Secret %s: %w", secret.Name, err),
+		}
 	}
+
 	s.Tell(v1alpha1.EventSecretTakenOver, "took over Secret %s from the deleted Robot %s", secret.Name, owner.Name)
 	return next, outcome.Continue{}
 }

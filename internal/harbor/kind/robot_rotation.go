@@ -16,7 +16,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// tokenKeeper decides in one reconcile whether the token of a robot stays. Harbor shows a token once, and a new one revokes the old.
+// tokenKeeper decides in one reconcile whether the token of a robot stays. Harbor shows a token
+// once, and a new one revokes the old.
 type tokenKeeper struct {
 	*robotScope
 
@@ -32,16 +33,20 @@ func (k *tokenKeeper) ensure(ctx context.Context) (string, outcome.Outcome) {
 	name, key := tokenSecret(k.Object)
 	secret, writable := ownSecret(ctx, k.robotScope, name, corev1.SecretTypeOpaque)
 	status := &k.Object.Status
-	mayRevoke := status.Ownership.Origin != v1alpha1.OriginAdopted || status.LastRotatedAt != nil || k.Object.Spec.TokenNonce != ""
+	mayRevoke := status.Ownership.Origin != v1alpha1.OriginAdopted || status.LastRotatedAt != nil ||
+		k.Object.Spec.TokenNonce != ""
 	if mayRevoke || k.want.givenToken != "" {
 		secret, writable = inheritSecret(ctx, k.robotScope, secret, corev1.SecretTypeOpaque, writable)
 	}
-	k.secret, k.key = secret, key
+
+	k.secret = secret
+	k.key = key
 	if !writable.Stops() && k.account.token == "" {
 		if o := k.moveToken(ctx); o.Stops() {
 			return "", o
 		}
 	}
+
 	switch {
 	case secret == nil, (mayRevoke || k.want.givenToken != "") && writable.Stops():
 		return "", writable
@@ -52,6 +57,7 @@ func (k *tokenKeeper) ensure(ctx context.Context) (string, outcome.Outcome) {
 	case !mayRevoke:
 		return k.adopt(ctx, !writable.Stops())
 	}
+
 	token := string(k.secret.Data[key])
 	if why := k.due(token); why != "" {
 		return k.rotate(ctx, why)
@@ -65,6 +71,7 @@ func (k *tokenKeeper) ensure(ctx context.Context) (string, outcome.Outcome) {
 			return k.replaceRefused(ctx)
 		}
 	}
+
 	return token, k.keep(ctx, token)
 }
 
@@ -109,22 +116,30 @@ func (k *tokenKeeper) due(token string) string {
 	return ""
 }
 
-// adopt uses the token of an adopted account if a Secret has it. Only one that was written for this Robot is managed from then on.
+// adopt uses the token of an adopted account if a Secret has it. Only one that was written for this
+// Robot is managed from then on.
 func (k *tokenKeeper) adopt(ctx context.Context, own bool) (string, outcome.Outcome) {
 	token := strings.TrimRight(string(k.secret.Data[k.key]), "\r\n")
 	if token == "" || !k.canLogIn() {
-		k.Flag(v1alpha1.ConditionTokenUnavailable, v1alpha1.ReasonTokenKept,
-			"the adopted account keeps its token, which Harbor does not show; to revoke it and write a new one into Secret "+k.secret.Name+", set spec.tokenNonce")
+		k.Flag(
+			v1alpha1.ConditionTokenUnavailable,
+			v1alpha1.ReasonTokenKept,
+			"the adopted account keeps its token, which Harbor does not show; to revoke it and write a new one into Secret "+k.secret.Name+", set spec.tokenNonce",
+		)
 		return "", outcome.Continue{}
 	}
+
 	switch accepted, err := k.accepts(ctx, token); {
 	case err != nil:
 		return "", connection.Outcome(err)
 	case !accepted:
-		return "", k.refused("Harbor refuses the token in Secret " + k.secret.Name + "; correct or delete the Secret, or set spec.tokenNonce to issue a new token")
+		return "", k.refused(
+			"Harbor refuses the token in Secret " + k.secret.Name + "; correct or delete the Secret, or set spec.tokenNonce to issue a new token",
+		)
 	case own:
 		return token, k.keep(ctx, token)
 	}
+
 	return token, outcome.Continue{}
 }
 
@@ -133,20 +148,25 @@ func (k *tokenKeeper) refused(message string) outcome.Outcome {
 	return outcome.Refuse{Reason: v1alpha1.ReasonTokenRefused, Message: message}
 }
 
-// replaceRefused replaces a token that Harbor refuses, but once only: each write of the Secret causes another reconcile.
+// replaceRefused replaces a token that Harbor refuses, but once only: each write of the Secret
+// causes another reconcile.
 func (k *tokenKeeper) replaceRefused(ctx context.Context) (string, outcome.Outcome) {
 	const message = "Harbor also refuses a newly issued token; see the log of harbor-core, then change spec.tokenNonce"
-	if was := apimeta.FindStatusCondition(k.Object.Status.Conditions, v1alpha1.ConditionTokenUnavailable); was != nil && was.Reason == v1alpha1.ReasonTokenRefused {
+	was := apimeta.FindStatusCondition(k.Object.Status.Conditions, v1alpha1.ConditionTokenUnavailable)
+	if was != nil && was.Reason == v1alpha1.ReasonTokenRefused {
 		return "", k.refused(message)
 	}
+
 	token, o := k.rotate(ctx, "Harbor refused the old one")
 	if o.Stops() {
 		return "", o
 	}
+
 	accepted, err := k.accepts(ctx, token)
 	if err == nil && !accepted {
 		return "", k.refused(message)
 	}
+
 	return token, connection.Outcome(err)
 }
 
@@ -159,19 +179,29 @@ func (k *tokenKeeper) rotate(ctx context.Context, why string) (string, outcome.O
 	if o := k.References.Verify(ctx); o.Stops() {
 		return "", o
 	}
-	if k.want.made = k.Now(); k.account.live.Duration != k.want.days(k.account.live) {
+
+	k.want.made = k.Now()
+	if k.account.live.Duration != k.want.days(k.account.live) {
 		if err := k.account.Update(ctx, k.id, k.account.live, k.want); err != nil {
 			return "", connection.Outcome(err)
 		}
 	}
+
 	var made tokenBody
 	if err := k.Harbor.Client.Patch(ctx, "/robots/"+k.id, tokenBody{Secret: k.want.givenToken}, &made); err != nil {
 		return "", connection.Outcome(err)
 	}
+
 	// Harbor does not repeat a token that it was given.
-	if made.Secret = cmp.Or(made.Secret, k.want.givenToken); made.Secret == "" {
-		return "", outcome.Wait{Reason: v1alpha1.ReasonHarborUnavailable, Message: "Harbor returned no token for the robot account", After: time.Minute}
+	made.Secret = cmp.Or(made.Secret, k.want.givenToken)
+	if made.Secret == "" {
+		return "", outcome.Wait{
+			Reason:  v1alpha1.ReasonHarborUnavailable,
+			Message: "Harbor returned no token for the robot account",
+			After:   time.Minute,
+		}
 	}
+
 	k.Tell(v1alpha1.EventTokenRotated, "issued a new token for Secret %s: %s", k.secret.Name, why)
 	return made.Secret, k.store(ctx, made.Secret, k.want.made)
 }
@@ -193,5 +223,8 @@ func (k *tokenKeeper) store(ctx context.Context, token string, made time.Time) o
 }
 
 func (k *tokenKeeper) write(ctx context.Context, c client.Client, token string) outcome.Outcome {
-	return writeSecret(ctx, c, k.secret, map[string][]byte{k.key: []byte(token), usernameKey: []byte(k.account.live.Name)}, k.Object.Spec.TokenNonce)
+	return writeSecret(ctx, c, k.secret, map[string][]byte{
+		k.key:       []byte(token),
+		usernameKey: []byte(k.account.live.Name),
+	}, k.Object.Spec.TokenNonce)
 }

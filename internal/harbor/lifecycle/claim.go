@@ -15,13 +15,15 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// claim decides whether the resource may manage the object that was found, and records that before anything is written to Harbor.
+// claim decides whether the resource may manage the object that was found, and records that before
+// anything is written to Harbor.
 func (r *Reconciler[P, R]) claim(ctx context.Context, p *pass[P, R]) outcome.Outcome {
 	if r.Kind.Incompatible != nil {
 		if why := r.Kind.Incompatible(p.live, p.want); why != "" {
 			return outcome.Refuse{Reason: v1alpha1.ReasonConflict, Message: why}
 		}
 	}
+
 	p.acquired = !owns(p.object)
 	if p.acquired {
 		if err := r.recoverOwn(ctx, p); err != nil {
@@ -33,6 +35,7 @@ func (r *Reconciler[P, R]) claim(ctx context.Context, p *pass[P, R]) outcome.Out
 			return o
 		}
 	}
+
 	r.identify(p)
 	return r.record(ctx, p)
 }
@@ -67,11 +70,13 @@ func (r *Reconciler[P, R]) takeOver(ctx context.Context, p *pass[P, R]) outcome.
 	if o := refuseMisread(p.object); o.Stops() && len(p.adapter.Diff(p.live, r.preserved(p, p.named))) > 0 {
 		return o
 	}
+
 	policy := p.object.GetPolicy()
 	if foreign == "" && policy.Creation != v1alpha1.CreationAdopt {
 		p.own().Origin = v1alpha1.OriginCreated
 		return outcome.Continue{}
 	}
+
 	p.own().Origin = v1alpha1.OriginAdopted
 	message := "deleting this resource leaves it in Harbor"
 	if !r.Kind.Keeps && policy.Deletion == v1alpha1.DeletionDelete {
@@ -81,6 +86,7 @@ func (r *Reconciler[P, R]) takeOver(ctx context.Context, p *pass[P, R]) outcome.
 		p.object.GetHarborStatus().AppliedSecretsHash = hash
 		message += "; " + r.Kind.SecretField + " is not applied until its value changes"
 	}
+
 	p.tell(v1alpha1.EventAdopted, "adopted the object with id %s; %s", p.id, message)
 	return outcome.Continue{}
 }
@@ -88,18 +94,29 @@ func (r *Reconciler[P, R]) takeOver(ctx context.Context, p *pass[P, R]) outcome.
 func (r *Reconciler[P, R]) mayAdopt(ctx context.Context, p *pass[P, R], foreign string) outcome.Outcome {
 	var refusal outcome.Refuse
 	switch {
-	case foreign == "", p.object.GetPolicy().Deletion == "": // A kind without a deletion policy never changes its object.
+	case foreign == "",
+		p.object.GetPolicy().Deletion == "": // A kind without a deletion policy never changes its object.
 		return outcome.Continue{}
 	case r.creation(p) == v1alpha1.CreationCreate:
-		refusal = outcome.Refuse{Reason: v1alpha1.ReasonConflict, Message: "Harbor already has " + foreign +
-			"; to manage it, set creationPolicy to Adopt or CreateOrAdopt"}
+		refusal = outcome.Refuse{
+			Reason: v1alpha1.ReasonConflict,
+			Message: "Harbor already has " + foreign +
+				"; to manage it, set creationPolicy to Adopt or CreateOrAdopt",
+		}
 	case !p.harbor.Administrative && r.project(p.object) == "":
-		refusal = outcome.Refuse{Reason: v1alpha1.ReasonConnectionRefused, Message: fmt.Sprintf(
-			"Harbor already has this object, and %s %s does not allow namespace %s to adopt; an administrator adds it to spec.administrativeNamespaces",
-			p.harbor.Identity.Kind, p.harbor.Identity.Name, p.object.GetNamespace())}
+		refusal = outcome.Refuse{
+			Reason: v1alpha1.ReasonConnectionRefused,
+			Message: fmt.Sprintf(
+				"Harbor already has this object, and %s %s does not allow namespace %s to adopt; an administrator adds it to spec.administrativeNamespaces",
+				p.harbor.Identity.Kind,
+				p.harbor.Identity.Name,
+				p.object.GetNamespace(),
+			),
+		}
 	default:
 		return outcome.Continue{}
 	}
+
 	// A restore may bring the ownership Secret after the resource.
 	key := r.store(p.object, p.harbor).Key()
 	wake.On(ctx, wake.Key{Kind: wake.Secret, Namespace: key.Namespace, Name: key.Name})
@@ -115,14 +132,25 @@ func (r *Reconciler[P, R]) creation(p *pass[P, R]) v1alpha1.CreationPolicy {
 }
 
 func (r *Reconciler[P, R]) store(o P, harbor connection.Connection) ownership.Store {
-	return ownership.Store{Client: r.Client, Home: harbor.Home, Harbor: connection.Normal(harbor.BaseURL), Kind: r.Kind.Name, Namespace: o.GetNamespace()}
+	return ownership.Store{
+		Client:    r.Client,
+		Home:      harbor.Home,
+		Harbor:    connection.Normal(harbor.BaseURL),
+		Kind:      r.Kind.Name,
+		Namespace: o.GetNamespace(),
+	}
 }
 
 func (p *pass[P, R]) ownershipRecord() ownership.Record {
-	return ownership.Record{Ownership: *p.own(), ID: p.object.GetRemoteID(), SecretsHash: p.object.GetHarborStatus().AppliedSecretsHash}
+	return ownership.Record{
+		Ownership:   *p.own(),
+		ID:          p.object.GetRemoteID(),
+		SecretsHash: p.object.GetHarborStatus().AppliedSecretsHash,
+	}
 }
 
-// saveOwnership copies the ownership from the status into its Secret. A failure, such as a full quota, does not stop the resource.
+// saveOwnership copies the ownership from the status into its Secret. A failure, such as a full
+// quota, does not stop the resource.
 func (r *Reconciler[P, R]) saveOwnership(ctx context.Context, p *pass[P, R]) {
 	err := r.store(p.object, p.harbor).Save(ctx, p.object.GetName(), p.ownershipRecord())
 	if err != nil {

@@ -32,14 +32,18 @@ func (r *Reconciler[P, R]) flag(p *pass[P, R], conditionType, reason, message st
 		return
 	}
 	status.Conditions = condition.Merge(status.Conditions, r.at(p), metav1.Condition{
-		Type: conditionType, Status: metav1.ConditionTrue, Reason: reason, Message: message,
+		Type:    conditionType,
+		Status:  metav1.ConditionTrue,
+		Reason:  reason,
+		Message: message,
 	})
 }
 
 // markReconciling withdraws Ready from a new generation before Harbor is asked, which can take long.
 func (r *Reconciler[P, R]) markReconciling(ctx context.Context, p *pass[P, R]) outcome.Outcome {
 	status := p.object.GetHarborStatus()
-	if ready := apimeta.FindStatusCondition(status.Conditions, condition.Ready); ready != nil && ready.ObservedGeneration == p.object.GetGeneration() {
+	ready := apimeta.FindStatusCondition(status.Conditions, condition.Ready)
+	if ready != nil && ready.ObservedGeneration == p.object.GetGeneration() {
 		return outcome.Continue{}
 	}
 	status.Conditions = condition.Summarise(status.Conditions, r.at(p), condition.Summary{
@@ -53,18 +57,29 @@ func (r *Reconciler[P, R]) suspend(ctx context.Context, p *pass[P, R]) error {
 	const message = "spec.suspend is set: Harbor is neither read nor changed"
 	r.flag(p, v1alpha1.ConditionSuspended, v1alpha1.ReasonSuspended, message)
 	status := p.object.GetHarborStatus()
-	status.Conditions, status.ObservedGeneration = condition.Without(status.Conditions, condition.Reconciling), p.object.GetGeneration()
+	status.Conditions, status.ObservedGeneration = condition.Without(
+		status.Conditions,
+		condition.Reconciling,
+	), p.object.GetGeneration()
 	if apimeta.FindStatusCondition(status.Conditions, condition.Ready) == nil {
 		status.Conditions = condition.Merge(status.Conditions, r.at(p), metav1.Condition{
-			Type: condition.Ready, Status: metav1.ConditionUnknown, Reason: v1alpha1.ReasonSuspended, Message: message,
+			Type:    condition.Ready,
+			Status:  metav1.ConditionUnknown,
+			Reason:  v1alpha1.ReasonSuspended,
+			Message: message,
 		})
 	}
-	if !apimeta.IsStatusConditionTrue(status.Conditions, condition.Ready) && !apimeta.IsStatusConditionTrue(status.Conditions, condition.Stalled) {
+	if !apimeta.IsStatusConditionTrue(status.Conditions, condition.Ready) &&
+		!apimeta.IsStatusConditionTrue(status.Conditions, condition.Stalled) {
 		// Flux would wait for it until its timeout, and hold back the commit that resumes it.
 		status.Conditions = condition.Merge(status.Conditions, r.at(p), metav1.Condition{
-			Type: condition.Stalled, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonSuspended, Message: message,
+			Type:    condition.Stalled,
+			Status:  metav1.ConditionTrue,
+			Reason:  v1alpha1.ReasonSuspended,
+			Message: message,
 		})
 	}
+
 	_, err := reconciler.WriteStatus(ctx, r.Client, p.before, p.object)
 	return err
 }
@@ -114,5 +129,13 @@ func describe(findings []finding.Fault) string {
 // emit sends an event, cut to the length that the API server accepts.
 func (r *Reconciler[P, R]) emit(about runtime.Object, eventType, reason, message string) {
 	const maxNote = 1024
-	r.Events.Eventf(about, nil, eventType, reason, "Reconcile", "%s", strings.ToValidUTF8(message[:min(len(message), maxNote)], ""))
+	r.Events.Eventf(
+		about,
+		nil,
+		eventType,
+		reason,
+		"Reconcile",
+		"%s",
+		strings.ToValidUTF8(message[:min(len(message), maxNote)], ""),
+	)
 }

@@ -30,12 +30,14 @@ func (r *Reconciler[P, R]) others(ctx context.Context, p *pass[P, R]) ([]P, erro
 	return others, nil
 }
 
-// otherManager returns the resource that has the object of a deleted one, nil for none. Its age does not count: a deleted resource holds its
-// object against nobody, so a younger one may have adopted it since. What that one leaves in Harbor when it is deleted too stays there.
+// otherManager returns the resource that has the object of a deleted one, nil for none. Its age
+// does not count: a deleted resource holds its object against nobody, so a younger one may have
+// adopted it since. What that one leaves in Harbor when it is deleted too stays there.
 func (r *Reconciler[P, R]) otherManager(ctx context.Context, p *pass[P, R]) (Managed, error) {
 	if r.Kind.Identity == nil {
 		return nil, nil
 	}
+
 	others, err := r.others(ctx, p)
 	for _, other := range others {
 		if !owns(other) && r.Kind.Identity(other) == r.Kind.Identity(p.object) && r.sameHarborInSpec(ctx, p, other) {
@@ -51,11 +53,18 @@ func (r *Reconciler[P, R]) otherManager(ctx context.Context, p *pass[P, R]) (Man
 			return other, nil
 		}
 	}
+
 	return nil, err
 }
 
 func (r *Reconciler[P, R]) sameHarborInSpec(ctx context.Context, p *pass[P, R], other Managed) bool {
-	return r.Connections.BaseURL(ctx, other.GetNamespace(), other.GetPolicy().Harbor.HarborConnectionRef) == connection.Normal(p.harbor.BaseURL)
+	return r.Connections.BaseURL(
+		ctx,
+		other.GetNamespace(),
+		other.GetPolicy().Harbor.HarborConnectionRef,
+	) == connection.Normal(
+		p.harbor.BaseURL,
+	)
 }
 
 // wakeDeleted lets the deleted resources go that still try to delete the object which the pass has acquired.
@@ -86,27 +95,37 @@ const (
 func (kept protection) explain(project string) string {
 	switch kept {
 	case untilProjectGoes:
-		return fmt.Sprintf("the rule is kept while project %q is being deleted and has repositories; to delete those, first disable the rule in Harbor", project)
+		return fmt.Sprintf(
+			"the rule is kept while project %q is being deleted and has repositories; to delete those, first disable the rule in Harbor",
+			project,
+		)
 	case withoutResource:
-		return fmt.Sprintf("the rule still protects the repositories of project %q, which stays in Harbor after its Project is deleted", project)
+		return fmt.Sprintf(
+			"the rule still protects the repositories of project %q, which stays in Harbor after its Project is deleted",
+			project,
+		)
 	case notNeeded:
 	}
 	return ""
 }
 
-// protectionOf decides by the resources that name the project in Harbor, since the one that is referred to may be renamed or gone.
+// protectionOf decides by the resources that name the project in Harbor, since the one that is
+// referred to may be renamed or gone.
 func (r *Reconciler[P, R]) protectionOf(ctx context.Context, p *pass[P, R]) (protection, error) {
 	if r.Kind.Protects == nil || !r.Kind.Protects(p.live) || p.refs.project.repositories == 0 {
 		return notNeeded, nil
 	}
+
 	var projects v1alpha1.ProjectList
 	if err := r.Cached.List(ctx, &projects, client.UnsafeDisableDeepCopy); err != nil {
 		return notNeeded, fmt.Errorf("list every Project: %w", err)
 	}
+
 	kept := notNeeded
 	if readyReason(p.object) == v1alpha1.ReasonDeletionBlocked {
 		kept = withoutResource
 	}
+
 	home := projectKey(p.object).Namespace
 	renamed := false
 	for i := range projects.Items {
@@ -114,8 +133,10 @@ func (r *Reconciler[P, R]) protectionOf(ctx context.Context, p *pass[P, R]) (pro
 		if project.HarborName() != p.refs.project.Name || !r.sameHarborInSpec(ctx, p, project) {
 			continue
 		}
+
 		// A namespace deletes its resources one after the other.
-		deleted := project.DeletionTimestamp != nil || p.namespaceDeleted != nil && project.Namespace == p.object.GetNamespace()
+		deleted := project.DeletionTimestamp != nil ||
+			(p.namespaceDeleted != nil && project.Namespace == p.object.GetNamespace())
 		switch policy := project.GetPolicy(); {
 		case !deleted && project.Namespace == home && owns(project):
 			return notNeeded, nil
@@ -127,9 +148,11 @@ func (r *Reconciler[P, R]) protectionOf(ctx context.Context, p *pass[P, R]) (pro
 			renamed = true // It is about to get the project.
 		}
 	}
+
 	if kept == notNeeded && !renamed {
 		return withoutResource, nil // The Project is orphaned or suspended, and may be gone already.
 	}
+
 	return kept, nil
 }
 

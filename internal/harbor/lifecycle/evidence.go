@@ -11,11 +11,13 @@ import (
 )
 
 const (
-	// clockSlack allows for the whole seconds of a Date header, and for the clocks of an ingress and a database that differ a little.
+	// clockSlack allows for the whole seconds of a Date header, and for the clocks of an ingress
+	// and a database that differ a little.
 	clockSlack = 5 * time.Second
 	// requestWindow is how long after a request Harbor may still create its object.
 	requestWindow = time.Minute
-	// sightingWindow is how soon an object without a creation time must be seen. It covers a retry and a restart of the operator.
+	// sightingWindow is how soon an object without a creation time must be seen. It covers a retry
+	// and a restart of the operator.
 	sightingWindow = 5 * time.Minute
 )
 
@@ -30,8 +32,9 @@ func (r *Reconciler[P, R]) harborTime(p *pass[P, R]) time.Time {
 	return r.Now()
 }
 
-// createdByRequest reports whether there is evidence that the request on record created the object of the pass: the object has the mark of
-// the resource, or it equals what was sent and dates from that request.
+// createdByRequest reports whether there is evidence that the request on record created the object
+// of the pass: the object has the mark of the resource, or it equals what was sent and dates from
+// that request.
 func (r *Reconciler[P, R]) createdByRequest(ctx context.Context, p *pass[P, R]) (bool, error) {
 	fits := r.fitsRequest(p)
 	if witness, ok := p.adapter.(Witness[R]); ok && fits {
@@ -47,10 +50,12 @@ func (r *Reconciler[P, R]) fitsRequest(p *pass[P, R]) bool {
 	if marker, ok := p.adapter.(Marker[R]); ok {
 		return marker.Marked(p.live, p.want)
 	}
+
 	differences := p.adapter.Diff(p.live, p.want)
 	if staged, ok := p.adapter.(Staged); ok {
 		differences = slices.DeleteFunc(differences, Fields(staged.SetAfterCreation()).Has)
 	}
+
 	requested := p.own().CreationRequested
 	if len(differences) > 0 || requested == nil {
 		return false
@@ -59,6 +64,7 @@ func (r *Reconciler[P, R]) fitsRequest(p *pass[P, R]) bool {
 		after := object.CreationTime().Sub(requested.Time)
 		return after >= -clockSlack && after <= requestWindow
 	}
+
 	return r.harborTime(p).Sub(requested.Time) <= sightingWindow
 }
 

@@ -24,7 +24,8 @@ func ItemPath(list, address string) string {
 	return fmt.Sprintf("%s[%x]", list, sum[:4])
 }
 
-// namedFields returns the fields of a stored spec, two levels deep. The Go types cannot tell an explicit false from an absent field.
+// namedFields returns the fields of a stored spec, two levels deep. The Go types cannot tell an
+// explicit false from an absent field.
 func namedFields(stored *unstructured.Unstructured) Fields {
 	spec, _ := stored.Object["spec"].(map[string]any)
 	var named Fields
@@ -35,9 +36,16 @@ func namedFields(stored *unstructured.Unstructured) Fields {
 	}
 	for name, value := range spec {
 		switch name {
-		case "harborConnectionRef", "projectRef", "creationPolicy", "deletionPolicy", "driftDetectionInterval", "reconcileNonce", "suspend":
+		case "harborConnectionRef",
+			"projectRef",
+			"creationPolicy",
+			"deletionPolicy",
+			"driftDetectionInterval",
+			"reconcileNonce",
+			"suspend":
 			continue
 		}
+
 		named = append(named, name)
 		children, _ := value.(map[string]any)
 		add(name, children)
@@ -49,5 +57,6 @@ func namedFields(stored *unstructured.Unstructured) Fields {
 			}
 		}
 	}
+
 	return named.union(nil)
 }

@@ -36,13 +36,17 @@ func (r *Reconciler[P, R]) canHandOver(ctx context.Context, o P) (connection.Con
 	return bound, ok && bound.Home != "" && r.Kind.Identity != nil && owns(o)
 }
 
-// succeeds reports whether next is old under another name. It must have the same ownership Secret, which means the same namespace, Harbor
-// and location of the password. A record there grants nothing by itself: next still passes every check of its own connection and references.
+// succeeds reports whether next is old under another name. It must have the same ownership Secret,
+// which means the same namespace, Harbor and location of the password. A record there grants
+// nothing by itself: next still passes every check of its own connection and references.
 func (r *Reconciler[P, R]) succeeds(ctx context.Context, old, next P) bool {
-	if next.GetNamespace() != old.GetNamespace() || next.GetUID() == old.GetUID() || next.GetDeletionTimestamp() != nil || owns(next) {
+	if next.GetNamespace() != old.GetNamespace() || next.GetUID() == old.GetUID() ||
+		next.GetDeletionTimestamp() != nil ||
+		owns(next) {
 		return false
 	}
-	if !r.sameName(ctx, old, next) || r.Kind.Replaces != nil && r.Kind.Replaces(old, next) || !r.sameProject(ctx, old, next) {
+	if !r.sameName(ctx, old, next) || (r.Kind.Replaces != nil && r.Kind.Replaces(old, next)) ||
+		!r.sameProject(ctx, old, next) {
 		return false
 	}
 	bound, ok := r.canHandOver(ctx, old)
@@ -51,16 +55,20 @@ func (r *Reconciler[P, R]) succeeds(ctx context.Context, old, next P) bool {
 		(theirs.Administrative || r.Kind.Administrative == nil || !r.Kind.Administrative(next)) && !r.endangersOrphan(old, next, theirs)
 }
 
-// endangersOrphan reports whether next would come to delete an object that old leaves in Harbor, and that next may not adopt.
+// endangersOrphan reports whether next would come to delete an object that old leaves in Harbor,
+// and that next may not adopt.
 func (r *Reconciler[P, R]) endangersOrphan(old, next P, theirs connection.Connection) bool {
-	if r.Kind.Keeps || old.GetPolicy().Deletion != v1alpha1.DeletionOrphan || next.GetPolicy().Deletion != v1alpha1.DeletionDelete {
+	if r.Kind.Keeps || old.GetPolicy().Deletion != v1alpha1.DeletionOrphan ||
+		next.GetPolicy().Deletion != v1alpha1.DeletionDelete {
 		return false
 	}
-	return cmp.Or(next.GetPolicy().Creation, r.CreationPolicy) == v1alpha1.CreationCreate || !theirs.Administrative && r.project(next) == ""
+	return cmp.Or(next.GetPolicy().Creation, r.CreationPolicy) == v1alpha1.CreationCreate ||
+		(!theirs.Administrative && r.project(next) == "")
 }
 
 func (r *Reconciler[P, R]) sameName(ctx context.Context, old, next P) bool {
-	return r.Kind.Identity(old) == r.Kind.Identity(next) || r.Kind.Names != nil && r.Kind.Names(ctx, r.Cached, next, ownershipOf(old).Fingerprint)
+	return r.Kind.Identity(old) == r.Kind.Identity(next) ||
+		(r.Kind.Names != nil && r.Kind.Names(ctx, r.Cached, next, ownershipOf(old).Fingerprint))
 }
 
 // sameProject compares by the name in Harbor, since the Project may have been renamed too.
@@ -68,7 +76,8 @@ func (r *Reconciler[P, R]) sameProject(ctx context.Context, old, next P) bool {
 	if r.project(old) == "" || r.project(next) == "" {
 		return r.project(old) == r.project(next)
 	}
-	key, project := projectKey(next), &v1alpha1.Project{}
+	key := projectKey(next)
+	project := &v1alpha1.Project{}
 	if r.Cached.Get(ctx, key, project) != nil {
 		return key == projectKey(old) || key.Name == ownershipOf(old).Project
 	}
@@ -86,10 +95,13 @@ func (r *Reconciler[P, R]) successor(ctx context.Context, old P) (string, error)
 	if _, ok := r.canHandOver(ctx, old); !ok {
 		return "", nil
 	}
+
 	list := r.Kind.List()
-	if err := r.Cached.List(ctx, list, client.InNamespace(old.GetNamespace()), client.UnsafeDisableDeepCopy); err != nil {
+	err := r.Cached.List(ctx, list, client.InNamespace(old.GetNamespace()), client.UnsafeDisableDeepCopy)
+	if err != nil {
 		return "", fmt.Errorf("list every %s: %w", r.Kind.Name, err)
 	}
+
 	var first P
 	name := ""
 	_ = apimeta.EachListItem(list, func(item runtime.Object) error {
@@ -103,10 +115,12 @@ func (r *Reconciler[P, R]) successor(ctx context.Context, old P) (string, error)
 
 // handsOverTo reports whether a deleted resource has yet to hand its object to the resource of the pass.
 func (r *Reconciler[P, R]) handsOverTo(ctx context.Context, old P, p *pass[P, R]) bool {
-	return old.GetDeletionTimestamp() != nil && slices.Contains(old.GetFinalizers(), v1alpha1.Finalizer) && r.succeeds(ctx, old, p.object)
+	return old.GetDeletionTimestamp() != nil && slices.Contains(old.GetFinalizers(), v1alpha1.Finalizer) &&
+		r.succeeds(ctx, old, p.object)
 }
 
-// awaitSuccessor finds the successor of a deleted resource. Without one it waits for the grace period, since Argo CD prunes before it creates.
+// awaitSuccessor finds the successor of a deleted resource. Without one it waits for the grace
+// period, since Argo CD prunes before it creates.
 func (r *Reconciler[P, R]) awaitSuccessor(ctx context.Context, p *pass[P, R]) outcome.Outcome {
 	err := r.inherit(ctx, p)
 	if err == nil {
@@ -115,15 +129,23 @@ func (r *Reconciler[P, R]) awaitSuccessor(ctx context.Context, p *pass[P, R]) ou
 	if err != nil {
 		return outcome.Fail{Reason: v1alpha1.ReasonDeletionBlocked, Err: err}
 	}
+
 	left := min(p.object.GetDeletionTimestamp().Add(r.RenameGrace).Sub(r.Now()), r.RenameGrace)
-	if _, ok := r.canHandOver(ctx, p.object); !ok || p.successor != "" || left <= 0 || r.namespaceDeletion(ctx, p.object) != nil {
+	_, ok := r.canHandOver(ctx, p.object)
+	if !ok || p.successor != "" || left <= 0 || r.namespaceDeletion(ctx, p.object) != nil {
 		return outcome.Continue{}
 	}
-	return outcome.Wait{Reason: v1alpha1.ReasonAwaitingSuccessor, After: max(left, 100*time.Millisecond), Message: fmt.Sprintf(
-		"deleted; waiting %s for a %s that names the same object in Harbor", r.RenameGrace, r.Kind.Name)}
+
+	return outcome.Wait{
+		Reason: v1alpha1.ReasonAwaitingSuccessor,
+		After:  max(left, 100*time.Millisecond),
+		Message: fmt.Sprintf(
+			"deleted; waiting %s for a %s that names the same object in Harbor", r.RenameGrace, r.Kind.Name),
+	}
 }
 
-// handOver gives the successor the ownership record, through which it finds the object as after a restore of the cluster.
+// handOver gives the successor the ownership record, through which it finds the object as after a
+// restore of the cluster.
 func (r *Reconciler[P, R]) handOver(ctx context.Context, p *pass[P, R]) error {
 	if p.successor != "" {
 		bound, _ := r.canHandOver(ctx, p.object)
@@ -131,10 +153,16 @@ func (r *Reconciler[P, R]) handOver(ctx context.Context, p *pass[P, R]) error {
 			return fmt.Errorf("hand the object to %s %s: %w", r.Kind.Name, p.successor, err)
 		}
 	}
-	if r.Kind.Depart == nil || p.successor == "" && !p.deleted {
+	if r.Kind.Depart == nil || (p.successor == "" && !p.deleted) {
 		return nil
 	}
-	return r.Kind.Depart(ctx, Departure[P]{Object: p.object, Successor: p.successor, Client: r.Client, Cached: r.Cached})
+
+	return r.Kind.Depart(ctx, Departure[P]{
+		Object:    p.object,
+		Successor: p.successor,
+		Client:    r.Client,
+		Cached:    r.Cached,
+	})
 }
 
 func (r *Reconciler[P, R]) reportHandOver(p *pass[P, R]) {
@@ -143,8 +171,10 @@ func (r *Reconciler[P, R]) reportHandOver(p *pass[P, R]) {
 	r.Wake.Enqueue(wake.Key{Kind: r.Kind.Name, Namespace: p.object.GetNamespace(), Name: p.successor})
 }
 
-// connectionRenamed reports whether the connection on record is being deleted, and that of the pass is its like under another name.
+// connectionRenamed reports whether the connection on record is being deleted, and that of the pass
+// is its like under another name.
 func (r *Reconciler[P, R]) connectionRenamed(ctx context.Context, p *pass[P, R]) bool {
 	old, ok := r.Connections.Bound(ctx, p.object.GetHarborStatus().ResolvedHarborConnection)
-	return ok && old.Deleting && old.Identity.Kind == p.harbor.Identity.Kind && r.store(p.object, old).Key() == r.store(p.object, p.harbor).Key()
+	return ok && old.Deleting && old.Identity.Kind == p.harbor.Identity.Kind &&
+		r.store(p.object, old).Key() == r.store(p.object, p.harbor).Key()
 }

@@ -43,11 +43,13 @@ func ownershipOf(o Managed) v1alpha1.Ownership {
 	return *cmp.Or(o.GetHarborStatus().Ownership, &v1alpha1.Ownership{})
 }
 
-// migrate gives every status an ownership. An object on record stays that of its resource, and gets its fingerprint when it is next read.
+// migrate gives every status an ownership. An object on record stays that of its resource, and gets
+// its fingerprint when it is next read.
 func (r *Reconciler[P, R]) migrate(p *pass[P, R]) {
 	if p.own() != nil {
 		return
 	}
+
 	own := &v1alpha1.Ownership{}
 	if owns(p.object) {
 		own.Origin, own.Salt = v1alpha1.OriginMigrated, string(p.object.GetUID())
@@ -58,6 +60,7 @@ func (r *Reconciler[P, R]) migrate(p *pass[P, R]) {
 			own.Fields = p.named
 		}
 	}
+
 	p.object.GetHarborStatus().Ownership = own
 }
 
@@ -68,7 +71,8 @@ func (p *pass[P, R]) forget() {
 	p.object.SetRemoteID("")
 	status := p.object.GetHarborStatus()
 	status.Ownership = &v1alpha1.Ownership{Managed: p.own().Managed, Previous: p.own().Previous}
-	status.CreationStarted, status.AppliedSecretsHash = false, ""
+	status.CreationStarted = false
+	status.AppliedSecretsHash = ""
 }
 
 func (r *Reconciler[P, R]) fingerprint(object R) string {
@@ -90,34 +94,43 @@ func (r *Reconciler[P, R]) recognizes(p *pass[P, R], recorded string, live R) bo
 	return !differ(r.fingerprint(live), recorded) || r.fingerprint(live) == r.fingerprint(p.want)
 }
 
-// lookUp reads the object of a record into the pass, or for a record without an id the one with the wanted name. An object that only has the
-// id of the recorded one is NotFound.
+// lookUp reads the object of a record into the pass, or for a record without an id the one with the
+// wanted name. An object that only has the id of the recorded one is NotFound.
 func (r *Reconciler[P, R]) lookUp(ctx context.Context, p *pass[P, R], record v1alpha1.PreviousObject) error {
 	var none R
-	p.id, p.live = "", none
-	id, find := record.ID, p.adapter.Find
+	p.id = ""
+	p.live = none
+	id := record.ID
+	find := p.adapter.Find
 	// The name does not matter where the fingerprint, or an id that is never reused, tells the object.
-	if renamable, ok := p.adapter.(Renamable[R]); ok && id != "" && (record.Fingerprint != "" || r.Kind.Fingerprint == nil) {
+	renamable, ok := p.adapter.(Renamable[R])
+	if ok && id != "" && (record.Fingerprint != "" || r.Kind.Fingerprint == nil) {
 		find = renamable.FindRenamed
 	}
+
 	found, live, err := find(ctx, id, p.want)
 	if id != "" && harborclient.Is(err, harborclient.Forbidden) {
 		// The id may now belong to a project that this account cannot see.
-		if named, _, failed := p.adapter.Find(ctx, "", p.want); harborclient.Is(failed, harborclient.NotFound) || failed == nil && named != id {
+		named, _, failed := p.adapter.Find(ctx, "", p.want)
+		if harborclient.Is(failed, harborclient.NotFound) || (failed == nil && named != id) {
 			return harborclient.Missing(id)
 		}
 	}
 	if err != nil {
 		return fmt.Errorf("find the object: %w", err)
 	}
-	if id != "" && (!r.recognizes(p, record.Fingerprint, live) || differ(p.refs.project.fingerprint, record.ProjectFingerprint)) {
+	if id != "" &&
+		(!r.recognizes(p, record.Fingerprint, live) || differ(p.refs.project.fingerprint, record.ProjectFingerprint)) {
 		return harborclient.Missing(id)
 	}
-	p.id, p.live = found, live
+
+	p.id = found
+	p.live = live
 	return nil
 }
 
-// find looks for the recorded object, then for one with the wanted name. It leaves the id of the pass empty where there is none.
+// find looks for the recorded object, then for one with the wanted name. It leaves the id of the
+// pass empty where there is none.
 func (r *Reconciler[P, R]) find(ctx context.Context, p *pass[P, R]) outcome.Outcome {
 	recorded := p.object.GetRemoteID()
 	err := r.lookUp(ctx, p, p.current())
@@ -144,6 +157,7 @@ func (r *Reconciler[P, R]) find(ctx context.Context, p *pass[P, R]) outcome.Outc
 	if harborclient.Is(err, harborclient.NotFound) && recorded != singletonID {
 		return outcome.Continue{}
 	}
+
 	return connection.Outcome(err)
 }
 
@@ -154,7 +168,10 @@ func (r *Reconciler[P, R]) identify(p *pass[P, R]) {
 	own := p.own()
 	own.CreationRequested, own.Managed = nil, p.named.union(own.Managed)
 	own.Fingerprint, own.Salt = r.fingerprint(p.live), cmp.Or(own.Salt, string(p.object.GetUID()))
-	own.Project, own.ProjectFingerprint = p.refs.project.Name, cmp.Or(p.refs.project.fingerprint, own.ProjectFingerprint)
+	own.Project, own.ProjectFingerprint = p.refs.project.Name, cmp.Or(
+		p.refs.project.fingerprint,
+		own.ProjectFingerprint,
+	)
 	if own.Origin == v1alpha1.OriginAdopted || r.Kind.Shared {
 		own.Fields = p.named.union(own.Fields)
 	}

@@ -44,7 +44,8 @@ type Planned struct {
 	Assumed bool
 	// Successor names the resource that gets the object in a HandOver.
 	Successor string
-	// Forecast is what the rules of a retention policy would delete. ForecastFailed says that the artifacts could not be read.
+	// Forecast is what the rules of a retention policy would delete. ForecastFailed says that the
+	// artifacts could not be read.
 	Forecast       *v1alpha1.RetentionForecast
 	ForecastFailed bool
 	// Warnings are what conditions would say beside Ready.
@@ -73,14 +74,16 @@ func (p *Planned) ChangeValue(field, old, next string) {
 	p.Changes = append(p.Changes, Change{Field: field, Old: old, New: next})
 }
 
-// Plan takes a resource through the steps of a reconcile up to the first write. It writes neither to Harbor nor through the settings' client.
-// With statusUnknown, a resource that would be refused an existing object is taken to manage it already.
+// Plan takes a resource through the steps of a reconcile up to the first write. It writes neither
+// to Harbor nor through the settings' client. With statusUnknown, a resource that would be refused
+// an existing object is taken to manage it already.
 func (k Kind[P, R]) Plan(ctx context.Context, settings Settings, key client.ObjectKey, statusUnknown bool) Planned {
 	r := &Reconciler[P, R]{Settings: settings, Kind: k}
 	o, named, err := r.read(ctx, key)
 	if err != nil {
 		return Planned{Outcome: outcome.Fail{Reason: v1alpha1.ReasonInvalidSpec, Err: err}}
 	}
+
 	p := &pass[P, R]{before: o, object: copyOf(o), named: named, planned: &Planned{}}
 	r.migrate(p)
 	switch {
@@ -91,6 +94,7 @@ func (k Kind[P, R]) Plan(ctx context.Context, settings Settings, key client.Obje
 	default:
 		p.planned.Outcome = r.plan(ctx, p, statusUnknown)
 	}
+
 	p.planned.Object = p.object
 	p.planned.ID = p.id
 	return *p.planned
@@ -102,12 +106,17 @@ func (r *Reconciler[P, R]) plan(ctx context.Context, p *pass[P, R], statusUnknow
 			return o
 		}
 	}
+
 	if p.id == "" {
 		return r.planCreation(ctx, p)
 	}
+
 	o := r.claim(ctx, p)
 	if refusal, ok := o.(outcome.Refuse); statusUnknown && (ok && refusal.Reason != v1alpha1.ReasonInvalidSpec) {
-		p.own().Origin, p.own().Fields, p.object.GetHarborStatus().AppliedSecretsHash = v1alpha1.OriginCreated, p.named, r.hash(p, p.want)
+		p.own().Origin, p.own().Fields, p.object.GetHarborStatus().AppliedSecretsHash = v1alpha1.OriginCreated, p.named, r.hash(
+			p,
+			p.want,
+		)
 		p.object.SetRemoteID(p.id)
 		o = r.claim(ctx, p)
 		p.planned.Assumed = !o.Stops()
@@ -115,10 +124,12 @@ func (r *Reconciler[P, R]) plan(ctx context.Context, p *pass[P, R], statusUnknow
 	if o.Stops() {
 		return o
 	}
+
 	return r.planUpdate(ctx, p)
 }
 
-// planDesired finds what is wanted. A Secret that the plan does not have gets two values in turn, which shows the fields that depend on it.
+// planDesired finds what is wanted. A Secret that the plan does not have gets two values in turn,
+// which shows the fields that depend on it.
 func (r *Reconciler[P, R]) planDesired(ctx context.Context, p *pass[P, R]) outcome.Outcome {
 	p.refs.standIn = "first"
 	if o := r.desired(ctx, p); o.Stops() {
@@ -128,12 +139,18 @@ func (r *Reconciler[P, R]) planDesired(ctx context.Context, p *pass[P, R]) outco
 		refs := *p.refs
 		refs.standIn = "second"
 		other, _ := p.adapter.Desired(ctx, &refs, p.object)
-		p.planned.NotCompared = slices.DeleteFunc(p.adapter.Diff(other, p.want), Fields(p.adapter.Diff(p.want, p.want)).Has)
+		p.planned.NotCompared = slices.DeleteFunc(
+			p.adapter.Diff(other, p.want),
+			Fields(p.adapter.Diff(p.want, p.want)).Has,
+		)
 		if r.hash(p, other) != r.hash(p, p.want) {
 			p.planned.NotCompared = p.planned.NotCompared.union(Fields{r.Kind.SecretField})
 		}
 	}
-	p.refs.unverified = slices.DeleteFunc(p.refs.unverified, func(ref reference) bool { return ref.Into.GetRemoteID() == plannedID })
+
+	p.refs.unverified = slices.DeleteFunc(p.refs.unverified, func(ref reference) bool {
+		return ref.Into.GetRemoteID() == plannedID
+	})
 	return outcome.Continue{}
 }
 
@@ -154,16 +171,20 @@ func (r *Reconciler[P, R]) planCreation(ctx context.Context, p *pass[P, R]) outc
 	} else {
 		p.planned.Action = Create
 	}
+
 	r.describeCreation(p)
 	if p.refs.project.ID != plannedID {
 		if o := r.preview(ctx, p); o.Stops() {
 			return o
 		}
 	}
+
 	p.own().Origin, p.own().Project = v1alpha1.OriginCreated, p.refs.project.Name
-	if p.object.SetRemoteID(plannedID); p.object.GetRemoteID() == "" {
+	p.object.SetRemoteID(plannedID)
+	if p.object.GetRemoteID() == "" {
 		p.object.SetRemoteID(plannedID + "/" + plannedID)
 	}
+
 	return outcome.Continue{}
 }
 
@@ -228,7 +249,9 @@ func (r *Reconciler[P, R]) planDeletion(ctx context.Context, p *pass[P, R]) outc
 	if o := r.awaitSuccessor(ctx, p); o.Stops() {
 		return o
 	}
-	if p.planned.Action, p.planned.Successor = Orphan, p.successor; p.successor != "" {
+
+	p.planned.Action, p.planned.Successor = Orphan, p.successor
+	if p.successor != "" {
 		p.planned.Action = HandOver
 	}
 	if r.keeps(p) || !p.mayHaveObject() || p.object.GetPolicy().Harbor.Suspend {
@@ -246,10 +269,12 @@ func (r *Reconciler[P, R]) planDeletion(ctx context.Context, p *pass[P, R]) outc
 	if keeper, err := r.otherManager(ctx, p); keeper != nil || err != nil {
 		return connection.Outcome(err)
 	}
+
 	protection, err := r.protectionOf(ctx, p)
 	if protection != withoutResource {
 		p.planned.Action = Delete
 	}
+
 	why := protection.explain(p.refs.project.Name)
 	if r.Kind.Undeletable != nil {
 		why = r.Kind.Undeletable(p.live)
@@ -257,5 +282,6 @@ func (r *Reconciler[P, R]) planDeletion(ctx context.Context, p *pass[P, R]) outc
 	if why != "" {
 		p.planned.Warnings = append(p.planned.Warnings, why)
 	}
+
 	return connection.Outcome(err)
 }

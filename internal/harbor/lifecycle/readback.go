@@ -30,7 +30,12 @@ type writeTarget struct {
 }
 
 func (p *pass[P, R]) writeTarget() writeTarget {
-	return writeTarget{uid: p.object.GetUID(), generation: p.object.GetGeneration(), baseURL: p.harbor.BaseURL, id: p.id}
+	return writeTarget{
+		uid:        p.object.GetUID(),
+		generation: p.object.GetGeneration(),
+		baseURL:    p.harbor.BaseURL,
+		id:         p.id,
+	}
 }
 
 // droppedWrite is a write that Harbor accepted without storing all of its fields.

@@ -14,13 +14,20 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
-// Safeguard is for a kind whose objects delete data on Harbor's own schedule, and so need attention even if their reconcile fails.
+// Safeguard is for a kind whose objects delete data on Harbor's own schedule, and so need attention
+// even if their reconcile fails.
 type Safeguard[P Managed, R any] interface {
 	// TimeLeft returns how long a reconcile may take and still leave Enforce time to act, zero for no bound.
 	TimeLeft(o P, now time.Time) time.Duration
-	// Enforce runs at the end of every reconcile. It returns the outcome to report, and the latest time for the next reconcile, zero for any.
-	// The scope has no Harbor until connect has succeeded. Connect uses the connection in the status, whatever the spec names.
-	Enforce(ctx context.Context, s *Scope[P, R], o outcome.Outcome, connect func(context.Context) outcome.Outcome) (outcome.Outcome, time.Time)
+	// Enforce runs at the end of every reconcile. It returns the outcome to report, and the latest
+	// time for the next reconcile, zero for any. The scope has no Harbor until connect has
+	// succeeded. Connect uses the connection in the status, whatever the spec names.
+	Enforce(
+		ctx context.Context,
+		s *Scope[P, R],
+		o outcome.Outcome,
+		connect func(context.Context) outcome.Outcome,
+	) (outcome.Outcome, time.Time)
 }
 
 var errOutOfTime = errors.New("no answer in time for the next scheduled run")
@@ -48,8 +55,10 @@ func (r *Reconciler[P, R]) report(ctx context.Context, p *pass[P, R], o outcome.
 	if r.Kind.Safeguard == nil || p.object.GetPolicy().Harbor.Suspend {
 		return r.writeOutcome(ctx, p, o)
 	}
+
 	s := r.scope(p)
-	s.Harbor, s.References = connection.Connection{}, &References{}
+	s.Harbor = connection.Connection{}
+	s.References = &References{}
 	o, latest := r.Kind.Safeguard.Enforce(ctx, s, o, func(ctx context.Context) outcome.Outcome {
 		var connected outcome.Outcome
 		s.Harbor, connected = r.recordedConnection(ctx, p.object)
@@ -59,6 +68,7 @@ func (r *Reconciler[P, R]) report(ctx context.Context, p *pass[P, R], o outcome.
 	if latest.IsZero() {
 		return result, err
 	}
+
 	left := max(latest.Sub(r.Now()), time.Second)
 	switch {
 	case err != nil && left < reconciler.Interval:
@@ -68,25 +78,36 @@ func (r *Reconciler[P, R]) report(ctx context.Context, p *pass[P, R], o outcome.
 	case err == nil && (result.RequeueAfter == 0 || result.RequeueAfter > left):
 		result.RequeueAfter = left
 	}
+
 	return result, err
 }
 
-// recordedConnection returns the connection in the status of a resource, if its namespace may still use it. While a Secret of the connection
-// is missing, it has the last credentials that this process saw.
+// recordedConnection returns the connection in the status of a resource, if its namespace may still
+// use it. While a Secret of the connection is missing, it has the last credentials that this
+// process saw.
 func (r *Reconciler[P, R]) recordedConnection(ctx context.Context, o P) (connection.Connection, outcome.Outcome) {
-	gone := outcome.Wait{Reason: v1alpha1.ReasonConnectionNotFound, Message: "the connection in status.resolvedHarborConnection no longer exists"}
+	gone := outcome.Wait{
+		Reason:  v1alpha1.ReasonConnectionNotFound,
+		Message: "the connection in status.resolvedHarborConnection no longer exists",
+	}
 	bound := o.GetHarborStatus().ResolvedHarborConnection
 	if bound == nil {
 		return connection.Connection{}, gone
 	}
-	harbor, resolved := r.Connections.Resolve(ctx, o.GetNamespace(), &v1alpha1.HarborConnectionReference{Kind: bound.Kind, Name: bound.Name})
+
+	harbor, resolved := r.Connections.Resolve(ctx, o.GetNamespace(), &v1alpha1.HarborConnectionReference{
+		Kind: bound.Kind,
+		Name: bound.Name,
+	})
 	if harbor.Identity.UID != "" && harbor.Identity != *bound {
 		return connection.Connection{}, gone
 	}
 	if waitsFor(resolved, v1alpha1.ReasonDependencyNotReady) {
-		if harbor.Client = r.Connections.LastClient(harbor); harbor.Client != nil {
+		harbor.Client = r.Connections.LastClient(harbor)
+		if harbor.Client != nil {
 			return harbor, outcome.Continue{}
 		}
 	}
+
 	return harbor, resolved
 }

@@ -17,12 +17,17 @@ import (
 
 func (r *Reconciler[P, R]) mayCreate(p *pass[P, R]) outcome.Outcome {
 	if r.creation(p) == v1alpha1.CreationAdopt {
-		return outcome.Wait{Reason: v1alpha1.ReasonNotFound, Message: "Harbor has no such object to adopt (creationPolicy Adopt)", After: reconciler.Interval}
+		return outcome.Wait{
+			Reason:  v1alpha1.ReasonNotFound,
+			Message: "Harbor has no such object to adopt (creationPolicy Adopt)",
+			After:   reconciler.Interval,
+		}
 	}
 	return refuseMisread(p.object)
 }
 
-// create makes the object. The attempt is recorded first, so that the next reconcile recognizes the object if the answer is lost.
+// create makes the object. The attempt is recorded first, so that the next reconcile recognizes the
+// object if the answer is lost.
 func (r *Reconciler[P, R]) create(ctx context.Context, p *pass[P, R]) outcome.Outcome {
 	if o := r.mayCreate(p); o.Stops() {
 		return o
@@ -30,15 +35,20 @@ func (r *Reconciler[P, R]) create(ctx context.Context, p *pass[P, R]) outcome.Ou
 	if o := r.beforeWrite(ctx, p); o.Stops() {
 		return o
 	}
+
 	status := p.object.GetHarborStatus()
 	status.CreationStarted = true
 	status.Ownership = &v1alpha1.Ownership{
-		Project: p.refs.project.Name, ProjectFingerprint: p.refs.project.fingerprint, CreationRequested: &metav1.Time{Time: r.harborTime(p)},
-		Managed: p.named.union(p.own().Managed), Previous: p.own().Previous,
+		Project:            p.refs.project.Name,
+		ProjectFingerprint: p.refs.project.fingerprint,
+		CreationRequested:  &metav1.Time{Time: r.harborTime(p)},
+		Managed:            p.named.union(p.own().Managed),
+		Previous:           p.own().Previous,
 	}
 	if o := r.record(ctx, p); o.Stops() {
 		return o
 	}
+
 	id, err := p.adapter.Create(ctx, p.want)
 	if err != nil {
 		if r.createdNothing(ctx, p, err) {
@@ -46,11 +56,13 @@ func (r *Reconciler[P, R]) create(ctx context.Context, p *pass[P, R]) outcome.Ou
 		}
 		return connection.Outcome(err)
 	}
+
 	p.tell(v1alpha1.EventCreated, "created the object with id %s", id)
 	status.AppliedSecretsHash = r.hash(p, p.want)
 	if err := r.lookUp(ctx, p, v1alpha1.PreviousObject{ID: id}); err != nil {
 		return connection.Outcome(err)
 	}
+
 	p.created, p.own().Origin = true, v1alpha1.OriginCreated
 	r.identify(p)
 	return r.record(ctx, p)
@@ -75,7 +87,8 @@ func (r *Reconciler[P, R]) hasSecrets(p *pass[P, R]) bool {
 	return r.Kind.HasSecrets != nil && r.Kind.HasSecrets(p.live, p.want)
 }
 
-// differences completes what is wanted of an existing object, and names the fields to change. The hash is that of the wanted secrets.
+// differences completes what is wanted of an existing object, and names the fields to change. The
+// hash is that of the wanted secrets.
 func (r *Reconciler[P, R]) differences(p *pass[P, R], hash string) Fields {
 	if p.own().Origin == v1alpha1.OriginAdopted {
 		p.want = r.preserved(p, p.own().Fields)
@@ -90,7 +103,8 @@ func (r *Reconciler[P, R]) differences(p *pass[P, R], hash string) Fields {
 
 // update changes the object where it differs from what is wanted.
 func (r *Reconciler[P, R]) update(ctx context.Context, p *pass[P, R]) outcome.Outcome {
-	status, hash := p.object.GetHarborStatus(), r.hash(p, p.want)
+	status := p.object.GetHarborStatus()
+	hash := r.hash(p, p.want)
 	changed := r.differences(p, hash)
 	if len(changed) == 0 {
 		r.dropped.forget(client.ObjectKeyFromObject(p.object))

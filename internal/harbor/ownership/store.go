@@ -46,7 +46,10 @@ type Store struct {
 // Key names the Secret.
 func (s Store) Key() client.ObjectKey {
 	sum := sha256.Sum256([]byte(s.Namespace + "/" + s.Harbor))
-	return client.ObjectKey{Namespace: s.Home, Name: fmt.Sprintf("harbor-ownership-%s-%x", strings.ToLower(s.Kind), sum[:16])}
+	return client.ObjectKey{
+		Namespace: s.Home,
+		Name:      fmt.Sprintf("harbor-ownership-%s-%x", strings.ToLower(s.Kind), sum[:16]),
+	}
 }
 
 // read returns the Secret, or a new one without a resource version.
@@ -54,14 +57,23 @@ func (s Store) read(ctx context.Context) (*corev1.Secret, error) {
 	secret := &corev1.Secret{}
 	err := s.Client.Get(ctx, s.Key(), secret)
 	if apierrors.IsNotFound(err) {
-		return &corev1.Secret{Type: v1alpha1.SecretTypeOwnership, ObjectMeta: metav1.ObjectMeta{
-			Namespace: s.Home, Name: s.Key().Name, Labels: map[string]string{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy},
-			Annotations: map[string]string{v1alpha1.AnnotationOwnerKind: s.Kind, v1alpha1.AnnotationOwnerNamespace: s.Namespace},
-		}}, nil
+		return &corev1.Secret{
+			Type: v1alpha1.SecretTypeOwnership,
+			ObjectMeta: metav1.ObjectMeta{
+				Namespace: s.Home,
+				Name:      s.Key().Name,
+				Labels:    map[string]string{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy},
+				Annotations: map[string]string{
+					v1alpha1.AnnotationOwnerKind:      s.Kind,
+					v1alpha1.AnnotationOwnerNamespace: s.Namespace,
+				},
+			},
+		}, nil
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read Secret %s: %w", s.Key(), err)
 	}
+
 	return secret, nil
 }
 
@@ -111,10 +123,12 @@ func (s Store) write(ctx context.Context, secret *corev1.Secret, name string, te
 		}
 		return nil
 	}
+
 	patch, err := json.Marshal(map[string]map[string][]byte{"data": {name: text}})
 	if err != nil {
 		return fmt.Errorf("encode the patch: %w", err)
 	}
+
 	secret.Data = nil
 	if err := s.Client.Patch(ctx, secret, client.RawPatch(types.MergePatchType, patch)); err != nil {
 		return fmt.Errorf("patch: %w", err)
@@ -123,5 +137,6 @@ func (s Store) write(ctx context.Context, secret *corev1.Secret, name string, te
 		// A conflict means that another record arrived, and an empty Secret that stays does no harm.
 		_ = s.Client.Delete(ctx, secret, client.Preconditions{ResourceVersion: &secret.ResourceVersion})
 	}
+
 	return nil
 }

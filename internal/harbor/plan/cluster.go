@@ -23,7 +23,11 @@ type key struct{ kind, namespace, name string }
 func keyOf(u *unstructured.Unstructured) key { return key{u.GetKind(), u.GetNamespace(), u.GetName()} }
 
 func (k key) compare(other key) int {
-	return cmp.Or(cmp.Compare(k.kind, other.kind), cmp.Compare(k.namespace, other.namespace), cmp.Compare(k.name, other.name))
+	return cmp.Or(
+		cmp.Compare(k.kind, other.kind),
+		cmp.Compare(k.namespace, other.namespace),
+		cmp.Compare(k.name, other.name),
+	)
 }
 
 // cluster is the cluster that the reconcilers see in a plan: objects in memory.
@@ -66,6 +70,7 @@ func (c *cluster) Get(_ context.Context, name client.ObjectKey, into client.Obje
 	if err != nil {
 		return fmt.Errorf("find the kind: %w", err)
 	}
+
 	found := c.objects[key{gvk.Kind, name.Namespace, name.Name}]
 	if found == nil {
 		return apierrors.NewNotFound(schema.GroupResource{Group: gvk.Group, Resource: gvk.Kind}, name.Name)
@@ -75,6 +80,7 @@ func (c *cluster) Get(_ context.Context, name client.ObjectKey, into client.Obje
 	} else if err := runtime.DefaultUnstructuredConverter.FromUnstructured(found.Object, into); err != nil {
 		return fmt.Errorf("decode it: %w", err)
 	}
+
 	return nil
 }
 
@@ -84,15 +90,19 @@ func (c *cluster) List(_ context.Context, into client.ObjectList, options ...cli
 	if err != nil {
 		return fmt.Errorf("find the kind: %w", err)
 	}
-	namespace, all := new(client.ListOptions).ApplyOptions(options).Namespace, c.typed[strings.TrimSuffix(gvk.Kind, "List")]
+
+	namespace := new(client.ListOptions).ApplyOptions(options).Namespace
+	all := c.typed[strings.TrimSuffix(gvk.Kind, "List")]
 	var items []runtime.Object
 	for _, k := range slices.SortedFunc(maps.Keys(all), key.compare) {
 		if namespace == "" || k.namespace == namespace {
 			items = append(items, all[k])
 		}
 	}
+
 	if err := apimeta.SetList(into, items); err != nil {
 		return fmt.Errorf("fill the list: %w", err)
 	}
+
 	return nil
 }

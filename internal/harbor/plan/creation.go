@@ -12,12 +12,13 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// addSpecValues completes the values of a creation with what the object is and whom it is for. An adapter compares these fields as ids or not
-// at all, and none is secret.
+// addSpecValues completes the values of a creation with what the object is and whom it is for. An
+// adapter compares these fields as ids or not at all, and none is secret.
 func addSpecValues(u *unstructured.Unstructured, planned *lifecycle.Planned) {
 	if planned.Action != lifecycle.Create {
 		return
 	}
+
 	for _, field := range []string{
 		"name", "type", "level", "scope", "duration", "storage_limit", "groupName", "groupType", "ldapGroupDN", "memberUser.username",
 		"memberUser.userRef", "memberGroup.groupClaimRef", "projectRef", "registryRef", "sourceRegistryRef", "destinationRegistryRef", "dryRun",
@@ -49,5 +50,7 @@ func specValue(u *unstructured.Unstructured, field string) string {
 
 // scheduleOf shows the schedule of a job.
 func scheduleOf(u *unstructured.Unstructured) string {
-	return strings.TrimSpace(values.StringAt(u.Object, "spec", "schedule", "type") + " " + specValue(u, "schedule.cron"))
+	return strings.TrimSpace(
+		values.StringAt(u.Object, "spec", "schedule", "type") + " " + specValue(u, "schedule.cron"),
+	)
 }

@@ -27,7 +27,8 @@ type Plan struct {
 	Entries []Entry `json:"resources"`
 	// Summary counts the entries by action.
 	Summary map[lifecycle.Action]int `json:"summary"`
-	// NotPruned are the namespaces with existing resources that the paths do not have, and whose deletion was not planned.
+	// NotPruned are the namespaces with existing resources that the paths do not have, and whose
+	// deletion was not planned.
 	NotPruned []string `json:"namespacesNotPruned,omitempty"`
 	// Notes say what was assumed.
 	Notes []string `json:"notes,omitempty"`
@@ -52,7 +53,8 @@ type Entry struct {
 	Reason   string   `json:"reason,omitempty" mask:"-"`
 	Message  string   `json:"message,omitempty"`
 	Warnings []string `json:"warnings,omitempty"`
-	// Forecast is what the next run of a retention policy would delete. ForecastFailed says that the artifacts could not be read.
+	// Forecast is what the next run of a retention policy would delete. ForecastFailed says that
+	// the artifacts could not be read.
 	Forecast       *v1alpha1.RetentionForecast `json:"forecast,omitempty"`
 	ForecastFailed bool                        `json:"forecastFailed,omitempty"`
 
@@ -63,9 +65,17 @@ type Entry struct {
 }
 
 func (e *Entry) describe(planned lifecycle.Planned) {
-	e.Action, e.Fields, e.NotCompared, e.Assumed, e.Successor = planned.Action, planned.Fields, planned.NotCompared, planned.Assumed, planned.Successor
-	e.Warnings, e.Forecast, e.ForecastFailed = slices.Concat(e.Warnings, planned.Warnings), planned.Forecast, planned.ForecastFailed
-	e.Changes = slices.SortedFunc(slices.Values(planned.Changes), func(a, b lifecycle.Change) int { return cmp.Compare(a.Field, b.Field) })
+	e.Action = planned.Action
+	e.Fields = planned.Fields
+	e.NotCompared = planned.NotCompared
+	e.Assumed = planned.Assumed
+	e.Successor = planned.Successor
+	e.Warnings = slices.Concat(e.Warnings, planned.Warnings)
+	e.Forecast = planned.Forecast
+	e.ForecastFailed = planned.ForecastFailed
+	e.Changes = slices.SortedFunc(slices.Values(planned.Changes), func(a, b lifecycle.Change) int {
+		return cmp.Compare(a.Field, b.Field)
+	})
 	switch o := planned.Outcome.(type) {
 	case outcome.Continue:
 		return
@@ -73,10 +83,13 @@ func (e *Entry) describe(planned lifecycle.Planned) {
 		e.Action, e.Reason, e.Message = Failed, string(o.Reason), o.Err.Error()
 		return
 	case outcome.Wait:
-		e.Reason, e.Message = string(o.Reason), o.Message
+		e.Reason = string(o.Reason)
+		e.Message = o.Message
 	case outcome.Refuse:
-		e.Reason, e.Message = string(o.Reason), o.Message
+		e.Reason = string(o.Reason)
+		e.Message = o.Message
 	}
+
 	switch e.Reason {
 	case v1alpha1.ReasonRetentionHeld:
 		e.Action = Hold
@@ -85,7 +98,8 @@ func (e *Entry) describe(planned lifecycle.Planned) {
 	case v1alpha1.ReasonHarborUnavailable, v1alpha1.ReasonUnauthorized, v1alpha1.ReasonForbidden:
 		e.Action = Failed
 	default:
-		e.Action, e.NotCompared = Blocked, nil
+		e.Action = Blocked
+		e.NotCompared = nil
 	}
 }
 
@@ -101,10 +115,10 @@ func (p *Plan) Incomplete() bool {
 	return slices.ContainsFunc(p.Entries, func(e Entry) bool { return e.Action == Failed || e.ForecastFailed })
 }
 
-// HasChanges reports whether the operator would write to Harbor, or begin or cease to manage an object. An edited resource with a field that
-// was not compared counts.
+// HasChanges reports whether the operator would write to Harbor, or begin or cease to manage an
+// object. An edited resource with a field that was not compared counts.
 func (p *Plan) HasChanges() bool {
 	return slices.ContainsFunc(p.Entries, func(e Entry) bool {
-		return e.Action != lifecycle.Unchanged && e.Action != Skipped || e.edited && len(e.NotCompared) > 0
+		return (e.Action != lifecycle.Unchanged && e.Action != Skipped) || (e.edited && len(e.NotCompared) > 0)
 	})
 }

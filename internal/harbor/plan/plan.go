@@ -38,7 +38,8 @@ type Options struct {
 	Namespace string
 	// Existing are the Harbor resources and any Secrets that the cluster has. Nil means that they are not known.
 	Existing []*unstructured.Unstructured
-	// Prune deletes the existing resources that are not among Resources, in the namespaces that those use, and the projects that move from another one.
+	// Prune deletes the existing resources that are not among Resources, in the namespaces that
+	// those use, and the projects that move from another one.
 	Prune bool
 	// AllNamespaces prunes everywhere.
 	AllNamespaces bool
@@ -79,6 +80,7 @@ func Make(ctx context.Context, options Options) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	keys := slices.SortedFunc(maps.Keys(p.entries), p.order)
 	for _, k := range keys {
 		entry := p.entries[k]
@@ -89,6 +91,7 @@ func Make(ctx context.Context, options Options) (*Plan, error) {
 			return nil, fmt.Errorf("plan %s: %w", entry.title(), err)
 		}
 	}
+
 	// A later resource can change the entry of a deleted one.
 	out := &Plan{URL: options.URL, Entries: []Entry{}, Summary: map[lifecycle.Action]int{}}
 	for _, k := range keys {
@@ -97,6 +100,7 @@ func Make(ctx context.Context, options Options) (*Plan, error) {
 			out.Summary[entry.Action]++
 		}
 	}
+
 	out.NotPruned = p.notPruned
 	out.Notes = slices.Concat(p.notes, p.assumptions(out.Entries))
 	return out, nil
@@ -107,22 +111,40 @@ func newPlanner(options Options) (*planner, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	scheme := runtime.NewScheme()
 	if err := cmp.Or(corev1.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)); err != nil {
 		return nil, fmt.Errorf("register the kinds: %w", err)
 	}
-	c := &cluster{scheme: scheme, objects: map[key]*unstructured.Unstructured{}, typed: map[string]map[key]runtime.Object{}}
+
+	c := &cluster{
+		scheme:  scheme,
+		objects: map[key]*unstructured.Unstructured{},
+		typed:   map[string]map[key]runtime.Object{},
+	}
 	p := &planner{
-		Options: options, reviewer: reviewer, cluster: c, kinds: map[string]lifecycle.Registrable{},
-		entries: map[key]*Entry{}, before: map[key]*unstructured.Unstructured{}, assumed: map[key]bool{}, deletedBy: map[remoteObject]key{},
+		Options:   options,
+		reviewer:  reviewer,
+		cluster:   c,
+		kinds:     map[string]lifecycle.Registrable{},
+		entries:   map[key]*Entry{},
+		before:    map[key]*unstructured.Unstructured{},
+		assumed:   map[key]bool{},
+		deletedBy: map[remoteObject]key{},
 		settings: lifecycle.Settings{
-			Client: c, Cached: c, Connections: &connection.Resolver{Cached: c, Fixed: options.Harbor}, Events: &events.FakeRecorder{},
-			CreationPolicy: cmp.Or(options.CreationPolicy, v1alpha1.CreationCreate), CrossNamespace: options.CrossNamespace, Now: options.Now,
+			Client:         c,
+			Cached:         c,
+			Connections:    &connection.Resolver{Cached: c, Fixed: options.Harbor},
+			Events:         &events.FakeRecorder{},
+			CreationPolicy: cmp.Or(options.CreationPolicy, v1alpha1.CreationCreate),
+			CrossNamespace: options.CrossNamespace,
+			Now:            options.Now,
 		},
 	}
 	for _, k := range kind.All() {
 		p.kinds[k.KindName()] = k
 	}
+
 	return p, nil
 }
 
@@ -132,7 +154,10 @@ func (p *planner) order(a, b key) int {
 		if u := p.cluster.objects[k]; u != nil && u.GetDeletionTimestamp() != nil {
 			return -10
 		}
-		return -1 - slices.Index([]string{"Project", "ScannerRegistration", "UserGroupClaim", "User", "Registry"}, k.kind)
+		return -1 - slices.Index(
+			[]string{"Project", "ScannerRegistration", "UserGroupClaim", "User", "Registry"},
+			k.kind,
+		)
 	}
 	return cmp.Or(cmp.Compare(rank(a), rank(b)), a.compare(b))
 }
@@ -140,23 +165,34 @@ func (p *planner) order(a, b key) int {
 func (p *planner) plan(ctx context.Context, k key, entry *Entry) error {
 	u := p.cluster.objects[k]
 	if found := p.cluster.objects[connectionOf(u)]; found != nil {
-		if address := values.StringAt(found.Object, "spec", "baseURL"); connection.Normal(address) != connection.Normal(p.address) {
-			entry.Action, entry.Message = Skipped, "it belongs to "+address
+		address := values.StringAt(found.Object, "spec", "baseURL")
+		if connection.Normal(address) != connection.Normal(p.address) {
+			entry.Action = Skipped
+			entry.Message = "it belongs to " + address
 			return nil
 		}
 	}
-	planned := p.kinds[k.kind].Plan(ctx, p.settings, client.ObjectKey{Namespace: k.namespace, Name: k.name}, p.Existing == nil)
+
+	planned := p.kinds[k.kind].Plan(ctx, p.settings, client.ObjectKey{
+		Namespace: k.namespace,
+		Name:      k.name,
+	}, p.Existing == nil)
 	p.addTokenChange(k, &planned)
 	addSpecValues(u, &planned)
 	entry.describe(planned)
 	p.checkMove(k, entry, planned)
-	if wait, _ := planned.Outcome.(outcome.Wait); k.kind == "ScanAllSchedule" && wait.Reason == v1alpha1.ReasonConflict && p.creates("ScannerRegistration") {
-		entry.Action, entry.Reason, entry.Message, entry.Fields = lifecycle.Update, "", "", []string{"schedule"} // Harbor hides it until it has a scanner.
+	wait, _ := planned.Outcome.(outcome.Wait)
+	if k.kind == "ScanAllSchedule" && wait.Reason == v1alpha1.ReasonConflict && p.creates("ScannerRegistration") {
+		entry.Action = lifecycle.Update
+		entry.Reason = ""
+		entry.Message = ""
+		entry.Fields = []string{"schedule"} // Harbor hides it until it has a scanner.
 		entry.Changes = []lifecycle.Change{{Field: "schedule", New: scheduleOf(u)}}
 	}
 	if planned.Object == nil {
 		return nil
 	}
+
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(planned.Object)
 	if err != nil {
 		return fmt.Errorf("encode the status: %w", err)
@@ -164,21 +200,25 @@ func (p *planner) plan(ctx context.Context, k key, entry *Entry) error {
 	if u.GetDeletionTimestamp() != nil {
 		p.cluster.remove(k)
 		successor := key{k.kind, k.namespace, planned.Successor}
-		if u = p.cluster.objects[successor]; u == nil {
+		u = p.cluster.objects[successor]
+		if u == nil {
 			return nil
 		}
 		p.before[successor] = &unstructured.Unstructured{Object: content}
 		unstructured.RemoveNestedField(content, "status", "resolvedHarborConnection")
 	}
+
 	u.Object["status"] = content["status"]
 	return p.cluster.put(u)
 }
 
-// addTokenChange adds a token that is replaced on request. The operator sees that in a Secret; the plan sees it in the earlier spec.
+// addTokenChange adds a token that is replaced on request. The operator sees that in a Secret; the
+// plan sees it in the earlier spec.
 func (p *planner) addTokenChange(k key, planned *lifecycle.Planned) {
 	if k.kind != "Robot" || planned.Outcome.Stops() {
 		return
 	}
+
 	before := &unstructured.Unstructured{}
 	switch known := p.before[k]; {
 	case planned.Action == lifecycle.Create || p.cluster.objects[k].GetDeletionTimestamp() != nil:
@@ -186,13 +226,15 @@ func (p *planner) addTokenChange(k key, planned *lifecycle.Planned) {
 	case known != nil:
 		before = known
 	}
+
 	field := rules.TokenReplacedBy(before, p.cluster.objects[k])
 	switch {
 	case field == "":
 	case p.Existing == nil:
 		planned.NotCompared = append(planned.NotCompared, field)
 	default:
-		if planned.ChangeValue(field, lifecycle.Masked, lifecycle.Masked); planned.Action == lifecycle.Unchanged {
+		planned.ChangeValue(field, lifecycle.Masked, lifecycle.Masked)
+		if planned.Action == lifecycle.Unchanged {
 			planned.Action = lifecycle.Update
 		}
 	}
@@ -211,9 +253,18 @@ func (p *planner) creates(kind string) bool {
 func (p *planner) assumptions(entries []Entry) []string {
 	var notes []string
 	for _, k := range slices.SortedFunc(maps.Keys(p.assumed), key.compare) {
-		notes = append(notes, fmt.Sprintf("%s %q is not among the resources; it is taken to be this Harbor and to allow everything.", k.kind, k.name))
+		notes = append(
+			notes,
+			fmt.Sprintf(
+				"%s %q is not among the resources; it is taken to be this Harbor and to allow everything.",
+				k.kind,
+				k.name,
+			),
+		)
 	}
-	managed, partly := 0, 0
+
+	managed := 0
+	partly := 0
 	for _, entry := range entries {
 		if entry.Assumed {
 			managed++
@@ -222,19 +273,26 @@ func (p *planner) assumptions(entries []Entry) []string {
 			partly++
 		}
 	}
+
 	if managed > 0 {
 		notes = append(notes, fmt.Sprintf("Resources taken to manage an object that Harbor has already: %d. "+
 			"A new resource reports Conflict instead, unless it may adopt; --existing tells them apart.", managed))
 	}
 	if partly > 0 {
-		notes = append(notes, fmt.Sprintf("Resources with fields that depend on the cluster and were not compared: %d. "+
-			"Pass the resources and their Secrets with --existing.", partly))
+		notes = append(
+			notes,
+			fmt.Sprintf("Resources with fields that depend on the cluster and were not compared: %d. "+
+				"Pass the resources and their Secrets with --existing.", partly),
+		)
 	}
-	if slices.ContainsFunc(entries, func(e Entry) bool { return e.Forecast != nil }) && slices.ContainsFunc(entries, func(e Entry) bool {
+	if slices.ContainsFunc(entries, func(e Entry) bool {
+		return e.Forecast != nil
+	}) && slices.ContainsFunc(entries, func(e Entry) bool {
 		return e.Kind == "ImmutableTagRule" && (e.Action == lifecycle.Update || e.Action == lifecycle.Delete)
 	}) {
 		notes = append(notes, "Retention forecasts use the immutable tag rules that Harbor has now. "+
 			"This plan changes or deletes one, so a run may delete more.")
 	}
+
 	return notes
 }

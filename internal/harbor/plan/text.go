@@ -18,13 +18,16 @@ func (p *Plan) Text() string {
 			}
 		}
 	}
+
 	if b.Len() > 0 {
 		b.WriteString("\n")
 	}
+
 	fmt.Fprintf(&b, "Plan for %s: %s.\n", oneLine(p.URL), p.counts())
 	for _, note := range p.Notes {
 		b.WriteString(oneLine(note) + "\n")
 	}
+
 	return b.String()
 }
 
@@ -34,7 +37,8 @@ func (p *Plan) Markdown() string {
 	fmt.Fprintf(&b, "### Harbor plan\n\n%s: %s.\n", code(p.URL), p.counts())
 	header := "\n| Action | Resource | Details | Values |\n| --- | --- | --- | --- |\n"
 	for _, e := range p.Entries {
-		details, values := e.details(nil), e.values()
+		details := e.details(nil)
+		values := e.values()
 		if e.Action == lifecycle.Unchanged && len(details) == 0 {
 			continue
 		}
@@ -44,12 +48,22 @@ func (p *Plan) Markdown() string {
 		for i := range values {
 			values[i] = code(values[i])
 		}
-		fmt.Fprintf(&b, "%s| %s | %s | %s | %s |\n", header, e.Action, code(e.title()), strings.Join(details, "<br>"), strings.Join(values, "<br>"))
+		fmt.Fprintf(
+			&b,
+			"%s| %s | %s | %s | %s |\n",
+			header,
+			e.Action,
+			code(e.title()),
+			strings.Join(details, "<br>"),
+			strings.Join(values, "<br>"),
+		)
 		header = ""
 	}
+
 	for _, note := range p.Notes {
 		fmt.Fprintf(&b, "\n%s\n", code(note))
 	}
+
 	return b.String()
 }
 
@@ -67,9 +81,11 @@ func (p *Plan) counts() string {
 			parts = append(parts, fmt.Sprintf("%d %s", n, count.words))
 		}
 	}
+
 	if len(parts) == 0 {
 		return "no resource has an object in Harbor"
 	}
+
 	return strings.Join(parts, ", ")
 }
 
@@ -103,6 +119,7 @@ func (e *Entry) details(values []string) []string {
 	} else {
 		add("", e.Message)
 	}
+
 	add("to: ", e.Successor)
 	add("changes: ", e.Fields...)
 	lines = append(lines, values...)
@@ -115,9 +132,11 @@ func (e *Entry) details(values []string) []string {
 		}
 		add("such as: ", examples[:min(len(examples), 5)]...)
 	}
+
 	for _, warning := range e.Warnings {
 		add("warning: ", warning)
 	}
+
 	return lines
 }
 

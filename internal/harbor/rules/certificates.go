@@ -25,13 +25,16 @@ func checkRegistry(spec v1alpha1.RegistrySpec) []finding.Fault {
 			continue
 		}
 		_, err := x509.ParseCertificate(block.Bytes)
-		if valid = err == nil; !valid {
+		valid = err == nil
+		if !valid {
 			break
 		}
 	}
+
 	if valid {
 		return nil
 	}
+
 	return invalidPEM(finding.HarborValueInvalid, "spec.caCertificate", text, "caCertificateRef")
 }
 

@@ -16,7 +16,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Changes returns the warnings about what is lost when an object goes from one resource to its next revision or its successor.
+// Changes returns the warnings about what is lost when an object goes from one resource to its next
+// revision or its successor.
 func Changes(before, after *unstructured.Unstructured) []finding.Fault {
 	switch after.GetKind() {
 	case "Robot":
@@ -29,8 +30,15 @@ func Changes(before, after *unstructured.Unstructured) []finding.Fault {
 		}
 	case "Project":
 		if specFlag(after, "public") && !specFlag(before, "public") {
-			return withFixes(warn(finding.ProjectMadePublic, "spec.public", "project %q becomes public: anyone who reaches Harbor can pull its images", harborName(after)),
-				finding.Fix{When: "to let only some clients pull", Do: "keep it private and give them a Robot"})
+			return withFixes(
+				warn(
+					finding.ProjectMadePublic,
+					"spec.public",
+					"project %q becomes public: anyone who reaches Harbor can pull its images",
+					harborName(after),
+				),
+				finding.Fix{When: "to let only some clients pull", Do: "keep it private and give them a Robot"},
+			)
 		}
 	case "ImmutableTagRule":
 		if specFlag(after, "disabled") && !specFlag(before, "disabled") {
@@ -38,9 +46,12 @@ func Changes(before, after *unstructured.Unstructured) []finding.Fault {
 				"set spec.disabled back to false as soon as nobody needs to overwrite or delete these tags")
 		}
 		return withSpec(before, func(old v1alpha1.ImmutableTagRuleSpec) []finding.Fault {
-			return withSpec(after, func(next v1alpha1.ImmutableTagRuleSpec) []finding.Fault { return checkProtectsLess(old, next) })
+			return withSpec(after, func(next v1alpha1.ImmutableTagRuleSpec) []finding.Fault {
+				return checkProtectsLess(old, next)
+			})
 		})
 	}
+
 	return nil
 }
 
@@ -65,42 +76,75 @@ func robotChanges(before, after *unstructured.Unstructured) []finding.Fault {
 	var out []finding.Fault
 	switch TokenReplacedBy(before, after) {
 	case "tokenNonce":
-		out = advise(warn(finding.TokenRevoked, "spec.tokenNonce", "the token of account %q is revoked and replaced", harborName(after)),
-			"afterwards, update every copy of it from Secret %q", secret(after))
+		out = advise(
+			warn(
+				finding.TokenRevoked,
+				"spec.tokenNonce",
+				"the token of account %q is revoked and replaced",
+				harborName(after),
+			),
+			"afterwards, update every copy of it from Secret %q",
+			secret(after),
+		)
 	case "tokenFrom":
-		out = withFixes(warn(finding.TokenRevoked, "spec.tokenFrom", "the token of account %q is revoked, unless this Secret has the same one", harborName(after)),
+		out = withFixes(
+			warn(
+				finding.TokenRevoked,
+				"spec.tokenFrom",
+				"the token of account %q is revoked, unless this Secret has the same one",
+				harborName(after),
+			),
 			finding.Fix{
 				When: "to keep it",
 				Do:   fmt.Sprintf("first copy it there from Secret %q", secret(before)),
-			})
+			},
+		)
 	}
-	if before.GetName() != after.GetName() && specText(after, "secretRef", "name") == "" && secret(before) != secret(after) {
+
+	if before.GetName() != after.GetName() && specText(after, "secretRef", "name") == "" &&
+		secret(before) != secret(after) {
 		keep := finding.Fix{
 			When: "to keep the old Secret",
 			Do:   fmt.Sprintf("set spec.secretRef.name to %q", secret(before)),
 		}
-		out = append(out, withFixes(warn(finding.TokenSecretRenamed, "metadata.name",
-			"the token moves to Secret %q, and Secret %q is no longer updated when the token is replaced", secret(after), secret(before)),
+		out = append(out, withFixes(warn(
+			finding.TokenSecretRenamed,
+			"metadata.name",
+			"the token moves to Secret %q, and Secret %q is no longer updated when the token is replaced",
+			secret(after),
+			secret(before),
+		),
 			keep)...)
 	}
+
 	return out
 }
 
-// Compare returns the findings about a change to the resources of one cluster. Deleted says which earlier ones are deleted by it.
-// A finding belongs to a new resource, or to an earlier one whose object goes.
-func Compare(before, after []*unstructured.Unstructured, deleted func(*unstructured.Unstructured) bool) map[*unstructured.Unstructured][]finding.Fault {
-	old, next := newRevision(before), newRevision(after)
-	added := slices.DeleteFunc(slices.Clone(after), func(u *unstructured.Unstructured) bool { return old[nameOf(u)] != nil })
+// Compare returns the findings about a change to the resources of one cluster. Deleted says which
+// earlier ones are deleted by it. A finding belongs to a new resource, or to an earlier one whose
+// object goes.
+func Compare(
+	before, after []*unstructured.Unstructured,
+	deleted func(*unstructured.Unstructured) bool,
+) map[*unstructured.Unstructured][]finding.Fault {
+	old := newRevision(before)
+	next := newRevision(after)
+	added := slices.DeleteFunc(slices.Clone(after), func(u *unstructured.Unstructured) bool {
+		return old[nameOf(u)] != nil
+	})
 	successors := map[objectName]*unstructured.Unstructured{}
 	for _, u := range slices.Backward(added) {
 		successors[next.objectOf(u)] = u
 	}
+
 	known := map[objectName]bool{}
 	for _, u := range before {
 		known[old.objectOf(u)] = true
 	}
+
 	fresh := slices.DeleteFunc(added, func(u *unstructured.Unstructured) bool { return known[next.objectOf(u)] })
-	arrived, out := newArrivals(fresh, next), map[*unstructured.Unstructured][]finding.Fault{}
+	arrived := newArrivals(fresh, next)
+	out := map[*unstructured.Unstructured][]finding.Fault{}
 	for _, u := range before {
 		switch same, successor := next[nameOf(u)], successors[old.objectOf(u)]; {
 		case !deleted(u) && same != nil:
@@ -117,22 +161,28 @@ func Compare(before, after []*unstructured.Unstructured, deleted func(*unstructu
 			}
 		}
 	}
+
 	for _, u := range fresh {
-		if u.GetKind() == "GCSchedule" && specText(u, "creationPolicy") != string(v1alpha1.CreationAdopt) && !old.deletesUntagged(next.harborOf(u)) {
+		if u.GetKind() == "GCSchedule" && specText(u, "creationPolicy") != string(v1alpha1.CreationAdopt) &&
+			!old.deletesUntagged(next.harborOf(u)) {
 			out[u] = checkDeletesUntagged(u)
 		}
 	}
+
 	for _, u := range after {
 		if found := removedReferences(u, old, next, deleted); len(found) > 0 {
 			out[u] = append(out[u], found...)
 		}
 	}
+
 	return out
 }
 
 // removedProject returns the Project of a resource if it is deleted without a successor, or nil.
 func (r revision) removedProject(
-	u *unstructured.Unstructured, deleted func(*unstructured.Unstructured) bool, successors map[objectName]*unstructured.Unstructured,
+	u *unstructured.Unstructured,
+	deleted func(*unstructured.Unstructured) bool,
+	successors map[objectName]*unstructured.Unstructured,
 ) *unstructured.Unstructured {
 	project := r[resourceName{"Project", u.GetNamespace(), ProjectOf(u.Object).Name}]
 	if project == nil || !deleted(project) || successors[r.objectOf(project)] != nil {
@@ -146,13 +196,19 @@ func deletesObject(u *unstructured.Unstructured) bool {
 	return specText(u, "deletionPolicy") != string(v1alpha1.DeletionOrphan) && !specFlag(u, "suspend")
 }
 
-// removal returns the warnings about an object that is deleted in Harbor. Project is the Project that is removed with it, nil for none.
+// removal returns the warnings about an object that is deleted in Harbor. Project is the Project
+// that is removed with it, nil for none.
 func removal(u, project *unstructured.Unstructured) []finding.Fault {
 	orphan := finding.Fix{When: "to keep it in Harbor", Do: "first deploy deletionPolicy: Orphan"}
 
 	switch {
 	case u.GetKind() == "Robot":
-		found := warn(finding.TokenRevoked, "", "account %q is deleted in Harbor, which revokes its token", harborName(u))
+		found := warn(
+			finding.TokenRevoked,
+			"",
+			"account %q is deleted in Harbor, which revokes its token",
+			harborName(u),
+		)
 		rename := finding.Fix{
 			When: "to rename the resource",
 			Do:   fmt.Sprintf("keep its namespace and project and set spec.name to %q", harborName(u)),
@@ -184,7 +240,8 @@ func RefusedUpdate(ctx context.Context, set *definition.Set, before, after *unst
 	refused := slices.DeleteFunc(set.Check(ctx, after, before), func(f finding.Fault) bool { return !f.Transition })
 	for i := range refused {
 		refused[i].Code = finding.UpdateRefused
-		if strings.HasSuffix(refused[i].Field, "Ref") || refused[i].Field == "spec.permissions" || strings.HasPrefix(refused[i].Field, "spec.member") {
+		if strings.HasSuffix(refused[i].Field, "Ref") || refused[i].Field == "spec.permissions" ||
+			strings.HasPrefix(refused[i].Field, "spec.member") {
 			refused[i] = refused[i].WithFix(finding.Fix{
 				When: "if only the referenced resource is renamed",
 				Do:   "rename this one too and keep its name in Harbor, so that the object is handed over",

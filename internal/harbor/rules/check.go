@@ -12,8 +12,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// Misread returns the rules of a typed resource that Harbor accepts and applies differently from how they read, errors first.
-// Admission rejects the errors in a new resource; a stored one reports them in a condition.
+// Misread returns the rules of a typed resource that Harbor accepts and applies differently from
+// how they read, errors first. Admission rejects the errors in a new resource; a stored one reports
+// them in a condition.
 func Misread(obj runtime.Object) []finding.Fault {
 	var found []finding.Fault
 	switch o := obj.(type) {
@@ -28,10 +29,12 @@ func Misread(obj runtime.Object) []finding.Fault {
 	case *v1alpha1.Quota:
 		found = checkQuota(o.Spec)
 	}
+
 	found = slices.DeleteFunc(found, func(f finding.Fault) bool { return f.Code != finding.RuleMisread })
 	if len(found) == 0 {
 		return nil
 	}
+
 	return finding.Verdict{Faults: found}.Sorted().Faults
 }
 
@@ -55,8 +58,13 @@ func checkKind(u *unstructured.Unstructured) []finding.Fault {
 		secrets := func(spec v1alpha1.RobotSpec) []finding.Fault { return checkRobotSecrets(u.GetName(), spec) }
 		return slices.Concat(permissionFaults(u), checkPushWithoutPull(u), withSpec(u, secrets))
 	case "Project":
-		return slices.Concat(checkPublicIsSet(u), withSpec(u, checkProject), withSpec(u, checkProxySettings), withSpec(u, checkProjectLimit),
-			withSpec(u, checkPullGuard))
+		return slices.Concat(
+			checkPublicIsSet(u),
+			withSpec(u, checkProject),
+			withSpec(u, checkProxySettings),
+			withSpec(u, checkProjectLimit),
+			withSpec(u, checkPullGuard),
+		)
 	case "Quota":
 		return withSpec(u, checkQuota)
 	case "Registry":
@@ -68,6 +76,7 @@ func checkKind(u *unstructured.Unstructured) []finding.Fault {
 	case "Configuration":
 		return withSpec(u, checkConfiguration)
 	}
+
 	return nil
 }
 
@@ -89,7 +98,13 @@ func reject(code finding.Code, field, format string, args ...any) []finding.Faul
 // warn returns one warning.
 func warn(code finding.Code, field, format string, args ...any) []finding.Fault {
 	message := fmt.Sprintf(format, args...)
-	return []finding.Fault{{Severity: finding.Warning, Code: code, Field: field, Value: finding.Digest(message), Message: message}}
+	return []finding.Fault{{
+		Severity: finding.Warning,
+		Code:     code,
+		Field:    field,
+		Value:    finding.Digest(message),
+		Message:  message,
+	}}
 }
 
 // advise gives findings their remedy. It may quote the value, so it also tells an old finding from a new one.

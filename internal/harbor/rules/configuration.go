@@ -28,13 +28,18 @@ func settings() map[string]settingCheck {
 	add(oneOf("db_auth", "ldap_auth", "oidc_auth", "uaa_auth", "http_auth"), "auth_mode")
 	add(oneOf("adminonly", "everyone"), "project_creation_restriction")
 	add(oneOf("0", "1", "2"), "ldap_scope ldap_group_search_scope")
-	add(oneOf("true", "false"), `http_authproxy_skip_search http_authproxy_verify_cert ldap_group_attach_parallel ldap_verify_cert
+	add(
+		oneOf("true", "false"),
+		`http_authproxy_skip_search http_authproxy_verify_cert ldap_group_attach_parallel ldap_verify_cert
 		notification_enable oidc_auto_onboard oidc_logout oidc_verify_cert primary_auth_mode quota_per_project_enable read_only
-		scanner_skip_update_pulltime self_registration skip_audit_log_database uaa_verify_cert`)
+		scanner_skip_update_pulltime self_registration skip_audit_log_database uaa_verify_cert`,
+	)
 	add(integer("a whole number of seconds", func(float64) bool { return true }), "ldap_timeout")
 	add(integer("a positive whole number of at most 10 digits", func(n float64) bool { return n > 0 && n < 1e10 }),
 		"robot_token_duration session_timeout token_expiration")
-	add(integer("a positive number of bytes, or -1 for no limit", func(n float64) bool { return n > 0 || n == -1 }), "storage_per_project")
+	add(integer("a positive number of bytes, or -1 for no limit", func(n float64) bool {
+		return n > 0 || n == -1
+	}), "storage_per_project")
 	add(stringMap, "oidc_extra_redirect_parms")
 	add(notBlank, "ldap_uid robot_name_prefix")
 	// Harbor rejects an empty ldap_url or ldap_base_dn too, but that is their default, and an unchanged setting is not sent.
@@ -52,7 +57,8 @@ func SettingNames() []string { return slices.Sorted(maps.Keys(settings())) }
 
 func checkConfiguration(spec v1alpha1.ConfigurationSpec) []finding.Fault {
 	var out []finding.Fault
-	known, names := settings(), SettingNames()
+	known := settings()
+	names := SettingNames()
 	for name, setting := range spec.Settings {
 		field := "spec.settings." + name
 		check, found := known[name]
@@ -62,6 +68,7 @@ func checkConfiguration(spec v1alpha1.ConfigurationSpec) []finding.Fault {
 		if !found || setting.Value == nil {
 			continue
 		}
+
 		text, isString := decode(setting.Value.Raw).(string)
 		if !isString {
 			text = string(setting.Value.Raw)
@@ -70,6 +77,7 @@ func checkConfiguration(spec v1alpha1.ConfigurationSpec) []finding.Fault {
 			out = append(out, fault(finding.HarborValueInvalid, field+".value", text, err.Error()))
 		}
 	}
+
 	return out
 }
 
@@ -116,5 +124,6 @@ func notBlank(text string) error {
 
 // IsSecretSetting reports whether the value of a setting may be a credential. Harbor shows uaa_client_secret in clear.
 func IsSecretSetting(name string) bool {
-	return strings.HasSuffix(name, "_secret") || strings.HasSuffix(name, "_password") || name == "oidc_extra_redirect_parms"
+	return strings.HasSuffix(name, "_secret") || strings.HasSuffix(name, "_password") ||
+		name == "oidc_extra_redirect_parms"
 }

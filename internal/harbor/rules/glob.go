@@ -27,11 +27,12 @@ func (s subject) allows(r rune) bool {
 	case r >= 'A' && r <= 'Z':
 		return s != repositories
 	}
-	return r >= 'a' && r <= 'z' || r >= '0' && r <= '9' || strings.ContainsRune("._-", r)
+	return (r >= 'a' && r <= 'z') || (r >= '0' && r <= '9') || strings.ContainsRune("._-", r)
 }
 
-// globError says why a pattern is malformed, or has a part that no name matches. The grammar is that of doublestar 1.3, which
-// Harbor uses; that library reports a malformed pattern only when a name leads the match to the malformed part.
+// globError says why a pattern is malformed, or has a part that no name matches. The grammar is
+// that of doublestar 1.3, which Harbor uses; that library reports a malformed pattern only when a
+// name leads the match to the malformed part.
 func globError(pattern string, of subject) error {
 	if err := syntaxError(pattern, of); err != nil {
 		return err
@@ -48,7 +49,8 @@ func globError(pattern string, of subject) error {
 }
 
 func syntaxError(pattern string, of subject) error {
-	depth, next := 0, 0
+	depth := 0
+	next := 0
 	for i, r := range pattern {
 		switch rest := pattern[i+1:]; {
 		case i < next, r == '*', r == '?', r == ',' && depth > 0, of.allows(r):
@@ -75,9 +77,11 @@ func syntaxError(pattern string, of subject) error {
 			return fmt.Errorf("no %s contains %q", of, string(r))
 		}
 	}
+
 	if depth > 0 {
 		return errors.New(`"{" is not closed`)
 	}
+
 	return nil
 }
 
@@ -92,7 +96,10 @@ func classError(class string, closed bool) error {
 	case strings.Contains(class, "*"), wordList.MatchString(class):
 		return errors.New("brackets match a single character, alternatives need braces")
 	case !characterClass.MatchString(class):
-		return fmt.Errorf(`the character class %q is malformed (it takes characters and ranges, and \- for a dash)`, "["+class+"]")
+		return fmt.Errorf(
+			`the character class %q is malformed (it takes characters and ranges, and \- for a dash)`,
+			"["+class+"]",
+		)
 	}
 	return nil
 }
@@ -110,21 +117,26 @@ func alternatives(pattern string) []string {
 
 // splitAtCommas splits at the commas outside braces, and reports whether one pair of braces encloses the whole pattern.
 func splitAtCommas(pattern string) (parts []string, enclosed bool) {
-	depth, start, firstClose := 0, 0, -1
+	depth := 0
+	start := 0
+	firstClose := -1
 	for i, r := range pattern {
 		switch r {
 		case '{', '[':
 			depth++
 		case '}', ']':
-			if depth--; depth == 0 && firstClose < 0 {
+			depth--
+			if depth == 0 && firstClose < 0 {
 				firstClose = i
 			}
 		case ',':
 			if depth == 0 {
-				parts, start = append(parts, pattern[start:i]), i+1
+				parts = append(parts, pattern[start:i])
+				start = i + 1
 			}
 		}
 	}
+
 	return append(parts, pattern[start:]), strings.HasPrefix(pattern, "{") && firstClose == len(pattern)-1
 }
 
@@ -141,8 +153,10 @@ func union(patterns ...string) string {
 			}
 		}
 	}
+
 	if len(parts) <= 1 {
 		return strings.Join(parts, "")
 	}
+
 	return "{" + strings.Join(parts, ",") + "}"
 }

@@ -14,6 +14,9 @@ func checkGroup(spec v1alpha1.UserGroupClaimSpec) []finding.Fault {
 	if spec.GroupType != groupTypeLDAP || strings.Contains(spec.LDAPGroupDN, "=") {
 		return nil
 	}
-	return warn(finding.HarborValueInvalid, "spec.ldapGroupDN",
-		`Harbor cannot create an LDAP group without its distinguished name, such as "cn=developers,ou=groups,dc=example,dc=com"`)
+	return warn(
+		finding.HarborValueInvalid,
+		"spec.ldapGroupDN",
+		`Harbor cannot create an LDAP group without its distinguished name, such as "cn=developers,ou=groups,dc=example,dc=com"`,
+	)
 }

@@ -21,8 +21,10 @@ var compiledCRDs = sync.OnceValues(func() (*definition.Set, error) { return defi
 func NewReviewer() (*definition.Reviewer, error) {
 	set, err := compiledCRDs()
 	return &definition.Reviewer{
-		Set: set, Changes: Changes, Remedy: storageLimitRemedy,
-		Rules: func(u *unstructured.Unstructured) ([]finding.Fault, error) { return check(u), nil },
+		Set:     set,
+		Changes: Changes,
+		Remedy:  storageLimitRemedy,
+		Rules:   func(u *unstructured.Unstructured) ([]finding.Fault, error) { return check(u), nil },
 	}, err
 }
 

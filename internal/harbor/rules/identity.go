@@ -17,7 +17,10 @@ func ProjectOf(resource map[string]any) v1alpha1.ResourceReference {
 	if permissions, _ := holder["permissions"].([]any); len(permissions) > 0 && holder["level"] == "project" {
 		holder, _ = permissions[0].(map[string]any)
 	}
-	return v1alpha1.ResourceReference{Name: values.StringAt(holder, "projectRef", "name"), Namespace: values.StringAt(holder, "projectRef", "namespace")}
+	return v1alpha1.ResourceReference{
+		Name:      values.StringAt(holder, "projectRef", "name"),
+		Namespace: values.StringAt(holder, "projectRef", "namespace"),
+	}
 }
 
 func specText(u *unstructured.Unstructured, path ...string) string {
@@ -58,14 +61,20 @@ func (r revision) objectOf(u *unstructured.Unstructured) objectName {
 	if project := r[resourceName{"Project", cmp.Or(ref.Namespace, u.GetNamespace()), ref.Name}]; project != nil {
 		object.project = harborName(project)
 	}
+
 	switch u.GetKind() {
 	case "RetentionPolicy":
 		object.name = ""
 	case "Member":
 		object.name = r.memberOf(u)
 	case "ImmutableTagRule":
-		object.name = selectorsText(values.At(u.Object, "spec", "tagSelectors")) + selectorsText(values.At(u.Object, "spec", "scopeSelectors", "repository"))
+		object.name = selectorsText(
+			values.At(u.Object, "spec", "tagSelectors"),
+		) + selectorsText(
+			values.At(u.Object, "spec", "scopeSelectors", "repository"),
+		)
 	}
+
 	return object
 }
 
@@ -74,6 +83,7 @@ func (r revision) memberOf(u *unstructured.Unstructured) string {
 	if username := specText(u, "memberUser", "username"); username != "" {
 		return "User " + username
 	}
+
 	for _, ref := range referencesOf(u) {
 		switch target := r[ref.target]; {
 		case ref.target.kind == "User" && target != nil:
@@ -84,12 +94,17 @@ func (r revision) memberOf(u *unstructured.Unstructured) string {
 			return ref.target.kind + " " + ref.target.name
 		}
 	}
+
 	return ""
 }
 
 // connectionOf names the connection of a resource.
 func connectionOf(u *unstructured.Unstructured) resourceName {
-	ref := resourceName{cmp.Or(specText(u, "harborConnectionRef", "kind"), "HarborConnection"), u.GetNamespace(), specText(u, "harborConnectionRef", "name")}
+	ref := resourceName{
+		cmp.Or(specText(u, "harborConnectionRef", "kind"), "HarborConnection"),
+		u.GetNamespace(),
+		specText(u, "harborConnectionRef", "name"),
+	}
 	if ref.kind == string(v1alpha1.KindClusterHarborConnection) {
 		ref.namespace = ""
 	}

@@ -28,10 +28,22 @@ func checkSingleSelector(l selectorList) []finding.Fault {
 	matching, excluding := l.patterns()
 	fix := fmt.Sprintf("write one selector with pattern %q", union(slices.Concat(matching, excluding)...))
 	if len(matching) > 0 && len(excluding) > 0 {
-		fix = fmt.Sprintf("one rule cannot both match %q and exclude %q, so write one narrower pattern", union(matching...), union(excluding...))
+		fix = fmt.Sprintf(
+			"one rule cannot both match %q and exclude %q, so write one narrower pattern",
+			union(matching...),
+			union(excluding...),
+		)
 	}
-	return advise(reject(finding.RuleMisread, l.at(1), "Harbor ignores every %s selector of an immutable tag rule but the first", l.of),
-		"%s", fix)
+	return advise(
+		reject(
+			finding.RuleMisread,
+			l.at(1),
+			"Harbor ignores every %s selector of an immutable tag rule but the first",
+			l.of,
+		),
+		"%s",
+		fix,
+	)
 }
 
 // checkProtectsLess warns if a made-up tag shows that a rule no longer protects all that it did.
@@ -39,6 +51,7 @@ func checkProtectsLess(before, after v1alpha1.ImmutableTagRuleSpec) []finding.Fa
 	if before.Disabled || after.Disabled {
 		return nil
 	}
+
 	both := []v1alpha1.RetentionRule{
 		{TagSelectors: before.TagSelectors, ScopeSelectors: before.ScopeSelectors},
 		{TagSelectors: after.TagSelectors, ScopeSelectors: after.ScopeSelectors},
@@ -48,23 +61,30 @@ func checkProtectsLess(before, after v1alpha1.ImmutableTagRuleSpec) []finding.Fa
 	if s.matcher.Err() != nil {
 		return nil
 	}
-	was, is := sampled[0], sampled[1]
+
+	was := sampled[0]
+	is := sampled[1]
 	for i, repository := range s.repositories {
 		for j, tag := range s.tags {
-			if tag == "" || !was.covers[i] || !was.selects[j] || is.covers[i] && is.selects[j] {
+			if tag == "" || !was.covers[i] || !was.selects[j] || (is.covers[i] && is.selects[j]) {
 				continue
 			}
 			field := "spec.tagSelectors"
 			if is.selects[j] {
 				field = "spec.scopeSelectors"
 			}
-			return withFixes(warn(finding.ImmutabilityRemoved, field,
-				"the rule no longer protects tags such as %q, so they can be overwritten and deleted unless another rule does", repository+":"+tag),
+			return withFixes(warn(
+				finding.ImmutabilityRemoved,
+				field,
+				"the rule no longer protects tags such as %q, so they can be overwritten and deleted unless another rule does",
+				repository+":"+tag,
+			),
 				finding.Fix{
 					When: "if they must stay protected",
 					Do:   "keep this rule as it was and add another one",
 				})
 		}
 	}
+
 	return nil
 }

@@ -13,7 +13,8 @@ var (
 	repeatCount = regexp.MustCompile(`[\]?]\{\d+,?\}`)
 	repeatRange = regexp.MustCompile(`[\]?]\{\d+,\d+\}`)
 	shellRange  = regexp.MustCompile(`\{(\d+\.\.\d+|[a-zA-Z]\.\.[a-zA-Z])(\.\.\d+)?\}`)
-	// optionalSuffix is a star, followed by nothing but braces with an empty alternative up to the end of a path segment.
+	// optionalSuffix is a star, followed by nothing but braces with an empty alternative up to the
+	// end of a path segment.
 	optionalSuffix = regexp.MustCompile(`\*(\{(,[^{}]*|[^{}]*,|[^{}]*,,[^{}]*)\})+($|[,}/])`)
 )
 
@@ -27,12 +28,28 @@ func checkBraces(field, pattern string) []finding.Fault {
 	case repeatRange.MatchString(pattern):
 		return advise(warn(finding.RuleMisread, field, count, pattern), repeat)
 	case shellRange.MatchString(pattern):
-		return advise(reject(finding.RuleMisread, field, "in %q, Harbor matches %s literally", pattern, shellRange.FindString(pattern)),
-			`write a character class such as "[1-9]", or list the alternatives`)
+		return advise(
+			reject(
+				finding.RuleMisread,
+				field,
+				"in %q, Harbor matches %s literally",
+				pattern,
+				shellRange.FindString(pattern),
+			),
+			`write a character class such as "[1-9]", or list the alternatives`,
+		)
 	case optionalSuffix.MatchString(pattern):
-		return advise(reject(finding.RuleMisread, field, "in %q, Harbor never matches an empty alternative after a star", pattern),
-			`write each alternative in full, as in "{v*,v*-alpine}"`)
+		return advise(
+			reject(
+				finding.RuleMisread,
+				field,
+				"in %q, Harbor never matches an empty alternative after a star",
+				pattern,
+			),
+			`write each alternative in full, as in "{v*,v*-alpine}"`,
+		)
 	}
+
 	return nil
 }
 
@@ -45,7 +62,8 @@ func checkSingleStar(field, pattern string, of subject) []finding.Fault {
 		`for all repositories write %q`, everything)
 }
 
-// PullOnlyField is the field of the warning that a retention policy retains only by pull, which is right for a proxy cache.
+// PullOnlyField is the field of the warning that a retention policy retains only by pull, which is
+// right for a proxy cache.
 const PullOnlyField = "spec.rules"
 
 func checkPullOnly(spec v1alpha1.RetentionPolicySpec) []finding.Fault {
@@ -56,8 +74,14 @@ func checkPullOnly(spec v1alpha1.RetentionPolicySpec) []finding.Fault {
 	if slices.ContainsFunc(enabled, func(r v1alpha1.RetentionRule) bool { return !byPull(r) }) {
 		return checkPullOnlyTags(enabled)
 	}
-	return advise(warn(finding.RuleMisread, PullOnlyField, "every rule retains by pull, so Harbor deletes images that were just pushed and not yet pulled"),
-		"unless the project is a proxy cache, add a rule with the template nDaysSinceLastPush")
+	return advise(
+		warn(
+			finding.RuleMisread,
+			PullOnlyField,
+			"every rule retains by pull, so Harbor deletes images that were just pushed and not yet pulled",
+		),
+		"unless the project is a proxy cache, add a rule with the template nDaysSinceLastPush",
+	)
 }
 
 func byPull(r v1alpha1.RetentionRule) bool { return strings.Contains(r.Template, "Pull") }
@@ -67,22 +91,31 @@ func checkPullOnlyTags(rules []v1alpha1.RetentionRule) []finding.Fault {
 	if !slices.ContainsFunc(rules, byPull) {
 		return nil
 	}
+
 	s := samplesOf(rules)
 	s.tags = append(s.tags, "build-1") // The other rules often name latest and the releases.
 	all := s.apply(rules)
 	if s.matcher.Err() != nil {
 		return nil
 	}
+
 	for i, repository := range s.repositories {
 		covered := covering(all, i)
 		for j, tag := range s.tags {
 			selecting := slices.DeleteFunc(slices.Clone(covered), func(r sampledRule) bool { return !r.selects[j] })
-			if tag != "" && len(selecting) > 0 && !slices.ContainsFunc(selecting, func(r sampledRule) bool { return !byPull(r.RetentionRule) }) {
-				return advise(warn(finding.RuleMisread, PullOnlyField,
-					"only a rule by pull retains images such as %q, so Harbor deletes those that were just pushed and not yet pulled", repository+":"+tag),
+			if tag != "" && len(selecting) > 0 && !slices.ContainsFunc(selecting, func(r sampledRule) bool {
+				return !byPull(r.RetentionRule)
+			}) {
+				return advise(warn(
+					finding.RuleMisread,
+					PullOnlyField,
+					"only a rule by pull retains images such as %q, so Harbor deletes those that were just pushed and not yet pulled",
+					repository+":"+tag,
+				),
 					"unless the project is a proxy cache, add a rule for them with the template nDaysSinceLastPush")
 			}
 		}
 	}
+
 	return nil
 }

@@ -47,18 +47,23 @@ func (m *Matcher) match(pattern, name string) bool {
 	if pattern == "" || pattern == everything {
 		return true
 	}
+
 	steps := matchSteps(pattern, len(name))
 	if steps > maxMatchSteps {
 		m.err = fmt.Errorf("the pattern %.80q has too many stars and alternatives", pattern)
 		return false
 	}
-	if m.err = m.Stop(steps + float64(len(pattern))); m.err != nil {
+
+	m.err = m.Stop(steps + float64(len(pattern)))
+	if m.err != nil {
 		return false
 	}
+
 	matched, err := doublestar.Match(pattern, name)
 	if err != nil {
 		m.err = fmt.Errorf("match %.80q: %w", pattern, err)
 	}
+
 	return matched
 }
 
@@ -70,26 +75,36 @@ func matchSteps(pattern string, length int) float64 {
 		stars int
 	}
 	type group struct{ before, closed part }
-	current, open := part{paths: 1}, []group{}
+	current := part{paths: 1}
+	open := []group{}
 	for _, r := range pattern {
 		switch last := len(open) - 1; {
 		case r == '*':
 			current.stars++
 		case r == '{':
-			open, current = append(open, group{before: current}), part{paths: 1}
+			open = append(open, group{before: current})
+			current = part{paths: 1}
 		case (r == ',' || r == '}') && last >= 0:
 			g := &open[last]
-			g.closed, current = part{g.closed.paths + current.paths, max(g.closed.stars, current.stars)}, part{paths: 1}
+			g.closed = part{g.closed.paths + current.paths, max(g.closed.stars, current.stars)}
+			current = part{paths: 1}
 			if r == '}' {
-				open, current = open[:last], part{g.before.paths * g.closed.paths, g.before.stars + g.closed.stars}
+				open = open[:last]
+				current = part{g.before.paths * g.closed.paths, g.before.stars + g.closed.stars}
 			}
 		}
 	}
+
 	for _, g := range open {
-		current = part{current.paths * g.before.paths * (g.closed.paths + 1), current.stars + g.before.stars + g.closed.stars}
+		current = part{
+			current.paths * g.before.paths * (g.closed.paths + 1),
+			current.stars + g.before.stars + g.closed.stars,
+		}
 	}
+
 	for i := 1; i <= current.stars; i++ {
 		current.paths *= float64(length+i) / float64(i)
 	}
+
 	return current.paths
 }

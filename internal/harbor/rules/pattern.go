@@ -26,21 +26,28 @@ var (
 // checkPattern reports a pattern that does not match what it appears to.
 func checkPattern(field, pattern string, of subject) []finding.Fault {
 	if err := globError(pattern, of); err != nil {
-		return advise(reject(finding.RuleMisread, field, "Harbor misreads the pattern %q: %v", pattern, err), "%s", correction(pattern, of))
+		return advise(
+			reject(finding.RuleMisread, field, "Harbor misreads the pattern %q: %v", pattern, err),
+			"%s",
+			correction(pattern, of),
+		)
 	}
 	if found := append(checkBraces(field, pattern), checkSingleStar(field, pattern, of)...); len(found) > 0 {
 		return found
 	}
+
 	for _, part := range alternatives(pattern) {
 		if regexpWildcard.MatchString(part) {
 			return advise(warn(finding.RuleMisread, field, "%q is a glob, so its dot matches only a dot", part),
 				"for any characters write %q", strings.ReplaceAll(part, ".*", "*"))
 		}
 	}
+
 	if of != tags && partialDoubleStar.MatchString(pattern) {
 		return advise(warn(finding.RuleMisread, field, `in %q, ** does not match a slash`, pattern),
 			`for nested repositories make it a whole path segment, as in "team/**" or "**/{api,web}"`)
 	}
+
 	return nil
 }
 
@@ -64,11 +71,14 @@ func correction(pattern string, of subject) string {
 			fixed = stars.ReplaceAllString(fixed, "*")
 		}
 	}
+
 	fixed = union(separators.ReplaceAllString(strings.ReplaceAll(fixed, "[!", "[^"), ","))
 	if of == repositories {
 		fixed = strings.ToLower(fixed)
 	}
-	if fixed = strings.TrimPrefix(fixed, "/"); strings.HasSuffix(fixed, "/") {
+
+	fixed = strings.TrimPrefix(fixed, "/")
+	if strings.HasSuffix(fixed, "/") {
 		fixed += everything
 	}
 	if fixed == "*" {
@@ -77,5 +87,6 @@ func correction(pattern string, of subject) string {
 	if fixed == "" || globError(fixed, of) != nil {
 		return ""
 	}
+
 	return fmt.Sprintf("write %q", fixed)
 }

@@ -7,31 +7,54 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// checkPublicIsSet demands the visibility of a project that the resource may create. One that it only adopts may keep its own.
+// checkPublicIsSet demands the visibility of a project that the resource may create. One that it
+// only adopts may keep its own.
 func checkPublicIsSet(u *unstructured.Unstructured) []finding.Fault {
 	spec, hasSpec := u.Object["spec"].(map[string]any)
 	if !hasSpec || spec["public"] != nil || specText(u, "creationPolicy") == string(v1alpha1.CreationAdopt) {
 		return nil
 	}
-	return []finding.Fault{{Code: finding.FieldInvalid, Field: "spec.public", Value: finding.Absent, Message: "is required and missing"}}
+	return []finding.Fault{{
+		Code:    finding.FieldInvalid,
+		Field:   "spec.public",
+		Value:   finding.Absent,
+		Message: "is required and missing",
+	}}
 }
 
 func checkProject(spec v1alpha1.ProjectSpec) []finding.Fault {
 	if spec.Metadata == nil {
 		return nil
 	}
+
 	const contradiction = "%q contradicts spec.public, which wins and makes the project %s"
 	var out []finding.Fault
 	switch public := spec.Metadata.Public; {
 	case public == "false" && spec.Public:
-		out = advise(reject(finding.HarborFieldIgnored, "spec.metadata.public", contradiction, public, "public"), "remove this field")
+		out = advise(
+			reject(finding.HarborFieldIgnored, "spec.metadata.public", contradiction, public, "public"),
+			"remove this field",
+		)
 	case public == "true" && !spec.Public:
-		out = advise(warn(finding.HarborFieldIgnored, "spec.metadata.public", contradiction, public, "private"), "remove this field")
+		out = advise(
+			warn(finding.HarborFieldIgnored, "spec.metadata.public", contradiction, public, "private"),
+			"remove this field",
+		)
 	}
+
 	if spec.CVEAllowlist != nil && len(spec.CVEAllowlist.Items) > 0 && spec.Metadata.ReuseSysCVEAllowlist == "true" {
-		out = append(out, advise(warn(finding.HarborFieldIgnored, "spec.cve_allowlist", `has no effect while metadata.reuse_sys_cve_allowlist is "true"`),
-			`set metadata.reuse_sys_cve_allowlist to "false"`)...)
+		out = append(
+			out,
+			advise(
+				warn(
+					finding.HarborFieldIgnored,
+					"spec.cve_allowlist",
+					`has no effect while metadata.reuse_sys_cve_allowlist is "true"`,
+				),
+				`set metadata.reuse_sys_cve_allowlist to "false"`,
+			)...)
 	}
+
 	return out
 }
 
@@ -43,14 +66,21 @@ func checkPullGuard(spec v1alpha1.ProjectSpec) []finding.Fault {
 	if m == nil {
 		return nil
 	}
-	neverScans := m.AutoScan == "false" || m.AutoScan == "" && creates
+
+	neverScans := m.AutoScan == "false" || (m.AutoScan == "" && creates)
 	switch {
 	case m.PreventVul == "true" && neverScans:
-		return advise(warn(finding.RuleMisread, "spec.metadata.prevent_vul",
-			"also blocks each new image until it is scanned, and nothing scans on push"), `set metadata.auto_scan to "true"`)
+		return advise(warn(
+			finding.RuleMisread,
+			"spec.metadata.prevent_vul",
+			"also blocks each new image until it is scanned, and nothing scans on push",
+		), `set metadata.auto_scan to "true"`)
 	case m.Severity != "" && m.PreventVul == "" && creates:
-		return advise(warn(finding.RuleMisread, "spec.metadata.severity", "blocks no image without metadata.prevent_vul"),
-			`set metadata.prevent_vul and metadata.auto_scan to "true", or remove this field`)
+		return advise(
+			warn(finding.RuleMisread, "spec.metadata.severity", "blocks no image without metadata.prevent_vul"),
+			`set metadata.prevent_vul and metadata.auto_scan to "true", or remove this field`,
+		)
 	}
+
 	return nil
 }

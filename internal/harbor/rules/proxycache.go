@@ -14,7 +14,17 @@ import (
 
 // cacheableTypes are the registry types that Harbor permits for a proxy cache by default.
 func cacheableTypes() []string {
-	return []string{"docker-hub", "harbor", "azure-acr", "ali-acr", "aws-ecr", "google-gcr", "docker-registry", "github-ghcr", "jfrog-artifactory"}
+	return []string{
+		"docker-hub",
+		"harbor",
+		"azure-acr",
+		"ali-acr",
+		"aws-ecr",
+		"google-gcr",
+		"docker-registry",
+		"github-ghcr",
+		"jfrog-artifactory",
+	}
 }
 
 // checkProxySettings reports settings of a proxy cache that Harbor drops or refuses.
@@ -27,16 +37,26 @@ func checkProxySettings(spec v1alpha1.ProjectSpec) []finding.Fault {
 		{"proxy_cache_filter_pattern", m.ProxyCacheFilterPattern}, {"proxy_cache_filter_kind", m.ProxyCacheFilterKind},
 	} {
 		if setting[1] != "" && spec.RegistryRef == nil {
-			out = append(out, advise(warn(finding.HarborFieldIgnored, "spec.metadata."+setting[0], "has no effect on a project that is not a proxy cache"),
-				"remove it, or create the project with registryRef")...)
+			out = append(
+				out,
+				advise(
+					warn(
+						finding.HarborFieldIgnored,
+						"spec.metadata."+setting[0],
+						"has no effect on a project that is not a proxy cache",
+					),
+					"remove it, or create the project with registryRef",
+				)...)
 		}
 	}
+
 	if m.ProxyCacheFilterKind != "regex" {
 		return out
 	}
 	if _, err := regexp.Compile(m.ProxyCacheFilterPattern); err != nil {
 		out = append(out, reject(finding.HarborValueInvalid, "spec.metadata.proxy_cache_filter_pattern", "%v", err)...)
 	}
+
 	return out
 }
 
@@ -54,9 +74,23 @@ func WithReferences(u *unstructured.Unstructured, found []finding.Fault, lookup 
 	}
 	switch u.GetKind() {
 	case "Project":
-		if kind := text(follow("Registry", "registryRef"), "type"); kind != "" && !slices.Contains(cacheableTypes(), kind) {
-			return append(found, advise(warn(finding.HarborValueInvalid, "spec.registryRef", "by default Harbor refuses a proxy cache of a registry of type %q", kind),
-				"use one of %s", strings.Join(cacheableTypes(), ", "))...)
+		if kind := text(
+			follow("Registry", "registryRef"),
+			"type",
+		); kind != "" &&
+			!slices.Contains(cacheableTypes(), kind) {
+			return append(
+				found,
+				advise(
+					warn(
+						finding.HarborValueInvalid,
+						"spec.registryRef",
+						"by default Harbor refuses a proxy cache of a registry of type %q",
+						kind,
+					),
+					"use one of %s",
+					strings.Join(cacheableTypes(), ", "),
+				)...)
 		}
 	case "ReplicationPolicy":
 		found = append(found, withSpec(u, func(spec v1alpha1.ReplicationPolicySpec) []finding.Fault {
@@ -64,15 +98,29 @@ func WithReferences(u *unstructured.Unstructured, found []finding.Fault, lookup 
 		})...)
 		name, _, _ := strings.Cut(text(u.Object, "destNamespace"), "/")
 		target := lookup("Project", u.GetNamespace(), name)
-		sameProject := cmp.Or(text(target, "name"), name) == name && text(target, "harborConnectionRef", "name") == text(u.Object, "harborConnectionRef", "name")
-		if text(u.Object, "sourceRegistryRef", "name") != "" && text(target, "registryRef", "name") != "" && sameProject {
-			return append(found, advise(warn(finding.HarborValueInvalid, "spec.destNamespace", "project %q is a proxy cache, and Harbor refuses every push to it", name),
-				"replicate into another project")...)
+		sameProject := cmp.Or(text(target, "name"), name) == name &&
+			text(target, "harborConnectionRef", "name") == text(u.Object, "harborConnectionRef", "name")
+		if text(u.Object, "sourceRegistryRef", "name") != "" && text(target, "registryRef", "name") != "" &&
+			sameProject {
+			return append(
+				found,
+				advise(
+					warn(
+						finding.HarborValueInvalid,
+						"spec.destNamespace",
+						"project %q is a proxy cache, and Harbor refuses every push to it",
+						name,
+					),
+					"replicate into another project",
+				)...)
 		}
 	case "RetentionPolicy":
 		if text(follow("Project", "projectRef"), "registryRef", "name") != "" {
-			return slices.DeleteFunc(found, func(f finding.Fault) bool { return f.Code == finding.RuleMisread && f.Field == PullOnlyField })
+			return slices.DeleteFunc(found, func(f finding.Fault) bool {
+				return f.Code == finding.RuleMisread && f.Field == PullOnlyField
+			})
 		}
 	}
+
 	return found
 }

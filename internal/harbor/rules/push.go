@@ -32,11 +32,17 @@ func checkPushWithoutPull(u *unstructured.Unstructured) []finding.Fault {
 		for i, grant := range spec.Permissions {
 			push := slices.Index(grant.Access, robotAccess{"repository", "push"})
 			pulls := slices.ContainsFunc(spec.Permissions, func(other robotGrant) bool {
-				return (other.Project == grant.Project || other.Project.Name == "") && slices.Contains(other.Access, robotAccess{"repository", "pull"})
+				return (other.Project == grant.Project || other.Project.Name == "") &&
+					slices.Contains(other.Access, robotAccess{"repository", "pull"})
 			})
 			if push >= 0 && !pulls {
-				out = append(out, advise(warn(finding.RuleMisread, fmt.Sprintf("spec.permissions[%d].access[%d]", i, push),
-					"push without pull fails on a private project, because clients read before they upload"), "add {resource: repository, action: pull}")...)
+				out = append(
+					out,
+					advise(warn(
+						finding.RuleMisread,
+						fmt.Sprintf("spec.permissions[%d].access[%d]", i, push),
+						"push without pull fails on a private project, because clients read before they upload",
+					), "add {resource: repository, action: pull}")...)
 			}
 		}
 		return out

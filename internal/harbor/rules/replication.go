@@ -12,22 +12,34 @@ import (
 )
 
 // repositoryName is the OCI grammar of a repository, with the optional leading host that Harbor allows too.
-var repositoryName = regexp.MustCompile(`^([a-zA-Z0-9]+((\.|-+)[a-zA-Z0-9]+)*(:\d+)?/)?[a-z0-9]+(([._/]|__|-+)[a-z0-9]+)*$`)
+var repositoryName = regexp.MustCompile(
+	`^([a-zA-Z0-9]+((\.|-+)[a-zA-Z0-9]+)*(:\d+)?/)?[a-z0-9]+(([._/]|__|-+)[a-z0-9]+)*$`,
+)
 
 func checkReplication(spec v1alpha1.ReplicationPolicySpec) []finding.Fault {
-	out := slices.Concat(checkTrigger(spec), checkRepeatedFilters(spec.Filters, "name"), checkRepeatedFilters(spec.Filters, "tag"))
+	out := slices.Concat(
+		checkTrigger(spec),
+		checkRepeatedFilters(spec.Filters, "name"),
+		checkRepeatedFilters(spec.Filters, "tag"),
+	)
 	for i, filter := range spec.Filters {
 		out = append(out, checkFilter(fmt.Sprintf("spec.filters[%d].value", i), filter)...)
 	}
+
 	if spec.SourceRegistryRef != nil && spec.DestinationRegistryRef != nil {
 		out = append(out, advise(warn(finding.HarborValueInvalid, "spec.destinationRegistryRef",
 			"Harbor refuses two registries, unless one of them has the address of this Harbor"),
 			"remove the reference that stands for this Harbor")...)
 	}
 	if spec.DestNamespace != "" && !repositoryName.MatchString(spec.DestNamespace) {
-		out = append(out, reject(finding.HarborValueInvalid, "spec.destNamespace",
-			`must be a repository path of lower-case letters and digits, such as "team-a/mirror" (found %q)`, spec.DestNamespace)...)
+		out = append(out, reject(
+			finding.HarborValueInvalid,
+			"spec.destNamespace",
+			`must be a repository path of lower-case letters and digits, such as "team-a/mirror" (found %q)`,
+			spec.DestNamespace,
+		)...)
 	}
+
 	return out
 }
 
@@ -35,10 +47,20 @@ func checkTrigger(spec v1alpha1.ReplicationPolicySpec) []finding.Fault {
 	switch t := spec.Trigger; {
 	case t == nil:
 	case t.Type == "event_based" && spec.SourceRegistryRef != nil && spec.DestinationRegistryRef == nil:
-		return advise(warn(finding.RuleMisread, "spec.trigger.type", "Harbor gets no events from a source registry, so this never triggers"),
-			"use scheduled")
+		return advise(
+			warn(
+				finding.RuleMisread,
+				"spec.trigger.type",
+				"Harbor gets no events from a source registry, so this never triggers",
+			),
+			"use scheduled",
+		)
 	case t.Type != "scheduled" && t.Settings != nil && t.Settings.Cron != "":
-		return warn(finding.HarborFieldIgnored, "spec.trigger.settings.cron", "has no effect unless the trigger's type is scheduled")
+		return warn(
+			finding.HarborFieldIgnored,
+			"spec.trigger.settings.cron",
+			"has no effect unless the trigger's type is scheduled",
+		)
 	}
 	return nil
 }
@@ -53,7 +75,13 @@ func checkFilter(field string, filter v1alpha1.ReplicationFilter) []finding.Faul
 	case filter.Type == "label":
 		return checkLabels(field, filter)
 	case !isString:
-		return reject(finding.HarborValueInvalid, field, `a %s filter takes one string, such as "1.0" or "{a,b}" (found %s)`, filter.Type, encode(value))
+		return reject(
+			finding.HarborValueInvalid,
+			field,
+			`a %s filter takes one string, such as "1.0" or "{a,b}" (found %s)`,
+			filter.Type,
+			encode(value),
+		)
 	case filter.Type == "name":
 		return checkPattern(field, text, repositoryPaths)
 	case filter.Type == "tag":
@@ -61,20 +89,28 @@ func checkFilter(field string, filter v1alpha1.ReplicationFilter) []finding.Faul
 	case filter.Type == "resource" && text != "image" && text != "artifact":
 		return reject(finding.HarborValueInvalid, field, "must be image or artifact (found %s)", encode(text))
 	}
+
 	return nil
 }
 
 func checkLabels(field string, filter v1alpha1.ReplicationFilter) []finding.Fault {
 	var labels []string
 	if json.Unmarshal(filter.Value.Raw, &labels) != nil {
-		return reject(finding.HarborValueInvalid, field, "a label filter takes a list of strings (found %s)", encode(decode(filter.Value.Raw)))
+		return reject(
+			finding.HarborValueInvalid,
+			field,
+			"a label filter takes a list of strings (found %s)",
+			encode(decode(filter.Value.Raw)),
+		)
 	}
 	if len(labels) > 1 && filter.Decoration == "excludes" {
-		return withFixes(warn(finding.RuleMisread, field, "Harbor excludes only artifacts that have all of these labels"),
+		return withFixes(
+			warn(finding.RuleMisread, field, "Harbor excludes only artifacts that have all of these labels"),
 			finding.Fix{
 				When: "to exclude any of them",
 				Do:   "write one filter per label",
-			})
+			},
+		)
 	}
 	return nil
 }
@@ -86,17 +122,28 @@ func checkRepeatedFilters(filters []v1alpha1.ReplicationFilter, kind string) []f
 	for i, filter := range filters {
 		pattern, _ := decode(filter.Value.Raw).(string)
 		if filter.Type == kind && filter.Decoration != "excludes" && pattern != "" {
-			patterns, last = append(patterns, pattern), i
+			patterns = append(patterns, pattern)
+			last = i
 		}
 	}
+
 	if len(patterns) <= 1 {
 		return nil
 	}
-	return withFixes(reject(finding.RuleMisread, fmt.Sprintf("spec.filters[%d]", last), "Harbor replicates only what matches all %d %s filters at once", len(patterns), kind),
+
+	return withFixes(
+		reject(
+			finding.RuleMisread,
+			fmt.Sprintf("spec.filters[%d]", last),
+			"Harbor replicates only what matches all %d %s filters at once",
+			len(patterns),
+			kind,
+		),
 		finding.Fix{
 			When: "to replicate what matches any",
 			Do:   fmt.Sprintf("write one filter with value %q", union(patterns...)),
-		})
+		},
+	)
 }
 
 // LabelFilters reports the label filters of a policy whose source is a registry of a type without labels.
@@ -107,8 +154,13 @@ func LabelFilters(spec v1alpha1.ReplicationPolicySpec, sourceType string) []find
 	var out []finding.Fault
 	for i, filter := range spec.Filters {
 		if labels, _ := decode(filter.Value.Raw).([]any); filter.Type == "label" && len(labels) > 0 {
-			found := warn(finding.RuleMisread, fmt.Sprintf("spec.filters[%d]", i),
-				"%s no artifact, because a registry of type %q has no labels", cmp.Or(filter.Decoration, "matches"), sourceType)
+			found := warn(
+				finding.RuleMisread,
+				fmt.Sprintf("spec.filters[%d]", i),
+				"%s no artifact, because a registry of type %q has no labels",
+				cmp.Or(filter.Decoration, "matches"),
+				sourceType,
+			)
 			out = append(out, advise(found, "filter by name or tag instead")...)
 		}
 	}

@@ -45,14 +45,21 @@ func checkRetention(spec v1alpha1.RetentionPolicySpec) []finding.Fault {
 		ofTags, ofRepositories := selectorLists(field, rule.TagSelectors, rule.ScopeSelectors)
 		found := slices.Concat(
 			checkParameter(field+".params", rule),
-			ofTags.checkEach(spec.ProjectRef.Name), ofTags.checkIntersection(), ofTags.checkExtras(),
-			ofRepositories.checkEach(spec.ProjectRef.Name), ofRepositories.checkIntersection(), ofRepositories.checkNoExtras(),
+			ofTags.checkEach(spec.ProjectRef.Name),
+			ofTags.checkIntersection(),
+			ofTags.checkExtras(),
+			ofRepositories.checkEach(
+				spec.ProjectRef.Name,
+			),
+			ofRepositories.checkIntersection(),
+			ofRepositories.checkNoExtras(),
 		)
 		if rule.Disabled {
 			found = ofDisabledRule(found)
 		}
 		out = append(append(out, found...), checkParameterKey(field+".params", rule)...)
 	}
+
 	return out
 }
 
@@ -66,7 +73,15 @@ func checkParameterKey(field string, rule v1alpha1.RetentionRule) []finding.Faul
 			out = append(out, advise(reject(finding.RuleMisread, field, "the template always takes no parameter"),
 				"remove %q", key)...)
 		case takesNumber && key != rule.Template:
-			out = append(out, reject(finding.RuleMisread, field, "unknown key %q; the template %s reads the key %[2]q", key, rule.Template)...)
+			out = append(
+				out,
+				reject(
+					finding.RuleMisread,
+					field,
+					"unknown key %q; the template %s reads the key %[2]q",
+					key,
+					rule.Template,
+				)...)
 		}
 	}
 	return out
@@ -75,8 +90,12 @@ func checkParameterKey(field string, rule v1alpha1.RetentionRule) []finding.Faul
 func checkParameter(field string, rule v1alpha1.RetentionRule) []finding.Fault {
 	p, takesNumber := parameterOf(rule.Template)
 	if takesNumber && len(rule.Params) == 0 {
-		return advise(reject(finding.RuleMisread, field, "Harbor stores the rule without its number and then fails every run"),
-			"write params: {%s: %d}", rule.Template, p.fallback)
+		return advise(
+			reject(finding.RuleMisread, field, "Harbor stores the rule without its number and then fails every run"),
+			"write params: {%s: %d}",
+			rule.Template,
+			p.fallback,
+		)
 	}
 	written, found := rule.Params[rule.Template]
 	if !takesNumber || !found {
@@ -98,14 +117,42 @@ func (p parameter) check(field string, value any) []finding.Fault {
 
 	switch n, isNumber := value.(float64); {
 	case !isNumber:
-		return advise(reject(finding.RuleMisread, field, "%s is not a number, so Harbor falls back to %d %s", encode(value), p.fallback, p.unit),
-			"write %s", p.correction(value))
+		return advise(
+			reject(
+				finding.RuleMisread,
+				field,
+				"%s is not a number, so Harbor falls back to %d %s",
+				encode(value),
+				p.fallback,
+				p.unit,
+			),
+			"write %s",
+			p.correction(value),
+		)
 	case n < 0:
-		return withFixes(reject(finding.RuleMisread, field, "%s is negative, so Harbor falls back to %d %s", encode(n), p.fallback, p.unit),
-			keepAll)
+		return withFixes(
+			reject(
+				finding.RuleMisread,
+				field,
+				"%s is negative, so Harbor falls back to %d %s",
+				encode(n),
+				p.fallback,
+				p.unit,
+			),
+			keepAll,
+		)
 	case n > float64(p.limit):
-		return withFixes(reject(finding.RuleMisread, field, "%s %s overflow in Harbor, which may then retain nothing; the maximum is %d", encode(n), p.unit, p.limit),
-			keepAll)
+		return withFixes(
+			reject(
+				finding.RuleMisread,
+				field,
+				"%s %s overflow in Harbor, which may then retain nothing; the maximum is %d",
+				encode(n),
+				p.unit,
+				p.limit,
+			),
+			keepAll,
+		)
 	case n != math.Trunc(n):
 		return advise(reject(finding.RuleMisread, field, "Harbor rounds %v down to %.0f", n, math.Trunc(n)),
 			"write a whole number, such as %.0f", math.Ceil(n))
@@ -113,6 +160,7 @@ func (p parameter) check(field string, value any) []finding.Fault {
 		return withFixes(warn(finding.RuleMisread, field, "0 retains nothing, it does not mean unlimited"),
 			keepAll)
 	}
+
 	return nil
 }
 

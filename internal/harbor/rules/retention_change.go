@@ -13,7 +13,8 @@ import (
 
 const always = "always"
 
-// RetentionChange warns if the rules alone show that a RetentionPolicy deletes artifacts that it kept before. It ignores other kinds.
+// RetentionChange warns if the rules alone show that a RetentionPolicy deletes artifacts that it
+// kept before. It ignores other kinds.
 func RetentionChange(before, after *unstructured.Unstructured) []finding.Fault {
 	if after.GetKind() != "RetentionPolicy" {
 		return nil
@@ -29,23 +30,32 @@ func RetentionChange(before, after *unstructured.Unstructured) []finding.Fault {
 	})
 }
 
-// checkKeepsLess returns one warning for each earlier rule whose artifacts are no longer safe, and one for repositories that had no rule.
+// checkKeepsLess returns one warning for each earlier rule whose artifacts are no longer safe, and
+// one for repositories that had no rule.
 func checkKeepsLess(before, after []v1alpha1.RetentionRule) []finding.Fault {
 	s := samplesOf(slices.Concat(before, after))
-	old, next := s.apply(before), s.apply(after)
+	old := s.apply(before)
+	next := s.apply(after)
 	if s.matcher.Err() != nil {
 		return nil
 	}
+
 	var out []finding.Fault
 	told := map[int]bool{}
 	for repository := range s.repositories {
-		was, is := covering(old, repository), covering(next, repository)
+		was := covering(old, repository)
+		is := covering(next, repository)
 		if len(is) == 0 {
 			continue // Harbor leaves the repository alone.
 		}
 		if len(was) == 0 {
-			was = []sampledRule{{RetentionRule: v1alpha1.RetentionRule{Template: always}, index: -1, selects: slices.Repeat([]bool{true}, len(s.tags))}}
+			was = []sampledRule{{
+				RetentionRule: v1alpha1.RetentionRule{Template: always},
+				index:         -1,
+				selects:       slices.Repeat([]bool{true}, len(s.tags)),
+			}}
 		}
+
 		for _, rule := range was {
 			if tag := rule.firstLost(is); tag >= 0 && !told[rule.index] {
 				told[rule.index] = true
@@ -53,6 +63,7 @@ func checkKeepsLess(before, after []v1alpha1.RetentionRule) []finding.Fault {
 			}
 		}
 	}
+
 	return out
 }
 
@@ -62,7 +73,9 @@ func (r sampledRule) firstLost(others []sampledRule) int {
 		return -1
 	}
 	for tag, selected := range r.selects {
-		if selected && !slices.ContainsFunc(others, func(other sampledRule) bool { return other.selects[tag] && other.retainsAsMuch(r) }) {
+		if selected && !slices.ContainsFunc(others, func(other sampledRule) bool {
+			return other.selects[tag] && other.retainsAsMuch(r)
+		}) {
 			return tag
 		}
 	}
@@ -116,16 +129,21 @@ func (s *samples) keepsLess(lost sampledRule, next []sampledRule, repository, ta
 	if s.scoped || lost.index < 0 {
 		what += fmt.Sprintf(" in a repository such as %q", s.repositories[repository])
 	}
-	field, now := "spec.rules", "no rule retains them now"
+
+	field := "spec.rules"
+	now := "no rule retains them now"
 	// Of the rules that select the tag, one with the same template is most likely the edited one.
 	selecting := slices.DeleteFunc(slices.Clone(next), func(r sampledRule) bool { return !r.selects[tag] })
 	if len(selecting) > 0 {
-		rule := selecting[max(0, slices.IndexFunc(selecting, func(r sampledRule) bool { return r.Template == lost.Template }))]
+		rule := selecting[max(0, slices.IndexFunc(selecting, func(r sampledRule) bool {
+			return r.Template == lost.Template
+		}))]
 		field, now = fmt.Sprintf("spec.rules[%d]", rule.index), fmt.Sprintf("now %s decides", rule)
 		if rule.Template == lost.Template && rule.number() >= lost.number() {
 			now += ", and counts other artifacts too"
 		}
 	}
+
 	was := fmt.Sprintf("the earlier rules[%d] (%s) retained %s", lost.index, lost, what)
 	if lost.index < 0 {
 		was = "no earlier rule applied to " + what
@@ -137,16 +155,19 @@ func (s *samples) keepsLess(lost sampledRule, next []sampledRule, repository, ta
 		finding.Fix{When: "if you intend this", Do: "first set dryRun: true, which lists what would be deleted"})
 }
 
-// checkCleanupOnly reports rules that read as "thin out these tags" and delete all others, because no rule retains those.
+// checkCleanupOnly reports rules that read as "thin out these tags" and delete all others, because
+// no rule retains those.
 func checkCleanupOnly(spec v1alpha1.RetentionPolicySpec) []finding.Fault {
 	if len(checkRetention(spec)) > 0 {
 		return nil // The patterns do not match what they appear to.
 	}
+
 	s := samplesOf(spec.Rules)
 	all := s.apply(spec.Rules)
 	if s.matcher.Err() != nil {
 		return nil
 	}
+
 	for repository := range s.repositories {
 		rules := covering(all, repository)
 		if len(rules) == 0 || slices.ContainsFunc(rules, func(r sampledRule) bool { return r.Template == always }) {
@@ -154,11 +175,16 @@ func checkCleanupOnly(spec v1alpha1.RetentionPolicySpec) []finding.Fault {
 		}
 		for tag, name := range s.tags {
 			if name != "" && !slices.ContainsFunc(rules, func(r sampledRule) bool { return r.selects[tag] }) {
-				return withFixes(warn(finding.RuleMisread, fmt.Sprintf("spec.rules[%d].tagSelectors", rules[0].index),
-					"Harbor deletes every tag that no rule selects, such as %q, however new it is", name), retainOthers(rules))
+				return withFixes(warn(
+					finding.RuleMisread,
+					fmt.Sprintf("spec.rules[%d].tagSelectors", rules[0].index),
+					"Harbor deletes every tag that no rule selects, such as %q, however new it is",
+					name,
+				), retainOthers(rules))
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -169,6 +195,7 @@ func retainOthers(rules []sampledRule) finding.Fix {
 		matches, excluded := selectorList{items: rule.TagSelectors}.patterns()
 		matching, excluding = append(matching, matches...), append(excluding, excluded...)
 	}
+
 	selector := fmt.Sprintf("{decoration: excludes, pattern: %q}", union(matching...))
 	if len(excluding) > 0 {
 		selector = fmt.Sprintf("{pattern: %q}", union(excluding...))
@@ -182,5 +209,6 @@ func retainOthers(rules []sampledRule) finding.Fix {
 	if slices.Contains(rules[0].covers, false) {
 		fix.Do = "add this rule with the same scopeSelectors:"
 	}
+
 	return fix
 }

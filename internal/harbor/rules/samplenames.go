@@ -23,7 +23,8 @@ var (
 	errOverBudget   = errors.New("the patterns take too long to match")
 )
 
-// samples are made-up artifacts that tell the selectors of retention rules apart. What holds for one is certain for an artifact of its name.
+// samples are made-up artifacts that tell the selectors of retention rules apart. What holds for
+// one is certain for an artifact of its name.
 type samples struct {
 	matcher      Matcher
 	repositories []string
@@ -34,9 +35,11 @@ type samples struct {
 }
 
 func samplesOf(rules []v1alpha1.RetentionRule) *samples {
-	s, spent := &samples{}, 0.0
+	s := &samples{}
+	spent := 0.0
 	s.matcher.Stop = func(steps float64) error {
-		if spent += steps; spent > sampleBudget {
+		spent += steps
+		if spent > sampleBudget {
 			return errOverBudget
 		}
 		return nil
@@ -45,6 +48,7 @@ func samplesOf(rules []v1alpha1.RetentionRule) *samples {
 		s.repositories = addSamples(s.repositories, rule.ScopeSelectors["repository"], repositories)
 		s.tags = addSamples(s.tags, rule.TagSelectors, tags)
 	}
+
 	s.repositories, s.tags = append(s.repositories, "app", "team/app"), append(s.tags, "latest", "v1.0.0", "")
 	return s
 }
@@ -55,17 +59,21 @@ func addSamples(names []string, selectors []v1alpha1.Selector, of subject) []str
 		if strings.Trim(selector.Pattern, "*") == "" {
 			continue
 		}
+
 		for _, glob := range expandBraces(selector.Pattern) {
 			glob = bracketClass.ReplaceAllStringFunc(glob, memberOf)
 			for _, deep := range []string{"1", "1/1"} {
 				name := strings.NewReplacer(everything, deep, "*", "1", "?", "1", `\`, "").Replace(glob)
-				valid := sampleName.MatchString(name) && !strings.ContainsFunc(name, func(r rune) bool { return !of.allows(r) })
+				valid := sampleName.MatchString(name) && !strings.ContainsFunc(name, func(r rune) bool {
+					return !of.allows(r)
+				})
 				if valid && len(names) < maxSamples && !slices.Contains(names, name) {
 					names = append(names, name)
 				}
 			}
 		}
 	}
+
 	return names
 }
 
@@ -86,6 +94,7 @@ func expandBraces(pattern string) []string {
 		}
 		open = slices.Concat(parts, open[:min(len(open), maxSamples)])
 	}
+
 	return done
 }
 
@@ -115,19 +124,29 @@ func (s *samples) apply(rules []v1alpha1.RetentionRule) []sampledRule {
 		if rule.Disabled {
 			continue
 		}
+
 		r := sampledRule{RetentionRule: rule, index: i}
 		for _, name := range s.repositories {
-			r.covers = append(r.covers, !slices.ContainsFunc(rule.ScopeSelectors["repository"], func(selector v1alpha1.Selector) bool {
-				return !s.matcher.PassesName(selector, name)
-			}))
+			r.covers = append(
+				r.covers,
+				!slices.ContainsFunc(rule.ScopeSelectors["repository"], func(selector v1alpha1.Selector) bool {
+					return !s.matcher.PassesName(selector, name)
+				}),
+			)
 		}
+
 		for _, name := range s.tags {
-			r.selects = append(r.selects, !slices.ContainsFunc(rule.TagSelectors, func(selector v1alpha1.Selector) bool {
-				return !s.matcher.PassesTags(selector, strings.Fields(name))
-			}))
+			r.selects = append(
+				r.selects,
+				!slices.ContainsFunc(rule.TagSelectors, func(selector v1alpha1.Selector) bool {
+					return !s.matcher.PassesTags(selector, strings.Fields(name))
+				}),
+			)
 		}
+
 		out, s.scoped = append(out, r), s.scoped || slices.Contains(r.covers, false)
 	}
+
 	return out
 }
 

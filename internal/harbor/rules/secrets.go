@@ -10,8 +10,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// checkSecretReferences reports every reference below a field that no Secret can satisfy. It goes by the names of the fields, so
-// that it covers all kinds.
+// checkSecretReferences reports every reference below a field that no Secret can satisfy. It goes
+// by the names of the fields, so that it covers all kinds.
 func checkSecretReferences(field string, value any) []finding.Fault {
 	var out []finding.Fault
 	switch v := value.(type) {
@@ -22,7 +22,10 @@ func checkSecretReferences(field string, value any) []finding.Fault {
 	case map[string]any:
 		for key, child := range v {
 			switch {
-			case key == "secretRef", key == "secretKeyRef", key == "caCertificateRef", strings.HasSuffix(key, "SecretRef"):
+			case key == "secretRef",
+				key == "secretKeyRef",
+				key == "caCertificateRef",
+				strings.HasSuffix(key, "SecretRef"):
 				reference, _ := child.(map[string]any)
 				out = append(out, checkSecretReference(field+"."+key, reference)...)
 			case key != "value" && key != "params": // These are schemaless.
@@ -30,6 +33,7 @@ func checkSecretReferences(field string, value any) []finding.Fault {
 			}
 		}
 	}
+
 	return out
 }
 
@@ -38,10 +42,27 @@ func checkSecretReference(field string, reference map[string]any) []finding.Faul
 	name, _ := reference["name"].(string)
 	out := checkSecretName(field+".name", name)
 	if key, _ := reference["key"].(string); key != "" && len(validation.IsConfigMapKey(key)) > 0 {
-		out = append(out, fault(finding.FieldInvalid, field+".key", key, `must be a valid Secret key: letters, digits, "-", "_" and "."`))
+		out = append(
+			out,
+			fault(
+				finding.FieldInvalid,
+				field+".key",
+				key,
+				`must be a valid Secret key: letters, digits, "-", "_" and "."`,
+			),
+		)
 	}
-	if namespace, _ := reference["namespace"].(string); namespace != "" && len(validation.IsDNS1123Label(namespace)) > 0 {
-		out = append(out, fault(finding.FieldInvalid, field+".namespace", namespace, `must be a valid namespace: lower-case letters, digits and "-"`))
+	namespace, _ := reference["namespace"].(string)
+	if namespace != "" && len(validation.IsDNS1123Label(namespace)) > 0 {
+		out = append(
+			out,
+			fault(
+				finding.FieldInvalid,
+				field+".namespace",
+				namespace,
+				`must be a valid namespace: lower-case letters, digits and "-"`,
+			),
+		)
 	}
 	return out
 }
@@ -50,8 +71,14 @@ func checkSecretName(field, name string) []finding.Fault {
 	if name == "" || len(validation.IsDNS1123Subdomain(name)) == 0 {
 		return nil
 	}
-	return []finding.Fault{fault(finding.FieldInvalid, field, name,
-		`must be a valid Secret name: lower-case letters, digits, "-" and ".", starting and ending with a letter or digit`)}
+	return []finding.Fault{
+		fault(
+			finding.FieldInvalid,
+			field,
+			name,
+			`must be a valid Secret name: lower-case letters, digits, "-" and ".", starting and ending with a letter or digit`,
+		),
+	}
 }
 
 // checkRobotSecrets reports Secrets that the operator could not write after Harbor has issued the token.
@@ -60,7 +87,11 @@ func checkRobotSecrets(name string, spec v1alpha1.RobotSpec) []finding.Fault {
 	if spec.SecretRef != nil {
 		token = spec.SecretRef.Name
 	} else if len(token) > validation.DNS1123SubdomainMaxLength {
-		return reject(finding.FieldInvalid, "spec.secretRef", "is required: the default name, NAME-secret, is too long for a Secret")
+		return reject(
+			finding.FieldInvalid,
+			"spec.secretRef",
+			"is required: the default name, NAME-secret, is too long for a Secret",
+		)
 	}
 	if token != "" && spec.PullSecret == token {
 		return advise(reject(finding.FieldInvalid, "spec.pullSecret", "%q is the Secret that holds the token", token),

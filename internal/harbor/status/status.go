@@ -23,7 +23,12 @@ import (
 
 // Lister lists a resource in a namespace, or in all if that is empty.
 type Lister interface {
-	List(ctx context.Context, resource schema.GroupVersionResource, namespace string, options metav1.ListOptions) (*unstructured.UnstructuredList, error)
+	List(
+		ctx context.Context,
+		resource schema.GroupVersionResource,
+		namespace string,
+		options metav1.ListOptions,
+	) (*unstructured.UnstructuredList, error)
 }
 
 // Query selects resources.
@@ -66,27 +71,34 @@ type Problem struct {
 	Next string `json:"next"`
 }
 
-// Read lists every Harbor kind. A ClusterHarborConnection is shown for all namespaces, by name, or where a listed resource uses it.
+// Read lists every Harbor kind. A ClusterHarborConnection is shown for all namespaces, by name, or
+// where a listed resource uses it.
 func Read(ctx context.Context, cluster Lister, q Query) Report {
 	var r Report
 	kind, name, hasKind := strings.Cut(q.Name, "/")
 	if !hasKind {
 		name = kind
 	}
+
 	var found []unstructured.Unstructured
-	listed, denied := false, false
+	listed := false
+	denied := false
 	for _, gvk := range v1alpha1.Kinds() {
 		resource, _ := apimeta.UnsafeGuessKindToResource(gvk)
 		if hasKind && !strings.EqualFold(kind, gvk.Kind) && kind != resource.Resource {
 			continue
 		}
-		namespace, shared := q.Namespace, gvk.Kind == string(v1alpha1.KindClusterHarborConnection)
+
+		namespace := q.Namespace
+		shared := gvk.Kind == string(v1alpha1.KindClusterHarborConnection)
 		if shared {
 			namespace = ""
 		}
+
 		switch list, err := cluster.List(ctx, resource, namespace, metav1.ListOptions{}); {
 		case err == nil:
-			found, listed = append(found, list.Items...), true
+			found = append(found, list.Items...)
+			listed = true
 		case apierrors.IsNotFound(err):
 			return Report{}
 		case shared && q.Namespace != "" && !hasKind && apierrors.IsForbidden(err): // A tenant need not see it.
@@ -94,22 +106,28 @@ func Read(ctx context.Context, cluster Lister, q Query) Report {
 			r.Unread, denied = append(r.Unread, err.Error()), apierrors.IsForbidden(err)
 		}
 	}
+
 	r.Served, r.Forbidden, r.Unread = listed || len(r.Unread) > 0, denied && !listed, slices.Compact(r.Unread)
 	for i := range found {
 		u := &found[i]
-		if u.GetName() == name || name == "" && (u.GetNamespace() != "" || q.Namespace == "" || usesShared(found, u.GetName())) {
+		if u.GetName() == name ||
+			(name == "" && (u.GetNamespace() != "" || q.Namespace == "" || usesShared(found, u.GetName()))) {
 			r.add(u, q)
 		}
 	}
+
 	return r
 }
 
 func usesShared(resources []unstructured.Unstructured, name string) bool {
 	return slices.ContainsFunc(resources, func(u unstructured.Unstructured) bool {
-		return slices.ContainsFunc([][]string{{"spec", "harborConnectionRef"}, {"status", "resolvedHarborConnection"}}, func(path []string) bool {
-			ref, _ := values.At(u.Object, path...).(map[string]any)
-			return ref["kind"] == string(v1alpha1.KindClusterHarborConnection) && ref["name"] == name
-		})
+		return slices.ContainsFunc(
+			[][]string{{"spec", "harborConnectionRef"}, {"status", "resolvedHarborConnection"}},
+			func(path []string) bool {
+				ref, _ := values.At(u.Object, path...).(map[string]any)
+				return ref["kind"] == string(v1alpha1.KindClusterHarborConnection) && ref["name"] == name
+			},
+		)
 	})
 }
 
@@ -121,27 +139,45 @@ func (r *Report) add(u *unstructured.Unstructured, q Query) {
 		r.Unread = append(r.Unread, fmt.Sprintf("%s %s: %v", u.GetKind(), u.GetName(), err))
 		return
 	}
+
 	next := append([]string{"kubectl"}, q.KubectlFlags...)
 	if u.GetNamespace() != "" {
 		next = append(next, "-n", u.GetNamespace())
 	}
+
 	next = append(next, "describe", strings.ToLower(u.GetKind())+"."+v1alpha1.GroupName, u.GetName())
-	out := Resource{Kind: u.GetKind(), Namespace: u.GetNamespace(), Name: u.GetName(), Suspended: values.At(u.Object, "spec", "suspend") == true, Detail: detail(u)}
+	out := Resource{
+		Kind:      u.GetKind(),
+		Namespace: u.GetNamespace(),
+		Name:      u.GetName(),
+		Suspended: values.At(u.Object, "spec", "suspend") == true,
+		Detail:    detail(u),
+	}
 	problem := func(c metav1.Condition) {
-		out.Problems = append(out.Problems, Problem{c.Type, c.Reason, c.Message, docs.HarborRemedy(c.Reason), strings.Join(next, " ")})
+		out.Problems = append(
+			out.Problems,
+			Problem{c.Type, c.Reason, c.Message, docs.HarborRemedy(c.Reason), strings.Join(next, " ")},
+		)
 	}
 	switch ready := apimeta.FindStatusCondition(stored.Status.Conditions, "Ready"); {
-	case ready == nil || ready.ObservedGeneration != u.GetGeneration() && !out.Suspended:
-		problem(metav1.Condition{Type: "Ready", Reason: v1alpha1.ReasonReconciling, Message: "the operator has not seen the current spec"})
+	case ready == nil || (ready.ObservedGeneration != u.GetGeneration() && !out.Suspended):
+		problem(metav1.Condition{
+			Type:    "Ready",
+			Reason:  v1alpha1.ReasonReconciling,
+			Message: "the operator has not seen the current spec",
+		})
 	case ready.Status != metav1.ConditionTrue:
 		problem(*ready)
 	default:
 		out.Ready = true
 	}
+
 	for _, c := range stored.Status.Conditions {
-		if c.Status == metav1.ConditionTrue && !slices.Contains([]string{"Ready", "Reconciling", "Stalled", v1alpha1.ConditionSuspended}, c.Type) {
+		if c.Status == metav1.ConditionTrue &&
+			!slices.Contains([]string{"Ready", "Reconciling", "Stalled", v1alpha1.ConditionSuspended}, c.Type) {
 			problem(c)
 		}
 	}
+
 	r.Resources = append(r.Resources, out)
 }

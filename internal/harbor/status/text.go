@@ -30,12 +30,18 @@ func detail(u *unstructured.Unstructured) string {
 		if !known {
 			return fmt.Sprintf("schedule %q", schedule)
 		}
-		text := fmt.Sprintf("schedule %q, the next run deletes %v of %v artifacts", schedule, cmp.Or[any](forecast["wouldDelete"], 0), cmp.Or[any](forecast["total"], 0))
+		text := fmt.Sprintf(
+			"schedule %q, the next run deletes %v of %v artifacts",
+			schedule,
+			cmp.Or[any](forecast["wouldDelete"], 0),
+			cmp.Or[any](forecast["total"], 0),
+		)
 		if tied := forecast["tiesRetained"]; tied != nil {
 			text += fmt.Sprintf(", less at least %v that win a tie", tied)
 		}
 		return text
 	}
+
 	return ""
 }
 
@@ -49,18 +55,22 @@ func Text(resources []Resource) string {
 		}
 		_, _ = fmt.Fprintln(out, indent+strings.Join(cells, "\t")) // A strings.Builder does not fail.
 	}
-	ready, heading := 0, "Problems"
+	ready := 0
+	heading := "Problems"
 	for _, resource := range resources {
 		if resource.Ready {
 			ready++
 		}
 	}
+
 	if len(resources) > 0 {
 		row("", fmt.Sprintf("Harbor: %d of %d resources ready", ready, len(resources)))
 	}
+
 	for _, resource := range resources {
 		row("  ", resource.title(), resource.state(), resource.Detail)
 	}
+
 	for _, resource := range resources {
 		for _, p := range resource.Problems {
 			row("\n", heading)
@@ -72,11 +82,13 @@ func Text(resources []Resource) string {
 			row("    ", "Next: "+p.Next)
 		}
 	}
+
 	_ = out.Flush()
 	var text strings.Builder
 	for line := range strings.Lines(strings.ReplaceAll(b.String(), "\n\n\n", "\n\n")) {
 		text.WriteString(strings.TrimRight(line, " \n") + "\n")
 	}
+
 	return text.String()
 }
 

@@ -12,25 +12,36 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 )
 
-// WatchSecrets reports changes of the Secrets in some namespaces, or in all for nil. It caches only their names and versions.
+// WatchSecrets reports changes of the Secrets in some namespaces, or in all for nil. It caches only
+// their names and versions.
 func (t *Tracker) WatchSecrets(ctx context.Context, mgr manager.Manager, namespaces map[string]cache.Config) error {
 	names, err := cache.New(mgr.GetConfig(), cache.Options{
-		Scheme: mgr.GetScheme(), Mapper: mgr.GetRESTMapper(), DefaultNamespaces: namespaces, DefaultTransform: nameOnly, SyncPeriod: new(time.Duration),
+		Scheme:            mgr.GetScheme(),
+		Mapper:            mgr.GetRESTMapper(),
+		DefaultNamespaces: namespaces,
+		DefaultTransform:  nameOnly,
+		SyncPeriod:        new(time.Duration),
 	})
 	if err != nil {
 		return fmt.Errorf("build the cache of Secret names: %w", err)
 	}
-	informer, err := names.GetInformer(ctx, &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: Secret}})
+
+	informer, err := names.GetInformer(ctx, &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{
+		APIVersion: "v1",
+		Kind:       Secret,
+	}})
 	if err != nil {
 		return fmt.Errorf("watch Secrets: %w", err)
 	}
+
 	changed := func(o any) {
 		if name, err := toolscache.DeletionHandlingObjectToName(o); err == nil {
 			t.Changed(Key{Kind: Secret, Namespace: name.Namespace, Name: name.Name})
 		}
 	}
 	_, err = informer.AddEventHandler(toolscache.ResourceEventHandlerFuncs{
-		AddFunc: changed, DeleteFunc: changed,
+		AddFunc:    changed,
+		DeleteFunc: changed,
 		UpdateFunc: func(before, after any) {
 			if !reflect.DeepEqual(before, after) {
 				changed(after)
@@ -43,6 +54,7 @@ func (t *Tracker) WatchSecrets(ctx context.Context, mgr manager.Manager, namespa
 	if err := mgr.Add(names); err != nil {
 		return fmt.Errorf("add the cache of Secret names: %w", err)
 	}
+
 	return nil
 }
 

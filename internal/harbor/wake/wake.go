@@ -31,7 +31,11 @@ type Tracker struct {
 
 // NewTracker returns a tracker without dependencies.
 func NewTracker() *Tracker {
-	return &Tracker{queues: map[string]func(reconcile.Request){}, dependents: map[Key]map[Key]bool{}, dependencies: map[Key][]Key{}}
+	return &Tracker{
+		queues:       map[string]func(reconcile.Request){},
+		dependents:   map[Key]map[Key]bool{},
+		dependencies: map[Key][]Key{},
+	}
 }
 
 // Source connects the controller of a kind.
@@ -56,7 +60,8 @@ func (t *Tracker) Begin(ctx context.Context, resource Key) context.Context {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, dependency := range t.dependencies[resource] {
-		if delete(t.dependents[dependency], resource); len(t.dependents[dependency]) == 0 {
+		delete(t.dependents[dependency], resource)
+		if len(t.dependents[dependency]) == 0 {
 			delete(t.dependents, dependency)
 		}
 	}
@@ -74,7 +79,8 @@ func (t *Tracker) add(resource, dependency Key) {
 	t.dependencies[resource] = append(t.dependencies[resource], dependency)
 }
 
-// On records that the current reconcile depends on an object. Call it before reading the object, so that no change is missed.
+// On records that the current reconcile depends on an object. Call it before reading the object, so
+// that no change is missed.
 func On(ctx context.Context, dependency Key) {
 	if add, ok := ctx.Value(contextKey{}).(func(Key)); ok {
 		add(dependency)

@@ -15,10 +15,12 @@ func Admitted(u *unstructured.Unstructured) (*unstructured.Unstructured, bool) {
 	if gvk.Kind == "CustomResourceDefinition" {
 		return defaultCRD(u)
 	}
+
 	typed, malformed := decode(u)
 	if typed == nil || !onlyUnknown(malformed) || !legacyscheme.Scheme.Recognizes(gvk) {
 		return Default(u)
 	}
+
 	stored, err := legacyscheme.Scheme.ConvertToVersion(typed, runtime.InternalGroupVersioner)
 	if err == nil {
 		typed, err = legacyscheme.Scheme.ConvertToVersion(stored, gvk.GroupVersion())
@@ -26,20 +28,24 @@ func Admitted(u *unstructured.Unstructured) (*unstructured.Unstructured, bool) {
 	if err != nil {
 		return Default(u)
 	}
+
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(typed)
 	if err != nil {
 		return u, false
 	}
+
 	return &unstructured.Unstructured{Object: content}, true
 }
 
 // defaultCRD is Default without decoding the schemas, which get no defaults and can have megabytes.
 func defaultCRD(crd *unstructured.Unstructured) (*unstructured.Unstructured, bool) {
 	defaulted, known := Default(WithoutSchemas(crd))
-	written, versions := values.MapsAt(crd.Object, "spec", "versions"), values.MapsAt(defaulted.Object, "spec", "versions")
+	written := values.MapsAt(crd.Object, "spec", "versions")
+	versions := values.MapsAt(defaulted.Object, "spec", "versions")
 	if !known || len(written) != len(versions) {
 		return Default(crd)
 	}
+
 	for i, version := range written {
 		for _, field := range []string{"schema", "selectableFields"} {
 			if version[field] != nil {
@@ -47,5 +53,6 @@ func defaultCRD(crd *unstructured.Unstructured) (*unstructured.Unstructured, boo
 			}
 		}
 	}
+
 	return defaulted, true
 }

@@ -14,6 +14,7 @@ func WithoutSchemas(crd *unstructured.Unstructured) *unstructured.Unstructured {
 	if len(versions) == 0 {
 		return crd
 	}
+
 	content, spec, versions := maps.Clone(crd.Object), maps.Clone(spec), slices.Clone(versions)
 	content["spec"], spec["versions"] = spec, versions
 	for i, item := range versions {
@@ -24,5 +25,6 @@ func WithoutSchemas(crd *unstructured.Unstructured) *unstructured.Unstructured {
 			versions[i] = version
 		}
 	}
+
 	return &unstructured.Unstructured{Object: content}
 }

@@ -54,8 +54,8 @@ func Metadata(u *unstructured.Unstructured) (metav1.ObjectMeta, []Malformed) {
 	return partial.ObjectMeta, malformed
 }
 
-// decodeInto uses the server's decoder. That stops at the first error and names no list index, so a failure is searched for
-// field by field.
+// decodeInto uses the server's decoder. That stops at the first error and names no list index, so a
+// failure is searched for field by field.
 func decodeInto(content map[string]any, target runtime.Object) []Malformed {
 	if !hasHugeExponent(content) && unmarshal(content, target) {
 		return nil
@@ -89,8 +89,10 @@ func hasHugeExponent(value any) bool {
 		return slices.ContainsFunc(v, hasHugeExponent)
 	case string:
 		rest := strings.TrimLeft(strings.TrimSpace(v), "+-.0123456789")
-		return len(rest) > len("e-999") && (rest[0] == 'e' || rest[0] == 'E') && strings.Trim(rest[1:], "+-0123456789") == ""
+		return len(rest) > len("e-999") && (rest[0] == 'e' || rest[0] == 'E') &&
+			strings.Trim(rest[1:], "+-0123456789") == ""
 	}
+
 	return false
 }
 
@@ -101,6 +103,7 @@ func (w *typeWalk) prune(value any, t reflect.Type, path []string) any {
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
+
 	table, isMap := value.(map[string]any)
 	list, isList := value.([]any)
 	switch {
@@ -114,17 +117,22 @@ func (w *typeWalk) prune(value any, t reflect.Type, path []string) any {
 		}
 		return out
 	}
-	if (t == reflect.TypeFor[resource.Quantity]() && hasHugeExponent(value)) || !unmarshal(value, reflect.New(t).Interface()) {
+
+	if (t == reflect.TypeFor[resource.Quantity]() && hasHugeExponent(value)) ||
+		!unmarshal(value, reflect.New(t).Interface()) {
 		w.malformed = append(w.malformed, mismatch(path, t, value))
 		return nil
 	}
+
 	return value
 }
 
 func (w *typeWalk) pruneMap(table map[string]any, t reflect.Type, path []string) map[string]any {
-	out, fields := make(map[string]any, len(table)), fieldsOf(t)
+	out := make(map[string]any, len(table))
+	fields := fieldsOf(t)
 	for _, key := range slices.Sorted(maps.Keys(table)) {
-		below, at := fields[key], append(slices.Clip(path), key)
+		below := fields[key]
+		at := append(slices.Clip(path), key)
 		if t.Kind() == reflect.Map {
 			below = t.Elem()
 		}
@@ -134,6 +142,7 @@ func (w *typeWalk) pruneMap(table map[string]any, t reflect.Type, path []string)
 			out[key] = kept
 		}
 	}
+
 	return out
 }
 
@@ -155,10 +164,24 @@ func fieldsOf(t reflect.Type) map[string]reflect.Type {
 
 // mismatch says what a field of some type takes in place of its value.
 func mismatch(path []string, t reflect.Type, value any) Malformed {
-	texts := []reflect.Type{reflect.TypeFor[resource.Quantity](), reflect.TypeFor[metav1.Time](), reflect.TypeFor[metav1.MicroTime](), reflect.TypeFor[[]byte]()}
-	noIntegers := []reflect.Kind{reflect.String, reflect.Bool, reflect.Slice, reflect.Struct, reflect.Map, reflect.Float64}
+	texts := []reflect.Type{
+		reflect.TypeFor[resource.Quantity](),
+		reflect.TypeFor[metav1.Time](),
+		reflect.TypeFor[metav1.MicroTime](),
+		reflect.TypeFor[[]byte](),
+	}
+	noIntegers := []reflect.Kind{
+		reflect.String,
+		reflect.Bool,
+		reflect.Slice,
+		reflect.Struct,
+		reflect.Map,
+		reflect.Float64,
+	}
 	return Malformed{
-		Path: path, Expected: describe(t, value), TakesText: slices.Contains(texts, t),
+		Path:         path,
+		Expected:     describe(t, value),
+		TakesText:    slices.Contains(texts, t),
 		TakesInteger: t == reflect.TypeFor[intstr.IntOrString]() || !slices.Contains(noIntegers, t.Kind()),
 	}
 }
@@ -187,5 +210,6 @@ func describe(t reflect.Type, value any) string {
 	case isInteger:
 		return "a 32-bit integer"
 	}
+
 	return "an integer"
 }

@@ -12,8 +12,8 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/schema"
 )
 
-// DuplicateKeys returns the paths of the list keys that occur a second time, such as the name of an environment variable.
-// Server-side apply refuses them; other requests do not look.
+// DuplicateKeys returns the paths of the list keys that occur a second time, such as the name of an
+// environment variable. Server-side apply refuses them; other requests do not look.
 func DuplicateKeys(u *unstructured.Unstructured) [][]string {
 	if !clientscheme.Scheme.Recognizes(u.GroupVersionKind()) || !mayRepeat("", u.Object) {
 		return nil
@@ -46,6 +46,7 @@ func mayRepeat(name string, value any) bool {
 			seen[key] = true
 		}
 	}
+
 	return false
 }
 
@@ -81,6 +82,7 @@ func duplicates(s *schema.Schema, ref schema.TypeRef, value any, path []string) 
 			out = append(out, duplicates(s, atom.List.ElementType, item, at)...)
 		}
 	}
+
 	return out
 }
 
@@ -90,12 +92,15 @@ func mergeKey(s *schema.Schema, list *schema.List, item any) string {
 	if !isMap || element.Map == nil {
 		return fmt.Sprint(item)
 	}
+
 	key := make([]any, len(list.Keys))
 	for i, name := range list.Keys {
-		if key[i] = table[name]; key[i] == nil {
+		key[i] = table[name]
+		if key[i] == nil {
 			f, _ := element.FindField(name)
 			key[i] = f.Default
 		}
 	}
+
 	return fmt.Sprint(key)
 }

@@ -108,25 +108,62 @@ func relaxedRules() map[string]relaxedRule {
 	notDomain := func(in ruleInput) bool {
 		return len(validation.IsDNS1123Subdomain(strings.TrimSuffix(in.value, "."))) > 0
 	}
-	variable := relaxedRule{until: 32, refuses: not(validation.IsEnvVarName), detail: "must consist of letters, digits, '_', '-' and '.', and must not start with a digit"}
-	service := relaxedRule{until: 36, refuses: not(validation.IsDNS1035Label), detail: "must be a DNS label that starts with a letter"}
+	variable := relaxedRule{
+		until:   32,
+		refuses: not(validation.IsEnvVarName),
+		detail:  "must consist of letters, digits, '_', '-' and '.', and must not start with a digit",
+	}
+	service := relaxedRule{
+		until:   36,
+		refuses: not(validation.IsDNS1035Label),
+		detail:  "must be a DNS label that starts with a letter",
+	}
 	quotaScope := relaxedRule{until: 33, refuses: oneOf("VolumeAttributesClass"), detail: "is not a scope"}
 	return map[string]relaxedRule{
-		"Container.restartPolicy":                     {until: 34, refuses: notSidecar, detail: "may only be Always, and only in an init container"},
-		"EnvFromSource.prefix":                        variable,
-		"EnvVar.name":                                 variable,
-		"IngressServiceBackend.name":                  service,
-		"PodDNSConfig.searches":                       {until: 33, refuses: notDomain, detail: "must be a DNS subdomain without '_'"},
-		"PodSecurityContext.seLinuxChangePolicy":      {until: 37, refuses: oneOf("MountOption"), detail: "must be Recursive"},
+		"Container.restartPolicy": {
+			until:   34,
+			refuses: notSidecar,
+			detail:  "may only be Always, and only in an init container",
+		},
+		"EnvFromSource.prefix":       variable,
+		"EnvVar.name":                variable,
+		"IngressServiceBackend.name": service,
+		"PodDNSConfig.searches": {
+			until:   33,
+			refuses: notDomain,
+			detail:  "must be a DNS subdomain without '_'",
+		},
+		"PodSecurityContext.seLinuxChangePolicy": {
+			until:   37,
+			refuses: oneOf("MountOption"),
+			detail:  "must be Recursive",
+		},
 		"ResourceQuotaSpec.scopes":                    quotaScope,
 		"ScopedResourceSelectorRequirement.scopeName": quotaScope,
-		"ServiceSpec.type":                            {until: 33, refuses: exposesKubelet, detail: "may not expose port 10250, which the kubelet uses,"},
-		"TopologySpreadConstraint.matchLabelKeys":     {until: 34, refuses: isSelected, detail: "may not also be a key of labelSelector"},
-		"Service":                         service,
-		"ServiceSpec.trafficDistribution": {until: 34, refuses: oneOf("PreferSameZone", "PreferSameNode"), detail: "must be PreferClose"},
-		"SleepAction.seconds":             {until: 33, refuses: oneOf("0"), detail: "must be greater than 0"},
+		"ServiceSpec.type": {
+			until:   33,
+			refuses: exposesKubelet,
+			detail:  "may not expose port 10250, which the kubelet uses,",
+		},
+		"TopologySpreadConstraint.matchLabelKeys": {
+			until:   34,
+			refuses: isSelected,
+			detail:  "may not also be a key of labelSelector",
+		},
+		"Service": service,
+		"ServiceSpec.trafficDistribution": {
+			until:   34,
+			refuses: oneOf("PreferSameZone", "PreferSameNode"),
+			detail:  "must be PreferClose",
+		},
+		"SleepAction.seconds": {until: 33, refuses: oneOf("0"), detail: "must be greater than 0"},
 		// Clusters do enable the gate HPAScaleToZero, which was alpha from 1.16 on.
-		"HorizontalPodAutoscalerSpec.minReplicas": {until: 37, reach: ByConfiguration, refuses: oneOf("0"), detail: "must be at least 1"},
+		"HorizontalPodAutoscalerSpec.minReplicas": {
+			until:   37,
+			reach:   ByConfiguration,
+			refuses: oneOf("0"),
+			detail:  "must be at least 1",
+		},
 	}
 }
 
@@ -134,9 +171,13 @@ func notSidecar(in ruleInput) bool {
 	return in.value != "Always" || !slices.Contains(in.path, "initContainers")
 }
 
-// historyOf returns the history of a field with a value. Kubernetes 1.34 drops the restart policies that earlier versions refuse.
+// historyOf returns the history of a field with a value. Kubernetes 1.34 drops the restart policies
+// that earlier versions refuse.
 func (w *olderWalk) historyOf(name string, value any, path []string) fieldHistory {
-	if name == "Container.restartPolicy" && w.minor == 34 && notSidecar(ruleInput{value: fmt.Sprint(value), path: path}) {
+	if name == "Container.restartPolicy" && w.minor == 34 && notSidecar(ruleInput{
+		value: fmt.Sprint(value),
+		path:  path,
+	}) {
 		return fieldHistory{kept: 35}
 	}
 	return w.histories[name]
@@ -161,13 +202,15 @@ func hasItem(list any, key, value string) bool {
 	})
 }
 
-// leftToPods reports whether a version stores a StatefulSet without this rule, and enforces it only on its pods and claims.
+// leftToPods reports whether a version stores a StatefulSet without this rule, and enforces it only
+// on its pods and claims.
 func leftToPods(kind string, e *field.Error, minor int) bool {
 	ofPod := strings.HasPrefix(e.Field, "spec.template.spec.") && e.Field != "spec.template.spec.restartPolicy"
 	return kind == "StatefulSet" && minor < 34 && (ofPod || strings.HasPrefix(e.Field, "spec.volumeClaimTemplates"))
 }
 
-// addedIn returns the version from which on a rule of the linked version is enforced, and zero if the tables do not say.
+// addedIn returns the version from which on a rule of the linked version is enforced, and zero if
+// the tables do not say.
 func addedIn(e *field.Error) int {
 	const oldest = 30
 	for _, rule := range []struct {
@@ -188,5 +231,6 @@ func addedIn(e *field.Error) int {
 			return rule.since
 		}
 	}
+
 	return 0
 }

@@ -163,7 +163,10 @@ func strategyOf(kind schema.GroupKind) strategy {
 	case "Lease.coordination.k8s.io":
 		return lease.Strategy
 	case "EndpointSlice.discovery.k8s.io":
-		return validatedBy(discoveryvalidation.ValidateEndpointSliceCreate, discoveryvalidation.ValidateEndpointSliceUpdate)
+		return validatedBy(
+			discoveryvalidation.ValidateEndpointSliceCreate,
+			discoveryvalidation.ValidateEndpointSliceUpdate,
+		)
 	case "FlowSchema.flowcontrol.apiserver.k8s.io":
 		return flowschema.Strategy
 	case "PriorityLevelConfiguration.flowcontrol.apiserver.k8s.io":
@@ -199,6 +202,7 @@ func strategyOf(kind schema.GroupKind) strategy {
 	case "APIService.apiregistration.k8s.io":
 		return apiservice.NewStrategy(extensionScheme())
 	}
+
 	return nil
 }
 

@@ -8,7 +8,8 @@ import (
 	clientscheme "k8s.io/client-go/kubernetes/scheme"
 )
 
-// Lifecycle holds the minor versions of Kubernetes 1.x in which an API version of a kind changes its state. Zero is never.
+// Lifecycle holds the minor versions of Kubernetes 1.x in which an API version of a kind changes
+// its state. Zero is never.
 type Lifecycle struct {
 	Introduced, Deprecated, Removed int
 }
@@ -20,6 +21,7 @@ func LifecycleOf(gvk schema.GroupVersionKind) (Lifecycle, bool) {
 		life := deletedType(gvk)
 		return life, life.Removed > 0
 	}
+
 	var life Lifecycle
 	typed, err := scheme.New(gvk)
 	if t, ok := typed.(interface{ APILifecycleIntroduced() (int, int) }); ok {
@@ -31,6 +33,7 @@ func LifecycleOf(gvk schema.GroupVersionKind) (Lifecycle, bool) {
 	if t, ok := typed.(interface{ APILifecycleRemoved() (int, int) }); ok {
 		_, life.Removed = t.APILifecycleRemoved()
 	}
+
 	return life, err == nil
 }
 
@@ -68,11 +71,13 @@ func Current(kind schema.GroupKind) (schema.GroupVersionKind, bool) {
 			types = extensionScheme().KnownTypes(version)
 		}
 		for name := range types {
-			if strings.EqualFold(name, kind.Kind) && (found.Empty() || (version.Group == kind.Group && version.Version >= found.Version)) {
+			if strings.EqualFold(name, kind.Kind) &&
+				(found.Empty() || (version.Group == kind.Group && version.Version >= found.Version)) {
 				found = version.WithKind(name)
 			}
 		}
 	}
+
 	return found, !found.Empty()
 }
 

@@ -22,44 +22,54 @@ type NewerField struct {
 	Dropped bool
 }
 
-// ValidateOlder is Validate for an older minor version with its default feature gates. It also returns the fields that this
-// version does not store. Validation ran without them.
+// ValidateOlder is Validate for an older minor version with its default feature gates. It also
+// returns the fields that this version does not store. Validation ran without them.
 func ValidateOlder(ctx context.Context, u *unstructured.Unstructured, minor int) (Result, []NewerField) {
 	scheme := schemeOf(u.GroupVersionKind())
 	if scheme == nil {
 		return Result{}, nil
 	}
+
 	w := olderWalk{minor: minor, histories: fieldHistories(), rules: relaxedRules()}
 	stored, _ := w.walk(u.Object, scheme.AllKnownTypes()[u.GroupVersionKind()], nil).(map[string]any)
 	if u.GetAPIVersion() == "v1" {
 		w.apply(u.GetKind(), u.GetName(), nil, []string{"metadata", "name"})
 	}
+
 	result := Validate(ctx, &unstructured.Unstructured{Object: stored})
 	if len(result.Violations) > 0 && slices.ContainsFunc(w.newer, func(f NewerField) bool { return f.Dropped }) {
 		whole := Validate(ctx, u).Violations
 		for i, v := range result.Violations {
-			followsFromDrop := !slices.ContainsFunc(whole, func(other Violation) bool { return sameRule(v.Err, other.Err) })
+			followsFromDrop := !slices.ContainsFunc(whole, func(other Violation) bool {
+				return sameRule(v.Err, other.Err)
+			})
 			if followsFromDrop || w.inDroppedVolume(v.Err) {
 				result.Violations[i].Reach = ByConfiguration
 			}
 		}
 	}
+
 	result.Violations = slices.DeleteFunc(result.Violations, func(v Violation) bool { return addedIn(v.Err) > minor })
 	for i, v := range result.Violations {
 		if v.Reach == ByVersion && addedIn(v.Err) > 0 {
 			result.Violations[i].Reach = Everywhere
 		}
 	}
+
 	for _, v := range w.violations {
-		if !slices.ContainsFunc(result.Violations, func(other Violation) bool { return other.Err.Field == v.Err.Field }) {
+		if !slices.ContainsFunc(result.Violations, func(other Violation) bool {
+			return other.Err.Field == v.Err.Field
+		}) {
 			result.Violations = append(result.Violations, v)
 		}
 	}
+
 	for i, v := range result.Violations {
 		if leftToPods(u.GetKind(), v.Err, minor) {
 			result.Violations[i].Reach = OnlyInPods
 		}
 	}
+
 	return result, w.newer
 }
 
@@ -77,6 +87,7 @@ func (w *olderWalk) walk(value any, t reflect.Type, path []string) any {
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
+
 	switch v := value.(type) {
 	case map[string]any:
 		if t.Kind() == reflect.Struct && t.Name() != "JSONSchemaProps" { // Schemas are large, and have not changed.
@@ -91,13 +102,17 @@ func (w *olderWalk) walk(value any, t reflect.Type, path []string) any {
 			return out
 		}
 	}
+
 	return value
 }
 
 func (w *olderWalk) walkStruct(table map[string]any, t reflect.Type, path []string) map[string]any {
-	out, fields := maps.Clone(table), fieldsOf(t)
+	out := maps.Clone(table)
+	fields := fieldsOf(t)
 	for _, key := range slices.Sorted(maps.Keys(table)) {
-		name, at, value := t.Name()+"."+key, append(slices.Clip(path), key), table[key]
+		name := t.Name() + "." + key
+		at := append(slices.Clip(path), key)
+		value := table[key]
 		history := w.historyOf(name, value, at)
 		switch {
 		case value == nil, history.removed > 0 && (w.minor < history.declared || w.minor >= history.removed):
@@ -107,6 +122,7 @@ func (w *olderWalk) walkStruct(table map[string]any, t reflect.Type, path []stri
 			delete(out, key)
 			continue
 		}
+
 		violations := len(w.violations)
 		if fields[key] != nil {
 			out[key] = w.walk(value, fields[key], at)
@@ -119,10 +135,13 @@ func (w *olderWalk) walkStruct(table map[string]any, t reflect.Type, path []stri
 		if fields[key] == nil || unmarshal(out[key], reflect.New(fields[key]).Interface()) {
 			delete(out, key)
 		}
-		if w.violations = w.violations[:violations]; !isEmpty(value) && fmt.Sprint(value) != fmt.Sprint(history.harmless) {
+
+		w.violations = w.violations[:violations]
+		if !isEmpty(value) && fmt.Sprint(value) != fmt.Sprint(history.harmless) {
 			w.newer = append(w.newer, NewerField{Path: at, Since: history.kept, Dropped: true})
 		}
 	}
+
 	return out
 }
 
@@ -148,7 +167,10 @@ func (w *olderWalk) apply(name string, value any, parent map[string]any, path []
 	}
 	if rule.refuses(ruleInput{fmt.Sprint(value), parent, path}) {
 		detail := fmt.Sprintf("%s before Kubernetes 1.%d", rule.detail, rule.until)
-		w.violations = append(w.violations, Violation{Err: field.Invalid(fieldPath(path), value, detail), Reach: rule.reach})
+		w.violations = append(w.violations, Violation{
+			Err:   field.Invalid(fieldPath(path), value, detail),
+			Reach: rule.reach,
+		})
 	}
 }
 

@@ -23,17 +23,29 @@ func ValidateOlderUpdate(old, updated *unstructured.Unstructured, minor int) fie
 	switch before := before.(type) {
 	case *appsv1.StatefulSet:
 		if after, ok := after.(*appsv1.StatefulSet); ok {
-			immutable(33, field.NewPath("spec", "revisionHistoryLimit"), before.Spec.RevisionHistoryLimit, after.Spec.RevisionHistoryLimit)
+			immutable(
+				33,
+				field.NewPath("spec", "revisionHistoryLimit"),
+				before.Spec.RevisionHistoryLimit,
+				after.Spec.RevisionHistoryLimit,
+			)
 		}
 	case *batchv1.Job:
 		after, ok := after.(*batchv1.Job)
 		if !ok || before.Spec.Suspend == nil || !*before.Spec.Suspend {
 			break
 		}
-		was, is := before.Spec.Template.Spec.Containers, after.Spec.Template.Spec.Containers
+		was := before.Spec.Template.Spec.Containers
+		is := after.Spec.Template.Spec.Containers
 		for i := range min(len(was), len(is)) {
-			immutable(36, field.NewPath("spec", "template", "spec", "containers").Index(i).Child("resources"), was[i].Resources, is[i].Resources)
+			immutable(
+				36,
+				field.NewPath("spec", "template", "spec", "containers").Index(i).Child("resources"),
+				was[i].Resources,
+				is[i].Resources,
+			)
 		}
 	}
+
 	return errs
 }

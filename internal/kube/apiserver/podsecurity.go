@@ -20,28 +20,36 @@ type PodSecurityViolation struct {
 	Reason, Detail string
 }
 
-// PodSecurity evaluates a Pod or a workload against the level that the labels of its Namespace enforce, as Kubernetes 1.minor does.
+// PodSecurity evaluates a Pod or a workload against the level that the labels of its Namespace
+// enforce, as Kubernetes 1.minor does.
 func PodSecurity(u *unstructured.Unstructured, namespaceLabels map[string]string, minor int) []PodSecurityViolation {
 	open := api.LevelVersion{Level: api.LevelPrivileged, Version: api.LatestVersion()}
 	levels, errs := api.PolicyToEvaluate(namespaceLabels, api.Policy{Enforce: open, Audit: open, Warn: open})
 	if len(errs) > 0 || levels.Enforce.Level == api.LevelPrivileged || u.GetKind() == "CustomResourceDefinition" {
 		return nil
 	}
+
 	typed, malformed := decode(u)
 	template, path := podTemplate(typed)
 	if template == nil || !onlyUnknown(malformed) {
 		return nil
 	}
+
 	evaluator, err := policy.NewEvaluator(policy.DefaultChecks(), new(api.MajorMinorVersion(1, minor)))
 	if err != nil {
 		return nil
 	}
+
 	var out []PodSecurityViolation
 	for _, result := range evaluator.EvaluatePod(levels.Enforce, &template.ObjectMeta, &template.Spec) {
 		if !result.Allowed {
-			out = append(out, PodSecurityViolation{levels.Enforce.String(), path, result.ForbiddenReason, result.ForbiddenDetail})
+			out = append(
+				out,
+				PodSecurityViolation{levels.Enforce.String(), path, result.ForbiddenReason, result.ForbiddenDetail},
+			)
 		}
 	}
+
 	return out
 }
 
@@ -65,5 +73,6 @@ func podTemplate(typed runtime.Object) (*corev1.PodTemplateSpec, []string) {
 	case *batchv1.CronJob:
 		return &o.Spec.JobTemplate.Spec.Template, append([]string{"spec", "jobTemplate"}, path...)
 	}
+
 	return nil, nil
 }

@@ -28,12 +28,14 @@ const (
 	ByVersion
 	// ByConfiguration is a rule that a feature gate or a flag of the API server changes.
 	ByConfiguration
-	// OnlyInPods is a rule that an older version enforces on the pods and claims of a workload, but not on the workload.
+	// OnlyInPods is a rule that an older version enforces on the pods and claims of a workload, but
+	// not on the workload.
 	OnlyInPods
 )
 
-// tolerated returns the errors of a create that a stored object may keep. Kubernetes makes that exception for each rule that it
-// added later or ties to a feature gate, so an update of the object to itself tells those rules apart without a list of them.
+// tolerated returns the errors of a create that a stored object may keep. Kubernetes makes that
+// exception for each rule that it added later or ties to a feature gate, so an update of the object
+// to itself tells those rules apart without a list of them.
 func tolerated(ctx context.Context, s strategy, obj runtime.Object) field.ErrorList {
 	switch o := obj.(type) {
 	case *core.Pod:
@@ -42,15 +44,25 @@ func tolerated(ctx context.Context, s strategy, obj runtime.Object) field.ErrorL
 		return toleratedInPod(&o.Spec.Template, field.NewPath("spec", "template"))
 	case *batch.Job:
 		return toleratedInPod(&o.Spec.Template, field.NewPath("spec", "template"))
-	case *apps.Deployment, *apps.DaemonSet, *apps.ReplicaSet, *batch.CronJob, *core.PodTemplate, *core.ReplicationController,
-		*core.PersistentVolume, *core.PersistentVolumeClaim, *autoscaling.HorizontalPodAutoscaler, *networking.NetworkPolicy,
-		*policy.PodDisruptionBudget, *apiextensions.CustomResourceDefinition:
+	case *apps.Deployment,
+		*apps.DaemonSet,
+		*apps.ReplicaSet,
+		*batch.CronJob,
+		*core.PodTemplate,
+		*core.ReplicationController,
+		*core.PersistentVolume,
+		*core.PersistentVolumeClaim,
+		*autoscaling.HorizontalPodAutoscaler,
+		*networking.NetworkPolicy,
+		*policy.PodDisruptionBudget,
+		*apiextensions.CustomResourceDefinition:
 		// These kinds validate their whole spec again on an update. Names are validated only once.
 		created := obj.DeepCopyObject()
 		s.PrepareForCreate(ctx, created)
 		return slices.DeleteFunc(subtract(s.Validate(ctx, created), s.ValidateUpdate(ctx, obj, obj.DeepCopyObject())),
 			func(e *field.Error) bool { return strings.HasPrefix(e.Field, "metadata") })
 	}
+
 	return nil
 }
 
@@ -59,7 +71,12 @@ func toleratedInPod(template *core.PodTemplateSpec, at *field.Path) field.ErrorL
 	podutil.DropDisabledTemplateFields(created, nil)
 	return subtract(
 		corevalidation.ValidatePodTemplateSpec(created, at, podutil.GetValidationOptionsFromPodTemplate(created, nil)),
-		corevalidation.ValidatePodTemplateSpec(template, at, podutil.GetValidationOptionsFromPodTemplate(template, template)))
+		corevalidation.ValidatePodTemplateSpec(
+			template,
+			at,
+			podutil.GetValidationOptionsFromPodTemplate(template, template),
+		),
+	)
 }
 
 func subtract(errs, others field.ErrorList) field.ErrorList {
@@ -88,10 +105,14 @@ func withReach(errs, tolerated field.ErrorList) []Violation {
 
 // gated reports whether an error names a feature gate.
 func gated(detail string) bool {
-	return slices.ContainsFunc([]string{"feature gate", "feature-gate", "featuregate"}, func(mark string) bool { return strings.Contains(detail, mark) })
+	return slices.ContainsFunc([]string{"feature gate", "feature-gate", "featuregate"}, func(mark string) bool {
+		return strings.Contains(detail, mark)
+	})
 }
 
 // isStrictAddress reports whether an error comes from StrictIPCIDRValidation, which is on by default from 1.36.
 func isStrictAddress(detail string) bool {
-	return slices.ContainsFunc([]string{"leading 0s", "IPv4-mapped", "bits set beyond"}, func(mark string) bool { return strings.Contains(detail, mark) })
+	return slices.ContainsFunc([]string{"leading 0s", "IPv4-mapped", "bits set beyond"}, func(mark string) bool {
+		return strings.Contains(detail, mark)
+	})
 }

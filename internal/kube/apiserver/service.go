@@ -27,12 +27,19 @@ func allocate(service *core.Service) {
 // keepAllocations carries addresses and ports over an update. One that only the update names may be the one that was
 // allocated, so it counts as unchanged.
 func keepAllocations(old, updated *core.Service) {
-	before, after := &old.Spec, &updated.Spec
+	before := &old.Spec
+	after := &updated.Spec
 	if before.Type != core.ServiceTypeExternalName && after.Type != core.ServiceTypeExternalName {
 		if before.ClusterIP == "" && after.ClusterIP == core.ClusterIPNone {
 			before.ClusterIP = "10.0.0.1"
 		}
-		before.ClusterIP, after.ClusterIP = cmp.Or(before.ClusterIP, after.ClusterIP), cmp.Or(after.ClusterIP, before.ClusterIP)
+		before.ClusterIP, after.ClusterIP = cmp.Or(
+			before.ClusterIP,
+			after.ClusterIP,
+		), cmp.Or(
+			after.ClusterIP,
+			before.ClusterIP,
+		)
 		if before.ClusterIP == after.ClusterIP && len(after.ClusterIPs) == 0 {
 			after.ClusterIPs = slices.Clone(before.ClusterIPs)
 		}
@@ -45,12 +52,13 @@ func keepAllocations(old, updated *core.Service) {
 		before.HealthCheckNodePort = cmp.Or(before.HealthCheckNodePort, after.HealthCheckNodePort)
 		after.HealthCheckNodePort = cmp.Or(after.HealthCheckNodePort, before.HealthCheckNodePort)
 	}
+
 	allocate(old)
 	allocate(updated)
 }
 
-// maxNodePortSlips is how many node ports of a Service outside the default range are taken for a mistake, as 80 and 443 are. More of them
-// show that the cluster has another range.
+// maxNodePortSlips is how many node ports of a Service outside the default range are taken for a
+// mistake, as 80 and 443 are. More of them show that the cluster has another range.
 const maxNodePortSlips = 2
 
 // nodePortViolations stands in for the port allocator.
@@ -59,19 +67,25 @@ func nodePortViolations(obj runtime.Object) []Violation {
 	if !ok || (service.Spec.Type != core.ServiceTypeNodePort && service.Spec.Type != core.ServiceTypeLoadBalancer) {
 		return nil
 	}
+
 	var out []Violation
 	for i, port := range service.Spec.Ports {
 		if n := port.NodePort; n != 0 && (n < firstNodePort || n > lastNodePort) {
-			v := Violation{Reach: ByConfiguration, Err: field.Invalid(field.NewPath("spec", "ports").Index(i).Child("nodePort"), n,
-				"must be in the node port range, 30000-32767 by default")}
+			v := Violation{
+				Reach: ByConfiguration,
+				Err: field.Invalid(field.NewPath("spec", "ports").Index(i).Child("nodePort"), n,
+					"must be in the node port range, 30000-32767 by default"),
+			}
 			if n < 0 || n > 65535 {
 				v.Reach = Everywhere
 			}
 			out = append(out, v)
 		}
 	}
+
 	if len(out) > maxNodePortSlips {
 		return slices.DeleteFunc(out, func(v Violation) bool { return v.Reach == ByConfiguration })
 	}
+
 	return out
 }

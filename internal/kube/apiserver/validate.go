@@ -43,8 +43,9 @@ type Violation struct {
 // Knows reports whether a kind is built in, in this API version.
 func Knows(gvk schema.GroupVersionKind) bool { return schemeOf(gvk) != nil }
 
-// Default returns a copy of an object as admission sees it: with defaults and canonical quantities, and without unknown fields.
-// For a custom resource, or an object that does not decode, it returns u and false.
+// Default returns a copy of an object as admission sees it: with defaults and canonical quantities,
+// and without unknown fields. For a custom resource, or an object that does not decode, it returns
+// u and false.
 func Default(u *unstructured.Unstructured) (*unstructured.Unstructured, bool) {
 	typed, malformed := decode(u)
 	if typed == nil || !onlyUnknown(malformed) {
@@ -71,6 +72,7 @@ func Validate(ctx context.Context, u *unstructured.Unstructured) (result Result)
 	if obj == nil {
 		return result
 	}
+
 	ctx = requestContext(ctx, u.GroupVersionKind())
 	errs := create(ctx, s, obj)
 	if len(errs) > 0 {
@@ -79,12 +81,14 @@ func Validate(ctx context.Context, u *unstructured.Unstructured) (result Result)
 		_, obj = internal(u.GroupVersionKind(), typed)
 		result.Violations = withReach(errs, tolerated(ctx, s, obj))
 	}
+
 	result.Violations = slices.Concat(result.Violations, nodePortViolations(obj), podSecurityLabels(obj))
 	return result
 }
 
-// ValidateUpdate returns the errors of replacing old with updated that creating updated would not give, such as those of
-// immutable fields. Old is a manifest or a live object; its status is kept. Objects that do not decode give no errors.
+// ValidateUpdate returns the errors of replacing old with updated that creating updated would not
+// give, such as those of immutable fields. Old is a manifest or a live object; its status is kept.
+// Objects that do not decode give no errors.
 func ValidateUpdate(ctx context.Context, old, updated *unstructured.Unstructured) (errs field.ErrorList) {
 	defer func() {
 		if recover() != nil {
@@ -98,6 +102,7 @@ func ValidateUpdate(ctx context.Context, old, updated *unstructured.Unstructured
 	if before == nil || after == nil || !onlyUnknown(slices.Concat(oldMalformed, malformed)) {
 		return nil
 	}
+
 	ctx = requestContext(ctx, updated.GroupVersionKind())
 	created := after.DeepCopyObject()
 	onCreate := sync.OnceValue(func() field.ErrorList { return create(ctx, s, created) }) // Most updates have no error.
@@ -106,7 +111,9 @@ func ValidateUpdate(ctx context.Context, old, updated *unstructured.Unstructured
 	keepServerFields(ctx, s, before, after)
 	s.PrepareForUpdate(ctx, after, before)
 	errs = slices.DeleteFunc(rest.ValidateUpdate(ctx, after, before, s), func(e *field.Error) bool {
-		return slices.ContainsFunc(onCreate(), func(c *field.Error) bool { return sameRule(c, e) && c.Detail == e.Detail })
+		return slices.ContainsFunc(onCreate(), func(c *field.Error) bool {
+			return sameRule(c, e) && c.Detail == e.Detail
+		})
 	})
 	return slices.CompactFunc(errs, func(a, b *field.Error) bool { return sameRule(a, b) && a.Detail == b.Detail })
 }
@@ -125,7 +132,8 @@ func keepServerFields(ctx context.Context, s strategy, before, after runtime.Obj
 		s.PrepareForCreate(ctx, old)
 		s.PrepareForCreate(ctx, after)
 	case *core.PersistentVolumeClaim:
-		claim, status := after.(*core.PersistentVolumeClaim), old.Status
+		claim := after.(*core.PersistentVolumeClaim)
+		status := old.Status
 		s.PrepareForCreate(ctx, old)
 		old.Status = status
 		if old.Annotations["pv.kubernetes.io/bind-completed"] != "" { // A live claim: controllers have filled these in.
@@ -135,7 +143,10 @@ func keepServerFields(ctx context.Context, s strategy, before, after runtime.Obj
 	case *apiextensions.CustomResourceDefinition:
 		if len(old.Status.Conditions) == 0 { // The scope and kind are immutable only once established.
 			s.PrepareForCreate(ctx, old)
-			old.Status.Conditions = []apiextensions.CustomResourceDefinitionCondition{{Type: apiextensions.Established, Status: apiextensions.ConditionTrue}}
+			old.Status.Conditions = []apiextensions.CustomResourceDefinitionCondition{{
+				Type:   apiextensions.Established,
+				Status: apiextensions.ConditionTrue,
+			}}
 		}
 	}
 }
@@ -155,19 +166,21 @@ type internalObject interface {
 	metav1.Object
 }
 
-// internal converts a decoded object to the version that strategies work on, and sets the metadata that the server owns.
-// The object is nil for a kind without a strategy.
+// internal converts a decoded object to the version that strategies work on, and sets the metadata
+// that the server owns. The object is nil for a kind without a strategy.
 func internal(gvk schema.GroupVersionKind, typed runtime.Object) (strategy, internalObject) {
 	s := strategyOf(gvk.GroupKind())
 	// Beta versions had laxer rules, which left the library with them.
 	if typed == nil || s == nil || !stable(gvk.Version) {
 		return nil, nil
 	}
+
 	converted, err := schemeOf(gvk).UnsafeConvertToVersion(typed, runtime.InternalGroupVersioner)
 	obj, ok := converted.(internalObject)
 	if err != nil || !ok {
 		return nil, nil
 	}
+
 	namespace := ""
 	if s.NamespaceScoped() {
 		namespace = cmp.Or(obj.GetNamespace(), metav1.NamespaceDefault)
@@ -175,6 +188,7 @@ func internal(gvk schema.GroupVersionKind, typed runtime.Object) (strategy, inte
 	if base := obj.GetGenerateName(); base != "" && obj.GetName() == "" {
 		obj.SetName(base[:min(len(base), names.MaxGeneratedNameLength)] + "xxxxx")
 	}
+
 	uid := cmp.Or(obj.GetUID(), "00000000-0000-0000-0000-000000000000")
 	rest.WipeObjectMetaSystemFields(obj)
 	obj.SetUID(uid)
@@ -190,5 +204,9 @@ func requestContext(ctx context.Context, gvk schema.GroupVersionKind) context.Co
 	capabilities.Setup(true, 0)
 	// Validation logs the values on which its declarative and handwritten rules disagree.
 	ctx = logr.NewContext(ctx, logr.Discard())
-	return request.WithRequestInfo(ctx, &request.RequestInfo{IsResourceRequest: true, APIGroup: gvk.Group, APIVersion: gvk.Version})
+	return request.WithRequestInfo(ctx, &request.RequestInfo{
+		IsResourceRequest: true,
+		APIGroup:          gvk.Group,
+		APIVersion:        gvk.Version,
+	})
 }

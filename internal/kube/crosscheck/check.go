@@ -28,7 +28,8 @@ type Problem struct {
 	Suggestion string
 	// Unless is a clause that may be true of the running cluster, and would make the Rule void.
 	Unless string
-	// Subject tells it from the other problems of its object. It holds no position in a list, and no name of the object itself.
+	// Subject tells it from the other problems of its object. It holds no position in a list, and
+	// no name of the object itself.
 	Subject string
 	// Other is the object that it does not fit, or the one that was probably meant. It may be nil.
 	Other *unstructured.Unstructured
@@ -38,8 +39,8 @@ type Problem struct {
 	Effect string
 	// Key is the key that Other does not have, if that is the problem.
 	Key string
-	// Unproven says that nothing shows the absence to be a mistake. Report it only with evidence of your own. Other then has at most
-	// a similar name, or other ports.
+	// Unproven says that nothing shows the absence to be a mistake. Report it only with evidence of
+	// your own. Other then has at most a similar name, or other ports.
 	Unproven bool
 	// Gap may have the object that resolves it. Only Input.Hidden gets such a problem.
 	Gap *references.Gap
@@ -74,13 +75,16 @@ func (c *Cluster) Check(u *unstructured.Unstructured) []Problem {
 	if n == nil || unknown(n.id.Namespace) {
 		return nil
 	}
+
 	var out []Problem
 	for _, check := range []func(*node) []Problem{
 		c.missingNamespace, c.references, c.subPaths, c.runsAsRoot, c.singleWriter, c.limitRanges, c.quotas, c.quotaTotals,
 		c.service, c.parents, c.grants, c.monitor, c.budget, scaleTargetKind,
 	} {
 		for _, p := range check(n) {
-			repeated := slices.ContainsFunc(out, func(old Problem) bool { return old.Code == p.Code && old.Subject == p.Subject })
+			repeated := slices.ContainsFunc(out, func(old Problem) bool {
+				return old.Code == p.Code && old.Subject == p.Subject
+			})
 			switch p.Object = u; {
 			case p.Gap != nil && c.input.Hidden != nil:
 				c.input.Hidden(p)
@@ -89,6 +93,7 @@ func (c *Cluster) Check(u *unstructured.Unstructured) []Problem {
 			}
 		}
 	}
+
 	return out
 }
 
@@ -156,7 +161,8 @@ func choose(wrong string, names []string, otherwise string) (remedy, suggestion 
 func nearest(wrong string, names []string) string {
 	names = slices.Sorted(slices.Values(names))
 	for most := 1; most <= min(references.MaxEdits, len(wrong)/3) && !isNumber(wrong); most++ {
-		if i := slices.IndexFunc(names, func(name string) bool { return references.Edits(wrong, name) <= most }); i >= 0 {
+		i := slices.IndexFunc(names, func(name string) bool { return references.Edits(wrong, name) <= most })
+		if i >= 0 {
 			return names[i]
 		}
 	}

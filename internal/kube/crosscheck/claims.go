@@ -17,26 +17,32 @@ func (c *Cluster) singleWriter(n *node) []Problem {
 	if !known {
 		return nil
 	}
+
 	for _, need := range n.needs {
 		if need.Kind != "PersistentVolumeClaim" {
 			continue
 		}
+
 		claims := c.written(need.ID)
 		if len(claims) == 0 {
 			continue
 		}
+
 		modes, _ := claims[0].at("spec", "accessModes").([]any)
 		if len(modes) != 1 {
 			continue
 		}
-		onePod, oneNode := modes[0] == "ReadWriteOncePod", modes[0] == "ReadWriteOnce"
+
+		onePod := modes[0] == "ReadWriteOncePod"
+		oneNode := modes[0] == "ReadWriteOnce"
 		var effect string
 		unproven := false
 		remedy := "use the strategy Recreate"
 		var fixes []finding.Fix
 		switch {
 		case onePod && replicas > 1:
-			effect, remedy = fmt.Sprintf("only one of the %d pods can start", replicas), "run one replica"
+			effect = fmt.Sprintf("only one of the %d pods can start", replicas)
+			remedy = "run one replica"
 			fixes = []finding.Fix{{Do: "give each pod a claim of its own"}}
 		case !keepsOldPods(n, replicas):
 			continue
@@ -48,11 +54,19 @@ func (c *Cluster) singleWriter(n *node) []Problem {
 		default:
 			continue
 		}
+
 		return []Problem{{
-			Code: finding.RolloutBlocked, Path: need.Path, Subject: need.Name, Other: claims[0].Unstructured, Unproven: unproven,
-			Rule: fmt.Sprintf("names the %s claim %q, so %s", modes[0], need.Name, effect), Remedy: remedy, Fixes: fixes,
+			Code:     finding.RolloutBlocked,
+			Path:     need.Path,
+			Subject:  need.Name,
+			Other:    claims[0].Unstructured,
+			Unproven: unproven,
+			Rule:     fmt.Sprintf("names the %s claim %q, so %s", modes[0], need.Name, effect),
+			Remedy:   remedy,
+			Fixes:    fixes,
 		}}
 	}
+
 	return nil
 }
 
@@ -71,22 +85,31 @@ func keepsOldPods(n *node, replicas int) bool {
 
 func onOneNode(pod references.Pod) bool {
 	const hostname = "kubernetes.io/hostname"
-	affinity := []any{values.At(pod.Spec, "affinity", "nodeAffinity"), values.At(pod.Spec, "affinity", "podAffinity"), pod.Spec["nodeSelector"]}
+	affinity := []any{
+		values.At(pod.Spec, "affinity", "nodeAffinity"),
+		values.At(pod.Spec, "affinity", "podAffinity"),
+		pod.Spec["nodeSelector"],
+	}
 	return pod.Spec["nodeName"] != nil || values.AnyString(affinity, func(text string) bool {
-		return text == hostname || strings.HasPrefix(text, "feature.node.kubernetes.io/") // A device is often in one node only.
+		return text == hostname ||
+			strings.HasPrefix(text, "feature.node.kubernetes.io/") // A device is often in one node only.
 	})
 }
 
-// needsNoAttachment reports whether the volume of a claim is known to be a file share, or a local disk that keeps all its pods on one node.
+// needsNoAttachment reports whether the volume of a claim is known to be a file share, or a local
+// disk that keeps all its pods on one node.
 func (c *Cluster) needsNoAttachment(claim *node) bool {
-	return c.storageMentions(claim, "local hostpath nfs smb cephfs filesystem nodeaffinity") || unknown(strings.Join(c.storageOf(claim), " "))
+	return c.storageMentions(claim, "local hostpath nfs smb cephfs filesystem nodeaffinity") ||
+		unknown(strings.Join(c.storageOf(claim), " "))
 }
 
-// isNetworkDisk reports whether the volume of a claim moves between nodes. The files do not say how many nodes there are, and only such
-// storage suggests several.
+// isNetworkDisk reports whether the volume of a claim moves between nodes. The files do not say how
+// many nodes there are, and only such storage suggests several.
 func (c *Cluster) isNetworkDisk(claim *node) bool {
-	return c.storageMentions(claim,
-		"longhorn rbd block iscsi linstor piraeus mayastor portworx vsphere cinder hcloud ebs.csi aws-ebs gp2 gp3 pd.csi gce-pd -rwo disk.csi managed-")
+	return c.storageMentions(
+		claim,
+		"longhorn rbd block iscsi linstor piraeus mayastor portworx vsphere cinder hcloud ebs.csi aws-ebs gp2 gp3 pd.csi gce-pd -rwo disk.csi managed-",
+	)
 }
 
 func (c *Cluster) storageMentions(claim *node, words string) bool {
@@ -96,14 +119,21 @@ func (c *Cluster) storageMentions(claim *node, words string) bool {
 
 // storageOf returns the names that say what kind of storage a claim has: those of its class, provisioner and driver.
 func (c *Cluster) storageOf(claim *node) []string {
-	class, cluster := references.Text(claim.at("spec", "storageClassName")), c.in("")
+	class := references.Text(claim.at("spec", "storageClassName"))
+	cluster := c.in("")
 	names := []string{class}
 	for _, n := range cluster.byKind["StorageClass.storage.k8s.io"] {
-		byDefault := class == "" && n.at("metadata", "annotations", "storageclass.kubernetes.io/is-default-class") == "true"
+		byDefault := class == "" &&
+			n.at("metadata", "annotations", "storageclass.kubernetes.io/is-default-class") == "true"
 		if n.id.Name == class || byDefault {
-			names = append(names, references.Text(n.at("provisioner")), references.Text(n.at("parameters", "dataLocality")))
+			names = append(
+				names,
+				references.Text(n.at("provisioner")),
+				references.Text(n.at("parameters", "dataLocality")),
+			)
 		}
 	}
+
 	wanted := claim.at("spec", "volumeName")
 	for _, volume := range cluster.byKind["PersistentVolume"] {
 		byClass := wanted == nil && class != "" && volume.at("spec", "storageClassName") == class
@@ -117,5 +147,6 @@ func (c *Cluster) storageOf(claim *node) []string {
 		}
 		names = append(names, references.Text(volume.at("spec", "csi", "driver")))
 	}
+
 	return names
 }

@@ -23,7 +23,8 @@ type Object struct {
 	Namespaced bool
 	// NamespaceAssumed says that neither the object nor a known applier names the Namespace.
 	NamespaceAssumed bool
-	// Group is equal for objects that are written or applied together, and Scope for those that certainly go to one cluster.
+	// Group is equal for objects that are written or applied together, and Scope for those that
+	// certainly go to one cluster.
 	Group, Scope string
 	// Creates is the namespace that its applier creates, if any.
 	Creates string
@@ -40,10 +41,11 @@ type Input struct {
 	Before *Cluster
 	// Hidden, unless it is nil, is called with each problem that a gap may resolve. Calls may be concurrent.
 	Hidden func(Problem)
-	// MadeElsewhere, unless it is nil, reports whether another tool makes an object of a kind and name, for this cluster or another.
+	// MadeElsewhere, unless it is nil, reports whether another tool makes an object of a kind and
+	// name, for this cluster or another.
 	MadeElsewhere func(kind, name string) bool
-	// Complete says that the Objects and Gaps are all that the files have, not just one release. Whole says also that the files describe
-	// a whole cluster.
+	// Complete says that the Objects and Gaps are all that the files have, not just one release.
+	// Whole says also that the files describe a whole cluster.
 	Complete, Whole bool
 }
 
@@ -99,8 +101,13 @@ func New(input Input) *Cluster {
 }
 
 func newNode(table *references.Table, o Object) *node {
-	n := &node{Object: o, id: references.IDOf(o.Unstructured, o.Namespace), needs: table.Needs(o.Unstructured, o.Namespace)}
-	if n.pod, _ = references.PodOf(o.Unstructured); n.pod.Spec != nil {
+	n := &node{
+		Object: o,
+		id:     references.IDOf(o.Unstructured, o.Namespace),
+		needs:  table.Needs(o.Unstructured, o.Namespace),
+	}
+	n.pod, _ = references.PodOf(o.Unstructured)
+	if n.pod.Spec != nil {
 		n.labels = n.pod.Labels
 	} else if n.is("Service") || n.is("Namespace") {
 		n.labels = references.Labels(n.at("metadata", "labels"))
@@ -110,8 +117,12 @@ func newNode(table *references.Table, o Object) *node {
 
 func newCluster(input Input, nodes []*node) *Cluster {
 	c := &Cluster{
-		input: input, nodes: make(map[*unstructured.Unstructured]*node, len(nodes)), index: input.Index, all: nodes,
-		spaces: map[string]*space{}, needed: map[object.ID]bool{},
+		input:  input,
+		nodes:  make(map[*unstructured.Unstructured]*node, len(nodes)),
+		index:  input.Index,
+		all:    nodes,
+		spaces: map[string]*space{},
+		needed: map[object.ID]bool{},
 	}
 	c.namespaces = sync.OnceValue(c.missingNamespaces)
 	c.outside = sync.OnceValue(c.findOutside)
@@ -121,10 +132,12 @@ func newCluster(input Input, nodes []*node) *Cluster {
 			c.index.Add(n.Unstructured, n.Namespace)
 		}
 	}
+
 	c.addSpace("")
 	for _, n := range nodes {
 		c.add(n)
 	}
+
 	return c
 }
 
@@ -139,6 +152,7 @@ func (c *Cluster) add(n *node) {
 			s.scalers[need.ID] = n
 		}
 	}
+
 	switch {
 	case n.pod.Spec != nil:
 		s.pods.add(n)
@@ -185,29 +199,44 @@ func (c *Cluster) written(id object.ID) []*node {
 	return out
 }
 
-// Replacing returns the part of the cluster that matters to some of its problems, with other objects in place of those of a release.
+// Replacing returns the part of the cluster that matters to some of its problems, with other
+// objects in place of those of a release.
 func (c *Cluster) Replacing(problems []Problem, old, with []*unstructured.Unstructured, namespace string) *Cluster {
-	like, gone, spaces := c.nodes[problems[0].Object].Object, map[*unstructured.Unstructured]bool{}, []string{"", namespace}
+	like := c.nodes[problems[0].Object].Object
+	gone := map[*unstructured.Unstructured]bool{}
+	spaces := []string{"", namespace}
 	for _, u := range old {
 		gone[u] = true
 	}
+
 	for _, p := range problems {
 		spaces = append(spaces, c.nodes[p.Object].id.Namespace, p.Missing.Namespace)
 		if other := c.nodes[p.Other]; other != nil {
 			spaces = append(spaces, other.id.Namespace)
 		}
 	}
+
 	slices.Sort(spaces)
 	var nodes []*node
 	for _, name := range slices.Compact(spaces) {
-		nodes = append(nodes, slices.DeleteFunc(slices.Clone(c.in(name).all), func(n *node) bool { return gone[n.Unstructured] })...)
+		nodes = append(nodes, slices.DeleteFunc(slices.Clone(c.in(name).all), func(n *node) bool {
+			return gone[n.Unstructured]
+		})...)
 	}
+
 	for _, u := range with {
-		o := Object{Unstructured: u, Namespace: references.IDOf(u, namespace).Namespace, Group: like.Group, Scope: like.Scope}
+		o := Object{
+			Unstructured: u,
+			Namespace:    references.IDOf(u, namespace).Namespace,
+			Group:        like.Group,
+			Scope:        like.Scope,
+		}
 		nodes = append(nodes, newNode(c.input.Table, o))
 	}
+
 	input := c.input
-	input.Index, input.Hidden = nil, nil
+	input.Index = nil
+	input.Hidden = nil
 	part := newCluster(input, nodes)
 	part.outside = c.outside
 	return part

@@ -9,7 +9,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 )
 
-// absence is a reference to an object that nothing is known to provide. Its methods decide which object shows that to be a mistake.
+// absence is a reference to an object that nothing is known to provide. Its methods decide which
+// object shows that to be a mistake.
 type absence struct {
 	*Cluster
 	from *node
@@ -18,10 +19,12 @@ type absence struct {
 
 // shownBy reports whether an object is evidence, given who uses it and what else may explain the absence.
 func (a absence) shownBy(m references.Match) bool {
-	by, covered := a.nodes[m.By], a.index.Has(a.need.ID)
+	by := a.nodes[m.By]
+	covered := a.index.Has(a.need.ID)
 	if by == nil || by == a.from {
 		return false
 	}
+
 	together := by.Group == a.from.Group
 	switch m.Evidence {
 	case references.OnRequest, references.Hash:
@@ -34,7 +37,9 @@ func (a absence) shownBy(m references.Match) bool {
 		ofAnother := m.Kind == "PersistentVolumeClaim" || m.Kind == "PersistentVolume"
 		if references.IsData(m.Kind) {
 			_, used := a.needed[m.ID]
-			usedElsewhere := used && !slices.ContainsFunc(a.from.needs, func(need references.Need) bool { return need.ID == m.ID })
+			usedElsewhere := used && !slices.ContainsFunc(a.from.needs, func(need references.Need) bool {
+				return need.ID == m.ID
+			})
 			ofAnother = usedElsewhere || !together
 		}
 		couldBeShared := !ofAnother && !covered
@@ -59,10 +64,12 @@ func (a absence) shownBy(m references.Match) bool {
 	case references.Similar:
 		return a.unexplained() && !a.outside()[m.GroupKind] && a.unused(m) && a.couldServe(m)
 	}
+
 	return false
 }
 
-// isSpelledRight reports whether the missing name is known from elsewhere, so that its likeness to another one is chance.
+// isSpelledRight reports whether the missing name is known from elsewhere, so that its likeness to
+// another one is chance.
 func (a absence) isSpelledRight(m references.Match) bool {
 	if a.input.MadeElsewhere != nil && a.input.MadeElsewhere(a.need.Kind, a.need.Name) {
 		return true
@@ -72,7 +79,8 @@ func (a absence) isSpelledRight(m references.Match) bool {
 
 // unexplained reports whether nothing but a mistake or a gap is likely to explain the absence.
 func (a absence) unexplained() bool {
-	return !a.index.Has(a.need.ID) && !references.ComesWithCluster(a.need.Kind) && !a.mayBeMade() && !a.namedAfterOperated()
+	return !a.index.Has(a.need.ID) && !references.ComesWithCluster(a.need.Kind) && !a.mayBeMade() &&
+		!a.namedAfterOperated()
 }
 
 // mayExist reports whether something other than a gap may provide the object after all.
@@ -83,8 +91,8 @@ func (a absence) mayExist() bool {
 	return (a.mayBeMade() || a.namedAfterOperated()) && !a.wasOnlyUsed()
 }
 
-// wasOnlyUsed reports whether the base of a change had the object beside the Job or operator that seems to make it. One without data
-// may have been there to be filled.
+// wasOnlyUsed reports whether the base of a change had the object beside the Job or operator that
+// seems to make it. One without data may have been there to be filled.
 func (a absence) wasOnlyUsed() bool {
 	if a.input.Before == nil {
 		return false
@@ -120,7 +128,7 @@ func (a absence) mayBeMade() bool {
 	promised := a.in(a.need.Namespace).promised()
 	// A script that makes a certificate stores its CA as "${name}-ca", as GitLab's does.
 	certificate, isCA := strings.CutSuffix(a.need.Name, "-tls-ca")
-	return promised[a.need.Name] || isCA && a.need.Kind == "Secret" && promised[certificate+"-tls"]
+	return promised[a.need.Name] || (isCA && a.need.Kind == "Secret" && promised[certificate+"-tls"])
 }
 
 // namedAfterOperated reports whether the name is derived from that of an unknown operator's resource.
@@ -137,29 +145,36 @@ func (a absence) namedAfterOperated() bool {
 	})
 }
 
-// belongsToOperator reports whether the name starts with that of an unknown operator's resource, and the similar one does not.
+// belongsToOperator reports whether the name starts with that of an unknown operator's resource,
+// and the similar one does not.
 func (a absence) belongsToOperator(m references.Match) bool {
 	return slices.ContainsFunc(a.in(a.need.Namespace).operated, func(n *node) bool {
 		isDerived := func(name string) bool { return strings.HasPrefix(name+"-", n.id.Name+"-") }
-		return n != a.from && !a.input.Table.HasProviders(n.id.GroupKind) && isDerived(a.need.Name) && !isDerived(m.Name)
+		return n != a.from && !a.input.Table.HasProviders(n.id.GroupKind) && isDerived(a.need.Name) &&
+			!isDerived(m.Name)
 	})
 }
 
 // findOutside returns the kinds of which the files leave out so many that another name beside a reference says nothing.
 func (c *Cluster) findOutside() map[schema.GroupKind]bool {
 	const fewest, share = 4, 5
-	all, missing, out := map[schema.GroupKind]int{}, map[schema.GroupKind]int{}, map[schema.GroupKind]bool{}
+	all := map[schema.GroupKind]int{}
+	missing := map[schema.GroupKind]int{}
+	out := map[schema.GroupKind]bool{}
 	for id, required := range c.needed {
 		if !required || unknown(id.Name+id.Namespace) || !references.IsData(id.Kind) {
 			continue
 		}
-		if all[id.GroupKind]++; !c.index.Has(id) {
+		all[id.GroupKind]++
+		if !c.index.Has(id) {
 			missing[id.GroupKind]++
 		}
 	}
+
 	for kind, count := range missing {
 		out[kind] = count >= fewest && count*share >= all[kind]
 	}
+
 	return out
 }
 
@@ -176,7 +191,9 @@ func (a absence) unused(m references.Match) bool {
 	}
 	byOperator := !m.Itself && references.MayMakeObjects(m.By.GroupVersionKind().GroupKind())
 	collected := references.IsData(m.Kind) && references.FoundByLabel(m.By)
-	inValues := a.input.Gaps.First(func(g *references.Gap) bool { return g.Reaches(m.Namespace) && g.Mentions[m.Name] }) != nil
+	inValues := a.input.Gaps.First(func(g *references.Gap) bool {
+		return g.Reaches(m.Namespace) && g.Mentions[m.Name]
+	}) != nil
 	return !byOperator && !collected && !inValues && !a.in(m.Namespace).mentioned()[m.Name]
 }
 
@@ -188,7 +205,12 @@ func (a absence) couldServe(m references.Match) bool {
 		need.Keys = []references.Field{{Value: ".dockerconfigjson"}}
 	case references.NoCertificate:
 		need.Keys = []references.Field{{Value: "tls.crt"}}
-	case references.PodsWait, references.ClaimWaits, references.NoTraffic, references.NotServed, references.NoEffect, references.NotReady:
+	case references.PodsWait,
+		references.ClaimWaits,
+		references.NoTraffic,
+		references.NotServed,
+		references.NoEffect,
+		references.NotReady:
 		if slices.Contains(m.Keys, ".dockerconfigjson") && len(need.Keys) == 0 {
 			return false
 		}

@@ -48,7 +48,8 @@ func (a amounts) orElse(others ...amounts) amounts {
 }
 
 func (a amounts) add(name string, quantity resource.Quantity, times int) {
-	sum, part := a[name].DeepCopy(), quantity.DeepCopy()
+	sum := a[name].DeepCopy()
+	part := quantity.DeepCopy()
 	part.Mul(int64(times))
 	sum.Add(part)
 	a[name] = sum
@@ -79,12 +80,16 @@ const maxRanges = 16
 // rulesOf returns the objects of a kind that govern the namespace of an object.
 func (c *Cluster) rulesOf(n *node, kind string) []*node {
 	all := c.in(n.id.Namespace).byKind[kind]
-	return slices.DeleteFunc(slices.Clone(all[:min(len(all), maxRanges)]), func(rule *node) bool { return rule.Scope != n.Scope })
+	return slices.DeleteFunc(slices.Clone(all[:min(len(all), maxRanges)]), func(rule *node) bool {
+		return rule.Scope != n.Scope
+	})
 }
 
-// containers returns those of a pod with the defaults of Kubernetes and of the LimitRanges, and nothing if an amount is not known.
+// containers returns those of a pod with the defaults of Kubernetes and of the LimitRanges, and
+// nothing if an amount is not known.
 func (c *Cluster) containers(n *node) []sized {
-	defaultRequests, defaultLimits := amounts{}, amounts{}
+	defaultRequests := amounts{}
+	defaultLimits := amounts{}
 	for _, limitRange := range c.rulesOf(n, "LimitRange") {
 		if values.AnyString(limitRange.at("spec"), unknown) {
 			return nil
@@ -93,10 +98,15 @@ func (c *Cluster) containers(n *node) []sized {
 			if limit.text("type") == "Container" {
 				limits := readAmounts(limit.fields["default"]).orElse(readAmounts(limit.fields["max"]))
 				defaultLimits.orElse(limits)
-				defaultRequests.orElse(readAmounts(limit.fields["defaultRequest"]), limits, readAmounts(limit.fields["min"]))
+				defaultRequests.orElse(
+					readAmounts(limit.fields["defaultRequest"]),
+					limits,
+					readAmounts(limit.fields["min"]),
+				)
 			}
 		}
 	}
+
 	var out []sized
 	for _, container := range n.pod.Containers() {
 		written := container.Spec["resources"]
@@ -105,11 +115,15 @@ func (c *Cluster) containers(n *node) []sized {
 		}
 		limits := readAmounts(values.At(written, "limits"))
 		out = append(out, sized{
-			kind: "Container", name: fmt.Sprintf("container %q", values.StringAt(container.Spec, "name")), path: append(container.Path, "resources"),
-			requests: readAmounts(values.At(written, "requests")).orElse(limits, defaultRequests), limits: limits.orElse(defaultLimits),
+			kind:      "Container",
+			name:      fmt.Sprintf("container %q", values.StringAt(container.Spec, "name")),
+			path:      append(container.Path, "resources"),
+			requests:  readAmounts(values.At(written, "requests")).orElse(limits, defaultRequests),
+			limits:    limits.orElse(defaultLimits),
 			temporary: container.Init && container.Spec["restartPolicy"] != "Always",
 		})
 	}
+
 	return out
 }
 
@@ -131,6 +145,7 @@ func podOf(containers []sized) sized {
 			}
 		}
 	}
+
 	return pod
 }
 
@@ -140,15 +155,23 @@ func claimsOf(n *node) []sized {
 	if n.is("PersistentVolumeClaim") {
 		paths = append(paths, values.Path{"spec", "resources"})
 	}
+
 	for _, template := range n.items("spec", "volumeClaimTemplates") {
 		if n.is("StatefulSet.apps") {
 			paths = append(paths, template.at("spec", "resources"))
 		}
 	}
+
 	out := make([]sized, len(paths))
 	for i, path := range paths {
-		out[i] = sized{kind: "PersistentVolumeClaim", name: "the claim", path: path, requests: readAmounts(values.At(n.at(path...), "requests"))}
+		out[i] = sized{
+			kind:     "PersistentVolumeClaim",
+			name:     "the claim",
+			path:     path,
+			requests: readAmounts(values.At(n.at(path...), "requests")),
+		}
 	}
+
 	return out
 }
 
@@ -158,50 +181,74 @@ func (c *Cluster) limitRanges(n *node) []Problem {
 	if len(ranges) == 0 {
 		return nil
 	}
+
 	parts := c.containers(n)
 	if len(parts) > 0 {
 		parts = append(parts, podOf(parts))
 	}
+
 	var out []Problem
 	for _, part := range slices.Concat(parts, claimsOf(n)) {
 		for _, limitRange := range ranges {
 			limits := limitRange.items("spec", "limits")
 			for _, limit := range limits[:min(len(limits), maxRanges)] {
 				if p, broken := part.against(limit, n); broken && limit.text("type") == part.kind {
-					p.Code, p.Subject, p.Other = finding.QuotaViolated, limitRange.id.Name+" "+part.name, limitRange.Unstructured
+					p.Code = finding.QuotaViolated
+					p.Subject = limitRange.id.Name + " " + part.name
+					p.Other = limitRange.Unstructured
 					p.Rule = fmt.Sprintf("%s of %s, so %s is refused", p.Rule, limitRange, part.name)
 					out = append(out, p)
 				}
 			}
 		}
 	}
+
 	return out
 }
 
 // against returns the first bound of an item of a LimitRange that is broken.
 func (s sized) against(limit item, n *node) (Problem, bool) {
-	least, most, ratios := readAmounts(limit.fields["min"]), readAmounts(limit.fields["max"]), readAmounts(limit.fields["maxLimitRequestRatio"])
+	least := readAmounts(limit.fields["min"])
+	most := readAmounts(limit.fields["max"])
+	ratios := readAmounts(limit.fields["maxLimitRequestRatio"])
 	at := func(field, name string) values.Path { return slices.Concat(s.path, []string{field, name}) }
 	for _, name := range slices.Sorted(maps.Keys(amounts{}.orElse(s.requests, s.limits))) {
-		request, bound := s.requests[name], s.limits[name]
+		request := s.requests[name]
+		bound := s.limits[name]
 		ratio, hasRatio := ratios[name]
 		switch {
 		case s.limits.exceeds(most, name):
-			return Problem{Path: at("limits", name), Rule: "gives " + s.limits.text(name) + ", above the maximum " + most.text(name), Remedy: "lower it"}, true
+			return Problem{
+				Path:   at("limits", name),
+				Rule:   "gives " + s.limits.text(name) + ", above the maximum " + most.text(name),
+				Remedy: "lower it",
+			}, true
 		case s.requests.exceeds(most, name):
-			return Problem{Path: at("requests", name), Rule: "gives " + s.requests.text(name) + ", above the maximum " + most.text(name), Remedy: "lower it"}, true
+			return Problem{
+				Path:   at("requests", name),
+				Rule:   "gives " + s.requests.text(name) + ", above the maximum " + most.text(name),
+				Remedy: "lower it",
+			}, true
 		case least.exceeds(s.requests, name):
-			return Problem{Path: at("requests", name), Rule: "gives " + s.requests.text(name) + ", below the minimum " + least.text(name), Remedy: "raise it"}, true
+			return Problem{
+				Path:   at("requests", name),
+				Rule:   "gives " + s.requests.text(name) + ", below the minimum " + least.text(name),
+				Remedy: "raise it",
+			}, true
 		case s.kind == "Container" && s.requests.exceeds(s.limits, name) && n.at(at("limits", name)...) == nil:
 			return Problem{
-				Path: at("requests", name), Rule: "gives " + s.requests.text(name) + ", above the default limit " + s.limits.text(name), Remedy: "set a limit too",
+				Path:   at("requests", name),
+				Rule:   "gives " + s.requests.text(name) + ", above the default limit " + s.limits.text(name),
+				Remedy: "set a limit too",
 			}, true
 		case hasRatio && float64(bound.MilliValue())*1000 > float64(request.MilliValue())*float64(ratio.MilliValue()):
 			return Problem{
-				Path: at("limits", name), Rule: "is more than " + ratios.text(name) + " times the request, the maxLimitRequestRatio",
+				Path:   at("limits", name),
+				Rule:   "is more than " + ratios.text(name) + " times the request, the maxLimitRequestRatio",
 				Remedy: "raise the request or lower the limit",
 			}, true
 		}
 	}
+
 	return Problem{}, false
 }

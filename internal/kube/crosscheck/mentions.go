@@ -9,7 +9,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// findMentioned returns the words of the places, besides the known references, that may name an object in order to use it.
+// findMentioned returns the words of the places, besides the known references, that may name an
+// object in order to use it.
 func (s *space) findMentioned(table *references.Table) references.Mentions {
 	words := references.Mentions{}
 	for _, n := range s.all {
@@ -24,10 +25,12 @@ func (s *space) findMentioned(table *references.Table) references.Mentions {
 			maps.Copy(words, own)
 		}
 	}
+
 	return words
 }
 
-// findPromised returns the words of the places that may name an object in order to create it: Jobs, and resources of unknown operators.
+// findPromised returns the words of the places that may name an object in order to create it: Jobs,
+// and resources of unknown operators.
 func (s *space) findPromised(table *references.Table) references.Mentions {
 	words := references.Mentions{}
 	for _, n := range s.operated {
@@ -35,17 +38,22 @@ func (s *space) findPromised(table *references.Table) references.Mentions {
 			words.Add(n.at("spec"))
 		}
 	}
+
 	for _, n := range slices.Concat(s.byKind["Job.batch"], s.byKind["CronJob.batch"]) {
 		addArguments(words, n.pod)
 		s.addScripts(words, n)
 	}
+
 	for _, role := range s.byKind["Role.rbac.authorization.k8s.io"] {
 		for _, rule := range role.items("rules") {
-			if values.AnyString(rule.fields["verbs"], func(verb string) bool { return verb == "create" || verb == "update" || verb == "patch" }) {
+			if values.AnyString(rule.fields["verbs"], func(verb string) bool {
+				return verb == "create" || verb == "update" || verb == "patch"
+			}) {
 				words.Add(rule.fields["resourceNames"])
 			}
 		}
 	}
+
 	return words
 }
 
@@ -56,7 +64,9 @@ func (s *space) addScripts(words references.Mentions, job *node) {
 			continue
 		}
 		for _, n := range s.byKind["ConfigMap"] {
-			if n.id == need.ID && values.AnyString(n.at("data"), func(text string) bool { return strings.Contains(text, "create secret") }) {
+			if n.id == need.ID && values.AnyString(n.at("data"), func(text string) bool {
+				return strings.Contains(text, "create secret")
+			}) {
 				words.Add(n.at("data"))
 			}
 		}

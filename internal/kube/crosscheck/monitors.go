@@ -16,23 +16,33 @@ func (c *Cluster) monitor(n *node) []Problem {
 	if !ofPods && !n.is("ServiceMonitor.monitoring.coreos.com") {
 		return nil
 	}
+
 	s, known := readSelector(n.Object.Object, true, "spec", "selector")
 	namespaces := c.monitoredNamespaces(n)
 	if !known || slices.ContainsFunc(namespaces, unknown) {
 		return nil
 	}
-	what, endpoints, index := "Service", "endpoints", func(in *space) *labelIndex { return &in.services }
+
+	what := "Service"
+	endpoints := "endpoints"
+	index := func(in *space) *labelIndex { return &in.services }
 	if ofPods {
 		what, endpoints, index = "pod", "podMetricsEndpoints", func(in *space) *labelIndex { return &in.pods }
 	}
+
 	var targets, all []*node
 	var release *references.Gap
 	operated := false
 	for _, namespace := range namespaces {
 		in := c.in(namespace)
-		targets, all = append(targets, index(in).find(s)...), append(all, index(in).all[:min(len(index(in).all), maxCompared)]...)
+		targets, all = append(
+			targets,
+			index(in).find(s)...), append(
+			all,
+			index(in).all[:min(len(index(in).all), maxCompared)]...)
 		release, operated = cmp.Or(release, c.releaseNamedBy(s, namespace)), operated || mayBeOperated(s, in)
 	}
+
 	if len(targets) > 0 {
 		if operated {
 			return nil
@@ -41,15 +51,21 @@ func (c *Cluster) monitor(n *node) []Problem {
 	}
 	if own := index(c.in(n.id.Namespace)).find(s); len(own) > 0 && own[0].Group == n.Group && len(s.labels) > 0 {
 		return []Problem{{
-			Code: finding.SelectorUnmatched, Path: []string{"spec", "namespaceSelector", "matchNames", "0"}, Subject: what, Other: own[0].Unstructured,
-			Rule:   fmt.Sprintf("is %q, where the selector matches no %s, so nothing is scraped", namespaces[0], what),
-			Remedy: fmt.Sprintf("correct the namespace: %s is in namespace %q", own[0], n.id.Namespace),
+			Code:    finding.SelectorUnmatched,
+			Path:    []string{"spec", "namespaceSelector", "matchNames", "0"},
+			Subject: what,
+			Other:   own[0].Unstructured,
+			Rule:    fmt.Sprintf("is %q, where the selector matches no %s, so nothing is scraped", namespaces[0], what),
+			Remedy:  fmt.Sprintf("correct the namespace: %s is in namespace %q", own[0], n.id.Namespace),
 		}}
 	}
 	if found := c.unmatched(n, s, all, what, "nothing is scraped"); len(found) > 0 || operated {
 		return found
 	}
-	manifests := c.input.Gaps.First(func(g *references.Gap) bool { return !g.IsRelease() && slices.ContainsFunc(namespaces, g.Reaches) })
+
+	manifests := c.input.Gaps.First(func(g *references.Gap) bool {
+		return !g.IsRelease() && slices.ContainsFunc(namespaces, g.Reaches)
+	})
 	return behind(cmp.Or(release, manifests), c.targetElsewhere(n, s, what, index))
 }
 
@@ -73,17 +89,22 @@ func (c *Cluster) targetElsewhere(n *node, s selector, what string, index func(*
 	if len(s.labels) == 0 || !c.input.Complete {
 		return nil
 	}
+
 	for _, namespace := range slices.Sorted(maps.Keys(c.spaces)) {
 		for _, target := range index(c.spaces[namespace]).find(s) {
 			if target.Group == n.Group && !unknown(namespace) {
 				return []Problem{{
-					Code: finding.SelectorUnmatched, Path: []string{"spec", "namespaceSelector"}, Subject: what, Other: target.Unstructured,
-					Rule:   fmt.Sprintf("leaves out namespace %q of %s, so nothing is scraped", namespace, target),
-					Remedy: "add it to matchNames",
+					Code:    finding.SelectorUnmatched,
+					Path:    []string{"spec", "namespaceSelector"},
+					Subject: what,
+					Other:   target.Unstructured,
+					Rule:    fmt.Sprintf("leaves out namespace %q of %s, so nothing is scraped", namespace, target),
+					Remedy:  "add it to matchNames",
 				}}
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -96,23 +117,37 @@ func missingEndpoints(endpoints []item, targets []*node, ofPods bool) []Problem 
 			}
 		}
 	}
+
 	var out []Problem
 	for _, endpoint := range endpoints {
 		port := endpoint.text("port")
-		if port == "" || unknown(port) || ofSidecar(port) || slices.ContainsFunc(names, func(name string) bool { return name == port || unknown(name) }) {
+		if port == "" || unknown(port) || ofSidecar(port) || slices.ContainsFunc(names, func(name string) bool {
+			return name == port || unknown(name)
+		}) {
 			continue
 		}
+
 		remedy, suggestion := choose(port, names, "give the port a name")
 		if isNumber(port) {
-			remedy, suggestion = "this field takes the name of a port, so "+remedy, ""
+			remedy = "this field takes the name of a port, so " + remedy
+			suggestion = ""
 		}
 		if len(out) < maxProblems {
 			out = append(out, Problem{
-				Code: finding.ReferenceMissing, Path: endpoint.at("port"), Subject: "port " + port, Other: targets[0].Unstructured,
-				Rule:   fmt.Sprintf("names port %q, which %s does not have, so it is not scraped", port, targets[0]),
-				Remedy: remedy, Suggestion: suggestion,
+				Code:    finding.ReferenceMissing,
+				Path:    endpoint.at("port"),
+				Subject: "port " + port,
+				Other:   targets[0].Unstructured,
+				Rule: fmt.Sprintf(
+					"names port %q, which %s does not have, so it is not scraped",
+					port,
+					targets[0],
+				),
+				Remedy:     remedy,
+				Suggestion: suggestion,
 			})
 		}
 	}
+
 	return out
 }

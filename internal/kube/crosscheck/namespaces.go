@@ -10,7 +10,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// createdPerMissing is how many namespaces the files must create for each that they do not, to show that they are meant to create all.
+// createdPerMissing is how many namespaces the files must create for each that they do not, to show
+// that they are meant to create all.
 const createdPerMissing = 4
 
 func (c *Cluster) missingNamespace(n *node) []Problem {
@@ -23,7 +24,9 @@ func (c *Cluster) missingNamespace(n *node) []Problem {
 // missingNamespaces finds the namespaces that get objects and that nothing creates.
 func (c *Cluster) missingNamespaces() map[*node]Problem {
 	type place struct{ namespace, group string }
-	used, seen, missing := map[string]bool{}, map[place]bool{}, map[string]bool{}
+	used := map[string]bool{}
+	seen := map[place]bool{}
+	missing := map[string]bool{}
 	var firsts []*node
 	for _, n := range c.all {
 		at := place{n.id.Namespace, n.Group}
@@ -32,14 +35,18 @@ func (c *Cluster) missingNamespaces() map[*node]Problem {
 		}
 		seen[at], used[at.namespace] = true, true
 		// Argo CD runs before it applies anything.
-		if !c.Has(references.Namespace(at.namespace)) && len(c.in(at.namespace).byKind[string(argocd.KindApplication)]) == 0 {
-			firsts, missing[at.namespace] = append(firsts, n), true
+		if !c.Has(references.Namespace(at.namespace)) &&
+			len(c.in(at.namespace).byKind[string(argocd.KindApplication)]) == 0 {
+			firsts = append(firsts, n)
+			missing[at.namespace] = true
 		}
 	}
+
 	names := map[string]bool{}
 	for _, namespace := range c.index.In(references.Namespace("").GroupKind, "") {
 		names[namespace.Name] = true
 	}
+
 	createsMost := len(missing)*createdPerMissing <= len(names)
 	createsOthers := len(missing) == 1 && len(names) > 0
 	createsEnough := createsMost || createsOthers
@@ -48,13 +55,22 @@ func (c *Cluster) missingNamespaces() map[*node]Problem {
 	for _, n := range firsts {
 		wanted := references.Namespace(n.id.Namespace)
 		p := Problem{
-			Code: finding.NamespaceMissing, Path: values.Path{"metadata", "namespace"}, Subject: wanted.Name, Missing: wanted,
-			Rule: fmt.Sprintf("is %q, but no file creates that Namespace, so applying fails unless the cluster has it", wanted.Name),
+			Code:    finding.NamespaceMissing,
+			Path:    values.Path{"metadata", "namespace"},
+			Subject: wanted.Name,
+			Missing: wanted,
+			Rule: fmt.Sprintf(
+				"is %q, but no file creates that Namespace, so applying fails unless the cluster has it",
+				wanted.Name,
+			),
 		}
-		meant, misspelled := c.index.Meant(wanted, func(m references.Match) bool { return m.Evidence == references.OneLetter })
+		meant, misspelled := c.index.Meant(wanted, func(m references.Match) bool {
+			return m.Evidence == references.OneLetter
+		})
 		if !misspelled {
 			p.Gap = c.input.Gaps.Hiding(wanted, 0)
 		}
+
 		switch {
 		case misspelled:
 			p.Remedy, p.Suggestion = meant.Hint(), meant.Suggestion()
@@ -62,19 +78,24 @@ func (c *Cluster) missingNamespaces() map[*node]Problem {
 			continue
 		case n.Creates != "" && !used[n.Creates] && !unknown(n.Creates):
 			p.Remedy = fmt.Sprintf("check the name: the release or Application creates Namespace %q instead", n.Creates)
-		case createsAll, c.input.Whole && p.Gap != nil && !p.Gap.IsRelease(): // The manifests of the gap may create the others too.
+		case createsAll,
+			c.input.Whole && p.Gap != nil && !p.Gap.IsRelease(): // The manifests of the gap may create the others too.
 			p.Remedy = "add a Namespace"
 			p.Fixes = []finding.Fix{{Do: "declare it under providers in .portcullis.yaml"}}
 		default:
 			continue
 		}
+
 		out[n] = p
 	}
+
 	return out
 }
 
 // mayCreateNamespace reports whether an unknown operator's resource has to do with a namespace.
 func (c *Cluster) mayCreateNamespace(namespace string) bool {
 	s := c.in("")
-	return s.promised()[namespace] || slices.ContainsFunc(s.operated, func(n *node) bool { return n.id.Name == namespace })
+	return s.promised()[namespace] || slices.ContainsFunc(s.operated, func(n *node) bool {
+		return n.id.Name == namespace
+	})
 }

@@ -23,6 +23,7 @@ func sidePurposes(names ...string) []string {
 			out = append(out, synonyms[0])
 		}
 	}
+
 	return out
 }
 
@@ -37,21 +38,27 @@ func isAmong(declared item, targets []string) bool {
 
 // fittingPorts returns those of some declared numbers that could take the traffic of a port of a Service.
 func (c *Cluster) fittingPorts(service *node, port item, pods []*node, numbers []string) []string {
-	wanted, taken := sidePurposes(port.text("name"), service.id.Name), c.targetsAfterElection(service, pods)
+	wanted := sidePurposes(port.text("name"), service.id.Name)
+	taken := c.targetsAfterElection(service, pods)
 	var out []string
 	for _, declared := range declaredPorts(pods) {
-		name, number := declared.text("name"), declared.text("containerPort")
+		name := declared.text("name")
+		number := declared.text("containerPort")
 		purposes := sidePurposes(name)
 		samePurpose := len(purposes) == 0 || overlap(purposes, wanted) || number == port.text("port")
-		sameProtocol := cmp.Or(declared.text("protocol"), "TCP") == cmp.Or(port.text("protocol"), "TCP") || unknown(port.text("protocol"))
-		if slices.Contains(numbers, number) && samePurpose && sameProtocol && !ofSidecar(number) && !isAmong(declared, taken) {
+		sameProtocol := cmp.Or(declared.text("protocol"), "TCP") == cmp.Or(port.text("protocol"), "TCP") ||
+			unknown(port.text("protocol"))
+		if slices.Contains(numbers, number) && samePurpose && sameProtocol && !ofSidecar(number) &&
+			!isAmong(declared, taken) {
 			out = append(out, number)
 		}
 	}
+
 	return slices.Compact(slices.Sorted(slices.Values(out)))
 }
 
-// targetsAfterElection returns the targets of the other Services that are named like a workload, and select a label that its pods set later.
+// targetsAfterElection returns the targets of the other Services that are named like a workload,
+// and select a label that its pods set later.
 func (c *Cluster) targetsAfterElection(service *node, pods []*node) []string {
 	var out []string
 	for _, other := range c.in(service.id.Namespace).services.all {
@@ -67,10 +74,13 @@ func (c *Cluster) targetsAfterElection(service *node, pods []*node) []string {
 	return out
 }
 
-// isIdle reports whether a port of a Service without endpoints has a side purpose that nothing asks for, while the Service reaches
-// every port that the pods do declare. Charts list the port of an exporter whether or not they run it.
+// isIdle reports whether a port of a Service without endpoints has a side purpose that nothing asks
+// for, while the Service reaches every port that the pods do declare. Charts list the port of an
+// exporter whether or not they run it.
 func (c *Cluster) isIdle(service *node, port item, pods []*node) bool {
-	purposes, targets, declared := sidePurposes(port.text("name"), targetOf(port)), targetsOf(service), declaredPorts(pods)
+	purposes := sidePurposes(port.text("name"), targetOf(port))
+	targets := targetsOf(service)
+	declared := declaredPorts(pods)
 	mayBeMeant := func(other item) bool {
 		return !isAmong(other, targets) || overlap(sidePurposes(other.text("name")), purposes)
 	}
@@ -80,8 +90,9 @@ func (c *Cluster) isIdle(service *node, port item, pods []*node) bool {
 	return !c.isUsed(service, port)
 }
 
-// isUnusedForMetrics reports whether a Service is named for metrics, nothing scrapes its port, and the pods declare no port.
-// Operators bring such a Service, which stays when people remove the proxy in front of their metrics.
+// isUnusedForMetrics reports whether a Service is named for metrics, nothing scrapes its port, and
+// the pods declare no port. Operators bring such a Service, which stays when people remove the
+// proxy in front of their metrics.
 func (c *Cluster) isUnusedForMetrics(service *node, port item, pods []*node) bool {
 	named := strings.HasSuffix(strings.TrimSuffix(service.id.Name, "-service"), "-metrics")
 	internal := service.at("spec", "type") == nil || service.at("spec", "type") == "ClusterIP"
@@ -97,7 +108,9 @@ func (c *Cluster) isUsed(service *node, port item) bool {
 func (n *node) usesPort(service *node, port item) bool {
 	isPort := func(text string) bool { return text != "" && (text == port.text("name") || text == port.text("port")) }
 	if !n.is("ServiceMonitor.monitoring.coreos.com") && !n.is("VMServiceScrape.operator.victoriametrics.com") {
-		return slices.ContainsFunc(n.needs, func(need references.Need) bool { return need.ID == service.id && isPort(need.Port.Value) })
+		return slices.ContainsFunc(n.needs, func(need references.Need) bool {
+			return need.ID == service.id && isPort(need.Port.Value)
+		})
 	}
 	s, known := readSelector(n.Object.Object, true, "spec", "selector")
 	maySelect := !known || s.matches(service.labels)

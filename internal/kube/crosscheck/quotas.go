@@ -34,7 +34,9 @@ func quotaField(name string) (field, resource string) {
 func (c *Cluster) quotas(n *node) []Problem {
 	var out []Problem
 	for _, quota := range c.rulesOf(n, "ResourceQuota") {
-		hard, containers, used := hardLimits(quota), c.containers(n), c.usage(n)
+		hard := hardLimits(quota)
+		containers := c.containers(n)
+		used := c.usage(n)
 		for _, name := range slices.Sorted(maps.Keys(hard)) {
 			p := Problem{Code: finding.QuotaViolated, Subject: quota.id.Name, Other: quota.Unstructured}
 			field, res := quotaField(name)
@@ -51,22 +53,32 @@ func (c *Cluster) quotas(n *node) []Problem {
 				p.Fixes = []finding.Fix{{Do: "add a LimitRange with a default"}}
 			case used.exceeds(hard, name):
 				p.Path = usagePath(n, containers, field, res)
-				p.Rule = fmt.Sprintf("needs %s of %s in all, and %s allows %s", used.text(name), name, quota, hard.text(name))
+				p.Rule = fmt.Sprintf(
+					"needs %s of %s in all, and %s allows %s",
+					used.text(name),
+					name,
+					quota,
+					hard.text(name),
+				)
 				p.Remedy = "ask for less"
 				p.Fixes = []finding.Fix{{Do: "raise the quota"}}
 			default:
 				continue
 			}
+
 			out = append(out, p)
 		}
 	}
+
 	return out
 }
 
 // gapWithLimitRange returns a release of a namespace whose values mention a LimitRange, or nil.
 func (c *Cluster) gapWithLimitRange(namespace string) *references.Gap {
 	return c.input.Gaps.First(func(g *references.Gap) bool {
-		return g.Reaches(namespace) && values.AnyString(g.Values, func(text string) bool { return strings.Contains(strings.ToLower(text), "limitrange") })
+		return g.Reaches(namespace) && values.AnyString(g.Values, func(text string) bool {
+			return strings.Contains(strings.ToLower(text), "limitrange")
+		})
 	})
 }
 
@@ -84,7 +96,8 @@ func usagePath(n *node, containers []sized, field, resource string) values.Path 
 
 // usage returns what an object takes of a quota at least. A Job or a DaemonSet counts as one pod.
 func (c *Cluster) usage(n *node) amounts {
-	used, one := amounts{}, resource.MustParse("1")
+	used := amounts{}
+	one := resource.MustParse("1")
 	times, known := c.replicas(n)
 	if !known {
 		times = 1
@@ -101,11 +114,13 @@ func (c *Cluster) usage(n *node) amounts {
 		used.add("pods", one, times)
 		used.add("count/pods", one, times)
 	}
+
 	for _, claim := range claimsOf(n) {
 		used.add("requests.storage", claim.requests["storage"], times)
 		used.add("persistentvolumeclaims", one, times)
 		used.add("count/persistentvolumeclaims", one, times)
 	}
+
 	if plural := strings.ToLower(n.id.Kind) + "s"; !n.is("Pod") && !n.is("PersistentVolumeClaim") {
 		used.add(plural, one, 1)
 		used.add(strings.TrimSuffix("count/"+plural+"."+n.id.Group, "."), one, 1)
@@ -116,15 +131,20 @@ func (c *Cluster) usage(n *node) amounts {
 	if n.is("Service") && n.at("spec", "type") == "NodePort" {
 		used.add("services.nodeports", one, len(n.items("spec", "ports")))
 	}
+
 	return used
 }
 
-// quotaTotals reports a ResourceQuota that the lasting objects of its namespace exceed together, and none of them alone.
+// quotaTotals reports a ResourceQuota that the lasting objects of its namespace exceed together,
+// and none of them alone.
 func (c *Cluster) quotaTotals(n *node) []Problem {
 	if !n.is("ResourceQuota") || !slices.Contains(c.rulesOf(n, "ResourceQuota"), n) {
 		return nil
 	}
-	hard, total, counted := hardLimits(n), amounts{}, map[object.ID]bool{}
+
+	hard := hardLimits(n)
+	total := amounts{}
+	counted := map[object.ID]bool{}
 	for _, other := range c.in(n.id.Namespace).all {
 		passing := other.id.Group == "batch" || other.at("metadata", "annotations", "helm.sh/hook") != nil
 		if counted[other.id] || other.Scope != n.Scope || passing {
@@ -133,20 +153,31 @@ func (c *Cluster) quotaTotals(n *node) []Problem {
 		counted[other.id] = true
 		used := c.usage(other)
 		for name, quantity := range used {
-			if total.add(name, quantity, 1); used.exceeds(hard, name) {
+			total.add(name, quantity, 1)
+			if used.exceeds(hard, name) {
 				delete(hard, name)
 			}
 		}
 	}
+
 	var out []Problem
 	for _, name := range slices.Sorted(maps.Keys(hard)) {
 		if total.exceeds(hard, name) {
 			out = append(out, Problem{
-				Code: finding.QuotaViolated, Path: values.Path{"spec", "hard", name}, Subject: name, Remedy: "raise the quota",
-				Fixes: []finding.Fix{{Do: "ask for less"}},
-				Rule:  fmt.Sprintf("is %s, and the objects of namespace %q need %s, so some are refused", hard.text(name), n.id.Namespace, total.text(name)),
+				Code:    finding.QuotaViolated,
+				Path:    values.Path{"spec", "hard", name},
+				Subject: name,
+				Remedy:  "raise the quota",
+				Fixes:   []finding.Fix{{Do: "ask for less"}},
+				Rule: fmt.Sprintf(
+					"is %s, and the objects of namespace %q need %s, so some are refused",
+					hard.text(name),
+					n.id.Namespace,
+					total.text(name),
+				),
 			})
 		}
 	}
+
 	return out
 }

@@ -34,6 +34,7 @@ func (c *Cluster) references(n *node) []Problem {
 			out = append(out, c.missingObject(n, need)...)
 		}
 	}
+
 	return out
 }
 
@@ -42,13 +43,19 @@ func (c *Cluster) missingObject(n *node, need references.Need) []Problem {
 	if a.mayBeBeside() {
 		return nil
 	}
+
 	where := "in the cluster's files"
 	if need.Namespace != "" {
 		where = fmt.Sprintf("in namespace %q", need.Namespace)
 	}
+
 	p := Problem{
-		Code: finding.ReferenceMissing, Path: need.Path, Subject: need.String(), Missing: need.ID, Effect: string(need.Effect),
-		Rule: fmt.Sprintf("names %s %q, which is not defined %s, so %s", need.Kind, need.Name, where, need.Effect),
+		Code:    finding.ReferenceMissing,
+		Path:    need.Path,
+		Subject: need.String(),
+		Missing: need.ID,
+		Effect:  string(need.Effect),
+		Rule:    fmt.Sprintf("names %s %q, which is not defined %s, so %s", need.Kind, need.Name, where, need.Effect),
 	}
 	meant, found := c.index.Meant(need.ID, a.shownBy)
 	p.Gap, p.Unproven = c.input.Gaps.Hiding(need.ID, meant.Evidence), !found || !references.Exact(meant)
@@ -61,7 +68,8 @@ func (c *Cluster) missingObject(n *node, need references.Need) []Problem {
 	if found && references.ComesWithCluster(need.Kind) {
 		p.Unless = "the cluster has it already"
 		if _, used := c.needed[meant.ID]; used { // It may be for other needs.
-			p.Remedy, p.Suggestion = fmt.Sprintf("check the name: the files have %q, which is in use", meant.Name), ""
+			p.Remedy = fmt.Sprintf("check the name: the files have %q, which is in use", meant.Name)
+			p.Suggestion = ""
 		}
 	}
 	if meant.Evidence == references.Hash && c.nodes[meant.By].Group == n.Group {
@@ -73,6 +81,7 @@ func (c *Cluster) missingObject(n *node, need references.Need) []Problem {
 			p.Path, p.Rule = need.NamespacePath, fmt.Sprintf("has no %s %q, so %s", need.Kind, need.Name, need.Effect)
 		}
 	}
+
 	return []Problem{p}
 }
 
@@ -81,11 +90,22 @@ func missingKeys(need references.Need, found []references.Provided) []Problem {
 	out := make([]Problem, min(len(missing), maxProblems))
 	for i, key := range missing[:len(out)] {
 		out[i] = Problem{
-			Code: finding.ReferenceMissing, Path: key.Path, Subject: need.String() + " " + key.Value, Other: found[0].By, Key: key.Value,
-			Rule: fmt.Sprintf("names key %q, which %s %q does not have, so %s", key.Value, need.Kind, need.Name, need.Effect),
+			Code:    finding.ReferenceMissing,
+			Path:    key.Path,
+			Subject: need.String() + " " + key.Value,
+			Other:   found[0].By,
+			Key:     key.Value,
+			Rule: fmt.Sprintf(
+				"names key %q, which %s %q does not have, so %s",
+				key.Value,
+				need.Kind,
+				need.Name,
+				need.Effect,
+			),
 		}
 		out[i].Remedy, out[i].Suggestion = choose(key.Value, references.Keys(found), "")
 	}
+
 	return out
 }
 
@@ -93,27 +113,43 @@ func missingPort(need references.Need, found []references.Provided) []Problem {
 	if !need.MissingPort(found) {
 		return nil
 	}
+
 	names, numbers := references.Ports(found)
 	if isNumber(need.Port.Value) {
 		names = numbers
 	}
+
 	remedy, suggestion := choose(need.Port.Value, names, "use the number "+quoted(numbers))
-	return []Problem{{
-		Code: finding.ReferenceMissing, Path: need.Port.Path, Subject: need.String() + " " + need.Port.Value, Other: found[0].By,
-		Rule:   fmt.Sprintf("names port %s, which Service %q does not have, so %s", quoted([]string{need.Port.Value}), need.Name, need.Effect),
-		Remedy: remedy, Suggestion: suggestion,
-	}}
+	return []Problem{
+		{
+			Code:    finding.ReferenceMissing,
+			Path:    need.Port.Path,
+			Subject: need.String() + " " + need.Port.Value,
+			Other:   found[0].By,
+			Rule: fmt.Sprintf(
+				"names port %s, which Service %q does not have, so %s",
+				quoted([]string{need.Port.Value}),
+				need.Name,
+				need.Effect,
+			),
+			Remedy:     remedy,
+			Suggestion: suggestion,
+		},
+	}
 }
 
-// subPaths reports a mount of one file of a ConfigMap or Secret that has no such key. The kubelet then mounts an empty folder.
+// subPaths reports a mount of one file of a ConfigMap or Secret that has no such key. The kubelet
+// then mounts an empty folder.
 func (c *Cluster) subPaths(n *node) []Problem {
 	sources := map[string]references.Need{}
 	for _, need := range n.needs {
 		at := len(n.pod.Path) + 1
-		if len(need.Path) == at+4 && need.Path[at] == "volumes" && !need.Optional && len(need.Keys) == 0 && references.IsData(need.Kind) {
+		if len(need.Path) == at+4 && need.Path[at] == "volumes" && !need.Optional && len(need.Keys) == 0 &&
+			references.IsData(need.Kind) {
 			sources[values.StringAt(n.at(need.Path[:at+2]...), "name")] = need
 		}
 	}
+
 	var out []Problem
 	for _, container := range n.pod.Containers() {
 		for _, mount := range n.items(append(container.Path, "volumeMounts")...) {
@@ -122,11 +158,13 @@ func (c *Cluster) subPaths(n *node) []Problem {
 			if !found || cmp.Or(file, ".") == "." || unknown(file) || len(out) >= maxProblems {
 				continue
 			}
-			need.Keys, need.Effect = []references.Field{{Value: file, Path: mount.at("subPath")}}, "an empty folder is mounted in place of the file"
+			need.Keys = []references.Field{{Value: file, Path: mount.at("subPath")}}
+			need.Effect = "an empty folder is mounted in place of the file"
 			if provided := c.index.Find(need.ID); len(provided) > 0 {
 				out = append(out, missingKeys(need, provided)...)
 			}
 		}
 	}
+
 	return out
 }

@@ -19,9 +19,11 @@ const groupGateway = "gateway.networking.k8s.io"
 func (c *Cluster) parents(n *node) []Problem {
 	var out []Problem
 	for _, need := range n.needs {
-		if n.id.Group != groupGateway || need.Group != groupGateway || need.Kind != "Gateway" || len(out) >= maxProblems {
+		if n.id.Group != groupGateway || need.Group != groupGateway || need.Kind != "Gateway" ||
+			len(out) >= maxProblems {
 			continue
 		}
+
 		parent := item{path: need.Path[:len(need.Path)-1]}
 		parent.fields, _ = n.at(parent.path...).(map[string]any)
 		gateways := c.written(need.ID)
@@ -29,15 +31,19 @@ func (c *Cluster) parents(n *node) []Problem {
 		for _, gateway := range gateways {
 			listeners = append(listeners, gateway.items("spec", "listeners")...)
 		}
+
 		if len(listeners) == 0 || values.AnyString(parent.fields, unknown) {
 			continue
 		}
 		if p, refused := c.attach(n, parent, gateways[0], listeners); refused {
-			p.Code, p.Subject, p.Other = finding.RouteNotAccepted, need.String()+" "+parent.text("sectionName"), gateways[0].Unstructured
+			p.Code, p.Subject, p.Other = finding.RouteNotAccepted, need.String()+" "+parent.text(
+				"sectionName",
+			), gateways[0].Unstructured
 			p.Rule += ", so the route is not attached"
 			out = append(out, p)
 		}
 	}
+
 	return out
 }
 
@@ -45,7 +51,9 @@ func (c *Cluster) parents(n *node) []Problem {
 func (c *Cluster) attach(route *node, parent item, gateway *node, listeners []item) (Problem, bool) {
 	var before []item
 	none := func(accepts func(item) bool) bool {
-		before, listeners = listeners, slices.DeleteFunc(slices.Clone(listeners), func(l item) bool { return !accepts(l) })
+		before, listeners = listeners, slices.DeleteFunc(slices.Clone(listeners), func(l item) bool {
+			return !accepts(l)
+		})
 		return len(listeners) == 0
 	}
 	texts := func(field string) []string {
@@ -56,32 +64,49 @@ func (c *Cluster) attach(route *node, parent item, gateway *node, listeners []it
 		return out
 	}
 	for _, pair := range [][3]string{{"sectionName", "name", "listener"}, {"port", "port", "port"}} {
-		if wanted := parent.text(pair[0]); none(func(l item) bool { return wanted == "" || l.text(pair[1]) == wanted || unknown(l.text(pair[1])) }) {
+		wanted := parent.text(pair[0])
+		if none(func(l item) bool { return wanted == "" || l.text(pair[1]) == wanted || unknown(l.text(pair[1])) }) {
 			remedy, suggestion := choose(wanted, texts(pair[1]), "")
 			return Problem{
-				Path: parent.at(pair[0]), Rule: fmt.Sprintf("names %s %s, which %s does not have", pair[2], quoted([]string{wanted}), gateway),
-				Remedy: remedy, Suggestion: suggestion,
+				Path: parent.at(pair[0]),
+				Rule: fmt.Sprintf(
+					"names %s %s, which %s does not have",
+					pair[2],
+					quoted([]string{wanted}),
+					gateway,
+				),
+				Remedy:     remedy,
+				Suggestion: suggestion,
 			}, true
 		}
 	}
+
 	switch {
 	case none(func(l item) bool { return c.allowsNamespace(l, gateway.id.Namespace, route.id.Namespace) }):
 		return Problem{
-			Path: parent.at("name"), Rule: fmt.Sprintf("names %s, whose listeners take no routes from namespace %q", gateway, route.id.Namespace),
+			Path: parent.at("name"),
+			Rule: fmt.Sprintf(
+				"names %s, whose listeners take no routes from namespace %q",
+				gateway,
+				route.id.Namespace,
+			),
 			Remedy: "allow the namespace in allowedRoutes of a listener",
 		}, true
 	case none(func(l item) bool { return allowsKind(l, route.id.Kind) }):
 		return Problem{
-			Path: parent.at("name"), Rule: fmt.Sprintf("names %s, whose listeners take no %s", gateway, route.id.Kind),
+			Path:   parent.at("name"),
+			Rule:   fmt.Sprintf("names %s, whose listeners take no %s", gateway, route.id.Kind),
 			Remedy: "add a listener with a protocol for it",
 			Fixes:  []finding.Fix{{Do: "list the kind in allowedRoutes"}},
 		}, true
 	case none(func(l item) bool { return allowsHosts(l.text("hostname"), route.at("spec", "hostnames")) }):
 		return Problem{
-			Path: values.Path{"spec", "hostnames", "0"}, Rule: fmt.Sprintf("does not match the hostname of any listener that the route uses at %s", gateway),
+			Path:   values.Path{"spec", "hostnames", "0"},
+			Rule:   fmt.Sprintf("does not match the hostname of any listener that the route uses at %s", gateway),
 			Remedy: "use a name that matches " + quoted(texts("hostname")),
 		}, true
 	}
+
 	return Problem{}, false
 }
 
@@ -105,6 +130,7 @@ func (c *Cluster) allowsNamespace(listener item, own, namespace string) bool {
 			return s.matches(labels)
 		})
 	}
+
 	return true
 }
 
@@ -144,26 +170,42 @@ func (c *Cluster) grants(n *node) []Problem {
 	if n.id.Group != groupGateway || ofMesh || !c.input.Complete {
 		return nil
 	}
+
 	var out []Problem
 	for _, need := range n.needs {
-		if need.NamespacePath == nil || need.Namespace == n.id.Namespace || slices.Contains(need.Path, "parentRefs") || unknown(need.Name+need.Namespace) {
+		if need.NamespacePath == nil || need.Namespace == n.id.Namespace || slices.Contains(need.Path, "parentRefs") ||
+			unknown(need.Name+need.Namespace) {
 			continue
 		}
-		in, found := c.in(need.Namespace), c.index.Find(need.ID)
+
+		in := c.in(need.Namespace)
+		found := c.index.Find(need.ID)
 		permits := func(grant *node) bool { return grant.permits(n.id, need.ID) }
-		if len(found) == 0 || in.promised()[n.id.Namespace] || slices.ContainsFunc(in.byKind["ReferenceGrant."+groupGateway], permits) {
+		if len(found) == 0 || in.promised()[n.id.Namespace] ||
+			slices.ContainsFunc(in.byKind["ReferenceGrant."+groupGateway], permits) {
 			continue
 		}
+
 		out = append(out, Problem{
-			Code: finding.RouteNotAccepted, Path: need.NamespacePath, Subject: need.String(), Other: found[0].By,
+			Code:    finding.RouteNotAccepted,
+			Path:    need.NamespacePath,
+			Subject: need.String(),
+			Other:   found[0].By,
 			Gap: c.input.Gaps.First(func(g *references.Gap) bool {
 				mayGrant := !g.IsRelease() || g.Mentions[n.id.Namespace]
 				return mayGrant && g.Reaches(need.Namespace)
 			}),
-			Rule:   fmt.Sprintf("is %q, where no ReferenceGrant permits the use of %s %q, so %s", need.Namespace, need.Kind, need.Name, need.Effect),
+			Rule: fmt.Sprintf(
+				"is %q, where no ReferenceGrant permits the use of %s %q, so %s",
+				need.Namespace,
+				need.Kind,
+				need.Name,
+				need.Effect,
+			),
 			Remedy: fmt.Sprintf("add a ReferenceGrant there, from the %ss of namespace %q", n.id.Kind, n.id.Namespace),
 		})
 	}
+
 	return out
 }
 

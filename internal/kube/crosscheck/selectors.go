@@ -33,7 +33,11 @@ func (x *labelIndex) add(n *node) {
 	x.all = append(x.all, n)
 	vague := false
 	for key, value := range n.labels {
-		x.byLabel[label{key, value}], vague = append(x.byLabel[label{key, value}], n), vague || unknown(key) || unknown(value)
+		x.byLabel[label{key, value}], vague = append(
+			x.byLabel[label{key, value}],
+			n,
+		), vague || unknown(key) ||
+			unknown(value)
 	}
 	if vague {
 		x.vague = append(x.vague, n)
@@ -49,7 +53,8 @@ type selector struct {
 	expressions labels.Selector
 }
 
-// readSelector reads a map of labels, or matchLabels with matchExpressions. It returns false if that is missing, invalid or not known.
+// readSelector reads a map of labels, or matchLabels with matchExpressions. It returns false if
+// that is missing, invalid or not known.
 func readSelector(root any, structured bool, path ...string) (selector, bool) {
 	written, ok := values.At(root, path...).(map[string]any)
 	if !ok || values.AnyString(written, unknown) {
@@ -58,24 +63,32 @@ func readSelector(root any, structured bool, path ...string) (selector, bool) {
 	if !structured {
 		return selector{path: path, labels: references.Labels(written)}, true
 	}
+
 	s := selector{path: append(slices.Clip(path), "matchLabels"), labels: references.Labels(written["matchLabels"])}
 	if written["matchExpressions"] == nil {
 		return s, true
 	}
+
 	var typed metav1.LabelSelector
-	err := runtime.DefaultUnstructuredConverter.FromUnstructured(map[string]any{"matchExpressions": written["matchExpressions"]}, &typed)
+	err := runtime.DefaultUnstructuredConverter.FromUnstructured(
+		map[string]any{"matchExpressions": written["matchExpressions"]},
+		&typed,
+	)
 	if err == nil {
 		s.expressions, err = metav1.LabelSelectorAsSelector(&typed)
 	}
+
 	return s, err == nil
 }
 
-// differences returns the keys of the selector's labels that some labels do not satisfy, sorted. Those that controllers add to pods do.
+// differences returns the keys of the selector's labels that some labels do not satisfy, sorted.
+// Those that controllers add to pods do.
 func (s selector) differences(have map[string]string) []string {
 	var out []string
 	for key, want := range s.labels {
 		got, found := have[key]
-		missing, different := !found && !addedToPods(key), found && got != want && !unknown(got)
+		missing := !found && !addedToPods(key)
+		different := found && got != want && !unknown(got)
 		if missing || different {
 			out = append(out, key)
 		}
@@ -95,8 +108,13 @@ func (s selector) String() string { return labels.Set(s.labels).String() }
 
 func addedToPods(key string) bool {
 	switch key {
-	case "statefulset.kubernetes.io/pod-name", "apps.kubernetes.io/pod-index", "controller-revision-hash", "pod-template-hash",
-		"rollouts-pod-template-hash", "job-name", "batch.kubernetes.io/job-name":
+	case "statefulset.kubernetes.io/pod-name",
+		"apps.kubernetes.io/pod-index",
+		"controller-revision-hash",
+		"pod-template-hash",
+		"rollouts-pod-template-hash",
+		"job-name",
+		"batch.kubernetes.io/job-name":
 		return true
 	}
 	return false
@@ -110,24 +128,28 @@ func (x *labelIndex) find(s selector) []*node {
 			fewest = with
 		}
 	}
+
 	var out []*node
 	for _, n := range fewest {
 		if s.matches(n.labels) {
 			out = append(out, n)
 		}
 	}
+
 	for _, n := range x.vague {
 		if len(s.differences(n.labels)) == 0 && !slices.Contains(out, n) {
 			out = append(out, n)
 		}
 	}
+
 	return out
 }
 
 // maxCompared bounds the objects among which the one that a selector was meant for is looked for.
 const maxCompared = 2000
 
-// unmatched reports a selector that matches nothing, if an object that it was meant for shows that. What names the kind of the objects.
+// unmatched reports a selector that matches nothing, if an object that it was meant for shows that.
+// What names the kind of the objects.
 func (c *Cluster) unmatched(n *node, s selector, among []*node, what, effect string) []Problem {
 	var meant *node
 	var differing []string
@@ -141,12 +163,15 @@ func (c *Cluster) unmatched(n *node, s selector, among []*node, what, effect str
 		}
 		closer := len(keys) == len(differing) && closeness(n, s, other, keys) > closeness(n, s, meant, differing)
 		if meant == nil || len(keys) < len(differing) || closer {
-			meant, differing = other, keys
+			meant = other
+			differing = keys
 		}
 	}
+
 	if meant == nil {
 		return nil
 	}
+
 	key := differing[0]
 	remedy := fmt.Sprintf("%s has %s=%s", meant, key, meant.labels[key])
 	if _, has := meant.labels[key]; !has {
@@ -155,31 +180,40 @@ func (c *Cluster) unmatched(n *node, s selector, among []*node, what, effect str
 	if meant.pod.Spec != nil && !meant.is("Pod") {
 		remedy = "the pod template of " + remedy
 	}
+
 	remedy = "correct the selector: " + remedy
 
 	return []Problem{{
-		Code: finding.SelectorUnmatched, Path: append(slices.Clip(s.path), key), Subject: what, Other: meant.Unstructured, Remedy: remedy,
-		Gap:  c.gapAgainst(n, s, meant, differing),
-		Rule: fmt.Sprintf("is %q, and the selector matches no %s, so %s", s.labels[key], what, effect),
+		Code:    finding.SelectorUnmatched,
+		Path:    append(slices.Clip(s.path), key),
+		Subject: what,
+		Other:   meant.Unstructured,
+		Remedy:  remedy,
+		Gap:     c.gapAgainst(n, s, meant, differing),
+		Rule:    fmt.Sprintf("is %q, and the selector matches no %s, so %s", s.labels[key], what, effect),
 	}}
 }
 
 // meantFor reports whether a selector that differs from the labels of an object in some keys was written for it.
 func (c *Cluster) meantFor(n *node, s selector, other *node, differing []string) bool {
-	together, space := other.Group == n.Group, c.in(other.id.Namespace)
+	together := other.Group == n.Group
+	space := c.in(other.id.Namespace)
 	if len(differing) == 1 && together && misspelledLabel(s, other, differing[0]) {
 		return true
 	}
 	if other.is("Job.batch") || other.is("CronJob.batch") || mayBeOperated(s, space) {
 		return false
 	}
-	namesake, nearly := other.id.Name == n.id.Name, len(differing) == 1 && len(s.labels) > 1
+
+	namesake := other.id.Name == n.id.Name
+	nearly := len(differing) == 1 && len(s.labels) > 1
 	if !namesake && !sharesLabel(s, other) {
 		return false // Some controllers label their pods only once they are ready.
 	}
 	if !c.input.Complete {
 		return together && namesake
 	}
+
 	resembles := references.NewName(n.id.Name).Resembles(references.NewName(other.id.Name))
 	switch {
 	case namesake:
@@ -189,6 +223,7 @@ func (c *Cluster) meantFor(n *node, s selector, other *node, differing []string)
 	case together:
 		return resembles || len(differing) == 1
 	}
+
 	return nearly && resembles && other.Scope == n.Scope
 }
 
@@ -226,24 +261,30 @@ func closeness(n *node, s selector, other *node, differing []string) int {
 // setAtRunTime reports whether a label looks like one that a pod or its operator sets after an election.
 func setAtRunTime(key, value string) bool {
 	words := references.NewName(strings.ReplaceAll(key, "/", "-") + "-" + value).Words
-	return slices.ContainsFunc([]string{"true", "false", "role", "active", "leader", "master", "primary", "ismaster"}, func(word string) bool {
-		return slices.Contains(words, word) && !strings.HasSuffix(key, "component")
-	})
+	return slices.ContainsFunc(
+		[]string{"true", "false", "role", "active", "leader", "master", "primary", "ismaster"},
+		func(word string) bool {
+			return slices.Contains(words, word) && !strings.HasSuffix(key, "component")
+		},
+	)
 }
 
 // mayBeOperated reports whether a selector may mean what an operator, or Kubernetes itself, makes.
 func mayBeOperated(s selector, in *space) bool {
 	text := strings.ToLower(s.String())
-	if strings.Contains(text, "k8s-app=kube") || strings.Contains(text, "component=kube-") || strings.Contains(text, "component=etcd") {
+	if strings.Contains(text, "k8s-app=kube") || strings.Contains(text, "component=kube-") ||
+		strings.Contains(text, "component=etcd") {
 		return true
 	}
 	return slices.ContainsFunc(in.operated, func(n *node) bool {
 		product, _, _ := strings.Cut(n.id.Group, ".")
-		return strings.Contains(text, n.id.Name) || strings.Contains(text, strings.ToLower(n.id.Kind)) || strings.Contains(text, product)
+		return strings.Contains(text, n.id.Name) || strings.Contains(text, strings.ToLower(n.id.Kind)) ||
+			strings.Contains(text, product)
 	})
 }
 
-// gapAgainst returns a gap that may have what a selector was written for, in place of the object that it nearly matches.
+// gapAgainst returns a gap that may have what a selector was written for, in place of the object
+// that it nearly matches.
 func (c *Cluster) gapAgainst(n *node, s selector, meant *node, differing []string) *references.Gap {
 	switch together := meant.Group == n.Group; {
 	case together && len(differing) == 1 && misspelledLabel(s, meant, differing[0]):
@@ -258,7 +299,9 @@ func (c *Cluster) gapAgainst(n *node, s selector, meant *node, differing []strin
 func (c *Cluster) releaseNamedBy(s selector, namespace string) *references.Gap {
 	text := s.String()
 	selected := func(name string) bool { return unknown(name) || strings.Contains(text, name) }
-	return c.input.Gaps.First(func(g *references.Gap) bool { return g.Reaches(namespace) && slices.ContainsFunc(g.Names, selected) })
+	return c.input.Gaps.First(func(g *references.Gap) bool {
+		return g.Reaches(namespace) && slices.ContainsFunc(g.Names, selected)
+	})
 }
 
 // behind marks problems as those that a gap may resolve, unless it is nil.

@@ -16,34 +16,50 @@ func (c *Cluster) service(n *node) []Problem {
 	if !n.is("Service") || n.at("spec", "type") == "ExternalName" {
 		return nil
 	}
+
 	s, known := readSelector(n.Object.Object, false, "spec", "selector")
 	if !known || len(s.labels) == 0 {
 		return nil
 	}
+
 	in := c.in(n.id.Namespace)
 	pods := in.pods.find(s)
 	if len(pods) == 0 {
 		return c.unmatched(n, s, in.pods.all, "pod", "the Service has no endpoints")
 	}
+
 	names, numbers := containerPorts(pods)
 	if slices.ContainsFunc(slices.Concat(names, numbers), unknown) || onlyJobs(pods) {
 		return nil
 	}
+
 	var out []Problem
 	for _, port := range n.items("spec", "ports") {
-		target, field := targetOf(port), "targetPort"
+		target := targetOf(port)
+		field := "targetPort"
 		if port.text(field) == "" {
 			field = "port"
 		}
-		p := Problem{Code: finding.ReferenceMissing, Path: port.at(field), Subject: "port " + target, Other: pods[0].Unstructured}
+
+		p := Problem{
+			Code:    finding.ReferenceMissing,
+			Path:    port.at(field),
+			Subject: "port " + target,
+			Other:   pods[0].Unstructured,
+		}
 		switch numeric := isNumber(target); {
 		case unknown(target) || ofSidecar(target) || len(out) >= maxProblems:
 		case !numeric && !slices.Contains(names, target):
-			p.Rule = fmt.Sprintf("names port %q, which no container of %s has, so this port has no endpoints", target, pods[0])
+			p.Rule = fmt.Sprintf(
+				"names port %q, which no container of %s has, so this port has no endpoints",
+				target,
+				pods[0],
+			)
 			p.Remedy, p.Suggestion = chooseName(n, target, names)
 			p.Idle, p.Used = c.isIdle(n, port, pods), c.isUsed(n, port)
 			if c.isUnusedForMetrics(n, port, pods) {
-				p.Idle, p.Unproven = true, true
+				p.Idle = true
+				p.Unproven = true
 			}
 			out = append(out, p)
 		case numeric && !slices.Contains(numbers, target):
@@ -58,6 +74,7 @@ func (c *Cluster) service(n *node) []Problem {
 			}
 		}
 	}
+
 	return behind(c.releaseNamedBy(s, n.id.Namespace), out)
 }
 
@@ -73,10 +90,14 @@ func targetsOf(service *node) []string {
 	return out
 }
 
-// chooseName returns the remedy for the name of a port that the pods do not have. It suggests none that the Service uses already.
+// chooseName returns the remedy for the name of a port that the pods do not have. It suggests none
+// that the Service uses already.
 func chooseName(service *node, wrong string, names []string) (remedy, suggestion string) {
 	taken := targetsOf(service)
-	if meant := nearest(wrong, slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(taken, name) })); meant != "" {
+	meant := nearest(wrong, slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+		return slices.Contains(taken, name)
+	}))
+	if meant != "" {
 		return finding.DidYouMean(meant), meant
 	}
 	if len(names) == 0 {
@@ -98,7 +119,9 @@ func onlyJobs(pods []*node) bool {
 
 // ofSidecar reports whether a port belongs to a container that a service mesh injects.
 func ofSidecar(port string) bool {
-	return strings.HasPrefix(port, "linkerd-") || strings.Contains(port, "envoy") || port == "15020" || port == "15090" || port == "15021"
+	return strings.HasPrefix(port, "linkerd-") || strings.Contains(port, "envoy") || port == "15020" ||
+		port == "15090" ||
+		port == "15021"
 }
 
 func declaredPorts(pods []*node) []item {
@@ -113,19 +136,21 @@ func declaredPorts(pods []*node) []item {
 
 func containerPorts(pods []*node) (names, numbers []string) {
 	for _, port := range declaredPorts(pods) {
-		if numbers = append(numbers, port.text("containerPort")); port.text("name") != "" {
+		numbers = append(numbers, port.text("containerPort"))
+		if port.text("name") != "" {
 			names = append(names, port.text("name"))
 		}
 	}
 	return names, numbers
 }
 
-// meantPorts returns the declared ports of some pods that a Service was probably meant to send traffic to. A container may listen on a port
-// without declaring it, so that alone is no mistake.
+// meantPorts returns the declared ports of some pods that a Service was probably meant to send
+// traffic to. A container may listen on a port without declaring it, so that alone is no mistake.
 func (c *Cluster) meantPorts(service *node, pods []*node, target string) []string {
 	if service.at("spec", "clusterIP") == "None" { // Clients of a headless Service choose the port themselves.
 		return nil
 	}
+
 	targeted := c.in(service.id.Namespace).targeted()
 	var free, configured []string
 	reached := false
@@ -133,11 +158,13 @@ func (c *Cluster) meantPorts(service *node, pods []*node, target string) []strin
 		if c.mentionsPort(n, target) || values.Any(n.pod.Spec, nil, hasPort(target)) {
 			return nil
 		}
+
 		for _, container := range n.pod.Containers() {
 			ports := n.items(append(container.Path, "ports")...)
 			if len(ports) == 0 && !container.Init {
 				return nil
 			}
+
 			for _, port := range ports {
 				number := port.text("containerPort")
 				if targeted[n.id.String()+" "+number] || targeted[n.id.String()+" "+port.text("name")] {
@@ -151,9 +178,11 @@ func (c *Cluster) meantPorts(service *node, pods []*node, target string) []strin
 			}
 		}
 	}
+
 	if reached { // Only a slip of one digit from a port in the pod's own settings is evidence then.
 		return slices.Compact(configured)
 	}
+
 	return slices.Compact(free)
 }
 
@@ -164,7 +193,8 @@ func (c *Cluster) mentionsPort(workload *node, number string) bool {
 			continue
 		}
 		for _, settings := range c.written(need.ID) {
-			if values.Any(settings.at("data"), nil, hasPort(number)) || values.Any(settings.at("stringData"), nil, hasPort(number)) {
+			if values.Any(settings.at("data"), nil, hasPort(number)) ||
+				values.Any(settings.at("stringData"), nil, hasPort(number)) {
 				return true
 			}
 		}
@@ -196,5 +226,6 @@ func (s *space) findTargeted() map[string]bool {
 			}
 		}
 	}
+
 	return out
 }

@@ -17,8 +17,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Catalog holds the CRDs of a cluster. Charts ship many large CRDs and use few, so each version is compiled on first use.
-// A Catalog is safe for concurrent use, and nil is an empty one.
+// Catalog holds the CRDs of a cluster. Charts ship many large CRDs and use few, so each version is
+// compiled on first use. A Catalog is safe for concurrent use, and nil is an empty one.
 type Catalog struct {
 	crds map[schema.GroupKind][]*CRD
 }
@@ -48,7 +48,8 @@ func IsCRD(u *unstructured.Unstructured) bool {
 	return u.GetKind() == "CustomResourceDefinition" && u.GetAPIVersion() == "apiextensions.k8s.io/v1"
 }
 
-// ReadCRD returns nil for an object that is no complete CRD, such as a patch of one. The object must not change afterwards.
+// ReadCRD returns nil for an object that is no complete CRD, such as a patch of one. The object
+// must not change afterwards.
 func ReadCRD(u *unstructured.Unstructured) *CRD {
 	spec, _ := u.Object["spec"].(map[string]any)
 	versions, _ := spec["versions"].([]any)
@@ -57,6 +58,7 @@ func ReadCRD(u *unstructured.Unstructured) *CRD {
 	if !IsCRD(u) || group == "" || name == "" || len(versions) == 0 {
 		return nil
 	}
+
 	crd := &CRD{Kind: schema.GroupKind{Group: group, Kind: name}, Namespaced: spec["scope"] != "Cluster"}
 	for _, item := range versions {
 		content, _ := item.(map[string]any)
@@ -70,6 +72,7 @@ func ReadCRD(u *unstructured.Unstructured) *CRD {
 			crd.Versions = append(crd.Versions, version)
 		}
 	}
+
 	return crd
 }
 
@@ -83,8 +86,10 @@ func (c *CRD) compile(content map[string]any) (set *Set, err error) {
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(content, &version); err != nil {
 		return nil, fmt.Errorf("read the CRD of %s: %w", c.Kind, err)
 	}
+
 	var crd apiextensionsv1.CustomResourceDefinition
-	crd.Spec.Group, crd.Spec.Names.Kind = c.Kind.Group, c.Kind.Kind
+	crd.Spec.Group = c.Kind.Group
+	crd.Spec.Names.Kind = c.Kind.Kind
 	k, err := compile(&crd, &version)
 	if err != nil {
 		return nil, fmt.Errorf("compile the CRD of %s: %w", c.Kind, err)
@@ -94,6 +99,7 @@ func (c *CRD) compile(content map[string]any) (set *Set, err error) {
 	} else {
 		k.rules() // A panic over an invalid schema has to come here, where it is recovered.
 	}
+
 	k.namespaced = c.Namespaced
 	return &Set{kinds: map[schema.GroupVersionKind]*kind{k.gvk: k}}, nil
 }
@@ -126,8 +132,8 @@ func (c *Catalog) Lookup(kind schema.GroupKind) []*CRD {
 	return c.crds[kind]
 }
 
-// Transitions returns the errors of the rules that compare an object with oldSelf. Of several CRDs for one kind any may be
-// the installed one, so an update passes when one of them accepts it.
+// Transitions returns the errors of the rules that compare an object with oldSelf. Of several CRDs
+// for one kind any may be the installed one, so an update passes when one of them accepts it.
 func (c *Catalog) Transitions(ctx context.Context, old, updated *unstructured.Unstructured) []finding.Fault {
 	var out []finding.Fault
 	gvk := updated.GroupVersionKind()
@@ -139,13 +145,17 @@ func (c *Catalog) Transitions(ctx context.Context, old, updated *unstructured.Un
 		if !version.hasTransitions() {
 			return nil
 		}
+
 		set, err := version.Compiled()
 		if err != nil {
 			return nil
 		}
-		if out = slices.DeleteFunc(set.Check(ctx, updated, old), func(f finding.Fault) bool { return !f.Transition }); len(out) == 0 {
+
+		out = slices.DeleteFunc(set.Check(ctx, updated, old), func(f finding.Fault) bool { return !f.Transition })
+		if len(out) == 0 {
 			return nil
 		}
 	}
+
 	return out
 }

@@ -11,8 +11,8 @@ import (
 // maxPartial is how often a part of the rules of a kind is compiled, before all of them are.
 const maxPartial = 2
 
-// partialRules has the CEL rules of the fields that objects have had so far. The API server evaluates no rule of an absent field, and
-// a CRD such as EnvoyProxy has hundreds of those.
+// partialRules has the CEL rules of the fields that objects have had so far. The API server
+// evaluates no rule of an absent field, and a CRD such as EnvoyProxy has hundreds of those.
 type partialRules struct {
 	mu        sync.Mutex
 	fields    map[string]bool
@@ -26,22 +26,26 @@ func (k *kind) rulesFor(content map[string]any) *cel.Validator {
 	if p == nil {
 		return k.rules()
 	}
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.compiled > maxPartial {
 		return p.validator
 	}
+
 	known := len(p.fields)
 	p.addFields(k.structural, content, "")
 	if len(p.fields) == known {
 		return p.validator
 	}
+
 	p.compiled++
 	if p.compiled > maxPartial {
 		p.validator = k.rules()
 	} else {
 		p.validator = cel.NewValidator(p.withoutOtherRules(*k.structural, ""), true, celconfig.PerCallLimit)
 	}
+
 	return p.validator
 }
 
@@ -50,9 +54,10 @@ func (p *partialRules) addFields(s *structuralschema.Structural, value any, fiel
 	if s == nil {
 		return
 	}
-	if len(s.XValidations) > 0 || s.ValueValidation != nil && len(s.ValueValidation.AllOf) > 0 {
+	if len(s.XValidations) > 0 || (s.ValueValidation != nil && len(s.ValueValidation.AllOf) > 0) {
 		p.fields[field] = true
 	}
+
 	switch value := value.(type) {
 	case []any:
 		for _, item := range value {
@@ -79,7 +84,10 @@ func (p *partialRules) withoutOtherRules(s structuralschema.Structural, field st
 		s.Items = p.withoutOtherRules(*s.Items, field+".*")
 	}
 	if more := s.AdditionalProperties; more != nil && more.Structural != nil {
-		s.AdditionalProperties = &structuralschema.StructuralOrBool{Bool: more.Bool, Structural: p.withoutOtherRules(*more.Structural, field+".*")}
+		s.AdditionalProperties = &structuralschema.StructuralOrBool{
+			Bool:       more.Bool,
+			Structural: p.withoutOtherRules(*more.Structural, field+".*"),
+		}
 	}
 	if properties := s.Properties; len(properties) > 0 {
 		s.Properties = make(map[string]structuralschema.Structural, len(properties))
@@ -87,5 +95,6 @@ func (p *partialRules) withoutOtherRules(s structuralschema.Structural, field st
 			s.Properties[key] = *p.withoutOtherRules(property, field+"."+key)
 		}
 	}
+
 	return &s
 }

@@ -12,7 +12,8 @@ var (
 	urlQuery = regexp.MustCompile(`(://[^?\s]*\?)\S+`)
 )
 
-// printable is a value as a message may show it: masked below a sensitive key, and without the user part and the query of an address.
+// printable is a value as a message may show it: masked below a sensitive key, and without the user
+// part and the query of an address.
 func printable(name string, value any) string {
 	// The path in the address of a Harbor webhook is often its only credential.
 	if strings.HasPrefix(name, "spec.targets[") && strings.HasSuffix(name, ".address") {

@@ -11,7 +11,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// Reviewer checks kinds that have no chart: against their CRDs, and by rules that a CRD cannot express. It is safe for concurrent use.
+// Reviewer checks kinds that have no chart: against their CRDs, and by rules that a CRD cannot
+// express. It is safe for concurrent use.
 type Reviewer struct {
 	*Set
 	Rules func(*unstructured.Unstructured) ([]finding.Fault, error)
@@ -39,11 +40,13 @@ func (r *Reviewer) Verdict(ctx context.Context, next, stored *unstructured.Unstr
 	if err := ctx.Err(); err != nil {
 		return finding.Verdict{}, fmt.Errorf("check %s %s: %w", next.GetKind(), next.GetName(), err)
 	}
+
 	for i, fault := range defined {
 		if r.Remedy != nil && fault.RemedyText() == "" {
 			defined[i].Remedy = r.Remedy(next, fault.Field)
 		}
 	}
+
 	ruled, err := r.Rules(next)
 	if err == nil && stored != nil && finding.Refused(ruled) {
 		var before []finding.Fault
@@ -53,5 +56,6 @@ func (r *Reviewer) Verdict(ctx context.Context, next, stored *unstructured.Unstr
 	if stored != nil && r.Changes != nil {
 		ruled = append(ruled, r.Changes(stored, next)...)
 	}
+
 	return finding.Verdict{Faults: slices.Concat(defined, ruled, Recreation(next.GetAnnotations()))}.Sorted(), err
 }

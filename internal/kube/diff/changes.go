@@ -35,7 +35,13 @@ type Change struct {
 func Objects(before, after []*unstructured.Unstructured, stays func(*unstructured.Unstructured) bool) []Change {
 	var out []Change
 	add := func(change string, u *unstructured.Unstructured, fields []string) {
-		out = append(out, Change{Change: change, APIVersion: u.GetAPIVersion(), Kind: u.GetKind(), Name: u.GetName(), Fields: fields})
+		out = append(out, Change{
+			Change:     change,
+			APIVersion: u.GetAPIVersion(),
+			Kind:       u.GetKind(),
+			Name:       u.GetName(),
+			Fields:     fields,
+		})
 	}
 	for _, u := range after {
 		if i := indexOf(before, u); i < 0 {
@@ -44,6 +50,7 @@ func Objects(before, after []*unstructured.Unstructured, stays func(*unstructure
 			add(Changed, u, fields)
 		}
 	}
+
 	for _, u := range before {
 		switch {
 		case indexOf(after, u) >= 0:
@@ -53,6 +60,7 @@ func Objects(before, after []*unstructured.Unstructured, stays func(*unstructure
 			add(Removed, u, nil)
 		}
 	}
+
 	return out
 }
 
@@ -61,12 +69,14 @@ func indexOf(objects []*unstructured.Unstructured, like *unstructured.Unstructur
 	return slices.IndexFunc(objects, func(u *unstructured.Unstructured) bool { return object.RefOf(u).Same(ref) })
 }
 
-// changedFields returns the shapes of the fields that differ. Labels and annotations count as one field each. Of a Secret only the keys
-// count, since charts generate its values again with each render.
+// changedFields returns the shapes of the fields that differ. Labels and annotations count as one
+// field each. Of a Secret only the keys count, since charts generate its values again with each
+// render.
 func changedFields(before, after *unstructured.Unstructured) []string {
 	found := map[string]bool{}
 	for _, f := range Fields(before.Object, after.Object) {
-		if f.Reordered || f.Before != nil && f.After != nil && after.GetKind() == "Secret" && (f.Path[0] == "data" || f.Path[0] == "stringData") {
+		if f.Reordered ||
+			(f.Before != nil && f.After != nil && after.GetKind() == "Secret" && (f.Path[0] == "data" || f.Path[0] == "stringData")) {
 			continue
 		}
 		for _, metadata := range []string{"metadata.labels", "metadata.annotations"} {

@@ -64,8 +64,12 @@ func (f Field) collect(out []Field) []Field {
 	if isEqual(f.Before, f.After) {
 		return out
 	}
+
 	// An empty map can mean something (emptyDir: {}), so only these equal an absent one.
-	optional := slices.Contains([]string{"metadata", "labels", "annotations", "data", "stringData", "resources", "nodeSelector"}, f.Key())
+	optional := slices.Contains(
+		[]string{"metadata", "labels", "annotations", "data", "stringData", "resources", "nodeSelector"},
+		f.Key(),
+	)
 	if before, after, ok := both[map[string]any](f, optional); ok {
 		keys := slices.AppendSeq(slices.Collect(maps.Keys(before)), maps.Keys(after))
 		slices.Sort(keys)
@@ -75,15 +79,22 @@ func (f Field) collect(out []Field) []Field {
 			}
 			step := values.Path{key}
 			out = Field{
-				Name: step.Under(f.Name), Shape: step.Under(f.Shape), Path: slices.Concat(f.Path, step), OldPath: slices.Concat(f.OldPath, step),
-				Before: before[key], After: after[key], roots: f.roots,
+				Name:    step.Under(f.Name),
+				Shape:   step.Under(f.Shape),
+				Path:    slices.Concat(f.Path, step),
+				OldPath: slices.Concat(f.OldPath, step),
+				Before:  before[key],
+				After:   after[key],
+				roots:   f.roots,
 			}.collect(out)
 		}
+
 		return out
 	}
 	if before, after, ok := both[[]any](f, true); ok {
 		return f.collectItems(out, before, after)
 	}
+
 	return append(out, f)
 }
 
@@ -98,7 +109,7 @@ func isEqual(a, b any) bool {
 	case map[string]any:
 		second, isMap := b.(map[string]any)
 		isShared := isMap && reflect.ValueOf(first).UnsafePointer() == reflect.ValueOf(second).UnsafePointer()
-		return isShared || isMap && maps.EqualFunc(first, second, isEqual)
+		return isShared || (isMap && maps.EqualFunc(first, second, isEqual))
 	}
 	return reflect.DeepEqual(a, b)
 }
@@ -106,7 +117,7 @@ func isEqual(a, b any) bool {
 func both[T any](f Field, optional bool) (before, after T, ok bool) {
 	before, had := f.Before.(T)
 	after, has := f.After.(T)
-	return before, after, (had || optional && f.Before == nil) && (has || optional && f.After == nil)
+	return before, after, (had || (optional && f.Before == nil)) && (has || (optional && f.After == nil))
 }
 
 func (f Field) collectItems(out []Field, before, after []any) []Field {
@@ -114,7 +125,9 @@ func (f Field) collectItems(out []Field, before, after []any) []Field {
 	if !ok {
 		return append(out, f)
 	}
-	oldIndex, newIndex := indexes(oldKeys), indexes(newKeys)
+
+	oldIndex := indexes(oldKeys)
+	newIndex := indexes(newKeys)
 	var oldOrder, newOrder []any
 	for i, key := range oldKeys {
 		if _, stays := newIndex[key]; stays {
@@ -123,6 +136,7 @@ func (f Field) collectItems(out []Field, before, after []any) []Field {
 			out = append(out, f.itemField(key, i, i, before[i], nil))
 		}
 	}
+
 	for j, key := range newKeys {
 		if i, stays := oldIndex[key]; stays {
 			newOrder, out = append(newOrder, key), f.itemField(key, i, j, before[i], after[j]).collect(out)
@@ -130,17 +144,26 @@ func (f Field) collectItems(out []Field, before, after []any) []Field {
 			out = append(out, f.itemField(key, j, j, nil, after[j]))
 		}
 	}
+
 	if !slices.Equal(oldOrder, newOrder) {
-		f.Before, f.After, f.Reordered = oldOrder, newOrder, true
+		f.Before = oldOrder
+		f.After = newOrder
+		f.Reordered = true
 		out = append(out, f)
 	}
+
 	return out
 }
 
 func (f Field) itemField(key string, i, j int, before, after any) Field {
 	return Field{
-		Name: f.Name + "[" + key + "]", Shape: f.Shape + "[]", Before: before, After: after, roots: f.roots,
-		OldPath: append(slices.Clip(f.OldPath), strconv.Itoa(i)), Path: append(slices.Clip(f.Path), strconv.Itoa(j)),
+		Name:    f.Name + "[" + key + "]",
+		Shape:   f.Shape + "[]",
+		Before:  before,
+		After:   after,
+		roots:   f.roots,
+		OldPath: append(slices.Clip(f.OldPath), strconv.Itoa(i)),
+		Path:    append(slices.Clip(f.Path), strconv.Itoa(j)),
 	}
 }
 
@@ -152,7 +175,8 @@ func indexes(keys []string) map[string]int {
 	return out
 }
 
-// mergeKeys returns the keys that may identify the items of a list: those of Kubernetes' own lists, then the conventional name.
+// mergeKeys returns the keys that may identify the items of a list: those of Kubernetes' own lists,
+// then the conventional name.
 func mergeKeys(list string) []string {
 	switch list {
 	case "volumeMounts":
@@ -172,10 +196,12 @@ func mergeKeys(list string) []string {
 // matchItems returns a key for each item. Maps without a merge key are matched by index if their number is unchanged.
 func matchItems(list string, before, after []any) (oldKeys, newKeys []string, ok bool) {
 	for _, key := range mergeKeys(list) {
-		if oldKeys, newKeys = itemKeys(before, key), itemKeys(after, key); oldKeys != nil && newKeys != nil {
+		oldKeys, newKeys = itemKeys(before, key), itemKeys(after, key)
+		if oldKeys != nil && newKeys != nil {
 			return oldKeys, newKeys, true
 		}
 	}
+
 	keys := make([]string, len(before))
 	for i, item := range before {
 		if _, isMap := item.(map[string]any); !isMap {
@@ -183,6 +209,7 @@ func matchItems(list string, before, after []any) (oldKeys, newKeys []string, ok
 		}
 		keys[i] = strconv.Itoa(i)
 	}
+
 	return keys, keys, len(before) == len(after)
 }
 
@@ -201,8 +228,10 @@ func itemKeys(items []any, key string) []string {
 			return nil
 		}
 	}
+
 	if len(indexes(out)) < len(out) {
 		return nil
 	}
+
 	return out
 }

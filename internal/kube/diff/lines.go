@@ -17,17 +17,22 @@ const (
 // Lines prints a field of an object of some kind as a unified diff. Each line starts with "-", "+" or a space.
 func (m *Masker) Lines(kind string, f Field) []string {
 	maskedBefore, maskedAfter := m.field(kind, f)
-	before, after := textLines(maskedBefore), textLines(maskedAfter)
+	before := textLines(maskedBefore)
+	after := textLines(maskedAfter)
 	// Matching the real lines shows which masked line changed.
-	a, b := textLines(f.Before), textLines(f.After)
+	a := textLines(f.Before)
+	b := textLines(f.After)
 	if len(a) != len(before) || len(b) != len(after) {
-		a, b = before, after
+		a = before
+		b = after
 	}
 	if slices.Equal(a, b) {
 		return replaced(before, after)
 	}
+
 	start, groups := hunks(a, b)
-	before, after = before[start:], after[start:]
+	before = before[start:]
+	after = after[start:]
 	var out []string
 	for i, group := range groups {
 		if i > 0 {
@@ -41,6 +46,7 @@ func (m *Masker) Lines(kind string, f Field) []string {
 			}
 		}
 	}
+
 	return out
 }
 
@@ -58,18 +64,22 @@ func ChangedLines(before, after []string) []int {
 
 // hunks returns groups of edits, whose indexes count from start.
 func hunks(a, b []string) (start int, groups [][]difflib.OpCode) {
-	shorter, end := min(len(a), len(b)), 0
+	shorter := min(len(a), len(b))
+	end := 0
 	for start < shorter && a[start] == b[start] {
 		start++
 	}
+
 	for start+end < shorter && a[len(a)-1-end] == b[len(b)-1-end] {
 		end++
 	}
+
 	start, end = max(0, start-contextLines), max(0, end-contextLines)
 	a, b = a[start:len(a)-end], b[start:len(b)-end]
 	if min(len(a), len(b)) > maxMatched {
 		return start, [][]difflib.OpCode{{{Tag: 'r', I2: len(a), J2: len(b)}}}
 	}
+
 	return start, difflib.NewMatcher(a, b).GetGroupedOpCodes(contextLines)
 }
 

@@ -30,12 +30,16 @@ func changedParts(before, after string) []string {
 	if before == after || max(len(before), len(after)) <= maxLine {
 		return []string{"- " + shortened(before), "+ " + shortened(after)}
 	}
-	a, b := strings.SplitAfter(before, ","), strings.SplitAfter(after, ",")
+
+	a := strings.SplitAfter(before, ",")
+	b := strings.SplitAfter(after, ",")
 	start, groups := hunks(a, b)
 	out := make([]string, 0, 2*len(groups))
 	for _, group := range groups {
-		first, last := group[0], group[len(group)-1]
-		old, next := []rune(excerpt(a, start+first.I1, start+last.I2)), []rune(excerpt(b, start+first.J1, start+last.J2))
+		first := group[0]
+		last := group[len(group)-1]
+		old := []rune(excerpt(a, start+first.I1, start+last.I2))
+		next := []rune(excerpt(b, start+first.J1, start+last.J2))
 		same := 0
 		for same < min(len(old), len(next)) && old[same] == next[same] {
 			same++
@@ -45,6 +49,7 @@ func changedParts(before, after string) []string {
 		}
 		out = append(out, "- "+shortened(string(old)), "+ "+shortened(string(next)))
 	}
+
 	return out
 }
 

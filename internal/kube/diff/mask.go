@@ -28,15 +28,19 @@ func (m *Masker) field(kind string, f Field) (before, after any) {
 		}
 		// What SOPS adds changes with every edit, and tells a reader nothing.
 		hidden := f.Secret || slices.Contains(path, "sops")
-		return replaceIf(f.Key(), m.secrets.Value(root, path, value), func(key string, scalar any) bool { return hidden || isChecksum(key, scalar) })
+		return replaceIf(f.Key(), m.secrets.Value(root, path, value), func(key string, scalar any) bool {
+			return hidden || isChecksum(key, scalar)
+		})
 	}
 	if f.roots == nil {
 		return one(nil, f.OldPath, f.Before), one(nil, f.Path, f.After)
 	}
+
 	return one(f.roots.before, f.OldPath, f.Before), one(f.roots.after, f.Path, f.After)
 }
 
-// WithoutChecksums returns a copy of an object with its checksums masked. One lets a reader test guesses of the secret behind it.
+// WithoutChecksums returns a copy of an object with its checksums masked. One lets a reader test
+// guesses of the secret behind it.
 func WithoutChecksums(content map[string]any) map[string]any {
 	out, _ := replaceIf("", content, isChecksum).(map[string]any)
 	return out
@@ -59,8 +63,10 @@ func replaceIf(key string, value any, hidden func(key string, scalar any) bool) 
 		}
 		return out
 	}
+
 	if hidden(key, value) {
 		return Masked
 	}
+
 	return value
 }

@@ -28,8 +28,9 @@ func (f Field) Noise() bool {
 func isChecksum(key string, value any) bool {
 	text, ok := value.(string)
 	key = strings.ToLower(key)
-	digest := text == Random || len(text) >= 8 && strings.Trim(text, "0123456789abcdef") == ""
-	return ok && strings.HasPrefix(key, "checksum/") || digest && (strings.Contains(key, "checksum") || strings.Contains(key, "hash"))
+	digest := text == Random || (len(text) >= 8 && strings.Trim(text, "0123456789abcdef") == "")
+	return (ok && strings.HasPrefix(key, "checksum/")) ||
+		(digest && (strings.Contains(key, "checksum") || strings.Contains(key, "hash")))
 }
 
 // Stable returns what two renders of one object have in common, with Random for each value or line that differs.
@@ -45,6 +46,7 @@ func stable(first, second any) any {
 	if reflect.DeepEqual(first, second) {
 		return first
 	}
+
 	switch a := first.(type) {
 	case map[string]any:
 		if b, ok := second.(map[string]any); ok {
@@ -60,13 +62,17 @@ func stable(first, second any) any {
 		}
 	case string:
 		b, _ := second.(string)
-		lines, others := strings.Split(a, "\n"), indexes(strings.Split(b, "\n"))
+		lines := strings.Split(a, "\n")
+		others := indexes(strings.Split(b, "\n"))
 		for i, line := range lines {
 			if _, same := others[line]; !same {
 				lines[i] = Random
 			}
 		}
-		return strings.Join(slices.CompactFunc(lines, func(x, y string) bool { return x == Random && y == Random }), "\n")
+		return strings.Join(slices.CompactFunc(lines, func(x, y string) bool {
+			return x == Random && y == Random
+		}), "\n")
 	}
+
 	return Random
 }

@@ -15,8 +15,8 @@ const (
 // InSchema reports whether a field of a CRD belongs to the schema of a version.
 func InSchema(f Field) bool { return strings.Contains(f.Name, schemaRoot) }
 
-// SchemaSummary prints the changed fields of a CRD's schemas with one line each: removed properties first, then changed rules, then
-// added properties. Descriptions are only counted.
+// SchemaSummary prints the changed fields of a CRD's schemas with one line each: removed properties
+// first, then changed rules, then added properties. Descriptions are only counted.
 func SchemaSummary(fields []Field) []string {
 	var removed, changed, added []string
 	descriptions := 0
@@ -36,7 +36,16 @@ func SchemaSummary(fields []Field) []string {
 			changed = append(changed, "  "+name+" changes")
 		}
 	}
+
 	lines := slices.Concat(removed, changed, added)
-	return append(lines[:min(len(lines), maxSchemaLines)],
-		fmt.Sprintf("  in all: %d removed, %d changed, %d added, %d descriptions", len(removed), len(changed), len(added), descriptions))
+	return append(
+		lines[:min(len(lines), maxSchemaLines)],
+		fmt.Sprintf(
+			"  in all: %d removed, %d changed, %d added, %d descriptions",
+			len(removed),
+			len(changed),
+			len(added),
+			descriptions,
+		),
+	)
 }

@@ -1,5 +1,6 @@
-// Package gitopscrds carries the schemas of the kinds of Flux, Argo CD, Gateway API, cert-manager, External Secrets and the
-// Prometheus operator, generated from their published APIs (Apache-2.0, by the authors of each project).
+// Package gitopscrds carries the schemas of the kinds of Flux, Argo CD, Gateway API, cert-manager,
+// External Secrets and the Prometheus operator, generated from their published APIs (Apache-2.0, by
+// the authors of each project).
 package gitopscrds
 
 import (
@@ -35,6 +36,7 @@ func readIndex() (*Bundle, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open the bundled schemas: %w", err)
 	}
+
 	b := &Bundle{crds: map[string]func() (*definition.CRD, error){}}
 	for _, file := range archive.File {
 		b.crds[file.Name] = sync.OnceValues(func() (*definition.CRD, error) {
@@ -49,6 +51,7 @@ func readIndex() (*Bundle, error) {
 			return definition.ReadCRD(&u), nil
 		})
 	}
+
 	return b, nil
 }
 

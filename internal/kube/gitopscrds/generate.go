@@ -41,22 +41,32 @@ func add(archive *zip.Writer, file string) error {
 	if err != nil {
 		return err
 	}
+
 	var crd apiextensionsv1.CustomResourceDefinition
 	if err := yaml.Unmarshal(data, &crd); err != nil {
 		return err
 	}
+
 	crd.ObjectMeta = metav1.ObjectMeta{}
 	for i := range crd.Spec.Versions {
 		version := &crd.Spec.Versions[i]
 		// Which versions are served or deprecated depends on the release that a cluster runs.
-		version.Served, version.Deprecated, version.DeprecationWarning, version.AdditionalPrinterColumns = true, false, nil, nil
-		version.Schema.OpenAPIV3Schema.Properties["status"] = apiextensionsv1.JSONSchemaProps{Type: "object", XPreserveUnknownFields: new(true)}
+		version.Served = true
+		version.Deprecated = false
+		version.DeprecationWarning = nil
+		version.AdditionalPrinterColumns = nil
+		version.Schema.OpenAPIV3Schema.Properties["status"] = apiextensionsv1.JSONSchemaProps{
+			Type:                   "object",
+			XPreserveUnknownFields: new(true),
+		}
 		dropDescriptions(version.Schema.OpenAPIV3Schema)
 	}
+
 	entry, err := archive.Create(crd.Spec.Names.Kind + "." + crd.Spec.Group)
 	if err != nil {
 		return err
 	}
+
 	return json.NewEncoder(entry).Encode(crd)
 }
 
@@ -64,11 +74,13 @@ func dropDescriptions(schema *apiextensionsv1.JSONSchemaProps) {
 	if schema == nil {
 		return
 	}
+
 	schema.Description = ""
 	for name, property := range schema.Properties {
 		dropDescriptions(&property)
 		schema.Properties[name] = property
 	}
+
 	if schema.Items != nil {
 		dropDescriptions(schema.Items.Schema)
 	}

@@ -57,28 +57,38 @@ func ordinals(set *unstructured.Unstructured) (first, count int64, known bool) {
 	return first, count, knownFirst && knownCount
 }
 
-// EmptyVolumes describes the loss if a StatefulSet that is added continues one that is removed, under another name or in another
-// namespace. It is empty if one of them has no volumes.
+// EmptyVolumes describes the loss if a StatefulSet that is added continues one that is removed,
+// under another name or in another namespace. It is empty if one of them has no volumes.
 func EmptyVolumes(removed, added *unstructured.Unstructured) string {
-	old, next := claimTemplates(removed), claimTemplates(added)
+	old := claimTemplates(removed)
+	next := claimTemplates(added)
 	if len(old) == 0 || len(next) == 0 {
 		return ""
 	}
+
 	claims := func(u *unstructured.Unstructured, template string) string {
 		return strings.TrimPrefix(u.GetNamespace()+"/"+template+"-"+u.GetName()+"-*", "/")
 	}
-	from, to := claims(removed, old[0]), claims(added, next[0])
+	from := claims(removed, old[0])
+	to := claims(added, next[0])
 	if from == to {
 		return ""
 	}
-	return fmt.Sprintf("StatefulSet %s replaces %s and starts on empty volumes: it uses the claims %s, and the data is in %s",
-		added.GetName(), removed.GetName(), to, from)
+
+	return fmt.Sprintf(
+		"StatefulSet %s replaces %s and starts on empty volumes: it uses the claims %s, and the data is in %s",
+		added.GetName(),
+		removed.GetName(),
+		to,
+		from,
+	)
 }
 
 // SameApplication compares the first containers, since unrelated workloads share sidecars.
 func SameApplication(a, b *unstructured.Unstructured) bool {
 	first := func(u *unstructured.Unstructured) (name, image string) {
-		if containers := names(values.At(u.Object, "spec", "template", "spec", "containers"), "name"); len(containers) > 0 {
+		containers := names(values.At(u.Object, "spec", "template", "spec", "containers"), "name")
+		if len(containers) > 0 {
 			name = containers[0]
 		}
 		image = diff.Images(u)[name]
@@ -87,7 +97,7 @@ func SameApplication(a, b *unstructured.Unstructured) bool {
 	}
 	nameA, imageA := first(a)
 	nameB, imageB := first(b)
-	return imageA == imageB || nameA == nameB && !slices.Contains([]string{"app", "main"}, nameA)
+	return imageA == imageB || (nameA == nameB && !slices.Contains([]string{"app", "main"}, nameA))
 }
 
 // HasVolumes reports whether an object is a StatefulSet with volume claim templates.

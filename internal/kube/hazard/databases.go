@@ -21,7 +21,8 @@ type database struct {
 	// steps are the series that an upgrade cannot skip. With everyMajor, those are all major versions.
 	steps      []series
 	everyMajor bool
-	// minors says that the minor version is a part of the series, and exact that the server opens only files of its own series.
+	// minors says that the minor version is a part of the series, and exact that the server opens
+	// only files of its own series.
 	minors, exact bool
 }
 
@@ -30,17 +31,55 @@ type series [2]int
 func databases() []database {
 	return []database{
 		{
-			name: "PostgreSQL", exact: true, dirs: []string{"postgres", "pgdata", "pgsql"},
-			images: []string{"postgres", "postgresql", "postgresql-repmgr", "postgis", "pgvector", "pgvecto-rs", "vchord-postgres", "timescaledb", "timescaledb-ha"},
+			name:  "PostgreSQL",
+			exact: true,
+			dirs:  []string{"postgres", "pgdata", "pgsql"},
+			images: []string{
+				"postgres",
+				"postgresql",
+				"postgresql-repmgr",
+				"postgis",
+				"pgvector",
+				"pgvecto-rs",
+				"vchord-postgres",
+				"timescaledb",
+				"timescaledb-ha",
+			},
 		},
-		{name: "MySQL", images: []string{"mysql", "mysql-server"}, dirs: []string{"mysql"}, minors: true, steps: []series{{5, 7}, {8, 0}, {8, 4}}},
-		{name: "MariaDB", images: []string{"mariadb", "mariadb-galera"}, dirs: []string{"mysql", "mariadb"}, minors: true},
 		{
-			name: "MongoDB", images: []string{"mongo", "mongodb", "mongodb-community-server"}, dirs: []string{"mongo", "/data/db"}, minors: true,
-			steps: []series{{3, 6}, {4, 0}, {4, 2}, {4, 4}, {5, 0}, {6, 0}, {7, 0}, {8, 0}},
+			name:   "MySQL",
+			images: []string{"mysql", "mysql-server"},
+			dirs:   []string{"mysql"},
+			minors: true,
+			steps:  []series{{5, 7}, {8, 0}, {8, 4}},
 		},
-		{name: "Elasticsearch", images: []string{"elasticsearch"}, dirs: []string{"elasticsearch"}, minors: true, everyMajor: true},
-		{name: "OpenSearch", images: []string{"opensearch"}, dirs: []string{"opensearch"}, minors: true, everyMajor: true},
+		{
+			name:   "MariaDB",
+			images: []string{"mariadb", "mariadb-galera"},
+			dirs:   []string{"mysql", "mariadb"},
+			minors: true,
+		},
+		{
+			name:   "MongoDB",
+			images: []string{"mongo", "mongodb", "mongodb-community-server"},
+			dirs:   []string{"mongo", "/data/db"},
+			minors: true,
+			steps:  []series{{3, 6}, {4, 0}, {4, 2}, {4, 4}, {5, 0}, {6, 0}, {7, 0}, {8, 0}},
+		},
+		{
+			name:       "Elasticsearch",
+			images:     []string{"elasticsearch"},
+			dirs:       []string{"elasticsearch"},
+			minors:     true,
+			everyMajor: true,
+		},
+		{
+			name:       "OpenSearch",
+			images:     []string{"opensearch"},
+			dirs:       []string{"opensearch"},
+			minors:     true,
+			everyMajor: true,
+		},
 	}
 }
 
@@ -65,17 +104,19 @@ func databaseOf(image string) (db database, version series, tag string) {
 	if i < 0 || found == nil {
 		return database{}, series{}, ""
 	}
+
 	version = series{0, -1}
 	version[0], _ = strconv.Atoi(found[1]) // The pattern allows only digits.
 	if minor, err := strconv.Atoi(found[2]); err == nil && all[i].minors {
 		version[1] = minor
 	}
+
 	return all[i], version, tag
 }
 
 // before reports whether a series is certainly older than another.
 func (s series) before(other series) bool {
-	return s[0] < other[0] || s[0] == other[0] && s[1] >= 0 && s[1] < other[1]
+	return s[0] < other[0] || (s[0] == other[0] && s[1] >= 0 && s[1] < other[1])
 }
 
 // obstacle returns the remedy if the server cannot go from one series to another on the same files.
@@ -89,11 +130,13 @@ func (db database) obstacle(from, to series) string {
 	case db.everyMajor && to[0] > from[0]+1:
 		return fmt.Sprintf(stepwise, fmt.Sprintf("the latest %d.x", from[0]+1))
 	}
+
 	for _, step := range db.steps {
 		if from.before(step) && step.before(to) {
 			return fmt.Sprintf(stepwise, fmt.Sprintf("%d.%d", step[0], step[1]))
 		}
 	}
+
 	return ""
 }
 
@@ -117,32 +160,45 @@ func Unreadable(before, after *unstructured.Unstructured) []UnreadableFiles {
 		}
 		if claim := db.keptClaim(pair[0], pair[1]); claim != "" {
 			out = append(out, UnreadableFiles{
-				Message: fmt.Sprintf("runs %s on the files that %s wrote to claim %s, so the server does not start", path.Base(image), oldTag, claim),
-				Remedy:  db.obstacle(from, to), Path: slices.Concat(pair[1].path, values.Path{"image"}),
+				Message: fmt.Sprintf(
+					"runs %s on the files that %s wrote to claim %s, so the server does not start",
+					path.Base(image),
+					oldTag,
+					claim,
+				),
+				Remedy: db.obstacle(from, to),
+				Path:   slices.Concat(pair[1].path, values.Path{"image"}),
 			})
 		}
 	}
+
 	return out
 }
 
-// keptClaim returns the claim on which a server has its data before and after. A client with a volume for dumps has none.
+// keptClaim returns the claim on which a server has its data before and after. A client with a
+// volume for dumps has none.
 func (db database) keptClaim(before, after container) string {
 	dataDir := before.variable("PGDATA")
 	if dataDir != "" && after.variable("PGDATA") != dataDir {
 		return ""
 	}
+
 	for _, old := range before.mounts {
 		named := slices.ContainsFunc(db.dirs, func(word string) bool { return strings.Contains(old.dir, word) })
 		configured := strings.HasPrefix(dataDir+"/", old.dir+"/")
 		// The server may get its directory from a file or from envFrom.
-		likely := dataDir == "" && before.fields["command"] == nil && len(before.claims()) == 1 && !notDatabaseFiles.MatchString(old.dir)
+		likely := dataDir == "" && before.fields["command"] == nil && len(before.claims()) == 1 &&
+			!notDatabaseFiles.MatchString(old.dir)
 		if holdsFiles := named || configured || likely; old.claim == "" || old.readOnly || !holdsFiles {
 			continue
 		}
-		if slices.ContainsFunc(after.mounts, func(m mount) bool { return m.claim == old.claim && m.subPath == old.subPath }) {
+		if slices.ContainsFunc(after.mounts, func(m mount) bool {
+			return m.claim == old.claim && m.subPath == old.subPath
+		}) {
 			return old.claim
 		}
 	}
+
 	return ""
 }
 
@@ -153,28 +209,45 @@ func (c container) dataDirectory() string {
 	if dir := c.variable("PGDATA"); db.exact && path.IsAbs(dir) && !strings.Contains(dir, "$") {
 		return path.Clean(dir)
 	}
+
 	// The official image has another default from version 18 on.
 	official := db.exact && strings.HasPrefix(path.Base(image), "postgres:") && version[0] < 18
-	setsVariable := slices.ContainsFunc(values.MapsAt(c.fields, "env"), func(v map[string]any) bool { return v["name"] == "PGDATA" })
+	setsVariable := slices.ContainsFunc(values.MapsAt(c.fields, "env"), func(v map[string]any) bool {
+		return v["name"] == "PGDATA"
+	})
 	if !official || setsVariable || c.fields["envFrom"] != nil || c.fields["command"] != nil {
 		return ""
 	}
+
 	return "/var/lib/postgresql/data"
 }
 
-// movedDataDirectory has no Message unless PostgreSQL keeps its claim, and creates a new database because it looks elsewhere.
+// movedDataDirectory has no Message unless PostgreSQL keeps its claim, and creates a new database
+// because it looks elsewhere.
 func movedDataDirectory(before, after container) HiddenData {
-	oldDir, dir := before.dataDirectory(), after.dataDirectory()
+	oldDir := before.dataDirectory()
+	dir := after.dataDirectory()
 	old, from := before.resolve(oldDir)
 	next, to := after.resolve(dir)
 	same := sameClaim(old.claim, next.claim) && from == to
-	if oldDir == "" || dir == "" || old.claim == "" || same || !after.mountsClaim(old.claim) || values.Unknown(from+to) {
+	if oldDir == "" || dir == "" || old.claim == "" || same || !after.mountsClaim(old.claim) ||
+		values.Unknown(from+to) {
 		return HiddenData{}
 	}
+
 	return HiddenData{
-		Message: fmt.Sprintf("starts with an empty database in %s: its files are in folder %s of claim %s", dir, from, old.claim),
-		Remedy:  "keep PGDATA and the mount as before", Claim: old.claim,
-		Paths: []values.Path{slices.Concat(after.path, values.Path{"env"}), slices.Concat(after.path, values.Path{"volumeMounts"})},
+		Message: fmt.Sprintf(
+			"starts with an empty database in %s: its files are in folder %s of claim %s",
+			dir,
+			from,
+			old.claim,
+		),
+		Remedy: "keep PGDATA and the mount as before",
+		Claim:  old.claim,
+		Paths: []values.Path{
+			slices.Concat(after.path, values.Path{"env"}),
+			slices.Concat(after.path, values.Path{"volumeMounts"}),
+		},
 	}
 }
 

@@ -38,7 +38,10 @@ func podPath(rest ...string) values.Path {
 
 // IsWorkload reports whether an object keeps pods running.
 func IsWorkload(u *unstructured.Unstructured) bool {
-	return slices.Contains([]string{"Deployment.apps", kindStatefulSet, "DaemonSet.apps", "Rollout.argoproj.io"}, u.GroupVersionKind().GroupKind().String())
+	return slices.Contains(
+		[]string{"Deployment.apps", kindStatefulSet, "DaemonSet.apps", "Rollout.argoproj.io"},
+		u.GroupVersionKind().GroupKind().String(),
+	)
 }
 
 // SameDirectories reports whether two workloads have claims at the same directories.
@@ -62,27 +65,42 @@ func containersIn(u *unstructured.Unstructured, list string) []container {
 	if !IsWorkload(u) {
 		return nil
 	}
+
 	volumes := map[string]mount{}
 	for i, v := range values.MapsAt(u.Object, podPath("volumes")...) {
 		volumes[values.StringAt(v, "name")] = mount{
-			claim: values.StringAt(v, "persistentVolumeClaim", "claimName"), volumePath: podPath("volumes", strconv.Itoa(i)),
-			scratch: v["emptyDir"] != nil || v["ephemeral"] != nil || len(v) == 1, // A volume without a source is an emptyDir.
+			claim:      values.StringAt(v, "persistentVolumeClaim", "claimName"),
+			volumePath: podPath("volumes", strconv.Itoa(i)),
+			scratch: v["emptyDir"] != nil || v["ephemeral"] != nil ||
+				len(v) == 1, // A volume without a source is an emptyDir.
 		}
 	}
+
 	for _, name := range claimTemplates(u) {
 		volumes[name] = mount{claim: name + "-" + u.GetName() + "-*"}
 	}
+
 	written := values.MapsAt(u.Object, podPath(list)...)
 	out := make([]container, len(written))
 	for i, fields := range written {
 		out[i] = container{fields: fields, name: values.StringAt(fields, "name"), path: podPath(list, strconv.Itoa(i))}
 		for j, written := range values.MapsAt(fields, "volumeMounts") {
 			m := volumes[values.StringAt(written, "name")]
-			m.dir, m.subPath = path.Join("/", values.StringAt(written, "mountPath")), cmp.Or(values.StringAt(written, "subPath"), values.StringAt(written, "subPathExpr"))
-			m.readOnly, m.path = written["readOnly"] == true, slices.Concat(out[i].path, values.Path{"volumeMounts", strconv.Itoa(j)})
+			m.dir, m.subPath = path.Join(
+				"/",
+				values.StringAt(written, "mountPath"),
+			), cmp.Or(
+				values.StringAt(written, "subPath"),
+				values.StringAt(written, "subPathExpr"),
+			)
+			m.readOnly, m.path = written["readOnly"] == true, slices.Concat(
+				out[i].path,
+				values.Path{"volumeMounts", strconv.Itoa(j)},
+			)
 			out[i].mounts = append(out[i].mounts, m)
 		}
 	}
+
 	return out
 }
 
@@ -97,7 +115,8 @@ func (c container) claims() []string {
 	return out
 }
 
-// WritesTo reports whether a long-running workload has a writable mount of a claim, which may be a pattern as in HiddenData.
+// WritesTo reports whether a long-running workload has a writable mount of a claim, which may be a
+// pattern as in HiddenData.
 func WritesTo(u *unstructured.Unstructured, claim string) bool {
 	return slices.ContainsFunc(containersOf(u), func(c container) bool {
 		return slices.ContainsFunc(c.claims(), func(own string) bool { return sameClaim(own, claim) })
@@ -111,7 +130,9 @@ func sameClaim(a, b string) bool {
 
 // copiesFrom reports whether an init container of a workload mounts a claim, as one does that moves the data.
 func copiesFrom(u *unstructured.Unstructured, claim string) bool {
-	return slices.ContainsFunc(containersIn(u, "initContainers"), func(c container) bool { return c.mountsClaim(claim) })
+	return slices.ContainsFunc(containersIn(u, "initContainers"), func(c container) bool {
+		return c.mountsClaim(claim)
+	})
 }
 
 func (c container) mountsClaim(claim string) bool {
@@ -121,7 +142,8 @@ func (c container) mountsClaim(claim string) bool {
 // containerPairs returns the containers that both states have. If all names change, the first ones belong together.
 func containerPairs(before, after *unstructured.Unstructured) [][2]container {
 	var out [][2]container
-	old, next := containersOf(before), containersOf(after)
+	old := containersOf(before)
+	next := containersOf(after)
 	for _, a := range old {
 		for _, b := range next {
 			if a.name == b.name {
@@ -129,13 +151,16 @@ func containerPairs(before, after *unstructured.Unstructured) [][2]container {
 			}
 		}
 	}
+
 	if len(out) == 0 && len(old) > 0 && len(next) > 0 {
 		return [][2]container{{old[0], next[0]}}
 	}
+
 	return out
 }
 
-// resolve returns the mount that holds a directory of the container, and the folder of the volume that the directory is.
+// resolve returns the mount that holds a directory of the container, and the folder of the volume
+// that the directory is.
 func (c container) resolve(dir string) (holder mount, folder string) {
 	for _, m := range c.mounts {
 		if rest, below := strings.CutPrefix(dir+"/", m.dir+"/"); below && len(m.dir) > len(holder.dir) {
@@ -151,7 +176,8 @@ type HiddenData struct {
 	Message, Remedy string
 	// Claim is the name of the claim, or a pattern for those of a StatefulSet.
 	Claim string
-	// Unmounted says that the container no longer has the claim at all, and Replacement is the one that it has there instead, if any.
+	// Unmounted says that the container no longer has the claim at all, and Replacement is the one
+	// that it has there instead, if any.
 	Unmounted   bool
 	Replacement string
 	// Paths lead to the fields of the new state that may cause it, the likeliest first.
@@ -160,8 +186,9 @@ type HiddenData struct {
 
 var disposable = regexp.MustCompile(`(?i)(^|[/._-])(te?mp|caches?|logs?|run|sockets?|transcodes?|shm)([/._-]|$)`)
 
-// Hidden returns the directories of a workload that an update moves to another folder of their claim, or away from that claim.
-// It has at most one for each claim. SameClaims is false if the new state is in another namespace or cluster.
+// Hidden returns the directories of a workload that an update moves to another folder of their
+// claim, or away from that claim. It has at most one for each claim. SameClaims is false if the new
+// state is in another namespace or cluster.
 func Hidden(before, after *unstructured.Unstructured, sameClaims bool) []HiddenData {
 	var out []HiddenData
 	for _, pair := range containerPairs(before, after) {
@@ -169,9 +196,11 @@ func Hidden(before, after *unstructured.Unstructured, sameClaims bool) []HiddenD
 		for _, m := range slices.Concat(pair[0].mounts, pair[1].mounts) {
 			found = append(found, hiddenAt(m.dir, pair[0], pair[1], sameClaims))
 		}
+
 		if sameClaims && !upgradesFiles(after) {
 			found = append(found, movedDataDirectory(pair[0], pair[1]))
 		}
+
 		for _, h := range found {
 			reported := slices.ContainsFunc(out, func(other HiddenData) bool { return other.Claim == h.Claim })
 			copied := sameClaims && h.Replacement != "" && copiesFrom(after, h.Claim)
@@ -180,6 +209,7 @@ func Hidden(before, after *unstructured.Unstructured, sameClaims bool) []HiddenD
 			}
 		}
 	}
+
 	return out
 }
 
@@ -190,20 +220,42 @@ func hiddenAt(dir string, before, after container, sameClaims bool) HiddenData {
 	if old.claim == "" || old.readOnly || disposable.MatchString(dir) || values.Unknown(old.claim+next.claim+from+to) {
 		return HiddenData{}
 	}
-	h := HiddenData{Claim: old.claim, Paths: []values.Path{next.path, next.volumePath}, Remedy: "mount the claim there as before"}
+
+	h := HiddenData{
+		Claim:  old.claim,
+		Paths:  []values.Path{next.path, next.volumePath},
+		Remedy: "mount the claim there as before",
+	}
 	switch {
 	case next.scratch:
-		h.Message = fmt.Sprintf("mounts an emptyDir or ephemeral volume at %s, which hides the data of claim %s and is lost with each pod", dir, old.claim)
+		h.Message = fmt.Sprintf(
+			"mounts an emptyDir or ephemeral volume at %s, which hides the data of claim %s and is lost with each pod",
+			dir,
+			old.claim,
+		)
 	case !sameClaims || !after.mountsClaim(old.claim):
-		h.Unmounted, h.Replacement = true, next.claim
+		h.Unmounted = true
+		h.Replacement = next.claim
 		h.Message = fmt.Sprintf("starts without its data at %s: it no longer mounts claim %s", dir, old.claim)
 		h.Paths = append(h.Paths, slices.Concat(after.path, values.Path{"volumeMounts"}))
 	case next.claim != "" && !sameClaim(next.claim, old.claim) && before.mountsClaim(next.claim):
-		h.Message = fmt.Sprintf("starts without its data at %s: it mounts claim %s there, and the data is in claim %s", dir, next.claim, old.claim)
+		h.Message = fmt.Sprintf(
+			"starts without its data at %s: it mounts claim %s there, and the data is in claim %s",
+			dir,
+			next.claim,
+			old.claim,
+		)
 	case sameClaim(next.claim, old.claim) && from != to:
-		h.Message = fmt.Sprintf("starts without its data at %s: the subPath now selects folder %s of claim %s, and the data is in %s", dir, to, old.claim, from)
+		h.Message = fmt.Sprintf(
+			"starts without its data at %s: the subPath now selects folder %s of claim %s, and the data is in %s",
+			dir,
+			to,
+			old.claim,
+			from,
+		)
 		h.Remedy = "keep the old subPath"
 		h.Paths = slices.Insert(h.Paths, 0, slices.Concat(next.path, values.Path{"subPath"}))
 	}
+
 	return h
 }

@@ -14,10 +14,17 @@ func OlderRefusals(before, after *unstructured.Unstructured, kubeVersion string)
 	if err != nil {
 		return nil
 	}
+
 	errs := apiserver.ValidateOlderUpdate(before, after, int(min(v.Minor(), maxMinor)))
 	out := make([]Refusal, len(errs))
 	for i, e := range errs {
-		out[i] = Refusal{Field: e.Field, Detail: e.Detail, Unless: expires(before), Changed: Changed(before, after, e.Field)}
+		out[i] = Refusal{
+			Field:   e.Field,
+			Detail:  e.Detail,
+			Unless:  expires(before),
+			Changed: Changed(before, after, e.Field),
+		}
 	}
+
 	return out
 }

@@ -36,9 +36,12 @@ func ReplacementOf(before, after *unstructured.Unstructured) Replacement {
 }
 
 func statefulSetReplacement(before, after *unstructured.Unstructured) Replacement {
-	if slices.ContainsFunc(claimTemplates(before), func(name string) bool { return !slices.Contains(claimTemplates(after), name) }) {
+	if slices.ContainsFunc(claimTemplates(before), func(name string) bool {
+		return !slices.Contains(claimTemplates(after), name)
+	}) {
 		return Replacement{Effect: "a new StatefulSet would not mount the existing claims"}
 	}
+
 	remove := "kubectl delete " + Target(after)
 	r := Replacement{Command: remove + " --cascade=orphan", Effect: "its pods keep running"}
 	// A set with another selector does not adopt the old pods, and cannot create its own under their names.
@@ -48,7 +51,10 @@ func statefulSetReplacement(before, after *unstructured.Unstructured) Replacemen
 		}
 		r = Replacement{Command: remove, Effect: "its pods stop in between"}
 	}
-	resized := slices.ContainsFunc(Changed(before, after, "spec.volumeClaimTemplates"), func(f diff.Field) bool { return f.Key() == "storage" })
+
+	resized := slices.ContainsFunc(Changed(before, after, "spec.volumeClaimTemplates"), func(f diff.Field) bool {
+		return f.Key() == "storage"
+	})
 	switch {
 	case HasVolumes(before) && resized:
 		r.Effect += ", and its existing claims keep their size"
@@ -56,5 +62,6 @@ func statefulSetReplacement(before, after *unstructured.Unstructured) Replacemen
 	case HasVolumes(before):
 		r.Effect += ", and its existing claims stay as they are"
 	}
+
 	return r
 }

@@ -23,6 +23,7 @@ func Grows(before, after *unstructured.Unstructured) bool {
 	if !is(after, kindClaim) {
 		return false
 	}
+
 	from, known := size(before)
 	to, alsoKnown := size(after)
 	return known && alsoKnown && to.Cmp(from) > 0
@@ -31,19 +32,26 @@ func Grows(before, after *unstructured.Unstructured) bool {
 // Rounding such a quantity takes minutes.
 var hugeExponent = regexp.MustCompile(`[eE][+-]?\d{3}`)
 
-// ResizeRefusal returns why admission refuses to enlarge a claim, given the StorageClasses that are known. A class that is not among
-// them may allow it.
+// ResizeRefusal returns why admission refuses to enlarge a claim, given the StorageClasses that are
+// known. A class that is not among them may allow it.
 func ResizeRefusal(before, after *unstructured.Unstructured, classes []*unstructured.Unstructured) (Refusal, bool) {
 	const field = "spec.resources.requests.storage"
 	r := Refusal{Field: field, Changed: Changed(before, after, field), Forbidden: true}
 	name, named := values.At(after.Object, "spec", "storageClassName").(string)
 	if named && name == "" {
-		r.Detail, r.Remedy = "a claim without a StorageClass cannot be resized", "keep the size"
+		r.Detail = "a claim without a StorageClass cannot be resized"
+		r.Remedy = "keep the size"
 		return r, true
 	}
+
 	for _, class := range classes {
-		isDefault := values.At(class.Object, "metadata", "annotations", "storageclass.kubernetes.io/is-default-class") == "true"
-		if named && class.GetName() != name || !named && !isDefault {
+		isDefault := values.At(
+			class.Object,
+			"metadata",
+			"annotations",
+			"storageclass.kubernetes.io/is-default-class",
+		) == "true"
+		if (named && class.GetName() != name) || (!named && !isDefault) {
 			continue
 		}
 		if allows := class.Object["allowVolumeExpansion"]; allows != nil && allows != false {
@@ -55,5 +63,6 @@ func ResizeRefusal(before, after *unstructured.Unstructured, classes []*unstruct
 			r.Unless = "the claim got another class than this default"
 		}
 	}
+
 	return r, r.Detail != ""
 }

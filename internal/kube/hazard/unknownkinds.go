@@ -14,7 +14,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// unknownKind judges a custom resource by its spec. A deletion policy decides, and otherwise a request for storage or its kind.
+// unknownKind judges a custom resource by its spec. A deletion policy decides, and otherwise a
+// request for storage or its kind.
 func unknownKind(u *unstructured.Unstructured) managedData {
 	if holdsNoData(u) || accessKind.MatchString(u.GetKind()) {
 		return managedData{}
@@ -31,15 +32,33 @@ func unknownKind(u *unstructured.Unstructured) managedData {
 	return managedData{"the storage that it asks for", unless}.when(!keeps && asksForStorage(spec, false))
 }
 
-// holdsNoData is true for the groups whose storage is a cache or a copy, whose specs are templates or patterns of other objects,
-// or whose deletion has a check of its own.
+// holdsNoData is true for the groups whose storage is a cache or a copy, whose specs are templates
+// or patterns of other objects, or whose deletion has a check of its own.
 func holdsNoData(u *unstructured.Unstructured) bool {
 	group := u.GroupVersionKind().Group
 	within := func(domain string) bool { return group == domain || strings.HasSuffix(group, "."+domain) }
 	return tools.IsResource(u) || tools.IsOwner(deploy.KindOf(u)) || slices.ContainsFunc([]string{
-		"k8s.io", flux.GroupOperator, argocd.Group, "apps.gitlab.com", "harbor-operator.io", "external-secrets.io", "volsync.backube", "k8up.io",
-		"tekton.dev", "keda.sh", "actions.github.com", "actions.summerwind.dev", "kyverno.io", "gatekeeper.sh", "apiextensions.crossplane.io", "kro.run",
-		"karpenter.sh", "karpenter.k8s.aws", "cluster.x-k8s.io", "helm.cattle.io", "opentelemetry.io",
+		"k8s.io",
+		flux.GroupOperator,
+		argocd.Group,
+		"apps.gitlab.com",
+		"harbor-operator.io",
+		"external-secrets.io",
+		"volsync.backube",
+		"k8up.io",
+		"tekton.dev",
+		"keda.sh",
+		"actions.github.com",
+		"actions.summerwind.dev",
+		"kyverno.io",
+		"gatekeeper.sh",
+		"apiextensions.crossplane.io",
+		"kro.run",
+		"karpenter.sh",
+		"karpenter.k8s.aws",
+		"cluster.x-k8s.io",
+		"helm.cattle.io",
+		"opentelemetry.io",
 	}, within)
 }
 
@@ -52,16 +71,20 @@ var (
 
 	policyKey   = regexp.MustCompile(`(?i)(deletion|delete|reclaim|cleanup|termination|removal)Policy$`)
 	deletingKey = regexp.MustCompile(`(?i)^(drop|delete|destroy|remove|purge)\w*(on|after)(delete|deletion|removal)$`)
-	keepingKey  = regexp.MustCompile(`(?i)^((keep|retain|preserve)\w*(on|after)(delete|deletion)|(deletion|termination)Protect(ion|ed)|preventDelet(e|ion))$`)
+	keepingKey  = regexp.MustCompile(
+		`(?i)^((keep|retain|preserve)\w*(on|after)(delete|deletion)|(deletion|termination)Protect(ion|ed)|preventDelet(e|ion))$`,
+	)
 	deletesWord = regexp.MustCompile(`(?i)^(delete|destroy|drop|wipe|purge|remove|cascade)`)
 )
 
-// deletionPolicies reports whether a setting of a spec says to delete something with the resource, and whether one says to keep it.
+// deletionPolicies reports whether a setting of a spec says to delete something with the resource,
+// and whether one says to keep it.
 func deletionPolicies(spec any) (deletes, keeps bool) {
 	for at, value := range values.All[any](spec, nil) {
 		if len(at) == 0 {
 			continue
 		}
+
 		key := at[len(at)-1]
 		var deleting bool
 		switch value := value.(type) {
@@ -78,9 +101,12 @@ func deletionPolicies(spec any) (deletes, keeps bool) {
 		default:
 			continue
 		}
+
 		keeping := !deleting && !slices.ContainsFunc(at, copyKey.MatchString)
-		deletes, keeps = deletes || deleting, keeps || keeping
+		deletes = deletes || deleting
+		keeps = keeps || keeping
 	}
+
 	return deletes, keeps
 }
 
@@ -96,10 +122,12 @@ func asksForStorage(tree any, belowStorage bool) bool {
 	if items, isList := tree.([]any); isList {
 		return slices.ContainsFunc(items, func(item any) bool { return asksForStorage(item, belowStorage) })
 	}
+
 	fields, _ := tree.(map[string]any)
 	if fields["enabled"] == false {
 		return false
 	}
+
 	for key, value := range fields {
 		if scratchKey.MatchString(key) {
 			continue
@@ -109,6 +137,7 @@ func asksForStorage(tree any, belowStorage bool) bool {
 			return true
 		}
 	}
+
 	return false
 }
 

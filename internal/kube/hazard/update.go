@@ -1,5 +1,6 @@
-// Package hazard judges the change of one object: whether the API server refuses the update, and what data a deletion takes with it.
-// The caller decides whether its applier makes that update or deletion at all.
+// Package hazard judges the change of one object: whether the API server refuses the update, and
+// what data a deletion takes with it. The caller decides whether its applier makes that update or
+// deletion at all.
 package hazard
 
 import (
@@ -51,8 +52,8 @@ func (r Refusal) Message(object string) string {
 	return start + r.Changed[0].Shape + " changes (" + r.Field + ": " + r.Detail + ")"
 }
 
-// Refusals returns why the API server refuses to update a built-in object. Before is the previous manifest or the live object.
-// ServerSide says that the update may be a server-side apply.
+// Refusals returns why the API server refuses to update a built-in object. Before is the previous
+// manifest or the live object. ServerSide says that the update may be a server-side apply.
 func Refusals(ctx context.Context, before, after *unstructured.Unstructured, serverSide bool) []Refusal {
 	if before.GetAPIVersion() != after.GetAPIVersion() {
 		return nil
@@ -60,6 +61,7 @@ func Refusals(ctx context.Context, before, after *unstructured.Unstructured, ser
 	if is(after, kindCRD) { // No change of a schema is refused.
 		before, after = apiserver.WithoutSchemas(before), apiserver.WithoutSchemas(after)
 	}
+
 	var out []Refusal
 	for _, e := range apiserver.ValidateUpdate(ctx, bound(before), after) {
 		detail, _, _ := strings.Cut(e.Detail, "\n") // The rest is a dump of both values.
@@ -67,12 +69,15 @@ func Refusals(ctx context.Context, before, after *unstructured.Unstructured, ser
 			out = append(out, Refusal{Field: e.Field, Detail: detail, Unless: expires(before)})
 		}
 	}
+
 	if len(out) == 0 {
 		out = defaultedByCluster(before, after, serverSide)
 	}
-	if len(out) > 0 && before.GetUID() == "" && len(apiserver.Validate(ctx, before).Violations) > len(apiserver.Validate(ctx, after).Violations) {
+	if len(out) > 0 && before.GetUID() == "" &&
+		len(apiserver.Validate(ctx, before).Violations) > len(apiserver.Validate(ctx, after).Violations) {
 		return nil // The change repairs a manifest that could never be applied.
 	}
+
 	for i, r := range out {
 		if is(after, kindCRD) && strings.HasPrefix(r.Field, "status.storedVersions") {
 			r = storedVersionRemoved(before)
@@ -80,6 +85,7 @@ func Refusals(ctx context.Context, before, after *unstructured.Unstructured, ser
 		}
 		out[i].Changed = Changed(before, after, r.Field)
 	}
+
 	return out
 }
 
@@ -92,7 +98,8 @@ func storedVersionRemoved(before *unstructured.Unstructured) Refusal {
 		}
 	}
 	return Refusal{
-		Field: "spec.versions", Detail: stored + " is the version that its resources are stored in, and must remain while status.storedVersions lists it",
+		Field:  "spec.versions",
+		Detail: stored + " is the version that its resources are stored in, and must remain while status.storedVersions lists it",
 		Remedy: "keep " + stored + " with storage: false; remove it in a later change, after migrating the resources and status.storedVersions",
 	}
 }
@@ -102,7 +109,8 @@ func Changed(before, after *unstructured.Unstructured, field string) []diff.Fiel
 	a, known := apiserver.Default(before)
 	b, alsoKnown := apiserver.Default(after)
 	if known != alsoKnown {
-		a, b = before, after
+		a = before
+		b = after
 	}
 	return slices.DeleteFunc(diff.Fields(a.Object, b.Object), func(f diff.Field) bool {
 		// The error for a claim names all of its spec, although the size may change.
@@ -119,7 +127,10 @@ func bound(u *unstructured.Unstructured) *unstructured.Unstructured {
 		return u
 	}
 	u = u.DeepCopy()
-	u.Object["status"] = map[string]any{"phase": "Bound", "capacity": values.At(u.Object, "spec", "resources", "requests")}
+	u.Object["status"] = map[string]any{
+		"phase":    "Bound",
+		"capacity": values.At(u.Object, "spec", "resources", "requests"),
+	}
 	return u
 }
 
@@ -140,28 +151,48 @@ func defaultedByCluster(before, after *unstructured.Unstructured, serverSide boo
 	}
 	onDelete := values.At(after.Object, "spec", "updateStrategy", "type") == "OnDelete"
 	// Unlike a Deployment, a StatefulSet that names its type gets no rollingUpdate.
-	defaultsRollingUpdate := added("spec", "updateStrategy", "type") && values.At(before.Object, "spec", "updateStrategy", "rollingUpdate") == nil
+	defaultsRollingUpdate := added("spec", "updateStrategy", "type") &&
+		values.At(before.Object, "spec", "updateStrategy", "rollingUpdate") == nil
 	switch {
 	case before.GetUID() != "":
 	case is(after, kindClaim) && added("spec", "storageClassName"):
-		return []Refusal{{Field: "spec.storageClassName", Detail: "field is immutable", Unless: "the claim already got this class by default"}}
-	case is(after, kindClaim) && added("spec", "volumeName"):
-		return []Refusal{{Field: "spec.volumeName", Detail: "field is immutable", Unless: "the claim is already bound to this volume"}}
-	case is(after, "Deployment.apps") && serverSide && recreates(after) && !recreates(before) && values.At(before.Object, "spec", "strategy", "rollingUpdate") == nil:
-		patch := "kubectl patch " + Target(after) + ` -p '{"spec":{"strategy":{"type":"Recreate","rollingUpdate":null}}}'`
 		return []Refusal{{
-			Field: "spec.strategy", Detail: "server-side apply keeps the defaulted rollingUpdate, which Recreate does not allow",
-			Unless: "it is applied client-side", ServerSideOnly: true,
-			Remedy: "first run: " + patch, Command: patch,
+			Field:  "spec.storageClassName",
+			Detail: "field is immutable",
+			Unless: "the claim already got this class by default",
+		}}
+	case is(after, kindClaim) && added("spec", "volumeName"):
+		return []Refusal{{
+			Field:  "spec.volumeName",
+			Detail: "field is immutable",
+			Unless: "the claim is already bound to this volume",
+		}}
+	case is(after, "Deployment.apps") && serverSide && recreates(after) && !recreates(before) && values.At(before.Object, "spec", "strategy", "rollingUpdate") == nil:
+		patch := "kubectl patch " + Target(
+			after,
+		) + ` -p '{"spec":{"strategy":{"type":"Recreate","rollingUpdate":null}}}'`
+		return []Refusal{{
+			Field:          "spec.strategy",
+			Detail:         "server-side apply keeps the defaulted rollingUpdate, which Recreate does not allow",
+			Unless:         "it is applied client-side",
+			ServerSideOnly: true,
+			Remedy:         "first run: " + patch,
+			Command:        patch,
 		}}
 	case is(after, kindStatefulSet) && serverSide && onDelete && defaultsRollingUpdate:
-		patch := "kubectl patch " + Target(after) + ` -p '{"spec":{"updateStrategy":{"type":"OnDelete","rollingUpdate":null}}}'`
+		patch := "kubectl patch " + Target(
+			after,
+		) + ` -p '{"spec":{"updateStrategy":{"type":"OnDelete","rollingUpdate":null}}}'`
 		return []Refusal{{
-			Field: "spec.updateStrategy", Detail: "server-side apply keeps the defaulted rollingUpdate, which OnDelete does not allow",
-			Unless: "it is applied client-side", ServerSideOnly: true,
-			Remedy: "first run: " + patch, Command: patch,
+			Field:          "spec.updateStrategy",
+			Detail:         "server-side apply keeps the defaulted rollingUpdate, which OnDelete does not allow",
+			Unless:         "it is applied client-side",
+			ServerSideOnly: true,
+			Remedy:         "first run: " + patch,
+			Command:        patch,
 		}}
 	}
+
 	return nil
 }
 
@@ -169,18 +200,25 @@ func defaultedByCluster(before, after *unstructured.Unstructured, serverSide boo
 func Procedure(u *unstructured.Unstructured, r Refusal) []finding.Step {
 	command := "kubectl delete " + Target(u)
 	switch {
-	case Data(u) != "" && !is(u, kindStatefulSet) || is(u, "PersistentVolume"):
+	case (Data(u) != "" && !is(u, kindStatefulSet)) || is(u, "PersistentVolume"):
 		return []finding.Step{{Do: "create one with another name and move the data"}}
 	case !is(u, kindStatefulSet):
 		return []finding.Step{{Do: "delete the object, so that it is created again:", Copy: command}}
 	case r.Field == "spec.selector" && Data(u) == "":
-		return []finding.Step{{Do: "delete the StatefulSet, which stops its pods and keeps its volumes:", Copy: command}}
+		return []finding.Step{{
+			Do:   "delete the StatefulSet, which stops its pods and keeps its volumes:",
+			Copy: command,
+		}}
 	}
 
-	orphan := finding.Step{Do: "delete the StatefulSet, but keep its pods and volumes:", Copy: command + " --cascade=orphan"}
+	orphan := finding.Step{
+		Do:   "delete the StatefulSet, but keep its pods and volumes:",
+		Copy: command + " --cascade=orphan",
+	}
 	if slices.ContainsFunc(r.Changed, func(f diff.Field) bool { return f.Key() == "storage" }) {
 		return []finding.Step{{Do: "expand each of the StatefulSet's PersistentVolumeClaims (none can shrink)"}, orphan}
 	}
+
 	return []finding.Step{orphan}
 }
 

@@ -12,14 +12,16 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// isAddOn reports whether a bundled schema is that of an add-on. The cluster may then run any release of it, older or newer.
+// isAddOn reports whether a bundled schema is that of an add-on. The cluster may then run any
+// release of it, older or newer.
 func (s Schema) isAddOn(u *unstructured.Unstructured) bool {
 	group := u.GroupVersionKind().Group
 	return s.Bundled && !flux.IsGroup(group) && group != argocd.Group
 }
 
-// addOnSeverity keeps as an error only what no release of an add-on accepts. Within one API version their CRDs add and remove
-// fields, and change patterns, bounds, enums, rules and which nested fields are required.
+// addOnSeverity keeps as an error only what no release of an add-on accepts. Within one API version
+// their CRDs add and remove fields, and change patterns, bounds, enums, rules and which nested
+// fields are required.
 func addOnSeverity(u *unstructured.Unstructured, p Problem) Problem {
 	isAlpha := strings.Contains(u.GroupVersionKind().Version, "alpha")
 	if !isAlpha && refusedByEveryRelease(u, p) && !differsBetweenReleases(u, p) {
@@ -39,10 +41,12 @@ func refusedByEveryRelease(u *unstructured.Unstructured, p Problem) bool {
 	return p.Expected == finding.OfType || missingInSpec || hasWrongCase(u, p)
 }
 
-// isSlip reports whether an unknown field is two letters at most from a known one. A longer name that is merely similar may be new.
+// isSlip reports whether an unknown field is two letters at most from a known one. A longer name
+// that is merely similar may be new.
 func isSlip(p Problem) bool {
 	const maxEdits = 2
-	return p.Suggestion != "" && finding.Distance(strings.ToLower(p.Path[len(p.Path)-1]), strings.ToLower(p.Suggestion), maxEdits) <= maxEdits
+	return p.Suggestion != "" &&
+		finding.Distance(strings.ToLower(p.Path[len(p.Path)-1]), strings.ToLower(p.Suggestion), maxEdits) <= maxEdits
 }
 
 // hasWrongCase reports whether a value is one of an enum but for its case.

@@ -25,8 +25,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// maxSchema is the size up to which the schemas of a CRD are validated. Larger ones are generated, and compiling their rules
-// takes longer than the rest of a run.
+// maxSchema is the size up to which the schemas of a CRD are validated. Larger ones are generated,
+// and compiling their rules takes longer than the rest of a run.
 const maxSchema = 8 << 10
 
 // maxViolations is how many validation errors of one object are looked up in it. Each can take a pass over a map.
@@ -40,25 +40,44 @@ func Check(ctx context.Context, u *unstructured.Unstructured, t Target) []Proble
 		slices.SortFunc(result.Violations, func(a, b apiserver.Violation) int {
 			first, _ := a.Err.BadValue.(string)
 			second, _ := b.Err.BadValue.(string)
-			return cmp.Or(cmp.Compare(a.Reach, b.Reach), cmp.Compare(a.Err.Field, b.Err.Field), cmp.Compare(first, second))
+			return cmp.Or(
+				cmp.Compare(a.Reach, b.Reach),
+				cmp.Compare(a.Err.Field, b.Err.Field),
+				cmp.Compare(first, second),
+			)
 		})
 		result.Violations = result.Violations[:maxViolations]
 	}
+
 	for _, m := range result.Malformed {
 		out = append(out, t.malformed(u, m))
 	}
+
 	for _, v := range result.Violations {
-		if p := violated(u, v.Err); !echoes(p, v.Err, result) && !t.Unresolved(v.Err.BadValue) && !t.Unresolved(v.Err.Detail) {
+		if p := violated(
+			u,
+			v.Err,
+		); !echoes(p, v.Err, result) && !t.Unresolved(v.Err.BadValue) &&
+			!t.Unresolved(v.Err.Detail) {
 			out = append(out, t.byReach(p, v))
 		}
 	}
+
 	duplicates := apiserver.DuplicateKeys(u)
 	for _, path := range duplicates[:min(len(duplicates), maxViolations)] {
-		p := Problem{Code: finding.FieldInvalid, Path: path, Rule: "occurs twice in its list", Found: printable(u, path)}
-		if !slices.ContainsFunc(out, func(other Problem) bool { return len(other.Path) > 0 && values.Path(path).Within(other.Path) }) {
+		p := Problem{
+			Code:  finding.FieldInvalid,
+			Path:  path,
+			Rule:  "occurs twice in its list",
+			Found: printable(u, path),
+		}
+		if !slices.ContainsFunc(out, func(other Problem) bool {
+			return len(other.Path) > 0 && values.Path(path).Within(other.Path)
+		}) {
 			out = append(out, t.underServerSide(p, "a later patch can lose one or both entries"))
 		}
 	}
+
 	return append(t.certain(u, out), Size(u, t)...)
 }
 
@@ -102,23 +121,28 @@ func (t Target) malformed(u *unstructured.Unstructured, m apiserver.Malformed) P
 	value, _ := values.Nearest(u.Object, m.Path)
 	switch {
 	case m.Expected == "":
-		p.Code, p.Rule = finding.FieldUnknown, "is an unknown field"
+		p.Code = finding.FieldUnknown
+		p.Rule = "is an unknown field"
 		if near := definition.Suggest(m.Path[len(m.Path)-1], m.Known); near != "" {
-			p.Suggestion, p.Remedy = near, "did you mean "+near+"?"
+			p.Suggestion = near
+			p.Remedy = "did you mean " + near + "?"
 			p.Key = misspelledFieldKey(near)
 		}
 		if t.minor() > builtin.Release {
 			return p.Warn(fmt.Sprintf("it may be newer than Kubernetes 1.%d", builtin.Release))
 		}
-		if t.Normalizes && BuiltIn(u.GroupVersionKind()) && !slices.Contains([]string{"Role", "ClusterRole", "CustomResourceDefinition", "APIService"}, u.GetKind()) {
+		if t.Normalizes && BuiltIn(u.GroupVersionKind()) &&
+			!slices.Contains([]string{"Role", "ClusterRole", "CustomResourceDefinition", "APIService"}, u.GetKind()) {
 			return p.Warn("Flux drops it")
 		}
 		return t.underServerSide(p, DroppedByServer)
 	case values.TypeName(value) == "a string" && m.TakesText, values.TypeName(value) == "a number" && m.TakesInteger:
 		p.Found = printable(u, m.Path)
 	default:
-		p.Rule, p.Expected = p.Rule+", not "+values.TypeName(value), finding.OfType
+		p.Rule = p.Rule + ", not " + values.TypeName(value)
+		p.Expected = finding.OfType
 	}
+
 	return p
 }
 
@@ -131,7 +155,8 @@ func (t Target) underServerSide(p Problem, otherwise string) Problem {
 		return p.Warn("server-side apply refuses this")
 	case ServerSide:
 		if t.AtInstall {
-			p.Note, p.DependsOnInstall = UnlessInstalledEarlier, true
+			p.Note = UnlessInstalledEarlier
+			p.DependsOnInstall = true
 		}
 	}
 	return p
@@ -158,7 +183,8 @@ func echoes(p Problem, e *field.Error, result apiserver.Result) bool {
 		return true
 	}
 	return slices.ContainsFunc(result.Malformed, func(m apiserver.Malformed) bool {
-		return m.Expected != "" && (!p.Local || p.Missing || values.Path(m.Path).Within(p.Path) || p.Path.Within(m.Path))
+		return m.Expected != "" &&
+			(!p.Local || p.Missing || values.Path(m.Path).Within(p.Path) || p.Path.Within(m.Path))
 	})
 }
 
@@ -186,31 +212,46 @@ func Size(u *unstructured.Unstructured, t Target) []Problem {
 	if t.of(u).Method != ClientSide || size(u.Object, limit) < limit/2 {
 		return nil
 	}
+
 	data, err := json.Marshal(u.Object)
 	if err != nil || len(data) <= limit {
 		return nil
 	}
+
 	return []Problem{{
-		Code: finding.ObjectTooLarge, Rule: "does not fit into the 256 KiB annotation of client-side apply",
-		Found: fmt.Sprintf("%d KiB", (len(data)+1023)>>10), Remedy: "set the sync option ServerSideApply=true",
+		Code:   finding.ObjectTooLarge,
+		Rule:   "does not fit into the 256 KiB annotation of client-side apply",
+		Found:  fmt.Sprintf("%d KiB", (len(data)+1023)>>10),
+		Remedy: "set the sync option ServerSideApply=true",
 	}}
 }
 
-// PodSecurity returns what the Pod Security labels of its Namespace forbid in the pods of an object. These are warnings:
-// the API server's configuration can exempt pods, and mutating admission completes them first.
+// PodSecurity returns what the Pod Security labels of its Namespace forbid in the pods of an
+// object. These are warnings: the API server's configuration can exempt pods, and mutating
+// admission completes them first.
 func PodSecurity(u *unstructured.Unstructured, namespaceLabels map[string]string, t Target) []Problem {
 	violations := apiserver.PodSecurity(u, namespaceLabels, t.minor())
 	if len(violations) == 0 {
 		return nil
 	}
+
 	reasons := make([]string, len(violations))
 	for i, v := range violations {
 		reasons[i] = v.Reason
 	}
-	return []Problem{{
-		Severity: finding.Warning, Code: finding.PodSecurityViolated, Path: values.Path(violations[0].Path),
-		Rule:   fmt.Sprintf("violates Pod Security %q of its Namespace, so its pods are refused: %s", violations[0].Level, strings.Join(reasons, ", ")),
-		Note:   violations[0].Detail,
-		Remedy: "change these settings of the pod, or run it in a Namespace whose level allows them",
-	}}
+
+	return []Problem{
+		{
+			Severity: finding.Warning,
+			Code:     finding.PodSecurityViolated,
+			Path:     values.Path(violations[0].Path),
+			Rule: fmt.Sprintf(
+				"violates Pod Security %q of its Namespace, so its pods are refused: %s",
+				violations[0].Level,
+				strings.Join(reasons, ", "),
+			),
+			Note:   violations[0].Detail,
+			Remedy: "change these settings of the pod, or run it in a Namespace whose level allows them",
+		},
+	}
 }

@@ -26,7 +26,8 @@ type Schema struct {
 	Mutated bool
 }
 
-// CheckCustom checks a custom resource against the schema and CEL rules of its CRD. It repeats nothing that Check reports.
+// CheckCustom checks a custom resource against the schema and CEL rules of its CRD. It repeats
+// nothing that Check reports.
 func CheckCustom(ctx context.Context, u *unstructured.Unstructured, s Schema, t Target) []Problem {
 	t, u = t.of(u), t.asSent(u)
 	var best []Problem
@@ -35,10 +36,12 @@ func CheckCustom(ctx context.Context, u *unstructured.Unstructured, s Schema, t 
 		for _, v := range crd.Versions {
 			served = append(served, v.Name)
 		}
+
 		version, ok := crd.Version(u.GroupVersionKind().Version)
 		if !ok {
 			continue
 		}
+
 		found := s.check(ctx, asStored(u, crd), crd, version, t)
 		if len(found) == 0 {
 			return nil
@@ -47,12 +50,15 @@ func CheckCustom(ctx context.Context, u *unstructured.Unstructured, s Schema, t 
 			best = found
 		}
 	}
+
 	if best != nil || s.Bundled || len(s.CRDs) == 0 {
 		return best
 	}
+
 	slices.Sort(served)
 	return []Problem{{
-		Code: finding.APINotServed, Path: values.Path{"apiVersion"},
+		Code: finding.APINotServed,
+		Path: values.Path{"apiVersion"},
 		Rule: u.GetAPIVersion() + " is not served by the CRD, which has " + strings.Join(slices.Compact(served), ", "),
 	}}
 }
@@ -67,14 +73,17 @@ func asStored(u *unstructured.Unstructured, crd *definition.CRD) *unstructured.U
 	if crd.Namespaced || !ok {
 		return u
 	}
-	content, metadata := maps.Clone(u.Object), maps.Clone(metadata)
+	content := maps.Clone(u.Object)
+	metadata = maps.Clone(metadata)
 	delete(metadata, "namespace")
 	content["metadata"] = metadata
 	return &unstructured.Unstructured{Object: content}
 }
 
 // boundOutsideFormat is what the API server says of a field whose CRD has a bound that the field's format cannot hold.
-var boundOutsideFormat = regexp.MustCompile(`^(?:Maximum|Minimum) boundary value must be of type \w+ with format (\w+) in (\S+)$`)
+var boundOutsideFormat = regexp.MustCompile(
+	`^(?:Maximum|Minimum) boundary value must be of type \w+ with format (\w+) in (\S+)$`,
+)
 
 // unusableField returns the problem of setting such a field, which older API servers allow.
 func (t Target) unusableField(path values.Path, format string) []Problem {
@@ -90,22 +99,39 @@ func (t Target) unusableField(path values.Path, format string) []Problem {
 	return []Problem{p}
 }
 
-func (s Schema) check(ctx context.Context, u *unstructured.Unstructured, crd *definition.CRD, version definition.Version, t Target) []Problem {
+func (s Schema) check(
+	ctx context.Context,
+	u *unstructured.Unstructured,
+	crd *definition.CRD,
+	version definition.Version,
+	t Target,
+) []Problem {
 	set, err := version.Compiled()
 	if err != nil {
 		p := unchecked("CRD not usable", err.Error())
 		p.Remedy = "correct the CRD"
 		return []Problem{p}
 	}
+
 	var out []Problem
 	for _, f := range slices.Concat(set.Check(ctx, u, nil), set.Unknown(u)) {
-		p := Problem{Code: f.Code, Path: resolve(u.Object, f.Field), Rule: f.Message, Remedy: f.Remedy, Missing: f.Value == finding.Absent}
+		p := Problem{
+			Code:    f.Code,
+			Path:    resolve(u.Object, f.Field),
+			Rule:    f.Message,
+			Remedy:  f.Remedy,
+			Missing: f.Value == finding.Absent,
+		}
 		if f.Rule != "" {
 			p.Rule, p.Found = f.Rule, printable(u, p.Path)
 		}
-		if p.Expected, p.Suggestion = f.Expected, f.Suggestion; f.Expected == finding.OneOf {
+
+		p.Expected = f.Expected
+		p.Suggestion = f.Suggestion
+		if f.Expected == finding.OneOf {
 			p.Allowed = set.Allowed(u.GroupVersionKind(), f.Field)
 		}
+
 		p.Local = f.Code != finding.RuleViolated && !p.Missing && len(p.Path) > 0
 		if bound := boundOutsideFormat.FindStringSubmatch(p.Rule); bound != nil {
 			out = append(out, t.unusableField(resolve(u.Object, bound[2]), bound[1])...)
@@ -113,6 +139,7 @@ func (s Schema) check(ctx context.Context, u *unstructured.Unstructured, crd *de
 			out = append(out, s.severity(u, p, t))
 		}
 	}
+
 	if s.isAddOn(u) {
 		out = withoutNewerFields(out, u, set)
 	}
@@ -122,17 +149,26 @@ func (s Schema) check(ctx context.Context, u *unstructured.Unstructured, crd *de
 	if version.Deprecated {
 		out = append(out, deprecated(u, crd))
 	}
+
 	return t.certain(u, out)
 }
 
 // deprecated names the version of the CRD that Kubernetes prefers among those that are not.
 func deprecated(u *unstructured.Unstructured, crd *definition.CRD) Problem {
-	p := Problem{Severity: finding.Warning, Code: finding.APIDeprecated, Path: values.Path{"apiVersion"}, Rule: u.GetAPIVersion() + " is deprecated by its CRD"}
+	p := Problem{
+		Severity: finding.Warning,
+		Code:     finding.APIDeprecated,
+		Path:     values.Path{"apiVersion"},
+		Rule:     u.GetAPIVersion() + " is deprecated by its CRD",
+	}
 	current := slices.DeleteFunc(slices.Clone(crd.Versions), func(v definition.Version) bool { return v.Deprecated })
 	if len(current) > 0 {
-		best := slices.MaxFunc(current, func(a, b definition.Version) int { return kubeversion.CompareKubeAwareVersionStrings(a.Name, b.Name) })
+		best := slices.MaxFunc(current, func(a, b definition.Version) int {
+			return kubeversion.CompareKubeAwareVersionStrings(a.Name, b.Name)
+		})
 		p.Remedy = "use " + crd.Kind.Group + "/" + best.Name
 	}
+
 	return p
 }
 
@@ -149,6 +185,7 @@ func (s Schema) ignores(u *unstructured.Unstructured, p Problem, t Target) bool 
 		parent, _ := values.Nearest(u.Object, p.Path[:max(0, len(p.Path)-1)])
 		return strings.Contains(p.Rule, "rule compile") || (values.IsScalar(value) && t.Unresolved(parent))
 	}
+
 	// spec.chart.kind of a HelmRelease is newer than the bundled schema, and changes the fields beside it.
 	return s.Bundled && chartKind != "" && p.Path.Within(values.Path{"spec", "chart"})
 }
@@ -156,15 +193,18 @@ func (s Schema) ignores(u *unstructured.Unstructured, p Problem, t Target) bool 
 // longEnum is the length above which an enum is a list of providers, which grows with most releases.
 const longEnum = 8
 
-// isMisplacedMetadata reports whether a field belongs into metadata and stands in spec. That is a mistake and not a new feature.
+// isMisplacedMetadata reports whether a field belongs into metadata and stands in spec. That is a
+// mistake and not a new feature.
 func isMisplacedMetadata(path values.Path) bool {
-	return len(path) == 2 && path[0] == "spec" && slices.Contains([]string{"metadata", "name", "namespace", "labels", "annotations"}, path[1])
+	return len(path) == 2 && path[0] == "spec" &&
+		slices.Contains([]string{"metadata", "name", "namespace", "labels", "annotations"}, path[1])
 }
 
 func (s Schema) severity(u *unstructured.Unstructured, p Problem, t Target) Problem {
 	if s.isAddOn(u) {
 		s.Bundled, p = false, addOnSeverity(u, p)
 	}
+
 	switch {
 	case p.Code == finding.FieldUnknown && s.Bundled && t.Method == ClientSide:
 		return p.Warn(DroppedByServer)
@@ -181,5 +221,6 @@ func (s Schema) severity(u *unstructured.Unstructured, p Problem, t Target) Prob
 	case t.Fragment && !p.Local:
 		return p.Warn("this matters if the resource is applied unchanged")
 	}
+
 	return p
 }

@@ -22,6 +22,7 @@ func Kubelet(u *unstructured.Unstructured, t Target) []Problem {
 	if !found {
 		return nil
 	}
+
 	t = t.of(u)
 	var out []Problem
 	for _, c := range pod.Containers() {
@@ -32,11 +33,13 @@ func Kubelet(u *unstructured.Unstructured, t Target) []Problem {
 			out = append(out, unknownProbePorts(u, c, t)...)
 		}
 	}
+
 	if runsNoPod(u) {
 		for i, p := range out {
 			out[i] = p.Warn("this matters once it runs a pod")
 		}
 	}
+
 	return out
 }
 
@@ -59,32 +62,43 @@ func invalidImage(u *unstructured.Unstructured, c references.Container, t Target
 	if _, err := reference.ParseNormalizedNamed(image); err == nil {
 		return nil
 	}
+
 	path := slices.Concat(c.Path, values.Path{"image"})
-	p := Problem{Code: finding.FieldInvalid, Path: path, Found: printable(u, path), Rule: "is not a valid image reference, so the container never starts"}
+	p := Problem{
+		Code:  finding.FieldInvalid,
+		Path:  path,
+		Found: printable(u, path),
+		Rule:  "is not a valid image reference, so the container never starts",
+	}
 	switch {
 	case strings.HasSuffix(image, ":"), strings.Contains(image, ":@"):
-		p.Rule, p.Missing = "has an empty tag, so the container never starts", true
+		p.Rule = "has an empty tag, so the container never starts"
+		p.Missing = true
 	case missingValue.MatchString(image):
 		p.Rule = "has a value that its template did not get, so the container never starts"
 	case looksLikePlaceholder(image):
 		p = p.Warn("this matters unless something replaces it")
 	}
+
 	return []Problem{p}
 }
 
 // missingValue is what Go's templates print for a value that is not set, or has another type.
 var missingValue = regexp.MustCompile(`%!\w\(|<nil>|<no value>`)
 
-// looksLikePlaceholder reports whether a part of an image is written the way pipelines and plugins mark what they replace.
+// looksLikePlaceholder reports whether a part of an image is written the way pipelines and plugins
+// mark what they replace.
 func looksLikePlaceholder(image string) bool {
 	parts := strings.FieldsFunc(image, func(r rune) bool { return r == '/' || r == ':' || r == '@' })
-	return strings.ContainsAny(image, "${<#%") || strings.HasPrefix(image, "ko://") || slices.ContainsFunc(parts, func(part string) bool {
-		return part == strings.ToUpper(part) && part != strings.ToLower(part)
-	})
+	return strings.ContainsAny(image, "${<#%") || strings.HasPrefix(image, "ko://") ||
+		slices.ContainsFunc(parts, func(part string) bool {
+			return part == strings.ToUpper(part) && part != strings.ToLower(part)
+		})
 }
 
-// unknownProbePorts returns the probes that name a port which their own container does not declare. The kubelet discards such a
-// probe, so the container keeps its first state: alive, but neither started nor ready.
+// unknownProbePorts returns the probes that name a port which their own container does not declare.
+// The kubelet discards such a probe, so the container keeps its first state: alive, but neither
+// started nor ready.
 func unknownProbePorts(u *unstructured.Unstructured, c references.Container, t Target) []Problem {
 	var names []string
 	for _, port := range values.MapsAt(c.Spec, "ports") {
@@ -92,6 +106,7 @@ func unknownProbePorts(u *unstructured.Unstructured, c references.Container, t T
 			names = append(names, name)
 		}
 	}
+
 	var out []Problem
 	for _, probe := range []string{"startupProbe", "readinessProbe", "livenessProbe"} {
 		for _, action := range []string{"httpGet", "tcpSocket"} {
@@ -100,10 +115,14 @@ func unknownProbePorts(u *unstructured.Unstructured, c references.Container, t T
 			if !isName || slices.Contains(names, name) || t.Unresolved(name) {
 				continue
 			}
+
 			path := slices.Concat(c.Path, values.Path{probe, action, "port"})
 			p := Problem{
-				Code: finding.FieldInvalid, Path: path, Found: printable(u, path), Remedy: "use the number of the port",
-				Rule: "names no port of its container, so the pod never becomes ready",
+				Code:   finding.FieldInvalid,
+				Path:   path,
+				Found:  printable(u, path),
+				Remedy: "use the number of the port",
+				Rule:   "names no port of its container, so the pod never becomes ready",
 			}
 			if len(names) > 0 {
 				p.Remedy = "use the number of the port, or its name: " + finding.List(names, 3)
@@ -113,8 +132,10 @@ func unknownProbePorts(u *unstructured.Unstructured, c references.Container, t T
 				p.Rule = "names no port of its container, so " + onlyEffect
 				p = p.Warn(onlyEffect)
 			}
+
 			out = append(out, p)
 		}
 	}
+
 	return out
 }

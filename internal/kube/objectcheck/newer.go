@@ -13,7 +13,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// additions are what the releases of an add-on after the bundled one accept. A field is named by the end of its path, without indexes.
+// additions are what the releases of an add-on after the bundled one accept. A field is named by
+// the end of its path, without indexes.
 type additions struct {
 	// fields are new, and optional are no longer required.
 	fields, optional []string
@@ -21,7 +22,8 @@ type additions struct {
 	values map[string][]any
 	// durations were numbers.
 	durations []string
-	// manyFields says that the schema is several releases old. Its fields are then only those that look misspelled or misplaced.
+	// manyFields says that the schema is several releases old. Its fields are then only those that
+	// look misspelled or misplaced.
 	manyFields bool
 }
 
@@ -32,11 +34,26 @@ func additionsTo(group string) additions {
 		return additions{
 			manyFields: true,
 			fields: []string{
-				"akeyless.authSecretRef.serviceAccountRef", "conjur.auth.cert", "dvls.vault", "onepasswordSDK.environment", "passbolt.caBundle",
-				"passbolt.caProvider", "pulumi.auth", "secretserver.token", "auth.cert.vaultRole", "provider.crd", "provider.ovh",
-				"spec.dataTo", "pushSecretSpec.dataTo",
+				"akeyless.authSecretRef.serviceAccountRef",
+				"conjur.auth.cert",
+				"dvls.vault",
+				"onepasswordSDK.environment",
+				"passbolt.caBundle",
+				"passbolt.caProvider",
+				"pulumi.auth",
+				"secretserver.token",
+				"auth.cert.vaultRole",
+				"provider.crd",
+				"provider.ovh",
+				"spec.dataTo",
+				"pushSecretSpec.dataTo",
 			},
-			optional: []string{"onepasswordSDK.vault", "pulumi.accessToken", "secretserver.username", "secretserver.password"},
+			optional: []string{
+				"onepasswordSDK.vault",
+				"pulumi.accessToken",
+				"secretserver.username",
+				"secretserver.password",
+			},
 			values: map[string][]any{
 				"target.creationPolicy": {"CreateOrMerge"},
 				"aws.service":           {"CertificateManager"},
@@ -46,15 +63,24 @@ func additionsTo(group string) additions {
 		}
 	case "gateway.networking.k8s.io":
 		return additions{
-			fields: []string{"sessionPersistence.cookie", "sessionPersistence.header", "addresses.routability", "listeners.filters"},
+			fields: []string{
+				"sessionPersistence.cookie",
+				"sessionPersistence.header",
+				"addresses.routability",
+				"listeners.filters",
+			},
 			values: map[string][]any{"retry.attempts": {int64(0), 0.0}},
 		}
 	case "monitoring.coreos.com":
 		return additions{fields: []string{
-			"spec.route.labels", "spec.alertmanagerConfigFileSystemMode", "global.telegram.botToken", "global.telegram.botTokenFile",
+			"spec.route.labels",
+			"spec.alertmanagerConfigFileSystemMode",
+			"global.telegram.botToken",
+			"global.telegram.botTokenFile",
 			"spec.extraScrapeMetrics",
 		}}
 	}
+
 	return additions{}
 }
 
@@ -65,7 +91,8 @@ func withoutNewerFields(problems []Problem, u *unstructured.Unstructured, set *d
 		if p.Code != finding.FieldUnknown || len(p.Path) < 2 {
 			return false
 		}
-		looksNew := added.manyFields && p.Severity != finding.Error && !isSlip(p) && !set.HasFieldNamed(u.GroupVersionKind(), p.Path[len(p.Path)-1])
+		looksNew := added.manyFields && p.Severity != finding.Error && !isSlip(p) &&
+			!set.HasFieldNamed(u.GroupVersionKind(), p.Path[len(p.Path)-1])
 		return looksNew || endsWith(p.Path, added.fields...)
 	}
 	return slices.DeleteFunc(slices.Clone(problems), func(p Problem) bool {
@@ -85,16 +112,19 @@ func (a additions) allowsValue(u *unstructured.Unstructured, p Problem) bool {
 	if p.Missing {
 		return endsWith(p.Path, a.optional...)
 	}
+
 	value, _ := values.Nearest(u.Object, p.Path)
 	if text, isText := value.(string); isText && endsWith(p.Path, a.durations...) {
 		_, err := time.ParseDuration(text)
 		return err == nil
 	}
+
 	for field, allowed := range a.values {
 		if endsWith(p.Path, field) && values.IsScalar(value) && slices.Contains(allowed, value) {
 			return true
 		}
 	}
+
 	return false
 }
 

@@ -11,11 +11,13 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/builtin"
 )
 
-// validate returns what the cluster's version says about an object, and a problem for each field that only later ones store.
+// validate returns what the cluster's version says about an object, and a problem for each field
+// that only later ones store.
 func (t Target) validate(ctx context.Context, u *unstructured.Unstructured) (apiserver.Result, []Problem) {
 	if t.VersionAssumed || t.minor() >= builtin.Release || !apiserver.Knows(u.GroupVersionKind()) {
 		return validate(ctx, u), nil
 	}
+
 	result, newer := apiserver.ValidateOlder(ctx, withoutLargeSchemas(u), t.minor())
 	out := make([]Problem, len(newer))
 	for i, f := range newer {
@@ -32,7 +34,9 @@ func (t Target) validate(ctx context.Context, u *unstructured.Unstructured) (api
 			p.Rule = fmt.Sprintf("is an unknown field in Kubernetes 1.%d", t.minor())
 			p = t.underServerSide(p, DroppedByServer)
 		}
+
 		out[i] = p
 	}
+
 	return result, out
 }

@@ -12,8 +12,8 @@ import (
 // maxPassed is how many objects are remembered. They take about 40 bytes each.
 const maxPassed = 50_000
 
-// Passed remembers the objects that had no problem, since most come again unchanged: in an update, another cluster or the base
-// revision. It is safe for concurrent use, and nil remembers nothing.
+// Passed remembers the objects that had no problem, since most come again unchanged: in an update,
+// another cluster or the base revision. It is safe for concurrent use, and nil remembers nothing.
 type Passed struct {
 	// seed is random, so that no author can write an object with the hash of another.
 	seed   maphash.Seed
@@ -38,6 +38,7 @@ func (p *Passed) once(ctx context.Context, u *unstructured.Unstructured, s setti
 	if p == nil {
 		return check()
 	}
+
 	s.object = p.hash(u.Object)
 	key := maphash.Comparable(p.seed, s)
 	p.mu.Lock()
@@ -49,11 +50,13 @@ func (p *Passed) once(ctx context.Context, u *unstructured.Unstructured, s setti
 	if problems := check(); len(problems) > 0 || ctx.Err() != nil {
 		return problems
 	}
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if len(p.hashes) >= maxPassed {
 		clear(p.hashes)
 	}
+
 	p.hashes[key] = true
 	return nil
 }
@@ -75,5 +78,6 @@ func (p *Passed) hash(value any) uint64 {
 		}
 		return mix('l', sum)
 	}
+
 	return mix('v', maphash.String(p.seed, fmt.Sprintf("%T %[1]v", value)))
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// resolve turns the field of a validation error into a path in the object. Kubernetes prints keys with their dots, and some
-// fields as its internal types have them.
+// resolve turns the field of a validation error into a path in the object. Kubernetes prints keys
+// with their dots, and some fields as its internal types have them.
 func resolve(node any, field string) values.Path {
 	var path values.Path
 	for field != "" && field != "<nil>" {
@@ -34,13 +34,15 @@ func spelling(node any, key string) values.Path {
 	return values.Path{key}
 }
 
-// narrow extends the path of a map or list to the entry that an error quotes. Labels and resources are reported as a whole.
+// narrow extends the path of a map or list to the entry that an error quotes. Labels and resources
+// are reported as a whole.
 func narrow(root any, path values.Path, bad any, detail string) values.Path {
 	node, depth := values.Nearest(root, path)
 	text, isText := bad.(string)
 	if depth < len(path) || !isText || text == "" {
 		return path
 	}
+
 	switch v := node.(type) {
 	case map[string]any:
 		keys := slices.Sorted(maps.Keys(v))
@@ -56,6 +58,7 @@ func narrow(root any, path values.Path, bad any, detail string) values.Path {
 			return append(path, strconv.Itoa(i))
 		}
 	}
+
 	return path
 }
 
@@ -67,16 +70,19 @@ func size(value any, limit int) int {
 		total += len(v)
 	case []any:
 		for _, item := range v {
-			if total += size(item, limit-total); total > limit {
+			total += size(item, limit-total)
+			if total > limit {
 				break
 			}
 		}
 	case map[string]any:
 		for key, item := range v {
-			if total += len(key) + size(item, limit-total); total > limit {
+			total += len(key) + size(item, limit-total)
+			if total > limit {
 				break
 			}
 		}
 	}
+
 	return total
 }

@@ -66,45 +66,73 @@ func (p Problem) Warn(reason string) Problem {
 		return p
 	}
 	f := finding.Fault{Message: p.Rule}.Lower(finding.Because(reason))
-	p.Severity, p.Lowered, p.DependsOnInstall = f.Severity, f.Lowered, false
+	p.Severity = f.Severity
+	p.Lowered = f.Lowered
+	p.DependsOnInstall = false
 	if len(f.Notes) > 0 {
 		p.Note = reason
 	}
 	return p
 }
 
-// Identity is the same for one problem in two renders. List positions, the remedy and the object's name, often a hash, are no part of it.
+// Identity is the same for one problem in two renders. List positions, the remedy and the object's
+// name, often a hash, are no part of it.
 func (p Problem) Identity(u *unstructured.Unstructured) string {
 	value, depth := values.Nearest(u.Object, p.Path)
 	if depth < len(p.Path) || !values.IsScalar(value) || value == u.GetName() {
 		value = nil
 	}
-	keys := slices.DeleteFunc(slices.Clone(p.Path), func(key string) bool { return strings.Trim(key, "0123456789") == "" })
-	return values.Digest(map[string]any{"kind": u.GetKind(), "field": keys.String(), "rule": cmp.Or(p.Key, p.Rule), "value": value})
+	keys := slices.DeleteFunc(slices.Clone(p.Path), func(key string) bool {
+		return strings.Trim(key, "0123456789") == ""
+	})
+	return values.Digest(map[string]any{
+		"kind":  u.GetKind(),
+		"field": keys.String(),
+		"rule":  cmp.Or(p.Key, p.Rule),
+		"value": value,
+	})
 }
 
 // Fault returns the finding at the field of the object itself.
 func (p Problem) Fault(u *unstructured.Unstructured) finding.Fault {
 	f := finding.Fault{
-		Severity: p.Severity, Code: p.Code, Field: p.Path.String(), Message: p.Message(), Remedy: p.Remedy, Value: p.Identity(u),
-		Unchecked: p.Unchecked, Lowered: p.Lowered, Minor: p.Minor, DependsOnInstall: p.DependsOnInstall,
+		Severity:         p.Severity,
+		Code:             p.Code,
+		Field:            p.Path.String(),
+		Message:          p.Message(),
+		Remedy:           p.Remedy,
+		Value:            p.Identity(u),
+		Unchecked:        p.Unchecked,
+		Lowered:          p.Lowered,
+		Minor:            p.Minor,
+		DependsOnInstall: p.DependsOnInstall,
 	}
 	return f.WithNote(p.Note).WithFix(p.Fixes...)
 }
 
 func unchecked(cause finding.Cause, detail string) Problem {
-	return Problem{Severity: finding.Warning, Code: finding.CheckFailed, Rule: "was not validated: " + detail, Unchecked: cause}
+	return Problem{
+		Severity:  finding.Warning,
+		Code:      finding.CheckFailed,
+		Rule:      "was not validated: " + detail,
+		Unchecked: cause,
+	}
 }
 
 // violated turns a validation error into a problem.
 func violated(u *unstructured.Unstructured, e *field.Error) Problem {
-	p := Problem{Code: finding.FieldInvalid, Path: narrow(u.Object, resolve(u.Object, e.Field), e.BadValue, e.Detail), Rule: definition.Explain(e.Detail)}
+	p := Problem{
+		Code: finding.FieldInvalid,
+		Path: narrow(u.Object, resolve(u.Object, e.Field), e.BadValue, e.Detail),
+		Rule: definition.Explain(e.Detail),
+	}
 	if e.BadValue == any(u.GetName()) && u.GetKind() == "Job" && strings.Contains(e.Field, "labels") {
 		p.Path = values.Path{"metadata", "name"} // The server copies it into a label.
 	}
 	if e.Type == field.ErrorTypeNotSupported && strings.HasSuffix(e.Field, "trategy") {
 		p.Path = append(p.Path, "type") // Workloads report an unknown type at the strategy.
 	}
+
 	_, depth := values.Nearest(u.Object, p.Path)
 	p.Missing, p.Found = depth < len(p.Path) || e.Type == field.ErrorTypeRequired, printable(u, p.Path)
 	p.Expected = expectationOf(e)
@@ -121,16 +149,25 @@ func violated(u *unstructured.Unstructured, e *field.Error) Problem {
 	case field.ErrorTypeNotFound:
 		verdict = "names something that the object does not define"
 	case field.ErrorTypeNotSupported:
-		p.Rule, p.Local = strings.Replace(e.Detail, "supported values:", "must be one of", 1), true
-	case field.ErrorTypeTooLong, field.ErrorTypeTooMany, field.ErrorTypeTooFew, field.ErrorTypeTooShort, field.ErrorTypeTypeInvalid, field.ErrorTypeInvalid:
+		p.Rule = strings.Replace(e.Detail, "supported values:", "must be one of", 1)
+		p.Local = true
+	case field.ErrorTypeTooLong,
+		field.ErrorTypeTooMany,
+		field.ErrorTypeTooFew,
+		field.ErrorTypeTooShort,
+		field.ErrorTypeTypeInvalid,
+		field.ErrorTypeInvalid:
 		p.Local = containsAny(e.Detail, "regex used", "must be between", "more than", "equal to 0")
 	}
+
 	if first, _, _ := strings.Cut(p.Rule, " "); !slices.Contains([]string{"must", "may", "cannot"}, first) {
 		p.Rule = strings.TrimSuffix(verdict+": "+p.Rule, ": ")
 	}
 	if len(p.Path) > 0 && e.BadValue == any(p.Path[len(p.Path)-1]) {
-		p.Found, p.OfKey = "", true
+		p.Found = ""
+		p.OfKey = true
 	}
+
 	return p
 }
 
@@ -165,7 +202,9 @@ func ordered(problems []Problem) []Problem {
 	slices.SortFunc(problems, func(a, b Problem) int {
 		return cmp.Or(slices.Compare(a.Path, b.Path), cmp.Compare(a.Severity, b.Severity), cmp.Compare(a.Rule, b.Rule))
 	})
-	problems = slices.CompactFunc(problems, func(a, b Problem) bool { return slices.Equal(a.Path, b.Path) && a.Code == b.Code })
+	problems = slices.CompactFunc(problems, func(a, b Problem) bool {
+		return slices.Equal(a.Path, b.Path) && a.Code == b.Code
+	})
 	slices.SortStableFunc(problems, func(a, b Problem) int { return cmp.Compare(a.Severity, b.Severity) })
 	return problems
 }

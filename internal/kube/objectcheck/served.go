@@ -19,7 +19,8 @@ func BuiltIn(gvk schema.GroupVersionKind) bool {
 	return known
 }
 
-// Served reports a built-in API that the cluster's version has removed, deprecated or not introduced yet, or that never existed.
+// Served reports a built-in API that the cluster's version has removed, deprecated or not
+// introduced yet, or that never existed.
 func Served(u *unstructured.Unstructured, t Target) []Problem {
 	gvk := u.GroupVersionKind()
 	life, known := apiserver.LifecycleOf(gvk)
@@ -40,20 +41,24 @@ func Served(u *unstructured.Unstructured, t Target) []Problem {
 	default:
 		return nil
 	}
+
 	if current, ok := apiserver.Current(gvk.GroupKind()); ok && current != gvk {
 		p.Remedy = "use " + current.GroupVersion().String()
 	}
 	if t.VersionAssumed {
 		p = p.Warn("set --kube-version to check against your cluster's version")
 	}
+
 	return []Problem{p}
 }
 
-// mayLackSuccessor reports whether the cluster may be too old for the stable version of a deprecated kind. Most clusters are older than
-// the assumed version, by as many minor versions as Kubernetes supports.
+// mayLackSuccessor reports whether the cluster may be too old for the stable version of a
+// deprecated kind. Most clusters are older than the assumed version, by as many minor versions as
+// Kubernetes supports.
 func (t Target) mayLackSuccessor(gvk schema.GroupVersionKind, life apiserver.Lifecycle) bool {
 	const supported = 3
-	oldest, since := t.minor(), life.Deprecated
+	oldest := t.minor()
+	since := life.Deprecated
 	if t.VersionAssumed {
 		oldest -= supported
 	}
@@ -67,18 +72,26 @@ func (t Target) mayLackSuccessor(gvk schema.GroupVersionKind, life apiserver.Lif
 // neverServed reports a mistyped apiVersion or kind, where no CRD can be meant.
 func (t Target) neverServed(gvk schema.GroupVersionKind) []Problem {
 	dotted := strings.Contains(gvk.Group, ".")
-	if (dotted && !strings.HasSuffix(gvk.Group, ".k8s.io")) || strings.HasSuffix(gvk.Kind, "List") || t.Unresolved(gvk.String()) {
+	if (dotted && !strings.HasSuffix(gvk.Group, ".k8s.io")) || strings.HasSuffix(gvk.Kind, "List") ||
+		t.Unresolved(gvk.String()) {
 		return nil
 	}
-	p := Problem{Code: finding.APINotServed, Path: values.Path{"apiVersion"}, Rule: fmt.Sprintf("%q has no kind %s", gvk.GroupVersion(), gvk.Kind)}
+
+	p := Problem{
+		Code: finding.APINotServed,
+		Path: values.Path{"apiVersion"},
+		Rule: fmt.Sprintf("%q has no kind %s", gvk.GroupVersion(), gvk.Kind),
+	}
 	switch current, ok := apiserver.Current(gvk.GroupKind()); {
 	case ok && (!dotted || current.Group == gvk.Group):
 		p.Remedy = fmt.Sprintf("use apiVersion %s and kind %s", current.GroupVersion(), current.Kind)
 	case !apiserver.ReservedGroup(gvk.Group) || t.Fragment:
 		return nil
 	}
+
 	if t.minor() > builtin.Release || (dotted && containsAny(gvk.Version, "alpha", "beta")) {
 		p = p.Warn(fmt.Sprintf("other versions than Kubernetes 1.%d may serve it", builtin.Release))
 	}
+
 	return []Problem{p}
 }

@@ -36,20 +36,22 @@ type Target struct {
 	KubeVersion    string
 	VersionAssumed bool
 	Method         Method
-	// AtInstall says that the Method is that of a new Helm release. One that exists keeps the method it was installed with.
+	// AtInstall says that the Method is that of a new Helm release. One that exists keeps the
+	// method it was installed with.
 	AtInstall bool
 	// BundleIsCurrent says that the cluster's CRD of the object is not newer than the bundled one.
 	BundleIsCurrent bool
 	// SyncOptions says that Argo CD applies the objects, whose annotations may then choose another method.
 	SyncOptions bool
-	// Normalizes says that the applier drops every status, and passes most built-in objects through their Go types, which drops
-	// unknown fields. Flux does so for plain manifests.
+	// Normalizes says that the applier drops every status, and passes most built-in objects through
+	// their Go types, which drops unknown fields. Flux does so for plain manifests.
 	Normalizes bool
 	// Literal says that nothing replaces ${variables} before the API server sees them.
 	Literal bool
 	// NoPlugins is that of values.Placeholders.
 	NoPlugins bool
-	// Fragment says that an object may be a patch, or a part of one that exists, so that nothing can be missing from it.
+	// Fragment says that an object may be a patch, or a part of one that exists, so that nothing
+	// can be missing from it.
 	Fragment bool
 }
 
@@ -64,7 +66,8 @@ func (t Target) WithSyncOptions(options deploy.List) Target {
 		t.Method = ServerSide
 	}
 	t.SyncOptions = true
-	t.Fragment = t.Fragment || (t.Method == ServerSide && options.Has("Validate=false")) // Argo CD's way to patch an object.
+	t.Fragment = t.Fragment ||
+		(t.Method == ServerSide && options.Has("Validate=false")) // Argo CD's way to patch an object.
 	return t
 }
 
@@ -82,11 +85,12 @@ func (t Target) of(u *unstructured.Unstructured) Target {
 	return t
 }
 
-// adjustsSystemWorkload reports whether an object only sets some fields of a workload that the distribution may have installed.
-// Containers anywhere in it show that it is meant to be whole.
+// adjustsSystemWorkload reports whether an object only sets some fields of a workload that the
+// distribution may have installed. Containers anywhere in it show that it is meant to be whole.
 func adjustsSystemWorkload(u *unstructured.Unstructured) bool {
 	installed := []string{"coredns", "kube-dns", "kube-proxy", "aws-node", "metrics-server", "local-path-provisioner"}
-	isWorkload := u.GroupVersionKind().Group == "apps" && slices.Contains([]string{"Deployment", "DaemonSet"}, u.GetKind())
+	isWorkload := u.GroupVersionKind().Group == "apps" &&
+		slices.Contains([]string{"Deployment", "DaemonSet"}, u.GetKind())
 	isInstalled := isWorkload && u.GetNamespace() == "kube-system" && slices.Contains(installed, u.GetName())
 	if !isInstalled || values.At(u.Object, "spec", "template") != nil {
 		return false
@@ -102,8 +106,9 @@ func (t Target) minor() int {
 	return int(min(v.Minor(), 1000))
 }
 
-// Unresolved reports whether a value holds something that is replaced before it is applied: a variable, an encrypted value,
-// a reference for a plugin of Argo CD, or a parameter that only an ApplicationSet's controller knows.
+// Unresolved reports whether a value holds something that is replaced before it is applied: a
+// variable, an encrypted value, a reference for a plugin of Argo CD, or a parameter that only an
+// ApplicationSet's controller knows.
 func (t Target) Unresolved(value any) bool {
 	return values.Placeholders{Variables: !t.Literal, Marks: true, NoPlugins: t.NoPlugins}.In(value)
 }

@@ -7,8 +7,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// Activity reports whether the main container of a Job runs in one of its pods, and whether it ever has. A sidecar that runs beside
-// a main container that cannot start is neither.
+// Activity reports whether the main container of a Job runs in one of its pods, and whether it ever
+// has. A sidecar that runs beside a main container that cannot start is neither.
 func Activity(job *unstructured.Unstructured, pods []corev1.Pod) (working, started bool) {
 	main := mainContainers(job)
 	for _, pod := range pods {

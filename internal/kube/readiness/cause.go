@@ -83,6 +83,7 @@ func (f PodFacts) DiagnosePods() Diagnosis {
 			return diagnosis
 		}
 	}
+
 	return Diagnosis{}
 }
 

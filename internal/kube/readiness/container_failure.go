@@ -36,6 +36,7 @@ func (f PodFacts) failingContainer(pod *corev1.Pod) Diagnosis {
 			return Diagnosis{Cause: cause, Pod: pod.Name, Container: container.Name, PreviousLog: true}
 		}
 	}
+
 	return Diagnosis{}
 }
 
@@ -74,12 +75,14 @@ func unresolvedExit(pod *corev1.Pod, container corev1.ContainerStatus) *corev1.C
 	}
 
 	unreadySince := podCondition(pod, corev1.PodReady).LastTransitionTime
-	recovered := container.Ready || lostReadiness(pod, container) || unreadySince.Sub(exit.FinishedAt.Time) > statusDelay
+	recovered := container.Ready || lostReadiness(pod, container) ||
+		unreadySince.Sub(exit.FinishedAt.Time) > statusDelay
 	nodeRebooted := exit.Reason == "Unknown"
 	completed := exit.ExitCode == 0 && isInitContainer(pod, container)
 	if recovered || nodeRebooted || completed {
 		return nil
 	}
+
 	return exit
 }
 
@@ -104,6 +107,7 @@ func (f PodFacts) describeExit(
 	if onlyRepeatsExitCode && backsOff(container) {
 		reason = reasonCrashLoop
 	}
+
 	diagnosis.Cause = fmt.Sprintf("%s: %s ended with exit code %d", reason, subject, exit.ExitCode)
 	return diagnosis
 }
@@ -133,6 +137,7 @@ func (f PodFacts) killingProbe(
 			return probe
 		}
 	}
+
 	return ""
 }
 
@@ -158,6 +163,7 @@ func (f PodFacts) unreadyContainer(pod *corev1.Pod) Diagnosis {
 		cause := describeUnready(pod, container) + " since " + since.UTC().Format(time.RFC3339)
 		return Diagnosis{Cause: cause, Pod: pod.Name, Container: container.Name}
 	}
+
 	return Diagnosis{}
 }
 
@@ -177,7 +183,8 @@ func describeUnready(pod *corev1.Pod, container corev1.ContainerStatus) string {
 func lostReadiness(pod *corev1.Pod, container corev1.ContainerStatus) bool {
 	running := container.State.Running
 	ready := podCondition(pod, corev1.PodReady)
-	return running != nil && ready.Status == corev1.ConditionFalse && ready.LastTransitionTime.After(running.StartedAt.Time)
+	return running != nil && ready.Status == corev1.ConditionFalse &&
+		ready.LastTransitionTime.After(running.StartedAt.Time)
 }
 
 func wasReady(pod *corev1.Pod) bool {

@@ -28,11 +28,12 @@ func ExceededDeadline(job *unstructured.Unstructured, pods []corev1.Pod) int64 {
 	main := mainContainers(job)
 	ran := slices.ContainsFunc(pod.Status.ContainerStatuses, func(container corev1.ContainerStatus) bool {
 		exit := container.State.Terminated
-		started := container.State.Running != nil || exit != nil && !exit.StartedAt.IsZero()
+		started := container.State.Running != nil || (exit != nil && !exit.StartedAt.IsZero())
 		return started && slices.Contains(main, container.Name)
 	})
 	if !ran {
 		return 0
 	}
+
 	return number(job, 0, "spec", "template", "spec", "activeDeadlineSeconds")
 }

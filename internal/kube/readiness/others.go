@@ -33,7 +33,8 @@ func ScaledToZeroByOthers(u *unstructured.Unstructured) bool {
 	return !byRelease
 }
 
-// writersOf says who manages a field of the spec. The release's field manager is the one that also manages the release label.
+// writersOf says who manages a field of the spec. The release's field manager is the one that also
+// manages the release label.
 func writersOf(entries []metav1.ManagedFieldsEntry, field string) (byRelease, byOthers bool) {
 	for _, entry := range entries {
 		var fields struct {
@@ -45,6 +46,7 @@ func writersOf(entries []metav1.ManagedFieldsEntry, field string) (byRelease, by
 		if entry.FieldsV1 == nil || json.Unmarshal(entry.FieldsV1.GetRawBytes(), &fields) != nil {
 			continue
 		}
+
 		switch {
 		case fields.Spec["f:"+field] == nil:
 		case fields.Metadata.Labels["f:"+object.LabelReleaseName] != nil:
@@ -53,5 +55,6 @@ func writersOf(entries []metav1.ManagedFieldsEntry, field string) (byRelease, by
 			byOthers = true
 		}
 	}
+
 	return byRelease, byOthers
 }

@@ -62,6 +62,7 @@ func (f PodFacts) latestEviction(active []corev1.Pod) Diagnosis {
 	if len(active) > 0 && !successorStarts {
 		return Diagnosis{}
 	}
+
 	return f.stoppedByKubelet(pod)
 }
 
@@ -79,6 +80,7 @@ func (f PodFacts) stoppedByKubelet(pod *corev1.Pod) Diagnosis {
 			return podFailure(pod, reasonEvicted, event.Message)
 		}
 	}
+
 	return Diagnosis{}
 }
 

@@ -47,6 +47,7 @@ func lastSetUpFailure(events []corev1.Event) *corev1.Event {
 			failure = event
 		}
 	}
+
 	return failure
 }
 

@@ -10,12 +10,14 @@ import (
 // deletionSlack is how long a kubelet may take to remove a pod after its grace period.
 const deletionSlack = 10 * time.Second
 
-// StuckTerminating names a pod that is past its deletion time, if the workload waits for it before it starts the next pod.
+// StuckTerminating names a pod that is past its deletion time, if the workload waits for it before
+// it starts the next pod.
 func StuckTerminating(workload *unstructured.Unstructured, pods []corev1.Pod, now time.Time) string {
 	strategy, _, _ := unstructured.NestedString(workload.Object, "spec", "strategy", "type")
 	if workload.GetKind() != "StatefulSet" && strategy != "Recreate" {
 		return ""
 	}
+
 	for _, pod := range pods {
 		if pod.DeletionTimestamp == nil || now.Sub(pod.DeletionTimestamp.Time) < deletionSlack {
 			continue
@@ -29,5 +31,6 @@ func StuckTerminating(workload *unstructured.Unstructured, pods []corev1.Pod, no
 		}
 		return cause + "; bring the node back, or shut it down and then delete it"
 	}
+
 	return ""
 }

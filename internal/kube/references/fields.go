@@ -25,6 +25,7 @@ func each(value any, at values.Path, field string, visit func(values.Path, any))
 		visit(at, value)
 		return
 	}
+
 	table, _ := value.(map[string]any)
 	if rest, all := strings.CutPrefix(field, "[]"); all {
 		list, _ := value.([]any)
@@ -36,11 +37,14 @@ func each(value any, at values.Path, field string, visit func(values.Path, any))
 		}
 		return
 	}
-	key, rest := field, ""
+
+	key := field
+	rest := ""
 	if inside, bracketed := strings.CutPrefix(field, "["); bracketed {
 		key, rest, _ = strings.Cut(inside, "]")
 	} else if end := strings.IndexAny(field, ".["); end >= 0 {
-		key, rest = field[:end], field[end:]
+		key = field[:end]
+		rest = field[end:]
 	}
 	if below := table[key]; below != nil {
 		each(below, append(slices.Clip(at), key), rest, visit)
@@ -85,7 +89,8 @@ func Text(value any) string {
 	return ""
 }
 
-// holds reports whether one of some conditions, separated by |, is true: a field that is set and not empty, or field=value.
+// holds reports whether one of some conditions, separated by |, is true: a field that is set and
+// not empty, or field=value.
 func holds(object map[string]any, conditions string) bool {
 	found := false
 	for condition := range strings.SplitSeq(conditions, "|") {
@@ -103,13 +108,15 @@ func holds(object map[string]any, conditions string) bool {
 			found = found || (compared && value == want) || (!compared && !empty)
 		})
 	}
+
 	return found
 }
 
 // maxNames bounds the names that one template gives: several lists in it multiply.
 const maxNames = 1000
 
-// expand returns a template with each {field} replaced, once for every value of the field. A field without a value gives no result.
+// expand returns a template with each {field} replaced, once for every value of the field. A field
+// without a value gives no result.
 func expand(object map[string]any, template string) []string {
 	before, rest, found := strings.Cut(template, "{")
 	if !found {

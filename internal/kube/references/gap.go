@@ -10,13 +10,15 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Gap is a part of a cluster whose objects are not known: manifests that were not built, or a release that was not rendered.
+// Gap is a part of a cluster whose objects are not known: manifests that were not built, or a
+// release that was not rendered.
 type Gap struct {
 	// Owner names it for the reader.
 	Owner string
 	// Namespace is the one that its objects go to. They may go to any if it is empty or has a placeholder.
 	Namespace string
-	// Names are those that the objects of a release are named after, and Mentions those of its values. Manifests have neither.
+	// Names are those that the objects of a release are named after, and Mentions those of its
+	// values. Manifests have neither.
 	Names    []string
 	Mentions Mentions
 	// Values are those of a release that was not rendered.
@@ -58,8 +60,8 @@ func (g *Gap) SpellsOut(id object.ID) bool {
 	return inValues || slices.Contains(g.Names, id.Name)
 }
 
-// MayProvide reports whether the gap could have an object. A release has only those that are named after it or in its values, and no
-// resources of Flux.
+// MayProvide reports whether the gap could have an object. A release has only those that are named
+// after it or in its values, and no resources of Flux.
 func (g *Gap) MayProvide(id object.ID) bool {
 	switch {
 	case !g.IsRelease():
@@ -69,6 +71,7 @@ func (g *Gap) MayProvide(id object.ID) bool {
 	case !g.Reaches(id.Namespace), flux.IsGroup(id.Group), id == Namespace(id.Name):
 		return false
 	}
+
 	wanted := NewName(id.Name)
 	return slices.ContainsFunc(g.Names, func(text string) bool {
 		name := NewName(text)
@@ -79,12 +82,15 @@ func (g *Gap) MayProvide(id object.ID) bool {
 	})
 }
 
-// NamedFor reports whether some words, which describe manifests that are not known, hint at the name, namespace or kind of an object.
+// NamedFor reports whether some words, which describe manifests that are not known, hint at the
+// name, namespace or kind of an object.
 func NamedFor(description string, id object.ID) bool {
 	const shortestKind = 4
 	kind := strings.ToLower(strings.TrimSuffix(id.Kind, "Map"))
 	wanted := slices.Concat(NewName(id.Name).Words, NewName(id.Namespace).Words)
-	words := strings.FieldsFunc(strings.ToLower(description), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	words := strings.FieldsFunc(strings.ToLower(description), func(r rune) bool {
+		return !unicode.IsLetter(r) && !unicode.IsDigit(r)
+	})
 	return slices.ContainsFunc(words, func(word string) bool {
 		singular := strings.TrimSuffix(word, "s")
 		namesKind := len(singular) >= shortestKind && strings.HasSuffix(kind, singular)
@@ -103,8 +109,9 @@ func (gaps Gaps) First(accept func(*Gap) bool) *Gap {
 	return nil
 }
 
-// Hiding returns a gap that could have an object, or nil. The evidence may be 0. Against a missing hash, a slip of a letter, or a
-// resource of Flux with that very name, only a gap counts that spells out the name.
+// Hiding returns a gap that could have an object, or nil. The evidence may be 0. Against a missing
+// hash, a slip of a letter, or a resource of Flux with that very name, only a gap counts that
+// spells out the name.
 func (gaps Gaps) Hiding(id object.ID, against Evidence) *Gap {
 	nearName := against == OnRequest || against == Hash || against == OneLetter || against == TwoLetters
 	namesake := against == OtherKind || against == OtherNamespace

@@ -20,7 +20,8 @@ type Index struct {
 	// beside and named have the objects that certainly exist, by kind and namespace, and by name.
 	beside map[object.ID][]*candidate
 	named  map[string][]*candidate
-	// variants has the places in a list of beside by variantsOf their names. Meant fills it, so that comes after the last Add.
+	// variants has the places in a list of beside by variantsOf their names. Meant fills it, so
+	// that comes after the last Add.
 	variants memo.Map[object.ID, map[string][]int]
 	// withheld are the objects that an operator would make on request.
 	withheld map[object.ID]Match
@@ -45,8 +46,12 @@ func newCandidate(p Provided) *candidate {
 // NewIndex returns an index of what every cluster has, and of the providers that were declared without a cause.
 func (t *Table) NewIndex() *Index {
 	x := &Index{
-		table: t, exact: map[object.ID][]Provided{}, patterns: map[object.ID][]Provided{},
-		beside: map[object.ID][]*candidate{}, named: map[string][]*candidate{}, withheld: map[object.ID]Match{},
+		table:    t,
+		exact:    map[object.ID][]Provided{},
+		patterns: map[object.ID][]Provided{},
+		beside:   map[object.ID][]*candidate{},
+		named:    map[string][]*candidate{},
+		withheld: map[object.ID]Match{},
 	}
 	for _, p := range t.always {
 		x.Insert(p.provided(nil, "*")...)
@@ -67,6 +72,7 @@ func (x *Index) Insert(provided ...Provided) {
 				x.withheld[m.ID] = m
 			}
 		}
+
 		p.Name, p.Namespace = asPattern(p.Name), asPattern(p.Namespace)
 		switch {
 		case strings.Contains(p.Namespace, "*"):
@@ -78,7 +84,8 @@ func (x *Index) Insert(provided ...Provided) {
 		default:
 			x.exact[p.ID] = append(x.exact[p.ID], p)
 			if p.By != nil && !p.Assumed {
-				c, key := newCandidate(p), object.ID{GroupKind: p.GroupKind, Namespace: p.Namespace}
+				c := newCandidate(p)
+				key := object.ID{GroupKind: p.GroupKind, Namespace: p.Namespace}
 				x.beside[key], x.named[p.Name] = append(x.beside[key], c), append(x.named[p.Name], c)
 			}
 		}
@@ -118,7 +125,8 @@ func providedOf(candidates []*candidate) []Provided {
 	return out
 }
 
-// Definition returns the identity under which the CRD of a kind is provided. Its real name has the plural, which an object does not tell.
+// Definition returns the identity under which the CRD of a kind is provided. Its real name has the
+// plural, which an object does not tell.
 func Definition(kind schema.GroupKind) object.ID { return IDOfKind(definition, "", kind.String()) }
 
 // Pattern reports whether the name stands for many.
@@ -137,7 +145,8 @@ func asPattern(text string) string {
 	if !strings.ContainsAny(text, "$<[{"+values.MarkStart) {
 		return text
 	}
-	if start, _, isTemplate := strings.Cut(text, "{{"); isTemplate && !strings.ContainsAny(start, "$<["+values.MarkStart) {
+	start, _, isTemplate := strings.Cut(text, "{{")
+	if isTemplate && !strings.ContainsAny(start, "$<["+values.MarkStart) {
 		return start + "*"
 	}
 	if !values.HasVariable(text) && !strings.Contains(text, values.MarkStart) {
@@ -153,12 +162,14 @@ func matches(pattern, text string) bool {
 	if !found || !starred {
 		return found && text == ""
 	}
+
 	for {
 		part, rest, more := strings.Cut(pattern, "*")
 		if !more {
 			return strings.HasSuffix(text, part)
 		}
-		if _, text, found = strings.Cut(text, part); !found {
+		_, text, found = strings.Cut(text, part)
+		if !found {
 			return false
 		}
 		pattern = rest

@@ -21,11 +21,23 @@ func IsCustom(kind schema.GroupKind) bool {
 	return strings.Contains(kind.Group, ".") && !builtIn
 }
 
-// MayMakeObjects is false for the built-in kinds, and for add-ons that make no pods or Services, and only the Secrets that the table knows.
+// MayMakeObjects is false for the built-in kinds, and for add-ons that make no pods or Services,
+// and only the Secrets that the table knows.
 func MayMakeObjects(kind schema.GroupKind) bool {
 	switch kind.Group {
-	case "cert-manager.io", "external-secrets.io", "bitnami.com", "traefik.io", "traefik.containo.us", "cilium.io", "metallb.io", "kyverno.io",
-		"route.openshift.io", "networking.istio.io", "security.istio.io", "onepassword.com", "secrets.hashicorp.com":
+	case "cert-manager.io",
+		"external-secrets.io",
+		"bitnami.com",
+		"traefik.io",
+		"traefik.containo.us",
+		"cilium.io",
+		"metallb.io",
+		"kyverno.io",
+		"route.openshift.io",
+		"networking.istio.io",
+		"security.istio.io",
+		"onepassword.com",
+		"secrets.hashicorp.com":
 		return false
 	case "monitoring.coreos.com":
 		return slices.Contains([]string{"Prometheus", "PrometheusAgent", "Alertmanager", "ThanosRuler"}, kind.Kind)
@@ -36,6 +48,7 @@ func MayMakeObjects(kind schema.GroupKind) bool {
 	case "keda.sh":
 		return kind.Kind == "ScaledJob"
 	}
+
 	return IsCustom(kind) && !flux.IsGroup(kind.Group)
 }
 
@@ -47,7 +60,10 @@ func ComesWithCluster(kind string) bool {
 // IsShared reports whether objects of a kind exist to be used by many applications.
 func IsShared(kind string) bool {
 	return strings.HasSuffix(kind, "Class") ||
-		slices.Contains([]string{"Gateway", "Issuer", "ClusterIssuer", "SecretStore", "ClusterSecretStore", "ClusterRole"}, kind)
+		slices.Contains(
+			[]string{"Gateway", "Issuer", "ClusterIssuer", "SecretStore", "ClusterSecretStore", "ClusterRole"},
+			kind,
+		)
 }
 
 // FoundByLabel reports whether a sidecar or a controller collects a ConfigMap or Secret without a reference to it.
@@ -60,13 +76,15 @@ func FoundByLabel(u *unstructured.Unstructured) bool {
 	return strings.HasPrefix(u.GetName(), "argocd-")
 }
 
-// PlatformClassBindsLate reports whether k3s, EKS, GKE or AKS come with a StorageClass of that name that waits for the first consumer.
+// PlatformClassBindsLate reports whether k3s, EKS, GKE or AKS come with a StorageClass of that name
+// that waits for the first consumer.
 func PlatformClassBindsLate(name string) bool {
 	return slices.Contains([]string{"local-path", "gp2", "standard-rwo", "premium-rwo", "managed-csi"}, name)
 }
 
-// NamesOtherStorage reports whether the name of a StorageClass is right although it resembles another one: a platform comes with it, or
-// it differs in a word for a backend, a disk, an access mode or a redundancy, as ebs-sc does from efs-sc.
+// NamesOtherStorage reports whether the name of a StorageClass is right although it resembles
+// another one: a platform comes with it, or it differs in a word for a backend, a disk, an access
+// mode or a redundancy, as ebs-sc does from efs-sc.
 func NamesOtherStorage(name, other string) bool {
 	const (
 		ofPlatforms = "default standard standard-rwx premium-rwx managed managed-premium managed-csi-premium azurefile azurefile-csi " +
@@ -76,7 +94,9 @@ func NamesOtherStorage(name, other string) bool {
 	if PlatformClassBindsLate(name) || slices.Contains(strings.Fields(ofPlatforms), name) {
 		return true
 	}
-	words, others := NewName(name).Words, NewName(other).Words
+
+	words := NewName(name).Words
+	others := NewName(other).Words
 	// With another number of words, only a separator differs.
 	return len(words) == len(others) && slices.ContainsFunc(words, func(word string) bool {
 		return !slices.Contains(others, word) && slices.Contains(strings.Fields(terms), word)
@@ -97,8 +117,9 @@ func confused(a, b schema.GroupKind) bool {
 	})
 }
 
-// mayShipDefinition reports whether a chart may have the CRD of a kind: it is a chart of CRDs, it shares a word with the kind or its
-// group, or it is of a product that bundles the CRDs of another project.
+// mayShipDefinition reports whether a chart may have the CRD of a kind: it is a chart of CRDs, it
+// shares a word with the kind or its group, or it is of a product that bundles the CRDs of another
+// project.
 func mayShipDefinition(chart, kind Name) bool {
 	_, group, _ := strings.Cut(kind.Text, ".")
 	bundledBy := map[string]string{
@@ -107,7 +128,8 @@ func mayShipDefinition(chart, kind Name) bool {
 		"snapshot.storage.k8s.io":   "csi",
 		"postgresql.cnpg.io":        "cloudnative",
 	}
-	return chart.Shared(kind) > 0 || slices.ContainsFunc(strings.Fields("crd crds "+bundledBy[group]), func(word string) bool {
-		return slices.Contains(chart.Words, word)
-	})
+	return chart.Shared(kind) > 0 ||
+		slices.ContainsFunc(strings.Fields("crd crds "+bundledBy[group]), func(word string) bool {
+			return slices.Contains(chart.Words, word)
+		})
 }

@@ -39,8 +39,11 @@ func (m Match) Hint() string {
 	case OnRequest:
 		return fmt.Sprintf("%s %q makes it only with %s", m.By.GetKind(), m.By.GetName(), m.setting)
 	case Hash:
-		return fmt.Sprintf("Kustomize generates %q and did not rewrite this reference: give the generator and this object the same "+
-			"namespace in one kustomization, or set disableNameSuffixHash", m.Name)
+		return fmt.Sprintf(
+			"Kustomize generates %q and did not rewrite this reference: give the generator and this object the same "+
+				"namespace in one kustomization, or set disableNameSuffixHash",
+			m.Name,
+		)
 	case OtherKind:
 		return fmt.Sprintf("did you mean %s %q?", m.Kind, m.Name)
 	case OtherNamespace:
@@ -50,7 +53,8 @@ func (m Match) Hint() string {
 	return finding.DidYouMean(m.Name)
 }
 
-// Suggestion returns the name to write instead. It is empty if the name is right, and the object is not made or is elsewhere.
+// Suggestion returns the name to write instead. It is empty if the name is right, and the object is
+// not made or is elsewhere.
 func (m Match) Suggestion() string {
 	if m.Evidence == OnRequest || m.Evidence == Hash || m.Evidence == OtherNamespace {
 		return ""
@@ -61,45 +65,58 @@ func (m Match) Suggestion() string {
 // Exact accepts the matches that rest on more than a similar name.
 func Exact(m Match) bool { return m.Evidence != Similar }
 
-// Meant returns the object with the strongest evidence among those that a function accepts. It never returns an assumed one.
+// Meant returns the object with the strongest evidence among those that a function accepts. It
+// never returns an assumed one.
 func (x *Index) Meant(missing object.ID, accept func(Match) bool) (best Match, found bool) {
 	if m, isWithheld := x.withheld[missing]; isWithheld && accept(m) {
 		return m, true
 	}
-	wanted, place := NewName(missing.Name), object.ID{GroupKind: missing.GroupKind, Namespace: missing.Namespace}
-	if best, found = strongest(missing, wanted, x.nearly(place, wanted), accept); found && best.Evidence <= OneLetter {
+	wanted := NewName(missing.Name)
+	place := object.ID{GroupKind: missing.GroupKind, Namespace: missing.Namespace}
+	best, found = strongest(missing, wanted, x.nearly(place, wanted), accept)
+	if found && best.Evidence <= OneLetter {
 		return best, true
 	}
 	return strongest(missing, wanted, slices.Concat(x.beside[place], x.named[missing.Name]), accept)
 }
 
 // strongest returns the first of the accepted candidates with the strongest evidence and the most shared words.
-func strongest(missing object.ID, wanted Name, candidates []*candidate, accept func(Match) bool) (best Match, found bool) {
+func strongest(
+	missing object.ID,
+	wanted Name,
+	candidates []*candidate,
+	accept func(Match) bool,
+) (best Match, found bool) {
 	mostShared := 0
 	for _, c := range candidates {
 		how := evidence(missing, wanted, c)
 		if how == 0 {
 			continue
 		}
-		m, shared := Match{Provided: c.Provided, Evidence: how}, wanted.Shared(c.name)
+		m := Match{Provided: c.Provided, Evidence: how}
+		shared := wanted.Shared(c.name)
 		closer := how == best.Evidence && shared > mostShared
 		if better := !found || how < best.Evidence || closer; better && accept(m) {
-			best, found, mostShared = m, true, shared
+			best = m
+			found = true
+			mostShared = shared
 		}
 	}
+
 	return best, found
 }
 
 // manyCandidates is from how many objects of a kind in a namespace on their names are indexed.
 const manyCandidates = 64
 
-// nearly returns, in their order, some objects of a kind and namespace that include all with the evidence Hash or OneLetter. It returns
-// none where there are so few that all can be compared.
+// nearly returns, in their order, some objects of a kind and namespace that include all with the
+// evidence Hash or OneLetter. It returns none where there are so few that all can be compared.
 func (x *Index) nearly(place object.ID, wanted Name) []*candidate {
 	all := x.beside[place]
 	if len(all) < manyCandidates {
 		return nil
 	}
+
 	byVariant := x.variants.Get(place, func() map[string][]int {
 		out := map[string][]int{}
 		for i, c := range all {
@@ -113,15 +130,18 @@ func (x *Index) nearly(place object.ID, wanted Name) []*candidate {
 	for _, variant := range variantsOf(wanted) {
 		found = append(found, byVariant[variant]...)
 	}
+
 	slices.Sort(found)
 	out := make([]*candidate, 0, len(found))
 	for _, i := range slices.Compact(found) {
 		out = append(out, all[i])
 	}
+
 	return out
 }
 
-// variantsOf returns texts of which two names share one if they differ only in a hash, in case and separators, or in one letter.
+// variantsOf returns texts of which two names share one if they differ only in a hash, in case and
+// separators, or in one letter.
 func variantsOf(n Name) []string {
 	const longest = 256 // Edits compares no longer name.
 	if len(n.Text) > longest {
@@ -154,5 +174,6 @@ func evidence(missing object.ID, wanted Name, c *candidate) Evidence {
 	case wanted.Resembles(c.name):
 		return Similar
 	}
+
 	return 0
 }

@@ -22,7 +22,10 @@ type Name struct {
 
 // NewName splits a name into its words.
 func NewName(text string) Name {
-	n := Name{Text: text, Words: strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return strings.ContainsRune("-._:", r) })}
+	n := Name{
+		Text:  text,
+		Words: strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return strings.ContainsRune("-._:", r) }),
+	}
 	for _, word := range n.Words {
 		for _, r := range word {
 			n.letters |= 1 << (r % 64)
@@ -42,8 +45,9 @@ func Edits(a, b string) int {
 	return finding.Distance(a, b, MaxEdits)
 }
 
-// Misspells reports whether a name is another one with at most some wrong letters. Names that differ in a number or in a word of one
-// or two letters, such as db-1 and db-2, belong to a series instead.
+// Misspells reports whether a name is another one with at most some wrong letters. Names that
+// differ in a number or in a word of one or two letters, such as db-1 and db-2, belong to a series
+// instead.
 func (n Name) Misspells(other Name, most int) bool {
 	gap := len(n.Text) - len(other.Text)
 	// In a name of three letters, only a swap is a slip.
@@ -55,6 +59,7 @@ func (n Name) Misspells(other Name, most int) bool {
 	if len(n.Words) != len(other.Words) {
 		return Edits(n.Text, other.Text) <= 1 // Only a separator can be wrong.
 	}
+
 	for i, word := range n.Words {
 		numbered := strings.Trim(word, "0123456789") == strings.Trim(other.Words[i], "0123456789")
 		short := max(len(word), len(other.Words[i])) <= 2
@@ -62,6 +67,7 @@ func (n Name) Misspells(other Name, most int) bool {
 			return false
 		}
 	}
+
 	return Edits(n.Text, other.Text) <= most
 }
 

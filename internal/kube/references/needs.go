@@ -53,8 +53,9 @@ type needRow struct {
 	effect Effect
 }
 
-// Needs returns the references of an object, apart from its namespace and its CRD. Namespace is where its applier puts an object that
-// names none. Names may hold placeholders; see values.Unknown.
+// Needs returns the references of an object, apart from its namespace and its CRD. Namespace is
+// where its applier puts an object that names none. Names may hold placeholders; see
+// values.Unknown.
 func (t *Table) Needs(u *unstructured.Unstructured, namespace string) []Need {
 	namespace = cmp.Or(u.GetNamespace(), namespace, "default")
 	var out []Need
@@ -64,12 +65,14 @@ func (t *Table) Needs(u *unstructured.Unstructured, namespace string) []Need {
 	return append(out, readRows(t.needs[u.GroupVersionKind().GroupKind()], u.Object, nil, namespace)...)
 }
 
-// withoutReplacedVolumes empties the volumes that a claim template of the same name replaces. The others keep their indexes.
+// withoutReplacedVolumes empties the volumes that a claim template of the same name replaces. The
+// others keep their indexes.
 func withoutReplacedVolumes(podSpec map[string]any, workload *unstructured.Unstructured) map[string]any {
 	templates := values.MapsAt(workload.Object, "spec", "volumeClaimTemplates")
 	if len(templates) == 0 {
 		return podSpec
 	}
+
 	volumes, _ := podSpec["volumes"].([]any)
 	volumes = slices.Clone(volumes)
 	for i, volume := range volumes {
@@ -80,14 +83,21 @@ func withoutReplacedVolumes(podSpec map[string]any, workload *unstructured.Unstr
 			volumes[i] = map[string]any{}
 		}
 	}
+
 	out := maps.Clone(podSpec)
 	out["volumes"] = volumes
 	return out
 }
 
-// WeakNeeds returns further references, to objects that often come from outside the files. Only a change can show that one is missing.
+// WeakNeeds returns further references, to objects that often come from outside the files. Only a
+// change can show that one is missing.
 func (t *Table) WeakNeeds(u *unstructured.Unstructured, namespace string) []Need {
-	return readRows(t.weakNeeds[u.GroupVersionKind().GroupKind()], u.Object, nil, cmp.Or(u.GetNamespace(), namespace, "default"))
+	return readRows(
+		t.weakNeeds[u.GroupVersionKind().GroupKind()],
+		u.Object,
+		nil,
+		cmp.Or(u.GetNamespace(), namespace, "default"),
+	)
 }
 
 func readRows(rows []needRow, root any, at values.Path, namespace string) []Need {
@@ -107,14 +117,21 @@ func (r needRow) read(reference any, at values.Path, namespace string) (Need, bo
 	if name.Value == "" {
 		return Need{}, false
 	}
-	kind, elsewhere := schema.ParseGroupKind(r.to), firstScalar(reference, at, r.namespace)
+
+	kind := schema.ParseGroupKind(r.to)
+	elsewhere := firstScalar(reference, at, r.namespace)
 	if r.typed {
 		kind = typeOf(reference, kind)
 	}
+
 	return Need{
-		ID: newID(kind, cmp.Or(elsewhere.Value, namespace), name.Value), Path: name.Path, NamespacePath: elsewhere.Path,
-		Keys: scalars(reference, at, r.keys), Port: firstScalar(reference, at, r.port),
-		Optional: values.At(reference, "optional") == true, Effect: r.effect,
+		ID:            newID(kind, cmp.Or(elsewhere.Value, namespace), name.Value),
+		Path:          name.Path,
+		NamespacePath: elsewhere.Path,
+		Keys:          scalars(reference, at, r.keys),
+		Port:          firstScalar(reference, at, r.port),
+		Optional:      values.At(reference, "optional") == true,
+		Effect:        r.effect,
 	}, true
 }
 

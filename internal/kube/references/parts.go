@@ -30,22 +30,27 @@ func (n Need) MissingKeys(found []Provided) []Field {
 	})
 }
 
-// Ports returns the names and numbers of the ports that any provider of a Service gives. Numbers is nil if there may be others.
+// Ports returns the names and numbers of the ports that any provider of a Service gives. Numbers is
+// nil if there may be others.
 func Ports(found []Provided) (names, numbers []string) {
 	for _, p := range found {
 		if !p.Itself || p.Kind != service || p.Pattern() || values.At(p.By.Object, "spec", "type") == "ExternalName" {
 			return nil, nil
 		}
+
 		for _, port := range values.MapsAt(p.By.Object, "spec", "ports") {
-			name, number := Text(port["name"]), Text(port["port"])
+			name := Text(port["name"])
+			number := Text(port["port"])
 			if HasPlaceholder(name + number) {
 				return nil, nil
 			}
-			if numbers = append(numbers, number); name != "" {
+			numbers = append(numbers, number)
+			if name != "" {
 				names = append(names, name)
 			}
 		}
 	}
+
 	return names, numbers
 }
 
@@ -58,7 +63,8 @@ func (n Need) MissingPort(found []Provided) bool {
 	return numbers != nil && !slices.Contains(names, n.Port.Value) && !slices.Contains(numbers, n.Port.Value)
 }
 
-// HasPlaceholder reports whether a name, a key or a label has a character that only a placeholder or a pattern explains.
+// HasPlaceholder reports whether a name, a key or a label has a character that only a placeholder
+// or a pattern explains.
 func HasPlaceholder(text string) bool {
 	return strings.ContainsAny(text, "$<{[*") || strings.Contains(text, values.MarkStart)
 }

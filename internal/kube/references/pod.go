@@ -29,14 +29,21 @@ func PodOf(u *unstructured.Unstructured) (Pod, bool) {
 	var path values.Path
 	switch u.GroupVersionKind().GroupKind().String() {
 	case "Pod":
-	case "Deployment.apps", "StatefulSet.apps", "DaemonSet.apps", "ReplicaSet.apps", "ReplicationController", "Job.batch",
-		rollout, "DeploymentConfig.apps.openshift.io":
+	case "Deployment.apps",
+		"StatefulSet.apps",
+		"DaemonSet.apps",
+		"ReplicaSet.apps",
+		"ReplicationController",
+		"Job.batch",
+		rollout,
+		"DeploymentConfig.apps.openshift.io":
 		path = values.Path{"spec", "template"}
 	case "CronJob.batch":
 		path = values.Path{"spec", "jobTemplate", "spec", "template"}
 	default:
 		return Pod{}, false
 	}
+
 	template := values.At(u.Object, path...)
 	spec, found := values.At(template, "spec").(map[string]any)
 	return Pod{Path: path, Labels: Labels(values.At(template, "metadata", "labels")), Spec: spec}, found

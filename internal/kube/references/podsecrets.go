@@ -47,6 +47,7 @@ func PodSecrets(workload *unstructured.Unstructured) []PodSecret {
 		if len(need.Keys) == 0 {
 			secrets = append(secrets, use)
 		}
+
 		for _, key := range need.Keys {
 			use.Key = key.Value
 			secrets = append(secrets, use)

@@ -15,8 +15,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Provider says that objects exist at run time which no manifest holds. In Name and Namespace, {field} is a field of the object that
-// causes them, {a|b} the first of two that is set, and * any text.
+// Provider says that objects exist at run time which no manifest holds. In Name and Namespace,
+// {field} is a field of the object that causes them, {a|b} the first of two that is set, and * any
+// text.
 type Provider struct {
 	// From are the kinds whose objects cause them, separated by spaces. Without one they always exist.
 	From string
@@ -24,7 +25,8 @@ type Provider struct {
 	Kind, Name string
 	// Namespace is by default that of the causing object, and any without one.
 	Namespace string
-	// Keys are all that a ConfigMap or Secret has; nil if they are not known. A {field} that is a map stands for its keys.
+	// Keys are all that a ConfigMap or Secret has; nil if they are not known. A {field} that is a
+	// map stands for its keys.
 	Keys []string
 	// When and Unless are conditions on the causing object: field or field=value, with | between alternatives.
 	When, Unless string
@@ -34,20 +36,23 @@ type Provider struct {
 	MoreKeys string
 }
 
-// Provided is an object that a cluster has because of another one, or that object itself. Its name and namespace may be patterns.
+// Provided is an object that a cluster has because of another one, or that object itself. Its name
+// and namespace may be patterns.
 type Provided struct {
 	object.ID
 	// By is the object that causes it; nil for what every cluster has.
 	By *unstructured.Unstructured
 	// Itself says that By is the provided object. Any other appears only after a controller has seen By.
 	Itself bool
-	// Assumed says that no object need have this very identity, as when an operator gives such names to objects of several kinds.
+	// Assumed says that no object need have this very identity, as when an operator gives such
+	// names to objects of several kinds.
 	Assumed bool
 	// Keys are all keys of a ConfigMap or Secret, and nil if they are not known.
 	Keys []string
 }
 
-// Provides returns an object itself, followed by what controllers make of it. Namespace is where its applier puts an object that names none.
+// Provides returns an object itself, followed by what controllers make of it. Namespace is where
+// its applier puts an object that names none.
 func (t *Table) Provides(u *unstructured.Unstructured, namespace string) []Provided {
 	id := IDOf(u, namespace)
 	out := []Provided{{ID: id, By: u, Itself: true, Keys: OwnKeys(u)}}
@@ -56,8 +61,13 @@ func (t *Table) Provides(u *unstructured.Unstructured, namespace string) []Provi
 			out = append(out, p.provided(u, cmp.Or(id.Namespace, "*"))...)
 		}
 	}
-	if id.GroupKind.String() == definition || id.Kind == "CompositeResourceDefinition" { // Crossplane makes a CRD of the latter.
-		kind := schema.GroupKind{Group: values.StringAt(u.Object, "spec", "group"), Kind: values.StringAt(u.Object, "spec", "names", "kind")}
+
+	if id.GroupKind.String() == definition ||
+		id.Kind == "CompositeResourceDefinition" { // Crossplane makes a CRD of the latter.
+		kind := schema.GroupKind{
+			Group: values.StringAt(u.Object, "spec", "group"),
+			Kind:  values.StringAt(u.Object, "spec", "names", "kind"),
+		}
 		out = append(out, Provided{ID: Definition(kind), By: u, Assumed: true})
 	}
 	if created := tools.Of(u).Destination().Created; created != nil && created.GetName() != "" {
@@ -66,15 +76,18 @@ func (t *Table) Provides(u *unstructured.Unstructured, namespace string) []Provi
 	if copiedToNamespaces(u) {
 		for _, p := range out {
 			if IsData(p.Kind) {
-				p.Namespace, p.Itself = "*", false
+				p.Namespace = "*"
+				p.Itself = false
 				out = append(out, p)
 			}
 		}
 	}
+
 	return out
 }
 
-// withheld returns what the operator of an object would make if the object asked for it, each with the setting that asks.
+// withheld returns what the operator of an object would make if the object asked for it, each with
+// the setting that asks.
 func (t *Table) withheld(by Provided) []Match {
 	var out []Match
 	for _, p := range t.providers[by.GroupKind] {
@@ -90,8 +103,8 @@ func (t *Table) withheld(by Provided) []Match {
 	return out
 }
 
-// needs returns the setting without which an object of some name is not made, if any. An Unless that has this very name says that
-// the object comes from elsewhere.
+// needs returns the setting without which an object of some name is not made, if any. An Unless
+// that has this very name says that the object comes from elsewhere.
 func (p Provider) needs(by *unstructured.Unstructured, name string) string {
 	if p.When != "" && !holds(by.Object, p.When) {
 		return strings.Replace(p.When, "=", ": ", 1)
@@ -112,21 +125,30 @@ func (p Provider) provided(by *unstructured.Unstructured, namespace string) []Pr
 	if by != nil {
 		cause = by.Object
 	}
-	namespaces, keys := expand(cause, cmp.Or(p.Namespace, namespace)), p.keys(cause)
+
+	namespaces := expand(cause, cmp.Or(p.Namespace, namespace))
+	keys := p.keys(cause)
 	if len(namespaces) == 0 {
 		namespaces = []string{namespace}
 	} else if len(namespaces) > 1 {
 		namespaces = []string{"*"} // Which name goes with which is not known.
 	}
+
 	var out []Provided
 	assumed := strings.Contains(p.Kind, " ")
 	for template := range strings.FieldsSeq(p.Name) {
 		for _, name := range expand(cause, template) {
 			for kind := range strings.FieldsSeq(p.Kind) {
-				out = append(out, Provided{ID: newID(schema.ParseGroupKind(kind), namespaces[0], name), By: by, Keys: keys, Assumed: assumed})
+				out = append(out, Provided{
+					ID:      newID(schema.ParseGroupKind(kind), namespaces[0], name),
+					By:      by,
+					Keys:    keys,
+					Assumed: assumed,
+				})
 			}
 		}
 	}
+
 	return out
 }
 
@@ -134,6 +156,7 @@ func (p Provider) keys(cause map[string]any) []string {
 	if holds(cause, p.MoreKeys) {
 		return nil
 	}
+
 	var out []string
 	for _, template := range p.Keys {
 		out = append(out, expand(cause, template)...)
@@ -144,11 +167,12 @@ func (p Provider) keys(cause map[string]any) []string {
 			})
 		}
 	}
+
 	return out
 }
 
-// OwnKeys returns the keys of a ConfigMap or Secret.
-// It is nil for an object without data, which is usually filled at run time, and for one that asks a controller for more.
+// OwnKeys returns the keys of a ConfigMap or Secret. It is nil for an object without data, which is
+// usually filled at run time, and for one that asks a controller for more.
 func OwnKeys(u *unstructured.Unstructured) []string {
 	if !IsData(u.GetKind()) || GetsKeysAtRunTime(u) {
 		return nil
@@ -169,7 +193,12 @@ func GetsKeysAtRunTime(u *unstructured.Unstructured) bool {
 
 // copiedToNamespaces reports whether an object, or the Secret that it makes, is marked for a controller that copies it.
 func copiedToNamespaces(u *unstructured.Unstructured) bool {
-	places := [][]string{{"metadata"}, {"spec", "secretTemplate"}, {"spec", "template", "metadata"}, {"spec", "target", "template", "metadata"}}
+	places := [][]string{
+		{"metadata"},
+		{"spec", "secretTemplate"},
+		{"spec", "template", "metadata"},
+		{"spec", "target", "template", "metadata"},
+	}
 	marks := []string{
 		"reflector.v1.k8s.emberstack.com/reflection-auto-enabled", "replicator.v1.mittwald.de/replicate-to",
 		"replicator.v1.mittwald.de/replicate-to-matching", "kubed.appscode.com/sync",

@@ -27,7 +27,12 @@ type Table struct {
 
 // NewTable returns the built-in rows with further providers.
 func NewTable(declared ...Provider) *Table {
-	t := &Table{needs: byKind(needRows()), weakNeeds: byKind(weakRows()), podNeeds: podRows(), providers: map[schema.GroupKind][]Provider{}}
+	t := &Table{
+		needs:     byKind(needRows()),
+		weakNeeds: byKind(weakRows()),
+		podNeeds:  podRows(),
+		providers: map[schema.GroupKind][]Provider{},
+	}
 	for _, p := range slices.Concat(providerRows(), declared) {
 		if p.From == "" {
 			t.always = append(t.always, p)
@@ -37,6 +42,7 @@ func NewTable(declared ...Provider) *Table {
 			t.providers[kind] = append(t.providers[kind], p)
 		}
 	}
+
 	return t
 }
 
@@ -66,16 +72,24 @@ func newID(kind schema.GroupKind, namespace, name string) object.ID {
 // clusterScoped is exact for the kinds that a row names.
 func clusterScoped(kind schema.GroupKind) bool {
 	switch kind.Kind {
-	case "Namespace", "PersistentVolume", "CustomResourceDefinition", "APIService", "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration",
+	case "Namespace",
+		"PersistentVolume",
+		"CustomResourceDefinition",
+		"APIService",
+		"MutatingWebhookConfiguration",
+		"ValidatingWebhookConfiguration",
 		"ValidatingAdmissionPolicy":
 		return true
 	}
-	return (strings.HasSuffix(kind.Kind, "Class") && kind.Kind != "SecretProviderClass") || (strings.HasPrefix(kind.Kind, "Cluster") && kind.Kind != "Cluster")
+	return (strings.HasSuffix(kind.Kind, "Class") && kind.Kind != "SecretProviderClass") ||
+		(strings.HasPrefix(kind.Kind, "Cluster") && kind.Kind != "Cluster")
 }
 
 // Kinds returns those that a row names, as Kind.group and sorted.
 func Kinds() []string {
-	kinds := strings.Fields("Namespace DaemonSet.apps Job.batch ClusterIssuer.cert-manager.io ClusterSecretStore.external-secrets.io")
+	kinds := strings.Fields(
+		"Namespace DaemonSet.apps Job.batch ClusterIssuer.cert-manager.io ClusterSecretStore.external-secrets.io",
+	)
 	for _, row := range slices.Concat(podRows(), needRows()) {
 		kinds = append(kinds, strings.Fields(row.from+" "+row.to)...)
 	}

@@ -1,5 +1,5 @@
-// Package undo finds the settings that kubectl rollout undo has brought back into a workload. A server-side apply leaves
-// them alone, because kubectl manages them.
+// Package undo finds the settings that kubectl rollout undo has brought back into a workload. A
+// server-side apply leaves them alone, because kubectl manages them.
 package undo
 
 import (
@@ -28,6 +28,7 @@ func Fields(workload *unstructured.Unstructured) *fieldpath.Set {
 	if workload.GetAPIVersion() != "apps/v1" || !slices.ContainsFunc(entries, Wrote) {
 		return out
 	}
+
 	undone := fieldpath.NewSet()
 	declared := fieldpath.NewSet()
 	for _, entry := range entries {
@@ -38,18 +39,21 @@ func Fields(workload *unstructured.Unstructured) *fieldpath.Set {
 			declared = declared.Union(fields)
 		}
 	}
+
 	known := undone.Union(declared)
 	for path := range undone.Difference(declared).All() {
 		if isSetting(path.String()) && !inForeignItem(path, known) {
 			out.Insert(path)
 		}
 	}
+
 	return out
 }
 
 func isSetting(field string) bool {
 	marksRestart := strings.HasSuffix(field, "/restartedAt") || strings.Contains(strings.ToLower(field), "stakater")
-	return strings.HasPrefix(field, ".spec.template.") && field != ".spec.template.metadata.annotations" && !marksRestart
+	return strings.HasPrefix(field, ".spec.template.") && field != ".spec.template.metadata.annotations" &&
+		!marksRestart
 }
 
 func inForeignItem(path fieldpath.Path, known *fieldpath.Set) bool {

@@ -15,8 +15,8 @@ import (
 // Evaluations is the kind of result under which a memo.Cache counts how often a policy was evaluated.
 const Evaluations = "answer of an admission policy"
 
-// question is a request that is put to every binding. Its digest is computed only if a binding matches, and its defaults only if
-// the answer is not known.
+// question is a request that is put to every binding. Its digest is computed only if a binding
+// matches, and its defaults only if the answer is not known.
 type question struct {
 	written validating.Request
 	// digest identifies all that a policy sees of the request.
@@ -27,7 +27,8 @@ type question struct {
 
 func (r review) question(sent, old *unstructured.Unstructured) question {
 	q := question{written: r.request(r.applied, sent, old)}
-	written, confidential := q.written, sync.OnceValue(r.confidential)
+	written := q.written
+	confidential := sync.OnceValue(r.confidential)
 	q.digest = sync.OnceValue(func() memo.Digest {
 		var before any
 		if old != nil && r.unchanged && !r.trial {
@@ -36,8 +37,15 @@ func (r review) question(sent, old *unstructured.Unstructured) question {
 			before = old.Object
 		}
 		schema, _ := r.at.Schema(sent) // It has the defaults. The check of the object reports the error.
-		return memo.Sum(sent.Object, before, schema.Digest(), written.Resource.Resource, r.namespace(sent.GetNamespace()).digest,
-			r.applied.Source.Entry.Literal(), confidential())
+		return memo.Sum(
+			sent.Object,
+			before,
+			schema.Digest(),
+			written.Resource.Resource,
+			r.namespace(sent.GetNamespace()).digest,
+			r.applied.Source.Entry.Literal(),
+			confidential(),
+		)
 	})
 	q.defaulted = sync.OnceValues(func() (request validating.Request, known bool) {
 		request = written
@@ -60,8 +68,15 @@ type denial struct {
 	fields  []values.Path
 }
 
-// answer evaluates a policy, unless this run has done so with the same inputs, or it had nothing to say about them in an earlier one.
-func (r review) answer(ctx context.Context, policy *validating.Policy, q question, param parameter, match validating.Match) (said answer) {
+// answer evaluates a policy, unless this run has done so with the same inputs, or it had nothing to
+// say about them in an earlier one.
+func (r review) answer(
+	ctx context.Context,
+	policy *validating.Policy,
+	q question,
+	param parameter,
+	match validating.Match,
+) (said answer) {
 	withFields := match != validating.Possibly || q.written.OldObject != nil // They are costly, and a gap names none.
 	key := memo.Sum(Evaluations, policy.Digest(), q.digest(), param.digest, withFields)
 	r.cluster.Cache.Holds(key, func() bool {
@@ -73,7 +88,12 @@ func (r review) answer(ctx context.Context, policy *validating.Policy, q questio
 	return said
 }
 
-func (q question) evaluate(ctx context.Context, policy *validating.Policy, param *unstructured.Unstructured, withFields bool) answer {
+func (q question) evaluate(
+	ctx context.Context,
+	policy *validating.Policy,
+	param *unstructured.Unstructured,
+	withFields bool,
+) answer {
 	request, _ := q.defaulted()
 	verdict := policy.Evaluate(ctx, request, param)
 	out := answer{undecided: verdict.Undecided}
@@ -87,10 +107,12 @@ func (q question) evaluate(ctx context.Context, policy *validating.Policy, param
 			out.denials = append(out.denials, denial{d.Message, fields})
 		}
 	}
+
 	return out
 }
 
-// keepsOldDefault reports whether an update leaves a field at the default of the creation, although a new object would get another.
+// keepsOldDefault reports whether an update leaves a field at the default of the creation, although
+// a new object would get another.
 func keepsOldDefault(written, defaulted validating.Request, at values.Path) bool {
 	if values.At(written.Object.Object, at...) != nil || values.At(written.OldObject.Object, at...) != nil {
 		return false

@@ -1,4 +1,5 @@
-// Package admissionpolicy checks the objects of a cluster against the ValidatingAdmissionPolicies that the same cluster gets.
+// Package admissionpolicy checks the objects of a cluster against the ValidatingAdmissionPolicies
+// that the same cluster gets.
 package admissionpolicy
 
 import (
@@ -27,7 +28,8 @@ func NewChecker() *Checker { return &Checker{validating.NewCompiler()} }
 
 // IsBinding reports whether an object puts a policy into effect.
 func IsBinding(u *unstructured.Unstructured) bool {
-	return u.GetKind() == "ValidatingAdmissionPolicyBinding" && u.GroupVersionKind().GroupKind().String() == validating.KindBinding
+	return u.GetKind() == "ValidatingAdmissionPolicyBinding" &&
+		u.GroupVersionKind().GroupKind().String() == validating.KindBinding
 }
 
 // Check is a lint.Check. It takes each object for a new one.
@@ -45,7 +47,9 @@ func (k *Checker) CheckOver(ctx context.Context, c, earlier *lint.Cluster) ([]Lo
 		if !slices.ContainsFunc(at.Objects, func(o lint.Object) bool { return IsBinding(o.Unstructured) }) {
 			continue
 		}
-		s, running := k.newServer(c, at), map[identity]*unstructured.Unstructured{}
+
+		s := k.newServer(c, at)
+		running := map[identity]*unstructured.Unstructured{}
 		if earlier != nil && earlier.APIServers[name] != nil {
 			s.earlier = sync.OnceValue(func() *server { return k.newServer(earlier, earlier.APIServers[name]) })
 			for _, a := range earlier.AppliedAt(earlier.APIServers[name]) {
@@ -55,16 +59,19 @@ func (k *Checker) CheckOver(ctx context.Context, c, earlier *lint.Cluster) ([]Lo
 		if err := s.check(ctx, running); err != nil {
 			return nil, err
 		}
+
 		for _, b := range s.bindings { // A binding may cover only requests that the files do not make.
 			if len(s.params(b, "")) == 0 {
 				s.noteLostParameter(b, "", "")
 			}
 		}
+
 		lost = append(lost, s.losses.sorted()...)
 		s.noteLimitedReach()
 		notes := s.gaps.notes()
 		c.Notes, c.AdmissionNotes = append(c.Notes, notes...), append(c.AdmissionNotes, notes...)
 	}
+
 	return lost, nil
 }
 
@@ -75,27 +82,36 @@ type identity struct {
 }
 
 func identityOf(a lint.Applied) identity {
-	return identity{a.Sent.GroupVersionKind().GroupKind(), a.Sent.GetNamespace(), a.Sent.GetName(), a.Source.Entry.Scope()}
+	return identity{
+		a.Sent.GroupVersionKind().GroupKind(),
+		a.Sent.GetNamespace(),
+		a.Sent.GetName(),
+		a.Source.Entry.Scope(),
+	}
 }
 
 func (s *server) check(ctx context.Context, running map[identity]*unstructured.Unstructured) error {
 	var entries []*lint.Entry
 	reviews := map[*lint.Entry][]review{}
 	for _, a := range s.objects {
-		r, e := review{server: s, applied: a}, a.Source.Entry
+		r := review{server: s, applied: a}
+		e := a.Source.Entry
 		if old := running[identityOf(a)]; old != nil && old.GetAPIVersion() == a.Sent.GetAPIVersion() && !recreated(a) {
 			// The first test is quick where the revisions share an object. Only the second takes an empty list for a nil one.
-			r.old, r.unchanged = old, reflect.DeepEqual(old.Object, a.Sent.Object) || memo.Sum(old.Object) == memo.Sum(a.Sent.Object)
+			r.old, r.unchanged = old, reflect.DeepEqual(old.Object, a.Sent.Object) ||
+				memo.Sum(old.Object) == memo.Sum(a.Sent.Object)
 		}
 		if reviews[e] == nil {
 			entries = append(entries, e)
 		}
 		reviews[e] = append(reviews[e], r)
 	}
+
 	return lint.Each(ctx, entries, func(e *lint.Entry) {
 		var rendered []review
 		for _, r := range reviews[e] {
-			if r.applied.Source.Rendered && !r.applied.Implied && !slices.Contains(e.InstalledCRDs(), r.applied.Source.Unstructured) {
+			if r.applied.Source.Rendered && !r.applied.Implied &&
+				!slices.Contains(e.InstalledCRDs(), r.applied.Source.Unstructured) {
 				rendered = append(rendered, r)
 				continue
 			}
@@ -139,23 +155,34 @@ func reportRendered(ctx context.Context, e *lint.Entry, reviews []review) {
 	for _, r := range reviews {
 		own[r.applied.Source.Unstructured] = r
 	}
+
 	release := e.Release
-	faults := release.Check.CheckObjects(ctx, release.Tools, *release.Rendered, func(u *unstructured.Unstructured) []objectcheck.Problem {
-		if r, ok := own[u]; ok {
+	faults := release.Check.CheckObjects(
+		ctx,
+		release.Tools,
+		*release.Rendered,
+		func(u *unstructured.Unstructured) []objectcheck.Problem {
+			if r, ok := own[u]; ok {
+				return r.problems(ctx)
+			}
+
+			like := func(r review) bool { return r.applied.Source.GetKind() == u.GetKind() }
+			i := slices.IndexFunc(reviews, func(r review) bool {
+				return like(r) && r.applied.Source.GetName() == u.GetName()
+			})
+			if i < 0 {
+				i = slices.IndexFunc(reviews, like)
+			}
+			if i < 0 {
+				return nil
+			}
+
+			r := reviews[i]
+			r.applied = r.cluster.AppliedInstead(r.applied, u, r.at)
+			r.trial = true
 			return r.problems(ctx)
-		}
-		like := func(r review) bool { return r.applied.Source.GetKind() == u.GetKind() }
-		i := slices.IndexFunc(reviews, func(r review) bool { return like(r) && r.applied.Source.GetName() == u.GetName() })
-		if i < 0 {
-			i = slices.IndexFunc(reviews, like)
-		}
-		if i < 0 {
-			return nil
-		}
-		r := reviews[i]
-		r.applied, r.trial = r.cluster.AppliedInstead(r.applied, u, r.at), true
-		return r.problems(ctx)
-	})
+		},
+	)
 	e.AddRendered(faults...)
 }
 
@@ -166,7 +193,9 @@ func (s *server) noteLimitedReach() {
 		if deploy.KindOf(by) != argocd.KindApplication || s.cluster.Name == "" {
 			continue
 		}
-		if !slices.ContainsFunc(s.objects, func(a lint.Applied) bool { return a.By == nil || a.By.GetName() != by.GetName() }) {
+		if !slices.ContainsFunc(s.objects, func(a lint.Applied) bool {
+			return a.By == nil || a.By.GetName() != by.GetName()
+		}) {
 			s.gaps.add(b.PolicyName, "declare their cluster in .portcullis.yaml", "the objects of other Applications")
 		}
 	}

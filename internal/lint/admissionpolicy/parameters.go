@@ -42,23 +42,35 @@ func (l *losses) add(lost LostParameter) {
 
 func (l *losses) sorted() []LostParameter {
 	slices.SortFunc(l.all, func(a, b LostParameter) int {
-		return cmp.Or(cmp.Compare(a.Binding.GetName(), b.Binding.GetName()), cmp.Compare(a.Parameter.GetNamespace(), b.Parameter.GetNamespace()))
+		return cmp.Or(
+			cmp.Compare(a.Binding.GetName(), b.Binding.GetName()),
+			cmp.Compare(a.Parameter.GetNamespace(), b.Parameter.GetNamespace()),
+		)
 	})
 	return l.all
 }
 
-// noteLostParameter records a binding that has no parameter for the requests in a namespace, if it had one in the earlier revision.
+// noteLostParameter records a binding that has no parameter for the requests in a namespace, if it
+// had one in the earlier revision.
 func (s *server) noteLostParameter(b binding, namespace, covered string) {
 	if s.earlier == nil {
 		return
 	}
+
 	earlier := s.earlier()
-	i := slices.IndexFunc(earlier.bindings, func(old binding) bool { return identityOf(old.written) == identityOf(b.written) })
+	i := slices.IndexFunc(earlier.bindings, func(old binding) bool {
+		return identityOf(old.written) == identityOf(b.written)
+	})
 	if i < 0 {
 		return
 	}
 	if had := earlier.params(earlier.bindings[i], namespace); len(had) > 0 && had[0].object != nil {
-		s.losses.add(LostParameter{Binding: b.written.Source, Parameter: had[0].source, Denies: b.DeniesWithoutParams(), Covered: covered})
+		s.losses.add(LostParameter{
+			Binding:   b.written.Source,
+			Parameter: had[0].source,
+			Denies:    b.DeniesWithoutParams(),
+			Covered:   covered,
+		})
 	}
 }
 
@@ -68,10 +80,12 @@ func (r review) withoutParams(b binding, match validating.Match, namespace strin
 	if b.ParamRef.Name != "" {
 		reason += " " + b.ParamRef.Name
 	}
+
 	reason += " is not among the objects of the cluster"
 	if b.DeniesWithoutParams() && match >= validating.Probably {
 		reason += ", and binding " + b.written.Sent.GetName() + " denies every request without it"
 	}
+
 	r.gap(b, reason)
 	switch {
 	case r.trial:

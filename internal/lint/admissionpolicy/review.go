@@ -55,10 +55,12 @@ func (r review) problems(ctx context.Context) []objectcheck.Problem {
 		}
 		out = append(out, found...)
 	}
+
 	return out
 }
 
-// subject starts the message. That of a changed object differs, so that it never counts as a finding that the base has too.
+// subject starts the message. That of a changed object differs, so that it never counts as a
+// finding that the base has too.
 func (r review) subject() string {
 	if r.old != nil && !r.unchanged {
 		return "makes the update fail"
@@ -83,11 +85,13 @@ func (r review) ask(ctx context.Context, b binding, q question, verb string) []o
 		r.gap(b, "its namespace is not known")
 		return nil
 	}
+
 	params := r.params(b, written.Object.GetNamespace())
 	if len(params) == 0 {
 		r.withoutParams(b, match, written.Object.GetNamespace())
 		return nil
 	}
+
 	var out []objectcheck.Problem
 	for _, param := range params {
 		said := r.answer(ctx, b.Policy, q, param, match)
@@ -104,6 +108,7 @@ func (r review) ask(ctx context.Context, b binding, q question, verb string) []o
 			out = append(out, problemsOf(b, said.denials, verb, r.doubt(b, request, match, defaulted))...)
 		}
 	}
+
 	return out
 }
 
@@ -125,20 +130,25 @@ func problemsOf(b binding, denials []denial, verb, doubt string) []objectcheck.P
 		if len(d.fields) == 0 {
 			out = append(out, p)
 		}
+
 		for _, field := range d.fields {
 			p.Path = slices.Clone(field)
 			out = append(out, p)
 		}
 	}
+
 	return out
 }
 
 // doubt says why a denial may not happen, and is empty if it is certain.
 func (r review) doubt(b binding, request validating.Request, match validating.Match, defaulted bool) string {
-	mutated := slices.ContainsFunc(r.mutators, func(m admissionregistrationv1.MatchResources) bool { return request.Match(&m) != validating.Never })
-	limited := request.Resource.Resource == "pods" && slices.ContainsFunc(r.byKind[schema.GroupKind{Kind: "LimitRange"}], func(a lint.Applied) bool {
-		return a.Sent.GetNamespace() == r.applied.Sent.GetNamespace()
+	mutated := slices.ContainsFunc(r.mutators, func(m admissionregistrationv1.MatchResources) bool {
+		return request.Match(&m) != validating.Never
 	})
+	limited := request.Resource.Resource == "pods" &&
+		slices.ContainsFunc(r.byKind[schema.GroupKind{Kind: "LimitRange"}], func(a lint.Applied) bool {
+			return a.Sent.GetNamespace() == r.applied.Sent.GetNamespace()
+		})
 	switch {
 	case !r.together(r.applied, b.written):
 		return "this matters only if both go to one cluster (declare the clusters in .portcullis.yaml)"
@@ -151,13 +161,16 @@ func (r review) doubt(b binding, request validating.Request, match validating.Ma
 	case !defaulted:
 		return "defaults that are not known here may correct it"
 	}
+
 	return ""
 }
 
 // confidential reports whether the object may hold values from a Secret in a form that no mask finds.
 func (r review) confidential() bool {
 	source := r.applied.Source
-	return source.Rendered && slices.ContainsFunc(source.Entry.Release.Effective.Leaves(), func(l values.Leaf) bool { return l.Origin.Sensitive })
+	return source.Rendered && slices.ContainsFunc(source.Entry.Release.Effective.Leaves(), func(l values.Leaf) bool {
+		return l.Origin.Sensitive
+	})
 }
 
 func (r review) gap(b binding, reason string) {
@@ -169,25 +182,41 @@ func (r review) gap(b binding, reason string) {
 // name returns the kind, namespace and name of the object.
 func (r review) name() string {
 	u := r.applied.Sent
-	name := lint.Resource{Kind: u.GetKind(), Namespace: u.GetNamespace(), Name: cmp.Or(u.GetName(), u.GetGenerateName())}
+	name := lint.Resource{
+		Kind:      u.GetKind(),
+		Namespace: u.GetNamespace(),
+		Name:      cmp.Or(u.GetName(), u.GetGenerateName()),
+	}
 	return name.String()
 }
 
-// podOf returns a pod as the controller of a workload creates it, with the path of its template. It is nil for other objects.
+// podOf returns a pod as the controller of a workload creates it, with the path of its template. It
+// is nil for other objects.
 func podOf(workload *unstructured.Unstructured) (*unstructured.Unstructured, values.Path) {
 	found, ok := references.PodOf(workload)
 	if !ok || len(found.Path) == 0 {
 		return nil, nil
 	}
+
 	written, _ := values.At(values.At(workload.Object, found.Path...), "metadata").(map[string]any)
 	owner := map[string]string{"Deployment": "ReplicaSet", "CronJob": "Job"}[workload.GetKind()]
 	metadata := map[string]any{}
 	maps.Copy(metadata, written)
 	maps.Copy(metadata, map[string]any{
-		"name": workload.GetName() + "-0", "generateName": workload.GetName() + "-", "namespace": workload.GetNamespace(),
+		"name":         workload.GetName() + "-0",
+		"generateName": workload.GetName() + "-",
+		"namespace":    workload.GetNamespace(),
 		"ownerReferences": []any{map[string]any{
-			"apiVersion": workload.GetAPIVersion(), "kind": cmp.Or(owner, workload.GetKind()), "name": workload.GetName(), "controller": true,
+			"apiVersion": workload.GetAPIVersion(),
+			"kind":       cmp.Or(owner, workload.GetKind()),
+			"name":       workload.GetName(),
+			"controller": true,
 		}},
 	})
-	return &unstructured.Unstructured{Object: map[string]any{"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": found.Spec}}, found.Path
+	return &unstructured.Unstructured{Object: map[string]any{
+		"apiVersion": "v1",
+		"kind":       "Pod",
+		"metadata":   metadata,
+		"spec":       found.Spec,
+	}}, found.Path
 }

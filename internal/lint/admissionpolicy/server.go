@@ -66,51 +66,75 @@ type binding struct {
 
 func (k *Checker) newServer(c *lint.Cluster, at *lint.APIServer) *server {
 	s := &server{
-		cluster: c, at: at, objects: c.AppliedAt(at), byKind: map[schema.GroupKind][]lint.Applied{},
-		namespaces: map[string][]lint.Applied{}, plurals: map[schema.GroupKind]string{},
+		cluster:    c,
+		at:         at,
+		objects:    c.AppliedAt(at),
+		byKind:     map[schema.GroupKind][]lint.Applied{},
+		namespaces: map[string][]lint.Applied{},
+		plurals:    map[schema.GroupKind]string{},
 	}
 	for _, a := range s.objects {
 		s.index(a)
 	}
+
 	for _, a := range s.byKind[schema.ParseGroupKind(validating.KindBinding)] {
 		b, ok := validating.ReadBinding(a.Sent)
-		if !ok || !b.Denies() && !b.Warns() {
+		if !ok || (!b.Denies() && !b.Warns()) {
 			continue
 		}
-		policies := s.beside(a, schema.ParseGroupKind(validating.KindPolicy), func(u *unstructured.Unstructured) bool { return u.GetName() == b.PolicyName })
+
+		policies := s.beside(a, schema.ParseGroupKind(validating.KindPolicy), func(u *unstructured.Unstructured) bool {
+			return u.GetName() == b.PolicyName
+		})
 		switch {
 		case len(policies) == 0:
 			s.gaps.add(b.PolicyName, "it is not among the objects of the cluster", "binding "+a.Sent.GetName())
 		case placeholders(a).In(a.Sent.Object["spec"]), placeholders(policies[0]).In(policies[0].Sent.Object["spec"]):
 			s.gaps.add(b.PolicyName, "it has a variable whose value is not known", "binding "+a.Sent.GetName())
 		default:
-			if b.Policy = k.compiler.Policy(policies[0].Sent); b.Policy != nil {
+			b.Policy = k.compiler.Policy(policies[0].Sent)
+			if b.Policy != nil {
 				s.bindings = append(s.bindings, binding{b, a, &memo.Map[string, []parameter]{}})
 			}
 		}
 	}
+
 	return s
 }
 
 func (s *server) index(a lint.Applied) {
-	kind, spec := a.Sent.GroupVersionKind().GroupKind(), a.Sent.Object["spec"]
+	kind := a.Sent.GroupVersionKind().GroupKind()
+	spec := a.Sent.Object["spec"]
 	s.byKind[kind] = append(s.byKind[kind], a)
 	switch kind.String() {
 	case "Namespace":
 		s.namespaces[a.Sent.GetName()] = append(s.namespaces[a.Sent.GetName()], a)
 	case "CustomResourceDefinition.apiextensions.k8s.io":
-		s.plurals[schema.GroupKind{Group: values.StringAt(spec, "group"), Kind: values.StringAt(spec, "names", "kind")}] = values.StringAt(spec, "names", "plural")
+		s.plurals[schema.GroupKind{
+			Group: values.StringAt(spec, "group"),
+			Kind:  values.StringAt(spec, "names", "kind"),
+		}] = values.StringAt(spec, "names", "plural")
 	case "MutatingWebhookConfiguration.admissionregistration.k8s.io":
 		for _, webhook := range values.MapsAt(a.Sent.Object, "webhooks") {
-			s.addMutator(map[string]any{"resourceRules": webhook["rules"], "namespaceSelector": webhook["namespaceSelector"], "objectSelector": webhook["objectSelector"]})
+			s.addMutator(map[string]any{
+				"resourceRules":     webhook["rules"],
+				"namespaceSelector": webhook["namespaceSelector"],
+				"objectSelector":    webhook["objectSelector"],
+			})
 		}
 	case "MutatingAdmissionPolicy.admissionregistration.k8s.io":
 		constraints, _ := values.At(spec, "matchConstraints").(map[string]any)
 		s.addMutator(constraints)
 	default:
-		mutates := slices.ContainsFunc(values.MapsAt(a.Sent.Object, "spec", "rules"), func(rule map[string]any) bool { return rule["mutate"] != nil })
-		if kind.Group == "mutations.gatekeeper.sh" || strings.HasSuffix(kind.Group, "kyverno.io") && (mutates || kind.Kind == "MutatingPolicy") {
-			s.mutators = append(s.mutators, admissionregistrationv1.MatchResources{}) // They register their webhooks when they run.
+		mutates := slices.ContainsFunc(values.MapsAt(a.Sent.Object, "spec", "rules"), func(rule map[string]any) bool {
+			return rule["mutate"] != nil
+		})
+		if kind.Group == "mutations.gatekeeper.sh" ||
+			(strings.HasSuffix(kind.Group, "kyverno.io") && (mutates || kind.Kind == "MutatingPolicy")) {
+			s.mutators = append(
+				s.mutators,
+				admissionregistrationv1.MatchResources{},
+			) // They register their webhooks when they run.
 		}
 	}
 }
@@ -122,8 +146,13 @@ func (s *server) addMutator(constraints map[string]any) {
 	}
 }
 
-// beside returns the wanted objects of a kind. If some are certainly in the cluster of another object, it returns only those.
-func (s *server) beside(a lint.Applied, kind schema.GroupKind, wanted func(*unstructured.Unstructured) bool) []lint.Applied {
+// beside returns the wanted objects of a kind. If some are certainly in the cluster of another
+// object, it returns only those.
+func (s *server) beside(
+	a lint.Applied,
+	kind schema.GroupKind,
+	wanted func(*unstructured.Unstructured) bool,
+) []lint.Applied {
 	var near, far []lint.Applied
 	for _, other := range s.byKind[kind] {
 		switch {
@@ -134,9 +163,11 @@ func (s *server) beside(a lint.Applied, kind schema.GroupKind, wanted func(*unst
 			far = append(far, other)
 		}
 	}
+
 	if len(near) > 0 {
 		return near
 	}
+
 	return far
 }
 
@@ -165,7 +196,12 @@ func placeholders(a lint.Applied) values.Placeholders {
 func (s *server) request(a lint.Applied, sent, old *unstructured.Unstructured) validating.Request {
 	gvk := cmp.Or(sent, old).GroupVersionKind()
 	unknown := placeholders(a)
-	r := validating.Request{Object: sent, OldObject: old, Resource: s.resource(gvk), Placeholder: func(text string) bool { return unknown.In(text) }}
+	r := validating.Request{
+		Object:      sent,
+		OldObject:   old,
+		Resource:    s.resource(gvk),
+		Placeholder: func(text string) bool { return unknown.In(text) },
+	}
 	if gvk.Kind == "HorizontalPodAutoscaler" {
 		r.OtherVersions = []string{"v1", "v2"}
 	} else if !apiserver.Knows(gvk) {
@@ -176,8 +212,10 @@ func (s *server) request(a lint.Applied, sent, old *unstructured.Unstructured) v
 			}
 		}
 	}
+
 	in := s.namespace(cmp.Or(sent, old).GetNamespace())
-	r.Namespace, r.NamespaceKnown = in.object, in.known
+	r.Namespace = in.object
+	r.NamespaceKnown = in.known
 	return r
 }
 
@@ -185,7 +223,8 @@ func (s *server) resource(gvk schema.GroupVersionKind) schema.GroupVersionResour
 	if plural := s.plurals[gvk.GroupKind()]; plural != "" {
 		return gvk.GroupVersion().WithResource(plural)
 	}
-	if name := strings.ToLower(gvk.Kind); strings.HasSuffix(name, "ay") || strings.HasSuffix(name, "ey") { // The guess would be "gatewaies".
+	name := strings.ToLower(gvk.Kind)
+	if strings.HasSuffix(name, "ay") || strings.HasSuffix(name, "ey") { // The guess would be "gatewaies".
 		return gvk.GroupVersion().WithResource(name + "s")
 	}
 	guess, _ := meta.UnsafeGuessKindToResource(gvk)
@@ -201,16 +240,23 @@ func (s *server) namespace(name string) namespace {
 }
 
 func (s *server) declaredNamespace(name string) namespace {
-	out := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}, Status: corev1.NamespaceStatus{Phase: corev1.NamespaceActive}}
+	out := &corev1.Namespace{
+		ObjectMeta: metav1.ObjectMeta{Name: name},
+		Status:     corev1.NamespaceStatus{Phase: corev1.NamespaceActive},
+	}
 	declared := s.namespaces[name]
 	known := len(declared) == 1 && !declared[0].Implied
 	if len(declared) > 0 {
 		out.Labels, out.Annotations = declared[0].Sent.GetLabels(), declared[0].Sent.GetAnnotations()
 	}
+
 	for _, other := range declared[min(1, len(declared)):] {
 		maps.DeleteFunc(out.Labels, func(key, value string) bool { return other.Sent.GetLabels()[key] != value })
-		maps.DeleteFunc(out.Annotations, func(key, value string) bool { return other.Sent.GetAnnotations()[key] != value })
+		maps.DeleteFunc(out.Annotations, func(key, value string) bool {
+			return other.Sent.GetAnnotations()[key] != value
+		})
 	}
+
 	out.Labels = labels.Merge(out.Labels, labels.Set{corev1.LabelMetadataName: name})
 	return namespace{out, known, memo.Sum(out, known)}
 }
@@ -235,22 +281,30 @@ func (s *server) params(b binding, namespace string) []parameter {
 }
 
 func (s *server) findParams(b binding, namespace string) []parameter {
-	kind, ref := b.Policy.ParamKind(), b.ParamRef
+	kind := b.Policy.ParamKind()
+	ref := b.ParamRef
 	if kind == nil || ref == nil {
 		return []parameter{{}}
 	}
+
 	selector, err := metav1.LabelSelectorAsSelector(ref.Selector)
-	found := s.beside(b.written, schema.FromAPIVersionAndKind(kind.APIVersion, kind.Kind).GroupKind(), func(u *unstructured.Unstructured) bool {
-		if in := u.GetNamespace(); in != "" && in != cmp.Or(ref.Namespace, namespace) {
-			return false
-		}
-		return ref.Name != "" && u.GetName() == ref.Name || ref.Name == "" && err == nil && selector.Matches(labels.Set(u.GetLabels()))
-	})
+	found := s.beside(
+		b.written,
+		schema.FromAPIVersionAndKind(kind.APIVersion, kind.Kind).GroupKind(),
+		func(u *unstructured.Unstructured) bool {
+			if in := u.GetNamespace(); in != "" && in != cmp.Or(ref.Namespace, namespace) {
+				return false
+			}
+			return (ref.Name != "" && u.GetName() == ref.Name) ||
+				(ref.Name == "" && err == nil && selector.Matches(labels.Set(u.GetLabels())))
+		},
+	)
 	out := make([]parameter, len(found))
 	for i, a := range found {
 		out[i].object, _ = s.withDefaults(a.Sent)
 		out[i].source = a.Source
 		out[i].digest = memo.Sum(out[i].object.Object)
 	}
+
 	return out
 }

@@ -20,15 +20,21 @@ func IgnoredOptions(_ context.Context, c *lint.Cluster) error {
 			if len(options) == 0 || deploy.KindOf(o.Owner) != argocd.KindApplication {
 				continue
 			}
+
 			for _, option := range options {
 				if problem, remedy := gitops.IgnoredSyncOption(option, true); problem != "" {
 					o.Report(objectcheck.Problem{
-						Severity: finding.Warning, Code: finding.FieldUnknown, Path: values.Path{"metadata", "annotations", argocd.AnnotationSyncOptions},
-						Rule: problem, Remedy: remedy, Local: true,
+						Severity: finding.Warning,
+						Code:     finding.FieldUnknown,
+						Path:     values.Path{"metadata", "annotations", argocd.AnnotationSyncOptions},
+						Rule:     problem,
+						Remedy:   remedy,
+						Local:    true,
 					})
 				}
 			}
 		}
 	}
+
 	return nil
 }

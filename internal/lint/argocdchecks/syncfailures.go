@@ -27,14 +27,17 @@ func SyncFailures(_ context.Context, c *lint.Cluster) error {
 }
 
 func syncFailure(o lint.Object) (objectcheck.Problem, bool) {
-	h, s := argocd.HookOf(o.Unstructured), tools.Of(o.Owner).Apply(o.Deployed(), nil)
+	h := argocd.HookOf(o.Unstructured)
+	s := tools.Of(o.Owner).Apply(o.Deployed(), nil)
 	isHook := h.Annotation != ""
 	switch {
 	case isHook && !h.OnUpdate:
 		return objectcheck.Problem{}, false
 	case s.Force && s.ServerSide:
 		return objectcheck.Problem{
-			Code: finding.FieldInvalid, Path: values.Path{"metadata", "annotations", argocd.AnnotationSyncOptions}, Local: true,
+			Code:   finding.FieldInvalid,
+			Path:   values.Path{"metadata", "annotations", argocd.AnnotationSyncOptions},
+			Local:  true,
 			Rule:   "has Force=true, which Argo CD cannot use with ServerSideApply=true, so every sync fails",
 			Remedy: "remove Force=true",
 			Fixes:  []finding.Fix{{Do: "add ServerSideApply=false to the annotation"}},
@@ -42,12 +45,15 @@ func syncFailure(o lint.Object) (objectcheck.Problem, bool) {
 	case o.GetName() == "":
 		// With Replace it is created, which takes a generated name.
 		return objectcheck.Problem{
-			Code: finding.FieldInvalid, Path: values.Path{"metadata", "generateName"}, Local: true,
+			Code:   finding.FieldInvalid,
+			Path:   values.Path{"metadata", "generateName"},
+			Local:  true,
 			Rule:   "cannot be applied, so every sync fails",
 			Remedy: "set metadata.name",
 			Fixes:  []finding.Fix{{Do: "make the object a hook with " + argocd.AnnotationHook}},
 		}, o.GetGenerateName() != "" && !isHook && !s.Replace
 	}
+
 	refusal, refused := hazard.SyncRefusal(o.Unstructured, s)
 	neverUpdated := h.DeletedOnUpdate()
 	if !isHook {
@@ -56,8 +62,12 @@ func syncFailure(o lint.Object) (objectcheck.Problem, bool) {
 	if !refused || neverUpdated || refusal.Unless != "" {
 		return objectcheck.Problem{}, false
 	}
+
 	return objectcheck.Problem{
-		Severity: finding.Warning, Code: finding.UpdateRefused, Path: values.Path{"metadata", "name"}, Remedy: refusal.Remedy,
-		Rule: "names an object that fails every sync after the first: " + refusal.Field + ": " + refusal.Detail,
+		Severity: finding.Warning,
+		Code:     finding.UpdateRefused,
+		Path:     values.Path{"metadata", "name"},
+		Remedy:   refusal.Remedy,
+		Rule:     "names an object that fails every sync after the first: " + refusal.Field + ": " + refusal.Detail,
 	}, true
 }

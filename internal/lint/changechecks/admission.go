@@ -15,7 +15,8 @@ type UpdateChecker interface {
 	CheckUpdate(ctx context.Context, before, after lint.Request) ([]finding.Fault, error)
 }
 
-// refusedAdmissions returns what a webhook says about the update of a resource, and the check of the new revision has not reported.
+// refusedAdmissions returns what a webhook says about the update of a resource, and the check of
+// the new revision has not reported.
 func refusedAdmissions(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, r := range c.Head.Releases {
@@ -23,21 +24,27 @@ func refusedAdmissions(ctx context.Context, c *compare.Comparison) []Finding {
 		if !ok || r.Same || r.Counterpart == nil {
 			continue
 		}
+
 		faults, err := checker.CheckUpdate(ctx, c.Base.Request(r.Counterpart.Entry), c.Head.Request(r.Entry))
 		if err != nil {
 			out = append(out, Finding{Entry: r.Entry, Failure: err})
 		}
+
 		reported := slices.Clone(r.Entry.Findings)
 		for _, f := range faults {
-			if !slices.ContainsFunc(reported, func(known lint.Finding) bool { return known.Code == f.Code && known.Field == f.Field }) {
+			if !slices.ContainsFunc(reported, func(known lint.Finding) bool {
+				return known.Code == f.Code && known.Field == f.Field
+			}) {
 				out, reported = append(out, Finding{Fault: f, Entry: r.Entry}), append(reported, lint.Finding{Fault: f})
 			}
 		}
 	}
+
 	return out
 }
 
-// reviewedAsUpdate reports whether an object is of a GitLabCore in both revisions, so that its webhook judges the change.
+// reviewedAsUpdate reports whether an object is of a GitLabCore in both revisions, so that its
+// webhook judges the change.
 func reviewedAsUpdate(c *compare.Comparison, n *compare.Node) bool {
 	r := n.Release
 	if r == nil || r.Counterpart == nil || r.Entry.Object.GetKind() != "GitLabCore" {

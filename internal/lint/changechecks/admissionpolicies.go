@@ -15,9 +15,10 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// reviewAsUpdates evaluates admission policies again, with the objects of the base as the old ones. The check of a single revision
-// takes every object for a new one. This repeats that check for both revisions, before their findings are compared.
-// It returns the parameters that the change takes from the bindings.
+// reviewAsUpdates evaluates admission policies again, with the objects of the base as the old ones.
+// The check of a single revision takes every object for a new one. This repeats that check for both
+// revisions, before their findings are compared. It returns the parameters that the change takes
+// from the bindings.
 func reviewAsUpdates(ctx context.Context, c *compare.Comparison) (lost []admissionpolicy.LostParameter) {
 	bound := map[string]bool{}
 	for _, n := range c.Head.Nodes {
@@ -25,17 +26,20 @@ func reviewAsUpdates(ctx context.Context, c *compare.Comparison) (lost []admissi
 			bound[n.Entry.Cluster] = true
 		}
 	}
+
 	checker := admissionpolicy.NewChecker()
 	for _, name := range slices.Sorted(maps.Keys(bound)) {
 		base, head := c.Clusters(name)
 		if head == nil || base == nil {
 			continue
 		}
+
 		dropDenials(head)
 		found, err := checker.CheckOver(ctx, head, base)
 		if err != nil {
 			return nil // Run reports the interruption.
 		}
+
 		lost = append(lost, found...)
 		// The findings of the base are never printed. They only tell which of the new revision are old.
 		if hadDenials := dropDenials(base); hadDenials || slices.ContainsFunc(head.Entries, hasDenial) {
@@ -43,12 +47,14 @@ func reviewAsUpdates(ctx context.Context, c *compare.Comparison) (lost []admissi
 				return nil
 			}
 		}
+
 		for _, note := range head.AdmissionNotes {
 			if !slices.Contains(c.Result.Notes, note) {
 				c.Result.Notes = append(c.Result.Notes, note)
 			}
 		}
 	}
+
 	return lost
 }
 
@@ -56,20 +62,28 @@ func reviewAsUpdates(ctx context.Context, c *compare.Comparison) (lost []admissi
 func lostParameters(ctx context.Context, c *compare.Comparison, all []admissionpolicy.LostParameter) []Finding {
 	var out []Finding
 	for _, lost := range all {
-		binding, parameter := nodeOf(c.Head, lost.Binding), nodeOf(c.Base, lost.Parameter)
+		binding := nodeOf(c.Head, lost.Binding)
+		parameter := nodeOf(c.Base, lost.Parameter)
 		if binding == nil || parameter == nil || !parameter.Known() {
 			continue
 		}
-		b := breakage{user: binding, cause: &compare.Change{Before: parameter}, blocks: lost.Denies && lost.Covered != ""}
+
+		b := breakage{
+			user:   binding,
+			cause:  &compare.Change{Before: parameter},
+			blocks: lost.Denies && lost.Covered != "",
+		}
 		if parameter.Counterpart != nil {
 			b.cause = compare.ChangeOf(parameter.Counterpart)
 		}
-		if binding.Counterpart != nil && !reflect.DeepEqual(binding.Value("spec", "paramRef"), binding.Counterpart.Value("spec", "paramRef")) {
+		if binding.Counterpart != nil &&
+			!reflect.DeepEqual(binding.Value("spec", "paramRef"), binding.Counterpart.Value("spec", "paramRef")) {
 			b.cause = compare.ChangeOf(binding)
 		}
 		if b.cause.After != nil && len(b.cause.Fields) == 0 { // The policy asks for another kind.
 			continue
 		}
+
 		effect := "the policy checks nothing"
 		if lost.Denies {
 			effect = "the API server denies every request that the binding covers"
@@ -77,15 +91,20 @@ func lostParameters(ctx context.Context, c *compare.Comparison, all []admissionp
 		if b.blocks {
 			effect += ", such as those for " + lost.Covered
 		}
+
 		b.Problem = crosscheck.Problem{
-			Code: finding.ReferenceMissing, Path: values.Path{"spec", "paramRef"}, Subject: parameter.String() + " " + binding.ID.Name,
-			Rule: "then finds no " + parameter.ID.Kind + ", so " + effect, Remedy: "keep the parameter",
-			Fixes: []finding.Fix{{Do: "also change or remove the binding"}},
+			Code:    finding.ReferenceMissing,
+			Path:    values.Path{"spec", "paramRef"},
+			Subject: parameter.String() + " " + binding.ID.Name,
+			Rule:    "then finds no " + parameter.ID.Kind + ", so " + effect,
+			Remedy:  "keep the parameter",
+			Fixes:   []finding.Fix{{Do: "also change or remove the binding"}},
 		}
 		if !b.keptOnPurpose() {
 			out = append(out, breakages(ctx, c, []breakage{b}))
 		}
 	}
+
 	return out
 }
 
@@ -93,7 +112,8 @@ func lostParameters(ctx context.Context, c *compare.Comparison, all []admissionp
 func nodeOf(s *compare.Side, o lint.Object) *compare.Node {
 	for _, n := range s.Nodes {
 		sameName := n.ID.Name == o.GetName() && n.ID.Kind == o.GetKind()
-		if n.Entry == o.Entry && sameName && cmp.Or(o.GetNamespace(), n.ID.Namespace) == cmp.Or(n.ID.Namespace, o.GetNamespace()) {
+		if n.Entry == o.Entry && sameName &&
+			cmp.Or(o.GetNamespace(), n.ID.Namespace) == cmp.Or(n.ID.Namespace, o.GetNamespace()) {
 			return n
 		}
 	}

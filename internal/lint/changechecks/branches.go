@@ -22,8 +22,8 @@ type rootSource struct {
 	path values.Path
 }
 
-// leftBranches warns of a change that points the root of a cluster at a feature branch of this repository. The cluster then reads
-// no later merge, not even the one that points it back.
+// leftBranches warns of a change that points the root of a cluster at a feature branch of this
+// repository. The cluster then reads no later merge, not even the one that points it back.
 func leftBranches(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, old := range c.Base.Nodes {
@@ -31,6 +31,7 @@ func leftBranches(ctx context.Context, c *compare.Comparison) []Finding {
 		if n == nil || !selectsRevision(n) || !old.SpecChanged() || !n.MayBeApplied() {
 			continue
 		}
+
 		before := rootSources(old)
 		for _, source := range rootSources(n) {
 			branch := leftFor(c, n, before, source)
@@ -38,23 +39,33 @@ func leftBranches(ctx context.Context, c *compare.Comparison) []Finding {
 				continue
 			}
 			out = append(out, harm(n, causeAt(ctx, c, compare.ChangeOf(n), source.path), finding.Fault{
-				Severity: finding.Warning, Code: finding.SourceLeavesBranch, Object: finding.Object{Field: source.path.String()},
-				Message: fmt.Sprintf("%s follows branch %q after this change, so the cluster ignores later merges, also a revert of this one", n, branch),
-				Remedy:  "undo this edit before the merge, unless the cluster is meant to follow that branch",
+				Severity: finding.Warning,
+				Code:     finding.SourceLeavesBranch,
+				Object:   finding.Object{Field: source.path.String()},
+				Message: fmt.Sprintf(
+					"%s follows branch %q after this change, so the cluster ignores later merges, also a revert of this one",
+					n,
+					branch,
+				),
+				Remedy: "undo this edit before the merge, unless the cluster is meant to follow that branch",
 			}, ""))
 			break
 		}
 	}
+
 	return out
 }
 
 // leftFor returns the branch for which a source leaves the ref that it had, or nothing.
 func leftFor(c *compare.Comparison, n *compare.Node, before []rootSource, source rootSource) string {
-	before = slices.DeleteFunc(slices.Clone(before), func(old rootSource) bool { return remote.Key(old.url) != remote.Key(source.url) })
+	before = slices.DeleteFunc(slices.Clone(before), func(old rootSource) bool {
+		return remote.Key(old.url) != remote.Key(source.url)
+	})
 	stays := slices.ContainsFunc(before, func(old rootSource) bool { return old.ref == source.ref })
 	if len(before) == 0 || stays || references.HasPlaceholder(source.ref) || c.Head.Checkout == nil {
 		return ""
 	}
+
 	checkout := c.Head.Checkout()
 	branch := checkout.LeavesFor(before[0].ref, source.ref)
 	if branch == "" || n.ID.Name == remote.Bootstrap || n.Kind == flux.KindInstance {
@@ -63,6 +74,7 @@ func leftFor(c *compare.Comparison, n *compare.Node, before []rootSource, source
 	if tree, err := c.Head.Snapshot.Cluster(n.Entry.Cluster).Repository(source.url, ""); err != nil || tree.Key != "" {
 		return "" // It is another repository.
 	}
+
 	return branch
 }
 
@@ -76,7 +88,8 @@ func selectsRevision(n *compare.Node) bool {
 func rootSources(n *compare.Node) []rootSource {
 	switch {
 	case n.Kind == kindGitRepository && feedsRoot(n):
-		git, path := remote.ReadGitRepository(n.Object), values.Path{"spec", "ref", "branch"}
+		git := remote.ReadGitRepository(n.Object)
+		path := values.Path{"spec", "ref", "branch"}
 		if n.Text("spec", "ref", "name") != "" {
 			path = values.Path{"spec", "ref", "name"}
 		}
@@ -85,30 +98,42 @@ func rootSources(n *compare.Node) []rootSource {
 		}
 		return []rootSource{{git.URL, git.Ref, path}}
 	case n.Kind == flux.KindInstance && n.Text("spec", "sync", "kind") == "GitRepository":
-		return []rootSource{{n.Text("spec", "sync", "url"), n.Text("spec", "sync", "ref"), values.Path{"spec", "sync", "ref"}}}
+		return []rootSource{
+			{n.Text("spec", "sync", "url"), n.Text("spec", "sync", "ref"), values.Path{"spec", "sync", "ref"}},
+		}
 	case argocd.IsOwner(n.Kind) && (n.IsRoot() || n.Counterpart.IsRoot()):
 		return applicationSources(n)
 	}
+
 	return nil
 }
 
 func applicationSources(n *compare.Node) []rootSource {
-	application, spec := n.Object, values.Path{"spec"}
+	application := n.Object
+	spec := values.Path{"spec"}
 	if n.Kind == argocd.KindApplicationSet {
 		application, _ = n.Value("spec", "template").(map[string]any)
 		spec = values.Path{"spec", "template", "spec"}
 	}
+
 	var out []rootSource
-	for _, s := range argosource.Of(application, func(string, string) (remote.Tree, error) { return remote.Tree{}, remote.ErrNotCloned }) {
+	for _, s := range argosource.Of(application, func(string, string) (remote.Tree, error) {
+		return remote.Tree{}, remote.ErrNotCloned
+	}) {
 		if values.StringAt(s.Spec, "chart")+values.StringAt(s.Spec, "tagPrefix") == "" {
 			path := slices.Concat(spec, s.Field, values.Path{"targetRevision"})
-			out = append(out, rootSource{values.StringAt(s.Spec, "repoURL"), values.StringAt(s.Spec, "targetRevision"), path})
+			out = append(
+				out,
+				rootSource{values.StringAt(s.Spec, "repoURL"), values.StringAt(s.Spec, "targetRevision"), path},
+			)
 		}
 	}
+
 	return out
 }
 
-// feedsRoot reports whether a GitRepository of either revision is the source of a cluster's first Kustomization in the base.
+// feedsRoot reports whether a GitRepository of either revision is the source of a cluster's first
+// Kustomization in the base.
 func feedsRoot(source *compare.Node) bool {
 	if !source.Side.IsBase {
 		source = source.Counterpart

@@ -48,30 +48,43 @@ func chartBump(ctx context.Context, c *compare.Comparison, u *compare.Upgrade) (
 		warn(finding.CRDNotUpgraded, "CRDs change in the chart's crds folder, "+which+": "+listed(skipped),
 			finding.Fix{Do: remedy})
 	}
+
 	// A GitLabCore that follows releases stays on its minor, which its review says.
 	follows := isGitLabCore(u.After) && u.After.Resource.Text("spec", "version", "type") != "Static"
-	if !u.ChartChanged() || follows && versioning.Older(u.After.Chart.Ref.Version, u.Before.Chart.Ref.Version) {
+	if !u.ChartChanged() || (follows && versioning.Older(u.After.Chart.Ref.Version, u.Before.Chart.Ref.Version)) {
 		return out
 	}
+
 	for _, b := range u.Bumps() {
 		if versioning.Older(b.To, b.From) {
 			warn(finding.ChartDowngrade, fmt.Sprintf("chart %s is downgraded from %s to %s", b.Name, b.From, b.To),
 				finding.Fix{Do: "check that the older version can read the data and CRDs of the newer one"})
 		}
 	}
+
 	if defaults := u.ChangedDefaults(ctx); len(defaults) > 0 {
 		changed := make([]string, len(defaults))
 		for i, in := range defaults {
-			changed[i] = fmt.Sprintf("%s (%s -> %s)", in.Path, c.Fields().Value(in.Path, in.Before), c.Fields().Value(in.Path, in.After))
+			changed[i] = fmt.Sprintf(
+				"%s (%s -> %s)",
+				in.Path,
+				c.Fields().Value(in.Path, in.Before),
+				c.Fields().Value(in.Path, in.After),
+			)
 		}
 		warn(finding.DefaultChanged, "chart "+u.BumpText()+" changes defaults that this release uses: "+listed(changed),
 			finding.Fix{When: "to keep an old default", Do: "set it in the release's values"})
 	}
+
 	for _, dropped := range u.DroppedValues(ctx) {
 		f := finding.Fault{
-			Severity: finding.Warning, Code: finding.ValueDropped,
-			Remedy:  "move the value to the key that replaces it (see the chart's upgrade notes), or remove it if none does",
-			Message: "worked before and has no effect now (chart " + cmp.Or(u.BumpText(), u.After.Chart.Ref.String()) + ")",
+			Severity: finding.Warning,
+			Code:     finding.ValueDropped,
+			Remedy:   "move the value to the key that replaces it (see the chart's upgrade notes), or remove it if none does",
+			Message: "worked before and has no effect now (chart " + cmp.Or(
+				u.BumpText(),
+				u.After.Chart.Ref.String(),
+			) + ")",
 		}.At(dropped.Origin)
 		if dropped.MovedTo != nil {
 			f.Remedy = "it is probably " + dropped.MovedTo.String() + " now, so move the value there"
@@ -81,26 +94,30 @@ func chartBump(ctx context.Context, c *compare.Comparison, u *compare.Upgrade) (
 		}
 		out = append(out, Finding{Fault: f, Entry: u.After.Entry}.covering(u.After.Resource))
 	}
+
 	return out
 }
 
 // skippedCRDs names the changed CRDs that Flux may not apply, unless the release says that they are managed elsewhere.
 func skippedCRDs(r *compare.ReleaseNode) (names []string) {
 	resource := r.Resource
-	managedElsewhere := resource.Text("spec", "upgrade", "crds") == "Skip" || resource.Text("spec", "install", "crds") == "Skip" ||
+	managedElsewhere := resource.Text("spec", "upgrade", "crds") == "Skip" ||
+		resource.Text("spec", "install", "crds") == "Skip" ||
 		resource.Enabled("spec", "install", "skipCRDs")
 	upgraded := r.Applier == chartcheck.Flux && resource.HelmRelease().UpgradesCRDs() == flux.Yes
 	if !r.Applier.RunsHelm() || managedElsewhere || upgraded {
 		return nil
 	}
+
 	for _, n := range r.Objects {
 		if n.Role != deploy.CRDFolder {
 			continue
 		}
 		notCreated := n.Counterpart == nil && byHelmCommand(r) // Flux creates a new one, and Helm does not.
-		if notCreated || n.Counterpart != nil && n.SpecChanged() {
+		if notCreated || (n.Counterpart != nil && n.SpecChanged()) {
 			names = append(names, n.ID.Name)
 		}
 	}
+
 	return names
 }

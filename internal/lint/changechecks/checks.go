@@ -1,5 +1,6 @@
-// Package changechecks judges the change between two revisions: which updates the API server refuses, what data is lost, and what
-// the change breaks in other objects. Each check returns findings and edits none; merge.go decides which of them replace others.
+// Package changechecks judges the change between two revisions: which updates the API server
+// refuses, what data is lost, and what the change breaks in other objects. Each check returns
+// findings and edits none; merge.go decides which of them replace others.
 package changechecks
 
 import (

@@ -16,14 +16,15 @@ import (
 
 const sealedSecret deploy.Kind = "SealedSecret.bitnami.com"
 
-// ciphertext is an encrypted value. Its label is a part of the encryption: the place of a SealedSecret, or the keys in a SOPS file.
+// ciphertext is an encrypted value. Its label is a part of the encryption: the place of a
+// SealedSecret, or the keys in a SOPS file.
 type ciphertext struct {
 	text, label string
 	path        values.Path
 }
 
-// movedCiphertexts reports a value that the change puts under another label, since it decrypts under one of the two at most.
-// It is a warning because the change may repair the base.
+// movedCiphertexts reports a value that the change puts under another label, since it decrypts
+// under one of the two at most. It is a warning because the change may repair the base.
 func movedCiphertexts(ctx context.Context, c *compare.Comparison) []Finding {
 	labels := map[string][]string{}
 	for _, n := range c.Base.Nodes {
@@ -31,6 +32,7 @@ func movedCiphertexts(ctx context.Context, c *compare.Comparison) []Finding {
 			labels[old.text] = append(labels[old.text], old.label)
 		}
 	}
+
 	var out []Finding
 	for _, ch := range c.Changes {
 		all := ciphertexts(ch.After)
@@ -40,16 +42,24 @@ func movedCiphertexts(ctx context.Context, c *compare.Comparison) []Finding {
 		if i < 0 {
 			continue
 		}
-		from, f := labels[all[i].text][0], finding.Fault{Code: finding.ManifestInvalid}
+
+		from := labels[all[i].text][0]
+		f := finding.Fault{Code: finding.ManifestInvalid}
 		if ch.After.Kind == sealedSecret {
 			f.Message = fmt.Sprintf("its data was sealed for %s, so it cannot be decrypted and no Secret is made", from)
 			f.Remedy = "seal the values again with kubeseal, for " + all[i].label
 		} else {
-			f.Message = fmt.Sprintf("SOPS encrypted the value of %s for %s, so it cannot be decrypted", all[i].label, from)
+			f.Message = fmt.Sprintf(
+				"SOPS encrypted the value of %s for %s, so it cannot be decrypted",
+				all[i].label,
+				from,
+			)
 			f.Remedy = "restore the file, and make the change with sops edit"
 		}
+
 		out = append(out, harm(ch.After, causeAt(ctx, c, ch, all[i].path), f, "the change repairs an earlier move"))
 	}
+
 	return out
 }
 
@@ -58,6 +68,7 @@ func ciphertexts(n *compare.Node) []ciphertext {
 	if n == nil {
 		return nil
 	}
+
 	var out []ciphertext
 	if built := n.Entry.Document.Built; built != nil && built.Encrypted && n.Release == nil && n.MayBeApplied() {
 		for _, value := range flux.Ciphertexts(n.Object) {
@@ -68,6 +79,7 @@ func ciphertexts(n *compare.Node) []ciphertext {
 	if n.Kind != sealedSecret || !n.MayBeApplied() || n.ID.Namespace == "" || n.Placeholder(n.ID) {
 		return nil
 	}
+
 	const shortest = 32 // Anything shorter stands in for a value.
 	data, _ := n.Value("spec", "encryptedData").(map[string]any)
 	for _, key := range slices.Sorted(maps.Keys(data)) {
@@ -75,6 +87,7 @@ func ciphertexts(n *compare.Node) []ciphertext {
 			out = append(out, ciphertext{text: text, label: sealedFor(n)})
 		}
 	}
+
 	return out
 }
 

@@ -15,7 +15,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// deletions returns the data that is deleted with an object which the change removes, at once or on the way to the new revision.
+// deletions returns the data that is deleted with an object which the change removes, at once or on
+// the way to the new revision.
 func deletions(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	k := newKeeper(c)
@@ -53,12 +54,16 @@ func deletion(ctx context.Context, c *compare.Comparison, k keeper, n *compare.N
 	if d == nil {
 		return unappliedKeepAnnotation(ctx, c, k, n)
 	}
+
 	at, why := explain(ctx, c, n, d)
 	f := loss(n, why).WithFix(k.fixesFor(n, d)...)
 	if h, moves := compare.HandoverOf(d.Trigger); moves {
 		f = f.WithNote(h.Obstacle())
 	}
-	if hook := n.Heir(); hook != nil && d.Trigger == n && hook.OfHelmRelease() && hook.Hook().DeletedOnUpdate() { // No annotation keeps a hook.
+
+	hook := n.Heir()
+	if hook != nil && d.Trigger == n && hook.OfHelmRelease() &&
+		hook.Hook().DeletedOnUpdate() { // No annotation keeps a hook.
 		at = causeAt(ctx, c, &compare.Change{Before: n, After: hook, Fields: diff.Fields(n.Object, hook.Object)})
 		f = loss(n, "it becomes a hook, which Helm deletes in every upgrade").Advise(revert)
 	}
@@ -67,7 +72,10 @@ func deletion(ctx context.Context, c *compare.Comparison, k keeper, n *compare.N
 		unapplied.StaysWarning = true
 		return []Finding{unapplied}
 	}
-	return []Finding{racingLoss(n, at, f, cmp.Or(d.Unless, retained(n), correctedNamespace(n), doubt(c, d.Trigger, nil)), d.Race)}
+
+	return []Finding{
+		racingLoss(n, at, f, cmp.Or(d.Unless, retained(n), correctedNamespace(n), doubt(c, d.Trigger, nil)), d.Race),
+	}
 }
 
 // neverApplied returns the evidence that no cluster has an object of the base, as a condition. It is empty without any.
@@ -110,11 +118,19 @@ func racingLoss(n *compare.Node, at compare.Edit, f finding.Fault, unless, race 
 }
 
 // explain returns the edit behind a deletion, and the reason in words.
-func explain(ctx context.Context, c *compare.Comparison, n *compare.Node, d *compare.Deletion) (at compare.Edit, why string) {
+func explain(
+	ctx context.Context,
+	c *compare.Comparison,
+	n *compare.Node,
+	d *compare.Deletion,
+) (at compare.Edit, why string) {
 	t := d.Trigger
 	if d.Reinstall != "" {
-		return t.Counterpart.Installs[0].FieldEdit(d.Reinstall), "Flux uninstalls the release when " + d.Reinstall + " changes"
+		return t.Counterpart.Installs[0].FieldEdit(
+			d.Reinstall,
+		), "Flux uninstalls the release when " + d.Reinstall + " changes"
 	}
+
 	subject := "it"
 	if t != n {
 		subject = t.String()
@@ -123,7 +139,9 @@ func explain(ctx context.Context, c *compare.Comparison, n *compare.Node, d *com
 		return t.Whole(), subject + " applies itself and is no longer in its own source, so it prunes itself"
 	}
 	if h, moves := compare.HandoverOf(t); moves && t.Release == nil && t.Heir().Release == nil {
-		return t.Heir().Whole(), subject + " moves from " + t.Owner.String() + ", which prunes it, to " + h.Receiver.String()
+		return t.Heir().
+				Whole(),
+			subject + " moves from " + t.Owner.String() + ", which prunes it, to " + h.Receiver.String()
 	}
 	if t.Stage == compare.InstallOnly {
 		return c.Causes(ctx, &compare.Change{Before: t}, nil)[0], "the chart renders " + subject + " only at install, and this change upgrades the release"
@@ -137,12 +155,14 @@ func explain(ctx context.Context, c *compare.Comparison, n *compare.Node, d *com
 	if next := t.Successor(); next != nil && !next.Entry.Guessed() {
 		return next.Whole(), subject + " is replaced by " + next.String()
 	}
+
 	return t.Whole(), subject + " is removed"
 }
 
 const kindStorageClass = "StorageClass.storage.k8s.io"
 
-// lostWith returns the objects of the base that hold data and go when one is deleted: itself, and those that it applies and takes along.
+// lostWith returns the objects of the base that hold data and go when one is deleted: itself, and
+// those that it applies and takes along.
 func lostWith(deleted *compare.Node) []*compare.Node {
 	if hazard.Data(deleted.Unstructured) != "" {
 		return []*compare.Node{deleted}

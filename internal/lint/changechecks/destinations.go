@@ -12,28 +12,38 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// movedOwners finds the resources that get another destination, and leave data behind. The files do not tell whether two names or
-// kubeconfigs stand for one cluster, so this is never certain.
+// movedOwners finds the resources that get another destination, and leave data behind. The files do
+// not tell whether two names or kubeconfigs stand for one cluster, so this is never certain.
 func movedOwners(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, old := range c.Base.Nodes {
 		n := old.Counterpart
-		if n == nil || len(old.Children()) == 0 || old.Target() == n.Target() || old.NeverUpdated() || n.Placeholder(n.Target()) {
+		if n == nil || len(old.Children()) == 0 || old.Target() == n.Target() || old.NeverUpdated() ||
+			n.Placeholder(n.Target()) {
 			continue
 		}
+
 		left := dataBelow(old, reportedAtWorkloads(c))
 		if len(left) == 0 {
 			continue
 		}
+
 		const own = "its own cluster"
 		at, _ := firstEdit(ctx, c, n)
 		out = append(out, harm(n, at, finding.Fault{
-			Code:    finding.DataLoss,
-			Remedy:  "restore the data in the new cluster",
-			Fixes:   []finding.Fix{{Do: "keep the destination"}},
-			Message: fmt.Sprintf("%s moves from %s to %s, and the data of %s stays behind", n, cmp.Or(old.Target(), own), cmp.Or(n.Target(), own), listed(left)),
+			Code:   finding.DataLoss,
+			Remedy: "restore the data in the new cluster",
+			Fixes:  []finding.Fix{{Do: "keep the destination"}},
+			Message: fmt.Sprintf(
+				"%s moves from %s to %s, and the data of %s stays behind",
+				n,
+				cmp.Or(old.Target(), own),
+				cmp.Or(n.Target(), own),
+				listed(left),
+			),
 		}, "both are the same cluster"))
 	}
+
 	return out
 }
 
@@ -55,11 +65,13 @@ func dataBelow(owner *compare.Node, except map[*compare.Node]bool) (names []stri
 // isWritten reports whether a workload writes to a claim. Otherwise nothing would miss its data.
 func isWritten(claim *compare.Node) bool {
 	return slices.ContainsFunc(claim.Side.Nodes, func(n *compare.Node) bool {
-		return n.ID.Namespace == claim.ID.Namespace && together(n, claim) && hazard.WritesTo(n.Unstructured, claim.ID.Name)
+		return n.ID.Namespace == claim.ID.Namespace && together(n, claim) &&
+			hazard.WritesTo(n.Unstructured, claim.ID.Name)
 	})
 }
 
-// reportedAtWorkloads returns the workloads of the base that volumeUse reports for going on in another cluster, and their claims.
+// reportedAtWorkloads returns the workloads of the base that volumeUse reports for going on in
+// another cluster, and their claims.
 func reportedAtWorkloads(c *compare.Comparison) map[*compare.Node]bool {
 	reported := map[*compare.Node]bool{}
 	for _, ch := range continuedWorkloads(c) {

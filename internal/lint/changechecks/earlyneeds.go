@@ -29,22 +29,28 @@ func earlyNeeds(ctx context.Context, c *compare.Comparison) []Finding {
 			continue
 		}
 		if n.OfHelmRelease() || n.OwnedBy(argocd.KindApplication) {
-			if changes[n.Owner] = append(changes[n.Owner], ch); len(changes[n.Owner]) == 1 {
+			changes[n.Owner] = append(changes[n.Owner], ch)
+			if len(changes[n.Owner]) == 1 {
 				owners = append(owners, n.Owner)
 			}
 		}
 	}
+
 	var tables memo.Map[string, *references.Table]
 	for _, owner := range owners {
-		table := tables.Get(owner.Cluster(), func() *references.Table { return c.Head.Options.Cluster(owner.Cluster()).References() })
+		table := tables.Get(owner.Cluster(), func() *references.Table {
+			return c.Head.Options.Cluster(owner.Cluster()).References()
+		})
 		for _, ch := range changes[owner] {
 			out = append(out, earlyNeedsOf(ctx, c, table, ch)...)
 		}
 	}
+
 	return out
 }
 
-// rewordLateAdditions corrects the findings of a wrong order that the running cluster is not spared, because the change adds the object.
+// rewordLateAdditions corrects the findings of a wrong order that the running cluster is not
+// spared, because the change adds the object.
 func rewordLateAdditions(c *compare.Comparison) {
 	for _, e := range c.Head.Entries {
 		for i, f := range e.Findings {
@@ -52,7 +58,8 @@ func rewordLateAdditions(c *compare.Comparison) {
 				continue
 			}
 			isAdded := func(n *compare.Node) bool {
-				return n.Entry.Cluster == e.Cluster && n.Counterpart == nil && n.Compared() && n.Owner != nil && n.Owner.Counterpart != nil
+				return n.Entry.Cluster == e.Cluster && n.Counterpart == nil && n.Compared() && n.Owner != nil &&
+					n.Owner.Counterpart != nil
 			}
 			if slices.ContainsFunc(c.Head.Named[f.Late.Needed], isAdded) {
 				e.Findings[i].Notes = []string{"this change adds it, so the running cluster stops too"}
@@ -69,13 +76,19 @@ func earlyNeedsOf(ctx context.Context, c *compare.Comparison, table *references.
 	if ch.Before != nil {
 		had = table.Provides(ch.Before.Unstructured, n.ID.Namespace)
 	}
+
 	for _, provided := range table.Provides(n.Unstructured, n.ID.Namespace) {
 		old := slices.DeleteFunc(slices.Clone(had), func(p references.Provided) bool { return p.ID != provided.ID })
 		sameKeys := len(old) > 0 && slices.Equal(old[0].Keys, provided.Keys)
 		moved := len(old) == 0 && provides(c.Base, table, n, provided.ID)
-		if sameKeys || moved || !slices.Contains([]string{"ConfigMap", "Secret", "ServiceAccount", "PersistentVolumeClaim"}, provided.Kind) {
+		if sameKeys || moved ||
+			!slices.Contains(
+				[]string{"ConfigMap", "Secret", "ServiceAccount", "PersistentVolumeClaim"},
+				provided.Kind,
+			) {
 			continue
 		}
+
 		for _, user := range n.Owner.Children() {
 			if !lint.RunsPods(user.Unstructured) || !updatedBefore(user, n) {
 				continue
@@ -90,27 +103,47 @@ func earlyNeedsOf(ctx context.Context, c *compare.Comparison, table *references.
 			}
 		}
 	}
+
 	return nil
 }
 
-func earlyNeed(ctx context.Context, c *compare.Comparison, ch *compare.Change, user *compare.Node, need references.Need, old []references.Provided, provided references.Provided) []Finding {
-	n, what, unless := ch.After, need.String(), "the cluster has it already"
+func earlyNeed(
+	ctx context.Context,
+	c *compare.Comparison,
+	ch *compare.Change,
+	user *compare.Node,
+	need references.Need,
+	old []references.Provided,
+	provided references.Provided,
+) []Finding {
+	n := ch.After
+	what := need.String()
+	unless := "the cluster has it already"
 	var at compare.Edit
 	if len(old) == 0 {
 		at = c.Causes(ctx, &compare.Change{After: n}, nil)[0]
 	} else {
-		keys := slices.DeleteFunc(need.MissingKeys(old), func(key references.Field) bool { return !slices.Contains(provided.Keys, key.Value) })
+		keys := slices.DeleteFunc(need.MissingKeys(old), func(key references.Field) bool {
+			return !slices.Contains(provided.Keys, key.Value)
+		})
 		if len(keys) == 0 || len(ch.Fields) == 0 {
 			return nil
 		}
-		what, unless = fmt.Sprintf("key %q of %s", keys[0].Value, need.ID), "the cluster has the key already"
+		what = fmt.Sprintf("key %q of %s", keys[0].Value, need.ID)
+		unless = "the cluster has the key already"
 		at = c.Causes(ctx, ch, fieldAt(ch, []string{"data", keys[0].Value}, []string{"stringData", keys[0].Value}))[0]
 	}
+
 	f := harm(n, at, finding.Fault{
-		Code:    finding.AppliedTooLate,
-		Message: fmt.Sprintf("this change adds %s, but %s waits for %s first, which needs it, so the update never finishes", what, n.Owner, user),
-		Remedy:  "add it in a change of its own first",
-		Fixes:   []finding.Fix{{Do: "apply it in an earlier hook or wave"}},
+		Code: finding.AppliedTooLate,
+		Message: fmt.Sprintf(
+			"this change adds %s, but %s waits for %s first, which needs it, so the update never finishes",
+			what,
+			n.Owner,
+			user,
+		),
+		Remedy: "add it in a change of its own first",
+		Fixes:  []finding.Fix{{Do: "apply it in an earlier hook or wave"}},
 	}, cmp.Or(doubt(c, n, nil), unless))
 	f.Covers = []field{{user, need.Path}}
 	return []Finding{f}
@@ -121,23 +154,29 @@ func updatedBefore(first, second *compare.Node) bool {
 	if first.OwnedBy(argocd.KindApplication) {
 		return argocd.SyncedBefore(first.Unstructured, second.Unstructured)
 	}
-	if first.Role != deploy.Hook || second.Role != deploy.Regular || first.Release == nil || first.Owner.Enabled("spec", "upgrade", "disableHooks") {
+	if first.Role != deploy.Hook || second.Role != deploy.Regular || first.Release == nil ||
+		first.Owner.Enabled("spec", "upgrade", "disableHooks") {
 		return false
 	}
 	return slices.ContainsFunc(first.Release.Rendered.Hooks, func(h render.Hook) bool {
 		kind := h.Object.GetKind()
 		awaited := kind == "Job" || kind == "Pod"
-		return awaited && kind == first.GetKind() && h.Object.GetName() == first.GetName() && slices.Contains(h.Events, "pre-upgrade")
+		return awaited && kind == first.GetKind() && h.Object.GetName() == first.GetName() &&
+			slices.Contains(h.Events, "pre-upgrade")
 	})
 }
 
-// provides reports whether the revision has an object at the place of another one: by itself, or from what that one's owner applied.
+// provides reports whether the revision has an object at the place of another one: by itself, or
+// from what that one's owner applied.
 func provides(s *compare.Side, table *references.Table, beside *compare.Node, id object.ID) bool {
 	written := s.Named[id]
 	if slices.ContainsFunc(written, beside.Beside) {
 		return true
 	}
 	return slices.ContainsFunc(beside.Owner.Counterpart.Children(), func(n *compare.Node) bool {
-		return n.Counterpart == nil && slices.ContainsFunc(table.Provides(n.Unstructured, n.ID.Namespace), func(p references.Provided) bool { return p.ID == id })
+		return n.Counterpart == nil &&
+			slices.ContainsFunc(table.Provides(n.Unstructured, n.ID.Namespace), func(p references.Provided) bool {
+				return p.ID == id
+			})
 	})
 }

@@ -13,17 +13,19 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// commitsInVersions finds the releases whose chart version includes the commit, and reaches a name or an immutable field, or
-// whose upgrade fails. Any commit upgrades them, also one that does not touch them.
-// A cluster without a change may not be rendered, and is left out.
+// commitsInVersions finds the releases whose chart version includes the commit, and reaches a name
+// or an immutable field, or whose upgrade fails. Any commit upgrades them, also one that does not
+// touch them. A cluster without a change may not be rendered, and is left out.
 func commitsInVersions(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	changed := map[string]bool{}
 	for _, ch := range c.Changes {
 		changed[cmp.Or(ch.After, ch.Before).Cluster()] = true
 	}
+
 	for _, r := range c.Head.Releases {
-		upgraded := r.Applier == chartcheck.Flux && r.Rendered != nil && r.Resource.Reconciles() && upgradedByEveryCommit(r)
+		upgraded := r.Applier == chartcheck.Flux && r.Rendered != nil && r.Resource.Reconciles() &&
+			upgradedByEveryCommit(r)
 		if !upgraded || !changed[r.Resource.Cluster()] {
 			continue
 		}
@@ -35,18 +37,22 @@ func commitsInVersions(ctx context.Context, c *compare.Comparison) []Finding {
 			}
 		}
 	}
+
 	return out
 }
 
-// failedByCommit returns why the upgrade that a commit starts does not render. Only the change that sets the strategy is to blame for it.
+// failedByCommit returns why the upgrade that a commit starts does not render. Only the change that
+// sets the strategy is to blame for it.
 func failedByCommit(ctx context.Context, r *compare.ReleaseNode) []Finding {
 	if r.Upgrade != nil { // The change starts an upgrade anyway, which upgradeFaults reports.
 		return nil
 	}
+
 	err := r.TryUpgrade(ctx)
 	if err == nil || needsLookup(err) || ctx.Err() != nil {
 		return nil
 	}
+
 	old := cmp.Or(r.Counterpart, r)
 	faults := upgradeFailures(r, r.Check.Failure(r.Tools, err), unansweredLookup(r, old))
 	out := make([]Finding, len(faults))
@@ -60,6 +66,7 @@ func failedByCommit(ctx context.Context, r *compare.ReleaseNode) []Finding {
 		}
 		out[i] = atEdit(r.Entry, strategyEdit(r), f)
 	}
+
 	return out
 }
 
@@ -73,10 +80,12 @@ func strategyEdit(r *compare.ReleaseNode) compare.Edit {
 
 func changedByCommit(ctx context.Context, c *compare.Comparison, n *compare.Node, next []*compare.Node) []Finding {
 	const why = "with reconcileStrategy Revision every commit changes .Chart.Version"
-	at, unless := strategyEdit(n.Release), doubt(c, n, nil)
+	at := strategyEdit(n.Release)
+	unless := doubt(c, n, nil)
 	if n.Counterpart == nil {
 		unless = "no commit follows this one"
 	}
+
 	i := slices.IndexFunc(next, func(other *compare.Node) bool { return other.ID == n.ID })
 	if i < 0 {
 		if !n.HoldsData() || !n.Delete().Prunes {
@@ -88,10 +97,12 @@ func changedByCommit(ctx context.Context, c *compare.Comparison, n *compare.Node
 	if reflect.DeepEqual(n.Object, next[i].Object) {
 		return nil
 	}
+
 	refusals := hazard.Refusals(ctx, n.Unstructured, next[i].Unstructured, false)
 	if len(refusals) == 0 {
 		return nil
 	}
+
 	f := refusal(n, refusals[0]).WithoutFixes().WithNote(why)
 	f.Remedy = "keep the version out of that field: write the value that the running object has into the template"
 	return []Finding{harm(n, at, f, cmp.Or(unless, refusals[0].Unless)).covering(n)}

@@ -24,7 +24,8 @@ type Finding struct {
 	Rendered bool
 	// Subject is the object that is harmed, if it is about one.
 	Subject *compare.Node
-	// Covers are the objects and fields whose findings may say the same. A Finding without a Message only replaces those.
+	// Covers are the objects and fields whose findings may say the same. A Finding without a
+	// Message only replaces those.
 	Covers []field
 	// FormerCode is the code that an earlier release gave it. Its ignores and its fingerprint stay valid.
 	FormerCode finding.Code
@@ -76,10 +77,16 @@ func acceptLoss(n *compare.Node, at compare.Edit) finding.Fix {
 
 // refusal returns the fault of an object that cannot be updated.
 func refusal(n *compare.Node, r hazard.Refusal) finding.Fault {
-	return finding.Fault{Code: finding.UpdateRefused, Message: r.Message(n.String()), Remedy: r.Remedy, Object: finding.Object{Field: r.Field}}
+	return finding.Fault{
+		Code:    finding.UpdateRefused,
+		Message: r.Message(n.String()),
+		Remedy:  r.Remedy,
+		Object:  finding.Object{Field: r.Field},
+	}
 }
 
-// entryFor returns the entry that gets the findings about an object: one of the new revision, if that still has its resource.
+// entryFor returns the entry that gets the findings about an object: one of the new revision, if
+// that still has its resource.
 func entryFor(n *compare.Node) *lint.Entry {
 	switch {
 	case !n.Side.IsBase:
@@ -129,22 +136,31 @@ func doubt(c *compare.Comparison, n *compare.Node, fields []diff.Field) string {
 		if source := u.SourceThatMayPrevent(n, fields); source != "" {
 			return "the values of " + source + " prevent it"
 		}
-		if slices.ContainsFunc(u.After.Rendered.Lookups, func(key render.LookupKey) bool { return key.Kind == n.GetKind() }) {
+		if slices.ContainsFunc(u.After.Rendered.Lookups, func(key render.LookupKey) bool {
+			return key.Kind == n.GetKind()
+		}) {
 			return "the chart's lookup of the live object prevents it"
 		}
 	}
+
 	const unknown = "a value that only the cluster knows prevents it"
-	if len(fields) > 0 && !slices.ContainsFunc(fields, func(f diff.Field) bool { return !n.Placeholder(f.Before) && !n.Placeholder(f.After) }) {
+	if len(fields) > 0 && !slices.ContainsFunc(fields, func(f diff.Field) bool {
+		return !n.Placeholder(f.Before) && !n.Placeholder(f.After)
+	}) {
 		return unknown
 	}
+
 	// A name that is not known may be that of an object that seems to come or go.
 	for _, ch := range c.Changes {
 		for _, other := range []*compare.Node{ch.Before, ch.After} {
-			if len(fields) == 0 && other != nil && other.Counterpart == nil && other.Kind == n.Kind && other.Cluster() == n.Cluster() && other.Placeholder(other.ID) {
+			if len(fields) == 0 && other != nil && other.Counterpart == nil && other.Kind == n.Kind &&
+				other.Cluster() == n.Cluster() &&
+				other.Placeholder(other.ID) {
 				return unknown
 			}
 		}
 	}
+
 	return ""
 }
 

@@ -9,17 +9,20 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// forcedUpgrades returns the objects on which upgrade.force fails. Without server-side apply, it sends every object with a PUT.
+// forcedUpgrades returns the objects on which upgrade.force fails. Without server-side apply, it
+// sends every object with a PUT.
 func forcedUpgrades(_ context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, r := range c.Head.Releases {
 		if r.Upgrade == nil {
 			continue
 		}
+
 		setting := "spec.upgrade.force"
 		if byHelmCommand(r) {
 			setting = "--force-replace"
 		}
+
 		for _, n := range r.Objects {
 			why, refused := hazard.ReplaceRefusal(n.Unstructured, setting)
 			if !refused || n.Role != deploy.Regular || n.Counterpart == nil || !n.Apply().Replace {
@@ -32,5 +35,6 @@ func forcedUpgrades(_ context.Context, c *compare.Comparison) []Finding {
 			out = append(out, harm(n, r.FieldEdit(setting), f, cmp.Or(why.Unless, doubt(c, n, nil))).covering(n))
 		}
 	}
+
 	return out
 }

@@ -19,20 +19,29 @@ func undeployedCharts(ctx context.Context, c *compare.Comparison) []Finding {
 		if !u.Differs(ctx) {
 			continue
 		}
+
 		folder := u.Written.GitOps.Chart.Path
-		version := u.Written.Entry.Locate(finding.Fault{Source: values.Source{Name: path.Join(folder, "Chart.yaml"), Path: "version"}})
+		version := u.Written.Entry.Locate(finding.Fault{Source: values.Source{
+			Name: path.Join(folder, "Chart.yaml"),
+			Path: "version",
+		}})
 		out = append(out, atEdit(u.Deployed.Entry, compare.EditAt(version, false), finding.Fault{
-			Severity: finding.Warning, Code: finding.ChartNotDeployed,
-			Message: fmt.Sprintf("the changes to chart %s are not deployed: Flux packages it again only when its version changes", folder),
-			Remedy:  "raise the version in Chart.yaml",
-			Fixes:   []finding.Fix{{Do: "set reconcileStrategy: Revision"}},
+			Severity: finding.Warning,
+			Code:     finding.ChartNotDeployed,
+			Message: fmt.Sprintf(
+				"the changes to chart %s are not deployed: Flux packages it again only when its version changes",
+				folder,
+			),
+			Remedy: "raise the version in Chart.yaml",
+			Fixes:  []finding.Fix{{Do: "set reconcileStrategy: Revision"}},
 		}))
 	}
+
 	return out
 }
 
-// addPending says what those charts will do when they are deployed. The commit that raises their version cannot tell: its base has
-// their content already.
+// addPending says what those charts will do when they are deployed. The commit that raises their
+// version cannot tell: its base has their content already.
 func addPending(c *compare.Comparison) {
 	for _, u := range c.Undeployed() {
 		e := u.Deployed.Entry
@@ -47,7 +56,8 @@ func addPending(c *compare.Comparison) {
 					f.Message = why.Reason + ", " + f.Message
 					f.Fault = f.Lower(why)
 				}
-				e.Findings, e.State = append(e.Findings, f), lint.Checked
+				e.Findings = append(e.Findings, f)
+				e.State = lint.Checked
 			}
 		}
 	}
@@ -58,26 +68,31 @@ func sameWithEitherChart(a, b lint.Finding) bool {
 	return sameHarm || a.Fingerprint == b.Fingerprint
 }
 
-// addPackagedLosses reports the data that only the chart in the base keeps, if Flux still runs an earlier package of that chart.
-// Other findings are not taken from that package: Flux packages the chart again whenever it loses its artifacts.
+// addPackagedLosses reports the data that only the chart in the base keeps, if Flux still runs an
+// earlier package of that chart. Other findings are not taken from that package: Flux packages the
+// chart again whenever it loses its artifacts.
 func addPackagedLosses(ctx context.Context, c *compare.Comparison, history compare.ChartHistory) error {
 	packaged, err := c.WithPackagedCharts(ctx, history)
 	if err != nil || packaged.Comparison == nil {
 		return err
 	}
+
 	for _, f := range deletions(ctx, packaged.Comparison) {
 		if f.Code != finding.DataLoss || f.Subject == nil || f.Subject.Deletion() == nil {
 			continue
 		}
+
 		r, commit := packaged.CommitOf(f.Subject.Deletion().Trigger)
 		if r == nil {
 			r, commit = packaged.CommitOf(f.Subject)
 		}
+
 		written := c.Base.Named[f.Subject.ID]
 		i := slices.IndexFunc(written, f.Subject.Beside)
 		if r == nil || i < 0 || written[i].Deletion() != nil {
 			continue
 		}
+
 		folder, _ := r.Folder()
 		written[i].KeptOnlyInGit = true
 		f.Subject, f.Entry = written[i], entryFor(written[i])
@@ -90,5 +105,6 @@ func addPackagedLosses(ctx context.Context, c *compare.Comparison, history compa
 		removeReplaced(f.covering(f.Subject))
 		add(c, f)
 	}
+
 	return nil
 }

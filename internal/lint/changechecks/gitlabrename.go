@@ -20,7 +20,8 @@ func rendersGitLab(r *compare.ReleaseNode) bool {
 	return r != nil && r.Rendered != nil && (isGitLabCore(r) || installsGitLab(r))
 }
 
-// renamedGitLabs finds a GitLab that continues on the database of a removed one, with Secrets that are generated for its new name.
+// renamedGitLabs finds a GitLab that continues on the database of a removed one, with Secrets that
+// are generated for its new name.
 func renamedGitLabs(_ context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, r := range c.Head.Releases {
@@ -28,7 +29,8 @@ func renamedGitLabs(_ context.Context, c *compare.Comparison) []Finding {
 			continue
 		}
 		for _, old := range c.Base.Releases {
-			if old.Counterpart != nil || !rendersGitLab(old) || !old.Resource.Known() || !old.Resource.Beside(r.Resource) {
+			if old.Counterpart != nil || !rendersGitLab(old) || !old.Resource.Known() ||
+				!old.Resource.Beside(r.Resource) {
 				continue
 			}
 			for _, f := range freshKeys(old, r) {
@@ -36,14 +38,17 @@ func renamedGitLabs(_ context.Context, c *compare.Comparison) []Finding {
 			}
 		}
 	}
+
 	return out
 }
 
 func freshKeys(old, r *compare.ReleaseNode) []finding.Fault {
-	annotations, moved := r.Resource.GetAnnotations(), old.Key.Namespace != r.Key.Namespace
+	annotations := r.Resource.GetAnnotations()
+	moved := old.Key.Namespace != r.Key.Namespace
 	if isGitLabCore(r) && !moved && annotations[annotationUseDatabaseOf] == old.Key.Name {
 		return nil
 	}
+
 	changes := binding.KeysLeftBehind(boundPlaces(old), boundPlaces(r), old.Key.Namespace, r.Key.Namespace)
 	// Whoever wrote the name of a Secret brings it along to another namespace.
 	changes = slices.DeleteFunc(changes, func(change binding.Change) bool {
@@ -57,9 +62,13 @@ func freshKeys(old, r *compare.ReleaseNode) []finding.Fault {
 		isKnown := !mayHaveOtherData(old, changes[i].Kind) && !mayHaveOtherData(r, changes[i].Kind)
 		changes[i].Refused = changes[i].Refused && !isGitLabCore(r) && !moved && isKnown
 	}
+
 	faults := binding.Faults(changes, binding.Context{
-		Before: old.Effective, After: old.Effective, Hidden: hasSecretValues(old) || hasSecretValues(r),
-		Accepted: annotations[binding.AnnotationAccept], Field: "metadata.name",
+		Before:   old.Effective,
+		After:    old.Effective,
+		Hidden:   hasSecretValues(old) || hasSecretValues(r),
+		Accepted: annotations[binding.AnnotationAccept],
+		Field:    "metadata.name",
 	})
 	for i := range faults {
 		faults[i].Message = "it takes over the database of " + old.Resource.String() + ", but " + faults[i].Message
@@ -70,6 +79,7 @@ func freshKeys(old, r *compare.ReleaseNode) []finding.Fault {
 			})
 		}
 	}
+
 	return faults
 }
 
@@ -82,7 +92,8 @@ func mayHaveOtherData(r *compare.ReleaseNode, keys binding.Kind) bool {
 	return isGitLab && in.Current.MayHaveUnknown(slices.Concat(database, keys.Values()))
 }
 
-// isRenamedGitaly reports whether the replacement of a StatefulSet is reported as DataDetached, which has an acceptance of its own.
+// isRenamedGitaly reports whether the replacement of a StatefulSet is reported as DataDetached,
+// which has an acceptance of its own.
 func isRenamedGitaly(c *compare.Comparison, ch *compare.Change) bool {
 	u := c.UpgradeOf(ch.After)
 	if u == nil || u.Before != ch.Before.Release || !rendersGitLab(u.Before) || !rendersGitLab(u.After) {

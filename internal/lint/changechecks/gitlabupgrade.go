@@ -34,16 +34,19 @@ func gitLabFaults(u *compare.Upgrade) []finding.Fault {
 	if !isGitLab || !wasGitLab {
 		return nil
 	}
+
 	reported := gitlabchart.Check(in, gitlabchart.OfVersions) // By the check of the new revision.
 	in.Surroundings = lint.GitLabSurroundings(u.After.Entry, u.After.Resource.Side.Entries)
 	in.Previous = old.Current.AsPrevious()
 	if u.Before.Key != u.After.Key { // Another release, whose servers have other names.
 		in.Previous.Objects = func() ([]*unstructured.Unstructured, error) { return nil, nil }
 	}
+
 	stages := []gitlabchart.Stage{gitlabchart.OfVersions, gitlabchart.OfChange}
 	if versioning.Older(old.Current.Version, in.Current.Version) {
 		stages = append(stages, gitlabchart.OfUpgrade)
 	}
+
 	faults := slices.DeleteFunc(gitlabchart.Check(in, stages...), func(f finding.Fault) bool {
 		return slices.ContainsFunc(reported, f.Equal)
 	})
@@ -55,7 +58,7 @@ func gitLabFaults(u *compare.Upgrade) []finding.Fault {
 	_, pinned := in.Current.Migrates()
 	lowersVersion := pinned || versioning.Older(in.Current.Version, old.Current.Version)
 	return finding.Soften(faults, why, func(f finding.Fault) bool {
-		certain := f.Code == finding.UpgradePathBroken || f.Code == finding.VersionDowngrade && lowersVersion
+		certain := f.Code == finding.UpgradePathBroken || (f.Code == finding.VersionDowngrade && lowersVersion)
 		return !certain
 	})
 }
@@ -66,6 +69,7 @@ func atGitLabEdit(u *compare.Upgrade, f finding.Fault) Finding {
 	if f.Code == finding.VersionDowngrade {
 		out.FormerCode = finding.ChartDowngrade
 	}
+
 	pin := values.Path{"global", "gitlabVersion"}
 	switch {
 	case f.Transition || f.Code == finding.NotCompared:
@@ -75,5 +79,6 @@ func atGitLabEdit(u *compare.Upgrade, f finding.Fault) Finding {
 	default:
 		out.At = new(u.ChartEdit("", diff.Field{}))
 	}
+
 	return out
 }

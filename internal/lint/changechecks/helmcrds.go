@@ -12,12 +12,13 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// unservedObjects reports the objects of a Helm command whose kind or version comes only with the new chart's crds folder,
-// which "helm upgrade" does not apply.
+// unservedObjects reports the objects of a Helm command whose kind or version comes only with the
+// new chart's crds folder, which "helm upgrade" does not apply.
 func unservedObjects(_ context.Context, c *compare.Comparison) []Finding {
 	if !slices.ContainsFunc(c.Head.Releases, byHelmCommand) {
 		return nil
 	}
+
 	running := definitionsOf(c.Base)
 	next := definitionsOf(c.Head)
 	var out []Finding
@@ -27,22 +28,29 @@ func unservedObjects(_ context.Context, c *compare.Comparison) []Finding {
 		if c.UpgradeOf(n) == nil || !appliedOnUpgrade(n) || reported[api] {
 			continue
 		}
+
 		crd := next.serving(n)
 		isSkipped := crd != nil && crd.Role == deploy.CRDFolder
 		if !isSkipped || running.serving(n) != nil || isKnownAsServed(c, n) {
 			continue
 		}
+
 		reported[api] = true
 		out = append(out, harm(n, c.UpgradeOf(n).ChartEdit("", diff.Field{}), finding.Fault{
 			Code: finding.CRDNotUpgraded,
-			Message: fmt.Sprintf("the upgrade fails until CRD %s is applied: %s needs %s, and Helm does not upgrade the crds folder",
-				crd.GetName(), n, n.GetAPIVersion()),
+			Message: fmt.Sprintf(
+				"the upgrade fails until CRD %s is applied: %s needs %s, and Helm does not upgrade the crds folder",
+				crd.GetName(),
+				n,
+				n.GetAPIVersion(),
+			),
 			Fixes: []finding.Fix{{Steps: []finding.Step{
 				{Do: `apply that CRD, which "helm show crds" prints`},
 				{Do: "run this check again with", Copy: "--api-versions " + api},
 			}}},
 		}, ""))
 	}
+
 	return out
 }
 
@@ -56,7 +64,8 @@ func (d definitions) serving(n *compare.Node) *compare.Node {
 	return nil
 }
 
-// isKnownAsServed reports whether --api-versions, --crds or a running object shows that the cluster serves a kind in a version.
+// isKnownAsServed reports whether --api-versions, --crds or a running object shows that the cluster
+// serves a kind in a version.
 func isKnownAsServed(c *compare.Comparison, n *compare.Node) bool {
 	kind := n.GroupVersionKind()
 	for _, given := range c.Base.CRDs {

@@ -26,15 +26,16 @@ type patchUse struct {
 
 func (u patchUse) idle() bool { return !anySelected(u.objects, u.Kind, u.Name) && u.Idle() }
 
-// idlePatches reports the patches whose named target the change removes or renames, and new ones that select nothing. A patch that
-// several builds share need not select something in each of them.
+// idlePatches reports the patches whose named target the change removes or renames, and new ones
+// that select nothing. A patch that several builds share need not select something in each of them.
 func idlePatches(_ context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	keys, after := patchUses(c.Head)
 	_, before := patchUses(c.Base)
 	removed := removedObjects(c)
 	for _, key := range keys {
-		uses, old := after[key], before[key]
+		uses := after[key]
+		old := before[key]
 		lostObjects := slices.ContainsFunc(old, func(u patchUse) bool {
 			return slices.ContainsFunc(u.objects, func(n *compare.Node) bool { return removed[n] })
 		})
@@ -42,12 +43,17 @@ func idlePatches(_ context.Context, c *compare.Comparison) []Finding {
 		if !touched || !allIdle(uses) || wasIdle(before, key) {
 			continue
 		}
-		at, objects := repo.Position(uses[0].Position()), uses[0].objects
+
+		at := repo.Position(uses[0].Position())
+		objects := uses[0].objects
 		at.File = c.Head.Snapshot.Display(at.File)
 		// A patch is no resource, so an object of its build stands in: one of the target's kind, if there is one.
-		subject := objects[max(0, slices.IndexFunc(objects, func(n *compare.Node) bool { return n.GetKind() == key.kind }))]
+		subject := objects[max(0, slices.IndexFunc(objects, func(n *compare.Node) bool {
+			return n.GetKind() == key.kind
+		}))]
 		out = append(out, atEdit(subject.Entry, compare.EditAt(at, false), idlePatch(key.kind, key.name, objects)))
 	}
+
 	return out
 }
 
@@ -94,6 +100,7 @@ func patchUses(s *compare.Side) ([]patchKey, map[patchKey][]patchUse) {
 		}
 		objects[key] = append(objects[key], n)
 	}
+
 	var keys []patchKey
 	uses := map[patchKey][]patchUse{}
 	for _, b := range builds {
@@ -105,6 +112,7 @@ func patchUses(s *compare.Side) ([]patchKey, map[patchKey][]patchUse) {
 			uses[key] = append(uses[key], patchUse{patch, objects[b]})
 		}
 	}
+
 	return keys, uses
 }
 
@@ -117,31 +125,45 @@ func idlePostRenderers(_ context.Context, c *compare.Comparison) []Finding {
 			continue
 		}
 		// A new patch may be the one that deletes or renames the object.
-		if !reflect.DeepEqual(u.Before.Resource.Value("spec", "postRenderers"), r.Resource.Value("spec", "postRenderers")) {
+		if !reflect.DeepEqual(
+			u.Before.Resource.Value("spec", "postRenderers"),
+			r.Resource.Value("spec", "postRenderers"),
+		) {
 			continue
 		}
+
 		for _, target := range (flux.HelmRelease{Resource: r.Resource.Unstructured}).PatchTargets() {
-			if anySelected(u.Before.Objects, target.Kind, target.Name) && !anySelected(r.Objects, target.Kind, target.Name) {
+			if anySelected(u.Before.Objects, target.Kind, target.Name) &&
+				!anySelected(r.Objects, target.Kind, target.Name) {
 				at := compare.EditAt(r.Entry.Locate(finding.Fault{Field: target.Field}), false)
 				out = append(out, atEdit(r.Entry, at, idlePatch(target.Kind, target.Name, r.Objects)))
 			}
 		}
 	}
+
 	return out
 }
 
 // anySelected matches as Kustomize does, with anchored regular expressions.
 func anySelected(objects []*compare.Node, kind, name string) bool {
 	selector, err := regexp.Compile("^(?:" + cmp.Or(kind, ".*") + ")/(?:" + name + ")$")
-	return err != nil || slices.ContainsFunc(objects, func(n *compare.Node) bool { return selector.MatchString(n.GetKind() + "/" + n.GetName()) })
+	return err != nil || slices.ContainsFunc(objects, func(n *compare.Node) bool {
+		return selector.MatchString(n.GetKind() + "/" + n.GetName())
+	})
 }
 
 func idlePatch(kind, name string, objects []*compare.Node) finding.Fault {
 	f := finding.Fault{
-		Severity: finding.Warning, Code: finding.ReferenceMissing, Object: finding.Object{Field: "patch of " + kind + " " + name},
-		Message: fmt.Sprintf("the target of this patch, %s %q, selects nothing, so Kustomize skips the patch", cmp.Or(kind, "object"), name),
-		Remedy:  "correct the target",
-		Fixes:   []finding.Fix{{Do: "remove the patch"}},
+		Severity: finding.Warning,
+		Code:     finding.ReferenceMissing,
+		Object:   finding.Object{Field: "patch of " + kind + " " + name},
+		Message: fmt.Sprintf(
+			"the target of this patch, %s %q, selects nothing, so Kustomize skips the patch",
+			cmp.Or(kind, "object"),
+			name,
+		),
+		Remedy: "correct the target",
+		Fixes:  []finding.Fix{{Do: "remove the patch"}},
 	}
 	var added []string
 	for _, n := range objects {
@@ -150,8 +172,10 @@ func idlePatch(kind, name string, objects []*compare.Node) finding.Fault {
 			added = append(added, fmt.Sprintf("%s %q", n.GetKind(), n.GetName()))
 		}
 	}
+
 	if len(added) > 0 {
 		f = f.WithNote("the change adds " + finding.List(added, 3))
 	}
+
 	return f
 }

@@ -12,7 +12,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// installHooks finds the pods of an upgraded release that need what only an install hook creates, and the running release does not have.
+// installHooks finds the pods of an upgraded release that need what only an install hook creates,
+// and the running release does not have.
 func installHooks(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, r := range c.Head.Releases {
@@ -34,14 +35,17 @@ func skippedHook(ctx context.Context, c *compare.Comparison, table *references.T
 	if old := predecessor(hook); old != nil && old.Deletion() == nil {
 		running = table.Provides(old.Unstructured, old.ID.Namespace)
 	}
+
 	for _, user := range hook.Release.Objects {
 		if user.Role == deploy.Hook && !user.Hook().OnUpdate {
 			continue
 		}
+
 		for _, need := range table.Needs(user.Unstructured, user.ID.Namespace) {
 			if need.ID != hook.ID || need.Optional || need.Effect != references.PodsWait {
 				continue
 			}
+
 			what := "it"
 			if slices.ContainsFunc(running, func(p references.Provided) bool { return p.ID == need.ID }) {
 				missing := need.MissingKeys(running)
@@ -50,6 +54,7 @@ func skippedHook(ctx context.Context, c *compare.Comparison, table *references.T
 				}
 				what = fmt.Sprintf("its new key %q", missing[0].Value)
 			}
+
 			return []Finding{harm(hook, causeAt(ctx, c, compare.ChangeOf(hook)), finding.Fault{
 				Code: finding.ReferenceMissing,
 				Message: fmt.Sprintf("%s is an install hook, which this upgrade does not run, but %s needs %s, so %s",
@@ -59,5 +64,6 @@ func skippedHook(ctx context.Context, c *compare.Comparison, table *references.T
 			}, "the cluster has it already")}
 		}
 	}
+
 	return nil
 }

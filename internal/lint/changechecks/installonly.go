@@ -11,17 +11,21 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// installOnlyObjects warns of the objects that a chart renders only at install, and that an upgrade deletes while others still need them.
+// installOnlyObjects warns of the objects that a chart renders only at install, and that an upgrade
+// deletes while others still need them.
 func installOnlyObjects(c *compare.Comparison) []Finding {
 	gone := map[clusterObject]*compare.Node{}
 	for _, n := range c.Base.Nodes {
-		if n.Stage == compare.InstallOnly && n.Counterpart == nil && hazard.Data(n.Unstructured) == "" && n.Deletion() != nil {
+		if n.Stage == compare.InstallOnly && n.Counterpart == nil && hazard.Data(n.Unstructured) == "" &&
+			n.Deletion() != nil {
 			gone[clusterObject{n.Cluster(), references.IDOf(n.Unstructured, "")}] = n
 		}
 	}
+
 	if len(gone) == 0 {
 		return nil
 	}
+
 	var out []Finding
 	table := references.NewTable()
 	for _, n := range c.Head.Nodes {
@@ -29,23 +33,29 @@ func installOnlyObjects(c *compare.Comparison) []Finding {
 			delete(gone, clusterObject{n.Cluster(), provided.ID})
 		}
 	}
+
 	for _, user := range c.Head.Nodes {
-		for _, need := range slices.DeleteFunc(table.Needs(user.Unstructured, ""), func(need references.Need) bool { return need.Optional }) {
+		for _, need := range slices.DeleteFunc(table.Needs(user.Unstructured, ""), func(need references.Need) bool {
+			return need.Optional
+		}) {
 			key := clusterObject{user.Cluster(), need.ID}
 			n := gone[key]
 			idle := user.Role == deploy.Hook && !user.Hook().OnUpdate
 			if n == nil || c.UpgradeOf(n) == nil || idle {
 				continue
 			}
+
 			delete(gone, key)
 			out = append(out, harm(n, c.UpgradeOf(n).Trigger(), finding.Fault{
-				Severity: finding.Warning, Code: finding.ReferenceMissing,
-				Message: "the chart renders " + n.String() + " only at install, so the upgrade deletes it",
-				Notes:   []string{user.String() + " needs it: " + string(need.Effect)},
-				Fixes:   []finding.Fix{{Do: "render it on upgrades too"}, procedure("", annotateByHand(n))},
+				Severity: finding.Warning,
+				Code:     finding.ReferenceMissing,
+				Message:  "the chart renders " + n.String() + " only at install, so the upgrade deletes it",
+				Notes:    []string{user.String() + " needs it: " + string(need.Effect)},
+				Fixes:    []finding.Fix{{Do: "render it on upgrades too"}, procedure("", annotateByHand(n))},
 			}, ""))
 		}
 	}
+
 	return out
 }
 

@@ -85,7 +85,8 @@ func (k keeper) completeFix(
 	return procedure(purpose, slices.Concat(steps[:1], containerSteps, steps[1:])...)
 }
 
-// startsWithout returns a workload of the new revision that goes on without the data of a claim or StatefulSet of the base, or nil.
+// startsWithout returns a workload of the new revision that goes on without the data of a claim or
+// StatefulSet of the base, or nil.
 func (k keeper) startsWithout(n *compare.Node) *compare.Node {
 	i := slices.IndexFunc(k.workloads, func(ch *compare.Change) bool {
 		if n.Kind != kindClaim {
@@ -93,7 +94,8 @@ func (k keeper) startsWithout(n *compare.Node) *compare.Node {
 		}
 		return hazard.WritesTo(ch.Before.Unstructured, n.ID.Name) && claimOf(ch.Before, n.ID.Name) == n
 	})
-	if i < 0 || stillWritten(k.workloads[i], n.ID.Name) || !sharesIdentity(k.workloads[i].Before, k.workloads[i].After) {
+	if i < 0 || stillWritten(k.workloads[i], n.ID.Name) ||
+		!sharesIdentity(k.workloads[i].Before, k.workloads[i].After) {
 		return nil
 	}
 	return k.workloads[i].After
@@ -108,7 +110,8 @@ func contains(container, n *compare.Node) bool {
 	return crd != nil && crd.Kind == n.ID.GroupKind && container.Beside(n)
 }
 
-// annotateByHand is the advice for an object that only an install renders. Deploying its annotation is an upgrade, which deletes it.
+// annotateByHand is the advice for an object that only an install renders. Deploying its annotation
+// is an upgrade, which deletes it.
 func annotateByHand(n *compare.Node) finding.Step {
 	annotation := strings.Replace(n.Delete().KeepAnnotation, ": ", "=", 1)
 	moment := "merge"

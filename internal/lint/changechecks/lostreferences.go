@@ -35,29 +35,50 @@ type input struct {
 	blocks bool
 }
 
-// inputs returns the weak references of an object, and the dependencies, sources, values and checked objects of a Flux resource.
+// inputs returns the weak references of an object, and the dependencies, sources, values and
+// checked objects of a Flux resource.
 func (p *placeChange) inputs(n *compare.Node) []input {
 	var out []input
 	for _, need := range p.table.WeakNeeds(n.Unstructured, n.ID.Namespace) {
 		out = append(out, input{Need: need, code: finding.ReferenceMissing})
 	}
+
 	if n.Kind != flux.KindKustomization && n.Kind != flux.KindHelmRelease {
 		return out
 	}
-	owner := &lint.Owner{Object: lint.Object{Unstructured: n.Unstructured}, Kind: n.Kind, Namespace: n.ID.Namespace, Name: n.ID.Name}
+
+	owner := &lint.Owner{
+		Object:    lint.Object{Unstructured: n.Unstructured},
+		Kind:      n.Kind,
+		Namespace: n.ID.Namespace,
+		Name:      n.ID.Name,
+	}
 	active := !n.Enabled("spec", "suspend")
 	for _, need := range fluxchecks.Inputs(owner) {
 		// A Secret or a source that leaves the repository is often made elsewhere from then on.
 		out = append(out, input{need, finding.ReferenceMissing, active && need.Kind == "ConfigMap"})
 	}
+
 	for _, need := range fluxchecks.HealthChecks(owner) {
 		out = append(out, input{Need: need, code: finding.DependencyMissing})
 	}
+
 	for i, ref := range values.MapsAt(n.Object, "spec", "dependsOn") {
-		need := references.Need{ID: references.IDOf(n.Unstructured, ""), Path: values.Path{"spec", "dependsOn", strconv.Itoa(i), "name"}, Effect: references.NotReady}
-		need.Namespace, need.Name = cmp.Or(values.StringAt(ref, "namespace"), need.Namespace), values.StringAt(ref, "name")
+		need := references.Need{
+			ID:     references.IDOf(n.Unstructured, ""),
+			Path:   values.Path{"spec", "dependsOn", strconv.Itoa(i), "name"},
+			Effect: references.NotReady,
+		}
+		need.Namespace, need.Name = cmp.Or(
+			values.StringAt(ref, "namespace"),
+			need.Namespace,
+		), values.StringAt(
+			ref,
+			"name",
+		)
 		out = append(out, input{need, finding.DependencyMissing, active})
 	}
+
 	return out
 }
 
@@ -71,7 +92,13 @@ func (p *placeChange) inputNeeds(n *compare.Node) []references.Need {
 }
 
 func (in input) problem() crosscheck.Problem {
-	return crosscheck.Problem{Code: in.code, Path: in.Path, Rule: fmt.Sprintf("names %s, so %s", in.ID, in.Effect), Subject: in.String(), Missing: in.ID}
+	return crosscheck.Problem{
+		Code:    in.code,
+		Path:    in.Path,
+		Rule:    fmt.Sprintf("names %s, so %s", in.ID, in.Effect),
+		Subject: in.String(),
+		Missing: in.ID,
+	}
 }
 
 // lostInputs returns the inputs of an object that the change removes.
@@ -79,18 +106,25 @@ func (p *placeChange) lostInputs(n *compare.Node) []breakage {
 	var out []breakage
 	for _, in := range p.inputs(n) {
 		if cause, renamed := p.loserOf(n, p.inputNeeds, in.ID); cause != nil {
-			out = append(out, breakage{Problem: in.problem(), user: n, cause: cause, blocks: in.blocks, renamed: renamed})
+			out = append(out, breakage{
+				Problem: in.problem(),
+				user:    n,
+				cause:   cause,
+				blocks:  in.blocks,
+				renamed: renamed,
+			})
 		}
 	}
 	return out
 }
 
-// lostDefinition returns the problem of a custom resource whose CRD leaves the files and stays in the cluster. A CRD that is deleted is
-// reported as a loss of data.
+// lostDefinition returns the problem of a custom resource whose CRD leaves the files and stays in
+// the cluster. A CRD that is deleted is reported as a loss of data.
 func (p *placeChange) lostDefinition(c *compare.Comparison, n *compare.Node) []breakage {
 	if !references.IsCustom(n.ID.GroupKind) {
 		return nil
 	}
+
 	id := references.Definition(n.ID.GroupKind)
 	cause := p.loser(id)
 	if cause == nil || cause.After != nil || cause.Before.Deletion() != nil || !cause.Before.Known() {
@@ -99,11 +133,19 @@ func (p *placeChange) lostDefinition(c *compare.Comparison, n *compare.Node) []b
 	if unknownAddition(c, n) != "" || p.unchangedGaps.Hiding(id, 0) != nil || hasChangedGap(c) {
 		return nil
 	}
-	return []breakage{{user: n, cause: cause, Problem: crosscheck.Problem{
-		Code: finding.ReferenceMissing, Path: values.Path{"kind"}, Subject: id.String(), Rule: "then has no CRD, so it cannot be applied",
-		Remedy: "keep the CRD",
-		Fixes:  []finding.Fix{{Do: "also remove its resources"}},
-	}}}
+
+	return []breakage{{
+		user:  n,
+		cause: cause,
+		Problem: crosscheck.Problem{
+			Code:    finding.ReferenceMissing,
+			Path:    values.Path{"kind"},
+			Subject: id.String(),
+			Rule:    "then has no CRD, so it cannot be applied",
+			Remedy:  "keep the CRD",
+			Fixes:   []finding.Fix{{Do: "also remove its resources"}},
+		},
+	}}
 }
 
 // retargetedInputs reports the inputs that resolved, and that the change points at a missing object.
@@ -114,6 +156,7 @@ func (p *placeChange) retargetedInputs(ctx context.Context, c *compare.Compariso
 		if n == nil || !n.MayBeApplied() {
 			continue
 		}
+
 		for _, in := range p.inputs(n) {
 			former, retargeted := p.retargeted(n, p.inputNeeds, in.ID)
 			if !retargeted || hasNewFinding(c, field{n, in.Path}) || unknownAddition(c, n) != "" {
@@ -127,13 +170,16 @@ func (p *placeChange) retargetedInputs(ctx context.Context, c *compare.Compariso
 			}
 		}
 	}
+
 	return out
 }
 
 // hasNewFinding reports whether the check of the new revision has something to say about a reference.
 func hasNewFinding(c *compare.Comparison, at field) bool {
 	return slices.ContainsFunc(at.entries(Finding{}), func(e *lint.Entry) bool {
-		return slices.ContainsFunc(c.NewFindings(e), func(f lint.Finding) bool { return f.Unchecked != "" || at.concerns(f) })
+		return slices.ContainsFunc(c.NewFindings(e), func(f lint.Finding) bool {
+			return f.Unchecked != "" || at.concerns(f)
+		})
 	})
 }
 
@@ -142,26 +188,31 @@ func retargetRemedy(former object.ID) string {
 		"or declare it under providers in .portcullis.yaml", former.Name)
 }
 
-// loserOf returns the change that takes away what an object refers to, or nil. Kustomize gives a reference the prefix, suffix and hash
-// of its target only while the build has that target. The reference is then renamed, although its line stays.
+// loserOf returns the change that takes away what an object refers to, or nil. Kustomize gives a
+// reference the prefix, suffix and hash of its target only while the build has that target. The
+// reference is then renamed, although its line stays.
 func (p *placeChange) loserOf(n *compare.Node, list needsOf, id object.ID) (cause *compare.Change, renamed bool) {
-	if cause = p.loser(id); cause != nil {
+	cause = p.loser(id)
+	if cause != nil {
 		return cause, false
 	}
 	former, found := p.formerTarget(n, list, id)
 	if !found || n.Entry.Document.Built == nil || !strings.Contains(former.Name, id.Name) || p.after.Generates(id) {
 		return nil, false
 	}
-	if cause = p.loser(former); cause == nil || cause.Before.Release != nil {
+	cause = p.loser(former)
+	if cause == nil || cause.Before.Release != nil {
 		return nil, false
 	}
 	return cause, true
 }
 
-// retargeted is formerTarget without the usual ways to switch to an object from outside the files: a class that comes with the cluster,
-// and a value such as existingSecret, for which a chart drops its own object.
+// retargeted is formerTarget without the usual ways to switch to an object from outside the files:
+// a class that comes with the cluster, and a value such as existingSecret, for which a chart drops
+// its own object.
 func (p *placeChange) retargeted(n *compare.Node, list needsOf, id object.ID) (former object.ID, found bool) {
-	if former, found = p.formerTarget(n, list, id); !found || references.ComesWithCluster(id.Kind) {
+	former, found = p.formerTarget(n, list, id)
+	if !found || references.ComesWithCluster(id.Kind) {
 		return former, false
 	}
 	lost := p.loser(former)
@@ -174,7 +225,9 @@ func (p *placeChange) formerTarget(n *compare.Node, list needsOf, id object.ID) 
 	if n.Counterpart == nil || p.after.Has(id) || references.HasPlaceholder(id.Name+id.Namespace) {
 		return object.ID{}, false
 	}
-	before, after := list(n.Counterpart), list(n)
+
+	before := list(n.Counterpart)
+	after := list(n)
 	names := func(id object.ID) func(references.Need) bool {
 		return func(need references.Need) bool { return need.ID == id }
 	}
@@ -182,6 +235,7 @@ func (p *placeChange) formerTarget(n *compare.Node, list needsOf, id object.ID) 
 	if i < 0 || slices.ContainsFunc(before, names(id)) {
 		return object.ID{}, false
 	}
+
 	for _, old := range before {
 		dropped := !slices.ContainsFunc(after, names(old.ID))
 		// The position in a list shifts when an item is added.
@@ -191,5 +245,6 @@ func (p *placeChange) formerTarget(n *compare.Node, list needsOf, id object.ID) 
 			return old.ID, true
 		}
 	}
+
 	return object.ID{}, false
 }

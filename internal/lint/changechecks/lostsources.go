@@ -10,8 +10,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// lostSources returns the roots and HelmReleases that are removed together with their files, and that nothing deletes from the
-// cluster. A root that goes while another one stays is taken for a cluster that is retired.
+// lostSources returns the roots and HelmReleases that are removed together with their files, and
+// that nothing deletes from the cluster. A root that goes while another one stays is taken for a
+// cluster that is retired.
 func lostSources(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	rootStays := slices.ContainsFunc(c.Head.Nodes, (*compare.Node).AppliesItself)
@@ -19,21 +20,28 @@ func lostSources(ctx context.Context, c *compare.Comparison) []Finding {
 		if n.Counterpart != nil || !n.Known() {
 			continue
 		}
-		lost, unless := "", "it is deleted by hand"
+
+		lost := ""
+		unless := "it is deleted by hand"
 		folder, inGit := n.ChartFolder()
 		switch step := n.OldSpec(); {
 		case n.AppliesItself() && !rootStays && step != nil && step.BuildsNothing():
-			lost, unless = "its old spec can no longer build its source", "the cluster is retired"
+			lost = "its old spec can no longer build its source"
+			unless = "the cluster is retired"
 		case n.Kind == flux.KindHelmRelease && n.Owner != nil && inGit && !c.Head.Has(path.Join(folder, "Chart.yaml")):
 			lost = "it no longer finds its chart " + folder
 		}
+
 		if lost == "" || n.Heir() != nil || n.Deletion() != nil {
 			continue
 		}
+
 		out = append(out, harm(n, c.Causes(ctx, &compare.Change{Before: n}, nil)[0], finding.Fault{
-			Code: finding.SpecNotApplied, Remedy: "keep its files until it is deleted from the cluster",
+			Code:    finding.SpecNotApplied,
+			Remedy:  "keep its files until it is deleted from the cluster",
 			Message: n.String() + " is removed from the repository and stays in the cluster, where " + lost,
 		}, unless))
 	}
+
 	return out
 }

@@ -76,7 +76,8 @@ func sameObject(_ Finding, at field, other lint.Finding) bool {
 }
 
 func sameInstallOnly(f Finding, _ field, other lint.Finding) bool {
-	return f.Subject != nil && f.Subject.Stage == compare.InstallOnly && other.Transition && isSubjectOf(f.Subject, other)
+	return f.Subject != nil && f.Subject.Stage == compare.InstallOnly && other.Transition &&
+		isSubjectOf(f.Subject, other)
 }
 
 func enclosingValue(f Finding, _ field, other lint.Finding) bool {
@@ -109,6 +110,7 @@ func merge(c *compare.Comparison, found []Finding) {
 	for i, f := range found {
 		inherited[i] = removeReplaced(f)
 	}
+
 	for i, f := range found {
 		switch {
 		case f.Failure != nil:
@@ -121,6 +123,7 @@ func merge(c *compare.Comparison, found []Finding) {
 			last.StaysWarning = f.StaysWarning
 		}
 	}
+
 	for _, r := range c.Head.Releases {
 		for i, f := range r.Entry.Findings {
 			for _, row := range softenings() {
@@ -180,11 +183,14 @@ func (at field) entries(f Finding) []*lint.Entry {
 	return []*lint.Entry{f.Entry}
 }
 
-// concerns reports whether a finding of the object's entry is about the field, or about the reference that the field is a part of.
+// concerns reports whether a finding of the object's entry is about the field, or about the
+// reference that the field is a part of.
 func (at field) concerns(f lint.Finding) bool {
-	name, about := f.Reported().Field, f.Reported().Object
+	name := f.Reported().Field
+	about := f.Reported().Object
 	if at.of.Release != nil && about.Name != "" {
-		if name = about.Field; about.Kind != at.of.GetKind() || about.Name != at.of.GetName() {
+		name = about.Field
+		if about.Kind != at.of.GetKind() || about.Name != at.of.GetName() {
 			return false
 		}
 	}
@@ -202,16 +208,27 @@ func isSubjectOf(n *compare.Node, f lint.Finding) bool {
 
 // add appends a finding to its entry. An entry of the base joins the result, without the findings that it had.
 func add(c *compare.Comparison, f Finding) {
-	e, n := f.Entry, f.Subject
+	e := f.Entry
+	n := f.Subject
 	if !slices.Contains(c.Result.Entries, e) {
-		e.Findings, e.Hidden, e.Failure = nil, nil, nil
+		e.Findings = nil
+		e.Hidden = nil
+		e.Failure = nil
 		c.Result.Entries = append(c.Result.Entries, e)
 	}
+
 	e.State = lint.Checked
 	f.Code = cmp.Or(f.FormerCode, f.Code)
 	if n != nil {
-		f.Object = finding.Object{APIVersion: n.GetAPIVersion(), Kind: n.GetKind(), Namespace: n.ID.Namespace, Name: n.ID.Name, Field: f.Object.Field}
+		f.Object = finding.Object{
+			APIVersion: n.GetAPIVersion(),
+			Kind:       n.GetKind(),
+			Namespace:  n.ID.Namespace,
+			Name:       n.ID.Name,
+			Field:      f.Object.Field,
+		}
 	}
+
 	switch {
 	case f.Rendered:
 		e.AddRendered(f.Fault)
@@ -221,7 +238,9 @@ func add(c *compare.Comparison, f Finding) {
 		f.Transition = true
 		e.AddAt(repo.Located{Position: f.At.Position, Fault: f.Fault.At(f.At.Origin)})
 	}
-	if n != nil && n.Release == nil && e.Object.GetKind() == n.GetKind() && e.Object.GetNamespace() == "" && n.ID.Namespace != "" {
+
+	if n != nil && n.Release == nil && e.Object.GetKind() == n.GetKind() && e.Object.GetNamespace() == "" &&
+		n.ID.Namespace != "" {
 		e.Resource.Namespace = n.ID.Namespace // Its Application puts it there.
 	}
 }

@@ -9,22 +9,26 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// correctedNamespace returns the condition under which nothing is lost with a Namespace that the base does not use, and that gets the
-// name which the base does use. It is empty for any other object.
+// correctedNamespace returns the condition under which nothing is lost with a Namespace that the
+// base does not use, and that gets the name which the base does use. It is empty for any other
+// object.
 func correctedNamespace(n *compare.Node) string {
 	if n.Kind != deploy.KindNamespace {
 		return ""
 	}
+
 	next := n.Successor()
 	if next == nil || isNamedBeside(n, n.ID.Name) || !isNamedBeside(n, next.ID.Name) {
 		return ""
 	}
+
 	right := references.NewName(next.ID.Name)
 	wrong := references.NewName(n.ID.Name)
 	isMisspelt := right.Misspells(wrong, 1) || right.Misspells(wrong, references.MaxEdits)
 	if !isMisspelt { // Another repository may fill a Namespace with a name of its own.
 		return ""
 	}
+
 	return "it is empty, as the files suggest"
 }
 

@@ -21,22 +21,26 @@ type nodePort struct {
 
 // nodePortsOf returns those of an object, which may be nil.
 func nodePortsOf(n *compare.Node) []nodePort {
-	if n == nil || n.Kind != "Service" || !slices.Contains([]string{"NodePort", "LoadBalancer"}, n.Text("spec", "type")) {
+	if n == nil || n.Kind != "Service" ||
+		!slices.Contains([]string{"NodePort", "LoadBalancer"}, n.Text("spec", "type")) {
 		return nil
 	}
 	if n.Role != deploy.Regular || n.Owner == nil || !n.MayBeApplied() {
 		return nil
 	}
+
 	paths := []values.Path{{"spec", "healthCheckNodePort"}}
 	for i := range values.MapsAt(n.Object, "spec", "ports") {
 		paths = append(paths, values.Path{"spec", "ports", strconv.Itoa(i), "nodePort"})
 	}
+
 	var out []nodePort
 	for _, path := range paths {
 		if number, _ := n.Value(path...).(int64); number > 0 {
 			out = append(out, nodePort{number, path})
 		}
 	}
+
 	return out
 }
 
@@ -61,17 +65,20 @@ func takenNodePorts(ctx context.Context, c *compare.Comparison) []Finding {
 				break
 			}
 		}
+
 		if len(nodePortsOf(n)) > 0 {
 			newcomers = append(newcomers, n)
 		}
 	}
+
 	return out
 }
 
 // portConflict has no Message if none of some objects, of either revision, stands in the way of a port.
 func portConflict(n *compare.Node, port nodePort, others []*compare.Node) (f finding.Fault, unless string) {
 	for _, holder := range others {
-		if !port.heldBy(holder) || holder.ID == n.ID || !together(cmp.Or(holder.Counterpart, holder), n) || !holder.Known() {
+		if !port.heldBy(holder) || holder.ID == n.ID || !together(cmp.Or(holder.Counterpart, holder), n) ||
+			!holder.Known() {
 			continue
 		}
 		f, unless = keepsPort(holder, n, port)
@@ -84,33 +91,43 @@ func portConflict(n *compare.Node, port nodePort, others []*compare.Node) (f fin
 		}
 		return f, unless
 	}
+
 	return finding.Fault{}, ""
 }
 
-// keepsPort says, as the end of a sentence, why a Service does not give a port to another one. It has no Message if it does.
+// keepsPort says, as the end of a sentence, why a Service does not give a port to another one. It
+// has no Message if it does.
 func keepsPort(holder, n *compare.Node, port nodePort) (f finding.Fault, unless string) {
 	next := holder.Counterpart
 	if !holder.Side.IsBase || port.heldBy(next) {
 		return finding.Fault{Message: ", which keeps it", Remedy: "correct it to a free port"}, ""
 	}
-	refused, d := compare.Refused{Node: n}, holder.Deletion()
+
+	refused := compare.Refused{Node: n}
+	d := holder.Deletion()
 	f.Remedy = "keep this Service for a later commit, after " + holder.String() + " has given up the port"
 	switch {
 	case d == nil && swapsPorts(n, next):
-		f.Message, f.Remedy = ", which in turn waits for a port of this one", "first deploy a commit that moves one of the two to a free port"
+		f.Message = ", which in turn waits for a port of this one"
+		f.Remedy = "first deploy a commit that moves one of the two to a free port"
 	case d != nil && refused.BlocksDeletion(d):
 		f.Message = ", which is deleted only after this one is applied"
 	case d == nil && next != nil && refused.Blocks(next) != nil:
 		f.Message = ", which is not updated while this one is refused"
 	case d != nil && d.Manual, d == nil && next == nil:
-		f.Message, unless = ", which is not pruned", "that is deleted by hand first"
+		f.Message = ", which is not pruned"
+		unless = "that is deleted by hand first"
 	}
+
 	return f, unless
 }
 
-// swapsPorts reports whether a Service of the new revision, which may be nil, asks for a port that another one still has.
+// swapsPorts reports whether a Service of the new revision, which may be nil, asks for a port that
+// another one still has.
 func swapsPorts(n, other *compare.Node) bool {
-	asks := slices.ContainsFunc(nodePortsOf(other), func(p nodePort) bool { return p.heldBy(n.Counterpart) && !p.heldBy(other.Counterpart) })
+	asks := slices.ContainsFunc(nodePortsOf(other), func(p nodePort) bool {
+		return p.heldBy(n.Counterpart) && !p.heldBy(other.Counterpart)
+	})
 	return asks && !n.Apply().RecreatesRefused && !other.Apply().RecreatesRefused
 }
 

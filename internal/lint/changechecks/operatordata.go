@@ -21,16 +21,20 @@ func droppedData(ctx context.Context, c *compare.Comparison) []Finding {
 		if n == nil {
 			continue
 		}
+
 		var before *unstructured.Unstructured
 		if ch.Before != nil {
 			before = ch.Before.Unstructured
 		}
 		if d, drops := hazard.Drops(before, n.Unstructured); drops && n.MayBeApplied() {
 			out = append(out, harm(n, causeAt(ctx, c, ch, d.Path), finding.Fault{
-				Code: finding.DataLoss, Message: n.String() + " tells its operator to delete " + d.What, Remedy: "revert " + d.Path.String() + " to keep it",
+				Code:    finding.DataLoss,
+				Message: n.String() + " tells its operator to delete " + d.What,
+				Remedy:  "revert " + d.Path.String() + " to keep it",
 			}, cmp.Or(d.Unless, doubt(c, n, ch.Fields))))
 		}
 	}
+
 	return out
 }
 
@@ -41,22 +45,28 @@ func scaledAway(ctx context.Context, c *compare.Comparison) []Finding {
 		if len(ch.Fields) == 0 || ch.After.Apply().CreateOnly || ch.Before.Deletion() != nil {
 			continue
 		}
-		n, path := ch.After, hazard.ScalesVolumesAway(ch.Before.Unstructured, ch.After.Unstructured)
+
+		n := ch.After
+		path := hazard.ScalesVolumesAway(ch.Before.Unstructured, ch.After.Unstructured)
 		if path == nil {
 			continue
 		}
+
 		unless := cmp.Or(retained(ch.Before), doubt(c, n, ch.Fields))
 		leftToDefault := n.Value("spec", "replicas") == nil && ch.Before.Value("spec", "replicas") != nil
 		if leftToDefault || compare.IgnoredDifferences(n)(*fieldAt(ch, path)) {
 			unless = "an autoscaler has taken over spec.replicas"
 		}
+
 		out = append(out, harm(n, causeAt(ctx, c, ch, path), finding.Fault{
-			Code: finding.DataLoss, Message: n.String() + " is scaled down and deletes the volumes of the removed pods",
+			Code:    finding.DataLoss,
+			Message: n.String() + " is scaled down and deletes the volumes of the removed pods",
 			Fixes: []finding.Fix{
 				{When: "to keep them", Do: "set spec.persistentVolumeClaimRetentionPolicy.whenScaled: Retain"},
 			},
 		}, unless))
 	}
+
 	return out
 }
 
@@ -69,17 +79,26 @@ func abandonedVolumes(ctx context.Context, c *compare.Comparison) []Finding {
 			continue
 		}
 		if n := ch.After; n != nil && !hazard.HasOperatorVolumes(n.Unstructured) {
-			f := finding.Fault{Code: finding.DataLoss, Message: n.String() + " starts without its data: it no longer asks for storage", Remedy: "keep its storage"}
+			f := finding.Fault{
+				Code:    finding.DataLoss,
+				Message: n.String() + " starts without its data: it no longer asks for storage",
+				Remedy:  "keep its storage",
+			}
 			out = append(out, harm(n, causeAt(ctx, c, ch, values.Path{"spec", "storage"}), f, dataNotNeeded))
 		}
 		if ch.After != nil || old.HoldsData() || old.Deletion() == nil {
 			continue
 		}
 		if n := old.Successor(); n != nil {
-			f := finding.Fault{Code: finding.DataLoss, Message: n.String() + " replaces " + old.String() + " and starts on empty volumes", Remedy: keepName}
+			f := finding.Fault{
+				Code:    finding.DataLoss,
+				Message: n.String() + " replaces " + old.String() + " and starts on empty volumes",
+				Remedy:  keepName,
+			}
 			out = append(out, harm(n, causeAt(ctx, c, &compare.Change{After: n}), f, dataNotNeeded))
 		}
 	}
+
 	return out
 }
 
@@ -90,21 +109,25 @@ func retained(n *compare.Node) string {
 	}
 	if name := n.Text("spec", "volumeName"); name != "" {
 		deletes := func(volume *compare.Node) bool { // Kubernetes cannot delete the files of most other volumes.
-			return together(volume, n) && volume.Text("spec", "persistentVolumeReclaimPolicy") == "Delete" && volume.Value("spec", "csi") != nil
+			return together(volume, n) && volume.Text("spec", "persistentVolumeReclaimPolicy") == "Delete" &&
+				volume.Value("spec", "csi") != nil
 		}
 		if slices.ContainsFunc(n.Side.Find("PersistentVolume", "", name), deletes) {
 			return ""
 		}
 		return "its PersistentVolume is retained"
 	}
+
 	var classes []*unstructured.Unstructured
 	for _, class := range n.Side.Nodes {
 		if class.Kind == kindStorageClass && together(class, n) {
 			classes = append(classes, class.Unstructured)
 		}
 	}
+
 	if hazard.RetainedByClass(n.Unstructured, classes) {
 		return "its PersistentVolume is retained, as its class says"
 	}
+
 	return ""
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// keepRoot returns the advice for an object of the base that goes with a root which prunes itself. A root that a setting keeps still
-// applies the commit, so the setting is offered only if that prunes neither the object nor anything that the root may need, such
-// as its source.
+// keepRoot returns the advice for an object of the base that goes with a root which prunes itself.
+// A root that a setting keeps still applies the commit, so the setting is offered only if that
+// prunes neither the object nor anything that the root may need, such as its source.
 func keepRoot(root, n *compare.Node) []finding.Fix {
 	keepManifest := finding.Fix{Do: "keep that resource among the manifests that it applies"}
 	step := root.OldSpec()
@@ -25,8 +25,9 @@ func keepRoot(root, n *compare.Node) []finding.Fix {
 	return []finding.Fix{keepManifest, procedure("", keepStep("first deploy", root.KeepSetting()))}
 }
 
-// syncOfHeir returns the further step for an object that another Application takes over from a deleted one. The deletion may
-// come last and take all other objects, which an automated sync does not create again for the same commit.
+// syncOfHeir returns the further step for an object that another Application takes over from a
+// deleted one. The deletion may come last and take all other objects, which an automated sync does
+// not create again for the same commit.
 func syncOfHeir(n *compare.Node, d *compare.Deletion) []finding.Step {
 	heir := n.Heir()
 	if heir == nil || d.Trigger != n.Owner || d.Trigger.Heir() != nil {
@@ -42,7 +43,8 @@ func syncOfHeir(n *compare.Node, d *compare.Deletion) []finding.Step {
 	}}
 }
 
-// letTakeOver returns the further step for a receiver that refuses an object as long as it has the mark of its old owner.
+// letTakeOver returns the further step for a receiver that refuses an object as long as it has the
+// mark of its old owner.
 func letTakeOver(receiver *compare.Node) []finding.Step {
 	const option = "FailOnSharedResource=true"
 	if !argocd.SyncOptions(receiver.Unstructured).Has(option) {

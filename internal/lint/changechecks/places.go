@@ -27,14 +27,16 @@ type placeChange struct {
 	written    []writtenReference
 	// addedServices have no old state.
 	addedServices []*compare.Change
-	// unchangedGaps are releases that are the same in both revisions and not rendered. They cannot take over a removed object.
+	// unchangedGaps are releases that are the same in both revisions and not rendered. They cannot
+	// take over a removed object.
 	unchangedGaps references.Gaps
 	// nodes are the objects of the new revision.
 	nodes         []*compare.Node
 	before, after *crosscheck.Cluster
 }
 
-// changedPlaces returns the places where an object is removed, is changed in a way that others may notice, or gets a reference.
+// changedPlaces returns the places where an object is removed, is changed in a way that others may
+// notice, or gets a reference.
 func changedPlaces(ctx context.Context, c *compare.Comparison) []*placeChange {
 	var out []*placeChange
 	places := map[compare.APIServer]*placeChange{}
@@ -46,9 +48,15 @@ func changedPlaces(ctx context.Context, c *compare.Comparison) []*placeChange {
 		return tables[n.Cluster()]
 	}
 	placeFor := func(n *compare.Node) *placeChange {
-		at, table := n.APIServer(), tableOf(n)
+		at := n.APIServer()
+		table := tableOf(n)
 		if places[at] == nil {
-			places[at] = &placeChange{table: table, changes: map[*unstructured.Unstructured]*compare.Change{}, lost: table.NewIndex(), namespaces: map[string]bool{}}
+			places[at] = &placeChange{
+				table:      table,
+				changes:    map[*unstructured.Unstructured]*compare.Change{},
+				lost:       table.NewIndex(),
+				namespaces: map[string]bool{},
+			}
 			out = append(out, places[at])
 		}
 		return places[at]
@@ -56,32 +64,41 @@ func changedPlaces(ctx context.Context, c *compare.Comparison) []*placeChange {
 	for _, ch := range c.Changes {
 		if needs := newNeeds(tableOf(cmp.Or(ch.After, ch.Before)), ch); len(needs) > 0 {
 			p := placeFor(ch.After)
-			p.written, p.namespaces[ch.After.ID.Namespace] = append(p.written, writtenReference{ch, needs}), true
+			p.written = append(p.written, writtenReference{ch, needs})
+			p.namespaces[ch.After.ID.Namespace] = true
 		}
 		if ch.Before == nil && ch.After.Kind == "Service" && ch.After.MayBeApplied() {
 			p := placeFor(ch.After)
-			p.addedServices, p.namespaces[ch.After.ID.Namespace] = append(p.addedServices, ch), true
+			p.addedServices = append(p.addedServices, ch)
+			p.namespaces[ch.After.ID.Namespace] = true
 		}
+
 		noticed := ch.After == nil || slices.ContainsFunc(ch.Fields, mayBeReferredTo)
 		if ch.Before == nil || !noticed || !ch.Before.MayBeApplied() {
 			continue
 		}
-		n, p := ch.Before, placeFor(ch.Before)
+
+		n := ch.Before
+		p := placeFor(ch.Before)
 		p.lost.Add(n.Unstructured, n.ID.Namespace)
 		p.left, p.changes[n.Unstructured], p.namespaces[n.ID.Namespace] = append(p.left, ch), ch, true
 		if ch.After != nil {
 			p.changes[ch.After.Unstructured] = ch
 		}
 	}
+
 	if len(places) > 0 {
 		addRevisions(ctx, c, places)
 	}
+
 	return out
 }
 
 // addRevisions gives each place its objects in both revisions.
 func addRevisions(ctx context.Context, c *compare.Comparison, places map[compare.APIServer]*placeChange) {
-	old, next, unrendered := nodesAt(c.Base, places), nodesAt(c.Head, places), map[compare.APIServer]references.Gaps{}
+	old := nodesAt(c.Base, places)
+	next := nodesAt(c.Head, places)
+	unrendered := map[compare.APIServer]references.Gaps{}
 	for _, r := range c.Head.Releases {
 		at := r.APIServer()
 		switch p := places[at]; {
@@ -96,6 +113,7 @@ func addRevisions(ctx context.Context, c *compare.Comparison, places map[compare
 			old[at], next[at] = append(old[at], skipped...), append(next[at], skipped...)
 		}
 	}
+
 	for at, p := range places {
 		p.nodes, p.before = next[at], p.cluster(old[at], nil)
 		p.after = p.cluster(next[at], unrendered[at])
@@ -103,14 +121,23 @@ func addRevisions(ctx context.Context, c *compare.Comparison, places map[compare
 }
 
 func gapOf(r *compare.ReleaseNode) *references.Gap {
-	return references.ReleaseGap(r.Resource.String(), r.Key.Namespace, []string{r.Key.Name, r.ChartName()}, r.Effective.Values())
+	return references.ReleaseGap(
+		r.Resource.String(),
+		r.Key.Namespace,
+		[]string{r.Key.Name, r.ChartName()},
+		r.Effective.Values(),
+	)
 }
 
 // mayBeReferredTo is false for what changes in most upgrades and means nothing to other objects.
 func mayBeReferredTo(f diff.Field) bool {
 	edited := f.Before != nil && f.After != nil
 	content := len(f.Path) > 0 && slices.Contains([]string{"data", "stringData", "binaryData"}, f.Path[0])
-	routine := content || slices.Contains([]string{"image", "helm.sh/chart", "chart", "app.kubernetes.io/version", "version", "tag"}, f.Key())
+	routine := content ||
+		slices.Contains(
+			[]string{"image", "helm.sh/chart", "chart", "app.kubernetes.io/version", "version", "tag"},
+			f.Key(),
+		)
 	return !edited || !routine
 }
 
@@ -125,14 +152,25 @@ func nodesAt(s *compare.Side, places map[compare.APIServer]*placeChange) map[com
 }
 
 func (p *placeChange) cluster(nodes []*compare.Node, gaps references.Gaps) *crosscheck.Cluster {
-	input := crosscheck.Input{Table: p.table, Complete: true, Gaps: gaps, Before: p.before, Objects: make([]crosscheck.Object, len(nodes))}
-	for i, n := range nodes {
-		input.Objects[i] = crosscheck.Object{Unstructured: n.Unstructured, Namespace: lint.NamespaceOf(n.Unstructured, "")}
+	input := crosscheck.Input{
+		Table:    p.table,
+		Complete: true,
+		Gaps:     gaps,
+		Before:   p.before,
+		Objects:  make([]crosscheck.Object, len(nodes)),
 	}
+	for i, n := range nodes {
+		input.Objects[i] = crosscheck.Object{
+			Unstructured: n.Unstructured,
+			Namespace:    lint.NamespaceOf(n.Unstructured, ""),
+		}
+	}
+
 	return crosscheck.New(input)
 }
 
-// loser returns the change that takes an object away, or nil if the base did not have it or the new revision still does.
+// loser returns the change that takes an object away, or nil if the base did not have it or the new
+// revision still does.
 func (p *placeChange) loser(id object.ID) *compare.Change {
 	if p.after.Has(id) {
 		return nil

@@ -18,13 +18,17 @@ func ratcheted(ctx context.Context, c *compare.Comparison, n *compare.Node, crds
 	if old == nil || !n.Entry.Refused() || n.Role != deploy.Regular || n.Apply().Recreates || old.Deletion() != nil {
 		return nil
 	}
-	if v, err := version.ParseGeneric(c.Head.Options.Cluster(n.Entry.Cluster).Capabilities.KubeVersion); err == nil && v.LessThan(version.MajorMinor(1, 30)) {
+
+	v, err := version.ParseGeneric(c.Head.Options.Cluster(n.Entry.Cluster).Capabilities.KubeVersion)
+	if err == nil && v.LessThan(version.MajorMinor(1, 30)) {
 		return nil
 	}
+
 	set := crds[0].schemaFor(n.GroupVersionKind().Version)
 	if set == nil {
 		return nil
 	}
+
 	faults := set.Check(ctx, n.Unstructured, old.Unstructured)
 	var out []Finding
 	for _, f := range c.NewFindings(n.Entry) {
@@ -35,16 +39,21 @@ func ratcheted(ctx context.Context, c *compare.Comparison, n *compare.Node, crds
 			if candidate := (field{n, pathOf(n, fault)}); sameCode && candidate.concerns(f) {
 				// Server-side apply reads an object by the types of its schema before anything is validated.
 				unreadable := n.Apply().ServerSide && !crds[0].allowsType(n, candidate.path)
-				if at, tolerated = candidate, fault.Severity == finding.Warning && !unreadable; !tolerated {
+				at = candidate
+				tolerated = fault.Severity == finding.Warning && !unreadable
+				if !tolerated {
 					break
 				}
 			}
 		}
+
 		if tolerated && f.Severity == finding.Error {
-			softened := f.Reported().Lower(finding.Because("the running cluster accepts it while the field stays as it is, but a new cluster fails"))
+			softened := f.Reported().
+				Lower(finding.Because("the running cluster accepts it while the field stays as it is, but a new cluster fails"))
 			out = append(out, Finding{Fault: softened, Entry: n.Entry, Covers: []field{at}})
 		}
 	}
+
 	return out
 }
 
@@ -65,6 +74,7 @@ func (crd appliedCRD) allowsType(n *compare.Node, path values.Path) bool {
 			schema = values.At(served, "schema", "openAPIV3Schema")
 		}
 	}
+
 	for _, key := range path {
 		parent := schema
 		for _, child := range []values.Path{{"additionalProperties"}, {"items"}, {"properties", key}} {
@@ -73,6 +83,7 @@ func (crd appliedCRD) allowsType(n *compare.Node, path values.Path) bool {
 			}
 		}
 	}
+
 	found, _ := values.LookupField(n.Object, path.String())
 	declared := values.StringAt(schema, "type")
 	switch found.(type) {
@@ -87,5 +98,6 @@ func (crd appliedCRD) allowsType(n *compare.Node, path values.Path) bool {
 	case map[string]any:
 		return declared == "" || declared == "object"
 	}
+
 	return true
 }

@@ -25,16 +25,20 @@ func upgradeRecreations(_ context.Context, c *compare.Comparison) []Finding {
 		if !r.Applier.RunsHelm() || !r.Resource.Reconciles() {
 			continue
 		}
-		recreated, at := recreatedByInstall, r.Resource.Whole
+
+		recreated := recreatedByInstall
+		at := r.Resource.Whole
 		switch reinstall := r.Counterpart.ReinstalledFor(); {
 		case r.Counterpart == nil:
 		case reinstall != "":
 			at = func() compare.Edit { return r.FieldEdit(reinstall) }
 		case r.Upgrade != nil || upgradedByEveryCommit(r):
-			recreated, at = recreatedByUpgrade, (&compare.Upgrade{Before: r.Counterpart, After: r}).Trigger
+			recreated = recreatedByUpgrade
+			at = (&compare.Upgrade{Before: r.Counterpart, After: r}).Trigger
 		default:
 			continue
 		}
+
 		for _, n := range r.Objects {
 			old := predecessor(n)
 			if old == nil {
@@ -45,6 +49,7 @@ func upgradeRecreations(_ context.Context, c *compare.Comparison) []Finding {
 			}
 		}
 	}
+
 	return out
 }
 
@@ -69,13 +74,18 @@ func recreatedByUpgrade(old, n *compare.Node) (recreation, bool) {
 		how := recreation{why: "its name differs in every upgrade", steps: []finding.Step{{Do: fixedName}}}
 		return how, old.DeleteBy(n.Owner).Prunes
 	}
+
 	how := recreation{
-		why: "it is a hook that Helm deletes in every upgrade, and this change starts one", annotation: h.Annotation,
-		steps: []finding.Step{{Do: "first remove its annotation " + helm.AnnotationHook + " in a commit of its own"}},
+		why:        "it is a hook that Helm deletes in every upgrade, and this change starts one",
+		annotation: h.Annotation,
+		steps: []finding.Step{
+			{Do: "first remove its annotation " + helm.AnnotationHook + " in a commit of its own"},
+		},
 	}
 	if before := old.Hook(); before.Annotation != "" && !before.OnInstall {
 		how.unless = firstUpgrade
 	}
+
 	return how, h.DeletedOnUpdate()
 }
 
@@ -104,15 +114,18 @@ func (how recreation) losses(c *compare.Comparison, old, n *compare.Node, at fun
 	if !n.Known() || old.Deletion() != nil {
 		return nil
 	}
+
 	lost := lostWith(old)
 	out := make([]Finding, len(lost))
 	for i, victim := range lost {
-		subject, why := n, how.why
+		subject := n
+		why := how.why
 		if victim != old {
 			subject, why = victim, "it goes with "+n.String()+", which is deleted because "+why
 		}
 		f := loss(victim, why).WithFix(procedure("", how.steps...))
 		out[i] = harm(subject, at(), f, cmp.Or(how.unless, retained(victim), doubt(c, n, nil))).covering(n)
 	}
+
 	return out
 }

@@ -28,11 +28,13 @@ type breakage struct {
 	cause *compare.Change
 	// blocks says that the user is certain to fail once the other object is deleted.
 	blocks bool
-	// renamed says that the reference gets another name with the change, so that it does not help if the old object stays.
+	// renamed says that the reference gets another name with the change, so that it does not help
+	// if the old object stays.
 	renamed bool
 }
 
-// brokenReferences moves what the change breaks in other objects to the changed line, with one finding for all who need a thing.
+// brokenReferences moves what the change breaks in other objects to the changed line, with one
+// finding for all who need a thing.
 func brokenReferences(ctx context.Context, c *compare.Comparison) []Finding {
 	type topic struct {
 		cause   *compare.Change
@@ -43,7 +45,13 @@ func brokenReferences(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	found := map[topic][]breakage{}
 	for _, p := range changedPlaces(ctx, c) {
-		out = slices.Concat(out, p.writtenReferences(ctx, c), p.retargetedInputs(ctx, c), p.retargetedPorts(ctx, c), p.blockedRollouts(ctx, c))
+		out = slices.Concat(
+			out,
+			p.writtenReferences(ctx, c),
+			p.retargetedInputs(ctx, c),
+			p.retargetedPorts(ctx, c),
+			p.blockedRollouts(ctx, c),
+		)
 		for _, n := range p.nodes {
 			for _, b := range slices.Concat(p.newProblems(n), p.lostInputs(n), p.lostDefinition(c, n), p.lostPods(n)) {
 				key := topic{b.cause, b.Code, b.Subject}
@@ -51,19 +59,26 @@ func brokenReferences(ctx context.Context, c *compare.Comparison) []Finding {
 					continue
 				}
 				if b.keptOnPurpose() {
-					out = append(out, Finding{Fault: finding.Fault{Code: b.Code}, Entry: n.Entry, Covers: []field{{n, b.Path}}})
+					out = append(out, Finding{
+						Fault:  finding.Fault{Code: b.Code},
+						Entry:  n.Entry,
+						Covers: []field{{n, b.Path}},
+					})
 					continue
 				}
 				if found[key] == nil {
 					topics = append(topics, key)
 				}
+
 				found[key] = append(found[key], b)
 			}
 		}
 	}
+
 	for _, key := range topics {
 		out = append(out, breakages(ctx, c, found[key]))
 	}
+
 	return out
 }
 
@@ -71,7 +86,8 @@ func brokenReferences(ctx context.Context, c *compare.Comparison) []Finding {
 func (p *placeChange) newProblems(n *compare.Node) []breakage {
 	var out []breakage
 	for _, problem := range p.after.Check(n.Unstructured) {
-		cause, renamed := p.changes[problem.Other], false
+		cause := p.changes[problem.Other]
+		renamed := false
 		switch {
 		case problem.Missing.Name != "":
 			cause, renamed = p.loserOf(n, p.needs, problem.Missing)
@@ -82,6 +98,7 @@ func (p *placeChange) newProblems(n *compare.Node) []breakage {
 		}):
 			continue
 		}
+
 		if problem.Code == finding.SelectorUnmatched && n.Kind == "Service" && len(p.lostPods(n)) > 0 {
 			continue
 		}
@@ -89,6 +106,7 @@ func (p *placeChange) newProblems(n *compare.Node) []breakage {
 			out = append(out, breakage{Problem: problem, user: n, cause: cause, renamed: renamed})
 		}
 	}
+
 	return out
 }
 
@@ -99,6 +117,7 @@ func (p *placeChange) lostPods(n *compare.Node) []breakage {
 		!reflect.DeepEqual(n.Value("spec", "selector"), n.Counterpart.Value("spec", "selector")) {
 		return nil
 	}
+
 	selects := func(other *compare.Node) bool {
 		if other == nil || other.ID.Namespace != n.ID.Namespace {
 			return false
@@ -110,14 +129,23 @@ func (p *placeChange) lostPods(n *compare.Node) []breakage {
 	if i < 0 || slices.ContainsFunc(p.nodes, selects) {
 		return nil
 	}
-	return []breakage{{user: n, cause: p.left[i], Problem: crosscheck.Problem{
-		Code: finding.SelectorUnmatched, Path: values.Path{"spec", "selector"}, Subject: "pods",
-		Rule: "selects no other pod, so the Service has no endpoints", Remedy: "keep the labels of the pods",
-		Fixes: []finding.Fix{{Do: "change or remove the Service too"}},
-	}}}
+
+	return []breakage{{
+		user:  n,
+		cause: p.left[i],
+		Problem: crosscheck.Problem{
+			Code:    finding.SelectorUnmatched,
+			Path:    values.Path{"spec", "selector"},
+			Subject: "pods",
+			Rule:    "selects no other pod, so the Service has no endpoints",
+			Remedy:  "keep the labels of the pods",
+			Fixes:   []finding.Fix{{Do: "change or remove the Service too"}},
+		},
+	}}
 }
 
-// keptOnPurpose reports whether a removed object is marked to stay in the cluster, as one is that is managed elsewhere from now on.
+// keptOnPurpose reports whether a removed object is marked to stay in the cluster, as one is that
+// is managed elsewhere from now on.
 func (b breakage) keptOnPurpose() bool {
 	n := b.cause.Before
 	if b.cause.After != nil || b.renamed || n.Deletion() != nil {
@@ -129,7 +157,8 @@ func (b breakage) keptOnPurpose() bool {
 
 // reportedAtItsValue reports whether one release holds both objects, and has a finding of the problem.
 func (b breakage) reportedAtItsValue(c *compare.Comparison) bool {
-	own := b.cause.Before.Release != nil && b.user.Release != nil && b.cause.Before.Release.Counterpart == b.user.Release
+	own := b.cause.Before.Release != nil && b.user.Release != nil &&
+		b.cause.Before.Release.Counterpart == b.user.Release
 	return own && slices.ContainsFunc(c.NewFindings(b.user.Entry), func(f lint.Finding) bool {
 		return f.Code == b.Code && field{b.user, b.Path}.concerns(f)
 	})
@@ -137,8 +166,14 @@ func (b breakage) reportedAtItsValue(c *compare.Comparison) bool {
 
 // breakages returns one finding for those with one cause and subject.
 func breakages(ctx context.Context, c *compare.Comparison, all []breakage) Finding {
-	b, n := all[0], all[0].cause.Before
-	f := finding.Fault{Severity: finding.Warning, Code: b.Code, Object: finding.Object{Field: b.Subject}, Remedy: b.Remedy}
+	b := all[0]
+	n := all[0].cause.Before
+	f := finding.Fault{
+		Severity: finding.Warning,
+		Code:     b.Code,
+		Object:   finding.Object{Field: b.Subject},
+		Remedy:   b.Remedy,
+	}
 	f = f.WithFix(b.Fixes...)
 	var at compare.Edit
 	var lead, unless string
@@ -156,14 +191,18 @@ func breakages(ctx context.Context, c *compare.Comparison, all []breakage) Findi
 			f.Severity, unless = finding.Error, cmp.Or(unless, unknownAddition(c, b.user))
 		}
 	}
+
 	f.Message = fmt.Sprintf("%s breaks %s, whose %s %s", lead, b.userWithOrigin(), b.Path, b.Rule)
-	if b.Effect != "" && n.Deletion() != nil && b.cause.After == nil && b.Missing.Kind == n.ID.Kind && b.Missing.Name == n.ID.Name {
+	if b.Effect != "" && n.Deletion() != nil && b.cause.After == nil && b.Missing.Kind == n.ID.Kind &&
+		b.Missing.Name == n.ID.Name {
 		f.Message = fmt.Sprintf("this change deletes %s, but %s still uses it, so %s", n, b.userWithOrigin(), b.Effect)
 		if f.RemedyText() == "" {
 			f = f.Advise("keep it").Advise(fmt.Sprintf("also change %s of the %s", b.Path, b.user.ID.Kind))
 		}
 	}
-	if others := slices.CompactFunc(slices.Clone(all), func(a, b breakage) bool { return a.user == b.user })[1:]; len(others) > 0 {
+
+	others := slices.CompactFunc(slices.Clone(all), func(a, b breakage) bool { return a.user == b.user })[1:]
+	if len(others) > 0 {
 		names := make([]string, len(others))
 		for i, other := range others {
 			names[i] = other.userWithOrigin()
@@ -175,10 +214,12 @@ func breakages(ctx context.Context, c *compare.Comparison, all []breakage) Findi
 	} else if b.Suggestion != "" {
 		f.Remedy = "change the reference too: " + f.Remedy
 	}
+
 	out := harm(cmp.Or(b.cause.After, n), c.AtReplacement(at), f, unless)
 	for _, b := range all {
 		out.Covers = append(out.Covers, field{b.user, b.Path})
 	}
+
 	return out
 }
 
@@ -211,16 +252,22 @@ func (b breakage) difference() *diff.Field {
 			wanted = append(wanted, fmt.Sprint(text))
 		}
 	}
-	fields := compare.Prefer(compare.Prefer(b.cause.Fields, mayBeReferredTo), func(f diff.Field) bool { return f.Before != nil })
+
+	fields := compare.Prefer(compare.Prefer(b.cause.Fields, mayBeReferredTo), func(f diff.Field) bool {
+		return f.Before != nil
+	})
 	if b.Code == finding.SelectorUnmatched {
 		fields = compare.Prefer(fields, func(f diff.Field) bool { return strings.Contains(f.Name, "metadata.labels") })
 		fields = compare.Prefer(fields, func(f diff.Field) bool { return strings.Contains(f.Name, "template") })
 	}
+
 	exact := func(f diff.Field) bool {
 		return slices.Contains(wanted, f.Key()) || slices.Contains(wanted, fmt.Sprint(f.Before))
 	}
 	fields = compare.Prefer(fields, func(f diff.Field) bool {
-		return exact(f) || slices.ContainsFunc(wanted, func(text string) bool { return strings.Contains(fmt.Sprint(f.Before), text) })
+		return exact(f) || slices.ContainsFunc(wanted, func(text string) bool {
+			return strings.Contains(fmt.Sprint(f.Before), text)
+		})
 	})
 	return &compare.Prefer(fields, exact)[0]
 }

@@ -12,10 +12,13 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// remediations returns the data that Flux deletes when it uninstalls a release after a failed upgrade. A render that fails
-// leaves no failed release behind, so Flux remediates only what the API server refuses.
+// remediations returns the data that Flux deletes when it uninstalls a release after a failed
+// upgrade. A render that fails leaves no failed release behind, so Flux remediates only what the
+// API server refuses.
 func remediations(ctx context.Context, c *compare.Comparison) []Finding {
-	predicted := sync.OnceValue(func() []Finding { return slices.Concat(upgradeFaults(ctx, c), updates(ctx, c), forcedUpgrades(ctx, c)) })
+	predicted := sync.OnceValue(func() []Finding {
+		return slices.Concat(upgradeFaults(ctx, c), updates(ctx, c), forcedUpgrades(ctx, c))
+	})
 	var out []Finding
 	for _, r := range c.Head.Releases {
 		if !uninstallsAfterFailure(r) {
@@ -31,6 +34,7 @@ func remediations(ctx context.Context, c *compare.Comparison) []Finding {
 		}
 		out = append(out, uninstall(c, r, compare.EditAt(failure.Position, false), unless)...)
 	}
+
 	return out
 }
 
@@ -49,24 +53,30 @@ func upgradeFailure(r *compare.ReleaseNode, all []lint.Finding, predicted []Find
 		}
 		all = append(all, lint.Finding{Position: f.At.Position, Fault: f.Fault})
 	}
+
 	all = slices.DeleteFunc(all, func(f lint.Finding) bool { return !failsUpgrade(r, f) })
 	if len(all) == 0 {
 		return lint.Finding{}, false
 	}
+
 	all = compare.Prefer(all, func(f lint.Finding) bool { return !dependsOnInstallMethod(r, f) })
 	return slices.MinFunc(all, func(a, b lint.Finding) int { return cmp.Compare(a.Severity, b.Severity) }), true
 }
 
 // failsUpgrade is false for the crds folder, which is applied before the upgrade starts.
 func failsUpgrade(r *compare.ReleaseNode, f lint.Finding) bool {
-	invalid := f.Code == finding.ObjectInvalid && (f.Severity == finding.Error || dependsOnInstallMethod(r, f)) && !onlyAtInstall(r, f)
+	invalid := f.Code == finding.ObjectInvalid && (f.Severity == finding.Error || dependsOnInstallMethod(r, f)) &&
+		!onlyAtInstall(r, f)
 	refused := invalid || f.Code == finding.UpdateRefused
-	return refused && !slices.ContainsFunc(r.Objects, func(n *compare.Node) bool { return n.Role == deploy.CRDFolder && isSubjectOf(n, f) })
+	return refused && !slices.ContainsFunc(r.Objects, func(n *compare.Node) bool {
+		return n.Role == deploy.CRDFolder && isSubjectOf(n, f)
+	})
 }
 
 // curedByReinstall reports whether Flux gets around a refused update.
 func curedByReinstall(r *compare.ReleaseNode, f lint.Finding) bool {
-	return f.Code == finding.UpdateRefused && uninstallsAfterFailure(r) && failsUpgrade(r, f) && r.Resource.HelmRelease().ReinstallsAfterFailure()
+	return f.Code == finding.UpdateRefused && uninstallsAfterFailure(r) && failsUpgrade(r, f) &&
+		r.Resource.HelmRelease().ReinstallsAfterFailure()
 }
 
 // uninstall goes by the annotations of the new revision, because Helm uninstalls the manifest of the failed release.
@@ -84,5 +94,6 @@ func uninstall(c *compare.Comparison, r *compare.ReleaseNode, at compare.Edit, u
 			out = append(out, harm(victim, at, f, cmp.Or(unless, retained(victim), doubt(c, n, nil))).covering(n))
 		}
 	}
+
 	return out
 }

@@ -17,7 +17,10 @@ import (
 type ChangeChecker interface {
 	lint.Checker
 	// CheckChange returns the faults of a change, each at a resource of either revision.
-	CheckChange(ctx context.Context, change compare.ResourceChange) (map[*unstructured.Unstructured][]finding.Fault, error)
+	CheckChange(
+		ctx context.Context,
+		change compare.ResourceChange,
+	) (map[*unstructured.Unstructured][]finding.Fault, error)
 }
 
 // resourceChanges asks each ChangeChecker about its resources.
@@ -28,7 +31,9 @@ func resourceChanges(ctx context.Context, c *compare.Comparison) []Finding {
 		if !ok {
 			continue
 		}
-		kinds, resources := checker.Kinds(), map[compare.APIServer][]*compare.Node{}
+
+		kinds := checker.Kinds()
+		resources := map[compare.APIServer][]*compare.Node{}
 		var order []compare.APIServer
 		for _, n := range slices.Concat(c.Base.Nodes, c.Head.Nodes) {
 			if n.Role != deploy.Regular || !n.Known() || !slices.Contains(kinds, n.GroupVersionKind()) {
@@ -40,17 +45,25 @@ func resourceChanges(ctx context.Context, c *compare.Comparison) []Finding {
 			}
 			resources[at] = append(resources[at], n)
 		}
+
 		for _, at := range order {
 			out = append(out, resourceChange(ctx, c, checker, resources[at])...)
 		}
 	}
+
 	return out
 }
 
-func resourceChange(ctx context.Context, c *compare.Comparison, checker ChangeChecker, nodes []*compare.Node) (out []Finding) {
+func resourceChange(
+	ctx context.Context,
+	c *compare.Comparison,
+	checker ChangeChecker,
+	nodes []*compare.Node,
+) (out []Finding) {
 	change := compare.ResourceChange{
 		Updates: map[*unstructured.Unstructured]*unstructured.Unstructured{},
-		Deleted: map[*unstructured.Unstructured]bool{}, Forced: map[*unstructured.Unstructured]bool{},
+		Deleted: map[*unstructured.Unstructured]bool{},
+		Forced:  map[*unstructured.Unstructured]bool{},
 	}
 	for _, n := range nodes {
 		if n.Side == c.Head {
@@ -58,22 +71,26 @@ func resourceChange(ctx context.Context, c *compare.Comparison, checker ChangeCh
 			continue
 		}
 		change.Before = append(change.Before, n.Unstructured)
-		if change.Deleted[n.Unstructured] = n.Deletion() != nil; change.Deleted[n.Unstructured] || n.Counterpart == nil {
+		change.Deleted[n.Unstructured] = n.Deletion() != nil
+		if change.Deleted[n.Unstructured] || n.Counterpart == nil {
 			continue
 		}
 		if apply := n.Counterpart.Apply(); !apply.CreateOnly && len(compare.ChangeOf(n.Counterpart).Fields) > 0 {
 			change.Updates[n.Unstructured], change.Forced[n.Unstructured] = n.Counterpart.Unstructured, apply.RecreatesRefused
 		}
 	}
+
 	found, err := checker.CheckChange(ctx, change)
 	if err != nil {
 		out = append(out, Finding{Entry: nodes[len(nodes)-1].Entry, Failure: err})
 	}
+
 	for _, n := range nodes {
 		for _, f := range found[n.Unstructured] {
 			out = append(out, resourceFault(ctx, c, n, f))
 		}
 	}
+
 	return out
 }
 
@@ -83,11 +100,16 @@ func resourceFault(ctx context.Context, c *compare.Comparison, n *compare.Node, 
 			at, _ := explain(ctx, c, n, d)
 			return harm(n, at, f, d.Unless)
 		}
-		n, f.Message = n.Counterpart, "the force setting deletes the resource and creates it again; "+f.Message
+		n = n.Counterpart
+		f.Message = "the force setting deletes the resource and creates it again; " + f.Message
 	}
 	if n.Release != nil {
 		f.Object.Field = f.Field
 		return harm(n, c.Causes(ctx, compare.ChangeOf(n), nil)[0], f, "").covering(n)
 	}
-	return atEdit(n.Entry, compare.Edit{Position: n.Entry.Locate(f), Origin: values.Origin{Field: f.Field}}, f).covering(n)
+
+	return atEdit(n.Entry, compare.Edit{
+		Position: n.Entry.Locate(f),
+		Origin:   values.Origin{Field: f.Field},
+	}, f).covering(n)
 }

@@ -13,13 +13,15 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// blockedRollouts reports the workloads that the change gives a claim for one node, where the files do not say what storage that is.
+// blockedRollouts reports the workloads that the change gives a claim for one node, where the files
+// do not say what storage that is.
 func (p *placeChange) blockedRollouts(ctx context.Context, c *compare.Comparison) []Finding {
 	isBlocked := func(problem crosscheck.Problem) bool { return problem.Code == finding.RolloutBlocked }
 	changes := slices.Clone(p.left)
 	for _, written := range p.written {
 		changes = append(changes, written.Change)
 	}
+
 	var out []Finding
 	seen := map[*compare.Change]bool{}
 	for _, ch := range changes {
@@ -37,14 +39,17 @@ func (p *placeChange) blockedRollouts(ctx context.Context, c *compare.Comparison
 			}
 		}
 	}
+
 	return out
 }
 
-// getsLocalDefault reports whether a claim names no class, in a cluster whose other claims name only local ones, as those of k3s do.
+// getsLocalDefault reports whether a claim names no class, in a cluster whose other claims name
+// only local ones, as those of k3s do.
 func getsLocalDefault(claim *unstructured.Unstructured, user *compare.Node) bool {
 	if values.StringAt(claim.Object, "spec", "storageClassName") != "" {
 		return false
 	}
+
 	found := false
 	for _, n := range user.Side.Nodes {
 		if n.Kind != kindClaim || !together(n, user) {
@@ -57,5 +62,6 @@ func getsLocalDefault(claim *unstructured.Unstructured, user *compare.Node) bool
 			return false
 		}
 	}
+
 	return found
 }

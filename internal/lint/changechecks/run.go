@@ -9,11 +9,17 @@ import (
 )
 
 // Run compares two revisions. The result of the comparison has only what the change introduces.
-func Run(ctx context.Context, base, head compare.Revision, history History, charts compare.ChartHistory) (*compare.Comparison, error) {
+func Run(
+	ctx context.Context,
+	base, head compare.Revision,
+	history History,
+	charts compare.ChartHistory,
+) (*compare.Comparison, error) {
 	c, err := compare.Run(ctx, base, head)
 	if err != nil {
 		return nil, err
 	}
+
 	repaired := slices.DeleteFunc(c.Gaps(), func(g compare.Gap) bool { return !g.Repaired() })
 	withoutNamespace := c.NamespaceGaps()
 	runWithPending(ctx, c)
@@ -24,6 +30,7 @@ func Run(ctx context.Context, base, head compare.Revision, history History, char
 	if err := compareWithHistory(ctx, c, head, slices.Concat(repaired, withoutNamespace), history); err != nil {
 		return nil, err
 	}
+
 	noteNeverApplied(c, withoutNamespace)
 	lint.Guard(c.Result.Entries, func() { reportHidden(c) })
 	return c, compare.Interrupted(ctx)

@@ -40,7 +40,9 @@ func definitionsOf(s *compare.Side) definitions {
 
 // of returns the CRDs of a resource on its API server. There are several if more than one chart ships it.
 func (d definitions) of(n *compare.Node) []appliedCRD {
-	beside := slices.DeleteFunc(slices.Clone(d[n.ID.GroupKind]), func(crd appliedCRD) bool { return !crd.node.Beside(n) })
+	beside := slices.DeleteFunc(slices.Clone(d[n.ID.GroupKind]), func(crd appliedCRD) bool {
+		return !crd.node.Beside(n)
+	})
 	return compare.Prefer(beside, func(crd appliedCRD) bool { return crd.node.Cluster() == n.Cluster() })
 }
 
@@ -57,7 +59,8 @@ func (crd appliedCRD) schemaFor(name string) *definition.Set {
 // runningCRDs judges custom resources by what the running cluster has: the CRDs of the base, and the stored resources.
 func runningCRDs(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
-	before, after := definitionsOf(c.Base), definitionsOf(c.Head)
+	before := definitionsOf(c.Base)
+	after := definitionsOf(c.Head)
 	// An owner has one finding for all its resources of a kind.
 	type user struct {
 		owner *compare.Node
@@ -69,10 +72,12 @@ func runningCRDs(ctx context.Context, c *compare.Comparison) []Finding {
 		if len(crds) == 0 || !together(crds[0].node, n) || !n.Known() || !n.MayBeApplied() {
 			continue
 		}
+
 		out = append(out, unconvertible(ctx, c, n, crds)...)
 		if slices.ContainsFunc(crds, func(crd appliedCRD) bool { return !crd.node.SpecChanged() }) {
 			continue
 		}
+
 		out = append(out, ratcheted(ctx, c, n, crds)...)
 		f, found := lateCRD(ctx, c, n, before.of(n), crds)
 		if i, seen := reported[user{n.Owner, n.Kind}]; found && seen {
@@ -81,6 +86,7 @@ func runningCRDs(ctx context.Context, c *compare.Comparison) []Finding {
 			reported[user{n.Owner, n.Kind}], out = len(out), append(out, f)
 		}
 	}
+
 	return out
 }
 
@@ -89,26 +95,34 @@ func lateCRD(ctx context.Context, c *compare.Comparison, n *compare.Node, runnin
 	if n.Unchanged() || n.Owner == nil || !runsAlready(n) {
 		return Finding{}, false
 	}
+
 	arrives := func(crd appliedCRD) bool { return compare.Refused{Node: n, UnknownKind: true}.Blocks(crd.node) == nil }
 	if slices.ContainsFunc(next, arrives) { // Even after the earliest refusal. This saves compiling the schemas.
 		return Finding{}, false
 	}
+
 	path, problem := refusedByRunning(ctx, n, running, next)
 	if problem == "" || (len(running) == 0 && servedFromElsewhere(c, n)) {
 		return Finding{}, false
 	}
+
 	var held *compare.Node
 	for _, crd := range next {
-		if held = (compare.Refused{Node: n, UnknownKind: len(path) == 1}).Blocks(crd.node); held == nil {
+		held = (compare.Refused{Node: n, UnknownKind: len(path) == 1}).Blocks(crd.node)
+		if held == nil {
 			return Finding{}, false
 		}
 	}
-	ch, unless := compare.ChangeOf(n), ""
+
+	ch := compare.ChangeOf(n)
+	unless := ""
 	if len(running) == 0 {
 		unless = unrenderedProvider(c, n)
 	}
+
 	f := harm(n, causeAt(ctx, c, ch, path), finding.Fault{
-		Code: finding.AppliedTooLate, Object: finding.Object{Field: path.String()},
+		Code:    finding.AppliedTooLate,
+		Object:  finding.Object{Field: path.String()},
 		Message: fmt.Sprintf("%s needs the CRD that this change brings: %s", n, problem),
 		Notes:   []string{fmt.Sprintf("%s therefore fails, and %s is never applied", n.Owner, held)},
 		Remedy:  "commit the change to " + held.String() + " first, and the rest once that is applied",
@@ -120,22 +134,30 @@ func lateCRD(ctx context.Context, c *compare.Comparison, n *compare.Node, runnin
 			f.Fault = f.Advise("first upgrade to a version of the chart that changes only the CRD")
 		}
 	}
+
 	f.Covers = []field{{n, values.Path{"kind"}}}
 	return f, true
 }
 
 // runsAlready is false for an object of a new cluster, which another tool may bootstrap.
 func runsAlready(n *compare.Node) bool {
-	return slices.ContainsFunc(slices.Collect(n.Owner.Chain()), func(owner *compare.Node) bool { return owner.Counterpart != nil })
+	return slices.ContainsFunc(slices.Collect(n.Owner.Chain()), func(owner *compare.Node) bool {
+		return owner.Counterpart != nil
+	})
 }
 
-// refusedByRunning returns why all running CRDs refuse a resource that a new one accepts. The path is kind or apiVersion if they do not
-// serve it at all.
-func refusedByRunning(ctx context.Context, n *compare.Node, running, next []appliedCRD) (path values.Path, problem string) {
+// refusedByRunning returns why all running CRDs refuse a resource that a new one accepts. The path
+// is kind or apiVersion if they do not serve it at all.
+func refusedByRunning(
+	ctx context.Context,
+	n *compare.Node,
+	running, next []appliedCRD,
+) (path values.Path, problem string) {
 	name := n.GroupVersionKind().Version
 	if !slices.ContainsFunc(next, func(crd appliedCRD) bool { return crd.schemaFor(name) != nil }) {
 		return nil, ""
 	}
+
 	path, problem = values.Path{"kind"}, "the running cluster does not have the kind "+string(n.Kind)
 	for _, crd := range running {
 		if _, served := crd.Version(name); !served {
@@ -151,6 +173,7 @@ func refusedByRunning(ctx context.Context, n *compare.Node, running, next []appl
 		}
 		path, problem = values.PathOf(n.Object, cured[0].Field), "the running CRD refuses "+cmp.Or(cured[0].Field, "it")
 	}
+
 	return path, problem
 }
 
@@ -159,10 +182,12 @@ func schemaErrors(ctx context.Context, n *compare.Node, set *definition.Set) []f
 	if set == nil {
 		return nil
 	}
+
 	var stored *unstructured.Unstructured
 	if n.Counterpart != nil {
 		stored = n.Counterpart.Unstructured
 	}
+
 	out := slices.DeleteFunc(set.Check(ctx, n.Unstructured, stored), func(f finding.Fault) bool {
 		value, _ := values.LookupField(n.Object, f.Field)
 		return f.Severity != finding.Error || n.Placeholder(value)
@@ -170,10 +195,12 @@ func schemaErrors(ctx context.Context, n *compare.Node, set *definition.Set) []f
 	if n.Apply().OnlyServerSide { // Otherwise the API server drops them.
 		out = append(out, set.Unknown(n.Unstructured)...)
 	}
+
 	return out
 }
 
-// servedFromElsewhere reports whether the running cluster has the kind of a resource, although the base applies no CRD for it.
+// servedFromElsewhere reports whether the running cluster has the kind of a resource, although the
+// base applies no CRD for it.
 func servedFromElsewhere(c *compare.Comparison, n *compare.Node) bool {
 	target := c.Base.Options.Cluster(n.Entry.Cluster)
 	declared := slices.Contains(target.Capabilities.APIVersions, n.GetAPIVersion()) ||
@@ -181,7 +208,9 @@ func servedFromElsewhere(c *compare.Comparison, n *compare.Node) bool {
 	if declared || len(definition.NewCatalog(c.Base.CRDs...).Lookup(n.ID.GroupKind)) > 0 {
 		return true
 	}
-	return slices.ContainsFunc(c.Base.Nodes, func(old *compare.Node) bool { return old.Kind == n.Kind && old.Beside(n) })
+	return slices.ContainsFunc(c.Base.Nodes, func(old *compare.Node) bool {
+		return old.Kind == n.Kind && old.Beside(n)
+	})
 }
 
 // unrenderedProvider returns a condition if the base has a part that is not known, and so may bring a CRD.
@@ -197,8 +226,9 @@ func unrenderedProvider(c *compare.Comparison, n *compare.Node) string {
 	return ""
 }
 
-// unconvertible returns the refusal of a resource that moves to another version and gets a field that the old version does not have.
-// Server-side apply converts it to the version that was applied last, which without a webhook only renames it.
+// unconvertible returns the refusal of a resource that moves to another version and gets a field
+// that the old version does not have. Server-side apply converts it to the version that was applied
+// last, which without a webhook only renames it.
 func unconvertible(ctx context.Context, c *compare.Comparison, n *compare.Node, crds []appliedCRD) []Finding {
 	old := n.Counterpart
 	if old == nil || old.GetAPIVersion() == n.GetAPIVersion() || old.Deletion() != nil {
@@ -207,22 +237,35 @@ func unconvertible(ctx context.Context, c *compare.Comparison, n *compare.Node, 
 	if apply := n.Apply(); !apply.OnlyServerSide || !old.Apply().OnlyServerSide || apply.CreateOnly {
 		return nil
 	}
-	renamed, from := n.DeepCopy(), old.GroupVersionKind().Version
+
+	renamed := n.DeepCopy()
+	from := old.GroupVersionKind().Version
 	renamed.SetAPIVersion(old.GetAPIVersion())
 	var unknown []finding.Fault
 	for _, crd := range crds {
-		previous, current := crd.schemaFor(from), crd.schemaFor(n.GroupVersionKind().Version)
-		if previous == nil || current == nil || crd.node.Text("spec", "conversion", "strategy") == "Webhook" || len(current.Unknown(n.Unstructured)) > 0 {
+		previous := crd.schemaFor(from)
+		current := crd.schemaFor(n.GroupVersionKind().Version)
+		if previous == nil || current == nil || crd.node.Text("spec", "conversion", "strategy") == "Webhook" ||
+			len(current.Unknown(n.Unstructured)) > 0 {
 			return nil
 		}
-		if unknown = previous.Unknown(renamed); len(unknown) == 0 {
+		unknown = previous.Unknown(renamed)
+		if len(unknown) == 0 {
 			return nil
 		}
 	}
-	ch, name := compare.ChangeOf(n), unknown[0].Field
+
+	ch := compare.ChangeOf(n)
+	name := unknown[0].Field
 	return []Finding{harm(n, causeAt(ctx, c, ch, values.PathOf(n.Object, name)), finding.Fault{
-		Code: finding.UpdateRefused, Object: finding.Object{Field: name},
-		Message: fmt.Sprintf("%s cannot be updated: server-side apply converts it to %s, in which it was last applied, and that version has no field %s", n, from, name),
-		Remedy:  "keep " + name + " for a later commit, after the new apiVersion is applied",
+		Code:   finding.UpdateRefused,
+		Object: finding.Object{Field: name},
+		Message: fmt.Sprintf(
+			"%s cannot be updated: server-side apply converts it to %s, in which it was last applied, and that version has no field %s",
+			n,
+			from,
+			name,
+		),
+		Remedy: "keep " + name + " for a later commit, after the new apiVersion is applied",
 	}, doubt(c, n, ch.Fields))}
 }

@@ -18,6 +18,7 @@ func narrowedSelectors(_ context.Context, c *compare.Comparison) []Finding {
 		if set.Kind != argocd.KindApplicationSet || set.Counterpart == nil {
 			continue
 		}
+
 		narrowed := applicationset.Narrowed(set.Object, set.Counterpart.Object)
 		if narrowed == "" || set.Expansion().UnknownClusters() == 0 {
 			continue
@@ -25,18 +26,24 @@ func narrowedSelectors(_ context.Context, c *compare.Comparison) []Finding {
 		if applications := set.Children(); len(applications) > 0 && !applications[0].DeleteBy(set.Counterpart).Prunes {
 			continue
 		}
+
 		f := finding.Fault{
-			Severity: finding.Warning, Code: finding.NotCompared,
-			Message: "the set may select fewer clusters, which are not known, and Argo CD deletes the Application of each cluster that drops out",
-			Remedy:  gitops.RemedyListClusters,
+			Severity: finding.Warning,
+			Code:     finding.NotCompared,
+			Message:  "the set may select fewer clusters, which are not known, and Argo CD deletes the Application of each cluster that drops out",
+			Remedy:   gitops.RemedyListClusters,
 		}
 		if lost := lostWith(set); len(lost) > 0 {
-			f.Code, f.Message = finding.DataLoss, f.Message+", with "+lost[0].String()+" and "+hazard.Data(lost[0].Unstructured)
+			f.Code, f.Message = finding.DataLoss, f.Message+", with "+lost[0].String()+" and "+hazard.Data(
+				lost[0].Unstructured,
+			)
 		}
+
 		e := set.Counterpart.OwnEntry()
 		at := compare.EditAt(e.Locate(finding.Fault{Field: narrowed}), false)
 		at.Origin.Field = narrowed
 		out = append(out, atEdit(e, at, f))
 	}
+
 	return out
 }

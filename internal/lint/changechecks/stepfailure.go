@@ -13,11 +13,13 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// failsBeforePruning reports whether a resource of a step stops before it prunes. Flux applies nothing if it cannot apply everything.
+// failsBeforePruning reports whether a resource of a step stops before it prunes. Flux applies
+// nothing if it cannot apply everything.
 func failsBeforePruning(ctx context.Context, n *compare.Node) bool {
 	if r := n.OnlyRelease(); r != nil && r.Upgrade != nil && r.Upgrade.Err != nil {
 		return true
 	}
+
 	for _, e := range n.Checks {
 		notRendered := e.Release != nil && e.Release.Rendered == nil
 		refused := e.Release == nil && n.Kind != flux.KindKustomization && e.Refused()
@@ -25,11 +27,14 @@ func failsBeforePruning(ctx context.Context, n *compare.Node) bool {
 			return true
 		}
 	}
+
 	if n.Kind != flux.KindKustomization {
 		return false
 	}
+
 	return slices.ContainsFunc(n.Children(), func(child *compare.Node) bool {
-		if child.Counterpart != nil && !child.Apply().RecreatesRefused && len(compare.ChangeOf(child).Fields) > 0 && refusedField(ctx, child.Counterpart) != "" {
+		if child.Counterpart != nil && !child.Apply().RecreatesRefused && len(compare.ChangeOf(child).Fields) > 0 &&
+			refusedField(ctx, child.Counterpart) != "" {
 			return true
 		}
 		return lacksNamespace(child) || invalid(child)
@@ -48,7 +53,8 @@ func invalid(n *compare.Node) bool {
 	}
 	for _, e := range n.Checks {
 		for _, f := range e.Findings {
-			refused := f.Code == finding.ObjectInvalid || f.Code == finding.ManifestInvalid || f.Code == finding.KindUnknown
+			refused := f.Code == finding.ObjectInvalid || f.Code == finding.ManifestInvalid ||
+				f.Code == finding.KindUnknown
 			own := e.Release == nil || f.Object.Kind == n.GetKind()
 			if refused && own && f.Severity == finding.Error {
 				return true
@@ -58,11 +64,13 @@ func invalid(n *compare.Node) bool {
 	return false
 }
 
-// undeclaredNamespace returns a namespace that a Kustomization of a step applies to, and that neither it nor this side shows to exist.
+// undeclaredNamespace returns a namespace that a Kustomization of a step applies to, and that
+// neither it nor this side shows to exist.
 func undeclaredNamespace(s *compare.Side, owner *compare.Node) string {
 	if owner.Kind != flux.KindKustomization {
 		return ""
 	}
+
 	for _, n := range owner.Children() {
 		name := n.ID.Namespace
 		declared := len(s.Find(deploy.KindNamespace, "", name))+len(owner.Side.Find(deploy.KindNamespace, "", name)) > 0
@@ -73,5 +81,6 @@ func undeclaredNamespace(s *compare.Side, owner *compare.Node) string {
 			return name
 		}
 	}
+
 	return ""
 }

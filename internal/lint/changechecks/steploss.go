@@ -15,8 +15,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// lossInSteps returns the most certain way in which a step destroys an object of the base, or nil. End is its deletion by the
-// difference between the two revisions, if there is one.
+// lossInSteps returns the most certain way in which a step destroys an object of the base, or nil.
+// End is its deletion by the difference between the two revisions, if there is one.
 func lossInSteps(ctx context.Context, n *compare.Node, end *compare.Deletion) *stepLoss {
 	var surest *stepLoss
 	for owner := range n.Owner.Chain() {
@@ -30,6 +30,7 @@ func lossInSteps(ctx context.Context, n *compare.Node, end *compare.Deletion) *s
 			if found == nil {
 				continue
 			}
+
 			found.unless, found.race = cmp.Or(found.unless, s.Unless), cmp.Or(found.race, s.Race)
 			if found.certainty() == certain {
 				return found
@@ -39,12 +40,14 @@ func lossInSteps(ctx context.Context, n *compare.Node, end *compare.Deletion) *s
 			}
 		}
 	}
+
 	return surest
 }
 
 func (l *stepLoss) certainty() int { return certainty(l.unless, l.race) }
 
-// stands judges a loss by what lies outside its step: the resources further down have steps of their own, and another owner may come first.
+// stands judges a loss by what lies outside its step: the resources further down have steps of
+// their own, and another owner may come first.
 func (l *stepLoss) stands(end *compare.Deletion) bool {
 	if end != nil && l.trigger.Owner != l.step.Applier {
 		return false
@@ -56,7 +59,8 @@ func (l *stepLoss) stands(end *compare.Deletion) bool {
 	return !moves || !h.Safe()
 }
 
-// unprotects returns the loss of an object that is kept only by a setting which the step removes from it, or from one of its owners.
+// unprotects returns the loss of an object that is kept only by a setting which the step removes
+// from it, or from one of its owners.
 func unprotects(s *compare.Step, n *compare.Node) *stepLoss {
 	if s.Spec != s.Applier || n.Owner != s.Applier {
 		return nil
@@ -80,10 +84,12 @@ func (l *stepLoss) outweighs(end *compare.Deletion) bool {
 func (l *stepLoss) finding(ctx context.Context, c *compare.Comparison, k keeper, n *compare.Node) Finding {
 	s := l.step
 	at, what := changeOfSpec(ctx, c, s)
-	order, kept := safeOrder(ctx, s, n, what), n
+	order := safeOrder(ctx, s, n, what)
+	kept := n
 	// A removed applier may stay in the cluster, so its workloads go on as the step leaves them.
 	if inStep := s.Find(n); order == "" && s.Applier.Counterpart == nil && inStep != nil {
-		k.workloads, kept = continuedWorkloads(s.Change), inStep
+		k.workloads = continuedWorkloads(s.Change)
+		kept = inStep
 	}
 
 	purpose := ""
@@ -105,7 +111,13 @@ func describe(s *compare.Step, what string) string {
 	name := s.Applier.String()
 	switch {
 	case s.Early != nil:
-		return name + " is reconciled with the change to " + inputName(s, s.Early) + " and without that to " + inputName(s, s.Late)
+		return name + " is reconciled with the change to " + inputName(
+			s,
+			s.Early,
+		) + " and without that to " + inputName(
+			s,
+			s.Late,
+		)
 	case s.Applier.Kind == flux.KindHelmRelease && s.Spec == s.Applier:
 		return name + " is upgraded to the new chart with its old values"
 	case s.Applier.Kind == flux.KindHelmRelease:
@@ -115,6 +127,7 @@ func describe(s *compare.Step, what string) string {
 	case s.Applier.NeverUpdated():
 		return name + " is never updated, so it applies this commit with its old spec"
 	}
+
 	return name + " applies this commit before it gets the change to " + what
 }
 
@@ -162,12 +175,16 @@ func changeOfSpec(ctx context.Context, c *compare.Comparison, s *compare.Step) (
 		}
 		return firstEdit(ctx, c, s.Early)
 	}
+
 	changed := s.Applier
 	if changed.Counterpart == nil {
 		return c.Causes(ctx, &compare.Change{Before: changed}, nil)[0], ""
 	}
-	if i := slices.IndexFunc(s.Held, func(source *compare.Node) bool { return !source.Unchanged() }); i >= 0 && !changed.SpecChanged() {
-		if changed = s.Held[i]; !changed.Side.IsBase {
+
+	i := slices.IndexFunc(s.Held, func(source *compare.Node) bool { return !source.Unchanged() })
+	if i >= 0 && !changed.SpecChanged() {
+		changed = s.Held[i]
+		if !changed.Side.IsBase {
 			changed = cmp.Or(changed.Counterpart, s.Applier)
 		}
 		if changed.Counterpart == nil {
@@ -176,22 +193,26 @@ func changeOfSpec(ctx context.Context, c *compare.Comparison, s *compare.Step) (
 		at, _ = firstEdit(ctx, c, changed.Counterpart)
 		return at, changed.String()
 	}
+
 	return firstEdit(ctx, c, changed.Counterpart)
 }
 
-// firstEdit returns the edit of the first changed field of a resource of the new revision, and the names of all such fields.
+// firstEdit returns the edit of the first changed field of a resource of the new revision, and the
+// names of all such fields.
 func firstEdit(ctx context.Context, c *compare.Comparison, n *compare.Node) (at compare.Edit, names string) {
 	ch := compare.ChangeOf(n)
 	fields := compare.Prefer(ch.Fields, func(f diff.Field) bool { return diff.Within(f.Name, "spec") })
 	if len(fields) == 0 {
 		return n.Whole(), "its spec"
 	}
+
 	var all []string
 	for _, f := range fields {
 		if name := strings.Join(f.Path[:min(len(f.Path), fieldDepth(f))], "."); !slices.Contains(all, name) {
 			all = append(all, name)
 		}
 	}
+
 	switch {
 	case !n.Implied:
 		at = c.Causes(ctx, ch, &fields[0])[0]
@@ -200,6 +221,7 @@ func firstEdit(ctx context.Context, c *compare.Comparison, n *compare.Node) (at 
 	default:
 		at = compare.EditAt(n.Entry.Document.Position("spec"), false)
 	}
+
 	return at, listed(all)
 }
 
@@ -228,6 +250,7 @@ func destroys(ctx context.Context, s *compare.Step, n *compare.Node) *stepLoss {
 	if loss == nil || !s.Check(ctx) {
 		return nil
 	}
+
 	for owner := range s.Find(loss.trigger.Owner).Chain() {
 		if owner.Counterpart == nil {
 			continue
@@ -239,6 +262,7 @@ func destroys(ctx context.Context, s *compare.Step, n *compare.Node) *stepLoss {
 			loss.unless = fmt.Sprintf("that fails because the namespace %q does not exist", namespace)
 		}
 	}
+
 	return loss
 }
 
@@ -265,6 +289,7 @@ func uncheckedLoss(ctx context.Context, s *compare.Step, n *compare.Node) *stepL
 	if field := forcedBy(ctx, found); field != "" && forcedBy(ctx, n) == "" {
 		return &stepLoss{step: s, trigger: n, effect: "replaces it by force, because " + field + " cannot be changed"}
 	}
+
 	return nil
 }
 

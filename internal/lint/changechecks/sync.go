@@ -13,8 +13,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// outOfSync returns the Applications of the new revision that the change puts out of sync, each with one change that does so.
-// Argo CD compares no hooks, and does not sync for what it may not prune.
+// outOfSync returns the Applications of the new revision that the change puts out of sync, each
+// with one change that does so. Argo CD compares no hooks, and does not sync for what it may not
+// prune.
 func outOfSync(changes []*compare.Change) map[*compare.Node]*compare.Change {
 	out := map[*compare.Node]*compare.Change{}
 	for _, ch := range changes {
@@ -22,10 +23,13 @@ func outOfSync(changes []*compare.Change) map[*compare.Node]*compare.Change {
 		if !n.SyncedByArgo() || n.Hook().Annotation != "" {
 			continue
 		}
-		app, differs := n.Owner, ch.Before == nil || ch.Random > 0
+
+		app := n.Owner
+		differs := ch.Before == nil || ch.Random > 0
 		if ch.After == nil {
 			app = app.Counterpart
-			differs = app != nil && app.Enabled("spec", "syncPolicy", "automated", "prune") && !argocd.IgnoresExtraneous(n.Unstructured)
+			differs = app != nil && app.Enabled("spec", "syncPolicy", "automated", "prune") &&
+				!argocd.IgnoresExtraneous(n.Unstructured)
 		} else if !differs {
 			differs = len(slices.DeleteFunc(slices.Clone(ch.Fields), compare.IgnoredDifferences(n))) > 0
 		}
@@ -33,6 +37,7 @@ func outOfSync(changes []*compare.Change) map[*compare.Node]*compare.Change {
 			out[app] = ch
 		}
 	}
+
 	return out
 }
 
@@ -76,7 +81,8 @@ func sent(n *compare.Node, apply deploy.Apply) bool {
 	if h := n.Hook(); h.Annotation != "" {
 		return h.OnUpdate
 	}
-	return !apply.OnlyChanged || n.Counterpart == nil || len(slices.DeleteFunc(diff.Fields(n.Counterpart.Object, n.Object), compare.IgnoredDifferences(n))) > 0
+	return !apply.OnlyChanged || n.Counterpart == nil ||
+		len(slices.DeleteFunc(diff.Fields(n.Counterpart.Object, n.Object), compare.IgnoredDifferences(n))) > 0
 }
 
 // syncDoubt returns a condition for an owner that does not sync by itself. It is empty for an automated Application.
@@ -103,7 +109,13 @@ func lateReplace(old, n *compare.Node) string {
 }
 
 // syncEdit returns the annotation of a written object. Otherwise it returns the edit that starts the sync.
-func syncEdit(ctx context.Context, c *compare.Comparison, n *compare.Node, annotation string, cause *compare.Change) compare.Edit {
+func syncEdit(
+	ctx context.Context,
+	c *compare.Comparison,
+	n *compare.Node,
+	annotation string,
+	cause *compare.Change,
+) compare.Edit {
 	if n.Release == nil && deploy.Annotation(n.Unstructured, annotation) != "" {
 		path := values.Path{"metadata", "annotations", annotation}
 		out := compare.EditAt(n.Entry.Document.At(path), false)

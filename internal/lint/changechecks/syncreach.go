@@ -62,6 +62,7 @@ func usesRevision(application *compare.Node) bool {
 
 	return slices.ContainsFunc(specs, func(spec map[string]any) bool {
 		source := argosource.Source{Spec: spec}
-		return source.UsesLatestCommit() && !application.Side.Snapshot.IsOtherRepository(values.StringAt(spec, "repoURL"))
+		return source.UsesLatestCommit() &&
+			!application.Side.Snapshot.IsOtherRepository(values.StringAt(spec, "repoURL"))
 	})
 }

@@ -21,11 +21,15 @@ type storedRelease struct {
 }
 
 func stored(r *compare.ReleaseNode) storedRelease {
-	return storedRelease{r.Resource.Cluster(), r.Entry.Scope(), flux.HelmRelease{Resource: r.Resource.Unstructured}.Storage(r.Key.Name)}
+	return storedRelease{
+		r.Resource.Cluster(),
+		r.Entry.Scope(),
+		flux.HelmRelease{Resource: r.Resource.Unstructured}.Storage(r.Key.Name),
+	}
 }
 
-// takeovers returns the data that is deleted when a HelmRelease gets the release of another one: Flux upgrades what it finds
-// under that name.
+// takeovers returns the data that is deleted when a HelmRelease gets the release of another one:
+// Flux upgrades what it finds under that name.
 func takeovers(_ context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	running := map[storedRelease]*compare.ReleaseNode{}
@@ -34,6 +38,7 @@ func takeovers(_ context.Context, c *compare.Comparison) []Finding {
 			running[stored(r)] = r
 		}
 	}
+
 	for _, r := range c.Head.Releases {
 		if r.Applier != chartcheck.Flux || r.Rendered == nil || !r.Resource.Reconciles() {
 			continue
@@ -45,6 +50,7 @@ func takeovers(_ context.Context, c *compare.Comparison) []Finding {
 		}
 		out = append(out, takeover(c, old, r)...)
 	}
+
 	return out
 }
 
@@ -55,47 +61,63 @@ func takeover(c *compare.Comparison, old, r *compare.ReleaseNode) (out []Finding
 			rendered[n.ID] = true
 		}
 	}
-	at, unless := r.Resource.Whole(), ""
+
+	at := r.Resource.Whole()
+	unless := ""
 	if r.Resource.Text("spec", "releaseName") != "" {
 		at = r.FieldEdit("spec.releaseName")
 	}
 	if len(r.DecisiveSources) > 0 {
 		unless = "the values of " + r.DecisiveSources[0] + " prevent it"
 	}
+
 	for _, n := range old.Objects {
 		if rendered[n.ID] || !n.Delete().Prunes || n.Deletion() != nil {
 			continue
 		}
 		for _, victim := range lostWith(n) {
-			f := loss(victim, r.Resource.String()+" has the release name of "+old.Resource.String()+", and replaces that release").
+			f := loss(
+				victim,
+				r.Resource.String()+" has the release name of "+old.Resource.String()+", and replaces that release",
+			).
 				Advise("correct spec.releaseName so that the two differ")
 			out = append(out, harm(victim, at, f, cmp.Or(unless, retained(victim), doubt(c, n, nil))))
 		}
 	}
+
 	return out
 }
 
-// refusedTakeovers finds the objects that get another owner and another immutable field. That works if the old owner deletes the object
-// first, and never if its deletion waits for the new owner.
+// refusedTakeovers finds the objects that get another owner and another immutable field. That works
+// if the old owner deletes the object first, and never if its deletion waits for the new owner.
 func refusedTakeovers(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, ch := range c.Changes {
 		if len(ch.Fields) == 0 || ch.After.Role != deploy.Regular {
 			continue
 		}
-		n, d, apply := ch.After, ch.Before.Deletion(), ch.After.Apply()
+
+		n := ch.After
+		d := ch.Before.Deletion()
+		apply := ch.After.Apply()
 		if d == nil || apply.CreateOnly || apply.RecreatesRefused || !(compare.Refused{Node: n}).BlocksDeletion(d) {
 			continue
 		}
+
 		refusals := hazard.Refusals(ctx, ch.Before.Unstructured, n.Unstructured, apply.KeepsDefaults())
 		if len(refusals) == 0 {
 			continue
 		}
+
 		r := refusals[0]
 		f := refusal(n, r).WithoutFixes().
 			WithNote(fmt.Sprintf("%s therefore fails, and the running object is never deleted", n.Owner)).
 			Advise("keep " + r.Field + " as " + ch.Before.Owner.String() + " has it")
-		out = append(out, harm(n, causeAt(ctx, c, ch, values.PathOf(n.Object, r.Field)), f, cmp.Or(r.Unless, doubt(c, n, r.Changed))))
+		out = append(
+			out,
+			harm(n, causeAt(ctx, c, ch, values.PathOf(n.Object, r.Field)), f, cmp.Or(r.Unless, doubt(c, n, r.Changed))),
+		)
 	}
+
 	return out
 }

@@ -37,6 +37,7 @@ func uncompared(_ context.Context, c *compare.Comparison) []Finding {
 		default:
 			f = f.Advise(compareDeployed).Advise(reviewByHand)
 		}
+
 		switch r := g.Release; {
 		case g.Application != nil:
 			out = append(out, unbuiltSource(g, f))
@@ -51,9 +52,11 @@ func uncompared(_ context.Context, c *compare.Comparison) []Finding {
 			out = append(out, Finding{Fault: f, Entry: r.Counterpart.Entry})
 		}
 	}
+
 	for _, application := range c.BehindPlaceholders {
 		out = append(out, behindPlaceholder(application))
 	}
+
 	return out
 }
 
@@ -77,12 +80,16 @@ func withdrawnFix(c *compare.Comparison, g compare.Gap) finding.Fix {
 	}}
 }
 
-// behindPlaceholder returns the finding for an Application of the base that a placeholder may stand for in the new revision.
+// behindPlaceholder returns the finding for an Application of the base that a placeholder may stand
+// for in the new revision.
 func behindPlaceholder(application *compare.Node) Finding {
 	set := application.Owner.Counterpart
 	f := finding.Fault{
-		Severity: finding.Warning, Code: finding.NotCompared, Unchecked: gitops.CauseGenerator, Remedy: reviewByHand,
-		Message: "the change is not compared, because only Argo CD knows how it affects Application " + application.ID.Name,
+		Severity:  finding.Warning,
+		Code:      finding.NotCompared,
+		Unchecked: gitops.CauseGenerator,
+		Remedy:    reviewByHand,
+		Message:   "the change is not compared, because only Argo CD knows how it affects Application " + application.ID.Name,
 	}
 	if set.Expansion().UnknownClusters() > 0 {
 		f.Remedy = gitops.RemedyListClusters
@@ -104,6 +111,7 @@ func unbuiltSource(g compare.Gap, f finding.Fault) Finding {
 		f.Message = notCompared(g, "build")
 		return Finding{Fault: f, Entry: next.OwnEntry()}
 	}
+
 	f.Message = "cannot tell which objects its removal deletes"
 	return atEdit(g.Entry, g.Application.Whole(), f)
 }
@@ -115,12 +123,14 @@ func notCompared(g compare.Gap, verb string) string {
 	return "the change is not compared, because the base revision does not " + verb
 }
 
-// reportHidden keeps a change from passing while a gap hides whether it deletes an object, and no other finding says so.
+// reportHidden keeps a change from passing while a gap hides whether it deletes an object, and no
+// other finding says so.
 func reportHidden(c *compare.Comparison) {
 	blocks := func(e *lint.Entry) bool { return slices.ContainsFunc(e.Findings, lint.Finding.Blocks) }
 	if slices.ContainsFunc(c.Result.Entries, blocks) {
 		return
 	}
+
 	reported := map[*compare.Node]bool{}
 	for _, n := range c.Hidden() {
 		if !n.Side.IsBase || n.Owner == nil || reported[n.Owner] || !n.MayBeApplied() {
@@ -128,8 +138,15 @@ func reportHidden(c *compare.Comparison) {
 		}
 		reported[n.Owner] = true
 		add(c, atEdit(n.Entry, n.Whole(), finding.Fault{
-			Severity: finding.Warning, Code: finding.NotCompared, Unchecked: finding.PartNotBuilt, Remedy: reviewByHand,
-			Message: fmt.Sprintf("cannot tell whether the change deletes %s, because a part of %s is not built or rendered", n, n.Owner),
+			Severity:  finding.Warning,
+			Code:      finding.NotCompared,
+			Unchecked: finding.PartNotBuilt,
+			Remedy:    reviewByHand,
+			Message: fmt.Sprintf(
+				"cannot tell whether the change deletes %s, because a part of %s is not built or rendered",
+				n,
+				n.Owner,
+			),
 		}))
 	}
 }

@@ -16,13 +16,19 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// unlessInGap returns the finding of a missing object that a change refers to, unless a part of the cluster that is not known is
-// likely to provide it. The finding names such a part if there is any.
-func (p *placeChange) unlessInGap(ctx context.Context, c *compare.Comparison, ch *compare.Change, problem crosscheck.Problem) []Finding {
+// unlessInGap returns the finding of a missing object that a change refers to, unless a part of the
+// cluster that is not known is likely to provide it. The finding names such a part if there is any.
+func (p *placeChange) unlessInGap(
+	ctx context.Context,
+	c *compare.Comparison,
+	ch *compare.Change,
+	problem crosscheck.Problem,
+) []Finding {
 	id := problem.Missing
 	if p.unchangedGaps.Hiding(id, references.Similar) != nil {
 		return nil
 	}
+
 	gaps := slices.DeleteFunc(slices.Clone(c.Head.Snapshot.Gaps()), func(g build.Gap) bool {
 		return g.Cluster != ch.After.Entry.Cluster || !reaches(g, id.Namespace)
 	})
@@ -33,12 +39,14 @@ func (p *placeChange) unlessInGap(ctx context.Context, c *compare.Comparison, ch
 		}
 		problem.Rule += ", unless it comes from a part of the cluster that was not built"
 	}
+
 	return []Finding{writtenProblem(ctx, c, ch, problem, id.Name)}
 }
 
 // reaches reports whether manifests that were not built may have objects in a namespace.
 func reaches(g build.Gap, namespace string) bool {
-	return g.Owner == nil || (&references.Gap{Namespace: flux.TargetNamespace(g.Owner.Unstructured())}).Reaches(namespace)
+	return g.Owner == nil ||
+		(&references.Gap{Namespace: flux.TargetNamespace(g.Owner.Unstructured())}).Reaches(namespace)
 }
 
 func hasChangedGap(c *compare.Comparison) bool {
@@ -63,8 +71,16 @@ func describeGap(g build.Gap) string {
 	owner := g.Owner.Unstructured()
 	spec := owner.Object["spec"]
 	names := []string{
-		owner.GetName(), tools.Of(owner).Destination().Namespace, flux.TargetNamespace(owner),
-		values.StringAt(spec, "sourceRef", "name"), values.StringAt(spec, "path"), values.StringAt(spec, "source", "path"),
+		owner.GetName(),
+		tools.Of(owner).Destination().Namespace,
+		flux.TargetNamespace(owner),
+		values.StringAt(
+			spec,
+			"sourceRef",
+			"name",
+		),
+		values.StringAt(spec, "path"),
+		values.StringAt(spec, "source", "path"),
 	}
 	if g.Name != object.RefOf(owner).String() { // It is a part of the build, such as a remote base.
 		names = append(names, g.Name)

@@ -20,10 +20,13 @@ import (
 // updates judges each object that is updated in place.
 func updates(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
-	catalogs, synced := map[string]*definition.Catalog{}, outOfSync(c.Changes)
+	catalogs := map[string]*definition.Catalog{}
+	synced := outOfSync(c.Changes)
 	for _, ch := range updatedObjects(c) {
-		n, apply := ch.After, ch.After.Apply()
-		if apply.CreateOnly || apply.Recreates || !updatedInPlace(n, synced[n.Owner] != nil) || ch.Before.Deletion() != nil {
+		n := ch.After
+		apply := ch.After.Apply()
+		if apply.CreateOnly || apply.Recreates || !updatedInPlace(n, synced[n.Owner] != nil) ||
+			ch.Before.Deletion() != nil {
 			continue
 		}
 		if n.Kind == "Job.batch" && n.Entry.LeftOver { // It is created by hand for each run.
@@ -32,18 +35,22 @@ func updates(ctx context.Context, c *compare.Comparison) []Finding {
 		if catalogs[n.Cluster()] == nil {
 			catalogs[n.Cluster()] = catalog(c, n.Cluster())
 		}
+
 		refusals := refusalsOf(ctx, n, catalogs[n.Cluster()], apply)
 		for _, r := range refusals {
 			out = append(out, refusedUpdate(ctx, c, ch, r)...)
 		}
+
 		if len(refusals) == 0 {
 			out = append(out, possibleForcedLosses(ctx, c, ch)...)
 		}
 	}
+
 	return out
 }
 
-// updatedObjects returns the objects that get other content. An upgrade also changes what is random, or differs from the install.
+// updatedObjects returns the objects that get other content. An upgrade also changes what is
+// random, or differs from the install.
 func updatedObjects(c *compare.Comparison) []*compare.Change {
 	var out []*compare.Change
 	for _, ch := range c.Changes {
@@ -51,6 +58,7 @@ func updatedObjects(c *compare.Comparison) []*compare.Change {
 			out = append(out, ch)
 		}
 	}
+
 	for _, n := range c.Head.Nodes {
 		if variesInUpgrade(n) && n.Compared() {
 			ch := compare.ChangeOf(n)
@@ -62,6 +70,7 @@ func updatedObjects(c *compare.Comparison) []*compare.Change {
 			out = append(out, ch)
 		}
 	}
+
 	return out
 }
 
@@ -84,46 +93,65 @@ func nextRender(n *compare.Node) *unstructured.Unstructured {
 	return &unstructured.Unstructured{Object: n.Again}
 }
 
-// updatedInPlace is false for a hook that is deleted first or gets a new name. One that is never deleted is updated when it runs.
+// updatedInPlace is false for a hook that is deleted first or gets a new name. One that is never
+// deleted is updated when it runs.
 func updatedInPlace(n *compare.Node, synced bool) bool {
 	if n.Role != deploy.Hook {
 		return true
 	}
 	upgraded := n.Release != nil && n.Release.Upgrade != nil
-	h, runs := n.Hook(), synced || upgraded
-	return runs && h.OnUpdate && !h.DeletedBefore && n.Counterpart.Hook().Stays() && n.GetName() != "" && !n.NamedPerRender()
+	h := n.Hook()
+	runs := synced || upgraded
+	return runs && h.OnUpdate && !h.DeletedBefore && n.Counterpart.Hook().Stays() && n.GetName() != "" &&
+		!n.NamedPerRender()
 }
 
-// refusalsOf returns why the API server refuses the update. The cluster has the object from the install or from an earlier upgrade.
-func refusalsOf(ctx context.Context, n *compare.Node, catalog *definition.Catalog, apply deploy.Apply) []hazard.Refusal {
+// refusalsOf returns why the API server refuses the update. The cluster has the object from the
+// install or from an earlier upgrade.
+func refusalsOf(
+	ctx context.Context,
+	n *compare.Node,
+	catalog *definition.Catalog,
+	apply deploy.Apply,
+) []hazard.Refusal {
 	between := func(before, after *unstructured.Unstructured) []hazard.Refusal {
 		out := hazard.Refusals(ctx, before, after, apply.KeepsDefaults())
 		if relaxed := n.Kind == "StatefulSet.apps" || n.Kind == "Job.batch"; relaxed && len(out) == 0 {
 			out = hazard.OlderRefusals(before, after, n.Side.Options.Cluster(n.Entry.Cluster).Capabilities.KubeVersion)
 		}
+
 		for _, f := range catalog.Transitions(ctx, before, after) {
-			out = append(out, hazard.Refusal{Field: f.Field, Detail: f.Statement(), Changed: hazard.Changed(before, after, f.Field)})
+			out = append(out, hazard.Refusal{
+				Field:   f.Field,
+				Detail:  f.Statement(),
+				Changed: hazard.Changed(before, after, f.Field),
+			})
 		}
+
 		if len(out) == 0 && hazard.Grows(before, after) {
 			if r, refused := hazard.ResizeRefusal(before, after, storageClasses(n)); refused {
 				out = append(out, r)
 			}
 		}
+
 		return out
 	}
 	if !variesInUpgrade(n) {
 		return between(n.Counterpart.Unstructured, n.Unstructured)
 	}
+
 	out := between(asInstalled(n.Counterpart), nextRender(n))
 	for i := range out {
 		out[i].Unless = cmp.Or(out[i].Unless, unansweredLookup(n.Release, n.Release.Counterpart))
 	}
+
 	for _, r := range between(n.Counterpart.Unstructured, nextRender(n)) {
 		if !slices.ContainsFunc(out, func(known hazard.Refusal) bool { return known.Field == r.Field }) {
 			r.Unless = firstUpgrade
 			out = append(out, r)
 		}
 	}
+
 	return out
 }
 
@@ -148,8 +176,11 @@ func catalog(c *compare.Comparison, cluster string) *definition.Catalog {
 }
 
 func refusedUpdate(ctx context.Context, c *compare.Comparison, ch *compare.Change, r hazard.Refusal) []Finding {
-	n, apply := ch.After, ch.After.Apply()
-	fields := slices.DeleteFunc(slices.Clone(ch.Fields), func(f diff.Field) bool { return len(r.Changed) > 0 && !diff.Touches(r.Changed, f.Name) })
+	n := ch.After
+	apply := ch.After.Apply()
+	fields := slices.DeleteFunc(slices.Clone(ch.Fields), func(f diff.Field) bool {
+		return len(r.Changed) > 0 && !diff.Touches(r.Changed, f.Name)
+	})
 	if applied := slices.DeleteFunc(slices.Clone(fields), compare.IgnoredDifferences(n)); len(applied) > 0 {
 		fields = applied
 	} else if len(fields) == 0 || argocd.SyncOptions(n.Owner.Unstructured).Has("RespectIgnoreDifferences=true") {
@@ -160,6 +191,7 @@ func refusedUpdate(ctx context.Context, c *compare.Comparison, ch *compare.Chang
 	if r.ServerSideOnly && apply.OnlyServerSide && n.Counterpart.Apply().OnlyServerSide {
 		r.Unless = ""
 	}
+
 	unless := cmp.Or(r.Unless, mayNotBeUpdated(n), doubt(c, n, fields))
 	at := func() compare.Edit { return c.Causes(ctx, ch, &fields[0])[0] }
 	if apply.RecreatesRefused && !r.Forbidden { // The force setting acts before any command could.
@@ -200,24 +232,31 @@ func forced(ch *compare.Change, refused finding.Fault, unless string, at func() 
 	victims := lostWith(ch.Before)
 	out := make([]Finding, len(victims))
 	for i, victim := range victims {
-		f, subject, lost := refused, ch.After, "it"
+		f := refused
+		subject := ch.After
+		lost := "it"
 		if victim != ch.Before {
 			subject, lost = victim, "it, and so "+victim.String()
 		}
-		f.Code, f.Message = finding.DataLoss, f.Message+"; the force setting then deletes "+lost+" with "+hazard.Data(victim.Unstructured)
+		f.Code, f.Message = finding.DataLoss, f.Message+"; the force setting then deletes "+lost+" with "+hazard.Data(
+			victim.Unstructured,
+		)
 		out[i] = harm(subject, at(), f, cmp.Or(unless, hazard.Unless(victim.Unstructured)))
 	}
 	return out
 }
 
-// forcedInvalid warns that a force setting also deletes an object whose new manifest is invalid, and cannot create it again.
+// forcedInvalid warns that a force setting also deletes an object whose new manifest is invalid,
+// and cannot create it again.
 func forcedInvalid(c *compare.Comparison, ch *compare.Change) []Finding {
 	n := ch.After
 	for _, f := range c.NewFindings(n.Entry) {
 		invalid := f.Code == finding.FieldInvalid || f.Code == finding.RuleViolated || f.Code == finding.ObjectInvalid
 		if invalid && f.Severity == finding.Error && isSubjectOf(n, f) {
 			return forced(ch, finding.Fault{Message: n.String() + " is invalid", Remedy: "correct its other error"},
-				"the API server cannot even decode it", func() compare.Edit { return compare.EditAt(f.Position, false) })
+				"the API server cannot even decode it", func() compare.Edit {
+					return compare.EditAt(f.Position, false)
+				})
 		}
 	}
 	return nil

@@ -31,11 +31,14 @@ func upgradeFaults(ctx context.Context, c *compare.Comparison) []Finding {
 		case r.Upgrade.Err == nil:
 			out = append(out, atUpgrade(r, refusedOnUpgrade(ctx, r), "")...)
 		case r.Upgrade.Installed != nil && !needsLookup(r.Upgrade.Err): // Otherwise the failure of the install is reported.
-			out = append(out, atUpgrade(r, r.Check.Failure(r.Tools, r.Upgrade.Err), unansweredLookup(r, r.Counterpart))...)
+			out = append(
+				out,
+				atUpgrade(r, r.Check.Failure(r.Tools, r.Upgrade.Err), unansweredLookup(r, r.Counterpart))...)
 		case r.Upgrade.Installed != nil && byHelmCommand(r):
 			out = append(out, failedLookup(r)...)
 		}
 	}
+
 	return append(out, installOnlyObjects(c)...)
 }
 
@@ -57,26 +60,33 @@ func comparedAsInstalls(c *compare.Comparison) []string {
 		return nil
 	}
 	slices.Sort(names)
-	return []string{"compared as installs, because their upgrades look up live objects: " + listed(slices.Compact(names))}
+	return []string{
+		"compared as installs, because their upgrades look up live objects: " + listed(slices.Compact(names)),
+	}
 }
 
-// skippedSchema makes errors of the schema violations of a release that skips validation only for the action that does not run.
+// skippedSchema makes errors of the schema violations of a release that skips validation only for
+// the action that does not run.
 func skippedSchema(ctx context.Context, r *compare.ReleaseNode) []Finding {
-	action, other := "upgrade", "install"
+	action := "upgrade"
+	other := "install"
 	switch {
 	case r.Counterpart == nil || r.Counterpart.ReinstalledFor() != "":
 		action, other = other, action
 	case r.Upgrade == nil:
 		return nil
 	}
+
 	skips := func(action string) bool { return r.Resource.Enabled("spec", action, "disableSchemaValidation") }
 	if skips(action) || !skips(other) {
 		return nil
 	}
+
 	faults, _, err := r.Check.CheckValues(ctx, r.Tools)
 	if err != nil {
 		return []Finding{{Entry: r.Entry, Failure: err}}
 	}
+
 	var out []Finding
 	for _, f := range faults {
 		if f.Code == finding.SchemaViolation && f.Severity == finding.Error {
@@ -84,11 +94,12 @@ func skippedSchema(ctx context.Context, r *compare.ReleaseNode) []Finding {
 			out = append(out, Finding{Fault: f, Entry: r.Entry, Rendered: true}.covering(r.Resource))
 		}
 	}
+
 	return out
 }
 
-// dependsOnInstallMethod holds for what only server-side apply refuses in a release that exists. Flux upgrades a release the way it
-// was installed, which the repository does not show.
+// dependsOnInstallMethod holds for what only server-side apply refuses in a release that exists.
+// Flux upgrades a release the way it was installed, which the repository does not show.
 func dependsOnInstallMethod(r *compare.ReleaseNode, f lint.Finding) bool {
 	return r.Counterpart != nil && f.DependsOnInstall
 }
@@ -126,10 +137,12 @@ func refusedOnUpgrade(ctx context.Context, r *compare.ReleaseNode) []finding.Fau
 	if r.Upgrade.Installed != nil {
 		install = *r.Upgrade.Installed
 	}
+
 	installed := map[object.Ref]map[string]any{}
 	for _, u := range install.WithHooks() {
 		installed[object.RefOf(u)] = u.Object
 	}
+
 	same := func(u *unstructured.Unstructured) bool {
 		return reflect.DeepEqual(installed[object.RefOf(u)], u.Object)
 	}
@@ -142,6 +155,7 @@ func refusedOnUpgrade(ctx context.Context, r *compare.ReleaseNode) []finding.Fau
 	if len(faults) == 0 {
 		return nil
 	}
+
 	known := r.Entry.Release.Check.Refused(ctx, r.Tools, install)
 	return slices.DeleteFunc(faults, func(f finding.Fault) bool {
 		return slices.ContainsFunc(known, func(k finding.Fault) bool {
@@ -185,6 +199,7 @@ func upgradeFailures(r *compare.ReleaseNode, faults []finding.Fault, unless stri
 	} else if slices.ContainsFunc(r.Effective.Leaves(), hasPlaceholder) {
 		unless = "a value that only the cluster knows prevents it"
 	}
+
 	for _, f := range chartcheck.Masked(faults, r.Effective, r.Key.Name, r.Key.Namespace, r.Chart.Ref.Name) {
 		if f.Severity == finding.Error {
 			f.Message = "the upgrade fails, although an install would not: " + f.Message
@@ -194,5 +209,6 @@ func upgradeFailures(r *compare.ReleaseNode, faults []finding.Fault, unless stri
 		}
 		out = append(out, f)
 	}
+
 	return out
 }

@@ -1,5 +1,6 @@
-// Package checks has the checks that look at a whole cluster. Each is a function of a lint.Cluster in a file of its own, and a line in All.
-// What a chart's schema, its templates and the built-in kinds say about one release is checked when it is rendered.
+// Package checks has the checks that look at a whole cluster. Each is a function of a lint.Cluster
+// in a file of its own, and a line in All. What a chart's schema, its templates and the built-in
+// kinds say about one release is checked when it is rendered.
 package checks
 
 import (
@@ -60,9 +61,16 @@ func All() []lint.Check {
 	}
 }
 
-// remembered returns the faults of a check that depends on one release and some further inputs, the first of which is its name.
-// If a render fails, which may be a timeout, the result counts for this run only.
-func remembered(ctx context.Context, c *lint.Cluster, r *lint.Release, inputs []any, check func() ([]finding.Fault, error)) []finding.Fault {
+// remembered returns the faults of a check that depends on one release and some further inputs, the
+// first of which is its name. If a render fails, which may be a timeout, the result counts for this
+// run only.
+func remembered(
+	ctx context.Context,
+	c *lint.Cluster,
+	r *lint.Release,
+	inputs []any,
+	check func() ([]finding.Fault, error),
+) []finding.Fault {
 	cache := c.Cache
 	if r.Inputs == (memo.Digest{}) {
 		cache = nil

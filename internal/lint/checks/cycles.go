@@ -8,11 +8,13 @@ func (c cycles[N]) joins(from, to N) bool { return c[from] != 0 && c[from] == c[
 
 // cyclesOf is Tarjan's algorithm.
 func cyclesOf[N comparable](nodes []N, next func(N) []N) cycles[N] {
-	out, visited := cycles[N]{}, map[N]int{}
+	out := cycles[N]{}
+	visited := map[N]int{}
 	var open []N
 	var visit func(n N) int
 	visit = func(n N) int {
-		number, depth := len(visited)+1, len(open)
+		number := len(visited) + 1
+		depth := len(open)
 		visited[n], open = number, append(open, n)
 		lowest := number
 		for _, to := range next(n) {
@@ -22,12 +24,14 @@ func cyclesOf[N comparable](nodes []N, next func(N) []N) cycles[N] {
 				lowest = min(lowest, visited[to])
 			}
 		}
+
 		if lowest == number {
 			for _, member := range open[depth:] {
 				out[member] = number
 			}
 			open = open[:depth]
 		}
+
 		return lowest
 	}
 	for _, n := range nodes {
@@ -35,5 +39,6 @@ func cyclesOf[N comparable](nodes []N, next func(N) []N) cycles[N] {
 			visit(n)
 		}
 	}
+
 	return out
 }

@@ -25,6 +25,7 @@ func dependencies(_ context.Context, c *lint.Cluster) error {
 		if o.Object.Entry == nil {
 			continue
 		}
+
 		for i, d := range o.DependsOn {
 			var p objectcheck.Problem
 			switch start, needed := (lint.Milestone{Owner: o}), (lint.Milestone{Owner: d.Owner, Ready: true}); {
@@ -38,8 +39,10 @@ func dependencies(_ context.Context, c *lint.Cluster) error {
 				o.Object.Report(p)
 			}
 		}
+
 		reportHealthCycle(o, cycles)
 	}
+
 	return nil
 }
 
@@ -70,7 +73,8 @@ func reportHealthCycle(o *lint.Owner, cycles cycles[lint.Milestone]) {
 
 // cycle describes a way that ends where it starts. The notes explain the links that no dependsOn entry shows.
 func cycle(way []lint.Milestone) objectcheck.Problem {
-	names, notes := append(make([]string, 0, len(way)), way[0].Owner.Key()), []string{}
+	names := append(make([]string, 0, len(way)), way[0].Owner.Key())
+	notes := []string{}
 	p := objectcheck.Problem{Code: finding.DependencyCycle, Remedy: "remove one of these dependencies"}
 	for i, to := range way[1:] {
 		from := way[i]
@@ -83,21 +87,29 @@ func cycle(way []lint.Milestone) objectcheck.Problem {
 			notes = append(notes, fmt.Sprintf("%s has a health check of %s", from.Owner, to.Owner))
 		case !to.Ready:
 			// An owner that exists already does not wait for its parent.
-			notes = append(notes, fmt.Sprintf("on a new cluster, %s exists only after %s has applied it", from.Owner, to.Owner))
+			notes = append(
+				notes,
+				fmt.Sprintf("on a new cluster, %s exists only after %s has applied it", from.Owner, to.Owner),
+			)
 			p = p.Warn(notes[len(notes)-1])
 		}
+
 		names = append(names, to.Owner.Key())
 	}
+
 	p.Rule, p.Note = "forms a cycle that never becomes ready: "+strings.Join(names, " -> "), strings.Join(notes, "; ")
 	return p
 }
 
-// missingDependency reports a missing name only if the cluster or the whole repository is known, or where a namesake shows what was meant.
+// missingDependency reports a missing name only if the cluster or the whole repository is known, or
+// where a namesake shows what was meant.
 func missingDependency(c *lint.Cluster, o *lint.Owner, d lint.Dependency) objectcheck.Problem {
 	if d.Kind != o.Kind || o.Kind == flux.KindResourceSet || d.Name == "" || values.Unknown(d.Namespace+"/"+d.Name) {
 		return objectcheck.Problem{}
 	}
-	id, index := object.ID{GroupKind: d.Kind.GroupKind(), Namespace: d.Namespace, Name: d.Name}, c.IndexAt(c.APIServerOf(o.Object))
+
+	id := object.ID{GroupKind: d.Kind.GroupKind(), Namespace: d.Namespace, Name: d.Name}
+	index := c.IndexAt(c.APIServerOf(o.Object))
 	meant, found := index.Meant(id, func(m references.Match) bool {
 		other := c.Owners.Find(o, deploy.Kind(m.GroupKind.String()), m.Namespace, m.Name)
 		return references.Exact(m) && other != nil && other != o
@@ -111,16 +123,19 @@ func missingDependency(c *lint.Cluster, o *lint.Owner, d lint.Dependency) object
 	if shown := known || meant.Evidence == references.OtherNamespace; !shown || index.Hides(id, meant.Evidence) {
 		return objectcheck.Problem{}
 	}
+
 	p := objectcheck.Problem{
-		Severity: finding.Warning, Code: finding.DependencyMissing,
-		Rule:   fmt.Sprintf("waits for %s, which this cluster does not define", id),
-		Remedy: "correct the entry in dependsOn",
-		Fixes:  []finding.Fix{{When: "if another repository defines it", Do: "ignore this finding"}},
+		Severity: finding.Warning,
+		Code:     finding.DependencyMissing,
+		Rule:     fmt.Sprintf("waits for %s, which this cluster does not define", id),
+		Remedy:   "correct the entry in dependsOn",
+		Fixes:    []finding.Fix{{When: "if another repository defines it", Do: "ignore this finding"}},
 	}
 	if meant.Evidence == references.OtherKind {
 		p.Note = fmt.Sprintf("a %s cannot depend on %s", id.Kind, meant.ID)
 	} else if found {
 		p.Note = meant.Hint()
 	}
+
 	return p
 }

@@ -15,7 +15,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// gitLabSurroundings checks a release of GitLab against the objects beside it. The check of a GitLabCore does so itself.
+// gitLabSurroundings checks a release of GitLab against the objects beside it. The check of a
+// GitLabCore does so itself.
 func gitLabSurroundings(ctx context.Context, c *lint.Cluster) error {
 	var indexing sync.Mutex
 	return c.EachRendered(ctx, func(e *lint.Entry) {
@@ -24,11 +25,13 @@ func gitLabSurroundings(ctx context.Context, c *lint.Cluster) error {
 		if r.GitOps == nil || server == nil || isOtherChart(c.Cache, r) {
 			return
 		}
+
 		in, _ := r.GitLabInput()
 		uses := in.Current.Settings.SecretUses()
 		if !in.Current.Incomplete { // Unknown values may name the bucket.
 			uses = append(uses, in.Current.Settings.BackupUses(nil)...)
 		}
+
 		for _, use := range uses {
 			if content, found := secretKey(server, r.Key.Namespace, use.Name, use.Key); found {
 				if problem := use.Problem(content); problem != "" {
@@ -36,6 +39,7 @@ func gitLabSurroundings(ctx context.Context, c *lint.Cluster) error {
 				}
 			}
 		}
+
 		indexing.Lock()
 		defer indexing.Unlock()
 		index := c.IndexAt(server)
@@ -56,7 +60,8 @@ func gitLabSurroundings(ctx context.Context, c *lint.Cluster) error {
 	})
 }
 
-// isOtherChart reports whether a release installs no GitLab. That is remembered, since to find out unpacks and loads the chart.
+// isOtherChart reports whether a release installs no GitLab. That is remembered, since to find out
+// unpacks and loads the chart.
 func isOtherChart(cache *memo.Cache, r *lint.Release) bool {
 	if r.Inputs == (memo.Digest{}) {
 		cache = nil

@@ -29,7 +29,9 @@ func manifests(ctx context.Context, c *lint.Cluster) error {
 		for _, p := range checked.Get(e.Document, func() []objectcheck.Problem { return check.manifest(ctx, c, e) }) {
 			f := p.Fault(&e.Document.Unstructured)
 			at := e.Locate(f)
-			refused := slices.ContainsFunc(e.Findings, func(old lint.Finding) bool { return old.Severity == finding.Error && old.Position == at })
+			refused := slices.ContainsFunc(e.Findings, func(old lint.Finding) bool {
+				return old.Severity == finding.Error && old.Position == at
+			})
 			if !refused || len(p.Path) == 0 || p.Missing {
 				e.Add(f)
 			}
@@ -39,14 +41,18 @@ func manifests(ctx context.Context, c *lint.Cluster) error {
 }
 
 func (o *objectCheck) manifest(ctx context.Context, c *lint.Cluster, e *lint.Entry) []objectcheck.Problem {
-	d, at, by := e.Document, c.APIServerOfDocument(e), e.Applier()
-	u, t := &d.Unstructured, gitops.TargetOf(by)
+	d := e.Document
+	at := c.APIServerOfDocument(e)
+	by := e.Applier()
+	u := &d.Unstructured
+	t := gitops.TargetOf(by)
 	described := at.Describes(u)
 	t.KubeVersion, t.VersionAssumed, t.Literal = c.Capabilities.KubeVersion, c.KubeVersionAssumed, e.Literal()
 	t.BundleIsCurrent = c.Flux.Before(flux.Newest+1) && flux.IsGroup(u.GroupVersionKind().Group)
 	if by == nil && (tools.IsResource(u) || !described) {
 		t.Fragment = true
 	}
+
 	check := func() []objectcheck.Problem {
 		return o.once(ctx, at, u, argocd.DestinationOf(by).Namespace, t, "manifest", func() []objectcheck.Problem {
 			return slices.Concat(objectcheck.Served(u, t), objectcheck.Check(ctx, u, t), objectcheck.Kubelet(u, t))
@@ -65,6 +71,7 @@ func (o *objectCheck) manifest(ctx context.Context, c *lint.Cluster, e *lint.Ent
 	if described || len(found) > 0 {
 		e.State = lint.Checked
 	}
+
 	return withoutGuesses(c.Layout, d, found)
 }
 
@@ -73,19 +80,24 @@ func withoutGuesses(layout lint.Layout, d *repo.Document, problems []objectcheck
 	if d.AppliedBy() != nil {
 		return problems
 	}
-	if i := slices.IndexFunc(problems, func(p objectcheck.Problem) bool { return p.Missing }); i >= 0 { // It may be a patch.
+	if i := slices.IndexFunc(problems, func(p objectcheck.Problem) bool {
+		return p.Missing
+	}); i >= 0 { // It may be a patch.
 		first := problems[i]
 		problems = append(slices.DeleteFunc(problems, func(p objectcheck.Problem) bool {
 			return p.Missing || (!p.Local && p.Code == finding.FieldInvalid)
 		}), first)
 	}
+
 	for i, p := range problems {
 		value, _ := values.Nearest(d.Object, p.Path)
 		text, _ := value.(string)
-		placeholder := strings.ContainsAny(text, "${<") || (strings.Contains(text, "_") && text == strings.ToUpper(text))
+		placeholder := strings.ContainsAny(text, "${<") ||
+			(strings.Contains(text, "_") && text == strings.ToUpper(text))
 		if placeholder || p.Missing || (layout.Managed && !tools.IsResource(&d.Unstructured)) || layout.Apart(d) {
 			problems[i] = p.Warn("this matters if the file is applied unchanged")
 		}
 	}
+
 	return problems
 }

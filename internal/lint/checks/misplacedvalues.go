@@ -11,15 +11,22 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// withMisplacedValues rewrites the problem of each unknown field that is a chart value indented too little, or is the field
-// of the values at a wrong depth. A newer CRD does not explain such a field, so it gets the severity that recheck gives it, which
-// takes the bundled CRD to be the cluster's.
-func withMisplacedValues(c *lint.Cluster, d *repo.Document, problems []objectcheck.Problem, recheck func() []objectcheck.Problem) []objectcheck.Problem {
+// withMisplacedValues rewrites the problem of each unknown field that is a chart value indented too
+// little, or is the field of the values at a wrong depth. A newer CRD does not explain such a
+// field, so it gets the severity that recheck gives it, which takes the bundled CRD to be the
+// cluster's.
+func withMisplacedValues(
+	c *lint.Cluster,
+	d *repo.Document,
+	problems []objectcheck.Problem,
+	recheck func() []objectcheck.Problem,
+) []objectcheck.Problem {
 	var certain []objectcheck.Problem
 	for i, p := range problems {
 		if p.Code != finding.FieldUnknown || p.Suggestion != "" {
 			continue
 		}
+
 		rule, remedy := misplacement(c, d, p.Path)
 		if rule == "" {
 			continue
@@ -27,22 +34,30 @@ func withMisplacedValues(c *lint.Cluster, d *repo.Document, problems []objectche
 		if certain == nil {
 			certain = recheck()
 		}
-		if at := slices.IndexFunc(certain, func(other objectcheck.Problem) bool { return other.Code == p.Code && slices.Equal(other.Path, p.Path) }); at >= 0 {
+
+		at := slices.IndexFunc(certain, func(other objectcheck.Problem) bool {
+			return other.Code == p.Code && slices.Equal(other.Path, p.Path)
+		})
+		if at >= 0 {
 			p = certain[at]
 		}
+
 		p.Rule = rule
 		p.Remedy = remedy
 		p.Fixes = nil
 		problems[i] = p
 	}
+
 	return problems
 }
 
-// misplacement says what is wrong with an unknown field and what to do, or nothing if the field has no relation to a release's values.
+// misplacement says what is wrong with an unknown field and what to do, or nothing if the field has
+// no relation to a release's values.
 func misplacement(c *lint.Cluster, d *repo.Document, path values.Path) (rule, remedy string) {
 	if len(path) == 0 {
 		return "", ""
 	}
+
 	parent := path[:len(path)-1].String()
 	key := path[len(path)-1]
 	for _, e := range c.Releases() {
@@ -50,6 +65,7 @@ func misplacement(c *lint.Cluster, d *repo.Document, path values.Path) (rule, re
 		if e.Document != d || e.Parent != nil || r.GitOps == nil {
 			continue
 		}
+
 		field := r.GitOps.ValuesField
 		dot := strings.LastIndex(field, ".")
 		switch {
@@ -65,5 +81,6 @@ func misplacement(c *lint.Cluster, d *repo.Document, path values.Path) (rule, re
 			return "is a value of the chart, not a field of " + d.GetKind(), "indent it under " + field
 		}
 	}
+
 	return "", ""
 }

@@ -19,19 +19,44 @@ import (
 func renderedObjects(ctx context.Context, c *lint.Cluster) error {
 	check := &objectCheck{cache: c.Cache}
 	err := c.EachRendered(ctx, func(e *lint.Entry) {
-		r, at := e.Release, c.APIServerOfRelease(e)
-		faults := r.Check.CheckObjects(ctx, r.Tools, *r.Rendered, func(u *unstructured.Unstructured) []objectcheck.Problem {
-			if repo.IsOperatorResource(u) && repo.IsOperatorResource(&e.Document.Unstructured) {
-				return nil // The check of the resource has covered it.
-			}
-			if objectcheck.BuiltIn(u.GroupVersionKind()) { // This takes less time than a digest.
-				return objectcheck.PodSecurity(u, at.Labels(lint.NamespaceOf(u, r.Key.Namespace)), r.Check.ObjectTarget())
-			}
-			return check.once(ctx, at, u, r.Key.Namespace, r.Check.ObjectTarget(), "rendered", func() []objectcheck.Problem { return nil })
-		})
-		e.AddRendered(finding.Soften(faults, finding.Because("the chart may choose another one given --api-versions"), func(f finding.Fault) bool {
-			return f.Code == finding.APINotServed && c.Assumed
-		})...)
+		r := e.Release
+		at := c.APIServerOfRelease(e)
+		faults := r.Check.CheckObjects(
+			ctx,
+			r.Tools,
+			*r.Rendered,
+			func(u *unstructured.Unstructured) []objectcheck.Problem {
+				if repo.IsOperatorResource(u) && repo.IsOperatorResource(&e.Document.Unstructured) {
+					return nil // The check of the resource has covered it.
+				}
+				if objectcheck.BuiltIn(u.GroupVersionKind()) { // This takes less time than a digest.
+					return objectcheck.PodSecurity(
+						u,
+						at.Labels(lint.NamespaceOf(u, r.Key.Namespace)),
+						r.Check.ObjectTarget(),
+					)
+				}
+				return check.once(
+					ctx,
+					at,
+					u,
+					r.Key.Namespace,
+					r.Check.ObjectTarget(),
+					"rendered",
+					func() []objectcheck.Problem {
+						return nil
+					},
+				)
+			},
+		)
+		e.AddRendered(
+			finding.Soften(
+				faults,
+				finding.Because("the chart may choose another one given --api-versions"),
+				func(f finding.Fault) bool {
+					return f.Code == finding.APINotServed && c.Assumed
+				},
+			)...)
 	})
 	return errors.Join(err, check.failure())
 }
@@ -49,9 +74,16 @@ func (o *objectCheck) failure() error {
 	return nil
 }
 
-// once returns the problems that a named check finds in the object alone, followed by what the CRDs and Namespaces of an API server say about it.
-func (o *objectCheck) once(ctx context.Context, at *lint.APIServer, u *unstructured.Unstructured, namespace string, t objectcheck.Target,
-	name string, alone func() []objectcheck.Problem,
+// once returns the problems that a named check finds in the object alone, followed by what the CRDs
+// and Namespaces of an API server say about it.
+func (o *objectCheck) once(
+	ctx context.Context,
+	at *lint.APIServer,
+	u *unstructured.Unstructured,
+	namespace string,
+	t objectcheck.Target,
+	name string,
+	alone func() []objectcheck.Problem,
 ) (found []objectcheck.Problem) {
 	labels := at.Labels(lint.NamespaceOf(u, namespace))
 	var inputs any = labels
@@ -61,8 +93,11 @@ func (o *objectCheck) once(ctx context.Context, at *lint.APIServer, u *unstructu
 		if err != nil {
 			o.failed.Store(&err)
 		}
-		inputs, atServer = schema.Digest(), func() []objectcheck.Problem { return objectcheck.CheckCustom(ctx, u, schema.Schema, t) }
+		inputs, atServer = schema.Digest(), func() []objectcheck.Problem {
+			return objectcheck.CheckCustom(ctx, u, schema.Schema, t)
+		}
 	}
+
 	o.cache.Holds(memo.Sum(name, u.Object, t, inputs), func() bool {
 		found = slices.Concat(alone(), atServer())
 		return len(found) == 0 && ctx.Err() == nil

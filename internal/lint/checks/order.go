@@ -20,11 +20,13 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// order reports what can only arrive after the object that needs it. A running cluster may have it already, so each is a warning.
+// order reports what can only arrive after the object that needs it. A running cluster may have it
+// already, so each is a warning.
 func order(ctx context.Context, c *lint.Cluster) error {
 	if len(c.Owners.All) == 0 {
 		return nil
 	}
+
 	s := newStartup(c)
 	addRequirements(c, s)
 	type subject struct {
@@ -42,6 +44,7 @@ func order(ctx context.Context, c *lint.Cluster) error {
 			c.Assume(gap, r.what)
 			continue
 		}
+
 		reported[key] = true
 		why := s.explain(r)
 		p := r.problem(why)
@@ -53,10 +56,12 @@ func order(ctx context.Context, c *lint.Cluster) error {
 			added.Late = &lint.Late{Needed: r.id}
 		}
 	}
+
 	return nil
 }
 
-// mayBeForArgoCD reports whether an entry is a chart that nothing known installs, beside Applications. Its order need not be Helm's.
+// mayBeForArgoCD reports whether an entry is a chart that nothing known installs, beside
+// Applications. Its order need not be Helm's.
 func mayBeForArgoCD(c *lint.Cluster, e *lint.Entry) bool {
 	isApplication := func(o *lint.Owner) bool { return argocd.IsOwner(o.Kind) }
 	return e.Guessed() && e.Parent == nil && slices.ContainsFunc(c.Owners.All, isApplication)
@@ -68,8 +73,8 @@ func (r *requirement) isFoundation() bool {
 	return kind == deploy.KindCRD || kind == deploy.KindNamespace
 }
 
-// clusterIsKnown is false for a CRD or a Namespace below a resource of Flux that no known cluster applies, such as that of an
-// application which is switched off.
+// clusterIsKnown is false for a CRD or a Namespace below a resource of Flux that no known cluster
+// applies, such as that of an application which is switched off.
 func (r *requirement) clusterIsKnown() bool {
 	if !r.isFoundation() || !flux.IsOwner(r.blocks.owner.Kind) {
 		return true
@@ -106,10 +111,12 @@ func installs(o *lint.Owner, names []string) bool {
 func reportAtCause(ctx context.Context, o lint.Object, p objectcheck.Problem, identity string) {
 	if !o.Rendered {
 		f := p.Fault(o.Unstructured)
-		f.Value, o.Entry.State = identity, lint.Checked
+		f.Value = identity
+		o.Entry.State = lint.Checked
 		o.Entry.Add(f)
 		return
 	}
+
 	r := o.Entry.Release
 	template := r.Rendered.Templates[object.RefOf(o.Unstructured)]
 	persists := func(other render.Result) bool {
@@ -120,22 +127,34 @@ func reportAtCause(ctx context.Context, o lint.Object, p objectcheck.Problem, id
 		})
 	}
 	f := r.Check.FaultOf(o.Unstructured, p, *r.Rendered)
-	if cause := r.Check.Locate(ctx, r.Tools, []chartcheck.Symptom{{Object: o.Unstructured, Field: p.Path, Persists: persists}})[0]; cause != nil {
+	cause := r.Check.Locate(ctx, r.Tools, []chartcheck.Symptom{{
+		Object:   o.Unstructured,
+		Field:    p.Path,
+		Persists: persists,
+	}})[0]
+	if cause != nil {
 		f = f.At(r.Effective.Origin(cause))
 	}
+
 	f.Value = identity
 	o.Entry.AddRendered(f)
 }
 
 func (r *requirement) problem(why explanation) objectcheck.Problem {
 	p := objectcheck.Problem{
-		Severity: finding.Warning, Code: finding.AppliedTooLate, Path: r.path, Remedy: why.remedy,
-		Rule: fmt.Sprintf("needs %s, which is applied too late: %s", r.what, why.reason), Note: "a cluster that has it already works, but a new cluster fails",
+		Severity: finding.Warning,
+		Code:     finding.AppliedTooLate,
+		Path:     r.path,
+		Remedy:   why.remedy,
+		Rule:     fmt.Sprintf("needs %s, which is applied too late: %s", r.what, why.reason),
+		Note:     "a cluster that has it already works, but a new cluster fails",
 	}
 	if r.binds {
 		p.Rule = fmt.Sprintf("leaves %s pending until its pod comes, which is too late: %s", r.what, why.reason)
-		p.Note, p.Remedy = "a cluster in which the claim is bound works, but a new cluster fails", "apply the claim together with its pod"
+		p.Note = "a cluster in which the claim is bound works, but a new cluster fails"
+		p.Remedy = "apply the claim together with its pod"
 	}
+
 	return p
 }
 
@@ -149,14 +168,20 @@ type explanation struct {
 func (s *startup) explain(r *requirement) explanation {
 	const earlier = "apply the needed object separately and earlier, " +
 		"such as from a Kustomization or Application that is deployed first"
-	waiter, provider, own := r.blocks.owner, r.providers[0], s.stepOf(r.by)
+	waiter := r.blocks.owner
+	provider := r.providers[0]
+	own := s.stepOf(r.by)
 	steps := s.owners[waiter]
 	why := explanation{remedy: earlier, owners: []string{waiter.String(), provider.owner.String()}}
 	switch {
 	case r.mutual:
 		why.reason = fmt.Sprintf("it comes from %s, which in turn needs an object from %s", provider.owner, waiter)
 	case provider.owner != waiter && provider.owner.Below(waiter) && r.blocks != steps.ready:
-		why.reason = fmt.Sprintf("it comes from %s, which %s does not create until this object works", provider.owner, waiter)
+		why.reason = fmt.Sprintf(
+			"it comes from %s, which %s does not create until this object works",
+			provider.owner,
+			waiter,
+		)
 	case provider.owner != waiter:
 		why.reason = fmt.Sprintf("it comes from %s, which waits for %s", provider.owner, waiter)
 	case r.blocks == steps.start || own == nil || provider.stage == nil:
@@ -165,9 +190,20 @@ func (s *startup) explain(r *requirement) explanation {
 		why.reason = waiter.String() + " looks up the kinds of its objects before it applies the CRD"
 		why.remedy = "apply the CRD separately and earlier, or from a chart's crds folder"
 	case own.stage.Name == provider.stage.Name:
-		return explanation{reason: fmt.Sprintf("both are applied %s, and this object comes first by its name", own.stage.Name), remedy: steps.plan.Remedy}
+		return explanation{
+			reason: fmt.Sprintf("both are applied %s, and this object comes first by its name", own.stage.Name),
+			remedy: steps.plan.Remedy,
+		}
 	default:
-		return explanation{reason: fmt.Sprintf("it is applied %s, but this object is applied earlier, %s", provider.stage.Name, own.stage.Name), remedy: steps.plan.Remedy}
+		return explanation{
+			reason: fmt.Sprintf(
+				"it is applied %s, but this object is applied earlier, %s",
+				provider.stage.Name,
+				own.stage.Name,
+			),
+			remedy: steps.plan.Remedy,
+		}
 	}
+
 	return why
 }

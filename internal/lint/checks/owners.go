@@ -22,7 +22,8 @@ func ownerConflicts(_ context.Context, c *lint.Cluster) error {
 		server, scope string
 		object.ID
 	}
-	owners, superseded := map[identity]*lint.Entry{}, supersededGuesses(c)
+	owners := map[identity]*lint.Entry{}
+	superseded := supersededGuesses(c)
 	for _, e := range c.Entries {
 		r := e.Release
 		if r == nil || r.Rendered == nil || superseded[e] {
@@ -31,19 +32,27 @@ func ownerConflicts(_ context.Context, c *lint.Cluster) error {
 		if r.Applier != chartcheck.Flux && r.Applier != chartcheck.ArgoCD {
 			continue
 		}
-		at, near, reported := c.APIServerOfRelease(e), e.ConflictScope(), map[*lint.Entry]finding.Severity{}
+
+		at := c.APIServerOfRelease(e)
+		near := e.ConflictScope()
+		reported := map[*lint.Entry]finding.Severity{}
 		for _, u := range r.Rendered.Objects {
 			id := identity{at.Name, near, object.ID{GroupKind: u.GroupVersionKind().GroupKind(), Name: u.GetName()}}
-			if standIn := r.Check.Key.Name; standIn != r.Key.Name { // All releases with unknown names are rendered under the same one.
+			standIn := r.Check.Key.Name
+			if standIn != r.Key.Name { // All releases with unknown names are rendered under the same one.
 				id.Name = strings.ReplaceAll(id.Name, standIn, r.Key.Name)
 			}
 			if namespaced, _ := c.Namespaced(u, at); namespaced {
 				id.Namespace = lint.NamespaceOf(u, r.Key.Namespace)
 			}
+
 			first := cmp.Or(owners[id], e)
-			if owners[id] = first; first == e || ownerName(first) == ownerName(e) || id.Name == "" || r.Check.Target.Unresolved(at.Name+id.Namespace+id.Name) {
+			owners[id] = first
+			if first == e || ownerName(first) == ownerName(e) || id.Name == "" ||
+				r.Check.Target.Unresolved(at.Name+id.Namespace+id.Name) {
 				continue
 			}
+
 			p := conflict(u, first, e)
 			if before, repeated := reported[first]; !repeated || p.Severity < before {
 				reported[first] = p.Severity
@@ -51,13 +60,16 @@ func ownerConflicts(_ context.Context, c *lint.Cluster) error {
 			}
 		}
 	}
+
 	return nil
 }
 
-// supersededGuesses returns the releases that a root chart declares in a guessed namespace, and again where it installs itself.
+// supersededGuesses returns the releases that a root chart declares in a guessed namespace, and
+// again where it installs itself.
 func supersededGuesses(c *lint.Cluster) map[*lint.Entry]bool {
 	type declaration struct{ folder, kind, name string }
-	guesses, repeated := map[*lint.Entry]declaration{}, map[declaration]bool{}
+	guesses := map[*lint.Entry]declaration{}
+	repeated := map[declaration]bool{}
 	for _, e := range c.Releases() {
 		if !e.Guessed() || e.Parent == nil || e.Release.Rendered == nil {
 			continue
@@ -69,10 +81,12 @@ func supersededGuesses(c *lint.Cluster) map[*lint.Entry]bool {
 			guesses[e] = d
 		}
 	}
+
 	out := map[*lint.Entry]bool{}
 	for e, d := range guesses {
 		out[e] = repeated[d]
 	}
+
 	return out
 }
 
@@ -90,24 +104,31 @@ func ownerName(e *lint.Entry) string { return object.RefOf(e.Installer()).String
 
 func conflict(u *unstructured.Unstructured, first, second *lint.Entry) objectcheck.Problem {
 	p := objectcheck.Problem{
-		Severity: finding.Warning, Code: finding.OwnerConflict, Rule: ownerName(first) + " renders too",
-		Note:  "they overwrite each other, and removing either can delete it",
-		Fixes: []finding.Fix{lint.KeepInOneOwner(u, first.Installer(), second.Installer())},
+		Severity: finding.Warning,
+		Code:     finding.OwnerConflict,
+		Rule:     ownerName(first) + " renders too",
+		Note:     "they overwrite each other, and removing either can delete it",
+		Fixes:    []finding.Fix{lint.KeepInOneOwner(u, first.Installer(), second.Installer())},
 	}
 	strict := false
 	for _, e := range []*lint.Entry{first, second} {
 		spec, _ := e.Installer().Object["spec"].(map[string]any)
 		// Suspending one is how an object moves between releases.
-		if len(e.Release.DecisiveSources) > 0 || spec["suspend"] == true || (e.Applier() == nil && e.Document.File != first.Document.File) {
+		if len(e.Release.DecisiveSources) > 0 || spec["suspend"] == true ||
+			(e.Applier() == nil && e.Document.File != first.Document.File) {
 			return p
 		}
-		strict = strict || argocd.SyncOptions(e.Installer()).Has("FailOnSharedResource=true") || values.At(spec, "install", "disableTakeOwnership") == true
+		strict = strict || argocd.SyncOptions(e.Installer()).Has("FailOnSharedResource=true") ||
+			values.At(spec, "install", "disableTakeOwnership") == true
 	}
+
 	switch {
 	case strict:
-		p.Severity, p.Note = finding.Error, "the second to apply it fails"
+		p.Severity = finding.Error
+		p.Note = "the second to apply it fails"
 	case first.Release.Applier == chartcheck.Flux && second.Release.Applier == chartcheck.Flux && !object.Kept(u):
 		p.Severity = finding.Error
 	}
+
 	return p
 }

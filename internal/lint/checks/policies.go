@@ -18,24 +18,33 @@ func policyCoverage(_ context.Context, cluster *lint.Cluster) error {
 	if cluster.Policies == nil {
 		return nil
 	}
+
 	releases := map[coverageGap][]string{}
 	for _, e := range cluster.Entries {
 		if e.Release == nil || e.Release.GitOps == nil {
 			continue
 		}
 		subject := e.Release.GitOps.PolicySubject(e.Object)
-		name := strings.TrimSpace(subject.GetKind() + " " + strings.TrimPrefix(subject.GetNamespace()+"/"+subject.GetName(), "/"))
+		name := strings.TrimSpace(
+			subject.GetKind() + " " + strings.TrimPrefix(subject.GetNamespace()+"/"+subject.GetName(), "/"),
+		)
 		for _, gap := range coverageGaps(cluster.Policies(subject.GetNamespace()), policy.TargetOf(subject), e.Release) {
 			releases[gap] = append(releases[gap], name)
 		}
 	}
+
 	for gap, names := range releases {
 		slices.Sort(names)
-		if names = slices.Compact(names); len(names) > maxNamedReleases {
+		names = slices.Compact(names)
+		if len(names) > maxNamedReleases {
 			names = append(names[:maxNamedReleases], fmt.Sprintf("and %d more", len(names)-maxNamedReleases))
 		}
-		cluster.Notes = append(cluster.Notes, fmt.Sprintf("ReleasePolicy %s %s %s: %s", gap.policy, gap.what, strings.Join(names, ", "), gap.why))
+		cluster.Notes = append(
+			cluster.Notes,
+			fmt.Sprintf("ReleasePolicy %s %s %s: %s", gap.policy, gap.what, strings.Join(names, ", "), gap.why),
+		)
 	}
+
 	return nil
 }
 
@@ -45,7 +54,14 @@ func coverageGaps(set policy.Set, target policy.Target, release *lint.Release) [
 	var out []coverageGap
 	for _, p := range set.Policies {
 		if p.Skips(target) {
-			out = append(out, coverageGap{p.Name, "does not cover", `"*" selects only the GitLab kinds; helmreleases and applications must be named in resourceRules`})
+			out = append(
+				out,
+				coverageGap{
+					p.Name,
+					"does not cover",
+					`"*" selects only the GitLab kinds; helmreleases and applications must be named in resourceRules`,
+				},
+			)
 		}
 	}
 	for _, p := range set.For(target).Policies {

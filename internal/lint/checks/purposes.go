@@ -16,13 +16,15 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// keysWithPurpose drops the warning about an unused key that has another purpose: it holds YAML anchors, or an app of apps passes it on
-// by convention. A key that holds nothing is dropped too.
+// keysWithPurpose drops the warning about an unused key that has another purpose: it holds YAML
+// anchors, or an app of apps passes it on by convention. A key that holds nothing is dropped too.
 func keysWithPurpose(_ context.Context, c *lint.Cluster) error {
-	w, releases := purposes{Cluster: c, unused: map[*lint.Entry][]values.Path{}, children: map[*lint.Entry][]*lint.Entry{}}, c.Releases()
+	w := purposes{Cluster: c, unused: map[*lint.Entry][]values.Path{}, children: map[*lint.Entry][]*lint.Entry{}}
+	releases := c.Releases()
 	for _, e := range releases {
 		w.unused[e], w.children[e.Parent] = unknownKeys(e), append(w.children[e.Parent], e)
 	}
+
 	for _, e := range releases {
 		for i, path := range w.unused[e] {
 			if path != nil {
@@ -33,6 +35,7 @@ func keysWithPurpose(_ context.Context, c *lint.Cluster) error {
 			return f.Code == finding.UnknownValue && w.hasPurpose(e, f, w.unused[e][i])
 		})
 	}
+
 	return nil
 }
 
@@ -58,6 +61,7 @@ func (w purposes) hasPurpose(e *lint.Entry, f lint.Finding, path values.Path) bo
 	if path == nil || e.Parent == nil || f.Reported().Source.Name != "" {
 		return false
 	}
+
 	inherited, parentReads := hasKey(e.Parent.Release, path)
 	// A key written for this release alone stands at the line of its finding.
 	spelled := len(lines) > 0 && strings.Contains(lines[0], path[len(path)-1]+":")
@@ -67,13 +71,15 @@ func (w purposes) hasPurpose(e *lint.Entry, f lint.Finding, path values.Path) bo
 	case spelled && !inherited:
 		return false
 	}
+
 	// The parent gives the key to several charts, and another one uses it.
 	return slices.ContainsFunc(w.children[e.Parent], func(sibling *lint.Entry) bool {
 		return sibling.Release.GitOps.Chart.Name != e.Release.GitOps.Chart.Name && w.mayUse(sibling, path)
 	})
 }
 
-// holdsNothing reports whether a key has an empty list or map, and is no near miss of a key whose default it may be meant to clear.
+// holdsNothing reports whether a key has an empty list or map, and is no near miss of a key whose
+// default it may be meant to clear.
 func holdsNothing(r *lint.Release, path values.Path) bool {
 	value, _ := r.Effective.Lookup(path)
 	list, isList := value.([]any)
@@ -110,7 +116,8 @@ func (w purposes) mayUse(e *lint.Entry, path values.Path) bool {
 	})
 }
 
-// holdsAnchor reports whether the key in a column of the first line has an anchor in its block that the lines after the block use.
+// holdsAnchor reports whether the key in a column of the first line has an anchor in its block that
+// the lines after the block use.
 func holdsAnchor(lines []string, column int) bool {
 	end := min(1, len(lines))
 	for ; end < len(lines); end++ {
@@ -120,14 +127,17 @@ func holdsAnchor(lines []string, column int) bool {
 			break
 		}
 	}
+
 	block := strings.Join(lines[:end], "\n")
 	if !strings.Contains(block, "&") {
 		return false
 	}
+
 	for _, anchor := range regexp.MustCompile(`[\s\[,]&([\w.-]+)`).FindAllStringSubmatch(block, -1) {
 		if slices.ContainsFunc(lines[end:], func(line string) bool { return strings.Contains(line, "*"+anchor[1]) }) {
 			return true
 		}
 	}
+
 	return false
 }

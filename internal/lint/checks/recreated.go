@@ -17,18 +17,22 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// recreatedObjects warns of objects with data that each upgrade or sync deletes and creates again. The first one loses nothing, so the
-// error comes from the comparison of a later change. For our own kinds it is an error now, since no webhook can refuse it then.
+// recreatedObjects warns of objects with data that each upgrade or sync deletes and creates again.
+// The first one loses nothing, so the error comes from the comparison of a later change. For our
+// own kinds it is an error now, since no webhook can refuse it then.
 func recreatedObjects(_ context.Context, c *lint.Cluster) error {
 	for o := range c.Objects() {
 		p, recreated := recreation(o)
 		if !recreated || o.GetName() == "" {
 			continue
 		}
-		own, data := repo.IsOperatorResource(o.Unstructured), hazard.Data(o.Unstructured)
+
+		own := repo.IsOperatorResource(o.Unstructured)
+		data := hazard.Data(o.Unstructured)
 		if !own && data == "" {
 			continue
 		}
+
 		p.Code = finding.RecreatedOnSync
 		if own {
 			p.Rule += ", and no webhook can prevent that"
@@ -37,12 +41,18 @@ func recreatedObjects(_ context.Context, c *lint.Cluster) error {
 			})
 		} else {
 			p = objectcheck.Problem{
-				Severity: finding.Warning, Code: p.Code, Path: p.Path,
-				Rule: p.Rule + ", with " + data, Remedy: p.Remedy, Fixes: p.Fixes,
+				Severity: finding.Warning,
+				Code:     p.Code,
+				Path:     p.Path,
+				Rule:     p.Rule + ", with " + data,
+				Remedy:   p.Remedy,
+				Fixes:    p.Fixes,
 			}
 		}
+
 		o.Report(p)
 	}
+
 	return nil
 }
 
@@ -52,26 +62,35 @@ func recreation(o lint.Object) (objectcheck.Problem, bool) {
 	if o.Rendered && o.Entry.Release.Applier.RunsHelm() {
 		h := helm.HookOf(o.Unstructured, o.Entry.Release.Check.SkippedHooks)
 		return objectcheck.Problem{
-			Path: at(h.Annotation), Rule: "makes Helm delete the object in every upgrade", Remedy: "remove pre-upgrade and post-upgrade from it",
+			Path:   at(h.Annotation),
+			Rule:   "makes Helm delete the object in every upgrade",
+			Remedy: "remove pre-upgrade and post-upgrade from it",
 		}, h.Stays() && h.DeletedOnUpdate()
 	}
+
 	application, mayBeArgo := applicationOf(o)
 	if !mayBeArgo {
 		return objectcheck.Problem{}, false
 	}
+
 	h := argocd.HookOf(o.Unstructured)
 	if h.Stays() && h.DeletedOnUpdate() && (application != nil || h.Annotation == argocd.AnnotationHook) {
 		return objectcheck.Problem{
-			Path: at(h.Annotation), Rule: "makes Argo CD delete the object in every sync",
+			Path:   at(h.Annotation),
+			Rule:   "makes Argo CD delete the object in every sync",
 			Remedy: "remove the annotation (a sync wave orders an object without deleting it)",
 		}, true
 	}
-	s, when := argocd.Application{Resource: application}.Apply(o.Deployed(), nil), "in every sync"
+
+	s := argocd.Application{Resource: application}.Apply(o.Deployed(), nil)
+	when := "in every sync"
 	if s.OnlyChanged {
 		when = "whenever it changes"
 	}
+
 	return objectcheck.Problem{
-		Path: at(argocd.AnnotationSyncOptions), Rule: "has Force=true, which with Replace=true makes Argo CD delete the object " + when,
+		Path:  at(argocd.AnnotationSyncOptions),
+		Rule:  "has Force=true, which with Replace=true makes Argo CD delete the object " + when,
 		Fixes: []finding.Fix{argocd.StopRecreation()},
 	}, s.Recreates && (h.Annotation == "" || h.Stays())
 }

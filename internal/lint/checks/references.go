@@ -28,10 +28,13 @@ func objectsFit(ctx context.Context, c *lint.Cluster) error {
 			}
 		}
 	}
+
 	return c.EachRendered(ctx, func(e *lint.Entry) {
 		if r := e.Release; !e.Guessed() {
 			faults := r.Check.CrossCheck(ctx, r.Tools, *r.Rendered, servers[c.APIServerOfRelease(e)])
-			for _, f := range slices.DeleteFunc(faults, func(f finding.Fault) bool { return isReported(e, f) || dependsOnUnknownValues(r, f) }) {
+			for _, f := range slices.DeleteFunc(faults, func(f finding.Fault) bool {
+				return isReported(e, f) || dependsOnUnknownValues(r, f)
+			}) {
 				e.AddRendered(atNamespaceField(e, f))
 			}
 		}
@@ -81,38 +84,52 @@ func isReported(e *lint.Entry, f finding.Fault) bool {
 
 // dependsOnUnknownValues reports whether values that are not known may remove a finding that no written value causes.
 func dependsOnUnknownValues(r *lint.Release, f finding.Fault) bool {
-	return len(r.DecisiveSources) > 0 && f.Code != finding.NamespaceMissing && (f.Field == r.Check.Fields.Spec || f.Code == finding.QuotaViolated)
+	return len(r.DecisiveSources) > 0 && f.Code != finding.NamespaceMissing &&
+		(f.Field == r.Check.Fields.Spec || f.Code == finding.QuotaViolated)
 }
 
 // crossInput returns what an API server gets.
 func crossInput(c *lint.Cluster, at *lint.APIServer) crosscheck.Input {
 	index := c.IndexAt(at)
-	input := crosscheck.Input{Table: index.Table, Index: index.Index, Gaps: index.Gaps, Complete: true, MadeElsewhere: c.Layout.Terraformed.Has}
+	input := crosscheck.Input{
+		Table:         index.Table,
+		Index:         index.Index,
+		Gaps:          index.Gaps,
+		Complete:      true,
+		MadeElsewhere: c.Layout.Terraformed.Has,
+	}
 	input.Hidden = func(p crosscheck.Problem) {
 		if !p.Unproven {
 			c.Assume(p.Gap, p.Needed())
 		}
 	}
 	// A cluster without a resource of Flux or Argo CD is only what one Application applies.
-	input.Whole = c.Name != "" && slices.ContainsFunc(at.Objects, func(o lint.Object) bool { return tools.IsResource(o.Unstructured) })
+	input.Whole = c.Name != "" && slices.ContainsFunc(at.Objects, func(o lint.Object) bool {
+		return tools.IsResource(o.Unstructured)
+	})
 	for _, o := range at.Objects {
 		namespaced, known := c.Namespaced(o.Unstructured, at)
 		namespaced = (namespaced && known) || tools.IsResource(o.Unstructured)
 		one := crosscheck.Object{
-			Unstructured: o.Unstructured, Namespace: o.AppliedNamespace(), Group: groupOf(o.Entry), Scope: scopeOf(o.Entry),
+			Unstructured:     o.Unstructured,
+			Namespace:        o.AppliedNamespace(),
+			Group:            groupOf(o.Entry),
+			Scope:            scopeOf(o.Entry),
 			Namespaced:       o.Owner != nil && !o.Entry.Guessed() && namespaced,
 			NamespaceAssumed: namespaceAssumed(o),
 		}
 		if created := tools.Of(o.Owner).Destination().Created; created != nil {
 			one.Creates = created.GetName()
 		}
+
 		input.Objects = append(input.Objects, one)
 	}
+
 	return input
 }
 
-// namespaceAssumed is true for a manifest without a namespace or an applier, and for what a root chart puts into the namespace that
-// is named after its folder because none is declared.
+// namespaceAssumed is true for a manifest without a namespace or an applier, and for what a root
+// chart puts into the namespace that is named after its folder because none is declared.
 func namespaceAssumed(o lint.Object) bool {
 	e := o.Entry
 	if !o.Rendered {
@@ -122,9 +139,11 @@ func namespaceAssumed(o lint.Object) bool {
 	return isRoot && gitops.InstallNamespace(e.Object) == "" && o.AppliedNamespace() == e.Release.Key.Namespace
 }
 
-// groupOf is equal for the entries of one applier, or else of one build or folder. What a release renders belongs with its resource.
+// groupOf is equal for the entries of one applier, or else of one build or folder. What a release
+// renders belongs with its resource.
 func groupOf(e *lint.Entry) string {
-	by, d := e.Applier(), e.Document
+	by := e.Applier()
+	d := e.Document
 	switch {
 	case e.Release != nil && e.Release.Applier == chartcheck.ArgoCD:
 		return object.RefOf(e.Installer()).String()

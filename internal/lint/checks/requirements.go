@@ -35,7 +35,8 @@ type requirement struct {
 type requirementFinder struct {
 	*startup
 	cluster *lint.Cluster
-	// consumers are the steps with a pod for each claim, and defaultClass has the default StorageClass of the API servers that have one.
+	// consumers are the steps with a pod for each claim, and defaultClass has the default
+	// StorageClass of the API servers that have one.
 	consumers    map[placedClaim][]*step
 	defaultClass map[*lint.APIServer]string
 }
@@ -46,7 +47,12 @@ type placedClaim struct {
 }
 
 func addRequirements(c *lint.Cluster, s *startup) {
-	f := &requirementFinder{startup: s, cluster: c, consumers: map[placedClaim][]*step{}, defaultClass: map[*lint.APIServer]string{}}
+	f := &requirementFinder{
+		startup:      s,
+		cluster:      c,
+		consumers:    map[placedClaim][]*step{},
+		defaultClass: map[*lint.APIServer]string{},
+	}
 	for _, at := range c.APIServers {
 		for _, o := range at.Objects {
 			if deploy.Annotation(o.Unstructured, "storageclass.kubernetes.io/is-default-class") == "true" {
@@ -54,11 +60,16 @@ func addRequirements(c *lint.Cluster, s *startup) {
 			}
 			pod, _ := references.PodOf(o.Unstructured)
 			for _, volume := range values.MapsAt(pod.Spec, "volumes") {
-				claim := placedClaim{at, o.AppliedNamespace(), values.StringAt(volume, "persistentVolumeClaim", "claimName")}
+				claim := placedClaim{
+					at,
+					o.AppliedNamespace(),
+					values.StringAt(volume, "persistentVolumeClaim", "claimName"),
+				}
 				f.consumers[claim] = append(f.consumers[claim], f.stepOf(o))
 			}
 		}
 	}
+
 	for _, o := range c.Owners.All {
 		steps := s.owners[o]
 		for i := range steps.plan.Stages {
@@ -70,7 +81,8 @@ func addRequirements(c *lint.Cluster, s *startup) {
 	}
 }
 
-// need returns the requirement of an object for another one at an API server. A nil provider stands for something that is there from the start.
+// need returns the requirement of an object for another one at an API server. A nil provider stands
+// for something that is there from the start.
 func (f *requirementFinder) need(at *lint.APIServer, by lint.Object, id object.ID, path values.Path) requirement {
 	r := requirement{index: f.cluster.IndexAt(at), id: id, by: by, path: path, what: id.String()}
 	providers := r.index.Find(id)
@@ -89,10 +101,12 @@ func (f *requirementFinder) need(at *lint.APIServer, by lint.Object, id object.I
 			}
 		}
 	}
+
 	return r
 }
 
-// require notes a requirement unless it is met from the start. What nothing provides is left to the check of references.
+// require notes a requirement unless it is met from the start. What nothing provides is left to the
+// check of references.
 func (at *step) require(r requirement) {
 	if len(r.providers) > 0 && !slices.Contains(r.providers, nil) && !values.Unknown(r.what) {
 		r.blocks = at
@@ -101,18 +115,24 @@ func (at *step) require(r requirement) {
 }
 
 func (f *requirementFinder) addStage(steps *ownerSteps, i int) {
-	stage, next := steps.plan.Stages[i], steps.next(i)
+	stage := steps.plan.Stages[i]
+	next := steps.next(i)
 	for _, o := range stage.Resolved {
 		f.requireKind(steps.stages[i], o)
 	}
+
 	for _, o := range stage.Objects {
-		applied, at := next, f.cluster.APIServerOf(o)
+		applied := next
+		at := f.cluster.APIServerOf(o)
 		if stage.Atomic {
 			applied = steps.stages[i]
 		}
 		f.requireKind(next, o)
-		if namespaced, known := f.cluster.Namespaced(o.Unstructured, at); namespaced && (known || o.GetNamespace() != "") {
-			applied.require(f.need(at, o, references.Namespace(o.AppliedNamespace()), values.Path{"metadata", "namespace"}))
+		namespaced, known := f.cluster.Namespaced(o.Unstructured, at)
+		if namespaced && (known || o.GetNamespace() != "") {
+			applied.require(
+				f.need(at, o, references.Namespace(o.AppliedNamespace()), values.Path{"metadata", "namespace"}),
+			)
 		}
 		if stage.Awaits != nil && stage.Awaits(o.Unstructured) {
 			f.requireHealth(next, o)
@@ -121,7 +141,8 @@ func (f *requirementFinder) addStage(steps *ownerSteps, i int) {
 }
 
 func (f *requirementFinder) requireKind(blocked *step, o lint.Object) {
-	at, kind := f.cluster.APIServerOf(o), o.GroupVersionKind().GroupKind()
+	at := f.cluster.APIServerOf(o)
+	kind := o.GroupVersionKind().GroupKind()
 	if !objectcheck.BuiltIn(o.GroupVersionKind()) && !at.Preinstalled(o.Unstructured) {
 		r := f.need(at, o, references.Definition(kind), values.Path{"kind"})
 		r.what = "the CRD of " + kind.String()
@@ -131,21 +152,35 @@ func (f *requirementFinder) requireKind(blocked *step, o lint.Object) {
 
 // requireHealth adds what an object needs to become healthy.
 func (f *requirementFinder) requireHealth(blocked *step, o lint.Object) {
-	at, namespace := f.cluster.APIServerOf(o), o.AppliedNamespace()
+	at := f.cluster.APIServerOf(o)
+	namespace := o.AppliedNamespace()
 	if _, isWorkload := references.PodOf(o.Unstructured); isWorkload && !lint.RunsPods(o.Unstructured) {
 		return
 	}
+
 	for _, need := range f.cluster.IndexAt(at).Table.Needs(o.Unstructured, namespace) {
-		if !need.Optional && slices.Contains([]references.Effect{references.PodsWait, references.ClaimWaits, references.NotReady}, need.Effect) {
+		if !need.Optional &&
+			slices.Contains(
+				[]references.Effect{references.PodsWait, references.ClaimWaits, references.NotReady},
+				need.Effect,
+			) {
 			blocked.require(f.need(at, o, need.ID, need.Path))
 		}
 	}
-	if id := references.IDOf(o.Unstructured, namespace); id.GroupKind.String() == "PersistentVolumeClaim" && f.bindsLate(at, o.Unstructured) {
+
+	id := references.IDOf(o.Unstructured, namespace)
+	if id.GroupKind.String() == "PersistentVolumeClaim" && f.bindsLate(at, o.Unstructured) {
 		path := values.Path{"metadata", "annotations", argocd.AnnotationWave}
 		if values.At(o.Object, path...) == nil {
 			path = values.Path{"spec", "storageClassName"}
 		}
-		blocked.require(requirement{providers: f.consumers[placedClaim{at, namespace, id.Name}], by: o, path: path, what: id.String(), binds: true})
+		blocked.require(requirement{
+			providers: f.consumers[placedClaim{at, namespace, id.Name}],
+			by:        o,
+			path:      path,
+			what:      id.String(),
+			binds:     true,
+		})
 	}
 }
 
@@ -156,7 +191,8 @@ func (f *requirementFinder) bindsLate(at *lint.APIServer, claim *unstructured.Un
 		return false
 	}
 	name := cmp.Or(values.StringAt(spec, "storageClassName"), f.defaultClass[at])
-	if found := f.cluster.IndexAt(at).Find(references.IDOfKind("StorageClass.storage.k8s.io", "", name)); len(found) > 0 {
+	found := f.cluster.IndexAt(at).Find(references.IDOfKind("StorageClass.storage.k8s.io", "", name))
+	if len(found) > 0 {
 		return !slices.ContainsFunc(found, func(p references.Provided) bool {
 			return !p.Itself || p.By.Object["volumeBindingMode"] != "WaitForFirstConsumer"
 		})
@@ -169,10 +205,12 @@ func (f *requirementFinder) addOwn(o *lint.Owner, steps *ownerSteps) {
 	for _, need := range steps.plan.Inputs {
 		steps.start.require(f.need(f.cluster.APIServerOf(o.Object), o.Object, need.ID, need.Path))
 	}
+
 	at := f.cluster.APIServerOfOwned(o)
 	if at == nil || len(steps.plan.Checked) == 0 {
 		return
 	}
+
 	for _, need := range steps.plan.Checked {
 		if f.cluster.Owners.Find(o, deploy.Kind(need.GroupKind.String()), need.Namespace, need.Name) != nil {
 			continue // The graph of owners has it.

@@ -11,18 +11,20 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// sharedKeys removes the warnings about an unknown key that is also given to another chart of the cluster, which does not call it
-// unknown. Such a key cannot be deleted.
+// sharedKeys removes the warnings about an unknown key that is also given to another chart of the
+// cluster, which does not call it unknown. Such a key cannot be deleted.
 func sharedKeys(_ context.Context, c *lint.Cluster) error {
 	type key struct {
 		at    repo.Position
 		topic string
 	}
-	unknown, decided := map[*lint.Entry][]values.Path{}, map[key]bool{}
+	unknown := map[*lint.Entry][]values.Path{}
+	decided := map[key]bool{}
 	releases := slices.DeleteFunc(c.Releases(), func(e *lint.Entry) bool { return e.Release.GitOps == nil })
 	for _, e := range releases {
 		unknown[e] = unknownKeys(e)
 	}
+
 	for _, e := range releases {
 		e.Hide(lint.UsedElsewhere, func(i int, f lint.Finding) bool {
 			k := key{f.Position, f.Topic}
@@ -32,6 +34,7 @@ func sharedKeys(_ context.Context, c *lint.Cluster) error {
 			return decided[k]
 		})
 	}
+
 	return nil
 }
 
@@ -52,15 +55,23 @@ func unknownKeys(e *lint.Entry) []values.Path {
 			out[i] = paths()[f.Reported().Field]
 		}
 	}
+
 	return out
 }
 
-func readElsewhere(e *lint.Entry, at repo.Position, key values.Path, releases []*lint.Entry, unknown map[*lint.Entry][]values.Path) bool {
+func readElsewhere(
+	e *lint.Entry,
+	at repo.Position,
+	key values.Path,
+	releases []*lint.Entry,
+	unknown map[*lint.Entry][]values.Path,
+) bool {
 	covers := func(p values.Path) bool { return p != nil && len(p) <= len(key) && slices.Equal(p, key[:len(p)]) }
 	source := e.Release.Effective.Origin(key).In.Name
 	return slices.ContainsFunc(releases, func(other *lint.Entry) bool {
 		r := other.Release
-		if r.GitOps.Chart.Name == e.Release.GitOps.Chart.Name || !r.Effective.SetAnywhere(key) || slices.ContainsFunc(unknown[other], covers) {
+		if r.GitOps.Chart.Name == e.Release.GitOps.Chart.Name || !r.Effective.SetAnywhere(key) ||
+			slices.ContainsFunc(unknown[other], covers) {
 			return false
 		}
 		return slices.ContainsFunc(r.Effective.Origins(key), func(origin values.Origin) bool {

@@ -40,7 +40,8 @@ func (s *ownerSteps) next(stage int) *step {
 type startup struct {
 	steps  []*step
 	owners map[*lint.Owner]*ownerSteps
-	// applies has the step that applies an object. Releases with equal inputs share their objects, so the entry is a part of the key.
+	// applies has the step that applies an object. Releases with equal inputs share their objects,
+	// so the entry is a part of the key.
 	applies map[placed]*step
 	// starts has the start of each owner, by its resource.
 	starts map[*unstructured.Unstructured]*step
@@ -54,7 +55,11 @@ type placed struct {
 func (s *startup) stepOf(o lint.Object) *step { return s.applies[placed{o.Unstructured, o.Entry}] }
 
 func newStartup(c *lint.Cluster) *startup {
-	s := &startup{owners: map[*lint.Owner]*ownerSteps{}, applies: map[placed]*step{}, starts: map[*unstructured.Unstructured]*step{}}
+	s := &startup{
+		owners:  map[*lint.Owner]*ownerSteps{},
+		applies: map[placed]*step{},
+		starts:  map[*unstructured.Unstructured]*step{},
+	}
 	installed := c.Tools()
 	for _, o := range c.Owners.All {
 		plan := o.Plan(installed)
@@ -64,12 +69,14 @@ func newStartup(c *lint.Cluster) *startup {
 		s.owners[o] = s.addOwner(o, plan)
 		s.starts[o.Object.Unstructured] = s.owners[o].start
 	}
+
 	declared := cyclesOf(milestones(c.Owners), lint.Milestone.Prerequisites)
 	for _, m := range milestones(c.Owners) {
 		at := s.owners[m.Owner].start
 		if m.Ready {
 			at = s.owners[m.Owner].ready
 		}
+
 		for _, before := range m.Prerequisites() {
 			switch {
 			case before.Owner == m.Owner, declared.joins(m, before): // The check of dependencies reports such a cycle.
@@ -82,9 +89,11 @@ func newStartup(c *lint.Cluster) *startup {
 			}
 		}
 	}
+
 	for _, o := range c.Owners.All {
 		s.awaitChildren(o)
 	}
+
 	return s
 }
 
@@ -94,7 +103,8 @@ func (s *startup) awaitChildren(o *lint.Owner) {
 		return
 	}
 	for _, child := range o.Children {
-		if stage := slices.Index(steps.stages, s.stepOf(child.Object)); stage >= 0 && child.Kind == o.Kind && !child.Shared {
+		stage := slices.Index(steps.stages, s.stepOf(child.Object))
+		if stage >= 0 && child.Kind == o.Kind && !child.Shared {
 			steps.next(stage).after = append(steps.next(stage).after, s.owners[child].ready)
 		}
 	}
@@ -112,13 +122,15 @@ func (s *startup) addOwner(o *lint.Owner, plan lint.Plan) *ownerSteps {
 				s.applies[placed{applied.Unstructured, applied.Entry}] = next
 			}
 		}
-		s.steps, last = append(s.steps, next), next
+		s.steps = append(s.steps, next)
+		last = next
 		return next
 	}
 	out := &ownerSteps{plan: plan, start: add(nil)}
 	for i := range plan.Stages {
 		out.stages = append(out.stages, add(&plan.Stages[i]))
 	}
+
 	out.ready = add(nil)
 	out.later = add(&lint.Stage{Name: "as a hook that the first run leaves out", Objects: plan.Later})
 	return out
@@ -139,9 +151,11 @@ func (s *startup) deadlocks(reached map[*step]bool) []*requirement {
 		}
 		return next
 	})
-	// A cycle also holds requirements that are in the right order. Those against the declared order are the cause, if there are any.
+	// A cycle also holds requirements that are in the right order. Those against the declared order
+	// are the cause, if there are any.
 	var against, unordered []*requirement
-	explained, earlier := map[int]bool{}, map[*step]map[*step]bool{}
+	explained := map[int]bool{}
+	earlier := map[*step]map[*step]bool{}
 	precedes := func(a, b *step) bool {
 		if earlier[b] == nil {
 			earlier[b] = b.earlier()
@@ -151,20 +165,27 @@ func (s *startup) deadlocks(reached map[*step]bool) []*requirement {
 	for _, at := range stuck {
 		for _, r := range blocking(at) {
 			switch {
-			case slices.ContainsFunc(r.providers, func(p *step) bool { return !cycles.joins(at, p) || precedes(p, at) }):
+			case slices.ContainsFunc(r.providers, func(p *step) bool {
+				return !cycles.joins(at, p) || precedes(p, at)
+			}):
 			case !slices.ContainsFunc(r.providers, func(p *step) bool { return p != at && !precedes(at, p) }):
-				against, explained[cycles[at]] = append(against, r), true
+				against = append(against, r)
+				explained[cycles[at]] = true
 			default:
 				r.mutual, unordered = true, append(unordered, r)
 			}
 		}
 	}
-	return append(against, slices.DeleteFunc(unordered, func(r *requirement) bool { return explained[cycles[r.blocks]] })...)
+
+	return append(against, slices.DeleteFunc(unordered, func(r *requirement) bool {
+		return explained[cycles[r.blocks]]
+	})...)
 }
 
 // reached returns the steps that the cluster gets to if every failed attempt is repeated.
 func (s *startup) reached() map[*step]bool {
-	open, waiting := map[*step]int{}, map[*step][]*requirement{}
+	open := map[*step]int{}
+	waiting := map[*step][]*requirement{}
 	var todo []*step
 	for _, at := range s.steps {
 		conditions := slices.Clone(at.needs)
@@ -176,11 +197,14 @@ func (s *startup) reached() map[*step]bool {
 				waiting[p] = append(waiting[p], r)
 			}
 		}
-		if open[at] = len(conditions); open[at] == 0 {
+		open[at] = len(conditions)
+		if open[at] == 0 {
 			todo = append(todo, at)
 		}
 	}
-	reached, met := map[*step]bool{}, map[*requirement]bool{}
+
+	reached := map[*step]bool{}
+	met := map[*requirement]bool{}
 	for ; len(todo) > 0; todo = todo[1:] {
 		reached[todo[0]] = true
 		for _, r := range waiting[todo[0]] {
@@ -188,11 +212,13 @@ func (s *startup) reached() map[*step]bool {
 				continue
 			}
 			met[r] = true
-			if open[r.blocks]--; open[r.blocks] == 0 {
+			open[r.blocks]--
+			if open[r.blocks] == 0 {
 				todo = append(todo, r.blocks)
 			}
 		}
 	}
+
 	return reached
 }
 

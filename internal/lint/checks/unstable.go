@@ -28,36 +28,51 @@ func unstableOutput(ctx context.Context, c *lint.Cluster) error {
 		if r.Applier != chartcheck.ArgoCD {
 			return
 		}
-		e.AddRendered(remembered(ctx, c, r, []any{"unstable output", values.At(e.Installer().Object, "spec", "ignoreDifferences")}, func() ([]finding.Fault, error) {
-			u, p, err := randomOutput(ctx, e)
-			if u == nil {
-				u, p = lookupOutput(e)
-			}
-			if u == nil {
-				return nil, err
-			}
-			f := r.Check.FaultOf(u, p, *r.Rendered)
-			f.Value = finding.Digest(f.Object.Template + "\x00" + p.Rule) // The value of the field differs in every render.
-			return []finding.Fault{f}, err
-		})...)
+
+		e.AddRendered(
+			remembered(
+				ctx,
+				c,
+				r,
+				[]any{"unstable output", values.At(e.Installer().Object, "spec", "ignoreDifferences")},
+				func() ([]finding.Fault, error) {
+					u, p, err := randomOutput(ctx, e)
+					if u == nil {
+						u, p = lookupOutput(e)
+					}
+					if u == nil {
+						return nil, err
+					}
+					f := r.Check.FaultOf(u, p, *r.Rendered)
+					f.Value = finding.Digest(
+						f.Object.Template + "\x00" + p.Rule,
+					) // The value of the field differs in every render.
+					return []finding.Fault{f}, err
+				},
+			)...)
 	})
 }
 
-// randomOutput returns the first object that differs in a second render. Secrets come before the workloads that hash them.
+// randomOutput returns the first object that differs in a second render. Secrets come before the
+// workloads that hash them.
 func randomOutput(ctx context.Context, e *lint.Entry) (*unstructured.Unstructured, objectcheck.Problem, error) {
 	r := e.Release
 	if !r.Rendered.Volatile || len(r.Missing) > 0 {
 		return nil, objectcheck.Problem{}, nil
 	}
+
 	again, err := r.Rerender(ctx, r.Check.Chart, r.Check.Effective)
 	if err != nil || len(again.Objects) != len(r.Rendered.Objects) {
 		return nil, objectcheck.Problem{}, err
 	}
+
 	for i, u := range r.Rendered.Objects {
 		if !reflect.DeepEqual(u.Object, again.Objects[i].Object) && compared(e, u) {
 			return u, objectcheck.Problem{
-				Severity: finding.Warning, Code: finding.RenderUnstable,
-				Path: difference(u.Object, again.Objects[i].Object), Rule: "differs in every render, so Argo CD keeps changing it",
+				Severity: finding.Warning,
+				Code:     finding.RenderUnstable,
+				Path:     difference(u.Object, again.Objects[i].Object),
+				Rule:     "differs in every render, so Argo CD keeps changing it",
 				Fixes: []finding.Fix{
 					{Do: "set a fixed value in the release's values"},
 					{Do: "use an existing Secret"},
@@ -66,6 +81,7 @@ func randomOutput(ctx context.Context, e *lint.Entry) (*unstructured.Unstructure
 			}, nil
 		}
 	}
+
 	return nil, objectcheck.Problem{}, nil
 }
 
@@ -80,31 +96,42 @@ func difference(a, b any) values.Path {
 	return nil
 }
 
-// lookupOutput returns an object whose template reads others from the cluster. A chart that looks up its own objects only keeps
-// generated values, which randomOutput covers.
+// lookupOutput returns an object whose template reads others from the cluster. A chart that looks
+// up its own objects only keeps generated values, which randomOutput covers.
 func lookupOutput(e *lint.Entry) (*unstructured.Unstructured, objectcheck.Problem) {
 	rendered := e.Release.Rendered
 	foreign := slices.IndexFunc(rendered.Lookups, func(key render.LookupKey) bool {
-		return !slices.ContainsFunc(rendered.Objects, func(u *unstructured.Unstructured) bool { return u.GetKind() == key.Kind && u.GetName() == key.Name })
+		return !slices.ContainsFunc(rendered.Objects, func(u *unstructured.Unstructured) bool {
+			return u.GetKind() == key.Kind && u.GetName() == key.Name
+		})
 	})
 	for _, u := range rendered.Objects {
 		if foreign >= 0 && slices.Contains(rendered.LookedUp, rendered.Templates[object.RefOf(u)]) && compared(e, u) {
 			key := rendered.Lookups[foreign]
 			return u, objectcheck.Problem{
-				Severity: finding.Warning, Code: finding.RenderUnstable,
-				Rule:   fmt.Sprintf("uses lookup (%s), but under Argo CD lookup finds nothing", strings.TrimSpace(key.Kind+" "+key.Name)),
+				Severity: finding.Warning,
+				Code:     finding.RenderUnstable,
+				Rule: fmt.Sprintf(
+					"uses lookup (%s), but under Argo CD lookup finds nothing",
+					strings.TrimSpace(key.Kind+" "+key.Name),
+				),
 				Remedy: "check the rendered object, and set the looked-up value yourself if it is needed",
 				Minor:  e.Release.Check.IsPublished(rendered.Templates[object.RefOf(u)]),
 			}
 		}
 	}
+
 	return nil, objectcheck.Problem{}
 }
 
 // compared reports whether Argo CD compares all of an object with the live one.
 func compared(e *lint.Entry, u *unstructured.Unstructured) bool {
 	return argocd.RoleOf(u) == deploy.Regular &&
-		!slices.ContainsFunc(values.MapsAt(e.Installer().Object, "spec", "ignoreDifferences"), func(rule map[string]any) bool {
-			return (rule["kind"] == u.GetKind() || rule["kind"] == "*") && (rule["name"] == nil || rule["name"] == u.GetName())
-		})
+		!slices.ContainsFunc(
+			values.MapsAt(e.Installer().Object, "spec", "ignoreDifferences"),
+			func(rule map[string]any) bool {
+				return (rule["kind"] == u.GetKind() || rule["kind"] == "*") &&
+					(rule["name"] == nil || rule["name"] == u.GetName())
+			},
+		)
 }

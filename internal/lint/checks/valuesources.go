@@ -11,30 +11,41 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// valuesFromElsewhere drops the warning that no file has an object of valuesFrom, if an operator or a chart of the cluster makes it.
-// Secrets are also made outside the files, so a missing one needs an object that shows what was meant.
+// valuesFromElsewhere drops the warning that no file has an object of valuesFrom, if an operator or
+// a chart of the cluster makes it. Secrets are also made outside the files, so a missing one needs
+// an object that shows what was meant.
 func valuesFromElsewhere(_ context.Context, c *lint.Cluster) error {
 	for _, e := range c.Releases() {
 		at := c.APIServerOfDocument(e)
 		if at == nil || deploy.KindOf(e.Object) != flux.KindHelmRelease {
 			continue
 		}
+
 		e.Hide(lint.ProvidedElsewhere, func(_ int, f lint.Finding) bool {
 			path := values.PathOf(e.Object.Object, f.Reported().Field)
-			if f.Code != finding.ReferenceMissing || f.Severity != finding.Warning || len(path) != 3 || path[1] != "valuesFrom" {
+			if f.Code != finding.ReferenceMissing || f.Severity != finding.Warning || len(path) != 3 ||
+				path[1] != "valuesFrom" {
 				return false
 			}
+
 			ref, _ := values.Nearest(e.Object.Object, path)
-			index, id := c.IndexAt(at), references.IDOfKind(values.StringAt(ref, "kind"), e.Object.GetNamespace(), values.StringAt(ref, "name"))
+			index := c.IndexAt(at)
+			id := references.IDOfKind(
+				values.StringAt(ref, "kind"),
+				e.Object.GetNamespace(),
+				values.StringAt(ref, "name"),
+			)
 			if index.Has(id) {
 				return true
 			}
 			if _, isMistake := index.Meant(id, references.Exact); isMistake || id.Kind != "Secret" {
 				return false
 			}
+
 			c.Assume(references.LiveCluster(), id.String())
 			return true
 		})
 	}
+
 	return nil
 }

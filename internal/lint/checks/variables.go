@@ -26,6 +26,7 @@ func unsubstituted(ctx context.Context, r *lint.Release) []finding.Fault {
 	if !lenient.Unresolved(r.Effective.Values()) {
 		return nil
 	}
+
 	strict := lenient
 	strict.Literal = true
 	return r.Check.CheckObjects(ctx, r.Tools, *r.Rendered, func(u *unstructured.Unstructured) []objectcheck.Problem {

@@ -20,12 +20,15 @@ func versionSuffix(ctx context.Context, c *lint.Cluster) error {
 	return c.EachRendered(ctx, func(e *lint.Entry) {
 		spec := e.Installer().Object["spec"]
 		byCommit := e.VersionHasRevision()
-		byDigest := values.StringAt(spec, "chartRef", "kind") == "OCIRepository" || values.StringAt(spec, "chart", "kind") == "OCIRepository"
+		byDigest := values.StringAt(spec, "chartRef", "kind") == "OCIRepository" ||
+			values.StringAt(spec, "chart", "kind") == "OCIRepository"
 		// With valuesFiles the chart has a suffix already.
-		if e.Release.Applier == chartcheck.Flux && (byCommit || byDigest) && len(e.Release.GitOps.Chart.ValuesFiles) == 0 {
-			e.AddRendered(remembered(ctx, c, e.Release, []any{"version suffix", byCommit}, func() ([]finding.Fault, error) {
-				return brokenBySuffix(ctx, e.Release, byCommit)
-			})...)
+		if e.Release.Applier == chartcheck.Flux && (byCommit || byDigest) &&
+			len(e.Release.GitOps.Chart.ValuesFiles) == 0 {
+			e.AddRendered(
+				remembered(ctx, c, e.Release, []any{"version suffix", byCommit}, func() ([]finding.Fault, error) {
+					return brokenBySuffix(ctx, e.Release, byCommit)
+				})...)
 		}
 	})
 }
@@ -35,10 +38,12 @@ func brokenBySuffix(ctx context.Context, r *lint.Release, byCommit bool) ([]find
 	if suffixed == nil {
 		return nil, nil
 	}
+
 	rendered, err := r.Rerender(ctx, suffixed, r.Check.Effective)
 	if err != nil {
 		return nil, err
 	}
+
 	for _, u := range r.Check.Applied(*rendered) {
 		target := r.Check.ObjectTarget()
 		for _, p := range slices.Concat(objectcheck.Check(ctx, u, target), objectcheck.Kubelet(u, target)) {
@@ -47,22 +52,26 @@ func brokenBySuffix(ctx context.Context, r *lint.Release, byCommit bool) ([]find
 			}
 			p.Note = "with reconcileStrategy Revision, Flux appends +commit to the chart version"
 			if !byCommit {
-				p = p.Warn("Flux appends +digest to the version of an OCIRepository's chart, unless DisableChartDigestTracking is on")
+				p = p.Warn(
+					"Flux appends +digest to the version of an OCIRepository's chart, unless DisableChartDigestTracking is on",
+				)
 			}
 			f := r.Check.FaultOf(u, p, *rendered).WithoutFixes()
 			f.Field, f.Remedy = r.Check.Fields.Chart, gitops.VersionSuffixRemedy(p.Path.String())
 			return []finding.Fault{f}, nil
 		}
 	}
+
 	return nil, nil
 }
 
 // withSuffix returns the chart with Flux's version, or nil if every use of the version replaces the plus sign.
 func withSuffix(c *chart.Chart) *chart.Chart {
 	if !slices.ContainsFunc(c.AllFiles(), func(f chart.File) bool {
-		return !strings.HasSuffix(f.Name, "NOTES.txt") && slices.ContainsFunc(bytes.Split(f.Data, []byte("\n")), func(line []byte) bool {
-			return lint.MayReadVersion(line) && !bytes.Contains(line, []byte(`replace "+"`))
-		})
+		return !strings.HasSuffix(f.Name, "NOTES.txt") &&
+			slices.ContainsFunc(bytes.Split(f.Data, []byte("\n")), func(line []byte) bool {
+				return lint.MayReadVersion(line) && !bytes.Contains(line, []byte(`replace "+"`))
+			})
 	}) {
 		return nil
 	}

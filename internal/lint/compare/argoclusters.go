@@ -19,20 +19,26 @@ func (s *Side) generatedBy() map[*Node][]*Node {
 	return out
 }
 
-// markUnknownClusters marks the generated Applications that only seem to come or go, because a placeholder takes the place of known
-// clusters or the other way round. Argo CD also deletes nothing from a cluster that is no longer registered.
+// markUnknownClusters marks the generated Applications that only seem to come or go, because a
+// placeholder takes the place of known clusters or the other way round. Argo CD also deletes
+// nothing from a cluster that is no longer registered.
 func (s *Side) markUnknownClusters() {
 	for set, applications := range s.generatedBy() {
-		if !applicationset.NeedsCluster(set.Object) || !slices.ContainsFunc(applications, func(n *Node) bool { return n.Counterpart == nil }) {
+		if !applicationset.NeedsCluster(set.Object) || !slices.ContainsFunc(applications, func(n *Node) bool {
+			return n.Counterpart == nil
+		}) {
 			continue
 		}
-		here, there := set.Expansion(), set.Counterpart.Expansion()
+
+		here := set.Expansion()
+		there := set.Counterpart.Expansion()
 		placeholdersGo := here.UnknownClusters() > there.UnknownClusters()
 		for _, n := range applications {
 			if n.Counterpart != nil {
 				continue
 			}
-			replaced, leftInCluster := placeholdersGo && standsForAny(n, here), s.IsBase && unregistered(n, set)
+			replaced := placeholdersGo && standsForAny(n, here)
+			leftInCluster := s.IsBase && unregistered(n, set)
 			n.unknown = n.unknown || replaced || leftInCluster
 		}
 	}
@@ -55,12 +61,15 @@ func standsForAny(application *Node, in applicationset.Expansion) bool {
 	return i < 0 || in.Assumed[i] // A name that is not there was inferred from a file.
 }
 
-// unregistered reports whether the destination of an Application is a known cluster that the other revision of its set lacks.
+// unregistered reports whether the destination of an Application is a known cluster that the other
+// revision of its set lacks.
 func unregistered(application, set *Node) bool {
 	isDestination := func(c applicationset.Cluster) bool {
-		return c.Server == application.Text("spec", "destination", "server") || c.Name == application.Text("spec", "destination", "name")
+		return c.Server == application.Text("spec", "destination", "server") ||
+			c.Name == application.Text("spec", "destination", "name")
 	}
-	before, after := set.OwnEntry().ArgoCDController().Clusters, set.Counterpart.OwnEntry().ArgoCDController().Clusters
+	before := set.OwnEntry().ArgoCDController().Clusters
+	after := set.Counterpart.OwnEntry().ArgoCDController().Clusters
 	i := slices.IndexFunc(before, isDestination)
 	switch {
 	case i < 0 || slices.ContainsFunc(after, isDestination):

@@ -10,7 +10,8 @@ import (
 // Refused is an object of the new revision that the running cluster does not accept.
 type Refused struct {
 	*Node
-	// UnknownKind says that the API server does not serve its kind or version, which tools find out before they apply anything.
+	// UnknownKind says that the API server does not serve its kind or version, which tools find out
+	// before they apply anything.
 	UnknownKind bool
 }
 
@@ -22,8 +23,9 @@ func (r Refused) BlocksDeletion(d *Deletion) bool {
 	return r.Blocks(d.Trigger) != nil
 }
 
-// Blocks finds out whether the refusal keeps another object from ever being applied or, if it is one of the base, from being pruned.
-// It returns what is held back: that object, or a resource through whose change it comes. It is nil if the cluster gets there anyway.
+// Blocks finds out whether the refusal keeps another object from ever being applied or, if it is
+// one of the base, from being pruned. It returns what is held back: that object, or a resource
+// through whose change it comes. It is nil if the cluster gets there anyway.
 func (r Refused) Blocks(other *Node) *Node {
 	for at, depth := other, 0; r.Owner != nil && at != nil && depth < maxOwners; at, depth = at.cause(), depth+1 {
 		switch owner := at.newOwner(); {
@@ -57,6 +59,7 @@ func (r Refused) stopsBefore(other *Node) bool {
 	if other.Side.IsBase {
 		return !r.OwnedBy(argocd.KindApplication) || argocd.PrunesLast(r.Owner.Unstructured, other.Unstructured)
 	}
+
 	stages := r.toolOf(r.Owner).Stages([]deploy.Object{r.Deployed(), other.Deployed()}).Stages
 	has := func(objects []deploy.Object, n *Node) bool {
 		return slices.ContainsFunc(objects, func(o deploy.Object) bool { return o.Unstructured == n.Unstructured })
@@ -69,22 +72,26 @@ func (r Refused) stopsBefore(other *Node) bool {
 	if fails < 0 || applies < fails {
 		return false
 	}
+
 	return applies > fails || stages[fails].Atomic
 }
 
-// cause returns the resource of the new revision without whose update an object stays as it is. It is nil if the object may follow
-// from the files of the commit alone.
+// cause returns the resource of the new revision without whose update an object stays as it is. It
+// is nil if the object may follow from the files of the commit alone.
 func (n *Node) cause() *Node {
 	owner := n.newOwner()
 	if owner.Counterpart == nil {
 		return owner
 	}
+
 	r := owner.OnlyRelease()
 	if n.Release == nil || r == nil || r.Chart == nil || r.Counterpart == nil || r.Counterpart.Chart == nil {
 		return nil
 	}
+
 	_, inGit := r.Folder()
-	source, otherChart := owner.ChartSource(), r.Chart.Digest != r.Counterpart.Chart.Digest
+	source := owner.ChartSource()
+	otherChart := r.Chart.Digest != r.Counterpart.Chart.Digest
 	inlineValues := owner.Value("spec", "valuesFrom") == nil && len(r.Effective.Files()) == 0
 	switch {
 	case otherChart && inGit:
@@ -93,5 +100,6 @@ func (n *Node) cause() *Node {
 	case owner.SpecChanged() && (otherChart || inlineValues):
 		return owner
 	}
+
 	return nil
 }

@@ -19,7 +19,8 @@ func (u *Upgrade) Bumps() []Bump {
 		if !u.ChartChanged() {
 			return
 		}
-		before, after := u.Before.ChartVersions(), u.After.ChartVersions()
+		before := u.Before.ChartVersions()
+		after := u.After.ChartVersions()
 		for _, name := range slices.Sorted(maps.Keys(after)) {
 			if before[name] != "" && before[name] != after[name] {
 				u.versions = append(u.versions, Bump{strings.TrimPrefix(name, "~"), before[name], after[name]})
@@ -29,7 +30,8 @@ func (u *Upgrade) Bumps() []Bump {
 	return u.versions
 }
 
-// ChartVersions prefixes dependencies with "~": they sort last, and a wrapper often has the name of the chart that it wraps.
+// ChartVersions prefixes dependencies with "~": they sort last, and a wrapper often has the name of
+// the chart that it wraps.
 func (r *ReleaseNode) ChartVersions() map[string]string {
 	out := map[string]string{r.Chart.Ref.Name: r.Chart.Ref.Version}
 	if _, local := r.Folder(); local {
@@ -59,10 +61,13 @@ func (u *Upgrade) ChangedDefaults(ctx context.Context) []Input {
 	if _, local := u.After.Folder(); local && len(u.Bumps()) == 1 && u.Bumps()[0].To == u.After.Chart.Ref.Version {
 		return nil // The change itself edits these defaults.
 	}
+
 	_, defaults := u.changedValues()
 	defaults = slices.DeleteFunc(defaults, func(in Input) bool {
 		key := strings.ToLower(in.Path[len(in.Path)-1])
-		return slices.ContainsFunc([]string{"tag", "digest", "sha", "version", "image"}, func(end string) bool { return strings.HasSuffix(key, end) })
+		return slices.ContainsFunc([]string{"tag", "digest", "sha", "version", "image"}, func(end string) bool {
+			return strings.HasSuffix(key, end)
+		})
 	})
 	budget := 4 * maxProbes
 	return bisect(defaults, &budget, func(inputs []Input) bool {
@@ -72,9 +77,11 @@ func (u *Upgrade) ChangedDefaults(ctx context.Context) []Input {
 	})
 }
 
-// bisect returns the items that pass a test on their own, within a budget of tests. A group passes if any of its items does.
+// bisect returns the items that pass a test on their own, within a budget of tests. A group passes
+// if any of its items does.
 func bisect[T any](items []T, budget *int, test func([]T) bool) []T {
-	if *budget--; len(items) == 0 || *budget < 0 || !test(items) {
+	*budget--
+	if len(items) == 0 || *budget < 0 || !test(items) {
 		return nil
 	}
 	if len(items) == 1 {

@@ -20,7 +20,8 @@ import (
 // maxProbes bounds the renders for each sort of input of one release. More inputs than that are reverted in groups.
 const maxProbes = 16
 
-// Upgrade is a release whose inputs changed. The cause of a difference is found by reverting each input and rendering again.
+// Upgrade is a release whose inputs changed. The cause of a difference is found by reverting each
+// input and rendering again.
 type Upgrade struct {
 	Before, After *ReleaseNode
 
@@ -52,7 +53,8 @@ type effect struct {
 
 func (e *effect) none() bool { return e != nil && len(e.fields)+len(e.toggled) == 0 }
 
-// undoes reports whether the trial render differs in a field of an object or, without a field, in whether it has the object.
+// undoes reports whether the trial render differs in a field of an object or, without a field, in
+// whether it has the object.
 func (e *effect) undoes(n *Node, f *diff.Field) bool {
 	switch {
 	case e == nil:
@@ -69,10 +71,13 @@ func (r *ReleaseNode) try(ctx context.Context, c *chart.Chart, effective values.
 	if err != nil {
 		return nil
 	}
-	out, others := &effect{fields: map[object.ID]diff.Index{}, toggled: map[object.ID]bool{}}, r.nodesOf(rendered)
+
+	out := &effect{fields: map[object.ID]diff.Index{}, toggled: map[object.ID]bool{}}
+	others := r.nodesOf(rendered)
 	for _, n := range slices.Concat(r.Objects, others) {
 		out.toggled[n.ID] = true
 	}
+
 	r.matchRender(others, func(own, other *Node) {
 		delete(out.toggled, own.ID)
 		delete(out.toggled, other.ID)
@@ -98,10 +103,17 @@ func (u *Upgrade) probed(ctx context.Context) []probe {
 				u.probes = append(u.probes, probe{inputs: group})
 			}
 		}
+
 		if u.ChartChanged() {
 			u.probes = append(u.probes, probe{inputs: []Input{{}}})
 		}
-		u.settings = slices.DeleteFunc(diff.Fields(u.Before.Resource.Object, u.After.Resource.Object), func(f diff.Field) bool { return !shapesOutput(f) })
+
+		u.settings = slices.DeleteFunc(
+			diff.Fields(u.Before.Resource.Object, u.After.Resource.Object),
+			func(f diff.Field) bool {
+				return !shapesOutput(f)
+			},
+		)
 		severalSuspects := len(u.probes)+len(u.settings) > 1 || u.buildChanged()
 		for i := 0; i < len(u.probes) && severalSuspects; i++ {
 			u.probes[i].effect = u.revert(ctx, u.probes[i].inputs)
@@ -121,12 +133,16 @@ func (u *Upgrade) revert(ctx context.Context, inputs []Input) *effect {
 			return slices.ContainsFunc(inputs, func(in Input) bool { return in.file == f.Name })
 		}
 		old := slices.DeleteFunc(slices.Clone(u.Before.Chart.Files()), func(f chart.File) bool { return !reverted(f) })
-		mixed, err := chart.FromFiles(append(slices.DeleteFunc(slices.Clone(u.After.Chart.Files()), reverted), old...), chart.DefaultLimits())
+		mixed, err := chart.FromFiles(
+			append(slices.DeleteFunc(slices.Clone(u.After.Chart.Files()), reverted), old...),
+			chart.DefaultLimits(),
+		)
 		if err != nil {
 			return nil
 		}
 		return u.After.try(ctx, mixed, u.After.Effective)
 	}
+
 	tree := u.After.Effective.Values()
 	for _, in := range inputs {
 		if _, hasDefault := values.Lookup(u.After.defaults(), in.Path); in.Before == nil && !hasDefault {
@@ -135,6 +151,7 @@ func (u *Upgrade) revert(ctx context.Context, inputs []Input) *effect {
 			setValue(tree, in.Path, in.Before) // A null removes the default.
 		}
 	}
+
 	return u.After.try(ctx, u.After.Chart, asValues(tree))
 }
 
@@ -179,27 +196,32 @@ func (u *Upgrade) causes(ctx context.Context, n *Node, f *diff.Field) []Edit {
 	if at, changed := u.rendererEdit(); changed && !u.After.Edited {
 		return []Edit{at}
 	}
+
 	for _, p := range u.responsible(ctx, n, f) {
 		inputs := Prefer(p.inputs, func(in Input) bool { return in.file != "" && n.renderedFrom(in.file) })
 		for _, in := range Prefer(inputs, showsIn(field)) {
 			out = append(out, u.edits(in, field)...)
 		}
 	}
+
 	if len(out) > 0 {
 		return out
 	}
 	if at, found := u.buildEdit(n, field); found {
 		return []Edit{at}
 	}
+
 	for _, setting := range u.settings {
 		e := u.After.FieldEdit(setting.Path.String())
 		e.Cause.What = setting.Path.String()
 		out = append(out, e)
 	}
+
 	if len(out) == 0 {
 		out = []Edit{EditAt(u.After.Entry.Locate(u.After.chartFault()), false)}
 		out[0].Cause.What = "settings of the release or its cluster"
 	}
+
 	return out
 }
 
@@ -214,22 +236,36 @@ func (u *Upgrade) buildEdit(n *Node, f diff.Field) (Edit, bool) {
 		return Edit{}, false
 	}
 	text := fmt.Sprint(f.After)
-	files := slices.Concat(u.After.Resource.inputs(), u.Before.Resource.inputs(), []string{n.Owner.Entry.Document.Position("kind").File})
-	return u.After.Resource.Side.search(files, text, text[strings.LastIndex(text, ":")+1:], n.ID.Name, "namePrefix", "nameSuffix", "")
+	files := slices.Concat(
+		u.After.Resource.inputs(),
+		u.Before.Resource.inputs(),
+		[]string{n.Owner.Entry.Document.Position("kind").File},
+	)
+	return u.After.Resource.Side.search(
+		files,
+		text,
+		text[strings.LastIndex(text, ":")+1:],
+		n.ID.Name,
+		"namePrefix",
+		"nameSuffix",
+		"",
+	)
 }
 
 // rendererEdit returns the cause for a release that Argo CD now renders with another major version of Helm.
 func (u *Upgrade) rendererEdit() (Edit, bool) {
-	before, after := rendersWithHelm3(u.Before.Release), rendersWithHelm3(u.After.Release)
+	before := rendersWithHelm3(u.Before.Release)
+	after := rendersWithHelm3(u.After.Release)
 	at := EditAt(u.After.Entry.Locate(u.After.chartFault()), false)
-	if at.Cause.What = "Argo CD now renders it with Helm 4"; after {
+	at.Cause.What = "Argo CD now renders it with Helm 4"
+	if after {
 		at.Cause.What = "Argo CD now renders it with Helm 3"
 	}
 	return at, before != after
 }
 
-// RendererIsGuessed reports whether the release changes only with its version of Helm, and the files do not tell which of
-// several clusters gets that.
+// RendererIsGuessed reports whether the release changes only with its version of Helm, and the
+// files do not tell which of several clusters gets that.
 func (u *Upgrade) RendererIsGuessed() bool {
 	ambiguous := func(r *ReleaseNode) bool {
 		return r.Resource.Side.Snapshot.Cluster(r.Entry.Cluster).ArgoCDIsAmbiguous()
@@ -253,14 +289,16 @@ func (n *Node) renderedFrom(file string) bool {
 	return false
 }
 
-// responsible returns the probes that undo a difference. If none does and no setting explains it, any of them may be the cause.
+// responsible returns the probes that undo a difference. If none does and no setting explains it,
+// any of them may be the cause.
 func (u *Upgrade) responsible(ctx context.Context, n *Node, f *diff.Field) []probe {
 	var out []probe
 	inChart := false
 	for _, p := range u.probed(ctx) {
 		explained := inChart && p.wholeChart()
 		if p.effect.undoes(n, f) && !explained {
-			out, inChart = append(out, p), inChart || p.inputs[0].isDefault || p.inputs[0].file != ""
+			out = append(out, p)
+			inChart = inChart || p.inputs[0].isDefault || p.inputs[0].file != ""
 		}
 	}
 	if len(out) > 0 || len(u.settings) > 0 || u.buildChanged() {

@@ -1,5 +1,6 @@
-// Package compare pairs the clusters of two revisions: which objects change, which are deleted, which findings are new, and which
-// written line causes each difference. Package changechecks judges the result.
+// Package compare pairs the clusters of two revisions: which objects change, which are deleted,
+// which findings are new, and which written line causes each difference. Package changechecks
+// judges the result.
 package compare
 
 import (
@@ -33,7 +34,8 @@ type Revision struct {
 	Excuses func(lint.Finding) bool
 
 	fleet Fleet
-	// scopes are those of the revision and of the other one. A step takes them over, since it has only a part of its cluster.
+	// scopes are those of the revision and of the other one. A step takes them over, since it has
+	// only a part of its cluster.
 	scopes     []*lint.Scopes
 	signatures *memo.Map[*lint.Entry, signature]
 	targets    *memo.Map[string, memo.Digest]
@@ -41,13 +43,17 @@ type Revision struct {
 
 func (r Revision) opened() Revision {
 	r.Options.Keep = true
-	r.fleet, r.signatures, r.targets = r.Assembler.Open(r.Snapshot, r.Options), &memo.Map[*lint.Entry, signature]{}, &memo.Map[string, memo.Digest]{}
+	r.fleet, r.signatures, r.targets = r.Assembler.Open(
+		r.Snapshot,
+		r.Options,
+	), &memo.Map[*lint.Entry, signature]{}, &memo.Map[string, memo.Digest]{}
 	return r
 }
 
 // Comparison is the outcome of Run.
 type Comparison struct {
-	// Result has the entries of the new revision with their new findings, and one for each removed resource with a hazard.
+	// Result has the entries of the new revision with their new findings, and one for each removed
+	// resource with a hazard.
 	Result *lint.Result
 
 	// Pending is the comparison with the charts in Git that Flux does not package again, or nil if there are none.
@@ -99,25 +105,30 @@ func Run(ctx context.Context, base, head Revision) (*Comparison, error) {
 
 // runDeployed is Run without the Pending comparison.
 func runDeployed(ctx context.Context, base, head Revision) (*Comparison, error) {
-	stale, deployed := unbumped{}, head
+	stale := unbumped{}
+	deployed := head
 	deployed.Options.ChartFiles = stale.chartFiles(base)
 	running := runningCharts{}
 	deployed.Options.RunningChart = running.versionOf
-	before, after := base.opened(), deployed.opened()
+	before := base.opened()
+	after := deployed.opened()
 	reached, err := reachedClusters(ctx, before, after)
 	if err != nil {
 		return nil, err
 	}
+
 	stale.add(before, after)
 	running.add(before)
 	c, err := checkWithSteps(ctx, before, after, reached)
 	if err != nil {
 		return nil, err
 	}
+
 	c.unbumped = stale
 	for _, e := range c.Head.Entries { // Later, an ignore may have removed the finding that tells.
 		c.readByUnbuilt = append(c.readByUnbuilt, c.Head.files.readByUnbuilt(e)...)
 	}
+
 	return c, nil
 }
 
@@ -131,7 +142,8 @@ func checkWithSteps(ctx context.Context, base, head Revision, reached map[string
 	return c, Interrupted(ctx)
 }
 
-// MaskResult gives the output the secrets of every revision that was compared. Call it once the Result has all its entries.
+// MaskResult gives the output the secrets of every revision that was compared. Call it once the
+// Result has all its entries.
 func (c *Comparison) MaskResult() {
 	if len(c.Earlier) > 0 {
 		entries := slices.Concat(c.Base.Entries, c.Head.Entries)
@@ -146,7 +158,8 @@ func (c *Comparison) MaskResult() {
 // Fields returns what prints the values of fields without secrets.
 func (c *Comparison) Fields() *diff.Masker { return diff.NewMasker(c.Masker.Redactor()) }
 
-// Clusters returns a checked cluster of the new revision and its counterpart in the base. Either is nil if there is none.
+// Clusters returns a checked cluster of the new revision and its counterpart in the base. Either is
+// nil if there is none.
 func (c *Comparison) Clusters(name string) (base, head *lint.Cluster) {
 	oldName := name
 	for old, renamed := range c.Base.renamed {
@@ -163,10 +176,18 @@ func check(ctx context.Context, base, head Revision, reached map[string]bool) (*
 			return nil, err
 		}
 	}
-	before, after := base.fleet.Result(), head.fleet.Result()
-	old, next := lint.NewScopes(before.Entries, base.Options), lint.NewScopes(after.Entries, head.Options)
+
+	before := base.fleet.Result()
+	after := head.fleet.Result()
+	old := lint.NewScopes(before.Entries, base.Options)
+	next := lint.NewScopes(after.Entries, head.Options)
 	base.scopes, head.scopes = append(slices.Clip(base.scopes), old, next), append(slices.Clip(head.scopes), next, old)
-	c := &Comparison{Result: after, Base: newSide(base, before.Entries), Head: newSide(head, after.Entries), Upgrades: map[*ReleaseNode]*Upgrade{}}
+	c := &Comparison{
+		Result:   after,
+		Base:     newSide(base, before.Entries),
+		Head:     newSide(head, after.Entries),
+		Upgrades: map[*ReleaseNode]*Upgrade{},
+	}
 	c.Base.IsBase, c.Base.Other, c.Head.Other = true, c.Head, c.Base
 	c.Base.files = newFileChanges(base, head)
 	c.Head.files = c.Base.files
@@ -190,6 +211,7 @@ func check(ctx context.Context, base, head Revision, reached map[string]bool) (*
 			c.Upgrades[r] = newUpgrade(ctx, r.Counterpart, r)
 		}
 	}
+
 	for _, n := range c.Head.Nodes {
 		if !n.Compared() || n.isLeftOut() {
 			continue
@@ -198,12 +220,14 @@ func check(ctx context.Context, base, head Revision, reached map[string]bool) (*
 			c.Changes = append(c.Changes, ch)
 		}
 	}
+
 	for _, n := range c.Base.Nodes {
 		isRemoved := n.Counterpart == nil || n.Counterpart.isLeftOut()
 		if isRemoved && n.Compared() {
 			c.Changes = append(c.Changes, &Change{Before: n})
 		}
 	}
+
 	return c, nil
 }
 
@@ -253,6 +277,7 @@ type ResourceChange struct {
 	Before, After []*unstructured.Unstructured
 	// Updates maps a resource of Before to its changed revision in After, where that is applied to it.
 	Updates map[*unstructured.Unstructured]*unstructured.Unstructured
-	// Deleted are those of Before that the change deletes. Forced are those that are deleted and created again if their update is refused.
+	// Deleted are those of Before that the change deletes. Forced are those that are deleted and
+	// created again if their update is refused.
 	Deleted, Forced map[*unstructured.Unstructured]bool
 }

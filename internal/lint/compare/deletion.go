@@ -41,13 +41,20 @@ func (n *Node) Deletion() *Deletion {
 	if d := n.cascade(); d != nil {
 		return d
 	}
+
 	next := n.Owner.Counterpart
 	if next == nil || n.Owner.NeverUpdated() {
 		return nil
 	}
 	if field := n.Release.ReinstalledFor(); field != "" && n.Delete().Prunes {
-		return &Deletion{Trigger: n.Owner, Reinstall: field, Keep: n.KeepSetting(), Unless: cmp.Or(next.suspension(), next.heldBack())}
+		return &Deletion{
+			Trigger:   n.Owner,
+			Reinstall: field,
+			Keep:      n.KeepSetting(),
+			Unless:    cmp.Or(next.suspension(), next.heldBack()),
+		}
 	}
+
 	return n.pruning(next)
 }
 
@@ -57,10 +64,12 @@ func (n *Node) cascade() *Deletion {
 	if !rule.Cascades {
 		return nil
 	}
+
 	d := n.Owner.Deletion()
 	if d == nil {
 		return nil
 	}
+
 	direct := d.Trigger == n.Owner
 	if direct && d.orphans && n.OwnedBy(argocd.KindApplicationSet) {
 		return nil
@@ -74,13 +83,17 @@ func (n *Node) cascade() *Deletion {
 	if updated := n.Owner.OldSpec().Applied(n); updated != nil && !updated.Delete().Cascades {
 		d.Race = cmp.Or(d.Race, n.Owner.String()+" applies the new setting that keeps it first")
 	}
-	if h, moves := HandoverOf(n); moves && h.receivedAtOnce() && h.Receiver.ID != n.Owner.ID { // A copy of the owner goes with it.
+
+	h, moves := HandoverOf(n)
+	if moves && h.receivedAtOnce() && h.Receiver.ID != n.Owner.ID { // A copy of the owner goes with it.
 		d.Race = cmp.Or(d.Race, h.Race())
 	}
+
 	return d
 }
 
-// pruning returns the deletion of an object that its owner no longer has. Next is that owner in the new revision, or nil.
+// pruning returns the deletion of an object that its owner no longer has. Next is that owner in the
+// new revision, or nil.
 func (n *Node) pruning(next *Node) *Deletion {
 	rule := n.DeleteBy(next)
 	if !rule.Prunes || n.staysWith(next) {
@@ -89,11 +102,19 @@ func (n *Node) pruning(next *Node) *Deletion {
 	if next != nil && next.Kind == argocd.KindApplication && next.Target() != n.Owner.Target() {
 		return nil // It now looks at another cluster only. Another kubeConfig of Flux is more often for the same one.
 	}
+
 	heir := n.Heir()
 	if next != nil && heir != nil && heir.Owner.renderedSelf() == next {
 		return nil // A root chart goes on without the file that first installed it.
 	}
-	d := &Deletion{Trigger: n, Unless: cmp.Or(rule.PruneUnless, next.suspension()), Manual: rule.Manual, Keep: n.KeepSetting(), orphans: rule.Orphans}
+
+	d := &Deletion{
+		Trigger: n,
+		Unless:  cmp.Or(rule.PruneUnless, next.suspension()),
+		Manual:  rule.Manual,
+		Keep:    n.KeepSetting(),
+		orphans: rule.Orphans,
+	}
 	if h, moves := HandoverOf(n); moves {
 		if h.Safe() {
 			return nil
@@ -105,16 +126,21 @@ func (n *Node) pruning(next *Node) *Deletion {
 		}
 		d.Unless = cmp.Or(d.Unless, heir.Owner.String()+" takes it over first")
 	}
+
 	early := n.Owner.OldSpec()
 	if !early.drops(n) {
 		d.Unless = cmp.Or(d.Unless, next.heldBack())
 	} else if n.OwnedBy(flux.KindKustomization) && !n.Delete().Prunes {
 		// This is no Race: the other order has not been seen with Flux.
-		d.Unless = cmp.Or(d.Unless, n.Owner.String()+" first applies this commit with its old spec, which does not prune")
+		d.Unless = cmp.Or(
+			d.Unless,
+			n.Owner.String()+" first applies this commit with its old spec, which does not prune",
+		)
 	}
 	if updated := early.Applied(n); updated != nil && !updated.DeleteBy(next).Prunes {
 		d.Race = cmp.Or(d.Race, n.Owner.String()+" applies the new setting that keeps it first")
 	}
+
 	return d
 }
 
@@ -165,7 +191,8 @@ func (n *Node) Successor() *Node {
 	place := n.Entry.Document.Position("kind")
 	for _, other := range n.Side.Other.Nodes {
 		isNew := other.Counterpart == nil && other.Compared()
-		if isNew && other.Kind == n.Kind && other.Cluster() == n.Cluster() && other.Entry.Document.Position("kind") == place {
+		if isNew && other.Kind == n.Kind && other.Cluster() == n.Cluster() &&
+			other.Entry.Document.Position("kind") == place {
 			return other
 		}
 	}
@@ -190,7 +217,8 @@ func IsSystemNamespace(name string) bool {
 	return slices.Contains([]string{"default", "kube-system", "kube-public"}, name)
 }
 
-// LeftBehind reports whether a resource of the base is removed from the repository, and nothing deletes it from the cluster.
+// LeftBehind reports whether a resource of the base is removed from the repository, and nothing
+// deletes it from the cluster.
 func (n *Node) LeftBehind() bool {
 	applies := n.Kind == flux.KindKustomization || n.Kind == argocd.KindApplication
 	return applies && !n.mayStay && n.Owner != nil && n.Heir() == nil && n.Deletion() == nil

@@ -17,7 +17,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Diff describes the change. Its hazards are the findings that Result has when it is called, so ignores can be applied first.
+// Diff describes the change. Its hazards are the findings that Result has when it is called, so
+// ignores can be applied first.
 func (c *Comparison) Diff(ctx context.Context) (*Diff, error) {
 	out := &Diff{Hazards: c.hazards(), Paths: c.Result.Paths}
 	for _, r := range c.Head.Releases {
@@ -25,12 +26,16 @@ func (c *Comparison) Diff(ctx context.Context) (*Diff, error) {
 			out.Unchanged++
 		}
 	}
+
 	visible := map[*Upgrade]bool{}
 	for _, ch := range c.Changes {
-		if ch.Before == nil || ch.After == nil || slices.ContainsFunc(ch.Fields, func(f diff.Field) bool { return !f.Noise() }) {
+		if ch.Before == nil || ch.After == nil || slices.ContainsFunc(ch.Fields, func(f diff.Field) bool {
+			return !f.Noise()
+		}) {
 			visible[c.UpgradeOf(cmp.Or(ch.After, ch.Before))] = true
 		}
 	}
+
 	c.EachUpgrade(ctx, func(u *Upgrade) {
 		if visible[u] {
 			u.probed(ctx)
@@ -49,6 +54,7 @@ func (c *Comparison) eachDescribed(do func(*Comparison, *Change)) {
 			do(c, ch)
 		}
 	}
+
 	for _, n := range c.Base.Nodes { // An object can come or go while its file stays as it is.
 		switch next := n.Counterpart; {
 		case next == nil || next.isLeftOut(): // It is among the Changes.
@@ -58,6 +64,7 @@ func (c *Comparison) eachDescribed(do func(*Comparison, *Change)) {
 			do(c, &Change{Before: n})
 		}
 	}
+
 	for _, earlier := range c.Earlier {
 		for _, ch := range earlier.Changes {
 			if n := cmp.Or(ch.After, ch.Before); earlier.Gap.Covers(n) && !c.Base.hasLike(n) {
@@ -80,33 +87,47 @@ func (c *Comparison) describe(ctx context.Context, ch *Change, all *folder) (fol
 		all.add(cluster, item{group: in, object: &object})
 		return 0
 	}
+
 	applied := slices.DeleteFunc(slices.Clone(ch.Fields), IgnoredDifferences(n))
 	shown := slices.DeleteFunc(slices.Clone(applied), diff.Field.Noise)
 	single, schema := splitSchema(n, shown)
 	if len(schema) > 0 {
-		one, lines := object, values.MaskAll(diff.SchemaSummary(schema), c.Masker.Quotation)
-		one.Fields = []Field{{Path: "spec.versions[].schema", Lines: lines, Causes: causesOf(c.Causes(ctx, ch, &schema[0]))}}
+		one := object
+		lines := values.MaskAll(diff.SchemaSummary(schema), c.Masker.Quotation)
+		one.Fields = []Field{{
+			Path:   "spec.versions[].schema",
+			Lines:  lines,
+			Causes: causesOf(c.Causes(ctx, ch, &schema[0])),
+		}}
 		all.add(cluster, item{group: in, object: &one})
 	}
+
 	for _, f := range single {
 		if c.shownByRelease(n, f) {
 			continue
 		}
-		one, edits := object, c.Causes(ctx, ch, &f)
+
+		one := object
+		edits := c.Causes(ctx, ch, &f)
 		// A secret may be too short to search for, or encoded by the chart.
-		f.Secret = slices.ContainsFunc(edits, func(e Edit) bool { return e.Origin.Sensitive || values.NamesCredential(e.value) })
+		f.Secret = slices.ContainsFunc(edits, func(e Edit) bool {
+			return e.Origin.Sensitive || values.NamesCredential(e.value)
+		})
 		one.Fields = []Field{{Path: f.Name, Lines: c.Fields().Lines(n.GetKind(), f), Causes: causesOf(edits)}}
 		if f.Reordered {
 			one.Fields[0].Path += " (order)"
 		}
+
 		all.add(cluster, item{group: in, object: &one})
 		for _, image := range imageChanges(ch, f) {
 			all.add(cluster, item{group: in, image: Image{object.String(), image.Container, image.From, image.To}})
 		}
 	}
+
 	if restarts(ch, applied) {
 		all.add(cluster, item{group: in, restart: object.String()})
 	}
+
 	return c.describeRegenerated(ch, object, all) + len(ch.Fields) - len(shown)
 }
 
@@ -149,7 +170,8 @@ func causesOf(edits []Edit) []Cause {
 	return out
 }
 
-// shownByRelease reports whether a field of a resource is an input of its releases, whose rendered objects show the effect.
+// shownByRelease reports whether a field of a resource is an input of its releases, whose rendered
+// objects show the effect.
 func (c *Comparison) shownByRelease(n *Node, f diff.Field) bool {
 	bumped := false
 	for _, r := range n.Installs {
@@ -158,11 +180,13 @@ func (c *Comparison) shownByRelease(n *Node, f diff.Field) bool {
 			return false
 		}
 		isOfRelease := func(ch *Change) bool { return c.UpgradeOf(cmp.Or(ch.After, ch.Before)) == u }
-		if len(u.After.Missing) > 0 && !slices.ContainsFunc(c.Changes, isOfRelease) { // The input may matter together with those.
+		if len(u.After.Missing) > 0 &&
+			!slices.ContainsFunc(c.Changes, isOfRelease) { // The input may matter together with those.
 			return false
 		}
 		bumped = bumped || u.ChartChanged()
 	}
+
 	spelledOut := f.Key() == "releaseName" && len(n.Installs) == 1 && n.Installs[0].Key == n.Installs[0].Counterpart.Key
 	ofBump := bumped && choosesChart(f)
 	isInput := holdsValues(f) || ofBump || spelledOut
@@ -195,11 +219,13 @@ func clusterName(name string) string {
 
 // imageChanges returns the container whose image a field changes, or that it adds or removes.
 func imageChanges(ch *Change, f diff.Field) []Image {
-	before, after := diff.Images(ch.Before.Unstructured), diff.Images(ch.After.Unstructured)
+	before := diff.Images(ch.Before.Unstructured)
+	after := diff.Images(ch.After.Unstructured)
 	containers := maps.Clone(before)
 	maps.Copy(containers, after)
 	for name := range containers {
-		if before[name] == after[name] || !strings.HasSuffix(strings.TrimSuffix(f.Name, ".image"), "ontainers[name="+name+"]") {
+		if before[name] == after[name] ||
+			!strings.HasSuffix(strings.TrimSuffix(f.Name, ".image"), "ontainers[name="+name+"]") {
 			continue
 		}
 		if f.Secret {
@@ -207,15 +233,19 @@ func imageChanges(ch *Change, f diff.Field) []Image {
 		}
 		return []Image{{Container: name, From: before[name], To: after[name]}}
 	}
+
 	return customImage(ch.After, f)
 }
 
-// customImage returns the image that a field of a custom resource tells its operator to run. The field stands for the container.
+// customImage returns the image that a field of a custom resource tells its operator to run. The
+// field stands for the container.
 func customImage(n *Node, f diff.Field) []Image {
 	if apiserver.Knows(n.GroupVersionKind()) || n.Kind == deploy.KindCRD || len(f.Path) < 2 || holdsValues(f) {
 		return nil
 	}
-	key, parent := strings.ToLower(f.Key()), f.Path[len(f.Path)-2]
+
+	key := strings.ToLower(f.Key())
+	parent := f.Path[len(f.Path)-2]
 	partOfImage := parent == "image" && slices.Contains([]string{"repository", "tag", "digest"}, key)
 	isImage := strings.HasSuffix(key, "image") || key == "imagename" || partOfImage
 	from, _ := f.Before.(string)
@@ -224,8 +254,10 @@ func customImage(n *Node, f diff.Field) []Image {
 	case !isImage || from == to:
 		return nil
 	case f.Secret:
-		from, to = diff.Masked, diff.Masked
+		from = diff.Masked
+		to = diff.Masked
 	}
+
 	return []Image{{Container: f.Name, From: from, To: to}}
 }
 
@@ -243,16 +275,25 @@ func (c *Comparison) hazards() []Hazard {
 		resource, file, text string
 		line                 int
 	}
-	out, index := []Hazard{}, map[key]int{}
+	out := []Hazard{}
+	index := map[key]int{}
 	for _, e := range c.Result.Entries {
 		masker := lint.NewMasker(e)
 		for _, f := range e.Findings {
 			mask := masker.For(f)
 			f.Fault = values.MaskAll(f.Fault, mask)
 			h := Hazard{
-				Severity: f.Severity.String(), Code: string(f.Code), File: finding.WithoutCredentials(f.File), Line: f.Position.Line, Message: strings.TrimPrefix(f.Field+": "+f.Statement(), ": "),
-				Field: f.Field, Explanation: f.Explanation(), StandIn: f.StandIn,
-				Remedy: f.RemedyText(), WarningReason: f.WarningReason(), Incomplete: f.Unchecked != "" || f.Code == finding.CheckFailed,
+				Severity:      f.Severity.String(),
+				Code:          string(f.Code),
+				File:          finding.WithoutCredentials(f.File),
+				Line:          f.Position.Line,
+				Message:       strings.TrimPrefix(f.Field+": "+f.Statement(), ": "),
+				Field:         f.Field,
+				Explanation:   f.Explanation(),
+				StandIn:       f.StandIn,
+				Remedy:        f.RemedyText(),
+				WarningReason: f.WarningReason(),
+				Incomplete:    f.Unchecked != "" || f.Code == finding.CheckFailed,
 			}
 			if f.StandIn {
 				h.Message += finding.StandInNote
@@ -260,19 +301,25 @@ func (c *Comparison) hazards() []Hazard {
 			if e.Resource != nil {
 				h.Resource = values.MaskAll(e.Resource, mask).String()
 			}
+
 			notRendered := e.Release != nil && e.Release.Rendered == nil
 			objectsMissing := notRendered || e.Resource == nil
 			if objectsMissing && f.Severity == finding.Error {
 				h.Incomplete = true
 			}
+
 			k := key{h.Resource, h.File, h.Message, h.Line}
 			if _, seen := index[k]; !seen {
 				index[k], out = len(out), append(out, h)
 			}
+
 			out[index[k]].Clusters = appendNew(out[index[k]].Clusters, clusterName(e.Cluster))
 		}
 	}
+
 	rank := map[string]int{string(finding.DataLoss): -2, string(finding.UpdateRefused): -1}
-	slices.SortStableFunc(out, func(a, b Hazard) int { return cmp.Or(cmp.Compare(a.Severity, b.Severity), rank[a.Code]-rank[b.Code]) })
+	slices.SortStableFunc(out, func(a, b Hazard) int {
+		return cmp.Or(cmp.Compare(a.Severity, b.Severity), rank[a.Code]-rank[b.Code])
+	})
 	return out
 }

@@ -7,7 +7,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
-// Diff is what a change does to the clusters. It holds no secret. Its JSON form is the output of "portcullis diff -o json".
+// Diff is what a change does to the clusters. It holds no secret. Its JSON form is the output of
+// "portcullis diff -o json".
 type Diff struct {
 	// Hazards are the findings that the change introduces, errors first.
 	Hazards []Hazard `json:"hazards"`
@@ -88,7 +89,8 @@ func (o Object) String() string {
 // Field is one changed field with its causes.
 type Field struct {
 	Path string `json:"path,omitempty"`
-	// Lines are a unified diff: each starts with "-", "+" or a space. They are masked before they are compared, by their place in the object.
+	// Lines are a unified diff: each starts with "-", "+" or a space. They are masked before they
+	// are compared, by their place in the object.
 	Lines  []string `json:"lines,omitempty" mask:"-"`
 	Causes []Cause  `json:"causes"`
 }

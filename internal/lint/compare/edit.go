@@ -52,6 +52,7 @@ func (s *Side) EditedLines(file string) []EditedLine {
 	if found, ok := s.edited.Load(file); ok {
 		return found.([]EditedLine)
 	}
+
 	name, _ := s.Snapshot.Inside(file)
 	read := func(from *Side) []string {
 		data, _ := fs.ReadFile(from.Snapshot.Files, name) // A missing file has no lines.
@@ -63,6 +64,7 @@ func (s *Side) EditedLines(file string) []EditedLine {
 	for i, number := range numbers {
 		out[i] = EditedLine{repo.Position{File: file, Line: number, Column: 1}, lines[number-1]}
 	}
+
 	s.edited.Store(file, out)
 	return out
 }
@@ -84,7 +86,8 @@ func (s *Side) editedValue(p repo.Position, value any) (repo.Position, bool) {
 	return p, false
 }
 
-// search returns the first edited line of some files that has a hint, trying the hints in order. The receiver is the new revision.
+// search returns the first edited line of some files that has a hint, trying the hints in order.
+// The receiver is the new revision.
 func (s *Side) search(files []string, hints ...string) (Edit, bool) {
 	for _, hint := range hints {
 		for _, in := range []*Side{s, s.Other} {
@@ -100,24 +103,29 @@ func (s *Side) search(files []string, hints ...string) (Edit, bool) {
 	return Edit{}, false
 }
 
-// locate chooses the line that changes a field of a resource of the new revision: the one that sets it now, the one that set it
-// before, or one that it takes its value from, such as a variable or an anchor.
+// locate chooses the line that changes a field of a resource of the new revision: the one that sets
+// it now, the one that set it before, or one that it takes its value from, such as a variable or an
+// anchor.
 func (n *Node) locate(f diff.Field, before, after repo.Position) Edit {
 	if p, ok := n.Side.editedValue(after, f.After); ok && f.After != nil {
 		return EditAt(p, false)
 	}
+
 	out := EditAt(after, false)
 	if p, ok := n.Side.Other.editedValue(before, f.Before); ok && f.Before != nil {
 		out.Cause = EditAt(p, true).Cause
 		return out
 	}
+
 	text := fmt.Sprint(f.After)
 	hints := []string{text, text[strings.LastIndex(text, ":")+1:], path.Base(after.File), path.Base(before.File)}
 	if found, ok := n.Side.search(append([]string{after.File}, n.inputs()...), hints...); ok {
-		if out.Cause = found.Cause; !found.Cause.Removed {
+		out.Cause = found.Cause
+		if !found.Cause.Removed {
 			out.Position = found.Position
 		}
 	}
+
 	return out
 }
 
@@ -162,34 +170,44 @@ func (r *ReleaseNode) FieldEdit(field string) Edit {
 	if r.Resource.OwnedBy(argocd.KindApplicationSet) && !strings.HasPrefix(field, "spec.template.") {
 		field = "spec.template." + field
 	}
-	fault, value := finding.Fault{Field: field}, cmp.Or(r.Resource.Text(strings.Split(field, ".")...), field)
-	out := r.Resource.locate(diff.Field{Before: value, After: value}, cmp.Or(r.Counterpart, r).Entry.Locate(fault), r.Entry.Locate(fault))
+	fault := finding.Fault{Field: field}
+	value := cmp.Or(r.Resource.Text(strings.Split(field, ".")...), field)
+	out := r.Resource.locate(diff.Field{
+		Before: value,
+		After:  value,
+	}, cmp.Or(r.Counterpart, r).Entry.Locate(fault), r.Entry.Locate(fault))
 	out.Origin.Field = field
 	return out
 }
 
-// Whole returns the edit that adds or removes a written object: its own lines, or the line that lists its file or folder.
+// Whole returns the edit that adds or removes a written object: its own lines, or the line that
+// lists its file or folder.
 func (n *Node) Whole() Edit {
 	if at, ok := n.generatorEdit(); ok {
 		return at
 	}
+
 	name := n.Entry.Document.Position("metadata.name")
 	for _, p := range []repo.Position{name, n.Entry.Document.Position("metadata.namespace")} {
 		if _, edited := n.Side.editedValue(p, nil); edited {
 			return EditAt(p, n.Side.IsBase)
 		}
 	}
+
 	if n.Owner != nil && n.Owner.Counterpart == nil && n.Owner.Release == nil {
 		return n.Owner.Whole()
 	}
+
 	head := n.Side
 	if head.IsBase {
 		head = head.Other
 	}
+
 	hints := append(n.Side.variablesAt(name), path.Base(name.File), n.ID.Name, path.Base(path.Dir(name.File)), "")
 	if n.Side == head { // An object whose own lines stay is often added by getting another name.
 		hints = slices.Insert(hints, len(hints)-3, "namePrefix", "nameSuffix")
 	}
+
 	files := append(n.inputs(), name.File)
 	if n.stopsApplyingItself() && n.Counterpart != nil && len(n.Counterpart.Children()) > 0 {
 		files = append(files, n.Counterpart.Children()[0].inputs()...)
@@ -197,6 +215,7 @@ func (n *Node) Whole() Edit {
 	if found, ok := head.search(files, hints...); ok {
 		return found
 	}
+
 	return EditAt(name, n.Side.IsBase)
 }
 
@@ -220,7 +239,8 @@ func (s *Side) variablesAt(p repo.Position) []string {
 
 // generatorEdit returns the edit of the ApplicationSet that adds or removes an Application.
 func (n *Node) generatorEdit() (Edit, bool) {
-	if !n.Implied || !n.OwnedBy(argocd.KindApplicationSet) || n.Owner.Counterpart == nil || n.Owner.Implied || n.Owner.Release != nil {
+	if !n.Implied || !n.OwnedBy(argocd.KindApplicationSet) || n.Owner.Counterpart == nil || n.Owner.Implied ||
+		n.Owner.Release != nil {
 		return Edit{}, false
 	}
 	set := n.Owner
@@ -235,7 +255,8 @@ func (n *Node) generatorEdit() (Edit, bool) {
 	return Edit{}, false
 }
 
-// AtReplacement moves an edit that removes a line of a chart in the repository to the line that takes its place, if there is one.
+// AtReplacement moves an edit that removes a line of a chart in the repository to the line that
+// takes its place, if there is one.
 func (c *Comparison) AtReplacement(at Edit) Edit {
 	if !at.InChart || !at.Cause.Removed {
 		return at

@@ -16,7 +16,8 @@ func (s *Side) attach(n *Node) {
 	s.below()[n.Owner] = append(s.below()[n.Owner], n)
 }
 
-// hasUnknownSource reports whether Argo CD refuses a source of a resource, or may get manifests from it that no build here has.
+// hasUnknownSource reports whether Argo CD refuses a source of a resource, or may get manifests
+// from it that no build here has.
 func (n *Node) hasUnknownSource() bool {
 	for _, e := range n.Checks {
 		for _, f := range e.Findings {
@@ -29,13 +30,16 @@ func (n *Node) hasUnknownSource() bool {
 	return false
 }
 
-// pairEmptyApplications finds the counterparts of generated Applications among those that apply nothing, and so have no node yet.
+// pairEmptyApplications finds the counterparts of generated Applications among those that apply
+// nothing, and so have no node yet.
 func (s *Side) pairEmptyApplications() {
 	generated := map[*Node]map[string]map[string]any{}
 	for _, n := range s.Nodes {
-		if n.Counterpart != nil || n.Kind != argocd.KindApplication || !n.OwnedBy(argocd.KindApplicationSet) || n.Owner.Counterpart == nil {
+		if n.Counterpart != nil || n.Kind != argocd.KindApplication || !n.OwnedBy(argocd.KindApplicationSet) ||
+			n.Owner.Counterpart == nil {
 			continue
 		}
+
 		set := n.Owner.Counterpart
 		if generated[set] == nil {
 			generated[set] = map[string]map[string]any{}
@@ -43,12 +47,21 @@ func (s *Side) pairEmptyApplications() {
 				generated[set][lint.Identify(application.Object).Name] = application.Object
 			}
 		}
+
 		content := generated[set][n.ID.Name]
-		if content == nil || slices.ContainsFunc(set.Children(), func(other *Node) bool { return other.ID.Name == n.ID.Name }) {
+		if content == nil || slices.ContainsFunc(set.Children(), func(other *Node) bool {
+			return other.ID.Name == n.ID.Name
+		}) {
 			continue
 		}
-		n.Counterpart = &Node{Placed: set.OwnEntry().PlaceGenerated(&unstructured.Unstructured{Object: content}, set.ID.Namespace), Entry: set.OwnEntry()}
-		n.Counterpart.Counterpart, n.Counterpart.Owner, n.Counterpart.Implied = n, set, true
+
+		n.Counterpart = &Node{
+			Placed: set.OwnEntry().PlaceGenerated(&unstructured.Unstructured{Object: content}, set.ID.Namespace),
+			Entry:  set.OwnEntry(),
+		}
+		n.Counterpart.Counterpart = n
+		n.Counterpart.Owner = set
+		n.Counterpart.Implied = true
 		s.Other.attach(n.Counterpart)
 		for _, child := range n.Children() {
 			if !child.unknown && set.hasUnknownSource() {

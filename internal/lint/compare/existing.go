@@ -23,7 +23,8 @@ func (s *Side) subject(e *lint.Entry) subject {
 // withoutOrigin returns a fault without what changes when values move between a resource, a ConfigMap and a file.
 func withoutOrigin(f finding.Fault) finding.Fault {
 	if f.Object.Kind != "" && f.Value != "" { // The rendered object and the digest of the problem identify it.
-		f.Field, f.Source = "", values.Source{}
+		f.Field = ""
+		f.Source = values.Source{}
 		return f
 	}
 	for _, parent := range []string{".values.", ".valuesObject.", ".valuesInline."} {
@@ -88,16 +89,21 @@ func (c *Comparison) HideExisting() {
 			e.State = lint.Skipped
 		}
 	}
+
 	clear(c.old())
 	if len(broken) > 0 {
 		c.Result.Notes = append(c.Result.Notes, "the build fails in the base too: "+finding.List(broken, 5))
 	}
 	if unchecked > 0 {
-		c.Result.Notes = append(c.Result.Notes, fmt.Sprintf("not checked in the base either: %d; run without --base to list them", unchecked))
+		c.Result.Notes = append(
+			c.Result.Notes,
+			fmt.Sprintf("not checked in the base either: %d; run without --base to list them", unchecked),
+		)
 	}
 }
 
-// editedFilesFirst moves the unread values files that the change edits to the front: the line that counts them names only the first.
+// editedFilesFirst moves the unread values files that the change edits to the front: the line that
+// counts them names only the first.
 func (s *Side) editedFilesFirst(found []lint.Finding) []lint.Finding {
 	var edited, others []lint.Finding
 	for _, f := range found {
@@ -112,7 +118,9 @@ func (s *Side) editedFilesFirst(found []lint.Finding) []lint.Finding {
 
 // findOld marks the findings that the base has too. A gap in something that the change edits stays reported.
 func (c *Comparison) findOld() map[*lint.Entry][]bool {
-	before, after, existed := c.Base.findings(), c.Head.findings(), map[subject][]bool{}
+	before := c.Base.findings()
+	after := c.Head.findings()
+	existed := map[subject][]bool{}
 	displaced := c.displacedWarnings(before, after)
 	for of, found := range after {
 		old := before[of]
@@ -121,7 +129,10 @@ func (c *Comparison) findOld() map[*lint.Entry][]bool {
 		}
 		existed[of] = existing(old, found)
 	}
-	changed, late, mayBeOld := c.changedEntries(), wrongOrders(before), c.uncomparedOrders()
+
+	changed := c.changedEntries()
+	late := wrongOrders(before)
+	mayBeOld := c.uncomparedOrders()
 	out := map[*lint.Entry][]bool{}
 	for _, e := range c.Head.Entries {
 		of := c.Head.subject(e)
@@ -132,18 +143,23 @@ func (c *Comparison) findOld() map[*lint.Entry][]bool {
 			inBase := existed[of][i] || wasLate || mayHaveBeenLate
 			hidesChange := f.Unchecked != "" && cmp.Or(changed[e], c.Head.editsUnchecked(e, f))
 			if f.Unchecked == gitops.CauseOCI {
-				hidesChange = !slices.ContainsFunc(c.Head.Nodes, func(n *Node) bool { return slices.Contains(n.Checks, e) && !n.editsOCISources() })
+				hidesChange = !slices.ContainsFunc(c.Head.Nodes, func(n *Node) bool {
+					return slices.Contains(n.Checks, e) && !n.editsOCISources()
+				})
 			}
 			excused := c.Base.Excuses == nil || c.Base.Excuses(f)
 			out[e] = append(out[e], inBase && excused && !hidesChange && e.Failure == nil)
 		}
+
 		existed[of] = existed[of][len(e.Findings):]
 	}
+
 	return out
 }
 
-// displacedWarnings returns those of the base that their cluster no longer has, without that cluster, if a build fails in one revision.
-// The folders of that build are then checked by themselves.
+// displacedWarnings returns those of the base that their cluster no longer has, without that
+// cluster, if a build fails in one revision. The folders of that build are then checked by
+// themselves.
 func (c *Comparison) displacedWarnings(before, after map[subject][]lint.Finding) map[subject][]lint.Finding {
 	if len(c.Base.OwnProblems())+len(c.Head.OwnProblems()) == 0 {
 		return nil
@@ -186,10 +202,12 @@ func wrongOrders(findings map[subject][]lint.Finding) map[wrongOrder]bool {
 	return out
 }
 
-// uncomparedOrders returns the test for a wrong order that the base may have had unseen: it involves a release that only the new
-// revision renders, and the change edits neither the object that waits nor a dependency. That release is reported as not compared.
+// uncomparedOrders returns the test for a wrong order that the base may have had unseen: it
+// involves a release that only the new revision renders, and the change edits neither the object
+// that waits nor a dependency. That release is reported as not compared.
 func (c *Comparison) uncomparedOrders() func(*lint.Entry, lint.Finding) bool {
-	edited, reordered := map[*lint.Entry]bool{}, map[string]bool{}
+	edited := map[*lint.Entry]bool{}
+	reordered := map[string]bool{}
 	for _, ch := range c.Changes {
 		if n := ch.After; n != nil {
 			edited[n.Entry] = true
@@ -198,6 +216,7 @@ func (c *Comparison) uncomparedOrders() func(*lint.Entry, lint.Finding) bool {
 			}
 		}
 	}
+
 	revealed := slices.DeleteFunc(slices.Clone(c.Head.Releases), func(r *ReleaseNode) bool {
 		if r.Rendered == nil || r.Counterpart == nil {
 			return true

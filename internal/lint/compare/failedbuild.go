@@ -14,7 +14,8 @@ type builder struct {
 	folder string
 }
 
-// buildersOf returns the nodes that can tell who applies a failed build. A repository has hundreds of those, and tens of thousands of nodes.
+// buildersOf returns the nodes that can tell who applies a failed build. A repository has hundreds
+// of those, and tens of thousands of nodes.
 func buildersOf(nodes []*Node) []builder {
 	var out []builder
 	var last *Node
@@ -25,19 +26,23 @@ func buildersOf(nodes []*Node) []builder {
 			out = append(out, builder{n, n.sourcePath()})
 		case built == nil:
 		case last == nil || last.Owner != n.Owner || !slices.Equal(last.Entry.Document.Built.Inputs, built.Inputs):
-			out, last = append(out, builder{Node: n}), n
+			out = append(out, builder{Node: n})
+			last = n
 		}
 	}
+
 	return out
 }
 
-// ownersOf returns the resources that apply a failed build. Partial says that it went on without a part, such as a missing file.
+// ownersOf returns the resources that apply a failed build. Partial says that it went on without a
+// part, such as a missing file.
 func (s *Side) ownersOf(failed *repo.Document) (owners []*Node, partial bool) {
 	var named []*Node
 	isOverlay := !namesOwner(failed.FailedBuild)
 	file, _ := s.Snapshot.Inside(failed.Problem.File)
 	for _, b := range s.builders() {
-		n, startsThere := b.Node, b.folder != "" && b.folder == failed.FailedBuild
+		n := b.Node
+		startsThere := b.folder != "" && b.folder == failed.FailedBuild
 		switch {
 		case n.Builds(failed.FailedBuild):
 			named = append(named, n)
@@ -47,6 +52,7 @@ func (s *Side) ownersOf(failed *repo.Document) (owners []*Node, partial bool) {
 			partial, owners = true, appendNew(owners, n.Owner)
 		}
 	}
+
 	// Another cluster may have a resource of that name, whose build works.
 	return append(owners, Prefer(named, func(n *Node) bool { return len(n.Children()) == 0 })...), partial
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// failedOwners returns the resources whose builds certainly fail for some problems. They apply and prune nothing, although the build
-// here may have gone on without a part.
+// failedOwners returns the resources whose builds certainly fail for some problems. They apply and
+// prune nothing, although the build here may have gone on without a part.
 func (s *Side) failedOwners(problems []*repo.Document) map[*Node]bool {
 	out := map[*Node]bool{}
 	for _, d := range problems {
@@ -25,23 +25,29 @@ func (s *Side) failedOwners(problems []*repo.Document) map[*Node]bool {
 	return out
 }
 
-// RemovedVariables returns a ConfigMap or Secret that the change removes, and without which the Kustomization of an object does not
-// build, or nil. Flux fails in that case, although our build goes on with the default values of the variables.
+// RemovedVariables returns a ConfigMap or Secret that the change removes, and without which the
+// Kustomization of an object does not build, or nil. Flux fails in that case, although our build
+// goes on with the default values of the variables.
 func (n *Node) RemovedVariables() *Node {
 	if !n.OwnedBy(flux.KindKustomization) || n.Owner.Counterpart == nil {
 		return nil
 	}
-	before, after := n.Owner, n.Owner.Counterpart
+
+	before := n.Owner
+	after := n.Owner.Counterpart
 	if !n.Side.IsBase {
 		before, after = after, before
 	}
+
 	for _, source := range before.referenced(before.sourceList()...) {
 		required := func(ref map[string]any) bool {
 			return ref["kind"] == source.GetKind() && ref["name"] == source.ID.Name && ref["optional"] != true
 		}
-		if source.Counterpart == nil && slices.ContainsFunc(values.MapsAt(after.Object, after.sourceList()...), required) {
+		if source.Counterpart == nil &&
+			slices.ContainsFunc(values.MapsAt(after.Object, after.sourceList()...), required) {
 			return source
 		}
 	}
+
 	return nil
 }

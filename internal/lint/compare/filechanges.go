@@ -17,7 +17,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// fileChanges compares texts. An edit that leaves every value as it was can still matter: 1.10 for 1.1, or an anchor that loses its use.
+// fileChanges compares texts. An edit that leaves every value as it was can still matter: 1.10 for
+// 1.1, or an anchor that loses its use.
 type fileChanges struct {
 	base, head *repo.Snapshot
 	// unchanged is that of the base Revision.
@@ -54,7 +55,8 @@ func (f *fileChanges) changed(name string) bool {
 func (f *fileChanges) below(folder string) folderChange {
 	return f.folders.Get(folder, func() folderChange {
 		out := folderChange{links: map[string]string{}}
-		before, after := fileTypes(f.base.Files, folder), fileTypes(f.head.Files, folder)
+		before := fileTypes(f.base.Files, folder)
+		after := fileTypes(f.head.Files, folder)
 		for name, mode := range after {
 			if !mode.IsRegular() {
 				out.links[name] = path.Join(path.Dir(name), f.head.LinkTarget(name))
@@ -65,6 +67,7 @@ func (f *fileChanges) below(folder string) folderChange {
 			}
 			delete(before, name)
 		}
+
 		out.names = slices.AppendSeq(out.names, maps.Keys(before))
 		slices.Sort(out.names)
 		return out
@@ -93,7 +96,8 @@ func fileTypes(files fs.FS, folder string) map[string]fs.FileMode {
 	return out
 }
 
-// changedIn reports whether a file at or below a path has changed. It is false for the root of the repository, which every change edits.
+// changedIn reports whether a file at or below a path has changed. It is false for the root of the
+// repository, which every change edits.
 func (f *fileChanges) changedIn(folder string) bool {
 	folder = path.Join(".", folder)
 	return folder != "." && len(f.below(folder).names) > 0
@@ -101,7 +105,7 @@ func (f *fileChanges) changedIn(folder string) bool {
 
 // differsOnlyInComments reports whether both revisions of a YAML file have the same documents.
 func (f *fileChanges) differsOnlyInComments(name string) bool {
-	if path.Ext(name) != ".yaml" && path.Ext(name) != ".yml" || f.base.LinkTarget(name) != f.head.LinkTarget(name) {
+	if (path.Ext(name) != ".yaml" && path.Ext(name) != ".yml") || f.base.LinkTarget(name) != f.head.LinkTarget(name) {
 		return false
 	}
 	before, after := f.texts(name)

@@ -25,7 +25,8 @@ type use int
 
 const (
 	useNone use = iota
-	// useCompared files feed a build or a render that both revisions show, and useVisible files feed one that shows a difference.
+	// useCompared files feed a build or a render that both revisions show, and useVisible files
+	// feed one that shows a difference.
 	useCompared
 	useVisible
 	// useHidden files feed something that one of the revisions does not show.
@@ -36,8 +37,9 @@ const (
 type fileUses struct {
 	sides []*Side
 	files map[string]use
-	// chartFolders are those of the repository that releases install, and namedCharts the names of all other charts, with and without
-	// their versions. Catalogue is the folder that may hold those.
+	// chartFolders are those of the repository that releases install, and namedCharts the names of
+	// all other charts, with and without their versions. Catalogue is the folder that may hold
+	// those.
 	chartFolders, namedCharts map[string]use
 	catalogue                 string
 	// releases are those of each of the chartFolders.
@@ -52,8 +54,13 @@ type fileUses struct {
 
 func (c *Comparison) fileUses(scope PathScope) *fileUses {
 	u := &fileUses{
-		sides: []*Side{c.Base, c.Head}, files: map[string]use{}, chartFolders: map[string]use{}, namedCharts: map[string]use{},
-		releases: map[string][]*ReleaseNode{}, catalogue: scope.Charts, sourceIgnore: useCompared,
+		sides:        []*Side{c.Base, c.Head},
+		files:        map[string]use{},
+		chartFolders: map[string]use{},
+		namedCharts:  map[string]use{},
+		releases:     map[string][]*ReleaseNode{},
+		catalogue:    scope.Charts,
+		sourceIgnore: useCompared,
 	}
 	comparedEarlier := func(e *lint.Entry) bool {
 		return slices.ContainsFunc(c.Earlier, func(earlier Earlier) bool { return earlier.Gap.Entry == e })
@@ -69,6 +76,7 @@ func (c *Comparison) fileUses(scope PathScope) *fileUses {
 				u.add(useHidden, e.Document.Suspects...)
 			}
 		}
+
 		for _, r := range s.Releases {
 			if isHidden(r) || isHidden(r.Counterpart) {
 				u.addRelease(r, useHidden)
@@ -78,10 +86,12 @@ func (c *Comparison) fileUses(scope PathScope) *fileUses {
 			}
 		}
 	}
+
 	u.addVisible(c)
 	for _, n := range c.Hidden() {
 		u.add(useHidden, n.ownFile())
 	}
+
 	for folder, found := range maps.Clone(u.chartFolders) {
 		for _, s := range u.sides {
 			for _, dependency := range withBases(s.Snapshot.Files, []string{folder}) {
@@ -89,6 +99,7 @@ func (c *Comparison) fileUses(scope PathScope) *fileUses {
 			}
 		}
 	}
+
 	u.add(useHidden, slices.Concat(scope.Uncloned, c.readByUnbuilt)...)
 	return u
 }
@@ -108,17 +119,20 @@ func (u *fileUses) add(found use, names ...string) {
 
 // addManifests adds the files that are compared as they are: those in which every document is an object.
 func (u *fileUses) addManifests(s *Side) {
-	isObject, onlyObjects := map[*repo.Document]bool{}, map[string]bool{}
+	isObject := map[*repo.Document]bool{}
+	onlyObjects := map[string]bool{}
 	for _, n := range s.Nodes {
 		if d := n.Entry.Document; d.Built == nil && n.Release == nil && !n.Implied {
 			isObject[d], onlyObjects[d.File] = true, true
 		}
 	}
+
 	for _, d := range s.Snapshot.Documents {
 		if d.Built == nil && d.FailedBuild == "" && !isObject[d] {
 			delete(onlyObjects, d.File)
 		}
 	}
+
 	for file := range onlyObjects {
 		name, _ := s.Snapshot.Inside(file)
 		u.add(useCompared, name)
@@ -136,6 +150,7 @@ func (u *fileUses) addRelease(r *ReleaseNode, found use) {
 	if !inFiles || r.GitOps.Chart.Label != nil {
 		return
 	}
+
 	folder := path.Clean(r.GitOps.Chart.Path)
 	u.chartFolders[folder] = max(u.chartFolders[folder], found)
 	u.releases[folder] = append(u.releases[folder], r)
@@ -155,9 +170,11 @@ func (u *fileUses) of(name string) use {
 			found = max(found, u.sourceIgnore)
 		}
 	}
+
 	if archive, isArchive := strings.CutSuffix(path.Base(name), ".tgz"); isArchive && path.Dir(name) == u.catalogue {
 		found = max(found, u.namedCharts[archive])
 	}
+
 	for folder := name; folder != "."; {
 		folder = path.Dir(folder)
 		ofChart := u.chartFolders[folder]
@@ -168,38 +185,50 @@ func (u *fileUses) of(name string) use {
 			found = ofChart
 		}
 	}
+
 	return found
 }
 
-// chartReads reports whether Helm renders the chart in a folder from one of its files. The values of an environment often lie there
-// too, and only a release that names them reads those.
+// chartReads reports whether Helm renders the chart in a folder from one of its files. The values
+// of an environment often lie there too, and only a release that names them reads those.
 func (u *fileUses) chartReads(folder, file string) bool {
 	first, _, _ := strings.Cut(file, "/")
 	if slices.Contains(chartParts(), first) {
 		return true
 	}
+
 	reading := u.templates.Get(folder, func() []byte {
-		return slices.Concat(gitops.TemplatesReadingFiles(u.sides[0].Snapshot.Files, folder), gitops.TemplatesReadingFiles(u.sides[1].Snapshot.Files, folder))
+		return slices.Concat(
+			gitops.TemplatesReadingFiles(u.sides[0].Snapshot.Files, folder),
+			gitops.TemplatesReadingFiles(u.sides[1].Snapshot.Files, folder),
+		)
 	})
-	if bytes.Contains(reading, []byte(`"`+first)) || first == "files" && len(reading) > 0 {
+	if bytes.Contains(reading, []byte(`"`+first)) || (first == "files" && len(reading) > 0) {
 		return true
 	}
-	return slices.ContainsFunc(u.namedByValues.Get(folder, func() []string { return u.filesNamedByValues(folder, reading) }), func(pattern string) bool {
+
+	return slices.ContainsFunc(u.namedByValues.Get(folder, func() []string {
+		return u.filesNamedByValues(folder, reading)
+	}), func(pattern string) bool {
 		return doublestar.MatchUnvalidated(pattern, file)
 	})
 }
 
 // fileOfValue matches a template's call that reads the file which a value names, and captures the path of that value.
-var fileOfValue = regexp.MustCompile(`\.Files\.(?:Get|GetBytes|Glob|Lines)[\s(]+\$?\w*\.Values\.([\w.]+)|\.Values\.([\w.]+)\s*\|\s*\$?\w*\.Files\.`)
+var fileOfValue = regexp.MustCompile(
+	`\.Files\.(?:Get|GetBytes|Glob|Lines)[\s(]+\$?\w*\.Values\.([\w.]+)|\.Values\.([\w.]+)\s*\|\s*\$?\w*\.Files\.`,
+)
 
-// filesNamedByValues returns the names and patterns that the releases of a chart pass from their values straight to .Files.
-// A name that a template computes is not among them, so its file stays unread.
+// filesNamedByValues returns the names and patterns that the releases of a chart pass from their
+// values straight to .Files. A name that a template computes is not among them, so its file stays
+// unread.
 func (u *fileUses) filesNamedByValues(folder string, templates []byte) []string {
 	var out []string
 	calls := fileOfValue.FindAllStringSubmatch(string(templates), -1)
 	if len(calls) == 0 {
 		return nil
 	}
+
 	for _, r := range u.releases[folder] {
 		text, _ := fs.ReadFile(r.Resource.Side.Snapshot.Files, path.Join(folder, "values.yaml"))
 		defaults, _ := values.Decode(text) // The render reports a file that cannot be read.
@@ -212,12 +241,22 @@ func (u *fileUses) filesNamedByValues(folder string, templates []byte) []string 
 			out = append(out, values.StringAt(value))
 		}
 	}
+
 	return out
 }
 
 // chartParts returns what Helm itself reads in the folder of a chart.
 func chartParts() []string {
 	return []string{
-		"Chart.yaml", "Chart.lock", "requirements.yaml", "requirements.lock", "values.yaml", "values.schema.json", ".helmignore", "templates", "charts", "crds",
+		"Chart.yaml",
+		"Chart.lock",
+		"requirements.yaml",
+		"requirements.lock",
+		"values.yaml",
+		"values.schema.json",
+		".helmignore",
+		"templates",
+		"charts",
+		"crds",
 	}
 }

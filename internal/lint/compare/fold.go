@@ -29,7 +29,8 @@ func (f *folder) add(cluster string, next item) {
 	var causes []Cause
 	if o := next.object; o != nil {
 		key += fmt.Sprintf("%s %q %q %q", o.Change, o, o.Fields[0].Path, o.Fields[0].Lines)
-		causes, o.Fields[0].Causes = o.Fields[0].Causes, nil
+		causes = o.Fields[0].Causes
+		o.Fields[0].Causes = nil
 	}
 	if f.index == nil {
 		f.index = map[string]*item{}
@@ -37,6 +38,7 @@ func (f *folder) add(cluster string, next item) {
 	if f.index[key] == nil {
 		f.index[key], f.items = &next, append(f.items, &next)
 	}
+
 	found := f.index[key]
 	found.clusters = appendNew(found.clusters, cluster)
 	for _, cause := range causes {
@@ -46,13 +48,15 @@ func (f *folder) add(cluster string, next item) {
 
 // releases joins the items that have the same heading and clusters.
 func (f *folder) releases() []Release {
-	out, index := []Release{}, map[string]int{}
+	out := []Release{}
+	index := map[string]int{}
 	for _, it := range f.items {
 		slices.Sort(it.clusters)
 		key := fmt.Sprintf("%q %q", it.group, it.clusters)
 		if _, seen := index[key]; !seen {
 			index[key], out = len(out), append(out, Release{Name: it.name, Chart: it.chart, Clusters: it.clusters})
 		}
+
 		r := &out[index[key]]
 		r.Images, r.Restarts = appendNew(r.Images, it.image), appendNew(r.Restarts, it.restart)
 		switch last := len(r.Objects) - 1; {
@@ -63,7 +67,10 @@ func (f *folder) releases() []Release {
 			r.Objects = append(r.Objects, *it.object)
 		}
 	}
-	slices.SortStableFunc(out, func(a, b Release) int { return cmp.Or(cmp.Compare(a.Name, b.Name), len(b.Clusters)-len(a.Clusters)) })
+
+	slices.SortStableFunc(out, func(a, b Release) int {
+		return cmp.Or(cmp.Compare(a.Name, b.Name), len(b.Clusters)-len(a.Clusters))
+	})
 	return out
 }
 

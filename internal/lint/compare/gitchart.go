@@ -18,8 +18,8 @@ type releaseName struct {
 
 func releaseNameOf(e *lint.Entry) releaseName { return releaseName{e.Cluster, *e.Resource} }
 
-// unbumped are the HelmReleases whose chart in Git changes without a new version. Flux does not package such a chart again, so they
-// keep that of the base.
+// unbumped are the HelmReleases whose chart in Git changes without a new version. Flux does not
+// package such a chart again, so they keep that of the base.
 type unbumped map[releaseName]bool
 
 // add finds them among the entries of two surveys.
@@ -30,23 +30,27 @@ func (u unbumped) add(base, head Revision) {
 			before[releaseNameOf(e)] = e
 		}
 	}
+
 	for _, e := range head.fleet.Result().Entries {
 		template := packagedByVersion(e)
 		if template == nil || before[releaseNameOf(e)] == nil {
 			continue
 		}
 		old := before[releaseNameOf(e)]
-		from, to := old.Release.Chart, e.Release.Chart
+		from := old.Release.Chart
+		to := e.Release.Chart
 		if from.Digest != to.Digest && from.Ref == to.Ref && reflect.DeepEqual(template, packagedByVersion(old)) {
 			u[releaseNameOf(e)] = true
 		}
 	}
 }
 
-// packagedByVersion returns the spec of a release's HelmChart if that packages a chart of this repository only for a new version.
+// packagedByVersion returns the spec of a release's HelmChart if that packages a chart of this
+// repository only for a new version.
 func packagedByVersion(e *lint.Entry) any {
 	r := e.Release
-	if r == nil || r.Applier != chartcheck.Flux || r.Chart == nil || r.GitOps.Chart.Files == nil || r.GitOps.Chart.Label != nil {
+	if r == nil || r.Applier != chartcheck.Flux || r.Chart == nil || r.GitOps.Chart.Files == nil ||
+		r.GitOps.Chart.Label != nil {
 		return nil
 	}
 	template := e.HelmChartSpec()
@@ -81,7 +85,8 @@ func (u unbumped) chartFiles(base Revision) func(*lint.Entry) fs.FS {
 func (u unbumped) above(e *lint.Entry) (name releaseName, found bool) {
 	for ; e != nil && e.Resource != nil; e = e.Parent {
 		if u[releaseNameOf(e)] {
-			name, found = releaseNameOf(e), true
+			name = releaseNameOf(e)
+			found = true
 		}
 	}
 	return name, found
@@ -100,21 +105,26 @@ func (c *Comparison) Undeployed() []Undeployed {
 	if c.Pending == nil {
 		return nil
 	}
-	deployed, entries := map[releaseName]*ReleaseNode{}, map[releaseName][]*lint.Entry{}
+
+	deployed := map[releaseName]*ReleaseNode{}
+	entries := map[releaseName][]*lint.Entry{}
 	for _, r := range c.Head.Releases {
 		deployed[releaseNameOf(r.Entry)] = r
 	}
+
 	for _, e := range c.Pending.Result.Entries {
 		if name, found := c.unbumped.above(e); found {
 			entries[name] = append(entries[name], e)
 		}
 	}
+
 	var out []Undeployed
 	for _, r := range c.Pending.Head.Releases {
 		if name := releaseNameOf(r.Entry); c.unbumped[name] && deployed[name] != nil {
 			out = append(out, Undeployed{deployed[name], r, entries[name]})
 		}
 	}
+
 	return out
 }
 

@@ -5,8 +5,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 )
 
-// Handover is the move of an object from one owner to another. Flux and Argo CD leave an object alone once another owner has applied
-// it, so the order of the two decides.
+// Handover is the move of an object from one owner to another. Flux and Argo CD leave an object
+// alone once another owner has applied it, so the order of the two decides.
 type Handover struct {
 	// object is that of the base, and receiver the resource of the new revision that applies it.
 	object, Receiver *Node
@@ -15,13 +15,15 @@ type Handover struct {
 // HandoverOf returns false unless another resource than its owner applies an object of the base in the new revision.
 func HandoverOf(n *Node) (Handover, bool) {
 	heir := n.Heir()
-	if heir == nil || n.Owner == nil || heir.Owner == n.Owner.Counterpart || n.OwnedBy(flux.KindHelmRelease) { // Helm does not look at the live object.
+	if heir == nil || n.Owner == nil || heir.Owner == n.Owner.Counterpart ||
+		n.OwnedBy(flux.KindHelmRelease) { // Helm does not look at the live object.
 		return Handover{}, false
 	}
 	return Handover{n, heir.Owner}, true
 }
 
-// givenAtOnce reports whether the old owner lets go of the object as soon as the commit arrives, and not only with its new spec.
+// givenAtOnce reports whether the old owner lets go of the object as soon as the commit arrives,
+// and not only with its new spec.
 func (h Handover) givenAtOnce() bool {
 	giver := h.object.Owner
 	return !giver.SpecChanged() || giver.OldSpec().drops(h.object)
@@ -34,12 +36,14 @@ func (h Handover) receivedAtOnce() bool {
 
 // Safe reports whether the new owner certainly applies the object before the old one prunes.
 func (h Handover) Safe() bool {
-	giver, receiver := h.object.Owner, h.Receiver
+	giver := h.object.Owner
+	receiver := h.Receiver
 	if !receiver.Reconciles() {
 		return false
 	}
 	// An existing receiver can become ready with its old spec, and so without the object.
-	if receiver.Counterpart != nil && !h.receivedAtOnce() && !receiver.Counterpart.Owner.doneBefore(receiver.Counterpart) {
+	if receiver.Counterpart != nil && !h.receivedAtOnce() &&
+		!receiver.Counterpart.Owner.doneBefore(receiver.Counterpart) {
 		return false
 	}
 	if h.givenAtOnce() {
@@ -50,7 +54,8 @@ func (h Handover) Safe() bool {
 
 // Obstacle says why the new owner cannot apply the object first. It is empty if that may happen.
 func (h Handover) Obstacle() string {
-	giver, receiver := h.object.Owner, h.Receiver
+	giver := h.object.Owner
+	receiver := h.Receiver
 	suspendedTooLate := h.receivedAtOnce() && receiver.Counterpart.Reconciles()
 	appliedByGiver := giver.Counterpart != nil && receiver.Owner == giver.Counterpart
 	switch {
@@ -74,6 +79,7 @@ func (h Handover) Obstacle() string {
 		}
 		return "the new owner does not have its new spec yet"
 	}
+
 	return ""
 }
 
@@ -84,7 +90,8 @@ func (h Handover) waitsForGiver() bool {
 	return h.object.Owner.Counterpart.doneBefore(h.Receiver)
 }
 
-// Race says which owner has to reconcile first so that the object is not deleted. It is empty if no order prevents that.
+// Race says which owner has to reconcile first so that the object is not deleted. It is empty if no
+// order prevents that.
 func (h Handover) Race() string {
 	if h.Obstacle() != "" {
 		return ""

@@ -38,6 +38,7 @@ func IgnoredDifferences(n *Node) func(diff.Field) bool {
 	if n.OwnedBy(argocd.KindApplication) {
 		rules, _ = n.Owner.Value("spec", "ignoreDifferences").([]any)
 	}
+
 	var patterns []pattern
 	for _, item := range rules {
 		var rule ignoreRule
@@ -52,6 +53,7 @@ func IgnoredDifferences(n *Node) func(diff.Field) bool {
 			patterns = append(patterns, parseJQ(expression))
 		}
 	}
+
 	return func(f diff.Field) bool {
 		return slices.ContainsFunc(patterns, func(p pattern) bool { return p.matches(f) })
 	}
@@ -60,13 +62,16 @@ func IgnoredDifferences(n *Node) func(diff.Field) bool {
 func (r ignoreRule) selects(n *Node) bool {
 	group, _ := path.Match(r.Group, n.GroupVersionKind().Group)
 	kind, _ := path.Match(r.Kind, n.GetKind())
-	name, namespace := r.Name == "" || r.Name == n.ID.Name, r.Namespace == "" || r.Namespace == n.ID.Namespace
+	name := r.Name == "" || r.Name == n.ID.Name
+	namespace := r.Namespace == "" || r.Namespace == n.ID.Namespace
 	return group && kind && name && namespace
 }
 
 func (p pattern) matches(f diff.Field) bool {
 	return len(p.steps) > 0 && len(p.steps) <= len(f.Path) &&
-		slices.EqualFunc(p.steps, f.Path[:len(p.steps)], func(step, key string) bool { return step == key || step == anyItem }) &&
+		slices.EqualFunc(p.steps, f.Path[:len(p.steps)], func(step, key string) bool {
+			return step == key || step == anyItem
+		}) &&
 		!slices.ContainsFunc(p.items, func(item string) bool { return !strings.Contains(f.Name, item) })
 }
 
@@ -78,9 +83,12 @@ func parsePointer(pointer string) pattern {
 	return pattern{steps: steps}
 }
 
-// parseJQ reads paths, pipes and select(.key == "value"). Any other expression matches nothing, so its fields stay visible.
+// parseJQ reads paths, pipes and select(.key == "value"). Any other expression matches nothing, so
+// its fields stay visible.
 func parseJQ(expression string) pattern {
-	token := regexp.MustCompile(`^(?:[\s|?]+|select\(\s*\.(\w+)\s*==\s*"([^"]*)"\s*\)|\.(\w+)|\."([^"]*)"|\.?\["([^"]*)"\]|\.?\[(\d+)\]|\.?(\[\]))`)
+	token := regexp.MustCompile(
+		`^(?:[\s|?]+|select\(\s*\.(\w+)\s*==\s*"([^"]*)"\s*\)|\.(\w+)|\."([^"]*)"|\.?\["([^"]*)"\]|\.?\[(\d+)\]|\.?(\[\]))`,
+	)
 	var p pattern
 	for expression != "" {
 		found := token.FindStringSubmatch(expression)
@@ -94,5 +102,6 @@ func parseJQ(expression string) pattern {
 		}
 		expression = expression[len(found[0]):]
 	}
+
 	return p
 }

@@ -15,8 +15,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Input is one difference between what a release is rendered from in the two revisions: a value, a file of its chart, or, with
-// neither, the whole chart.
+// Input is one difference between what a release is rendered from in the two revisions: a value, a
+// file of its chart, or, with neither, the whole chart.
 type Input struct {
 	// Path leads to a value that is no map. Before and after include the chart's defaults.
 	Path          values.Path
@@ -54,20 +54,24 @@ func (r *ReleaseNode) Folder() (string, bool) {
 // ChartChanged reports whether the two revisions have different charts.
 func (u *Upgrade) ChartChanged() bool { return u.Before.Chart.Digest != u.After.Chart.Digest }
 
-// changedValues returns the written values and the defaults that differ. Keys that a bump adds or drops count as part of the chart.
+// changedValues returns the written values and the defaults that differ. Keys that a bump adds or
+// drops count as part of the chart.
 func (u *Upgrade) changedValues() (written, defaults []Input) {
 	full := func(r *ReleaseNode) map[string]any { return asValues(r.defaults(), r.Effective.Values()).Values() }
 	for _, in := range changedLeaves(nil, full(u.Before), full(u.After)) {
 		before, had := u.Before.Effective.Lookup(in.Path)
 		after, has := u.After.Effective.Lookup(in.Path)
 		inBoth := in.Before != nil && in.After != nil
-		unset, same := !had && !has, had && has && reflect.DeepEqual(before, after)
-		if in.isDefault = unset || same; !in.isDefault {
+		unset := !had && !has
+		same := had && has && reflect.DeepEqual(before, after)
+		in.isDefault = unset || same
+		if !in.isDefault {
 			written = append(written, in)
 		} else if len(u.Bumps()) == 0 || inBoth {
 			defaults = append(defaults, in)
 		}
 	}
+
 	return written, defaults
 }
 
@@ -75,18 +79,22 @@ func changedLeaves(at values.Path, before, after any) []Input {
 	if reflect.DeepEqual(before, after) {
 		return nil
 	}
+
 	a, wasMap := before.(map[string]any)
 	b, isMap := after.(map[string]any)
 	keys := slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b))
-	wasLeaf, isLeaf := !wasMap && before != nil, !isMap && after != nil
+	wasLeaf := !wasMap && before != nil
+	isLeaf := !isMap && after != nil
 	if wasLeaf || isLeaf || len(keys) == 0 {
 		return []Input{{Path: at, Before: before, After: after}}
 	}
+
 	slices.Sort(keys)
 	found := make([][]Input, len(keys))
 	for i, key := range slices.Compact(keys) {
 		found[i] = changedLeaves(append(slices.Clip(at), key), a[key], b[key])
 	}
+
 	return slices.Concat(found...)
 }
 
@@ -104,12 +112,16 @@ func (u *Upgrade) changedFiles() []Input {
 	if old, _ := u.Before.Folder(); !local || old != folder || !u.ChartChanged() {
 		return nil
 	}
-	before, after := filesOf(u.Before.Chart), filesOf(u.After.Chart)
-	all, s := maps.Clone(before), u.After.Resource.Side
+
+	before := filesOf(u.Before.Chart)
+	after := filesOf(u.After.Chart)
+	all := maps.Clone(before)
+	s := u.After.Resource.Side
 	maps.Copy(all, after)
 	var out []Input
 	for _, name := range slices.Sorted(maps.Keys(all)) {
-		skipped := slices.Contains([]string{"values.yaml", "Chart.yaml", "Chart.lock", "README.md"}, path.Base(name)) || path.Ext(name) == ".tgz"
+		skipped := slices.Contains([]string{"values.yaml", "Chart.yaml", "Chart.lock", "README.md"}, path.Base(name)) ||
+			path.Ext(name) == ".tgz"
 		if skipped || bytes.Equal(before[name], after[name]) {
 			continue
 		}
@@ -117,6 +129,7 @@ func (u *Upgrade) changedFiles() []Input {
 			out = append(out, Input{file: name})
 		}
 	}
+
 	return out
 }
 
@@ -125,10 +138,12 @@ func (u *Upgrade) edits(in Input, f diff.Field) []Edit {
 	if in.Path == nil {
 		return []Edit{u.ChartEdit(in.file, f)}
 	}
+
 	items := diff.Fields(map[string]any{"": in.Before}, map[string]any{"": in.After})
 	if len(items) == 0 {
 		items = []diff.Field{{Path: values.Path{""}, OldPath: values.Path{""}, Before: in.Before, After: in.After}}
 	}
+
 	shows := showsIn(f)
 	items = Prefer(items, func(item diff.Field) bool { return shows(Input{Before: item.Before, After: item.After}) })
 	out := make([]Edit, len(items))
@@ -141,16 +156,23 @@ func (u *Upgrade) edits(in Input, f diff.Field) []Edit {
 			out[i] = u.valueEdit(item)
 		}
 	}
+
 	return out
 }
 
 func (u *Upgrade) valueEdit(f diff.Field) Edit {
-	before, after := u.Before.Effective.Origin(f.OldPath), u.After.Effective.Origin(f.Path)
+	before := u.Before.Effective.Origin(f.OldPath)
+	after := u.After.Effective.Origin(f.Path)
 	if after.Field == "" {
 		after = before
 	}
-	out := u.After.Resource.locate(f, u.Before.Entry.Locate(finding.Fault{}.At(before)), u.After.Entry.Locate(finding.Fault{}.At(after)))
-	out.Cause.What, out.Origin = f.Path.String(), after
+	out := u.After.Resource.locate(
+		f,
+		u.Before.Entry.Locate(finding.Fault{}.At(before)),
+		u.After.Entry.Locate(finding.Fault{}.At(after)),
+	)
+	out.Cause.What = f.Path.String()
+	out.Origin = after
 	if _, isSwitch := f.After.(bool); !isSwitch {
 		out.value = f.Path
 	}
@@ -170,38 +192,56 @@ func (u *Upgrade) defaultEdit(f diff.Field) Edit {
 			continue
 		}
 		for _, file := range append([]string{path.Join(folder, "values.yaml")}, at.GitOps.Chart.ValuesFiles...) {
-			s, fault := at.Resource.Side, finding.Fault{}.At(values.InFile("", path.Clean(file), at.path.String()))
+			s := at.Resource.Side
+			fault := finding.Fault{}.At(values.InFile("", path.Clean(file), at.path.String()))
 			if p, ok := s.editedValue(s.Snapshot.Locate(at.Entry.Document, fault), at.value); ok {
-				out.Cause, out.Position = EditAt(p, s.IsBase).Cause, p
+				out.Cause = EditAt(p, s.IsBase).Cause
+				out.Position = p
 			}
 		}
 	}
+
 	out.Cause.What = strings.TrimPrefix(out.Cause.What+", default of "+f.Path.String(), ", ")
 	return out
 }
 
 // ChartEdit returns the line of a file of the chart or, without a file, the line that chooses the chart.
 func (u *Upgrade) ChartEdit(file string, f diff.Field) Edit {
-	r, s := u.After, u.After.Resource.Side
+	r := u.After
+	s := u.After.Resource.Side
 	out := r.FieldEdit(r.Check.Fields.Chart)
-	files, hints := append([]string{out.Position.File}, r.Resource.inputs()...), []string{r.Chart.Ref.Version}
+	files := append([]string{out.Position.File}, r.Resource.inputs()...)
+	hints := []string{r.Chart.Ref.Version}
 	if own, ok := u.versionEdit(); ok && file == "" {
-		out, hints = own, nil
+		out = own
+		hints = nil
 	} else if folder, local := r.Folder(); local {
-		files, hints = []string{s.Snapshot.Display(path.Join(folder, "Chart.yaml"))}, []string{"version:", ""}
+		files = []string{s.Snapshot.Display(path.Join(folder, "Chart.yaml"))}
+		hints = []string{"version:", ""}
 		if file != "" {
-			files, hints = []string{s.Snapshot.Display(path.Join(folder, file))}, []string{f.Key() + ":", fmt.Sprint(f.After), ""}
+			files, hints = []string{
+				s.Snapshot.Display(path.Join(folder, file)),
+			}, []string{
+				f.Key() + ":",
+				fmt.Sprint(f.After),
+				"",
+			}
 		}
-		out.InChart, out.Origin = true, values.Origin{}
+		out.InChart = true
+		out.Origin = values.Origin{}
 	}
 	if found, ok := s.search(files, hints...); ok {
-		if out.Cause = found.Cause; !found.Cause.Removed {
+		out.Cause = found.Cause
+		if !found.Cause.Removed {
 			out.Position = found.Position
 		}
 	}
-	if out.Cause.What = "chart " + r.Chart.Ref.Name; len(u.Bumps()) > 0 {
+
+	out.Cause.What = "chart " + r.Chart.Ref.Name
+	if len(u.Bumps()) > 0 {
 		out.Cause.What = "chart " + u.Bumps()[0].String() // The release's heading lists those of its dependencies.
 	}
+
 	return out
 }
 
@@ -213,30 +253,42 @@ func (u *Upgrade) versionEdit() (Edit, bool) {
 			return u.After.FieldEdit(f.Path.String()), true
 		}
 	}
+
 	if n := r.ChartSource(); n != nil && n.Counterpart != nil {
 		if fields := diff.Fields(n.Counterpart.Object, n.Object); len(fields) > 0 {
-			out := n.written(Prefer(fields, func(f diff.Field) bool { return diff.Within(f.Name, "spec.ref") || f.Name == "spec.version" })[0])
+			out := n.written(Prefer(fields, func(f diff.Field) bool {
+				return diff.Within(f.Name, "spec.ref") || f.Name == "spec.version"
+			})[0])
 			out.Origin.Field = "spec.chartRef"
 			return out, true
 		}
 	}
+
 	return Edit{}, false
 }
 
 // holdsValues reports whether a field of a resource sets the values of its release.
 func holdsValues(f diff.Field) bool {
 	return slices.ContainsFunc(f.Path[:min(len(f.Path), 7)], func(key string) bool {
-		return slices.Contains([]string{"values", "valuesFrom", "valuesObject", "valueFiles", "valuesInline", "parameters"}, key)
+		return slices.Contains(
+			[]string{"values", "valuesFrom", "valuesObject", "valueFiles", "valuesInline", "parameters"},
+			key,
+		)
 	}) || f.Key() == "helm"
 }
 
 func choosesChart(f diff.Field) bool {
-	return !holdsValues(f) && slices.Contains([]string{"version", "targetRevision", "chart"}, f.Key()) && f.Path[0] != "metadata"
+	return !holdsValues(f) && slices.Contains([]string{"version", "targetRevision", "chart"}, f.Key()) &&
+		f.Path[0] != "metadata"
 }
 
-// shapesOutput reports whether a field of a resource changes what its release renders, other than through its chart and values.
+// shapesOutput reports whether a field of a resource changes what its release renders, other than
+// through its chart and values.
 func shapesOutput(f diff.Field) bool {
 	return !holdsValues(f) && slices.ContainsFunc(f.Path, func(key string) bool {
-		return slices.Contains([]string{"releaseName", "targetNamespace", "postRenderers", "commonMetadata", "destination", "helm"}, key)
+		return slices.Contains(
+			[]string{"releaseName", "targetNamespace", "postRenderers", "commonMetadata", "destination", "helm"},
+			key,
+		)
 	})
 }

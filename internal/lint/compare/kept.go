@@ -8,8 +8,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
-// keptWithOtherFiles reports whether a resource of the base would go on with files that the change edits, if a setting kept it in
-// the cluster although no owner has it any more. It may then fail or prune, so keeping it does not keep what it applies.
+// keptWithOtherFiles reports whether a resource of the base would go on with files that the change
+// edits, if a setting kept it in the cluster although no owner has it any more. It may then fail or
+// prune, so keeping it does not keep what it applies.
 func (n *Node) keptWithOtherFiles() bool {
 	folders := sourceFolders(n.Object)
 	if folder, inGit := n.ChartFolder(); inGit {
@@ -26,8 +27,8 @@ func (n *Node) ChartFolder() (string, bool) {
 	return "", false
 }
 
-// stillBuiltBy reports whether a Kustomization of the new revision has an object of the base in its build. The graph may give the
-// object another owner when two Kustomizations apply each other.
+// stillBuiltBy reports whether a Kustomization of the new revision has an object of the base in its
+// build. The graph may give the object another owner when two Kustomizations apply each other.
 func (n *Node) stillBuiltBy(next *Node) bool {
 	if next == nil || next.Kind != flux.KindKustomization || n.Cluster() == "" {
 		return false
@@ -39,6 +40,6 @@ func (n *Node) stillBuiltBy(next *Node) bool {
 	})
 }
 
-// goesOnUnchanged reports whether a resource of the base has the same spec in the new revision. It then applies the new files,
-// whether or not its owner fails.
+// goesOnUnchanged reports whether a resource of the base has the same spec in the new revision. It
+// then applies the new files, whether or not its owner fails.
 func (n *Node) goesOnUnchanged() bool { return n.Side.IsBase && !n.SpecChanged() }

@@ -11,7 +11,8 @@ import (
 // With more owners than this, only one of them at a time is ahead or behind. The number of steps doubles with each.
 const maxMixedOwners = 4
 
-// input is a resource of Flux, or a ConfigMap or Secret with its values or variables, in both revisions. One of the two may be nil.
+// input is a resource of Flux, or a ConfigMap or Secret with its values or variables, in both
+// revisions. One of the two may be nil.
 type input struct{ before, after *Node }
 
 // owner returns the resource that brings the change of the input, preferably as the base has it. It may be nil.
@@ -22,8 +23,8 @@ func (in input) owner() *Node {
 	return cmp.Or(in.after.Owner.Counterpart, in.after.Owner)
 }
 
-// mixedSteps returns the steps of a resource whose spec and sources are changed by several owners, of which only some have applied the
-// commit.
+// mixedSteps returns the steps of a resource whose spec and sources are changed by several owners,
+// of which only some have applied the commit.
 func mixedSteps(n *Node) []*Step {
 	inputs := n.changedInputs()
 	var owners []*Node
@@ -32,9 +33,11 @@ func mixedSteps(n *Node) []*Step {
 			owners = append(owners, in.owner())
 		}
 	}
+
 	if slices.Contains(owners, nil) {
 		return nil
 	}
+
 	var out []*Step
 	for _, ahead := range subsets(len(owners)) {
 		var early, late []input
@@ -50,6 +53,7 @@ func mixedSteps(n *Node) []*Step {
 			out = append(out, s)
 		}
 	}
+
 	return out
 }
 
@@ -58,12 +62,14 @@ func subsets(count int) [][]bool {
 	var out [][]bool
 	if count > maxMixedOwners {
 		for i := range count {
-			only, allBut := make([]bool, count), slices.Repeat([]bool{true}, count)
+			only := make([]bool, count)
+			allBut := slices.Repeat([]bool{true}, count)
 			only[i], allBut[i] = true, false
 			out = append(out, only, allBut)
 		}
 		return out
 	}
+
 	for set := 1; set < 1<<count-1; set++ {
 		chosen := make([]bool, count)
 		for i := range chosen {
@@ -71,6 +77,7 @@ func subsets(count int) [][]bool {
 		}
 		out = append(out, chosen)
 	}
+
 	return out
 }
 
@@ -90,6 +97,7 @@ func (n *Node) changedInputs() []input {
 	if n.sourceList() == nil || n.Counterpart == nil || n.OnlyRelease().ReinstalledFor() != "" {
 		return nil
 	}
+
 	var out []input
 	for _, resource := range []*Node{n, n.Counterpart} {
 		for _, source := range resource.referenced(n.sourceList()...) {
@@ -104,9 +112,11 @@ func (n *Node) changedInputs() []input {
 			out = append(out, in)
 		}
 	}
+
 	if n.SpecChanged() {
 		out = append(out, input{n, n.Counterpart})
 	}
+
 	return out
 }
 
@@ -116,10 +126,16 @@ func (n *Node) worksWithout(source *Node) bool {
 	})
 }
 
-// mixedStep returns the step in which some inputs are new and the others old. It is nil if that cannot be built: a step reads the
-// files of the revision that its spec is not from, and can only add sources to those.
+// mixedStep returns the step in which some inputs are new and the others old. It is nil if that
+// cannot be built: a step reads the files of the revision that its spec is not from, and can only
+// add sources to those.
 func mixedStep(n *Node, early, late []input) *Step {
-	s := &Step{Applier: n, Spec: n, Early: cmp.Or(early[0].after, early[0].before), Late: cmp.Or(late[0].after, late[0].before)}
+	s := &Step{
+		Applier: n,
+		Spec:    n,
+		Early:   cmp.Or(early[0].after, early[0].before),
+		Late:    cmp.Or(late[0].after, late[0].before),
+	}
 	newSpec := slices.Contains(early, input{n, n.Counterpart})
 	notYetAdded := slices.ContainsFunc(late, func(in input) bool { return in.before == nil })
 	if newSpec || (notYetAdded && !n.SpecChanged()) {
@@ -128,6 +144,7 @@ func mixedStep(n *Node, early, late []input) *Step {
 	if !s.Spec.Reconciles() || (s.Spec != n && n.Kind == flux.KindKustomization) {
 		return nil
 	}
+
 	for _, source := range s.Spec.referenced(n.sourceList()...) {
 		fromFiles := late
 		if s.Spec == n {
@@ -137,6 +154,7 @@ func mixedStep(n *Node, early, late []input) *Step {
 			s.Held = append(s.Held, source)
 		}
 	}
+
 	s.Race = s.Late.String() + " is updated first"
 	reconciled := newSpec || n.Kind == flux.KindKustomization || slices.ContainsFunc(early, func(in input) bool {
 		return flux.Watched(cmp.Or(in.after, in.before).Unstructured)
@@ -144,6 +162,7 @@ func mixedStep(n *Node, early, late []input) *Step {
 	if !reconciled {
 		s.Unless = s.Late.String() + " is updated before the release is next reconciled"
 	}
+
 	return s
 }
 

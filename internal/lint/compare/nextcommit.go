@@ -10,8 +10,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
-// WithCommitInVersion returns the objects of a release once Flux has appended a commit to the version of its chart. It is nil if no
-// template reads the version, or if that render fails.
+// WithCommitInVersion returns the objects of a release once Flux has appended a commit to the
+// version of its chart. It is nil if no template reads the version, or if that render fails.
 func (r *ReleaseNode) WithCommitInVersion(ctx context.Context) []*Node {
 	if !slices.ContainsFunc(r.Chart.AllFiles(), func(f chart.File) bool { return lint.MayReadVersion(f.Data) }) {
 		return nil
@@ -27,7 +27,8 @@ func (r *ReleaseNode) WithCommitInVersion(ctx context.Context) []*Node {
 	return r.nodesOf(rendered)
 }
 
-// TryUpgrade returns why a release that renders as an install does not render as an upgrade with the same inputs, or nil.
+// TryUpgrade returns why a release that renders as an install does not render as an upgrade with
+// the same inputs, or nil.
 func (r *ReleaseNode) TryUpgrade(ctx context.Context) error {
 	if !r.chartMentions("IsUpgrade", "IsInstall", "Release.Revision") {
 		return nil

@@ -43,11 +43,13 @@ type Node struct {
 	inGraph *lint.Owner
 	// unknown marks an object whose state in the other revision is not known.
 	unknown bool
-	// mayStay marks an Application of the base that was inferred from files which are gone. Its generator may still give it.
+	// mayStay marks an Application of the base that was inferred from files which are gone. Its
+	// generator may still give it.
 	mayStay bool
 	// ofDroppedCopy marks an object of the base that stands for one of another cluster, where it is compared.
 	ofDroppedCopy bool
-	// KeptOnlyInGit marks an object of the base that is deleted, because the edit of its chart that keeps it was never deployed.
+	// KeptOnlyInGit marks an object of the base that is deleted, because the edit of its chart that
+	// keeps it was never deployed.
 	KeptOnlyInGit bool
 	// Again is the object from a second render, if that differs.
 	Again map[string]any
@@ -66,7 +68,8 @@ type ReleaseNode struct {
 	signature   signature
 	// Same says that the other revision has it with the same inputs.
 	Same bool
-	// Edited says that it is new or that its own inputs differ, and not only those that all releases of its cluster share.
+	// Edited says that it is new or that its own inputs differ, and not only those that all
+	// releases of its cluster share.
 	Edited bool
 	// Upgrade is nil unless Flux upgrades it.
 	Upgrade *HelmUpgrade
@@ -105,10 +108,14 @@ func (n *Node) Compared() bool {
 
 // MayBeApplied is lint.Layout.MayApply for the node. An implied owner is no object of the run.
 func (n *Node) MayBeApplied() bool {
-	return !n.Implied && !n.isLeftOut() && n.Side.fleet.Layout().MayApply(lint.Object{Entry: n.Entry, Rendered: n.Release != nil})
+	return !n.Implied && !n.isLeftOut() && n.Side.fleet.Layout().MayApply(lint.Object{
+		Entry:    n.Entry,
+		Rendered: n.Release != nil,
+	})
 }
 
-// lacksItsOwner reports whether a resource of both revisions applies the object only in the other one, and nothing else does in this one.
+// lacksItsOwner reports whether a resource of both revisions applies the object only in the other
+// one, and nothing else does in this one.
 func (n *Node) lacksItsOwner() bool {
 	other := n.Counterpart
 	if n.Owner != nil || other == nil || other.Owner == nil || other.Owner.Counterpart == nil {
@@ -117,13 +124,15 @@ func (n *Node) lacksItsOwner() bool {
 	return n.Compared() && other.Compared()
 }
 
-// isLeftOut reports whether such an object is a loose manifest, such as a file that is taken off a kustomization and stays in its folder.
+// isLeftOut reports whether such an object is a loose manifest, such as a file that is taken off a
+// kustomization and stays in its folder.
 func (n *Node) isLeftOut() bool { return n.lacksItsOwner() && !n.Side.fleet.Layout().Applies(n.Entry) }
 
 // Cluster returns the name that the cluster of the object has in the new revision.
 func (n *Node) Cluster() string { return n.Side.cluster(n.Entry) }
 
-// Scope is the cluster of the outermost owner. Unlike the cluster of an Argo CD source, it stays when the source's folder moves.
+// Scope is the cluster of the outermost owner. Unlike the cluster of an Argo CD source, it stays
+// when the source's folder moves.
 func (n *Node) Scope() string {
 	for n.Owner != nil {
 		if n.Owner.Implied && n.Owner.Owner == nil {
@@ -137,7 +146,8 @@ func (n *Node) Scope() string {
 	return n.Cluster()
 }
 
-// APIServer is equal for objects, of either revision, that go to one API server. Its name is empty for that of the cluster itself.
+// APIServer is equal for objects, of either revision, that go to one API server. Its name is empty
+// for that of the cluster itself.
 type APIServer struct{ cluster, name string }
 
 // APIServer returns where the object is applied.
@@ -145,7 +155,12 @@ func (n *Node) APIServer() APIServer { return APIServer{n.Scope(), n.sharedName(
 
 // APIServer returns where the objects of the release are applied.
 func (r *ReleaseNode) APIServer() APIServer {
-	return (&Node{Placed: lint.Placed{Server: r.Entry.ReleaseServer()}, Entry: r.Entry, Side: r.Resource.Side, Owner: r.Resource}).APIServer()
+	return (&Node{
+		Placed: lint.Placed{Server: r.Entry.ReleaseServer()},
+		Entry:  r.Entry,
+		Side:   r.Resource.Side,
+		Owner:  r.Resource,
+	}).APIServer()
 }
 
 // Beside reports whether two objects, of either revision, go to one API server.
@@ -203,7 +218,8 @@ func (r *ReleaseNode) chartFault() finding.Fault { return finding.Fault{Field: r
 
 // Placeholder reports whether a value has an unresolved variable or is encrypted.
 func (n *Node) Placeholder(value any) bool {
-	text, d := fmt.Sprint(value), n.Entry.Document
+	text := fmt.Sprint(value)
+	d := n.Entry.Document
 	substituted := d.Built != nil && d.Built.Substituted
 	applierUnknown := d.AppliedBy() == nil && deploy.KindIn(d.Object) != helm.KindRelease
 	return values.Placeholders{Variables: substituted || applierUnknown, Marks: true}.In(text)

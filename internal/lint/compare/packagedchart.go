@@ -16,17 +16,19 @@ type Commit struct {
 	Load func() (Revision, bool)
 }
 
-// ChartHistory returns the commit before each of the last edits of a chart folder that kept its version, the newest first.
+// ChartHistory returns the commit before each of the last edits of a chart folder that kept its
+// version, the newest first.
 type ChartHistory func(folder string) []Commit
 
-// Packaged is a comparison in which some releases have the chart that Flux packaged at an earlier commit, since no later edit raised
-// its version.
+// Packaged is a comparison in which some releases have the chart that Flux packaged at an earlier
+// commit, since no later edit raised its version.
 type Packaged struct {
 	*Comparison
 	commits map[releaseName]string
 }
 
-// CommitOf returns the release that applies an object of the base and the commit of its chart, or nil if that is the base.
+// CommitOf returns the release that applies an object of the base and the commit of its chart, or
+// nil if that is the base.
 func (p *Packaged) CommitOf(n *Node) (*ReleaseNode, string) {
 	for at := range n.Chain() {
 		if r := at.Release; r != nil && p.commits[releaseNameOf(r.Entry)] != "" {
@@ -36,14 +38,17 @@ func (p *Packaged) CommitOf(n *Node) (*ReleaseNode, string) {
 	return nil, ""
 }
 
-// WithPackagedCharts has no Comparison unless the change edits a release with data whose chart in the base was never deployed.
+// WithPackagedCharts has no Comparison unless the change edits a release with data whose chart in
+// the base was never deployed.
 func (c *Comparison) WithPackagedCharts(ctx context.Context, history ChartHistory) (*Packaged, error) {
-	files, out := map[releaseName]fs.FS{}, &Packaged{commits: map[releaseName]string{}}
+	files := map[releaseName]fs.FS{}
+	out := &Packaged{commits: map[releaseName]string{}}
 	for _, r := range c.Base.Releases {
 		folder, inGit := r.Folder()
 		if r.Same || !inGit || packagedByVersion(r.Entry) == nil || !slices.ContainsFunc(r.Objects, (*Node).HoldsData) {
 			continue
 		}
+
 		// A release that is younger than an edit, or that got another HelmChart since, has a package with that edit.
 		commits := history(folder)
 		count := sort.Search(len(commits), func(i int) bool { return r.chartAt(ctx, commits[i]) == nil })
@@ -56,9 +61,11 @@ func (c *Comparison) WithPackagedCharts(ctx context.Context, history ChartHistor
 			out.commits[releaseNameOf(r.Entry)] = commits[count-1].Name
 		}
 	}
+
 	if len(files) == 0 {
 		return out, nil
 	}
+
 	base := c.Base.Revision
 	base.Options.ChartFiles = func(e *lint.Entry) fs.FS { return files[releaseNameOf(e)] }
 	var err error
@@ -66,16 +73,19 @@ func (c *Comparison) WithPackagedCharts(ctx context.Context, history ChartHistor
 	return out, err
 }
 
-// chartAt returns a release of the base as an earlier commit has it, or nil unless that has the same HelmChart and chart version.
+// chartAt returns a release of the base as an earlier commit has it, or nil unless that has the
+// same HelmChart and chart version.
 func (r *ReleaseNode) chartAt(ctx context.Context, commit Commit) *lint.Release {
 	revision, ok := commit.Load()
 	if !ok {
 		return nil
 	}
+
 	fleet := revision.opened().fleet
 	if _, err := fleet.Survey(ctx); err != nil {
 		return nil
 	}
+
 	for _, e := range fleet.Result().Entries {
 		template := packagedByVersion(e)
 		if template == nil || releaseNameOf(e) != releaseNameOf(r.Entry) {
@@ -85,5 +95,6 @@ func (r *ReleaseNode) chartAt(ctx context.Context, commit Commit) *lint.Release 
 			return e.Release
 		}
 	}
+
 	return nil
 }

@@ -12,7 +12,8 @@ import (
 
 // alignClusters recognises a cluster whose folder was renamed: it shares most of its objects with one that is new.
 func alignClusters(base, head *Side) {
-	before, after := base.clusterSizes(), head.clusterSizes()
+	before := base.clusterSizes()
+	after := head.clusterSizes()
 	base.renamed = map[string]string{}
 	for _, n := range base.Nodes { // A root that stays in its file tells, also beside a copy with the same objects.
 		old := n.Entry.Cluster
@@ -28,22 +29,27 @@ func alignClusters(base, head *Side) {
 			}
 		}
 	}
+
 	for _, old := range slices.Sorted(maps.Keys(before)) {
 		if after[old] > 0 || old == "" || base.renamed[old] != "" {
 			continue
 		}
-		shared, best := map[string]int{}, before[old]/2
+
+		shared := map[string]int{}
+		best := before[old] / 2
 		for _, n := range base.Nodes {
 			if n.Entry.Cluster != old {
 				continue
 			}
 			for _, other := range head.Named[n.ID] {
 				name := other.Entry.Cluster
-				if shared[name]++; before[name] == 0 && name != "" && shared[name] > best {
+				shared[name]++
+				if before[name] == 0 && name != "" && shared[name] > best {
 					base.renamed[old], best = name, shared[name]
 				}
 			}
 		}
+
 		before[base.renamed[old]]++ // The name is taken.
 	}
 }
@@ -75,6 +81,7 @@ func match[T comparable](before, after []T, link func(before, after T), keys ...
 				waiting[k] = append(waiting[k], item)
 			}
 		}
+
 		for _, item := range after {
 			if linked[item] {
 				continue
@@ -89,7 +96,10 @@ func match[T comparable](before, after []T, link func(before, after T), keys ...
 
 func markSame(base, head *Side) {
 	match(base.Releases, head.Releases, func(a, b *ReleaseNode) {
-		a.Same, b.Same, a.Edited, b.Edited = true, true, false, false
+		a.Same = true
+		b.Same = true
+		a.Edited = false
+		b.Edited = false
 		a.Counterpart, b.Counterpart = b, a
 	},
 		func(r *ReleaseNode) string { return r.signature.String() + r.Entry.Document.File },
@@ -102,7 +112,10 @@ func (n *Node) key() string {
 	if role == deploy.Ignored { // It stays the same object in the cluster. One that becomes a hook counts as removed and added.
 		role = deploy.Regular
 	}
-	return strings.Join([]string{n.Scope(), n.Destination(), string(n.Kind), n.ID.Namespace, n.ID.Name, strconv.Itoa(int(role)), ""}, "\x00")
+	return strings.Join(
+		[]string{n.Scope(), n.Destination(), string(n.Kind), n.ID.Namespace, n.ID.Name, strconv.Itoa(int(role)), ""},
+		"\x00",
+	)
 }
 
 // specificKeys tell apart objects with one key. They keep that of each owner, which many objects share.
@@ -130,24 +143,33 @@ func pair(base, head *Side) {
 	keys := specificKeys{}
 	base.markDroppedCopies()
 	before := slices.DeleteFunc(slices.Clone(base.Nodes), func(n *Node) bool { return n.ofDroppedCopy })
-	match(before, head.Nodes, func(a, b *Node) { a.Counterpart, b.Counterpart = b, a }, keys.withFile, keys.withOwner, (*Node).key)
+	match(before, head.Nodes, func(a, b *Node) {
+		a.Counterpart, b.Counterpart = b, a
+	}, keys.withFile, keys.withOwner, (*Node).key)
 	changed := func(n *Node) []*ReleaseNode {
 		return slices.DeleteFunc(slices.Clone(n.Installs), func(r *ReleaseNode) bool { return r.Same })
 	}
 	for _, n := range head.Nodes {
 		if n.Counterpart != nil && len(n.Installs) > 0 {
 			match(changed(n.Counterpart), changed(n), pairChanged,
-				func(r *ReleaseNode) string { return r.ChartName() + "/" + r.Key.Name }, (*ReleaseNode).ChartName, func(*ReleaseNode) string { return "" })
+				func(r *ReleaseNode) string {
+					return r.ChartName() + "/" + r.Key.Name
+				}, (*ReleaseNode).ChartName, func(*ReleaseNode) string {
+					return ""
+				})
 		}
 	}
+
 	base.markUnknown()
 	head.markUnknown()
 }
 
 func pairChanged(before, after *ReleaseNode) {
 	edited := before.signature.own != after.signature.own
-	before.Counterpart, before.Edited = after, edited
-	after.Counterpart, after.Edited = before, edited
+	before.Counterpart = after
+	before.Edited = edited
+	after.Counterpart = before
+	after.Edited = edited
 }
 
 // ChartName returns the name of the chart, also of one that is not available.

@@ -9,8 +9,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// markPlaceholders keeps the comparison from taking a placeholder of the new revision for the absence of what it may stand for.
-// It returns the first Application of each set of the base whose change is not compared for that reason.
+// markPlaceholders keeps the comparison from taking a placeholder of the new revision for the
+// absence of what it may stand for. It returns the first Application of each set of the base whose
+// change is not compared for that reason.
 func (s *Side) markPlaceholders() []*Node {
 	generated := s.generatedBy()
 	var out []*Node
@@ -18,10 +19,11 @@ func (s *Side) markPlaceholders() []*Node {
 		if len(generated[set]) == 0 {
 			continue
 		}
+
 		var first *Node
 		var before, after *applicationset.Expansion
 		for _, n := range generated[set] {
-			if n.unknown || n.Counterpart != nil && !n.markUnknownFolder() {
+			if n.unknown || (n.Counterpart != nil && !n.markUnknownFolder()) {
 				continue
 			}
 			if n.Counterpart == nil && before == nil {
@@ -32,16 +34,20 @@ func (s *Side) markPlaceholders() []*Node {
 				first = n
 			}
 		}
+
 		if first != nil {
 			out = append(out, first)
 		}
 	}
+
 	return out
 }
 
-// markUnknownFolder reports whether an Application gets other folders, one of which only Argo CD knows, and then marks its objects.
+// markUnknownFolder reports whether an Application gets other folders, one of which only Argo CD
+// knows, and then marks its objects.
 func (n *Node) markUnknownFolder() bool {
-	before, after := sourceFolders(n.Object), sourceFolders(n.Counterpart.Object)
+	before := sourceFolders(n.Object)
+	after := sourceFolders(n.Counterpart.Object)
 	if slices.Equal(before, after) || !slices.ContainsFunc(slices.Concat(before, after), applicationset.HasMark) {
 		return false
 	}
@@ -51,13 +57,14 @@ func (n *Node) markUnknownFolder() bool {
 	return true
 }
 
-// markStillGenerated marks an Application of the base for which the new revision has only a placeholder. It reports whether the user
-// must be told that the change is not compared.
+// markStillGenerated marks an Application of the base for which the new revision has only a
+// placeholder. It reports whether the user must be told that the change is not compared.
 func (n *Node) markStillGenerated(before, after applicationset.Expansion) bool {
 	i := indexOfName(before, n.ID.Name)
 	if i >= 0 && !before.Assumed[i] && applicationset.NeedsCluster(n.Owner.Object) {
 		return false // The files tell that its cluster drops out.
 	}
+
 	for j, application := range after.Applications {
 		name := values.StringAt(application, "metadata", "name")
 		if !after.Assumed[j] || !applicationset.MayBeEqual(n.ID.Name, name) {
@@ -71,11 +78,12 @@ func (n *Node) markStillGenerated(before, after applicationset.Expansion) bool {
 		n.unknown = true
 		return true
 	}
+
 	return false
 }
 
-// losesFolderOfOther reports whether the change deletes the folders of an inferred Application, and a written one applied each of them.
-// The findings of that one tell what becomes of the objects.
+// losesFolderOfOther reports whether the change deletes the folders of an inferred Application, and
+// a written one applied each of them. The findings of that one tell what becomes of the objects.
 func (n *Node) losesFolderOfOther() bool {
 	written := map[string]bool{}
 	for _, other := range n.Side.Nodes {
@@ -98,7 +106,8 @@ func indexOfName(in applicationset.Expansion, name string) int {
 	})
 }
 
-// InferredApplication returns the Application that applies an object, if only the names of files suggest that its set generates it.
+// InferredApplication returns the Application that applies an object, if only the names of files
+// suggest that its set generates it.
 func (n *Node) InferredApplication() *Node {
 	for at := range n.Chain() {
 		isGenerated := at.OwnedBy(argocd.KindApplicationSet) && len(at.Owner.Checks) > 0
@@ -113,12 +122,14 @@ func (n *Node) InferredApplication() *Node {
 	return nil
 }
 
-// hasTwin reports whether an object of the other revision is what another Application of the same set has had all along, at an API
-// server that is a placeholder. That is most likely another cluster.
+// hasTwin reports whether an object of the other revision is what another Application of the same
+// set has had all along, at an API server that is a placeholder. That is most likely another
+// cluster.
 func (n *Node) hasTwin(other *Node) bool {
 	twin := other.Counterpart
 	if twin == nil || twin.Owner == nil || n.Owner == nil || twin.Owner == n.Owner {
 		return false
 	}
-	return n.Owner.OwnedBy(argocd.KindApplicationSet) && twin.Owner.Owner == n.Owner.Owner && applicationset.HasMark(n.Destination())
+	return n.Owner.OwnedBy(argocd.KindApplicationSet) && twin.Owner.Owner == n.Owner.Owner &&
+		applicationset.HasMark(n.Destination())
 }

@@ -19,15 +19,18 @@ func (r *ReleaseNode) findRandom(ctx context.Context) {
 	if !r.Rendered.Volatile && r.Check.Moment.Revision == 0 {
 		return
 	}
+
 	later := *r.Release
 	later.Check.Moment = r.Check.Moment.Next()
 	rendered, err := later.Rerender(ctx, r.Chart, r.Effective)
 	if err != nil {
 		return // Everything then counts as a real change.
 	}
+
 	r.matchRender(r.nodesOf(rendered), func(n, second *Node) {
 		if n.ID != second.ID {
-			n.ID.Name, n.Role = randomName(n.ID.Name, second.ID.Name), deploy.Hook // It is never updated, only replaced.
+			n.ID.Name = randomName(n.ID.Name, second.ID.Name)
+			n.Role = deploy.Hook // It is never updated, only replaced.
 		}
 		if !reflect.DeepEqual(n.Object, second.Object) {
 			n.Again = second.Object
@@ -35,8 +38,8 @@ func (r *ReleaseNode) findRandom(ctx context.Context) {
 	}, func(*Node) bool { return true })
 }
 
-// matchRender links the objects of the release with those of another render. Those that may have a random name match by its stem,
-// or else in their order.
+// matchRender links the objects of the release with those of another render. Those that may have a
+// random name match by its stem, or else in their order.
 func (r *ReleaseNode) matchRender(others []*Node, link func(own, other *Node), mayBeRandom func(own *Node) bool) {
 	kind := func(n *Node) string {
 		return string(n.Kind) + "/" + deploy.Annotation(n.Unstructured, helm.AnnotationHook)
@@ -59,7 +62,8 @@ func (n *Node) NamedPerRender() bool { return n.GetName() != "" && n.ID.Name != 
 
 // randomName returns what two names of one object have in common.
 func randomName(first, second string) string {
-	parts, others := strings.Split(first, "-"), strings.Split(second, "-")
+	parts := strings.Split(first, "-")
+	others := strings.Split(second, "-")
 	sameStem := len(parts) > 1 && stem(first) == stem(second)
 	if sameStem || len(parts) != len(others) {
 		return stem(first) + diff.Random
@@ -91,10 +95,12 @@ func ChangeOf(n *Node) *Change {
 	if n.Counterpart == nil {
 		return ch
 	}
+
 	ch.Fields = diff.Fields(n.Counterpart.Object, n.Object)
 	if n.Again == nil && n.Counterpart.Again == nil {
 		return ch
 	}
+
 	all := len(ch.Fields)
 	ch.Fields = diff.Fields(n.Counterpart.stable(), n.stable())
 	// A timestamp can be the same in two renders, so a real change must show between any render of each side.
@@ -106,6 +112,7 @@ func ChangeOf(n *Node) *Change {
 			}
 		}
 	}
+
 	ch.Random = max(0, all-len(ch.Fields))
 	return ch
 }

@@ -15,7 +15,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// mayReadChangedFile reports whether the change edits a file that the tool of a Kustomization or an Application can read.
+// mayReadChangedFile reports whether the change edits a file that the tool of a Kustomization or an
+// Application can read.
 func (n *Node) mayReadChangedFile() bool {
 	files := n.Side.files
 	changed := files.changedFor(n.Entry, sourceFolders(n.Object))
@@ -28,6 +29,7 @@ func (n *Node) mayReadChangedFile() bool {
 	if n.Kind != argocd.KindApplication {
 		return files.overlayMayRead(n.Text("spec", "path"), n.Value("spec"), changed)
 	}
+
 	sources := argosource.Of(n.Object, n.Side.Snapshot.Cluster(n.Entry.Cluster).Repository)
 	return slices.ContainsFunc(sources, func(s argosource.Source) bool {
 		switch s.Tool {
@@ -67,8 +69,9 @@ func (f *fileChanges) isLinked(names []string) bool {
 	return false
 }
 
-// overlayMayRead reports whether Kustomize may read one of some files when it builds a folder with the options of an owner.
-// Any text of a kustomization file counts as a path, so that no field can be forgotten.
+// overlayMayRead reports whether Kustomize may read one of some files when it builds a folder with
+// the options of an owner. Any text of a kustomization file counts as a path, so that no field can
+// be forgotten.
 func (f *fileChanges) overlayMayRead(folder string, options any, names []string) bool {
 	queue := append(pathsIn(values.At(options, "components"), folder), path.Join(".", folder))
 	var read []string
@@ -85,6 +88,7 @@ func (f *fileChanges) overlayMayRead(folder string, options any, names []string)
 			queue = appendNew(queue, named)
 		}
 	}
+
 	return slices.ContainsFunc(names, func(name string) bool { return lint.Below(name, read...) })
 }
 

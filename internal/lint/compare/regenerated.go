@@ -43,21 +43,26 @@ func (c *Comparison) describeRegenerated(ch *Change, object Object, all *folder)
 	if len(fields) == 0 || u == nil {
 		return ch.Random
 	}
+
 	in, cluster := c.groupOf(ch.After)
 	inPods := slices.ContainsFunc(fields, func(f diff.Field) bool { return diff.Within(f.Name, "spec.template") })
 	if inPods && diff.RollsOut(ch.After.Unstructured) {
 		all.add(cluster, item{group: in, restart: object.String()})
 	}
+
 	fields = slices.DeleteFunc(fields, diff.Field.Noise)
 	for _, f := range fields {
 		cause := u.ChartEdit("", f)
 		cause.Cause.What = "the chart generates a new value"
-		if slices.ContainsFunc(u.After.Rendered.Lookups, func(key render.LookupKey) bool { return u.After.Check.Moment.Live[key] == nil }) {
+		if slices.ContainsFunc(u.After.Rendered.Lookups, func(key render.LookupKey) bool {
+			return u.After.Check.Moment.Live[key] == nil
+		}) {
 			cause.Cause.What += ", unless it looks one up in the cluster"
 		}
 		one := object
 		one.Fields = []Field{{Path: f.Name, Causes: causesOf([]Edit{cause})}}
 		all.add(cluster, item{group: in, object: &one})
 	}
+
 	return max(0, ch.Random-len(fields))
 }

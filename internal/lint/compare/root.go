@@ -17,15 +17,18 @@ func (n *Node) stopsApplyingItself() bool {
 	return n.AppliesItself() && !stays
 }
 
-// isDroppedCopy reports whether a cluster of the base came from a copy of another cluster's bootstrap file, which is now gone or points
-// elsewhere. A Flux that started from the copy follows the original's folder and never sees that edit. The original's cluster shows its changes.
+// isDroppedCopy reports whether a cluster of the base came from a copy of another cluster's
+// bootstrap file, which is now gone or points elsewhere. A Flux that started from the copy follows
+// the original's folder and never sees that edit. The original's cluster shows its changes.
 func (n *Node) isDroppedCopy() bool {
 	if n.Kind != flux.KindKustomization || !n.AppliesItself() {
 		return false
 	}
 	isSameRoot := func(other *Node) bool { return other.AppliesItself() && other.sourcePath() == n.sourcePath() }
 	keepsRoot := func(cluster string) bool {
-		return slices.ContainsFunc(n.Side.Other.Named[n.ID], func(other *Node) bool { return other.Cluster() == cluster && isSameRoot(other) })
+		return slices.ContainsFunc(n.Side.Other.Named[n.ID], func(other *Node) bool {
+			return other.Cluster() == cluster && isSameRoot(other)
+		})
 	}
 	isOriginal := func(other *Node) bool { return isSameRoot(other) && keepsRoot(other.Cluster()) }
 	return !keepsRoot(n.Cluster()) && slices.ContainsFunc(n.Side.Named[n.ID], isOriginal)
@@ -43,21 +46,31 @@ func (s *Side) markDroppedCopies() {
 	}
 }
 
-// selfPruning returns the deletion of a root that its own build no longer has. Its old spec decides, since it never gets another.
+// selfPruning returns the deletion of a root that its own build no longer has. Its old spec
+// decides, since it never gets another.
 func (n *Node) selfPruning() *Deletion {
-	rule, early := n.Delete(), n.OldSpec()
+	rule := n.Delete()
+	early := n.OldSpec()
 	dropped := n.stopsApplyingItself() || early.missesOwnFile()
 	if !dropped || !rule.Prunes || n.ofDroppedCopy || !n.Side.Other.hasFilesIn(n.sourcePath()) || early.fails() {
 		return nil
 	}
-	d := &Deletion{Trigger: n, Unless: cmp.Or(rule.PruneUnless, n.suspension()), Manual: rule.Manual, Keep: n.KeepSetting()}
+
+	d := &Deletion{
+		Trigger: n,
+		Unless:  cmp.Or(rule.PruneUnless, n.suspension()),
+		Manual:  rule.Manual,
+		Keep:    n.KeepSetting(),
+	}
 	if other := n.otherApplier(); other != nil {
 		d.Unless = cmp.Or(d.Unless, other.String()+" takes it over first")
 	}
+
 	return d
 }
 
-// renderedSelf returns the Application that a root chart renders to install itself, or nil. That one applies the chart once it runs.
+// renderedSelf returns the Application that a root chart renders to install itself, or nil. That
+// one applies the chart once it runs.
 func (n *Node) renderedSelf() *Node {
 	if n.Owner != nil {
 		return nil
@@ -102,7 +115,8 @@ func (s *Side) hasFilesIn(folder string) (found bool) {
 	return found
 }
 
-// fails reports whether the build of the step's own applier has a problem, so that it applies and prunes nothing. The step may be nil.
+// fails reports whether the build of the step's own applier has a problem, so that it applies and
+// prunes nothing. The step may be nil.
 func (s *Step) fails() bool {
 	if s == nil {
 		return false
@@ -113,7 +127,9 @@ func (s *Step) fails() bool {
 		if d.FailedBuild == "" || namesOwner(d.FailedBuild) {
 			return applier.Builds(d.FailedBuild)
 		}
-		return d.FailedBuild == applier.sourcePath() || slices.ContainsFunc(applier.Children(), func(n *Node) bool { return n.builtFrom(d.Problem.File) })
+		return d.FailedBuild == applier.sourcePath() || slices.ContainsFunc(applier.Children(), func(n *Node) bool {
+			return n.builtFrom(d.Problem.File)
+		})
 	})
 }
 
@@ -128,17 +144,19 @@ func (n *Node) hasInput(name string) bool {
 	return n.Entry.Document.Built != nil && slices.Contains(n.Entry.Document.Built.Inputs, name)
 }
 
-// missesOwnFile reports whether the old spec of a root builds the commit without the file that now holds the root, and without
-// a copy of it. The step may be nil.
+// missesOwnFile reports whether the old spec of a root builds the commit without the file that now
+// holds the root, and without a copy of it. The step may be nil.
 func (s *Step) missesOwnFile() bool {
 	if s == nil {
 		return false
 	}
-	step, file := s.Change.Head, s.Applier.Counterpart.Entry.Document.Position("kind").File
+	step := s.Change.Head
+	file := s.Applier.Counterpart.Entry.Document.Position("kind").File
 	return len(step.Nodes[0].Children()) > 0 && !step.Snapshot.Consumed(file) && !step.Snapshot.HasReapplied()
 }
 
-// PrunesOwnSource returns the source that a root needs for its new spec and prunes with its old one, or nil. The step may be nil.
+// PrunesOwnSource returns the source that a root needs for its new spec and prunes with its old
+// one, or nil. The step may be nil.
 func (s *Step) PrunesOwnSource() *Node {
 	if s == nil || s.Applier.Counterpart == nil || s.BuildsNothing() || s.fails() {
 		return nil

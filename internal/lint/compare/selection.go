@@ -17,17 +17,22 @@ func reachedClusters(ctx context.Context, base, head Revision) (map[string]bool,
 	if err != nil {
 		return nil, err
 	}
+
 	after, err := head.fleet.Survey(ctx)
 	if err != nil {
 		return nil, err
 	}
-	files, reached := newFileChanges(base, head), map[string]bool{}
+
+	files := newFileChanges(base, head)
+	reached := map[string]bool{}
 	for name := range before {
 		reached[name] = true
 	}
+
 	for name, c := range after {
 		reached[name] = before[name] == nil || !sameInputs(base, head, before[name], c) || files.reach(c)
 	}
+
 	return reached, nil
 }
 
@@ -39,14 +44,18 @@ func (f *fileChanges) hasChangedFile(found lint.Finding) bool {
 
 func sameInputs(base, head Revision, before, after *lint.Cluster) bool {
 	sameEntry := func(a, b *lint.Entry) bool { return sameDocument(a, b) && sameRelease(base, head, a, b) }
-	return base.target(before.Name) == head.target(after.Name) && reflect.DeepEqual(before.Surroundings, after.Surroundings) &&
+	return base.target(before.Name) == head.target(after.Name) &&
+		reflect.DeepEqual(before.Surroundings, after.Surroundings) &&
 		slices.EqualFunc(before.Entries, after.Entries, sameEntry)
 }
 
 func sameDocument(a, b *lint.Entry) bool {
-	sameFinding := func(a, b lint.Finding) bool { return a.Fingerprint == b.Fingerprint && a.Statement() == b.Statement() }
+	sameFinding := func(a, b lint.Finding) bool {
+		return a.Fingerprint == b.Fingerprint && a.Statement() == b.Statement()
+	}
 	return a.Failure == nil && b.Failure == nil && a.Document.File == b.Document.File && bytes.Equal(a.Document.FileText(), b.Document.FileText()) &&
-		reflect.DeepEqual(a.Document.Object, b.Document.Object) && reflect.DeepEqual(a.Applier(), b.Applier()) && slices.EqualFunc(a.Findings, b.Findings, sameFinding)
+		reflect.DeepEqual(a.Document.Object, b.Document.Object) && reflect.DeepEqual(a.Applier(), b.Applier()) &&
+		slices.EqualFunc(a.Findings, b.Findings, sameFinding)
 }
 
 func sameRelease(base, head Revision, a, b *lint.Entry) bool {
@@ -61,15 +70,18 @@ func (f *fileChanges) reach(c *lint.Cluster) bool {
 	var last []string
 	for _, e := range c.Entries {
 		if built := e.Document.Built; built != nil && !slices.Equal(built.Inputs, last) {
-			if last = built.Inputs; slices.ContainsFunc(last, f.changed) {
+			last = built.Inputs
+			if slices.ContainsFunc(last, f.changed) {
 				return true
 			}
 		}
 		valuesChange := e.Release != nil && slices.ContainsFunc(e.Release.Effective.Files(), f.changed)
-		if valuesChange || f.reachUnbuilt(e) || slices.ContainsFunc(e.Document.Suspects, f.changed) || slices.ContainsFunc(e.Findings, f.hasChangedFile) {
+		if valuesChange || f.reachUnbuilt(e) || slices.ContainsFunc(e.Document.Suspects, f.changed) ||
+			slices.ContainsFunc(e.Findings, f.hasChangedFile) {
 			return true
 		}
 	}
+
 	return false
 }
 

@@ -39,7 +39,8 @@ type Side struct {
 	owners  *lint.Owners
 	byOwner map[*lint.Owner]*Node
 	below   func() map[*Node][]*Node
-	// unrendered are the releases that differ from the other revision and are not rendered. It is valid once they are paired.
+	// unrendered are the releases that differ from the other revision and are not rendered. It is
+	// valid once they are paired.
 	unrendered func() []*ReleaseNode
 	// hidden are the nodes that are unknown because of a gap in the other revision.
 	hidden []*Node
@@ -50,10 +51,18 @@ type Side struct {
 }
 
 func newSide(revision Revision, entries []*lint.Entry) *Side {
-	s := &Side{Revision: revision, Entries: entries, Named: map[object.ID][]*Node{}, owners: lint.NewOwners(entries), byOwner: map[*lint.Owner]*Node{}}
+	s := &Side{
+		Revision: revision,
+		Entries:  entries,
+		Named:    map[object.ID][]*Node{},
+		owners:   lint.NewOwners(entries),
+		byOwner:  map[*lint.Owner]*Node{},
+	}
 	s.builders = sync.OnceValue(func() []builder { return buildersOf(s.Nodes) })
 	s.unrendered = sync.OnceValue(func() []*ReleaseNode {
-		return slices.DeleteFunc(slices.Clone(s.Releases), func(r *ReleaseNode) bool { return r.Rendered != nil || !r.mayDiffer() })
+		return slices.DeleteFunc(slices.Clone(s.Releases), func(r *ReleaseNode) bool {
+			return r.Rendered != nil || !r.mayDiffer()
+		})
 	})
 	s.below = sync.OnceValue(func() map[*Node][]*Node {
 		out := map[*Node][]*Node{}
@@ -62,7 +71,8 @@ func newSide(revision Revision, entries []*lint.Entry) *Side {
 		}
 		return out
 	})
-	written, releases := map[*repo.Document]*Node{}, map[*lint.Entry]*ReleaseNode{}
+	written := map[*repo.Document]*Node{}
+	releases := map[*lint.Entry]*ReleaseNode{}
 	for _, e := range s.Entries {
 		if e.Resource == nil || e.Object.GetKind() == "" || e.Object.GetAPIVersion() == "" {
 			continue
@@ -70,30 +80,42 @@ func newSide(revision Revision, entries []*lint.Entry) *Side {
 		if written[e.Document] == nil {
 			written[e.Document] = s.addDocument(e)
 		}
+
 		resource := written[e.Document]
 		if parent := releases[e.Parent]; e.Parent != nil && (parent == nil || parent.Rendered == nil) {
 			continue // The controller does not get as far as the check did.
 		} else if parent != nil {
-			resource = s.child(parent.Resource, e.Object, e, lint.Object{Unstructured: e.Object, Entry: e.Parent, Rendered: true, Owner: e.Parent.Installer()}.DefaultNamespace())
+			resource = s.child(parent.Resource, e.Object, e, lint.Object{
+				Unstructured: e.Object,
+				Entry:        e.Parent,
+				Rendered:     true,
+				Owner:        e.Parent.Installer(),
+			}.DefaultNamespace())
 		}
-		if resource.Checks = append(resource.Checks, e); e.Release != nil {
+
+		resource.Checks = append(resource.Checks, e)
+		if e.Release != nil {
 			releases[e] = s.addRelease(e, resource)
 		}
 	}
+
 	for _, e := range s.Entries {
 		if n := written[e.Document]; n != nil && n.Entry == e {
 			s.setOwner(n, s.owners.OfDocument(e))
 		}
 	}
+
 	for _, r := range s.Releases {
 		for _, n := range r.Objects {
 			n.Owner = r.applier()
 		}
 	}
+
 	return s
 }
 
-// applier returns the owner of the rendered objects. Those of a kustomization file belong to what applies that file, if that is known.
+// applier returns the owner of the rendered objects. Those of a kustomization file belong to what
+// applies that file, if that is known.
 func (r *ReleaseNode) applier() *Node {
 	if r.Applier == chartcheck.Kustomize {
 		return cmp.Or(r.Resource.Owner, r.Resource)
@@ -127,9 +149,11 @@ func (s *Side) addDocument(e *lint.Entry) *Node {
 	return s.add(n)
 }
 
-// register notes that a node is an owner of the graph, which may be nil. Of several with one name, the first stands for it.
+// register notes that a node is an owner of the graph, which may be nil. Of several with one name,
+// the first stands for it.
 func (s *Side) register(n *Node, owner *lint.Owner) {
-	if n.inGraph = owner; owner != nil && s.byOwner[owner] == nil {
+	n.inGraph = owner
+	if owner != nil && s.byOwner[owner] == nil {
 		s.byOwner[owner] = n
 	}
 }
@@ -139,6 +163,7 @@ func (s *Side) addRelease(e *lint.Entry, resource *Node) *ReleaseNode {
 		resource = s.child(resource, generated, e, resource.ID.Namespace)
 		s.register(resource, s.owners.OfRelease(e))
 	}
+
 	r := &ReleaseNode{Release: asApplied(e), Entry: e, Resource: resource, signature: s.signature(e), Edited: true}
 	s.Releases, resource.Installs = append(s.Releases, r), append(resource.Installs, r)
 	if r.Rendered != nil {
@@ -149,6 +174,7 @@ func (s *Side) addRelease(e *lint.Entry, resource *Node) *ReleaseNode {
 			}
 		}
 	}
+
 	return r
 }
 
@@ -160,11 +186,13 @@ func (s *Side) child(owner *Node, u *unstructured.Unstructured, e *lint.Entry, n
 			return s.Named[id][i]
 		}
 	}
-	n.Owner, n.Implied = owner, true
+	n.Owner = owner
+	n.Implied = true
 	return s.add(n)
 }
 
-// setOwner gives a node the owner that it has in the graph, which may be nil. An owner that is no object of the run gets an implied node.
+// setOwner gives a node the owner that it has in the graph, which may be nil. An owner that is no
+// object of the run gets an implied node.
 func (s *Side) setOwner(n *Node, owner *lint.Owner) {
 	if owner == nil || n.AppliesItself() {
 		return
@@ -174,7 +202,8 @@ func (s *Side) setOwner(n *Node, owner *lint.Owner) {
 		s.register(implied, owner)
 		s.setOwner(implied, owner.Parent)
 	}
-	if found := s.byOwner[owner]; !slices.Contains(slices.Collect(found.Chain()), n) { // Two resources may apply each other.
+	found := s.byOwner[owner]
+	if !slices.Contains(slices.Collect(found.Chain()), n) { // Two resources may apply each other.
 		n.Owner = found
 	}
 }
@@ -194,7 +223,8 @@ func (r *ReleaseNode) nodesOf(rendered *render.Result) []*Node {
 	return append(first, rest...)
 }
 
-// scopeIn asks the CRDs of a cluster in this revision first. One that only the other revision has does not make other objects of a kind.
+// scopeIn asks the CRDs of a cluster in this revision first. One that only the other revision has
+// does not make other objects of a kind.
 func (s *Side) scopeIn(cluster string) lint.Scope {
 	return func(u *unstructured.Unstructured) (namespaced, known bool) {
 		for _, scopes := range s.scopes {
@@ -209,10 +239,15 @@ func (s *Side) scopeIn(cluster string) lint.Scope {
 
 // Request returns what a lint.Checker gets for an entry.
 func (s *Side) Request(e *lint.Entry) lint.Request {
-	return lint.Request{Target: s.Options.Cluster(e.Cluster), Object: e.Object, Resources: s.Snapshot.Cluster(e.Cluster)}
+	return lint.Request{
+		Target:    s.Options.Cluster(e.Cluster),
+		Object:    e.Object,
+		Resources: s.Snapshot.Cluster(e.Cluster),
+	}
 }
 
-// SkippedNodes renders an unchanged release whose cluster the change does not reach. Each object is its own counterpart.
+// SkippedNodes renders an unchanged release whose cluster the change does not reach. Each object is
+// its own counterpart.
 func (r *ReleaseNode) SkippedNodes(ctx context.Context) []*Node {
 	if r.Entry.Guessed() {
 		return nil

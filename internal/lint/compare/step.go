@@ -15,16 +15,19 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
-// Step is a state between the two revisions: one resource has the spec of one revision, and reads the files of the other.
+// Step is a state between the two revisions: one resource has the spec of one revision, and reads
+// the files of the other.
 type Step struct {
 	// Applier is the resource in the base, and spec is it or its counterpart.
 	Applier, Spec *Node
 	// Held are the ConfigMaps and Secrets that have the revision of the spec.
 	Held []*Node
-	// Unless names a fact outside the files that keeps the cluster from passing through the step, and Race an order of the controllers.
+	// Unless names a fact outside the files that keeps the cluster from passing through the step,
+	// and Race an order of the controllers.
 	Unless, Race string
 
-	// Early and Late are inputs of the applier, of which only the first has its change. They are nil unless several owners bring those.
+	// Early and Late are inputs of the applier, of which only the first has its change. They are
+	// nil unless several owners bring those.
 	Early, Late *Node
 	opposite    *Step
 
@@ -42,22 +45,28 @@ func (s *Step) build(ctx context.Context, withChecks bool) error {
 	if err != nil {
 		return err
 	}
+
 	after, err := s.Spec.reapplied(ctx, files, s.Held, withChecks)
 	if err != nil {
 		return err
 	}
+
 	all := map[string]bool{}
 	for _, d := range slices.Concat(before.Snapshot.Documents, after.Snapshot.Documents) {
 		all[d.Cluster] = true
 	}
+
 	if s.Change, err = check(ctx, before, after, all); err != nil {
 		return err
 	}
+
 	s.Change.HideExisting()
-	s.before, s.checked = make(map[string]*Node, len(s.Change.Base.Nodes)), withChecks
+	s.before = make(map[string]*Node, len(s.Change.Base.Nodes))
+	s.checked = withChecks
 	for _, n := range s.Change.Base.Nodes {
 		s.before[n.pathBelow(s.Applier.ID)] = n
 	}
+
 	return nil
 }
 
@@ -67,29 +76,44 @@ func (n *Node) reapplied(ctx context.Context, files *Side, held []*Node, withChe
 	for i, h := range held {
 		documents[i] = h.Entry.Document
 	}
+
 	snapshot, err := files.Snapshot.Reapply(ctx, n.asResource(), documents)
 	if err != nil {
 		return Revision{}, fmt.Errorf("build the step of %s: %w", n, err)
 	}
+
 	options := files.Options
 	if len(n.Installs) > 0 {
 		options.Checkers = n.Side.Options.Checkers // Each revision may have its own archives of charts.
 	}
-	if options.Roots, options.Progress = nil, nil; !withChecks {
-		options.Checks, options.Policies = nil, nil
+
+	options.Roots = nil
+	options.Progress = nil
+	if !withChecks {
+		options.Checks = nil
+		options.Policies = nil
 	}
 	if snapshot, err = files.Assembler.FollowRendered(ctx, snapshot, options); err != nil {
 		return Revision{}, fmt.Errorf("build the step of %s: %w", n, err)
 	}
-	return Revision{Snapshot: snapshot, Options: options, Assembler: files.Assembler, CRDs: files.CRDs, scopes: files.scopes}.opened(), nil
+
+	return Revision{
+		Snapshot:  snapshot,
+		Options:   options,
+		Assembler: files.Assembler,
+		CRDs:      files.CRDs,
+		scopes:    files.scopes,
+	}.opened(), nil
 }
 
 // asResource returns an applier as its build knew it, which has its cluster and the positions of its fields.
 func (n *Node) asResource() build.Resource {
 	out := build.Resource{Cluster: n.Cluster()}
 	for _, child := range n.Children() {
-		if by := child.Entry.Document.AppliedBy(); by != nil && child.Release == nil && deploy.KindIn(by.Object) == n.Kind {
-			if out = *by; n.Kind == flux.KindKustomization {
+		by := child.Entry.Document.AppliedBy()
+		if by != nil && child.Release == nil && deploy.KindIn(by.Object) == n.Kind {
+			out = *by
+			if n.Kind == flux.KindKustomization {
 				out.Cluster = child.Cluster()
 			} else {
 				out.Cluster = n.Cluster()
@@ -97,6 +121,7 @@ func (n *Node) asResource() build.Resource {
 			break
 		}
 	}
+
 	out.Object = n.Object
 	return out
 }
@@ -144,7 +169,8 @@ func (s *Step) has(id object.ID) bool { return s != nil && len(s.Change.Head.Nam
 // Check runs the checks of the step's clusters, unless that is done, and reports whether it worked.
 func (s *Step) Check(ctx context.Context) bool { return s.checked || s.build(ctx, true) == nil }
 
-// Reversed returns the step of the other order, in which spec and files have the opposite revisions. It is nil if it cannot be built.
+// Reversed returns the step of the other order, in which spec and files have the opposite
+// revisions. It is nil if it cannot be built.
 func (s *Step) Reversed(ctx context.Context) *Step {
 	other := &Step{Applier: s.Applier, Spec: s.Spec.Counterpart}
 	for _, source := range s.Held {
@@ -163,14 +189,20 @@ func (s *Step) Reversed(ctx context.Context) *Step {
 
 // BuildsNothing reports whether the build of the step's applier fails, although that of the base works.
 func (s *Step) BuildsNothing() bool {
-	before, after := s.Change.Base, s.Change.Head
+	before := s.Change.Base
+	after := s.Change.Head
 	if len(before.Nodes) < 2 || len(after.Nodes) != 1 {
 		return false
 	}
+
 	// The controller may well reach a repository that is not available here, such as this one under its former URL.
-	unavailable := func(f lint.Finding) bool { return f.Unchecked == remote.Cause && after.hasFilesIn(s.Spec.sourcePath()) }
+	unavailable := func(f lint.Finding) bool {
+		return f.Unchecked == remote.Cause && after.hasFilesIn(s.Spec.sourcePath())
+	}
 	return slices.ContainsFunc(after.Entries, func(e *lint.Entry) bool {
-		notBuilt := e.Document.Problem != nil || slices.ContainsFunc(e.Findings, func(f lint.Finding) bool { return f.Code == finding.NotBuilt })
-		return e.Refused() || notBuilt && !slices.ContainsFunc(e.Findings, unavailable)
+		notBuilt := e.Document.Problem != nil || slices.ContainsFunc(e.Findings, func(f lint.Finding) bool {
+			return f.Code == finding.NotBuilt
+		})
+		return e.Refused() || (notBuilt && !slices.ContainsFunc(e.Findings, unavailable))
 	})
 }

@@ -14,8 +14,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// buildSteps builds the states that a cluster passes on its way to the new revision, for the resources that have or receive data,
-// or whose files change. A controller reads a commit as soon as it arrives, and gets its own new spec from that commit only later.
+// buildSteps builds the states that a cluster passes on its way to the new revision, for the
+// resources that have or receive data, or whose files change. A controller reads a commit as soon
+// as it arrives, and gets its own new spec from that commit only later.
 func (c *Comparison) buildSteps(ctx context.Context) {
 	concerned := map[*Node]bool{}
 	nodes := c.Base.Nodes
@@ -31,11 +32,13 @@ func (c *Comparison) buildSteps(ctx context.Context) {
 			}
 		}
 	}
+
 	for _, ch := range c.Changes {
 		if n := ch.After; n != nil && n.Owner != nil && !concerned[n.Owner.Counterpart] {
 			concerned[n.Owner.Counterpart] = n.hasChangedFiles()
 		}
 	}
+
 	for _, n := range nodes {
 		matters := concerned[n] || n.AppliesItself() || n.LeftBehind()
 		if !matters || n.ofDroppedCopy || !n.Known() || n.Entry.Guessed() {
@@ -49,12 +52,14 @@ func (c *Comparison) buildSteps(ctx context.Context) {
 	}
 }
 
-// hasChangedFiles reports whether an object of the new revision may differ for its files, and not only for the spec of its owner.
+// hasChangedFiles reports whether an object of the new revision may differ for its files, and not
+// only for the spec of its owner.
 func (n *Node) hasChangedFiles() bool {
 	files := n.Side.files
 	if r := n.Release; r != nil {
 		_, inGit := r.Folder()
-		chartEdited := inGit && r.Counterpart != nil && r.Counterpart.Chart != nil && r.Chart.Digest != r.Counterpart.Chart.Digest
+		chartEdited := inGit && r.Counterpart != nil && r.Counterpart.Chart != nil &&
+			r.Chart.Digest != r.Counterpart.Chart.Digest
 		return chartEdited || slices.ContainsFunc(r.Effective.Files(), files.changed)
 	}
 	if built := n.Entry.Document.Built; built != nil {
@@ -77,13 +82,15 @@ func oldSpecStep(n *Node) *Step {
 	if !n.Reconciles() {
 		return nil
 	}
+
 	s := &Step{Applier: n, Spec: n}
 	switch n.Kind { //nolint:exhaustive // any kind may occur
 	case flux.KindHelmRelease:
 		if !n.ChartArrivesAlone() {
 			return nil
 		}
-		s.Held, s.Race = n.referenced(n.sourceList()...), "the new values arrive first"
+		s.Held = n.referenced(n.sourceList()...)
+		s.Race = "the new values arrive first"
 		if source := n.ChartSource(); source != nil && source.Owner == n.Owner {
 			s.Unless = s.Race // One apply brings both, and the chart still has to be fetched.
 		}
@@ -99,9 +106,11 @@ func oldSpecStep(n *Node) *Step {
 	default:
 		return nil
 	}
+
 	if !n.SpecChanged() && len(s.Held) == 0 && !n.stopsApplyingItself() {
 		return nil
 	}
+
 	s.Unless, s.Race = n.updatedFirst()
 	return s
 }
@@ -123,20 +132,24 @@ func (n *Node) updatedFirst() (unless, race string) {
 
 // newValuesStep returns the step in which a HelmRelease has its new values, and still the chart of the base.
 func newValuesStep(n *Node) *Step {
-	if n.Kind != flux.KindHelmRelease || !n.ChartArrivesAlone() || !n.Counterpart.Reconciles() || n.OnlyRelease().ReinstalledFor() != "" {
+	if n.Kind != flux.KindHelmRelease || !n.ChartArrivesAlone() || !n.Counterpart.Reconciles() ||
+		n.OnlyRelease().ReinstalledFor() != "" {
 		return nil
 	}
 	s := &Step{Applier: n, Spec: n.Counterpart, Held: n.Counterpart.referenced(n.sourceList()...)}
-	if n.Value("spec", "chartRef") != nil || n.Text("spec", "chart", "spec", "reconcileStrategy") == "Revision" || n.Counterpart.Owner.delayed() {
+	if n.Value("spec", "chartRef") != nil || n.Text("spec", "chart", "spec", "reconcileStrategy") == "Revision" ||
+		n.Counterpart.Owner.delayed() {
 		s.Race = "the new chart arrives first"
 	}
 	return s
 }
 
-// ChartArrivesAlone reports whether a HelmRelease of the base gets other values, and another chart through its source and not its spec.
+// ChartArrivesAlone reports whether a HelmRelease of the base gets other values, and another chart
+// through its source and not its spec.
 func (n *Node) ChartArrivesAlone() bool {
 	r := n.OnlyRelease()
-	if r == nil || r.Counterpart == nil || r.Rendered == nil || r.Counterpart.Rendered == nil || r.Chart.Digest == r.Counterpart.Chart.Digest {
+	if r == nil || r.Counterpart == nil || r.Rendered == nil || r.Counterpart.Rendered == nil ||
+		r.Chart.Digest == r.Counterpart.Chart.Digest {
 		return false
 	}
 	if _, inGit := r.Folder(); !inGit && n.Value("spec", "chartRef") == nil {
@@ -153,7 +166,11 @@ func (n *Node) ChartArrivesAlone() bool {
 func (n *Node) source(field string) *Node {
 	ref := n.Value("spec", field)
 	kind := deploy.Kind(values.StringAt(ref, "kind") + "." + flux.GroupSource)
-	sources := n.Side.Find(kind, cmp.Or(values.StringAt(ref, "namespace"), n.ID.Namespace), values.StringAt(ref, "name"))
+	sources := n.Side.Find(
+		kind,
+		cmp.Or(values.StringAt(ref, "namespace"), n.ID.Namespace),
+		values.StringAt(ref, "name"),
+	)
 	if i := slices.IndexFunc(sources, n.Beside); i >= 0 {
 		return sources[i]
 	}
@@ -192,17 +209,27 @@ func (n *Node) referenced(path ...string) []*Node {
 	if children := n.Children(); len(children) > 0 {
 		cluster = children[0].Cluster() // The first Kustomization of a cluster may be written outside of it.
 	}
+
 	var out []*Node
 	for _, ref := range values.MapsAt(n.Object, path...) {
-		candidates := n.Side.Find(deploy.Kind(values.StringAt(ref, "kind")), n.ID.Namespace, values.StringAt(ref, "name"))
-		if i := slices.IndexFunc(candidates, func(other *Node) bool { return other.Release == nil && other.Cluster() == cluster }); i >= 0 {
+		candidates := n.Side.Find(
+			deploy.Kind(values.StringAt(ref, "kind")),
+			n.ID.Namespace,
+			values.StringAt(ref, "name"),
+		)
+		i := slices.IndexFunc(candidates, func(other *Node) bool {
+			return other.Release == nil && other.Cluster() == cluster
+		})
+		if i >= 0 {
 			out = append(out, candidates[i])
 		}
 	}
+
 	return out
 }
 
-// doneBefore reports whether a resource has applied and pruned a commit before another one of its side starts. Either may be nil.
+// doneBefore reports whether a resource has applied and pruned a commit before another one of its
+// side starts. Either may be nil.
 func (n *Node) doneBefore(other *Node) bool {
 	return n != nil && other.delayed() && n.inGraph.DoneBefore(other.inGraph)
 }
@@ -213,5 +240,7 @@ func (n *Node) delayed() bool {
 		return false
 	}
 	own := n.inGraph
-	return own == nil || slices.ContainsFunc(own.DependsOn, func(d lint.Dependency) bool { return d.Owner == nil || d.Owner.DoneBefore(own) })
+	return own == nil || slices.ContainsFunc(own.DependsOn, func(d lint.Dependency) bool {
+		return d.Owner == nil || d.Owner.DoneBefore(own)
+	})
 }

@@ -45,7 +45,8 @@ func (n *Node) applier() *Node {
 	return n.Owner
 }
 
-// AppliesItself reports whether a resource gets its spec from its own build, as the first Kustomization of a cluster does.
+// AppliesItself reports whether a resource gets its spec from its own build, as the first
+// Kustomization of a cluster does.
 func (n *Node) AppliesItself() bool {
 	by := n.Entry.Document.AppliedBy()
 	if by == nil || n.Implied || n.Release != nil || !tools.IsOwner(n.Kind) {
@@ -80,7 +81,9 @@ func (n *Node) Delete() deploy.Delete { return n.DeleteBy(n.applier()) }
 func (n *Node) DeleteBy(owner *Node) deploy.Delete {
 	var state deploy.OwnerState
 	if owner != nil {
-		state.Empty = !owner.AppliesItself() && !slices.ContainsFunc(owner.Children(), func(child *Node) bool { return child.Role == deploy.Regular })
+		state.Empty = !owner.AppliesItself() && !slices.ContainsFunc(owner.Children(), func(child *Node) bool {
+			return child.Role == deploy.Regular
+		})
 		if owner.Owner != nil {
 			state.Parent = owner.Owner.Unstructured
 		}
@@ -124,7 +127,8 @@ func (n *Node) KeepSetting() KeepSetting {
 // Reconciles reports whether a resource applies a commit without being told to.
 func (n *Node) Reconciles() bool { return tools.Reconciles(n.Unstructured) }
 
-// ReinstalledFor returns the field of a HelmRelease whose change makes Flux uninstall a release of the base, which may be nil.
+// ReinstalledFor returns the field of a HelmRelease whose change makes Flux uninstall a release of
+// the base, which may be nil.
 func (r *ReleaseNode) ReinstalledFor() string {
 	if r == nil || r.Counterpart == nil || r.Resource.Kind != flux.KindHelmRelease {
 		return ""
@@ -135,7 +139,8 @@ func (r *ReleaseNode) ReinstalledFor() string {
 	return flux.ReinstalledFor(installation(r), installation(r.Counterpart))
 }
 
-// SyncedByArgo includes the charts of a kustomization file, whose applier the files do not tell, and which Flux does not build.
+// SyncedByArgo includes the charts of a kustomization file, whose applier the files do not tell,
+// and which Flux does not build.
 func (n *Node) SyncedByArgo() bool {
 	ofKustomize := n.Release != nil && n.Release.Applier == chartcheck.Kustomize
 	return ofKustomize || n.OwnedBy(argocd.KindApplication)

@@ -15,11 +15,12 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// asApplied returns the release of an entry as its controller has it. One whose values the controller cannot read renders nothing,
-// although the check goes on with the rest of them.
+// asApplied returns the release of an entry as its controller has it. One whose values the
+// controller cannot read renders nothing, although the check goes on with the rest of them.
 func asApplied(e *lint.Entry) *lint.Release {
 	stopsController := func(f lint.Finding) bool {
-		ofValues := f.Code == finding.ReferenceMissing && len(e.Release.Missing) > 0 || f.Code == finding.ValuesReferenceInvalid
+		ofValues := (f.Code == finding.ReferenceMissing && len(e.Release.Missing) > 0) ||
+			f.Code == finding.ValuesReferenceInvalid
 		return ofValues && f.Severity == finding.Error && f.Object == finding.Object{}
 	}
 	if r := e.Release; r.GitOps == nil || r.Rendered == nil || !slices.ContainsFunc(e.Findings, stopsController) {
@@ -30,8 +31,8 @@ func asApplied(e *lint.Entry) *lint.Release {
 	return &unrendered
 }
 
-// InRepairedBuild reports whether a manifest of the base belongs to a build that fails there, and works in the new revision. The cluster
-// has what an earlier commit built.
+// InRepairedBuild reports whether a manifest of the base belongs to a build that fails there, and
+// works in the new revision. The cluster has what an earlier commit built.
 func (c *Comparison) InRepairedBuild(n *Node) bool {
 	return n.Release == nil && n.Owner != nil && slices.ContainsFunc(c.Gaps(), func(g Gap) bool {
 		return g.Repaired() && g.Release == nil && slices.Contains(g.owners, n.Owner)
@@ -57,17 +58,27 @@ func (g Gap) MayBeWithdrawn() bool {
 	})
 }
 
-// RepairsValues reports whether the base seems to misname a source of values, which would stop its controller, and the change corrects
-// only that.
+// RepairsValues reports whether the base seems to misname a source of values, which would stop its
+// controller, and the change corrects only that.
 func (u *Upgrade) RepairsValues() bool {
-	isMisnamed := func(f lint.Finding) bool { return f.Code == finding.ReferenceMissing && f.Object == finding.Object{} }
-	before, after := u.Before.Resource, u.After.Resource
-	sameCount := len(values.MapsAt(before.Object, "spec", "valuesFrom")) == len(values.MapsAt(after.Object, "spec", "valuesFrom"))
-	nothingElse := sameCount && !u.ChartChanged() && reflect.DeepEqual(before.Value("spec", "values"), after.Value("spec", "values"))
-	return nothingElse && len(u.Before.Missing) > len(u.After.Missing) && slices.ContainsFunc(u.Before.Entry.Findings, isMisnamed)
+	isMisnamed := func(f lint.Finding) bool {
+		return f.Code == finding.ReferenceMissing && f.Object == finding.Object{}
+	}
+	before := u.Before.Resource
+	after := u.After.Resource
+	sameCount := len(
+		values.MapsAt(before.Object, "spec", "valuesFrom"),
+	) == len(
+		values.MapsAt(after.Object, "spec", "valuesFrom"),
+	)
+	nothingElse := sameCount && !u.ChartChanged() &&
+		reflect.DeepEqual(before.Value("spec", "values"), after.Value("spec", "values"))
+	return nothingElse && len(u.Before.Missing) > len(u.After.Missing) &&
+		slices.ContainsFunc(u.Before.Entry.Findings, isMisnamed)
 }
 
-// startsBeingApplied reports whether nothing applies an object of the base, and an owner of the new revision applies one of its name.
+// startsBeingApplied reports whether nothing applies an object of the base, and an owner of the new
+// revision applies one of its name.
 func (n *Node) startsBeingApplied() bool {
 	if !n.Side.IsBase || !n.Entry.LeftOver {
 		return false
@@ -80,30 +91,37 @@ func (n *Node) startsBeingApplied() bool {
 	})
 }
 
-// LeftOver reports whether the base applies nothing that a deletion could take, as far as its files tell: the trigger is in a file or
-// an overlay that no cluster gets, or is an Application that only stands beside the app of apps.
+// LeftOver reports whether the base applies nothing that a deletion could take, as far as its files
+// tell: the trigger is in a file or an overlay that no cluster gets, or is an Application that only
+// stands beside the app of apps.
 func (d *Deletion) LeftOver() bool {
 	t := d.Trigger
 	if t.Entry.LeftOver || t.isMovedChart() {
 		return true
 	}
-	if t.Owner != nil || t.AppliesItself() || !argocd.IsOwner(t.Kind) && t.Kind != flux.KindKustomization {
+	if t.Owner != nil || t.AppliesItself() || (!argocd.IsOwner(t.Kind) && t.Kind != flux.KindKustomization) {
 		return false
 	}
+
 	isOriginal := func(other *Node) bool {
-		return other != t && other.Counterpart != nil && other.Target() == t.Target() && other.sourcePath() == t.sourcePath() && t.sourcePath() != "."
+		return other != t && other.Counterpart != nil && other.Target() == t.Target() &&
+			other.sourcePath() == t.sourcePath() &&
+			t.sourcePath() != "."
 	}
 	if t.Kind == flux.KindKustomization { // Elsewhere it may be for a cluster whose root is not in the files.
 		file, _ := t.Side.Snapshot.Inside(t.rootFile())
 		return convention.IsCopy(file) && slices.ContainsFunc(t.Side.Named[t.ID], isOriginal)
 	}
+
 	return t.isLoose() || slices.ContainsFunc(t.Side.Named[t.ID], isOriginal)
 }
 
-// isLoose reports whether a root of Argo CD is in no cluster and no environment's folder, while an app of apps applies others.
+// isLoose reports whether a root of Argo CD is in no cluster and no environment's folder, while an
+// app of apps applies others.
 func (n *Node) isLoose() bool {
 	file, _ := n.Side.Snapshot.Inside(n.Entry.Document.File)
-	if n.Entry.Cluster != "" || n.Entry.Document.ChartFolder != "" || len(convention.EnvironmentsOf([]string{path.Dir(file)})) > 0 {
+	if n.Entry.Cluster != "" || n.Entry.Document.ChartFolder != "" ||
+		len(convention.EnvironmentsOf([]string{path.Dir(file)})) > 0 {
 		return false
 	}
 	return slices.ContainsFunc(n.Side.Nodes, func(other *Node) bool {
@@ -111,7 +129,8 @@ func (n *Node) isLoose() bool {
 	})
 }
 
-// isMovedChart reports whether a chart that no known release installs gets another folder. That by itself uninstalls nothing.
+// isMovedChart reports whether a chart that no known release installs gets another folder. That by
+// itself uninstalls nothing.
 func (n *Node) isMovedChart() bool {
 	isLoneChart := func(chart *Node) bool {
 		return chart.Entry.Guessed() && chart.Owner == nil && chart.Counterpart == nil && chart.OnlyRelease() != nil
@@ -134,7 +153,8 @@ func (c *Comparison) isUnapplied(n *Node) bool {
 	return isLeftOver && !slices.Contains(c.readByUnbuilt, n.ownFile())
 }
 
-// isLeftOutByFlux reports whether an object comes from a file that is left out by the Flux Kustomizations which apply its repository.
+// isLeftOutByFlux reports whether an object comes from a file that is left out by the Flux
+// Kustomizations which apply its repository.
 func (n *Node) isLeftOutByFlux() bool {
 	d := n.Entry.Document
 	if d.Cluster != "" || d.Built != nil || d.AppliedBy() != nil || d.ChartFolder != "" {

@@ -25,15 +25,18 @@ import (
 // reachUnbuilt reports whether an entry has a part that is not built, and that may read a changed file.
 func (f *fileChanges) reachUnbuilt(e *lint.Entry) bool { return len(f.readByUnbuilt(e)) > 0 }
 
-// readByUnbuilt returns the changed files that a plugin, another tool or another source of an entry that is not built may read.
+// readByUnbuilt returns the changed files that a plugin, another tool or another source of an entry
+// that is not built may read.
 func (f *fileChanges) readByUnbuilt(e *lint.Entry) []string {
 	if e.Document.OtherRelease != nil {
 		return f.readByOtherTool(e.Document)
 	}
+
 	causes := unbuiltCauses(e)
 	if e.Resource == nil || len(causes) == 0 {
 		return nil
 	}
+
 	var folders, named []string
 	readsAll := false
 	for _, resource := range withGenerated(e) {
@@ -45,13 +48,16 @@ func (f *fileChanges) readByUnbuilt(e *lint.Entry) []string {
 			}
 		}
 	}
+
 	if slices.Contains(causes, remote.Cause) {
 		return append(f.changedFor(e, append(folders, e.UnavailablePaths()...)), f.matching(named)...)
 	}
+
 	out := append(f.changedBelow(folders), f.matching(named)...)
 	if readsAll {
 		out = append(out, slices.DeleteFunc(f.matching([]string{"*"}), f.isExcludedSourceCode)...)
 	}
+
 	return out
 }
 
@@ -61,13 +67,16 @@ func (f *fileChanges) isExcludedSourceCode(name string) bool {
 	return f.head.Excluded(name) && convention.IsSourceCode(name)
 }
 
-// isOwnRoot reports whether the folder of a source may be the root of this repository, where a plugin can read every file.
+// isOwnRoot reports whether the folder of a source may be the root of this repository, where a
+// plugin can read every file.
 func (f *fileChanges) isOwnRoot(source argosource.Source) bool {
 	folder := values.StringAt(source.Spec, "path")
-	return folder != "" && path.Clean(folder) == "." && !source.IsOCI() && !f.head.IsOtherRepository(values.StringAt(source.Spec, "repoURL"))
+	return folder != "" && path.Clean(folder) == "." && !source.IsOCI() &&
+		!f.head.IsOtherRepository(values.StringAt(source.Spec, "repoURL"))
 }
 
-// unbuiltCauses says why sources of an entry are not built. It leaves out OCI artifacts, which read no file of the repository.
+// unbuiltCauses says why sources of an entry are not built. It leaves out OCI artifacts, which read
+// no file of the repository.
 func unbuiltCauses(e *lint.Entry) []finding.Cause {
 	var out []finding.Cause
 	for _, f := range e.Findings {
@@ -129,7 +138,8 @@ var (
 	pathLike   = regexp.MustCompile(`[\pL\d_*@+-]*[./][\pL\d_*@+./-]*`)
 )
 
-// namedPaths returns a pattern for each word of a text that may be a path from one of some folders. A variable is a wildcard.
+// namedPaths returns a pattern for each word of a text that may be a path from one of some folders.
+// A variable is a wildcard.
 func namedPaths(text string, folders ...string) []string {
 	text = applicationset.Pattern(expression.ReplaceAllString(comment.ReplaceAllString(text, ""), "*"))
 	var out []string

@@ -13,8 +13,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
-// sourceGaps returns the sources of Argo CD that the base does not build, and that the change deletes or replaces with one that is built.
-// A source that the new revision does not build either has its own finding.
+// sourceGaps returns the sources of Argo CD that the base does not build, and that the change
+// deletes or replaces with one that is built. A source that the new revision does not build either
+// has its own finding.
 func (s *Side) sourceGaps() []Gap {
 	var out []Gap
 	for _, n := range s.Nodes {
@@ -46,7 +47,8 @@ func (n *Node) unbuiltSource() (finding.Fault, bool) {
 	return finding.Fault{}, false
 }
 
-// IsSourceFolder reports whether a Kustomization or an Application may name a folder, whatever its revision and tool are.
+// IsSourceFolder reports whether a Kustomization or an Application may name a folder, whatever its
+// revision and tool are.
 func (s *Side) IsSourceFolder(dir string) bool {
 	isFolder := func(written string) bool { return written != "" && path.Join(".", written) == dir }
 	return s.Snapshot.MayGenerate(dir) || slices.ContainsFunc(s.Nodes, func(n *Node) bool {
@@ -54,11 +56,12 @@ func (s *Side) IsSourceFolder(dir string) bool {
 	})
 }
 
-// Excludes reports whether a path is excluded, and no owner of either revision has it in a source or has a source in it.
+// Excludes reports whether a path is excluded, and no owner of either revision has it in a source
+// or has a source in it.
 func (c *Comparison) Excludes(name string) bool {
 	overlaps := func(folder string) bool {
 		folder = path.Join(".", folder)
-		return lint.Below(folder, name) || folder != "." && lint.Below(name, folder)
+		return lint.Below(folder, name) || (folder != "." && lint.Below(name, folder))
 	}
 	applies := func(n *Node) bool {
 		folders := append(sourceFolders(n.Object), n.Text("spec", "chart", "spec", "chart"))
@@ -75,20 +78,25 @@ func (n *Node) getsBuiltSources() bool {
 	return !unbuilt
 }
 
-// deletesItsObjects reports whether the change deletes an Application or ApplicationSet together with what it has applied.
+// deletesItsObjects reports whether the change deletes an Application or ApplicationSet together
+// with what it has applied.
 func (n *Node) deletesItsObjects() bool {
 	d := n.Deletion()
 	if d == nil {
 		return false
 	}
-	application, state := n.Unstructured, deploy.OwnerState{}
+
+	application := n.Unstructured
+	state := deploy.OwnerState{}
 	if n.Kind == argocd.KindApplicationSet {
 		if d.Trigger == n && d.orphans {
 			return false
 		}
 		template, _ := n.Value("spec", "template").(map[string]any)
-		application, state.Parent = &unstructured.Unstructured{Object: template}, n.Unstructured
+		application = &unstructured.Unstructured{Object: template}
+		state.Parent = n.Unstructured
 	}
+
 	anyObject := deploy.Object{Unstructured: &unstructured.Unstructured{}}
 	return argocd.Application{Resource: application}.Delete(anyObject, state).Cascades
 }

@@ -48,12 +48,14 @@ func (g Gap) Name() string {
 // Gaps returns those that the change repairs or deletes, and those that it edits and leaves broken.
 func (c *Comparison) Gaps() []Gap {
 	type failure struct{ build, file string }
-	inHead, seen := map[failure]bool{}, map[failure]bool{}
+	inHead := map[failure]bool{}
+	seen := map[failure]bool{}
 	for _, d := range c.Head.Snapshot.Documents {
 		if d.FailedBuild != "" {
 			inHead[failure{d.FailedBuild, d.Problem.File}] = true
 		}
 	}
+
 	var out []Gap
 	for _, e := range c.Base.Entries {
 		d := e.Document
@@ -67,16 +69,35 @@ func (c *Comparison) Gaps() []Gap {
 		}
 		seen[key] = true
 	}
+
 	for _, r := range c.Base.Releases {
 		if r.Rendered == nil && r.matters() {
 			still := r.Counterpart != nil && r.Counterpart.Rendered == nil
-			out = append(out, Gap{Entry: r.Entry, Problem: r.Obstacle(), Release: r, Still: still, owners: []*Node{r.Resource}})
+			out = append(out, Gap{
+				Entry:   r.Entry,
+				Problem: r.Obstacle(),
+				Release: r,
+				Still:   still,
+				owners:  []*Node{r.Resource},
+			})
 		} else if r.editedBehindStandIn() {
 			from := r.GitOps.Chart
-			problem := finding.Fault{Severity: finding.Warning, Message: from.Unresolved, Unchecked: remote.Cause, Remedy: from.Remedy}
-			out = append(out, Gap{Entry: r.Entry, Problem: problem, Release: r, Still: true, owners: []*Node{r.Resource}})
+			problem := finding.Fault{
+				Severity:  finding.Warning,
+				Message:   from.Unresolved,
+				Unchecked: remote.Cause,
+				Remedy:    from.Remedy,
+			}
+			out = append(out, Gap{
+				Entry:   r.Entry,
+				Problem: problem,
+				Release: r,
+				Still:   true,
+				owners:  []*Node{r.Resource},
+			})
 		}
 	}
+
 	return append(out, c.Base.sourceGaps()...)
 }
 
@@ -90,14 +111,15 @@ func (r *ReleaseNode) matters() bool {
 	return r.Edited || repaired
 }
 
-// editedBehindStandIn reports whether the change edits the real chart of a release, while one chart of that name stands in for it in both
-// revisions.
+// editedBehindStandIn reports whether the change edits the real chart of a release, while one chart
+// of that name stands in for it in both revisions.
 func (r *ReleaseNode) editedBehindStandIn() bool {
 	next := r.Counterpart
 	if next == nil || r.Rendered == nil || next.Rendered == nil || r.GitOps == nil || next.GitOps == nil {
 		return false
 	}
-	return r.GitOps.Chart.ByName && next.GitOps.Chart.ByName && r.Chart.Digest == next.Chart.Digest && r.signature.unread != next.signature.unread
+	return r.GitOps.Chart.ByName && next.GitOps.Chart.ByName && r.Chart.Digest == next.Chart.Digest &&
+		r.signature.unread != next.signature.unread
 }
 
 // Covers reports whether an object of any revision is a part of the gap, or a resource that applies it.
@@ -105,15 +127,18 @@ func (g Gap) Covers(n *Node) bool {
 	if n.Release != nil && n.Release.Resource != n.Owner && g.Covers(n.Release.Resource) {
 		return true
 	}
+
 	for at := range n.Chain() {
 		isOwner := func(owner *Node) bool { return owner.ID == at.ID && sameOrNoCluster(owner.Cluster(), at.Cluster()) }
 		if slices.ContainsFunc(g.owners, isOwner) {
 			return true
 		}
-		if built := at.Entry.Document.Built; built != nil && len(g.owners) == 0 && built.BuiltBy == g.Entry.Document.FailedBuild {
+		built := at.Entry.Document.Built
+		if built != nil && len(g.owners) == 0 && built.BuiltBy == g.Entry.Document.FailedBuild {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -143,7 +168,8 @@ func (c *Comparison) affects(failed *repo.Document, still bool) bool {
 
 func (n *Node) staysOrIsDeleted() bool { return n.Counterpart != nil || n.Deletion() != nil }
 
-// usesOf returns a gap for each build that has a skipped part of an overlay. Builds that something applies come before all others.
+// usesOf returns a gap for each build that has a skipped part of an overlay. Builds that something
+// applies come before all others.
 func (s *Side) usesOf(skipped *repo.Document) []build.Gap {
 	uses := slices.DeleteFunc(slices.Clone(s.Snapshot.Gaps()), func(g build.Gap) bool {
 		return g.Name != skipped.FailedBuild || g.File == "" || s.Snapshot.Display(g.File) != skipped.Problem.File
@@ -163,7 +189,8 @@ func (s *Side) editsSkippedPart(skipped *repo.Document) bool {
 	return !maps.Equal(inputs(s), inputs(s.Other))
 }
 
-// dropsSkippedPart reports whether a build of the base loses a skipped part while it goes on, or is deleted with its owner.
+// dropsSkippedPart reports whether a build of the base loses a skipped part while it goes on, or is
+// deleted with its owner.
 func (s *Side) dropsSkippedPart(skipped *repo.Document) bool {
 	return slices.ContainsFunc(s.usesOf(skipped), func(use build.Gap) bool {
 		if use.Owner == nil {
@@ -196,7 +223,10 @@ func (n *Node) sourceChanged() bool {
 	}
 	source := n.source("sourceRef")
 	otherSource := source != nil && source.Counterpart != nil && source.relevantSpecChanged()
-	variables := slices.Concat(n.referenced("spec", "postBuild", "substituteFrom"), n.Counterpart.referenced("spec", "postBuild", "substituteFrom"))
+	variables := slices.Concat(
+		n.referenced("spec", "postBuild", "substituteFrom"),
+		n.Counterpart.referenced("spec", "postBuild", "substituteFrom"),
+	)
 	otherVariables := slices.ContainsFunc(variables, (*Node).mayGiveOtherVariables)
 	return n.relevantSpecChanged() || otherVariables || otherSource || n.mayReadChangedFile()
 }
@@ -227,7 +257,8 @@ func sourcesOf(resource map[string]any) []argosource.Source {
 	return out
 }
 
-// withBases returns some folders, and all that their kustomization files and the dependencies of their charts name outside of them.
+// withBases returns some folders, and all that their kustomization files and the dependencies of
+// their charts name outside of them.
 func withBases(files fs.FS, folders []string) []string {
 	out := slices.DeleteFunc(slices.Clone(folders), func(folder string) bool { return folder == "" })
 	for next := 0; next < len(out); next++ {
@@ -235,23 +266,28 @@ func withBases(files fs.FS, folders []string) []string {
 		if info, err := fs.Stat(files, folder); err == nil && !info.IsDir() {
 			continue
 		}
+
 		for _, name := range append(konfig.RecognizedKustomizationFileNames(), "Chart.yaml") {
 			text, err := fs.ReadFile(files, path.Join(folder, name))
 			if err != nil {
 				continue
 			}
+
 			content, _ := values.Decode(text) // An edit of a file that cannot be read still counts.
 			var named []string
 			for at, entry := range values.All[string](content, nil) {
 				entry = strings.TrimPrefix(entry[strings.Index(entry, "=")+1:], "file://")
-				if strings.HasPrefix(entry, "../") || slices.Contains([]string{"resources", "components", "bases"}, at[0]) {
+				if strings.HasPrefix(entry, "../") ||
+					slices.Contains([]string{"resources", "components", "bases"}, at[0]) {
 					named = append(named, path.Join(folder, entry))
 				}
 			}
+
 			for _, entry := range slices.Sorted(slices.Values(named)) {
 				out = appendNew(out, entry)
 			}
 		}
 	}
+
 	return out
 }

@@ -33,13 +33,15 @@ func (s *Side) markUnknown() {
 			adopted = n.Owner == nil && (n.adopted(builds, inputs) || n.startsBeingApplied())
 			n.unknown = adopted || slices.ContainsFunc(problems, n.hiddenBy)
 		}
+
 		if n.unknown && !adopted {
 			s.hidden = append(s.hidden, n)
 		}
 	}
 }
 
-// uninstalled reports whether a resource of the base is rendered in the new revision only because its chart is checked by itself.
+// uninstalled reports whether a resource of the base is rendered in the new revision only because
+// its chart is checked by itself.
 func (n *Node) uninstalled() bool {
 	return n.Side.IsBase && !n.Entry.Guessed() && n.Counterpart.Entry.Guessed()
 }
@@ -49,9 +51,12 @@ func (n *Node) unresolved() bool {
 	if n.Release != nil && len(n.Installs) == 0 && !n.OwnEntry().Followed() {
 		return true
 	}
-	if slices.ContainsFunc(n.Side.unrendered(), func(r *ReleaseNode) bool { return r.Resource == n || r.applier() == n }) {
+	if slices.ContainsFunc(n.Side.unrendered(), func(r *ReleaseNode) bool {
+		return r.Resource == n || r.applier() == n
+	}) {
 		return true
 	}
+
 	for _, e := range n.Checks {
 		for _, f := range e.Findings {
 			if f.Unchecked == gitops.CauseOCI && !n.editsOCISources() {
@@ -65,6 +70,7 @@ func (n *Node) unresolved() bool {
 			}
 		}
 	}
+
 	return false
 }
 
@@ -87,24 +93,28 @@ func (s *Side) OwnProblems() []*repo.Document {
 
 // hiddenBy reports whether a problem of the other revision concerns the file or build of a written object.
 func (n *Node) hiddenBy(failed *repo.Document) bool {
-	d, problem := n.Entry.Document, failed.Problem
+	d := n.Entry.Document
+	problem := failed.Problem
 	if n.Owner != nil && n.apartFrom(failed.FailedBuild) {
 		return false
 	}
-	if n.Owner != nil && n.Owner.Counterpart != nil && n.Owner.Counterpart.Entry.Document.Position("").File == problem.File {
+	if n.Owner != nil && n.Owner.Counterpart != nil &&
+		n.Owner.Counterpart.Entry.Document.Position("").File == problem.File {
 		return true
 	}
 	sameBuild := d.Built != nil && d.Built.BuiltBy == failed.FailedBuild
 	return sameBuild || d.File == problem.File || n.builtFrom(problem.File)
 }
 
-// apartFrom reports whether a build is that of a resource which is none of the object's owners. Its problem stands at that resource,
-// in a file that the build of the object may read too.
+// apartFrom reports whether a build is that of a resource which is none of the object's owners. Its
+// problem stands at that resource, in a file that the build of the object may read too.
 func (n *Node) apartFrom(build string) bool {
 	if built := n.Entry.Document.Built; built != nil && built.BuiltBy == build {
 		return false
 	}
-	return namesOwner(build) && !slices.ContainsFunc(slices.Collect(n.Chain()), func(at *Node) bool { return at.Builds(build) })
+	return namesOwner(build) && !slices.ContainsFunc(slices.Collect(n.Chain()), func(at *Node) bool {
+		return at.Builds(build)
+	})
 }
 
 // namesOwner tells the build of a resource from that of an overlay, which is named after its folder.
@@ -121,7 +131,8 @@ func (n *Node) Builds(build string) bool {
 
 // builds returns the names of the builds and the files that they read.
 func (s *Side) builds() (names, inputs map[string]bool) {
-	names, inputs = map[string]bool{}, map[string]bool{}
+	names = map[string]bool{}
+	inputs = map[string]bool{}
 	seen := map[[2]string]bool{}
 	for _, d := range s.Snapshot.Documents {
 		if d.Built == nil || seen[[2]string{d.Cluster, d.Built.BuiltBy}] {
@@ -135,10 +146,12 @@ func (s *Side) builds() (names, inputs map[string]bool) {
 	return names, inputs
 }
 
-// adopted reports whether an object without an owner is missing from the other revision only because a build or release uses its
-// file there. Enabling an application does not remove its files.
+// adopted reports whether an object without an owner is missing from the other revision only
+// because a build or release uses its file there. Enabling an application does not remove its
+// files.
 func (n *Node) adopted(builds, inputs map[string]bool) bool {
-	d, other := n.Entry.Document, n.Side.Other
+	d := n.Entry.Document
+	other := n.Side.Other
 	switch {
 	case d.ChartFolder != "":
 		return other.Has(d.ChartFolder + "/Chart.yaml")
@@ -157,8 +170,9 @@ func (s *Side) Has(name string) bool {
 	return err == nil
 }
 
-// mayDiffer reports whether a release that is not rendered may have other objects than in the other revision. What it shares with its
-// cluster, such as the labels of its Namespace, does not make it take over an object.
+// mayDiffer reports whether a release that is not rendered may have other objects than in the other
+// revision. What it shares with its cluster, such as the labels of its Namespace, does not make it
+// take over an object.
 func (r *ReleaseNode) mayDiffer() bool {
 	return !r.Same && (r.Edited || r.Counterpart.Rendered != nil || r.Entry.Refused())
 }

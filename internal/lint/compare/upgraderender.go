@@ -18,7 +18,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
-// Stage says in which renders of a release an object of the base appears. The files do not tell whether it has been upgraded before.
+// Stage says in which renders of a release an object of the base appears. The files do not tell
+// whether it has been upgraded before.
 type Stage int
 
 // The stages of an object.
@@ -36,13 +37,15 @@ type HelmUpgrade struct {
 	Err error
 }
 
-// renderChanged renders the changed releases as their appliers would now, and finds their random output. Flux upgrades a release that
-// it has installed. Argo CD and Kustomize always render an install.
+// renderChanged renders the changed releases as their appliers would now, and finds their random
+// output. Flux upgrades a release that it has installed. Argo CD and Kustomize always render an
+// install.
 func renderChanged(ctx context.Context, base, head *Side) {
 	var upgrades []*Upgrade
 	keys := specificKeys{}
 	match(base.changedFluxReleases(), head.changedFluxReleases(), func(before, after *ReleaseNode) {
-		if pairChanged(before, after); upgradedByFlux(before, after) {
+		pairChanged(before, after)
+		if upgradedByFlux(before, after) {
 			upgrades = append(upgrades, &Upgrade{Before: before, After: after})
 		}
 	},
@@ -68,12 +71,16 @@ func renderChanged(ctx context.Context, base, head *Side) {
 }
 
 func (s *Side) changedFluxReleases() []*ReleaseNode {
-	return slices.DeleteFunc(slices.Clone(s.Releases), func(r *ReleaseNode) bool { return r.Same || !r.Applier.RunsHelm() })
+	return slices.DeleteFunc(slices.Clone(s.Releases), func(r *ReleaseNode) bool {
+		return r.Same || !r.Applier.RunsHelm()
+	})
 }
 
-// upgradedByFlux reports whether helm-controller runs an upgrade. Other changes of a HelmRelease, such as its interval, start none.
+// upgradedByFlux reports whether helm-controller runs an upgrade. Other changes of a HelmRelease,
+// such as its interval, start none.
 func upgradedByFlux(before, after *ReleaseNode) bool {
-	if before.Chart == nil || after.Chart == nil || after.Resource.Enabled("spec", "suspend") || before.ReinstalledFor() != "" {
+	if before.Chart == nil || after.Chart == nil || after.Resource.Enabled("spec", "suspend") ||
+		before.ReinstalledFor() != "" {
 		return false
 	}
 	if after.Applier == chartcheck.HelmCommand { // It upgrades whether or not anything differs.
@@ -83,7 +90,8 @@ func upgradedByFlux(before, after *ReleaseNode) bool {
 		!reflect.DeepEqual(before.Effective.Values(), after.Effective.Values())
 }
 
-// changedSetting returns a changed field of a HelmRelease that starts an upgrade without showing in its chart or its known values.
+// changedSetting returns a changed field of a HelmRelease that starts an upgrade without showing in
+// its chart or its known values.
 func changedSetting(before, after *ReleaseNode) string {
 	for _, field := range []string{"postRenderers", "commonMetadata"} {
 		if !reflect.DeepEqual(before.Resource.Value("spec", field), after.Resource.Value("spec", field)) {
@@ -98,15 +106,19 @@ func changedSetting(before, after *ReleaseNode) string {
 
 // renderAsUpgrade replaces the objects of a release with those of its upgrade, and reports whether that worked.
 func (r *ReleaseNode) renderAsUpgrade(ctx context.Context, moment chartcheck.Moment) bool {
-	if why := r.Obstacle(); r.Rendered == nil && why.Code != finding.RenderFailed && why.Unchecked != finding.NeedsLookup {
+	why := r.Obstacle()
+	if r.Rendered == nil && why.Code != finding.RenderFailed && why.Unchecked != finding.NeedsLookup {
 		return false
 	}
+
 	r.Upgrade = &HelmUpgrade{Installed: r.Rendered}
 	next := *r.Release // The entry keeps its own.
 	next.Check.Moment = moment
-	if next.Rendered, r.Upgrade.Err = next.Rerender(ctx, r.Chart, r.Effective); r.Upgrade.Err != nil {
+	next.Rendered, r.Upgrade.Err = next.Rerender(ctx, r.Chart, r.Effective)
+	if r.Upgrade.Err != nil {
 		return false
 	}
+
 	installed := r.Objects
 	r.Release = &next
 	r.Objects = r.nodesOf(r.Rendered)
@@ -116,14 +128,18 @@ func (r *ReleaseNode) renderAsUpgrade(ctx context.Context, moment chartcheck.Mom
 	if r.Upgrade.Installed != nil {
 		r.mergeInstalled(installed)
 	}
+
 	return true
 }
 
 // mergeInstalled keeps the nodes of the install, to which others refer, and gives them the content of the upgrade.
 // The base also keeps what only its install has, since the upgrade may be the first.
 func (r *ReleaseNode) mergeInstalled(installed []*Node) {
-	linked, matched := map[*Node]*Node{}, map[*Node]bool{}
-	r.matchRender(installed, func(own, first *Node) { linked[own], matched[first] = first, true }, (*Node).NamedPerRender)
+	linked := map[*Node]*Node{}
+	matched := map[*Node]bool{}
+	r.matchRender(installed, func(own, first *Node) {
+		linked[own], matched[first] = first, true
+	}, (*Node).NamedPerRender)
 	for i, own := range r.Objects {
 		first := linked[own]
 		if first == nil {
@@ -133,9 +149,13 @@ func (r *ReleaseNode) mergeInstalled(installed []*Node) {
 		if !reflect.DeepEqual(first.Object, own.Object) {
 			first.Installed = first.Unstructured
 		}
-		first.Unstructured, first.ID, first.Role, first.Again = own.Unstructured, own.ID, own.Role, own.Again
+		first.Unstructured = own.Unstructured
+		first.ID = own.ID
+		first.Role = own.Role
+		first.Again = own.Again
 		r.Objects[i] = first
 	}
+
 	for _, n := range installed {
 		deleted := r.Resource.Side.IsBase && n.Role == deploy.Regular && !object.Kept(n)
 		needed := deleted || len(n.Installs) > 0
@@ -147,7 +167,8 @@ func (r *ReleaseNode) mergeInstalled(installed []*Node) {
 
 // collectRendered updates the lists of a side after its releases got other objects, or objects other names.
 func (s *Side) collectRendered() {
-	all, listed := s.Nodes, map[*ReleaseNode]bool{}
+	all := s.Nodes
+	listed := map[*ReleaseNode]bool{}
 	s.Nodes, s.Named = make([]*Node, 0, len(all)), make(map[object.ID][]*Node, len(s.Named))
 	addObjects := func(r *ReleaseNode) {
 		if !listed[r] {
@@ -164,6 +185,7 @@ func (s *Side) collectRendered() {
 			addObjects(n.Release)
 		}
 	}
+
 	for _, r := range s.Releases {
 		addObjects(r)
 	}
@@ -173,23 +195,33 @@ func (s *Side) collectRendered() {
 func (r *ReleaseNode) LiveObjects() map[render.LookupKey]map[string]any {
 	live := map[render.LookupKey]map[string]any{}
 	for _, n := range r.Objects {
-		key := render.LookupKey{APIVersion: n.GetAPIVersion(), Kind: n.GetKind(), Namespace: n.ID.Namespace, Name: n.GetName()}
+		key := render.LookupKey{
+			APIVersion: n.GetAPIVersion(),
+			Kind:       n.GetKind(),
+			Namespace:  n.ID.Namespace,
+			Name:       n.GetName(),
+		}
 		if n.Kind == deploy.KindCRD && !slices.Contains(r.Rendered.Lookups, key) {
 			continue // They are large, and each render copies what it may find.
 		}
+
 		h := helm.HookOf(n.Unstructured, r.Check.SkippedHooks)
 		leftByInstall := h.OnInstall && h.Stays()
 		if leftByInstall || n.Role != deploy.Hook {
 			live[key] = n.stored()
 		}
 	}
+
 	return live
 }
 
-// stored returns an object of a release with what Helm and the API server add to it, as far as charts commonly read that.
+// stored returns an object of a release with what Helm and the API server add to it, as far as
+// charts commonly read that.
 func (n *Node) stored() map[string]any {
 	live := n.DeepCopy().Object
-	set := func(value string, path ...string) { _ = unstructured.SetNestedField(live, value, path...) } // An invalid object stays as it is.
+	set := func(value string, path ...string) {
+		_ = unstructured.SetNestedField(live, value, path...)
+	} // An invalid object stays as it is.
 	o := n.Deployed()
 	o.Release.Namespace, o.Release.Name = n.Release.Check.Key.Namespace, n.Release.Check.Key.Name
 	marks := helm.Release{}.Marks(o)
@@ -198,6 +230,7 @@ func (n *Node) stored() map[string]any {
 			set(value, "metadata", field, key)
 		}
 	}
+
 	if n.Kind == "Secret" && n.Text("type") == "" {
 		set("Opaque", "type")
 	}
@@ -207,10 +240,12 @@ func (n *Node) stored() map[string]any {
 		}
 		delete(live, "stringData")
 	}
+
 	return live
 }
 
-// NeedsEarlierUpgrade reports whether an object of either side exists in the cluster only if its release was upgraded before.
+// NeedsEarlierUpgrade reports whether an object of either side exists in the cluster only if its
+// release was upgraded before.
 func (n *Node) NeedsEarlierUpgrade() bool {
 	if !n.Side.IsBase {
 		n = n.Counterpart

@@ -20,11 +20,13 @@ type PathScope struct {
 	Uncloned []string
 }
 
-// JudgePaths gives each changed file its verdict in Result.Paths. A file is unread unless something shows that it is compared or
-// harmless. Call it once the Result has its final findings.
+// JudgePaths gives each changed file its verdict in Result.Paths. A file is unread unless something
+// shows that it is compared or harmless. Call it once the Result has its final findings.
 func (c *Comparison) JudgePaths(scope PathScope) {
 	change := c.Head.files.below(".")
-	names := slices.DeleteFunc(slices.Concat(change.names, scope.Uncloned), func(name string) bool { return lint.Below(name, scope.Foreign...) })
+	names := slices.DeleteFunc(slices.Concat(change.names, scope.Uncloned), func(name string) bool {
+		return lint.Below(name, scope.Foreign...)
+	})
 	slices.Sort(names)
 	uses := c.fileUses(scope)
 	reported := map[string]bool{}
@@ -33,18 +35,23 @@ func (c *Comparison) JudgePaths(scope PathScope) {
 			reported[path.Clean(f.File)] = reported[path.Clean(f.File)] || f.Blocks()
 		}
 	}
+
 	out := &lint.ChangedPaths{Compared: []string{}, Harmless: []string{}, Unread: []string{}}
 	for _, name := range slices.Compact(names) {
-		shown, found := c.Head.Snapshot.Display(name), uses.of(name)
+		shown := c.Head.Snapshot.Display(name)
+		found := uses.of(name)
 		for link, target := range change.links {
 			if lint.Below(name, target) {
 				found = max(found, uses.of(link+strings.TrimPrefix(name, target)))
 			}
 		}
+
 		isReported := reported[path.Clean(shown)]
-		if isReported && found == useNone && !convention.IsHarmless(name) { // Even an excluded file can fail its source.
+		if isReported && found == useNone &&
+			!convention.IsHarmless(name) { // Even an excluded file can fail its source.
 			found = useHidden
 		}
+
 		switch {
 		case found == useVisible:
 			out.Compared = append(out.Compared, shown)
@@ -68,13 +75,15 @@ func (c *Comparison) JudgePaths(scope PathScope) {
 			}
 		}
 	}
+
 	c.Result.Paths = out
 }
 
 func (c *Comparison) isHarmless(name string, found use) bool {
 	isListed := convention.IsHarmless(name) || c.Head.Snapshot.Excluded(name)
-	isDownloaded := lint.Below(name, c.Head.Snapshot.IgnoredByGit()...) || lint.Below(name, c.Base.Snapshot.IgnoredByGit()...)
-	if found == useNone && isListed || isDownloaded {
+	isDownloaded := lint.Below(name, c.Head.Snapshot.IgnoredByGit()...) ||
+		lint.Below(name, c.Base.Snapshot.IgnoredByGit()...)
+	if (found == useNone && isListed) || isDownloaded {
 		return true
 	}
 	// A shell creates the file for our own output before the run.

@@ -21,7 +21,12 @@ func (c *Comparison) isVisible(ch *Change) bool {
 
 // addVisible adds the files of the builds and renders that lead to a visible change, in both revisions.
 func (u *fileUses) addVisible(c *Comparison) {
-	inputs := visibleInputs{uses: u, nodes: map[*Node]bool{}, releases: map[*ReleaseNode]bool{}, builds: map[buildName]bool{}}
+	inputs := visibleInputs{
+		uses:     u,
+		nodes:    map[*Node]bool{},
+		releases: map[*ReleaseNode]bool{},
+		builds:   map[buildName]bool{},
+	}
 	c.eachDescribed(func(of *Comparison, ch *Change) {
 		if of.isVisible(ch) {
 			u.sourceIgnore = useVisible
@@ -33,7 +38,8 @@ func (u *fileUses) addVisible(c *Comparison) {
 	for _, s := range u.sides {
 		var last []string
 		for _, d := range s.Snapshot.Documents {
-			if b := d.Built; b != nil && inputs.builds[buildName{b.Cluster, b.BuiltBy}] && !slices.Equal(b.Inputs, last) {
+			b := d.Built
+			if b != nil && inputs.builds[buildName{b.Cluster, b.BuiltBy}] && !slices.Equal(b.Inputs, last) {
 				last = b.Inputs
 				u.add(useVisible, slices.DeleteFunc(slices.Clone(last), isEncrypted)...)
 			}
@@ -41,8 +47,8 @@ func (u *fileUses) addVisible(c *Comparison) {
 	}
 }
 
-// encryptedManifests returns the changed SOPS files that hold a Secret. Only their own objects account for them: new recipients
-// can stop a sync, whatever else the build shows.
+// encryptedManifests returns the changed SOPS files that hold a Secret. Only their own objects
+// account for them: new recipients can stop a sync, whatever else the build shows.
 func (s *Side) encryptedManifests() map[string]bool {
 	out := map[string]bool{}
 	for _, n := range s.Nodes {
@@ -72,6 +78,7 @@ func (v visibleInputs) addNode(n *Node) {
 	if n == nil || v.nodes[n] {
 		return
 	}
+
 	v.nodes[n] = true
 	v.uses.add(useVisible, n.ownFile())
 	if built := n.Entry.Document.Built; built != nil {
@@ -82,6 +89,7 @@ func (v visibleInputs) addNode(n *Node) {
 	if n.Kind == argocd.KindApplicationSet {
 		v.uses.add(useVisible, n.Expansion().Files...)
 	}
+
 	v.addRelease(n.Release)
 	v.addNode(n.Counterpart)
 	// An owner that is as it was has not caused the change, so the other files of its build are not accounted for.
@@ -90,7 +98,8 @@ func (v visibleInputs) addNode(n *Node) {
 	}
 }
 
-// addReplacedBuild adds the build that the owner of a plain manifest has in the other revision, as when a kustomization file is deleted.
+// addReplacedBuild adds the build that the owner of a plain manifest has in the other revision, as
+// when a kustomization file is deleted.
 func (v visibleInputs) addReplacedBuild(n *Node) {
 	if n.Release != nil || n.Owner == nil || n.Owner.Counterpart == nil {
 		return

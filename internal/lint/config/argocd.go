@@ -37,15 +37,21 @@ func (a ArgoCD) Settings() argoinstall.Settings {
 	if a.Clusters != nil {
 		out.Clusters = make([]applicationset.Cluster, len(a.Clusters))
 	}
+
 	for i, c := range a.Clusters {
 		server := applicationset.Placeholder("server of " + c.Name)
 		if c.Name == argocd.LocalName {
 			server = argocd.LocalServer
 		}
 		out.Clusters[i] = applicationset.Cluster{
-			Name: c.Name, Server: cmp.Or(c.Server, server), Project: c.Project, Labels: c.Labels, Annotations: c.Annotations,
+			Name:        c.Name,
+			Server:      cmp.Or(c.Server, server),
+			Project:     c.Project,
+			Labels:      c.Labels,
+			Annotations: c.Annotations,
 		}
 	}
+
 	return out
 }
 
@@ -56,6 +62,7 @@ func (p *parser) argoCD() {
 	if globbing := p.ArgoCD.FileGlobbing; globbing != "" && globbing != "new" && globbing != "old" {
 		p.problem("argocd.fileGlobbing", "must be new or old, not %q", globbing)
 	}
+
 	names := map[string]bool{}
 	for i, cluster := range p.ArgoCD.Clusters {
 		field := item("argocd.clusters", i)

@@ -43,6 +43,7 @@ func readComments(snapshot *repo.Snapshot, result *lint.Result, paths []string, 
 			return nil
 		})
 	}
+
 	for _, e := range result.Entries {
 		for _, f := range e.Findings {
 			switch name, inside := snapshot.Inside(f.File); {
@@ -54,6 +55,7 @@ func readComments(snapshot *repo.Snapshot, result *lint.Result, paths []string, 
 			}
 		}
 	}
+
 	return c
 }
 
@@ -68,24 +70,35 @@ func readText(files fs.FS, name string) []byte {
 	return text
 }
 
-// scan finds the ignores of a file. One after content applies to its line; one on a line of its own to the next line with content.
+// scan finds the ignores of a file. One after content applies to its line; one on a line of its own
+// to the next line with content.
 func (c *comments) scan(file string, text []byte, covered bool) {
 	file = path.Clean(file)
 	seen := c.scanned[file]
-	if c.scanned[file] = true; seen || !bytes.Contains(text, []byte(marker)) {
+	c.scanned[file] = true
+	if seen || !bytes.Contains(text, []byte(marker)) {
 		return
 	}
+
 	comment := regexp.MustCompile(`(?:^|\s)(#)\s*` + marker + `\b(.*)`)
 	quoted := regexp.MustCompile(`(?:^|[\s\[{,])(?:"(?:\\.|[^"\\])*"|'(?:''|[^'])*')`)
 	var waiting []*rule
 	for i, line := range strings.Split(string(text), "\n") {
 		if found := comment.FindStringSubmatchIndex(line); found != nil {
-			inString := slices.ContainsFunc(quoted.FindAllStringIndex(line, -1), func(q []int) bool { return q[0] < found[2] && found[2] < q[1] })
+			inString := slices.ContainsFunc(quoted.FindAllStringIndex(line, -1), func(q []int) bool {
+				return q[0] < found[2] && found[2] < q[1]
+			})
 			if !inString {
-				waiting = append(waiting, c.parse(repo.Position{File: file, Line: i + 1, Column: found[2] + 1}, line[found[4]:], covered)...)
+				waiting = append(waiting, c.parse(repo.Position{
+					File:   file,
+					Line:   i + 1,
+					Column: found[2] + 1,
+				}, line[found[4]:], covered)...)
 			}
 		}
-		if content := strings.TrimSpace(line); len(waiting) > 0 && content != "" && content != "---" && content[0] != '#' {
+
+		content := strings.TrimSpace(line)
+		if len(waiting) > 0 && content != "" && content != "---" && content[0] != '#' {
 			c.byLine[repo.Position{File: file, Line: i + 1}], waiting = waiting, nil
 		}
 	}
@@ -94,15 +107,22 @@ func (c *comments) scan(file string, text []byte, covered bool) {
 // parse reads "CODE[,CODE] reason".
 func (c *comments) parse(at repo.Position, text string, covered bool) []*rule {
 	invalid := func(message string) {
-		c.invalid = append(c.invalid, repo.Located{Position: at, Fault: finding.Fault{
-			Severity: finding.Warning, Code: finding.IgnoreInvalid, Message: "the ignore has no effect: " + message,
-		}})
+		c.invalid = append(c.invalid, repo.Located{
+			Position: at,
+			Fault: finding.Fault{
+				Severity: finding.Warning,
+				Code:     finding.IgnoreInvalid,
+				Message:  "the ignore has no effect: " + message,
+			},
+		})
 	}
-	words, before := strings.Fields(strings.ReplaceAll(text, ", ", ",")), len(c.rules)
+	words := strings.Fields(strings.ReplaceAll(text, ", ", ","))
+	before := len(c.rules)
 	if len(words) < 2 {
 		invalid(`it needs a code and a reason, as in "# ` + marker + ` CODE reason"`)
 		return nil
 	}
+
 	for code := range strings.SplitSeq(strings.TrimSuffix(words[0], ":"), ",") {
 		if docs.Code(code) == "" {
 			invalid(UnknownCode(code))
@@ -110,5 +130,6 @@ func (c *comments) parse(at repo.Position, text string, covered bool) []*rule {
 		}
 		c.rules = append(c.rules, &rule{at: at, code: finding.Code(code), covered: covered})
 	}
+
 	return c.rules[before:]
 }

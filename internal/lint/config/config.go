@@ -38,7 +38,8 @@ type Config struct {
 	Severity     map[finding.Code]Level `yaml:"severity,omitempty" doc:"Severity per finding code."`
 	Ignores      []Ignore               `yaml:"ignores,omitempty" doc:"Accepted findings. All fields of an entry must match."`
 
-	// file is the name in messages, dir the folder of the repository that paths start from, and lines the line of each field.
+	// file is the name in messages, dir the folder of the repository that paths start from, and
+	// lines the line of each field.
 	file, dir string
 	lines     map[string]int
 	// needsArgoCDClusters is set by Discover.
@@ -130,11 +131,19 @@ func (c *Config) Roots(below []string) []lint.RootChart {
 			if !lint.Below(c.path(r.Path), below...) {
 				continue
 			}
-			out = append(out, lint.RootChart{Cluster: cluster.Name, Folder: c.path(r.Path), Install: gitops.Install{
-				Name: r.ReleaseName, Namespace: r.Namespace, ValuesFiles: c.paths(r.ValuesFiles), Values: r.Values,
-			}})
+			out = append(out, lint.RootChart{
+				Cluster: cluster.Name,
+				Folder:  c.path(r.Path),
+				Install: gitops.Install{
+					Name:        r.ReleaseName,
+					Namespace:   r.Namespace,
+					ValuesFiles: c.paths(r.ValuesFiles),
+					Values:      r.Values,
+				},
+			})
 		}
 	}
+
 	return out
 }
 
@@ -143,7 +152,11 @@ func (c *Config) Builds(below []string) []build.Cluster {
 	var out []build.Cluster
 	for _, cluster := range c.Clusters {
 		if slices.ContainsFunc(c.paths(cluster.Paths), func(p string) bool { return lint.Below(p, below...) }) {
-			out = append(out, build.Cluster{Name: cluster.Name, Paths: c.paths(cluster.Paths), Variables: cluster.Variables})
+			out = append(out, build.Cluster{
+				Name:      cluster.Name,
+				Paths:     c.paths(cluster.Paths),
+				Variables: cluster.Variables,
+			})
 		}
 	}
 	return out
@@ -153,14 +166,16 @@ func (c *Config) Builds(below []string) []build.Cluster {
 func (c *Config) Checkouts() map[string]string {
 	out := map[string]string{}
 	for _, r := range c.Repositories {
-		if out[r.URL] = r.Path; !filepath.IsAbs(r.Path) {
+		out[r.URL] = r.Path
+		if !filepath.IsAbs(r.Path) {
 			out[r.URL] = c.path(r.Path)
 		}
 	}
 	return out
 }
 
-// Excluded returns a function that reports whether a name in the repository is excluded. Configuration files always are.
+// Excluded returns a function that reports whether a name in the repository is excluded.
+// Configuration files always are.
 func (c *Config) Excluded() func(name string) bool {
 	return filePattern(append(c.paths(c.Exclude), "**/.portcullis.y*ml")...).MatchString
 }
@@ -172,7 +187,8 @@ func filePattern(patterns ...string) *regexp.Regexp {
 		if p == "." {
 			p = "**"
 		}
-		parts[i] = strings.NewReplacer(`\*\*/`, `(.*/)?`, `\*\*`, `.*`, `\*`, `[^/]*`, `\?`, `[^/]`).Replace(regexp.QuoteMeta(strings.TrimSuffix(p, "/**")))
+		parts[i] = strings.NewReplacer(`\*\*/`, `(.*/)?`, `\*\*`, `.*`, `\*`, `[^/]*`, `\?`, `[^/]`).
+			Replace(regexp.QuoteMeta(strings.TrimSuffix(p, "/**")))
 	}
 	return regexp.MustCompile(`^(` + strings.Join(parts, "|") + `)(/|$)`)
 }

@@ -22,41 +22,55 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
-// Discover proposes a configuration: the clusters that start from a folder, and a cluster for each environment of a root chart.
+// Discover proposes a configuration: the clusters that start from a folder, and a cluster for each
+// environment of a root chart.
 func Discover(ctx context.Context, snapshot *repo.Snapshot, options lint.Options) (*Config, error) {
 	surveyed := fleet.New(snapshot, options)
 	if _, err := surveyed.Survey(ctx); err != nil {
 		return nil, err
 	}
+
 	result := surveyed.Result()
-	exclude, clusters := sampleFolders(snapshot, result), map[string]Cluster{}
-	result.Unread = slices.DeleteFunc(result.Unread, func(u lint.UnreadValues) bool { return lint.Below(u.Folder, exclude...) })
+	exclude := sampleFolders(snapshot, result)
+	clusters := map[string]Cluster{}
+	result.Unread = slices.DeleteFunc(result.Unread, func(u lint.UnreadValues) bool {
+		return lint.Below(u.Folder, exclude...)
+	})
 	leftovers := snapshot.Leftovers()
 	for name, paths := range entryPoints(snapshot) {
 		if !lint.Below(name, exclude...) && !isSample(name) && !slices.Contains(leftovers, name) {
 			clusters[name] = Cluster{Name: name, Paths: slices.Sorted(maps.Keys(paths))}
 		}
 	}
+
 	for _, e := range result.Entries {
 		if folder := e.Document.ChartFolder; e.Followed() && e.Guessed() {
 			clusters[folder] = Cluster{Name: folder, RootCharts: []RootChart{{Path: folder}}}
 		}
 	}
+
 	// The values files of other charts are most likely read by the releases that an app of apps renders.
 	nested := slices.ContainsFunc(result.Unread, func(u lint.UnreadValues) bool { return u.AppOfApps })
 	for _, unread := range result.Unread {
 		for _, name := range slices.Sorted(maps.Keys(unread.Files)) {
 			if files := environmentFiles(unread.Files, name); files != nil && unread.AppOfApps == nested {
 				cluster := clusters[name]
-				cluster.Name, cluster.RootCharts = name, append(cluster.RootCharts, RootChart{Path: unread.Folder, ValuesFiles: files})
+				cluster.Name, cluster.RootCharts = name, append(cluster.RootCharts, RootChart{
+					Path:        unread.Folder,
+					ValuesFiles: files,
+				})
 				clusters[name] = cluster
 			}
 		}
 	}
+
 	byName := func(a, b Cluster) int { return cmp.Compare(a.Name, b.Name) }
 	return &Config{
-		Version: Version, Exclude: exclude, Clusters: slices.SortedFunc(maps.Values(clusters), byName),
-		Severity: map[finding.Code]Level{finding.DataLoss: Error}, needsArgoCDClusters: slices.ContainsFunc(result.Entries, selectsUnknownClusters),
+		Version:             Version,
+		Exclude:             exclude,
+		Clusters:            slices.SortedFunc(maps.Values(clusters), byName),
+		Severity:            map[finding.Code]Level{finding.DataLoss: Error},
+		needsArgoCDClusters: slices.ContainsFunc(result.Entries, selectsUnknownClusters),
 	}, nil
 }
 
@@ -64,7 +78,8 @@ func Discover(ctx context.Context, snapshot *repo.Snapshot, options lint.Options
 func (c *Config) NeedsArgoCDClusters() bool { return c.needsArgoCDClusters }
 
 func selectsUnknownClusters(e *lint.Entry) bool {
-	return e.Object != nil && deploy.KindOf(e.Object) == argocd.KindApplicationSet && e.Generated().UnknownClusters() > 0
+	return e.Object != nil && deploy.KindOf(e.Object) == argocd.KindApplicationSet &&
+		e.Generated().UnknownClusters() > 0
 }
 
 // entryPoints returns the files and folders that each named cluster starts from.
@@ -82,19 +97,23 @@ func entryPoints(snapshot *repo.Snapshot) map[string]map[string]bool {
 		case isEntryPoint(snapshot, d):
 			entry = d.Cluster
 		}
+
 		if entry == "" || d.Cluster == "" {
 			continue
 		}
 		if out[d.Cluster] == nil {
 			out[d.Cluster] = map[string]bool{}
 		}
+
 		out[d.Cluster][entry] = true
 	}
+
 	for name, entries := range out {
 		if isWholeFolder(snapshot, name, entries) {
 			out[name] = map[string]bool{name: true} // It takes in the Applications that are added later.
 		}
 	}
+
 	return out
 }
 
@@ -102,7 +121,8 @@ func entryPoints(snapshot *repo.Snapshot) map[string]map[string]bool {
 func isWholeFolder(snapshot *repo.Snapshot, cluster string, entries map[string]bool) bool {
 	files, _ := fs.ReadDir(snapshot.Files, cluster)
 	isOther := func(file fs.DirEntry) bool { return !entries[path.Join(cluster, file.Name())] }
-	return len(files) == len(entries) && !slices.ContainsFunc(files, isOther) && !slices.ContainsFunc(files, fs.DirEntry.IsDir)
+	return len(files) == len(entries) && !slices.ContainsFunc(files, isOther) &&
+		!slices.ContainsFunc(files, fs.DirEntry.IsDir)
 }
 
 func isArgoRoot(d *repo.Document) bool {

@@ -69,11 +69,13 @@ func formerComments(e *lint.Entry, f lint.Finding, byLine map[repo.Position][]*r
 
 func (c *Config) isOff(code finding.Code) bool { return c.Severity[code] == Off }
 
-// formerNames returns those that a rendered object has as long as no file tells the parameters of its generated Application.
+// formerNames returns those that a rendered object has as long as no file tells the parameters of
+// its generated Application.
 func formerNames(e *lint.Entry, o finding.Object) []finding.Object {
 	if e.Application() == "" || o.Name == "" {
 		return nil
 	}
+
 	expanded := e.Generated()
 	var out []finding.Object
 	for _, application := range slices.Concat(expanded.Applications, expanded.Unbound) {
@@ -83,10 +85,12 @@ func formerNames(e *lint.Entry, o finding.Object) []finding.Object {
 		}
 		former := o
 		former.Name = strings.Replace(o.Name, e.Release.Key.Name, applicationset.Example(name), 1)
-		if namespace := values.StringAt(application, "spec", "destination", "namespace"); o.Namespace == e.Release.Key.Namespace {
+		namespace := values.StringAt(application, "spec", "destination", "namespace")
+		if o.Namespace == e.Release.Key.Namespace {
 			former.Namespace = applicationset.Example(namespace)
 		}
 		out = append(out, former)
 	}
+
 	return out
 }

@@ -12,11 +12,14 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 )
 
-// Inputs returns the paths to load for those of a command line. If one of them cannot be judged without what uses it, the whole
-// repository is among them, and focus has the names whose users are to be checked.
+// Inputs returns the paths to load for those of a command line. If one of them cannot be judged
+// without what uses it, the whole repository is among them, and focus has the names whose users are
+// to be checked.
 func (c *Config) Inputs(ctx context.Context, files fs.FS, at repo.Location, paths []string) (load, focus []string) {
 	_, noGit := fs.Stat(files, ".git")
-	excluded, widen, all := c.Excluded(), false, false
+	excluded := c.Excluded()
+	widen := false
+	all := false
 	checkout := noGit == nil || c.file != ""
 	var folders []string
 	for _, p := range paths {
@@ -27,7 +30,8 @@ func (c *Config) Inputs(ctx context.Context, files fs.FS, at repo.Location, path
 			name, _ = at.Inside("stdin")
 		case !inside || err != nil:
 		case at.Display(name) == c.file: // It affects everything.
-			widen, all = true, true
+			widen = true
+			all = true
 			continue
 		case info.IsDir():
 			all = all || lint.Below(c.path("."), name)
@@ -40,10 +44,12 @@ func (c *Config) Inputs(ctx context.Context, files fs.FS, at repo.Location, path
 		default:
 			widen = widen || fleet.MayBeUsed(files, name, checkout)
 		}
+
 		load, focus = append(load, p), append(focus, name)
 	}
+
 	if len(folders) > 0 && !widen {
-		widen = len(c.Clusters) > 0 || checkout && build.MayApply(ctx, files, c.path("."), folders, excluded)
+		widen = len(c.Clusters) > 0 || (checkout && build.MayApply(ctx, files, c.path("."), folders, excluded))
 	}
 	if !widen {
 		return paths, nil
@@ -51,11 +57,13 @@ func (c *Config) Inputs(ctx context.Context, files fs.FS, at repo.Location, path
 	if all {
 		focus = nil
 	}
+
 	// A folder by itself would be built as an entry point, apart from its cluster.
 	load = slices.DeleteFunc(load, func(p string) bool {
 		name, _ := at.Inside(p)
 		info, err := fs.Stat(files, name)
-		return err == nil && info.IsDir() && lint.Below(name, c.path(".")) && (name == "." || !strings.Contains("/"+name, "/."))
+		return err == nil && info.IsDir() && lint.Below(name, c.path(".")) &&
+			(name == "." || !strings.Contains("/"+name, "/."))
 	})
 	return append(load, at.Display(c.path("."))), focus
 }

@@ -35,6 +35,7 @@ func Find(files fs.FS, at repo.Location, start string) (*Config, error) {
 	if !ok {
 		dir = "."
 	}
+
 	for ; ; dir = path.Dir(dir) {
 		for _, name := range []string{path.Join(dir, FileName), path.Join(dir, ".portcullis.yml")} {
 			if _, err := fs.Lstat(files, name); err == nil {
@@ -53,19 +54,28 @@ func Read(from fs.FS, name, display string, repository fs.FS, dir string) (*Conf
 	if info, err := fs.Stat(from, name); err == nil && info.Size() > maxSize {
 		return nil, fmt.Errorf("%s: larger than the limit of %d MiB", display, maxSize>>20)
 	}
+
 	text, err := fs.ReadFile(from, name)
 	if err != nil {
 		return nil, fmt.Errorf("read the configuration %s: %w", display, err)
 	}
+
 	root, err := document(text)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", display, err)
 	}
-	p := &parser{Config: &Config{file: display, dir: dir, lines: map[string]int{"": 1}}, codes: docs.Codes(), files: repository}
+
+	p := &parser{
+		Config: &Config{file: display, dir: dir, lines: map[string]int{"": 1}},
+		codes:  docs.Codes(),
+		files:  repository,
+	}
 	if root == nil {
 		return p.Config, nil
 	}
-	if p.version(root); len(p.problems) == 0 {
+
+	p.version(root)
+	if len(p.problems) == 0 {
 		p.walk(root, reflect.TypeFor[Config](), "")
 	}
 	if len(p.problems) == 0 {
@@ -74,11 +84,13 @@ func Read(from fs.FS, name, display string, repository fs.FS, dir string) (*Conf
 		}
 		p.validate()
 	}
+
 	return p.Config, errors.Join(p.problems...)
 }
 
-// At returns the configuration for another revision of the repository: its own clusters and versions, if it has a valid file.
-// Exclusions stay the same, since a path that is excluded on one side only would look added or deleted.
+// At returns the configuration for another revision of the repository: its own clusters and
+// versions, if it has a valid file. Exclusions stay the same, since a path that is excluded on one
+// side only would look added or deleted.
 func (c *Config) At(files fs.FS, at repo.Location) *Config {
 	name, _ := at.Inside(cmp.Or(c.file, at.Display(FileName)))
 	other, err := Read(files, name, c.file, files, c.dir)
@@ -102,9 +114,11 @@ func document(text []byte) (found *nodes.Node, err error) {
 		}
 		found = next.Content[0]
 	}
+
 	if errors.Is(err, io.EOF) {
 		return found, nil
 	}
+
 	return nil, fmt.Errorf("invalid YAML: %w", err)
 }
 
@@ -125,7 +139,15 @@ type parser struct {
 func (p *parser) problem(field, format string, args ...any) {
 	const maxProblems = 20
 	if len(p.problems) < maxProblems {
-		p.problems = append(p.problems, fmt.Errorf("%s:%d: %s", p.file, p.lines[field], strings.TrimPrefix(field+": "+fmt.Sprintf(format, args...), ": ")))
+		p.problems = append(
+			p.problems,
+			fmt.Errorf(
+				"%s:%d: %s",
+				p.file,
+				p.lines[field],
+				strings.TrimPrefix(field+": "+fmt.Sprintf(format, args...), ": "),
+			),
+		)
 	}
 }
 
@@ -133,7 +155,8 @@ func (p *parser) problem(field, format string, args ...any) {
 func (p *parser) version(root *nodes.Node) {
 	for i := 0; i+1 < len(root.Content); i += 2 {
 		if key, value := root.Content[i], root.Content[i+1]; key.Value == "version" {
-			if p.lines[key.Value], value.Tag, value.Style = key.Line, "!!int", 0; value.Value != strconv.Itoa(Version) {
+			p.lines[key.Value], value.Tag, value.Style = key.Line, "!!int", 0
+			if value.Value != strconv.Itoa(Version) {
 				p.problem(key.Value, "format %q is not supported; this build reads version %d", value.Value, Version)
 			}
 		}
@@ -143,7 +166,8 @@ func (p *parser) version(root *nodes.Node) {
 // walk checks a node against the type that it is decoded into, and records the line of each field.
 func (p *parser) walk(n *nodes.Node, t reflect.Type, field string) {
 	n = cmp.Or(n.Alias, n)
-	isMap, isList := t.Kind() == reflect.Struct || t.Kind() == reflect.Map, t.Kind() == reflect.Slice
+	isMap := t.Kind() == reflect.Struct || t.Kind() == reflect.Map
+	isList := t.Kind() == reflect.Slice
 	switch {
 	case t.Kind() == reflect.Interface, isNull(n) && (isList || t.Kind() == reflect.Map):
 	case isMap && n.Kind != nodes.MappingNode:
@@ -164,7 +188,7 @@ func (p *parser) walk(n *nodes.Node, t reflect.Type, field string) {
 		}
 	case n.Kind != nodes.ScalarNode:
 		p.problem(field, "must be a string")
-	case isNull(n) || strings.TrimSpace(n.Value) == "" && !mayBeEmpty.MatchString(field):
+	case isNull(n) || (strings.TrimSpace(n.Value) == "" && !mayBeEmpty.MatchString(field)):
 		p.problem(field, "must not be empty")
 	default:
 		p.word(n.Value, t, field)
@@ -176,12 +200,15 @@ func (p *parser) keys(n *nodes.Node, t reflect.Type, field string) {
 		p.problem(field, "has more than the limit of %d keys", maxKeys)
 		return
 	}
+
 	known := map[string]reflect.Type{}
 	for _, f := range fieldsOf(t) {
 		known[f.name] = f.Type
 	}
+
 	for pair := range slices.Chunk(n.Content, 2) {
-		key, below := pair[0].Value, values.Path{pair[0].Value}.Under(field)
+		key := pair[0].Value
+		below := values.Path{pair[0].Value}.Under(field)
 		p.lines[below] = pair[0].Line
 		switch {
 		case pair[0].ShortTag() == "!!merge":
@@ -200,7 +227,8 @@ func (p *parser) keys(n *nodes.Node, t reflect.Type, field string) {
 
 // merge checks the maps behind "<<". The decoder refuses anything else, and cycles.
 func (p *parser) merge(n *nodes.Node, t reflect.Type, field string) {
-	if n = cmp.Or(n.Alias, n); slices.Contains(p.merging, n) {
+	n = cmp.Or(n.Alias, n)
+	if slices.Contains(p.merging, n) {
 		return
 	}
 	p.merging = append(p.merging, n)
@@ -226,7 +254,11 @@ func (p *parser) word(text string, t reflect.Type, field string) {
 
 // UnknownCode returns the message for a word that is not a finding code.
 func UnknownCode(word string) string {
-	return fmt.Sprintf("unknown code %q; %s", word, suggestion(word, docs.Codes(), `"portcullis explain" lists the codes`))
+	return fmt.Sprintf(
+		"unknown code %q; %s",
+		word,
+		suggestion(word, docs.Codes(), `"portcullis explain" lists the codes`),
+	)
 }
 
 func suggestion(word string, known []string, otherwise string) string {

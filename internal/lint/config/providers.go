@@ -22,17 +22,26 @@ func (c *Config) ProvidersOf(cluster string) []references.Provider {
 	if i := slices.IndexFunc(c.Clusters, func(one Cluster) bool { return one.Name == cluster }); i >= 0 {
 		declared = slices.Concat(declared, c.Clusters[i].Providers)
 	}
+
 	out := make([]references.Provider, 0, len(declared))
 	for _, p := range declared {
-		out = append(out, references.Provider{From: withGroup(p.From), Kind: withGroup(p.Kind), Name: p.Name, Namespace: p.Namespace, Keys: p.Keys})
+		out = append(out, references.Provider{
+			From:      withGroup(p.From),
+			Kind:      withGroup(p.Kind),
+			Name:      p.Name,
+			Namespace: p.Namespace,
+			Keys:      p.Keys,
+		})
 	}
+
 	return out
 }
 
 // withGroup completes a kind that the tables know.
 func withGroup(kind string) string {
 	known := references.Kinds()
-	if i := slices.IndexFunc(known, func(full string) bool { return strings.HasPrefix(full+".", kind+".") }); i >= 0 && !strings.Contains(kind, ".") {
+	i := slices.IndexFunc(known, func(full string) bool { return strings.HasPrefix(full+".", kind+".") })
+	if i >= 0 && !strings.Contains(kind, ".") {
 		return known[i]
 	}
 	return kind
@@ -44,14 +53,21 @@ func (p *parser) providers(list string, providers []Provider) {
 	for i, full := range kinds {
 		kinds[i], _, _ = strings.Cut(full, ".")
 	}
+
 	for i, provider := range providers {
 		field := item(list, i)
 		for _, kind := range [][2]string{{"kind", provider.Kind}, {"from", provider.From}} {
 			grouped := strings.Index(kind[1], ".") > 0 && !strings.ContainsAny(kind[1], "/ ") && kind[1][0] <= 'Z'
 			if kind[1] != "" && !grouped && !slices.Contains(kinds, kind[1]) {
-				p.problem(field+"."+kind[0], "unknown kind %q; %s", kind[1], suggestion(kind[1], kinds, "write it as Kind.group"))
+				p.problem(
+					field+"."+kind[0],
+					"unknown kind %q; %s",
+					kind[1],
+					suggestion(kind[1], kinds, "write it as Kind.group"),
+				)
 			}
 		}
+
 		for _, text := range [][2]string{{"name", provider.Name}, {"namespace", provider.Namespace}, {"keys", strings.Join(provider.Keys, ",")}} {
 			switch fields := strings.Count(text[1], "{"); {
 			case fields != strings.Count(text[1], "}") || strings.Contains(text[1], "{}") || strings.ContainsAny(text[1], " \t"):
@@ -60,6 +76,7 @@ func (p *parser) providers(list string, providers []Provider) {
 				p.problem(field+"."+text[0], "%q names a field, so from is required", text[1])
 			}
 		}
+
 		if kind := withGroup(provider.Kind); len(provider.Keys) > 0 && kind != "Secret" && kind != "ConfigMap" {
 			p.problem(field+".keys", "only a ConfigMap or a Secret has keys")
 		}

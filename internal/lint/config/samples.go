@@ -10,10 +10,12 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
-// sampleFolders returns the top-level folders that hold fixtures or scaffolds by their name, and that nothing outside them applies.
-// A repository whose releases all lie in such folders has none.
+// sampleFolders returns the top-level folders that hold fixtures or scaffolds by their name, and
+// that nothing outside them applies. A repository whose releases all lie in such folders has none.
 func sampleFolders(snapshot *repo.Snapshot, result *lint.Result) []string {
-	found, applied, releases := map[string]bool{}, map[string]bool{}, false
+	found := map[string]bool{}
+	applied := map[string]bool{}
+	releases := false
 	for _, e := range result.Entries {
 		name, _ := snapshot.Inside(e.Document.File)
 		if built := e.Document.Built; built != nil && len(built.Inputs) > 0 {
@@ -25,7 +27,11 @@ func sampleFolders(snapshot *repo.Snapshot, result *lint.Result) []string {
 			continue
 		}
 		by := e.Document.AppliedBy()
-		found[top], applied[top] = true, applied[top] || by != nil && (len(by.Inputs) == 0 || !lint.Below(by.Inputs[0], top))
+		found[top], applied[top] = true, applied[top] ||
+			(by != nil && (len(by.Inputs) == 0 || !lint.Below(by.Inputs[0], top)))
 	}
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(found)), func(folder string) bool { return applied[folder] || !releases })
+
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(found)), func(folder string) bool {
+		return applied[folder] || !releases
+	})
 }

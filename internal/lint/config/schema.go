@@ -26,7 +26,8 @@ type Schema struct {
 // JSONSchema returns the schema of the file for editors. It comes from the types that the file is read into.
 func JSONSchema() *Schema {
 	s := schemaOf(reflect.TypeFor[Config]())
-	s.Dialect, s.Description = "http://json-schema.org/draft-07/schema#", "Configuration of the portcullis command."
+	s.Dialect = "http://json-schema.org/draft-07/schema#"
+	s.Description = "Configuration of the portcullis command."
 	return s
 }
 
@@ -47,6 +48,7 @@ func schemaOf(t reflect.Type) *Schema {
 	case t.Kind() == reflect.Map:
 		return &Schema{Type: []string{"object", "null"}, Keys: schemaOf(t.Key()), Additional: schemaOf(t.Elem())}
 	}
+
 	s := &Schema{Type: []string{"object"}, Properties: map[string]*Schema{}, Additional: false}
 	for _, f := range fieldsOf(t) {
 		s.Properties[f.name] = schemaOf(f.Type)
@@ -55,6 +57,7 @@ func schemaOf(t reflect.Type) *Schema {
 			s.Required = append(s.Required, f.name)
 		}
 	}
+
 	return s
 }
 

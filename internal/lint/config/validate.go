@@ -11,7 +11,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
-// validate checks what the types do not say. A path that does not exist is refused, since its cluster would silently be empty.
+// validate checks what the types do not say. A path that does not exist is refused, since its
+// cluster would silently be empty.
 func (p *parser) validate() {
 	p.target("", &p.KubeVersion, p.APIVersions)
 	p.fluxVersion("fluxVersion", p.FluxVersion)
@@ -23,25 +24,33 @@ func (p *parser) validate() {
 		if names[cluster.Name] {
 			p.problem(field+".name", "another cluster is named %q", cluster.Name)
 		}
+
 		names[cluster.Name] = true
 		if len(cluster.Paths)+len(cluster.RootCharts) == 0 {
 			p.problem(field, "paths or rootCharts is required")
 		}
+
 		p.target(field+".", &p.Clusters[i].KubeVersion, cluster.APIVersions)
 		p.fluxVersion(field+".fluxVersion", cluster.FluxVersion)
 		p.providers(field+".providers", cluster.Providers)
 		for j, name := range cluster.Paths {
 			p.exists(item(field+".paths", j), name)
 		}
+
 		for j, root := range cluster.RootCharts {
 			p.rootChart(item(field+".rootCharts", j), root)
 		}
 	}
+
 	for i, pattern := range p.Exclude {
 		if strings.HasPrefix(pattern, "!") || strings.Contains(pattern, `\`) {
-			p.problem(item("exclude", i), "a pattern has / between folders and may use *, ** and ?, but not ! or a backslash")
+			p.problem(
+				item("exclude", i),
+				"a pattern has / between folders and may use *, ** and ?, but not ! or a backslash",
+			)
 		}
 	}
+
 	for i, ignore := range p.Ignores {
 		if ignore == (Ignore{Reason: ignore.Reason}) {
 			p.problem(item("ignores", i), "would ignore everything; set code, file, resource, cluster or key")

@@ -34,7 +34,8 @@ func byCause(all []compare.Hazard) []compare.Hazard {
 	})
 	out := make([]compare.Hazard, len(groups))
 	for i, group := range groups {
-		if out[i] = group[0]; len(group) > 1 {
+		out[i] = group[0]
+		if len(group) > 1 {
 			positions := make([]string, len(group))
 			for j, h := range group {
 				positions[j] = position(h)
@@ -42,6 +43,7 @@ func byCause(all []compare.Hazard) []compare.Hazard {
 			out[i].Explanation = out[i].Explanation.WithDetail("Count", report.AlsoAt(positions))
 		}
 	}
+
 	return out
 }
 

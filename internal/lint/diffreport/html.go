@@ -14,8 +14,16 @@ var pageTemplate string
 
 func writeHTML(w io.Writer, d *compare.Diff) error {
 	parsed, err := template.New("page").Funcs(template.FuncMap{
-		"summary": summary, "overview": overview, "title": title, "position": position, "layout": layout,
-		"hazards": hazards, "notChecked": notChecked, "style": style, "plain": plain, "standIn": standInSentence,
+		"summary":    summary,
+		"overview":   overview,
+		"title":      title,
+		"position":   position,
+		"layout":     layout,
+		"hazards":    hazards,
+		"notChecked": notChecked,
+		"style":      style,
+		"plain":      plain,
+		"standIn":    standInSentence,
 	}).Parse(pageTemplate)
 	if err == nil {
 		err = parsed.Execute(w, d)
@@ -23,5 +31,6 @@ func writeHTML(w io.Writer, d *compare.Diff) error {
 	if err != nil {
 		return fmt.Errorf("render the page: %w", err)
 	}
+
 	return nil
 }

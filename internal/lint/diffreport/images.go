@@ -29,7 +29,8 @@ func retagOf(i compare.Image) (repository string, change retag, ok bool) {
 	return repository, retag{from, to}, before == repository && from != "" && to != "" && from != to
 }
 
-// imageLines has a line for each container. Those whose tags change alike follow each other, and only the first has the tags.
+// imageLines has a line for each container. Those whose tags change alike follow each other, and
+// only the first has the tags.
 func imageLines(d *compare.Diff) []string {
 	var groups [][]string
 	groupOf := map[retag]int{}
@@ -47,6 +48,7 @@ func imageLines(d *compare.Diff) []string {
 			groups = append(groups, []string{container + cmp.Or(i.From, "(none)") + " -> " + cmp.Or(i.To, "(none)")})
 		}
 	}
+
 	return slices.Concat(groups...)
 }
 
@@ -63,11 +65,13 @@ func retags(d *compare.Diff) []retag {
 	return out
 }
 
-// distinctTag is the length of an abbreviated commit. A shorter tag may equal another value by chance, such as a number of replicas.
+// distinctTag is the length of an abbreviated commit. A shorter tag may equal another value by
+// chance, such as a number of replicas.
 const distinctTag = 7
 
-// onlyRetags reports whether a field of one line changes by nothing but a tag. Unless the field is the image itself, that must be a
-// distinct tag and the only one, so that its reader can tell which.
+// onlyRetags reports whether a field of one line changes by nothing but a tag. Unless the field is
+// the image itself, that must be a distinct tag and the only one, so that its reader can tell
+// which.
 func onlyRetags(f compare.Field, changes []retag) bool {
 	if len(f.Lines) != 2 || style(f.Lines[0]) != diff.Removed || style(f.Lines[1]) != diff.Added {
 		return false
@@ -76,7 +80,8 @@ func onlyRetags(f compare.Field, changes []retag) bool {
 	if !isDistinct && !strings.HasSuffix(f.Path, "].image") {
 		return false
 	}
-	before, after := f.Lines[0][1:], f.Lines[1][1:]
+	before := f.Lines[0][1:]
+	after := f.Lines[1][1:]
 	return slices.ContainsFunc(changes, func(change retag) bool {
 		return before != after && strings.ReplaceAll(before, change.from, change.to) == after
 	})

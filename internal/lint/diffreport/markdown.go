@@ -24,8 +24,8 @@ type page struct {
 	shortened bool
 }
 
-// add writes as many blocks as fit in their shortest form, then uses the remaining room for longer forms, the cheapest first.
-// It returns how many blocks were left out.
+// add writes as many blocks as fit in their shortest form, then uses the remaining room for longer
+// forms, the cheapest first. It returns how many blocks were left out.
 func (p *page) add(heading string, blocks []block) int {
 	heading = "\n#### " + heading + "\n\n"
 	room := p.budget - p.Len() - len(heading)
@@ -38,19 +38,25 @@ func (p *page) add(heading string, blocks []block) int {
 		}
 		room, chosen, order = room-len(b[0]), append(chosen, b[0]), append(order, i)
 	}
+
 	if len(chosen) == 0 {
 		return len(blocks)
 	}
+
 	for form := 1; form < len(blocks[0]); form++ {
-		slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(len(blocks[a][form]), len(blocks[b][form])) })
+		slices.SortStableFunc(order, func(a, b int) int {
+			return cmp.Compare(len(blocks[a][form]), len(blocks[b][form]))
+		})
 		for _, i := range order {
 			if extra := len(blocks[i][form]) - len(chosen[i]); extra <= room {
-				room, chosen[i] = room-extra, blocks[i][form]
+				room = room - extra
+				chosen[i] = blocks[i][form]
 			} else {
 				p.shortened = true
 			}
 		}
 	}
+
 	p.WriteString(heading + strings.Join(chosen, ""))
 	return len(blocks) - len(chosen)
 }
@@ -61,10 +67,12 @@ func markdown(d *compare.Diff, maxBytes int) string {
 	if sentence := standInSentence(d); sentence != "" {
 		p.WriteString("\n" + sentence + "\n")
 	}
+
 	p.addPaths(d)
 	if len(d.Releases)+len(d.Hazards) == 0 && d.Paths.OnlySourceCode() {
 		p.WriteString("\n" + markOnlySourceCode + "\n")
 	}
+
 	omitted := p.add("Hazards", blocksOf(hazards(d), hazardBlock))
 	if !p.shortened {
 		p.add("Not checked", blocksOf(notChecked(d), gapBlock))
@@ -83,6 +91,7 @@ func markdown(d *compare.Diff, maxBytes int) string {
 	if p.shortened {
 		p.WriteString("\nShortened to fit. `portcullis diff -o html` shows everything.\n")
 	}
+
 	return p.String()
 }
 
@@ -127,6 +136,7 @@ func releaseBlock(r compare.Release, listed []retag) block {
 	if len(r.Objects) == 0 {
 		return block{head, head, head, head}
 	}
+
 	const excerptLines = 12
 	var names, excerpt, all []string
 	for _, o := range r.Objects {
@@ -139,14 +149,22 @@ func releaseBlock(r compare.Release, listed []retag) block {
 				lines = append(append(lines, heading), f.Lines...)
 			}
 		}
+
 		names, all = append(names, lines[0]), append(all, lines...)
 		excerpt = append(excerpt, lines[:min(excerptLines, len(lines))]...)
 		if more := len(lines) - excerptLines; more > 0 {
 			excerpt = append(excerpt, "# "+count(more, "more line"))
 		}
 	}
+
 	details := func(lines []string) string {
-		return head + "<details><summary>" + count(len(r.Objects), "object") + "</summary>\n\n" + fenced("diff", lines) + "\n</details>\n\n"
+		return head + "<details><summary>" + count(
+			len(r.Objects),
+			"object",
+		) + "</summary>\n\n" + fenced(
+			"diff",
+			lines,
+		) + "\n</details>\n\n"
 	}
 	return block{head, details(names), details(excerpt), details(all)}
 }

@@ -23,8 +23,16 @@ func (t *terminal) line(depth int, style, text string) {
 func text(d *compare.Diff, options Options) string {
 	var t terminal
 	if options.Colour {
-		t.colours = map[string]string{"title": "1", "error": "31", "removed": "31", "added": "32", "warning": "33", "field": "36"}
+		t.colours = map[string]string{
+			"title":   "1",
+			"error":   "31",
+			"removed": "31",
+			"added":   "32",
+			"warning": "33",
+			"field":   "36",
+		}
 	}
+
 	for _, h := range append(hazards(d), notChecked(d)...) {
 		if options.Terminal {
 			t.findingLayout(h)
@@ -33,6 +41,7 @@ func text(d *compare.Diff, options Options) string {
 		}
 		t.WriteString("\n")
 	}
+
 	for _, l := range overview(d) {
 		t.line(0, "title", l.Title)
 		for _, item := range l.Items {
@@ -40,6 +49,7 @@ func text(d *compare.Diff, options Options) string {
 		}
 		t.WriteString("\n")
 	}
+
 	for _, r := range d.Releases {
 		t.line(0, "title", title(r))
 		for _, o := range r.Objects {
@@ -47,12 +57,15 @@ func text(d *compare.Diff, options Options) string {
 		}
 		t.WriteString("\n")
 	}
+
 	for _, line := range d.Paths.Lines() {
 		t.line(0, "", line.String())
 	}
+
 	if sentence := standInSentence(d); sentence != "" {
 		t.line(0, "", sentence)
 	}
+
 	t.line(0, "", summary(d))
 	return t.String()
 }
@@ -77,7 +90,10 @@ func (t *terminal) object(o compare.Object) {
 		t.line(2, "field", strings.TrimSpace(f.Path+"  "+causes(f)))
 		for _, line := range f.Lines {
 			if style(line) == "context" {
-				line = "|" + strings.TrimPrefix(line, " ") // CI runners skip leading spaces when they look for commands.
+				line = "|" + strings.TrimPrefix(
+					line,
+					" ",
+				) // CI runners skip leading spaces when they look for commands.
 			}
 			t.line(3, style(line), line)
 		}

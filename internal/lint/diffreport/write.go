@@ -1,4 +1,5 @@
-// Package diffreport prints a compare.Diff as text, JSON, Markdown or HTML. Text from the repository stays text in each.
+// Package diffreport prints a compare.Diff as text, JSON, Markdown or HTML. Text from the
+// repository stays text in each.
 package diffreport
 
 import (
@@ -47,23 +48,37 @@ func Write(w io.Writer, format string, d *compare.Diff, options Options) error {
 	default:
 		_, err = io.WriteString(w, text(d, options))
 	}
+
 	if err != nil {
 		return fmt.Errorf("write the diff: %w", err)
 	}
+
 	return nil
 }
 
 func summary(d *compare.Diff) string {
-	objects, severities := 0, map[string]int{}
+	objects := 0
+	severities := map[string]int{}
 	for _, r := range d.Releases {
 		objects += len(r.Objects) * max(1, len(r.Clusters))
 	}
+
 	for _, h := range hazards(d) {
 		severities[h.Severity]++
 	}
+
 	out := "No changes"
 	if len(d.Releases)+len(d.Hazards) > 0 || !d.Paths.AllHarmless() || d.InputsMayDiffer {
-		out = count(objects, "object") + " changed, " + count(severities["error"], "error") + ", " + count(severities["warning"], "warning")
+		out = count(
+			objects,
+			"object",
+		) + " changed, " + count(
+			severities["error"],
+			"error",
+		) + ", " + count(
+			severities["warning"],
+			"warning",
+		)
 	}
 	if gaps := len(slices.DeleteFunc(slices.Clone(d.Hazards), isHazard)); gaps > 0 {
 		out += ", " + strconv.Itoa(gaps) + " not checked"
@@ -74,6 +89,7 @@ func summary(d *compare.Diff) string {
 	if d.Folded > 0 {
 		out += "; " + count(d.Folded, "field") + " folded (version labels, checksums, random or ignored)"
 	}
+
 	return out
 }
 
@@ -107,18 +123,21 @@ type list struct {
 }
 
 func overview(d *compare.Diff) []list {
-	images, restarts := list{Title: "Images", Items: imageLines(d)}, list{Title: "Restarts"}
+	images := list{Title: "Images", Items: imageLines(d)}
+	restarts := list{Title: "Restarts"}
 	for _, r := range d.Releases {
 		for _, workload := range r.Restarts {
 			restarts.Items = append(restarts.Items, workload+inClusters(r.Clusters))
 		}
 	}
+
 	var out []list
 	for _, l := range []list{images, restarts} {
 		if len(l.Items) > 0 {
 			out = append(out, l)
 		}
 	}
+
 	return out
 }
 

@@ -1,5 +1,6 @@
-// Package diskcache keeps results between runs. An entry is encrypted with a key that is derived from the inputs it was computed
-// from, so it shows nothing to a reader who does not have those, and damage is detected. Any failure is a cache miss.
+// Package diskcache keeps results between runs. An entry is encrypted with a key that is derived
+// from the inputs it was computed from, so it shows nothing to a reader who does not have those,
+// and damage is detected. Any failure is a cache miss.
 package diskcache
 
 import (
@@ -56,18 +57,22 @@ func (s *Store) Put(key, value []byte) {
 	if int64(len(value)) > s.MaxBytes/8 || os.MkdirAll(s.Dir, 0o700) != nil {
 		return
 	}
+
 	s.trimmed.Do(s.trim)
 	if s.written.Add(occupied(int64(len(value)))) > s.MaxBytes/4 {
 		s.written.Store(occupied(int64(len(value))))
 		s.trim()
 	}
+
 	temporary, err := os.CreateTemp(s.Dir, "new-")
 	if err != nil {
 		return
 	}
+
 	file, aead := s.entry(key)
 	_, err = temporary.Write(aead.Seal(nil, nil, value, nil))
-	if errors.Join(err, temporary.Close(), os.Chtimes(temporary.Name(), s.Now, s.Now)) != nil || os.Rename(temporary.Name(), file) != nil {
+	if errors.Join(err, temporary.Close(), os.Chtimes(temporary.Name(), s.Now, s.Now)) != nil ||
+		os.Rename(temporary.Name(), file) != nil {
 		_ = os.Remove(temporary.Name())
 	}
 }
@@ -84,10 +89,12 @@ func (s *Store) trim() {
 			files = append(files, info)
 		}
 	}
+
 	slices.SortFunc(files, func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) })
 	left := s.MaxBytes - s.MaxBytes/4
 	for _, info := range files {
-		if left -= occupied(info.Size()); left < 0 {
+		left -= occupied(info.Size())
+		if left < 0 {
 			_ = os.Remove(filepath.Join(s.Dir, info.Name()))
 		}
 	}

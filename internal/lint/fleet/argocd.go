@@ -22,19 +22,25 @@ import (
 
 var placeholder = regexp.MustCompile(values.MarkStart + "[^" + values.MarkEnd + "]*" + values.MarkEnd)
 
-// placeholderNotes say which ApplicationSets of the checked clusters have placeholders, and which of their fields those hide.
+// placeholderNotes say which ApplicationSets of the checked clusters have placeholders, and which
+// of their fields those hide.
 func (r *Fleet) placeholderNotes() []string {
-	sets, fields, ofClusters := map[string]bool{}, map[string]bool{}, false
+	sets := map[string]bool{}
+	fields := map[string]bool{}
+	ofClusters := false
 	seen := map[*unstructured.Unstructured]bool{}
 	for _, e := range slices.Concat(r.entries...) {
-		if e.Surveyed || e.Object == nil || seen[e.Object] || deploy.KindOf(e.Object) != argocd.KindApplicationSet || !applicationset.NeedsCluster(e.Object.Object) {
+		if e.Surveyed || e.Object == nil || seen[e.Object] || deploy.KindOf(e.Object) != argocd.KindApplicationSet ||
+			!applicationset.NeedsCluster(e.Object.Object) {
 			continue
 		}
+
 		seen[e.Object] = true
 		expanded := e.Generated()
 		for _, generator := range expanded.Unknown {
 			sets[e.Object.GetName()], ofClusters = true, ofClusters || strings.HasSuffix(generator, ".clusters")
 		}
+
 		for _, application := range expanded.Applications {
 			for at, text := range values.All[string](application["spec"], nil) {
 				if placeholder.MatchString(text) {
@@ -43,17 +49,24 @@ func (r *Fleet) placeholderNotes() []string {
 			}
 		}
 	}
+
 	if len(sets) == 0 {
 		return nil
 	}
+
 	const listed = 5
-	note := fmt.Sprintf("ApplicationSets with placeholders: %d (%s); not checked: which Applications exist", len(sets), finding.List(slices.Sorted(maps.Keys(sets)), listed))
+	note := fmt.Sprintf(
+		"ApplicationSets with placeholders: %d (%s); not checked: which Applications exist",
+		len(sets),
+		finding.List(slices.Sorted(maps.Keys(sets)), listed),
+	)
 	if len(fields) > 0 {
 		note += ", and what depends on their " + finding.List(slices.Sorted(maps.Keys(fields)), 2*listed)
 	}
 	if ofClusters {
 		note += "; " + gitops.RemedyListClusters
 	}
+
 	return []string{note}
 }
 
@@ -63,8 +76,13 @@ func (r *Fleet) HelmNotes() []string {
 	byArgoCD := func(e *lint.Entry) bool { return e.Release != nil && e.Release.Applier == chartcheck.ArgoCD }
 	for name, c := range r.clusters {
 		if slices.ContainsFunc(c.Entries, byArgoCD) && c.resources.ArgoCDIsAmbiguous() {
-			notes = append(notes, fmt.Sprintf("Helm 4 is assumed for %s: the files install Argo CD both before and from 3.5; set argocd.version in .portcullis.yaml",
-				cmp.Or(name, "the Applications")))
+			notes = append(
+				notes,
+				fmt.Sprintf(
+					"Helm 4 is assumed for %s: the files install Argo CD both before and from 3.5; set argocd.version in .portcullis.yaml",
+					cmp.Or(name, "the Applications"),
+				),
+			)
 		}
 	}
 	return notes

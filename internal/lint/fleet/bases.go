@@ -19,15 +19,20 @@ func overlaidFiles(documents []*repo.Document) map[string]map[string]bool {
 	if !slices.ContainsFunc(documents, (*repo.Document).IsOfBareBase) {
 		return nil
 	}
-	out, ofOthers, seen := map[string]map[string]bool{}, map[string]bool{}, map[[2]string]bool{}
+
+	out := map[string]map[string]bool{}
+	ofOthers := map[string]bool{}
+	seen := map[[2]string]bool{}
 	for _, d := range documents {
 		if d.Built == nil || len(d.Built.Inputs) == 0 {
 			continue
 		}
+
 		build := [2]string{d.Cluster, d.Built.BuiltBy + " " + d.Built.Inputs[0]}
 		if seen[build] {
 			continue
 		}
+
 		seen[build] = true
 		files := ofOthers
 		switch {
@@ -39,23 +44,28 @@ func overlaidFiles(documents []*repo.Document) map[string]map[string]bool {
 		case d.AppliedBy() == nil && lint.IsSample(d.Built.Inputs[0]):
 			continue
 		}
+
 		for _, name := range d.Built.Inputs {
 			files[name] = true
 		}
 	}
+
 	for _, files := range out {
 		maps.DeleteFunc(files, func(name string, _ bool) bool { return !ofOthers[name] })
 	}
+
 	return out
 }
 
-// allowForOverlays revises the findings about a base that nothing applies, since an overlay may complete it. Those of a file that a known
-// overlay uses are reported with that overlay. An Application is left alone: one in a base is often the root that is applied by hand.
+// allowForOverlays revises the findings about a base that nothing applies, since an overlay may
+// complete it. Those of a file that a known overlay uses are reported with that overlay. An
+// Application is left alone: one in a base is often the root that is applied by hand.
 func (c *member) allowForOverlays(e *lint.Entry) {
 	d := e.Document
 	if len(e.Findings) == 0 || e.Failure != nil || !d.IsOfBareBase() || lint.IsArgoOwner(d) {
 		return
 	}
+
 	overlaid := c.Layout.Overlaid[c.Name]
 	if file, _ := c.Snapshot.Inside(d.Position("").File); overlaid[file] {
 		e.Hide(lint.CheckedWithOverlay, func(_ int, f lint.Finding) bool {
@@ -66,6 +76,7 @@ func (c *member) allowForOverlays(e *lint.Entry) {
 			e.State = lint.Skipped
 		}
 	}
+
 	for i := range e.Findings {
 		f := &e.Findings[i]
 		// Where nothing is known to apply anything, the base may be all there is.
@@ -75,6 +86,7 @@ func (c *member) allowForOverlays(e *lint.Entry) {
 			f.Fault = f.AsGap(overlayUnknown, declareBase)
 		}
 	}
+
 	if len(e.Findings) > 0 {
 		e.State = lint.Checked
 	}

@@ -21,9 +21,12 @@ func asResource(chartFile *repo.Document) *repo.Document {
 	return &d
 }
 
-// chartFolders checks the documents from first on, which are charts. One that a release installs is checked with that release only.
+// chartFolders checks the documents from first on, which are charts. One that a release installs is
+// checked with that release only.
 func (r *Fleet) chartFolders(ctx context.Context, first int) error {
-	covered, charts, entries := installed{}, r.documents[first:], r.entries[first:]
+	covered := installed{}
+	charts := r.documents[first:]
+	entries := r.entries[first:]
 	clear(entries) // They may be those of a survey.
 	r.unread = nil
 	covered.add(slices.Concat(r.entries[:first]...))
@@ -36,12 +39,15 @@ func (r *Fleet) chartFolders(ctx context.Context, first int) error {
 	if err != nil {
 		return err
 	}
+
 	for i, d := range charts {
 		if !covered[d.ChartFolder] {
 			covered.add(entries[i])
 		}
 	}
-	read, given := valuesFiles(slices.Concat(r.entries...)), valuesFiles(slices.Concat(r.entries[:first]...))
+
+	read := valuesFiles(slices.Concat(r.entries...))
+	given := valuesFiles(slices.Concat(r.entries[:first]...))
 	for i, d := range charts {
 		for _, e := range entries[i] { // A values file that a release gives to another chart has the keys of that chart.
 			e.Hide(lint.UsedElsewhere, func(_ int, f lint.Finding) bool {
@@ -55,6 +61,7 @@ func (r *Fleet) chartFolders(ctx context.Context, first int) error {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -66,7 +73,8 @@ func (i installed) add(entries []*lint.Entry) {
 		if e.Release == nil || e.Release.GitOps == nil {
 			continue
 		}
-		if from := e.Release.GitOps.Chart; from.Files != nil && from.Label == nil && (from.Path != e.Document.ChartFolder || !e.Guessed()) {
+		from := e.Release.GitOps.Chart
+		if from.Files != nil && from.Label == nil && (from.Path != e.Document.ChartFolder || !e.Guessed()) {
 			i[from.Path] = true
 		}
 	}
@@ -79,7 +87,10 @@ func (r *Fleet) checkedByItself(e *lint.Entry) bool {
 		return false
 	}
 	folder := e.Release.GitOps.Chart.Path
-	return e.Release.GitOps.AsItIs && r.charts[folder] || slices.ContainsFunc(r.options.Roots, func(root lint.RootChart) bool { return root.Folder == folder })
+	return (e.Release.GitOps.AsItIs && r.charts[folder]) ||
+		slices.ContainsFunc(r.options.Roots, func(root lint.RootChart) bool {
+			return root.Folder == folder
+		})
 }
 
 func valuesFiles(entries []*lint.Entry) map[string]bool {

@@ -19,7 +19,8 @@ import (
 )
 
 const (
-	// checkLimit is how long the check of one release may take. A schema can be written to need more time than any machine has.
+	// checkLimit is how long the check of one release may take. A schema can be written to need
+	// more time than any machine has.
 	checkLimit = 3 * time.Minute
 	// maxDepth is how deep charts may install charts that install charts.
 	maxDepth = 4
@@ -52,11 +53,12 @@ func (r *Fleet) document(ctx context.Context, d *repo.Document) ([]*lint.Entry, 
 		e.Object = r.options.Checkers.InNamespace(d.DeepCopy())
 		return r.resource(ctx, e, [][]*lint.Entry{{e}})
 	}
+
 	return []*lint.Entry{e}, nil
 }
 
-// resource returns a copy of an entry for each release of its resource, each followed by the entries of what it renders.
-// Levels are the resources at this depth and above.
+// resource returns a copy of an entry for each release of its resource, each followed by the
+// entries of what it renders. Levels are the resources at this depth and above.
 func (r *Fleet) resource(ctx context.Context, base *lint.Entry, levels [][]*lint.Entry) ([]*lint.Entry, error) {
 	outcomes, err := r.check(ctx, base)
 	if ctx.Err() != nil {
@@ -67,13 +69,16 @@ func (r *Fleet) resource(ctx context.Context, base *lint.Entry, levels [][]*lint
 	}
 	if errors.Is(err, errTimedOut) {
 		outcomes = []lint.Outcome{{Faults: []finding.Fault{{
-			Severity: finding.Warning, Code: finding.CheckFailed, Unchecked: finding.TimedOut,
-			Message: err.Error(),
-			Remedy:  "try again on a less busy machine",
+			Severity:  finding.Warning,
+			Code:      finding.CheckFailed,
+			Unchecked: finding.TimedOut,
+			Message:   err.Error(),
+			Remedy:    "try again on a less busy machine",
 		}}}}
 	} else if err != nil {
 		base.Failure, outcomes = err, []lint.Outcome{{Faults: []finding.Fault{lint.FailedCheck(err)}}}
 	}
+
 	var out []*lint.Entry
 	for _, o := range outcomes {
 		e := withRelease(base, o.Release)
@@ -94,18 +99,21 @@ func (r *Fleet) resource(ctx context.Context, base *lint.Entry, levels [][]*lint
 		default:
 			o.Release.Status = lint.Unrendered
 		}
+
 		addFaults(r.snapshot, e, r.belowUnknownValues(e, o.Faults))
 		below, err := r.rendered(ctx, e, levels)
 		if err != nil {
 			return nil, err
 		}
+
 		out = append(append(out, e), below...)
 	}
+
 	return out, nil
 }
 
-// belowUnknownValues turns into warnings what the unknown values of an applier or a parent release may resolve. softenGuesses does so
-// below a chart that nothing installs.
+// belowUnknownValues turns into warnings what the unknown values of an applier or a parent release
+// may resolve. softenGuesses does so below a chart that nothing installs.
 func (r *Fleet) belowUnknownValues(e *lint.Entry, faults []finding.Fault) []finding.Fault {
 	if finding.Refused(faults) && r.snapshot.MayGetValues(e.Document) {
 		faults = gitops.Provisional(faults, []string{"the Flux Kustomization that applies and patches it"})
@@ -127,7 +135,14 @@ func (r *Fleet) check(ctx context.Context, e *lint.Entry) ([]lint.Outcome, error
 	r.slots <- struct{}{}
 	defer func() { <-r.slots }()
 	c := r.clusters[e.Cluster]
-	req := lint.Request{Target: c.Target, Object: e.Object, Resources: c.resources, NoRender: r.options.NoRender, Survey: e.Surveyed, Entry: e}
+	req := lint.Request{
+		Target:    c.Target,
+		Object:    e.Object,
+		Resources: c.resources,
+		NoRender:  r.options.NoRender,
+		Survey:    e.Surveyed,
+		Entry:     e,
+	}
 	if r.options.ChartFiles != nil {
 		req.ChartFiles = r.options.ChartFiles(e)
 	}
@@ -137,6 +152,7 @@ func (r *Fleet) check(ctx context.Context, e *lint.Entry) ([]lint.Outcome, error
 	if c.Policies != nil && !req.Survey {
 		req.Policies = c.Policies(e.Object.GetNamespace())
 	}
+
 	timer := time.NewTimer(checkLimit)
 	defer timer.Stop()
 	return until(ctx, timer.C, func(ctx context.Context) ([]lint.Outcome, error) {
@@ -162,7 +178,8 @@ func (r *Fleet) needsRender(e *lint.Entry) bool {
 	return r.clusters[e.Cluster].stage == checked || mayDeclareReleases(e.Release, r.options.Cache)
 }
 
-// rendered checks the rendered resources of a release that install charts themselves. An app of apps often renders itself too.
+// rendered checks the rendered resources of a release that install charts themselves. An app of
+// apps often renders itself too.
 func (r *Fleet) rendered(ctx context.Context, parent *lint.Entry, levels [][]*lint.Entry) ([]*lint.Entry, error) {
 	if parent.Release == nil || parent.Release.GitOps == nil || parent.Release.Rendered == nil {
 		return nil, nil
@@ -170,16 +187,25 @@ func (r *Fleet) rendered(ctx context.Context, parent *lint.Entry, levels [][]*li
 	if parent.Release.Applier == chartcheck.HelmCommand { // Helm only creates them.
 		return nil, nil
 	}
+
 	children := slices.DeleteFunc(parent.Children(r.options.Checkers), func(child *lint.Entry) bool {
-		return slices.ContainsFunc(slices.Concat(levels...), func(above *lint.Entry) bool { return *above.Resource == *child.Resource })
+		return slices.ContainsFunc(slices.Concat(levels...), func(above *lint.Entry) bool {
+			return *above.Resource == *child.Resource
+		})
 	})
 	if len(children) > 0 && len(levels) > maxDepth {
 		parent.Add(finding.Fault{
-			Severity: finding.Warning, Code: finding.RenderSkipped, Unchecked: "releases nested too deeply",
-			Message: fmt.Sprintf("the releases that it renders are not checked: they are nested more than %d levels deep", maxDepth),
+			Severity:  finding.Warning,
+			Code:      finding.RenderSkipped,
+			Unchecked: "releases nested too deeply",
+			Message: fmt.Sprintf(
+				"the releases that it renders are not checked: they are nested more than %d levels deep",
+				maxDepth,
+			),
 		})
 		return nil, nil
 	}
+
 	out := make([][]*lint.Entry, len(children))
 	err := parallel.Each(ctx, len(children), func(ctx context.Context, i int) (err error) {
 		out[i], err = r.resource(ctx, children[i], append(slices.Clip(levels), children))
@@ -189,7 +215,11 @@ func (r *Fleet) rendered(ctx context.Context, parent *lint.Entry, levels [][]*li
 }
 
 // until abandons a check at the deadline; it may run on until the program ends. A panic fails only its own resource.
-func until(ctx context.Context, deadline <-chan time.Time, check func(context.Context) ([]lint.Outcome, error)) ([]lint.Outcome, error) {
+func until(
+	ctx context.Context,
+	deadline <-chan time.Time,
+	check func(context.Context) ([]lint.Outcome, error),
+) ([]lint.Outcome, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var outcomes []lint.Outcome
@@ -214,8 +244,9 @@ func until(ctx context.Context, deadline <-chan time.Time, check func(context.Co
 	}
 }
 
-// belongsToOperator reports whether a document is a resource that is checked. A GitLab kind without an apiVersion is taken for one;
-// the names of the Harbor kinds, such as User, are those of many other things. A kustomization file is one only with its charts and its folder.
+// belongsToOperator reports whether a document is a resource that is checked. A GitLab kind without
+// an apiVersion is taken for one; the names of the Harbor kinds, such as User, are those of many
+// other things. A kustomization file is one only with its charts and its folder.
 func belongsToOperator(d *repo.Document, supported []schema.GroupVersionKind) bool {
 	version := d.GetAPIVersion()
 	if repo.GroupOf(version) == lint.GroupKustomize && d.Built == nil {
@@ -223,7 +254,7 @@ func belongsToOperator(d *repo.Document, supported []schema.GroupVersionKind) bo
 	}
 	sameKind := func(k schema.GroupVersionKind) bool { return k.Group == repo.GroupApps && k.Kind == d.GetKind() }
 	return repo.IsOperatorResource(&d.Unstructured) || slices.Contains(supported, d.GroupVersionKind()) ||
-		version == "" && slices.ContainsFunc(supported, sameKind)
+		(version == "" && slices.ContainsFunc(supported, sameKind))
 }
 
 // unsupportedFault is the fault of a resource whose kind this build does not support.
@@ -244,5 +275,6 @@ func unsupportedFault(gvk schema.GroupVersionKind, supported []schema.GroupVersi
 			kinds = append(kinds, known.Kind)
 		}
 	}
+
 	return f.Advise(finding.DidYouMean(definition.Suggest(gvk.Kind, kinds)))
 }

@@ -1,4 +1,5 @@
-// Package fleet assembles the clusters of package lint from a snapshot: it resolves and renders their releases, and runs the checks.
+// Package fleet assembles the clusters of package lint from a snapshot: it resolves and renders
+// their releases, and runs the checks.
 package fleet
 
 import (
@@ -17,7 +18,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// Fleet is the clusters of a snapshot. A shortcut chooses which of them to check and filters the result; it cannot change what a check sees.
+// Fleet is the clusters of a snapshot. A shortcut chooses which of them to check and filters the
+// result; it cannot change what a check sees.
 type Fleet struct {
 	options  lint.Options
 	snapshot *repo.Snapshot
@@ -60,17 +62,23 @@ type member struct {
 // New sorts the documents of a snapshot into their clusters.
 func New(snapshot *repo.Snapshot, options lint.Options) *Fleet {
 	r := &Fleet{
-		options: options, snapshot: snapshot, kinds: options.Checkers.Kinds(), slots: make(chan struct{}, runtime.GOMAXPROCS(0)),
-		clusters: map[string]*member{}, charts: map[string]bool{},
+		options:  options,
+		snapshot: snapshot,
+		kinds:    options.Checkers.Kinds(),
+		slots:    make(chan struct{}, runtime.GOMAXPROCS(0)),
+		clusters: map[string]*member{},
+		charts:   map[string]bool{},
 	}
 	for _, root := range options.Roots {
 		if d := r.rootDocument(root); d != nil {
 			r.documents = append(r.documents, d)
 		}
 	}
+
 	if options.Documents == nil {
 		options.Documents = snapshot.Documents
 	}
+
 	var charts []*repo.Document
 	for _, d := range options.Documents {
 		switch {
@@ -81,6 +89,7 @@ func New(snapshot *repo.Snapshot, options lint.Options) *Fleet {
 			charts, r.charts[d.ChartFolder] = append(charts, asResource(d)), true
 		}
 	}
+
 	r.documents = append(r.documents, charts...)
 	r.entries = make([][]*lint.Entry, len(r.documents))
 	r.layout = layoutOf(snapshot)
@@ -88,24 +97,37 @@ func New(snapshot *repo.Snapshot, options lint.Options) *Fleet {
 	for i, d := range r.documents {
 		if r.clusters[d.Cluster] == nil {
 			gaps := append(buildGaps(snapshot, d.Cluster), unassigned...)
-			r.clusters[d.Cluster] = r.newMember(d.Cluster, lint.Surroundings{Gaps: gaps, Layout: seenFrom(r.layout, d.Cluster)})
+			r.clusters[d.Cluster] = r.newMember(d.Cluster, lint.Surroundings{
+				Gaps:   gaps,
+				Layout: seenFrom(r.layout, d.Cluster),
+			})
 		}
 		r.clusters[d.Cluster].documents = append(r.clusters[d.Cluster].documents, i)
 	}
+
 	return r
 }
 
 func (r *Fleet) newMember(name string, around lint.Surroundings) *member {
-	c := &member{resources: r.snapshot.Cluster(name), Cluster: lint.Cluster{
-		Name: name, Target: r.options.Cluster(name), Surroundings: around, Cache: r.options.Cache, Snapshot: r.snapshot,
-	}}
+	c := &member{
+		resources: r.snapshot.Cluster(name),
+		Cluster: lint.Cluster{
+			Name:         name,
+			Target:       r.options.Cluster(name),
+			Surroundings: around,
+			Cache:        r.options.Cache,
+			Snapshot:     r.snapshot,
+		},
+	}
 	if r.options.Policies != nil {
 		c.Policies = func(namespace string) policy.Set { return r.options.Policies(name, namespace) }
 	}
+
 	return c
 }
 
-// Survey finds the releases of every cluster with their charts and values, and returns the clusters by name. They have no APIServers yet.
+// Survey finds the releases of every cluster with their charts and values, and returns the clusters
+// by name. They have no APIServers yet.
 func (r *Fleet) Survey(ctx context.Context) (map[string]*lint.Cluster, error) {
 	clusters := make(map[string]*lint.Cluster, len(r.clusters))
 	for name, c := range r.clusters {
@@ -132,10 +154,12 @@ func (r *Fleet) advance(ctx context.Context, goal func(cluster string) stage) er
 	due := map[string]bool{}
 	for name, c := range r.clusters {
 		if next := goal(name); next > c.stage {
-			c.stage, due[name] = next, true
+			c.stage = next
+			due[name] = true
 			c.left.Store(int64(len(c.documents)))
 		}
 	}
+
 	firstChart := len(r.documents) - len(r.charts)
 	var todo []int
 	for i, d := range r.documents[:firstChart] {
@@ -143,6 +167,7 @@ func (r *Fleet) advance(ctx context.Context, goal func(cluster string) stage) er
 			todo = append(todo, i)
 		}
 	}
+
 	err := parallel.Each(ctx, len(todo), func(ctx context.Context, i int) (err error) {
 		if r.entries[todo[i]], err = r.document(ctx, r.documents[todo[i]]); err != nil {
 			return err
@@ -152,10 +177,12 @@ func (r *Fleet) advance(ctx context.Context, goal func(cluster string) stage) er
 	if err != nil || !due[""] {
 		return err
 	}
+
 	return r.chartFolders(ctx, firstChart)
 }
 
-// done notes that a document has its entries. After the last one of a cluster, it runs the checks and frees the rendered objects.
+// done notes that a document has its entries. After the last one of a cluster, it runs the checks
+// and frees the rendered objects.
 func (r *Fleet) done(ctx context.Context, document int) error {
 	c := r.clusters[r.documents[document].Cluster]
 	if r.options.Progress != nil && c.stage == checked {
@@ -164,13 +191,16 @@ func (r *Fleet) done(ctx context.Context, document int) error {
 	if c.left.Add(-1) > 0 {
 		return nil
 	}
+
 	c.Entries = nil
 	for _, i := range c.documents {
 		c.Entries = append(c.Entries, r.entries[i]...)
 	}
+
 	if c.stage != checked {
 		return nil
 	}
+
 	c.buildWhole()
 	c.Collect(r.options.CRDs)
 	for _, check := range r.options.Checks {
@@ -178,6 +208,7 @@ func (r *Fleet) done(ctx context.Context, document int) error {
 			return err
 		}
 	}
+
 	c.hidden = c.GapNotes()
 	c.Notes = append(c.Notes, c.hidden...)
 	c.Free(r.options.Keep)
@@ -192,9 +223,11 @@ func (r *Fleet) done(ctx context.Context, document int) error {
 		c.allowForOverlays(e)
 		c.leaveOutWarnings(e, r.options.Overview)
 	}
+
 	if !r.options.Keep {
 		c.dropRenders()
 	}
+
 	return nil
 }
 

@@ -6,14 +6,17 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// WithFlux returns targets that also know the Flux which the documents of a snapshot install. A version that is set already wins.
+// WithFlux returns targets that also know the Flux which the documents of a snapshot install. A
+// version that is set already wins.
 func WithFlux(snapshot *repo.Snapshot, target func(cluster string) lint.Target) func(cluster string) lint.Target {
 	installations := fluxInstallationsOf(snapshot.Documents)
 	return func(cluster string) lint.Target {
 		t := target(cluster)
 		found := installations.version(cluster)
 		if t.Flux.Exact || t.Flux.Minor > found.Minor {
-			found.Minor, found.Exact, found.LikelyBefore = t.Flux.Minor, t.Flux.Exact, 0
+			found.Minor = t.Flux.Minor
+			found.Exact = t.Flux.Exact
+			found.LikelyBefore = 0
 		}
 		t.Flux = found
 		return t
@@ -39,10 +42,12 @@ func fluxInstallationsOf(documents []*repo.Document) *fluxInstallations {
 		if lint.IsSample(d.File) {
 			continue
 		}
-		if f.all.Add(d.Object); d.AppliedBy() == nil {
+		f.all.Add(d.Object)
+		if d.AppliedBy() == nil {
 			f.unapplied.Add(d.Object)
 		}
 	}
+
 	return f
 }
 

@@ -25,14 +25,17 @@ func MayBeUsed(files fs.FS, name string, checkout bool) bool {
 	if err != nil {
 		return false
 	}
-	if !isManifest(text) || lint.FolderAbove(files, name, append(konfig.RecognizedKustomizationFileNames(), "Chart.yaml")...) != "" {
+	if !isManifest(text) ||
+		lint.FolderAbove(files, name, append(konfig.RecognizedKustomizationFileNames(), "Chart.yaml")...) != "" {
 		return true
 	}
 	if !checkout {
 		return false
 	}
-	ofOperator := regexp.MustCompile(`apiVersion"?: *"?(apps\.gitlab\.com|harbor\.harbor-operator\.io|portcullis\.dev)/`).Match(text)
-	return !ofOperator || convention.IsPatch(name) || regexp.MustCompile(`fluxcd|argoproj|\$\{|kind: *(ConfigMap|Secret)\b`).Match(text)
+	ofOperator := regexp.MustCompile(`apiVersion"?: *"?(apps\.gitlab\.com|harbor\.harbor-operator\.io|portcullis\.dev)/`).
+		Match(text)
+	return !ofOperator || convention.IsPatch(name) ||
+		regexp.MustCompile(`fluxcd|argoproj|\$\{|kind: *(ConfigMap|Secret)\b`).Match(text)
 }
 
 // OfChart reports whether a file is a part of a chart that is not a manifest, even if it looks like one.
@@ -59,8 +62,9 @@ type Focus struct {
 	charts memo.Map[string, bool]
 }
 
-// NewFocus returns the Focus on what uses the paths, which are names in the repository. It is nil if they are complete by
-// themselves: other files, such as those of another environment, would then only disturb their check.
+// NewFocus returns the Focus on what uses the paths, which are names in the repository. It is nil
+// if they are complete by themselves: other files, such as those of another environment, would then
+// only disturb their check.
 func NewFocus(snapshot *repo.Snapshot, paths []string) *Focus {
 	f := &Focus{snapshot: snapshot, paths: paths, documents: map[*repo.Document]bool{}, manifestsOnly: true}
 	for _, p := range paths {
@@ -71,23 +75,28 @@ func NewFocus(snapshot *repo.Snapshot, paths []string) *Focus {
 		}
 		f.addWritten(p, text)
 	}
+
 	if f.manifestsOnly && f.standsAlone() {
 		return nil
 	}
+
 	for _, d := range snapshot.Documents {
 		if f.documents[d] {
 			snapshot.Prefer(d)
 		}
 	}
+
 	f.addDependents()
 	return f
 }
 
-// addWritten adds the documents that have a field from a path, or from what its overlays include. If it leaves no trace in a build that
-// reads it, as a patch that only removes, or if the build starts from it, the whole build is added.
+// addWritten adds the documents that have a field from a path, or from what its overlays include.
+// If it leaves no trace in a build that reads it, as a patch that only removes, or if the build
+// starts from it, the whole build is added.
 func (f *Focus) addWritten(p string, text []byte) {
 	type buildName struct{ cluster, by, firstInput string }
-	builds, traced := map[buildName][]*repo.Document{}, map[buildName]bool{}
+	builds := map[buildName][]*repo.Document{}
+	traced := map[buildName]bool{}
 	inPath := func(name string) bool { return lint.Below(name, p) }
 	included := f.snapshot.FilesOfOverlays(p)
 	isUsed := func(name string) bool { return inPath(name) || included[name] }
@@ -95,10 +104,13 @@ func (f *Focus) addWritten(p string, text []byte) {
 	for _, d := range f.snapshot.Documents {
 		if d.Built == nil || len(d.Built.Inputs) == 0 {
 			name := f.name(d.Position("").File)
-			failedBuild := slices.ContainsFunc(d.Suspects, inPath) || d.Problem != nil && isKustomization(name) && lint.Below(p, path.Dir(name))
-			f.documents[d] = f.documents[d] || failedBuild || lint.Below(name, p) || d.FailedBuild != "" && included[name]
+			failedBuild := slices.ContainsFunc(d.Suspects, inPath) ||
+				(d.Problem != nil && isKustomization(name) && lint.Below(p, path.Dir(name)))
+			f.documents[d] = f.documents[d] || failedBuild || lint.Below(name, p) ||
+				(d.FailedBuild != "" && included[name])
 			continue
 		}
+
 		id := buildName{d.Cluster, d.Built.BuiltBy, d.Built.Inputs[0]}
 		if _, known := reads[id]; !known {
 			reads[id] = slices.ContainsFunc(d.Built.Inputs, inPath)
@@ -106,13 +118,18 @@ func (f *Focus) addWritten(p string, text []byte) {
 		if !reads[id] {
 			continue
 		}
+
 		builds[id] = append(builds[id], d)
-		named := bytes.Contains(text, []byte("\n  name: "+d.GetName()+"\n")) && bytes.Contains(text, []byte("\nkind: "+d.GetKind()+"\n"))
-		if named || values.Any(d.Object, nil, func(at values.Path, v any) bool { return values.IsScalar(v) && isUsed(f.name(d.At(at).File)) }) {
+		named := bytes.Contains(text, []byte("\n  name: "+d.GetName()+"\n")) &&
+			bytes.Contains(text, []byte("\nkind: "+d.GetKind()+"\n"))
+		if named || values.Any(d.Object, nil, func(at values.Path, v any) bool {
+			return values.IsScalar(v) && isUsed(f.name(d.At(at).File))
+		}) {
 			startsInPath := d.Built.Folder() != "" && inPath(d.Built.Folder())
 			f.documents[d], traced[id] = true, !isKustomization(p) && !startsInPath
 		}
 	}
+
 	for id, documents := range builds {
 		for _, d := range documents {
 			f.documents[d] = f.documents[d] || !traced[id]
@@ -149,7 +166,9 @@ func (f *Focus) has(e *lint.Entry) bool {
 	if f.documents[e.Document] || f.uses(e) || f.uses(e.Parent) {
 		return true
 	}
-	return slices.ContainsFunc(e.Findings, func(found lint.Finding) bool { return found.File != "" && f.named(f.name(found.File)) })
+	return slices.ContainsFunc(e.Findings, func(found lint.Finding) bool {
+		return found.File != "" && f.named(f.name(found.File))
+	})
 }
 
 // uses reports whether the chart or the values of a release, or of one that renders it, come from the paths.
@@ -161,7 +180,8 @@ func (f *Focus) uses(e *lint.Entry) bool {
 		return true
 	}
 	from := e.Release.GitOps.Chart
-	return from.Files != nil && from.Label == nil && (f.hasChart(from.Path) || slices.ContainsFunc(from.ValuesFiles, f.named)) || f.uses(e.Parent)
+	return (from.Files != nil && from.Label == nil && (f.hasChart(from.Path) || slices.ContainsFunc(from.ValuesFiles, f.named))) ||
+		f.uses(e.Parent)
 }
 
 func (f *Focus) named(name string) bool { return lint.Below(path.Clean(name), f.paths...) }
@@ -170,10 +190,12 @@ func (f *Focus) hasChart(folder string) bool {
 	return f.charts.Get(folder, func() bool { return f.inChart(folder, 0) })
 }
 
-// inChart reports whether a path is a part of a chart folder or of a dependency beside it. The values file of an environment is not.
+// inChart reports whether a path is a part of a chart folder or of a dependency beside it. The
+// values file of an environment is not.
 func (f *Focus) inChart(folder string, depth int) bool {
 	for _, p := range f.paths {
-		if lint.Below(folder, p) || lint.Below(p, folder) && !slices.Contains(slices.Collect(maps.Values(environments(f.snapshot.Files, folder))), p) {
+		if lint.Below(folder, p) ||
+			(lint.Below(p, folder) && !slices.Contains(slices.Collect(maps.Values(environments(f.snapshot.Files, folder))), p)) {
 			return true
 		}
 	}

@@ -29,17 +29,27 @@ func unassignedGaps(documents []*repo.Document) []lint.Gap {
 	for _, d := range documents {
 		if r := d.OtherRelease; r != nil {
 			owner := "the release " + r.Name + " in " + d.File
-			out = append(out, lint.Gap{Gap: references.ReleaseGap(owner, r.Namespace, []string{r.Name}, nil), Anywhere: true})
+			out = append(out, lint.Gap{
+				Gap:      references.ReleaseGap(owner, r.Namespace, []string{r.Name}, nil),
+				Anywhere: true,
+			})
 		}
-		if repo.GroupOf(d.GetAPIVersion()) != lint.GroupKustomize || d.Built != nil && d.Built.Folder() != "" { // A build has its charts.
+		if repo.GroupOf(d.GetAPIVersion()) != lint.GroupKustomize ||
+			(d.Built != nil && d.Built.Folder() != "") { // A build has its charts.
 			continue
 		}
+
 		for _, entry := range slices.Concat(values.MapsAt(d.Object, "helmCharts"), values.MapsAt(d.Object, "generators")) {
-			chart, namespace := values.StringAt(entry, "name"), cmp.Or(values.StringAt(d.Object, "namespace"), values.StringAt(entry, "namespace"))
+			chart := values.StringAt(entry, "name")
+			namespace := cmp.Or(values.StringAt(d.Object, "namespace"), values.StringAt(entry, "namespace"))
 			names := []string{values.StringAt(entry, "releaseName"), chart}
-			out = append(out, lint.Gap{Gap: references.ReleaseGap("Kustomize's chart "+chart, namespace, names, nil), Anywhere: true})
+			out = append(out, lint.Gap{
+				Gap:      references.ReleaseGap("Kustomize's chart "+chart, namespace, names, nil),
+				Anywhere: true,
+			})
 		}
 	}
+
 	return out
 }
 

@@ -48,29 +48,49 @@ func (k GitOps) Check(ctx context.Context, req lint.Request) ([]lint.Outcome, er
 }
 
 // resolve gives each release its chart and values. Own are the findings of their resource.
-func (k GitOps) resolve(ctx context.Context, req lint.Request, charts gitops.Charts, releases []gitops.Release, own []finding.Fault) []lint.Outcome {
+func (k GitOps) resolve(
+	ctx context.Context,
+	req lint.Request,
+	charts gitops.Charts,
+	releases []gitops.Release,
+	own []finding.Fault,
+) []lint.Outcome {
 	request := gitops.Request{
-		Tools: k.Tools, Capabilities: req.Capabilities, Assumed: req.Assumed, KubeVersionAssumed: req.KubeVersionAssumed, NoRender: req.NoRender,
-		Flux: req.Flux, ForOwner: true,
+		Tools:              k.Tools,
+		Capabilities:       req.Capabilities,
+		Assumed:            req.Assumed,
+		KubeVersionAssumed: req.KubeVersionAssumed,
+		NoRender:           req.NoRender,
+		Flux:               req.Flux,
+		ForOwner:           true,
 	}
-	found, out := make([]gitops.Outcome, len(releases)), make([]lint.Outcome, len(releases))
+	found := make([]gitops.Outcome, len(releases))
+	out := make([]lint.Outcome, len(releases))
 	for i, release := range releases {
 		found[i] = release.Resolve(ctx, k.Cache, charts, request)
 		render := func(ctx context.Context) (lint.Outcome, error) {
 			checked, err := found[i].Before(found[i+1:]).Check(ctx)
 			// Only a failure is put down to the patch. Values that are not known would also turn every loss into a warning.
 			if patch := valuesPatch(req.Entry); err == nil && patch != "" && valuesMayRepair(checked) {
-				checked, err = release.Lacking("the encrypted patch "+patch).Resolve(ctx, k.Cache, charts, request).Before(found[i+1:]).Check(ctx)
+				checked, err = release.Lacking("the encrypted patch "+patch).
+					Resolve(ctx, k.Cache, charts, request).
+					Before(found[i+1:]).
+					Check(ctx)
 			}
 			if err != nil {
 				return lint.Outcome{}, err
 			}
+
 			found[i].Rendered = checked.Rendered
 			violations, err := checkPolicies(ctx, checked, req)
-			return lint.Outcome{Release: releaseOf(checked, &charts), Faults: slices.Concat(checked.Faults, own, violations)}, err
+			return lint.Outcome{
+				Release: releaseOf(checked, &charts),
+				Faults:  slices.Concat(checked.Faults, own, violations),
+			}, err
 		}
 		out[i] = lint.Outcome{Release: releaseOf(found[i], &charts), Faults: slices.Clone(own), Render: render}
 	}
+
 	return out
 }
 
@@ -101,10 +121,22 @@ func releaseOf(o gitops.Outcome, charts *gitops.Charts) *lint.Release {
 	if o.Rendered != nil {
 		renamed = o.Rendered.Renamed
 	}
+
 	return &lint.Release{
-		Key: o.Release.Key, Applier: o.Release.Applier, GitOps: new(o.Release), Chart: o.Chart,
-		Effective: o.Effective.ForOwner(), Missing: o.Missing, Rendered: o.Rendered, Check: o.Input, Tools: o.Tools, Inputs: o.Inputs,
-		Renamed: renamed, Charts: charts, UnknownSources: o.Unknown, DecisiveSources: o.DecisiveSources(),
+		Key:             o.Release.Key,
+		Applier:         o.Release.Applier,
+		GitOps:          new(o.Release),
+		Chart:           o.Chart,
+		Effective:       o.Effective.ForOwner(),
+		Missing:         o.Missing,
+		Rendered:        o.Rendered,
+		Check:           o.Input,
+		Tools:           o.Tools,
+		Inputs:          o.Inputs,
+		Renamed:         renamed,
+		Charts:          charts,
+		UnknownSources:  o.Unknown,
+		DecisiveSources: o.DecisiveSources(),
 	}
 }
 
@@ -114,25 +146,33 @@ func (k GitOps) Schema(ctx context.Context, req lint.Request) (map[string]any, e
 	if u.Object["spec"] == nil && u.Object["helmCharts"] == nil {
 		return nil, fmt.Errorf("the values of a %s depend on its chart; name a file with one: -f FILE", u.GetKind())
 	}
+
 	charts, err := k.Charts()
 	if err != nil {
 		return nil, err
 	}
+
 	releases, _ := gitops.Releases(u, req.Resources)
 	if len(releases) == 0 {
 		return nil, fmt.Errorf("%s %s installs no chart", u.GetKind(), u.GetName())
 	}
+
 	opened, err := charts.Open(ctx, releases[0].Chart)
 	if err != nil {
 		return nil, fmt.Errorf("open the chart of %s %s: %w", u.GetKind(), u.GetName(), err)
 	}
+
 	of, definitions, err := k.Tools.Schemas.Document(opened)
 	if err != nil {
 		return nil, fmt.Errorf("read the schema of chart %s: %w", opened.Ref, err)
 	}
+
 	return map[string]any{
-		"$schema": "http://json-schema.org/draft-07/schema#", "title": u.GetKind() + " with chart " + opened.Ref.String(),
-		"definitions": definitions, "type": "object", "properties": nested(strings.Split(releases[0].ValuesField, "."), of),
+		"$schema":     "http://json-schema.org/draft-07/schema#",
+		"title":       u.GetKind() + " with chart " + opened.Ref.String(),
+		"definitions": definitions,
+		"type":        "object",
+		"properties":  nested(strings.Split(releases[0].ValuesField, "."), of),
 	}, nil
 }
 

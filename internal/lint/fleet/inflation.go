@@ -13,10 +13,15 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 )
 
-// InflateCharts returns a snapshot in which the builds whose objects depend on those of their helmCharts have seen them. A name prefix,
-// for one, changes the references of a manifest to the Service of a chart.
+// InflateCharts returns a snapshot in which the builds whose objects depend on those of their
+// helmCharts have seen them. A name prefix, for one, changes the references of a manifest to the
+// Service of a chart.
 func InflateCharts(ctx context.Context, snapshot *repo.Snapshot, options lint.Options) (*repo.Snapshot, error) {
-	options.Policies, options.Progress, options.Roots, options.Checks, options.Keep = nil, nil, nil, nil, true
+	options.Policies = nil
+	options.Progress = nil
+	options.Roots = nil
+	options.Checks = nil
+	options.Keep = true
 	options.Documents = nil
 	for _, d := range snapshot.Documents {
 		if d.Built == nil || d.Built.Inflation == nil || !d.Built.Inflation.Entangled {
@@ -27,22 +32,27 @@ func InflateCharts(ctx context.Context, snapshot *repo.Snapshot, options lint.Op
 		bare.Built.Inflation = d.Built.Inflation.Deferred()
 		options.Documents = append(options.Documents, &bare)
 	}
+
 	if len(options.Documents) == 0 || options.NoRender {
 		return snapshot, nil
 	}
+
 	result, err := Run(ctx, snapshot, options)
 	if err != nil {
 		return nil, err
 	}
+
 	var charts []*build.Chart
 	for _, e := range result.Entries {
 		if inflationOf(e) != nil && e.Release.Rendered != nil {
 			charts = append(charts, chartOfBuild(e, options.Cluster(e.Cluster)))
 		}
 	}
+
 	if len(charts) == 0 {
 		return snapshot, nil
 	}
+
 	return snapshot.WithCharts(ctx, charts)
 }
 
@@ -73,7 +83,8 @@ func (c *member) buildWhole() {
 		build memo.Digest
 		owner *build.Resource
 	}
-	entries, refused := map[use][]*lint.Entry{}, map[use]bool{}
+	entries := map[use][]*lint.Entry{}
+	refused := map[use]bool{}
 	for _, e := range c.Entries {
 		in := inflationOf(e)
 		if in == nil || !in.Separate {
@@ -82,10 +93,13 @@ func (c *member) buildWhole() {
 		key := use{in.Build, e.Document.AppliedBy()}
 		if e.Release.Rendered != nil {
 			entries[key] = append(entries[key], e)
-		} else if slices.ContainsFunc(e.Findings, func(f lint.Finding) bool { return f.Code == finding.PostRenderFailed }) {
+		} else if slices.ContainsFunc(e.Findings, func(f lint.Finding) bool {
+			return f.Code == finding.PostRenderFailed
+		}) {
 			refused[key] = true
 		}
 	}
+
 	for key, rendered := range entries {
 		if refused[key] {
 			continue
@@ -113,19 +127,27 @@ func (c *member) reportRefusal(entries []*lint.Entry, failure *build.ChartError)
 	addFaults(c.Snapshot, e, faults)
 }
 
-// addFaults adds the faults of a release to its entry. The failure of a Kustomize build stands at the patch that causes it.
+// addFaults adds the faults of a release to its entry. The failure of a Kustomize build stands at
+// the patch that causes it.
 func addFaults(snapshot *repo.Snapshot, e *lint.Entry, faults []finding.Fault) {
 	in := inflationOf(e)
-	i := slices.IndexFunc(faults, func(f finding.Fault) bool { return f.Code == finding.PostRenderFailed && f.Subject != "" })
+	i := slices.IndexFunc(faults, func(f finding.Fault) bool {
+		return f.Code == finding.PostRenderFailed && f.Subject != ""
+	})
 	if in == nil || i < 0 {
 		e.Add(faults...)
 		return
 	}
+
 	e.Add(faults[:i]...)
 	if at, found := in.PositionOfPatch(faults[i].Subject); found {
-		e.AddAt(repo.Located{Position: repo.Position{File: snapshot.Display(at.File), Line: at.Line, Column: max(at.Column, 1)}, Fault: faults[i]})
+		e.AddAt(repo.Located{
+			Position: repo.Position{File: snapshot.Display(at.File), Line: at.Line, Column: max(at.Column, 1)},
+			Fault:    faults[i],
+		})
 	} else {
 		e.Add(faults[i])
 	}
+
 	e.Add(faults[i+1:]...)
 }

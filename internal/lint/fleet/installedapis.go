@@ -8,9 +8,12 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// WithInstalledAPIs returns targets that also serve the CRDs among the manifests of their cluster, so that a chart which asks for
-// them renders what it does there.
-func WithInstalledAPIs(snapshot *repo.Snapshot, target func(cluster string) lint.Target) func(cluster string) lint.Target {
+// WithInstalledAPIs returns targets that also serve the CRDs among the manifests of their cluster,
+// so that a chart which asks for them renders what it does there.
+func WithInstalledAPIs(
+	snapshot *repo.Snapshot,
+	target func(cluster string) lint.Target,
+) func(cluster string) lint.Target {
 	installed := map[string][]string{}
 	for _, d := range snapshot.Documents {
 		by := d.AppliedBy()
@@ -24,6 +27,7 @@ func WithInstalledAPIs(snapshot *repo.Snapshot, target func(cluster string) lint
 			}
 		}
 	}
+
 	return func(cluster string) lint.Target {
 		t := target(cluster)
 		if len(installed[cluster]) > 0 {

@@ -16,10 +16,16 @@ import (
 
 func layoutOf(snapshot *repo.Snapshot) lint.Layout {
 	documents := snapshot.Documents
-	l := lint.Layout{Releases: map[string]bool{}, Undefined: undefinedDependencies(documents), Overlaid: overlaidFiles(documents), Leftovers: map[string]bool{}}
+	l := lint.Layout{
+		Releases:  map[string]bool{},
+		Undefined: undefinedDependencies(documents),
+		Overlaid:  overlaidFiles(documents),
+		Leftovers: map[string]bool{},
+	}
 	for _, name := range snapshot.Leftovers() {
 		l.Leftovers[name] = true
 	}
+
 	for _, d := range documents {
 		by := d.AppliedBy()
 		if by != nil {
@@ -31,7 +37,10 @@ func layoutOf(snapshot *repo.Snapshot) lint.Layout {
 			l.ReleasesOfItsOwn = l.ReleasesOfItsOwn || !lint.IsSample(firstFile(snapshot, d))
 		}
 	}
-	if slices.ContainsFunc(documents, func(d *repo.Document) bool { return lint.IsArgoOwner(d) && snapshot.ReadByArgoCD(d.Object["spec"]) }) {
+
+	if slices.ContainsFunc(documents, func(d *repo.Document) bool {
+		return lint.IsArgoOwner(d) && snapshot.ReadByArgoCD(d.Object["spec"])
+	}) {
 		for _, link := range snapshot.LinksThatStopArgoCD() {
 			l.Links = append(l.Links, repo.Position{File: snapshot.Display(link), Line: 1, Column: 1})
 		}
@@ -39,10 +48,12 @@ func layoutOf(snapshot *repo.Snapshot) lint.Layout {
 	if l.Managed {
 		l.Terraformed, l.Unlisted = snapshot.Terraformed(), unlistedFiles(snapshot)
 	}
+
 	return l
 }
 
-// firstFile returns the name of the file that a document is written in, or that its build starts from. It is empty outside the repository.
+// firstFile returns the name of the file that a document is written in, or that its build starts
+// from. It is empty outside the repository.
 func firstFile(snapshot *repo.Snapshot, d *repo.Document) string {
 	if d.Built != nil && len(d.Built.Inputs) > 0 {
 		return d.Built.Inputs[0]
@@ -53,7 +64,8 @@ func firstFile(snapshot *repo.Snapshot, d *repo.Document) string {
 	return ""
 }
 
-// unlistedFiles returns the unreadable files that no build reads, although an applied one reads the kustomization file beside them.
+// unlistedFiles returns the unreadable files that no build reads, although an applied one reads the
+// kustomization file beside them.
 func unlistedFiles(snapshot *repo.Snapshot) map[string]bool {
 	out := map[string]bool{}
 	for _, d := range snapshot.Documents {
@@ -61,14 +73,16 @@ func unlistedFiles(snapshot *repo.Snapshot) map[string]bool {
 			out[firstFile(snapshot, d)] = true
 		}
 	}
+
 	if len(out) == 0 {
 		return nil
 	}
+
 	listings := map[string]bool{}
 	var last []string
 	var lastBy *build.Resource
 	for _, d := range snapshot.Documents {
-		if d.Built == nil || d.AppliedBy() == lastBy && slices.Equal(d.Built.Inputs, last) {
+		if d.Built == nil || (d.AppliedBy() == lastBy && slices.Equal(d.Built.Inputs, last)) {
 			continue
 		}
 		last, lastBy = d.Built.Inputs, d.AppliedBy()
@@ -79,6 +93,7 @@ func unlistedFiles(snapshot *repo.Snapshot) map[string]bool {
 			}
 		}
 	}
+
 	maps.DeleteFunc(out, func(name string, _ bool) bool { return !listings[path.Dir(name)] })
 	return out
 }
@@ -86,8 +101,11 @@ func unlistedFiles(snapshot *repo.Snapshot) map[string]bool {
 // seenFrom returns the part that matters to a cluster. Only the one without a name has files that stand for themselves.
 func seenFrom(l lint.Layout, cluster string) lint.Layout {
 	if cluster != "" {
-		l.Releases, l.ReleasesOfItsOwn, l.Unlisted = nil, false, nil
+		l.Releases = nil
+		l.ReleasesOfItsOwn = false
+		l.Unlisted = nil
 	}
+
 	l.Overlaid = map[string]map[string]bool{cluster: l.Overlaid[cluster]}
 	l.Leftovers = map[string]bool{cluster: l.Leftovers[cluster]}
 	all := l.Undefined
@@ -97,6 +115,7 @@ func seenFrom(l lint.Layout, cluster string) lint.Layout {
 			l.Undefined[name] = true
 		}
 	}
+
 	return l
 }
 
@@ -109,6 +128,7 @@ func undefinedDependencies(documents []*repo.Document) map[lint.DependencyName]b
 			defined[lint.DependencyName{Kind: kind, Name: d.GetName()}], dependents = true, append(dependents, d)
 		}
 	}
+
 	out := map[lint.DependencyName]bool{}
 	for _, d := range dependents {
 		for _, ref := range values.MapsAt(d.Object, "spec", "dependsOn") {
@@ -119,5 +139,6 @@ func undefinedDependencies(documents []*repo.Document) map[lint.DependencyName]b
 			}
 		}
 	}
+
 	return out
 }

@@ -15,12 +15,14 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
-// leaveOutWarnings drops the warnings that say nothing about a file that no cluster gets, and keeps their folders for the summary.
-// Errors stay, and so does what was not checked. An unknown field is wrong wherever a base is used later, so only an overview drops it.
+// leaveOutWarnings drops the warnings that say nothing about a file that no cluster gets, and keeps
+// their folders for the summary. Errors stay, and so does what was not checked. An unknown field is
+// wrong wherever a base is used later, so only an overview drops it.
 func (c *member) leaveOutWarnings(e *lint.Entry, overview bool) {
 	if len(e.Findings) == 0 {
 		return
 	}
+
 	sample := c.unusedPlace(e, overview)
 	if sample == "" && !c.Layout.Managed {
 		return
@@ -30,6 +32,7 @@ func (c *member) leaveOutWarnings(e *lint.Entry, overview bool) {
 			e.Findings[i].Minor = true
 		}
 	}
+
 	inBase := e.Document.IsOfUnappliedBase() && !lint.IsArgoOwner(e.Document)
 	e.Hide(lint.NotApplied, func(_ int, f lint.Finding) bool {
 		switch {
@@ -47,13 +50,13 @@ func (c *member) leaveOutWarnings(e *lint.Entry, overview bool) {
 	})
 }
 
-// isLeftOver reports whether an entry is of an overlay or a plain file that no cluster gets. A loose resource that leads to others,
-// such as an Application, is often applied by hand.
+// isLeftOver reports whether an entry is of an overlay or a plain file that no cluster gets. A
+// loose resource that leads to others, such as an Application, is often applied by hand.
 func (c *member) isLeftOver(e *lint.Entry) bool {
 	d := e.Document
 	isPlainFile := d.Built == nil && d.ChartFolder == "" && e.Applier() == nil
 	mayBeRoot := tools.IsResource(&d.Unstructured) && !isLeafOfFlux(d)
-	return c.Layout.Leftovers[c.Name] || isPlainFile && !mayBeRoot
+	return c.Layout.Leftovers[c.Name] || (isPlainFile && !mayBeRoot)
 }
 
 // mayBeGenerated reports whether a plain file lies in a folder that the templated path of an ApplicationSet can match.
@@ -66,7 +69,8 @@ func isLeafOfFlux(d *repo.Document) bool {
 	return slices.Contains([]string{flux.GroupHelm, "image." + flux.Domain}, d.GroupVersionKind().Group)
 }
 
-// isAboutPlaceholder reports whether a code is about what bases commonly leave to overlays: a valid value, or a namespace.
+// isAboutPlaceholder reports whether a code is about what bases commonly leave to overlays: a valid
+// value, or a namespace.
 func isAboutPlaceholder(code finding.Code) bool {
 	return slices.Contains([]finding.Code{finding.FieldInvalid, finding.ObjectInvalid, finding.NamespaceMissing}, code)
 }
@@ -74,14 +78,20 @@ func isAboutPlaceholder(code finding.Code) bool {
 // needsACluster reports whether a code is about how objects work with the others of a running cluster.
 func needsACluster(code finding.Code) bool {
 	return slices.Contains([]finding.Code{
-		finding.ReferenceMissing, finding.DependencyMissing, finding.NamespaceMissing, finding.SelectorUnmatched, finding.RouteNotAccepted,
-		finding.AppliedTooLate, finding.RolloutBlocked, finding.DrainBlocked,
+		finding.ReferenceMissing,
+		finding.DependencyMissing,
+		finding.NamespaceMissing,
+		finding.SelectorUnmatched,
+		finding.RouteNotAccepted,
+		finding.AppliedTooLate,
+		finding.RolloutBlocked,
+		finding.DrainBlocked,
 		finding.ManifestInvalid, // As a warning it is about a variable, which the cluster may set.
 	}, code)
 }
 
-// unusedPlace returns the folder or file that holds the document of an entry, if its place shows that no cluster gets it.
-// It is empty otherwise.
+// unusedPlace returns the folder or file that holds the document of an entry, if its place shows
+// that no cluster gets it. It is empty otherwise.
 func (c *member) unusedPlace(e *lint.Entry, overview bool) string {
 	file := firstFile(c.Snapshot, e.Document)
 	switch {
@@ -114,6 +124,12 @@ func leftOutNote(folders []string) []string {
 	if len(folders) == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("warnings are left out for paths that nothing applies: %d (%s); if a cluster gets one of these, add it to the paths of "+
-		"that cluster in .portcullis.yaml", len(folders), finding.List(slices.Compact(slices.Sorted(slices.Values(folders))), listed))}
+	return []string{
+		fmt.Sprintf(
+			"warnings are left out for paths that nothing applies: %d (%s); if a cluster gets one of these, add it to the paths of "+
+				"that cluster in .portcullis.yaml",
+			len(folders),
+			finding.List(slices.Compact(slices.Sorted(slices.Values(folders))), listed),
+		),
+	}
 }

@@ -34,10 +34,12 @@ func (r *Fleet) lockedFile(e *lint.Entry, f lint.Finding) string {
 	if f.Code != finding.RenderFailed || e.Release.Chart == nil {
 		return ""
 	}
+
 	for _, file := range e.Release.Chart.AllFiles() {
 		if values.IsLocked(file.Data) && f.Template == path.Join(e.Release.Chart.Ref.Name, file.Name) {
 			return file.Name + " of the chart"
 		}
 	}
+
 	return ""
 }

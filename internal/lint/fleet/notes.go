@@ -17,12 +17,17 @@ import (
 // chartNotes names the charts and values files that nothing leads to.
 func (r *Fleet) chartNotes() []string {
 	return slices.Concat(
-		listNote("charts that no known release installs", r.uninstalled()), listNote("values files that no root chart leads to", r.disabled()),
+		listNote(
+			"charts that no known release installs",
+			r.uninstalled(),
+		),
+		listNote("values files that no root chart leads to", r.disabled()),
 		listNote("charts whose Applications are not followed, because no known release installs them", r.unfollowed()),
 	)
 }
 
-// unfollowed returns the chart folders that would be an app of apps if they were installed, but for those whose values files have a finding.
+// unfollowed returns the chart folders that would be an app of apps if they were installed, but for
+// those whose values files have a finding.
 func (r *Fleet) unfollowed() []string {
 	var out []string
 	for _, e := range slices.Concat(r.entries...) {
@@ -36,13 +41,17 @@ func (r *Fleet) unfollowed() []string {
 	})
 }
 
-// guessNotes name the Applications between which a conflict would not be found, and the failed overlays that may be unused.
+// guessNotes name the Applications between which a conflict would not be found, and the failed
+// overlays that may be unused.
 func (r *Fleet) guessNotes() (notes []string) {
 	const listed = 5
 	guesses := r.snapshot.Guesses()
 	if len(guesses.Repeated) > 0 {
-		notes = append(notes, fmt.Sprintf("taken for different clusters, because their Applications apply the same objects: %s; "+
-			"if one Argo CD reads them, list them as one cluster in .portcullis.yaml", finding.List(guesses.Repeated, listed)))
+		notes = append(
+			notes,
+			fmt.Sprintf("taken for different clusters, because their Applications apply the same objects: %s; "+
+				"if one Argo CD reads them, list them as one cluster in .portcullis.yaml", finding.List(guesses.Repeated, listed)),
+		)
 	}
 	if len(guesses.Loose) > 0 {
 		notes = append(notes, fmt.Sprintf("checked apart from the app of apps, which does not apply them: %s; "+
@@ -50,9 +59,13 @@ func (r *Fleet) guessNotes() (notes []string) {
 			finding.List(guesses.Loose, listed)))
 	}
 	if failed := r.snapshot.UnappliedFailures(); len(failed) > 0 {
-		notes = append(notes, fmt.Sprintf("no known Kustomization or Application applies these overlays, which do not build: %s; "+
-			"if one is not in use, delete it or list it under exclude in .portcullis.yaml", finding.List(failed, listed)))
+		notes = append(
+			notes,
+			fmt.Sprintf("no known Kustomization or Application applies these overlays, which do not build: %s; "+
+				"if one is not in use, delete it or list it under exclude in .portcullis.yaml", finding.List(failed, listed)),
+		)
 	}
+
 	return notes
 }
 
@@ -82,10 +95,12 @@ func withoutCRDNote(kinds []string) []string {
 	if len(kinds) == 0 {
 		return nil
 	}
+
 	counts := map[string]int{}
 	for _, kind := range kinds {
 		counts[kind]++
 	}
+
 	names := slices.Sorted(maps.Keys(counts))
 	slices.SortStableFunc(names, func(a, b string) int { return counts[b] - counts[a] })
 	const listed = 5
@@ -93,7 +108,14 @@ func withoutCRDNote(kinds []string) []string {
 	if len(names) > listed {
 		list += fmt.Sprintf(" and %d more kinds", len(names)-listed)
 	}
-	return []string{fmt.Sprintf("custom resources not checked for lack of a CRD: %d (%s); pass the CRDs with --crds", len(kinds), list)}
+
+	return []string{
+		fmt.Sprintf(
+			"custom resources not checked for lack of a CRD: %d (%s); pass the CRDs with --crds",
+			len(kinds),
+			list,
+		),
+	}
 }
 
 func listNote(what string, names []string) []string {
@@ -105,10 +127,13 @@ func listNote(what string, names []string) []string {
 	if len(names) > shown {
 		list += ", ..."
 	}
-	return []string{fmt.Sprintf("%s: %d (%s); to check one, list it under rootCharts in .portcullis.yaml", what, len(names), list)}
+	return []string{
+		fmt.Sprintf("%s: %d (%s); to check one, list it under rootCharts in .portcullis.yaml", what, len(names), list),
+	}
 }
 
-// uninstalled returns the chart folders that are rendered neither by themselves, nor for a release, nor as a dependency.
+// uninstalled returns the chart folders that are rendered neither by themselves, nor for a release,
+// nor as a dependency.
 func (r *Fleet) uninstalled() []string {
 	used := map[string]bool{}
 	for _, e := range slices.Concat(r.entries...) {
@@ -120,7 +145,10 @@ func (r *Fleet) uninstalled() []string {
 			used[cmp.Or(e.Release.GitOps.Chart.Path, e.Release.GitOps.Chart.Name)] = true
 		}
 	}
-	charts := slices.DeleteFunc(slices.Clone(r.snapshot.Documents), func(d *repo.Document) bool { return d.ChartFolder == "" })
+
+	charts := slices.DeleteFunc(slices.Clone(r.snapshot.Documents), func(d *repo.Document) bool {
+		return d.ChartFolder == ""
+	})
 	for _, d := range charts {
 		dependencies, _ := d.Object["dependencies"].([]any)
 		for _, dependency := range dependencies {
@@ -128,16 +156,19 @@ func (r *Fleet) uninstalled() []string {
 			used[fmt.Sprint(fields["name"])] = true
 		}
 	}
+
 	var out []string
 	for _, d := range charts {
 		if !used[d.ChartFolder] && !used[fmt.Sprint(d.Object["name"])] && d.Object["type"] != "library" {
 			out = append(out, d.ChartFolder)
 		}
 	}
+
 	return out
 }
 
-// disabled returns the unread values files that have no finding, because the root charts are known and install none of their charts.
+// disabled returns the unread values files that have no finding, because the root charts are known
+// and install none of their charts.
 func (r *Fleet) disabled() []string {
 	var out []string
 	for _, unread := range r.unread {

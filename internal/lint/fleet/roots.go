@@ -37,7 +37,9 @@ func (r *Fleet) rootDocument(root lint.RootChart) *repo.Document {
 // environments returns the values files beside a chart's values.yaml, by environment.
 func environments(files fs.FS, folder string) map[string]string {
 	out := map[string]string{}
-	pattern := regexp.MustCompile(`^(?:values[-._]([^/]+)|([^/]+)[-._]values|(?:values|envs?|environments)/(?:values[-._])?([^/]+)(?:/values)?)\.ya?ml$`)
+	pattern := regexp.MustCompile(
+		`^(?:values[-._]([^/]+)|([^/]+)[-._]values|(?:values|envs?|environments)/(?:values[-._])?([^/]+)(?:/values)?)\.ya?ml$`,
+	)
 	_ = fs.WalkDir(files, folder, func(name string, _ fs.DirEntry, _ error) error {
 		if found := pattern.FindStringSubmatch(strings.TrimPrefix(name, folder+"/")); found != nil {
 			if env := cmp.Or(found[1:]...); !convention.SampleValues.Is(env) {
@@ -49,6 +51,7 @@ func environments(files fs.FS, folder string) map[string]string {
 	if len(out) == 0 {
 		return out
 	}
+
 	reading := gitops.TemplatesReadingFiles(files, folder)
 	maps.DeleteFunc(out, func(_, name string) bool {
 		first, _, nested := strings.Cut(strings.TrimPrefix(name, folder+"/"), "/")
@@ -60,13 +63,16 @@ func environments(files fs.FS, folder string) map[string]string {
 	return out
 }
 
-// nameUnread adds to the entry of a chart a finding for each values file that no release has read, and reports whether it did.
+// nameUnread adds to the entry of a chart a finding for each values file that no release has read,
+// and reports whether it did.
 func (r *Fleet) nameUnread(e *lint.Entry, read map[string]bool) bool {
 	d := e.Document
 	unread := lint.UnreadValues{Folder: d.ChartFolder, Files: environments(r.snapshot.Files, d.ChartFolder)}
-	if maps.DeleteFunc(unread.Files, func(_, file string) bool { return read[file] }); len(unread.Files) == 0 {
+	maps.DeleteFunc(unread.Files, func(_, file string) bool { return read[file] })
+	if len(unread.Files) == 0 {
 		return false
 	}
+
 	unread.AppOfApps = gitops.DeclaresReleases(r.snapshot.Files, d.ChartFolder)
 	r.unread = append(r.unread, unread)
 	if len(r.options.Roots) > 0 && !unread.AppOfApps {
@@ -75,11 +81,16 @@ func (r *Fleet) nameUnread(e *lint.Entry, read map[string]bool) bool {
 
 	example := rootExample(unread)
 	for _, file := range slices.Sorted(maps.Values(unread.Files)) {
-		e.AddAt(repo.Located{Position: repo.Position{File: r.snapshot.Display(file), Line: 1, Column: 1}, Fault: finding.Fault{
-			Severity: finding.Warning, Code: finding.ValuesFileUnused,
-			Message: path.Base(file) + " is not checked: no known release installs the chart with it",
-		}.AsGap(lint.RootValuesUnknown, declareRoot).WithFix(example...)})
+		e.AddAt(repo.Located{
+			Position: repo.Position{File: r.snapshot.Display(file), Line: 1, Column: 1},
+			Fault: finding.Fault{
+				Severity: finding.Warning,
+				Code:     finding.ValuesFileUnused,
+				Message:  path.Base(file) + " is not checked: no known release installs the chart with it",
+			}.AsGap(lint.RootValuesUnknown, declareRoot).WithFix(example...),
+		})
 	}
+
 	return true
 }
 
@@ -111,7 +122,9 @@ func (r *Fleet) softenGuesses(e *lint.Entry) {
 		// The check of the chart itself allows for missing values already, except in rendered objects.
 		inObject := f.Code == finding.ObjectInvalid || f.Object != finding.Object{}
 		if f.Severity == finding.Error && e.Failure == nil && (e.Parent != nil || inObject) && !r.writtenOut(e, *f) {
-			f.Fault = f.Lower(finding.Because("this follows from the default values of chart " + e.Document.ChartFolder))
+			f.Fault = f.Lower(
+				finding.Because("this follows from the default values of chart " + e.Document.ChartFolder),
+			)
 			f.Fault = f.AsGap(lint.RootValuesUnknown, declareRoot)
 		}
 	}
@@ -124,17 +137,21 @@ func (r *Fleet) writtenOut(e *lint.Entry, f lint.Finding) bool {
 	if f.NeedsMoreValues() || f.Code == finding.RenderFailed || name == path.Join(folder, "Chart.yaml") {
 		return false
 	}
-	if name == path.Join(folder, "values.yaml") && (f.Code == finding.ReferenceMissing || len(environments(r.snapshot.Files, folder)) > 0) {
+	if name == path.Join(folder, "values.yaml") &&
+		(f.Code == finding.ReferenceMissing || len(environments(r.snapshot.Files, folder)) > 0) {
 		return false
 	}
+
 	line, found := r.lineOf(f)
 	if !found {
 		return false
 	}
-	if !lint.Below(name, folder) || f.Code == finding.SchemaViolation && !strings.Contains(name, "templates/") && strings.HasSuffix(line, ":") {
+	if !lint.Below(name, folder) ||
+		(f.Code == finding.SchemaViolation && !strings.Contains(name, "templates/") && strings.HasSuffix(line, ":")) {
 		return true
 	}
-	ofChart := f.Reported().Field == "" || e.Release != nil && f.Reported().Field == e.Release.GitOps.Fields.Spec
+
+	ofChart := f.Reported().Field == "" || (e.Release != nil && f.Reported().Field == e.Release.GitOps.Fields.Spec)
 	return !ofChart && !openLine.MatchString(line)
 }
 
@@ -154,17 +171,23 @@ func (r *Fleet) lineOf(f lint.Finding) (string, bool) {
 
 // countUnrendered makes sure that a release which was not rendered, and has no error, does not pass.
 func countUnrendered(e *lint.Entry) {
-	if e.RenderStatus() != lint.Unrendered || e.Refused() || slices.ContainsFunc(e.Findings, func(f lint.Finding) bool { return f.Unchecked != "" }) {
+	if e.RenderStatus() != lint.Unrendered || e.Refused() || slices.ContainsFunc(e.Findings, func(f lint.Finding) bool {
+		return f.Unchecked != ""
+	}) {
 		return
 	}
+
 	i := slices.IndexFunc(e.Findings, func(f lint.Finding) bool { return f.Code == finding.RenderFailed })
 	if i < 0 {
 		i = len(e.Findings)
 		e.Add(finding.Fault{
-			Severity: finding.Warning, Code: finding.RenderSkipped, Field: e.Release.GitOps.Fields.Spec,
-			Message: "not rendered: the chart's schema needs values that are not known here",
+			Severity: finding.Warning,
+			Code:     finding.RenderSkipped,
+			Field:    e.Release.GitOps.Fields.Spec,
+			Message:  "not rendered: the chart's schema needs values that are not known here",
 		})
 	}
+
 	f := &e.Findings[i]
 	f.Unchecked = finding.DependsOnCluster
 	if e.Guessed() && e.Parent == nil {

@@ -13,9 +13,11 @@ import (
 // Shard is part Index, from 1, of Count parts that together hold every entry once. The zero value is the whole.
 type Shard struct{ Index, Count int }
 
-// CheckPart checks the clusters of a shard that a focus reaches, and reports on the entries of that focus. A nil focus has all entries.
+// CheckPart checks the clusters of a shard that a focus reaches, and reports on the entries of that
+// focus. A nil focus has all entries.
 func (r *Fleet) CheckPart(ctx context.Context, shard Shard, focus *Focus) (*lint.Result, error) {
-	chosen, wanted := r.clustersOf(shard), func(*lint.Entry) bool { return true }
+	chosen := r.clustersOf(shard)
+	wanted := func(*lint.Entry) bool { return true }
 	if focus != nil {
 		reached, err := focus.clusters(ctx, r)
 		if err != nil {
@@ -30,7 +32,10 @@ func (r *Fleet) CheckPart(ctx context.Context, shard Shard, focus *Focus) (*lint
 	if focus == nil && shard.Count <= 1 {
 		return r.Result(), nil
 	}
-	entries := slices.DeleteFunc(slices.Concat(r.entries...), func(e *lint.Entry) bool { return !chosen[e.Cluster] || !wanted(e) })
+
+	entries := slices.DeleteFunc(slices.Concat(r.entries...), func(e *lint.Entry) bool {
+		return !chosen[e.Cluster] || !wanted(e)
+	})
 	return &lint.Result{Entries: entries, Notes: r.notes(nil), GapNotes: r.gapNotes()}, nil
 }
 
@@ -38,16 +43,22 @@ func (r *Fleet) CheckPart(ctx context.Context, shard Shard, focus *Focus) (*lint
 func (r *Fleet) clustersOf(s Shard) map[string]bool {
 	weights := map[string]int{}
 	for _, d := range r.documents {
-		if weights[d.Cluster]++; slices.Contains(r.kinds, d.GroupVersionKind()) {
+		weights[d.Cluster]++
+		if slices.Contains(r.kinds, d.GroupVersionKind()) {
 			weights[d.Cluster] += 49 // A render costs far more than a plain manifest.
 		}
 	}
-	own, loads := map[string]bool{}, make([]int, max(s.Count, 1))
-	for _, name := range slices.SortedFunc(maps.Keys(weights), func(a, b string) int { return cmp.Or(weights[b]-weights[a], cmp.Compare(a, b)) }) {
+
+	own := map[string]bool{}
+	loads := make([]int, max(s.Count, 1))
+	for _, name := range slices.SortedFunc(maps.Keys(weights), func(a, b string) int {
+		return cmp.Or(weights[b]-weights[a], cmp.Compare(a, b))
+	}) {
 		lightest := slices.Index(loads, slices.Min(loads))
 		loads[lightest] += weights[name]
 		own[name] = lightest == max(s.Index-1, 0)
 	}
+
 	return own
 }
 

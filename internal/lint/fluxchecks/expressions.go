@@ -44,16 +44,23 @@ func invalidExpressions(cache *memo.Cache, o lint.Object) []objectcheck.Problem 
 		if !slices.Contains(f.kinds, o.GetKind()) {
 			continue
 		}
+
 		check := func(holder any, path ...string) {
 			text := values.StringAt(holder, f.field)
 			if text == "" || values.Unknown(text) {
 				return
 			}
+
 			// A patch often gives one expression to every Kustomization.
-			reason := memo.Value(cache, memo.Sum("CEL of Flux", text, f.typed), func() (string, bool) { return compileError(text, f.typed), true })
+			reason := memo.Value(cache, memo.Sum("CEL of Flux", text, f.typed), func() (string, bool) {
+				return compileError(text, f.typed), true
+			})
 			if reason != "" {
 				out = append(out, objectcheck.Problem{
-					Code: finding.FieldInvalid, Path: append(path, f.field), Local: true, Rule: "is not valid CEL, so Flux stops reconciling the resource: " + reason,
+					Code:  finding.FieldInvalid,
+					Path:  append(path, f.field),
+					Local: true,
+					Rule:  "is not valid CEL, so Flux stops reconciling the resource: " + reason,
 				})
 			}
 		}
@@ -61,11 +68,13 @@ func invalidExpressions(cache *memo.Cache, o lint.Object) []objectcheck.Problem 
 			check(o.Object["spec"], "spec")
 			continue
 		}
+
 		items, _ := values.At(o.Object, "spec", f.list).([]any)
 		for i, item := range items {
 			check(item, "spec", f.list, strconv.Itoa(i))
 		}
 	}
+
 	return out
 }
 
@@ -73,16 +82,24 @@ func invalidExpressions(cache *memo.Cache, o lint.Object) []objectcheck.Problem 
 func compileError(text string, typed bool) string {
 	object := cel.ObjectType("google.protobuf.Struct")
 	env, err := cel.NewEnv(
-		cel.HomogeneousAggregateLiterals(), cel.CrossTypeNumericComparisons(true), cel.OptionalTypes(), ext.Strings(), ext.Sets(), ext.Encoders(),
-		cel.Variable("self", object), cel.Variable("dep", object),
+		cel.HomogeneousAggregateLiterals(),
+		cel.CrossTypeNumericComparisons(true),
+		cel.OptionalTypes(),
+		ext.Strings(),
+		ext.Sets(),
+		ext.Encoders(),
+		cel.Variable("self", object),
+		cel.Variable("dep", object),
 	)
 	if err != nil {
 		return "" // This says nothing about the expression.
 	}
+
 	read := env.Parse
 	if typed {
 		read = env.Compile
 	}
+
 	tree, issues := read(text)
 	if issues.Err() != nil {
 		return issues.Errors()[0].Message
@@ -90,5 +107,6 @@ func compileError(text string, typed bool) string {
 	if typed && !tree.OutputType().IsExactType(cel.BoolType) {
 		return fmt.Sprintf("its result is of type %s, not bool", tree.OutputType())
 	}
+
 	return ""
 }

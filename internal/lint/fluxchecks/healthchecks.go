@@ -14,32 +14,49 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// HealthCheckTargets reports the health checks of objects that nothing makes. Operators make objects too, so it takes evidence.
+// HealthCheckTargets reports the health checks of objects that nothing makes. Operators make
+// objects too, so it takes evidence.
 func HealthCheckTargets(_ context.Context, c *lint.Cluster) error {
 	for _, k := range c.Owners.All {
-		checks, server := HealthChecks(k), c.APIServerOfOwned(k)
+		checks := HealthChecks(k)
+		server := c.APIServerOfOwned(k)
 		if len(checks) == 0 || k.Object.Entry == nil || server == nil {
 			continue
 		}
+
 		index := c.IndexAt(server)
 		for _, check := range checks {
 			if check.Name == "" || values.Unknown(check.String()) || isProvided(c, server, check.ID) {
 				continue
 			}
-			if hint, against, missing := missingTarget(index, k, check.ID, checks); missing && !index.Hides(check.ID, against) {
+
+			hint, against, missing := missingTarget(index, k, check.ID, checks)
+			if missing && !index.Hides(check.ID, against) {
 				k.Object.Report(objectcheck.Problem{
-					Severity: finding.Warning, Code: finding.DependencyMissing, Path: check.Path, Note: hint,
-					Rule:   fmt.Sprintf("waits for %s, which nothing in this cluster creates, so the Kustomization never becomes ready", check.ID),
+					Severity: finding.Warning,
+					Code:     finding.DependencyMissing,
+					Path:     check.Path,
+					Note:     hint,
+					Rule: fmt.Sprintf(
+						"waits for %s, which nothing in this cluster creates, so the Kustomization never becomes ready",
+						check.ID,
+					),
 					Remedy: "correct the health check",
 				})
 			}
 		}
 	}
+
 	return nil
 }
 
 // missingTarget reports whether nothing that is known makes a checked object, with a hint at what was meant.
-func missingTarget(index *lint.Index, k *lint.Owner, id object.ID, checks []references.Need) (hint string, against references.Evidence, missing bool) {
+func missingTarget(
+	index *lint.Index,
+	k *lint.Owner,
+	id object.ID,
+	checks []references.Need,
+) (hint string, against references.Evidence, missing bool) {
 	own, known := appliedBelow(k)
 	isUnchecked := func(other object.ID) bool {
 		return !slices.ContainsFunc(checks, func(c references.Need) bool { return c.ID == other })
@@ -63,6 +80,7 @@ func missingTarget(index *lint.Index, k *lint.Owner, id object.ID, checks []refe
 	if found {
 		return meant.Hint(), meant.Evidence, true
 	}
+
 	var unchecked []string
 	usesNamespace := false
 	for _, other := range own {
@@ -72,19 +90,23 @@ func missingTarget(index *lint.Index, k *lint.Owner, id object.ID, checks []refe
 			unchecked = append(unchecked, other.Name)
 		}
 	}
+
 	if len(unchecked) > 0 {
 		return "it applies " + id.Kind + " " + finding.List(unchecked, 3), 0, mustBeWritten
 	}
+
 	return "", 0, mustBeWritten && usesNamespace
 }
 
-// isProvided also finds a cluster-scoped object that a health check names with a namespace. Without a CRD, an object counts as
-// cluster-scoped if neither it nor the health check has a namespace.
+// isProvided also finds a cluster-scoped object that a health check names with a namespace. Without
+// a CRD, an object counts as cluster-scoped if neither it nor the health check has a namespace.
 func isProvided(c *lint.Cluster, server *lint.APIServer, id object.ID) bool {
 	index := c.IndexAt(server)
 	return index.Has(id) || slices.ContainsFunc(index.Named(id.Name), func(p references.Provided) bool {
 		namespaced, known := c.Namespaced(p.By, server)
-		isRendered := slices.ContainsFunc(index.Causes(p), func(o lint.Object) bool { return o.Rendered }) // Helm adds the namespace.
+		isRendered := slices.ContainsFunc(index.Causes(p), func(o lint.Object) bool {
+			return o.Rendered
+		}) // Helm adds the namespace.
 		seemsClusterScoped := !known && !isRendered && id.Namespace == "" && p.By.GetNamespace() == ""
 		return p.Itself && p.GroupKind == id.GroupKind && (!namespaced || seemsClusterScoped)
 	})
@@ -99,7 +121,8 @@ func appliedBelow(o *lint.Owner) (ids []object.ID, known bool) {
 	}
 	for _, child := range o.Children {
 		more, all := appliedBelow(child)
-		ids, known = append(ids, more...), known && all
+		ids = append(ids, more...)
+		known = known && all
 	}
 	return ids, known
 }

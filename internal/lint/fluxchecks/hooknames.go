@@ -13,8 +13,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// UnnamedObjects reports the objects of a release that have no name of their own. Flux labels every release with Kustomize, which
-// refuses them. Whether it gets the hooks too depends on spec.postRenderStrategy, even if they are disabled.
+// UnnamedObjects reports the objects of a release that have no name of their own. Flux labels every
+// release with Kustomize, which refuses them. Whether it gets the hooks too depends on
+// spec.postRenderStrategy, even if they are disabled.
 func UnnamedObjects(_ context.Context, c *lint.Cluster) error {
 	for _, e := range c.Releases() {
 		if e.Release.Applier != chartcheck.Flux || e.Release.Rendered == nil {
@@ -39,7 +40,8 @@ func kustomizeIDOf(u *unstructured.Unstructured) kustomizeID {
 }
 
 func firstUnnamed(e *lint.Entry, version flux.Version) (*unstructured.Unstructured, objectcheck.Problem) {
-	strategy, seen := values.StringAt(e.Installer().Object, "spec", "postRenderStrategy"), map[kustomizeID]bool{}
+	strategy := values.StringAt(e.Installer().Object, "spec", "postRenderStrategy")
+	seen := map[kustomizeID]bool{}
 	for _, u := range e.Release.Rendered.Objects {
 		if u.GetName() == "" {
 			return u, objectcheck.Problem{
@@ -49,12 +51,17 @@ func firstUnnamed(e *lint.Entry, version flux.Version) (*unstructured.Unstructur
 		}
 		seen[kustomizeIDOf(u)] = strategy != "separate"
 	}
+
 	postRendered := flux.HelmRelease{Resource: e.Installer(), Version: version}.PostRendersHooks()
 	if postRendered == flux.No {
 		return nil, objectcheck.Problem{}
 	}
+
 	for _, h := range e.Release.Rendered.Hooks {
-		p := objectcheck.Problem{Rule: "is a hook with the name of another object", Remedy: "set spec.postRenderStrategy: nohooks"}
+		p := objectcheck.Problem{
+			Rule:   "is a hook with the name of another object",
+			Remedy: "set spec.postRenderStrategy: nohooks",
+		}
 		id := kustomizeIDOf(h.Object)
 		if id.name == "" {
 			p.Rule = "is a hook with generateName and no metadata.name"
@@ -62,11 +69,14 @@ func firstUnnamed(e *lint.Entry, version flux.Version) (*unstructured.Unstructur
 			seen[id] = true
 			continue
 		}
+
 		p.Rule += ", so Flux fails to post-render the release"
 		if postRendered == flux.Unknown {
 			p = p.Warn("this matters from Flux 2.9 on (" + flux.VersionRemedy + ")")
 		}
+
 		return h.Object, p
 	}
+
 	return nil, objectcheck.Problem{}
 }

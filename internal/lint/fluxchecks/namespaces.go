@@ -13,7 +13,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// RenamedNamespaces reports a Namespace that spec.targetNamespace gives another name. Kustomize does that to every Namespace of a build.
+// RenamedNamespaces reports a Namespace that spec.targetNamespace gives another name. Kustomize
+// does that to every Namespace of a build.
 func RenamedNamespaces(_ context.Context, c *lint.Cluster) error {
 	for _, server := range c.APIServers {
 		var renamed []lint.Object
@@ -25,25 +26,39 @@ func RenamedNamespaces(_ context.Context, c *lint.Cluster) error {
 				uses[written]++
 			}
 		}
+
 		for _, o := range renamed {
 			written, at := nameBeforeTarget(o)
 			if uses[written] > 1 {
 				continue
 			}
+
 			o.Entry.State = lint.Checked
-			o.Entry.AddAt(repo.Located{Position: at, Fault: finding.Fault{
-				Severity: finding.Warning, Code: finding.NamespaceRenamed, Field: "metadata.name",
-				Message: fmt.Sprintf("spec.targetNamespace of Kustomization %s/%s renames %q to %q, so it owns that namespace and does not create this one",
-					o.Owner.GetNamespace(), o.Owner.GetName(), written, o.GetName()),
-				Remedy: fmt.Sprintf("name it %q", o.GetName()),
-				Fixes:  []finding.Fix{{Do: "apply it from a Kustomization without targetNamespace"}},
-			}})
+			o.Entry.AddAt(repo.Located{
+				Position: at,
+				Fault: finding.Fault{
+					Severity: finding.Warning,
+					Code:     finding.NamespaceRenamed,
+					Field:    "metadata.name",
+					Message: fmt.Sprintf(
+						"spec.targetNamespace of Kustomization %s/%s renames %q to %q, so it owns that namespace and does not create this one",
+						o.Owner.GetNamespace(),
+						o.Owner.GetName(),
+						written,
+						o.GetName(),
+					),
+					Remedy: fmt.Sprintf("name it %q", o.GetName()),
+					Fixes:  []finding.Fix{{Do: "apply it from a Kustomization without targetNamespace"}},
+				},
+			})
 		}
 	}
+
 	return nil
 }
 
-// nameBeforeTarget returns the written name of a Namespace that its Kustomization renames, unless that name is only a placeholder.
+// nameBeforeTarget returns the written name of a Namespace that its Kustomization renames, unless
+// that name is only a placeholder.
 func nameBeforeTarget(o lint.Object) (string, repo.Position) {
 	if o.Rendered || o.Owner == nil || o.GetKind() != "Namespace" || o.GetAPIVersion() != "v1" {
 		return "", repo.Position{}
@@ -53,7 +68,16 @@ func nameBeforeTarget(o lint.Object) (string, repo.Position) {
 		return "", repo.Position{}
 	}
 	written, at := o.Entry.Document.WrittenNamespace()
-	placeholders := []string{"not-used", "unused", "placeholder", "namespace", "changeme", "change-me", "replace-me", "dummy"}
+	placeholders := []string{
+		"not-used",
+		"unused",
+		"placeholder",
+		"namespace",
+		"changeme",
+		"change-me",
+		"replace-me",
+		"dummy",
+	}
 	if written == target || len(validation.IsDNS1123Label(written)) > 0 || slices.Contains(placeholders, written) {
 		return "", repo.Position{}
 	}

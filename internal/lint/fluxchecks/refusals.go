@@ -13,13 +13,15 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// AppliedObjects reports the manifests that kustomize-controller refuses or changes, although an API server would take them from
-// kubectl. One refused object keeps a Kustomization from applying any.
+// AppliedObjects reports the manifests that kustomize-controller refuses or changes, although an
+// API server would take them from kubectl. One refused object keeps a Kustomization from applying
+// any.
 func AppliedObjects(_ context.Context, c *lint.Cluster) error {
 	for _, k := range c.Owners.All {
 		if k.Kind != flux.KindKustomization {
 			continue
 		}
+
 		var withoutNamespace []lint.Object
 		for _, o := range k.Objects {
 			built := o.Entry.Document.Built
@@ -33,13 +35,16 @@ func AppliedObjects(_ context.Context, c *lint.Cluster) error {
 				reportMistypedLabel(o)
 			}
 		}
+
 		reportFirst(k, withoutNamespace, objectcheck.Problem{
-			Code: finding.FieldInvalid, Path: values.Path{"metadata", "namespace"},
+			Code:   finding.FieldInvalid,
+			Path:   values.Path{"metadata", "namespace"},
 			Rule:   fmt.Sprintf("is not set and Flux has no default, so %s applies nothing", k),
 			Remedy: "set it",
 			Fixes:  []finding.Fix{{Do: "set spec.targetNamespace of the Kustomization"}},
 		})
 	}
+
 	return nil
 }
 
@@ -49,12 +54,14 @@ func isNamespaced(c *lint.Cluster, o lint.Object) bool {
 	return (known && namespaced) || (!known && tools.IsResource(o.Unstructured))
 }
 
-// reportFirst reports a problem once for all the objects of a Kustomization that have it, since one edit usually cures them.
+// reportFirst reports a problem once for all the objects of a Kustomization that have it, since one
+// edit usually cures them.
 func reportFirst(k *lint.Owner, objects []lint.Object, p objectcheck.Problem) {
 	if len(objects) == 0 {
 		return
 	}
-	if p = whenApplied(k, objects[0], p); len(objects) > 1 {
+	p = whenApplied(k, objects[0], p)
+	if len(objects) > 1 {
 		names := make([]string, len(objects)-1)
 		for i, o := range objects[1:] {
 			names[i] = o.GetKind() + " " + o.GetName()
@@ -64,7 +71,8 @@ func reportFirst(k *lint.Owner, objects []lint.Object, p objectcheck.Problem) {
 	objects[0].Report(p)
 }
 
-// whenApplied turns into a warning what depends on the settings of a Kustomization that may not be the ones it runs with.
+// whenApplied turns into a warning what depends on the settings of a Kustomization that may not be
+// the ones it runs with.
 func whenApplied(k *lint.Owner, o lint.Object, p objectcheck.Problem) objectcheck.Problem {
 	if built := o.Entry.Document.Built; built == nil || !built.Settled {
 		return p.Warn("this matters if the Kustomization is applied unchanged")
@@ -90,8 +98,14 @@ func reportMistypedLabel(o lint.Object) {
 	d := o.Entry.Document
 	path := values.Path{"metadata", "labels", d.Built.MistypedLabel}
 	o.Entry.State = lint.Checked
-	o.Entry.AddAt(repo.Located{Position: d.At(path), Fault: finding.Fault{
-		Severity: finding.Warning, Code: finding.FieldInvalid, Field: path.String(),
-		Message: "is not a string, so Flux applies the object without any of its labels", Remedy: "make it a string",
-	}})
+	o.Entry.AddAt(repo.Located{
+		Position: d.At(path),
+		Fault: finding.Fault{
+			Severity: finding.Warning,
+			Code:     finding.FieldInvalid,
+			Field:    path.String(),
+			Message:  "is not a string, so Flux applies the object without any of its labels",
+			Remedy:   "make it a string",
+		},
+	})
 }

@@ -16,7 +16,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// SharedReleaseNames reports two HelmReleases that manage one Helm release. Each upgrades it to its own chart and values.
+// SharedReleaseNames reports two HelmReleases that manage one Helm release. Each upgrades it to its
+// own chart and values.
 func SharedReleaseNames(_ context.Context, c *lint.Cluster) error {
 	type stored struct {
 		server *lint.APIServer
@@ -28,7 +29,12 @@ func SharedReleaseNames(_ context.Context, c *lint.Cluster) error {
 		if e.Release.Applier != chartcheck.Flux || suspended(e) {
 			continue
 		}
-		key := stored{c.APIServerOfDocument(e.Root()), e.Scope(), flux.HelmRelease{Resource: e.Installer()}.Storage(e.Release.Key.Name)}
+
+		key := stored{
+			c.APIServerOfDocument(e.Root()),
+			e.Scope(),
+			flux.HelmRelease{Resource: e.Installer()}.Storage(e.Release.Key.Name),
+		}
 		first := managers[key]
 		if first == nil {
 			managers[key] = e
@@ -36,12 +42,18 @@ func SharedReleaseNames(_ context.Context, c *lint.Cluster) error {
 		if first == nil || *first.Resource == *e.Resource || values.Unknown(fmt.Sprint(key.Storage)) {
 			continue
 		}
+
 		f := finding.Fault{
-			Code: finding.OwnerConflict, Field: "spec.releaseName",
+			Code:   finding.OwnerConflict,
+			Field:  "spec.releaseName",
 			Remedy: "give it another spec.releaseName",
 			Fixes:  []finding.Fix{{Do: "suspend the HelmRelease that hands the release over"}},
-			Message: fmt.Sprintf("%s has the release name %q in the storage namespace %q too, so each replaces the release of the other, and deletes its objects",
-				first.Resource, key.Name, key.Namespace),
+			Message: fmt.Sprintf(
+				"%s has the release name %q in the storage namespace %q too, so each replaces the release of the other, and deletes its objects",
+				first.Resource,
+				key.Name,
+				key.Namespace,
+			),
 		}
 		if values.At(e.Installer().Object, "spec", "releaseName") == nil {
 			f.Field = "metadata.name"
@@ -49,14 +61,17 @@ func SharedReleaseNames(_ context.Context, c *lint.Cluster) error {
 		if e.Applier() == nil && e.Document.File != first.Document.File {
 			f = f.Lower(finding.If("one cluster gets both"))
 		}
+
 		e.Add(f)
 	}
+
 	return nil
 }
 
 func suspended(e *lint.Entry) bool { return values.At(e.Installer().Object, "spec", "suspend") == true }
 
-// RenderedAndApplied reports the objects that a HelmRelease renders and a Kustomization applies as well, once for each release.
+// RenderedAndApplied reports the objects that a HelmRelease renders and a Kustomization applies as
+// well, once for each release.
 func RenderedAndApplied(_ context.Context, c *lint.Cluster) error {
 	type place struct {
 		server *lint.APIServer
@@ -68,10 +83,12 @@ func RenderedAndApplied(_ context.Context, c *lint.Cluster) error {
 			applied[place{c.APIServerOfDocument(o.Entry), references.IDOf(o.Unstructured, "")}] = o
 		}
 	}
+
 	for _, e := range c.Releases() {
 		if e.Release.Applier != chartcheck.Flux || e.Release.Rendered == nil || suspended(e) {
 			continue
 		}
+
 		var first, written lint.Object
 		var others []string
 		for _, u := range e.Release.Rendered.Objects {
@@ -82,21 +99,26 @@ func RenderedAndApplied(_ context.Context, c *lint.Cluster) error {
 			switch o, both := applied[place{c.APIServerOfRelease(e), id}]; {
 			case !both || values.Unknown(id.String()):
 			case first.Entry == nil:
-				first, written = lint.Object{Unstructured: u, Entry: e, Rendered: true}, o
+				first = lint.Object{Unstructured: u, Entry: e, Rendered: true}
+				written = o
 			default:
 				others = append(others, id.String())
 			}
 		}
+
 		if first.Entry == nil {
 			continue
 		}
+
 		p := sharedWith(c, written, e)
 		if len(others) > 0 {
 			const listed = 5
 			p.Note += "; the same goes for " + finding.List(others, listed)
 		}
+
 		first.Report(p)
 	}
+
 	return nil
 }
 
@@ -108,8 +130,10 @@ func sharesFields(o lint.Object) bool {
 func sharedWith(c *lint.Cluster, written lint.Object, release *lint.Entry) objectcheck.Problem {
 	pruning := flux.Kustomization{Resource: written.Owner}.Delete(written.Deployed(), deploy.OwnerState{})
 	p := objectcheck.Problem{
-		Severity: finding.Warning, Code: finding.OwnerConflict, Rule: object.RefOf(written.Owner).String() + " applies too",
-		Note: "they overwrite each other, and removing either can delete it",
+		Severity: finding.Warning,
+		Code:     finding.OwnerConflict,
+		Rule:     object.RefOf(written.Owner).String() + " applies too",
+		Note:     "they overwrite each other, and removing either can delete it",
 		Fixes: []finding.Fix{{Steps: []finding.Step{
 			{Do: "give the manifest this annotation in a commit of its own:", Copy: pruning.KeepAnnotation},
 			{Do: "remove the manifest"},
@@ -119,13 +143,16 @@ func sharedWith(c *lint.Cluster, written lint.Object, release *lint.Entry) objec
 	refuses := func(action string) bool {
 		return values.At(release.Installer().Object, "spec", action, "disableTakeOwnership") == true
 	}
-	if labelled || !refuses("install") && !refuses("upgrade") {
+	if labelled || (!refuses("install") && !refuses("upgrade")) {
 		return p
 	}
+
 	p.Note = "with disableTakeOwnership Helm fails if the object exists"
 	p.Fixes = []finding.Fix{lint.KeepInOneOwner(written.Unstructured, written.Owner, release.Installer())}
-	if refuses("install") && refuses("upgrade") && len(release.Release.DecisiveSources) == 0 && c.Owners.OfRelease(release).StartsAfter(c.Owners.Of(written)) {
+	if refuses("install") && refuses("upgrade") && len(release.Release.DecisiveSources) == 0 &&
+		c.Owners.OfRelease(release).StartsAfter(c.Owners.Of(written)) {
 		p.Severity = finding.Error
 	}
+
 	return p
 }

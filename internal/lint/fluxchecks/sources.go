@@ -18,13 +18,14 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Sources reports references to a source that the cluster does not get under that name and namespace. The files of such a source
-// are still checked if the repository shows which are meant.
+// Sources reports references to a source that the cluster does not get under that name and
+// namespace. The files of such a source are still checked if the repository shows which are meant.
 func Sources(_ context.Context, c *lint.Cluster) error {
 	for _, server := range c.APIServers {
 		for _, o := range server.Objects {
 			field := flux.SourceField(o.Unstructured)
-			if built := o.Entry.Document.Built; field == nil || built == nil || !built.Settled || (o.GetNamespace() == "" && !o.Rendered) {
+			built := o.Entry.Document.Built
+			if field == nil || built == nil || !built.Settled || (o.GetNamespace() == "" && !o.Rendered) {
 				continue
 			}
 			if p, denied := deniedSource(c, o, field); denied && server.Name == "" {
@@ -34,16 +35,21 @@ func Sources(_ context.Context, c *lint.Cluster) error {
 			}
 		}
 	}
+
 	return nil
 }
 
 // deniedSource reports a source in another namespace where the controller refuses those.
 func deniedSource(c *lint.Cluster, o lint.Object, field values.Path) (objectcheck.Problem, bool) {
 	path := append(slices.Clip(field), "namespace")
-	namespace, own := values.StringAt(o.Object, path...), o.AppliedNamespace()
+	namespace := values.StringAt(o.Object, path...)
+	own := o.AppliedNamespace()
 	return objectcheck.Problem{
-		Code: finding.FieldInvalid, Path: path, Local: true, Remedy: "put a source into namespace " + own,
-		Rule: "names another namespace, which this cluster's Flux refuses because of --no-cross-namespace-refs",
+		Code:   finding.FieldInvalid,
+		Path:   path,
+		Local:  true,
+		Remedy: "put a source into namespace " + own,
+		Rule:   "names another namespace, which this cluster's Flux refuses because of --no-cross-namespace-refs",
 	}, c.Flux.OwnNamespaceOnly[o.GetKind()] && namespace != "" && namespace != own && !values.Unknown(namespace+own)
 }
 
@@ -51,7 +57,8 @@ func missingSource(index *lint.Index, o lint.Object, field values.Path) (objectc
 	ref := values.At(o.Object, field...)
 	id := object.ID{
 		GroupKind: schema.GroupKind{Group: flux.GroupSource, Kind: values.StringAt(ref, "kind")},
-		Namespace: cmp.Or(values.StringAt(ref, "namespace"), o.AppliedNamespace()), Name: values.StringAt(ref, "name"),
+		Namespace: cmp.Or(values.StringAt(ref, "namespace"), o.AppliedNamespace()),
+		Name:      values.StringAt(ref, "name"),
 	}
 	// The installer of Flux makes its first source, and controllers make HelmCharts and ExternalArtifacts.
 	bootstrap := id.Name == remote.Bootstrap && id.Namespace == remote.Bootstrap
@@ -59,9 +66,16 @@ func missingSource(index *lint.Index, o lint.Object, field values.Path) (objectc
 	if bootstrap || !written || id.Name == "" || values.Unknown(id.String()) || index.Has(id) {
 		return objectcheck.Problem{}, false
 	}
+
 	p := objectcheck.Problem{
-		Severity: finding.Warning, Code: finding.ReferenceMissing, Path: field,
-		Rule: fmt.Sprintf("names %s, which this cluster does not get, so the %s is never reconciled", id, o.GetKind()),
+		Severity: finding.Warning,
+		Code:     finding.ReferenceMissing,
+		Path:     field,
+		Rule: fmt.Sprintf(
+			"names %s, which this cluster does not get, so the %s is never reconciled",
+			id,
+			o.GetKind(),
+		),
 	}
 	meant, found := index.Meant(id, references.Exact)
 	switch r := o.Entry.Release; {
@@ -78,5 +92,6 @@ func missingSource(index *lint.Index, o lint.Object, field values.Path) (objectc
 	default:
 		return p, false
 	}
+
 	return p, !index.Hides(id, meant.Evidence)
 }

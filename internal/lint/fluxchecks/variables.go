@@ -52,6 +52,7 @@ func (v *variableCheck) sources(k *lint.Owner) (known bool) {
 	if k.Object.Entry == nil {
 		return k.Spec("postBuild", "substituteFrom") == nil
 	}
+
 	v.names(k, k.Object, values.Path{"spec", "postBuild", "substitute"})
 	known = true
 	index := v.cluster.IndexAt(v.cluster.APIServerOf(k.Object))
@@ -64,17 +65,24 @@ func (v *variableCheck) sources(k *lint.Owner) (known bool) {
 			v.names(k, source, values.Path{"data"})
 			v.names(k, source, values.Path{"stringData"})
 		}
-		if len(provided) > 0 || ref["optional"] == true || values.Unknown(id.String()) || k.Object.GetNamespace() == "" {
+		if len(provided) > 0 || ref["optional"] == true || values.Unknown(id.String()) ||
+			k.Object.GetNamespace() == "" {
 			continue
 		}
+
 		// A bootstrap script often creates such a Secret, so its absence from the files says nothing by itself.
-		if meant, found := index.Meant(id, references.Exact); found && v.first("source", id) && !index.Hides(id, meant.Evidence) {
+		meant, found := index.Meant(id, references.Exact)
+		if found && v.first("source", id) && !index.Hides(id, meant.Evidence) {
 			k.Object.Report(objectcheck.Problem{
-				Severity: finding.Warning, Code: finding.ReferenceMissing, Path: values.Path{"spec", "postBuild", "substituteFrom", strconv.Itoa(i), "name"},
-				Rule: fmt.Sprintf("names %s, which is not applied to this cluster, so the build fails", id), Note: meant.Hint(),
+				Severity: finding.Warning,
+				Code:     finding.ReferenceMissing,
+				Path:     values.Path{"spec", "postBuild", "substituteFrom", strconv.Itoa(i), "name"},
+				Rule:     fmt.Sprintf("names %s, which is not applied to this cluster, so the build fails", id),
+				Note:     meant.Hint(),
 			})
 		}
 	}
+
 	return known
 }
 
@@ -85,15 +93,22 @@ func (v *variableCheck) names(k *lint.Owner, holder lint.Object, field values.Pa
 		if variableName.MatchString(name) || values.Unknown(name) {
 			continue
 		}
+
 		i := slices.IndexFunc(k.Objects, func(o lint.Object) bool { return flux.Substitutes(o.Unstructured) })
-		if (i < 0 && len(k.Objects) > 0) || !v.first("name", holder.GetKind(), holder.GetNamespace(), holder.GetName(), name) {
+		if (i < 0 && len(k.Objects) > 0) ||
+			!v.first("name", holder.GetKind(), holder.GetNamespace(), holder.GetName(), name) {
 			continue
 		}
+
 		p := objectcheck.Problem{
-			Code: finding.FieldInvalid, Path: append(slices.Clip(field), name),
-			Rule: fmt.Sprintf("is not a valid name of a variable, so %s applies nothing", k), Remedy: "use only letters, digits and _, and no digit first",
+			Code:   finding.FieldInvalid,
+			Path:   append(slices.Clip(field), name),
+			Rule:   fmt.Sprintf("is not a valid name of a variable, so %s applies nothing", k),
+			Remedy: "use only letters, digits and _, and no digit first",
 		}
-		if slices.ContainsFunc(holder.Entry.Findings, func(f lint.Finding) bool { return f.Severity == finding.Error && f.Field == p.Path.String() }) {
+		if slices.ContainsFunc(holder.Entry.Findings, func(f lint.Finding) bool {
+			return f.Severity == finding.Error && f.Field == p.Path.String()
+		}) {
 			continue // It is not a valid key either.
 		}
 		if i < 0 {
@@ -101,6 +116,7 @@ func (v *variableCheck) names(k *lint.Owner, holder lint.Object, field values.Pa
 		} else {
 			p = whenApplied(k, k.Objects[i], p)
 		}
+
 		holder.Report(p)
 	}
 }
@@ -122,17 +138,19 @@ func (v *variableCheck) undefined(k *lint.Owner, sourcesKnown bool) {
 	}
 }
 
-// isReplacedByParent reports whether a variable stands unescaped in a patch of a Kustomization whose own variables are replaced.
-// It is left there only because its value is not known.
+// isReplacedByParent reports whether a variable stands unescaped in a patch of a Kustomization
+// whose own variables are replaced. It is left there only because its value is not known.
 func (v *variableCheck) isReplacedByParent(k *lint.Owner, o lint.Object, variable build.Variable) bool {
 	own := k.Object.Entry
-	if own == nil || own.Document.Built == nil || !own.Document.Built.Substituted || !flux.Substitutes(k.Object.Unstructured) {
+	if own == nil || own.Document.Built == nil || !own.Document.Built.Substituted ||
+		!flux.Substitutes(k.Object.Unstructured) {
 		return false
 	}
 	at := o.Entry.Document.OfVariable(variable)
 	lines := v.cluster.LinesFrom(at)
 	inOwnFile := at.File == own.Locate(finding.Fault{Field: "spec.patches"}).File
-	return inOwnFile && len(lines) > 0 && strings.Contains(lines[0], "${"+variable.Name) && !strings.Contains(lines[0], "$${"+variable.Name)
+	return inOwnFile && len(lines) > 0 && strings.Contains(lines[0], "${"+variable.Name) &&
+		!strings.Contains(lines[0], "$${"+variable.Name)
 }
 
 func (v *variableCheck) reportUndefined(k *lint.Owner, o lint.Object, variable build.Variable, sourcesKnown bool) {
@@ -142,6 +160,7 @@ func (v *variableCheck) reportUndefined(k *lint.Owner, o lint.Object, variable b
 		if !sourcesKnown {
 			p = p.Warn("this matters unless the cluster has more variables than the files")
 		}
+
 		p.Path = variable.Field
 		p.Remedy = "set it in spec.postBuild of the Kustomization"
 
@@ -167,7 +186,10 @@ func (v *variableCheck) reportUndefined(k *lint.Owner, o lint.Object, variable b
 }
 
 func undefinedProblem(k *lint.Owner, name string, version flux.Version) objectcheck.Problem {
-	p := objectcheck.Problem{Code: finding.ManifestInvalid, Rule: fmt.Sprintf("variable %q is not set and has no default", name)}
+	p := objectcheck.Problem{
+		Code: finding.ManifestInvalid,
+		Rule: fmt.Sprintf("variable %q is not set and has no default", name),
+	}
 	switch version.StrictVariables() {
 	case flux.Yes:
 		p.Rule += fmt.Sprintf(", so %s applies nothing", k)
@@ -176,7 +198,14 @@ func undefinedProblem(k *lint.Owner, name string, version flux.Version) objectch
 		p.Rule += fmt.Sprintf(", so %s; from Flux 2.9 on %s applies nothing", onlyEffect, k)
 		p = p.Warn(onlyEffect)
 	case flux.Unknown:
-		p = p.Warn(fmt.Sprintf("from Flux 2.9 on %s applies nothing, and before that the variable is empty (%s)", k, flux.VersionRemedy))
+		p = p.Warn(
+			fmt.Sprintf(
+				"from Flux 2.9 on %s applies nothing, and before that the variable is empty (%s)",
+				k,
+				flux.VersionRemedy,
+			),
+		)
 	}
+
 	return p
 }

@@ -26,7 +26,8 @@ func (r *Recorder) Answers(ctx context.Context) ([]Answer, bool) {
 	for read, sum := range r.answers.Range {
 		a := Answer{read.(Read), sum.(string)}
 		address := a.In + " " + a.Query.Repository
-		if a.Digest == unrepeatable || a.Op >= opChart && (strings.Contains(address, "?") || finding.WithoutCredentials(address) != address) {
+		if a.Digest == unrepeatable ||
+			(a.Op >= opChart && (strings.Contains(address, "?") || finding.WithoutCredentials(address) != address)) {
 			return nil, false // Addresses are stored, so none may hold a password or a token.
 		}
 		out = append(out, a)
@@ -99,7 +100,8 @@ type recordedDir struct {
 // noting notes an operation before its first use, and returns the files to run it on.
 func (d *recordedDir) noting(op operation, name string) fs.FS {
 	read := d.read
-	read.Op, read.Name = op, name
+	read.Op = op
+	read.Name = name
 	if _, known := d.recorder.answers.Load(read); !known {
 		d.recorder.note(read, fileDigest(d.files, read))
 	}
@@ -113,10 +115,14 @@ func (d *recordedDir) Open(name string) (fs.File, error) {
 // ReadFile reads a regular file once, for the run and for its digest.
 func (d *recordedDir) ReadFile(name string) ([]byte, error) {
 	if info, err := fs.Stat(d.files, name); err != nil || !info.Mode().IsRegular() || info.Size() > maxSize {
-		return fs.ReadFile(d.noting(opOpen, name), name) //nolint:wrapcheck // a file system passes on the error of the one below it
+		return fs.ReadFile(
+			d.noting(opOpen, name),
+			name,
+		) //nolint:wrapcheck // a file system passes on the error of the one below it
 	}
 	read := d.read
-	read.Op, read.Name = opOpen, name
+	read.Op = opOpen
+	read.Name = name
 	text, err := fs.ReadFile(d.files, name)
 	if _, known := d.recorder.answers.Load(read); !known {
 		d.recorder.exact.Store(read, true)
@@ -126,17 +132,29 @@ func (d *recordedDir) ReadFile(name string) ([]byte, error) {
 }
 
 func (d *recordedDir) ReadDir(name string) ([]fs.DirEntry, error) {
-	return fs.ReadDir(d.noting(opOpen, name), name) //nolint:wrapcheck // a file system passes on the error of the one below it
+	return fs.ReadDir(
+		d.noting(opOpen, name),
+		name,
+	) //nolint:wrapcheck // a file system passes on the error of the one below it
 }
 
 func (d *recordedDir) Stat(name string) (fs.FileInfo, error) {
-	return fs.Stat(d.noting(opStat, name), name) //nolint:wrapcheck // a file system passes on the error of the one below it
+	return fs.Stat(
+		d.noting(opStat, name),
+		name,
+	) //nolint:wrapcheck // a file system passes on the error of the one below it
 }
 
 func (d *recordedDir) Lstat(name string) (fs.FileInfo, error) {
-	return fs.Lstat(d.noting(opStat, name), name) //nolint:wrapcheck // a file system passes on the error of the one below it
+	return fs.Lstat(
+		d.noting(opStat, name),
+		name,
+	) //nolint:wrapcheck // a file system passes on the error of the one below it
 }
 
 func (d *recordedDir) ReadLink(name string) (string, error) {
-	return fs.ReadLink(d.noting(opStat, name), name) //nolint:wrapcheck // a file system passes on the error of the one below it
+	return fs.ReadLink(
+		d.noting(opStat, name),
+		name,
+	) //nolint:wrapcheck // a file system passes on the error of the one below it
 }

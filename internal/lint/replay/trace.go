@@ -1,4 +1,5 @@
-// Package replay records what a run reads. If all of that is unchanged, the next run can repeat the output without any check.
+// Package replay records what a run reads. If all of that is unchanged, the next run can repeat the
+// output without any check.
 package replay
 
 import (
@@ -88,7 +89,8 @@ func (in Inputs) Unchanged(ctx context.Context, answers []Answer) bool {
 var errChanged = errors.New("the answer has changed")
 
 func (in Inputs) sameFiles(ctx context.Context, answers []Answer) bool {
-	open, opened := in.Dir, map[Read]fs.FS{}
+	open := in.Dir
+	opened := map[Read]fs.FS{}
 	in.Dir = func(dir string, confined bool) fs.FS {
 		key := Read{In: dir, Flag: confined}
 		if opened[key] == nil {
@@ -96,7 +98,9 @@ func (in Inputs) sameFiles(ctx context.Context, answers []Answer) bool {
 		}
 		return opened[key]
 	}
-	return !slices.ContainsFunc(answers, func(a Answer) bool { return a.Op < opChart && in.answer(ctx, a.Read) != a.Digest })
+	return !slices.ContainsFunc(answers, func(a Answer) bool {
+		return a.Op < opChart && in.answer(ctx, a.Read) != a.Digest
+	})
 }
 
 func (in Inputs) answer(ctx context.Context, r Read) string {
@@ -119,6 +123,7 @@ func (in Inputs) answer(ctx context.Context, r Read) string {
 		_, err := in.Git.Revision(r.In, r.Name)
 		return gitDigest(err)
 	}
+
 	return unrepeatable
 }
 
@@ -144,6 +149,7 @@ func fileDigest(files fs.FS, r Read) string {
 	if r.Op == opStat {
 		target, _ = fs.ReadLink(files, r.Name)
 	}
+
 	info, err := fs.Stat(files, r.Name)
 	switch {
 	case err != nil:
@@ -157,6 +163,7 @@ func fileDigest(files fs.FS, r Read) string {
 	case !info.Mode().IsRegular() || info.Size() > maxSize:
 		return unrepeatable
 	}
+
 	return digest(fs.ReadFile(files, r.Name))
 }
 

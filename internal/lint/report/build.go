@@ -40,11 +40,13 @@ func BuiltObjects(built *lint.Built, showSecrets bool) []BuiltObject {
 	for i, a := range built.Objects {
 		entries[i] = a.Source.Entry
 	}
+
 	secrets := sync.OnceValue(func() values.Redactor { return lint.Secrets(entries...) })
 	maskers := map[*lint.Entry]masker{}
 	out := make([]BuiltObject, len(built.Objects))
 	for i, a := range built.Objects {
-		e, o := a.Source.Entry, BuiltObject{Cluster: a.Destination, Hook: a.Hook, Object: a.Sent.Object}
+		e := a.Source.Entry
+		o := BuiltObject{Cluster: a.Destination, Hook: a.Hook, Object: a.Sent.Object}
 		declaresRelease := !a.Source.Rendered && e.Release != nil
 		o.installs = tools.IsResource(a.Sent) || deploy.KindOf(a.Sent) == flux.KindResourceSet || declaresRelease
 		clean := func(text string) string { return text }
@@ -52,16 +54,24 @@ func BuiltObjects(built *lint.Built, showSecrets bool) []BuiltObject {
 			if _, known := maskers[e]; !known {
 				maskers[e] = maskerOf(e, secrets())
 			}
-			o.Object, clean = maskers[e].object(o.Object), maskers[e].Text
+			o.Object = maskers[e].object(o.Object)
+			clean = maskers[e].Text
 		}
 		if by := a.By; by != nil {
-			o.AppliedBy = &lint.Resource{APIVersion: by.GetAPIVersion(), Kind: by.GetKind(), Namespace: clean(by.GetNamespace()), Name: clean(by.GetName())}
+			o.AppliedBy = &lint.Resource{
+				APIVersion: by.GetAPIVersion(),
+				Kind:       by.GetKind(),
+				Namespace:  clean(by.GetNamespace()),
+				Name:       clean(by.GetName()),
+			}
 		}
 		if a.Source.Rendered {
 			o.Release = clean(e.Release.Key.Name)
 		}
+
 		out[i] = o
 	}
+
 	return out
 }
 
@@ -126,9 +136,11 @@ type BuiltFile struct {
 	Content      []byte
 }
 
-// BuiltFiles gives each cluster a folder and each object a file. The names differ also where a file system ignores case.
+// BuiltFiles gives each cluster a folder and each object a file. The names differ also where a file
+// system ignores case.
 func BuiltFiles(objects []BuiltObject) ([]BuiltFile, error) {
-	folders, taken := map[string]string{}, map[string]bool{}
+	folders := map[string]string{}
+	taken := map[string]bool{}
 	unique := func(parent, text string) string {
 		base := safeName(text)
 		name := base
@@ -147,10 +159,12 @@ func BuiltFiles(objects []BuiltObject) ([]BuiltFile, error) {
 		if err := o.write(&content); err != nil {
 			return nil, err
 		}
-		u, folder := unstructured.Unstructured{Object: o.Object}, folders[o.Cluster]
+		u := unstructured.Unstructured{Object: o.Object}
+		folder := folders[o.Cluster]
 		name := unique(folder, u.GetNamespace()+"_"+u.GetKind()+"_"+cmp.Or(u.GetName(), u.GetGenerateName()))
 		out[i] = BuiltFile{Folder: folder, Name: name + ".yaml", Content: content.Bytes()}
 	}
+
 	return out, nil
 }
 

@@ -10,9 +10,11 @@ type Cases struct {
 
 // Add prints one case, which has passed if it has no problems.
 func (c *Cases) Add(file, name string, problems []string) {
-	verdict, count := "ok", &c.summary.Passed
+	verdict := "ok"
+	count := &c.summary.Passed
 	if len(problems) > 0 {
-		verdict, count = "FAIL", &c.summary.Failed
+		verdict = "FAIL"
+		count = &c.summary.Failed
 	}
 	*count++
 	printf(c.Out, "%-5s %s\n", verdict, oneLine(file+": "+name))

@@ -28,18 +28,21 @@ func WriteJSON(w io.Writer, value any) error {
 	return nil
 }
 
-// writeYAML prints a value as a YAML document. If that would show a CI command or a control character, it uses JSON, which is YAML too.
+// writeYAML prints a value as a YAML document. If that would show a CI command or a control
+// character, it uses JSON, which is YAML too.
 func writeYAML(w io.Writer, value any) error {
 	data, err := yaml.Marshal(value)
 	text := string(data)
-	if err != nil || escape(text, "%x") != text || strings.Contains(text, "::") && regexp.MustCompile(`(?m)^\s*::.*::`).MatchString(text) {
+	if err != nil || escape(text, "%x") != text ||
+		(strings.Contains(text, "::") && regexp.MustCompile(`(?m)^\s*::.*::`).MatchString(text)) {
 		return WriteJSON(w, value)
 	}
 	printf(w, "%s", text)
 	return nil
 }
 
-// escape replaces control characters, and the bracket that starts a CI command, with a reference that the format's parser resolves.
+// escape replaces control characters, and the bracket that starts a CI command, with a reference
+// that the format's parser resolves.
 func escape(text, reference string) string {
 	var b strings.Builder
 	for i, r := range text {

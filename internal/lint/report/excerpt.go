@@ -17,13 +17,14 @@ const omitted = "…"
 // leadingKey matches the indentation and the key of a line in block style.
 var leadingKey = regexp.MustCompile(`^[\s-]*[\w./-]+:(\s|$)`)
 
-// excerpts returns the lines of a file that may be printed, by their number. A line ends at its first secret. With secret set, all
-// values are.
+// excerpts returns the lines of a file that may be printed, by their number. A line ends at its
+// first secret. With secret set, all values are.
 func excerpts(text string, secrets values.Redactor, secret bool) map[int]string {
 	text = strings.ReplaceAll(strings.TrimPrefix(text, "\ufeff"), "\r\n", "\n")
 	if strings.ContainsAny(text, "\r\u0085\u2028\u2029") {
 		return nil // The parser counts these as line breaks, so its lines would not be ours.
 	}
+
 	out := map[int]string{}
 	lines := strings.Split(text, "\n")
 	for start := 0; start < len(lines); {
@@ -31,8 +32,10 @@ func excerpts(text string, secrets values.Redactor, secret bool) map[int]string 
 		for end < len(lines) && !strings.HasPrefix(lines[end], "---") {
 			end++
 		}
+
 		document := strings.Join(lines[start:end], "\n")
-		masked, parsed := strings.Split(secrets.File(document), "\n"), isYAML(document)
+		masked := strings.Split(secrets.File(document), "\n")
+		parsed := isYAML(document)
 		for i, line := range lines[start:end] {
 			shown := cutAtMisspeltCredential(excerpt(line, masked[i]))
 			if secret {
@@ -44,8 +47,10 @@ func excerpts(text string, secrets values.Redactor, secret bool) map[int]string 
 				out[start+i+1] = shown
 			}
 		}
+
 		start = end + 1
 	}
+
 	return out
 }
 
@@ -85,7 +90,8 @@ func isDecrypted(e *lint.Entry, file string) bool {
 // keyBeforeValue matches a key in block or flow style, up to its value.
 var keyBeforeValue = regexp.MustCompile(`(\w+)["']?:\s*`)
 
-// cutAtMisspeltCredential ends a line at a key such as "pasword". The masker does not know that name, and a finding points at it.
+// cutAtMisspeltCredential ends a line at a key such as "pasword". The masker does not know that
+// name, and a finding points at it.
 func cutAtMisspeltCredential(line string) string {
 	for _, at := range keyBeforeValue.FindAllStringSubmatchIndex(line, -1) {
 		hasValue := at[1] < len(line)
@@ -97,7 +103,16 @@ func cutAtMisspeltCredential(line string) string {
 }
 
 func isMisspeltCredential(key string) bool {
-	for word, typos := range map[string]int{"password": 2, "passphrase": 2, "secret": 1, "token": 1, "apikey": 1, "secretkey": 1, "accesskey": 1, "privatekey": 1} {
+	for word, typos := range map[string]int{
+		"password":   2,
+		"passphrase": 2,
+		"secret":     1,
+		"token":      1,
+		"apikey":     1,
+		"secretkey":  1,
+		"accesskey":  1,
+		"privatekey": 1,
+	} {
 		if strings.HasSuffix(strings.TrimSuffix(key, "s"), word) {
 			continue
 		}
@@ -107,5 +122,6 @@ func isMisspeltCredential(key string) bool {
 			}
 		}
 	}
+
 	return false
 }

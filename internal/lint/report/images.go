@@ -30,13 +30,20 @@ func (i Image) applier() string {
 
 // Images returns the images of the objects, sorted by name.
 func Images(objects []BuiltObject) []Image {
-	out, index := []Image{}, map[[4]string]int{}
+	out := []Image{}
+	index := map[[4]string]int{}
 	for _, o := range objects {
 		if o.installs {
 			continue
 		}
+
 		u := &unstructured.Unstructured{Object: o.Object}
-		user := lint.Resource{APIVersion: u.GetAPIVersion(), Kind: u.GetKind(), Namespace: u.GetNamespace(), Name: cmp.Or(u.GetName(), u.GetGenerateName())}
+		user := lint.Resource{
+			APIVersion: u.GetAPIVersion(),
+			Kind:       u.GetKind(),
+			Namespace:  u.GetNamespace(),
+			Name:       cmp.Or(u.GetName(), u.GetGenerateName()),
+		}
 		for _, name := range object.Images(u) {
 			use := Image{Image: name, Cluster: o.Cluster, Release: o.Release, AppliedBy: o.AppliedBy}
 			key := [4]string{name, use.Cluster, use.Release, use.applier()}
@@ -48,6 +55,7 @@ func Images(objects []BuiltObject) []Image {
 			out[i].Objects = append(out[i].Objects, user)
 		}
 	}
+
 	slices.SortStableFunc(out, func(a, b Image) int { return cmp.Compare(a.Image, b.Image) })
 	return out
 }

@@ -33,7 +33,8 @@ type Line struct {
 	Fingerprint string `json:"fingerprint,omitempty" mask:"-"`
 	// Affects lists where the finding occurs, if Resource does not say it all.
 	Affects []Affected `json:"affects,omitempty"`
-	// Count is the number of results that have one cause. The first of them has it, and the others have its fingerprint as RepeatOf.
+	// Count is the number of results that have one cause. The first of them has it, and the others
+	// have its fingerprint as RepeatOf.
 	Count    int    `json:"count,omitempty"`
 	RepeatOf string `json:"repeatOf,omitempty"`
 
@@ -127,12 +128,16 @@ func fold(entries []*lint.Entry, errorsPerResource bool) []*group {
 			} else if errorsPerResource && f.Severity == finding.Error {
 				key.resource = fmt.Sprint(e.Resource)
 			}
+
 			literal := key // A release name that is also a word of the message makes the topics differ.
 			literal.topic = listIndex.ReplaceAllString(f.Field, "") + "\x00" + f.Text()
 			if f.OfUnknownRoot() { // The chart is the one cause.
-				key.at, key.topic, key.resource = repo.Position{}, e.Document.ChartFolder, ""
+				key.at = repo.Position{}
+				key.topic = e.Document.ChartFolder
+				key.resource = ""
 				literal = key
 			}
+
 			g := cmp.Or(index[key], index[literal])
 			if g == nil {
 				g = &group{Finding: f}
@@ -141,13 +146,16 @@ func fold(entries []*lint.Entry, errorsPerResource bool) []*group {
 			if f.OfUnknownRoot() {
 				g.positions = append(g.positions, f.Position)
 			}
+
 			index[key], index[literal], g.entries = g, g, append(g.entries, e)
 		}
 	}
+
 	return groups
 }
 
-// field leaves out "dependencies", the field of Chart.yaml that stands for the release of a chart folder, unless the finding is about them.
+// field leaves out "dependencies", the field of Chart.yaml that stands for the release of a chart
+// folder, unless the finding is about them.
 func (g *group) field() string {
 	const release = "dependencies"
 	switch {
@@ -169,6 +177,7 @@ func (g *group) countPositions() {
 		g.Fault = g.AndOthers(len(g.positions) - 1)
 		return
 	}
+
 	names := make([]string, len(g.positions))
 	for i, at := range g.positions {
 		names[i] = path.Base(at.File)
@@ -176,7 +185,12 @@ func (g *group) countPositions() {
 			names[i] = path.Join(path.Base(path.Dir(at.File)), names[i])
 		}
 	}
-	g.Message = fmt.Sprintf("%d values files are not checked: no known release installs the chart with %s", len(names), few(names))
+
+	g.Message = fmt.Sprintf(
+		"%d values files are not checked: no known release installs the chart with %s",
+		len(names),
+		few(names),
+	)
 }
 
 // line takes the number of releases that the resource of the first entry has.
@@ -186,8 +200,15 @@ func (g *group) line(releases int, m maskers) Line {
 	masked := g.MapText(mask)
 
 	out := values.MaskAll(Line{
-		File: finding.WithoutCredentials(g.File), Line: g.Position.Line, Column: g.Column, Resource: first.Root().Shown(), Severity: g.Severity.String(),
-		Field: g.field(), Code: g.Code, Object: g.Object, Fingerprint: g.Fingerprint,
+		File:        finding.WithoutCredentials(g.File),
+		Line:        g.Position.Line,
+		Column:      g.Column,
+		Resource:    first.Root().Shown(),
+		Severity:    g.Severity.String(),
+		Field:       g.field(),
+		Code:        g.Code,
+		Object:      g.Object,
+		Fingerprint: g.Fingerprint,
 	}, mask)
 	out.WarningReason = masked.WarningReason()
 	out.standIn = g.StandIn
@@ -197,6 +218,7 @@ func (g *group) line(releases int, m maskers) Line {
 	if g.SharedCause != "" {
 		out.sharedCause = strings.Join([]string{g.SharedCause, g.Object.Template, g.RemedyText()}, "\x00")
 	}
+
 	var applications, others []string
 	for _, e := range g.entries {
 		one := Affected{Cluster: e.Cluster, Resource: e.Shown(), Application: e.Application()}
@@ -213,12 +235,16 @@ func (g *group) line(releases int, m maskers) Line {
 			others = append(others, m.name(e))
 		}
 	}
+
 	if len(applications) > 0 && len(applications) < releases {
 		out = out.withDetail("Where", "Application "+few(slices.Compact(applications)))
 	}
-	if slices.Sort(others); len(others) > 0 {
+
+	slices.Sort(others)
+	if len(others) > 0 {
 		out = out.withDetail("Where", "also in "+few(slices.Compact(others)))
 	}
+
 	return out
 }
 

@@ -32,7 +32,8 @@ type verdict struct {
 	// at may take another build of its overlay.
 	at   func() repo.Position
 	kind schema.GroupKind
-	// name is that of the resource, and fullName has its kind and cluster too. Both are empty for a document that cannot be read.
+	// name is that of the resource, and fullName has its kind and cluster too. Both are empty for a
+	// document that cannot be read.
 	name, fullName string
 	state          lint.State
 	// failure says why the check did not finish.
@@ -46,7 +47,9 @@ func masked(found *lint.Result, options Options) *report {
 	m := maskers{}
 	files := sync.OnceValue(func() *sources { return newSources(found.Entries) })
 	r := &report{
-		Terminal: options.Terminal, Colour: options.Colour, Version: options.Version,
+		Terminal:    options.Terminal,
+		Colour:      options.Colour,
+		Version:     options.Version,
 		results:     m.lines(found.Entries, false),
 		summary:     m.summarize(found, options),
 		perResource: func() []Line { return m.lines(found.Entries, true) },
@@ -57,6 +60,7 @@ func masked(found *lint.Result, options Options) *report {
 		whole.MaskLike(found)
 		r.results = withOld(r.results, m.lines(whole.Entries, false))
 	}
+
 	return r
 }
 
@@ -64,8 +68,10 @@ func (m maskers) verdicts(entries []*lint.Entry, options Options) []verdict {
 	out := make([]verdict, len(entries))
 	for i, e := range entries {
 		v := verdict{
-			kind: e.Object.GroupVersionKind().GroupKind(), state: e.State,
-			results: m.lines([]*lint.Entry{e}, false), failed: options.fails(e),
+			kind:      e.Object.GroupVersionKind().GroupKind(),
+			state:     e.State,
+			results:   m.lines([]*lint.Entry{e}, false),
+			failed:    options.fails(e),
 			unchecked: slices.ContainsFunc(e.Findings, func(f lint.Finding) bool { return f.Unchecked != "" }),
 		}
 		v.at = func() repo.Position { return values.MaskAll(e.Document.Position(""), finding.WithoutCredentials) }
@@ -75,7 +81,9 @@ func (m maskers) verdicts(entries []*lint.Entry, options Options) []verdict {
 		if e.Failure != nil {
 			v.failure = m.of(e).Quotation(e.Failure.Error())
 		}
+
 		out[i] = v
 	}
+
 	return out
 }

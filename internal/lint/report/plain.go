@@ -6,8 +6,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// Plain makes text from a repository or a chart safe for a terminal and a CI log. It escapes control characters other than newline
-// and tab, and breaks up what GitHub Actions and Azure Pipelines would run as a command.
+// Plain makes text from a repository or a chart safe for a terminal and a CI log. It escapes
+// control characters other than newline and tab, and breaks up what GitHub Actions and Azure
+// Pipelines would run as a command.
 func Plain(text string) string {
 	lines := strings.Split(strings.ReplaceAll(text, "\r\n", "\n"), "\n")
 	for i, line := range lines {

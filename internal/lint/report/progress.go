@@ -9,7 +9,8 @@ import (
 // eraseLine moves the cursor to the start of the line and clears it.
 const eraseLine = "\r\x1b[K"
 
-// Progress shows how many resources are checked, in a line that is overwritten. Other text for the terminal must go through Write.
+// Progress shows how many resources are checked, in a line that is overwritten. Other text for the
+// terminal must go through Write.
 type Progress struct {
 	Terminal io.Writer
 	// Ticks limit how soon and how often the line is written.

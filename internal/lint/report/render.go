@@ -11,13 +11,16 @@ func (c Listing) objects(e *lint.Entry, secrets values.Redactor) error {
 		printf(c.Out, "%s: nothing was rendered\n", c.title(e))
 		return nil
 	}
-	m, heading := e.Release.Manifest(), c.title(e)
+
+	m := e.Release.Manifest()
+	heading := c.title(e)
 	if c.RBAC {
 		m = lint.Manifest{Objects: m.Provisioned}
 	}
 	if version := e.Release.Rendered.AppVersion; version != "" {
 		heading += " (application " + oneLine(version) + ")"
 	}
+
 	printf(c.Out, "%s, %d objects\n", heading, len(m.Objects))
 	for i, o := range m.Objects {
 		if i > 0 {
@@ -27,9 +30,11 @@ func (c Listing) objects(e *lint.Entry, secrets values.Redactor) error {
 			return err
 		}
 	}
+
 	for _, sentence := range m.NotApplied {
 		c.Logf("%s", c.masked(e, e.Resource.String()+": "+sentence))
 	}
+
 	return nil
 }
 

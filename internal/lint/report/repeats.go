@@ -11,28 +11,33 @@ import (
 // maxRepeats is how often the same finding is printed at positions of its own.
 const maxRepeats = 3
 
-// Repeats groups the items that have one cause, in the order of their first. An item without a cause, or with one that few share,
-// stays alone.
+// Repeats groups the items that have one cause, in the order of their first. An item without a
+// cause, or with one that few share, stays alone.
 func Repeats[T any](items []T, cause func(T) string) [][]T {
 	return repeats(items, cause, func(T) int { return maxRepeats })
 }
 
 // repeats is Repeats with a limit for each item of how many may stay alone.
 func repeats[T any](items []T, cause func(T) string, limit func(T) int) [][]T {
-	causes, byCause := make([]string, len(items)), map[string][]T{}
+	causes := make([]string, len(items))
+	byCause := map[string][]T{}
 	for i, item := range items {
 		causes[i] = cause(item)
 		byCause[causes[i]] = append(byCause[causes[i]], item)
 	}
-	out, printed := make([][]T, 0, len(items)), map[string]bool{}
+
+	out := make([][]T, 0, len(items))
+	printed := map[string]bool{}
 	for i, item := range items {
 		switch same := byCause[causes[i]]; {
 		case causes[i] == "" || len(same) <= limit(item):
 			out = append(out, []T{item})
 		case !printed[causes[i]]:
-			out, printed[causes[i]] = append(out, same), true
+			out = append(out, same)
+			printed[causes[i]] = true
 		}
 	}
+
 	return out
 }
 
@@ -46,7 +51,8 @@ func byCause(results []Line) []Line {
 	groups := repeats(results, Line.cause, Line.maxAlone)
 	out := make([]Line, len(groups))
 	for i, group := range groups {
-		if out[i] = group[0]; len(group) == 1 {
+		out[i] = group[0]
+		if len(group) == 1 {
 			continue
 		}
 		positions := make([]string, len(group))
@@ -55,6 +61,7 @@ func byCause(results []Line) []Line {
 		}
 		out[i] = group[0].WithExplanation(group[0].said.WithDetail("Count", AlsoAt(positions)))
 	}
+
 	return out
 }
 
@@ -80,8 +87,8 @@ func (f Line) maxAlone() int {
 	return maxRepeats
 }
 
-// cause is empty for a chart that is not available or has unread values files, which is listed by itself, and for a loss of data, each of
-// which needs a decision.
+// cause is empty for a chart that is not available or has unread values files, which is listed by
+// itself, and for a loss of data, each of which needs a decision.
 func (f Line) cause() string {
 	if f.Code == finding.ChartPending || f.Code == finding.ValuesFileUnused || f.Code == finding.DataLoss {
 		return ""
@@ -90,5 +97,12 @@ func (f Line) cause() string {
 	if slices.Contains([]finding.Code{finding.ReferenceMissing, finding.AppliedTooLate}, f.Code) {
 		f.Field = ""
 	}
-	return fmt.Sprint(f.Severity, f.Code, "\x00", listIndex.ReplaceAllString(f.Field, ""), "\x00", listIndex.ReplaceAllString(cmp.Or(f.sharedCause, f.said.Text()), ""))
+	return fmt.Sprint(
+		f.Severity,
+		f.Code,
+		"\x00",
+		listIndex.ReplaceAllString(f.Field, ""),
+		"\x00",
+		listIndex.ReplaceAllString(cmp.Or(f.sharedCause, f.said.Text()), ""),
+	)
 }

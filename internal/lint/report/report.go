@@ -17,7 +17,8 @@ type Options struct {
 	Terminal, Colour bool
 	// Version is that of the program.
 	Version string
-	// WithoutBase is the result of the same run without a base revision, for the formats for which NeedsOldFindings holds.
+	// WithoutBase is the result of the same run without a base revision, for the formats for which
+	// NeedsOldFindings holds.
 	WithoutBase *lint.Result
 }
 
@@ -26,14 +27,20 @@ func Formats() []string {
 	return []string{"text", "json", "sarif", "junit", "codequality", "github", "status"}
 }
 
-// NeedsOldFindings reports whether the reader of a format compares reports itself, and takes what is left out for resolved.
+// NeedsOldFindings reports whether the reader of a format compares reports itself, and takes what
+// is left out for resolved.
 func NeedsOldFindings(format string) bool { return format == "codequality" }
 
 // Write prints a result in one of the Formats, and returns its summary.
 func Write(w io.Writer, format string, found *lint.Result, options Options) (Summary, error) {
 	write, ok := map[string]func(*report, io.Writer) error{
-		"text": writeText, "json": writeResults, "sarif": writeSARIF, "junit": writeJUnit,
-		"codequality": writeCodeQuality, "github": writeGitHub, "status": writeStatus,
+		"text":        writeText,
+		"json":        writeResults,
+		"sarif":       writeSARIF,
+		"junit":       writeJUnit,
+		"codequality": writeCodeQuality,
+		"github":      writeGitHub,
+		"status":      writeStatus,
 	}[format]
 	if !ok {
 		return Summary{}, fmt.Errorf("unknown output format %q", format)
@@ -41,6 +48,7 @@ func Write(w io.Writer, format string, found *lint.Result, options Options) (Sum
 	if !NeedsOldFindings(format) {
 		options.WithoutBase = nil
 	}
+
 	r := masked(found, options)
 	return r.summary, write(r, w)
 }
@@ -57,11 +65,13 @@ func withOld(ofChange, all []Line) []Line {
 	for _, l := range all {
 		known[key{l.File, l.Line, l.Column, l.Code, l.Field}] = true
 	}
+
 	for _, l := range ofChange {
 		if !known[key{l.File, l.Line, l.Column, l.Code, l.Field}] {
 			all = append(all, l)
 		}
 	}
+
 	return all
 }
 

@@ -27,7 +27,8 @@ type Summary struct {
 	Paths *lint.ChangedPaths `json:"changedPaths,omitempty" mask:"-"`
 	// Hidden counts the findings that are not reported, by reason, once for each release and cluster that has them.
 	Hidden map[lint.Hidden]int `json:"hidden,omitempty"`
-	// Rendered counts the Flux, Argo CD and Kustomize releases that were rendered, and NotRendered the others that have their chart.
+	// Rendered counts the Flux, Argo CD and Kustomize releases that were rendered, and NotRendered
+	// the others that have their chart.
 	Rendered    int `json:"rendered,omitempty"`
 	NotRendered int `json:"notRendered,omitempty"`
 	// Incomplete says that a check failed.
@@ -49,10 +50,17 @@ func Summarize(found *lint.Result, options Options) Summary {
 }
 
 func (m maskers) summarize(found *lint.Result, options Options) Summary {
-	s := Summary{Existing: found.Existing, Ignored: found.Ignored, Notes: found.Notes, GapNotes: found.GapNotes, Paths: found.Paths}
+	s := Summary{
+		Existing: found.Existing,
+		Ignored:  found.Ignored,
+		Notes:    found.Notes,
+		GapNotes: found.GapNotes,
+		Paths:    found.Paths,
+	}
 	for _, line := range found.Paths.Lines() {
 		s.Notes = append(slices.Clip(s.Notes), strings.ToLower(line.Label)+line.Names())
 	}
+
 	s = values.MaskAll(s, found.Masker().Text)
 	for _, e := range found.Entries {
 		s.addHidden(e)
@@ -62,6 +70,7 @@ func (m maskers) summarize(found *lint.Result, options Options) Summary {
 		} else if e.RenderStatus() == lint.Unrendered && e.Release.Tools.Schemas != nil { // Only a release with a chart gets that far.
 			s.NotRendered++
 		}
+
 		switch unchecked := s.addGaps(e, m); {
 		case options.fails(e):
 			s.Failed++
@@ -74,11 +83,13 @@ func (m maskers) summarize(found *lint.Result, options Options) Summary {
 			s.Passed++
 		}
 	}
+
 	for _, g := range fold(found.Entries, false) {
 		if g.Severity == finding.Warning {
 			s.Warnings++
 		}
 	}
+
 	slices.SortStableFunc(s.NotChecked, func(a, b Gap) int { return len(b.Names) - len(a.Names) })
 	return s
 }
@@ -109,13 +120,16 @@ func (s *Summary) addGaps(e *lint.Entry, m maskers) bool {
 		if f.Unchecked == "" {
 			continue
 		}
+
 		unchecked = true
 		remedy := cmp.Or(m.of(e).Text(f.GapRemedy()), "see: portcullis explain "+string(f.Code))
 		i := slices.IndexFunc(s.NotChecked, func(g Gap) bool { return g.Cause == f.Unchecked && g.Remedy == remedy })
 		if i < 0 {
 			i, s.NotChecked = len(s.NotChecked), append(s.NotChecked, Gap{Cause: f.Unchecked, Remedy: remedy})
 		}
-		what, known := m.fullName(e), slices.Contains(counted, i)
+
+		what := m.fullName(e)
+		known := slices.Contains(counted, i)
 		if f.OfUnknownRoot() { // The chart counts once, with all that it renders.
 			what = m.fullName(e.Root())
 			known = slices.Contains(s.NotChecked[i].Names, what)
@@ -124,20 +138,22 @@ func (s *Summary) addGaps(e *lint.Entry, m maskers) bool {
 			counted, s.NotChecked[i].Names = append(counted, i), append(s.NotChecked[i].Names, what)
 		}
 	}
+
 	s.Unchecked += min(len(counted), 1)
 	return unchecked
 }
 
-// warningFails is false for ObjectSkipped, which most charts cause whatever their values are, and for IgnoreUnused, which any release
-// causes that narrows a warning.
+// warningFails is false for ObjectSkipped, which most charts cause whatever their values are, and
+// for IgnoreUnused, which any release causes that narrows a warning.
 func warningFails(code finding.Code) bool {
 	return code != finding.ObjectSkipped && code != finding.IgnoreUnused
 }
 
 func (o Options) fails(e *lint.Entry) bool {
-	return e.Refused() || o.FailOnWarning && e.State != lint.Skipped && slices.ContainsFunc(e.Findings, func(f lint.Finding) bool {
-		return warningFails(f.Code) && f.Unchecked == ""
-	})
+	return e.Refused() ||
+		(o.FailOnWarning && e.State != lint.Skipped && slices.ContainsFunc(e.Findings, func(f lint.Finding) bool {
+			return warningFails(f.Code) && f.Unchecked == ""
+		}))
 }
 
 // name names the release of an entry, or else its resource or file.

@@ -25,17 +25,27 @@ var markedWord = regexp.MustCompile(`^("[^"]*"|[^\s:,\]}]+)`)
 // The notes of the summary say which charts are stand-ins.
 func writeTerminal(r *report, w io.Writer) {
 	for _, f := range withoutRepeatedCharts(byCause(r.results)) {
-		severity, subject := f.Severity, ""
+		severity := f.Severity
+		subject := ""
 		if r.Colour {
 			severity = coloured(severity)
 		}
 		if f.Resource != nil {
 			subject = oneLine(f.Resource.String()) + " "
 		}
-		printf(w, "%s: %s: %s[%s]\n", r.styled(bold, fmt.Sprintf("%s:%d:%d", oneLine(f.File), f.Line, f.Column)), severity, subject, f.Code)
+
+		printf(
+			w,
+			"%s: %s: %s[%s]\n",
+			r.styled(bold, fmt.Sprintf("%s:%d:%d", oneLine(f.File), f.Line, f.Column)),
+			severity,
+			subject,
+			f.Code,
+		)
 		if line, ok := r.source(f); ok {
 			r.writeSource(w, f, line)
 		}
+
 		r.writeExplanation(w, f)
 		printf(w, "\n")
 	}
@@ -59,7 +69,14 @@ func (r *report) writeSource(w io.Writer, f Line, line sourceLine) {
 	printf(w, "%s %s\n", r.styled(cyan, number), line.text)
 	if line.word != "" {
 		marker := strings.Repeat("^", utf8.RuneCountInString(line.word))
-		printf(w, "%s %*s%s\n", r.styled(cyan, fmt.Sprintf("%*s", len(number), "|")), line.column, "", r.styled(bold, marker))
+		printf(
+			w,
+			"%s %*s%s\n",
+			r.styled(cyan, fmt.Sprintf("%*s", len(number), "|")),
+			line.column,
+			"",
+			r.styled(bold, marker),
+		)
 	}
 }
 
@@ -117,12 +134,14 @@ func newSources(entries []*lint.Entry) *sources {
 		for _, f := range e.Findings {
 			at := s.sites[f.Position]
 			if at.entry == nil {
-				at.entry, at.fault = e, f.Fault
+				at.entry = e
+				at.fault = f.Fault
 			}
 			at.secret = at.secret || f.Source.Kind == "Secret" || isDecrypted(e, f.Source.Name)
 			s.sites[f.Position] = at
 		}
 	}
+
 	return s
 }
 
@@ -131,15 +150,19 @@ func (s *sources) line(f Line) (sourceLine, bool) {
 	if !ok {
 		return sourceLine{}, false
 	}
+
 	written, ok := s.excerpts(f.File, at)[f.Line]
 	if !ok {
 		return sourceLine{}, false
 	}
+
 	line := locate(written, finding.WithoutCredentials(written), f.Column)
 	// A finding about a change may point into the other revision, where this number is another line.
-	if at.fault.Transition && (line.word == "" || !strings.Contains(f.Field+" "+at.fault.Source.Path, strings.Trim(line.word, `"`))) {
+	if at.fault.Transition &&
+		(line.word == "" || !strings.Contains(f.Field+" "+at.fault.Source.Path, strings.Trim(line.word, `"`))) {
 		return sourceLine{}, false
 	}
+
 	return line, true
 }
 
@@ -164,15 +187,22 @@ func locate(written, line string, column int) sourceLine {
 	if !found {
 		before = ""
 	}
-	if runes = []rune(before); len(runes) > textWidth/2 {
+
+	runes = []rune(before)
+	if len(runes) > textWidth/2 {
 		before = omitted + string(runes[len(runes)-textWidth/2:])
 	}
+
 	out := sourceLine{column: utf8.RuneCountInString(before)}
-	if runes = []rune(rest); out.column+len(runes) > textWidth {
+	runes = []rune(rest)
+	if out.column+len(runes) > textWidth {
 		rest = string(runes[:textWidth-out.column]) + omitted
 	}
-	if out.text = before + rest; found && !strings.HasPrefix(rest, values.Mask) {
+
+	out.text = before + rest
+	if found && !strings.HasPrefix(rest, values.Mask) {
 		out.word = markedWord.FindString(rest)
 	}
+
 	return out
 }

@@ -17,18 +17,31 @@ func writeText(r *report, w io.Writer) error {
 	} else {
 		WriteLines(w, r.results, r.Colour)
 	}
+
 	s := r.summary
 	s.Warnings -= countWarnings(r.results) - countWarnings(byCause(r.results))
 	for _, gap := range s.NotChecked {
-		printf(w, "not checked: %s\n", oneLine(strings.TrimSuffix(fmt.Sprintf("%s (%d): %s; %s", gap.Cause, len(gap.Names), few(gap.Names), gap.Remedy), "; ")))
+		printf(
+			w,
+			"not checked: %s\n",
+			oneLine(
+				strings.TrimSuffix(
+					fmt.Sprintf("%s (%d): %s; %s", gap.Cause, len(gap.Names), few(gap.Names), gap.Remedy),
+					"; ",
+				),
+			),
+		)
 	}
+
 	for _, note := range s.Notes {
 		printf(w, "note: %s\n", oneLine(note))
 	}
+
 	warnings := "warnings"
 	if s.Warnings == 1 {
 		warnings = "warning"
 	}
+
 	printf(w, "%d passed, %d failed, %d %s, %d skipped", s.Passed, s.Failed, s.Warnings, warnings, s.Skipped)
 	labels := []string{"not checked", "unchanged", "existing", "ignored"}
 	for i, count := range []int{s.Unchecked, s.Unchanged, s.Existing, s.Ignored} {
@@ -36,11 +49,13 @@ func writeText(r *report, w io.Writer) error {
 			printf(w, ", %d %s", count, labels[i])
 		}
 	}
+
 	printf(w, "\n")
 	return nil
 }
 
-// WriteLines prints a line for each result, and one for each chart that was not read. Further lines of a chart's message are indented.
+// WriteLines prints a line for each result, and one for each chart that was not read. Further lines
+// of a chart's message are indented.
 func WriteLines(w io.Writer, results []Line, colour bool) {
 	for _, f := range withStandInOnce(withoutRepeatedCharts(byCause(results))) {
 		severity := f.Severity
@@ -50,7 +65,8 @@ func WriteLines(w io.Writer, results []Line, colour bool) {
 		first, rest, _ := strings.Cut(f.text(), "\n")
 		printf(w, "%s:%d:%d: %s: %s [%s]\n", oneLine(f.File), f.Line, f.Column, severity, first, f.Code)
 		for line := range strings.Lines(rest) {
-			if line = strings.TrimSpace(line); line != "" {
+			line = strings.TrimSpace(line)
+			if line != "" {
 				printf(w, "    %s\n", line)
 			}
 		}
@@ -78,6 +94,7 @@ func withoutRepeatedCharts(results []Line) []Line {
 			pending[f.Message]++
 		}
 	}
+
 	out := make([]Line, 0, len(results))
 	for _, f := range results {
 		if f.Code == finding.ChartPending {
@@ -92,6 +109,7 @@ func withoutRepeatedCharts(results []Line) []Line {
 		}
 		out = append(out, f)
 	}
+
 	return out
 }
 
@@ -107,8 +125,8 @@ func (f Line) text() string {
 	return Plain(strings.Join(append(parts, strings.TrimSpace(f.Message)), ": "))
 }
 
-// level returns the severity as tools with three of them know it. ObjectSkipped, which most charts cause, is not worth a warning
-// beside each merge request.
+// level returns the severity as tools with three of them know it. ObjectSkipped, which most charts
+// cause, is not worth a warning beside each merge request.
 func (f Line) level(lowest string) string {
 	if f.Code == finding.ObjectSkipped {
 		return lowest

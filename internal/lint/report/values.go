@@ -32,12 +32,14 @@ func (c Listing) Write(result *lint.Result) (printed int, err error) {
 			e.OnlyValues(c.Defaults)
 		}
 		if err == nil && e.Release != nil && e.Parent == nil {
-			if printed++; printed > 1 {
+			printed++
+			if printed > 1 {
 				printf(c.Out, "---\n")
 			}
 			err = show(e, secrets.With(lint.SecretValues(e)))
 		}
 	}
+
 	return printed, err
 }
 
@@ -71,6 +73,7 @@ func (c Listing) values(e *lint.Entry, secrets values.Redactor) (err error) {
 			return fmt.Errorf("read the defaults of chart %s: %w", r.Chart.Ref, err)
 		}
 	}
+
 	all := leaves(e.Release.Effective, defaults)
 	if !c.ShowSecrets {
 		mask(all, secrets)
@@ -79,11 +82,13 @@ func (c Listing) values(e *lint.Entry, secrets values.Redactor) (err error) {
 		c.writeOrigins(e, all)
 		return nil
 	}
+
 	printf(c.Out, "%s\n", c.title(e))
 	return writeYAML(c.Out, treeOf(all))
 }
 
-// mask removes the secrets from leaves. What the operator derives or overrides can only be the name of a Secret, whatever its key.
+// mask removes the secrets from leaves. What the operator derives or overrides can only be the name
+// of a Secret, whatever its key.
 func mask(all []values.Leaf, secrets values.Redactor) {
 	root := treeOf(all)
 	for i := range all {
@@ -109,14 +114,17 @@ func treeOf(all []values.Leaf) map[string]any {
 	return values.Merge(tree.Layer()).Values()
 }
 
-// writeOrigins prints a table of the values and what set them, with its line. The value is the last column, since it may be long.
+// writeOrigins prints a table of the values and what set them, with its line. The value is the last
+// column, since it may be long.
 func (c Listing) writeOrigins(e *lint.Entry, all []values.Leaf) {
 	printf(c.Out, "%s\n", c.title(e))
 	table := tabwriter.NewWriter(c.Out, 0, 0, 2, ' ', 0)
 	printf(table, "VALUE OF\tSET BY\tFIELD\tLINE\tVALUE\n")
 	for _, l := range all {
 		text := values.Printable(nil, l.Value, values.Origin{Kind: values.Derived})
-		field, line, layer := "-", "-", l.Origin.Kind.String()
+		field := "-"
+		line := "-"
+		layer := l.Origin.Kind.String()
 		if l.Origin.Field != "" {
 			written := e.Locate(finding.Fault{}.At(l.Origin))
 			field, line = l.Origin.Field, fmt.Sprintf("%s:%d", written.File, written.Line)
@@ -127,8 +135,18 @@ func (c Listing) writeOrigins(e *lint.Entry, all []values.Leaf) {
 		if !c.ShowSecrets {
 			field = e.Secrets().Text(field)
 		}
-		printf(table, "%s\t%s\t%s\t%s\t%s\n", oneLine(l.Path.String()), layer, oneLine(field), oneLine(line), oneLine(text))
+
+		printf(
+			table,
+			"%s\t%s\t%s\t%s\t%s\n",
+			oneLine(l.Path.String()),
+			layer,
+			oneLine(field),
+			oneLine(line),
+			oneLine(text),
+		)
 	}
+
 	_ = table.Flush() // standard output is checked at the end
 }
 
@@ -163,5 +181,6 @@ func allMasked(value any) any {
 		}
 		return out
 	}
+
 	return values.Mask
 }

@@ -31,14 +31,19 @@ type Revision interface {
 	Branch() string
 	// Gaps returns what cannot be compared with the work tree, as far as it was read.
 	Gaps() []uncloned.Gap
-	// BeforeEdits yields the commit before each edit of a folder, the newest first, with its text of a file in that folder.
+	// BeforeEdits yields the commit before each edit of a folder, the newest first, with its text
+	// of a file in that folder.
 	BeforeEdits(ctx context.Context, folder, file string) iter.Seq2[string, []byte]
 }
 
 // assembler gives a comparison the functions of package fleet.
 type assembler struct{}
 
-func (assembler) FollowRendered(ctx context.Context, snapshot *repo.Snapshot, options lint.Options) (*repo.Snapshot, error) {
+func (assembler) FollowRendered(
+	ctx context.Context,
+	snapshot *repo.Snapshot,
+	options lint.Options,
+) (*repo.Snapshot, error) {
 	return fleet.FollowRendered(ctx, snapshot, options)
 }
 
@@ -68,39 +73,54 @@ func (w *Workspace) Review(ctx context.Context, paths []string) (result *lint.Re
 // WithoutBase returns the findings of the paths, old and new. Nothing is logged, since the comparison did that.
 func (w *Workspace) WithoutBase(ctx context.Context, paths []string) (*lint.Result, error) {
 	whole := *w
-	whole.Base, whole.Logf = "", func(string, ...any) {}
+	whole.Base = ""
+	whole.Logf = func(string, ...any) {}
 	whole.change = nil
 	return whole.Validate(ctx, paths)
 }
 
 // withComparison compares the paths with --base. The base can be read until the function returns.
-func (w *Workspace) withComparison(ctx context.Context, paths []string, use func(*compare.Comparison) error) (err error) {
+func (w *Workspace) withComparison(
+	ctx context.Context,
+	paths []string,
+	use func(*compare.Comparison) error,
+) (err error) {
 	if w.NoRender || slices.Contains(paths, "-") {
 		return errors.New("--base cannot be combined with --no-render or standard input")
 	}
+
 	defer w.cache.Save()
 	w.shareRoots()
 	files, err := w.openBase(ctx, paths)
 	if err != nil {
 		return fmt.Errorf("--base: %w", err)
 	}
+
 	revision, inGit := files.(Revision)
 	if inGit {
 		w.baseBranch = revision.Branch()
 		defer func() { err = errors.Join(err, revision.Close()) }()
 	}
+
 	w.change = &remote.Change{Base: files, Head: w.openRoot(w.locate(paths).Root)}
 	defer func() { w.change = nil }()
 	if paths, err = w.withUsers(ctx, paths); err != nil { // Only what changed is checked, so no focus is needed.
 		return err
 	}
+
 	base, head, err := w.loadRevisions(ctx, files, paths)
 	if err != nil {
 		return err
 	}
-	if w.copiedRoots = slices.Concat(head.Snapshot.CopiedRoots(base.Snapshot), base.Snapshot.CopiedRoots(head.Snapshot)); len(w.copiedRoots) > 0 {
+
+	w.copiedRoots = slices.Concat(head.Snapshot.CopiedRoots(base.Snapshot), base.Snapshot.CopiedRoots(head.Snapshot))
+	if len(w.copiedRoots) > 0 {
 		defer func() { w.copiedRoots = nil }()
-		w.Logf("skipped %q: it is a copy of a root that both revisions have (%d in all)", head.Snapshot.Display(w.copiedRoots[0]), len(w.copiedRoots))
+		w.Logf(
+			"skipped %q: it is a copy of a root that both revisions have (%d in all)",
+			head.Snapshot.Display(w.copiedRoots[0]),
+			len(w.copiedRoots),
+		)
 		if base, head, err = w.loadRevisions(ctx, files, paths); err != nil {
 			return err
 		}
@@ -108,16 +128,21 @@ func (w *Workspace) withComparison(ctx context.Context, paths []string, use func
 	if err := w.keepFormerRoots(ctx, &head, base); err != nil {
 		return err
 	}
+
 	earlier := history{w: w, base: revision, location: head.Snapshot.Location, paths: paths}
 	defer func() { err = errors.Join(err, earlier.close()) }()
 	comparison, err := compareWithEitherKustomize(ctx, base, head, &earlier)
 	if err != nil {
 		return err
 	}
+
 	var gaps []uncloned.Gap
 	if inGit {
-		gaps = slices.DeleteFunc(slices.Clone(revision.Gaps()), func(gap uncloned.Gap) bool { return comparison.Excludes(gap.Path) })
+		gaps = slices.DeleteFunc(slices.Clone(revision.Gaps()), func(gap uncloned.Gap) bool {
+			return comparison.Excludes(gap.Path)
+		})
 	}
+
 	reportGaps(comparison.Result, head.Snapshot, gaps)
 	doubtInferred(comparison.Result, true)
 	w.applyConfig(comparison.Result, head.Snapshot, false)
@@ -126,19 +151,26 @@ func (w *Workspace) withComparison(ctx context.Context, paths []string, use func
 	return use(comparison)
 }
 
-func (w *Workspace) loadRevisions(ctx context.Context, files fs.FS, paths []string) (base, head compare.Revision, err error) {
+func (w *Workspace) loadRevisions(
+	ctx context.Context,
+	files fs.FS,
+	paths []string,
+) (base, head compare.Revision, err error) {
 	if head.Snapshot, err = w.load(ctx, paths); err != nil {
 		return base, head, err
 	}
 	if head.Options, err = w.lintOptions(ctx, head.Snapshot); err != nil {
 		return base, head, err
 	}
-	head.CRDs, head.Assembler = w.crds, assembler{}
+
+	head.CRDs = w.crds
+	head.Assembler = assembler{}
 	location := head.Snapshot.Location
 	head.Checkout = sync.OnceValue(func() remote.Checkout { return w.repositories(location).Own })
 	if base, err = w.loadBase(ctx, files, head.Snapshot.Location, paths); err != nil {
 		return base, head, fmt.Errorf("--base: %w", err)
 	}
+
 	return base, head, nil
 }
 
@@ -159,12 +191,17 @@ func (w *Workspace) openBase(ctx context.Context, paths []string) (fs.FS, error)
 		return nil, err
 	}
 	if len(paths) != 1 || !w.isDir(paths[0]) {
-		return nil, fmt.Errorf("%q is a directory, so name exactly one other: the root of the changed repository", w.Base)
+		return nil, fmt.Errorf(
+			"%q is a directory, so name exactly one other: the root of the changed repository",
+			w.Base,
+		)
 	}
+
 	location.Root = w.absolute(paths[0])
 	if name, inside := location.Inside(w.Base); inside && !strings.HasPrefix(name, ".") {
 		return nil, fmt.Errorf("the directory %q would be checked as part of %q; move it out", w.Base, paths[0])
 	}
+
 	w.rootDir = location.Root
 	return w.openRoot(w.Base), nil
 }
@@ -182,7 +219,12 @@ func (w *Workspace) isDir(name string) bool {
 }
 
 // loadBase reads those of the paths that the base has, with its own directory of charts if it has one.
-func (w *Workspace) loadBase(ctx context.Context, files fs.FS, location repo.Location, paths []string) (out compare.Revision, err error) {
+func (w *Workspace) loadBase(
+	ctx context.Context,
+	files fs.FS,
+	location repo.Location,
+	paths []string,
+) (out compare.Revision, err error) {
 	inBase := func(p string) (string, bool) {
 		name, inside := location.Inside(p)
 		_, err := fs.Stat(files, name)
@@ -192,14 +234,18 @@ func (w *Workspace) loadBase(ctx context.Context, files fs.FS, location repo.Loc
 	if commit, ok := files.(interface{ Unchanged(name string) bool }); ok {
 		out.Unchanged = commit.Unchanged
 	}
+
 	base := *w
 	base.Logf = func(string, ...any) {}
 	if name, ok := inBase(cmp.Or(w.Charts, w.Variable(envCharts, defaultCharts))); ok {
 		charts, _ := fs.Sub(files, name) // The name is valid, since it exists.
 		reader := base
-		reader.DirFS, reader.Root = func(string) fs.FS { return charts }, nil
-		base.Catalogue, base.wired = sync.OnceValues(reader.openCharts), nil
+		reader.DirFS = func(string) fs.FS { return charts }
+		reader.Root = nil
+		base.Catalogue = sync.OnceValues(reader.openCharts)
+		base.wired = nil
 	}
+
 	base.rootDir, base.config = location.Root, w.config.At(files, location)
 	paths = slices.DeleteFunc(slices.Clone(paths), func(p string) bool {
 		_, ok := inBase(p)
@@ -215,5 +261,6 @@ func (w *Workspace) loadBase(ctx context.Context, files fs.FS, location repo.Loc
 	if err == nil {
 		out.Options, err = base.lintOptions(ctx, out.Snapshot)
 	}
+
 	return out, err
 }

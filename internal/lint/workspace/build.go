@@ -15,10 +15,12 @@ func (w *Workspace) Build(ctx context.Context, paths, clusters []string) (*lint.
 	if err != nil {
 		return nil, err
 	}
+
 	options, err := w.lintOptions(ctx, snapshot)
 	if err != nil {
 		return nil, err
 	}
+
 	var built *lint.Built
 	_, err = withEitherKustomize(ctx, snapshot, options, func(snapshot *repo.Snapshot) (*lint.Result, error) {
 		built, err = fleet.Build(ctx, snapshot, options, clusters)
@@ -30,6 +32,7 @@ func (w *Workspace) Build(ctx context.Context, paths, clusters []string) (*lint.
 	if err != nil {
 		return nil, err
 	}
+
 	// An ignore accepts a finding. It must not hide that objects are missing from the output.
 	absent := map[*lint.Entry][]lint.Finding{}
 	for _, e := range built.Result.Entries {
@@ -37,9 +40,11 @@ func (w *Workspace) Build(ctx context.Context, paths, clusters []string) (*lint.
 			absent[e], e.Findings = e.Findings, nil
 		}
 	}
+
 	w.applyConfig(built.Result, snapshot, false)
 	for e, findings := range absent {
 		e.Findings = findings
 	}
+
 	return built, nil
 }

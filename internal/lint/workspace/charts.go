@@ -28,13 +28,17 @@ func (w *Workspace) choosesCharts() bool { return w.Charts != "" || w.Variable(e
 
 // openCharts opens the charts and logs which of them cannot be used. Without any directory there are none.
 func (w *Workspace) openCharts() (*chart.Catalogue, error) {
-	dir, setBy := w.Charts, "--charts"
+	dir := w.Charts
+	setBy := "--charts"
 	if dir == "" {
-		dir, setBy = w.Variable(envCharts, ""), envCharts
+		dir = w.Variable(envCharts, "")
+		setBy = envCharts
 	}
 	if dir == "" {
-		dir, setBy = defaultCharts, ""
+		dir = defaultCharts
+		setBy = ""
 	}
+
 	tree := w.DirFS(dir)
 	if info, err := fs.Stat(tree, "."); err != nil || !info.IsDir() {
 		if setBy != "" {
@@ -44,14 +48,17 @@ func (w *Workspace) openCharts() (*chart.Catalogue, error) {
 			return &chart.Catalogue{}, nil
 		}
 	}
+
 	catalogue, problems := w.readCatalogue(dir)
 	for _, p := range problems {
 		w.Logf("warning: skipped chart %q: %s", p.Entry, p.Sentence)
 	}
+
 	return catalogue, nil
 }
 
-// readCatalogue follows the links inside charts only where they can lead neither out of the directory nor to Git's credentials.
+// readCatalogue follows the links inside charts only where they can lead neither out of the
+// directory nor to Git's credentials.
 func (w *Workspace) readCatalogue(dir string) (*chart.Catalogue, []chart.Problem) {
 	limits := chart.DefaultLimits()
 	catalogue, problems := chart.OpenCatalogue(w.DirFS(dir), limits)
@@ -70,7 +77,8 @@ func (w *Workspace) readCatalogue(dir string) (*chart.Catalogue, []chart.Problem
 
 // gitopsChecker returns the checker of Flux, Argo CD and Kustomize releases.
 func (w *Workspace) gitopsChecker(ctx context.Context) fleet.GitOps {
-	checker, from := schemas.NewChecker(), gitops.Charts{Limits: chart.DefaultLimits(), Folders: &gitops.Folders{}}
+	checker := schemas.NewChecker()
+	from := gitops.Charts{Limits: chart.DefaultLimits(), Folders: &gitops.Folders{}}
 	checker.Helm4 = true
 	if w.Puller != nil {
 		from.Pull = w.Puller.Find
@@ -79,12 +87,14 @@ func (w *Workspace) gitopsChecker(ctx context.Context) fleet.GitOps {
 	if !w.Pull {
 		checker.FetchAdvice = "use --pull"
 	}
-	if !w.Pull && !w.choosesCharts() { // A folder named charts may hold others than those of chart repositories, so it comes last.
+	if !w.Pull &&
+		!w.choosesCharts() { // A folder named charts may hold others than those of chart repositories, so it comes last.
 		from.Nearby = func() *chart.Catalogue {
 			nearby, _ := w.Catalogue() // It fails only for a folder that the user named.
 			return nearby
 		}
 	}
+
 	return fleet.GitOps{
 		Tools: chartcheck.Tools{Schemas: checker, Renderer: render.NewInProcess(), Passed: objectcheck.NewPassed()},
 		Charts: sync.OnceValues(func() (_ gitops.Charts, err error) {

@@ -32,6 +32,7 @@ func (w *Workspace) addCRDs(options *lint.Options) error {
 		known.AddDeferred(schema.GroupKind{Group: "apps.gitlab.com", Kind: "GitLabSecrets"}, gitLabSecretsCRD)
 		w.known = known
 	}
+
 	options.CRDs = w.known
 	return nil
 }
@@ -44,19 +45,25 @@ func gitLabSecretsCRD() (*unstructured.Unstructured, error) {
 	if err != nil {
 		return nil, err
 	}
-	i := slices.IndexFunc(files, func(file []byte) bool { return bytes.Contains(file, []byte("name: "+gitLabSecretsName)) })
+
+	i := slices.IndexFunc(files, func(file []byte) bool {
+		return bytes.Contains(file, []byte("name: "+gitLabSecretsName))
+	})
 	if i < 0 {
 		return nil, fs.ErrNotExist
 	}
+
 	text, err := values.YAMLToJSON(files[i])
 	if err != nil {
 		return nil, err
 	}
+
 	own := &unstructured.Unstructured{}
 	err = own.UnmarshalJSON(text)
 	if err != nil {
 		return nil, fmt.Errorf("decode CRD %s: %w", gitLabSecretsName, err)
 	}
+
 	return own, nil
 }
 
@@ -65,6 +72,7 @@ func (w *Workspace) readCRDs(path string) ([]*unstructured.Unstructured, error) 
 	if err != nil {
 		return nil, err
 	}
+
 	var crds []*unstructured.Unstructured
 	for _, d := range documents {
 		switch {
@@ -73,11 +81,16 @@ func (w *Workspace) readCRDs(path string) ([]*unstructured.Unstructured, error) 
 		case definition.ReadCRD(&d.Unstructured) != nil:
 			crds = append(crds, &d.Unstructured)
 		case d.GetKind() == "CustomResourceDefinition":
-			return nil, fmt.Errorf("%s: a CRD needs apiVersion apiextensions.k8s.io/v1, spec.group, spec.names.kind and spec.versions", d.FileLine())
+			return nil, fmt.Errorf(
+				"%s: a CRD needs apiVersion apiextensions.k8s.io/v1, spec.group, spec.names.kind and spec.versions",
+				d.FileLine(),
+			)
 		}
 	}
+
 	if len(crds) == 0 {
 		return nil, fmt.Errorf("no CustomResourceDefinition in %q", path)
 	}
+
 	return crds, nil
 }

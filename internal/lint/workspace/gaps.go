@@ -18,10 +18,17 @@ func reportGaps(result *lint.Result, snapshot *repo.Snapshot, gaps []uncloned.Ga
 		if gap.InWorkTree {
 			doubtLosses(result, gap.Path)
 		}
-		problem := repo.Located{Position: repo.Position{File: snapshot.Display(gap.File), Line: 1, Column: 1}, Fault: finding.Fault{
-			Severity: finding.Warning, Code: finding.NotCompared, Unchecked: uncloned.Cause,
-			Message: gap.Path + " is not compared: " + gap.Reason, Remedy: gap.Remedy,
-		}}
+
+		problem := repo.Located{
+			Position: repo.Position{File: snapshot.Display(gap.File), Line: 1, Column: 1},
+			Fault: finding.Fault{
+				Severity:  finding.Warning,
+				Code:      finding.NotCompared,
+				Unchecked: uncloned.Cause,
+				Message:   gap.Path + " is not compared: " + gap.Reason,
+				Remedy:    gap.Remedy,
+			},
+		}
 		e := lint.NewEntry(snapshot, &repo.Document{File: problem.File, Problem: &problem}, nil)
 		e.AddAt(problem)
 		result.Entries = append(result.Entries, e)
@@ -45,18 +52,22 @@ func (w *Workspace) pathScope(head *repo.Snapshot, base Revision, gaps []unclone
 	if name, inside := head.Inside(cmp.Or(w.Charts, w.Variable(envCharts, defaultCharts))); inside {
 		scope.Charts = name
 	}
+
 	// A pipeline has to keep these in the work tree.
 	foreign := append(slices.Collect(maps.Values(w.checkouts)), w.Variable("XDG_CACHE_HOME", ""))
 	if base == nil {
 		foreign = append(foreign, w.Base)
 	}
+
 	for _, gap := range gaps {
 		scope.Uncloned = append(scope.Uncloned, gap.Path)
 	}
+
 	for _, dir := range foreign {
 		if name, inside := head.Inside(dir); dir != "" && inside && name != "." {
 			scope.Foreign = append(scope.Foreign, name)
 		}
 	}
+
 	return scope
 }

@@ -78,7 +78,8 @@ type HelmRun struct {
 type helmInputs struct {
 	gitops.HelmCommand
 	chart helmChart
-	// revision is 1 for the running release and 2 for the next. It makes the two differ, since Helm upgrades in any case.
+	// revision is 1 for the running release and 2 for the next. It makes the two differ, since Helm
+	// upgrades in any case.
 	revision int64
 }
 
@@ -90,7 +91,11 @@ func (w *Workspace) OpenHelm(upgrade HelmUpgrade) (*HelmRun, error) {
 	if err := w.configure([]string{start}); err != nil {
 		return nil, err
 	}
-	r.next = helmInputs{revision: 2, HelmCommand: gitops.HelmCommand{Set: r.Set, ReadFile: r.read, SkipsSchema: r.SkipSchemaValidation}}
+
+	r.next = helmInputs{
+		revision:    2,
+		HelmCommand: gitops.HelmCommand{Set: r.Set, ReadFile: r.read, SkipsSchema: r.SkipSchemaValidation},
+	}
 	r.next.IsSecret = isOfPlugin
 	for _, argument := range r.ValuesFiles {
 		text, err := r.read(argument)
@@ -102,16 +107,18 @@ func (w *Workspace) OpenHelm(upgrade HelmUpgrade) (*HelmRun, error) {
 			r.next.SecretFiles = append(r.next.SecretFiles, r.nameOf(argument))
 		}
 	}
+
 	var err error
 	r.next.chart, err = r.openChart(r.Chart, r.Version)
 	if err != nil {
 		return nil, err
 	}
+
 	return r, r.checkDependencies()
 }
 
-// locate finds the first Git repository that has a values file or the chart, and returns that path. Without one, the working
-// directory counts as the repository.
+// locate finds the first Git repository that has a values file or the chart, and returns that path.
+// Without one, the working directory counts as the repository.
 func (r *HelmRun) locate() string {
 	r.location = repo.Location{Root: r.w.absolute("."), WorkingDir: r.w.WorkingDir, IncludesOutside: true}
 	for _, name := range slices.Concat(r.ValuesFiles, []string{r.Chart, "."}) {
@@ -190,6 +197,7 @@ func (r *HelmRun) withComparison(ctx context.Context, use func(*compare.Comparis
 	if revision, inGit := files.(Revision); inGit {
 		defer func() { err = errors.Join(err, revision.Close()) }()
 	}
+
 	running, err := r.runningRelease(files)
 	if err != nil {
 		return err
@@ -197,25 +205,30 @@ func (r *HelmRun) withComparison(ctx context.Context, use func(*compare.Comparis
 	if err := r.reuseValues(running); err != nil {
 		return err
 	}
+
 	head, err := r.load(ctx, r.next, running.Files)
 	if err != nil {
 		return err
 	}
+
 	base, err := r.load(ctx, running, nil)
 	if err != nil {
 		return err
 	}
+
 	base.Excuses = r.excuses
 	var none history // Helm deploys no commit by itself, so an earlier one says nothing about the cluster.
 	comparison, err := changechecks.Run(ctx, base, head, none.revisions(ctx), none.charts(ctx))
 	if err != nil {
 		return err
 	}
+
 	isRefused := slices.ContainsFunc(comparison.Result.Entries, (*lint.Entry).Refused)
 	if r.BaseValues != "" && !isRefused && hasSameInputs(comparison) {
 		r.notef("no change was checked, because the base has the same chart and values; " +
 			`after a failed upgrade, take both from the revision that "helm history" shows as deployed`)
 	}
+
 	comparison.Result.Notes = append(comparison.Result.Notes, r.notes...)
 	r.w.applyConfig(comparison.Result, head.Snapshot, false)
 	noteMissingRoutes(comparison.Result, comparison.Base.Entries)
@@ -223,13 +236,15 @@ func (r *HelmRun) withComparison(ctx context.Context, use func(*compare.Comparis
 	return use(comparison)
 }
 
-// load returns a revision whose only document is the release. A finding about a removed value points into one of the former files.
+// load returns a revision whose only document is the release. A finding about a removed value
+// points into one of the former files.
 func (r *HelmRun) load(ctx context.Context, in helmInputs, former []chart.File) (compare.Revision, error) {
 	files := inMemory(slices.Concat(former, in.Reused, in.chart.folder, in.Files))
 	snapshot, err := repo.Load(ctx, files, nil, repo.Options{Location: r.location, Cache: r.w.builds})
 	if err != nil {
 		return compare.Revision{}, err
 	}
+
 	snapshot.AddCommandLine(r.resource().Object)
 
 	in.Chart = in.chart.source
@@ -239,6 +254,7 @@ func (r *HelmRun) load(ctx context.Context, in helmInputs, former []chart.File) 
 	if err != nil {
 		return compare.Revision{}, err
 	}
+
 	options, err := r.w.lintOptions(ctx, snapshot)
 	if err != nil {
 		return compare.Revision{}, err
@@ -248,6 +264,7 @@ func (r *HelmRun) load(ctx context.Context, in helmInputs, former []chart.File) 
 		// "helm get values" does not tell integers, so the running release gets the same.
 		r.checker.Tools.Renderer = cmp.Or(r.Renderer, r.Set.Renderer())
 	}
+
 	checker := fleet.HelmCommand{GitOps: *r.checker, Release: release}
 	checker.Charts = func() (gitops.Charts, error) { return r.charts(in.chart), nil }
 	options.Checkers = append(lint.Checkers{checker}, options.Checkers...)

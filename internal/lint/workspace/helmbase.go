@@ -29,8 +29,9 @@ func (r *HelmRun) assumef(format string, args ...any) {
 	r.notef(format, args...)
 }
 
-// excuses reports whether a finding is left out if the running release has it too. One that can fail the upgrade never is:
-// after a failed upgrade, "helm get values" prints the values that failed.
+// excuses reports whether a finding is left out if the running release has it too. One that can
+// fail the upgrade never is: after a failed upgrade, "helm get values" prints the values that
+// failed.
 func (r *HelmRun) excuses(f lint.Finding) bool {
 	mayFail := f.Blocks() || f.Lowered != ""
 	return !r.guessedChart && !r.guessedValues && !mayFail
@@ -77,20 +78,28 @@ func (r *HelmRun) runningRelease(revision fs.FS) (helmInputs, error) {
 	default:
 		r.assumef(`the values were not compared; pass the output of "helm get values" to --base-values`)
 	}
+
 	if err != nil {
 		return running, err
 	}
+
 	running.chart, err = r.runningChart(revision)
 	if err != nil {
 		return running, fmt.Errorf("the running release: %w", err)
 	}
 	if revision != nil && !running.Set.IsEmpty() {
-		r.assumef("the running release is assumed to have the same --set flags; to check a change of those, use --base-values")
+		r.assumef(
+			"the running release is assumed to have the same --set flags; to check a change of those, use --base-values",
+		)
 	}
+
 	sameChart := running.chart.opened.Digest == r.next.chart.opened.Digest
 	if r.BaseValues == "" && len(r.Set.File) == 0 && sameChart && reflect.DeepEqual(running.Files, r.next.Files) {
-		r.notef("no change was checked, because the base has the same chart and values files; leave out the base to check the whole release")
+		r.notef(
+			"no change was checked, because the base has the same chart and values files; leave out the base to check the whole release",
+		)
 	}
+
 	return running, nil
 }
 
@@ -123,9 +132,14 @@ func (r *HelmRun) valuesAt(revision fs.FS) ([]chart.File, error) {
 			files = append(files, r.next.Files[i])
 			continue
 		}
+
 		text, err := r.readAt(revision, name, argument)
 		if errors.Is(err, fs.ErrNotExist) {
-			r.assumef("%s is not in %s, so the running release is assumed to have none of its values", shownAs(argument), r.w.Base)
+			r.assumef(
+				"%s is not in %s, so the running release is assumed to have none of its values",
+				shownAs(argument),
+				r.w.Base,
+			)
 			continue
 		}
 		if err != nil {
@@ -134,12 +148,18 @@ func (r *HelmRun) valuesAt(revision fs.FS) ([]chart.File, error) {
 		if _, err := values.DecodeFile(text); err != nil {
 			return nil, fmt.Errorf("--base: %s of %s %w; use --base-values", shownAs(argument), r.w.Base, err)
 		}
+
 		committed++
 		files = append(files, chart.File{Name: name, Data: text})
 	}
+
 	if committed == 0 && len(r.ValuesFiles) > 0 {
-		return nil, fmt.Errorf("--base: %s has none of the values files; use --base-values, or no base for a new release", r.w.Base)
+		return nil, fmt.Errorf(
+			"--base: %s has none of the values files; use --base-values, or no base for a new release",
+			r.w.Base,
+		)
 	}
+
 	return files, nil
 }
 
@@ -168,6 +188,7 @@ func (r *HelmRun) runningChart(revision fs.FS) (helmChart, error) {
 		_, err := fs.Stat(revision, name)
 		committed = err == nil
 	}
+
 	found := r.next.chart
 	var err error
 	if committed {
@@ -189,11 +210,18 @@ func (r *HelmRun) runningChart(revision fs.FS) (helmChart, error) {
 	if r.BaseVersion == "" {
 		return found, nil
 	}
+
 	_, fits := chart.NewestOf([]string{found.opened.Ref.Version}, version)
 	otherName := version != r.BaseVersion && r.BaseVersion != found.opened.Ref.Name+"-"+version
 	if !fits || otherName {
-		return found, fmt.Errorf("%q is chart %s, not version %s; name that chart with --base-chart", shownAs(argument), found.opened.Ref, r.BaseVersion)
+		return found, fmt.Errorf(
+			"%q is chart %s, not version %s; name that chart with --base-chart",
+			shownAs(argument),
+			found.opened.Ref,
+			r.BaseVersion,
+		)
 	}
+
 	return found, nil
 }
 
@@ -203,8 +231,11 @@ func (r *HelmRun) reuseValues(running helmInputs) error {
 		return nil
 	}
 	if r.ReuseValues && running.chart.opened.Digest != r.next.chart.opened.Digest {
-		return errors.New("--reuse-values cannot be checked with another chart, whose defaults Helm would ignore; use --reset-then-reuse-values")
+		return errors.New(
+			"--reuse-values cannot be checked with another chart, whose defaults Helm would ignore; use --reset-then-reuse-values",
+		)
 	}
+
 	setsValues := slices.ContainsFunc(r.next.Files, func(file chart.File) bool {
 		tree, err := values.DecodeFile(file.Data)
 		return err != nil || len(tree) > 0
@@ -216,5 +247,6 @@ func (r *HelmRun) reuseValues(running helmInputs) error {
 		r.next.Reused = running.Files
 		r.notef("the upgrade sets no value, so Helm keeps the values of the running release")
 	}
+
 	return nil
 }

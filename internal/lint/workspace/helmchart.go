@@ -18,7 +18,8 @@ import (
 // helmChart is the chart that an argument of Helm names.
 type helmChart struct {
 	opened *chart.Chart
-	// loaded keeps the parsed chart in memory for the whole run. It is nil if the chart does not load, which its check reports.
+	// loaded keeps the parsed chart in memory for the whole run. It is nil if the chart does not
+	// load, which its check reports.
 	loaded *helmchart.Chart
 	source gitops.Source
 	// folder has the files of an unpacked chart in the repository, by their names there.
@@ -46,6 +47,7 @@ func (r *HelmRun) openChart(argument, version string) (helmChart, error) {
 	if name, inside := r.inRepository(argument); inside {
 		return chartIn(r.w.DirFS(r.location.Root), name, argument)
 	}
+
 	parent, name := filepath.Split(r.w.absolute(argument))
 	found, err := chartIn(r.w.DirFS(parent), name, argument)
 	if found.source.Files != nil {
@@ -54,15 +56,21 @@ func (r *HelmRun) openChart(argument, version string) (helmChart, error) {
 			found.folder[i].Name = found.source.Label(file.Name)
 		}
 	}
+
 	return found, err
 }
 
 func packedChart(opened *chart.Chart) helmChart {
-	if unpacked, err := chart.FromFiles(opened.Files(), chart.DefaultLimits()); err == nil { // Several checks read its files.
+	unpacked, err := chart.FromFiles(opened.Files(), chart.DefaultLimits())
+	if err == nil { // Several checks read its files.
 		opened = unpacked
 	}
 	loaded, _ := opened.Shared()
-	return helmChart{opened: opened, loaded: loaded, source: gitops.Source{Name: opened.Ref.Name, Version: opened.Ref.Version}}
+	return helmChart{
+		opened: opened,
+		loaded: loaded,
+		source: gitops.Source{Name: opened.Ref.Name, Version: opened.Ref.Version},
+	}
 }
 
 // chartIn opens a folder or an archive, which messages call by its argument.
@@ -76,33 +84,47 @@ func chartIn(files fs.FS, name, argument string) (helmChart, error) {
 	case opened == nil:
 		return helmChart{}, fmt.Errorf("%q is neither a folder with a Chart.yaml nor an archive", argument)
 	}
+
 	if info, err := fs.Stat(files, name); err == nil && !info.IsDir() {
 		return packedChart(opened), nil
 	}
+
 	folder := opened.Files()
 	for i, file := range folder {
 		folder[i].Name = path.Join(name, file.Name)
 	}
+
 	loaded, _ := opened.Shared()
-	return helmChart{opened: opened, loaded: loaded, source: gitops.Source{Name: opened.Ref.Name, Files: files, Path: name}, folder: folder}, nil
+	return helmChart{
+		opened: opened,
+		loaded: loaded,
+		source: gitops.Source{Name: opened.Ref.Name, Files: files, Path: name},
+		folder: folder,
+	}, nil
 }
 
 // checkDependencies refuses a chart that does not hold its dependencies, as Helm does.
 func (r *HelmRun) checkDependencies() error {
 	loaded := r.next.chart.loaded
-	if loaded == nil || r.DependencyUpdate && r.next.chart.source.Files != nil {
+	if loaded == nil || (r.DependencyUpdate && r.next.chart.source.Files != nil) {
 		return nil
 	}
 	for _, wanted := range loaded.Metadata.Dependencies {
-		if !slices.ContainsFunc(loaded.Dependencies(), func(held *helmchart.Chart) bool { return held.Name() == wanted.Name }) {
-			return fmt.Errorf(`dependency %q of chart %q is missing in its folder charts; run "helm dependency build", or pass --dependency-update`, wanted.Name, r.Chart)
+		if !slices.ContainsFunc(loaded.Dependencies(), func(held *helmchart.Chart) bool {
+			return held.Name() == wanted.Name
+		}) {
+			return fmt.Errorf(
+				`dependency %q of chart %q is missing in its folder charts; run "helm dependency build", or pass --dependency-update`,
+				wanted.Name,
+				r.Chart,
+			)
 		}
 	}
 	return nil
 }
 
-// charts returns what opens the source of a chart. A commit seldom has the dependencies of a chart folder, so it gets those that
-// were downloaded into the work tree, if their versions fit.
+// charts returns what opens the source of a chart. A commit seldom has the dependencies of a chart
+// folder, so it gets those that were downloaded into the work tree, if their versions fit.
 func (r *HelmRun) charts(of helmChart) gitops.Charts {
 	charts := gitops.Charts{Limits: chart.DefaultLimits()}
 	if of.source.Files == nil {
@@ -120,5 +142,6 @@ func (r *HelmRun) charts(of helmChart) gitops.Charts {
 	if r.w.Puller != nil {
 		charts.Pull = r.w.Puller.Find
 	}
+
 	return charts
 }

@@ -51,6 +51,7 @@ func (r *HelmRun) read(argument string) ([]byte, error) {
 	if text, known := r.texts[argument]; known {
 		return text, nil
 	}
+
 	text, err := r.readOnce(argument)
 	if failed, ok := errors.AsType[*fs.PathError](err); ok {
 		err = failed.Err // Its path is only the last element.
@@ -61,6 +62,7 @@ func (r *HelmRun) read(argument string) ([]byte, error) {
 	if len(text) > values.TextLimit {
 		return nil, fmt.Errorf("%s %w", shownAs(argument), &values.SizeError{})
 	}
+
 	r.texts[argument] = text
 	return text, nil
 }
@@ -70,6 +72,7 @@ func (r *HelmRun) readOnce(argument string) ([]byte, error) {
 	if isURL(argument) {
 		return r.Helm.File(argument)
 	}
+
 	from := r.w.Stdin
 	if argument != "-" {
 		full := r.w.absolute(argument)
@@ -80,6 +83,7 @@ func (r *HelmRun) readOnce(argument string) ([]byte, error) {
 		defer func() { _ = file.Close() }()
 		from = file
 	}
+
 	return io.ReadAll(io.LimitReader(from, values.TextLimit+1))
 }
 

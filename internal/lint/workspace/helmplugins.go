@@ -14,7 +14,8 @@ func isOfPlugin(argument string) bool {
 	return isAddress && scheme != "http" && scheme != "https"
 }
 
-// encryptedFile matches the addresses at which helm-secrets decrypts a local file. A key or a backend may precede the path.
+// encryptedFile matches the addresses at which helm-secrets decrypts a local file. A key or a
+// backend may precede the path.
 var encryptedFile = regexp.MustCompile(`^secrets(?:\+\w+-import[\w-]*)?://(?:[^:]*[?!])?([^:?!]+)$`)
 
 // withoutDecryption returns the path of an encrypted file, and any other argument as it is.
@@ -36,7 +37,8 @@ func (r *HelmRun) readAt(revision fs.FS, name, argument string) ([]byte, error) 
 	return r.read(argument)
 }
 
-// hideDecrypted marks the output of "helm get values" as secret if the upgrade decrypts a file, whose former values are in it.
+// hideDecrypted marks the output of "helm get values" as secret if the upgrade decrypts a file,
+// whose former values are in it.
 func (r *HelmRun) hideDecrypted(running *helmInputs) {
 	public, hasSecrets := r.next.PublicPaths()
 	if !hasSecrets {

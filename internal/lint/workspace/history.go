@@ -71,6 +71,7 @@ func (h *history) unbumpedEdits(ctx context.Context, folder string) []compare.Co
 	if h.base == nil {
 		return nil
 	}
+
 	const chartFile = "Chart.yaml"
 	current, _ := fs.ReadFile(h.base, path.Join(folder, chartFile)) // The base has loaded the chart.
 	var out []compare.Commit
@@ -78,11 +79,15 @@ func (h *history) unbumpedEdits(ctx context.Context, folder string) []compare.Co
 		if len(out) == maxHistory || chartVersion(text) != chartVersion(current) {
 			break
 		}
-		out = append(out, compare.Commit{Name: commit[:shortCommit], Load: sync.OnceValues(func() (compare.Revision, bool) {
-			_, revision, ok := h.load(ctx, commit)
-			return revision, ok
-		})})
+		out = append(out, compare.Commit{
+			Name: commit[:shortCommit],
+			Load: sync.OnceValues(func() (compare.Revision, bool) {
+				_, revision, ok := h.load(ctx, commit)
+				return revision, ok
+			}),
+		})
 	}
+
 	return out
 }
 
@@ -104,7 +109,8 @@ func (h *history) close() (err error) {
 
 var filterAttribute = regexp.MustCompile(`\sfilter=\S`)
 
-// usesFilter reports whether a Git filter such as git-crypt is set up. A commit may then fail here, and still have been deployed.
+// usesFilter reports whether a Git filter such as git-crypt is set up. A commit may then fail here,
+// and still have been deployed.
 func usesFilter(files fs.FS) (found bool) {
 	_ = fs.WalkDir(files, ".", func(name string, _ fs.DirEntry, _ error) error {
 		if path.Base(name) == ".gitattributes" {

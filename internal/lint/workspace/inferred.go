@@ -7,12 +7,14 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// doubtInferred revises the findings of Applications that only the names of files suggest. An error in their manifests becomes a warning.
-// If the user asked about those manifests, by a change or by a path, it also counts as not checked, so that the run does not pass.
+// doubtInferred revises the findings of Applications that only the names of files suggest. An error
+// in their manifests becomes a warning. If the user asked about those manifests, by a change or by
+// a path, it also counts as not checked, so that the run does not pass.
 func doubtInferred(result *lint.Result, asked bool) {
 	hideInferredCopies(result)
 	for _, e := range result.Entries {
-		if e.Failure != nil || !e.Document.AppliedBy().IsInferredDirectory() { // An overlay is checked even if nothing applies it.
+		if e.Failure != nil ||
+			!e.Document.AppliedBy().IsInferredDirectory() { // An overlay is checked even if nothing applies it.
 			continue
 		}
 		for i := range e.Findings {
@@ -22,7 +24,10 @@ func doubtInferred(result *lint.Result, asked bool) {
 			}
 			f.Fault = f.Lower(finding.Unless("the set does not generate an Application for this folder"))
 			if asked {
-				f.Fault = f.AsGap(gitops.CauseGenerator, "correct it, exclude the folder, or "+gitops.RemedyListClusters)
+				f.Fault = f.AsGap(
+					gitops.CauseGenerator,
+					"correct it, exclude the folder, or "+gitops.RemedyListClusters,
+				)
 			}
 		}
 	}
@@ -55,6 +60,7 @@ func hideInferredCopies(result *lint.Result) {
 			}
 		}
 	}
+
 	for _, e := range inferred {
 		e.Hide(lint.Replaced, func(_ int, f lint.Finding) bool { return certain[statementOf(e, f)] })
 	}

@@ -12,8 +12,14 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// withEitherKustomize runs a check, and repeats it if Kustomize 5.7 builds an overlay that 5.8 refuses and the files allow both.
-func withEitherKustomize(ctx context.Context, snapshot *repo.Snapshot, options lint.Options, check func(*repo.Snapshot) (*lint.Result, error)) (*lint.Result, error) {
+// withEitherKustomize runs a check, and repeats it if Kustomize 5.7 builds an overlay that 5.8
+// refuses and the files allow both.
+func withEitherKustomize(
+	ctx context.Context,
+	snapshot *repo.Snapshot,
+	options lint.Options,
+	check func(*repo.Snapshot) (*lint.Result, error),
+) (*lint.Result, error) {
 	result, err := check(snapshot)
 	if err != nil {
 		return nil, err
@@ -29,8 +35,13 @@ func withEitherKustomize(ctx context.Context, snapshot *repo.Snapshot, options l
 	return result, err
 }
 
-// compareWithEitherKustomize is withEitherKustomize for a change. Where it can, it builds an overlay of both revisions with one version.
-func compareWithEitherKustomize(ctx context.Context, base, head compare.Revision, earlier *history) (*compare.Comparison, error) {
+// compareWithEitherKustomize is withEitherKustomize for a change. Where it can, it builds an
+// overlay of both revisions with one version.
+func compareWithEitherKustomize(
+	ctx context.Context,
+	base, head compare.Revision,
+	earlier *history,
+) (*compare.Comparison, error) {
 	run := func() (*compare.Comparison, error) {
 		base.Snapshot.ComesBefore(head.Snapshot)
 		base.Snapshot.ShareSecrets(head.Snapshot)
@@ -40,20 +51,24 @@ func compareWithEitherKustomize(ctx context.Context, base, head compare.Revision
 	if err != nil {
 		return nil, err
 	}
+
 	refused := fleet.RefusedOverlays(slices.Concat(comparison.Base.Entries, comparison.Head.Entries))
 	var before, after []string
 	base.Snapshot, before, err = fleet.WithKustomize57(ctx, base.Snapshot, base.Options, refused)
 	if err != nil {
 		return nil, err
 	}
+
 	head.Snapshot, after, err = fleet.WithKustomize57(ctx, head.Snapshot, head.Options, refused)
 	if err != nil || len(before)+len(after) == 0 {
 		return comparison, err
 	}
+
 	comparison, err = run()
 	if err == nil && len(after) > 0 {
 		noteKustomize57(comparison.Result, after)
 	}
+
 	return comparison, err
 }
 

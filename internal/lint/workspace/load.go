@@ -20,30 +20,43 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
-// load reads the paths from the work tree. Without a base it leaves out the copies of Argo CD's roots, unless the user or one of some
-// names takes a copy for a cluster. A comparison knows its copies from the base, and must sort both revisions into the same clusters.
+// load reads the paths from the work tree. Without a base it leaves out the copies of Argo CD's
+// roots, unless the user or one of some names takes a copy for a cluster. A comparison knows its
+// copies from the base, and must sort both revisions into the same clusters.
 func (w *Workspace) load(ctx context.Context, paths []string, clusters ...string) (*repo.Snapshot, error) {
 	snapshot, err := w.loadAll(ctx, paths)
 	if err != nil || w.Base != "" || slices.Contains(paths, "-") { // Standard input can be read only once.
 		return snapshot, err
 	}
+
 	copies := slices.DeleteFunc(snapshot.RepeatedRoots(), func(root repo.RootFile) bool {
 		isNamed := slices.Contains(w.loaded, root.Name) || lint.Below(root.Name, w.focus...)
-		givesName := root.Cluster != "" && strings.Contains(root.Name, root.Cluster) // Any other cluster stays without the copy.
-		return isNamed || givesName && (slices.Contains(clusters, root.Cluster) || w.config.NamesCluster(root.Cluster))
+		givesName := root.Cluster != "" &&
+			strings.Contains(root.Name, root.Cluster) // Any other cluster stays without the copy.
+		return isNamed ||
+			(givesName && (slices.Contains(clusters, root.Cluster) || w.config.NamesCluster(root.Cluster)))
 	})
 	if len(copies) == 0 {
 		return snapshot, nil
 	}
 	if w.focus == nil {
-		w.Logf("skipped %q: it is a copy of another root; if a cluster gets it, list it under clusters (%d in all)", snapshot.Display(copies[0].Name), len(copies))
+		w.Logf(
+			"skipped %q: it is a copy of another root; if a cluster gets it, list it under clusters (%d in all)",
+			snapshot.Display(copies[0].Name),
+			len(copies),
+		)
 	}
+
 	logf := w.Logf
-	defer func() { w.Logf, w.copiedRoots = logf, nil }()
+	defer func() {
+		w.Logf = logf
+		w.copiedRoots = nil
+	}()
 	w.Logf = func(string, ...any) {}
 	for _, root := range copies {
 		w.copiedRoots = append(w.copiedRoots, root.Files...)
 	}
+
 	return w.loadAll(ctx, paths)
 }
 
@@ -51,25 +64,37 @@ func (w *Workspace) loadAll(ctx context.Context, paths []string) (*repo.Snapshot
 	if err := w.configure(paths); err != nil {
 		return nil, err
 	}
+
 	options := w.repoOptions(ctx, paths)
-	if options.Outside = w.DirFS; w.focus == nil { // What is skipped elsewhere does not concern named files.
+	options.Outside = w.DirFS
+	if w.focus == nil { // What is skipped elsewhere does not concern named files.
 		options.Logf = w.Logf
 	}
+
 	options.Ignored = w.ignoredByGit(options.Location)
 	snapshot, err := repo.Load(ctx, w.openRoot(options.Root), paths, options)
 	for _, p := range paths {
-		if name, ok := options.Inside(p); err == nil && ok && build.IsChart(snapshot.Files, name) && !gitops.InstallsCharts(snapshot.Files, name) {
+		name, ok := options.Inside(p)
+		if err == nil && ok && build.IsChart(snapshot.Files, name) && !gitops.InstallsCharts(snapshot.Files, name) {
 			w.Logf("skipped %q: it is a chart, which is checked with the releases that install it", p)
 		}
 	}
+
 	if err != nil {
 		return nil, err
 	}
+
 	return w.followRendered(ctx, snapshot)
 }
 
 func (w *Workspace) followRendered(ctx context.Context, snapshot *repo.Snapshot) (*repo.Snapshot, error) {
-	options := lint.Options{Checkers: w.Checkers(ctx), Cluster: w.targets(snapshot), NoRender: w.NoRender, Roots: w.config.Roots(w.loaded), Cache: w.cache}
+	options := lint.Options{
+		Checkers: w.Checkers(ctx),
+		Cluster:  w.targets(snapshot),
+		NoRender: w.NoRender,
+		Roots:    w.config.Roots(w.loaded),
+		Cache:    w.cache,
+	}
 	snapshot, err := fleet.FollowRendered(ctx, snapshot, options)
 	if err != nil {
 		return nil, err
@@ -95,7 +120,9 @@ func (w *Workspace) ignoredByGit(at repo.Location) []string {
 		return nil
 	}
 	return slices.DeleteFunc(w.Ignored(at.Root), func(ignored string) bool {
-		return slices.ContainsFunc(slices.Concat(w.loaded, w.focus), func(named string) bool { return lint.Below(named, ignored) })
+		return slices.ContainsFunc(slices.Concat(w.loaded, w.focus), func(named string) bool {
+			return lint.Below(named, ignored)
+		})
 	})
 }
 
@@ -113,11 +140,19 @@ func (w *Workspace) repoOptions(ctx context.Context, paths []string) repo.Option
 			w.loaded = append(w.loaded, name)
 		}
 	}
-	configured, copies := w.config.Excluded(), w.copiedRoots
+
+	configured := w.config.Excluded()
+	copies := w.copiedRoots
 	excluded := func(name string) bool { return configured(name) || slices.Contains(copies, name) }
 	return repo.Options{
-		Location: location, Repositories: w.repositories(location), Stdin: w.Stdin, Fetch: w.fetcher(ctx),
-		Clusters: w.config.Builds(w.loaded), Exclude: excluded, Cache: w.builds, ArgoCD: w.config.ArgoCD.Settings(),
+		Location:     location,
+		Repositories: w.repositories(location),
+		Stdin:        w.Stdin,
+		Fetch:        w.fetcher(ctx),
+		Clusters:     w.config.Builds(w.loaded),
+		Exclude:      excluded,
+		Cache:        w.builds,
+		ArgoCD:       w.config.ArgoCD.Settings(),
 	}
 }
 
@@ -150,12 +185,14 @@ func (w *Workspace) repositories(location repo.Location) *remote.Resolver {
 			}
 		}
 	}
+
 	if w.baseBranch != "" {
 		out.Own.Branches = append(out.Own.Branches, w.baseBranch)
 	}
 	if w.baseBranch != "" && w.Base != "HEAD" {
 		out.Own.Targets = append(out.Own.Targets, w.baseBranch)
 	}
+
 	for _, url := range slices.Sorted(maps.Keys(w.checkouts)) {
 		if dir := filepath.Clean(w.checkouts[url]); dir == location.Root {
 			out.Own.URLs = append(out.Own.URLs, url)
@@ -165,6 +202,7 @@ func (w *Workspace) repositories(location repo.Location) *remote.Resolver {
 			out.Others = append(out.Others, other)
 		}
 	}
+
 	return out
 }
 

@@ -30,15 +30,18 @@ func (w *Workspace) addPolicies(snapshot *repo.Snapshot, options *lint.Options) 
 	if len(w.Policies) == 0 {
 		return nil
 	}
+
 	found, err := w.policiesIn(w.Policies)
 	if err != nil {
 		return err
 	}
+
 	for _, d := range found {
 		if !slices.ContainsFunc(snapshot.Documents, func(other *repo.Document) bool { return other.File == d.File }) {
 			options.Documents = append(options.Documents, d)
 		}
 	}
+
 	options.Documents = append(options.Documents, snapshot.Documents...)
 	compiled, err := compilePolicies(found)
 	options.Policies = func(cluster, namespace string) policy.Set {
@@ -51,7 +54,8 @@ func (w *Workspace) addPolicies(snapshot *repo.Snapshot, options *lint.Options) 
 	return err
 }
 
-// policiesIn returns the policies of some paths. Other resources there are ignored, such as the examples of their tests.
+// policiesIn returns the policies of some paths. Other resources there are ignored, such as the
+// examples of their tests.
 func (w *Workspace) policiesIn(paths []string) ([]*repo.Document, error) {
 	out, err := w.Read(paths)
 	if err != nil {
@@ -71,7 +75,8 @@ func compilePolicies(found []*repo.Document) ([]*policy.Policy, error) {
 	var stored []v1alpha1.ReleasePolicy
 	for _, d := range found {
 		var p v1alpha1.ReleasePolicy
-		if d.Object != nil && runtime.DefaultUnstructuredConverter.FromUnstructured(d.Object, &p) == nil && len(p.Spec.ValidationActions) > 0 {
+		if d.Object != nil && runtime.DefaultUnstructuredConverter.FromUnstructured(d.Object, &p) == nil &&
+			len(p.Spec.ValidationActions) > 0 {
 			stored = append(stored, p)
 		}
 	}

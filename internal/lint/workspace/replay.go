@@ -21,21 +21,33 @@ type storedRun struct {
 	Code    int
 }
 
-// Replay repeats the output, log and exit code of the last run with this key if nothing that it read has changed. Otherwise it calls
-// run, which calls Validate and prints. Standard input is not recorded.
-func (w *Workspace) Replay(ctx context.Context, key []byte, out io.Writer, run func(io.Writer) (int, error)) (code int, err error) {
+// Replay repeats the output, log and exit code of the last run with this key if nothing that it
+// read has changed. Otherwise it calls run, which calls Validate and prints. Standard input is not
+// recorded.
+func (w *Workspace) Replay(
+	ctx context.Context,
+	key []byte,
+	out io.Writer,
+	run func(io.Writer) (int, error),
+) (code int, err error) {
 	if w.Base != "" || w.Store == nil {
 		return run(out)
 	}
-	recorder, logf := &replay.Recorder{Inputs: w.inputs()}, w.Logf
+
+	recorder := &replay.Recorder{Inputs: w.inputs()}
+	logf := w.Logf
 	var last, next storedRun
-	if data, ok := w.Store.Get(key); ok && json.Unmarshal(data, &last) == nil && recorder.Inputs.Unchanged(ctx, last.Answers) {
+	if data, ok := w.Store.Get(
+		key,
+	); ok && json.Unmarshal(data, &last) == nil &&
+		recorder.Inputs.Unchanged(ctx, last.Answers) {
 		for _, line := range last.Log {
 			logf("%s", line)
 		}
 		_, err = out.Write(last.Stdout)
 		return last.Code, err //nolint:wrapcheck // the writer is the caller's
 	}
+
 	var stdout bytes.Buffer
 	var logging sync.Mutex
 	w.Logf = func(format string, args ...any) {
@@ -45,7 +57,8 @@ func (w *Workspace) Replay(ctx context.Context, key []byte, out io.Writer, run f
 		next.Log = append(next.Log, finding.WithoutCredentials(fmt.Sprintf(format, args...)))
 	}
 	w.readThrough(recorder)
-	if code, err = run(io.MultiWriter(out, &stdout)); err != nil || ctx.Err() != nil || !w.repeatable || w.unrecorded.Load() || w.releases.TimedOut.Load() {
+	code, err = run(io.MultiWriter(out, &stdout))
+	if err != nil || ctx.Err() != nil || !w.repeatable || w.unrecorded.Load() || w.releases.TimedOut.Load() {
 		return code, err
 	}
 	if answers, ok := recorder.Answers(ctx); ok {
@@ -54,17 +67,24 @@ func (w *Workspace) Replay(ctx context.Context, key []byte, out io.Writer, run f
 			w.Store.Put(key, data)
 		}
 	}
+
 	return code, nil
 }
 
 func (w *Workspace) inputs() replay.Inputs {
 	direct := Workspace{System: w.System}
-	return replay.Inputs{Git: w.Git, Lookup: w.Lookup, Ignored: w.Ignored, Puller: w.Puller, Dir: func(dir string, confined bool) fs.FS {
-		if confined {
-			return direct.openRoot(dir)
-		}
-		return direct.DirFS(dir)
-	}}
+	return replay.Inputs{
+		Git:     w.Git,
+		Lookup:  w.Lookup,
+		Ignored: w.Ignored,
+		Puller:  w.Puller,
+		Dir: func(dir string, confined bool) fs.FS {
+			if confined {
+				return direct.openRoot(dir)
+			}
+			return direct.DirFS(dir)
+		},
+	}
 }
 
 // readThrough sends every read of the run through a recorder. An input that System gains must be added here.

@@ -20,11 +20,13 @@ func (w *Workspace) Validate(ctx context.Context, paths []string) (*lint.Result,
 	if w.Base != "" {
 		return w.lintChange(ctx, paths)
 	}
+
 	defer w.cache.Save()
 	snapshot, focus, err := w.loadWithUsers(ctx, paths)
 	if err != nil {
 		return nil, err
 	}
+
 	options, err := w.lintOptions(ctx, snapshot)
 	if err != nil {
 		return nil, err
@@ -32,6 +34,7 @@ func (w *Workspace) Validate(ctx context.Context, paths []string) (*lint.Result,
 	if w.Progress != nil {
 		options.Progress = func() { w.Progress(len(snapshot.Documents)) }
 	}
+
 	options.Overview = w.isOverview()
 	result, err := withEitherKustomize(ctx, snapshot, options, func(snapshot *repo.Snapshot) (*lint.Result, error) {
 		return fleet.New(snapshot, options).CheckPart(ctx, w.Shard, focus)
@@ -41,6 +44,7 @@ func (w *Workspace) Validate(ctx context.Context, paths []string) (*lint.Result,
 		doubtInferred(result, !w.isOverview())
 		w.applyConfig(result, snapshot, true)
 	}
+
 	return result, err
 }
 
@@ -54,7 +58,14 @@ func (w *Workspace) Releases(ctx context.Context, paths []string, namespace stri
 	if err != nil {
 		return nil, err
 	}
-	options := lint.Options{Checkers: w.Checkers(ctx), Cluster: w.targets(snapshot), NoRender: w.NoRender, Keep: true, Roots: w.config.Roots(w.loaded)}
+
+	options := lint.Options{
+		Checkers: w.Checkers(ctx),
+		Cluster:  w.targets(snapshot),
+		NoRender: w.NoRender,
+		Keep:     true,
+		Roots:    w.config.Roots(w.loaded),
+	}
 	result, err := withEitherKustomize(ctx, snapshot, options, func(snapshot *repo.Snapshot) (*lint.Result, error) {
 		if namespace != "" {
 			snapshot.SetNamespace(namespace)
@@ -64,15 +75,22 @@ func (w *Workspace) Releases(ctx context.Context, paths []string, namespace stri
 	if err == nil {
 		w.applyConfig(result, snapshot, false)
 	}
+
 	return result, err
 }
 
 // Kind checks the resources of one GitLab kind in the paths, and the documents that cannot be read.
-func (w *Workspace) Kind(ctx context.Context, paths []string, kind string, checkers lint.Checkers) (*repo.Snapshot, *lint.Result, error) {
+func (w *Workspace) Kind(
+	ctx context.Context,
+	paths []string,
+	kind string,
+	checkers lint.Checkers,
+) (*repo.Snapshot, *lint.Result, error) {
 	snapshot, err := w.load(ctx, paths)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	documents := []*repo.Document{}
 	for _, d := range snapshot.Documents {
 		ofGitLab := d.GetAPIVersion() == "" || repo.GroupOf(d.GetAPIVersion()) == repo.GroupApps
@@ -80,10 +98,12 @@ func (w *Workspace) Kind(ctx context.Context, paths []string, kind string, check
 			documents = append(documents, d)
 		}
 	}
+
 	result, err := fleet.Run(ctx, snapshot, lint.Options{Checkers: checkers, Cluster: w.Target, Documents: documents})
 	if err == nil && len(result.Entries) == 0 {
 		err = fmt.Errorf("no %s found in %s", kind, strings.Join(paths, ", "))
 	}
+
 	return snapshot, result, err
 }
 
@@ -99,8 +119,14 @@ func (w *Workspace) Checkers(ctx context.Context) lint.Checkers {
 
 // lintOptions returns what validate checks a snapshot with.
 func (w *Workspace) lintOptions(ctx context.Context, snapshot *repo.Snapshot) (lint.Options, error) {
-	options := lint.Options{Checkers: w.Checkers(ctx), Cluster: w.targets(snapshot), NoRender: w.NoRender, Roots: w.config.Roots(w.loaded)}
-	options.Checks, options.Cache = checks.All(), w.cache
+	options := lint.Options{
+		Checkers: w.Checkers(ctx),
+		Cluster:  w.targets(snapshot),
+		NoRender: w.NoRender,
+		Roots:    w.config.Roots(w.loaded),
+	}
+	options.Checks = checks.All()
+	options.Cache = w.cache
 	if err := w.addCRDs(&options); err != nil {
 		return options, err
 	}
@@ -122,8 +148,11 @@ func (w *Workspace) Target(cluster string) lint.Target {
 	if len(w.APIVersions) > 0 {
 		apiVersions = w.APIVersions
 	}
+
 	version := cmp.Or(kubeVersion, w.KubeVersion)
-	target := memo.Shared(w.cache, "target", memo.Sum(version, apiVersions), func() (lint.Target, bool) { return lint.NewTarget(version, apiVersions), true })
+	target := memo.Shared(w.cache, "target", memo.Sum(version, apiVersions), func() (lint.Target, bool) {
+		return lint.NewTarget(version, apiVersions), true
+	})
 	target.KubeVersionAssumed = kubeVersion == ""
 	target.Flux = cmp.Or(w.config, &config.Config{}).Flux(cluster)
 	target.Providers = cmp.Or(w.config, &config.Config{}).ProvidersOf(cluster)

@@ -13,11 +13,17 @@ import (
 )
 
 // Schema returns the JSON schema of a kind or, without one, of the first resource in a file.
-func (w *Workspace) Schema(ctx context.Context, kind string, files []string, chartVersion string) (map[string]any, error) {
+func (w *Workspace) Schema(
+	ctx context.Context,
+	kind string,
+	files []string,
+	chartVersion string,
+) (map[string]any, error) {
 	in, err := w.load(ctx, files)
 	if err != nil {
 		return nil, err
 	}
+
 	checkers := w.Checkers(ctx)
 	var d *repo.Document
 	if len(files) == 0 {
@@ -28,11 +34,17 @@ func (w *Workspace) Schema(ctx context.Context, kind string, files []string, cha
 	if err != nil {
 		return nil, err
 	}
+
 	u := checkers.InNamespace(d.DeepCopy())
 	if chartVersion != "" {
 		u.Object["spec"] = map[string]any{"version": map[string]any{"type": "Static", "version": chartVersion}}
 	}
-	return checkers.For(u.GroupVersionKind()).Schema(ctx, lint.Request{Target: w.Target(d.Cluster), Object: u, Resources: in.Cluster(d.Cluster)})
+
+	return checkers.For(u.GroupVersionKind()).Schema(ctx, lint.Request{
+		Target:    w.Target(d.Cluster),
+		Object:    u,
+		Resources: in.Cluster(d.Cluster),
+	})
 }
 
 // ofKind returns an empty resource of a kind, which may be written in lower case.
@@ -53,5 +65,9 @@ func first(in *repo.Snapshot, file string, supported []schema.GroupVersionKind) 
 			return d, nil
 		}
 	}
-	return nil, fmt.Errorf("no resource of a supported kind found in %s; supported: %s", file, lint.JoinKinds(supported))
+	return nil, fmt.Errorf(
+		"no resource of a supported kind found in %s; supported: %s",
+		file,
+		lint.JoinKinds(supported),
+	)
 }

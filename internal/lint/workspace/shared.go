@@ -9,7 +9,8 @@ import (
 
 // shareRoots lets all revisions read a manifest of the work tree once. The base takes its unchanged files from there.
 func (w *Workspace) shareRoots() {
-	open, opened := w.Root, &memo.Results[string, fs.FS]{}
+	open := w.Root
+	opened := &memo.Results[string, fs.FS]{}
 	if open == nil {
 		return
 	}

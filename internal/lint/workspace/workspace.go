@@ -1,5 +1,6 @@
-// Package workspace prepares runs of package lint for paths on a machine. It finds the repository, its configuration, the charts,
-// policies and CRDs and the base revision, and reads all of them through a System.
+// Package workspace prepares runs of package lint for paths on a machine. It finds the repository,
+// its configuration, the charts, policies and CRDs and the base revision, and reads all of them
+// through a System.
 package workspace
 
 import (
@@ -93,7 +94,8 @@ type Workspace struct {
 	unrecorded *atomic.Bool
 }
 
-// New returns a workspace that has read nothing yet. Operators returns the checkers of further kinds, for it or for its base revision.
+// New returns a workspace that has read nothing yet. Operators returns the checkers of further
+// kinds, for it or for its base revision.
 func New(system System, options Options, operators func(*Workspace) lint.Checkers) *Workspace {
 	w := &Workspace{System: system, Options: options, operators: operators, unrecorded: &atomic.Bool{}}
 	w.cache = memo.New(system.Store, system.WorkingDir)

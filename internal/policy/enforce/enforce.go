@@ -1,5 +1,5 @@
-// Package enforce evaluates ReleasePolicies for one release, whichever program installs it, and reports each offender at the
-// written value behind it.
+// Package enforce evaluates ReleasePolicies for one release, whichever program installs it, and
+// reports each offender at the written value behind it.
 package enforce
 
 import (
@@ -30,8 +30,8 @@ type Release struct {
 	ObjectField string
 	// Undecided ends the message of a rule that depends on an unknown value.
 	Undecided finding.Doubt
-	// Provisional is set while missing values may change the objects. It ends the message of an offending object, which is only a
-	// warning unless a known written value causes it.
+	// Provisional is set while missing values may change the objects. It ends the message of an
+	// offending object, which is only a warning unless a known written value causes it.
 	Provisional finding.Doubt
 	// Quick spends fewer renders on finding the written values.
 	Quick bool
@@ -57,20 +57,23 @@ func (r Release) Check(ctx context.Context, policies policy.Set) ([]Finding, err
 			r.Input.Objects[i], _ = apiserver.Default(u)
 		}
 	}
+
 	r.Input.Reader.Shown = r.shown
 	found, err := policies.Evaluate(ctx, r.Input)
 	// Another finding says why there are no values or no objects.
 	found = slices.DeleteFunc(found, func(v policy.Violation) bool {
-		return v.State != policy.Broken && (r.Input.Values == nil || v.Objects && r.Rendered == nil)
+		return v.State != policy.Broken && (r.Input.Values == nil || (v.Objects && r.Rendered == nil))
 	})
 	if len(found) == 0 {
 		return nil, err
 	}
+
 	out := make([]Finding, len(found))
 	secrets := r.Effective.Secrets()
 	for i, v := range r.trace(ctx, found, objects) {
 		out[i] = r.finding(v, secrets)
 	}
+
 	return out, nil
 }
 
@@ -88,23 +91,32 @@ func (r Release) trace(ctx context.Context, found []policy.Violation, objects []
 	var symptoms []chartcheck.Symptom
 	var of []*traced
 	for i, v := range found {
-		if out[i].Violation = v; v.Cause == nil || v.Cause.Object == "" {
+		out[i].Violation = v
+		if v.Cause == nil || v.Cause.Object == "" {
 			continue
 		}
+
 		u := objects[v.Cause.Index]
 		out[i].object = finding.Object{
-			APIVersion: u.GetAPIVersion(), Kind: u.GetKind(), Namespace: u.GetNamespace(), Name: u.GetName(),
-			Field: v.Cause.Path.String(), Template: r.Rendered.Templates[object.RefOf(u)],
+			APIVersion: u.GetAPIVersion(),
+			Kind:       u.GetKind(),
+			Namespace:  u.GetNamespace(),
+			Name:       u.GetName(),
+			Field:      v.Cause.Path.String(),
+			Template:   r.Rendered.Templates[object.RefOf(u)],
 		}
 		symptom := chartcheck.Symptom{Object: u, Field: v.Cause.Path, Quick: r.Quick}
 		if len(symptom.Field) == 0 {
 			symptom.Field = values.Path{"metadata", "name"} // The object offends by being there.
 		}
+
 		symptoms, of = append(symptoms, symptom), append(of, &out[i])
 	}
+
 	for i, written := range r.Locate(ctx, r.Tools, symptoms) {
 		of[i].written = written
 	}
+
 	return out
 }
 

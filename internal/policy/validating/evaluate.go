@@ -28,8 +28,8 @@ type Verdict struct {
 
 // Denial is a validation that an object does not pass.
 type Denial struct {
-	// Fields searches for those of the object that cause it, as far as the expression tells. They may be missing from the object.
-	// The denials of one Verdict are for one goroutine.
+	// Fields searches for those of the object that cause it, as far as the expression tells. They
+	// may be missing from the object. The denials of one Verdict are for one goroutine.
 	Fields  func() []values.Path
 	Message string
 }
@@ -40,13 +40,16 @@ func (p *Policy) Evaluate(ctx context.Context, r Request, params *unstructured.U
 	if err != nil {
 		return Verdict{Undecided: "it cannot be compiled here: " + err.Error()}
 	}
+
 	trace := tracer.Trace(ctx, r.traced(params))
 	may, certain := trace.Applies()
 	if !may {
 		return Verdict{}
 	}
+
 	decisions := p.decide(ctx, r, params)
-	confidential := r.Confidential || r.subject().GetKind() == "Secret" || params != nil && params.GetKind() == "Secret"
+	confidential := r.Confidential || r.subject().GetKind() == "Secret" ||
+		(params != nil && params.GetKind() == "Secret")
 	var out Verdict
 	for i, validation := range p.spec.Validations {
 		holds, known := trace.Result(i)
@@ -56,39 +59,57 @@ func (p *Policy) Evaluate(ctx context.Context, r Request, params *unstructured.U
 			out.Undecided = p.dependsOn()
 		case len(decisions) == len(p.spec.Validations) && decisions[i].Action == validating.ActionDeny:
 			fields := sync.OnceValue(func() []values.Path { return trace.Offenders(i) })
-			out.Denials = append(out.Denials, Denial{Fields: fields, Message: message(decisions[i], validation, confidential)})
+			out.Denials = append(out.Denials, Denial{
+				Fields:  fields,
+				Message: message(decisions[i], validation, confidential),
+			})
 		}
 	}
+
 	if certain && len(out.Denials) == 0 && out.Undecided == "" {
 		out.Denials = failures(decisions, confidential)
 	}
+
 	return out
 }
 
 // failures returns the denial of a policy that fails as a whole, as it does when a match condition cannot be evaluated.
 func failures(decisions []validating.PolicyDecision, confidential bool) []Denial {
-	i := slices.IndexFunc(decisions, func(d validating.PolicyDecision) bool { return d.Action == validating.ActionDeny })
+	i := slices.IndexFunc(decisions, func(d validating.PolicyDecision) bool {
+		return d.Action == validating.ActionDeny
+	})
 	if i < 0 || decisions[i].Evaluation != validating.EvalError {
 		return nil
 	}
-	return []Denial{{Fields: func() []values.Path { return nil }, Message: message(decisions[i], admissionregistrationv1.Validation{}, confidential)}}
+	return []Denial{{
+		Fields:  func() []values.Path { return nil },
+		Message: message(decisions[i], admissionregistrationv1.Validation{}, confidential),
+	}}
 }
 
-// decide asks the API server's validator, as a user without a name or permissions. Evaluate uses no answer that depends on that.
+// decide asks the API server's validator, as a user without a name or permissions. Evaluate uses no
+// answer that depends on that.
 func (p *Policy) decide(ctx context.Context, r Request, params *unstructured.Unstructured) []validating.PolicyDecision {
 	versioned, err := admission.NewVersionedAttributes(r.attributes(), r.subject().GroupVersionKind(), nil)
 	if err != nil { // Nothing is converted.
 		return nil
 	}
+
 	var parameter runtime.Object
 	if params != nil {
 		parameter = params
 	}
+
 	ctx = logr.NewContext(ctx, logr.Discard())
-	decisions := p.validator().Validate(ctx, r.Resource, versioned, parameter, r.Namespace, celconfig.RuntimeCELCostBudget, authorizerfactory.NewAlwaysDenyAuthorizer()).Decisions
-	if ctx.Err() != nil || slices.ContainsFunc(decisions, func(d validating.PolicyDecision) bool { return strings.Contains(d.Message, "compilation ") }) {
+	decisions := p.validator().
+		Validate(ctx, r.Resource, versioned, parameter, r.Namespace, celconfig.RuntimeCELCostBudget, authorizerfactory.NewAlwaysDenyAuthorizer()).
+		Decisions
+	if ctx.Err() != nil || slices.ContainsFunc(decisions, func(d validating.PolicyDecision) bool {
+		return strings.Contains(d.Message, "compilation ")
+	}) {
 		return nil // The API server does not store a policy that does not compile, and the check of the policy says so.
 	}
+
 	return decisions
 }
 
@@ -104,7 +125,8 @@ func message(d validating.PolicyDecision, v admissionregistrationv1.Validation, 
 	switch {
 	case d.Evaluation == validating.EvalError:
 		_, cause, found := strings.Cut(text, "' resulted in error: ")
-		if text = "its expression fails"; found && !confidential {
+		text = "its expression fails"
+		if found && !confidential {
 			text += " with " + cause
 		}
 		if v.Message != "" {
@@ -113,6 +135,7 @@ func message(d validating.PolicyDecision, v admissionregistrationv1.Validation, 
 	case confidential:
 		text = cmp.Or(v.Message, "failed expression: "+v.Expression)
 	}
+
 	return strings.Join(strings.Fields(text), " ")
 }
 
@@ -126,7 +149,8 @@ func (b Binding) Warns() bool {
 	return slices.Contains(b.ValidationActions, admissionregistrationv1.Warn)
 }
 
-// DeniesWithoutParams reports whether the binding refuses every request for which it finds no parameter, whatever its actions are.
+// DeniesWithoutParams reports whether the binding refuses every request for which it finds no
+// parameter, whatever its actions are.
 func (b Binding) DeniesWithoutParams() bool {
 	action := b.ParamRef.ParameterNotFoundAction
 	return action != nil && *action == admissionregistrationv1.DenyAction && !b.Policy.ignoresFailures()

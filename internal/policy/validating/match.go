@@ -43,7 +43,10 @@ func (b Binding) Match(r Request) Match {
 // exempt reports whether the request is about admission policies, which no policy may lock.
 func (r Request) exempt() bool {
 	return r.Resource.Group == admissionregistrationv1.GroupName && slices.Contains([]string{
-		"validatingadmissionpolicies", "validatingadmissionpolicybindings", "mutatingadmissionpolicies", "mutatingadmissionpolicybindings",
+		"validatingadmissionpolicies",
+		"validatingadmissionpolicybindings",
+		"mutatingadmissionpolicies",
+		"mutatingadmissionpolicybindings",
 	}, r.Resource.Resource)
 }
 
@@ -67,12 +70,14 @@ func (r Request) matchRules(list []admissionregistrationv1.NamedRuleWithOperatio
 	if !slices.ContainsFunc(list, r.mayBeNamedBy) {
 		return Never
 	}
+
 	covered := func(version string) bool {
 		r.Resource.Version = version
 		attributes := r.attributes()
 		return slices.ContainsFunc(list, func(rule admissionregistrationv1.NamedRuleWithOperations) bool {
 			matcher := rules.Matcher{Rule: rule.RuleWithOperations, Attr: attributes}
-			return matcher.Matches() && (len(rule.ResourceNames) == 0 || slices.Contains(rule.ResourceNames, attributes.GetName()))
+			return matcher.Matches() &&
+				(len(rule.ResourceNames) == 0 || slices.Contains(rule.ResourceNames, attributes.GetName()))
 		})
 	}
 	switch {
@@ -81,6 +86,7 @@ func (r Request) matchRules(list []admissionregistrationv1.NamedRuleWithOperatio
 	case equivalent && slices.ContainsFunc(r.OtherVersions, covered):
 		return Converted
 	}
+
 	return Never
 }
 
@@ -140,10 +146,12 @@ func (r Request) matchLabels(written *metav1.LabelSelector, set labels.Set, comp
 	if written == nil {
 		return Always
 	}
+
 	selector, err := r.selectors.parse(written)
 	if err != nil { // The API server refuses the policy or the binding.
 		return Never
 	}
+
 	requirements, _ := selector.Requirements()
 	out := Always
 	for _, requirement := range requirements {
@@ -157,5 +165,6 @@ func (r Request) matchLabels(written *metav1.LabelSelector, set labels.Set, comp
 			out = min(out, Probably)
 		}
 	}
+
 	return out
 }

@@ -62,10 +62,13 @@ func (c *Compiler) Policy(u *unstructured.Unstructured) *Policy {
 	digest := memo.Sum(u.Object["spec"])
 	return c.policies.Get(digest, func() *Policy {
 		p := &Policy{digest: digest}
-		if !decodeSpec(u, &p.spec) || p.spec.MatchConstraints == nil || len(p.spec.MatchConstraints.ResourceRules) == 0 {
+		if !decodeSpec(u, &p.spec) || p.spec.MatchConstraints == nil ||
+			len(p.spec.MatchConstraints.ResourceRules) == 0 {
 			return nil
 		}
-		p.validator = sync.OnceValue(func() validating.Validator { return compile(u.GetName(), p.spec, c.environments()) })
+		p.validator = sync.OnceValue(func() validating.Validator {
+			return compile(u.GetName(), p.spec, c.environments())
+		})
 		p.tracer = sync.OnceValues(func() (*policy.Tracer, error) { return c.tracers.Compile(p.spec) })
 		p.readsUser = values.AnyString(u.Object["spec"], func(text string) bool {
 			return strings.Contains(text, "userInfo") || strings.Contains(text, "authorizer")
@@ -104,15 +107,24 @@ func decodeSpec(u *unstructured.Unstructured, into any) bool {
 }
 
 // compile makes the validator that the API server makes of a stored policy. Audit annotations are left out.
-func compile(name string, spec admissionregistrationv1.ValidatingAdmissionPolicySpec, environments *environment.EnvSet) validating.Validator {
+func compile(
+	name string,
+	spec admissionregistrationv1.ValidatingAdmissionPolicySpec,
+	environments *environment.EnvSet,
+) validating.Validator {
 	compiler, err := cel.NewCompositedCompiler(environments)
 	if err != nil {
 		return validating.NewValidator(nil, nil, nil, nil, spec.FailurePolicy, err)
 	}
+
 	declared := cel.OptionalVariableDeclarations{HasParams: spec.ParamKind != nil, HasAuthorizer: true}
 	for _, v := range spec.Variables {
-		compiler.CompileAndStoreVariable(&validating.Variable{Name: v.Name, Expression: v.Expression}, declared, environment.StoredExpressions)
+		compiler.CompileAndStoreVariable(&validating.Variable{
+			Name:       v.Name,
+			Expression: v.Expression,
+		}, declared, environment.StoredExpressions)
 	}
+
 	evaluator := func(expressions []cel.ExpressionAccessor) cel.ConditionEvaluator {
 		return compiler.CompileCondition(expressions, declared, environment.StoredExpressions)
 	}
@@ -120,16 +132,27 @@ func compile(name string, spec admissionregistrationv1.ValidatingAdmissionPolicy
 	for i, m := range spec.MatchConditions {
 		conditions[i] = &matchconditions.MatchCondition{Name: m.Name, Expression: m.Expression}
 	}
-	rules, messages := make([]cel.ExpressionAccessor, len(spec.Validations)), make([]cel.ExpressionAccessor, len(spec.Validations))
+
+	rules := make([]cel.ExpressionAccessor, len(spec.Validations))
+	messages := make([]cel.ExpressionAccessor, len(spec.Validations))
 	for i, v := range spec.Validations {
 		rules[i] = &validating.ValidationCondition{Expression: v.Expression, Message: v.Message, Reason: v.Reason}
 		if v.MessageExpression != "" {
 			messages[i] = &validating.MessageExpressionCondition{MessageExpression: v.MessageExpression}
 		}
 	}
+
 	var matcher matchconditions.Matcher
 	if len(conditions) > 0 {
 		matcher = matchconditions.NewMatcher(evaluator(conditions), spec.FailurePolicy, "policy", "validate", name)
 	}
-	return validating.NewValidator(evaluator(rules), matcher, evaluator(nil), evaluator(messages), spec.FailurePolicy, nil)
+
+	return validating.NewValidator(
+		evaluator(rules),
+		matcher,
+		evaluator(nil),
+		evaluator(messages),
+		spec.FailurePolicy,
+		nil,
+	)
 }

@@ -47,18 +47,39 @@ func (r Request) attributes() admission.Attributes {
 	var operation admission.Operation
 	switch {
 	case r.OldObject == nil:
-		object, operation, options = r.Object, admission.Create, &metav1.CreateOptions{}
+		object = r.Object
+		operation = admission.Create
+		options = &metav1.CreateOptions{}
 	case r.Object == nil:
-		old, operation, options = r.OldObject, admission.Delete, &metav1.DeleteOptions{}
+		old = r.OldObject
+		operation = admission.Delete
+		options = &metav1.DeleteOptions{}
 	default:
-		object, old, operation, options = r.Object, r.OldObject, admission.Update, &metav1.UpdateOptions{}
+		object = r.Object
+		old = r.OldObject
+		operation = admission.Update
+		options = &metav1.UpdateOptions{}
 	}
+
 	u := r.subject()
 	namespace := u.GetNamespace()
 	if r.isNamespace() {
 		namespace = u.GetName()
 	}
-	return admission.NewAttributesRecord(object, old, u.GroupVersionKind(), namespace, u.GetName(), r.Resource, "", operation, options, false, &user.DefaultInfo{})
+
+	return admission.NewAttributesRecord(
+		object,
+		old,
+		u.GroupVersionKind(),
+		namespace,
+		u.GetName(),
+		r.Resource,
+		"",
+		operation,
+		options,
+		false,
+		&user.DefaultInfo{},
+	)
 }
 
 func (r Request) isNamespace() bool { return r.Resource.GroupResource().String() == "namespaces" }
@@ -69,16 +90,32 @@ func (r Request) traced(params *unstructured.Unstructured) policy.TracedRequest 
 		if u == nil {
 			return policy.TracedValue{}
 		}
-		return policy.TracedValue{Content: u.Object, Unknown: func(at values.Path, found bool) bool { return !found && setByServer(u.GetKind(), at) }}
-	}
-	out := policy.TracedRequest{Object: object(r.Object), OldObject: object(r.OldObject), Params: object(params), Placeholder: r.Placeholder}
-	if out.OldObject.Content != nil { // Controllers have written its status and its finalizers.
-		out.OldObject.Unknown = func(at values.Path, found bool) bool {
-			return at[0] == "status" || !found && (at.String() == "metadata.finalizers" || setByServer(r.OldObject.GetKind(), at))
+		return policy.TracedValue{
+			Content: u.Object,
+			Unknown: func(at values.Path, found bool) bool { return !found && setByServer(u.GetKind(), at) },
 		}
 	}
-	request := cel.CreateAdmissionRequest(r.attributes(), metav1.GroupVersionResource(r.Resource), metav1.GroupVersionKind(r.subject().GroupVersionKind()))
-	out.Request.Content, _ = runtime.DefaultUnstructuredConverter.ToUnstructured(request) // It fails only for types without a JSON form.
+	out := policy.TracedRequest{
+		Object:      object(r.Object),
+		OldObject:   object(r.OldObject),
+		Params:      object(params),
+		Placeholder: r.Placeholder,
+	}
+	if out.OldObject.Content != nil { // Controllers have written its status and its finalizers.
+		out.OldObject.Unknown = func(at values.Path, found bool) bool {
+			return at[0] == "status" ||
+				(!found && (at.String() == "metadata.finalizers" || setByServer(r.OldObject.GetKind(), at)))
+		}
+	}
+
+	request := cel.CreateAdmissionRequest(
+		r.attributes(),
+		metav1.GroupVersionResource(r.Resource),
+		metav1.GroupVersionKind(r.subject().GroupVersionKind()),
+	)
+	out.Request.Content, _ = runtime.DefaultUnstructuredConverter.ToUnstructured(
+		request,
+	) // It fails only for types without a JSON form.
 	delete(out.Request.Content, "userInfo")
 	delete(out.Request.Content, "options")
 	out.Request.Unknown = func(at values.Path, _ bool) bool { return at[0] == "userInfo" || at[0] == "options" }
@@ -88,22 +125,50 @@ func (r Request) traced(params *unstructured.Unstructured) policy.TracedRequest 
 			return !found && (!r.NamespaceKnown || setByServer("Namespace", at))
 		}
 	}
+
 	return out
 }
 
 // setByServer reports whether the API server or a built-in admission plugin fills in a field before policies see it.
 func setByServer(kind string, at values.Path) bool {
-	field := strings.Join(slices.DeleteFunc(slices.Clone(at), func(key string) bool { return strings.Trim(key, "0123456789") == "" }), ".")
+	field := strings.Join(slices.DeleteFunc(slices.Clone(at), func(key string) bool {
+		return strings.Trim(key, "0123456789") == ""
+	}), ".")
 	fields := map[string][]string{
-		"Service":               {"clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy", "ports.nodePort", "healthCheckNodePort"},
+		"Service": {
+			"clusterIP",
+			"clusterIPs",
+			"ipFamilies",
+			"ipFamilyPolicy",
+			"ports.nodePort",
+			"healthCheckNodePort",
+		},
 		"PersistentVolumeClaim": {"storageClassName"},
 		"Ingress":               {"ingressClassName"},
 		"Job":                   {"selector"},
 		"Namespace":             {"finalizers"},
-		"Pod":                   {"serviceAccountName", "serviceAccount", "imagePullSecrets", "tolerations", "priority", "priorityClassName", "preemptionPolicy"},
+		"Pod": {
+			"serviceAccountName",
+			"serviceAccount",
+			"imagePullSecrets",
+			"tolerations",
+			"priority",
+			"priorityClassName",
+			"preemptionPolicy",
+		},
 	}
 	if below, ok := strings.CutPrefix(field, "spec."); ok {
 		return slices.Contains(fields[kind], below)
 	}
-	return slices.Contains([]string{"metadata.uid", "metadata.creationTimestamp", "metadata.generation", "metadata.resourceVersion", "metadata.managedFields"}, field)
+
+	return slices.Contains(
+		[]string{
+			"metadata.uid",
+			"metadata.creationTimestamp",
+			"metadata.generation",
+			"metadata.resourceVersion",
+			"metadata.managedFields",
+		},
+		field,
+	)
 }

@@ -11,9 +11,10 @@ import (
 // recentSize bounds the kept renders, as render.Result.Size estimates them. That is about a dozen of GitLab's.
 const recentSize = 32 << 20
 
-// recent keeps the last renders of admission requests, so that a dry run, the apply after it and the next update share them.
-// It also keeps what a chart refused: Flux repeats a refused dry run at each interval, and locating its cause takes many renders.
-// Reconciles never read it: what they apply may need fresh random values.
+// recent keeps the last renders of admission requests, so that a dry run, the apply after it and
+// the next update share them. It also keeps what a chart refused: Flux repeats a refused dry run at
+// each interval, and locating its cause takes many renders. Reconciles never read it: what they
+// apply may need fresh random values.
 type recent struct {
 	mu sync.Mutex
 	// renders are in the order of their last use, the latest last.
@@ -63,7 +64,8 @@ func (r *recent) put(digest string, result render.Result) {
 // putFailure keeps an error that follows from the chart and the values alone.
 func (r *recent) putFailure(digest string, err error) {
 	failed, ok := errors.AsType[*render.Error](err)
-	if !ok || failed.Kind != render.Failed && failed.Kind != render.Template && failed.Kind != render.Values || len(failed.Text) > recentSize/1000 {
+	if !ok || (failed.Kind != render.Failed && failed.Kind != render.Template && failed.Kind != render.Values) ||
+		len(failed.Text) > recentSize/1000 {
 		return
 	}
 	failure := *failed

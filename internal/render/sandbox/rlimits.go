@@ -15,8 +15,9 @@ type resourceLimit struct {
 	value    int64
 }
 
-// resourceLimits lists the limits of a render process. Only Linux gets hard memory limits, since they are computed from /proc.
-// Elsewhere, where the manager runs for development and the demo, the Go runtime's soft limit has to do.
+// resourceLimits lists the limits of a render process. Only Linux gets hard memory limits, since
+// they are computed from /proc. Elsewhere, where the manager runs for development and the demo, the
+// Go runtime's soft limit has to do.
 func resourceLimits(proc fs.FS, goos string, memory int64) ([]resourceLimit, error) {
 	limits := []resourceLimit{
 		{"core dumps", unix.RLIMIT_CORE, 0},
@@ -26,14 +27,17 @@ func resourceLimits(proc fs.FS, goos string, memory int64) ([]resourceLimit, err
 	if goos != "linux" {
 		return limits, nil
 	}
+
 	statm, err := fs.ReadFile(proc, "self/statm")
 	if err != nil {
 		return nil, fmt.Errorf("measuring the address space in /proc: %w", err)
 	}
+
 	var pages int64
 	if _, err := fmt.Sscan(string(statm), &pages); err != nil {
 		return nil, fmt.Errorf("measuring the address space in /proc: %w", err)
 	}
+
 	return slices.Concat(limits, []resourceLimit{
 		{"memory", unix.RLIMIT_DATA, memory},
 		{"address space", unix.RLIMIT_AS, pages*int64(os.Getpagesize()) + memory + addressSlack},

@@ -14,7 +14,8 @@ func private[Metadata any](m *Metadata) *Metadata {
 	return copystructure.Must(copystructure.Copy(m)).(*Metadata)
 }
 
-// copier is deepCopy. Sprig's walks every byte by reflection, which takes seconds for the common "deepCopy ." in a chart with large files.
+// copier is deepCopy. Sprig's walks every byte by reflection, which takes seconds for the common
+// "deepCopy ." in a chart with large files.
 type copier struct {
 	sprig func(any) (any, error)
 }
@@ -43,6 +44,7 @@ func (c copier) value(value any, depth int) (any, error) {
 	case []any:
 		return c.list(v, depth)
 	}
+
 	// The type of .Files is not exported. No function changes the content of a file.
 	if files := reflect.ValueOf(value); files.CanConvert(reflect.TypeFor[map[string][]byte]()) {
 		out := reflect.MakeMapWithSize(files.Type(), files.Len())
@@ -51,6 +53,7 @@ func (c copier) value(value any, depth int) (any, error) {
 		}
 		return out.Interface(), nil
 	}
+
 	return c.sprig(value)
 }
 

@@ -24,15 +24,26 @@ func (r *run) allFunctions(e *Engine) template.FuncMap {
 	for name := range strings.FieldsSeq(r.release.functions) {
 		all[name] = func(arguments ...any) (any, error) { return r.release.call(name, arguments...) }
 	}
+
 	has, _ := all["has"].(func(any, any) bool)
 	deepCopy, _ := all["mustDeepCopy"].(func(any) (any, error))
 	maps.Copy(all, template.FuncMap{
-		"include": r.include, "tpl": r.tpl, "lookup": r.lookup, noteAPI: r.noteAPI, "required": required, "toYaml": e.yaml,
-		"keys": sortedKeys, "values": sortedValues, "deepCopy": copier{deepCopy}.deepCopy, "mustDeepCopy": copier{deepCopy}.deepCopy,
+		"include":       r.include,
+		"tpl":           r.tpl,
+		"lookup":        r.lookup,
+		noteAPI:         r.noteAPI,
+		"required":      required,
+		"toYaml":        e.yaml,
+		"keys":          sortedKeys,
+		"values":        sortedValues,
+		"deepCopy":      copier{deepCopy}.deepCopy,
+		"mustDeepCopy":  copier{deepCopy}.deepCopy,
 		"fail":          func(message string) (string, error) { return "", refusalError(message) },
 		"getHostByName": func(string) string { return "" },
-		"fromYaml":      r.decoder("fromYaml", func(text []byte) ([]byte, error) { return e.fromYAML.convert(text, values.YAMLToJSON) }),
-		"fromJson":      r.decoder("fromJson", func(text []byte) ([]byte, error) { return text, nil }),
+		"fromYaml": r.decoder("fromYaml", func(text []byte) ([]byte, error) {
+			return e.fromYAML.convert(text, values.YAMLToJSON)
+		}),
+		"fromJson": r.decoder("fromJson", func(text []byte) ([]byte, error) { return text, nil }),
 		"has": func(needle, list any) bool {
 			if _, ok := list.(common.VersionSet); ok {
 				r.noteAPI(fmt.Sprint(needle))
@@ -45,6 +56,7 @@ func (r *run) allFunctions(e *Engine) template.FuncMap {
 	if r.options.Comparable {
 		makeComparable(all, e.yaml)
 	}
+
 	return all
 }
 
@@ -65,6 +77,7 @@ func (r *run) tpl(text string, data any) (string, error) {
 	if !strings.Contains(text, "{{") {
 		return withoutNoValue(text), nil
 	}
+
 	parsed, err := r.parse(rootName, text)
 	if err != nil {
 		return "", err
@@ -79,6 +92,7 @@ func (r *run) tpl(text string, data any) (string, error) {
 			return "", err
 		}
 	}
+
 	t := r.set.New(rootName)
 	t.Tree = parsed[rootName]
 	text, err = r.execute(t, data)

@@ -47,10 +47,12 @@ func (r *Release) scopes() (map[string]any, error) {
 
 // call calls one of Helm's template functions. They are not exported, so it takes a template of one line.
 func (r *Release) call(name string, arguments ...any) (any, error) {
-	words, named := append(make([]string, 0, 1+len(arguments)), name), map[string]any{}
+	words := append(make([]string, 0, 1+len(arguments)), name)
+	named := map[string]any{}
 	for i, argument := range arguments {
 		key := "a" + strconv.Itoa(i)
-		words, named[key] = append(words, ".Values."+key), argument
+		words = append(words, ".Values."+key)
+		named[key] = argument
 	}
 	if err := r.evaluate("{{ $_ := "+strings.Join(words, " ")+` | set .Values "result" }}`, named); err != nil {
 		_, cause, _ := strings.Cut(err.Error(), ">:")

@@ -19,7 +19,11 @@ func Helm3(c *chart.Chart, data chartutil.Values) *Release {
 			dot.(chartutil.Values)["Template"] = chartutil.Values{"Name": f.name, "BasePath": f.basePath}
 		},
 		evaluate: func(template string, values map[string]any) error {
-			return run(&chart.Chart{Metadata: &chart.Metadata{Name: "call"}}, template, chartutil.Values{"Values": values})
+			return run(
+				&chart.Chart{Metadata: &chart.Metadata{Name: "call"}},
+				template,
+				chartutil.Values{"Values": values},
+			)
 		},
 	}
 	r.about, _ = data["Release"].(map[string]any)
@@ -37,7 +41,11 @@ func (r *Release) addChart3(c *chart.Chart) {
 }
 
 func withTemplate3(c *chart.Chart, text string) *chart.Chart {
-	out := &chart.Chart{Metadata: private(c.Metadata), Files: c.Files, Templates: []*chart.File{{Name: "templates/t", Data: []byte(text)}}}
+	out := &chart.Chart{
+		Metadata:  private(c.Metadata),
+		Files:     c.Files,
+		Templates: []*chart.File{{Name: "templates/t", Data: []byte(text)}},
+	}
 	for _, sub := range c.Dependencies() {
 		out.AddDependency(withTemplate3(sub, text))
 	}

@@ -41,7 +41,11 @@ func (r *Release) addChart4(c *chart.Chart) {
 }
 
 func withTemplate4(c *chart.Chart, text string) *chart.Chart {
-	out := &chart.Chart{Metadata: private(c.Metadata), Files: c.Files, Templates: []*common.File{{Name: "templates/t", Data: []byte(text)}}}
+	out := &chart.Chart{
+		Metadata:  private(c.Metadata),
+		Files:     c.Files,
+		Templates: []*common.File{{Name: "templates/t", Data: []byte(text)}},
+	}
 	for _, sub := range c.Dependencies() {
 		out.AddDependency(withTemplate4(sub, text))
 	}

@@ -2,7 +2,8 @@ package templates
 
 import "strings"
 
-// reserve fails if the render is canceled, or has no room for more bytes. The size is a float so that no product overflows.
+// reserve fails if the render is canceled, or has no room for more bytes. The size is a float so
+// that no product overflows.
 func (r *run) reserve(size float64) error {
 	if float64(r.held)+size > float64(r.options.Limit) {
 		return ErrLimit

@@ -39,6 +39,7 @@ func (r *run) parse(name, text string) (trees, error) {
 	for function := range strings.FieldsSeq("and call html index slice js len not or print printf println urlquery eq ge gt le lt ne") {
 		builtIn[function] = true
 	}
+
 	parsed, err := parse.Parse(name, text, "", "", r.functions, builtIn)
 	if err != nil {
 		return nil, err //nolint:wrapcheck // it starts with the position, which the caller takes apart
@@ -48,13 +49,15 @@ func (r *run) parse(name, text string) (trees, error) {
 			watchAPIs(tree.Root)
 		}
 	}
+
 	return parsed, nil
 }
 
 // noteAPI names the function that records its argument and returns it.
 const noteAPI = "_api"
 
-// watchAPIs passes the argument of every call of the method Has through noteAPI. APIVersions must stay a plain list, so it cannot record.
+// watchAPIs passes the argument of every call of the method Has through noteAPI. APIVersions must
+// stay a plain list, so it cannot record.
 func watchAPIs(node parse.Node) {
 	switch n := node.(type) {
 	case *parse.ListNode:
@@ -88,11 +91,12 @@ func watchPipe(pipe *parse.PipeNode) {
 	if pipe == nil {
 		return
 	}
+
 	for i, command := range slices.Backward(slices.Clone(pipe.Cmds)) {
 		for _, argument := range command.Args {
 			watchAPIs(argument)
 		}
-		if !strings.HasSuffix(command.Args[0].String(), ".Has") || i == 0 && len(command.Args) == 1 {
+		if !strings.HasSuffix(command.Args[0].String(), ".Has") || (i == 0 && len(command.Args) == 1) {
 			continue
 		}
 		// "X.Has a" becomes "_api a | X.Has", and "a | X.Has" becomes "a | _api | X.Has".

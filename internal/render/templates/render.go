@@ -19,7 +19,8 @@ type Options struct {
 	Limit int
 	// Lookup answers the template function of that name.
 	Lookup func(apiVersion, kind, namespace, name string) map[string]any
-	// Comparable makes random values, the time and checksums constant, so that two outputs differ only where a value is really used.
+	// Comparable makes random values, the time and checksums constant, so that two outputs differ
+	// only where a value is really used.
 	Comparable bool
 	// ClockOffset is added to the result of now.
 	ClockOffset time.Duration
@@ -58,7 +59,9 @@ func (e *Engine) Render(ctx context.Context, release *Release, options Options) 
 	if err != nil {
 		return Output{}, err
 	}
-	r, files := e.newRun(ctx, release, options), release.files
+
+	r := e.newRun(ctx, release, options)
+	files := release.files
 	// Deeper charts come first, so that a parent's definition replaces theirs.
 	slices.SortStableFunc(files, func(a, b file) int {
 		return cmp.Or(strings.Count(b.name, "/")-strings.Count(a.name, "/"), strings.Compare(b.name, a.name))
@@ -68,6 +71,7 @@ func (e *Engine) Render(ctx context.Context, release *Release, options Options) 
 			return Output{}, err
 		}
 	}
+
 	err = r.all(files, scopes)
 	return r.out, err
 }
@@ -95,26 +99,36 @@ type run struct {
 const rootName = "gotpl"
 
 func (e *Engine) newRun(ctx context.Context, release *Release, options Options) *run {
-	r := &run{release: release, options: options, canceled: ctx.Err, depth: map[string]int{}, out: Output{Files: map[string]string{}}}
+	r := &run{
+		release:  release,
+		options:  options,
+		canceled: ctx.Err,
+		depth:    map[string]int{},
+		out:      Output{Files: map[string]string{}},
+	}
 	r.functions = r.allFunctions(e)
 	r.set = template.New(rootName).Option("missingkey=zero").Funcs(r.functions)
 	return r
 }
 
-// all executes the files. One that fails after a lookup may work in a cluster, so the failure of any other one is preferred.
+// all executes the files. One that fails after a lookup may work in a cluster, so the failure of
+// any other one is preferred.
 func (r *run) all(files []file, scopes map[string]any) error {
 	var uncertain error
 	for _, f := range files {
 		if isPartial(f.name) {
 			continue
 		}
+
 		scope := scopes[f.basePath]
 		r.release.enter(scope, f)
-		r.lookedUp, r.out.APIs = false, nil
+		r.lookedUp = false
+		r.out.APIs = nil
 		text, err := r.execute(r.set.Lookup(f.name), scope)
 		if r.lookedUp {
 			r.out.LookedUp = append(r.out.LookedUp, f.name)
 		}
+
 		switch {
 		case err == nil:
 			r.out.Files[f.name] = withoutNoValue(text)
@@ -125,6 +139,7 @@ func (r *run) all(files []file, scopes map[string]any) error {
 			uncertain = asHelmReports(err)
 		}
 	}
+
 	r.out.APIs = nil
 	return uncertain
 }
@@ -132,7 +147,8 @@ func (r *run) all(files []file, scopes map[string]any) error {
 // maxDepth is how deep a named template may call itself, as in Helm.
 const maxDepth = 1000
 
-// maxFrames is how many of the outer calls an error names. Each copies the text of the next, so a whole chain takes quadratic memory.
+// maxFrames is how many of the outer calls an error names. Each copies the text of the next, so a
+// whole chain takes quadratic memory.
 const maxFrames = 32
 
 func (r *run) execute(t *template.Template, data any) (string, error) {
@@ -142,6 +158,7 @@ func (r *run) execute(t *template.Template, data any) (string, error) {
 	if err := r.reserve(0); err != nil {
 		return "", err
 	}
+
 	out := buffer{run: r}
 	r.depth[t.Name()]++
 	r.calls++
@@ -152,6 +169,7 @@ func (r *run) execute(t *template.Template, data any) (string, error) {
 	if inner, ok := errors.AsType[template.ExecError](errors.Unwrap(err)); ok && r.calls >= maxFrames {
 		err = inner
 	}
+
 	return out.text.String(), err
 }
 

@@ -25,8 +25,9 @@ func (e *Engine) yaml(value any) string {
 	return string(bytes.TrimSuffix(w.out, []byte("\n")))
 }
 
-// yamlWriter writes what Helm's YAML library would. That goes through JSON and two passes of reflection, a third of a GitLab render.
-// Here only nesting, words and whole numbers are written; the library gets each entry that needs any judgment.
+// yamlWriter writes what Helm's YAML library would. That goes through JSON and two passes of
+// reflection, a third of a GitLab render. Here only nesting, words and whole numbers are written;
+// the library gets each entry that needs any judgment.
 type yamlWriter struct {
 	library *memo
 	out     []byte
@@ -43,6 +44,7 @@ func (w *yamlWriter) collection(value any, indent int) bool {
 	if indent > maxIndent {
 		return false
 	}
+
 	switch v := value.(type) {
 	case map[string]any:
 		keys := orderedWords(v)
@@ -56,38 +58,46 @@ func (w *yamlWriter) collection(value any, indent int) bool {
 		}
 		return len(v) > 0
 	}
+
 	return false
 }
 
 func (w *yamlWriter) entry(key string, value any, indent int) {
-	start, afterDash := len(w.out), w.afterDash
+	start := len(w.out)
+	afterDash := w.afterDash
 	w.beginLine(indent)
 	w.out = append(append(w.out, key...), ':')
 	if text := plainScalar(value); text != "" {
 		w.out = append(append(append(w.out, ' '), text...), '\n')
 		return
 	}
+
 	w.out = append(w.out, '\n')
 	below := indent + 2
 	if _, isList := value.([]any); isList {
 		below = indent
 	}
 	if !w.collection(value, below) {
-		w.out, w.afterDash = w.out[:start], afterDash
+		w.out = w.out[:start]
+		w.afterDash = afterDash
 		w.byLibrary(map[string]any{key: value}, indent)
 	}
 }
 
 func (w *yamlWriter) item(value any, indent int) {
-	start, afterDash := len(w.out), w.afterDash
+	start := len(w.out)
+	afterDash := w.afterDash
 	w.beginLine(indent)
 	w.out = append(w.out, "- "...)
 	if text := plainScalar(value); text != "" {
 		w.out = append(append(w.out, text...), '\n')
 		return
 	}
-	if w.afterDash = true; !w.collection(value, indent+2) {
-		w.out, w.afterDash = w.out[:start], afterDash
+
+	w.afterDash = true
+	if !w.collection(value, indent+2) {
+		w.out = w.out[:start]
+		w.afterDash = afterDash
 		w.byLibrary([]any{value}, indent)
 	}
 }
@@ -99,15 +109,18 @@ func (w *yamlWriter) beginLine(indent int) {
 	w.afterDash = false
 }
 
-// byLibrary writes a value at an indentation. Where long texts are folded depends on that, so the value is put into as many maps.
+// byLibrary writes a value at an indentation. Where long texts are folded depends on that, so the
+// value is put into as many maps.
 func (w *yamlWriter) byLibrary(value any, indent int) {
 	levels := indent / 2
 	if _, isList := value.([]any); isList && indent > 0 {
 		levels++ // A list is not indented below its key.
 	}
+
 	for range levels {
 		value = map[string]any{"a": value}
 	}
+
 	text, err := json.Marshal(value)
 	if err == nil {
 		text, err = w.library.convert(text, yaml.JSONToYAML)
@@ -116,9 +129,11 @@ func (w *yamlWriter) byLibrary(value any, indent int) {
 		w.err = fmt.Errorf("write YAML: %w", err)
 		return
 	}
+
 	for range levels {
 		_, text, _ = bytes.Cut(text, []byte("\n"))
 	}
+
 	w.beginLine(indent)
 	w.out = append(w.out, text[indent:]...)
 }
@@ -149,6 +164,7 @@ func plainScalar(value any) string {
 			return "[]"
 		}
 	}
+
 	return ""
 }
 
@@ -163,15 +179,16 @@ func isWord(text string) bool {
 			return false
 		}
 	}
-	return len(text) > len("false") || !slices.Contains([]string{"y", "yes", "true", "on", "n", "no", "false", "off", "null"}, strings.ToLower(text))
+	return len(text) > len("false") ||
+		!slices.Contains([]string{"y", "yes", "true", "on", "n", "no", "false", "off", "null"}, strings.ToLower(text))
 }
 
 func isLetter(c byte) bool { return 'a' <= c|0x20 && c|0x20 <= 'z' }
 
 func isDigit(c byte) bool { return '0' <= c && c <= '9' }
 
-// orderedWords returns the keys of a map in the library's order, which has letters last. It is nil unless all are words, and no number
-// decides their order.
+// orderedWords returns the keys of a map in the library's order, which has letters last. It is nil
+// unless all are words, and no number decides their order.
 func orderedWords(table map[string]any) []string {
 	keys := make([]string, 0, len(table))
 	for key := range table {
@@ -180,12 +197,14 @@ func orderedWords(table map[string]any) []string {
 		}
 		keys = append(keys, key)
 	}
+
 	byNumber := false
 	slices.SortFunc(keys, func(a, b string) int {
 		i := 0
 		for i < min(len(a), len(b)) && a[i] == b[i] {
 			i++
 		}
+
 		switch {
 		case i == min(len(a), len(b)):
 			return len(a) - len(b)
@@ -194,11 +213,13 @@ func orderedWords(table map[string]any) []string {
 		case isLetter(b[i]) && !isLetter(a[i]):
 			return -1
 		}
+
 		byNumber = byNumber || isDigit(a[i]) || isDigit(b[i])
 		return cmp.Compare(a[i], b[i])
 	})
 	if byNumber {
 		return nil
 	}
+
 	return keys
 }

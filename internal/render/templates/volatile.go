@@ -18,20 +18,24 @@ func (r *run) watchVolatile(all template.FuncMap) {
 	}
 }
 
-// makeComparable replaces the volatile functions by constant ones. Checksums too: charts take them of all values, used or not.
+// makeComparable replaces the volatile functions by constant ones. Checksums too: charts take them
+// of all values, used or not.
 func makeComparable(all template.FuncMap, toYAML func(any) string) {
 	constant := strings.Repeat("0", 64)
 	for name := range strings.FieldsSeq(budget.RandomOfLength + " sha1sum sha256sum sha512sum adler32sum") {
 		all[name] = func(any) string { return constant }
 	}
+
 	for name := range strings.FieldsSeq(budget.RandomStrings) {
 		all[name] = func(arguments ...any) string { return constant + toYAML(arguments) }
 	}
+
 	for name := range strings.FieldsSeq(budget.Certificates + " buildCustomCert") {
 		all[name] = func(arguments ...any) map[string]any {
 			return map[string]any{"Cert": toYAML(arguments), "Key": constant}
 		}
 	}
+
 	all["randInt"] = func(lowest, _ int) int { return lowest }
 	all["now"] = func() time.Time { return time.Unix(0, 0) }
 }

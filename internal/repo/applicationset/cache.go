@@ -7,8 +7,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
-// Cache expands equal sets once: builds and checks need the same Applications, in each cluster and revision. They then share
-// the objects, which nobody may change. The zero value is ready and safe for concurrent use, and nil keeps nothing.
+// Cache expands equal sets once: builds and checks need the same Applications, in each cluster and
+// revision. They then share the objects, which nobody may change. The zero value is ready and safe
+// for concurrent use, and nil keeps nothing.
 type Cache struct {
 	// expansions has nil for a set that reads a repository, whose files are not in the key.
 	expansions memo.Map[memo.Digest, *Expansion]
@@ -19,6 +20,7 @@ func (c *Cache) Expand(set map[string]any, files Files, controller Controller) E
 	if c == nil {
 		return Expand(set, files, controller)
 	}
+
 	var own *Expansion
 	shared := c.expansions.Get(memo.Sum(set, controller), func() *Expansion {
 		readsFiles := false
@@ -39,5 +41,6 @@ func (c *Cache) Expand(set map[string]any, files Files, controller Controller) E
 	case own != nil:
 		return *own
 	}
+
 	return Expand(set, files, controller)
 }

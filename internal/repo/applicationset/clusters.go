@@ -17,12 +17,13 @@ type Controller struct {
 	NewGlobbing bool
 }
 
-// APIServer returns one name for a destination that is written by its name or by its server: the name that it is registered with.
-// It is empty for the cluster that Argo CD runs in.
+// APIServer returns one name for a destination that is written by its name or by its server: the
+// name that it is registered with. It is empty for the cluster that Argo CD runs in.
 func (c Controller) APIServer(written string) string {
 	for _, cluster := range c.Clusters {
 		isKnown := !HasMark(cluster.Name) && !HasMark(cluster.Server) && cluster.Name != ""
-		matches := written == cluster.Name || strings.TrimSuffix(written, "/") == strings.TrimSuffix(cluster.Server, "/")
+		matches := written == cluster.Name ||
+			strings.TrimSuffix(written, "/") == strings.TrimSuffix(cluster.Server, "/")
 		if isKnown && matches {
 			return argocd.Destination{Name: cluster.Name, Server: cluster.Server}.APIServer()
 		}
@@ -39,32 +40,42 @@ type Cluster struct {
 // Placeholder returns what stands for a text that only Argo CD knows.
 func Placeholder(name string) string { return mark(name) }
 
-// clusters returns the parameters of the clusters that a generator selects. Where it selects none of the known ones and there may be
-// others, placeholders stand for those, so that the template is still checked.
+// clusters returns the parameters of the clusters that a generator selects. Where it selects none
+// of the known ones and there may be others, placeholders stand for those, so that the template is
+// still checked.
 func (e *expansion) clusters(field string, of map[string]any, outer parameters) []parameters {
 	selector := table(of["selector"])
 	if !e.validSelector(field+".selector", selector, true) {
 		return nil
 	}
+
 	out := e.knownClusters(selector)
-	if len(out) == 0 && !e.controller.Complete || e.controller.More {
+	if (len(out) == 0 && !e.controller.Complete) || e.controller.More {
 		out = append(out, e.hiddenCluster(selector))
 		e.out.Unknown = append(e.out.Unknown, field)
 	}
+
 	out = e.withValues(field, out, of, outer)
 	if of["flatList"] != true {
 		return out
 	}
+
 	all := make([]map[string]any, len(out))
 	for i, p := range out {
-		if all[i] = p.values; p.assumed {
+		all[i] = p.values
+		if p.assumed {
 			return []parameters{hiddenParameters("clusters")}
 		}
 	}
-	return []parameters{{values: map[string]any{"clusters": all}, local: slices.ContainsFunc(out, func(p parameters) bool { return p.local })}}
+
+	return []parameters{{
+		values: map[string]any{"clusters": all},
+		local:  slices.ContainsFunc(out, func(p parameters) bool { return p.local }),
+	}}
 }
 
-// hiddenCluster stands for the clusters that only Argo CD knows. They all have the labels that the selector leaves one value for.
+// hiddenCluster stands for the clusters that only Argo CD knows. They all have the labels that the
+// selector leaves one value for.
 func (e *expansion) hiddenCluster(selector map[string]any) parameters {
 	p := hiddenParameters("name", "nameNormalized", "server", "project", "metadata.labels", "metadata.annotations")
 	labels := map[string]string{}
@@ -73,12 +84,16 @@ func (e *expansion) hiddenCluster(selector map[string]any) parameters {
 			labels[r.key] = text(r.values[0])
 		}
 	}
+
 	if len(labels) == 0 {
 		return p
 	}
-	if p.values["metadata"] = map[string]any{"labels": labels}; !e.goTemplate {
+
+	p.values["metadata"] = map[string]any{"labels": labels}
+	if !e.goTemplate {
 		p.values = flattened(p.values)
 	}
+
 	return p
 }
 
@@ -86,6 +101,7 @@ func (e *expansion) knownClusters(selector map[string]any) []parameters {
 	if len(e.controller.Clusters) == 0 && !e.controller.Complete {
 		return nil
 	}
+
 	var out []parameters
 	hasLocal := false
 	for _, cluster := range e.controller.Clusters {
@@ -98,14 +114,22 @@ func (e *expansion) knownClusters(selector map[string]any) []parameters {
 			hasLocal = hasLocal || cluster.Server == argocd.LocalServer || HasMark(cluster.Server)
 		}
 	}
-	if !hasLocal && !e.controller.More && len(table(selector["matchLabels"]))+len(list(selector["matchExpressions"])) == 0 {
+
+	if !hasLocal && !e.controller.More &&
+		len(table(selector["matchLabels"]))+len(list(selector["matchExpressions"])) == 0 {
 		local := parameters{local: !e.controller.Complete}
 		if e.hideLocal {
 			local = hiddenParameters("metadata.labels", "metadata.annotations")
 		}
-		local.values = map[string]any{"name": argocd.LocalName, "nameNormalized": argocd.LocalName, "server": argocd.LocalServer, "project": ""}
+		local.values = map[string]any{
+			"name":           argocd.LocalName,
+			"nameNormalized": argocd.LocalName,
+			"server":         argocd.LocalServer,
+			"project":        "",
+		}
 		out = append(out, local)
 	}
+
 	return out
 }
 
@@ -124,7 +148,8 @@ func (e *expansion) clusterValues(c Cluster) map[string]any {
 	if len(c.Annotations) > 0 {
 		metadata["annotations"] = maps.Clone(c.Annotations)
 	}
-	if out["metadata"] = metadata; !e.goTemplate {
+	out["metadata"] = metadata
+	if !e.goTemplate {
 		return flattened(out)
 	}
 	return out

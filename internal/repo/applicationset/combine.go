@@ -17,23 +17,27 @@ func (e *expansion) matrix(field string, of map[string]any, outer parameters) []
 		e.problem(field+".generators", fmt.Sprintf("must have 2 generators, not %d", len(generators)))
 		return nil
 	}
+
 	var out []parameters
 	for _, first := range e.child(field, generators, 0, outer) {
 		above, err := joined(outer, first)
 		if err != nil {
 			above = outer
 		}
+
 		for _, second := range e.child(field, generators, 1, above) {
 			p, err := e.combined(first, second)
 			if err != nil {
 				e.refused(field, err)
 				return nil
 			}
-			if out = append(out, p); len(out) > maxApplications {
+			out = append(out, p)
+			if len(out) > maxApplications {
 				return out
 			}
 		}
 	}
+
 	return out
 }
 
@@ -47,14 +51,16 @@ func (e *expansion) child(field string, generators []any, i int, outer parameter
 	return e.generate(field, table(generators[i]), outer)
 }
 
-// combined returns one combination of a matrix. Without Go templates every parameter becomes a text, and both must agree.
+// combined returns one combination of a matrix. Without Go templates every parameter becomes a
+// text, and both must agree.
 func (e *expansion) combined(first, second parameters) (parameters, error) {
 	if e.goTemplate {
 		return joined(first, second)
 	}
 	first.values, second.values = printed(first.values), printed(second.values)
 	for _, key := range slices.Sorted(maps.Keys(first.values)) {
-		if other, both := second.values[key]; both && other != first.values[key] && !HasMark(fmt.Sprint(other, first.values[key])) {
+		other, both := second.values[key]
+		if both && other != first.values[key] && !HasMark(fmt.Sprint(other, first.values[key])) {
 			return parameters{}, fmt.Errorf("both generators set %s, to different values", key)
 		}
 	}
@@ -69,12 +75,15 @@ func printed(tree map[string]any) map[string]any {
 	return out
 }
 
-// merge returns what the first generator gives, changed by those of the others that have the same values of the merge keys.
+// merge returns what the first generator gives, changed by those of the others that have the same
+// values of the merge keys.
 func (e *expansion) merge(field string, of map[string]any, outer parameters) []parameters {
-	generators, keys := list(of["generators"]), make([]string, len(list(of["mergeKeys"])))
+	generators := list(of["generators"])
+	keys := make([]string, len(list(of["mergeKeys"])))
 	for i, key := range list(of["mergeKeys"]) {
 		keys[i] = text(key)
 	}
+
 	switch {
 	case len(generators) < 2:
 		e.problem(field+".generators", fmt.Sprintf("must have at least 2 generators, not %d", len(generators)))
@@ -83,9 +92,11 @@ func (e *expansion) merge(field string, of map[string]any, outer parameters) []p
 		e.problem(field+".mergeKeys", "must have at least 1 key")
 		return nil
 	}
+
 	var out []parameters
 	for i := range generators {
-		at, found := fmt.Sprintf("%s.generators[%d]", field, i), e.child(field, generators, i, outer)
+		at := fmt.Sprintf("%s.generators[%d]", field, i)
+		found := e.child(field, generators, i, outer)
 		if repeatsKeys(found, keys) {
 			e.problem(at, "gives the same "+strings.Join(keys, ", ")+" twice, which is a merge key")
 			return nil
@@ -94,12 +105,14 @@ func (e *expansion) merge(field string, of map[string]any, outer parameters) []p
 			out = found
 			continue
 		}
+
 		var err error
 		if out, err = overriddenBy(out, found, keys); err != nil {
 			e.refused(at, err)
 			return nil
 		}
 	}
+
 	return out
 }
 
@@ -118,7 +131,8 @@ func repeatsKeys(found []parameters, keys []string) bool {
 
 // overriddenBy applies one generator of a merge. A base whose keys only Argo CD knows may match each override, or none.
 func overriddenBy(bases, overrides []parameters, keys []string) ([]parameters, error) {
-	byKeys, uncertain := map[string]parameters{}, []parameters(nil)
+	byKeys := map[string]parameters{}
+	uncertain := []parameters(nil)
 	var certain []parameters
 	for _, p := range overrides {
 		if id, known := identity(p, keys); known && !p.assumed {
@@ -127,6 +141,7 @@ func overriddenBy(bases, overrides []parameters, keys []string) ([]parameters, e
 			uncertain = append(uncertain, p)
 		}
 	}
+
 	out := make([]parameters, 0, len(bases))
 	for _, base := range bases {
 		id, known := identity(base, keys)
@@ -137,6 +152,7 @@ func overriddenBy(bases, overrides []parameters, keys []string) ([]parameters, e
 		} else if known {
 			matching = nil
 		}
+
 		for _, override := range matching {
 			p, err := joined(override, base)
 			if err != nil {
@@ -144,11 +160,13 @@ func overriddenBy(bases, overrides []parameters, keys []string) ([]parameters, e
 			}
 			out = append(out, mayBeChanged(p, uncertain, keys))
 		}
+
 		if !known || !matched {
 			base.open = base.open || len(matching) > 0 // The overrides may cover every base, and give what it lacks.
 			out = append(out, mayBeChanged(base, uncertain, keys))
 		}
 	}
+
 	return out, nil
 }
 
@@ -158,6 +176,7 @@ func mayBeChanged(base parameters, overrides []parameters, keys []string) parame
 		if override.open {
 			return anyParameters()
 		}
+
 		set := parameters{hidden: slices.Clone(override.hidden)}
 		for key, value := range override.values {
 			below, isTexts := value.(map[string]string)
@@ -168,9 +187,13 @@ func mayBeChanged(base parameters, overrides []parameters, keys []string) parame
 				set.hidden = append(set.hidden, values.Path{key})
 			}
 		}
-		set.hidden = slices.DeleteFunc(set.hidden, func(p values.Path) bool { return slices.Contains(keys, strings.Join(p, ".")) })
+
+		set.hidden = slices.DeleteFunc(set.hidden, func(p values.Path) bool {
+			return slices.Contains(keys, strings.Join(p, "."))
+		})
 		base, _ = joined(set, base) // No values are merged.
 	}
+
 	return base
 }
 
@@ -178,7 +201,8 @@ func mayBeChanged(base parameters, overrides []parameters, keys []string) parame
 func identity(p parameters, keys []string) (string, bool) {
 	parts := make([]any, len(keys))
 	for i, key := range keys {
-		if parts[i] = p.values[key]; p.unknownFlat(key, p.values) {
+		parts[i] = p.values[key]
+		if p.unknownFlat(key, p.values) {
 			return "", false
 		}
 	}

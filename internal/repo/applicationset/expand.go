@@ -34,7 +34,8 @@ type Expansion struct {
 	Assumed []bool
 	// Partial says for each Application that its patch may set more, by a condition that only Argo CD can decide.
 	Partial []bool
-	// Unbound has, for each Application that only the name of a file suggests, its form with the marks, and nil for the others.
+	// Unbound has, for each Application that only the name of a file suggests, its form with the
+	// marks, and nil for the others.
 	Unbound []map[string]any
 	// Files are those of the checked repository that Git generators have read.
 	Files []string
@@ -48,7 +49,9 @@ type Expansion struct {
 
 // UnknownClusters counts the generators whose clusters only Argo CD knows.
 func (e Expansion) UnknownClusters() int {
-	return len(slices.DeleteFunc(slices.Clone(e.Unknown), func(field string) bool { return !strings.HasSuffix(field, ".clusters") }))
+	return len(slices.DeleteFunc(slices.Clone(e.Unknown), func(field string) bool {
+		return !strings.HasSuffix(field, ".clusters")
+	}))
 }
 
 // Problem is something that Argo CD refuses, or that is most likely not meant.
@@ -81,7 +84,8 @@ type expansion struct {
 	noted    map[Problem]bool
 	// ownFiles says that the repository that was opened last is the checked one.
 	ownFiles bool
-	// localFails says that the set needs metadata of Argo CD's own cluster, and hideLocal that placeholders stand for it.
+	// localFails says that the set needs metadata of Argo CD's own cluster, and hideLocal that
+	// placeholders stand for it.
 	localFails, hideLocal bool
 }
 
@@ -90,16 +94,26 @@ func Expand(set map[string]any, files Files, controller Controller) Expansion {
 	set = table(replaced(set, strings.NewReplacer(markStart, "[")))
 	spec := table(set["spec"])
 	e := &expansion{
-		renderer: renderer{goTemplate: spec["goTemplate"] == true, budget: budget.New(maxOutput), parsed: map[string]parsedTemplate{}},
-		files:    files, controller: controller, listings: map[listing][]string{}, noted: map[Problem]bool{},
+		renderer: renderer{
+			goTemplate: spec["goTemplate"] == true,
+			budget:     budget.New(maxOutput),
+			parsed:     map[string]parsedTemplate{},
+		},
+		files:      files,
+		controller: controller,
+		listings:   map[listing][]string{},
+		noted:      map[Problem]bool{},
 	}
 	if !e.readOptions(list(spec["goTemplateOptions"])) {
 		return e.out
 	}
-	if e.expand(set); e.localFails { // The warning stays, and the Application of that cluster is checked with placeholders.
+
+	e.expand(set)
+	if e.localFails { // The warning stays, and the Application of that cluster is checked with placeholders.
 		e.hideLocal, e.out, e.tried = true, Expansion{Problems: e.out.Problems}, 0
 		e.expand(set)
 	}
+
 	slices.Sort(e.out.Unknown)
 	e.out.Unknown = slices.Compact(e.out.Unknown)
 	return e.out
@@ -109,7 +123,8 @@ func (e *expansion) expand(set map[string]any) {
 	spec := table(set["spec"])
 	e.out.Selectors = selectorsOf(spec)
 	for i, generator := range list(values.DeepCopy(spec)["generators"]) { // The copy has float64 numbers, as Argo CD reads them.
-		field, template := fmt.Sprintf("spec.generators[%d]", i), overridden(table(spec["template"]), templateOf(table(generator)))
+		field := fmt.Sprintf("spec.generators[%d]", i)
+		template := overridden(table(spec["template"]), templateOf(table(generator)))
 		for _, p := range e.generate(field, table(generator), parameters{}) {
 			if len(e.out.Applications) == maxApplications {
 				e.problem(field, fmt.Sprintf("generates more than %d Applications", maxApplications))
@@ -123,7 +138,8 @@ func (e *expansion) expand(set map[string]any) {
 // readOptions reports whether the options of Go templates are valid. A set without those never reads them.
 func (e *expansion) readOptions(options []any) bool {
 	for i, option := range options {
-		if e.missingKey = text(option); e.goTemplate && !slices.Contains(templateOptions(), e.missingKey) {
+		e.missingKey = text(option)
+		if e.goTemplate && !slices.Contains(templateOptions(), e.missingKey) {
 			e.note(Problem{
 				Field:   fmt.Sprintf("spec.goTemplateOptions[%d]", i),
 				Message: fmt.Sprintf("unknown option %q, so Argo CD generates nothing", e.missingKey),
@@ -138,13 +154,22 @@ func (e *expansion) readOptions(options []any) bool {
 // failed notes a text that cannot be rendered with some parameters.
 func (e *expansion) failed(field string, err error, p parameters) {
 	if errors.Is(err, budget.ErrLimit) {
-		e.note(Problem{Field: field, Passes: true, Limit: true, Message: fmt.Sprintf("its Applications are not checked: the templates produce more than %d MiB", maxOutput>>20)})
+		e.note(Problem{
+			Field:  field,
+			Passes: true,
+			Limit:  true,
+			Message: fmt.Sprintf(
+				"its Applications are not checked: the templates produce more than %d MiB",
+				maxOutput>>20,
+			),
+		})
 		return
 	}
 	if len(p.inferred.marks) > 0 {
 		e.inferredFails(field, err)
 		return
 	}
+
 	p.local = p.local && (strings.Contains(err.Error(), "metadata") || strings.Contains(err.Error(), "nil"))
 	e.localFails = e.localFails || p.local
 
@@ -153,6 +178,7 @@ func (e *expansion) failed(field string, err error, p parameters) {
 	if e.controller.Complete && strings.Contains(message, "<.metadata.") {
 		fix = "if the cluster has it, add it to its entry under argocd.clusters in .portcullis.yaml"
 	}
+
 	e.note(Problem{Field: field, Message: message, Fix: fix, Passes: p.local, Doubt: unlessLocalSecret(p)})
 }
 
@@ -202,6 +228,7 @@ func (e *expansion) add(set, template map[string]any, p parameters) {
 		e.localFails = true
 		return
 	}
+
 	e.partial = false
 	if patch := text(table(set["spec"])["templatePatch"]); patch != "" {
 		var err error
@@ -210,10 +237,12 @@ func (e *expansion) add(set, template map[string]any, p parameters) {
 			return
 		}
 	}
+
 	metadata := maps.Clone(table(application["metadata"]))
 	if metadata == nil {
 		metadata = map[string]any{}
 	}
+
 	metadata["namespace"] = table(set["metadata"])["namespace"]
 	application["metadata"], application["apiVersion"], application["kind"] = metadata, set["apiVersion"], argocd.KindApplication.Name()
 	var unbound map[string]any
@@ -224,6 +253,7 @@ func (e *expansion) add(set, template map[string]any, p parameters) {
 	if application == nil {
 		return
 	}
+
 	e.out.Unbound = append(e.out.Unbound, unbound)
 	e.out.Applications = append(e.out.Applications, application)
 	e.out.Assumed, e.out.Partial = append(e.out.Assumed, p.assumed), append(e.out.Partial, e.partial)
@@ -245,6 +275,7 @@ func overridden(template, by map[string]any) map[string]any {
 	if out == nil {
 		out = map[string]any{}
 	}
+
 	for key, value := range by {
 		below, isTable := value.(map[string]any)
 		switch {
@@ -254,6 +285,7 @@ func overridden(template, by map[string]any) map[string]any {
 			out[key] = value
 		}
 	}
+
 	return out
 }
 
@@ -275,6 +307,7 @@ func replaced(value any, by *strings.Replacer) any {
 		}
 		return out
 	}
+
 	return value
 }
 

@@ -22,6 +22,7 @@ func functions() template.FuncMap {
 	for _, name := range []string{"env", "expandenv", "getHostByName"} {
 		delete(out, name)
 	}
+
 	out["normalize"], out["slugify"] = normalize, slugify
 	out["toYaml"] = func(value any) (string, error) {
 		written, err := yaml.Marshal(value)
@@ -29,14 +30,14 @@ func functions() template.FuncMap {
 	}
 	out["fromYaml"] = func(text string) (map[string]any, error) {
 		value, err := readYAML([]byte(text))
-		if err != nil || value != nil && table(value) == nil {
+		if err != nil || (value != nil && table(value) == nil) {
 			return nil, errNotMap
 		}
 		return table(value), nil
 	}
 	out["fromYamlArray"] = func(text string) ([]any, error) {
 		value, err := readYAML([]byte(text))
-		if err != nil || value != nil && list(value) == nil {
+		if err != nil || (value != nil && list(value) == nil) {
 			return nil, errNotList
 		}
 		return list(value), nil
@@ -55,9 +56,12 @@ func normalize(name string) string {
 	return strings.Trim(name[:min(len(name), 253)], "-.")
 }
 
-// slugify returns its last argument as words between dashes. Before it may stand the length, and whether to cut between words.
+// slugify returns its last argument as words between dashes. Before it may stand the length, and
+// whether to cut between words.
 func slugify(arguments ...any) (string, error) {
-	length, wholeWords, name := 50, true, ""
+	length := 50
+	wholeWords := true
+	name := ""
 	for i, argument := range arguments {
 		ok := true
 		switch i {
@@ -72,9 +76,12 @@ func slugify(arguments ...any) (string, error) {
 			return "", errSlugifyArgs
 		}
 	}
-	if name = normalize(name); !wholeWords {
+
+	name = normalize(name)
+	if !wholeWords {
 		name = name[:max(0, min(len(name), length))]
 	}
+
 	name = strings.Trim(separators.ReplaceAllString(name, "-"), "-")
 	if length <= 0 || len(name) <= length {
 		return name, nil
@@ -82,5 +89,6 @@ func slugify(arguments ...any) (string, error) {
 	if end := strings.LastIndexByte(name[:length+1], '-'); end >= 0 {
 		return name[:end], nil
 	}
+
 	return name[:length], nil
 }

@@ -8,26 +8,33 @@ import (
 	"strings"
 )
 
-// generate returns the parameters that a generator gives. Those of the first generator of a matrix can stand in the fields of the second.
+// generate returns the parameters that a generator gives. Those of the first generator of a matrix
+// can stand in the fields of the second.
 func (e *expansion) generate(field string, generator map[string]any, outer parameters) []parameters {
 	selector := table(generator["selector"])
 	if e.tried > maxTried || !e.validSelector(field+".selector", selector, false) {
 		return nil
 	}
+
 	var out []parameters
 	for _, kind := range kindsOf(generator) {
 		out = append(out, e.generateOne(field+"."+kind, kind, table(generator[kind]), outer)...)
 	}
-	if e.tried += max(1, len(out)); e.tried > maxTried {
+
+	e.tried += max(1, len(out))
+	if e.tried > maxTried {
 		e.problem("spec.generators", fmt.Sprintf("give more than %d combinations", maxTried))
 		return nil
 	}
+
 	return selected(out, selector)
 }
 
 // kindsOf returns the types of a generator, which usually has one.
 func kindsOf(generator map[string]any) []string {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(generator)), func(kind string) bool { return kind == "selector" || table(generator[kind]) == nil })
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(generator)), func(kind string) bool {
+		return kind == "selector" || table(generator[kind]) == nil
+	})
 }
 
 func (e *expansion) generateOne(field, kind string, of map[string]any, outer parameters) []parameters {
@@ -37,6 +44,7 @@ func (e *expansion) generateOne(field, kind string, of map[string]any, outer par
 	case "merge":
 		return e.merge(field, of, outer)
 	}
+
 	if !outer.isEmpty() {
 		written := maps.Clone(of)
 		for _, later := range []string{"template", "values"} { // They are rendered with what this generator gives.
@@ -50,6 +58,7 @@ func (e *expansion) generateOne(field, kind string, of map[string]any, outer par
 		rendered["values"] = of["values"]
 		of = rendered
 	}
+
 	p := anyParameters()
 	switch kind {
 	case "list":
@@ -73,6 +82,7 @@ func (e *expansion) generateOne(field, kind string, of map[string]any, outer par
 		})
 		return nil
 	}
+
 	e.out.Unknown = append(e.out.Unknown, field)
 	return e.withValues(field, []parameters{p}, of, outer)
 }
@@ -82,27 +92,32 @@ func (e *expansion) list(field string, of map[string]any) []parameters {
 	if of["elements"] == nil && of["elementsYaml"] == nil {
 		e.doubt(field, "has neither elements nor elementsYaml, so nothing is generated")
 	}
+
 	out := e.elements(field, list(of["elements"]))
 	written := text(of["elementsYaml"])
 	if HasMark(written) {
 		return append(out, anyParameters())
 	}
+
 	more, err := readYAML([]byte(written))
 	isNoMap := func(element any) bool { return element != nil && table(element) == nil }
-	if err != nil || more != nil && list(more) == nil || slices.ContainsFunc(list(more), isNoMap) {
+	if err != nil || (more != nil && list(more) == nil) || slices.ContainsFunc(list(more), isNoMap) {
 		e.problem(field+".elementsYaml", "must be a list of elements")
 		return nil
 	}
+
 	for _, element := range list(more) {
 		out = append(out, parameters{values: table(element)})
 	}
+
 	return out
 }
 
 func (e *expansion) elements(field string, elements []any) []parameters {
 	out := make([]parameters, 0, len(elements))
 	for i, element := range elements {
-		values, err := table(element), error(nil)
+		values := table(element)
+		err := error(nil)
 		if element != nil && values == nil {
 			err = errNoElement
 		} else if !e.goTemplate {
@@ -114,6 +129,7 @@ func (e *expansion) elements(field string, elements []any) []parameters {
 		}
 		out = append(out, parameters{values: values})
 	}
+
 	return out
 }
 
@@ -135,11 +151,13 @@ func flattenedElement(element map[string]any) (map[string]any, error) {
 			out["values."+name] = value
 		}
 	}
+
 	for _, key := range slices.Sorted(maps.Keys(out)) {
 		if _, isText := out[key].(string); !isText {
 			return nil, fmt.Errorf("%s %w", key, errNotText)
 		}
 	}
+
 	return out, nil
 }
 
@@ -149,6 +167,7 @@ func (e *expansion) withValues(field string, found []parameters, of map[string]a
 	if len(written) == 0 {
 		return found
 	}
+
 	out := make([]parameters, 0, len(found))
 	for _, p := range found {
 		added, key, err := e.renderValues(written, p, outer)
@@ -165,11 +184,16 @@ func (e *expansion) withValues(field string, found []parameters, of map[string]a
 		}
 		out = append(out, p)
 	}
+
 	return out
 }
 
-// renderValues renders each text with the parameters of the first generator of a matrix if those suffice, and then with its own.
-func (e *expansion) renderValues(written map[string]any, own, outer parameters) (out map[string]string, key string, err error) {
+// renderValues renders each text with the parameters of the first generator of a matrix if those
+// suffice, and then with its own.
+func (e *expansion) renderValues(
+	written map[string]any,
+	own, outer parameters,
+) (out map[string]string, key string, err error) {
 	out = map[string]string{}
 	for _, key := range slices.Sorted(maps.Keys(written)) {
 		value := text(written[key])
@@ -190,7 +214,8 @@ func (e *expansion) renderOuter(value string, outer parameters) (string, error) 
 		return e.render(value, outer)
 	}
 	rendered, err := e.execute(value, outer, "missingkey=error")
-	if err != nil && (strings.Contains(err.Error(), "map has no entry for key") || strings.Contains(err.Error(), "can't evaluate field")) {
+	if err != nil &&
+		(strings.Contains(err.Error(), "map has no entry for key") || strings.Contains(err.Error(), "can't evaluate field")) {
 		return value, nil
 	}
 	return rendered, err

@@ -22,11 +22,13 @@ type hider struct {
 	partial bool
 }
 
-// hide returns a copy of a list of nodes with marks. Inside range and with, the dot is a known value and not the parameters.
+// hide returns a copy of a list of nodes with marks. Inside range and with, the dot is a known
+// value and not the parameters.
 func (h *hider) hide(in *parse.ListNode, dotIsRoot bool) *parse.ListNode {
 	if in == nil {
 		return nil
 	}
+
 	out := *in
 	out.Nodes = slices.Clone(in.Nodes)
 	for i, node := range in.Nodes {
@@ -43,17 +45,28 @@ func (h *hider) hide(in *parse.ListNode, dotIsRoot bool) *parse.ListNode {
 				out.Nodes[i], h.partial = markNode(n, mark(name)), true
 			}
 		case *parse.IfNode:
-			out.Nodes[i] = h.branch(&n.BranchNode, dotIsRoot, dotIsRoot, func(b parse.BranchNode) parse.Node { return &parse.IfNode{BranchNode: b} })
+			out.Nodes[i] = h.branch(&n.BranchNode, dotIsRoot, dotIsRoot, func(b parse.BranchNode) parse.Node {
+				return &parse.IfNode{BranchNode: b}
+			})
 		case *parse.RangeNode:
-			out.Nodes[i] = h.branch(&n.BranchNode, dotIsRoot, false, func(b parse.BranchNode) parse.Node { return &parse.RangeNode{BranchNode: b} })
+			out.Nodes[i] = h.branch(&n.BranchNode, dotIsRoot, false, func(b parse.BranchNode) parse.Node {
+				return &parse.RangeNode{BranchNode: b}
+			})
 		case *parse.WithNode:
-			out.Nodes[i] = h.branch(&n.BranchNode, dotIsRoot, false, func(b parse.BranchNode) parse.Node { return &parse.WithNode{BranchNode: b} })
+			out.Nodes[i] = h.branch(&n.BranchNode, dotIsRoot, false, func(b parse.BranchNode) parse.Node {
+				return &parse.WithNode{BranchNode: b}
+			})
 		}
 	}
+
 	return &out
 }
 
-func (h *hider) branch(n *parse.BranchNode, dotIsRoot, staysRoot bool, wrap func(parse.BranchNode) parse.Node) parse.Node {
+func (h *hider) branch(
+	n *parse.BranchNode,
+	dotIsRoot, staysRoot bool,
+	wrap func(parse.BranchNode) parse.Node,
+) parse.Node {
 	name := h.unknownIn(n.Pipe, dotIsRoot)
 	if name == "" {
 		out := *n
@@ -76,7 +89,8 @@ func changesVariables(block *parse.ListNode) bool {
 	return block != nil && changing.MatchString(block.String())
 }
 
-// markOf returns the mark for a part of a template. Lines that a condition decides are left out, with a mark behind them.
+// markOf returns the mark for a part of a template. Lines that a condition decides are left out,
+// with a mark behind them.
 func markOf(name string, block *parse.ListNode) string {
 	if strings.HasPrefix(strings.TrimLeft(block.String(), " \t"), "\n") {
 		return gap + mark(name)
@@ -107,6 +121,7 @@ func (h *hider) unknownIn(node parse.Node, dotIsRoot bool) string {
 			return h.nameIfUnknown(path)
 		}
 	}
+
 	return ""
 }
 
@@ -153,19 +168,24 @@ func lookedUp(arguments []parse.Node, dotIsRoot bool) (values.Path, bool) {
 	if !isCall || len(arguments) < 3 {
 		return nil, false
 	}
+
 	var from parse.Node
 	var keys []parse.Node
 	switch last := len(arguments) - 1; function.Ident {
 	case "index", "get", "hasKey":
-		from, keys = arguments[1], arguments[2:]
+		from = arguments[1]
+		keys = arguments[2:]
 	case "dig":
-		if _, isParameter := pathOf(arguments[last-1], dotIsRoot); isParameter || arguments[last-1].Type() == parse.NodePipe {
+		_, isParameter := pathOf(arguments[last-1], dotIsRoot)
+		if isParameter || arguments[last-1].Type() == parse.NodePipe {
 			return nil, false // The default may be unknown too.
 		}
-		from, keys = arguments[last], arguments[1:last-1]
+		from = arguments[last]
+		keys = arguments[1 : last-1]
 	default:
 		return nil, false
 	}
+
 	path, ok := pathOf(from, dotIsRoot)
 	for _, key := range keys {
 		literal, isLiteral := key.(*parse.StringNode)
@@ -174,5 +194,6 @@ func lookedUp(arguments []parse.Node, dotIsRoot bool) (values.Path, bool) {
 		}
 		path = append(slices.Clip(path), literal.Text)
 	}
+
 	return path, ok
 }

@@ -7,13 +7,18 @@ import (
 	"strings"
 )
 
-// inferFromPaths returns the parameters of a Git generator whose paths have marks. Each mark is a wildcard, and gets its value from the
-// folder or file that matches. Without a match, placeholders stand for what the generator gives.
+// inferFromPaths returns the parameters of a Git generator whose paths have marks. Each mark is a
+// wildcard, and gets its value from the folder or file that matches. Without a match, placeholders
+// stand for what the generator gives.
 func (e *expansion) inferFromPaths(field string, of map[string]any, from listing, files fs.FS) []parameters {
-	entries, matcher, prefix := list(of["files"]), e.matchFile, text(of["pathParamPrefix"])
+	entries := list(of["files"])
+	matcher := e.matchFile
+	prefix := text(of["pathParamPrefix"])
 	if from.folders {
-		entries, matcher = list(of["directories"]), matchFolder
+		entries = list(of["directories"])
+		matcher = matchFolder
 	}
+
 	var patterns []markedPath
 	for _, entry := range entries {
 		if table(entry)["exclude"] == true {
@@ -25,6 +30,7 @@ func (e *expansion) inferFromPaths(field string, of map[string]any, from listing
 		}
 		patterns = append(patterns, newMarkedPath(written))
 	}
+
 	var out []parameters
 	for _, name := range e.listed(from, files) {
 		bound, matches := bindingOf(patterns, name)
@@ -34,6 +40,7 @@ func (e *expansion) inferFromPaths(field string, of map[string]any, from listing
 		if len(bound.marks) == 1 && e.out.Selectors.RuleOut(bound.marks[0], bound.values[0]) {
 			continue
 		}
+
 		found := []parameters{{values: e.pathParameters(name, "", prefix)}}
 		if !from.folders {
 			var err error
@@ -42,21 +49,27 @@ func (e *expansion) inferFromPaths(field string, of map[string]any, from listing
 				e.inferredFails(field+".files", err)
 			}
 		}
+
 		for _, p := range found {
-			p.assumed, p.inferred = true, bound
+			p.assumed = true
+			p.inferred = bound
 			out = append(out, p)
 		}
 	}
+
 	if len(out) == 0 {
 		return []parameters{anyParameters()}
 	}
+
 	return out
 }
 
 // inferredFails notes a failure that Argo CD has only if a mark gets the value that a file suggests.
 func (e *expansion) inferredFails(field string, err error) {
 	e.note(Problem{
-		Field: field, Passes: true, Limit: true,
+		Field:   field,
+		Passes:  true,
+		Limit:   true,
 		Message: "an Application that it may generate is not checked: " + err.Error(),
 		Fix:     fixFor(err),
 	})
@@ -93,6 +106,7 @@ func newMarkedPath(written string) markedPath {
 			expression.WriteString("(.+?)")
 		}
 	}
+
 	out.matcher = regexp.MustCompile("^" + expression.String() + "(?:/.*)?$")
 	return out
 }

@@ -10,7 +10,11 @@ import (
 // NeedsCluster reports whether a set has a generator that asks something else than Git.
 func NeedsCluster(set map[string]any) bool {
 	return values.Any(table(set["spec"])["generators"], nil, func(at values.Path, _ any) bool {
-		return len(at) > 0 && slices.Contains([]string{"clusters", "plugin", "pullRequest", "scmProvider", "clusterDecisionResource"}, at[len(at)-1])
+		return len(at) > 0 &&
+			slices.Contains(
+				[]string{"clusters", "plugin", "pullRequest", "scmProvider", "clusterDecisionResource"},
+				at[len(at)-1],
+			)
 	})
 }
 
@@ -21,7 +25,8 @@ type selection struct {
 	requirements []requirement
 }
 
-// Narrowed returns the field of a set by which it may select fewer clusters than an earlier version of it, empty if it cannot.
+// Narrowed returns the field of a set by which it may select fewer clusters than an earlier version
+// of it, empty if it cannot.
 func Narrowed(before, after map[string]any) string {
 	now := selections("spec", table(after["spec"]), nil)
 	for _, old := range selections("spec", table(before["spec"]), nil) {
@@ -41,7 +46,8 @@ func selections(field string, of map[string]any, above []requirement) []selectio
 	with := func(list []requirement, at string, selector any) []requirement {
 		list = slices.Clone(list)
 		for _, r := range requirementsOf(table(selector)) {
-			if r.field = at + ".selector" + r.field; r.field == at+".selector.matchLabels" {
+			r.field = at + ".selector" + r.field
+			if r.field == at+".selector.matchLabels" {
 				r.field = values.Path{r.key}.Under(r.field)
 			}
 			list = append(list, r)
@@ -50,16 +56,22 @@ func selections(field string, of map[string]any, above []requirement) []selectio
 	}
 	var out []selection
 	for i, entry := range list(of["generators"]) {
-		generator, at := table(entry), fmt.Sprintf("%s.generators[%d]", field, i)
+		generator := table(entry)
+		at := fmt.Sprintf("%s.generators[%d]", field, i)
 		own := with(above, at, generator["selector"])
 		if clusters := table(generator["clusters"]); clusters != nil {
 			out = append(out, selection{at, with(own, at+".clusters", clusters["selector"])})
 		}
-		out = slices.Concat(out, selections(at+".matrix", table(generator["matrix"]), own), selections(at+".merge", table(generator["merge"]), own))
+		out = slices.Concat(
+			out,
+			selections(at+".matrix", table(generator["matrix"]), own),
+			selections(at+".merge", table(generator["merge"]), own),
+		)
 		if of["mergeKeys"] != nil {
 			break
 		}
 	}
+
 	return out
 }
 
@@ -82,6 +94,7 @@ func (r requirement) followsFrom(other requirement) bool {
 	if r.key != other.key {
 		return false
 	}
+
 	switch other.operator + " " + r.operator {
 	case "In In":
 		return count(r.values, other.values) == len(other.values)
@@ -92,5 +105,6 @@ func (r requirement) followsFrom(other requirement) bool {
 	case "In Exists", "Exists Exists", "DoesNotExist DoesNotExist", "DoesNotExist NotIn":
 		return true
 	}
+
 	return false
 }

@@ -61,6 +61,7 @@ func (p parameters) lookup(path values.Path) (value any, found bool) {
 			return nil, false
 		}
 	}
+
 	return value, true
 }
 
@@ -70,13 +71,15 @@ func (p parameters) unknown(path values.Path) bool {
 	if found && isLeaf(value) {
 		return HasMark(fmt.Sprint(value))
 	}
-	if slices.ContainsFunc(p.hidden, func(hidden values.Path) bool { return path.Within(hidden) || hidden.Within(path) }) {
+	if slices.ContainsFunc(p.hidden, func(hidden values.Path) bool {
+		return path.Within(hidden) || hidden.Within(path)
+	}) {
 		return true
 	}
 	if !found {
 		return p.open
 	}
-	return p.open && len(path) == 0 || HasMark(fmt.Sprint(value))
+	return (p.open && len(path) == 0) || HasMark(fmt.Sprint(value))
 }
 
 // unknownFlat is unknown for a name with dots, as selectors and sets without Go templates write it.
@@ -97,7 +100,9 @@ func isLeaf(value any) bool {
 	return true
 }
 
-var errMixedMaps = errors.New("gives a map that Argo CD cannot merge with the values, labels or annotations of the other generator")
+var errMixedMaps = errors.New(
+	"gives a map that Argo CD cannot merge with the values, labels or annotations of the other generator",
+)
 
 // joined returns the parameters of two generators; those of the first win.
 func joined(first, second parameters) (out parameters, err error) {
@@ -107,9 +112,15 @@ func joined(first, second parameters) (out parameters, err error) {
 		}
 	}()
 	out = parameters{
-		values: table(copied(second.values)), hidden: slices.Concat(first.hidden, second.hidden),
-		open: first.open || second.open, assumed: first.assumed || second.assumed, local: first.local || second.local,
-		inferred: binding{slices.Concat(first.inferred.marks, second.inferred.marks), slices.Concat(first.inferred.values, second.inferred.values)},
+		values:  table(copied(second.values)),
+		hidden:  slices.Concat(first.hidden, second.hidden),
+		open:    first.open || second.open,
+		assumed: first.assumed || second.assumed,
+		local:   first.local || second.local,
+		inferred: binding{
+			slices.Concat(first.inferred.marks, second.inferred.marks),
+			slices.Concat(first.inferred.values, second.inferred.values),
+		},
 	}
 	for _, hidden := range first.hidden {
 		delete(out.values, strings.Join(hidden, "."))
@@ -119,9 +130,11 @@ func joined(first, second parameters) (out parameters, err error) {
 			}
 		}
 	}
+
 	if mergo.Merge(&out.values, table(copied(first.values)), mergo.WithOverride) != nil {
 		return out, errMixedMaps
 	}
+
 	return out, nil
 }
 
@@ -165,5 +178,6 @@ func flattened(tree map[string]any) map[string]any {
 	for key, value := range tree {
 		add(key, value)
 	}
+
 	return out
 }

@@ -30,22 +30,32 @@ type requirement struct {
 }
 
 func requirementsOf(selector map[string]any) []requirement {
-	labels, expressions := table(selector["matchLabels"]), list(selector["matchExpressions"])
+	labels := table(selector["matchLabels"])
+	expressions := list(selector["matchExpressions"])
 	out := make([]requirement, 0, len(labels)+len(expressions))
 	for _, key := range slices.Sorted(maps.Keys(labels)) {
 		out = append(out, requirement{".matchLabels", key, "In", []any{text(labels[key])}})
 	}
 	for i, entry := range expressions {
 		e := table(entry)
-		out = append(out, requirement{fmt.Sprintf(".matchExpressions[%d]", i), fmt.Sprint(e["key"]), text(e["operator"]), list(e["values"])})
+		out = append(
+			out,
+			requirement{
+				fmt.Sprintf(".matchExpressions[%d]", i),
+				fmt.Sprint(e["key"]),
+				text(e["operator"]),
+				list(e["values"]),
+			},
+		)
 	}
 	return out
 }
 
-// matches reports whether a label selector may choose some parameters, and whether it certainly does. They may hold what no label can,
-// such as addresses.
+// matches reports whether a label selector may choose some parameters, and whether it certainly
+// does. They may hold what no label can, such as addresses.
 func matches(selector map[string]any, p parameters) (matched, certain bool) {
-	flat, certain := flattened(p.values), true
+	flat := flattened(p.values)
+	certain = true
 	for _, r := range requirementsOf(selector) {
 		if p.unknownFlat(r.key, flat) || HasMark(fmt.Sprint(r.key, r.values)) {
 			certain = false
@@ -57,6 +67,7 @@ func matches(selector map[string]any, p parameters) (matched, certain bool) {
 			return false, true
 		}
 	}
+
 	return true, certain
 }
 
@@ -85,10 +96,12 @@ func (r requirement) problem(ofLabels bool) string {
 	case !takesValues && len(r.values) > 0:
 		return "operator " + r.operator + " takes no values"
 	}
+
 	for _, value := range r.values {
 		if ofLabels && !unknownText(text(value)) && len(validation.IsValidLabelValue(text(value))) > 0 {
 			return fmt.Sprintf("%q is not a valid label value", value)
 		}
 	}
+
 	return ""
 }

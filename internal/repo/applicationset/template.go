@@ -41,7 +41,11 @@ func templateOptions() []string {
 }
 
 // renderTree renders every text of a tree, keys too, and drops the keys that are null. An error comes with its field.
-func (r *renderer) renderTree(tree map[string]any, field string, p parameters) (out map[string]any, at string, err error) {
+func (r *renderer) renderTree(
+	tree map[string]any,
+	field string,
+	p parameters,
+) (out map[string]any, at string, err error) {
 	out = make(map[string]any, len(tree))
 	for _, key := range slices.Sorted(maps.Keys(tree)) {
 		if tree[key] == nil {
@@ -55,6 +59,7 @@ func (r *renderer) renderTree(tree map[string]any, field string, p parameters) (
 			return nil, at, err
 		}
 	}
+
 	return out, "", nil
 }
 
@@ -102,13 +107,16 @@ func substitute(text string, p parameters) (string, error) {
 	var out strings.Builder
 	for {
 		before, rest, found := strings.Cut(text, "{{")
-		if out.WriteString(before); !found {
+		out.WriteString(before)
+		if !found {
 			return out.String(), nil
 		}
+
 		tag, after, closed := strings.Cut(rest, "}}")
 		if !closed {
 			return "", errOpenTag
 		}
+
 		name := strings.TrimSpace(tag)
 		if value, known := p.values[name].(string); known && name != "" {
 			out.WriteString(value)
@@ -117,6 +125,7 @@ func substitute(text string, p parameters) (string, error) {
 		} else {
 			out.WriteString("{{" + tag + "}}")
 		}
+
 		text = after
 	}
 }
@@ -127,18 +136,22 @@ func (r *renderer) execute(text string, p parameters, missingKey string) (string
 	if parsed.err != nil || parsed.root == nil {
 		return "", parsed.err
 	}
+
 	h := hider{parameters: p}
 	parsed.template.Root = h.hide(parsed.root, true)
-	if r.partial = r.partial || h.partial || h.whole != ""; h.whole != "" {
+	r.partial = r.partial || h.partial || h.whole != ""
+	if h.whole != "" {
 		return mark(h.whole), nil
 	}
 	if missingKey == "" {
 		missingKey = "missingkey=default"
 	}
+
 	out, err := r.budget.Execute(parsed.template.Option(missingKey), p.values)
 	if err != nil && !errors.Is(err, budget.ErrLimit) {
 		return "", templateError(err)
 	}
+
 	return out, err
 }
 
@@ -150,12 +163,15 @@ func (r *renderer) parse(text string) parsedTemplate {
 	if r.functions == nil {
 		r.functions = r.budget.Bound(functions())
 	}
-	if out.template, out.err = template.New("").Funcs(r.functions).Parse(text); out.err != nil {
+
+	out.template, out.err = template.New("").Funcs(r.functions).Parse(text)
+	if out.err != nil {
 		out.err = templateError(out.err)
 	} else if out.template.Tree != nil {
 		budget.CountSteps(out.template)
 		out.root = out.template.Root
 	}
+
 	r.parsed[text] = out
 	return out
 }

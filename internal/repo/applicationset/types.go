@@ -12,7 +12,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// typedApplication has the types that Argo CD decodes a patch into. As there, case does not matter and other fields are ignored.
+// typedApplication has the types that Argo CD decodes a patch into. As there, case does not matter
+// and other fields are ignored.
 type typedApplication struct {
 	Metadata struct {
 		Name, Namespace     string
@@ -95,17 +96,24 @@ func wrongType(patch map[string]any) error {
 	if err != nil {
 		return fmt.Errorf("write the patch: %w", err)
 	}
+
 	mismatch, found := errors.AsType[*json.UnmarshalTypeError](json.Unmarshal(data, &typedApplication{}))
 	if !found {
 		return nil
 	}
+
 	names := map[reflect.Kind]string{
-		reflect.String: "a string", reflect.Bool: "true or false without quotes", reflect.Slice: "a list", reflect.Map: "a map", reflect.Struct: "a map",
+		reflect.String: "a string",
+		reflect.Bool:   "true or false without quotes",
+		reflect.Slice:  "a list",
+		reflect.Map:    "a map",
+		reflect.Struct: "a map",
 	}
 	wanted, named := names[mismatch.Type.Kind()]
 	if !named {
 		wanted = "an integer"
 	}
+
 	return fmt.Errorf("%s must be %s once the patch is rendered", spelledIn(patch, mismatch.Field), wanted)
 }
 
@@ -124,6 +132,7 @@ func spelledIn(patch map[string]any, field string) string {
 			parts[i] = key
 		}
 	}
+
 	return strings.Join(parts, ".")
 }
 
@@ -147,6 +156,7 @@ func withoutUnknown(value any) any {
 		}
 		return out
 	}
+
 	return value
 }
 

@@ -27,11 +27,17 @@ func (e *expansion) findMissing(application map[string]any, p parameters) bool {
 				message += "; " + unlessLocalSecret(p)
 			}
 			e.doubt(field, message)
-		case strings.Contains(v, "{{") && (field == "spec.template.metadata.name" || p.local && strings.Contains(v, "metadata.")):
+		case strings.Contains(v, "{{") && (field == "spec.template.metadata.name" || (p.local && strings.Contains(v, "metadata."))):
 			found = true
-			e.note(Problem{Field: field, Message: missingParameter + ": " + v, Passes: p.local, Doubt: unlessLocalSecret(p)})
+			e.note(Problem{
+				Field:   field,
+				Message: missingParameter + ": " + v,
+				Passes:  p.local,
+				Doubt:   unlessLocalSecret(p),
+			})
 		}
 	}
+
 	return found
 }
 
@@ -49,7 +55,10 @@ func Refusals(application map[string]any) []Problem {
 	refuse := func(at, what, value string, reasons []string) {
 		if len(reasons) > 0 && !unknownText(value) {
 			reason, _, _ := strings.Cut(reasons[0], " (e.g.")
-			out = append(out, Problem{Field: field + at, Message: fmt.Sprintf("gives an Application the invalid %s %q: %s", what, value, reason)})
+			out = append(out, Problem{
+				Field:   field + at,
+				Message: fmt.Sprintf("gives an Application the invalid %s %q: %s", what, value, reason),
+			})
 		}
 	}
 	metadata := table(application["metadata"])
@@ -58,13 +67,16 @@ func Refusals(application map[string]any) []Problem {
 	} else if !strings.Contains(name, "{{") { // That is reported as a missing parameter.
 		refuse("name", "name", name, validation.IsDNS1123Subdomain(name))
 	}
+
 	labels := table(metadata["labels"])
 	for _, key := range slices.Sorted(maps.Keys(labels)) {
 		refuse("labels", "label key", key, validation.IsQualifiedName(key))
 		refuse("labels."+key, "label value", text(labels[key]), validation.IsValidLabelValue(text(labels[key])))
 	}
+
 	for _, key := range slices.Sorted(maps.Keys(table(metadata["annotations"]))) {
 		refuse("annotations", "annotation key", key, validation.IsQualifiedName(strings.ToLower(key)))
 	}
+
 	return out
 }

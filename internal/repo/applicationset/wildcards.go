@@ -85,7 +85,11 @@ func (w Wildcard) BindApart(application map[string]any, name string) map[string]
 	return w.bind(application, name, identifyingFields)
 }
 
-func (w Wildcard) bind(application map[string]any, name string, qualified func(map[string]any) []mapEntry) map[string]any {
+func (w Wildcard) bind(
+	application map[string]any,
+	name string,
+	qualified func(map[string]any) []mapEntry,
+) map[string]any {
 	found := w.valuesIn(name)
 	if found == nil {
 		return nil
@@ -98,7 +102,8 @@ type binding struct{ marks, values []string }
 
 // apply returns nil if a mark has two values.
 func (b binding) apply(application map[string]any, qualified func(map[string]any) []mapEntry) map[string]any {
-	names, found := b.marks, b.values
+	names := b.marks
+	found := b.values
 	pairs := make([]string, 0, 4*len(found))
 	for i, one := range names {
 		if found[slices.Index(names, one)] != found[i] {
@@ -109,6 +114,7 @@ func (b binding) apply(application map[string]any, qualified func(map[string]any
 			pairs = append(pairs, form, found[i])
 		}
 	}
+
 	bound := table(replaced(application, strings.NewReplacer(pairs...)))
 	qualify := strings.NewReplacer(markEnd, qualifier+strings.Join(slices.Compact(found), " ")+markEnd)
 	for _, field := range qualified(bound) {
@@ -116,6 +122,7 @@ func (b binding) apply(application map[string]any, qualified func(map[string]any
 			field.in[field.key] = qualify.Replace(written)
 		}
 	}
+
 	return bound
 }
 
@@ -150,7 +157,8 @@ func qualifiedForms(application map[string]any, one string) []string {
 // Unqualified returns a text with its marks as they were before Bind.
 func Unqualified(text string) string { return qualifiers.ReplaceAllLiteralString(text, markEnd) }
 
-// MayBeEqual reports whether two texts may be the same once their marks are known. A mark that both have stands for one value.
+// MayBeEqual reports whether two texts may be the same once their marks are known. A mark that both
+// have stands for one value.
 func MayBeEqual(a, b string) bool {
 	a, b = Unqualified(a), Unqualified(b)
 	for _, one := range marks.FindAllString(a, -1) {

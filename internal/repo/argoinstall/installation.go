@@ -1,4 +1,5 @@
-// Package argoinstall reads what a repository says about the Argo CD that applies it: its version, its clusters and its settings.
+// Package argoinstall reads what a repository says about the Argo CD that applies it: its version,
+// its clusters and its settings.
 package argoinstall
 
 import (
@@ -51,7 +52,8 @@ func (in *Installation) Controller(scope, namespace string) applicationset.Contr
 		out.NewGlobbing = *in.NewGlobbing
 	}
 	if !out.Complete {
-		out.Clusters, out.More = in.clustersOf(scope, namespace), in.moreClusters
+		out.Clusters = in.clustersOf(scope, namespace)
+		out.More = in.moreClusters
 	}
 	return out
 }
@@ -73,9 +75,10 @@ func enablesNewGlobbing(object map[string]any) bool {
 	return values.Any(object, nil, func(at values.Path, value any) bool {
 		switch v := value.(type) {
 		case map[string]any:
-			return isTrue(v[globbingParameter]) || v["name"] == globbingVariable && isTrue(v["value"])
+			return isTrue(v[globbingParameter]) || (v["name"] == globbingVariable && isTrue(v["value"]))
 		case string:
-			return v == globbingFlag || v == globbingFlag+"=true" || len(at) > 0 && at[len(at)-1] == "values" && globbingInText.MatchString(v)
+			return v == globbingFlag || v == globbingFlag+"=true" ||
+				(len(at) > 0 && at[len(at)-1] == "values" && globbingInText.MatchString(v))
 		}
 		return false
 	})
@@ -83,5 +86,8 @@ func enablesNewGlobbing(object map[string]any) bool {
 
 // Keywords returns words of which a file that says something about Argo CD's installation has one.
 func Keywords() []string {
-	return slices.Concat([]string{argocd.LabelSecretType, globbingParameter, globbingVariable, globbingFlag}, versionKeywords())
+	return slices.Concat(
+		[]string{argocd.LabelSecretType, globbingParameter, globbingVariable, globbingFlag},
+		versionKeywords(),
+	)
 }

@@ -32,7 +32,9 @@ const (
 
 var (
 	image     = regexp.MustCompile(`(?:^|/)argoproj/argocd:(v\d+\.\d+\.\d+)`)
-	manifests = regexp.MustCompile(`argoproj/argo-cd(?:/(?:refs/tags/)?(v\d+\.\d+\.\d+)/manifests/|\b.*[?&](?:ref|version)=(v\d+\.\d+\.\d+))`)
+	manifests = regexp.MustCompile(
+		`argoproj/argo-cd(?:/(?:refs/tags/)?(v\d+\.\d+\.\d+)/manifests/|\b.*[?&](?:ref|version)=(v\d+\.\d+\.\d+))`,
+	)
 )
 
 func versionKeywords() []string { return []string{chartName, "argoproj/argocd", "kind: ArgoCD"} }
@@ -58,12 +60,16 @@ func InstallsKustomize4(object map[string]any) bool {
 			}
 		}
 	}
+
 	for _, entry := range values.MapsAt(object, "images") {
 		if strings.HasSuffix(values.StringAt(entry, "name"), "argoproj/argocd") {
 			versions = append(versions, values.StringAt(entry, "newTag"))
 		}
 	}
-	return len(versions) > 0 && !slices.ContainsFunc(versions, func(version string) bool { return !HasKustomize4(version) })
+
+	return len(versions) > 0 && !slices.ContainsFunc(versions, func(version string) bool {
+		return !HasKustomize4(version)
+	})
 }
 
 // Helm is a set of major versions of Helm.
@@ -98,7 +104,8 @@ func KustomizeOfRelease(version string) Kustomize {
 // KustomizeOf returns the Kustomize of the Argo CD that an object installs.
 func KustomizeOf(object map[string]any) Kustomize { return Kustomize(kustomizeBoundary().of(object)) }
 
-// boundary is the first release of Argo CD with a new version of a tool, and the last chart that installs an earlier one.
+// boundary is the first release of Argo CD with a new version of a tool, and the last chart that
+// installs an earlier one.
 type boundary struct{ firstRelease, lastChart string }
 
 func helmBoundary() boundary      { return boundary{firstWithHelm4, lastChartWithHelm3} }
@@ -123,8 +130,8 @@ func (b boundary) ofRelease(version string) sides {
 	return since
 }
 
-// of returns the side of the Argo CD that an object installs: as a workload, in a kustomization file, as a chart, or as the
-// resource of its operator.
+// of returns the side of the Argo CD that an object installs: as a workload, in a kustomization
+// file, as a chart, or as the resource of its operator.
 func (b boundary) of(object map[string]any) (found sides) {
 	switch kind := object["kind"]; kind {
 	case "ArgoCD":
@@ -149,6 +156,7 @@ func (b boundary) of(object map[string]any) (found sides) {
 	case nil, types.KustomizationKind, types.ComponentKind:
 		return b.ofFile(object)
 	}
+
 	return found
 }
 
@@ -159,16 +167,19 @@ func (b boundary) ofFile(file map[string]any) (found sides) {
 			found |= b.inText(manifests, address)
 		}
 	}
+
 	for _, entry := range values.MapsAt(file, "images") {
 		if strings.HasSuffix(values.StringAt(entry, "name"), "argoproj/argocd") {
 			found |= b.ofRelease(values.StringAt(entry, "newTag"))
 		}
 	}
+
 	for _, chart := range append(values.MapsAt(file, "helmCharts"), values.MapsAt(file, "dependencies")...) {
 		if path.Base(values.StringAt(chart, "name")) == chartName {
 			found |= b.ofChart(values.StringAt(chart, "version"), chart["valuesInline"])
 		}
 	}
+
 	return found | b.ofRelease(values.StringAt(file, chartName, "global", "image", "tag"))
 }
 

@@ -25,27 +25,37 @@ type Generated struct {
 	Inferred bool
 }
 
-// GeneratedBy returns the Applications of an expansion. A placeholder is a wildcard: each folder, component, included file and override
-// file that it matches gets an Application.
+// GeneratedBy returns the Applications of an expansion. A placeholder is a wildcard: each folder,
+// component, included file and override file that it matches gets an Application.
 func GeneratedBy(expanded applicationset.Expansion, open Open) []Generated {
 	out := make([]Generated, 0, len(expanded.Applications))
 	known := map[string]bool{}
 	for _, object := range expanded.Applications {
 		known[nameOf(object)] = true
 	}
+
 	for i, object := range expanded.Applications {
-		written := Generated{Object: object, Assumed: expanded.Assumed[i], Partial: expanded.Partial[i], Inferred: expanded.Unbound[i] != nil}
+		written := Generated{
+			Object:   object,
+			Assumed:  expanded.Assumed[i],
+			Partial:  expanded.Partial[i],
+			Inferred: expanded.Unbound[i] != nil,
+		}
 		spec := table(object["spec"])
-		if !(values.Placeholders{Marks: true}).In([]any{nameOf(object), spec["source"], spec["sources"], spec["sourceHydrator"]}) {
+		if !(values.Placeholders{Marks: true}).In(
+			[]any{nameOf(object), spec["source"], spec["sources"], spec["sourceHydrator"]},
+		) {
 			out = append(out, written)
 			continue
 		}
+
 		for _, one := range written.inferAll(open, expanded.Selectors) {
 			if name := nameOf(one.Object); name == nameOf(object) || !known[name] {
 				out = append(out, one)
 			}
 		}
 	}
+
 	return out
 }
 
@@ -60,27 +70,36 @@ type slot struct {
 
 // inferAll binds the slots of each source in turn. Override files come last, since the folders decide where those are.
 func (g Generated) inferAll(open Open, selectors applicationset.Selectors) []Generated {
-	out, sources := []Generated{g}, len(Of(g.Object, open))
+	out := []Generated{g}
+	sources := len(Of(g.Object, open))
 	for _, slotsOf := range []func(Source, map[string]any) []slot{folderSlots, componentSlots, includeSlots, overrideSlots} {
 		for i := range sources {
 			next := make([]Generated, 0, len(out))
 			for _, one := range out {
 				next = append(next, one.infer(i, slotsOf, open, selectors)...)
 			}
-			if out = next; len(out) > maxInferred {
+			out = next
+			if len(out) > maxInferred {
 				return []Generated{g}
 			}
 		}
 	}
+
 	return out
 }
 
 // infer returns an Application for each name that a slot of one source matches.
-func (g Generated) infer(index int, slotsOf func(Source, map[string]any) []slot, open Open, selectors applicationset.Selectors) []Generated {
+func (g Generated) infer(
+	index int,
+	slotsOf func(Source, map[string]any) []slot,
+	open Open,
+	selectors applicationset.Selectors,
+) []Generated {
 	source := Of(g.Object, open)[index]
 	if source.Tree.Files == nil {
 		return []Generated{g}
 	}
+
 	var out []Generated
 	stays := false
 	for _, s := range slotsOf(source, g.Object) {
@@ -90,14 +109,17 @@ func (g Generated) infer(index int, slotsOf func(Source, map[string]any) []slot,
 			if selectors.RuleOut(s.text, name) {
 				continue
 			}
-			if object := wildcard.BindApart(g.Object, name); object != nil && !slices.ContainsFunc(Of(object, open), Source.lacksFolder) {
+			object := wildcard.BindApart(g.Object, name)
+			if object != nil && !slices.ContainsFunc(Of(object, open), Source.lacksFolder) {
 				out = append(out, Generated{Object: object, Assumed: true, Partial: g.Partial, Inferred: true})
 			}
 		}
 	}
+
 	if stays || len(out) == 0 {
 		return append([]Generated{g}, out...)
 	}
+
 	return out
 }
 
@@ -105,20 +127,26 @@ func (s Source) lacksFolder() bool {
 	return s.Tree.Files != nil && !Undecided(s.Dir) && !s.Has(".")
 }
 
-// folderSlots has the folders that the path of a source matches. Of those that only a placeholder with slashes matches, or a path that
-// is all placeholders, it has the edited charts: overlays and manifests are compared by themselves.
+// folderSlots has the folders that the path of a source matches. Of those that only a placeholder
+// with slashes matches, or a path that is all placeholders, it has the edited charts: overlays and
+// manifests are compared by themselves.
 func folderSlots(source Source, _ map[string]any) []slot {
 	if !applicationset.HasMark(source.Dir) {
 		return nil
 	}
+
 	var near []string
 	if !IsVague(source.Dir) {
-		near = slices.DeleteFunc(matches(source.Tree, source.Dir, false), func(dir string) bool { return !source.mayRead(dir) })
+		near = slices.DeleteFunc(matches(source.Tree, source.Dir, false), func(dir string) bool {
+			return !source.mayRead(dir)
+		})
 	}
+
 	names := slices.Clone(near)
 	if source.Tool != Kustomize && source.Tool != Directory {
 		names = append(names, EditedCharts(source.Tree.Change, source.Dir)...)
 	}
+
 	names = slices.DeleteFunc(names, func(dir string) bool { return isLibrary(source.Tree.Files, dir) })
 	return []slot{{text: source.Dir, names: sortedSet(names), stays: len(near) == 0}}
 }
@@ -133,7 +161,8 @@ func isLibrary(files fs.FS, dir string) bool {
 	return content["type"] == "library"
 }
 
-// mayRead reports whether a folder that the path of a source matches suits its tool, and is not only a part of other folders.
+// mayRead reports whether a folder that the path of a source matches suits its tool, and is not
+// only a part of other folders.
 func (s Source) mayRead(dir string) bool {
 	pattern := strings.Split(applicationset.Pattern(s.Dir), "/")
 	for i, name := range strings.Split(dir, "/") {
@@ -143,9 +172,11 @@ func (s Source) mayRead(dir string) bool {
 			return false
 		}
 	}
+
 	if isComponent(s.Tree.Files, dir) {
 		return false
 	}
+
 	s.Dir = dir
 	switch s.Tool {
 	case Helm:
@@ -154,6 +185,7 @@ func (s Source) mayRead(dir string) bool {
 		return s.IsOverlay()
 	case Directory, Plugin:
 	}
+
 	info, err := fs.Stat(s.Tree.Files, dir)
 	return err == nil && info.IsDir()
 }
@@ -172,6 +204,7 @@ func componentSlots(source Source, _ map[string]any) []slot {
 			out = append(out, slot{text: text, names: names})
 		}
 	}
+
 	return out
 }
 
@@ -200,7 +233,11 @@ func overrideSlots(source Source, application map[string]any) []slot {
 	if !applicationset.HasMark(name) || Undecided(source.Dir) {
 		return nil
 	}
-	files := matches(source.Tree, path.Join(source.Dir, overridePrefix+applicationset.Placeholder("name")+".yaml"), true)
+	files := matches(
+		source.Tree,
+		path.Join(source.Dir, overridePrefix+applicationset.Placeholder("name")+".yaml"),
+		true,
+	)
 	for i, file := range files {
 		files[i] = strings.TrimSuffix(strings.TrimPrefix(path.Base(file), overridePrefix), ".yaml")
 		files[i] = strings.TrimPrefix(files[i], values.StringAt(application, "metadata", "namespace")+"_")

@@ -14,8 +14,9 @@ import (
 // IsVague reports whether a path is all placeholders, and so says nothing about a folder.
 func IsVague(text string) bool { return strings.Trim(applicationset.Pattern(text), "*/") == "" }
 
-// matches returns the paths of a tree that a text with placeholders matches if none of them stands for a slash. For a path that Argo CD
-// does not need, the other revision of a comparison counts too: its Application exists with and without the path.
+// matches returns the paths of a tree that a text with placeholders matches if none of them stands
+// for a slash. For a path that Argo CD does not need, the other revision of a comparison counts
+// too: its Application exists with and without the path.
 func matches(tree remote.Tree, text string, optional bool) []string {
 	pattern := applicationset.Pattern(text)
 	names, _ := fs.Glob(tree.Files, pattern) // A malformed pattern matches nothing.
@@ -29,18 +30,21 @@ func matches(tree remote.Tree, text string, optional bool) []string {
 func MatchingValueFiles(tree remote.Tree, text string, optional bool) []string {
 	names := slices.DeleteFunc(matches(tree, text, optional), func(name string) bool {
 		info, err := fs.Stat(tree.Files, name)
-		return err == nil && info.IsDir() || !mayHoldValues(name)
+		return (err == nil && info.IsDir()) || !mayHoldValues(name)
 	})
 	if !applicationset.NewWildcard(text).SpansFolders() {
 		return names
 	}
-	edited := slices.DeleteFunc(EditedValueFiles(tree.Change, text), func(name string) bool { return !optional && !exists(tree.Files, name) })
+	edited := slices.DeleteFunc(EditedValueFiles(tree.Change, text), func(name string) bool {
+		return !optional && !exists(tree.Files, name)
+	})
 	return sortedSet(append(names, edited...))
 }
 
 var kindLine = regexp.MustCompile(`(?m)^kind:`)
 
-// EditedValueFiles returns the edited files, at any depth, that the path of a value file with placeholders may stand for.
+// EditedValueFiles returns the edited files, at any depth, that the path of a value file with
+// placeholders may stand for.
 func EditedValueFiles(change *remote.Change, text string) []string {
 	wildcard := applicationset.NewWildcard(text)
 	edited := change.Edited(wildcard.Folder(), func(name string) bool {
@@ -60,10 +64,12 @@ func EditedValueFiles(change *remote.Change, text string) []string {
 
 func mayHoldValues(name string) bool {
 	base := path.Base(name)
-	return base != "Chart.yaml" && base != "kustomization.yaml" && path.Ext(base) != ".md" && !strings.HasPrefix(base, ".")
+	return base != "Chart.yaml" && base != "kustomization.yaml" && path.Ext(base) != ".md" &&
+		!strings.HasPrefix(base, ".")
 }
 
-// EditedCharts returns the chart folders, at any depth, that a path with placeholders may stand for and that have an edited file.
+// EditedCharts returns the chart folders, at any depth, that a path with placeholders may stand for
+// and that have an edited file.
 func EditedCharts(change *remote.Change, text string) []string {
 	wildcard := applicationset.NewWildcard(text)
 	chartOf := map[string]string{}
@@ -74,16 +80,20 @@ func EditedCharts(change *remote.Change, text string) []string {
 			return chart
 		}
 		file := path.Join(dir, "Chart.yaml")
-		if chart = find(path.Dir(dir)); chart == "" && wildcard.Matches(dir) && (exists(change.Head, file) || exists(change.Base, file)) {
+		chart = find(path.Dir(dir))
+		if chart == "" && wildcard.Matches(dir) && (exists(change.Head, file) || exists(change.Base, file)) {
 			chart = dir
 		}
 		chartOf[dir] = chart
 		return chart
 	}
-	edited := change.Edited(wildcard.Folder(), func(name string) bool { return path.Ext(name) != ".md" && find(path.Dir(name)) != "" })
+	edited := change.Edited(wildcard.Folder(), func(name string) bool {
+		return path.Ext(name) != ".md" && find(path.Dir(name)) != ""
+	})
 	for i, name := range edited {
 		edited[i] = find(path.Dir(name))
 	}
+
 	return sortedSet(edited)
 }
 
@@ -92,7 +102,8 @@ func EditedOverrides(change *remote.Change, text string) []string {
 	wildcard := applicationset.NewWildcard(text)
 	return change.Edited(wildcard.Folder(), func(name string) bool {
 		base := path.Base(name)
-		return (base == ".argocd-source.yaml" || strings.HasPrefix(base, overridePrefix)) && wildcard.Matches(path.Dir(name))
+		return (base == ".argocd-source.yaml" || strings.HasPrefix(base, overridePrefix)) &&
+			wildcard.Matches(path.Dir(name))
 	})
 }
 

@@ -1,5 +1,5 @@
-// Package argosource reads the sources of an Argo CD Application as its repository server does: which files they name, and which tool
-// makes manifests of them.
+// Package argosource reads the sources of an Argo CD Application as its repository server does:
+// which files they name, and which tool makes manifests of them.
 package argosource
 
 import (
@@ -41,7 +41,8 @@ type Source struct {
 	Tool Tool
 	// Conflict is a second tool that the source names, which Argo CD refuses.
 	Conflict Tool
-	// Dir is the folder of a Git source. It is empty for a chart repository, an OCI artifact and a source that only provides value files.
+	// Dir is the folder of a Git source. It is empty for a chart repository, an OCI artifact and a
+	// source that only provides value files.
 	Dir string
 	// Tree holds Dir, unless Err says why it is not available.
 	Tree remote.Tree
@@ -75,9 +76,11 @@ func Of(application map[string]any, open Open) []Source {
 			out[i] = Source{Field: values.Path{"sources", strconv.Itoa(i)}, Spec: table(item)}
 		}
 	}
+
 	for i := range out {
 		out[i].resolve(table(application["metadata"]), open)
 	}
+
 	return out
 }
 
@@ -86,10 +89,11 @@ func (s Source) Ref() string {
 	return remote.WithTagPrefix(s.text("tagPrefix"), s.text("targetRevision"))
 }
 
-// Repository opens the Git repository of the source. A revision that only Argo CD knows, such as that of a pull request, is taken for
-// the default branch.
+// Repository opens the Git repository of the source. A revision that only Argo CD knows, such as
+// that of a pull request, is taken for the default branch.
 func (s Source) Repository(open Open) (remote.Tree, error) {
-	url, ref := s.text("repoURL"), s.Ref()
+	url := s.text("repoURL")
+	ref := s.Ref()
 	if Undecided(url) {
 		return remote.Tree{}, fmt.Errorf("repoURL %w", ErrUndecided)
 	}
@@ -115,7 +119,8 @@ func (s Source) IsOCI() bool { return strings.HasPrefix(s.text("repoURL"), "oci:
 func (s *Source) resolve(metadata map[string]any, open Open) {
 	if s.text("chart") == "" && !s.IsOCI() && s.text("path") != "" {
 		s.Dir = cmp.Or(strings.TrimPrefix(path.Clean("/"+s.text("path")), "/"), ".")
-		if s.Tree, s.Err = s.Repository(open); s.Err == nil {
+		s.Tree, s.Err = s.Repository(open)
+		if s.Err == nil {
 			s.override(".argocd-source.yaml")
 			// An Application outside Argo CD's own namespace goes by namespace_name.
 			if !s.override(fmt.Sprintf(overridePrefix+"%v_%v.yaml", metadata["namespace"], metadata["name"])) {
@@ -123,12 +128,14 @@ func (s *Source) resolve(metadata map[string]any, open Open) {
 			}
 		}
 	}
+
 	named := slices.DeleteFunc([]Tool{Plugin, Helm, Kustomize, Directory}, func(tool Tool) bool {
-		return s.Spec[string(tool)] == nil || tool != Plugin && isZero(s.Spec[string(tool)])
+		return s.Spec[string(tool)] == nil || (tool != Plugin && isZero(s.Spec[string(tool)]))
 	})
 	switch {
 	case len(named) > 1:
-		s.Tool, s.Conflict = named[0], named[1]
+		s.Tool = named[0]
+		s.Conflict = named[1]
 	case len(named) == 1:
 		s.Tool = named[0]
 	case s.IsOverlay():
@@ -168,11 +175,17 @@ func (s *Source) override(name string) bool {
 	if err != nil {
 		return false
 	}
+
 	patch, err := values.Decode(applicationset.Unmarked(text))
 	for _, fixed := range []string{"chart", "path", "repoURL", "targetRevision"} {
 		delete(patch, fixed)
 	}
-	s.Spec, s.Overrides = values.MergePatch(s.Spec, patch), append(s.Overrides, Override{File: file, Patch: patch, Err: err})
+
+	s.Spec, s.Overrides = values.MergePatch(s.Spec, patch), append(s.Overrides, Override{
+		File:  file,
+		Patch: patch,
+		Err:   err,
+	})
 	return true
 }
 
@@ -180,7 +193,10 @@ func (s *Source) override(name string) bool {
 func isZero(value any) bool {
 	switch v := value.(type) {
 	case map[string]any:
-		return len(table(v["valuesObject"])) == 0 && !slices.ContainsFunc(slices.Collect(maps.Values(v)), func(below any) bool { return !isZero(below) })
+		return len(table(v["valuesObject"])) == 0 &&
+			!slices.ContainsFunc(slices.Collect(maps.Values(v)), func(below any) bool {
+				return !isZero(below)
+			})
 	case []any:
 		return len(v) == 0
 	}

@@ -8,7 +8,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// exampleCommit stands for the commit that Argo CD resolves a branch to. It is fixed, so that two revisions render the same.
+// exampleCommit stands for the commit that Argo CD resolves a branch to. It is fixed, so that two
+// revisions render the same.
 const exampleCommit = "abcdef0123456789abcdef0123456789abcdef01"
 
 // Expand replaces the variables of Argo CD's build environment. Any other variable becomes empty, as it does there.
@@ -16,10 +17,14 @@ func (s Source) Expand(application map[string]any, text string) string {
 	if !strings.Contains(text, "$") {
 		return text
 	}
-	spec, revision := table(application["spec"]), s.text("targetRevision")
-	if s.text("chart") == "" && !remote.IsCommit(revision) || revision == "" || strings.ContainsAny(revision, "*^~<>= ") {
+
+	spec := table(application["spec"])
+	revision := s.text("targetRevision")
+	if (s.text("chart") == "" && !remote.IsCommit(revision)) || revision == "" ||
+		strings.ContainsAny(revision, "*^~<>= ") {
 		revision = exampleCommit
 	}
+
 	variables := map[string]any{
 		"ARGOCD_APP_NAME":                   table(application["metadata"])["name"],
 		"ARGOCD_APP_NAMESPACE":              table(spec["destination"])["namespace"],

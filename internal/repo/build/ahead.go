@@ -10,9 +10,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/parallel"
 )
 
-// lookahead is how far a run has guessed its builds. A pass takes one step after the other, because each can change what the next
-// builds. Kustomize is most of that work, so the likely builds run on all cores first. They only fill the cache: a wrong guess costs
-// time and changes no result.
+// lookahead is how far a run has guessed its builds. A pass takes one step after the other, because
+// each can change what the next builds. Kustomize is most of that work, so the likely builds run on
+// all cores first. They only fill the cache: a wrong guess costs time and changes no result.
 type lookahead struct {
 	// overlays are the roots that have not been guessed yet.
 	overlays []*start
@@ -31,15 +31,18 @@ func (r *run) buildAhead(ctx context.Context) {
 	if runs := cache.runs.Load(); runs == r.ahead.runs || runs <= fewBuilds {
 		return
 	}
+
 	var likely []*folder
 	for _, s := range r.ahead.overlays {
 		if s.resource == nil && s.whole == "" && !r.includes(s) && !r.isIgnored(s) {
 			likely = append(likely, r.folder(s.dir))
 		}
 	}
+
 	for i := r.ahead.resources; i < len(r.result.Resources); i++ {
 		likely = append(likely, r.likelyFolder(r.result.Resources[i]))
 	}
+
 	likely = slices.DeleteFunc(likely, func(f *folder) bool {
 		if f == nil || f.kustomization.Kind == types.ComponentKind {
 			return true
@@ -56,16 +59,19 @@ func (r *run) buildAhead(ctx context.Context) {
 	r.ahead = lookahead{resources: len(r.result.Resources), runs: cache.runs.Load()}
 }
 
-// likelyFolder returns what a Flux Kustomization builds if its source is this repository. It is nil for other resources, and for folders
-// that nothing has read yet: to read one has effects on the result.
+// likelyFolder returns what a Flux Kustomization builds if its source is this repository. It is nil
+// for other resources, and for folders that nothing has read yet: to read one has effects on the
+// result.
 func (r *run) likelyFolder(resource Resource) *folder {
 	if !isFluxKustomization(resource.Object) {
 		return nil
 	}
+
 	k, err := readFlux(&resource)
 	if err != nil || r.done[resource.Cluster+" "+k.name()] {
 		return nil
 	}
+
 	dir := path.Join(".", k.Spec.Path)
 	isUnread := func(name string) bool { return r.folders[path.Join(dir, name)] == nil }
 	if isUnread(".") || slices.ContainsFunc(k.Spec.Components, isUnread) {
@@ -74,5 +80,6 @@ func (r *run) likelyFolder(resource Resource) *folder {
 	if slices.ContainsFunc(k.Spec.Patches, func(p types.Patch) bool { return p.Path != "" }) {
 		return nil
 	}
+
 	return r.edited(r.folders[dir], k.Spec.edits, k.Spec.TargetNamespace, k.Spec.Images, resource.origins.below("spec"))
 }

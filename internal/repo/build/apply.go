@@ -50,7 +50,17 @@ func keyOf(dir string, settings ...any) string {
 
 func (r *run) kustomizedFlux(from location, k *fluxKustomization) kustomized {
 	s := k.Spec
-	key := keyOf(from.dir, from.ignore.Patterns, from.ignore.Sparse, s.TargetNamespace, s.NamePrefix, s.NameSuffix, s.Patches, s.Images, s.Components)
+	key := keyOf(
+		from.dir,
+		from.ignore.Patterns,
+		from.ignore.Sparse,
+		s.TargetNamespace,
+		s.NamePrefix,
+		s.NameSuffix,
+		s.Patches,
+		s.Images,
+		s.Components,
+	)
 	if s.IgnoreMissingComponents {
 		key += " optional"
 	}
@@ -65,6 +75,7 @@ func (r *run) buildOverlay(cluster, dir string) {
 	if f.kustomization.Kind == types.ComponentKind || r.followMove(cluster, dir) {
 		return
 	}
+
 	b := r.kustomized(dir, func() *folder { return f })
 	if k := r.selfApplied(cluster, dir, b); k != nil {
 		r.buildFlux(cluster, k)
@@ -87,12 +98,15 @@ func (r *run) addOverlay(b kustomized, common Resource, named func() Position) {
 		r.fail(b, common, named())
 		return
 	}
+
 	r.consume(b)
 	declared := variables{known: r.objects.declared[common.Cluster], open: true}
 	unknownApplier := common.AppliedBy == nil || common.AppliedBy.Implied
 	for _, resource := range b.resources {
 		out := common
-		out.Object, out.Inputs, out.origins = r.decrypted(resource.shared).object, b.inputs, resource.origins
+		out.Object = r.decrypted(resource.shared).object
+		out.Inputs = b.inputs
+		out.origins = resource.origins
 		if unknownApplier && hidesKind(resource.object) {
 			r.skip(encryptedFile(out.at().File))
 			continue
@@ -101,37 +115,53 @@ func (r *run) addOverlay(b kustomized, common Resource, named func() Position) {
 		if len(declared.known) > 0 && unknownApplier {
 			out.Object = declared.replace(out.Object).object
 		}
+
 		out.ValuesPatch = r.valuesPatch(b, out)
 		r.add(out)
 	}
 }
 
-// selfApplied returns the Flux Kustomization of a build that applies that very folder, as the one of flux bootstrap does.
+// selfApplied returns the Flux Kustomization of a build that applies that very folder, as the one
+// of flux bootstrap does.
 func (r *run) selfApplied(cluster, dir string, b kustomized) *fluxKustomization {
 	for _, resource := range b.resources {
 		written := values.StringAt(resource.object, "spec", "path")
-		if !isFluxKustomization(resource.object) || !strings.Contains(written, "${") && !strings.HasSuffix(dir, path.Join(".", written)) {
+		if !isFluxKustomization(resource.object) ||
+			(!strings.Contains(written, "${") && !strings.HasSuffix(dir, path.Join(".", written))) {
 			continue
 		}
-		k, err := readFlux(&Resource{Object: resource.object, Cluster: cluster, Inputs: b.inputs, origins: resource.origins})
+
+		k, err := readFlux(&Resource{
+			Object:  resource.object,
+			Cluster: cluster,
+			Inputs:  b.inputs,
+			origins: resource.origins,
+		})
 		if err != nil {
 			continue
 		}
-		k.Spec.Path = values.StringAt(r.objects.variables(cluster, k).replace(map[string]any{"path": written}).object, "path")
+
+		k.Spec.Path = values.StringAt(
+			r.objects.variables(cluster, k).replace(map[string]any{"path": written}).object,
+			"path",
+		)
 		if from, stop := r.sourceFolder(cluster, k); stop == nil && from.dir == dir {
 			return k
 		}
 	}
+
 	return nil
 }
 
 // applied returns the Flux Kustomization of a start as its own build changes it, which often has patches for it.
 func (r *run) applied(s *start) *fluxKustomization {
-	cluster, k := s.cluster, s.flux
+	cluster := s.cluster
+	k := s.flux
 	from, stop := r.sourceFolder(cluster, k)
 	if stop != nil {
 		return k
 	}
+
 	b := r.kustomizedFlux(from, k)
 	if self := r.selfApplied(cluster, from.dir, b); self != nil && self.key() == k.key() {
 		return self
@@ -139,6 +169,7 @@ func (r *run) applied(s *start) *fluxKustomization {
 	if !s.liesInItsPath() {
 		return k
 	}
+
 	return cmp.Or(r.redirected(cluster, k, from, b), k)
 }
 
@@ -148,16 +179,24 @@ func (r *run) redirected(cluster string, k *fluxKustomization, from location, b 
 		if !isFluxKustomization(resource.object) {
 			continue
 		}
-		next, err := readFlux(&Resource{Object: resource.object, Cluster: cluster, Inputs: b.inputs, origins: resource.origins})
+
+		next, err := readFlux(&Resource{
+			Object:  resource.object,
+			Cluster: cluster,
+			Inputs:  b.inputs,
+			origins: resource.origins,
+		})
 		if err != nil || next.key() != k.key() {
 			continue
 		}
+
 		to, stop := r.sourceFolder(cluster, next)
 		missing := stop != nil && stop.cause != causeVariable && next.Spec.SourceRef == k.Spec.SourceRef
-		if missing || stop == nil && to.dir != from.dir {
+		if missing || (stop == nil && to.dir != from.dir) {
 			return next
 		}
 	}
+
 	return nil
 }
 
@@ -165,6 +204,7 @@ func (r *run) buildFlux(cluster string, k *fluxKustomization) {
 	if !r.first(cluster + " " + k.name()) {
 		return
 	}
+
 	r.building = Gap{Cluster: cluster, Owner: k.resource}
 	from, stop := r.sourceFolder(cluster, k)
 	if stop != nil {
@@ -173,13 +213,22 @@ func (r *run) buildFlux(cluster string, k *fluxKustomization) {
 		r.stopped(k.position("spec", "path"), k.name(), *stop)
 		return
 	}
-	b, variables := r.kustomizedFlux(from, k), r.objects.variables(cluster, k)
+
+	b := r.kustomizedFlux(from, k)
+	variables := r.objects.variables(cluster, k)
 	variables.open = variables.open || k.unpatched
 	r.building.Inputs = memo.Sum(variables.known, variables.unknown)
-	common := Resource{BuiltBy: k.name(), Cluster: cluster, Substituted: variables.apply(), Inputs: b.inputs, dir: from.dir}
+	common := Resource{
+		BuiltBy:     k.name(),
+		Cluster:     cluster,
+		Substituted: variables.apply(),
+		Inputs:      b.inputs,
+		dir:         from.dir,
+	}
 	if !k.unpatched {
 		common.AppliedBy = k.resource
 	}
+
 	settled := b.err == nil && r.settled(cluster, k, b)
 	if settled {
 		b = r.decryptedByFlux(b, k)
@@ -188,6 +237,7 @@ func (r *run) buildFlux(cluster string, k *fluxKustomization) {
 		r.fail(b, common, k.position("spec", "path"))
 		return
 	}
+
 	common.Settled = settled
 	r.refuseUnbuildable(b, from, k)
 	r.consume(b)
@@ -196,26 +246,32 @@ func (r *run) buildFlux(cluster string, k *fluxKustomization) {
 	for i, resource := range b.resources {
 		written[i] = r.decrypted(resource.shared)
 	}
+
 	for i, replaced := range r.repository.cache.substitute(variables, written) {
 		out := common
-		out.Object, out.origins = replaced.object, b.resources[i].origins
-		if _, out.Encrypted = b.resources[i].object["sops"]; out.Encrypted {
+		out.Object = replaced.object
+		out.origins = b.resources[i].origins
+		_, out.Encrypted = b.resources[i].object["sops"]
+		if out.Encrypted {
 			out.Undecryptable = flux.Undecryptable(b.resources[i].object)
 		}
 		if hidesKind(b.resources[i].object) {
 			r.leaveEncrypted(out, k)
 			continue
 		}
+
 		out.ValuesPatch = r.valuesPatch(b, out)
 		out.Undefined = undefinedIn(written[i].object, replaced.undefined)
 		if replaced.err != nil {
 			at, _ := out.Position(nil)
 			r.problem(Problem{File: at.File, Line: at.Line, Name: out.BuiltBy, Message: replaced.err.Error()})
 		}
+
 		out.MistypedLabel = mistypedLabel(out.Object)
 		if object, changed := k.withMetadata(out.Object, out.MistypedLabel != ""); changed {
 			out.Object = r.repository.cache.share(object).object
 		}
+
 		r.add(out)
 	}
 }
@@ -241,7 +297,13 @@ func (r *run) add(resource Resource) {
 
 // name returns Kind namespace/name.
 func (r Resource) name() string {
-	return values.StringAt(r.Object, "kind") + " " + path.Join(values.StringAt(r.Object, "metadata", "namespace"), values.StringAt(r.Object, "metadata", "name"))
+	return values.StringAt(
+		r.Object,
+		"kind",
+	) + " " + path.Join(
+		values.StringAt(r.Object, "metadata", "namespace"),
+		values.StringAt(r.Object, "metadata", "name"),
+	)
 }
 
 func (r Resource) at(field ...string) Position {

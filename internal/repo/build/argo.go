@@ -22,28 +22,38 @@ func (r *run) buildApplicationSet(set *Resource) {
 	if !r.isFirstCopy(set) {
 		return
 	}
+
 	var controller applicationset.Controller
 	if r.options.ArgoCD != nil {
 		controller = r.options.ArgoCD(set.Cluster, values.StringAt(set.Object, "metadata", "namespace"))
 	}
+
 	expanded := r.repository.cache.Expansions.Expand(set.Object, r.options.Repositories.Open, controller)
 	r.result.GeneratorFiles = append(r.result.GeneratorFiles, expanded.Files...)
 	for _, object := range expanded.Applications {
 		r.noteTemplatedPaths(object)
 	}
+
 	for _, generated := range argosource.GeneratedBy(expanded, r.options.Repositories.Open) {
 		r.buildApplication(&Resource{
-			Object: generated.Object, BuiltBy: set.name(), Cluster: set.Cluster, AppliedBy: set, Inputs: set.Inputs,
-			Assumed: set.Assumed || generated.Assumed, inferred: generated.Inferred, origins: set.origins.below("spec", "template"),
+			Object:    generated.Object,
+			BuiltBy:   set.name(),
+			Cluster:   set.Cluster,
+			AppliedBy: set,
+			Inputs:    set.Inputs,
+			Assumed:   set.Assumed || generated.Assumed,
+			inferred:  generated.Inferred,
+			origins:   set.origins.below("spec", "template"),
 		})
 	}
 }
 
-// buildApplication builds the Kustomize and directory sources of an Application. The checker of releases takes the others, and reports
-// those that are not available.
+// buildApplication builds the Kustomize and directory sources of an Application. The checker of
+// releases takes the others, and reports those that are not available.
 func (r *run) buildApplication(application *Resource) {
 	r.applications = append(r.applications, application)
-	cluster, destination := r.destination(application), argocd.DestinationOf(application.Unstructured())
+	cluster := r.destination(application)
+	destination := argocd.DestinationOf(application.Unstructured())
 	r.building = Gap{Cluster: cluster, Owner: application}
 	for i, source := range argosource.Of(application.Object, r.options.Repositories.Open) {
 		// A plugin is not run. Most of them call Kustomize, so its result is the nearest to what the cluster gets.
@@ -51,12 +61,17 @@ func (r *run) buildApplication(application *Resource) {
 		if !isBuilt(source) && !ofPlugin {
 			continue
 		}
-		dir := path.Join(r.repository.files.mount(source.Tree, values.StringAt(source.Spec, "repoURL"), source.Ref()), source.Dir)
+
+		dir := path.Join(
+			r.repository.files.mount(source.Tree, values.StringAt(source.Spec, "repoURL"), source.Ref()),
+			source.Dir,
+		)
 		// A root is often written twice: once to install it, and once in the folder that it applies.
 		name := application.Unstructured().GetName()
 		if !r.first(keyOf(dir, cluster, application.APIServer(), destination.Namespace, name, i, source.Options())) {
 			continue
 		}
+
 		common := Resource{BuiltBy: application.name(), Cluster: cluster, AppliedBy: application, Source: i, dir: dir}
 		switch {
 		case (application.inferred || ofPlugin) && r.options.Exclude(dir): // It is only a guess that the cluster gets this build.
@@ -71,6 +86,7 @@ func (r *run) buildApplication(application *Resource) {
 			r.addKustomized(dir, source, common)
 		}
 	}
+
 	if len(r.rendered) > 0 && r.isFirstCopy(application) {
 		for _, rendered := range r.rendered[digestOfOwner(application.Object)] {
 			r.followRendered(rendered, application)
@@ -97,7 +113,8 @@ func (r *run) noteTemplatedPaths(application map[string]any) {
 	}
 }
 
-// MayGenerate reports whether an ApplicationSet may generate an Application for a folder, from parameters that are not known.
+// MayGenerate reports whether an ApplicationSet may generate an Application for a folder, from
+// parameters that are not known.
 func (r *Result) MayGenerate(dir string) bool {
 	for _, wildcard := range r.templatedPaths {
 		if wildcard.Matches(dir) {
@@ -117,11 +134,13 @@ func (r *run) isFirstCopy(owner *Resource) bool {
 	return r.first(fmt.Sprint(owner.Cluster, " ", owner.AppliedBy.APIServer(), " ", digestOfOwner(owner.Object)))
 }
 
-// destination returns the cluster that gets the objects of an Application: its own, unless it names one that the user declared.
+// destination returns the cluster that gets the objects of an Application: its own, unless it names
+// one that the user declared.
 func (r *run) destination(application *Resource) string {
 	written := argocd.DestinationOf(application.Unstructured())
 	name := written.Name
-	if server := written.APIServer(); name == "" && server != "" && len(r.options.Clusters) > 0 && r.options.ArgoCD != nil {
+	server := written.APIServer()
+	if name == "" && server != "" && len(r.options.Clusters) > 0 && r.options.ArgoCD != nil {
 		name = r.options.ArgoCD(application.Cluster, "").APIServer(server)
 	}
 	if _, declared := r.objects.declared[name]; declared {
@@ -154,41 +173,58 @@ type kustomizeOptions struct {
 }
 
 func (r *run) addKustomized(dir string, source argosource.Source, common Resource) {
-	application, field := common.AppliedBy, append(values.Path{"spec"}, source.Field...)
+	application := common.AppliedBy
+	field := append(values.Path{"spec"}, source.Field...)
 	named := func() Position { return application.at(extend(field, "path")...) }
 	var options kustomizeOptions
 	if err := convert(source.Options(), &options); err != nil {
 		r.stopped(named(), common.BuiltBy, obstacle{reason: err.Error(), cause: causeBuildFailed})
 		return
 	}
+
 	options.expand(func(text string) string { return source.Expand(application.Object, text) })
 	r.refuseEdit(dir, options, application, field)
 	key := dir
 	if source.Options() != nil {
 		key = keyOf(dir, options)
 	}
+
 	b := r.kustomized(key, func() *folder {
-		f := r.edited(r.folder(dir), options.edits, options.Namespace, options.images(), application.origins.below(extend(field, "kustomize")...))
+		f := r.edited(
+			r.folder(dir),
+			options.edits,
+			options.Namespace,
+			options.images(),
+			application.origins.below(extend(field, "kustomize")...),
+		)
 		options.addTo(&f.kustomization)
 		for _, override := range source.Overrides {
 			f.reads = append(f.reads, path.Join(mountOf(dir), override.File))
 		}
 		return f
 	})
-	if file := r.repository.kustomizationFile(dir); b.err != nil && source.Options() == nil && !application.Assumed && r.isEmpty(file) {
+	file := r.repository.kustomizationFile(dir)
+	if b.err != nil && source.Options() == nil && !application.Assumed && r.isEmpty(file) {
 		r.consume(b)
-		r.problem(Problem{File: r.repository.files.label(file), Line: 1, Name: common.BuiltBy, Message: "the kustomization file is empty, which Kustomize refuses"})
+		r.problem(Problem{
+			File:    r.repository.files.label(file),
+			Line:    1,
+			Name:    common.BuiltBy,
+			Message: "the kustomization file is empty, which Kustomize refuses",
+		})
 		return
 	}
 	if b.err == nil && !application.Assumed && !r.pluginMayDecrypt(b) {
 		b = r.undecrypted(b, common.BuiltBy, "Argo CD needs a plugin for that")
 	}
+
 	common.failsByItself = application.inferred && source.Options() == nil
 	r.useCharts(b, common)
 	r.addOverlay(b, common, named)
 }
 
-// addWithoutPlugin adds the overlay of a plugin source to its cluster. It has no owner, since the Application may apply something else.
+// addWithoutPlugin adds the overlay of a plugin source to its cluster. It has no owner, since the
+// Application may apply something else.
 func (r *run) addWithoutPlugin(dir string, common Resource) {
 	b := r.kustomized(dir, func() *folder { return r.folder(dir) })
 	// The plugin may complete the overlay, and the Application says that it is not checked. Charts report a failure themselves.
@@ -218,12 +254,15 @@ func (o *kustomizeOptions) expand(expand func(string) string) {
 	for i := range o.Patches {
 		o.Patches[i].Patch = unknown(o.Patches[i].Patch)
 	}
+
 	for i, image := range o.Images {
 		o.Images[i] = unknown(expand(image))
 	}
+
 	for key, value := range o.CommonLabels {
 		o.CommonLabels[key] = unknown(expand(value))
 	}
+
 	for key, value := range o.CommonAnnotations {
 		if o.CommonAnnotationsEnvsubst {
 			o.CommonAnnotations[key] = expand(value)
@@ -240,7 +279,8 @@ func (o *kustomizeOptions) images() []types.Image {
 		if colon := strings.LastIndex(image, ":"); colon > strings.LastIndex(image, "/") {
 			image, out[i].NewTag = image[:colon], strings.Trim(image[colon+1:], "*")
 		}
-		if out[i].Name = image; renamed {
+		out[i].Name = image
+		if renamed {
 			out[i].Name, out[i].NewName = name, strings.Trim(image, "*")
 		}
 	}

@@ -32,7 +32,8 @@ func (h holders) add(at placed, holder string) {
 	h[at][holder] = true
 }
 
-// neighbours returns the holders that collide. Pairs that follow each other by name show every folder in which the paths part.
+// neighbours returns the holders that collide. Pairs that follow each other by name show every
+// folder in which the paths part.
 func (h holders) neighbours() map[[2]string]bool {
 	pairs := map[[2]string]bool{}
 	for _, all := range h {
@@ -46,7 +47,9 @@ func (h holders) neighbours() map[[2]string]bool {
 
 // copies returns the holders that share several objects with others, and most of those that they have.
 func (h holders) copies() map[string]bool {
-	total, shared, out := map[string]int{}, map[string]int{}, map[string]bool{}
+	total := map[string]int{}
+	shared := map[string]int{}
+	out := map[string]bool{}
 	for _, all := range h {
 		for holder := range all {
 			total[holder]++
@@ -55,14 +58,17 @@ func (h holders) copies() map[string]bool {
 			}
 		}
 	}
+
 	for holder, count := range shared {
 		out[holder] = count > 1 && 2*count > total[holder]
 	}
+
 	return out
 }
 
-// installations returns the files and folders whose roots are for an Argo CD of their own. One Argo CD cannot have two Applications
-// of one name. Two folders that apply the same object are environments if they are named so or if one repeats the other, and else a slip.
+// installations returns the files and folders whose roots are for an Argo CD of their own. One Argo
+// CD cannot have two Applications of one name. Two folders that apply the same object are
+// environments if they are named so or if one repeats the other, and else a slip.
 func (r *run) installations(roots map[string]*argoRoot) map[string]bool {
 	apart := map[string]bool{}
 	separate := func(a, b string) {
@@ -80,26 +86,33 @@ func (r *run) installations(roots map[string]*argoRoot) map[string]bool {
 			separate(files[0], files[1])
 		}
 	}
+
 	environments := map[string]string{}
 	for _, root := range roots {
 		environments[root.folder] = root.environment
 	}
+
 	objects := r.appliedObjects(roots)
 	copies := objects.copies()
 	var repeated [][2]string
 	for folders := range objects.neighbours() {
-		a, b := folders[0], folders[1]
+		a := folders[0]
+		b := folders[1]
 		if environments[a] != environments[b] || convention.Samples.In(a) != convention.Samples.In(b) {
 			separate(a, b)
 		} else if copies[a] || copies[b] {
 			repeated = append(repeated, folders)
 		}
 	}
-	repeated = slices.DeleteFunc(repeated, func(folders [2]string) bool { return innermost(folders[0], apart) != innermost(folders[1], apart) })
+
+	repeated = slices.DeleteFunc(repeated, func(folders [2]string) bool {
+		return innermost(folders[0], apart) != innermost(folders[1], apart)
+	})
 	for _, folders := range repeated {
 		separate(folders[0], folders[1])
 		r.guesses.Repeated = append(r.guesses.Repeated, folders[:]...)
 	}
+
 	slices.Sort(r.guesses.Repeated)
 	r.guesses.Repeated = slices.Compact(r.guesses.Repeated)
 	return apart
@@ -120,20 +133,25 @@ func (r *run) applicationNames(roots map[string]*argoRoot) holders {
 		}
 		names.add(placed{application.AppliedBy.APIServer(), name}, root.file)
 	}
+
 	return names
 }
 
 // appliedObjects returns what the roots lead to, with their folders. A chart stands for the objects that it renders.
 func (r *run) appliedObjects(roots map[string]*argoRoot) holders {
-	objects, folders := holders{}, map[string]bool{}
+	objects := holders{}
+	folders := map[string]bool{}
 	for _, root := range roots {
 		folders[root.folder] = true
 	}
+
 	if len(folders) < 2 {
 		return nil
 	}
+
 	add := func(resource Resource) {
-		u, root := resource.Unstructured(), roots[resource.EntryPoint()]
+		u := resource.Unstructured()
+		root := roots[resource.EntryPoint()]
 		if root != nil && argocd.Tracks(u) && !deploy.IsNamespaceOrCRD(u) && !resource.AppliesOthers() {
 			namespace := argocd.DestinationOf(resource.AppliedBy.Unstructured()).Namespace
 			objects.add(placed{resource.AppliedBy.APIServer(), object.IDIn(u, namespace)}, root.folder)
@@ -142,6 +160,7 @@ func (r *run) appliedObjects(roots map[string]*argoRoot) holders {
 	for _, resource := range r.result.Resources {
 		add(resource)
 	}
+
 	for name, resource := range r.result.Files {
 		source, err := r.repository.file(name)
 		if err != nil || resource.AppliedBy == nil {
@@ -152,6 +171,7 @@ func (r *run) appliedObjects(roots map[string]*argoRoot) holders {
 			add(resource)
 		}
 	}
+
 	for _, application := range r.applications {
 		for _, source := range argosource.Of(application.Object, r.options.Repositories.Open) {
 			if source.Tool == argosource.Helm {
@@ -161,5 +181,6 @@ func (r *run) appliedObjects(roots map[string]*argoRoot) holders {
 			}
 		}
 	}
+
 	return objects
 }

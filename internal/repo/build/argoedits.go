@@ -15,6 +15,7 @@ func (r *run) refuseEdit(dir string, options kustomizeOptions, application *Reso
 	if len(options.CommonLabels)+len(options.CommonAnnotations) == 0 {
 		return
 	}
+
 	var written types.Kustomization
 	source, err := r.repository.file(r.repository.kustomizationFile(dir))
 	if err != nil {
@@ -23,11 +24,14 @@ func (r *run) refuseEdit(dir string, options kustomizeOptions, application *Reso
 	if content, err := values.Decode(source.text); err != nil || convert(content, &written) != nil {
 		return // The build reports it.
 	}
+
 	option, reason, remedy := options.refusal(&written)
 	if reason != "" {
 		at := application.at(slices.Concat(field, []string{"kustomize"}, option)...)
 		r.problem(Problem{
-			File: at.File, Line: at.Line, Name: application.name(),
+			File:    at.File,
+			Line:    at.Line,
+			Name:    application.name(),
 			Message: "kustomize." + option[0] + ": " + reason,
 			Remedy:  remedy,
 		})
@@ -44,6 +48,7 @@ func (o *kustomizeOptions) refusal(k *types.Kustomization) (field []string, reas
 			labels = k.Labels[i].Pairs
 		}
 	}
+
 	const exists = "the kustomization file has the %s %q already, so Argo CD builds nothing"
 	const force = "set %s: true, or remove one of the two"
 	if len(o.CommonLabels) > 0 && o.LabelIncludeTemplates && !o.LabelWithoutSelector {
@@ -57,12 +62,15 @@ func (o *kustomizeOptions) refusal(k *types.Kustomization) (field []string, reas
 		return []string{"commonAnnotations", key}, fmt.Sprintf(exists, "annotation", key),
 			fmt.Sprintf(force, "forceCommonAnnotations")
 	}
+
 	return nil, "", ""
 }
 
 // labelsEntry returns the index of the item of labels that Kustomize adds labels without selector to, or -1.
 func (o *kustomizeOptions) labelsEntry(k *types.Kustomization) int {
-	return slices.IndexFunc(k.Labels, func(l types.Label) bool { return !l.IncludeSelectors && l.IncludeTemplates == o.LabelIncludeTemplates })
+	return slices.IndexFunc(k.Labels, func(l types.Label) bool {
+		return !l.IncludeSelectors && l.IncludeTemplates == o.LabelIncludeTemplates
+	})
 }
 
 func keyOfBoth(a, b map[string]string) string {
@@ -77,11 +85,18 @@ func keyOfBoth(a, b map[string]string) string {
 // addTo leaves the maps of the kustomization as they are, since the folder without options shares them.
 func (o *kustomizeOptions) addTo(k *types.Kustomization) {
 	for _, replica := range o.Replicas {
-		k.Replicas = append(slices.DeleteFunc(slices.Clone(k.Replicas), func(r types.Replica) bool { return r.Name == replica.Name }),
+		k.Replicas = append(slices.DeleteFunc(slices.Clone(k.Replicas), func(r types.Replica) bool {
+			return r.Name == replica.Name
+		}),
 			types.Replica{Name: replica.Name, Count: int64(replica.Count.IntValue())})
 	}
+
 	if len(o.CommonLabels) > 0 {
-		k.Labels = append(slices.Clip(k.Labels), types.Label{Pairs: o.CommonLabels, IncludeSelectors: !o.LabelWithoutSelector, IncludeTemplates: o.LabelIncludeTemplates})
+		k.Labels = append(slices.Clip(k.Labels), types.Label{
+			Pairs:            o.CommonLabels,
+			IncludeSelectors: !o.LabelWithoutSelector,
+			IncludeTemplates: o.LabelIncludeTemplates,
+		})
 	}
 	if len(o.CommonAnnotations) > 0 {
 		k.CommonAnnotations = withPairs(k.CommonAnnotations, o.CommonAnnotations)

@@ -33,8 +33,9 @@ type argoGroup struct {
 	withParent, overlays bool
 }
 
-// placeArgoRoots returns the cluster of each root that gets another one than it has, by its file or overlay. Roots are for one Argo CD
-// unless something sets them apart. Files without an app of apps then stay in the cluster without a name.
+// placeArgoRoots returns the cluster of each root that gets another one than it has, by its file or
+// overlay. Roots are for one Argo CD unless something sets them apart. Files without an app of apps
+// then stay in the cluster without a name.
 func (r *run) placeArgoRoots() map[string]string {
 	roots := r.argoRoots()
 	apart := r.installations(roots)
@@ -48,6 +49,7 @@ func (r *run) placeArgoRoots() map[string]string {
 	for _, root := range roots {
 		withParent[unitOf(root)] = withParent[unitOf(root)] || root.parent != nil
 	}
+
 	groups := map[argoGroup][]*argoRoot{}
 	for _, root := range roots {
 		group := argoGroup{installation: innermost(root.file, apart), withParent: withParent[unitOf(root)]}
@@ -57,6 +59,7 @@ func (r *run) placeArgoRoots() map[string]string {
 		}
 		groups[group] = append(groups[group], root)
 	}
+
 	r.guesses.Loose = r.looseRoots(groups)
 	clusters := map[string]string{}
 	for group, members := range groups {
@@ -70,6 +73,7 @@ func (r *run) placeArgoRoots() map[string]string {
 			}
 		}
 	}
+
 	return clusters
 }
 
@@ -101,20 +105,26 @@ func (r *run) argoRoots() map[string]*argoRoot {
 		roots[s.name()] = &argoRoot{start: s, file: file, folder: path.Dir(file)}
 		folders = append(folders, path.Dir(file))
 	}
+
 	environments := convention.EnvironmentsOf(folders)
 	for _, root := range roots {
 		root.environment = environments[root.folder]
 	}
+
 	for _, application := range r.applications {
-		root, top := roots[application.EntryPoint()], application.Root()
-		if root != nil && application.isChild() && application.Unstructured().GetName() != top.Unstructured().GetName() {
+		root := roots[application.EntryPoint()]
+		top := application.Root()
+		if root != nil && application.isChild() &&
+			application.Unstructured().GetName() != top.Unstructured().GetName() {
 			root.parent = top
 		}
 	}
+
 	return roots
 }
 
-// isOfArgoCD reports whether the start is an Application or ApplicationSet, or an overlay with some and with no resource of Flux.
+// isOfArgoCD reports whether the start is an Application or ApplicationSet, or an overlay with some
+// and with no resource of Flux.
 func (s *start) isOfArgoCD() bool {
 	if s.resource != nil {
 		return argocd.IsOwner(deploy.KindIn(s.resource.Object))
@@ -144,7 +154,8 @@ func (r *run) apartByName(root *argoRoot) string {
 	return root.environment
 }
 
-// folderOfCluster returns what a cluster is named after: the folder that its only app of apps reads, or else the one of its roots.
+// folderOfCluster returns what a cluster is named after: the folder that its only app of apps
+// reads, or else the one of its roots.
 func (r *run) folderOfCluster(group argoGroup, members []*argoRoot) string {
 	var parents []*argoRoot
 	folder := members[0].folder
@@ -154,20 +165,23 @@ func (r *run) folderOfCluster(group argoGroup, members []*argoRoot) string {
 			parents = append(parents, root)
 		}
 	}
+
 	if group.installation == members[0].file {
 		folder = strings.TrimSuffix(group.installation, path.Ext(group.installation))
 	}
+
 	switch {
 	case len(parents) != 1:
 		return folder
 	case parents[0].isOverlay():
 		return parents[0].folder
 	}
+
 	return cmp.Or(r.folderOfApplications(parents[0].parent), folder)
 }
 
-// folderOfApplications returns the folder that an app of apps reads, which names its cluster as the path of Flux's root does.
-// It is empty for a chart and for a folder that another root reads too.
+// folderOfApplications returns the folder that an app of apps reads, which names its cluster as the
+// path of Flux's root does. It is empty for a chart and for a folder that another root reads too.
 func (r *run) folderOfApplications(root *Resource) string {
 	folderOf := func(application *Resource) string {
 		sources := argosource.Of(application.Object, r.options.Repositories.Open)
@@ -182,6 +196,7 @@ func (r *run) folderOfApplications(root *Resource) string {
 			return ""
 		}
 	}
+
 	return dir
 }
 

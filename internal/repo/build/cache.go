@@ -78,6 +78,7 @@ func (c *Cache) rows(key memo.Digest, compute func() [][]string) [][]string {
 			return rows
 		}
 	}
+
 	rows := compute()
 	if c.Memo.Persistent() {
 		list := make([]any, len(rows))
@@ -90,13 +91,18 @@ func (c *Cache) rows(key memo.Digest, compute func() [][]string) [][]string {
 		}
 		c.Memo.Put(key, memo.Encode(list))
 	}
+
 	return rows
 }
 
 // errEnvEncoding is the failure of a build that Kustomize reports without naming the file.
-var errEnvEncoding = fmt.Errorf("%w: an env file of a generator is not UTF-8; unlock it if it is encrypted, or else save it as UTF-8", errBuild)
+var errEnvEncoding = fmt.Errorf(
+	"%w: an env file of a generator is not UTF-8; unlock it if it is encrypted, or else save it as UTF-8",
+	errBuild,
+)
 
-// resources returns the result of a build. Any error wraps errBuild. It is stored as a row with one cell, and errEnvEncoding as an empty row.
+// resources returns the result of a build. Any error wraps errBuild. It is stored as a row with one
+// cell, and errEnvEncoding as an empty row.
 func (c *Cache) resources(key memo.Digest, build func() ([]resource, error)) ([]resource, error) {
 	return c.builds.Get(key, func() ([]resource, error) {
 		rows := c.rows(key, func() (rows [][]string) {
@@ -122,6 +128,7 @@ func (c *Cache) resources(key memo.Digest, build func() ([]resource, error)) ([]
 			}
 			out[i] = resource{shared: c.decode(row[0]), kind: row[1], name: row[2], file: row[3], document: row[4]}
 		}
+
 		return out, nil
 	})
 }

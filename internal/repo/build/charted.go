@@ -12,8 +12,8 @@ import (
 	"sigs.k8s.io/kustomize/api/types"
 )
 
-// Charted returns a kustomization file as a resource, so that the charts in its helmCharts can be checked. Its name is its folder. It is
-// false for any other file, and for one without charts.
+// Charted returns a kustomization file as a resource, so that the charts in its helmCharts can be
+// checked. Its name is its folder. It is false for any other file, and for one without charts.
 func Charted(files fs.FS, name string, options Options) (Resource, bool) {
 	r := newRun(files, options)
 	if _, ok := r.charted(name); !ok {
@@ -35,23 +35,28 @@ func (r *run) charted(name string) (Resource, bool) {
 	if err != nil || r.repository.kustomizationFile(path.Dir(name)) != name {
 		return Resource{}, false
 	}
+
 	roots, err := source.documents()
 	if err != nil || len(roots) != 1 {
 		return Resource{}, false
 	}
+
 	object, err := plainObject(roots[0])
 	if err != nil {
 		return Resource{}, false
 	}
+
 	for key, value := range object { // Kustomize takes any case.
 		if strings.EqualFold(key, "helmCharts") {
 			object["helmCharts"] = value
 		}
 	}
+
 	f := r.folder(path.Dir(name))
 	if object["helmCharts"] == nil && len(f.inflators) == 0 {
 		return Resource{}, false
 	}
+
 	tree, dir := r.repository.files.split(f.dir)
 	object["apiVersion"], object["metadata"] = types.KustomizationVersion, map[string]any{"name": dir}
 	object["repository"] = map[string]any{"url": tree.url, "ref": tree.ref}
@@ -60,6 +65,7 @@ func (r *run) charted(name string) (Resource, bool) {
 	} else {
 		object["kind"] = types.KustomizationKind
 	}
+
 	written := f.withInflators(object, writtenIn(source.place(), roots[0]))
 	return Resource{Object: object, BuiltBy: tree.Label(dir), Inputs: f.reads, origins: written}, true
 }
@@ -80,17 +86,18 @@ func (r *run) useCharts(b kustomized, common Resource) {
 	}
 }
 
-// addCharted adds every kustomization file with charts, whatever became of its build: for each build that has it, or else once
-// without a cluster.
+// addCharted adds every kustomization file with charts, whatever became of its build: for each
+// build that has it, or else once without a cluster.
 func (r *run) addCharted() {
 	dirs := slices.Sorted(maps.Keys(r.folders))
 	namespaces := map[string]string{}
 	for _, dir := range dirs {
 		r.inheritNamespace(r.folders[dir], "", namespaces)
 	}
+
 	for _, dir := range dirs {
 		f := r.folders[dir]
-		if len(f.charts) == 0 && f.err == nil || r.result.Ignored[f.file] {
+		if (len(f.charts) == 0 && f.err == nil) || r.result.Ignored[f.file] {
 			continue
 		}
 		r.addUsedCharts(dir)
@@ -110,9 +117,13 @@ func (r *run) addUsedCharts(dir string) {
 func (r *run) addCharts(f *folder, use chartUse) {
 	for _, resource := range r.chartsIn(f, use) {
 		if use.common.BuiltBy != "" {
-			resource.BuiltBy, resource.Inputs, resource.dir = use.common.BuiltBy, use.inputs, use.common.dir
+			resource.BuiltBy = use.common.BuiltBy
+			resource.Inputs = use.inputs
+			resource.dir = use.common.dir
 		}
-		resource.Cluster, resource.AppliedBy, resource.Source = use.common.Cluster, use.common.AppliedBy, use.common.Source
+		resource.Cluster = use.common.Cluster
+		resource.AppliedBy = use.common.AppliedBy
+		resource.Source = use.common.Source
 		r.result.Resources = append(r.result.Resources, resource)
 		r.result.Consumed[f.file] = true
 	}
@@ -126,11 +137,13 @@ func (r *run) chartsIn(f *folder, use chartUse) []Resource {
 	if err == nil {
 		folders, namespaces = r.byNamespace(folders)
 	}
+
 	var out []Resource
 	for _, own := range folders {
 		if cmp.Or(own.copyOf, own.dir) != f.dir {
 			continue
 		}
+
 		resource, ok := r.charted(f.file)
 		if !ok {
 			return nil
@@ -139,20 +152,26 @@ func (r *run) chartsIn(f *folder, use chartUse) []Resource {
 			resource.Object["namespace"] = namespace
 		}
 		if err == nil {
-			resource.Inflation = r.inflation(folders, own.dir, use.common.AppliedBy != nil && use.common.AppliedBy.Assumed)
+			resource.Inflation = r.inflation(
+				folders,
+				own.dir,
+				use.common.AppliedBy != nil && use.common.AppliedBy.Assumed,
+			)
 		}
+
 		digest := use.transformations(f, false)
 		resource.Object["transformations"] = hex.EncodeToString(digest[:])
 		out = append(out, resource)
 	}
+
 	return out
 }
 
-// inheritNamespace notes the namespace that the charts of a folder and its bases are installed in: their own, or else that of an
-// overlay, the first of several.
+// inheritNamespace notes the namespace that the charts of a folder and its bases are installed in:
+// their own, or else that of an overlay, the first of several.
 func (r *run) inheritNamespace(f *folder, inherited string, namespaces map[string]string) {
 	namespace := cmp.Or(f.kustomization.Namespace, inherited)
-	if known, visited := namespaces[f.dir]; known != "" || visited && namespace == "" {
+	if known, visited := namespaces[f.dir]; known != "" || (visited && namespace == "") {
 		return
 	}
 	namespaces[f.dir] = namespace

@@ -5,20 +5,31 @@ import (
 	"slices"
 )
 
-// byNamespace returns the folders of a build, the root first, with a copy of a folder for each further namespace that its charts
-// inherit: Kustomize runs Helm again on every way to a folder. The result has the namespace of each folder's charts too.
+// byNamespace returns the folders of a build, the root first, with a copy of a folder for each
+// further namespace that its charts inherit: Kustomize runs Helm again on every way to a folder.
+// The result has the namespace of each folder's charts too.
 func (p *planner) byNamespace(folders []*folder) ([]*folder, map[string]string) {
 	if !hasCharts(folders) {
 		return folders, nil
 	}
-	if chosen, _ := p.kustomize57(folders[0].dir); chosen { // Before 5.8, Helm gets only the namespace of the chart's own entry.
+
+	chosen, _ := p.kustomize57(folders[0].dir)
+	if chosen { // Before 5.8, Helm gets only the namespace of the chart's own entry.
 		return folders, nil
 	}
-	u := unfolding{written: map[string]*folder{}, inherits: map[string]bool{}, entered: map[string]bool{}, copies: map[[2]string]string{}}
+
+	u := unfolding{
+		written:  map[string]*folder{},
+		inherits: map[string]bool{},
+		entered:  map[string]bool{},
+		copies:   map[[2]string]string{},
+	}
 	for _, f := range folders {
 		u.written[f.dir] = f
 	}
-	u.folders, u.namespaces = slices.Clone(folders), map[string]string{}
+
+	u.folders = slices.Clone(folders)
+	u.namespaces = map[string]string{}
 	u.enter(folders[0], "")
 	return u.folders, u.namespaces
 }
@@ -55,9 +66,10 @@ func (u *unfolding) enter(f *folder, inherited string) string {
 	if dir, known := u.copies[[2]string{f.dir, namespace}]; known {
 		return dir
 	}
-	if u.entered[f.dir] || visited && !u.passesOn(f) {
+	if u.entered[f.dir] || (visited && !u.passesOn(f)) {
 		return f.dir
 	}
+
 	own := f.clone()
 	if visited {
 		own.dir, own.copyOf = f.dir+"@"+namespace, f.dir
@@ -65,18 +77,21 @@ func (u *unfolding) enter(f *folder, inherited string) string {
 	} else {
 		u.folders[slices.Index(u.folders, f)] = own
 	}
+
 	u.copies[[2]string{f.dir, namespace}], u.namespaces[own.dir] = own.dir, namespace
 	u.entered[f.dir] = true
 	k := &own.kustomization
 	k.Resources = slices.Clone(k.Resources)
 	for _, base := range f.bases {
-		from, to := relative(f.dir, base), relative(own.dir, u.enter(u.written[base], namespace))
+		from := relative(f.dir, base)
+		to := relative(own.dir, u.enter(u.written[base], namespace))
 		for _, entries := range [][]string{k.Resources, k.Components} {
 			if i := slices.Index(entries, from); i >= 0 {
 				entries[i] = to
 			}
 		}
 	}
+
 	u.entered[f.dir] = false
 	return own.dir
 }

@@ -10,10 +10,12 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// ChartSeries builds the renders of one chart. Most renders are trials that differ from the first in a few documents, and only those go
-// through Kustomize again. The zero value is ready, and it is safe for concurrent use.
+// ChartSeries builds the renders of one chart. Most renders are trials that differ from the first
+// in a few documents, and only those go through Kustomize again. The zero value is ready, and it is
+// safe for concurrent use.
 type ChartSeries struct {
-	// first has what the first build made of each document, by the digest of its text. It is nil if documents may depend on each other.
+	// first has what the first build made of each document, by the digest of its text. It is nil if
+	// documents may depend on each other.
 	first atomic.Pointer[map[memo.Digest][]encodedObject]
 }
 
@@ -30,18 +32,22 @@ func (s *ChartSeries) Apply(in *Inflation, chart *Chart) ([]ChartObject, error) 
 			return out, nil
 		}
 	}
+
 	out, err := in.Apply(chart)
 	if err != nil || in.Entangled || slices.ContainsFunc(out, ChartObject.isRenamed) {
 		return out, err
 	}
+
 	built := make([][]encodedObject, len(chart.output.Documents))
 	for _, o := range out {
 		built[o.Document] = append(built[o.Document], encodedObject{string(memo.Encode(o.Object)), o.Was})
 	}
+
 	first := make(map[memo.Digest][]encodedObject, len(built))
 	for i, document := range chart.output.Documents {
 		first[memo.Sum(document.Text)] = built[i]
 	}
+
 	s.first.CompareAndSwap(nil, &first)
 	return out, nil
 }
@@ -67,20 +73,25 @@ func applyChanged(in *Inflation, chart *Chart, first map[memo.Digest][]encodedOb
 			out = append(out, ChartObject{Object: content, Document: i, Was: o.was})
 		}
 	}
+
 	if len(numbers) == 0 {
 		return out, true
 	}
+
 	built, err := in.Apply(in.Chart(chart.field, changed))
 	if err != nil || slices.ContainsFunc(built, ChartObject.isRenamed) {
 		return nil, false
 	}
+
 	for _, o := range built {
 		o.Document = numbers[o.Document]
 		out = append(out, o)
 	}
+
 	if slices.ContainsFunc(built, ChartObject.followsNamespace) && slices.ContainsFunc(out, ChartObject.isMoved) {
 		return nil, false
 	}
+
 	slices.SortStableFunc(out, func(a, b ChartObject) int { return a.Document - b.Document })
 	return out, true
 }
@@ -92,5 +103,7 @@ func (o ChartObject) isMoved() bool {
 // followsNamespace reports whether Kustomize may write the new namespace of another object into this one.
 func (o ChartObject) followsNamespace() bool {
 	kind := o.Was.GVK.Kind
-	return strings.HasSuffix(kind, "RoleBinding") || strings.HasSuffix(kind, "WebhookConfiguration") || kind == "APIService" || kind == "PersistentVolume"
+	return strings.HasSuffix(kind, "RoleBinding") || strings.HasSuffix(kind, "WebhookConfiguration") ||
+		kind == "APIService" ||
+		kind == "PersistentVolume"
 }

@@ -23,8 +23,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Two marks follow an object of a chart through Kustomize. A generator that merges into the object keeps only the annotation, and a
-// patch that removes all annotations keeps only the field.
+// Two marks follow an object of a chart through Kustomize. A generator that merges into the object
+// keeps only the annotation, and a patch that removes all annotations keeps only the field.
 const (
 	chartField      = "portcullisChart"
 	chartAnnotation = konfig.ConfigAnnoDomain + "/portcullis-chart"
@@ -92,6 +92,7 @@ func (c *Chart) mark(kustomize57 bool) markedChart {
 		if err := checkLimits(document.Text); err != nil {
 			return markedChart{tooLarge: fmt.Sprintf("the output of %s %v", document.Template, err)}
 		}
+
 		found, err := readOutput(document.Text)
 		if err != nil {
 			text.WriteString("---\n" + document.Text)
@@ -100,6 +101,7 @@ func (c *Chart) mark(kustomize57 bool) markedChart {
 		if len(out.sources)+len(found) > maxChartObjects {
 			return markedChart{tooLarge: fmt.Sprintf("the chart renders more than %d objects", maxChartObjects)}
 		}
+
 		for _, node := range found {
 			gvk := schema.FromAPIVersionAndKind(node.GetApiVersion(), node.GetKind())
 			marked, err := withMark(node, c.name()+"#"+index(len(out.sources)), kustomize57)
@@ -107,9 +109,14 @@ func (c *Chart) mark(kustomize57 bool) markedChart {
 				marked = document.Text
 			}
 			text.WriteString("---\n" + marked)
-			out.sources = append(out.sources, chartSource{i, object.Ref{GVK: gvk, Namespace: node.GetNamespace(), Name: node.GetName()}})
+			out.sources = append(out.sources, chartSource{i, object.Ref{
+				GVK:       gvk,
+				Namespace: node.GetNamespace(),
+				Name:      node.GetName(),
+			}})
 		}
 	}
+
 	out.text = text.Bytes()
 	return out
 }
@@ -120,8 +127,10 @@ func checkLimits(text string) error {
 		return fmt.Errorf("%w: it exceeds the limit of %d MiB", errTooLarge, maxFileSize>>20)
 	}
 	mayBeWide := strings.Count(text, "\n")+strings.Count(text, ",") >= maxKeys
-	mayBeDeep := strings.Count(text, "[")+strings.Count(text, "{") >= maxDepth/2 || strings.Contains(text, strings.Repeat(" ", maxDepth/2))
-	if !mayBeWide && !mayBeDeep && !anchor.MatchString(text) { // To parse every document once more would slow each build.
+	mayBeDeep := strings.Count(text, "[")+strings.Count(text, "{") >= maxDepth/2 ||
+		strings.Contains(text, strings.Repeat(" ", maxDepth/2))
+	if !mayBeWide && !mayBeDeep &&
+		!anchor.MatchString(text) { // To parse every document once more would slow each build.
 		return nil
 	}
 	if _, err := parse([]byte(text)); errors.Is(err, errTooLarge) {
@@ -145,21 +154,28 @@ func readOutput(text string) (found []*kyaml.RNode, err error) {
 	return found, nil
 }
 
-// withMark returns the text of an object with a mark. From 5.8 on, Kustomize leaves the namespace of what has its own annotation to Helm.
+// withMark returns the text of an object with a mark. From 5.8 on, Kustomize leaves the namespace
+// of what has its own annotation to Helm.
 func withMark(node *kyaml.RNode, mark string, kustomize57 bool) (string, error) {
-	setters := []kyaml.Filter{kyaml.SetField(chartField, kyaml.NewStringRNode(mark)), kyaml.SetAnnotation(chartAnnotation, mark)}
+	setters := []kyaml.Filter{
+		kyaml.SetField(chartField, kyaml.NewStringRNode(mark)),
+		kyaml.SetAnnotation(chartAnnotation, mark),
+	}
 	if !kustomize57 {
 		setters = append(setters, kyaml.SetAnnotation(konfig.HelmGeneratedAnnotation, "true"))
 	}
+
 	for _, setter := range setters {
 		if err := node.PipeE(setter); err != nil {
 			return "", fmt.Errorf("mark an object of a chart: %w", err)
 		}
 	}
+
 	text, err := node.String()
 	if err != nil {
 		return "", fmt.Errorf("write an object of a chart: %w", err)
 	}
+
 	return text, nil
 }
 
@@ -192,35 +208,47 @@ func removeChartMarks(built map[string]any) {
 	delete(built, chartField)
 	metadata, _ := built["metadata"].(map[string]any)
 	annotations, _ := metadata["annotations"].(map[string]any)
-	if delete(annotations, chartAnnotation); len(annotations) == 0 {
+	delete(annotations, chartAnnotation)
+	if len(annotations) == 0 {
 		delete(metadata, "annotations")
 	}
 }
 
-// addTo returns the folders of a build with the chart. It becomes a component, since Kustomize reads those where it runs Helm: after
-// the generators of ConfigMaps and Secrets, and before the other components.
+// addTo returns the folders of a build with the chart. It becomes a component, since Kustomize
+// reads those where it runs Helm: after the generators of ConfigMaps and Secrets, and before the
+// other components.
 func (c *Chart) addTo(folders []*folder) []*folder {
-	file, text := copyPath(inputRoot, c.name()), c.marked().text
-	component := &folder{dir: c.name(), copied: map[string]copied{file: fixed(text, text)}, conditional: c.output.Conditional}
+	file := copyPath(inputRoot, c.name())
+	text := c.marked().text
+	component := &folder{
+		dir:         c.name(),
+		copied:      map[string]copied{file: fixed(text, text)},
+		conditional: c.output.Conditional,
+	}
 	component.kustomization = types.Kustomization{
-		TypeMeta: types.TypeMeta{APIVersion: types.ComponentVersion, Kind: types.ComponentKind}, Resources: []string{file},
+		TypeMeta:  types.TypeMeta{APIVersion: types.ComponentVersion, Kind: types.ComponentKind},
+		Resources: []string{file},
 	}
 	out := slices.Clone(folders)
 	for i, f := range out {
 		if f.dir != c.dir {
 			continue
 		}
+
 		f = f.clone()
 		k := &f.kustomization
-		k.Components, k.BuildMetadata = slices.Insert(k.Components, 0, relative(f.dir, component.dir)), nil
+		k.Components = slices.Insert(k.Components, 0, relative(f.dir, component.dir))
+		k.BuildMetadata = nil
 		f.charts = slices.Clone(f.charts)
 		for j := range f.charts {
 			if f.charts[j].field == c.field {
 				f.charts[j].known = !c.output.Partial && c.marked().tooLarge == ""
 			}
 		}
+
 		out[i] = f
 	}
+
 	return append(out, component)
 }
 
@@ -230,15 +258,33 @@ func (c *Chart) malformed() string {
 		roots, _ := parse([]byte(document.Text)) // The render has read it.
 		for _, root := range roots {
 			if lacksName(root) {
-				return fmt.Sprintf("a %s has no metadata.name, which Kustomize needs (%s)", text(root, "kind"), document.Template)
+				return fmt.Sprintf(
+					"a %s has no metadata.name, which Kustomize needs (%s)",
+					text(root, "kind"),
+					document.Template,
+				)
 			}
 			_, metadata, _ := child(root, "metadata")
-			_, annotations, _ := child(metadata, "annotations") // Kustomize writes them again, each once and as a string.
-			if found := firstMap(root, func(n *nodes.Node) bool { key, _ := badKey(n); return key != nil && n != annotations }); found != nil {
+			_, annotations, _ := child(
+				metadata,
+				"annotations",
+			) // Kustomize writes them again, each once and as a string.
+			found := firstMap(root, func(n *nodes.Node) bool {
+				key, _ := badKey(n)
+				return key != nil && n != annotations
+			})
+			if found != nil {
 				_, reason := badKey(found)
-				return fmt.Sprintf("%s %s (%s): %s", text(root, "kind"), text(root, "metadata", "name"), document.Template, reason)
+				return fmt.Sprintf(
+					"%s %s (%s): %s",
+					text(root, "kind"),
+					text(root, "metadata", "name"),
+					document.Template,
+					reason,
+				)
 			}
 		}
 	}
+
 	return ""
 }

@@ -10,8 +10,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// directObject converts a parsed document without printing and parsing it again, as kubectl's and Kustomize's libraries would.
-// It handles only what all of them read alike, and returns nil for the rest.
+// directObject converts a parsed document without printing and parsing it again, as kubectl's and
+// Kustomize's libraries would. It handles only what all of them read alike, and returns nil for the
+// rest.
 func directObject(root *nodes.Node) map[string]any {
 	value, ok := direct(root, false)
 	if object, isMap := value.(map[string]any); ok && isMap {
@@ -21,9 +22,11 @@ func directObject(root *nodes.Node) map[string]any {
 }
 
 func direct(n *nodes.Node, inFlow bool) (any, bool) {
-	if n = target(n); n == nil || n.Style&nodes.TaggedStyle != 0 {
+	n = target(n)
+	if n == nil || n.Style&nodes.TaggedStyle != 0 {
 		return nil, false
 	}
+
 	inFlow = inFlow || n.Style&nodes.FlowStyle != 0
 	switch n.Kind {
 	case nodes.MappingNode:
@@ -40,20 +43,22 @@ func direct(n *nodes.Node, inFlow bool) (any, bool) {
 		out := make([]any, len(n.Content))
 		for i, item := range n.Content {
 			var ok bool
-			if out[i], ok = direct(item, inFlow); !ok {
+			out[i], ok = direct(item, inFlow)
+			if !ok {
 				return nil, false
 			}
 		}
 		return out, true
 	case nodes.ScalarNode, nodes.DocumentNode, nodes.AliasNode:
 	}
+
 	return directScalar(n, inFlow)
 }
 
 func directScalar(n *nodes.Node, inFlow bool) (any, bool) {
 	switch n.ShortTag() {
 	case "!!null":
-		return nil, n.Style == 0 && (n.Value == "null" || n.Value == "" && !inFlow)
+		return nil, n.Style == 0 && (n.Value == "null" || (n.Value == "" && !inFlow))
 	case "!!bool":
 		return n.Value == "true", n.Style == 0 && (n.Value == "true" || n.Value == "false")
 	case "!!int":
@@ -72,21 +77,27 @@ func isString(n *nodes.Node) bool {
 		}
 	}
 	folded := n.Style&nodes.FoldedStyle != 0 && strings.Contains(n.Value, "\n")
-	return n.Kind == nodes.ScalarNode && n.ShortTag() == "!!str" && n.Value != "<<" && !folded && utf8.ValidString(n.Value)
+	return n.Kind == nodes.ScalarNode && n.ShortTag() == "!!str" && n.Value != "<<" && !folded &&
+		utf8.ValidString(n.Value)
 }
 
 // directResource is directObject for a resource that Kustomize accepts and leaves as it is.
 func directResource(root *nodes.Node) map[string]any {
 	object := directObject(root)
 	metadata, _ := object["metadata"].(map[string]any)
-	if kind := values.StringAt(object, "kind"); kind == "" || strings.HasSuffix(kind, "List") || values.StringAt(metadata, "name") == "" || hasNullItem(root) {
+	kind := values.StringAt(object, "kind")
+	if kind == "" || strings.HasSuffix(kind, "List") || values.StringAt(metadata, "name") == "" || hasNullItem(root) {
 		return nil
 	}
+
 	written, annotated := metadata["annotations"]
 	annotations, _ := written.(map[string]any)
-	if annotated && len(annotations) == 0 || !every(sortedKeys(annotations), func(key string) bool { return values.StringAt(annotations, key) != "" }) {
+	if (annotated && len(annotations) == 0) || !every(sortedKeys(annotations), func(key string) bool {
+		return values.StringAt(annotations, key) != ""
+	}) {
 		return nil
 	}
+
 	return object
 }
 

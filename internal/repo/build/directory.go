@@ -34,8 +34,8 @@ type RefusedFile struct {
 	Uncertain bool
 }
 
-// addDirectory adds the files of a directory source. Those that the caller reads anyway stay with it, for one source and unless their
-// cluster is declared.
+// addDirectory adds the files of a directory source. Those that the caller reads anyway stay with
+// it, for one source and unless their cluster is declared.
 func (r *run) addDirectory(dir string, options map[string]any, common Resource) {
 	_, declared := r.objects.declared[common.Cluster]
 	loose := !declared && r.wasAsked(dir)
@@ -54,7 +54,8 @@ func (r *run) addDirectory(dir string, options map[string]any, common Resource) 
 			}
 		case strings.HasSuffix(name, ".jsonnet"):
 			r.skipJsonnet(name, dir, options)
-		case !isYAML(name) && !strings.HasSuffix(name, ".json"), !r.takes(name, entry.Type()&fs.ModeSymlink != 0, common):
+		case !isYAML(name) && !strings.HasSuffix(name, ".json"),
+			!r.takes(name, entry.Type()&fs.ModeSymlink != 0, common):
 		case r.result.Files[name].AppliedBy != nil, r.options.Exclude(name):
 			r.addFile(name, common)
 		case loose && !r.hiddenFromCaller(name), slices.Contains(r.options.Files, name) && !r.wasAsked(name):
@@ -62,6 +63,7 @@ func (r *run) addDirectory(dir string, options map[string]any, common Resource) 
 		default:
 			r.addFile(name, common)
 		}
+
 		return nil
 	})
 	if err != nil {
@@ -69,10 +71,14 @@ func (r *run) addDirectory(dir string, options map[string]any, common Resource) 
 	}
 }
 
-// matchesOption reports whether include or exclude matches a file of a directory source. In these patterns a star matches slashes too.
+// matchesOption reports whether include or exclude matches a file of a directory source. In these
+// patterns a star matches slashes too.
 func matchesOption(options map[string]any, option, dir, name string) bool {
 	flat := strings.NewReplacer("/", "\x00")
-	return doublestar.MatchUnvalidated(flat.Replace(values.StringAt(options, option)), flat.Replace(strings.TrimPrefix(name, dir+"/")))
+	return doublestar.MatchUnvalidated(
+		flat.Replace(values.StringAt(options, option)),
+		flat.Replace(strings.TrimPrefix(name, dir+"/")),
+	)
 }
 
 // DirectoryMayRead reports whether a directory source with some options may read a file below its folder.
@@ -97,7 +103,8 @@ type unreadFolder struct {
 	options     map[string]any
 }
 
-// UnreadBy returns the nearest Application that would read a file with directory.recurse, and its folder. It returns nil otherwise.
+// UnreadBy returns the nearest Application that would read a file with directory.recurse, and its
+// folder. It returns nil otherwise.
 func (r *Result) UnreadBy(name string) (application *Resource, dir string) {
 	for below := path.Dir(name); below != "." && below != "/"; below = path.Dir(below) {
 		folder, found := r.unreadFolders[below]
@@ -119,13 +126,15 @@ func (r *run) leaveToCaller(name string, common Resource) {
 	r.reach(name)
 	for _, s := range r.inFile[name] {
 		inner := common
-		inner.Object, inner.Inputs, inner.origins = s.resource.Object, s.resource.Inputs, s.resource.origins
+		inner.Object = s.resource.Object
+		inner.Inputs = s.resource.Inputs
+		inner.origins = s.resource.origins
 		r.queue = append(r.queue, func() { r.follow(&inner) })
 	}
 }
 
-// hiddenFromCaller reports whether a file lies in a folder that a search for manifests leaves out, although Argo CD reads it.
-// That folder may be above the source's own.
+// hiddenFromCaller reports whether a file lies in a folder that a search for manifests leaves out,
+// although Argo CD reads it. That folder may be above the source's own.
 func (r *run) hiddenFromCaller(name string) bool {
 	for at := path.Dir(name); at != "." && !slices.Contains(r.dirs, at); at = path.Dir(at) {
 		isTemplates := path.Base(at) == "templates" && IsChart(r.repository.files, path.Dir(at))
@@ -136,7 +145,8 @@ func (r *run) hiddenFromCaller(name string) bool {
 	return false
 }
 
-// takes reports whether Argo CD takes manifests from a file of a directory source, and notes a file that fails the whole source.
+// takes reports whether Argo CD takes manifests from a file of a directory source, and notes a file
+// that fails the whole source.
 func (r *run) takes(name string, isLink bool, common Resource) bool {
 	source, err := r.repository.file(name)
 	switch {
@@ -151,11 +161,13 @@ func (r *run) takes(name string, isLink bool, common Resource) bool {
 	case err != nil:
 		return true
 	}
+
 	text := UTF8(source.text)
 	if bytes.Contains(text, []byte(skipMarker)) {
 		r.result.Consumed[name] = true
 		return false
 	}
+
 	var found decoded
 	if r.repository.cache.Memo.Holds(memo.Sum("manifests of a directory", path.Ext(name), source.digest), func() bool {
 		found = decodeAsArgoCD(name, text)
@@ -163,6 +175,7 @@ func (r *run) takes(name string, isLink bool, common Resource) bool {
 	}) {
 		return true
 	}
+
 	r.refuse(source, found, common)
 	return false
 }
@@ -171,16 +184,24 @@ func (r *run) refuse(source *file, found decoded, common Resource) {
 	if found.ignored && !values.IsLocked(source.text) { // Once unlocked, it may be a manifest.
 		return
 	}
-	if r.gap(source.label); r.first("refused " + source.name) {
+
+	r.gap(source.label)
+	if r.first("refused " + source.name) {
 		r.result.Refused = append(r.result.Refused, RefusedFile{
-			Problem{File: source.label, Line: found.line, Name: common.BuiltBy, Message: found.problem}, common.AppliedBy.Assumed,
+			Problem{
+				File:    source.label,
+				Line:    found.line,
+				Name:    common.BuiltBy,
+				Message: found.problem,
+			}, common.AppliedBy.Assumed,
 		})
 	}
 }
 
 // decoded is what keeps Argo CD from using a file.
 type decoded struct {
-	// problem is empty for a file of manifests. Ignored says that Argo CD takes the file for something else, and goes on.
+	// problem is empty for a file of manifests. Ignored says that Argo CD takes the file for
+	// something else, and goes on.
 	problem string
 	line    int
 	ignored bool
@@ -194,17 +215,21 @@ func decodeAsArgoCD(name string, text []byte) decoded {
 		}
 		return decoded{problem: notManifest(object), line: 1}
 	}
+
 	has := func(word string) bool { return bytes.Contains(text, []byte(word)) }
-	ignored, rest := !has("apiVersion:") || !has("kind:") || !has("metadata:"), text
+	ignored := !has("apiVersion:") || !has("kind:") || !has("metadata:")
+	rest := text
 	for document, err := range splitAsArgoCD(text) {
 		if at := bytes.Index(rest, bytes.TrimSpace(document)); at >= 0 {
 			rest = rest[at:]
 		}
+
 		line := 1 + bytes.Count(text[:len(text)-len(rest)], []byte("\n"))
 		var object map[string]any
 		if err == nil {
 			document, err = values.YAMLToJSON(document)
 		}
+
 		switch {
 		case err != nil:
 			return decoded{"the file is not valid YAML", line, ignored}
@@ -213,8 +238,10 @@ func decodeAsArgoCD(name string, text []byte) decoded {
 		case object != nil && notManifest(object) != "":
 			return decoded{notManifest(object), line, ignored && values.StringAt(object, "kind") == ""}
 		}
+
 		ignored = ignored && object == nil
 	}
+
 	return decoded{}
 }
 
@@ -246,11 +273,12 @@ func isJSONStream(text []byte) bool {
 
 // notManifest says why an object cannot be applied, empty if it can.
 func notManifest(object map[string]any) string {
-	kind, apiVersion := values.StringAt(object, "kind"), values.StringAt(object, "apiVersion")
+	kind := values.StringAt(object, "kind")
+	apiVersion := values.StringAt(object, "apiVersion")
 	switch {
 	case kind == "":
 		return "the document has no kind"
-	case strings.HasPrefix(apiVersion, "kustomize.config.k8s.io/") || kind == types.KustomizationKind && apiVersion == "":
+	case strings.HasPrefix(apiVersion, "kustomize.config.k8s.io/") || (kind == types.KustomizationKind && apiVersion == ""):
 		return "the kustomization file is taken for a manifest, since a directory source does not run Kustomize"
 	}
 	return ""

@@ -22,7 +22,8 @@ const (
 
 // hidesKind reports whether SOPS has encrypted what an object is. Flux builds it as it stands, and decrypts the result.
 func hidesKind(object map[string]any) bool {
-	return object["sops"] != nil && flux.HasCiphertext(values.StringAt(object, "apiVersion")+values.StringAt(object, "kind"))
+	return object["sops"] != nil &&
+		flux.HasCiphertext(values.StringAt(object, "apiVersion")+values.StringAt(object, "kind"))
 }
 
 // hidesTarget reports whether SOPS has encrypted what a patch applies to. Flux decrypts a patch before the build.
@@ -32,25 +33,39 @@ func hidesTarget(patch *nodes.Node) bool {
 
 // encryptedFile is the gap of a file with such objects or patches.
 func encryptedFile(name string) Skipped {
-	return Skipped{File: name, Line: 1, Name: name, Reason: "SOPS has encrypted its apiVersion or kind", Cause: causeEncrypted, Remedy: remedyEncrypted}
+	return Skipped{
+		File:   name,
+		Line:   1,
+		Name:   name,
+		Reason: "SOPS has encrypted its apiVersion or kind",
+		Cause:  causeEncrypted,
+		Remedy: remedyEncrypted,
+	}
 }
 
-// leaveEncrypted reports a resource of an unknown kind: as a fault if its Kustomization cannot decrypt it, and else as a gap.
+// leaveEncrypted reports a resource of an unknown kind: as a fault if its Kustomization cannot
+// decrypt it, and else as a gap.
 func (r *run) leaveEncrypted(resource Resource, k *fluxKustomization) {
-	file, spec := resource.at().File, k.resource.Object["spec"]
+	file := resource.at().File
+	spec := k.resource.Object["spec"]
 	var fault, remedy string
 	switch {
 	case values.At(spec, "decryption") == nil:
 		fault = notDecrypted
 		remedy = remedyDecrypt
 	case resource.Undecryptable != nil:
-		fault = fmt.Sprintf("%s is a plain or incomplete value in the encrypted part of a SOPS file, so nothing is applied", resource.Undecryptable)
+		fault = fmt.Sprintf(
+			"%s is a plain or incomplete value in the encrypted part of a SOPS file, so nothing is applied",
+			resource.Undecryptable,
+		)
 		remedy = remedyEncrypted
 	}
+
 	if fault == "" || !resource.Settled || values.At(spec, "suspend") == true {
 		r.skip(encryptedFile(file))
 		return
 	}
+
 	r.problem(Problem{File: file, Line: 1, Name: resource.BuiltBy, Message: fault, Remedy: remedy})
 }
 
@@ -86,7 +101,9 @@ func (r *run) decryptedByFlux(b kustomized, k *fluxKustomization) kustomized {
 // pluginMayDecrypt reports whether Argo CD may build a source with more than plain Kustomize, as it does with KSOPS.
 func (r *run) pluginMayDecrypt(b kustomized) bool {
 	return r.objects.sopsPlugin || slices.ContainsFunc(b.folders, func(f *folder) bool {
-		return len(f.ksops) > 0 || slices.ContainsFunc(f.skipped, func(s Skipped) bool { return s.Cause == causePlugin })
+		return len(f.ksops) > 0 || slices.ContainsFunc(f.skipped, func(s Skipped) bool {
+			return s.Cause == causePlugin
+		})
 	})
 }
 
@@ -96,6 +113,7 @@ func (r *run) undecrypted(b kustomized, name, remedy string) kustomized {
 	if !slices.ContainsFunc(b.folders, func(f *folder) bool { return len(f.encryptedEnvs) > 0 }) {
 		return b
 	}
+
 	folders := make([]*folder, len(b.folders))
 	for i, f := range b.folders {
 		folders[i] = f.clone()
@@ -103,13 +121,21 @@ func (r *run) undecrypted(b kustomized, name, remedy string) kustomized {
 			folders[i].copied[env.path] = fixed(env.text, env.text)
 		}
 	}
+
 	if _, err := r.repository.cache.build(folders[0], folders, asWritten); err != nil {
-		return kustomized{root: b.root, folders: folders, inputs: b.inputs, err: fmt.Errorf("%w; its env files are encrypted with SOPS and are not decrypted; %s", err, remedy)}
+		return kustomized{
+			root:    b.root,
+			folders: folders,
+			inputs:  b.inputs,
+			err:     fmt.Errorf("%w; its env files are encrypted with SOPS and are not decrypted; %s", err, remedy),
+		}
 	}
+
 	return b
 }
 
-// refusePatches reports the encrypted patches of a build that are not decrypted, and returns the build without their gaps.
+// refusePatches reports the encrypted patches of a build that are not decrypted, and returns the
+// build without their gaps.
 func (r *run) refusePatches(b kustomized, name, remedy string, decrypted map[string]bool) kustomized {
 	b.folders = slices.Clone(b.folders) // Other appliers share the build.
 	for i, f := range b.folders {
@@ -117,7 +143,9 @@ func (r *run) refusePatches(b kustomized, name, remedy string, decrypted map[str
 			if file := patch.source.name; !decrypted[file] {
 				r.problem(Problem{File: file, Line: 1, Name: name, Message: notDecrypted, Remedy: remedy})
 				b.folders[i] = b.folders[i].clone()
-				b.folders[i].skipped = slices.DeleteFunc(b.folders[i].skipped, func(s Skipped) bool { return s == encryptedFile(file) })
+				b.folders[i].skipped = slices.DeleteFunc(b.folders[i].skipped, func(s Skipped) bool {
+					return s == encryptedFile(file)
+				})
 			}
 		}
 	}
@@ -128,7 +156,9 @@ func (r *run) refusePatches(b kustomized, name, remedy string, decrypted map[str
 func (r *run) valuesPatch(b kustomized, resource Resource) string {
 	for _, f := range b.folders {
 		for _, patch := range f.encryptedPatches {
-			setsValues := slices.ContainsFunc(patch.source.roots(), func(root *nodes.Node) bool { return maySetValues(root, resource.Object) })
+			setsValues := slices.ContainsFunc(patch.source.roots(), func(root *nodes.Node) bool {
+				return maySetValues(root, resource.Object)
+			})
 			if setsValues && r.mayPatch(f, b, resource) {
 				return patch.source.label
 			}
@@ -148,9 +178,11 @@ func maySetValues(patch *nodes.Node, object map[string]any) bool {
 	default:
 		return false
 	}
+
 	if NodeAt(patch, "data") != nil || NodeAt(patch, "stringData") != nil {
 		return values.At(object, "spec", "valuesFrom") != nil
 	}
+
 	spec := NodeAt(patch, "spec")
 	return spec != nil && slices.ContainsFunc(keys, func(key string) bool { return NodeAt(spec, key) != nil })
 }

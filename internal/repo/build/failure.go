@@ -34,29 +34,42 @@ func NeedsEdit(cause string) bool {
 // The Flux Kustomizations in its files are built as they stand there.
 func (r *run) fail(b kustomized, common Resource, at Position) {
 	r.consume(b)
-	stop := obstacle{reason: b.err.Error(), cause: causeBuildFailed, inputs: b.inputs, ofEnvFile: errors.Is(b.err, errEnvEncoding)}
+	stop := obstacle{
+		reason:    b.err.Error(),
+		cause:     causeBuildFailed,
+		inputs:    b.inputs,
+		ofEnvFile: errors.Is(b.err, errEnvEncoding),
+	}
 	stop.certain = !errors.Is(b.err, errTooLarge) && !errors.Is(b.err, errInvalid)
 	if common.AppliedBy != nil {
 		stop.ofEmptyBase = r.hasEmptyBase(b)
 		stop.certain = stop.certain || stop.ofEmptyBase
 		stop.certain = stop.certain && (!common.AppliedBy.Assumed || common.failsByItself)
 	} else {
-		stop.certain = stop.certain && common.BuiltBy == b.folders[0].dir && !slices.ContainsFunc(b.folders, r.isTemplate)
+		stop.certain = stop.certain && common.BuiltBy == b.folders[0].dir &&
+			!slices.ContainsFunc(b.folders, r.isTemplate)
 	}
-	isRefused, absent := stop.certain, ""
+
+	isRefused := stop.certain
+	absent := ""
 	for _, f := range b.folders {
 		absent = cmp.Or(absent, f.absent())
 		stop.certain = stop.certain && absent == "" && !f.reordered && len(f.problems) == 0
 	}
+
 	isReported := false
 	switch where, reason := r.malformed(b); {
 	case reason != "":
-		at, stop.reason, stop.certain = where, reason, isRefused // No part that is left out can cure the file.
+		at = where
+		stop.reason = reason
+		stop.certain = isRefused // No part that is left out can cure the file.
 		stop.ofEnvFile = false
 	case absent != "":
 		stop.reason += fmt.Sprintf("; it may need %s, which the build leaves out", absent)
 		root := b.folders[0]
-		at, common.BuiltBy, stop.cause = Position{File: cmp.Or(root.file, at.File), Line: 1}, root.dir, causeIncomplete
+		at = Position{File: cmp.Or(root.file, at.File), Line: 1}
+		common.BuiltBy = root.dir
+		stop.cause = causeIncomplete
 	case hasCharts(b.folders) && errors.Is(b.err, errBuild):
 		isReported = true // Its charts go through the same build.
 	case errors.Is(b.err, errBuild):
@@ -64,11 +77,13 @@ func (r *run) fail(b kustomized, common Resource, at Position) {
 			at = patch.at()
 		}
 	}
+
 	if isReported {
 		r.gap(common.BuiltBy)
 	} else {
 		r.stopped(at, common.BuiltBy, stop)
 	}
+
 	for _, name := range b.inputs {
 		for _, inside := range r.inFile[name] {
 			if inside.flux != nil {
@@ -80,7 +95,8 @@ func (r *run) fail(b kustomized, common Resource, at Position) {
 	}
 }
 
-// hasEmptyBase reports whether a build fails at an empty kustomization file other than its first, which a controller may complete.
+// hasEmptyBase reports whether a build fails at an empty kustomization file other than its first,
+// which a controller may complete.
 func (r *run) hasEmptyBase(b kustomized) bool {
 	failed := slices.IndexFunc(b.folders, func(f *folder) bool { return f.err != nil })
 	return failed > 0 && b.folders[failed].file != "" && r.isEmpty(b.folders[failed].file)
@@ -89,7 +105,8 @@ func (r *run) hasEmptyBase(b kustomized) bool {
 // isTemplate reports whether a kustomization file that cannot be read is one for Jinja or Go templates to fill in.
 func (r *run) isTemplate(f *folder) bool {
 	source := r.repository.known[f.file]
-	return f.err != nil && source != nil && (bytes.Contains(source.text, []byte("{%")) || bytes.Contains(source.text, []byte("{{")))
+	return f.err != nil && source != nil &&
+		(bytes.Contains(source.text, []byte("{%")) || bytes.Contains(source.text, []byte("{{")))
 }
 
 // malformed looks for the causes that Kustomize reports without a file or a line.
@@ -99,23 +116,34 @@ func (r *run) malformed(b kustomized) (Position, string) {
 			return Position{File: f.file, Line: r.lineOfError(f)}, f.err.Error()
 		}
 	}
+
 	for _, f := range b.folders {
 		for _, name := range slices.Concat(f.entries, f.patchFiles) {
 			source := r.repository.known[name]
 			if source == nil {
 				continue
 			}
+
 			for _, root := range source.roots() {
-				if found := firstMap(root, func(n *nodes.Node) bool { key, _ := badKey(n); return key != nil }); found != nil {
+				found := firstMap(root, func(n *nodes.Node) bool { key, _ := badKey(n); return key != nil })
+				if found != nil {
 					key, reason := badKey(found)
 					return Position{source.label, key.Line, key.Column}, reason
 				}
 				if lacksName(root) && strings.Contains(b.err.Error(), "missing metadata.name") {
-					return Position{source.label, root.Line, root.Column}, text(root, "kind") + " has no metadata.name, which Kustomize needs"
+					return Position{
+							source.label,
+							root.Line,
+							root.Column,
+						}, text(
+							root,
+							"kind",
+						) + " has no metadata.name, which Kustomize needs"
 				}
 			}
 		}
 	}
+
 	return Position{}, ""
 }
 
@@ -132,7 +160,10 @@ func (r *run) lineOfError(f *folder) int {
 	}
 	_, field, _ := strings.Cut(strings.TrimSuffix(f.err.Error(), `"`), `unknown field "`)
 	for _, root := range r.repository.known[f.file].roots() {
-		if key, _, ok := child(firstMap(root, func(n *nodes.Node) bool { _, _, ok := child(n, field); return ok }), field); ok {
+		if key, _, ok := child(firstMap(root, func(n *nodes.Node) bool {
+			_, _, ok := child(n, field)
+			return ok
+		}), field); ok {
 			return key.Line
 		}
 	}
@@ -160,11 +191,18 @@ func (r *run) stopped(at Position, name string, by obstacle) {
 	r.result.Suspects[line] = append(r.result.Suspects[line], by.inputs...)
 	if by.certain {
 		r.problem(Problem{
-			File: at.File, Line: at.Line, Name: name, Message: by.reason, OfEnvFile: by.ofEnvFile, OfEmptyBase: by.ofEmptyBase,
-			NotServed: by.notServed, Remedy: by.fix,
+			File:        at.File,
+			Line:        at.Line,
+			Name:        name,
+			Message:     by.reason,
+			OfEnvFile:   by.ofEnvFile,
+			OfEmptyBase: by.ofEmptyBase,
+			NotServed:   by.notServed,
+			Remedy:      by.fix,
 		})
 		return
 	}
+
 	r.skip(Skipped{File: at.File, Line: at.Line, Name: name, Reason: by.reason, Cause: by.cause, Remedy: by.remedy})
 }
 
@@ -172,8 +210,10 @@ func (r *run) stopped(at Position, name string, by obstacle) {
 func (r *run) gap(name string) { r.addGap(Gap{Name: name}) }
 
 func (r *run) addGap(gap Gap) {
-	gap.Cluster, gap.Owner = r.building.Cluster, r.building.Owner
-	if r.repository.files.relabel(&gap.Name, &gap.File); !r.gaps[gap] {
+	gap.Cluster = r.building.Cluster
+	gap.Owner = r.building.Owner
+	r.repository.files.relabel(&gap.Name, &gap.File)
+	if !r.gaps[gap] {
 		r.gaps[gap], r.result.Gaps = true, append(r.result.Gaps, gap)
 	}
 }
@@ -186,7 +226,8 @@ func (r *run) skipPart(s Skipped, inputs memo.Digest) {
 	if inputs != (memo.Digest{}) {
 		gap.File = s.File
 	}
-	if r.addGap(gap); !r.skipped[s] {
+	r.addGap(gap)
+	if !r.skipped[s] {
 		r.skipped[s] = true
 		r.repository.files.relabel(&s.File, &s.Name, &s.Reason)
 		r.result.Skipped = append(r.result.Skipped, s)
@@ -194,7 +235,8 @@ func (r *run) skipPart(s Skipped, inputs memo.Digest) {
 }
 
 func (r *run) problem(p Problem) {
-	if r.gap(p.Name); !r.problems[p] {
+	r.gap(p.Name)
+	if !r.problems[p] {
 		r.problems[p] = true
 		r.repository.files.relabel(&p.File, &p.Name, &p.Message)
 		r.result.Problems = append(r.result.Problems, p)

@@ -12,10 +12,12 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// fluxLayout finds the folders that Flux is pointed at from outside the repository, as by Terraform. Flux reads their subfolders too.
+// fluxLayout finds the folders that Flux is pointed at from outside the repository, as by
+// Terraform. Flux reads their subfolders too.
 type fluxLayout struct {
 	*run
-	// below are the Flux Kustomizations in and below each folder, and hasRoot the folders with one that nothing applies.
+	// below are the Flux Kustomizations in and below each folder, and hasRoot the folders with one
+	// that nothing applies.
 	below   map[string][]*start
 	hasRoot map[string]bool
 	// taken are the folders that are or hold the known entry point of a cluster.
@@ -28,7 +30,9 @@ type fluxLayout struct {
 func (r *run) placeFluxRoots(roots []*start) {
 	layout := r.fluxLayout(roots)
 	for _, s := range roots {
-		bootstrap := slices.IndexFunc(s.leads, func(lead *start) bool { return lead.liesInItsPath() && isBelow(s.dir, lead.applies) })
+		bootstrap := slices.IndexFunc(s.leads, func(lead *start) bool {
+			return lead.liesInItsPath() && isBelow(s.dir, lead.applies)
+		})
 		switch {
 		case s.liesInItsPath():
 		case s.resource == nil && bootstrap >= 0: // The folder of its cluster does not list this one.
@@ -43,7 +47,8 @@ func (r *run) placeFluxRoots(roots []*start) {
 	}
 }
 
-// liesInItsPath reports whether the start is a Flux Kustomization in the folder that it applies, as that of flux bootstrap is.
+// liesInItsPath reports whether the start is a Flux Kustomization in the folder that it applies, as
+// that of flux bootstrap is.
 func (s *start) liesInItsPath() bool { return s.applies != "" && isBelow(s.file, s.applies) }
 
 // isBootstrap reports whether the start is the Kustomization with which flux bootstrap makes a folder apply itself.
@@ -54,13 +59,14 @@ func (s *start) isBootstrap() bool {
 	return s.flux.Metadata.Name == flux.DefaultRoot || path.Base(s.file) == "gotk-sync.yaml"
 }
 
-// pointsAtClusterOf reports whether the start applies the folder of a bootstrap Kustomization from outside. A folder further up
-// may be the rest of the same cluster, unless both Kustomizations have one name. An overlay that includes it may patch its path.
+// pointsAtClusterOf reports whether the start applies the folder of a bootstrap Kustomization from
+// outside. A folder further up may be the rest of the same cluster, unless both Kustomizations have
+// one name. An overlay that includes it may patch its path.
 func (s *start) pointsAtClusterOf(lead *start) bool {
 	if s.applies == "" || !lead.isBootstrap() || isBelow(s.file, lead.applies) {
 		return false
 	}
-	return isBelow(s.applies, lead.applies) || isBelow(lead.applies, s.applies) && s.flux.key() == lead.flux.key()
+	return isBelow(s.applies, lead.applies) || (isBelow(lead.applies, s.applies) && s.flux.key() == lead.flux.key())
 }
 
 func (r *run) fluxLayout(roots []*start) fluxLayout {
@@ -75,6 +81,7 @@ func (r *run) fluxLayout(roots []*start) fluxLayout {
 			take(entry)
 		}
 	}
+
 	for _, s := range r.starts {
 		switch {
 		case s.liesInItsPath():
@@ -87,18 +94,22 @@ func (r *run) fluxLayout(roots []*start) fluxLayout {
 			take(values.StringAt(s.resource.Object, "spec", "sync", "path")) // Only a FluxInstance has one.
 		}
 	}
+
 	for _, s := range roots {
 		if s.flux != nil {
 			l.hasRoot[path.Dir(s.file)] = true
 		}
 	}
+
 	for _, dir := range foldersOfVariants(roots) {
 		take(dir)
 	}
+
 	return l
 }
 
-// foldersOfVariants returns those with two overlays that build on the same Flux Kustomization, and so are for different clusters.
+// foldersOfVariants returns those with two overlays that build on the same Flux Kustomization, and
+// so are for different clusters.
 func foldersOfVariants(roots []*start) (folders []string) {
 	lastUser := map[*start]*start{}
 	for _, s := range roots {
@@ -115,17 +126,20 @@ func foldersOfVariants(roots []*start) (folders []string) {
 	return folders
 }
 
-// place names the cluster of a root in a folder, and makes the root build the whole folder of that cluster if Flux could.
+// place names the cluster of a root in a folder, and makes the root build the whole folder of that
+// cluster if Flux could.
 func (l fluxLayout) place(s *start, dir string) {
 	if !l.mayBeOneCluster(dir) {
 		return
 	}
+
 	top := cmp.Or(l.folderAround(dir), dir)
 	s.cluster = l.relative(top)
 	appliesAPart := func(k *start) bool { return k.applies != "" && isBelow(k.applies, top) }
 	if top == s.dir || slices.ContainsFunc(l.starts, appliesAPart) {
 		return
 	}
+
 	whole := l.kustomized(top, func() *folder { return l.sourced(location{dir: top}) })
 	builds := whole.err == nil && len(whole.folders[0].skipped) == 0
 	if convention.Clusters.In(path.Dir(top)) || builds {
@@ -140,7 +154,8 @@ func (l fluxLayout) folderAround(dir string) string {
 	if known || !l.mayBeOneCluster(above) || l.repository.kustomizationFile(above) != "" {
 		return found
 	}
-	if l.hasRoot[above] || l.isNamedAsCluster(above) || l.holdsLayers(above) || l.repeatsItsNeighbour(above) || l.subfoldersDepend(above) {
+	if l.hasRoot[above] || l.isNamedAsCluster(above) || l.holdsLayers(above) || l.repeatsItsNeighbour(above) ||
+		l.subfoldersDepend(above) {
 		found = above
 	}
 	l.folders[above] = cmp.Or(l.folderAround(above), found)
@@ -162,17 +177,22 @@ func (l fluxLayout) mayBeOneCluster(dir string) bool {
 	return true
 }
 
-// isNamedAsCluster reports whether the name or the place of a folder is that of a cluster, and it holds more than environments.
+// isNamedAsCluster reports whether the name or the place of a folder is that of a cluster, and it
+// holds more than environments.
 func (l fluxLayout) isNamedAsCluster(dir string) bool {
 	return convention.IsCluster(dir) && !l.holdsEnvironments(dir)
 }
 
-// holdsLayers reports whether all Kustomizations of a folder lie in several subfolders that are named like the parts of one cluster.
+// holdsLayers reports whether all Kustomizations of a folder lie in several subfolders that are
+// named like the parts of one cluster.
 func (l fluxLayout) holdsLayers(dir string) bool {
-	return l.holdsOnly(dir, func(subfolder string) bool { return convention.Layers.Is(path.Base(subfolder)) && l.hasRoot[subfolder] })
+	return l.holdsOnly(dir, func(subfolder string) bool {
+		return convention.Layers.Is(path.Base(subfolder)) && l.hasRoot[subfolder]
+	})
 }
 
-// repeatsItsNeighbour reports whether a folder beside this one has a Kustomization of the same name, as another cluster would.
+// repeatsItsNeighbour reports whether a folder beside this one has a Kustomization of the same
+// name, as another cluster would.
 func (l fluxLayout) repeatsItsNeighbour(dir string) bool {
 	own := map[string]bool{}
 	for _, s := range l.below[dir] {
@@ -184,7 +204,8 @@ func (l fluxLayout) repeatsItsNeighbour(dir string) bool {
 	return !l.holdsEnvironments(dir) && slices.ContainsFunc(l.starts, isRepeat)
 }
 
-// holdsEnvironments reports whether all Kustomizations of a folder lie in several subfolders that are named like environments.
+// holdsEnvironments reports whether all Kustomizations of a folder lie in several subfolders that
+// are named like environments.
 func (l fluxLayout) holdsEnvironments(dir string) bool {
 	return l.holdsOnly(dir, convention.IsEnvironment)
 }
@@ -210,7 +231,9 @@ func (l fluxLayout) subfoldersDepend(dir string) bool {
 	for _, s := range l.below[dir] {
 		subfolder := stepTowards(dir, s.file)
 		for _, dependency := range values.MapsAt(s.resource.Object, "spec", "dependsOn") {
-			isMeant := func(other *start) bool { return other.flux.Metadata.Name == values.StringAt(dependency, "name") }
+			isMeant := func(other *start) bool {
+				return other.flux.Metadata.Name == values.StringAt(dependency, "name")
+			}
 			if slices.ContainsFunc(l.below[dir], isMeant) && !slices.ContainsFunc(l.below[subfolder], isMeant) {
 				return true
 			}
@@ -219,20 +242,28 @@ func (l fluxLayout) subfoldersDepend(dir string) bool {
 	return false
 }
 
-// impliedRoot returns the Kustomization that applies the folder of a cluster and is not in the repository. It is nil for other folders.
+// impliedRoot returns the Kustomization that applies the folder of a cluster and is not in the
+// repository. It is nil for other folders.
 func (r *run) impliedRoot(cluster, dir string, b kustomized) *Resource {
-	holdsKustomization := slices.ContainsFunc(r.options.FormerRoots, func(root *Resource) bool { return root.Implied && root.dir == dir })
+	holdsKustomization := slices.ContainsFunc(r.options.FormerRoots, func(root *Resource) bool {
+		return root.Implied && root.dir == dir
+	})
 	for _, resource := range b.resources {
-		isBootstrap := isFluxKustomization(resource.object) && values.StringAt(resource.object, "metadata", "name") == flux.DefaultRoot
+		isBootstrap := isFluxKustomization(resource.object) &&
+			values.StringAt(resource.object, "metadata", "name") == flux.DefaultRoot
 		if isBootstrap || deploy.KindIn(resource.object) == flux.KindInstance {
 			return nil
 		}
 		holdsKustomization = holdsKustomization || isFluxKustomization(resource.object)
 	}
-	isWritten := slices.ContainsFunc(r.starts, func(s *start) bool { return s.liesInItsPath() && s.applies != "." && isBelow(dir, s.applies) })
+
+	isWritten := slices.ContainsFunc(r.starts, func(s *start) bool {
+		return s.liesInItsPath() && s.applies != "." && isBelow(dir, s.applies)
+	})
 	if isWritten || !holdsKustomization || !convention.Clusters.In(path.Dir(dir)) {
 		return nil
 	}
+
 	root := flux.Root("GitRepository", flux.DefaultRoot, flux.DefaultRoot, "./"+dir)
 	return &Resource{Object: root, Cluster: cluster, Inputs: b.inputs, Settled: true, Implied: true, dir: dir}
 }

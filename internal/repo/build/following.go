@@ -16,7 +16,13 @@ func (r Resource) AppliesOthers() bool {
 }
 
 func appliesOthers(apiVersion, kind string) bool {
-	known := []deploy.Kind{flux.KindKustomization, flux.KindResourceSet, flux.KindInstance, argocd.KindApplication, argocd.KindApplicationSet}
+	known := []deploy.Kind{
+		flux.KindKustomization,
+		flux.KindResourceSet,
+		flux.KindInstance,
+		argocd.KindApplication,
+		argocd.KindApplicationSet,
+	}
 	return slices.Contains(known, deploy.KindNamed(apiVersion, kind))
 }
 
@@ -28,7 +34,12 @@ func (r *run) follow(resource *Resource) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			at := resource.at()
-			r.problem(Problem{File: at.File, Line: at.Line, Name: resource.name(), Message: fmt.Sprintf("the build stopped unexpectedly: %v", cause)})
+			r.problem(Problem{
+				File:    at.File,
+				Line:    at.Line,
+				Name:    resource.name(),
+				Message: fmt.Sprintf("the build stopped unexpectedly: %v", cause),
+			})
 		}
 	}()
 	r.building = Gap{Cluster: resource.Cluster, Owner: resource}
@@ -36,9 +47,13 @@ func (r *run) follow(resource *Resource) {
 	for above := resource.AppliedBy; above != nil; above = above.AppliedBy {
 		depth++
 	}
+
 	switch kind := deploy.KindIn(resource.Object); {
 	case depth > maxNesting:
-		r.stopped(resource.at(), resource.name(), obstacle{reason: fmt.Sprintf("it is nested more than %d levels deep", maxNesting), cause: causeBuildFailed})
+		r.stopped(resource.at(), resource.name(), obstacle{
+			reason: fmt.Sprintf("it is nested more than %d levels deep", maxNesting),
+			cause:  causeBuildFailed,
+		})
 	case kind == flux.KindResourceSet:
 		r.buildResourceSet(resource)
 	case kind == flux.KindInstance:

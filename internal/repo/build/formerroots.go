@@ -6,13 +6,15 @@ import (
 	"slices"
 )
 
-// FormerRoots returns the roots of an earlier result that still read their folders here, although the files no longer say so: implied
-// ones, and those that their own folder now sends to another. Calls must not overlap.
+// FormerRoots returns the roots of an earlier result that still read their folders here, although
+// the files no longer say so: implied ones, and those that their own folder now sends to another.
+// Calls must not overlap.
 func (r *Result) FormerRoots(base *Result) []*Resource {
 	return slices.Concat(r.lostRoots(base), r.movedRoots(base))
 }
 
-// lostRoots returns the implied roots of an earlier result whose folders still exist here, and that nothing applies any more.
+// lostRoots returns the implied roots of an earlier result whose folders still exist here, and that
+// nothing applies any more.
 func (r *Result) lostRoots(base *Result) []*Resource {
 	roots := map[string]*Resource{}
 	for _, resource := range base.Resources {
@@ -29,17 +31,24 @@ func (r *Result) lostRoots(base *Result) []*Resource {
 	return slices.SortedFunc(maps.Values(roots), func(a, b *Resource) int { return cmp.Compare(a.dir, b.dir) })
 }
 
-// movedRoots returns the roots of an earlier result that applied themselves, and to which their folders here give another path.
+// movedRoots returns the roots of an earlier result that applied themselves, and to which their
+// folders here give another path.
 func (r *Result) movedRoots(base *Result) []*Resource {
 	var roots []*Resource
 	for _, resource := range base.Resources {
 		if !resource.isOwnRoot() {
 			continue
 		}
+
 		stays := func(other Resource) bool {
 			return other.dir == resource.dir && other.isOwnRoot() && other.name() == resource.name()
 		}
-		root := &Resource{Object: resource.AppliedBy.Object, Cluster: resource.Cluster, origins: resource.AppliedBy.origins, dir: resource.dir}
+		root := &Resource{
+			Object:  resource.AppliedBy.Object,
+			Cluster: resource.Cluster,
+			origins: resource.AppliedBy.origins,
+			dir:     resource.dir,
+		}
 		if slices.ContainsFunc(r.Resources, stays) {
 			continue
 		}
@@ -47,6 +56,7 @@ func (r *Result) movedRoots(base *Result) []*Resource {
 			roots = append(roots, root)
 		}
 	}
+
 	return roots
 }
 
@@ -56,7 +66,8 @@ func (r Resource) isOwnRoot() bool {
 	return by != nil && by.AppliedBy == nil && !by.Implied && isFluxKustomization(r.Object) && by.name() == r.name()
 }
 
-// nextSpec returns a former root with the other path that its folder now gives it, or nil, and the build of that folder.
+// nextSpec returns a former root with the other path that its folder now gives it, or nil, and the
+// build of that folder.
 func (r *run) nextSpec(root *Resource) (*fluxKustomization, kustomized) {
 	k, err := readFlux(root)
 	if err != nil {
@@ -70,7 +81,8 @@ func (r *run) nextSpec(root *Resource) (*fluxKustomization, kustomized) {
 	return r.redirected(root.Cluster, k, from, b), b
 }
 
-// followMove builds the new folder of the root that has moved away from a folder, and reports whether there is such a root.
+// followMove builds the new folder of the root that has moved away from a folder, and reports
+// whether there is such a root.
 func (r *run) followMove(cluster, dir string) bool {
 	for _, root := range r.options.FormerRoots {
 		if root.Implied || root.dir != dir {
@@ -86,8 +98,9 @@ func (r *run) followMove(cluster, dir string) bool {
 	return false
 }
 
-// passThrough reports the problems of a build that a cluster applies only on its way. Its files start no builds. Those with Flux
-// Kustomizations are left to the caller, like the files of a build that failed: a mistake there keeps the root from moving.
+// passThrough reports the problems of a build that a cluster applies only on its way. Its files
+// start no builds. Those with Flux Kustomizations are left to the caller, like the files of a build
+// that failed: a mistake there keeps the root from moving.
 func (r *run) passThrough(b kustomized) {
 	for _, f := range b.folders {
 		for _, name := range f.reads {

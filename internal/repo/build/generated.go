@@ -50,11 +50,13 @@ func (p *planner) generate(f *folder, ignore remote.Filter) error {
 		default:
 			w.manifest(name)
 		}
+
 		return nil
 	})
 	if err != nil {
 		return fmt.Errorf("read %s: %w", f.dir, err)
 	}
+
 	w.finish()
 	return nil
 }
@@ -86,5 +88,7 @@ func (r *run) isIgnored(s *start) bool {
 		return r.ignored[s.file]
 	}
 	f := r.folder(s.dir)
-	return r.ignored[f.file] || slices.ContainsFunc(f.reads, func(name string) bool { return r.ignored[name] }) && r.leavesOut(f.file, remote.Filter{})
+	return r.ignored[f.file] || (slices.ContainsFunc(f.reads, func(name string) bool {
+		return r.ignored[name]
+	}) && r.leavesOut(f.file, remote.Filter{}))
 }

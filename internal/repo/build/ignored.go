@@ -26,7 +26,12 @@ func (w *rewriter) isIgnoredByGit(name string) bool {
 }
 
 func (w *rewriter) skipIgnored(name string, field ...string) {
-	w.skip(Skipped{Name: name, Reason: "Git ignores it", Cause: CauseIgnoredByGit, Remedy: RemedyIgnoredByGit}, field...)
+	w.skip(Skipped{
+		Name:   name,
+		Reason: "Git ignores it",
+		Cause:  CauseIgnoredByGit,
+		Remedy: RemedyIgnoredByGit,
+	}, field...)
 }
 
 // dropIgnoredSettings takes out the settings whose files Git ignores.
@@ -43,19 +48,27 @@ func (w *rewriter) dropIgnoredSettings() {
 	}
 	k.Configurations = slices.DeleteFunc(k.Configurations, skipsIn("configurations"))
 	k.Crds = slices.DeleteFunc(k.Crds, skipsIn("crds"))
-	k.Replacements = slices.DeleteFunc(k.Replacements, func(r types.ReplacementField) bool { return skipsIn("replacements")(r.Path) })
+	k.Replacements = slices.DeleteFunc(k.Replacements, func(r types.ReplacementField) bool {
+		return skipsIn("replacements")(r.Path)
+	})
 	if skipsIn("openapi")(k.OpenAPI["path"]) {
 		k.OpenAPI = nil
 	}
 }
 
-// skipOrRefuse notes a part that a build leaves out. A controller that reads Git never gets an ignored file, so its build fails.
+// skipOrRefuse notes a part that a build leaves out. A controller that reads Git never gets an
+// ignored file, so its build fails.
 func (r *run) skipOrRefuse(b kustomized, f *folder, s Skipped) {
 	if s.Cause != CauseIgnoredByGit || !r.building.Owner.ReadsGit() {
 		r.skipPart(s, r.inputsOfSkipped(b, f, s))
 		return
 	}
-	r.problem(Problem{File: s.File, Line: s.Line, Name: f.dir, Message: fmt.Sprintf("%q not found, because Git ignores it", s.Name)})
+	r.problem(Problem{
+		File:    s.File,
+		Line:    s.Line,
+		Name:    f.dir,
+		Message: fmt.Sprintf("%q not found, because Git ignores it", s.Name),
+	})
 }
 
 // ReadsGit reports whether a resource certainly builds the files of a commit as they are. It is false for nil.
@@ -67,6 +80,7 @@ func (r *Resource) ReadsGit() bool {
 		return r.Implied || values.StringAt(r.Object, "spec", "sourceRef", "kind") == "GitRepository"
 	}
 	hasPlugin := func(source map[string]any) bool { return source["plugin"] != nil }
-	return deploy.KindIn(r.Object) == argocd.KindApplication && values.At(r.Object, "spec", "source", "plugin") == nil &&
+	return deploy.KindIn(r.Object) == argocd.KindApplication &&
+		values.At(r.Object, "spec", "source", "plugin") == nil &&
 		!slices.ContainsFunc(values.MapsAt(r.Object, "spec", "sources"), hasPlugin)
 }

@@ -15,7 +15,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/memo"
 )
 
-// buildTolerantly builds some folders, the root first. If that fails and a part is absent, it goes on without what needs that part.
+// buildTolerantly builds some folders, the root first. If that fails and a part is absent, it goes
+// on without what needs that part.
 func buildTolerantly(folders []*folder, build func([]*folder) ([]resource, error)) ([]resource, []*folder, error) {
 	resources, err := build(folders)
 	if err == nil {
@@ -32,8 +33,13 @@ func buildTolerantly(folders []*folder, build func([]*folder) ([]resource, error
 	}
 }
 
-// buildWithoutConditional repeats a build that failed, without the patches for objects that a chart may only render in the real cluster.
-func buildWithoutConditional(folders []*folder, failure error, build func([]*folder) ([]resource, error)) ([]resource, []*folder, error) {
+// buildWithoutConditional repeats a build that failed, without the patches for objects that a chart
+// may only render in the real cluster.
+func buildWithoutConditional(
+	folders []*folder,
+	failure error,
+	build func([]*folder) ([]resource, error),
+) ([]resource, []*folder, error) {
 	if !slices.ContainsFunc(folders, func(f *folder) bool { return len(f.conditional) > 0 }) {
 		return nil, folders, failure
 	}
@@ -44,8 +50,8 @@ func buildWithoutConditional(folders []*folder, failure error, build func([]*fol
 	return resources, lenient, err
 }
 
-// optionalPatches returns the folders in which the patches of some kinds may match nothing: their objects can be in a remote base or
-// in a chart. A patch with a target is optional for Kustomize.
+// optionalPatches returns the folders in which the patches of some kinds may match nothing: their
+// objects can be in a remote base or in a chart. A patch with a target is optional for Kustomize.
 func optionalPatches(folders []*folder, mayBeAbsent func(kind string) bool) []*folder {
 	out := make([]*folder, 0, len(folders))
 	for _, f := range folders {
@@ -60,7 +66,8 @@ func optionalPatches(folders []*folder, mayBeAbsent func(kind string) bool) []*f
 	return out
 }
 
-// dropGenerator removes the generators that failed because they change an object which the build leaves out, and names them.
+// dropGenerator removes the generators that failed because they change an object which the build
+// leaves out, and names them.
 func dropGenerator(folders []*folder, err error) (dropped bool) {
 	for _, f := range folders {
 		failed := func(kind string, args types.GeneratorArgs) bool {
@@ -68,21 +75,32 @@ func dropGenerator(folders []*folder, err error) (dropped bool) {
 			if args.Behavior == "" || !strings.Contains(err.Error(), name+" does not exist") {
 				return false
 			}
+
 			dropped = true
 			for _, source := range slices.Concat(args.FileSources, args.EnvSources) {
 				key, stored, _ := strings.Cut(source, "=")
 				// A dashboard is large, and every skipped part of the folder hashes this list.
 				f.unread = append(f.unread, key, memo.Sum(f.copied[cmp.Or(stored, key)].text))
 			}
+
 			f.skipped = append(f.skipped, Skipped{
-				File: f.file, Line: 1, Name: name, Reason: "it merges into an object of a remote base, chart or plugin that is not built", Cause: causeIncomplete,
+				File:   f.file,
+				Line:   1,
+				Name:   name,
+				Reason: "it merges into an object of a remote base, chart or plugin that is not built",
+				Cause:  causeIncomplete,
 			})
 			return true
 		}
 		k := &f.kustomization
-		k.ConfigMapGenerator = slices.DeleteFunc(slices.Clone(k.ConfigMapGenerator), func(g types.ConfigMapArgs) bool { return failed("ConfigMap", g.GeneratorArgs) })
-		k.SecretGenerator = slices.DeleteFunc(slices.Clone(k.SecretGenerator), func(g types.SecretArgs) bool { return failed("Secret", g.GeneratorArgs) })
+		k.ConfigMapGenerator = slices.DeleteFunc(slices.Clone(k.ConfigMapGenerator), func(g types.ConfigMapArgs) bool {
+			return failed("ConfigMap", g.GeneratorArgs)
+		})
+		k.SecretGenerator = slices.DeleteFunc(slices.Clone(k.SecretGenerator), func(g types.SecretArgs) bool {
+			return failed("Secret", g.GeneratorArgs)
+		})
 	}
+
 	return dropped
 }
 
@@ -91,12 +109,14 @@ func (f *folder) optional(patch types.Patch, mayBeAbsent func(kind string) bool)
 	if patch.Target != nil {
 		return []types.Patch{patch}
 	}
+
 	whole := f.copied[patch.Path]
 	documents, _ := parse(whole.text)
 	isOptional := func(document *nodes.Node) bool { return mayBeAbsent(text(document, "kind")) }
 	if !slices.ContainsFunc(documents, isOptional) {
 		return []types.Patch{patch}
 	}
+
 	marked := sync.OnceValue(func() []*nodes.Node {
 		roots, _ := parse(whole.marked())
 		return roots
@@ -107,21 +127,27 @@ func (f *folder) optional(patch types.Patch, mayBeAbsent func(kind string) bool)
 		if err != nil || document.Kind != nodes.MappingNode {
 			return []types.Patch{patch}
 		}
-		one := copied{text: text, marked: sync.OnceValue(func() []byte {
-			if len(marked()) == len(documents) {
-				if withMarks, err := nodes.Marshal(marked()[i]); err == nil {
-					return withMarks
+
+		one := copied{
+			text: text,
+			marked: sync.OnceValue(func() []byte {
+				if len(marked()) == len(documents) {
+					if withMarks, err := nodes.Marshal(marked()[i]); err == nil {
+						return withMarks
+					}
 				}
-			}
-			return text
-		})}
+				return text
+			}),
+		}
 		next := patch
 		next.Path = patch.Path + "-" + index(i)
 		if isOptional(document) {
 			next.Target = targetOf(document)
 		}
+
 		f.copied[next.Path], out = one, append(out, next)
 	}
+
 	return out
 }
 
@@ -132,7 +158,10 @@ func targetOf(document *nodes.Node) *types.Selector {
 		group, version = "", group
 	}
 	return &types.Selector{ResId: resid.ResId{
-		Gvk: resid.Gvk{Group: group, Version: version, Kind: text(document, "kind")}, Name: regexp.QuoteMeta(text(document, "metadata", "name")),
-		Namespace: regexp.QuoteMeta(cmp.Or(text(document, "metadata", "namespace"), resid.DefaultNamespace)) + "|" + resid.TotallyNotANamespace,
+		Gvk:  resid.Gvk{Group: group, Version: version, Kind: text(document, "kind")},
+		Name: regexp.QuoteMeta(text(document, "metadata", "name")),
+		Namespace: regexp.QuoteMeta(
+			cmp.Or(text(document, "metadata", "namespace"), resid.DefaultNamespace),
+		) + "|" + resid.TotallyNotANamespace,
 	}}
 }

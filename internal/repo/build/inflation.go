@@ -12,18 +12,20 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// Inflation is the build around the charts of a kustomization file. Kustomize would render them with a process, so the caller renders
-// them and gives it the text.
+// Inflation is the build around the charts of a kustomization file. Kustomize would render them
+// with a process, so the caller renders them and gives it the text.
 type Inflation struct {
-	// ID identifies all that can change the objects of a chart, and is zero if nothing does. Inputs identifies all that Apply reads.
+	// ID identifies all that can change the objects of a chart, and is zero if nothing does. Inputs
+	// identifies all that Apply reads.
 	ID, Inputs memo.Digest
 	// Build identifies the build without any chart.
 	Build memo.Digest `json:"-"`
-	// Entangled says that the other objects of the build depend on those of its charts, as when both are renamed. The build is then
-	// only right with Options.Charts.
+	// Entangled says that the other objects of the build depend on those of its charts, as when
+	// both are renamed. The build is then only right with Options.Charts.
 	Entangled bool
-	// Separate says that the build has several charts that cannot change each other. Apply then builds each by itself, so that an edit
-	// of one does not repeat the checks of all, and only BuildWhole tells whether Kustomize accepts them together.
+	// Separate says that the build has several charts that cannot change each other. Apply then
+	// builds each by itself, so that an edit of one does not repeat the checks of all, and only
+	// BuildWhole tells whether Kustomize accepts them together.
 	Separate bool
 	// Incomplete says that a part of the build is missing, so that an error of Apply is not certain.
 	Incomplete bool
@@ -31,11 +33,13 @@ type Inflation struct {
 	IsDeferred bool
 	// Kustomize57 says that it is built as by that version.
 	Kustomize57 bool
-	// MayBe57 says that the cluster may have that version, and that this can change the result. Root is the folder of the overlay.
+	// MayBe57 says that the cluster may have that version, and that this can change the result.
+	// Root is the folder of the overlay.
 	MayBe57 bool   `json:"-"`
 	Root    string `json:"-"`
 
-	// dir has the kustomization file. Folders are the whole build, and applied are those that Apply builds. Neither has a chart.
+	// dir has the kustomization file. Folders are the whole build, and applied are those that Apply
+	// builds. Neither has a chart.
 	dir              string
 	folders, applied []*folder
 	// others are the Options.Charts of the build.
@@ -79,7 +83,10 @@ func (i *Inflation) Apply(chart *Chart) ([]ChartObject, error) {
 	if reason := chart.marked().tooLarge; reason != "" {
 		return nil, &ChartError{Reason: reason, TooLarge: true}
 	}
-	charts := sortedCharts(append(slices.DeleteFunc(slices.Clone(i.others), func(c *Chart) bool { return c.name() == chart.name() }), chart))
+
+	charts := sortedCharts(append(slices.DeleteFunc(slices.Clone(i.others), func(c *Chart) bool {
+		return c.name() == chart.name()
+	}), chart))
 	isLoaded := slices.ContainsFunc(i.others, func(c *Chart) bool {
 		return c.name() == chart.name() && slices.Equal(c.output.Documents, chart.output.Documents)
 	})
@@ -87,11 +94,13 @@ func (i *Inflation) Apply(chart *Chart) ([]ChartObject, error) {
 	if isLoaded { // The manifests come from the same build.
 		build = i.repository.cache.buildAsWritten
 	}
+
 	resources, failure := i.build(i.applied, charts, build)
 	if failure != nil {
 		failure.Elsewhere = charts[failure.Chart] != chart
 		return nil, failure
 	}
+
 	var out []ChartObject
 	for _, r := range resources {
 		source, isOwn := chart.sourceOf(r.object)
@@ -105,6 +114,7 @@ func (i *Inflation) Apply(chart *Chart) ([]ChartObject, error) {
 		removeChartMarks(content)
 		out = append(out, ChartObject{Object: content, Document: source.document, Was: source.ref})
 	}
+
 	return out, nil
 }
 
@@ -129,21 +139,32 @@ func buildOnce(folders []*folder) ([]resource, error) {
 }
 
 // build gives Kustomize some folders with some charts.
-func (i *Inflation) build(folders []*folder, charts []*Chart, build func([]*folder) ([]resource, error)) ([]resource, *ChartError) {
+func (i *Inflation) build(
+	folders []*folder,
+	charts []*Chart,
+	build func([]*folder) ([]resource, error),
+) ([]resource, *ChartError) {
 	resources, folders, err := buildTolerantly(withCharts(folders, charts), build)
 	if err == nil {
 		return resources, nil
 	}
-	failure := &ChartError{Reason: strings.TrimPrefix(err.Error(), errBuild.Error()+": "), Incomplete: i.Incomplete || lacksPart(folders)}
+
+	failure := &ChartError{
+		Reason:     strings.TrimPrefix(err.Error(), errBuild.Error()+": "),
+		Incomplete: i.Incomplete || lacksPart(folders),
+	}
 	for number, c := range charts {
 		if reason := c.malformed(); reason != "" {
-			failure.Reason, failure.Chart = reason, number
+			failure.Reason = reason
+			failure.Chart = number
 			return nil, failure
 		}
 	}
+
 	if patch, found := i.repository.cache.failedPatch(folders, err); found {
 		failure.Patch = patch.path
 	}
+
 	for number, c := range charts {
 		holdsPatch := func(f *folder) bool { _, has := f.copied[failure.Patch]; return has && f.dir == c.dir }
 		if slices.ContainsFunc(folders, holdsPatch) {
@@ -154,6 +175,7 @@ func (i *Inflation) build(folders []*folder, charts []*Chart, build func([]*fold
 			failure.Chart = number
 		}
 	}
+
 	return nil, failure
 }
 
@@ -171,26 +193,32 @@ func (i *Inflation) PositionOfPatch(name string) (Position, bool) {
 	return Position{}, false
 }
 
-// inflation returns the build around the charts of one of some folders, the root first. Assumed says that its settings are a guess.
+// inflation returns the build around the charts of one of some folders, the root first. Assumed
+// says that its settings are a guess.
 func (p *planner) inflation(folders []*folder, dir string, assumed bool) *Inflation {
 	out := &Inflation{dir: dir, Build: copyDigest(folders[0], folders, asWritten), repository: p.repository}
 	chosen, possible := p.kustomize57(folders[0].dir)
 	setsNamespace := slices.ContainsFunc(folders, func(f *folder) bool { return f.kustomization.Namespace != "" })
-	out.Root, out.Kustomize57 = folders[0].dir, chosen
+	out.Root = folders[0].dir
+	out.Kustomize57 = chosen
 	out.MayBe57 = possible && setsNamespace
 	out.Entangled, out.others = out.entangles(folders), p.chartsOf(folders)
-	root, count := folders[0].clone(), 0
+	root := folders[0].clone()
+	count := 0
 	if root.kustomization.Kind == types.ComponentKind { // Nothing is known to include it.
-		root.kustomization.TypeMeta, root.unknown = types.TypeMeta{}, "the overlay that includes it"
+		root.kustomization.TypeMeta = types.TypeMeta{}
+		root.unknown = "the overlay that includes it"
 	}
 	if assumed || slices.ContainsFunc(folders, (*folder).hasPlaceholder) {
 		root.unknown = "a parameter of its ApplicationSet"
 	}
+
 	out.folders = slices.Concat([]*folder{root}, folders[1:])
 	for _, f := range out.folders {
 		count += len(f.charts)
 		out.Incomplete = out.Incomplete || f.unknown != "" || len(f.skipped)+len(f.problems) > 0
 	}
+
 	out.applied = out.folders
 	var reaching []*folder
 	if out.Entangled {
@@ -202,10 +230,12 @@ func (p *planner) inflation(folders []*folder, dir string, assumed bool) *Inflat
 	if out.Entangled || slices.ContainsFunc(reaching, out.transforms) {
 		out.ID = copyDigest(reaching[0], reaching, asWritten)
 	}
+
 	out.Inputs = memo.Sum(out.ID, dir, copyDigest(out.applied[0], out.applied, asWritten))
 	for _, c := range out.others {
 		out.Inputs = memo.Sum(out.Inputs, c.output.Conditional)
 	}
+
 	return out
 }
 

@@ -6,8 +6,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// inflates takes an entry of generators out of the build if it holds only HelmChartInflationGenerators. The entry is a file, a folder
-// that builds them, or their text.
+// inflates takes an entry of generators out of the build if it holds only
+// HelmChartInflationGenerators. The entry is a file, a folder that builds them, or their text.
 func (w *rewriter) inflates(i int, entry, file string, roots []*nodes.Node) bool {
 	var found []built
 	var reads []string
@@ -19,28 +19,34 @@ func (w *rewriter) inflates(i int, entry, file string, roots []*nodes.Node) bool
 			reads = append(reads, f.reads...)
 		}
 	} else if file != "" {
-		at, reads = w.repository.known[file].place(), []string{file}
+		at = w.repository.known[file].place()
+		reads = []string{file}
 	}
+
 	for _, root := range roots {
 		if object, err := plainObject(root); err == nil {
 			found = append(found, built{shared{object: object}, writtenIn(at, root)})
 		}
 	}
+
 	if len(found) == 0 || !every(found, func(b built) bool {
 		return b.object["apiVersion"] == "builtin" && b.object["kind"] == "HelmChartInflationGenerator"
 	}) {
 		return false
 	}
+
 	w.folder.reads = append(w.folder.reads, reads...)
 	for _, b := range found {
 		field := "generators[" + index(len(w.folder.inflators)) + "]"
 		w.folder.charts = append(w.folder.charts, chartEntry{name: values.StringAt(b.object, "name"), field: field})
 		w.folder.inflators = append(w.folder.inflators, b)
 	}
+
 	return true
 }
 
-// withInflators replaces the generators of a kustomization by the settings of those that render charts, and returns its new origins.
+// withInflators replaces the generators of a kustomization by the settings of those that render
+// charts, and returns its new origins.
 func (f *folder) withInflators(kustomization map[string]any, written *resourceOrigins) *resourceOrigins {
 	settings := make([]any, len(f.inflators))
 	for i, inflator := range f.inflators {

@@ -18,19 +18,26 @@ func (r *run) skipJsonnet(name, dir string, options map[string]any) {
 	for _, lib := range values.All[string](values.At(options, "jsonnet", "libs"), nil) {
 		searched = append(searched, path.Join(".", lib))
 	}
-	inputs, seen := []string{name}, map[string]bool{name: true}
+
+	inputs := []string{name}
+	seen := map[string]bool{name: true}
 	for next := 0; next < len(inputs); next++ {
 		text, _ := fs.ReadFile(r.repository.files, inputs[next]) // One that is missing counts when it is added.
 		for _, found := range jsonnetImport.FindAllSubmatch(text, -1) {
 			for _, folder := range append(slices.Clip(searched), path.Dir(inputs[next])) {
-				if imported := path.Join(folder, string(found[1])+string(found[2])); fs.ValidPath(imported) && !seen[imported] {
+				imported := path.Join(folder, string(found[1])+string(found[2]))
+				if fs.ValidPath(imported) && !seen[imported] {
 					seen[imported] = true
 					inputs = append(inputs, imported)
 				}
 			}
 		}
 	}
+
 	r.stopped(Position{File: name, Line: 1}, name, obstacle{
-		reason: "Jsonnet is not evaluated", cause: "Jsonnet source", remedy: "pipe its output to portcullis validate -", inputs: inputs,
+		reason: "Jsonnet is not evaluated",
+		cause:  "Jsonnet source",
+		remedy: "pipe its output to portcullis validate -",
+		inputs: inputs,
 	})
 }

@@ -33,41 +33,51 @@ func areKSOPS(roots []*nodes.Node) bool {
 	return len(roots) > 0 && every(roots, func(root *nodes.Node) bool { return text(root, "kind") == "ksops" })
 }
 
-// readsKSOPS replaces an entry of generators by what KSOPS makes of it, with the values still encrypted. Names get no hash, since that
-// is one of the plain text. It is false for any other plugin.
+// readsKSOPS replaces an entry of generators by what KSOPS makes of it, with the values still
+// encrypted. Names get no hash, since that is one of the plain text. It is false for any other
+// plugin.
 func (w *rewriter) readsKSOPS(i int, plugin Skipped, file string, roots []*nodes.Node) bool {
 	if !areKSOPS(roots) {
 		return false
 	}
+
 	var all ksopsGenerator
 	for _, root := range roots {
 		var one ksopsGenerator
 		object, err := plainObject(root)
-		if err != nil || convert(object, &one) != nil || one.Files == nil && one.SecretFrom == nil {
+		if err != nil || convert(object, &one) != nil || (one.Files == nil && one.SecretFrom == nil) {
 			return false
 		}
 		all.Files, all.SecretFrom = append(all.Files, one.Files...), append(all.SecretFrom, one.SecretFrom...)
 	}
-	f, field := w.folder, []string{"generators", index(i)}
+
+	f := w.folder
+	field := []string{"generators", index(i)}
 	if file != "" {
 		f.reads = append(f.reads, file)
 	}
+
 	at := w.written(field...).position()
-	plugin.File, plugin.Line = at.File, at.Line
+	plugin.File = at.File
+	plugin.Line = at.Line
 	f.ksops, f.secretPlugins = append(f.ksops, plugin), append(f.secretPlugins, plugin.Name)
 
 	known := len(f.opaque)
 	for _, name := range all.Files {
 		w.ksopsFile(name, field)
 	}
+
 	for _, secret := range all.SecretFrom {
 		w.ksopsSecret(secret)
 	}
+
 	if len(f.opaque) > known {
-		plugin.Reason, plugin.Remedy = "one of its files is no SOPS file with a plain kind and name", remedyEncrypted
+		plugin.Reason = "one of its files is no SOPS file with a plain kind and name"
+		plugin.Remedy = remedyEncrypted
 		plugin.Cause = CauseKSOPS
 		w.skip(plugin, field...)
 	}
+
 	return true
 }
 
@@ -79,11 +89,13 @@ func (w *rewriter) ksopsFile(name string, field []string) {
 		w.missing("file", name, field...)
 		return
 	}
+
 	source, err := w.parsed(full)
 	if err != nil {
 		w.unparsed(full, err, field...)
 		return
 	}
+
 	roots := source.roots()
 	isReadable := source.hasOnlyResources() && every(roots, showsIdentity)
 	switch {
@@ -99,7 +111,20 @@ func (w *rewriter) ksopsFile(name string, field []string) {
 
 // showsIdentity reports whether a document is one of SOPS that says in plain text which object it is.
 func showsIdentity(root *nodes.Node) bool {
-	identity := text(root, "metadata", "namespace") + text(root, "metadata", "name") + text(root, "metadata", "annotations", annotationBehavior)
+	identity := text(
+		root,
+		"metadata",
+		"namespace",
+	) + text(
+		root,
+		"metadata",
+		"name",
+	) + text(
+		root,
+		"metadata",
+		"annotations",
+		annotationBehavior,
+	)
 	return NodeAt(root, "sops") != nil && !hidesTarget(root) && !flux.HasCiphertext(identity)
 }
 
@@ -110,11 +135,21 @@ func changesOther(root *nodes.Node) bool {
 
 // ksopsSecret adds an entry of secretFrom as a secretGenerator.
 func (w *rewriter) ksopsSecret(secret ksopsSecret) {
-	k, metadata := &w.folder.kustomization, secret.Metadata
+	k := &w.folder.kustomization
+	metadata := secret.Metadata
 	args := types.GeneratorArgs{
-		Name: metadata.Name, Namespace: metadata.Namespace, Behavior: metadata.Annotations[annotationBehavior],
-		KvPairSources: types.KvPairSources{FileSources: slices.Concat(secret.Files, secret.BinaryFiles), EnvSources: secret.Envs},
-		Options:       &types.GeneratorOptions{Labels: metadata.Labels, Annotations: metadata.Annotations, DisableNameSuffixHash: true},
+		Name:      metadata.Name,
+		Namespace: metadata.Namespace,
+		Behavior:  metadata.Annotations[annotationBehavior],
+		KvPairSources: types.KvPairSources{
+			FileSources: slices.Concat(secret.Files, secret.BinaryFiles),
+			EnvSources:  secret.Envs,
+		},
+		Options: &types.GeneratorOptions{
+			Labels:                metadata.Labels,
+			Annotations:           metadata.Annotations,
+			DisableNameSuffixHash: true,
+		},
 	}
 	w.generator(&args.KvPairSources, "secretGenerator", index(len(k.SecretGenerator)))
 	k.SecretGenerator = append(k.SecretGenerator, types.SecretArgs{GeneratorArgs: args, Type: secret.Type})

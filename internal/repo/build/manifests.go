@@ -33,16 +33,20 @@ type Options struct {
 	Exclude func(name string) bool
 	// Files are named by themselves. Their ResourceSets and Applications are followed.
 	Files []string
-	// ArgoCD returns what the ApplicationSets of a cluster and namespace are expanded with. If it is nil, nothing is known.
+	// ArgoCD returns what the ApplicationSets of a cluster and namespace are expanded with. If it
+	// is nil, nothing is known.
 	ArgoCD func(cluster, namespace string) applicationset.Controller
 	// Rendered are followed like the resources in files.
 	Rendered []Rendered
-	// Charts are those of entangled builds. The other objects are built together with them, and Result leaves theirs out.
+	// Charts are those of entangled builds. The other objects are built together with them, and
+	// Result leaves theirs out.
 	Charts []*Chart
-	// Kustomize57 says whether the overlay in a folder builds its charts as Kustomize does before 5.8, and whether the cluster may do so:
-	// its namespace then replaces that of their objects, and does not reach Helm. It may be nil.
+	// Kustomize57 says whether the overlay in a folder builds its charts as Kustomize does before
+	// 5.8, and whether the cluster may do so: its namespace then replaces that of their objects,
+	// and does not reach Helm. It may be nil.
 	Kustomize57 func(root string) (chosen, possible bool)
-	// Kustomize4 reports whether Argo CD builds with Kustomize 4. It may be nil, and is only asked for a file that needs that version.
+	// Kustomize4 reports whether Argo CD builds with Kustomize 4. It may be nil, and is only asked
+	// for a file that needs that version.
 	Kustomize4 func() bool
 	// FormerRoots read their folders whatever those hold.
 	FormerRoots []*Resource
@@ -63,15 +67,18 @@ type Cluster struct {
 type Result struct {
 	// Resources are in the order of the builds, and within a build in the order of the files.
 	Resources []Resource
-	// HasReapplied says that the build of the resource given to Reapply has a form of that resource, which Resources leaves out.
+	// HasReapplied says that the build of the resource given to Reapply has a form of that
+	// resource, which Resources leaves out.
 	HasReapplied bool
 	// Consumed holds the files that went into a build that succeeded. By themselves they may be incomplete.
 	Consumed map[string]bool
 	// Ignored holds the files that Flux leaves out of its source. They are among Consumed.
 	Ignored map[string]bool
-	// Files holds the cluster and the owner of each file that is applied as it is, and so is not among Resources. They have no Object.
+	// Files holds the cluster and the owner of each file that is applied as it is, and so is not
+	// among Resources. They have no Object.
 	Files map[string]Resource
-	// NotIncluded holds the files that directory.include leaves out, with their Application. Another one may apply them.
+	// NotIncluded holds the files that directory.include leaves out, with their Application.
+	// Another one may apply them.
 	NotIncluded map[string]*Resource
 	// GeneratorFiles are those that the Git generators of ApplicationSets read.
 	GeneratorFiles []string
@@ -117,7 +124,8 @@ type Gap struct {
 	Owner *Resource
 	// Name is as in Skipped and Problem, or a file or folder.
 	Name string
-	// Inputs identifies what a skipped part of an overlay is made from in this build, and File lists that part. Both are zero for other gaps.
+	// Inputs identifies what a skipped part of an overlay is made from in this build, and File
+	// lists that part. Both are zero for other gaps.
 	Inputs memo.Digest
 	File   string
 }
@@ -154,12 +162,13 @@ type Problem struct {
 
 // Resource is an object as it would be applied.
 type Resource struct {
-	// Object holds JSON types: maps, lists, string, int64, float64, bool and nil. A value that only the cluster knows stays as written.
-	// Equal resources share it, so it must not be changed.
+	// Object holds JSON types: maps, lists, string, int64, float64, bool and nil. A value that only
+	// the cluster knows stays as written. Equal resources share it, so it must not be changed.
 	Object map[string]any
 	// BuiltBy is what a person calls the build: "Kustomization flux-system/apps" or the folder of an overlay.
 	BuiltBy string
-	// Cluster is a declared name, or the folder of the root that leads to it, relative to the folder that was asked for.
+	// Cluster is a declared name, or the folder of the root that leads to it, relative to the
+	// folder that was asked for.
 	Cluster string
 	// AppliedBy is the Flux Kustomization, ResourceSet or Application that applies it, nil if none is known.
 	AppliedBy *Resource
@@ -169,27 +178,31 @@ type Resource struct {
 	Assumed bool
 	// Substituted says that Flux replaces the variables of its build.
 	Substituted bool
-	// Settled says that the repository shows how its Flux Kustomization reaches the cluster, so that no unknown patch changes that.
+	// Settled says that the repository shows how its Flux Kustomization reaches the cluster, so
+	// that no unknown patch changes that.
 	Settled bool
-	// Implied says that no file has it: it is the Kustomization that Terraform or the Flux operator creates for the folder of a cluster.
+	// Implied says that no file has it: it is the Kustomization that Terraform or the Flux operator
+	// creates for the folder of a cluster.
 	Implied bool
 	// Encrypted says that Flux gets it with the metadata of SOPS, which Object does not have.
 	Encrypted bool
 	// Undecryptable is a plain value where that metadata promises an encrypted one, or nil.
 	Undecryptable values.Path
-	// ValuesPatch is an encrypted patch that the build leaves out and that may set chart values of the resource, or empty.
+	// ValuesPatch is an encrypted patch that the build leaves out and that may set chart values of
+	// the resource, or empty.
 	ValuesPatch string
 	// Undefined are the variables that it uses without a default, and that no source of its Flux Kustomization has.
 	Undefined []Variable
-	// MistypedLabel is the key of a label that is not a string. Flux then drops all the labels that the resource has itself.
+	// MistypedLabel is the key of a label that is not a string. Flux then drops all the labels that
+	// the resource has itself.
 	MistypedLabel string
 	// Inflation is set for a kustomization file with charts, unless its build cannot be prepared.
 	Inflation *Inflation
 	// Inputs are the files that its build read. The resources of a build share the slice.
 	Inputs []string
 
-	// inferred is that of argosource.Generated. failsByItself says that such an Application adds nothing to the build of the resource,
-	// so that a failure is one of the overlay.
+	// inferred is that of argosource.Generated. failsByItself says that such an Application adds
+	// nothing to the build of the resource, so that a failure is one of the overlay.
 	inferred, failsByItself bool
 	// readsDirectory says that an Application has a directory source.
 	readsDirectory bool
@@ -204,20 +217,22 @@ type Position struct {
 	Line, Column int
 }
 
-// Locate returns where a field of a document was written, or its nearest written ancestor, for a file that no build has read. The
-// text is that of the whole file, of which some lines stand before the document. A path may lead on into a block of text that holds
-// YAML.
+// Locate returns where a field of a document was written, or its nearest written ancestor, for a
+// file that no build has read. The text is that of the whole file, of which some lines stand before
+// the document. A path may lead on into a block of text that holds YAML.
 func Locate(file string, text []byte, lines int, document *nodes.Node, path values.Path) Position {
 	o := &origin{place: place{file: file, source: text, line: lines}, at: document, value: document}
 	return o.descend(path).position()
 }
 
-// Position returns where the field was written, or its nearest written ancestor. It is false for a resource whose file is
-// not known. A path may lead on into a text that holds YAML. The first call for a build repeats that build; calls may come from several goroutines.
+// Position returns where the field was written, or its nearest written ancestor. It is false for a
+// resource whose file is not known. A path may lead on into a text that holds YAML. The first call
+// for a build repeats that build; calls may come from several goroutines.
 func (r Resource) Position(path values.Path) (Position, bool) { return r.origins.position(path) }
 
-// Build builds every overlay and every Flux Kustomization that is found below some folders of a repository. What cannot be
-// built is named in the result; an error is that of the context or of a folder that cannot be read.
+// Build builds every overlay and every Flux Kustomization that is found below some folders of a
+// repository. What cannot be built is named in the result; an error is that of the context or of a
+// folder that cannot be read.
 func Build(ctx context.Context, repository fs.FS, dirs []string, options Options) (*Result, error) {
 	r := newRun(repository, options)
 	result, err := r.build(ctx, dirs)

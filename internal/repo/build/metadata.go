@@ -18,7 +18,8 @@ type CommonMetadata struct {
 // Empty reports whether it adds nothing.
 func (m CommonMetadata) Empty() bool { return len(m.Labels)+len(m.Annotations) == 0 }
 
-// Valid leaves out the pairs that an API server refuses, which are reported once where they are written and not in every object.
+// Valid leaves out the pairs that an API server refuses, which are reported once where they are
+// written and not in every object.
 func (m CommonMetadata) Valid() CommonMetadata {
 	out := CommonMetadata{Annotations: maps.Clone(m.Annotations), Labels: maps.Clone(m.Labels)}
 	maps.DeleteFunc(out.Labels, func(key, value string) bool {
@@ -36,6 +37,7 @@ func (m CommonMetadata) AddTo(object map[string]any) map[string]any {
 	if !ok {
 		return object
 	}
+
 	object, metadata = maps.Clone(object), maps.Clone(metadata)
 	object["metadata"] = metadata
 	for field, pairs := range map[string]map[string]string{"labels": m.Labels, "annotations": m.Annotations} {
@@ -50,6 +52,7 @@ func (m CommonMetadata) AddTo(object map[string]any) map[string]any {
 		}
 		metadata[field] = merged
 	}
+
 	return object
 }
 
@@ -64,8 +67,9 @@ func mistypedLabel(object map[string]any) (first string) {
 	return first
 }
 
-// withMetadata returns a copy of an object with the metadata that a Kustomization applies it with, unless that is its own. Flux adds
-// commonMetadata after it has replaced variables, and to an empty map if it cannot read the labels as strings.
+// withMetadata returns a copy of an object with the metadata that a Kustomization applies it with,
+// unless that is its own. Flux adds commonMetadata after it has replaced variables, and to an empty
+// map if it cannot read the labels as strings.
 func (k *fluxKustomization) withMetadata(object map[string]any, dropLabels bool) (map[string]any, bool) {
 	if dropLabels {
 		object = CommonMetadata{}.AddTo(object)

@@ -45,34 +45,45 @@ func (r Resource) NamedPatches() []NamedPatch {
 	if r.origins == nil || r.origins.build == nil {
 		return nil
 	}
+
 	b := r.origins.build
 	var out []NamedPatch
 	for _, f := range b.folders {
 		for _, target := range f.targets {
 			out = append(out, NamedPatch{
-				Kind: target.selector.Kind, Name: target.selector.Name, Holder: cmp.Or(target.file, r.BuiltBy), Position: target.at,
-				Idle: func() bool { return b.selectsNothing(target.selector) },
+				Kind:     target.selector.Kind,
+				Name:     target.selector.Name,
+				Holder:   cmp.Or(target.file, r.BuiltBy),
+				Position: target.at,
+				Idle:     func() bool { return b.selectsNothing(target.selector) },
 			})
 		}
 	}
+
 	return out
 }
 
-// selectsNothing asks Kustomize, which also selects by earlier names and may delete an object afterwards: with a patch that fails on
-// every object, the build succeeds only if the target selects none.
+// selectsNothing asks Kustomize, which also selects by earlier names and may delete an object
+// afterwards: with a patch that fails on every object, the build succeeds only if the target
+// selects none.
 func (b *markedBuild) selectsNothing(selector *types.Selector) bool {
 	if lacksPart(b.folders) || hasCharts(b.folders) || strings.Contains(selector.Name, "$") {
 		return false
 	}
+
 	folders := make([]*folder, len(b.folders))
 	for i, f := range b.folders {
 		folders[i] = f.clone()
 		for j, patch := range f.kustomization.Patches {
 			if patch.Target == selector {
-				folders[i].kustomization.Patches[j] = types.Patch{Target: selector, Patch: `[{"op": "remove", "path": "/no/such/field"}]`}
+				folders[i].kustomization.Patches[j] = types.Patch{
+					Target: selector,
+					Patch:  `[{"op": "remove", "path": "/no/such/field"}]`,
+				}
 			}
 		}
 	}
+
 	_, err := b.planner.repository.cache.build(folders[0], folders, asWritten)
 	return err == nil
 }

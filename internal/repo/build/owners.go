@@ -27,7 +27,8 @@ func (r *Resource) Root() *Resource {
 	return r
 }
 
-// EntryPoint returns the overlay or the file that holds the root of a resource. It is empty if a chart or an operator makes that root.
+// EntryPoint returns the overlay or the file that holds the root of a resource. It is empty if a
+// chart or an operator makes that root.
 func (r *Resource) EntryPoint() string {
 	root := r.Root()
 	if root.BuiltBy == "" && len(root.Inputs) == 1 {
@@ -59,6 +60,7 @@ func (r *Result) FilesOfOverlays(name string) map[string]bool {
 			}
 		}
 	}
+
 	delete(out, "")
 	return out
 }
@@ -84,30 +86,44 @@ func (r *Resource) APIServer() string {
 // Rendered is an Application or ApplicationSet that a chart renders.
 type Rendered struct {
 	Object map[string]any
-	// By is the Application that installs the chart. It is nil for any other release, and Cluster and File are then those
-	// of that release.
+	// By is the Application that installs the chart. It is nil for any other release, and Cluster
+	// and File are then those of that release.
 	By            map[string]any
 	Cluster, File string
 }
 
-// digestOfOwner is equal for the copies of an Application or ApplicationSet that differ only in their labels and namespace.
+// digestOfOwner is equal for the copies of an Application or ApplicationSet that differ only in
+// their labels and namespace.
 func digestOfOwner(object map[string]any) memo.Digest {
 	return memo.Sum(object["kind"], values.StringAt(object, "metadata", "name"), object["spec"])
 }
 
 // followRendered queues what a chart renders, at the position of the resource or file that stands for the chart.
 func (r *run) followRendered(rendered Rendered, parent *Resource) {
-	resource := &Resource{Object: rendered.Object, BuiltBy: rendered.File, Cluster: rendered.Cluster, Inputs: []string{rendered.File}, AppliedBy: parent}
-	resource.origins = &resourceOrigins{derived: func(values.Path) *origin { return &origin{place: place{file: rendered.File}} }}
+	resource := &Resource{
+		Object:    rendered.Object,
+		BuiltBy:   rendered.File,
+		Cluster:   rendered.Cluster,
+		Inputs:    []string{rendered.File},
+		AppliedBy: parent,
+	}
+	resource.origins = &resourceOrigins{derived: func(values.Path) *origin {
+		return &origin{place: place{file: rendered.File}}
+	}}
 	if parent != nil {
-		resource.BuiltBy, resource.Cluster, resource.Inputs, resource.Assumed = parent.name(), parent.Cluster, parent.Inputs, parent.Assumed
+		resource.BuiltBy = parent.name()
+		resource.Cluster = parent.Cluster
+		resource.Inputs = parent.Inputs
+		resource.Assumed = parent.Assumed
 		resource.origins.derived = func(values.Path) *origin { return parent.origins.origin(values.Path{"spec"}) }
 	}
+
 	r.queue = append(r.queue, func() { r.follow(resource) })
 }
 
-// dropTakenOver removes the resources that were built without an owner, if an owner in that cluster applies them from the same folder.
-// That is a root which applies itself. An owner counts as the same in any folder, since an overlay may include it for the first installation.
+// dropTakenOver removes the resources that were built without an owner, if an owner in that cluster
+// applies them from the same folder. That is a root which applies itself. An owner counts as the
+// same in any folder, since an overlay may include it for the first installation.
 func (r *run) dropTakenOver() {
 	type source struct {
 		cluster, dir, kind, name string
@@ -129,6 +145,7 @@ func (r *run) dropTakenOver() {
 			}
 		}
 	}
+
 	isOwned := func(from source) bool { return owned[from] }
 	r.result.Resources = slices.DeleteFunc(r.result.Resources, func(resource Resource) bool {
 		return resource.AppliedBy == nil && resource.dir != "" && slices.ContainsFunc(sourcesOf(resource), isOwned)

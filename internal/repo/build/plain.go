@@ -64,29 +64,37 @@ func (r *run) addFile(name string, common Resource) {
 		r.stopped(Position{File: name, Line: 1}, common.BuiltBy, obstacle{reason: err.Error(), cause: causeBuildFailed})
 		return
 	}
+
 	r.reach(name)
 	r.result.Consumed[name], common.Inputs = true, []string{name}
 	for _, found := range source.objects(func(_, kind string) bool { return kind != "" }) {
 		delete(found.object, "sops")
-		common.Object, common.origins = found.object, found.origins
+		common.Object = found.object
+		common.origins = found.origins
 		r.add(common)
 	}
 }
 
-// untransformed returns the resources of folders that only list them. Kustomize compares each resource with all others, which takes
-// seconds for the thousands that such a folder can have. Whatever is unusual is left to Kustomize.
+// untransformed returns the resources of folders that only list them. Kustomize compares each
+// resource with all others, which takes seconds for the thousands that such a folder can have.
+// Whatever is unusual is left to Kustomize.
 func (p *planner) untransformed(folders []*folder) ([]built, bool) {
 	for _, f := range folders {
 		k := f.kustomization
-		k.Resources, k.MetaData = nil, nil
+		k.Resources = nil
+		k.MetaData = nil
 		above := func(base string) bool { return isBelow(f.dir, base) }
 		if k.CheckEmpty() == nil || len(k.EnforceFields()) > 0 || slices.ContainsFunc(f.bases, above) {
 			return nil, false
 		}
 	}
-	resources, err := p.repository.cache.resources(memo.Sum("listed", copyDigest(folders[0], folders, asWritten)), func() ([]resource, error) {
-		return p.listed(folders[0])
-	})
+
+	resources, err := p.repository.cache.resources(
+		memo.Sum("listed", copyDigest(folders[0], folders, asWritten)),
+		func() ([]resource, error) {
+			return p.listed(folders[0])
+		},
+	)
 	out := make([]built, len(resources))
 	for i, r := range resources {
 		source := p.repository.known[r.file]
@@ -98,6 +106,7 @@ func (p *planner) untransformed(folders []*folder) ([]built, bool) {
 			return writtenIn(source.place(), source.roots()[number]).origin(path)
 		}}}
 	}
+
 	return out, err == nil
 }
 
@@ -120,14 +129,20 @@ func (p *planner) listed(root *folder) ([]resource, error) {
 	if !every(root.entries, visit) {
 		return nil, errBuild
 	}
+
 	return out, nil
 }
 
-// identity is the same for all resources that Kustomize may take for one. It ignores the namespace of a built-in cluster-wide kind.
+// identity is the same for all resources that Kustomize may take for one. It ignores the namespace
+// of a built-in cluster-wide kind.
 func identity(object map[string]any) string {
 	defer kustomizeState.builtIn()()
 	group, version := resid.ParseGroupVersion(values.StringAt(object, "apiVersion"))
-	id := resid.NewResIdWithNamespace(resid.NewGvk(group, version, values.StringAt(object, "kind")), values.StringAt(object, "metadata", "name"), values.StringAt(object, "metadata", "namespace"))
+	id := resid.NewResIdWithNamespace(
+		resid.NewGvk(group, version, values.StringAt(object, "kind")),
+		values.StringAt(object, "metadata", "name"),
+		values.StringAt(object, "metadata", "namespace"),
+	)
 	return id.Gvk.String() + " " + id.EffectiveNamespace() + " " + id.Name
 }
 
@@ -140,16 +155,20 @@ func (f *file) resources() ([]map[string]any, bool) {
 	if bytes.Contains(f.text, []byte("config.kubernetes.io/")) || bytes.Contains(f.text, []byte("config.k8s.io/")) {
 		return nil, false
 	}
+
 	roots, _ := parse(f.text) // It was checked when it was added.
 	// Kustomize splits a file by its own rules, which agree with YAML's for bare separators.
-	bare := bytes.Count(f.text, []byte("\n---")) == bytes.Count(f.text, []byte("\n---\n")) && !bytes.Contains(f.text, []byte("\n..."))
+	bare := bytes.Count(f.text, []byte("\n---")) == bytes.Count(f.text, []byte("\n---\n")) &&
+		!bytes.Contains(f.text, []byte("\n..."))
 	ordinary := bare && !isUTF16(f.text) && (len(roots) == 1 || !bytes.ContainsAny(f.text, "&\r"))
 	out := make([]map[string]any, len(roots))
 	for i, root := range roots {
-		if out[i] = directResource(root); out[i] == nil || !ordinary {
+		out[i] = directResource(root)
+		if out[i] == nil || !ordinary {
 			return f.readByKustomize(roots)
 		}
 	}
+
 	return out, true
 }
 
@@ -160,6 +179,7 @@ func (f *file) readByKustomize(roots []*nodes.Node) (out []map[string]any, ok bo
 	if err != nil || len(read) != len(roots) {
 		return nil, false
 	}
+
 	for i, resource := range read {
 		var object map[string]any
 		if resource.SetAnnotations(resource.GetAnnotations()) != nil || resource.GetKind() != text(roots[i], "kind") {
@@ -170,5 +190,6 @@ func (f *file) readByKustomize(roots []*nodes.Node) (out []map[string]any, ok bo
 		}
 		out = append(out, object)
 	}
+
 	return out, true
 }

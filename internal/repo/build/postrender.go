@@ -35,6 +35,7 @@ func (t Transformation) Apply(objects []map[string]any) ([]map[string]any, error
 		}
 		text = append(append(text, "---\n"...), data...)
 	}
+
 	resources, err := t.build(text)
 	if err != nil {
 		// Kustomize does not say which patch failed.
@@ -44,10 +45,12 @@ func (t Transformation) Apply(objects []map[string]any) ([]map[string]any, error
 		})
 		return nil, &PatchError{failing%(len(t.Patches)+1) - 1, strings.TrimPrefix(err.Error(), errBuild.Error()+": ")}
 	}
+
 	out := make([]map[string]any, len(resources))
 	for i, r := range resources {
 		out[i] = r.object
 	}
+
 	return out, nil
 }
 

@@ -20,6 +20,7 @@ func (r *run) consume(b kustomized) {
 	if b.err != nil {
 		read = r.failed
 	}
+
 	for _, f := range b.folders {
 		r.done[f.dir] = true
 		r.reach(f.dir)
@@ -27,13 +28,16 @@ func (r *run) consume(b kustomized) {
 			read[name] = true
 			r.reach(name)
 		}
+
 		r.result.Opaque = append(r.result.Opaque, f.opaque...)
 		for _, name := range f.ignored {
 			r.ignored[name] = true
 		}
+
 		for _, s := range f.skipped {
 			r.skipOrRefuse(b, f, s)
 		}
+
 		for _, problem := range f.problems {
 			r.problem(problem)
 		}

@@ -25,8 +25,8 @@ func (r *run) inputsOfSkipped(b kustomized, f *folder, s Skipped) memo.Digest {
 	return memo.Sum(inputs...)
 }
 
-// transformations identifies what a build does to the objects of one of its folders that are not known. It leaves out only what cannot
-// reach them, or what shows in an object that is known.
+// transformations identifies what a build does to the objects of one of its folders that are not
+// known. It leaves out only what cannot reach them, or what shows in an object that is known.
 func (b kustomized) transformations(own *folder, onlySecrets bool) memo.Digest {
 	var inputs []any
 	copiesValues := false
@@ -38,31 +38,45 @@ func (b kustomized) transformations(own *folder, onlySecrets bool) memo.Digest {
 				inputs = append(inputs, patch.Target, patch.Options, text(patch.Path))
 			}
 		}
+
 		files := slices.Concat(k.Transformers, k.Configurations, k.Crds, []string{k.OpenAPI["path"]})
 		for _, replacement := range k.Replacements {
 			files = append(files, replacement.Path)
 		}
+
 		for _, name := range files {
 			if name != "" {
 				inputs = append(inputs, text(name))
 			}
 		}
-		copiesValues = copiesValues || len(k.Replacements)+len(k.Vars) > 0 //nolint:staticcheck // many repositories have them
-		k.TypeMeta, k.MetaData, k.BuildMetadata = types.TypeMeta{}, nil, nil
-		k.Resources, k.Components, k.Patches, k.Transformers = nil, nil, nil, nil
-		k.ConfigMapGenerator, k.SecretGenerator, k.GeneratorOptions = nil, nil, nil
+
+		copiesValues = copiesValues ||
+			len(k.Replacements)+len(k.Vars) > 0 //nolint:staticcheck // many repositories have them
+		k.TypeMeta = types.TypeMeta{}
+		k.MetaData = nil
+		k.BuildMetadata = nil
+		k.Resources = nil
+		k.Components = nil
+		k.Patches = nil
+		k.Transformers = nil
+		k.ConfigMapGenerator = nil
+		k.SecretGenerator = nil
+		k.GeneratorOptions = nil
 		if onlySecrets {
-			k.Images, k.Replicas = nil, nil
+			k.Images = nil
+			k.Replicas = nil
 		}
 		if k.CheckEmpty() == nil {
 			inputs = append(inputs, k)
 		}
 	}
+
 	if copiesValues { // Any object may be the source.
 		for _, known := range b.resources {
 			inputs = append(inputs, known.encoded)
 		}
 	}
+
 	return memo.Sum(inputs...)
 }
 
@@ -74,6 +88,7 @@ func (b kustomized) around(own *folder) []*folder {
 		for _, f := range b.folders {
 			byDir[f.dir] = f
 		}
+
 		for size := 0; size < len(reaches); {
 			size = len(reaches)
 			for _, f := range b.folders {
@@ -112,7 +127,9 @@ func (b kustomized) patchesKnownObjects(patch types.Patch, content []byte) bool 
 		return isKnown(patch.Target.Kind, patch.Target.Name)
 	}
 	documents, err := parse(content)
-	return err == nil && every(documents, func(root *nodes.Node) bool { return isKnown(text(root, "kind"), text(root, "metadata", "name")) })
+	return err == nil && every(documents, func(root *nodes.Node) bool {
+		return isKnown(text(root, "kind"), text(root, "metadata", "name"))
+	})
 }
 
 func mayPatchSecrets(patch types.Patch) bool {
@@ -132,6 +149,7 @@ func (w *rewriter) notePlugin(name string, settings []byte, roots []*nodes.Node)
 			}
 		}
 	}
+
 	if areKSOPS(roots) {
 		f.secretPlugins = append(f.secretPlugins, name)
 	}

@@ -6,25 +6,40 @@ import (
 	"slices"
 )
 
-// Reapply builds what one resource applies, from the files that the result was built from. The resource may be that of another
-// revision, and it comes first in the new result. Held are ConfigMaps and Secrets that replace those of its cluster.
-// Rendered replaces Options.Rendered. Calls must not overlap.
-func (r *Result) Reapply(ctx context.Context, resource Resource, held []map[string]any, rendered []Rendered) (*Result, error) {
+// Reapply builds what one resource applies, from the files that the result was built from. The
+// resource may be that of another revision, and it comes first in the new result. Held are
+// ConfigMaps and Secrets that replace those of its cluster. Rendered replaces Options.Rendered.
+// Calls must not overlap.
+func (r *Result) Reapply(
+	ctx context.Context,
+	resource Resource,
+	held []map[string]any,
+	rendered []Rendered,
+) (*Result, error) {
 	again := r.run
 	undo := again.objects.forNow()
 	defer undo()
 	for _, object := range held {
 		again.objects.add(resource.Cluster, object)
 	}
+
 	// Nothing else starts a build, and no file is left to the caller.
-	again.starts, again.unreadable, again.dirs, again.options.Files, again.options.Clusters = nil, nil, nil, nil, nil
-	resource.AppliedBy, resource.BuiltBy, again.options.Rendered = nil, "", rendered
+	again.starts = nil
+	again.unreadable = nil
+	again.dirs = nil
+	again.options.Files = nil
+	again.options.Clusters = nil
+	resource.AppliedBy = nil
+	resource.BuiltBy = ""
+	again.options.Rendered = rendered
 	if err := again.pass(ctx, []*start{{resource: &resource}}); err != nil {
 		return nil, err
 	}
+
 	for _, dir := range slices.Sorted(maps.Keys(again.chartUses)) {
 		again.addUsedCharts(dir)
 	}
+
 	out := again.result
 	out.run = again
 	isUpdate := func(found Resource) bool { return found.updates(&resource) }

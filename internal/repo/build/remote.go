@@ -13,10 +13,12 @@ func (w *rewriter) remote(url string, field ...string) {
 		w.remoteFolder(url, w.base, field...)
 		return
 	}
+
 	source := w.fetched(url, field...)
 	if source == nil {
 		return
 	}
+
 	roots, err := source.documents()
 	if err == nil && !areResources(roots) {
 		err = errors.New("not a Kubernetes resource")
@@ -25,6 +27,7 @@ func (w *rewriter) remote(url string, field ...string) {
 		w.skip(Skipped{Name: url, Reason: err.Error(), Cause: causeRemoteFile}, field...)
 		return
 	}
+
 	w.add(copyPath(repositoryRoot, url), source, asResource)
 }
 
@@ -45,7 +48,8 @@ func (w *rewriter) isRemoteFile(url string) bool {
 
 // remoteFolder adds a base or component of a Git repository.
 func (w *rewriter) remoteFolder(url string, add func(dir string), field ...string) {
-	base, files := remote.ParseBase(url), w.repository.files
+	base := remote.ParseBase(url)
+	files := w.repository.files
 	tree, err := files.resolver.Open(base.URL, base.Ref)
 	if err == nil && tree.Key == "" && tree.Assumed { // A repository hardly names itself by URL.
 		tree, err = files.resolver.OpenOther(base.URL, base.Ref)
@@ -59,12 +63,18 @@ func (w *rewriter) remoteFolder(url string, add func(dir string), field ...strin
 		w.skip(Skipped{Name: url, Reason: err.Error(), Cause: remote.Cause, Remedy: remote.Remedy(err)}, field...)
 		return
 	}
+
 	dir, ok := resolve(files.mount(tree, base.URL, base.Ref), base.Dir)
 	switch {
 	case ok && w.repository.kustomizationFile(dir) != "":
 		add(dir)
 	case ok && !w.complete(dir):
-		w.skip(Skipped{Name: url, Reason: "it is not checked out", Cause: remote.CauseNotCheckedOut, Remedy: remote.RemedyCheckOut}, field...)
+		w.skip(Skipped{
+			Name:   url,
+			Reason: "it is not checked out",
+			Cause:  remote.CauseNotCheckedOut,
+			Remedy: remote.RemedyCheckOut,
+		}, field...)
 	default:
 		w.problem(tree.Label(base.Dir)+" has no kustomization.yaml", field...)
 	}
@@ -73,14 +83,21 @@ func (w *rewriter) remoteFolder(url string, add func(dir string), field ...strin
 // fetched returns what a URL has, nil if it is not fetched.
 func (w *rewriter) fetched(url string, field ...string) *file {
 	if w.repository.fetch == nil {
-		w.skip(Skipped{Name: url, Reason: "remote files are not fetched", Cause: causeRemoteFile, Remedy: "use --pull"}, field...)
+		w.skip(Skipped{
+			Name:   url,
+			Reason: "remote files are not fetched",
+			Cause:  causeRemoteFile,
+			Remedy: "use --pull",
+		}, field...)
 		return nil
 	}
+
 	source := w.repository.fetched(url)
 	if source.err != nil {
 		w.skip(Skipped{Name: url, Reason: source.err.Error(), Cause: causeRemoteFile}, field...)
 		return nil
 	}
+
 	return source
 }
 
@@ -88,5 +105,6 @@ func (w *rewriter) fetched(url string, field ...string) *file {
 func isRemote(name string) bool {
 	lower := strings.ToLower(name)
 	return strings.Contains(lower, "://") || strings.HasPrefix(lower, "github.com/") || strings.HasPrefix(lower, "github.com:") ||
-		strings.HasPrefix(lower, "git::") || strings.Contains(lower, "?ref=") || strings.Contains(lower, "@") && strings.Contains(lower, ":")
+		strings.HasPrefix(lower, "git::") || strings.Contains(lower, "?ref=") ||
+		(strings.Contains(lower, "@") && strings.Contains(lower, ":"))
 }

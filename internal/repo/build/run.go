@@ -59,7 +59,8 @@ type progress struct {
 	building Gap
 }
 
-// maxPasses is how often everything is built. Each pass knows the ConfigMaps of the one before, and where its variables led.
+// maxPasses is how often everything is built. Each pass knows the ConfigMaps of the one before, and
+// where its variables led.
 const maxPasses = 5
 
 func newRun(files fs.FS, options Options) *run {
@@ -75,20 +76,38 @@ func newRun(files fs.FS, options Options) *run {
 	if options.Cache == nil {
 		options.Cache = &Cache{Memo: memo.New(nil, "")}
 	}
+
 	declared := map[string]map[string]string{}
 	for _, cluster := range options.Clusters {
 		declared[cluster.Name] = cluster.Variables
 	}
+
 	return &run{
 		planner: planner{
-			repository: &repository{files: &mounts{own: files, resolver: options.Repositories}, fetch: options.Fetch, known: map[string]*file{}, cache: options.Cache},
-			folders:    map[string]*folder{}, generated: map[location]*folder{}, ignores: map[location]*remote.Ignore{},
-			charts: options.Charts, kustomize57: options.Kustomize57, kustomize4: options.Kustomize4,
+			repository: &repository{
+				files: &mounts{own: files, resolver: options.Repositories},
+				fetch: options.Fetch,
+				known: map[string]*file{},
+				cache: options.Cache,
+			},
+			folders:     map[string]*folder{},
+			generated:   map[location]*folder{},
+			ignores:     map[location]*remote.Ignore{},
+			charts:      options.Charts,
+			kustomize57: options.Kustomize57,
+			kustomize4:  options.Kustomize4,
 		},
-		options: options, builds: map[string]kustomized{}, inFile: map[string][]*start{}, ignored: map[string]bool{},
+		options: options,
+		builds:  map[string]kustomized{},
+		inFile:  map[string][]*start{},
+		ignored: map[string]bool{},
 		objects: &objects{
-			known: map[objectKey]map[string]any{}, missing: map[objectKey]bool{}, disputed: map[objectKey]bool{},
-			ofKind: map[string][]objectKey{}, declared: declared, secrets: map[string]bool{},
+			known:    map[objectKey]map[string]any{},
+			missing:  map[objectKey]bool{},
+			disputed: map[objectKey]bool{},
+			ofKind:   map[string][]objectKey{},
+			declared: declared,
+			secrets:  map[string]bool{},
 		},
 	}
 }
@@ -97,6 +116,7 @@ func (r *run) build(ctx context.Context, dirs []string) (*Result, error) {
 	if err := r.discover(ctx, dirs); err != nil {
 		return nil, err
 	}
+
 	roots := r.roots()
 	r.ahead = lookahead{overlays: slices.Clone(roots), runs: r.repository.cache.runs.Load()}
 	r.placeFluxRoots(roots)
@@ -106,24 +126,29 @@ func (r *run) build(ctx context.Context, dirs []string) (*Result, error) {
 		if err := r.pass(ctx, roots); err != nil {
 			return nil, err
 		}
+
 		placed := len(r.argoClusters)
 		if r.argoClusters == nil && len(r.premature) == 0 {
 			r.argoClusters = r.placeArgoRoots()
 		}
-		if !r.objects.resolved() && len(r.premature) == 0 && len(r.ignored) == ignored && len(r.argoClusters) == placed {
+		if !r.objects.resolved() && len(r.premature) == 0 && len(r.ignored) == ignored &&
+			len(r.argoClusters) == placed {
 			break
 		}
+
 		isPremature := func(s *start) bool { return r.premature[s.name()] }
 		later := slices.DeleteFunc(slices.Clone(roots), func(s *start) bool { return !isPremature(s) })
 		slices.Reverse(later)
 		roots = append(slices.DeleteFunc(roots, isPremature), later...)
 	}
+
 	r.ahead.overlays = nil // Reapply builds none of them.
 	for name := range r.ignored {
 		if !r.result.Consumed[name] && r.result.Files[name].AppliedBy == nil {
 			r.result.Ignored[name], r.result.Consumed[name] = true, true
 		}
 	}
+
 	maps.Copy(r.result.Consumed, r.patchFiles())
 	maps.DeleteFunc(r.result.Consumed, func(name string, _ bool) bool { return r.result.Files[name].AppliedBy != nil })
 	r.addCharted()
@@ -139,9 +164,11 @@ func (r *run) discover(ctx context.Context, dirs []string) error {
 	for _, dir := range dirs {
 		r.dirs = append(r.dirs, path.Clean(dir))
 	}
+
 	for _, name := range r.options.Files {
 		r.findObjects(name)
 	}
+
 	r.fluxFiles, r.starts = nil, slices.DeleteFunc(r.starts, func(s *start) bool { return s.flux != nil })
 	for i, dir := range r.dirs {
 		if slices.ContainsFunc(r.dirs[:i], func(other string) bool { return isBelow(dir, other) }) ||
@@ -152,19 +179,23 @@ func (r *run) discover(ctx context.Context, dirs []string) error {
 			return err
 		}
 	}
+
 	if len(r.fluxFiles) > 0 {
 		r.kustomize4 = nil
 	}
+
 	for _, name := range r.fluxFiles {
 		if r.leavesOut(name, remote.Filter{}) {
 			r.ignored[name] = true
 		}
 	}
+
 	r.dropPatches()
 	for _, root := range r.options.FormerRoots {
 		r.starts = slices.DeleteFunc(r.starts, func(s *start) bool { return s.dir == root.dir })
 		r.starts = append(r.starts, &start{dir: root.dir, cluster: root.Cluster})
 	}
+
 	return r.outline(ctx)
 }
 
@@ -174,15 +205,26 @@ func isBelow(dir, other string) bool { return other == "." || strings.HasPrefix(
 // pass builds the declared clusters, the roots and all that they lead to, and then whatever none of them reached.
 func (r *run) pass(ctx context.Context, roots []*start) error {
 	r.progress = progress{
-		result: &Result{Consumed: map[string]bool{}, Ignored: map[string]bool{}, Files: map[string]Resource{}, Suspects: map[Position][]string{}},
-		done:   map[string]bool{}, failed: map[string]bool{}, finished: map[string]bool{}, premature: map[string]bool{},
-		skipped: map[Skipped]bool{}, problems: map[Problem]bool{}, gaps: map[Gap]bool{},
+		result: &Result{
+			Consumed: map[string]bool{},
+			Ignored:  map[string]bool{},
+			Files:    map[string]Resource{},
+			Suspects: map[Position][]string{},
+		},
+		done:      map[string]bool{},
+		failed:    map[string]bool{},
+		finished:  map[string]bool{},
+		premature: map[string]bool{},
+		skipped:   map[Skipped]bool{},
+		problems:  map[Problem]bool{},
+		gaps:      map[Gap]bool{},
 	}
 	r.result.NotIncluded = map[string]*Resource{}
 	r.result.templatedPaths = map[string]applicationset.Wildcard{}
 	r.result.unreadFolders = map[string]unreadFolder{}
 	r.ahead.resources = 0
-	r.chartUses, r.rendered = map[string][]chartUse{}, map[memo.Digest][]Rendered{}
+	r.chartUses = map[string][]chartUse{}
+	r.rendered = map[memo.Digest][]Rendered{}
 	for _, rendered := range r.options.Rendered {
 		if rendered.By == nil {
 			r.followRendered(rendered, nil)
@@ -191,24 +233,30 @@ func (r *run) pass(ctx context.Context, roots []*start) error {
 			r.rendered[by] = append(r.rendered[by], rendered)
 		}
 	}
+
 	for _, s := range r.unreadable {
 		r.skip(s)
 	}
+
 	for _, cluster := range r.options.Clusters {
 		for _, name := range cluster.Paths {
 			r.enter(cluster.Name, path.Clean(name))
 		}
 	}
+
 	if err := r.drain(ctx); err != nil {
 		return err
 	}
+
 	// An overlay leads to more than its bases do, so it comes before them.
-	rest := slices.SortedStableFunc(slices.Values(r.starts), func(a, b *start) int { return len(b.leads) - len(a.leads) })
+	rest := slices.SortedStableFunc(slices.Values(r.starts), func(a, b *start) int {
+		return len(b.leads) - len(a.leads)
+	})
 	// Only a declared cluster takes the place of a root that stands alone.
 	alone := slices.DeleteFunc(slices.Clone(roots), func(s *start) bool { return !s.standsAlone || r.includes(s) })
 	begun := map[*start]bool{}
 	for _, s := range slices.Concat(roots, rest) {
-		if begun[s] || r.includes(s) && !slices.Contains(alone, s) || r.isIgnored(s) {
+		if begun[s] || (r.includes(s) && !slices.Contains(alone, s)) || r.isIgnored(s) {
 			continue
 		}
 		begun[s] = true
@@ -218,6 +266,7 @@ func (r *run) pass(ctx context.Context, roots []*start) error {
 		}
 		r.finished[s.name()] = !s.standsAlone // It stays a root when a later build leads to it.
 	}
+
 	return nil
 }
 
@@ -226,7 +275,7 @@ func (r *run) includes(s *start) bool {
 	if s.resource == nil {
 		return r.done[s.dir]
 	}
-	return r.result.Consumed[s.file] || r.result.Files[s.file].AppliedBy != nil || r.failed[s.file] && s.flux != nil
+	return r.result.Consumed[s.file] || r.result.Files[s.file].AppliedBy != nil || (r.failed[s.file] && s.flux != nil)
 }
 
 func (r *run) drain(ctx context.Context) error {

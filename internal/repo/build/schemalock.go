@@ -9,14 +9,15 @@ import (
 // kustomizeState guards the schemas that Kustomize keeps in package variables.
 var kustomizeState schemaLock //nolint:gochecknoglobals // what it guards is global
 
-// schemaLock lets builds run side by side. Kustomize loads its built-in schemas when a build first needs them and reads them without
-// a lock, so that is safe only once they are loaded.
+// schemaLock lets builds run side by side. Kustomize loads its built-in schemas when a build first
+// needs them and reads them without a lock, so that is safe only once they are loaded.
 type schemaLock struct {
 	mu     sync.RWMutex
 	loaded bool
 }
 
-// builtIn begins work with the built-in schemas. They take a tenth of a second to load, so work that is alone leaves that to Kustomize.
+// builtIn begins work with the built-in schemas. They take a tenth of a second to load, so work
+// that is alone leaves that to Kustomize.
 func (l *schemaLock) builtIn() (end func()) {
 	for {
 		if l.mu.TryLock() {

@@ -37,24 +37,39 @@ type obstacle struct {
 
 // sourceFolder returns the folder that a Kustomization applies, or why it applies none.
 func (r *run) sourceFolder(cluster string, k *fluxKustomization) (location, *obstacle) {
-	ref, wanted := k.Spec.SourceRef, k.Spec.Path
+	ref := k.Spec.SourceRef
+	wanted := k.Spec.Path
 	ref.Namespace = cmp.Or(ref.Namespace, k.Metadata.Namespace)
 	if strings.Contains(wanted, "${") {
-		return location{}, &obstacle{reason: fmt.Sprintf("its path %q has a variable", wanted), cause: causeVariable, remedy: remedyVariable}
+		return location{}, &obstacle{
+			reason: fmt.Sprintf("its path %q has a variable", wanted),
+			cause:  causeVariable,
+			remedy: remedyVariable,
+		}
 	}
+
 	source := r.objects.find(objectKey{cluster, ref.Kind, ref.Namespace, ref.Name})
 	if ref.Kind == "GitRepository" && source != nil {
 		return r.gitFolder(cluster, source, strings.TrimPrefix(path.Clean("/"+wanted), "/"))
 	}
+
 	found := true
 	if ref.Kind == "ExternalArtifact" {
 		wanted, found = r.artifactPath(cluster, ref.Namespace, ref.Name, wanted)
 	}
+
 	dir, ok := r.locate(ref.Kind, k, wanted)
 	if found && ok && (dir != "." || ref.Name == remote.Bootstrap) {
 		return location{dir: dir, ignore: remote.ReadGitRepository(source).Ignore}, nil
 	}
-	reason := fmt.Sprintf("folder %q of %s %s/%s is not in this repository", path.Clean(k.Spec.Path), ref.Kind, ref.Namespace, ref.Name)
+
+	reason := fmt.Sprintf(
+		"folder %q of %s %s/%s is not in this repository",
+		path.Clean(k.Spec.Path),
+		ref.Kind,
+		ref.Namespace,
+		ref.Name,
+	)
 	return location{}, &obstacle{reason: reason, cause: "Flux source not available"}
 }
 
@@ -64,43 +79,63 @@ func (r *run) gitFolder(cluster string, source map[string]any, wanted string) (l
 	for _, entry := range includes {
 		include, _ := entry.(map[string]any)
 		name := values.StringAt(include, "repository", "name")
-		rest, below := strings.CutPrefix(wanted+"/", path.Join(".", cmp.Or(values.StringAt(include, "toPath"), name))+"/")
-		if other := r.objects.find(objectKey{cluster, "GitRepository", values.StringAt(source, "metadata", "namespace"), name}); below && other != nil {
+		rest, below := strings.CutPrefix(
+			wanted+"/",
+			path.Join(".", cmp.Or(values.StringAt(include, "toPath"), name))+"/",
+		)
+		other := r.objects.find(
+			objectKey{cluster, "GitRepository", values.StringAt(source, "metadata", "namespace"), name},
+		)
+		if below && other != nil {
 			source, wanted = other, path.Join(".", values.StringAt(include, "fromPath"), rest)
 			break
 		}
 	}
-	files, wanted := r.repository.files, path.Clean(wanted)
+
+	files := r.repository.files
+	wanted = path.Clean(wanted)
 	git := remote.ReadGitRepository(source)
 	if git.Bootstrap && r.repository.isDir(wanted) {
 		git.Ref = "" // A cluster that follows tags gets the work tree with the next one.
 	}
+
 	tree, err := git.Open(files.resolver.Open, wanted)
-	if err == nil && tree.Key == "" && !git.Bootstrap && !files.resolver.Is(git.URL) && (wanted == "." || !r.repository.isDir(wanted)) {
+	if err == nil && tree.Key == "" && !git.Bootstrap && !files.resolver.Is(git.URL) &&
+		(wanted == "." || !r.repository.isDir(wanted)) {
 		tree, err = git.Open(files.resolver.OpenOther, wanted)
 	}
 	if err != nil {
 		notServed := errors.Is(err, remote.ErrNoRevision)
 		return location{}, &obstacle{
-			reason: err.Error(), cause: remote.Cause, remedy: remote.Remedy(err),
-			certain: notServed, notServed: notServed,
+			reason:    err.Error(),
+			cause:     remote.Cause,
+			remedy:    remote.Remedy(err),
+			certain:   notServed,
+			notServed: notServed,
 		}
 	}
+
 	dir, ok := resolve(files.mount(tree, git.URL, git.Ref), wanted)
 	if !ok || !r.repository.isDir(dir) || remote.EmptySubmodule(tree.Files, wanted) != "" {
 		return location{}, &obstacle{
-			reason: fmt.Sprintf("folder %q not found", tree.Label(wanted)), cause: remote.CauseNotCheckedOut, remedy: remote.RemedyCheckOut,
+			reason:  fmt.Sprintf("folder %q not found", tree.Label(wanted)),
+			cause:   remote.CauseNotCheckedOut,
+			remedy:  remote.RemedyCheckOut,
 			certain: tree.Lacks(wanted),
 		}
 	}
 	if !git.Ignore.ChecksOutPartOf(wanted) {
-		return location{}, &obstacle{reason: fmt.Sprintf("sparseCheckout leaves folder %q out of the source", wanted), certain: true}
+		return location{}, &obstacle{
+			reason:  fmt.Sprintf("sparseCheckout leaves folder %q out of the source", wanted),
+			certain: true,
+		}
 	}
+
 	return location{dir: dir, ignore: git.Ignore, known: true}, nil
 }
 
-// locate finds the folder of a path. An OCI artifact often holds one folder of the repository, so its paths start there: in
-// a folder above the file of the Kustomization.
+// locate finds the folder of a path. An OCI artifact often holds one folder of the repository, so
+// its paths start there: in a folder above the file of the Kustomization.
 func (r *run) locate(kind string, k *fluxKustomization, wanted string) (string, bool) {
 	dir, ok := resolve(".", "./"+strings.TrimLeft(wanted, "/"))
 	if ok && r.repository.isDir(dir) {
@@ -109,6 +144,7 @@ func (r *run) locate(kind string, k *fluxKustomization, wanted string) (string, 
 	if !ok || kind == "GitRepository" {
 		return "", false
 	}
+
 	above := "."
 	for part := range strings.SplitSeq(path.Dir(k.position("metadata", "name").File), "/") {
 		above = path.Join(above, part)
@@ -116,11 +152,12 @@ func (r *run) locate(kind string, k *fluxKustomization, wanted string) (string, 
 			return found, true
 		}
 	}
+
 	return "", false
 }
 
-// artifactPath translates a path inside an ExternalArtifact into one of this repository. An ArtifactGenerator makes it by
-// copying folders.
+// artifactPath translates a path inside an ExternalArtifact into one of this repository. An
+// ArtifactGenerator makes it by copying folders.
 func (r *run) artifactPath(cluster, namespace, name, wanted string) (string, bool) {
 	wanted = path.Join("/", wanted)
 	for _, generator := range r.objects.all(cluster, "ArtifactGenerator", namespace) {
@@ -139,6 +176,7 @@ func (r *run) artifactPath(cluster, namespace, name, wanted string) (string, boo
 			}
 		}
 	}
+
 	return "", false
 }
 
@@ -149,6 +187,7 @@ func translate(from, to, wanted string) (string, bool) {
 	if !ok || !isArtifact {
 		return "", false
 	}
+
 	folder := strings.TrimSuffix(source, "**")
 	if strings.ContainsAny(folder, "*?[") {
 		return "", false
@@ -156,10 +195,12 @@ func translate(from, to, wanted string) (string, bool) {
 	if folder != "" && !strings.HasSuffix(folder, "/") { // a folder that is copied itself keeps its name
 		target = path.Join(target, path.Base(folder))
 	}
+
 	target = path.Join("/", target)
 	rest, below := strings.CutPrefix(wanted+"/", strings.TrimSuffix(target, "/")+"/")
 	if !below {
 		return "", false
 	}
+
 	return path.Join(".", folder, rest), true
 }

@@ -29,7 +29,8 @@ type start struct {
 	file string
 	// cluster is the folder it belongs to.
 	cluster string
-	// applies is the folder that a Flux Kustomization applies, and whole that of a cluster which is built in place of the start.
+	// applies is the folder that a Flux Kustomization applies, and whole that of a cluster which is
+	// built in place of the start.
 	applies, whole string
 	// standsAlone marks the bootstrap Kustomization of a cluster whose folder another Flux Kustomization applies too.
 	standsAlone bool
@@ -62,20 +63,26 @@ func (r *run) find(ctx context.Context, dir string) error {
 		case isYAML(name):
 			r.findObjects(name)
 		}
+
 		return nil
 	})
 	if err != nil {
 		return fmt.Errorf("read the manifests of %s: %w", dir, err)
 	}
+
 	return nil
 }
 
-// MayApply reports whether something below a directory, and outside some of its folders, may apply or build on what those hold.
+// MayApply reports whether something below a directory, and outside some of its folders, may apply
+// or build on what those hold.
 func MayApply(ctx context.Context, files fs.FS, dir string, folders []string, exclude func(name string) bool) bool {
-	r := newRun(files, Options{Exclude: func(name string) bool { return exclude(name) || slices.Contains(folders, name) }})
+	r := newRun(files, Options{Exclude: func(name string) bool {
+		return exclude(name) || slices.Contains(folders, name)
+	}})
 	if r.find(ctx, dir) != nil {
 		return false
 	}
+
 	isInside := func(name string) bool {
 		return slices.ContainsFunc(folders, func(folder string) bool { return isBelow(name, folder) })
 	}
@@ -94,42 +101,54 @@ func (r *run) findObjects(name string) {
 	if err != nil || convention.IsBuildOutput(name, source.text) {
 		return
 	}
+
 	content := UTF8(source.text)
 	has := func(word string) bool { return bytes.Contains(content, []byte(word)) }
 	r.objects.injected = r.objects.injected || has(injector)
-	r.objects.sopsPlugin = r.objects.sopsPlugin || has("discover:") && has("sops")
+	r.objects.sopsPlugin = r.objects.sopsPlugin || (has("discover:") && has("sops"))
 	if has(".fluxcd.io/") || has(flux.GroupOperator+"/") {
 		r.fluxFiles = append(r.fluxFiles, name)
 	} else if !has(argocd.Group+"/v") && !mayHaveConfigMapOrSecret(content) {
 		return
 	}
+
 	cluster := r.relative(path.Dir(name))
 	wanted := func(apiVersion, kind string) bool { return referable(kind) || appliesOthers(apiVersion, kind) }
 	hasNone := func(roots []*nodes.Node) bool {
 		if len(itemsOf(roots, wanted)) == 0 {
 			return true
 		}
-		_, _ = source.cache.documents.Get(source.digest, func() ([]*nodes.Node, error) { return roots, nil }) // They are needed next.
+		_, _ = source.cache.documents.Get(source.digest, func() ([]*nodes.Node, error) {
+			return roots, nil
+		}) // They are needed next.
 		return false
 	}
 	if source.holds("nothing that applies or is referred to", hasNone) {
 		return
 	}
+
 	for _, found := range source.objects(wanted) {
 		if !convention.Samples.In(path.Dir(name)) || !r.objects.has(found.object) {
 			r.objects.add("", found.object)
 		}
+
 		r.objects.add(cluster, found.object)
 		if referable(values.StringAt(found.object, "kind")) {
 			continue
 		}
-		s := &start{resource: &Resource{Object: found.object, Inputs: []string{name}, origins: found.origins}, file: name, cluster: cluster}
+
+		s := &start{
+			resource: &Resource{Object: found.object, Inputs: []string{name}, origins: found.origins},
+			file:     name,
+			cluster:  cluster,
+		}
 		if isFluxKustomization(found.object) {
 			if s.flux, err = readFlux(s.resource); err != nil {
 				r.unreadable = append(r.unreadable, s.flux.unreadable(err))
 				continue
 			}
 		}
+
 		r.starts = append(r.starts, s)
 	}
 }
@@ -155,7 +174,9 @@ func (r *run) dropPatches() {
 		}
 	}
 	patches := r.patchFiles()
-	r.starts = slices.DeleteFunc(r.starts, func(s *start) bool { return patches[s.file] || s.flux != nil && s.flux.Spec.SourceRef.Name == "" })
+	r.starts = slices.DeleteFunc(r.starts, func(s *start) bool {
+		return patches[s.file] || (s.flux != nil && s.flux.Spec.SourceRef.Name == "")
+	})
 }
 
 // patchFiles returns the files that overlays use as patches and never as resources.
@@ -180,15 +201,19 @@ func (r *run) relative(dir string) string {
 	for _, asked := range r.dirs {
 		rest, below := strings.CutPrefix(dir+"/", asked+"/")
 		if asked == "." {
-			rest, below = dir, true
+			rest = dir
+			below = true
 		}
-		if rest = strings.TrimSuffix(rest, "/"); below && rest != "" && rest != "." && (best == "" || len(rest) < len(best)) {
+		rest = strings.TrimSuffix(rest, "/")
+		if below && rest != "" && rest != "." && (best == "" || len(rest) < len(best)) {
 			best = rest
 		}
 	}
+
 	if best == "" {
 		return path.Base(dir)
 	}
+
 	return best
 }
 
@@ -202,6 +227,7 @@ func (r *run) outline(ctx context.Context) error {
 			r.inFile[s.file] = append(r.inFile[s.file], s)
 		}
 	}
+
 	for _, s := range r.starts {
 		if err := ctx.Err(); err != nil {
 			return fmt.Errorf("read the manifests: %w", err)
@@ -215,11 +241,13 @@ func (r *run) outline(ctx context.Context) error {
 			}
 		}
 	}
+
 	for _, s := range r.starts {
 		for _, lead := range s.leads {
 			lead.standsAlone = lead.standsAlone || s.pointsAtClusterOf(lead)
 		}
 	}
+
 	return nil
 }
 
@@ -228,21 +256,25 @@ func (r *run) foldersOf(s *start) []*folder {
 	from := location{dir: s.dir}
 	if s.flux != nil {
 		var stop *obstacle
-		if from, stop = r.sourceFolder(s.cluster, s.flux); stop != nil {
+		from, stop = r.sourceFolder(s.cluster, s.flux)
+		if stop != nil {
 			return nil
 		}
-		if s.applies = from.dir; strings.HasPrefix(s.file, from.dir+"/") {
+		s.applies = from.dir
+		if strings.HasPrefix(s.file, from.dir+"/") {
 			s.cluster = r.relative(from.dir)
 		}
 	} else if s.resource != nil {
 		return nil
 	}
+
 	folders, _ := r.closure(r.sourced(from)) // An error is reported when the folder is built.
 	return folders
 }
 
-// roots returns the starts that no other one leads to. Of those that lead to each other, as Flux's own Kustomization and the
-// folder it is in, one remains. Resources come first, then overlays that hold some. One that stands alone is always a root.
+// roots returns the starts that no other one leads to. Of those that lead to each other, as Flux's
+// own Kustomization and the folder it is in, one remains. Resources come first, then overlays that
+// hold some. One that stands alone is always a root.
 func (r *run) roots() []*start {
 	slices.SortStableFunc(r.starts, func(a, b *start) int { return a.rank() - b.rank() })
 	visited := map[*start]bool{}
@@ -261,6 +293,7 @@ func (r *run) roots() []*start {
 	for _, s := range r.starts {
 		visit(s)
 	}
+
 	// What finished last is led to by nothing that finished before it, but by starts that it leads to itself.
 	clear(visited)
 	isRoot := map[*start]bool{}
@@ -268,6 +301,7 @@ func (r *run) roots() []*start {
 		isRoot[s] = !visited[s]
 		visit(s)
 	}
+
 	return slices.DeleteFunc(slices.Clone(r.starts), func(s *start) bool { return !isRoot[s] && !s.standsAlone })
 }
 

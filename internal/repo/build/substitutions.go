@@ -9,19 +9,23 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/memo"
 )
 
-// substitute returns what variables.replace does to each resource of a build. Each pass, each revision and each cluster that shares a
-// base asks for the same again.
+// substitute returns what variables.replace does to each resource of a build. Each pass, each
+// revision and each cluster that shares a base asks for the same again.
 func (c *Cache) substitute(v variables, resources []shared) []substituted {
-	out, inputs := make([]substituted, len(resources)), []any{"substitute"}
+	out := make([]substituted, len(resources))
+	inputs := []any{"substitute"}
 	var affected []int
 	for i, r := range resources {
-		if out[i].object = r.object; v.apply() && strings.Contains(r.encoded, "${") {
+		out[i].object = r.object
+		if v.apply() && strings.Contains(r.encoded, "${") {
 			affected, inputs = append(affected, i), append(inputs, r.encoded)
 		}
 	}
+
 	if len(affected) == 0 {
 		return out
 	}
+
 	key := memo.Sum(append(inputs, v.inputs(func(string) bool { return true }))...)
 	results := c.replacedInBuild.Get(key, func() (results []substituted) {
 		for _, row := range c.rows(key, func() (rows [][]string) {
@@ -41,14 +45,17 @@ func (c *Cache) substitute(v variables, resources []shared) []substituted {
 	for j, i := range affected {
 		out[i] = results[j]
 	}
+
 	return out
 }
 
-// replace returns the encoded object, the error and the undefined variables. Its key holds only the variables that the resource names.
+// replace returns the encoded object, the error and the undefined variables. Its key holds only the
+// variables that the resource names.
 func (c *Cache) replace(v variables, r shared) []string {
 	named := v.inputs(func(name string) bool { return strings.Contains(r.encoded, name) })
 	return c.replaced.Get(memo.Sum(r.encoded, named), func() []string {
-		result, message := v.replace(r.object), ""
+		result := v.replace(r.object)
+		message := ""
 		if result.err != nil {
 			message = result.err.Error()
 		}
@@ -75,8 +82,8 @@ type substitution struct {
 	inputs    []string
 }
 
-// Sets reports whether some Flux Kustomization that builds a file sets a variable, and whether one may, from a source that the files
-// do not have. The file is named as in a Position.
+// Sets reports whether some Flux Kustomization that builds a file sets a variable, and whether one
+// may, from a source that the files do not have. The file is named as in a Position.
 func (r *Result) Sets(name, file string) (sets, maySet bool) {
 	isFile := func(input string) bool {
 		r.run.repository.files.relabel(&input)
@@ -86,7 +93,8 @@ func (r *Result) Sets(name, file string) (sets, maySet bool) {
 		_, known := s.variables.known[name]
 		has := known || s.variables.unknown[name]
 		if (has || s.variables.open) && slices.ContainsFunc(s.inputs, isFile) {
-			sets, maySet = sets || has, true
+			sets = sets || has
+			maySet = true
 		}
 	}
 	return sets, maySet

@@ -19,8 +19,8 @@ const (
 	remedyIgnore   = "exclude it from the source with a .sourceignore file"
 )
 
-// settled reports whether a Kustomization is one that a cluster starts from, or is applied by one. Any other may be left over, or be
-// patched by a parent that is not known.
+// settled reports whether a Kustomization is one that a cluster starts from, or is applied by one.
+// Any other may be left over, or be patched by a parent that is not known.
 func (r *run) settled(cluster string, k *fluxKustomization, b kustomized) bool {
 	top := k.resource
 	for top.AppliedBy != nil && !top.Settled {
@@ -29,11 +29,13 @@ func (r *run) settled(cluster string, k *fluxKustomization, b kustomized) bool {
 	_, declared := r.objects.declared[cluster]
 	// The folder that flux bootstrap adds is often not in a template or a mirror.
 	folder := path.Dir(cmp.Or(top.Inputs...))
-	inClusterFolder := top.BuiltBy == "" && convention.Clusters.In(folder) && r.repository.kustomizationFile(folder) == ""
+	inClusterFolder := top.BuiltBy == "" && convention.Clusters.In(folder) &&
+		r.repository.kustomizationFile(folder) == ""
 	appliesItself := slices.ContainsFunc(b.resources, func(one built) bool {
 		return isFluxKustomization(one.object) && (Resource{Object: one.object}).name() == k.name()
 	})
-	return !k.unpatched && (top.Settled || declared || inClusterFolder || appliesItself || strings.HasPrefix(top.BuiltBy, flux.KindInstance.Name()+" "))
+	return !k.unpatched &&
+		(top.Settled || declared || inClusterFolder || appliesItself || strings.HasPrefix(top.BuiltBy, flux.KindInstance.Name()+" "))
 }
 
 // refuseUnbuildable reports what stops the build of kustomize-controller, although the one here went on.
@@ -58,22 +60,31 @@ func (r *run) refuseCharts(b kustomized, k *fluxKustomization) {
 		if len(f.charts) == 0 {
 			continue
 		}
-		field, line := "helmCharts", 1
+
+		field := "helmCharts"
+		line := 1
 		if len(f.inflators) > 0 {
 			field = "generators"
 		}
+
 		for _, root := range r.repository.known[f.file].roots() {
 			if key, _, ok := child(root, field); ok {
 				line = key.Line
 			}
 		}
-		reason := fmt.Sprintf("Flux runs Kustomize without --enable-helm, so chart %q in %s fails the build", f.charts[0].name, field)
+
+		reason := fmt.Sprintf(
+			"Flux runs Kustomize without --enable-helm, so chart %q in %s fails the build",
+			f.charts[0].name,
+			field,
+		)
 		stop := obstacle{reason: reason, fix: "install it with a HelmRelease", certain: true}
 		r.stopped(Position{File: f.file, Line: line}, k.name(), stop)
 	}
 }
 
-// refuseStrayFiles reports the YAML files that are not manifests in a folder without a kustomization file, where Flux reads all.
+// refuseStrayFiles reports the YAML files that are not manifests in a folder without a
+// kustomization file, where Flux reads all.
 func (r *run) refuseStrayFiles(f *folder, k *fluxKustomization) {
 	for _, s := range f.skipped {
 		if s.Cause != causeStrayFile {
@@ -90,6 +101,7 @@ func (r *run) refuseStrayFiles(f *folder, k *fluxKustomization) {
 		reason := "a document without apiVersion or kind fails the build, since Flux applies every YAML file of a folder without a kustomization.yaml"
 		r.stopped(at, k.name(), obstacle{reason: reason, fix: "correct the file, or " + remedyIgnore, certain: true})
 	}
+
 	for _, file := range f.chartFiles {
 		reason := "a chart fails the build, since Flux applies every YAML file of a folder without a kustomization.yaml"
 		stop := obstacle{reason: reason, fix: "move the chart, or add that file", certain: true}
@@ -103,28 +115,35 @@ func (r *run) refuseIgnored(b kustomized, from location, k *fluxKustomization) {
 		if name == b.folders[0].file || mountOf(name) != mountOf(from.dir) || !fs.ValidPath(name) {
 			continue
 		}
+
 		var reason, fix string
 		switch patterns, inner := r.ignoreOf(name, from.ignore); {
 		case !from.ignore.ChecksOut(inner):
 			reason = fmt.Sprintf("the build needs %q, which sparseCheckout leaves out of the source", name)
 		case patterns.Excludes(inner):
-			reason = fmt.Sprintf("the build needs %q, which .sourceignore or spec.ignore leaves out of the source", name)
+			reason = fmt.Sprintf(
+				"the build needs %q, which .sourceignore or spec.ignore leaves out of the source",
+				name,
+			)
 		case from.known && patterns.ExcludesByDefault(inner) && patterns.UsesDefaults():
 			reason = fmt.Sprintf("the build needs %q, which Flux leaves out of a source by default", name)
 			fix = fmt.Sprintf(`add "!%s" to .sourceignore`, path.Base(name))
 		default:
 			continue
 		}
+
 		if from.known || !r.liesOutsideSource(k, name) {
 			stop := obstacle{reason: reason, fix: fix, certain: true, inputs: []string{name}}
 			r.stopped(k.position("spec", "path"), k.name(), stop)
 		}
+
 		return
 	}
 }
 
-// liesOutsideSource reports whether .sourceignore drops the file of a Kustomization, in one top folder with an input that it drops.
-// Whatever applies that folder overrides those patterns, as a test does with flux create source git --ignore-paths.
+// liesOutsideSource reports whether .sourceignore drops the file of a Kustomization, in one top
+// folder with an input that it drops. Whatever applies that folder overrides those patterns, as a
+// test does with flux create source git --ignore-paths.
 func (r *run) liesOutsideSource(k *fluxKustomization, input string) bool {
 	file := k.position("metadata", "name").File
 	return commonFolder(file, input) != "." && r.repository.isFile(file) && r.leavesOut(file, remote.Filter{})

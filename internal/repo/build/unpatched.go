@@ -12,18 +12,21 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// unpatched returns the origin of a field that no patch can have changed: it stands where the resource is written, which saves the
-// marked build. It is nil wherever that is in doubt.
+// unpatched returns the origin of a field that no patch can have changed: it stands where the
+// resource is written, which saves the marked build. It is nil wherever that is in doubt.
 func (r *resourceOrigins) unpatched(path values.Path) *origin {
 	r.searched.Do(func() { r.own, r.patches = r.build.findSources(r.kind, r.name) })
-	own, patches := r.own, r.patches
+	own := r.own
+	patches := r.patches
 	if own == nil {
 		return nil
 	}
 	if len(path) == 0 || path[0] == "metadata" || path[0] == "kind" || path[0] == "apiVersion" {
 		return own.descend(path) // These get no marks.
 	}
-	table, depth := own.value, 0
+
+	table := own.value
+	depth := 0
 	for ; depth < len(path); depth++ {
 		_, below, ok := child(table, path[depth])
 		if !ok || below.Kind != nodes.MappingNode {
@@ -31,6 +34,7 @@ func (r *resourceOrigins) unpatched(path values.Path) *origin {
 		}
 		table = below
 	}
+
 	if depth < len(path) && patches.reach(path[:depth+1]) {
 		return nil
 	}
@@ -38,21 +42,25 @@ func (r *resourceOrigins) unpatched(path values.Path) *origin {
 	if depth > 0 && !patches.leaveAValue(table, path[:depth]) {
 		return nil
 	}
+
 	return own.descend(path)
 }
 
-// findSources returns the document of a resource and the patches that may apply to it. The document is nil unless exactly one has
-// its kind and name, and nothing but patches moves values in the build.
+// findSources returns the document of a resource and the patches that may apply to it. The document
+// is nil unless exactly one has its kind and name, and nothing but patches moves values in the
+// build.
 func (b *markedBuild) findSources(kind, name string) (own *origin, patches patchDocuments) {
 	b.examined.Do(func() { b.movesValues = slices.ContainsFunc(b.folders, (*folder).movesValues) })
 	if b.movesValues || slices.ContainsFunc(b.folders, func(f *folder) bool { return f.mayName(kind) }) {
 		return nil, nil
 	}
+
 	for _, f := range b.folders {
 		for _, c := range f.copied {
 			if !c.hasSource() || c.marks.source.as != asResource || !bytes.Contains(c.text, []byte(name)) {
 				continue
 			}
+
 			for _, root := range itemsOf(c.marks.source.roots(), func(_, other string) bool { return other == kind }) {
 				if text(root, "metadata", "name") != name {
 					continue
@@ -65,12 +73,15 @@ func (b *markedBuild) findSources(kind, name string) (own *origin, patches patch
 				own = &origin{place: at, at: root, value: root}
 			}
 		}
+
 		found, known := f.patchesFor(kind, name)
 		if !known {
 			return nil, nil
 		}
+
 		patches = append(patches, found...)
 	}
+
 	return own, patches
 }
 
@@ -79,7 +90,15 @@ var renamingPointer = regexp.MustCompile(`(?m)/(metadata(/name)?|kind)([^\w/-]|$
 // movesValues reports whether a folder can rename resources, or give them values from elsewhere than a patch.
 func (f *folder) movesValues() bool {
 	k := &f.kustomization
-	copies := len(k.Replacements)+len(k.Transformers)+len(k.Generators)+len(k.Vars) > 0 //nolint:staticcheck // Kustomize still reads vars
+	copies := len(
+		k.Replacements,
+	)+len(
+		k.Transformers,
+	)+len(
+		k.Generators,
+	)+len(
+		k.Vars,
+	) > 0 //nolint:staticcheck // Kustomize still reads vars
 	return copies || k.NamePrefix+k.NameSuffix != "" || slices.ContainsFunc(k.Patches, func(p types.Patch) bool {
 		renames := p.Target != nil && renamingPointer.Match(f.copied[p.Path].text)
 		return renames || p.Options != nil
@@ -97,7 +116,8 @@ func (f *folder) mayName(kind string) bool {
 	return false
 }
 
-// patchesFor returns the patches of a folder that are not plainly for another kind or name. It is false if one cannot be read.
+// patchesFor returns the patches of a folder that are not plainly for another kind or name. It is
+// false if one cannot be read.
 func (f *folder) patchesFor(kind, name string) (out patchDocuments, known bool) {
 	excludes := func(pattern, text string) bool {
 		return pattern != "" && pattern != text && regexp.QuoteMeta(pattern) == pattern
@@ -106,7 +126,8 @@ func (f *folder) patchesFor(kind, name string) (out patchDocuments, known bool) 
 		c := f.copied[patch.Path]
 		switch {
 		case patch.Target == nil && !bytes.Contains(c.text, []byte(name)):
-		case patch.Target != nil && excludes(patch.Target.Kind, kind), patch.Target != nil && excludes(patch.Target.Name, name):
+		case patch.Target != nil && excludes(patch.Target.Kind, kind),
+			patch.Target != nil && excludes(patch.Target.Name, name):
 		case !c.hasSource():
 			roots, err := parse(c.text)
 			if err != nil {
@@ -114,9 +135,12 @@ func (f *folder) patchesFor(kind, name string) (out patchDocuments, known bool) 
 			}
 			out = append(out, roots...)
 		default:
-			out = append(out, itemsOf(c.marks.source.roots(), func(_, other string) bool { return patch.Target != nil || other == kind })...)
+			out = append(out, itemsOf(c.marks.source.roots(), func(_, other string) bool {
+				return patch.Target != nil || other == kind
+			})...)
 		}
 	}
+
 	return out, true
 }
 
@@ -142,7 +166,8 @@ func mergeReaches(patch *nodes.Node, path values.Path) bool {
 			return true
 		}
 		var found bool
-		if _, patch, found = child(patch, key); !found {
+		_, patch, found = child(patch, key)
+		if !found {
 			return false
 		}
 	}
@@ -162,7 +187,8 @@ func pointerReaches(pointer string, path values.Path) bool {
 // leaveAValue reports whether a map at a path holds, at any depth, a text that no patch reaches.
 func (p patchDocuments) leaveAValue(table *nodes.Node, path values.Path) bool {
 	for i := 0; i+1 < len(table.Content); i += 2 {
-		key, value := table.Content[i].Value, table.Content[i+1]
+		key := table.Content[i].Value
+		value := table.Content[i+1]
 		below := append(slices.Clip(path), key)
 		switch {
 		case key == "<<" || strings.HasPrefix(key, "$"):

@@ -53,6 +53,7 @@ func (c *Cache) Revision(dir, ref string) (fs.FS, error) {
 			return c.open(dir, commit)
 		}
 	}
+
 	tags, err := gitfs.Tags(c.ctx, dir)
 	if err != nil {
 		return nil, err
@@ -60,15 +61,17 @@ func (c *Cache) Revision(dir, ref string) (fs.FS, error) {
 	if tag := remote.NewestTag(tags, ref); tag != "" {
 		return c.open(dir, "refs/tags/"+tag)
 	}
+
 	return nil, remote.ErrNotCloned
 }
 
-// Clone reads a ref of a repository. Every commit is a bare repository of its own that appears by one rename, so concurrent and killed
-// runs leave nothing half written.
+// Clone reads a ref of a repository. Every commit is a bare repository of its own that appears by
+// one rename, so concurrent and killed runs leave nothing half written.
 func (c *Cache) Clone(url, ref string) (files fs.FS, stale bool, err error) {
 	if c.options.Folder == "" {
 		return nil, false, errors.New("cannot be fetched: there is no cache directory; set XDG_CACHE_HOME")
 	}
+
 	folder := filepath.Join(c.options.Folder, digest(remote.Key(url)))
 	pointer := filepath.Join(folder, "ref-"+digest(ref))
 	last, _ := os.ReadFile(pointer) // A missing pointer is a cache miss.
@@ -80,6 +83,7 @@ func (c *Cache) Clone(url, ref string) (files fs.FS, stale bool, err error) {
 	if !c.options.Pull {
 		return nil, false, remote.ErrNotCloned
 	}
+
 	id, err := c.resolve(url, ref)
 	if errors.Is(err, remote.ErrNoRevision) {
 		return nil, false, err
@@ -103,6 +107,7 @@ func (c *Cache) Clone(url, ref string) (files fs.FS, stale bool, err error) {
 	if string(last) != id {
 		prune(folder, pointer, string(last))
 	}
+
 	return files, false, nil
 }
 
@@ -115,8 +120,8 @@ func (c *Cache) warnOfCache(url, ref string, cause error) {
 	}
 }
 
-// prune removes the commits of a repository that no ref points to. The previous one and those fetched within a day stay, since
-// another run may be reading them.
+// prune removes the commits of a repository that no ref points to. The previous one and those
+// fetched within a day stay, since another run may be reading them.
 func prune(folder, pointer, previous string) {
 	newest, err := os.Stat(pointer)
 	entries, _ := os.ReadDir(folder)
@@ -127,7 +132,8 @@ func prune(folder, pointer, previous string) {
 	}
 	for _, entry := range entries {
 		info, gone := entry.Info()
-		if err == nil && gone == nil && info.IsDir() && !used[info.Name()] && newest.ModTime().Sub(info.ModTime()) > 24*time.Hour {
+		if err == nil && gone == nil && info.IsDir() && !used[info.Name()] &&
+			newest.ModTime().Sub(info.ModTime()) > 24*time.Hour {
 			_ = os.RemoveAll(filepath.Join(folder, info.Name()))
 		}
 	}
@@ -144,14 +150,17 @@ func (c *Cache) fetched(url, id, folder string) (fs.FS, error) {
 	if err := os.MkdirAll(folder, 0o700); err != nil {
 		return nil, fmt.Errorf("create the cache: %w", err)
 	}
+
 	temporary, err := os.MkdirTemp(folder, "partial-")
 	if err != nil {
 		return nil, fmt.Errorf("create the cache: %w", err)
 	}
+
 	defer func() { _ = os.RemoveAll(temporary) }()
 	if err := c.fetch(url, id, temporary); err != nil {
 		return nil, err
 	}
+
 	_ = os.Rename(temporary, dir) // It fails if another run was faster.
 	return c.open(dir, id)
 }

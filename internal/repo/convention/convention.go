@@ -1,4 +1,5 @@
-// Package convention holds every guess that the checker makes from the name of a file or folder. A name counts only as a whole.
+// Package convention holds every guess that the checker makes from the name of a file or folder. A
+// name counts only as a whole.
 package convention
 
 import (
@@ -76,7 +77,8 @@ func (m Meaning) In(name string) bool { return slices.ContainsFunc(strings.Split
 // IsPatch reports whether a file is named like a patch, as are patches/web.yaml and web-patch.yaml.
 func IsPatch(file string) bool { return Patches.In(path.Dir(file)) || Patches.isWordOf(file) }
 
-// IsCopy reports whether a file is named like a copy that no cluster gets, as are backup/root.yaml, docs/root.yaml and root-old.yaml.
+// IsCopy reports whether a file is named like a copy that no cluster gets, as are backup/root.yaml,
+// docs/root.yaml and root-old.yaml.
 func IsCopy(file string) bool {
 	return Samples.In(path.Dir(file)) || slices.ContainsFunc(strings.Split(file, "/"), Copies.isWordOf)
 }
@@ -97,10 +99,12 @@ func IsCluster(folder string) bool {
 	return IsEnvironment(folder) || Clusters.Is(path.Base(path.Dir(folder)))
 }
 
-// EnvironmentsOf returns, for some folders, the innermost part of each path that stands for a cluster or is an overlay. A word that does not
-// end its name, as in dev-portal, counts only beside another environment.
+// EnvironmentsOf returns, for some folders, the innermost part of each path that stands for a
+// cluster or is an overlay. A word that does not end its name, as in dev-portal, counts only beside
+// another environment.
 func EnvironmentsOf(folders []string) map[string]string {
-	found, several := map[string]string{}, map[string]bool{}
+	found := map[string]string{}
+	several := map[string]bool{}
 	for _, folder := range folders {
 		for at := folder; at != "." && at != "/" && found[folder] == ""; at = path.Dir(at) {
 			if IsCluster(at) || Overlays.Is(path.Base(path.Dir(at))) {
@@ -108,16 +112,19 @@ func EnvironmentsOf(folders []string) map[string]string {
 			}
 		}
 	}
+
 	if len(several) == 1 {
 		maps.DeleteFunc(found, func(_, at string) bool {
 			endsName := func(word string) bool { return strings.HasSuffix(at, word) }
 			return IsEnvironment(at) && !slices.ContainsFunc(Environments.Names(), endsName)
 		})
 	}
+
 	return found
 }
 
-// IsBuildOutput reports whether a file has the name NAMESPACE_KIND_NAME and the first comment that the command build gives it.
+// IsBuildOutput reports whether a file has the name NAMESPACE_KIND_NAME and the first comment that
+// the command build gives it.
 func IsBuildOutput(file string, text []byte) bool {
 	hasComment := bytes.HasPrefix(text, []byte("# Cluster: ")) || bytes.HasPrefix(text, []byte("# Applied by: "))
 	_, rest, _ := strings.Cut(path.Base(file), "_")
@@ -126,5 +133,7 @@ func IsBuildOutput(file string, text []byte) bool {
 }
 
 func (m Meaning) isWordOf(file string) bool {
-	return slices.ContainsFunc(strings.FieldsFunc(path.Base(file), func(c rune) bool { return c < 'a' || c > 'z' }), m.Is)
+	return slices.ContainsFunc(strings.FieldsFunc(path.Base(file), func(c rune) bool {
+		return c < 'a' || c > 'z'
+	}), m.Is)
 }

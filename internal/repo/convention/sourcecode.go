@@ -16,7 +16,8 @@ const (
 		pyproject.toml requirements.txt tsconfig.json uv.lock yarn.lock`
 )
 
-// IsSourceCode reports whether a file is, by its name, a script or a part of a program's source: code, a picture or a build file.
+// IsSourceCode reports whether a file is, by its name, a script or a part of a program's source:
+// code, a picture or a build file.
 func IsSourceCode(file string) bool {
 	base := path.Base(file)
 	isBuildFile := slices.Contains(strings.Fields(buildFiles), base) || strings.HasPrefix(base, "Dockerfile.")

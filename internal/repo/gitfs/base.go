@@ -11,22 +11,26 @@ import (
 	"sync"
 )
 
-// OpenBase reads the merge base of a revision and HEAD as it would look in the checkout at dir, whose files are work. Line endings that Git
-// converted, unchanged files that a filter decrypts and untracked chart archives are taken from the checkout, and what a sparse checkout
-// leaves out is left out, because they are not part of the change.
+// OpenBase reads the merge base of a revision and HEAD as it would look in the checkout at dir,
+// whose files are work. Line endings that Git converted, unchanged files that a filter decrypts and
+// untracked chart archives are taken from the checkout, and what a sparse checkout leaves out is
+// left out, because they are not part of the change.
 func OpenBase(ctx context.Context, dir, revision string, work fs.FS) (*FS, error) {
 	commit, err := MergeBase(ctx, dir, revision)
 	if err != nil {
 		return nil, err
 	}
+
 	f, err := Open(ctx, dir, commit)
 	if err != nil {
 		return nil, err
 	}
+
 	staged, err := readIndex(ctx, dir, work)
 	if err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
+
 	f.dir = dir
 	f.branch = branchOf(ctx, dir, revision)
 	f.omit(staged.omitted)
@@ -35,10 +39,22 @@ func OpenBase(ctx context.Context, dir, revision string, work fs.FS) (*FS, error
 	if err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
-	f.checkout = checkout{files: work, filtered: filtered, executable: staged.executable, staged: sync.OnceValue(func() map[string]string {
-		objects, _ := asStaged(ctx, dir, work, ":(exclude)*.yaml", ":(exclude)*.yml") // Without it, the files are read.
-		return objects
-	})}
+
+	f.checkout = checkout{
+		files:      work,
+		filtered:   filtered,
+		executable: staged.executable,
+		staged: sync.OnceValue(func() map[string]string {
+			objects, _ := asStaged(
+				ctx,
+				dir,
+				work,
+				":(exclude)*.yaml",
+				":(exclude)*.yml",
+			) // Without it, the files are read.
+			return objects
+		}),
+	}
 	for name, n := range f.nodes {
 		if object, found := filtered[name]; found && object == n.object {
 			n.read = func() ([]byte, error) { return fs.ReadFile(work, name) }
@@ -47,19 +63,23 @@ func OpenBase(ctx context.Context, dir, revision string, work fs.FS) (*FS, error
 			n.read = fromCheckout(n, f.withLFS(ctx, n.read, dir, work, name), work, name)
 		}
 	}
+
 	untracked, err := output(ctx, dir, "ls-files", "-z", "--others", "--", "*.tgz")
 	if err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
+
 	for name := range strings.SplitSeq(untracked, "\x00") {
 		if info, err := fs.Stat(work, name); err == nil && f.wouldHave(name, work) {
 			f.add(name, &node{size: info.Size(), read: func() ([]byte, error) { return fs.ReadFile(work, name) }})
 		}
 	}
+
 	return f, nil
 }
 
-// Branch returns the branch that the revision given to OpenBase names, without its remote. It is empty for a tag or a commit.
+// Branch returns the branch that the revision given to OpenBase names, without its remote. It is
+// empty for a tag or a commit.
 func (f *FS) Branch() string { return f.branch }
 
 // fromCheckout spares Git the files that the checkout has unchanged, and takes converted line endings from there.
@@ -77,20 +97,28 @@ func fromCheckout(n *node, read func() ([]byte, error), work fs.FS, name string)
 		if own := ownOfSize(n.size); own != nil && isBlob(own, n.object) && pointedTo(own) == "" {
 			return own, nil
 		}
+
 		data, err := read()
 		if err != nil {
 			return nil, err
 		}
 		if lines := bytes.Count(data, []byte("\n")); lines > 0 {
-			if own := ownOfSize(int64(len(data) + lines)); bytes.Equal(bytes.ReplaceAll(own, []byte("\r\n"), []byte("\n")), data) {
+			if own := ownOfSize(
+				int64(len(data) + lines),
+			); bytes.Equal(
+				bytes.ReplaceAll(own, []byte("\r\n"), []byte("\n")),
+				data,
+			) {
 				return own, nil
 			}
 		}
+
 		return data, nil
 	}
 }
 
-// wouldHave is false for an archive that "helm dependency build" downloaded for a version that this commit does not ask for.
+// wouldHave is false for an archive that "helm dependency build" downloaded for a version that this
+// commit does not ask for.
 func (f *FS) wouldHave(archive string, work fs.FS) bool {
 	chart := path.Dir(path.Dir(archive))
 	declared := func(files fs.FS) string {
@@ -100,5 +128,5 @@ func (f *FS) wouldHave(archive string, work fs.FS) bool {
 	}
 	before := declared(f)
 	version := regexp.MustCompile(`\d+\.\d+\.\d+.*`).FindString(strings.TrimSuffix(path.Base(archive), ".tgz"))
-	return before == declared(work) || version != "" && strings.Contains(before, version)
+	return before == declared(work) || (version != "" && strings.Contains(before, version))
 }

@@ -97,7 +97,9 @@ func (f *FS) resolve(name string, follow bool) (string, error) {
 	if !fs.ValidPath(name) {
 		return "", fs.ErrInvalid
 	}
-	at, links := ".", 0
+
+	at := "."
+	links := 0
 	for parts := strings.Split(name, "/"); len(parts) > 0; {
 		next := path.Join(at, parts[0])
 		parts = parts[1:]
@@ -107,10 +109,11 @@ func (f *FS) resolve(name string, follow bool) (string, error) {
 			return "", errEscapes
 		case n == nil:
 			return "", fs.ErrNotExist
-		case n.mode != fs.ModeSymlink || !follow && len(parts) == 0:
+		case n.mode != fs.ModeSymlink || (!follow && len(parts) == 0):
 			at = next
 			continue
 		}
+
 		target, err := n.content()
 		switch links++; {
 		case err != nil:
@@ -120,8 +123,10 @@ func (f *FS) resolve(name string, follow bool) (string, error) {
 		case path.IsAbs(string(target)):
 			return "", errEscapes
 		}
+
 		parts = append(strings.Split(string(target), "/"), parts...)
 	}
+
 	return at, nil
 }
 

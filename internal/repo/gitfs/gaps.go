@@ -25,16 +25,20 @@ func (f *FS) Gaps() []uncloned.Gap {
 	gaps := slices.Clone(f.gaps)
 	for _, name := range slices.Sorted(slices.Values(pointers)) {
 		gaps = append(gaps, uncloned.Gap{
-			Path: name, File: name, Reason: "its content in Git LFS is not downloaded",
+			Path:   name,
+			File:   name,
+			Reason: "its content in Git LFS is not downloaded",
 			Remedy: `run "git lfs pull" and "git lfs fetch origin BASE", with the base revision for BASE`,
 		})
 	}
+
 	return gaps
 }
 
 // index is what Git has staged that the files of a work tree do not tell.
 type index struct {
-	// omitted has the object of each file that a sparse checkout leaves out, and submodules the commit of each submodule.
+	// omitted has the object of each file that a sparse checkout leaves out, and submodules the
+	// commit of each submodule.
 	omitted, submodules map[string]string
 	// executable has the mode of each file. Not every file system keeps it.
 	executable map[string]bool
@@ -58,16 +62,21 @@ func readIndex(ctx context.Context, dir string, work fs.FS) (index, error) {
 			}
 		}
 	}
+
 	return out, err
 }
 
-// omit removes the files that a sparse checkout leaves out, since the change does not delete them. Those that it edits or adds are a gap.
+// omit removes the files that a sparse checkout leaves out, since the change does not delete them.
+// Those that it edits or adds are a gap.
 func (f *FS) omit(omitted map[string]string) {
 	for _, name := range slices.Sorted(maps.Keys(omitted)) {
 		if n := f.nodes[name]; (n == nil || n.object != omitted[name]) && mayBeInput(name) {
 			f.gaps = append(f.gaps, uncloned.Gap{
-				Path: name, File: name, InWorkTree: true, Reason: "it changes, and the sparse checkout leaves it out",
-				Remedy: `add its folder with "git sparse-checkout add"`,
+				Path:       name,
+				File:       name,
+				InWorkTree: true,
+				Reason:     "it changes, and the sparse checkout leaves it out",
+				Remedy:     `add its folder with "git sparse-checkout add"`,
 			})
 		}
 		f.remove(name)
@@ -76,7 +85,8 @@ func (f *FS) omit(omitted map[string]string) {
 
 // mayBeInput is false for files that no manifest, overlay or chart is made of.
 func mayBeInput(name string) bool {
-	return slices.Contains([]string{".yaml", ".yml", ".json", ".tpl", ".tgz", ".env", ".lock"}, path.Ext(name)) || slices.Contains(konfig.RecognizedKustomizationFileNames(), path.Base(name))
+	return slices.Contains([]string{".yaml", ".yml", ".json", ".tpl", ".tgz", ".env", ".lock"}, path.Ext(name)) ||
+		slices.Contains(konfig.RecognizedKustomizationFileNames(), path.Base(name))
 }
 
 // remove removes a node and the parents that become empty.
@@ -86,7 +96,9 @@ func (f *FS) remove(name string) {
 	}
 	delete(f.nodes, name)
 	parent := f.nodes[path.Dir(name)]
-	parent.children = slices.DeleteFunc(parent.children, func(child fs.DirEntry) bool { return child.Name() == path.Base(name) })
+	parent.children = slices.DeleteFunc(parent.children, func(child fs.DirEntry) bool {
+		return child.Name() == path.Base(name)
+	})
 	if len(parent.children) == 0 {
 		f.remove(path.Dir(name))
 	}
@@ -96,29 +108,36 @@ func (f *FS) remove(name string) {
 func (f *FS) findSubmoduleGaps(ctx context.Context, dir string, staged map[string]string) {
 	names := slices.Concat(slices.Collect(maps.Keys(f.submodules)), slices.Collect(maps.Keys(staged)))
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
-		before, after, folder := f.submodules[name], staged[name], filepath.Join(dir, name)
+		before := f.submodules[name]
+		after := staged[name]
+		folder := filepath.Join(dir, name)
 		if after == "" && f.isNested(name) {
 			continue
 		}
+
 		checkedOut := ""
 		if hasCommit(ctx, folder, "HEAD") {
 			checkedOut, _ = Resolve(ctx, folder, "HEAD")
 		}
+
 		gap := uncloned.Gap{Path: name, File: ".gitmodules"}
 		switch {
 		case before == after && (checkedOut == "" || checkedOut == before):
 			continue
 		case after != "" && (checkedOut == "" || checkedOut == before):
 			gap.InWorkTree = true
-			gap.Reason, gap.Remedy = "the new commit of this submodule is not checked out", `run "git submodule update --init"`
+			gap.Reason = "the new commit of this submodule is not checked out"
+			gap.Remedy = `run "git submodule update --init"`
 		case before == "" || hasCommit(ctx, folder, before):
 			continue
 		case after == "":
-			gap.Reason, gap.Remedy = "the submodule is removed, and its files with it", "check out the base with its submodules elsewhere, and pass that directory to --base"
+			gap.Reason = "the submodule is removed, and its files with it"
+			gap.Remedy = "check out the base with its submodules elsewhere, and pass that directory to --base"
 		default:
 			gap.Reason = "the clone of this submodule does not have the commit of the base"
 			gap.Remedy = fmt.Sprintf(`run "git fetch origin %s" in it, or clone submodules with their history`, before)
 		}
+
 		f.gaps = append(f.gaps, gap)
 	}
 }

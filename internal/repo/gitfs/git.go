@@ -44,9 +44,15 @@ func Tags(ctx context.Context, dir string) ([]string, error) {
 	return strings.Fields(names), err
 }
 
-// Branches returns the current branch of the checkout at dir and the default branch of its origin, as far as it has them.
+// Branches returns the current branch of the checkout at dir and the default branch of its origin,
+// as far as it has them.
 func Branches(ctx context.Context, dir string) []string {
-	return slices.DeleteFunc([]string{branchOf(ctx, dir, "HEAD"), branchOf(ctx, dir, "origin/HEAD")}, func(name string) bool { return name == "" })
+	return slices.DeleteFunc(
+		[]string{branchOf(ctx, dir, "HEAD"), branchOf(ctx, dir, "origin/HEAD")},
+		func(name string) bool {
+			return name == ""
+		},
+	)
 }
 
 // Ignored returns the untracked files and folders that Git ignores in the checkout at dir, and none if Git fails.
@@ -68,7 +74,8 @@ func branchOf(ctx context.Context, dir, revision string) string {
 	return ""
 }
 
-// MergeBase returns the commit at which HEAD branched off from a revision. Its errors say how to get the missing history.
+// MergeBase returns the commit at which HEAD branched off from a revision. Its errors say how to
+// get the missing history.
 func MergeBase(ctx context.Context, dir, revision string) (string, error) {
 	commit, err := Resolve(ctx, dir, revision)
 	if errors.Is(err, ErrUnknownRevision) {
@@ -77,6 +84,7 @@ func MergeBase(ctx context.Context, dir, revision string) (string, error) {
 	if err != nil {
 		return "", err
 	}
+
 	base, err := output(ctx, dir, "merge-base", commit, "HEAD")
 	switch {
 	case !notFound(err):
@@ -84,7 +92,11 @@ func MergeBase(ctx context.Context, dir, revision string) (string, error) {
 	case isShallow(ctx, dir):
 		return "", fmt.Errorf("this shallow clone has no merge base of %q and HEAD; %s", revision, unshallow)
 	}
-	return "", fmt.Errorf("%q and HEAD have no common history; check it out elsewhere and pass that directory", revision)
+
+	return "", fmt.Errorf(
+		"%q and HEAD have no common history; check it out elsewhere and pass that directory",
+		revision,
+	)
 }
 
 func fetchAdvice(ctx context.Context, dir, revision string) string {
@@ -103,8 +115,8 @@ func fetchAdvice(ctx context.Context, dir, revision string) string {
 	return `check the name, or run "git fetch"`
 }
 
-// fetchOfBranch returns the arguments with which git fetch makes a branch known, or nothing for another revision. A single-branch
-// clone stores another branch only if the command says where.
+// fetchOfBranch returns the arguments with which git fetch makes a branch known, or nothing for
+// another revision. A single-branch clone stores another branch only if the command says where.
 func fetchOfBranch(ctx context.Context, dir, revision string) string {
 	listed, _ := output(ctx, dir, "remote") // Without remotes there is nothing to fetch.
 	remotes := strings.Fields(listed)
@@ -132,14 +144,20 @@ func notFound(err error) bool {
 }
 
 func command(ctx context.Context, dir string, args ...string) *exec.Cmd {
-	cmd := exec.CommandContext(ctx, "git", append([]string{"-C", dir, "-c", "core.fsmonitor=false", "--no-replace-objects"}, args...)...)
+	cmd := exec.CommandContext(
+		ctx,
+		"git",
+		append([]string{"-C", dir, "-c", "core.fsmonitor=false", "--no-replace-objects"}, args...)...)
 	// Inside a Git hook these variables name the hook's repository, whatever dir is.
 	inherited := slices.DeleteFunc(cmd.Environ(), func(variable string) bool {
 		name, _, _ := strings.Cut(variable, "=")
 		return slices.Contains([]string{"GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_COMMON_DIR"}, name)
 	})
 	// A partial clone would fetch missing objects, with whatever program its configuration names.
-	cmd.Env = slices.Concat(inherited, []string{"GIT_ALLOW_PROTOCOL=", "GIT_NO_LAZY_FETCH=1", "GIT_OPTIONAL_LOCKS=0", "LC_ALL=C"})
+	cmd.Env = slices.Concat(
+		inherited,
+		[]string{"GIT_ALLOW_PROTOCOL=", "GIT_NO_LAZY_FETCH=1", "GIT_OPTIONAL_LOCKS=0", "LC_ALL=C"},
+	)
 	return cmd
 }
 

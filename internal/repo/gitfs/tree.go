@@ -15,7 +15,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/uncloned"
 )
 
-// FS holds the files of one commit. Symbolic links are followed while they stay inside it. It is safe for concurrent use.
+// FS holds the files of one commit. Symbolic links are followed while they stay inside it. It is
+// safe for concurrent use.
 type FS struct {
 	// Commit is the full name of the commit.
 	Commit string
@@ -25,7 +26,8 @@ type FS struct {
 	// submodules has the commit of each submodule.
 	submodules map[string]string
 
-	// The others are set by OpenBase. Pointers has the names of the files in Git LFS that were read and are not available.
+	// The others are set by OpenBase. Pointers has the names of the files in Git LFS that were read
+	// and are not available.
 	dir      string
 	branch   string
 	gaps     []uncloned.Gap
@@ -33,14 +35,19 @@ type FS struct {
 	checkout checkout
 }
 
-// Open reads a revision of the repository at dir, which may be bare. A submodule has its files if its checkout has the recorded commit,
-// and is empty otherwise. The files can be read until Close is called or the context ends.
+// Open reads a revision of the repository at dir, which may be bare. A submodule has its files if
+// its checkout has the recorded commit, and is empty otherwise. The files can be read until Close
+// is called or the context ends.
 func Open(ctx context.Context, dir, revision string) (*FS, error) {
 	commit, err := Resolve(ctx, dir, revision)
 	if err != nil {
 		return nil, err
 	}
-	f := &FS{Commit: commit, nodes: map[string]*node{".": {name: ".", mode: fs.ModeDir}}, submodules: map[string]string{}}
+	f := &FS{
+		Commit:     commit,
+		nodes:      map[string]*node{".": {name: ".", mode: fs.ModeDir}},
+		submodules: map[string]string{},
+	}
 	if err := f.addCommit(ctx, dir, commit, "."); err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
@@ -63,10 +70,12 @@ func (f *FS) addCommit(ctx context.Context, dir, commit, prefix string) error {
 	if err != nil {
 		return fmt.Errorf("%w; %s", err, incomplete)
 	}
+
 	reader, err := startBlobs(ctx, dir)
 	if err != nil {
 		return err
 	}
+
 	f.readers = append(f.readers, reader)
 	for line := range strings.SplitSeq(listing, "\x00") {
 		header, name, _ := strings.Cut(line, "\t")
@@ -80,6 +89,7 @@ func (f *FS) addCommit(ctx context.Context, dir, commit, prefix string) error {
 			return err
 		}
 	}
+
 	return nil
 }
 

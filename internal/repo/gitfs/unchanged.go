@@ -18,8 +18,9 @@ type checkout struct {
 	executable map[string]bool
 }
 
-// Unchanged reports whether the checkout given to OpenBase has a regular file as the commit does. It reads no object, which a partial
-// clone or Git LFS may not have, and apart from manifests, which are read anyway, only files that were touched.
+// Unchanged reports whether the checkout given to OpenBase has a regular file as the commit does.
+// It reads no object, which a partial clone or Git LFS may not have, and apart from manifests,
+// which are read anyway, only files that were touched.
 func (f *FS) Unchanged(name string) bool {
 	n, err := f.find(name, true)
 	executable, isStaged := f.checkout.executable[name]
@@ -31,6 +32,7 @@ func (f *FS) Unchanged(name string) bool {
 	case path.Ext(name) != ".yaml" && path.Ext(name) != ".yml" && f.checkout.staged()[name] == n.object:
 		return true
 	}
+
 	own, err := fs.ReadFile(f.checkout.files, name)
 	if err != nil {
 		return false
@@ -38,6 +40,12 @@ func (f *FS) Unchanged(name string) bool {
 	if isBlob(own, n.object) || isBlob(bytes.ReplaceAll(own, []byte("\r\n"), []byte("\n")), n.object) {
 		return true
 	}
-	pointer := fmt.Appendf(nil, "version https://git-lfs.github.com/spec/v1\noid sha256:%x\nsize %d\n", sha256.Sum256(own), len(own))
+
+	pointer := fmt.Appendf(
+		nil,
+		"version https://git-lfs.github.com/spec/v1\noid sha256:%x\nsize %d\n",
+		sha256.Sum256(own),
+		len(own),
+	)
 	return isBlob(pointer, n.object)
 }

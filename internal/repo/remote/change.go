@@ -8,7 +8,8 @@ import (
 	"sync"
 )
 
-// Change holds the two revisions of the checkout that a run compares. It is safe for concurrent use, and nil has no files.
+// Change holds the two revisions of the checkout that a run compares. It is safe for concurrent
+// use, and nil has no files.
 type Change struct {
 	Base, Head fs.FS
 
@@ -28,22 +29,28 @@ func (c *Change) Glob(pattern string) []string {
 	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(before, after))))
 }
 
-// Edited returns the wanted files below a folder that the change adds, edits or deletes, sorted. It skips hidden folders.
+// Edited returns the wanted files below a folder that the change adds, edits or deletes, sorted. It
+// skips hidden folders.
 func (c *Change) Edited(dir string, wanted func(name string) bool) []string {
 	if c == nil {
 		return nil
 	}
+
 	c.lock.Lock()
 	defer c.lock.Unlock()
 	if c.listed == nil {
 		c.listed = map[string][]string{}
 		c.edited = map[string]bool{}
 	}
+
 	names, known := c.listed[dir]
 	if !known {
-		names = slices.Compact(slices.Sorted(slices.Values(slices.Concat(filesBelow(c.Base, dir), filesBelow(c.Head, dir)))))
+		names = slices.Compact(
+			slices.Sorted(slices.Values(slices.Concat(filesBelow(c.Base, dir), filesBelow(c.Head, dir)))),
+		)
 		c.listed[dir] = names
 	}
+
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !wanted(name) || !c.edits(name) })
 }
 

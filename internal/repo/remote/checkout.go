@@ -38,12 +38,15 @@ func Describe(dir string, files fs.FS, open func(dir string) fs.FS) Checkout {
 	if target, linked := strings.CutPrefix(readText(open(dir), ".git"), "gitdir: "); linked {
 		gitDir = from(dir, target)
 	}
+
 	own := open(gitDir)
 	common := open(from(gitDir, readText(own, "commondir")))
 	config := readText(common, "config") + "\n" + readText(own, "config.worktree")
 	out := Checkout{
-		Files: files, URLs: settings(config, "remote", "url"), Sparse: slices.Contains(settings(config, "core", "sparseCheckout"), "true"),
-		refs: common,
+		Files:  files,
+		URLs:   settings(config, "remote", "url"),
+		Sparse: slices.Contains(settings(config, "core", "sparseCheckout"), "true"),
+		refs:   common,
 	}
 	head := readText(own, "HEAD")
 	if head != "" {
@@ -57,10 +60,14 @@ func Describe(dir string, files fs.FS, open func(dir string) fs.FS) Checkout {
 	if branch, found := strings.CutPrefix(head, "ref: "+BranchPrefix); found {
 		out.Branches = append(out.Branches, branch)
 	}
-	if branch, found := strings.CutPrefix(readText(common, "refs/remotes/origin/HEAD"), "ref: refs/remotes/origin/"); found {
+	if branch, found := strings.CutPrefix(
+		readText(common, "refs/remotes/origin/HEAD"),
+		"ref: refs/remotes/origin/",
+	); found {
 		out.Branches = append(out.Branches, branch)
 		out.Targets = append(out.Targets, branch)
 	}
+
 	return out
 }
 
@@ -83,8 +90,9 @@ func isUsualDefault(branch string) bool {
 	return slices.Contains([]string{"", "HEAD", "main", "master"}, branch)
 }
 
-// LeavesFor returns the branch that a source follows after a change of its ref, if that is a branch which changes are not merged into.
-// It is empty for a tag, a commit and a version range, and for what may be a return to a default branch that is not known.
+// LeavesFor returns the branch that a source follows after a change of its ref, if that is a branch
+// which changes are not merged into. It is empty for a tag, a commit and a version range, and for
+// what may be a return to a default branch that is not known.
 func (c *Checkout) LeavesFor(before, after string) string {
 	isTarget := func(branch string) bool { return isUsualDefault(branch) || slices.Contains(c.Targets, branch) }
 	old := strings.TrimPrefix(before, BranchPrefix)
@@ -100,14 +108,16 @@ func (c *Checkout) LeavesFor(before, after string) string {
 
 var versionInName = regexp.MustCompile(`\d\.\d`)
 
-// mayBeTag reports whether a name may stand for something else than a branch. Pipelines often fetch no tags, so the form counts too.
+// mayBeTag reports whether a name may stand for something else than a branch. Pipelines often fetch
+// no tags, so the form counts too.
 func (c *Checkout) mayBeTag(ref string) bool {
 	_, notVersion := semver.NewConstraint(ref)
 	if notVersion == nil || IsCommit(ref) || versionInName.MatchString(ref) || strings.HasPrefix(ref, "refs/tags/") {
 		return true
 	}
 	tag := "refs/tags/" + ref
-	return c.refs != nil && (readText(c.refs, tag) != "" || slices.Contains(strings.Fields(readText(c.refs, "packed-refs")), tag))
+	return c.refs != nil &&
+		(readText(c.refs, tag) != "" || slices.Contains(strings.Fields(readText(c.refs, "packed-refs")), tag))
 }
 
 // IsCommit reports whether a ref looks like a commit hash, whole or abbreviated.
@@ -131,7 +141,8 @@ func settings(config, section, key string) []string {
 	var out []string
 	inside := false
 	for line := range strings.Lines(config) {
-		if line = strings.TrimSpace(line); strings.HasPrefix(line, "[") {
+		line = strings.TrimSpace(line)
+		if strings.HasPrefix(line, "[") {
 			inside = strings.HasPrefix(strings.ToLower(line), "["+section)
 		} else if name, value, _ := strings.Cut(line, "="); inside && strings.EqualFold(strings.TrimSpace(name), key) {
 			out = append(out, strings.Trim(regexp.MustCompile(`\s[#;].*`).ReplaceAllString(value, ""), "\t \""))

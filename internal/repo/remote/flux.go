@@ -31,6 +31,7 @@ func ReadGitRepository(object map[string]any) GitRepository {
 	for _, folder := range folders {
 		out.Ignore.Sparse = strings.TrimPrefix(fmt.Sprint(out.Ignore.Sparse, "\n", folder), "\n")
 	}
+
 	for _, choice := range []struct{ field, prefix string }{
 		{"commit", ""}, {"name", ""}, {"semver", ""}, {"tag", "refs/tags/"}, {"branch", BranchPrefix},
 	} {
@@ -39,15 +40,18 @@ func ReadGitRepository(object map[string]any) GitRepository {
 			break
 		}
 	}
+
 	return out
 }
 
-// Open returns the files in which to look for a folder. The branch of the bootstrap source is the work tree if that has the folder, even
-// in a fork or a mirror. A variable in the URL is taken for this repository, and one in a branch for the default branch.
+// Open returns the files in which to look for a folder. The branch of the bootstrap source is the
+// work tree if that has the folder, even in a fork or a mirror. A variable in the URL is taken for
+// this repository, and one in a branch for the default branch.
 func (g GitRepository) Open(open func(url, ref string) (Tree, error), folder string) (Tree, error) {
-	url, ref := g.URL, g.Ref
+	url := g.URL
+	ref := g.Ref
 	isBranch := ref == "" || strings.HasPrefix(ref, BranchPrefix)
-	if own, err := open("", ""); err != nil || g.Bootstrap && isBranch && !own.Lacks(folder) {
+	if own, err := open("", ""); err != nil || (g.Bootstrap && isBranch && !own.Lacks(folder)) {
 		return own, err
 	}
 	if strings.Contains(ref, "${") && !isBranch {
@@ -59,6 +63,7 @@ func (g GitRepository) Open(open func(url, ref string) (Tree, error), folder str
 	if strings.Contains(url, "${") {
 		url = ""
 	}
+
 	tree, err := open(url, ref)
 	tree.Assumed = tree.Assumed || url == "" || ref != g.Ref || g.includes
 	return tree, err

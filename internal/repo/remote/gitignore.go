@@ -9,8 +9,8 @@ import (
 	"github.com/fluxcd/pkg/sourceignore/gitignore"
 )
 
-// IgnoredByGit reports whether the .gitignore files of a revision match a path that it does not have. A script may write that path,
-// as a file or as a folder.
+// IgnoredByGit reports whether the .gitignore files of a revision match a path that it does not
+// have. A script may write that path, as a file or as a folder.
 func IgnoredByGit(files fs.FS, name string) bool {
 	var patterns []gitignore.Pattern
 	parts := strings.Split(name, "/")

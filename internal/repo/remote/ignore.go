@@ -16,9 +16,12 @@ type Filter struct {
 	Patterns, Sparse string
 }
 
-// ChecksOut reports whether a file is among those of a sparse checkout. Flux compares plain prefixes: apps/web has apps/webhook too.
+// ChecksOut reports whether a file is among those of a sparse checkout. Flux compares plain
+// prefixes: apps/web has apps/webhook too.
 func (f Filter) ChecksOut(file string) bool {
-	return slices.ContainsFunc(strings.Split(f.Sparse, "\n"), func(dir string) bool { return strings.HasPrefix(file, strings.TrimPrefix(dir, "./")) })
+	return slices.ContainsFunc(strings.Split(f.Sparse, "\n"), func(dir string) bool {
+		return strings.HasPrefix(file, strings.TrimPrefix(dir, "./"))
+	})
 }
 
 // ChecksOutPartOf reports whether a folder exists in a sparse checkout.
@@ -42,8 +45,12 @@ type Ignore struct {
 // NewIgnore combines the .sourceignore files of a repository with the filter of its source.
 func NewIgnore(files fs.FS, filter Filter) *Ignore {
 	return &Ignore{
-		files: files, filter: filter, spec: sourceignore.ReadPatterns(strings.NewReader(filter.Patterns), nil),
-		defaults: sourceignore.NewDefaultMatcher(nil, nil), inDir: map[string][]gitignore.Pattern{}, byDefault: map[string]bool{},
+		files:     files,
+		filter:    filter,
+		spec:      sourceignore.ReadPatterns(strings.NewReader(filter.Patterns), nil),
+		defaults:  sourceignore.NewDefaultMatcher(nil, nil),
+		inDir:     map[string][]gitignore.Pattern{},
+		byDefault: map[string]bool{},
 	}
 }
 
@@ -53,7 +60,8 @@ func (i *Ignore) Excludes(file string) bool {
 	return !i.filter.ChecksOut(file) || matcher.Match(strings.Split(file, "/"), false)
 }
 
-// ExcludesByDefault reports whether a file is one of the CI files, tool files, images and archives that Flux leaves out by default.
+// ExcludesByDefault reports whether a file is one of the CI files, tool files, images and archives
+// that Flux leaves out by default.
 func (i *Ignore) ExcludesByDefault(file string) bool {
 	excluded, known := i.byDefault[file]
 	if !known {
@@ -63,11 +71,13 @@ func (i *Ignore) ExcludesByDefault(file string) bool {
 	return excluded
 }
 
-// UsesDefaults reports whether the source has no pattern at all. A single one, in any directory, replaces Flux's defaults.
+// UsesDefaults reports whether the source has no pattern at all. A single one, in any directory,
+// replaces Flux's defaults.
 func (i *Ignore) UsesDefaults() bool {
 	found := len(i.spec) > 0
 	_ = fs.WalkDir(i.files, ".", func(name string, entry fs.DirEntry, err error) error {
-		if found = found || err != nil || entry.Name() == sourceignore.IgnoreFile && len(i.patterns(path.Dir(name))) > 0; found {
+		found = found || err != nil || (entry.Name() == sourceignore.IgnoreFile && len(i.patterns(path.Dir(name))) > 0)
+		if found {
 			return fs.SkipAll
 		}
 		return nil
@@ -80,14 +90,19 @@ func (i *Ignore) patterns(dir string) []gitignore.Pattern {
 	if known {
 		return found
 	}
+
 	var domain []string
 	if dir != path.Dir(dir) {
 		found, domain = i.patterns(path.Dir(dir)), strings.Split(dir, "/")
 	}
+
 	name := path.Join(dir, sourceignore.IgnoreFile)
 	if i.filter.ChecksOut(name) {
-		found = append(slices.Clip(found), sourceignore.ReadPatterns(strings.NewReader(readText(i.files, name)), domain)...)
+		found = append(
+			slices.Clip(found),
+			sourceignore.ReadPatterns(strings.NewReader(readText(i.files, name)), domain)...)
 	}
+
 	i.inDir[dir] = found
 	return found
 }

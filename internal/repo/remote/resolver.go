@@ -1,5 +1,5 @@
-// Package remote finds the files behind a Git URL and revision: in the checkout that is being checked, in another checkout, or in a clone.
-// It starts no process itself.
+// Package remote finds the files behind a Git URL and revision: in the checkout that is being
+// checked, in another checkout, or in a clone. It starts no process itself.
 package remote
 
 import (
@@ -77,7 +77,8 @@ func (t Tree) Lacks(name string) bool {
 // EmptySubmodule returns the submodule that holds a path and is not checked out, empty if there is none.
 func EmptySubmodule(files fs.FS, name string) string {
 	for _, dir := range settings(readText(files, ".gitmodules"), "submodule", "path") {
-		if dir = path.Clean(dir); !strings.HasPrefix(name+"/", dir+"/") {
+		dir = path.Clean(dir)
+		if !strings.HasPrefix(name+"/", dir+"/") {
 			continue
 		}
 		if entries, _ := fs.ReadDir(files, dir); len(entries) == 0 {
@@ -105,7 +106,8 @@ type Resolver struct {
 	uses    []Use
 }
 
-// Open returns a revision of a repository. The empty URL is the checkout that is being checked, and the empty ref the default branch.
+// Open returns a revision of a repository. The empty URL is the checkout that is being checked, and
+// the empty ref the default branch.
 func (r *Resolver) Open(url, ref string) (Tree, error) {
 	return r.once(url, ref, true)
 }
@@ -121,7 +123,9 @@ func (r *Resolver) once(url, ref string, mayGuess bool) (Tree, error) {
 		key, ref string
 		mayGuess bool
 	}
-	once, _ := r.opened.LoadOrStore(request{Key(url), ref, mayGuess}, sync.OnceValues(func() (Tree, error) { return r.open(url, ref, mayGuess) }))
+	once, _ := r.opened.LoadOrStore(request{Key(url), ref, mayGuess}, sync.OnceValues(func() (Tree, error) {
+		return r.open(url, ref, mayGuess)
+	}))
 	open, _ := once.(func() (Tree, error))
 	return open()
 }
@@ -130,7 +134,7 @@ func (r *Resolver) open(url, ref string, mayGuess bool) (Tree, error) {
 	tree := Tree{Key: cmp.Or(Key(url), "(local path)"), Ref: shortRef(ref)}
 	checkout, guessed := r.checkout(url)
 	switch {
-	case checkout == nil || guessed && !mayGuess:
+	case checkout == nil || (guessed && !mayGuess):
 	case checkout == &r.Own && checkout.follows(ref):
 		return Tree{Files: checkout.Files, Assumed: guessed || checkout.Sparse, Change: checkout.Change}, nil
 	case checkout != &r.Own && (checkout.follows(ref) || checkout.Dir == ""):
@@ -138,10 +142,12 @@ func (r *Resolver) open(url, ref string, mayGuess bool) (Tree, error) {
 		return tree, nil
 	case r.Git != nil && checkout.Dir != "":
 		if files, err := r.Git.Revision(checkout.Dir, ref); err == nil {
-			tree.Files, tree.Assumed = files, guessed
+			tree.Files = files
+			tree.Assumed = guessed
 			return tree, nil
 		}
 	}
+
 	err := ErrNotCloned
 	if r.Git != nil {
 		tree.Files, tree.Assumed, err = r.Git.Clone(url, ref)
@@ -149,12 +155,14 @@ func (r *Resolver) open(url, ref string, mayGuess bool) (Tree, error) {
 	if checkout != nil && errors.Is(err, ErrNotCloned) {
 		err = ErrPinned
 	}
+
 	switch {
 	case err == nil:
 		return tree, nil
 	case ref == "" || ref == "HEAD":
 		return Tree{}, fmt.Errorf("repository %s %w", tree.Key, err)
 	}
+
 	return Tree{}, fmt.Errorf("revision %q of %s %w", tree.Ref, tree.Key, err)
 }
 
@@ -169,10 +177,12 @@ func (r *Resolver) checkout(url string) (found *Checkout, guessed bool) {
 	if slices.ContainsFunc(r.Own.URLs, func(own string) bool { return Key(own) != "" }) {
 		return nil, false
 	}
+
 	r.guessed.Do(func() { r.mayBe = r.guess() })
 	if key := Key(url); key != "" && !r.mayBe(key) {
 		return nil, false
 	}
+
 	return &r.Own, true
 }
 

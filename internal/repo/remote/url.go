@@ -7,17 +7,20 @@ import (
 	"strings"
 )
 
-// Key reduces the URLs of one repository to its host and path, whatever the protocol, user and port. It is empty for a local path.
+// Key reduces the URLs of one repository to its host and path, whatever the protocol, user and
+// port. It is empty for a local path.
 func Key(address string) string {
 	host, rest := splitHost(strings.ToLower(strings.TrimSpace(address)))
 	host = host[strings.LastIndex(host, "@")+1:]
 	if _, after, found := strings.Cut(host, "://"); found {
 		host = after
 	}
+
 	host, _, _ = strings.Cut(strings.TrimRight(host, "/"), ":")
 	if host == "" || strings.HasPrefix(host, ".") {
 		return ""
 	}
+
 	rest, _, _ = strings.Cut(rest, "?")
 	rest = strings.TrimSuffix(path.Clean("/"+rest), ".git")
 	// GitHub, GitLab and Azure DevOps have hosts of their own for SSH. Azure DevOps and Bitbucket Server also change the path.
@@ -28,14 +31,17 @@ func Key(address string) string {
 	case strings.HasPrefix(rest, "/scm/") && strings.Count(rest, "/") == 3:
 		rest = strings.TrimPrefix(rest, "/scm")
 	}
+
 	return host + rest
 }
 
 // splitHost cuts an address after the separator that ends its host.
 func splitHost(address string) (host, rest string) {
-	start, separators := 0, ":/"
+	start := 0
+	separators := ":/"
 	if i := strings.Index(address, "://"); i >= 0 {
-		start, separators = i+len("://"), "/"
+		start = i + len("://")
+		separators = "/"
 	}
 	end := strings.IndexAny(address[start:], separators)
 	if end < 0 {
@@ -55,6 +61,7 @@ func ParseBase(entry string) Base {
 	if strings.EqualFold(strings.TrimRight(host, ":/"), "github.com") {
 		host = "https://github.com/"
 	}
+
 	end := afterSegments(rest, 2)
 	if before, _, found := strings.Cut(rest, "_git/"); found {
 		end = afterSegments(rest, strings.Count(before, "/")+2)
@@ -63,7 +70,12 @@ func ParseBase(entry string) Base {
 	} else if i := strings.Index(rest, ".git"); i >= 0 {
 		end = i + len(".git")
 	}
-	return Base{URL: host + rest[:end], Dir: path.Join(".", rest[end:]), Ref: cmp.Or(query.Get("ref"), query.Get("version"))}
+
+	return Base{
+		URL: host + rest[:end],
+		Dir: path.Join(".", rest[end:]),
+		Ref: cmp.Or(query.Get("ref"), query.Get("version")),
+	}
 }
 
 func afterSegments(name string, count int) int {

@@ -14,18 +14,21 @@ const annotationCopyFrom = "fluxcd.controlplane.io/copyFrom"
 // markCopiedData gives a copy a key that stands for all of its data, which only the cluster knows.
 func markCopiedData(u *unstructured.Unstructured) {
 	kind := deploy.KindOf(u)
-	if kind != "Secret" && kind != "ConfigMap" || deploy.Annotation(u, annotationCopyFrom) == "" {
+	if (kind != "Secret" && kind != "ConfigMap") || deploy.Annotation(u, annotationCopyFrom) == "" {
 		return
 	}
+
 	field := "data"
 	if kind == "Secret" {
 		field = "stringData"
 	}
+
 	delete(u.Object, "data")
 	data := map[string]any{values.UnknownText: values.UnknownText}
 	for _, key := range requiredKeys()[corev1.SecretType(values.StringAt(u.Object, "type"))] {
 		data[key] = values.UnknownText
 	}
+
 	u.Object[field] = data
 }
 

@@ -83,6 +83,7 @@ func Expand(object map[string]any, providers []map[string]any) Expansion {
 		e.unchecked(values.Path{"spec"}, "it or an input provider has a field of the wrong type: "+err.Error())
 		return e.Expansion
 	}
+
 	set := all[0]
 	inputs := e.inputs(set, all[1:])
 	if len(inputs) > maxInputs {
@@ -92,10 +93,12 @@ func Expand(object map[string]any, providers []map[string]any) Expansion {
 	if len(inputs) == 0 && len(set.Spec.InputsFrom) == 0 {
 		inputs = []input{nil}
 	}
+
 	e.step(set.Spec.templates, inputs, "spec")
 	for i, step := range set.Spec.Steps {
 		e.step(step, inputs, "spec", "steps", strconv.Itoa(i))
 	}
+
 	return e.Expansion
 }
 
@@ -111,8 +114,13 @@ func (e *expansion) step(of templates, inputs []input, field ...string) {
 func (e *expansion) add(text string, inputs []input, field values.Path) {
 	objects, err := e.render(text, inputs)
 	if err != nil {
-		e.Problems = append(e.Problems, Problem{Field: field, Message: err.Error(), Unchecked: errors.Is(err, errLimit)})
+		e.Problems = append(e.Problems, Problem{
+			Field:     field,
+			Message:   err.Error(),
+			Unchecked: errors.Is(err, errLimit),
+		})
 	}
+
 	for _, object := range objects {
 		u := unstructured.Unstructured{Object: object}
 		key := [4]string{u.GroupVersionKind().Group, u.GetKind(), u.GetNamespace(), u.GetName()}

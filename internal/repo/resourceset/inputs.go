@@ -46,9 +46,13 @@ func (e *expansion) providers(set resource, available []resource) []resource {
 		if len(matching) == 0 {
 			e.unchecked(field, "its input provider is not in this repository")
 		}
+
 		for _, p := range matching {
 			if p.Spec.Type != "Static" {
-				e.unchecked(field, fmt.Sprintf("only the cluster knows the inputs of provider %s (%s)", p.Metadata.Name, p.Spec.Type))
+				e.unchecked(
+					field,
+					fmt.Sprintf("only the cluster knows the inputs of provider %s (%s)", p.Metadata.Name, p.Spec.Type),
+				)
 				continue
 			}
 			one := input{"id": id(p.Metadata.Name)}
@@ -57,7 +61,10 @@ func (e *expansion) providers(set resource, available []resource) []resource {
 			chosen[p.Metadata.Name] = p
 		}
 	}
-	return slices.SortedFunc(maps.Values(chosen), func(a, b resource) int { return cmp.Compare(a.Metadata.Name, b.Metadata.Name) })
+
+	return slices.SortedFunc(maps.Values(chosen), func(a, b resource) int {
+		return cmp.Compare(a.Metadata.Name, b.Metadata.Name)
+	})
 }
 
 func (r resource) exported() []input {
@@ -65,7 +72,12 @@ func (r resource) exported() []input {
 	for i, written := range r.Spec.Inputs {
 		out[i] = input{"id": id(r.Metadata.Name + strconv.Itoa(i))}
 		maps.Copy(out[i], written)
-		out[i]["provider"] = input{"apiVersion": r.APIVersion, "kind": r.Kind, "name": r.Metadata.Name, "namespace": r.Metadata.Namespace}
+		out[i]["provider"] = input{
+			"apiVersion": r.APIVersion,
+			"kind":       r.Kind,
+			"name":       r.Metadata.Name,
+			"namespace":  r.Metadata.Namespace,
+		}
 	}
 	return out
 }
@@ -76,17 +88,21 @@ func (e *expansion) permuted(providers []resource) []input {
 	if len(e.Problems) > 0 || len(providers) == 0 {
 		return nil
 	}
+
 	// Only the set itself can have several inputs: a static provider has one.
 	out := make([]input, len(providers[0].Spec.Inputs))
 	for i := range out {
 		out[i] = input{"id": id(strconv.Itoa(i))}
 	}
+
 	for _, p := range providers {
-		name, exported := strings.ReplaceAll(slugify(p.Metadata.Name), "-", "_"), p.exported()
+		name := strings.ReplaceAll(slugify(p.Metadata.Name), "-", "_")
+		exported := p.exported()
 		for i := range out {
 			out[i][name] = exported[i%len(exported)]
 		}
 	}
+
 	return out
 }
 

@@ -28,6 +28,7 @@ func (e *expansion) render(text string, inputs []input) ([]map[string]any, error
 	if err != nil {
 		return nil, fmt.Errorf("invalid %w", err)
 	}
+
 	budget.CountSteps(parsed)
 	var out []map[string]any
 	separator := regexp.MustCompile(`(?m)^---.*$`)
@@ -38,17 +39,21 @@ func (e *expansion) render(text string, inputs []input) ([]map[string]any, error
 		} else if err != nil {
 			return nil, fmt.Errorf("cannot render: %w", err)
 		}
+
 		for _, document := range separator.Split(rendered, -1) {
 			var object map[string]any
 			data, err := values.YAMLToJSON([]byte(document))
 			if err != nil || jsonnumbers.Unmarshal(data, &object) != nil {
-				return nil, errors.New("the rendered template is not a valid YAML object") // The parser's message may quote a Secret.
+				return nil, errors.New(
+					"the rendered template is not a valid YAML object",
+				) // The parser's message may quote a Secret.
 			}
 			if object != nil {
 				out = append(out, object)
 			}
 		}
 	}
+
 	return out, nil
 }
 

@@ -11,7 +11,12 @@ import (
 )
 
 // DryRun asks the API server whether it would accept an Apply of the objects, and changes nothing.
-func (e *Engine) DryRun(ctx context.Context, owner Owner, objects []*unstructured.Unstructured, opts Options) ChangeSet {
+func (e *Engine) DryRun(
+	ctx context.Context,
+	owner Owner,
+	objects []*unstructured.Unstructured,
+	opts Options,
+) ChangeSet {
 	return e.dry().Apply(ctx, owner, objects, opts)
 }
 
@@ -27,12 +32,23 @@ func (e *Engine) dry() *Engine {
 // withLiveStrategy is for a dry run, which cannot take over the defaulted settings of a strategy first.
 func withLiveStrategy(sent, live *unstructured.Unstructured) {
 	if field, stale := staleStrategy(sent, live); stale {
-		_ = unstructured.SetNestedField(sent.Object, "RollingUpdate", "spec", field, "type") // staleStrategy has read that field.
+		_ = unstructured.SetNestedField(
+			sent.Object,
+			"RollingUpdate",
+			"spec",
+			field,
+			"type",
+		) // staleStrategy has read that field.
 	}
 }
 
-// passesAfterTakeover reports whether a dry run was refused only for fields of other writers, which a real apply takes over and removes.
-func (e *Engine) passesAfterTakeover(ctx context.Context, desired, live *unstructured.Unstructured, refusal error) bool {
+// passesAfterTakeover reports whether a dry run was refused only for fields of other writers, which
+// a real apply takes over and removes.
+func (e *Engine) passesAfterTakeover(
+	ctx context.Context,
+	desired, live *unstructured.Unstructured,
+	refusal error,
+) bool {
 	if live == nil || classify(refusal) != Refused || len(conflictingFields(refusal)) == 0 {
 		return false
 	}

@@ -15,12 +15,18 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// inheritAndWrite applies an object after taking over the fields of its previous writer: Helm, or the tool that restored
-// it. A server-side apply removes only what no other manager owns, so a removed variable or spec.paused would stay for ever.
-func (e *Engine) inheritAndWrite(ctx context.Context, desired request, live *unstructured.Unstructured) (*unstructured.Unstructured, error) {
+// inheritAndWrite applies an object after taking over the fields of its previous writer: Helm, or
+// the tool that restored it. A server-side apply removes only what no other manager owns, so a
+// removed variable or spec.paused would stay for ever.
+func (e *Engine) inheritAndWrite(
+	ctx context.Context,
+	desired request,
+	live *unstructured.Unstructured,
+) (*unstructured.Unstructured, error) {
 	if live == nil {
 		return e.write(ctx, desired, nil)
 	}
+
 	var err error
 	if len(live.GetManagedFields()) == 0 {
 		// Only an apply makes the API server track fields again. It gives what is there to the manager before-first-apply.
@@ -28,10 +34,12 @@ func (e *Engine) inheritAndWrite(ctx context.Context, desired request, live *uns
 			return nil, err
 		}
 	}
+
 	undone := fieldpath.NewSet()
 	if desired.revertsUndo != nil && desired.revertsUndo(live) {
 		undone = undo.Fields(live)
 	}
+
 	entries, err := inherited(live, desired.Unstructured, e.Manager, undone)
 	if err == nil && entries != nil {
 		live, err = e.setManagedFields(ctx, live, entries)
@@ -39,25 +47,39 @@ func (e *Engine) inheritAndWrite(ctx context.Context, desired request, live *uns
 	if err != nil {
 		return nil, err
 	}
+
 	return e.write(ctx, desired, live)
 }
 
 // setManagedFields replaces the managed fields of exactly the version that was read.
-func (e *Engine) setManagedFields(ctx context.Context, live *unstructured.Unstructured, entries []metav1.ManagedFieldsEntry) (*unstructured.Unstructured, error) {
+func (e *Engine) setManagedFields(
+	ctx context.Context,
+	live *unstructured.Unstructured,
+	entries []metav1.ManagedFieldsEntry,
+) (*unstructured.Unstructured, error) {
 	changed := live.DeepCopy()
 	changed.SetManagedFields(entries)
-	if err := e.Client.Patch(ctx, changed, client.MergeFromWithOptions(live, client.MergeFromWithOptimisticLock{})); err != nil {
+	err := e.Client.Patch(ctx, changed, client.MergeFromWithOptions(live, client.MergeFromWithOptimisticLock{}))
+	if err != nil {
 		return nil, fmt.Errorf("take over its managed fields: %w", err)
 	}
 	return changed, nil
 }
 
-// inherited returns the managed fields with those of earlier writers and the undone ones moved to the manager, nil where nothing moves.
-func inherited(live, desired *unstructured.Unstructured, manager string, undone *fieldpath.Set) ([]metav1.ManagedFieldsEntry, error) {
-	all, moved, creator := live.GetManagedFields(), staleStrategyFields(desired, live).Union(undone), creatorOf(live, manager)
+// inherited returns the managed fields with those of earlier writers and the undone ones moved to
+// the manager, nil where nothing moves.
+func inherited(
+	live, desired *unstructured.Unstructured,
+	manager string,
+	undone *fieldpath.Set,
+) ([]metav1.ManagedFieldsEntry, error) {
+	all := live.GetManagedFields()
+	moved := staleStrategyFields(desired, live).Union(undone)
+	creator := creatorOf(live, manager)
 	entries := make([]metav1.ManagedFieldsEntry, 0, len(all)+1)
 	for _, entry := range all {
-		if entry.Manager == manager && entry.Operation == metav1.ManagedFieldsOperationApply && entry.Subresource == "" {
+		if entry.Manager == manager && entry.Operation == metav1.ManagedFieldsOperationApply &&
+			entry.Subresource == "" {
 			continue
 		}
 		if entry.Subresource == "" && entry.Manager != manager && (entry.Manager == creator || precedes(entry)) {
@@ -78,12 +100,20 @@ func inherited(live, desired *unstructured.Unstructured, manager string, undone 
 				return nil, err
 			}
 		}
+
 		entries = append(entries, entry)
 	}
+
 	if moved.Empty() {
 		return nil, nil
 	}
-	ours := metav1.ManagedFieldsEntry{Manager: manager, Operation: metav1.ManagedFieldsOperationApply, APIVersion: live.GetAPIVersion(), FieldsType: "FieldsV1"}
+
+	ours := metav1.ManagedFieldsEntry{
+		Manager:    manager,
+		Operation:  metav1.ManagedFieldsOperationApply,
+		APIVersion: live.GetAPIVersion(),
+		FieldsType: "FieldsV1",
+	}
 	err := setFields(&ours, moved.Union(applied(live, manager)))
 	return append(entries, ours), err
 }
@@ -102,10 +132,12 @@ func creatorOf(live metav1.Object, manager string) string {
 	if appliedBy(live, manager) {
 		return ""
 	}
-	creator, most := "", 0
+	creator := ""
+	most := 0
 	for _, entry := range live.GetManagedFields() {
 		if size := object.FieldsOf(entry).Size(); entry.Subresource == "" && size > most {
-			creator, most = entry.Manager, size
+			creator = entry.Manager
+			most = size
 		}
 	}
 	return creator
@@ -121,8 +153,9 @@ func isHelm(entry metav1.ManagedFieldsEntry) bool {
 	return slices.Contains([]string{"helm", "helm.exe", "helm-controller"}, entry.Manager)
 }
 
-// inherits decides about one field. What we inherit and do not state is removed, and a restore tool also owns what controllers and
-// people had added, so that is inherited only where the chart states it too.
+// inherits decides about one field. What we inherit and do not state is removed, and a restore tool
+// also owns what controllers and people had added, so that is inherited only where the chart states
+// it too.
 func inherits(path fieldpath.Path, desired *unstructured.Unstructured, fromHelm bool) bool {
 	names := make([]string, 0, len(path))
 	for _, element := range path {
@@ -131,6 +164,7 @@ func inherits(path fieldpath.Path, desired *unstructured.Unstructured, fromHelm 
 		}
 		names = append(names, *element.FieldName)
 	}
+
 	_, stated, _ := unstructured.NestedFieldNoCopy(desired.Object, names...)
 	switch field := strings.Join(names, "."); {
 	case field == "metadata.annotations."+object.AnnotationResourcePolicy:
@@ -151,8 +185,17 @@ func inherits(path fieldpath.Path, desired *unstructured.Unstructured, fromHelm 
 // setByOthers reports whether a field is one that the cluster, an autoscaler or kubectl sets on a chart's object.
 func setByOthers(field string) bool {
 	return slices.Contains([]string{
-		"spec.replicas", "spec.suspend", "spec.ingressClassName",
-		"spec.clusterIP", "spec.clusterIPs", "spec.ipFamilies", "spec.ipFamilyPolicy", "spec.healthCheckNodePort", "spec.loadBalancerClass", "spec.loadBalancerIP",
-		"spec.template.metadata.annotations", "spec.template.metadata.annotations.kubectl.kubernetes.io/restartedAt",
+		"spec.replicas",
+		"spec.suspend",
+		"spec.ingressClassName",
+		"spec.clusterIP",
+		"spec.clusterIPs",
+		"spec.ipFamilies",
+		"spec.ipFamilyPolicy",
+		"spec.healthCheckNodePort",
+		"spec.loadBalancerClass",
+		"spec.loadBalancerIP",
+		"spec.template.metadata.annotations",
+		"spec.template.metadata.annotations.kubectl.kubernetes.io/restartedAt",
 	}, field)
 }

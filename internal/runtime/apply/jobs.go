@@ -14,7 +14,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// AnnotationJobDigest has the JobDigest that a Job was created with. Its live spec cannot tell, because admission may have changed it.
+// AnnotationJobDigest has the JobDigest that a Job was created with. Its live spec cannot tell,
+// because admission may have changed it.
 const AnnotationJobDigest = "operator.gitlab.com/job-digest"
 
 // IsJob reports whether a reference is to a Job.
@@ -27,7 +28,8 @@ func JobDigest(job *unstructured.Unstructured) string {
 	return hex.EncodeToString(sum[:3])
 }
 
-// isSameJob reports whether a live Job was created from the desired one. Helm and earlier operators left no digest, so the name decides.
+// isSameJob reports whether a live Job was created from the desired one. Helm and earlier operators
+// left no digest, so the name decides.
 func isSameJob(desired, live *unstructured.Unstructured) bool {
 	if live == nil || !IsJob(object.RefOf(live)) {
 		return false
@@ -37,23 +39,35 @@ func isSameJob(desired, live *unstructured.Unstructured) bool {
 }
 
 // adoptJob gives an existing Job the release's labels, its owner and the digest, and never sends its spec.
-func (e *Engine) adoptJob(ctx context.Context, owner Owner, desired, live *unstructured.Unstructured) (*unstructured.Unstructured, error) {
+func (e *Engine) adoptJob(
+	ctx context.Context,
+	owner Owner,
+	desired, live *unstructured.Unstructured,
+) (*unstructured.Unstructured, error) {
 	adopted := live.DeepCopy()
 	object.StampRelease(adopted, owner.Release)
 	if controller := metav1.GetControllerOf(desired); controller != nil && metav1.GetControllerOf(live) == nil {
 		adopted.SetOwnerReferences(append(live.GetOwnerReferences(), *controller))
 	}
+
 	setJobDigest(adopted, desired.GetAnnotations()[AnnotationJobDigest])
 	if equalTrees(live.Object, adopted.Object) {
 		return live, nil
 	}
-	err := e.Client.Patch(ctx, adopted, client.MergeFromWithOptions(live, client.MergeFromWithOptimisticLock{}), client.FieldOwner(e.Manager))
+
+	err := e.Client.Patch(
+		ctx,
+		adopted,
+		client.MergeFromWithOptions(live, client.MergeFromWithOptimisticLock{}),
+		client.FieldOwner(e.Manager),
+	)
 	switch {
 	case err == nil:
 		return adopted, nil
 	case classify(err) == Immutable || classify(err) == Refused:
 		return live, nil // A policy that rewrites pods lets no update of an older Job pass. The Job does its work all the same.
 	}
+
 	return nil, fmt.Errorf("adopt it: %w", err)
 }
 

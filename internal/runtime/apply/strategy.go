@@ -7,8 +7,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// staleStrategy names the strategy field of a workload that stops rolling updates and still has their settings. The API server has
-// defaulted those, so no manager owns them, no apply removes them, and the new type is refused beside them.
+// staleStrategy names the strategy field of a workload that stops rolling updates and still has
+// their settings. The API server has defaulted those, so no manager owns them, no apply removes
+// them, and the new type is refused beside them.
 func staleStrategy(desired, live *unstructured.Unstructured) (field string, stale bool) {
 	if live == nil || !hasReplicas(desired) {
 		return "", false
@@ -23,7 +24,8 @@ func staleStrategy(desired, live *unstructured.Unstructured) (field string, stal
 	return field, (strategyType == "Recreate" || strategyType == "OnDelete") && present && !wanted
 }
 
-// staleStrategyFields returns those settings that no manager owns. Once the release owns them, its next apply removes them.
+// staleStrategyFields returns those settings that no manager owns. Once the release owns them, its
+// next apply removes them.
 func staleStrategyFields(desired, live *unstructured.Unstructured) *fieldpath.Set {
 	fields := fieldpath.NewSet()
 	if field, stale := staleStrategy(desired, live); stale {

@@ -19,9 +19,14 @@ func checkTraefikRoute(release object.ReleaseKey, o *unstructured.Unstructured) 
 			name := values.StringAt(service, "name")
 			if namespace != release.Namespace || strings.Contains(name, "@") {
 				field := fmt.Sprintf("spec.routes[%d].services[%d]", i, j)
-				return &Refusal{Field: field, Value: name, Text: fmt.Sprintf("%s must be a Service in %q", field, release.Namespace)}
+				return &Refusal{
+					Field: field,
+					Value: name,
+					Text:  fmt.Sprintf("%s must be a Service in %q", field, release.Namespace),
+				}
 			}
 		}
 	}
+
 	return nil
 }

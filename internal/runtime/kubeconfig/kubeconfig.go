@@ -36,16 +36,25 @@ type Client struct {
 // Connect reads the kubeconfig files. It sends no request.
 func Connect(f Flags) (*Client, error) {
 	rules := clientcmd.NewDefaultClientConfigLoadingRules()
-	rules.ExplicitPath, rules.MigrationRules = f.Kubeconfig, nil
+	rules.ExplicitPath = f.Kubeconfig
+	rules.MigrationRules = nil
 	loaded := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{
-		CurrentContext: f.Context, Timeout: f.RequestTimeout,
-		Context: clientcmdapi.Context{Cluster: f.Cluster, AuthInfo: f.User, Namespace: f.Namespace},
+		CurrentContext: f.Context,
+		Timeout:        f.RequestTimeout,
+		Context:        clientcmdapi.Context{Cluster: f.Cluster, AuthInfo: f.User, Namespace: f.Namespace},
 		ClusterInfo: clientcmdapi.Cluster{
-			Server: f.Server, TLSServerName: f.TLSServerName, CertificateAuthority: f.CertificateAuthority, InsecureSkipTLSVerify: f.InsecureSkipTLSVerify,
+			Server:                f.Server,
+			TLSServerName:         f.TLSServerName,
+			CertificateAuthority:  f.CertificateAuthority,
+			InsecureSkipTLSVerify: f.InsecureSkipTLSVerify,
 		},
 		AuthInfo: clientcmdapi.AuthInfo{
-			Token: f.Token, ClientCertificate: f.ClientCertificate, ClientKey: f.ClientKey,
-			Impersonate: f.As, ImpersonateUID: f.AsUID, ImpersonateGroups: f.AsGroups,
+			Token:             f.Token,
+			ClientCertificate: f.ClientCertificate,
+			ClientKey:         f.ClientKey,
+			Impersonate:       f.As,
+			ImpersonateUID:    f.AsUID,
+			ImpersonateGroups: f.AsGroups,
 		},
 	})
 	config, err := loaded.ClientConfig()
@@ -55,7 +64,10 @@ func Connect(f Flags) (*Client, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the kubeconfig: %w", err)
 	}
-	config.QPS, config.Burst, config.WarningHandler = 50, 300, rest.NoWarnings{}
+
+	config.QPS = 50
+	config.Burst = 300
+	config.WarningHandler = rest.NoWarnings{}
 	c := &Client{}
 	if c.namespace, _, err = loaded.Namespace(); err != nil {
 		return nil, fmt.Errorf("read the namespace from the kubeconfig: %w", err)
@@ -63,6 +75,7 @@ func Connect(f Flags) (*Client, error) {
 	if c.dynamic, err = dynamic.NewForConfig(config); err != nil {
 		return nil, fmt.Errorf("use the kubeconfig: %w", err)
 	}
+
 	return c, nil
 }
 
@@ -70,7 +83,12 @@ func Connect(f Flags) (*Client, error) {
 func (c *Client) Namespace() string { return c.namespace }
 
 // List lists a resource in a namespace, or in all if that is empty.
-func (c *Client) List(ctx context.Context, resource schema.GroupVersionResource, namespace string, options metav1.ListOptions) (*unstructured.UnstructuredList, error) {
+func (c *Client) List(
+	ctx context.Context,
+	resource schema.GroupVersionResource,
+	namespace string,
+	options metav1.ListOptions,
+) (*unstructured.UnstructuredList, error) {
 	list, err := c.dynamic.Resource(resource).Namespace(namespace).List(ctx, options)
 	if err != nil {
 		return nil, fmt.Errorf("list %s: %w", resource.Resource, err)
@@ -78,8 +96,14 @@ func (c *Client) List(ctx context.Context, resource schema.GroupVersionResource,
 	return list, nil
 }
 
-// WaitForChange returns at the first change after options.ResourceVersion, or when ctx ends. Where it cannot watch, it waits for ctx.
-func (c *Client) WaitForChange(ctx context.Context, resource schema.GroupVersionResource, namespace string, options metav1.ListOptions) {
+// WaitForChange returns at the first change after options.ResourceVersion, or when ctx ends. Where
+// it cannot watch, it waits for ctx.
+func (c *Client) WaitForChange(
+	ctx context.Context,
+	resource schema.GroupVersionResource,
+	namespace string,
+	options metav1.ListOptions,
+) {
 	if w, err := c.dynamic.Resource(resource).Namespace(namespace).Watch(ctx, options); err == nil {
 		defer w.Stop()
 		if event, open := <-w.ResultChan(); open && event.Type != watch.Error {

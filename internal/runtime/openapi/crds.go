@@ -1,5 +1,5 @@
-// Package openapi reads the schemas of custom resources from the OpenAPI documents of a cluster. Unlike the CRDs themselves,
-// those need no permission.
+// Package openapi reads the schemas of custom resources from the OpenAPI documents of a cluster.
+// Unlike the CRDs themselves, those need no permission.
 package openapi
 
 import (
@@ -38,8 +38,9 @@ type index struct {
 	} `json:"paths"`
 }
 
-// Current returns a lookup for one check, which is not safe for concurrent use. A schema that cannot be read is logged and
-// left out: the API server still validates the apply. If the read ran out of time, timedOut is called.
+// Current returns a lookup for one check, which is not safe for concurrent use. A schema that
+// cannot be read is logged and left out: the API server still validates the apply. If the read ran
+// out of time, timedOut is called.
 func (c *CRDs) Current(ctx context.Context, timedOut func()) func(schema.GroupVersionKind) []*definition.CRD {
 	published := sync.OnceValue(func() (out index) {
 		c.get(ctx, "/openapi/v3", &out, timedOut)
@@ -51,6 +52,7 @@ func (c *CRDs) Current(ctx context.Context, timedOut func()) func(schema.GroupVe
 		if url == "" {
 			return nil
 		}
+
 		stored, _ := c.groups.Load(gvk.GroupVersion())
 		known, _ := stored.(group)
 		if known.url != url {
@@ -62,6 +64,7 @@ func (c *CRDs) Current(ctx context.Context, timedOut func()) func(schema.GroupVe
 			known = group{url, d.catalog(gvk.GroupVersion())}
 			c.groups.Store(gvk.GroupVersion(), known)
 		}
+
 		return known.catalog.Lookup(gvk.GroupKind())
 	}
 }
@@ -77,7 +80,8 @@ func (c *CRDs) get(ctx context.Context, path string, into any, timedOut func()) 
 		timedOut()
 	}
 	if err != nil {
-		logr.FromContextOrDiscard(ctx).Info("custom resources are not checked against their schemas", "path", path, "cause", err.Error())
+		logr.FromContextOrDiscard(ctx).
+			Info("custom resources are not checked against their schemas", "path", path, "cause", err.Error())
 	}
 	return err == nil
 }
@@ -100,14 +104,22 @@ func (d document) catalog(version schema.GroupVersion) *definition.Catalog {
 			openReferences(content)
 			properties["metadata"] = map[string]any{"type": "object"}
 			crds = append(crds, &unstructured.Unstructured{Object: map[string]any{
-				"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",
-				"spec": map[string]any{"group": version.Group, "names": map[string]any{"kind": kind["kind"]}, "versions": []any{map[string]any{
-					"name": version.Version, "served": true, "schema": map[string]any{"openAPIV3Schema": content},
-					"subresources": map[string]any{"status": map[string]any{}},
-				}}},
+				"apiVersion": "apiextensions.k8s.io/v1",
+				"kind":       "CustomResourceDefinition",
+				"spec": map[string]any{
+					"group": version.Group,
+					"names": map[string]any{"kind": kind["kind"]},
+					"versions": []any{map[string]any{
+						"name":         version.Version,
+						"served":       true,
+						"schema":       map[string]any{"openAPIV3Schema": content},
+						"subresources": map[string]any{"status": map[string]any{}},
+					}},
+				},
 			}})
 		}
 	}
+
 	return definition.NewCatalog(crds...)
 }
 

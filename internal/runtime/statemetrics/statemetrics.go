@@ -60,7 +60,8 @@ type Kind struct {
 	State func(client.Object) State
 }
 
-// Exporter is the part of a manager that serves the metrics of some kinds. It is started on the leader only, so that each resource has one set of series.
+// Exporter is the part of a manager that serves the metrics of some kinds. It is started on the
+// leader only, so that each resource has one set of series.
 type Exporter struct {
 	Cache    client.Reader
 	Registry prometheus.Registerer
@@ -86,6 +87,7 @@ func (e Exporter) Start(ctx context.Context) error {
 		}
 		collectors = append(collectors, c)
 	}
+
 	<-ctx.Done()
 	return nil
 }
@@ -93,7 +95,8 @@ func (e Exporter) Start(ctx context.Context) error {
 // listTimeout bounds the wait for a cache that is not filled yet.
 const listTimeout = 2 * time.Second
 
-// list logs an error instead of returning it: an error would fail the whole scrape, with the metrics of all other kinds.
+// list logs an error instead of returning it: an error would fail the whole scrape, with the
+// metrics of all other kinds.
 func (e Exporter) list(ctx context.Context, kind Kind) []client.Object {
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
@@ -102,6 +105,7 @@ func (e Exporter) list(ctx context.Context, kind Kind) []client.Object {
 	if !ok {
 		return nil
 	}
+
 	err := e.Cache.List(ctx, list, client.UnsafeDisableDeepCopy)
 	if err == nil {
 		err = apimeta.EachListItem(list, func(item runtime.Object) error {
@@ -114,6 +118,7 @@ func (e Exporter) list(ctx context.Context, kind Kind) []client.Object {
 	if err != nil {
 		logf.FromContext(ctx).Error(err, "the state metrics of a kind are missing from this scrape", "kind", kind.Name)
 	}
+
 	return items
 }
 
@@ -127,23 +132,48 @@ type collector struct {
 
 func newCollector(kind Kind, list func() []client.Object) *collector {
 	describe := func(name, help string, labels ...string) *prometheus.Desc {
-		return prometheus.NewDesc(name, help, append([]string{"namespace", "name"}, labels...), prometheus.Labels{"kind": kind.Name})
+		return prometheus.NewDesc(
+			name,
+			help,
+			append([]string{"namespace", "name"}, labels...),
+			prometheus.Labels{"kind": kind.Name},
+		)
 	}
 	return &collector{
-		state: kind.State, list: list,
-		condition: describe("portcullis_resource_condition", "1 for each condition of a resource, with its current status and reason.", "type", "status", "reason"),
+		state: kind.State,
+		list:  list,
+		condition: describe(
+			"portcullis_resource_condition",
+			"1 for each condition of a resource, with its current status and reason.",
+			"type",
+			"status",
+			"reason",
+		),
 		suspended: describe("portcullis_resource_suspended", "1 while a resource is suspended, otherwise 0."),
 		suspensionStart: describe("portcullis_resource_suspension_start_timestamp_seconds",
 			"When the suspension of a resource began, in seconds since 1970."),
-		release: describe("portcullis_release_info", "1 for each release, with its phase, the chart that runs and the chart it converges to.",
-			"phase", "version", "target_version", "gitlab_version"),
-		serving: describe("portcullis_release_serving", "1 for each release that serves its users, also while a change is refused."),
+		release: describe(
+			"portcullis_release_info",
+			"1 for each release, with its phase, the chart that runs and the chart it converges to.",
+			"phase",
+			"version",
+			"target_version",
+			"gitlab_version",
+		),
+		serving: describe(
+			"portcullis_release_serving",
+			"1 for each release that serves its users, also while a change is refused.",
+		),
 		stepStart: describe("portcullis_upgrade_step_start_timestamp_seconds",
 			"When the current step of an upgrade began, in seconds since 1970.", "version", "step"),
 		nextWindow: describe("portcullis_upgrade_next_window_timestamp_seconds",
 			"When the maintenance window opens that an upgrade waits for, in seconds since 1970."),
-		newerPatch: describe("portcullis_release_newer_patch_info",
-			"1 for each release with a fixed version whose minor has a newer patch, with the versions of that patch.", "version", "gitlab_version"),
+		newerPatch: describe(
+			"portcullis_release_newer_patch_info",
+			"1 for each release with a fixed version whose minor has a newer patch, with the versions of that patch.",
+			"version",
+			"gitlab_version",
+		),
 	}
 }
 
@@ -164,7 +194,9 @@ func (c *collector) Collect(to chan<- prometheus.Metric) {
 		for _, one := range state.Conditions {
 			send(c.condition, 1, one.Type, string(one.Status), one.Reason)
 		}
-		if suspension := apimeta.FindStatusCondition(state.Conditions, condition.Suspended); suspension != nil && suspension.Status == metav1.ConditionTrue {
+
+		suspension := apimeta.FindStatusCondition(state.Conditions, condition.Suspended)
+		if suspension != nil && suspension.Status == metav1.ConditionTrue {
 			send(c.suspended, 1)
 			send(c.suspensionStart, suspension.LastTransitionTime.Unix())
 		} else {

@@ -15,8 +15,9 @@ const (
 	maxBytes  = 1 << 30
 )
 
-// answers is a folder with what servers answered: the digest that each query selected last, and schemas. Every file name is a digest, so
-// none can lead out of the folder. An empty name keeps nothing, and a folder that cannot be written only costs the next run its time.
+// answers is a folder with what servers answered: the digest that each query selected last, and
+// schemas. Every file name is a digest, so none can lead out of the folder. An empty name keeps
+// nothing, and a folder that cannot be written only costs the next run its time.
 type answers string
 
 // in returns a path in the folder; empty if there is no folder.

@@ -15,13 +15,15 @@ import (
 // GitLabSource says where GitLab's chart is pulled from, and whose signature it needs.
 type GitLabSource struct {
 	Repository string
-	// Keyring is a file with the trusted keys. Without one, the key with the Fingerprint is downloaded from the Keyserver.
+	// Keyring is a file with the trusted keys. Without one, the key with the Fingerprint is
+	// downloaded from the Keyserver.
 	Keyring, Keyserver, Fingerprint string
 	// Unverified accepts a chart without a signature.
 	Unverified bool
 }
 
-// GitLab is the chart.Publisher of GitLab's chart. It verifies a chart as the operator does, also when it comes from the cache.
+// GitLab is the chart.Publisher of GitLab's chart. It verifies a chart as the operator does, also
+// when it comes from the cache.
 type GitLab struct {
 	source  GitLabSource
 	puller  *Puller
@@ -37,10 +39,15 @@ type gitLabIndex struct {
 	*pull.Index
 }
 
-// GitLab returns the charts of a source. It reads and downloads nothing until it is asked, and then until the context ends.
+// GitLab returns the charts of a source. It reads and downloads nothing until it is asked, and then
+// until the context ends.
 func (p *Puller) GitLab(ctx context.Context, source GitLabSource) *GitLab {
 	source.Repository = strings.TrimRight(source.Repository, "/")
-	g := &GitLab{source: source, puller: p, folder: answers(p.answers.in("gitlab/" + pull.Digest([]byte(source.Repository))))}
+	g := &GitLab{
+		source: source,
+		puller: p,
+		folder: answers(p.answers.in("gitlab/" + pull.Digest([]byte(source.Repository)))),
+	}
 	g.listed = sync.OnceValues(func() (gitLabIndex, error) { return g.readIndex(ctx) })
 	g.cache = sync.OnceValues(func() (*pull.Cache, error) { return g.openCache(ctx) })
 	g.openNew = func(version string) (*chart.Chart, error) { return g.open(ctx, version) }
@@ -67,10 +74,12 @@ func (g *GitLab) readIndex(ctx context.Context) (gitLabIndex, error) {
 	if g.puller.options.Offline {
 		return gitLabIndex{}, chart.ErrNotCached
 	}
+
 	repository, err := g.puller.open(g.source.Repository)
 	if err != nil {
 		return gitLabIndex{}, withRemedy(err)
 	}
+
 	listed, err := repository.Index(ctx, pull.PulledChart, nil)
 	if err != nil {
 		if logf := g.puller.options.Logf; logf != nil && len(g.folder.read(versionsFile)) > 0 {
@@ -78,6 +87,7 @@ func (g *GitLab) readIndex(ctx context.Context) (gitLabIndex, error) {
 		}
 		return gitLabIndex{}, fmt.Errorf("read the index: %w", err)
 	}
+
 	g.folder.write(versionsFile, []byte(strings.Join(listed.Versions(), "\n")))
 	return gitLabIndex{repository, listed}, nil
 }
@@ -90,14 +100,17 @@ func (g *GitLab) open(ctx context.Context, version string) (*chart.Chart, error)
 	if cached, err := cache.Get(version); err == nil {
 		return cached, nil
 	}
+
 	listed, err := g.listed()
 	if err != nil {
 		return nil, err
 	}
+
 	entry, found := listed.Find(version)
 	if !found {
 		return nil, chart.ErrUnavailable
 	}
+
 	var signature []byte
 	if cache.Keyring != nil {
 		signature, err = listed.repository.Provenance(ctx, entry)
@@ -105,16 +118,25 @@ func (g *GitLab) open(ctx context.Context, version string) (*chart.Chart, error)
 			return nil, err
 		}
 	}
+
 	packed, err := listed.repository.Archive(ctx, entry)
 	if err != nil {
 		return nil, err
 	}
+
 	return cache.Put(entry.Ref.Version, packed, signature)
 }
 
 func (g *GitLab) openCache(ctx context.Context) (*pull.Cache, error) {
 	options := g.puller.options
-	cache := &pull.Cache{Folder: string(g.folder), Chart: pull.PulledChart, Limits: options.Limits, MaxCharts: maxCharts, MaxBytes: maxBytes, Now: options.Now}
+	cache := &pull.Cache{
+		Folder:    string(g.folder),
+		Chart:     pull.PulledChart,
+		Limits:    options.Limits,
+		MaxCharts: maxCharts,
+		MaxBytes:  maxBytes,
+		Now:       options.Now,
+	}
 	switch {
 	case g.source.Unverified:
 		return cache, nil
@@ -126,6 +148,7 @@ func (g *GitLab) openCache(ctx context.Context) (*pull.Cache, error) {
 		cache.Keyring = new(pull.Keyring(g.source.Keyring))
 		return cache, nil
 	}
+
 	cache.Keyring = new(pull.Keyring(g.folder.in(pull.BundledKeyring)))
 	return cache, g.storePinnedKey(ctx)
 }
@@ -139,6 +162,7 @@ func (g *GitLab) storePinnedKey(ctx context.Context) error {
 	if options.Offline {
 		return chart.ErrNotCached
 	}
+
 	key, err := pull.DownloadKey(ctx, g.source.Keyserver, g.source.Fingerprint, options.AllowHTTP)
 	if err == nil {
 		key, err = pull.PinnedKey(key, g.source.Fingerprint, options.Now())
@@ -146,5 +170,6 @@ func (g *GitLab) storePinnedKey(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("get GitLab's signing key: %w", err)
 	}
+
 	return pull.WriteFile(g.folder.in(pull.BundledKeyring), key)
 }

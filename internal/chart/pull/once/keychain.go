@@ -17,8 +17,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/memo"
 )
 
-// Logins finds the credentials for a registry in Helm's file and then in Docker's. A file or credential helper that does not work is
-// reported and skipped, so that public charts can still be pulled.
+// Logins finds the credentials for a registry in Helm's file and then in Docker's. A file or
+// credential helper that does not work is reported and skipped, so that public charts can still be
+// pulled.
 type Logins struct {
 	// HelmFile is where "helm registry login" stores them.
 	HelmFile string
@@ -48,6 +49,7 @@ func (l *Logins) Resolve(target authn.Resource) (authn.Authenticator, error) {
 				}
 			}
 		}
+
 		return authn.Anonymous, nil
 	})
 }
@@ -60,7 +62,12 @@ func (s server) RegistryStr() string { return string(s) }
 
 // aliasesOf returns the names under which a login may be stored. Docker Hub has several.
 func aliasesOf(target authn.Resource) []authn.Resource {
-	hub := []authn.Resource{server(authn.DefaultAuthKey), server("registry-1.docker.io"), server(name.DefaultRegistry), server("docker.io")}
+	hub := []authn.Resource{
+		server(authn.DefaultAuthKey),
+		server("registry-1.docker.io"),
+		server(name.DefaultRegistry),
+		server("docker.io"),
+	}
 	if slices.Contains(hub, authn.Resource(server(target.RegistryStr()))) {
 		return append([]authn.Resource{target}, hub...)
 	}
@@ -72,19 +79,27 @@ func (l *Logins) ofHelm(target authn.Resource) (authn.Authenticator, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return authn.Anonymous, nil
 	}
+
 	logins := configfile.New(l.HelmFile)
 	if err := cmp.Or(err, logins.LoadFromReader(bytes.NewReader(text))); err != nil {
 		return nil, fmt.Errorf("read %s: %w", l.HelmFile, err)
 	}
+
 	login, err := logins.GetAuthConfig(target.RegistryStr())
 	if err != nil {
 		return nil, fmt.Errorf("ask the credential helper: %w", err)
 	}
+
 	config := authn.AuthConfig{
-		Username: login.Username, Password: login.Password, Auth: login.Auth, IdentityToken: login.IdentityToken, RegistryToken: login.RegistryToken,
+		Username:      login.Username,
+		Password:      login.Password,
+		Auth:          login.Auth,
+		IdentityToken: login.IdentityToken,
+		RegistryToken: login.RegistryToken,
 	}
 	if config == (authn.AuthConfig{}) {
 		return authn.Anonymous, nil
 	}
+
 	return authn.FromConfig(config), nil
 }

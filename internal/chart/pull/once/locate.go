@@ -30,25 +30,37 @@ func (p *Puller) inIndex(ctx context.Context, q chart.Query) (located, error) {
 	if err != nil {
 		return located{}, fmt.Errorf("read the index: %w", err)
 	}
+
 	listed, err := all.listing.Index(q.Name)
 	if err != nil {
 		return located{}, fmt.Errorf("read the index: %w", err)
 	}
+
 	version, err := q.Select(listed.Versions())
 	if err != nil {
 		return located{}, err
 	}
+
 	entry, _ := listed.Find(version)
 	reference, inRegistry := entry.Reference()
 	switch {
 	case inRegistry && q.Flux:
-		return located{}, &chart.Problem{Cause: chart.ErrUnavailable, Sentence: fmt.Sprintf(
-			"the index lists chart %s at %s, which Flux cannot pull through an HTTP repository; use that registry as the source", entry.Ref, reference)}
+		return located{}, &chart.Problem{
+			Cause: chart.ErrUnavailable,
+			Sentence: fmt.Sprintf(
+				"the index lists chart %s at %s, which Flux cannot pull through an HTTP repository; use that registry as the source",
+				entry.Ref,
+				reference,
+			),
+		}
 	case inRegistry:
 		artifact, err := p.registry().Resolve(ctx, reference, "")
 		return located{artifact.Digest, artifact.Download}, err
 	}
-	return located{entry.Digest, func(ctx context.Context) ([]byte, error) { return all.repository.Archive(ctx, entry) }}, nil
+
+	return located{entry.Digest, func(ctx context.Context) ([]byte, error) {
+		return all.repository.Archive(ctx, entry)
+	}}, nil
 }
 
 func (p *Puller) registry() pull.Registry {
@@ -63,6 +75,7 @@ func (p *Puller) inRegistry(ctx context.Context, q chart.Query) (located, error)
 			return located{artifact.Digest, artifact.Download}, err
 		}
 	}
+
 	// The tags say what a range selects, or what there is instead. Version 1.0.0 also selects the tags v1.0.0 and 1.0.0_build.
 	versions, err := p.registry().Versions(ctx, address)
 	if err != nil && !errors.Is(err, pull.ErrMissing) {
@@ -71,10 +84,12 @@ func (p *Puller) inRegistry(ctx context.Context, q chart.Query) (located, error)
 	if q.Tag != "" {
 		return located{}, q.Missing(versions)
 	}
+
 	version, err := q.Select(versions)
 	if err != nil {
 		return located{}, err
 	}
+
 	artifact, err := p.registry().Resolve(ctx, address+":"+strings.ReplaceAll(version, "+", "_"), q.LayerType)
 	return located{artifact.Digest, artifact.Download}, err
 }

@@ -47,30 +47,35 @@ func (p *Puller) open(address string) (*pull.Repository, error) {
 			settings = r
 		}
 	}
+
 	transport, err := settings.Transport(p.options.Transport)
 	if err != nil {
 		return nil, fmt.Errorf("use the TLS settings of Helm repository %q: %w", settings.Name, err)
 	}
+
 	repository, err := pull.NewRepository(address, p.options.AllowHTTP, pull.Retrying{Transport: transport})
 	if err == nil && settings.Username != "" {
 		repository.SetCredentials(url.UserPassword(settings.Username, settings.Password), settings.PassCredentials)
 	}
+
 	return repository, err
 }
 
 // Transport returns a transport with the TLS settings of the repository.
 func (r Repository) Transport(base http.RoundTripper) (http.RoundTripper, error) {
 	standard, ok := base.(*http.Transport)
-	if !ok || r.CAFile == "" && r.CertFile == "" && !r.SkipTLSVerify {
+	if !ok || (r.CAFile == "" && r.CertFile == "" && !r.SkipTLSVerify) {
 		return base, nil
 	}
+
 	config := &tls.Config{InsecureSkipVerify: r.SkipTLSVerify} //nolint:gosec // the user chose it with "helm repo add"
 	if r.CAFile != "" {
 		text, err := os.ReadFile(r.CAFile)
 		if err != nil {
 			return nil, fmt.Errorf("read the CA: %w", err)
 		}
-		if config.RootCAs = x509.NewCertPool(); !config.RootCAs.AppendCertsFromPEM(text) {
+		config.RootCAs = x509.NewCertPool()
+		if !config.RootCAs.AppendCertsFromPEM(text) {
 			return nil, fmt.Errorf("%s has no PEM certificate", r.CAFile)
 		}
 	}
@@ -81,6 +86,7 @@ func (r Repository) Transport(base http.RoundTripper) (http.RoundTripper, error)
 		}
 		config.Certificates = []tls.Certificate{pair}
 	}
+
 	own := standard.Clone()
 	own.TLSClientConfig = config
 	return own, nil

@@ -45,7 +45,8 @@ func (t *Tree) Converts(path []string) bool {
 	return slices.ContainsFunc(t.named(path), func(p *read) bool { return p.numeric })
 }
 
-// InSubchart reports whether a subchart asks for the value at a path by its name. A library's templates count for the chart that calls them.
+// InSubchart reports whether a subchart asks for the value at a path by its name. A library's
+// templates count for the chart that calls them.
 func (t *Tree) InSubchart(path []string) bool {
 	return slices.ContainsFunc(t.named(path), func(p *read) bool { return p.inSubchart })
 }

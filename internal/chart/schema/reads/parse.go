@@ -12,8 +12,9 @@ type parsed struct {
 	defines map[string]*parse.Tree
 }
 
-// parse adds a file with its definitions and returns its tree, or nil if it does not parse: that fails every render, which says so.
-// Which of several definitions of a name wins depends on the subcharts that are enabled, so all of them count.
+// parse adds a file with its definitions and returns its tree, or nil if it does not parse: that
+// fails every render, which says so. Which of several definitions of a name wins depends on the
+// subcharts that are enabled, so all of them count.
 func (r *reader) parse(name, text string) *parse.Tree {
 	file, known := r.files[text]
 	if !known {
@@ -31,6 +32,7 @@ func (r *reader) parse(name, text string) *parse.Tree {
 	if !slices.Contains(r.templates[name], file.tree) {
 		r.templates[name] = append(r.templates[name], file.tree)
 	}
+
 	return file.tree
 }
 
@@ -38,7 +40,9 @@ func (r *reader) parse(name, text string) *parse.Tree {
 func (r *reader) addWords(text string) {
 	for _, rest := range strings.Split(text, "{{")[1:] {
 		action, _, _ := strings.Cut(rest, "}}")
-		for word := range strings.FieldsFuncSeq(action, func(c rune) bool { return strings.ContainsRune(" \t\r\n.\"`()|\\,", c) }) {
+		for word := range strings.FieldsFuncSeq(action, func(c rune) bool {
+			return strings.ContainsRune(" \t\r\n.\"`()|\\,", c)
+		}) {
 			if !r.words[word] {
 				r.words[strings.Clone(word)] = true
 			}
