@@ -48,7 +48,7 @@ func leftBranches(ctx context.Context, c *compare.Comparison) []Finding {
 					branch,
 				),
 				Remedy: "undo this edit before the merge, unless the cluster is meant to follow that branch",
-			}, ""))
+			}, compare.Certainty{}))
 			break
 		}
 	}

@@ -57,7 +57,7 @@ func movedCiphertexts(ctx context.Context, c *compare.Comparison) []Finding {
 			f.Remedy = "restore the file, and make the change with sops edit"
 		}
 
-		out = append(out, harm(ch.After, causeAt(ctx, c, ch, all[i].path), f, "the change repairs an earlier move"))
+		out = append(out, harm(ch.After, causeAt(ctx, c, ch, all[i].path), f, compare.CertainUnless("the change repairs an earlier move")))
 	}
 
 	return out

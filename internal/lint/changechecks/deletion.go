@@ -8,7 +8,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
-	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
@@ -45,7 +44,7 @@ func hasInvalidName(n *compare.Node) bool {
 // deletion returns the most certain way in which an object of the base is lost, if there is one.
 func deletion(ctx context.Context, c *compare.Comparison, k keeper, n *compare.Node) []Finding {
 	d := n.Deletion()
-	if d == nil || certainty(d.Unless, d.Race) < certain {
+	if d == nil || !d.Certainty.IsCertain() {
 		early := lossInSteps(ctx, n, d)
 		if early != nil && early.outweighs(d) {
 			return []Finding{early.finding(ctx, c, k, n)}
@@ -68,14 +67,13 @@ func deletion(ctx context.Context, c *compare.Comparison, k keeper, n *compare.N
 		f = loss(n, "it becomes a hook, which Helm deletes in every upgrade").Advise(revert)
 	}
 	if unless := neverApplied(c, n, d); unless != "" {
-		unapplied := harm(n, at, f, unless)
+		unapplied := harm(n, at, f, compare.CertainUnless(unless))
 		unapplied.StaysWarning = true
 		return []Finding{unapplied}
 	}
 
-	return []Finding{
-		racingLoss(n, at, f, cmp.Or(d.Unless, retained(n), correctedNamespace(n), doubt(c, d.Trigger, nil)), d.Race),
-	}
+	ofObject := compare.CertainUnless(retained(n), correctedNamespace(n), doubt(c, d.Trigger, nil))
+	return []Finding{harm(n, at, f, d.Certainty.Merge(ofObject))}
 }
 
 // neverApplied returns the evidence that no cluster has an object of the base, as a condition. It is empty without any.
@@ -83,38 +81,13 @@ func neverApplied(c *compare.Comparison, n *compare.Node, d *compare.Deletion) s
 	u := c.UpgradeOf(n)
 	switch {
 	case d.LeftOver():
-		return cmp.Or(d.Unless, "it is not applied, as the files suggest")
+		return cmp.Or(d.Certainty.Unless, "it is not applied, as the files suggest")
 	case u != nil && u.RepairsValues():
 		return "the base was never installed, because " + u.Before.Missing[0] + " was missing"
 	case c.InRepairedBuild(n):
 		return "it was added after its build began to fail"
 	}
 	return ""
-}
-
-// How sure a loss is. One that some order of the controllers causes is an error, like a certain one.
-const (
-	dependsOnCluster = iota
-	dependsOnOrder
-	certain
-)
-
-func certainty(unless, race string) int {
-	switch {
-	case unless != "":
-		return dependsOnCluster
-	case race != "":
-		return dependsOnOrder
-	}
-	return certain
-}
-
-// racingLoss is harm for a loss that an order of the controllers, if one is named, would prevent.
-func racingLoss(n *compare.Node, at compare.Edit, f finding.Fault, unless, race string) Finding {
-	if certainty(unless, race) == dependsOnOrder {
-		f = f.WithNote("nothing ensures that " + race)
-	}
-	return harm(n, at, f, unless)
 }
 
 // explain returns the edit behind a deletion, and the reason in words.

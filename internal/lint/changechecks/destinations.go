@@ -41,7 +41,7 @@ func movedOwners(ctx context.Context, c *compare.Comparison) []Finding {
 				cmp.Or(n.Target(), own),
 				listed(left),
 			),
-		}, "both are the same cluster"))
+		}, compare.CertainUnless("both are the same cluster")))
 	}
 
 	return out

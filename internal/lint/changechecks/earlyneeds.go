@@ -1,7 +1,6 @@
 package changechecks
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -144,7 +143,7 @@ func earlyNeed(
 		),
 		Remedy: "add it in a change of its own first",
 		Fixes:  []finding.Fix{{Do: "apply it in an earlier hook or wave"}},
-	}, cmp.Or(doubt(c, n, nil), unless))
+	}, compare.CertainUnless(doubt(c, n, nil), unless))
 	f.Covers = []field{{user, need.Path}}
 	return []Finding{f}
 }

@@ -1,7 +1,6 @@
 package changechecks
 
 import (
-	"cmp"
 	"context"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -16,7 +15,7 @@ func emptyVolumes(ctx context.Context, c *compare.Comparison) []Finding {
 		message := hazard.EmptyVolumes(ch.Before.Unstructured, ch.After.Unstructured)
 		if n := ch.After; message != "" && n.Counterpart == nil && !reviewedAsUpdate(c, n) && !isRenamedGitaly(c, ch) {
 			f := finding.Fault{Code: finding.DataLoss, Message: message, Remedy: keepName}
-			out = append(out, harm(n, causeAt(ctx, c, ch), f, cmp.Or(runsBeside(ch), doubt(c, n, nil))))
+			out = append(out, harm(n, causeAt(ctx, c, ch), f, compare.CertainUnless(runsBeside(ch), doubt(c, n, nil))))
 		}
 	}
 	return out

@@ -92,7 +92,7 @@ func changedByCommit(ctx context.Context, c *compare.Comparison, n *compare.Node
 			return nil
 		}
 		f := loss(n, why+", which is a part of its name").Advise("keep the version out of its name")
-		return []Finding{harm(n, at, f, cmp.Or(unless, retained(n)))}
+		return []Finding{harm(n, at, f, compare.CertainUnless(unless, retained(n)))}
 	}
 	if reflect.DeepEqual(n.Object, next[i].Object) {
 		return nil
@@ -105,5 +105,5 @@ func changedByCommit(ctx context.Context, c *compare.Comparison, n *compare.Node
 
 	f := refusal(n, refusals[0]).WithoutFixes().WithNote(why)
 	f.Remedy = "keep the version out of that field: write the value that the running object has into the template"
-	return []Finding{harm(n, at, f, cmp.Or(unless, refusals[0].Unless)).covering(n)}
+	return []Finding{harm(n, at, f, compare.CertainUnless(unless, refusals[0].Unless)).covering(n)}
 }

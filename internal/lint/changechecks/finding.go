@@ -52,10 +52,14 @@ func atEdit(e *lint.Entry, at compare.Edit, f finding.Fault) Finding {
 	return Finding{Fault: f, Entry: e, At: &at}
 }
 
-// harm returns a finding about an object of either side. It is an error unless a condition can prevent the harm.
-func harm(n *compare.Node, at compare.Edit, f finding.Fault, unless string) Finding {
-	if unless != "" {
-		f = f.Lower(finding.Unless(unless))
+// harm returns a finding about an object of either side.
+// It is lowered to a warning if a fact outside the files may prevent it.
+func harm(n *compare.Node, at compare.Edit, f finding.Fault, certainty compare.Certainty) Finding {
+	if certainty.DependsOnlyOnOrder() {
+		f = f.WithNote("nothing ensures that " + certainty.Race)
+	}
+	if certainty.DependsOnCluster() {
+		f = f.Lower(finding.Unless(certainty.Unless))
 	}
 	if f.Code == finding.DataLoss {
 		f = f.WithFix(acceptLoss(n, at))

@@ -42,7 +42,7 @@ func forcedCustomResource(ctx context.Context, c *compare.Comparison, ch *compar
 
 	fault := loss(live, "its spec changes, and the force setting recreates it after a refused update").WithFix(fix)
 	edit := c.Causes(ctx, ch, &field)[0]
-	return []Finding{harm(ch.After, edit, fault, "its operator accepts the new spec")}
+	return []Finding{harm(ch.After, edit, fault, compare.CertainUnless("its operator accepts the new spec"))}
 }
 
 // isForced reports whether an update may be sent with a force setting.

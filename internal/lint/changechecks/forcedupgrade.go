@@ -1,7 +1,6 @@
 package changechecks
 
 import (
-	"cmp"
 	"context"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
@@ -32,7 +31,7 @@ func forcedUpgrades(_ context.Context, c *compare.Comparison) []Finding {
 				why.Unless = "Flux upgrades the release server-side, which ignores the setting"
 			}
 			f := refusal(n, why).WithoutFixes().Advise("remove " + setting)
-			out = append(out, harm(n, r.FieldEdit(setting), f, cmp.Or(why.Unless, doubt(c, n, nil))).covering(n))
+			out = append(out, harm(n, r.FieldEdit(setting), f, compare.CertainUnless(why.Unless, doubt(c, n, nil))).covering(n))
 		}
 	}
 

@@ -48,7 +48,7 @@ func unservedObjects(_ context.Context, c *compare.Comparison) []Finding {
 				{Do: `apply that CRD, which "helm show crds" prints`},
 				{Do: "run this check again with", Copy: "--api-versions " + api},
 			}}},
-		}, ""))
+		}, compare.Certainty{}))
 	}
 
 	return out

@@ -61,7 +61,7 @@ func skippedHook(ctx context.Context, c *compare.Comparison, table *references.T
 					hook, user, what, need.Effect),
 				Remedy: "make it a regular template",
 				Fixes:  []finding.Fix{{Do: "add pre-upgrade to its annotation " + helm.AnnotationHook}},
-			}, "the cluster has it already")}
+			}, compare.CertainUnless("the cluster has it already"))}
 		}
 	}
 

@@ -52,7 +52,7 @@ func installOnlyObjects(c *compare.Comparison) []Finding {
 				Message:  "the chart renders " + n.String() + " only at install, so the upgrade deletes it",
 				Notes:    []string{user.String() + " needs it: " + string(need.Effect)},
 				Fixes:    []finding.Fix{{Do: "render it on upgrades too"}, procedure("", annotateByHand(n))},
-			}, ""))
+			}, compare.Certainty{}))
 		}
 	}
 

@@ -40,7 +40,7 @@ func lostSources(ctx context.Context, c *compare.Comparison) []Finding {
 			Code:    finding.SpecNotApplied,
 			Remedy:  "keep its files until it is deleted from the cluster",
 			Message: n.String() + " is removed from the repository and stays in the cluster, where " + lost,
-		}, unless))
+		}, compare.CertainUnless(unless)))
 	}
 
 	return out

@@ -61,7 +61,7 @@ func takenNodePorts(ctx context.Context, c *compare.Comparison) []Finding {
 			if f, unless := portConflict(n, port, slices.Concat(c.Base.Nodes, newcomers)); f.Message != "" {
 				f.Code, f.Object = finding.UpdateRefused, finding.Object{Field: port.path.String()}
 				f.Message = fmt.Sprintf("%s cannot be applied: %s", n, f.Message)
-				out = append(out, harm(n, causeAt(ctx, c, ch, port.path), f, cmp.Or(unless, doubt(c, n, ch.Fields))))
+				out = append(out, harm(n, causeAt(ctx, c, ch, port.path), f, compare.CertainUnless(unless, doubt(c, n, ch.Fields))))
 				break
 			}
 		}

@@ -31,7 +31,7 @@ func droppedData(ctx context.Context, c *compare.Comparison) []Finding {
 				Code:    finding.DataLoss,
 				Message: n.String() + " tells its operator to delete " + d.What,
 				Remedy:  "revert " + d.Path.String() + " to keep it",
-			}, cmp.Or(d.Unless, doubt(c, n, ch.Fields))))
+			}, compare.CertainUnless(d.Unless, doubt(c, n, ch.Fields))))
 		}
 	}
 
@@ -64,7 +64,7 @@ func scaledAway(ctx context.Context, c *compare.Comparison) []Finding {
 			Fixes: []finding.Fix{
 				{When: "to keep them", Do: "set spec.persistentVolumeClaimRetentionPolicy.whenScaled: Retain"},
 			},
-		}, unless))
+		}, compare.CertainUnless(unless)))
 	}
 
 	return out
@@ -84,7 +84,7 @@ func abandonedVolumes(ctx context.Context, c *compare.Comparison) []Finding {
 				Message: n.String() + " starts without its data: it no longer asks for storage",
 				Remedy:  "keep its storage",
 			}
-			out = append(out, harm(n, causeAt(ctx, c, ch, values.Path{"spec", "storage"}), f, dataNotNeeded))
+			out = append(out, harm(n, causeAt(ctx, c, ch, values.Path{"spec", "storage"}), f, compare.CertainUnless(dataNotNeeded)))
 		}
 		if ch.After != nil || old.HoldsData() || old.Deletion() == nil {
 			continue
@@ -95,7 +95,7 @@ func abandonedVolumes(ctx context.Context, c *compare.Comparison) []Finding {
 				Message: n.String() + " replaces " + old.String() + " and starts on empty volumes",
 				Remedy:  keepName,
 			}
-			out = append(out, harm(n, causeAt(ctx, c, &compare.Change{After: n}), f, dataNotNeeded))
+			out = append(out, harm(n, causeAt(ctx, c, &compare.Change{After: n}), f, compare.CertainUnless(dataNotNeeded)))
 		}
 	}
 

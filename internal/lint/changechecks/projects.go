@@ -33,7 +33,7 @@ func droppedPermissions(ctx context.Context, c *compare.Comparison) []Finding {
 				Message:  ch.After.String() + " loses " + list + ", and Argo CD does not restore its wildcard, so that list permits nothing",
 				Remedy:   "keep the list, with the entries that the project should permit",
 				Fixes:    []finding.Fix{{When: "to deny everything", Do: "set it to []"}},
-			}, ""))
+			}, compare.Certainty{}))
 		}
 	}
 

@@ -1,7 +1,6 @@
 package changechecks
 
 import (
-	"cmp"
 	"context"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
@@ -124,7 +123,7 @@ func (how recreation) losses(c *compare.Comparison, old, n *compare.Node, at fun
 			subject, why = victim, "it goes with "+n.String()+", which is deleted because "+why
 		}
 		f := loss(victim, why).WithFix(procedure("", how.steps...))
-		out[i] = harm(subject, at(), f, cmp.Or(how.unless, retained(victim), doubt(c, n, nil))).covering(n)
+		out[i] = harm(subject, at(), f, compare.CertainUnless(how.unless, retained(victim), doubt(c, n, nil))).covering(n)
 	}
 
 	return out

@@ -186,7 +186,7 @@ func breakages(ctx context.Context, c *compare.Comparison, all []breakage) Findi
 		at, lead = c.Causes(ctx, b.cause, nil)[0], "on a new cluster, the removal of "+n.String()
 	default:
 		at, _ = explain(ctx, c, n, d)
-		lead, unless = "the deletion of "+n.String(), cmp.Or(d.Unless, doubt(c, d.Trigger, nil))
+		lead, unless = "the deletion of "+n.String(), cmp.Or(d.Certainty.Unless, doubt(c, d.Trigger, nil))
 		if slices.ContainsFunc(all, func(b breakage) bool { return b.blocks }) {
 			f.Severity, unless = finding.Error, cmp.Or(unless, unknownAddition(c, b.user))
 		}
@@ -215,7 +215,7 @@ func breakages(ctx context.Context, c *compare.Comparison, all []breakage) Findi
 		f.Remedy = "change the reference too: " + f.Remedy
 	}
 
-	out := harm(cmp.Or(b.cause.After, n), c.AtReplacement(at), f, unless)
+	out := harm(cmp.Or(b.cause.After, n), c.AtReplacement(at), f, compare.CertainUnless(unless))
 	for _, b := range all {
 		out.Covers = append(out.Covers, field{b.user, b.Path})
 	}

@@ -91,7 +91,7 @@ func uninstall(c *compare.Comparison, r *compare.ReleaseNode, at compare.Edit, u
 				Advise("correct the upgrade").
 				Advise("set spec.upgrade.remediation.strategy: rollback").
 				WithFix(procedure("", keepStep("add", n.KeepSetting())))
-			out = append(out, harm(victim, at, f, cmp.Or(unless, retained(victim), doubt(c, n, nil))).covering(n))
+			out = append(out, harm(victim, at, f, compare.CertainUnless(unless, retained(victim), doubt(c, n, nil))).covering(n))
 		}
 	}
 

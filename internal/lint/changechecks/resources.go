@@ -98,14 +98,14 @@ func resourceFault(ctx context.Context, c *compare.Comparison, n *compare.Node, 
 	if n.Side.IsBase {
 		if d := n.Deletion(); d != nil {
 			at, _ := explain(ctx, c, n, d)
-			return harm(n, at, f, d.Unless)
+			return harm(n, at, f, compare.CertainUnless(d.Certainty.Unless))
 		}
 		n = n.Counterpart
 		f.Message = "the force setting deletes the resource and creates it again; " + f.Message
 	}
 	if n.Release != nil {
 		f.Object.Field = f.Field
-		return harm(n, c.Causes(ctx, compare.ChangeOf(n), nil)[0], f, "").covering(n)
+		return harm(n, c.Causes(ctx, compare.ChangeOf(n), nil)[0], f, compare.Certainty{}).covering(n)
 	}
 
 	return atEdit(n.Entry, compare.Edit{

@@ -126,7 +126,7 @@ func lateCRD(ctx context.Context, c *compare.Comparison, n *compare.Node, runnin
 		Message: fmt.Sprintf("%s needs the CRD that this change brings: %s", n, problem),
 		Notes:   []string{fmt.Sprintf("%s therefore fails, and %s is never applied", n.Owner, held)},
 		Remedy:  "commit the change to " + held.String() + " first, and the rest once that is applied",
-	}, cmp.Or(unless, doubt(c, n, ch.Fields)))
+	}, compare.CertainUnless(unless, doubt(c, n, ch.Fields)))
 	if byHelmCommand(n.Release) {
 		f.Remedy = "upgrade without " + n.String() + " first"
 		if n.Counterpart != nil { // Helm would delete it.
@@ -267,5 +267,5 @@ func unconvertible(ctx context.Context, c *compare.Comparison, n *compare.Node, 
 			name,
 		),
 		Remedy: "keep " + name + " for a later commit, after the new apiVersion is applied",
-	}, doubt(c, n, ch.Fields))}
+	}, compare.CertainUnless(doubt(c, n, ch.Fields)))}
 }

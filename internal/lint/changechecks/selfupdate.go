@@ -21,7 +21,7 @@ func selfUpdates(ctx context.Context, c *compare.Comparison) []Finding {
 				Code:    finding.SpecNotApplied,
 				Remedy:  "keep its files until it is deleted from the cluster",
 				Message: n.String() + " is removed from the repository and stays in the cluster, where its old spec can no longer build its source",
-			}, "it is deleted by hand"))
+			}, compare.CertainUnless("it is deleted by hand")))
 		}
 		if source := s.PrunesOwnSource(); source != nil && n.Deletion() == nil {
 			at, _ := firstEdit(ctx, c, n.Counterpart)

@@ -150,7 +150,7 @@ func writtenProblem(
 		Remedy:   problem.Remedy,
 		Fixes:    problem.Fixes,
 		Message:  fmt.Sprintf("%s of %s %s", problem.Path, n, problem.Rule),
-	}, "")
+	}, compare.Certainty{})
 	f.Covers = []field{{n, problem.Path}}
 	return f
 }

@@ -31,11 +31,11 @@ func lossInSteps(ctx context.Context, n *compare.Node, end *compare.Deletion) *s
 				continue
 			}
 
-			found.unless, found.race = cmp.Or(found.unless, s.Unless), cmp.Or(found.race, s.Race)
-			if found.certainty() == certain {
+			found.certainty = found.certainty.Merge(s.Certainty)
+			if found.certainty.IsCertain() {
 				return found
 			}
-			if surest == nil || found.certainty() > surest.certainty() {
+			if surest == nil || found.certainty.Exceeds(surest.certainty) {
 				surest = found
 			}
 		}
@@ -43,8 +43,6 @@ func lossInSteps(ctx context.Context, n *compare.Node, end *compare.Deletion) *s
 
 	return surest
 }
-
-func (l *stepLoss) certainty() int { return certainty(l.unless, l.race) }
 
 // stands judges a loss by what lies outside its step: the resources further down have steps of
 // their own, and another owner may come first.
@@ -54,7 +52,7 @@ func (l *stepLoss) stands(end *compare.Deletion) bool {
 	}
 	h, moves := compare.HandoverOf(l.trigger)
 	if moves {
-		l.race = cmp.Or(l.race, h.Race())
+		l.certainty.Race = cmp.Or(l.certainty.Race, h.Race())
 	}
 	return !moves || !h.Safe()
 }
@@ -73,12 +71,12 @@ func unprotects(s *compare.Step, n *compare.Node) *stepLoss {
 	if d == nil || d.Manual {
 		return nil
 	}
-	return &stepLoss{step: s, trigger: n, effect: "removes the setting that keeps it", unless: d.Unless, race: d.Race}
+	return &stepLoss{step: s, trigger: n, effect: "removes the setting that keeps it", certainty: d.Certainty}
 }
 
 // outweighs reports whether the loss is to be reported in place of an uncertain deletion, which may be nil.
 func (l *stepLoss) outweighs(end *compare.Deletion) bool {
-	return end == nil || l.certainty() > certainty(end.Unless, end.Race)
+	return end == nil || l.certainty.Exceeds(end.Certainty)
 }
 
 func (l *stepLoss) finding(ctx context.Context, c *compare.Comparison, k keeper, n *compare.Node) Finding {
@@ -103,8 +101,8 @@ func (l *stepLoss) finding(ctx context.Context, c *compare.Comparison, k keeper,
 	}
 
 	fix := k.completeFix(kept, cmp.Or(l.keep, n.KeepSetting()), purpose, step)
-	unless := cmp.Or(l.unless, retained(n), doubt(s.Change, s.Find(l.trigger), nil))
-	return racingLoss(n, at, loss(n, describe(s, what)+", and "+l.effect).WithFix(fix), unless, l.race)
+	certainty := l.certainty.Merge(compare.CertainUnless(retained(n), doubt(s.Change, s.Find(l.trigger), nil)))
+	return harm(n, at, loss(n, describe(s, what)+", and "+l.effect).WithFix(fix), certainty)
 }
 
 func describe(s *compare.Step, what string) string {
@@ -239,9 +237,9 @@ type stepLoss struct {
 	// trigger is the object of the base that the step prunes or replaces: the lost one, or one of its owners.
 	trigger *compare.Node
 	// effect is what the applier does, such as "prunes it".
-	effect       string
-	unless, race string
-	keep         compare.KeepSetting
+	effect    string
+	certainty compare.Certainty
+	keep      compare.KeepSetting
 }
 
 // destroys returns nil if an object of the base survives the step.
@@ -258,8 +256,9 @@ func destroys(ctx context.Context, s *compare.Step, n *compare.Node) *stepLoss {
 		if failsBeforePruning(ctx, owner.Counterpart) {
 			return nil
 		}
-		if namespace := undeclaredNamespace(n.Side, owner.Counterpart); namespace != "" && loss.unless == "" {
-			loss.unless = fmt.Sprintf("that fails because the namespace %q does not exist", namespace)
+		namespace := undeclaredNamespace(n.Side, owner.Counterpart)
+		if namespace != "" && !loss.certainty.DependsOnCluster() {
+			loss.certainty.Unless = fmt.Sprintf("that fails because the namespace %q does not exist", namespace)
 		}
 	}
 
@@ -275,7 +274,7 @@ func uncheckedLoss(ctx context.Context, s *compare.Step, n *compare.Node) *stepL
 		if d.Manual {
 			return nil // A manual prune does not happen in the moment between two syncs.
 		}
-		loss := &stepLoss{step: s, trigger: n, effect: "deletes it", keep: d.Keep, unless: d.Unless, race: d.Race}
+		loss := &stepLoss{step: s, trigger: n, effect: "deletes it", keep: d.Keep, certainty: d.Certainty}
 		for at := found; at != d.Trigger; at = at.Owner {
 			loss.trigger = loss.trigger.Owner
 		}

@@ -38,7 +38,7 @@ func stepRefusals(ctx context.Context, c *compare.Comparison) []Finding {
 					what,
 				) + ", which gives " + n.String() + " a value of " + r.Field + " that the next update cannot change",
 				Remedy: otherOrder(s, what),
-			}, "the changes arrive in the other order"))
+			}, compare.CertainUnless("the changes arrive in the other order")))
 		}
 	}
 

@@ -24,7 +24,7 @@ func unappliedKeepAnnotation(ctx context.Context, c *compare.Comparison, k keepe
 				fix := k.completeFix(data, setting, toKeep, resume)
 				unless := fmt.Sprintf("%s was applied before %s was suspended", setting, suspended)
 
-				return []Finding{harm(data, edit, loss(data, why).WithFix(fix), unless)}
+				return []Finding{harm(data, edit, loss(data, why).WithFix(fix), compare.CertainUnless(unless))}
 			}
 		}
 

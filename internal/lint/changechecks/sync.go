@@ -65,7 +65,7 @@ func syncRefusals(ctx context.Context, c *compare.Comparison) []Finding {
 
 		at := syncEdit(ctx, c, n, argocd.AnnotationSyncOptions, cause)
 		unless := cmp.Or(why.Unless, syncDoubt(n.Owner), lateReplace(old, n), doubt(c, n, nil))
-		out = append(out, harm(n, at, refusal(n, why), unless).covering(n))
+		out = append(out, harm(n, at, refusal(n, why), compare.CertainUnless(unless)).covering(n))
 	}
 
 	return out

@@ -210,7 +210,7 @@ func (r syncRecreation) report(ctx context.Context, c *compare.Comparison, cause
 			Message: r.subject.String() + " is deleted and created again: " + r.why,
 			Fixes:   []finding.Fix{r.fixWithIgnore(finding.RecreatedOnSync, r.subject)},
 		}
-		out = append(out, harm(r.subject, at, f, r.unless).covering(r.subject))
+		out = append(out, harm(r.subject, at, f, compare.CertainUnless(r.unless)).covering(r.subject))
 	}
 
 	return out
@@ -225,7 +225,7 @@ func (r syncRecreation) lossOf(c *compare.Comparison, victim, subject *compare.N
 	f := loss(victim, why).WithFix(r.fixWithIgnore(finding.DataLoss, subject))
 	unless := cmp.Or(r.unless, retained(victim), doubt(c, r.subject, nil))
 
-	return harm(subject, at, f, unless).covering(r.subject)
+	return harm(subject, at, f, compare.CertainUnless(unless)).covering(r.subject)
 }
 
 // lossBeforePruning returns the error for an object whose deletion by the change is only a warning, as for a manual
@@ -257,7 +257,7 @@ func (r syncRecreation) warning(ctx context.Context, c *compare.Comparison) Find
 		f.Fixes = []finding.Fix{r.fixWithIgnore(finding.DataLoss, r.subject)}
 	}
 
-	return harm(r.subject, r.edit(ctx, c, nil), f, "its Application stays in sync").covering(r.subject)
+	return harm(r.subject, r.edit(ctx, c, nil), f, compare.CertainUnless("its Application stays in sync")).covering(r.subject)
 }
 
 // edit returns where the finding stands. The cause may be nil.

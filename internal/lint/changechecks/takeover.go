@@ -1,7 +1,6 @@
 package changechecks
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 
@@ -81,7 +80,7 @@ func takeover(c *compare.Comparison, old, r *compare.ReleaseNode) (out []Finding
 				r.Resource.String()+" has the release name of "+old.Resource.String()+", and replaces that release",
 			).
 				Advise("correct spec.releaseName so that the two differ")
-			out = append(out, harm(victim, at, f, cmp.Or(unless, retained(victim), doubt(c, n, nil))))
+			out = append(out, harm(victim, at, f, compare.CertainUnless(unless, retained(victim), doubt(c, n, nil))))
 		}
 	}
 
@@ -115,7 +114,7 @@ func refusedTakeovers(ctx context.Context, c *compare.Comparison) []Finding {
 			Advise("keep " + r.Field + " as " + ch.Before.Owner.String() + " has it")
 		out = append(
 			out,
-			harm(n, causeAt(ctx, c, ch, values.PathOf(n.Object, r.Field)), f, cmp.Or(r.Unless, doubt(c, n, r.Changed))),
+			harm(n, causeAt(ctx, c, ch, values.PathOf(n.Object, r.Field)), f, compare.CertainUnless(r.Unless, doubt(c, n, r.Changed))),
 		)
 	}
 

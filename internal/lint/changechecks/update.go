@@ -211,7 +211,7 @@ func refusedUpdate(ctx context.Context, c *compare.Comparison, ch *compare.Chang
 		f = f.WithFix(finding.Fix{Do: "add this annotation on " + n.String() + ":", Copy: apply.ForceAnnotation})
 	}
 
-	return []Finding{harm(n, edit, f, unless)}
+	return []Finding{harm(n, edit, f, compare.CertainUnless(unless))}
 }
 
 // mayNotBeUpdated returns a condition under which the tool of an object sends no update.
@@ -241,7 +241,7 @@ func forced(ch *compare.Change, refused finding.Fault, unless string, at func() 
 		f.Code, f.Message = finding.DataLoss, f.Message+"; the force setting then deletes "+lost+" with "+hazard.Data(
 			victim.Unstructured,
 		)
-		out[i] = harm(subject, at(), f, cmp.Or(unless, hazard.Unless(victim.Unstructured)))
+		out[i] = harm(subject, at(), f, compare.CertainUnless(unless, hazard.Unless(victim.Unstructured)))
 	}
 	return out
 }

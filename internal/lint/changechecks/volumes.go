@@ -42,7 +42,7 @@ func volumeUse(ctx context.Context, c *compare.Comparison) []Finding {
 				Message: ch.After.String() + " " + u.Message,
 				Remedy:  u.Remedy,
 				Object:  finding.Object{Field: u.Path.String()},
-			}, "the files are converted first"))
+			}, compare.CertainUnless("the files are converted first")))
 		}
 	}
 
@@ -150,7 +150,7 @@ func hiddenData(ctx context.Context, c *compare.Comparison, ch *compare.Change, 
 				n,
 				causeAt(ctx, c, ch, h.Paths...),
 				f,
-				"it never started, as the files suggest: they have that claim only in another namespace",
+				compare.CertainUnless("it never started, as the files suggest: they have that claim only in another namespace"),
 			)
 			doubtful.StaysWarning = true
 			return []Finding{doubtful}
@@ -163,7 +163,7 @@ func hiddenData(ctx context.Context, c *compare.Comparison, ch *compare.Change, 
 		}
 	}
 
-	return []Finding{harm(n, causeAt(ctx, c, ch, h.Paths...), f, unless)}
+	return []Finding{harm(n, causeAt(ctx, c, ch, h.Paths...), f, compare.CertainUnless(unless))}
 }
 
 // onlyElsewhere reports whether a claim that the namespace of a workload does not have is in

@@ -16,8 +16,8 @@ type Deletion struct {
 	Trigger *Node
 	// Reinstall is the field of the trigger that makes Flux uninstall its release.
 	Reinstall string
-	// Unless names a fact outside the files that would prevent it, and Race an order of the controllers that would.
-	Unless, Race string
+	// Certainty names the conditions that would prevent the deletion.
+	Certainty Certainty
 	// Manual says that only a manual sync deletes it.
 	Manual bool
 	// Keep is the setting that prevents it.
@@ -51,7 +51,7 @@ func (n *Node) Deletion() *Deletion {
 			Trigger:   n.Owner,
 			Reinstall: field,
 			Keep:      n.KeepSetting(),
-			Unless:    cmp.Or(next.suspension(), next.heldBack()),
+			Certainty: CertainUnless(next.suspension(), next.heldBack()),
 		}
 	}
 
@@ -78,15 +78,15 @@ func (n *Node) cascade() *Deletion {
 		d.Keep = n.KeepSetting()
 	}
 	if rule.CascadeRaces {
-		d.Race = cmp.Or(d.Race, n.Owner.String()+" releases "+n.String()+" first")
+		d.Certainty.Race = cmp.Or(d.Certainty.Race, n.Owner.String()+" releases "+n.String()+" first")
 	}
 	if updated := n.Owner.OldSpec().Applied(n); updated != nil && !updated.Delete().Cascades {
-		d.Race = cmp.Or(d.Race, n.Owner.String()+" applies the new setting that keeps it first")
+		d.Certainty.Race = cmp.Or(d.Certainty.Race, n.Owner.String()+" applies the new setting that keeps it first")
 	}
 
 	h, moves := HandoverOf(n)
 	if moves && h.receivedAtOnce() && h.Receiver.ID != n.Owner.ID { // A copy of the owner goes with it.
-		d.Race = cmp.Or(d.Race, h.Race())
+		d.Certainty.Race = cmp.Or(d.Certainty.Race, h.Race())
 	}
 
 	return d
@@ -109,36 +109,36 @@ func (n *Node) pruning(next *Node) *Deletion {
 	}
 
 	d := &Deletion{
-		Trigger: n,
-		Unless:  cmp.Or(rule.PruneUnless, next.suspension()),
-		Manual:  rule.Manual,
-		Keep:    n.KeepSetting(),
-		orphans: rule.Orphans,
+		Trigger:   n,
+		Certainty: CertainUnless(rule.PruneUnless, next.suspension()),
+		Manual:    rule.Manual,
+		Keep:      n.KeepSetting(),
+		orphans:   rule.Orphans,
 	}
 	if h, moves := HandoverOf(n); moves {
 		if h.Safe() {
 			return nil
 		}
-		d.Race = h.Race()
+		d.Certainty.Race = h.Race()
 	} else if heir != nil && !n.OfHelmRelease() {
 		if heir.Owner == next {
 			return nil
 		}
-		d.Unless = cmp.Or(d.Unless, heir.Owner.String()+" takes it over first")
+		d.Certainty.Unless = cmp.Or(d.Certainty.Unless, heir.Owner.String()+" takes it over first")
 	}
 
 	early := n.Owner.OldSpec()
 	if !early.drops(n) {
-		d.Unless = cmp.Or(d.Unless, next.heldBack())
+		d.Certainty.Unless = cmp.Or(d.Certainty.Unless, next.heldBack())
 	} else if n.OwnedBy(flux.KindKustomization) && !n.Delete().Prunes {
 		// This is no Race: the other order has not been seen with Flux.
-		d.Unless = cmp.Or(
-			d.Unless,
+		d.Certainty.Unless = cmp.Or(
+			d.Certainty.Unless,
 			n.Owner.String()+" first applies this commit with its old spec, which does not prune",
 		)
 	}
 	if updated := early.Applied(n); updated != nil && !updated.DeleteBy(next).Prunes {
-		d.Race = cmp.Or(d.Race, n.Owner.String()+" applies the new setting that keeps it first")
+		d.Certainty.Race = cmp.Or(d.Certainty.Race, n.Owner.String()+" applies the new setting that keeps it first")
 	}
 
 	return d

@@ -155,12 +155,12 @@ func mixedStep(n *Node, early, late []input) *Step {
 		}
 	}
 
-	s.Race = s.Late.String() + " is updated first"
+	s.Certainty.Race = s.Late.String() + " is updated first"
 	reconciled := newSpec || n.Kind == flux.KindKustomization || slices.ContainsFunc(early, func(in input) bool {
 		return flux.Watched(cmp.Or(in.after, in.before).Unstructured)
 	})
 	if !reconciled {
-		s.Unless = s.Late.String() + " is updated before the release is next reconciled"
+		s.Certainty.Unless = s.Late.String() + " is updated before the release is next reconciled"
 	}
 
 	return s

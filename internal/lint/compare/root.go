@@ -57,13 +57,13 @@ func (n *Node) selfPruning() *Deletion {
 	}
 
 	d := &Deletion{
-		Trigger: n,
-		Unless:  cmp.Or(rule.PruneUnless, n.suspension()),
-		Manual:  rule.Manual,
-		Keep:    n.KeepSetting(),
+		Trigger:   n,
+		Certainty: CertainUnless(rule.PruneUnless, n.suspension()),
+		Manual:    rule.Manual,
+		Keep:      n.KeepSetting(),
 	}
 	if other := n.otherApplier(); other != nil {
-		d.Unless = cmp.Or(d.Unless, other.String()+" takes it over first")
+		d.Certainty.Unless = cmp.Or(d.Certainty.Unless, other.String()+" takes it over first")
 	}
 
 	return d
@@ -96,7 +96,12 @@ func (n *Node) chartPruning() *Deletion {
 	if !rule.Prunes {
 		return nil
 	}
-	return &Deletion{Trigger: self, Unless: rule.PruneUnless, Manual: rule.Manual, Keep: self.KeepSetting()}
+	return &Deletion{
+		Trigger:   self,
+		Certainty: CertainUnless(rule.PruneUnless),
+		Manual:    rule.Manual,
+		Keep:      self.KeepSetting(),
+	}
 }
 
 // sourcePath returns the folder that a Kustomization or an Application with one source builds.

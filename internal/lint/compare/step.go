@@ -22,9 +22,8 @@ type Step struct {
 	Applier, Spec *Node
 	// Held are the ConfigMaps and Secrets that have the revision of the spec.
 	Held []*Node
-	// Unless names a fact outside the files that keeps the cluster from passing through the step,
-	// and Race an order of the controllers.
-	Unless, Race string
+	// Certainty names the conditions that would keep the cluster from passing through the step.
+	Certainty Certainty
 
 	// Early and Late are inputs of the applier, of which only the first has its change. They are
 	// nil unless several owners bring those.

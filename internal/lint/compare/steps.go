@@ -90,9 +90,9 @@ func oldSpecStep(n *Node) *Step {
 			return nil
 		}
 		s.Held = n.referenced(n.sourceList()...)
-		s.Race = "the new values arrive first"
+		s.Certainty.Race = "the new values arrive first"
 		if source := n.ChartSource(); source != nil && source.Owner == n.Owner {
-			s.Unless = s.Race // One apply brings both, and the chart still has to be fetched.
+			s.Certainty.Unless = s.Certainty.Race // One apply brings both, and the chart still has to be fetched.
 		}
 		return s
 	case flux.KindKustomization:
@@ -111,23 +111,23 @@ func oldSpecStep(n *Node) *Step {
 		return nil
 	}
 
-	s.Unless, s.Race = n.updatedFirst()
+	s.Certainty = n.updatedFirst()
 	return s
 }
 
 // updatedFirst returns a condition for a resource that may well get its new spec before it reads the commit.
-func (n *Node) updatedFirst() (unless, race string) {
+func (n *Node) updatedFirst() Certainty {
 	byHand := n.Implied || n.Entry.Document.AppliedBy() == nil
 	switch {
 	case n.NeverUpdated():
 	case n.Owner == nil && byHand:
-		unless = n.String() + " is updated before the merge"
+		return Certainty{Unless: n.String() + " is updated before the merge"}
 	case n.delayed() && !n.doneBefore(n.Owner):
-		race = n.String() + " is updated while it waits for its dependencies"
+		return Certainty{Race: n.String() + " is updated while it waits for its dependencies"}
 	case n.OwnedBy(argocd.KindApplicationSet) && n.Owner.Text("spec", "strategy", "type") == "RollingSync":
-		unless = "progressive syncs are enabled"
+		return Certainty{Unless: "progressive syncs are enabled"}
 	}
-	return unless, race
+	return Certainty{}
 }
 
 // newValuesStep returns the step in which a HelmRelease has its new values, and still the chart of the base.
@@ -139,7 +139,7 @@ func newValuesStep(n *Node) *Step {
 	s := &Step{Applier: n, Spec: n.Counterpart, Held: n.Counterpart.referenced(n.sourceList()...)}
 	if n.Value("spec", "chartRef") != nil || n.Text("spec", "chart", "spec", "reconcileStrategy") == "Revision" ||
 		n.Counterpart.Owner.delayed() {
-		s.Race = "the new chart arrives first"
+		s.Certainty.Race = "the new chart arrives first"
 	}
 	return s
 }
