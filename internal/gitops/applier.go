@@ -17,7 +17,7 @@ func TargetOf(u *unstructured.Unstructured) objectcheck.Target { return targetUn
 func targetUnder(version flux.Version, u *unstructured.Unstructured) objectcheck.Target {
 	switch deploy.KindOf(u) { //nolint:exhaustive // any kind may occur
 	case argocd.KindApplication:
-		return objectcheck.Target{Method: objectcheck.ClientSide}.WithSyncOptions(argocd.SyncOptions(u))
+		return objectcheck.Target{Method: argocd.DefaultMethod}.WithSyncOptions(argocd.SyncOptions(u))
 	case flux.KindHelmRelease:
 		target := helmTarget(version, u)
 		target.NoPlugins = true
@@ -25,9 +25,9 @@ func targetUnder(version flux.Version, u *unstructured.Unstructured) objectcheck
 	case helm.KindRelease:
 		return commandTarget(helm.CommandOf(u))
 	case flux.KindKustomization, flux.KindResourceSet:
-		return objectcheck.Target{Method: objectcheck.ServerSide, Normalizes: true, NoPlugins: true}
+		return objectcheck.Target{Method: deploy.MethodServerSide, Normalizes: true, NoPlugins: true}
 	default:
-		return objectcheck.Target{Method: objectcheck.Undetermined}
+		return objectcheck.Target{Method: deploy.MethodUndetermined}
 	}
 }
 
@@ -36,14 +36,14 @@ func targetUnder(version flux.Version, u *unstructured.Unstructured) objectcheck
 func helmTarget(version flux.Version, u *unstructured.Unstructured) objectcheck.Target {
 	written := flux.HelmRelease{Resource: u}
 	if written.InstallsServerSide() == flux.Yes || written.UpgradesServerSide() == flux.Yes {
-		return objectcheck.Target{Method: objectcheck.ServerSide}
+		return objectcheck.Target{Method: deploy.MethodServerSide}
 	}
 	switch (flux.HelmRelease{Resource: u, Version: version}).InstallsServerSide() {
 	case flux.Yes:
-		return objectcheck.Target{Method: objectcheck.ServerSide, AtInstall: true}
+		return objectcheck.Target{Method: deploy.MethodServerSide, AtInstall: true}
 	case flux.No:
-		return objectcheck.Target{Method: objectcheck.Direct}
+		return objectcheck.Target{Method: deploy.MethodDirect}
 	case flux.Unknown:
 	}
-	return objectcheck.Target{Method: objectcheck.Undetermined}
+	return objectcheck.Target{Method: deploy.MethodUndetermined}
 }

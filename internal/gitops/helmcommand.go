@@ -13,6 +13,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
@@ -240,11 +241,11 @@ func setJSON(assignment string, into map[string]any) error {
 
 // commandTarget says how "helm upgrade" applies objects. Nothing replaces a variable in them.
 func commandTarget(command helm.Command) objectcheck.Target {
-	target := objectcheck.Target{Method: objectcheck.Undetermined, Literal: true, NoPlugins: true}
+	target := objectcheck.Target{Method: deploy.MethodUndetermined, Literal: true, NoPlugins: true}
 	if command.NeverServerSide {
-		target.Method = objectcheck.Direct
+		target.Method = deploy.MethodDirect
 	} else if command.AlwaysServerSide {
-		target.Method = objectcheck.ServerSide
+		target.Method = deploy.MethodServerSide
 	}
 	return target
 }

@@ -36,7 +36,11 @@ func (a Application) Apply(o deploy.Object, live *unstructured.Unstructured) dep
 		return apply
 	}
 
-	apply.ServerSide = slices.Concat(own, shared).Has("ServerSideApply=true") && !own.Has("ServerSideApply=false")
+	inherited := DefaultMethod
+	if shared.Has("ServerSideApply=true") {
+		inherited = deploy.MethodServerSide
+	}
+	apply.ServerSide = ApplyMethod(inherited, own) == deploy.MethodServerSide
 	apply.OnlyServerSide = apply.ServerSide
 	apply.RecreatesRefused = apply.Force && !apply.ServerSide
 	return apply

@@ -3,6 +3,7 @@ package objectcheck_test
 import (
 	"testing"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/kube/gitopscrds"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
@@ -76,6 +77,6 @@ func TestAMisspelledFieldOfABundledKind(t *testing.T) {
 		t.Fatal(err)
 	}
 	schema := objectcheck.Schema{CRDs: []*definition.CRD{crd}, Bundled: true}
-	expect(t, objectcheck.CheckCustom(t.Context(), u, schema, target{Method: objectcheck.ServerSide}), "error spec.source.targetRevisions")
-	expect(t, objectcheck.CheckCustom(t.Context(), u, schema, target{Method: objectcheck.ClientSide}), "warning spec.source.targetRevisions")
+	expect(t, objectcheck.CheckCustom(t.Context(), u, schema, target{Method: deploy.MethodServerSide}), "error spec.source.targetRevisions")
+	expect(t, objectcheck.CheckCustom(t.Context(), u, schema, target{Method: deploy.MethodClientSide}), "warning spec.source.targetRevisions")
 }

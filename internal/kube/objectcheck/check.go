@@ -18,6 +18,7 @@ import (
 	metavalidation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/apiserver"
 	"github.com/portcullis-operator/portcullis/internal/kube/builtin"
@@ -149,11 +150,11 @@ func (t Target) malformed(u *unstructured.Unstructured, m apiserver.Malformed) P
 // underServerSide sets the severity of what only server-side apply refuses.
 func (t Target) underServerSide(p Problem, otherwise string) Problem {
 	switch t.Method {
-	case ClientSide, Direct:
+	case deploy.MethodClientSide, deploy.MethodDirect:
 		return p.Warn(otherwise)
-	case Undetermined:
+	case deploy.MethodUndetermined:
 		return p.Warn("server-side apply refuses this")
-	case ServerSide:
+	case deploy.MethodServerSide:
 		if t.AtInstall {
 			p.Note = UnlessInstalledEarlier
 			p.DependsOnInstall = true
@@ -209,7 +210,7 @@ func (t Target) certain(u *unstructured.Unstructured, problems []Problem) []Prob
 // Size reports an object that is too large for client-side apply. Check includes it.
 func Size(u *unstructured.Unstructured, t Target) []Problem {
 	const limit = validation.TotalAnnotationSizeLimitB
-	if t.of(u).Method != ClientSide || size(u.Object, limit) < limit/2 {
+	if t.of(u).Method != deploy.MethodClientSide || size(u.Object, limit) < limit/2 {
 		return nil
 	}
 

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/kube/gitopscrds"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
@@ -51,7 +52,7 @@ func expect(t *testing.T, problems []objectcheck.Problem, want string) {
 
 func TestCheck(t *testing.T) {
 	const twice = "env: [{name: A}, {name: A}]"
-	client, argo := target{Method: objectcheck.ClientSide}, target{Method: objectcheck.ClientSide, SyncOptions: true}
+	client, argo := target{Method: deploy.MethodClientSide}, target{Method: deploy.MethodClientSide, SyncOptions: true}
 	large := manifest("v1", "ConfigMap", "data: {a: "+strings.Repeat("x", 300_000)+"}")
 	for name, tc := range map[string]struct {
 		object string

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	kubeversion "k8s.io/apimachinery/pkg/version"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
@@ -206,7 +207,7 @@ func (s Schema) severity(u *unstructured.Unstructured, p Problem, t Target) Prob
 	}
 
 	switch {
-	case p.Code == finding.FieldUnknown && s.Bundled && t.Method == ClientSide:
+	case p.Code == finding.FieldUnknown && s.Bundled && t.Method == deploy.MethodClientSide:
 		return p.Warn(DroppedByServer)
 	case p.Code == finding.FieldUnknown && s.Bundled && p.Suggestion != "":
 		return p // Refused or dropped, the controller does not do what was written.

@@ -13,20 +13,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Method is how an object is sent to the API server.
-type Method int
-
-const (
-	// ServerSide apply refuses unknown fields and repeated list keys.
-	ServerSide Method = iota
-	// ClientSide apply lets both pass, and copies the object into an annotation.
-	ClientSide
-	// Direct is a create, replace or patch. It lets both pass.
-	Direct
-	// Undetermined is any of them.
-	Undetermined
-)
-
 // UnlessInstalledEarlier is the note of a problem that depends on Target.AtInstall.
 const UnlessInstalledEarlier = "Flux refuses this, unless it installed the release before 2.8"
 
@@ -35,7 +21,7 @@ type Target struct {
 	// KubeVersion is the version of the cluster; VersionAssumed says that it is only a default.
 	KubeVersion    string
 	VersionAssumed bool
-	Method         Method
+	Method         deploy.Method
 	// AtInstall says that the Method is that of a new Helm release. One that exists keeps the
 	// method it was installed with.
 	AtInstall bool
@@ -57,17 +43,9 @@ type Target struct {
 
 // WithSyncOptions returns the target with Argo CD's sync options applied, such as ServerSideApply=true.
 func (t Target) WithSyncOptions(options deploy.List) Target {
-	switch {
-	case t.Method == Direct, options.Has("Replace=true"):
-		t.Method = Direct
-	case options.Has("ServerSideApply=false"):
-		t.Method = ClientSide
-	case options.Has("ServerSideApply=true"):
-		t.Method = ServerSide
-	}
 	t.SyncOptions = true
-	t.Fragment = t.Fragment ||
-		(t.Method == ServerSide && options.Has("Validate=false")) // Argo CD's way to patch an object.
+	t.Method = argocd.ApplyMethod(t.Method, options)
+	t.Fragment = t.Fragment || argocd.AllowsPartialManifest(t.Method, options)
 	return t
 }
 
@@ -79,7 +57,7 @@ func (t Target) of(u *unstructured.Unstructured) Target {
 	if !t.SyncOptions && flux.Merges(u) {
 		t.Fragment = true
 	}
-	if t.Method == ServerSide && adjustsSystemWorkload(u) {
+	if t.Method == deploy.MethodServerSide && adjustsSystemWorkload(u) {
 		t.Fragment = true
 	}
 	return t

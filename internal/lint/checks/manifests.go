@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
@@ -60,8 +61,8 @@ func (o *objectCheck) manifest(ctx context.Context, c *lint.Cluster, e *lint.Ent
 	}
 	found := withMisplacedValues(c, d, check(), func() []objectcheck.Problem {
 		t.BundleIsCurrent = true
-		if t.Method == objectcheck.Undetermined { // Refused or dropped, the chart does not get the value.
-			t.Method = objectcheck.ServerSide
+		if t.Method == deploy.MethodUndetermined { // Refused or dropped, the chart does not get the value.
+			t.Method = deploy.MethodServerSide
 		}
 		return check()
 	})
