@@ -76,7 +76,7 @@ func (r Release) invalidObjects(ctx context.Context, tools Tools, rendered rende
 
 		found := tools.Passed.Check(ctx, u, target)
 		gvk := u.GroupVersionKind()
-		for _, p := range objectcheck.Kubelet(u, target) {
+		for _, p := range objectcheck.CheckKubeletRules(u, target) {
 			if r.Applier == Operator {
 				p = p.Warn("it is applied anyway, so that the operator can correct drift on the running instance")
 			}
@@ -84,9 +84,9 @@ func (r Release) invalidObjects(ctx context.Context, tools Tools, rendered rende
 		}
 
 		if tools.CRDs == nil { // A live cluster says itself what it serves.
-			found = append(found, objectcheck.Served(u, target)...)
+			found = append(found, objectcheck.CheckAPIServed(u, target)...)
 		}
-		if crds != nil && !objectcheck.BuiltIn(gvk) {
+		if crds != nil && !objectcheck.IsBuiltIn(gvk) {
 			found = append(found, objectcheck.CheckCustom(ctx, u, objectcheck.Schema{CRDs: crds(gvk)}, target)...)
 		}
 

@@ -23,7 +23,7 @@ type harborChecker struct {
 func newHarborChecker() harborChecker {
 	reviewer := sync.OnceValues(rules.NewReviewer)
 	return harborChecker{
-		lint.Admitted(v1alpha1.Kinds(), reviewer, crd.Harbor, string(v1alpha1.KindClusterHarborConnection)),
+		lint.NewAdmissionChecker(v1alpha1.Kinds(), reviewer, crd.Harbor, string(v1alpha1.KindClusterHarborConnection)),
 		reviewer,
 	}
 }

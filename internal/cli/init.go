@@ -38,7 +38,7 @@ func (c *command) initConfig(ctx context.Context, dir string, dryRun bool) error
 		return err
 	}
 
-	file := at.Display(config.FileName)
+	file := at.DisplayPath(config.FileName)
 	if err := c.CreateFile(file, text); err != nil {
 		return fmt.Errorf("write the configuration: %w", err)
 	}
@@ -49,7 +49,7 @@ func (c *command) initConfig(ctx context.Context, dir string, dryRun bool) error
 		file,
 		len(found.Clusters),
 		c.Name,
-		at.Display("."),
+		at.DisplayPath("."),
 	)
 	if found.NeedsArgoCDClusters() {
 		printf(

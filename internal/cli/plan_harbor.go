@@ -167,8 +167,8 @@ func harborResources(built *lint.Built) ([]*unstructured.Unstructured, error) {
 	var resources []*unstructured.Unstructured
 	clusters := map[string]bool{}
 	for _, a := range built.Objects {
-		if a.Sent.GroupVersionKind().Group == v1alpha1.GroupName {
-			resources = append(resources, a.Sent)
+		if a.Submitted.GroupVersionKind().Group == v1alpha1.GroupName {
+			resources = append(resources, a.Submitted)
 			clusters[a.Destination] = true
 		}
 	}

@@ -11,8 +11,8 @@ type HookRun struct {
 	DeletedBefore, DeletedAfter bool
 }
 
-// Stays reports whether the object exists between two releases or syncs.
-func (h HookRun) Stays() bool { return (h.OnInstall || h.OnUpdate) && !h.DeletedAfter }
+// PersistsBetweenRuns reports whether the object exists between two releases or syncs.
+func (h HookRun) PersistsBetweenRuns() bool { return (h.OnInstall || h.OnUpdate) && !h.DeletedAfter }
 
 // DeletedOnUpdate reports whether each upgrade or sync deletes the object that the previous one left.
 func (h HookRun) DeletedOnUpdate() bool { return h.OnUpdate && (h.DeletedBefore || h.DeletedAfter) }

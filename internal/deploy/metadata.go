@@ -21,8 +21,8 @@ func Annotation(u *unstructured.Unstructured, key string) string {
 // List is the comma-separated entries of an annotation.
 type List []string
 
-// ListOf splits a text at its commas, and drops blanks and empty entries.
-func ListOf(text string) List {
+// ParseList splits a text at its commas, and drops blanks and empty entries.
+func ParseList(text string) List {
 	var out List
 	for entry := range strings.SplitSeq(text, ",") {
 		entry = strings.TrimSpace(entry)

@@ -61,7 +61,7 @@ func fluxPostRender(release flux.HelmRelease) PostRender {
 	out := PostRender{SkipsHooks: hooks == flux.No, HooksForCertain: hooks == flux.Yes}
 	var common build.CommonMetadata
 	if data, err := json.Marshal(spec["commonMetadata"]); err == nil && json.Unmarshal(data, &common) == nil {
-		out.Metadata = common.Valid()
+		out.Metadata = common.WithoutInvalidPairs()
 	}
 	for i, renderer := range spec.maps("postRenderers") {
 		out.add(item("spec.postRenderers", i)+".kustomize.patches", renderer.sub("kustomize"))
@@ -275,7 +275,7 @@ func (r Release) checkPostRendered(ctx context.Context, req Request, known Value
 		uncertain = uncertain || mayRenderMore(req, out, failure)
 	}
 	if uncertain && failure.Severity == finding.Error {
-		failure = UncertainPatch(failure)
+		failure = LowerPatchFailure(failure)
 	}
 
 	out.Rendered = nil
@@ -289,8 +289,8 @@ func (r Release) checkPostRendered(ctx context.Context, req Request, known Value
 const remedyPatch = "correct the patch: the chart must render its target, and the parent of each path " +
 	`(in a path, write a "/" inside a key as "~1")`
 
-// UncertainPatch returns a PostRenderFailed as the warning for a build that may have more than is known.
-func UncertainPatch(failure finding.Fault) finding.Fault {
+// LowerPatchFailure returns a PostRenderFailed as the warning for a build that may have more than is known.
+func LowerPatchFailure(failure finding.Fault) finding.Fault {
 	failure = failure.Lower(finding.Because("this may change with what only the cluster knows"))
 	failure.Unchecked = "patch depends on the cluster"
 	return failure

@@ -20,8 +20,8 @@ type Replaced struct {
 	Namespace string
 }
 
-// Before returns a resolved release without the objects that the later sources of its Application render.
-func (o Outcome) Before(later []Outcome) Outcome {
+// WithoutOverriddenObjects returns a resolved release without the objects that the later sources of its Application render.
+func (o Outcome) WithoutOverriddenObjects(later []Outcome) Outcome {
 	for _, source := range later {
 		if o.Release.Applier != chartcheck.ArgoCD || source.Release.Resource != o.Release.Resource {
 			break

@@ -145,9 +145,9 @@ func (s *APIServer) Schema(u *unstructured.Unstructured) (Schema, error) {
 	return out, err
 }
 
-// Describes reports whether the kind of an object is built in or has a CRD.
-func (s *APIServer) Describes(u *unstructured.Unstructured) bool {
-	if objectcheck.BuiltIn(u.GroupVersionKind()) {
+// KnowsKind reports whether the kind of an object is built in or has a CRD.
+func (s *APIServer) KnowsKind(u *unstructured.Unstructured) bool {
+	if objectcheck.IsBuiltIn(u.GroupVersionKind()) {
 		return true
 	}
 	found, _ := s.Schema(u) // The check of the object reports the error.
@@ -186,8 +186,8 @@ func (s *APIServer) addManagedNamespace(application *unstructured.Unstructured) 
 	}
 }
 
-// Labels returns those of a Namespace, and nil where its declarations disagree.
-func (s *APIServer) Labels(namespace string) map[string]string {
+// NamespaceLabels returns those of a Namespace, and nil where its declarations disagree.
+func (s *APIServer) NamespaceLabels(namespace string) map[string]string {
 	all := s.namespaces[namespace]
 	if len(all) == 0 || slices.ContainsFunc(all, func(labels map[string]string) bool {
 		return !maps.Equal(labels, all[0])

@@ -20,11 +20,11 @@ import (
 type Applied struct {
 	// Source is the object as it is written or rendered. Findings are reported there.
 	Source Object
-	// Sent has the namespace, labels and annotations that the applier adds. It shares all but its
+	// Submitted has the namespace, labels and annotations that the applier adds. It shares all but its
 	// metadata with the Source.
-	Sent *unstructured.Unstructured
-	// By applies it; nil if the repository does not say.
-	By *unstructured.Unstructured
+	Submitted *unstructured.Unstructured
+	// Applier applies it; nil if the repository does not say.
+	Applier *unstructured.Unstructured
 	// Destination names the cluster that gets it.
 	Destination string
 	// Hook says when a hook runs, such as "pre-install hook, weight -5" or "PreSync hook".
@@ -40,14 +40,14 @@ type Applied struct {
 func (c *Cluster) Applied() []Applied {
 	servers := make([][]Applied, len(c.APIServers))
 	for i, name := range slices.Sorted(maps.Keys(c.APIServers)) {
-		servers[i] = c.AppliedAt(c.APIServers[name])
+		servers[i] = c.AppliedToServer(c.APIServers[name])
 	}
 	return slices.Concat(servers...)
 }
 
-// AppliedAt returns what the appliers send to one API server. It is not safe for concurrent use,
+// AppliedToServer returns what the appliers send to one API server. It is not safe for concurrent use,
 // and the caller must not change the result.
-func (c *Cluster) AppliedAt(at *APIServer) []Applied {
+func (c *Cluster) AppliedToServer(at *APIServer) []Applied {
 	if at.applied != nil {
 		return at.applied
 	}
@@ -63,34 +63,34 @@ func (c *Cluster) AppliedAt(at *APIServer) []Applied {
 	out := make([]Applied, 0, len(at.Objects))
 	for _, o := range at.Objects {
 		by := applierOf(o)
-		tool := installed.Of(by)
+		tool := installed.ForOwner(by)
 		destination := c.destination(at.Name, by)
 		if namespace := tool.Destination().Created; namespace != nil && !namespaces[namespace.GetName()] {
 			namespaces[namespace.GetName()] = true
-			out = append(out, Applied{Source: o, Sent: namespace, By: by, Destination: destination, Implied: true})
+			out = append(out, Applied{Source: o, Submitted: namespace, Applier: by, Destination: destination, Implied: true})
 		}
-		a := Applied{Source: o, By: by, Destination: destination, installed: installed, written: o.Deployed()}
+		a := Applied{Source: o, Applier: by, Destination: destination, installed: installed, written: o.DeployObject()}
 		if o.Role() == deploy.Hook {
 			a.Hook = describeHook(o.Unstructured, by)
 		}
-		out = append(out, c.AppliedInstead(a, o.Unstructured, at))
+		out = append(out, c.AppliedWithContent(a, o.Unstructured, at))
 	}
 
 	at.applied = out
 	return out
 }
 
-// AppliedInstead returns what the applier of an object would send for another one, such as that of
+// AppliedWithContent returns what the applier of an object would send for another one, such as that of
 // a render with other values.
-func (c *Cluster) AppliedInstead(a Applied, u *unstructured.Unstructured, at *APIServer) Applied {
+func (c *Cluster) AppliedWithContent(a Applied, u *unstructured.Unstructured, at *APIServer) Applied {
 	a.Source.Unstructured = u
 	placed := a.Source.Place(func(u *unstructured.Unstructured) (bool, bool) { return c.Namespaced(u, at) })
-	a.Sent = withOwnMetadata(placed.Unstructured)
-	a.written.Unstructured = a.Sent
+	a.Submitted = withOwnMetadata(placed.Unstructured)
+	a.written.Unstructured = a.Submitted
 	if byOperator := a.Source.Rendered && a.Source.Entry.Release.Applier == chartcheck.Operator; !byOperator {
-		marks := a.installed.Of(a.By).Marks(a.written)
-		addMetadata(a.Sent, "labels", marks.Labels)
-		addMetadata(a.Sent, "annotations", marks.Annotations)
+		marks := a.installed.ForOwner(a.Applier).Marks(a.written)
+		addMetadata(a.Submitted, "labels", marks.Labels)
+		addMetadata(a.Submitted, "annotations", marks.Annotations)
 	}
 	return a
 }
@@ -115,7 +115,7 @@ func describeHook(hook, by *unstructured.Unstructured) string {
 	if phases := deploy.Annotation(hook, argocd.AnnotationHook); phases != "" && (by == nil || isApplication(by)) {
 		return phases + " hook"
 	}
-	return fmt.Sprintf("%s hook, weight %d", strings.Join(helm.Events(hook), ", "), helm.Weight(hook))
+	return fmt.Sprintf("%s hook, weight %d", strings.Join(helm.HookEvents(hook), ", "), helm.Weight(hook))
 }
 
 // applierOf looks through a kustomization file that renders a chart, to what applies that file.

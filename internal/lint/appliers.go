@@ -30,8 +30,8 @@ func (e *Entry) ReadsThisRepository() bool {
 	return IsArgoOwner(e.Document) && e.Parent == nil && e.snapshot.ReadByArgoCD(e.Object.Object["spec"])
 }
 
-// Literal reports whether Flux applies the document of an entry without replacing its variables.
-func (e *Entry) Literal() bool {
+// SkipsSubstitution reports whether Flux applies the document of an entry without replacing its variables.
+func (e *Entry) SkipsSubstitution() bool {
 	by := e.Applier()
 	d := e.Document
 	return deploy.KindOf(by) == flux.KindKustomization && d.Built != nil && !d.Built.Substituted
@@ -82,7 +82,7 @@ func (e *Entry) Scope() string {
 	case by == nil:
 		return path.Dir(e.Document.File)
 	case deploy.KindIn(by.Object) == argocd.KindApplication && len(by.Root().Inputs) > 0:
-		return path.Dir(e.snapshot.Display(by.Root().Inputs[0]))
+		return path.Dir(e.snapshot.DisplayPath(by.Root().Inputs[0]))
 	}
 	return e.Applier().GetName()
 }
@@ -105,9 +105,13 @@ func NamespaceOf(u *unstructured.Unstructured, fallback string) string {
 // remote names the other API server that a resource applies to, and is empty for its own.
 func remote(owner *unstructured.Unstructured) string { return tools.APIServerOf(owner) }
 
-// Guessed reports whether the entry follows from the bare defaults of a chart that no known release installs.
-func (e *Entry) Guessed() bool { return e.Document.ChartFolder != "" && e.Document.Cluster == "" }
+// UsesGuessedValues reports whether the entry follows from the bare defaults of a chart that no known release installs.
+func (e *Entry) UsesGuessedValues() bool {
+	return e.Document.ChartFolder != "" && e.Document.Cluster == ""
+}
 
-// ReadElsewhere reports whether a path that the resource of an entry cannot read is certainly one
+// IsPathInOtherRepository reports whether a path that the resource of an entry cannot read is certainly one
 // of another repository.
-func (e *Entry) ReadElsewhere(name string) bool { return e.snapshot.ReadElsewhere(name) }
+func (e *Entry) IsPathInOtherRepository(name string) bool {
+	return e.snapshot.IsPathInOtherRepository(name)
+}

@@ -11,14 +11,14 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/argosource"
 )
 
-// Generated returns the Applications of an entry whose resource is an ApplicationSet.
-func (e *Entry) Generated() applicationset.Expansion {
+// ExpandApplicationSet returns the Applications of an entry whose resource is an ApplicationSet.
+func (e *Entry) ExpandApplicationSet() applicationset.Expansion {
 	return gitops.Generated(e.writtenResource(), e.snapshot.Cluster(e.Cluster))
 }
 
 // Applications returns those of Generated, with one for each folder or file that a placeholder matches.
 func (e *Entry) Applications() []argosource.Generated {
-	return argosource.GeneratedBy(e.Generated(), e.snapshot.Cluster(e.Cluster).Repository)
+	return argosource.GeneratedBy(e.ExpandApplicationSet(), e.snapshot.Cluster(e.Cluster).Repository)
 }
 
 // ArgoCDController returns what the ApplicationSet of an entry is expanded with.
@@ -36,7 +36,7 @@ func (e *Entry) writtenResource() *unstructured.Unstructured {
 // IsArgoOwner reports whether a document is an Application or an ApplicationSet.
 func IsArgoOwner(d *repo.Document) bool { return argocd.IsOwner(deploy.KindOf(&d.Unstructured)) }
 
-// Followed reports whether the entry is that of a rendered Application or ApplicationSet whose sources are built.
-func (e *Entry) Followed() bool {
-	return e != nil && e.Parent != nil && e.snapshot.Follows(e.Object.Object)
+// HasFollowedSources reports whether the entry is that of a rendered Application or ApplicationSet whose sources are built.
+func (e *Entry) HasFollowedSources() bool {
+	return e != nil && e.Parent != nil && e.snapshot.FollowsRendered(e.Object.Object)
 }

@@ -85,8 +85,8 @@ func (c Checkers) For(gvk schema.GroupVersionKind) Checker {
 	return nil
 }
 
-// Admitted returns a Checker that asks the reviewer of a webhook, which is created on first use.
-func Admitted(
+// NewAdmissionChecker returns a Checker that asks the reviewer of a webhook, which is created on first use.
+func NewAdmissionChecker(
 	kinds []schema.GroupVersionKind,
 	reviewer func() (*definition.Reviewer, error),
 	crds func() ([][]byte, error),

@@ -98,7 +98,7 @@ func objectsOf(entries []*Entry, layout Layout) iter.Seq[Object] {
 		for _, e := range entries {
 			if !seen[e.Document] && layout.Applies(e) {
 				seen[e.Document] = true
-				if !yield(e.Written()) {
+				if !yield(e.DocumentObject()) {
 					return
 				}
 			}
@@ -106,7 +106,7 @@ func objectsOf(entries []*Entry, layout Layout) iter.Seq[Object] {
 				continue
 			}
 
-			for _, o := range e.Sends(e.Release.Rendered, false) {
+			for _, o := range e.ObjectsToApply(e.Release.Rendered, false) {
 				if !yield(o) {
 					return
 				}
@@ -115,8 +115,8 @@ func objectsOf(entries []*Entry, layout Layout) iter.Seq[Object] {
 	}
 }
 
-// Collect sorts the objects of the entries into their API servers, and finds their owners.
-func (c *Cluster) Collect(known *KnownCRDs) {
+// CollectObjects sorts the objects of the entries into their API servers, and finds their owners.
+func (c *Cluster) CollectObjects(known *KnownCRDs) {
 	c.APIServers = map[string]*APIServer{}
 	server := func(name string) *APIServer {
 		if c.APIServers[name] == nil {
@@ -142,9 +142,9 @@ func (c *Cluster) Collect(known *KnownCRDs) {
 	c.Owners = NewOwners(c.Entries)
 }
 
-// Free releases the APIServers and Owners. If keepApplied is set and a check has asked AppliedAt,
+// FreeMemory releases the APIServers and Owners. If keepApplied is set and a check has asked AppliedAt,
 // it releases only the indexes: the comparison of that cluster asks again.
-func (c *Cluster) Free(keepApplied bool) {
+func (c *Cluster) FreeMemory(keepApplied bool) {
 	asked := false
 	for _, at := range c.APIServers {
 		at.index = nil
@@ -170,7 +170,7 @@ func (c *Cluster) Namespaced(u *unstructured.Unstructured, at *APIServer) (names
 	}
 	return c.Capabilities.Namespaced(
 			kind,
-		), objectcheck.BuiltIn(u.GroupVersionKind()) &&
+		), objectcheck.IsBuiltIn(u.GroupVersionKind()) &&
 			kind.Kind != "PodSecurityPolicy"
 }
 
@@ -179,13 +179,13 @@ func (c *Cluster) Releases() []*Entry {
 	return slices.DeleteFunc(slices.Clone(c.Entries), func(e *Entry) bool { return e.Release == nil })
 }
 
-// EachRendered calls a function for each entry whose release was rendered, on all cores.
-func (c *Cluster) EachRendered(ctx context.Context, do func(*Entry)) error {
-	return Each(ctx, slices.DeleteFunc(c.Releases(), func(e *Entry) bool { return e.Release.Rendered == nil }), do)
+// ForEachRendered calls a function for each entry whose release was rendered, on all cores.
+func (c *Cluster) ForEachRendered(ctx context.Context, do func(*Entry)) error {
+	return ForEachEntry(ctx, slices.DeleteFunc(c.Releases(), func(e *Entry) bool { return e.Release.Rendered == nil }), do)
 }
 
-// Each calls a function for each entry, on all cores. The error is that of the context.
-func Each(ctx context.Context, entries []*Entry, do func(*Entry)) error {
+// ForEachEntry calls a function for each entry, on all cores. The error is that of the context.
+func ForEachEntry(ctx context.Context, entries []*Entry, do func(*Entry)) error {
 	return parallel.Each(ctx, len(entries), func(_ context.Context, i int) error {
 		defer recoverAt(entries[i])
 		do(entries[i])

@@ -10,14 +10,14 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// KeepInOneOwner is the fix for an object that two owners apply. The owner that gives the object up would prune it,
+// SingleOwnerFix is the fix for an object that two owners apply. The owner that gives the object up would prune it,
 // so the fix names the annotation that the tool of each given owner respects.
-func KeepInOneOwner(shared *unstructured.Unstructured, owners ...*unstructured.Unstructured) finding.Fix {
+func SingleOwnerFix(shared *unstructured.Unstructured, owners ...*unstructured.Unstructured) finding.Fix {
 	const protect = "if the object is deployed, turn its pruning off in a commit of its own"
 
 	annotations := make([]string, len(owners))
 	for i, owner := range owners {
-		annotations[i] = tools.Of(owner).Delete(deploy.Object{Unstructured: shared}, deploy.OwnerState{}).KeepAnnotation
+		annotations[i] = tools.ForOwner(owner).Delete(deploy.Object{Unstructured: shared}, deploy.OwnerState{}).KeepAnnotation
 	}
 
 	steps := []finding.Step{{Do: protect}}

@@ -18,7 +18,7 @@ type Finding struct {
 	// Topic is equal for findings at one position that say the same about different releases.
 	Topic string
 	// Late is set for an object that comes after one that needs it.
-	Late *Late
+	Late *LateDependency
 	// Involves names the owners and the object that the finding of a wrong order speaks of.
 	Involves []string
 	// StaysWarning says that no configured severity raises it, because nothing is known to apply what it is about.
@@ -28,13 +28,13 @@ type Finding struct {
 	reported finding.Fault
 }
 
-// Late is what a comparison needs to know of a wrong order.
-type Late struct {
+// LateDependency is what a comparison needs to know of a wrong order.
+type LateDependency struct {
 	Needed object.ID
 }
 
-// Reported returns the fault as its check gave it, before it was traced through parent releases.
-func (f Finding) Reported() finding.Fault { return f.reported }
+// OriginalFault returns the fault as its check gave it, before it was traced through parent releases.
+func (f Finding) OriginalFault() finding.Fault { return f.reported }
 
 // Keys returns the ways to name what the finding is about: as a field, as a chart value, or as a
 // field of a rendered object.
@@ -51,12 +51,12 @@ func (f Finding) Keys() []string {
 // RootValuesUnknown is the cause of what is not checked because no known release installs a chart.
 const RootValuesUnknown finding.Cause = "values of a root chart not known"
 
-// OfUnknownRoot reports whether a finding only says that the real values of the chart at the Root
+// IsAboutUnknownRootValues reports whether a finding only says that the real values of the chart at the Root
 // of its entry are not known.
-func (f Finding) OfUnknownRoot() bool {
+func (f Finding) IsAboutUnknownRootValues() bool {
 	saysNothingElse := f.Code == finding.RenderSkipped || f.Code == finding.ValuesFileUnused
 	return saysNothingElse && f.Unchecked == RootValuesUnknown
 }
 
-// Blocks reports whether the finding is an error, or says that something was not checked.
-func (f Finding) Blocks() bool { return f.Severity == finding.Error || f.Unchecked != "" }
+// IsBlocking reports whether the finding is an error, or says that something was not checked.
+func (f Finding) IsBlocking() bool { return f.Severity == finding.Error || f.Unchecked != "" }

@@ -22,8 +22,8 @@ type Gap struct {
 	// APIServer names the API server that gets its objects, unless it is Anywhere.
 	APIServer string
 	Anywhere  bool
-	// By is the resource that applies it, if one is known.
-	By object.ID
+	// Applier is the resource that applies it, if one is known.
+	Applier object.ID
 }
 
 // addGaps adds those of the cluster and of its entries that reach an API server.
@@ -51,7 +51,7 @@ func (x *Index) addGaps(at *APIServer) {
 
 	for _, g := range c.Gaps {
 		if g.Anywhere || c.Snapshot.Cluster(c.Name).APIServer(g.APIServer) == at.Name {
-			add(g.Gap, owners[g.By])
+			add(g.Gap, owners[g.Applier])
 		}
 	}
 }
@@ -67,7 +67,7 @@ func (c *Cluster) isUnread(d *repo.Document) bool {
 }
 
 func documentGap(d *repo.Document) *references.Gap {
-	if d.Problem.Unchecked != repo.OtherTool {
+	if d.Problem.Unchecked != repo.CauseOtherTool {
 		return &references.Gap{Owner: d.Problem.File}
 	}
 	spec := d.Object["spec"]
@@ -99,11 +99,11 @@ func releaseGap(e *Entry) *references.Gap {
 // OwnerOf returns the owner that applies a gap, or nil.
 func (x *Index) OwnerOf(g *references.Gap) *Owner { return x.owners[g] }
 
-// Hides reports whether a gap may have a missing object, in spite of some evidence, and notes that for the summary.
-func (x *Index) Hides(id object.ID, against references.Evidence) bool {
-	g := x.Gaps.Hiding(id, against)
+// GapMayProvide reports whether a gap may have a missing object, in spite of some evidence, and notes that for the summary.
+func (x *Index) GapMayProvide(id object.ID, against references.Evidence) bool {
+	g := x.Gaps.FindPossibleProvider(id, against)
 	if g != nil {
-		x.cluster.Assume(g, id.String())
+		x.cluster.RecordGapAssumption(g, id.String())
 	}
 	return g != nil
 }
@@ -114,8 +114,8 @@ type assumptions struct {
 	of map[string][]string
 }
 
-// Assume notes that something is not reported because a gap may provide it. It is safe for concurrent use.
-func (c *Cluster) Assume(g *references.Gap, what string) {
+// RecordGapAssumption notes that something is not reported because a gap may provide it. It is safe for concurrent use.
+func (c *Cluster) RecordGapAssumption(g *references.Gap, what string) {
 	c.assumed.Lock()
 	defer c.assumed.Unlock()
 	if c.assumed.of == nil {

@@ -1,32 +1,32 @@
 package lint
 
-// Hidden says why a finding is not reported. The values are keys of the JSON summary.
-type Hidden string
+// HideReason says why a finding is not reported. The values are keys of the JSON summary.
+type HideReason string
 
 const (
 	// Existing findings are in the base revision too.
-	Existing Hidden = "existing"
+	Existing HideReason = "existing"
 	// Ignored findings match an ignore, or have a code that the configuration turns off.
-	Ignored Hidden = "ignored"
+	Ignored HideReason = "ignored"
 	// Minor warnings are counted in a note of an overview.
-	Minor Hidden = "minor"
+	Minor HideReason = "minor"
 	// NotApplied warnings are about a file that no cluster gets.
-	NotApplied Hidden = "notApplied"
+	NotApplied HideReason = "notApplied"
 	// CheckedWithOverlay findings are about a base by itself. The build of its overlay decides.
-	CheckedWithOverlay Hidden = "checkedWithOverlay"
+	CheckedWithOverlay HideReason = "checkedWithOverlay"
 	// UsedElsewhere is a key that one chart does not read, and that has another reader or purpose.
-	UsedElsewhere Hidden = "usedElsewhere"
+	UsedElsewhere HideReason = "usedElsewhere"
 	// ProvidedElsewhere is an object that no file has, and that the cluster gets in another way.
-	ProvidedElsewhere Hidden = "providedElsewhere"
+	ProvidedElsewhere HideReason = "providedElsewhere"
 	// Replaced findings gave way to a later check that knows more about the same thing.
-	Replaced Hidden = "replaced"
+	Replaced HideReason = "replaced"
 	// ForValidate findings do not concern a command that prints objects or values.
-	ForValidate Hidden = "forValidate"
+	ForValidate HideReason = "forValidate"
 )
 
 // Hide is the only place where an entry loses a finding. It records the reason for each one that a
 // function chooses, by its index before the call, and returns their number.
-func (e *Entry) Hide(why Hidden, chosen func(i int, f Finding) bool) int {
+func (e *Entry) Hide(why HideReason, chosen func(i int, f Finding) bool) int {
 	var kept []Finding
 	for i, f := range e.Findings {
 		if chosen(i, f) {

@@ -16,7 +16,7 @@ type Layout struct {
 	// Managed says that some document has a known applier, and ByFlux that one of those is a Flux Kustomization.
 	Managed, ByFlux bool
 	// Terraformed is what the repository makes besides. It is only read if it is Managed.
-	Terraformed repo.Terraformed
+	Terraformed repo.TerraformObjects
 	// Links stop Argo CD from reading the repository. They are only looked for if it does.
 	Links []repo.Position
 	// Releases are the folders with a chart or a resource of Flux or Argo CD.
@@ -33,8 +33,8 @@ type Layout struct {
 	Leftovers map[string]bool
 }
 
-// Apart reports whether a file lies away from the releases of a repository that has some.
-func (l Layout) Apart(d *repo.Document) bool {
+// IsOutsideReleaseFolders reports whether a file lies away from the releases of a repository that has some.
+func (l Layout) IsOutsideReleaseFolders(d *repo.Document) bool {
 	return d.File != "" && len(l.Releases) > 0 && !l.Releases[path.Dir(d.File)]
 }
 
@@ -61,19 +61,19 @@ func (l Layout) Applies(e *Entry) bool { return l.likelihoodOf(e) == isApplied }
 // chart that nothing installs.
 func (l Layout) MayApply(o Object) bool {
 	switch {
-	case o.Entry.Guessed():
+	case o.Entry.UsesGuessedValues():
 		return false
 	case o.Rendered:
 		return true
-	case l.ByFlux && l.IsLooseRelease(o.Entry):
+	case l.ByFlux && l.IsUnappliedRelease(o.Entry):
 		return false
 	}
 	return l.likelihoodOf(o.Entry) != notApplied
 }
 
-// IsLooseRelease reports whether an entry comes from a HelmRelease in a file that nothing applies,
+// IsUnappliedRelease reports whether an entry comes from a HelmRelease in a file that nothing applies,
 // beside others that something does.
-func (l Layout) IsLooseRelease(e *Entry) bool {
+func (l Layout) IsUnappliedRelease(e *Entry) bool {
 	d := e.Document
 	isPlainFile := e.Cluster == "" && d.Built == nil && d.AppliedBy() == nil
 	return l.Managed && isPlainFile && deploy.KindOf(&d.Unstructured) == flux.KindHelmRelease
@@ -90,15 +90,15 @@ func (l Layout) likelihoodOf(e *Entry) likelihood {
 		d.GetAPIVersion() == "",
 		strings.HasSuffix(group, "config.k8s.io"),
 		annotations["config.kubernetes.io/local-config"] == "true",
-		e.snapshot.Overridden(d):
+		e.snapshot.IsOverridden(d):
 		return notApplied
-	case tools.Of(e.Applier()).Role(deploy.Object{Unstructured: &d.Unstructured}) == deploy.Ignored:
+	case tools.ForOwner(e.Applier()).Role(deploy.Object{Unstructured: &d.Unstructured}) == deploy.Ignored:
 		return notApplied
-	case d.Built != nil, d.AppliedBy() != nil, tools.IsResource(&d.Unstructured):
+	case d.Built != nil, d.AppliedBy() != nil, tools.IsGitOpsResource(&d.Unstructured):
 		return isApplied
 	case d.Object["metadata"] == nil, l.ByFlux:
 		return notApplied
-	case l.Managed, l.Apart(d) && IsSample(d.File):
+	case l.Managed, l.IsOutsideReleaseFolders(d) && IsSample(d.File):
 		return mayBeApplied
 	}
 

@@ -28,7 +28,7 @@ type Staged struct {
 }
 
 // Manifest returns the objects of a release that was rendered. Its Objects are those that
-// Entry.Sends returns for an install.
+// Entry.ObjectsToApply returns for an install.
 func (r *Release) Manifest() Manifest {
 	sent := map[*unstructured.Unstructured]bool{}
 	for _, u := range slices.Concat(r.sends(r.Rendered, false)) {

@@ -66,8 +66,8 @@ func (o *Owner) Ancestors() iter.Seq[*Owner] {
 	}
 }
 
-// Below reports whether another owner applies this one, directly or through others.
-func (o *Owner) Below(other *Owner) bool {
+// IsDescendantOf reports whether another owner applies this one, directly or through others.
+func (o *Owner) IsDescendantOf(other *Owner) bool {
 	for above := range o.Ancestors() {
 		if above == other {
 			return true
@@ -76,14 +76,14 @@ func (o *Owner) Below(other *Owner) bool {
 	return false
 }
 
-// Beside reports whether two owners are on one API server, so that they can name each other.
-func (o *Owner) Beside(other *Owner) bool { return o.place == other.place }
+// SharesAPIServer reports whether two owners are on one API server, so that they can name each other.
+func (o *Owner) SharesAPIServer(other *Owner) bool { return o.place == other.place }
 
-// DoneBefore reports whether, on a running cluster, the owner has applied and pruned a commit
+// FinishesBefore reports whether, on a running cluster, the owner has applied and pruned a commit
 // before another one starts on it. Only dependsOn between Kustomizations of one source promises
 // that: Flux compares no other revisions, and Argo CD's waves do not keep a child Application from
 // syncing by itself. Either owner may be nil.
-func (o *Owner) DoneBefore(other *Owner) bool {
+func (o *Owner) FinishesBefore(other *Owner) bool {
 	if o == nil || other == nil || o == other || o.Kind != flux.KindKustomization {
 		return false
 	}
@@ -120,7 +120,7 @@ func (o *Owner) StartsAfter(other *Owner) bool {
 	if o == nil || other == nil || o == other {
 		return false
 	}
-	return Milestone{Owner: o}.WayTo(Milestone{Owner: other}) != nil
+	return Milestone{Owner: o}.PathTo(Milestone{Owner: other}) != nil
 }
 
 // Milestone is a point in the first reconciliation of an owner: it has applied its objects or, after that, it is ready.
@@ -154,8 +154,8 @@ func (m Milestone) Prerequisites() []Milestone {
 	return out
 }
 
-// WayTo returns the shortest chain of prerequisites from this milestone to another, both included, or nil.
-func (m Milestone) WayTo(goal Milestone) []Milestone {
+// PathTo returns the shortest chain of prerequisites from this milestone to another, both included, or nil.
+func (m Milestone) PathTo(goal Milestone) []Milestone {
 	from := map[Milestone]Milestone{m: m}
 	for todo := []Milestone{m}; len(todo) > 0; todo = todo[1:] {
 		if todo[0] == goal {

@@ -110,13 +110,13 @@ func (g *Owners) OfDocument(e *Entry) *Owner {
 	return g.applier(e, e.Document.AppliedBy())
 }
 
-// Declared returns the owner that an object is, or nil.
-func (g *Owners) Declared(o Object) *Owner { return g.byName[nameOfOwner(o)] }
+// DeclaredByObject returns the owner that an object is, or nil.
+func (g *Owners) DeclaredByObject(o Object) *Owner { return g.byName[nameOfOwner(o)] }
 
-// DeclaredBy returns the owner that the resource of an entry is, or nil.
-func (g *Owners) DeclaredBy(e *Entry) *Owner {
+// DeclaredByEntry returns the owner that the resource of an entry is, or nil.
+func (g *Owners) DeclaredByEntry(e *Entry) *Owner {
 	if e.Parent != nil {
-		return g.Declared(resourceOf(e))
+		return g.DeclaredByObject(resourceOf(e))
 	}
 	return g.declared[e.Document]
 }
@@ -228,7 +228,7 @@ func (g *Owners) asWritten(u *unstructured.Unstructured, clusters ...string) *Ow
 func (o *Owner) adopt(parent *Owner) {
 	switch {
 	case parent == nil || parent == o.Parent:
-	case parent == o || parent.Below(o) || o.Parent != nil:
+	case parent == o || parent.IsDescendantOf(o) || o.Parent != nil:
 		o.Shared = o.Shared || parent != o || o.Parent != nil
 	default:
 		o.Parent, parent.Children = parent, append(parent.Children, o)

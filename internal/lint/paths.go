@@ -7,15 +7,15 @@ import (
 	"strings"
 )
 
-// Below reports whether a name is one of the paths, or lies below one.
-func Below(name string, paths ...string) bool {
+// IsAtOrBelow reports whether a name is one of the paths, or lies below one.
+func IsAtOrBelow(name string, paths ...string) bool {
 	return slices.ContainsFunc(paths, func(p string) bool {
 		return p == "." || name == p || strings.HasPrefix(name, p+"/")
 	})
 }
 
-// FolderAbove returns the nearest folder above a name that has one of the files, empty for none.
-func FolderAbove(files fs.FS, name string, markers ...string) string {
+// FindParentFolderWith returns the nearest folder above a name that has one of the files, empty for none.
+func FindParentFolderWith(files fs.FS, name string, markers ...string) string {
 	for name != "." {
 		name = path.Dir(name)
 		for _, marker := range markers {

@@ -86,7 +86,7 @@ func (o Object) DefaultNamespace() string {
 	by := applierOf(o)
 	if !o.Rendered ||
 		o.Entry.Release.Applier == chartcheck.Kustomize { // Helm's namespace reaches only the templates that write it.
-		return tools.Of(by).Destination().Namespace
+		return tools.ForOwner(by).Destination().Namespace
 	}
 	if written := argocd.DestinationOf(by).Namespace; written != "" && !applicationset.HasMark(written) {
 		return written
@@ -111,14 +111,14 @@ func (o Object) writtenServer() string {
 // ReleaseServer is the Placed.Server of what the entry renders.
 func (e *Entry) ReleaseServer() string { return Object{Entry: e, Rendered: true}.writtenServer() }
 
-// Written returns the document of the entry as an object.
-func (e *Entry) Written() Object {
+// DocumentObject returns the document of the entry as an object.
+func (e *Entry) DocumentObject() Object {
 	return Object{Unstructured: &e.Document.Unstructured, Entry: e, Owner: e.Applier()}
 }
 
-// Sends returns what the applier of the entry's release sends of a render, which may be a later one
+// ObjectsToApply returns what the applier of the entry's release sends of a render, which may be a later one
 // than the release has. With orUpgrade it includes what only an upgrade sends.
-func (e *Entry) Sends(rendered *render.Result, orUpgrade bool) []Object {
+func (e *Entry) ObjectsToApply(rendered *render.Result, orUpgrade bool) []Object {
 	definitions, others := e.Release.sends(rendered, orUpgrade)
 	all := slices.Concat(definitions, others)
 	out := make([]Object, len(all))

@@ -45,7 +45,7 @@ func (o *Owner) Plan(installed tools.Installed) Plan {
 	deployed := make([]deploy.Object, len(o.Objects))
 	original := make(map[deploy.Object]Object, len(o.Objects))
 	for i, applied := range o.Objects {
-		deployed[i] = applied.Deployed()
+		deployed[i] = applied.DeployObject()
 		original[deployed[i]] = applied
 	}
 
@@ -56,7 +56,7 @@ func (o *Owner) Plan(installed tools.Installed) Plan {
 		}
 		return out
 	}
-	order := installed.Of(o.Object.Unstructured).Stages(deployed)
+	order := installed.ForOwner(o.Object.Unstructured).Stages(deployed)
 	plan := Plan{Later: originals(order.Later), AwaitsChildren: order.AwaitsChildren, Remedy: order.Remedy}
 	for _, s := range order.Stages {
 		plan.Stages = append(
@@ -77,10 +77,10 @@ func RunsPods(u *unstructured.Unstructured) bool {
 	return diff.RollsOut(u)
 }
 
-// Preinstalled reports whether the kind of an object needs no CRD from the repository: it was given
+// IsKindPreinstalled reports whether the kind of an object needs no CRD from the repository: it was given
 // with --crds, or belongs to Flux or Argo CD, which are installed before they apply anything.
-func (s *APIServer) Preinstalled(u *unstructured.Unstructured) bool {
-	return tools.IsResource(u) || tools.IsOwner(deploy.KindOf(u)) ||
+func (s *APIServer) IsKindPreinstalled(u *unstructured.Unstructured) bool {
+	return tools.IsGitOpsResource(u) || tools.IsOwner(deploy.KindOf(u)) ||
 		(s.known != nil && s.known.has(u.GroupVersionKind().GroupKind()))
 }
 

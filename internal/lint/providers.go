@@ -25,8 +25,8 @@ type Index struct {
 	owners  map[*references.Gap]*Owner
 }
 
-// IndexAt returns the index of an API server. It is not safe for concurrent use, but the index is.
-func (c *Cluster) IndexAt(at *APIServer) *Index {
+// ProviderIndex returns the index of an API server. It is not safe for concurrent use, but the index is.
+func (c *Cluster) ProviderIndex(at *APIServer) *Index {
 	if at.index != nil {
 		return at.index
 	}
@@ -41,12 +41,12 @@ func (c *Cluster) IndexAt(at *APIServer) *Index {
 	// The resource of an owner may be generated, or be on another API server.
 	for _, o := range c.Owners.All {
 		resource := o.Object.Unstructured
-		switch created := tools.Of(resource).Destination().Created; {
+		switch created := tools.ForOwner(resource).Destination().Created; {
 		case c.APIServerOfOwned(o) != at:
 		case created != nil:
-			x.Insert(references.Provided{ID: references.Namespace(created.GetName()), By: resource})
+			x.Insert(references.Provided{ID: references.NamespaceID(created.GetName()), By: resource})
 		case flux.CreatesOwnNamespace(resource): // That is too late for the resource, which the check of the order explains.
-			x.Insert(references.Provided{ID: references.Namespace(o.Namespace), By: resource})
+			x.Insert(references.Provided{ID: references.NamespaceID(o.Namespace), By: resource})
 		}
 	}
 
@@ -55,11 +55,11 @@ func (c *Cluster) IndexAt(at *APIServer) *Index {
 	return x
 }
 
-// Causes returns the objects of the API server that something is provided by.
-func (x *Index) Causes(p references.Provided) []Object { return x.objects[p.By] }
+// ProvidingObjects returns the objects of the API server that something is provided by.
+func (x *Index) ProvidingObjects(p references.Provided) []Object { return x.objects[p.By] }
 
-// BelowKustomization reports whether a file lies in or below the folder of a kustomization.
-func (c *Cluster) BelowKustomization(d *repo.Document) bool {
+// IsInKustomizationFolder reports whether a file lies in or below the folder of a kustomization.
+func (c *Cluster) IsInKustomizationFolder(d *repo.Document) bool {
 	name, inside := c.Snapshot.Inside(d.File)
-	return inside && FolderAbove(c.Snapshot.Files, name, konfig.RecognizedKustomizationFileNames()...) != ""
+	return inside && FindParentFolderWith(c.Snapshot.Files, name, konfig.RecognizedKustomizationFileNames()...) != ""
 }

@@ -34,9 +34,9 @@ func (r Resource) String() string {
 	return r.Kind + " " + r.Namespace + "/" + r.Name
 }
 
-// Shown returns the Resource as reports name it: a manifest without a namespace is in that of its Application.
+// DisplayResource returns the Resource as reports name it: a manifest without a namespace is in that of its Application.
 // The Resource keeps the default, since fingerprints and comparisons go by it.
-func (e *Entry) Shown() *Resource {
+func (e *Entry) DisplayResource() *Resource {
 	if e.Resource == nil || e.Resource.Namespace == "" || e.Parent != nil || e.Document.GetNamespace() != "" {
 		return e.Resource
 	}
@@ -62,9 +62,9 @@ func (c Checkers) resource(d *unstructured.Unstructured) *Resource {
 	return &r
 }
 
-// InNamespace returns a resource in the namespace that kubectl would put it into. The result shares
+// WithDefaultNamespace returns a resource in the namespace that kubectl would put it into. The result shares
 // content with the argument.
-func (c Checkers) InNamespace(u *unstructured.Unstructured) *unstructured.Unstructured {
+func (c Checkers) WithDefaultNamespace(u *unstructured.Unstructured) *unstructured.Unstructured {
 	metadata, ok := u.Object["metadata"].(map[string]any)
 	if !ok || metadata["namespace"] != nil || c.namespace(u) == "" {
 		return u

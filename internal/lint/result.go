@@ -50,7 +50,7 @@ type Entry struct {
 	Release  *Release
 	Findings []Finding
 	// Hidden has a reason for each finding that Hide has removed.
-	Hidden []Hidden
+	Hidden []HideReason
 	State  State
 	// Failure says why the check did not finish.
 	Failure error
@@ -201,8 +201,8 @@ func (e *Entry) RenderStatus() RenderStatus {
 	return e.Release.Status
 }
 
-// Refused reports whether the entry has an error.
-func (e *Entry) Refused() bool {
+// HasError reports whether the entry has an error.
+func (e *Entry) HasError() bool {
 	return slices.ContainsFunc(e.Findings, func(f Finding) bool { return f.Severity == finding.Error })
 }
 
@@ -217,12 +217,12 @@ func NewEntry(snapshot *repo.Snapshot, d *repo.Document, checkers Checkers) *Ent
 	}
 }
 
-// Repeatable reports whether the result depends on its inputs alone, not on the speed of the
+// IsDeterministic reports whether the result depends on its inputs alone, not on the speed of the
 // machine. Looking for the cause of an error in one of the operator's releases has a time limit
 // too.
-func (r *Result) Repeatable() bool {
+func (r *Result) IsDeterministic() bool {
 	return !slices.ContainsFunc(r.Entries, func(e *Entry) bool {
-		return (e.Release != nil && e.Release.GitOps == nil && e.Refused()) ||
+		return (e.Release != nil && e.Release.GitOps == nil && e.HasError()) ||
 			slices.ContainsFunc(e.Findings, func(f Finding) bool {
 				return f.Code == finding.CheckFailed || f.Unchecked == finding.NotRendered
 			})
@@ -238,7 +238,7 @@ func (e *Entry) AddRendered(faults ...finding.Fault) {
 	r := e.Release
 	var unresolved []string
 	for _, leaf := range r.Effective.Leaves() {
-		if text, ok := leaf.Value.(string); ok && r.Check.Target.Unresolved(text) {
+		if text, ok := leaf.Value.(string); ok && r.Check.Target.HasPlaceholder(text) {
 			unresolved = append(unresolved, leaf.Origin.Field)
 		}
 	}
@@ -249,9 +249,9 @@ func (e *Entry) AddRendered(faults ...finding.Fault) {
 	e.Add(faults...)
 }
 
-// Absent reports whether the entry stands for objects that are not known: a part that was not
+// HasUnknownObjects reports whether the entry stands for objects that are not known: a part that was not
 // built, or a release that was not rendered.
-func (e *Entry) Absent() bool {
+func (e *Entry) HasUnknownObjects() bool {
 	return e.Document.Problem != nil || (e.Release != nil && e.Release.Rendered == nil)
 }
 

@@ -45,7 +45,7 @@ func NewScopes(entries []*Entry, options Options) *Scopes {
 // Namespaced is that of Cluster. It is safe for concurrent use.
 func (s *Scopes) Namespaced(cluster string, u *unstructured.Unstructured) (namespaced, known bool) {
 	answer := s.answers.Get(clusterKind{cluster, u.GetAPIVersion(), u.GetKind()}, func() (answer [2]bool) {
-		if tools.IsResource(u) { // To load their schemas would take longer than a small comparison.
+		if tools.IsGitOpsResource(u) { // To load their schemas would take longer than a small comparison.
 			return [2]bool{true, true}
 		}
 		c := Cluster{Target: s.options.Cluster(cluster)}

@@ -67,8 +67,8 @@ func (e *Entry) Children(checkers Checkers) []*Entry {
 	return out
 }
 
-// Sibling returns an object that the nearest release above the entry renders, or nil. The entry may be nil.
-func (e *Entry) Sibling(group, kind, namespace, name string) *unstructured.Unstructured {
+// FindRenderedSibling returns an object that the nearest release above the entry renders, or nil. The entry may be nil.
+func (e *Entry) FindRenderedSibling(group, kind, namespace, name string) *unstructured.Unstructured {
 	for at := e; at != nil; at = at.Parent {
 		if u := at.siblings[siblingKey{group, kind, namespace, name}]; u != nil {
 			return u

@@ -12,15 +12,15 @@ import (
 // Tools returns what the cluster shows of Flux and Argo CD. The settings on its own API server come first.
 func (c *Cluster) Tools() tools.Installed {
 	for o := range c.Objects() {
-		if settings, found := argocd.SettingsIn(o.Unstructured); found {
+		if settings, found := argocd.ReadSettings(o.Unstructured); found {
 			return tools.Installed{Flux: c.Flux, ArgoCD: settings}
 		}
 	}
 	return tools.Installed{Flux: c.Flux}
 }
 
-// Deployed returns the object as a deploy.Tool takes it.
-func (o Object) Deployed() deploy.Object {
+// DeployObject returns the object as a deploy.Tool takes it.
+func (o Object) DeployObject() deploy.Object {
 	out := deploy.Object{Unstructured: o.Unstructured}
 	if r := o.Entry.Release; o.Rendered {
 		out.Release = types.NamespacedName{Namespace: r.Key.Namespace, Name: r.Key.Name}
@@ -34,5 +34,5 @@ func (o Object) Role() deploy.Role {
 	if o.Rendered && o.Entry.Release.Applier == chartcheck.Kustomize { // Flux does not build such a chart.
 		return argocd.RoleOf(o.Unstructured)
 	}
-	return tools.Of(o.Owner).Role(o.Deployed())
+	return tools.ForOwner(o.Owner).Role(o.DeployObject())
 }

@@ -13,8 +13,8 @@ type DependencyName struct {
 	Name    string
 }
 
-// Undefined reports whether a dependency of an owner is defined nowhere in the repository that the owner is written in.
-func (c *Cluster) Undefined(o *Owner, d Dependency) bool {
+// IsDependencyUndefined reports whether a dependency of an owner is defined nowhere in the repository that the owner is written in.
+func (c *Cluster) IsDependencyUndefined(o *Owner, d Dependency) bool {
 	if !c.Layout.Undefined[DependencyName{c.Name, d.Kind, d.Name}] {
 		return false
 	}

@@ -6,9 +6,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// OnlyValues reduces the findings to those that matter to a listing of the values: errors, and
+// KeepValuesFindings reduces the findings to those that matter to a listing of the values: errors, and
 // warnings that values are left out.
-func (e *Entry) OnlyValues(withDefaults bool) {
+func (e *Entry) KeepValuesFindings(withDefaults bool) {
 	e.Hide(ForValidate, func(_ int, f Finding) bool {
 		matters := f.Code == finding.ManifestInvalid || f.Code == finding.ValuesReferenceInvalid ||
 			f.Code == finding.CheckFailed ||

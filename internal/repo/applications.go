@@ -52,8 +52,8 @@ func (d *Document) SharesSource(other *Document) bool {
 	return ok && d != other && first.By == second.By && first.Source == second.Source
 }
 
-// Overridden reports whether a later source of its Application replaces a document.
-func (r *Snapshot) Overridden(d *Document) bool { return r != nil && r.overridden[d] }
+// IsOverridden reports whether a later source of its Application replaces a document.
+func (r *Snapshot) IsOverridden(d *Document) bool { return r != nil && r.overridden[d] }
 
 // indexApplications finds the documents of the Applications that have several sources.
 func (r *Snapshot) indexApplications() {
@@ -108,7 +108,7 @@ func (c *Cluster) ObjectsAfter(application map[string]any, source int) []*unstru
 // addRefused puts one problem in place of the documents of each file that fails a directory source of Argo CD.
 func (r *Snapshot) addRefused(built *build.Result) {
 	for _, p := range built.Refused {
-		file := r.Display(p.File)
+		file := r.DisplayPath(p.File)
 		problem := Located{Position{file, p.Line, 1}, finding.Fault{Code: finding.ManifestInvalid, Message: p.Message}}
 		text, _ := fs.ReadFile(r.Files, p.File) // One of another repository has only the message of the build.
 		for _, d := range documents(source{name: file, text: text}) {

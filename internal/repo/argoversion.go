@@ -107,10 +107,10 @@ func (r *Snapshot) hasKustomize4(files []argoFile) bool {
 	return found
 }
 
-// ComesBefore tells the snapshot which revision it is compared with. If that upgrades one of
+// SetNextRevision tells the snapshot which revision it is compared with. If that upgrades one of
 // several installations of Argo CD, each cluster that may run it is taken to have Helm 3 here. It
 // must be called before the snapshot is shared.
-func (r *Snapshot) ComesBefore(next *Snapshot) {
+func (r *Snapshot) SetNextRevision(next *Snapshot) {
 	own := r.helms
 	r.helms = sync.OnceValue(func() argoHelms {
 		h := own()

@@ -7,8 +7,8 @@ import (
 	"slices"
 )
 
-// Consumed reports whether a file, named as in the output, went into a build that succeeded.
-func (r *Snapshot) Consumed(file string) bool {
+// IsConsumedByBuild reports whether a file, named as in the output, went into a build that succeeded.
+func (r *Snapshot) IsConsumedByBuild(file string) bool {
 	name, _ := r.Inside(file)
 	return r.consumed[name] && !r.built.Ignored[name]
 }
@@ -22,8 +22,8 @@ func (r *Snapshot) ReadByBuild(name string) bool {
 // OpaqueFiles returns the paths that a build needs, and of which SOPS hides what they hold.
 func (r *Snapshot) OpaqueFiles() []string { return r.built.Opaque }
 
-// Excluded reports whether a path of the repository, or a folder above it, is checked only if something uses it.
-func (r *Snapshot) Excluded(name string) bool {
+// IsExcluded reports whether a path of the repository, or a folder above it, is checked only if something uses it.
+func (r *Snapshot) IsExcluded(name string) bool {
 	for ; name != "."; name = path.Dir(name) {
 		if r.excludes(name) {
 			return true

@@ -15,10 +15,10 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
-// Leftovers returns the names under which the overlays and Flux Kustomizations are checked that no
+// UnappliedBuildNames returns the names under which the overlays and Flux Kustomizations are checked that no
 // cluster gets. An overlay is left over if anything else has an applier. A Kustomization may be
 // applied from outside the repository, so it must be switched off.
-func (r *Snapshot) Leftovers() []string {
+func (r *Snapshot) UnappliedBuildNames() []string {
 	leftovers := map[string]bool{}
 	clusters := map[string]bool{"": true}
 	for _, declared := range r.options.Clusters {

@@ -9,9 +9,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Locked returns a fault as what it is if git-crypt has encrypted the file that causes it: not
+// AsGitCryptFault returns a fault as what it is if git-crypt has encrypted the file that causes it: not
 // checked. The cluster may have the key.
-func Locked(f finding.Fault, name string) finding.Fault {
+func AsGitCryptFault(f finding.Fault, name string) finding.Fault {
 	why := finding.Because(name + " is encrypted with git-crypt")
 	f.Code = finding.NotBuilt
 	f.Unchecked = "file encrypted with git-crypt"
@@ -20,8 +20,8 @@ func Locked(f finding.Fault, name string) finding.Fault {
 	return f.Lower(why)
 }
 
-// IsLocked reports whether git-crypt has encrypted a file of the repository.
-func (r *Snapshot) IsLocked(name string) bool {
+// IsGitCryptEncrypted reports whether git-crypt has encrypted a file of the repository.
+func (r *Snapshot) IsGitCryptEncrypted(name string) bool {
 	text, err := fs.ReadFile(r.Files, name)
 	return err == nil && values.IsLocked(text)
 }
@@ -42,8 +42,8 @@ func (r *Snapshot) skipLocked() {
 		if d.ofEnvFile && !slices.ContainsFunc(d.Suspects, r.isOtherBinary) {
 			causes = d.Suspects
 		}
-		if i := slices.IndexFunc(causes, r.IsLocked); i >= 0 {
-			d.Problem = &Located{d.Problem.Position, Locked(d.Problem.Fault, causes[i])}
+		if i := slices.IndexFunc(causes, r.IsGitCryptEncrypted); i >= 0 {
+			d.Problem = &Located{d.Problem.Position, AsGitCryptFault(d.Problem.Fault, causes[i])}
 		}
 	}
 }

@@ -12,8 +12,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
-// OtherTool is the cause of releases that helmfile, Fleet or the Helm controller of k3s install.
-const OtherTool finding.Cause = "release of another tool"
+// CauseOtherTool is the cause of releases that helmfile, Fleet or the Helm controller of k3s install.
+const CauseOtherTool finding.Cause = "release of another tool"
 
 var (
 	topLevelKind     = regexp.MustCompile(`(?m)^kind:`)
@@ -26,7 +26,7 @@ func otherToolFault(what, command string) finding.Fault {
 	return finding.Fault{
 		Severity:  finding.Warning,
 		Code:      finding.NotBuilt,
-		Unchecked: OtherTool,
+		Unchecked: CauseOtherTool,
 		Message:   what + " is not checked",
 		Fixes:     []finding.Fix{{Do: "run:", Copy: command + " | portcullis validate -"}},
 	}

@@ -62,7 +62,7 @@ func (r *Snapshot) buildOverlays(ctx context.Context, paths []string, files func
 	}
 
 	for _, name := range single {
-		if charted, ok := build.Charted(r.Files, name, build.Options{
+		if charted, ok := build.ReadKustomizationWithCharts(r.Files, name, build.Options{
 			Kustomize57: kustomize57,
 			Kustomize4:  kustomize4,
 		}); ok && !built.Consumed[name] {
@@ -74,7 +74,7 @@ func (r *Snapshot) buildOverlays(ctx context.Context, paths []string, files func
 	if ignored := slices.Sorted(maps.Keys(built.Ignored)); len(ignored) > 0 {
 		r.logf(
 			"skipped what .sourceignore or spec.ignore keeps from Flux: %q (%d in all)",
-			r.Display(ignored[0]),
+			r.DisplayPath(ignored[0]),
 			len(ignored),
 		)
 	}
@@ -102,17 +102,19 @@ func (r *Snapshot) MayBeGenerated(file string) bool {
 	return false
 }
 
-// NotIncludedBy returns an Application whose directory.include leaves out a file of its folder, or nil.
-func (r *Snapshot) NotIncludedBy(name string) *build.Resource { return r.built.NotIncluded[name] }
-
-// UnreadBy returns an Application that would read a file with directory.recurse, and its folder. It
-// returns nil otherwise.
-func (r *Snapshot) UnreadBy(name string) (application *build.Resource, dir string) {
-	return r.built.UnreadBy(name)
+// ApplicationNotIncluding returns an Application whose directory.include leaves out a file of its folder, or nil.
+func (r *Snapshot) ApplicationNotIncluding(name string) *build.Resource {
+	return r.built.NotIncluded[name]
 }
 
-// Guesses returns the Applications that may be in one cluster, and are not taken for that.
-func (r *Snapshot) Guesses() build.Guesses { return r.built.Guesses }
+// ApplicationWithoutRecurse returns an Application that would read a file with directory.recurse, and its folder. It
+// returns nil otherwise.
+func (r *Snapshot) ApplicationWithoutRecurse(name string) (application *build.Resource, dir string) {
+	return r.built.ApplicationWithoutRecurse(name)
+}
+
+// ClusterGuesses returns the Applications that may be in one cluster, and are not taken for that.
+func (r *Snapshot) ClusterGuesses() build.ClusterGuesses { return r.built.Guesses }
 
 // UnappliedFailures returns the overlays with an error that nothing applies, in a repository that
 // applies something else. One at the top is named by its kustomization file, since its folder holds
@@ -177,8 +179,8 @@ func (r *Snapshot) builtDocuments(built *build.Result) []*Document {
 	out := make([]*Document, 0, len(built.Skipped)+len(built.Problems)+len(built.Resources))
 	failed := func(name, file string, line int, fault finding.Fault) {
 		out = append(out, &Document{
-			File:        r.Display(file),
-			Problem:     &Located{Position{r.Display(file), line, 1}, fault},
+			File:        r.DisplayPath(file),
+			Problem:     &Located{Position{r.DisplayPath(file), line, 1}, fault},
 			FailedBuild: name,
 			Suspects:    built.Suspects[build.Position{File: file, Line: line}],
 		})
@@ -232,7 +234,7 @@ func (d *Document) StartsFrom(name string) bool {
 		}
 
 		isNamed := func(folder string) bool {
-			return folder == wanted || (folder != "" && d.snapshot != nil && d.snapshot.built.NameOf(folder) == wanted)
+			return folder == wanted || (folder != "" && d.snapshot != nil && d.snapshot.built.ClusterNameOf(folder) == wanted)
 		}
 		if slices.ContainsFunc(folders, isNamed) {
 			return true

@@ -33,16 +33,16 @@ func (d *Document) Position(field string) Position {
 			found = patched
 		}
 	}
-	return d.At(found)
+	return d.PositionAt(found)
 }
 
-// At is Position for a path.
-func (d *Document) At(path values.Path) Position {
+// PositionAt is Position for a path.
+func (d *Document) PositionAt(path values.Path) Position {
 	found := build.Position{File: d.File, Line: d.offset + 1, Column: 1}
 	if d.Built != nil {
 		if written, ok := d.Built.Position(path); ok {
 			found = written
-			found.File = d.snapshot.Display(written.File)
+			found.File = d.snapshot.DisplayPath(written.File)
 		}
 	} else if d.node != nil && d.node() != nil {
 		found = build.Locate(d.File, d.text, d.offset, d.node(), path)
@@ -50,16 +50,16 @@ func (d *Document) At(path values.Path) Position {
 	return Position(found)
 }
 
-// OfVariable returns the line on which a document that was built uses a variable.
-func (d *Document) OfVariable(v build.Variable) Position {
-	found := d.Built.PositionOf(v)
-	found.File = d.snapshot.Display(found.File)
+// VariablePosition returns the line on which a document that was built uses a variable.
+func (d *Document) VariablePosition(v build.Variable) Position {
+	found := d.Built.VariablePosition(v)
+	found.File = d.snapshot.DisplayPath(found.File)
 	return Position(found)
 }
 
-// SetElsewhere reports whether another build of the file that uses an undefined variable sets it, and whether one may.
-func (d *Document) SetElsewhere(v build.Variable) (sets, maySet bool) {
-	return d.snapshot.built.Sets(v.Name, d.Built.PositionOf(v).File)
+// IsVariableSetElsewhere reports whether another build of the file that uses an undefined variable sets it, and whether one may.
+func (d *Document) IsVariableSetElsewhere(v build.Variable) (sets, maySet bool) {
+	return d.snapshot.built.SetsVariable(v.Name, d.Built.VariablePosition(v).File)
 }
 
 // Locate returns where the value of a finding about a document was written, which may be a file or
@@ -90,11 +90,11 @@ func (r *Snapshot) written(d *Document, in values.Source) (Position, bool) {
 	if texts, ok := object.Object["stringData"].(map[string]any); ok && texts[key] != nil {
 		field = "stringData"
 	}
-	return object.At(append(values.Path{field, key}, values.PathOf(object.Data[key], in.Path)...)), true
+	return object.PositionAt(append(values.Path{field, key}, values.PathOf(object.Data[key], in.Path)...)), true
 }
 
-// Duplicates returns a finding for each key that is set again in its map, in the order of the file.
-func (d *Document) Duplicates() []Located {
+// DuplicateKeyFindings returns a finding for each key that is set again in its map, in the order of the file.
+func (d *Document) DuplicateKeyFindings() []Located {
 	if d.node == nil || d.uniqueKeys {
 		return nil
 	}

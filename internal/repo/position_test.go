@@ -125,7 +125,7 @@ func FuzzDocuments(f *testing.F) {
 		}
 		lines := 1 + bytes.Count(text, []byte("\n")) + bytes.Count(text, []byte("\r"))
 		for _, d := range documents(source{name: "f", text: text}) {
-			d.Duplicates()
+			d.DuplicateKeyFindings()
 			at := d.Position(field)
 			if at.Line < 1 || at.Line > lines+1 {
 				t.Errorf("line %d of a file of %d lines", at.Line, lines)

@@ -66,8 +66,8 @@ func (l Location) Inside(p string) (string, bool) {
 	return filepath.ToSlash(relative), err == nil && filepath.IsLocal(relative)
 }
 
-// Display returns a file of the repository as the output names it.
-func (l Location) Display(file string) string {
+// DisplayPath returns a file of the repository as the output names it.
+func (l Location) DisplayPath(file string) string {
 	if strings.Contains(file, "://") {
 		return finding.WithoutCredentials(file)
 	}
@@ -94,7 +94,7 @@ func (r *Snapshot) findGroup(group string) []*Document {
 		if !bytes.Contains(build.UTF8(text), []byte(group)) {
 			return
 		}
-		for _, d := range documents(source{name: r.Display(name), text: text, wanted: wanted, cache: r.Memo()}) {
+		for _, d := range documents(source{name: r.DisplayPath(name), text: text, wanted: wanted, cache: r.Memo()}) {
 			if GroupOf(d.GetAPIVersion()) == group {
 				out = append(out, d)
 			}
@@ -175,9 +175,9 @@ func (r *Snapshot) documentsOf(file string) []*Document {
 		return nil
 	}
 
-	found := documents(source{name: r.Display(file), text: text, cache: r.Memo()})
+	found := documents(source{name: r.DisplayPath(file), text: text, cache: r.Memo()})
 	if slices.ContainsFunc(found, func(d *Document) bool { return d.Problem != nil }) {
-		found = documents(source{name: r.Display(file), text: values.Untemplated(text)})
+		found = documents(source{name: r.DisplayPath(file), text: values.Untemplated(text)})
 	}
 
 	r.located.Store(file, found)

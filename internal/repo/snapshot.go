@@ -86,7 +86,7 @@ type Snapshot struct {
 	// located holds the documents of each file that a finding points into.
 	located sync.Map
 	// terraformed is read on first use.
-	terraformed func() Terraformed
+	terraformed func() TerraformObjects
 	// sources are the chart sources of all files, and appliers their Flux Kustomizations.
 	sources, appliers func() []*Document
 }
@@ -179,8 +179,8 @@ func (r *Snapshot) WithRootsOf(ctx context.Context, base *Snapshot) (*Snapshot, 
 	return r.reload(ctx, Options{formerRoots: lost})
 }
 
-// Follows reports whether a rendered object was given to WithRendered.
-func (r *Snapshot) Follows(object map[string]any) bool {
+// FollowsRendered reports whether a rendered object was given to WithRendered.
+func (r *Snapshot) FollowsRendered(object map[string]any) bool {
 	return len(r.followed) > 0 && r.followed[memo.Sum(object)]
 }
 

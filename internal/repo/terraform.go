@@ -5,15 +5,15 @@ import (
 	"strings"
 )
 
-// Terraformed are the objects that Terraform or OpenTofu files make under a literal name, for any
+// TerraformObjects are the objects that Terraform or OpenTofu files make under a literal name, for any
 // cluster and namespace.
-type Terraformed map[terraformObject]bool
+type TerraformObjects map[terraformObject]bool
 
 // terraformObject has its kind in lower case.
 type terraformObject struct{ kind, name string }
 
 // Has reports whether a file makes an object of a kind and name.
-func (t Terraformed) Has(kind, name string) bool {
+func (t TerraformObjects) Has(kind, name string) bool {
 	return t[terraformObject{strings.ToLower(kind), name}]
 }
 
@@ -24,16 +24,16 @@ var (
 	terraformName     = regexp.MustCompile(`(?ms)\bmetadata\b.*?[\s{,]"?name"?\s*(?:=\s*"|:\s*"?)([\w.-]*)(.?)`)
 )
 
-// Terraformed returns what the Terraform files of the whole repository make.
-func (r *Snapshot) Terraformed() Terraformed { return r.terraformed() }
+// TerraformObjects returns what the Terraform files of the whole repository make.
+func (r *Snapshot) TerraformObjects() TerraformObjects { return r.terraformed() }
 
-func (r *Snapshot) readTerraform() Terraformed {
-	out := Terraformed{}
+func (r *Snapshot) readTerraform() TerraformObjects {
+	out := TerraformObjects{}
 	r.eachFile(func(_ string, text []byte) { out.add(string(text)) }, ".tf", ".tofu")
 	return out
 }
 
-func (t Terraformed) add(text string) {
+func (t TerraformObjects) add(text string) {
 	for _, resource := range terraformResource.FindAllStringSubmatch(text, -1) {
 		kind := strings.ReplaceAll(resource[1], "_", "")
 		body := resource[2]

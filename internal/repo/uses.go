@@ -124,8 +124,10 @@ func valueFileUses(sources []map[string]any) []remote.Use {
 	return out
 }
 
-// ReadElsewhere reports whether a path that is not available is certainly one of another repository.
-func (r *Snapshot) ReadElsewhere(name string) bool { return r.options.Repositories.ReadElsewhere(name) }
+// IsPathInOtherRepository reports whether a path that is not available is certainly one of another repository.
+func (r *Snapshot) IsPathInOtherRepository(name string) bool {
+	return r.options.Repositories.ReadElsewhere(name)
+}
 
 // IsOtherRepository is remote.Resolver.IsOther.
 func (r *Snapshot) IsOtherRepository(url string) bool { return r.options.Repositories.IsOther(url) }

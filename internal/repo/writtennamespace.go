@@ -7,6 +7,6 @@ func (d *Document) WrittenNamespace() (string, Position) {
 		return "", Position{}
 	}
 	name, at := d.Built.WrittenNamespace()
-	at.File = d.snapshot.Display(at.File)
+	at.File = d.snapshot.DisplayPath(at.File)
 	return name, Position(at)
 }

@@ -66,8 +66,8 @@ func (a Application) Destination() deploy.Destination {
 	return d
 }
 
-// Tracks reports whether an Application takes an object for its own, so that two of them take it from each other.
-func Tracks(u *unstructured.Unstructured) bool {
+// IsTracked reports whether an Application takes an object for its own, so that two of them take it from each other.
+func IsTracked(u *unstructured.Unstructured) bool {
 	return u.GetName() != "" && RoleOf(u) == deploy.Regular && deploy.KindOf(u) != deploy.KindCRD
 }
 

@@ -11,8 +11,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Kept reports whether an object asks an Application not to prune it.
-func Kept(u *unstructured.Unstructured) bool { return ObjectOptions(u).Has("Prune=false") }
+// HasPruneDisabled reports whether an object asks an Application not to prune it.
+func HasPruneDisabled(u *unstructured.Unstructured) bool { return ObjectOptions(u).Has("Prune=false") }
 
 // Delete never deletes a CRD. Helm's keep annotation means Delete=false, but not Prune=false.
 func (a Application) Delete(o deploy.Object, state deploy.OwnerState) deploy.Delete {

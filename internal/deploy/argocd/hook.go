@@ -33,7 +33,7 @@ func RoleOf(u *unstructured.Unstructured) deploy.Role {
 // ownPhases returns the valid entries of Argo CD's own annotation.
 func ownPhases(u *unstructured.Unstructured) deploy.List {
 	valid := deploy.List{"PreSync", "Sync", "PostSync", "SyncFail", "Skip"}
-	return slices.DeleteFunc(deploy.ListOf(deploy.Annotation(u, AnnotationHook)), func(phase string) bool {
+	return slices.DeleteFunc(deploy.ParseList(deploy.Annotation(u, AnnotationHook)), func(phase string) bool {
 		return !valid.Has(phase)
 	})
 }
@@ -49,7 +49,7 @@ func phasesOf(u *unstructured.Unstructured) deploy.List {
 		return phases
 	}
 
-	events := deploy.ListOf(deploy.Annotation(u, helm.AnnotationHook))
+	events := deploy.ParseList(deploy.Annotation(u, helm.AnnotationHook))
 	if events.Has("pre-install", "pre-upgrade") {
 		phases = append(phases, "PreSync")
 	}
@@ -70,7 +70,7 @@ func HookOf(u *unstructured.Unstructured) deploy.HookRun {
 	if len(ownPhases(u)) == 0 && helm.IsHook(u) {
 		h.Annotation = helm.AnnotationHook
 	}
-	policies := deploy.ListOf(
+	policies := deploy.ParseList(
 		deploy.Annotation(u, AnnotationHookDeletePolicy) + "," + deploy.Annotation(u, helm.AnnotationHookDeletePolicy),
 	)
 	h.DeletedAfter = policies.Has("HookSucceeded", "hook-succeeded")

@@ -36,18 +36,18 @@ func SyncOptions(application *unstructured.Unstructured) deploy.List {
 
 // ObjectOptions returns the sync options in the annotation of an object, which may be nil.
 func ObjectOptions(u *unstructured.Unstructured) deploy.List {
-	return deploy.ListOf(deploy.Annotation(u, AnnotationSyncOptions))
+	return deploy.ParseList(deploy.Annotation(u, AnnotationSyncOptions))
 }
 
 // IgnoresExtraneous reports whether an Application stays in sync when the object leaves its files.
 func IgnoresExtraneous(u *unstructured.Unstructured) bool {
-	return deploy.ListOf(deploy.Annotation(u, AnnotationCompareOptions)).Has("IgnoreExtraneous")
+	return deploy.ParseList(deploy.Annotation(u, AnnotationCompareOptions)).Has("IgnoreExtraneous")
 }
 
-// StopRecreation is the advice for an object that each sync deletes, where it is not known whether
+// StopRecreationFix is the advice for an object that each sync deletes, where it is not known whether
 // the options are deployed. Argo CD also reads those of the live object, so a sync after only one
 // of the two edits still deletes it.
-func StopRecreation() finding.Fix {
+func StopRecreationFix() finding.Fix {
 	return finding.Fix{Steps: []finding.Step{
 		{Do: "first turn off automated sync (in the cluster before Git, if the Application manages itself) " +
 			"and wait until that is deployed"},
@@ -58,7 +58,7 @@ func StopRecreation() finding.Fix {
 
 // RecreatedOnSync reports whether Argo CD deletes an object before it applies it.
 func RecreatedOnSync(annotations map[string]string) bool {
-	set := deploy.ListOf(annotations[AnnotationSyncOptions])
+	set := deploy.ParseList(annotations[AnnotationSyncOptions])
 	return set.Has("Force=true") && set.Has("Replace=true")
 }
 
@@ -76,7 +76,7 @@ func PruneProtection(labels, annotations map[string]string) map[string]string {
 		AnnotationSyncOptions:    {"Prune=false", "Delete=false"},
 		AnnotationCompareOptions: {"IgnoreExtraneous"},
 	} {
-		set := deploy.ListOf(annotations[key])
+		set := deploy.ParseList(annotations[key])
 		for _, option := range wanted {
 			if !set.Has(option) {
 				set = append(set, option)

@@ -17,8 +17,8 @@ type Settings struct {
 	CustomHealth map[string]bool
 }
 
-// SettingsIn reads argocd-cm. It reports false for any other object.
-func SettingsIn(u *unstructured.Unstructured) (Settings, bool) {
+// ReadSettings reads argocd-cm. It reports false for any other object.
+func ReadSettings(u *unstructured.Unstructured) (Settings, bool) {
 	if u.GetKind() != "ConfigMap" || u.GetName() != "argocd-cm" {
 		return Settings{}, false
 	}

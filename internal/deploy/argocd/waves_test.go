@@ -41,7 +41,7 @@ func TestStages(t *testing.T) {
 		manifest.Deployed(t, "batch/v1 Job", "seed", "helm.sh/hook: post-install"),
 		manifest.Deployed(t, "batch/v1 Job", "alarm", AnnotationHook+": SyncFail"),
 	}
-	settings, _ := SettingsIn(manifest.Of(t, "kind: ConfigMap, metadata: {name: argocd-cm}, data: {resource.customizations.health.example.com_Database: x}"))
+	settings, _ := ReadSettings(manifest.Of(t, "kind: ConfigMap, metadata: {name: argocd-cm}, data: {resource.customizations.health.example.com_Database: x}"))
 	for options, resolved := range map[string]string{"": "web migrate seed", "SkipDryRunOnMissingResource=true": ""} {
 		want := []string{
 			"with the CRDs and Namespaces: shop; resolves ", "in the dry run: ; resolves " + resolved,
@@ -70,7 +70,7 @@ func TestMarksFollowTheTrackingMethod(t *testing.T) {
 			Labels: pairs{"app": "team_shop"}, Annotations: pairs{AnnotationTrackingID: id},
 		},
 	} {
-		settings, _ := SettingsIn(manifest.Of(t, "kind: ConfigMap, metadata: {name: argocd-cm, namespace: argocd}, data: {"+data+"}"))
+		settings, _ := ReadSettings(manifest.Of(t, "kind: ConfigMap, metadata: {name: argocd-cm, namespace: argocd}, data: {"+data+"}"))
 		a := Application{Resource: manifest.Of(t, "metadata: {name: shop, namespace: team}, spec: {destination: {namespace: apps}}"), Settings: settings}
 		if diff := cmp.Diff(want, a.Marks(manifest.Deployed(t, "apps/v1 Deployment", "web", ""))); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", data, diff)
@@ -89,7 +89,7 @@ func TestTracksNeitherHooksNorCRDs(t *testing.T) {
 		{"v1 ConfigMap", "''", "", false},
 		{"apiextensions.k8s.io/v1 CustomResourceDefinition", "a", "", false},
 	} {
-		if got := Tracks(manifest.Deployed(t, c.kind, c.name, c.annotations).Unstructured); got != c.want {
+		if got := IsTracked(manifest.Deployed(t, c.kind, c.name, c.annotations).Unstructured); got != c.want {
 			t.Errorf("%+v: got %v", c, got)
 		}
 	}
@@ -104,7 +104,7 @@ func TestACustomHealthCheckOfApplicationsMakesWavesWait(t *testing.T) {
 		"kind: ConfigMap, metadata: {name: other}, data: {" + current + "}":     false,
 		"kind: Secret, metadata: {name: argocd-cm}, data: {" + current + "}":    false,
 	} {
-		settings, found := SettingsIn(manifest.Of(t, text))
+		settings, found := ReadSettings(manifest.Of(t, text))
 		if found != strings.HasPrefix(text, "kind: ConfigMap, metadata: {name: argocd-cm}") {
 			t.Errorf("%s: found is %v", text, found)
 		}

@@ -16,13 +16,15 @@ const (
 	keyOperatorReconcile = GroupOperator + "/reconcile"
 )
 
-// Suspended reports whether a resource applies and deletes nothing for now.
-func Suspended(resource *unstructured.Unstructured) bool {
+// IsSuspended reports whether a resource applies and deletes nothing for now.
+func IsSuspended(resource *unstructured.Unstructured) bool {
 	return values.At(resource.Object, "spec", "suspend") == true
 }
 
-// Forces reports whether an object asks a Kustomization to delete it if its update is refused.
-func Forces(u *unstructured.Unstructured) bool { return Marked(u, keyForce, "enabled") }
+// HasForceEnabled reports whether an object asks a Kustomization to delete it if its update is refused.
+func HasForceEnabled(u *unstructured.Unstructured) bool {
+	return HasLabelOrAnnotation(u, keyForce, "enabled")
+}
 
 func (k Kustomization) spec(path ...string) any { return values.At(k.Resource.Object["spec"], path...) }
 
@@ -30,7 +32,7 @@ func (k Kustomization) spec(path ...string) any { return values.At(k.Resource.Ob
 func (k Kustomization) marked(o deploy.Object, key, value string) bool {
 	common := k.spec("commonMetadata")
 	shared := cmp.Or(values.StringAt(common, "annotations", key), values.StringAt(common, "labels", key))
-	return Marked(o.Unstructured, key, value) || strings.EqualFold(shared, value)
+	return HasLabelOrAnnotation(o.Unstructured, key, value) || strings.EqualFold(shared, value)
 }
 
 func (k Kustomization) leavesAlone(o deploy.Object) bool {
@@ -52,7 +54,7 @@ func (k Kustomization) Apply(o deploy.Object, _ *unstructured.Unstructured) depl
 
 // Apply is server-side, and forced by a mark of the object.
 func (ResourceSet) Apply(o deploy.Object, _ *unstructured.Unstructured) deploy.Apply {
-	force := Marked(o.Unstructured, GroupOperator+"/force", "enabled")
+	force := HasLabelOrAnnotation(o.Unstructured, GroupOperator+"/force", "enabled")
 	return deploy.Apply{ServerSide: true, OnlyServerSide: true, Force: force, RecreatesRefused: force}
 }
 

@@ -11,8 +11,10 @@ import (
 
 const keyPrune = GroupKustomize + "/prune"
 
-// Kept reports whether an object asks a Kustomization not to delete it.
-func Kept(u *unstructured.Unstructured) bool { return Marked(u, keyPrune, "disabled") }
+// HasPruneDisabled reports whether an object asks a Kustomization not to delete it.
+func HasPruneDisabled(u *unstructured.Unstructured) bool {
+	return HasLabelOrAnnotation(u, keyPrune, "disabled")
+}
 
 // Delete follows spec.prune, and spec.deletionPolicy when the Kustomization itself goes.
 func (k Kustomization) Delete(o deploy.Object, _ deploy.OwnerState) deploy.Delete {
@@ -23,10 +25,10 @@ func (k Kustomization) Delete(o deploy.Object, _ deploy.OwnerState) deploy.Delet
 	d.Prunes = k.spec("prune") == true
 	switch k.spec("deletionPolicy") {
 	case "Delete", "WaitForTermination":
-		d.Cascades = !Suspended(k.Resource)
+		d.Cascades = !IsSuspended(k.Resource)
 	case "Orphan":
 	default:
-		d.Cascades = d.Prunes && !Suspended(k.Resource)
+		d.Cascades = d.Prunes && !IsSuspended(k.Resource)
 	}
 	return d
 }
@@ -34,7 +36,7 @@ func (k Kustomization) Delete(o deploy.Object, _ deploy.OwnerState) deploy.Delet
 // Delete deletes every object that is not marked to be kept.
 func (ResourceSet) Delete(o deploy.Object, _ deploy.OwnerState) deploy.Delete {
 	const key = GroupOperator + "/prune"
-	deleted := !Marked(o.Unstructured, key, "disabled")
+	deleted := !HasLabelOrAnnotation(o.Unstructured, key, "disabled")
 	return deploy.Delete{Prunes: deleted, Cascades: deleted, KeepAnnotation: key + ": disabled"}
 }
 
@@ -44,7 +46,7 @@ func (r HelmRelease) Delete(o deploy.Object, state deploy.OwnerState) deploy.Del
 	if r.spec("commonMetadata", "annotations", object.AnnotationResourcePolicy) == "keep" {
 		return deploy.Delete{KeepAnnotation: d.KeepAnnotation}
 	}
-	d.Cascades = d.Cascades && !Suspended(r.Resource)
+	d.Cascades = d.Cascades && !IsSuspended(r.Resource)
 	return d
 }
 
@@ -60,8 +62,8 @@ func (i Installation) text(path ...string) string {
 	return values.StringAt(i.Resource.Object["spec"], path...)
 }
 
-// ReinstalledFor returns the field whose change makes Flux uninstall a release before it installs it again, if any.
-func ReinstalledFor(before, after Installation) string {
+// ReinstallField returns the field whose change makes Flux uninstall a release before it installs it again, if any.
+func ReinstallField(before, after Installation) string {
 	storage := func(i Installation) Storage { return HelmRelease{Resource: i.Resource}.Storage(i.Key.Name) }
 	switch {
 	case before.Key.Name != after.Key.Name && before.text("releaseName") != after.text("releaseName"):

@@ -69,7 +69,7 @@ func TestReinstalledFor(t *testing.T) {
 		"chart reference":      {installation("chartRef: {name: shop}", "a", "web", "shop"), "spec.chartRef.name"},
 		"chart in place":       {installation("upgrade: {chartNameChangeStrategy: InPlaceUpdate}", "a", "web", "shop"), ""},
 	} {
-		if got := ReinstalledFor(installation("", "a", "web", "web"), c.after); got != c.want {
+		if got := ReinstallField(installation("", "a", "web", "web"), c.after); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}

@@ -17,8 +17,8 @@ var (
 	gatesArgument   = regexp.MustCompile(`--feature-gates[= ]["']?([\w=, ]+)`)
 )
 
-// Evidence collects what objects say about the Flux that they install. The zero value is empty.
-type Evidence struct {
+// VersionEvidence collects what objects say about the Flux that they install. The zero value is empty.
+type VersionEvidence struct {
 	versions []Version
 	gates    map[string]bool
 	// confined is as Version.OwnNamespaceOnly.
@@ -27,7 +27,7 @@ type Evidence struct {
 
 // Add reads an object: a controller of gotk-components.yaml, a FluxInstance, the HelmRelease of the
 // chart flux-instance, or the OCIRepository of Flux's manifests. It ignores any other.
-func (e *Evidence) Add(object map[string]any) {
+func (e *VersionEvidence) Add(object map[string]any) {
 	spec := object["spec"]
 	name := values.StringAt(object, "metadata", "name")
 	switch object["kind"] {
@@ -49,7 +49,7 @@ func (e *Evidence) Add(object map[string]any) {
 	}
 }
 
-func (e *Evidence) addController(deployment map[string]any) {
+func (e *VersionEvidence) addController(deployment map[string]any) {
 	containers := values.MapsAt(deployment, "spec", "template", "spec", "containers")
 	kind := "Kustomization"
 	if values.StringAt(deployment, "metadata", "name") == "helm-controller" {
@@ -79,7 +79,7 @@ func (e *Evidence) addController(deployment map[string]any) {
 	e.addVersion(values.StringAt(deployment, "metadata", "labels", "app.kubernetes.io/version"))
 }
 
-func (e *Evidence) addInstance(spec any) {
+func (e *VersionEvidence) addInstance(spec any) {
 	e.addVersion(values.StringAt(spec, "distribution", "version"))
 	patches := values.At(spec, "kustomize", "patches")
 	e.addGates(patches)
@@ -90,21 +90,21 @@ func (e *Evidence) addInstance(spec any) {
 	}
 }
 
-func (e *Evidence) confine(kind string) {
+func (e *VersionEvidence) confine(kind string) {
 	if e.confined == nil {
 		e.confined = map[string]bool{}
 	}
 	e.confined[kind] = true
 }
 
-func (e *Evidence) addVersion(text string) {
+func (e *VersionEvidence) addVersion(text string) {
 	if v, ok := ParseVersion(text); ok {
 		e.versions = append(e.versions, v)
 	}
 }
 
 // addGates reads the feature gates in every text of a tree.
-func (e *Evidence) addGates(tree any) {
+func (e *VersionEvidence) addGates(tree any) {
 	values.Any(tree, nil, func(_ values.Path, leaf any) bool {
 		text, _ := leaf.(string)
 		for _, argument := range gatesArgument.FindAllStringSubmatch(text, -1) {
@@ -123,10 +123,10 @@ func (e *Evidence) addGates(tree any) {
 }
 
 // Empty reports whether no object has said anything.
-func (e *Evidence) Empty() bool { return len(e.versions)+len(e.gates)+len(e.confined) == 0 }
+func (e *VersionEvidence) Empty() bool { return len(e.versions)+len(e.gates)+len(e.confined) == 0 }
 
 // Version returns what all the objects agree on.
-func (e *Evidence) Version() Version {
+func (e *VersionEvidence) Version() Version {
 	var out Version
 	for i, v := range e.versions {
 		if i == 0 {

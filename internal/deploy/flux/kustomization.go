@@ -15,7 +15,7 @@ type Kustomization struct{ Resource *unstructured.Unstructured }
 
 // Role is regular unless the object opts out. Flux has no hooks outside a HelmRelease.
 func (Kustomization) Role(o deploy.Object) deploy.Role {
-	if Marked(o.Unstructured, KeySSA, "ignore") {
+	if HasLabelOrAnnotation(o.Unstructured, KeySSA, "ignore") {
 		return deploy.Ignored
 	}
 	return deploy.Regular

@@ -45,7 +45,7 @@ func TestKeysOfAnObject(t *testing.T) {
 		"annotations: {kustomize.toolkit.fluxcd.io/ssa: ifnotpresent}":    {Substitutes: true, Decrypts: true, OnlyCreates: true},
 	} {
 		u := manifest.Of(t, "metadata: {"+metadata+"}")
-		if got := (read{Substitutes(u), Decrypts(u), Merges(u), OnlyCreates(u), Watched(u)}); got != want {
+		if got := (read{Substitutes(u), AllowsDecryption(u), HasMergePolicy(u), IsCreateOnly(u), IsWatched(u)}); got != want {
 			t.Errorf("%s: got %+v, want %+v", metadata, got, want)
 		}
 	}

@@ -25,8 +25,8 @@ const (
 	LabelHelmReleaseNamespace   = GroupHelm + "/namespace"
 )
 
-// Marked reports whether a label or an annotation of an object has a value. Flux reads both, in any case.
-func Marked(u *unstructured.Unstructured, key, value string) bool {
+// HasLabelOrAnnotation reports whether a label or an annotation of an object has a value. Flux reads both, in any case.
+func HasLabelOrAnnotation(u *unstructured.Unstructured, key, value string) bool {
 	return strings.EqualFold(deploy.Annotation(u, key), value) ||
 		strings.EqualFold(values.StringAt(u.Object, "metadata", "labels", key), value)
 }
@@ -38,19 +38,23 @@ func Substitutes(u *unstructured.Unstructured) bool {
 		values.StringAt(u.Object, "metadata", "labels", KeySubstitute) != "disabled"
 }
 
-// Decrypts reports whether a Kustomization that has a key decrypts an object.
-func Decrypts(u *unstructured.Unstructured) bool {
+// AllowsDecryption reports whether a Kustomization that has a key decrypts an object.
+func AllowsDecryption(u *unstructured.Unstructured) bool {
 	return !strings.EqualFold(deploy.Annotation(u, KeyDecrypt), "disabled")
 }
 
-// Merges reports whether a manifest is meant to add to an object of another owner.
-func Merges(u *unstructured.Unstructured) bool { return Marked(u, KeySSA, "merge") }
+// HasMergePolicy reports whether a manifest is meant to add to an object of another owner.
+func HasMergePolicy(u *unstructured.Unstructured) bool {
+	return HasLabelOrAnnotation(u, KeySSA, "merge")
+}
 
-// OnlyCreates reports whether a Kustomization leaves an object alone once it exists.
-func OnlyCreates(u *unstructured.Unstructured) bool { return Marked(u, KeySSA, "IfNotPresent") }
+// IsCreateOnly reports whether a Kustomization leaves an object alone once it exists.
+func IsCreateOnly(u *unstructured.Unstructured) bool {
+	return HasLabelOrAnnotation(u, KeySSA, "IfNotPresent")
+}
 
-// Watched reports whether a change of a ConfigMap or Secret reconciles the resources that refer to it at once.
-func Watched(u *unstructured.Unstructured) bool {
+// IsWatched reports whether a change of a ConfigMap or Secret reconciles the resources that refer to it at once.
+func IsWatched(u *unstructured.Unstructured) bool {
 	return u.GetLabels()["reconcile.fluxcd.io/watch"] == "Enabled"
 }
 

@@ -6,9 +6,9 @@ import "github.com/portcullis-operator/portcullis/internal/deploy"
 // nothing for another kind. A HelmRelease stalls after a failed upgrade, so only a forced one
 // creates an object that was deleted.
 func RetryCommand(kind deploy.Kind, namespace, name string) string {
-	name = deploy.ShellWord(name)
+	name = deploy.ShellQuote(name)
 	if namespace != "" {
-		name += " -n " + deploy.ShellWord(namespace)
+		name += " -n " + deploy.ShellQuote(namespace)
 	}
 	if kind == KindKustomization {
 		return "flux reconcile kustomization " + name

@@ -23,9 +23,9 @@ func UninstallsFlux(u *unstructured.Unstructured) bool {
 // DefaultRoot is the name and the namespace of the source and the Kustomization that Flux installs itself with.
 const DefaultRoot = "flux-system"
 
-// Root returns the first Kustomization of a cluster, as flux bootstrap and the operator write it.
+// NewRootKustomization returns the first Kustomization of a cluster, as flux bootstrap and the operator write it.
 // It has the name of its source.
-func Root(sourceKind, namespace, name, dir string) map[string]any {
+func NewRootKustomization(sourceKind, namespace, name, dir string) map[string]any {
 	return map[string]any{
 		"apiVersion": GroupKustomize + "/v1",
 		"kind":       KindKustomization.Name(),
@@ -62,6 +62,6 @@ func SyncObjects(instance map[string]any) []map[string]any {
 			"metadata":   map[string]any{"name": name, "namespace": namespace},
 			"spec":       source,
 		},
-		Root(kind, namespace, name, setting("path")),
+		NewRootKustomization(kind, namespace, name, setting("path")),
 	}
 }

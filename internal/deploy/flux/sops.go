@@ -32,10 +32,10 @@ func HidesStructure(text string) bool {
 	return len(tree) == 2 && tree["sops"] != nil && HasCiphertext(values.StringAt(tree, "data"))
 }
 
-// Undecryptable returns the first value of an object that is plain or cut off although the object's
+// FirstUndecryptablePath returns the first value of an object that is plain or cut off although the object's
 // SOPS metadata says that it is encrypted. Flux skips the checksum of the file, but SOPS refuses
 // such a value. The result is nil if there is none, or if comments decide.
-func Undecryptable(object map[string]any) values.Path {
+func FirstUndecryptablePath(object map[string]any) values.Path {
 	metadata, _ := object["sops"].(map[string]any)
 	if metadata["mac"] == nil || metadata["encrypted_comment_regex"] != nil ||
 		metadata["unencrypted_comment_regex"] != nil {

@@ -27,7 +27,7 @@ func TestUndecryptable(t *testing.T) {
 		{"kind: Secret, data: {a: SEALED}", "mac: x", ""},
 	} {
 		content := strings.ReplaceAll(c.content, "SEALED", "'ENC[AES256_GCM,data:YQ==,iv:YQ==,tag:YQ==,type:str]'")
-		if got := Undecryptable(manifest.Of(t, content+", sops: {"+c.settings+"}").Object).String(); got != c.want {
+		if got := FirstUndecryptablePath(manifest.Of(t, content+", sops: {"+c.settings+"}").Object).String(); got != c.want {
 			t.Errorf("%s with %s: got %q, want %q", c.content, c.settings, got, c.want)
 		}
 	}
@@ -53,7 +53,7 @@ func TestEditsAgreeWithSOPS(t *testing.T) {
 		})
 		// Outside the encrypted part SOPS passes a ciphertext on as it is, which is of no use either.
 		passedOn := slices.ContainsFunc(Ciphertexts(edit.After), func(value Value) bool { return !encryptsUnder(edit.After["sops"].(map[string]any))(value.Keys) })
-		if refused := Undecryptable(edit.After) != nil || (moved && !passedOn); refused == edit.Decrypts {
+		if refused := FirstUndecryptablePath(edit.After) != nil || (moved && !passedOn); refused == edit.Decrypts {
 			t.Errorf("seed %d: refused is %v for %s", seed, refused, line)
 		}
 	}

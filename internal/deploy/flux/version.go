@@ -6,8 +6,8 @@ import (
 	"github.com/Masterminds/semver/v3"
 )
 
-// Newest is the minor version of the latest Flux 2 whose behaviour is known here.
-const Newest = 9
+// NewestMinor is the minor version of the latest Flux 2 whose behaviour is known here.
+const NewestMinor = 9
 
 // Version is what is known about the Flux of a cluster. The zero value knows nothing.
 type Version struct {
@@ -50,7 +50,7 @@ func ParseVersion(text string) (Version, bool) {
 	if len(minors) == 0 {
 		return Version{}, false
 	}
-	if highest := minors[len(minors)-1]; highest <= Newest || len(minors) == 1 {
+	if highest := minors[len(minors)-1]; highest <= NewestMinor || len(minors) == 1 {
 		return Version{Minor: highest, Exact: true}, true
 	}
 

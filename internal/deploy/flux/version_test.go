@@ -63,7 +63,7 @@ func TestEvidence(t *testing.T) {
 			flux.Version{Minor: 6, Exact: true, Gates: map[string]bool{"StrictPostBuildSubstitutions": true}},
 		},
 	} {
-		var evidence flux.Evidence
+		var evidence flux.VersionEvidence
 		for line := range strings.Lines(test.objects) {
 			object, err := values.Decode([]byte(line))
 			if err != nil {

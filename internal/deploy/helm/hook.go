@@ -27,9 +27,9 @@ func IsHook(u *unstructured.Unstructured) bool {
 	return annotated
 }
 
-// Events returns the events that a hook names, in lower case.
-func Events(u *unstructured.Unstructured) deploy.List {
-	return deploy.ListOf(strings.ToLower(deploy.Annotation(u, AnnotationHook)))
+// HookEvents returns the events that a hook names, in lower case.
+func HookEvents(u *unstructured.Unstructured) deploy.List {
+	return deploy.ParseList(strings.ToLower(deploy.Annotation(u, AnnotationHook)))
 }
 
 // Weight returns the weight of a hook. A chart may write it without quotes, and one that is no
@@ -44,7 +44,7 @@ func Weight(u *unstructured.Unstructured) int {
 
 // DeletePolicies returns the delete policies of a hook in lower case, or Helm's default.
 func DeletePolicies(u *unstructured.Unstructured) deploy.List {
-	if policies := deploy.ListOf(strings.ToLower(deploy.Annotation(u, AnnotationHookDeletePolicy))); len(policies) > 0 {
+	if policies := deploy.ParseList(strings.ToLower(deploy.Annotation(u, AnnotationHookDeletePolicy))); len(policies) > 0 {
 		return policies
 	}
 	return deploy.List{"before-hook-creation"}
@@ -53,7 +53,7 @@ func DeletePolicies(u *unstructured.Unstructured) deploy.List {
 // HookOf reads an object as Helm does, which never deletes a CRD that is a hook. Skipped are the
 // events whose hooks are disabled.
 func HookOf(u *unstructured.Unstructured, skipped []string) deploy.HookRun {
-	events := Events(u)
+	events := HookEvents(u)
 	if len(events) == 0 {
 		return deploy.HookRun{}
 	}

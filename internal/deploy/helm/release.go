@@ -57,7 +57,7 @@ func (r Release) Stages(objects []deploy.Object) deploy.Order {
 	templates := deploy.Stage{Name: "as a regular template", Awaits: r.awaits}
 	var before, after []deploy.Stage
 	for _, o := range objects {
-		switch role, events := r.Role(o), Events(o.Unstructured); {
+		switch role, events := r.Role(o), HookEvents(o.Unstructured); {
 		case role == deploy.CRDFolder:
 			crds.Objects = append(crds.Objects, o)
 		case role == deploy.Regular:

@@ -56,8 +56,8 @@ func TestHookOf(t *testing.T) {
 			c.want.Annotation = AnnotationHook
 		}
 		got := HookOf(manifest.Deployed(t, c.kind, "a", c.annotations).Unstructured, []string{"post-upgrade"})
-		if got != c.want || got.Stays() != c.stays || got.DeletedOnUpdate() != c.recreated {
-			t.Errorf("%s: got %+v, stays %v, deleted on update %v", name, got, got.Stays(), got.DeletedOnUpdate())
+		if got != c.want || got.PersistsBetweenRuns() != c.stays || got.DeletedOnUpdate() != c.recreated {
+			t.Errorf("%s: got %+v, stays %v, deleted on update %v", name, got, got.PersistsBetweenRuns(), got.DeletedOnUpdate())
 		}
 	}
 }

@@ -10,12 +10,12 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// Reconciles reports whether an owner applies a commit without being told to.
-func Reconciles(owner *unstructured.Unstructured) bool {
+// ReconcilesAutomatically reports whether an owner applies a commit without being told to.
+func ReconcilesAutomatically(owner *unstructured.Unstructured) bool {
 	if deploy.KindOf(owner) == argocd.KindApplication {
 		return argocd.SyncsAutomatically(owner)
 	}
-	return !flux.Suspended(owner)
+	return !flux.IsSuspended(owner)
 }
 
 // Operator is the deploy.Tool of the operator's own kinds, such as GitLabCore.
@@ -28,6 +28,6 @@ func (Operator) Apply(o deploy.Object, _ *unstructured.Unstructured) deploy.Appl
 }
 
 func (unknown) Apply(o deploy.Object, _ *unstructured.Unstructured) deploy.Apply {
-	force := flux.Forces(o.Unstructured) || argocd.ObjectOptions(o.Unstructured).Has("Force=true")
+	force := flux.HasForceEnabled(o.Unstructured) || argocd.ObjectOptions(o.Unstructured).Has("Force=true")
 	return deploy.Apply{Force: force, RecreatesRefused: force}
 }

@@ -14,9 +14,9 @@ func TestApply(t *testing.T) {
 		object string
 		want   deploy.Apply
 	}{
-		"unknown":         {Of(nil), "", deploy.Apply{}},
-		"Flux's force":    {Of(nil), manifest.Annotated("kustomize.toolkit.fluxcd.io/force: enabled"), forced},
-		"Argo CD's force": {Of(nil), manifest.Annotated("argocd.argoproj.io/sync-options: Force=true"), forced},
+		"unknown":         {ForOwner(nil), "", deploy.Apply{}},
+		"Flux's force":    {ForOwner(nil), manifest.Annotated("kustomize.toolkit.fluxcd.io/force: enabled"), forced},
+		"Argo CD's force": {ForOwner(nil), manifest.Annotated("argocd.argoproj.io/sync-options: Force=true"), forced},
 		"operator":        {Operator{}, "apiVersion: v1, kind: Service", deploy.Apply{ServerSide: true, RemovesDefaults: true}},
 		"operator, RBAC":  {Operator{}, "apiVersion: rbac.authorization.k8s.io/v1, kind: Role", deploy.Apply{CreateOnly: true, ServerSide: true, RemovesDefaults: true}},
 	} {
@@ -32,7 +32,7 @@ func TestReconciles(t *testing.T) {
 		application: false, application + ", spec: {syncPolicy: {automated: {}}}": true,
 		release: true, release + ", spec: {suspend: true}": false,
 	} {
-		if got := Reconciles(manifest.Of(t, owner)); got != want {
+		if got := ReconcilesAutomatically(manifest.Of(t, owner)); got != want {
 			t.Errorf("%s: got %t", owner, got)
 		}
 	}

@@ -18,6 +18,6 @@ func (p Operator) Delete(o deploy.Object, state deploy.OwnerState) deploy.Delete
 }
 
 func (unknown) Delete(o deploy.Object, _ deploy.OwnerState) deploy.Delete {
-	kept := object.Kept(o) || flux.Kept(o.Unstructured) || argocd.Kept(o.Unstructured)
+	kept := object.Kept(o) || flux.HasPruneDisabled(o.Unstructured) || argocd.HasPruneDisabled(o.Unstructured)
 	return deploy.Delete{Prunes: !kept, PruneUnless: "the tool that applies it does not prune", Cascades: !kept}
 }

@@ -13,10 +13,10 @@ func TestDelete(t *testing.T) {
 		object  string
 		deleted bool
 	}{
-		"unknown":           {Of(nil), "", true},
-		"kept for Helm":     {Of(nil), manifest.Annotated("helm.sh/resource-policy: keep"), false},
-		"kept for Flux":     {Of(nil), manifest.Annotated("kustomize.toolkit.fluxcd.io/prune: disabled"), false},
-		"kept for Argo CD":  {Of(nil), manifest.Annotated("argocd.argoproj.io/sync-options: Prune=false"), false},
+		"unknown":           {ForOwner(nil), "", true},
+		"kept for Helm":     {ForOwner(nil), manifest.Annotated("helm.sh/resource-policy: keep"), false},
+		"kept for Flux":     {ForOwner(nil), manifest.Annotated("kustomize.toolkit.fluxcd.io/prune: disabled"), false},
+		"kept for Argo CD":  {ForOwner(nil), manifest.Annotated("argocd.argoproj.io/sync-options: Prune=false"), false},
 		"operator":          {Operator{}, "apiVersion: v1, kind: Service", true},
 		"operator, a claim": {Operator{}, "apiVersion: v1, kind: PersistentVolumeClaim", false},
 		"operator, RBAC":    {Operator{}, "apiVersion: rbac.authorization.k8s.io/v1, kind: Role", false},

@@ -19,9 +19,9 @@ type Installed struct {
 	ArgoCD argocd.Settings
 }
 
-// Of returns the tool of the resource that applies an object, which is nil if the repository does
+// ForOwner returns the tool of the resource that applies an object, which is nil if the repository does
 // not say. A resource of neither Flux nor Argo CD installs a chart as Helm does.
-func (i Installed) Of(owner *unstructured.Unstructured) deploy.Tool {
+func (i Installed) ForOwner(owner *unstructured.Unstructured) deploy.Tool {
 	if owner == nil {
 		return unknown{}
 	}
@@ -44,8 +44,8 @@ func (i Installed) Of(owner *unstructured.Unstructured) deploy.Tool {
 	}
 }
 
-// Of returns the tool of an owner, for a question that depends on no version or setting.
-func Of(owner *unstructured.Unstructured) deploy.Tool { return Installed{}.Of(owner) }
+// ForOwner returns the tool of an owner, for a question that depends on no version or setting.
+func ForOwner(owner *unstructured.Unstructured) deploy.Tool { return Installed{}.ForOwner(owner) }
 
 // APIServerOf returns the APIServer of an owner's Destination. It is asked for every object, so it
 // does not make the rest of that.
@@ -53,7 +53,7 @@ func APIServerOf(owner *unstructured.Unstructured) string {
 	if deploy.KindOf(owner) == argocd.KindApplication {
 		return argocd.DestinationOf(owner).APIServer()
 	}
-	return Of(owner).Destination().APIServer
+	return ForOwner(owner).Destination().APIServer
 }
 
 // IsOwner reports whether a kind is one of Flux, Argo CD or Helm that applies objects.
@@ -61,8 +61,8 @@ func IsOwner(kind deploy.Kind) bool {
 	return flux.IsOwner(kind) || argocd.IsOwner(kind) || kind == helm.KindRelease
 }
 
-// IsResource reports whether an object is a resource of Flux or Argo CD, without those of the Flux operator.
-func IsResource(u *unstructured.Unstructured) bool {
+// IsGitOpsResource reports whether an object is a resource of Flux or Argo CD, without those of the Flux operator.
+func IsGitOpsResource(u *unstructured.Unstructured) bool {
 	kind := deploy.KindOf(u)
 	return flux.IsGroup(u.GroupVersionKind().Group) || argocd.IsOwner(kind) || kind == argocd.KindAppProject
 }

@@ -19,8 +19,8 @@ const (
 func TestAToolReadsOnlyItsOwnAnnotations(t *testing.T) {
 	const regular, hook, ignored = deploy.Regular, deploy.Hook, deploy.Ignored
 	all := []deploy.Tool{
-		Of(manifest.Of(t, ownerKustomization)), Of(manifest.Of(t, ownerResourceSet)), Of(manifest.Of(t, ownerRelease)),
-		Of(manifest.Of(t, ownerApplication)), Of(nil),
+		ForOwner(manifest.Of(t, ownerKustomization)), ForOwner(manifest.Of(t, ownerResourceSet)), ForOwner(manifest.Of(t, ownerRelease)),
+		ForOwner(manifest.Of(t, ownerApplication)), ForOwner(nil),
 	}
 	for annotations, want := range map[string][]deploy.Role{
 		"": {regular, regular, regular, regular, regular},
@@ -55,7 +55,7 @@ func TestDestination(t *testing.T) {
 		{ownerApplication, "destination: {name: edge, namespace: shop}", "edge", "shop", ""},
 		{ownerApplication, "destination: {server: 'https://edge.example.com'}", "https://edge.example.com", "", ""},
 	} {
-		d, created := Of(manifest.Of(t, c.owner+", metadata: {namespace: ops}, spec: {"+c.spec+"}")).Destination(), ""
+		d, created := ForOwner(manifest.Of(t, c.owner+", metadata: {namespace: ops}, spec: {"+c.spec+"}")).Destination(), ""
 		if d.Created != nil {
 			created = d.Created.GetName()
 			if created == "" {
@@ -78,7 +78,7 @@ func TestAHookGetsTheLabelsOfItsHelmReleaseFromThePostRenderer(t *testing.T) {
 		{"combined", "helm.sh/hook: pre-install", map[string]string{name: "shop", namespace: "default"}},
 		{"nohooks", "helm.sh/hook: pre-install", nil},
 	} {
-		tool := Of(manifest.Of(t, ownerRelease+", metadata: {name: shop}, spec: {postRenderStrategy: "+c.strategy+"}"))
+		tool := ForOwner(manifest.Of(t, ownerRelease+", metadata: {name: shop}, spec: {postRenderStrategy: "+c.strategy+"}"))
 		if diff := cmp.Diff(c.want, tool.Marks(manifest.Deployed(t, "batch/v1 Job", "a", c.annotations)).Labels); diff != "" {
 			t.Errorf("%s, %q (-want +got):\n%s", c.strategy, c.annotations, diff)
 		}
@@ -96,7 +96,7 @@ func TestKindsAreToldApartByTheirGroup(t *testing.T) {
 		"apiVersion: kustomize.config.k8s.io/v1beta1, kind: Kustomization": {},
 	} {
 		u := manifest.Of(t, text)
-		if owner, resource := IsOwner(deploy.KindOf(u)), IsResource(u); owner != want.owner || resource != want.resource {
+		if owner, resource := IsOwner(deploy.KindOf(u)), IsGitOpsResource(u); owner != want.owner || resource != want.resource {
 			t.Errorf("%s: is an owner %v, is a resource %v", text, owner, resource)
 		}
 	}
@@ -111,7 +111,7 @@ func TestAPIServerOfIsThatOfTheDestination(t *testing.T) {
 		"apiVersion: helm.toolkit.fluxcd.io/v2, kind: HelmRelease":                                                     false,
 	} {
 		owner := manifest.Of(t, text)
-		if got, want := APIServerOf(owner), Of(owner).Destination().APIServer; got != want || (got != "") != remote {
+		if got, want := APIServerOf(owner), ForOwner(owner).Destination().APIServer; got != want || (got != "") != remote {
 			t.Errorf("%s: got %q, want %q", text, got, want)
 		}
 	}

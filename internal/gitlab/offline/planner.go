@@ -25,7 +25,7 @@ type Planner struct {
 // valid returns the entries that can be planned.
 func (c Planner) valid() []*lint.Entry {
 	return slices.DeleteFunc(slices.Clone(c.Result.Entries), func(e *lint.Entry) bool {
-		return e.Resource == nil || e.State == lint.Skipped || e.Refused()
+		return e.Resource == nil || e.State == lint.Skipped || e.HasError()
 	})
 }
 

@@ -76,7 +76,7 @@ func (c Planner) readExisting(documents []*repo.Document) (out []*repo.Document,
 			out = append(out, d)
 		}
 		if len(e.Findings) > 0 {
-			c.Result.Entries, readable = append(c.Result.Entries, e), readable && !e.Refused()
+			c.Result.Entries, readable = append(c.Result.Entries, e), readable && !e.HasError()
 		}
 	}
 

@@ -122,7 +122,7 @@ func (r *upgradeReport) add(e *lint.Entry, found *upgrade) {
 		atHop := *e
 		atHop.Findings = nil
 		atHop.Add(known.added(hop.Faults)...)
-		if atHop.Refused() && plan.RefusedBy == "" {
+		if atHop.HasError() && plan.RefusedBy == "" {
 			plan.RefusedBy = hop.version
 			r.refused = true
 		}

@@ -8,9 +8,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Admitted is Default followed by the server's round trip through its internal version, which for example moves the
+// DefaultAndConvert is Default followed by the server's round trip through its internal version, which for example moves the
 // stringData of a Secret into its data.
-func Admitted(u *unstructured.Unstructured) (*unstructured.Unstructured, bool) {
+func DefaultAndConvert(u *unstructured.Unstructured) (*unstructured.Unstructured, bool) {
 	gvk := u.GroupVersionKind()
 	if gvk.Kind == "CustomResourceDefinition" {
 		return defaultCRD(u)

@@ -47,8 +47,8 @@ func decode(u *unstructured.Unstructured) (runtime.Object, []Malformed) {
 	return typed, malformed
 }
 
-// Metadata decodes the metadata of an object of any kind, without its malformed fields.
-func Metadata(u *unstructured.Unstructured) (metav1.ObjectMeta, []Malformed) {
+// DecodeMetadata decodes the metadata of an object of any kind, without its malformed fields.
+func DecodeMetadata(u *unstructured.Unstructured) (metav1.ObjectMeta, []Malformed) {
 	var partial metav1.PartialObjectMetadata
 	malformed := decodeInto(map[string]any{"metadata": u.Object["metadata"]}, &partial)
 	return partial.ObjectMeta, malformed

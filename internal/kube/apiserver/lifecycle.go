@@ -54,13 +54,13 @@ func deletedType(gvk schema.GroupVersionKind) Lifecycle {
 	return Lifecycle{}
 }
 
-// ReservedGroup reports whether no CRD can add a kind to a group: the name of a CRD's group has a dot.
-func ReservedGroup(group string) bool {
+// IsReservedGroup reports whether no CRD can add a kind to a group: the name of a CRD's group has a dot.
+func IsReservedGroup(group string) bool {
 	return !strings.Contains(group, ".") && clientscheme.Scheme.IsGroupRegistered(group)
 }
 
-// Current returns the stable built-in kind with the name of the given one, ignoring case and preferring its group.
-func Current(kind schema.GroupKind) (schema.GroupVersionKind, bool) {
+// FindStableKind returns the stable built-in kind with the name of the given one, ignoring case and preferring its group.
+func FindStableKind(kind schema.GroupKind) (schema.GroupVersionKind, bool) {
 	var found schema.GroupVersionKind
 	for _, version := range slices.Concat(clientscheme.Scheme.PrioritizedVersionsAllGroups(), extensionScheme().PrioritizedVersionsAllGroups()) {
 		if !stable(version.Version) {

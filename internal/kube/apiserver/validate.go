@@ -40,8 +40,8 @@ type Violation struct {
 	Reach Reach
 }
 
-// Knows reports whether a kind is built in, in this API version.
-func Knows(gvk schema.GroupVersionKind) bool { return schemeOf(gvk) != nil }
+// IsBuiltIn reports whether a kind is built in, in this API version.
+func IsBuiltIn(gvk schema.GroupVersionKind) bool { return schemeOf(gvk) != nil }
 
 // Default returns a copy of an object as admission sees it: with defaults and canonical quantities,
 // and without unknown fields. For a custom resource, or an object that does not decode, it returns

@@ -42,10 +42,10 @@ type Problem struct {
 	// Unproven says that nothing shows the absence to be a mistake. Report it only with evidence of
 	// your own. Other then has at most a similar name, or other ports.
 	Unproven bool
-	// Gap may have the object that resolves it. Only Input.Hidden gets such a problem.
+	// Gap may have the object that resolves it. Only Input.OnHiddenByGap gets such a problem.
 	Gap *references.Gap
-	// Idle says that it is about a port for a side purpose, such as metrics, which nothing is known to use.
-	Idle bool
+	// IsUnusedSidePort says that it is about a port for a side purpose, such as metrics, which nothing is known to use.
+	IsUnusedSidePort bool
 	// Used says that it is about a port of a Service that something routes to or scrapes.
 	Used bool
 }
@@ -86,8 +86,8 @@ func (c *Cluster) Check(u *unstructured.Unstructured) []Problem {
 				return old.Code == p.Code && old.Subject == p.Subject
 			})
 			switch p.Object = u; {
-			case p.Gap != nil && c.input.Hidden != nil:
-				c.input.Hidden(p)
+			case p.Gap != nil && c.input.OnHiddenByGap != nil:
+				c.input.OnHiddenByGap(p)
 			case p.Gap == nil && !repeated && len(out) < maxProblems:
 				out = append(out, p)
 			}
@@ -161,7 +161,7 @@ func choose(wrong string, names []string, otherwise string) (remedy, suggestion 
 func nearest(wrong string, names []string) string {
 	names = slices.Sorted(slices.Values(names))
 	for most := 1; most <= min(references.MaxEdits, len(wrong)/3) && !isNumber(wrong); most++ {
-		i := slices.IndexFunc(names, func(name string) bool { return references.Edits(wrong, name) <= most })
+		i := slices.IndexFunc(names, func(name string) bool { return references.EditDistance(wrong, name) <= most })
 		if i >= 0 {
 			return names[i]
 		}

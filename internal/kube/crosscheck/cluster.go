@@ -39,8 +39,8 @@ type Input struct {
 	Gaps  references.Gaps
 	// Before is the same API server in the base of a change, or nil.
 	Before *Cluster
-	// Hidden, unless it is nil, is called with each problem that a gap may resolve. Calls may be concurrent.
-	Hidden func(Problem)
+	// OnHiddenByGap, unless it is nil, is called with each problem that a gap may resolve. Calls may be concurrent.
+	OnHiddenByGap func(Problem)
 	// MadeElsewhere, unless it is nil, reports whether another tool makes an object of a kind and
 	// name, for this cluster or another.
 	MadeElsewhere func(kind, name string) bool
@@ -199,9 +199,9 @@ func (c *Cluster) written(id object.ID) []*node {
 	return out
 }
 
-// Replacing returns the part of the cluster that matters to some of its problems, with other
+// WithReplacedObjects returns the part of the cluster that matters to some of its problems, with other
 // objects in place of those of a release.
-func (c *Cluster) Replacing(problems []Problem, old, with []*unstructured.Unstructured, namespace string) *Cluster {
+func (c *Cluster) WithReplacedObjects(problems []Problem, old, with []*unstructured.Unstructured, namespace string) *Cluster {
 	like := c.nodes[problems[0].Object].Object
 	gone := map[*unstructured.Unstructured]bool{}
 	spaces := []string{"", namespace}
@@ -236,7 +236,7 @@ func (c *Cluster) Replacing(problems []Problem, old, with []*unstructured.Unstru
 
 	input := c.input
 	input.Index = nil
-	input.Hidden = nil
+	input.OnHiddenByGap = nil
 	part := newCluster(input, nodes)
 	part.outside = c.outside
 	return part
@@ -248,7 +248,7 @@ func (c *Cluster) Has(id object.ID) bool { return c.index.Has(id) }
 // Provider returns the object that certainly provides another one, or nil.
 func (c *Cluster) Provider(id object.ID) *unstructured.Unstructured {
 	for _, p := range c.index.Find(id) {
-		if p.By != nil && !p.Pattern() {
+		if p.By != nil && !p.IsPattern() {
 			return p.By
 		}
 	}
@@ -257,12 +257,12 @@ func (c *Cluster) Provider(id object.ID) *unstructured.Unstructured {
 
 // Generates reports whether Kustomize generates an object, and adds a hash to its name.
 func (c *Cluster) Generates(id object.ID) bool {
-	_, found := c.index.Meant(id, func(m references.Match) bool { return m.Evidence == references.Hash })
+	_, found := c.index.FindClosestMatch(id, func(m references.Match) bool { return m.Evidence == references.Hash })
 	return found
 }
 
-// ReliesOnOutside reports whether the objects need an object of a kind that nothing in the files provides.
-func (c *Cluster) ReliesOnOutside(kind schema.GroupKind) bool {
+// NeedsExternalObject reports whether the objects need an object of a kind that nothing in the files provides.
+func (c *Cluster) NeedsExternalObject(kind schema.GroupKind) bool {
 	for id, required := range c.needed {
 		if required && id.GroupKind == kind && !unknown(id.Name+id.Namespace) && !c.index.Has(id) {
 			return true

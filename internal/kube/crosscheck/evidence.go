@@ -35,7 +35,7 @@ func (a absence) shownBy(m references.Match) bool {
 		}
 		// Two workloads have their own credentials, settings and claims.
 		ofAnother := m.Kind == "PersistentVolumeClaim" || m.Kind == "PersistentVolume"
-		if references.IsData(m.Kind) {
+		if references.IsConfigMapOrSecret(m.Kind) {
 			_, used := a.needed[m.ID]
 			usedElsewhere := used && !slices.ContainsFunc(a.from.needs, func(need references.Need) bool {
 				return need.ID == m.ID
@@ -101,8 +101,8 @@ func (a absence) wasOnlyUsed() bool {
 	if !old.mayBeMade() && !old.namedAfterOperated() {
 		return false
 	}
-	return slices.ContainsFunc(old.index.In(a.need.GroupKind, a.need.Namespace), func(p references.Provided) bool {
-		empty := p.Itself && references.IsData(p.Kind) && p.Keys == nil
+	return slices.ContainsFunc(old.index.FindInNamespace(a.need.GroupKind, a.need.Namespace), func(p references.Provided) bool {
+		empty := p.Itself && references.IsConfigMapOrSecret(p.Kind) && p.Keys == nil
 		// Kustomize may have given it a prefix, a suffix or a hash.
 		return !empty && strings.Contains(p.Name, a.need.Name) && !a.index.Has(p.ID)
 	})
@@ -111,7 +111,7 @@ func (a absence) wasOnlyUsed() bool {
 // mayBeBeside reports whether an object of that name exists, and its namespace or the needed one is only assumed.
 func (a absence) mayBeBeside() bool {
 	assumed := a.from.NamespaceAssumed && a.need.Namespace == a.from.id.Namespace
-	return slices.ContainsFunc(a.index.Named(a.need.Name), func(p references.Provided) bool {
+	return slices.ContainsFunc(a.index.FindByName(a.need.Name), func(p references.Provided) bool {
 		by := a.nodes[p.By]
 		if by == nil || p.GroupKind != a.need.GroupKind {
 			return false
@@ -139,7 +139,7 @@ func (a absence) namedAfterOperated() bool {
 			return false
 		}
 		name := references.NewName(n.id.Name)
-		overlap := wanted.Holds(name) || name.Holds(wanted)
+		overlap := wanted.ContainsWordsOf(name) || name.ContainsWordsOf(wanted)
 		derived := len(name.Words) > 0 && overlap
 		return derived || unknown(name.Text)
 	})
@@ -162,7 +162,7 @@ func (c *Cluster) findOutside() map[schema.GroupKind]bool {
 	missing := map[schema.GroupKind]int{}
 	out := map[schema.GroupKind]bool{}
 	for id, required := range c.needed {
-		if !required || unknown(id.Name+id.Namespace) || !references.IsData(id.Kind) {
+		if !required || unknown(id.Name+id.Namespace) || !references.IsConfigMapOrSecret(id.Kind) {
 			continue
 		}
 		all[id.GroupKind]++
@@ -190,9 +190,9 @@ func (a absence) unused(m references.Match) bool {
 		return !needed
 	}
 	byOperator := !m.Itself && references.MayMakeObjects(m.By.GroupVersionKind().GroupKind())
-	collected := references.IsData(m.Kind) && references.FoundByLabel(m.By)
+	collected := references.IsConfigMapOrSecret(m.Kind) && references.FoundByLabel(m.By)
 	inValues := a.input.Gaps.First(func(g *references.Gap) bool {
-		return g.Reaches(m.Namespace) && g.Mentions[m.Name]
+		return g.MayCoverNamespace(m.Namespace) && g.Mentions[m.Name]
 	}) != nil
 	return !byOperator && !collected && !inValues && !a.in(m.Namespace).mentioned()[m.Name]
 }

@@ -64,7 +64,7 @@ func (c *Cluster) monitor(n *node) []Problem {
 	}
 
 	manifests := c.input.Gaps.First(func(g *references.Gap) bool {
-		return !g.IsRelease() && slices.ContainsFunc(namespaces, g.Reaches)
+		return !g.IsRelease() && slices.ContainsFunc(namespaces, g.MayCoverNamespace)
 	})
 	return behind(cmp.Or(release, manifests), c.targetElsewhere(n, s, what, index))
 }

@@ -35,7 +35,7 @@ func (c *Cluster) missingNamespaces() map[*node]Problem {
 		}
 		seen[at], used[at.namespace] = true, true
 		// Argo CD runs before it applies anything.
-		if !c.Has(references.Namespace(at.namespace)) &&
+		if !c.Has(references.NamespaceID(at.namespace)) &&
 			len(c.in(at.namespace).byKind[string(argocd.KindApplication)]) == 0 {
 			firsts = append(firsts, n)
 			missing[at.namespace] = true
@@ -43,7 +43,7 @@ func (c *Cluster) missingNamespaces() map[*node]Problem {
 	}
 
 	names := map[string]bool{}
-	for _, namespace := range c.index.In(references.Namespace("").GroupKind, "") {
+	for _, namespace := range c.index.FindInNamespace(references.NamespaceID("").GroupKind, "") {
 		names[namespace.Name] = true
 	}
 
@@ -53,7 +53,7 @@ func (c *Cluster) missingNamespaces() map[*node]Problem {
 	createsAll := c.input.Whole && createsEnough
 	out := map[*node]Problem{}
 	for _, n := range firsts {
-		wanted := references.Namespace(n.id.Namespace)
+		wanted := references.NamespaceID(n.id.Namespace)
 		p := Problem{
 			Code:    finding.NamespaceMissing,
 			Path:    values.Path{"metadata", "namespace"},
@@ -64,11 +64,11 @@ func (c *Cluster) missingNamespaces() map[*node]Problem {
 				wanted.Name,
 			),
 		}
-		meant, misspelled := c.index.Meant(wanted, func(m references.Match) bool {
+		meant, misspelled := c.index.FindClosestMatch(wanted, func(m references.Match) bool {
 			return m.Evidence == references.OneLetter
 		})
 		if !misspelled {
-			p.Gap = c.input.Gaps.Hiding(wanted, 0)
+			p.Gap = c.input.Gaps.FindPossibleProvider(wanted, 0)
 		}
 
 		switch {

@@ -76,7 +76,7 @@ func (c *Cluster) quotas(n *node) []Problem {
 // gapWithLimitRange returns a release of a namespace whose values mention a LimitRange, or nil.
 func (c *Cluster) gapWithLimitRange(namespace string) *references.Gap {
 	return c.input.Gaps.First(func(g *references.Gap) bool {
-		return g.Reaches(namespace) && values.AnyString(g.Values, func(text string) bool {
+		return g.MayCoverNamespace(namespace) && values.AnyString(g.Values, func(text string) bool {
 			return strings.Contains(strings.ToLower(text), "limitrange")
 		})
 	})

@@ -28,7 +28,7 @@ func (c *Cluster) references(n *node) []Problem {
 			continue
 		}
 		found := c.index.Find(need.ID)
-		if slices.ContainsFunc(found, func(p references.Provided) bool { return !p.Pattern() || p.By == nil }) {
+		if slices.ContainsFunc(found, func(p references.Provided) bool { return !p.IsPattern() || p.By == nil }) {
 			out = slices.Concat(out, missingKeys(need, found), missingPort(need, found))
 		} else if absent[need.ID] = true; len(absent) <= maxAbsences {
 			out = append(out, c.missingObject(n, need)...)
@@ -57,8 +57,8 @@ func (c *Cluster) missingObject(n *node, need references.Need) []Problem {
 		Effect:  string(need.Effect),
 		Rule:    fmt.Sprintf("names %s %q, which is not defined %s, so %s", need.Kind, need.Name, where, need.Effect),
 	}
-	meant, found := c.index.Meant(need.ID, a.shownBy)
-	p.Gap, p.Unproven = c.input.Gaps.Hiding(need.ID, meant.Evidence), !found || !references.Exact(meant)
+	meant, found := c.index.FindClosestMatch(need.ID, a.shownBy)
+	p.Gap, p.Unproven = c.input.Gaps.FindPossibleProvider(need.ID, meant.Evidence), !found || !references.IsExactMatch(meant)
 	if p.Unproven && a.mayExist() {
 		return nil
 	}
@@ -103,7 +103,7 @@ func missingKeys(need references.Need, found []references.Provided) []Problem {
 				need.Effect,
 			),
 		}
-		out[i].Remedy, out[i].Suggestion = choose(key.Value, references.Keys(found), "")
+		out[i].Remedy, out[i].Suggestion = choose(key.Value, references.ProvidedKeys(found), "")
 	}
 
 	return out
@@ -114,7 +114,7 @@ func missingPort(need references.Need, found []references.Provided) []Problem {
 		return nil
 	}
 
-	names, numbers := references.Ports(found)
+	names, numbers := references.ProvidedPorts(found)
 	if isNumber(need.Port.Value) {
 		names = numbers
 	}
@@ -145,7 +145,7 @@ func (c *Cluster) subPaths(n *node) []Problem {
 	for _, need := range n.needs {
 		at := len(n.pod.Path) + 1
 		if len(need.Path) == at+4 && need.Path[at] == "volumes" && !need.Optional && len(need.Keys) == 0 &&
-			references.IsData(need.Kind) {
+			references.IsConfigMapOrSecret(need.Kind) {
 			sources[values.StringAt(n.at(need.Path[:at+2]...), "name")] = need
 		}
 	}

@@ -120,7 +120,7 @@ func (c *Cluster) allowsNamespace(listener item, own, namespace string) bool {
 		if !known {
 			return true
 		}
-		declared := c.written(references.Namespace(namespace))
+		declared := c.written(references.NamespaceID(namespace))
 		if len(declared) == 0 { // Its labels are not known.
 			return cmp.Or(s.labels[automatic], namespace) == namespace
 		}
@@ -193,7 +193,7 @@ func (c *Cluster) grants(n *node) []Problem {
 			Other:   found[0].By,
 			Gap: c.input.Gaps.First(func(g *references.Gap) bool {
 				mayGrant := !g.IsRelease() || g.Mentions[n.id.Namespace]
-				return mayGrant && g.Reaches(need.Namespace)
+				return mayGrant && g.MayCoverNamespace(need.Namespace)
 			}),
 			Rule: fmt.Sprintf(
 				"is %q, where no ReferenceGrant permits the use of %s %q, so %s",

@@ -248,7 +248,7 @@ func misspelledLabel(s selector, other *node, key string) bool {
 
 // closeness ranks objects that differ from a selector in as many labels.
 func closeness(n *node, s selector, other *node, differing []string) int {
-	score := references.NewName(n.id.Name).Shared(references.NewName(other.id.Name))
+	score := references.NewName(n.id.Name).CountSharedWords(references.NewName(other.id.Name))
 	if other.id.Name == n.id.Name {
 		score += 100
 	}
@@ -292,7 +292,7 @@ func (c *Cluster) gapAgainst(n *node, s selector, meant *node, differing []strin
 	case together && meant.id.Name == n.id.Name:
 		return c.releaseNamedBy(s, meant.id.Namespace)
 	}
-	return c.input.Gaps.First(func(g *references.Gap) bool { return g.Reaches(meant.id.Namespace) })
+	return c.input.Gaps.First(func(g *references.Gap) bool { return g.MayCoverNamespace(meant.id.Namespace) })
 }
 
 // releaseNamedBy returns a release of a namespace that was not rendered and that a selector names, or nil.
@@ -300,7 +300,7 @@ func (c *Cluster) releaseNamedBy(s selector, namespace string) *references.Gap {
 	text := s.String()
 	selected := func(name string) bool { return unknown(name) || strings.Contains(text, name) }
 	return c.input.Gaps.First(func(g *references.Gap) bool {
-		return g.Reaches(namespace) && slices.ContainsFunc(g.Names, selected)
+		return g.MayCoverNamespace(namespace) && slices.ContainsFunc(g.Names, selected)
 	})
 }
 

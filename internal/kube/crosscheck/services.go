@@ -56,9 +56,9 @@ func (c *Cluster) service(n *node) []Problem {
 				pods[0],
 			)
 			p.Remedy, p.Suggestion = chooseName(n, target, names)
-			p.Idle, p.Used = c.isIdle(n, port, pods), c.isUsed(n, port)
+			p.IsUnusedSidePort, p.Used = c.isIdle(n, port, pods), c.isUsed(n, port)
 			if c.isUnusedForMetrics(n, port, pods) {
-				p.Idle = true
+				p.IsUnusedSidePort = true
 				p.Unproven = true
 			}
 			out = append(out, p)
@@ -172,7 +172,7 @@ func (c *Cluster) meantPorts(service *node, pods []*node, target string) []strin
 					continue
 				}
 				free = append(free, number)
-				if references.Edits(number, target) == 1 && c.mentionsPort(n, number) {
+				if references.EditDistance(number, target) == 1 && c.mentionsPort(n, number) {
 					configured = append(configured, number)
 				}
 			}
@@ -189,7 +189,7 @@ func (c *Cluster) meantPorts(service *node, pods []*node, target string) []strin
 // mentionsPort reports whether a ConfigMap or Secret that a workload uses has a number in its text.
 func (c *Cluster) mentionsPort(workload *node, number string) bool {
 	for _, need := range workload.needs {
-		if !references.IsData(need.Kind) {
+		if !references.IsConfigMapOrSecret(need.Kind) {
 			continue
 		}
 		for _, settings := range c.written(need.ID) {

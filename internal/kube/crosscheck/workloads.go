@@ -24,7 +24,7 @@ func (c *Cluster) runsAsRoot(n *node) []Problem {
 			if values.At(container.Spec, "securityContext", field) != nil {
 				return slices.Concat(container.Path, []string{"securityContext", field})
 			}
-			return n.pod.At("securityContext", field)
+			return n.pod.SpecPath("securityContext", field)
 		}
 		user := setting("runAsUser")
 		if n.at(setting("runAsNonRoot")...) == true && references.Text(n.at(user...)) == "0" {
@@ -75,7 +75,7 @@ func scaleTargetKind(n *node) []Problem {
 
 	for _, kind := range []string{"Deployment", "StatefulSet", "ReplicaSet"} {
 		served := written == kind || written == strings.ToLower(kind)
-		if !served && references.Edits(strings.ToLower(written), strings.ToLower(kind)) <= references.MaxEdits {
+		if !served && references.EditDistance(strings.ToLower(written), strings.ToLower(kind)) <= references.MaxEdits {
 			return []Problem{{
 				Code:       finding.ReferenceMissing,
 				Path:       path,

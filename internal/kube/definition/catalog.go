@@ -132,9 +132,9 @@ func (c *Catalog) Lookup(kind schema.GroupKind) []*CRD {
 	return c.crds[kind]
 }
 
-// Transitions returns the errors of the rules that compare an object with oldSelf. Of several CRDs
+// CheckTransitionRules returns the errors of the rules that compare an object with oldSelf. Of several CRDs
 // for one kind any may be the installed one, so an update passes when one of them accepts it.
-func (c *Catalog) Transitions(ctx context.Context, old, updated *unstructured.Unstructured) []finding.Fault {
+func (c *Catalog) CheckTransitionRules(ctx context.Context, old, updated *unstructured.Unstructured) []finding.Fault {
 	var out []finding.Fault
 	gvk := updated.GroupVersionKind()
 	for _, crd := range c.Lookup(gvk.GroupKind()) {

@@ -18,7 +18,7 @@ func Recreation(annotations map[string]string) []finding.Fault {
 			Code:     finding.RecreatedOnSync,
 			Field:    values.Path{"metadata", "annotations", argocd.AnnotationSyncOptions}.String(),
 			Message:  "with Force=true and Replace=true, Argo CD deletes this resource in every sync, and it stays deleted if the new one is refused",
-			Fixes:    []finding.Fix{argocd.StopRecreation()},
+			Fixes:    []finding.Fix{argocd.StopRecreationFix()},
 		},
 	}
 }

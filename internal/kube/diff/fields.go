@@ -38,14 +38,14 @@ func Fields(before, after map[string]any) []Field {
 	return Field{Before: before, After: after, roots: &states{before, after}}.collect(nil)
 }
 
-// Within reports whether a field name is another one or lies below it.
-func Within(name, parent string) bool {
+// IsWithin reports whether a field name is another one or lies below it.
+func IsWithin(name, parent string) bool {
 	rest, ok := strings.CutPrefix(name, parent)
 	return ok && (parent == "" || rest == "" || rest[0] == '.' || rest[0] == '[')
 }
 
 // Overlap reports whether one of two field names lies within the other.
-func Overlap(a, b string) bool { return Within(a, b) || Within(b, a) }
+func Overlap(a, b string) bool { return IsWithin(a, b) || IsWithin(b, a) }
 
 // Touches reports whether any of the fields overlaps a name.
 func Touches(fields []Field, name string) bool {

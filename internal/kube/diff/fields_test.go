@@ -24,7 +24,7 @@ func printed(kind string, fields []diff.Field) string {
 	masker := diff.NewMasker(values.Redactor{})
 	var out []string
 	for _, f := range fields {
-		if !f.Noise() {
+		if !f.IsNoise() {
 			out = append(append(out, f.Name), masker.Lines(kind, f)...)
 		}
 	}
@@ -80,7 +80,7 @@ func TestStableKeepsAChangeBesideRandomOutput(t *testing.T) {
 	render := func(port, id int) map[string]any {
 		return decode(t, fmt.Sprintf(`{a: "port %d\nid %d", b: [%[2]d]}`, port, id))
 	}
-	got := printed("", diff.Fields(diff.Stable(render(80, 1), render(80, 2)), diff.Stable(render(81, 3), render(81, 4))))
+	got := printed("", diff.Fields(diff.MaskRandomValues(render(80, 1), render(80, 2)), diff.MaskRandomValues(render(81, 3), render(81, 4))))
 	if want := "a|- port 80|+ port 81|  [random]"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}

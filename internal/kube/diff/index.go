@@ -8,7 +8,7 @@ func NewIndex(fields []Field) Index {
 	index := Index{}
 	for _, f := range fields {
 		for end := range len(f.Name) {
-			if parent := f.Name[:end]; Within(f.Name, parent) && !index[parent] {
+			if parent := f.Name[:end]; IsWithin(f.Name, parent) && !index[parent] {
 				index[parent] = false
 			}
 		}
@@ -20,7 +20,7 @@ func NewIndex(fields []Field) Index {
 // Touches reports whether any of the fields overlaps a name.
 func (x Index) Touches(name string) bool {
 	for end := range len(name) {
-		if Within(name, name[:end]) && x[name[:end]] {
+		if IsWithin(name, name[:end]) && x[name[:end]] {
 			return true
 		}
 	}

@@ -9,9 +9,9 @@ import (
 // Random replaces output that differs between two renders of the same inputs.
 const Random = "[random]"
 
-// Noise reports whether the field only follows other changes: a chart or version label, or a checksum annotation.
+// IsNoise reports whether the field only follows other changes: a chart or version label, or a checksum annotation.
 // Selectors and volume claim templates are never noise, because a change there has consequences.
-func (f Field) Noise() bool {
+func (f Field) IsNoise() bool {
 	n := len(f.Path)
 	if n < 3 || f.Path[n-3] != "metadata" || slices.Contains(f.Path, "volumeClaimTemplates") {
 		return false
@@ -33,8 +33,8 @@ func isChecksum(key string, value any) bool {
 		(digest && (strings.Contains(key, "checksum") || strings.Contains(key, "hash")))
 }
 
-// Stable returns what two renders of one object have in common, with Random for each value or line that differs.
-func Stable(first, second map[string]any) map[string]any {
+// MaskRandomValues returns what two renders of one object have in common, with Random for each value or line that differs.
+func MaskRandomValues(first, second map[string]any) map[string]any {
 	out := make(map[string]any, len(first))
 	for key, value := range first {
 		out[key] = stable(value, second[key])
@@ -50,7 +50,7 @@ func stable(first, second any) any {
 	switch a := first.(type) {
 	case map[string]any:
 		if b, ok := second.(map[string]any); ok {
-			return Stable(a, b)
+			return MaskRandomValues(a, b)
 		}
 	case []any:
 		if b, ok := second.([]any); ok && len(a) == len(b) {

@@ -18,8 +18,8 @@ const (
 	kindStatefulSet = "StatefulSet.apps"
 )
 
-// Data says what is lost when an object is deleted. It is empty for an object that can simply be created again.
-func Data(u *unstructured.Unstructured) string {
+// DescribeData says what is lost when an object is deleted. It is empty for an object that can simply be created again.
+func DescribeData(u *unstructured.Unstructured) string {
 	switch {
 	case is(u, kindClaim):
 		return "the data on its volume"
@@ -35,8 +35,8 @@ func Data(u *unstructured.Unstructured) string {
 	return managedBy(u).what
 }
 
-// ScalesVolumesAway returns the field with which a StatefulSet gives up pods and deletes their claims, or nil.
-func ScalesVolumesAway(before, after *unstructured.Unstructured) values.Path {
+// ScaleDownDeletingClaims returns the field with which a StatefulSet gives up pods and deletes their claims, or nil.
+func ScaleDownDeletingClaims(before, after *unstructured.Unstructured) values.Path {
 	first, count, known := ordinals(before)
 	nextFirst, nextCount, nextKnown := ordinals(after)
 	switch {

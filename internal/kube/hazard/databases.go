@@ -148,8 +148,8 @@ type UnreadableFiles struct {
 	Path values.Path
 }
 
-// Unreadable returns the database servers of a workload that an update starts on files which they cannot open.
-func Unreadable(before, after *unstructured.Unstructured) []UnreadableFiles {
+// FindUnreadableFiles returns the database servers of a workload that an update starts on files which they cannot open.
+func FindUnreadableFiles(before, after *unstructured.Unstructured) []UnreadableFiles {
 	var out []UnreadableFiles
 	for _, pair := range containerPairs(before, after) {
 		db, from, oldTag := databaseOf(values.StringAt(pair[0].fields, "image"))

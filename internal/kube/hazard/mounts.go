@@ -186,10 +186,10 @@ type HiddenData struct {
 
 var disposable = regexp.MustCompile(`(?i)(^|[/._-])(te?mp|caches?|logs?|run|sockets?|transcodes?|shm)([/._-]|$)`)
 
-// Hidden returns the directories of a workload that an update moves to another folder of their
+// FindHiddenData returns the directories of a workload that an update moves to another folder of their
 // claim, or away from that claim. It has at most one for each claim. SameClaims is false if the new
 // state is in another namespace or cluster.
-func Hidden(before, after *unstructured.Unstructured, sameClaims bool) []HiddenData {
+func FindHiddenData(before, after *unstructured.Unstructured, sameClaims bool) []HiddenData {
 	var out []HiddenData
 	for _, pair := range containerPairs(before, after) {
 		var found []HiddenData

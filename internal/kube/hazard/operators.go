@@ -24,8 +24,8 @@ func (d managedData) when(deletes bool) managedData {
 	return d
 }
 
-// Unless returns the condition under which the data of a deleted object survives. It is empty if Data is certain.
-func Unless(u *unstructured.Unstructured) string { return managedBy(u).unless }
+// DataSurvivalCondition returns the condition under which the data of a deleted object survives. It is empty if Data is certain.
+func DataSurvivalCondition(u *unstructured.Unstructured) string { return managedBy(u).unless }
 
 // managedBy follows the source or the documentation of each operator, and judges any other custom resource by its spec.
 func managedBy(u *unstructured.Unstructured) managedData {
@@ -225,23 +225,23 @@ func infrastructure(kind string, u *unstructured.Unstructured) (managedData, boo
 	return managedData{}, false
 }
 
-// Dropped is data that an operator deletes because a resource tells it to, while the resource stays.
-type Dropped struct {
+// DroppedData is data that an operator deletes because a resource tells it to, while the resource stays.
+type DroppedData struct {
 	// What is deleted, Unless is as for the function of that name, and Path leads to the field that asks for it.
 	What, Unless string
 	Path         values.Path
 }
 
-// Drops returns what the new state of a resource asks its operator to delete. Before is nil for a new resource.
-func Drops(before, after *unstructured.Unstructured) (Dropped, bool) {
-	var d Dropped
+// FindDroppedData returns what the new state of a resource asks its operator to delete. Before is nil for a new resource.
+func FindDroppedData(before, after *unstructured.Unstructured) (DroppedData, bool) {
+	var d DroppedData
 	var trigger any
 	switch after.GroupVersionKind().GroupKind().String() {
 	case "Database.postgresql.cnpg.io":
-		d = Dropped{What: "its database", Path: values.Path{"spec", "ensure"}}
+		d = DroppedData{What: "its database", Path: values.Path{"spec", "ensure"}}
 		trigger = "absent"
 	case "Terraform.infra.contrib.fluxcd.io":
-		d = Dropped{What: provisioned().what, Unless: "the plan is not approved", Path: values.Path{"spec", "destroy"}}
+		d = DroppedData{What: provisioned().what, Unless: "the plan is not approved", Path: values.Path{"spec", "destroy"}}
 		trigger = true
 	default:
 		return d, false

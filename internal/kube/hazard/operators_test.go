@@ -90,9 +90,9 @@ func TestDataOfCustomResources(t *testing.T) {
 				continue
 			}
 			u, got := resource(t, row.kind, fields), ""
-			if hazard.Unless(u) != "" {
+			if hazard.DataSurvivalCondition(u) != "" {
 				got = atRisk
-			} else if hazard.Data(u) != "" {
+			} else if hazard.DescribeData(u) != "" {
 				got = lost
 			}
 			if got != want {

@@ -21,13 +21,13 @@ type Replacement struct {
 
 // ReplacementOf returns the command that makes way for the new state of an object, and leaves its data in use.
 func ReplacementOf(before, after *unstructured.Unstructured) Replacement {
-	remove := "kubectl delete " + Target(after)
+	remove := "kubectl delete " + KubectlTarget(after)
 	switch {
 	case is(after, kindStatefulSet):
 		return statefulSetReplacement(before, after)
-	case Data(before) != "":
-		return Replacement{Effect: "replacing it deletes " + Data(before)}
-	case is(after, "PersistentVolume") || !apiserver.Knows(after.GroupVersionKind()):
+	case DescribeData(before) != "":
+		return Replacement{Effect: "replacing it deletes " + DescribeData(before)}
+	case is(after, "PersistentVolume") || !apiserver.IsBuiltIn(after.GroupVersionKind()):
 		return Replacement{} // What its controller deletes with it is not known.
 	case is(after, "Deployment.apps") || is(after, "DaemonSet.apps"):
 		return Replacement{Command: remove, Effect: "its pods stop in between"}
@@ -42,12 +42,12 @@ func statefulSetReplacement(before, after *unstructured.Unstructured) Replacemen
 		return Replacement{Effect: "a new StatefulSet would not mount the existing claims"}
 	}
 
-	remove := "kubectl delete " + Target(after)
+	remove := "kubectl delete " + KubectlTarget(after)
 	r := Replacement{Command: remove + " --cascade=orphan", Effect: "its pods keep running"}
 	// A set with another selector does not adopt the old pods, and cannot create its own under their names.
 	if len(Changed(before, after, "spec.selector")) > 0 {
-		if Data(before) != "" {
-			return Replacement{Effect: "replacing it deletes " + Data(before)}
+		if DescribeData(before) != "" {
+			return Replacement{Effect: "replacing it deletes " + DescribeData(before)}
 		}
 		r = Replacement{Command: remove, Effect: "its pods stop in between"}
 	}

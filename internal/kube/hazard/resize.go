@@ -10,8 +10,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Grows reports whether an update asks for more storage for a claim.
-func Grows(before, after *unstructured.Unstructured) bool {
+// RequestsMoreStorage reports whether an update asks for more storage for a claim.
+func RequestsMoreStorage(before, after *unstructured.Unstructured) bool {
 	size := func(u *unstructured.Unstructured) (resource.Quantity, bool) {
 		text := fmt.Sprint(values.At(u.Object, "spec", "resources", "requests", "storage"))
 		if hugeExponent.MatchString(text) {

@@ -37,7 +37,7 @@ func unknownKind(u *unstructured.Unstructured) managedData {
 func holdsNoData(u *unstructured.Unstructured) bool {
 	group := u.GroupVersionKind().Group
 	within := func(domain string) bool { return group == domain || strings.HasSuffix(group, "."+domain) }
-	return tools.IsResource(u) || tools.IsOwner(deploy.KindOf(u)) || slices.ContainsFunc([]string{
+	return tools.IsGitOpsResource(u) || tools.IsOwner(deploy.KindOf(u)) || slices.ContainsFunc([]string{
 		"k8s.io",
 		flux.GroupOperator,
 		argocd.Group,

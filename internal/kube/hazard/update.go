@@ -40,7 +40,7 @@ type Refusal struct {
 // Message says that the named object cannot be updated, and why.
 func (r Refusal) Message(object string) string {
 	start := object + " cannot be updated: "
-	hasNarrowerField := len(r.Changed) > 0 && diff.Within(r.Changed[0].Shape, r.Field) && r.Changed[0].Shape != r.Field
+	hasNarrowerField := len(r.Changed) > 0 && diff.IsWithin(r.Changed[0].Shape, r.Field) && r.Changed[0].Shape != r.Field
 
 	switch {
 	case !hasNarrowerField:
@@ -114,7 +114,7 @@ func Changed(before, after *unstructured.Unstructured, field string) []diff.Fiel
 	}
 	return slices.DeleteFunc(diff.Fields(a.Object, b.Object), func(f diff.Field) bool {
 		// The error for a claim names all of its spec, although the size may change.
-		resized := is(after, kindClaim) && field == "spec" && diff.Within(f.Name, "spec.resources.requests")
+		resized := is(after, kindClaim) && field == "spec" && diff.IsWithin(f.Name, "spec.resources.requests")
 		// The server ignores the type of a claim template, and adds it to live objects.
 		typed := f.Shape == "spec.volumeClaimTemplates[].apiVersion" || f.Shape == "spec.volumeClaimTemplates[].kind"
 		return resized || typed || !diff.Overlap(f.Path.String(), field)
@@ -168,7 +168,7 @@ func defaultedByCluster(before, after *unstructured.Unstructured, serverSide boo
 			Unless: "the claim is already bound to this volume",
 		}}
 	case is(after, "Deployment.apps") && serverSide && recreates(after) && !recreates(before) && values.At(before.Object, "spec", "strategy", "rollingUpdate") == nil:
-		patch := "kubectl patch " + Target(
+		patch := "kubectl patch " + KubectlTarget(
 			after,
 		) + ` -p '{"spec":{"strategy":{"type":"Recreate","rollingUpdate":null}}}'`
 		return []Refusal{{
@@ -180,7 +180,7 @@ func defaultedByCluster(before, after *unstructured.Unstructured, serverSide boo
 			Command:        patch,
 		}}
 	case is(after, kindStatefulSet) && serverSide && onDelete && defaultsRollingUpdate:
-		patch := "kubectl patch " + Target(
+		patch := "kubectl patch " + KubectlTarget(
 			after,
 		) + ` -p '{"spec":{"updateStrategy":{"type":"OnDelete","rollingUpdate":null}}}'`
 		return []Refusal{{
@@ -198,13 +198,13 @@ func defaultedByCluster(before, after *unstructured.Unstructured, serverSide boo
 
 // Procedure says how to replace an object whose update is refused, while its applier is suspended.
 func Procedure(u *unstructured.Unstructured, r Refusal) []finding.Step {
-	command := "kubectl delete " + Target(u)
+	command := "kubectl delete " + KubectlTarget(u)
 	switch {
-	case (Data(u) != "" && !is(u, kindStatefulSet)) || is(u, "PersistentVolume"):
+	case (DescribeData(u) != "" && !is(u, kindStatefulSet)) || is(u, "PersistentVolume"):
 		return []finding.Step{{Do: "create one with another name and move the data"}}
 	case !is(u, kindStatefulSet):
 		return []finding.Step{{Do: "delete the object, so that it is created again:", Copy: command}}
-	case r.Field == "spec.selector" && Data(u) == "":
+	case r.Field == "spec.selector" && DescribeData(u) == "":
 		return []finding.Step{{
 			Do:   "delete the StatefulSet, which stops its pods and keeps its volumes:",
 			Copy: command,
@@ -222,11 +222,11 @@ func Procedure(u *unstructured.Unstructured, r Refusal) []finding.Step {
 	return []finding.Step{orphan}
 }
 
-// Target names an object in the arguments of kubectl.
-func Target(u *unstructured.Unstructured) string {
-	target := strings.ToLower(u.GetKind()) + " " + deploy.ShellWord(u.GetName())
+// KubectlTarget names an object in the arguments of kubectl.
+func KubectlTarget(u *unstructured.Unstructured) string {
+	target := strings.ToLower(u.GetKind()) + " " + deploy.ShellQuote(u.GetName())
 	if u.GetNamespace() != "" {
-		target += " -n " + deploy.ShellWord(u.GetNamespace())
+		target += " -n " + deploy.ShellQuote(u.GetNamespace())
 	}
 	return target
 }

@@ -58,8 +58,8 @@ func Check(ctx context.Context, u *unstructured.Unstructured, t Target) []Proble
 		if p := violated(
 			u,
 			v.Err,
-		); !echoes(p, v.Err, result) && !t.Unresolved(v.Err.BadValue) &&
-			!t.Unresolved(v.Err.Detail) {
+		); !echoes(p, v.Err, result) && !t.HasPlaceholder(v.Err.BadValue) &&
+			!t.HasPlaceholder(v.Err.Detail) {
 			out = append(out, t.byReach(p, v))
 		}
 	}
@@ -79,15 +79,15 @@ func Check(ctx context.Context, u *unstructured.Unstructured, t Target) []Proble
 		}
 	}
 
-	return append(t.certain(u, out), Size(u, t)...)
+	return append(t.certain(u, out), CheckSize(u, t)...)
 }
 
 func validate(ctx context.Context, u *unstructured.Unstructured) apiserver.Result {
-	if apiserver.Knows(u.GroupVersionKind()) {
+	if apiserver.IsBuiltIn(u.GroupVersionKind()) {
 		return apiserver.Validate(ctx, withoutLargeSchemas(u))
 	}
 	// The rules for names are left to the CRD: aggregated APIs have their own.
-	metadata, malformed := apiserver.Metadata(u)
+	metadata, malformed := apiserver.DecodeMetadata(u)
 	result := apiserver.Result{Malformed: malformed}
 	for _, e := range slices.Concat(metavalidation.ValidateLabels(metadata.Labels, field.NewPath("metadata", "labels")),
 		validation.ValidateAnnotations(metadata.Annotations, field.NewPath("metadata", "annotations"))) {
@@ -132,7 +132,7 @@ func (t Target) malformed(u *unstructured.Unstructured, m apiserver.Malformed) P
 		if t.minor() > builtin.Release {
 			return p.Warn(fmt.Sprintf("it may be newer than Kubernetes 1.%d", builtin.Release))
 		}
-		if t.Normalizes && BuiltIn(u.GroupVersionKind()) &&
+		if t.Normalizes && IsBuiltIn(u.GroupVersionKind()) &&
 			!slices.Contains([]string{"Role", "ClusterRole", "CustomResourceDefinition", "APIService"}, u.GetKind()) {
 			return p.Warn("Flux drops it")
 		}
@@ -196,7 +196,7 @@ func (t Target) certain(u *unstructured.Unstructured, problems []Problem) []Prob
 		if p.Code == finding.FieldUnknown || p.OfKey || depth < len(p.Path) {
 			value = nil
 		}
-		return t.Unresolved(value) || t.Unresolved(strings.Join(p.Path, "."))
+		return t.HasPlaceholder(value) || t.HasPlaceholder(strings.Join(p.Path, "."))
 	}
 	// An unresolved enum, such as the type of a Service, decides which other fields are allowed.
 	open := slices.ContainsFunc(problems, func(p Problem) bool {
@@ -207,8 +207,8 @@ func (t Target) certain(u *unstructured.Unstructured, problems []Problem) []Prob
 	}))
 }
 
-// Size reports an object that is too large for client-side apply. Check includes it.
-func Size(u *unstructured.Unstructured, t Target) []Problem {
+// CheckSize reports an object that is too large for client-side apply. Check includes it.
+func CheckSize(u *unstructured.Unstructured, t Target) []Problem {
 	const limit = validation.TotalAnnotationSizeLimitB
 	if t.of(u).Method != deploy.MethodClientSide || size(u.Object, limit) < limit/2 {
 		return nil
@@ -227,10 +227,10 @@ func Size(u *unstructured.Unstructured, t Target) []Problem {
 	}}
 }
 
-// PodSecurity returns what the Pod Security labels of its Namespace forbid in the pods of an
+// CheckPodSecurity returns what the Pod Security labels of its Namespace forbid in the pods of an
 // object. These are warnings: the API server's configuration can exempt pods, and mutating
 // admission completes them first.
-func PodSecurity(u *unstructured.Unstructured, namespaceLabels map[string]string, t Target) []Problem {
+func CheckPodSecurity(u *unstructured.Unstructured, namespaceLabels map[string]string, t Target) []Problem {
 	violations := apiserver.PodSecurity(u, namespaceLabels, t.minor())
 	if len(violations) == 0 {
 		return nil

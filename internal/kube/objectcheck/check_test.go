@@ -103,7 +103,7 @@ func TestCheck(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			u := parse(t, tc.object)
-			expect(t, slices.Concat(objectcheck.Check(t.Context(), u, tc.target), objectcheck.Served(u, tc.target)), tc.want)
+			expect(t, slices.Concat(objectcheck.Check(t.Context(), u, tc.target), objectcheck.CheckAPIServed(u, tc.target)), tc.want)
 		})
 	}
 }
@@ -164,6 +164,6 @@ func TestBundledSchemas(t *testing.T) {
 
 func TestPodSecurity(t *testing.T) {
 	u := parse(t, workload("DaemonSet", "hostNetwork: true"))
-	expect(t, objectcheck.PodSecurity(u, map[string]string{"pod-security.kubernetes.io/enforce": "baseline"}, target{}), `warning spec.template.spec violates Pod Security "baseline:latest"`)
-	expect(t, objectcheck.PodSecurity(u, map[string]string{"pod-security.kubernetes.io/audit": "baseline"}, target{}), "")
+	expect(t, objectcheck.CheckPodSecurity(u, map[string]string{"pod-security.kubernetes.io/enforce": "baseline"}, target{}), `warning spec.template.spec violates Pod Security "baseline:latest"`)
+	expect(t, objectcheck.CheckPodSecurity(u, map[string]string{"pod-security.kubernetes.io/audit": "baseline"}, target{}), "")
 }

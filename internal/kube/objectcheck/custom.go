@@ -184,7 +184,7 @@ func (s Schema) ignores(u *unstructured.Unstructured, p Problem, t Target) bool 
 		return u.GetKind() == "Alert" || u.GetKind() == "Receiver" // Flux Operator adds its kinds to these CRDs.
 	case p.Code == finding.RuleViolated: // A rule also reads the fields beside the one that it names.
 		parent, _ := values.Nearest(u.Object, p.Path[:max(0, len(p.Path)-1)])
-		return strings.Contains(p.Rule, "rule compile") || (values.IsScalar(value) && t.Unresolved(parent))
+		return strings.Contains(p.Rule, "rule compile") || (values.IsScalar(value) && t.HasPlaceholder(parent))
 	}
 
 	// spec.chart.kind of a HelmRelease is newer than the bundled schema, and changes the fields beside it.

@@ -16,8 +16,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Kubelet returns what the API server accepts in a pod and every kubelet fails on.
-func Kubelet(u *unstructured.Unstructured, t Target) []Problem {
+// CheckKubeletRules returns what the API server accepts in a pod and every kubelet fails on.
+func CheckKubeletRules(u *unstructured.Unstructured, t Target) []Problem {
 	pod, found := references.PodOf(u)
 	if !found {
 		return nil
@@ -29,7 +29,7 @@ func Kubelet(u *unstructured.Unstructured, t Target) []Problem {
 		if !hasImageTrigger(u) {
 			out = append(out, invalidImage(u, c, t)...)
 		}
-		if !t.Fragment && !t.Unresolved(c.Spec["ports"]) {
+		if !t.Fragment && !t.HasPlaceholder(c.Spec["ports"]) {
 			out = append(out, unknownProbePorts(u, c, t)...)
 		}
 	}
@@ -56,7 +56,7 @@ func runsNoPod(u *unstructured.Unstructured) bool {
 func invalidImage(u *unstructured.Unstructured, c references.Container, t Target) []Problem {
 	image := values.StringAt(c.Spec, "image")
 	// The API server reports an empty image, and one with blanks around it.
-	if image == "" || image != strings.TrimSpace(image) || t.Unresolved(image) {
+	if image == "" || image != strings.TrimSpace(image) || t.HasPlaceholder(image) {
 		return nil
 	}
 	if _, err := reference.ParseNormalizedNamed(image); err == nil {
@@ -112,7 +112,7 @@ func unknownProbePorts(u *unstructured.Unstructured, c references.Container, t T
 		for _, action := range []string{"httpGet", "tcpSocket"} {
 			name := values.StringAt(c.Spec, probe, action, "port")
 			isName := strings.Trim(name, "0123456789") != "" // The API server refuses a number in quotes.
-			if !isName || slices.Contains(names, name) || t.Unresolved(name) {
+			if !isName || slices.Contains(names, name) || t.HasPlaceholder(name) {
 				continue
 			}
 

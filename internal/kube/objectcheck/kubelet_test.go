@@ -50,7 +50,7 @@ func TestKubelet(t *testing.T) {
 			manifest("apps/v1", "Deployment", "spec: {replicas: 0, template: {spec: {containers: [{image: 'web:'}]}}}"), target{}, "warning spec.template.spec.containers[0].image",
 		},
 	} {
-		t.Run(name, func(t *testing.T) { expect(t, objectcheck.Kubelet(parse(t, tc.object), tc.target), tc.want) })
+		t.Run(name, func(t *testing.T) { expect(t, objectcheck.CheckKubeletRules(parse(t, tc.object), tc.target), tc.want) })
 	}
 }
 
@@ -74,7 +74,7 @@ func TestKubeletAgreesWithKubernetes(t *testing.T) {
 		}
 		verdicts[want]++
 		manifest := strings.Replace(pod(fields, ""), "image: b", "image: '"+image+"'", 1)
-		if got := objectcheck.Kubelet(parse(t, manifest), target{}); len(got) != want {
+		if got := objectcheck.CheckKubeletRules(parse(t, manifest), target{}); len(got) != want {
 			t.Errorf("seed %d: got %v, want %d problems in\n%s", seed, got, want, manifest)
 		}
 	}

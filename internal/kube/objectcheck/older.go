@@ -14,7 +14,7 @@ import (
 // validate returns what the cluster's version says about an object, and a problem for each field
 // that only later ones store.
 func (t Target) validate(ctx context.Context, u *unstructured.Unstructured) (apiserver.Result, []Problem) {
-	if t.VersionAssumed || t.minor() >= builtin.Release || !apiserver.Knows(u.GroupVersionKind()) {
+	if t.VersionAssumed || t.minor() >= builtin.Release || !apiserver.IsBuiltIn(u.GroupVersionKind()) {
 		return validate(ctx, u), nil
 	}
 

@@ -13,15 +13,15 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// BuiltIn reports whether a kind is or was one of Kubernetes itself.
-func BuiltIn(gvk schema.GroupVersionKind) bool {
+// IsBuiltIn reports whether a kind is or was one of Kubernetes itself.
+func IsBuiltIn(gvk schema.GroupVersionKind) bool {
 	_, known := apiserver.LifecycleOf(gvk)
 	return known
 }
 
-// Served reports a built-in API that the cluster's version has removed, deprecated or not
+// CheckAPIServed reports a built-in API that the cluster's version has removed, deprecated or not
 // introduced yet, or that never existed.
-func Served(u *unstructured.Unstructured, t Target) []Problem {
+func CheckAPIServed(u *unstructured.Unstructured, t Target) []Problem {
 	gvk := u.GroupVersionKind()
 	life, known := apiserver.LifecycleOf(gvk)
 	p := Problem{Code: finding.APINotServed, Path: values.Path{"apiVersion"}}
@@ -42,7 +42,7 @@ func Served(u *unstructured.Unstructured, t Target) []Problem {
 		return nil
 	}
 
-	if current, ok := apiserver.Current(gvk.GroupKind()); ok && current != gvk {
+	if current, ok := apiserver.FindStableKind(gvk.GroupKind()); ok && current != gvk {
 		p.Remedy = "use " + current.GroupVersion().String()
 	}
 	if t.VersionAssumed {
@@ -62,7 +62,7 @@ func (t Target) mayLackSuccessor(gvk schema.GroupVersionKind, life apiserver.Lif
 	if t.VersionAssumed {
 		oldest -= supported
 	}
-	if current, ok := apiserver.Current(gvk.GroupKind()); ok {
+	if current, ok := apiserver.FindStableKind(gvk.GroupKind()); ok {
 		successor, _ := apiserver.LifecycleOf(current)
 		since = successor.Introduced
 	}
@@ -73,7 +73,7 @@ func (t Target) mayLackSuccessor(gvk schema.GroupVersionKind, life apiserver.Lif
 func (t Target) neverServed(gvk schema.GroupVersionKind) []Problem {
 	dotted := strings.Contains(gvk.Group, ".")
 	if (dotted && !strings.HasSuffix(gvk.Group, ".k8s.io")) || strings.HasSuffix(gvk.Kind, "List") ||
-		t.Unresolved(gvk.String()) {
+		t.HasPlaceholder(gvk.String()) {
 		return nil
 	}
 
@@ -82,10 +82,10 @@ func (t Target) neverServed(gvk schema.GroupVersionKind) []Problem {
 		Path: values.Path{"apiVersion"},
 		Rule: fmt.Sprintf("%q has no kind %s", gvk.GroupVersion(), gvk.Kind),
 	}
-	switch current, ok := apiserver.Current(gvk.GroupKind()); {
+	switch current, ok := apiserver.FindStableKind(gvk.GroupKind()); {
 	case ok && (!dotted || current.Group == gvk.Group):
 		p.Remedy = fmt.Sprintf("use apiVersion %s and kind %s", current.GroupVersion(), current.Kind)
-	case !apiserver.ReservedGroup(gvk.Group) || t.Fragment:
+	case !apiserver.IsReservedGroup(gvk.Group) || t.Fragment:
 		return nil
 	}
 

@@ -13,7 +13,7 @@ func TestIdentityIsTheStoredOne(t *testing.T) {
 		"batch/v1beta1 was removed in Kubernetes 1.25": manifest("batch/v1beta1", "CronJob", ""),
 	} {
 		u := parse(t, object)
-		problems := slices.Concat(objectcheck.Check(t.Context(), u, target{}), objectcheck.Served(u, target{}))
+		problems := slices.Concat(objectcheck.Check(t.Context(), u, target{}), objectcheck.CheckAPIServed(u, target{}))
 		if len(problems) != 1 {
 			t.Fatalf("%s: got %d problems, want 1", object, len(problems))
 		}

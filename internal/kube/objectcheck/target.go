@@ -54,7 +54,7 @@ func (t Target) of(u *unstructured.Unstructured) Target {
 	if t.SyncOptions {
 		t = t.WithSyncOptions(argocd.ObjectOptions(u))
 	}
-	if !t.SyncOptions && flux.Merges(u) {
+	if !t.SyncOptions && flux.HasMergePolicy(u) {
 		t.Fragment = true
 	}
 	if t.Method == deploy.MethodServerSide && adjustsSystemWorkload(u) {
@@ -84,9 +84,9 @@ func (t Target) minor() int {
 	return int(min(v.Minor(), 1000))
 }
 
-// Unresolved reports whether a value holds something that is replaced before it is applied: a
+// HasPlaceholder reports whether a value holds something that is replaced before it is applied: a
 // variable, an encrypted value, a reference for a plugin of Argo CD, or a parameter that only an
 // ApplicationSet's controller knows.
-func (t Target) Unresolved(value any) bool {
+func (t Target) HasPlaceholder(value any) bool {
 	return values.Placeholders{Variables: !t.Literal, Marks: true, NoPlugins: t.NoPlugins}.In(value)
 }

@@ -41,17 +41,17 @@ func ReleaseGap(owner, namespace string, names []string, settings any) *Gap {
 // IsRelease reports whether the gap is a Helm release.
 func (g *Gap) IsRelease() bool { return g.Mentions != nil }
 
-// Reaches reports whether the gap may have objects in a namespace. Every gap may have cluster-scoped ones.
-func (g *Gap) Reaches(namespace string) bool {
+// MayCoverNamespace reports whether the gap may have objects in a namespace. Every gap may have cluster-scoped ones.
+func (g *Gap) MayCoverNamespace(namespace string) bool {
 	return namespace == "" || g.Namespace == "" || g.Namespace == namespace || HasPlaceholder(g.Namespace)
 }
 
 // SpellsOut reports whether a release has the very name of an object in its own name or its values.
 func (g *Gap) SpellsOut(id object.ID) bool {
 	switch {
-	case !g.Reaches(id.Namespace), flux.IsGroup(id.Group):
+	case !g.MayCoverNamespace(id.Namespace), flux.IsGroup(id.Group):
 		return false
-	case id == Namespace(id.Name):
+	case id == NamespaceID(id.Name):
 		isTarget := g.Namespace == id.Name || HasPlaceholder(g.Namespace)
 		return g.IsRelease() && (isTarget || g.Mentions[id.Name] || slices.Contains(g.Names, id.Name))
 	}
@@ -65,10 +65,10 @@ func (g *Gap) SpellsOut(id object.ID) bool {
 func (g *Gap) MayProvide(id object.ID) bool {
 	switch {
 	case !g.IsRelease():
-		return g.Reaches(id.Namespace)
+		return g.MayCoverNamespace(id.Namespace)
 	case g.SpellsOut(id):
 		return true
-	case !g.Reaches(id.Namespace), flux.IsGroup(id.Group), id == Namespace(id.Name):
+	case !g.MayCoverNamespace(id.Namespace), flux.IsGroup(id.Group), id == NamespaceID(id.Name):
 		return false
 	}
 
@@ -82,9 +82,9 @@ func (g *Gap) MayProvide(id object.ID) bool {
 	})
 }
 
-// NamedFor reports whether some words, which describe manifests that are not known, hint at the
+// DescriptionHintsAt reports whether some words, which describe manifests that are not known, hint at the
 // name, namespace or kind of an object.
-func NamedFor(description string, id object.ID) bool {
+func DescriptionHintsAt(description string, id object.ID) bool {
 	const shortestKind = 4
 	kind := strings.ToLower(strings.TrimSuffix(id.Kind, "Map"))
 	wanted := slices.Concat(NewName(id.Name).Words, NewName(id.Namespace).Words)
@@ -109,10 +109,10 @@ func (gaps Gaps) First(accept func(*Gap) bool) *Gap {
 	return nil
 }
 
-// Hiding returns a gap that could have an object, or nil. The evidence may be 0. Against a missing
+// FindPossibleProvider returns a gap that could have an object, or nil. The evidence may be 0. Against a missing
 // hash, a slip of a letter, or a resource of Flux with that very name, only a gap counts that
 // spells out the name.
-func (gaps Gaps) Hiding(id object.ID, against Evidence) *Gap {
+func (gaps Gaps) FindPossibleProvider(id object.ID, against Evidence) *Gap {
 	nearName := against == OnRequest || against == Hash || against == OneLetter || against == TwoLetters
 	namesake := against == OtherKind || against == OtherNamespace
 	if nearName || (namesake && flux.IsGroup(id.Group)) {
@@ -121,5 +121,5 @@ func (gaps Gaps) Hiding(id object.ID, against Evidence) *Gap {
 	return gaps.First(func(g *Gap) bool { return g.MayProvide(id) })
 }
 
-// LiveCluster returns the gap of what is created outside the files.
-func LiveCluster() *Gap { return &Gap{Owner: "the live cluster"} }
+// LiveClusterGap returns the gap of what is created outside the files.
+func LiveClusterGap() *Gap { return &Gap{Owner: "the live cluster"} }

@@ -45,7 +45,7 @@ func TestAGapHidesOnlyWhatItCouldProvide(t *testing.T) {
 		{release, crd + "HTTPRoute.gateway.networking.k8s.io", 0, true},
 		{release, crd + "Widget.example.com", 0, false},
 	} {
-		if hides := (references.Gaps{c.gap}).Hiding(id(c.missing), c.against) != nil; hides != c.hides {
+		if hides := (references.Gaps{c.gap}).FindPossibleProvider(id(c.missing), c.against) != nil; hides != c.hides {
 			t.Errorf("%+v hides %s against evidence %d: %v", c.gap, c.missing, c.against, hides)
 		}
 	}
@@ -62,8 +62,8 @@ func TestTheStrongestEvidenceWins(t *testing.T) {
 		{"Secret shop db-login-6ct58987ht", "Kustomize generates"},
 	} {
 		index.Insert(references.Provided{ID: id(step.provided), By: manifest(t, "v1", "Secret", "data: {}")})
-		meant, _ := index.Meant(id("Secret shop db-login"), func(references.Match) bool { return true })
-		if !strings.HasPrefix(meant.Hint(), step.want) || references.Exact(meant) != (i > 0) {
+		meant, _ := index.FindClosestMatch(id("Secret shop db-login"), func(references.Match) bool { return true })
+		if !strings.HasPrefix(meant.Hint(), step.want) || references.IsExactMatch(meant) != (i > 0) {
 			t.Errorf("with %s: got %+v, want %s", step.provided, meant, step.want)
 		}
 	}

@@ -37,7 +37,7 @@ type candidate struct {
 
 func newCandidate(p Provided) *candidate {
 	c := &candidate{Provided: p, name: NewName(p.Name)}
-	if from := withoutHash(p.Name); IsData(p.Kind) && from != p.Name {
+	if from := withoutHash(p.Name); IsConfigMapOrSecret(p.Kind) && from != p.Name {
 		c.generatedFrom = from
 	}
 	return c
@@ -78,7 +78,7 @@ func (x *Index) Insert(provided ...Provided) {
 		case strings.Contains(p.Namespace, "*"):
 			key := object.ID{GroupKind: p.GroupKind, Namespace: "*"}
 			x.patterns[key] = append(x.patterns[key], p)
-		case p.Pattern():
+		case p.IsPattern():
 			key := object.ID{GroupKind: p.GroupKind, Namespace: p.Namespace}
 			x.patterns[key] = append(x.patterns[key], p)
 		default:
@@ -109,11 +109,11 @@ func (x *Index) Find(id object.ID) []Provided {
 // Has reports whether something provides an object, or may do so.
 func (x *Index) Has(id object.ID) bool { return len(x.Find(id)) > 0 }
 
-// Named returns the objects of a name, of any kind and in any namespace.
-func (x *Index) Named(name string) []Provided { return providedOf(x.named[name]) }
+// FindByName returns the objects of a name, of any kind and in any namespace.
+func (x *Index) FindByName(name string) []Provided { return providedOf(x.named[name]) }
 
-// In returns the objects of a kind in a namespace.
-func (x *Index) In(kind schema.GroupKind, namespace string) []Provided {
+// FindInNamespace returns the objects of a kind in a namespace.
+func (x *Index) FindInNamespace(kind schema.GroupKind, namespace string) []Provided {
 	return providedOf(x.beside[object.ID{GroupKind: kind, Namespace: namespace}])
 }
 
@@ -125,15 +125,15 @@ func providedOf(candidates []*candidate) []Provided {
 	return out
 }
 
-// Definition returns the identity under which the CRD of a kind is provided. Its real name has the
+// CRDID returns the identity under which the CRD of a kind is provided. Its real name has the
 // plural, which an object does not tell.
-func Definition(kind schema.GroupKind) object.ID { return IDOfKind(definition, "", kind.String()) }
+func CRDID(kind schema.GroupKind) object.ID { return IDOfKind(definition, "", kind.String()) }
 
-// Pattern reports whether the name stands for many.
-func (p Provided) Pattern() bool { return strings.Contains(p.Name, "*") }
+// IsPattern reports whether the name stands for many.
+func (p Provided) IsPattern() bool { return strings.Contains(p.Name, "*") }
 
-// Namespace returns the identity of a Namespace.
-func Namespace(name string) object.ID { return IDOfKind("Namespace", "", name) }
+// NamespaceID returns the identity of a Namespace.
+func NamespaceID(name string) object.ID { return IDOfKind("Namespace", "", name) }
 
 // IDOfKind returns the identity of an object whose kind is given as Kind.group.
 func IDOfKind(kind, namespace, name string) object.ID {

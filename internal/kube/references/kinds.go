@@ -12,8 +12,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 )
 
-// IsData reports whether a kind is ConfigMap or Secret.
-func IsData(kind string) bool { return kind == configMap || kind == secret }
+// IsConfigMapOrSecret reports whether a kind is ConfigMap or Secret.
+func IsConfigMapOrSecret(kind string) bool { return kind == configMap || kind == secret }
 
 // IsCustom reports whether a kind comes from a CRD.
 func IsCustom(kind schema.GroupKind) bool {
@@ -128,7 +128,7 @@ func mayShipDefinition(chart, kind Name) bool {
 		"snapshot.storage.k8s.io":   "csi",
 		"postgresql.cnpg.io":        "cloudnative",
 	}
-	return chart.Shared(kind) > 0 ||
+	return chart.CountSharedWords(kind) > 0 ||
 		slices.ContainsFunc(strings.Fields("crd crds "+bundledBy[group]), func(word string) bool {
 			return slices.Contains(chart.Words, word)
 		})

@@ -62,12 +62,12 @@ func (m Match) Suggestion() string {
 	return m.Name
 }
 
-// Exact accepts the matches that rest on more than a similar name.
-func Exact(m Match) bool { return m.Evidence != Similar }
+// IsExactMatch accepts the matches that rest on more than a similar name.
+func IsExactMatch(m Match) bool { return m.Evidence != Similar }
 
-// Meant returns the object with the strongest evidence among those that a function accepts. It
+// FindClosestMatch returns the object with the strongest evidence among those that a function accepts. It
 // never returns an assumed one.
-func (x *Index) Meant(missing object.ID, accept func(Match) bool) (best Match, found bool) {
+func (x *Index) FindClosestMatch(missing object.ID, accept func(Match) bool) (best Match, found bool) {
 	if m, isWithheld := x.withheld[missing]; isWithheld && accept(m) {
 		return m, true
 	}
@@ -94,7 +94,7 @@ func strongest(
 			continue
 		}
 		m := Match{Provided: c.Provided, Evidence: how}
-		shared := wanted.Shared(c.name)
+		shared := wanted.CountSharedWords(c.name)
 		closer := how == best.Evidence && shared > mostShared
 		if better := !found || how < best.Evidence || closer; better && accept(m) {
 			best = m

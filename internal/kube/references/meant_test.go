@@ -26,7 +26,7 @@ func TestAMisspelledNameIsComparedWithFewOthers(t *testing.T) {
 		x, compared := indexOfConfigMaps(names), 0
 		for i, name := range names {
 			missing := IDOfKind("ConfigMap", "shop", fmt.Sprintf("app%d-settinsg", i))
-			if meant, _ := x.Meant(missing, Exact); meant.Name != name {
+			if meant, _ := x.FindClosestMatch(missing, IsExactMatch); meant.Name != name {
 				t.Fatalf("%s means %q, want %s", missing.Name, meant.Name, name)
 			}
 			compared += len(x.nearly(IDOfKind("ConfigMap", "shop", ""), NewName(missing.Name)))
@@ -57,7 +57,7 @@ func TestTheIndexOfNamesFindsWhatAllComparisonsFind(t *testing.T) {
 		for range 300 {
 			missing := IDOfKind("ConfigMap", "shop", name())
 			want, _ := strongest(missing, NewName(missing.Name), x.beside[IDOfKind("ConfigMap", "shop", "")], accept)
-			if got, _ := x.Meant(missing, accept); got.By != want.By || got.Evidence != want.Evidence {
+			if got, _ := x.FindClosestMatch(missing, accept); got.By != want.By || got.Evidence != want.Evidence {
 				t.Fatalf("seed %d: %q means %q, want %q", seed, missing.Name, got.Name, want.Name)
 			}
 			seen[want.Evidence] = true

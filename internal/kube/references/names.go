@@ -34,8 +34,8 @@ func NewName(text string) Name {
 	return n
 }
 
-// Edits counts the letters in which two names differ, up to one more than MaxEdits. Case and separators count as one.
-func Edits(a, b string) int {
+// EditDistance counts the letters in which two names differ, up to one more than MaxEdits. Case and separators count as one.
+func EditDistance(a, b string) int {
 	if len(a) > 256 || len(b) > 256 {
 		return MaxEdits + 1
 	}
@@ -57,7 +57,7 @@ func (n Name) Misspells(other Name, most int) bool {
 		return false
 	}
 	if len(n.Words) != len(other.Words) {
-		return Edits(n.Text, other.Text) <= 1 // Only a separator can be wrong.
+		return EditDistance(n.Text, other.Text) <= 1 // Only a separator can be wrong.
 	}
 
 	for i, word := range n.Words {
@@ -68,7 +68,7 @@ func (n Name) Misspells(other Name, most int) bool {
 		}
 	}
 
-	return Edits(n.Text, other.Text) <= most
+	return EditDistance(n.Text, other.Text) <= most
 }
 
 // Resembles reports whether two names start with the same word, or one holds all words of the other.
@@ -76,16 +76,16 @@ func (n Name) Resembles(other Name) bool {
 	if len(n.Words) == 0 || len(other.Words) == 0 {
 		return false
 	}
-	return n.Words[0] == other.Words[0] || n.Holds(other) || other.Holds(n)
+	return n.Words[0] == other.Words[0] || n.ContainsWordsOf(other) || other.ContainsWordsOf(n)
 }
 
-// Holds reports whether a name has all words of another.
-func (n Name) Holds(other Name) bool {
-	return other.letters&^n.letters == 0 && n.Shared(other) == len(other.Words)
+// ContainsWordsOf reports whether a name has all words of another.
+func (n Name) ContainsWordsOf(other Name) bool {
+	return other.letters&^n.letters == 0 && n.CountSharedWords(other) == len(other.Words)
 }
 
-// Shared counts the words of another name that a name has too.
-func (n Name) Shared(other Name) int {
+// CountSharedWords counts the words of another name that a name has too.
+func (n Name) CountSharedWords(other Name) int {
 	count := 0
 	for _, word := range other.Words {
 		if slices.Contains(n.Words, word) {

@@ -60,7 +60,7 @@ func (t *Table) Needs(u *unstructured.Unstructured, namespace string) []Need {
 	namespace = cmp.Or(u.GetNamespace(), namespace, "default")
 	var out []Need
 	if pod, found := PodOf(u); found {
-		out = readRows(t.podNeeds, withoutReplacedVolumes(pod.Spec, u), pod.At(), namespace)
+		out = readRows(t.podNeeds, withoutReplacedVolumes(pod.Spec, u), pod.SpecPath(), namespace)
 	}
 	return append(out, readRows(t.needs[u.GroupVersionKind().GroupKind()], u.Object, nil, namespace)...)
 }

@@ -7,11 +7,11 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Keys returns the keys that any provider of a ConfigMap or Secret gives, and nil if there may be others.
-func Keys(found []Provided) []string {
+// ProvidedKeys returns the keys that any provider of a ConfigMap or Secret gives, and nil if there may be others.
+func ProvidedKeys(found []Provided) []string {
 	var keys []string
 	for _, p := range found {
-		if p.Keys == nil || p.Pattern() || slices.ContainsFunc(p.Keys, HasPlaceholder) {
+		if p.Keys == nil || p.IsPattern() || slices.ContainsFunc(p.Keys, HasPlaceholder) {
 			return nil
 		}
 		keys = append(keys, p.Keys...)
@@ -24,17 +24,17 @@ func (n Need) MissingKeys(found []Provided) []Field {
 	if len(n.Keys) == 0 {
 		return nil
 	}
-	keys := Keys(found)
+	keys := ProvidedKeys(found)
 	return slices.DeleteFunc(slices.Clone(n.Keys), func(key Field) bool {
 		return keys == nil || slices.Contains(keys, key.Value) || HasPlaceholder(key.Value)
 	})
 }
 
-// Ports returns the names and numbers of the ports that any provider of a Service gives. Numbers is
+// ProvidedPorts returns the names and numbers of the ports that any provider of a Service gives. Numbers is
 // nil if there may be others.
-func Ports(found []Provided) (names, numbers []string) {
+func ProvidedPorts(found []Provided) (names, numbers []string) {
 	for _, p := range found {
-		if !p.Itself || p.Kind != service || p.Pattern() || values.At(p.By.Object, "spec", "type") == "ExternalName" {
+		if !p.Itself || p.Kind != service || p.IsPattern() || values.At(p.By.Object, "spec", "type") == "ExternalName" {
 			return nil, nil
 		}
 
@@ -59,7 +59,7 @@ func (n Need) MissingPort(found []Provided) bool {
 	if n.Port.Value == "" || HasPlaceholder(n.Port.Value) {
 		return false
 	}
-	names, numbers := Ports(found)
+	names, numbers := ProvidedPorts(found)
 	return numbers != nil && !slices.Contains(names, n.Port.Value) && !slices.Contains(numbers, n.Port.Value)
 }
 

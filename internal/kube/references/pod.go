@@ -49,8 +49,8 @@ func PodOf(u *unstructured.Unstructured) (Pod, bool) {
 	return Pod{Path: path, Labels: Labels(values.At(template, "metadata", "labels")), Spec: spec}, found
 }
 
-// At returns the path of a field of the pod's spec in its object.
-func (p Pod) At(field ...string) values.Path {
+// SpecPath returns the path of a field of the pod's spec in its object.
+func (p Pod) SpecPath(field ...string) values.Path {
 	return slices.Concat(p.Path, values.Path{"spec"}, field)
 }
 
@@ -61,7 +61,7 @@ func (p Pod) Containers() []Container {
 		items, _ := p.Spec[list].([]any)
 		for i, item := range items {
 			if spec, ok := item.(map[string]any); ok {
-				out = append(out, Container{p.At(list, strconv.Itoa(i)), spec, list == "initContainers"})
+				out = append(out, Container{p.SpecPath(list, strconv.Itoa(i)), spec, list == "initContainers"})
 			}
 		}
 	}

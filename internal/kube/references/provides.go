@@ -68,14 +68,14 @@ func (t *Table) Provides(u *unstructured.Unstructured, namespace string) []Provi
 			Group: values.StringAt(u.Object, "spec", "group"),
 			Kind:  values.StringAt(u.Object, "spec", "names", "kind"),
 		}
-		out = append(out, Provided{ID: Definition(kind), By: u, Assumed: true})
+		out = append(out, Provided{ID: CRDID(kind), By: u, Assumed: true})
 	}
-	if created := tools.Of(u).Destination().Created; created != nil && created.GetName() != "" {
-		out = append(out, Provided{ID: Namespace(created.GetName()), By: u})
+	if created := tools.ForOwner(u).Destination().Created; created != nil && created.GetName() != "" {
+		out = append(out, Provided{ID: NamespaceID(created.GetName()), By: u})
 	}
 	if copiedToNamespaces(u) {
 		for _, p := range out {
-			if IsData(p.Kind) {
+			if IsConfigMapOrSecret(p.Kind) {
 				p.Namespace = "*"
 				p.Itself = false
 				out = append(out, p)
@@ -174,7 +174,7 @@ func (p Provider) keys(cause map[string]any) []string {
 // OwnKeys returns the keys of a ConfigMap or Secret. It is nil for an object without data, which is
 // usually filled at run time, and for one that asks a controller for more.
 func OwnKeys(u *unstructured.Unstructured) []string {
-	if !IsData(u.GetKind()) || GetsKeysAtRunTime(u) {
+	if !IsConfigMapOrSecret(u.GetKind()) || GetsKeysAtRunTime(u) {
 		return nil
 	}
 

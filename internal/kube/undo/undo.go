@@ -13,9 +13,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// Wrote reports whether an entry is that of kubectl rollout undo. The other commands that edit a workload have names of
+// IsUndoEntry reports whether an entry is that of kubectl rollout undo. The other commands that edit a workload have names of
 // their own, such as kubectl-rollout for a restart.
-func Wrote(entry metav1.ManagedFieldsEntry) bool {
+func IsUndoEntry(entry metav1.ManagedFieldsEntry) bool {
 	isKubectl := slices.Contains([]string{"kubectl", "oc"}, strings.TrimSuffix(entry.Manager, ".exe"))
 	return isKubectl && entry.Operation == metav1.ManagedFieldsOperationUpdate && entry.Subresource == ""
 }
@@ -25,7 +25,7 @@ func Wrote(entry metav1.ManagedFieldsEntry) bool {
 func Fields(workload *unstructured.Unstructured) *fieldpath.Set {
 	out := fieldpath.NewSet()
 	entries := workload.GetManagedFields()
-	if workload.GetAPIVersion() != "apps/v1" || !slices.ContainsFunc(entries, Wrote) {
+	if workload.GetAPIVersion() != "apps/v1" || !slices.ContainsFunc(entries, IsUndoEntry) {
 		return out
 	}
 
@@ -33,7 +33,7 @@ func Fields(workload *unstructured.Unstructured) *fieldpath.Set {
 	declared := fieldpath.NewSet()
 	for _, entry := range entries {
 		fields := object.FieldsOf(entry)
-		if Wrote(entry) {
+		if IsUndoEntry(entry) {
 			undone = undone.Union(fields)
 		} else if fields.Has(fieldpath.MakePathOrDie("metadata", "labels", object.LabelReleaseName)) {
 			declared = declared.Union(fields)

@@ -43,7 +43,7 @@ func (r review) question(sent, old *unstructured.Unstructured) question {
 			schema.Digest(),
 			written.Resource.Resource,
 			r.namespace(sent.GetNamespace()).digest,
-			r.applied.Source.Entry.Literal(),
+			r.applied.Source.Entry.SkipsSubstitution(),
 			confidential(),
 		)
 	})

@@ -52,8 +52,8 @@ func (k *Checker) CheckOver(ctx context.Context, c, earlier *lint.Cluster) ([]Lo
 		running := map[identity]*unstructured.Unstructured{}
 		if earlier != nil && earlier.APIServers[name] != nil {
 			s.earlier = sync.OnceValue(func() *server { return k.newServer(earlier, earlier.APIServers[name]) })
-			for _, a := range earlier.AppliedAt(earlier.APIServers[name]) {
-				running[identityOf(a)] = a.Sent
+			for _, a := range earlier.AppliedToServer(earlier.APIServers[name]) {
+				running[identityOf(a)] = a.Submitted
 			}
 		}
 		if err := s.check(ctx, running); err != nil {
@@ -83,9 +83,9 @@ type identity struct {
 
 func identityOf(a lint.Applied) identity {
 	return identity{
-		a.Sent.GroupVersionKind().GroupKind(),
-		a.Sent.GetNamespace(),
-		a.Sent.GetName(),
+		a.Submitted.GroupVersionKind().GroupKind(),
+		a.Submitted.GetNamespace(),
+		a.Submitted.GetName(),
 		a.Source.Entry.Scope(),
 	}
 }
@@ -96,10 +96,10 @@ func (s *server) check(ctx context.Context, running map[identity]*unstructured.U
 	for _, a := range s.objects {
 		r := review{server: s, applied: a}
 		e := a.Source.Entry
-		if old := running[identityOf(a)]; old != nil && old.GetAPIVersion() == a.Sent.GetAPIVersion() && !recreated(a) {
+		if old := running[identityOf(a)]; old != nil && old.GetAPIVersion() == a.Submitted.GetAPIVersion() && !recreated(a) {
 			// The first test is quick where the revisions share an object. Only the second takes an empty list for a nil one.
-			r.old, r.unchanged = old, reflect.DeepEqual(old.Object, a.Sent.Object) ||
-				memo.Sum(old.Object) == memo.Sum(a.Sent.Object)
+			r.old, r.unchanged = old, reflect.DeepEqual(old.Object, a.Submitted.Object) ||
+				memo.Sum(old.Object) == memo.Sum(a.Submitted.Object)
 		}
 		if reviews[e] == nil {
 			entries = append(entries, e)
@@ -107,7 +107,7 @@ func (s *server) check(ctx context.Context, running map[identity]*unstructured.U
 		reviews[e] = append(reviews[e], r)
 	}
 
-	return lint.Each(ctx, entries, func(e *lint.Entry) {
+	return lint.ForEachEntry(ctx, entries, func(e *lint.Entry) {
 		var rendered []review
 		for _, r := range reviews[e] {
 			if r.applied.Source.Rendered && !r.applied.Implied &&
@@ -127,7 +127,7 @@ func (s *server) check(ctx context.Context, running map[identity]*unstructured.U
 
 // recreated reports whether an object is created each time it is applied.
 func recreated(a lint.Applied) bool {
-	return a.Hook != "" || a.Sent.GetName() == ""
+	return a.Hook != "" || a.Submitted.GetName() == ""
 }
 
 // report adds a finding about a manifest, or about an object that no value of a chart changes.
@@ -138,11 +138,11 @@ func (r review) report(p objectcheck.Problem) {
 		if r.old != nil {
 			return
 		}
-		p.Path, p.Rule = nil, "creates Namespace "+a.Sent.GetName()+", which "+p.Rule
+		p.Path, p.Rule = nil, "creates Namespace "+a.Submitted.GetName()+", which "+p.Rule
 		if owner := r.cluster.Owners.Of(a.Source); owner != nil && owner.Object.Entry != nil {
-			owner.Object.Entry.Add(p.Warn("this matters unless the Namespace exists").Fault(a.Sent))
+			owner.Object.Entry.Add(p.Warn("this matters unless the Namespace exists").Fault(a.Submitted))
 		}
-	case a.By == nil && a.Source.Entry.Document.Built == nil && r.cluster.Layout.Apart(a.Source.Entry.Document):
+	case a.Applier == nil && a.Source.Entry.Document.Built == nil && r.cluster.Layout.IsOutsideReleaseFolders(a.Source.Entry.Document):
 		a.Source.Report(p.Warn("this matters if the file is applied unchanged"))
 	default:
 		a.Source.Report(p)
@@ -178,7 +178,7 @@ func reportRendered(ctx context.Context, e *lint.Entry, reviews []review) {
 			}
 
 			r := reviews[i]
-			r.applied = r.cluster.AppliedInstead(r.applied, u, r.at)
+			r.applied = r.cluster.AppliedWithContent(r.applied, u, r.at)
 			r.trial = true
 			return r.problems(ctx)
 		},
@@ -189,12 +189,12 @@ func reportRendered(ctx context.Context, e *lint.Entry, reviews []review) {
 // noteLimitedReach names the policies of an Application that is checked by itself, because its cluster is not declared.
 func (s *server) noteLimitedReach() {
 	for _, b := range s.bindings {
-		by := b.written.By
+		by := b.written.Applier
 		if deploy.KindOf(by) != argocd.KindApplication || s.cluster.Name == "" {
 			continue
 		}
 		if !slices.ContainsFunc(s.objects, func(a lint.Applied) bool {
-			return a.By == nil || a.By.GetName() != by.GetName()
+			return a.Applier == nil || a.Applier.GetName() != by.GetName()
 		}) {
 			s.gaps.add(b.PolicyName, "declare their cluster in .portcullis.yaml", "the objects of other Applications")
 		}

@@ -83,7 +83,7 @@ func (r review) withoutParams(b binding, match validating.Match, namespace strin
 
 	reason += " is not among the objects of the cluster"
 	if b.DeniesWithoutParams() && match >= validating.Probably {
-		reason += ", and binding " + b.written.Sent.GetName() + " denies every request without it"
+		reason += ", and binding " + b.written.Submitted.GetName() + " denies every request without it"
 	}
 
 	r.gap(b, reason)

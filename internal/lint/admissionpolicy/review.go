@@ -37,8 +37,8 @@ type review struct {
 // problems returns what the policies say about the object, and about the pods that a controller makes of it.
 func (r review) problems(ctx context.Context) []objectcheck.Problem {
 	var out []objectcheck.Problem
-	request := r.question(r.applied.Sent, r.old)
-	pod, template := podOf(r.applied.Sent)
+	request := r.question(r.applied.Submitted, r.old)
+	pod, template := podOf(r.applied.Submitted)
 	ofPod := sync.OnceValue(func() question { return r.question(pod, nil) })
 	for _, b := range r.bindings {
 		found := r.ask(ctx, b, request, r.subject())
@@ -48,7 +48,7 @@ func (r review) problems(ctx context.Context) []objectcheck.Problem {
 				p.Path = slices.Concat(template, p.Path)
 				found[i] = p.Warn("the workload is applied, but its pods are refused")
 			}
-		} else if r.unchanged && !dryRuns(r.applied.By) {
+		} else if r.unchanged && !dryRuns(r.applied.Applier) {
 			for i, p := range found {
 				found[i] = p.Warn("the object exists, and its next update is refused")
 			}
@@ -81,7 +81,7 @@ func (r review) ask(ctx context.Context, b binding, q question, verb string) []o
 	if match == validating.Never {
 		return nil
 	}
-	if written.Placeholder(r.applied.Sent.GetNamespace()) {
+	if written.Placeholder(r.applied.Submitted.GetNamespace()) {
 		r.gap(b, "its namespace is not known")
 		return nil
 	}
@@ -123,7 +123,7 @@ func problemsOf(b binding, denials []denial, verb, doubt string) []objectcheck.P
 			Fixes:  []finding.Fix{{Do: "exempt it in the policy's binding"}},
 		}
 		if !b.Denies() {
-			p = p.Warn("binding " + b.written.Sent.GetName() + " only warns")
+			p = p.Warn("binding " + b.written.Submitted.GetName() + " only warns")
 		} else if doubt != "" {
 			p = p.Warn(doubt)
 		}
@@ -147,7 +147,7 @@ func (r review) doubt(b binding, request validating.Request, match validating.Ma
 	})
 	limited := request.Resource.Resource == "pods" &&
 		slices.ContainsFunc(r.byKind[schema.GroupKind{Kind: "LimitRange"}], func(a lint.Applied) bool {
-			return a.Sent.GetNamespace() == r.applied.Sent.GetNamespace()
+			return a.Submitted.GetNamespace() == r.applied.Submitted.GetNamespace()
 		})
 	switch {
 	case !r.together(r.applied, b.written):
@@ -181,7 +181,7 @@ func (r review) gap(b binding, reason string) {
 
 // name returns the kind, namespace and name of the object.
 func (r review) name() string {
-	u := r.applied.Sent
+	u := r.applied.Submitted
 	name := lint.Resource{
 		Kind:      u.GetKind(),
 		Namespace: u.GetNamespace(),

@@ -68,7 +68,7 @@ func (k *Checker) newServer(c *lint.Cluster, at *lint.APIServer) *server {
 	s := &server{
 		cluster:    c,
 		at:         at,
-		objects:    c.AppliedAt(at),
+		objects:    c.AppliedToServer(at),
 		byKind:     map[schema.GroupKind][]lint.Applied{},
 		namespaces: map[string][]lint.Applied{},
 		plurals:    map[schema.GroupKind]string{},
@@ -78,7 +78,7 @@ func (k *Checker) newServer(c *lint.Cluster, at *lint.APIServer) *server {
 	}
 
 	for _, a := range s.byKind[schema.ParseGroupKind(validating.KindBinding)] {
-		b, ok := validating.ReadBinding(a.Sent)
+		b, ok := validating.ReadBinding(a.Submitted)
 		if !ok || (!b.Denies() && !b.Warns()) {
 			continue
 		}
@@ -88,11 +88,11 @@ func (k *Checker) newServer(c *lint.Cluster, at *lint.APIServer) *server {
 		})
 		switch {
 		case len(policies) == 0:
-			s.gaps.add(b.PolicyName, "it is not among the objects of the cluster", "binding "+a.Sent.GetName())
-		case placeholders(a).In(a.Sent.Object["spec"]), placeholders(policies[0]).In(policies[0].Sent.Object["spec"]):
-			s.gaps.add(b.PolicyName, "it has a variable whose value is not known", "binding "+a.Sent.GetName())
+			s.gaps.add(b.PolicyName, "it is not among the objects of the cluster", "binding "+a.Submitted.GetName())
+		case placeholders(a).In(a.Submitted.Object["spec"]), placeholders(policies[0]).In(policies[0].Submitted.Object["spec"]):
+			s.gaps.add(b.PolicyName, "it has a variable whose value is not known", "binding "+a.Submitted.GetName())
 		default:
-			b.Policy = k.compiler.Policy(policies[0].Sent)
+			b.Policy = k.compiler.Policy(policies[0].Submitted)
 			if b.Policy != nil {
 				s.bindings = append(s.bindings, binding{b, a, &memo.Map[string, []parameter]{}})
 			}
@@ -103,19 +103,19 @@ func (k *Checker) newServer(c *lint.Cluster, at *lint.APIServer) *server {
 }
 
 func (s *server) index(a lint.Applied) {
-	kind := a.Sent.GroupVersionKind().GroupKind()
-	spec := a.Sent.Object["spec"]
+	kind := a.Submitted.GroupVersionKind().GroupKind()
+	spec := a.Submitted.Object["spec"]
 	s.byKind[kind] = append(s.byKind[kind], a)
 	switch kind.String() {
 	case "Namespace":
-		s.namespaces[a.Sent.GetName()] = append(s.namespaces[a.Sent.GetName()], a)
+		s.namespaces[a.Submitted.GetName()] = append(s.namespaces[a.Submitted.GetName()], a)
 	case "CustomResourceDefinition.apiextensions.k8s.io":
 		s.plurals[schema.GroupKind{
 			Group: values.StringAt(spec, "group"),
 			Kind:  values.StringAt(spec, "names", "kind"),
 		}] = values.StringAt(spec, "names", "plural")
 	case "MutatingWebhookConfiguration.admissionregistration.k8s.io":
-		for _, webhook := range values.MapsAt(a.Sent.Object, "webhooks") {
+		for _, webhook := range values.MapsAt(a.Submitted.Object, "webhooks") {
 			s.addMutator(map[string]any{
 				"resourceRules":     webhook["rules"],
 				"namespaceSelector": webhook["namespaceSelector"],
@@ -126,7 +126,7 @@ func (s *server) index(a lint.Applied) {
 		constraints, _ := values.At(spec, "matchConstraints").(map[string]any)
 		s.addMutator(constraints)
 	default:
-		mutates := slices.ContainsFunc(values.MapsAt(a.Sent.Object, "spec", "rules"), func(rule map[string]any) bool {
+		mutates := slices.ContainsFunc(values.MapsAt(a.Submitted.Object, "spec", "rules"), func(rule map[string]any) bool {
 			return rule["mutate"] != nil
 		})
 		if kind.Group == "mutations.gatekeeper.sh" ||
@@ -156,7 +156,7 @@ func (s *server) beside(
 	var near, far []lint.Applied
 	for _, other := range s.byKind[kind] {
 		switch {
-		case !wanted(other.Sent):
+		case !wanted(other.Submitted):
 		case s.together(a, other):
 			near = append(near, other)
 		default:
@@ -173,7 +173,7 @@ func (s *server) beside(
 
 // together reports whether two objects certainly go to one cluster. Outside a named one, folders may be environments.
 func (s *server) together(a, b lint.Applied) bool {
-	if a.Source.Entry.Guessed() || b.Source.Entry.Guessed() {
+	if a.Source.Entry.UsesGuessedValues() || b.Source.Entry.UsesGuessedValues() {
 		return a.Source.Entry == b.Source.Entry
 	}
 	return s.at.Name != "" || a.Source.Entry.Scope() == b.Source.Entry.Scope() || s.rootScope(a) == s.rootScope(b)
@@ -189,7 +189,7 @@ func (s *server) rootScope(a lint.Applied) string {
 }
 
 func placeholders(a lint.Applied) values.Placeholders {
-	return values.Placeholders{Variables: !a.Source.Entry.Literal(), Marks: true}
+	return values.Placeholders{Variables: !a.Source.Entry.SkipsSubstitution(), Marks: true}
 }
 
 // request returns the creation or the update of an object. Old may be nil. The objects have no defaults yet.
@@ -204,7 +204,7 @@ func (s *server) request(a lint.Applied, sent, old *unstructured.Unstructured) v
 	}
 	if gvk.Kind == "HorizontalPodAutoscaler" {
 		r.OtherVersions = []string{"v1", "v2"}
-	} else if !apiserver.Knows(gvk) {
+	} else if !apiserver.IsBuiltIn(gvk) {
 		described, _ := s.at.Schema(cmp.Or(sent, old)) // The check of the object reports the error.
 		for _, crd := range described.CRDs {
 			for _, v := range crd.Versions {
@@ -247,13 +247,13 @@ func (s *server) declaredNamespace(name string) namespace {
 	declared := s.namespaces[name]
 	known := len(declared) == 1 && !declared[0].Implied
 	if len(declared) > 0 {
-		out.Labels, out.Annotations = declared[0].Sent.GetLabels(), declared[0].Sent.GetAnnotations()
+		out.Labels, out.Annotations = declared[0].Submitted.GetLabels(), declared[0].Submitted.GetAnnotations()
 	}
 
 	for _, other := range declared[min(1, len(declared)):] {
-		maps.DeleteFunc(out.Labels, func(key, value string) bool { return other.Sent.GetLabels()[key] != value })
+		maps.DeleteFunc(out.Labels, func(key, value string) bool { return other.Submitted.GetLabels()[key] != value })
 		maps.DeleteFunc(out.Annotations, func(key, value string) bool {
-			return other.Sent.GetAnnotations()[key] != value
+			return other.Submitted.GetAnnotations()[key] != value
 		})
 	}
 
@@ -266,8 +266,8 @@ func (s *server) withDefaults(u *unstructured.Unstructured) (*unstructured.Unstr
 	if u == nil {
 		return nil, true
 	}
-	if apiserver.Knows(u.GroupVersionKind()) {
-		return apiserver.Admitted(u)
+	if apiserver.IsBuiltIn(u.GroupVersionKind()) {
+		return apiserver.DefaultAndConvert(u)
 	}
 	if described, _ := s.at.Schema(u); len(described.CRDs) > 0 {
 		return described.CRDs[0].Default(u)
@@ -301,7 +301,7 @@ func (s *server) findParams(b binding, namespace string) []parameter {
 	)
 	out := make([]parameter, len(found))
 	for i, a := range found {
-		out[i].object, _ = s.withDefaults(a.Sent)
+		out[i].object, _ = s.withDefaults(a.Submitted)
 		out[i].source = a.Source
 		out[i].digest = memo.Sum(out[i].object.Object)
 	}

@@ -27,7 +27,7 @@ func ObjectsWithoutNamespace(_ context.Context, c *lint.Cluster) error {
 			}
 
 			namespaced, known := c.Namespaced(o.Unstructured, c.APIServers[name])
-			if (!namespaced || !known) && !tools.IsResource(o.Unstructured) {
+			if (!namespaced || !known) && !tools.IsGitOpsResource(o.Unstructured) {
 				continue
 			}
 

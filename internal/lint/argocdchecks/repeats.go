@@ -61,7 +61,7 @@ type scopedID struct {
 // trackedID returns the identity of an object that an Application certainly has.
 func trackedID(o lint.Object) (scopedID, bool) {
 	by := o.Entry.Document.AppliedBy()
-	if deploy.KindOf(o.Owner) != argocd.KindApplication || !argocd.Tracks(o.Unstructured) || (by != nil && by.Assumed) {
+	if deploy.KindOf(o.Owner) != argocd.KindApplication || !argocd.IsTracked(o.Unstructured) || (by != nil && by.Assumed) {
 		return scopedID{}, false
 	}
 	return scopedID{o.Entry.ConflictScope(), object.IDIn(o.Unstructured, argocd.DestinationOf(o.Owner).Namespace)}, true
@@ -74,7 +74,7 @@ func (r repeats) addManifest(o lint.Object) {
 }
 
 func (r repeats) addGenerated(set lint.Object) {
-	expanded := set.Entry.Generated()
+	expanded := set.Entry.ExpandApplicationSet()
 	for i, content := range expanded.Applications {
 		if application := (&unstructured.Unstructured{Object: content}); !expanded.Assumed[i] {
 			id := object.IDIn(application, argocd.DestinationOf(set.Owner).Namespace)
@@ -123,7 +123,7 @@ func (r repeats) compareRendered(o lint.Object) {
 			Code:     finding.OwnerConflict,
 			Rule:     pair[0].String() + " applies too",
 			Note:     "they overwrite each other, and removing either can delete it",
-			Fixes:    []finding.Fix{lint.KeepInOneOwner(o.Unstructured, manifest.Owner, o.Owner)},
+			Fixes:    []finding.Fix{lint.SingleOwnerFix(o.Unstructured, manifest.Owner, o.Owner)},
 		})
 	}
 }

@@ -28,7 +28,7 @@ func SyncFailures(_ context.Context, c *lint.Cluster) error {
 
 func syncFailure(o lint.Object) (objectcheck.Problem, bool) {
 	h := argocd.HookOf(o.Unstructured)
-	s := tools.Of(o.Owner).Apply(o.Deployed(), nil)
+	s := tools.ForOwner(o.Owner).Apply(o.DeployObject(), nil)
 	isHook := h.Annotation != ""
 	switch {
 	case isHook && !h.OnUpdate:

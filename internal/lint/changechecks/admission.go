@@ -21,11 +21,11 @@ func refusedAdmissions(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, r := range c.Head.Releases {
 		checker, ok := c.Head.Options.Checkers.For(r.Entry.Object.GroupVersionKind()).(UpdateChecker)
-		if !ok || r.Same || r.Counterpart == nil {
+		if !ok || r.HasSameInputs || r.InOtherRevision == nil {
 			continue
 		}
 
-		faults, err := checker.CheckUpdate(ctx, c.Base.Request(r.Counterpart.Entry), c.Head.Request(r.Entry))
+		faults, err := checker.CheckUpdate(ctx, c.Base.Request(r.InOtherRevision.Entry), c.Head.Request(r.Entry))
 		if err != nil {
 			out = append(out, Finding{Entry: r.Entry, Failure: err})
 		}
@@ -47,7 +47,7 @@ func refusedAdmissions(ctx context.Context, c *compare.Comparison) []Finding {
 // webhook judges the change.
 func reviewedAsUpdate(c *compare.Comparison, n *compare.Node) bool {
 	r := n.Release
-	if r == nil || r.Counterpart == nil || r.Entry.Object.GetKind() != "GitLabCore" {
+	if r == nil || r.InOtherRevision == nil || r.Entry.Object.GetKind() != "GitLabCore" {
 		return false
 	}
 	_, ok := c.Head.Options.Checkers.For(r.Entry.Object.GroupVersionKind()).(UpdateChecker)

@@ -64,7 +64,7 @@ func lostParameters(ctx context.Context, c *compare.Comparison, all []admissionp
 	for _, lost := range all {
 		binding := nodeOf(c.Head, lost.Binding)
 		parameter := nodeOf(c.Base, lost.Parameter)
-		if binding == nil || parameter == nil || !parameter.Known() {
+		if binding == nil || parameter == nil || !parameter.IsKnownInBothRevisions() {
 			continue
 		}
 
@@ -73,11 +73,11 @@ func lostParameters(ctx context.Context, c *compare.Comparison, all []admissionp
 			cause:  &compare.Change{Before: parameter},
 			blocks: lost.Denies && lost.Covered != "",
 		}
-		if parameter.Counterpart != nil {
-			b.cause = compare.ChangeOf(parameter.Counterpart)
+		if parameter.InOtherRevision != nil {
+			b.cause = compare.ChangeOf(parameter.InOtherRevision)
 		}
-		if binding.Counterpart != nil &&
-			!reflect.DeepEqual(binding.Value("spec", "paramRef"), binding.Counterpart.Value("spec", "paramRef")) {
+		if binding.InOtherRevision != nil &&
+			!reflect.DeepEqual(binding.ValueAt("spec", "paramRef"), binding.InOtherRevision.ValueAt("spec", "paramRef")) {
 			b.cause = compare.ChangeOf(binding)
 		}
 		if b.cause.After != nil && len(b.cause.Fields) == 0 { // The policy asks for another kind.

@@ -23,8 +23,8 @@ const (
 	toMove = "to move it"
 )
 
-// procedure returns a fix with the given steps. A single step gets no number.
-func procedure(when string, steps ...finding.Step) finding.Fix {
+// fixWithSteps returns a fix with the given steps. A single step gets no number.
+func fixWithSteps(when string, steps ...finding.Step) finding.Fix {
 	if len(steps) == 1 {
 		return finding.Fix{When: when, Do: steps[0].Do, Copy: steps[0].Copy}
 	}
@@ -32,8 +32,8 @@ func procedure(when string, steps ...finding.Step) finding.Fix {
 	return finding.Fix{When: when, Steps: steps}
 }
 
-// deployFirst is the step for a setting that must reach the cluster before the change does.
-func deployFirst(setting string) finding.Step {
+// deployFirstStep is the step for a setting that must reach the cluster before the change does.
+func deployFirstStep(setting string) finding.Step {
 	return finding.Step{Do: "first deploy " + setting}
 }
 
@@ -46,8 +46,8 @@ func keepStep(action string, setting compare.KeepSetting) finding.Step {
 	return finding.Step{Do: action + " this annotation on " + setting.Object + ":", Copy: setting.Annotation}
 }
 
-// addIgnore is the step that ignores the findings of a code for one "resource" or "file".
-func addIgnore(code finding.Code, key, value string) finding.Step {
+// addIgnoreStep is the step that ignores the findings of a code for one "resource" or "file".
+func addIgnoreStep(code finding.Code, key, value string) finding.Step {
 	return finding.Step{
 		Do:   `add this to "ignores" in .portcullis.yaml:`,
 		Copy: fmt.Sprintf("{code: %s, %s: %q, reason: REASON}", code, key, value),
@@ -57,7 +57,7 @@ func addIgnore(code finding.Code, key, value string) finding.Step {
 // refusalWithFixes returns the finding of a refused update, with the ways to get past it. A procedure starts with the
 // given preparation. test/judge runs these fixes against the controllers.
 func refusalWithFixes(ch *compare.Change, r hazard.Refusal, preparation []finding.Step) finding.Fault {
-	f := refusal(ch.After, r)
+	f := updateRefusedFault(ch.After, r)
 	if r.Command == "" && f.RemedyText() != "" {
 		return f
 	}

@@ -27,7 +27,7 @@ type rootSource struct {
 func leftBranches(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, old := range c.Base.Nodes {
-		n := old.Counterpart
+		n := old.InOtherRevision
 		if n == nil || !selectsRevision(n) || !old.SpecChanged() || !n.MayBeApplied() {
 			continue
 		}
@@ -38,7 +38,7 @@ func leftBranches(ctx context.Context, c *compare.Comparison) []Finding {
 			if branch == "" {
 				continue
 			}
-			out = append(out, harm(n, causeAt(ctx, c, compare.ChangeOf(n), source.path), finding.Fault{
+			out = append(out, objectFinding(n, editCausingPaths(ctx, c, compare.ChangeOf(n), source.path), finding.Fault{
 				Severity: finding.Warning,
 				Code:     finding.SourceLeavesBranch,
 				Object:   finding.Object{Field: source.path.String()},
@@ -90,18 +90,18 @@ func rootSources(n *compare.Node) []rootSource {
 	case n.Kind == kindGitRepository && feedsRoot(n):
 		git := remote.ReadGitRepository(n.Object)
 		path := values.Path{"spec", "ref", "branch"}
-		if n.Text("spec", "ref", "name") != "" {
+		if n.StringAt("spec", "ref", "name") != "" {
 			path = values.Path{"spec", "ref", "name"}
 		}
-		if n.Text("spec", "ref", "semver")+n.Text("spec", "ref", "commit") != "" {
+		if n.StringAt("spec", "ref", "semver")+n.StringAt("spec", "ref", "commit") != "" {
 			git.Ref = "refs/tags/" + git.Ref // Whatever it looks like, it is no branch.
 		}
 		return []rootSource{{git.URL, git.Ref, path}}
-	case n.Kind == flux.KindInstance && n.Text("spec", "sync", "kind") == "GitRepository":
+	case n.Kind == flux.KindInstance && n.StringAt("spec", "sync", "kind") == "GitRepository":
 		return []rootSource{
-			{n.Text("spec", "sync", "url"), n.Text("spec", "sync", "ref"), values.Path{"spec", "sync", "ref"}},
+			{n.StringAt("spec", "sync", "url"), n.StringAt("spec", "sync", "ref"), values.Path{"spec", "sync", "ref"}},
 		}
-	case argocd.IsOwner(n.Kind) && (n.IsRoot() || n.Counterpart.IsRoot()):
+	case argocd.IsOwner(n.Kind) && (n.IsRoot() || n.InOtherRevision.IsRoot()):
 		return applicationSources(n)
 	}
 
@@ -112,7 +112,7 @@ func applicationSources(n *compare.Node) []rootSource {
 	application := n.Object
 	spec := values.Path{"spec"}
 	if n.Kind == argocd.KindApplicationSet {
-		application, _ = n.Value("spec", "template").(map[string]any)
+		application, _ = n.ValueAt("spec", "template").(map[string]any)
 		spec = values.Path{"spec", "template", "spec"}
 	}
 
@@ -136,7 +136,7 @@ func applicationSources(n *compare.Node) []rootSource {
 // Kustomization in the base.
 func feedsRoot(source *compare.Node) bool {
 	if !source.Side.IsBase {
-		source = source.Counterpart
+		source = source.InOtherRevision
 	}
 	if source.ID.Name == remote.Bootstrap && source.ID.Namespace == remote.Bootstrap {
 		return true

@@ -19,7 +19,7 @@ import (
 func chartBumps(ctx context.Context, c *compare.Comparison) []Finding {
 	var lock sync.Mutex
 	found := map[*compare.ReleaseNode][]Finding{}
-	c.EachUpgrade(ctx, func(u *compare.Upgrade) {
+	c.ForEachUpgrade(ctx, func(u *compare.Upgrade) {
 		own := chartBump(ctx, c, u)
 		lock.Lock()
 		defer lock.Unlock()
@@ -35,22 +35,22 @@ func chartBumps(ctx context.Context, c *compare.Comparison) []Finding {
 func chartBump(ctx context.Context, c *compare.Comparison, u *compare.Upgrade) (out []Finding) {
 	warn := func(code finding.Code, message string, fix finding.Fix) {
 		f := finding.Fault{Severity: finding.Warning, Code: code, Message: message}.WithFix(fix)
-		out = append(out, atEdit(u.After.Entry, u.ChartEdit("", diff.Field{}), f).covering(u.After.Resource))
+		out = append(out, findingAtEdit(u.After.Entry, u.ChartEdit("", diff.Field{}), f).covering(u.After.Resource))
 	}
 	if skipped := skippedCRDs(u.After); len(skipped) > 0 {
 		which := "which upgrades do not keep up to date"
 		remedy := "set spec.upgrade.crds: CreateReplace"
-		if byHelmCommand(u.After) {
+		if isUpgradedByHelmCommand(u.After) {
 			remedy = `apply these CRDs before the upgrade ("helm show crds" prints them)`
 		} else if u.After.Resource.HelmRelease().UpgradesCRDs() == flux.Unknown {
 			which += " before Flux 2.8"
 		}
-		warn(finding.CRDNotUpgraded, "CRDs change in the chart's crds folder, "+which+": "+listed(skipped),
+		warn(finding.CRDNotUpgraded, "CRDs change in the chart's crds folder, "+which+": "+joinNames(skipped),
 			finding.Fix{Do: remedy})
 	}
 
 	// A GitLabCore that follows releases stays on its minor, which its review says.
-	follows := isGitLabCore(u.After) && u.After.Resource.Text("spec", "version", "type") != "Static"
+	follows := isGitLabCore(u.After) && u.After.Resource.StringAt("spec", "version", "type") != "Static"
 	if !u.ChartChanged() || (follows && versioning.Older(u.After.Chart.Ref.Version, u.Before.Chart.Ref.Version)) {
 		return out
 	}
@@ -68,11 +68,11 @@ func chartBump(ctx context.Context, c *compare.Comparison, u *compare.Upgrade) (
 			changed[i] = fmt.Sprintf(
 				"%s (%s -> %s)",
 				in.Path,
-				c.Fields().Value(in.Path, in.Before),
-				c.Fields().Value(in.Path, in.After),
+				c.FieldMasker().Value(in.Path, in.Before),
+				c.FieldMasker().Value(in.Path, in.After),
 			)
 		}
-		warn(finding.DefaultChanged, "chart "+u.BumpText()+" changes defaults that this release uses: "+listed(changed),
+		warn(finding.DefaultChanged, "chart "+u.BumpText()+" changes defaults that this release uses: "+joinNames(changed),
 			finding.Fix{When: "to keep an old default", Do: "set it in the release's values"})
 	}
 
@@ -101,9 +101,9 @@ func chartBump(ctx context.Context, c *compare.Comparison, u *compare.Upgrade) (
 // skippedCRDs names the changed CRDs that Flux may not apply, unless the release says that they are managed elsewhere.
 func skippedCRDs(r *compare.ReleaseNode) (names []string) {
 	resource := r.Resource
-	managedElsewhere := resource.Text("spec", "upgrade", "crds") == "Skip" ||
-		resource.Text("spec", "install", "crds") == "Skip" ||
-		resource.Enabled("spec", "install", "skipCRDs")
+	managedElsewhere := resource.StringAt("spec", "upgrade", "crds") == "Skip" ||
+		resource.StringAt("spec", "install", "crds") == "Skip" ||
+		resource.IsTrueAt("spec", "install", "skipCRDs")
 	upgraded := r.Applier == chartcheck.Flux && resource.HelmRelease().UpgradesCRDs() == flux.Yes
 	if !r.Applier.RunsHelm() || managedElsewhere || upgraded {
 		return nil
@@ -113,8 +113,8 @@ func skippedCRDs(r *compare.ReleaseNode) (names []string) {
 		if n.Role != deploy.CRDFolder {
 			continue
 		}
-		notCreated := n.Counterpart == nil && byHelmCommand(r) // Flux creates a new one, and Helm does not.
-		if notCreated || (n.Counterpart != nil && n.SpecChanged()) {
+		notCreated := n.InOtherRevision == nil && isUpgradedByHelmCommand(r) // Flux creates a new one, and Helm does not.
+		if notCreated || (n.InOtherRevision != nil && n.SpecChanged()) {
 			names = append(names, n.ID.Name)
 		}
 	}

@@ -12,8 +12,8 @@ import (
 // check returns the findings of a comparison. They are new by their nature.
 type check func(context.Context, *compare.Comparison) []Finding
 
-// all returns the checks. Of two findings that say the same, that of the earlier check stays.
-func all() []check {
+// allChecks returns the checks. Of two findings that say the same, that of the earlier check stays.
+func allChecks() []check {
 	return []check{
 		refusedAdmissions,
 		gitLabUpgrades,

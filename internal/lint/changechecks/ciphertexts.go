@@ -57,7 +57,7 @@ func movedCiphertexts(ctx context.Context, c *compare.Comparison) []Finding {
 			f.Remedy = "restore the file, and make the change with sops edit"
 		}
 
-		out = append(out, harm(ch.After, causeAt(ctx, c, ch, all[i].path), f, compare.CertainUnless("the change repairs an earlier move")))
+		out = append(out, objectFinding(ch.After, editCausingPaths(ctx, c, ch, all[i].path), f, compare.CertainUnless("the change repairs an earlier move")))
 	}
 
 	return out
@@ -76,14 +76,14 @@ func ciphertexts(n *compare.Node) []ciphertext {
 		}
 		return out
 	}
-	if n.Kind != sealedSecret || !n.MayBeApplied() || n.ID.Namespace == "" || n.Placeholder(n.ID) {
+	if n.Kind != sealedSecret || !n.MayBeApplied() || n.ID.Namespace == "" || n.HasPlaceholder(n.ID) {
 		return nil
 	}
 
 	const shortest = 32 // Anything shorter stands in for a value.
-	data, _ := n.Value("spec", "encryptedData").(map[string]any)
+	data, _ := n.ValueAt("spec", "encryptedData").(map[string]any)
 	for _, key := range slices.Sorted(maps.Keys(data)) {
-		if text, _ := data[key].(string); len(text) >= shortest && !n.Placeholder(text) {
+		if text, _ := data[key].(string); len(text) >= shortest && !n.HasPlaceholder(text) {
 			out = append(out, ciphertext{text: text, label: sealedFor(n)})
 		}
 	}

@@ -18,9 +18,9 @@ import (
 // the way to the new revision.
 func deletions(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
-	k := newKeeper(c)
+	k := newKeepAdvisor(c)
 	for _, n := range c.Base.Nodes {
-		if n.HoldsData() && n.Known() && !hasInvalidName(n) && !n.RefusedWithoutNamespace() {
+		if n.HoldsData() && n.IsKnownInBothRevisions() && !hasInvalidName(n) && !n.RefusedWithoutNamespace() {
 			out = append(out, deletion(ctx, c, k, n)...)
 		}
 	}
@@ -42,11 +42,11 @@ func hasInvalidName(n *compare.Node) bool {
 }
 
 // deletion returns the most certain way in which an object of the base is lost, if there is one.
-func deletion(ctx context.Context, c *compare.Comparison, k keeper, n *compare.Node) []Finding {
+func deletion(ctx context.Context, c *compare.Comparison, k keepAdvisor, n *compare.Node) []Finding {
 	d := n.Deletion()
 	if d == nil || !d.Certainty.IsCertain() {
 		early := lossInSteps(ctx, n, d)
-		if early != nil && early.outweighs(d) {
+		if early != nil && early.isMoreCertainThan(d) {
 			return []Finding{early.finding(ctx, c, k, n)}
 		}
 	}
@@ -54,33 +54,33 @@ func deletion(ctx context.Context, c *compare.Comparison, k keeper, n *compare.N
 		return unappliedKeepAnnotation(ctx, c, k, n)
 	}
 
-	at, why := explain(ctx, c, n, d)
-	f := loss(n, why).WithFix(k.fixesFor(n, d)...)
+	at, why := explainDeletion(ctx, c, n, d)
+	f := dataLossFault(n, why).WithFix(k.fixesFor(n, d)...)
 	if h, moves := compare.HandoverOf(d.Trigger); moves {
-		f = f.WithNote(h.Obstacle())
+		f = f.WithNote(h.BlockingReason())
 	}
 
-	hook := n.Heir()
-	if hook != nil && d.Trigger == n && hook.OfHelmRelease() &&
+	hook := n.AppliedInHead()
+	if hook != nil && d.Trigger == n && hook.IsAppliedByHelm() &&
 		hook.Hook().DeletedOnUpdate() { // No annotation keeps a hook.
-		at = causeAt(ctx, c, &compare.Change{Before: n, After: hook, Fields: diff.Fields(n.Object, hook.Object)})
-		f = loss(n, "it becomes a hook, which Helm deletes in every upgrade").Advise(revert)
+		at = editCausingPaths(ctx, c, &compare.Change{Before: n, After: hook, Fields: diff.Fields(n.Object, hook.Object)})
+		f = dataLossFault(n, "it becomes a hook, which Helm deletes in every upgrade").Advise(revert)
 	}
-	if unless := neverApplied(c, n, d); unless != "" {
-		unapplied := harm(n, at, f, compare.CertainUnless(unless))
+	if unless := neverAppliedCondition(c, n, d); unless != "" {
+		unapplied := objectFinding(n, at, f, compare.CertainUnless(unless))
 		unapplied.StaysWarning = true
 		return []Finding{unapplied}
 	}
 
-	ofObject := compare.CertainUnless(retained(n), correctedNamespace(n), doubt(c, d.Trigger, nil))
-	return []Finding{harm(n, at, f, d.Certainty.Merge(ofObject))}
+	ofObject := compare.CertainUnless(dataRetainedCondition(n), correctedNamespaceCondition(n), unknownInputCondition(c, d.Trigger, nil))
+	return []Finding{objectFinding(n, at, f, d.Certainty.Merge(ofObject))}
 }
 
-// neverApplied returns the evidence that no cluster has an object of the base, as a condition. It is empty without any.
-func neverApplied(c *compare.Comparison, n *compare.Node, d *compare.Deletion) string {
+// neverAppliedCondition returns the evidence that no cluster has an object of the base, as a condition. It is empty without any.
+func neverAppliedCondition(c *compare.Comparison, n *compare.Node, d *compare.Deletion) string {
 	u := c.UpgradeOf(n)
 	switch {
-	case d.LeftOver():
+	case d.IsOfUnappliedObject():
 		return cmp.Or(d.Certainty.Unless, "it is not applied, as the files suggest")
 	case u != nil && u.RepairsValues():
 		return "the base was never installed, because " + u.Before.Missing[0] + " was missing"
@@ -90,18 +90,18 @@ func neverApplied(c *compare.Comparison, n *compare.Node, d *compare.Deletion) s
 	return ""
 }
 
-// explain returns the edit behind a deletion, and the reason in words.
-func explain(
+// explainDeletion returns the edit behind a deletion, and the reason in words.
+func explainDeletion(
 	ctx context.Context,
 	c *compare.Comparison,
 	n *compare.Node,
 	d *compare.Deletion,
 ) (at compare.Edit, why string) {
 	t := d.Trigger
-	if d.Reinstall != "" {
-		return t.Counterpart.Installs[0].FieldEdit(
-			d.Reinstall,
-		), "Flux uninstalls the release when " + d.Reinstall + " changes"
+	if d.ReinstallField != "" {
+		return t.InOtherRevision.Releases[0].FieldEdit(
+			d.ReinstallField,
+		), "Flux uninstalls the release when " + d.ReinstallField + " changes"
 	}
 
 	subject := "it"
@@ -109,41 +109,41 @@ func explain(
 		subject = t.String()
 	}
 	if t.AppliesItself() {
-		return t.Whole(), subject + " applies itself and is no longer in its own source, so it prunes itself"
+		return t.WholeObjectEdit(), subject + " applies itself and is no longer in its own source, so it prunes itself"
 	}
-	if h, moves := compare.HandoverOf(t); moves && t.Release == nil && t.Heir().Release == nil {
-		return t.Heir().
-				Whole(),
-			subject + " moves from " + t.Owner.String() + ", which prunes it, to " + h.Receiver.String()
+	if h, moves := compare.HandoverOf(t); moves && t.Release == nil && t.AppliedInHead().Release == nil {
+		return t.AppliedInHead().
+				WholeObjectEdit(),
+			subject + " moves from " + t.Owner.String() + ", which prunes it, to " + h.NewOwner.String()
 	}
 	if t.Stage == compare.InstallOnly {
-		return c.Causes(ctx, &compare.Change{Before: t}, nil)[0], "the chart renders " + subject + " only at install, and this change upgrades the release"
+		return c.CausingEdits(ctx, &compare.Change{Before: t}, nil)[0], "the chart renders " + subject + " only at install, and this change upgrades the release"
 	}
 	if t.Release != nil {
-		return c.Causes(ctx, &compare.Change{Before: t}, nil)[0], "the release no longer renders " + subject
+		return c.CausingEdits(ctx, &compare.Change{Before: t}, nil)[0], "the release no longer renders " + subject
 	}
-	if t.Counterpart != nil {
-		return t.Counterpart.Whole(), subject + " moves out of " + t.Owner.String() + ", which prunes it"
+	if t.InOtherRevision != nil {
+		return t.InOtherRevision.WholeObjectEdit(), subject + " moves out of " + t.Owner.String() + ", which prunes it"
 	}
-	if next := t.Successor(); next != nil && !next.Entry.Guessed() {
-		return next.Whole(), subject + " is replaced by " + next.String()
+	if next := t.ReplacementResource(); next != nil && !next.Entry.UsesGuessedValues() {
+		return next.WholeObjectEdit(), subject + " is replaced by " + next.String()
 	}
 
-	return t.Whole(), subject + " is removed"
+	return t.WholeObjectEdit(), subject + " is removed"
 }
 
 const kindStorageClass = "StorageClass.storage.k8s.io"
 
-// lostWith returns the objects of the base that hold data and go when one is deleted: itself, and
+// dataDeletedWith returns the objects of the base that hold data and go when one is deleted: itself, and
 // those that it applies and takes along.
-func lostWith(deleted *compare.Node) []*compare.Node {
-	if hazard.Data(deleted.Unstructured) != "" {
+func dataDeletedWith(deleted *compare.Node) []*compare.Node {
+	if hazard.DescribeData(deleted.Unstructured) != "" {
 		return []*compare.Node{deleted}
 	}
 	var out []*compare.Node
 	for _, n := range deleted.Children() {
-		if n.Role == deploy.Regular && n.Delete().Cascades {
-			out = append(out, lostWith(n)...)
+		if n.Role == deploy.Regular && n.DeleteRule().Cascades {
+			out = append(out, dataDeletedWith(n)...)
 		}
 	}
 	return out

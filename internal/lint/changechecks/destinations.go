@@ -17,9 +17,9 @@ import (
 func movedOwners(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, old := range c.Base.Nodes {
-		n := old.Counterpart
-		if n == nil || len(old.Children()) == 0 || old.Target() == n.Target() || old.NeverUpdated() ||
-			n.Placeholder(n.Target()) {
+		n := old.InOtherRevision
+		if n == nil || len(old.Children()) == 0 || old.TargetServer() == n.TargetServer() || old.IsNeverUpdated() ||
+			n.HasPlaceholder(n.TargetServer()) {
 			continue
 		}
 
@@ -30,16 +30,16 @@ func movedOwners(ctx context.Context, c *compare.Comparison) []Finding {
 
 		const own = "its own cluster"
 		at, _ := firstEdit(ctx, c, n)
-		out = append(out, harm(n, at, finding.Fault{
+		out = append(out, objectFinding(n, at, finding.Fault{
 			Code:   finding.DataLoss,
 			Remedy: "restore the data in the new cluster",
 			Fixes:  []finding.Fix{{Do: "keep the destination"}},
 			Message: fmt.Sprintf(
 				"%s moves from %s to %s, and the data of %s stays behind",
 				n,
-				cmp.Or(old.Target(), own),
-				cmp.Or(n.Target(), own),
-				listed(left),
+				cmp.Or(old.TargetServer(), own),
+				cmp.Or(n.TargetServer(), own),
+				joinNames(left),
 			),
 		}, compare.CertainUnless("both are the same cluster")))
 	}
@@ -65,7 +65,7 @@ func dataBelow(owner *compare.Node, except map[*compare.Node]bool) (names []stri
 // isWritten reports whether a workload writes to a claim. Otherwise nothing would miss its data.
 func isWritten(claim *compare.Node) bool {
 	return slices.ContainsFunc(claim.Side.Nodes, func(n *compare.Node) bool {
-		return n.ID.Namespace == claim.ID.Namespace && together(n, claim) &&
+		return n.ID.Namespace == claim.ID.Namespace && inSameClusterAndServer(n, claim) &&
 			hazard.WritesTo(n.Unstructured, claim.ID.Name)
 	})
 }
@@ -75,7 +75,7 @@ func isWritten(claim *compare.Node) bool {
 func reportedAtWorkloads(c *compare.Comparison) map[*compare.Node]bool {
 	reported := map[*compare.Node]bool{}
 	for _, ch := range continuedWorkloads(c) {
-		for _, h := range hazard.Hidden(ch.Before.Unstructured, ch.After.Unstructured, ch.After.Beside(ch.Before)) {
+		for _, h := range hazard.FindHiddenData(ch.Before.Unstructured, ch.After.Unstructured, ch.After.SharesAPIServer(ch.Before)) {
 			reported[ch.Before], reported[claimOf(ch.Before, h.Claim)] = true, true
 		}
 	}

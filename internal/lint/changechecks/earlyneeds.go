@@ -24,10 +24,10 @@ func earlyNeeds(ctx context.Context, c *compare.Comparison) []Finding {
 	changes := map[*compare.Node][]*compare.Change{}
 	for _, ch := range c.Changes {
 		n := ch.After
-		if n == nil || n.Owner == nil || n.Owner.Counterpart == nil {
+		if n == nil || n.Owner == nil || n.Owner.InOtherRevision == nil {
 			continue
 		}
-		if n.OfHelmRelease() || n.OwnedBy(argocd.KindApplication) {
+		if n.IsAppliedByHelm() || n.OwnedBy(argocd.KindApplication) {
 			changes[n.Owner] = append(changes[n.Owner], ch)
 			if len(changes[n.Owner]) == 1 {
 				owners = append(owners, n.Owner)
@@ -57,10 +57,10 @@ func rewordLateAdditions(c *compare.Comparison) {
 				continue
 			}
 			isAdded := func(n *compare.Node) bool {
-				return n.Entry.Cluster == e.Cluster && n.Counterpart == nil && n.Compared() && n.Owner != nil &&
-					n.Owner.Counterpart != nil
+				return n.Entry.Cluster == e.Cluster && n.InOtherRevision == nil && n.IsCompared() && n.Owner != nil &&
+					n.Owner.InOtherRevision != nil
 			}
-			if slices.ContainsFunc(c.Head.Named[f.Late.Needed], isAdded) {
+			if slices.ContainsFunc(c.Head.NodesByID[f.Late.Needed], isAdded) {
 				e.Findings[i].Notes = []string{"this change adds it, so the running cluster stops too"}
 				e.Findings[i].SharedCause += "\x00new" // It does not fold with those that spare the running cluster.
 			}
@@ -120,7 +120,7 @@ func earlyNeed(
 	unless := "the cluster has it already"
 	var at compare.Edit
 	if len(old) == 0 {
-		at = c.Causes(ctx, &compare.Change{After: n}, nil)[0]
+		at = c.CausingEdits(ctx, &compare.Change{After: n}, nil)[0]
 	} else {
 		keys := slices.DeleteFunc(need.MissingKeys(old), func(key references.Field) bool {
 			return !slices.Contains(provided.Keys, key.Value)
@@ -130,10 +130,10 @@ func earlyNeed(
 		}
 		what = fmt.Sprintf("key %q of %s", keys[0].Value, need.ID)
 		unless = "the cluster has the key already"
-		at = c.Causes(ctx, ch, fieldAt(ch, []string{"data", keys[0].Value}, []string{"stringData", keys[0].Value}))[0]
+		at = c.CausingEdits(ctx, ch, changedFieldAt(ch, []string{"data", keys[0].Value}, []string{"stringData", keys[0].Value}))[0]
 	}
 
-	f := harm(n, at, finding.Fault{
+	f := objectFinding(n, at, finding.Fault{
 		Code: finding.AppliedTooLate,
 		Message: fmt.Sprintf(
 			"this change adds %s, but %s waits for %s first, which needs it, so the update never finishes",
@@ -143,7 +143,7 @@ func earlyNeed(
 		),
 		Remedy: "add it in a change of its own first",
 		Fixes:  []finding.Fix{{Do: "apply it in an earlier hook or wave"}},
-	}, compare.CertainUnless(doubt(c, n, nil), unless))
+	}, compare.CertainUnless(unknownInputCondition(c, n, nil), unless))
 	f.Covers = []field{{user, need.Path}}
 	return []Finding{f}
 }
@@ -154,7 +154,7 @@ func updatedBefore(first, second *compare.Node) bool {
 		return argocd.SyncedBefore(first.Unstructured, second.Unstructured)
 	}
 	if first.Role != deploy.Hook || second.Role != deploy.Regular || first.Release == nil ||
-		first.Owner.Enabled("spec", "upgrade", "disableHooks") {
+		first.Owner.IsTrueAt("spec", "upgrade", "disableHooks") {
 		return false
 	}
 	return slices.ContainsFunc(first.Release.Rendered.Hooks, func(h render.Hook) bool {
@@ -168,12 +168,12 @@ func updatedBefore(first, second *compare.Node) bool {
 // provides reports whether the revision has an object at the place of another one: by itself, or
 // from what that one's owner applied.
 func provides(s *compare.Side, table *references.Table, beside *compare.Node, id object.ID) bool {
-	written := s.Named[id]
-	if slices.ContainsFunc(written, beside.Beside) {
+	written := s.NodesByID[id]
+	if slices.ContainsFunc(written, beside.SharesAPIServer) {
 		return true
 	}
-	return slices.ContainsFunc(beside.Owner.Counterpart.Children(), func(n *compare.Node) bool {
-		return n.Counterpart == nil &&
+	return slices.ContainsFunc(beside.Owner.InOtherRevision.Children(), func(n *compare.Node) bool {
+		return n.InOtherRevision == nil &&
 			slices.ContainsFunc(table.Provides(n.Unstructured, n.ID.Namespace), func(p references.Provided) bool {
 				return p.ID == id
 			})

@@ -13,9 +13,9 @@ func emptyVolumes(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, ch := range continuedWorkloads(c) {
 		message := hazard.EmptyVolumes(ch.Before.Unstructured, ch.After.Unstructured)
-		if n := ch.After; message != "" && n.Counterpart == nil && !reviewedAsUpdate(c, n) && !isRenamedGitaly(c, ch) {
+		if n := ch.After; message != "" && n.InOtherRevision == nil && !reviewedAsUpdate(c, n) && !isRenamedGitaly(c, ch) {
 			f := finding.Fault{Code: finding.DataLoss, Message: message, Remedy: keepName}
-			out = append(out, harm(n, causeAt(ctx, c, ch), f, compare.CertainUnless(runsBeside(ch), doubt(c, n, nil))))
+			out = append(out, objectFinding(n, editCausingPaths(ctx, c, ch), f, compare.CertainUnless(coexistenceCondition(ch), unknownInputCondition(c, n, nil))))
 		}
 	}
 	return out

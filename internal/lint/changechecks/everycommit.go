@@ -24,7 +24,7 @@ func commitsInVersions(ctx context.Context, c *compare.Comparison) []Finding {
 	}
 
 	for _, r := range c.Head.Releases {
-		upgraded := r.Applier == chartcheck.Flux && r.Rendered != nil && r.Resource.Reconciles() &&
+		upgraded := r.Applier == chartcheck.Flux && r.Rendered != nil && r.Resource.ReconcilesAutomatically() &&
 			upgradedByEveryCommit(r)
 		if !upgraded || !changed[r.Resource.Cluster()] {
 			continue
@@ -32,7 +32,7 @@ func commitsInVersions(ctx context.Context, c *compare.Comparison) []Finding {
 		out = append(out, failedByCommit(ctx, r)...)
 		next := r.WithCommitInVersion(ctx)
 		for _, n := range r.Objects {
-			if next != nil && n.Role == deploy.Regular && n.Again == nil {
+			if next != nil && n.Role == deploy.Regular && n.SecondRender == nil {
 				out = append(out, changedByCommit(ctx, c, n, next)...)
 			}
 		}
@@ -53,18 +53,18 @@ func failedByCommit(ctx context.Context, r *compare.ReleaseNode) []Finding {
 		return nil
 	}
 
-	old := cmp.Or(r.Counterpart, r)
-	faults := upgradeFailures(r, r.Check.Failure(r.Tools, err), unansweredLookup(r, old))
+	old := cmp.Or(r.InOtherRevision, r)
+	faults := upgradeFailures(r, r.Check.Failure(r.Tools, err), unansweredLookupCondition(r, old))
 	out := make([]Finding, len(faults))
 	for i, f := range faults {
 		f = f.WithNote("with reconcileStrategy Revision every commit starts an upgrade")
 		switch {
-		case r.Counterpart == nil || old.ReinstalledFor() != "":
+		case r.InOtherRevision == nil || old.ReinstallField() != "":
 			f = f.Lower(finding.Because("this change installs the release, and the next commit fails"))
 		case upgradedByEveryCommit(old):
 			f = f.Lower(finding.Because("any other commit fails in the same way"))
 		}
-		out[i] = atEdit(r.Entry, strategyEdit(r), f)
+		out[i] = findingAtEdit(r.Entry, strategyEdit(r), f)
 	}
 
 	return out
@@ -72,7 +72,7 @@ func failedByCommit(ctx context.Context, r *compare.ReleaseNode) []Finding {
 
 // strategyEdit returns the field of a HelmRelease that leads to its reconcileStrategy.
 func strategyEdit(r *compare.ReleaseNode) compare.Edit {
-	if r.Resource.Value("spec", "chartRef") != nil {
+	if r.Resource.ValueAt("spec", "chartRef") != nil {
 		return r.FieldEdit("spec.chartRef")
 	}
 	return r.FieldEdit("spec.chart.spec.reconcileStrategy")
@@ -81,18 +81,18 @@ func strategyEdit(r *compare.ReleaseNode) compare.Edit {
 func changedByCommit(ctx context.Context, c *compare.Comparison, n *compare.Node, next []*compare.Node) []Finding {
 	const why = "with reconcileStrategy Revision every commit changes .Chart.Version"
 	at := strategyEdit(n.Release)
-	unless := doubt(c, n, nil)
-	if n.Counterpart == nil {
+	unless := unknownInputCondition(c, n, nil)
+	if n.InOtherRevision == nil {
 		unless = "no commit follows this one"
 	}
 
 	i := slices.IndexFunc(next, func(other *compare.Node) bool { return other.ID == n.ID })
 	if i < 0 {
-		if !n.HoldsData() || !n.Delete().Prunes {
+		if !n.HoldsData() || !n.DeleteRule().Prunes {
 			return nil
 		}
-		f := loss(n, why+", which is a part of its name").Advise("keep the version out of its name")
-		return []Finding{harm(n, at, f, compare.CertainUnless(unless, retained(n)))}
+		f := dataLossFault(n, why+", which is a part of its name").Advise("keep the version out of its name")
+		return []Finding{objectFinding(n, at, f, compare.CertainUnless(unless, dataRetainedCondition(n)))}
 	}
 	if reflect.DeepEqual(n.Object, next[i].Object) {
 		return nil
@@ -103,7 +103,7 @@ func changedByCommit(ctx context.Context, c *compare.Comparison, n *compare.Node
 		return nil
 	}
 
-	f := refusal(n, refusals[0]).WithoutFixes().WithNote(why)
+	f := updateRefusedFault(n, refusals[0]).WithoutFixes().WithNote(why)
 	f.Remedy = "keep the version out of that field: write the value that the running object has into the template"
-	return []Finding{harm(n, at, f, compare.CertainUnless(unless, refusals[0].Unless)).covering(n)}
+	return []Finding{objectFinding(n, at, f, compare.CertainUnless(unless, refusals[0].Unless)).covering(n)}
 }

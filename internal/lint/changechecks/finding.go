@@ -47,14 +47,14 @@ func (f Finding) covering(n *compare.Node) Finding {
 	return f
 }
 
-// atEdit returns a finding of an entry.
-func atEdit(e *lint.Entry, at compare.Edit, f finding.Fault) Finding {
+// findingAtEdit returns a finding of an entry.
+func findingAtEdit(e *lint.Entry, at compare.Edit, f finding.Fault) Finding {
 	return Finding{Fault: f, Entry: e, At: &at}
 }
 
-// harm returns a finding about an object of either side.
+// objectFinding returns a finding about an object of either side.
 // It is lowered to a warning if a fact outside the files may prevent it.
-func harm(n *compare.Node, at compare.Edit, f finding.Fault, certainty compare.Certainty) Finding {
+func objectFinding(n *compare.Node, at compare.Edit, f finding.Fault, certainty compare.Certainty) Finding {
 	if certainty.DependsOnlyOnOrder() {
 		f = f.WithNote("nothing ensures that " + certainty.Race)
 	}
@@ -62,25 +62,25 @@ func harm(n *compare.Node, at compare.Edit, f finding.Fault, certainty compare.C
 		f = f.Lower(finding.Unless(certainty.Unless))
 	}
 	if f.Code == finding.DataLoss {
-		f = f.WithFix(acceptLoss(n, at))
+		f = f.WithFix(acceptLossFix(n, at))
 	}
 	return Finding{Fault: f, Entry: entryFor(n), At: &at, Subject: n}
 }
 
-// loss returns the fault of an object that is deleted with its data.
-func loss(n *compare.Node, why string) finding.Fault {
-	message := n.String() + " is deleted with " + hazard.Data(n.Unstructured) + ": " + why
+// dataLossFault returns the fault of an object that is deleted with its data.
+func dataLossFault(n *compare.Node, why string) finding.Fault {
+	message := n.String() + " is deleted with " + hazard.DescribeData(n.Unstructured) + ": " + why
 
 	return finding.Fault{Code: finding.DataLoss, Message: message}
 }
 
-// acceptLoss is the last fix of each loss.
-func acceptLoss(n *compare.Node, at compare.Edit) finding.Fix {
-	return procedure("to accept the loss", acceptance(finding.DataLoss, n, at))
+// acceptLossFix is the last fix of each loss.
+func acceptLossFix(n *compare.Node, at compare.Edit) finding.Fix {
+	return fixWithSteps("to accept the loss", ignoreFindingStep(finding.DataLoss, n, at))
 }
 
-// refusal returns the fault of an object that cannot be updated.
-func refusal(n *compare.Node, r hazard.Refusal) finding.Fault {
+// updateRefusedFault returns the fault of an object that cannot be updated.
+func updateRefusedFault(n *compare.Node, r hazard.Refusal) finding.Fault {
 	return finding.Fault{
 		Code:    finding.UpdateRefused,
 		Message: r.Message(n.String()),
@@ -94,17 +94,17 @@ func refusal(n *compare.Node, r hazard.Refusal) finding.Fault {
 func entryFor(n *compare.Node) *lint.Entry {
 	switch {
 	case !n.Side.IsBase:
-	case n.Release != nil && n.Release.Counterpart != nil:
-		return n.Release.Counterpart.Entry
-	case n.Counterpart != nil:
-		return n.Counterpart.Entry
+	case n.Release != nil && n.Release.InOtherRevision != nil:
+		return n.Release.InOtherRevision.Entry
+	case n.InOtherRevision != nil:
+		return n.InOtherRevision.Entry
 	}
 	return n.Entry
 }
 
-// acceptance is the step that ignores a finding about an object.
-func acceptance(code finding.Code, n *compare.Node, at compare.Edit) finding.Step {
-	hasLine := !byHelmCommand(n.Release) || isEditedFile(n.Side, at.Position.File)
+// ignoreFindingStep is the step that ignores a finding about an object.
+func ignoreFindingStep(code finding.Code, n *compare.Node, at compare.Edit) finding.Step {
+	hasLine := !isUpgradedByHelmCommand(n.Release) || isEditedFile(n.Side, at.Position.File)
 	if hasLine && !at.Cause.Removed && !at.InChart {
 		return finding.Step{
 			Do:   "add this comment to the reported line:",
@@ -112,25 +112,25 @@ func acceptance(code finding.Code, n *compare.Node, at compare.Edit) finding.Ste
 		}
 	}
 
-	return addIgnore(code, "resource", n.String())
+	return addIgnoreStep(code, "resource", n.String())
 }
 
-// doubt names what the files do not tell and could change an object or some of its fields.
-func doubt(c *compare.Comparison, n *compare.Node, fields []diff.Field) string {
-	if n.Entry.Guessed() {
+// unknownInputCondition names what the files do not tell and could change an object or some of its fields.
+func unknownInputCondition(c *compare.Comparison, n *compare.Node, fields []diff.Field) string {
+	if n.Entry.UsesGuessedValues() {
 		return "the root chart is installed with other values"
 	}
 	if n.NeedsEarlierUpgrade() {
-		return firstUpgrade
+		return firstUpgradeCondition
 	}
-	if source := n.RemovedVariables(); source != nil {
+	if source := n.RemovedVariableSource(); source != nil {
 		return "the removal of " + source.String() + " stops " + n.Owner.String()
 	}
 	if n.InferredApplication() != nil { // Without the name, one edit that reaches several Applications is one finding.
 		return "the set does not generate its Application"
 	}
 	if u := c.UpgradeOf(n); u != nil {
-		suspended := !u.Before.Resource.Reconciles() || !u.After.Resource.Reconciles()
+		suspended := !u.Before.Resource.ReconcilesAutomatically() || !u.After.Resource.ReconcilesAutomatically()
 		if suspended && u.After.GitOps == nil {
 			return "it is replaced while the resource is suspended"
 		}
@@ -149,7 +149,7 @@ func doubt(c *compare.Comparison, n *compare.Node, fields []diff.Field) string {
 
 	const unknown = "a value that only the cluster knows prevents it"
 	if len(fields) > 0 && !slices.ContainsFunc(fields, func(f diff.Field) bool {
-		return !n.Placeholder(f.Before) && !n.Placeholder(f.After)
+		return !n.HasPlaceholder(f.Before) && !n.HasPlaceholder(f.After)
 	}) {
 		return unknown
 	}
@@ -157,9 +157,9 @@ func doubt(c *compare.Comparison, n *compare.Node, fields []diff.Field) string {
 	// A name that is not known may be that of an object that seems to come or go.
 	for _, ch := range c.Changes {
 		for _, other := range []*compare.Node{ch.Before, ch.After} {
-			if len(fields) == 0 && other != nil && other.Counterpart == nil && other.Kind == n.Kind &&
+			if len(fields) == 0 && other != nil && other.InOtherRevision == nil && other.Kind == n.Kind &&
 				other.Cluster() == n.Cluster() &&
-				other.Placeholder(other.ID) {
+				other.HasPlaceholder(other.ID) {
 				return unknown
 			}
 		}
@@ -168,7 +168,7 @@ func doubt(c *compare.Comparison, n *compare.Node, fields []diff.Field) string {
 	return ""
 }
 
-// firstUpgrade is the condition under which the base does not have what only its upgrades render.
-const firstUpgrade = "this is the first upgrade of the release"
+// firstUpgradeCondition is the condition under which the base does not have what only its upgrades render.
+const firstUpgradeCondition = "this is the first upgrade of the release"
 
-func listed(names []string) string { return finding.List(names, 8) }
+func joinNames(names []string) string { return finding.List(names, 8) }

@@ -12,7 +12,7 @@ import (
 
 // possibleForcedLosses warns of data that a force setting may delete, although no immutable field is known to change.
 func possibleForcedLosses(ctx context.Context, c *compare.Comparison, ch *compare.Change) []Finding {
-	if ch.After.Apply().RecreatesRefused {
+	if ch.After.ApplyRule().RecreatesRefused {
 		if findings := forcedInvalid(c, ch); len(findings) > 0 {
 			return findings
 		}
@@ -25,7 +25,7 @@ func possibleForcedLosses(ctx context.Context, c *compare.Comparison, ch *compar
 // The files do not show what its operator refuses. CloudNativePG, for example, refuses smaller storage.
 func forcedCustomResource(ctx context.Context, c *compare.Comparison, ch *compare.Change) []Finding {
 	live := ch.Before
-	isBuiltIn := apiserver.Knows(live.GroupVersionKind()) || live.Kind == deploy.KindCRD
+	isBuiltIn := apiserver.IsBuiltIn(live.GroupVersionKind()) || live.Kind == deploy.KindCRD
 	if isBuiltIn || !live.HoldsData() || !isForced(ch) {
 		return nil
 	}
@@ -35,35 +35,35 @@ func forcedCustomResource(ctx context.Context, c *compare.Comparison, ch *compar
 		return nil
 	}
 
-	fix := procedure(toKeep, deployFirst("a commit that turns the force setting off"))
-	if !live.Apply().RecreatesRefused {
+	fix := fixWithSteps(toKeep, deployFirstStep("a commit that turns the force setting off"))
+	if !live.ApplyRule().RecreatesRefused {
 		fix = finding.Fix{Do: "keep the force setting off"}
 	}
 
-	fault := loss(live, "its spec changes, and the force setting recreates it after a refused update").WithFix(fix)
-	edit := c.Causes(ctx, ch, &field)[0]
-	return []Finding{harm(ch.After, edit, fault, compare.CertainUnless("its operator accepts the new spec"))}
+	fault := dataLossFault(live, "its spec changes, and the force setting recreates it after a refused update").WithFix(fix)
+	edit := c.CausingEdits(ctx, ch, &field)[0]
+	return []Finding{objectFinding(ch.After, edit, fault, compare.CertainUnless("its operator accepts the new spec"))}
 }
 
 // isForced reports whether an update may be sent with a force setting.
 func isForced(ch *compare.Change) bool {
-	if ch.After.Apply().RecreatesRefused {
+	if ch.After.ApplyRule().RecreatesRefused {
 		return true
 	}
 
 	// A commit that turns the setting off can reach the owner before the owner's new spec does.
-	early := ch.Before.Owner.OldSpec().Find(ch.Before)
-	if early == nil || early.Counterpart == nil {
+	early := ch.Before.Owner.OldSpecStep().Find(ch.Before)
+	if early == nil || early.InOtherRevision == nil {
 		return false
 	}
-	return early.SpecChanged() && early.Counterpart.Apply().RecreatesRefused
+	return early.SpecChanged() && early.InOtherRevision.ApplyRule().RecreatesRefused
 }
 
 // firstSpecChange returns the first changed field of the spec that the owner does not ignore.
 func firstSpecChange(ch *compare.Change) (diff.Field, bool) {
 	isIgnored := compare.IgnoredDifferences(ch.After)
 	for _, field := range ch.Fields {
-		if diff.Within(field.Name, "spec") && !isIgnored(field) {
+		if diff.IsWithin(field.Name, "spec") && !isIgnored(field) {
 			return field, true
 		}
 	}

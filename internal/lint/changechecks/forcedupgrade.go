@@ -18,20 +18,20 @@ func forcedUpgrades(_ context.Context, c *compare.Comparison) []Finding {
 		}
 
 		setting := "spec.upgrade.force"
-		if byHelmCommand(r) {
+		if isUpgradedByHelmCommand(r) {
 			setting = "--force-replace"
 		}
 
 		for _, n := range r.Objects {
 			why, refused := hazard.ReplaceRefusal(n.Unstructured, setting)
-			if !refused || n.Role != deploy.Regular || n.Counterpart == nil || !n.Apply().Replace {
+			if !refused || n.Role != deploy.Regular || n.InOtherRevision == nil || !n.ApplyRule().Replace {
 				continue
 			}
-			if n.Apply().ServerSide {
+			if n.ApplyRule().ServerSide {
 				why.Unless = "Flux upgrades the release server-side, which ignores the setting"
 			}
-			f := refusal(n, why).WithoutFixes().Advise("remove " + setting)
-			out = append(out, harm(n, r.FieldEdit(setting), f, compare.CertainUnless(why.Unless, doubt(c, n, nil))).covering(n))
+			f := updateRefusedFault(n, why).WithoutFixes().Advise("remove " + setting)
+			out = append(out, objectFinding(n, r.FieldEdit(setting), f, compare.CertainUnless(why.Unless, unknownInputCondition(c, n, nil))).covering(n))
 		}
 	}
 

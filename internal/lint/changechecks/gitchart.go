@@ -25,7 +25,7 @@ func undeployedCharts(ctx context.Context, c *compare.Comparison) []Finding {
 			Name: path.Join(folder, "Chart.yaml"),
 			Path: "version",
 		}})
-		out = append(out, atEdit(u.Deployed.Entry, compare.EditAt(version, false), finding.Fault{
+		out = append(out, findingAtEdit(u.Deployed.Entry, compare.EditAt(version, false), finding.Fault{
 			Severity: finding.Warning,
 			Code:     finding.ChartNotDeployed,
 			Message: fmt.Sprintf(
@@ -87,23 +87,23 @@ func addPackagedLosses(ctx context.Context, c *compare.Comparison, history compa
 			r, commit = packaged.CommitOf(f.Subject)
 		}
 
-		written := c.Base.Named[f.Subject.ID]
-		i := slices.IndexFunc(written, f.Subject.Beside)
+		written := c.Base.NodesByID[f.Subject.ID]
+		i := slices.IndexFunc(written, f.Subject.SharesAPIServer)
 		if r == nil || i < 0 || written[i].Deletion() != nil {
 			continue
 		}
 
-		folder, _ := r.Folder()
+		folder, _ := r.ChartFolder()
 		written[i].KeptOnlyInGit = true
 		f.Subject, f.Entry = written[i], entryFor(written[i])
 
 		const note = "the cluster has chart %s as of commit %s, because the later edits kept its version"
 		raiseVersion := finding.Fix{When: toKeep, Do: "first raise the version in Chart.yaml in a commit of its own"}
 		f.Fault = f.WithNote(fmt.Sprintf(note, folder, commit))
-		f.Fault = f.WithoutFixes().WithFix(raiseVersion, acceptLoss(f.Subject, *f.At))
+		f.Fault = f.WithoutFixes().WithFix(raiseVersion, acceptLossFix(f.Subject, *f.At))
 
 		removeReplaced(f.covering(f.Subject))
-		add(c, f)
+		addFinding(c, f)
 	}
 
 	return nil

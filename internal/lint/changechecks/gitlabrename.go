@@ -25,12 +25,12 @@ func rendersGitLab(r *compare.ReleaseNode) bool {
 func renamedGitLabs(_ context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, r := range c.Head.Releases {
-		if r.Counterpart != nil || !rendersGitLab(r) {
+		if r.InOtherRevision != nil || !rendersGitLab(r) {
 			continue
 		}
 		for _, old := range c.Base.Releases {
-			if old.Counterpart != nil || !rendersGitLab(old) || !old.Resource.Known() ||
-				!old.Resource.Beside(r.Resource) {
+			if old.InOtherRevision != nil || !rendersGitLab(old) || !old.Resource.IsKnownInBothRevisions() ||
+				!old.Resource.SharesAPIServer(r.Resource) {
 				continue
 			}
 			for _, f := range freshKeys(old, r) {

@@ -50,7 +50,7 @@ func gitLabFaults(u *compare.Upgrade) []finding.Fault {
 	faults := slices.DeleteFunc(gitlabchart.Check(in, stages...), func(f finding.Fault) bool {
 		return slices.ContainsFunc(reported, f.Equal)
 	})
-	if !u.After.Entry.Guessed() {
+	if !u.After.Entry.UsesGuessedValues() {
 		return faults
 	}
 

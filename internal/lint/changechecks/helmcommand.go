@@ -8,9 +8,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// byHelmCommand reports whether a person upgrades a release, which may be nil, with Helm. Advice
+// isUpgradedByHelmCommand reports whether a person upgrades a release, which may be nil, with Helm. Advice
 // for it names no resource and no merge.
-func byHelmCommand(r *compare.ReleaseNode) bool {
+func isUpgradedByHelmCommand(r *compare.ReleaseNode) bool {
 	return r != nil && r.Applier == chartcheck.HelmCommand
 }
 

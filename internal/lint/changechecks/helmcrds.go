@@ -15,7 +15,7 @@ import (
 // unservedObjects reports the objects of a Helm command whose kind or version comes only with the
 // new chart's crds folder, which "helm upgrade" does not apply.
 func unservedObjects(_ context.Context, c *compare.Comparison) []Finding {
-	if !slices.ContainsFunc(c.Head.Releases, byHelmCommand) {
+	if !slices.ContainsFunc(c.Head.Releases, isUpgradedByHelmCommand) {
 		return nil
 	}
 
@@ -36,7 +36,7 @@ func unservedObjects(_ context.Context, c *compare.Comparison) []Finding {
 		}
 
 		reported[api] = true
-		out = append(out, harm(n, c.UpgradeOf(n).ChartEdit("", diff.Field{}), finding.Fault{
+		out = append(out, objectFinding(n, c.UpgradeOf(n).ChartEdit("", diff.Field{}), finding.Fault{
 			Code: finding.CRDNotUpgraded,
 			Message: fmt.Sprintf(
 				"the upgrade fails until CRD %s is applied: %s needs %s, and Helm does not upgrade the crds folder",

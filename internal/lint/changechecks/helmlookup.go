@@ -17,20 +17,20 @@ func failedLookup(r *compare.ReleaseNode) []Finding {
 	needsCluster := slices.ContainsFunc(failure.Lookups, func(key render.LookupKey) bool {
 		return !isOwnSecret(r, key)
 	})
-	if needsCluster || r.Counterpart.Rendered == nil {
+	if needsCluster || r.InOtherRevision.Rendered == nil {
 		faults = r.Check.AfterLookup(faults, failure)
 	}
-	return atUpgrade(r, faults, "")
+	return upgradeFindings(r, faults, "")
 }
 
 // isOwnSecret reports whether the chart itself writes a Secret. One that it leaves empty is filled
 // by a Job or a controller.
 func isOwnSecret(r *compare.ReleaseNode, key render.LookupKey) bool {
-	for _, n := range slices.Concat(r.Counterpart.Objects, r.Objects) {
+	for _, n := range slices.Concat(r.InOtherRevision.Objects, r.Objects) {
 		isNamed := n.GetKind() == key.Kind && n.ID.Namespace == key.Namespace && n.GetName() == key.Name
 		if isNamed {
-			data, _ := n.Value("data").(map[string]any)
-			plain, _ := n.Value("stringData").(map[string]any)
+			data, _ := n.ValueAt("data").(map[string]any)
+			plain, _ := n.ValueAt("stringData").(map[string]any)
 			return n.Kind == "Secret" && len(data)+len(plain) > 0
 		}
 	}

@@ -40,7 +40,7 @@ func compareWithHistory(
 		}
 
 		for _, g := range working {
-			closeGap(c, compare.Earlier{Comparison: earlier, Gap: g}, commit)
+			closeGap(c, compare.EarlierComparison{Comparison: earlier, Gap: g}, commit)
 		}
 
 		if len(gaps) == 0 {
@@ -57,7 +57,7 @@ func noteNeverApplied(c *compare.Comparison, gaps []compare.Gap) {
 		"if an earlier commit gave them a namespace, pass that commit to --base"
 
 	for _, g := range gaps {
-		compared := slices.ContainsFunc(c.Earlier, func(earlier compare.Earlier) bool {
+		compared := slices.ContainsFunc(c.Earlier, func(earlier compare.EarlierComparison) bool {
 			return earlier.Gap.Entry == g.Entry
 		})
 		note := fmt.Sprintf(format, g.Name())
@@ -77,7 +77,7 @@ func sortGaps(gaps, earlier []compare.Gap) (working, failing []compare.Gap) {
 		if len(related) == 0 {
 			working = append(working, g)
 		} else if slices.ContainsFunc(related, func(other compare.Gap) bool {
-			return other.Repaired() && other.Includes(g)
+			return other.IsRepaired() && other.Includes(g)
 		}) {
 			failing = append(failing, g)
 		}
@@ -86,12 +86,12 @@ func sortGaps(gaps, earlier []compare.Gap) (working, failing []compare.Gap) {
 }
 
 // closeGap takes the findings about a gap from the earlier comparison.
-func closeGap(c *compare.Comparison, earlier compare.Earlier, commit string) {
+func closeGap(c *compare.Comparison, earlier compare.EarlierComparison, commit string) {
 	g := earlier.Gap
 	covered := map[*lint.Entry]bool{}
 	for _, n := range slices.Concat(earlier.Base.Nodes, earlier.Head.Nodes) {
 		if g.Covers(n) {
-			for _, e := range append([]*lint.Entry{n.Entry, entryFor(n)}, n.Checks...) {
+			for _, e := range append([]*lint.Entry{n.Entry, entryFor(n)}, n.OwnEntries...) {
 				covered[e] = true
 			}
 		}

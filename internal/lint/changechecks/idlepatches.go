@@ -24,7 +24,7 @@ type patchUse struct {
 	objects []*compare.Node
 }
 
-func (u patchUse) idle() bool { return !anySelected(u.objects, u.Kind, u.Name) && u.Idle() }
+func (u patchUse) idle() bool { return !anySelected(u.objects, u.Kind, u.Name) && u.SelectsNothing() }
 
 // idlePatches reports the patches whose named target the change removes or renames, and new ones
 // that select nothing. A patch that several builds share need not select something in each of them.
@@ -46,12 +46,12 @@ func idlePatches(_ context.Context, c *compare.Comparison) []Finding {
 
 		at := repo.Position(uses[0].Position())
 		objects := uses[0].objects
-		at.File = c.Head.Snapshot.Display(at.File)
+		at.File = c.Head.Snapshot.DisplayPath(at.File)
 		// A patch is no resource, so an object of its build stands in: one of the target's kind, if there is one.
 		subject := objects[max(0, slices.IndexFunc(objects, func(n *compare.Node) bool {
 			return n.GetKind() == key.kind
 		}))]
-		out = append(out, atEdit(subject.Entry, compare.EditAt(at, false), idlePatch(key.kind, key.name, objects)))
+		out = append(out, findingAtEdit(subject.Entry, compare.EditAt(at, false), idlePatch(key.kind, key.name, objects)))
 	}
 
 	return out
@@ -126,8 +126,8 @@ func idlePostRenderers(_ context.Context, c *compare.Comparison) []Finding {
 		}
 		// A new patch may be the one that deletes or renames the object.
 		if !reflect.DeepEqual(
-			u.Before.Resource.Value("spec", "postRenderers"),
-			r.Resource.Value("spec", "postRenderers"),
+			u.Before.Resource.ValueAt("spec", "postRenderers"),
+			r.Resource.ValueAt("spec", "postRenderers"),
 		) {
 			continue
 		}
@@ -136,7 +136,7 @@ func idlePostRenderers(_ context.Context, c *compare.Comparison) []Finding {
 			if anySelected(u.Before.Objects, target.Kind, target.Name) &&
 				!anySelected(r.Objects, target.Kind, target.Name) {
 				at := compare.EditAt(r.Entry.Locate(finding.Fault{Field: target.Field}), false)
-				out = append(out, atEdit(r.Entry, at, idlePatch(target.Kind, target.Name, r.Objects)))
+				out = append(out, findingAtEdit(r.Entry, at, idlePatch(target.Kind, target.Name, r.Objects)))
 			}
 		}
 	}
@@ -168,7 +168,7 @@ func idlePatch(kind, name string, objects []*compare.Node) finding.Fault {
 	var added []string
 	for _, n := range objects {
 		sameKindOrName := n.GetKind() == kind || n.GetName() == name
-		if n.Counterpart == nil && sameKindOrName {
+		if n.InOtherRevision == nil && sameKindOrName {
 			added = append(added, fmt.Sprintf("%s %q", n.GetKind(), n.GetName()))
 		}
 	}

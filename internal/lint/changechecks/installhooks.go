@@ -22,7 +22,7 @@ func installHooks(ctx context.Context, c *compare.Comparison) []Finding {
 		}
 		table := c.Head.Options.Cluster(r.Entry.Cluster).References()
 		for _, n := range r.Objects {
-			if h := n.Hook(); n.Role == deploy.Hook && h.OnInstall && !h.OnUpdate && !n.Unchanged() {
+			if h := n.Hook(); n.Role == deploy.Hook && h.OnInstall && !h.OnUpdate && !n.IsUnchanged() {
 				out = append(out, skippedHook(ctx, c, table, n)...)
 			}
 		}
@@ -32,7 +32,7 @@ func installHooks(ctx context.Context, c *compare.Comparison) []Finding {
 
 func skippedHook(ctx context.Context, c *compare.Comparison, table *references.Table, hook *compare.Node) []Finding {
 	var running []references.Provided
-	if old := predecessor(hook); old != nil && old.Deletion() == nil {
+	if old := liveObjectInBase(hook); old != nil && old.Deletion() == nil {
 		running = table.Provides(old.Unstructured, old.ID.Namespace)
 	}
 
@@ -55,7 +55,7 @@ func skippedHook(ctx context.Context, c *compare.Comparison, table *references.T
 				what = fmt.Sprintf("its new key %q", missing[0].Value)
 			}
 
-			return []Finding{harm(hook, causeAt(ctx, c, compare.ChangeOf(hook)), finding.Fault{
+			return []Finding{objectFinding(hook, editCausingPaths(ctx, c, compare.ChangeOf(hook)), finding.Fault{
 				Code: finding.ReferenceMissing,
 				Message: fmt.Sprintf("%s is an install hook, which this upgrade does not run, but %s needs %s, so %s",
 					hook, user, what, need.Effect),

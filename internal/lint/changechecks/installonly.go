@@ -16,7 +16,7 @@ import (
 func installOnlyObjects(c *compare.Comparison) []Finding {
 	gone := map[clusterObject]*compare.Node{}
 	for _, n := range c.Base.Nodes {
-		if n.Stage == compare.InstallOnly && n.Counterpart == nil && hazard.Data(n.Unstructured) == "" &&
+		if n.Stage == compare.InstallOnly && n.InOtherRevision == nil && hazard.DescribeData(n.Unstructured) == "" &&
 			n.Deletion() != nil {
 			gone[clusterObject{n.Cluster(), references.IDOf(n.Unstructured, "")}] = n
 		}
@@ -46,12 +46,12 @@ func installOnlyObjects(c *compare.Comparison) []Finding {
 			}
 
 			delete(gone, key)
-			out = append(out, harm(n, c.UpgradeOf(n).Trigger(), finding.Fault{
+			out = append(out, objectFinding(n, c.UpgradeOf(n).TriggeringEdit(), finding.Fault{
 				Severity: finding.Warning,
 				Code:     finding.ReferenceMissing,
 				Message:  "the chart renders " + n.String() + " only at install, so the upgrade deletes it",
 				Notes:    []string{user.String() + " needs it: " + string(need.Effect)},
-				Fixes:    []finding.Fix{{Do: "render it on upgrades too"}, procedure("", annotateByHand(n))},
+				Fixes:    []finding.Fix{{Do: "render it on upgrades too"}, fixWithSteps("", manualAnnotationStep(n))},
 			}, compare.Certainty{}))
 		}
 	}

@@ -14,7 +14,7 @@ func oneForEachLeftover(losses []Finding) []Finding {
 	others := map[int][]string{}
 	for _, f := range losses {
 		d := f.Subject.Deletion()
-		if !f.StaysWarning || d == nil || !d.LeftOver() {
+		if !f.StaysWarning || d == nil || !d.IsOfUnappliedObject() {
 			out = append(out, f)
 			continue
 		}
@@ -37,7 +37,7 @@ func oneForEachLeftover(losses []Finding) []Finding {
 	}
 
 	for at, names := range others {
-		out[at].Fault = out[at].WithNote("the same holds for " + listed(names))
+		out[at].Fault = out[at].WithNote("the same holds for " + joinNames(names))
 	}
 
 	return out

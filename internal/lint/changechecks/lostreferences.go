@@ -53,7 +53,7 @@ func (p *placeChange) inputs(n *compare.Node) []input {
 		Namespace: n.ID.Namespace,
 		Name:      n.ID.Name,
 	}
-	active := !n.Enabled("spec", "suspend")
+	active := !n.IsTrueAt("spec", "suspend")
 	for _, need := range fluxchecks.Inputs(owner) {
 		// A Secret or a source that leaves the repository is often made elsewhere from then on.
 		out = append(out, input{need, finding.ReferenceMissing, active && need.Kind == "ConfigMap"})
@@ -105,7 +105,7 @@ func (in input) problem() crosscheck.Problem {
 func (p *placeChange) lostInputs(n *compare.Node) []breakage {
 	var out []breakage
 	for _, in := range p.inputs(n) {
-		if cause, renamed := p.loserOf(n, p.inputNeeds, in.ID); cause != nil {
+		if cause, renamed := p.changeRemovingTarget(n, p.inputNeeds, in.ID); cause != nil {
 			out = append(out, breakage{
 				Problem: in.problem(),
 				user:    n,
@@ -125,12 +125,12 @@ func (p *placeChange) lostDefinition(c *compare.Comparison, n *compare.Node) []b
 		return nil
 	}
 
-	id := references.Definition(n.ID.GroupKind)
-	cause := p.loser(id)
-	if cause == nil || cause.After != nil || cause.Before.Deletion() != nil || !cause.Before.Known() {
+	id := references.CRDID(n.ID.GroupKind)
+	cause := p.changeRemoving(id)
+	if cause == nil || cause.After != nil || cause.Before.Deletion() != nil || !cause.Before.IsKnownInBothRevisions() {
 		return nil
 	}
-	if unknownAddition(c, n) != "" || p.unchangedGaps.Hiding(id, 0) != nil || hasChangedGap(c) {
+	if unknownAddition(c, n) != "" || p.unchangedGaps.FindPossibleProvider(id, 0) != nil || hasChangedGap(c) {
 		return nil
 	}
 
@@ -162,7 +162,7 @@ func (p *placeChange) retargetedInputs(ctx context.Context, c *compare.Compariso
 			if !retargeted || hasNewFinding(c, field{n, in.Path}) || unknownAddition(c, n) != "" {
 				continue
 			}
-			if cause, _ := p.loserOf(n, p.inputNeeds, in.ID); cause == nil {
+			if cause, _ := p.changeRemovingTarget(n, p.inputNeeds, in.ID); cause == nil {
 				problem := in.problem()
 				problem.Rule = fmt.Sprintf("names %s, which is not defined, so %s", in.ID, in.Effect)
 				problem.Remedy = retargetRemedy(former)
@@ -188,11 +188,11 @@ func retargetRemedy(former object.ID) string {
 		"or declare it under providers in .portcullis.yaml", former.Name)
 }
 
-// loserOf returns the change that takes away what an object refers to, or nil. Kustomize gives a
+// changeRemovingTarget returns the change that takes away what an object refers to, or nil. Kustomize gives a
 // reference the prefix, suffix and hash of its target only while the build has that target. The
 // reference is then renamed, although its line stays.
-func (p *placeChange) loserOf(n *compare.Node, list needsOf, id object.ID) (cause *compare.Change, renamed bool) {
-	cause = p.loser(id)
+func (p *placeChange) changeRemovingTarget(n *compare.Node, list needsOf, id object.ID) (cause *compare.Change, renamed bool) {
+	cause = p.changeRemoving(id)
 	if cause != nil {
 		return cause, false
 	}
@@ -200,7 +200,7 @@ func (p *placeChange) loserOf(n *compare.Node, list needsOf, id object.ID) (caus
 	if !found || n.Entry.Document.Built == nil || !strings.Contains(former.Name, id.Name) || p.after.Generates(id) {
 		return nil, false
 	}
-	cause = p.loser(former)
+	cause = p.changeRemoving(former)
 	if cause == nil || cause.Before.Release != nil {
 		return nil, false
 	}
@@ -215,18 +215,18 @@ func (p *placeChange) retargeted(n *compare.Node, list needsOf, id object.ID) (f
 	if !found || references.ComesWithCluster(id.Kind) {
 		return former, false
 	}
-	lost := p.loser(former)
-	dropped := lost != nil && n.Release != nil && lost.Before.Release == n.Release.Counterpart
+	lost := p.changeRemoving(former)
+	dropped := lost != nil && n.Release != nil && lost.Before.Release == n.Release.InOtherRevision
 	return former, !dropped
 }
 
 // formerTarget returns the object that a reference to a missing one named in the base, if the base provided it.
 func (p *placeChange) formerTarget(n *compare.Node, list needsOf, id object.ID) (object.ID, bool) {
-	if n.Counterpart == nil || p.after.Has(id) || references.HasPlaceholder(id.Name+id.Namespace) {
+	if n.InOtherRevision == nil || p.after.Has(id) || references.HasPlaceholder(id.Name+id.Namespace) {
 		return object.ID{}, false
 	}
 
-	before := list(n.Counterpart)
+	before := list(n.InOtherRevision)
 	after := list(n)
 	names := func(id object.ID) func(references.Need) bool {
 		return func(need references.Need) bool { return need.ID == id }

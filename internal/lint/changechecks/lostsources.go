@@ -17,26 +17,26 @@ func lostSources(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	rootStays := slices.ContainsFunc(c.Head.Nodes, (*compare.Node).AppliesItself)
 	for _, n := range c.Base.Nodes {
-		if n.Counterpart != nil || !n.Known() {
+		if n.InOtherRevision != nil || !n.IsKnownInBothRevisions() {
 			continue
 		}
 
 		lost := ""
 		unless := "it is deleted by hand"
 		folder, inGit := n.ChartFolder()
-		switch step := n.OldSpec(); {
-		case n.AppliesItself() && !rootStays && step != nil && step.BuildsNothing():
+		switch step := n.OldSpecStep(); {
+		case n.AppliesItself() && !rootStays && step != nil && step.BreaksBuild():
 			lost = "its old spec can no longer build its source"
 			unless = "the cluster is retired"
-		case n.Kind == flux.KindHelmRelease && n.Owner != nil && inGit && !c.Head.Has(path.Join(folder, "Chart.yaml")):
+		case n.Kind == flux.KindHelmRelease && n.Owner != nil && inGit && !c.Head.HasPath(path.Join(folder, "Chart.yaml")):
 			lost = "it no longer finds its chart " + folder
 		}
 
-		if lost == "" || n.Heir() != nil || n.Deletion() != nil {
+		if lost == "" || n.AppliedInHead() != nil || n.Deletion() != nil {
 			continue
 		}
 
-		out = append(out, harm(n, c.Causes(ctx, &compare.Change{Before: n}, nil)[0], finding.Fault{
+		out = append(out, objectFinding(n, c.CausingEdits(ctx, &compare.Change{Before: n}, nil)[0], finding.Fault{
 			Code:    finding.SpecNotApplied,
 			Remedy:  "keep its files until it is deleted from the cluster",
 			Message: n.String() + " is removed from the repository and stays in the cluster, where " + lost,

@@ -81,10 +81,12 @@ func sameInstallOnly(f Finding, _ field, other lint.Finding) bool {
 }
 
 func enclosingValue(f Finding, _ field, other lint.Finding) bool {
-	return diff.Within(cmp.Or(f.Source.Path, f.Field), cmp.Or(other.Source.Path, other.Field))
+	return diff.IsWithin(cmp.Or(f.Source.Path, f.Field), cmp.Or(other.Source.Path, other.Field))
 }
 
-func sameValue(f Finding, _ field, other lint.Finding) bool { return f.Field == other.Reported().Field }
+func sameValue(f Finding, _ field, other lint.Finding) bool {
+	return f.Field == other.OriginalFault().Field
+}
 
 func sameReference(_ Finding, at field, other lint.Finding) bool {
 	return at.path != nil && at.concerns(other)
@@ -101,8 +103,8 @@ func outcomeOf(f Finding, at field, other lint.Finding, wanted ...outcome) (outc
 	return 0, false
 }
 
-// merge is the last pass: it hides old findings, and puts those of the checks into the result.
-func merge(c *compare.Comparison, found []Finding) {
+// mergeFindings is the last pass: it hides old findings, and puts those of the checks into the result.
+func mergeFindings(c *compare.Comparison, found []Finding) {
 	c.HideExisting()
 	rewordLateAdditions(c)
 	found = withoutWeakerLosses(found)
@@ -116,7 +118,7 @@ func merge(c *compare.Comparison, found []Finding) {
 		case f.Failure != nil:
 			f.Entry.Failure = f.Failure
 		case f.Message != "" && !isRedundant(f):
-			add(c, f)
+			addFinding(c, f)
 			last := &f.Entry.Findings[len(f.Entry.Findings)-1]
 			last.Fingerprint = cmp.Or(inherited[i], last.Fingerprint)
 			last.Code = f.Code
@@ -176,7 +178,7 @@ func isRedundant(f Finding) bool {
 func (at field) entries(f Finding) []*lint.Entry {
 	switch {
 	case at.path != nil:
-		return append(slices.Clip(at.of.Checks), at.of.Entry)
+		return append(slices.Clip(at.of.OwnEntries), at.of.Entry)
 	case f.Subject != nil:
 		return []*lint.Entry{at.of.Entry}
 	}
@@ -186,8 +188,8 @@ func (at field) entries(f Finding) []*lint.Entry {
 // concerns reports whether a finding of the object's entry is about the field, or about the
 // reference that the field is a part of.
 func (at field) concerns(f lint.Finding) bool {
-	name := f.Reported().Field
-	about := f.Reported().Object
+	name := f.OriginalFault().Field
+	about := f.OriginalFault().Object
 	if at.of.Release != nil && about.Name != "" {
 		name = about.Field
 		if about.Kind != at.of.GetKind() || about.Name != at.of.GetName() {
@@ -206,8 +208,8 @@ func isSubjectOf(n *compare.Node, f lint.Finding) bool {
 	return f.Object.Kind == n.GetKind() && f.Object.Name == n.GetName()
 }
 
-// add appends a finding to its entry. An entry of the base joins the result, without the findings that it had.
-func add(c *compare.Comparison, f Finding) {
+// addFinding appends a finding to its entry. An entry of the base joins the result, without the findings that it had.
+func addFinding(c *compare.Comparison, f Finding) {
 	e := f.Entry
 	n := f.Subject
 	if !slices.Contains(c.Result.Entries, e) {

@@ -9,15 +9,15 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// correctedNamespace returns the condition under which nothing is lost with a Namespace that the
+// correctedNamespaceCondition returns the condition under which nothing is lost with a Namespace that the
 // base does not use, and that gets the name which the base does use. It is empty for any other
 // object.
-func correctedNamespace(n *compare.Node) string {
+func correctedNamespaceCondition(n *compare.Node) string {
 	if n.Kind != deploy.KindNamespace {
 		return ""
 	}
 
-	next := n.Successor()
+	next := n.ReplacementResource()
 	if next == nil || isNamedBeside(n, n.ID.Name) || !isNamedBeside(n, next.ID.Name) {
 		return ""
 	}

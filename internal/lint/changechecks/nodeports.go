@@ -22,7 +22,7 @@ type nodePort struct {
 // nodePortsOf returns those of an object, which may be nil.
 func nodePortsOf(n *compare.Node) []nodePort {
 	if n == nil || n.Kind != "Service" ||
-		!slices.Contains([]string{"NodePort", "LoadBalancer"}, n.Text("spec", "type")) {
+		!slices.Contains([]string{"NodePort", "LoadBalancer"}, n.StringAt("spec", "type")) {
 		return nil
 	}
 	if n.Role != deploy.Regular || n.Owner == nil || !n.MayBeApplied() {
@@ -36,7 +36,7 @@ func nodePortsOf(n *compare.Node) []nodePort {
 
 	var out []nodePort
 	for _, path := range paths {
-		if number, _ := n.Value(path...).(int64); number > 0 {
+		if number, _ := n.ValueAt(path...).(int64); number > 0 {
 			out = append(out, nodePort{number, path})
 		}
 	}
@@ -61,7 +61,7 @@ func takenNodePorts(ctx context.Context, c *compare.Comparison) []Finding {
 			if f, unless := portConflict(n, port, slices.Concat(c.Base.Nodes, newcomers)); f.Message != "" {
 				f.Code, f.Object = finding.UpdateRefused, finding.Object{Field: port.path.String()}
 				f.Message = fmt.Sprintf("%s cannot be applied: %s", n, f.Message)
-				out = append(out, harm(n, causeAt(ctx, c, ch, port.path), f, compare.CertainUnless(unless, doubt(c, n, ch.Fields))))
+				out = append(out, objectFinding(n, editCausingPaths(ctx, c, ch, port.path), f, compare.CertainUnless(unless, unknownInputCondition(c, n, ch.Fields))))
 				break
 			}
 		}
@@ -77,8 +77,8 @@ func takenNodePorts(ctx context.Context, c *compare.Comparison) []Finding {
 // portConflict has no Message if none of some objects, of either revision, stands in the way of a port.
 func portConflict(n *compare.Node, port nodePort, others []*compare.Node) (f finding.Fault, unless string) {
 	for _, holder := range others {
-		if !port.heldBy(holder) || holder.ID == n.ID || !together(cmp.Or(holder.Counterpart, holder), n) ||
-			!holder.Known() {
+		if !port.heldBy(holder) || holder.ID == n.ID || !inSameClusterAndServer(cmp.Or(holder.InOtherRevision, holder), n) ||
+			!holder.IsKnownInBothRevisions() {
 			continue
 		}
 		f, unless = keepsPort(holder, n, port)
@@ -98,12 +98,12 @@ func portConflict(n *compare.Node, port nodePort, others []*compare.Node) (f fin
 // keepsPort says, as the end of a sentence, why a Service does not give a port to another one. It
 // has no Message if it does.
 func keepsPort(holder, n *compare.Node, port nodePort) (f finding.Fault, unless string) {
-	next := holder.Counterpart
+	next := holder.InOtherRevision
 	if !holder.Side.IsBase || port.heldBy(next) {
 		return finding.Fault{Message: ", which keeps it", Remedy: "correct it to a free port"}, ""
 	}
 
-	refused := compare.Refused{Node: n}
+	refused := compare.RefusedObject{Node: n}
 	d := holder.Deletion()
 	f.Remedy = "keep this Service for a later commit, after " + holder.String() + " has given up the port"
 	switch {
@@ -112,7 +112,7 @@ func keepsPort(holder, n *compare.Node, port nodePort) (f finding.Fault, unless 
 		f.Remedy = "first deploy a commit that moves one of the two to a free port"
 	case d != nil && refused.BlocksDeletion(d):
 		f.Message = ", which is deleted only after this one is applied"
-	case d == nil && next != nil && refused.Blocks(next) != nil:
+	case d == nil && next != nil && refused.BlockedNode(next) != nil:
 		f.Message = ", which is not updated while this one is refused"
 	case d != nil && d.Manual, d == nil && next == nil:
 		f.Message = ", which is not pruned"
@@ -126,9 +126,9 @@ func keepsPort(holder, n *compare.Node, port nodePort) (f finding.Fault, unless 
 // another one still has.
 func swapsPorts(n, other *compare.Node) bool {
 	asks := slices.ContainsFunc(nodePortsOf(other), func(p nodePort) bool {
-		return p.heldBy(n.Counterpart) && !p.heldBy(other.Counterpart)
+		return p.heldBy(n.InOtherRevision) && !p.heldBy(other.InOtherRevision)
 	})
-	return asks && !n.Apply().RecreatesRefused && !other.Apply().RecreatesRefused
+	return asks && !n.ApplyRule().RecreatesRefused && !other.ApplyRule().RecreatesRefused
 }
 
 func outermost(n *compare.Node) *compare.Node {

@@ -26,12 +26,12 @@ func droppedData(ctx context.Context, c *compare.Comparison) []Finding {
 		if ch.Before != nil {
 			before = ch.Before.Unstructured
 		}
-		if d, drops := hazard.Drops(before, n.Unstructured); drops && n.MayBeApplied() {
-			out = append(out, harm(n, causeAt(ctx, c, ch, d.Path), finding.Fault{
+		if d, drops := hazard.FindDroppedData(before, n.Unstructured); drops && n.MayBeApplied() {
+			out = append(out, objectFinding(n, editCausingPaths(ctx, c, ch, d.Path), finding.Fault{
 				Code:    finding.DataLoss,
 				Message: n.String() + " tells its operator to delete " + d.What,
 				Remedy:  "revert " + d.Path.String() + " to keep it",
-			}, compare.CertainUnless(d.Unless, doubt(c, n, ch.Fields))))
+			}, compare.CertainUnless(d.Unless, unknownInputCondition(c, n, ch.Fields))))
 		}
 	}
 
@@ -42,23 +42,23 @@ func droppedData(ctx context.Context, c *compare.Comparison) []Finding {
 func scaledAway(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, ch := range c.Changes {
-		if len(ch.Fields) == 0 || ch.After.Apply().CreateOnly || ch.Before.Deletion() != nil {
+		if len(ch.Fields) == 0 || ch.After.ApplyRule().CreateOnly || ch.Before.Deletion() != nil {
 			continue
 		}
 
 		n := ch.After
-		path := hazard.ScalesVolumesAway(ch.Before.Unstructured, ch.After.Unstructured)
+		path := hazard.ScaleDownDeletingClaims(ch.Before.Unstructured, ch.After.Unstructured)
 		if path == nil {
 			continue
 		}
 
-		unless := cmp.Or(retained(ch.Before), doubt(c, n, ch.Fields))
-		leftToDefault := n.Value("spec", "replicas") == nil && ch.Before.Value("spec", "replicas") != nil
-		if leftToDefault || compare.IgnoredDifferences(n)(*fieldAt(ch, path)) {
+		unless := cmp.Or(dataRetainedCondition(ch.Before), unknownInputCondition(c, n, ch.Fields))
+		leftToDefault := n.ValueAt("spec", "replicas") == nil && ch.Before.ValueAt("spec", "replicas") != nil
+		if leftToDefault || compare.IgnoredDifferences(n)(*changedFieldAt(ch, path)) {
 			unless = "an autoscaler has taken over spec.replicas"
 		}
 
-		out = append(out, harm(n, causeAt(ctx, c, ch, path), finding.Fault{
+		out = append(out, objectFinding(n, editCausingPaths(ctx, c, ch, path), finding.Fault{
 			Code:    finding.DataLoss,
 			Message: n.String() + " is scaled down and deletes the volumes of the removed pods",
 			Fixes: []finding.Fix{
@@ -84,33 +84,33 @@ func abandonedVolumes(ctx context.Context, c *compare.Comparison) []Finding {
 				Message: n.String() + " starts without its data: it no longer asks for storage",
 				Remedy:  "keep its storage",
 			}
-			out = append(out, harm(n, causeAt(ctx, c, ch, values.Path{"spec", "storage"}), f, compare.CertainUnless(dataNotNeeded)))
+			out = append(out, objectFinding(n, editCausingPaths(ctx, c, ch, values.Path{"spec", "storage"}), f, compare.CertainUnless(dataNotNeeded)))
 		}
 		if ch.After != nil || old.HoldsData() || old.Deletion() == nil {
 			continue
 		}
-		if n := old.Successor(); n != nil {
+		if n := old.ReplacementResource(); n != nil {
 			f := finding.Fault{
 				Code:    finding.DataLoss,
 				Message: n.String() + " replaces " + old.String() + " and starts on empty volumes",
 				Remedy:  keepName,
 			}
-			out = append(out, harm(n, causeAt(ctx, c, &compare.Change{After: n}), f, compare.CertainUnless(dataNotNeeded)))
+			out = append(out, objectFinding(n, editCausingPaths(ctx, c, &compare.Change{After: n}), f, compare.CertainUnless(dataNotNeeded)))
 		}
 	}
 
 	return out
 }
 
-// retained returns a condition for an object whose data may outlive it.
-func retained(n *compare.Node) string {
-	if unless := hazard.Unless(n.Unstructured); unless != "" {
+// dataRetainedCondition returns a condition for an object whose data may outlive it.
+func dataRetainedCondition(n *compare.Node) string {
+	if unless := hazard.DataSurvivalCondition(n.Unstructured); unless != "" {
 		return unless
 	}
-	if name := n.Text("spec", "volumeName"); name != "" {
+	if name := n.StringAt("spec", "volumeName"); name != "" {
 		deletes := func(volume *compare.Node) bool { // Kubernetes cannot delete the files of most other volumes.
-			return together(volume, n) && volume.Text("spec", "persistentVolumeReclaimPolicy") == "Delete" &&
-				volume.Value("spec", "csi") != nil
+			return inSameClusterAndServer(volume, n) && volume.StringAt("spec", "persistentVolumeReclaimPolicy") == "Delete" &&
+				volume.ValueAt("spec", "csi") != nil
 		}
 		if slices.ContainsFunc(n.Side.Find("PersistentVolume", "", name), deletes) {
 			return ""
@@ -120,7 +120,7 @@ func retained(n *compare.Node) string {
 
 	var classes []*unstructured.Unstructured
 	for _, class := range n.Side.Nodes {
-		if class.Kind == kindStorageClass && together(class, n) {
+		if class.Kind == kindStorageClass && inSameClusterAndServer(class, n) {
 			classes = append(classes, class.Unstructured)
 		}
 	}

@@ -103,7 +103,7 @@ func addRevisions(ctx context.Context, c *compare.Comparison, places map[compare
 		at := r.APIServer()
 		switch p := places[at]; {
 		case p == nil || r.Rendered != nil:
-		case !r.Same:
+		case !r.HasSameInputs:
 			unrendered[at] = append(unrendered[at], gapOf(r))
 		case p.namespaces[r.Key.Namespace]:
 			skipped := r.SkippedNodes(ctx)
@@ -169,15 +169,15 @@ func (p *placeChange) cluster(nodes []*compare.Node, gaps references.Gaps) *cros
 	return crosscheck.New(input)
 }
 
-// loser returns the change that takes an object away, or nil if the base did not have it or the new
+// changeRemoving returns the change that takes an object away, or nil if the base did not have it or the new
 // revision still does.
-func (p *placeChange) loser(id object.ID) *compare.Change {
+func (p *placeChange) changeRemoving(id object.ID) *compare.Change {
 	if p.after.Has(id) {
 		return nil
 	}
 	for _, provided := range p.lost.Find(id) {
 		// Only a Service certainly comes from the operator whose pattern it matches.
-		certain := !provided.Pattern() || id.Kind == "Service"
+		certain := !provided.IsPattern() || id.Kind == "Service"
 		if certain && provided.By != nil {
 			return p.changes[provided.By]
 		}

@@ -14,19 +14,19 @@ import (
 func droppedPermissions(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, before := range c.Base.Nodes { // The Changes do not tell an empty list from none.
-		if before.Kind != argocd.KindAppProject || before.Counterpart == nil {
+		if before.Kind != argocd.KindAppProject || before.InOtherRevision == nil {
 			continue
 		}
 
-		ch := compare.ChangeOf(before.Counterpart)
-		apply := before.Counterpart.Apply()
+		ch := compare.ChangeOf(before.InOtherRevision)
+		apply := before.InOtherRevision.ApplyRule()
 		if apply.CreateOnly || apply.Replace { // A replaced project is checked as it is written.
 			continue
 		}
 
 		for _, list := range argocd.DroppedLists(ch.Before.Unstructured, ch.After.Unstructured, apply.OnlyServerSide) {
 			path := values.Path{"spec", list}
-			out = append(out, harm(ch.After, causeAt(ctx, c, ch, path), finding.Fault{
+			out = append(out, objectFinding(ch.After, editCausingPaths(ctx, c, ch, path), finding.Fault{
 				Severity: finding.Warning,
 				Code:     finding.ProjectViolated,
 				Object:   finding.Object{Field: path.String()},

@@ -12,10 +12,10 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// ratcheted replaces with warnings the errors that a stricter CRD finds in the unchanged fields of a stored resource.
-func ratcheted(ctx context.Context, c *compare.Comparison, n *compare.Node, crds []appliedCRD) []Finding {
-	old := n.Counterpart
-	if old == nil || !n.Entry.Refused() || n.Role != deploy.Regular || n.Apply().Recreates || old.Deletion() != nil {
+// ratchetFindings replaces with warnings the errors that a stricter CRD finds in the unchanged fields of a stored resource.
+func ratchetFindings(ctx context.Context, c *compare.Comparison, n *compare.Node, crds []appliedCRD) []Finding {
+	old := n.InOtherRevision
+	if old == nil || !n.Entry.HasError() || n.Role != deploy.Regular || n.ApplyRule().Recreates || old.Deletion() != nil {
 		return nil
 	}
 
@@ -38,7 +38,7 @@ func ratcheted(ctx context.Context, c *compare.Comparison, n *compare.Node, crds
 			sameCode := f.Code == fault.Code || f.Code == finding.ObjectInvalid
 			if candidate := (field{n, pathOf(n, fault)}); sameCode && candidate.concerns(f) {
 				// Server-side apply reads an object by the types of its schema before anything is validated.
-				unreadable := n.Apply().ServerSide && !crds[0].allowsType(n, candidate.path)
+				unreadable := n.ApplyRule().ServerSide && !crds[0].allowsType(n, candidate.path)
 				at = candidate
 				tolerated = fault.Severity == finding.Warning && !unreadable
 				if !tolerated {
@@ -48,7 +48,7 @@ func ratcheted(ctx context.Context, c *compare.Comparison, n *compare.Node, crds
 		}
 
 		if tolerated && f.Severity == finding.Error {
-			softened := f.Reported().
+			softened := f.OriginalFault().
 				Lower(finding.Because("the running cluster accepts it while the field stays as it is, but a new cluster fails"))
 			out = append(out, Finding{Fault: softened, Entry: n.Entry, Covers: []field{at}})
 		}

@@ -21,25 +21,25 @@ type recreation struct {
 func upgradeRecreations(_ context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, r := range c.Head.Releases {
-		if !r.Applier.RunsHelm() || !r.Resource.Reconciles() {
+		if !r.Applier.RunsHelm() || !r.Resource.ReconcilesAutomatically() {
 			continue
 		}
 
 		recreated := recreatedByInstall
-		at := r.Resource.Whole
-		switch reinstall := r.Counterpart.ReinstalledFor(); {
-		case r.Counterpart == nil:
+		at := r.Resource.WholeObjectEdit
+		switch reinstall := r.InOtherRevision.ReinstallField(); {
+		case r.InOtherRevision == nil:
 		case reinstall != "":
 			at = func() compare.Edit { return r.FieldEdit(reinstall) }
 		case r.Upgrade != nil || upgradedByEveryCommit(r):
 			recreated = recreatedByUpgrade
-			at = (&compare.Upgrade{Before: r.Counterpart, After: r}).Trigger
+			at = (&compare.Upgrade{Before: r.InOtherRevision, After: r}).TriggeringEdit
 		default:
 			continue
 		}
 
 		for _, n := range r.Objects {
-			old := predecessor(n)
+			old := liveObjectInBase(n)
 			if old == nil {
 				continue
 			}
@@ -58,20 +58,20 @@ func recreatedByInstall(_, n *compare.Node) (recreation, bool) {
 	return recreation{
 		why:   "it is a hook that Helm deletes in an install, and this change starts one",
 		steps: []finding.Step{{Do: "remove its annotation " + helm.AnnotationHook}},
-	}, h.OnInstall && deleted && !n.NamedPerRender()
+	}, h.OnInstall && deleted && !n.HasVolatileName()
 }
 
 // upgradedByEveryCommit reports whether the version of a chart in this repository includes the commit.
 func upgradedByEveryCommit(r *compare.ReleaseNode) bool {
-	_, local := r.Folder()
+	_, local := r.ChartFolder()
 	return local && r.Entry.VersionHasRevision()
 }
 
 func recreatedByUpgrade(old, n *compare.Node) (recreation, bool) {
 	h := n.Hook()
-	if n.NamedPerRender() {
+	if n.HasVolatileName() {
 		how := recreation{why: "its name differs in every upgrade", steps: []finding.Step{{Do: fixedName}}}
-		return how, old.DeleteBy(n.Owner).Prunes
+		return how, old.DeleteRuleOf(n.Owner).Prunes
 	}
 
 	how := recreation{
@@ -82,39 +82,39 @@ func recreatedByUpgrade(old, n *compare.Node) (recreation, bool) {
 		},
 	}
 	if before := old.Hook(); before.Annotation != "" && !before.OnInstall {
-		how.unless = firstUpgrade
+		how.unless = firstUpgradeCondition
 	}
 
 	return how, h.DeletedOnUpdate()
 }
 
-// predecessor returns the object of the base that has the name of this one in the cluster, as a hook or not.
-func predecessor(n *compare.Node) *compare.Node {
-	if n.Counterpart != nil && exists(n.Counterpart) {
-		return n.Counterpart
+// liveObjectInBase returns the object of the base that has the name of this one in the cluster, as a hook or not.
+func liveObjectInBase(n *compare.Node) *compare.Node {
+	if n.InOtherRevision != nil && persistsInCluster(n.InOtherRevision) {
+		return n.InOtherRevision
 	}
-	for _, old := range n.Side.Other.Named[n.ID] {
-		if exists(old) && old.Beside(n) {
+	for _, old := range n.Side.Other.NodesByID[n.ID] {
+		if persistsInCluster(old) && old.SharesAPIServer(n) {
 			return old
 		}
 	}
 	return nil
 }
 
-// exists reports whether the cluster has an object between two runs of its applier.
-func exists(n *compare.Node) bool {
+// persistsInCluster reports whether the cluster has an object between two runs of its applier.
+func persistsInCluster(n *compare.Node) bool {
 	h := n.Hook()
-	stays := h.Annotation == "" || h.Stays()
+	stays := h.Annotation == "" || h.PersistsBetweenRuns()
 	return stays && !n.Implied && n.GetName() != ""
 }
 
 // losses returns what is lost with an object that is deleted and created again. The edit is found only if needed.
 func (how recreation) losses(c *compare.Comparison, old, n *compare.Node, at func() compare.Edit) []Finding {
-	if !n.Known() || old.Deletion() != nil {
+	if !n.IsKnownInBothRevisions() || old.Deletion() != nil {
 		return nil
 	}
 
-	lost := lostWith(old)
+	lost := dataDeletedWith(old)
 	out := make([]Finding, len(lost))
 	for i, victim := range lost {
 		subject := n
@@ -122,8 +122,8 @@ func (how recreation) losses(c *compare.Comparison, old, n *compare.Node, at fun
 		if victim != old {
 			subject, why = victim, "it goes with "+n.String()+", which is deleted because "+why
 		}
-		f := loss(victim, why).WithFix(procedure("", how.steps...))
-		out[i] = harm(subject, at(), f, compare.CertainUnless(how.unless, retained(victim), doubt(c, n, nil))).covering(n)
+		f := dataLossFault(victim, why).WithFix(fixWithSteps("", how.steps...))
+		out[i] = objectFinding(subject, at(), f, compare.CertainUnless(how.unless, dataRetainedCondition(victim), unknownInputCondition(c, n, nil))).covering(n)
 	}
 
 	return out

@@ -90,10 +90,10 @@ func (p *placeChange) newProblems(n *compare.Node) []breakage {
 		renamed := false
 		switch {
 		case problem.Missing.Name != "":
-			cause, renamed = p.loserOf(n, p.needs, problem.Missing)
-		case cause == nil || n.Counterpart == nil || !reflect.DeepEqual(n.Value(problem.Path...), n.Counterpart.Value(problem.Path...)):
+			cause, renamed = p.changeRemovingTarget(n, p.needs, problem.Missing)
+		case cause == nil || n.InOtherRevision == nil || !reflect.DeepEqual(n.ValueAt(problem.Path...), n.InOtherRevision.ValueAt(problem.Path...)):
 			continue
-		case slices.ContainsFunc(p.before.Check(n.Counterpart.Unstructured), func(old crosscheck.Problem) bool {
+		case slices.ContainsFunc(p.before.Check(n.InOtherRevision.Unstructured), func(old crosscheck.Problem) bool {
 			return old.Code == problem.Code && old.Subject == problem.Subject
 		}):
 			continue
@@ -112,9 +112,9 @@ func (p *placeChange) newProblems(n *compare.Node) []breakage {
 
 // lostPods returns the problem of a Service whose last pods are removed or get other labels.
 func (p *placeChange) lostPods(n *compare.Node) []breakage {
-	selector := labels.Set(references.Labels(n.Value("spec", "selector")))
-	if n.Kind != "Service" || len(selector) == 0 || !p.namespaces[n.ID.Namespace] || n.Counterpart == nil ||
-		!reflect.DeepEqual(n.Value("spec", "selector"), n.Counterpart.Value("spec", "selector")) {
+	selector := labels.Set(references.Labels(n.ValueAt("spec", "selector")))
+	if n.Kind != "Service" || len(selector) == 0 || !p.namespaces[n.ID.Namespace] || n.InOtherRevision == nil ||
+		!reflect.DeepEqual(n.ValueAt("spec", "selector"), n.InOtherRevision.ValueAt("spec", "selector")) {
 		return nil
 	}
 
@@ -151,14 +151,14 @@ func (b breakage) keptOnPurpose() bool {
 	if b.cause.After != nil || b.renamed || n.Deletion() != nil {
 		return false
 	}
-	markedForAnyTool := !tools.Of(nil).Delete(n.Deployed(), deploy.OwnerState{}).Prunes
+	markedForAnyTool := !tools.ForOwner(nil).Delete(n.DeployObject(), deploy.OwnerState{}).Prunes
 	return n.Kind == "PersistentVolumeClaim" || markedForAnyTool
 }
 
 // reportedAtItsValue reports whether one release holds both objects, and has a finding of the problem.
 func (b breakage) reportedAtItsValue(c *compare.Comparison) bool {
 	own := b.cause.Before.Release != nil && b.user.Release != nil &&
-		b.cause.Before.Release.Counterpart == b.user.Release
+		b.cause.Before.Release.InOtherRevision == b.user.Release
 	return own && slices.ContainsFunc(c.NewFindings(b.user.Entry), func(f lint.Finding) bool {
 		return f.Code == b.Code && field{b.user, b.Path}.concerns(f)
 	})
@@ -179,14 +179,14 @@ func breakages(ctx context.Context, c *compare.Comparison, all []breakage) Findi
 	var lead, unless string
 	switch d := n.Deletion(); {
 	case b.cause.After != nil:
-		at, lead = c.Causes(ctx, b.cause, b.difference())[0], "this change of "+n.String()
+		at, lead = c.CausingEdits(ctx, b.cause, b.difference())[0], "this change of "+n.String()
 	case d == nil && b.renamed:
-		at, lead = c.Causes(ctx, b.cause, nil)[0], "the removal of "+n.String()
+		at, lead = c.CausingEdits(ctx, b.cause, nil)[0], "the removal of "+n.String()
 	case d == nil:
-		at, lead = c.Causes(ctx, b.cause, nil)[0], "on a new cluster, the removal of "+n.String()
+		at, lead = c.CausingEdits(ctx, b.cause, nil)[0], "on a new cluster, the removal of "+n.String()
 	default:
-		at, _ = explain(ctx, c, n, d)
-		lead, unless = "the deletion of "+n.String(), cmp.Or(d.Certainty.Unless, doubt(c, d.Trigger, nil))
+		at, _ = explainDeletion(ctx, c, n, d)
+		lead, unless = "the deletion of "+n.String(), cmp.Or(d.Certainty.Unless, unknownInputCondition(c, d.Trigger, nil))
 		if slices.ContainsFunc(all, func(b breakage) bool { return b.blocks }) {
 			f.Severity, unless = finding.Error, cmp.Or(unless, unknownAddition(c, b.user))
 		}
@@ -215,7 +215,7 @@ func breakages(ctx context.Context, c *compare.Comparison, all []breakage) Findi
 		f.Remedy = "change the reference too: " + f.Remedy
 	}
 
-	out := harm(cmp.Or(b.cause.After, n), c.AtReplacement(at), f, compare.CertainUnless(unless))
+	out := objectFinding(cmp.Or(b.cause.After, n), c.MoveToReplacementLine(at), f, compare.CertainUnless(unless))
 	for _, b := range all {
 		out.Covers = append(out.Covers, field{b.user, b.Path})
 	}
@@ -226,11 +226,11 @@ func breakages(ctx context.Context, c *compare.Comparison, all []breakage) Findi
 // unknownAddition names a part of the new revision that is not known, and so may apply an object that seems to go.
 func unknownAddition(c *compare.Comparison, beside *compare.Node) string {
 	for _, r := range c.Head.Releases {
-		if !r.Same && r.Rendered == nil && r.Resource.Scope() == beside.Scope() {
+		if !r.HasSameInputs && r.Rendered == nil && r.Resource.RootCluster() == beside.RootCluster() {
 			return r.Resource.String() + " renders it"
 		}
 	}
-	if len(c.Head.OwnProblems()) > 0 {
+	if len(c.Head.FailuresOnlyInRevision()) > 0 {
 		return "a part that was not built applies it"
 	}
 	return ""
@@ -240,34 +240,34 @@ func (b breakage) userWithOrigin() string {
 	if n := b.user; n.Release != nil {
 		return fmt.Sprintf("%s (of %s)", n, n.Owner)
 	}
-	at := b.user.Entry.Document.At(b.Path)
+	at := b.user.Entry.Document.PositionAt(b.Path)
 	return fmt.Sprintf("%s (%s:%d)", b.user, at.File, at.Line)
 }
 
 // difference returns the difference of the cause that takes away what the user refers to.
 func (b breakage) difference() *diff.Field {
 	var wanted []string
-	for _, text := range values.All[any](b.user.Value(b.Path...), nil) {
+	for _, text := range values.All[any](b.user.ValueAt(b.Path...), nil) {
 		if values.IsScalar(text) {
 			wanted = append(wanted, fmt.Sprint(text))
 		}
 	}
 
-	fields := compare.Prefer(compare.Prefer(b.cause.Fields, mayBeReferredTo), func(f diff.Field) bool {
+	fields := compare.FilterOrAll(compare.FilterOrAll(b.cause.Fields, mayBeReferredTo), func(f diff.Field) bool {
 		return f.Before != nil
 	})
 	if b.Code == finding.SelectorUnmatched {
-		fields = compare.Prefer(fields, func(f diff.Field) bool { return strings.Contains(f.Name, "metadata.labels") })
-		fields = compare.Prefer(fields, func(f diff.Field) bool { return strings.Contains(f.Name, "template") })
+		fields = compare.FilterOrAll(fields, func(f diff.Field) bool { return strings.Contains(f.Name, "metadata.labels") })
+		fields = compare.FilterOrAll(fields, func(f diff.Field) bool { return strings.Contains(f.Name, "template") })
 	}
 
 	exact := func(f diff.Field) bool {
 		return slices.Contains(wanted, f.Key()) || slices.Contains(wanted, fmt.Sprint(f.Before))
 	}
-	fields = compare.Prefer(fields, func(f diff.Field) bool {
+	fields = compare.FilterOrAll(fields, func(f diff.Field) bool {
 		return exact(f) || slices.ContainsFunc(wanted, func(text string) bool {
 			return strings.Contains(fmt.Sprint(f.Before), text)
 		})
 	})
-	return &compare.Prefer(fields, exact)[0]
+	return &compare.FilterOrAll(fields, exact)[0]
 }

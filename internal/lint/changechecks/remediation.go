@@ -59,7 +59,7 @@ func upgradeFailure(r *compare.ReleaseNode, all []lint.Finding, predicted []Find
 		return lint.Finding{}, false
 	}
 
-	all = compare.Prefer(all, func(f lint.Finding) bool { return !dependsOnInstallMethod(r, f) })
+	all = compare.FilterOrAll(all, func(f lint.Finding) bool { return !dependsOnInstallMethod(r, f) })
 	return slices.MinFunc(all, func(a, b lint.Finding) int { return cmp.Compare(a.Severity, b.Severity) }), true
 }
 
@@ -83,15 +83,15 @@ func curedByReinstall(r *compare.ReleaseNode, f lint.Finding) bool {
 func uninstall(c *compare.Comparison, r *compare.ReleaseNode, at compare.Edit, unless string) []Finding {
 	var out []Finding
 	for _, n := range r.Objects {
-		if n.Counterpart == nil || !n.Delete().Prunes {
+		if n.InOtherRevision == nil || !n.DeleteRule().Prunes {
 			continue
 		}
-		for _, victim := range lostWith(n.Counterpart) {
-			f := loss(victim, "the upgrade fails, and spec.upgrade.remediation then uninstalls the release").
+		for _, victim := range dataDeletedWith(n.InOtherRevision) {
+			f := dataLossFault(victim, "the upgrade fails, and spec.upgrade.remediation then uninstalls the release").
 				Advise("correct the upgrade").
 				Advise("set spec.upgrade.remediation.strategy: rollback").
-				WithFix(procedure("", keepStep("add", n.KeepSetting())))
-			out = append(out, harm(victim, at, f, compare.CertainUnless(unless, retained(victim), doubt(c, n, nil))).covering(n))
+				WithFix(fixWithSteps("", keepStep("add", n.KeepSetting())))
+			out = append(out, objectFinding(victim, at, f, compare.CertainUnless(unless, dataRetainedCondition(victim), unknownInputCondition(c, n, nil))).covering(n))
 		}
 	}
 

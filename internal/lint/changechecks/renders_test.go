@@ -54,7 +54,7 @@ func countRenders(t *testing.T, oldChart, newChart, valuesFile string) int32 {
 		t.Fatal(err)
 	}
 	for _, entry := range result.Entries {
-		if entry.Refused() {
+		if entry.HasError() {
 			t.Fatalf("the upgrade is refused: %v", entry.Findings)
 		}
 	}

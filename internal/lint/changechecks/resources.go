@@ -36,7 +36,7 @@ func resourceChanges(ctx context.Context, c *compare.Comparison) []Finding {
 		resources := map[compare.APIServer][]*compare.Node{}
 		var order []compare.APIServer
 		for _, n := range slices.Concat(c.Base.Nodes, c.Head.Nodes) {
-			if n.Role != deploy.Regular || !n.Known() || !slices.Contains(kinds, n.GroupVersionKind()) {
+			if n.Role != deploy.Regular || !n.IsKnownInBothRevisions() || !slices.Contains(kinds, n.GroupVersionKind()) {
 				continue
 			}
 			at := n.APIServer()
@@ -72,11 +72,11 @@ func resourceChange(
 		}
 		change.Before = append(change.Before, n.Unstructured)
 		change.Deleted[n.Unstructured] = n.Deletion() != nil
-		if change.Deleted[n.Unstructured] || n.Counterpart == nil {
+		if change.Deleted[n.Unstructured] || n.InOtherRevision == nil {
 			continue
 		}
-		if apply := n.Counterpart.Apply(); !apply.CreateOnly && len(compare.ChangeOf(n.Counterpart).Fields) > 0 {
-			change.Updates[n.Unstructured], change.Forced[n.Unstructured] = n.Counterpart.Unstructured, apply.RecreatesRefused
+		if apply := n.InOtherRevision.ApplyRule(); !apply.CreateOnly && len(compare.ChangeOf(n.InOtherRevision).Fields) > 0 {
+			change.Updates[n.Unstructured], change.Forced[n.Unstructured] = n.InOtherRevision.Unstructured, apply.RecreatesRefused
 		}
 	}
 
@@ -97,18 +97,18 @@ func resourceChange(
 func resourceFault(ctx context.Context, c *compare.Comparison, n *compare.Node, f finding.Fault) Finding {
 	if n.Side.IsBase {
 		if d := n.Deletion(); d != nil {
-			at, _ := explain(ctx, c, n, d)
-			return harm(n, at, f, compare.CertainUnless(d.Certainty.Unless))
+			at, _ := explainDeletion(ctx, c, n, d)
+			return objectFinding(n, at, f, compare.CertainUnless(d.Certainty.Unless))
 		}
-		n = n.Counterpart
+		n = n.InOtherRevision
 		f.Message = "the force setting deletes the resource and creates it again; " + f.Message
 	}
 	if n.Release != nil {
 		f.Object.Field = f.Field
-		return harm(n, c.Causes(ctx, compare.ChangeOf(n), nil)[0], f, compare.Certainty{}).covering(n)
+		return objectFinding(n, c.CausingEdits(ctx, compare.ChangeOf(n), nil)[0], f, compare.Certainty{}).covering(n)
 	}
 
-	return atEdit(n.Entry, compare.Edit{
+	return findingAtEdit(n.Entry, compare.Edit{
 		Position: n.Entry.Locate(f),
 		Origin:   values.Origin{Field: f.Field},
 	}, f).covering(n)

@@ -52,10 +52,10 @@ func getsLocalDefault(claim *unstructured.Unstructured, user *compare.Node) bool
 
 	found := false
 	for _, n := range user.Side.Nodes {
-		if n.Kind != kindClaim || !together(n, user) {
+		if n.Kind != kindClaim || !inSameClusterAndServer(n, user) {
 			continue
 		}
-		switch class := n.Text("spec", "storageClassName"); {
+		switch class := n.StringAt("spec", "storageClassName"); {
 		case strings.Contains(class, "local") || strings.Contains(class, "hostpath"):
 			found = true
 		case class != "":

@@ -20,10 +20,10 @@ func Run(
 		return nil, err
 	}
 
-	repaired := slices.DeleteFunc(c.Gaps(), func(g compare.Gap) bool { return !g.Repaired() })
+	repaired := slices.DeleteFunc(c.Gaps(), func(g compare.Gap) bool { return !g.IsRepaired() })
 	withoutNamespace := c.NamespaceGaps()
 	runWithPending(ctx, c)
-	lint.Guard(c.Result.Entries, func() { err = addPackagedLosses(ctx, c, charts) })
+	lint.RunWithRecovery(c.Result.Entries, func() { err = addPackagedLosses(ctx, c, charts) })
 	if err != nil {
 		return nil, err
 	}
@@ -32,8 +32,8 @@ func Run(
 	}
 
 	noteNeverApplied(c, withoutNamespace)
-	lint.Guard(c.Result.Entries, func() { reportHidden(c) })
-	return c, compare.Interrupted(ctx)
+	lint.RunWithRecovery(c.Result.Entries, func() { reportHidden(c) })
+	return c, compare.ContextError(ctx)
 }
 
 func runWithPending(ctx context.Context, c *compare.Comparison) {
@@ -45,12 +45,12 @@ func runWithPending(ctx context.Context, c *compare.Comparison) {
 }
 
 func runAll(ctx context.Context, c *compare.Comparison) {
-	guard := func(work func()) { lint.Guard(c.Result.Entries, work) }
+	guard := func(work func()) { lint.RunWithRecovery(c.Result.Entries, work) }
 	var found []Finding
 	guard(func() { found = lostParameters(ctx, c, reviewAsUpdates(ctx, c)) })
-	for _, check := range all() {
+	for _, check := range allChecks() {
 		guard(func() { found = append(found, check(ctx, c)...) })
 	}
-	guard(func() { merge(c, found) })
+	guard(func() { mergeFindings(c, found) })
 	c.Result.Notes = append(c.Result.Notes, comparedAsInstalls(c)...)
 }

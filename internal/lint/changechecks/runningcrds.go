@@ -41,9 +41,9 @@ func definitionsOf(s *compare.Side) definitions {
 // of returns the CRDs of a resource on its API server. There are several if more than one chart ships it.
 func (d definitions) of(n *compare.Node) []appliedCRD {
 	beside := slices.DeleteFunc(slices.Clone(d[n.ID.GroupKind]), func(crd appliedCRD) bool {
-		return !crd.node.Beside(n)
+		return !crd.node.SharesAPIServer(n)
 	})
-	return compare.Prefer(beside, func(crd appliedCRD) bool { return crd.node.Cluster() == n.Cluster() })
+	return compare.FilterOrAll(beside, func(crd appliedCRD) bool { return crd.node.Cluster() == n.Cluster() })
 }
 
 // schemaFor returns nil if the CRD does not serve a version, or if that cannot be compiled.
@@ -69,7 +69,7 @@ func runningCRDs(ctx context.Context, c *compare.Comparison) []Finding {
 	reported := map[user]int{}
 	for _, n := range c.Head.Nodes {
 		crds := after.of(n)
-		if len(crds) == 0 || !together(crds[0].node, n) || !n.Known() || !n.MayBeApplied() {
+		if len(crds) == 0 || !inSameClusterAndServer(crds[0].node, n) || !n.IsKnownInBothRevisions() || !n.MayBeApplied() {
 			continue
 		}
 
@@ -78,7 +78,7 @@ func runningCRDs(ctx context.Context, c *compare.Comparison) []Finding {
 			continue
 		}
 
-		out = append(out, ratcheted(ctx, c, n, crds)...)
+		out = append(out, ratchetFindings(ctx, c, n, crds)...)
 		f, found := lateCRD(ctx, c, n, before.of(n), crds)
 		if i, seen := reported[user{n.Owner, n.Kind}]; found && seen {
 			out[i].Covers = append(out[i].Covers, f.Covers...)
@@ -92,11 +92,13 @@ func runningCRDs(ctx context.Context, c *compare.Comparison) []Finding {
 
 // lateCRD returns the deadlock of a resource that needs its new CRD, and whose refusal keeps that CRD from arriving.
 func lateCRD(ctx context.Context, c *compare.Comparison, n *compare.Node, running, next []appliedCRD) (Finding, bool) {
-	if n.Unchanged() || n.Owner == nil || !runsAlready(n) {
+	if n.IsUnchanged() || n.Owner == nil || !runsAlready(n) {
 		return Finding{}, false
 	}
 
-	arrives := func(crd appliedCRD) bool { return compare.Refused{Node: n, UnknownKind: true}.Blocks(crd.node) == nil }
+	arrives := func(crd appliedCRD) bool {
+		return compare.RefusedObject{Node: n, UnknownKind: true}.BlockedNode(crd.node) == nil
+	}
 	if slices.ContainsFunc(next, arrives) { // Even after the earliest refusal. This saves compiling the schemas.
 		return Finding{}, false
 	}
@@ -108,7 +110,7 @@ func lateCRD(ctx context.Context, c *compare.Comparison, n *compare.Node, runnin
 
 	var held *compare.Node
 	for _, crd := range next {
-		held = (compare.Refused{Node: n, UnknownKind: len(path) == 1}).Blocks(crd.node)
+		held = (compare.RefusedObject{Node: n, UnknownKind: len(path) == 1}).BlockedNode(crd.node)
 		if held == nil {
 			return Finding{}, false
 		}
@@ -120,16 +122,16 @@ func lateCRD(ctx context.Context, c *compare.Comparison, n *compare.Node, runnin
 		unless = unrenderedProvider(c, n)
 	}
 
-	f := harm(n, causeAt(ctx, c, ch, path), finding.Fault{
+	f := objectFinding(n, editCausingPaths(ctx, c, ch, path), finding.Fault{
 		Code:    finding.AppliedTooLate,
 		Object:  finding.Object{Field: path.String()},
 		Message: fmt.Sprintf("%s needs the CRD that this change brings: %s", n, problem),
 		Notes:   []string{fmt.Sprintf("%s therefore fails, and %s is never applied", n.Owner, held)},
 		Remedy:  "commit the change to " + held.String() + " first, and the rest once that is applied",
-	}, compare.CertainUnless(unless, doubt(c, n, ch.Fields)))
-	if byHelmCommand(n.Release) {
+	}, compare.CertainUnless(unless, unknownInputCondition(c, n, ch.Fields)))
+	if isUpgradedByHelmCommand(n.Release) {
 		f.Remedy = "upgrade without " + n.String() + " first"
-		if n.Counterpart != nil { // Helm would delete it.
+		if n.InOtherRevision != nil { // Helm would delete it.
 			f.Remedy = "upgrade with " + n.String() + " unchanged first"
 			f.Fault = f.Advise("first upgrade to a version of the chart that changes only the CRD")
 		}
@@ -141,8 +143,8 @@ func lateCRD(ctx context.Context, c *compare.Comparison, n *compare.Node, runnin
 
 // runsAlready is false for an object of a new cluster, which another tool may bootstrap.
 func runsAlready(n *compare.Node) bool {
-	return slices.ContainsFunc(slices.Collect(n.Owner.Chain()), func(owner *compare.Node) bool {
-		return owner.Counterpart != nil
+	return slices.ContainsFunc(slices.Collect(n.Owner.SelfAndOwners()), func(owner *compare.Node) bool {
+		return owner.InOtherRevision != nil
 	})
 }
 
@@ -184,15 +186,15 @@ func schemaErrors(ctx context.Context, n *compare.Node, set *definition.Set) []f
 	}
 
 	var stored *unstructured.Unstructured
-	if n.Counterpart != nil {
-		stored = n.Counterpart.Unstructured
+	if n.InOtherRevision != nil {
+		stored = n.InOtherRevision.Unstructured
 	}
 
 	out := slices.DeleteFunc(set.Check(ctx, n.Unstructured, stored), func(f finding.Fault) bool {
 		value, _ := values.LookupField(n.Object, f.Field)
-		return f.Severity != finding.Error || n.Placeholder(value)
+		return f.Severity != finding.Error || n.HasPlaceholder(value)
 	})
-	if n.Apply().OnlyServerSide { // Otherwise the API server drops them.
+	if n.ApplyRule().OnlyServerSide { // Otherwise the API server drops them.
 		out = append(out, set.Unknown(n.Unstructured)...)
 	}
 
@@ -209,14 +211,14 @@ func servedFromElsewhere(c *compare.Comparison, n *compare.Node) bool {
 		return true
 	}
 	return slices.ContainsFunc(c.Base.Nodes, func(old *compare.Node) bool {
-		return old.Kind == n.Kind && old.Beside(n)
+		return old.Kind == n.Kind && old.SharesAPIServer(n)
 	})
 }
 
 // unrenderedProvider returns a condition if the base has a part that is not known, and so may bring a CRD.
 func unrenderedProvider(c *compare.Comparison, n *compare.Node) string {
 	for _, r := range c.Base.Releases {
-		if r.Rendered == nil && r.Resource.Scope() == n.Scope() {
+		if r.Rendered == nil && r.Resource.RootCluster() == n.RootCluster() {
 			return "a release that was not rendered has installed it, such as " + r.Resource.String()
 		}
 	}
@@ -230,11 +232,11 @@ func unrenderedProvider(c *compare.Comparison, n *compare.Node) string {
 // that the old version does not have. Server-side apply converts it to the version that was applied
 // last, which without a webhook only renames it.
 func unconvertible(ctx context.Context, c *compare.Comparison, n *compare.Node, crds []appliedCRD) []Finding {
-	old := n.Counterpart
+	old := n.InOtherRevision
 	if old == nil || old.GetAPIVersion() == n.GetAPIVersion() || old.Deletion() != nil {
 		return nil
 	}
-	if apply := n.Apply(); !apply.OnlyServerSide || !old.Apply().OnlyServerSide || apply.CreateOnly {
+	if apply := n.ApplyRule(); !apply.OnlyServerSide || !old.ApplyRule().OnlyServerSide || apply.CreateOnly {
 		return nil
 	}
 
@@ -245,7 +247,7 @@ func unconvertible(ctx context.Context, c *compare.Comparison, n *compare.Node, 
 	for _, crd := range crds {
 		previous := crd.schemaFor(from)
 		current := crd.schemaFor(n.GroupVersionKind().Version)
-		if previous == nil || current == nil || crd.node.Text("spec", "conversion", "strategy") == "Webhook" ||
+		if previous == nil || current == nil || crd.node.StringAt("spec", "conversion", "strategy") == "Webhook" ||
 			len(current.Unknown(n.Unstructured)) > 0 {
 			return nil
 		}
@@ -257,7 +259,7 @@ func unconvertible(ctx context.Context, c *compare.Comparison, n *compare.Node, 
 
 	ch := compare.ChangeOf(n)
 	name := unknown[0].Field
-	return []Finding{harm(n, causeAt(ctx, c, ch, values.PathOf(n.Object, name)), finding.Fault{
+	return []Finding{objectFinding(n, editCausingPaths(ctx, c, ch, values.PathOf(n.Object, name)), finding.Fault{
 		Code:   finding.UpdateRefused,
 		Object: finding.Object{Field: name},
 		Message: fmt.Sprintf(
@@ -267,5 +269,5 @@ func unconvertible(ctx context.Context, c *compare.Comparison, n *compare.Node, 
 			name,
 		),
 		Remedy: "keep " + name + " for a later commit, after the new apiVersion is applied",
-	}, compare.CertainUnless(doubt(c, n, ch.Fields)))}
+	}, compare.CertainUnless(unknownInputCondition(c, n, ch.Fields)))}
 }

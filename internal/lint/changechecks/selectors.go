@@ -15,15 +15,15 @@ import (
 func narrowedSelectors(_ context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, set := range c.Base.Nodes {
-		if set.Kind != argocd.KindApplicationSet || set.Counterpart == nil {
+		if set.Kind != argocd.KindApplicationSet || set.InOtherRevision == nil {
 			continue
 		}
 
-		narrowed := applicationset.Narrowed(set.Object, set.Counterpart.Object)
+		narrowed := applicationset.Narrowed(set.Object, set.InOtherRevision.Object)
 		if narrowed == "" || set.Expansion().UnknownClusters() == 0 {
 			continue
 		}
-		if applications := set.Children(); len(applications) > 0 && !applications[0].DeleteBy(set.Counterpart).Prunes {
+		if applications := set.Children(); len(applications) > 0 && !applications[0].DeleteRuleOf(set.InOtherRevision).Prunes {
 			continue
 		}
 
@@ -33,16 +33,16 @@ func narrowedSelectors(_ context.Context, c *compare.Comparison) []Finding {
 			Message:  "the set may select fewer clusters, which are not known, and Argo CD deletes the Application of each cluster that drops out",
 			Remedy:   gitops.RemedyListClusters,
 		}
-		if lost := lostWith(set); len(lost) > 0 {
-			f.Code, f.Message = finding.DataLoss, f.Message+", with "+lost[0].String()+" and "+hazard.Data(
+		if lost := dataDeletedWith(set); len(lost) > 0 {
+			f.Code, f.Message = finding.DataLoss, f.Message+", with "+lost[0].String()+" and "+hazard.DescribeData(
 				lost[0].Unstructured,
 			)
 		}
 
-		e := set.Counterpart.OwnEntry()
+		e := set.InOtherRevision.OwnEntry()
 		at := compare.EditAt(e.Locate(finding.Fault{Field: narrowed}), false)
 		at.Origin.Field = narrowed
-		out = append(out, atEdit(e, at, f))
+		out = append(out, findingAtEdit(e, at, f))
 	}
 
 	return out

@@ -55,7 +55,7 @@ func (p *placeChange) writtenReferences(ctx context.Context, c *compare.Comparis
 			}
 
 			former, retargeted := p.retargeted(n, p.needs, id)
-			if cause, _ := p.loserOf(n, p.needs, id); cause != nil || (!retargeted && problem.Other == nil) {
+			if cause, _ := p.changeRemovingTarget(n, p.needs, id); cause != nil || (!retargeted && problem.Other == nil) {
 				continue
 			}
 			if p.releaseNeeded(n.Release, id) || isPrepared(n.Release, id) {
@@ -75,7 +75,7 @@ func (p *placeChange) writtenReferences(ctx context.Context, c *compare.Comparis
 // releaseNeeded reports whether a release referred to an object before, as a Job does whose name
 // has a hash of the values.
 func (p *placeChange) releaseNeeded(r *compare.ReleaseNode, id object.ID) bool {
-	return r != nil && r.Counterpart != nil && slices.ContainsFunc(r.Counterpart.Objects, func(old *compare.Node) bool {
+	return r != nil && r.InOtherRevision != nil && slices.ContainsFunc(r.InOtherRevision.Objects, func(old *compare.Node) bool {
 		return old.MayBeApplied() &&
 			slices.ContainsFunc(p.table.Needs(old.Unstructured, old.ID.Namespace), func(need references.Need) bool {
 				return need.ID == id
@@ -98,7 +98,7 @@ func (p *placeChange) retargetedPorts(ctx context.Context, c *compare.Comparison
 	for _, ch := range p.addedServices {
 		for _, problem := range p.after.Check(ch.After.Unstructured) {
 			if problem.Unproven && problem.Missing.Name == "" && ch.After.Release == nil {
-				out = append(out, writtenProblem(ctx, c, ch, problem, ch.After.Value(problem.Path...)))
+				out = append(out, writtenProblem(ctx, c, ch, problem, ch.After.ValueAt(problem.Path...)))
 			}
 		}
 	}
@@ -116,11 +116,11 @@ func (p *placeChange) retargetedPorts(ctx context.Context, c *compare.Comparison
 			return o.Unproven && hasSubject(problems, o.Subject)
 		})
 		for _, problem := range problems {
-			isOld := hasSubject(old, problem.Subject) || (declaresLittle && problem.Unproven && !problem.Idle)
-			target := n.Value(problem.Path...)
+			isOld := hasSubject(old, problem.Subject) || (declaresLittle && problem.Unproven && !problem.IsUnusedSidePort)
+			target := n.ValueAt(problem.Path...)
 			causedByPods := p.changes[problem.Other] != nil &&
-				reflect.DeepEqual(target, ch.Before.Value(problem.Path...))
-			weak := problem.Unproven || (problem.Idle && n.Release != nil)
+				reflect.DeepEqual(target, ch.Before.ValueAt(problem.Path...))
+			weak := problem.Unproven || (problem.IsUnusedSidePort && n.Release != nil)
 			if weak && problem.Missing.Name == "" && !isOld && !causedByPods {
 				out = append(out, writtenProblem(ctx, c, ch, problem, target))
 			}
@@ -143,7 +143,7 @@ func writtenProblem(
 	value any,
 ) Finding {
 	n := ch.After
-	f := harm(n, editOf(ctx, c, ch, diff.Field{Path: problem.Path, After: value}), finding.Fault{
+	f := objectFinding(n, editOf(ctx, c, ch, diff.Field{Path: problem.Path, After: value}), finding.Fault{
 		Severity: finding.Warning,
 		Code:     problem.Code,
 		Object:   finding.Object{Field: problem.Subject},
@@ -158,11 +158,11 @@ func writtenProblem(
 // editOf returns where the new value of a field is written.
 func editOf(ctx context.Context, c *compare.Comparison, ch *compare.Change, edit diff.Field) compare.Edit {
 	if ch.After.Release == nil {
-		return compare.EditAt(ch.After.Entry.Document.At(edit.Path), false)
+		return compare.EditAt(ch.After.Entry.Document.PositionAt(edit.Path), false)
 	}
 	i := slices.IndexFunc(ch.Fields, func(f diff.Field) bool { return reflect.DeepEqual(f.After, edit.After) })
 	if i >= 0 {
 		edit = ch.Fields[i]
 	}
-	return c.Causes(ctx, ch, &edit)[0]
+	return c.CausingEdits(ctx, ch, &edit)[0]
 }

@@ -20,9 +20,9 @@ func failsBeforePruning(ctx context.Context, n *compare.Node) bool {
 		return true
 	}
 
-	for _, e := range n.Checks {
+	for _, e := range n.OwnEntries {
 		notRendered := e.Release != nil && e.Release.Rendered == nil
-		refused := e.Release == nil && n.Kind != flux.KindKustomization && e.Refused()
+		refused := e.Release == nil && n.Kind != flux.KindKustomization && e.HasError()
 		if notRendered || refused {
 			return true
 		}
@@ -33,8 +33,8 @@ func failsBeforePruning(ctx context.Context, n *compare.Node) bool {
 	}
 
 	return slices.ContainsFunc(n.Children(), func(child *compare.Node) bool {
-		if child.Counterpart != nil && !child.Apply().RecreatesRefused && len(compare.ChangeOf(child).Fields) > 0 &&
-			refusedField(ctx, child.Counterpart) != "" {
+		if child.InOtherRevision != nil && !child.ApplyRule().RecreatesRefused && len(compare.ChangeOf(child).Fields) > 0 &&
+			refusedField(ctx, child.InOtherRevision) != "" {
 			return true
 		}
 		return lacksNamespace(child) || invalid(child)
@@ -42,16 +42,16 @@ func failsBeforePruning(ctx context.Context, n *compare.Node) bool {
 }
 
 func lacksNamespace(n *compare.Node) bool {
-	known := apiserver.Knows(n.GroupVersionKind()) || n.Kind == flux.KindHelmRelease || n.Kind == flux.KindKustomization
+	known := apiserver.IsBuiltIn(n.GroupVersionKind()) || n.Kind == flux.KindHelmRelease || n.Kind == flux.KindKustomization
 	return known && n.ID.Namespace == "" && !object.LooksClusterScoped(n.Unstructured)
 }
 
 // invalid reports whether the API server refuses a written object.
 func invalid(n *compare.Node) bool {
-	if n.Entry.Literal() && values.HasVariable(n.ID.Namespace+n.ID.Name) {
+	if n.Entry.SkipsSubstitution() && values.HasVariable(n.ID.Namespace+n.ID.Name) {
 		return true
 	}
-	for _, e := range n.Checks {
+	for _, e := range n.OwnEntries {
 		for _, f := range e.Findings {
 			refused := f.Code == finding.ObjectInvalid || f.Code == finding.ManifestInvalid ||
 				f.Code == finding.KindUnknown
@@ -74,7 +74,7 @@ func undeclaredNamespace(s *compare.Side, owner *compare.Node) string {
 	for _, n := range owner.Children() {
 		name := n.ID.Namespace
 		declared := len(s.Find(deploy.KindNamespace, "", name))+len(owner.Side.Find(deploy.KindNamespace, "", name)) > 0
-		if n.Counterpart != nil || name == "" || compare.IsSystemNamespace(name) || declared {
+		if n.InOtherRevision != nil || name == "" || compare.IsSystemNamespace(name) || declared {
 			continue
 		}
 		if !slices.ContainsFunc(s.Nodes, func(other *compare.Node) bool { return other.ID.Namespace == name }) {

@@ -19,12 +19,12 @@ import (
 // End is its deletion by the difference between the two revisions, if there is one.
 func lossInSteps(ctx context.Context, n *compare.Node, end *compare.Deletion) *stepLoss {
 	var surest *stepLoss
-	for owner := range n.Owner.Chain() {
+	for owner := range n.Owner.SelfAndOwners() {
 		for _, s := range owner.Steps {
-			found := destroys(ctx, s, n)
+			found := lossInStep(ctx, s, n)
 			if found == nil && end == nil {
-				found = unprotects(s, n)
-			} else if found != nil && !found.stands(end) {
+				found = lossOfKeepSetting(s, n)
+			} else if found != nil && !found.confirmOutsideStep(end) {
 				continue
 			}
 			if found == nil {
@@ -44,26 +44,26 @@ func lossInSteps(ctx context.Context, n *compare.Node, end *compare.Deletion) *s
 	return surest
 }
 
-// stands judges a loss by what lies outside its step: the resources further down have steps of
+// confirmOutsideStep judges a loss by what lies outside its step: the resources further down have steps of
 // their own, and another owner may come first.
-func (l *stepLoss) stands(end *compare.Deletion) bool {
+func (l *stepLoss) confirmOutsideStep(end *compare.Deletion) bool {
 	if end != nil && l.trigger.Owner != l.step.Applier {
 		return false
 	}
 	h, moves := compare.HandoverOf(l.trigger)
 	if moves {
-		l.certainty.Race = cmp.Or(l.certainty.Race, h.Race())
+		l.certainty.Race = cmp.Or(l.certainty.Race, h.RequiredOrder())
 	}
-	return !moves || !h.Safe()
+	return !moves || !h.IsSafe()
 }
 
-// unprotects returns the loss of an object that is kept only by a setting which the step removes
+// lossOfKeepSetting returns the loss of an object that is kept only by a setting which the step removes
 // from it, or from one of its owners.
-func unprotects(s *compare.Step, n *compare.Node) *stepLoss {
+func lossOfKeepSetting(s *compare.Step, n *compare.Node) *stepLoss {
 	if s.Spec != s.Applier || n.Owner != s.Applier {
 		return nil
 	}
-	updated := s.Applied(n)
+	updated := s.UpdatedNode(n)
 	if updated == nil {
 		return nil
 	}
@@ -74,19 +74,19 @@ func unprotects(s *compare.Step, n *compare.Node) *stepLoss {
 	return &stepLoss{step: s, trigger: n, effect: "removes the setting that keeps it", certainty: d.Certainty}
 }
 
-// outweighs reports whether the loss is to be reported in place of an uncertain deletion, which may be nil.
-func (l *stepLoss) outweighs(end *compare.Deletion) bool {
+// isMoreCertainThan reports whether the loss is to be reported in place of an uncertain deletion, which may be nil.
+func (l *stepLoss) isMoreCertainThan(end *compare.Deletion) bool {
 	return end == nil || l.certainty.Exceeds(end.Certainty)
 }
 
-func (l *stepLoss) finding(ctx context.Context, c *compare.Comparison, k keeper, n *compare.Node) Finding {
+func (l *stepLoss) finding(ctx context.Context, c *compare.Comparison, k keepAdvisor, n *compare.Node) Finding {
 	s := l.step
-	at, what := changeOfSpec(ctx, c, s)
+	at, what := specEditOfStep(ctx, c, s)
 	order := safeOrder(ctx, s, n, what)
 	kept := n
 	// A removed applier may stay in the cluster, so its workloads go on as the step leaves them.
-	if inStep := s.Find(n); order == "" && s.Applier.Counterpart == nil && inStep != nil {
-		k.workloads = continuedWorkloads(s.Change)
+	if inStep := s.Find(n); order == "" && s.Applier.InOtherRevision == nil && inStep != nil {
+		k.workloads = continuedWorkloads(s.Comparison)
 		kept = inStep
 	}
 
@@ -94,35 +94,35 @@ func (l *stepLoss) finding(ctx context.Context, c *compare.Comparison, k keeper,
 	step := finding.Step{Do: order}
 	if order == "" {
 		purpose = toKeep
-		step = deployFirst("a commit that turns the force setting off")
+		step = deployFirstStep("a commit that turns the force setting off")
 		if l.keep.Exists() {
 			step = keepStep("first deploy", l.keep)
 		}
 	}
 
 	fix := k.completeFix(kept, cmp.Or(l.keep, n.KeepSetting()), purpose, step)
-	certainty := l.certainty.Merge(compare.CertainUnless(retained(n), doubt(s.Change, s.Find(l.trigger), nil)))
-	return harm(n, at, loss(n, describe(s, what)+", and "+l.effect).WithFix(fix), certainty)
+	certainty := l.certainty.Merge(compare.CertainUnless(dataRetainedCondition(n), unknownInputCondition(s.Comparison, s.Find(l.trigger), nil)))
+	return objectFinding(n, at, dataLossFault(n, describeStep(s, what)+", and "+l.effect).WithFix(fix), certainty)
 }
 
-func describe(s *compare.Step, what string) string {
+func describeStep(s *compare.Step, what string) string {
 	name := s.Applier.String()
 	switch {
-	case s.Early != nil:
+	case s.EarlyInput != nil:
 		return name + " is reconciled with the change to " + inputName(
 			s,
-			s.Early,
+			s.EarlyInput,
 		) + " and without that to " + inputName(
 			s,
-			s.Late,
+			s.LateInput,
 		)
 	case s.Applier.Kind == flux.KindHelmRelease && s.Spec == s.Applier:
 		return name + " is upgraded to the new chart with its old values"
 	case s.Applier.Kind == flux.KindHelmRelease:
 		return name + " is upgraded with its new values before the new chart arrives"
-	case s.Applier.Counterpart == nil:
+	case s.Applier.InOtherRevision == nil:
 		return name + " applies this commit before it is removed"
-	case s.Applier.NeverUpdated():
+	case s.Applier.IsNeverUpdated():
 		return name + " is never updated, so it applies this commit with its old spec"
 	}
 
@@ -130,7 +130,7 @@ func describe(s *compare.Step, what string) string {
 }
 
 func inputName(s *compare.Step, input *compare.Node) string {
-	if input == s.Applier.Counterpart {
+	if input == s.Applier.InOtherRevision {
 		return "its spec"
 	}
 	return input.String()
@@ -139,24 +139,24 @@ func inputName(s *compare.Step, input *compare.Node) string {
 // safeOrder says which part of the change to commit first. It is empty if the other order destroys the object too.
 func safeOrder(ctx context.Context, s *compare.Step, n *compare.Node, what string) string {
 	switch {
-	case s.Applier.Counterpart == nil && goesWith(n, s.Applier):
+	case s.Applier.InOtherRevision == nil && isDeletedWithOwner(n, s.Applier):
 		return ""
-	case s.Applier.Counterpart == nil:
+	case s.Applier.InOtherRevision == nil:
 		return "remove " + s.Applier.String() + " in a commit of its own, and change its files in a later one"
-	case s.Applier.NeverUpdated():
+	case s.Applier.IsNeverUpdated():
 		return ""
 	}
-	if other := s.Reversed(ctx); other == nil || destroys(ctx, other, n) != nil {
+	if other := s.Reversed(ctx); other == nil || lossInStep(ctx, other, n) != nil {
 		return ""
 	}
-	return otherOrder(s, what)
+	return splitCommitAdvice(s, what)
 }
 
-// otherOrder says how to split the change so that the cluster does not pass through the step.
-func otherOrder(s *compare.Step, what string) string {
+// splitCommitAdvice says how to split the change so that the cluster does not pass through the step.
+func splitCommitAdvice(s *compare.Step, what string) string {
 	switch {
-	case s.Early != nil:
-		return "commit the change to " + s.Late.String() + " first, and the rest once that is applied"
+	case s.EarlyInput != nil:
+		return "commit the change to " + s.LateInput.String() + " first, and the rest once that is applied"
 	case s.Applier.Kind != flux.KindHelmRelease:
 		return "commit the change to " + what + " first, and the rest once that is applied"
 	case s.Spec == s.Applier:
@@ -165,43 +165,43 @@ func otherOrder(s *compare.Step, what string) string {
 	return "commit the chart first, and the new values once it is deployed"
 }
 
-// changeOfSpec returns the edit that the applier of a step gets too early or too late, and names what it changes.
-func changeOfSpec(ctx context.Context, c *compare.Comparison, s *compare.Step) (at compare.Edit, what string) {
-	if s.Early != nil {
-		if s.Early.Counterpart == nil {
-			return s.Early.Whole(), s.Early.String()
+// specEditOfStep returns the edit that the applier of a step gets too early or too late, and names what it changes.
+func specEditOfStep(ctx context.Context, c *compare.Comparison, s *compare.Step) (at compare.Edit, what string) {
+	if s.EarlyInput != nil {
+		if s.EarlyInput.InOtherRevision == nil {
+			return s.EarlyInput.WholeObjectEdit(), s.EarlyInput.String()
 		}
-		return firstEdit(ctx, c, s.Early)
+		return firstEdit(ctx, c, s.EarlyInput)
 	}
 
 	changed := s.Applier
-	if changed.Counterpart == nil {
-		return c.Causes(ctx, &compare.Change{Before: changed}, nil)[0], ""
+	if changed.InOtherRevision == nil {
+		return c.CausingEdits(ctx, &compare.Change{Before: changed}, nil)[0], ""
 	}
 
-	i := slices.IndexFunc(s.Held, func(source *compare.Node) bool { return !source.Unchanged() })
+	i := slices.IndexFunc(s.PinnedInputs, func(source *compare.Node) bool { return !source.IsUnchanged() })
 	if i >= 0 && !changed.SpecChanged() {
-		changed = s.Held[i]
+		changed = s.PinnedInputs[i]
 		if !changed.Side.IsBase {
-			changed = cmp.Or(changed.Counterpart, s.Applier)
+			changed = cmp.Or(changed.InOtherRevision, s.Applier)
 		}
-		if changed.Counterpart == nil {
-			return changed.Whole(), changed.String()
+		if changed.InOtherRevision == nil {
+			return changed.WholeObjectEdit(), changed.String()
 		}
-		at, _ = firstEdit(ctx, c, changed.Counterpart)
+		at, _ = firstEdit(ctx, c, changed.InOtherRevision)
 		return at, changed.String()
 	}
 
-	return firstEdit(ctx, c, changed.Counterpart)
+	return firstEdit(ctx, c, changed.InOtherRevision)
 }
 
 // firstEdit returns the edit of the first changed field of a resource of the new revision, and the
 // names of all such fields.
 func firstEdit(ctx context.Context, c *compare.Comparison, n *compare.Node) (at compare.Edit, names string) {
 	ch := compare.ChangeOf(n)
-	fields := compare.Prefer(ch.Fields, func(f diff.Field) bool { return diff.Within(f.Name, "spec") })
+	fields := compare.FilterOrAll(ch.Fields, func(f diff.Field) bool { return diff.IsWithin(f.Name, "spec") })
 	if len(fields) == 0 {
-		return n.Whole(), "its spec"
+		return n.WholeObjectEdit(), "its spec"
 	}
 
 	var all []string
@@ -213,14 +213,14 @@ func firstEdit(ctx context.Context, c *compare.Comparison, n *compare.Node) (at 
 
 	switch {
 	case !n.Implied:
-		at = c.Causes(ctx, ch, &fields[0])[0]
-	case n.OwnedBy(argocd.KindApplicationSet) && n.Owner.Counterpart != nil && n.Owner.SpecChanged():
+		at = c.CausingEdits(ctx, ch, &fields[0])[0]
+	case n.OwnedBy(argocd.KindApplicationSet) && n.Owner.InOtherRevision != nil && n.Owner.SpecChanged():
 		at, _ = firstEdit(ctx, c, n.Owner)
 	default:
 		at = compare.EditAt(n.Entry.Document.Position("spec"), false)
 	}
 
-	return at, listed(all)
+	return at, joinNames(all)
 }
 
 // fieldDepth is how many keys name a setting of a resource. Further ones are values, which may be secret or many.
@@ -242,21 +242,21 @@ type stepLoss struct {
 	keep      compare.KeepSetting
 }
 
-// destroys returns nil if an object of the base survives the step.
-func destroys(ctx context.Context, s *compare.Step, n *compare.Node) *stepLoss {
+// lossInStep returns nil if an object of the base survives the step.
+func lossInStep(ctx context.Context, s *compare.Step, n *compare.Node) *stepLoss {
 	loss := uncheckedLoss(ctx, s, n)
-	if loss == nil || !s.Check(ctx) {
+	if loss == nil || !s.RunChecks(ctx) {
 		return nil
 	}
 
-	for owner := range s.Find(loss.trigger.Owner).Chain() {
-		if owner.Counterpart == nil {
+	for owner := range s.Find(loss.trigger.Owner).SelfAndOwners() {
+		if owner.InOtherRevision == nil {
 			continue
 		}
-		if failsBeforePruning(ctx, owner.Counterpart) {
+		if failsBeforePruning(ctx, owner.InOtherRevision) {
 			return nil
 		}
-		namespace := undeclaredNamespace(n.Side, owner.Counterpart)
+		namespace := undeclaredNamespace(n.Side, owner.InOtherRevision)
 		if namespace != "" && !loss.certainty.DependsOnCluster() {
 			loss.certainty.Unless = fmt.Sprintf("that fails because the namespace %q does not exist", namespace)
 		}
@@ -278,31 +278,31 @@ func uncheckedLoss(ctx context.Context, s *compare.Step, n *compare.Node) *stepL
 		for at := found; at != d.Trigger; at = at.Owner {
 			loss.trigger = loss.trigger.Owner
 		}
-		if d.Reinstall != "" {
-			loss.effect = "changes " + d.Reinstall + " of " + loss.trigger.String() + ", which uninstalls the release"
+		if d.ReinstallField != "" {
+			loss.effect = "changes " + d.ReinstallField + " of " + loss.trigger.String() + ", which uninstalls the release"
 		} else if loss.trigger != n {
 			loss.effect = "deletes " + loss.trigger.String()
 		}
 		return loss
 	}
-	if field := forcedBy(ctx, found); field != "" && forcedBy(ctx, n) == "" {
+	if field := forceRecreatedField(ctx, found); field != "" && forceRecreatedField(ctx, n) == "" {
 		return &stepLoss{step: s, trigger: n, effect: "replaces it by force, because " + field + " cannot be changed"}
 	}
 
 	return nil
 }
 
-// forcedBy returns the immutable field for which an object of the base is deleted and created again.
-func forcedBy(ctx context.Context, n *compare.Node) string {
-	if n.Counterpart == nil || !n.Counterpart.Apply().RecreatesRefused {
+// forceRecreatedField returns the immutable field for which an object of the base is deleted and created again.
+func forceRecreatedField(ctx context.Context, n *compare.Node) string {
+	if n.InOtherRevision == nil || !n.InOtherRevision.ApplyRule().RecreatesRefused {
 		return ""
 	}
 	return refusedField(ctx, n)
 }
 
 func refusedField(ctx context.Context, n *compare.Node) string {
-	apply := n.Counterpart.Apply()
-	for _, r := range hazard.Refusals(ctx, n.Unstructured, n.Counterpart.Unstructured, apply.KeepsDefaults()) {
+	apply := n.InOtherRevision.ApplyRule()
+	for _, r := range hazard.Refusals(ctx, n.Unstructured, n.InOtherRevision.Unstructured, apply.KeepsDefaults()) {
 		if r.Unless == "" && !apply.CreateOnly {
 			return r.Field
 		}

@@ -14,13 +14,13 @@ import (
 func stepRefusals(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, applier := range c.Base.Nodes {
-		s := applier.OldSpec()
-		if s == nil || applier.Counterpart == nil || applier.NeverUpdated() {
+		s := applier.OldSpecStep()
+		if s == nil || applier.InOtherRevision == nil || applier.IsNeverUpdated() {
 			continue
 		}
 
-		for _, n := range applier.Counterpart.Children() {
-			if refusalAfter(ctx, s, n) == nil || !s.Check(ctx) {
+		for _, n := range applier.InOtherRevision.Children() {
+			if refusalAfter(ctx, s, n) == nil || !s.RunChecks(ctx) {
 				continue
 			}
 
@@ -29,15 +29,15 @@ func stepRefusals(ctx context.Context, c *compare.Comparison) []Finding {
 				continue
 			}
 
-			at, what := changeOfSpec(ctx, c, s)
-			out = append(out, harm(n, at, finding.Fault{
+			at, what := specEditOfStep(ctx, c, s)
+			out = append(out, objectFinding(n, at, finding.Fault{
 				Code:   finding.UpdateRefused,
 				Object: finding.Object{Field: r.Field},
-				Message: describe(
+				Message: describeStep(
 					s,
 					what,
 				) + ", which gives " + n.String() + " a value of " + r.Field + " that the next update cannot change",
-				Remedy: otherOrder(s, what),
+				Remedy: splitCommitAdvice(s, what),
 			}, compare.CertainUnless("the changes arrive in the other order")))
 		}
 	}
@@ -47,7 +47,7 @@ func stepRefusals(ctx context.Context, c *compare.Comparison) []Finding {
 
 // inStep returns an object of the new revision as the applier of the step applies it, or nil.
 func inStep(s *compare.Step, n *compare.Node) *compare.Node {
-	for _, found := range s.Change.Head.Named[n.ID] {
+	for _, found := range s.Comparison.Head.NodesByID[n.ID] {
 		if found.Role == deploy.Regular && found.Owner != nil && found.Owner.ID == s.Applier.ID {
 			return found
 		}
@@ -58,17 +58,17 @@ func inStep(s *compare.Step, n *compare.Node) *compare.Node {
 // refusalAfter returns why an object of the new revision cannot be updated from its state in the step, or nil.
 func refusalAfter(ctx context.Context, s *compare.Step, n *compare.Node) *hazard.Refusal {
 	early := inStep(s, n)
-	apply := n.Apply()
-	if early == nil || n.Role != deploy.Regular || !n.Known() || apply.CreateOnly || apply.RecreatesRefused ||
-		n.Again != nil ||
+	apply := n.ApplyRule()
+	if early == nil || n.Role != deploy.Regular || !n.IsKnownInBothRevisions() || apply.CreateOnly || apply.RecreatesRefused ||
+		n.SecondRender != nil ||
 		reflect.DeepEqual(early.Object, n.Object) {
 		return nil
 	}
 
 	refusedAnyway := func(n *compare.Node) bool {
-		return n.Counterpart != nil && refusedField(ctx, n.Counterpart) != ""
+		return n.InOtherRevision != nil && refusedField(ctx, n.InOtherRevision) != ""
 	}
-	if refusedAnyway(n) || n.Placeholder(early.Object) || n.Placeholder(n.Object) {
+	if refusedAnyway(n) || n.HasPlaceholder(early.Object) || n.HasPlaceholder(n.Object) {
 		return nil // The comparison of the two revisions reports it, or the values are not known.
 	}
 

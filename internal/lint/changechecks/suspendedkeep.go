@@ -13,22 +13,22 @@ import (
 
 // unappliedKeepAnnotation warns of data that only an annotation keeps, if a suspended owner may never have applied
 // that annotation. The annotation is on the object itself, or on an owner whose deletion would delete the object.
-func unappliedKeepAnnotation(ctx context.Context, c *compare.Comparison, k keeper, data *compare.Node) []Finding {
-	for annotated := range data.Chain() {
+func unappliedKeepAnnotation(ctx context.Context, c *compare.Comparison, k keepAdvisor, data *compare.Node) []Finding {
+	for annotated := range data.SelfAndOwners() {
 		suspended := suspendedOwner(annotated)
 		if suspended != nil {
 			if deletion := deletionWithoutAnnotation(annotated); deletion != nil {
-				edit, why := explain(ctx, c, data, deletion)
+				edit, why := explainDeletion(ctx, c, data, deletion)
 				setting := annotated.KeepSetting()
-				resume := deployFirst(fmt.Sprintf("spec.suspend: false on %s in a commit of its own", suspended))
+				resume := deployFirstStep(fmt.Sprintf("spec.suspend: false on %s in a commit of its own", suspended))
 				fix := k.completeFix(data, setting, toKeep, resume)
 				unless := fmt.Sprintf("%s was applied before %s was suspended", setting, suspended)
 
-				return []Finding{harm(data, edit, loss(data, why).WithFix(fix), compare.CertainUnless(unless))}
+				return []Finding{objectFinding(data, edit, dataLossFault(data, why).WithFix(fix), compare.CertainUnless(unless))}
 			}
 		}
 
-		if annotated.Owner == nil || !annotated.Delete().Cascades {
+		if annotated.Owner == nil || !annotated.DeleteRule().Cascades {
 			break
 		}
 	}
@@ -43,7 +43,7 @@ func suspendedOwner(n *compare.Node) *compare.Node {
 	switch {
 	case owner == nil:
 		return nil
-	case flux.IsOwner(owner.Kind) && flux.Suspended(owner.Unstructured):
+	case flux.IsOwner(owner.Kind) && flux.IsSuspended(owner.Unstructured):
 		return owner
 	case n.Release != nil:
 		return suspendedOwner(owner)
@@ -54,8 +54,8 @@ func suspendedOwner(n *compare.Node) *compare.Node {
 
 // deletionWithoutAnnotation returns how the change deletes an object without its keep annotation, or nil.
 func deletionWithoutAnnotation(n *compare.Node) *compare.Deletion {
-	key, _, _ := strings.Cut(n.Delete().KeepAnnotation, ": ")
-	if n.Value("metadata", "annotations", key) == nil && n.Value("metadata", "labels", key) == nil {
+	key, _, _ := strings.Cut(n.DeleteRule().KeepAnnotation, ": ")
+	if n.ValueAt("metadata", "annotations", key) == nil && n.ValueAt("metadata", "labels", key) == nil {
 		return nil
 	}
 

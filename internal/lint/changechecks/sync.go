@@ -27,8 +27,8 @@ func outOfSync(changes []*compare.Change) map[*compare.Node]*compare.Change {
 		app := n.Owner
 		differs := ch.Before == nil || ch.Random > 0
 		if ch.After == nil {
-			app = app.Counterpart
-			differs = app != nil && app.Enabled("spec", "syncPolicy", "automated", "prune") &&
+			app = app.InOtherRevision
+			differs = app != nil && app.IsTrueAt("spec", "syncPolicy", "automated", "prune") &&
 				!argocd.IgnoresExtraneous(n.Unstructured)
 		} else if !differs {
 			differs = len(slices.DeleteFunc(slices.Clone(ch.Fields), compare.IgnoredDifferences(n))) > 0
@@ -47,9 +47,9 @@ func syncRefusals(ctx context.Context, c *compare.Comparison) []Finding {
 
 	var out []Finding
 	for _, n := range c.Head.Nodes {
-		old := predecessor(n)
+		old := liveObjectInBase(n)
 		cause := causes[n.Owner]
-		if old == nil || cause == nil || n.Implied || !n.Known() {
+		if old == nil || cause == nil || n.Implied || !n.IsKnownInBothRevisions() {
 			continue
 		}
 
@@ -59,13 +59,13 @@ func syncRefusals(ctx context.Context, c *compare.Comparison) []Finding {
 
 		apply := syncBy(n.Owner, old, n)
 		why, refused := hazard.SyncRefusal(n.Unstructured, apply)
-		if !refused || !sent(n, apply) {
+		if !refused || !isSentOnSync(n, apply) {
 			continue
 		}
 
 		at := syncEdit(ctx, c, n, argocd.AnnotationSyncOptions, cause)
-		unless := cmp.Or(why.Unless, syncDoubt(n.Owner), lateReplace(old, n), doubt(c, n, nil))
-		out = append(out, harm(n, at, refusal(n, why), compare.CertainUnless(unless)).covering(n))
+		unless := cmp.Or(why.Unless, noAutoSyncCondition(n.Owner), lateReplace(old, n), unknownInputCondition(c, n, nil))
+		out = append(out, objectFinding(n, at, updateRefusedFault(n, why), compare.CertainUnless(unless)).covering(n))
 	}
 
 	return out
@@ -73,25 +73,25 @@ func syncRefusals(ctx context.Context, c *compare.Comparison) []Finding {
 
 // syncBy returns how an Application of either revision sends an object.
 func syncBy(application, old, n *compare.Node) deploy.Apply {
-	return argocd.Application{Resource: application.Unstructured}.Apply(n.Deployed(), old.Unstructured)
+	return argocd.Application{Resource: application.Unstructured}.Apply(n.DeployObject(), old.Unstructured)
 }
 
-// sent reports whether a sync sends an object that exists to the API server.
-func sent(n *compare.Node, apply deploy.Apply) bool {
+// isSentOnSync reports whether a sync sends an object that exists to the API server.
+func isSentOnSync(n *compare.Node, apply deploy.Apply) bool {
 	if h := n.Hook(); h.Annotation != "" {
 		return h.OnUpdate
 	}
-	return !apply.OnlyChanged || n.Counterpart == nil ||
-		len(slices.DeleteFunc(diff.Fields(n.Counterpart.Object, n.Object), compare.IgnoredDifferences(n))) > 0
+	return !apply.OnlyChanged || n.InOtherRevision == nil ||
+		len(slices.DeleteFunc(diff.Fields(n.InOtherRevision.Object, n.Object), compare.IgnoredDifferences(n))) > 0
 }
 
-// syncDoubt returns a condition for an owner that does not sync by itself. It is empty for an automated Application.
-func syncDoubt(owner *compare.Node) string {
+// noAutoSyncCondition returns a condition for an owner that does not sync by itself. It is empty for an automated Application.
+func noAutoSyncCondition(owner *compare.Node) string {
 	if owner.Kind != argocd.KindApplication {
 		return "another tool than Argo CD applies it"
 	}
 
-	if !owner.Reconciles() {
+	if !owner.ReconcilesAutomatically() {
 		return "it is left out of every manual sync"
 	}
 
@@ -100,7 +100,7 @@ func syncDoubt(owner *compare.Node) string {
 
 // lateReplace returns a condition for an object whose Application gets Replace=true from this change.
 func lateReplace(old, n *compare.Node) string {
-	before := n.Owner.Counterpart
+	before := n.Owner.InOtherRevision
 	if before != nil && syncBy(n.Owner, old, n).Replace && !syncBy(before, old, n).Replace {
 		return "the Application syncs before it gets Replace=true, which only puts it off until the next sync"
 	}
@@ -118,7 +118,7 @@ func syncEdit(
 ) compare.Edit {
 	if n.Release == nil && deploy.Annotation(n.Unstructured, annotation) != "" {
 		path := values.Path{"metadata", "annotations", annotation}
-		out := compare.EditAt(n.Entry.Document.At(path), false)
+		out := compare.EditAt(n.Entry.Document.PositionAt(path), false)
 		out.Origin.Field = path.String()
 		return out
 	}
@@ -126,7 +126,7 @@ func syncEdit(
 		return compare.EditAt(n.Entry.Document.Position("metadata.name"), false)
 	}
 	if len(cause.Fields) > 0 {
-		return c.Causes(ctx, cause, &cause.Fields[0])[0]
+		return c.CausingEdits(ctx, cause, &cause.Fields[0])[0]
 	}
-	return c.Causes(ctx, cause, nil)[0]
+	return c.CausingEdits(ctx, cause, nil)[0]
 }

@@ -49,7 +49,7 @@ func turnOffAutomatedSync(application *compare.Node) string {
 
 	// An owner would revert the edit of the live Application, so the outermost owner comes first.
 	var names []string
-	for owner := range application.Chain() {
+	for owner := range application.SelfAndOwners() {
 		if owner.Kind == argocd.KindApplicationSet || argocd.SyncsAutomatically(owner.Unstructured) {
 			names = slices.Insert(names, 0, owner.String())
 		}
@@ -69,7 +69,7 @@ func rendersRandomValues(application *compare.Node) bool {
 func removeLiveOptions(live *compare.Node) string {
 	target := live.DeepCopy()
 	target.SetNamespace(live.ID.Namespace) // The manifest may leave the namespace to its Application.
-	command := "kubectl annotate " + hazard.Target(target) + " " + argocd.AnnotationSyncOptions
+	command := "kubectl annotate " + hazard.KubectlTarget(target) + " " + argocd.AnnotationSyncOptions
 
 	kept := slices.DeleteFunc(argocd.ObjectOptions(live.Unstructured), func(option string) bool {
 		return option == "Force=true" || option == "Replace=true"
@@ -78,16 +78,16 @@ func removeLiveOptions(live *compare.Node) string {
 		return command + "-"
 	}
 
-	return command + "=" + deploy.ShellWord(strings.Join(kept, ",")) + " --overwrite"
+	return command + "=" + deploy.ShellQuote(strings.Join(kept, ",")) + " --overwrite"
 }
 
 // fixWithIgnore adds the ignore that the commits of the remedy need. A comment would go with the annotation's line.
 func (r syncRecreation) fixWithIgnore(code finding.Code, subject *compare.Node) finding.Fix {
 	if !r.needsIgnore {
-		return procedure("", r.steps...)
+		return fixWithSteps("", r.steps...)
 	}
 
-	ignore := addIgnore(code, "resource", subject.String())
+	ignore := addIgnoreStep(code, "resource", subject.String())
 	ignore.Do = "for these steps only, " + ignore.Do
 
 	return finding.Fix{Steps: append([]finding.Step{ignore}, r.steps...)}

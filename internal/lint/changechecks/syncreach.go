@@ -24,7 +24,7 @@ func reachOf(c *compare.Comparison) changeReach {
 	}
 
 	for _, n := range slices.Concat(c.Base.Nodes, c.Head.Nodes) {
-		moved := n.Owner != nil && n.Counterpart != nil && n.Counterpart.Owner != n.Owner.Counterpart
+		moved := n.Owner != nil && n.InOtherRevision != nil && n.InOtherRevision.Owner != n.Owner.InOtherRevision
 		if moved {
 			reach.add(n)
 		}
@@ -46,7 +46,7 @@ func (r changeReach) add(changed *compare.Node) {
 
 // includesApplication reports whether an Application of either revision, or one of its objects, is changed.
 func (r changeReach) includesApplication(application *compare.Node) bool {
-	return !application.Unchanged() || r.owners[application] || r.owners[application.Counterpart]
+	return !application.IsUnchanged() || r.owners[application] || r.owners[application.InOtherRevision]
 }
 
 func (r changeReach) includesClusterOf(n *compare.Node) bool {
@@ -56,7 +56,7 @@ func (r changeReach) includesClusterOf(n *compare.Node) bool {
 // usesRevision reports whether an Application passes each new commit of this repository to one of its builds.
 func usesRevision(application *compare.Node) bool {
 	specs := values.MapsAt(application.Object, "spec", "sources")
-	if single, ok := application.Value("spec", "source").(map[string]any); ok {
+	if single, ok := application.ValueAt("spec", "source").(map[string]any); ok {
 		specs = append(specs, single)
 	}
 

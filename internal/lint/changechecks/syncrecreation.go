@@ -59,8 +59,8 @@ func syncRecreations(ctx context.Context, c *compare.Comparison) []Finding {
 func findSyncRecreations(c *compare.Comparison) []syncRecreation {
 	successors := map[*compare.Node][]*compare.Node{}
 	for _, n := range c.Head.Nodes {
-		live := predecessor(n)
-		if live != nil && !n.Implied && n.Known() {
+		live := liveObjectInBase(n)
+		if live != nil && !n.Implied && n.IsKnownInBothRevisions() {
 			successors[live] = append(successors[live], n)
 		}
 	}
@@ -68,7 +68,7 @@ func findSyncRecreations(c *compare.Comparison) []syncRecreation {
 	var out []syncRecreation
 	for _, live := range c.Base.Nodes {
 		subjects := successors[live]
-		if len(subjects) == 0 && exists(live) && live.Known() {
+		if len(subjects) == 0 && persistsInCluster(live) && live.IsKnownInBothRevisions() {
 			subjects = []*compare.Node{live}
 		}
 
@@ -86,7 +86,7 @@ func findSyncRecreations(c *compare.Comparison) []syncRecreation {
 }
 
 func mustNotBeRecreated(live *compare.Node) bool {
-	return len(lostWith(live)) > 0 || repo.IsOperatorResource(live.Unstructured)
+	return len(dataDeletedWith(live)) > 0 || repo.IsOperatorResource(live.Unstructured)
 }
 
 // recreatedByEitherSpec also tries the old spec of an automated Application, which can read the commit before it gets
@@ -115,14 +115,14 @@ func recreatedByEitherSpec(live, subject *compare.Node) (r syncRecreation, found
 
 // manifestUnderOldSpec returns the object as the Application of the base builds it from the new files, or nil.
 func manifestUnderOldSpec(live, subject *compare.Node) *compare.Node {
-	if !live.OwnedBy(argocd.KindApplication) || !live.Owner.Reconciles() {
+	if !live.OwnedBy(argocd.KindApplication) || !live.Owner.ReconcilesAutomatically() {
 		return nil
 	}
 
-	step := live.Owner.OldSpec()
+	step := live.Owner.OldSpecStep()
 	inStep := step.Find(live)
 	if inStep == nil {
-		keepsApplication := subject.Owner != nil && subject.Owner == live.Owner.Counterpart
+		keepsApplication := subject.Owner != nil && subject.Owner == live.Owner.InOtherRevision
 		if keepsApplication {
 			return subject
 		}
@@ -130,8 +130,8 @@ func manifestUnderOldSpec(live, subject *compare.Node) *compare.Node {
 		return nil
 	}
 
-	for _, manifest := range step.Change.Head.Named[inStep.ID] {
-		if manifest.OwnedBy(argocd.KindApplication) && predecessor(manifest) == inStep {
+	for _, manifest := range step.Comparison.Head.NodesByID[inStep.ID] {
+		if manifest.OwnedBy(argocd.KindApplication) && liveObjectInBase(manifest) == inStep {
 			return manifest
 		}
 	}
@@ -142,7 +142,7 @@ func manifestUnderOldSpec(live, subject *compare.Node) *compare.Node {
 // recreatedBySync reports whether an Application deletes a live object in order to apply its manifest.
 func recreatedBySync(application, live, manifest *compare.Node) (syncRecreation, bool) {
 	r := syncRecreation{application: application}
-	r.unless = syncDoubt(application)
+	r.unless = noAutoSyncCondition(application)
 
 	when := " in every sync"
 	if r.unless == "" {
@@ -151,8 +151,8 @@ func recreatedBySync(application, live, manifest *compare.Node) (syncRecreation,
 
 	hook := manifest.Hook()
 	switch {
-	case manifest.NamedPerRender():
-		rule := live.DeleteBy(application)
+	case manifest.HasVolatileName():
+		rule := live.DeleteRuleOf(application)
 		r.why = "its name differs in every render"
 		r.steps = []finding.Step{{Do: fixedName}}
 		r.unless = rule.PruneUnless
@@ -173,7 +173,7 @@ func recreatedBySync(application, live, manifest *compare.Node) (syncRecreation,
 		apply.OnlyChanged = false // Another Application changes the object's tracking annotation.
 	}
 
-	if !apply.Recreates || !sent(manifest, apply) {
+	if !apply.Recreates || !isSentOnSync(manifest, apply) {
 		return r, false
 	}
 
@@ -190,7 +190,7 @@ func (r syncRecreation) report(ctx context.Context, c *compare.Comparison, cause
 	at := r.edit(ctx, c, cause)
 
 	var out []Finding
-	for _, victim := range lostWith(r.live) {
+	for _, victim := range dataDeletedWith(r.live) {
 		if r.live.Deletion() != nil {
 			out = append(out, r.lossBeforePruning(ctx, c, victim)...)
 			continue
@@ -210,7 +210,7 @@ func (r syncRecreation) report(ctx context.Context, c *compare.Comparison, cause
 			Message: r.subject.String() + " is deleted and created again: " + r.why,
 			Fixes:   []finding.Fix{r.fixWithIgnore(finding.RecreatedOnSync, r.subject)},
 		}
-		out = append(out, harm(r.subject, at, f, compare.CertainUnless(r.unless)).covering(r.subject))
+		out = append(out, objectFinding(r.subject, at, f, compare.CertainUnless(r.unless)).covering(r.subject))
 	}
 
 	return out
@@ -222,16 +222,16 @@ func (r syncRecreation) lossOf(c *compare.Comparison, victim, subject *compare.N
 		why = "it goes with " + r.subject.String() + ", which is deleted because " + why
 	}
 
-	f := loss(victim, why).WithFix(r.fixWithIgnore(finding.DataLoss, subject))
-	unless := cmp.Or(r.unless, retained(victim), doubt(c, r.subject, nil))
+	f := dataLossFault(victim, why).WithFix(r.fixWithIgnore(finding.DataLoss, subject))
+	unless := cmp.Or(r.unless, dataRetainedCondition(victim), unknownInputCondition(c, r.subject, nil))
 
-	return harm(subject, at, f, compare.CertainUnless(unless)).covering(r.subject)
+	return objectFinding(subject, at, f, compare.CertainUnless(unless)).covering(r.subject)
 }
 
 // lossBeforePruning returns the error for an object whose deletion by the change is only a warning, as for a manual
 // prune. The error takes the place of that warning, and so keeps its fingerprint and its ignores.
 func (r syncRecreation) lossBeforePruning(ctx context.Context, c *compare.Comparison, victim *compare.Node) []Finding {
-	for _, pruned := range deletion(ctx, c, newKeeper(c), victim) {
+	for _, pruned := range deletion(ctx, c, newKeepAdvisor(c), victim) {
 		if pruned.Severity == finding.Error || pruned.StaysWarning {
 			continue
 		}
@@ -251,13 +251,13 @@ func (r syncRecreation) warning(ctx context.Context, c *compare.Comparison) Find
 	f := finding.Fault{
 		Code:    finding.RecreatedOnSync,
 		Message: r.subject.String() + " is deleted and created again: " + r.why,
-		Fixes:   []finding.Fix{procedure("", r.steps...)},
+		Fixes:   []finding.Fix{fixWithSteps("", r.steps...)},
 	}
-	if slices.Contains(lostWith(r.live), r.live) {
+	if slices.Contains(dataDeletedWith(r.live), r.live) {
 		f.Fixes = []finding.Fix{r.fixWithIgnore(finding.DataLoss, r.subject)}
 	}
 
-	return harm(r.subject, r.edit(ctx, c, nil), f, compare.CertainUnless("its Application stays in sync")).covering(r.subject)
+	return objectFinding(r.subject, r.edit(ctx, c, nil), f, compare.CertainUnless("its Application stays in sync")).covering(r.subject)
 }
 
 // edit returns where the finding stands. The cause may be nil.
@@ -268,8 +268,8 @@ func (r syncRecreation) edit(ctx context.Context, c *compare.Comparison, cause *
 		return syncEdit(ctx, c, n, r.annotation, cause)
 	}
 
-	if step := r.live.Owner.OldSpec(); step != nil {
-		at, _ := changeOfSpec(ctx, c, step)
+	if step := r.live.Owner.OldSpecStep(); step != nil {
+		at, _ := specEditOfStep(ctx, c, step)
 		return at
 	}
 

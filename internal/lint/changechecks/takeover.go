@@ -39,12 +39,12 @@ func takeovers(_ context.Context, c *compare.Comparison) []Finding {
 	}
 
 	for _, r := range c.Head.Releases {
-		if r.Applier != chartcheck.Flux || r.Rendered == nil || !r.Resource.Reconciles() {
+		if r.Applier != chartcheck.Flux || r.Rendered == nil || !r.Resource.ReconcilesAutomatically() {
 			continue
 		}
 		old := running[stored(r)]
-		sharedBefore := r.Counterpart != nil && stored(r.Counterpart) == stored(r)
-		if old == nil || old.Resource.ID == r.Resource.ID || sharedBefore || r.Resource.Placeholder(stored(r)) {
+		sharedBefore := r.InOtherRevision != nil && stored(r.InOtherRevision) == stored(r)
+		if old == nil || old.Resource.ID == r.Resource.ID || sharedBefore || r.Resource.HasPlaceholder(stored(r)) {
 			continue
 		}
 		out = append(out, takeover(c, old, r)...)
@@ -61,9 +61,9 @@ func takeover(c *compare.Comparison, old, r *compare.ReleaseNode) (out []Finding
 		}
 	}
 
-	at := r.Resource.Whole()
+	at := r.Resource.WholeObjectEdit()
 	unless := ""
-	if r.Resource.Text("spec", "releaseName") != "" {
+	if r.Resource.StringAt("spec", "releaseName") != "" {
 		at = r.FieldEdit("spec.releaseName")
 	}
 	if len(r.DecisiveSources) > 0 {
@@ -71,16 +71,16 @@ func takeover(c *compare.Comparison, old, r *compare.ReleaseNode) (out []Finding
 	}
 
 	for _, n := range old.Objects {
-		if rendered[n.ID] || !n.Delete().Prunes || n.Deletion() != nil {
+		if rendered[n.ID] || !n.DeleteRule().Prunes || n.Deletion() != nil {
 			continue
 		}
-		for _, victim := range lostWith(n) {
-			f := loss(
+		for _, victim := range dataDeletedWith(n) {
+			f := dataLossFault(
 				victim,
 				r.Resource.String()+" has the release name of "+old.Resource.String()+", and replaces that release",
 			).
 				Advise("correct spec.releaseName so that the two differ")
-			out = append(out, harm(victim, at, f, compare.CertainUnless(unless, retained(victim), doubt(c, n, nil))))
+			out = append(out, objectFinding(victim, at, f, compare.CertainUnless(unless, dataRetainedCondition(victim), unknownInputCondition(c, n, nil))))
 		}
 	}
 
@@ -98,8 +98,8 @@ func refusedTakeovers(ctx context.Context, c *compare.Comparison) []Finding {
 
 		n := ch.After
 		d := ch.Before.Deletion()
-		apply := ch.After.Apply()
-		if d == nil || apply.CreateOnly || apply.RecreatesRefused || !(compare.Refused{Node: n}).BlocksDeletion(d) {
+		apply := ch.After.ApplyRule()
+		if d == nil || apply.CreateOnly || apply.RecreatesRefused || !(compare.RefusedObject{Node: n}).BlocksDeletion(d) {
 			continue
 		}
 
@@ -109,12 +109,12 @@ func refusedTakeovers(ctx context.Context, c *compare.Comparison) []Finding {
 		}
 
 		r := refusals[0]
-		f := refusal(n, r).WithoutFixes().
+		f := updateRefusedFault(n, r).WithoutFixes().
 			WithNote(fmt.Sprintf("%s therefore fails, and the running object is never deleted", n.Owner)).
 			Advise("keep " + r.Field + " as " + ch.Before.Owner.String() + " has it")
 		out = append(
 			out,
-			harm(n, causeAt(ctx, c, ch, values.PathOf(n.Object, r.Field)), f, compare.CertainUnless(r.Unless, doubt(c, n, r.Changed))),
+			objectFinding(n, editCausingPaths(ctx, c, ch, values.PathOf(n.Object, r.Field)), f, compare.CertainUnless(r.Unless, unknownInputCondition(c, n, r.Changed))),
 		)
 	}
 

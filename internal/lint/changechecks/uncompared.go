@@ -26,13 +26,13 @@ func uncompared(_ context.Context, c *compare.Comparison) []Finding {
 		f = f.WithNote(g.Problem.Statement())
 
 		switch {
-		case g.MayBeWithdrawn() && !g.Still:
+		case g.MayBeWithdrawn() && !g.PersistsInHead:
 			f = f.WithNote("the cluster may still run that version").WithFix(withdrawnFix(c, g))
 		case build.NeedsEdit(string(g.Problem.Unchecked)): // No edit reaches the base.
 			f.Remedy = reviewByHand
 		case g.Problem.Unchecked != "" && g.Problem.GapRemedy() != "":
 			f.Remedy = g.Problem.GapRemedy()
-		case g.Still && g.Problem.Unchecked == "":
+		case g.PersistsInHead && g.Problem.Unchecked == "":
 			f.Remedy = "correct that error first"
 		default:
 			f = f.Advise(compareDeployed).Advise(reviewByHand)
@@ -43,13 +43,13 @@ func uncompared(_ context.Context, c *compare.Comparison) []Finding {
 			out = append(out, unbuiltSource(g, f))
 		case r == nil:
 			f.Unchecked, f.Message = "base not built", notCompared(g, "build")
-			out = append(out, atEdit(g.Entry, compare.EditAt(g.Entry.Document.Problem.Position, !g.Still), f))
-		case r.Counterpart == nil:
+			out = append(out, findingAtEdit(g.Entry, compare.EditAt(g.Entry.Document.Problem.Position, !g.PersistsInHead), f))
+		case r.InOtherRevision == nil:
 			f.Message = "cannot tell which objects the removal of this release deletes"
-			out = append(out, atEdit(r.Entry, r.Resource.Whole(), f))
-		case !g.Still || !slices.ContainsFunc(c.NewFindings(r.Counterpart.Entry), compare.StopsRender):
+			out = append(out, findingAtEdit(r.Entry, r.Resource.WholeObjectEdit(), f))
+		case !g.PersistsInHead || !slices.ContainsFunc(c.NewFindings(r.InOtherRevision.Entry), compare.StopsRender):
 			f.Message = notCompared(g, "render")
-			out = append(out, Finding{Fault: f, Entry: r.Counterpart.Entry})
+			out = append(out, Finding{Fault: f, Entry: r.InOtherRevision.Entry})
 		}
 	}
 
@@ -65,12 +65,12 @@ func withdrawnFix(c *compare.Comparison, g compare.Gap) finding.Fix {
 	var ignore finding.Step
 	switch {
 	case g.Release != nil:
-		ignore = addIgnore(finding.NotCompared, "resource", g.Release.Resource.String())
+		ignore = addIgnoreStep(finding.NotCompared, "resource", g.Release.Resource.String())
 	case g.Application != nil:
-		ignore = addIgnore(finding.NotCompared, "resource", g.Application.String())
+		ignore = addIgnoreStep(finding.NotCompared, "resource", g.Application.String())
 	default:
 		file, _ := c.Base.Snapshot.Inside(g.Entry.Document.File)
-		ignore = addIgnore(finding.NotCompared, "file", file)
+		ignore = addIgnoreStep(finding.NotCompared, "file", file)
 	}
 
 	return finding.Fix{Steps: []finding.Step{
@@ -83,7 +83,7 @@ func withdrawnFix(c *compare.Comparison, g compare.Gap) finding.Fix {
 // behindPlaceholder returns the finding for an Application of the base that a placeholder may stand
 // for in the new revision.
 func behindPlaceholder(application *compare.Node) Finding {
-	set := application.Owner.Counterpart
+	set := application.Owner.InOtherRevision
 	f := finding.Fault{
 		Severity:  finding.Warning,
 		Code:      finding.NotCompared,
@@ -104,7 +104,7 @@ func unbuiltSource(g compare.Gap, f finding.Fault) Finding {
 	if !canBeFetched && !g.MayBeWithdrawn() {
 		f = f.WithoutFixes().Advise(reviewByHand)
 	}
-	if next := g.Application.Counterpart; next != nil {
+	if next := g.Application.InOtherRevision; next != nil {
 		if canBeFetched { // The old source may never have existed.
 			f = f.Advise(reviewByHand)
 		}
@@ -113,11 +113,11 @@ func unbuiltSource(g compare.Gap, f finding.Fault) Finding {
 	}
 
 	f.Message = "cannot tell which objects its removal deletes"
-	return atEdit(g.Entry, g.Application.Whole(), f)
+	return findingAtEdit(g.Entry, g.Application.WholeObjectEdit(), f)
 }
 
 func notCompared(g compare.Gap, verb string) string {
-	if g.Still {
+	if g.PersistsInHead {
 		return "the change is not compared, because neither revision " + verb + "s"
 	}
 	return "the change is not compared, because the base revision does not " + verb
@@ -126,18 +126,18 @@ func notCompared(g compare.Gap, verb string) string {
 // reportHidden keeps a change from passing while a gap hides whether it deletes an object, and no
 // other finding says so.
 func reportHidden(c *compare.Comparison) {
-	blocks := func(e *lint.Entry) bool { return slices.ContainsFunc(e.Findings, lint.Finding.Blocks) }
+	blocks := func(e *lint.Entry) bool { return slices.ContainsFunc(e.Findings, lint.Finding.IsBlocking) }
 	if slices.ContainsFunc(c.Result.Entries, blocks) {
 		return
 	}
 
 	reported := map[*compare.Node]bool{}
-	for _, n := range c.Hidden() {
+	for _, n := range c.NodesHiddenByGaps() {
 		if !n.Side.IsBase || n.Owner == nil || reported[n.Owner] || !n.MayBeApplied() {
 			continue
 		}
 		reported[n.Owner] = true
-		add(c, atEdit(n.Entry, n.Whole(), finding.Fault{
+		addFinding(c, findingAtEdit(n.Entry, n.WholeObjectEdit(), finding.Fault{
 			Severity:  finding.Warning,
 			Code:      finding.NotCompared,
 			Unchecked: finding.PartNotBuilt,

@@ -25,7 +25,7 @@ func (p *placeChange) unlessInGap(
 	problem crosscheck.Problem,
 ) []Finding {
 	id := problem.Missing
-	if p.unchangedGaps.Hiding(id, references.Similar) != nil {
+	if p.unchangedGaps.FindPossibleProvider(id, references.Similar) != nil {
 		return nil
 	}
 
@@ -33,8 +33,8 @@ func (p *placeChange) unlessInGap(
 		return g.Cluster != ch.After.Entry.Cluster || !reaches(g, id.Namespace)
 	})
 	if len(gaps) > 0 {
-		likely := func(g build.Gap) bool { return isChangedGap(c, g) || references.NamedFor(describeGap(g), id) }
-		if slices.ContainsFunc(gaps, likely) || p.before.ReliesOnOutside(id.GroupKind) {
+		likely := func(g build.Gap) bool { return isChangedGap(c, g) || references.DescriptionHintsAt(describeGap(g), id) }
+		if slices.ContainsFunc(gaps, likely) || p.before.NeedsExternalObject(id.GroupKind) {
 			return nil
 		}
 		problem.Rule += ", unless it comes from a part of the cluster that was not built"
@@ -46,7 +46,7 @@ func (p *placeChange) unlessInGap(
 // reaches reports whether manifests that were not built may have objects in a namespace.
 func reaches(g build.Gap, namespace string) bool {
 	return g.Owner == nil ||
-		(&references.Gap{Namespace: flux.TargetNamespace(g.Owner.Unstructured())}).Reaches(namespace)
+		(&references.Gap{Namespace: flux.TargetNamespace(g.Owner.Unstructured())}).MayCoverNamespace(namespace)
 }
 
 func hasChangedGap(c *compare.Comparison) bool {
@@ -72,7 +72,7 @@ func describeGap(g build.Gap) string {
 	spec := owner.Object["spec"]
 	names := []string{
 		owner.GetName(),
-		tools.Of(owner).Destination().Namespace,
+		tools.ForOwner(owner).Destination().Namespace,
 		flux.TargetNamespace(owner),
 		values.StringAt(
 			spec,

@@ -37,7 +37,7 @@ func unlistedManifests(_ context.Context, c *compare.Comparison) []Finding {
 		if n == nil || n.Release != nil || n.Entry.Document.AppliedBy() != nil {
 			continue
 		}
-		if n.Counterpart != nil && n.Counterpart.Entry.Document.AppliedBy() == nil {
+		if n.InOtherRevision != nil && n.InOtherRevision.Entry.Document.AppliedBy() == nil {
 			continue
 		}
 
@@ -47,13 +47,13 @@ func unlistedManifests(_ context.Context, c *compare.Comparison) []Finding {
 		}
 
 		seen[name] = true
-		if c.Base.Has(cmp.Or(kustomizationIn(c.Head.Snapshot.Files, name), name)) {
+		if c.Base.HasPath(cmp.Or(kustomizationIn(c.Head.Snapshot.Files, name), name)) {
 			continue
 		}
 
-		by := c.Head.Snapshot.NotIncludedBy(name)
+		by := c.Head.Snapshot.ApplicationNotIncluding(name)
 		if by != nil && !notForClusters.MatchString(path.Base(name)) && !tools.IsOwner(n.Kind) {
-			out = append(out, atEdit(n.Entry, compare.EditAt(n.Entry.Document.Position("kind"), false), finding.Fault{
+			out = append(out, findingAtEdit(n.Entry, compare.EditAt(n.Entry.Document.Position("kind"), false), finding.Fault{
 				Severity: finding.Warning,
 				Code:     finding.ManifestNotListed,
 				Message: fmt.Sprintf(
@@ -65,10 +65,10 @@ func unlistedManifests(_ context.Context, c *compare.Comparison) []Finding {
 				Fixes:  []finding.Fix{{When: onPurpose, Do: "list it under directory.exclude"}},
 			}))
 		} else if file, entry := omittedBy(c.Head.Snapshot.Files, name, appliedFolder(n)); file != "" {
-			out = append(out, atEdit(n.Entry, compare.EditAt(n.Entry.Document.Position("kind"), false), finding.Fault{
+			out = append(out, findingAtEdit(n.Entry, compare.EditAt(n.Entry.Document.Position("kind"), false), finding.Fault{
 				Severity: finding.Warning,
 				Code:     finding.ManifestNotListed,
-				Message:  fmt.Sprintf("%s is never applied: %s does not list it", entry, c.Head.Snapshot.Display(file)),
+				Message:  fmt.Sprintf("%s is never applied: %s does not list it", entry, c.Head.Snapshot.DisplayPath(file)),
 				Remedy:   "add it to resources there",
 				Fixes: []finding.Fix{{
 					When: onPurpose,
@@ -76,27 +76,27 @@ func unlistedManifests(_ context.Context, c *compare.Comparison) []Finding {
 				}},
 			}))
 		} else if by, dir := unreadSubfolder(c.Head, n, name); by != "" {
-			out = append(out, atEdit(n.Entry, compare.EditAt(n.Entry.Document.Position("kind"), false), finding.Fault{
+			out = append(out, findingAtEdit(n.Entry, compare.EditAt(n.Entry.Document.Position("kind"), false), finding.Fault{
 				Severity: finding.Warning,
 				Code:     finding.ManifestNotListed,
 				Message: fmt.Sprintf(
 					"%s is never applied: Application %s does not read the subfolders of %s",
 					path.Base(name),
 					by,
-					c.Head.Snapshot.Display(dir),
+					c.Head.Snapshot.DisplayPath(dir),
 				),
 				Remedy: "move the file up or set directory.recurse: true",
 				Fixes:  []finding.Fix{{When: onPurpose, Do: "list it under directory.exclude"}},
 			}))
 		} else if by := unreadOverlay(c.Head, n, name); by != "" {
-			out = append(out, atEdit(n.Entry, compare.EditAt(n.Entry.Document.Position("kind"), false), finding.Fault{
+			out = append(out, findingAtEdit(n.Entry, compare.EditAt(n.Entry.Document.Position("kind"), false), finding.Fault{
 				Severity: finding.Warning,
 				Code:     finding.ManifestNotListed,
 				Message: fmt.Sprintf(
 					"%s is never applied: Application %s does not read the subfolders of %s",
 					path.Base(name),
 					by,
-					c.Head.Snapshot.Display(path.Dir(name)),
+					c.Head.Snapshot.DisplayPath(path.Dir(name)),
 				),
 				Remedy: "add an Application for it",
 				Fixes:  []finding.Fix{{When: onPurpose, Do: "list its files under directory.exclude"}},
@@ -114,7 +114,7 @@ func unreadOverlay(s *compare.Side, n *compare.Node, name string) string {
 	if n.Entry.Document.Built == nil || tools.IsOwner(n.Kind) { // An overlay with a root is applied by hand.
 		return ""
 	}
-	by, dir := s.Snapshot.UnreadBy(kustomizationIn(s.Snapshot.Files, name))
+	by, dir := s.Snapshot.ApplicationWithoutRecurse(kustomizationIn(s.Snapshot.Files, name))
 	if by == nil || dir != path.Dir(name) || s.IsSourceFolder(name) {
 		return ""
 	}
@@ -127,7 +127,7 @@ func unreadOverlay(s *compare.Side, n *compare.Node, name string) string {
 // unreadSubfolder returns the name and the folder of an Application that misses a plain manifest
 // only because it does not recurse.
 func unreadSubfolder(s *compare.Side, n *compare.Node, name string) (application, dir string) {
-	by, dir := s.Snapshot.UnreadBy(name)
+	by, dir := s.Snapshot.ApplicationWithoutRecurse(name)
 	if by == nil || n.Entry.Document.Built != nil || notForClusters.MatchString(strings.TrimPrefix(name, dir+"/")) {
 		return "", ""
 	}

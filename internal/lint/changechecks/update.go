@@ -24,7 +24,7 @@ func updates(ctx context.Context, c *compare.Comparison) []Finding {
 	synced := outOfSync(c.Changes)
 	for _, ch := range updatedObjects(c) {
 		n := ch.After
-		apply := ch.After.Apply()
+		apply := ch.After.ApplyRule()
 		if apply.CreateOnly || apply.Recreates || !updatedInPlace(n, synced[n.Owner] != nil) ||
 			ch.Before.Deletion() != nil {
 			continue
@@ -60,9 +60,9 @@ func updatedObjects(c *compare.Comparison) []*compare.Change {
 	}
 
 	for _, n := range c.Head.Nodes {
-		if variesInUpgrade(n) && n.Compared() {
+		if variesInUpgrade(n) && n.IsCompared() {
 			ch := compare.ChangeOf(n)
-			for _, f := range diff.Fields(asInstalled(n.Counterpart).Object, nextRender(n).Object) {
+			for _, f := range diff.Fields(asInstalled(n.InOtherRevision).Object, nextRender(n).Object) {
 				if !diff.Touches(ch.Fields, f.Name) {
 					ch.Fields = append(ch.Fields, f)
 				}
@@ -75,22 +75,22 @@ func updatedObjects(c *compare.Comparison) []*compare.Change {
 }
 
 func variesInUpgrade(n *compare.Node) bool {
-	if n.Counterpart == nil || n.Release == nil || n.Release.Check.Moment.Revision == 0 {
+	if n.InOtherRevision == nil || n.Release == nil || n.Release.Check.Moment.Revision == 0 {
 		return false
 	}
-	return n.Again != nil || n.Counterpart.Installed != nil
+	return n.SecondRender != nil || n.InOtherRevision.InstallRender != nil
 }
 
 func asInstalled(n *compare.Node) *unstructured.Unstructured {
-	return cmp.Or(n.Installed, n.Unstructured)
+	return cmp.Or(n.InstallRender, n.Unstructured)
 }
 
 // nextRender returns the object at a later time and revision than those of the base.
 func nextRender(n *compare.Node) *unstructured.Unstructured {
-	if n.Again == nil {
+	if n.SecondRender == nil {
 		return n.Unstructured
 	}
-	return &unstructured.Unstructured{Object: n.Again}
+	return &unstructured.Unstructured{Object: n.SecondRender}
 }
 
 // updatedInPlace is false for a hook that is deleted first or gets a new name. One that is never
@@ -102,8 +102,8 @@ func updatedInPlace(n *compare.Node, synced bool) bool {
 	upgraded := n.Release != nil && n.Release.Upgrade != nil
 	h := n.Hook()
 	runs := synced || upgraded
-	return runs && h.OnUpdate && !h.DeletedBefore && n.Counterpart.Hook().Stays() && n.GetName() != "" &&
-		!n.NamedPerRender()
+	return runs && h.OnUpdate && !h.DeletedBefore && n.InOtherRevision.Hook().PersistsBetweenRuns() && n.GetName() != "" &&
+		!n.HasVolatileName()
 }
 
 // refusalsOf returns why the API server refuses the update. The cluster has the object from the
@@ -120,7 +120,7 @@ func refusalsOf(
 			out = hazard.OlderRefusals(before, after, n.Side.Options.Cluster(n.Entry.Cluster).Capabilities.KubeVersion)
 		}
 
-		for _, f := range catalog.Transitions(ctx, before, after) {
+		for _, f := range catalog.CheckTransitionRules(ctx, before, after) {
 			out = append(out, hazard.Refusal{
 				Field:   f.Field,
 				Detail:  f.Statement(),
@@ -128,7 +128,7 @@ func refusalsOf(
 			})
 		}
 
-		if len(out) == 0 && hazard.Grows(before, after) {
+		if len(out) == 0 && hazard.RequestsMoreStorage(before, after) {
 			if r, refused := hazard.ResizeRefusal(before, after, storageClasses(n)); refused {
 				out = append(out, r)
 			}
@@ -137,17 +137,17 @@ func refusalsOf(
 		return out
 	}
 	if !variesInUpgrade(n) {
-		return between(n.Counterpart.Unstructured, n.Unstructured)
+		return between(n.InOtherRevision.Unstructured, n.Unstructured)
 	}
 
-	out := between(asInstalled(n.Counterpart), nextRender(n))
+	out := between(asInstalled(n.InOtherRevision), nextRender(n))
 	for i := range out {
-		out[i].Unless = cmp.Or(out[i].Unless, unansweredLookup(n.Release, n.Release.Counterpart))
+		out[i].Unless = cmp.Or(out[i].Unless, unansweredLookupCondition(n.Release, n.Release.InOtherRevision))
 	}
 
-	for _, r := range between(n.Counterpart.Unstructured, nextRender(n)) {
+	for _, r := range between(n.InOtherRevision.Unstructured, nextRender(n)) {
 		if !slices.ContainsFunc(out, func(known hazard.Refusal) bool { return known.Field == r.Field }) {
-			r.Unless = firstUpgrade
+			r.Unless = firstUpgradeCondition
 			out = append(out, r)
 		}
 	}
@@ -158,7 +158,7 @@ func refusalsOf(
 func storageClasses(n *compare.Node) []*unstructured.Unstructured {
 	var out []*unstructured.Unstructured
 	for _, class := range n.Side.Nodes {
-		if class.Kind == kindStorageClass && class.Owner != nil && class.Beside(n) {
+		if class.Kind == kindStorageClass && class.Owner != nil && class.SharesAPIServer(n) {
 			out = append(out, class.Unstructured)
 		}
 	}
@@ -177,7 +177,7 @@ func catalog(c *compare.Comparison, cluster string) *definition.Catalog {
 
 func refusedUpdate(ctx context.Context, c *compare.Comparison, ch *compare.Change, r hazard.Refusal) []Finding {
 	n := ch.After
-	apply := ch.After.Apply()
+	apply := ch.After.ApplyRule()
 	fields := slices.DeleteFunc(slices.Clone(ch.Fields), func(f diff.Field) bool {
 		return len(r.Changed) > 0 && !diff.Touches(r.Changed, f.Name)
 	})
@@ -188,20 +188,20 @@ func refusedUpdate(ctx context.Context, c *compare.Comparison, ch *compare.Chang
 	} else {
 		r.Unless = "Argo CD never syncs it (ignoreDifferences applies to a sync only with RespectIgnoreDifferences=true)"
 	}
-	if r.ServerSideOnly && apply.OnlyServerSide && n.Counterpart.Apply().OnlyServerSide {
+	if r.ServerSideOnly && apply.OnlyServerSide && n.InOtherRevision.ApplyRule().OnlyServerSide {
 		r.Unless = ""
 	}
 
-	unless := cmp.Or(r.Unless, mayNotBeUpdated(n), doubt(c, n, fields))
-	at := func() compare.Edit { return c.Causes(ctx, ch, &fields[0])[0] }
+	unless := cmp.Or(r.Unless, mayNotBeUpdated(n), unknownInputCondition(c, n, fields))
+	at := func() compare.Edit { return c.CausingEdits(ctx, ch, &fields[0])[0] }
 	if apply.RecreatesRefused && !r.Forbidden { // The force setting acts before any command could.
-		return forced(ch, refusal(n, r).WithoutFixes().Advise(revert), unless, at)
+		return forced(ch, updateRefusedFault(n, r).WithoutFixes().Advise(revert), unless, at)
 	}
 
 	edit := at()
 	var preparation []finding.Step
 	if unless == "" { // A command does not change the files, so the error stays.
-		ignore := acceptance(finding.UpdateRefused, n, edit)
+		ignore := ignoreFindingStep(finding.UpdateRefused, n, edit)
 		ignore.Do = "to let this check pass, " + ignore.Do
 		preparation = append(preparation, ignore)
 	}
@@ -211,7 +211,7 @@ func refusedUpdate(ctx context.Context, c *compare.Comparison, ch *compare.Chang
 		f = f.WithFix(finding.Fix{Do: "add this annotation on " + n.String() + ":", Copy: apply.ForceAnnotation})
 	}
 
-	return []Finding{harm(n, edit, f, compare.CertainUnless(unless))}
+	return []Finding{objectFinding(n, edit, f, compare.CertainUnless(unless))}
 }
 
 // mayNotBeUpdated returns a condition under which the tool of an object sends no update.
@@ -219,9 +219,9 @@ func mayNotBeUpdated(n *compare.Node) string {
 	switch {
 	case n.Role == deploy.CRDFolder && n.OwnedBy(flux.KindHelmRelease) && n.Owner.HelmRelease().UpgradesCRDs() != flux.Yes:
 		return "Flux upgrades the release client-side, which skips the crds folder"
-	case n.Role == deploy.Hook && !n.Counterpart.Hook().OnInstall:
-		return firstUpgrade
-	case !n.ToolKnown():
+	case n.Role == deploy.Hook && !n.InOtherRevision.Hook().OnInstall:
+		return firstUpgradeCondition
+	case !n.HasKnownTool():
 		return "the tool that applies it creates it again"
 	}
 	return ""
@@ -229,7 +229,7 @@ func mayNotBeUpdated(n *compare.Node) string {
 
 // forced returns the data that goes when a force setting deletes an object whose update is refused.
 func forced(ch *compare.Change, refused finding.Fault, unless string, at func() compare.Edit) []Finding {
-	victims := lostWith(ch.Before)
+	victims := dataDeletedWith(ch.Before)
 	out := make([]Finding, len(victims))
 	for i, victim := range victims {
 		f := refused
@@ -238,10 +238,10 @@ func forced(ch *compare.Change, refused finding.Fault, unless string, at func() 
 		if victim != ch.Before {
 			subject, lost = victim, "it, and so "+victim.String()
 		}
-		f.Code, f.Message = finding.DataLoss, f.Message+"; the force setting then deletes "+lost+" with "+hazard.Data(
+		f.Code, f.Message = finding.DataLoss, f.Message+"; the force setting then deletes "+lost+" with "+hazard.DescribeData(
 			victim.Unstructured,
 		)
-		out[i] = harm(subject, at(), f, compare.CertainUnless(unless, hazard.Unless(victim.Unstructured)))
+		out[i] = objectFinding(subject, at(), f, compare.CertainUnless(unless, hazard.DataSurvivalCondition(victim.Unstructured)))
 	}
 	return out
 }

@@ -22,19 +22,19 @@ import (
 func upgradeFaults(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, r := range c.Head.Releases {
-		if r.Same || !r.Applier.RunsHelm() || r.Chart == nil {
+		if r.HasSameInputs || !r.Applier.RunsHelm() || r.Chart == nil {
 			continue
 		}
 		out = append(out, skippedSchema(ctx, r)...)
 		switch {
-		case r.Upgrade == nil || r.Counterpart == nil:
+		case r.Upgrade == nil || r.InOtherRevision == nil:
 		case r.Upgrade.Err == nil:
-			out = append(out, atUpgrade(r, refusedOnUpgrade(ctx, r), "")...)
+			out = append(out, upgradeFindings(r, refusedOnUpgrade(ctx, r), "")...)
 		case r.Upgrade.Installed != nil && !needsLookup(r.Upgrade.Err): // Otherwise the failure of the install is reported.
 			out = append(
 				out,
-				atUpgrade(r, r.Check.Failure(r.Tools, r.Upgrade.Err), unansweredLookup(r, r.Counterpart))...)
-		case r.Upgrade.Installed != nil && byHelmCommand(r):
+				upgradeFindings(r, r.Check.Failure(r.Tools, r.Upgrade.Err), unansweredLookupCondition(r, r.InOtherRevision))...)
+		case r.Upgrade.Installed != nil && isUpgradedByHelmCommand(r):
 			out = append(out, failedLookup(r)...)
 		}
 	}
@@ -52,7 +52,7 @@ func comparedAsInstalls(c *compare.Comparison) []string {
 	var names []string
 	for _, r := range c.Head.Releases {
 		isInstalled := r.Upgrade != nil && r.Upgrade.Installed != nil
-		if isInstalled && needsLookup(r.Upgrade.Err) && !byHelmCommand(r) {
+		if isInstalled && needsLookup(r.Upgrade.Err) && !isUpgradedByHelmCommand(r) {
 			names = append(names, r.Resource.String())
 		}
 	}
@@ -61,7 +61,7 @@ func comparedAsInstalls(c *compare.Comparison) []string {
 	}
 	slices.Sort(names)
 	return []string{
-		"compared as installs, because their upgrades look up live objects: " + listed(slices.Compact(names)),
+		"compared as installs, because their upgrades look up live objects: " + joinNames(slices.Compact(names)),
 	}
 }
 
@@ -71,13 +71,13 @@ func skippedSchema(ctx context.Context, r *compare.ReleaseNode) []Finding {
 	action := "upgrade"
 	other := "install"
 	switch {
-	case r.Counterpart == nil || r.Counterpart.ReinstalledFor() != "":
+	case r.InOtherRevision == nil || r.InOtherRevision.ReinstallField() != "":
 		action, other = other, action
 	case r.Upgrade == nil:
 		return nil
 	}
 
-	skips := func(action string) bool { return r.Resource.Enabled("spec", action, "disableSchemaValidation") }
+	skips := func(action string) bool { return r.Resource.IsTrueAt("spec", action, "disableSchemaValidation") }
 	if skips(action) || !skips(other) {
 		return nil
 	}
@@ -101,7 +101,7 @@ func skippedSchema(ctx context.Context, r *compare.ReleaseNode) []Finding {
 // dependsOnInstallMethod holds for what only server-side apply refuses in a release that exists.
 // Flux upgrades a release the way it was installed, which the repository does not show.
 func dependsOnInstallMethod(r *compare.ReleaseNode, f lint.Finding) bool {
-	return r.Counterpart != nil && f.DependsOnInstall
+	return r.InOtherRevision != nil && f.DependsOnInstall
 }
 
 // onlyAtInstall reports whether the upgrade of a release does not render or apply what a finding is about.
@@ -164,8 +164,8 @@ func refusedOnUpgrade(ctx context.Context, r *compare.ReleaseNode) []finding.Fau
 	})
 }
 
-// unansweredLookup returns a condition if the templates ask for an object that only the cluster knows.
-func unansweredLookup(r, running *compare.ReleaseNode) string {
+// unansweredLookupCondition returns a condition if the templates ask for an object that only the cluster knows.
+func unansweredLookupCondition(r, running *compare.ReleaseNode) string {
 	live := running.LiveObjects()
 	if slices.ContainsFunc(r.Rendered.Lookups, func(key render.LookupKey) bool { return live[key] == nil }) {
 		return "what the chart looks up in the cluster prevents it"
@@ -173,16 +173,16 @@ func unansweredLookup(r, running *compare.ReleaseNode) string {
 	return ""
 }
 
-// atUpgrade returns what only an upgrade shows, at the edit that starts the upgrade.
-func atUpgrade(r *compare.ReleaseNode, faults []finding.Fault, unless string) []Finding {
+// upgradeFindings returns what only an upgrade shows, at the edit that starts the upgrade.
+func upgradeFindings(r *compare.ReleaseNode, faults []finding.Fault, unless string) []Finding {
 	if len(faults) == 0 {
 		return nil
 	}
-	at := (&compare.Upgrade{Before: r.Counterpart, After: r}).Trigger()
+	at := (&compare.Upgrade{Before: r.InOtherRevision, After: r}).TriggeringEdit()
 	faults = upgradeFailures(r, faults, unless)
 	out := make([]Finding, len(faults))
 	for i, f := range faults {
-		out[i] = atEdit(r.Entry, at, f)
+		out[i] = findingAtEdit(r.Entry, at, f)
 	}
 	return out
 }
@@ -191,7 +191,7 @@ func atUpgrade(r *compare.ReleaseNode, faults []finding.Fault, unless string) []
 func upgradeFailures(r *compare.ReleaseNode, faults []finding.Fault, unless string) (out []finding.Fault) {
 	// DecisiveSources covers the stand-ins of target paths.
 	hasPlaceholder := func(leaf values.Leaf) bool {
-		return leaf.Value != values.UnknownText && r.Resource.Placeholder(leaf.Value)
+		return leaf.Value != values.UnknownText && r.Resource.HasPlaceholder(leaf.Value)
 	}
 
 	if len(r.DecisiveSources) > 0 {

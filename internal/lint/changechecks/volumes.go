@@ -25,8 +25,8 @@ const (
 func volumeUse(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, ch := range continuedWorkloads(c) {
-		sameClaims := ch.After.ID.Namespace == ch.Before.ID.Namespace && ch.After.Beside(ch.Before)
-		for _, h := range hazard.Hidden(ch.Before.Unstructured, ch.After.Unstructured, sameClaims) {
+		sameClaims := ch.After.ID.Namespace == ch.Before.ID.Namespace && ch.After.SharesAPIServer(ch.Before)
+		for _, h := range hazard.FindHiddenData(ch.Before.Unstructured, ch.After.Unstructured, sameClaims) {
 			if !hasOwnFinding(ch, h.Claim) {
 				out = append(out, hiddenData(ctx, c, ch, h)...)
 			}
@@ -36,8 +36,8 @@ func volumeUse(ctx context.Context, c *compare.Comparison) []Finding {
 			continue
 		}
 
-		for _, u := range hazard.Unreadable(ch.Before.Unstructured, ch.After.Unstructured) {
-			out = append(out, harm(ch.After, causeAt(ctx, c, ch, u.Path), finding.Fault{
+		for _, u := range hazard.FindUnreadableFiles(ch.Before.Unstructured, ch.After.Unstructured) {
+			out = append(out, objectFinding(ch.After, editCausingPaths(ctx, c, ch, u.Path), finding.Fault{
 				Code:    finding.DataFormatChanged,
 				Message: ch.After.String() + " " + u.Message,
 				Remedy:  u.Remedy,
@@ -60,7 +60,7 @@ func continuedWorkloads(c *compare.Comparison) []*compare.Change {
 		case ch.After == nil && n.RefusedWithoutNamespace(): // It never ran.
 		case len(ch.Fields) > 0:
 			out = append(out, ch)
-		case n.Counterpart != nil || !hazard.IsWorkload(n.Unstructured):
+		case n.InOtherRevision != nil || !hazard.IsWorkload(n.Unstructured):
 		case ch.Before == nil:
 			added = append(added, n)
 		default:
@@ -73,10 +73,10 @@ func continuedWorkloads(c *compare.Comparison) []*compare.Change {
 			return !continues(old, n) || !hazard.SameApplication(old.Unstructured, n.Unstructured)
 		})
 		// The parts of an application often share an image.
-		candidates = compare.Prefer(candidates, func(n *compare.Node) bool {
+		candidates = compare.FilterOrAll(candidates, func(n *compare.Node) bool {
 			return hazard.SameDirectories(old.Unstructured, n.Unstructured)
 		})
-		candidates = compare.Prefer(candidates, func(n *compare.Node) bool { return n.ID.Name == old.ID.Name })
+		candidates = compare.FilterOrAll(candidates, func(n *compare.Node) bool { return n.ID.Name == old.ID.Name })
 		if len(candidates) > 0 {
 			out = append(out, &compare.Change{Before: old, After: candidates[0]})
 			added = slices.DeleteFunc(added, func(n *compare.Node) bool { return n == candidates[0] })
@@ -89,12 +89,12 @@ func continuedWorkloads(c *compare.Comparison) []*compare.Change {
 // continues reports whether an added object belongs to the same application as a removed one, going by their owners.
 func continues(old, n *compare.Node) bool {
 	switch {
-	case !old.Beside(n):
-		return old.Owner != nil && n.Owner != nil && old.Owner.Counterpart == n.Owner &&
+	case !old.SharesAPIServer(n):
+		return old.Owner != nil && n.Owner != nil && old.Owner.InOtherRevision == n.Owner &&
 			old.ID == n.ID // Its owner has another destination.
-	case old.Release != nil && old.Release.Counterpart != nil:
-		return old.Release.Counterpart == n.Release
-	case old.Release != nil && n.Release != nil && old.Owner.Successor() == n.Owner:
+	case old.Release != nil && old.Release.InOtherRevision != nil:
+		return old.Release.InOtherRevision == n.Release
+	case old.Release != nil && n.Release != nil && old.Owner.ReplacementResource() == n.Owner:
 		return true
 	}
 	return old.ID.Namespace == n.ID.Namespace || old.ID.Name == n.ID.Name
@@ -106,17 +106,17 @@ func hasOwnFinding(ch *compare.Change, name string) bool {
 	if claim := claimOf(ch.Before, name); claim != nil {
 		return claim.Deletion() != nil
 	}
-	if ch.After.Counterpart == nil {
+	if ch.After.InOtherRevision == nil {
 		setDeletesClaims := ch.Before.HoldsData() && ch.Before.Deletion() != nil
 		return setDeletesClaims || hazard.EmptyVolumes(ch.Before.Unstructured, ch.After.Unstructured) != ""
 	}
-	return diff.Touches(ch.Fields, "spec.volumeClaimTemplates") && !ch.After.Apply().RecreatesRefused
+	return diff.Touches(ch.Fields, "spec.volumeClaimTemplates") && !ch.After.ApplyRule().RecreatesRefused
 }
 
 // claimOf returns the claim that a workload means by a name, or nil if its revision does not have it.
 func claimOf(workload *compare.Node, name string) *compare.Node {
 	claims := workload.Side.Find(kindClaim, workload.ID.Namespace, name)
-	if i := slices.IndexFunc(claims, workload.Beside); i >= 0 {
+	if i := slices.IndexFunc(claims, workload.SharesAPIServer); i >= 0 {
 		return claims[i]
 	}
 	return nil
@@ -138,17 +138,17 @@ func hiddenData(ctx context.Context, c *compare.Comparison, ch *compare.Change, 
 		restored := next != nil && hasDataSource(next)
 		old := claimOf(ch.Before, h.Claim)
 		misspelled := old == nil && !hazard.HasVolumes(ch.Before.Unstructured) && next != nil &&
-			predecessor(next) != nil
-		shared := stillWritten(ch, h.Claim)
+			liveObjectInBase(next) != nil
+		shared := isClaimStillWritten(ch, h.Claim)
 		empty := startsEmpty(next)
-		handedOn := shared && (!empty || n.Counterpart == nil)
+		handedOn := shared && (!empty || n.InOtherRevision == nil)
 		if restored || misspelled || handedOn || sameVolume(old, next) {
 			return nil
 		}
 		if old == nil && onlyElsewhere(ch.Before, h.Claim) {
-			doubtful := harm(
+			doubtful := objectFinding(
 				n,
-				causeAt(ctx, c, ch, h.Paths...),
+				editCausingPaths(ctx, c, ch, h.Paths...),
 				f,
 				compare.CertainUnless("it never started, as the files suggest: they have that claim only in another namespace"),
 			)
@@ -159,72 +159,74 @@ func hiddenData(ctx context.Context, c *compare.Comparison, ch *compare.Change, 
 			f.Message += ", and " + next.String() + " is new and empty"
 		}
 		if empty && !shared {
-			unless = cmp.Or(runsBeside(ch), doubt(c, next, nil))
+			unless = cmp.Or(coexistenceCondition(ch), unknownInputCondition(c, next, nil))
 		}
 	}
 
-	return []Finding{harm(n, causeAt(ctx, c, ch, h.Paths...), f, compare.CertainUnless(unless))}
+	return []Finding{objectFinding(n, editCausingPaths(ctx, c, ch, h.Paths...), f, compare.CertainUnless(unless))}
 }
 
 // onlyElsewhere reports whether a claim that the namespace of a workload does not have is in
 // another one, where no pod of it could mount it.
 func onlyElsewhere(workload *compare.Node, claim string) bool {
 	return workload.ID.Namespace != "" && slices.ContainsFunc(workload.Side.Nodes, func(n *compare.Node) bool {
-		return n.Kind == kindClaim && n.ID.Name == claim && n.ID.Namespace != "" && together(n, workload) && !isTaken(n)
+		return n.Kind == kindClaim && n.ID.Name == claim && n.ID.Namespace != "" && inSameClusterAndServer(n, workload) && !isTaken(n)
 	})
 }
 
 // isTaken reports whether a claim is the private one of a workload beside it. Its name then says
 // nothing about other namespaces.
 func isTaken(claim *compare.Node) bool {
-	modes, _ := claim.Value("spec", "accessModes").([]any)
+	modes, _ := claim.ValueAt("spec", "accessModes").([]any)
 	return !slices.Contains(modes, any("ReadWriteMany")) &&
 		slices.ContainsFunc(claim.Side.Nodes, func(n *compare.Node) bool {
 			return n.ID.Namespace == claim.ID.Namespace && hazard.WritesTo(n.Unstructured, claim.ID.Name)
 		})
 }
 
-// stillWritten reports whether any workload of the new revision writes to a claim that a changed one had.
-func stillWritten(ch *compare.Change, claim string) bool {
+// isClaimStillWritten reports whether any workload of the new revision writes to a claim that a changed one had.
+func isClaimStillWritten(ch *compare.Change, claim string) bool {
 	return slices.ContainsFunc(ch.After.Side.Nodes, func(n *compare.Node) bool {
 		writes := n.ID.Namespace == ch.Before.ID.Namespace && n.Role == deploy.Regular &&
 			hazard.WritesTo(n.Unstructured, claim)
-		return writes && n.Beside(ch.Before) && together(n, ch.After)
+		return writes && n.SharesAPIServer(ch.Before) && inSameClusterAndServer(n, ch.After)
 	})
 }
 
-// together is stricter than Beside, which holds for the objects of all Argo CD roots. Another root
+// inSameClusterAndServer is stricter than Beside, which holds for the objects of all Argo CD roots. Another root
 // may be for another cluster, and is not rendered unless it changes.
-func together(a, b *compare.Node) bool { return a.Cluster() == b.Cluster() && a.Beside(b) }
+func inSameClusterAndServer(a, b *compare.Node) bool {
+	return a.Cluster() == b.Cluster() && a.SharesAPIServer(b)
+}
 
 // sameVolume reports whether two claims, which may be nil, name one PersistentVolume.
 func sameVolume(a, b *compare.Node) bool {
-	return a != nil && b != nil && a.Text("spec", "volumeName") != "" &&
-		a.Text("spec", "volumeName") == b.Text("spec", "volumeName")
+	return a != nil && b != nil && a.StringAt("spec", "volumeName") != "" &&
+		a.StringAt("spec", "volumeName") == b.StringAt("spec", "volumeName")
 }
 
 // startsEmpty reports whether a claim, which may be nil, is new and gets a new volume.
 func startsEmpty(claim *compare.Node) bool {
-	if claim == nil || predecessor(claim) != nil || !claim.Known() {
+	if claim == nil || liveObjectInBase(claim) != nil || !claim.IsKnownInBothRevisions() {
 		return false
 	}
-	static := claim.Text("spec", "volumeName") != "" || claim.Value("spec", "selector") != nil ||
-		claim.Value("spec", "storageClassName") == ""
+	static := claim.StringAt("spec", "volumeName") != "" || claim.ValueAt("spec", "selector") != nil ||
+		claim.ValueAt("spec", "storageClassName") == ""
 	return !static && !slices.ContainsFunc(claim.Side.Nodes, func(volume *compare.Node) bool {
 		if volume.Kind != "PersistentVolume" {
 			return false
 		}
-		return volume.Text("spec", "claimRef", "name") == claim.ID.Name ||
-			volume.Text("spec", "storageClassName") == claim.Text("spec", "storageClassName")
+		return volume.StringAt("spec", "claimRef", "name") == claim.ID.Name ||
+			volume.StringAt("spec", "storageClassName") == claim.StringAt("spec", "storageClassName")
 	})
 }
 
-// runsBeside returns the condition under which a new workload does not replace the one that it seems to continue.
-func runsBeside(ch *compare.Change) string {
+// coexistenceCondition returns the condition under which a new workload does not replace the one that it seems to continue.
+func coexistenceCondition(ch *compare.Change) string {
 	switch d := ch.Before.Deletion(); {
-	case !ch.After.ToolKnown():
+	case !ch.After.HasKnownTool():
 		return "it is not deployed"
-	case ch.After.Counterpart == nil && (d == nil || d.Manual):
+	case ch.After.InOtherRevision == nil && (d == nil || d.Manual):
 		return "it is meant to run beside " + ch.Before.String() + ", which is not pruned"
 	case !sharesIdentity(ch.Before, ch.After):
 		return "it is another application than " + ch.Before.String()
@@ -237,26 +239,26 @@ func runsBeside(ch *compare.Change) string {
 func sharesIdentity(old, n *compare.Node) bool {
 	sameName := strings.Contains(n.ID.Name, old.ID.Name) || strings.Contains(old.ID.Name, n.ID.Name)
 	sameFile := old.Entry.Document.Position("kind").File == n.Entry.Document.Position("kind").File
-	if sameName || sameFile || reflect.DeepEqual(old.Value("spec", "selector"), n.Value("spec", "selector")) {
+	if sameName || sameFile || reflect.DeepEqual(old.ValueAt("spec", "selector"), n.ValueAt("spec", "selector")) {
 		return true
 	}
-	sameRelease := old.Release != nil && old.Release.Counterpart != nil
-	renamedOwner := old.Owner != nil && n.Owner != nil && old.Owner.Counterpart == nil &&
-		old.Owner.Successor() == n.Owner
+	sameRelease := old.Release != nil && old.Release.InOtherRevision != nil
+	renamedOwner := old.Owner != nil && n.Owner != nil && old.Owner.InOtherRevision == nil &&
+		old.Owner.ReplacementResource() == n.Owner
 	return sameRelease || renamedOwner
 }
 
-// causeAt returns the edit behind the first of some paths that differs, or behind the coming of an object.
-func causeAt(ctx context.Context, c *compare.Comparison, ch *compare.Change, paths ...values.Path) compare.Edit {
+// editCausingPaths returns the edit behind the first of some paths that differs, or behind the coming of an object.
+func editCausingPaths(ctx context.Context, c *compare.Comparison, ch *compare.Change, paths ...values.Path) compare.Edit {
 	if len(ch.Fields) == 0 {
-		return c.Causes(ctx, &compare.Change{After: ch.After}, nil)[0]
+		return c.CausingEdits(ctx, &compare.Change{After: ch.After}, nil)[0]
 	}
-	return c.Causes(ctx, ch, fieldAt(ch, paths...))[0]
+	return c.CausingEdits(ctx, ch, changedFieldAt(ch, paths...))[0]
 }
 
-// fieldAt returns the difference at the first of some paths of the new state that has one, or else
+// changedFieldAt returns the difference at the first of some paths of the new state that has one, or else
 // the first difference.
-func fieldAt(ch *compare.Change, paths ...values.Path) *diff.Field {
+func changedFieldAt(ch *compare.Change, paths ...values.Path) *diff.Field {
 	for _, path := range paths {
 		for i, f := range ch.Fields {
 			if overlap := f.Path.Within(path) || path.Within(f.Path); overlap && len(path) > 0 {
@@ -269,5 +271,5 @@ func fieldAt(ch *compare.Change, paths ...values.Path) *diff.Field {
 
 // hasDataSource reports whether a claim starts as a copy of a snapshot or of another claim.
 func hasDataSource(claim *compare.Node) bool {
-	return claim.Value("spec", "dataSource") != nil || claim.Value("spec", "dataSourceRef") != nil
+	return claim.ValueAt("spec", "dataSource") != nil || claim.ValueAt("spec", "dataSourceRef") != nil
 }

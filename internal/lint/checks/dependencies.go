@@ -32,7 +32,7 @@ func dependencies(_ context.Context, c *lint.Cluster) error {
 			case d.Owner == nil:
 				p = missingDependency(c, o, d)
 			case d.Ready && cycles.joins(start, needed):
-				p = cycle(slices.Insert(needed.WayTo(start), 0, start))
+				p = cycle(slices.Insert(needed.PathTo(start), 0, start))
 			}
 			if p.Code != "" {
 				p.Path = values.Path{"spec", "dependsOn", strconv.Itoa(i)}
@@ -62,7 +62,7 @@ func reportHealthCycle(o *lint.Owner, cycles cycles[lint.Milestone]) {
 		if o.Spec("wait") == true || !cycles.joins(ready, awaited) {
 			continue
 		}
-		if way := awaited.WayTo(ready); !slices.ContainsFunc(way, func(m lint.Milestone) bool { return !m.Ready }) {
+		if way := awaited.PathTo(ready); !slices.ContainsFunc(way, func(m lint.Milestone) bool { return !m.Ready }) {
 			p := cycle(slices.Insert(way, 0, ready))
 			p.Path = values.Path{"spec", "healthChecks"}
 			o.Object.Report(p)
@@ -109,18 +109,18 @@ func missingDependency(c *lint.Cluster, o *lint.Owner, d lint.Dependency) object
 	}
 
 	id := object.ID{GroupKind: d.Kind.GroupKind(), Namespace: d.Namespace, Name: d.Name}
-	index := c.IndexAt(c.APIServerOf(o.Object))
-	meant, found := index.Meant(id, func(m references.Match) bool {
+	index := c.ProviderIndex(c.APIServerOf(o.Object))
+	meant, found := index.FindClosestMatch(id, func(m references.Match) bool {
 		other := c.Owners.Find(o, deploy.Kind(m.GroupKind.String()), m.Namespace, m.Name)
-		return references.Exact(m) && other != nil && other != o
+		return references.IsExactMatch(m) && other != nil && other != o
 	})
 	applier := o.Object.Entry.Applier()
 	// A script that applies a root, in place of a bootstrap, may apply what the root waits for from any folder.
 	appliesItself := applier != nil && object.RefOf(applier) == object.RefOf(o.Object.Unstructured)
 	isScriptedRoot := appliesItself && applier.GetName() != remote.Bootstrap
 	hasKnownCluster := applier != nil && !isScriptedRoot
-	known := hasKnownCluster || c.Undefined(o, d)
-	if shown := known || meant.Evidence == references.OtherNamespace; !shown || index.Hides(id, meant.Evidence) {
+	known := hasKnownCluster || c.IsDependencyUndefined(o, d)
+	if shown := known || meant.Evidence == references.OtherNamespace; !shown || index.GapMayProvide(id, meant.Evidence) {
 		return objectcheck.Problem{}
 	}
 

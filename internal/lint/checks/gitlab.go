@@ -19,7 +19,7 @@ import (
 // GitLabCore does so itself.
 func gitLabSurroundings(ctx context.Context, c *lint.Cluster) error {
 	var indexing sync.Mutex
-	return c.EachRendered(ctx, func(e *lint.Entry) {
+	return c.ForEachRendered(ctx, func(e *lint.Entry) {
 		r := e.Release
 		server := c.APIServerOfRelease(e)
 		if r.GitOps == nil || server == nil || isOtherChart(c.Cache, r) {
@@ -42,7 +42,7 @@ func gitLabSurroundings(ctx context.Context, c *lint.Cluster) error {
 
 		indexing.Lock()
 		defer indexing.Unlock()
-		index := c.IndexAt(server)
+		index := c.ProviderIndex(server)
 		in.Surroundings = lint.GitLabSurroundings(e, c.Entries)
 		in.Surroundings.Partial = in.Surroundings.Partial || len(index.Gaps) > 0
 		in.Surroundings.Released = r.Charts.NewestGitLab(ctx, r.GitOps.Chart)

@@ -26,7 +26,7 @@ func manifests(ctx context.Context, c *lint.Cluster) error {
 	})
 	check := &objectCheck{cache: c.Cache}
 	var checked memo.Map[*repo.Document, []objectcheck.Problem] // A document has an entry for each of its releases.
-	err := lint.Each(ctx, entries, func(e *lint.Entry) {
+	err := lint.ForEachEntry(ctx, entries, func(e *lint.Entry) {
 		for _, p := range checked.Get(e.Document, func() []objectcheck.Problem { return check.manifest(ctx, c, e) }) {
 			f := p.Fault(&e.Document.Unstructured)
 			at := e.Locate(f)
@@ -47,16 +47,16 @@ func (o *objectCheck) manifest(ctx context.Context, c *lint.Cluster, e *lint.Ent
 	by := e.Applier()
 	u := &d.Unstructured
 	t := gitops.TargetOf(by)
-	described := at.Describes(u)
-	t.KubeVersion, t.VersionAssumed, t.Literal = c.Capabilities.KubeVersion, c.KubeVersionAssumed, e.Literal()
-	t.BundleIsCurrent = c.Flux.Before(flux.Newest+1) && flux.IsGroup(u.GroupVersionKind().Group)
-	if by == nil && (tools.IsResource(u) || !described) {
+	described := at.KnowsKind(u)
+	t.KubeVersion, t.VersionAssumed, t.Literal = c.Capabilities.KubeVersion, c.KubeVersionAssumed, e.SkipsSubstitution()
+	t.BundleIsCurrent = c.Flux.Before(flux.NewestMinor+1) && flux.IsGroup(u.GroupVersionKind().Group)
+	if by == nil && (tools.IsGitOpsResource(u) || !described) {
 		t.Fragment = true
 	}
 
 	check := func() []objectcheck.Problem {
 		return o.once(ctx, at, u, argocd.DestinationOf(by).Namespace, t, "manifest", func() []objectcheck.Problem {
-			return slices.Concat(objectcheck.Served(u, t), objectcheck.Check(ctx, u, t), objectcheck.Kubelet(u, t))
+			return slices.Concat(objectcheck.CheckAPIServed(u, t), objectcheck.Check(ctx, u, t), objectcheck.CheckKubeletRules(u, t))
 		})
 	}
 	found := withMisplacedValues(c, d, check(), func() []objectcheck.Problem {
@@ -95,7 +95,7 @@ func withoutGuesses(layout lint.Layout, d *repo.Document, problems []objectcheck
 		text, _ := value.(string)
 		placeholder := strings.ContainsAny(text, "${<") ||
 			(strings.Contains(text, "_") && text == strings.ToUpper(text))
-		if placeholder || p.Missing || (layout.Managed && !tools.IsResource(&d.Unstructured)) || layout.Apart(d) {
+		if placeholder || p.Missing || (layout.Managed && !tools.IsGitOpsResource(&d.Unstructured)) || layout.IsOutsideReleaseFolders(d) {
 			problems[i] = p.Warn("this matters if the file is applied unchanged")
 		}
 	}

@@ -20,7 +20,7 @@ import (
 // misreadNumbers warns where a chart expects a string and prints a number differently from how it
 // was written, such as 4.10 as 4.1.
 func misreadNumbers(ctx context.Context, c *lint.Cluster) error {
-	return c.EachRendered(ctx, func(e *lint.Entry) {
+	return c.ForEachRendered(ctx, func(e *lint.Entry) {
 		if e.Release.Tools.Schemas != nil {
 			checkNumbers(c, e)
 		}

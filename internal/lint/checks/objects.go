@@ -18,7 +18,7 @@ import (
 // renderedObjects checks what releases render against the CRDs and Namespaces of their cluster.
 func renderedObjects(ctx context.Context, c *lint.Cluster) error {
 	check := &objectCheck{cache: c.Cache}
-	err := c.EachRendered(ctx, func(e *lint.Entry) {
+	err := c.ForEachRendered(ctx, func(e *lint.Entry) {
 		r := e.Release
 		at := c.APIServerOfRelease(e)
 		faults := r.Check.CheckObjects(
@@ -29,10 +29,10 @@ func renderedObjects(ctx context.Context, c *lint.Cluster) error {
 				if repo.IsOperatorResource(u) && repo.IsOperatorResource(&e.Document.Unstructured) {
 					return nil // The check of the resource has covered it.
 				}
-				if objectcheck.BuiltIn(u.GroupVersionKind()) { // This takes less time than a digest.
-					return objectcheck.PodSecurity(
+				if objectcheck.IsBuiltIn(u.GroupVersionKind()) { // This takes less time than a digest.
+					return objectcheck.CheckPodSecurity(
 						u,
-						at.Labels(lint.NamespaceOf(u, r.Key.Namespace)),
+						at.NamespaceLabels(lint.NamespaceOf(u, r.Key.Namespace)),
 						r.Check.ObjectTarget(),
 					)
 				}
@@ -85,10 +85,10 @@ func (o *objectCheck) once(
 	name string,
 	alone func() []objectcheck.Problem,
 ) (found []objectcheck.Problem) {
-	labels := at.Labels(lint.NamespaceOf(u, namespace))
+	labels := at.NamespaceLabels(lint.NamespaceOf(u, namespace))
 	var inputs any = labels
-	atServer := func() []objectcheck.Problem { return objectcheck.PodSecurity(u, labels, t) }
-	if !objectcheck.BuiltIn(u.GroupVersionKind()) {
+	atServer := func() []objectcheck.Problem { return objectcheck.CheckPodSecurity(u, labels, t) }
+	if !objectcheck.IsBuiltIn(u.GroupVersionKind()) {
 		schema, err := at.Schema(u)
 		if err != nil {
 			o.failed.Store(&err)

@@ -41,7 +41,7 @@ func order(ctx context.Context, c *lint.Cluster) error {
 			continue
 		}
 		if gap := s.earlierGap(r, reached); gap != nil {
-			c.Assume(gap, r.what)
+			c.RecordGapAssumption(gap, r.what)
 			continue
 		}
 
@@ -53,7 +53,7 @@ func order(ctx context.Context, c *lint.Cluster) error {
 		added.Involves = slices.Concat(why.owners, []string{r.what})
 		if !r.binds {
 			added.SharedCause = why.reason // One edit brings all that waits for the same release.
-			added.Late = &lint.Late{Needed: r.id}
+			added.Late = &lint.LateDependency{Needed: r.id}
 		}
 	}
 
@@ -64,7 +64,7 @@ func order(ctx context.Context, c *lint.Cluster) error {
 // Applications. Its order need not be Helm's.
 func mayBeForArgoCD(c *lint.Cluster, e *lint.Entry) bool {
 	isApplication := func(o *lint.Owner) bool { return argocd.IsOwner(o.Kind) }
-	return e.Guessed() && e.Parent == nil && slices.ContainsFunc(c.Owners.All, isApplication)
+	return e.UsesGuessedValues() && e.Parent == nil && slices.ContainsFunc(c.Owners.All, isApplication)
 }
 
 // isFoundation reports whether a CRD or a Namespace is needed. Any part of a cluster may bring one, also a second time.
@@ -176,7 +176,7 @@ func (s *startup) explain(r *requirement) explanation {
 	switch {
 	case r.mutual:
 		why.reason = fmt.Sprintf("it comes from %s, which in turn needs an object from %s", provider.owner, waiter)
-	case provider.owner != waiter && provider.owner.Below(waiter) && r.blocks != steps.ready:
+	case provider.owner != waiter && provider.owner.IsDescendantOf(waiter) && r.blocks != steps.ready:
 		why.reason = fmt.Sprintf(
 			"it comes from %s, which %s does not create until this object works",
 			provider.owner,

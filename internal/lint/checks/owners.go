@@ -49,7 +49,7 @@ func ownerConflicts(_ context.Context, c *lint.Cluster) error {
 			first := cmp.Or(owners[id], e)
 			owners[id] = first
 			if first == e || ownerName(first) == ownerName(e) || id.Name == "" ||
-				r.Check.Target.Unresolved(at.Name+id.Namespace+id.Name) {
+				r.Check.Target.HasPlaceholder(at.Name+id.Namespace+id.Name) {
 				continue
 			}
 
@@ -71,7 +71,7 @@ func supersededGuesses(c *lint.Cluster) map[*lint.Entry]bool {
 	guesses := map[*lint.Entry]declaration{}
 	repeated := map[declaration]bool{}
 	for _, e := range c.Releases() {
-		if !e.Guessed() || e.Parent == nil || e.Release.Rendered == nil {
+		if !e.UsesGuessedValues() || e.Parent == nil || e.Release.Rendered == nil {
 			continue
 		}
 		d := declaration{e.Document.ChartFolder, e.Installer().GetKind(), e.Installer().GetName()}
@@ -108,7 +108,7 @@ func conflict(u *unstructured.Unstructured, first, second *lint.Entry) objectche
 		Code:     finding.OwnerConflict,
 		Rule:     ownerName(first) + " renders too",
 		Note:     "they overwrite each other, and removing either can delete it",
-		Fixes:    []finding.Fix{lint.KeepInOneOwner(u, first.Installer(), second.Installer())},
+		Fixes:    []finding.Fix{lint.SingleOwnerFix(u, first.Installer(), second.Installer())},
 	}
 	strict := false
 	for _, e := range []*lint.Entry{first, second} {

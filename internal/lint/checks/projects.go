@@ -65,7 +65,7 @@ func projectsOf(c *lint.Cluster) projects {
 				continue
 			}
 			read := argocd.ReadAppliedProject
-			if tools.Of(o.Owner).Apply(o.Deployed(), nil).Replace {
+			if tools.ForOwner(o.Owner).Apply(o.DeployObject(), nil).Replace {
 				read = argocd.ReadProject
 			}
 			if p, err := read(o.Unstructured); err == nil { // Its schema reports the others.

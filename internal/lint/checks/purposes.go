@@ -58,7 +58,7 @@ func (w purposes) hasPurpose(e *lint.Entry, f lint.Finding, path values.Path) bo
 		// The values of a root app of apps describe the environment, also to the tool that installs it. Only a near miss is a mistake.
 		return schema.Nearest(path[0], topKeys(e.Release)) == ""
 	}
-	if path == nil || e.Parent == nil || f.Reported().Source.Name != "" {
+	if path == nil || e.Parent == nil || f.OriginalFault().Source.Name != "" {
 		return false
 	}
 

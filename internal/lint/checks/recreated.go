@@ -28,7 +28,7 @@ func recreatedObjects(_ context.Context, c *lint.Cluster) error {
 		}
 
 		own := repo.IsOperatorResource(o.Unstructured)
-		data := hazard.Data(o.Unstructured)
+		data := hazard.DescribeData(o.Unstructured)
 		if !own && data == "" {
 			continue
 		}
@@ -65,7 +65,7 @@ func recreation(o lint.Object) (objectcheck.Problem, bool) {
 			Path:   at(h.Annotation),
 			Rule:   "makes Helm delete the object in every upgrade",
 			Remedy: "remove pre-upgrade and post-upgrade from it",
-		}, h.Stays() && h.DeletedOnUpdate()
+		}, h.PersistsBetweenRuns() && h.DeletedOnUpdate()
 	}
 
 	application, mayBeArgo := applicationOf(o)
@@ -74,7 +74,7 @@ func recreation(o lint.Object) (objectcheck.Problem, bool) {
 	}
 
 	h := argocd.HookOf(o.Unstructured)
-	if h.Stays() && h.DeletedOnUpdate() && (application != nil || h.Annotation == argocd.AnnotationHook) {
+	if h.PersistsBetweenRuns() && h.DeletedOnUpdate() && (application != nil || h.Annotation == argocd.AnnotationHook) {
 		return objectcheck.Problem{
 			Path:   at(h.Annotation),
 			Rule:   "makes Argo CD delete the object in every sync",
@@ -82,7 +82,7 @@ func recreation(o lint.Object) (objectcheck.Problem, bool) {
 		}, true
 	}
 
-	s := argocd.Application{Resource: application}.Apply(o.Deployed(), nil)
+	s := argocd.Application{Resource: application}.Apply(o.DeployObject(), nil)
 	when := "in every sync"
 	if s.OnlyChanged {
 		when = "whenever it changes"
@@ -91,8 +91,8 @@ func recreation(o lint.Object) (objectcheck.Problem, bool) {
 	return objectcheck.Problem{
 		Path:  at(argocd.AnnotationSyncOptions),
 		Rule:  "has Force=true, which with Replace=true makes Argo CD delete the object " + when,
-		Fixes: []finding.Fix{argocd.StopRecreation()},
-	}, s.Recreates && (h.Annotation == "" || h.Stays())
+		Fixes: []finding.Fix{argocd.StopRecreationFix()},
+	}, s.Recreates && (h.Annotation == "" || h.PersistsBetweenRuns())
 }
 
 // applicationOf returns the Application that applies an object. Where the files name no applier, it may be Argo CD.

@@ -29,8 +29,8 @@ func objectsFit(ctx context.Context, c *lint.Cluster) error {
 		}
 	}
 
-	return c.EachRendered(ctx, func(e *lint.Entry) {
-		if r := e.Release; !e.Guessed() {
+	return c.ForEachRendered(ctx, func(e *lint.Entry) {
+		if r := e.Release; !e.UsesGuessedValues() {
 			faults := r.Check.CrossCheck(ctx, r.Tools, *r.Rendered, servers[c.APIServerOfRelease(e)])
 			for _, f := range slices.DeleteFunc(faults, func(f finding.Fault) bool {
 				return isReported(e, f) || dependsOnUnknownValues(r, f)
@@ -68,16 +68,16 @@ func reportProven(o lint.Object, problems []crosscheck.Problem) {
 // isAppliedAsWritten is false for a file that may be a patch, or that its kustomization leaves out.
 func isAppliedAsWritten(c *lint.Cluster, o lint.Object) bool {
 	d := o.Entry.Document
-	if o.Entry.Refused() {
+	if o.Entry.HasError() {
 		return false
 	}
-	return o.Owner != nil || d.Built != nil || (!convention.IsPatch(d.File) && !c.BelowKustomization(d))
+	return o.Owner != nil || d.Built != nil || (!convention.IsPatch(d.File) && !c.IsInKustomizationFolder(d))
 }
 
 // isReported reports whether the check of the resource has found the same, as that of the operator's kinds does.
 func isReported(e *lint.Entry, f finding.Fault) bool {
 	return slices.ContainsFunc(e.Findings, func(old lint.Finding) bool {
-		sameValue := old.Reported().Field == f.Field && f.Field != e.Release.Check.Fields.Spec
+		sameValue := old.OriginalFault().Field == f.Field && f.Field != e.Release.Check.Fields.Spec
 		return old.Code == f.Code && (old.Object == f.Object || sameValue)
 	})
 }
@@ -90,7 +90,7 @@ func dependsOnUnknownValues(r *lint.Release, f finding.Fault) bool {
 
 // crossInput returns what an API server gets.
 func crossInput(c *lint.Cluster, at *lint.APIServer) crosscheck.Input {
-	index := c.IndexAt(at)
+	index := c.ProviderIndex(at)
 	input := crosscheck.Input{
 		Table:         index.Table,
 		Index:         index.Index,
@@ -98,27 +98,27 @@ func crossInput(c *lint.Cluster, at *lint.APIServer) crosscheck.Input {
 		Complete:      true,
 		MadeElsewhere: c.Layout.Terraformed.Has,
 	}
-	input.Hidden = func(p crosscheck.Problem) {
+	input.OnHiddenByGap = func(p crosscheck.Problem) {
 		if !p.Unproven {
-			c.Assume(p.Gap, p.Needed())
+			c.RecordGapAssumption(p.Gap, p.Needed())
 		}
 	}
 	// A cluster without a resource of Flux or Argo CD is only what one Application applies.
 	input.Whole = c.Name != "" && slices.ContainsFunc(at.Objects, func(o lint.Object) bool {
-		return tools.IsResource(o.Unstructured)
+		return tools.IsGitOpsResource(o.Unstructured)
 	})
 	for _, o := range at.Objects {
 		namespaced, known := c.Namespaced(o.Unstructured, at)
-		namespaced = (namespaced && known) || tools.IsResource(o.Unstructured)
+		namespaced = (namespaced && known) || tools.IsGitOpsResource(o.Unstructured)
 		one := crosscheck.Object{
 			Unstructured:     o.Unstructured,
 			Namespace:        o.AppliedNamespace(),
 			Group:            groupOf(o.Entry),
 			Scope:            scopeOf(o.Entry),
-			Namespaced:       o.Owner != nil && !o.Entry.Guessed() && namespaced,
+			Namespaced:       o.Owner != nil && !o.Entry.UsesGuessedValues() && namespaced,
 			NamespaceAssumed: namespaceAssumed(o),
 		}
-		if created := tools.Of(o.Owner).Destination().Created; created != nil {
+		if created := tools.ForOwner(o.Owner).Destination().Created; created != nil {
 			one.Creates = created.GetName()
 		}
 

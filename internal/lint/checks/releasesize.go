@@ -30,7 +30,7 @@ const (
 
 // releaseSize reports the Helm releases that do not fit into Helm's release Secret.
 func releaseSize(ctx context.Context, c *lint.Cluster) error {
-	return c.EachRendered(ctx, func(e *lint.Entry) {
+	return c.ForEachRendered(ctx, func(e *lint.Entry) {
 		if r := e.Release; r.Applier.RunsHelm() {
 			e.AddRendered(remembered(ctx, c, r, []any{"release size"}, func() ([]finding.Fault, error) {
 				return tooLarge(c.Cache, r), nil

@@ -84,19 +84,19 @@ func addRequirements(c *lint.Cluster, s *startup) {
 // need returns the requirement of an object for another one at an API server. A nil provider stands
 // for something that is there from the start.
 func (f *requirementFinder) need(at *lint.APIServer, by lint.Object, id object.ID, path values.Path) requirement {
-	r := requirement{index: f.cluster.IndexAt(at), id: id, by: by, path: path, what: id.String()}
+	r := requirement{index: f.cluster.ProviderIndex(at), id: id, by: by, path: path, what: id.String()}
 	providers := r.index.Find(id)
-	isKnown := slices.ContainsFunc(providers, func(p references.Provided) bool { return !p.Pattern() })
+	isKnown := slices.ContainsFunc(providers, func(p references.Provided) bool { return !p.IsPattern() })
 	for _, p := range providers {
 		switch creator := f.starts[p.By]; {
 		case p.By == nil, p.Name == "*", !isKnown: // What only may have that name shows no order.
 			r.providers = append(r.providers, nil)
-		case creator != nil && id == references.Namespace(id.Name): // An owner creates its namespace when it starts.
+		case creator != nil && id == references.NamespaceID(id.Name): // An owner creates its namespace when it starts.
 			if f.cluster.APIServerOfOwned(creator.owner) == at {
 				r.providers = append(r.providers, creator)
 			}
 		default:
-			for _, cause := range r.index.Causes(p) {
+			for _, cause := range r.index.ProvidingObjects(p) {
 				r.providers = append(r.providers, f.stepOf(cause))
 			}
 		}
@@ -131,7 +131,7 @@ func (f *requirementFinder) addStage(steps *ownerSteps, i int) {
 		namespaced, known := f.cluster.Namespaced(o.Unstructured, at)
 		if namespaced && (known || o.GetNamespace() != "") {
 			applied.require(
-				f.need(at, o, references.Namespace(o.AppliedNamespace()), values.Path{"metadata", "namespace"}),
+				f.need(at, o, references.NamespaceID(o.AppliedNamespace()), values.Path{"metadata", "namespace"}),
 			)
 		}
 		if stage.Awaits != nil && stage.Awaits(o.Unstructured) {
@@ -143,8 +143,8 @@ func (f *requirementFinder) addStage(steps *ownerSteps, i int) {
 func (f *requirementFinder) requireKind(blocked *step, o lint.Object) {
 	at := f.cluster.APIServerOf(o)
 	kind := o.GroupVersionKind().GroupKind()
-	if !objectcheck.BuiltIn(o.GroupVersionKind()) && !at.Preinstalled(o.Unstructured) {
-		r := f.need(at, o, references.Definition(kind), values.Path{"kind"})
+	if !objectcheck.IsBuiltIn(o.GroupVersionKind()) && !at.IsKindPreinstalled(o.Unstructured) {
+		r := f.need(at, o, references.CRDID(kind), values.Path{"kind"})
 		r.what = "the CRD of " + kind.String()
 		blocked.require(r)
 	}
@@ -158,7 +158,7 @@ func (f *requirementFinder) requireHealth(blocked *step, o lint.Object) {
 		return
 	}
 
-	for _, need := range f.cluster.IndexAt(at).Table.Needs(o.Unstructured, namespace) {
+	for _, need := range f.cluster.ProviderIndex(at).Table.Needs(o.Unstructured, namespace) {
 		if !need.Optional &&
 			slices.Contains(
 				[]references.Effect{references.PodsWait, references.ClaimWaits, references.NotReady},
@@ -191,7 +191,7 @@ func (f *requirementFinder) bindsLate(at *lint.APIServer, claim *unstructured.Un
 		return false
 	}
 	name := cmp.Or(values.StringAt(spec, "storageClassName"), f.defaultClass[at])
-	found := f.cluster.IndexAt(at).Find(references.IDOfKind("StorageClass.storage.k8s.io", "", name))
+	found := f.cluster.ProviderIndex(at).Find(references.IDOfKind("StorageClass.storage.k8s.io", "", name))
 	if len(found) > 0 {
 		return !slices.ContainsFunc(found, func(p references.Provided) bool {
 			return !p.Itself || p.By.Object["volumeBindingMode"] != "WaitForFirstConsumer"
@@ -219,7 +219,7 @@ func (f *requirementFinder) addOwn(o *lint.Owner, steps *ownerSteps) {
 		steps.ready.require(r)
 		for _, p := range r.index.Find(need.ID) {
 			if p.Itself && !flux.HasHealthExpression(o.Object.Unstructured, need.Kind) {
-				f.requireHealth(steps.ready, r.index.Causes(p)[0])
+				f.requireHealth(steps.ready, r.index.ProvidingObjects(p)[0])
 			}
 		}
 	}

@@ -52,7 +52,7 @@ func unknownKeys(e *lint.Entry) []values.Path {
 	})
 	for i, f := range e.Findings {
 		if f.Code == finding.UnknownValue {
-			out[i] = paths()[f.Reported().Field]
+			out[i] = paths()[f.OriginalFault().Field]
 		}
 	}
 

@@ -23,7 +23,7 @@ import (
 
 // unstableOutput warns of an object that Argo CD keeps changing, or renders differently from Helm.
 func unstableOutput(ctx context.Context, c *lint.Cluster) error {
-	return c.EachRendered(ctx, func(e *lint.Entry) {
+	return c.ForEachRendered(ctx, func(e *lint.Entry) {
 		r := e.Release
 		if r.Applier != chartcheck.ArgoCD {
 			return

@@ -22,14 +22,14 @@ func valuesFromElsewhere(_ context.Context, c *lint.Cluster) error {
 		}
 
 		e.Hide(lint.ProvidedElsewhere, func(_ int, f lint.Finding) bool {
-			path := values.PathOf(e.Object.Object, f.Reported().Field)
+			path := values.PathOf(e.Object.Object, f.OriginalFault().Field)
 			if f.Code != finding.ReferenceMissing || f.Severity != finding.Warning || len(path) != 3 ||
 				path[1] != "valuesFrom" {
 				return false
 			}
 
 			ref, _ := values.Nearest(e.Object.Object, path)
-			index := c.IndexAt(at)
+			index := c.ProviderIndex(at)
 			id := references.IDOfKind(
 				values.StringAt(ref, "kind"),
 				e.Object.GetNamespace(),
@@ -38,11 +38,11 @@ func valuesFromElsewhere(_ context.Context, c *lint.Cluster) error {
 			if index.Has(id) {
 				return true
 			}
-			if _, isMistake := index.Meant(id, references.Exact); isMistake || id.Kind != "Secret" {
+			if _, isMistake := index.FindClosestMatch(id, references.IsExactMatch); isMistake || id.Kind != "Secret" {
 				return false
 			}
 
-			c.Assume(references.LiveCluster(), id.String())
+			c.RecordGapAssumption(references.LiveClusterGap(), id.String())
 			return true
 		})
 	}

@@ -13,8 +13,8 @@ import (
 
 // literalVariables reports the variables of a release that Flux leaves in its objects.
 func literalVariables(ctx context.Context, c *lint.Cluster) error {
-	return c.EachRendered(ctx, func(e *lint.Entry) {
-		if e.Literal() && e.Parent == nil {
+	return c.ForEachRendered(ctx, func(e *lint.Entry) {
+		if e.SkipsSubstitution() && e.Parent == nil {
 			e.AddRendered(unsubstituted(ctx, e.Release)...)
 		}
 	})
@@ -23,7 +23,7 @@ func literalVariables(ctx context.Context, c *lint.Cluster) error {
 // unsubstituted checks the variables of a release as the text that they stay without postBuild.
 func unsubstituted(ctx context.Context, r *lint.Release) []finding.Fault {
 	lenient := r.Check.ObjectTarget()
-	if !lenient.Unresolved(r.Effective.Values()) {
+	if !lenient.HasPlaceholder(r.Effective.Values()) {
 		return nil
 	}
 
@@ -33,7 +33,7 @@ func unsubstituted(ctx context.Context, r *lint.Release) []finding.Fault {
 		var out []objectcheck.Problem
 		for _, p := range objectcheck.Check(ctx, u, strict) {
 			// A warning, since the value may come from a ConfigMap that another Kustomization applies.
-			if lenient.Unresolved(values.StringAt(u.Object, p.Path...)) && p.Code != finding.FieldUnknown {
+			if lenient.HasPlaceholder(values.StringAt(u.Object, p.Path...)) && p.Code != finding.FieldUnknown {
 				out = append(out, p.Warn("Flux replaces variables only if the Kustomization sets spec.postBuild"))
 			}
 		}

@@ -17,7 +17,7 @@ import (
 
 // versionSuffix reports what breaks once Flux appends the digest or the commit to the version of the chart.
 func versionSuffix(ctx context.Context, c *lint.Cluster) error {
-	return c.EachRendered(ctx, func(e *lint.Entry) {
+	return c.ForEachRendered(ctx, func(e *lint.Entry) {
 		spec := e.Installer().Object["spec"]
 		byCommit := e.VersionHasRevision()
 		byDigest := values.StringAt(spec, "chartRef", "kind") == "OCIRepository" ||
@@ -46,7 +46,7 @@ func brokenBySuffix(ctx context.Context, r *lint.Release, byCommit bool) ([]find
 
 	for _, u := range r.Check.Applied(*rendered) {
 		target := r.Check.ObjectTarget()
-		for _, p := range slices.Concat(objectcheck.Check(ctx, u, target), objectcheck.Kubelet(u, target)) {
+		for _, p := range slices.Concat(objectcheck.Check(ctx, u, target), objectcheck.CheckKubeletRules(u, target)) {
 			if !strings.Contains(values.StringAt(u.Object, p.Path...), lint.VersionSuffix[:2]) {
 				continue
 			}

@@ -14,7 +14,7 @@ func kindsWithoutCRD(_ context.Context, c *lint.Cluster) error {
 		for _, o := range at.Objects {
 			group := o.GroupVersionKind().Group
 			checkedAsResource := !o.Rendered && repo.IsOperatorResource(o.Unstructured)
-			if strings.Contains(group, ".") && !checkedAsResource && !at.Describes(o.Unstructured) {
+			if strings.Contains(group, ".") && !checkedAsResource && !at.KnowsKind(o.Unstructured) {
 				c.WithoutCRD = append(c.WithoutCRD, o.GetKind())
 			}
 		}

@@ -12,7 +12,7 @@ import (
 func (s *Side) generatedBy() map[*Node][]*Node {
 	out := map[*Node][]*Node{}
 	for _, n := range s.Nodes {
-		if n.Kind == argocd.KindApplication && n.OwnedBy(argocd.KindApplicationSet) && n.Owner.Counterpart != nil {
+		if n.Kind == argocd.KindApplication && n.OwnedBy(argocd.KindApplicationSet) && n.Owner.InOtherRevision != nil {
 			out[n.Owner] = append(out[n.Owner], n)
 		}
 	}
@@ -25,16 +25,16 @@ func (s *Side) generatedBy() map[*Node][]*Node {
 func (s *Side) markUnknownClusters() {
 	for set, applications := range s.generatedBy() {
 		if !applicationset.NeedsCluster(set.Object) || !slices.ContainsFunc(applications, func(n *Node) bool {
-			return n.Counterpart == nil
+			return n.InOtherRevision == nil
 		}) {
 			continue
 		}
 
 		here := set.Expansion()
-		there := set.Counterpart.Expansion()
+		there := set.InOtherRevision.Expansion()
 		placeholdersGo := here.UnknownClusters() > there.UnknownClusters()
 		for _, n := range applications {
-			if n.Counterpart != nil {
+			if n.InOtherRevision != nil {
 				continue
 			}
 			replaced := placeholdersGo && standsForAny(n, here)
@@ -45,12 +45,12 @@ func (s *Side) markUnknownClusters() {
 }
 
 // Expansion returns what the node of an ApplicationSet generates.
-func (n *Node) Expansion() applicationset.Expansion { return n.OwnEntry().Generated() }
+func (n *Node) Expansion() applicationset.Expansion { return n.OwnEntry().ExpandApplicationSet() }
 
 // OwnEntry returns the entry that is about the resource itself, also if a release renders it.
 func (n *Node) OwnEntry() *lint.Entry {
-	if len(n.Checks) > 0 {
-		return n.Checks[0]
+	if len(n.OwnEntries) > 0 {
+		return n.OwnEntries[0]
 	}
 	return n.Entry
 }
@@ -65,11 +65,11 @@ func standsForAny(application *Node, in applicationset.Expansion) bool {
 // revision of its set lacks.
 func unregistered(application, set *Node) bool {
 	isDestination := func(c applicationset.Cluster) bool {
-		return c.Server == application.Text("spec", "destination", "server") ||
-			c.Name == application.Text("spec", "destination", "name")
+		return c.Server == application.StringAt("spec", "destination", "server") ||
+			c.Name == application.StringAt("spec", "destination", "name")
 	}
 	before := set.OwnEntry().ArgoCDController().Clusters
-	after := set.Counterpart.OwnEntry().ArgoCDController().Clusters
+	after := set.InOtherRevision.OwnEntry().ArgoCDController().Clusters
 	i := slices.IndexFunc(before, isDestination)
 	switch {
 	case i < 0 || slices.ContainsFunc(after, isDestination):

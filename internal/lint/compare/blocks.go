@@ -7,8 +7,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 )
 
-// Refused is an object of the new revision that the running cluster does not accept.
-type Refused struct {
+// RefusedObject is an object of the new revision that the running cluster does not accept.
+type RefusedObject struct {
 	*Node
 	// UnknownKind says that the API server does not serve its kind or version, which tools find out
 	// before they apply anything.
@@ -16,17 +16,17 @@ type Refused struct {
 }
 
 // BlocksDeletion reports whether the refusal keeps a deletion from ever happening.
-func (r Refused) BlocksDeletion(d *Deletion) bool {
-	if d.Reinstall != "" {
-		return r.Blocks(d.Trigger.Counterpart) != nil
+func (r RefusedObject) BlocksDeletion(d *Deletion) bool {
+	if d.ReinstallField != "" {
+		return r.BlockedNode(d.Trigger.InOtherRevision) != nil
 	}
-	return r.Blocks(d.Trigger) != nil
+	return r.BlockedNode(d.Trigger) != nil
 }
 
-// Blocks finds out whether the refusal keeps another object from ever being applied or, if it is
+// BlockedNode finds out whether the refusal keeps another object from ever being applied or, if it is
 // one of the base, from being pruned. It returns what is held back: that object, or a resource
 // through whose change it comes. It is nil if the cluster gets there anyway.
-func (r Refused) Blocks(other *Node) *Node {
+func (r RefusedObject) BlockedNode(other *Node) *Node {
 	for at, depth := other, 0; r.Owner != nil && at != nil && depth < maxOwners; at, depth = at.cause(), depth+1 {
 		switch owner := at.newOwner(); {
 		case owner == nil:
@@ -43,24 +43,24 @@ func (r Refused) Blocks(other *Node) *Node {
 // newOwner returns the owner of an object of either side as the new revision has it, or nil.
 func (n *Node) newOwner() *Node {
 	if n.Side.IsBase && n.Owner != nil {
-		return n.Owner.Counterpart
+		return n.Owner.InOtherRevision
 	}
 	return n.Owner
 }
 
 // awaitedBy reports whether an owner of the new revision waits for that of the refused object, with its old spec too.
-func (r Refused) awaitedBy(owner *Node) bool {
-	waited := owner.Counterpart == nil || r.Owner.Counterpart.doneBefore(owner.Counterpart)
-	return waited && r.Owner.doneBefore(owner)
+func (r RefusedObject) awaitedBy(owner *Node) bool {
+	waited := owner.InOtherRevision == nil || r.Owner.InOtherRevision.finishesBefore(owner.InOtherRevision)
+	return waited && r.Owner.finishesBefore(owner)
 }
 
 // stopsBefore reports whether the owner of the refused object fails before it applies or prunes another one.
-func (r Refused) stopsBefore(other *Node) bool {
+func (r RefusedObject) stopsBefore(other *Node) bool {
 	if other.Side.IsBase {
 		return !r.OwnedBy(argocd.KindApplication) || argocd.PrunesLast(r.Owner.Unstructured, other.Unstructured)
 	}
 
-	stages := r.toolOf(r.Owner).Stages([]deploy.Object{r.Deployed(), other.Deployed()}).Stages
+	stages := r.toolOf(r.Owner).Stages([]deploy.Object{r.DeployObject(), other.DeployObject()}).Stages
 	has := func(objects []deploy.Object, n *Node) bool {
 		return slices.ContainsFunc(objects, func(o deploy.Object) bool { return o.Unstructured == n.Unstructured })
 	}
@@ -80,19 +80,19 @@ func (r Refused) stopsBefore(other *Node) bool {
 // is nil if the object may follow from the files of the commit alone.
 func (n *Node) cause() *Node {
 	owner := n.newOwner()
-	if owner.Counterpart == nil {
+	if owner.InOtherRevision == nil {
 		return owner
 	}
 
 	r := owner.OnlyRelease()
-	if n.Release == nil || r == nil || r.Chart == nil || r.Counterpart == nil || r.Counterpart.Chart == nil {
+	if n.Release == nil || r == nil || r.Chart == nil || r.InOtherRevision == nil || r.InOtherRevision.Chart == nil {
 		return nil
 	}
 
-	_, inGit := r.Folder()
+	_, inGit := r.ChartFolder()
 	source := owner.ChartSource()
-	otherChart := r.Chart.Digest != r.Counterpart.Chart.Digest
-	inlineValues := owner.Value("spec", "valuesFrom") == nil && len(r.Effective.Files()) == 0
+	otherChart := r.Chart.Digest != r.InOtherRevision.Chart.Digest
+	inlineValues := owner.ValueAt("spec", "valuesFrom") == nil && len(r.Effective.Files()) == 0
 	switch {
 	case otherChart && inGit:
 	case otherChart && source != nil && source.SpecChanged():

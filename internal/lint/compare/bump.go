@@ -7,14 +7,14 @@ import (
 	"strings"
 )
 
-// Bump is a chart whose version changes.
-type Bump struct{ Name, From, To string }
+// ChartBump is a chart whose version changes.
+type ChartBump struct{ Name, From, To string }
 
 // String returns "name from -> to".
-func (b Bump) String() string { return b.Name + " " + b.From + " -> " + b.To }
+func (b ChartBump) String() string { return b.Name + " " + b.From + " -> " + b.To }
 
 // Bumps returns that of the chart and, for a chart that the repository holds, those of its dependencies.
-func (u *Upgrade) Bumps() []Bump {
+func (u *Upgrade) Bumps() []ChartBump {
 	u.bumpOnce.Do(func() {
 		if !u.ChartChanged() {
 			return
@@ -23,7 +23,7 @@ func (u *Upgrade) Bumps() []Bump {
 		after := u.After.ChartVersions()
 		for _, name := range slices.Sorted(maps.Keys(after)) {
 			if before[name] != "" && before[name] != after[name] {
-				u.versions = append(u.versions, Bump{strings.TrimPrefix(name, "~"), before[name], after[name]})
+				u.versions = append(u.versions, ChartBump{strings.TrimPrefix(name, "~"), before[name], after[name]})
 			}
 		}
 	})
@@ -34,7 +34,7 @@ func (u *Upgrade) Bumps() []Bump {
 // the chart that it wraps.
 func (r *ReleaseNode) ChartVersions() map[string]string {
 	out := map[string]string{r.Chart.Ref.Name: r.Chart.Ref.Version}
-	if _, local := r.Folder(); local {
+	if _, local := r.ChartFolder(); local {
 		if loaded, err := r.Chart.Helm(); err == nil {
 			for _, dependency := range loaded.Dependencies() {
 				out["~"+dependency.Name()] = dependency.Metadata.Version
@@ -58,7 +58,7 @@ func (u *Upgrade) ChangedDefaults(ctx context.Context) []Input {
 	if len(u.Bumps()) == 0 {
 		return nil
 	}
-	if _, local := u.After.Folder(); local && len(u.Bumps()) == 1 && u.Bumps()[0].To == u.After.Chart.Ref.Version {
+	if _, local := u.After.ChartFolder(); local && len(u.Bumps()) == 1 && u.Bumps()[0].To == u.After.Chart.Ref.Version {
 		return nil // The change itself edits these defaults.
 	}
 

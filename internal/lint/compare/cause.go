@@ -29,7 +29,7 @@ type Upgrade struct {
 	probes              []probe
 	// settings are the changed fields of the resource that shape the output.
 	settings []diff.Field
-	versions []Bump
+	versions []ChartBump
 
 	// valueTrials returns the effects that the single unknown values of both revisions can have.
 	valueTrials func() []valueTrial
@@ -65,8 +65,8 @@ func (e *effect) undoes(n *Node, f *diff.Field) bool {
 	return e.fields[n.ID].Touches(f.Name)
 }
 
-// try renders the release from other inputs. It returns nil if that fails.
-func (r *ReleaseNode) try(ctx context.Context, c *chart.Chart, effective values.Effective) *effect {
+// trialRender renders the release from other inputs. It returns nil if that fails.
+func (r *ReleaseNode) trialRender(ctx context.Context, c *chart.Chart, effective values.Effective) *effect {
 	rendered, err := r.Rerender(ctx, c, effective)
 	if err != nil {
 		return nil
@@ -82,10 +82,10 @@ func (r *ReleaseNode) try(ctx context.Context, c *chart.Chart, effective values.
 		delete(out.toggled, own.ID)
 		delete(out.toggled, other.ID)
 		fields := diff.Fields(other.Object, own.Object)
-		if own.Again != nil {
-			random := diff.Fields(own.Again, own.Object)
+		if own.SecondRender != nil {
+			random := diff.Fields(own.SecondRender, own.Object)
 			fields = slices.DeleteFunc(fields, func(f diff.Field) bool { return diff.Touches(random, f.Name) })
-			fields = append(fields, diff.Fields(diff.Stable(own.stable(), other.Object), own.stable())...)
+			fields = append(fields, diff.Fields(diff.MaskRandomValues(own.withoutRandomOutput(), other.Object), own.withoutRandomOutput())...)
 		}
 		if len(fields) > 0 {
 			out.fields[own.ID] = diff.NewIndex(fields)
@@ -94,8 +94,8 @@ func (r *ReleaseNode) try(ctx context.Context, c *chart.Chart, effective values.
 	return out
 }
 
-// probed returns the probes of all inputs, that of the whole chart last.
-func (u *Upgrade) probed(ctx context.Context) []probe {
+// runProbes returns the probes of all inputs, that of the whole chart last.
+func (u *Upgrade) runProbes(ctx context.Context) []probe {
 	u.probeOnce.Do(func() {
 		written, defaults := u.changedValues()
 		for _, inputs := range [][]Input{written, defaults, u.changedFiles()} {
@@ -127,7 +127,7 @@ func (p probe) wholeChart() bool { return p.inputs[0].Path == nil && p.inputs[0]
 func (u *Upgrade) revert(ctx context.Context, inputs []Input) *effect {
 	switch {
 	case (probe{inputs: inputs}).wholeChart():
-		return u.After.try(ctx, u.Before.Chart, u.After.Effective)
+		return u.After.trialRender(ctx, u.Before.Chart, u.After.Effective)
 	case inputs[0].file != "":
 		reverted := func(f chart.File) bool {
 			return slices.ContainsFunc(inputs, func(in Input) bool { return in.file == f.Name })
@@ -140,7 +140,7 @@ func (u *Upgrade) revert(ctx context.Context, inputs []Input) *effect {
 		if err != nil {
 			return nil
 		}
-		return u.After.try(ctx, mixed, u.After.Effective)
+		return u.After.trialRender(ctx, mixed, u.After.Effective)
 	}
 
 	tree := u.After.Effective.Values()
@@ -152,7 +152,7 @@ func (u *Upgrade) revert(ctx context.Context, inputs []Input) *effect {
 		}
 	}
 
-	return u.After.try(ctx, u.After.Chart, asValues(tree))
+	return u.After.trialRender(ctx, u.After.Chart, asValues(tree))
 }
 
 // setValue replaces whatever lies in the way of a path.
@@ -174,20 +174,20 @@ func withValue(effective values.Effective, path values.Path, value any) values.E
 	return asValues(tree)
 }
 
-// Causes returns at least one edit behind a field of a change or, without a field, behind the object's coming or going.
-func (c *Comparison) Causes(ctx context.Context, ch *Change, f *diff.Field) []Edit {
+// CausingEdits returns at least one edit behind a field of a change or, without a field, behind the object's coming or going.
+func (c *Comparison) CausingEdits(ctx context.Context, ch *Change, f *diff.Field) []Edit {
 	n := cmp.Or(ch.After, ch.Before)
 	switch u := c.UpgradeOf(n); {
 	case u != nil:
 		return u.causes(ctx, n, f)
 	case n.Release == nil && f != nil:
-		return []Edit{n.written(*f)}
+		return []Edit{n.manifestFieldEdit(*f)}
 	case n.Release == nil:
-		return []Edit{n.Whole()}
-	case n.Owner.Counterpart != nil:
+		return []Edit{n.WholeObjectEdit()}
+	case n.Owner.InOtherRevision != nil:
 		return []Edit{EditAt(n.Entry.Locate(n.Release.chartFault()), n.Side.IsBase)}
 	}
-	return c.Causes(ctx, &Change{After: n.Owner}, nil)
+	return c.CausingEdits(ctx, &Change{After: n.Owner}, nil)
 }
 
 func (u *Upgrade) causes(ctx context.Context, n *Node, f *diff.Field) []Edit {
@@ -197,9 +197,9 @@ func (u *Upgrade) causes(ctx context.Context, n *Node, f *diff.Field) []Edit {
 		return []Edit{at}
 	}
 
-	for _, p := range u.responsible(ctx, n, f) {
-		inputs := Prefer(p.inputs, func(in Input) bool { return in.file != "" && n.renderedFrom(in.file) })
-		for _, in := range Prefer(inputs, showsIn(field)) {
+	for _, p := range u.responsibleProbes(ctx, n, f) {
+		inputs := FilterOrAll(p.inputs, func(in Input) bool { return in.file != "" && n.renderedFrom(in.file) })
+		for _, in := range FilterOrAll(inputs, showsIn(field)) {
 			out = append(out, u.edits(in, field)...)
 		}
 	}
@@ -274,7 +274,7 @@ func (u *Upgrade) RendererIsGuessed() bool {
 		return false
 	}
 	severalClusters := slices.ContainsFunc(u.After.Resource.Side.Nodes, func(n *Node) bool {
-		return n.Kind == argocd.KindApplication && n.Entry.Cluster != u.After.Entry.Cluster && len(n.Installs) > 0
+		return n.Kind == argocd.KindApplication && n.Entry.Cluster != u.After.Entry.Cluster && len(n.Releases) > 0
 	})
 	return severalClusters && (ambiguous(u.Before) || ambiguous(u.After))
 }
@@ -289,12 +289,12 @@ func (n *Node) renderedFrom(file string) bool {
 	return false
 }
 
-// responsible returns the probes that undo a difference. If none does and no setting explains it,
+// responsibleProbes returns the probes that undo a difference. If none does and no setting explains it,
 // any of them may be the cause.
-func (u *Upgrade) responsible(ctx context.Context, n *Node, f *diff.Field) []probe {
+func (u *Upgrade) responsibleProbes(ctx context.Context, n *Node, f *diff.Field) []probe {
 	var out []probe
 	inChart := false
-	for _, p := range u.probed(ctx) {
+	for _, p := range u.runProbes(ctx) {
 		explained := inChart && p.wholeChart()
 		if p.effect.undoes(n, f) && !explained {
 			out = append(out, p)
@@ -304,7 +304,7 @@ func (u *Upgrade) responsible(ctx context.Context, n *Node, f *diff.Field) []pro
 	if len(out) > 0 || len(u.settings) > 0 || u.buildChanged() {
 		return out
 	}
-	return Prefer(u.probes, func(p probe) bool { return p.effect == nil })
+	return FilterOrAll(u.probes, func(p probe) bool { return p.effect == nil })
 }
 
 // showsIn returns the test whether the old or new text of an input appears in a field.
@@ -321,8 +321,8 @@ func showsIn(f diff.Field) func(Input) bool {
 	return func(in Input) bool { return contains(before, in.Before) || contains(after, in.After) }
 }
 
-// Prefer returns the items that pass a test, or all of them if none does.
-func Prefer[T any](items []T, test func(T) bool) []T {
+// FilterOrAll returns the items that pass a test, or all of them if none does.
+func FilterOrAll[T any](items []T, test func(T) bool) []T {
 	var kept []T
 	for _, item := range items {
 		if test(item) {

@@ -30,8 +30,8 @@ type Revision struct {
 	Checkout func() remote.Checkout
 	// Unchanged reports whether the new revision has a regular file as this one does. If it is nil, both are read.
 	Unchanged func(name string) bool
-	// Excuses reports whether a finding that this base has too counts as existing. If it is nil, each does.
-	Excuses func(lint.Finding) bool
+	// CountsAsExisting reports whether a finding that this base has too counts as existing. If it is nil, each does.
+	CountsAsExisting func(lint.Finding) bool
 
 	fleet Fleet
 	// scopes are those of the revision and of the other one. A step takes them over, since it has
@@ -60,7 +60,7 @@ type Comparison struct {
 	Pending *Comparison
 
 	// Earlier are the comparisons that stand in for the gaps of this one.
-	Earlier []Earlier
+	Earlier []EarlierComparison
 
 	Base, Head *Side
 	// Changes are the objects that are added, changed or removed.
@@ -79,8 +79,8 @@ type Comparison struct {
 	old func() map[*lint.Entry][]bool
 }
 
-// Earlier is the comparison with a revision before the base, in which the build or release of a gap still worked.
-type Earlier struct {
+// EarlierComparison is the comparison with a revision before the base, in which the build or release of a gap still worked.
+type EarlierComparison struct {
 	*Comparison
 	Gap Gap
 }
@@ -138,8 +138,8 @@ func checkWithSteps(ctx context.Context, base, head Revision, reached map[string
 		return nil, err
 	}
 	c.Masker = lint.ChangeMasker(slices.Concat(c.Base.Entries, c.Head.Entries))
-	lint.Guard(c.Result.Entries, func() { c.buildSteps(ctx) })
-	return c, Interrupted(ctx)
+	lint.RunWithRecovery(c.Result.Entries, func() { c.buildSteps(ctx) })
+	return c, ContextError(ctx)
 }
 
 // MaskResult gives the output the secrets of every revision that was compared. Call it once the
@@ -155,8 +155,8 @@ func (c *Comparison) MaskResult() {
 	c.Result.MaskWith(c.Masker)
 }
 
-// Fields returns what prints the values of fields without secrets.
-func (c *Comparison) Fields() *diff.Masker { return diff.NewMasker(c.Masker.Redactor()) }
+// FieldMasker returns what prints the values of fields without secrets.
+func (c *Comparison) FieldMasker() *diff.Masker { return diff.NewMasker(c.Masker.Redactor()) }
 
 // Clusters returns a checked cluster of the new revision and its counterpart in the base. Either is
 // nil if there is none.
@@ -202,28 +202,28 @@ func check(ctx context.Context, base, head Revision, reached map[string]bool) (*
 	c.Head.pairEmptyApplications()
 	c.BehindPlaceholders = c.Base.markPlaceholders()
 	for _, r := range c.Head.Releases {
-		if r.Same {
+		if r.HasSameInputs {
 			r.Entry.State = lint.Unchanged
 		} else if r.Entry.State == lint.Unchanged {
 			r.Entry.State = lint.Checked
 		}
-		if !r.Same && r.Rendered != nil && r.Counterpart != nil && r.Counterpart.Rendered != nil {
-			c.Upgrades[r] = newUpgrade(ctx, r.Counterpart, r)
+		if !r.HasSameInputs && r.Rendered != nil && r.InOtherRevision != nil && r.InOtherRevision.Rendered != nil {
+			c.Upgrades[r] = newUpgrade(ctx, r.InOtherRevision, r)
 		}
 	}
 
 	for _, n := range c.Head.Nodes {
-		if !n.Compared() || n.isLeftOut() {
+		if !n.IsCompared() || n.isLeftOut() {
 			continue
 		}
-		if ch := ChangeOf(n); n.Counterpart == nil || len(ch.Fields)+ch.Random+len(ch.regenerated()) > 0 {
+		if ch := ChangeOf(n); n.InOtherRevision == nil || len(ch.Fields)+ch.Random+len(ch.regenerated()) > 0 {
 			c.Changes = append(c.Changes, ch)
 		}
 	}
 
 	for _, n := range c.Base.Nodes {
-		isRemoved := n.Counterpart == nil || n.Counterpart.isLeftOut()
-		if isRemoved && n.Compared() {
+		isRemoved := n.InOtherRevision == nil || n.InOtherRevision.isLeftOut()
+		if isRemoved && n.IsCompared() {
 			c.Changes = append(c.Changes, &Change{Before: n})
 		}
 	}
@@ -231,9 +231,9 @@ func check(ctx context.Context, base, head Revision, reached map[string]bool) (*
 	return c, nil
 }
 
-// EachUpgrade calls a function for each of the Upgrades, on all cores.
-func (c *Comparison) EachUpgrade(ctx context.Context, do func(*Upgrade)) {
-	each(ctx, c.Head.Releases, func(r *ReleaseNode) {
+// ForEachUpgrade calls a function for each of the Upgrades, on all cores.
+func (c *Comparison) ForEachUpgrade(ctx context.Context, do func(*Upgrade)) {
+	forEachParallel(ctx, c.Head.Releases, func(r *ReleaseNode) {
 		if u := c.Upgrades[r]; u != nil {
 			do(u)
 		}
@@ -243,13 +243,13 @@ func (c *Comparison) EachUpgrade(ctx context.Context, do func(*Upgrade)) {
 // UpgradeOf returns the upgrade of the release that renders an object of either side, if there is one.
 func (c *Comparison) UpgradeOf(n *Node) *Upgrade {
 	if n.Release != nil && n.Side == c.Base {
-		return c.Upgrades[n.Release.Counterpart]
+		return c.Upgrades[n.Release.InOtherRevision]
 	}
 	return c.Upgrades[n.Release]
 }
 
-// each calls a function for each item, on all cores. It passes a panic on to its caller, where it can become a finding.
-func each[T any](ctx context.Context, items []T, do func(T)) {
+// forEachParallel calls a function for each item, on all cores. It passes a panic on to its caller, where it can become a finding.
+func forEachParallel[T any](ctx context.Context, items []T, do func(T)) {
 	err := parallel.Each(ctx, len(items), func(_ context.Context, i int) (err error) {
 		defer func() {
 			if cause := recover(); cause != nil {
@@ -264,8 +264,8 @@ func each[T any](ctx context.Context, items []T, do func(T)) {
 	}
 }
 
-// Interrupted returns the error of a context that has ended.
-func Interrupted(ctx context.Context) error {
+// ContextError returns the error of a context that has ended.
+func ContextError(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return fmt.Errorf("interrupted: %w", err)
 	}

@@ -22,7 +22,7 @@ import (
 func (c *Comparison) Diff(ctx context.Context) (*Diff, error) {
 	out := &Diff{Hazards: c.hazards(), Paths: c.Result.Paths}
 	for _, r := range c.Head.Releases {
-		if r.Same {
+		if r.HasSameInputs {
 			out.Unchanged++
 		}
 	}
@@ -30,21 +30,21 @@ func (c *Comparison) Diff(ctx context.Context) (*Diff, error) {
 	visible := map[*Upgrade]bool{}
 	for _, ch := range c.Changes {
 		if ch.Before == nil || ch.After == nil || slices.ContainsFunc(ch.Fields, func(f diff.Field) bool {
-			return !f.Noise()
+			return !f.IsNoise()
 		}) {
 			visible[c.UpgradeOf(cmp.Or(ch.After, ch.Before))] = true
 		}
 	}
 
-	c.EachUpgrade(ctx, func(u *Upgrade) {
+	c.ForEachUpgrade(ctx, func(u *Upgrade) {
 		if visible[u] {
-			u.probed(ctx)
+			u.runProbes(ctx)
 		}
 	})
 	var all folder
 	c.eachDescribed(func(of *Comparison, ch *Change) { out.Folded += of.describe(ctx, ch, &all) })
 	out.Releases = values.MaskAll(all.releases(), c.Masker.Quotation)
-	return out, Interrupted(ctx)
+	return out, ContextError(ctx)
 }
 
 // eachDescribed calls a function for each change that the diff is about, with the comparison that has it.
@@ -56,7 +56,7 @@ func (c *Comparison) eachDescribed(do func(*Comparison, *Change)) {
 	}
 
 	for _, n := range c.Base.Nodes { // An object can come or go while its file stays as it is.
-		switch next := n.Counterpart; {
+		switch next := n.InOtherRevision; {
 		case next == nil || next.isLeftOut(): // It is among the Changes.
 		case n.isLeftOut():
 			do(c, &Change{After: next})
@@ -75,7 +75,9 @@ func (c *Comparison) eachDescribed(do func(*Comparison, *Change)) {
 }
 
 // hasLike reports whether the side has an object of another comparison.
-func (s *Side) hasLike(n *Node) bool { return slices.ContainsFunc(s.Named[n.ID], n.Beside) }
+func (s *Side) hasLike(n *Node) bool {
+	return slices.ContainsFunc(s.NodesByID[n.ID], n.SharesAPIServer)
+}
 
 // describe adds the visible parts of a change, and returns the number of the others.
 func (c *Comparison) describe(ctx context.Context, ch *Change, all *folder) (folded int) {
@@ -89,7 +91,7 @@ func (c *Comparison) describe(ctx context.Context, ch *Change, all *folder) (fol
 	}
 
 	applied := slices.DeleteFunc(slices.Clone(ch.Fields), IgnoredDifferences(n))
-	shown := slices.DeleteFunc(slices.Clone(applied), diff.Field.Noise)
+	shown := slices.DeleteFunc(slices.Clone(applied), diff.Field.IsNoise)
 	single, schema := splitSchema(n, shown)
 	if len(schema) > 0 {
 		one := object
@@ -97,7 +99,7 @@ func (c *Comparison) describe(ctx context.Context, ch *Change, all *folder) (fol
 		one.Fields = []Field{{
 			Path:   "spec.versions[].schema",
 			Lines:  lines,
-			Causes: causesOf(c.Causes(ctx, ch, &schema[0])),
+			Causes: causesOf(c.CausingEdits(ctx, ch, &schema[0])),
 		}}
 		all.add(cluster, item{group: in, object: &one})
 	}
@@ -108,12 +110,12 @@ func (c *Comparison) describe(ctx context.Context, ch *Change, all *folder) (fol
 		}
 
 		one := object
-		edits := c.Causes(ctx, ch, &f)
+		edits := c.CausingEdits(ctx, ch, &f)
 		// A secret may be too short to search for, or encoded by the chart.
 		f.Secret = slices.ContainsFunc(edits, func(e Edit) bool {
 			return e.Origin.Sensitive || values.NamesCredential(e.value)
 		})
-		one.Fields = []Field{{Path: f.Name, Lines: c.Fields().Lines(n.GetKind(), f), Causes: causesOf(edits)}}
+		one.Fields = []Field{{Path: f.Name, Lines: c.FieldMasker().Lines(n.GetKind(), f), Causes: causesOf(edits)}}
 		if f.Reordered {
 			one.Fields[0].Path += " (order)"
 		}
@@ -148,7 +150,7 @@ func splitSchema(n *Node, fields []diff.Field) (single, schema []diff.Field) {
 }
 
 func (c *Comparison) describeWhole(ctx context.Context, ch *Change) (kind string, fields []Field) {
-	fields = []Field{{Causes: causesOf(c.Causes(ctx, ch, nil))}}
+	fields = []Field{{Causes: causesOf(c.CausingEdits(ctx, ch, nil))}}
 	if ch.After == nil {
 		if ch.Before.Role != deploy.Hook && ch.Before.Deletion() == nil && !ch.Before.KeptOnlyInGit {
 			return diff.Kept, fields
@@ -156,7 +158,7 @@ func (c *Comparison) describeWhole(ctx context.Context, ch *Change) (kind string
 		return diff.Removed, fields
 	}
 	if n := ch.After; n.Kind != deploy.KindCRD { // A schema has thousands of lines.
-		fields[0].Lines = c.Fields().Lines(n.GetKind(), diff.Field{After: n.stable()})
+		fields[0].Lines = c.FieldMasker().Lines(n.GetKind(), diff.Field{After: n.withoutRandomOutput()})
 	}
 	return diff.Added, fields
 }
@@ -174,7 +176,7 @@ func causesOf(edits []Edit) []Cause {
 // objects show the effect.
 func (c *Comparison) shownByRelease(n *Node, f diff.Field) bool {
 	bumped := false
-	for _, r := range n.Installs {
+	for _, r := range n.Releases {
 		u := c.Upgrades[r]
 		if u == nil || !slices.Equal(u.Before.Missing, u.After.Missing) { // No render shows what unknown values do.
 			return false
@@ -187,10 +189,10 @@ func (c *Comparison) shownByRelease(n *Node, f diff.Field) bool {
 		bumped = bumped || u.ChartChanged()
 	}
 
-	spelledOut := f.Key() == "releaseName" && len(n.Installs) == 1 && n.Installs[0].Key == n.Installs[0].Counterpart.Key
+	spelledOut := f.Key() == "releaseName" && len(n.Releases) == 1 && n.Releases[0].Key == n.Releases[0].InOtherRevision.Key
 	ofBump := bumped && choosesChart(f)
 	isInput := holdsValues(f) || ofBump || spelledOut
-	return isInput && len(n.Installs) > 0
+	return isInput && len(n.Releases) > 0
 }
 
 // groupOf returns the heading of an object and its cluster.
@@ -240,7 +242,7 @@ func imageChanges(ch *Change, f diff.Field) []Image {
 // customImage returns the image that a field of a custom resource tells its operator to run. The
 // field stands for the container.
 func customImage(n *Node, f diff.Field) []Image {
-	if apiserver.Knows(n.GroupVersionKind()) || n.Kind == deploy.KindCRD || len(f.Path) < 2 || holdsValues(f) {
+	if apiserver.IsBuiltIn(n.GroupVersionKind()) || n.Kind == deploy.KindCRD || len(f.Path) < 2 || holdsValues(f) {
 		return nil
 	}
 

@@ -132,10 +132,10 @@ func (n *Node) locate(f diff.Field, before, after repo.Position) Edit {
 // inputs returns the files of the builds that lead to an object.
 func (n *Node) inputs() []string {
 	var files []string
-	for at := range n.Chain() {
+	for at := range n.SelfAndOwners() {
 		if built := at.Entry.Document.Built; built != nil && at.Release == nil {
 			for _, name := range built.Inputs {
-				files = append(files, n.Side.Snapshot.Display(name))
+				files = append(files, n.Side.Snapshot.DisplayPath(name))
 			}
 		}
 	}
@@ -157,10 +157,10 @@ func firstItem(f diff.Field) diff.Field {
 	return f
 }
 
-// written returns the edit of a field of a plain manifest.
-func (n *Node) written(f diff.Field) Edit {
+// manifestFieldEdit returns the edit of a field of a plain manifest.
+func (n *Node) manifestFieldEdit(f diff.Field) Edit {
 	f = firstItem(f)
-	out := n.locate(f, n.Counterpart.Entry.Document.At(f.OldPath), n.Entry.Document.At(f.Path))
+	out := n.locate(f, n.InOtherRevision.Entry.Document.PositionAt(f.OldPath), n.Entry.Document.PositionAt(f.Path))
 	out.Origin.Field = f.Path.String()
 	return out
 }
@@ -171,18 +171,18 @@ func (r *ReleaseNode) FieldEdit(field string) Edit {
 		field = "spec.template." + field
 	}
 	fault := finding.Fault{Field: field}
-	value := cmp.Or(r.Resource.Text(strings.Split(field, ".")...), field)
+	value := cmp.Or(r.Resource.StringAt(strings.Split(field, ".")...), field)
 	out := r.Resource.locate(diff.Field{
 		Before: value,
 		After:  value,
-	}, cmp.Or(r.Counterpart, r).Entry.Locate(fault), r.Entry.Locate(fault))
+	}, cmp.Or(r.InOtherRevision, r).Entry.Locate(fault), r.Entry.Locate(fault))
 	out.Origin.Field = field
 	return out
 }
 
-// Whole returns the edit that adds or removes a written object: its own lines, or the line that
+// WholeObjectEdit returns the edit that adds or removes a written object: its own lines, or the line that
 // lists its file or folder.
-func (n *Node) Whole() Edit {
+func (n *Node) WholeObjectEdit() Edit {
 	if at, ok := n.generatorEdit(); ok {
 		return at
 	}
@@ -194,8 +194,8 @@ func (n *Node) Whole() Edit {
 		}
 	}
 
-	if n.Owner != nil && n.Owner.Counterpart == nil && n.Owner.Release == nil {
-		return n.Owner.Whole()
+	if n.Owner != nil && n.Owner.InOtherRevision == nil && n.Owner.Release == nil {
+		return n.Owner.WholeObjectEdit()
 	}
 
 	head := n.Side
@@ -209,8 +209,8 @@ func (n *Node) Whole() Edit {
 	}
 
 	files := append(n.inputs(), name.File)
-	if n.stopsApplyingItself() && n.Counterpart != nil && len(n.Counterpart.Children()) > 0 {
-		files = append(files, n.Counterpart.Children()[0].inputs()...)
+	if n.stopsApplyingItself() && n.InOtherRevision != nil && len(n.InOtherRevision.Children()) > 0 {
+		files = append(files, n.InOtherRevision.Children()[0].inputs()...)
 	}
 	if found, ok := head.search(files, hints...); ok {
 		return found
@@ -239,30 +239,30 @@ func (s *Side) variablesAt(p repo.Position) []string {
 
 // generatorEdit returns the edit of the ApplicationSet that adds or removes an Application.
 func (n *Node) generatorEdit() (Edit, bool) {
-	if !n.Implied || !n.OwnedBy(argocd.KindApplicationSet) || n.Owner.Counterpart == nil || n.Owner.Implied ||
+	if !n.Implied || !n.OwnedBy(argocd.KindApplicationSet) || n.Owner.InOtherRevision == nil || n.Owner.Implied ||
 		n.Owner.Release != nil {
 		return Edit{}, false
 	}
 	set := n.Owner
 	if set.Side.IsBase {
-		set = set.Counterpart
+		set = set.InOtherRevision
 	}
-	for _, f := range diff.Fields(set.Counterpart.Object, set.Object) {
-		if f.Name == "spec.template.metadata.name" || diff.Within(f.Name, "spec.generators") {
-			return set.written(f), true
+	for _, f := range diff.Fields(set.InOtherRevision.Object, set.Object) {
+		if f.Name == "spec.template.metadata.name" || diff.IsWithin(f.Name, "spec.generators") {
+			return set.manifestFieldEdit(f), true
 		}
 	}
 	return Edit{}, false
 }
 
-// AtReplacement moves an edit that removes a line of a chart in the repository to the line that
+// MoveToReplacementLine moves an edit that removes a line of a chart in the repository to the line that
 // takes its place, if there is one.
-func (c *Comparison) AtReplacement(at Edit) Edit {
+func (c *Comparison) MoveToReplacementLine(at Edit) Edit {
 	if !at.InChart || !at.Cause.Removed {
 		return at
 	}
 	name, _ := c.Base.Snapshot.Inside(at.Cause.File)
-	if lines := c.Head.EditedLines(c.Head.Snapshot.Display(name)); len(lines) > 0 {
+	if lines := c.Head.EditedLines(c.Head.Snapshot.DisplayPath(name)); len(lines) > 0 {
 		distance := func(line EditedLine) int { return max(line.Line-at.Cause.Line, at.Cause.Line-line.Line) }
 		at.Position = slices.MinFunc(lines, func(a, b EditedLine) int { return distance(a) - distance(b) }).Position
 	}

@@ -12,14 +12,14 @@ import (
 
 // attach makes a node known by its name and its owner.
 func (s *Side) attach(n *Node) {
-	n.Side, s.Named[n.ID] = s, append(s.Named[n.ID], n)
+	n.Side, s.NodesByID[n.ID] = s, append(s.NodesByID[n.ID], n)
 	s.below()[n.Owner] = append(s.below()[n.Owner], n)
 }
 
 // hasUnknownSource reports whether Argo CD refuses a source of a resource, or may get manifests
 // from it that no build here has.
 func (n *Node) hasUnknownSource() bool {
-	for _, e := range n.Checks {
+	for _, e := range n.OwnEntries {
 		for _, f := range e.Findings {
 			refused := f.Severity == finding.Error && e.Release == nil
 			if refused || f.Code == finding.NotBuilt {
@@ -35,12 +35,12 @@ func (n *Node) hasUnknownSource() bool {
 func (s *Side) pairEmptyApplications() {
 	generated := map[*Node]map[string]map[string]any{}
 	for _, n := range s.Nodes {
-		if n.Counterpart != nil || n.Kind != argocd.KindApplication || !n.OwnedBy(argocd.KindApplicationSet) ||
-			n.Owner.Counterpart == nil {
+		if n.InOtherRevision != nil || n.Kind != argocd.KindApplication || !n.OwnedBy(argocd.KindApplicationSet) ||
+			n.Owner.InOtherRevision == nil {
 			continue
 		}
 
-		set := n.Owner.Counterpart
+		set := n.Owner.InOtherRevision
 		if generated[set] == nil {
 			generated[set] = map[string]map[string]any{}
 			for _, application := range set.OwnEntry().Applications() {
@@ -55,14 +55,14 @@ func (s *Side) pairEmptyApplications() {
 			continue
 		}
 
-		n.Counterpart = &Node{
+		n.InOtherRevision = &Node{
 			Placed: set.OwnEntry().PlaceGenerated(&unstructured.Unstructured{Object: content}, set.ID.Namespace),
 			Entry:  set.OwnEntry(),
 		}
-		n.Counterpart.Counterpart = n
-		n.Counterpart.Owner = set
-		n.Counterpart.Implied = true
-		s.Other.attach(n.Counterpart)
+		n.InOtherRevision.InOtherRevision = n
+		n.InOtherRevision.Owner = set
+		n.InOtherRevision.Implied = true
+		s.Other.attach(n.InOtherRevision)
 		for _, child := range n.Children() {
 			if !child.unknown && set.hasUnknownSource() {
 				child.unknown, s.hidden = true, append(s.hidden, child)

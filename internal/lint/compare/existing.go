@@ -144,10 +144,10 @@ func (c *Comparison) findOld() map[*lint.Entry][]bool {
 			hidesChange := f.Unchecked != "" && cmp.Or(changed[e], c.Head.editsUnchecked(e, f))
 			if f.Unchecked == gitops.CauseOCI {
 				hidesChange = !slices.ContainsFunc(c.Head.Nodes, func(n *Node) bool {
-					return slices.Contains(n.Checks, e) && !n.editsOCISources()
+					return slices.Contains(n.OwnEntries, e) && !n.editsOCISources()
 				})
 			}
-			excused := c.Base.Excuses == nil || c.Base.Excuses(f)
+			excused := c.Base.CountsAsExisting == nil || c.Base.CountsAsExisting(f)
 			out[e] = append(out[e], inBase && excused && !hidesChange && e.Failure == nil)
 		}
 
@@ -161,7 +161,7 @@ func (c *Comparison) findOld() map[*lint.Entry][]bool {
 // cluster, if a build fails in one revision. The folders of that build are then checked by
 // themselves.
 func (c *Comparison) displacedWarnings(before, after map[subject][]lint.Finding) map[subject][]lint.Finding {
-	if len(c.Base.OwnProblems())+len(c.Head.OwnProblems()) == 0 {
+	if len(c.Base.FailuresOnlyInRevision())+len(c.Head.FailuresOnlyInRevision()) == 0 {
 		return nil
 	}
 	out := map[subject][]lint.Finding{}
@@ -211,18 +211,18 @@ func (c *Comparison) uncomparedOrders() func(*lint.Entry, lint.Finding) bool {
 	for _, ch := range c.Changes {
 		if n := ch.After; n != nil {
 			edited[n.Entry] = true
-			if n.Counterpart != nil && !sameOrder(n, n.Counterpart) {
+			if n.InOtherRevision != nil && !sameOrder(n, n.InOtherRevision) {
 				reordered[n.Cluster()] = true
 			}
 		}
 	}
 
 	revealed := slices.DeleteFunc(slices.Clone(c.Head.Releases), func(r *ReleaseNode) bool {
-		if r.Rendered == nil || r.Counterpart == nil {
+		if r.Rendered == nil || r.InOtherRevision == nil {
 			return true
 		}
 		// A release that failed may be compared with an earlier commit, and then leaves no gap.
-		return r.Counterpart.Obstacle().Unchecked == "" || !r.Counterpart.matters()
+		return r.InOtherRevision.RenderFailure().Unchecked == "" || !r.InOtherRevision.isAffectedGap()
 	})
 	return func(e *lint.Entry, f lint.Finding) bool {
 		return !reordered[e.Cluster] && slices.ContainsFunc(revealed, func(r *ReleaseNode) bool {
@@ -234,8 +234,8 @@ func (c *Comparison) uncomparedOrders() func(*lint.Entry, lint.Finding) bool {
 
 // sameOrder reports whether two revisions of a resource wait for the same things.
 func sameOrder(a, b *Node) bool {
-	differs := func(field string) bool { return !reflect.DeepEqual(a.Value("spec", field), b.Value("spec", field)) }
-	sameOwner := a.Owner == nil || a.Owner.Counterpart == b.Owner
+	differs := func(field string) bool { return !reflect.DeepEqual(a.ValueAt("spec", field), b.ValueAt("spec", field)) }
+	sameOwner := a.Owner == nil || a.Owner.InOtherRevision == b.Owner
 	return sameOwner && !slices.ContainsFunc([]string{"dependsOn", "wait", "healthChecks"}, differs)
 }
 
@@ -243,7 +243,7 @@ func sameOrder(a, b *Node) bool {
 func (c *Comparison) changedEntries() map[*lint.Entry]bool {
 	changed := map[*lint.Entry]bool{}
 	for _, ch := range c.Changes {
-		for _, e := range cmp.Or(ch.After, ch.Before).Checks {
+		for _, e := range cmp.Or(ch.After, ch.Before).OwnEntries {
 			changed[e] = true
 		}
 	}
@@ -253,8 +253,8 @@ func (c *Comparison) changedEntries() map[*lint.Entry]bool {
 	return changed
 }
 
-// Obstacle returns the finding that kept a release from being rendered.
-func (r *ReleaseNode) Obstacle() finding.Fault {
+// RenderFailure returns the finding that kept a release from being rendered.
+func (r *ReleaseNode) RenderFailure() finding.Fault {
 	if i := slices.IndexFunc(r.Entry.Findings, StopsRender); i >= 0 && r.Rendered == nil {
 		return r.Entry.Findings[i].Fault
 	}

@@ -44,7 +44,7 @@ func (s *Side) ownersOf(failed *repo.Document) (owners []*Node, partial bool) {
 		n := b.Node
 		startsThere := b.folder != "" && b.folder == failed.FailedBuild
 		switch {
-		case n.Builds(failed.FailedBuild):
+		case n.OwnsBuild(failed.FailedBuild):
 			named = append(named, n)
 		case startsThere:
 			owners = appendNew(owners, n)
@@ -54,5 +54,5 @@ func (s *Side) ownersOf(failed *repo.Document) (owners []*Node, partial bool) {
 	}
 
 	// Another cluster may have a resource of that name, whose build works.
-	return append(owners, Prefer(named, func(n *Node) bool { return len(n.Children()) == 0 })...), partial
+	return append(owners, FilterOrAll(named, func(n *Node) bool { return len(n.Children()) == 0 })...), partial
 }

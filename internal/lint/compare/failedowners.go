@@ -25,26 +25,26 @@ func (s *Side) failedOwners(problems []*repo.Document) map[*Node]bool {
 	return out
 }
 
-// RemovedVariables returns a ConfigMap or Secret that the change removes, and without which the
+// RemovedVariableSource returns a ConfigMap or Secret that the change removes, and without which the
 // Kustomization of an object does not build, or nil. Flux fails in that case, although our build
 // goes on with the default values of the variables.
-func (n *Node) RemovedVariables() *Node {
-	if !n.OwnedBy(flux.KindKustomization) || n.Owner.Counterpart == nil {
+func (n *Node) RemovedVariableSource() *Node {
+	if !n.OwnedBy(flux.KindKustomization) || n.Owner.InOtherRevision == nil {
 		return nil
 	}
 
 	before := n.Owner
-	after := n.Owner.Counterpart
+	after := n.Owner.InOtherRevision
 	if !n.Side.IsBase {
 		before, after = after, before
 	}
 
-	for _, source := range before.referenced(before.sourceList()...) {
+	for _, source := range before.referencedInputs(before.inputListField()...) {
 		required := func(ref map[string]any) bool {
 			return ref["kind"] == source.GetKind() && ref["name"] == source.ID.Name && ref["optional"] != true
 		}
-		if source.Counterpart == nil &&
-			slices.ContainsFunc(values.MapsAt(after.Object, after.sourceList()...), required) {
+		if source.InOtherRevision == nil &&
+			slices.ContainsFunc(values.MapsAt(after.Object, after.inputListField()...), required) {
 			return source
 		}
 	}

@@ -63,7 +63,7 @@ func (c *Comparison) fileUses(scope PathScope) *fileUses {
 		sourceIgnore: useCompared,
 	}
 	comparedEarlier := func(e *lint.Entry) bool {
-		return slices.ContainsFunc(c.Earlier, func(earlier Earlier) bool { return earlier.Gap.Entry == e })
+		return slices.ContainsFunc(c.Earlier, func(earlier EarlierComparison) bool { return earlier.Gap.Entry == e })
 	}
 	isHidden := func(r *ReleaseNode) bool {
 		return r != nil && r.Rendered == nil && r.mayDiffer() && !comparedEarlier(r.Entry)
@@ -78,7 +78,7 @@ func (c *Comparison) fileUses(scope PathScope) *fileUses {
 		}
 
 		for _, r := range s.Releases {
-			if isHidden(r) || isHidden(r.Counterpart) {
+			if isHidden(r) || isHidden(r.InOtherRevision) {
 				u.addRelease(r, useHidden)
 				u.add(useHidden, r.Resource.ownFile())
 			} else {
@@ -88,7 +88,7 @@ func (c *Comparison) fileUses(scope PathScope) *fileUses {
 	}
 
 	u.addVisible(c)
-	for _, n := range c.Hidden() {
+	for _, n := range c.NodesHiddenByGaps() {
 		u.add(useHidden, n.ownFile())
 	}
 

@@ -133,5 +133,5 @@ func (u Undeployed) Differs(ctx context.Context) bool {
 	if u.Written.Rendered == nil || u.Deployed.Rendered == nil {
 		return u.Deployed.Chart != nil
 	}
-	return !u.Written.try(ctx, u.Deployed.Chart, u.Written.Effective).none()
+	return !u.Written.trialRender(ctx, u.Deployed.Chart, u.Written.Effective).none()
 }

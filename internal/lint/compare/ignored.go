@@ -36,7 +36,7 @@ type pattern struct {
 func IgnoredDifferences(n *Node) func(diff.Field) bool {
 	var rules []any
 	if n.OwnedBy(argocd.KindApplication) {
-		rules, _ = n.Owner.Value("spec", "ignoreDifferences").([]any)
+		rules, _ = n.Owner.ValueAt("spec", "ignoreDifferences").([]any)
 	}
 
 	var patterns []pattern

@@ -43,12 +43,12 @@ func asValues(trees ...map[string]any) values.Effective {
 	return values.Merge(layers...)
 }
 
-// Folder returns where the repository has the chart, or false for a chart from elsewhere.
-func (r *ReleaseNode) Folder() (string, bool) {
+// ChartFolder returns where the repository has the chart, or false for a chart from elsewhere.
+func (r *ReleaseNode) ChartFolder() (string, bool) {
 	if r.GitOps == nil || r.GitOps.Chart.Files == nil || r.GitOps.Chart.Label != nil {
 		return "", false
 	}
-	return r.GitOps.Chart.Path, r.Resource.Side.Has(path.Join(r.GitOps.Chart.Path, "Chart.yaml"))
+	return r.GitOps.Chart.Path, r.Resource.Side.HasPath(path.Join(r.GitOps.Chart.Path, "Chart.yaml"))
 }
 
 // ChartChanged reports whether the two revisions have different charts.
@@ -108,8 +108,8 @@ func filesOf(c *chart.Chart) map[string][]byte {
 
 // changedFiles returns the edited files of a chart that the repository holds, other than its values and metadata.
 func (u *Upgrade) changedFiles() []Input {
-	folder, local := u.After.Folder()
-	if old, _ := u.Before.Folder(); !local || old != folder || !u.ChartChanged() {
+	folder, local := u.After.ChartFolder()
+	if old, _ := u.Before.ChartFolder(); !local || old != folder || !u.ChartChanged() {
 		return nil
 	}
 
@@ -125,7 +125,7 @@ func (u *Upgrade) changedFiles() []Input {
 		if skipped || bytes.Equal(before[name], after[name]) {
 			continue
 		}
-		if file := path.Join(folder, name); s.Has(file) || s.Other.Has(file) {
+		if file := path.Join(folder, name); s.HasPath(file) || s.Other.HasPath(file) {
 			out = append(out, Input{file: name})
 		}
 	}
@@ -145,7 +145,7 @@ func (u *Upgrade) edits(in Input, f diff.Field) []Edit {
 	}
 
 	shows := showsIn(f)
-	items = Prefer(items, func(item diff.Field) bool { return shows(Input{Before: item.Before, After: item.After}) })
+	items = FilterOrAll(items, func(item diff.Field) bool { return shows(Input{Before: item.Before, After: item.After}) })
 	out := make([]Edit, len(items))
 	for i, item := range items {
 		item = firstItem(item)
@@ -187,7 +187,7 @@ func (u *Upgrade) defaultEdit(f diff.Field) Edit {
 		path  values.Path
 		value any
 	}{{u.Before, f.OldPath, f.Before}, {u.After, f.Path, f.After}} {
-		folder, local := at.Folder()
+		folder, local := at.ChartFolder()
 		if !local || at.value == nil {
 			continue
 		}
@@ -215,12 +215,12 @@ func (u *Upgrade) ChartEdit(file string, f diff.Field) Edit {
 	if own, ok := u.versionEdit(); ok && file == "" {
 		out = own
 		hints = nil
-	} else if folder, local := r.Folder(); local {
-		files = []string{s.Snapshot.Display(path.Join(folder, "Chart.yaml"))}
+	} else if folder, local := r.ChartFolder(); local {
+		files = []string{s.Snapshot.DisplayPath(path.Join(folder, "Chart.yaml"))}
 		hints = []string{"version:", ""}
 		if file != "" {
 			files, hints = []string{
-				s.Snapshot.Display(path.Join(folder, file)),
+				s.Snapshot.DisplayPath(path.Join(folder, file)),
 			}, []string{
 				f.Key() + ":",
 				fmt.Sprint(f.After),
@@ -254,10 +254,10 @@ func (u *Upgrade) versionEdit() (Edit, bool) {
 		}
 	}
 
-	if n := r.ChartSource(); n != nil && n.Counterpart != nil {
-		if fields := diff.Fields(n.Counterpart.Object, n.Object); len(fields) > 0 {
-			out := n.written(Prefer(fields, func(f diff.Field) bool {
-				return diff.Within(f.Name, "spec.ref") || f.Name == "spec.version"
+	if n := r.ChartSource(); n != nil && n.InOtherRevision != nil {
+		if fields := diff.Fields(n.InOtherRevision.Object, n.Object); len(fields) > 0 {
+			out := n.manifestFieldEdit(FilterOrAll(fields, func(f diff.Field) bool {
+				return diff.IsWithin(f.Name, "spec.ref") || f.Name == "spec.version"
 			})[0])
 			out.Origin.Field = "spec.chartRef"
 			return out, true

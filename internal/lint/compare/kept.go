@@ -16,13 +16,13 @@ func (n *Node) keptWithOtherFiles() bool {
 	if folder, inGit := n.ChartFolder(); inGit {
 		folders = append(folders, folder)
 	}
-	return n.Heir() == nil && slices.ContainsFunc(folders, n.Side.files.changedIn)
+	return n.AppliedInHead() == nil && slices.ContainsFunc(folders, n.Side.files.changedIn)
 }
 
 // ChartFolder returns where the repository has the chart of a resource with one release, or false.
 func (n *Node) ChartFolder() (string, bool) {
 	if r := n.OnlyRelease(); r != nil {
-		return r.Folder()
+		return r.ChartFolder()
 	}
 	return "", false
 }
@@ -33,13 +33,13 @@ func (n *Node) stillBuiltBy(next *Node) bool {
 	if next == nil || next.Kind != flux.KindKustomization || n.Cluster() == "" {
 		return false
 	}
-	return slices.ContainsFunc(n.Side.Other.Named[n.ID], func(other *Node) bool {
+	return slices.ContainsFunc(n.Side.Other.NodesByID[n.ID], func(other *Node) bool {
 		by := other.Entry.Document.AppliedBy()
 		written := by != nil && other.Release == nil && other.Role == deploy.Regular
 		return written && lint.Identify(by.Object) == next.ID && other.Cluster() == n.Cluster()
 	})
 }
 
-// goesOnUnchanged reports whether a resource of the base has the same spec in the new revision. It
+// keepsSpec reports whether a resource of the base has the same spec in the new revision. It
 // then applies the new files, whether or not its owner fails.
-func (n *Node) goesOnUnchanged() bool { return n.Side.IsBase && !n.SpecChanged() }
+func (n *Node) keepsSpec() bool { return n.Side.IsBase && !n.SpecChanged() }

@@ -20,7 +20,7 @@ func (in input) owner() *Node {
 	if in.after == nil || in.after.Owner == nil {
 		return cmp.Or(in.before, in.after).Owner
 	}
-	return cmp.Or(in.after.Owner.Counterpart, in.after.Owner)
+	return cmp.Or(in.after.Owner.InOtherRevision, in.after.Owner)
 }
 
 // mixedSteps returns the steps of a resource whose spec and sources are changed by several owners,
@@ -81,8 +81,8 @@ func subsets(count int) [][]bool {
 	return out
 }
 
-// sourceList returns the field in which a resource of Flux names its ConfigMaps and Secrets, or nil.
-func (n *Node) sourceList() []string {
+// inputListField returns the field in which a resource of Flux names its ConfigMaps and Secrets, or nil.
+func (n *Node) inputListField() []string {
 	switch n.Kind { //nolint:exhaustive // any kind may occur
 	case flux.KindHelmRelease:
 		return []string{"spec", "valuesFrom"}
@@ -94,19 +94,19 @@ func (n *Node) sourceList() []string {
 
 // changedInputs leaves out the required sources that come or go: without one, the resource waits.
 func (n *Node) changedInputs() []input {
-	if n.sourceList() == nil || n.Counterpart == nil || n.OnlyRelease().ReinstalledFor() != "" {
+	if n.inputListField() == nil || n.InOtherRevision == nil || n.OnlyRelease().ReinstallField() != "" {
 		return nil
 	}
 
 	var out []input
-	for _, resource := range []*Node{n, n.Counterpart} {
-		for _, source := range resource.referenced(n.sourceList()...) {
-			in := input{source, source.Counterpart}
+	for _, resource := range []*Node{n, n.InOtherRevision} {
+		for _, source := range resource.referencedInputs(n.inputListField()...) {
+			in := input{source, source.InOtherRevision}
 			if resource != n {
-				in = input{source.Counterpart, source}
+				in = input{source.InOtherRevision, source}
 			}
-			comesOrGoes := source.Counterpart == nil
-			if source.Unchanged() || slices.Contains(out, in) || (comesOrGoes && !resource.worksWithout(source)) {
+			comesOrGoes := source.InOtherRevision == nil
+			if source.IsUnchanged() || slices.Contains(out, in) || (comesOrGoes && !resource.worksWithout(source)) {
 				continue
 			}
 			out = append(out, in)
@@ -114,14 +114,14 @@ func (n *Node) changedInputs() []input {
 	}
 
 	if n.SpecChanged() {
-		out = append(out, input{n, n.Counterpart})
+		out = append(out, input{n, n.InOtherRevision})
 	}
 
 	return out
 }
 
 func (n *Node) worksWithout(source *Node) bool {
-	return slices.ContainsFunc(values.MapsAt(n.Object, n.sourceList()...), func(ref map[string]any) bool {
+	return slices.ContainsFunc(values.MapsAt(n.Object, n.inputListField()...), func(ref map[string]any) bool {
 		return ref["name"] == source.ID.Name && ref["optional"] == true
 	})
 }
@@ -131,36 +131,36 @@ func (n *Node) worksWithout(source *Node) bool {
 // add sources to those.
 func mixedStep(n *Node, early, late []input) *Step {
 	s := &Step{
-		Applier: n,
-		Spec:    n,
-		Early:   cmp.Or(early[0].after, early[0].before),
-		Late:    cmp.Or(late[0].after, late[0].before),
+		Applier:    n,
+		Spec:       n,
+		EarlyInput: cmp.Or(early[0].after, early[0].before),
+		LateInput:  cmp.Or(late[0].after, late[0].before),
 	}
-	newSpec := slices.Contains(early, input{n, n.Counterpart})
+	newSpec := slices.Contains(early, input{n, n.InOtherRevision})
 	notYetAdded := slices.ContainsFunc(late, func(in input) bool { return in.before == nil })
 	if newSpec || (notYetAdded && !n.SpecChanged()) {
-		s.Spec = n.Counterpart
+		s.Spec = n.InOtherRevision
 	}
-	if !s.Spec.Reconciles() || (s.Spec != n && n.Kind == flux.KindKustomization) {
+	if !s.Spec.ReconcilesAutomatically() || (s.Spec != n && n.Kind == flux.KindKustomization) {
 		return nil
 	}
 
-	for _, source := range s.Spec.referenced(n.sourceList()...) {
+	for _, source := range s.Spec.referencedInputs(n.inputListField()...) {
 		fromFiles := late
 		if s.Spec == n {
 			fromFiles = early
 		}
 		if !slices.ContainsFunc(fromFiles, func(in input) bool { return in.before == source || in.after == source }) {
-			s.Held = append(s.Held, source)
+			s.PinnedInputs = append(s.PinnedInputs, source)
 		}
 	}
 
-	s.Certainty.Race = s.Late.String() + " is updated first"
+	s.Certainty.Race = s.LateInput.String() + " is updated first"
 	reconciled := newSpec || n.Kind == flux.KindKustomization || slices.ContainsFunc(early, func(in input) bool {
-		return flux.Watched(cmp.Or(in.after, in.before).Unstructured)
+		return flux.IsWatched(cmp.Or(in.after, in.before).Unstructured)
 	})
 	if !reconciled {
-		s.Certainty.Unless = s.Late.String() + " is updated before the release is next reconciled"
+		s.Certainty.Unless = s.LateInput.String() + " is updated before the release is next reconciled"
 	}
 
 	return s
@@ -170,9 +170,9 @@ func mixedStep(n *Node, early, late []input) *Step {
 func (s *Step) reachable(early, late []input) bool {
 	for _, first := range early {
 		waits := slices.ContainsFunc(late, func(second input) bool {
-			return second.owner().doneBefore(first.owner()) || second.owner().doneBefore(s.Applier)
+			return second.owner().finishesBefore(first.owner()) || second.owner().finishesBefore(s.Applier)
 		})
-		if waits || !first.owner().Reconciles() {
+		if waits || !first.owner().ReconcilesAutomatically() {
 			return false
 		}
 	}

@@ -29,12 +29,12 @@ type Node struct {
 	Release *ReleaseNode
 	// Owner is the resource that applies it; nil if the repository does not say.
 	Owner *Node
-	// Counterpart is the same object in the other revision.
-	Counterpart *Node
-	// Installs are the releases that it declares.
-	Installs []*ReleaseNode
-	// Checks are the entries that are about it.
-	Checks []*lint.Entry
+	// InOtherRevision is the same object in the other revision.
+	InOtherRevision *Node
+	// Releases are the releases that it declares.
+	Releases []*ReleaseNode
+	// OwnEntries are the entries that are about it.
+	OwnEntries []*lint.Entry
 	// Steps are the states that a resource of the base passes on its way to the new revision.
 	Steps []*Step
 	// Implied marks an owner that is no manifest of the run, such as a generated Application or a chart folder.
@@ -51,23 +51,23 @@ type Node struct {
 	// KeptOnlyInGit marks an object of the base that is deleted, because the edit of its chart that
 	// keeps it was never deployed.
 	KeptOnlyInGit bool
-	// Again is the object from a second render, if that differs.
-	Again map[string]any
-	// Installed is the object as an install renders it, if the node is from an upgrade and differs.
-	Installed *unstructured.Unstructured
-	Stage     Stage
+	// SecondRender is the object from a second render, if that differs.
+	SecondRender map[string]any
+	// InstallRender is the object as an install renders it, if the node is from an upgrade and differs.
+	InstallRender *unstructured.Unstructured
+	Stage         Stage
 }
 
 // ReleaseNode is a Helm release of one revision.
 type ReleaseNode struct {
 	*lint.Release
-	Entry       *lint.Entry
-	Resource    *Node
-	Objects     []*Node
-	Counterpart *ReleaseNode
-	signature   signature
-	// Same says that the other revision has it with the same inputs.
-	Same bool
+	Entry           *lint.Entry
+	Resource        *Node
+	Objects         []*Node
+	InOtherRevision *ReleaseNode
+	signature       signature
+	// HasSameInputs says that the other revision has it with the same inputs.
+	HasSameInputs bool
 	// Edited says that it is new or that its own inputs differ, and not only those that all
 	// releases of its cluster share.
 	Edited bool
@@ -78,8 +78,8 @@ type ReleaseNode struct {
 // String returns "Kind namespace/name".
 func (n *Node) String() string { return n.ID.String() }
 
-// Chain yields the node and its owners, from the inside out.
-func (n *Node) Chain() iter.Seq[*Node] {
+// SelfAndOwners yields the node and its owners, from the inside out.
+func (n *Node) SelfAndOwners() iter.Seq[*Node] {
 	return func(yield func(*Node) bool) {
 		for at := n; at != nil && yield(at); {
 			at = at.Owner
@@ -87,23 +87,23 @@ func (n *Node) Chain() iter.Seq[*Node] {
 	}
 }
 
-// Known reports whether the other revision certainly has, or certainly lacks, the object.
-func (n *Node) Known() bool {
-	for at := range n.Chain() {
+// IsKnownInBothRevisions reports whether the other revision certainly has, or certainly lacks, the object.
+func (n *Node) IsKnownInBothRevisions() bool {
+	for at := range n.SelfAndOwners() {
 		if !at.unknown {
 			continue
 		}
-		if at == n || !at.goesOnUnchanged() {
+		if at == n || !at.keepsSpec() {
 			return false
 		}
 	}
 	return true
 }
 
-// Compared reports whether the object may differ from the other revision, and both states are known.
-func (n *Node) Compared() bool {
-	sameRelease := n.Release != nil && n.Release.Same
-	return !n.Implied && n.Known() && !sameRelease
+// IsCompared reports whether the object may differ from the other revision, and both states are known.
+func (n *Node) IsCompared() bool {
+	sameRelease := n.Release != nil && n.Release.HasSameInputs
+	return !n.Implied && n.IsKnownInBothRevisions() && !sameRelease
 }
 
 // MayBeApplied is lint.Layout.MayApply for the node. An implied owner is no object of the run.
@@ -117,11 +117,11 @@ func (n *Node) MayBeApplied() bool {
 // lacksItsOwner reports whether a resource of both revisions applies the object only in the other
 // one, and nothing else does in this one.
 func (n *Node) lacksItsOwner() bool {
-	other := n.Counterpart
-	if n.Owner != nil || other == nil || other.Owner == nil || other.Owner.Counterpart == nil {
+	other := n.InOtherRevision
+	if n.Owner != nil || other == nil || other.Owner == nil || other.Owner.InOtherRevision == nil {
 		return false
 	}
-	return n.Compared() && other.Compared()
+	return n.IsCompared() && other.IsCompared()
 }
 
 // isLeftOut reports whether such an object is a loose manifest, such as a file that is taken off a
@@ -131,9 +131,9 @@ func (n *Node) isLeftOut() bool { return n.lacksItsOwner() && !n.Side.fleet.Layo
 // Cluster returns the name that the cluster of the object has in the new revision.
 func (n *Node) Cluster() string { return n.Side.cluster(n.Entry) }
 
-// Scope is the cluster of the outermost owner. Unlike the cluster of an Argo CD source, it stays
+// RootCluster is the cluster of the outermost owner. Unlike the cluster of an Argo CD source, it stays
 // when the source's folder moves.
-func (n *Node) Scope() string {
+func (n *Node) RootCluster() string {
 	for n.Owner != nil {
 		if n.Owner.Implied && n.Owner.Owner == nil {
 			break
@@ -151,7 +151,7 @@ func (n *Node) Scope() string {
 type APIServer struct{ cluster, name string }
 
 // APIServer returns where the object is applied.
-func (n *Node) APIServer() APIServer { return APIServer{n.Scope(), n.sharedName(n.Server)} }
+func (n *Node) APIServer() APIServer { return APIServer{n.RootCluster(), n.sharedName(n.Server)} }
 
 // APIServer returns where the objects of the release are applied.
 func (r *ReleaseNode) APIServer() APIServer {
@@ -163,24 +163,24 @@ func (r *ReleaseNode) APIServer() APIServer {
 	}).APIServer()
 }
 
-// Beside reports whether two objects, of either revision, go to one API server.
-func (n *Node) Beside(other *Node) bool { return n.APIServer() == other.APIServer() }
+// SharesAPIServer reports whether two objects, of either revision, go to one API server.
+func (n *Node) SharesAPIServer(other *Node) bool { return n.APIServer() == other.APIServer() }
 
 // Destination is the cluster that Argo CD applies the object to, or empty for its own.
 func (n *Node) Destination() string {
-	for at := range n.Owner.Chain() {
+	for at := range n.Owner.SelfAndOwners() {
 		if at.Kind != argocd.KindApplication {
 			continue
 		}
-		if target := at.Target(); target != "" {
+		if target := at.TargetServer(); target != "" {
 			return target
 		}
 	}
 	return ""
 }
 
-// Target is the API server that a resource deploys to, or empty for its own.
-func (n *Node) Target() string {
+// TargetServer is the API server that a resource deploys to, or empty for its own.
+func (n *Node) TargetServer() string {
 	return n.sharedName(tools.APIServerOf(n.Unstructured))
 }
 
@@ -204,20 +204,20 @@ func (n *Node) sharedName(name string) string {
 // OwnedBy reports whether a resource of a kind applies the object.
 func (n *Node) OwnedBy(kind deploy.Kind) bool { return n.Owner != nil && n.Owner.Kind == kind }
 
-// Value returns the value at a path, or nil.
-func (n *Node) Value(path ...string) any { return values.At(n.Object, path...) }
+// ValueAt returns the value at a path, or nil.
+func (n *Node) ValueAt(path ...string) any { return values.At(n.Object, path...) }
 
-// Text returns the string at a path.
-func (n *Node) Text(path ...string) string { return values.StringAt(n.Object, path...) }
+// StringAt returns the string at a path.
+func (n *Node) StringAt(path ...string) string { return values.StringAt(n.Object, path...) }
 
-// Enabled reports whether the value at a path is true.
-func (n *Node) Enabled(path ...string) bool { return n.Value(path...) == true }
+// IsTrueAt reports whether the value at a path is true.
+func (n *Node) IsTrueAt(path ...string) bool { return n.ValueAt(path...) == true }
 
 // chartFault stands at the field that names the chart.
 func (r *ReleaseNode) chartFault() finding.Fault { return finding.Fault{Field: r.Check.Fields.Chart} }
 
-// Placeholder reports whether a value has an unresolved variable or is encrypted.
-func (n *Node) Placeholder(value any) bool {
+// HasPlaceholder reports whether a value has an unresolved variable or is encrypted.
+func (n *Node) HasPlaceholder(value any) bool {
 	text := fmt.Sprint(value)
 	d := n.Entry.Document
 	substituted := d.Built != nil && d.Built.Substituted

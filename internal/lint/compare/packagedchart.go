@@ -30,7 +30,7 @@ type Packaged struct {
 // CommitOf returns the release that applies an object of the base and the commit of its chart, or
 // nil if that is the base.
 func (p *Packaged) CommitOf(n *Node) (*ReleaseNode, string) {
-	for at := range n.Chain() {
+	for at := range n.SelfAndOwners() {
 		if r := at.Release; r != nil && p.commits[releaseNameOf(r.Entry)] != "" {
 			return r, p.commits[releaseNameOf(r.Entry)]
 		}
@@ -44,8 +44,8 @@ func (c *Comparison) WithPackagedCharts(ctx context.Context, history ChartHistor
 	files := map[releaseName]fs.FS{}
 	out := &Packaged{commits: map[releaseName]string{}}
 	for _, r := range c.Base.Releases {
-		folder, inGit := r.Folder()
-		if r.Same || !inGit || packagedByVersion(r.Entry) == nil || !slices.ContainsFunc(r.Objects, (*Node).HoldsData) {
+		folder, inGit := r.ChartFolder()
+		if r.HasSameInputs || !inGit || packagedByVersion(r.Entry) == nil || !slices.ContainsFunc(r.Objects, (*Node).HoldsData) {
 			continue
 		}
 

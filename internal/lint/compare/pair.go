@@ -20,7 +20,7 @@ func alignClusters(base, head *Side) {
 		if n.Owner != nil || !tools.IsOwner(n.Kind) || after[old] > 0 || old == "" || base.renamed[old] != "" {
 			continue
 		}
-		for _, other := range head.Named[n.ID] {
+		for _, other := range head.NodesByID[n.ID] {
 			name := other.Entry.Cluster
 			if before[name] == 0 && name != "" && other.Owner == nil && other.rootFile() == n.rootFile() {
 				base.renamed[old] = name
@@ -41,7 +41,7 @@ func alignClusters(base, head *Side) {
 			if n.Entry.Cluster != old {
 				continue
 			}
-			for _, other := range head.Named[n.ID] {
+			for _, other := range head.NodesByID[n.ID] {
 				name := other.Entry.Cluster
 				shared[name]++
 				if before[name] == 0 && name != "" && shared[name] > best {
@@ -57,7 +57,7 @@ func alignClusters(base, head *Side) {
 // rootFile returns the file of a resource that nothing applies, or the first one of its build.
 func (n *Node) rootFile() string {
 	if built := n.Entry.Document.Built; built != nil && len(built.Inputs) > 0 {
-		return n.Side.Snapshot.Display(built.Inputs[0])
+		return n.Side.Snapshot.DisplayPath(built.Inputs[0])
 	}
 	return n.Entry.Document.File
 }
@@ -96,11 +96,11 @@ func match[T comparable](before, after []T, link func(before, after T), keys ...
 
 func markSame(base, head *Side) {
 	match(base.Releases, head.Releases, func(a, b *ReleaseNode) {
-		a.Same = true
-		b.Same = true
+		a.HasSameInputs = true
+		b.HasSameInputs = true
 		a.Edited = false
 		b.Edited = false
-		a.Counterpart, b.Counterpart = b, a
+		a.InOtherRevision, b.InOtherRevision = b, a
 	},
 		func(r *ReleaseNode) string { return r.signature.String() + r.Entry.Document.File },
 		func(r *ReleaseNode) string { return r.signature.String() })
@@ -113,7 +113,7 @@ func (n *Node) key() string {
 		role = deploy.Regular
 	}
 	return strings.Join(
-		[]string{n.Scope(), n.Destination(), string(n.Kind), n.ID.Namespace, n.ID.Name, strconv.Itoa(int(role)), ""},
+		[]string{n.RootCluster(), n.Destination(), string(n.Kind), n.ID.Namespace, n.ID.Name, strconv.Itoa(int(role)), ""},
 		"\x00",
 	)
 }
@@ -144,14 +144,14 @@ func pair(base, head *Side) {
 	base.markDroppedCopies()
 	before := slices.DeleteFunc(slices.Clone(base.Nodes), func(n *Node) bool { return n.ofDroppedCopy })
 	match(before, head.Nodes, func(a, b *Node) {
-		a.Counterpart, b.Counterpart = b, a
+		a.InOtherRevision, b.InOtherRevision = b, a
 	}, keys.withFile, keys.withOwner, (*Node).key)
 	changed := func(n *Node) []*ReleaseNode {
-		return slices.DeleteFunc(slices.Clone(n.Installs), func(r *ReleaseNode) bool { return r.Same })
+		return slices.DeleteFunc(slices.Clone(n.Releases), func(r *ReleaseNode) bool { return r.HasSameInputs })
 	}
 	for _, n := range head.Nodes {
-		if n.Counterpart != nil && len(n.Installs) > 0 {
-			match(changed(n.Counterpart), changed(n), pairChanged,
+		if n.InOtherRevision != nil && len(n.Releases) > 0 {
+			match(changed(n.InOtherRevision), changed(n), pairChanged,
 				func(r *ReleaseNode) string {
 					return r.ChartName() + "/" + r.Key.Name
 				}, (*ReleaseNode).ChartName, func(*ReleaseNode) string {
@@ -166,9 +166,9 @@ func pair(base, head *Side) {
 
 func pairChanged(before, after *ReleaseNode) {
 	edited := before.signature.own != after.signature.own
-	before.Counterpart = after
+	before.InOtherRevision = after
 	before.Edited = edited
-	after.Counterpart = before
+	after.InOtherRevision = before
 	after.Edited = edited
 }
 

@@ -23,13 +23,13 @@ func (s *Side) markPlaceholders() []*Node {
 		var first *Node
 		var before, after *applicationset.Expansion
 		for _, n := range generated[set] {
-			if n.unknown || (n.Counterpart != nil && !n.markUnknownFolder()) {
+			if n.unknown || (n.InOtherRevision != nil && !n.markUnknownFolder()) {
 				continue
 			}
-			if n.Counterpart == nil && before == nil {
-				before, after = new(set.Expansion()), new(set.Counterpart.Expansion())
+			if n.InOtherRevision == nil && before == nil {
+				before, after = new(set.Expansion()), new(set.InOtherRevision.Expansion())
 			}
-			uncompared := n.Counterpart != nil || n.markStillGenerated(*before, *after)
+			uncompared := n.InOtherRevision != nil || n.markStillGenerated(*before, *after)
 			if uncompared && first == nil {
 				first = n
 			}
@@ -47,12 +47,12 @@ func (s *Side) markPlaceholders() []*Node {
 // knows, and then marks its objects.
 func (n *Node) markUnknownFolder() bool {
 	before := sourceFolders(n.Object)
-	after := sourceFolders(n.Counterpart.Object)
+	after := sourceFolders(n.InOtherRevision.Object)
 	if slices.Equal(before, after) || !slices.ContainsFunc(slices.Concat(before, after), applicationset.HasMark) {
 		return false
 	}
 	for _, child := range n.Children() {
-		child.unknown = child.unknown || !child.staysWith(n.Counterpart)
+		child.unknown = child.unknown || !child.keepsOwner(n.InOtherRevision)
 	}
 	return true
 }
@@ -96,7 +96,7 @@ func (n *Node) losesFolderOfOther() bool {
 	folders := slices.DeleteFunc(sourceFolders(n.Object), func(folder string) bool { return folder == "" })
 	return len(folders) > 0 && !slices.ContainsFunc(folders, func(folder string) bool {
 		folder = path.Join(".", folder)
-		return !written[folder] || n.Side.Other.Has(folder)
+		return !written[folder] || n.Side.Other.HasPath(folder)
 	})
 }
 
@@ -109,8 +109,8 @@ func indexOfName(in applicationset.Expansion, name string) int {
 // InferredApplication returns the Application that applies an object, if only the names of files
 // suggest that its set generates it.
 func (n *Node) InferredApplication() *Node {
-	for at := range n.Chain() {
-		isGenerated := at.OwnedBy(argocd.KindApplicationSet) && len(at.Owner.Checks) > 0
+	for at := range n.SelfAndOwners() {
+		isGenerated := at.OwnedBy(argocd.KindApplicationSet) && len(at.Owner.OwnEntries) > 0
 		if !isGenerated {
 			continue
 		}
@@ -126,7 +126,7 @@ func (n *Node) InferredApplication() *Node {
 // set has had all along, at an API server that is a placeholder. That is most likely another
 // cluster.
 func (n *Node) hasTwin(other *Node) bool {
-	twin := other.Counterpart
+	twin := other.InOtherRevision
 	if twin == nil || twin.Owner == nil || n.Owner == nil || twin.Owner == n.Owner {
 		return false
 	}

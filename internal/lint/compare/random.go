@@ -13,7 +13,7 @@ import (
 
 // findRandom renders a changed release as it would be at a later time, to learn what differs without any change.
 func (r *ReleaseNode) findRandom(ctx context.Context) {
-	if r.Same || r.Rendered == nil {
+	if r.HasSameInputs || r.Rendered == nil {
 		return
 	}
 	if !r.Rendered.Volatile && r.Check.Moment.Revision == 0 {
@@ -33,7 +33,7 @@ func (r *ReleaseNode) findRandom(ctx context.Context) {
 			n.Role = deploy.Hook // It is never updated, only replaced.
 		}
 		if !reflect.DeepEqual(n.Object, second.Object) {
-			n.Again = second.Object
+			n.SecondRender = second.Object
 		}
 	}, func(*Node) bool { return true })
 }
@@ -57,8 +57,8 @@ func (r *ReleaseNode) matchRender(others []*Node, link func(own, other *Node), m
 		ifRandom(func(n *Node) string { return kind(n) + "/" + stem(n.GetName()) }), ifRandom(kind))
 }
 
-// NamedPerRender reports whether the name of an object holds randomness, the time or the revision of its release.
-func (n *Node) NamedPerRender() bool { return n.GetName() != "" && n.ID.Name != n.GetName() }
+// HasVolatileName reports whether the name of an object holds randomness, the time or the revision of its release.
+func (n *Node) HasVolatileName() bool { return n.GetName() != "" && n.ID.Name != n.GetName() }
 
 // randomName returns what two names of one object have in common.
 func randomName(first, second string) string {
@@ -81,31 +81,31 @@ func stem(name string) string {
 	return strings.TrimRight(name[:strings.LastIndex(name, "-")+1], "-0123456789") + "-"
 }
 
-// stable returns the object with a placeholder for its random output.
-func (n *Node) stable() map[string]any {
-	if n.Again == nil {
+// withoutRandomOutput returns the object with a placeholder for its random output.
+func (n *Node) withoutRandomOutput() map[string]any {
+	if n.SecondRender == nil {
 		return n.Object
 	}
-	return diff.Stable(n.Object, n.Again)
+	return diff.MaskRandomValues(n.Object, n.SecondRender)
 }
 
 // ChangeOf compares an object of the new revision with its counterpart.
 func ChangeOf(n *Node) *Change {
-	ch := &Change{Before: n.Counterpart, After: n}
-	if n.Counterpart == nil {
+	ch := &Change{Before: n.InOtherRevision, After: n}
+	if n.InOtherRevision == nil {
 		return ch
 	}
 
-	ch.Fields = diff.Fields(n.Counterpart.Object, n.Object)
-	if n.Again == nil && n.Counterpart.Again == nil {
+	ch.Fields = diff.Fields(n.InOtherRevision.Object, n.Object)
+	if n.SecondRender == nil && n.InOtherRevision.SecondRender == nil {
 		return ch
 	}
 
 	all := len(ch.Fields)
-	ch.Fields = diff.Fields(n.Counterpart.stable(), n.stable())
+	ch.Fields = diff.Fields(n.InOtherRevision.withoutRandomOutput(), n.withoutRandomOutput())
 	// A timestamp can be the same in two renders, so a real change must show between any render of each side.
-	for _, before := range []map[string]any{n.Counterpart.Object, n.Counterpart.Again} {
-		for _, after := range []map[string]any{n.Object, n.Again} {
+	for _, before := range []map[string]any{n.InOtherRevision.Object, n.InOtherRevision.SecondRender} {
+		for _, after := range []map[string]any{n.Object, n.SecondRender} {
 			if before != nil && after != nil {
 				seen := diff.Fields(before, after)
 				ch.Fields = slices.DeleteFunc(ch.Fields, func(f diff.Field) bool { return !diff.Touches(seen, f.Name) })

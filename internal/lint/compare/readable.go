@@ -27,7 +27,7 @@ func (n *Node) mayReadChangedFile() bool {
 		return true
 	}
 	if n.Kind != argocd.KindApplication {
-		return files.overlayMayRead(n.Text("spec", "path"), n.Value("spec"), changed)
+		return files.overlayMayRead(n.StringAt("spec", "path"), n.ValueAt("spec"), changed)
 	}
 
 	sources := argosource.Of(n.Object, n.Side.Snapshot.Cluster(n.Entry.Cluster).Repository)
@@ -35,7 +35,7 @@ func (n *Node) mayReadChangedFile() bool {
 		switch s.Tool {
 		case argosource.Directory:
 			return slices.ContainsFunc(changed, func(name string) bool {
-				return lint.Below(name, s.Dir) && build.DirectoryMayRead(s.Options(), s.Dir, name)
+				return lint.IsAtOrBelow(name, s.Dir) && build.DirectoryMayRead(s.Options(), s.Dir, name)
 			})
 		case argosource.Kustomize:
 			return files.overlayMayRead(s.Dir, s.Options(), changed)
@@ -62,7 +62,7 @@ func changesSource(name string) bool {
 // isLinked reports whether a symbolic link gives one of some files another name.
 func (f *fileChanges) isLinked(names []string) bool {
 	for link, target := range f.below(".").links {
-		if slices.ContainsFunc(names, func(name string) bool { return lint.Below(name, link, target) }) {
+		if slices.ContainsFunc(names, func(name string) bool { return lint.IsAtOrBelow(name, link, target) }) {
 			return true
 		}
 	}
@@ -89,7 +89,7 @@ func (f *fileChanges) overlayMayRead(folder string, options any, names []string)
 		}
 	}
 
-	return slices.ContainsFunc(names, func(name string) bool { return lint.Below(name, read...) })
+	return slices.ContainsFunc(names, func(name string) bool { return lint.IsAtOrBelow(name, read...) })
 }
 
 // kustomizationIn returns nil for a path that has no readable kustomization file.

@@ -12,7 +12,7 @@ import (
 // regenerated returns the further fields to which every Helm upgrade gives a new value, such as a random password.
 func (ch *Change) regenerated() []diff.Field {
 	n := ch.After
-	if n.Again == nil || n.Role != deploy.Regular {
+	if n.SecondRender == nil || n.Role != deploy.Regular {
 		return nil
 	}
 
@@ -24,9 +24,9 @@ func (ch *Change) regenerated() []diff.Field {
 	}
 
 	var fields []diff.Field
-	for _, f := range diff.Fields(n.Object, n.Again) {
+	for _, f := range diff.Fields(n.Object, n.SecondRender) {
 		// In the diff of a repository, timestamps and other random output stay folded.
-		isSecretData := n.Kind == "Secret" && !diff.Within(f.Name, "metadata")
+		isSecretData := n.Kind == "Secret" && !diff.IsWithin(f.Name, "metadata")
 		isNamed := byHelmCommand || isSecretData
 		if isNamed && !diff.Touches(ch.Fields, f.Name) {
 			fields = append(fields, f)
@@ -45,12 +45,12 @@ func (c *Comparison) describeRegenerated(ch *Change, object Object, all *folder)
 	}
 
 	in, cluster := c.groupOf(ch.After)
-	inPods := slices.ContainsFunc(fields, func(f diff.Field) bool { return diff.Within(f.Name, "spec.template") })
+	inPods := slices.ContainsFunc(fields, func(f diff.Field) bool { return diff.IsWithin(f.Name, "spec.template") })
 	if inPods && diff.RollsOut(ch.After.Unstructured) {
 		all.add(cluster, item{group: in, restart: object.String()})
 	}
 
-	fields = slices.DeleteFunc(fields, diff.Field.Noise)
+	fields = slices.DeleteFunc(fields, diff.Field.IsNoise)
 	for _, f := range fields {
 		cause := u.ChartEdit("", f)
 		cause.Cause.What = "the chart generates a new value"

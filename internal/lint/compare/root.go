@@ -13,7 +13,7 @@ import (
 
 // stopsApplyingItself reports whether a root of the base is missing from its own build in the new revision.
 func (n *Node) stopsApplyingItself() bool {
-	stays := n.Counterpart != nil && n.Counterpart.AppliesItself()
+	stays := n.InOtherRevision != nil && n.InOtherRevision.AppliesItself()
 	return n.AppliesItself() && !stays
 }
 
@@ -26,12 +26,12 @@ func (n *Node) isDroppedCopy() bool {
 	}
 	isSameRoot := func(other *Node) bool { return other.AppliesItself() && other.sourcePath() == n.sourcePath() }
 	keepsRoot := func(cluster string) bool {
-		return slices.ContainsFunc(n.Side.Other.Named[n.ID], func(other *Node) bool {
+		return slices.ContainsFunc(n.Side.Other.NodesByID[n.ID], func(other *Node) bool {
 			return other.Cluster() == cluster && isSameRoot(other)
 		})
 	}
 	isOriginal := func(other *Node) bool { return isSameRoot(other) && keepsRoot(other.Cluster()) }
-	return !keepsRoot(n.Cluster()) && slices.ContainsFunc(n.Side.Named[n.ID], isOriginal)
+	return !keepsRoot(n.Cluster()) && slices.ContainsFunc(n.Side.NodesByID[n.ID], isOriginal)
 }
 
 // markDroppedCopies marks the objects of the base that only a dropped copy leads to.
@@ -40,7 +40,7 @@ func (s *Side) markDroppedCopies() {
 		n.ofDroppedCopy = n.isDroppedCopy()
 	}
 	for _, n := range s.Nodes {
-		for at := range n.Owner.Chain() {
+		for at := range n.Owner.SelfAndOwners() {
 			n.ofDroppedCopy = n.ofDroppedCopy || at.ofDroppedCopy
 		}
 	}
@@ -49,8 +49,8 @@ func (s *Side) markDroppedCopies() {
 // selfPruning returns the deletion of a root that its own build no longer has. Its old spec
 // decides, since it never gets another.
 func (n *Node) selfPruning() *Deletion {
-	rule := n.Delete()
-	early := n.OldSpec()
+	rule := n.DeleteRule()
+	early := n.OldSpecStep()
 	dropped := n.stopsApplyingItself() || early.missesOwnFile()
 	if !dropped || !rule.Prunes || n.ofDroppedCopy || !n.Side.Other.hasFilesIn(n.sourcePath()) || early.fails() {
 		return nil
@@ -58,7 +58,7 @@ func (n *Node) selfPruning() *Deletion {
 
 	d := &Deletion{
 		Trigger:   n,
-		Certainty: CertainUnless(rule.PruneUnless, n.suspension()),
+		Certainty: CertainUnless(rule.PruneUnless, n.suspendedCondition()),
 		Manual:    rule.Manual,
 		Keep:      n.KeepSetting(),
 	}
@@ -75,7 +75,7 @@ func (n *Node) renderedSelf() *Node {
 	if n.Owner != nil {
 		return nil
 	}
-	for _, r := range n.Installs {
+	for _, r := range n.Releases {
 		for _, child := range r.Objects {
 			installsChart := child.ID == n.ID || child.sourcePath() == n.Entry.Document.ChartFolder
 			if child.Kind == argocd.KindApplication && installsChart {
@@ -89,10 +89,10 @@ func (n *Node) renderedSelf() *Node {
 // chartPruning returns the deletion of a root whose chart no longer renders it, or nil.
 func (n *Node) chartPruning() *Deletion {
 	self := n.renderedSelf()
-	if self == nil || self.Counterpart != nil || n.Counterpart == nil || !self.Known() {
+	if self == nil || self.InOtherRevision != nil || n.InOtherRevision == nil || !self.IsKnownInBothRevisions() {
 		return nil
 	}
-	rule := self.Delete()
+	rule := self.DeleteRule()
 	if !rule.Prunes {
 		return nil
 	}
@@ -106,7 +106,7 @@ func (n *Node) chartPruning() *Deletion {
 
 // sourcePath returns the folder that a Kustomization or an Application with one source builds.
 func (n *Node) sourcePath() string {
-	return path.Join(".", cmp.Or(n.Text("spec", "path"), n.Text("spec", "source", "path")))
+	return path.Join(".", cmp.Or(n.StringAt("spec", "path"), n.StringAt("spec", "source", "path")))
 }
 
 // hasFilesIn reports whether a commit would have a folder. Git keeps no empty ones.
@@ -126,11 +126,11 @@ func (s *Step) fails() bool {
 	if s == nil {
 		return false
 	}
-	head := s.Change.Head
+	head := s.Comparison.Head
 	applier := head.Nodes[0]
 	return slices.ContainsFunc(head.Snapshot.Documents, func(d *repo.Document) bool {
 		if d.FailedBuild == "" || namesOwner(d.FailedBuild) {
-			return applier.Builds(d.FailedBuild)
+			return applier.OwnsBuild(d.FailedBuild)
 		}
 		return d.FailedBuild == applier.sourcePath() || slices.ContainsFunc(applier.Children(), func(n *Node) bool {
 			return n.builtFrom(d.Problem.File)
@@ -155,22 +155,22 @@ func (s *Step) missesOwnFile() bool {
 	if s == nil {
 		return false
 	}
-	step := s.Change.Head
-	file := s.Applier.Counterpart.Entry.Document.Position("kind").File
-	return len(step.Nodes[0].Children()) > 0 && !step.Snapshot.Consumed(file) && !step.Snapshot.HasReapplied()
+	step := s.Comparison.Head
+	file := s.Applier.InOtherRevision.Entry.Document.Position("kind").File
+	return len(step.Nodes[0].Children()) > 0 && !step.Snapshot.IsConsumedByBuild(file) && !step.Snapshot.HasReapplied()
 }
 
 // PrunesOwnSource returns the source that a root needs for its new spec and prunes with its old
 // one, or nil. The step may be nil.
 func (s *Step) PrunesOwnSource() *Node {
-	if s == nil || s.Applier.Counterpart == nil || s.BuildsNothing() || s.fails() {
+	if s == nil || s.Applier.InOtherRevision == nil || s.BreaksBuild() || s.fails() {
 		return nil
 	}
-	next := s.Applier.Counterpart.source("sourceRef")
-	if next == nil || !s.Applier.Counterpart.AppliesItself() {
+	next := s.Applier.InOtherRevision.source("sourceRef")
+	if next == nil || !s.Applier.InOtherRevision.AppliesItself() {
 		return nil
 	}
-	if old := next.Counterpart; old != nil && old.Owner == s.Applier && s.drops(old) && old.Delete().Prunes {
+	if old := next.InOtherRevision; old != nil && old.Owner == s.Applier && s.drops(old) && old.DeleteRule().Prunes {
 		return old
 	}
 	return nil
@@ -178,11 +178,11 @@ func (s *Step) PrunesOwnSource() *Node {
 
 // otherApplier returns what applies a former root in the new revision: another owner, or the Flux operator.
 func (n *Node) otherApplier() *Node {
-	if heir := n.Heir(); heir != nil && heir.Owner.ID != n.ID { // A copy of the root takes nothing over.
+	if heir := n.AppliedInHead(); heir != nil && heir.Owner.ID != n.ID { // A copy of the root takes nothing over.
 		return heir.Owner
 	}
 	for _, other := range n.Side.Other.Nodes {
-		if other.Kind == flux.KindInstance && other.Value("spec", "sync") != nil && other.Beside(n) {
+		if other.Kind == flux.KindInstance && other.ValueAt("spec", "sync") != nil && other.SharesAPIServer(n) {
 			return other
 		}
 	}

@@ -27,8 +27,8 @@ type Side struct {
 	Entries  []*lint.Entry
 	Nodes    []*Node
 	Releases []*ReleaseNode
-	// Named has the nodes of all clusters by identity.
-	Named map[object.ID][]*Node
+	// NodesByID has the nodes of all clusters by identity.
+	NodesByID map[object.ID][]*Node
 	// renamed maps clusters of the base to their new names.
 	renamed map[string]string
 	// files is shared with the other side.
@@ -52,11 +52,11 @@ type Side struct {
 
 func newSide(revision Revision, entries []*lint.Entry) *Side {
 	s := &Side{
-		Revision: revision,
-		Entries:  entries,
-		Named:    map[object.ID][]*Node{},
-		owners:   lint.NewOwners(entries),
-		byOwner:  map[*lint.Owner]*Node{},
+		Revision:  revision,
+		Entries:   entries,
+		NodesByID: map[object.ID][]*Node{},
+		owners:    lint.NewOwners(entries),
+		byOwner:   map[*lint.Owner]*Node{},
 	}
 	s.builders = sync.OnceValue(func() []builder { return buildersOf(s.Nodes) })
 	s.unrendered = sync.OnceValue(func() []*ReleaseNode {
@@ -93,7 +93,7 @@ func newSide(revision Revision, entries []*lint.Entry) *Side {
 			}.DefaultNamespace())
 		}
 
-		resource.Checks = append(resource.Checks, e)
+		resource.OwnEntries = append(resource.OwnEntries, e)
 		if e.Release != nil {
 			releases[e] = s.addRelease(e, resource)
 		}
@@ -130,22 +130,22 @@ func (s *Side) cluster(e *lint.Entry) string { return cmp.Or(s.renamed[e.Cluster
 
 func (s *Side) add(n *Node) *Node {
 	n.Side = s
-	s.Nodes, s.Named[n.ID] = append(s.Nodes, n), append(s.Named[n.ID], n)
+	s.Nodes, s.NodesByID[n.ID] = append(s.Nodes, n), append(s.NodesByID[n.ID], n)
 	return n
 }
 
 // Find returns the objects of all clusters that have a name.
 func (s *Side) Find(kind deploy.Kind, namespace, name string) []*Node {
-	return s.Named[object.ID{GroupKind: kind.GroupKind(), Namespace: namespace, Name: name}]
+	return s.NodesByID[object.ID{GroupKind: kind.GroupKind(), Namespace: namespace, Name: name}]
 }
 
 func (s *Side) addDocument(e *lint.Entry) *Node {
-	n := &Node{Placed: e.Written().Place(s.scopeIn(e.Cluster)), Entry: e}
+	n := &Node{Placed: e.DocumentObject().Place(s.scopeIn(e.Cluster)), Entry: e}
 	n.Implied = e.Document.ChartFolder != "" || n.ID.Name == "" || n.ID.Group == "kustomize.config.k8s.io"
 	if n.GetName() == "" { // It is never updated, only created again.
 		n.Role = deploy.Hook
 	}
-	s.register(n, s.owners.DeclaredBy(e))
+	s.register(n, s.owners.DeclaredByEntry(e))
 	return s.add(n)
 }
 
@@ -165,12 +165,12 @@ func (s *Side) addRelease(e *lint.Entry, resource *Node) *ReleaseNode {
 	}
 
 	r := &ReleaseNode{Release: asApplied(e), Entry: e, Resource: resource, signature: s.signature(e), Edited: true}
-	s.Releases, resource.Installs = append(s.Releases, r), append(resource.Installs, r)
+	s.Releases, resource.Releases = append(s.Releases, r), append(resource.Releases, r)
 	if r.Rendered != nil {
 		for _, n := range r.nodesOf(r.Rendered) {
 			r.Objects = append(r.Objects, s.add(n))
 			if tools.IsOwner(n.Kind) {
-				s.register(n, s.owners.Declared(lint.Object{Unstructured: n.Unstructured, Entry: e, Rendered: true}))
+				s.register(n, s.owners.DeclaredByObject(lint.Object{Unstructured: n.Unstructured, Entry: e, Rendered: true}))
 			}
 		}
 	}
@@ -182,8 +182,8 @@ func (s *Side) addRelease(e *lint.Entry, resource *Node) *ReleaseNode {
 func (s *Side) child(owner *Node, u *unstructured.Unstructured, e *lint.Entry, namespace string) *Node {
 	n := &Node{Placed: e.PlaceGenerated(u, namespace), Entry: e}
 	for _, id := range []object.ID{n.ID, {GroupKind: n.ID.GroupKind, Namespace: namespace, Name: n.ID.Name}} {
-		if i := slices.IndexFunc(s.Named[id], func(other *Node) bool { return other.Owner == owner }); i >= 0 {
-			return s.Named[id][i]
+		if i := slices.IndexFunc(s.NodesByID[id], func(other *Node) bool { return other.Owner == owner }); i >= 0 {
+			return s.NodesByID[id][i]
 		}
 	}
 	n.Owner = owner
@@ -203,7 +203,7 @@ func (s *Side) setOwner(n *Node, owner *lint.Owner) {
 		s.setOwner(implied, owner.Parent)
 	}
 	found := s.byOwner[owner]
-	if !slices.Contains(slices.Collect(found.Chain()), n) { // Two resources may apply each other.
+	if !slices.Contains(slices.Collect(found.SelfAndOwners()), n) { // Two resources may apply each other.
 		n.Owner = found
 	}
 }
@@ -212,9 +212,9 @@ func (s *Side) setOwner(n *Node, owner *lint.Owner) {
 func (r *ReleaseNode) nodesOf(rendered *render.Result) []*Node {
 	scope := r.Resource.Side.scopeIn(r.Entry.Cluster)
 	var first, rest []*Node
-	for _, o := range r.Entry.Sends(rendered, true) {
+	for _, o := range r.Entry.ObjectsToApply(rendered, true) {
 		n := &Node{Placed: o.Place(scope), Entry: r.Entry, Release: r, Owner: r.applier()}
-		if o.Deployed().InCRDFolder || helm.IsHook(o.Unstructured) {
+		if o.DeployObject().InCRDFolder || helm.IsHook(o.Unstructured) {
 			first = append(first, n)
 		} else {
 			rest = append(rest, n)
@@ -249,7 +249,7 @@ func (s *Side) Request(e *lint.Entry) lint.Request {
 // SkippedNodes renders an unchanged release whose cluster the change does not reach. Each object is
 // its own counterpart.
 func (r *ReleaseNode) SkippedNodes(ctx context.Context) []*Node {
-	if r.Entry.Guessed() {
+	if r.Entry.UsesGuessedValues() {
 		return nil
 	}
 	rendered := r.RenderSkipped(ctx)
@@ -258,7 +258,7 @@ func (r *ReleaseNode) SkippedNodes(ctx context.Context) []*Node {
 	}
 	nodes := r.nodesOf(rendered)
 	for _, n := range nodes {
-		n.Side, n.Counterpart = r.Resource.Side, n
+		n.Side, n.InOtherRevision = r.Resource.Side, n
 	}
 	return nodes
 }

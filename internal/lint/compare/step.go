@@ -20,19 +20,19 @@ import (
 type Step struct {
 	// Applier is the resource in the base, and spec is it or its counterpart.
 	Applier, Spec *Node
-	// Held are the ConfigMaps and Secrets that have the revision of the spec.
-	Held []*Node
+	// PinnedInputs are the ConfigMaps and Secrets that have the revision of the spec.
+	PinnedInputs []*Node
 	// Certainty names the conditions that would keep the cluster from passing through the step.
 	Certainty Certainty
 
-	// Early and Late are inputs of the applier, of which only the first has its change. They are
+	// EarlyInput and Late are inputs of the applier, of which only the first has its change. They are
 	// nil unless several owners bring those.
-	Early, Late *Node
-	opposite    *Step
+	EarlyInput, LateInput *Node
+	opposite              *Step
 
-	// Change leads from the applier in the base to the step. It has nodes of its own, which before finds by their path.
-	Change *Comparison
-	before map[string]*Node
+	// Comparison leads from the applier in the base to the step. It has nodes of its own, which before finds by their path.
+	Comparison *Comparison
+	before     map[string]*Node
 	// checked says that the change has the findings of all checks.
 	checked bool
 }
@@ -45,7 +45,7 @@ func (s *Step) build(ctx context.Context, withChecks bool) error {
 		return err
 	}
 
-	after, err := s.Spec.reapplied(ctx, files, s.Held, withChecks)
+	after, err := s.Spec.reapplied(ctx, files, s.PinnedInputs, withChecks)
 	if err != nil {
 		return err
 	}
@@ -55,14 +55,14 @@ func (s *Step) build(ctx context.Context, withChecks bool) error {
 		all[d.Cluster] = true
 	}
 
-	if s.Change, err = check(ctx, before, after, all); err != nil {
+	if s.Comparison, err = check(ctx, before, after, all); err != nil {
 		return err
 	}
 
-	s.Change.HideExisting()
-	s.before = make(map[string]*Node, len(s.Change.Base.Nodes))
+	s.Comparison.HideExisting()
+	s.before = make(map[string]*Node, len(s.Comparison.Base.Nodes))
 	s.checked = withChecks
-	for _, n := range s.Change.Base.Nodes {
+	for _, n := range s.Comparison.Base.Nodes {
 		s.before[n.pathBelow(s.Applier.ID)] = n
 	}
 
@@ -82,7 +82,7 @@ func (n *Node) reapplied(ctx context.Context, files *Side, held []*Node, withChe
 	}
 
 	options := files.Options
-	if len(n.Installs) > 0 {
+	if len(n.Releases) > 0 {
 		options.Checkers = n.Side.Options.Checkers // Each revision may have its own archives of charts.
 	}
 
@@ -139,45 +139,45 @@ func (s *Step) Find(n *Node) *Node {
 	if s == nil {
 		return nil
 	}
-	if found := s.before[n.pathBelow(s.Applier.ID)]; found != nil && found.Known() {
+	if found := s.before[n.pathBelow(s.Applier.ID)]; found != nil && found.IsKnownInBothRevisions() {
 		return found
 	}
 	return nil
 }
 
-// Applied returns an object of the base with the content that the step gives it, or nil.
-func (s *Step) Applied(n *Node) *Node {
+// UpdatedNode returns an object of the base with the content that the step gives it, or nil.
+func (s *Step) UpdatedNode(n *Node) *Node {
 	found := s.Find(n)
-	if found == nil || found.Counterpart == nil {
+	if found == nil || found.InOtherRevision == nil {
 		return nil
 	}
 	updated := *n
-	updated.Unstructured = found.Counterpart.Unstructured
+	updated.Unstructured = found.InOtherRevision.Unstructured
 	return &updated
 }
 
 // drops reports whether the step no longer has an object of the base.
 func (s *Step) drops(n *Node) bool {
 	found := s.Find(n)
-	return found != nil && found.Counterpart == nil
+	return found != nil && found.InOtherRevision == nil
 }
 
 // has reports whether the step applies an object.
-func (s *Step) has(id object.ID) bool { return s != nil && len(s.Change.Head.Named[id]) > 0 }
+func (s *Step) has(id object.ID) bool { return s != nil && len(s.Comparison.Head.NodesByID[id]) > 0 }
 
-// Check runs the checks of the step's clusters, unless that is done, and reports whether it worked.
-func (s *Step) Check(ctx context.Context) bool { return s.checked || s.build(ctx, true) == nil }
+// RunChecks runs the checks of the step's clusters, unless that is done, and reports whether it worked.
+func (s *Step) RunChecks(ctx context.Context) bool { return s.checked || s.build(ctx, true) == nil }
 
 // Reversed returns the step of the other order, in which spec and files have the opposite
 // revisions. It is nil if it cannot be built.
 func (s *Step) Reversed(ctx context.Context) *Step {
-	other := &Step{Applier: s.Applier, Spec: s.Spec.Counterpart}
-	for _, source := range s.Held {
-		if source.Counterpart != nil {
-			other.Held = append(other.Held, source.Counterpart)
+	other := &Step{Applier: s.Applier, Spec: s.Spec.InOtherRevision}
+	for _, source := range s.PinnedInputs {
+		if source.InOtherRevision != nil {
+			other.PinnedInputs = append(other.PinnedInputs, source.InOtherRevision)
 		}
 	}
-	if s.Early != nil {
+	if s.EarlyInput != nil {
 		other = s.opposite
 	}
 	if other == nil || other.build(ctx, false) != nil {
@@ -186,10 +186,10 @@ func (s *Step) Reversed(ctx context.Context) *Step {
 	return other
 }
 
-// BuildsNothing reports whether the build of the step's applier fails, although that of the base works.
-func (s *Step) BuildsNothing() bool {
-	before := s.Change.Base
-	after := s.Change.Head
+// BreaksBuild reports whether the build of the step's applier fails, although that of the base works.
+func (s *Step) BreaksBuild() bool {
+	before := s.Comparison.Base
+	after := s.Comparison.Head
 	if len(before.Nodes) < 2 || len(after.Nodes) != 1 {
 		return false
 	}
@@ -202,6 +202,6 @@ func (s *Step) BuildsNothing() bool {
 		notBuilt := e.Document.Problem != nil || slices.ContainsFunc(e.Findings, func(f lint.Finding) bool {
 			return f.Code == finding.NotBuilt
 		})
-		return e.Refused() || (notBuilt && !slices.ContainsFunc(e.Findings, unavailable))
+		return e.HasError() || (notBuilt && !slices.ContainsFunc(e.Findings, unavailable))
 	})
 }

@@ -21,27 +21,27 @@ func (c *Comparison) buildSteps(ctx context.Context) {
 	concerned := map[*Node]bool{}
 	nodes := c.Base.Nodes
 	for _, n := range nodes {
-		isHookWithData := n.Role == deploy.Hook && n.SyncedByArgo() && hazard.Data(n.Unstructured) != ""
+		isHookWithData := n.Role == deploy.Hook && n.SyncedByArgo() && hazard.DescribeData(n.Unstructured) != ""
 		if !n.HoldsData() && !isHookWithData {
 			continue
 		}
-		for at := range n.Chain() {
+		for at := range n.SelfAndOwners() {
 			concerned[at] = concerned[at] || at != n
-			if heir := at.Heir(); heir != nil {
-				concerned[heir.Owner.Counterpart] = true
+			if heir := at.AppliedInHead(); heir != nil {
+				concerned[heir.Owner.InOtherRevision] = true
 			}
 		}
 	}
 
 	for _, ch := range c.Changes {
-		if n := ch.After; n != nil && n.Owner != nil && !concerned[n.Owner.Counterpart] {
-			concerned[n.Owner.Counterpart] = n.hasChangedFiles()
+		if n := ch.After; n != nil && n.Owner != nil && !concerned[n.Owner.InOtherRevision] {
+			concerned[n.Owner.InOtherRevision] = n.hasChangedFiles()
 		}
 	}
 
 	for _, n := range nodes {
-		matters := concerned[n] || n.AppliesItself() || n.LeftBehind()
-		if !matters || n.ofDroppedCopy || !n.Known() || n.Entry.Guessed() {
+		matters := concerned[n] || n.AppliesItself() || n.IsOrphaned()
+		if !matters || n.ofDroppedCopy || !n.IsKnownInBothRevisions() || n.Entry.UsesGuessedValues() {
 			continue
 		}
 		for _, s := range append([]*Step{oldSpecStep(n), newValuesStep(n)}, mixedSteps(n)...) {
@@ -57,9 +57,9 @@ func (c *Comparison) buildSteps(ctx context.Context) {
 func (n *Node) hasChangedFiles() bool {
 	files := n.Side.files
 	if r := n.Release; r != nil {
-		_, inGit := r.Folder()
-		chartEdited := inGit && r.Counterpart != nil && r.Counterpart.Chart != nil &&
-			r.Chart.Digest != r.Counterpart.Chart.Digest
+		_, inGit := r.ChartFolder()
+		chartEdited := inGit && r.InOtherRevision != nil && r.InOtherRevision.Chart != nil &&
+			r.Chart.Digest != r.InOtherRevision.Chart.Digest
 		return chartEdited || slices.ContainsFunc(r.Effective.Files(), files.changed)
 	}
 	if built := n.Entry.Document.Built; built != nil {
@@ -69,9 +69,9 @@ func (n *Node) hasChangedFiles() bool {
 	return files.changed(file)
 }
 
-// OldSpec returns the step in which a resource of the base reads the new files, or nil.
-func (n *Node) OldSpec() *Step {
-	if n != nil && len(n.Steps) > 0 && n.Steps[0].Spec == n && n.Steps[0].Early == nil {
+// OldSpecStep returns the step in which a resource of the base reads the new files, or nil.
+func (n *Node) OldSpecStep() *Step {
+	if n != nil && len(n.Steps) > 0 && n.Steps[0].Spec == n && n.Steps[0].EarlyInput == nil {
 		return n.Steps[0]
 	}
 	return nil
@@ -79,7 +79,7 @@ func (n *Node) OldSpec() *Step {
 
 // oldSpecStep returns nil if a resource of the base cannot read the new files before it is updated or deleted.
 func oldSpecStep(n *Node) *Step {
-	if !n.Reconciles() {
+	if !n.ReconcilesAutomatically() {
 		return nil
 	}
 
@@ -89,17 +89,17 @@ func oldSpecStep(n *Node) *Step {
 		if !n.ChartArrivesAlone() {
 			return nil
 		}
-		s.Held = n.referenced(n.sourceList()...)
+		s.PinnedInputs = n.referencedInputs(n.inputListField()...)
 		s.Certainty.Race = "the new values arrive first"
 		if source := n.ChartSource(); source != nil && source.Owner == n.Owner {
 			s.Certainty.Unless = s.Certainty.Race // One apply brings both, and the chart still has to be fetched.
 		}
 		return s
 	case flux.KindKustomization:
-		s.Held = slices.DeleteFunc(n.referenced(n.sourceList()...), func(source *Node) bool {
-			return source.Unchanged() || source.Owner.doneBefore(n)
+		s.PinnedInputs = slices.DeleteFunc(n.referencedInputs(n.inputListField()...), func(source *Node) bool {
+			return source.IsUnchanged() || source.Owner.finishesBefore(n)
 		})
-		if n.SpecChanged() && n.Owner.doneBefore(n) {
+		if n.SpecChanged() && n.Owner.finishesBefore(n) {
 			return nil
 		}
 	case argocd.KindApplication, argocd.KindApplicationSet:
@@ -107,24 +107,24 @@ func oldSpecStep(n *Node) *Step {
 		return nil
 	}
 
-	if !n.SpecChanged() && len(s.Held) == 0 && !n.stopsApplyingItself() {
+	if !n.SpecChanged() && len(s.PinnedInputs) == 0 && !n.stopsApplyingItself() {
 		return nil
 	}
 
-	s.Certainty = n.updatedFirst()
+	s.Certainty = n.oldSpecCertainty()
 	return s
 }
 
-// updatedFirst returns a condition for a resource that may well get its new spec before it reads the commit.
-func (n *Node) updatedFirst() Certainty {
+// oldSpecCertainty returns a condition for a resource that may well get its new spec before it reads the commit.
+func (n *Node) oldSpecCertainty() Certainty {
 	byHand := n.Implied || n.Entry.Document.AppliedBy() == nil
 	switch {
-	case n.NeverUpdated():
+	case n.IsNeverUpdated():
 	case n.Owner == nil && byHand:
 		return Certainty{Unless: n.String() + " is updated before the merge"}
-	case n.delayed() && !n.doneBefore(n.Owner):
+	case n.waitsForDependencies() && !n.finishesBefore(n.Owner):
 		return Certainty{Race: n.String() + " is updated while it waits for its dependencies"}
-	case n.OwnedBy(argocd.KindApplicationSet) && n.Owner.Text("spec", "strategy", "type") == "RollingSync":
+	case n.OwnedBy(argocd.KindApplicationSet) && n.Owner.StringAt("spec", "strategy", "type") == "RollingSync":
 		return Certainty{Unless: "progressive syncs are enabled"}
 	}
 	return Certainty{}
@@ -132,13 +132,13 @@ func (n *Node) updatedFirst() Certainty {
 
 // newValuesStep returns the step in which a HelmRelease has its new values, and still the chart of the base.
 func newValuesStep(n *Node) *Step {
-	if n.Kind != flux.KindHelmRelease || !n.ChartArrivesAlone() || !n.Counterpart.Reconciles() ||
-		n.OnlyRelease().ReinstalledFor() != "" {
+	if n.Kind != flux.KindHelmRelease || !n.ChartArrivesAlone() || !n.InOtherRevision.ReconcilesAutomatically() ||
+		n.OnlyRelease().ReinstallField() != "" {
 		return nil
 	}
-	s := &Step{Applier: n, Spec: n.Counterpart, Held: n.Counterpart.referenced(n.sourceList()...)}
-	if n.Value("spec", "chartRef") != nil || n.Text("spec", "chart", "spec", "reconcileStrategy") == "Revision" ||
-		n.Counterpart.Owner.delayed() {
+	s := &Step{Applier: n, Spec: n.InOtherRevision, PinnedInputs: n.InOtherRevision.referencedInputs(n.inputListField()...)}
+	if n.ValueAt("spec", "chartRef") != nil || n.StringAt("spec", "chart", "spec", "reconcileStrategy") == "Revision" ||
+		n.InOtherRevision.Owner.waitsForDependencies() {
 		s.Certainty.Race = "the new chart arrives first"
 	}
 	return s
@@ -148,30 +148,30 @@ func newValuesStep(n *Node) *Step {
 // through its source and not its spec.
 func (n *Node) ChartArrivesAlone() bool {
 	r := n.OnlyRelease()
-	if r == nil || r.Counterpart == nil || r.Rendered == nil || r.Counterpart.Rendered == nil ||
-		r.Chart.Digest == r.Counterpart.Chart.Digest {
+	if r == nil || r.InOtherRevision == nil || r.Rendered == nil || r.InOtherRevision.Rendered == nil ||
+		r.Chart.Digest == r.InOtherRevision.Chart.Digest {
 		return false
 	}
-	if _, inGit := r.Folder(); !inGit && n.Value("spec", "chartRef") == nil {
+	if _, inGit := r.ChartFolder(); !inGit && n.ValueAt("spec", "chartRef") == nil {
 		return false
 	}
 	same := func(field string) bool {
-		return reflect.DeepEqual(n.Value("spec", field), r.Counterpart.Resource.Value("spec", field))
+		return reflect.DeepEqual(n.ValueAt("spec", field), r.InOtherRevision.Resource.ValueAt("spec", field))
 	}
-	otherValues := !same("postRenderers") || !reflect.DeepEqual(r.Effective.Values(), r.Counterpart.Effective.Values())
+	otherValues := !same("postRenderers") || !reflect.DeepEqual(r.Effective.Values(), r.InOtherRevision.Effective.Values())
 	return same("chart") && same("chartRef") && otherValues
 }
 
 // source returns the source of Flux that a field of the spec names, or nil.
 func (n *Node) source(field string) *Node {
-	ref := n.Value("spec", field)
+	ref := n.ValueAt("spec", field)
 	kind := deploy.Kind(values.StringAt(ref, "kind") + "." + flux.GroupSource)
 	sources := n.Side.Find(
 		kind,
 		cmp.Or(values.StringAt(ref, "namespace"), n.ID.Namespace),
 		values.StringAt(ref, "name"),
 	)
-	if i := slices.IndexFunc(sources, n.Beside); i >= 0 {
+	if i := slices.IndexFunc(sources, n.SharesAPIServer); i >= 0 {
 		return sources[i]
 	}
 	return nil
@@ -182,29 +182,29 @@ func (n *Node) ChartSource() *Node { return n.source("chartRef") }
 
 // OnlyRelease returns the release of a resource that has exactly one, or nil.
 func (n *Node) OnlyRelease() *ReleaseNode {
-	if len(n.Installs) != 1 {
+	if len(n.Releases) != 1 {
 		return nil
 	}
-	return n.Installs[0]
+	return n.Releases[0]
 }
 
 // SpecChanged reports whether a resource is missing from the other revision, or is there with another spec.
 func (n *Node) SpecChanged() bool {
-	return n.Counterpart == nil || !reflect.DeepEqual(n.Object["spec"], n.Counterpart.Object["spec"])
+	return n.InOtherRevision == nil || !reflect.DeepEqual(n.Object["spec"], n.InOtherRevision.Object["spec"])
 }
 
-// Unchanged reports whether the other revision has the object with the same content.
-func (n *Node) Unchanged() bool {
-	return n.Counterpart != nil && reflect.DeepEqual(n.Object, n.Counterpart.Object)
+// IsUnchanged reports whether the other revision has the object with the same content.
+func (n *Node) IsUnchanged() bool {
+	return n.InOtherRevision != nil && reflect.DeepEqual(n.Object, n.InOtherRevision.Object)
 }
 
-// NeverUpdated reports whether a resource of the base keeps its spec, whatever the new revision says.
-func (n *Node) NeverUpdated() bool {
-	return n.Counterpart != nil && n.Counterpart.Owner != nil && n.Counterpart.Apply().CreateOnly && n.SpecChanged()
+// IsNeverUpdated reports whether a resource of the base keeps its spec, whatever the new revision says.
+func (n *Node) IsNeverUpdated() bool {
+	return n.InOtherRevision != nil && n.InOtherRevision.Owner != nil && n.InOtherRevision.ApplyRule().CreateOnly && n.SpecChanged()
 }
 
-// referenced returns the written ConfigMaps and Secrets that a list of a Flux resource names.
-func (n *Node) referenced(path ...string) []*Node {
+// referencedInputs returns the written ConfigMaps and Secrets that a list of a Flux resource names.
+func (n *Node) referencedInputs(path ...string) []*Node {
 	cluster := n.Cluster()
 	if children := n.Children(); len(children) > 0 {
 		cluster = children[0].Cluster() // The first Kustomization of a cluster may be written outside of it.
@@ -228,19 +228,19 @@ func (n *Node) referenced(path ...string) []*Node {
 	return out
 }
 
-// doneBefore reports whether a resource has applied and pruned a commit before another one of its
+// finishesBefore reports whether a resource has applied and pruned a commit before another one of its
 // side starts. Either may be nil.
-func (n *Node) doneBefore(other *Node) bool {
-	return n != nil && other.delayed() && n.inGraph.DoneBefore(other.inGraph)
+func (n *Node) finishesBefore(other *Node) bool {
+	return n != nil && other.waitsForDependencies() && n.inGraph.FinishesBefore(other.inGraph)
 }
 
-// delayed reports whether a Kustomization waits for others before it reads a commit. The node may be nil.
-func (n *Node) delayed() bool {
-	if n == nil || n.Kind != flux.KindKustomization || n.Value("spec", "dependsOn") == nil {
+// waitsForDependencies reports whether a Kustomization waits for others before it reads a commit. The node may be nil.
+func (n *Node) waitsForDependencies() bool {
+	if n == nil || n.Kind != flux.KindKustomization || n.ValueAt("spec", "dependsOn") == nil {
 		return false
 	}
 	own := n.inGraph
 	return own == nil || slices.ContainsFunc(own.DependsOn, func(d lint.Dependency) bool {
-		return d.Owner == nil || d.Owner.DoneBefore(own)
+		return d.Owner == nil || d.Owner.FinishesBefore(own)
 	})
 }

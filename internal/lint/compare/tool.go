@@ -21,13 +21,13 @@ func (n *Node) toolOf(owner *Node) deploy.Tool {
 	case n.ofOperator():
 		return tools.Operator{}
 	case owner != nil && owner.renderedSelf() != nil:
-		return tools.Of(owner.renderedSelf().Unstructured)
+		return tools.ForOwner(owner.renderedSelf().Unstructured)
 	case owner == nil || !tools.IsOwner(owner.Kind):
-		return tools.Of(nil)
+		return tools.ForOwner(nil)
 	case owner.Kind == flux.KindHelmRelease:
 		return owner.HelmRelease()
 	}
-	return tools.Of(owner.Unstructured)
+	return tools.ForOwner(owner.Unstructured)
 }
 
 func (n *Node) ofOperator() bool { return n.Release != nil && n.Release.Applier == chartcheck.Operator }
@@ -57,28 +57,28 @@ func (n *Node) AppliesItself() bool {
 	return id == n.ID
 }
 
-// ToolKnown reports whether the repository says which tool applies the object.
-func (n *Node) ToolKnown() bool { return n.toolOf(n.applier()) != tools.Of(nil) }
+// HasKnownTool reports whether the repository says which tool applies the object.
+func (n *Node) HasKnownTool() bool { return n.toolOf(n.applier()) != tools.ForOwner(nil) }
 
-// Deployed returns the object as a deploy.Tool takes it.
-func (n *Node) Deployed() deploy.Object {
+// DeployObject returns the object as a deploy.Tool takes it.
+func (n *Node) DeployObject() deploy.Object {
 	return deploy.Object{Unstructured: n.Unstructured, InCRDFolder: n.Role == deploy.CRDFolder}
 }
 
-// Apply says how the object is updated from its state in the other revision.
-func (n *Node) Apply() deploy.Apply {
+// ApplyRule says how the object is updated from its state in the other revision.
+func (n *Node) ApplyRule() deploy.Apply {
 	var live *unstructured.Unstructured
-	if n.Counterpart != nil {
-		live = n.Counterpart.Unstructured
+	if n.InOtherRevision != nil {
+		live = n.InOtherRevision.Unstructured
 	}
-	return n.toolOf(n.applier()).Apply(n.Deployed(), live)
+	return n.toolOf(n.applier()).Apply(n.DeployObject(), live)
 }
 
-// Delete says when the owner of the object deletes it.
-func (n *Node) Delete() deploy.Delete { return n.DeleteBy(n.applier()) }
+// DeleteRule says when the owner of the object deletes it.
+func (n *Node) DeleteRule() deploy.Delete { return n.DeleteRuleOf(n.applier()) }
 
-// DeleteBy is Delete for the owner as either revision has it.
-func (n *Node) DeleteBy(owner *Node) deploy.Delete {
+// DeleteRuleOf is Delete for the owner as either revision has it.
+func (n *Node) DeleteRuleOf(owner *Node) deploy.Delete {
 	var state deploy.OwnerState
 	if owner != nil {
 		state.Empty = !owner.AppliesItself() && !slices.ContainsFunc(owner.Children(), func(child *Node) bool {
@@ -88,7 +88,7 @@ func (n *Node) DeleteBy(owner *Node) deploy.Delete {
 			state.Parent = owner.Owner.Unstructured
 		}
 	}
-	return n.toolOf(owner).Delete(n.Deployed(), state)
+	return n.toolOf(owner).Delete(n.DeployObject(), state)
 }
 
 // KeepSetting is a setting that keeps an object from being deleted. The zero value means that no setting keeps it.
@@ -115,28 +115,28 @@ func (s KeepSetting) String() string {
 
 // KeepSetting returns the setting that keeps the object from being deleted, if its tool has one.
 func (n *Node) KeepSetting() KeepSetting {
-	if !n.ToolKnown() {
+	if !n.HasKnownTool() {
 		return KeepSetting{Object: n.String()}
 	}
-	if annotation := n.Delete().KeepAnnotation; annotation != "" {
+	if annotation := n.DeleteRule().KeepAnnotation; annotation != "" {
 		return KeepSetting{Object: n.String(), Annotation: annotation}
 	}
 	return KeepSetting{}
 }
 
-// Reconciles reports whether a resource applies a commit without being told to.
-func (n *Node) Reconciles() bool { return tools.Reconciles(n.Unstructured) }
+// ReconcilesAutomatically reports whether a resource applies a commit without being told to.
+func (n *Node) ReconcilesAutomatically() bool { return tools.ReconcilesAutomatically(n.Unstructured) }
 
-// ReinstalledFor returns the field of a HelmRelease whose change makes Flux uninstall a release of
+// ReinstallField returns the field of a HelmRelease whose change makes Flux uninstall a release of
 // the base, which may be nil.
-func (r *ReleaseNode) ReinstalledFor() string {
-	if r == nil || r.Counterpart == nil || r.Resource.Kind != flux.KindHelmRelease {
+func (r *ReleaseNode) ReinstallField() string {
+	if r == nil || r.InOtherRevision == nil || r.Resource.Kind != flux.KindHelmRelease {
 		return ""
 	}
 	installation := func(r *ReleaseNode) flux.Installation {
 		return flux.Installation{Resource: r.Resource.Unstructured, Key: r.Key, Chart: r.ChartName()}
 	}
-	return flux.ReinstalledFor(installation(r), installation(r.Counterpart))
+	return flux.ReinstallField(installation(r), installation(r.InOtherRevision))
 }
 
 // SyncedByArgo includes the charts of a kustomization file, whose applier the files do not tell,
@@ -157,7 +157,7 @@ func (n *Node) Hook() deploy.HookRun {
 	return deploy.HookRun{}
 }
 
-// OfHelmRelease reports whether Helm applies the object, for Flux or for a person.
-func (n *Node) OfHelmRelease() bool {
+// IsAppliedByHelm reports whether Helm applies the object, for Flux or for a person.
+func (n *Node) IsAppliedByHelm() bool {
 	return n.OwnedBy(flux.KindHelmRelease) || n.OwnedBy(helm.KindRelease)
 }

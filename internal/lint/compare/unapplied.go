@@ -35,14 +35,14 @@ func asApplied(e *lint.Entry) *lint.Release {
 // works in the new revision. The cluster has what an earlier commit built.
 func (c *Comparison) InRepairedBuild(n *Node) bool {
 	return n.Release == nil && n.Owner != nil && slices.ContainsFunc(c.Gaps(), func(g Gap) bool {
-		return g.Repaired() && g.Release == nil && slices.Contains(g.owners, n.Owner)
+		return g.IsRepaired() && g.Release == nil && slices.Contains(g.owners, n.Owner)
 	})
 }
 
-// Repaired reports whether a gap is a failure that no controller gets past, and that the new revision does not have.
-func (g Gap) Repaired() bool {
+// IsRepaired reports whether a gap is a failure that no controller gets past, and that the new revision does not have.
+func (g Gap) IsRepaired() bool {
 	fails := g.Problem.Code != "" && g.Problem.Severity == finding.Error
-	return fails && !g.Still && !g.MayBeWithdrawn()
+	return fails && !g.PersistsInHead && !g.MayBeWithdrawn()
 }
 
 // MayBeWithdrawn reports whether the base names a chart version or Git revision that its server does not have.
@@ -72,7 +72,7 @@ func (u *Upgrade) RepairsValues() bool {
 		values.MapsAt(after.Object, "spec", "valuesFrom"),
 	)
 	nothingElse := sameCount && !u.ChartChanged() &&
-		reflect.DeepEqual(before.Value("spec", "values"), after.Value("spec", "values"))
+		reflect.DeepEqual(before.ValueAt("spec", "values"), after.ValueAt("spec", "values"))
 	return nothingElse && len(u.Before.Missing) > len(u.After.Missing) &&
 		slices.ContainsFunc(u.Before.Entry.Findings, isMisnamed)
 }
@@ -84,17 +84,17 @@ func (n *Node) startsBeingApplied() bool {
 		return false
 	}
 	return slices.ContainsFunc(n.Side.Other.Nodes, func(other *Node) bool {
-		if other.Owner == nil || other.Counterpart != nil || other.Kind != n.Kind || other.ID.Name != n.ID.Name {
+		if other.Owner == nil || other.InOtherRevision != nil || other.Kind != n.Kind || other.ID.Name != n.ID.Name {
 			return false
 		}
 		return n.ID.Namespace == "" || other.ID.Namespace == n.ID.Namespace
 	})
 }
 
-// LeftOver reports whether the base applies nothing that a deletion could take, as far as its files
+// IsOfUnappliedObject reports whether the base applies nothing that a deletion could take, as far as its files
 // tell: the trigger is in a file or an overlay that no cluster gets, or is an Application that only
 // stands beside the app of apps.
-func (d *Deletion) LeftOver() bool {
+func (d *Deletion) IsOfUnappliedObject() bool {
 	t := d.Trigger
 	if t.Entry.LeftOver || t.isMovedChart() {
 		return true
@@ -104,16 +104,16 @@ func (d *Deletion) LeftOver() bool {
 	}
 
 	isOriginal := func(other *Node) bool {
-		return other != t && other.Counterpart != nil && other.Target() == t.Target() &&
+		return other != t && other.InOtherRevision != nil && other.TargetServer() == t.TargetServer() &&
 			other.sourcePath() == t.sourcePath() &&
 			t.sourcePath() != "."
 	}
 	if t.Kind == flux.KindKustomization { // Elsewhere it may be for a cluster whose root is not in the files.
 		file, _ := t.Side.Snapshot.Inside(t.rootFile())
-		return convention.IsCopy(file) && slices.ContainsFunc(t.Side.Named[t.ID], isOriginal)
+		return convention.IsCopy(file) && slices.ContainsFunc(t.Side.NodesByID[t.ID], isOriginal)
 	}
 
-	return t.isLoose() || slices.ContainsFunc(t.Side.Named[t.ID], isOriginal)
+	return t.isLoose() || slices.ContainsFunc(t.Side.NodesByID[t.ID], isOriginal)
 }
 
 // isLoose reports whether a root of Argo CD is in no cluster and no environment's folder, while an
@@ -133,7 +133,7 @@ func (n *Node) isLoose() bool {
 // itself uninstalls nothing.
 func (n *Node) isMovedChart() bool {
 	isLoneChart := func(chart *Node) bool {
-		return chart.Entry.Guessed() && chart.Owner == nil && chart.Counterpart == nil && chart.OnlyRelease() != nil
+		return chart.Entry.UsesGuessedValues() && chart.Owner == nil && chart.InOtherRevision == nil && chart.OnlyRelease() != nil
 	}
 	return isLoneChart(n) && slices.ContainsFunc(n.Side.Other.Releases, func(r *ReleaseNode) bool {
 		return isLoneChart(r.Resource) && r.ChartName() == n.OnlyRelease().ChartName()
@@ -148,7 +148,7 @@ func (c *Comparison) isUnapplied(n *Node) bool {
 	if n.Release != nil {
 		n = n.Release.Resource
 	}
-	counterpartIsCopy := n.Counterpart != nil && n.Owner == nil && n.Counterpart.isUnappliedCopy()
+	counterpartIsCopy := n.InOtherRevision != nil && n.Owner == nil && n.InOtherRevision.isUnappliedCopy()
 	isLeftOver := n.Entry.LeftOver || n.isUnappliedCopy() || counterpartIsCopy
 	return isLeftOver && !slices.Contains(c.readByUnbuilt, n.ownFile())
 }
@@ -161,7 +161,7 @@ func (n *Node) isLeftOutByFlux() bool {
 		return false
 	}
 	// What starts a cluster is applied by hand.
-	if kind := deploy.KindIn(d.Object); kind != flux.KindHelmRelease && !apiserver.Knows(d.GroupVersionKind()) {
+	if kind := deploy.KindIn(d.Object); kind != flux.KindHelmRelease && !apiserver.IsBuiltIn(d.GroupVersionKind()) {
 		return false
 	}
 	return n.Side.fleet.Layout().ByFlux
@@ -172,8 +172,8 @@ func (n *Node) isUnappliedCopy() bool {
 	if n.Owner != nil || !argocd.IsOwner(n.Kind) || n.AppliesItself() {
 		return false
 	}
-	return slices.ContainsFunc(n.Side.Named[n.ID], func(other *Node) bool {
-		hasOtherRoot := other.Owner != nil && !slices.Contains(slices.Collect(other.Chain()), n)
-		return hasOtherRoot && other.Target() == n.Target() && other.sourcePath() == n.sourcePath()
+	return slices.ContainsFunc(n.Side.NodesByID[n.ID], func(other *Node) bool {
+		hasOtherRoot := other.Owner != nil && !slices.Contains(slices.Collect(other.SelfAndOwners()), n)
+		return hasOtherRoot && other.TargetServer() == n.TargetServer() && other.sourcePath() == n.sourcePath()
 	})
 }

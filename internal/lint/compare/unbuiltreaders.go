@@ -64,7 +64,7 @@ func (f *fileChanges) readByUnbuilt(e *lint.Entry) []string {
 // isExcludedSourceCode reports whether a plugin at the root is assumed not to read a file. Any other excluded file
 // may be a manifest or values, and exclude never hides those from an owner.
 func (f *fileChanges) isExcludedSourceCode(name string) bool {
-	return f.head.Excluded(name) && convention.IsSourceCode(name)
+	return f.head.IsExcluded(name) && convention.IsSourceCode(name)
 }
 
 // isOwnRoot reports whether the folder of a source may be the root of this repository, where a
@@ -110,7 +110,7 @@ func (n *Node) editsOCISources() bool {
 		}
 		return out
 	}
-	return n.Counterpart == nil || !reflect.DeepEqual(inputs(n), inputs(n.Counterpart))
+	return n.InOtherRevision == nil || !reflect.DeepEqual(inputs(n), inputs(n.InOtherRevision))
 }
 
 // readByOtherTool returns the changed files that a helmfile or a fleet.yaml is or names.
@@ -122,8 +122,8 @@ func (f *fileChanges) readByOtherTool(d *repo.Document) []string {
 		out := slices.DeleteFunc(f.matching(patterns), func(file string) bool {
 			// A wildcard matches the files of an unrelated overlay by chance.
 			isOfOverlay := f.head.ReadByBuild(file) || f.base.ReadByBuild(file)
-			matchesByChance := isOfOverlay && !lint.Below(file, patterns...)
-			return matchesByChance || f.differsOnlyInComments(file) || f.head.Excluded(file)
+			matchesByChance := isOfOverlay && !lint.IsAtOrBelow(file, patterns...)
+			return matchesByChance || f.differsOnlyInComments(file) || f.head.IsExcluded(file)
 		})
 		if f.changed(name) {
 			out = append(out, name)
@@ -171,7 +171,7 @@ func (f *fileChanges) matching(patterns []string) []string {
 func (f *fileChanges) changedFor(e *lint.Entry, folders []string) []string {
 	var out []string
 	for _, folder := range folders {
-		if names := f.changedBelow([]string{folder}); len(names) > 0 && !e.ReadElsewhere(folder) {
+		if names := f.changedBelow([]string{folder}); len(names) > 0 && !e.IsPathInOtherRepository(folder) {
 			out = append(out, names...)
 		}
 	}

@@ -35,7 +35,7 @@ func (n *Node) unbuiltSource() (finding.Fault, bool) {
 	if !argocd.IsOwner(n.Kind) {
 		return finding.Fault{}, false
 	}
-	for _, e := range n.Checks {
+	for _, e := range n.OwnEntries {
 		isUnbuilt := func(f lint.Finding) bool {
 			lacksRevision := f.NotServed && e.Release == nil // A release has a gap of its own.
 			return f.Code == finding.NotBuilt || lacksRevision
@@ -61,20 +61,20 @@ func (s *Side) IsSourceFolder(dir string) bool {
 func (c *Comparison) Excludes(name string) bool {
 	overlaps := func(folder string) bool {
 		folder = path.Join(".", folder)
-		return lint.Below(folder, name) || (folder != "." && lint.Below(name, folder))
+		return lint.IsAtOrBelow(folder, name) || (folder != "." && lint.IsAtOrBelow(name, folder))
 	}
 	applies := func(n *Node) bool {
-		folders := append(sourceFolders(n.Object), n.Text("spec", "chart", "spec", "chart"))
+		folders := append(sourceFolders(n.Object), n.StringAt("spec", "chart", "spec", "chart"))
 		return tools.IsOwner(n.Kind) && slices.ContainsFunc(withBases(n.Side.Snapshot.Files, folders), overlaps)
 	}
-	return c.Head.Snapshot.Excluded(name) && !slices.ContainsFunc(slices.Concat(c.Base.Nodes, c.Head.Nodes), applies)
+	return c.Head.Snapshot.IsExcluded(name) && !slices.ContainsFunc(slices.Concat(c.Base.Nodes, c.Head.Nodes), applies)
 }
 
 func (n *Node) getsBuiltSources() bool {
-	if n.Counterpart == nil || !n.SpecChanged() {
+	if n.InOtherRevision == nil || !n.SpecChanged() {
 		return false
 	}
-	_, unbuilt := n.Counterpart.unbuiltSource()
+	_, unbuilt := n.InOtherRevision.unbuiltSource()
 	return !unbuilt
 }
 
@@ -92,7 +92,7 @@ func (n *Node) deletesItsObjects() bool {
 		if d.Trigger == n && d.orphans {
 			return false
 		}
-		template, _ := n.Value("spec", "template").(map[string]any)
+		template, _ := n.ValueAt("spec", "template").(map[string]any)
 		application = &unstructured.Unstructured{Object: template}
 		state.Parent = n.Unstructured
 	}

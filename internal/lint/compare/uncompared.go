@@ -30,8 +30,8 @@ type Gap struct {
 	Release *ReleaseNode
 	// Application is the Application or ApplicationSet whose source is not built, or nil.
 	Application *Node
-	// Still says that the new revision has the same problem.
-	Still bool
+	// PersistsInHead says that the new revision has the same problem.
+	PersistsInHead bool
 	// owners are the resources of the base that apply it.
 	owners []*Node
 }
@@ -65,20 +65,20 @@ func (c *Comparison) Gaps() []Gap {
 		key := failure{d.FailedBuild, d.Problem.File}
 		if !seen[key] && c.affects(d, inHead[key]) {
 			owners, _ := c.Base.ownersOf(d)
-			out = append(out, Gap{Entry: e, Problem: d.Problem.Fault, Still: inHead[key], owners: owners})
+			out = append(out, Gap{Entry: e, Problem: d.Problem.Fault, PersistsInHead: inHead[key], owners: owners})
 		}
 		seen[key] = true
 	}
 
 	for _, r := range c.Base.Releases {
-		if r.Rendered == nil && r.matters() {
-			still := r.Counterpart != nil && r.Counterpart.Rendered == nil
+		if r.Rendered == nil && r.isAffectedGap() {
+			still := r.InOtherRevision != nil && r.InOtherRevision.Rendered == nil
 			out = append(out, Gap{
-				Entry:   r.Entry,
-				Problem: r.Obstacle(),
-				Release: r,
-				Still:   still,
-				owners:  []*Node{r.Resource},
+				Entry:          r.Entry,
+				Problem:        r.RenderFailure(),
+				Release:        r,
+				PersistsInHead: still,
+				owners:         []*Node{r.Resource},
 			})
 		} else if r.editedBehindStandIn() {
 			from := r.GitOps.Chart
@@ -89,11 +89,11 @@ func (c *Comparison) Gaps() []Gap {
 				Remedy:    from.Remedy,
 			}
 			out = append(out, Gap{
-				Entry:   r.Entry,
-				Problem: problem,
-				Release: r,
-				Still:   true,
-				owners:  []*Node{r.Resource},
+				Entry:          r.Entry,
+				Problem:        problem,
+				Release:        r,
+				PersistsInHead: true,
+				owners:         []*Node{r.Resource},
 			})
 		}
 	}
@@ -101,20 +101,20 @@ func (c *Comparison) Gaps() []Gap {
 	return append(out, c.Base.sourceGaps()...)
 }
 
-// matters reports whether the change deletes, edits or repairs a release that the base does not render.
-func (r *ReleaseNode) matters() bool {
-	if r.Counterpart == nil {
+// isAffectedGap reports whether the change deletes, edits or repairs a release that the base does not render.
+func (r *ReleaseNode) isAffectedGap() bool {
+	if r.InOtherRevision == nil {
 		d := r.Resource.Deletion()
-		return r.Entry.Document.ChartFolder == "" && d != nil && !d.LeftOver()
+		return r.Entry.Document.ChartFolder == "" && d != nil && !d.IsOfUnappliedObject()
 	}
-	repaired := r.Entry.Refused() && r.Counterpart.Rendered != nil
+	repaired := r.Entry.HasError() && r.InOtherRevision.Rendered != nil
 	return r.Edited || repaired
 }
 
 // editedBehindStandIn reports whether the change edits the real chart of a release, while one chart
 // of that name stands in for it in both revisions.
 func (r *ReleaseNode) editedBehindStandIn() bool {
-	next := r.Counterpart
+	next := r.InOtherRevision
 	if next == nil || r.Rendered == nil || next.Rendered == nil || r.GitOps == nil || next.GitOps == nil {
 		return false
 	}
@@ -128,7 +128,7 @@ func (g Gap) Covers(n *Node) bool {
 		return true
 	}
 
-	for at := range n.Chain() {
+	for at := range n.SelfAndOwners() {
 		isOwner := func(owner *Node) bool { return owner.ID == at.ID && sameOrNoCluster(owner.Cluster(), at.Cluster()) }
 		if slices.ContainsFunc(g.owners, isOwner) {
 			return true
@@ -166,15 +166,15 @@ func (c *Comparison) affects(failed *repo.Document, still bool) bool {
 	return len(owners) == 0 && c.Base.dropsSkippedPart(failed)
 }
 
-func (n *Node) staysOrIsDeleted() bool { return n.Counterpart != nil || n.Deletion() != nil }
+func (n *Node) staysOrIsDeleted() bool { return n.InOtherRevision != nil || n.Deletion() != nil }
 
 // usesOf returns a gap for each build that has a skipped part of an overlay. Builds that something
 // applies come before all others.
 func (s *Side) usesOf(skipped *repo.Document) []build.Gap {
 	uses := slices.DeleteFunc(slices.Clone(s.Snapshot.Gaps()), func(g build.Gap) bool {
-		return g.Name != skipped.FailedBuild || g.File == "" || s.Snapshot.Display(g.File) != skipped.Problem.File
+		return g.Name != skipped.FailedBuild || g.File == "" || s.Snapshot.DisplayPath(g.File) != skipped.Problem.File
 	})
-	return Prefer(uses, func(g build.Gap) bool { return g.Owner != nil })
+	return FilterOrAll(uses, func(g build.Gap) bool { return g.Owner != nil })
 }
 
 // editsSkippedPart reports whether the builds of the two revisions would make other objects of a part that both skip.
@@ -194,9 +194,9 @@ func (s *Side) editsSkippedPart(skipped *repo.Document) bool {
 func (s *Side) dropsSkippedPart(skipped *repo.Document) bool {
 	return slices.ContainsFunc(s.usesOf(skipped), func(use build.Gap) bool {
 		if use.Owner == nil {
-			return s.Other.Has(use.File)
+			return s.Other.HasPath(use.File)
 		}
-		return slices.ContainsFunc(s.Named[lint.Identify(use.Owner.Object)], (*Node).staysOrIsDeleted)
+		return slices.ContainsFunc(s.NodesByID[lint.Identify(use.Owner.Object)], (*Node).staysOrIsDeleted)
 	})
 }
 
@@ -218,21 +218,21 @@ func (s *Side) editsBuild(failed *repo.Document) bool {
 
 // sourceChanged reports whether a resource that both revisions have gets another spec, source, variables or files.
 func (n *Node) sourceChanged() bool {
-	if n.Counterpart == nil {
+	if n.InOtherRevision == nil {
 		return false
 	}
 	source := n.source("sourceRef")
-	otherSource := source != nil && source.Counterpart != nil && source.relevantSpecChanged()
+	otherSource := source != nil && source.InOtherRevision != nil && source.relevantSpecChanged()
 	variables := slices.Concat(
-		n.referenced("spec", "postBuild", "substituteFrom"),
-		n.Counterpart.referenced("spec", "postBuild", "substituteFrom"),
+		n.referencedInputs("spec", "postBuild", "substituteFrom"),
+		n.InOtherRevision.referencedInputs("spec", "postBuild", "substituteFrom"),
 	)
 	otherVariables := slices.ContainsFunc(variables, (*Node).mayGiveOtherVariables)
 	return n.relevantSpecChanged() || otherVariables || otherSource || n.mayReadChangedFile()
 }
 
 func (n *Node) relevantSpecChanged() bool {
-	return !reflect.DeepEqual(deploy.RelevantSpec(n.Object), deploy.RelevantSpec(n.Counterpart.Object))
+	return !reflect.DeepEqual(deploy.RelevantSpec(n.Object), deploy.RelevantSpec(n.InOtherRevision.Object))
 }
 
 // sourceFolders returns the folders of Git repositories that a Kustomization or an Application reads.

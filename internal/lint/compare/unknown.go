@@ -15,19 +15,19 @@ import (
 
 // markUnknown marks the objects that the other revision lacks only because it could not be rendered or built.
 func (s *Side) markUnknown() {
-	problems := s.Other.OwnProblems()
+	problems := s.Other.FailuresOnlyInRevision()
 	builds, inputs := s.Other.builds()
 	failed := s.Other.failedOwners(problems)
 	for _, n := range s.Nodes {
 		adopted := false
-		lostOwner := n.Owner != nil && n.Counterpart != nil && n.Counterpart.Owner == nil
+		lostOwner := n.Owner != nil && n.InOtherRevision != nil && n.InOtherRevision.Owner == nil
 		switch {
-		case s.IsBase && n.Owner != nil && failed[n.Owner.Counterpart] && !n.staysWith(n.Owner.Counterpart):
+		case s.IsBase && n.Owner != nil && failed[n.Owner.InOtherRevision] && !n.keepsOwner(n.Owner.InOtherRevision):
 			n.unknown = true
-		case n.Counterpart != nil && !lostOwner:
-		case n.Release != nil && n.Release.Counterpart != nil:
-			n.unknown = n.Release.Counterpart.Rendered == nil
-		case n.Owner != nil && n.Owner.Counterpart != nil && n.Owner.Counterpart.unresolved() && !n.Owner.uninstalled():
+		case n.InOtherRevision != nil && !lostOwner:
+		case n.Release != nil && n.Release.InOtherRevision != nil:
+			n.unknown = n.Release.InOtherRevision.Rendered == nil
+		case n.Owner != nil && n.Owner.InOtherRevision != nil && n.Owner.InOtherRevision.unresolved() && !n.Owner.uninstalled():
 			n.unknown = true
 		case n.Release == nil:
 			adopted = n.Owner == nil && (n.adopted(builds, inputs) || n.startsBeingApplied())
@@ -43,12 +43,12 @@ func (s *Side) markUnknown() {
 // uninstalled reports whether a resource of the base is rendered in the new revision only because
 // its chart is checked by itself.
 func (n *Node) uninstalled() bool {
-	return n.Side.IsBase && !n.Entry.Guessed() && n.Counterpart.Entry.Guessed()
+	return n.Side.IsBase && !n.Entry.UsesGuessedValues() && n.InOtherRevision.Entry.UsesGuessedValues()
 }
 
 // unresolved reports whether a resource may apply objects that this run does not have.
 func (n *Node) unresolved() bool {
-	if n.Release != nil && len(n.Installs) == 0 && !n.OwnEntry().Followed() {
+	if n.Release != nil && len(n.Releases) == 0 && !n.OwnEntry().HasFollowedSources() {
 		return true
 	}
 	if slices.ContainsFunc(n.Side.unrendered(), func(r *ReleaseNode) bool {
@@ -57,7 +57,7 @@ func (n *Node) unresolved() bool {
 		return true
 	}
 
-	for _, e := range n.Checks {
+	for _, e := range n.OwnEntries {
 		for _, f := range e.Findings {
 			if f.Unchecked == gitops.CauseOCI && !n.editsOCISources() {
 				continue
@@ -74,8 +74,8 @@ func (n *Node) unresolved() bool {
 	return false
 }
 
-// OwnProblems returns the files and builds that fail in this revision and not in the other.
-func (s *Side) OwnProblems() []*repo.Document {
+// FailuresOnlyInRevision returns the files and builds that fail in this revision and not in the other.
+func (s *Side) FailuresOnlyInRevision() []*repo.Document {
 	shared := map[string]bool{}
 	for _, d := range s.Other.Snapshot.Documents {
 		if d.Problem != nil {
@@ -98,8 +98,8 @@ func (n *Node) hiddenBy(failed *repo.Document) bool {
 	if n.Owner != nil && n.apartFrom(failed.FailedBuild) {
 		return false
 	}
-	if n.Owner != nil && n.Owner.Counterpart != nil &&
-		n.Owner.Counterpart.Entry.Document.Position("").File == problem.File {
+	if n.Owner != nil && n.Owner.InOtherRevision != nil &&
+		n.Owner.InOtherRevision.Entry.Document.Position("").File == problem.File {
 		return true
 	}
 	sameBuild := d.Built != nil && d.Built.BuiltBy == failed.FailedBuild
@@ -112,8 +112,8 @@ func (n *Node) apartFrom(build string) bool {
 	if built := n.Entry.Document.Built; built != nil && built.BuiltBy == build {
 		return false
 	}
-	return namesOwner(build) && !slices.ContainsFunc(slices.Collect(n.Chain()), func(at *Node) bool {
-		return at.Builds(build)
+	return namesOwner(build) && !slices.ContainsFunc(slices.Collect(n.SelfAndOwners()), func(at *Node) bool {
+		return at.OwnsBuild(build)
 	})
 }
 
@@ -123,8 +123,8 @@ func namesOwner(build string) bool {
 	return slices.ContainsFunc(tools.APIs(), func(api deploy.API) bool { return slices.Contains(api.Kinds, kind) })
 }
 
-// Builds reports whether a build is named after the resource.
-func (n *Node) Builds(build string) bool {
+// OwnsBuild reports whether a build is named after the resource.
+func (n *Node) OwnsBuild(build string) bool {
 	kind, name, _ := strings.Cut(build, " ")
 	return n.ID.Kind == kind && n.ID.Name == path.Base(name) && tools.IsOwner(n.Kind)
 }
@@ -154,7 +154,7 @@ func (n *Node) adopted(builds, inputs map[string]bool) bool {
 	other := n.Side.Other
 	switch {
 	case d.ChartFolder != "":
-		return other.Has(d.ChartFolder + "/Chart.yaml")
+		return other.HasPath(d.ChartFolder + "/Chart.yaml")
 	case d.Built != nil:
 		return !builds[d.Built.BuiltBy] && slices.ContainsFunc(d.Built.Inputs, func(name string) bool {
 			return inputs[name] && path.Dir(name) == d.Built.BuiltBy
@@ -164,8 +164,8 @@ func (n *Node) adopted(builds, inputs map[string]bool) bool {
 	return inputs[name]
 }
 
-// Has reports whether the revision has a file or folder.
-func (s *Side) Has(name string) bool {
+// HasPath reports whether the revision has a file or folder.
+func (s *Side) HasPath(name string) bool {
 	_, err := fs.Stat(s.Snapshot.Files, name)
 	return err == nil
 }
@@ -174,13 +174,13 @@ func (s *Side) Has(name string) bool {
 // revision. What it shares with its cluster, such as the labels of its Namespace, does not make it
 // take over an object.
 func (r *ReleaseNode) mayDiffer() bool {
-	return !r.Same && (r.Edited || r.Counterpart.Rendered != nil || r.Entry.Refused())
+	return !r.HasSameInputs && (r.Edited || r.InOtherRevision.Rendered != nil || r.Entry.HasError())
 }
 
-// Hidden returns the objects that only one revision shows, because the other one has a gap where they may be.
-func (c *Comparison) Hidden() []*Node {
+// NodesHiddenByGaps returns the objects that only one revision shows, because the other one has a gap where they may be.
+func (c *Comparison) NodesHiddenByGaps() []*Node {
 	return slices.DeleteFunc(slices.Concat(c.Base.hidden, c.Head.hidden), func(n *Node) bool {
-		comparedEarlier := slices.ContainsFunc(c.Earlier, func(earlier Earlier) bool { return earlier.Gap.Covers(n) })
-		return n.Implied || n.ofDroppedCopy || n.Unchanged() || comparedEarlier
+		comparedEarlier := slices.ContainsFunc(c.Earlier, func(earlier EarlierComparison) bool { return earlier.Gap.Covers(n) })
+		return n.Implied || n.ofDroppedCopy || n.IsUnchanged() || comparedEarlier
 	})
 }

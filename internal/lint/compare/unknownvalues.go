@@ -31,7 +31,7 @@ func newUpgrade(ctx context.Context, before, after *ReleaseNode) *Upgrade {
 	})
 	u.inputsBehind = func(n *Node, f *diff.Field) []Input {
 		var inputs []Input
-		for _, p := range u.responsible(ctx, n, f) {
+		for _, p := range u.responsibleProbes(ctx, n, f) {
 			inputs = append(inputs, p.inputs...)
 		}
 
@@ -51,7 +51,7 @@ func (r *ReleaseNode) tryUnknownValues(ctx context.Context) []valueTrial {
 
 		choices := append([]any{trialText}, chartcheck.UseOf(r.Tools, r.Chart, source.Path).Choices...)
 		for _, choice := range choices[:min(len(choices), maxProbes)] {
-			result := r.try(ctx, r.Chart, r.Effective.With(source.Path, choice))
+			result := r.trialRender(ctx, r.Chart, r.Effective.With(source.Path, choice))
 			trials = append(trials, valueTrial{source: source.Name, effect: result})
 		}
 	}
@@ -86,8 +86,8 @@ func (t valueTrial) mayPrevent(n *Node, fields []diff.Field) bool {
 		return false
 	}
 
-	if len(fields) == 0 && n.Counterpart != nil {
-		fields = diff.Fields(n.Counterpart.Object, n.Object)
+	if len(fields) == 0 && n.InOtherRevision != nil {
+		fields = diff.Fields(n.InOtherRevision.Object, n.Object)
 	}
 
 	changesField := slices.ContainsFunc(fields, func(f diff.Field) bool { return t.effect.undoes(n, &f) })
@@ -120,7 +120,7 @@ func (u *Upgrade) fileMayPrevent(file values.UnknownSource, n *Node, fields []di
 		return slices.ContainsFunc(fields, func(f diff.Field) bool { return !winOver(file, u.inputsBehind(n, &f)) })
 	}
 
-	isRemoved := n.Side.IsBase && n.Counterpart == nil
+	isRemoved := n.Side.IsBase && n.InOtherRevision == nil
 	if !isRemoved || u.ChartChanged() {
 		return true
 	}

@@ -52,16 +52,16 @@ func renderChanged(ctx context.Context, base, head *Side) {
 		func(r *ReleaseNode) string { return keys.withFile(r.Resource) },
 		func(r *ReleaseNode) string { return keys.withOwner(r.Resource) },
 		func(r *ReleaseNode) string { return r.Resource.key() })
-	each(ctx, upgrades, func(u *Upgrade) {
+	forEachParallel(ctx, upgrades, func(u *Upgrade) {
 		moment := chartcheck.Moment{Revision: 2, Live: u.Before.LiveObjects()}
-		if u.After.Resource.Enabled("spec", "upgrade", "preserveValues") {
+		if u.After.Resource.IsTrueAt("spec", "upgrade", "preserveValues") {
 			moment.Reused = asValues(u.Before.defaults(), u.Before.Effective.Values()).Values()
 		}
 		if u.After.renderAsUpgrade(ctx, moment) {
 			u.Before.renderAsUpgrade(ctx, moment)
 		}
 	})
-	each(ctx, slices.Concat(base.Releases, head.Releases), func(r *ReleaseNode) {
+	forEachParallel(ctx, slices.Concat(base.Releases, head.Releases), func(r *ReleaseNode) {
 		if r.Check.Moment.Revision == 0 {
 			r.findRandom(ctx)
 		}
@@ -72,15 +72,15 @@ func renderChanged(ctx context.Context, base, head *Side) {
 
 func (s *Side) changedFluxReleases() []*ReleaseNode {
 	return slices.DeleteFunc(slices.Clone(s.Releases), func(r *ReleaseNode) bool {
-		return r.Same || !r.Applier.RunsHelm()
+		return r.HasSameInputs || !r.Applier.RunsHelm()
 	})
 }
 
 // upgradedByFlux reports whether helm-controller runs an upgrade. Other changes of a HelmRelease,
 // such as its interval, start none.
 func upgradedByFlux(before, after *ReleaseNode) bool {
-	if before.Chart == nil || after.Chart == nil || after.Resource.Enabled("spec", "suspend") ||
-		before.ReinstalledFor() != "" {
+	if before.Chart == nil || after.Chart == nil || after.Resource.IsTrueAt("spec", "suspend") ||
+		before.ReinstallField() != "" {
 		return false
 	}
 	if after.Applier == chartcheck.HelmCommand { // It upgrades whether or not anything differs.
@@ -94,7 +94,7 @@ func upgradedByFlux(before, after *ReleaseNode) bool {
 // its chart or its known values.
 func changedSetting(before, after *ReleaseNode) string {
 	for _, field := range []string{"postRenderers", "commonMetadata"} {
-		if !reflect.DeepEqual(before.Resource.Value("spec", field), after.Resource.Value("spec", field)) {
+		if !reflect.DeepEqual(before.Resource.ValueAt("spec", field), after.Resource.ValueAt("spec", field)) {
 			return "spec." + field
 		}
 	}
@@ -106,7 +106,7 @@ func changedSetting(before, after *ReleaseNode) string {
 
 // renderAsUpgrade replaces the objects of a release with those of its upgrade, and reports whether that worked.
 func (r *ReleaseNode) renderAsUpgrade(ctx context.Context, moment chartcheck.Moment) bool {
-	why := r.Obstacle()
+	why := r.RenderFailure()
 	if r.Rendered == nil && why.Code != finding.RenderFailed && why.Unchecked != finding.NeedsLookup {
 		return false
 	}
@@ -139,7 +139,7 @@ func (r *ReleaseNode) mergeInstalled(installed []*Node) {
 	matched := map[*Node]bool{}
 	r.matchRender(installed, func(own, first *Node) {
 		linked[own], matched[first] = first, true
-	}, (*Node).NamedPerRender)
+	}, (*Node).HasVolatileName)
 	for i, own := range r.Objects {
 		first := linked[own]
 		if first == nil {
@@ -147,18 +147,18 @@ func (r *ReleaseNode) mergeInstalled(installed []*Node) {
 			continue
 		}
 		if !reflect.DeepEqual(first.Object, own.Object) {
-			first.Installed = first.Unstructured
+			first.InstallRender = first.Unstructured
 		}
 		first.Unstructured = own.Unstructured
 		first.ID = own.ID
 		first.Role = own.Role
-		first.Again = own.Again
+		first.SecondRender = own.SecondRender
 		r.Objects[i] = first
 	}
 
 	for _, n := range installed {
 		deleted := r.Resource.Side.IsBase && n.Role == deploy.Regular && !object.Kept(n)
-		needed := deleted || len(n.Installs) > 0
+		needed := deleted || len(n.Releases) > 0
 		if needed && !matched[n] {
 			n.Stage, r.Objects = InstallOnly, append(r.Objects, n)
 		}
@@ -169,7 +169,7 @@ func (r *ReleaseNode) mergeInstalled(installed []*Node) {
 func (s *Side) collectRendered() {
 	all := s.Nodes
 	listed := map[*ReleaseNode]bool{}
-	s.Nodes, s.Named = make([]*Node, 0, len(all)), make(map[object.ID][]*Node, len(s.Named))
+	s.Nodes, s.NodesByID = make([]*Node, 0, len(all)), make(map[object.ID][]*Node, len(s.NodesByID))
 	addObjects := func(r *ReleaseNode) {
 		if !listed[r] {
 			listed[r] = true
@@ -206,7 +206,7 @@ func (r *ReleaseNode) LiveObjects() map[render.LookupKey]map[string]any {
 		}
 
 		h := helm.HookOf(n.Unstructured, r.Check.SkippedHooks)
-		leftByInstall := h.OnInstall && h.Stays()
+		leftByInstall := h.OnInstall && h.PersistsBetweenRuns()
 		if leftByInstall || n.Role != deploy.Hook {
 			live[key] = n.stored()
 		}
@@ -222,7 +222,7 @@ func (n *Node) stored() map[string]any {
 	set := func(value string, path ...string) {
 		_ = unstructured.SetNestedField(live, value, path...)
 	} // An invalid object stays as it is.
-	o := n.Deployed()
+	o := n.DeployObject()
 	o.Release.Namespace, o.Release.Name = n.Release.Check.Key.Namespace, n.Release.Check.Key.Name
 	marks := helm.Release{}.Marks(o)
 	for field, added := range map[string]map[string]string{"labels": marks.Labels, "annotations": marks.Annotations} {
@@ -231,7 +231,7 @@ func (n *Node) stored() map[string]any {
 		}
 	}
 
-	if n.Kind == "Secret" && n.Text("type") == "" {
+	if n.Kind == "Secret" && n.StringAt("type") == "" {
 		set("Opaque", "type")
 	}
 	if plain, ok := live["stringData"].(map[string]any); ok && n.Kind == "Secret" {
@@ -248,13 +248,13 @@ func (n *Node) stored() map[string]any {
 // release was upgraded before.
 func (n *Node) NeedsEarlierUpgrade() bool {
 	if !n.Side.IsBase {
-		n = n.Counterpart
+		n = n.InOtherRevision
 	}
 	return n != nil && n.Stage == upgradeOnly
 }
 
-// Trigger returns an edit that makes Flux upgrade the release.
-func (u *Upgrade) Trigger() Edit {
+// TriggeringEdit returns an edit that makes Flux upgrade the release.
+func (u *Upgrade) TriggeringEdit() Edit {
 	if written, _ := u.changedValues(); len(written) > 0 {
 		return u.edits(written[0], diff.Field{})[0]
 	}

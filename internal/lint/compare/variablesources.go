@@ -11,17 +11,17 @@ import (
 // mayGiveOtherVariables reports whether a ConfigMap or Secret of substituteFrom may have other data in the other
 // revision. Labels and annotations count only where they can decide who writes the data.
 func (n *Node) mayGiveOtherVariables() bool {
-	if n.Unchanged() {
+	if n.IsUnchanged() {
 		return false
 	}
 
-	other := n.Counterpart
+	other := n.InOtherRevision
 	if other == nil || !n.hasDataFromFiles() || !other.hasDataFromFiles() {
 		return true
 	}
 
 	return slices.ContainsFunc(diff.Fields(n.Object, other.Object), func(f diff.Field) bool {
-		return !diff.Within(f.Name, "metadata.labels") && !diff.Within(f.Name, "metadata.annotations")
+		return !diff.IsWithin(f.Name, "metadata.labels") && !diff.IsWithin(f.Name, "metadata.annotations")
 	})
 }
 

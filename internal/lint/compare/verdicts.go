@@ -20,28 +20,28 @@ type PathScope struct {
 	Uncloned []string
 }
 
-// JudgePaths gives each changed file its verdict in Result.Paths. A file is unread unless something
+// ClassifyChangedPaths gives each changed file its verdict in Result.Paths. A file is unread unless something
 // shows that it is compared or harmless. Call it once the Result has its final findings.
-func (c *Comparison) JudgePaths(scope PathScope) {
+func (c *Comparison) ClassifyChangedPaths(scope PathScope) {
 	change := c.Head.files.below(".")
 	names := slices.DeleteFunc(slices.Concat(change.names, scope.Uncloned), func(name string) bool {
-		return lint.Below(name, scope.Foreign...)
+		return lint.IsAtOrBelow(name, scope.Foreign...)
 	})
 	slices.Sort(names)
 	uses := c.fileUses(scope)
 	reported := map[string]bool{}
 	for _, e := range c.Result.Entries {
 		for _, f := range e.Findings {
-			reported[path.Clean(f.File)] = reported[path.Clean(f.File)] || f.Blocks()
+			reported[path.Clean(f.File)] = reported[path.Clean(f.File)] || f.IsBlocking()
 		}
 	}
 
 	out := &lint.ChangedPaths{Compared: []string{}, Harmless: []string{}, Unread: []string{}}
 	for _, name := range slices.Compact(names) {
-		shown := c.Head.Snapshot.Display(name)
+		shown := c.Head.Snapshot.DisplayPath(name)
 		found := uses.of(name)
 		for link, target := range change.links {
-			if lint.Below(name, target) {
+			if lint.IsAtOrBelow(name, target) {
 				found = max(found, uses.of(link+strings.TrimPrefix(name, target)))
 			}
 		}
@@ -69,7 +69,7 @@ func (c *Comparison) JudgePaths(scope PathScope) {
 			out.Unread = append(out.Unread, shown)
 		default:
 			out.Unread, out.Unreported = append(out.Unread, shown), append(out.Unreported, shown)
-			out.Hidden = out.Hidden || found == useHidden || !lint.Below(name, scope.Asked...)
+			out.Hidden = out.Hidden || found == useHidden || !lint.IsAtOrBelow(name, scope.Asked...)
 			if found == useNone && convention.IsSourceCode(name) {
 				out.SourceCode++
 			}
@@ -80,14 +80,14 @@ func (c *Comparison) JudgePaths(scope PathScope) {
 }
 
 func (c *Comparison) isHarmless(name string, found use) bool {
-	isListed := convention.IsHarmless(name) || c.Head.Snapshot.Excluded(name)
-	isDownloaded := lint.Below(name, c.Head.Snapshot.IgnoredByGit()...) ||
-		lint.Below(name, c.Base.Snapshot.IgnoredByGit()...)
+	isListed := convention.IsHarmless(name) || c.Head.Snapshot.IsExcluded(name)
+	isDownloaded := lint.IsAtOrBelow(name, c.Head.Snapshot.IgnoredByGit()...) ||
+		lint.IsAtOrBelow(name, c.Base.Snapshot.IgnoredByGit()...)
 	if (found == useNone && isListed) || isDownloaded {
 		return true
 	}
 	// A shell creates the file for our own output before the run.
 	info, err := fs.Stat(c.Head.Snapshot.Files, name)
-	isNewAndEmpty := err == nil && info.Mode().IsRegular() && info.Size() == 0 && !c.Base.Has(name)
+	isNewAndEmpty := err == nil && info.Mode().IsRegular() && info.Size() == 0 && !c.Base.HasPath(name)
 	return isNewAndEmpty || c.Head.files.differsOnlyInComments(name)
 }

@@ -15,7 +15,7 @@ func (c *Comparison) isVisible(ch *Change) bool {
 		return true
 	}
 	applied := slices.DeleteFunc(slices.Clone(ch.Fields), IgnoredDifferences(ch.After))
-	isShown := func(f diff.Field) bool { return !f.Noise() && !c.shownByRelease(ch.After, f) }
+	isShown := func(f diff.Field) bool { return !f.IsNoise() && !c.shownByRelease(ch.After, f) }
 	return slices.ContainsFunc(applied, isShown) || restarts(ch, applied)
 }
 
@@ -91,9 +91,9 @@ func (v visibleInputs) addNode(n *Node) {
 	}
 
 	v.addRelease(n.Release)
-	v.addNode(n.Counterpart)
+	v.addNode(n.InOtherRevision)
 	// An owner that is as it was has not caused the change, so the other files of its build are not accounted for.
-	if n.Owner != nil && (n.Owner.Implied || n.Owner.Kind == argocd.KindApplicationSet || !n.Owner.Unchanged()) {
+	if n.Owner != nil && (n.Owner.Implied || n.Owner.Kind == argocd.KindApplicationSet || !n.Owner.IsUnchanged()) {
 		v.addNode(n.Owner)
 	}
 }
@@ -101,10 +101,10 @@ func (v visibleInputs) addNode(n *Node) {
 // addReplacedBuild adds the build that the owner of a plain manifest has in the other revision, as
 // when a kustomization file is deleted.
 func (v visibleInputs) addReplacedBuild(n *Node) {
-	if n.Release != nil || n.Owner == nil || n.Owner.Counterpart == nil {
+	if n.Release != nil || n.Owner == nil || n.Owner.InOtherRevision == nil {
 		return
 	}
-	for _, other := range n.Owner.Counterpart.Children() {
+	for _, other := range n.Owner.InOtherRevision.Children() {
 		if built := other.Entry.Document.Built; built != nil {
 			v.builds[buildName{built.Cluster, built.BuiltBy}] = true
 		}
@@ -118,5 +118,5 @@ func (v visibleInputs) addRelease(r *ReleaseNode) {
 	v.releases[r] = true
 	v.uses.addRelease(r, useVisible)
 	v.addNode(r.Resource)
-	v.addRelease(r.Counterpart)
+	v.addRelease(r.InOtherRevision)
 }

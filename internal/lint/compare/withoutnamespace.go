@@ -12,7 +12,7 @@ func (n *Node) RefusedWithoutNamespace() bool { return n.findWithoutNamespace() 
 
 // findWithoutNamespace returns the object or the owner that a Flux Kustomization cannot apply, or nil.
 func (n *Node) findWithoutNamespace() *Node {
-	for at := range n.Chain() {
+	for at := range n.SelfAndOwners() {
 		if at.Implied || at.Release != nil || !at.OwnedBy(flux.KindKustomization) {
 			continue
 		}
@@ -43,7 +43,7 @@ func (c *Comparison) NamespaceGaps() []Gap {
 			continue
 		}
 
-		stays := n.Counterpart != nil && n.Deletion() == nil
+		stays := n.InOtherRevision != nil && n.Deletion() == nil
 		if stays || !n.holdsOrMountsData() {
 			continue
 		}
@@ -63,5 +63,5 @@ func (n *Node) holdsOrMountsData() bool {
 
 	const sameClaims = false // As for the same workload in another namespace.
 
-	return len(hazard.Hidden(n.Unstructured, n.Unstructured, sameClaims)) > 0
+	return len(hazard.FindHiddenData(n.Unstructured, n.Unstructured, sameClaims)) > 0
 }

@@ -38,12 +38,12 @@ type rule struct {
 // hasCodeOf also accepts the code that a check gave a finding, before it became a RenderSkipped,
 // and those of earlier releases.
 func (r *rule) hasCodeOf(e *lint.Entry, f lint.Finding) bool {
-	return r.code == "" || r.code == f.Code || r.code == f.Reported().Code || slices.Contains(formerCodes(e, f), r.code)
+	return r.code == "" || r.code == f.Code || r.code == f.OriginalFault().Code || slices.Contains(formerCodes(e, f), r.code)
 }
 
 // levelOf returns the severity that is set for a finding, by the code that its check gave it or else by the later one.
 func (c *Config) levelOf(f lint.Finding) Level {
-	return cmp.Or(c.Severity[f.Reported().Code], c.Severity[f.Code])
+	return cmp.Or(c.Severity[f.OriginalFault().Code], c.Severity[f.Code])
 }
 
 // Apply removes the ignored findings from a result, sets severities, and adds findings for ignores
@@ -53,9 +53,9 @@ func (c *Config) Apply(result *lint.Result, snapshot *repo.Snapshot, scope Scope
 	comments := readComments(snapshot, result, scope.Paths, c.Excluded())
 	var unrendered []string
 	for _, e := range result.Entries {
-		refused := e.Refused()
+		refused := e.HasError()
 		result.Ignored += c.filter(e, rules, comments.byLine)
-		if refused && !e.Refused() && e.RenderStatus() == lint.Unrendered {
+		if refused && !e.HasError() && e.RenderStatus() == lint.Unrendered {
 			unrendered = append(unrendered, e.Resource.String())
 		}
 	}
@@ -145,9 +145,9 @@ func (c *Config) rules(at repo.Location, scope Scope) []*rule {
 		out[i] = &rule{
 			at:      repo.Position{File: c.file, Line: c.lines[item("ignores", i)], Column: 1},
 			code:    ignore.Code,
-			covered: lint.Below(c.path(ignore.File), scope.Paths...),
+			covered: lint.IsAtOrBelow(c.path(ignore.File), scope.Paths...),
 			matches: func(e *lint.Entry, f lint.Finding) bool {
-				if ignore.Route != "" && ignore.Route != gitlabchart.RouteOf(f.Reported()) {
+				if ignore.Route != "" && ignore.Route != gitlabchart.RouteOf(f.OriginalFault()) {
 					return false
 				}
 
@@ -208,7 +208,7 @@ func resourceNames(e *lint.Entry, f lint.Finding) []string {
 	for ; e != nil && e.Resource != nil; e = e.Parent {
 		addRendered(e.Parent, e.Resource.Kind, e.Resource.Namespace, e.Resource.Name)
 		add(e.Resource.Kind, e.Resource.Namespace, e.Resource.Name)
-		add(e.Resource.Kind, e.Shown().Namespace, e.Resource.Name)
+		add(e.Resource.Kind, e.DisplayResource().Namespace, e.Resource.Name)
 		add(argocd.KindApplication.Name(), e.Resource.Namespace, e.Application())
 	}
 

@@ -38,7 +38,7 @@ func readComments(snapshot *repo.Snapshot, result *lint.Result, paths []string, 
 			case entry.IsDir() && name != p && (strings.HasPrefix(entry.Name(), ".") || excluded(name)):
 				return fs.SkipDir
 			case entry.Type().IsRegular() && (path.Ext(name) == ".yaml" || path.Ext(name) == ".yml") && !excluded(name):
-				c.scan(snapshot.Display(name), readText(snapshot.Files, name), true)
+				c.scan(snapshot.DisplayPath(name), readText(snapshot.Files, name), true)
 			}
 			return nil
 		})

@@ -128,7 +128,7 @@ func (c *Config) Roots(below []string) []lint.RootChart {
 	var out []lint.RootChart
 	for _, cluster := range c.Clusters {
 		for _, r := range cluster.RootCharts {
-			if !lint.Below(c.path(r.Path), below...) {
+			if !lint.IsAtOrBelow(c.path(r.Path), below...) {
 				continue
 			}
 			out = append(out, lint.RootChart{
@@ -151,7 +151,7 @@ func (c *Config) Roots(below []string) []lint.RootChart {
 func (c *Config) Builds(below []string) []build.Cluster {
 	var out []build.Cluster
 	for _, cluster := range c.Clusters {
-		if slices.ContainsFunc(c.paths(cluster.Paths), func(p string) bool { return lint.Below(p, below...) }) {
+		if slices.ContainsFunc(c.paths(cluster.Paths), func(p string) bool { return lint.IsAtOrBelow(p, below...) }) {
 			out = append(out, build.Cluster{
 				Name:      cluster.Name,
 				Paths:     c.paths(cluster.Paths),

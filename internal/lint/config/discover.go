@@ -34,17 +34,17 @@ func Discover(ctx context.Context, snapshot *repo.Snapshot, options lint.Options
 	exclude := sampleFolders(snapshot, result)
 	clusters := map[string]Cluster{}
 	result.Unread = slices.DeleteFunc(result.Unread, func(u lint.UnreadValues) bool {
-		return lint.Below(u.Folder, exclude...)
+		return lint.IsAtOrBelow(u.Folder, exclude...)
 	})
-	leftovers := snapshot.Leftovers()
+	leftovers := snapshot.UnappliedBuildNames()
 	for name, paths := range entryPoints(snapshot) {
-		if !lint.Below(name, exclude...) && !isSample(name) && !slices.Contains(leftovers, name) {
+		if !lint.IsAtOrBelow(name, exclude...) && !isSample(name) && !slices.Contains(leftovers, name) {
 			clusters[name] = Cluster{Name: name, Paths: slices.Sorted(maps.Keys(paths))}
 		}
 	}
 
 	for _, e := range result.Entries {
-		if folder := e.Document.ChartFolder; e.Followed() && e.Guessed() {
+		if folder := e.Document.ChartFolder; e.HasFollowedSources() && e.UsesGuessedValues() {
 			clusters[folder] = Cluster{Name: folder, RootCharts: []RootChart{{Path: folder}}}
 		}
 	}
@@ -79,7 +79,7 @@ func (c *Config) NeedsArgoCDClusters() bool { return c.needsArgoCDClusters }
 
 func selectsUnknownClusters(e *lint.Entry) bool {
 	return e.Object != nil && deploy.KindOf(e.Object) == argocd.KindApplicationSet &&
-		e.Generated().UnknownClusters() > 0
+		e.ExpandApplicationSet().UnknownClusters() > 0
 }
 
 // entryPoints returns the files and folders that each named cluster starts from.
@@ -145,7 +145,7 @@ func isEntryPoint(snapshot *repo.Snapshot, d *repo.Document) bool {
 	if info, err := fs.Stat(snapshot.Files, d.Cluster); err != nil || !info.IsDir() {
 		return false
 	}
-	return slices.ContainsFunc(d.Built.Inputs, func(name string) bool { return lint.Below(name, d.Cluster) })
+	return slices.ContainsFunc(d.Built.Inputs, func(name string) bool { return lint.IsAtOrBelow(name, d.Cluster) })
 }
 
 // environmentFiles returns the values files of an environment, shared ones first; nil for the name of a shared one.

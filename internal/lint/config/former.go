@@ -76,7 +76,7 @@ func formerNames(e *lint.Entry, o finding.Object) []finding.Object {
 		return nil
 	}
 
-	expanded := e.Generated()
+	expanded := e.ExpandApplicationSet()
 	var out []finding.Object
 	for _, application := range slices.Concat(expanded.Applications, expanded.Unbound) {
 		name := values.StringAt(application, "metadata", "name")

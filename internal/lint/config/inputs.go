@@ -29,13 +29,13 @@ func (c *Config) Inputs(ctx context.Context, files fs.FS, at repo.Location, path
 		case p == "-":
 			name, _ = at.Inside("stdin")
 		case !inside || err != nil:
-		case at.Display(name) == c.file: // It affects everything.
+		case at.DisplayPath(name) == c.file: // It affects everything.
 			widen = true
 			all = true
 			continue
 		case info.IsDir():
-			all = all || lint.Below(c.path("."), name)
-			if !lint.Below(c.path("."), name) {
+			all = all || lint.IsAtOrBelow(c.path("."), name)
+			if !lint.IsAtOrBelow(c.path("."), name) {
 				folders = append(folders, name)
 			}
 		case excluded(name) || fleet.OfChart(files, name):
@@ -62,8 +62,8 @@ func (c *Config) Inputs(ctx context.Context, files fs.FS, at repo.Location, path
 	load = slices.DeleteFunc(load, func(p string) bool {
 		name, _ := at.Inside(p)
 		info, err := fs.Stat(files, name)
-		return err == nil && info.IsDir() && lint.Below(name, c.path(".")) &&
+		return err == nil && info.IsDir() && lint.IsAtOrBelow(name, c.path(".")) &&
 			(name == "." || !strings.Contains("/"+name, "/."))
 	})
-	return append(load, at.Display(c.path("."))), focus
+	return append(load, at.DisplayPath(c.path("."))), focus
 }

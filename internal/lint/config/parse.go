@@ -39,7 +39,7 @@ func Find(files fs.FS, at repo.Location, start string) (*Config, error) {
 	for ; ; dir = path.Dir(dir) {
 		for _, name := range []string{path.Join(dir, FileName), path.Join(dir, ".portcullis.yml")} {
 			if _, err := fs.Lstat(files, name); err == nil {
-				return Read(files, name, at.Display(name), files, dir)
+				return Read(files, name, at.DisplayPath(name), files, dir)
 			}
 		}
 		if dir == "." {
@@ -92,7 +92,7 @@ func Read(from fs.FS, name, display string, repository fs.FS, dir string) (*Conf
 // versions, if it has a valid file. Exclusions stay the same, since a path that is excluded on one
 // side only would look added or deleted.
 func (c *Config) At(files fs.FS, at repo.Location) *Config {
-	name, _ := at.Inside(cmp.Or(c.file, at.Display(FileName)))
+	name, _ := at.Inside(cmp.Or(c.file, at.DisplayPath(FileName)))
 	other, err := Read(files, name, c.file, files, c.dir)
 	if err != nil {
 		return c

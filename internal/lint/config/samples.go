@@ -28,7 +28,7 @@ func sampleFolders(snapshot *repo.Snapshot, result *lint.Result) []string {
 		}
 		by := e.Document.AppliedBy()
 		found[top], applied[top] = true, applied[top] ||
-			(by != nil && (len(by.Inputs) == 0 || !lint.Below(by.Inputs[0], top)))
+			(by != nil && (len(by.Inputs) == 0 || !lint.IsAtOrBelow(by.Inputs[0], top)))
 	}
 
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(found)), func(folder string) bool {

@@ -36,7 +36,7 @@ func (r *Fleet) placeholderNotes() []string {
 		}
 
 		seen[e.Object] = true
-		expanded := e.Generated()
+		expanded := e.ExpandApplicationSet()
 		for _, generator := range expanded.Unknown {
 			sets[e.Object.GetName()], ofClusters = true, ofClusters || strings.HasSuffix(generator, ".clusters")
 		}

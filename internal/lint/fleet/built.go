@@ -22,7 +22,7 @@ func Build(
 	destinations []string,
 ) (*lint.Built, error) {
 	byFolder := clustersByFolder(snapshot, destinations)
-	leftovers := slices.DeleteFunc(snapshot.Leftovers(), func(name string) bool {
+	leftovers := slices.DeleteFunc(snapshot.UnappliedBuildNames(), func(name string) bool {
 		return slices.Contains(destinations, name) || byFolder[name]
 	})
 	wanted := func(name string) bool { return len(destinations) == 0 || slices.Contains(destinations, name) }
@@ -35,13 +35,13 @@ func Build(
 	)
 	options.Checks = []lint.Check{func(_ context.Context, c *lint.Cluster) error {
 		applied := slices.DeleteFunc(c.Applied(), func(a lint.Applied) bool {
-			return c.Layout.IsLooseRelease(a.Source.Entry)
+			return c.Layout.IsUnappliedRelease(a.Source.Entry)
 		})
 		lock.Lock()
 		defer lock.Unlock()
 		objects[c.Name] = applied
 		for _, e := range c.Entries {
-			if c.Layout.IsLooseRelease(e) {
+			if c.Layout.IsUnappliedRelease(e) {
 				loose = append(loose, e.Document.File)
 				continue
 			}

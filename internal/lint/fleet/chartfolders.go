@@ -51,7 +51,7 @@ func (r *Fleet) chartFolders(ctx context.Context, first int) error {
 	for i, d := range charts {
 		for _, e := range entries[i] { // A values file that a release gives to another chart has the keys of that chart.
 			e.Hide(lint.UsedElsewhere, func(_ int, f lint.Finding) bool {
-				return f.Code == finding.UnknownValue && given[f.Reported().Source.Name]
+				return f.Code == finding.UnknownValue && given[f.OriginalFault().Source.Name]
 			})
 		}
 		if entries[i] != nil && !r.nameUnread(entries[i][0], read) && covered[d.ChartFolder] {
@@ -74,7 +74,7 @@ func (i installed) add(entries []*lint.Entry) {
 			continue
 		}
 		from := e.Release.GitOps.Chart
-		if from.Files != nil && from.Label == nil && (from.Path != e.Document.ChartFolder || !e.Guessed()) {
+		if from.Files != nil && from.Label == nil && (from.Path != e.Document.ChartFolder || !e.UsesGuessedValues()) {
 			i[from.Path] = true
 		}
 	}
@@ -83,7 +83,7 @@ func (i installed) add(entries []*lint.Entry) {
 // checkedByItself reports whether a chart that nothing installs only passes on another chart of the run without values,
 // or a root chart, whose real values are known.
 func (r *Fleet) checkedByItself(e *lint.Entry) bool {
-	if e.Parent == nil || !e.Guessed() || e.Release == nil {
+	if e.Parent == nil || !e.UsesGuessedValues() || e.Release == nil {
 		return false
 	}
 	folder := e.Release.GitOps.Chart.Path

@@ -40,17 +40,17 @@ func (r *Fleet) document(ctx context.Context, d *repo.Document) ([]*lint.Entry, 
 		}
 	case !belongsToOperator(d, r.kinds):
 		// A second kind means that a separator is missing, so that one resource hides another.
-		e.AddAt(slices.DeleteFunc(d.Duplicates(), func(f repo.Located) bool { return f.Field != "kind" })...)
+		e.AddAt(slices.DeleteFunc(d.DuplicateKeyFindings(), func(f repo.Located) bool { return f.Field != "kind" })...)
 		if len(e.Findings) == 0 {
 			e.State = lint.Skipped
 			e.Add(d.DataFaults...)
 		}
 	case r.options.Checkers.For(d.GroupVersionKind()) == nil:
-		e.AddAt(d.Duplicates()...)
+		e.AddAt(d.DuplicateKeyFindings()...)
 		e.Add(unsupportedFault(d.GroupVersionKind(), r.kinds))
 	default:
-		e.AddAt(d.Duplicates()...)
-		e.Object = r.options.Checkers.InNamespace(d.DeepCopy())
+		e.AddAt(d.DuplicateKeyFindings()...)
+		e.Object = r.options.Checkers.WithDefaultNamespace(d.DeepCopy())
 		return r.resource(ctx, e, [][]*lint.Entry{{e}})
 	}
 
@@ -76,7 +76,7 @@ func (r *Fleet) resource(ctx context.Context, base *lint.Entry, levels [][]*lint
 			Remedy:    "try again on a less busy machine",
 		}}}}
 	} else if err != nil {
-		base.Failure, outcomes = err, []lint.Outcome{{Faults: []finding.Fault{lint.FailedCheck(err)}}}
+		base.Failure, outcomes = err, []lint.Outcome{{Faults: []finding.Fault{lint.FailedCheckFault(err)}}}
 	}
 
 	var out []*lint.Entry
@@ -118,7 +118,7 @@ func (r *Fleet) belowUnknownValues(e *lint.Entry, faults []finding.Fault) []find
 	if finding.Refused(faults) && r.snapshot.MayGetValues(e.Document) {
 		faults = gitops.Provisional(faults, []string{"the Flux Kustomization that applies and patches it"})
 	}
-	for above := e.Parent; above != nil && !e.Guessed(); above = above.Parent {
+	for above := e.Parent; above != nil && !e.UsesGuessedValues(); above = above.Parent {
 		faults = gitops.Provisional(faults, above.Release.DecisiveSources)
 	}
 	return faults

@@ -94,7 +94,7 @@ func TestAPanicOfAClusterCheckIsAFinding(t *testing.T) {
 	if err := cluster.run(t.Context(), func(context.Context, *lint.Cluster) error { panic("oops") }); err != nil {
 		t.Fatal(err)
 	}
-	err := lint.Each(t.Context(), entries[1:], func(*lint.Entry) { panic("oops") })
+	err := lint.ForEachEntry(t.Context(), entries[1:], func(*lint.Entry) { panic("oops") })
 	for _, e := range entries {
 		if err != nil || e.Failure == nil || e.Findings[len(e.Findings)-1].Code != finding.CheckFailed {
 			t.Errorf("%s has the failure %v and the findings %v; error %v", e.Resource, e.Failure, e.Findings, err)

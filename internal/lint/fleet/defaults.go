@@ -42,13 +42,13 @@ func (r *Fleet) lacksRealValues(e *lint.Entry, f lint.Finding) bool {
 
 	name, _ := r.snapshot.Inside(f.File)
 	folder := e.Document.ChartFolder
-	ofChart := name == path.Join(folder, "Chart.yaml") || lint.Below(name, path.Join(folder, "templates"))
+	ofChart := name == path.Join(folder, "Chart.yaml") || lint.IsAtOrBelow(name, path.Join(folder, "templates"))
 	if failed && ofChart && e.Release != nil && len(e.Release.Missing) > 0 {
 		return true
 	}
 
 	line, _ := r.lineOf(f)
-	return lint.Below(name, folder) && openLine.MatchString(line)
+	return lint.IsAtOrBelow(name, folder) && openLine.MatchString(line)
 }
 
 // expectsValues reports whether a chart shows that its defaults are not what is deployed: it has

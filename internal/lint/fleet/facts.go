@@ -20,10 +20,10 @@ type renderedFacts struct {
 }
 
 func (f renderedFacts) Resource(group, kind, namespace, name string) map[string]any {
-	if group == argocd.Group && f.entry.Followed() && f.entry.Object.GetName() == name {
+	if group == argocd.Group && f.entry.HasFollowedSources() && f.entry.Object.GetName() == name {
 		return f.entry.Object.Object
 	}
-	if u := f.entry.Sibling(group, kind, namespace, name); u != nil {
+	if u := f.entry.FindRenderedSibling(group, kind, namespace, name); u != nil {
 		return u.Object
 	}
 	return f.Facts.Resource(group, kind, namespace, name)

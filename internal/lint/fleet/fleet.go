@@ -202,7 +202,7 @@ func (r *Fleet) done(ctx context.Context, document int) error {
 	}
 
 	c.buildWhole()
-	c.Collect(r.options.CRDs)
+	c.CollectObjects(r.options.CRDs)
 	for _, check := range r.options.Checks {
 		if err := c.run(ctx, check); err != nil {
 			return err
@@ -211,9 +211,9 @@ func (r *Fleet) done(ctx context.Context, document int) error {
 
 	c.hidden = c.GapNotes()
 	c.Notes = append(c.Notes, c.hidden...)
-	c.Free(r.options.Keep)
+	c.FreeMemory(r.options.Keep)
 	for _, e := range c.Entries {
-		if e.Guessed() {
+		if e.UsesGuessedValues() {
 			r.softenGuesses(e)
 			r.skipUndeployedDefaults(e)
 		}
@@ -242,7 +242,7 @@ func (c *member) dropRenders() {
 }
 
 func (c *member) run(ctx context.Context, check lint.Check) (err error) {
-	lint.Guard(c.Entries, func() { err = check(ctx, &c.Cluster) })
+	lint.RunWithRecovery(c.Entries, func() { err = check(ctx, &c.Cluster) })
 	return err
 }
 
@@ -271,7 +271,7 @@ func (r *Fleet) Revisit(name string) *lint.Cluster {
 		return nil
 	}
 	if c.APIServers == nil {
-		c.Collect(r.options.CRDs)
+		c.CollectObjects(r.options.CRDs)
 	}
 	return &c.Cluster
 }

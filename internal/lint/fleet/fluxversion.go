@@ -25,18 +25,18 @@ func WithFlux(snapshot *repo.Snapshot, target func(cluster string) lint.Target) 
 
 // fluxInstallations holds what the documents of a repository say about the Flux of its clusters.
 type fluxInstallations struct {
-	ofCluster map[string]*flux.Evidence
+	ofCluster map[string]*flux.VersionEvidence
 	// unapplied is from the documents that nothing is known to apply, such as those of a bootstrap script.
-	unapplied flux.Evidence
+	unapplied flux.VersionEvidence
 	// all is from every document outside the samples.
-	all flux.Evidence
+	all flux.VersionEvidence
 }
 
 func fluxInstallationsOf(documents []*repo.Document) *fluxInstallations {
-	f := &fluxInstallations{ofCluster: map[string]*flux.Evidence{}}
+	f := &fluxInstallations{ofCluster: map[string]*flux.VersionEvidence{}}
 	for _, d := range documents {
 		if f.ofCluster[d.Cluster] == nil {
-			f.ofCluster[d.Cluster] = &flux.Evidence{}
+			f.ofCluster[d.Cluster] = &flux.VersionEvidence{}
 		}
 		f.ofCluster[d.Cluster].Add(d.Object)
 		if lint.IsSample(d.File) {

@@ -26,7 +26,7 @@ func MayBeUsed(files fs.FS, name string, checkout bool) bool {
 		return false
 	}
 	if !isManifest(text) ||
-		lint.FolderAbove(files, name, append(konfig.RecognizedKustomizationFileNames(), "Chart.yaml")...) != "" {
+		lint.FindParentFolderWith(files, name, append(konfig.RecognizedKustomizationFileNames(), "Chart.yaml")...) != "" {
 		return true
 	}
 	if !checkout {
@@ -40,8 +40,8 @@ func MayBeUsed(files fs.FS, name string, checkout bool) bool {
 
 // OfChart reports whether a file is a part of a chart that is not a manifest, even if it looks like one.
 func OfChart(files fs.FS, name string) bool {
-	folder := lint.FolderAbove(files, name, "Chart.yaml")
-	return folder != "" && (folder != "." || lint.Below(name, "templates", "Chart.yaml"))
+	folder := lint.FindParentFolderWith(files, name, "Chart.yaml")
+	return folder != "" && (folder != "." || lint.IsAtOrBelow(name, "templates", "Chart.yaml"))
 }
 
 func isManifest(text []byte) bool {
@@ -97,7 +97,7 @@ func (f *Focus) addWritten(p string, text []byte) {
 	type buildName struct{ cluster, by, firstInput string }
 	builds := map[buildName][]*repo.Document{}
 	traced := map[buildName]bool{}
-	inPath := func(name string) bool { return lint.Below(name, p) }
+	inPath := func(name string) bool { return lint.IsAtOrBelow(name, p) }
 	included := f.snapshot.FilesOfOverlays(p)
 	isUsed := func(name string) bool { return inPath(name) || included[name] }
 	reads := map[buildName]bool{} // The resources of a build share their inputs.
@@ -105,8 +105,8 @@ func (f *Focus) addWritten(p string, text []byte) {
 		if d.Built == nil || len(d.Built.Inputs) == 0 {
 			name := f.name(d.Position("").File)
 			failedBuild := slices.ContainsFunc(d.Suspects, inPath) ||
-				(d.Problem != nil && isKustomization(name) && lint.Below(p, path.Dir(name)))
-			f.documents[d] = f.documents[d] || failedBuild || lint.Below(name, p) ||
+				(d.Problem != nil && isKustomization(name) && lint.IsAtOrBelow(p, path.Dir(name)))
+			f.documents[d] = f.documents[d] || failedBuild || lint.IsAtOrBelow(name, p) ||
 				(d.FailedBuild != "" && included[name])
 			continue
 		}
@@ -123,7 +123,7 @@ func (f *Focus) addWritten(p string, text []byte) {
 		named := bytes.Contains(text, []byte("\n  name: "+d.GetName()+"\n")) &&
 			bytes.Contains(text, []byte("\nkind: "+d.GetKind()+"\n"))
 		if named || values.Any(d.Object, nil, func(at values.Path, v any) bool {
-			return values.IsScalar(v) && isUsed(f.name(d.At(at).File))
+			return values.IsScalar(v) && isUsed(f.name(d.PositionAt(at).File))
 		}) {
 			startsInPath := d.Built.Folder() != "" && inPath(d.Built.Folder())
 			f.documents[d], traced[id] = true, !isKustomization(p) && !startsInPath
@@ -184,7 +184,7 @@ func (f *Focus) uses(e *lint.Entry) bool {
 		f.uses(e.Parent)
 }
 
-func (f *Focus) named(name string) bool { return lint.Below(path.Clean(name), f.paths...) }
+func (f *Focus) named(name string) bool { return lint.IsAtOrBelow(path.Clean(name), f.paths...) }
 
 func (f *Focus) hasChart(folder string) bool {
 	return f.charts.Get(folder, func() bool { return f.inChart(folder, 0) })
@@ -194,8 +194,8 @@ func (f *Focus) hasChart(folder string) bool {
 // values file of an environment is not.
 func (f *Focus) inChart(folder string, depth int) bool {
 	for _, p := range f.paths {
-		if lint.Below(folder, p) ||
-			(lint.Below(p, folder) && !slices.Contains(slices.Collect(maps.Values(environments(f.snapshot.Files, folder))), p)) {
+		if lint.IsAtOrBelow(folder, p) ||
+			(lint.IsAtOrBelow(p, folder) && !slices.Contains(slices.Collect(maps.Values(environments(f.snapshot.Files, folder))), p)) {
 			return true
 		}
 	}

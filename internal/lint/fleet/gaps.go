@@ -59,7 +59,7 @@ func buildGap(failed build.Gap) lint.Gap {
 		return g
 	}
 	owner := failed.Owner.Unstructured()
-	g.By, g.Namespace = references.IDOf(owner, ""), flux.TargetNamespace(owner)
+	g.Applier, g.Namespace = references.IDOf(owner, ""), flux.TargetNamespace(owner)
 	g.APIServer = failed.Owner.APIServer()
 	return g
 }

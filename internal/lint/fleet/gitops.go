@@ -69,12 +69,12 @@ func (k GitOps) resolve(
 	for i, release := range releases {
 		found[i] = release.Resolve(ctx, k.Cache, charts, request)
 		render := func(ctx context.Context) (lint.Outcome, error) {
-			checked, err := found[i].Before(found[i+1:]).Check(ctx)
+			checked, err := found[i].WithoutOverriddenObjects(found[i+1:]).Check(ctx)
 			// Only a failure is put down to the patch. Values that are not known would also turn every loss into a warning.
 			if patch := valuesPatch(req.Entry); err == nil && patch != "" && valuesMayRepair(checked) {
 				checked, err = release.Lacking("the encrypted patch "+patch).
 					Resolve(ctx, k.Cache, charts, request).
-					Before(found[i+1:]).
+					WithoutOverriddenObjects(found[i+1:]).
 					Check(ctx)
 			}
 			if err != nil {

@@ -119,7 +119,7 @@ func (c *member) reportRefusal(entries []*lint.Entry, failure *build.ChartError)
 	e := entries[failure.Chart]
 	faults := []finding.Fault{inflationOf(e).Fault(failure)}
 	if failure.Incomplete {
-		faults[0] = gitops.UncertainPatch(faults[0])
+		faults[0] = gitops.LowerPatchFailure(faults[0])
 	}
 	for _, other := range entries { // The message can quote any of them.
 		faults = chartcheck.Masked(faults, other.Release.Effective, other.Release.Key.Name, other.Release.Key.Namespace)
@@ -142,7 +142,7 @@ func addFaults(snapshot *repo.Snapshot, e *lint.Entry, faults []finding.Fault) {
 	e.Add(faults[:i]...)
 	if at, found := in.PositionOfPatch(faults[i].Subject); found {
 		e.AddAt(repo.Located{
-			Position: repo.Position{File: snapshot.Display(at.File), Line: at.Line, Column: max(at.Column, 1)},
+			Position: repo.Position{File: snapshot.DisplayPath(at.File), Line: at.Line, Column: max(at.Column, 1)},
 			Fault:    faults[i],
 		})
 	} else {

@@ -22,7 +22,7 @@ func layoutOf(snapshot *repo.Snapshot) lint.Layout {
 		Overlaid:  overlaidFiles(documents),
 		Leftovers: map[string]bool{},
 	}
-	for _, name := range snapshot.Leftovers() {
+	for _, name := range snapshot.UnappliedBuildNames() {
 		l.Leftovers[name] = true
 	}
 
@@ -32,7 +32,7 @@ func layoutOf(snapshot *repo.Snapshot) lint.Layout {
 			l.Managed = true
 			l.ByFlux = l.ByFlux || deploy.KindIn(by.Object) == flux.KindKustomization
 		}
-		if d.ChartFolder != "" || tools.IsResource(&d.Unstructured) {
+		if d.ChartFolder != "" || tools.IsGitOpsResource(&d.Unstructured) {
 			l.Releases[path.Dir(d.File)] = true
 			l.ReleasesOfItsOwn = l.ReleasesOfItsOwn || !lint.IsSample(firstFile(snapshot, d))
 		}
@@ -42,11 +42,11 @@ func layoutOf(snapshot *repo.Snapshot) lint.Layout {
 		return lint.IsArgoOwner(d) && snapshot.ReadByArgoCD(d.Object["spec"])
 	}) {
 		for _, link := range snapshot.LinksThatStopArgoCD() {
-			l.Links = append(l.Links, repo.Position{File: snapshot.Display(link), Line: 1, Column: 1})
+			l.Links = append(l.Links, repo.Position{File: snapshot.DisplayPath(link), Line: 1, Column: 1})
 		}
 	}
 	if l.Managed {
-		l.Terraformed, l.Unlisted = snapshot.Terraformed(), unlistedFiles(snapshot)
+		l.Terraformed, l.Unlisted = snapshot.TerraformObjects(), unlistedFiles(snapshot)
 	}
 
 	return l

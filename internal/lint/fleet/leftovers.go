@@ -55,7 +55,7 @@ func (c *member) leaveOutWarnings(e *lint.Entry, overview bool) {
 func (c *member) isLeftOver(e *lint.Entry) bool {
 	d := e.Document
 	isPlainFile := d.Built == nil && d.ChartFolder == "" && e.Applier() == nil
-	mayBeRoot := tools.IsResource(&d.Unstructured) && !isLeafOfFlux(d)
+	mayBeRoot := tools.IsGitOpsResource(&d.Unstructured) && !isLeafOfFlux(d)
 	return c.Layout.Leftovers[c.Name] || (isPlainFile && !mayBeRoot)
 }
 

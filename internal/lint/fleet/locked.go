@@ -13,7 +13,7 @@ import (
 func (r *Fleet) skipLocked(e *lint.Entry) {
 	for i, f := range e.Findings {
 		if name := r.lockedFile(e, f); name != "" {
-			e.Findings[i].Fault = repo.Locked(f.Fault, name)
+			e.Findings[i].Fault = repo.AsGitCryptFault(f.Fault, name)
 		}
 	}
 }
@@ -23,11 +23,11 @@ func (r *Fleet) lockedFile(e *lint.Entry, f lint.Finding) string {
 	if f.Severity != finding.Error || e.Release == nil {
 		return ""
 	}
-	if name, _ := r.snapshot.Inside(f.File); f.Code == finding.ValuesReferenceInvalid && r.snapshot.IsLocked(name) {
+	if name, _ := r.snapshot.Inside(f.File); f.Code == finding.ValuesReferenceInvalid && r.snapshot.IsGitCryptEncrypted(name) {
 		return name
 	}
 	if f.OfDefaults && e.Release.GitOps != nil {
-		if name := path.Join(e.Release.GitOps.Chart.Path, "values.yaml"); r.snapshot.IsLocked(name) {
+		if name := path.Join(e.Release.GitOps.Chart.Path, "values.yaml"); r.snapshot.IsGitCryptEncrypted(name) {
 			return name
 		}
 	}

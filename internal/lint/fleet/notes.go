@@ -31,7 +31,7 @@ func (r *Fleet) chartNotes() []string {
 func (r *Fleet) unfollowed() []string {
 	var out []string
 	for _, e := range slices.Concat(r.entries...) {
-		if e.Parent != nil && e.Guessed() && argocd.IsOwner(deploy.KindOf(e.Object)) && !e.Followed() {
+		if e.Parent != nil && e.UsesGuessedValues() && argocd.IsOwner(deploy.KindOf(e.Object)) && !e.HasFollowedSources() {
 			out = append(out, e.Document.ChartFolder)
 		}
 	}
@@ -45,7 +45,7 @@ func (r *Fleet) unfollowed() []string {
 // overlays that may be unused.
 func (r *Fleet) guessNotes() (notes []string) {
 	const listed = 5
-	guesses := r.snapshot.Guesses()
+	guesses := r.snapshot.ClusterGuesses()
 	if len(guesses.Repeated) > 0 {
 		notes = append(
 			notes,

@@ -27,7 +27,7 @@ func (r *Fleet) rootDocument(root lint.RootChart) *repo.Document {
 	if _, err := fs.Stat(r.snapshot.Files, file); err != nil {
 		return nil
 	}
-	d := &repo.Document{File: r.snapshot.Display(file), ChartFolder: root.Folder, Cluster: root.Cluster}
+	d := &repo.Document{File: r.snapshot.DisplayPath(file), ChartFolder: root.Folder, Cluster: root.Cluster}
 	d.Object = map[string]any{}
 	d = asResource(d)
 	root.Declare(&d.Unstructured)
@@ -82,7 +82,7 @@ func (r *Fleet) nameUnread(e *lint.Entry, read map[string]bool) bool {
 	example := rootExample(unread)
 	for _, file := range slices.Sorted(maps.Values(unread.Files)) {
 		e.AddAt(repo.Located{
-			Position: repo.Position{File: r.snapshot.Display(file), Line: 1, Column: 1},
+			Position: repo.Position{File: r.snapshot.DisplayPath(file), Line: 1, Column: 1},
 			Fault: finding.Fault{
 				Severity: finding.Warning,
 				Code:     finding.ValuesFileUnused,
@@ -146,12 +146,12 @@ func (r *Fleet) writtenOut(e *lint.Entry, f lint.Finding) bool {
 	if !found {
 		return false
 	}
-	if !lint.Below(name, folder) ||
+	if !lint.IsAtOrBelow(name, folder) ||
 		(f.Code == finding.SchemaViolation && !strings.Contains(name, "templates/") && strings.HasSuffix(line, ":")) {
 		return true
 	}
 
-	ofChart := f.Reported().Field == "" || (e.Release != nil && f.Reported().Field == e.Release.GitOps.Fields.Spec)
+	ofChart := f.OriginalFault().Field == "" || (e.Release != nil && f.OriginalFault().Field == e.Release.GitOps.Fields.Spec)
 	return !ofChart && !openLine.MatchString(line)
 }
 
@@ -171,7 +171,7 @@ func (r *Fleet) lineOf(f lint.Finding) (string, bool) {
 
 // countUnrendered makes sure that a release which was not rendered, and has no error, does not pass.
 func countUnrendered(e *lint.Entry) {
-	if e.RenderStatus() != lint.Unrendered || e.Refused() || slices.ContainsFunc(e.Findings, func(f lint.Finding) bool {
+	if e.RenderStatus() != lint.Unrendered || e.HasError() || slices.ContainsFunc(e.Findings, func(f lint.Finding) bool {
 		return f.Unchecked != ""
 	}) {
 		return
@@ -190,7 +190,7 @@ func countUnrendered(e *lint.Entry) {
 
 	f := &e.Findings[i]
 	f.Unchecked = finding.DependsOnCluster
-	if e.Guessed() && e.Parent == nil {
+	if e.UsesGuessedValues() && e.Parent == nil {
 		f.Fault = f.AsGap(lint.RootValuesUnknown, declareRoot)
 	}
 }

@@ -24,14 +24,14 @@ func HealthCheckTargets(_ context.Context, c *lint.Cluster) error {
 			continue
 		}
 
-		index := c.IndexAt(server)
+		index := c.ProviderIndex(server)
 		for _, check := range checks {
 			if check.Name == "" || values.Unknown(check.String()) || isProvided(c, server, check.ID) {
 				continue
 			}
 
 			hint, against, missing := missingTarget(index, k, check.ID, checks)
-			if missing && !index.Hides(check.ID, against) {
+			if missing && !index.GapMayProvide(check.ID, against) {
 				k.Object.Report(objectcheck.Problem{
 					Severity: finding.Warning,
 					Code:     finding.DependencyMissing,
@@ -64,7 +64,7 @@ func missingTarget(
 	// An operator that it installs may make a CRD or a custom resource, and a custom resource may stand for a workload.
 	isWorkload := id.Group == "apps" || id.Group == "batch"
 	mustBeWritten := flux.IsGroup(id.Group) || (known && isWorkload)
-	meant, found := index.Meant(id, func(m references.Match) bool {
+	meant, found := index.FindClosestMatch(id, func(m references.Match) bool {
 		switch m.Evidence {
 		case references.OtherNamespace:
 			return slices.Contains(own, m.ID) || id.Namespace == ""
@@ -72,7 +72,7 @@ func missingTarget(
 			return mustBeWritten
 		case references.OnRequest, references.Hash, references.OneLetter, references.TwoLetters, references.Similar:
 		}
-		return references.Exact(m) && slices.Contains(own, m.ID) && isUnchecked(m.ID)
+		return references.IsExactMatch(m) && slices.Contains(own, m.ID) && isUnchecked(m.ID)
 	})
 	if meant.Evidence == references.OtherKind {
 		return "the object of that name is a " + meant.Kind, meant.Evidence, true
@@ -101,10 +101,10 @@ func missingTarget(
 // isProvided also finds a cluster-scoped object that a health check names with a namespace. Without
 // a CRD, an object counts as cluster-scoped if neither it nor the health check has a namespace.
 func isProvided(c *lint.Cluster, server *lint.APIServer, id object.ID) bool {
-	index := c.IndexAt(server)
-	return index.Has(id) || slices.ContainsFunc(index.Named(id.Name), func(p references.Provided) bool {
+	index := c.ProviderIndex(server)
+	return index.Has(id) || slices.ContainsFunc(index.FindByName(id.Name), func(p references.Provided) bool {
 		namespaced, known := c.Namespaced(p.By, server)
-		isRendered := slices.ContainsFunc(index.Causes(p), func(o lint.Object) bool {
+		isRendered := slices.ContainsFunc(index.ProvidingObjects(p), func(o lint.Object) bool {
 			return o.Rendered
 		}) // Helm adds the namespace.
 		seemsClusterScoped := !known && !isRendered && id.Namespace == "" && p.By.GetNamespace() == ""

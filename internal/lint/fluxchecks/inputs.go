@@ -98,10 +98,10 @@ func AwaitedInputs(o *lint.Owner) []references.Need {
 		return inputs
 	}
 
-	destination := tools.Of(o.Object.Unstructured).Destination()
+	destination := tools.ForOwner(o.Object.Unstructured).Destination()
 	if o.Spec("targetNamespace") != nil && destination.Created == nil && destination.APIServer == "" {
 		inputs = append(inputs, references.Need{
-			ID:   references.Namespace(o.Releases[0].Release.Key.Namespace),
+			ID:   references.NamespaceID(o.Releases[0].Release.Key.Namespace),
 			Path: values.Path{"spec", "targetNamespace"},
 		})
 	}

@@ -51,7 +51,7 @@ func AppliedObjects(_ context.Context, c *lint.Cluster) error {
 // isNamespaced is false where the scope of the kind is not known.
 func isNamespaced(c *lint.Cluster, o lint.Object) bool {
 	namespaced, known := c.Namespaced(o.Unstructured, c.APIServerOfDocument(o.Entry))
-	return (known && namespaced) || (!known && tools.IsResource(o.Unstructured))
+	return (known && namespaced) || (!known && tools.IsGitOpsResource(o.Unstructured))
 }
 
 // reportFirst reports a problem once for all the objects of a Kustomization that have it, since one
@@ -99,7 +99,7 @@ func reportMistypedLabel(o lint.Object) {
 	path := values.Path{"metadata", "labels", d.Built.MistypedLabel}
 	o.Entry.State = lint.Checked
 	o.Entry.AddAt(repo.Located{
-		Position: d.At(path),
+		Position: d.PositionAt(path),
 		Fault: finding.Fault{
 			Severity: finding.Warning,
 			Code:     finding.FieldInvalid,

@@ -124,11 +124,11 @@ func RenderedAndApplied(_ context.Context, c *lint.Cluster) error {
 
 // sharesFields reports whether a manifest is meant to add to an object of another owner, or only to create it.
 func sharesFields(o lint.Object) bool {
-	return flux.Merges(o.Unstructured) || flux.OnlyCreates(o.Unstructured)
+	return flux.HasMergePolicy(o.Unstructured) || flux.IsCreateOnly(o.Unstructured)
 }
 
 func sharedWith(c *lint.Cluster, written lint.Object, release *lint.Entry) objectcheck.Problem {
-	pruning := flux.Kustomization{Resource: written.Owner}.Delete(written.Deployed(), deploy.OwnerState{})
+	pruning := flux.Kustomization{Resource: written.Owner}.Delete(written.DeployObject(), deploy.OwnerState{})
 	p := objectcheck.Problem{
 		Severity: finding.Warning,
 		Code:     finding.OwnerConflict,
@@ -148,7 +148,7 @@ func sharedWith(c *lint.Cluster, written lint.Object, release *lint.Entry) objec
 	}
 
 	p.Note = "with disableTakeOwnership Helm fails if the object exists"
-	p.Fixes = []finding.Fix{lint.KeepInOneOwner(written.Unstructured, written.Owner, release.Installer())}
+	p.Fixes = []finding.Fix{lint.SingleOwnerFix(written.Unstructured, written.Owner, release.Installer())}
 	if refuses("install") && refuses("upgrade") && len(release.Release.DecisiveSources) == 0 &&
 		c.Owners.OfRelease(release).StartsAfter(c.Owners.Of(written)) {
 		p.Severity = finding.Error

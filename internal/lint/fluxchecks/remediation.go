@@ -25,7 +25,7 @@ func UninstallRemediation(_ context.Context, c *lint.Cluster) error {
 		}
 
 		for _, u := range r.Rendered.Objects {
-			if data := hazard.Data(u); data != "" && !object.Kept(u) {
+			if data := hazard.DescribeData(u); data != "" && !object.Kept(u) {
 				e.AddRendered(finding.Fault{
 					Severity: finding.Warning,
 					Code:     finding.DataLoss,

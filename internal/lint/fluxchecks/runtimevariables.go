@@ -25,7 +25,7 @@ func (v *variableCheck) isSetByController(k *lint.Owner, name string) bool {
 	var withUnknownKeys []string
 	for _, ref := range values.MapsAt(k.Object.Object, "spec", "postBuild", "substituteFrom") {
 		source := sourceID(k, ref)
-		keys, hasMore := providedKeys(v.cluster.IndexAt(server).Find(source))
+		keys, hasMore := providedKeys(v.cluster.ProviderIndex(server).Find(source))
 		if slices.Contains(keys, name) || slices.Contains(exportedKeys(server, source), name) {
 			return true
 		}
@@ -66,7 +66,7 @@ func providedKeys(providers []references.Provided) (keys []string, hasMore bool)
 			keys = append(keys, p.Keys...)
 		case p.By == nil: // The configuration declares it.
 			hasMore = true
-		case !p.Assumed && !p.Pattern():
+		case !p.Assumed && !p.IsPattern():
 			hasMore = true
 		}
 	}

@@ -31,7 +31,7 @@ func Settings(_ context.Context, c *lint.Cluster) error {
 				problems = slices.Concat(problems, nameAsLabel(o), commonMetadata(o))
 			}
 			for _, p := range problems {
-				o.Report(unlessSuspended(c.Owners.Declared(o), p))
+				o.Report(unlessSuspended(c.Owners.DeclaredByObject(o), p))
 			}
 		}
 	}
@@ -109,7 +109,7 @@ func commonMetadata(o lint.Object) []objectcheck.Problem {
 				),
 			}
 			built := o.Entry.Document.Built
-			if values.HasVariable(text) && o.Entry.Literal() && built.Settled && !o.Rendered {
+			if values.HasVariable(text) && o.Entry.SkipsSubstitution() && built.Settled && !o.Rendered {
 				p.Rule = "has a variable, but Flux adds these " + field + " after it has replaced variables, so the API server refuses every object"
 				p.Remedy = "write the value"
 				p.Fixes = []finding.Fix{{Do: "set the variable in the Kustomization that applies this resource"}}

@@ -25,7 +25,7 @@ func SharedData(_ context.Context, c *lint.Cluster) error {
 	owners := map[place]object.Ref{}
 	for o := range c.Objects() {
 		if deploy.KindOf(o.Owner) != flux.KindKustomization || deploy.IsNamespaceOrCRD(o.Unstructured) ||
-			hazard.Data(o.Unstructured) == "" {
+			hazard.DescribeData(o.Unstructured) == "" {
 			continue
 		}
 
@@ -37,7 +37,7 @@ func SharedData(_ context.Context, c *lint.Cluster) error {
 		).Prunes
 		at := place{c.APIServerOfDocument(o.Entry), o.Entry.Scope(), object.IDIn(o.Unstructured, "")}
 		owner := object.RefOf(o.Owner)
-		if !prunes || flux.Suspended(o.Owner) || sharesFields(o) || values.Unknown(at.String()) {
+		if !prunes || flux.IsSuspended(o.Owner) || sharesFields(o) || values.Unknown(at.String()) {
 			continue
 		}
 		if first, shared := owners[at]; shared && first != owner {
@@ -48,7 +48,7 @@ func SharedData(_ context.Context, c *lint.Cluster) error {
 				Field:    "metadata.name",
 				Message:  fmt.Sprintf("%s belongs to both %s and %s", at.ID, first, owner),
 				Notes:    []string{"they overwrite each other, and removing either can delete it"},
-				Fixes:    []finding.Fix{lint.KeepInOneOwner(o.Unstructured, o.Owner)},
+				Fixes:    []finding.Fix{lint.SingleOwnerFix(o.Unstructured, o.Owner)},
 			})
 		}
 

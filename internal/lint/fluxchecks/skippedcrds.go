@@ -33,10 +33,10 @@ func SkippedCRDs(_ context.Context, c *lint.Cluster) error {
 
 		server := c.APIServerOfRelease(e)
 		i := slices.IndexFunc(server.Objects, func(o lint.Object) bool {
-			return skipped[o.GroupVersionKind().GroupKind()] && !server.Describes(o.Unstructured)
+			return skipped[o.GroupVersionKind().GroupKind()] && !server.KnowsKind(o.Unstructured)
 		})
 		if i < 0 ||
-			c.IndexAt(server).Hides(references.Definition(server.Objects[i].GroupVersionKind().GroupKind()), 0) {
+			c.ProviderIndex(server).GapMayProvide(references.CRDID(server.Objects[i].GroupVersionKind().GroupKind()), 0) {
 			continue
 		}
 

@@ -36,7 +36,7 @@ func Decryption(_ context.Context, c *lint.Cluster) error {
 
 // decryptedElsewhere reports whether an object is meant to reach the cluster encrypted.
 func decryptedElsewhere(o lint.Object) bool {
-	return o.GetKind() == "SopsSecret" || !flux.Decrypts(o.Unstructured)
+	return o.GetKind() == "SopsSecret" || !flux.AllowsDecryption(o.Unstructured)
 }
 
 func reportEditedByHand(k *lint.Owner, manifests []lint.Object) {

@@ -29,8 +29,8 @@ func Sources(_ context.Context, c *lint.Cluster) error {
 				continue
 			}
 			if p, denied := deniedSource(c, o, field); denied && server.Name == "" {
-				o.Report(unlessSuspended(c.Owners.Declared(o), p))
-			} else if p, missing := missingSource(c.IndexAt(server), o, field); missing {
+				o.Report(unlessSuspended(c.Owners.DeclaredByObject(o), p))
+			} else if p, missing := missingSource(c.ProviderIndex(server), o, field); missing {
 				o.Report(p)
 			}
 		}
@@ -77,7 +77,7 @@ func missingSource(index *lint.Index, o lint.Object, field values.Path) (objectc
 			o.GetKind(),
 		),
 	}
-	meant, found := index.Meant(id, references.Exact)
+	meant, found := index.FindClosestMatch(id, references.IsExactMatch)
 	switch r := o.Entry.Release; {
 	case found && meant.Evidence == references.OtherNamespace && meant.By.GetNamespace() == "" && !o.Rendered:
 		return p, false // That source has a finding of its own, about its missing namespace.
@@ -93,5 +93,5 @@ func missingSource(index *lint.Index, o lint.Object, field values.Path) (objectc
 		return p, false
 	}
 
-	return p, !index.Hides(id, meant.Evidence)
+	return p, !index.GapMayProvide(id, meant.Evidence)
 }

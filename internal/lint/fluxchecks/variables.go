@@ -55,13 +55,13 @@ func (v *variableCheck) sources(k *lint.Owner) (known bool) {
 
 	v.names(k, k.Object, values.Path{"spec", "postBuild", "substitute"})
 	known = true
-	index := v.cluster.IndexAt(v.cluster.APIServerOf(k.Object))
+	index := v.cluster.ProviderIndex(v.cluster.APIServerOf(k.Object))
 	for i, ref := range values.MapsAt(k.Object.Object, "spec", "postBuild", "substituteFrom") {
 		id := sourceID(k, ref)
 		provided := index.Find(id)
 		known = known && len(provided) == 1 && provided[0].Itself && provided[0].Keys != nil
 		if written := slices.IndexFunc(provided, func(p references.Provided) bool { return p.Itself }); written >= 0 {
-			source := index.Causes(provided[written])[0]
+			source := index.ProvidingObjects(provided[written])[0]
 			v.names(k, source, values.Path{"data"})
 			v.names(k, source, values.Path{"stringData"})
 		}
@@ -71,8 +71,8 @@ func (v *variableCheck) sources(k *lint.Owner) (known bool) {
 		}
 
 		// A bootstrap script often creates such a Secret, so its absence from the files says nothing by itself.
-		meant, found := index.Meant(id, references.Exact)
-		if found && v.first("source", id) && !index.Hides(id, meant.Evidence) {
+		meant, found := index.FindClosestMatch(id, references.IsExactMatch)
+		if found && v.first("source", id) && !index.GapMayProvide(id, meant.Evidence) {
 			k.Object.Report(objectcheck.Problem{
 				Severity: finding.Warning,
 				Code:     finding.ReferenceMissing,
@@ -146,7 +146,7 @@ func (v *variableCheck) isReplacedByParent(k *lint.Owner, o lint.Object, variabl
 		!flux.Substitutes(k.Object.Unstructured) {
 		return false
 	}
-	at := o.Entry.Document.OfVariable(variable)
+	at := o.Entry.Document.VariablePosition(variable)
 	lines := v.cluster.LinesFrom(at)
 	inOwnFile := at.File == own.Locate(finding.Fault{Field: "spec.patches"}).File
 	return inOwnFile && len(lines) > 0 && strings.Contains(lines[0], "${"+variable.Name) &&
@@ -165,7 +165,7 @@ func (v *variableCheck) reportUndefined(k *lint.Owner, o lint.Object, variable b
 		p.Remedy = "set it in spec.postBuild of the Kustomization"
 
 		escape := fmt.Sprintf("write $${%s} to keep the text", variable.Name)
-		switch sets, maySet := e.Document.SetElsewhere(variable); {
+		switch sets, maySet := e.Document.IsVariableSetElsewhere(variable); {
 		case sets:
 			p.Remedy = "set it, as another Kustomization does for this file"
 		case maySet:
@@ -180,7 +180,7 @@ func (v *variableCheck) reportUndefined(k *lint.Owner, o lint.Object, variable b
 	f := faultIn(v.cluster.Flux)
 	f.Value = finding.Digest(variable.Name)
 	e.State = lint.Checked
-	e.AddAt(repo.Located{Position: e.Document.OfVariable(variable), Fault: f})
+	e.AddAt(repo.Located{Position: e.Document.VariablePosition(variable), Fault: f})
 	// Clusters share the warning, whatever is known of their versions of Flux.
 	e.Findings[len(e.Findings)-1].Topic = f.Field + "\x00" + faultIn(flux.Version{}).Text()
 }

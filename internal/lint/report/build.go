@@ -46,9 +46,9 @@ func BuiltObjects(built *lint.Built, showSecrets bool) []BuiltObject {
 	out := make([]BuiltObject, len(built.Objects))
 	for i, a := range built.Objects {
 		e := a.Source.Entry
-		o := BuiltObject{Cluster: a.Destination, Hook: a.Hook, Object: a.Sent.Object}
+		o := BuiltObject{Cluster: a.Destination, Hook: a.Hook, Object: a.Submitted.Object}
 		declaresRelease := !a.Source.Rendered && e.Release != nil
-		o.installs = tools.IsResource(a.Sent) || deploy.KindOf(a.Sent) == flux.KindResourceSet || declaresRelease
+		o.installs = tools.IsGitOpsResource(a.Submitted) || deploy.KindOf(a.Submitted) == flux.KindResourceSet || declaresRelease
 		clean := func(text string) string { return text }
 		if !showSecrets {
 			if _, known := maskers[e]; !known {
@@ -57,7 +57,7 @@ func BuiltObjects(built *lint.Built, showSecrets bool) []BuiltObject {
 			o.Object = maskers[e].object(o.Object)
 			clean = maskers[e].Text
 		}
-		if by := a.By; by != nil {
+		if by := a.Applier; by != nil {
 			o.AppliedBy = &lint.Resource{
 				APIVersion: by.GetAPIVersion(),
 				Kind:       by.GetKind(),

@@ -131,7 +131,7 @@ func fold(entries []*lint.Entry, errorsPerResource bool) []*group {
 
 			literal := key // A release name that is also a word of the message makes the topics differ.
 			literal.topic = listIndex.ReplaceAllString(f.Field, "") + "\x00" + f.Text()
-			if f.OfUnknownRoot() { // The chart is the one cause.
+			if f.IsAboutUnknownRootValues() { // The chart is the one cause.
 				key.at = repo.Position{}
 				key.topic = e.Document.ChartFolder
 				key.resource = ""
@@ -143,7 +143,7 @@ func fold(entries []*lint.Entry, errorsPerResource bool) []*group {
 				g = &group{Finding: f}
 				groups = append(groups, g)
 			}
-			if f.OfUnknownRoot() {
+			if f.IsAboutUnknownRootValues() {
 				g.positions = append(g.positions, f.Position)
 			}
 
@@ -203,7 +203,7 @@ func (g *group) line(releases int, m maskers) Line {
 		File:        finding.WithoutCredentials(g.File),
 		Line:        g.Position.Line,
 		Column:      g.Column,
-		Resource:    first.Root().Shown(),
+		Resource:    first.Root().DisplayResource(),
 		Severity:    g.Severity.String(),
 		Field:       g.field(),
 		Code:        g.Code,
@@ -221,7 +221,7 @@ func (g *group) line(releases int, m maskers) Line {
 
 	var applications, others []string
 	for _, e := range g.entries {
-		one := Affected{Cluster: e.Cluster, Resource: e.Shown(), Application: e.Application()}
+		one := Affected{Cluster: e.Cluster, Resource: e.DisplayResource(), Application: e.Application()}
 		if e.Release != nil {
 			one.Release = e.Release.Key.Name
 		}

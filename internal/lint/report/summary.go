@@ -26,7 +26,7 @@ type Summary struct {
 	// Paths are those that differ from the base revision, if there is one.
 	Paths *lint.ChangedPaths `json:"changedPaths,omitempty" mask:"-"`
 	// Hidden counts the findings that are not reported, by reason, once for each release and cluster that has them.
-	Hidden map[lint.Hidden]int `json:"hidden,omitempty"`
+	Hidden map[lint.HideReason]int `json:"hidden,omitempty"`
 	// Rendered counts the Flux, Argo CD and Kustomize releases that were rendered, and NotRendered
 	// the others that have their chart.
 	Rendered    int `json:"rendered,omitempty"`
@@ -97,7 +97,7 @@ func (m maskers) summarize(found *lint.Result, options Options) Summary {
 func (s *Summary) addHidden(e *lint.Entry) {
 	for _, why := range e.Hidden {
 		if s.Hidden == nil {
-			s.Hidden = map[lint.Hidden]int{}
+			s.Hidden = map[lint.HideReason]int{}
 		}
 		s.Hidden[why]++
 	}
@@ -130,7 +130,7 @@ func (s *Summary) addGaps(e *lint.Entry, m maskers) bool {
 
 		what := m.fullName(e)
 		known := slices.Contains(counted, i)
-		if f.OfUnknownRoot() { // The chart counts once, with all that it renders.
+		if f.IsAboutUnknownRootValues() { // The chart counts once, with all that it renders.
 			what = m.fullName(e.Root())
 			known = slices.Contains(s.NotChecked[i].Names, what)
 		}
@@ -150,7 +150,7 @@ func warningFails(code finding.Code) bool {
 }
 
 func (o Options) fails(e *lint.Entry) bool {
-	return e.Refused() ||
+	return e.HasError() ||
 		(o.FailOnWarning && e.State != lint.Skipped && slices.ContainsFunc(e.Findings, func(f lint.Finding) bool {
 			return warningFails(f.Code) && f.Unchecked == ""
 		}))
@@ -162,7 +162,7 @@ func (m maskers) name(e *lint.Entry) string {
 	case e.Application() != "":
 		return "Application " + m.of(e).Text(e.Application())
 	case e.Resource != nil:
-		return values.MaskAll(e.Shown(), m.of(e).Text).String()
+		return values.MaskAll(e.DisplayResource(), m.of(e).Text).String()
 	}
 	return finding.WithoutCredentials(e.Document.FileLine())
 }

@@ -29,7 +29,7 @@ func (c Listing) Write(result *lint.Result) (printed int, err error) {
 		show := c.objects
 		if c.OnlyValues {
 			show = c.values
-			e.OnlyValues(c.Defaults)
+			e.KeepValuesFindings(c.Defaults)
 		}
 		if err == nil && e.Release != nil && e.Parent == nil {
 			printed++

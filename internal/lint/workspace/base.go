@@ -118,7 +118,7 @@ func (w *Workspace) withComparison(
 		defer func() { w.copiedRoots = nil }()
 		w.Logf(
 			"skipped %q: it is a copy of a root that both revisions have (%d in all)",
-			head.Snapshot.Display(w.copiedRoots[0]),
+			head.Snapshot.DisplayPath(w.copiedRoots[0]),
 			len(w.copiedRoots),
 		)
 		if base, head, err = w.loadRevisions(ctx, files, paths); err != nil {
@@ -146,7 +146,7 @@ func (w *Workspace) withComparison(
 	reportGaps(comparison.Result, head.Snapshot, gaps)
 	doubtInferred(comparison.Result, true)
 	w.applyConfig(comparison.Result, head.Snapshot, false)
-	comparison.JudgePaths(w.pathScope(head.Snapshot, revision, gaps))
+	comparison.ClassifyChangedPaths(w.pathScope(head.Snapshot, revision, gaps))
 	comparison.MaskResult()
 	return use(comparison)
 }

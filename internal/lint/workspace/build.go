@@ -36,7 +36,7 @@ func (w *Workspace) Build(ctx context.Context, paths, clusters []string) (*lint.
 	// An ignore accepts a finding. It must not hide that objects are missing from the output.
 	absent := map[*lint.Entry][]lint.Finding{}
 	for _, e := range built.Result.Entries {
-		if e.Absent() {
+		if e.HasUnknownObjects() {
 			absent[e], e.Findings = e.Findings, nil
 		}
 	}

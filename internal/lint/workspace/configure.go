@@ -173,11 +173,11 @@ func (w *Workspace) Discover(
 		return at, nil, fmt.Errorf("%q is not a directory", dir)
 	}
 	if files, _ := fs.Glob(w.DirFS(at.Root), ".portcullis.y*ml"); len(files) > 0 && !again {
-		return at, nil, fmt.Errorf("%s already exists; --dry-run prints what init would write", at.Display(files[0]))
+		return at, nil, fmt.Errorf("%s already exists; --dry-run prints what init would write", at.DisplayPath(files[0]))
 	}
 
 	w.config = &config.Config{}
-	snapshot, err := w.load(ctx, []string{at.Display(".")})
+	snapshot, err := w.load(ctx, []string{at.DisplayPath(".")})
 	if err == nil {
 		found, err = config.Discover(ctx, snapshot, lint.Options{
 			Checkers: lint.Checkers{w.gitopsChecker(ctx)},

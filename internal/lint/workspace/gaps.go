@@ -20,7 +20,7 @@ func reportGaps(result *lint.Result, snapshot *repo.Snapshot, gaps []uncloned.Ga
 		}
 
 		problem := repo.Located{
-			Position: repo.Position{File: snapshot.Display(gap.File), Line: 1, Column: 1},
+			Position: repo.Position{File: snapshot.DisplayPath(gap.File), Line: 1, Column: 1},
 			Fault: finding.Fault{
 				Severity:  finding.Warning,
 				Code:      finding.NotCompared,

@@ -216,14 +216,14 @@ func (r *HelmRun) withComparison(ctx context.Context, use func(*compare.Comparis
 		return err
 	}
 
-	base.Excuses = r.excuses
+	base.CountsAsExisting = r.excuses
 	var none history // Helm deploys no commit by itself, so an earlier one says nothing about the cluster.
 	comparison, err := changechecks.Run(ctx, base, head, none.revisions(ctx), none.charts(ctx))
 	if err != nil {
 		return err
 	}
 
-	isRefused := slices.ContainsFunc(comparison.Result.Entries, (*lint.Entry).Refused)
+	isRefused := slices.ContainsFunc(comparison.Result.Entries, (*lint.Entry).HasError)
 	if r.BaseValues != "" && !isRefused && hasSameInputs(comparison) {
 		r.notef("no change was checked, because the base has the same chart and values; " +
 			`after a failed upgrade, take both from the revision that "helm history" shows as deployed`)

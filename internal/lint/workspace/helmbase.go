@@ -33,7 +33,7 @@ func (r *HelmRun) assumef(format string, args ...any) {
 // fail the upgrade never is: after a failed upgrade, "helm get values" prints the values that
 // failed.
 func (r *HelmRun) excuses(f lint.Finding) bool {
-	mayFail := f.Blocks() || f.Lowered != ""
+	mayFail := f.IsBlocking() || f.Lowered != ""
 	return !r.guessedChart && !r.guessedValues && !mayFail
 }
 
@@ -127,7 +127,7 @@ func (r *HelmRun) valuesAt(revision fs.FS) ([]chart.File, error) {
 	committed := 0
 	for i, argument := range r.ValuesFiles {
 		name, inside := r.inRepository(withoutDecryption(argument))
-		if !inside || lint.Below(name, ignored...) {
+		if !inside || lint.IsAtOrBelow(name, ignored...) {
 			r.assumef("%s is not in Git, so the running release is assumed to have the same file", shownAs(argument))
 			files = append(files, r.next.Files[i])
 			continue

@@ -43,7 +43,7 @@ func compareWithEitherKustomize(
 	earlier *history,
 ) (*compare.Comparison, error) {
 	run := func() (*compare.Comparison, error) {
-		base.Snapshot.ComesBefore(head.Snapshot)
+		base.Snapshot.SetNextRevision(head.Snapshot)
 		base.Snapshot.ShareSecrets(head.Snapshot)
 		return changechecks.Run(ctx, base, head, earlier.revisions(ctx), earlier.charts(ctx))
 	}

@@ -30,7 +30,7 @@ func (w *Workspace) load(ctx context.Context, paths []string, clusters ...string
 	}
 
 	copies := slices.DeleteFunc(snapshot.RepeatedRoots(), func(root repo.RootFile) bool {
-		isNamed := slices.Contains(w.loaded, root.Name) || lint.Below(root.Name, w.focus...)
+		isNamed := slices.Contains(w.loaded, root.Name) || lint.IsAtOrBelow(root.Name, w.focus...)
 		givesName := root.Cluster != "" &&
 			strings.Contains(root.Name, root.Cluster) // Any other cluster stays without the copy.
 		return isNamed ||
@@ -42,7 +42,7 @@ func (w *Workspace) load(ctx context.Context, paths []string, clusters ...string
 	if w.focus == nil {
 		w.Logf(
 			"skipped %q: it is a copy of another root; if a cluster gets it, list it under clusters (%d in all)",
-			snapshot.Display(copies[0].Name),
+			snapshot.DisplayPath(copies[0].Name),
 			len(copies),
 		)
 	}
@@ -121,7 +121,7 @@ func (w *Workspace) ignoredByGit(at repo.Location) []string {
 	}
 	return slices.DeleteFunc(w.Ignored(at.Root), func(ignored string) bool {
 		return slices.ContainsFunc(slices.Concat(w.loaded, w.focus), func(named string) bool {
-			return lint.Below(named, ignored)
+			return lint.IsAtOrBelow(named, ignored)
 		})
 	})
 }

@@ -35,7 +35,7 @@ func (p namedPaths) noteIfNothingChecked(result *lint.Result) {
 			"nothing was checked: %s is no Kubernetes resource, and no release uses it; to check Helm values, run: "+
 				"portcullis helm validate RELEASE CHART -f %s",
 			file,
-			deploy.ShellWord(argumentOf(file)),
+			deploy.ShellQuote(argumentOf(file)),
 		)
 	}
 

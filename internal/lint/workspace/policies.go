@@ -22,7 +22,7 @@ const kindNamespace = "Namespace"
 // policyChecker returns the checker of ReleasePolicies themselves.
 func policyChecker() lint.Checker {
 	kind := v1alpha1.GroupVersion.WithKind(v1alpha1.KindReleasePolicy)
-	return lint.Admitted([]schema.GroupVersionKind{kind}, policy.NewReviewer, crd.Policies, kind.Kind)
+	return lint.NewAdmissionChecker([]schema.GroupVersionKind{kind}, policy.NewReviewer, crd.Policies, kind.Kind)
 }
 
 // addPolicies makes a run enforce the policies of --policies, and check those that are not among its files.

@@ -40,7 +40,7 @@ func (w *Workspace) Validate(ctx context.Context, paths []string) (*lint.Result,
 		return fleet.New(snapshot, options).CheckPart(ctx, w.Shard, focus)
 	})
 	if err == nil {
-		w.repeatable = result.Repeatable()
+		w.repeatable = result.IsDeterministic()
 		doubtInferred(result, !w.isOverview())
 		w.applyConfig(result, snapshot, true)
 	}

@@ -35,7 +35,7 @@ func (w *Workspace) Schema(
 		return nil, err
 	}
 
-	u := checkers.InNamespace(d.DeepCopy())
+	u := checkers.WithDefaultNamespace(d.DeepCopy())
 	if chartVersion != "" {
 		u.Object["spec"] = map[string]any{"version": map[string]any{"type": "Static", "version": chartVersion}}
 	}

@@ -253,7 +253,7 @@ func (r *run) buildFlux(cluster string, k *fluxKustomization) {
 		out.origins = b.resources[i].origins
 		_, out.Encrypted = b.resources[i].object["sops"]
 		if out.Encrypted {
-			out.Undecryptable = flux.Undecryptable(b.resources[i].object)
+			out.Undecryptable = flux.FirstUndecryptablePath(b.resources[i].object)
 		}
 		if hidesKind(b.resources[i].object) {
 			r.leaveEncrypted(out, k)

@@ -152,7 +152,7 @@ func (r *run) appliedObjects(roots map[string]*argoRoot) holders {
 	add := func(resource Resource) {
 		u := resource.Unstructured()
 		root := roots[resource.EntryPoint()]
-		if root != nil && argocd.Tracks(u) && !deploy.IsNamespaceOrCRD(u) && !resource.AppliesOthers() {
+		if root != nil && argocd.IsTracked(u) && !deploy.IsNamespaceOrCRD(u) && !resource.AppliesOthers() {
 			namespace := argocd.DestinationOf(resource.AppliedBy.Unstructured()).Namespace
 			objects.add(placed{resource.AppliedBy.APIServer(), object.IDIn(u, namespace)}, root.folder)
 		}

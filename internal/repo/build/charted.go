@@ -12,9 +12,9 @@ import (
 	"sigs.k8s.io/kustomize/api/types"
 )
 
-// Charted returns a kustomization file as a resource, so that the charts in its helmCharts can be
+// ReadKustomizationWithCharts returns a kustomization file as a resource, so that the charts in its helmCharts can be
 // checked. Its name is its folder. It is false for any other file, and for one without charts.
-func Charted(files fs.FS, name string, options Options) (Resource, bool) {
+func ReadKustomizationWithCharts(files fs.FS, name string, options Options) (Resource, bool) {
 	r := newRun(files, options)
 	if _, ok := r.charted(name); !ok {
 		return Resource{}, false

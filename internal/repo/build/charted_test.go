@@ -62,13 +62,13 @@ func TestAKustomizationFileWithChartsIsAResourceOfItsOwn(t *testing.T) {
 		t.Errorf("the charts are installed in %v, not in the namespace of the overlay", web.Object["namespace"])
 	}
 	delete(web.Object, "namespace")
-	alone, ok := Charted(repositoryOf(files), "infra/web/kustomization.yaml", Options{})
+	alone, ok := ReadKustomizationWithCharts(repositoryOf(files), "infra/web/kustomization.yaml", Options{})
 	web.Object["transformations"] = alone.Object["transformations"] // Those of the overlay are among them.
 	if diff := cmp.Diff(web.Object, alone.Object); diff != "" || !ok {
 		t.Errorf("alone it is another one (-in a folder +alone):\n%s", diff)
 	}
 	for _, other := range []string{"clusters/a/kustomization.yaml", "infra/web/pod.yaml", "none.yaml"} {
-		if _, ok := Charted(repositoryOf(files), other, Options{}); ok {
+		if _, ok := ReadKustomizationWithCharts(repositoryOf(files), other, Options{}); ok {
 			t.Errorf("%s has charts", other)
 		}
 	}

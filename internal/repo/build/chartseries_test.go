@@ -19,7 +19,7 @@ func TestALaterRenderIsBuiltAsTheFirstWouldBe(t *testing.T) {
 	} {
 		for _, older := range []bool{false, true} {
 			files := repositoryOf(map[string]string{"web/kustomization.yaml": "helmCharts: [{name: web}]\n" + settings})
-			resource, _ := Charted(files, "web/kustomization.yaml", Options{Kustomize57: func(string) (bool, bool) { return older, older }})
+			resource, _ := ReadKustomizationWithCharts(files, "web/kustomization.yaml", Options{Kustomize57: func(string) (bool, bool) { return older, older }})
 			in := resource.Inflation
 			var series ChartSeries
 			for edited := range 1 << len(templates) {

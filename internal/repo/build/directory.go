@@ -103,9 +103,9 @@ type unreadFolder struct {
 	options     map[string]any
 }
 
-// UnreadBy returns the nearest Application that would read a file with directory.recurse, and its
+// ApplicationWithoutRecurse returns the nearest Application that would read a file with directory.recurse, and its
 // folder. It returns nil otherwise.
-func (r *Result) UnreadBy(name string) (application *Resource, dir string) {
+func (r *Result) ApplicationWithoutRecurse(name string) (application *Resource, dir string) {
 	for below := path.Dir(name); below != "." && below != "/"; below = path.Dir(below) {
 		folder, found := r.unreadFolders[below]
 		if !found {

@@ -264,6 +264,6 @@ func (r *run) impliedRoot(cluster, dir string, b kustomized) *Resource {
 		return nil
 	}
 
-	root := flux.Root("GitRepository", flux.DefaultRoot, flux.DefaultRoot, "./"+dir)
+	root := flux.NewRootKustomization("GitRepository", flux.DefaultRoot, flux.DefaultRoot, "./"+dir)
 	return &Resource{Object: root, Cluster: cluster, Inputs: b.inputs, Settled: true, Implied: true, dir: dir}
 }

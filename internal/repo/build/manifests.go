@@ -93,7 +93,7 @@ type Result struct {
 	// Gaps say for each cluster which builds are incomplete.
 	Gaps []Gap
 	// Guesses name the Applications that may be in one cluster, and are not taken for that.
-	Guesses Guesses
+	Guesses ClusterGuesses
 	// SecretVariables are the values that Flux substitutes from Secrets.
 	SecretVariables []string
 	// Suspects holds the files that may have stopped a build, by the file and line of its entry in Skipped or Problems.
@@ -109,8 +109,8 @@ type Result struct {
 	run *run
 }
 
-// Guesses are sorted files and folders with roots of Argo CD.
-type Guesses struct {
+// ClusterGuesses are sorted files and folders with roots of Argo CD.
+type ClusterGuesses struct {
 	// Repeated are taken for different clusters only because they apply the same objects.
 	Repeated []string
 	// Loose stand beside an app of apps that does not apply them.

@@ -18,9 +18,9 @@ type CommonMetadata struct {
 // Empty reports whether it adds nothing.
 func (m CommonMetadata) Empty() bool { return len(m.Labels)+len(m.Annotations) == 0 }
 
-// Valid leaves out the pairs that an API server refuses, which are reported once where they are
+// WithoutInvalidPairs leaves out the pairs that an API server refuses, which are reported once where they are
 // written and not in every object.
-func (m CommonMetadata) Valid() CommonMetadata {
+func (m CommonMetadata) WithoutInvalidPairs() CommonMetadata {
 	out := CommonMetadata{Annotations: maps.Clone(m.Annotations), Labels: maps.Clone(m.Labels)}
 	maps.DeleteFunc(out.Labels, func(key, value string) bool {
 		return !values.Unknown(key+value) && len(metavalidation.ValidateLabels(map[string]string{key: value}, nil)) > 0
@@ -79,5 +79,5 @@ func (k *fluxKustomization) withMetadata(object map[string]any, dropLabels bool)
 	if k.Spec.CommonMetadata.Empty() {
 		return object, dropLabels
 	}
-	return k.Spec.CommonMetadata.Valid().AddTo(object), true
+	return k.Spec.CommonMetadata.WithoutInvalidPairs().AddTo(object), true
 }

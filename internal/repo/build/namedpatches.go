@@ -36,8 +36,8 @@ type NamedPatch struct {
 	Holder string
 	// Position returns where the name is written.
 	Position func() Position
-	// Idle reports whether the target certainly selects nothing. It may repeat the build.
-	Idle func() bool
+	// SelectsNothing reports whether the target certainly selects nothing. It may repeat the build.
+	SelectsNothing func() bool
 }
 
 // NamedPatches returns those of the build that a resource comes from.
@@ -51,11 +51,11 @@ func (r Resource) NamedPatches() []NamedPatch {
 	for _, f := range b.folders {
 		for _, target := range f.targets {
 			out = append(out, NamedPatch{
-				Kind:     target.selector.Kind,
-				Name:     target.selector.Name,
-				Holder:   cmp.Or(target.file, r.BuiltBy),
-				Position: target.at,
-				Idle:     func() bool { return b.selectsNothing(target.selector) },
+				Kind:           target.selector.Kind,
+				Name:           target.selector.Name,
+				Holder:         cmp.Or(target.file, r.BuiltBy),
+				Position:       target.at,
+				SelectsNothing: func() bool { return b.selectsNothing(target.selector) },
 			})
 		}
 	}

@@ -65,8 +65,8 @@ func (r *Result) FilesOfOverlays(name string) map[string]bool {
 	return out
 }
 
-// NameOf returns the name that a cluster has if it starts from a folder.
-func (r *Result) NameOf(folder string) string {
+// ClusterNameOf returns the name that a cluster has if it starts from a folder.
+func (r *Result) ClusterNameOf(folder string) string {
 	if !r.run.wasAsked(folder) {
 		return r.run.repository.files.label(folder)
 	}

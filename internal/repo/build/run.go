@@ -35,7 +35,7 @@ type run struct {
 	// rendered are the Options.Rendered by their Application, and argoClusters the result of placeArgoRoots.
 	rendered     map[memo.Digest][]Rendered
 	argoClusters map[string]string
-	guesses      Guesses
+	guesses      ClusterGuesses
 	ahead        lookahead
 
 	progress

@@ -72,7 +72,7 @@ func TestAnUndefinedVariableIsReportedAtItsLine(t *testing.T) {
 	if diff := cmp.Diff([]Variable{{"AB", values.Path{"spec", "values", "b"}}}, web.Undefined); diff != "" {
 		t.Fatalf("-want +got:\n%s", diff)
 	}
-	if at := web.PositionOf(web.Undefined[0]); at.File != "apps/release.yaml" || at.Line != 8 {
+	if at := web.VariablePosition(web.Undefined[0]); at.File != "apps/release.yaml" || at.Line != 8 {
 		t.Errorf("it stands at %v", at)
 	}
 }

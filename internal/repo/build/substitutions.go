@@ -82,9 +82,9 @@ type substitution struct {
 	inputs    []string
 }
 
-// Sets reports whether some Flux Kustomization that builds a file sets a variable, and whether one
+// SetsVariable reports whether some Flux Kustomization that builds a file sets a variable, and whether one
 // may, from a source that the files do not have. The file is named as in a Position.
-func (r *Result) Sets(name, file string) (sets, maySet bool) {
+func (r *Result) SetsVariable(name, file string) (sets, maySet bool) {
 	isFile := func(input string) bool {
 		r.run.repository.files.relabel(&input)
 		return input == file

@@ -167,5 +167,5 @@ func undefinedIn(written map[string]any, names []string) []Variable {
 	return out
 }
 
-// PositionOf returns the line that uses a variable. As with Position, the first call repeats the build.
-func (r Resource) PositionOf(v Variable) Position { return r.variablePosition(v.Field, v.Name) }
+// VariablePosition returns the line that uses a variable. As with Position, the first call repeats the build.
+func (r Resource) VariablePosition(v Variable) Position { return r.variablePosition(v.Field, v.Name) }

@@ -95,7 +95,7 @@ func inherited(
 				return nil, err
 			}
 		}
-		if undo.Wrote(entry) {
+		if undo.IsUndoEntry(entry) {
 			if err := setFields(&entry, object.FieldsOf(entry).Difference(undone)); err != nil {
 				return nil, err
 			}

@@ -67,7 +67,7 @@ func BenchmarkShareOfARun(b *testing.B) {
 			for _, u := range e.Release.Rendered.WithHooks() {
 				objects++
 				objectcheck.Check(ctx, u, e.Release.Check.ObjectTarget())
-				objectcheck.Served(u, e.Release.Check.ObjectTarget())
+				objectcheck.CheckAPIServed(u, e.Release.Check.ObjectTarget())
 			}
 		}
 		middle := cpu()

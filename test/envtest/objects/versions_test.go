@@ -106,7 +106,7 @@ func compareObjects(t *testing.T, server client.Client, version string) {
 	var count struct{ objects, refused, onlyWarned, missed, falselyRefused int }
 	for _, sample := range versionSamples() {
 		count.objects++
-		problems := slices.Concat(objectcheck.Served(sample.Unstructured, target), objectcheck.Check(t.Context(), sample.Unstructured, target))
+		problems := slices.Concat(objectcheck.CheckAPIServed(sample.Unstructured, target), objectcheck.Check(t.Context(), sample.Unstructured, target))
 		refused := slices.ContainsFunc(problems, func(p objectcheck.Problem) bool { return p.Severity == finding.Error })
 		sent := sample.DeepCopy()
 		sent.SetNamespace("default")
