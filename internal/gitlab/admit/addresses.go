@@ -11,53 +11,66 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 )
 
-// checkAddresses warns of addresses that do not work from outside, when an instance is created and
-// when a change breaks one. An instance that runs with such a gap may have a route that we cannot
-// see.
+// checkAddresses warns of GitLab addresses that cannot be reached from outside the cluster.
+//
+// It warns when an instance is created and when a change breaks an address. An instance that already runs with the
+// finding gets no warning, because it may have a route that the operator cannot see.
 func checkAddresses(ctx context.Context, s *subject) ([]finding.Fault, error) {
-	found := s.checkChart(ctx, &s.plan, gitlabchart.OfAddresses)
-	if len(found) == 0 {
+	faults := s.checkChart(ctx, &s.plan, gitlabchart.OfAddresses)
+	if len(faults) == 0 {
 		return nil, nil
 	}
 
-	had := s.addressFaultsBefore(ctx, found)
-	// The reconciler goes on warning of a gap until it is closed.
-	warning := apimeta.FindStatusCondition(s.core().Status.Conditions, v2alpha1.ConditionConfigWarning)
-	return slices.DeleteFunc(found, func(f finding.Fault) bool {
-		if s.request.Baseline != nil && warning != nil {
-			warnedOfThis := warning.Reason == string(f.Code)
-			warnedOfSeveral := warning.Reason == v2alpha1.ConditionConfigWarning
-			if warnedOfThis || warnedOfSeveral {
-				return false
-			}
+	previousFaults := s.previousAddressFaults(ctx, faults)
+
+	return slices.DeleteFunc(faults, func(fault finding.Fault) bool {
+		// Once the reconciler has reported a finding, it keeps reporting it until the address is fixed.
+		if s.hasCallerBaseline() && hasConfigWarning(s.core(), fault.Code) {
+			return false
 		}
-		return slices.ContainsFunc(had, func(old finding.Fault) bool {
-			return old.Code == f.Code && old.Value == f.Value
+		return slices.ContainsFunc(previousFaults, func(previous finding.Fault) bool {
+			return previous.Code == fault.Code && previous.Value == fault.Value
 		})
 	}), nil
 }
 
-// addressFaultsBefore returns the gaps of the release that the plan replaces, given those of the plan.
-func (s *subject) addressFaultsBefore(ctx context.Context, now []finding.Fault) []finding.Fault {
-	if before := s.baseline.Plan(ctx); before != nil {
-		return s.checkChart(ctx, before, gitlabchart.OfAddresses)
+// previousAddressFaults returns the address findings of the release that the change replaces.
+// The current findings are returned if the release is unchanged or cannot be read.
+func (s *subject) previousAddressFaults(ctx context.Context, current []finding.Fault) []finding.Fault {
+	if previousPlan := s.baseline.Plan(ctx); previousPlan != nil {
+		return s.checkChart(ctx, previousPlan, gitlabchart.OfAddresses)
 	}
 
 	status := s.core().Status
-	if s.request.Baseline == nil || status.RanVersion() == "" {
+	if !s.hasCallerBaseline() || status.RanVersion() == "" {
 		return nil
 	}
 
-	applied, err := s.applied(ctx) // checkHazards reports a read that fails.
-	if err != nil || (status.Version == s.plan.Target && status.EffectiveValuesDigest == s.plan.ValuesDigest()) {
-		return slices.Clone(now)
+	applied, err := s.applied(ctx)
+	if err != nil {
+		return slices.Clone(current) // checkHazards reports the failed read.
+	}
+
+	unchanged := status.Version == s.plan.Target && status.EffectiveValuesDigest == s.plan.ValuesDigest()
+	if unchanged {
+		return slices.Clone(current)
 	}
 	if applied.Stored == nil {
 		return nil
 	}
 
-	// The reconciler has the objects that it applied last, and not their values.
-	before := s.plan
-	before.Rendered = applied.Stored()
-	return s.checkChart(ctx, &before, gitlabchart.OfAddresses)
+	// The reconciler stores the objects that it applied but not their values, so the current values are used.
+	previousPlan := s.plan
+	previousPlan.Rendered = applied.Stored()
+	return s.checkChart(ctx, &previousPlan, gitlabchart.OfAddresses)
+}
+
+// hasConfigWarning reports whether the ConfigWarning condition may include a finding with the given code.
+// The condition's reason is the code of its finding, or "ConfigWarning" if it lists several.
+func hasConfigWarning(core *v2alpha1.GitLabCore, code finding.Code) bool {
+	warning := apimeta.FindStatusCondition(core.Status.Conditions, v2alpha1.ConditionConfigWarning)
+	if warning == nil {
+		return false
+	}
+	return warning.Reason == string(code) || warning.Reason == v2alpha1.ConditionConfigWarning
 }

@@ -8,46 +8,55 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
-// Baseline is the release that a change would replace. The ways in differ only in what they know of
-// it: the webhook has the stored resource, the reconciler what it applied last, and the command
-// another revision or the chart before.
+// Baseline is the release that a change replaces. Checks compare the new plan with it, for example to find a changed
+// immutable field.
+//
+// Each caller knows that release from a different source. The webhook has the stored resource, the reconciler has the
+// objects that it last applied, and the CLI has another Git revision or the previous chart.
 type Baseline interface {
-	// Plan returns its plan, rendered if that is possible. It is nil where its values are not known.
+	// Plan returns the release's plan, rendered if possible. It returns nil if the release's values are unknown.
 	Plan(ctx context.Context) *plan.Plan
-	// Applied returns the objects that a plan would be applied over.
+	// Applied returns the objects that the next plan would be applied over.
 	Applied(ctx context.Context, next *plan.Plan) (plan.Applied, error)
-	// Bindings returns where its data is known to be, given the version record. It is empty where only Plan can tell.
+	// Bindings returns the recorded locations of the release's data, such as its database and buckets.
+	// The set is empty if the locations can only be derived from Plan.
 	Bindings(ctx context.Context, next *plan.Plan, record plan.History) (binding.Set, error)
 }
 
-// storedBaseline is the stored resource, and the cluster as far as the facts reach.
-type storedBaseline struct{ of *subject }
+// storedBaseline is the webhook's Baseline, and the default. It reads the stored resource and the live objects.
+type storedBaseline struct {
+	subject *subject
+}
 
+// Plan returns the plan of the stored resource, or nil if there is none.
 func (b storedBaseline) Plan(ctx context.Context) *plan.Plan {
-	previous := b.of.previous(ctx, rendered)
-	if previous == nil {
+	stored := b.subject.storedSubject(ctx, rendered)
+	if stored == nil {
 		return nil
 	}
-	return &previous.plan
+	return &stored.plan
 }
 
-// Applied returns the live objects, not those of the stored spec, so that undoing a bad edit is never refused.
+// Applied returns the live objects. Comparing with a render of the stored spec instead could refuse the edit that
+// reverts a bad change.
 func (b storedBaseline) Applied(ctx context.Context, next *plan.Plan) (plan.Applied, error) {
-	if b.of.before == nil {
+	if b.subject.oldResource == nil {
 		return plan.Applied{}, nil
 	}
-	live, err := plan.LiveOf(ctx, b.of.Facts, next.Release)
-	return plan.Applied{
-		Objects: live,
-		Stored: func() *render.Result {
-			if stored := b.Plan(ctx); stored != nil {
-				return stored.Rendered
-			}
+
+	renderStoredSpec := func() *render.Result {
+		storedPlan := b.Plan(ctx)
+		if storedPlan == nil {
 			return nil
-		},
-	}, err
+		}
+		return storedPlan.Rendered
+	}
+
+	liveObjects, err := plan.LiveOf(ctx, b.subject.Facts, next.Release)
+	return plan.Applied{Objects: liveObjects, Stored: renderStoredSpec}, err
 }
 
+// Bindings returns the data locations in the version record, unless another GitLabCore wrote that record.
 func (b storedBaseline) Bindings(_ context.Context, next *plan.Plan, record plan.History) (binding.Set, error) {
 	if record.Of != next.Release.Name {
 		return binding.Set{}, nil
@@ -55,22 +64,23 @@ func (b storedBaseline) Bindings(_ context.Context, next *plan.Plan, record plan
 	return record.Bindings, nil
 }
 
-// Planned is the baseline of a release that is known only from files. The function returns its
-// rendered plan, or nil for none.
+// Planned is the CLI's Baseline, for a release that is known only from files.
+// The function returns the release's rendered plan, or nil if there is none.
 type Planned func() *plan.Plan
 
-// Plan calls the function.
+// Plan returns the plan that was made from the files.
 func (p Planned) Plan(context.Context) *plan.Plan { return p() }
 
-// Applied takes the rendered objects for live.
+// Applied returns the rendered objects, which stand in for the live objects.
 func (p Planned) Applied(context.Context, *plan.Plan) (plan.Applied, error) {
-	if before := p(); before != nil && before.Rendered != nil {
-		return plan.Applied{Objects: before.Rendered.Objects}, nil
+	previous := p()
+	if previous == nil || previous.Rendered == nil {
+		return plan.Applied{}, nil
 	}
-	return plan.Applied{}, nil
+	return plan.Applied{Objects: previous.Rendered.Objects}, nil
 }
 
-// Bindings is empty: a record among the files may be of any age.
+// Bindings returns an empty set, because a version record among the files may be out of date.
 func (Planned) Bindings(context.Context, *plan.Plan, plan.History) (binding.Set, error) {
 	return binding.Set{}, nil
 }

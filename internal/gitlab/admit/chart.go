@@ -1,7 +1,6 @@
 package admit
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -13,68 +12,93 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
 )
 
-// checkSurroundings looks for the Secrets, routes and patches that the rendered objects need.
+// checkSurroundings checks the release against things outside it, such as the Secrets and routes that it needs and the
+// chart versions that still get patches.
 func checkSurroundings(ctx context.Context, s *subject) ([]finding.Fault, error) {
 	return s.checkChart(ctx, &s.plan, gitlabchart.OfSurroundings), nil
 }
 
-// checkChange keeps a change from taking away the data, a server or the Gateway of a GitLab that ran.
+// checkChange refuses a change that takes data, a server or the Gateway away from an existing GitLab instance.
 func checkChange(ctx context.Context, s *subject) ([]finding.Fault, error) {
-	return s.storedSuspended(s.checkChart(ctx, &s.plan, gitlabchart.OfChange)), nil
+	faults := s.checkChart(ctx, &s.plan, gitlabchart.OfChange)
+	return s.lowerIfSuspended(faults), nil
 }
 
-// checkChart runs a stage of the rules about GitLab's chart on a plan of the subject.
-func (s *subject) checkChart(ctx context.Context, p *plan.Plan, stage gitlabchart.Stage) []finding.Fault {
-	if p.Release.Kind != plan.ReleaseKindGitLabCore {
+// checkChart runs one stage of package gitlabchart's checks, which apply to GitLab's chart whichever tool installs it.
+// It returns nil for kinds other than GitLabCore.
+func (s *subject) checkChart(ctx context.Context, releasePlan *plan.Plan, stage gitlabchart.Stage) []finding.Fault {
+	if releasePlan.Release.Kind != plan.ReleaseKindGitLabCore {
 		return nil
 	}
-	in := p.ChartInput()
-	in.Current.VersionRefused = s.request.Baseline == nil && finding.Refused(s.found[gitLabVersionCheck])
-	in.Previous = s.previousRelease(ctx)
-	in.Surroundings = p.Surroundings(ctx, s.Facts)
-	if stage == gitlabchart.OfSurroundings && s.writesVersion() {
-		in.Surroundings.Released = plan.GitLabReleases(s.Facts).Versions
+
+	input := releasePlan.ChartInput()
+	input.Current.VersionRefused = !s.hasCallerBaseline() && finding.Refused(s.faultsByCheck[gitLabVersionCheck])
+	input.Previous = s.previousRelease(ctx)
+	input.Surroundings = releasePlan.Surroundings(ctx, s.Facts)
+
+	// The released versions enable the warning about an unmaintained minor, which is for the user who picks a version.
+	if stage == gitlabchart.OfSurroundings && s.isVersionEdit() {
+		input.Surroundings.Released = plan.GitLabReleases(s.Facts).Versions
 	}
-	return gitlabchart.Check(in, stage)
+
+	return gitlabchart.Check(input, stage)
 }
 
-// previousRelease reads the baseline as far as a rule asks for it, and notes a read that fails.
+// previousRelease describes the release that the change replaces. Its callbacks can render a chart or read the
+// cluster, so that work is done only if a check needs it.
 func (s *subject) previousRelease(ctx context.Context) gitlabchart.Previous {
 	status := &s.core().Status
 	return gitlabchart.Previous{
 		Version:      status.RanVersion(),
-		UpgradeBegun: s.request.Baseline != nil && status.BegunHop() != nil,
+		UpgradeBegun: s.hasCallerBaseline() && status.BegunHop() != nil,
 		Edited:       func() gitlabchart.Revision { return s.baseline.Plan(ctx).Revision() },
 		Running:      func() gitlabchart.Revision { return s.runningPlan(ctx).Revision() },
-		Objects: func() ([]*unstructured.Unstructured, error) {
-			applied, err := s.applied(ctx)
-			s.unread = cmp.Or(s.unread, err)
-			isForeign := func(o *unstructured.Unstructured) bool { return !s.plan.Owns(o) }
-			return slices.DeleteFunc(slices.Clone(applied.Objects), isForeign), err
-		},
-		LastRender: func() []*unstructured.Unstructured {
-			applied, _ := s.applied(ctx) // checkHazards reports a read that fails.
-			if applied.Stored == nil {
-				return applied.Objects
-			}
-			if stored := applied.Stored(); stored != nil {
-				return stored.Objects
-			}
-			return nil
-		},
-		Bindings: func() (binding.Set, error) {
-			history, _ := s.record(ctx) // checkDatabase reports a record that cannot be read.
-			recorded, err := s.baseline.Bindings(ctx, &s.plan, history)
-			s.unread = cmp.Or(s.unread, err)
-			return recorded, err
-		},
+		Objects:      func() ([]*unstructured.Unstructured, error) { return s.readOwnedObjects(ctx) },
+		LastRender:   func() []*unstructured.Unstructured { return s.lastRenderedObjects(ctx) },
+		Bindings:     func() (binding.Set, error) { return s.readBindings(ctx) },
 	}
 }
 
-// runningPlan renders the chart that runs, once.
+// runningPlan returns the plan for the chart version that runs now. The plan is rendered on the first call.
 func (s *subject) runningPlan(ctx context.Context) *plan.Plan {
 	if s.running == nil {
 		s.running = s.plan.Running(ctx, s.Tools, s.Facts, s.baseline.Plan(ctx))
 	}
 	return s.running
+}
+
+// readOwnedObjects returns the existing objects that belong to the release.
+func (s *subject) readOwnedObjects(ctx context.Context) ([]*unstructured.Unstructured, error) {
+	applied, err := s.applied(ctx)
+	if err != nil {
+		s.recordReadError(err)
+	}
+
+	isForeign := func(obj *unstructured.Unstructured) bool { return !s.plan.Owns(obj) }
+	return slices.DeleteFunc(slices.Clone(applied.Objects), isForeign), err
+}
+
+// lastRenderedObjects returns the rendered objects of the previous release, or nil if they are unknown.
+func (s *subject) lastRenderedObjects(ctx context.Context) []*unstructured.Unstructured {
+	applied, _ := s.applied(ctx) // checkHazards reports a failed read.
+	if applied.Stored == nil {
+		return applied.Objects
+	}
+
+	storedRender := applied.Stored()
+	if storedRender == nil {
+		return nil
+	}
+	return storedRender.Objects
+}
+
+// readBindings returns the recorded locations of the previous release's data, such as its database and buckets.
+func (s *subject) readBindings(ctx context.Context) (binding.Set, error) {
+	record, _ := s.versionRecord(ctx) // checkDatabase reports a failed read.
+
+	bindings, err := s.baseline.Bindings(ctx, &s.plan, record)
+	if err != nil {
+		s.recordReadError(err)
+	}
+	return bindings, err
 }

@@ -7,68 +7,70 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// check is one row of the table that every way in runs.
+// check is one validation of a GitLab resource. The webhook, the reconcilers and the CLI all run the same table of
+// checks, so that they reach the same verdict.
 type check struct {
 	name string
-	// run returns the findings. The error says that the review cannot go on.
+	// run returns the check's findings. An error aborts the whole review.
 	run func(context.Context, *subject) ([]finding.Fault, error)
-	// needs is what must be known of the subject before it runs.
+	// needs is the stage that the subject must reach before the check runs.
 	needs stage
-	// ofFields says that it judges the resource's own fields. What the chart says about the same
-	// field is then left out.
-	ofFields bool
-	// ratchets turns an error into a warning where the stored resource has it too.
+	// checksFields marks a check of the resource's own fields. If it refuses a field, the chart's findings about that
+	// field are dropped as duplicates.
+	checksFields bool
+	// ratchets lowers an error to a warning if the stored resource has it too, like CRD validation ratcheting.
 	ratchets bool
-	holds    holding
+	// holds decides when the check's errors block a change to a running release. The default is whenNew.
+	holds holding
 }
 
-// stage is how much is known of a subject.
+// stage says how far a subject has been prepared. Each stage includes the earlier stages.
 type stage int
 
 const (
-	// decoded has the object alone.
+	// decoded means that only the resource itself is available.
 	decoded stage = iota
-	// gathered has the facts and the target version.
+	// gathered means that the referenced objects have been read and the target version is resolved.
 	gathered
-	// composed has the values, checked against the chart's schema. To load a chart can take seconds.
+	// composed means that the values are merged and checked against the chart's schema.
+	// Loading a chart can take seconds.
 	composed
-	// rendered has the objects, unless the values are refused or the render fails.
+	// rendered means that the chart's objects are available, unless the values are refused or the render failed.
 	rendered
 )
 
-// holding says when an error of a check keeps the reconciler from changing a release that runs.
+// holding says when an error blocks the reconciler from changing a running release.
 type holding int
 
 const (
-	// whenNew holds an error that the release is known not to have had when it was last applied.
+	// whenNew blocks if the record of the last apply shows that the release did not have the error then.
 	whenNew holding = iota
-	// unlessTolerated also holds it where that is not known.
+	// unlessTolerated is like whenNew, but also blocks if there is no record of the last apply.
 	unlessTolerated
-	// always is for a check that compares with what runs, and so finds only what a change does.
+	// always blocks on every error. It suits checks that compare with the running release, whose errors are all new.
 	always
-	// byPolicyStatus leaves it to status.policies, which also knows when a policy came.
+	// byPolicyStatus leaves the decision to status.policies, which also records when a policy was added.
 	byPolicyStatus
-	// byAPIServer leaves it to the API server, which is asked before anything else is applied.
+	// byAPIServer leaves the decision to the API server, which gets the object before anything else is applied.
 	byAPIServer
 )
 
-// The checks whose findings other checks go by.
+// The names of the checks whose findings are read by later checks.
 const (
-	definitionCheck = "definition"
-	rulesCheck      = "rules"
-	valuesCheck     = "values"
-	renderCheck     = "render"
-	changeCheck     = "change"
-
+	definitionCheck    = "definition"
+	rulesCheck         = "rules"
+	valuesCheck        = "values"
 	gitLabVersionCheck = "GitLab version"
+	renderCheck        = "render"
+	changeCheck        = "change"
 )
 
-// checks returns the table. The checks that can refuse without a render come first and the path
-// last, since time may run out.
+// checks returns all checks in the order in which they run. A review can time out, so checks that can refuse without a
+// render come first. The upgrade path, which renders several charts, comes last.
 func checks() []check {
 	return []check{
-		{name: definitionCheck, run: checkDefinition, needs: decoded, ofFields: true},
-		{name: rulesCheck, run: checkRules, needs: gathered, ofFields: true, ratchets: true},
+		{name: definitionCheck, run: checkDefinition, needs: decoded, checksFields: true},
+		{name: rulesCheck, run: checkRules, needs: gathered, checksFields: true, ratchets: true},
 		{name: valuesCheck, run: checkValues, needs: composed, ratchets: true},
 		{name: "database", run: checkDatabase, needs: composed, ratchets: true, holds: always},
 		{name: gitLabVersionCheck, run: checkGitLabVersion, needs: composed, ratchets: true, holds: unlessTolerated},
@@ -89,67 +91,79 @@ func checks() []check {
 	}
 }
 
-// run makes every check, and puts their findings together.
+// run runs every check and collects the findings in one Review.
 func (s *subject) run(ctx context.Context) (Review, error) {
-	var verdict, ofFields finding.Verdict
-	errors := map[holding][]finding.Fault{}
-	for _, c := range checks() {
-		if s.resource == nil && c.name != definitionCheck {
-			continue // A kind without a chart.
+	var verdict, fieldVerdict finding.Verdict
+	errorsByHolding := map[holding][]finding.Fault{}
+
+	for _, check := range checks() {
+		// A kind without a chart, such as GitLabSecrets, is only checked against its CRD.
+		if s.resource == nil && check.name != definitionCheck {
+			continue
 		}
 
-		found, err := s.check(ctx, c)
+		faults, err := s.runCheck(ctx, check)
 		if err != nil {
 			return Review{}, err
 		}
-		if c.ratchets && finding.Refused(found) {
-			found = s.ratchet(ctx, c, found)
-		}
+		s.faultsByCheck[check.name] = faults
 
-		s.found[c.name] = found
-		if c.ofFields {
-			ofFields.Add(found...)
+		if check.checksFields {
+			fieldVerdict.Add(faults...)
 		} else {
-			found = withoutRepeats(ofFields, found)
+			faults = withoutRepeatedFieldErrors(fieldVerdict, faults)
 		}
 
-		verdict.Add(found...)
-		s.noteCertain(ctx, c, found)
-		errors[c.holds] = append(errors[c.holds], finding.Verdict{Faults: found}.Errors()...)
+		verdict.Add(faults...)
+		s.recordCertainErrors(ctx, check, faults)
+
+		checkErrors := finding.Verdict{Faults: faults}.Errors()
+		errorsByHolding[check.holds] = append(errorsByHolding[check.holds], checkErrors...)
 	}
 
-	verdict.Faults = s.plan.WithLostKeys(ctx, s.Tools, withoutRefusedGaps(verdict.Faults))
+	verdict.Faults = withoutRepeatedRemovals(verdict.Faults)
+	verdict.Faults = s.plan.WithLostKeys(ctx, s.Tools, verdict.Faults)
+
 	return Review{
 		Verdict:       verdict,
 		Plan:          s.plan,
 		History:       s.history,
-		errors:        errors,
+		errors:        errorsByHolding,
 		unread:        s.unread,
 		breaksOwnRule: s.breaksOwnRule(),
-		invalid:       finding.Refused(s.found[definitionCheck]),
-		unrenderable:  finding.Refused(slices.Concat(s.found[valuesCheck], s.found[renderCheck])),
+		invalid:       finding.Refused(s.faultsByCheck[definitionCheck]),
+		unrenderable:  finding.Refused(slices.Concat(s.faultsByCheck[valuesCheck], s.faultsByCheck[renderCheck])),
 	}, nil
 }
 
-// check makes one check, after the work that it needs.
-func (s *subject) check(ctx context.Context, c check) ([]finding.Fault, error) {
-	err := s.reach(ctx, c.needs)
+// runCheck prepares the subject as far as the check needs, and returns the check's findings after ratcheting.
+func (s *subject) runCheck(ctx context.Context, check check) ([]finding.Fault, error) {
+	if err := s.prepare(ctx, check.needs); err != nil {
+		return nil, err
+	}
+
+	faults, err := check.run(ctx, s)
 	if err != nil {
 		return nil, err
 	}
-	return c.run(ctx, s)
+
+	if check.ratchets && finding.Refused(faults) {
+		return s.ratchet(ctx, check, faults), nil
+	}
+	return faults, nil
 }
 
-// ratchet lets the errors pass that the stored resource has as well. Where that cannot be checked
-// in time, nothing is known of their age, and they stand.
-func (s *subject) ratchet(ctx context.Context, c check, found []finding.Fault) []finding.Fault {
-	previous := s.previous(ctx, c.needs)
-	if previous == nil {
-		return found
+// ratchet runs the check on the stored resource too, and lowers the errors that both have to warnings.
+// If the stored resource cannot be checked in time, any error may be new, so all errors stay.
+func (s *subject) ratchet(ctx context.Context, check check, faults []finding.Fault) []finding.Fault {
+	stored := s.storedSubject(ctx, check.needs)
+	if stored == nil {
+		return faults
 	}
-	before, err := c.run(ctx, previous)
+
+	storedFaults, err := check.run(ctx, stored)
 	if err != nil {
-		return found
+		return faults
 	}
-	return finding.Ratchet(before, found)
+	return finding.Ratchet(storedFaults, faults)
 }

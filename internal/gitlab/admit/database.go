@@ -6,27 +6,34 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// checkDatabase keeps a GitLabCore from running on the database of another one.
+// checkDatabase refuses a GitLabCore that points to the database of another GitLabCore in its namespace.
+// Each instance's database is known from its version record, a ConfigMap that outlives the resource.
 func checkDatabase(ctx context.Context, s *subject) ([]finding.Fault, error) {
+	const notChecked = "the version records could not be read, so the operator checks the database later"
+
 	if s.core() == nil {
 		return nil, nil
 	}
-	var found []finding.Fault
-	history, err := s.record(ctx)
-	if err == nil {
-		found, err = s.plan.DatabaseFaults(ctx, s.Facts, history)
-	}
+
+	record, err := s.versionRecord(ctx)
 	if err != nil {
-		return s.notRead(err, "the version records could not be read, so the operator checks the database later"), nil
+		return s.reportFailedRead(err, notChecked), nil
 	}
-	return found, nil
+
+	faults, err := s.plan.DatabaseFaults(ctx, s.Facts, record)
+	if err != nil {
+		return s.reportFailedRead(err, notChecked), nil
+	}
+	return faults, nil
 }
 
-// checkGitLabVersion keeps a GitLabCore from running the wrong migrations.
+// checkGitLabVersion refuses a GitLabCore that would run the wrong database migrations, for example because its values
+// select a GitLab image that is older than the database.
 func checkGitLabVersion(ctx context.Context, s *subject) ([]finding.Fault, error) {
 	if s.core() == nil {
 		return nil, nil
 	}
-	history, _ := s.record(ctx) // checkDatabase reports a record that cannot be read.
-	return s.plan.GitLabVersionFaults(history.Migrated), nil
+
+	record, _ := s.versionRecord(ctx) // checkDatabase reports a failed read.
+	return s.plan.GitLabVersionFaults(record.Migrated), nil
 }

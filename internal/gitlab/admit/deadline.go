@@ -12,39 +12,25 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// timedOut reports whether the time of a review has ended, or that of the read which gave an error.
-func timedOut(ctx context.Context, err error) bool {
-	return ctx.Err() != nil || errors.Is(err, context.DeadlineExceeded)
-}
-
-// noteCertain keeps the errors of a check, except those that the stored resource may have too, if
-// there was no time to look.
-func (s *subject) noteCertain(ctx context.Context, c check, found []finding.Fault) {
-	mayBeOld := c.ratchets && s.request.Old != nil && ctx.Err() != nil
-	for _, f := range found {
-		if f.Severity == finding.Error && (f.Transition || !mayBeOld) {
-			s.certain = append(s.certain, f)
-		}
+// refusalSoFar answers an admission request whose review timed out. If the finished checks already refuse the
+// resource, the user gets those errors in place of a timeout. Otherwise timeoutErr is returned.
+func (s *subject) refusalSoFar(timeoutErr error) (Review, error) {
+	_, rulesChecked := s.faultsByCheck[rulesCheck]
+	if !rulesChecked && s.resource != nil {
+		s.checkTransitionWithoutCluster()
 	}
-}
-
-// refusalSoFar returns the errors that were certain when the time ended. Without any, it returns the cause.
-func (s *subject) refusalSoFar(cause error) (Review, error) {
-	_, checked := s.found[rulesCheck]
-	if !checked && s.resource != nil {
-		// The facts did not arrive, but a version that is written in the resource needs none.
-		s.found[rulesCheck] = slices.DeleteFunc(s.resource.Rules(s.before, ""), func(f finding.Fault) bool {
-			return f.Severity != finding.Error || !f.Transition
-		})
-		s.certain = append(s.certain, s.found[rulesCheck]...)
-	}
-	if len(s.certain) == 0 {
-		return Review{}, cause
+	if len(s.certainErrors) == 0 {
+		return Review{}, timeoutErr
 	}
 
 	s.Tools.MarkUnfinished()
-	review := Review{Plan: s.plan, invalid: finding.Refused(s.found[definitionCheck]), breaksOwnRule: s.breaksOwnRule()}
-	review.Verdict.Add(s.certain...)
+
+	review := Review{
+		Plan:          s.plan,
+		invalid:       finding.Refused(s.faultsByCheck[definitionCheck]),
+		breaksOwnRule: s.breaksOwnRule(),
+	}
+	review.Verdict.Add(s.certainErrors...)
 	review.Verdict.Add(finding.Fault{
 		Severity: finding.Warning,
 		Code:     finding.RenderSkipped,
@@ -54,35 +40,73 @@ func (s *subject) refusalSoFar(cause error) (Review, error) {
 	return review, nil
 }
 
-// breaksOwnRule reports whether a rule certainly refuses the resource, whatever a ConfigMap holds.
+// checkTransitionWithoutCluster records the errors that the old and the new resource show by themselves, such as a
+// downgrade in spec.version. It replaces the rules check when the cluster did not answer in time.
+func (s *subject) checkTransitionWithoutCluster() {
+	const unresolvedTarget = ""
+
+	faults := s.resource.Rules(s.oldResource, unresolvedTarget)
+	transitionErrors := slices.DeleteFunc(faults, func(fault finding.Fault) bool {
+		return fault.Severity != finding.Error || !fault.Transition
+	})
+
+	s.faultsByCheck[rulesCheck] = transitionErrors
+	s.certainErrors = append(s.certainErrors, transitionErrors...)
+}
+
+// recordCertainErrors saves a check's errors, so that refusalSoFar can return them after a timeout.
+func (s *subject) recordCertainErrors(ctx context.Context, check check, faults []finding.Fault) {
+	// An error that the stored resource has too is only a warning. After the deadline that comparison may have been
+	// cut short, so only errors about the change itself are certain.
+	ratchetUnfinished := check.ratchets && s.request.Old != nil && ctx.Err() != nil
+
+	for _, fault := range faults {
+		isCertain := fault.Transition || !ratchetUnfinished
+		if fault.Severity == finding.Error && isCertain {
+			s.certainErrors = append(s.certainErrors, fault)
+		}
+	}
+}
+
+// breaksOwnRule reports whether the rules check found a certain error that no change to a ConfigMap can resolve.
 func (s *subject) breaksOwnRule() bool {
-	if values.At(s.object.Object, "spec", "version", "versionRef") != nil {
+	readsVersionFromConfigMap := values.At(s.object.Object, "spec", "version", "versionRef") != nil
+	if readsVersionFromConfigMap {
 		return false
 	}
-	return slices.ContainsFunc(s.found[rulesCheck], func(f finding.Fault) bool {
-		return slices.ContainsFunc(s.certain, f.Equal)
+
+	return slices.ContainsFunc(s.faultsByCheck[rulesCheck], func(fault finding.Fault) bool {
+		return slices.ContainsFunc(s.certainErrors, fault.Equal)
 	})
 }
 
-// untilDeadline makes compose return when ctx ends. The loading of a chart cannot be interrupted,
-// and could keep a refusal from the API server until that stops waiting.
+// timedOut reports whether the review's context has ended, or err is the timeout of a single read.
+func timedOut(ctx context.Context, err error) bool {
+	return ctx.Err() != nil || errors.Is(err, context.DeadlineExceeded)
+}
+
+// untilDeadline wraps compose so that it returns as soon as ctx ends. Loading a chart cannot be interrupted, and could
+// otherwise delay a refusal until the API server has stopped waiting for the webhook.
 func untilDeadline(ctx context.Context, compose func() (plan.Plan, error)) func() (plan.Plan, error) {
-	_, limited := ctx.Deadline()
-	if !limited {
+	if _, hasDeadline := ctx.Deadline(); !hasDeadline {
 		return compose
 	}
 
-	result := sync.OnceValues(compose)
+	// The first call runs in the background.
+	// The second call repeats its result, or its panic, in the caller's goroutine.
+	composeOnce := sync.OnceValues(compose)
+
 	return func() (plan.Plan, error) {
 		done := make(chan struct{})
 		go func() {
 			defer close(done)
-			defer func() { _ = recover() }() // The second call of result repeats a panic, in the caller's goroutine.
-			_, _ = result()
+			defer func() { _ = recover() }()
+			_, _ = composeOnce()
 		}()
+
 		select {
 		case <-done:
-			return result()
+			return composeOnce()
 		case <-ctx.Done():
 			return plan.Plan{}, fmt.Errorf("load the chart: %w", ctx.Err())
 		}

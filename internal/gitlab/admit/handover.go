@@ -11,84 +11,108 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// LiveHelmReleases is implemented by the Facts that can read a cluster.
+const fieldAdoptHelmRelease = "spec.adoptHelmRelease"
+
+// LiveHelmReleases is an optional interface of a plan.Facts that can read a cluster.
 type LiveHelmReleases interface {
-	// HelmReleases returns the Flux HelmReleases that may install into a namespace. The error wraps
-	// fs.ErrPermission where none may be read.
+	// HelmReleases returns the Flux HelmReleases that may install into a namespace.
+	// The error wraps fs.ErrPermission if the operator is not allowed to list them.
 	HelmReleases(ctx context.Context, namespace string) ([]unstructured.Unstructured, error)
 }
 
-// checkHandOver refuses to adopt a release that Flux still manages. Refusing it at admission also stops a commit that
-// replaces the HelmRelease, before Flux prunes that and so uninstalls the release. A stored resource that waits is not
-// refused again: its dry run would hold back the commit that suspends the HelmRelease.
+// checkHandOver refuses to adopt a Helm release that Flux still manages.
+//
+// The refusal also stops a commit that replaces the HelmRelease with the operator's resource. Flux would otherwise
+// prune the HelmRelease, which uninstalls the release.
 func checkHandOver(ctx context.Context, s *subject) ([]finding.Fault, error) {
-	cluster, live := s.Facts.(LiveHelmReleases)
-	if !live || !adopts(s.object) || adopts(s.request.Old) {
-		return nil, nil
-	}
-	// A version in the status may be Helm's, recovered from the namespace. Only the kinds tell that the operator has applied something.
-	if len(s.plan.Resource.Object().GetReleaseStatus().RenderedKinds) > 0 {
+	cluster, readsCluster := s.Facts.(LiveHelmReleases)
+	if !readsCluster || !s.isNewAdoption() {
 		return nil, nil
 	}
 
-	const field = "spec.adoptHelmRelease"
-	key := s.plan.Resource.Release()
-	found, err := cluster.HelmReleases(ctx, key.Namespace)
+	release := s.plan.Resource.Release()
+	helmReleases, err := cluster.HelmReleases(ctx, release.Namespace)
 	if errors.Is(err, fs.ErrPermission) {
-		return []finding.Fault{
-			{
-				Severity: finding.Warning,
-				Code:     finding.NotCompared,
-				Field:    field,
-				Message:  "the operator is not allowed to list HelmReleases, so it cannot tell whether Flux still manages the release",
-				Fixes:    []finding.Fix{{When: "if Flux manages it", Do: "suspend its HelmRelease first"}},
-			},
-		}, nil
+		return []finding.Fault{listForbiddenFault()}, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("look for a HelmRelease of %s: %w", key, err)
+		return nil, fmt.Errorf("look for a HelmRelease of %s: %w", release, err)
 	}
 
-	for _, u := range found {
-		installs := gitops.KeyOfHelmRelease(&u)
-		if installs.Name != key.Name || installs.Namespace != key.Namespace ||
-			values.At(u.Object, "spec", "suspend") == true || values.At(u.Object, "spec", "kubeConfig") != nil {
-			continue
+	for _, helmRelease := range helmReleases {
+		if isManagedBy(release, &helmRelease) {
+			return []finding.Fault{managedByFluxFault(release, &helmRelease, s.plan.Audience)}, nil
 		}
-
-		who := "a Flux HelmRelease"
-		if u.GetNamespace() == key.Namespace && s.plan.Audience != plan.AnyCaller {
-			who = "the Flux HelmRelease " + u.GetName()
-		}
-
-		return []finding.Fault{
-			{
-				Severity: finding.Error,
-				Code:     finding.OwnerConflict,
-				Field:    field,
-				Message: fmt.Sprintf(
-					"%s still manages the release %s/%s and is not suspended",
-					who,
-					key.Namespace,
-					key.Name,
-				),
-				Notes: []string{
-					"Flux would undo the operator's changes, and removing the HelmRelease would uninstall the release",
-				},
-				Fixes: []finding.Fix{{Steps: []finding.Step{
-					{Do: "set spec.suspend: true on the HelmRelease in a commit of its own"},
-					{Do: "replace the HelmRelease once Flux has applied that commit"},
-				}}},
-			},
-		}, nil
 	}
-
 	return nil, nil
 }
 
-func adopts(u *unstructured.Unstructured) bool {
-	return u != nil && values.At(u.Object, "spec", "adoptHelmRelease") == true
+// isNewAdoption reports whether the request turns on spec.adoptHelmRelease before the operator has applied anything.
+func (s *subject) isNewAdoption() bool {
+	// A stored resource that already waits to adopt is not refused again. Its failed dry run would block the commit
+	// that suspends the HelmRelease.
+	if !adoptsHelmRelease(s.object) || adoptsHelmRelease(s.request.Old) {
+		return false
+	}
+
+	// The version in the status may have been recovered from Helm's installation, so it does not prove an apply.
+	return len(s.plan.Resource.Object().GetReleaseStatus().RenderedKinds) == 0
+}
+
+func adoptsHelmRelease(resource *unstructured.Unstructured) bool {
+	return resource != nil && values.At(resource.Object, "spec", "adoptHelmRelease") == true
+}
+
+// isManagedBy reports whether the HelmRelease actively reconciles the release in this cluster.
+func isManagedBy(release object.ReleaseKey, helmRelease *unstructured.Unstructured) bool {
+	target := gitops.KeyOfHelmRelease(helmRelease)
+	if target.Name != release.Name || target.Namespace != release.Namespace {
+		return false
+	}
+
+	suspended := values.At(helmRelease.Object, "spec", "suspend") == true
+	targetsRemoteCluster := values.At(helmRelease.Object, "spec", "kubeConfig") != nil
+	return !suspended && !targetsRemoteCluster
+}
+
+// managedByFluxFault returns the refusal. It names the HelmRelease only to an audience that may read it.
+func managedByFluxFault(
+	release object.ReleaseKey,
+	helmRelease *unstructured.Unstructured,
+	audience plan.Audience,
+) finding.Fault {
+	manager := "a Flux HelmRelease"
+	if helmRelease.GetNamespace() == release.Namespace && audience != plan.AnyCaller {
+		manager = "the Flux HelmRelease " + helmRelease.GetName()
+	}
+
+	return finding.Fault{
+		Severity: finding.Error,
+		Code:     finding.OwnerConflict,
+		Field:    fieldAdoptHelmRelease,
+		Message: fmt.Sprintf("%s still manages the release %s/%s and is not suspended",
+			manager, release.Namespace, release.Name),
+		Notes: []string{
+			"Flux would undo the operator's changes, and removing the HelmRelease would uninstall the release",
+		},
+		Fixes: []finding.Fix{{Steps: []finding.Step{
+			{Do: "set spec.suspend: true on the HelmRelease in a commit of its own"},
+			{Do: "replace the HelmRelease once Flux has applied that commit"},
+		}}},
+	}
+}
+
+func listForbiddenFault() finding.Fault {
+	return finding.Fault{
+		Severity: finding.Warning,
+		Code:     finding.NotCompared,
+		Field:    fieldAdoptHelmRelease,
+		Message: "the operator is not allowed to list HelmReleases, " +
+			"so it cannot tell whether Flux still manages the release",
+		Fixes: []finding.Fix{{When: "if Flux manages it", Do: "suspend its HelmRelease first"}},
+	}
 }

@@ -10,73 +10,93 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// LastCheck is implemented by the baseline of a reconciler.
+// LastCheck gives the reconciler the result of the review that preceded its last apply.
 type LastCheck interface {
-	// Tolerance returns which errors of a plan the release was last applied with.
+	// Tolerance returns the errors that the release already had when it was last applied.
 	Tolerance(ctx context.Context, next *plan.Plan) (plan.Tolerance, error)
 }
 
-// Hold stops a change that the webhook would have refused. It holds only what has changed since the
-// release was last applied, so a rule that is new stops nothing that runs. A plan without a render
-// is left to Outcome.
+// Hold decides whether the reconciler must block a change that the webhook would have refused. Such a change can
+// bypass the webhook, for example as an edit of a Secret with chart values.
+//
+// Only errors introduced since the last apply block, so a rule added by a newer operator does not stop a running
+// release. A plan that was not rendered is handled by Outcome.
 func (r Review) Hold(ctx context.Context, last LastCheck) outcome.Outcome {
 	if r.Plan.Rendered == nil {
 		return outcome.Continue{}
 	}
 	if r.unread != nil {
+		// A check was skipped because a read failed, so the reconcile must be retried.
 		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: r.unread}
 	}
 
-	held := slices.Clone(r.errors[always])
-	if len(r.errors[whenNew])+len(r.errors[unlessTolerated]) > 0 {
-		tolerance, err := last.Tolerance(ctx, &r.Plan)
-		if err != nil {
-			return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
-		}
-		held = append(held, tolerance.New(r.errors[unlessTolerated])...)
-		if tolerance.Known {
-			held = append(held, tolerance.New(r.errors[whenNew])...)
-		}
+	blocking := slices.Clone(r.errors[always])
+	hasTolerableErrors := len(r.errors[whenNew]) > 0 || len(r.errors[unlessTolerated]) > 0
+	if !hasTolerableErrors {
+		return Refusal(blocking)
 	}
 
-	return Refusal(held)
+	tolerance, err := last.Tolerance(ctx, &r.Plan)
+	if err != nil {
+		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
+	}
+
+	blocking = append(blocking, tolerance.New(r.errors[unlessTolerated])...)
+	if tolerance.Known {
+		blocking = append(blocking, tolerance.New(r.errors[whenNew])...)
+	}
+	return Refusal(blocking)
 }
 
-// Checked returns what the reconciler stores with the objects when it applies the plan, for the
-// Hold of the next change.
+// Checked returns the record that the reconciler stores when it applies the plan.
+// Hold uses the record at the next change to tell new errors from tolerated errors.
 func (r Review) Checked() plan.Checked {
-	return r.Plan.Checked(slices.Concat(r.errors[unlessTolerated], r.errors[whenNew]))
+	tolerated := slices.Concat(r.errors[unlessTolerated], r.errors[whenNew])
+	return r.Plan.Checked(tolerated)
 }
 
-// Refusal is the outcome of the errors among the faults. Its message has the code of each, as the
-// answer of the webhook does.
+// Refusal turns findings into the outcome of a reconcile: Refuse if any is an error, and Continue otherwise.
+// Like the webhook's response, the message ends each error with its code, such as "[DataLoss]".
 func Refusal(faults []finding.Fault) outcome.Outcome {
-	errors := capped(finding.Verdict{Faults: faults}).Errors()
-	if len(errors) == 0 {
+	errorFaults := capped(finding.Verdict{Faults: faults}).Errors()
+	if len(errorFaults) == 0 {
 		return outcome.Continue{}
 	}
 
-	for i, f := range errors {
-		errors[i] = f.WithText(f.Explanation().Text() + " [" + string(f.Code) + "]")
+	for i, fault := range errorFaults {
+		errorFaults[i] = fault.WithText(fault.Explanation().Text() + " [" + string(fault.Code) + "]")
 	}
 
-	reason, message := Explain(finding.Verdict{Faults: errors})
-	for _, own := range []struct {
+	generalReason, message := Explain(finding.Verdict{Faults: errorFaults})
+	if reason, found := specificReason(errorFaults); found {
+		return outcome.Refuse{Reason: reason, Message: message}
+	}
+	return outcome.Refuse{Reason: generalReason, Message: message}
+}
+
+// specificReason returns the condition reason for the most important finding whose code has a reason of its own.
+func specificReason(faults []finding.Fault) (reason outcome.Reason, found bool) {
+	byPriority := []struct {
 		code   finding.Code
 		reason outcome.Reason
 	}{
-		{finding.OwnerConflict, v2alpha1.ReasonHelmReleaseExists},
-		{finding.VersionDowngrade, v2alpha1.ReasonDowngradeRefused},
-		{finding.UpgradePathBroken, v2alpha1.ReasonUpgradePathBroken},
-		{finding.DataDetached, v2alpha1.ReasonDataDetached},
-		{finding.ServerRemoved, v2alpha1.ReasonDataDetached},
-		{finding.DataLoss, v2alpha1.ReasonDataLoss},
-		{finding.UpdateRefused, v2alpha1.ReasonUpdateRefused},
-	} {
-		if slices.ContainsFunc(errors, func(f finding.Fault) bool { return f.Code == own.code }) {
-			return outcome.Refuse{Reason: own.reason, Message: message}
-		}
+		{code: finding.OwnerConflict, reason: v2alpha1.ReasonHelmReleaseExists},
+		{code: finding.VersionDowngrade, reason: v2alpha1.ReasonDowngradeRefused},
+		{code: finding.UpgradePathBroken, reason: v2alpha1.ReasonUpgradePathBroken},
+		{code: finding.DataDetached, reason: v2alpha1.ReasonDataDetached},
+		{code: finding.ServerRemoved, reason: v2alpha1.ReasonDataDetached},
+		{code: finding.DataLoss, reason: v2alpha1.ReasonDataLoss},
+		{code: finding.UpdateRefused, reason: v2alpha1.ReasonUpdateRefused},
 	}
 
-	return outcome.Refuse{Reason: reason, Message: message}
+	for _, candidate := range byPriority {
+		if hasCode(faults, candidate.code) {
+			return candidate.reason, true
+		}
+	}
+	return "", false
+}
+
+func hasCode(faults []finding.Fault, code finding.Code) bool {
+	return slices.ContainsFunc(faults, func(fault finding.Fault) bool { return fault.Code == code })
 }

@@ -11,46 +11,51 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 )
 
-// checkPatch warns when an old patch is written.
+// checkPatch warns a user who sets spec.version to a chart version that has a newer patch release.
 func checkPatch(_ context.Context, s *subject) ([]finding.Fault, error) {
-	if !s.writesVersion() {
+	if !s.isVersionEdit() {
 		return nil, nil
 	}
 	return s.plan.PatchFaults(s.Facts), nil
 }
 
-// writesVersion reports whether a person sets the version of a GitLabCore. The reconciler reports an old version in
-// status.newerPatch and PatchesStopped instead.
-func (s *subject) writesVersion() bool {
-	if s.core() == nil || s.request.Baseline != nil || s.request.Inputs != nil {
+// isVersionEdit reports whether the request creates a GitLabCore or changes its spec.version. It is false in a
+// reconcile, which reports an outdated version through status.newerPatch and PatchesStopped instead.
+func (s *subject) isVersionEdit() bool {
+	core := s.core()
+	if core == nil || s.hasCallerBaseline() || s.hasCallerInputs() {
 		return false
 	}
-	old, _ := s.before.(*v2alpha1.GitLabCore)
-	return s.request.Old == nil || old == nil ||
-		!apiequality.Semantic.DeepEqual(old.Spec.Version, s.core().Spec.Version)
+
+	oldCore, _ := s.oldResource.(*v2alpha1.GitLabCore)
+	isCreate := s.request.Old == nil || oldCore == nil
+	return isCreate || hasVersionChanged(oldCore, core)
 }
 
-// checkLoweredMinor tells the author of an edit that an instance does not follow spec.version to an earlier minor.
+// checkLoweredMinor warns when an edit makes a version type such as Patch select an earlier minor than the instance
+// runs. The operator does not downgrade: an instance on chart 10.4.1 stays on 10.4 if the minor is changed to 10.3.
 func checkLoweredMinor(ctx context.Context, s *subject) ([]finding.Fault, error) {
 	core := s.core()
-	if core == nil || core.Spec.Version.Type == v2alpha1.VersionStatic || s.request.Inputs != nil {
+	if core == nil || core.Spec.Version.Type == v2alpha1.VersionStatic || s.hasCallerInputs() {
 		return nil, nil
 	}
 
-	ran := core.Status.RanVersion()
-	released, _ := s.Facts.Versions("gitlab") // checkValues reports both errors.
+	// Resolve the version as for a new installation. Both errors are reported by checkValues.
+	released, _ := s.Facts.Versions("gitlab")
 	selected, _ := version.Follow(core.Spec.Version, released, version.Running{})
-	if !versioning.Older(versioning.GitLabMinor(selected), versioning.GitLabMinor(ran)) {
+
+	running := core.Status.RanVersion()
+	if !versioning.Older(versioning.GitLabMinor(selected), versioning.GitLabMinor(running)) {
 		return nil, nil
 	}
 
-	old := s.baseline.Plan(ctx)
-	if old == nil {
+	// Only the edit that changes spec.version gets the warning.
+	oldPlan := s.baseline.Plan(ctx)
+	if oldPlan == nil {
 		return nil, nil
 	}
-
-	stored, _ := old.Resource.Object().(*v2alpha1.GitLabCore)
-	if stored == nil || apiequality.Semantic.DeepEqual(stored.Spec.Version, core.Spec.Version) {
+	oldCore, _ := oldPlan.Resource.Object().(*v2alpha1.GitLabCore)
+	if oldCore == nil || !hasVersionChanged(oldCore, core) {
 		return nil, nil
 	}
 
@@ -59,8 +64,12 @@ func checkLoweredMinor(ctx context.Context, s *subject) ([]finding.Fault, error)
 		Code:       finding.ChartDowngrade,
 		Transition: true,
 		Field:      "spec.version",
-		Message: "selects chart " + selected + ", but the instance stays on the minor of chart " + ran +
+		Message: "selects chart " + selected + ", but the instance stays on the minor of chart " + running +
 			" and gets its patches",
 		Fixes: []finding.Fix{versioning.RestoreFix()},
 	}}, nil
+}
+
+func hasVersionChanged(oldCore, newCore *v2alpha1.GitLabCore) bool {
+	return !apiequality.Semantic.DeepEqual(oldCore.Spec.Version, newCore.Spec.Version)
 }

@@ -14,37 +14,47 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 )
 
-// checkPostponed tells the author of an edit that its values will wait, until when, and how to
-// apply them now. The reconciler says that in its conditions, and a file has no status to go by.
+// checkPostponed warns the author of an edit that the new values will not be applied at once, for example because an
+// upgrade is waiting for its maintenance window. The warning says how to apply them sooner.
 func checkPostponed(_ context.Context, s *subject) ([]finding.Fault, error) {
-	next := s.core()
-	stored, updates := s.before.(*v2alpha1.GitLabCore)
-	if next == nil || !updates || s.request.Baseline != nil || stored.Status.ObservedGeneration == 0 ||
-		next.Spec.Suspend ||
-		apiequality.Semantic.DeepEqual(plan.ValueFields(stored.Spec), plan.ValueFields(next.Spec)) {
+	newCore := s.core()
+	oldCore, isUpdate := s.oldResource.(*v2alpha1.GitLabCore)
+	if newCore == nil || !isUpdate || newCore.Spec.Suspend {
 		return nil, nil
 	}
 
-	until, fix := postponement(stored, next, s.plan.Target)
+	// Only the webhook warns. The reconciler reports the wait in its conditions, and a file has no status to show it.
+	hasStatus := oldCore.Status.ObservedGeneration != 0
+	if s.hasCallerBaseline() || !hasStatus {
+		return nil, nil
+	}
+
+	sameValues := apiequality.Semantic.DeepEqual(plan.ValueFields(oldCore.Spec), plan.ValueFields(newCore.Spec))
+	if sameValues {
+		return nil, nil
+	}
+
+	until, fix := postponement(oldCore, newCore, s.plan.Target)
 	if until == "" {
 		return nil, nil
 	}
 
-	f := finding.Fault{
+	fault := finding.Fault{
 		Severity: finding.Warning,
 		Code:     finding.ChangePostponed,
 		Field:    "spec",
 		Message:  "this edit is not applied until " + until,
 	}
-	return []finding.Fault{f.WithFix(fix)}, nil
+	return []finding.Fault{fault.WithFix(fix)}, nil
 }
 
-// postponement says what changed values wait for, and how to apply them now. Both are empty if they
-// do not wait, or only for a preflight.
-func postponement(stored, next *v2alpha1.GitLabCore, target string) (until string, fix finding.Fix) {
-	status := &stored.Status
-	keys := apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionKeysPresent)
-	if keys != nil && decision.ReportsSecret(keys.Reason) {
+// postponement returns the event that changed values wait for, worded to follow "until", and a way to end the wait.
+// Both results are empty if the values do not wait, or wait only for an upgrade's preflight check.
+func postponement(oldCore, newCore *v2alpha1.GitLabCore, targetVersion string) (until string, fix finding.Fix) {
+	status := &oldCore.Status
+
+	keysPresent := apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionKeysPresent)
+	if keysPresent != nil && decision.ReportsSecret(keysPresent.Reason) {
 		return "the lost keys are restored", finding.Fix{Do: "see the condition KeysPresent"}
 	}
 
@@ -52,43 +62,76 @@ func postponement(stored, next *v2alpha1.GitLabCore, target string) (until strin
 	if ready != nil && decision.ReportsClaim(ready.Reason) {
 		return "the deleted PersistentVolumeClaim is restored", finding.Fix{Do: "see the condition Ready"}
 	}
-	if !decision.Cancelable(status) || target == status.Version {
+
+	until = describeUpgradeWait(oldCore, newCore, targetVersion)
+	if until == "" {
 		return "", finding.Fix{}
 	}
-
-	fix = finding.Fix{
+	return until, finding.Fix{
 		When: "to apply it now",
 		Do: "set spec.version to " + status.Version + " (the running version) with type Static, " +
 			"which cancels the upgrade, and remove any values that need the newer chart",
 	}
-	var upgrade v2alpha1.Upgrade
-	if next.Spec.Upgrade != nil {
-		upgrade = *next.Spec.Upgrade
+}
+
+// describeUpgradeWait returns the event of a pending upgrade that the values wait for, or "" if they do not wait.
+func describeUpgradeWait(oldCore, newCore *v2alpha1.GitLabCore, targetVersion string) string {
+	status := &oldCore.Status
+	upgradePending := decision.Cancelable(status) && targetVersion != status.Version
+	if !upgradePending {
+		return ""
 	}
 
-	newVersion := !apiequality.Semantic.DeepEqual(stored.Spec.Version, next.Spec.Version) &&
-		target != status.TargetVersion
-	hop := status.Upgrade
-	begins := "the upgrade begins"
-	progress := apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionProgressing)
+	requestsNewUpgrade := hasVersionChanged(oldCore, newCore) && targetVersion != status.TargetVersion
+	if requestsNewUpgrade {
+		if !needsWindowOrApproval(newCore.Spec.Upgrade) {
+			return ""
+		}
+		return describeUpgradeStart(oldCore, newCore)
+	}
+
+	// The upgrade was requested earlier, so the status shows why it waits.
+	progressing := apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionProgressing)
 	switch {
-	case !newVersion && progress != nil && progress.Reason == string(v2alpha1.UpgradeBackup):
-		return "the backup before the upgrade has ended", fix
-	case !newVersion && !decision.ValuesPostponed(status):
-		return "", finding.Fix{}
-	case !newVersion && decision.HeldValues(status) != nil:
-		return "the requested version can be deployed (see the condition Upgradeable)", fix
-	case upgrade.Window != nil && hop != nil && hop.NextWindow != nil && apiequality.Semantic.DeepEqual(stored.Spec.Upgrade, next.Spec.Upgrade):
-		begins += ", in the maintenance window at " + hop.NextWindow.UTC().Format(time.RFC3339)
-	case upgrade.Window != nil:
-		begins += fmt.Sprintf(", in the maintenance window %q", upgrade.Window.Schedule)
-	case newVersion && !upgrade.RequireApproval:
-		return "", finding.Fix{}
+	case progressing != nil && progressing.Reason == string(v2alpha1.UpgradeBackup):
+		return "the backup before the upgrade has ended"
+	case !decision.ValuesPostponed(status):
+		return ""
+	case decision.HeldValues(status) != nil:
+		return "the requested version can be deployed (see the condition Upgradeable)"
+	default:
+		return describeUpgradeStart(oldCore, newCore)
+	}
+}
+
+func needsWindowOrApproval(upgrade *v2alpha1.Upgrade) bool {
+	if upgrade == nil {
+		return false
+	}
+	return upgrade.Window != nil || upgrade.RequireApproval
+}
+
+// describeUpgradeStart says when the upgrade begins, as in "the upgrade begins, after its approval".
+func describeUpgradeStart(oldCore, newCore *v2alpha1.GitLabCore) string {
+	description := "the upgrade begins"
+	upgrade := newCore.Spec.Upgrade
+	if upgrade == nil {
+		return description
+	}
+
+	if upgrade.Window != nil {
+		// The time in the status is valid only while spec.upgrade is unchanged.
+		status := oldCore.Status.Upgrade
+		hasNextWindow := status != nil && status.NextWindow != nil
+		if hasNextWindow && apiequality.Semantic.DeepEqual(oldCore.Spec.Upgrade, upgrade) {
+			description += ", in the maintenance window at " + status.NextWindow.UTC().Format(time.RFC3339)
+		} else {
+			description += fmt.Sprintf(", in the maintenance window %q", upgrade.Window.Schedule)
+		}
 	}
 
 	if upgrade.RequireApproval {
-		begins += ", after its approval"
+		description += ", after its approval"
 	}
-
-	return begins, fix
+	return description
 }

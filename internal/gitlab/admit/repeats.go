@@ -9,74 +9,115 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/rules"
 )
 
-// withoutRepeats returns the faults of a plan that say something new. Where the definition or a
-// rule already refuses a structured field, what the chart has to say about the value derived from
-// it is the same mistake in other words: at that field, below it, or above it, where a value is
-// derived from several fields or the field was left out as unreadable. Where the chart values are
-// in the wrong place, they may hold whatever the release seems to miss.
-func withoutRepeats(said finding.Verdict, faults []finding.Fault) []finding.Fault {
-	refused := map[string]bool{}
-	above := map[string]bool{}
-	valuesMisplaced := false
-	for _, f := range said.Errors() {
-		valuesMisplaced = valuesMisplaced || rules.IsMisplacedValues(f)
-		refused[f.Field] = f.Field != ""
-		for field := range parents(f.Field) {
-			above[field] = true
+// withoutRepeatedFieldErrors drops the findings that only repeat an error in one of the resource's own fields.
+//
+// Chart values are derived from fields such as spec.hostname. If the CRD or a rule refuses the field, the chart often
+// refuses the derived value too, and the user would read about one mistake twice.
+func withoutRepeatedFieldErrors(fieldVerdict finding.Verdict, faults []finding.Fault) []finding.Fault {
+	index := indexFieldErrors(fieldVerdict)
+	return slices.DeleteFunc(slices.Clone(faults), index.isRepeatedBy)
+}
+
+// fieldErrorIndex records which of the resource's fields already have an error.
+type fieldErrorIndex struct {
+	// refused contains each field that has an error.
+	refused map[string]bool
+	// refusedOrParent contains the refused fields and all their parents.
+	refusedOrParent map[string]bool
+	// valuesMisplaced is true if chart values were written outside spec.chart.values.
+	valuesMisplaced bool
+}
+
+func indexFieldErrors(verdict finding.Verdict) fieldErrorIndex {
+	var index fieldErrorIndex
+	fieldErrors := verdict.Errors()
+	if len(fieldErrors) == 0 {
+		return index
+	}
+
+	index.refused = map[string]bool{}
+	index.refusedOrParent = map[string]bool{}
+	index.valuesMisplaced = slices.ContainsFunc(fieldErrors, rules.IsMisplacedValues)
+
+	for _, fault := range fieldErrors {
+		if fault.Field == "" {
+			continue
+		}
+		index.refused[fault.Field] = true
+		for field := range fieldAndParents(fault.Field) {
+			index.refusedOrParent[field] = true
+		}
+	}
+	return index
+}
+
+// isRepeatedBy reports whether a later finding follows from one of the indexed errors.
+func (x fieldErrorIndex) isRepeatedBy(fault finding.Fault) bool {
+	isWarning := fault.Severity == finding.Warning
+
+	switch {
+	case fault.Code == finding.ObjectInvalid:
+		return x.refused[fault.Field]
+	case fault.Code == finding.VersionUnavailable:
+		return x.refused["spec.version.type"]
+	case fault.Code == finding.NotProvided && isWarning:
+		// The misplaced values may contain the setting that seems to be missing.
+		return x.valuesMisplaced
+	case fault.Code == finding.NoRoute && isWarning:
+		return x.valuesMisplaced || x.refused[fault.Field]
+	case fault.Code == finding.FieldInvalid, fault.Code == finding.RenderFailed:
+		return x.isWithinRefusedField(fault.Field)
+	case fault.Code == finding.SchemaViolation:
+		// The schema reports a parent if the value is derived from several fields, or the field could not be decoded.
+		return x.isWithinRefusedField(fault.Field) || x.refusedOrParent[fault.Field]
+	default:
+		return false
+	}
+}
+
+// isWithinRefusedField reports whether the field or one of its parents has an error.
+func (x fieldErrorIndex) isWithinRefusedField(field string) bool {
+	for candidate := range fieldAndParents(field) {
+		if x.refused[candidate] {
+			return true
+		}
+	}
+	return false
+}
+
+// withoutRepeatedRemovals drops the warning that a data store or a route is missing, if an error at the same field
+// already refuses the edit that removes it.
+func withoutRepeatedRemovals(faults []finding.Fault) []finding.Fault {
+	detachesData := map[string]bool{}
+	removesRoute := map[string]bool{}
+	for _, fault := range faults {
+		if fault.Code == finding.DataDetached && fault.Severity == finding.Error {
+			detachesData[fault.Field] = true
+		}
+		if fault.Code == finding.RouteRemoved && fault.Severity == finding.Error {
+			removesRoute[fault.Field] = true
 		}
 	}
 
-	return slices.DeleteFunc(slices.Clone(faults), func(f finding.Fault) bool {
-		switch {
-		case f.Code == finding.ObjectInvalid:
-			return refused[f.Field]
-		case f.Code == finding.VersionUnavailable:
-			return refused["spec.version.type"]
-		case f.Severity == finding.Warning && (f.Code == finding.NoRoute || f.Code == finding.NotProvided):
-			return valuesMisplaced || (f.Code == finding.NoRoute && refused[f.Field])
-		}
-
-		if f.Field == "" ||
-			(f.Code != finding.SchemaViolation && f.Code != finding.FieldInvalid && f.Code != finding.RenderFailed) {
+	return slices.DeleteFunc(faults, func(fault finding.Fault) bool {
+		// The field "spec" is too broad to show that two findings have the same cause.
+		if fault.Severity != finding.Warning || fault.Field == "spec" {
 			return false
 		}
 
-		for field := range parents(f.Field) {
-			if refused[field] {
-				return true
-			}
-		}
-
-		return f.Code == finding.SchemaViolation && above[f.Field]
+		repeatsDetachedData := fault.Code == finding.NotProvided && detachesData[fault.Field]
+		repeatsRemovedRoute := fault.Code == finding.NoRoute && removesRoute[fault.Field]
+		return repeatsDetachedData || repeatsRemovedRoute
 	})
 }
 
-// withoutRefusedGaps leaves out the warning that a store or a route is missing where the edit that
-// takes it away is refused.
-func withoutRefusedGaps(faults []finding.Fault) []finding.Fault {
-	detached := map[string]bool{}
-	unrouted := map[string]bool{}
-	for _, f := range faults {
-		if f.Code == finding.DataDetached && f.Severity == finding.Error {
-			detached[f.Field] = true
-		}
-		if f.Code == finding.RouteRemoved && f.Severity == finding.Error {
-			unrouted[f.Field] = true
-		}
-	}
-
-	return slices.DeleteFunc(faults, func(f finding.Fault) bool {
-		repeatsDetached := f.Code == finding.NotProvided && detached[f.Field]
-		repeatsUnrouted := f.Code == finding.NoRoute && unrouted[f.Field]
-		return (repeatsDetached || repeatsUnrouted) && f.Severity == finding.Warning && f.Field != "spec"
-	})
-}
-
-// parents returns a field and those it lies in: spec.networking.gateway, spec.networking, spec.
-func parents(field string) iter.Seq[string] {
+// fieldAndParents yields a field and then its parents: spec.networking.gateway, spec.networking, spec.
+func fieldAndParents(field string) iter.Seq[string] {
 	return func(yield func(string) bool) {
-		for end := len(field); end > 0 && yield(field[:end]); {
-			end = strings.LastIndexAny(field[:end], ".[")
+		for end := len(field); end > 0; end = strings.LastIndexAny(field[:end], ".[") {
+			if !yield(field[:end]) {
+				return
+			}
 		}
 	}
 }

@@ -11,59 +11,70 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 )
 
-// checkDefinition checks an object against its CRD. What the stored object has too passes exactly
-// where the API server lets it.
+// checkDefinition validates the resource against its CRD. An error that the stored resource has too is accepted
+// exactly when the API server's validation ratcheting accepts it.
 func checkDefinition(ctx context.Context, s *subject) ([]finding.Fault, error) {
-	written := s.request.New
-	if written == nil {
-		written = s.object
+	resource := s.request.New
+	if resource == nil {
+		resource = s.object // The request has Inputs in place of a manifest.
 	}
-	faults := s.Definitions.Check(ctx, written, s.request.Old)
+
+	faults := s.Definitions.Check(ctx, resource, s.request.Old)
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("check against the CRD: %w", err)
 	}
+
 	if s.request.Strict {
-		faults = append(faults, s.Definitions.Unknown(written)...)
+		faults = append(faults, s.Definitions.Unknown(resource)...)
 	}
 	return faults, nil
 }
 
-// checkRules applies the rules of the kind to its fields, and to the move from the version that ran.
+// checkRules applies package rules to the resource's fields, and to the change from the version that last ran.
 func checkRules(_ context.Context, s *subject) ([]finding.Fault, error) {
-	return slices.Concat(s.unrecovered, s.plan.Rules(s.before)), nil
+	return slices.Concat(s.recoveryFaults, s.plan.Rules(s.oldResource)), nil
 }
 
-// checkValues returns what is wrong with the facts and the merged values.
-func checkValues(_ context.Context, s *subject) ([]finding.Fault, error) { return s.plan.Faults, nil }
+// checkValues returns the findings from resolving the resource's references and merging its chart values.
+func checkValues(_ context.Context, s *subject) ([]finding.Fault, error) {
+	return s.plan.Faults, nil
+}
 
-// checkRender returns what the templates and their objects show.
+// checkRender returns the findings from rendering the chart and validating the rendered objects.
 func checkRender(_ context.Context, s *subject) ([]finding.Fault, error) {
-	faults := s.rendering
-	if old := s.request.Old; old != nil {
-		known, _, _ := unstructured.NestedString(old.Object, "status", "skippedObjectsDigest")
-		faults = plan.WithoutKnownSkipped(faults, known)
+	faults := s.renderFaults
+
+	// The warning about skipped RBAC objects is not repeated on every update. A missing digest matches no warning.
+	if stored := s.request.Old; stored != nil {
+		reportedDigest, _, _ := unstructured.NestedString(stored.Object, "status", "skippedObjectsDigest")
+		faults = plan.WithoutKnownSkipped(faults, reportedDigest)
 	}
-	lacksFields := slices.ContainsFunc(s.found[definitionCheck], func(f finding.Fault) bool {
-		return f.Severity == finding.Error && f.Value == finding.Absent
-	})
-	return finding.Soften(
-		faults,
-		finding.Because("this may change once the missing fields are there"),
-		func(f finding.Fault) bool {
-			return lacksFields && f.Code == finding.RenderFailed
-		},
-	), nil
+
+	if !slices.ContainsFunc(s.faultsByCheck[definitionCheck], isMissingFieldError) {
+		return faults, nil
+	}
+
+	// The render may have failed only because a required field is missing, so the failure becomes a warning.
+	reason := finding.Because("this may change once the missing fields are there")
+	isRenderFailure := func(fault finding.Fault) bool { return fault.Code == finding.RenderFailed }
+	return finding.Soften(faults, reason, isRenderFailure), nil
 }
 
-// checkDeclaredSecrets checks the GitLabSecrets that the chart renders against its CRD.
+func isMissingFieldError(fault finding.Fault) bool {
+	return fault.Severity == finding.Error && fault.Value == finding.Absent
+}
+
+// checkDeclaredSecrets validates each GitLabSecrets that the chart renders against the GitLabSecrets CRD.
 func checkDeclaredSecrets(ctx context.Context, s *subject) ([]finding.Fault, error) {
-	return s.plan.CheckDeclaredSecrets(ctx, s.Tools, func(u *unstructured.Unstructured) []finding.Fault {
-		return append(s.Definitions.Check(ctx, u, nil), s.Definitions.Unknown(u)...)
-	}), nil
+	validate := func(secrets *unstructured.Unstructured) []finding.Fault {
+		faults := s.Definitions.Check(ctx, secrets, nil)
+		return append(faults, s.Definitions.Unknown(secrets)...)
+	}
+	return s.plan.CheckDeclaredSecrets(ctx, s.Tools, validate), nil
 }
 
-// checkPolicies asks the policies. They are about the values as well, so that they are asked
-// whether the chart was rendered or not.
+// checkPolicies evaluates the cluster's ReleasePolicies. Policies can also restrict values, so they are evaluated even
+// if the chart was not rendered.
 func checkPolicies(ctx context.Context, s *subject) ([]finding.Fault, error) {
 	return s.plan.CheckPolicies(ctx, s.Tools, s.object, s.request.Old), nil
 }

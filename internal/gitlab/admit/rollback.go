@@ -8,62 +8,89 @@ import (
 	"github.com/Masterminds/semver/v3"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 )
 
-// LiveCharts is implemented by the Facts that can read a cluster.
+// LiveCharts is an optional interface of a plan.Facts that can read a cluster.
 type LiveCharts interface {
-	// ChartLabels returns the label helm.sh/chart of the Deployments in a namespace, by their names.
+	// ChartLabels returns the helm.sh/chart label of each Deployment in a namespace, keyed by the Deployment's name.
 	ChartLabels(ctx context.Context, namespace string) (map[string]string, error)
 }
 
-// checkRollback warns that a Siphon or an Orbit moves to an older chart. ADR 0020 says why that is not refused.
-// A GitLabCore is checked against its database.
+// checkRollback warns when an add-on (a Siphon or an Orbit) moves to an older chart. This is not an error, because
+// add-ons only hold copies of GitLab's data; see ADR 0020. A GitLabCore is checked against its database instead.
 func checkRollback(ctx context.Context, s *subject) ([]finding.Fault, error) {
 	if s.core() != nil || s.plan.Rendered == nil {
 		return nil, nil
 	}
 
-	var found []finding.Fault
-	f := finding.Fault{Severity: finding.Warning, Code: finding.ChartDowngrade, Field: "spec.version"}
-	to := s.plan.Chart.Ref
-	ran, err := s.ranVersions(ctx, s.plan)
+	var faults []finding.Fault
+	code := finding.ChartDowngrade
+
+	deployedVersions, err := s.deployedChartVersions(ctx)
 	if err != nil {
-		f.Code = finding.NotCompared
-		f.Message = "the live objects could not be read, so the running chart version is not known"
-		found = append(found, f)
+		// The versions from the status can still be compared.
+		code = finding.NotCompared
+		faults = append(faults, finding.Fault{
+			Severity: finding.Warning,
+			Code:     code,
+			Field:    "spec.version",
+			Message:  "the live objects could not be read, so the running chart version is not known",
+		})
 	}
 
-	target, _ := semver.NewVersion(to.Version)
-	for _, text := range ran {
-		if from, err := semver.StrictNewVersion(text); err == nil && target != nil && target.LessThan(from) {
-			f.Message = fmt.Sprintf("chart %s is downgraded from %s to %s", to.Name, from, to.Version)
-			f.Remedy = fmt.Sprintf("use %s or later, unless you mean to roll back", from)
-			return append(found, f), nil
-		}
+	target := s.plan.Chart.Ref
+	if newer := findNewerVersion(deployedVersions, target.Version); newer != nil {
+		faults = append(faults, finding.Fault{
+			Severity: finding.Warning,
+			Code:     code,
+			Field:    "spec.version",
+			Message:  fmt.Sprintf("chart %s is downgraded from %s to %s", target.Name, newer, target.Version),
+			Remedy:   fmt.Sprintf("use %s or later, unless you mean to roll back", newer),
+		})
 	}
-
-	return found, nil
+	return faults, nil
 }
 
-// ranVersions returns the chart versions of the status and of the Deployments: an adopted, restored
-// or re-created resource has no status.
-func (r *Reviewer) ranVersions(ctx context.Context, p plan.Plan) ([]string, error) {
-	status := p.Resource.Object().GetReleaseStatus()
-	cluster, live := r.Facts.(LiveCharts)
-	ran := []string{status.LastAttemptedVersion, status.Version}
-	if !live {
-		return ran, nil
+// deployedChartVersions returns the chart versions in the resource's status and on its live Deployments. The
+// Deployments matter because an adopted, restored or recreated resource has no status.
+// The versions from the status are returned even with an error.
+func (s *subject) deployedChartVersions(ctx context.Context) ([]string, error) {
+	status := s.plan.Resource.Object().GetReleaseStatus()
+	versions := []string{status.LastAttemptedVersion, status.Version}
+
+	cluster, readsCluster := s.Facts.(LiveCharts)
+	if !readsCluster {
+		return versions, nil
 	}
 
-	labels, err := cluster.ChartLabels(ctx, p.Release.Namespace)
-	for _, o := range p.Rendered.Objects {
-		version, ok := strings.CutPrefix(labels[o.GetName()], p.Chart.Ref.Name+"-")
-		if ok && o.GetKind() == "Deployment" {
-			version, _, _ = strings.Cut(version, "_") // A label has build metadata after an underscore.
-			ran = append(ran, version)
+	chartLabels, err := cluster.ChartLabels(ctx, s.plan.Release.Namespace)
+	if err != nil {
+		return versions, err
+	}
+
+	for _, obj := range s.plan.Rendered.Objects {
+		// The label has the form NAME-VERSION, with any build metadata after an underscore.
+		version, isSameChart := strings.CutPrefix(chartLabels[obj.GetName()], s.plan.Chart.Ref.Name+"-")
+		if isSameChart && obj.GetKind() == "Deployment" {
+			version, _, _ = strings.Cut(version, "_")
+			versions = append(versions, version)
 		}
 	}
+	return versions, nil
+}
 
-	return ran, err
+// findNewerVersion returns the first candidate that is newer than the target, or nil. Invalid versions are ignored.
+func findNewerVersion(candidates []string, target string) *semver.Version {
+	targetVersion, err := semver.NewVersion(target)
+	if err != nil {
+		return nil
+	}
+
+	for _, candidate := range candidates {
+		version, err := semver.StrictNewVersion(candidate)
+		if err == nil && targetVersion.LessThan(version) {
+			return version
+		}
+	}
+	return nil
 }

@@ -17,12 +17,17 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 )
 
-// checkWithoutChart is for a write whose chart has not arrived. Most values mean the same to the
-// running chart, so changed ones are checked against that. The last finding says which checks were
-// not made.
-func (s *subject) checkWithoutChart(ctx context.Context, known finding.Verdict) []finding.Fault {
-	if s.request.Inputs != nil || s.request.Baseline != nil || s.plan.Resource == nil || s.core() == nil ||
-		!awaitsChart(s.plan.Inputs) {
+// checkWithoutChart is the fallback for a GitLabCore whose requested chart has not been downloaded yet.
+//
+// Most values mean the same in every chart version, so changed values are checked against the running chart. The result
+// has the findings that the verdict does not have yet, followed by a notice that names the skipped checks.
+func (s *subject) checkWithoutChart(ctx context.Context, verdict finding.Verdict) []finding.Fault {
+	if s.hasCallerInputs() || s.hasCallerBaseline() {
+		return nil
+	}
+
+	isGitLabCore := s.plan.Resource != nil && s.core() != nil
+	if !isGitLabCore || !isChartPending(s.plan.Inputs) {
 		return nil
 	}
 
@@ -30,90 +35,102 @@ func (s *subject) checkWithoutChart(ctx context.Context, known finding.Verdict) 
 		Severity: finding.Warning,
 		Code:     finding.ChartPending,
 		Field:    "spec.version",
-		Message:  "the chart of this version is not available yet, so its schema, the rendered objects and their effect on the running instance are not checked",
-		Notes:    []string{"the operator checks these before it applies the version"},
-		Fixes:    []finding.Fix{{When: "to see the result first", Do: "repeat the dry run"}},
+		Message: "the chart of this version is not available yet, so its schema, " +
+			"the rendered objects and their effect on the running instance are not checked",
+		Notes: []string{"the operator checks these before it applies the version"},
+		Fixes: []finding.Fix{{When: "to see the result first", Do: "repeat the dry run"}},
 	}
-	running := s.core().Status.RanVersion()
-	if running == "" || s.changesOnlyVersion() {
+
+	runningVersion := s.core().Status.RanVersion()
+	if runningVersion == "" || s.changesOnlyVersion() {
 		return []finding.Fault{notice}
 	}
 
-	second, err := s.reviewWithChart(ctx, running)
+	review, err := s.reviewWithChart(ctx, runningVersion)
 	if err != nil {
-		notice = notice.WithNote(
-			fmt.Sprintf("the values could not be checked against the running chart %s either", running),
-		)
-		return []finding.Fault{notice}
+		note := fmt.Sprintf("the values could not be checked against the running chart %s either", runningVersion)
+		return []finding.Fault{notice.WithNote(note)}
 	}
 
-	switch {
-	case second.Plan.Rendered == nil:
-		notice = notice.WithNote(fmt.Sprintf("the running chart %s did not render the values either", running))
-	case second.unread != nil || ctx.Err() != nil:
-		notice = notice.WithNote(fmt.Sprintf("the check against the running chart %s did not finish either", running))
-	default:
-		notice = notice.WithNote(fmt.Sprintf("the values were checked against the running chart %s instead", running))
+	notice = notice.WithNote(describeFallbackReview(ctx, review, runningVersion))
+	faults := runningChartFaults(verdict.Faults, review.Verdict.Faults, runningVersion)
+	return append(faults, notice)
+}
+
+// isChartPending reports whether the requested chart is missing but may still come from the chart repository.
+func isChartPending(inputs plan.Inputs) bool {
+	_, indexUnread := errors.AsType[*chart.IndexError](inputs.VersionErr)
+	_, pullPending := errors.AsType[*chart.PendingError](inputs.ChartErr)
+	if indexUnread || pullPending {
+		return true
 	}
 
-	return append(ofRunningChart(known.Faults, second.Verdict.Faults, running), notice)
+	notFound, ok := errors.AsType[*chart.NotFoundError](inputs.ChartErr)
+	return ok && notFound.MayExist
 }
 
-// awaitsChart reports whether the chart of the target is missing and may still come from the repository.
-func awaitsChart(in plan.Inputs) bool {
-	_, unread := errors.AsType[*chart.IndexError](in.VersionErr)
-	_, pending := errors.AsType[*chart.PendingError](in.ChartErr)
-	missing, notFound := errors.AsType[*chart.NotFoundError](in.ChartErr)
-	return unread || pending || (notFound && missing.MayExist)
-}
-
+// changesOnlyVersion reports whether the request is an update that leaves the spec unchanged apart from spec.version.
 func (s *subject) changesOnlyVersion() bool {
-	old := s.request.Old
-	return old != nil &&
-		apiequality.Semantic.DeepEqual(
-			withVersion(old, "").Object["spec"],
-			withVersion(s.request.New, "").Object["spec"],
-		)
+	if s.request.Old == nil {
+		return false
+	}
+
+	oldSpec := withStaticVersion(s.request.Old, "").Object["spec"]
+	newSpec := withStaticVersion(s.request.New, "").Object["spec"]
+	return apiequality.Semantic.DeepEqual(oldSpec, newSpec)
 }
 
-// reviewWithChart makes the review again, as if the write and the stored resource both named another chart version.
+// reviewWithChart repeats the review as if both the old and the new resource requested the given chart version.
 func (s *subject) reviewWithChart(ctx context.Context, version string) (Review, error) {
 	req := s.request
-	req.New = withVersion(req.New, version)
+	req.New = withStaticVersion(req.New, version)
 	if req.Old != nil {
-		req.Old = withVersion(req.Old, version)
+		req.Old = withStaticVersion(req.Old, version)
 	}
 
-	other, err := s.subjectOf(req)
-	if err == nil {
-		err = other.reach(ctx, gathered)
-	}
+	pinned, err := s.subjectOf(req)
 	if err != nil {
 		return Review{}, err
 	}
-	if other.plan.Chart == nil {
-		return Review{}, fmt.Errorf("open chart %s: %w", version, other.plan.ChartErr)
+	if err := pinned.prepare(ctx, gathered); err != nil {
+		return Review{}, err
+	}
+	if pinned.plan.Chart == nil {
+		return Review{}, fmt.Errorf("open chart %s: %w", version, pinned.plan.ChartErr)
 	}
 
-	return other.run(ctx)
+	return pinned.run(ctx)
 }
 
-// withVersion returns a copy of a resource that names a Static version. It shares all else with the original.
-func withVersion(u *unstructured.Unstructured, version string) *unstructured.Unstructured {
+// withStaticVersion returns a shallow copy of the resource with spec.version replaced.
+func withStaticVersion(resource *unstructured.Unstructured, version string) *unstructured.Unstructured {
 	spec := map[string]any{}
-	written, _ := u.Object["spec"].(map[string]any)
-	maps.Copy(spec, written)
+	if original, ok := resource.Object["spec"].(map[string]any); ok {
+		maps.Copy(spec, original)
+	}
 	spec["version"] = map[string]any{"type": string(v2alpha1.VersionStatic), "version": version}
-	content := maps.Clone(u.Object)
+
+	content := maps.Clone(resource.Object)
 	content["spec"] = spec
 	return &unstructured.Unstructured{Object: content}
 }
 
-// ofRunningChart returns the findings of the running chart that are not known yet. An invalid
-// object or a danger to data stays an error. Any other is a warning, since the values may be
-// written for the newer chart.
-func ofRunningChart(known, found []finding.Fault, running string) []finding.Fault {
-	refusing := []finding.Code{
+// describeFallbackReview tells the user how far the review with the running chart got.
+func describeFallbackReview(ctx context.Context, review Review, runningVersion string) string {
+	switch {
+	case review.Plan.Rendered == nil:
+		return fmt.Sprintf("the running chart %s did not render the values either", runningVersion)
+	case review.unread != nil || ctx.Err() != nil:
+		return fmt.Sprintf("the check against the running chart %s did not finish either", runningVersion)
+	default:
+		return fmt.Sprintf("the values were checked against the running chart %s instead", runningVersion)
+	}
+}
+
+// runningChartFaults returns the fallback review's findings that have not been reported yet. An invalid object or a
+// danger to data stays an error. Other errors become warnings, because the values may be meant for the newer chart.
+func runningChartFaults(reported, fallback []finding.Fault, runningVersion string) []finding.Fault {
+	keptAsError := []finding.Code{
 		finding.ObjectInvalid,
 		finding.UpdateRefused,
 		finding.DataLoss,
@@ -121,19 +138,26 @@ func ofRunningChart(known, found []finding.Fault, running string) []finding.Faul
 		finding.ServerRemoved,
 		finding.InstanceConflict,
 	}
-	ofVersion := []finding.Code{finding.VersionDowngrade, finding.UpgradePathBroken}
-	var out []finding.Fault
-	for i, repeated := range finding.Existing(known, found) {
-		f := found[i]
-		if repeated || slices.Contains(ofVersion, f.Code) || strings.HasPrefix(f.Field, "spec.version") {
+	isReported := finding.Existing(reported, fallback)
+
+	var faults []finding.Fault
+	for i, fault := range fallback {
+		// The fallback review replaced spec.version, so its findings about the version do not apply to the request.
+		if isReported[i] || isAboutVersion(fault) {
 			continue
 		}
-		if f.Severity == finding.Error && !slices.Contains(refusing, f.Code) {
-			f = f.Lower(finding.Because("the values may be written for the newer chart"))
-		}
-		f.Message = fmt.Sprintf("with the running chart %s: %s", running, f.Message)
-		out = append(out, f)
-	}
 
-	return out
+		if fault.Severity == finding.Error && !slices.Contains(keptAsError, fault.Code) {
+			fault = fault.Lower(finding.Because("the values may be written for the newer chart"))
+		}
+		fault.Message = fmt.Sprintf("with the running chart %s: %s", runningVersion, fault.Message)
+		faults = append(faults, fault)
+	}
+	return faults
+}
+
+func isAboutVersion(fault finding.Fault) bool {
+	return fault.Code == finding.VersionDowngrade ||
+		fault.Code == finding.UpgradePathBroken ||
+		strings.HasPrefix(fault.Field, "spec.version")
 }

@@ -11,73 +11,86 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 )
 
-// StagedVerdict checks an object whose ConfigMaps and dependencies may be about to change with it.
-// Flux and Argo CD dry-run a whole commit against the old cluster, so an error that rests on those
-// is only a warning. The write that follows is checked in full.
+// StagedVerdict checks a resource for a dry run by Flux or Argo CD.
+//
+// These tools dry-run a whole commit before they apply any of it. If the commit changes a resource together with its
+// ConfigMaps or dependencies, the webhook still sees their old content. Errors that depend on those objects are
+// therefore lowered to warnings. The real write that follows is checked in full.
 func (r *Reviewer) StagedVerdict(
 	ctx context.Context,
 	next, stored *unstructured.Unstructured,
 ) (finding.Verdict, error) {
 	review, err := r.Review(ctx, Request{New: next, Old: stored, ofWebhook: true})
 	verdict := review.Verdict
-	if err != nil || !verdict.Refused() || review.invalid {
+	if err != nil {
 		return verdict, err
+	}
+
+	// Only a refusal needs a second look, and no other object can resolve a violation of the CRD.
+	if !verdict.Refused() || review.invalid {
+		return verdict, nil
 	}
 
 	resource, _, err := read(next)
 	if err != nil || resource == nil {
 		return verdict, err
 	}
-	if review.unrenderable && standsAlone(resource) {
-		return verdict, nil // A second check would render the same values again.
+	if review.unrenderable && isSelfContained(resource) {
+		return verdict, nil // A second review would render the same values again.
 	}
 
-	alone := *r
-	alone.Facts = stagedFacts{Facts: r.Facts, configMaps: plan.ConfigMapsOf(resource)}
-	certain, err := alone.Verdict(ctx, next, stored)
+	// Review again without the objects that the commit may change. An error that remains does not depend on them.
+	isolated := *r
+	isolated.Facts = stagedFacts{Facts: r.Facts, hiddenConfigMaps: plan.ConfigMapsOf(resource)}
+	isolatedVerdict, err := isolated.Verdict(ctx, next, stored)
 	if review.breaksOwnRule && timedOut(ctx, err) {
-		return verdict, nil
+		return verdict, nil // The resource's own fields are refused, so the second review was not needed.
 	}
-	if err != nil || certain.Refused() {
+	if err != nil || isolatedVerdict.Refused() {
 		return verdict, err
 	}
 
-	faults := finding.Soften(slices.Clone(verdict.Faults),
-		finding.Because("the same commit may change a dependency, so this is checked again when it is applied"),
-		func(finding.Fault) bool { return true })
-	return finding.Verdict{Faults: faults, Unfinished: verdict.Unfinished || certain.Unfinished}, nil
+	reason := finding.Because("the same commit may change a dependency, so this is checked again when it is applied")
+	everyError := func(finding.Fault) bool { return true }
+	return finding.Verdict{
+		Faults:     finding.Soften(slices.Clone(verdict.Faults), reason, everyError),
+		Unfinished: verdict.Unfinished || isolatedVerdict.Unfinished,
+	}, nil
 }
 
-// standsAlone reports whether the chart and the values of a resource depend on no object that a
-// commit can change with it.
-func standsAlone(resource plan.Resource) bool {
-	core, ok := resource.Object().(*v2alpha1.GitLabCore)
-	return ok && core.Spec.OrbitRef == nil && len(plan.ConfigMapsOf(resource)) == 0
+// isSelfContained reports whether the resource takes neither its version nor values from a ConfigMap or a dependency.
+func isSelfContained(resource plan.Resource) bool {
+	core, isCore := resource.Object().(*v2alpha1.GitLabCore)
+	return isCore && core.Spec.OrbitRef == nil && len(plan.ConfigMapsOf(resource)) == 0
 }
 
-// stagedFacts know nothing of the objects that a commit can change together with a resource. The
-// version record is not one of them.
+// stagedFacts is a view of the cluster that hides the objects which a commit can change together with the resource.
 type stagedFacts struct {
 	plan.Facts
-	configMaps []string
+
+	// hiddenConfigMaps names the ConfigMaps that the resource references. The operator's version record stays visible.
+	hiddenConfigMaps []string
 }
 
+// ConfigMap reports a hidden ConfigMap as unknown, and reads any other.
 func (f stagedFacts) ConfigMap(ctx context.Context, namespace, name string) (plan.Content, error) {
-	if slices.Contains(f.configMaps, name) {
+	if slices.Contains(f.hiddenConfigMaps, name) {
 		return plan.Content{Presence: plan.Unknown}, nil
 	}
 	return f.Facts.ConfigMap(ctx, namespace, name)
 }
 
-// HelmReleases are known all the same: the commit that adopts a release must come after the one
-// that suspends its HelmRelease.
-func (f stagedFacts) HelmReleases(ctx context.Context, namespace string) ([]unstructured.Unstructured, error) {
-	if cluster, live := f.Facts.(LiveHelmReleases); live {
-		return cluster.HelmReleases(ctx, namespace)
-	}
-	return nil, nil
-}
-
+// Resource reports every dependency, such as the GitLabCore of a Siphon, as unknown.
 func (stagedFacts) Resource(context.Context, string, string, plan.Object) (plan.Presence, error) {
 	return plan.Unknown, nil
+}
+
+// HelmReleases returns the live HelmReleases. They are not hidden, because a HelmRelease must be suspended in an
+// earlier commit than the commit that adopts its release.
+func (f stagedFacts) HelmReleases(ctx context.Context, namespace string) ([]unstructured.Unstructured, error) {
+	cluster, readsCluster := f.Facts.(LiveHelmReleases)
+	if !readsCluster {
+		return nil, nil
+	}
+	return cluster.HelmReleases(ctx, namespace)
 }

@@ -11,45 +11,51 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 )
 
-// recoverVersion gives a GitLabCore the version that its namespace has on record: a resource that
-// is created over an existing instance is checked like an update of it.
-func (s *subject) recoverVersion(ctx context.Context, next plan.Object) error {
-	core, ok := next.(*v2alpha1.GitLabCore)
-	if !ok {
+// checkPath checks an upgrade before it begins. GitLab is upgraded one minor at a time, so every chart on the way must
+// accept the values and keep the instance's routes. The backup before the upgrade must also be possible.
+func checkPath(ctx context.Context, s *subject) ([]finding.Fault, error) {
+	runningPlan := func() *plan.Plan { return s.runningPlan(ctx) }
+	backupFaults := s.plan.BackupFaults(runningPlan)
+	if s.plan.Rendered == nil {
+		return backupFaults, nil
+	}
+
+	checkStep := func(step *plan.Plan) []finding.Fault { return s.checkChart(ctx, step, gitlabchart.OfUpgrade) }
+	alreadyReported := slices.Concat(s.faultsByCheck[valuesCheck], s.renderFaults)
+	pathFaults := s.plan.RenderPath(ctx, s.Tools, alreadyReported, checkStep)
+
+	return append(backupFaults, pathFaults...), nil
+}
+
+// recoverVersion fills in a GitLabCore's status with the version that the ConfigMaps of its namespace have recorded.
+// A resource that is created over an existing instance is then checked like an update, so it cannot downgrade GitLab.
+func (s *subject) recoverVersion(ctx context.Context) error {
+	core, isCore := s.resource.Object().(*v2alpha1.GitLabCore)
+	if !isCore {
 		return nil
 	}
 
-	old, updates := s.before.(*v2alpha1.GitLabCore)
-	if !updates {
-		// The status of a new resource, such as one from a backup, is dropped by the API server and hides no record.
-		old = &v2alpha1.GitLabCore{ObjectMeta: core.ObjectMeta, Spec: core.Spec}
+	oldCore, isUpdate := s.oldResource.(*v2alpha1.GitLabCore)
+	if !isUpdate {
+		// A manifest from a backup can have a status. The API server drops it on create, so it is ignored here too.
+		oldCore = &v2alpha1.GitLabCore{ObjectMeta: core.ObjectMeta, Spec: core.Spec}
 	}
 
-	found, err := plan.Recover(ctx, s.Facts, old)
-	if found.Problem != "" {
-		s.unrecovered = []finding.Fault{
-			chartcheck.Fault(finding.Error, finding.VersionInvalid, "spec.version", found.Problem),
-		}
-	}
-	if err != nil || found.Source == "" {
+	recovery, err := plan.Recover(ctx, s.Facts, oldCore)
+	if err != nil {
 		return err
 	}
-
-	found.Restore(&core.Status)
-	found.Restore(&old.Status)
-	s.before = old
-	return nil
-}
-
-// checkPath returns what the charts on the way to the target refuse, the routes that they lose, and
-// what is wrong with the backup before them.
-func checkPath(ctx context.Context, s *subject) ([]finding.Fault, error) {
-	backup := s.plan.BackupFaults(func() *plan.Plan { return s.runningPlan(ctx) })
-	if s.plan.Rendered == nil {
-		return backup, nil
+	if recovery.Problem != "" {
+		s.recoveryFaults = []finding.Fault{
+			chartcheck.Fault(finding.Error, finding.VersionInvalid, "spec.version", recovery.Problem),
+		}
 	}
-	upgrade := func(step *plan.Plan) []finding.Fault { return s.checkChart(ctx, step, gitlabchart.OfUpgrade) }
-	return append(
-		backup,
-		s.plan.RenderPath(ctx, s.Tools, slices.Concat(s.found[valuesCheck], s.rendering), upgrade)...), nil
+	if recovery.Source == "" {
+		return nil // No ConfigMap has a later version than the status.
+	}
+
+	recovery.Restore(&core.Status)
+	recovery.Restore(&oldCore.Status)
+	s.oldResource = oldCore
+	return nil
 }
