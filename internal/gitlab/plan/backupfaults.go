@@ -12,19 +12,48 @@ import (
 
 const fieldBackup = "spec.upgrade.backup.enabled"
 
-// BackupFaults checks the backup that a GitLabCore asks for before its upgrades. Running returns
-// the plan of the release that makes the next one. It may render a chart, so it is called only for
-// an upgrade.
-func (p *Plan) BackupFaults(running func() *Plan) []finding.Fault {
-	core, ok := p.Resource.(gitlabCore)
-	if !ok || core.Spec.Upgrade == nil || core.Spec.Upgrade.Backup == nil || !core.Spec.Upgrade.Backup.Enabled {
+// BackupFaults checks that the backup which a GitLabCore requests before each upgrade can be made and is complete.
+//
+// The backup runs in the old release, whose plan runningPlan returns. That function may render a chart, so it is called
+// only if an upgrade is pending.
+func (p *Plan) BackupFaults(runningPlan func() *Plan) []finding.Fault {
+	core, isCore := p.Resource.(gitlabCore)
+	if !isCore || !isBackupEnabled(core.Spec.Upgrade) {
 		return nil
 	}
 
-	spec := core.Spec.Upgrade.Backup
-	var out []finding.Fault
-	for _, problem := range upgrade.CheckBackupArgs(spec.ExtraArgs) {
-		out = append(out, finding.Fault{
+	extraArgs := core.Spec.Upgrade.Backup.ExtraArgs
+	faults := backupArgumentFaults(extraArgs)
+	if p.Rendered == nil {
+		return faults
+	}
+
+	setup := upgrade.BackupSetupOf(p.Rendered.Objects, extraArgs)
+	faults = append(faults, p.backupStorageFaults(extraArgs, setup, runningPlan)...)
+
+	// Values that were not read may hold the credentials of a database that seems to be left out.
+	if p.Incomplete() {
+		return faults
+	}
+
+	for _, component := range setup.LeftOut {
+		message := "the backup leaves out the " + component + " database"
+		fault := chartcheck.Fault(finding.Warning, finding.BackupIncomplete, fieldBackup, message).
+			Advise("set backupUser, restoreUser and password under gitlab.toolbox.backups." + component + ".database")
+		faults = append(faults, fault)
+	}
+	return faults
+}
+
+func isBackupEnabled(spec *v2alpha1.Upgrade) bool {
+	return spec != nil && spec.Backup != nil && spec.Backup.Enabled
+}
+
+// backupArgumentFaults refuses the extra arguments that would make the backup unusable.
+func backupArgumentFaults(extraArgs []string) []finding.Fault {
+	var faults []finding.Fault
+	for _, problem := range upgrade.CheckBackupArgs(extraArgs) {
+		faults = append(faults, finding.Fault{
 			Code:    finding.BackupUnusable,
 			Field:   fmt.Sprintf("spec.upgrade.backup.extraArgs[%d]", problem.Index),
 			Value:   finding.Digest(problem.Key),
@@ -32,78 +61,73 @@ func (p *Plan) BackupFaults(running func() *Plan) []finding.Fault {
 			Remedy:  problem.Remedy,
 		})
 	}
-
-	if p.Rendered == nil {
-		return out
-	}
-
-	setup := upgrade.BackupSetupOf(p.Rendered.Objects, spec.ExtraArgs)
-	out = append(out, finding.Soften(p.storageFaults(spec, setup, running), p.provisional(), func(finding.Fault) bool {
-		return p.Incomplete() || (len(p.Path) > 0 && running().Rendered != nil && running().Incomplete())
-	})...)
-	if p.Incomplete() { // Values that were not read may hold the credentials.
-		return out
-	}
-
-	for _, component := range setup.LeftOut {
-		out = append(
-			out,
-			chartcheck.Fault(finding.Warning, finding.BackupIncomplete, fieldBackup, "the backup leaves out the "+component+" database").
-				Advise("set backupUser, restoreUser and password under gitlab.toolbox.backups."+component+".database"),
-		)
-	}
-
-	return out
+	return faults
 }
 
-// storageFaults refuses a backup with nowhere to go. Values that come with a version do not reach the backup before it.
-func (p *Plan) storageFaults(
-	spec *v2alpha1.BackupBeforeUpgrade,
-	target upgrade.BackupSetup,
-	running func() *Plan,
+// backupStorageFaults refuses a backup that has nowhere to be stored.
+// The error is lowered to a warning if some values of the new or the running release could not be read.
+func (p *Plan) backupStorageFaults(
+	extraArgs []string,
+	newSetup upgrade.BackupSetup,
+	runningPlan func() *Plan,
 ) []finding.Fault {
-	refuse := func(message, remedy string) []finding.Fault {
-		return []finding.Fault{
-			chartcheck.Fault(finding.Error, finding.BackupUnusable, fieldBackup, message).Advise(remedy),
-		}
+	var faults []finding.Fault
+	valuesIncomplete := p.Incomplete()
+
+	upgradePending := len(p.Path) > 0
+	if upgradePending && runningPlan().Rendered != nil {
+		running := runningPlan()
+		faults = p.runningStorageFaults(running, extraArgs, newSetup)
+		valuesIncomplete = valuesIncomplete || running.Incomplete()
 	}
-	if len(p.Path) > 0 && running().Rendered != nil {
-		before := upgrade.BackupSetupOf(running().Rendered.Objects, spec.ExtraArgs)
-		switch removed := upgrade.RemovedServer(running().Rendered.Objects, p.Rendered.Objects, before.Endpoint); {
-		case before.NotUnderstood:
-			return refuse(
-				"the toolbox of the running chart is not understood, so no backup can be made before this upgrade",
-				upgrade.OwnBackupRemedy,
-			)
-		case removed != "":
-			return refuse(
-				"the backup before this upgrade goes to "+removed+", which the upgrade removes",
-				upgrade.EndpointRemedy,
-			)
-		case before.Bundled && !target.HasMinIO:
-			return refuse(
-				"the backup before this upgrade goes to the bundled MinIO, which the upgrade removes",
-				upgrade.StorageFirstRemedy,
-			)
-		case before.NoStorage:
-			return refuse(
-				"the backup before this upgrade uses the running values, which name no backup storage",
-				upgrade.StorageFirstRemedy,
-			)
-		}
+	if len(faults) == 0 {
+		faults = p.missingStorageFaults(newSetup)
 	}
 
-	// A Secret that the values name and that no known file comes from is reported as not understood.
-	named := values.StringAt(p.Effective.Values(), "gitlab", "toolbox", "backups", "objectStorage", "config", "secret")
-	if target.NoStorage && named == "" {
-		return []finding.Fault{{
-			Code:    finding.BackupUnusable,
-			Field:   fieldBackup,
-			Value:   finding.Digest(keyNoBackupStorage),
-			Message: "the backup has no storage",
-			Remedy:  "name a Secret with the configuration of s3cmd in gitlab.toolbox.backups.objectStorage.config",
-		}}
+	return finding.Soften(faults, p.provisional(), func(finding.Fault) bool { return valuesIncomplete })
+}
+
+// runningStorageFaults checks the backup storage of the running release. Values that are changed together with the
+// version take effect only after the backup, so they cannot provide its storage.
+func (p *Plan) runningStorageFaults(running *Plan, extraArgs []string, newSetup upgrade.BackupSetup) []finding.Fault {
+	runningSetup := upgrade.BackupSetupOf(running.Rendered.Objects, extraArgs)
+	removedServer := upgrade.RemovedServer(running.Rendered.Objects, p.Rendered.Objects, runningSetup.Endpoint)
+
+	var message, remedy string
+	switch {
+	case runningSetup.NotUnderstood:
+		message = "the toolbox of the running chart is not understood, so no backup can be made before this upgrade"
+		remedy = upgrade.OwnBackupRemedy
+	case removedServer != "":
+		message = "the backup before this upgrade goes to " + removedServer + ", which the upgrade removes"
+		remedy = upgrade.EndpointRemedy
+	case runningSetup.Bundled && !newSetup.HasMinIO:
+		message = "the backup before this upgrade goes to the bundled MinIO, which the upgrade removes"
+		remedy = upgrade.StorageFirstRemedy
+	case runningSetup.NoStorage:
+		message = "the backup before this upgrade uses the running values, which name no backup storage"
+		remedy = upgrade.StorageFirstRemedy
+	default:
+		return nil
 	}
 
-	return nil
+	fault := chartcheck.Fault(finding.Error, finding.BackupUnusable, fieldBackup, message)
+	return []finding.Fault{fault.Advise(remedy)}
+}
+
+// missingStorageFaults refuses new values that configure no backup storage.
+func (p *Plan) missingStorageFaults(setup upgrade.BackupSetup) []finding.Fault {
+	// If the values name a Secret that the toolbox does not seem to use, the chart is reported as not understood.
+	secret := values.StringAt(p.Effective.Values(), "gitlab", "toolbox", "backups", "objectStorage", "config", "secret")
+	if !setup.NoStorage || secret != "" {
+		return nil
+	}
+
+	return []finding.Fault{{
+		Code:    finding.BackupUnusable,
+		Field:   fieldBackup,
+		Value:   finding.Digest(keyNoBackupStorage),
+		Message: "the backup has no storage",
+		Remedy:  "name a Secret with the configuration of s3cmd in gitlab.toolbox.backups.objectStorage.config",
+	}}
 }

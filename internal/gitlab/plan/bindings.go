@@ -6,7 +6,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
 )
 
-// Bindings returns where a rendered GitLabCore looks for its data. It is empty for any other plan.
+// Bindings returns the locations of a GitLabCore's data, such as its database and buckets, as the rendered objects
+// configure them. The set is empty for another kind, and for a plan that has not been rendered.
 func (p *Plan) Bindings() binding.Set {
 	if p.Rendered == nil || p.Release.Kind != ReleaseKindGitLabCore {
 		return binding.Set{}
@@ -14,11 +15,16 @@ func (p *Plan) Bindings() binding.Set {
 	return p.files.Read(p.Rendered.WithHooks(), p.Release.Namespace, p.Revision().Settings.Value)
 }
 
-// hidesValues reports whether the audience may be unable to read some of the values, or some come from a Secret.
-func (in Inputs) hidesValues() bool {
+// hasHiddenValues reports whether findings must avoid quoting values. That is so if some values come from a Secret, or
+// from a ConfigMap that the reader of the findings may be unable to read.
+func (in Inputs) hasHiddenValues() bool {
+	// Only spec.chart.valuesFrom counts here. The receiver is a copy, so the caller keeps its dependencies.
 	in.Dependencies = Dependencies{}
-	_, hidden := in.public()
-	return len(hidden) > 0 || slices.ContainsFunc(in.References, func(r Referenced) bool {
-		return r.Sensitive && !r.Missing
+	if _, hiddenObjects := in.public(); len(hiddenObjects) > 0 {
+		return true
+	}
+
+	return slices.ContainsFunc(in.References, func(ref Referenced) bool {
+		return ref.Sensitive && !ref.Missing
 	})
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// ChartInput returns the plan as the rules of GitLab's chart read it. The caller adds the surroundings and the previous
-// release, if its stage needs them.
+// ChartInput converts the plan into the input of package gitlabchart, whose checks apply to GitLab's chart whichever
+// tool installs it. The caller fills in Surroundings and the rest of Previous if its checks need them.
 func (p *Plan) ChartInput() gitlabchart.Input {
 	return gitlabchart.Input{
 		Current:   p.Revision(),
@@ -18,94 +18,115 @@ func (p *Plan) ChartInput() gitlabchart.Input {
 	}
 }
 
-// Revision returns the chart, the values and the objects. It is zero for a nil or empty plan.
+// Revision returns the plan's chart, values and rendered objects. It returns the zero value for a nil or empty plan.
 func (p *Plan) Revision() gitlabchart.Revision {
 	if p == nil || p.Resource == nil {
 		return gitlabchart.Revision{}
 	}
 
-	release := p.settings
-	if release == nil {
-		release = new(settings.New(p.Effective, nil))
+	chartSettings := p.settings
+	if chartSettings == nil {
+		// Fall back to the plan's values without the chart's defaults.
+		chartSettings = new(settings.New(p.Effective, nil))
 	}
 
 	return gitlabchart.Revision{
-		Step:       p.stepOf(Hop{Version: p.Target, Chart: p.Chart}),
+		Step:       p.upgradeStep(Hop{Version: p.Target, Chart: p.Chart}),
 		Key:        p.Release,
 		Chart:      p.Chart,
 		Effective:  p.Effective,
-		Settings:   *release,
+		Settings:   *chartSettings,
 		Rendered:   p.Rendered,
 		Unknown:    p.unknownSources(),
 		Incomplete: p.Incomplete(),
 		Doubt:      p.provisional(),
-		Hidden:     p.hidesValues(),
+		Hidden:     p.hasHiddenValues(),
 	}
 }
 
-// unknownSources describes the values that were not read as one file, which spec.chart.values wins over.
+// unknownSources describes all values that could not be read, such as a Secret in valuesFrom, as a single source.
+// Inline values in spec.chart.values override that source, so they are certain whatever it contains.
 func (p *Plan) unknownSources() values.UnknownSources {
 	if !p.Incomplete() {
 		return nil
 	}
 
-	inline := values.NewBuilder(values.FreeForm)
+	inlineValues := values.NewBuilder(values.FreeForm)
 	for _, leaf := range p.Effective.Leaves() {
 		if leaf.Origin.Kind == values.FreeForm {
-			inline.Set(leaf.Origin.Field, leaf.Value, leaf.Path...)
+			inlineValues.Set(leaf.Origin.Field, leaf.Value, leaf.Path...)
 		}
 	}
 
-	return values.UnknownSources{{Name: p.Resource.missing(), Overrides: []values.Layer{inline.Layer()}}}
+	return values.UnknownSources{{Name: p.Resource.missing(), Overrides: []values.Layer{inlineValues.Layer()}}}
 }
 
-func (in Inputs) stepOf(hop Hop) gitlabchart.Step {
-	core, isCore := in.Resource.(gitlabCore)
-	if !isCore || hop.Chart == nil {
-		return gitlabchart.Step{Version: hop.Version, Unavailable: true}
-	}
-	return gitlabchart.Step{
-		Version:    hop.Version,
-		AppVersion: hop.Chart.AppVersion,
-		Resumed:    resumesHop(&core.Status, hop),
-	}
-}
-
+// installer describes how the operator installs and upgrades this release.
 func (in Inputs) installer() gitlabchart.Installer {
-	out := gitlabchart.Installer{
+	installer := gitlabchart.Installer{
 		Operator:       true,
 		Audience:       in.Audience,
 		Kind:           v2alpha1.KindGitLabCore,
 		Annotations:    in.Resource.Object().GetAnnotations(),
 		FollowsPatches: in.Resource.version().Type != v2alpha1.VersionStatic,
-		Fields: gitlabchart.Fields{
-			Spec:       "spec",
-			Chart:      "spec.version",
-			Version:    in.versionField(),
-			Images:     "spec.chart",
-			Hostname:   "spec.hostname",
-			Networking: "spec.networking",
-			Values:     "spec.chart.values",
-			Gateway:    "spec.networking.gateway",
-			Issuers: map[string]string{
-				"spec.networking.gatewayClass":           "spec.networking.gatewayClass.certManager.issuerRef",
-				"spec.networking.envoyGatewayController": "spec.networking.envoyGatewayController.certManager.issuerRef",
-			},
-		},
+		Fields:         in.findingFields(),
 	}
 	for _, hop := range in.Path {
-		out.Steps = append(out.Steps, in.stepOf(hop))
+		installer.Steps = append(installer.Steps, in.upgradeStep(hop))
 	}
 
-	if core, isCore := in.Resource.(gitlabCore); isCore {
-		out.Adopts = core.Spec.AdoptHelmRelease
-		if upgrade := core.Spec.Upgrade; upgrade != nil {
-			out.GitalyKeptAhead = upgrade.ExternalGitalyKeptAhead
-			if upgrade.Backup != nil && upgrade.Backup.Enabled {
-				out.Fields.Backup = fieldBackup
-			}
-		}
+	core, isCore := in.Resource.(gitlabCore)
+	if !isCore {
+		return installer
 	}
 
-	return out
+	installer.Adopts = core.Spec.AdoptHelmRelease
+	installer.GitalyKeptAhead = core.Spec.Upgrade != nil && core.Spec.Upgrade.ExternalGitalyKeptAhead
+	if isBackupEnabled(core.Spec.Upgrade) {
+		installer.Fields.Backup = fieldBackup
+	}
+	return installer
+}
+
+// findingFields names the fields of a GitLabCore that findings about the chart point to.
+func (in Inputs) findingFields() gitlabchart.Fields {
+	return gitlabchart.Fields{
+		Spec:       "spec",
+		Chart:      "spec.version",
+		Version:    in.versionField(),
+		Images:     "spec.chart",
+		Hostname:   "spec.hostname",
+		Networking: "spec.networking",
+		Values:     "spec.chart.values",
+		Gateway:    "spec.networking.gateway",
+		Issuers: map[string]string{
+			"spec.networking.gatewayClass":           "spec.networking.gatewayClass.certManager.issuerRef",
+			"spec.networking.envoyGatewayController": "spec.networking.envoyGatewayController.certManager.issuerRef",
+		},
+	}
+}
+
+// upgradeStep converts a hop, which is one chart version on the upgrade path, for package gitlabchart.
+func (in Inputs) upgradeStep(hop Hop) gitlabchart.Step {
+	core, isCore := in.Resource.(gitlabCore)
+	if !isCore || hop.Chart == nil {
+		return gitlabchart.Step{Version: hop.Version, Unavailable: true}
+	}
+
+	return gitlabchart.Step{
+		Version:    hop.Version,
+		AppVersion: hop.Chart.AppVersion,
+		Resumed:    isUpgradingTo(&core.Status, hop.Version),
+	}
+}
+
+// isUpgradingTo reports whether the upgrade step to a chart version has begun and has not finished.
+func isUpgradingTo(status *v2alpha1.GitLabCoreStatus, chartVersion string) bool {
+	step := status.BegunHop()
+	if step == nil || step.GitLabVersion == "" {
+		return false
+	}
+
+	finished := step.Version == status.Version
+	return step.Version == chartVersion && !finished
 }

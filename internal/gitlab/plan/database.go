@@ -14,95 +14,108 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// RecordLister is implemented by the Facts that can list the version records of a namespace.
+// RecordLister is an optional interface of a Facts that can list the version records of a namespace.
 type RecordLister interface {
-	// Records returns the data of each record by the name of its GitLabCore.
+	// Records returns the ConfigMap data of each record, keyed by the name of its GitLabCore.
 	Records(ctx context.Context, namespace string) (map[string]map[string]string, error)
 }
 
-// History is the version record that a GitLabCore goes by.
+// History describes a GitLabCore's database according to its version record. The record is a ConfigMap that outlives
+// the resource, so the database is still recognized after the GitLabCore is deleted or renamed.
 type History struct {
 	Database
-	// Of names the GitLabCore that wrote it: this one, or the one whose database it uses. It is empty without a record.
+
+	// Of names the GitLabCore that wrote the record. That is another resource if its database is being taken over.
+	// The name is empty if there is no record.
 	Of string
 }
 
-// ReadHistory reads the record of a GitLabCore, or, until it has one, that of the GitLabCore which
-// its annotation names.
+// ReadHistory reads the version record of a GitLabCore. A missing or invalid record gives an empty History.
 func ReadHistory(ctx context.Context, objects Objects, core *v2alpha1.GitLabCore) (History, error) {
-	owner, content, err := recordOf(ctx, objects, core)
-	record, invalid := version.ParseRecord(content.Data)
-	if err != nil || invalid != nil {
+	owner, content, err := readVersionRecord(ctx, objects, core)
+	if err != nil {
 		return History{}, err
 	}
-	h := History{Database: ParseDatabase(content.Data), Of: owner}
-	if version.RecordOf(&core.Status).Ahead(record) {
-		h.Migrated = "" // The record is out of date.
+
+	var history History
+	if record, err := version.ParseRecord(content.Data); err == nil {
+		history = History{Database: ParseDatabase(content.Data), Of: owner}
+		if version.RecordOf(&core.Status).Ahead(record) {
+			history.Migrated = "" // The status is newer, so the recorded version is out of date.
+		}
 	}
-	return h, nil
+	return history, nil
 }
 
-func recordOf(
+// readVersionRecord reads the GitLabCore's own record, or else the record of the GitLabCore that its use-database-of
+// annotation names. If neither exists, the content is empty and the owner is the GitLabCore itself.
+func readVersionRecord(
 	ctx context.Context,
 	objects Objects,
 	core *v2alpha1.GitLabCore,
 ) (owner string, content Content, err error) {
-	for _, owner = range []string{core.Name, core.Annotations[version.AnnotationUseDatabaseOf]} {
-		if owner == "" || strings.ContainsAny(owner, "/%") {
-			continue // A client could not ask for it.
+	for _, candidate := range []string{core.Name, core.Annotations[version.AnnotationUseDatabaseOf]} {
+		if !isRequestableName(candidate) {
+			continue
 		}
-		if content, err = objects.ConfigMap(ctx, core.Namespace, version.RecordName(owner)); err != nil {
-			return "", Content{}, fmt.Errorf(
-				"read the version that ran from ConfigMap %s: %w",
-				version.RecordName(owner),
-				err,
-			)
+
+		content, err := readVersionConfigMap(ctx, objects, core.Namespace, version.RecordName(candidate))
+		if err != nil {
+			return "", Content{}, err
 		}
 		if content.Presence == Present {
-			return owner, content, nil
+			return candidate, content, nil
 		}
 	}
 	return core.Name, Content{}, nil
 }
 
-// DatabaseID identifies the main database of a GitLabCore without telling its address. It is empty
-// where the values name none.
+// isRequestableName reports whether a Kubernetes client can put the name into the path of a request.
+func isRequestableName(name string) bool {
+	return name != "" && !strings.ContainsAny(name, "/%")
+}
+
+// DatabaseID returns a digest that identifies a GitLabCore's main database without revealing its address.
+// It returns "" if the values set no database host.
 func (p *Plan) DatabaseID() string {
-	at := func(key, absent string) string {
-		for _, path := range []values.Path{{"global", "psql", "main", key}, {"global", "psql", key}} {
-			if value, found := p.Effective.Lookup(path); found && value != nil && value != "" {
-				return fmt.Sprint(value)
-			}
-		}
-		return absent
-	}
-	host := strings.ToLower(at("host", ""))
+	host := strings.ToLower(p.databaseSetting("host", ""))
 	if host == "" {
 		return ""
 	}
 
+	// A Service has several DNS names. Reduce NAME.NAMESPACE.svc.cluster.local and its shorter forms to NAME.
 	for _, suffix := range []string{".", ".cluster.local", ".svc", "." + p.Release.Namespace} {
-		host = strings.TrimSuffix(host, suffix) // A Service has several names.
+		host = strings.TrimSuffix(host, suffix)
 	}
 
-	return fmt.Sprintf(
-		"%x",
-		sha256.Sum256([]byte(host+":"+at("port", "5432")+"/"+at("database", "gitlabhq_production"))),
-	)
+	port := p.databaseSetting("port", "5432")
+	database := p.databaseSetting("database", "gitlabhq_production")
+	return fmt.Sprintf("%x", sha256.Sum256([]byte(host+":"+port+"/"+database)))
 }
 
-// DatabaseFaults refuses a database that another GitLabCore of the namespace has on record, unless
-// this one uses it already or its annotation names the other.
-func (p *Plan) DatabaseFaults(ctx context.Context, facts Facts, h History) ([]finding.Fault, error) {
+// databaseSetting returns a setting of the main database. A value in global.psql.main overrides global.psql.
+func (p *Plan) databaseSetting(key, defaultValue string) string {
+	for _, path := range []values.Path{{"global", "psql", "main", key}, {"global", "psql", key}} {
+		value, found := p.Effective.Lookup(path)
+		if found && value != nil && value != "" {
+			return fmt.Sprint(value)
+		}
+	}
+	return defaultValue
+}
+
+// DatabaseFaults refuses a database that another GitLabCore in the namespace has used, because new encryption keys
+// cannot decrypt its data. The database is allowed if this GitLabCore already uses it, or if its use-database-of
+// annotation names the other GitLabCore.
+func (p *Plan) DatabaseFaults(ctx context.Context, facts Facts, history History) ([]finding.Fault, error) {
 	core, isCore := p.Resource.Object().(*v2alpha1.GitLabCore)
-	lister, lists := facts.(RecordLister)
-	id := p.DatabaseID()
-	if !isCore || !lists || id == "" {
+	lister, canList := facts.(RecordLister)
+	if !isCore || !canList {
 		return nil, nil
 	}
-	// An instance of an earlier operator has no database on record, and keeps the one it has.
-	if (h.Of == core.Name && (h.ID == id || (h.ID == "" && h.Secrets == nil))) ||
-		(h.Of == "" && core.Status.HooksVersion != "" && core.Status.Version != "") {
+
+	databaseID := p.DatabaseID()
+	if databaseID == "" || alreadyUsesDatabase(core, history, databaseID) {
 		return nil, nil
 	}
 
@@ -110,61 +123,86 @@ func (p *Plan) DatabaseFaults(ctx context.Context, facts Facts, h History) ([]fi
 	if err != nil {
 		return nil, fmt.Errorf("look for other users of the database: %w", err)
 	}
-
 	delete(records, core.Name)
-	other := furthest(records, id, core.Annotations[version.AnnotationUseDatabaseOf])
-	if other == "" || other == core.Annotations[version.AnnotationUseDatabaseOf] {
+
+	annotatedOwner := core.Annotations[version.AnnotationUseDatabaseOf]
+	owner := findDatabaseOwner(records, databaseID, annotatedOwner)
+	if owner == "" || owner == annotatedOwner {
 		return nil, nil
 	}
 
-	f := databaseInUse(other, p.Audience).At(p.Effective.Origin(values.Path{"global", "psql", "host"}))
-	f.Value = finding.Digest(id)
+	hostOrigin := p.Effective.Origin(values.Path{"global", "psql", "host"})
+	fault := databaseInUseFault(owner, p.Audience).At(hostOrigin)
+	fault.Value = finding.Digest(databaseID)
 	if p.Incomplete() {
-		f = f.Lower(finding.Because("this may change with the values that were not read"))
+		fault = fault.Lower(finding.Because("this may change with the values that were not read"))
 	}
-
-	return []finding.Fault{f}, nil
+	return []finding.Fault{fault}, nil
 }
 
-// furthest returns the GitLabCore that has migrated a database the furthest, and of equals the preferred one.
-func furthest(records map[string]map[string]string, id, preferred string) (name string) {
-	var best version.Record
-	for _, other := range append([]string{preferred}, slices.Sorted(maps.Keys(records))...) {
-		record, err := version.ParseRecord(records[other])
-		if err == nil && ParseDatabase(records[other]).ID == id && (name == "" || record.Ahead(best)) {
-			name = other
-			best = record
+// alreadyUsesDatabase reports whether the GitLabCore has run on the database before.
+// Earlier operator versions recorded no database, so an instance that they installed is assumed to have used it.
+func alreadyUsesDatabase(core *v2alpha1.GitLabCore, history History, databaseID string) bool {
+	installedWithoutRecord := history.Of == "" && core.Status.HooksVersion != "" && core.Status.Version != ""
+	if installedWithoutRecord {
+		return true
+	}
+	if history.Of != core.Name {
+		return false
+	}
+
+	recordedByEarlierOperator := history.ID == "" && history.Secrets == nil
+	return history.ID == databaseID || recordedByEarlierOperator
+}
+
+// findDatabaseOwner returns the name of the GitLabCore that has migrated the database to the latest version, or "" if
+// no record has the database. The preferred name wins a tie.
+func findDatabaseOwner(records map[string]map[string]string, databaseID, preferred string) string {
+	candidates := append([]string{preferred}, slices.Sorted(maps.Keys(records))...)
+
+	var owner string
+	var latest version.Record
+	for _, name := range candidates {
+		record, err := version.ParseRecord(records[name])
+		if err != nil || ParseDatabase(records[name]).ID != databaseID {
+			continue
+		}
+		if owner == "" || record.Ahead(latest) {
+			owner = name
+			latest = record
 		}
 	}
-	return name
+	return owner
 }
 
-// databaseInUse returns the finding about the database of another instance. A caller of the webhook
-// is not told its name.
-func databaseInUse(other string, audience Audience) finding.Fault {
-	who := "GitLabCore " + other
-	var lookUp finding.Fix
+// databaseInUseFault returns the refusal of another instance's database. A caller of the webhook may be unable to read
+// that instance, and so gets a command to look up the name in place of the name.
+func databaseInUseFault(owner string, audience Audience) finding.Fault {
+	ownerDescription := "GitLabCore " + owner
+	var lookUpOwner finding.Fix
 	if audience == AnyCaller {
-		who = "another GitLabCore of this namespace"
-		other = "NAME"
-		lookUp = finding.Fix{
+		ownerDescription = "another GitLabCore of this namespace"
+		owner = "NAME"
+		lookUpOwner = finding.Fix{
 			When: "to find NAME",
 			Do:   "run",
 			Copy: "kubectl get configmap -L operator.gitlab.com/record-of",
 		}
 	}
 
-	return finding.Fault{
+	fault := finding.Fault{
 		Code:    finding.InstanceConflict,
-		Message: who + " has used this database, and new encryption keys cannot decrypt its data",
+		Message: ownerDescription + " has used this database, and new encryption keys cannot decrypt its data",
 		Remedy:  "use another database",
-	}.WithFix(
-		finding.Fix{
-			When: "to take this database over, as after a rename",
-			Do:   "add the annotation",
-			Copy: version.AnnotationUseDatabaseOf + ": " + other,
-		},
-		finding.Fix{When: "if you emptied the database", Do: "delete ConfigMap " + version.RecordName(other)},
-		lookUp,
-	)
+	}
+	takeOver := finding.Fix{
+		When: "to take this database over, as after a rename",
+		Do:   "add the annotation",
+		Copy: version.AnnotationUseDatabaseOf + ": " + owner,
+	}
+	deleteRecord := finding.Fix{
+		When: "if you emptied the database",
+		Do:   "delete ConfigMap " + version.RecordName(owner),
+	}
+	return fault.WithFix(takeOver, deleteRecord, lookUpOwner)
 }

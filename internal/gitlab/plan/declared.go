@@ -11,32 +11,37 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// CheckDeclaredSecrets returns the errors that check finds in each rendered GitLabSecrets, as the
-// audience may read them. The API server would refuse such an object, and the release would wait
-// for its Secrets for good.
+// CheckDeclaredSecrets validates each GitLabSecrets that the chart renders, and returns the errors. The API server
+// would refuse an invalid GitLabSecrets, and the release would then wait for its Secrets forever.
 func (p *Plan) CheckDeclaredSecrets(
 	ctx context.Context,
 	tools chartcheck.Tools,
-	check func(*unstructured.Unstructured) []finding.Fault,
+	validate func(*unstructured.Unstructured) []finding.Fault,
 ) []finding.Fault {
 	if p.Rendered == nil {
 		return nil
 	}
 
-	var out []finding.Fault
-	for _, o := range p.Rendered.Objects {
-		if o.GroupVersionKind() != v2alpha1.GroupVersion.WithKind(v2alpha1.KindGitLabSecrets) {
+	var faults []finding.Fault
+	for _, obj := range p.Rendered.Objects {
+		if obj.GroupVersionKind() != v2alpha1.GroupVersion.WithKind(v2alpha1.KindGitLabSecrets) {
 			continue
 		}
-		declared := o.DeepCopy()
-		declared.SetNamespace(p.Release.Namespace)
-		for _, f := range (finding.Verdict{Faults: check(declared)}).Errors() {
-			out = append(out, chartcheck.Fault(finding.Error, finding.ObjectInvalid, "spec", fmt.Sprintf(
-				"GitLabSecrets %s: %s: %s", o.GetName(), f.Field, f.Text())))
+
+		// A chart need not set the namespace, so validate a copy that has it.
+		secrets := obj.DeepCopy()
+		secrets.SetNamespace(p.Release.Namespace)
+
+		verdict := finding.Verdict{Faults: validate(secrets)}
+		for _, fault := range verdict.Errors() {
+			message := fmt.Sprintf("GitLabSecrets %s: %s: %s", obj.GetName(), fault.Field, fault.Text())
+			faults = append(faults, chartcheck.Fault(finding.Error, finding.ObjectInvalid, "spec", message))
 		}
 	}
 
-	return p.disclosed(ctx, tools, finding.Soften(out, p.provisional(), func(finding.Fault) bool {
-		return p.Incomplete()
-	}))
+	// If some values could not be read, they may resolve the errors, which then become warnings.
+	faults = finding.Soften(faults, p.provisional(), func(finding.Fault) bool { return p.Incomplete() })
+
+	// The messages can quote values, so withhold any that the reader is not allowed to see.
+	return p.disclosed(ctx, tools, faults)
 }

@@ -14,51 +14,56 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
+// referenceFaults reports the entries of spec.chart.valuesFrom that are invalid, unavailable or set a key twice.
 func referenceFaults(in Inputs) []finding.Fault {
-	var out []finding.Fault
-	for _, r := range in.References {
+	var faults []finding.Fault
+	for _, ref := range in.References {
 		switch {
-		case r.Invalid:
-			out = append(out, chartcheck.Fault(finding.Error, finding.ValuesReferenceInvalid, r.Field, r.Problem))
-		case r.Problem != "" && r.Incomplete():
-			out = append(
-				out,
-				chartcheck.Fault(finding.Warning, finding.ReferenceMissing, r.Field, r.Problem).WithFix(r.Fix),
-			)
-		case len(r.repeated) > 0 && in.mayRead(r):
-			layer := values.ReferenceTree(r.Field, r.Kind+" "+r.Name, r.Sensitive, nil).OfObject(r.Kind, r.Name)
-			out = append(out, chartcheck.RepeatedValues(layer, r.repeated)...)
-		case len(r.repeated) > 0 && in.Audience != AnyCaller:
-			f := chartcheck.Fault(
-				finding.Warning,
-				finding.FieldDuplicate,
-				r.Field,
-				"sets a key twice in one map, and the first is dropped",
-			)
-			out = append(out, f.WithFix(finding.Fix{
-				When: "to see the key",
-				Do:   "give that object to portcullis validate",
-			}))
+		case ref.Invalid:
+			fault := chartcheck.Fault(finding.Error, finding.ValuesReferenceInvalid, ref.Field, ref.Problem)
+			faults = append(faults, fault)
+		case ref.Problem != "" && ref.Incomplete():
+			fault := chartcheck.Fault(finding.Warning, finding.ReferenceMissing, ref.Field, ref.Problem)
+			faults = append(faults, fault.WithFix(ref.Fix))
+		case len(ref.repeated) > 0:
+			faults = append(faults, duplicateKeyFaults(in, ref)...)
 		}
 	}
-
-	return out
+	return faults
 }
 
+// duplicateKeyFaults reports the keys that a ConfigMap or Secret sets twice. The keys are named only to an audience
+// that may read the object, and a caller of the webhook is told nothing.
+func duplicateKeyFaults(in Inputs, ref Referenced) []finding.Fault {
+	if in.mayRead(ref) {
+		layer := values.ReferenceTree(ref.Field, ref.Kind+" "+ref.Name, ref.Sensitive, nil).OfObject(ref.Kind, ref.Name)
+		return chartcheck.RepeatedValues(layer, ref.repeated)
+	}
+	if in.Audience == AnyCaller {
+		return nil
+	}
+
+	const message = "sets a key twice in one map, and the first is dropped"
+	fault := chartcheck.Fault(finding.Warning, finding.FieldDuplicate, ref.Field, message).
+		WithFix(finding.Fix{When: "to see the key", Do: "give that object to portcullis validate"})
+	return []finding.Fault{fault}
+}
+
+// shadowFaults warns of shadowed values, which have no effect because a source with higher precedence replaces them.
 func shadowFaults(effective values.Effective) []finding.Fault {
 	shadows := effective.Shadows()
-	out := make([]finding.Fault, 0, len(shadows))
-	for _, s := range shadows {
-		problem, remedy := s.Explain()
-		if s.Kind == values.OverrideReplaced && s.Path.Within(values.Path{"gitlab-runner"}) {
+
+	faults := make([]finding.Fault, 0, len(shadows))
+	for _, shadow := range shadows {
+		message, remedy := shadow.Explain()
+		if shadow.Kind == values.OverrideReplaced && shadow.Path.Within(values.Path{"gitlab-runner"}) {
 			remedy += ", and install the Runner from its own chart (docs/gitlab/configure.md#add-a-runner)"
 		}
-		out = append(
-			out,
-			chartcheck.Fault(finding.Warning, shadowCode(s.Kind), "", problem).Advise(remedy).At(s.Origin()),
-		)
+
+		fault := chartcheck.Fault(finding.Warning, shadowCode(shadow.Kind), "", message)
+		faults = append(faults, fault.Advise(remedy).At(shadow.Origin()))
 	}
-	return out
+	return faults
 }
 
 func shadowCode(kind values.ShadowKind) finding.Code {
@@ -73,55 +78,74 @@ func shadowCode(kind values.ShadowKind) finding.Code {
 	return finding.ShadowedField
 }
 
-// releaseFaults says what the rendered objects show.
+// releaseFaults reports the rendered objects that the operator will not or cannot apply, and the release's missing
+// prerequisites.
 func releaseFaults(p *Plan) []finding.Fault {
-	out := slices.Concat(boundaryFaults(p), needFaults(p))
-	skipped := map[string][]string{}
-	unserved := map[string][]string{}
-	for _, o := range p.Rendered.Objects {
-		gvk := o.GroupVersionKind()
-		if _, never := object.NeverApplied(o); never {
-			skipped[gvk.Kind] = append(skipped[gvk.Kind], o.GetName())
-		} else if !p.Capabilities.Assumed && !p.Capabilities.Partial && !serves(p.Capabilities, gvk) {
-			key := object.KindKey(gvk)
-			unserved[key] = append(unserved[key], o.GetName())
+	faults := slices.Concat(boundaryFaults(p), prerequisiteFaults(p))
+
+	skippedByKind := map[string][]string{}
+	unservedByKind := map[string][]string{}
+	for _, obj := range p.Rendered.Objects {
+		gvk := obj.GroupVersionKind()
+		if _, neverApplied := object.NeverApplied(obj); neverApplied {
+			skippedByKind[gvk.Kind] = append(skippedByKind[gvk.Kind], obj.GetName())
+		} else if isKnownUnserved(p.Capabilities, gvk) {
+			kind := object.KindKey(gvk)
+			unservedByKind[kind] = append(unservedByKind[kind], obj.GetName())
 		}
 	}
 
-	if len(skipped) > 0 {
-		what := "RBAC objects"
-		if len(skipped["CustomResourceDefinition"]) > 0 {
-			what = "RBAC objects or CRDs"
-		}
-
-		f := chartcheck.Fault(finding.Warning, finding.ObjectSkipped, "spec",
-			"for security, the operator never applies a chart's "+what+", so it skips "+listed(skipped))
-		f = f.WithFix(finding.Fix{
-			Do:   "have an administrator create them (FILE is this manifest, DIR is a folder with its chart):",
-			Copy: "portcullis render --rbac -f FILE --charts DIR -n NAMESPACE | kubectl apply -f -",
-		})
-		f.Subject = fmt.Sprintf(keySkipped, listed(skipped))
-		out = append(out, f)
+	if len(skippedByKind) > 0 {
+		faults = append(faults, skippedObjectsFault(skippedByKind))
 	}
-
-	for _, kind := range slices.Sorted(maps.Keys(unserved)) {
-		out = append(out, chartcheck.Fault(finding.Warning, finding.KindNotServed, "spec", fmt.Sprintf(
-			"the cluster does not serve %s, so %s cannot be applied", kind, strings.Join(unserved[kind], ", "))).
-			Advise("install that API").Advise("turn the component off in spec.chart.values"))
+	for _, kind := range slices.Sorted(maps.Keys(unservedByKind)) {
+		faults = append(faults, unservedKindFault(kind, unservedByKind[kind]))
 	}
-
-	return out
+	return faults
 }
 
-func serves(c Capabilities, gvk schema.GroupVersionKind) bool {
-	return slices.Contains(c.APIVersions, gvk.GroupVersion().String()+"/"+gvk.Kind)
+// skippedObjectsFault warns of the RBAC objects and CRDs that an administrator has to create.
+func skippedObjectsFault(namesByKind map[string][]string) finding.Fault {
+	category := "RBAC objects"
+	if len(namesByKind["CustomResourceDefinition"]) > 0 {
+		category = "RBAC objects or CRDs"
+	}
+
+	objectList := formatObjectList(namesByKind)
+	message := "for security, the operator never applies a chart's " + category + ", so it skips " + objectList
+
+	fault := chartcheck.Fault(finding.Warning, finding.ObjectSkipped, "spec", message)
+	fault.Subject = fmt.Sprintf(keySkipped, objectList)
+	return fault.WithFix(finding.Fix{
+		Do:   "have an administrator create them (FILE is this manifest, DIR is a folder with its chart):",
+		Copy: "portcullis render --rbac -f FILE --charts DIR -n NAMESPACE | kubectl apply -f -",
+	})
 }
 
-// listed is part of a stored key, so its format has to stay.
-func listed(names map[string][]string) string {
-	parts := make([]string, 0, len(names))
-	for _, kind := range slices.Sorted(maps.Keys(names)) {
-		parts = append(parts, kind+" "+strings.Join(names[kind], ", "))
+// formatObjectList lists objects as "Role a, b; RoleBinding c".
+// The list is part of status.skippedObjectsDigest, so its format must not change.
+func formatObjectList(namesByKind map[string][]string) string {
+	parts := make([]string, 0, len(namesByKind))
+	for _, kind := range slices.Sorted(maps.Keys(namesByKind)) {
+		parts = append(parts, kind+" "+strings.Join(namesByKind[kind], ", "))
 	}
 	return strings.Join(parts, "; ")
+}
+
+func unservedKindFault(kind string, names []string) finding.Fault {
+	message := fmt.Sprintf("the cluster does not serve %s, so %s cannot be applied", kind, strings.Join(names, ", "))
+	return chartcheck.Fault(finding.Warning, finding.KindNotServed, "spec", message).
+		Advise("install that API").
+		Advise("turn the component off in spec.chart.values")
+}
+
+// isKnownUnserved reports whether a complete API discovery shows that the cluster does not serve the kind.
+func isKnownUnserved(capabilities Capabilities, gvk schema.GroupVersionKind) bool {
+	discoveryComplete := !capabilities.Assumed && !capabilities.Partial
+	return discoveryComplete && !serves(capabilities, gvk)
+}
+
+// serves reports whether the capabilities list the kind.
+func serves(capabilities Capabilities, gvk schema.GroupVersionKind) bool {
+	return slices.Contains(capabilities.APIVersions, gvk.GroupVersion().String()+"/"+gvk.Kind)
 }

@@ -10,70 +10,80 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
 )
 
-// ChartFetcher is implemented by the Facts that can pull GitLab charts while a review waits.
+// ChartFetcher is an optional interface of a Facts that can download GitLab charts while an admission request waits.
 type ChartFetcher interface {
-	// FetchCharts waits until the versions are on disk, or cannot be had, or ctx ends. Without
-	// versions it only brings the list of versions up to date. It reports whether anything has
-	// changed.
+	// FetchCharts waits until the versions are on disk, their download has failed, or ctx ends. Without versions it
+	// only refreshes the repository's index. It reports whether anything has changed.
 	FetchCharts(ctx context.Context, namespace string, versions []string) bool
 }
 
 const (
-	// checkTime is the part of a review's time that no download may use.
-	checkTime = 4 * time.Second
-	// maxFetchWait bounds the wait of a caller without a deadline.
+	// timeReservedForChecks is the time before the request's deadline that downloads must leave for validation.
+	timeReservedForChecks = 4 * time.Second
+	// maxFetchWait limits the wait for downloads, even if the caller has no deadline.
 	maxFetchWait = 4 * time.Second
-	// maxFetches is enough for the index, the charts on the way, and another patch in place of one that failed.
-	maxFetches = 3
+	// maxFetchRounds allows one round each for the index, the charts, and a replacement for a patch that failed.
+	maxFetchRounds = 3
 )
 
-// withFetchedTarget is withTarget after the charts that it needs have been pulled, as far as the time of ctx allows.
+// withFetchedTarget resolves the target version and opens the charts of the upgrade path, downloading missing charts
+// while time allows. A chart that does not arrive is not an error: it is recorded in ChartErr or in the Path.
 func (in Inputs) withFetchedTarget(ctx context.Context, facts Facts) (Inputs, error) {
-	found, err := in.withTarget(ctx, facts)
-	fetcher, fetches := facts.(ChartFetcher)
-	if !fetches || in.Resource.Release().Kind != ReleaseKindGitLabCore {
-		return found, err
+	resolved, err := in.withTarget(ctx, facts)
+	if err != nil {
+		return resolved, err
 	}
 
-	waiting, cancel := context.WithTimeout(ctx, maxFetchWait)
+	fetcher, canFetch := facts.(ChartFetcher)
+	if !canFetch || in.Resource.Release().Kind != ReleaseKindGitLabCore {
+		return resolved, nil
+	}
+
+	fetchCtx, cancel := context.WithTimeout(ctx, maxFetchWait)
 	defer cancel()
 	if deadline, ok := ctx.Deadline(); ok {
-		waiting, cancel = context.WithDeadline(waiting, deadline.Add(-checkTime))
+		fetchCtx, cancel = context.WithDeadline(fetchCtx, deadline.Add(-timeReservedForChecks))
 		defer cancel()
 	}
 
-	for range maxFetches {
-		missing := found.missingCharts()
-		if err != nil || (len(missing) == 0 && !found.needsIndex()) {
+	for range maxFetchRounds {
+		missing := resolved.missingCharts()
+		if len(missing) == 0 && !resolved.needsNewerIndex() {
 			break
 		}
-		changed := fetcher.FetchCharts(waiting, in.Resource.Object().GetNamespace(), missing)
-		// Even without a change, a pull may have ended just before the call.
-		if found, err = in.withTarget(ctx, facts); !changed {
+
+		changed := fetcher.FetchCharts(fetchCtx, in.Resource.Object().GetNamespace(), missing)
+
+		// Resolve again even if nothing changed, because a download may have finished just before the call.
+		resolved, err = in.withTarget(ctx, facts)
+		if err != nil {
+			return resolved, err
+		}
+		if !changed {
 			break
 		}
 	}
-
-	return found, err
+	return resolved, nil
 }
 
-// missingCharts returns the versions on the way to the target that are not on disk, the target first.
+// missingCharts returns the needed chart versions that are not on disk. The target version comes first.
 func (in Inputs) missingCharts() []string {
 	var missing []string
 	if in.ChartErr != nil {
 		missing = append(missing, in.Target)
 	}
-	for _, hop := range in.Path {
-		if hop.Err != nil && !slices.Contains(missing, hop.Version) {
-			missing = append(missing, hop.Version)
+
+	for _, step := range in.Path {
+		if step.Err != nil && !slices.Contains(missing, step.Version) {
+			missing = append(missing, step.Version)
 		}
 	}
 	return missing
 }
 
-// needsIndex reports whether a newer index of the repository could give a type that follows releases its target.
-func (in Inputs) needsIndex() bool {
-	_, unread := errors.AsType[*chart.IndexError](in.VersionErr)
-	_, unreleased := errors.AsType[*version.UnreleasedError](in.VersionErr)
-	return unread || unreleased
+// needsNewerIndex reports whether a version type such as Latest found no version, and a fresh index could supply it.
+func (in Inputs) needsNewerIndex() bool {
+	_, indexUnread := errors.AsType[*chart.IndexError](in.VersionErr)
+	_, notInIndex := errors.AsType[*version.UnreleasedError](in.VersionErr)
+	return indexUnread || notInIndex
 }

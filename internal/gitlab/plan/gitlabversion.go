@@ -1,8 +1,6 @@
 package plan
 
 import (
-	"cmp"
-
 	"github.com/Masterminds/semver/v3"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
@@ -13,67 +11,87 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Migrates returns the GitLab version whose migrations the plan runs, empty where its image tag is no version.
+// Migrates returns the GitLab version whose database migrations the plan runs.
+// It returns "" if the image tag is not a version, such as "master".
 func (p *Plan) Migrates() string {
+	// The result is recorded and later compared with unrendered plans, so it must not depend on the render.
 	revision := p.Revision()
-	revision.Rendered = nil // The record is compared with plans that are not rendered yet.
-	if v, _ := revision.Migrates(); v != nil {
-		return v.String()
+	revision.Rendered = nil
+
+	gitlabVersion, _ := revision.Migrates()
+	if gitlabVersion == nil {
+		return ""
 	}
-	return ""
+	return gitlabVersion.String()
 }
 
-// PinsGitLab reports whether a value, rather than the chart, selects that version.
+// PinsGitLab reports whether the values select the GitLab version, instead of leaving it to the chart.
 func (p *Plan) PinsGitLab() bool {
 	_, pinned := p.Revision().Migrates()
 	return pinned
 }
 
-// GitLabVersionFaults checks the GitLab version that runs with each chart on the way. Migrated is that of the version
-// record, empty to go by the status.
-func (in Inputs) GitLabVersionFaults(migrated string) []finding.Fault {
-	layers, err := in.Resource.layers(in)
-	if err != nil {
-		return nil // The plan says so.
-	}
-	merged := values.Merge(layers...)
-	p := Plan{Inputs: in, Effective: merged, settings: new(settings.New(merged, nil))}
-	return p.GitLabVersionFaults(migrated)
-}
-
-// GitLabVersionFaults is the method of Inputs, with the values that the plan has merged.
-func (p *Plan) GitLabVersionFaults(migrated string) []finding.Fault {
-	core, ok := p.Resource.Object().(*v2alpha1.GitLabCore)
-	if !ok || p.settings == nil || p.Chart == nil || p.PathErr != nil ||
-		len(p.References) < len(p.Resource.valuesFrom()) {
+// GitLabVersionFaults checks the GitLab version that runs at each step of an upgrade. Values can pin GitLab's images,
+// so valid chart versions alone do not rule out a downgrade or skipped migrations.
+//
+// recordedVersion is the last migrated GitLab version in the version record. If it is empty, the status is used.
+func (p *Plan) GitLabVersionFaults(recordedVersion string) []finding.Fault {
+	core, isCore := p.Resource.Object().(*v2alpha1.GitLabCore)
+	if !isCore {
 		return nil
 	}
-	if ran := core.Status.RanVersion(); len(p.Path) == 0 && ran != "" && ran != p.Target {
-		return nil // A downgrade of the chart, which has its own rule, or one chart of a path that is checked as a whole.
+
+	hasValues := p.settings != nil && len(p.References) >= len(p.Resource.valuesFrom())
+	hasCharts := p.Chart != nil && p.PathErr == nil
+	if !hasValues || !hasCharts {
+		return nil
 	}
-	in := p.ChartInput()
-	in.Current.Rendered = nil // It has the images of the last step only.
-	in.Previous.Migrated = ranGitLab(&core.Status, migrated, p.PinsGitLab())
-	return gitlabchart.Check(in, gitlabchart.OfVersions)
+
+	// A chart change without an upgrade path is either a downgrade, which has its own rule, or a single step of a path
+	// that is checked as a whole.
+	runningChart := core.Status.RanVersion()
+	changesChart := runningChart != "" && runningChart != p.Target
+	if changesChart && len(p.Path) == 0 {
+		return nil
+	}
+
+	input := p.ChartInput()
+	input.Current.Rendered = nil // The render has only the images of the last step.
+	input.Previous.Migrated = lastMigratedVersion(&core.Status, recordedVersion, p.PinsGitLab())
+	return gitlabchart.Check(input, gitlabchart.OfVersions)
 }
 
-// ranGitLab returns the last GitLab version whose migrations may have started, nil where none is known.
-func ranGitLab(s *v2alpha1.GitLabCoreStatus, migrated string, pinned bool) *semver.Version {
-	begun := ""
-	if hop := s.BegunHop(); hop != nil {
-		begun = hop.GitLabVersion
+// GitLabVersionFaults is like Plan.GitLabVersionFaults, for a caller that has not composed a plan.
+func (in Inputs) GitLabVersionFaults(recordedVersion string) []finding.Fault {
+	layers, err := in.Resource.layers(in)
+	if err != nil {
+		return nil // Compose reports this error.
 	}
-	if known := cmp.Or(migrated, begun, s.GitLabVersion); known != "" || !pinned {
-		return versioning.OfTag(known)
-	}
-	if chart := versioning.OfTag(s.Version); chart != nil {
-		return semver.New(chart.Major()+versioning.MajorsAhead, chart.Minor(), 0, "", "")
-	}
-	return nil
+
+	merged := values.Merge(layers...)
+	partialPlan := Plan{Inputs: in, Effective: merged, settings: new(settings.New(merged, nil))}
+	return partialPlan.GitLabVersionFaults(recordedVersion)
 }
 
-// resumesHop reports whether a hop is one that has begun and not ended.
-func resumesHop(s *v2alpha1.GitLabCoreStatus, hop Hop) bool {
-	return s.BegunHop() != nil && s.Upgrade.GitLabVersion != "" && s.Upgrade.Version != s.Version &&
-		s.Upgrade.Version == hop.Version
+// lastMigratedVersion returns the last GitLab version whose migrations may have started, or nil if it is unknown.
+func lastMigratedVersion(status *v2alpha1.GitLabCoreStatus, recordedVersion string, pinned bool) *semver.Version {
+	if recordedVersion != "" {
+		return versioning.OfTag(recordedVersion)
+	}
+	if step := status.BegunHop(); step != nil && step.GitLabVersion != "" {
+		return versioning.OfTag(step.GitLabVersion)
+	}
+	if status.GitLabVersion != "" {
+		return versioning.OfTag(status.GitLabVersion)
+	}
+	if !pinned {
+		return nil
+	}
+
+	// A pinned version needs something to be compared with, so estimate it: chart 10.3.1 deploys GitLab 19.3.
+	chartVersion := versioning.OfTag(status.Version)
+	if chartVersion == nil {
+		return nil
+	}
+	return semver.New(chartVersion.Major()+versioning.MajorsAhead, chartVersion.Minor(), 0, "", "")
 }

@@ -18,205 +18,269 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Applied is what a plan would be applied over.
+// Applied describes the existing objects that a plan would be applied over.
 type Applied struct {
-	// Objects are live objects of the namespace, or the render of the running chart. Only those of
-	// the release are compared.
+	// Objects are live objects of the namespace, or the rendered objects of the running chart.
+	// Only objects that belong to the release are compared.
 	Objects []*unstructured.Unstructured
-	// Stored, if set, returns the render of the stored spec. A hazard that it has too is a warning,
-	// so that other edits stay possible.
+	// Stored returns the render of the stored spec. A hazard that the stored spec already has is only a warning,
+	// so that unrelated edits stay possible. The function and its result may be nil.
 	Stored func() *render.Result
 }
 
-// acceptEmptyVolumes and the name of a StatefulSet are the entry of binding.AnnotationAccept that
-// lets another one replace it.
-const acceptEmptyVolumes = "empty-volumes."
+// acceptEmptyVolumesPrefix is followed by a StatefulSet's name in the annotation binding.AnnotationAccept.
+// With that entry, the user accepts that the StatefulSet's replacement starts on empty volumes.
+const acceptEmptyVolumesPrefix = "empty-volumes."
 
-// suspicion is a hazard before it is traced to a value.
-type suspicion struct {
-	finding.Fault
+// untracedFault is a finding about a rendered object that has not been traced to a chart value yet.
+type untracedFault struct {
+	fault finding.Fault
+	// symptom is the rendered field whose cause is searched among the values.
 	symptom chartcheck.Symptom
 }
 
-// Hazards returns the updates of a rendered plan that the API server would refuse, and the
-// StatefulSets that would lose their volumes. The messages quote no value of a live object.
+// Hazards compares the rendered objects with the existing objects. It reports updates that the API server would refuse,
+// and renamed StatefulSets that would lose their volumes. The messages never quote a value from a live object.
 func (p *Plan) Hazards(ctx context.Context, tools chartcheck.Tools, applied Applied) []finding.Fault {
 	if p.Rendered == nil {
 		return nil
 	}
 
-	var found []suspicion
-	for _, old := range applied.Objects {
-		owner, _ := object.ReleaseOf(old)
-		if _, never := object.NeverApplied(old); never || owner != p.Release || old.GetDeletionTimestamp() != nil {
+	var untraced []untracedFault
+	for _, live := range applied.Objects {
+		if !p.isManaged(live) {
 			continue
 		}
-		if next := counterpart(p.Rendered.Objects, old); next != nil {
-			found = append(found, p.refusals(ctx, old, next, applied)...)
+
+		if desired := findSameObject(p.Rendered.Objects, live); desired != nil {
+			untraced = append(untraced, p.checkUpdate(ctx, live, desired, applied)...)
 		} else {
-			found = append(found, p.emptyVolumes(old, applied)...)
+			untraced = append(untraced, p.checkStatefulSetRename(live, applied)...)
 		}
 	}
 
-	if len(found) == 0 {
+	if len(untraced) == 0 {
 		return nil
 	}
+	return p.traceToValues(ctx, tools, untraced)
+}
 
-	symptoms := make([]chartcheck.Symptom, len(found))
-	faults := make([]finding.Fault, len(found))
-	for i, s := range found {
-		symptoms[i] = s.symptom
+// isManaged reports whether the operator applies the object for this release, and the object is not being deleted.
+func (p *Plan) isManaged(live *unstructured.Unstructured) bool {
+	owner, _ := object.ReleaseOf(live)
+	_, neverApplied := object.NeverApplied(live)
+	return owner == p.Release && !neverApplied && live.GetDeletionTimestamp() == nil
+}
+
+// traceToValues points each finding at the chart value that causes it. The search can render the chart again.
+func (p *Plan) traceToValues(ctx context.Context, tools chartcheck.Tools, untraced []untracedFault) []finding.Fault {
+	symptoms := make([]chartcheck.Symptom, len(untraced))
+	for i := range untraced {
+		symptoms[i] = untraced[i].symptom
 	}
 
-	for i, path := range p.Check().Locate(ctx, tools, symptoms) {
-		faults[i] = p.installer().PlaceChange(p.Revision(), found[i].Fault, path)
+	faults := make([]finding.Fault, len(untraced))
+	for i, valuePath := range p.Check().Locate(ctx, tools, symptoms) {
+		faults[i] = p.installer().PlaceChange(p.Revision(), untraced[i].fault, valuePath)
 	}
-
 	return faults
 }
 
-func (p *Plan) refusals(ctx context.Context, old, next *unstructured.Unstructured, applied Applied) []suspicion {
-	named := next.DeepCopy()
-	named.SetNamespace(p.Release.Namespace)
-
-	sent := next
-	if next.GetKind() == "Job" {
-		sent = next.DeepCopy()
-		upgrade.KeepMigrationsPods(sent, old)
-	}
-
-	var out []suspicion
+// checkUpdate reports why the API server would refuse to update the live object, such as a changed immutable field.
+func (p *Plan) checkUpdate(
+	ctx context.Context,
+	live, desired *unstructured.Unstructured,
+	applied Applied,
+) []untracedFault {
 	// The operator removes the defaulted fields that would fail a plain server-side apply.
-	for _, r := range hazard.Refusals(ctx, old, sent, false) {
-		f := finding.Fault{Code: finding.UpdateRefused}
-		edited := applied.edited(next, r)
-		if len(edited) > 0 {
-			r.Changed = edited
-		} else if len(r.Changed) == 0 || next.GetKind() == "Job" {
-			continue // Admission webhooks add to the pods of Jobs, and server-side apply keeps that.
+	const plainServerSideApply = false
+
+	// The operator adjusts the migrations Job before it applies it, so the adjusted Job is compared.
+	isJob := desired.GetKind() == "Job"
+	asApplied := desired
+	if isJob {
+		asApplied = desired.DeepCopy()
+		upgrade.KeepMigrationsPods(asApplied, live)
+	}
+
+	var untraced []untracedFault
+	for _, refusal := range hazard.Refusals(ctx, live, asApplied, plainServerSideApply) {
+		editedFields := applied.editedFields(desired, refusal)
+		causedByEdit := len(editedFields) > 0
+		if causedByEdit {
+			refusal.Changed = editedFields
+		} else if isJob || len(refusal.Changed) == 0 {
+			continue // Admission webhooks add fields to a Job's pods, and server-side apply keeps those fields.
 		}
 
-		f.Message = r.Message(object.RefOf(named).String())
-		f.Remedy = r.Remedy
-		if r.Remedy == "" {
-			f = f.Advise("revert the change").WithFix(replacementFix(named, r))
-		}
-		if r.Unless != "" {
-			f = f.Lower(finding.Unless(r.Unless))
-		} else if len(edited) == 0 {
-			f = f.Lower(gitlabchart.NotByThisEdit())
-		}
-
-		out = append(out, suspicion{f, chartcheck.Symptom{Object: next, Field: r.Changed[0].Path}})
+		untraced = append(untraced, untracedFault{
+			fault:   p.updateRefusedFault(desired, refusal, causedByEdit),
+			symptom: chartcheck.Symptom{Object: desired, Field: refusal.Changed[0].Path},
+		})
 	}
-
-	return out
+	return untraced
 }
 
-// edited returns the fields behind a refusal that also differ from the stored spec.
-func (a Applied) edited(next *unstructured.Unstructured, r hazard.Refusal) []diff.Field {
-	stored := a.stored(next)
-	if stored == nil {
-		return r.Changed
+// updateRefusedFault returns the finding for a refusal.
+// It is a warning if the refusal is uncertain or predates the edit.
+func (p *Plan) updateRefusedFault(
+	desired *unstructured.Unstructured,
+	refusal hazard.Refusal,
+	causedByEdit bool,
+) finding.Fault {
+	namespaced := desired.DeepCopy()
+	namespaced.SetNamespace(p.Release.Namespace)
+
+	fault := finding.Fault{
+		Code:    finding.UpdateRefused,
+		Message: refusal.Message(object.RefOf(namespaced).String()),
+		Remedy:  refusal.Remedy,
 	}
-	edits := hazard.Changed(stored, next, r.Field)
-	return slices.DeleteFunc(slices.Clone(r.Changed), func(f diff.Field) bool { return !diff.Touches(edits, f.Name) })
+	if refusal.Remedy == "" {
+		fault = fault.Advise("revert the change").WithFix(replacementFix(namespaced, refusal))
+	}
+
+	switch {
+	case refusal.Unless != "":
+		return fault.Lower(finding.Unless(refusal.Unless))
+	case !causedByEdit:
+		return fault.Lower(gitlabchart.NotByThisEdit())
+	default:
+		return fault
+	}
 }
 
-func (a Applied) stored(like *unstructured.Unstructured) *unstructured.Unstructured {
-	if a.Stored == nil {
-		return nil
-	}
-	if rendered := a.Stored(); rendered != nil {
-		return counterpart(rendered.Objects, like)
-	}
-	return nil
-}
-
-// replacementFix says how to replace an object whose update is refused.
-func replacementFix(u *unstructured.Unstructured, r hazard.Refusal) finding.Fix {
+// replacementFix returns the steps to replace an object that cannot be updated.
+func replacementFix(obj *unstructured.Unstructured, refusal hazard.Refusal) finding.Fix {
 	return finding.Fix{
 		Do: "replace it by hand",
 		Steps: slices.Concat(
 			[]finding.Step{{Do: "set spec.suspend: true"}},
-			hazard.Procedure(u, r),
+			hazard.Procedure(obj, refusal),
 			[]finding.Step{{Do: "apply the change, and set spec.suspend: false"}},
 		),
 	}
 }
 
-// emptyVolumes looks for the successor of a StatefulSet that is no longer rendered. One whose
-// claims exist has its data.
-func (p *Plan) emptyVolumes(old *unstructured.Unstructured, applied Applied) []suspicion {
-	entry := acceptEmptyVolumes + old.GetName()
-	if slices.Contains(binding.Entries(p.Resource.Object().GetAnnotations()[binding.AnnotationAccept]), entry) {
-		return nil
-	}
-	// The bindings of a GitLab that ran report it, with the one entry that accepts it.
-	if hazard.HasVolumes(old) && p.Resource.running().Version != "" && p.Bindings().ReportsRenameOf(old) {
+// checkStatefulSetRename reports a removed StatefulSet that the chart now renders under another name.
+// A claim's name contains the StatefulSet's name, so the new pods would start on empty volumes.
+func (p *Plan) checkStatefulSetRename(removed *unstructured.Unstructured, applied Applied) []untracedFault {
+	acceptEntry := acceptEmptyVolumesPrefix + removed.GetName()
+	acceptedEntries := binding.Entries(p.Resource.Object().GetAnnotations()[binding.AnnotationAccept])
+	if slices.Contains(acceptedEntries, acceptEntry) {
 		return nil
 	}
 
-	for _, next := range p.Rendered.Objects {
-		if hazard.EmptyVolumes(old, next) == "" || !hazard.SameApplication(old, next) ||
-			counterpart(applied.Objects, next) != nil ||
-			slices.ContainsFunc(applied.Objects, func(claim *unstructured.Unstructured) bool {
-				return hazard.Uses(next, claim)
-			}) {
+	// The check of GitLab's data locations reports a renamed Gitaly. The user should have to accept that only once.
+	if hazard.HasVolumes(removed) && p.Resource.running().Version != "" && p.Bindings().ReportsRenameOf(removed) {
+		return nil
+	}
+
+	replacement := p.findEmptyReplacement(removed, applied.Objects)
+	if replacement == nil {
+		return nil
+	}
+
+	// The message leaves out the new name, which the chart may build from values that the reader must not see.
+	fault := finding.Fault{
+		Code:    finding.DataLoss,
+		Message: "StatefulSet " + removed.GetName() + " gets a new name, so it starts on empty volumes",
+		Remedy:  "keep the name",
+		Fixes: []finding.Fix{
+			{Do: "first create the new claims with the data"},
+			{When: "to accept the loss", Do: "add the annotation", Copy: binding.AnnotationAccept + ": " + acceptEntry},
+		},
+	}
+	if applied.findStored(replacement) != nil {
+		fault = fault.Lower(gitlabchart.NotByThisEdit())
+	}
+	if p.Audience == FileOwner {
+		// A user of the CLI can ignore a finding by its object.
+		fault.Object = finding.Object{
+			APIVersion: replacement.GetAPIVersion(),
+			Kind:       replacement.GetKind(),
+			Namespace:  p.Release.Namespace,
+			Name:       replacement.GetName(),
+		}
+	}
+
+	symptom := chartcheck.Symptom{
+		Object:   replacement,
+		Field:    values.Path{"metadata", "name"},
+		Persists: func(result render.Result) bool { return findSameObject(result.Objects, replacement) != nil },
+	}
+	return []untracedFault{{fault: fault, symptom: symptom}}
+}
+
+// findEmptyReplacement returns the new StatefulSet that replaces the removed StatefulSet, or nil.
+// A replacement whose claims already exist is assumed to have the data, and is not returned.
+func (p *Plan) findEmptyReplacement(
+	removed *unstructured.Unstructured,
+	existing []*unstructured.Unstructured,
+) *unstructured.Unstructured {
+	for _, candidate := range p.Rendered.Objects {
+		usesOtherClaims := hazard.EmptyVolumes(removed, candidate) != ""
+		if !usesOtherClaims || !hazard.SameApplication(removed, candidate) {
 			continue
 		}
 
-		// The new name is left out: a chart can make it of referenced values.
-		f := finding.Fault{
-			Code:    finding.DataLoss,
-			Message: "StatefulSet " + old.GetName() + " gets a new name, so it starts on empty volumes",
-			Remedy:  "keep the name",
-			Fixes: []finding.Fix{
-				{Do: "first create the new claims with the data"},
-				{When: "to accept the loss", Do: "add the annotation", Copy: binding.AnnotationAccept + ": " + entry},
-			},
+		isNew := findSameObject(existing, candidate) == nil
+		isCandidateClaim := func(claim *unstructured.Unstructured) bool { return hazard.Uses(candidate, claim) }
+		if isNew && !slices.ContainsFunc(existing, isCandidateClaim) {
+			return candidate
 		}
-		if applied.stored(next) != nil {
-			f = f.Lower(gitlabchart.NotByThisEdit())
-		}
-		if p.Audience == FileOwner { // An ignore may name it.
-			f.Object = finding.Object{
-				APIVersion: next.GetAPIVersion(),
-				Kind:       next.GetKind(),
-				Namespace:  p.Release.Namespace,
-				Name:       next.GetName(),
-			}
-		}
-
-		persists := func(other render.Result) bool { return counterpart(other.Objects, next) != nil }
-		return []suspicion{{f, chartcheck.Symptom{
-			Object:   next,
-			Field:    values.Path{"metadata", "name"},
-			Persists: persists,
-		}}}
 	}
-
 	return nil
 }
 
-// OrLive completes the objects that were applied last with those of a plan that are live already,
-// as if these were unchanged. Admission may have altered a live object, so nothing is refused
-// because of it alone.
-func (p *Plan) OrLive(applied, live []*unstructured.Unstructured) *render.Result {
-	all := slices.Clone(applied)
-	for _, o := range p.Rendered.Objects {
-		if counterpart(applied, o) == nil && counterpart(live, o) != nil {
-			all = append(all, o)
-		}
+// editedFields returns the refused fields in which the desired object also differs from the stored spec's render.
+func (a Applied) editedFields(desired *unstructured.Unstructured, refusal hazard.Refusal) []diff.Field {
+	stored := a.findStored(desired)
+	if stored == nil {
+		return refusal.Changed
 	}
-	return &render.Result{Objects: all}
+
+	edits := hazard.Changed(stored, desired, refusal.Field)
+	isUnedited := func(field diff.Field) bool { return !diff.Touches(edits, field.Name) }
+	return slices.DeleteFunc(slices.Clone(refusal.Changed), isUnedited)
 }
 
-// counterpart ignores namespaces: a release has only one, and its chart need not write it.
-func counterpart(objects []*unstructured.Unstructured, like *unstructured.Unstructured) *unstructured.Unstructured {
-	for _, u := range objects {
-		if u.GetName() == like.GetName() && u.GroupVersionKind().GroupKind() == like.GroupVersionKind().GroupKind() {
-			return u
+// findStored returns the object as the stored spec renders it, or nil.
+func (a Applied) findStored(obj *unstructured.Unstructured) *unstructured.Unstructured {
+	if a.Stored == nil {
+		return nil
+	}
+
+	storedRender := a.Stored()
+	if storedRender == nil {
+		return nil
+	}
+	return findSameObject(storedRender.Objects, obj)
+}
+
+// OrLive returns the last applied objects, plus the plan's other objects that already exist in the cluster.
+// The added objects thus count as unchanged. Admission may have altered a live object, so a difference from the live
+// object alone must not refuse the plan.
+func (p *Plan) OrLive(lastApplied, live []*unstructured.Unstructured) *render.Result {
+	objects := slices.Clone(lastApplied)
+	for _, desired := range p.Rendered.Objects {
+		if findSameObject(lastApplied, desired) == nil && findSameObject(live, desired) != nil {
+			objects = append(objects, desired)
+		}
+	}
+	return &render.Result{Objects: objects}
+}
+
+// findSameObject returns the object with the same group, kind and name as wanted, or nil.
+// It ignores namespaces, because a release has only one namespace and its chart need not set it.
+func findSameObject(
+	objects []*unstructured.Unstructured,
+	wanted *unstructured.Unstructured,
+) *unstructured.Unstructured {
+	for _, obj := range objects {
+		sameName := obj.GetName() == wanted.GetName()
+		if sameName && obj.GroupVersionKind().GroupKind() == wanted.GroupVersionKind().GroupKind() {
+			return obj
 		}
 	}
 	return nil

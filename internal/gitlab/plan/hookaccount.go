@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -11,47 +10,86 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// hookAccountFaults warns of a Secrets Job that runs as an account without rights. Helm gives it a
-// Role for the time of the hook, and the operator applies none.
-func hookAccountFaults(p *Plan, chosen settings.Choices) []finding.Fault {
-	at := slices.IndexFunc(p.Rendered.Hooks, func(h render.Hook) bool {
-		name := h.Object.GetName()
-		return h.Object.GetKind() == "Job" && strings.Contains(name, "shared-secrets") &&
-			!strings.HasSuffix(name, "-selfsign")
-	})
-	if at < 0 {
+const defaultServiceAccount = "default"
+
+// hookAccountFaults warns when the chart's shared-secrets Job would run without permission to create GitLab's Secrets.
+// Helm gives the Job's ServiceAccount a Role while the hook runs, but the operator never applies RBAC objects.
+func hookAccountFaults(p *Plan, userValues settings.Choices) []finding.Fault {
+	hooks := p.Rendered.Hooks
+	jobIndex := slices.IndexFunc(hooks, isSharedSecretsJob)
+	if jobIndex < 0 {
 		return nil
 	}
 
-	account := cmp.Or(
-		values.StringAt(p.Rendered.Hooks[at].Object.Object, "spec", "template", "spec", "serviceAccountName"),
-		"default",
-	)
-	name, _ := p.Effective.Lookup(values.Path{"shared-secrets", "serviceAccount", "name"})
-	_, named := chosen.At("global.serviceAccount.name")
-	named = name == account || (named && account != "default")
-	boundByHelm := slices.ContainsFunc(p.Rendered.Hooks, func(h render.Hook) bool {
-		return h.Object.GetKind() == "RoleBinding" && strings.Contains(h.Object.GetName(), "shared-secrets")
-	})
-	if account == p.Settings.ManagerServiceAccount || (named && !boundByHelm) {
+	job := hooks[jobIndex].Object
+	account := values.StringAt(job.Object, "spec", "template", "spec", "serviceAccountName")
+	if account == "" {
+		account = defaultServiceAccount
+	}
+	if account == p.Settings.ManagerServiceAccount {
 		return nil
 	}
 
-	origin := values.Origin{Field: "spec.chart"}
-	for _, key := range []string{"serviceAccount.name", "serviceAccount.create", "serviceAccount.enabled", "rbac.create"} {
-		path := values.Path(strings.Split("shared-secrets."+key, "."))
-		if _, set := p.Effective.Lookup(path); set && p.Effective.Origin(path).Field != "" {
-			origin = p.Effective.Origin(path)
-			break
-		}
+	// A user who names an account and turns off the chart's RBAC is assumed to have granted the permissions.
+	reliesOnChartRBAC := slices.ContainsFunc(hooks, isSharedSecretsRoleBinding)
+	if p.isAccountNamedInValues(account, userValues) && !reliesOnChartRBAC {
+		return nil
 	}
 
-	return []finding.Fault{finding.Fault{
+	fault := finding.Fault{
 		Severity: finding.Warning,
 		Code:     finding.NotProvided,
 		Value:    finding.Digest("Role of the Secrets Job"),
-		Message:  "the shared-secrets Job runs as ServiceAccount " + account + ", but the operator does not create its Role, so the Job cannot create GitLab's Secrets",
-	}.Advise("remove shared-secrets.rbac and shared-secrets.serviceAccount, and create the ServiceAccount " + p.Settings.ManagerServiceAccount +
-		" with its Role").
-		Advise("name a ServiceAccount that has those rights, and set shared-secrets.rbac.create: false").At(origin)}
+		Message: "the shared-secrets Job runs as ServiceAccount " + account +
+			", but the operator does not create its Role, so the Job cannot create GitLab's Secrets",
+		Remedy: "remove shared-secrets.rbac and shared-secrets.serviceAccount, and create the ServiceAccount " +
+			p.Settings.ManagerServiceAccount + " with its Role",
+		Fixes: []finding.Fix{
+			{Do: "name a ServiceAccount that has those rights, and set shared-secrets.rbac.create: false"},
+		},
+	}
+	return []finding.Fault{fault.At(p.hookAccountOrigin())}
+}
+
+// isSharedSecretsJob matches the Job that generates the Secrets, but not its sibling for self-signed certificates.
+func isSharedSecretsJob(hook render.Hook) bool {
+	name := hook.Object.GetName()
+	return hook.Object.GetKind() == "Job" &&
+		strings.Contains(name, "shared-secrets") &&
+		!strings.HasSuffix(name, "-selfsign")
+}
+
+func isSharedSecretsRoleBinding(hook render.Hook) bool {
+	return hook.Object.GetKind() == "RoleBinding" && strings.Contains(hook.Object.GetName(), "shared-secrets")
+}
+
+// isAccountNamedInValues reports whether the values name the Job's ServiceAccount, for this Job or globally.
+func (p *Plan) isAccountNamedInValues(account string, userValues settings.Choices) bool {
+	jobAccount, _ := p.Effective.Lookup(values.Path{"shared-secrets", "serviceAccount", "name"})
+	if jobAccount == account {
+		return true
+	}
+
+	_, hasGlobalAccount := userValues.At("global.serviceAccount.name")
+	return hasGlobalAccount && account != defaultServiceAccount
+}
+
+// hookAccountOrigin returns where the user configured the Job's ServiceAccount, or spec.chart if no value does.
+func (p *Plan) hookAccountOrigin() values.Origin {
+	candidates := []values.Path{
+		{"shared-secrets", "serviceAccount", "name"},
+		{"shared-secrets", "serviceAccount", "create"},
+		{"shared-secrets", "serviceAccount", "enabled"},
+		{"shared-secrets", "rbac", "create"},
+	}
+
+	for _, path := range candidates {
+		if _, isSet := p.Effective.Lookup(path); !isSet {
+			continue
+		}
+		if origin := p.Effective.Origin(path); origin.Field != "" {
+			return origin
+		}
+	}
+	return values.Origin{Field: "spec.chart"}
 }

@@ -2,17 +2,18 @@ package plan
 
 import "github.com/portcullis-operator/portcullis/internal/chart"
 
-// Releases is implemented by the Facts that know which versions of a chart were released.
+// Releases is an optional interface of a Facts that knows which versions of a chart have been published.
 type Releases interface {
-	// Releases returns what is known of the versions of a chart.
+	// Releases returns the published versions of the named chart, and whether that list is up to date.
 	Releases(name string) chart.Releases
 }
 
-// GitLabReleases returns what the facts know of the versions of the GitLab chart.
+// GitLabReleases returns the published versions of the GitLab chart, which show whether a minor still gets patches.
+// The result is empty if the facts do not implement Releases.
 func GitLabReleases(facts Objects) chart.Releases {
-	known, knows := facts.(Releases)
-	if !knows {
+	source, ok := facts.(Releases)
+	if !ok {
 		return chart.Releases{}
 	}
-	return known.Releases("gitlab")
+	return source.Releases("gitlab")
 }

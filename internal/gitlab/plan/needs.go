@@ -3,6 +3,7 @@ package plan
 import (
 	"slices"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
@@ -12,37 +13,43 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// needFaults reports what the pods of an instance are told to use, and neither the chart nor the operator provides.
-func needFaults(p *Plan) []finding.Fault {
+// prerequisiteFaults reports things that a rendered GitLabCore needs but that neither the chart nor the operator
+// provides, such as object storage or cert-manager.
+func prerequisiteFaults(p *Plan) []finding.Fault {
 	if p.Release.Kind != ReleaseKindGitLabCore {
 		return nil
 	}
-	in := p.ChartInput()
-	found := gitlabchart.Check(in, gitlabchart.OfObjects)
+
+	input := p.ChartInput()
+	faults := gitlabchart.Check(input, gitlabchart.OfObjects)
+
+	// Values that could not be read may change the issuer or the ServiceAccount.
 	if p.Incomplete() {
-		return found
+		return faults
 	}
-	chosen := in.Current.Settings.Choices()
-	return slices.Concat(found, issuerFaults(p, chosen), hookAccountFaults(p, chosen))
+
+	userValues := input.Current.Settings.Choices()
+	return slices.Concat(faults, certManagerFaults(p, userValues), hookAccountFaults(p, userValues))
 }
 
-// issuerFaults warns of the chart's own Issuer in a cluster without cert-manager. A Job creates it,
-// so no rendered object has its kind.
-func issuerFaults(p *Plan, chosen settings.Choices) []finding.Fault {
-	issuer := schema.FromAPIVersionAndKind(versionCertManager, "Issuer")
-	origin, hasEmail := chosen.At("certmanager-issuer.email")
-	if !hasEmail || p.Capabilities.Assumed || p.Capabilities.Partial || serves(p.Capabilities, issuer) {
+// certManagerFaults warns when the release uses the chart's own Issuer in a cluster without cert-manager.
+// The general check for unserved kinds misses this case, because the Issuer is created by a Job and is not rendered.
+func certManagerFaults(p *Plan, userValues settings.Choices) []finding.Fault {
+	emailOrigin, configuresIssuer := userValues.At("certmanager-issuer.email")
+	issuerKind := schema.FromAPIVersionAndKind(versionCertManager, "Issuer")
+	if !configuresIssuer || !isKnownUnserved(p.Capabilities, issuerKind) {
 		return nil
 	}
-	for _, o := range p.Rendered.Objects {
-		if values.StringAt(o.Object, "metadata", "annotations", "cert-manager.io/issuer") != "" {
-			return []finding.Fault{chartcheck.Fault(
-				finding.Warning,
-				finding.NotProvided,
-				"",
-				"the certificates need cert-manager, but the cluster does not have it and the operator does not install it",
-			).Advise("install cert-manager").At(origin)}
-		}
+	if !slices.ContainsFunc(p.Rendered.Objects, hasIssuerAnnotation) {
+		return nil
 	}
-	return nil
+
+	const message = "the certificates need cert-manager, " +
+		"but the cluster does not have it and the operator does not install it"
+	fault := chartcheck.Fault(finding.Warning, finding.NotProvided, "", message)
+	return []finding.Fault{fault.Advise("install cert-manager").At(emailOrigin)}
+}
+
+func hasIssuerAnnotation(obj *unstructured.Unstructured) bool {
+	return values.StringAt(obj.Object, "metadata", "annotations", "cert-manager.io/issuer") != ""
 }

@@ -11,52 +11,83 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// Neighbours is implemented by the Facts that can read the routes, Gateways and traffic policies
-// beside a release. No message may quote their content, because the caller of a webhook may be
-// unable to read them.
+// Neighbours is an optional interface of a Facts that can read the routes, Gateways and traffic policies around a
+// release. Findings must not quote these objects, because the caller of the webhook may be unable to read them.
 type Neighbours interface {
-	// Neighbour returns an object that a release of a namespace names. It is nil if the object is
-	// missing or cannot be read.
-	Neighbour(ctx context.Context, namespace string, o NamedObject) *unstructured.Unstructured
-	// Neighbours returns the objects of a kind in a namespace, and false if they cannot be read.
+	// Neighbour returns an object that a release in the namespace references, or nil if it is missing or unreadable.
+	Neighbour(ctx context.Context, namespace string, ref NamedObject) *unstructured.Unstructured
+	// Neighbours returns the objects of a kind in a namespace, and whether the list is complete.
 	Neighbours(ctx context.Context, namespace string, kind schema.GroupKind) ([]*unstructured.Unstructured, bool)
 }
 
-// Surroundings returns the objects beside a release, as far as the facts reach.
+// Surroundings returns the callbacks with which the checks of GitLab's chart look up objects outside the release, such
+// as the Gateway that a route attaches to or a Secret that a pod mounts.
 func (in Inputs) Surroundings(ctx context.Context, facts Objects) gitlabchart.Surroundings {
-	release := in.Resource.Release()
-	beside, reads := facts.(Neighbours)
 	return gitlabchart.Surroundings{
 		Get: func(kind, namespace, name string) *unstructured.Unstructured {
-			// The author of the resource need not be allowed to look into another namespace.
-			closed := namespace != "" && namespace != release.Namespace && in.Audience != FileOwner
-			if !reads || name == "" || closed {
-				return nil
-			}
-			return beside.Neighbour(ctx, release.Namespace, NamedObject{versionGateway, kind, namespace, name, ""})
+			ref := NamedObject{APIVersion: versionGateway, Kind: kind, Namespace: namespace, Name: name}
+			return in.getNeighbour(ctx, facts, ref)
 		},
 		List: func(namespace string, kind schema.GroupKind) ([]*unstructured.Unstructured, bool) {
-			if !reads {
-				return nil, false
-			}
-			found, known := beside.Neighbours(ctx, namespace, kind)
-			return slices.DeleteFunc(slices.Clone(found), in.Owns), known
+			return in.listNeighbours(ctx, facts, namespace, kind)
 		},
 		Secret: func(name, key string) Presence {
-			secret := NamedObject{versionCore, KindSecret, release.Namespace, name, key}
-			for _, f := range in.Resource.named() {
-				if f.object == secret ||
-					(f.object.Kind == KindSecret && f.object.Name == name && in.isMissing(f.field)) {
-					return Present // A structured field has its own finding.
-				}
-			}
-			return facts.Exists(ctx, release.Namespace, secret)
+			return in.secretPresence(ctx, facts, name, key)
 		},
 	}
 }
 
+// getNeighbour returns a Gateway or a GatewayClass, or nil if it is missing or must not be read.
+func (in Inputs) getNeighbour(ctx context.Context, facts Objects, ref NamedObject) *unstructured.Unstructured {
+	reader, canRead := facts.(Neighbours)
+	if !canRead || ref.Name == "" {
+		return nil
+	}
+
+	// In a cluster, the author of the resource may have no access to other namespaces.
+	releaseNamespace := in.Resource.Release().Namespace
+	inOtherNamespace := ref.Namespace != "" && ref.Namespace != releaseNamespace
+	if inOtherNamespace && in.Audience != FileOwner {
+		return nil
+	}
+
+	return reader.Neighbour(ctx, releaseNamespace, ref)
+}
+
+// listNeighbours returns the objects of a kind that do not belong to the release.
+func (in Inputs) listNeighbours(
+	ctx context.Context,
+	facts Objects,
+	namespace string,
+	kind schema.GroupKind,
+) (objects []*unstructured.Unstructured, complete bool) {
+	reader, canRead := facts.(Neighbours)
+	if !canRead {
+		return nil, false
+	}
+
+	objects, complete = reader.Neighbours(ctx, namespace, kind)
+	return slices.DeleteFunc(slices.Clone(objects), in.Owns), complete
+}
+
+// secretPresence looks for a Secret key in the release's namespace. A Secret that is already checked for a field such
+// as spec.redis.passwordSecretRef counts as present, so that it is not reported twice.
+func (in Inputs) secretPresence(ctx context.Context, facts Objects, name, key string) Presence {
+	namespace := in.Resource.Release().Namespace
+	secret := NamedObject{APIVersion: versionCore, Kind: KindSecret, Namespace: namespace, Name: name, Key: key}
+
+	for _, ref := range in.Resource.named() {
+		sameSecret := ref.object.Kind == KindSecret && ref.object.Name == name
+		reportedMissing := sameSecret && in.isMissing(ref.field)
+		if ref.object == secret || reportedMissing {
+			return Present
+		}
+	}
+	return facts.Exists(ctx, namespace, secret)
+}
+
 // Owns reports whether an object belongs to the release.
-func (in Inputs) Owns(o *unstructured.Unstructured) bool {
-	owner, _ := object.ReleaseOf(o)
+func (in Inputs) Owns(obj *unstructured.Unstructured) bool {
+	owner, _ := object.ReleaseOf(obj)
 	return owner == in.Resource.Release()
 }

@@ -13,66 +13,80 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// Patches is implemented by the Facts that have the index of the GitLab chart's repository.
+// Patches is an optional interface of a Facts that has the index of the GitLab chart's repository.
 type Patches interface {
-	// NewerPatch returns the newest patch of the minor of a chart version, or the zero value where
-	// none is newer. The error says that the index has not been read yet.
+	// NewerPatch returns the newest patch release in the same minor as the chart version, or the zero value if that
+	// version is the newest. It returns an error if the index has not been read yet.
 	NewerPatch(version string) (chart.Patch, error)
 }
 
-// NewerPatch returns what status.newerPatch of a GitLabCore is to be, given its new status. While
-// the index cannot be read, a patch that is on record stays.
-func NewerPatch(facts Objects, core *v2alpha1.GitLabCore, status v2alpha1.ReleaseStatus) *v2alpha1.NewerPatch {
+// NewerPatch computes status.newerPatch, which tells the owner of a GitLabCore with a Static version that a patch
+// release is available. It returns nil if there is none.
+func NewerPatch(facts Objects, core *v2alpha1.GitLabCore, newStatus v2alpha1.ReleaseStatus) *v2alpha1.NewerPatch {
 	index, hasIndex := facts.(Patches)
-	fixed := cmp.Or(status.TargetVersion, status.Version)
-	if !hasIndex || core.Spec.Version.Type != v2alpha1.VersionStatic || fixed == "" {
+	chartVersion := cmp.Or(newStatus.TargetVersion, newStatus.Version)
+	if !hasIndex || core.Spec.Version.Type != v2alpha1.VersionStatic || chartVersion == "" {
 		return nil
 	}
 
-	found, err := index.NewerPatch(fixed)
-	if known := core.Status.NewerPatch; err != nil && known != nil && chart.IsLaterPatch(known.Version, fixed) {
-		found = chart.Patch{Version: known.Version, AppVersion: known.GitLabVersion}
+	patch, err := index.NewerPatch(chartVersion)
+	if err != nil {
+		// While the index is unavailable, keep the patch that the status already reports.
+		reported := core.Status.NewerPatch
+		if reported != nil && chart.IsLaterPatch(reported.Version, chartVersion) {
+			patch = chart.Patch{Version: reported.Version, AppVersion: reported.GitLabVersion}
+		}
 	}
-
-	// The values can select newer images than the chart has.
-	running, runningErr := semver.NewVersion(status.GitLabVersion)
-	offered, offeredErr := semver.NewVersion(found.AppVersion)
-	if found.Version == "" || (runningErr == nil && offeredErr == nil && running.GreaterThan(offered)) {
+	if patch.Version == "" || isAheadOfPatch(newStatus.GitLabVersion, patch) {
 		return nil
 	}
 
-	return &v2alpha1.NewerPatch{Version: found.Version, GitLabVersion: strings.TrimPrefix(found.AppVersion, "v")}
+	return &v2alpha1.NewerPatch{Version: patch.Version, GitLabVersion: strings.TrimPrefix(patch.AppVersion, "v")}
 }
 
-// PatchFaults warns of a fixed version of a GitLabCore whose minor has a newer patch.
+// isAheadOfPatch reports whether the instance already runs a newer GitLab than the patch deploys.
+// That happens when the values select newer images than the chart's defaults.
+func isAheadOfPatch(gitlabVersion string, patch chart.Patch) bool {
+	running, err := semver.NewVersion(gitlabVersion)
+	if err != nil {
+		return false
+	}
+
+	offered, err := semver.NewVersion(patch.AppVersion)
+	return err == nil && running.GreaterThan(offered)
+}
+
+// PatchFaults warns when a GitLabCore requests a Static version that has a newer patch release.
 func (in Inputs) PatchFaults(facts Objects) []finding.Fault {
 	index, hasIndex := facts.(Patches)
-	if !hasIndex || in.Resource.Release().Kind != ReleaseKindGitLabCore ||
-		in.Resource.version().Type != v2alpha1.VersionStatic {
+	isCore := in.Resource.Release().Kind == ReleaseKindGitLabCore
+	if !hasIndex || !isCore || in.Resource.version().Type != v2alpha1.VersionStatic {
 		return nil
 	}
 
-	found, err := index.NewerPatch(in.Target)
-	if err != nil || found.Version == "" {
-		return nil
+	patch, err := index.NewerPatch(in.Target)
+	if err != nil || patch.Version == "" {
+		return nil // No newer patch is known.
 	}
-	if in.Audience == AnyCaller && in.versionReferenced() { // The caller may be unable to read the ConfigMap.
-		return []finding.Fault{chartcheck.Fault(
-			finding.Warning,
-			finding.NewerPatch,
-			in.versionField(),
-			"the version in the ConfigMap has a newer patch, which may contain security fixes",
-		).Advise("use the newest patch, or type: Patch")}
+	return []finding.Fault{in.newerPatchFault(patch)}
+}
+
+func (in Inputs) newerPatchFault(patch chart.Patch) finding.Fault {
+	// The caller of the webhook may be unable to read the ConfigMap, so this message names no version.
+	if in.Audience == AnyCaller && in.versionReferenced() {
+		const message = "the version in the ConfigMap has a newer patch, which may contain security fixes"
+		return chartcheck.Fault(finding.Warning, finding.NewerPatch, in.versionField(), message).
+			Advise("use the newest patch, or type: Patch")
 	}
 
-	newer := found.Version
-	if found.AppVersion != "" {
-		newer += " (GitLab " + strings.TrimPrefix(found.AppVersion, "v") + ")"
+	patchName := patch.Version
+	if patch.AppVersion != "" {
+		patchName += " (GitLab " + strings.TrimPrefix(patch.AppVersion, "v") + ")"
 	}
+	message := fmt.Sprintf("chart %s has the newer patch %s, which may contain security fixes", in.Target, patchName)
+	minor := patch.Version[:strings.LastIndex(patch.Version, ".")]
 
-	minor := found.Version[:strings.LastIndex(found.Version, ".")]
-	return []finding.Fault{chartcheck.Fault(finding.Warning, finding.NewerPatch, in.versionField(),
-		fmt.Sprintf("chart %s has the newer patch %s, which may contain security fixes", in.Target, newer)).
-		Advise("use " + found.Version).
-		Advise(fmt.Sprintf("follow patches with spec.version: {type: Patch, minor: %q}", minor))}
+	return chartcheck.Fault(finding.Warning, finding.NewerPatch, in.versionField(), message).
+		Advise("use " + patch.Version).
+		Advise(fmt.Sprintf("follow patches with spec.version: {type: Patch, minor: %q}", minor))
 }

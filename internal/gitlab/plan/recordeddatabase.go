@@ -2,27 +2,27 @@ package plan
 
 import (
 	"encoding/json"
-	"maps"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 )
 
-// Database is what the version record says of the database beyond the status. Records of earlier
-// operators have none of it.
+// Database describes a GitLab instance's database and the things that its data depends on. It is stored in the version
+// record, a ConfigMap that outlives the GitLabCore. Records of earlier operator versions have none of these fields.
 type Database struct {
-	// ID is a digest of its host, port and name, empty for a bundled one.
+	// ID is a digest of the database's host, port and name. It is empty for the chart's bundled PostgreSQL.
 	ID string
 	// Migrated is the last GitLab version whose migrations may have started.
 	Migrated string
-	// Secrets are the generated Secrets that its data depends on and that were seen to exist. Nil
-	// says that they are not known.
+	// Secrets lists the generated Secrets that the data depends on and that were seen to exist.
+	// Nil means that they are unknown, which differs from an empty list.
 	Secrets []string
-	// Bindings are the places of the data that the instance was last applied with.
+	// Bindings are the locations of the instance's data, such as its buckets, at the last apply.
 	Bindings binding.Set
 }
 
+// The ConfigMap keys that hold a Database.
 const (
 	keyDatabase = "database"
 	keyMigrated = "migratedGitLabVersion"
@@ -30,28 +30,43 @@ const (
 	keyBindings = "bindings"
 )
 
-// ParseDatabase reads the data of a version record. What cannot be read is not known.
+// ParseDatabase reads a Database from the data of a version record. A missing or invalid key leaves its field empty.
 func ParseDatabase(data map[string]string) Database {
-	d := Database{ID: strings.TrimSpace(data[keyDatabase])}
-	if v := versioning.OfTag(data[keyMigrated]); v != nil {
-		d.Migrated = v.String()
+	database := Database{
+		ID:       strings.TrimSpace(data[keyDatabase]),
+		Bindings: binding.ParseSet([]byte(data[keyBindings])),
 	}
-	if json.Unmarshal([]byte(data[keySecrets]), &d.Secrets) != nil {
-		d.Secrets = nil
+
+	if migrated := versioning.OfTag(data[keyMigrated]); migrated != nil {
+		database.Migrated = migrated.String()
 	}
-	d.Bindings = binding.ParseSet([]byte(data[keyBindings]))
-	return d
+
+	var secrets []string
+	if err := json.Unmarshal([]byte(data[keySecrets]), &secrets); err == nil {
+		database.Secrets = secrets
+	}
+	return database
 }
 
-// Data is the inverse of ParseDatabase.
+// Data returns the ConfigMap entries that ParseDatabase reads. Unknown fields are omitted.
 func (d Database) Data() map[string]string {
-	data := map[string]string{keyDatabase: d.ID, keyMigrated: d.Migrated}
-	if text, err := json.Marshal(d.Secrets); err == nil && d.Secrets != nil {
-		data[keySecrets] = string(text)
+	data := map[string]string{}
+	if d.ID != "" {
+		data[keyDatabase] = d.ID
 	}
-	if text, err := json.Marshal(d.Bindings); err == nil && len(d.Bindings.Places) > 0 {
-		data[keyBindings] = string(text)
+	if d.Migrated != "" {
+		data[keyMigrated] = d.Migrated
 	}
-	maps.DeleteFunc(data, func(_, value string) bool { return value == "" })
+
+	if d.Secrets != nil {
+		if encoded, err := json.Marshal(d.Secrets); err == nil {
+			data[keySecrets] = string(encoded)
+		}
+	}
+	if len(d.Bindings.Places) > 0 {
+		if encoded, err := json.Marshal(d.Bindings); err == nil {
+			data[keyBindings] = string(encoded)
+		}
+	}
 	return data
 }

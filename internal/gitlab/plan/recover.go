@@ -3,63 +3,75 @@ package plan
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
 )
 
-// Recovery is what the namespace of a GitLabCore knows of its version beyond its status.
+// Recovery is the latest version that a GitLab instance is known to have run.
 type Recovery struct {
 	version.Record
-	// Source is the ConfigMap that Record comes from, empty where the status is as far as any.
+
+	// Source names the ConfigMap that the Record comes from. It is empty if no ConfigMap is ahead of the status.
 	Source string
-	// Problem says why the version that ran is not known although there is a record of it.
+	// Problem is a message for the user if an invalid ConfigMap leaves the version unknown.
 	Problem string
 }
 
-// Recover looks for a version that is ahead of the status: in the version record, in the chart's own ConfigMap, and in
-// chartInfos, which are other names of the latter.
+// Recover finds the version that a GitLab instance last ran. The status alone is not enough: it is lost when the
+// GitLabCore is recreated, and is empty when a Helm release is adopted.
+//
+// Recover compares the status with the operator's version record and with the chart's own chart-info ConfigMap.
+// chartInfos lists further names that the chart-info ConfigMap may have.
 func Recover(ctx context.Context, objects Objects, core *v2alpha1.GitLabCore, chartInfos ...string) (Recovery, error) {
-	out := Recovery{Record: version.RecordOf(&core.Status)}
-	if core.Name == "" || strings.ContainsAny(core.Name, "/%") {
-		return out, nil // The CRD refuses the name, and a client could not ask for it.
+	recovery := Recovery{Record: version.RecordOf(&core.Status)}
+	if !isRequestableName(core.Name) {
+		return recovery, nil // The check against the CRD refuses the name.
 	}
 
-	owner, content, err := recordOf(ctx, objects, core)
+	owner, content, err := readVersionRecord(ctx, objects, core)
 	if err != nil {
 		return Recovery{}, err
 	}
+	recovery.updateFrom(version.RecordName(owner), content, version.ParseRecord)
 
-	record := version.RecordName(owner)
-	for _, name := range append([]string{record, version.ChartInfoName(core.Name)}, chartInfos...) {
-		if name != record {
-			content, err = objects.ConfigMap(ctx, core.Namespace, name)
-		}
+	chartInfoNames := append([]string{version.ChartInfoName(core.Name)}, chartInfos...)
+	for _, name := range chartInfoNames {
+		content, err := readVersionConfigMap(ctx, objects, core.Namespace, name)
 		if err != nil {
-			return Recovery{}, fmt.Errorf("read the version that ran from ConfigMap %s: %w", name, err)
+			return Recovery{}, err
 		}
-		if content.Presence != Present {
-			continue
-		}
+		recovery.updateFrom(name, content, version.ParseChartInfo)
+	}
+	return recovery, nil
+}
 
-		parse := version.ParseChartInfo
-		if name == record {
-			parse = version.ParseRecord
-		}
-
-		switch found, invalid := parse(content.Data); {
-		case invalid != nil && out.Floor() == "":
-			out.Problem = fmt.Sprintf(
-				"the version that ran is not known: in ConfigMap %s, %v; correct it, or delete it for a fresh install",
-				name,
-				invalid,
-			)
-		case found.Ahead(out.Record):
-			out.Record = found
-			out.Source = name
-		}
+// updateFrom takes the version in the named ConfigMap if it is later than the version found so far.
+func (r *Recovery) updateFrom(name string, content Content, parse func(map[string]string) (version.Record, error)) {
+	if content.Presence != Present {
+		return
 	}
 
-	return out, nil
+	record, err := parse(content.Data)
+	if err != nil {
+		// An invalid ConfigMap matters only if no earlier source had a version.
+		if r.Floor() == "" {
+			r.Problem = fmt.Sprintf("the version that ran is not known: in ConfigMap %s, %v; "+
+				"correct it, or delete it for a fresh install", name, err)
+		}
+		return
+	}
+
+	if record.Ahead(r.Record) {
+		r.Record = record
+		r.Source = name
+	}
+}
+
+func readVersionConfigMap(ctx context.Context, objects Objects, namespace, name string) (Content, error) {
+	content, err := objects.ConfigMap(ctx, namespace, name)
+	if err != nil {
+		return Content{}, fmt.Errorf("read the version that ran from ConfigMap %s: %w", name, err)
+	}
+	return content, nil
 }

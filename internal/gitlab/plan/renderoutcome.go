@@ -9,14 +9,17 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// renderRetry is when a render that got no process is tried again.
-const renderRetry = 5 * time.Second
+// renderRetryDelay is the wait before retrying a render that could not run.
+const renderRetryDelay = 5 * time.Second
 
-// RenderOutcome is how a reconcile ends whose render gave no result. An error that does not come
-// from the render itself, such as a full queue, says nothing about the release and is a wait.
+// RenderOutcome turns the error of a chart render into the outcome of the reconcile.
+//
+// An error from the render itself fails the reconcile. A cancellation or a full render queue says nothing about the
+// release, so the reconcile waits and tries again.
 func RenderOutcome(err error) outcome.Outcome {
-	if e, ok := errors.AsType[*render.Error](err); ok && e.Kind != render.Canceled {
+	renderErr, isRenderErr := errors.AsType[*render.Error](err)
+	if isRenderErr && renderErr.Kind != render.Canceled {
 		return outcome.Fail{Reason: v2alpha1.ReasonRenderFailed, Err: err}
 	}
-	return outcome.Wait{Reason: v2alpha1.ReasonRenderPending, Message: err.Error(), After: renderRetry}
+	return outcome.Wait{Reason: v2alpha1.ReasonRenderPending, Message: err.Error(), After: renderRetryDelay}
 }

@@ -11,102 +11,118 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// answerTime is the part of a review's time that is kept for its answer.
-const answerTime = 1500 * time.Millisecond
+// timeReservedForResponse is the time before a request's deadline that renders must leave for the webhook's response.
+const timeReservedForResponse = 1500 * time.Millisecond
 
-// UpgradeCheck compares the plan of one chart on the way with the running release.
+// UpgradeCheck compares the plan for one step of an upgrade with the running release.
 type UpgradeCheck func(*Plan) []finding.Fault
 
-// RenderPath renders the charts between the running version and the target, since real charts check
-// their values in templates. It returns the errors that known does not have yet, and a warning that
-// names the charts it could not render before the deadline of ctx. Every chart, that of the target
-// too, has to pass the check of the upgrade.
+// RenderPath renders each chart between the running version and the target, so that an upgrade does not stop halfway.
+// Checking the schemas is not enough, because charts also validate their values in templates.
+//
+// checkUpgrade runs on every chart, including the target. An error of an intermediate chart is left out if it is
+// already reported. A final warning names the charts that could not be rendered before the deadline.
 func (p *Plan) RenderPath(
 	ctx context.Context,
 	tools chartcheck.Tools,
-	known []finding.Fault,
-	upgrade UpgradeCheck,
+	reported []finding.Fault,
+	checkUpgrade UpgradeCheck,
 ) []finding.Fault {
 	if len(p.Path) == 0 {
 		return nil
 	}
+
 	if deadline, ok := ctx.Deadline(); ok {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithDeadline(ctx, deadline.Add(-answerTime))
+		ctx, cancel = context.WithDeadline(ctx, deadline.Add(-timeReservedForResponse))
 		defer cancel()
 	}
 
-	out := upgrade(p)
-	var unchecked []string
-	for _, hop := range p.Path {
-		if hop.Version == p.Target {
+	faults := checkUpgrade(p)
+	var uncheckedVersions []string
+	for _, step := range p.Path {
+		if step.Version == p.Target {
 			continue
 		}
 
-		found, checked := p.renderHop(ctx, tools, hop, upgrade)
+		stepErrors, checked := p.renderStep(ctx, tools, step, checkUpgrade)
 		if ctx.Err() != nil {
 			tools.MarkUnfinished()
 		}
 		if !checked {
-			unchecked = append(unchecked, hop.Version)
+			uncheckedVersions = append(uncheckedVersions, step.Version)
 		}
 
-		earlier := slices.Concat(known, out)
-		for _, f := range found {
-			if !slices.ContainsFunc(earlier, func(e finding.Fault) bool {
-				return e.Code == f.Code && e.Field == f.Field
-			}) {
-				out = append(
-					out,
-					f.WithNote(fmt.Sprintf("the upgrade to %s goes through chart %s", p.Target, hop.Version)),
-				)
+		earlierFaults := slices.Concat(reported, faults)
+		for _, fault := range stepErrors {
+			if !hasSameCodeAndField(earlierFaults, fault) {
+				note := fmt.Sprintf("the upgrade to %s goes through chart %s", p.Target, step.Version)
+				faults = append(faults, fault.WithNote(note))
 			}
 		}
 	}
 
-	if len(unchecked) > 0 {
-		out = append(out, chartcheck.Fault(finding.Warning, finding.RenderSkipped, p.versionField(), fmt.Sprintf(
-			"not rendered on the way to %s: chart %s", p.Target, strings.Join(unchecked, ", "))).
-			WithNote("the operator renders every chart before the upgrade begins"))
+	if len(uncheckedVersions) > 0 {
+		faults = append(faults, p.uncheckedStepsFault(uncheckedVersions))
 	}
-
-	return out
+	return faults
 }
 
-// renderHop returns the errors of one chart, and whether it came to a result.
-func (p *Plan) renderHop(
+// renderStep renders one intermediate chart and returns its errors.
+// checked is false if the chart was neither rendered nor refused, for example because time ran out.
+func (p *Plan) renderStep(
 	ctx context.Context,
 	tools chartcheck.Tools,
-	hop Hop,
-	upgrade UpgradeCheck,
-) (errs []finding.Fault, checked bool) {
-	if hop.Chart == nil || ctx.Err() != nil {
+	step Hop,
+	checkUpgrade UpgradeCheck,
+) (stepErrors []finding.Fault, checked bool) {
+	if step.Chart == nil || ctx.Err() != nil {
 		return nil, false
 	}
-	at, err := Compose(ctx, tools, p.AtHop(hop), Options{Render: true, Files: p.files})
-	errs = finding.Verdict{Faults: slices.Concat(at.Faults, upgrade(&at))}.Errors()
-	return errs, err == nil && (at.Rendered != nil || len(errs) > 0)
+
+	stepPlan, err := Compose(ctx, tools, p.AtHop(step), Options{Render: true, Files: p.files})
+	if err != nil {
+		return nil, false
+	}
+
+	verdict := finding.Verdict{Faults: slices.Concat(stepPlan.Faults, checkUpgrade(&stepPlan))}
+	stepErrors = verdict.Errors()
+	return stepErrors, stepPlan.Rendered != nil || len(stepErrors) > 0
 }
 
-// Running returns the plan before the upgrade: that of the stored spec, if that is for the chart
-// that runs, or else this chart with the values of the plan. Stored may be nil. Without the chart
-// it has no render.
+func hasSameCodeAndField(faults []finding.Fault, wanted finding.Fault) bool {
+	return slices.ContainsFunc(faults, func(fault finding.Fault) bool {
+		return fault.Code == wanted.Code && fault.Field == wanted.Field
+	})
+}
+
+func (p *Plan) uncheckedStepsFault(versions []string) finding.Fault {
+	message := fmt.Sprintf("not rendered on the way to %s: chart %s", p.Target, strings.Join(versions, ", "))
+	return chartcheck.Fault(finding.Warning, finding.RenderSkipped, p.versionField(), message).
+		WithNote("the operator renders every chart before the upgrade begins")
+}
+
+// Running returns the plan of the release as it runs before the upgrade.
+//
+// That is the plan of the stored spec, which may be nil, if it was rendered with the running chart. Otherwise the
+// running chart is rendered with the new values. The plan is empty if that chart is unavailable.
 func (p *Plan) Running(ctx context.Context, tools chartcheck.Tools, facts Facts, stored *Plan) *Plan {
-	hop := Hop{Version: p.Resource.running().Version}
-	if stored != nil && stored.Rendered != nil && stored.Target == hop.Version {
+	runningVersion := p.Resource.running().Version
+	if stored != nil && stored.Rendered != nil && stored.Target == runningVersion {
 		return stored
 	}
 
-	var err error
-	if hop.Chart, hop.Err, err = open(facts, p.Resource, hop.Version); err != nil || hop.Chart == nil {
+	runningChart, _, err := open(facts, p.Resource, runningVersion)
+	if err != nil || runningChart == nil {
 		return &Plan{}
 	}
 
-	running, err := compose(ctx, tools, p.AtHop(hop), Options{})
+	inputs := p.AtHop(Hop{Version: runningVersion, Chart: runningChart})
+	runningPlan, err := compose(ctx, tools, inputs, Options{})
 	if err != nil {
 		return &Plan{}
 	}
 
-	running.render(ctx, tools) // Its faults are not those of the upgrade.
-	return &running
+	runningPlan.render(ctx, tools) // The running chart's findings are dropped, because the upgrade does not cause them.
+	return &runningPlan
 }

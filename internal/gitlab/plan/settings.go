@@ -10,82 +10,105 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// SecretFormats is implemented by the Facts that can judge a Secret without reading it each time.
+// SecretFormats is an optional interface of a Facts that caches the format checks of Secrets.
 type SecretFormats interface {
-	// SecretProblem returns what ReadSecretProblem does.
+	// SecretProblem returns the same problem as ReadSecretProblem, but need not read an unchanged Secret again.
 	SecretProblem(ctx context.Context, namespace string, use settings.SecretUse) string
 }
 
-// settingFaults returns what GitLab itself makes of the values of an instance.
-func settingFaults(p *Plan, defaults map[string]any) []finding.Fault {
-	out := gitlabchart.Check(p.ChartInput(), gitlabchart.OfValues)
-	if layers, err := p.Resource.layers(p.Inputs); err == nil && !p.Incomplete() {
-		withoutOverrides := values.Merge(layers[:len(layers)-1]...)
-		out = append(out, p.settings.TurnedOff(defaults, withoutOverrides.Written())...)
+// settingFaults reports values that the chart accepts but that do not work in GitLab. It also warns of settings for a
+// component that is on by default with Helm but off under the operator.
+func settingFaults(p *Plan, chartDefaults map[string]any) []finding.Fault {
+	faults := gitlabchart.Check(p.ChartInput(), gitlabchart.OfValues)
+
+	// The second check needs all of the user's values.
+	layers, err := p.Resource.layers(p.Inputs)
+	if err != nil || p.Incomplete() {
+		return faults
 	}
-	return out
+
+	// The last layer holds the operator's overrides, which would hide values that the user wrote.
+	userValues := values.Merge(layers[:len(layers)-1]...).Written()
+	return append(faults, p.settings.TurnedOff(chartDefaults, userValues)...)
 }
 
-// secretFaults checks the format of the Secrets that the values of an instance name. A webhook reads none.
+// secretFaults warns of Secret keys that a GitLabCore's values reference and whose content has the wrong format.
+// It does nothing in the webhook, which never reads Secrets.
 func secretFaults(ctx context.Context, facts Facts, in Inputs) []finding.Fault {
 	release := in.Resource.Release()
 	if in.Audience == AnyCaller || release.Kind != ReleaseKindGitLabCore {
 		return nil
 	}
 
-	layers, err := in.Resource.layers(in)
-	if err != nil {
-		return nil // Compose reports it.
-	}
-
-	var out []finding.Fault
-	written := settings.New(values.Merge(layers...), nil)
-	uses := written.SecretUses()
-	// Values that were not read may name the bucket.
-	if core, _ := in.Resource.Object().(*v2alpha1.GitLabCore); core != nil && !in.Incomplete() {
-		uses = append(uses, written.BackupUses(backupArguments(core))...)
-	}
-
-	for _, use := range uses {
-		var problem string
-		if remembering, ok := facts.(SecretFormats); ok {
-			problem = remembering.SecretProblem(ctx, release.Namespace, use)
-		} else {
-			problem, _ = ReadSecretProblem(ctx, facts, release.Namespace, use)
-		}
+	var faults []finding.Fault
+	for _, use := range in.secretUses() {
+		problem := findSecretProblem(ctx, facts, release.Namespace, use)
 		if problem == "" {
 			continue
 		}
 
-		f := use.Fault(problem)
-		if f.Source.Kind == KindSecret && in.Audience != FileOwner {
-			f = f.At(values.Origin{Field: f.Source.Reference}) // The path of the value is content of a Secret too.
+		fault := use.Fault(problem)
+		if fault.Source.Kind == KindSecret && in.Audience != FileOwner {
+			// The value comes from a Secret, so even its path is confidential. Point to the valuesFrom entry instead.
+			fault = fault.At(values.Origin{Field: fault.Source.Reference})
 		}
+		faults = append(faults, fault)
+	}
+	return faults
+}
 
-		out = append(out, f)
+// secretUses returns the Secret keys that the values reference, each with the format that GitLab expects.
+func (in Inputs) secretUses() []settings.SecretUse {
+	layers, err := in.Resource.layers(in)
+	if err != nil {
+		return nil // Compose reports this error.
 	}
 
-	return out
+	chartSettings := settings.New(values.Merge(layers...), nil)
+	uses := chartSettings.SecretUses()
+
+	// The backup's checks depend on a bucket name, which may be among the values that were not read.
+	core, isCore := in.Resource.Object().(*v2alpha1.GitLabCore)
+	if isCore && !in.Incomplete() {
+		uses = append(uses, chartSettings.BackupUses(backupArguments(core))...)
+	}
+	return uses
 }
 
 func backupArguments(core *v2alpha1.GitLabCore) []string {
-	if upgrade := core.Spec.Upgrade; upgrade != nil && upgrade.Backup != nil {
-		return upgrade.Backup.ExtraArgs
+	upgrade := core.Spec.Upgrade
+	if upgrade == nil || upgrade.Backup == nil {
+		return nil
 	}
-	return nil
+	return upgrade.Backup.ExtraArgs
 }
 
-// ReadSecretProblem returns what is wrong with the format of a key, and the identity of the Secret
-// that was read. A Secret that cannot be read has no problem: that is no reason to hold a release.
+// findSecretProblem checks the format of a Secret key, through the cache of the facts if they have a cache.
+func findSecretProblem(ctx context.Context, facts Facts, namespace string, use settings.SecretUse) string {
+	if cache, ok := facts.(SecretFormats); ok {
+		return cache.SecretProblem(ctx, namespace, use)
+	}
+
+	problem, _ := ReadSecretProblem(ctx, facts, namespace, use)
+	return problem
+}
+
+// ReadSecretProblem reads a Secret key and describes the mistake in its format, or returns "" if there is none.
+// The identity is the UID and resource version of the Secret that was read.
 func ReadSecretProblem(
 	ctx context.Context,
 	facts Objects,
 	namespace string,
 	use settings.SecretUse,
 ) (problem, identity string) {
-	content, err := facts.Secret(ctx, namespace, use.Name)
-	if text, found := content.Data[use.Key]; err == nil && found {
-		problem = use.Problem(text)
+	secret, err := facts.Secret(ctx, namespace, use.Name)
+	if err != nil {
+		return "", secret.Identity // An unreadable Secret is no reason to block a release.
 	}
-	return problem, content.Identity
+
+	text, hasKey := secret.Data[use.Key]
+	if !hasKey {
+		return "", secret.Identity
+	}
+	return use.Problem(text), secret.Identity
 }

@@ -1,56 +1,68 @@
 package plan
 
 import (
-	"slices"
-
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Checked is what the check of an applied plan found. It is stored in the Secret of what was last
-// applied, because an identity is a digest of a value that may be secret.
+// Checked records the errors that a release had when it was last applied. The reconciler tolerates these errors later,
+// so that a stricter operator version does not block a running release.
+//
+// The record is stored in a Secret with the applied objects, because its digests may be derived from secret values.
 type Checked struct {
 	// Inputs is a digest of the spec, the values and the chart version.
 	Inputs string `json:"inputs"`
-	// Errors are the identities of the errors that it was applied with.
+	// Errors identifies each error by a digest; see finding.Identities.
 	Errors []string `json:"errors,omitempty"`
 }
 
-// Checked returns the record of a plan that is applied in spite of errors.
-func (p *Plan) Checked(errors []finding.Fault) Checked {
-	return Checked{
-		Inputs: values.Digest(map[string]any{"spec": p.Resource.spec(), "values": p.ValuesDigest(), "chart": p.Target}),
-		Errors: finding.Identities(errors),
-	}
+// Checked returns the record to store when the plan is applied despite the given errors.
+func (p *Plan) Checked(tolerated []finding.Fault) Checked {
+	return Checked{Inputs: p.checkedInputsDigest(), Errors: finding.Identities(tolerated)}
 }
 
-// Tolerance tells the errors of a release that runs from those that a change brings.
+func (p *Plan) checkedInputsDigest() string {
+	return values.Digest(map[string]any{"spec": p.Resource.spec(), "values": p.ValuesDigest(), "chart": p.Target})
+}
+
+// Tolerance separates the errors that a running release already has from the errors that a change introduces.
 type Tolerance struct {
-	// Unchanged says that the plan is the one that was applied, so that it brings none.
+	// Unchanged is true if the plan equals the last applied plan, in which case no error is new.
 	Unchanged bool
-	// Known says that there is a record, and Errors are the identities in it.
-	Known  bool
+	// Known is true if there is a record of the last apply.
+	Known bool
+	// Errors holds the identities of the errors in that record.
 	Errors []string
 }
 
-// Tolerance compares a plan with the record.
+// Tolerance returns the Tolerance that the record grants to the next plan.
 func (c Checked) Tolerance(next *Plan) Tolerance {
-	return Tolerance{Unchanged: c.Inputs == next.Checked(nil).Inputs, Known: true, Errors: c.Errors}
+	return Tolerance{
+		Unchanged: c.Inputs == next.checkedInputsDigest(),
+		Known:     true,
+		Errors:    c.Errors,
+	}
 }
 
-// New returns the errors that are not on record. One on record excuses one of them.
-func (t Tolerance) New(errors []finding.Fault) []finding.Fault {
+// New returns the errors that the change introduces.
+// Each recorded error excuses only one error, so a second occurrence of the same mistake is new.
+func (t Tolerance) New(faults []finding.Fault) []finding.Fault {
 	if t.Unchanged {
 		return nil
 	}
-	var out []finding.Fault
-	unused := slices.Clone(t.Errors)
-	for i, identity := range finding.Identities(errors) {
-		if at := slices.Index(unused, identity); at >= 0 {
-			unused = slices.Delete(unused, at, at+1)
-		} else {
-			out = append(out, errors[i])
-		}
+
+	toleratedCount := map[string]int{}
+	for _, identity := range t.Errors {
+		toleratedCount[identity]++
 	}
-	return out
+
+	var newErrors []finding.Fault
+	for i, identity := range finding.Identities(faults) {
+		if toleratedCount[identity] > 0 {
+			toleratedCount[identity]--
+			continue
+		}
+		newErrors = append(newErrors, faults[i])
+	}
+	return newErrors
 }

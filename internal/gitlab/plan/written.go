@@ -5,7 +5,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// ValueFields returns a spec without the fields that give no chart values.
+// ValueFields returns a copy of the spec with only the fields that become chart values.
+// Comparing two results shows whether an edit changes GitLab's configuration.
 func ValueFields(spec v2alpha1.GitLabCoreSpec) v2alpha1.GitLabCoreSpec {
 	spec.Version = v2alpha1.VersionSpec{}
 	spec.Upgrade = nil
@@ -15,20 +16,22 @@ func ValueFields(spec v2alpha1.GitLabCoreSpec) v2alpha1.GitLabCoreSpec {
 	return spec
 }
 
-// WrittenDigest identifies the values that a person wrote for a GitLabCore, in its spec and its
-// valuesFrom. It goes by the identity of a Secret, never by its content, and is empty for another
-// kind.
+// WrittenDigest returns a digest of the values that the user wrote in a GitLabCore's spec and its valuesFrom sources.
+// The operator's own defaults do not affect the digest. It returns "" for other kinds.
 func (in Inputs) WrittenDigest() string {
-	core, ok := in.Resource.(gitlabCore)
-	if !ok {
+	core, isCore := in.Resource.(gitlabCore)
+	if !isCore {
 		return ""
 	}
-	written := map[string]any{"spec": ValueFields(core.Spec)}
-	for _, r := range in.References {
-		written[r.Field] = r.Tree
-		if r.Sensitive {
-			written[r.Field] = r.Identity
+
+	valuesByField := map[string]any{"spec": ValueFields(core.Spec)}
+	for _, ref := range in.References {
+		if ref.Sensitive {
+			// A Secret contributes its UID and resource version, so the digest reveals nothing about its content.
+			valuesByField[ref.Field] = ref.Identity
+		} else {
+			valuesByField[ref.Field] = ref.Tree
 		}
 	}
-	return values.Digest(written)
+	return values.Digest(valuesByField)
 }
