@@ -12,16 +12,17 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/render/capabilities"
 )
 
-// ReadCapabilities asks the cluster which APIs it serves. If only some groups do not answer, the
-// result is marked as partial.
-func ReadCapabilities(ctx context.Context, d discovery.DiscoveryInterface) (plan.Capabilities, error) {
-	served, err := capabilities.Read(ctx, d)
-	if partial, ok := errors.AsType[*capabilities.PartialError](err); ok {
-		logf.FromContext(ctx).Info("a part of the cluster's API does not answer", "cause", partial.Error())
-		return plan.Capabilities{Capabilities: served, Partial: true, Unanswered: partial.Groups}, nil
+// ReadCapabilities discovers the APIs that the cluster serves, which charts see as .Capabilities.
+// An API group that does not answer is not an error: the result is marked as partial and names the group.
+func ReadCapabilities(ctx context.Context, client discovery.DiscoveryInterface) (plan.Capabilities, error) {
+	served, err := capabilities.Read(ctx, client)
+	if partialErr, ok := errors.AsType[*capabilities.PartialError](err); ok {
+		logf.FromContext(ctx).Info("a part of the cluster's API does not answer", "cause", partialErr.Error())
+		return plan.Capabilities{Capabilities: served, Partial: true, Unanswered: partialErr.Groups}, nil
 	}
 	if err != nil {
 		return plan.Capabilities{}, fmt.Errorf("read what the cluster serves: %w", err)
 	}
+
 	return plan.Capabilities{Capabilities: served}, nil
 }

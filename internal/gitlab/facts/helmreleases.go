@@ -16,9 +16,8 @@ import (
 
 // +kubebuilder:rbac:groups=helm.toolkit.fluxcd.io,resources=helmreleases,verbs=list
 
-// HelmReleases returns the HelmReleases of the cluster, since any of them may install into the
-// namespace. An operator that is confined to some namespaces gets those of that namespace. A
-// cluster without Flux has none.
+// HelmReleases returns the Flux HelmReleases that may install into a namespace. A HelmRelease can target any namespace,
+// so the whole cluster is listed. The error wraps fs.ErrPermission if the operator may not list HelmReleases at all.
 func (c *Cluster) HelmReleases(ctx context.Context, namespace string) ([]unstructured.Unstructured, error) {
 	if !c.watches(namespace) {
 		return nil, nil
@@ -26,14 +25,16 @@ func (c *Cluster) HelmReleases(ctx context.Context, namespace string) ([]unstruc
 
 	var list unstructured.UnstructuredList
 	list.SetGroupVersionKind(schema.GroupVersionKind{Group: flux.GroupHelm, Version: "v2", Kind: "HelmReleaseList"})
+
 	err := c.Objects.live.List(ctx, &list)
 	if apierrors.IsForbidden(err) {
+		// An operator that is confined to some namespaces may still be allowed to list this namespace.
 		err = c.Objects.live.List(ctx, &list, client.InNamespace(namespace))
 	}
 
 	switch {
 	case apimeta.IsNoMatchError(err) || apierrors.IsNotFound(err):
-		return nil, nil
+		return nil, nil // Flux is not installed.
 	case apierrors.IsForbidden(err):
 		return nil, fmt.Errorf("list HelmReleases: %w: %w", fs.ErrPermission, err)
 	case err != nil:

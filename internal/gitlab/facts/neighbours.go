@@ -2,7 +2,6 @@ package facts
 
 import (
 	"context"
-	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -18,63 +17,81 @@ import (
 
 var _ plan.Neighbours = (*Cluster)(nil)
 
-// Neighbour reads a Gateway or a GatewayClass.
-func (c *Cluster) Neighbour(ctx context.Context, namespace string, o plan.NamedObject) *unstructured.Unstructured {
-	found := &unstructured.Unstructured{}
-	found.SetGroupVersionKind(schema.FromAPIVersionAndKind(o.APIVersion, o.Kind))
-	if !c.watches(namespace) || c.Objects.live.Get(ctx, client.ObjectKey{
-		Namespace: o.Namespace,
-		Name:      o.Name,
-	}, found) != nil {
+// Neighbour reads a Gateway or a GatewayClass that a release in the namespace references.
+// It returns nil if the object is missing or cannot be read.
+func (c *Cluster) Neighbour(ctx context.Context, namespace string, ref plan.NamedObject) *unstructured.Unstructured {
+	if !c.watches(namespace) {
 		return nil
 	}
-	return found
+
+	obj := &unstructured.Unstructured{}
+	obj.SetGroupVersionKind(schema.FromAPIVersionAndKind(ref.APIVersion, ref.Kind))
+
+	key := client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}
+	if err := c.Objects.live.Get(ctx, key, obj); err != nil {
+		return nil
+	}
+	return obj
 }
 
-// Neighbours lists the objects of a kind that the operator may read, in a version that the cluster serves.
+// Neighbours lists the networking objects of one kind in a namespace, so that checks can see routes that the chart does
+// not render. complete is false if further objects may exist, for example because the request failed.
 func (c *Cluster) Neighbours(
 	ctx context.Context,
 	namespace string,
 	kind schema.GroupKind,
-) ([]*unstructured.Unstructured, bool) {
-	readable := []string{
-		"Service",
-		"Ingress",
-		"HTTPRoute",
-		"TCPRoute",
-		"ClientTrafficPolicy",
-		"BackendTrafficPolicy",
-		"SecurityPolicy",
-	}
-	if !c.watches(namespace) || !slices.Contains(readable, kind.Kind) {
+) (objects []*unstructured.Unstructured, complete bool) {
+	if !c.watches(namespace) || !isListableKind(kind.Kind) {
 		return nil, false
 	}
 
-	served, err := c.Served.Get(ctx)
+	capabilities, err := c.Served.Get(ctx)
 	if err != nil {
 		return nil, false
 	}
 
-	for _, api := range served.APIVersions {
-		groupVersion, ofKind := strings.CutSuffix(api, "/"+kind.Kind)
-		version, err := schema.ParseGroupVersion(groupVersion)
-		if !ofKind || err != nil || version.Group != kind.Group {
+	groupVersion, served := findServedVersion(capabilities.APIVersions, kind)
+	if !served {
+		// A kind that is not served has no objects, but a partial discovery may have missed the kind.
+		return nil, !capabilities.Partial
+	}
+
+	var list unstructured.UnstructuredList
+	list.SetGroupVersionKind(groupVersion.WithKind(kind.Kind + "List"))
+	if err := c.Objects.live.List(ctx, &list, client.InNamespace(namespace), client.Limit(listLimit)); err != nil {
+		return nil, false
+	}
+
+	objects = make([]*unstructured.Unstructured, len(list.Items))
+	for i := range list.Items {
+		objects[i] = &list.Items[i]
+	}
+	return objects, list.GetContinue() == ""
+}
+
+// isListableKind reports whether the operator's RBAC rules allow it to list a networking kind.
+func isListableKind(kind string) bool {
+	switch kind {
+	case "Service", "Ingress", "HTTPRoute", "TCPRoute", "ClientTrafficPolicy", "BackendTrafficPolicy", "SecurityPolicy":
+		return true
+	default:
+		return false
+	}
+}
+
+// findServedVersion returns the first API version that serves a kind.
+// The entries for kinds have Helm's format, such as "networking.k8s.io/v1/Ingress".
+func findServedVersion(apiVersions []string, kind schema.GroupKind) (schema.GroupVersion, bool) {
+	for _, entry := range apiVersions {
+		apiVersion, isSameKind := strings.CutSuffix(entry, "/"+kind.Kind)
+		if !isSameKind {
 			continue
 		}
 
-		var list unstructured.UnstructuredList
-		list.SetGroupVersionKind(version.WithKind(kind.Kind + "List"))
-		if c.Objects.live.List(ctx, &list, client.InNamespace(namespace), client.Limit(maxLive)) != nil {
-			return nil, false
+		groupVersion, err := schema.ParseGroupVersion(apiVersion)
+		if err == nil && groupVersion.Group == kind.Group {
+			return groupVersion, true
 		}
-
-		out := make([]*unstructured.Unstructured, len(list.Items))
-		for i := range list.Items {
-			out[i] = &list.Items[i]
-		}
-
-		return out, list.GetContinue() == ""
 	}
-
-	return nil, !served.Partial
+	return schema.GroupVersion{}, false
 }

@@ -12,13 +12,17 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
 )
 
-// A record outlives its GitLabCore, so only a list finds it.
-//
 // +kubebuilder:rbac:groups="",resources=configmaps,verbs=list
+
+// labelRecord marks the objects in which the operator keeps its records about a release.
+const labelRecord = "operator.gitlab.com/record-of"
 
 var _ plan.RecordLister = (*Cluster)(nil)
 
-// Records returns the data of the version records of a namespace, by the names of their GitLabCores.
+// Records returns the data of each version record in a namespace, keyed by the name of its GitLabCore.
+//
+// A version record is a ConfigMap that says how far an instance's database was migrated. It outlives its GitLabCore, so
+// only a list can find it. The result is empty if the operator may not list ConfigMaps.
 func (c *Cluster) Records(ctx context.Context, namespace string) (map[string]map[string]string, error) {
 	records := map[string]map[string]string{}
 	if !c.watches(namespace) {
@@ -26,22 +30,16 @@ func (c *Cluster) Records(ctx context.Context, namespace string) (map[string]map
 	}
 
 	var list corev1.ConfigMapList
-	err := c.Objects.live.List(
-		ctx,
-		&list,
-		client.InNamespace(namespace),
-		client.HasLabels{"operator.gitlab.com/record-of"},
-		client.Limit(maxLive),
-	)
+	hasRecordLabel := client.HasLabels{labelRecord}
+	err := c.Objects.live.List(ctx, &list, client.InNamespace(namespace), hasRecordLabel, client.Limit(listLimit))
 	if err != nil && !apierrors.IsForbidden(err) {
 		return nil, fmt.Errorf("list the version records of namespace %s: %w", namespace, err)
 	}
 
-	for i := range list.Items {
-		if owner, ok := version.RecordOwner(list.Items[i].Name); ok {
-			records[owner] = list.Items[i].Data
+	for _, configMap := range list.Items {
+		if owner, isVersionRecord := version.RecordOwner(configMap.Name); isVersionRecord {
+			records[owner] = configMap.Data
 		}
 	}
-
 	return records, nil
 }

@@ -5,11 +5,12 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 )
 
-// Releases implements plan.Releases.
+// Releases returns the published versions of the named chart, and so implements plan.Releases.
+// The result is empty if the cluster's chart source does not track published versions.
 func (c *Cluster) Releases(name string) chart.Releases {
-	known, knows := c.Charts.(plan.Releases)
-	if !knows {
+	source, ok := c.Charts.(plan.Releases)
+	if !ok {
 		return chart.Releases{}
 	}
-	return known.Releases(name)
+	return source.Releases(name)
 }
