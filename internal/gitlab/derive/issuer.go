@@ -6,16 +6,26 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// defaultIssuer turns the chart's ACME issuer off unless the written values have the email address
-// without which it does not render. The issuer that is on by default is that of the Ingress before
-// chart 10, and that of the Gateway from then on.
-func defaultIssuer(b *values.Builder, chartVersion string, written []values.Layer) {
-	if textAt(values.Merge(written...), "certmanager-issuer", "email") != "" {
+// firstGatewayAPIMajor is the first major version of the GitLab chart that uses the Gateway API by default.
+const firstGatewayAPIMajor = 10
+
+// defaultIssuer turns off the chart's ACME issuer unless the user has set certmanager-issuer.email.
+// The chart enables the issuer by default, but does not render without that address.
+func defaultIssuer(defaults *values.Builder, chartVersion string, userLayers []values.Layer) {
+	userValues := values.Merge(userLayers...)
+	if textAt(userValues, "certmanager-issuer", "email") != "" {
 		return
 	}
-	routing := "gatewayApi"
-	if v, err := semver.NewVersion(chartVersion); err == nil && v.Major() < 10 {
-		routing = "ingress"
+
+	defaults.Set(operatorOwn, false, "global", defaultRoutingKey(chartVersion), "configureCertmanager")
+}
+
+// defaultRoutingKey returns the section of the global values whose issuer the chart enables by default.
+// An unknown version is treated as a current chart.
+func defaultRoutingKey(chartVersion string) string {
+	version, err := semver.NewVersion(chartVersion)
+	if err == nil && version.Major() < firstGatewayAPIMajor {
+		return "ingress"
 	}
-	b.Set(operatorOwn, false, "global", routing, "configureCertmanager")
+	return "gatewayApi"
 }

@@ -6,25 +6,43 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// defaultRegistryClient turns the registry off for Rails while its pods are off. The chart has a
-// switch for each, and Rails cannot delete or transfer a project while it calls a registry that
-// does not exist.
-func defaultRegistryClient(b *values.Builder, written []values.Layer) {
-	e := values.Merge(append([]values.Layer{b.Layer()}, written...)...)
-	if pods, set := e.Lookup(values.Path{"registry", "enabled"}); set && pods == false && !namesOtherRegistry(e) {
-		b.Set(operatorOwn, false, "global", "registry", "enabled")
+// defaultRegistryClient tells GitLab's Rails application not to use the container registry if no registry is deployed.
+//
+// The chart has two switches: registry.enabled for the pods, and global.registry.enabled for Rails. If only the pods
+// are off, Rails calls a registry that does not exist, and then cannot delete or transfer projects.
+func defaultRegistryClient(defaults *values.Builder, userLayers []values.Layer) {
+	layers := append([]values.Layer{defaults.Layer()}, userLayers...)
+	merged := values.Merge(layers...)
+
+	podsEnabled, isSet := merged.Lookup(values.Path{"registry", "enabled"})
+	podsTurnedOff := isSet && podsEnabled == false
+	if podsTurnedOff && !hasExternalRegistry(merged) {
+		defaults.Set(operatorOwn, false, "global", "registry", "enabled")
 	}
 }
 
-// namesOtherRegistry reports whether the values give Rails a registry outside the release. The
-// public host alone counts: Rails issues the tokens of that registry only while its switch is on.
-func namesOtherRegistry(e values.Effective) bool {
-	otherService := func(name string) bool { return name != "" && name != "registry" }
-	for _, part := range []values.Path{{"global"}, {"gitlab", "webservice"}, {"gitlab", "sidekiq"}, {"gitlab", "toolbox"}} {
-		text := func(path ...string) string { return textAt(e, slices.Concat(part, values.Path{"registry"}, path)...) }
-		if text("host") != "" || text("api", "host") != "" || otherService(text("api", "serviceName")) {
+// hasExternalRegistry reports whether the values point Rails to a registry outside the release.
+// A public host alone is enough, because Rails issues that registry's tokens only while its switch is on.
+func hasExternalRegistry(merged values.Effective) bool {
+	sections := []values.Path{
+		{"global", "registry"},
+		{"gitlab", "webservice", "registry"},
+		{"gitlab", "sidekiq", "registry"},
+		{"gitlab", "toolbox", "registry"},
+	}
+
+	for _, section := range sections {
+		setting := func(keys ...string) string { return textAt(merged, slices.Concat(section, keys)...) }
+
+		hasHost := setting("host") != "" || setting("api", "host") != ""
+		if hasHost || isExternalRegistryService(setting("api", "serviceName")) {
 			return true
 		}
 	}
-	return otherService(textAt(e, "global", "hosts", "registry", "serviceName"))
+	return isExternalRegistryService(textAt(merged, "global", "hosts", "registry", "serviceName"))
+}
+
+// isExternalRegistryService reports whether a Service name is set and differs from the chart's own registry.
+func isExternalRegistryService(name string) bool {
+	return name != "" && name != "registry"
 }
