@@ -6,10 +6,11 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// AdviseChartValues names the chart value to write where a GitLabCore is refused for a setting of a
-// server that has no field, and the place for chart values that are written elsewhere.
+// AdviseChartValues adds advice to the findings about a GitLabCore that are fixed in spec.chart.values. For example,
+// spec.postgresql.port is not a field, so the user is told to set global.psql.port. The findings are updated in place.
 func AdviseChartValues(faults []finding.Fault) []finding.Fault {
-	instead := map[string]string{
+	// Users often expect these fields, but the settings exist only as chart values.
+	chartValueByField := map[string]string{
 		"spec.postgresql.port":     "global.psql.port",
 		"spec.postgresql.database": "global.psql.database",
 		"spec.postgresql.username": "global.psql.username",
@@ -21,18 +22,25 @@ func AdviseChartValues(faults []finding.Fault) []finding.Fault {
 		"spec.redis.scheme":        "global.redis.scheme",
 		"spec.redis.sentinels":     "global.redis.sentinels",
 	}
-	for i, f := range faults {
-		switch value, known := instead[f.Field]; {
-		case f.Code == finding.FieldUnknown && known:
-			faults[i] = f.Advise("set " + value + " in spec.chart.values")
-		case IsMisplacedValues(f) && f.Field == "spec.values":
-			faults[i] = f.Advise("move it to spec.chart.values")
-		case IsMisplacedValues(f):
-			faults[i] = f.WithFix(finding.Fix{When: "if it is a chart value", Do: "indent it under spec.chart.values"})
-		case f.Field == "spec.redis.passwordSecretRef" && f.Value == finding.Absent:
-			faults[i] = f.WithFix(finding.Fix{
+
+	for i, fault := range faults {
+		chartValue, hasChartValue := chartValueByField[fault.Field]
+
+		switch {
+		case fault.Code == finding.FieldUnknown && hasChartValue:
+			faults[i] = fault.Advise("set " + chartValue + " in spec.chart.values")
+		case IsMisplacedValues(fault) && fault.Field == "spec.values":
+			faults[i] = fault.Advise("move it to spec.chart.values")
+		case IsMisplacedValues(fault):
+			faults[i] = fault.WithFix(finding.Fix{
+				When: "if it is a chart value",
+				Do:   "indent it under spec.chart.values",
+			})
+		case fault.Field == "spec.redis.passwordSecretRef" && fault.Value == finding.Absent:
+			faults[i] = fault.WithFix(finding.Fix{
 				When: "for a Redis without a password",
-				Do:   "remove spec.redis and set global.redis.host and global.redis.auth.enabled: false in spec.chart.values",
+				Do: "remove spec.redis and set global.redis.host and global.redis.auth.enabled: false " +
+					"in spec.chart.values",
 			})
 		}
 	}
@@ -40,13 +48,19 @@ func AdviseChartValues(faults []finding.Fault) []finding.Fault {
 	return faults
 }
 
-// IsMisplacedValues reports whether a finding is about an unknown field that looks like chart
-// values outside spec.chart.values.
-func IsMisplacedValues(f finding.Fault) bool {
-	if f.Code != finding.FieldUnknown || f.Suggestion != "" {
+// IsMisplacedValues reports whether a finding is about an unknown field that looks like chart values written outside
+// spec.chart.values, such as spec.values or spec.chart.global.
+func IsMisplacedValues(fault finding.Fault) bool {
+	// A field with a spelling suggestion is more likely a typo.
+	if fault.Code != finding.FieldUnknown || fault.Suggestion != "" {
 		return false
 	}
-	key, besideValues := strings.CutPrefix(f.Field, "spec.chart.")
-	return f.Field == "spec.values" || f.Field == "spec.global" ||
-		(besideValues && key != "version" && key != "valuesFrom" && !strings.ContainsAny(key, ".["))
+	if fault.Field == "spec.values" || fault.Field == "spec.global" {
+		return true
+	}
+
+	// A key directly under spec.chart is probably indented one level too little, unless it is a setting of the release.
+	key, isUnderChart := strings.CutPrefix(fault.Field, "spec.chart.")
+	isDirectChild := isUnderChart && !strings.ContainsAny(key, ".[")
+	return isDirectChild && key != "version" && key != "valuesFrom"
 }
