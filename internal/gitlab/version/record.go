@@ -12,70 +12,24 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 )
 
-// RecordName is the name of the ConfigMap that holds the Record of an instance.
-func RecordName(release string) string { return release + "-version-record" }
-
-// ChartInfoName is the name of the ConfigMap in which the GitLab chart states its version.
-func ChartInfoName(release string) string { return release + "-gitlab-chart-info" }
-
-// Record is the part of a GitLabCore's status that must outlive the resource: how far the database was migrated.
+// Record is the part of a GitLabCore's status that says how far its database has been migrated. It is stored in a
+// ConfigMap that outlives the resource, so that a recreated GitLabCore cannot run an older GitLab on that database.
 type Record struct {
-	// Version is the chart that was applied completely, and GitLabVersion the GitLab it deploys.
-	Version, GitLabVersion string
-	// Attempted is the last chart whose migrations may have started.
+	// Version is the last chart version that was applied completely.
+	Version string
+	// GitLabVersion is the GitLab version that was deployed with that chart.
+	GitLabVersion string
+	// Attempted is the last chart version whose migrations may have started.
 	Attempted string
-	// Target is where Upgrade leads. Both are empty outside upgrades.
-	Target  string
+	// Target is the chart version that the current upgrade leads to. It is empty outside an upgrade.
+	Target string
+	// Upgrade is the upgrade step in progress, or nil.
 	Upgrade *v2alpha1.UpgradeStatus
-	// Backup is the last one that was made before an upgrade, nil for none.
+	// Backup is the last backup that was made before an upgrade, or nil.
 	Backup *v2alpha1.BackupRecord
 }
 
-// RecordOf returns the record of a status.
-func RecordOf(s *v2alpha1.GitLabCoreStatus) Record {
-	r := Record{
-		Version:       s.Version,
-		GitLabVersion: s.GitLabVersion,
-		Attempted:     s.LastAttemptedVersion,
-		Upgrade:       s.BegunHop(),
-		Backup:        s.LastBackup,
-	}
-	if r.Upgrade != nil {
-		r.Target = s.TargetVersion
-	}
-	return r
-}
-
-// Restore writes the record into a status.
-func (r Record) Restore(s *v2alpha1.GitLabCoreStatus) {
-	s.Version, s.GitLabVersion, s.LastAttemptedVersion = r.Version, r.GitLabVersion, r.Floor()
-	s.Upgrade, s.TargetVersion = r.Upgrade, cmp.Or(r.Target, r.Floor())
-	s.LastBackup = cmp.Or(r.Backup, s.LastBackup)
-}
-
-// Floor is the lowest chart version that the instance may run, empty where nothing ran.
-func (r Record) Floor() string {
-	if compare(r.Version, r.Attempted) > 0 {
-		return r.Version
-	}
-	return cmp.Or(r.Attempted, r.Version)
-}
-
-// Ahead reports whether r has a higher floor than other. At the same floor the worst that other can cause is a repeated
-// upgrade step, which is safe.
-func (r Record) Ahead(other Record) bool { return compare(r.Floor(), other.Floor()) > 0 }
-
-// compare orders versions. A string that is not one comes first.
-func compare(a, b string) int {
-	parsed := func(text string) *semver.Version {
-		if v, err := semver.StrictNewVersion(text); err == nil {
-			return v
-		}
-		return semver.New(0, 0, 0, "0", "")
-	}
-	return parsed(a).Compare(parsed(b))
-}
-
+// The ConfigMap keys that hold a Record.
 const (
 	keyVersion   = "version"
 	keyGitLab    = "gitlabVersion"
@@ -85,7 +39,68 @@ const (
 	keyBackup    = "backup"
 )
 
-// Data returns the record as the data of its ConfigMap.
+const recordNameSuffix = "-version-record"
+
+// RecordName returns the name of the ConfigMap that holds a release's Record.
+func RecordName(release string) string { return release + recordNameSuffix }
+
+// ChartInfoName returns the name of the ConfigMap in which the GitLab chart states its own version.
+func ChartInfoName(release string) string { return release + "-gitlab-chart-info" }
+
+// RecordOf extracts the Record from a status. An upgrade step that has not changed anything yet is left out.
+func RecordOf(status *v2alpha1.GitLabCoreStatus) Record {
+	record := Record{
+		Version:       status.Version,
+		GitLabVersion: status.GitLabVersion,
+		Attempted:     status.LastAttemptedVersion,
+		Upgrade:       status.BegunHop(),
+		Backup:        status.LastBackup,
+	}
+	if record.Upgrade != nil {
+		record.Target = status.TargetVersion
+	}
+	return record
+}
+
+// Restore writes the record back into a status.
+func (r Record) Restore(status *v2alpha1.GitLabCoreStatus) {
+	status.Version = r.Version
+	status.GitLabVersion = r.GitLabVersion
+	status.LastAttemptedVersion = r.Floor()
+	status.TargetVersion = cmp.Or(r.Target, r.Floor())
+	status.Upgrade = r.Upgrade
+	if r.Backup != nil {
+		status.LastBackup = r.Backup
+	}
+}
+
+// Floor returns the lowest chart version that the instance may run, which is the later of Version and Attempted.
+// It returns "" if the instance has never run.
+func (r Record) Floor() string {
+	if r.Attempted == "" || isLater(r.Version, r.Attempted) {
+		return r.Version
+	}
+	return r.Attempted
+}
+
+// Ahead reports whether r has a higher Floor than other. Progress within one version is not compared, because using the
+// older record can at worst repeat an upgrade step, which is safe.
+func (r Record) Ahead(other Record) bool { return isLater(r.Floor(), other.Floor()) }
+
+// isLater reports whether version a is later than b. An empty or invalid version counts as the lowest version.
+func isLater(a, b string) bool {
+	return parseOrLowest(a).GreaterThan(parseOrLowest(b))
+}
+
+func parseOrLowest(text string) *semver.Version {
+	version, err := semver.StrictNewVersion(text)
+	if err != nil {
+		return semver.New(0, 0, 0, "0", "") // No version sorts before 0.0.0-0.
+	}
+	return version
+}
+
+// Data returns the record as ConfigMap data. Empty fields are omitted.
 func (r Record) Data() map[string]string {
 	data := map[string]string{
 		keyVersion:   r.Version,
@@ -93,83 +108,105 @@ func (r Record) Data() map[string]string {
 		keyAttempted: r.Attempted,
 		keyTarget:    r.Target,
 	}
-	if text, err := json.Marshal(r.Upgrade); err == nil && r.Upgrade != nil {
-		data[keyUpgrade] = string(text)
-	}
-	if text, err := json.Marshal(r.Backup); err == nil && r.Backup != nil {
-		data[keyBackup] = string(text)
-	}
-
 	maps.DeleteFunc(data, func(_, value string) bool { return value == "" })
+
+	if r.Upgrade != nil {
+		if encoded, err := json.Marshal(r.Upgrade); err == nil {
+			data[keyUpgrade] = string(encoded)
+		}
+	}
+	if r.Backup != nil {
+		if encoded, err := json.Marshal(r.Backup); err == nil {
+			data[keyBackup] = string(encoded)
+		}
+	}
 	return data
 }
 
-// ParseRecord is the inverse of Data. Its errors never quote the data, which the reader of the
-// message may not be allowed to see.
+// ParseRecord reads a Record from ConfigMap data.
+// Its errors never quote the data, because their reader may not be allowed to see the ConfigMap.
 func ParseRecord(data map[string]string) (Record, error) {
-	read := func(key string) string { return strings.TrimSpace(data[key]) }
+	valueOf := func(key string) string { return strings.TrimSpace(data[key]) }
+
 	for _, key := range []string{keyVersion, keyAttempted, keyTarget} {
-		if _, err := parse(read(key)); err != nil && read(key) != "" {
+		if valueOf(key) == "" {
+			continue
+		}
+		if _, err := parse(valueOf(key)); err != nil {
 			return Record{}, fmt.Errorf("key %s must hold a semantic version such as 10.4.1", key)
 		}
 	}
 
-	r := Record{
-		Version:       read(keyVersion),
-		GitLabVersion: gitLabVersion(data),
-		Attempted:     read(keyAttempted),
-		Target:        read(keyTarget),
+	record := Record{
+		Version:       valueOf(keyVersion),
+		GitLabVersion: parseGitLabVersion(data),
+		Attempted:     valueOf(keyAttempted),
+		Target:        valueOf(keyTarget),
+		Backup:        parseBackup(valueOf(keyBackup)),
 	}
-	if r.Floor() == "" {
+	if record.Floor() == "" {
 		return Record{}, fmt.Errorf("key %s is missing", keyVersion)
 	}
-	if text := read(keyUpgrade); text != "" {
-		r.Upgrade = &v2alpha1.UpgradeStatus{}
-		if json.Unmarshal([]byte(text), r.Upgrade) != nil || !validUpgrade(r.Upgrade) {
+
+	if encoded := valueOf(keyUpgrade); encoded != "" {
+		record.Upgrade = &v2alpha1.UpgradeStatus{}
+		err := json.Unmarshal([]byte(encoded), record.Upgrade)
+		if err != nil || !isValidUpgrade(record.Upgrade) {
 			return Record{}, fmt.Errorf("key %s must hold status.upgrade as JSON", keyUpgrade)
 		}
 	}
-
-	// It only informs, so one that cannot be read does not make the version unknown.
-	backup := new(v2alpha1.BackupRecord)
-	if json.Unmarshal([]byte(read(keyBackup)), backup) == nil && !backup.FinishedAt.IsZero() {
-		r.Backup = backup
-	}
-
-	return r, nil
+	return record, nil
 }
 
-func validUpgrade(u *v2alpha1.UpgradeStatus) bool {
-	switch u.Step {
+// parseBackup returns nil for a missing or invalid entry. The entry is only informative, so it cannot fail the record.
+func parseBackup(encoded string) *v2alpha1.BackupRecord {
+	var backup v2alpha1.BackupRecord
+	err := json.Unmarshal([]byte(encoded), &backup)
+	if err != nil || backup.FinishedAt.IsZero() {
+		return nil
+	}
+	return &backup
+}
+
+// isValidUpgrade reports whether the operator could have recorded this upgrade status.
+func isValidUpgrade(upgrade *v2alpha1.UpgradeStatus) bool {
+	switch upgrade.Step {
 	case v2alpha1.UpgradePreMigrations,
 		v2alpha1.UpgradeRollout,
 		v2alpha1.UpgradeMigrations,
 		v2alpha1.UpgradeRestart,
 		v2alpha1.UpgradeBatchedMigrations:
-		_, err := parse(u.Version)
-		return err == nil && !u.StepStartedAt.IsZero()
+		_, err := parse(upgrade.Version)
+		return err == nil && !upgrade.StepStartedAt.IsZero()
 	case v2alpha1.UpgradeWindow, v2alpha1.UpgradePreflight, v2alpha1.UpgradeBackup:
+		// These steps only prepare an upgrade, and are never recorded.
 	}
 	return false
 }
 
-// ParseChartInfo reads the chart's own ConfigMap. One that states no chart version gives an empty record.
+// ParseChartInfo reads a Record from the chart's own chart-info ConfigMap, which also exists in a release that Helm
+// installed. The Record is empty if the ConfigMap states no chart version.
 func ParseChartInfo(data map[string]string) (Record, error) {
 	const key = "gitlabChartVersion"
 	if data[key] == "" {
 		return Record{}, nil
 	}
-	// Flux adds the revision of a chart's source as build metadata, which no published chart has.
-	text, _, _ := strings.Cut(strings.TrimSpace(data[key]), "+")
-	v, err := parse(text)
+
+	// Flux appends the revision of the chart's source as build metadata, which no published chart has.
+	withoutMetadata, _, _ := strings.Cut(strings.TrimSpace(data[key]), "+")
+	chartVersion, err := parse(withoutMetadata)
 	if err != nil {
 		return Record{}, fmt.Errorf("key %s must hold a semantic version such as 10.4.1", key)
 	}
-	return Record{Version: v, GitLabVersion: gitLabVersion(data)}, nil
+	return Record{Version: chartVersion, GitLabVersion: parseGitLabVersion(data)}, nil
 }
 
-// gitLabVersion is empty for an image tag that is not a version; the next render supplies it.
-func gitLabVersion(data map[string]string) string {
-	v, _ := parse(strings.TrimPrefix(strings.TrimSpace(data[keyGitLab]), "v"))
-	return v
+// parseGitLabVersion returns the GitLab version in the data of either ConfigMap, without a leading "v".
+func parseGitLabVersion(data map[string]string) string {
+	tag := strings.TrimSpace(data[keyGitLab])
+	version, err := parse(strings.TrimPrefix(tag, "v"))
+	if err != nil {
+		return "" // An image tag need not be a version. The next render fills in the field.
+	}
+	return version
 }

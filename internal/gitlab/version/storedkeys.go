@@ -1,7 +1,10 @@
 package version
 
-// Running instances store digests of these keys to remember the errors that they tolerate. The keys are never printed.
-// Do not edit one: the error would count as new, and block the next change of every instance that has it.
+// These strings identify the errors of a maintenance window in stored data. They look like messages, but are never
+// printed, so the real messages in window.go can be reworded freely.
+//
+// A running instance stores a digest of each error that it tolerates. Do not edit a string: the error would count as
+// new, and would block the next change of every instance that has it.
 const (
 	keyDuration = "must be at least one minute, written in hours and minutes such as 4h " +
 		"or 1h30m; found %q"

@@ -11,51 +11,56 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 )
 
-// Window is a maintenance window. The zero value is always open.
+// Window is a recurring maintenance window in which upgrades may begin, such as four hours from "0 2 * * SAT".
+// The zero value is always open.
 type Window struct {
+	// schedule gives the times at which the window opens.
 	schedule cron.Schedule
+	// duration is how long the window stays open.
 	duration time.Duration
-	zone     *time.Location
+	// zone is the time zone of the schedule.
+	zone *time.Location
 }
 
-// WindowProblem is what is wrong with one field of a maintenance window.
+// WindowProblem describes an invalid field of a maintenance window.
 type WindowProblem struct {
-	// Field is schedule, duration or timeZone.
-	Field   string
+	// Field is "schedule", "duration" or "timeZone".
+	Field string
+	// Message tells the user why the field is invalid.
 	Message string
-	// Remedy is empty where the Message says what is expected.
+	// Remedy tells the user how to fix the field. It is empty if the Message already does.
 	Remedy string
-	// Key identifies the problem in stored digests, whatever its wording.
+	// Key identifies the problem in stored digests, and stays the same when the Message is reworded.
 	Key string
 }
 
-// ParseWindow reads a maintenance window, which may be nil. The Window is usable only without problems.
+// ParseWindow parses a maintenance window and reports all its invalid fields. The Window is usable only if there are no
+// problems. A nil spec gives a window that is always open.
 func ParseWindow(spec *v2alpha1.MaintenanceWindow) (Window, []WindowProblem) {
 	if spec == nil {
 		return Window{}, nil
 	}
 
-	var w Window
 	var problems []WindowProblem
-	var problem *WindowProblem
-	w.schedule, problem = parseSchedule(spec.Schedule)
+
+	schedule, problem := parseSchedule(spec.Schedule)
 	if problem != nil {
 		problems = append(problems, *problem)
 	}
 
-	var err error
-	if w.duration, err = time.ParseDuration(spec.Duration); err != nil || w.duration < time.Minute {
+	duration, err := time.ParseDuration(spec.Duration)
+	if err != nil || duration < time.Minute {
+		const format = "must be at least one minute, written in hours and minutes such as 4h or 1h30m; found %q"
 		problems = append(problems, WindowProblem{
-			Field: "duration",
-			Key:   fmt.Sprintf(keyDuration, spec.Duration),
-			Message: fmt.Sprintf(
-				"must be at least one minute, written in hours and minutes such as 4h or 1h30m; found %q",
-				spec.Duration,
-			),
+			Field:   "duration",
+			Key:     fmt.Sprintf(keyDuration, spec.Duration),
+			Message: fmt.Sprintf(format, spec.Duration),
 		})
 	}
-	// Local would be the zone of whichever machine reads it.
-	if w.zone, err = time.LoadLocation(spec.TimeZone); err != nil || spec.TimeZone == "Local" {
+
+	// Go accepts "Local", but its meaning would depend on the machine that reads the resource.
+	zone, err := time.LoadLocation(spec.TimeZone)
+	if err != nil || spec.TimeZone == "Local" {
 		problems = append(problems, WindowProblem{
 			Field:   "timeZone",
 			Key:     fmt.Sprintf(keyTimeZone, spec.TimeZone),
@@ -64,11 +69,13 @@ func ParseWindow(spec *v2alpha1.MaintenanceWindow) (Window, []WindowProblem) {
 		})
 	}
 
-	return w, problems
+	return Window{schedule: schedule, duration: duration, zone: zone}, problems
 }
 
-func parseSchedule(text string) (cron.Schedule, *WindowProblem) {
-	if strings.Contains(text, "TZ=") {
+// parseSchedule parses a window's cron expression. It refuses a date that never occurs, such as February 30.
+func parseSchedule(expression string) (cron.Schedule, *WindowProblem) {
+	// The cron library accepts the prefixes TZ= and CRON_TZ=, which would override the timeZone field.
+	if strings.Contains(expression, "TZ=") {
 		return nil, &WindowProblem{
 			Field:   "schedule",
 			Key:     keyZoneInSchedule,
@@ -77,38 +84,41 @@ func parseSchedule(text string) (cron.Schedule, *WindowProblem) {
 		}
 	}
 
-	schedule, err := parseWeekdays(text)
+	schedule, err := parseCronWithPositions(expression)
 	if err != nil {
-		return nil, &WindowProblem{
-			Field: "schedule",
-			Key:   fmt.Sprintf(keyNotCron, err.Error()),
-			Message: fmt.Sprintf(
-				`must be a cron expression of minute, hour, day, month and weekday, such as "0 2 * * SAT": %q`,
-				err.Error(),
-			),
-		}
-	}
-	// The library searches five years, so every date that exists is found.
-	if schedule.Next(time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)).IsZero() {
+		const format = `must be a cron expression of minute, hour, day, month and weekday, such as "0 2 * * SAT": %q`
 		return nil, &WindowProblem{
 			Field:   "schedule",
-			Key:     fmt.Sprintf(keyNoSuchDate, text),
-			Message: fmt.Sprintf("%q names a date that does not exist, so the window would never open", text),
+			Key:     fmt.Sprintf(keyNotCron, err.Error()),
+			Message: fmt.Sprintf(format, err.Error()),
+		}
+	}
+
+	// The library searches five years ahead, which includes a leap year, so it finds every date that exists.
+	searchStart := time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)
+	if schedule.Next(searchStart).IsZero() {
+		return nil, &WindowProblem{
+			Field:   "schedule",
+			Key:     fmt.Sprintf(keyNoSuchDate, expression),
+			Message: fmt.Sprintf("%q names a date that does not exist, so the window would never open", expression),
 		}
 	}
 
 	return schedule, nil
 }
 
-// At reports whether the window is open, and otherwise when it opens next.
-func (w Window) At(now time.Time) (open bool, next time.Time) {
+// At reports whether the window is open at the given time. If it is closed, At also returns its next opening.
+func (w Window) At(now time.Time) (open bool, nextOpening time.Time) {
 	if w.schedule == nil {
 		return true, time.Time{}
 	}
-	// The first opening that has not closed yet. The library reads a schedule in the zone of the time it is given.
-	next = w.schedule.Next(now.Add(-w.duration).In(w.zone))
-	if !next.IsZero() && !next.After(now) {
-		return true, time.Time{}
+
+	// Searching from one duration ago finds the first opening that has not closed yet.
+	// The cron library evaluates a schedule in the time zone of its argument.
+	searchStart := now.Add(-w.duration).In(w.zone)
+	opening := w.schedule.Next(searchStart)
+	if opening.IsZero() || opening.After(now) {
+		return false, opening
 	}
-	return false, next
+	return true, time.Time{}
 }
