@@ -1,5 +1,9 @@
-// Package inventory has the format of the ConfigMap that lists the objects of a release, one
-// "apiVersion/Kind name" a line.
+// Package inventory encodes and parses the ConfigMap that lists the objects of a release. The operator uses the list to
+// find objects to prune.
+//
+// Each line names one object by its API version, kind and name:
+//
+//	apps/v1/Deployment gitlab-webservice-default
 package inventory
 
 import (
@@ -13,34 +17,46 @@ import (
 )
 
 const (
-	key = "objects"
+	// objectsKey is the ConfigMap key that holds the list.
+	objectsKey = "objects"
 	// maxObjects keeps the ConfigMap below its size limit.
 	maxObjects = 2000
 )
 
-// Name returns the name of a release's ConfigMap.
-func Name(of object.ReleaseKey) string { return of.Name + "-" + of.Kind + "-inventory" }
+// Name returns the name of a release's inventory ConfigMap.
+func Name(release object.ReleaseKey) string { return release.Name + "-" + release.Kind + "-inventory" }
 
-// Data returns the content of the ConfigMap.
+// Data returns the ConfigMap data for the objects. The list is sorted, has no duplicates, and ends at maxObjects.
 func Data(objects []object.Ref) map[string]string {
 	lines := make([]string, len(objects))
 	for i, ref := range objects {
 		lines[i] = object.KindKey(ref.GVK) + " " + ref.Name + "\n"
 	}
+
 	slices.Sort(lines)
 	lines = slices.Compact(lines)
-	return map[string]string{key: strings.Join(lines[:min(len(lines), maxObjects)], "")}
+	if len(lines) > maxObjects {
+		lines = lines[:maxObjects]
+	}
+
+	return map[string]string{objectsKey: strings.Join(lines, "")}
 }
 
-// Parse skips lines that name no object: the worst that follows is an object that is not pruned.
+// Parse returns the objects that an inventory lists, in the inventory's namespace.
+// It skips malformed lines, which at worst leaves an object unpruned.
 func Parse(inventory *corev1.ConfigMap) []object.Ref {
-	var out []object.Ref
-	for line := range strings.Lines(inventory.Data[key]) {
+	var objects []object.Ref
+	for line := range strings.Lines(inventory.Data[objectsKey]) {
+		if len(objects) == maxObjects {
+			break
+		}
+
 		kind, name, _ := strings.Cut(strings.TrimSpace(line), " ")
-		gvk, ok := object.ParseKind(kind)
-		if ok && len(validation.IsDNS1123Subdomain(name)) == 0 && len(out) < maxObjects {
-			out = append(out, object.Ref{GVK: gvk, Namespace: inventory.Namespace, Name: name})
+		gvk, validKind := object.ParseKind(kind)
+		validName := len(validation.IsDNS1123Subdomain(name)) == 0
+		if validKind && validName {
+			objects = append(objects, object.Ref{GVK: gvk, Namespace: inventory.Namespace, Name: name})
 		}
 	}
-	return out
+	return objects
 }
