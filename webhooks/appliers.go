@@ -16,28 +16,27 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// StagedReviewer is a reviewer whose verdict depends on other objects, which one commit can change
-// together with the checked one.
+// StagedReviewer is a Reviewer whose verdict depends on other objects, such as a ConfigMap with chart values.
+// Flux and Argo CD dry-run a whole commit first, so the webhook may still see the old content of those objects.
 type StagedReviewer interface {
-	// StagedVerdict is Verdict with warnings in place of the errors that a change of those objects may resolve.
+	// StagedVerdict is like Verdict, but lowers errors to warnings if a change to the other objects may resolve them.
 	StagedVerdict(ctx context.Context, next, stored *unstructured.Unstructured) (finding.Verdict, error)
 }
 
-// fromGitOps reports whether a controller of Flux or Argo CD sends a request. Anyone can choose a
-// field manager, so this must never decide what only the webhook enforces.
+// fromGitOps reports whether the request's field manager is a controller of Flux or Argo CD.
+// Any client can choose its field manager, so the result must never relax a rule that only the webhook enforces.
 func fromGitOps(req admission.Request) bool {
 	var options metav1.UpdateOptions
-	if json.Unmarshal(req.Options.Raw, &options) != nil {
+	if err := json.Unmarshal(req.Options.Raw, &options); err != nil {
 		return false
 	}
-	return slices.Contains(
-		[]string{"kustomize-controller", "helm-controller", "flux-operator", "argocd-controller"},
-		options.FieldManager,
-	)
+
+	gitOpsManagers := []string{"kustomize-controller", "helm-controller", "flux-operator", "argocd-controller"}
+	return slices.Contains(gitOpsManagers, options.FieldManager)
 }
 
-// becomesRecreated reports whether an update adds the options with which Argo CD deletes the
-// object, which deserves a warning.
+// becomesRecreated reports whether an update adds the sync options that make Argo CD delete and recreate the object.
+// Such an update deserves a warning even if the spec is unchanged.
 func becomesRecreated(next, stored *unstructured.Unstructured) bool {
 	if stored == nil || next.GetDeletionTimestamp() != nil {
 		return false
@@ -45,15 +44,10 @@ func becomesRecreated(next, stored *unstructured.Unstructured) bool {
 	return argocd.RecreatedOnSync(next.GetAnnotations()) && !argocd.RecreatedOnSync(stored.GetAnnotations())
 }
 
-// With force, Flux deletes an object if the refusal of its update has one of these phrases, whatever the reason.
-var (
-	isImmutable    = regexp.MustCompile(`is\s+immutable`)
-	immutableField = regexp.MustCompile(`immutable\s+field`)
-)
-
-// withoutForcedDeletion rewrites the refusal of an update. Flux, Argo CD and kubectl, when told to
-// force, take Invalid to mean that the object must be deleted and created again. They leave it
-// alone after Forbidden.
+// withoutForcedDeletion rewrites the refusal of an update so that it cannot make a client delete the object.
+//
+// With their force options, Flux, Argo CD and kubectl delete and recreate an object whose update is refused as Invalid.
+// They leave the object alone if the reason is Forbidden.
 func withoutForcedDeletion(req admission.Request, response admission.Response) admission.Response {
 	if response.Allowed || req.Operation != admissionv1.Update {
 		return response
@@ -65,22 +59,26 @@ func withoutForcedDeletion(req admission.Request, response admission.Response) a
 		status.Code = http.StatusForbidden
 	}
 
-	reword := func(text string) string {
-		return immutableField.ReplaceAllString(
-			isImmutable.ReplaceAllString(text, "is unchangeable"),
-			"unchangeable field",
-		)
-	}
-	status.Message = reword(status.Message)
+	status.Message = rewordImmutable(status.Message)
 	if status.Details != nil {
-		for i, cause := range status.Details.Causes {
-			status.Details.Causes[i].Field, status.Details.Causes[i].Message = reword(
-				cause.Field,
-			), reword(
-				cause.Message,
-			)
+		for i := range status.Details.Causes {
+			cause := &status.Details.Causes[i]
+			cause.Field = rewordImmutable(cause.Field)
+			cause.Message = rewordImmutable(cause.Message)
 		}
 	}
 
 	return response
+}
+
+// With force, Flux also deletes an object if the refusal contains one of these phrases, whatever its status reason.
+var (
+	isImmutablePhrase    = regexp.MustCompile(`is\s+immutable`)
+	immutableFieldPhrase = regexp.MustCompile(`immutable\s+field`)
+)
+
+// rewordImmutable replaces the phrases that Flux looks for: "field is immutable" becomes "field is unchangeable".
+func rewordImmutable(text string) string {
+	text = isImmutablePhrase.ReplaceAllString(text, "is unchangeable")
+	return immutableFieldPhrase.ReplaceAllString(text, "unchangeable field")
 }
