@@ -5,14 +5,17 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 )
 
-// metricsOptions returns those of the metrics server. A secure one asks the API server who the
-// caller is and whether it may get /metrics.
+// metricsOptions configures the manager's metrics server. With MetricsSecure, the server uses HTTPS and asks the API
+// server to authenticate each caller and to authorize its access to /metrics.
 func metricsOptions(options Options) server.Options {
-	metrics := server.Options{BindAddress: options.MetricsAddress}
-	if options.MetricsSecure {
-		metrics.SecureServing = true
-		metrics.CertDir = options.MetricsCertDir
-		metrics.FilterProvider = filters.WithAuthenticationAndAuthorization
+	if !options.MetricsSecure {
+		return server.Options{BindAddress: options.MetricsAddress}
 	}
-	return metrics
+
+	return server.Options{
+		BindAddress:    options.MetricsAddress,
+		SecureServing:  true,
+		CertDir:        options.MetricsCertDir,
+		FilterProvider: filters.WithAuthenticationAndAuthorization,
+	}
 }

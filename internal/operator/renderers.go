@@ -9,18 +9,24 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/turns"
 )
 
-// renderers render the charts of the GitLab kinds.
+// renderers holds the Helm chart renderers for the GitLab kinds.
 type renderers struct {
-	reviews, reconciles chartcheck.Renderer
-	// accounts is nil where namespaces do not take turns.
+	// reviews renders for admission requests, which have priority and wait only briefly for a worker.
+	reviews chartcheck.Renderer
+	// reconciles renders for the controllers.
+	reconciles chartcheck.Renderer
+	// accounts tracks each namespace's recent use of the workers, for fair queuing. It is nil without a worker pool.
 	accounts *turns.Accounts
-	close    func()
+	// close stops the worker processes.
+	close func()
 }
 
+// newRenderers returns renderers that share a pool of memory-limited worker processes.
+// If the operator is embedded in a test, charts are rendered in the test's own process instead.
 func newRenderers(options Options) renderers {
 	if options.InTest {
-		here := render.NewInProcess()
-		return renderers{reviews: here, reconciles: here, close: func() {}}
+		inProcess := render.NewInProcess()
+		return renderers{reviews: inProcess, reconciles: inProcess, close: func() {}}
 	}
 
 	pool := sandbox.New(sandbox.Config{

@@ -14,33 +14,53 @@ import (
 	"github.com/portcullis-operator/portcullis/webhooks"
 )
 
-// countSkippedChecks counts and logs the checks that admit a resource without having rendered it,
-// and counts those that admit one because they failed. Flux and Argo CD only log the warning that
-// says so.
+// countSkippedChecks registers a metric for resources that the webhooks admit without a complete check, because a chart
+// was not rendered or the check itself failed. The response has a warning too, but Flux and Argo CD only log warnings.
 func countSkippedChecks(verdicts *webhooks.Verdicts) error {
-	skipped := prometheus.NewCounterVec(prometheus.CounterOpts{
+	counter := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "portcullis_admission_skipped_checks_total",
-		Help: "Checks of the webhooks that admitted a resource without a complete check, by the code of their warning or CheckFailed.",
+		Help: "Checks of the webhooks that admitted a resource without a complete check, " +
+			"by the code of their warning or CheckFailed.",
 	}, []string{"code"})
-	codes := []finding.Code{finding.RenderSkipped, finding.ChartPending}
-	for _, code := range codes {
-		skipped.WithLabelValues(string(code)) // increase() does not see a series that begins at 1.
+
+	// Start each series at 0, because PromQL's increase() misses a series that first appears at 1.
+	for _, code := range skippedCheckCodes() {
+		counter.WithLabelValues(string(code))
 	}
 
-	metrics.Registry.Unregister(skipped)
-	if err := metrics.Registry.Register(skipped); err != nil {
+	// The registry is global, so it may still have the counter of an earlier manager in this process.
+	metrics.Registry.Unregister(counter)
+	if err := metrics.Registry.Register(counter); err != nil {
 		return fmt.Errorf("register the metric of skipped checks: %w", err)
 	}
 
-	verdicts.Unchecked = skipped.WithLabelValues("CheckFailed").Inc
-	verdicts.Admitted = func(ctx context.Context, u *unstructured.Unstructured, verdict finding.Verdict) {
-		for _, code := range codes {
-			if slices.ContainsFunc(verdict.Faults, func(f finding.Fault) bool { return f.Code == code }) {
-				skipped.WithLabelValues(string(code)).Inc()
-				logf.FromContext(ctx).
-					Info("admitted without a complete check", "code", code, "kind", u.GetKind(), "namespace", u.GetNamespace(), "name", u.GetName())
-			}
-		}
+	verdicts.Unchecked = counter.WithLabelValues("CheckFailed").Inc
+	verdicts.Admitted = func(ctx context.Context, obj *unstructured.Unstructured, verdict finding.Verdict) {
+		recordSkippedChecks(ctx, counter, obj, verdict)
 	}
 	return nil
+}
+
+// skippedCheckCodes returns the codes of the warnings which say that a chart was not rendered.
+func skippedCheckCodes() []finding.Code {
+	return []finding.Code{finding.RenderSkipped, finding.ChartPending}
+}
+
+// recordSkippedChecks counts and logs each kind of skipped check in the verdict of an admitted object.
+func recordSkippedChecks(
+	ctx context.Context,
+	counter *prometheus.CounterVec,
+	obj *unstructured.Unstructured,
+	verdict finding.Verdict,
+) {
+	for _, code := range skippedCheckCodes() {
+		hasCode := func(fault finding.Fault) bool { return fault.Code == code }
+		if !slices.ContainsFunc(verdict.Faults, hasCode) {
+			continue
+		}
+
+		counter.WithLabelValues(string(code)).Inc()
+		logf.FromContext(ctx).Info("admitted without a complete check",
+			"code", code, "kind", obj.GetKind(), "namespace", obj.GetNamespace(), "name", obj.GetName())
+	}
 }

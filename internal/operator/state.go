@@ -11,35 +11,40 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/statemetrics"
 )
 
-// exportState adds the state metrics of kinds that the manager reconciles, and so has in its cache.
+// exportState publishes the status of each resource of the given kinds as Prometheus metrics.
+// The resources are read from the manager's cache, which already holds the kinds that the manager reconciles.
 func exportState(mgr manager.Manager, kinds []statemetrics.Kind) error {
-	err := mgr.Add(statemetrics.Exporter{Cache: mgr.GetCache(), Registry: metrics.Registry, Kinds: kinds})
-	if err != nil {
+	exporter := statemetrics.Exporter{Cache: mgr.GetCache(), Registry: metrics.Registry, Kinds: kinds}
+	if err := mgr.Add(exporter); err != nil {
 		return fmt.Errorf("add the state metrics: %w", err)
 	}
 	return nil
 }
 
+// exportHarborState publishes the conditions of all Harbor resources as metrics.
 func exportHarborState(mgr manager.Manager) error {
 	var kinds []statemetrics.Kind
 	for _, kind := range v1alpha1.Kinds() {
-		list, err := mgr.GetScheme().New(v1alpha1.GroupVersion.WithKind(kind.Kind + "List"))
+		emptyList, err := mgr.GetScheme().New(v1alpha1.GroupVersion.WithKind(kind.Kind + "List"))
 		if err != nil {
 			return fmt.Errorf("add the state metrics: %w", err)
 		}
-		kinds = append(kinds, statemetrics.Kind{Name: kind.Kind, List: list, State: harborState})
+		kinds = append(kinds, statemetrics.Kind{Name: kind.Kind, List: emptyList, State: harborState})
 	}
+
 	return exportState(mgr, kinds)
 }
 
-func harborState(o client.Object) statemetrics.State {
-	switch o := o.(type) {
+// harborState returns the conditions of a Harbor resource. All kinds except the two connections share a HarborStatus.
+func harborState(obj client.Object) statemetrics.State {
+	switch resource := obj.(type) {
 	case *v1alpha1.HarborConnection:
-		return statemetrics.State{Conditions: o.Status.Conditions}
+		return statemetrics.State{Conditions: resource.Status.Conditions}
 	case *v1alpha1.ClusterHarborConnection:
-		return statemetrics.State{Conditions: o.Status.Conditions}
+		return statemetrics.State{Conditions: resource.Status.Conditions}
 	case interface{ GetHarborStatus() *v1alpha1.HarborStatus }:
-		return statemetrics.State{Conditions: o.GetHarborStatus().Conditions}
+		return statemetrics.State{Conditions: resource.GetHarborStatus().Conditions}
+	default:
+		return statemetrics.State{}
 	}
-	return statemetrics.State{}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/statemetrics"
 )
 
+// exportGitLabState publishes the conditions, versions and upgrade progress of the GitLab kinds as Prometheus metrics.
 func exportGitLabState(mgr manager.Manager) error {
 	return exportState(mgr, []statemetrics.Kind{
 		{Name: v2alpha1.KindGitLabCore, List: &v2alpha1.GitLabCoreList{}, State: gitlabState},
@@ -20,34 +21,45 @@ func exportGitLabState(mgr manager.Manager) error {
 	})
 }
 
-func gitlabState(o client.Object) statemetrics.State {
-	switch o := o.(type) {
+// gitlabState returns the parts of a resource's status that become metrics.
+func gitlabState(obj client.Object) statemetrics.State {
+	switch resource := obj.(type) {
 	case *v2alpha1.GitLabSecrets:
-		return statemetrics.State{Conditions: o.Status.Conditions}
+		return statemetrics.State{Conditions: resource.Status.Conditions}
 	case *v2alpha1.GitLabCore:
-		state := releaseState(o.GetReleaseStatus())
-		if patch := o.Status.NewerPatch; patch != nil {
-			state.NewerPatch = &statemetrics.Patch{Version: patch.Version, GitLabVersion: patch.GitLabVersion}
-		}
-		if u := o.Status.Upgrade; u != nil {
-			state.NextWindow = u.NextWindow
-			if u.Step != v2alpha1.UpgradeWindow {
-				state.Step = &statemetrics.Step{
-					Name:      string(u.Step),
-					Version:   u.Version,
-					StartedAt: u.StepStartedAt.Time,
-				}
-			}
-		}
-
-		return state
-	case plan.Object:
-		return releaseState(o.GetReleaseStatus())
+		return gitlabCoreState(resource)
+	case plan.Object: // Siphon and Orbit.
+		return releaseState(resource.GetReleaseStatus())
+	default:
+		return statemetrics.State{}
 	}
-
-	return statemetrics.State{}
 }
 
+// gitlabCoreState returns the state of the release, with any available patch and the progress of an upgrade.
+func gitlabCoreState(core *v2alpha1.GitLabCore) statemetrics.State {
+	state := releaseState(core.GetReleaseStatus())
+	if patch := core.Status.NewerPatch; patch != nil {
+		state.NewerPatch = &statemetrics.Patch{Version: patch.Version, GitLabVersion: patch.GitLabVersion}
+	}
+
+	upgrade := core.Status.Upgrade
+	if upgrade == nil {
+		return state
+	}
+	state.NextWindow = upgrade.NextWindow
+
+	// Waiting for the maintenance window does not count as a running step.
+	if upgrade.Step != v2alpha1.UpgradeWindow {
+		state.Step = &statemetrics.Step{
+			Name:      string(upgrade.Step),
+			Version:   upgrade.Version,
+			StartedAt: upgrade.StepStartedAt.Time,
+		}
+	}
+	return state
+}
+
+// releaseState returns the state that all kinds with a Helm chart have in common.
 func releaseState(status *v2alpha1.ReleaseStatus) statemetrics.State {
 	return statemetrics.State{
 		Conditions: status.Conditions,
