@@ -1,6 +1,6 @@
 package main
 
-// environmentHelp follows the flags in the output of --help, in their format.
+// environmentHelp documents the environment variables. --help prints it after the flags, so it uses their layout.
 const environmentHelp = `
 Environment variables:
   ENABLE_BRIDGE

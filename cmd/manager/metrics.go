@@ -7,17 +7,20 @@ import (
 	"path/filepath"
 )
 
-// checkMetrics refuses a certificate that cannot be used. The server would silently replace a
-// missing one with a self-signed one.
+// checkMetrics validates --metrics-cert-dir at startup. Without this check, the metrics server would silently fall back
+// to a self-signed certificate if the files are missing.
 func (s *settings) checkMetrics() []error {
-	dir := s.options.MetricsCertDir
-	if dir == "" {
+	certDir := s.options.MetricsCertDir
+	if certDir == "" {
 		return nil
 	}
 	if !s.options.MetricsSecure {
 		return []error{errors.New("--metrics-cert-dir needs --metrics-secure")}
 	}
-	if _, err := tls.LoadX509KeyPair(filepath.Join(dir, "tls.crt"), filepath.Join(dir, "tls.key")); err != nil {
+
+	certFile := filepath.Join(certDir, "tls.crt")
+	keyFile := filepath.Join(certDir, "tls.key")
+	if _, err := tls.LoadX509KeyPair(certFile, keyFile); err != nil {
 		return []error{fmt.Errorf("--metrics-cert-dir must have tls.crt and tls.key: %w", err)}
 	}
 	return nil

@@ -12,41 +12,59 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/memo"
 )
 
-// resultCache returns the store in the user's cache directory, nil if there is none or the build cannot be identified.
+const (
+	// maxCacheBytes limits the size of the result cache on disk.
+	maxCacheBytes = 512 << 20
+	// executableHeaderBytes is how much of the executable is hashed.
+	// This part holds Go's build ID, unless the ID was removed.
+	executableHeaderBytes = 64 << 10
+)
+
+// resultCache returns the on-disk cache that lets a run reuse the results of earlier runs of the same build.
+// The cache is optional, so it is nil if the user has no cache directory or the build cannot be identified.
 func resultCache() memo.Store {
-	dir, noDir := os.UserCacheDir()
-	id, err := buildID()
-	if noDir != nil || err != nil {
+	cacheDir, err := os.UserCacheDir()
+	if err != nil {
 		return nil
 	}
+
+	id, err := buildID()
+	if err != nil {
+		return nil
+	}
+
 	return &diskcache.Store{
-		Dir:      filepath.Join(dir, "portcullis", "results"),
+		Dir:      filepath.Join(cacheDir, "portcullis", "results"),
 		Build:    id,
-		MaxBytes: 512 << 20,
+		MaxBytes: maxCacheBytes,
 		Now:      time.Now(),
 	}
 }
 
-// buildID tells builds apart, also those without a version. The start of the executable holds Go's
-// build ID unless that was removed.
+// buildID identifies the running executable. Development builds have no version, so the ID also includes the file's
+// size, its modification time and a hash of its header.
 func buildID() ([]byte, error) {
-	name, err := os.Executable()
+	path, err := os.Executable()
 	if err != nil {
 		return nil, err
 	}
 
-	program, err := os.Open(name)
+	executable, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = executable.Close() }()
+
+	info, err := executable.Stat()
 	if err != nil {
 		return nil, err
 	}
 
-	defer func() { _ = program.Close() }()
-	info, err := program.Stat()
-	if err != nil {
+	headerHash := sha256.New()
+	if _, err := io.CopyN(headerHash, executable, executableHeaderBytes); err != nil {
 		return nil, err
 	}
 
-	sum := sha256.New()
-	_, err = io.CopyN(sum, program, 64<<10)
-	return sum.Sum(fmt.Appendf(nil, "%s %d %d ", version, info.Size(), info.ModTime().Unix())), err
+	prefix := fmt.Appendf(nil, "%s %d %d ", version, info.Size(), info.ModTime().Unix())
+	return headerHash.Sum(prefix), nil
 }

@@ -10,11 +10,13 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
-// clones reads Git revisions, and keeps those of other repositories in the user's cache directory.
+// clones returns the Git client that reads the revisions which manifests refer to.
+// Clones of other repositories are kept in the user's cache directory, if the user has such a directory.
 func clones(ctx context.Context, pull cli.PullOptions) remote.Git {
 	options := clone.Options{Pull: !pull.Offline, PlainHTTP: pull.PlainHTTP, Logf: pull.Logf}
-	if cache, err := os.UserCacheDir(); err == nil {
-		options.Folder = filepath.Join(cache, "portcullis", "git")
+	if cacheDir, err := os.UserCacheDir(); err == nil {
+		options.Folder = filepath.Join(cacheDir, "portcullis", "git")
 	}
+
 	return clone.New(ctx, options)
 }

@@ -5,12 +5,13 @@ import (
 	"os"
 )
 
-// createFile writes a new file. It replaces nothing and follows no link.
+// createFile writes a new file. It fails if the name exists, even as a symbolic link, so it never overwrites a file.
 func createFile(name string, content []byte) error {
-	f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
+	file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
 	if err != nil {
 		return err
 	}
-	_, err = f.Write(content)
-	return errors.Join(err, f.Close())
+
+	_, writeErr := file.Write(content)
+	return errors.Join(writeErr, file.Close())
 }

@@ -24,16 +24,17 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/workspace"
 )
 
-// helmClient downloads with Helm's own code, so it uses the repositories, logins, plugins and cache
-// that "helm upgrade" uses.
+// helmClient downloads charts and values files for "portcullis helm". It calls Helm's own code, so it uses the same
+// repositories, logins, plugins and cache as "helm upgrade".
 type helmClient struct {
-	cli.HelmDownload
+	flags    cli.HelmDownload
 	settings *helmcli.EnvSettings
 	getters  getter.Providers
-	// interrupted ends the wait for a download, since Helm's functions take no context.
+	// interrupted is closed when the command is canceled.
 	interrupted <-chan struct{}
 }
 
+// newHelmClient returns a client with the settings of Helm's environment variables, overridden by the flags.
 func newHelmClient(ctx context.Context, flags cli.HelmDownload) workspace.HelmClient {
 	settings := helmcli.New()
 	settings.RepositoryConfig = cmp.Or(flags.RepositoryConfig, settings.RepositoryConfig)
@@ -44,39 +45,46 @@ func newHelmClient(ctx context.Context, flags cli.HelmDownload) workspace.HelmCl
 	if flags.ReleaseNamespace != "" {
 		settings.SetNamespace(flags.ReleaseNamespace)
 	}
-	return helmClient{HelmDownload: flags, settings: settings, getters: findGetters(settings), interrupted: ctx.Done()}
+
+	return helmClient{flags: flags, settings: settings, getters: findGetters(settings), interrupted: ctx.Done()}
 }
 
-// findGetters returns Helm's getters and those of its plugins. A plugin runs $HELM_BIN, which
-// Helm's code always takes from os.Args.
+// findGetters returns Helm's built-in downloaders and its downloader plugins.
 func findGetters(settings *helmcli.EnvSettings) getter.Providers {
-	own := os.Args[0]
-	defer func() { os.Args[0] = own }()
+	// Plugins call Helm through $HELM_BIN, which Helm's code sets from os.Args[0]. It must not point to this program.
+	programName := os.Args[0]
+	defer func() { os.Args[0] = programName }()
 	os.Args[0] = cmp.Or(os.Getenv("HELM_BIN"), "helm")
+
 	return getter.All(settings)
 }
 
+// Namespace returns the release's namespace from the flag, $HELM_NAMESPACE or the kubeconfig.
 func (h helmClient) Namespace() string { return h.settings.Namespace() }
 
+// Chart downloads a chart from a repository or an OCI registry. An empty version selects the newest version.
 func (h helmClient) Chart(reference, version string) (*chart.Chart, error) {
-	packed, err := h.await(func() ([]byte, error) { return h.download(reference, version) })
+	archive, err := h.runInterruptibly(func() ([]byte, error) { return h.downloadChart(reference, version) })
 	if err != nil {
 		return nil, err
 	}
-	return chart.FromArchive(packed, chart.DefaultLimits())
+	return chart.FromArchive(archive, chart.DefaultLimits())
 }
 
+// File downloads the content of a URL, such as a remote values file.
 func (h helmClient) File(address string) ([]byte, error) {
 	parsed, err := url.Parse(address)
 	if err != nil {
+		// The parser's error would quote the address, which may contain credentials.
 		return nil, errors.New("the address is invalid")
 	}
 
-	return h.await(func() ([]byte, error) {
+	return h.runInterruptibly(func() ([]byte, error) {
 		client, err := h.getters.ByScheme(parsed.Scheme)
 		if err != nil {
 			return nil, err
 		}
+
 		content, err := client.Get(address, getter.WithURL(address))
 		if err != nil {
 			return nil, err
@@ -85,13 +93,9 @@ func (h helmClient) File(address string) ([]byte, error) {
 	})
 }
 
-// urlQuery matches the query of an address in one of Helm's errors. It may hold a token.
-var urlQuery = regexp.MustCompile(`(://[^\s"?]*)\?[^\s"]*`)
-
-// pluginDump matches the Go struct that Helm prints in place of the name of a plugin.
-var pluginDump = regexp.MustCompile(`(?s)plugin &\{.* failed to invoke: `)
-
-func (h helmClient) await(download func() ([]byte, error)) ([]byte, error) {
+// runInterruptibly runs a download and sanitizes its error. Helm's functions take no context, so the download runs in
+// the background and is abandoned if the command is canceled.
+func (h helmClient) runInterruptibly(download func() ([]byte, error)) ([]byte, error) {
 	var content []byte
 	var err error
 	done := make(chan struct{})
@@ -99,117 +103,137 @@ func (h helmClient) await(download func() ([]byte, error)) ([]byte, error) {
 		defer close(done)
 		content, err = download()
 	}()
+
 	select {
 	case <-h.interrupted:
 		return nil, errors.New("interrupted")
 	case <-done:
 	}
-	if err != nil {
-		message := pluginDump.ReplaceAllString(err.Error(), "")
-		return nil, errors.New(urlQuery.ReplaceAllString(message, "$1"))
-	}
 
+	if err != nil {
+		return nil, sanitizeHelmError(err)
+	}
 	return content, nil
 }
 
-func (h helmClient) download(reference, version string) ([]byte, error) {
-	login := getter.WithBasicAuth(h.Username, h.Password)
-	if h.Repo != "" {
-		var err error
-		reference, err = repo.FindChartInRepoURL(
-			h.Repo,
-			reference,
-			h.getters,
-			repo.WithChartVersion(version),
-			repo.WithUsernamePassword(h.Username, h.Password),
-			repo.WithPassCredentialsAll(h.PassCredentials),
-			repo.WithClientTLS(
-				h.CertFile,
-				h.KeyFile,
-				h.CAFile,
-			),
-			repo.WithInsecureSkipTLSVerify(h.InsecureSkipTLSVerify),
-		)
+var (
+	// urlQuery matches a URL up to the end of its query, as in "://host/values.yaml?token=x". Group 1 omits the query.
+	urlQuery = regexp.MustCompile(`(://[^\s"?]*)\?[^\s"]*`)
+	// pluginDump matches "plugin &{...} failed to invoke: ", where Helm prints a Go struct in place of a plugin's name.
+	pluginDump = regexp.MustCompile(`(?s)plugin &\{.* failed to invoke: `)
+)
+
+// sanitizeHelmError removes struct dumps from an error, and URL queries, which may hold a token.
+func sanitizeHelmError(err error) error {
+	message := pluginDump.ReplaceAllString(err.Error(), "")
+	return errors.New(urlQuery.ReplaceAllString(message, "$1"))
+}
+
+// downloadChart downloads a chart into Helm's cache and returns the archive.
+func (h helmClient) downloadChart(reference, version string) ([]byte, error) {
+	credentials := getter.WithBasicAuth(h.flags.Username, h.flags.Password)
+	if h.flags.Repo != "" {
+		chartURL, err := h.findChartURL(reference, version)
 		if err != nil {
 			return nil, err
 		}
-		if !h.PassCredentials && !sameServer(h.Repo, reference) {
-			login = getter.WithBasicAuth("", "")
+		reference = chartURL
+
+		// The index can point to another server, which gets the credentials only with --pass-credentials.
+		if !h.flags.PassCredentials && !isSameServer(h.flags.Repo, chartURL) {
+			credentials = getter.WithBasicAuth("", "")
 		}
 	}
 
-	registries, err := h.registryClient()
+	chartDownloader, err := h.newDownloader(credentials)
 	if err != nil {
 		return nil, err
 	}
 
-	charts := downloader.ChartDownloader{
+	archivePath, _, err := chartDownloader.DownloadToCache(reference, version)
+	if err != nil {
+		usesRepoAlias := h.flags.Repo == "" && !hasScheme(reference)
+		if usesRepoAlias {
+			return nil, fmt.Errorf(`%w; run "helm repo add" and "helm repo update", `+
+				`or pass the chart's name with --repo URL`, err)
+		}
+		return nil, err
+	}
+
+	return os.ReadFile(archivePath)
+}
+
+// findChartURL looks up a chart in the index of the repository that --repo names.
+func (h helmClient) findChartURL(name, version string) (string, error) {
+	return repo.FindChartInRepoURL(h.flags.Repo, name, h.getters,
+		repo.WithChartVersion(version),
+		repo.WithUsernamePassword(h.flags.Username, h.flags.Password),
+		repo.WithPassCredentialsAll(h.flags.PassCredentials),
+		repo.WithClientTLS(h.flags.CertFile, h.flags.KeyFile, h.flags.CAFile),
+		repo.WithInsecureSkipTLSVerify(h.flags.InsecureSkipTLSVerify),
+	)
+}
+
+func (h helmClient) newDownloader(credentials getter.Option) (*downloader.ChartDownloader, error) {
+	registryClient, err := h.newRegistryClient()
+	if err != nil {
+		return nil, err
+	}
+
+	chartDownloader := &downloader.ChartDownloader{
 		Out:              io.Discard,
 		Getters:          h.getters,
-		RegistryClient:   registries,
+		RegistryClient:   registryClient,
 		RepositoryConfig: h.settings.RepositoryConfig,
 		RepositoryCache:  h.settings.RepositoryCache,
 		ContentCache:     h.settings.ContentCache,
 		Options: []getter.Option{
-			login,
-			getter.WithPassCredentialsAll(h.PassCredentials),
-			getter.WithPlainHTTP(h.PlainHTTP),
-			getter.WithRegistryClient(registries),
-			getter.WithTLSClientConfig(
-				h.CertFile,
-				h.KeyFile,
-				h.CAFile,
-			),
-			getter.WithInsecureSkipVerifyTLS(h.InsecureSkipTLSVerify),
+			credentials,
+			getter.WithPassCredentialsAll(h.flags.PassCredentials),
+			getter.WithPlainHTTP(h.flags.PlainHTTP),
+			getter.WithRegistryClient(registryClient),
+			getter.WithTLSClientConfig(h.flags.CertFile, h.flags.KeyFile, h.flags.CAFile),
+			getter.WithInsecureSkipVerifyTLS(h.flags.InsecureSkipTLSVerify),
 		},
 	}
-	if h.Verify {
-		home, _ := os.UserHomeDir() // Without one, the keyring is not found.
-		charts.Verify = downloader.VerifyAlways
-		charts.Keyring = cmp.Or(
-			h.Keyring,
-			filepath.Join(cmp.Or(os.Getenv("GNUPGHOME"), filepath.Join(home, ".gnupg")), "pubring.gpg"),
-		)
+	if h.flags.Verify {
+		chartDownloader.Verify = downloader.VerifyAlways
+		chartDownloader.Keyring = cmp.Or(h.flags.Keyring, defaultKeyring())
 	}
-
-	archive, _, err := charts.DownloadToCache(reference, version)
-	if err != nil && h.Repo == "" && !hasScheme(reference) {
-		return nil, fmt.Errorf(
-			`%w; run "helm repo add" and "helm repo update", or pass the chart's name with --repo URL`,
-			err,
-		)
-	}
-	if err != nil {
-		return nil, err
-	}
-
-	return os.ReadFile(archive)
+	return chartDownloader, nil
 }
 
-func (h helmClient) registryClient() (*registry.Client, error) {
-	tls := once.Repository{
-		CAFile:        h.CAFile,
-		CertFile:      h.CertFile,
-		KeyFile:       h.KeyFile,
-		SkipTLSVerify: h.InsecureSkipTLSVerify,
+// defaultKeyring returns the path of the user's public GnuPG keyring.
+func defaultKeyring() string {
+	gnupgHome := os.Getenv("GNUPGHOME")
+	if gnupgHome == "" {
+		home, _ := os.UserHomeDir() // Without a home directory, the keyring is reported as not found.
+		gnupgHome = filepath.Join(home, ".gnupg")
 	}
-	transport, err := tls.Transport(http.DefaultTransport)
+	return filepath.Join(gnupgHome, "pubring.gpg")
+}
+
+// newRegistryClient returns a client for OCI registries that uses the logins of "helm registry login".
+func (h helmClient) newRegistryClient() (*registry.Client, error) {
+	tlsSettings := once.Repository{
+		CAFile:        h.flags.CAFile,
+		CertFile:      h.flags.CertFile,
+		KeyFile:       h.flags.KeyFile,
+		SkipTLSVerify: h.flags.InsecureSkipTLSVerify,
+	}
+	transport, err := tlsSettings.Transport(http.DefaultTransport)
 	if err != nil {
 		return nil, err
 	}
 
 	options := []registry.ClientOption{
-		registry.ClientOptWriter(
-			io.Discard,
-		),
+		registry.ClientOptWriter(io.Discard),
 		registry.ClientOptEnableCache(true),
 		registry.ClientOptHTTPClient(&http.Client{Transport: transport}),
-		registry.ClientOptCredentialsFile(
-			h.settings.RegistryConfig,
-		),
-		registry.ClientOptBasicAuth(h.Username, h.Password),
+		registry.ClientOptCredentialsFile(h.settings.RegistryConfig),
+		registry.ClientOptBasicAuth(h.flags.Username, h.flags.Password),
 	}
-	if h.PlainHTTP {
+	if h.flags.PlainHTTP {
 		options = append(options, registry.ClientOptPlainHTTP())
 	}
 
@@ -221,8 +245,16 @@ func hasScheme(reference string) bool {
 	return err == nil && parsed.Scheme != ""
 }
 
-func sameServer(a, b string) bool {
-	first, errFirst := url.Parse(a)
-	second, errSecond := url.Parse(b)
-	return errFirst == nil && errSecond == nil && first.Scheme == second.Scheme && first.Host == second.Host
+// isSameServer reports whether two valid URLs have the same scheme, host and port.
+func isSameServer(firstURL, secondURL string) bool {
+	first, err := url.Parse(firstURL)
+	if err != nil {
+		return false
+	}
+
+	second, err := url.Parse(secondURL)
+	if err != nil {
+		return false
+	}
+	return first.Scheme == second.Scheme && first.Host == second.Host
 }

@@ -7,34 +7,55 @@ import (
 	"runtime/metrics"
 )
 
-// Between two collections the heap may grow by a headroom, or by minPercent if that is more.
-// Templates and Kustomize make much garbage beside little live data, so Go's default of doubling
-// would collect hundreds of times in a short run.
+// The headroom is the number of bytes by which the heap may grow between two garbage collections.
 const (
-	minHeadroom, maxHeadroom = 96 << 20, 192 << 20
-	minPercent               = 70
-	// headroomShare is the part of all that a run has allocated which becomes its headroom, so that
-	// a short run stays small.
-	headroomShare = 16
+	minHeadroom = 96 << 20
+	maxHeadroom = 192 << 20
+	// headroomDivisor makes the headroom a fraction of all bytes allocated so far, so that a short run stays small.
+	headroomDivisor = 16
+
+	// minGCPercent lets a large heap grow in proportion to its size, even if that exceeds the headroom.
+	minGCPercent = 70
+	// maxGrowthFactor limits the growth of a nearly empty heap to this multiple of its size.
+	maxGrowthFactor = 8
 )
 
-// tuneGC sets that growth after every collection, unless the user has set GOGC.
+// tuneGC adjusts the garbage collector's target now and after every collection, unless the user has set GOGC.
+//
+// Helm templates and Kustomize produce much garbage but little live data. Go's default collects whenever the heap has
+// doubled, which would be hundreds of times in a short run.
 func tuneGC() {
 	if os.Getenv("GOGC") != "" {
 		return
 	}
-	heap := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"}}
-	metrics.Read(heap)
-	allocated := float64(heap[1].Value.Uint64())
-	if len(os.Args) > 1 &&
-		os.Args[1] == "helm" { // One release keeps little alive, so it can have the largest headroom at once.
-		allocated = maxHeadroom * headroomShare
+
+	liveBytes, allocatedBytes := readHeapMetrics()
+
+	// "portcullis helm" checks one release and keeps little data alive, so it gets the largest headroom at once.
+	isHelmCommand := len(os.Args) > 1 && os.Args[1] == "helm"
+	if isHelmCommand {
+		allocatedBytes = maxHeadroom * headroomDivisor
 	}
-	debug.SetGCPercent(growthPercent(float64(heap[0].Value.Uint64()), allocated))
-	runtime.AddCleanup(new(*int), func(struct{}) { tuneGC() }, struct{}{})
+	debug.SetGCPercent(growthPercent(liveBytes, allocatedBytes))
+
+	// Nothing references the sentinel, so the next collection frees it and runs tuneGC again.
+	sentinel := new(*int)
+	runtime.AddCleanup(sentinel, func(struct{}) { tuneGC() }, struct{}{})
 }
 
-func growthPercent(live, allocated float64) int {
-	headroom := min(max(allocated/headroomShare, minHeadroom), maxHeadroom)
-	return max(minPercent, int(100*headroom/max(live, headroom/8)))
+// readHeapMetrics returns the size of the live heap and the total of all allocations since the program started.
+func readHeapMetrics() (liveBytes, allocatedBytes float64) {
+	samples := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"}}
+	metrics.Read(samples)
+	return float64(samples[0].Value.Uint64()), float64(samples[1].Value.Uint64())
+}
+
+// growthPercent returns the GOGC value that lets the live heap grow by the headroom.
+// With 100 MiB of live data, it rises from 96 at the start of a run to 192 in a long run.
+func growthPercent(liveBytes, allocatedBytes float64) int {
+	headroom := allocatedBytes / headroomDivisor
+	headroom = min(max(headroom, minHeadroom), maxHeadroom)
+
+	heapSize := max(liveBytes, headroom/maxGrowthFactor)
+	return max(minGCPercent, int(100*headroom/heapSize))
 }

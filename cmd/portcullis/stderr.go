@@ -8,46 +8,62 @@ import (
 	"sigs.k8s.io/kustomize/api/types"
 )
 
-// hideVarsNotice keeps Kustomize from printing that vars is deprecated: it has no option for that,
-// and no other field does what vars does. All else that is written to os.Stderr gets through at
-// once, such as the prompt of a credential helper. Call restore before exiting.
+const (
+	// pipeCapacity is the size of a full pipe. With a buffer of this size, no read ends in the middle of a notice.
+	pipeCapacity = 64 << 10
+	// drainTimeout limits the wait for the last output.
+	// A credential helper may leave a process that holds the pipe open.
+	drainTimeout = time.Second
+)
+
+// hideVarsNotice filters Kustomize's notice that "vars" is deprecated out of os.Stderr. Kustomize has no option to turn
+// the notice off, and no other field fully replaces vars.
+//
+// All other output, such as the prompt of a credential helper, passes through at once. Call restore before exiting.
 func hideVarsNotice() (restore func()) {
-	reader, writer, err := os.Pipe()
+	pipeReader, pipeWriter, err := os.Pipe()
 	if err != nil {
-		return func() {} // A notice is no reason to stop.
+		return func() {} // Showing the notice is better than failing.
 	}
 
-	stderr := os.Stderr
-	done := make(chan struct{})
-	os.Stderr = writer
+	realStderr := os.Stderr
+	os.Stderr = pipeWriter
+
+	drained := make(chan struct{})
 	go func() {
-		defer close(done)
-		defer func() { _ = reader.Close() }()
-		copyWithoutVarsNotice(stderr, reader)
+		defer close(drained)
+		defer func() { _ = pipeReader.Close() }()
+		copyWithoutVarsNotice(realStderr, pipeReader)
 	}()
+
 	return func() {
-		os.Stderr = stderr
-		_ = writer.Close()
+		os.Stderr = realStderr
+		_ = pipeWriter.Close()
+
 		select {
-		case <-done:
-		case <-time.After(time.Second): // A credential helper may leave a process behind that holds the pipe.
+		case <-drained:
+		case <-time.After(drainTimeout):
 		}
 	}
 }
 
-func copyWithoutVarsNotice(to, pipe *os.File) {
+// copyWithoutVarsNotice copies everything except the notice from src to dst, until src ends.
+func copyWithoutVarsNotice(dst, src *os.File) {
+	// Ask Kustomize for the text, so that the filter keeps working if the wording changes.
 	withVars := types.Kustomization{Vars: []types.Var{{}}}
 	notices := *withVars.CheckDeprecatedFields()
-	buffer := make([]byte, 64<<10) // It holds a full pipe, so no read ends inside a notice.
+
+	buffer := make([]byte, pipeCapacity)
 	for {
-		n, err := pipe.Read(buffer)
+		n, err := src.Read(buffer)
 		if err != nil {
 			return
 		}
-		text := buffer[:n]
+
+		output := buffer[:n]
 		for _, notice := range notices {
-			text = bytes.ReplaceAll(text, []byte(notice+"\n"), nil)
+			output = bytes.ReplaceAll(output, []byte(notice+"\n"), nil)
 		}
-		_, _ = to.Write(text)
+		_, _ = dst.Write(output) // A failed write to stderr cannot be reported anywhere.
 	}
 }
