@@ -8,84 +8,109 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
-// maxFinding and maxFindings bound what a message says of one component and of all, so that the
-// advice after it fits into a condition.
+// These limits keep the description of unhealthy components short, so that the advice after it fits into a condition.
 const (
-	maxFinding  = 300
-	maxFindings = 480
+	// maxComponentBytes limits the message about one component.
+	maxComponentBytes = 300
+	// maxDescriptionBytes limits the messages about all components together.
+	maxDescriptionBytes = 480
+	// maxHintedWorkloads limits the workloads that are named as the possible cause of a failed Job.
+	maxHintedWorkloads = 3
 )
 
-// maxBlamed is how many workloads are named beside the failure of a Job.
-const maxBlamed = 3
-
-// repositories are the components that migrations read and write repositories through.
-func repositories() []string { return []string{"gitaly", "praefect"} }
-
-// unhealthyOf returns the unhealthy workloads with one of the labels app.
-func (d decider) unhealthyOf(apps ...string) []Component {
-	return slices.DeleteFunc(slices.Clone(d.Unhealthy), func(c Component) bool { return !slices.Contains(apps, c.App) })
-}
-
-// ignoresHealth reports whether a person has let this one step of this one hop go on. Each gate is
-// opened separately: an instance whose Gitaly is down may begin a hop, and still not migrate before
-// the new Gitaly runs.
+// ignoresHealth reports whether the user lets an upgrade pass the health gate of one step with unhealthy components.
+// Each gate is skipped separately. An upgrade can thus begin while Gitaly is down, and still wait for the new Gitaly
+// before it migrates.
 func (d decider) ignoresHealth(step v2alpha1.UpgradeStep) bool {
-	return strings.TrimSpace(d.Core.Annotations[v2alpha1.AnnotationIgnoreHealth]) == d.gate(step)
+	ignoredGate := strings.TrimSpace(d.Core.Annotations[v2alpha1.AnnotationIgnoreHealth])
+	return ignoredGate == d.healthGateName(step)
 }
 
-func (d decider) gate(step v2alpha1.UpgradeStep) string { return d.hop.Version + "/" + string(step) }
-
-// ignoreCommand is the command that lets a step go on.
-func (d decider) ignoreCommand(step v2alpha1.UpgradeStep) string {
-	return AnnotateCommand(d.Core, v2alpha1.AnnotationIgnoreHealth, d.gate(step))
+// ignoreHealthCommand returns the kubectl command that skips the health gate of a step.
+func (d decider) ignoreHealthCommand(step v2alpha1.UpgradeStep) string {
+	return AnnotateCommand(d.Core, v2alpha1.AnnotationIgnoreHealth, d.healthGateName(step))
 }
 
-// describe says what is wrong with components, the worst first.
-func (d decider) describe(components []Component) string {
-	found := make([]readiness.Finding, len(components))
-	for i, c := range components {
-		found[i] = c.Finding
-		if len(c.Message) > maxFinding {
-			found[i].Message = strings.ToValidUTF8(c.Message[:maxFinding], "") + "..."
-		}
-		if c.FailedJob != "" {
-			found[i].Message = readiness.WithRerun(found[i].Message, d.Core.Namespace, c.FailedJob)
+// healthGateName identifies a health gate by chart version and step, as in "10.4.1/Preflight".
+func (d decider) healthGateName(step v2alpha1.UpgradeStep) string {
+	return d.hop.Version + "/" + string(step)
+}
+
+// repositoryApps returns the "app" labels of the workloads through which migrations and backups reach Git repositories.
+func repositoryApps() []string { return []string{"gitaly", "praefect"} }
+
+// unhealthyAmong returns the unhealthy workloads whose "app" label is in the list.
+func (d decider) unhealthyAmong(apps []string) []Component {
+	var unhealthy []Component
+	for _, component := range d.Unhealthy {
+		if slices.Contains(apps, component.App) {
+			unhealthy = append(unhealthy, component)
 		}
 	}
-
-	said := readiness.Findings(found)
-	text := said[0]
-	for _, next := range said[1:] {
-		if len(text)+len(next) > maxFindings {
-			return text + "; and more"
-		}
-		text += "; " + next
-	}
-
-	return text
+	return unhealthy
 }
 
-// blame names the unhealthy workloads as the possible cause of a failed preflight or backup, and
-// the way on without them. A later patch that would repair them waits for those Jobs too. It is
-// empty where every workload is healthy.
-func (d decider) blame(wayOn string) string {
+// pausedWorkloads returns the Deployments that a user or another controller has paused.
+func (d decider) pausedWorkloads() []Component {
+	var paused []Component
+	for _, component := range d.Unhealthy {
+		if component.Paused {
+			paused = append(paused, component)
+		}
+	}
+	return paused
+}
+
+// describeComponents joins the problems of the components, the most serious first. The list must not be empty.
+func (d decider) describeComponents(components []Component) string {
+	findings := make([]readiness.Finding, len(components))
+	for i, component := range components {
+		findings[i] = component.Finding
+		findings[i].Message = d.componentMessage(component)
+	}
+
+	messages := readiness.Findings(findings)
+	description := messages[0]
+	for _, message := range messages[1:] {
+		if len(description)+len(message) > maxDescriptionBytes {
+			return description + "; and more"
+		}
+		description += "; " + message
+	}
+
+	return description
+}
+
+// componentMessage shortens the message of a component. For a failed Job, it adds the command that runs the Job again.
+func (d decider) componentMessage(component Component) string {
+	message := component.Message
+	if len(message) > maxComponentBytes {
+		// The cut may split a multi-byte character.
+		message = strings.ToValidUTF8(message[:maxComponentBytes], "") + "..."
+	}
+
+	if component.FailedJob != "" {
+		return readiness.WithRerun(message, d.Core.Namespace, component.FailedJob)
+	}
+	return message
+}
+
+// unhealthyWorkloadsHint names the unhealthy workloads as the possible cause of a failed preflight or backup.
+// It offers a workaround, because a patch that would fix the workloads has to wait for the same Job.
+// The hint is empty if all workloads are healthy.
+func (d decider) unhealthyWorkloadsHint(workaround string) string {
 	var names []string
-	for _, c := range d.Unhealthy {
-		if !c.IsJob {
-			names = append(names, c.Name)
+	for _, component := range d.Unhealthy {
+		if !component.IsJob {
+			names = append(names, component.Name)
 		}
 	}
 	if len(names) == 0 {
 		return ""
 	}
-	if len(names) > maxBlamed {
-		names = append(names[:maxBlamed], "more")
-	}
-	return ". Unhealthy workloads may be the cause: " + strings.Join(names, ", ") + ". Fix them, or " + wayOn
-}
 
-// paused returns the Deployments that others have paused. No upgrade can replace their pods, so no
-// annotation lets one begin.
-func (d decider) paused() []Component {
-	return slices.DeleteFunc(slices.Clone(d.Unhealthy), func(c Component) bool { return !c.Paused })
+	if len(names) > maxHintedWorkloads {
+		names = append(names[:maxHintedWorkloads], "more")
+	}
+	return ". Unhealthy workloads may be the cause: " + strings.Join(names, ", ") + ". Fix them, or " + workaround
 }

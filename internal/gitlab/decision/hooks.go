@@ -5,53 +5,63 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// HookRun identifies one run of the hooks of a release.
+// HookRun identifies one run of a release's Helm hooks. The status records the last completed run,
+// so that a reconcile does not repeat the hooks while the spec, the chart and the values stay the same.
 type HookRun struct {
+	// Generation is the metadata.generation of the resource.
 	Generation int64
-	Version    string
-	// Values is the digest of the effective values, which the hooks are rendered from. Unlike a
-	// digest of the rendered hooks, it needs no render, tells nothing of a Secret, and stays the
-	// same for a hook with random text.
+	// Version is the chart version.
+	Version string
+	// Values is the digest of the values that the hooks are rendered from. A digest of the rendered hooks would not
+	// do: it needs a render, can depend on a Secret, and changes every time if a hook contains random text.
 	Values string
 }
 
-// HookError says that a hook could not be run, as when a quota refuses it. Everything before the hooks has passed.
-type HookError struct{ Err error }
+// Done reports whether the status records this run as complete.
+func (r HookRun) Done(status *v2alpha1.ReleaseStatus) bool {
+	return status.HooksGeneration == r.Generation &&
+		status.HooksVersion == r.Version &&
+		status.HooksValuesDigest == r.Values
+}
+
+// Record marks this run as complete in the status.
+func (r HookRun) Record(status *v2alpha1.ReleaseStatus) {
+	status.HooksGeneration = r.Generation
+	status.HooksVersion = r.Version
+	status.HooksValuesDigest = r.Values
+}
+
+// AdoptHookRun fills in HooksValuesDigest, which older operators did not write.
+// It assumes that their hooks ran with the applied values, so that updating the operator does not rerun the hooks.
+func AdoptHookRun(status *v2alpha1.ReleaseStatus) {
+	if status.HooksVersion != "" && status.HooksValuesDigest == "" {
+		status.HooksValuesDigest = status.EffectiveValuesDigest
+	}
+}
+
+// HooksAgain reports whether the hooks have to run again, given the outcome that the Initialized condition reports.
+// A wait or a failed read never repeats the hooks.
+func HooksAgain(initialized outcome.Outcome) bool {
+	switch result := initialized.(type) {
+	case outcome.Refuse:
+		// The spec yields no release. AdmissionRefused is exempt: it only reports a check that the webhook missed.
+		return result.Reason != v2alpha1.ReasonAdmissionRefused
+	case outcome.Fail:
+		// A hook has failed, or the API server has refused the GitLabSecrets resource.
+		return result.Reason == v2alpha1.ReasonHooksFailed || result.Reason == v2alpha1.ReasonApplyFailed
+	default:
+		return false
+	}
+}
+
+// HookError wraps an error that kept a hook from running, such as an exceeded quota.
+// It tells the caller that every step before the hooks has succeeded.
+type HookError struct {
+	Err error
+}
 
 // Error returns the text of the cause.
 func (e *HookError) Error() string { return e.Err.Error() }
 
 // Unwrap returns the cause.
 func (e *HookError) Unwrap() error { return e.Err }
-
-// Done reports whether a status has the run on record as complete.
-func (r HookRun) Done(s *v2alpha1.ReleaseStatus) bool {
-	return s.HooksGeneration == r.Generation && s.HooksVersion == r.Version && s.HooksValuesDigest == r.Values
-}
-
-// Record notes in a status that the run is complete.
-func (r HookRun) Record(s *v2alpha1.ReleaseStatus) {
-	s.HooksGeneration = r.Generation
-	s.HooksVersion = r.Version
-	s.HooksValuesDigest = r.Values
-}
-
-// AdoptHookRun completes the status of an earlier operator, whose hooks count as run for the values that it applied.
-func AdoptHookRun(s *v2alpha1.ReleaseStatus) {
-	if s.HooksVersion != "" && s.HooksValuesDigest == "" {
-		s.HooksValuesDigest = s.EffectiveValuesDigest
-	}
-}
-
-// HooksAgain reports whether the hooks have to run again after the outcome that Initialized
-// reports: a spec that gives no release, a hook that failed, a GitLabSecrets that the API server
-// refused. A wait, a failed read and a check that the webhook missed are no reason.
-func HooksAgain(initialized outcome.Outcome) bool {
-	switch o := initialized.(type) {
-	case outcome.Refuse:
-		return o.Reason != v2alpha1.ReasonAdmissionRefused
-	case outcome.Fail:
-		return o.Reason == v2alpha1.ReasonHooksFailed || o.Reason == v2alpha1.ReasonApplyFailed
-	}
-	return false
-}

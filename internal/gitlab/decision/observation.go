@@ -8,113 +8,127 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// Observation is everything that the next action depends on.
+// Observation is a snapshot of a GitLab instance during an upgrade. It is the only input of Decide, so a decision can
+// be tested without a cluster. An upgrade moves through one chart version at a time, and each such move is a hop.
 type Observation struct {
 	// Core is the resource, with the status that it had when the reconcile began.
 	Core *v2alpha1.GitLabCore
-	// Path are the chart versions from the applied one to the target. It is not empty.
+	// Path lists the chart version of each remaining hop, ending with the target. It is never empty.
 	Path []string
 	// Now is the time of the reconcile.
 	Now time.Time
-	// Requested says that the reconcile annotation asks to retry at once.
+	// Requested is true if the user has asked for an immediate retry with the reconcile annotation.
 	Requested bool
 
-	// Jobs are the preflight, backup and migrations Jobs of the instance, from any creator.
+	// Jobs are the preflight, backup and migrations Jobs of the instance, including any that Helm created.
 	Jobs []Job
-	// Unhealthy are its workloads that are not rolled out, and its other Jobs that have not succeeded.
+	// Unhealthy are the workloads that are not rolled out, and the other Jobs that have not succeeded.
 	Unhealthy []Component
 
-	// WorkloadsMissing says that the instance has no workload at all, or that one which was applied does not exist.
+	// WorkloadsMissing is true if the instance has no workloads, or an applied workload no longer exists.
 	WorkloadsMissing bool
-	// WorkloadsPostponed says that the change of a workload waits for a Secret or a key.
+	// WorkloadsPostponed is true if the update of a workload waits for a missing Secret or key.
 	WorkloadsPostponed bool
-	// NoWebservice says that no Deployment of webservice exists.
+	// NoWebservice is true if no webservice Deployment exists.
 	NoWebservice bool
-	// ExternalGitaly says that a Gitaly or a Praefect runs outside the release.
+	// ExternalGitaly is true if the instance uses a Gitaly or Praefect outside the release.
 	ExternalGitaly bool
 
-	// Unresolved names an object that the spec refers to and that is missing, with the remedy.
+	// Unresolved is a message, with a remedy, about a missing object that the spec refers to. It is usually empty.
 	Unresolved string
-	// LastBackup is when an earlier hop of this upgrade was backed up, zero for never.
+	// LastBackup is the time of the last backup for an earlier hop of this upgrade, or zero.
 	LastBackup time.Time
-	// ValuesChanged says that a person has changed the values since the running version was applied.
+	// ValuesChanged is true if the user has changed the values since the running version was applied.
 	ValuesChanged bool
-	// RunningChartMissing says that the running version cannot be rendered.
+	// RunningChartMissing is true if the running version cannot be rendered.
 	RunningChartMissing bool
 
-	// LastFailure is Action.Failure of the last reconcile that held the hop. It is nil after a restart of the operator.
+	// LastFailure is the Action.Failure of the last reconcile that postponed the hop.
+	// It is kept in memory, so it is nil after a restart of the operator.
 	LastFailure *Failure
 
-	// NotStarted says why StartPreflight or StartBackup created no Job in this reconcile. Continue
-	// means that there is nothing to run.
+	// NotStarted explains, by step, why StartPreflight or StartBackup created no Job in this reconcile.
+	// The outcome Continue means that the step has nothing to run.
 	NotStarted map[v2alpha1.UpgradeStep]outcome.Outcome
-	// StepApplied says that ApplyStep has succeeded in this reconcile.
+	// StepApplied is true once ApplyStep has succeeded in this reconcile.
 	StepApplied bool
 }
 
-// Failure is why a preflight or a backup keeps a hop from beginning.
+// Failure describes why a preflight or a backup keeps a hop from beginning.
 type Failure struct {
-	// Finding says what is wrong, without the parts that change with each retry.
+	// Finding states the problem, without the details that change with each retry.
 	Finding string
-	// Repeated says that a Job has found it, and that another one checks it again.
+	// Repeated is true if a Job found the problem and a later Job checks it again.
 	Repeated bool
 }
 
-// Job is a live Job.
+// Job summarizes a live Kubernetes Job and its pods.
 type Job struct {
 	Name string
-	// Step and Version are what it was created for. Both are empty for the chart's own migrations Job.
-	Step    v2alpha1.UpgradeStep
+	// Step is the upgrade step that the Job was created for. It is empty for the chart's own migrations Job.
+	Step v2alpha1.UpgradeStep
+	// Version is the chart version of the Job's hop. It is empty if Step is.
 	Version string
-	// State is that of its main container.
+	// State is the state of the main container. Sidecars do not count.
 	State readiness.State
-	// At is when a preflight or a backup ended, or else when it was created.
+	// At is the time at which a preflight or a backup ended, or its creation time while it runs.
 	At time.Time
-	// Message says how far it is, or why it failed. Logs says where the log of a failed preflight or backup is.
-	Message, Logs string
-	// Obstacle is what holds up its pod, if the cluster says.
+	// Message describes the progress or the failure of the Job.
+	Message string
+	// Logs tells the user how to read the log of a failed preflight or backup.
+	Logs string
+
+	// Obstacle is the cluster's explanation of why the pod does not start, if there is one.
 	Obstacle string
-	// Unscheduled says that its pod has no node, and ContainerStuck that the obstacle is in one of its containers.
-	Unscheduled, ContainerStuck bool
-	// BatchedPending says that a preflight has found batched background migrations that are pending.
+	// Unscheduled is true if the pod has no node.
+	Unscheduled bool
+	// ContainerStuck is true if the obstacle concerns a container of the pod.
+	ContainerStuck bool
+	// BatchedPending is true if a preflight has found pending batched background migrations.
 	BatchedPending bool
 
-	// Outdated says that a person has changed the spec since it was created, or is deleting it.
-	// Suspending is no such change.
+	// Outdated is true if the spec has changed since the Job was created, or the Job is being deleted.
+	// Suspending the resource does not count as a change.
 	Outdated bool
-	// OtherPod says that the step would now be run with another pod template.
+	// OtherPod is true if a new Job for the step would have a different pod template.
 	OtherPod bool
-	// OtherArgs says that spec.upgrade.backup.extraArgs has changed since this backup was created.
+	// OtherArgs is true if spec.upgrade.backup.extraArgs has changed since this backup was created.
 	OtherArgs bool
-	// FilledDisk says that this backup was evicted for a full disk. It is repeated only when a person asks for that.
+	// FilledDisk is true if this backup was evicted for a full disk. Only the user can have it retried.
 	FilledDisk bool
-	// Unverified says that an earlier operator created this backup, which checks neither its store nor its archive.
+	// Unverified is true for a backup from an older operator, which checks neither its store nor its archive.
 	Unverified bool
-	// Evicted says that its last pod was evicted.
+
+	// Evicted is true if the last pod was evicted.
 	Evicted bool
-	// Working says that a container runs, and NeverStarted that none has although its pods are
-	// there or cannot be created.
-	Working, NeverStarted bool
-	// Retrying says that a pod has failed and Kubernetes starts another.
+	// Working is true while a container runs.
+	Working bool
+	// NeverStarted is true if no container of the existing pods has started, or no pod can be created.
+	NeverStarted bool
+	// Retrying is true if a pod has failed and Kubernetes starts another.
 	Retrying bool
-	// Batched says that it only waits for batched background migrations.
+
+	// Batched is true if the Job only waits for batched background migrations.
 	Batched bool
-	// Helm says that Helm owns it, so that it is never deleted.
+	// Helm is true if Helm owns the Job. The operator never deletes such a Job.
 	Helm bool
 }
 
-// migrating reports whether it is an unfinished Job on the database.
-func (j Job) migrating() bool { return j.State == readiness.Running && !j.Step.Prepares() }
+// isMigrating reports whether the Job is unfinished and works on the database, unlike a preflight or a backup.
+func (j Job) isMigrating() bool { return j.State == readiness.Running && !j.Step.Prepares() }
 
-// Component is a workload or a Job that is not healthy.
+// hasFailedOnItsOwn reports whether the Job has failed for a reason other than an eviction.
+func (j Job) hasFailedOnItsOwn() bool { return j.State == readiness.Failed && !j.Evicted }
+
+// Component is an unhealthy workload or Job.
 type Component struct {
 	readiness.Finding
-	// App is the label app of a workload, such as gitaly. It is empty for a Job.
+	// App is the value of a workload's "app" label, such as gitaly. It is empty for a Job.
 	App string
-	// Paused says that a person or another controller has paused it.
+	// Paused is true if a user or another controller has paused the workload.
 	Paused bool
-	// IsJob says that it is a Job.
+	// IsJob distinguishes a Job from a workload.
 	IsJob bool
-	// FailedJob is the name of a Job that failed for good.
+	// FailedJob is the name of the Job if it has failed permanently.
 	FailedJob string
 }

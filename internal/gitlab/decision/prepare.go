@@ -1,7 +1,6 @@
 package decision
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,215 +16,216 @@ import (
 )
 
 const (
-	// preflightRetry is when a failed preflight Job is replaced, and how long a pod may wait for a
-	// node before that is a failure.
-	preflightRetry = 5 * time.Minute
-	// maxStart is how long a pod may take to start while the cluster names no cause, which includes pulling its images.
-	maxStart = 30 * time.Minute
-	// startInterval is when a Job that has just been created is looked at again. No watch tells
-	// that its pod cannot be created.
-	startInterval = 5 * time.Second
-	// maxResultAge is how long a preflight or a backup that succeeded counts, and when a failed backup is tried again.
-	maxResultAge = 12 * time.Hour
+	// preflightRetryDelay is how long a failed preflight Job stays before it is replaced.
+	preflightRetryDelay = 5 * time.Minute
+	// preflightRetryNotice tells the user about preflightRetryDelay.
+	preflightRetryNotice = ". It is checked again every 5 minutes"
 
-	retrySentence = ". It is checked again every 5 minutes"
+	// schedulingTimeout is how long a pod may wait for a node, which an autoscaler may have to add first.
+	schedulingTimeout = 5 * time.Minute
+	// startTimeout is how long a pod may take to start, image pulls included, while the cluster reports no problem.
+	startTimeout = 30 * time.Minute
+	// startPollInterval is how often a new Job is checked. No watch fires if its pod cannot be created.
+	startPollInterval = 5 * time.Second
+
+	// maxResultAge is how long a successful preflight or backup stays valid, and when a failed backup is retried.
+	maxResultAge = 12 * time.Hour
 )
 
-// jobOf returns the preflight or the backup Job of this hop.
-func (d decider) jobOf(step v2alpha1.UpgradeStep) (Job, bool) {
-	return d.findJob(func(job Job) bool { return d.ofStep(job, step) })
-}
-
-// succeeded returns the steps before the hop whose Job is complete.
-func (d decider) succeeded() []v2alpha1.UpgradeStep {
-	return slices.DeleteFunc(
-		[]v2alpha1.UpgradeStep{v2alpha1.UpgradePreflight, v2alpha1.UpgradeBackup},
-		func(step v2alpha1.UpgradeStep) bool {
-			job, exists := d.jobOf(step)
-			return !exists || job.State != readiness.Complete
-		},
-	)
-}
-
-// decidePreflight returns no action once the references are resolved and the Job has passed.
+// decidePreflight drives the preflight, a read-only Job that checks the images and servers of the next chart version
+// before the upgrade to that version (the hop) begins. It returns the zero Action if the Job has passed or is skipped.
 func (p preparation) decidePreflight() Action {
-	job, exists := p.jobOf(v2alpha1.UpgradePreflight)
-	age := p.Now.Sub(job.At)
+	if p.Unresolved != "" {
+		return p.failPreflight(p.Unresolved, Failure{Finding: p.Unresolved})
+	}
+
+	job, exists := p.findStepJob(v2alpha1.UpgradePreflight)
 	switch {
-	case p.Unresolved != "":
-		return p.preflightFailed(p.Unresolved, Failure{Finding: p.Unresolved})
 	case !exists && p.spec.SkipPreflight:
 		return Action{}
 	case !exists:
-		return p.start(StartPreflight, v2alpha1.UpgradePreflight)
-	case p.spec.SkipPreflight || job.Outdated,
-		job.State == readiness.Failed && (age >= preflightRetry || p.Requested || job.Evicted),
-		job.State == readiness.Complete && age >= maxResultAge:
+		return p.startJob(StartPreflight, v2alpha1.UpgradePreflight)
+	case p.isPreflightObsolete(job):
 		return p.deleteJob(job)
 	case job.State == readiness.Complete:
 		return Action{}
 	case job.State == readiness.Failed:
-		if job.BatchedPending {
-			job.Message += p.blame("set spec.upgrade.skipBatchedMigrationCheck until the upgrade has begun")
-		}
-		return p.preflightFailed(job.Message+retrySentence+job.Logs, Failure{Finding: job.Message, Repeated: true})
+		return p.reportFailedPreflight(job)
+	default:
+		return p.reportUnfinishedPreflight(job)
 	}
-
-	if obstacle := p.obstacle(job); obstacle != "" {
-		return p.preflightFailed(obstacle+obstacleRemedy(job), cannotStart(job, obstacle))
-	}
-
-	// A failure stays in the status while it is checked again, so that its alert keeps firing.
-	last := p.lastPreflightFailure()
-	known := cmp.Or(p.LastFailure, &Failure{Finding: "the last preflight has failed", Repeated: true})
-	if last == nil || (p.clear && (last.ObservedGeneration != p.Core.Generation || !known.Repeated)) {
-		return p.running(job)
-	}
-
-	return p.preflightFailed(known.Finding+retrySentence+", and Job "+job.Name+" does so now", Failure{
-		Finding:  known.Finding,
-		Repeated: true,
-	})
 }
 
-func obstacleRemedy(job Job) string {
+// isPreflightObsolete reports whether a preflight Job is no longer wanted, or has to make room for a new attempt.
+func (p preparation) isPreflightObsolete(job Job) bool {
+	if p.spec.SkipPreflight || job.Outdated {
+		return true
+	}
+
+	age := p.Now.Sub(job.At)
+	if job.State == readiness.Failed {
+		return age >= preflightRetryDelay || p.Requested || job.Evicted
+	}
+	return job.State == readiness.Complete && age >= maxResultAge
+}
+
+func (p preparation) reportFailedPreflight(job Job) Action {
+	problem := job.Message
+	if job.BatchedPending {
+		problem += p.unhealthyWorkloadsHint("set spec.upgrade.skipBatchedMigrationCheck until the upgrade has begun")
+	}
+
+	return p.failPreflight(problem+preflightRetryNotice+job.Logs, Failure{Finding: problem, Repeated: true})
+}
+
+// reportUnfinishedPreflight waits for a preflight Job. If the Job is a retry, the earlier failure stays in the status,
+// so that its alert keeps firing.
+func (p preparation) reportUnfinishedPreflight(job Job) Action {
+	if obstacle := p.describeObstacle(job); obstacle != "" {
+		return p.failPreflight(obstacle+obstacleRemedy(job), startFailure(job, obstacle))
+	}
+
+	reported := p.reportedPreflightFailure()
+	if reported == nil {
+		return p.waitForJob(job)
+	}
+
+	previous := p.LastFailure
+	if previous == nil { // The operator has restarted and forgotten the details.
+		previous = &Failure{Finding: "the last preflight has failed", Repeated: true}
+	}
+
+	isRetry := previous.Repeated && reported.ObservedGeneration == p.Core.Generation
+	if p.gatesOpen && !isRetry {
+		return p.waitForJob(job)
+	}
+
+	message := previous.Finding + preflightRetryNotice + ", and Job " + job.Name + " does so now"
+	return p.failPreflight(message, Failure{Finding: previous.Finding, Repeated: true})
+}
+
+// failPreflight postpones the hop with the reason PreflightFailed.
+func (p preparation) failPreflight(message string, failure Failure) Action {
+	refusal := outcome.Refuse{Reason: v2alpha1.ReasonPreflightFailed, Message: message}
+	action := p.postpone(v2alpha1.UpgradePreflight, refusal)
+	action.Failure = &failure
+	return action
+}
+
+// hasFailedPreflight reports whether the status or a live Job shows that the preflight of this hop has failed.
+func (d decider) hasFailedPreflight() bool {
+	if d.reportedPreflightFailure() != nil {
+		return true
+	}
+
+	job, exists := d.findStepJob(v2alpha1.UpgradePreflight)
+	return exists && job.hasFailedOnItsOwn()
+}
+
+// reportedPreflightFailure returns the Upgradeable condition if it reports a failed preflight of this hop, or nil.
+func (d decider) reportedPreflightFailure() *metav1.Condition {
+	status := &d.Core.Status
+	if status.Upgrade == nil || status.Upgrade.Version != d.hop.Version {
+		return nil
+	}
+
+	upgradeable := apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionUpgradeable)
+	if upgradeable == nil || upgradeable.Reason != v2alpha1.ReasonPreflightFailed {
+		return nil
+	}
+	return upgradeable
+}
+
+// findStepJob returns the Job that was created for the given step of this hop.
+func (d decider) findStepJob(step v2alpha1.UpgradeStep) (Job, bool) {
+	return d.findJob(func(job Job) bool { return d.isJobOfStep(job, step) })
+}
+
+func (d decider) hasCompleteJob(step v2alpha1.UpgradeStep) bool {
+	job, exists := d.findStepJob(step)
+	return exists && job.State == readiness.Complete
+}
+
+// completedPreparations returns which of the steps Preflight and Backup have a complete Job.
+func (d decider) completedPreparations() []v2alpha1.UpgradeStep {
+	steps := []v2alpha1.UpgradeStep{v2alpha1.UpgradePreflight, v2alpha1.UpgradeBackup}
+	return slices.DeleteFunc(steps, func(step v2alpha1.UpgradeStep) bool { return !d.hasCompleteJob(step) })
+}
+
+// startJob asks for a preflight or backup Job, unless this reconcile has already tried in vain to create it.
+func (p preparation) startJob(kind Kind, step v2alpha1.UpgradeStep) Action {
+	earlierAttempt := p.NotStarted[step]
 	switch {
-	case strings.Contains(job.Obstacle, " per Container"): // The API server's words for a LimitRange.
-		return "; the containers that pull the new images request 10m of CPU, up to 100m, and 32Mi each of memory and ephemeral storage: " +
+	case earlierAttempt == nil:
+		return p.newAction(kind)
+	case earlierAttempt.Stops():
+		return p.postpone(step, earlierAttempt)
+	default: // The step has nothing to run.
+		return Action{}
+	}
+}
+
+// waitForJob postpones the hop while its preflight or backup Job is under way.
+func (p preparation) waitForJob(job Job) Action {
+	wait := outcome.Wait{
+		Reason:  v2alpha1.ReasonUpgrading,
+		After:   waitInterval,
+		Message: fmt.Sprintf("Job %s is %s", job.Name, upgrade.Describe(job.Step)),
+	}
+	if job.NeverStarted {
+		wait.Message = readiness.Explain(fmt.Sprintf("Job %s waits for its pod to start", job.Name), job.Obstacle)
+	}
+
+	isNew := p.Now.Sub(job.At) < time.Minute
+	if isNew && !job.Working {
+		wait.After = startPollInterval
+	}
+
+	return p.postpone(job.Step, wait)
+}
+
+// describeObstacle explains why the pod of an unfinished Job cannot start.
+// It returns "" if the pod has started or still has time to start.
+func (p preparation) describeObstacle(job Job) string {
+	age := p.Now.Sub(job.At)
+	mayStillGetNode := job.Unscheduled && age < schedulingTimeout
+	if !job.NeverStarted || mayStillGetNode {
+		return ""
+	}
+
+	if job.Obstacle != "" {
+		return fmt.Sprintf("Job %s cannot start; %s", job.Name, job.Obstacle)
+	}
+	if age < startTimeout {
+		return ""
+	}
+
+	return fmt.Sprintf("Job %s has not started for %d minutes; to see why: kubectl describe pod -n %s -l job-name=%s",
+		job.Name, startTimeout/time.Minute, p.Core.Namespace, job.Name)
+}
+
+// obstacleRemedy returns the advice for a preflight whose pod cannot start.
+func obstacleRemedy(job Job) string {
+	// The API server reports a LimitRange as "minimum cpu usage per Container is 100m, but request is 10m".
+	violatesLimitRange := strings.Contains(job.Obstacle, " per Container")
+
+	switch {
+	case violatesLimitRange:
+		return "; the containers that pull the new images request 10m of CPU, up to 100m, " +
+			"and 32Mi each of memory and ephemeral storage: " +
 			"allow that in the LimitRange, or set spec.upgrade.skipPreflight"
 	case job.ContainerStuck:
 		return "; check the image, its pull secrets and the pod's other settings"
+	default:
+		return "; the upgrade continues once you remove that cause"
 	}
-	return "; the upgrade continues once you remove that cause"
 }
 
-// cannotStart is the failure of a Job with an obstacle. The state of a container changes with each
-// of the kubelet's tries.
-func cannotStart(job Job, obstacle string) Failure {
+// startFailure returns the Failure of a Job whose pod cannot start.
+// It omits the state of a stuck container, which changes each time the kubelet retries.
+func startFailure(job Job, obstacle string) Failure {
 	if job.ContainerStuck {
 		return Failure{Finding: "Job " + job.Name + " cannot start"}
 	}
 	return Failure{Finding: obstacle}
-}
-
-func (p preparation) preflightFailed(message string, failure Failure) Action {
-	action := p.hold(v2alpha1.UpgradePreflight, outcome.Refuse{
-		Reason:  v2alpha1.ReasonPreflightFailed,
-		Message: message,
-	})
-	action.Failure = &failure
-	return action
-}
-
-// lastPreflightFailure returns the condition of the last reconcile if the preflight of the same hop failed in it.
-func (d decider) lastPreflightFailure() *metav1.Condition {
-	before := d.Core.Status.Upgrade
-	c := apimeta.FindStatusCondition(d.Core.Status.Conditions, v2alpha1.ConditionUpgradeable)
-	if before == nil || before.Version != d.hop.Version || c == nil || c.Reason != v2alpha1.ReasonPreflightFailed {
-		return nil
-	}
-	return c
-}
-
-// decideBackup returns no action once the upgrade has a recent backup, or needs none. Unless the
-// hop is clear to begin it starts none, and only reports one that runs or has failed. One that is
-// at work is never replaced.
-func (p preparation) decideBackup() Action {
-	job, exists := p.jobOf(v2alpha1.UpgradeBackup)
-	enabled := p.spec.Backup != nil && p.spec.Backup.Enabled
-	switch {
-	case exists && !enabled:
-		return p.deleteJob(job)
-	case !exists && enabled && p.clear && !p.backedUpEarlier():
-		return p.startBackup()
-	case !exists:
-		return Action{}
-	}
-
-	old := p.Now.Sub(job.At) >= maxResultAge
-	retry := p.editMayFix(job) || p.Requested
-	message := p.obstacle(job)
-	failure := cannotStart(job, message)
-	switch job.State {
-	case readiness.Complete:
-		if (old || job.Unverified) && p.clear {
-			return p.deleteJob(job)
-		}
-		return Action{}
-	case readiness.Failed:
-		message = job.Message + job.Logs
-		failure = Failure{Finding: job.Message}
-		if old && !job.FilledDisk {
-			retry = true
-		}
-	case readiness.Running:
-		if message == "" {
-			return p.running(job)
-		}
-	}
-
-	if (job.State == readiness.Failed && job.Evicted) || (retry && p.clear) {
-		return p.deleteJob(job)
-	}
-
-	wayOn := "set spec.upgrade.backup.enabled to false to continue without a backup"
-	if len(p.unhealthyOf(repositories()...)) > 0 {
-		wayOn = "leave out the repositories with [--skip, repositories] in spec.upgrade.backup.extraArgs, or " + wayOn
-	}
-
-	message = readiness.WithRerun(message+p.postponedFixAdvice()+p.blame(wayOn), p.Core.Namespace, job.Name)
-	action := p.hold(v2alpha1.UpgradeBackup, outcome.Refuse{Reason: v2alpha1.ReasonBackupFailed, Message: message})
-	action.Failure = &failure
-	return action
-}
-
-// backedUpEarlier reports whether the backup of an earlier hop counts for this one. A new major
-// gets its own, since it may remove the store of that one, as chart 10 does with the bundled MinIO.
-func (d decider) backedUpEarlier() bool {
-	from, _, _ := strings.Cut(d.Core.Status.Version, ".")
-	return d.Now.Sub(d.LastBackup) < maxResultAge && strings.HasPrefix(d.hop.Version, from+".")
-}
-
-// start creates the Job of a step, unless that was tried in this reconcile.
-func (p preparation) start(kind Kind, step v2alpha1.UpgradeStep) Action {
-	switch why := p.NotStarted[step]; {
-	case why == nil:
-		return p.action(kind)
-	case why.Stops():
-		return p.hold(step, why)
-	}
-	return Action{}
-}
-
-func (p preparation) running(job Job) Action {
-	why := outcome.Wait{
-		Reason:  v2alpha1.ReasonUpgrading,
-		After:   30 * time.Second,
-		Message: fmt.Sprintf("Job %s is %s", job.Name, upgrade.Describe(job.Step)),
-	}
-	if job.NeverStarted {
-		why.Message = readiness.Explain(fmt.Sprintf("Job %s waits for its pod to start", job.Name), job.Obstacle)
-	}
-	if !job.Working && p.Now.Sub(job.At) < time.Minute {
-		why.After = startInterval
-	}
-	return p.hold(job.Step, why)
-}
-
-// obstacle is why the pod of an unfinished Job cannot start. It may first wait a while for a node,
-// which an autoscaler may add.
-func (p preparation) obstacle(job Job) string {
-	switch age := p.Now.Sub(job.At); {
-	case !job.NeverStarted, job.Unscheduled && age < preflightRetry, job.Obstacle == "" && age < maxStart:
-		return ""
-	case job.Obstacle == "":
-		return fmt.Sprintf(
-			"Job %s has not started for %d minutes; to see why: kubectl describe pod -n %s -l job-name=%s",
-			job.Name,
-			maxStart/time.Minute,
-			p.Core.Namespace,
-			job.Name,
-		)
-	}
-	return fmt.Sprintf("Job %s cannot start; %s", job.Name, job.Obstacle)
 }

@@ -10,75 +10,99 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// refusal is a version that an instance cannot go to: it is rejected, below the one that ran, or has no chart.
-type refusal struct {
-	// Core is the resource, with the status that it had when the reconcile began.
-	Core *v2alpha1.GitLabCore
-	// Version is the one that is asked for, empty where it is not known.
-	Version string
-	// Why is what the condition Upgradeable reports.
-	Why outcome.Outcome
-	// ValuesChanged says that the values are not those that the running version was applied with.
-	ValuesChanged bool
+// refusedVersion is a requested chart version that cannot be deployed: it was rejected, is a downgrade, or has no
+// chart. Values that the user changed together with that version may break the running chart, so they are postponed.
+// Values that the user changes only after the refusal are applied as usual.
+type refusedVersion struct {
+	// core is the resource, with the status that it had when the reconcile began.
+	core *v2alpha1.GitLabCore
+	// version is the requested chart version. It is empty if the spec could not be resolved to a version.
+	version string
+	// cause is the outcome that the Upgradeable condition reports.
+	cause outcome.Outcome
+	// valuesChanged is true if the user has changed the values since the running version was applied.
+	valuesChanged bool
 }
 
-// holdValues keeps the values that came with a refused version from the running chart, as the gates
-// of a hop do. It returns the condition Progressing, by which the next reconcile knows of it, and
-// what this one ends with. The condition is nil where the values are applied.
-func holdValues(r refusal) (*metav1.Condition, outcome.Outcome) {
-	if !r.holdsValues() {
+// postponeValues returns the outcome that stops the reconcile, and the Progressing condition that tells the next
+// reconcile about the postponed values. It returns nil and Continue if the values may be applied.
+func (r refusedVersion) postponeValues() (*metav1.Condition, outcome.Outcome) {
+	if !r.mustPostponeValues() {
 		return nil, outcome.Continue{}
 	}
-	return &metav1.Condition{
+
+	advice := applyValuesAdvice(r.core)
+	progressing := &metav1.Condition{
 		Type:    v2alpha1.ConditionProgressing,
 		Status:  metav1.ConditionFalse,
 		Reason:  v2alpha1.ReasonValuesHeld,
-		Message: "the changed values are postponed until the requested version can be deployed; " + applyFirst(r.Core),
-	}, WithIntro("the changed values are postponed ("+applyFirst(r.Core)+")", r.Why)
-}
-
-// HeldValues returns the condition of holdValues if the status has it.
-func HeldValues(s *v2alpha1.GitLabCoreStatus) *metav1.Condition {
-	c := apimeta.FindStatusCondition(s.Conditions, v2alpha1.ConditionProgressing)
-	if c != nil && c.Reason == v2alpha1.ReasonValuesHeld {
-		return c
+		Message: "the changed values are postponed until the requested version can be deployed; " + advice,
 	}
-	return nil
+	return progressing, WithIntro("the changed values are postponed ("+advice+")", r.cause)
 }
 
-func (r refusal) holdsValues() bool {
-	status := &r.Core.Status
-	waiting := status.Upgrade != nil && status.Upgrade.Step.Prepares()
-	followsRunning := r.Core.Spec.Version.Type != v2alpha1.VersionStatic &&
-		version.Covers(r.Core.Spec.Version, status.Version)
-	switch {
-	case !r.ValuesChanged || !Cancelable(status) || r.Version == status.Version:
+// mustPostponeValues reports whether the values were changed together with the refused version.
+func (r refusedVersion) mustPostponeValues() bool {
+	status := &r.core.Status
+	if !r.valuesChanged || !Cancelable(status) || r.version == status.Version {
 		return false
+	}
+
+	switch {
 	case ValuesPostponed(status):
 		return true
 	case status.HooksVersion == "":
-		return false // A restored instance knows no other values.
-	case r.Version == "" && followsRunning:
-		return false // Only the repository does not answer.
-	case waiting:
-		return status.TargetVersion != r.Version
-	case status.RejectedVersion != "":
-		return status.RejectedVersion != r.Version
+		// A restored instance has no other values to start with.
+		return false
+	case r.version == "" && r.followsRunningVersion():
+		// The spec still covers the running version. The chart repository just does not answer.
+		return false
+	default:
+		return r.isNewRequest()
+	}
+}
+
+// isNewRequest reports whether this reconcile is the first to see the request for the refused version.
+func (r refusedVersion) isNewRequest() bool {
+	status := &r.core.Status
+	if isPreparingHop(status) {
+		return status.TargetVersion != r.version
+	}
+	if status.RejectedVersion != "" {
+		return status.RejectedVersion != r.version
 	}
 
-	before := apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionUpgradeable)
-	now := condition.Rule{}.From(r.Why)
-	// The status does not have the version, but another one is refused in other words.
-	return before == nil || before.Reason != now.Reason ||
-		(!followsRunning && before.Message != condition.Truncate(now.Message))
+	// No field has the version that was requested before, but another version is refused with another message.
+	previous := apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionUpgradeable)
+	current := condition.Rule{}.From(r.cause)
+	if previous == nil || previous.Reason != current.Reason {
+		return true
+	}
+	return !r.followsRunningVersion() && previous.Message != condition.Truncate(current.Message)
 }
 
-// applyFirst says how held values reach the running chart.
-func applyFirst(core *v2alpha1.GitLabCore) string {
-	return "to apply them now, " + setRunningVersion(core)
+// followsRunningVersion reports whether the spec asks for automatic updates within the running major or minor version.
+func (r refusedVersion) followsRunningVersion() bool {
+	spec := r.core.Spec.Version
+	return spec.Type != v2alpha1.VersionStatic && version.Covers(spec, r.core.Status.Version)
 }
 
-func setRunningVersion(core *v2alpha1.GitLabCore) string {
+// HeldValues returns the Progressing condition if it reports values that wait for a refused version, or nil.
+func HeldValues(status *v2alpha1.GitLabCoreStatus) *metav1.Condition {
+	progressing := apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionProgressing)
+	if progressing == nil || progressing.Reason != v2alpha1.ReasonValuesHeld {
+		return nil
+	}
+	return progressing
+}
+
+// applyValuesAdvice tells the user how to apply postponed values to the running chart.
+func applyValuesAdvice(core *v2alpha1.GitLabCore) string {
+	return "to apply them now, " + pinVersionAdvice(core)
+}
+
+// pinVersionAdvice tells the user how to stay on the running version.
+func pinVersionAdvice(core *v2alpha1.GitLabCore) string {
 	advice := "set spec.version to " + core.Status.Version
 	if core.Spec.Version.Type != v2alpha1.VersionStatic {
 		advice += " with type Static"

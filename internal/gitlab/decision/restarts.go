@@ -2,47 +2,66 @@ package decision
 
 import "github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 
-// Restart is what a reconcile does about pods that started before a Secret of theirs changed.
+// Restart selects how a reconcile treats stale pods. A pod is stale if it started before one of its Secrets changed,
+// so that it still uses the old content.
 type Restart int
 
-// The ways to treat such pods.
 const (
-	// SkipRestartCheck leaves the condition RestartRequired as it is.
+	// SkipRestartCheck leaves the RestartRequired condition unchanged.
 	SkipRestartCheck Restart = iota
-	// ReportRestart sets that condition.
+	// ReportRestart reports stale pods in the RestartRequired condition.
 	ReportRestart
-	// RestartPods also restarts the workloads.
+	// RestartPods reports stale pods and restarts their workloads.
 	RestartPods
-	// ForbidRestart removes that condition. New pods would not start, or would start with the wrong keys.
+	// ForbidRestart removes the RestartRequired condition, because new pods would fail or get the wrong keys.
 	ForbidRestart
 )
 
-// RestartAfter chooses by the end of a reconcile of a release that has run and is not suspended. A
-// restart changes no template, so a change that waits or is refused does not hold it up, and
-// neither does an upgrade.
-func RestartAfter(e Ending, policy v2alpha1.SecretChangePolicy, keysMissing bool) Restart {
-	secretsChange := e.Stage == Preparing &&
-		(e.Reason() == v2alpha1.ReasonHooksRunning || e.Reason() == v2alpha1.ReasonWaitingForSecrets)
-	keysUnchecked := e.Stage < Upgrading && e.callFailed()
-	switch {
-	case keysMissing:
+// RestartAfter chooses how to treat stale pods, given how the reconcile has ended.
+// It is meant for a release that has run and is not suspended.
+//
+// A restart applies no new configuration, so neither an upgrade nor a postponed or refused change delays it.
+func RestartAfter(end Ending, policy v2alpha1.SecretChangePolicy, keysMissing bool) Restart {
+	if keysMissing {
 		return ForbidRestart
-	case secretsChange || keysUnchecked:
+	}
+
+	// A hook or the GitLabSecrets resource may be about to change the Secrets again.
+	reason := end.Reason()
+	secretsMayChange := reason == v2alpha1.ReasonHooksRunning || reason == v2alpha1.ReasonWaitingForSecrets
+	if end.Stage == Preparing && secretsMayChange {
 		return SkipRestartCheck
-	case policy == v2alpha1.SecretChangeRestart && e.Reason() != v2alpha1.ReasonHelmReleaseExists:
+	}
+
+	// If an API call failed early in the reconcile, the encryption keys may not have been checked.
+	if end.Stage < Upgrading && end.isFailedCall() {
+		return SkipRestartCheck
+	}
+
+	managedByHelm := reason == v2alpha1.ReasonHelmReleaseExists
+	if policy == v2alpha1.SecretChangeRestart && !managedByHelm {
 		return RestartPods
 	}
 	return ReportRestart
 }
 
-// StalePods describes a workload with pods that started before a Secret of theirs changed.
+// StalePods describes a workload that has stale pods.
 type StalePods struct {
-	// Unobserved says that its controller has not seen its newest specification.
+	// Unobserved is true if the workload's controller has not seen the latest spec yet.
 	Unobserved bool
-	// Stale counts those pods, and Old the pods of an earlier template.
-	Stale, Old int64
+	// Stale is the number of stale pods.
+	Stale int64
+	// Old is the number of pods that have an earlier pod template.
+	Old int64
 }
 
-// RolloutReplaces reports whether a rollout that is under way replaces the pods. New pods that
-// started too early still need a restart: with a wrong password they would never become ready.
-func (s StalePods) RolloutReplaces() bool { return s.Unobserved || (s.Old > 0 && s.Stale <= s.Old) }
+// RolloutReplaces reports whether a rollout under way will replace the stale pods, so that no restart is needed.
+func (s StalePods) RolloutReplaces() bool {
+	if s.Unobserved {
+		return true
+	}
+
+	// If more pods are stale than old, some new pods are stale too. They need a restart, because with a wrong password
+	// they would never become ready.
+	return s.Old > 0 && s.Stale <= s.Old
+}

@@ -13,154 +13,179 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// usualRollout is how long a rollout without a visible obstacle may take before the status gives advice.
-const usualRollout = 10 * time.Minute
+// usualRolloutTime is how long a rollout without a visible problem may take before the status gives advice.
+const usualRolloutTime = 10 * time.Minute
 
-// decideApply keeps a hop from restarting Gitaly and replacing the configuration under an earlier
-// migrations Job that is at work. One that is pending or backing off may need the new values, so it
-// only holds back the Job of the step.
+// fixComponentsAdvice follows the description of the unhealthy components that a step waits for.
+const fixComponentsAdvice = ". Remove the cause, or correct the values"
+
+// decideApply decides whether to apply the current step of a hop, which is the upgrade to the next chart version.
+//
+// A hop does not begin while an earlier migrations Job is at work, because it would restart Gitaly and replace the
+// configuration under that Job. A Job that is pending or backing off may need the new values, so it does not count.
 func (d decider) decideApply() Action {
-	if job, found := d.findJob(d.skipped); found {
+	if job, found := d.findJob(d.isSkippedBatchedCheck); found {
 		return d.deleteJob(job)
 	}
-	job, working := d.findJob(func(job Job) bool { return job.migrating() && job.Working })
-	if !working || d.Core.Status.RanVersion() == d.hop.Version {
-		return d.action(ApplyStep)
+
+	job, migrating := d.findJob(func(job Job) bool { return job.isMigrating() && job.Working })
+	hopBegun := d.Core.Status.RanVersion() == d.hop.Version
+	if !migrating || hopBegun {
+		return d.newAction(ApplyStep)
 	}
-	action := d.action(Await)
-	action.Outcome = Wait(
-		v2alpha1.ReasonUpgrading,
-		fmt.Sprintf("the upgrade to chart %s waits for running migrations: %s", d.hop.Version, job.Message),
-	)
-	return action
+
+	message := fmt.Sprintf("the upgrade to chart %s waits for running migrations: %s", d.hop.Version, job.Message)
+	return d.await(Wait(v2alpha1.ReasonUpgrading, message))
 }
 
-// skipped reports whether a Job waits for batched background migrations although the spec no longer asks for that.
-func (d decider) skipped(job Job) bool {
-	return d.spec.SkipBatchedMigrationCheck && job.Batched && job.migrating() && !job.Helm
+// isSkippedBatchedCheck reports whether a Job of the operator waits for batched background migrations,
+// although the spec now skips that check.
+func (d decider) isSkippedBatchedCheck(job Job) bool {
+	return d.spec.SkipBatchedMigrationCheck && job.Batched && job.isMigrating() && !job.Helm
 }
 
-// decideStep takes a step whose objects are applied to its end.
+// decideStep returns the next action once the objects of the current step are applied.
+// It finishes the step, and then moves to the next step or completes the hop.
 func (d decider) decideStep() Action {
-	switch step := d.hop.Step; {
-	case step == v2alpha1.UpgradeBatchedMigrations && d.spec.SkipBatchedMigrationCheck:
-	case upgrade.RunsJob(step):
-		if action := d.decideJob(); action.Kind != "" {
-			return action
-		}
-	default:
-		// No annotation opens this gate: old pods would run on a migrated database.
-		if left := d.unhealthyOf(upgrade.Components()...); len(left) > 0 {
-			return d.awaitComponents(left, ". Remove the cause, or correct the values")
-		}
-	}
-
-	if next := upgrade.Next(d.hop.Step, d.spec.SkipBatchedMigrationCheck); next != "" {
-		action := d.action(NextStep)
-		action.Upgrade.Step, action.Upgrade.StepStartedAt = next, metav1.NewTime(d.Now)
+	if action := d.finishStep(); action.isNeeded() {
 		return action
 	}
-	if len(d.Unhealthy) > 0 && !d.ignoresHealth(d.hop.Step) {
-		return d.awaitComponents(
-			d.Unhealthy,
-			". Remove the cause, or correct the values. To complete the upgrade anyway: "+d.ignoreCommand(d.hop.Step),
-		)
+
+	step := d.hop.Step
+	if next := upgrade.Next(step, d.spec.SkipBatchedMigrationCheck); next != "" {
+		action := d.newAction(NextStep)
+		action.Upgrade.Step = next
+		action.Upgrade.StepStartedAt = metav1.NewTime(d.Now)
+		return action
 	}
 
-	return d.action(CompleteHop)
+	if len(d.Unhealthy) > 0 && !d.ignoresHealth(step) {
+		advice := fixComponentsAdvice + ". To complete the upgrade anyway: " + d.ignoreHealthCommand(step)
+		return d.awaitComponents(d.Unhealthy, advice)
+	}
+
+	return d.newAction(CompleteHop)
 }
 
-// decideJob returns no action once the Job of the step is complete. No two Jobs work on the
-// database at a time. One that failed for good stays, for its log, until the spec changes or a
-// person deletes it.
-func (d decider) decideJob() Action {
-	step := d.hop.Step
-	_, done := d.findJob(func(job Job) bool { return d.ofStep(job, step) && job.State == readiness.Complete })
-	if done {
+// finishStep waits for the Job or the rollout of the current step. It returns the zero Action once the step is done.
+func (d decider) finishStep() Action {
+	if d.hop.Step == v2alpha1.UpgradeBatchedMigrations && d.spec.SkipBatchedMigrationCheck {
 		return Action{}
 	}
-	if job, found := d.findJob(replaceable); found {
+	if upgrade.RunsJob(d.hop.Step) {
+		return d.decideJob()
+	}
+
+	// No annotation skips this wait, because old pods would then run on a migrated database.
+	if pending := d.unhealthyAmong(upgrade.Components()); len(pending) > 0 {
+		return d.awaitComponents(pending, fixComponentsAdvice)
+	}
+	return Action{}
+}
+
+// decideJob drives the Job of the current step. It returns the zero Action once the Job is complete.
+func (d decider) decideJob() Action {
+	if _, complete := d.findCurrentJob(readiness.Complete); complete {
+		return Action{}
+	}
+	if job, found := d.findJob(isReplaceable); found {
 		return d.deleteJob(job)
 	}
-	if job, failed := d.findJob(func(job Job) bool {
-		return d.ofStep(job, step) && job.State == readiness.Failed
-	}); failed {
-		if job.Outdated || job.Evicted {
-			return d.deleteJob(job)
-		}
-		reason := outcome.Reason(v2alpha1.ReasonMigrationsFailed)
-		if step == v2alpha1.UpgradeBatchedMigrations {
-			reason = v2alpha1.ReasonBatchedMigrationsCheckFailed
-		}
-		action := d.action(Await)
-		action.Outcome = outcome.Refuse{
-			Reason: reason,
-			Message: readiness.WithRerun(
-				job.Message,
-				d.Core.Namespace,
-				job.Name,
-			) + "; changing the spec also runs it again",
-		}
-		return action
+	if job, failed := d.findCurrentJob(readiness.Failed); failed {
+		return d.decideFailedJob(job)
 	}
-	if job, running := d.findJob(Job.migrating); running {
-		action := d.await(job.Message)
+
+	// Only one Job may work on the database at a time, whichever step it belongs to.
+	if job, running := d.findJob(Job.isMigrating); running {
+		action := d.awaitProgress(job.Message)
 		action.Retrying = job.Retrying
 		return action
 	}
-	if left := d.unhealthyOf(neededBy(step)...); len(left) > 0 && !d.ignoresHealth(step) {
-		return d.awaitComponents(
-			left,
-			". Remove the cause, or correct the values. To migrate anyway: "+d.ignoreCommand(step),
-		)
+
+	step := d.hop.Step
+	pending := d.unhealthyAmong(appsNeededBy(step))
+	if len(pending) > 0 && !d.ignoresHealth(step) {
+		advice := fixComponentsAdvice + ". To migrate anyway: " + d.ignoreHealthCommand(step)
+		return d.awaitComponents(pending, advice)
 	}
 
-	return d.action(StartJob)
+	return d.newAction(StartJob)
 }
 
-// replaceable reports whether a Job never started and the values now give another pod. The ordinary
-// Job of the previous chart gets its turn unless it is stuck.
-func replaceable(job Job) bool {
-	return job.migrating() && !job.Helm && job.OtherPod && job.NeverStarted && (job.Obstacle != "" || job.Step != "")
+// findCurrentJob returns a Job of the current step that is in the given state.
+func (d decider) findCurrentJob(state readiness.State) (Job, bool) {
+	return d.findJob(func(job Job) bool { return d.isJobOfStep(job, d.hop.Step) && job.State == state })
 }
 
-// neededBy returns the components that are rolled out before the Job of a step starts. Others may
-// wait for its migrations themselves.
-func neededBy(step v2alpha1.UpgradeStep) []string {
+// decideFailedJob reports a failed Job, and keeps it for its log until the user changes the spec or deletes the Job.
+// An evicted Job is replaced at once.
+func (d decider) decideFailedJob(job Job) Action {
+	if job.Outdated || job.Evicted {
+		return d.deleteJob(job)
+	}
+
+	reason := outcome.Reason(v2alpha1.ReasonMigrationsFailed)
+	if d.hop.Step == v2alpha1.UpgradeBatchedMigrations {
+		reason = v2alpha1.ReasonBatchedMigrationsCheckFailed
+	}
+
+	message := readiness.WithRerun(job.Message, d.Core.Namespace, job.Name) + "; changing the spec also runs it again"
+	return d.await(outcome.Refuse{Reason: reason, Message: message})
+}
+
+// isReplaceable reports whether a migrations Job has never started, and the current values would give it another pod.
+func isReplaceable(job Job) bool {
+	if !job.isMigrating() || job.Helm {
+		return false
+	}
+
+	// The previous chart's own migrations Job is allowed to run, unless it is stuck.
+	isChartJob := job.Step == ""
+	if isChartJob && job.Obstacle == "" {
+		return false
+	}
+
+	return job.NeverStarted && job.OtherPod
+}
+
+// appsNeededBy returns the "app" labels of the workloads that must be rolled out before the Job of a step starts.
+// The Job cannot wait for all workloads, because some of them may be waiting for its migrations.
+func appsNeededBy(step v2alpha1.UpgradeStep) []string {
 	if step == v2alpha1.UpgradePreMigrations {
-		return repositories()
+		return repositoryApps()
 	}
 	if step == v2alpha1.UpgradeMigrations {
-		return append(repositories(), upgrade.Components()...)
+		return append(repositoryApps(), upgrade.Components()...)
 	}
 	return nil
 }
 
-func (d decider) await(message string) Action {
-	action := d.action(Await)
-	action.Outcome = Wait(
-		v2alpha1.ReasonUpgrading,
-		fmt.Sprintf("upgrading to chart %s, step %s: %s", d.hop.Version, d.hop.Step, message),
-	)
-	return action
-}
+// awaitComponents waits for unhealthy components. It adds the advice only if waiting may not be enough.
+func (d decider) awaitComponents(pending []Component, advice string) Action {
+	message := d.describeComponents(pending)
 
-// awaitComponents gives the advice only where waiting may not be enough.
-func (d decider) awaitComponents(left []Component, advice string) Action {
-	message := d.describe(left)
-	if slices.ContainsFunc(left, func(c Component) bool {
-		return c.Stuck
-	}) || d.Now.Sub(d.hop.StepStartedAt.Time) >= usualRollout {
+	stuck := slices.ContainsFunc(pending, func(c Component) bool { return c.Stuck })
+	overdue := d.Now.Sub(d.hop.StepStartedAt.Time) >= usualRolloutTime
+	if stuck || overdue {
 		message += advice
 	}
 
-	action := d.await(message)
-	if slices.ContainsFunc(left, func(c Component) bool { return c.FailedJob != "" }) {
-		action.Outcome = outcome.Refuse{
+	if slices.ContainsFunc(pending, func(c Component) bool { return c.FailedJob != "" }) {
+		return d.await(outcome.Refuse{
 			Reason:  v2alpha1.ReasonJobFailed,
 			Message: fmt.Sprintf("the upgrade to chart %s is not complete: %s", d.hop.Version, message),
-		}
+		})
 	}
 
-	return action
+	return d.awaitProgress(message)
+}
+
+// awaitProgress waits for the current step, and reports its progress.
+func (d decider) awaitProgress(progress string) Action {
+	message := fmt.Sprintf("upgrading to chart %s, step %s: %s", d.hop.Version, d.hop.Step, progress)
+	return d.await(Wait(v2alpha1.ReasonUpgrading, message))
+}
+
+func (d decider) await(cause outcome.Outcome) Action {
+	return Action{Kind: Await, Upgrade: d.hop, Outcome: cause}
 }

@@ -2,43 +2,54 @@ package decision
 
 import "github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 
-// Upkeep is what is done for the running version after a reconcile that applied nothing.
+// Upkeep selects how much drift is corrected after a reconcile that applied nothing.
+// A change can be postponed or blocked for a long time, and the running version still needs maintenance meanwhile.
 type Upkeep int
 
-// The kinds of upkeep.
 const (
-	// Repair puts back what was applied last.
+	// Repair restores all objects to their last applied state.
 	Repair Upkeep = iota
-	// RepairUpdatable leaves out what a change that only waits for its hooks could not update. A
-	// person has deleted it to make room. While the change is not rendered yet, that may be any
-	// StatefulSet.
+	// RepairUpdatable is like Repair, but skips the objects that an imminent change could not update in place.
+	// The user has deleted such an object to make room for the change. Until the change is rendered, any StatefulSet
+	// may be such an object.
 	RepairUpdatable
-	// RepairWithoutPods leaves out the workloads and Jobs, whose pods may have the last copy of lost keys.
+	// RepairWithoutPods is like Repair, but skips workloads and Jobs. Their pods may hold the last copy of lost keys.
 	RepairWithoutPods
-	// ReportMissing only names the objects that are gone.
+	// ReportMissing changes nothing, and only reports the objects that are missing.
 	ReportMissing
-	// LeaveAlone is for a release that the reconcile has applied, or that Helm has taken back.
+	// LeaveAlone neither corrects nor reports drift.
 	LeaveAlone
 )
 
-// UpkeepAfter chooses the upkeep by the end of the reconcile. Nothing is applied while a
-// GitLabSecrets is not ready, or after a call that the cluster refused or did not answer. A hook
-// that is stuck says nothing about either, and may last for days.
-func UpkeepAfter(e Ending, keysLost bool) Upkeep {
-	switch {
-	case e.Stage >= Upgrading || e.Reason() == v2alpha1.ReasonHelmReleaseExists:
+// UpkeepAfter chooses the drift correction that is safe, given how the reconcile has ended.
+func UpkeepAfter(end Ending, keysLost bool) Upkeep {
+	reachedApply := end.Stage >= Upgrading
+	managedByHelm := end.Reason() == v2alpha1.ReasonHelmReleaseExists
+	if reachedApply || managedByHelm {
 		return LeaveAlone
-	case e.callFailed():
-		return ReportMissing
-	case keysLost:
-		return RepairWithoutPods
-	case e.Stage == Preparing && e.Reason() == v2alpha1.ReasonWaitingForSecrets:
-		return ReportMissing
-	case e.Stage == Preparing && (e.Reason() == v2alpha1.ReasonHooksRunning || e.hookStuck()):
-		return RepairUpdatable
-	case e.waitsBriefly():
-		return RepairUpdatable
 	}
 
+	// Nothing is applied after a call that the cluster refused or did not answer.
+	if end.isFailedCall() {
+		return ReportMissing
+	}
+	if keysLost {
+		return RepairWithoutPods
+	}
+
+	if end.Stage == Preparing {
+		// Nothing is applied until the GitLabSecrets resource is ready.
+		if end.Reason() == v2alpha1.ReasonWaitingForSecrets {
+			return ReportMissing
+		}
+		// A hook may be stuck for days, so it must not stop drift correction.
+		if end.Reason() == v2alpha1.ReasonHooksRunning || end.isStuckHook() {
+			return RepairUpdatable
+		}
+	}
+
+	if end.isWaitingForChart() {
+		return RepairUpdatable
+	}
 	return Repair
 }
