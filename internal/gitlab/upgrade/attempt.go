@@ -12,36 +12,48 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 )
 
-// annotationSpec has the SpecDigest that the Job of a step was created for.
+// annotationSpec holds the digest of the spec that an upgrade Job was created for.
+// Users retry a failed Job by editing the spec, and the operator detects the edit by comparing digests.
 const annotationSpec = "operator.gitlab.com/upgrade-spec"
 
-// SpecDigest changes with every edit of the spec but suspending and resuming, which do not ask for another try.
+// specDigestBytes is the number of bytes of the SHA-256 sum that a digest keeps.
+const specDigestBytes = 8
+
+// SpecDigest returns a short digest of a spec.
+// It ignores spec.suspend, because suspending or resuming the resource is not a request for a retry.
 func SpecDigest(spec v2alpha1.GitLabCoreSpec) string {
 	spec.Suspend = false
-	text, _ := json.Marshal(spec) // It was decoded from JSON.
-	sum := sha256.Sum256(text)
-	return hex.EncodeToString(sum[:8])
+
+	encoded, _ := json.Marshal(spec) // The spec was decoded from JSON, so it always encodes.
+	sum := sha256.Sum256(encoded)
+	return hex.EncodeToString(sum[:specDigestBytes])
 }
 
-// MarkSpec notes on the Job of a step which spec it is created for.
+// MarkSpec annotates a new upgrade Job with the digest of the spec.
 func MarkSpec(job *unstructured.Unstructured, spec v2alpha1.GitLabCoreSpec) {
+	// This fails only if the annotations are not a map, and Parts.Job always makes them one.
 	_ = unstructured.SetNestedField(job.Object, SpecDigest(spec), "metadata", "annotations", annotationSpec)
 }
 
-// VersionOf is the chart version that a Job of an upgrade was created for, empty for any other Job.
-func VersionOf(job *unstructured.Unstructured) string { return job.GetAnnotations()[annotationVersion] }
-
-// SameSpec reports whether the Job of a step was created for the current spec. An earlier operator
-// noted only the generation, which suspending raises too: such a Job is current in that generation
-// and in the reconcile that resumes, and gets a merge patch that marks it.
+// SameSpec reports whether an upgrade Job was created for the current spec.
+// For a matching Job of an older operator, it also returns a JSON merge patch that adds the missing digest.
+// The argument resuming is true in the first reconcile after a suspension.
 func SameSpec(job *unstructured.Unstructured, core *v2alpha1.GitLabCore, resuming bool) (same bool, patch []byte) {
 	annotations := job.GetAnnotations()
-	digest := SpecDigest(core.Spec)
-	if marked, ok := annotations[annotationSpec]; ok {
-		return marked == digest, nil
+	currentDigest := SpecDigest(core.Spec)
+	if jobDigest, found := annotations[annotationSpec]; found {
+		return jobDigest == currentDigest, nil
 	}
-	if !resuming && annotations[annotationGeneration] != strconv.FormatInt(core.Generation, 10) {
+
+	// Older operators recorded only the generation. Suspending raises the generation too, so a difference is no proof
+	// of an edit when the resource resumes.
+	sameGeneration := annotations[annotationGeneration] == strconv.FormatInt(core.Generation, 10)
+	if !sameGeneration && !resuming {
 		return false, nil
 	}
-	return true, fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}}}`, annotationSpec, digest)
+
+	return true, fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}}}`, annotationSpec, currentDigest)
 }
+
+// VersionOf returns the chart version that an upgrade Job was created for. It returns "" for any other Job.
+func VersionOf(job *unstructured.Unstructured) string { return job.GetAnnotations()[annotationVersion] }

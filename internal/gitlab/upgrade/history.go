@@ -10,108 +10,157 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 )
 
-// History is status.upgradeHops. Its methods change it in place, and do nothing for a version that it has no hop for.
+// History is the timeline of an upgrade, as stored in status.upgradeHops. It has one hop for each chart version on the
+// way to the target, and each hop records when its steps started and finished.
+//
+// Enter, Finish, Pass and Skip change the history in place. They do nothing for a version that has no hop.
 type History []v2alpha1.UpgradeHop
 
-// Planned returns the history with a new path from the applied version on. Hops that have changed
-// something stay, the others go unless they are on the path.
+// Planned returns the history for a new upgrade path, which starts after the applied version.
+// A hop that is not on the path stays only if it has begun or is already applied.
 func (h History) Planned(applied string, path []string) History {
-	out := slices.DeleteFunc(slices.Clone(h), func(hop v2alpha1.UpgradeHop) bool {
-		begun := slices.ContainsFunc(hop.Steps, func(s v2alpha1.UpgradeStepRecord) bool { return !s.Step.Prepares() })
-		return slices.Contains(path, hop.Version) || (!begun && after(hop.Version, applied))
-	})
-	for _, to := range path {
-		hop := v2alpha1.UpgradeHop{From: applied, Version: to}
-		if known := h.hop(to); known != nil {
-			hop.Steps = known.Steps
+	planned := slices.DeleteFunc(slices.Clone(h), func(hop v2alpha1.UpgradeHop) bool {
+		if slices.Contains(path, hop.Version) {
+			return true // The hop is added again below, in the order of the path.
 		}
-		out = append(out, hop)
-		applied = to
+		return !hasBegun(hop) && mayBeNewer(hop.Version, applied)
+	})
+
+	from := applied
+	for _, version := range path {
+		hop := v2alpha1.UpgradeHop{From: from, Version: version}
+		if recorded := h.findHop(version); recorded != nil {
+			hop.Steps = recorded.Steps
+		}
+
+		planned = append(planned, hop)
+		from = version
 	}
-	return out
+
+	return planned
 }
 
-func after(a, b string) bool {
-	first, errA := semver.NewVersion(a)
-	second, errB := semver.NewVersion(b)
-	return errA != nil || errB != nil || first.GreaterThan(second)
-}
-
-func (h History) hop(version string) *v2alpha1.UpgradeHop {
-	if at := slices.IndexFunc(h, func(hop v2alpha1.UpgradeHop) bool { return hop.Version == version }); at >= 0 {
-		return &h[at]
-	}
-	return nil
-}
-
-// Enter notes the step under way, and ends the one before. A step that is repeated replaces its
-// record and those after it.
-func (h History) Enter(version string, step v2alpha1.UpgradeStep, at time.Time) {
-	hop := h.hop(version)
+// Enter records that a step is under way, and finishes the previous step.
+// Repeating a step discards its earlier record and all later records, so that retries do not make the list grow.
+func (h History) Enter(version string, step v2alpha1.UpgradeStep, startedAt time.Time) {
+	hop := h.findHop(version)
 	if hop == nil {
 		return
 	}
 
-	// The window comes first, also where a preflight was repeated while it was closed.
-	n := slices.IndexFunc(hop.Steps, func(s v2alpha1.UpgradeStepRecord) bool {
-		return s.Step == step || step == v2alpha1.UpgradeWindow
-	})
-	if n >= 0 {
-		if hop.Steps[n].Step == step && hop.Steps[n].FinishedAt == nil {
+	position := slices.IndexFunc(hop.Steps, func(record v2alpha1.UpgradeStepRecord) bool { return record.Step == step })
+	if step == v2alpha1.UpgradeWindow && len(hop.Steps) > 0 {
+		// The window always comes first, even if a preflight was repeated while the window was closed.
+		position = 0
+	}
+
+	if position >= 0 {
+		if isUnderWay(hop.Steps[position], step) {
 			return
 		}
-		hop.Steps = hop.Steps[:n]
+		hop.Steps = hop.Steps[:position]
 	}
 
-	h.Finish(version, at)
-	hop.Steps = append(hop.Steps, v2alpha1.UpgradeStepRecord{Step: step, StartedAt: metav1.NewTime(at)})
+	h.Finish(version, startedAt)
+	hop.Steps = append(hop.Steps, v2alpha1.UpgradeStepRecord{Step: step, StartedAt: metav1.NewTime(startedAt)})
 }
 
-// Finish ends the step under way.
-func (h History) Finish(version string, at time.Time) {
-	if hop := h.hop(version); hop != nil && len(hop.Steps) > 0 && hop.Steps[len(hop.Steps)-1].FinishedAt == nil {
-		hop.Steps[len(hop.Steps)-1].FinishedAt = new(metav1.NewTime(at))
+// Finish ends the step that is under way, if there is one.
+func (h History) Finish(version string, finishedAt time.Time) {
+	hop := h.findHop(version)
+	if hop == nil || len(hop.Steps) == 0 {
+		return
+	}
+
+	last := &hop.Steps[len(hop.Steps)-1]
+	if last.FinishedAt == nil {
+		last.FinishedAt = new(metav1.NewTime(finishedAt))
 	}
 }
 
-// Pass notes that a preflight or a backup has succeeded, and reports whether that is new.
-func (h History) Pass(version string, step v2alpha1.UpgradeStep, at time.Time, warning string) bool {
-	hop := h.hop(version)
-	if hop == nil || slices.ContainsFunc(hop.Steps, func(s v2alpha1.UpgradeStepRecord) bool {
-		return s.Step == step && s.FinishedAt != nil
-	}) {
+// Pass records that a preflight or a backup has succeeded. It reports whether that has changed the history.
+func (h History) Pass(version string, step v2alpha1.UpgradeStep, finishedAt time.Time, warning string) bool {
+	hop := h.findHop(version)
+	if hop == nil {
+		return false
+	}
+	if slices.ContainsFunc(hop.Steps, func(record v2alpha1.UpgradeStepRecord) bool { return isDone(record, step) }) {
 		return false
 	}
 
-	h.Enter(version, step, at)
+	// The Job may have finished before the start of its step was recorded.
+	h.Enter(version, step, finishedAt)
 	last := &hop.Steps[len(hop.Steps)-1]
-	if at.Before(last.StartedAt.Time) {
-		at = last.StartedAt.Time
+	if finishedAt.Before(last.StartedAt.Time) {
+		finishedAt = last.StartedAt.Time
 	}
 
-	last.FinishedAt = new(metav1.NewTime(at))
+	last.FinishedAt = new(metav1.NewTime(finishedAt))
 	last.Warning = warning
 	return true
 }
 
-// Skip removes the record of a step that was switched off before it succeeded.
+// Skip removes the record of a step that the user switched off before it succeeded.
 func (h History) Skip(version string, step v2alpha1.UpgradeStep) {
-	if hop := h.hop(version); hop != nil {
-		hop.Steps = slices.DeleteFunc(hop.Steps, func(s v2alpha1.UpgradeStepRecord) bool {
-			return s.Step == step && s.FinishedAt == nil
-		})
+	hop := h.findHop(version)
+	if hop == nil {
+		return
 	}
+
+	hop.Steps = slices.DeleteFunc(hop.Steps, func(record v2alpha1.UpgradeStepRecord) bool {
+		return isUnderWay(record, step)
+	})
 }
 
-// LastBackup is when the last backup of a hop before this one succeeded, zero for none.
+// LastBackup returns when the last backup for a hop to any other version finished, or the zero time.
 func (h History) LastBackup(version string) time.Time {
 	var last time.Time
 	for _, hop := range h {
-		for _, s := range hop.Steps {
-			if hop.Version != version && s.Step == v2alpha1.UpgradeBackup && s.FinishedAt != nil {
-				last = s.FinishedAt.Time
+		if hop.Version == version {
+			continue
+		}
+
+		for _, record := range hop.Steps {
+			if isDone(record, v2alpha1.UpgradeBackup) {
+				last = record.FinishedAt.Time
 			}
 		}
 	}
 	return last
+}
+
+// findHop returns a pointer to the hop to a version, or nil.
+func (h History) findHop(version string) *v2alpha1.UpgradeHop {
+	for i := range h {
+		if h[i].Version == version {
+			return &h[i]
+		}
+	}
+	return nil
+}
+
+// hasBegun reports whether a hop has reached a step that changes the release.
+func hasBegun(hop v2alpha1.UpgradeHop) bool {
+	return slices.ContainsFunc(hop.Steps, func(record v2alpha1.UpgradeStepRecord) bool {
+		return !record.Step.Prepares()
+	})
+}
+
+func isUnderWay(record v2alpha1.UpgradeStepRecord, step v2alpha1.UpgradeStep) bool {
+	return record.Step == step && record.FinishedAt == nil
+}
+
+func isDone(record v2alpha1.UpgradeStepRecord, step v2alpha1.UpgradeStep) bool {
+	return record.Step == step && record.FinishedAt != nil
+}
+
+// mayBeNewer reports whether a version is newer than a base version, or either of them cannot be parsed.
+func mayBeNewer(version, base string) bool {
+	parsed, err := semver.NewVersion(version)
+	if err != nil {
+		return true
+	}
+
+	parsedBase, err := semver.NewVersion(base)
+	return err != nil || parsed.GreaterThan(parsedBase)
 }

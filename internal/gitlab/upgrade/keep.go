@@ -8,25 +8,19 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// annotationReplaces has the name of the chart's Job that the Job of the step Migrations is a copy of.
+// annotationReplaces is set on the copy of the chart's migrations Job that an upgrade runs. It names the original.
 const annotationReplaces = "operator.gitlab.com/replaces"
 
-// Replaces reports whether a live Job has done the work of the chart's migrations Job, so that this
-// one need not be created.
-func Replaces(live, migrations *unstructured.Unstructured) bool {
-	state, _ := readiness.CheckJob(live)
-	return state == readiness.Complete && live.GetDeletionTimestamp() == nil && ReplacedBy(live) == migrations.GetName()
-}
+// These are the exit codes of a container that was ended by a signal.
+const (
+	exitSIGKILL int64 = 137
+	exitSIGTERM int64 = 143
+)
 
-// ReplacedBy names the chart's Job that a Job of an upgrade stands for. It is empty for any other Job.
-func ReplacedBy(live *unstructured.Unstructured) string {
-	return live.GetAnnotations()[annotationReplaces]
-}
-
-// KeepMigrationsPods lets the chart's own migrations Job keep its failed pods, as the Jobs of an
-// upgrade do. Live is the existing Job of that name, or nil.
+// KeepMigrationsPods changes the chart's rendered migrations Job so that users can read the log of a failed migration.
+// The argument live is the existing Job of the same name, or nil. Other Jobs are left unchanged.
 func KeepMigrationsPods(job, live *unstructured.Unstructured) {
-	if job.GetLabels()[labelComponent] != layout.Migrations || !restartsInPlace(job) {
+	if job.GetLabels()[labelComponent] != layout.Migrations || !restartsOnFailure(job) {
 		return
 	}
 	if live == nil {
@@ -34,43 +28,69 @@ func KeepMigrationsPods(job, live *unstructured.Unstructured) {
 		return
 	}
 
-	// The pod template of an existing Job is immutable, so the Job keeps its restart policy and its pods' deadline.
-	if restartsInPlace(live) {
+	// The pod template of an existing Job is immutable, so the restart policy and the deadline must match the live Job.
+	if restartsOnFailure(live) {
 		return
 	}
 
 	keepFailedPods(job)
-	if deadline := values.At(live.Object, "spec", "template", "spec", "activeDeadlineSeconds"); deadline != nil {
-		_ = unstructured.SetNestedField(job.Object, deadline, "spec", "template", "spec", "activeDeadlineSeconds")
+	if deadline := podSpecField(live, "activeDeadlineSeconds"); deadline != nil {
+		setPodSpecField(job, "activeDeadlineSeconds", deadline)
 	}
 }
 
-func restartsInPlace(job *unstructured.Unstructured) bool {
-	return values.At(job.Object, "spec", "template", "spec", "restartPolicy") == "OnFailure"
-}
-
-// keepFailedPods changes a Job so that its failed pods and their logs stay. Kubernetes deletes the
-// active pod of a Job that reaches its backoff limit or its deadline, and with restartPolicy
-// OnFailure that is the only one.
+// keepFailedPods changes a Job so that its failed pods and their logs stay. When a Job reaches its backoff limit or its
+// deadline, Kubernetes deletes the active pod. With restartPolicy OnFailure, that is the Job's only pod.
 func keepFailedPods(job *unstructured.Unstructured) {
-	_ = unstructured.SetNestedField(job.Object, "Never", "spec", "template", "spec", "restartPolicy")
+	setPodSpecField(job, "restartPolicy", "Never")
+
 	deadline, _, _ := unstructured.NestedFieldNoCopy(job.Object, "spec", "activeDeadlineSeconds")
 	if deadline == nil {
 		return
 	}
 
-	// The kubelet kills a pod at its own deadline and leaves it. A killed pod ends the Job, as the deadline of the Job did.
+	// The deadline moves to the pod, because the kubelet kills an overdue pod without deleting it.
 	unstructured.RemoveNestedField(job.Object, "spec", "activeDeadlineSeconds")
-	_ = unstructured.SetNestedField(job.Object, deadline, "spec", "template", "spec", "activeDeadlineSeconds")
-	const sigkill, sigterm = int64(137), int64(143)
-	_ = unstructured.SetNestedSlice(job.Object, []any{
-		map[string]any{
-			"action":          "Ignore",
-			"onPodConditions": []any{map[string]any{"type": "DisruptionTarget", "status": "True"}},
-		},
-		map[string]any{
-			"action":      "FailJob",
-			"onExitCodes": map[string]any{"operator": "In", "values": []any{sigkill, sigterm}},
-		},
-	}, "spec", "podFailurePolicy", "rules")
+	setPodSpecField(job, "activeDeadlineSeconds", deadline)
+
+	// A killed pod has to fail the Job, as the Job's own deadline did. An evicted pod is still replaced.
+	ignoreEviction := map[string]any{
+		"action":          "Ignore",
+		"onPodConditions": []any{map[string]any{"type": "DisruptionTarget", "status": "True"}},
+	}
+	failWhenKilled := map[string]any{
+		"action":      "FailJob",
+		"onExitCodes": map[string]any{"operator": "In", "values": []any{exitSIGKILL, exitSIGTERM}},
+	}
+	rules := []any{ignoreEviction, failWhenKilled}
+	_ = unstructured.SetNestedSlice(job.Object, rules, "spec", "podFailurePolicy", "rules") // See setPodSpecField.
+}
+
+// Replaces reports whether a live upgrade Job has done the work of the chart's migrations Job,
+// so that the chart's Job need not be created.
+func Replaces(live, migrations *unstructured.Unstructured) bool {
+	state, _ := readiness.CheckJob(live)
+	if state != readiness.Complete || live.GetDeletionTimestamp() != nil {
+		return false
+	}
+	return ReplacedBy(live) == migrations.GetName()
+}
+
+// ReplacedBy returns the name of the chart's Job that an upgrade Job replaces. It returns "" for any other Job.
+func ReplacedBy(live *unstructured.Unstructured) string {
+	return live.GetAnnotations()[annotationReplaces]
+}
+
+func restartsOnFailure(job *unstructured.Unstructured) bool {
+	return podSpecField(job, "restartPolicy") == "OnFailure"
+}
+
+func podSpecField(job *unstructured.Unstructured, field string) any {
+	return values.At(job.Object, "spec", "template", "spec", field)
+}
+
+// setPodSpecField sets a field of a Job's pod spec.
+// Setting a field fails only if one of its parents is not a map. Such a Job is left for the API server to validate.
+func setPodSpecField(job *unstructured.Unstructured, field string, value any) {
+	_ = unstructured.SetNestedField(job.Object, value, "spec", "template", "spec", field)
 }

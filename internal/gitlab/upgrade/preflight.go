@@ -9,162 +9,184 @@ import (
 	"strconv"
 	"strings"
 
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 )
 
-// The kubelet expands $(NAME) and $$ in arguments, so the script has no dollar sign.
+// preflightScript checks the servers that GitLab connects to, and writes a report.
+// It must contain no dollar sign, because the kubelet expands $(NAME) and $$ in arguments.
 //
 //go:embed preflight.rb
 var preflightScript string
 
-// Preflight says what the Job checks.
+const (
+	// annotationMinPostgreSQL records on a preflight Job which major version of PostgreSQL it requires.
+	annotationMinPostgreSQL = "operator.gitlab.com/minimum-postgresql"
+	// annotationFilePrefix starts the name of each pod annotation that holds a configuration file.
+	annotationFilePrefix = "preflight.operator.gitlab.com/"
+)
+
+// These are the oldest major versions of its servers that each major version of GitLab supports.
+const (
+	postgreSQLForGitLab17 = 14
+	postgreSQLForGitLab18 = 16
+	postgreSQLForGitLab19 = 17
+	redisForGitLab19      = 7
+)
+
+// ErrNoMigrations is returned if the chart renders no migrations Job, whose pod the preflight needs.
+var ErrNoMigrations = errors.New("the chart renders no migrations Job")
+
+// Preflight builds the read-only Job that runs before an upgrade changes anything. The Job checks that the new images
+// can be pulled, and that servers such as PostgreSQL and Redis are reachable and recent enough.
 type Preflight struct {
 	Preparation
-	// GitLabVersion is the version that the hop migrates to.
+	// GitLabVersion is the version of GitLab that the new chart migrates to.
 	GitLabVersion string
-	// SkipBatched leaves out the check for pending batched background migrations.
+	// SkipBatched turns off the check for pending batched background migrations.
 	SkipBatched bool
-	// Running are the live workloads, whose images are not pulled again, with the Services and the
-	// ConfigMaps of the toolbox.
+	// Running are the live workloads and Services of the release, and the ConfigMaps of its toolbox.
+	// The images of these workloads are not pulled again.
 	Running []*unstructured.Unstructured
 }
 
-// ErrNoMigrations says that the chart renders no Job to take the image and the connections from.
-var ErrNoMigrations = errors.New("the chart renders no migrations Job")
-
-// annotationMinimum has the PostgreSQL version that a preflight Job asks for, and annotationConfig
-// starts the names of the pod annotations that hold its files.
-const (
-	annotationMinimum = "operator.gitlab.com/minimum-postgresql"
-	annotationConfig  = "preflight.operator.gitlab.com/"
-)
-
-// minimumPostgreSQL is the oldest major that a GitLab version runs on, 0 where that is not known.
-func minimumPostgreSQL(gitLabVersion string) int {
-	switch v := versioning.OfTag(gitLabVersion); {
-	case v == nil || v.Major() < 17:
-		return 0
-	case v.Major() == 17:
-		return 14
-	case v.Major() == 18:
-		return 16
-	}
-	return 17
-}
-
-// minimumRedis is the oldest major of Redis that a GitLab version runs on, 0 where that is not checked.
-func minimumRedis(gitLabVersion string) int {
-	if v := versioning.OfTag(gitLabVersion); v != nil && v.Major() >= 19 {
-		return redisForGitLab19
-	}
-	return 0
-}
-
-const redisForGitLab19 = 7
-
-// Job returns the preflight Job for the rendered objects of the new chart. Its pod is that of the
-// migrations, so it has their image, credentials, certificates and network policies, and it needs
-// no other object of the new chart.
-func (c Preflight) Job(objects []*unstructured.Unstructured) (*unstructured.Unstructured, error) {
+// Job returns the preflight Job for the rendered objects of the new chart.
+// It copies the pod of the migrations Job, to get the same image, credentials, certificates and network policies.
+func (p Preflight) Job(objects []*unstructured.Unstructured) (*unstructured.Unstructured, error) {
 	migrations := Split(objects).Migrations
 	if migrations == nil {
 		return nil, ErrNoMigrations
 	}
 
-	pod, main, err := podOf(migrations, containerMigrations)
+	pod, main, err := templateWithContainer(migrations, containerMigrations)
 	if err != nil {
 		return nil, err
 	}
 
-	minimum := strconv.Itoa(minimumPostgreSQL(c.GitLabVersion))
-	batched := "check-batched"
-	if c.SkipBatched {
-		batched = "skip-batched"
+	// Only the arguments are replaced. The image's entry point has to stay, because it renders the configuration.
+	minPostgreSQL := strconv.Itoa(minimumPostgreSQL(p.GitLabVersion))
+	main.Args = p.scriptArgs(minPostgreSQL)
+
+	main.Env = append(main.Env, databaseEnv(findComponentDatabases(objects))...)
+	if removedEnv := removedHostsEnv(p.Running, objects); removedEnv != nil {
+		main.Env = slices.Concat(main.Env, removedEnv, registryStorageEnv(objects))
 	}
 
-	// The image's entry point stays: it renders the configuration.
-	main.Args = []string{
-		"ruby",
-		"-e",
-		preflightScript,
-		corev1.TerminationMessagePathDefault,
-		minimum,
-		batched,
-		strconv.Itoa(minimumRedis(c.GitLabVersion)),
-	}
-	main.Env = append(main.Env, databaseEnv(otherDatabases(objects))...)
-	if removed := removedEnv(c.Running, objects); removed != nil {
-		main.Env = slices.Concat(main.Env, removed, registryStorageEnv(objects))
+	setReportingContainer(pod, main)
+	addPullContainers(pod, main.SecurityContext, objects, p.Running)
+	makeSelfContained(pod, objects)
+
+	job := p.newJob(v2alpha1.UpgradePreflight, migrations, pod)
+	metav1.SetMetaDataAnnotation(&job.ObjectMeta, annotationMinPostgreSQL, minPostgreSQL)
+	return encodeJob(job)
+}
+
+// scriptArgs returns the command that runs preflightScript.
+func (p Preflight) scriptArgs(minPostgreSQL string) []string {
+	batchedMode := "check-batched"
+	if p.SkipBatched {
+		batchedMode = "skip-batched"
 	}
 
-	reports(pod, main)
-	addPulls(pod, *main, objects, c.Running)
+	minRedis := strconv.Itoa(minimumRedis(p.GitLabVersion))
+	return []string{"ruby", "-e", preflightScript, reportPath, minPostgreSQL, batchedMode, minRedis}
+}
+
+// minimumPostgreSQL returns the oldest major version of PostgreSQL that GitLab supports, or 0 if that is not known.
+func minimumPostgreSQL(gitLabVersion string) int {
+	gitLab := versioning.OfTag(gitLabVersion)
+	switch {
+	case gitLab == nil || gitLab.Major() < 17:
+		return 0
+	case gitLab.Major() == 17:
+		return postgreSQLForGitLab17
+	case gitLab.Major() == 18:
+		return postgreSQLForGitLab18
+	default:
+		return postgreSQLForGitLab19
+	}
+}
+
+// minimumRedis returns the oldest major version of Redis that GitLab supports, or 0 to skip the check.
+func minimumRedis(gitLabVersion string) int {
+	gitLab := versioning.OfTag(gitLabVersion)
+	if gitLab == nil || gitLab.Major() < 19 {
+		return 0
+	}
+	return redisForGitLab19
+}
+
+// makeSelfContained changes the volumes of a pod so that it can run before any object of the new chart is applied.
+func makeSelfContained(pod *corev1.PodTemplateSpec, objects []*unstructured.Unstructured) {
 	for i := range pod.Spec.Volumes {
 		source := &pod.Spec.Volumes[i].VolumeSource
 		if files := connectionFiles(source, objects); files != nil {
-			*source = inline(pod, files)
+			*source = embedFiles(pod, files)
 		}
 		makeOptional(source)
 	}
-
-	job := c.job(v2alpha1.UpgradePreflight, migrations, pod)
-	metav1.SetMetaDataAnnotation(&job.ObjectMeta, annotationMinimum, minimum)
-	return encode(job)
 }
 
-// connectionFiles returns the files that describe PostgreSQL, Redis and ClickHouse, if the volume
-// is the ConfigMap that has them. The other templates are left out because they may read Secrets
-// that the new chart has not generated yet.
+// connectionFiles returns the files that configure PostgreSQL, Redis and ClickHouse, or nil if the volume is not their
+// ConfigMap. It omits the other templates, which may read Secrets that the new chart has not generated yet.
 func connectionFiles(source *corev1.VolumeSource, objects []*unstructured.Unstructured) map[string]string {
-	at := slices.IndexFunc(objects, func(o *unstructured.Unstructured) bool {
-		return source.ConfigMap != nil && o.GetKind() == "ConfigMap" && o.GetName() == source.ConfigMap.Name
-	})
-	if at < 0 {
+	if source.ConfigMap == nil {
 		return nil
 	}
 
-	data, _ := objects[at].Object["data"].(map[string]any)
+	configMap := findObject(objects, func(obj *unstructured.Unstructured) bool {
+		return obj.GetKind() == "ConfigMap" && obj.GetName() == source.ConfigMap.Name
+	})
+	if configMap == nil {
+		return nil
+	}
+
+	data, _ := configMap.Object["data"].(map[string]any)
 	if data[layout.DatabaseSettings] == nil {
 		return nil
 	}
 
 	files := map[string]string{}
 	for name, content := range data {
-		text, _ := content.(string)
-		if name == layout.ConfigureScript || name == layout.DatabaseSettings || name == layout.RedisSettings ||
-			name == layout.ClickHouseSettings ||
-			strings.HasPrefix(name, "redis.") {
-			files[name] = text
+		if isConnectionFile(name) {
+			files[name], _ = content.(string)
 		}
 	}
-
 	return files
 }
 
-// inline carries files in the annotations of the pod, because the live ConfigMap has to keep the running version's.
-func inline(pod *corev1.PodTemplateSpec, files map[string]string) corev1.VolumeSource {
+func isConnectionFile(name string) bool {
+	switch name {
+	case layout.ConfigureScript, layout.DatabaseSettings, layout.RedisSettings, layout.ClickHouseSettings:
+		return true
+	default:
+		// Each additional Redis instance has its own file, such as redis.cache.yml.erb.
+		return strings.HasPrefix(name, "redis.")
+	}
+}
+
+// embedFiles stores files in the annotations of a pod, and returns a downward API volume that mounts them.
+// The live ConfigMap cannot carry the new files, because the running version still needs the old ones.
+func embedFiles(pod *corev1.PodTemplateSpec, files map[string]string) corev1.VolumeSource {
 	volume := &corev1.DownwardAPIVolumeSource{}
 	for _, name := range slices.Sorted(maps.Keys(files)) {
-		metav1.SetMetaDataAnnotation(&pod.ObjectMeta, annotationConfig+name, files[name])
+		annotation := annotationFilePrefix + name
+		metav1.SetMetaDataAnnotation(&pod.ObjectMeta, annotation, files[name])
+
 		volume.Items = append(volume.Items, corev1.DownwardAPIVolumeFile{
-			Path: name,
-			FieldRef: &corev1.ObjectFieldSelector{
-				FieldPath: fmt.Sprintf("metadata.annotations['%s%s']", annotationConfig, name),
-			},
+			Path:     name,
+			FieldRef: &corev1.ObjectFieldSelector{FieldPath: fmt.Sprintf("metadata.annotations['%s']", annotation)},
 		})
 	}
 	return corev1.VolumeSource{DownwardAPI: volume}
 }
 
-// makeOptional lets the pod start without the Secrets and ConfigMaps that only the hop creates.
+// makeOptional lets a pod start without the Secrets and ConfigMaps of a volume, which the upgrade may create later.
 func makeOptional(source *corev1.VolumeSource) {
 	switch {
 	case source.Secret != nil:
@@ -172,56 +194,13 @@ func makeOptional(source *corev1.VolumeSource) {
 	case source.ConfigMap != nil:
 		source.ConfigMap.Optional = new(true)
 	case source.Projected != nil:
-		for _, s := range source.Projected.Sources {
-			if s.Secret != nil {
-				s.Secret.Optional = new(true)
+		for _, projection := range source.Projected.Sources {
+			if projection.Secret != nil {
+				projection.Secret.Optional = new(true)
 			}
-			if s.ConfigMap != nil {
-				s.ConfigMap.Optional = new(true)
+			if projection.ConfigMap != nil {
+				projection.ConfigMap.Optional = new(true)
 			}
 		}
 	}
-}
-
-// reports makes a container the one whose report is read, and whose log kubectl shows.
-func reports(pod *corev1.PodTemplateSpec, main *corev1.Container) {
-	main.TerminationMessagePath = corev1.TerminationMessagePathDefault
-	main.TerminationMessagePolicy = corev1.TerminationMessageReadFile
-	metav1.SetMetaDataAnnotation(&pod.ObjectMeta, "kubectl.kubernetes.io/default-container", main.Name)
-}
-
-// templateOf returns a copy of the pod template of a workload, Job or CronJob. That of another object is empty.
-func templateOf(workload *unstructured.Unstructured) (*corev1.PodTemplateSpec, error) {
-	path := []string{"spec", "template"}
-	if workload.GetKind() == "CronJob" {
-		path = []string{"spec", "jobTemplate", "spec", "template"}
-	}
-	written, _, _ := unstructured.NestedMap(workload.Object, path...)
-	pod := &corev1.PodTemplateSpec{}
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(written, pod); err != nil {
-		return nil, fmt.Errorf("read the pod of %s %s: %w", workload.GetKind(), workload.GetName(), err)
-	}
-	return pod, nil
-}
-
-// podOf returns a copy of the pod template of a workload, and its container of that name.
-func podOf(workload *unstructured.Unstructured, container string) (*corev1.PodTemplateSpec, *corev1.Container, error) {
-	pod, err := templateOf(workload)
-	if err != nil {
-		return nil, nil, err
-	}
-	at := slices.IndexFunc(pod.Spec.Containers, func(c corev1.Container) bool { return c.Name == container })
-	if at < 0 {
-		return nil, nil, fmt.Errorf("%s %s has no container %s", workload.GetKind(), workload.GetName(), container)
-	}
-	return pod, &pod.Spec.Containers[at], nil
-}
-
-func encode(job *batchv1.Job) (*unstructured.Unstructured, error) {
-	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(job)
-	if err != nil {
-		return nil, fmt.Errorf("encode Job %s: %w", job.Name, err)
-	}
-	delete(content, "status")
-	return &unstructured.Unstructured{Object: content}, nil
 }

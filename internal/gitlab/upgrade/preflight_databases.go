@@ -10,135 +10,153 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 )
 
-// database is a PostgreSQL database of a component other than Rails, in the words of database.yml.
-// One without a host or a password is named as not checked.
+// database describes the PostgreSQL database of the registry, Praefect or OpenBao. The preflight Job, which checks
+// servers before an upgrade, mounts only Rails' configuration, so it gets these databases through its environment.
+//
+// The JSON keys follow Rails' database.yml. The Job reports a database without a host or a password as not checked.
 type database struct {
 	Host    string `json:"host,omitempty"`
 	Port    string `json:"port,omitempty"`
 	Name    string `json:"database,omitempty"`
 	User    string `json:"username,omitempty"`
 	SSLMode string `json:"sslmode,omitempty"`
-	// Versioned says that GitLab's minimum version of PostgreSQL holds for it.
+	// Versioned is true if GitLab's minimum version of PostgreSQL applies to this database.
 	Versioned bool `json:"versioned,omitempty"`
 
+	// password refers to the Secret key that holds the password. It is nil if none was found.
 	password *corev1.SecretKeySelector
 }
 
-// The configuration files are templates, which no parser of their format reads.
+// The configuration files are templates, so a YAML, TOML or JSON parser cannot read them.
 var (
+	// registrySection captures the indented lines below "database:".
 	registrySection = regexp.MustCompile(`(?m)^database:\n((?:  .*\n|\n)+)`)
+	// praefectSection captures the lines between "[database]" and the next table.
 	praefectSection = regexp.MustCompile(`(?m)^\[database\]\n((?:[^\[\n].*\n?|\n)+)`)
-	openBaoURL      = regexp.MustCompile(`"connection_url":\s*("[^"]*")`)
-	settingLine     = regexp.MustCompile(`(?m)^(?:  )?(\w+)(?::| =) *['"]?([^'"\n]*)`)
+	// openBaoURL captures the quoted URL in `"connection_url": "postgres://u@bao:5433/vault"`.
+	openBaoURL = regexp.MustCompile(`"connection_url":\s*("[^"]*")`)
+	// settingLine captures the key and the value of `  host: "db"` or `host = '127.0.0.1'`. It skips nested keys.
+	settingLine = regexp.MustCompile(`(?m)^(?:  )?(\w+)(?::| =) *['"]?([^'"\n]*)`)
 )
 
-// otherDatabases finds the databases of the registry, Praefect and OpenBao in the configuration
-// that the chart renders for them.
-func otherDatabases(objects []*unstructured.Unstructured) map[string]database {
-	found := map[string]database{}
-	for _, o := range objects {
-		if o.GetKind() != "ConfigMap" {
+// findComponentDatabases returns the databases that the rendered ConfigMaps configure, by component.
+func findComponentDatabases(objects []*unstructured.Unstructured) map[string]database {
+	databases := map[string]database{}
+	for _, obj := range objects {
+		if obj.GetKind() != "ConfigMap" {
 			continue
 		}
 
-		file := func(name string) string {
-			text, _, _ := unstructured.NestedString(o.Object, "data", name)
-			return text
-		}
-		switch component := layout.ComponentOf(o); component {
-		case layout.Registry:
-			if settings := section(
-				registrySection,
-				file(layout.RegistrySettings),
-			); settings["enabled"] != "" &&
-				settings["enabled"] != "false" {
-				found[component] = fromSettings(settings).usedBy(objects, component)
-			}
-		case layout.Praefect:
-			if settings := section(praefectSection, file(layout.PraefectSettings)); len(settings) > 0 {
-				found[component] = fromSettings(settings).usedBy(objects, component)
-			}
-		case layout.OpenBao:
-			if m := openBaoURL.FindStringSubmatch(file(layout.OpenBaoSettings)); m != nil {
-				found[component] = fromURL(m[1]).usedBy(objects, component)
-			}
+		component := layout.ComponentOf(obj)
+		if db, found := parseDatabase(obj, component); found {
+			databases[component] = db.withPasswordFrom(componentPodSpecs(objects, component))
 		}
 	}
 
-	return found
+	return databases
 }
 
-func section(pattern *regexp.Regexp, text string) map[string]string {
-	settings := map[string]string{}
-	if m := pattern.FindStringSubmatch(text); m != nil {
-		for _, line := range settingLine.FindAllStringSubmatch(m[1], -1) {
-			settings[line[1]] = strings.TrimSpace(line[2])
+// parseDatabase reads the database settings from a ConfigMap of a component.
+func parseDatabase(configMap *unstructured.Unstructured, component string) (db database, found bool) {
+	switch component {
+	case layout.Registry:
+		settings := parseSection(registrySection, configMapFile(configMap, layout.RegistrySettings))
+		enabled := settings["enabled"] != "" && settings["enabled"] != "false"
+		return databaseFromSettings(settings), enabled
+	case layout.Praefect:
+		settings := parseSection(praefectSection, configMapFile(configMap, layout.PraefectSettings))
+		return databaseFromSettings(settings), len(settings) > 0
+	case layout.OpenBao:
+		if match := openBaoURL.FindStringSubmatch(configMapFile(configMap, layout.OpenBaoSettings)); match != nil {
+			return databaseFromURL(match[1]), true
 		}
+	}
+
+	return database{}, false
+}
+
+// parseSection returns the settings in the section of a file that the pattern captures.
+func parseSection(pattern *regexp.Regexp, file string) map[string]string {
+	section := pattern.FindStringSubmatch(file)
+	if section == nil {
+		return nil
+	}
+
+	settings := map[string]string{}
+	for _, match := range settingLine.FindAllStringSubmatch(section[1], -1) {
+		settings[match[1]] = strings.TrimSpace(match[2])
 	}
 	return settings
 }
 
-func fromSettings(s map[string]string) database {
+func databaseFromSettings(settings map[string]string) database {
 	return database{
-		Host:      s["host"],
-		Port:      s["port"],
-		Name:      s["dbname"],
-		User:      s["user"],
-		SSLMode:   s["sslmode"],
+		Host:      settings["host"],
+		Port:      settings["port"],
+		Name:      settings["dbname"],
+		User:      settings["user"],
+		SSLMode:   settings["sslmode"],
 		Versioned: true,
 	}
 }
 
-func fromURL(quoted string) database {
-	var text string
-	_ = json.Unmarshal([]byte(quoted), &text) // Without it there is no host.
-	u, err := url.Parse(text)
+// databaseFromURL parses a connection URL that is quoted as a JSON string. An invalid URL gives an empty database.
+func databaseFromURL(quotedURL string) database {
+	var rawURL string
+	if err := json.Unmarshal([]byte(quotedURL), &rawURL); err != nil {
+		return database{}
+	}
+
+	address, err := url.Parse(rawURL)
 	if err != nil {
 		return database{}
 	}
+
 	return database{
-		Host:    u.Hostname(),
-		Port:    u.Port(),
-		Name:    strings.TrimPrefix(u.Path, "/"),
-		User:    u.User.Username(),
-		SSLMode: u.Query().Get("sslmode"),
+		Host:    address.Hostname(),
+		Port:    address.Port(),
+		Name:    strings.TrimPrefix(address.Path, "/"),
+		User:    address.User.Username(),
+		SSLMode: address.Query().Get("sslmode"),
 	}
 }
 
-// usedBy adds the password that the workload of a component gets. A database behind a proxy in that
-// pod is out of reach.
-func (d database) usedBy(objects []*unstructured.Unstructured, component string) database {
-	own := slices.DeleteFunc(slices.Clone(objects), func(o *unstructured.Unstructured) bool {
-		return layout.ComponentOf(o) != component
-	})
-	for _, spec := range podSpecs(own) {
-		sidecar := len(spec.Containers) > 1 || slices.ContainsFunc(spec.InitContainers, func(c corev1.Container) bool {
-			return c.RestartPolicy != nil
-		})
-		if sidecar && slices.Contains([]string{"127.0.0.1", "localhost", "::1"}, d.Host) {
-			return database{}
-		}
-		if d.password == nil {
-			d.password = passwordOf(spec)
-		}
+// withPasswordFrom adds the password that the component's own pods use.
+// It returns an empty database if the pods connect through a proxy sidecar, which the preflight cannot reach.
+func (d database) withPasswordFrom(pods []corev1.PodSpec) database {
+	isLoopback := slices.Contains([]string{"127.0.0.1", "localhost", "::1"}, d.Host)
+	if isLoopback && slices.ContainsFunc(pods, hasSidecar) {
+		return database{}
 	}
 
+	for _, pod := range pods {
+		if password := findDatabasePassword(pod); password != nil {
+			d.password = password
+			break
+		}
+	}
 	return d
 }
 
-func passwordOf(spec corev1.PodSpec) *corev1.SecretKeySelector {
-	for _, file := range secretFiles(spec) {
+func hasSidecar(pod corev1.PodSpec) bool {
+	isNativeSidecar := func(container corev1.Container) bool { return container.RestartPolicy != nil }
+	return len(pod.Containers) > 1 || slices.ContainsFunc(pod.InitContainers, isNativeSidecar)
+}
+
+// findDatabasePassword returns the Secret key that a pod mounts as its password file or reads into PGPASSWORD, or nil.
+func findDatabasePassword(pod corev1.PodSpec) *corev1.SecretKeySelector {
+	for _, file := range secretFiles(pod) {
 		if file.IsDatabasePassword() {
-			return optionalKey(file)
+			return optionalKeyRef(file)
 		}
 	}
-	for _, c := range spec.Containers {
-		for _, env := range c.Env {
+
+	for _, container := range pod.Containers {
+		for _, env := range container.Env {
 			if env.Name == "PGPASSWORD" && env.ValueFrom != nil {
 				return env.ValueFrom.SecretKeyRef
 			}
@@ -147,35 +165,29 @@ func passwordOf(spec corev1.PodSpec) *corev1.SecretKeySelector {
 	return nil
 }
 
-func secretFiles(spec corev1.PodSpec) []layout.SecretFile {
-	content, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(&spec) // It was decoded from that form.
-	return layout.SecretFiles(content)
-}
-
-func optionalKey(file layout.SecretFile) *corev1.SecretKeySelector {
-	return &corev1.SecretKeySelector{
-		LocalObjectReference: corev1.LocalObjectReference{Name: file.Secret},
-		Key:                  file.Key,
-		Optional:             new(true),
-	}
-}
-
-// databaseEnv hands the databases to the script.
+// databaseEnv returns the environment variables that pass the databases and their passwords to the preflight script.
 func databaseEnv(databases map[string]database) []corev1.EnvVar {
 	if len(databases) == 0 {
 		return nil
 	}
 
-	encoded, _ := json.Marshal(databases) // Strings always encode.
-	env := []corev1.EnvVar{{Name: "PREFLIGHT_DATABASES", Value: strings.ReplaceAll(string(encoded), "$", "$$")}}
-	for _, name := range slices.Sorted(maps.Keys(databases)) {
-		if password := databases[name].password; password != nil {
-			password.Optional = new(true) // The hop may be what generates it.
-			env = append(env, corev1.EnvVar{
-				Name:      "PREFLIGHT_PASSWORD_" + strings.ToUpper(name),
-				ValueFrom: &corev1.EnvVarSource{SecretKeyRef: password},
-			})
+	encoded, _ := json.Marshal(databases) // Strings and booleans always encode.
+
+	// The kubelet would expand $(NAME) in a setting.
+	escaped := strings.ReplaceAll(string(encoded), "$", "$$")
+	env := []corev1.EnvVar{{Name: "PREFLIGHT_DATABASES", Value: escaped}}
+
+	for _, component := range slices.Sorted(maps.Keys(databases)) {
+		password := databases[component].password
+		if password == nil {
+			continue
 		}
+
+		password.Optional = new(true) // The Secret may not exist until the upgrade generates it.
+		env = append(env, corev1.EnvVar{
+			Name:      "PREFLIGHT_PASSWORD_" + strings.ToUpper(component),
+			ValueFrom: &corev1.EnvVarSource{SecretKeyRef: password},
+		})
 	}
 
 	return env

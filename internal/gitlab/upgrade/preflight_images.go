@@ -9,116 +9,142 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
-// pullPrefix starts the name of a container that is in the preflight only to have its image pulled.
-const pullPrefix = "pull-image-"
+// pullContainerPrefix starts the name of a pull container, which exists only to have its image pulled.
+const pullContainerPrefix = "pull-image-"
 
-// addPulls adds a container for each image of the new objects that neither the pod nor a running
-// workload has, and its pull secrets. It runs nothing of the image but "true". An image without
-// that program fails to start, which proves the pull as well.
-func addPulls(pod *corev1.PodTemplateSpec, main corev1.Container, objects, running []*unstructured.Unstructured) {
-	known := map[string]bool{"": true}
-	for _, spec := range append(podSpecs(running), pod.Spec) {
-		for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
-			known[c.Image] = true
-		}
-	}
+// addPullContainers makes the preflight pod prove that all new images can be pulled, before an upgrade replaces pods.
+// It adds a container, and its pull secrets, for each rendered image that neither the pod nor a running workload uses.
+//
+// Each container only runs "true". An image without that program fails to start, which proves the pull just as well.
+func addPullContainers(
+	pod *corev1.PodTemplateSpec,
+	securityContext *corev1.SecurityContext,
+	rendered, running []*unstructured.Unstructured,
+) {
+	knownImages := imagesOf(append(podSpecs(running), pod.Spec))
+	resources := pullContainerResources()
 
-	// A quota may ask every container for requests and limits, and a LimitRange gives its default to each that has none.
-	little := resource.MustParse("32Mi")
-	limits := corev1.ResourceList{
-		corev1.ResourceCPU:              resource.MustParse("100m"),
-		corev1.ResourceMemory:           little,
-		corev1.ResourceEphemeralStorage: little,
-	}
-	small := corev1.ResourceList{
-		corev1.ResourceCPU:              resource.MustParse("10m"),
-		corev1.ResourceMemory:           little,
-		corev1.ResourceEphemeralStorage: little,
-	}
 	count := 0
-	for _, spec := range podSpecs(objects) {
-		for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
-			if known[c.Image] {
+	for _, spec := range podSpecs(rendered) {
+		for _, container := range slices.Concat(spec.InitContainers, spec.Containers) {
+			if container.Image == "" || knownImages[container.Image] {
 				continue
 			}
+			knownImages[container.Image] = true
 
-			known[c.Image] = true
 			count++
 			pod.Spec.Containers = append(pod.Spec.Containers, corev1.Container{
-				Name:            pullPrefix + strconv.Itoa(count),
-				Image:           c.Image,
-				ImagePullPolicy: c.ImagePullPolicy,
+				Name:            pullContainerPrefix + strconv.Itoa(count),
+				Image:           container.Image,
+				ImagePullPolicy: container.ImagePullPolicy,
 				Command:         []string{"true"},
-				SecurityContext: main.SecurityContext,
-				Resources:       corev1.ResourceRequirements{Requests: small, Limits: limits},
+				SecurityContext: securityContext,
+				Resources:       resources,
 			})
-			for _, secret := range spec.ImagePullSecrets {
-				if !slices.Contains(pod.Spec.ImagePullSecrets, secret) {
-					pod.Spec.ImagePullSecrets = append(pod.Spec.ImagePullSecrets, secret)
-				}
-			}
+			addPullSecrets(&pod.Spec, spec.ImagePullSecrets)
 		}
 	}
 }
 
-// podSpecs returns the pods of the workloads, Jobs and CronJobs among the objects. The API server
-// refuses one that cannot be read.
-func podSpecs(objects []*unstructured.Unstructured) []corev1.PodSpec {
-	var out []corev1.PodSpec
-	for _, o := range objects {
-		if group := o.GroupVersionKind().Group; group != "apps" && group != "batch" {
-			continue
-		}
-		if pod, err := templateOf(o); err == nil {
-			out = append(out, pod.Spec)
+// imagesOf returns the set of images that the pods use.
+func imagesOf(pods []corev1.PodSpec) map[string]bool {
+	images := map[string]bool{}
+	for _, pod := range pods {
+		for _, container := range slices.Concat(pod.InitContainers, pod.Containers) {
+			images[container.Image] = true
 		}
 	}
-	return out
+	return images
 }
 
-// checkPulls says which images of a preflight cannot be pulled, and whether any is not pulled yet.
+// pullContainerResources returns small requests and limits. Without them, a ResourceQuota could refuse the pod,
+// and a LimitRange would give its defaults to every pull container.
+func pullContainerResources() corev1.ResourceRequirements {
+	size := resource.MustParse("32Mi")
+	return corev1.ResourceRequirements{
+		Requests: corev1.ResourceList{
+			corev1.ResourceCPU:              resource.MustParse("10m"),
+			corev1.ResourceMemory:           size,
+			corev1.ResourceEphemeralStorage: size,
+		},
+		Limits: corev1.ResourceList{
+			corev1.ResourceCPU:              resource.MustParse("100m"),
+			corev1.ResourceMemory:           size,
+			corev1.ResourceEphemeralStorage: size,
+		},
+	}
+}
+
+func addPullSecrets(pod *corev1.PodSpec, secrets []corev1.LocalObjectReference) {
+	for _, secret := range secrets {
+		if !slices.Contains(pod.ImagePullSecrets, secret) {
+			pod.ImagePullSecrets = append(pod.ImagePullSecrets, secret)
+		}
+	}
+}
+
+// checkPulls returns a message for each image that a preflight pod cannot pull, and whether any pull is still pending.
 func checkPulls(job *unstructured.Unstructured, pod *corev1.Pod) (failures []string, pending bool) {
-	images := map[string]string{}
+	// The images are needed only for the messages, so an unreadable template does not stop the check.
+	imageByContainer := map[string]string{}
 	if template, err := templateOf(job); err == nil {
-		for _, c := range template.Spec.Containers {
-			images[c.Name] = c.Image
+		for _, container := range template.Spec.Containers {
+			imageByContainer[container.Name] = container.Image
 		}
 	}
 
-	for _, s := range pod.Status.ContainerStatuses {
-		if !strings.HasPrefix(s.Name, pullPrefix) {
+	for _, status := range pod.Status.ContainerStatuses {
+		if !isPullContainer(status) {
 			continue
 		}
-		switch waiting, ended := s.State.Waiting, s.State.Terminated; {
-		case ended != nil:
-			pending = pending ||
-				ended.Reason == "ContainerStatusUnknown" // The pod ended before the container was created.
-		case waiting == nil || slices.Contains([]string{"CreateContainerConfigError", "CreateContainerError", "RunContainerError"}, waiting.Reason):
-		case waiting.Reason == "" || waiting.Reason == "ContainerCreating" || waiting.Reason == "PodInitializing":
+
+		switch pullState(status.State) {
+		case readiness.Complete:
+			continue
+		case readiness.Running:
 			pending = true
-		default:
-			failures = append(
-				failures,
-				fmt.Sprintf(
-					"image %q cannot be pulled: add it to the registry, or correct its name or pull secret",
-					images[s.Name],
-				),
-			)
+		case readiness.Failed:
+			const message = "image %q cannot be pulled: add it to the registry, or correct its name or pull secret"
+			failures = append(failures, fmt.Sprintf(message, imageByContainer[status.Name]))
 		}
 	}
 
 	return failures, pending
 }
 
-// withoutPulls leaves out the containers whose exit code means nothing.
-func withoutPulls(pod corev1.Pod) corev1.Pod {
-	pod.Status.ContainerStatuses = slices.DeleteFunc(
-		slices.Clone(pod.Status.ContainerStatuses),
-		func(s corev1.ContainerStatus) bool {
-			return strings.HasPrefix(s.Name, pullPrefix)
-		},
-	)
+// pullState derives the progress of an image pull from the state of its container.
+func pullState(state corev1.ContainerState) readiness.State {
+	if state.Terminated != nil {
+		if state.Terminated.Reason == "ContainerStatusUnknown" {
+			return readiness.Running // The pod ended before the container was created.
+		}
+		return readiness.Complete
+	}
+	if state.Waiting == nil {
+		return readiness.Complete
+	}
+
+	switch state.Waiting.Reason {
+	case "CreateContainerConfigError", "CreateContainerError", "RunContainerError":
+		return readiness.Complete // These errors occur only after the pull.
+	case "", "ContainerCreating", "PodInitializing":
+		return readiness.Running
+	default: // Examples are ImagePullBackOff and InvalidImageName.
+		return readiness.Failed
+	}
+}
+
+// withoutPullContainers returns the pod without the statuses of its pull containers, whose exit codes mean nothing.
+func withoutPullContainers(pod corev1.Pod) corev1.Pod {
+	statuses := slices.Clone(pod.Status.ContainerStatuses)
+	pod.Status.ContainerStatuses = slices.DeleteFunc(statuses, isPullContainer)
 	return pod
+}
+
+func isPullContainer(status corev1.ContainerStatus) bool {
+	return strings.HasPrefix(status.Name, pullContainerPrefix)
 }

@@ -2,7 +2,6 @@ package upgrade
 
 import (
 	"maps"
-	"net/url"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,18 +13,29 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/removal"
 )
 
-// publicMinIO finds MinIO's public hostname in the toolbox's script, which has it whatever routes it.
-var publicMinIO = regexp.MustCompile(`(?m)^\s*host_base = ([\w.-]+)`)
+// envRemovedHosts passes the hostnames that an upgrade removes to the scripts of the preflight and backup Jobs.
+const envRemovedHosts = "PORTCULLIS_REMOVED_STORE"
 
-func hasMinIO(objects []*unstructured.Unstructured) bool {
-	return slices.ContainsFunc(objects, func(o *unstructured.Unstructured) bool {
-		return o.GetKind() == "Deployment" && o.GetLabels()[labelComponent] == "minio"
-	})
+// hostBaseSetting captures the hostname in a line of s3cmd's configuration, such as "host_base = minio.example.com".
+var hostBaseSetting = regexp.MustCompile(`(?m)^\s*host_base = ([\w.-]+)`)
+
+// RemovedServer checks whether a host belongs to a server that an upgrade removes, as chart 10 removes MinIO.
+// A backup must not go to such a host. The result describes the server for a message, and is "" for any other host.
+//
+// The arguments are the objects of the running release and of the next chart version.
+func RemovedServer(running, next []*unstructured.Unstructured, host string) string {
+	for name, description := range removedHosts(running, next) {
+		// The name "gitlab-minio-svc.git.svc" also covers "gitlab-minio-svc.git.svc.cluster.local".
+		addsClusterDomain := strings.HasSuffix(name, ".svc") && strings.HasPrefix(host, name+".")
+		if host == name || addsClusterDomain {
+			return description
+		}
+	}
+	return ""
 }
 
-// removedHosts describes the servers that a hop removes, by each of their hostnames. A name that
-// ends in .svc also stands for itself with any cluster domain. Next is nil where the hop's objects
-// are not known.
+// removedHosts maps each hostname of the servers that an upgrade removes to a description of its server.
+// It returns nil if the objects of the next version are not known.
 func removedHosts(running, next []*unstructured.Unstructured) map[string]string {
 	if next == nil {
 		return nil
@@ -34,13 +44,15 @@ func removedHosts(running, next []*unstructured.Unstructured) map[string]string 
 	hosts := map[string]string{}
 	for _, server := range removal.Servers(running, next) {
 		service := server.Service.GetName()
-		inNamespace := service + "." + server.Service.GetNamespace()
-		names := []string{service, inNamespace, inNamespace + ".svc"}
+		withNamespace := service + "." + server.Service.GetNamespace()
+
+		names := []string{service, withNamespace, withNamespace + ".svc"}
 		description := "Service " + service
 		if server.IsMinIO() {
 			names = append(names, publicMinIOHosts(running)...)
 			description = "the bundled MinIO"
 		}
+
 		for _, name := range names {
 			hosts[name] = description
 		}
@@ -49,76 +61,45 @@ func removedHosts(running, next []*unstructured.Unstructured) map[string]string 
 	return hosts
 }
 
+// publicMinIOHosts returns the public hostnames of the bundled MinIO.
+// It reads the toolbox's configure script, which has the hostname no matter how traffic is routed to MinIO.
 func publicMinIOHosts(objects []*unstructured.Unstructured) []string {
 	var hosts []string
-	for _, o := range objects {
-		script, _, _ := unstructured.NestedString(o.Object, "data", layout.ConfigureScript)
-		if m := publicMinIO.FindStringSubmatch(script); m != nil && o.GetKind() == "ConfigMap" {
-			hosts = append(hosts, strings.ToLower(m[1]))
+	for _, obj := range objects {
+		script := configMapFile(obj, layout.ConfigureScript)
+		if match := hostBaseSetting.FindStringSubmatch(script); match != nil {
+			hosts = append(hosts, strings.ToLower(match[1]))
 		}
 	}
 	return hosts
 }
 
-// removedEnv tells the script of a Job the hostnames that a hop removes: only a pod sees what Secrets say.
-func removedEnv(running, next []*unstructured.Unstructured) []corev1.EnvVar {
-	hosts := slices.Sorted(maps.Keys(removedHosts(running, next)))
+func hasMinIO(objects []*unstructured.Unstructured) bool {
+	return findDeployment(objects, "minio") != nil
+}
+
+// removedHostsEnv returns the variable envRemovedHosts, or nil if the upgrade removes no server.
+// The Job's script has to make the comparison, because only its pod sees the addresses that are stored in Secrets.
+func removedHostsEnv(running, next []*unstructured.Unstructured) []corev1.EnvVar {
+	hosts := removedHosts(running, next)
 	if len(hosts) == 0 {
 		return nil
 	}
-	return []corev1.EnvVar{{Name: removedVariable, Value: strings.Join(hosts, " ")}}
+
+	names := slices.Sorted(maps.Keys(hosts))
+	return []corev1.EnvVar{{Name: envRemovedHosts, Value: strings.Join(names, " ")}}
 }
 
-// registryStorageEnv hands the preflight the Secret of the registry's storage, which the pod of the
-// migrations does not mount.
+// registryStorageEnv passes the registry's storage settings to the preflight, which searches them for removed hosts.
+// The preflight pod is a copy of the migrations pod, so it does not mount the registry's Secret.
 func registryStorageEnv(objects []*unstructured.Unstructured) []corev1.EnvVar {
-	registry := slices.DeleteFunc(slices.Clone(objects), func(o *unstructured.Unstructured) bool {
-		return layout.ComponentOf(o) != layout.Registry
-	})
-	for _, spec := range podSpecs(registry) {
-		for _, file := range secretFiles(spec) {
+	for _, pod := range componentPodSpecs(objects, layout.Registry) {
+		for _, file := range secretFiles(pod) {
 			if file.IsRegistryStorage() {
-				return []corev1.EnvVar{{
-					Name:      "PREFLIGHT_REGISTRY_STORAGE",
-					ValueFrom: &corev1.EnvVarSource{SecretKeyRef: optionalKey(file)},
-				}}
+				source := &corev1.EnvVarSource{SecretKeyRef: optionalKeyRef(file)}
+				return []corev1.EnvVar{{Name: "PREFLIGHT_REGISTRY_STORAGE", ValueFrom: source}}
 			}
 		}
 	}
-
 	return nil
-}
-
-// RemovedServer describes the server at a host if a hop removes it, and is empty otherwise.
-func RemovedServer(running, next []*unstructured.Unstructured, host string) string {
-	for name, description := range removedHosts(running, next) {
-		if host == name || (strings.HasSuffix(name, ".svc") && strings.HasPrefix(host, name+".")) {
-			return description
-		}
-	}
-	return ""
-}
-
-// endpointHost returns the host that awscli is sent to, or "". The last endpoint counts.
-func endpointHost(main corev1.Container, args []string) string {
-	endpoint := ""
-	for _, e := range main.Env {
-		if e.Name == "AWS_ENDPOINT_URL" || e.Name == "AWS_ENDPOINT_URL_S3" {
-			endpoint = e.Value
-		}
-	}
-
-	words := backupArgs(main, args)
-	for i := 1; i < len(words); i++ {
-		if words[i-1] == "--aws-s3-endpoint-url" {
-			endpoint = strings.Trim(words[i], `"'`)
-		}
-	}
-
-	address, err := url.Parse(endpoint)
-	if err != nil || !usesOtherTool(main, args) {
-		return ""
-	}
-
-	return strings.TrimSuffix(strings.ToLower(address.Hostname()), ".")
 }
