@@ -6,252 +6,225 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/hex"
-	"encoding/json"
-	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
-	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// keyDigests are the stored digests of the keys of an instance.
+// keyDigests are the salted digests of an instance's encryption and host keys, which the operator stores in a Secret
+// of its own. They reveal that a key has been replaced, without keeping a copy of the key.
 type keyDigests struct {
+	// Digests is the whole content of the operator's Secret, including the salt.
 	release.Digests
-	// KeyDigests are empty if the stored ones are those of an earlier resource and not inherited: a
-	// new installation has new keys.
+	// KeyDigests are the digests that apply to this instance.
 	release.KeyDigests
+	// inherited is true if the instance was being recovered, so that the digests of an earlier GitLabCore applied too.
 	inherited bool
 }
 
-// readDigests returns nil if a foreign Secret has the name of the digests.
-func (o Observer) readDigests(ctx context.Context, inst Instance) (*keyDigests, error) {
-	stored, err := release.ReadDigests(ctx, o.Reader.Live, inst.Owner.Release)
-	if stored == nil {
-		return nil, err
-	}
-	out := &keyDigests{Digests: *stored, inherited: inst.Recovered}
-	if stored.Keys != nil && (inst.Recovered || stored.Keys.By == inst.UID()) {
-		out.KeyDigests = *stored.Keys
-	}
-	return out, nil
+// digest returns the salted digest of a key.
+func (d *keyDigests) digest(key string) string {
+	mac := hmac.New(sha256.New, []byte(d.Salt))
+	mac.Write([]byte(key))
+	return hex.EncodeToString(mac.Sum(nil))
 }
 
-func (g Guard) writeDigests(
-	ctx context.Context,
-	inst Instance,
-	read *keyDigests,
-	secrets map[string][]string,
-	fields map[string]string,
-) error {
-	next := read.Digests
-	next.Keys = &release.KeyDigests{By: inst.UID(), Secrets: secrets, Fields: fields}
-	_, err := g.Engine.WriteDigests(ctx, inst.Instance, next)
-	return err
-}
-
-// Of returns the sorted digests of keys.
-func (d *keyDigests) Of(keys []string) []string {
-	out := make([]string, len(keys))
+// digestAll returns the digests of the keys, sorted and without duplicates.
+func (d *keyDigests) digestAll(keys []string) []string {
+	digests := make([]string, len(keys))
 	for i, key := range keys {
-		mac := hmac.New(sha256.New, []byte(d.Salt))
-		mac.Write([]byte(key))
-		out[i] = hex.EncodeToString(mac.Sum(nil))
+		digests[i] = d.digest(key)
 	}
-	slices.Sort(out)
-	return slices.Compact(out)
+
+	slices.Sort(digests)
+	return slices.Compact(digests)
 }
 
-// railsKeyFields are the fields of the Rails Secret that stored data is encrypted or signed with.
-// The chart's hook rewrites the file: it keeps these, adds those that are missing, and drops any
-// that it does not know.
-func railsKeyFields() []string {
-	return []string{
-		"secret_key_base",
-		"otp_key_base",
-		"db_key_base",
-		"encrypted_settings_key_base",
-		"active_record_encryption_primary_key",
-		"active_record_encryption_deterministic_key",
-		"active_record_encryption_key_derivation_salt",
-	}
-}
-
-// railsKeys returns each key of the file with the name of its field. A field may be a list, to
-// which a rotation appends.
-func railsKeys(file []byte) []string {
-	var content struct {
-		Production map[string]json.RawMessage `json:"production"`
-	}
-	if text, err := values.YAMLToJSON(file); err != nil || json.Unmarshal(text, &content) != nil {
-		return nil
-	}
-
-	var keys []string
-	for _, field := range railsKeyFields() {
-		var list []json.RawMessage
-		if written, found := content.Production[field]; found && json.Unmarshal(written, &list) != nil {
-			list = []json.RawMessage{written}
-		}
-		for _, key := range list {
-			if string(key) != `""` {
-				keys = append(keys, field+"="+string(key))
-			}
-		}
-	}
-
-	return keys
-}
-
-// fieldOf returns the field of an entry of railsKeys.
-func fieldOf(key string) string {
-	field, _, _ := strings.Cut(key, "=")
-	return field
-}
-
-// readKeySecret reads a Secret, and returns it with its keys and its resource version.
-func (o Observer) readKeySecret(
+// compareKeys marks the Secrets of a snapshot whose keys differ from the stored digests.
+// It compares only the Secrets in keysBySecret.
+func (o Observer) compareKeys(
 	ctx context.Context,
 	inst Instance,
-	secret KeySecret,
-) (_ KeySecret, keys []string, resourceVersion string, err error) {
-	var live corev1.Secret
-	if err := o.Reader.Live.Get(ctx, client.ObjectKey{
-		Namespace: inst.Core.Namespace,
-		Name:      secret.Name,
-	}, &live); client.IgnoreNotFound(err) != nil {
-		return secret, nil, "", fmt.Errorf("look for Secret %s: %w", secret.Name, err)
-	}
-
-	secret.Empty = live.ResourceVersion != ""
-	for key, value := range live.Data {
-		if len(value) > 0 {
-			secret.Empty = false
-			secret.Present = secret.Present || !secret.Rails || key == railsKeysFile
-		}
-	}
-
-	keys = keysIn(secret, live.Data)
-	for i := 1; secret.Rails && i < len(keys); i++ {
-		if fieldOf(keys[i]) == fieldOf(keys[i-1]) {
-			secret.ListedTwice = fieldOf(keys[i])
-		}
-	}
-
-	return secret, keys, live.ResourceVersion, nil
-}
-
-// keysIn returns the keys in the data of a Secret.
-func keysIn(secret KeySecret, data map[string][]byte) []string {
-	if secret.Rails {
-		return railsKeys(data[railsKeysFile])
-	}
-	var keys []string
-	for _, value := range data {
-		if len(value) > 0 {
-			keys = append(keys, string(value))
-		}
-	}
-	return keys
-}
-
-// hasOtherKeys compares the digests of a Secret with its earlier ones. Rails needs every key. Host
-// keys and unseal keys are rotated one by one, so there a single one that is left shows that the
-// Secret was not replaced.
-func hasOtherKeys(secret KeySecret, before, now []string) bool {
-	kept := slices.DeleteFunc(slices.Clone(before), func(digest string) bool { return !slices.Contains(now, digest) })
-	return secret.Present && len(kept) < len(before) && (secret.Rails || len(kept) == 0)
-}
-
-// compareKeys notes which of the Secrets have other keys than before. Keys has the content of those
-// that are compared, by name.
-func (o Observer) compareKeys(ctx context.Context, inst Instance, seen *seenKeys, keys map[string][]string) error {
-	if !slices.ContainsFunc(seen.secrets, func(s KeySecret) bool { return s.Present || s.Recorded }) {
+	snapshot *keysSnapshot,
+	keysBySecret map[string][]string,
+) error {
+	hasExisted := func(secret KeySecret) bool { return secret.Present || secret.Recorded }
+	if !slices.ContainsFunc(snapshot.secrets, hasExisted) {
 		return nil
 	}
 
 	stored, err := o.readDigests(ctx, inst)
-	if stored == nil {
+	if err != nil {
 		return err
 	}
+	if stored == nil {
+		return nil
+	}
 
-	seen.stored = stored
-	seen.digests = map[string][]string{}
-	for i, secret := range seen.secrets {
-		content, compared := keys[secret.Name]
+	snapshot.stored = stored
+	snapshot.digests = map[string][]string{}
+	for i := range snapshot.secrets {
+		secret := &snapshot.secrets[i]
+		keys, compared := keysBySecret[secret.Name]
 		if !compared {
 			continue
 		}
-		seen.digests[secret.Name] = stored.Of(content)
-		seen.secrets[i].OtherKeys = hasOtherKeys(secret, stored.Secrets[secret.Name], seen.digests[secret.Name])
+
+		digests := stored.digestAll(keys)
+		snapshot.digests[secret.Name] = digests
+		secret.OtherKeys = hasOtherKeys(*secret, stored.Secrets[secret.Name], digests)
+
 		if secret.Rails {
-			seen.noteFields(&seen.secrets[i], content)
+			snapshot.railsFields = stored.fieldsByDigest(keys)
+			stored.markLostFields(secret, snapshot.railsFields)
 		}
 	}
 
 	return nil
 }
 
-// noteFields notes the field of each Rails key, and the fields whose earlier keys are gone.
-func (s *seenKeys) noteFields(rails *KeySecret, keys []string) {
-	s.fields = map[string]string{}
-	for _, key := range keys {
-		s.fields[s.stored.Of([]string{key})[0]] = fieldOf(key)
+// hasOtherKeys reports whether an existing Secret has lost its earlier keys. Both lists hold either keys or digests.
+func hasOtherKeys(secret KeySecret, earlier, current []string) bool {
+	if !secret.Present || len(earlier) == 0 {
+		return false
 	}
-	filled := slices.Collect(maps.Values(s.fields))
-	for _, digest := range s.stored.Secrets[rails.Name] {
-		field := s.stored.Fields[digest]
-		if s.fields[digest] == "" && field != "" && !slices.Contains(rails.LostFields, field) {
+	if secret.Rails { // Rails needs every one of its keys.
+		return !containsAll(current, earlier)
+	}
+
+	// Host keys and unseal keys are rotated one at a time, so one remaining key shows that the Secret was not replaced.
+	remains := func(key string) bool { return slices.Contains(current, key) }
+	return !slices.ContainsFunc(earlier, remains)
+}
+
+// fieldsByDigest maps the digest of each Rails key to the name of its field, such as db_key_base.
+func (d *keyDigests) fieldsByDigest(keys []string) map[string]string {
+	fields := map[string]string{}
+	for _, key := range keys {
+		fields[d.digest(key)] = railsFieldOf(key)
+	}
+	return fields
+}
+
+// markLostFields sets LostFields and Incomplete of the Rails Secret, given the fields of its current keys by digest.
+func (d *keyDigests) markLostFields(rails *KeySecret, currentFields map[string]string) {
+	for _, digest := range d.Secrets[rails.Name] {
+		if _, remains := currentFields[digest]; remains {
+			continue
+		}
+
+		field := d.Fields[digest] // Older operators stored no field names.
+		if field != "" && !slices.Contains(rails.LostFields, field) {
 			rails.LostFields = append(rails.LostFields, field)
-			rails.Incomplete = rails.Incomplete || !slices.Contains(filled, field)
 		}
 	}
 	slices.Sort(rails.LostFields)
+
+	filledFields := slices.Collect(maps.Values(currentFields))
+	rails.Incomplete = !containsAll(filledFields, rails.LostFields)
 }
 
-// recordDigests stores the digests of the keys that are sound or accepted. A Secret that is lost
-// keeps its earlier ones.
-func (g Guard) recordDigests(ctx context.Context, inst Instance, seen seenKeys, givenUp []string) error {
-	if seen.stored == nil || (len(givenUp) == 0 && (inst.Suspended() || inst.Recovered)) {
+// recordDigests stores the digests of the current keys. The list givenUp names the Secrets whose earlier keys must be
+// forgotten. Only that makes the write urgent: otherwise it may be skipped or fail, and a later reconcile catches up.
+func (g Guard) recordDigests(ctx context.Context, inst Instance, snapshot keysSnapshot, givenUp []string) error {
+	stored := snapshot.stored
+	if stored == nil {
 		return nil
 	}
 
-	next := map[string][]string{}
-	fields := map[string]string{}
-	for _, secret := range seen.secrets {
-		digests, compared := seen.digests[secret.Name]
+	urgent := len(givenUp) > 0
+	shouldWait := inst.Suspended() || inst.Recovered
+	if shouldWait && !urgent {
+		return nil
+	}
+
+	desired := snapshot.digestsToStore(givenUp)
+	if maps.EqualFunc(desired.Secrets, stored.Secrets, slices.Equal) && maps.Equal(desired.Fields, stored.Fields) {
+		return nil
+	}
+
+	err := g.writeDigests(ctx, inst, stored, desired)
+
+	// Even after an error, the next reconcile has to read the Secrets again.
+	// The snapshot stays in the cache, so that a change of its Secrets still triggers a reconcile.
+	snapshot.expired = true
+	g.Cache.keys.Store(client.ObjectKeyFromObject(inst.Core), snapshot)
+
+	if err != nil && !urgent {
+		logf.FromContext(ctx).Error(err, "new keys are not on record until the next reconcile")
+		return nil
+	}
+	return err
+}
+
+// digestsToStore returns the digests of the current keys.
+// A lost Secret keeps its earlier digests until they are given up, so that the restored keys can be recognized.
+func (s keysSnapshot) digestsToStore(givenUp []string) release.KeyDigests {
+	desired := release.KeyDigests{Secrets: map[string][]string{}, Fields: map[string]string{}}
+
+	for _, secret := range s.secrets {
+		digests, compared := s.digests[secret.Name]
+		if !compared {
+			continue
+		}
+
 		lost := !secret.Present || secret.OtherKeys
-		accepted := slices.Contains(givenUp, secret.Name)
-		if compared && lost && !accepted {
-			digests = seen.stored.Secrets[secret.Name]
+		if lost && !slices.Contains(givenUp, secret.Name) {
+			digests = s.stored.Secrets[secret.Name]
 		}
 		if len(digests) > 0 {
-			next[secret.Name] = digests
+			desired.Secrets[secret.Name] = digests
 		}
 
 		for _, digest := range digests {
-			if field := cmp.Or(seen.fields[digest], seen.stored.Fields[digest]); field != "" {
-				fields[digest] = field
+			if field := cmp.Or(s.railsFields[digest], s.stored.Fields[digest]); field != "" {
+				desired.Fields[digest] = field
 			}
 		}
 	}
 
-	if maps.EqualFunc(next, seen.stored.Secrets, slices.Equal) && maps.Equal(fields, seen.stored.Fields) {
-		return nil
+	return desired
+}
+
+// readDigests reads the stored digests. It returns nil if their Secret's name is taken by a foreign Secret.
+func (o Observer) readDigests(ctx context.Context, inst Instance) (*keyDigests, error) {
+	stored, err := release.ReadDigests(ctx, o.Reader.Live, inst.Owner.Release)
+	if err != nil || stored == nil {
+		return nil, err
 	}
 
-	err := g.writeDigests(ctx, inst, seen.stored, next, fields)
-	seen.expired = true // The next reconcile reads the Secrets again. They still wake the instance.
-	g.Cache.keys.Store(client.ObjectKeyFromObject(inst.Core), seen)
-	if err != nil && len(givenUp) == 0 {
-		logf.FromContext(ctx).Error(err, "new keys are not on record until the next reconcile")
-		return nil
+	digests := &keyDigests{Digests: *stored, inherited: inst.Recovered}
+	if stored.Keys == nil {
+		return digests, nil
 	}
 
+	// A new installation has new keys, so it ignores the digests that an earlier GitLabCore has left.
+	if inst.Recovered || stored.Keys.By == inst.UID() {
+		digests.KeyDigests = *stored.Keys
+	}
+	return digests, nil
+}
+
+// writeDigests replaces the digests of the keys, and keeps the other content of the operator's Secret.
+func (g Guard) writeDigests(ctx context.Context, inst Instance, stored *keyDigests, desired release.KeyDigests) error {
+	desired.By = inst.UID()
+
+	content := stored.Digests
+	content.Keys = &desired
+	_, err := g.Engine.WriteDigests(ctx, inst.Instance, content)
 	return err
+}
+
+// containsAll reports whether a list has every wanted item.
+func containsAll(list, wanted []string) bool {
+	for _, item := range wanted {
+		if !slices.Contains(list, item) {
+			return false
+		}
+	}
+	return true
 }

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/Masterminds/semver/v3"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -17,267 +16,297 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// KeySecret is a Secret that stored data or clients depend on.
+// maxNamedFields limits how many lost fields of the Rails Secret a message names.
+const maxNamedFields = 3
+
+// KeySecret is the observed state of a Secret that GitLab's stored data or its clients depend on.
 type KeySecret struct {
 	Name string
-	// Rails says that it holds the Rails keys, and HostKeys that it holds those of SSH.
-	Rails, HostKeys bool
-	// Unseal says that it holds the key that unseals OpenBao.
+	// Rails is true if the Secret holds the keys that Rails encrypts and signs data with.
+	Rails bool
+	// HostKeys is true if the Secret holds the SSH host keys.
+	HostKeys bool
+	// Unseal is true if the Secret holds the key that unseals OpenBao.
 	Unseal bool
-	// Present says that it exists and has its keys, and Recorded that the version record lists it as seen.
-	Present, Recorded bool
-	// OtherKeys says that it is present, but without keys that it had before.
+
+	// Present is true if the Secret exists and has content where the pods expect it.
+	Present bool
+	// Recorded is true if the version record, the operator's ConfigMap about the instance, lists the Secret as seen.
+	Recorded bool
+	// OtherKeys is true if the Secret is present, but has lost keys that it had before.
 	OtherKeys bool
-	// LostFields name the Rails keys among those, as far as that is known. Incomplete says that one
-	// of them has no value now.
+	// LostFields names the fields of the lost Rails keys, as far as they are known.
 	LostFields []string
+	// Incomplete is true if one of LostFields now has no value at all.
 	Incomplete bool
-	// Empty says that it exists without any value.
+	// Empty is true if the Secret exists without any value.
 	Empty bool
-	// Copied says that it is missing, and that the values name another Secret in its place, which
-	// has its keys. Copy is that Secret.
+
+	// Copied is true if the Secret is missing, but the values name another Secret that can take its place.
 	Copied bool
-	Copy   string
-	// ListedTwice names a Rails key that has more than one entry, as during its rotation.
+	// Copy is the name of that other Secret.
+	Copy string
+	// ListedTwice names a field of the Rails Secret that has several keys, as during a rotation.
 	ListedTwice string
 }
 
-// lost reports whether keys that it had are neither in it nor in its copy. Other host keys are a
-// rotation: no stored data depends on them.
-func (s KeySecret) lost() bool { return !s.Copied && (!s.Present || (s.OtherKeys && !s.HostKeys)) }
+// isLost reports whether the earlier keys are neither in the Secret nor in a copy.
+func (s KeySecret) isLost() bool {
+	if s.Copied {
+		return false
+	}
+	return !s.Present || s.isReplaced()
+}
 
-// Keys is what is observed of the keys of an instance that has run.
+// isReplaced reports whether keys that stored data depends on were overwritten. New SSH host keys are only a rotation.
+func (s KeySecret) isReplaced() bool { return s.OtherKeys && !s.HostKeys }
+
+// Keys is the input of CheckKeys: the observed Secrets of an instance that has run.
 type Keys struct {
 	Core    *v2alpha1.GitLabCore
 	Now     time.Time
 	Secrets []KeySecret
-	// Listed says that the version record has a list of Secrets. One that was deleted, and a
-	// release of Helm, have none.
+	// Listed is true if the version record has a list of Secrets.
+	// There is no list if the record was deleted, or if Helm installed the release.
 	Listed bool
-	// Generator is the GitLabSecrets that declares the missing ones, if any. GeneratorDeleted says
-	// that it was deleted, which asks for new keys.
-	Generator        string
+
+	// Generator is the name of the GitLabSecrets resource that declares all missing Secrets, if there is one.
+	Generator string
+	// GeneratorDeleted is true if the user has deleted the release's GitLabSecrets, which is a request for new keys.
 	GeneratorDeleted bool
-	// GeneratorReports says that Generator is not ready, so that its own status tells of the loss.
+	// GeneratorReports is true if Generator is not ready, so that its own status reports the loss.
 	GeneratorReports bool
-	// GeneratorCreated is when the GitLabSecrets of the release was created, zero where that is not known.
+	// GeneratorCreated is the creation time of the release's GitLabSecrets, or zero if it is not known.
 	GeneratorCreated time.Time
 }
 
-// KeysVerdict says whether an instance may go on with the keys that it has.
+// KeysVerdict tells whether an instance may continue with the keys that it has.
 type KeysVerdict struct {
-	// Condition is KeysPresent, nil while no Secret is known to have existed.
+	// Condition is the KeysPresent condition. It is nil until a Secret is known to have existed.
 	Condition *metav1.Condition
-	// Outcome stops while a loss is not accepted. No hook may run then, and no pod may change.
+	// Outcome stops the reconcile while a loss is not accepted. No hook may run then, and no pod may be replaced.
 	Outcome outcome.Outcome
-	// Known are the Secrets that the version record has to list.
+	// Known names the Secrets that the version record has to list.
 	Known []string
-	// GivenUp are the Secrets whose earlier keys have to be forgotten, since a person has accepted others.
+	// GivenUp names the Secrets whose earlier keys have to be forgotten, because the user has chosen new keys.
 	GivenUp []string
-	// Accepted are the missing Secrets that a person does without, and that are not generated yet.
+	// Accepted names the missing Secrets whose loss the user has accepted, and that are not generated again yet.
 	Accepted []string
-	// Rotated are the Secrets that have new SSH host keys.
+	// Rotated names the Secrets that have new SSH host keys.
 	Rotated []string
-	// Regenerate says that a loss has just been accepted, so that the hooks have to run again.
+	// Regenerate is true if a loss has just been accepted, so that the hooks have to run again.
 	Regenerate bool
 }
 
-// CheckKeys finds the Secrets that existed and are gone, or have other keys. The chart's hook would
-// make up keys that are missing, and the next restart would destroy the last copy of the old ones,
-// which is in the running pods.
-func CheckKeys(k Keys) KeysVerdict {
-	verdict := KeysVerdict{Outcome: outcome.Continue{}}
-	before := apimeta.FindStatusCondition(k.Core.Status.Conditions, v2alpha1.ConditionKeysPresent)
-	since := k.Now
-	generatorIsNew := k.GeneratorDeleted
-	if before != nil && before.Status == metav1.ConditionFalse {
-		since = before.LastTransitionTime.Time
-		generatorIsNew = generatorIsNew ||
-			!k.GeneratorCreated.Before(since) // It can be deleted and recreated within one reconcile.
+// CheckKeys blocks an instance whose Secrets were deleted or overwritten, until the user restores them or accepts the
+// loss. Otherwise the chart's hook would generate new keys, and the next restart would destroy the last copy of the
+// old keys, which is in the running pods.
+func CheckKeys(keys Keys) KeysVerdict {
+	check := keysCheck{
+		Keys:     keys,
+		previous: apimeta.FindStatusCondition(keys.Core.Status.Conditions, v2alpha1.ConditionKeysPresent),
+		verdict:  KeysVerdict{Outcome: outcome.Continue{}},
 	}
 
-	var missing []string
-	var replaced []KeySecret
-	for _, secret := range k.Secrets {
-		switch {
-		case secret.HostKeys && secret.OtherKeys:
-			verdict.GivenUp = append(verdict.GivenUp, secret.Name)
-			verdict.Rotated = append(verdict.Rotated, secret.Name)
-		case !secret.lost():
-		case secret.OtherKeys && (generatorIsNew || k.accepts(since, secret.Name)):
-			verdict.GivenUp = append(verdict.GivenUp, secret.Name)
-			verdict.Regenerate = verdict.Regenerate || secret.Incomplete
-		case secret.OtherKeys:
-			replaced = append(replaced, secret)
-		case k.GeneratorDeleted:
-			verdict.GivenUp = append(verdict.GivenUp, secret.Name)
-			continue
-		case k.existed(secret, before):
-			missing = append(missing, secret.Name)
-		default:
-			continue
-		}
-
-		verdict.Known = append(verdict.Known, secret.Name)
+	for _, secret := range keys.Secrets {
+		check.addSecret(secret)
 	}
+	return check.conclude()
+}
 
-	found := &metav1.Condition{Type: v2alpha1.ConditionKeysPresent, Status: metav1.ConditionFalse}
+// keysCheck collects the results of one call of CheckKeys.
+type keysCheck struct {
+	Keys
+	// previous is the KeysPresent condition of the last reconcile, or nil.
+	previous *metav1.Condition
+
+	verdict KeysVerdict
+	// missing names the Secrets that existed, and are now deleted or without keys.
+	missing []string
+	// replaced lists the Secrets with different keys that the user has not accepted.
+	replaced []KeySecret
+}
+
+// addSecret classifies one Secret.
+func (c *keysCheck) addSecret(secret KeySecret) {
+	verdict := &c.verdict
+
 	switch {
-	case len(replaced) > 0 || !k.accepts(since, missing...):
-		found.Reason, found.Message = k.describeLoss(since, missing, replaced)
-		verdict.Outcome = decision.Wait(v2alpha1.ReasonWaitingForSecrets, found.Message)
+	case secret.HostKeys && secret.OtherKeys:
+		verdict.GivenUp = append(verdict.GivenUp, secret.Name)
+		verdict.Rotated = append(verdict.Rotated, secret.Name)
+	case !secret.isLost():
+		// An intact Secret only has to be recorded.
+	case secret.OtherKeys:
+		c.addReplacedSecret(secret)
+	case c.GeneratorDeleted:
+		// The user has asked for new keys, so the missing Secret leaves the record.
+		verdict.GivenUp = append(verdict.GivenUp, secret.Name)
+		return
+	case c.existedBefore(secret):
+		c.missing = append(c.missing, secret.Name)
+	default:
+		// The Secret has not been generated yet.
+		return
+	}
+
+	verdict.Known = append(verdict.Known, secret.Name)
+}
+
+// addReplacedSecret counts a Secret with different keys as lost, unless the user has accepted those keys.
+func (c *keysCheck) addReplacedSecret(secret KeySecret) {
+	if !c.wasGeneratorDeleted() && !c.isLossAccepted(secret.Name) {
+		c.replaced = append(c.replaced, secret)
+		return
+	}
+
+	c.verdict.GivenUp = append(c.verdict.GivenUp, secret.Name)
+	if secret.Incomplete {
+		c.verdict.Regenerate = true
+	}
+}
+
+// conclude returns the verdict once all Secrets are classified.
+func (c *keysCheck) conclude() KeysVerdict {
+	verdict := c.verdict
+	keysPresent := &metav1.Condition{Type: v2alpha1.ConditionKeysPresent, Status: metav1.ConditionFalse}
+
+	switch {
+	case len(c.replaced) > 0 || !c.isLossAccepted(c.missing...):
+		keysPresent.Reason, keysPresent.Message = c.describeLoss()
+		verdict.Outcome = decision.Wait(v2alpha1.ReasonWaitingForSecrets, keysPresent.Message)
 		verdict.Regenerate = false
-	case len(missing) > 0:
-		found.Reason = v2alpha1.ReasonLossAccepted
-		verdict.Accepted = missing
-		found.Message = k.describeAcceptance(missing)
-		verdict.Regenerate = before == nil || before.Reason != v2alpha1.ReasonLossAccepted
-	case len(verdict.Known) > 0 || before != nil:
-		found.Status = metav1.ConditionTrue
-		found.Reason = v2alpha1.ReasonKeysFound
-		found.Message = "no Secret that the stored data depends on is lost"
+	case len(c.missing) > 0:
+		keysPresent.Reason = v2alpha1.ReasonLossAccepted
+		keysPresent.Message = c.describeAcceptedLoss()
+		verdict.Accepted = c.missing
+		verdict.Regenerate = c.previous == nil || c.previous.Reason != v2alpha1.ReasonLossAccepted
+	case len(verdict.Known) > 0 || c.previous != nil:
+		keysPresent.Status = metav1.ConditionTrue
+		keysPresent.Reason = v2alpha1.ReasonKeysFound
+		keysPresent.Message = "no Secret that the stored data depends on is lost"
 	default:
 		return verdict
 	}
 
-	verdict.Condition = found
+	verdict.Condition = keysPresent
 	return verdict
 }
 
-// acceptance returns the entries of the annotation that accept the loss of Secrets which began at a time.
-func acceptance(since time.Time, names []string) []string {
+// existedBefore tells a deleted Secret from a Secret that has not been generated yet.
+func (c *keysCheck) existedBefore(secret KeySecret) bool {
+	if c.Listed {
+		return secret.Recorded
+	}
+	if !secret.Rails {
+		return c.wasLossReported()
+	}
+
+	// Without a list, any earlier condition shows that the Rails keys were generated.
+	// So do the host keys, because the same hook creates them.
+	hasHostKeys := slices.ContainsFunc(c.Secrets, func(other KeySecret) bool { return other.HostKeys && other.Present })
+	return c.previous != nil || hasHostKeys
+}
+
+func (c *keysCheck) wasLossReported() bool {
+	return c.previous != nil && c.previous.Status == metav1.ConditionFalse
+}
+
+// lossTime returns when the current loss was first noticed.
+func (c *keysCheck) lossTime() time.Time {
+	if c.wasLossReported() {
+		return c.previous.LastTransitionTime.Time
+	}
+	return c.Now
+}
+
+// wasGeneratorDeleted reports whether the user has deleted the GitLabSecrets to accept the loss.
+// The resource can be deleted and recreated within one reconcile, so its creation time counts too.
+func (c *keysCheck) wasGeneratorDeleted() bool {
+	recreated := c.wasLossReported() && !c.GeneratorCreated.Before(c.lossTime())
+	return c.GeneratorDeleted || recreated
+}
+
+// isLossAccepted reports whether the user's annotation accepts the loss of all named Secrets. It is true for no names.
+func (c *keysCheck) isLossAccepted(names ...string) bool {
+	accepted := decision.AnnotationEntries(c.Core, v2alpha1.AnnotationAcceptLostSecrets)
+	return containsAll(accepted, c.acceptanceEntries(names))
+}
+
+// acceptanceEntries returns the annotation entries that accept the loss of the Secrets, in the form NAME@UNIXTIME.
+// The time of the loss keeps an entry from accepting a later loss too.
+func (c *keysCheck) acceptanceEntries(names []string) []string {
 	entries := make([]string, len(names))
 	for i, name := range names {
-		entries[i] = name + "@" + strconv.FormatInt(since.Unix(), 10)
+		entries[i] = name + "@" + strconv.FormatInt(c.lossTime().Unix(), 10)
 	}
 	return entries
 }
 
-// accepts reports whether a person has accepted the loss of all the Secrets.
-func (k Keys) accepts(since time.Time, names ...string) bool {
-	accepted := decision.AnnotationEntries(k.Core, v2alpha1.AnnotationAcceptLostSecrets)
-	return !slices.ContainsFunc(acceptance(since, names), func(entry string) bool {
-		return !slices.Contains(accepted, entry)
+// describeLoss returns the reason and the message for a loss that is not accepted.
+// The cause and the next step come first, because the Ready condition repeats only the start of the message.
+func (c *keysCheck) describeLoss() (reason, message string) {
+	lostNames := slices.Clone(c.missing)
+	for _, secret := range c.replaced {
+		lostNames = append(lostNames, secret.Name)
+	}
+
+	dataIsAtRisk := slices.ContainsFunc(c.Secrets, func(secret KeySecret) bool {
+		decryptsData := secret.Rails || secret.Unseal
+		return decryptsData && slices.Contains(lostNames, secret.Name)
 	})
-}
-
-// existed reports whether a missing Secret was there before. Without a list in the record, the
-// condition shows that the keys were generated, and so do the host keys, which the same hook makes.
-func (k Keys) existed(secret KeySecret, before *metav1.Condition) bool {
-	switch {
-	case k.Listed:
-		return secret.Recorded
-	case secret.Rails:
-		return before != nil || slices.ContainsFunc(k.Secrets, func(other KeySecret) bool {
-			return other.HostKeys && other.Present
-		})
+	if dataIsAtRisk {
+		return v2alpha1.ReasonSecretLost, c.describeCauses() +
+			". Do not restart any pod. Restore the keys from a backup or a running pod; " +
+			"stored data depends on them, so the operator runs no hook and replaces no pod until they are restored. " +
+			"If no data needs the earlier keys, or to discard that data, run: " + c.acceptCommand(lostNames)
 	}
-	return before != nil && before.Status == metav1.ConditionFalse
+
+	return v2alpha1.ReasonSecretMissing, c.describeCauses() +
+		". Restore it from a backup or a running pod, or have it generated again; " +
+		"it decrypts no data, but clients may depend on it, so the operator applies no change until then. " +
+		"To generate it again, run: " + c.acceptCommand(lostNames)
 }
 
-// describeLoss begins with the cause and the next step, which is as much as the condition Ready repeats.
-func (k Keys) describeLoss(since time.Time, missing []string, replaced []KeySecret) (reason, message string) {
+// describeCauses names the missing and the replaced Secrets.
+func (c *keysCheck) describeCauses() string {
 	var causes []string
-	names := slices.Clone(missing)
-	if len(missing) > 0 {
-		causes = append(causes, "Secret "+strings.Join(missing, ", ")+" is missing or has no keys")
+	if len(c.missing) > 0 {
+		causes = append(causes, "Secret "+strings.Join(c.missing, ", ")+" is missing or has no keys")
 	}
 
-	for _, secret := range replaced {
+	for _, secret := range c.replaced {
 		cause := "Secret " + secret.Name + " has different keys than before"
 		if len(secret.LostFields) > 0 {
-			cause += " in " + finding.List(secret.LostFields, 3)
+			cause += " in " + finding.List(secret.LostFields, maxNamedFields)
 		}
-		causes, names = append(causes, cause), append(names, secret.Name)
+		causes = append(causes, cause)
 	}
 
-	accept := decision.AnnotateCommand(
-		k.Core,
-		v2alpha1.AnnotationAcceptLostSecrets,
-		strings.Join(acceptance(since, names), ","),
-	)
-	if k.Generator != "" {
-		accept = fmt.Sprintf("kubectl delete gitlabsecrets -n %s %s", k.Core.Namespace, k.Generator)
-	}
-
-	decrypts := slices.ContainsFunc(k.Secrets, func(s KeySecret) bool {
-		return (s.Rails || s.Unseal) && slices.Contains(names, s.Name)
-	})
-	if !decrypts {
-		return v2alpha1.ReasonSecretMissing, strings.Join(
-			causes,
-			". ",
-		) + ". Restore it from a backup or a running pod, or have it generated again; " +
-			"it decrypts no data, but clients may depend on it, so the operator applies no change until then. To generate it again, run: " + accept
-	}
-
-	return v2alpha1.ReasonSecretLost, strings.Join(
-		causes,
-		". ",
-	) + ". Do not restart any pod. Restore the keys from a backup or a running pod; " +
-		"stored data depends on them, so the operator runs no hook and replaces no pod until they are restored. " +
-		"If no data needs the earlier keys, or to discard that data, run: " + accept
+	return strings.Join(causes, ". ")
 }
 
-// describeAcceptance advises deleting only a Secret without any value, which the chart's hook would leave empty.
-func (k Keys) describeAcceptance(missing []string) string {
-	sentences := []string{
-		"the loss of Secret " + strings.Join(missing, ", ") + " is accepted, and there are no new keys yet",
+// acceptCommand returns the kubectl command that accepts the loss of the Secrets.
+func (c *keysCheck) acceptCommand(names []string) string {
+	if c.Generator != "" {
+		return fmt.Sprintf("kubectl delete gitlabsecrets -n %s %s", c.Core.Namespace, c.Generator)
 	}
-	for _, secret := range k.Secrets {
-		if secret.Empty && slices.Contains(missing, secret.Name) {
+
+	entries := strings.Join(c.acceptanceEntries(names), ",")
+	return decision.AnnotateCommand(c.Core, v2alpha1.AnnotationAcceptLostSecrets, entries)
+}
+
+// describeAcceptedLoss returns the message for Secrets that wait to be generated again.
+// It advises deleting a Secret only if it has no value at all, because the chart's hook would leave it empty.
+func (c *keysCheck) describeAcceptedLoss() string {
+	sentences := []string{
+		"the loss of Secret " + strings.Join(c.missing, ", ") + " is accepted, and there are no new keys yet",
+	}
+	for _, secret := range c.Secrets {
+		if secret.Empty && slices.Contains(c.missing, secret.Name) {
 			sentences = append(sentences, "Secret "+secret.Name+" is empty: delete it, so that it is generated")
 		}
 	}
+
 	return strings.Join(sentences, ". ")
-}
-
-// ExplainHookFailure puts a likely cause before the failure of a hook of a chart version. The
-// script of charts before 10.4 writes invalid YAML for a Rails key that has several entries.
-func ExplainHookFailure(o outcome.Outcome, chart string, keys *Keys) outcome.Outcome {
-	parsed, err := semver.NewVersion(chart)
-	if keys == nil || err != nil || !parsed.LessThan(semver.New(10, 4, 0, "0", "")) ||
-		(decision.Ending{Outcome: o}).Reason() != v2alpha1.ReasonHooksFailed {
-		return o
-	}
-
-	for _, secret := range keys.Secrets {
-		if secret.ListedTwice == "" {
-			continue
-		}
-		// Ready is cut at the semicolon, so it never has the advice without its conditions.
-		cause := fmt.Sprintf(
-			"a hook failed. If its log says \"did not find expected key\", chart %s cannot read the second %s in Secret %s; "+
-				"in that case, %sset shared-secrets.enabled to false. The chart then generates no Secret, so do not upgrade or turn on a component "+
-				"until you have set it back. Keep both keys while data is encrypted with them. The hook says",
-			chart,
-			secret.ListedTwice,
-			secret.Name,
-			stopUpgrades(keys.Core, chart),
-		)
-		if failure, fails := o.(outcome.Fail); fails {
-			failure.Err = fmt.Errorf("%s: %w", cause, failure.Err)
-			return failure
-		}
-		return decision.WithIntro(cause, o)
-	}
-
-	return o
-}
-
-// stopUpgrades is the step that keeps an instance from migrating without the Secrets of a later
-// chart. It is empty if no upgrade can begin.
-func stopUpgrades(core *v2alpha1.GitLabCore, chart string) string {
-	s := &core.Status
-	pin := "set spec.version to " + s.RanVersion() + " with type Static"
-	upgrades := chart != s.Version || (s.TargetVersion != "" && s.TargetVersion != s.Version)
-	switch {
-	case s.Version == "":
-		return ""
-	case upgrades && decision.Cancelable(s):
-		return "first cancel the upgrade: " + pin + ". Then "
-	case upgrades || core.Spec.Version.Type != v2alpha1.VersionStatic:
-		return "first " + pin + ", so that no further upgrade begins. Then "
-	}
-	return ""
 }

@@ -6,10 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
@@ -19,98 +16,122 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // Protection is the result of ProtectKeys.
 type Protection struct {
-	// Condition is KeysPresent, nil if it stays as it is.
+	// Condition is the KeysPresent condition, or nil to leave the condition unchanged.
 	Condition *metav1.Condition
-	// Rotated are the Secrets whose new SSH host keys are now on record.
+	// Rotated names the Secrets whose new SSH host keys have been recorded.
 	Rotated []string
-	// CheckedKeys has the resource version at which each Secret was checked.
+	// CheckedKeys maps the name of each checked Secret to the resource version that was checked.
 	CheckedKeys map[string]string
-	// RerunHooks says that the hooks have to generate the keys whose loss was accepted, or a deleted token.
+	// RerunHooks is true if the hooks have to generate keys whose loss was accepted, or a deleted token.
 	RerunHooks bool
 }
 
-// ProtectKeys acts on the verdict on the keys: it records them, and deletes the hooks that could replace a lost Secret.
-// While the keys are sound, a requested reconcile lets the hooks generate any other Secret that was deleted.
-func (g Guard) ProtectKeys(ctx context.Context, inst Instance, data Observation) (Protection, outcome.Outcome) {
-	out, o := g.protectKeys(ctx, inst, data)
-	if o.Stops() || data.KeysVerdict.Outcome.Stops() || !inst.Requested() {
-		return out, o
+// ProtectKeys records GitLab's encryption keys, and stops the chart's hook Jobs while a Secret with keys is lost.
+// A hook would generate new keys for a missing Secret, and new keys cannot decrypt the stored data.
+func (g Guard) ProtectKeys(ctx context.Context, inst Instance, observed Observation) (Protection, outcome.Outcome) {
+	protection, result := g.enforceKeysVerdict(ctx, inst, observed)
+	keysAreSafe := !result.Stops() && !observed.KeysVerdict.Outcome.Stops()
+	if !keysAreSafe || !inst.Requested() {
+		return protection, result
 	}
-	missing, err := g.Reader.MissesSecret(ctx, inst.Instance)
-	if missing {
-		out.RerunHooks = true
-		err = g.DeleteHooks(ctx, inst, HookSelection{Finished: true})
-	}
+
+	// By requesting a reconcile, the user can have the hooks generate any other Secret that was deleted.
+	secretMissing, err := g.Reader.MissesSecret(ctx, inst.Instance)
 	if err != nil {
-		return out, outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: err}
+		return protection, outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: err}
 	}
-	return out, o
+	if !secretMissing {
+		return protection, result
+	}
+
+	protection.RerunHooks = true
+	if err := g.DeleteHooks(ctx, inst, HookSelection{Finished: true}); err != nil {
+		return protection, outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: err}
+	}
+	return protection, result
 }
 
-func (g Guard) protectKeys(ctx context.Context, inst Instance, data Observation) (Protection, outcome.Outcome) {
-	verdict := data.KeysVerdict
-	if data.keysErr != nil {
-		return Protection{}, outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: data.keysErr}
-	}
-	if len(data.seenKeys.secrets) == 0 {
-		return Protection{Condition: verdict.Condition}, outcome.Continue{}
-	}
-	if err := g.recordDigests(ctx, inst, data.seenKeys, verdict.GivenUp); err != nil {
-		return Protection{}, outcome.Fail{
-			Reason: v2alpha1.ReasonRecordFailed,
-			Err:    err,
-		} // The next reconcile finds the acceptance again.
+// enforceKeysVerdict records the keys, and deletes the hook Jobs that must stop or run again.
+// If it cannot carry out the acceptance of a loss, it returns no condition, so that the next reconcile handles the
+// acceptance again.
+func (g Guard) enforceKeysVerdict(
+	ctx context.Context,
+	inst Instance,
+	observed Observation,
+) (Protection, outcome.Outcome) {
+	if observed.keysErr != nil {
+		return Protection{}, outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: observed.keysErr}
 	}
 
-	out := Protection{Condition: verdict.Condition, Rotated: verdict.Rotated, CheckedKeys: data.seenKeys.versions}
-	if inst.Suspended() {
-		return out, outcome.Continue{}
+	verdict := observed.KeysVerdict
+	snapshot := observed.keysSnapshot
+	if len(snapshot.secrets) == 0 {
+		return Protection{Condition: verdict.Condition}, outcome.Continue{}
 	}
-	if verdict.Outcome.Stops() || verdict.Regenerate {
-		if err := g.DeleteHooks(ctx, inst, HookSelection{Finished: verdict.Regenerate}); err != nil {
-			if verdict.Regenerate {
-				out.Condition = nil // The next reconcile has to find the acceptance new again.
-			}
-			return out, outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: err}
+
+	if err := g.recordDigests(ctx, inst, snapshot, verdict.GivenUp); err != nil {
+		return Protection{}, outcome.Fail{Reason: v2alpha1.ReasonRecordFailed, Err: err}
+	}
+
+	protection := Protection{
+		Condition:   verdict.Condition,
+		Rotated:     verdict.Rotated,
+		CheckedKeys: snapshot.secretVersions,
+	}
+	if inst.Suspended() {
+		return protection, outcome.Continue{}
+	}
+
+	switch {
+	case verdict.Regenerate:
+		if err := g.DeleteHooks(ctx, inst, HookSelection{Finished: true}); err != nil {
+			protection.Condition = nil
+			return protection, outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: err}
+		}
+		protection.RerunHooks = true
+	case verdict.Outcome.Stops():
+		if err := g.DeleteHooks(ctx, inst, HookSelection{}); err != nil {
+			return protection, outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: err}
 		}
 	}
 
-	out.RerunHooks = verdict.Regenerate
-	if err := g.recordKeys(ctx, inst, *data.Keys, verdict.Known); err != nil {
-		return out, outcome.Fail{Reason: v2alpha1.ReasonRecordFailed, Err: err}
+	if err := g.recordSecretNames(ctx, inst, *observed.Keys, verdict.Known); err != nil {
+		return protection, outcome.Fail{Reason: v2alpha1.ReasonRecordFailed, Err: err}
 	}
-
-	return out, outcome.Continue{}
+	return protection, outcome.Continue{}
 }
 
-// HookSelection chooses hook Jobs. The zero value chooses those that have not ended, since they
-// could replace a lost Secret.
+// HookSelection selects hook Jobs to delete. The zero value selects the unfinished Jobs, which could still write keys.
 type HookSelection struct {
-	// Finished adds the other Jobs, so that they run again.
+	// Finished also selects the finished Jobs, so that they run again.
 	Finished bool
-	// Except are the hooks of this reconcile.
+	// Except holds the hooks of the current reconcile, which are kept.
 	Except release.HooksResult
 }
 
-// DeleteHooks deletes the chosen hook Jobs of the release, and never those of Helm.
-func (g Guard) DeleteHooks(ctx context.Context, inst Instance, chosen HookSelection) error {
+// DeleteHooks deletes the selected hook Jobs of the release. It never deletes a Job that Helm owns.
+func (g Guard) DeleteHooks(ctx context.Context, inst Instance, selection HookSelection) error {
 	jobs, err := g.Reader.List(ctx, inst.Instance, inst.Owner.Release.Labels(), release.Jobs)
 	if err != nil {
 		return err
 	}
 
 	for _, job := range jobs {
-		state, _ := readiness.CheckJob(job)
-		ownHook := job.GetAnnotations()["helm.sh/hook"] != "" && !apply.HelmOwns(inst.Owner.Release, job)
-		selected := chosen.Finished || state == readiness.Running
-		if !ownHook || !selected || chosen.Except.Includes(job) {
+		isHook := job.GetAnnotations()["helm.sh/hook"] != ""
+		if !isHook || apply.HelmOwns(inst.Owner.Release, job) {
 			continue
 		}
+
+		state, _ := readiness.CheckJob(job)
+		selected := selection.Finished || state == readiness.Running
+		if !selected || selection.Except.Includes(job) {
+			continue
+		}
+
 		if err := g.Engine.DeleteJob(ctx, job); err != nil {
 			return err
 		}
@@ -119,174 +140,107 @@ func (g Guard) DeleteHooks(ctx context.Context, inst Instance, chosen HookSelect
 	return nil
 }
 
-// Usage is the database and the keys that a plan uses.
+// Usage describes the database and the keys that a plan uses. CheckPlan returns it, and RecordAttempt stores it.
 type Usage struct {
 	database plan.Database
-	// moves are the keys that it takes from another Secret.
+	// moves lists the keys that the plan reads from a different Secret than before.
 	moves []KeyMove
 }
 
-// CheckPlan stops a plan that would generate keys for an existing database. The webhook cannot
-// check that, since it reads no Secret.
+// CheckPlan stops a plan that would generate new keys for an existing database.
+// The admission webhook cannot make this check, because it may not read Secrets.
 func (g Guard) CheckPlan(
 	ctx context.Context,
 	inst Instance,
-	data Observation,
-	pl *plan.Plan,
+	observed Observation,
+	planned *plan.Plan,
 	history plan.History,
 ) (Usage, outcome.Outcome) {
-	if pl.Rendered == nil {
-		return Usage{}, outcome.Continue{} // It is not applied.
+	if planned.Rendered == nil { // Nothing will be applied.
+		return Usage{}, outcome.Continue{}
 	}
 
 	usage := Usage{database: plan.Database{
-		ID:       pl.DatabaseID(),
-		Migrated: pl.Migrates(),
-		Secrets:  persistentSecrets(pl),
-		Bindings: pl.Bindings(),
+		ID:       planned.DatabaseID(),
+		Migrated: planned.Migrates(),
+		Secrets:  persistentSecrets(planned),
+		Bindings: planned.Bindings(),
 	}}
-	if history.Of != "" && inst.OldStatus.RanVersion() == "" {
-		if o := g.awaitSecrets(ctx, inst, data, usage.database.Secrets, history); o.Stops() {
-			return usage, o
+
+	// This GitLabCore has never run, but a version record shows that its database has been used.
+	inheritsDatabase := history.Of != "" && inst.OldStatus.RanVersion() == ""
+	if inheritsDatabase {
+		missing, err := g.findMissingSecrets(ctx, inst.Core, usage.database.Secrets, history)
+		if err != nil {
+			return usage, outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
+		}
+		if len(missing) > 0 && !observed.hasAcceptedLoss() {
+			return usage, waitForRestore(inst.Core, missing, history.Of)
 		}
 	}
 
-	var err error
-	if usage.moves, err = g.findMoves(ctx, inst, data, keyNamesOf(usage.database.Bindings), history); err != nil {
+	moves, err := g.findMoves(ctx, inst, observed, keyNamesOf(usage.database.Bindings), history)
+	if err != nil {
 		return usage, outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
 	}
+	usage.moves = moves
 
-	o := CheckMoves(inst.Core, usage.moves)
-	if o.Stops() { // The Secret may have been deleted under a hook of this change.
+	result := CheckMoves(inst.Core, moves)
+	if result.Stops() {
+		// The new Secret may have been deleted after a hook of this change had started.
 		if err := g.DeleteHooks(ctx, inst, HookSelection{}); err != nil {
 			return usage, outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: err}
 		}
 	}
 
-	return usage, o
+	return usage, result
 }
 
-// awaitSecrets waits for the Secrets that belong to a recorded database. Those that a later chart
-// adds are generated as usual.
-func (o Observer) awaitSecrets(
+// findMissingSecrets returns the planned Secrets that an inherited database needs, and that are missing or empty.
+// The first planned Secret is the Rails Secret. A Secret that a later chart adds is left to be generated as usual.
+func (o Observer) findMissingSecrets(
 	ctx context.Context,
-	inst Instance,
-	data Observation,
+	core *v2alpha1.GitLabCore,
 	planned []string,
 	history plan.History,
-) outcome.Outcome {
+) ([]string, error) {
+	// An empty list means that no Secret was ever seen. A nil list comes from an older operator, which kept none.
+	mayHaveHadKeys := history.Secrets == nil || len(history.Secrets) > 0
+
 	var missing []string
-	for n, name := range planned {
-		// The Rails secret counts under any name, and for a record that lists none because an earlier operator wrote it.
-		rails := n == 0 && (history.Secrets == nil || len(history.Secrets) > 0)
-		former := strings.Replace(name, inst.Core.Name, history.Of, 1)
-		if !rails && !slices.Contains(history.Secrets, name) && !slices.Contains(history.Secrets, former) {
+	for i, name := range planned {
+		// The Rails Secret is needed under any name. The others may be recorded under the former instance's name.
+		isNeededRailsSecret := i == 0 && mayHaveHadKeys
+		formerName := strings.Replace(name, core.Name, history.Of, 1)
+		recorded := slices.Contains(history.Secrets, name) || slices.Contains(history.Secrets, formerName)
+		if !isNeededRailsSecret && !recorded {
 			continue
 		}
-		filled, err := o.secretFilled(ctx, inst.Core.Namespace, name)
+
+		filled, err := o.isSecretFilled(ctx, core.Namespace, name)
 		if err != nil {
-			return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
+			return nil, err
 		}
 		if !filled {
 			missing = append(missing, name)
 		}
 	}
 
-	if len(missing) == 0 || data.lossAccepted() {
-		return outcome.Continue{}
-	}
-
-	how := "restore them"
-	if history.Of != inst.Core.Name {
-		how = "copy those of GitLabCore " + history.Of + " to these names"
-	}
-
-	record := version.RecordName(history.Of)
-	return outcome.Wait{
-		Reason: v2alpha1.ReasonWaitingForSecrets,
-		After:  reconciler.Interval,
-		Message: fmt.Sprintf(
-			"ConfigMap %s shows that GitLab ran here, and Secrets that its data depends on are missing: %s; %s. "+
-				"To generate new keys, which cannot decrypt the existing database, run: kubectl delete configmap -n %s %s",
-			record, strings.Join(missing, ", "), how, inst.Core.Namespace, record),
-	}
+	return missing, nil
 }
 
-// secretFilled reports whether a Secret exists and has a value: an empty one would be filled with new keys.
-func (o Observer) secretFilled(ctx context.Context, namespace, name string) (bool, error) {
-	var secret corev1.Secret
-	err := o.Reader.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, &secret)
-	if client.IgnoreNotFound(err) != nil {
-		return false, fmt.Errorf("look for Secret %s: %w", name, err)
-	}
-	for _, value := range secret.Data {
-		if len(value) > 0 {
-			return true, nil
-		}
-	}
-	return false, nil
-}
-
-// persistentSecrets returns the Secrets that a release generates and that stored data or clients
-// depend on, the Rails secret first.
-func persistentSecrets(pl *plan.Plan) []string {
-	for _, o := range pl.Rendered.Objects {
-		var declared v2alpha1.GitLabSecrets
-		if o.GroupVersionKind() == v2alpha1.GroupVersion.WithKind(v2alpha1.KindGitLabSecrets) &&
-			runtime.DefaultUnstructuredConverter.FromUnstructured(o.Object, &declared) == nil {
-			return persistentIn(&declared.Spec)
-		}
+// waitForRestore asks the user for the missing Secrets of the GitLabCore that wrote the version record.
+func waitForRestore(core *v2alpha1.GitLabCore, missing []string, formerInstance string) outcome.Outcome {
+	remedy := "restore them"
+	if formerInstance != core.Name {
+		remedy = "copy those of GitLabCore " + formerInstance + " to these names"
 	}
 
-	if enabled, found := pl.Effective.Lookup(values.Path{"shared-secrets", "enabled"}); found && enabled == false {
-		return nil
-	}
+	record := version.RecordName(formerInstance)
+	message := fmt.Sprintf(
+		"ConfigMap %s shows that GitLab ran here, and Secrets that its data depends on are missing: %s; %s. "+
+			"To generate new keys, which cannot decrypt the existing database, run: kubectl delete configmap -n %s %s",
+		record, strings.Join(missing, ", "), remedy, core.Namespace, record)
 
-	// The chart's Job generates them.
-	named := func(suffix string, at ...string) string {
-		if name, found := pl.Effective.Lookup(at); found && name != nil && name != "" {
-			return fmt.Sprint(name)
-		}
-		return pl.Release.Name + suffix
-	}
-	isSet := func(at ...string) bool {
-		value, found := pl.Effective.Lookup(at)
-		return found && value != nil && value != "" && value != false
-	}
-	names := []string{
-		named("-rails-secret", "global", "railsSecrets", "secret"),
-		named("-gitlab-shell-host-keys", "global", "shell", "hostKeys", "secret"),
-	}
-	// The bundled PostgreSQL keeps the first passwords on its volume.
-	if !isSet("global", "psql", "host") {
-		names = append(names, named("-postgresql-password", "global", "psql", "password", "secret"))
-		if isSet("registry", "database", "enabled") {
-			names = append(names, named("-registry-database-password", "registry", "database", "password", "secret"))
-		}
-	}
-	if isSet("global", "praefect", "enabled") && !isSet("global", "praefect", "psql", "host") {
-		names = append(names, named("-praefect-dbsecret", "global", "praefect", "dbSecret", "secret"))
-	}
-
-	return names
-}
-
-func persistentIn(spec *v2alpha1.GitLabSecretsSpec) []string {
-	var rails, others []string
-	for _, entry := range spec.Secrets {
-		for _, g := range entry.Generators {
-			if g.Type == v2alpha1.GeneratorRailsSecrets {
-				rails = append(rails, entry.Name)
-			} else if g.Persistent || g.Type == v2alpha1.GeneratorSSHHostKeys {
-				others = append(others, entry.Name)
-			}
-		}
-	}
-
-	for _, set := range spec.Certificates {
-		others = append(others, set.TLSSecret, set.CASecret, set.ChainSecret)
-	}
-
-	slices.Sort(others)
-	return append(rails, slices.Compact(others)...)
+	return outcome.Wait{Reason: v2alpha1.ReasonWaitingForSecrets, Message: message, After: reconciler.Interval}
 }

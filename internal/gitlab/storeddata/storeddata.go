@@ -1,7 +1,11 @@
-// Package storeddata keeps a GitLab instance together with its data: the Secrets with its keys, the claims of its volumes, and the
-// version record that lists both.
+// Package storeddata keeps a GitLab instance from being separated from its data.
 //
-// CheckKeys, CheckMoves and CheckClaims are the rules, as pure functions. An Observer reads their inputs, and a Guard acts on their verdicts.
+// The data depends on Secrets with encryption keys, and on PersistentVolumeClaims (claims). If either is deleted, the
+// chart or Kubernetes would silently replace it with new keys or an empty volume. The package therefore lists both in
+// the version record, a ConfigMap that outlives the GitLabCore, and blocks changes while any of them is lost.
+//
+// CheckKeys, CheckMoves and CheckClaims are the rules, written as pure functions.
+// An Observer reads their inputs from the cluster, and a Guard acts on their verdicts.
 package storeddata
 
 import (
@@ -9,6 +13,7 @@ import (
 	"fmt"
 	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -21,123 +26,125 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// Instance is a GitLabCore with the version that ran.
+// Instance is a GitLabCore under reconciliation, together with the version that is known to have run.
 type Instance struct {
 	release.Instance
-	// Core is the stored resource, or a copy with a recovered version.
+	// Core is the stored resource, or a copy whose status has a recovered version.
 	Core *v2alpha1.GitLabCore
-	// Recovered says that Core has a version that was found in the namespace and is not in the stored status yet.
+	// Recovered is true if the version in Core was found in the namespace, and is not in the stored status yet.
 	Recovered bool
-	// RecordRead says that the stored status is known to be at least as far as the version record and the live objects.
+	// RecordRead is true if the stored status is known not to lag behind the version record and the live objects.
 	RecordRead bool
 }
 
-// Stored returns the resource as the API server has it.
+// Stored returns the resource as the API server has it, without a recovered version.
 func (inst Instance) Stored() *v2alpha1.GitLabCore {
 	core, _ := inst.Object.(*v2alpha1.GitLabCore)
 	return core
 }
 
-// Cache has the keys and the claims of each instance, so that a reconcile reads them only after a change.
+// Cache remembers the keys and the claims of each instance, so that a reconcile reads them only after a change.
 type Cache struct {
-	keys   memo.Latest[types.NamespacedName, seenKeys]
-	claims memo.Latest[types.NamespacedName, seenClaims]
+	keys   memo.Latest[types.NamespacedName, keysSnapshot]
+	claims memo.Latest[types.NamespacedName, claimsSnapshot]
 }
 
-// Forget drops an instance that is deleted.
+// Forget removes a deleted instance from the cache.
 func (c *Cache) Forget(instance types.NamespacedName) {
 	c.keys.Delete(instance)
 	c.claims.Delete(instance)
 }
 
-// Observer reads keys and claims, and cannot write.
+// Observer reads the keys and the claims of an instance. It cannot write to the cluster.
 type Observer struct {
 	Reader release.Reader
-	// Cached has the metadata of ConfigMaps and claims.
+	// Cached reads the metadata of ConfigMaps and claims from the informer cache.
 	Cached client.Reader
 	Cache  *Cache
 }
 
-// Guard records keys and claims, and deletes the hooks that could replace keys.
+// Guard records the keys and the claims of an instance, and deletes the hook Jobs that could replace lost keys.
 type Guard struct {
 	Observer
 	Engine *release.Engine
 }
 
-// Observation is the state of the keys and the claims of an instance.
+// Observation is the state of the keys and the claims of an instance, with the verdicts on both.
 type Observation struct {
-	// Keys is nil if they are not known.
+	// Keys is nil if the keys are not known.
 	Keys          *Keys
 	KeysVerdict   KeysVerdict
 	ClaimsVerdict ClaimsVerdict
 
-	seenKeys   seenKeys
-	seenClaims seenClaims
-	// The errors say why either could not be read.
-	keysErr, claimsErr error
+	keysSnapshot   keysSnapshot
+	claimsSnapshot claimsSnapshot
+	// keysErr is the error from reading the keys. Guard.ProtectKeys reports it.
+	keysErr error
+	// claimsErr is the error from reading the claims. Verdict passes it on.
+	claimsErr error
 }
 
 // Observe reads and checks the keys and the claims. The inputs may be zero.
-func (o Observer) Observe(ctx context.Context, inst Instance, in plan.Inputs) Observation {
-	out := Observation{KeysVerdict: KeysVerdict{Outcome: outcome.Continue{}}}
+// Read errors are kept in the Observation, and reported by the step that needs the data.
+func (o Observer) Observe(ctx context.Context, inst Instance, inputs plan.Inputs) Observation {
+	observed := Observation{KeysVerdict: KeysVerdict{Outcome: outcome.Continue{}}}
+
+	hasRun := inst.Core.Status.RanVersion() != ""
 	switch {
-	case inst.Core.Status.RanVersion() != "":
-		out.seenClaims, out.claimsErr = o.observeClaims(ctx, inst)
-		out.seenKeys, out.keysErr = o.observeKeys(ctx, inst, in)
-		if out.keysErr == nil && len(out.seenKeys.secrets) > 0 {
-			out.Keys, out.keysErr = o.withGenerator(ctx, inst, Keys{
-				Core:    inst.Core,
-				Now:     inst.Now,
-				Secrets: out.seenKeys.secrets,
-				Listed:  out.seenKeys.listed,
-			})
+	case hasRun:
+		observed.claimsSnapshot, observed.claimsErr = o.observeClaims(ctx, inst)
+		observed.keysSnapshot, observed.keysErr = o.observeKeys(ctx, inst, inputs)
+		if observed.keysErr == nil && len(observed.keysSnapshot.secrets) > 0 {
+			observed.Keys, observed.keysErr = o.keysWithGenerator(ctx, inst, observed.keysSnapshot)
 		}
-	case inst.RecordRead: // A record that was deleted to start afresh takes its losses along.
-		out.Keys = &Keys{Core: inst.Core}
+	case inst.RecordRead:
+		// If the user has deleted the record to start afresh, checking an empty list clears any reported loss.
+		observed.Keys = &Keys{Core: inst.Core}
 	}
 
-	if out.Keys != nil {
-		out.KeysVerdict = CheckKeys(*out.Keys)
+	if observed.Keys != nil {
+		observed.KeysVerdict = CheckKeys(*observed.Keys)
 	}
+	observed.ClaimsVerdict = CheckClaims(inst.Core, observed.claimsSnapshot.Claims)
 
-	out.ClaimsVerdict = CheckClaims(inst.Core, out.seenClaims.Claims)
-	return out
+	return observed
 }
 
-// Verdict returns the facts that the decisions need.
+// Verdict summarizes the observation for package decision.
 func (o Observation) Verdict() decision.Data {
-	var keys Keys
-	if o.Keys != nil {
-		keys = *o.Keys
-	}
-
 	data := decision.Data{
-		Keys:             o.KeysVerdict.Outcome,
-		Claims:           o.ClaimsVerdict.Outcome,
-		ClaimsErr:        o.claimsErr,
-		HasGenerator:     keys.Generator != "",
-		GeneratorReports: keys.GeneratorReports,
-	}
-	var causes []string
-	for _, s := range keys.Secrets {
-		if s.Copied {
-			causes = append(
-				causes,
-				fmt.Sprintf("Secret %s is missing or has no keys, and the change to Secret %s is not applied yet. "+
-					"Do not restart any pod. Copy Secret %[2]s to the name %[1]s", s.Name, s.Copy),
-			)
-		}
+		Keys:      o.KeysVerdict.Outcome,
+		Claims:    o.ClaimsVerdict.Outcome,
+		ClaimsErr: o.claimsErr,
 	}
 
-	if len(causes) > 0 {
-		data.AwaitsCopy = condition.False(
-			v2alpha1.ConditionKeysPresent,
-			v2alpha1.ReasonSecretLost,
-			strings.Join(causes, ". "),
-		)
+	if o.Keys != nil {
+		data.HasGenerator = o.Keys.Generator != ""
+		data.GeneratorReports = o.Keys.GeneratorReports
+		data.AwaitsCopy = pendingCopyCondition(o.Keys.Secrets)
 	}
 
 	return data
 }
 
-func (o Observation) lossAccepted() bool { return len(o.KeysVerdict.Accepted) > 0 }
+// hasAcceptedLoss reports whether the user has accepted the loss of a Secret that is still missing.
+func (o Observation) hasAcceptedLoss() bool { return len(o.KeysVerdict.Accepted) > 0 }
+
+// pendingCopyCondition returns a KeysPresent condition about the Secrets that were deleted before the workloads
+// switched to their copies. It returns nil if there is no such Secret.
+func pendingCopyCondition(secrets []KeySecret) *metav1.Condition {
+	const message = "Secret %s is missing or has no keys, and the change to Secret %s is not applied yet. " +
+		"Do not restart any pod. Copy Secret %[2]s to the name %[1]s"
+
+	var causes []string
+	for _, secret := range secrets {
+		if secret.Copied {
+			causes = append(causes, fmt.Sprintf(message, secret.Name, secret.Copy))
+		}
+	}
+	if len(causes) == 0 {
+		return nil
+	}
+
+	return condition.False(v2alpha1.ConditionKeysPresent, v2alpha1.ReasonSecretLost, strings.Join(causes, ". "))
+}
