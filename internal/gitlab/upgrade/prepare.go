@@ -49,11 +49,6 @@ type Preparation struct {
 	Now time.Time
 }
 
-// ForHop reports whether a live Job was created for the upgrade to the same chart version.
-func (p Preparation) ForHop(job *unstructured.Unstructured) bool {
-	return job.GetAnnotations()[annotationVersion] == p.Version
-}
-
 // SameInputs reports whether a live Job was created from the same inputs.
 func (p Preparation) SameInputs(job *unstructured.Unstructured) bool {
 	return job.GetAnnotations()[annotationInputs] == p.Inputs
