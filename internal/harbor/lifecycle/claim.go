@@ -1,7 +1,6 @@
 package lifecycle
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -15,146 +14,183 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// claim decides whether the resource may manage the object that was found, and records that before
+// ownershipRetryInterval is the pause after a failed write of the ownership Secret.
+const ownershipRetryInterval = 5 * time.Minute
+
+// claim decides whether the resource may manage the object that was found in Harbor. The object must be the
+// resource's own, or the resource must be allowed to adopt it. The ownership is saved in the status before
 // anything is written to Harbor.
 func (r *Reconciler[P, R]) claim(ctx context.Context, p *pass[P, R]) outcome.Outcome {
 	if r.Kind.Incompatible != nil {
-		if why := r.Kind.Incompatible(p.live, p.want); why != "" {
-			return outcome.Refuse{Reason: v1alpha1.ReasonConflict, Message: why}
+		if conflict := r.Kind.Incompatible(p.live, p.want); conflict != "" {
+			return outcome.Refuse{Reason: v1alpha1.ReasonConflict, Message: conflict}
 		}
 	}
 
 	p.acquired = !owns(p.object)
 	if p.acquired {
-		if err := r.recoverOwn(ctx, p); err != nil {
+		if err := r.recoverOwnership(ctx, p); err != nil {
 			return connection.Outcome(err)
 		}
 	}
+
+	// A shared object, such as Harbor's configuration, is adopted field by field, so it is checked every time.
 	if !owns(p.object) || r.Kind.Shared {
-		if o := r.takeOver(ctx, p); o.Stops() {
-			return o
+		if result := r.adopt(ctx, p); result.Stops() {
+			return result
 		}
 	}
 
-	r.identify(p)
+	r.setIdentity(p)
 	return r.record(ctx, p)
 }
 
-// recoverOwn recognizes an object of the resource that its status does not name.
-func (r *Reconciler[P, R]) recoverOwn(ctx context.Context, p *pass[P, R]) error {
-	switch created, err := r.createdByRequest(ctx, p); {
-	case err != nil:
+// recoverOwnership recognizes an object that belongs to the resource but is missing from its status.
+// That happens when the response to a create request is lost, or after a restore from a backup.
+func (r *Reconciler[P, R]) recoverOwnership(ctx context.Context, p *pass[P, R]) error {
+	created, err := r.createdByRequest(ctx, p)
+	if err != nil {
 		return err
-	case created:
+	}
+	if created {
 		p.own().Origin = v1alpha1.OriginCreated
 		p.object.SetRemoteID(p.id)
-	default:
-		p.forget()
-		r.resume(p)
+		return nil
 	}
+
+	p.forget()
+	r.resumePrevious(p)
 	return nil
 }
 
-// takeOver applies the creation policy to what the resource did not create.
-func (r *Reconciler[P, R]) takeOver(ctx context.Context, p *pass[P, R]) outcome.Outcome {
-	foreign := "this object"
-	if defaults, ok := p.adapter.(Defaulted[R]); ok {
-		var err error
-		if foreign, err = defaults.Foreign(ctx, p.live, p.want, p.own().Fields); err != nil {
-			return connection.Outcome(err)
-		}
-	}
-	if o := r.mayAdopt(ctx, p, foreign); o.Stops() || owns(p.object) {
-		return o
-	}
-	if o := refuseMisread(p.object); o.Stops() && len(p.adapter.Diff(p.live, r.preserved(p, p.named))) > 0 {
-		return o
+// adopt takes over an object that the resource did not create, if the creation policy allows that.
+func (r *Reconciler[P, R]) adopt(ctx context.Context, p *pass[P, R]) outcome.Outcome {
+	foreignState, err := p.describeForeignState(ctx)
+	if err != nil {
+		return connection.Outcome(err)
 	}
 
-	policy := p.object.GetPolicy()
-	if foreign == "" && policy.Creation != v1alpha1.CreationAdopt {
+	if result := r.checkAdoption(p, foreignState); result.Stops() {
+		// A cluster restore may bring back the ownership Secret after the resource, so watch that Secret.
+		key := r.store(p.object, p.harbor).Key()
+		wake.On(ctx, wake.Key{Kind: wake.Secret, Namespace: key.Namespace, Name: key.Name})
+		return result
+	}
+	if owns(p.object) {
+		return outcome.Continue{}
+	}
+
+	// A spec with an invalid rule may adopt an object only if that changes nothing in Harbor.
+	if result := refuseMisread(p.object); result.Stops() {
+		changed := p.adapter.Diff(p.live, p.preserveUnnamed(p.named))
+		if len(changed) > 0 {
+			return result
+		}
+	}
+
+	// Replacing Harbor's defaults counts as a creation, unless the spec asks for adoption.
+	if foreignState == "" && p.object.GetPolicy().Creation != v1alpha1.CreationAdopt {
 		p.own().Origin = v1alpha1.OriginCreated
 		return outcome.Continue{}
 	}
 
+	r.markAdopted(p)
+	return outcome.Continue{}
+}
+
+// describeForeignState describes the state in Harbor that the resource would take over from another client,
+// such as "a retention policy for this project". It returns "" if only defaults or managed fields are affected.
+func (p *pass[P, R]) describeForeignState(ctx context.Context) (string, error) {
+	if defaulted, ok := p.adapter.(Defaulted[R]); ok {
+		return defaulted.Foreign(ctx, p.live, p.want, p.own().Fields)
+	}
+	return "this object", nil
+}
+
+// checkAdoption refuses an adoption that the creation policy or the connection does not allow.
+func (r *Reconciler[P, R]) checkAdoption(p *pass[P, R], foreignState string) outcome.Outcome {
+	// A kind without a deletion policy never changes its object.
+	isReadOnly := p.object.GetPolicy().Deletion == ""
+	if foreignState == "" || isReadOnly {
+		return outcome.Continue{}
+	}
+
+	if r.creationPolicy(p) == v1alpha1.CreationCreate {
+		message := "Harbor already has " + foreignState + "; to manage it, set creationPolicy to Adopt or CreateOrAdopt"
+		return outcome.Refuse{Reason: v1alpha1.ReasonConflict, Message: message}
+	}
+
+	// A namespace without administrative rights may adopt only objects inside a project.
+	if !p.harbor.Administrative && r.project(p.object) == "" {
+		message := fmt.Sprintf("Harbor already has this object, and %s %s does not allow namespace %s to adopt; "+
+			"an administrator adds it to spec.administrativeNamespaces",
+			p.harbor.Identity.Kind, p.harbor.Identity.Name, p.object.GetNamespace())
+		return outcome.Refuse{Reason: v1alpha1.ReasonConnectionRefused, Message: message}
+	}
+
+	return outcome.Continue{}
+}
+
+// markAdopted notes the adoption in the status, and queues an event that explains the consequences.
+func (r *Reconciler[P, R]) markAdopted(p *pass[P, R]) {
 	p.own().Origin = v1alpha1.OriginAdopted
+
 	message := "deleting this resource leaves it in Harbor"
-	if !r.Kind.Keeps && policy.Deletion == v1alpha1.DeletionDelete {
+	if !r.Kind.Keeps && p.object.GetPolicy().Deletion == v1alpha1.DeletionDelete {
 		message = "deleting this resource will delete it in Harbor, unless deletionPolicy is set to Orphan"
 	}
-	if hash := r.hash(p, p.want); hash != "" && r.hasSecrets(p) {
-		p.object.GetHarborStatus().AppliedSecretsHash = hash
+
+	// Treat the spec's secrets as applied, so that adoption does not overwrite the secrets in Harbor.
+	secretsHash := r.hash(p, p.want)
+	if secretsHash != "" && r.hasSecrets(p) {
+		p.object.GetHarborStatus().AppliedSecretsHash = secretsHash
 		message += "; " + r.Kind.SecretField + " is not applied until its value changes"
 	}
 
 	p.tell(v1alpha1.EventAdopted, "adopted the object with id %s; %s", p.id, message)
-	return outcome.Continue{}
 }
 
-func (r *Reconciler[P, R]) mayAdopt(ctx context.Context, p *pass[P, R], foreign string) outcome.Outcome {
-	var refusal outcome.Refuse
-	switch {
-	case foreign == "",
-		p.object.GetPolicy().Deletion == "": // A kind without a deletion policy never changes its object.
-		return outcome.Continue{}
-	case r.creation(p) == v1alpha1.CreationCreate:
-		refusal = outcome.Refuse{
-			Reason: v1alpha1.ReasonConflict,
-			Message: "Harbor already has " + foreign +
-				"; to manage it, set creationPolicy to Adopt or CreateOrAdopt",
-		}
-	case !p.harbor.Administrative && r.project(p.object) == "":
-		refusal = outcome.Refuse{
-			Reason: v1alpha1.ReasonConnectionRefused,
-			Message: fmt.Sprintf(
-				"Harbor already has this object, and %s %s does not allow namespace %s to adopt; an administrator adds it to spec.administrativeNamespaces",
-				p.harbor.Identity.Kind,
-				p.harbor.Identity.Name,
-				p.object.GetNamespace(),
-			),
-		}
-	default:
-		return outcome.Continue{}
+// creationPolicy returns the creation policy of the resource, or the operator's default if the spec has none.
+func (r *Reconciler[P, R]) creationPolicy(p *pass[P, R]) v1alpha1.CreationPolicy {
+	if policy := p.object.GetPolicy().Creation; policy != "" {
+		return policy
 	}
 
-	// A restore may bring the ownership Secret after the resource.
-	key := r.store(p.object, p.harbor).Key()
-	wake.On(ctx, wake.Key{Kind: wake.Secret, Namespace: key.Namespace, Name: key.Name})
-	return refusal
-}
-
-func (r *Reconciler[P, R]) creation(p *pass[P, R]) v1alpha1.CreationPolicy {
-	policy := r.CreationPolicy
-	if _, ok := p.adapter.(Defaulted[R]); ok && policy == v1alpha1.CreationAdopt {
-		policy = v1alpha1.CreationCreateOrAdopt // The operator's default does not keep settings from being made.
+	// An operator-wide Adopt must not keep a resource from replacing Harbor's defaults.
+	_, hasDefaults := p.adapter.(Defaulted[R])
+	if hasDefaults && r.CreationPolicy == v1alpha1.CreationAdopt {
+		return v1alpha1.CreationCreateOrAdopt
 	}
-	return cmp.Or(p.object.GetPolicy().Creation, policy)
+
+	return r.CreationPolicy
 }
 
-func (r *Reconciler[P, R]) store(o P, harbor connection.Connection) ownership.Store {
+// saveOwnership copies the ownership from the status into a Secret, where it survives the loss of the status.
+// A failure, such as a full quota, is reported and retried, but does not fail the reconcile.
+func (r *Reconciler[P, R]) saveOwnership(ctx context.Context, p *pass[P, R]) {
+	err := r.store(p.object, p.harbor).Save(ctx, p.object.GetName(), p.ownershipRecord())
+	if err != nil {
+		p.again = ownershipRetryInterval
+		r.emit(p.object, corev1.EventTypeWarning, v1alpha1.EventOwnershipNotSaved, err.Error())
+	}
+}
+
+// store gives access to the ownership Secret for the resource's kind and namespace on one Harbor.
+func (r *Reconciler[P, R]) store(resource P, harbor connection.Connection) ownership.Store {
 	return ownership.Store{
 		Client:    r.Client,
 		Home:      harbor.Home,
 		Harbor:    connection.Normal(harbor.BaseURL),
 		Kind:      r.Kind.Name,
-		Namespace: o.GetNamespace(),
+		Namespace: resource.GetNamespace(),
 	}
 }
 
+// ownershipRecord returns the part of the status that is kept in the ownership Secret.
 func (p *pass[P, R]) ownershipRecord() ownership.Record {
 	return ownership.Record{
 		Ownership:   *p.own(),
 		ID:          p.object.GetRemoteID(),
 		SecretsHash: p.object.GetHarborStatus().AppliedSecretsHash,
-	}
-}
-
-// saveOwnership copies the ownership from the status into its Secret. A failure, such as a full
-// quota, does not stop the resource.
-func (r *Reconciler[P, R]) saveOwnership(ctx context.Context, p *pass[P, R]) {
-	err := r.store(p.object, p.harbor).Save(ctx, p.object.GetName(), p.ownershipRecord())
-	if err != nil {
-		p.again = 5 * time.Minute
-		r.emit(p.object, corev1.EventTypeWarning, v1alpha1.EventOwnershipNotSaved, err.Error())
 	}
 }

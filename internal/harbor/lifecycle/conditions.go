@@ -1,7 +1,6 @@
 package lifecycle
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -20,47 +19,33 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
-func (r *Reconciler[P, R]) at(p *pass[P, R]) condition.Pass {
-	return condition.Pass{Generation: p.object.GetGeneration(), Now: r.Now()}
-}
+// maxEventNoteBytes is the longest event message that the API server accepts.
+const maxEventNoteBytes = 1024
 
-// flag sets a condition that is present only while it applies. An empty message removes it.
-func (r *Reconciler[P, R]) flag(p *pass[P, R], conditionType, reason, message string) {
-	status := p.object.GetHarborStatus()
-	if message == "" {
-		status.Conditions = condition.Without(status.Conditions, conditionType)
-		return
-	}
-	status.Conditions = condition.Merge(status.Conditions, r.at(p), metav1.Condition{
-		Type:    conditionType,
-		Status:  metav1.ConditionTrue,
-		Reason:  reason,
-		Message: message,
-	})
-}
-
-// markReconciling withdraws Ready from a new generation before Harbor is asked, which can take long.
+// markReconciling withdraws the Ready condition when the spec has a new generation. It writes the status at once,
+// because the requests to Harbor that follow can take a long time.
 func (r *Reconciler[P, R]) markReconciling(ctx context.Context, p *pass[P, R]) outcome.Outcome {
 	status := p.object.GetHarborStatus()
 	ready := apimeta.FindStatusCondition(status.Conditions, condition.Ready)
 	if ready != nil && ready.ObservedGeneration == p.object.GetGeneration() {
 		return outcome.Continue{}
 	}
+
 	status.Conditions = condition.Summarise(status.Conditions, r.at(p), condition.Summary{
 		Outcome: outcome.Wait{Reason: v1alpha1.ReasonReconciling, Message: "comparing the spec with Harbor"},
 	})
 	return r.record(ctx, p)
 }
 
-// suspend reports that nothing is done. As in Flux, Ready keeps its last value.
+// suspend writes the status of a resource that has spec.suspend set. As in Flux, Ready keeps its last value.
 func (r *Reconciler[P, R]) suspend(ctx context.Context, p *pass[P, R]) error {
 	const message = "spec.suspend is set: Harbor is neither read nor changed"
 	r.flag(p, v1alpha1.ConditionSuspended, v1alpha1.ReasonSuspended, message)
+
 	status := p.object.GetHarborStatus()
-	status.Conditions, status.ObservedGeneration = condition.Without(
-		status.Conditions,
-		condition.Reconciling,
-	), p.object.GetGeneration()
+	status.Conditions = condition.Without(status.Conditions, condition.Reconciling)
+	status.ObservedGeneration = p.object.GetGeneration()
+
 	if apimeta.FindStatusCondition(status.Conditions, condition.Ready) == nil {
 		status.Conditions = condition.Merge(status.Conditions, r.at(p), metav1.Condition{
 			Type:    condition.Ready,
@@ -69,73 +54,111 @@ func (r *Reconciler[P, R]) suspend(ctx context.Context, p *pass[P, R]) error {
 			Message: message,
 		})
 	}
-	if !apimeta.IsStatusConditionTrue(status.Conditions, condition.Ready) &&
-		!apimeta.IsStatusConditionTrue(status.Conditions, condition.Stalled) {
-		// Flux would wait for it until its timeout, and hold back the commit that resumes it.
-		status.Conditions = condition.Merge(status.Conditions, r.at(p), metav1.Condition{
-			Type:    condition.Stalled,
-			Status:  metav1.ConditionTrue,
-			Reason:  v1alpha1.ReasonSuspended,
-			Message: message,
-		})
+
+	// Without Stalled, Flux would wait for the resource until its timeout, and delay the commit that resumes it.
+	isReady := apimeta.IsStatusConditionTrue(status.Conditions, condition.Ready)
+	isStalled := apimeta.IsStatusConditionTrue(status.Conditions, condition.Stalled)
+	if !isReady && !isStalled {
+		r.flag(p, condition.Stalled, v1alpha1.ReasonSuspended, message)
 	}
 
 	_, err := reconciler.WriteStatus(ctx, r.Client, p.before, p.object)
 	return err
 }
 
-// warnMisread reports stored rules that Harbor misreads. They stay in effect: they may be older than the check.
+// warnMisread sets the SpecWarning condition for rules that Harbor interprets differently from how they read.
+// The rules stay in effect, because the resource may be older than the webhook's check.
 func (r *Reconciler[P, R]) warnMisread(ctx context.Context, p *pass[P, R]) {
-	message := describe(append(rules.Misread(p.object), r.labelFilters(ctx, p.object)...))
-	was := apimeta.FindStatusCondition(p.object.GetHarborStatus().Conditions, v1alpha1.ConditionSpecWarning)
-	if message != "" && (was == nil || was.Message != message) {
+	findings := rules.Misread(p.object)
+	findings = append(findings, r.checkLabelFilters(ctx, p.object)...)
+	message := joinFindings(findings)
+
+	previous := apimeta.FindStatusCondition(p.object.GetHarborStatus().Conditions, v1alpha1.ConditionSpecWarning)
+	isNew := previous == nil || previous.Message != message
+	if message != "" && isNew {
 		r.emit(p.object, corev1.EventTypeWarning, string(finding.RuleMisread), message)
 	}
+
 	r.flag(p, v1alpha1.ConditionSpecWarning, string(finding.RuleMisread), message)
 }
 
-// labelFilters checks a ReplicationPolicy against a source in its own namespace. The webhook cannot read that Registry.
-func (r *Reconciler[P, R]) labelFilters(ctx context.Context, o client.Object) []finding.Fault {
-	policy, replicates := o.(*v1alpha1.ReplicationPolicy)
-	if !replicates || policy.Spec.SourceRegistryRef == nil {
+// checkLabelFilters reports the label filters of a ReplicationPolicy whose source registry does not support labels.
+// The check is made here because the webhook cannot read the Registry. A Registry in another namespace is skipped.
+func (r *Reconciler[P, R]) checkLabelFilters(ctx context.Context, resource client.Object) []finding.Fault {
+	policy, ok := resource.(*v1alpha1.ReplicationPolicy)
+	if !ok || policy.Spec.SourceRegistryRef == nil {
 		return nil
 	}
+
 	ref := policy.Spec.SourceRegistryRef
-	key := client.ObjectKey{Namespace: cmp.Or(ref.Namespace, policy.Namespace), Name: ref.Name}
-	var source v1alpha1.Registry
-	if key.Namespace != policy.Namespace || r.Client.Get(ctx, key, &source) != nil {
-		return nil // The condition Ready reports a source that cannot be read.
+	if ref.Namespace != "" && ref.Namespace != policy.Namespace {
+		return nil
 	}
+
+	var source v1alpha1.Registry
+	key := client.ObjectKey{Namespace: policy.Namespace, Name: ref.Name}
+	if err := r.Client.Get(ctx, key, &source); err != nil {
+		return nil // The Ready condition reports a source that cannot be read.
+	}
+
 	return rules.LabelFilters(policy.Spec, string(source.Spec.Type))
 }
 
-// refuseMisread keeps a rule that the webhook would have refused from reaching Harbor for the first time.
-func refuseMisread(o Managed) outcome.Outcome {
-	refused := slices.DeleteFunc(rules.Misread(o), func(f finding.Fault) bool { return f.Severity != finding.Error })
-	if len(refused) == 0 {
+// refuseMisread keeps a rule that the webhook would have rejected from reaching Harbor for the first time.
+func refuseMisread(resource Managed) outcome.Outcome {
+	rejected := slices.DeleteFunc(rules.Misread(resource), func(fault finding.Fault) bool {
+		return fault.Severity != finding.Error
+	})
+	if len(rejected) == 0 {
 		return outcome.Continue{}
 	}
-	return outcome.Refuse{Reason: v1alpha1.ReasonInvalidSpec, Message: describe(refused)}
+
+	return outcome.Refuse{Reason: v1alpha1.ReasonInvalidSpec, Message: joinFindings(rejected)}
 }
 
-func describe(findings []finding.Fault) string {
+// joinFindings formats findings as the message of one condition.
+func joinFindings(findings []finding.Fault) string {
 	lines := make([]string, 0, len(findings))
-	for _, f := range findings {
-		lines = append(lines, f.Field+": "+f.Text())
+	for _, fault := range findings {
+		lines = append(lines, fault.Field+": "+fault.Text())
 	}
 	return condition.Join(lines)
 }
 
-// emit sends an event, cut to the length that the API server accepts.
-func (r *Reconciler[P, R]) emit(about runtime.Object, eventType, reason, message string) {
-	const maxNote = 1024
-	r.Events.Eventf(
-		about,
-		nil,
-		eventType,
-		reason,
-		"Reconcile",
-		"%s",
-		strings.ToValidUTF8(message[:min(len(message), maxNote)], ""),
-	)
+// flag sets a condition to True, or removes the condition if the message is empty.
+// It is meant for conditions that are present only while they apply, such as Suspended.
+func (r *Reconciler[P, R]) flag(p *pass[P, R], conditionType, reason, message string) {
+	status := p.object.GetHarborStatus()
+	if message == "" {
+		status.Conditions = condition.Without(status.Conditions, conditionType)
+		return
+	}
+
+	status.Conditions = condition.Merge(status.Conditions, r.at(p), metav1.Condition{
+		Type:    conditionType,
+		Status:  metav1.ConditionTrue,
+		Reason:  reason,
+		Message: message,
+	})
+}
+
+// at returns the generation and the time with which conditions are stamped.
+func (r *Reconciler[P, R]) at(p *pass[P, R]) condition.Pass {
+	return condition.Pass{Generation: p.object.GetGeneration(), Now: r.Now()}
+}
+
+// readyReason returns the reason of the Ready condition, or "" if the resource has no such condition.
+func readyReason(resource Managed) string {
+	ready := apimeta.FindStatusCondition(resource.GetHarborStatus().Conditions, condition.Ready)
+	if ready == nil {
+		return ""
+	}
+	return ready.Reason
+}
+
+// emit sends an event, with the message truncated to the length that the API server accepts.
+func (r *Reconciler[P, R]) emit(regarding runtime.Object, eventType, reason, message string) {
+	note := message[:min(len(message), maxEventNoteBytes)]
+	note = strings.ToValidUTF8(note, "") // The cut may have split a character.
+	r.Events.Eventf(regarding, nil, eventType, reason, "Reconcile", "%s", note)
 }

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -19,141 +18,71 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// Departure describes a resource that is about to go, for a kind that has written more than its object.
+// Renaming a resource in Git deletes one resource and creates another. Deleting the Harbor object in between would
+// revoke tokens, for example. So a deleted resource hands its object to its successor: a resource in the same
+// namespace that names the same object.
+
+// minSuccessorWait is the shortest pause before a deleted resource looks for a successor again.
+const minSuccessorWait = 100 * time.Millisecond
+
+// Departure describes a deleted resource whose finalizer is about to be removed.
+// A kind uses it to pass on the Kubernetes objects that it wrote, such as the Secrets of a Robot.
 type Departure[P Managed] struct {
-	// Object is the resource.
+	// Object is the deleted resource.
 	Object P
-	// Successor names the resource of its namespace that gets its object. It is empty where the object was deleted.
+	// Successor is the name of the resource that takes over the Harbor object. It is empty if the object was deleted.
 	Successor string
-	// Client reads live and writes; Cached reads resources of this group.
+	// Client reads from and writes to the API server.
 	Client client.Client
+	// Cached reads Harbor resources from the cache.
 	Cached client.Reader
 }
 
-// canHandOver reports whether a resource has an object and the connection that it was reached with.
-func (r *Reconciler[P, R]) canHandOver(ctx context.Context, o P) (connection.Connection, bool) {
-	bound, ok := r.Connections.Bound(ctx, o.GetHarborStatus().ResolvedHarborConnection)
-	return bound, ok && bound.Home != "" && r.Kind.Identity != nil && owns(o)
-}
-
-// succeeds reports whether next is old under another name. It must have the same ownership Secret,
-// which means the same namespace, Harbor and location of the password. A record there grants
-// nothing by itself: next still passes every check of its own connection and references.
-func (r *Reconciler[P, R]) succeeds(ctx context.Context, old, next P) bool {
-	if next.GetNamespace() != old.GetNamespace() || next.GetUID() == old.GetUID() ||
-		next.GetDeletionTimestamp() != nil ||
-		owns(next) {
-		return false
-	}
-	if !r.sameName(ctx, old, next) || (r.Kind.Replaces != nil && r.Kind.Replaces(old, next)) ||
-		!r.sameProject(ctx, old, next) {
-		return false
-	}
-	bound, ok := r.canHandOver(ctx, old)
-	theirs, allowed := r.Connections.Describe(ctx, next.GetNamespace(), next.GetPolicy().Harbor.HarborConnectionRef)
-	return ok && allowed && r.store(next, theirs).Key() == r.store(old, bound).Key() &&
-		(theirs.Administrative || r.Kind.Administrative == nil || !r.Kind.Administrative(next)) && !r.endangersOrphan(old, next, theirs)
-}
-
-// endangersOrphan reports whether next would come to delete an object that old leaves in Harbor,
-// and that next may not adopt.
-func (r *Reconciler[P, R]) endangersOrphan(old, next P, theirs connection.Connection) bool {
-	if r.Kind.Keeps || old.GetPolicy().Deletion != v1alpha1.DeletionOrphan ||
-		next.GetPolicy().Deletion != v1alpha1.DeletionDelete {
-		return false
-	}
-	return cmp.Or(next.GetPolicy().Creation, r.CreationPolicy) == v1alpha1.CreationCreate ||
-		(!theirs.Administrative && r.project(next) == "")
-}
-
-func (r *Reconciler[P, R]) sameName(ctx context.Context, old, next P) bool {
-	return r.Kind.Identity(old) == r.Kind.Identity(next) ||
-		(r.Kind.Names != nil && r.Kind.Names(ctx, r.Cached, next, ownershipOf(old).Fingerprint))
-}
-
-// sameProject compares by the name in Harbor, since the Project may have been renamed too.
-func (r *Reconciler[P, R]) sameProject(ctx context.Context, old, next P) bool {
-	if r.project(old) == "" || r.project(next) == "" {
-		return r.project(old) == r.project(next)
-	}
-	key := projectKey(next)
-	project := &v1alpha1.Project{}
-	if r.Cached.Get(ctx, key, project) != nil {
-		return key == projectKey(old) || key.Name == ownershipOf(old).Project
-	}
-	return project.HarborName() == cmp.Or(ownershipOf(old).Project, r.project(old))
-}
-
-func projectKey(o Managed) client.ObjectKey {
-	content, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(o) // It was decoded from JSON.
-	ref := rules.ProjectOf(content)
-	return client.ObjectKey{Namespace: cmp.Or(ref.Namespace, o.GetNamespace()), Name: ref.Name}
-}
-
-// successor names the oldest resource that waits for the object of a deleted one, empty for none.
-func (r *Reconciler[P, R]) successor(ctx context.Context, old P) (string, error) {
-	if _, ok := r.canHandOver(ctx, old); !ok {
-		return "", nil
-	}
-
-	list := r.Kind.List()
-	err := r.Cached.List(ctx, list, client.InNamespace(old.GetNamespace()), client.UnsafeDisableDeepCopy)
-	if err != nil {
-		return "", fmt.Errorf("list every %s: %w", r.Kind.Name, err)
-	}
-
-	var first P
-	name := ""
-	_ = apimeta.EachListItem(list, func(item runtime.Object) error {
-		if next, ok := item.(P); ok && r.succeeds(ctx, old, next) && (name == "" || before(next, first)) {
-			first, name = next, next.GetName()
-		}
-		return nil
-	})
-	return name, nil
-}
-
-// handsOverTo reports whether a deleted resource has yet to hand its object to the resource of the pass.
-func (r *Reconciler[P, R]) handsOverTo(ctx context.Context, old P, p *pass[P, R]) bool {
-	return old.GetDeletionTimestamp() != nil && slices.Contains(old.GetFinalizers(), v1alpha1.Finalizer) &&
-		r.succeeds(ctx, old, p.object)
-}
-
-// awaitSuccessor finds the successor of a deleted resource. Without one it waits for the grace
-// period, since Argo CD prunes before it creates.
+// awaitSuccessor sets p.successor for a deleted resource. If there is no successor yet, it waits until the grace
+// period ends, because Argo CD prunes the old resource before it creates the new one.
 func (r *Reconciler[P, R]) awaitSuccessor(ctx context.Context, p *pass[P, R]) outcome.Outcome {
-	err := r.inherit(ctx, p)
-	if err == nil {
-		p.successor, err = r.successor(ctx, p.object)
-	}
-	if err != nil {
+	if err := r.inheritOwnership(ctx, p); err != nil {
 		return outcome.Fail{Reason: v1alpha1.ReasonDeletionBlocked, Err: err}
 	}
 
-	left := min(p.object.GetDeletionTimestamp().Add(r.RenameGrace).Sub(r.Now()), r.RenameGrace)
-	_, ok := r.canHandOver(ctx, p.object)
-	if !ok || p.successor != "" || left <= 0 || r.namespaceDeletion(ctx, p.object) != nil {
+	successor, err := r.findSuccessor(ctx, p.object)
+	if err != nil {
+		return outcome.Fail{Reason: v1alpha1.ReasonDeletionBlocked, Err: err}
+	}
+	p.successor = successor
+
+	graceEnd := p.object.GetDeletionTimestamp().Add(r.RenameGrace)
+	remaining := min(graceEnd.Sub(r.Now()), r.RenameGrace)
+	_, canHandOver := r.handOverConnection(ctx, p.object)
+	if !canHandOver || successor != "" || remaining <= 0 {
+		return outcome.Continue{}
+	}
+
+	// No successor can be created in a namespace that is being deleted.
+	if r.namespaceDeletion(ctx, p.object) != nil {
 		return outcome.Continue{}
 	}
 
 	return outcome.Wait{
 		Reason: v1alpha1.ReasonAwaitingSuccessor,
-		After:  max(left, 100*time.Millisecond),
-		Message: fmt.Sprintf(
-			"deleted; waiting %s for a %s that names the same object in Harbor", r.RenameGrace, r.Kind.Name),
+		After:  max(remaining, minSuccessorWait),
+		Message: fmt.Sprintf("deleted; waiting %s for a %s that names the same object in Harbor",
+			r.RenameGrace, r.Kind.Name),
 	}
 }
 
-// handOver gives the successor the ownership record, through which it finds the object as after a
-// restore of the cluster.
+// handOver saves the ownership record under the successor's name, and calls the kind's Depart hook.
+// The successor then finds the object through that record, as it would after a restore of the cluster.
 func (r *Reconciler[P, R]) handOver(ctx context.Context, p *pass[P, R]) error {
 	if p.successor != "" {
-		bound, _ := r.canHandOver(ctx, p.object)
-		if err := r.store(p.object, bound).Save(ctx, p.successor, p.ownershipRecord()); err != nil {
+		harbor, _ := r.handOverConnection(ctx, p.object) // findSuccessor has checked the connection.
+		if err := r.store(p.object, harbor).Save(ctx, p.successor, p.ownershipRecord()); err != nil {
 			return fmt.Errorf("hand the object to %s %s: %w", r.Kind.Name, p.successor, err)
 		}
 	}
-	if r.Kind.Depart == nil || (p.successor == "" && !p.deleted) {
+
+	handedOverOrDeleted := p.successor != "" || p.deleted
+	if r.Kind.Depart == nil || !handedOverOrDeleted {
 		return nil
 	}
 
@@ -165,16 +94,141 @@ func (r *Reconciler[P, R]) handOver(ctx context.Context, p *pass[P, R]) error {
 	})
 }
 
+// reportHandOver sends an event for a finished handover, and enqueues the successor.
 func (r *Reconciler[P, R]) reportHandOver(p *pass[P, R]) {
-	r.emit(p.object, corev1.EventTypeNormal, v1alpha1.EventHandedOver,
-		fmt.Sprintf("handed the object with id %s to %s %s", p.object.GetRemoteID(), r.Kind.Name, p.successor))
+	message := fmt.Sprintf("handed the object with id %s to %s %s", p.object.GetRemoteID(), r.Kind.Name, p.successor)
+	r.emit(p.object, corev1.EventTypeNormal, v1alpha1.EventHandedOver, message)
 	r.Wake.Enqueue(wake.Key{Kind: r.Kind.Name, Namespace: p.object.GetNamespace(), Name: p.successor})
 }
 
-// connectionRenamed reports whether the connection on record is being deleted, and that of the pass
-// is its like under another name.
+// handsOverTo reports whether old is deleted and has yet to hand its object to the resource being reconciled.
+func (r *Reconciler[P, R]) handsOverTo(ctx context.Context, old P, p *pass[P, R]) bool {
+	isFinalizing := old.GetDeletionTimestamp() != nil && slices.Contains(old.GetFinalizers(), v1alpha1.Finalizer)
+	return isFinalizing && r.succeeds(ctx, old, p.object)
+}
+
+// findSuccessor returns the name of the oldest resource that can take over from old, or "" if there is none.
+func (r *Reconciler[P, R]) findSuccessor(ctx context.Context, old P) (string, error) {
+	if _, canHandOver := r.handOverConnection(ctx, old); !canHandOver {
+		return "", nil
+	}
+
+	candidates, err := r.listCached(ctx, old.GetNamespace())
+	if err != nil {
+		return "", err
+	}
+
+	successors := slices.DeleteFunc(candidates, func(next P) bool { return !r.succeeds(ctx, old, next) })
+	if len(successors) == 0 {
+		return "", nil
+	}
+
+	oldest := successors[0]
+	for _, successor := range successors[1:] {
+		if before(successor, oldest) {
+			oldest = successor
+		}
+	}
+
+	return oldest.GetName(), nil
+}
+
+// handOverConnection returns the connection in the status of a resource.
+// A handover is possible only if that connection still exists and the resource owns an object.
+func (r *Reconciler[P, R]) handOverConnection(ctx context.Context, old P) (connection.Connection, bool) {
+	harbor, exists := r.Connections.Bound(ctx, old.GetHarborStatus().ResolvedHarborConnection)
+	hasOwnershipStore := exists && harbor.Home != ""
+	return harbor, hasOwnershipStore && r.Kind.Identity != nil && owns(old)
+}
+
+// succeeds reports whether next is the resource old under another name. A handover grants no rights by itself:
+// next still has to pass every check of its own connection and references.
+func (r *Reconciler[P, R]) succeeds(ctx context.Context, old, next P) bool {
+	isSibling := next.GetNamespace() == old.GetNamespace() && next.GetUID() != old.GetUID()
+	needsObject := next.GetDeletionTimestamp() == nil && !owns(next)
+	if !isSibling || !needsObject || !r.wantsSameObject(ctx, old, next) {
+		return false
+	}
+
+	oldHarbor, canHandOver := r.handOverConnection(ctx, old)
+	nextHarbor, allowed := r.Connections.Describe(ctx, next.GetNamespace(), next.GetPolicy().Harbor.HarborConnectionRef)
+	if !canHandOver || !allowed {
+		return false
+	}
+
+	// The same ownership Secret implies the same namespace, Harbor and location of the password.
+	if r.store(next, nextHarbor).Key() != r.store(old, oldHarbor).Key() {
+		return false
+	}
+
+	lacksAdminRights := !nextHarbor.Administrative && r.Kind.Administrative != nil && r.Kind.Administrative(next)
+	return !lacksAdminRights && !r.endangersOrphan(old, next, nextHarbor)
+}
+
+// wantsSameObject reports whether next names the Harbor object of old, and can use it without replacing it.
+func (r *Reconciler[P, R]) wantsSameObject(ctx context.Context, old, next P) bool {
+	if !r.hasSameName(ctx, old, next) {
+		return false
+	}
+	if r.Kind.Replaces != nil && r.Kind.Replaces(old, next) {
+		return false
+	}
+	return r.hasSameProject(ctx, old, next)
+}
+
+// hasSameName reports whether two resources mean the same name in Harbor, directly or through a reference.
+func (r *Reconciler[P, R]) hasSameName(ctx context.Context, old, next P) bool {
+	if r.Kind.Identity(old) == r.Kind.Identity(next) {
+		return true
+	}
+	return r.Kind.Names != nil && r.Kind.Names(ctx, r.Cached, next, ownershipOf(old).Fingerprint)
+}
+
+// hasSameProject compares projects by their names in Harbor, because the Project may have been renamed too.
+func (r *Reconciler[P, R]) hasSameProject(ctx context.Context, old, next P) bool {
+	if r.project(old) == "" || r.project(next) == "" {
+		return r.project(old) == r.project(next)
+	}
+
+	recordedName := ownershipOf(old).Project
+	key := projectKey(next)
+	project := &v1alpha1.Project{}
+	if err := r.Cached.Get(ctx, key, project); err != nil {
+		// The Project may not exist yet, so only the reference can be compared.
+		return key == projectKey(old) || key.Name == recordedName
+	}
+
+	return project.HarborName() == cmp.Or(recordedName, r.project(old))
+}
+
+// endangersOrphan reports whether a handover would let next delete an object that old wants to leave in Harbor.
+// That is acceptable only if next could have adopted the object anyway.
+func (r *Reconciler[P, R]) endangersOrphan(old, next P, nextHarbor connection.Connection) bool {
+	oldOrphans := old.GetPolicy().Deletion == v1alpha1.DeletionOrphan
+	nextDeletes := !r.Kind.Keeps && next.GetPolicy().Deletion == v1alpha1.DeletionDelete
+	if !oldOrphans || !nextDeletes {
+		return false
+	}
+
+	policyForbidsAdoption := cmp.Or(next.GetPolicy().Creation, r.CreationPolicy) == v1alpha1.CreationCreate
+	connectionForbidsAdoption := !nextHarbor.Administrative && r.project(next) == ""
+	return policyForbidsAdoption || connectionForbidsAdoption
+}
+
+// projectKey returns the namespace and name of the Project that a resource refers to.
+func projectKey(resource Managed) client.ObjectKey {
+	// The conversion cannot fail, because the resource was decoded from JSON.
+	content, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(resource)
+	ref := rules.ProjectOf(content)
+	return client.ObjectKey{Namespace: cmp.Or(ref.Namespace, resource.GetNamespace()), Name: ref.Name}
+}
+
+// connectionRenamed reports whether the connection in the status is being deleted, and the connection in the spec
+// replaces it with the same kind, Harbor and location of the password.
 func (r *Reconciler[P, R]) connectionRenamed(ctx context.Context, p *pass[P, R]) bool {
-	old, ok := r.Connections.Bound(ctx, p.object.GetHarborStatus().ResolvedHarborConnection)
-	return ok && old.Deleting && old.Identity.Kind == p.harbor.Identity.Kind &&
-		r.store(p.object, old).Key() == r.store(p.object, p.harbor).Key()
+	old, exists := r.Connections.Bound(ctx, p.object.GetHarborStatus().ResolvedHarborConnection)
+	if !exists || !old.Deleting || old.Identity.Kind != p.harbor.Identity.Kind {
+		return false
+	}
+	return r.store(p.object, old).Key() == r.store(p.object, p.harbor).Key()
 }

@@ -5,70 +5,83 @@ import (
 	"fmt"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	apimeta "k8s.io/apimachinery/pkg/api/meta"
-	"k8s.io/apimachinery/pkg/runtime"
-	"sigs.k8s.io/controller-runtime/pkg/client"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
-	"github.com/portcullis-operator/portcullis/internal/harbor/ownership"
 )
 
-// inherit gives a deleted resource the object of an ownership record that it never came to read, so
-// that the object is handed on, deleted or reported like any other. A record does not say whether
-// an object was only borrowed, so such kinds inherit nothing.
-func (r *Reconciler[P, R]) inherit(ctx context.Context, p *pass[P, R]) error {
-	if p.mayHaveObject() || r.Kind.Identity == nil || r.Kind.Borrowed != nil {
+// inheritOwnership fills the status of a deleted resource from its record in the ownership Secret.
+//
+// A resource can be deleted before it has read that record, for example when it is renamed twice in quick
+// succession. With the status filled in, its Harbor object is handed over, deleted or reported like any other.
+func (r *Reconciler[P, R]) inheritOwnership(ctx context.Context, p *pass[P, R]) error {
+	if p.mayHaveObject() || r.Kind.Identity == nil {
 		return nil
 	}
 
-	status := p.object.GetHarborStatus()
-	harbor, ok := r.Connections.Bound(ctx, status.ResolvedHarborConnection)
-	if status.ResolvedHarborConnection == nil {
-		harbor, ok = r.Connections.Describe(
-			ctx,
-			p.object.GetNamespace(),
-			p.object.GetPolicy().Harbor.HarborConnectionRef,
-		)
-	}
-	if !ok || harbor.Home == "" {
+	// A record does not say whether the object was only borrowed for a dry run, and so must not be deleted.
+	if r.Kind.Borrowed != nil {
 		return nil
 	}
 
-	saved, err := r.store(p.object, harbor).Load(ctx, p.object.GetName())
+	harbor, found := r.describeConnection(ctx, p.object)
+	if !found || harbor.Home == "" {
+		return nil
+	}
+
+	// A Secret that the operator may not read counts as empty, so that it does not block the deletion.
+	record, err := r.store(p.object, harbor).Load(ctx, p.object.GetName())
 	if err != nil && !apierrors.IsForbidden(err) {
 		return fmt.Errorf("load the ownership record: %w", err)
 	}
-	if saved.ID == "" || (saved.Fingerprint == "" && r.Kind.Fingerprint != nil) {
+
+	// Harbor reuses ids after a restore, so an id without its fingerprint could be another object's.
+	missesFingerprint := record.Fingerprint == "" && r.Kind.Fingerprint != nil
+	if record.ID == "" || missesFingerprint {
 		return nil
 	}
-	if taken, err := r.managedByAnother(ctx, harbor, saved); taken || err != nil {
+
+	managed, err := r.isManagedByAnother(ctx, harbor, record.ID)
+	if err != nil || managed {
 		return err
 	}
 
-	p.object.SetRemoteID(saved.ID)
-	status.Ownership = &saved.Ownership
-	status.AppliedSecretsHash = saved.SecretsHash
+	p.object.SetRemoteID(record.ID)
+	status := p.object.GetHarborStatus()
+	status.Ownership = &record.Ownership
+	status.AppliedSecretsHash = record.SecretsHash
 	status.ResolvedHarborConnection = &harbor.Identity
 	return nil
 }
 
-// managedByAnother reports whether a resource that stays has the object of a record.
-func (r *Reconciler[P, R]) managedByAnother(
-	ctx context.Context,
-	harbor connection.Connection,
-	record ownership.Record,
-) (bool, error) {
-	list := r.Kind.List()
-	if err := r.Cached.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
-		return false, fmt.Errorf("list every %s: %w", r.Kind.Name, err)
+// describeConnection returns the connection in the status, or the connection in the spec if the status names none.
+// The result has no client.
+func (r *Reconciler[P, R]) describeConnection(ctx context.Context, resource P) (connection.Connection, bool) {
+	if recorded := resource.GetHarborStatus().ResolvedHarborConnection; recorded != nil {
+		return r.Connections.Bound(ctx, recorded)
 	}
-	taken := false
-	_ = apimeta.EachListItem(list, func(item runtime.Object) error {
-		if other, ok := item.(P); ok && other.GetDeletionTimestamp() == nil && other.GetRemoteID() == record.ID {
-			theirs, bound := r.Connections.Bound(ctx, other.GetHarborStatus().ResolvedHarborConnection)
-			taken = taken || (bound && connection.Normal(theirs.BaseURL) == connection.Normal(harbor.BaseURL))
+	return r.Connections.Describe(ctx, resource.GetNamespace(), resource.GetPolicy().Harbor.HarborConnectionRef)
+}
+
+// isManagedByAnother reports whether a resource that is not being deleted has recorded the id on the same Harbor.
+func (r *Reconciler[P, R]) isManagedByAnother(
+	ctx context.Context, harbor connection.Connection, id string,
+) (bool, error) {
+	resources, err := r.listCached(ctx, metav1.NamespaceAll)
+	if err != nil {
+		return false, err
+	}
+
+	for _, other := range resources {
+		if other.GetDeletionTimestamp() != nil || other.GetRemoteID() != id {
+			continue
 		}
-		return nil
-	})
-	return taken, nil
+
+		otherHarbor, found := r.Connections.Bound(ctx, other.GetHarborStatus().ResolvedHarborConnection)
+		if found && connection.Normal(otherHarbor.BaseURL) == connection.Normal(harbor.BaseURL) {
+			return true, nil
+		}
+	}
+
+	return false, nil
 }

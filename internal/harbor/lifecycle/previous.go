@@ -10,94 +10,116 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// maxPrevious bounds the objects that a resource remembers beside its current one.
+// A resource remembers the Harbor objects that it managed earlier, in status.ownership.previous. If Harbor starts
+// empty and its backup is loaded later, the resource recognizes its old object and does not have to adopt it.
+
+// maxPrevious is the number of previous objects that a resource remembers.
 const maxPrevious = 5
 
-func recordOf(id string, own v1alpha1.Ownership, secretsHash string) v1alpha1.PreviousObject {
-	return v1alpha1.PreviousObject{
-		ID:                 id,
-		Origin:             own.Origin,
-		Fingerprint:        own.Fingerprint,
-		ProjectFingerprint: own.ProjectFingerprint,
-		Fields:             own.Fields,
-		SecretsHash:        secretsHash,
-		Salt:               own.Salt,
-	}
-}
-
-// current is the record of the object that the status names.
-func (p *pass[P, R]) current() v1alpha1.PreviousObject {
-	return recordOf(p.object.GetRemoteID(), *p.own(), p.object.GetHarborStatus().AppliedSecretsHash)
-}
-
-// remember adds a record to the previous objects. The oldest one is never dropped: it is the one
-// that most backups have.
-func (p *pass[P, R]) remember(record v1alpha1.PreviousObject) {
-	own := p.own()
-	known := slices.ContainsFunc(own.Previous, func(other v1alpha1.PreviousObject) bool {
-		return other.ID == record.ID && other.Fingerprint == record.Fingerprint &&
-			other.ProjectFingerprint == record.ProjectFingerprint
-	})
-	if record.ID == "" || known {
-		return
-	}
-	own.Previous = append(own.Previous, record)
-	if len(own.Previous) > maxPrevious {
-		own.Previous = slices.Delete(own.Previous, 1, 2)
-	}
-}
-
-// findPrevious adds the records of the ownership Secret to the previous objects, and finds one of
-// them that was renamed. Without such an object, the pass keeps the one that has the wanted name.
+// findPrevious merges the records of the ownership Secret into the status, and looks for a previous object that
+// may have been renamed in Harbor. If there is none, p.id and p.live keep the result of the search by name.
 func (r *Reconciler[P, R]) findPrevious(ctx context.Context, p *pass[P, R]) outcome.Outcome {
 	saved, err := r.store(p.object, p.harbor).Load(ctx, p.object.GetName())
 	if err != nil {
 		return outcome.Fail{Reason: v1alpha1.ReasonDependencyNotReady, Err: err}
 	}
 
-	for _, record := range append(saved.Previous, recordOf(saved.ID, saved.Ownership, saved.SecretsHash)) {
-		p.remember(record)
+	for _, record := range saved.Previous {
+		p.rememberPrevious(record)
 	}
-
+	p.rememberPrevious(newObjectRecord(saved.ID, saved.Ownership, saved.SecretsHash))
 	p.own().Managed = Fields(saved.Managed).union(p.own().Managed)
+
 	if _, ok := p.adapter.(Renamable[R]); !ok {
 		return outcome.Continue{}
 	}
 
-	id := p.id
-	live := p.live
+	// lookUp overwrites both fields, even if it finds nothing.
+	idByName := p.id
+	liveByName := p.live
 	for _, record := range slices.Backward(p.own().Previous) {
-		if err := r.lookUp(ctx, p, record); !harborclient.Is(err, harborclient.NotFound) {
+		err := r.lookUp(ctx, p, record)
+		if err == nil {
+			return outcome.Continue{}
+		}
+		if !harborclient.Is(err, harborclient.NotFound) {
 			return connection.Outcome(err)
 		}
 	}
 
-	p.id = id
-	p.live = live
+	p.id = idByName
+	p.live = liveByName
 	return outcome.Continue{}
 }
 
-// resume manages the object of the pass again if it is one of the previous objects.
-func (r *Reconciler[P, R]) resume(p *pass[P, R]) {
-	own := p.own()
-	at := slices.IndexFunc(own.Previous, func(record v1alpha1.PreviousObject) bool {
-		if record.ID != p.id || record.ProjectFingerprint != p.refs.project.fingerprint {
-			return false
-		}
-		return record.Fingerprint == r.fingerprint(p.live) ||
-			(record.Fingerprint != "" && r.recognizes(p, record.Fingerprint, p.live))
+// resumePrevious restores the resource's ownership of the live object, if that is one of its previous objects.
+func (r *Reconciler[P, R]) resumePrevious(p *pass[P, R]) {
+	current := p.own()
+	index := slices.IndexFunc(current.Previous, func(record v1alpha1.PreviousObject) bool {
+		return r.isRecordOfLiveObject(p, record)
 	})
-	if at < 0 {
+	if index < 0 {
 		return
 	}
 
-	record := own.Previous[at]
-	own.Previous = slices.Delete(own.Previous, at, at+1)
-	own.Origin = record.Origin
-	own.Fields = record.Fields
-	own.Salt = record.Salt
-	own.ProjectFingerprint = record.ProjectFingerprint
+	record := current.Previous[index]
+	current.Previous = slices.Delete(current.Previous, index, index+1)
+
+	current.Origin = record.Origin
+	current.Fields = record.Fields
+	current.Salt = record.Salt
+	current.ProjectFingerprint = record.ProjectFingerprint
 	p.object.GetHarborStatus().AppliedSecretsHash = record.SecretsHash
 	p.object.SetRemoteID(p.id)
+
 	p.tell(v1alpha1.EventRecovered, "found the object with id %s again through its ownership record", p.id)
+}
+
+// isRecordOfLiveObject reports whether a record identifies the live object. The id is not enough, because a
+// restored Harbor reuses ids. The fingerprints, which are usually creation times, must match too.
+func (r *Reconciler[P, R]) isRecordOfLiveObject(p *pass[P, R], record v1alpha1.PreviousObject) bool {
+	if record.ID != p.id || record.ProjectFingerprint != p.refs.project.fingerprint {
+		return false
+	}
+	if record.Fingerprint == r.fingerprint(p.live) {
+		return true
+	}
+	return record.Fingerprint != "" && r.matchesFingerprint(p, record.Fingerprint, p.live)
+}
+
+// rememberPrevious adds a record to the previous objects, unless it is empty or already listed.
+func (p *pass[P, R]) rememberPrevious(record v1alpha1.PreviousObject) {
+	current := p.own()
+	isListed := slices.ContainsFunc(current.Previous, func(other v1alpha1.PreviousObject) bool {
+		return other.ID == record.ID &&
+			other.Fingerprint == record.Fingerprint &&
+			other.ProjectFingerprint == record.ProjectFingerprint
+	})
+	if record.ID == "" || isListed {
+		return
+	}
+
+	current.Previous = append(current.Previous, record)
+	if len(current.Previous) > maxPrevious {
+		// Drop the second oldest record. The oldest stays, because most backups contain that object.
+		current.Previous = slices.Delete(current.Previous, 1, 2)
+	}
+}
+
+// current returns the record of the object that the status names.
+func (p *pass[P, R]) current() v1alpha1.PreviousObject {
+	return newObjectRecord(p.object.GetRemoteID(), *p.own(), p.object.GetHarborStatus().AppliedSecretsHash)
+}
+
+// newObjectRecord collects the data that is needed to recognize an object and to manage it again.
+func newObjectRecord(id string, owned v1alpha1.Ownership, secretsHash string) v1alpha1.PreviousObject {
+	return v1alpha1.PreviousObject{
+		ID:                 id,
+		Origin:             owned.Origin,
+		Fingerprint:        owned.Fingerprint,
+		ProjectFingerprint: owned.ProjectFingerprint,
+		Fields:             owned.Fields,
+		SecretsHash:        secretsHash,
+		Salt:               owned.Salt,
+	}
 }

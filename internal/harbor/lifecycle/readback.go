@@ -15,11 +15,39 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
+// Harbor accepts an update with fields that its version does not support, and drops those fields silently.
+// So the reconciler reads each update back. It reports the dropped fields, and remembers them so that it does not
+// repeat the same write in every reconcile.
+
 // Dropped fields are written again after a pause that doubles, because an upgrade may not show in Harbor's version.
 const (
 	firstRewritePause = time.Hour
 	maxRewritePause   = 24 * time.Hour
 )
+
+// readBack reads the object after an update, and returns it with the fields that still differ from the spec.
+func (r *Reconciler[P, R]) readBack(ctx context.Context, p *pass[P, R]) (R, Fields, error) {
+	// An adapter may keep its last read for Publish, so a read that can fail gets an adapter of its own.
+	reader := r.Kind.Adapter(p.harbor.Client)
+
+	find := reader.Find
+	if renamable, ok := reader.(Renamable[R]); ok {
+		find = renamable.FindRenamed
+	}
+
+	_, stored, err := find(ctx, p.id, p.want)
+	if err != nil {
+		return stored, nil, fmt.Errorf("read the object back after its update: %w", err)
+	}
+
+	// Harbor may still show the old value of a field that it caches, so such a field does not count as dropped.
+	dropped := reader.Diff(stored, p.want)
+	if r.Kind.CachedByHarbor != nil {
+		dropped = slices.DeleteFunc(dropped, r.Kind.CachedByHarbor)
+	}
+
+	return stored, dropped, nil
+}
 
 // writeTarget identifies one spec and the object in Harbor that it was written to.
 type writeTarget struct {
@@ -41,15 +69,19 @@ func (p *pass[P, R]) writeTarget() writeTarget {
 // droppedWrite is a write that Harbor accepted without storing all of its fields.
 type droppedWrite[R any] struct {
 	target writeTarget
+	// fields lists the fields that Harbor did not store.
 	fields Fields
 	// stored is the object as Harbor showed it after the write.
 	stored R
 	// version is Harbor's version after the write, empty if it is unknown.
 	version string
-	written time.Time
-	pause   time.Duration
+	// writtenAt is the time of the write.
+	writtenAt time.Time
+	// pause is how long to wait after writtenAt before the same fields are sent again.
+	pause time.Duration
 }
 
+// refusal returns the outcome that reports the dropped fields in the Ready condition.
 func (d droppedWrite[R]) refusal() outcome.Outcome {
 	harbor := strings.TrimSpace("Harbor " + d.version)
 	fields := "spec." + strings.Join(d.fields, ", spec.")
@@ -61,9 +93,11 @@ func (d droppedWrite[R]) refusal() outcome.Outcome {
 	}
 }
 
-// droppedWrites holds the last dropped write of each resource. A restart empties it, which costs each one more write.
+// droppedWrites holds the last dropped write of each resource. It lives in memory only, because
+// forgetting an entry costs just one more write.
 type droppedWrites[R any] struct{ byResource sync.Map }
 
+// get returns the last dropped write of a resource, or the zero value if there is none.
 func (d *droppedWrites[R]) get(resource client.Object) droppedWrite[R] {
 	stored, _ := d.byResource.Load(client.ObjectKeyFromObject(resource))
 	write, _ := stored.(droppedWrite[R])
@@ -90,36 +124,14 @@ func (r *Reconciler[P, R]) wouldDropAgain(ctx context.Context, p *pass[P, R], ch
 		return false
 	}
 
-	if r.Now().Sub(last.written) >= last.pause {
+	if r.Now().Sub(last.writtenAt) >= last.pause {
 		return false
 	}
 
+	// Another version of Harbor may support the fields.
 	version := p.harbor.Client.Version(ctx)
 
 	return version == "" || version == last.version
-}
-
-// readBack reads the object after an update, and returns it with the fields that still differ from the spec.
-func (r *Reconciler[P, R]) readBack(ctx context.Context, p *pass[P, R]) (R, Fields, error) {
-	// An adapter may keep its last read for Publish, so a read that can fail gets an adapter of its own.
-	reader := r.Kind.Adapter(p.harbor.Client)
-
-	find := reader.Find
-	if renamable, ok := reader.(Renamable[R]); ok {
-		find = renamable.FindRenamed
-	}
-
-	_, stored, err := find(ctx, p.id, p.want)
-	if err != nil {
-		return stored, nil, fmt.Errorf("read the object back after its update: %w", err)
-	}
-
-	dropped := reader.Diff(stored, p.want)
-	if r.Kind.CachedByHarbor != nil {
-		dropped = slices.DeleteFunc(dropped, r.Kind.CachedByHarbor)
-	}
-
-	return stored, dropped, nil
 }
 
 // rememberDropped records the fields that an update did not store, and returns the refusal that names them.
@@ -127,12 +139,12 @@ func (r *Reconciler[P, R]) rememberDropped(
 	ctx context.Context, p *pass[P, R], stored R, dropped Fields,
 ) outcome.Outcome {
 	write := droppedWrite[R]{
-		target:  p.writeTarget(),
-		fields:  dropped,
-		stored:  stored,
-		version: p.harbor.Client.Version(ctx),
-		written: r.Now(),
-		pause:   firstRewritePause,
+		target:    p.writeTarget(),
+		fields:    dropped,
+		stored:    stored,
+		version:   p.harbor.Client.Version(ctx),
+		writtenAt: r.Now(),
+		pause:     firstRewritePause,
 	}
 
 	last := r.dropped.get(p.object)
@@ -145,12 +157,14 @@ func (r *Reconciler[P, R]) rememberDropped(
 	return write.refusal()
 }
 
-// droppedBefore reports whether Harbor may have dropped one of the fields earlier. Its arrival then corrects no drift.
+// droppedBefore reports whether Harbor may have dropped one of the fields earlier.
+// Storing such a field for the first time is reported as an update, and not as corrected drift.
 func (r *Reconciler[P, R]) droppedBefore(p *pass[P, R], fields Fields) bool {
 	last := r.dropped.get(p.object)
 	if last.target == p.writeTarget() {
 		return slices.ContainsFunc(fields, last.fields.Has)
 	}
 
+	// After a restart of the operator, only the Ready condition shows that fields were dropped.
 	return readyReason(p.before) == v1alpha1.ReasonFieldsNotStored
 }

@@ -14,100 +14,124 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
-// Safeguard is for a kind whose objects delete data on Harbor's own schedule, and so need attention
-// even if their reconcile fails.
+// Safeguard is a check that runs after every reconcile, even a failed one. It is meant for objects that delete data
+// on Harbor's own schedule. For example, a retention policy keeps running while its spec is invalid, so its
+// deletion limit still has to be enforced.
 type Safeguard[P Managed, R any] interface {
-	// TimeLeft returns how long a reconcile may take and still leave Enforce time to act, zero for no bound.
-	TimeLeft(o P, now time.Time) time.Duration
-	// Enforce runs at the end of every reconcile. It returns the outcome to report, and the latest
-	// time for the next reconcile, zero for any. The scope has no Harbor until connect has
-	// succeeded. Connect uses the connection in the status, whatever the spec names.
+	// TimeLeft returns how long a reconcile may take and still leave Enforce time to act. Zero means no limit.
+	TimeLeft(resource P, now time.Time) time.Duration
+
+	// Enforce receives the outcome of the reconcile. It returns the outcome to report, and the deadline for the
+	// next reconcile, or the zero time if there is no deadline.
+	//
+	// scope.Harbor is usable only after connect has succeeded. connect uses the connection in the status,
+	// even if the spec names another.
 	Enforce(
 		ctx context.Context,
-		s *Scope[P, R],
-		o outcome.Outcome,
+		scope *Scope[P, R],
+		result outcome.Outcome,
 		connect func(context.Context) outcome.Outcome,
-	) (outcome.Outcome, time.Time)
+	) (reported outcome.Outcome, deadline time.Time)
 }
 
 var errOutOfTime = errors.New("no answer in time for the next scheduled run")
 
-// WithTimeLeft bounds a context by the result of Safeguard.TimeLeft.
-func WithTimeLeft(ctx context.Context, left time.Duration) (context.Context, context.CancelFunc) {
-	if left == 0 {
+// WithTimeLeft returns a context that expires after a duration from Safeguard.TimeLeft. Zero sets no timeout.
+func WithTimeLeft(ctx context.Context, timeLeft time.Duration) (context.Context, context.CancelFunc) {
+	if timeLeft == 0 {
 		return context.WithCancel(ctx)
 	}
-	return context.WithTimeoutCause(ctx, left, errOutOfTime)
+	return context.WithTimeoutCause(ctx, timeLeft, errOutOfTime)
 }
 
-// performInTime keeps a request that hangs from using up the time of the safeguard.
+// performInTime reconciles with a timeout, so that a hanging request cannot use up the safeguard's time.
 func (r *Reconciler[P, R]) performInTime(ctx context.Context, p *pass[P, R]) outcome.Outcome {
 	if r.Kind.Safeguard == nil {
 		return r.perform(ctx, p)
 	}
+
 	ctx, cancel := WithTimeLeft(ctx, r.Kind.Safeguard.TimeLeft(p.object, r.Now()))
 	defer cancel()
+
 	return r.perform(ctx, p)
 }
 
-// report ends a reconcile: it runs the safeguard, writes the status, and says when to reconcile again.
-func (r *Reconciler[P, R]) report(ctx context.Context, p *pass[P, R], o outcome.Outcome) (ctrl.Result, error) {
+// report ends a reconcile. It runs the safeguard, writes the status, and requeues the resource no later than
+// the safeguard's deadline.
+func (r *Reconciler[P, R]) report(ctx context.Context, p *pass[P, R], result outcome.Outcome) (ctrl.Result, error) {
 	if r.Kind.Safeguard == nil || p.object.GetPolicy().Harbor.Suspend {
-		return r.writeOutcome(ctx, p, o)
+		return r.writeOutcome(ctx, p, result)
 	}
 
-	s := r.scope(p)
-	s.Harbor = connection.Connection{}
-	s.References = &References{}
-	o, latest := r.Kind.Safeguard.Enforce(ctx, s, o, func(ctx context.Context) outcome.Outcome {
-		var connected outcome.Outcome
-		s.Harbor, connected = r.recordedConnection(ctx, p.object)
-		return connected
-	})
-	result, err := r.writeOutcome(ctx, p, o)
-	if latest.IsZero() {
-		return result, err
+	result, deadline := r.enforceSafeguard(ctx, p, result)
+	requeue, err := r.writeOutcome(ctx, p, result)
+	if deadline.IsZero() {
+		return requeue, err
 	}
 
-	left := max(latest.Sub(r.Now()), time.Second)
-	switch {
-	case err != nil && left < reconciler.Interval:
-		// The work queue's pause after an error could last beyond that time.
+	timeLeft := max(deadline.Sub(r.Now()), time.Second)
+	if err != nil && timeLeft < reconciler.Interval {
+		// Returning the error would start the work queue's backoff, which could last beyond the deadline.
 		logf.FromContext(ctx).Error(err, "reconcile failed")
-		return ctrl.Result{RequeueAfter: left}, nil
-	case err == nil && (result.RequeueAfter == 0 || result.RequeueAfter > left):
-		result.RequeueAfter = left
+		return ctrl.Result{RequeueAfter: timeLeft}, nil
+	}
+	if err != nil {
+		return requeue, err
 	}
 
-	return result, err
+	if requeue.RequeueAfter == 0 || requeue.RequeueAfter > timeLeft {
+		requeue.RequeueAfter = timeLeft
+	}
+	return requeue, nil
 }
 
-// recordedConnection returns the connection in the status of a resource, if its namespace may still
-// use it. While a Secret of the connection is missing, it has the last credentials that this
-// process saw.
-func (r *Reconciler[P, R]) recordedConnection(ctx context.Context, o P) (connection.Connection, outcome.Outcome) {
-	gone := outcome.Wait{
+// enforceSafeguard calls Enforce without the connection and the references of the spec, because the reconcile
+// may have failed on them. The safeguard connects only if it needs Harbor.
+func (r *Reconciler[P, R]) enforceSafeguard(
+	ctx context.Context, p *pass[P, R], result outcome.Outcome,
+) (reported outcome.Outcome, deadline time.Time) {
+	scope := r.scope(p)
+	scope.Harbor = connection.Connection{}
+	scope.References = &References{}
+
+	connect := func(ctx context.Context) outcome.Outcome {
+		harbor, connected := r.recordedConnection(ctx, p.object)
+		scope.Harbor = harbor
+		return connected
+	}
+
+	return r.Kind.Safeguard.Enforce(ctx, scope, result, connect)
+}
+
+// recordedConnection resolves the connection in the status of a resource, if the namespace may still use it.
+func (r *Reconciler[P, R]) recordedConnection(
+	ctx context.Context, resource P,
+) (connection.Connection, outcome.Outcome) {
+	notFound := outcome.Wait{
 		Reason:  v1alpha1.ReasonConnectionNotFound,
 		Message: "the connection in status.resolvedHarborConnection no longer exists",
 	}
-	bound := o.GetHarborStatus().ResolvedHarborConnection
-	if bound == nil {
-		return connection.Connection{}, gone
+
+	recorded := resource.GetHarborStatus().ResolvedHarborConnection
+	if recorded == nil {
+		return connection.Connection{}, notFound
 	}
 
-	harbor, resolved := r.Connections.Resolve(ctx, o.GetNamespace(), &v1alpha1.HarborConnectionReference{
-		Kind: bound.Kind,
-		Name: bound.Name,
-	})
-	if harbor.Identity.UID != "" && harbor.Identity != *bound {
-		return connection.Connection{}, gone
+	ref := &v1alpha1.HarborConnectionReference{Kind: recorded.Kind, Name: recorded.Name}
+	harbor, result := r.Connections.Resolve(ctx, resource.GetNamespace(), ref)
+
+	// A connection that was recreated under the same name may point at another Harbor.
+	if harbor.Identity.UID != "" && harbor.Identity != *recorded {
+		return connection.Connection{}, notFound
 	}
-	if waitsFor(resolved, v1alpha1.ReasonDependencyNotReady) {
+
+	// While a Secret of the connection is missing, use the last credentials that this process saw.
+	if waitsFor(result, v1alpha1.ReasonDependencyNotReady) {
 		harbor.Client = r.Connections.LastClient(harbor)
 		if harbor.Client != nil {
 			return harbor, outcome.Continue{}
 		}
 	}
 
-	return harbor, resolved
+	return harbor, result
 }

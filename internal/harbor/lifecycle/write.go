@@ -1,7 +1,6 @@
 package lifecycle
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -15,8 +14,46 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
-func (r *Reconciler[P, R]) mayCreate(p *pass[P, R]) outcome.Outcome {
-	if r.creation(p) == v1alpha1.CreationAdopt {
+// create creates the resource's object in Harbor. The attempt is saved in the status first, so that the next
+// reconcile can recognize the object if Harbor's response is lost.
+func (r *Reconciler[P, R]) create(ctx context.Context, p *pass[P, R]) outcome.Outcome {
+	if result := r.checkCreation(p); result.Stops() {
+		return result
+	}
+	if result := r.runBeforeWrite(ctx, p); result.Stops() {
+		return result
+	}
+	if result := r.recordCreationAttempt(ctx, p); result.Stops() {
+		return result
+	}
+
+	status := p.object.GetHarborStatus()
+	id, err := p.adapter.Create(ctx, p.want)
+	if err != nil {
+		if r.createdNothing(ctx, p, err) {
+			status.CreationStarted = false
+			status.Ownership.CreationRequested = nil
+		}
+		return connection.Outcome(err)
+	}
+
+	p.tell(v1alpha1.EventCreated, "created the object with id %s", id)
+	status.AppliedSecretsHash = r.hash(p, p.want)
+
+	// Harbor returns only the id. The fingerprint, such as the creation time, has to be read.
+	if err := r.lookUp(ctx, p, v1alpha1.PreviousObject{ID: id}); err != nil {
+		return connection.Outcome(err)
+	}
+
+	p.created = true
+	status.Ownership.Origin = v1alpha1.OriginCreated
+	r.setIdentity(p)
+	return r.record(ctx, p)
+}
+
+// checkCreation stops a creation if the resource may only adopt, or if Harbor would misread a rule of the spec.
+func (r *Reconciler[P, R]) checkCreation(p *pass[P, R]) outcome.Outcome {
+	if r.creationPolicy(p) == v1alpha1.CreationAdopt {
 		return outcome.Wait{
 			Reason:  v1alpha1.ReasonNotFound,
 			Message: "Harbor has no such object to adopt (creationPolicy Adopt)",
@@ -26,129 +63,104 @@ func (r *Reconciler[P, R]) mayCreate(p *pass[P, R]) outcome.Outcome {
 	return refuseMisread(p.object)
 }
 
-// create makes the object. The attempt is recorded first, so that the next reconcile recognizes the
-// object if the answer is lost.
-func (r *Reconciler[P, R]) create(ctx context.Context, p *pass[P, R]) outcome.Outcome {
-	if o := r.mayCreate(p); o.Stops() {
-		return o
-	}
-	if o := r.beforeWrite(ctx, p); o.Stops() {
-		return o
-	}
-
+// recordCreationAttempt saves in the status when, and in which project, the object is being created.
+func (r *Reconciler[P, R]) recordCreationAttempt(ctx context.Context, p *pass[P, R]) outcome.Outcome {
 	status := p.object.GetHarborStatus()
 	status.CreationStarted = true
 	status.Ownership = &v1alpha1.Ownership{
 		Project:            p.refs.project.Name,
 		ProjectFingerprint: p.refs.project.fingerprint,
 		CreationRequested:  &metav1.Time{Time: r.harborTime(p)},
-		Managed:            p.named.union(p.own().Managed),
-		Previous:           p.own().Previous,
+		Managed:            p.named.union(status.Ownership.Managed),
+		Previous:           status.Ownership.Previous,
 	}
-	if o := r.record(ctx, p); o.Stops() {
-		return o
-	}
-
-	id, err := p.adapter.Create(ctx, p.want)
-	if err != nil {
-		if r.createdNothing(ctx, p, err) {
-			status.CreationStarted, p.own().CreationRequested = false, nil
-		}
-		return connection.Outcome(err)
-	}
-
-	p.tell(v1alpha1.EventCreated, "created the object with id %s", id)
-	status.AppliedSecretsHash = r.hash(p, p.want)
-	if err := r.lookUp(ctx, p, v1alpha1.PreviousObject{ID: id}); err != nil {
-		return connection.Outcome(err)
-	}
-
-	p.created, p.own().Origin = true, v1alpha1.OriginCreated
-	r.identify(p)
 	return r.record(ctx, p)
 }
 
-func (r *Reconciler[P, R]) beforeWrite(ctx context.Context, p *pass[P, R]) outcome.Outcome {
-	if r.Kind.BeforeWrite == nil {
-		return outcome.Continue{}
-	}
-	return r.Kind.BeforeWrite(ctx, r.scope(p), p.id, p.want)
-}
-
-// preserved returns what is wanted, with Harbor's values in the fields that are not named.
-func (r *Reconciler[P, R]) preserved(p *pass[P, R], named Fields) R {
-	if keeper, ok := p.adapter.(Preserver[R]); ok {
-		return keeper.Preserve(p.live, p.want, named)
-	}
-	return p.want
-}
-
-func (r *Reconciler[P, R]) hasSecrets(p *pass[P, R]) bool {
-	return r.Kind.HasSecrets != nil && r.Kind.HasSecrets(p.live, p.want)
-}
-
-// differences completes what is wanted of an existing object, and names the fields to change. The
-// hash is that of the wanted secrets.
-func (r *Reconciler[P, R]) differences(p *pass[P, R], hash string) Fields {
-	if p.own().Origin == v1alpha1.OriginAdopted {
-		p.want = r.preserved(p, p.own().Fields)
-	}
-	r.resetRemoved(p)
-	changed := Fields(p.adapter.Diff(p.live, p.want))
-	if p.object.GetHarborStatus().AppliedSecretsHash != hash {
-		return changed.union(Fields{r.Kind.SecretField})
-	}
-	return changed
-}
-
-// update changes the object where it differs from what is wanted.
+// update writes the desired object to Harbor if the live object differs, and checks that Harbor stored it.
 func (r *Reconciler[P, R]) update(ctx context.Context, p *pass[P, R]) outcome.Outcome {
-	status := p.object.GetHarborStatus()
-	hash := r.hash(p, p.want)
-	changed := r.differences(p, hash)
+	secretsHash := r.hash(p, p.want)
+	r.completeDesired(p)
+
+	changed := r.changedFields(p, secretsHash)
 	if len(changed) == 0 {
 		r.dropped.forget(client.ObjectKeyFromObject(p.object))
 		return outcome.Continue{}
 	}
 
+	// Harbor silently drops fields that it does not support. Do not send them again in every reconcile.
 	if r.wouldDropAgain(ctx, p, changed) {
 		p.unconfirmed = r.dropped.get(p.object).refusal()
 		p.storedInstead = &p.live
-
 		return outcome.Continue{}
 	}
 
-	want := p.want
-	if status.AppliedSecretsHash == hash && r.Kind.WithoutSecrets != nil && r.hasSecrets(p) {
-		want = r.Kind.WithoutSecrets(want)
+	status := p.object.GetHarborStatus()
+	secretsUnchanged := status.AppliedSecretsHash == secretsHash
+	body := p.want
+	if secretsUnchanged && r.Kind.WithoutSecrets != nil && r.hasSecrets(p) {
+		body = r.Kind.WithoutSecrets(body)
 	}
-	if o := p.refs.Verify(ctx); o.Stops() {
-		return o
+
+	if result := p.refs.Verify(ctx); result.Stops() {
+		return result
 	}
-	if o := r.beforeWrite(ctx, p); o.Stops() {
-		return o
+	if result := r.runBeforeWrite(ctx, p); result.Stops() {
+		return result
 	}
-	if err := p.adapter.Update(ctx, p.id, p.live, want); err != nil {
+	if err := p.adapter.Update(ctx, p.id, p.live, body); err != nil {
 		return connection.Outcome(err)
 	}
 
-	sameSpec := status.AppliedSecretsHash == hash && status.ObservedGeneration == p.object.GetGeneration()
-	status.AppliedSecretsHash = hash
-	p.own().Fingerprint = cmp.Or(r.fingerprint(want), p.own().Fingerprint)
-	r.confirmUpdate(ctx, p, changed, sameSpec)
+	status.AppliedSecretsHash = secretsHash
+	if fingerprint := r.fingerprint(body); fingerprint != "" {
+		status.Ownership.Fingerprint = fingerprint
+	}
 
+	specUnchanged := secretsUnchanged && status.ObservedGeneration == p.object.GetGeneration()
+	r.confirmUpdate(ctx, p, changed, specUnchanged)
 	return outcome.Continue{}
 }
 
-// confirmUpdate reads an update back. It reports the stored fields in an event, and the others in p.unconfirmed.
-func (r *Reconciler[P, R]) confirmUpdate(ctx context.Context, p *pass[P, R], changed Fields, sameSpec bool) {
-	stored, dropped, err := r.readBack(ctx, p)
+// completeDesired fills in the fields that the spec leaves out. An adopted object keeps Harbor's value in the
+// fields that the spec has never set, and fields removed from the spec return to their defaults.
+func (r *Reconciler[P, R]) completeDesired(p *pass[P, R]) {
+	if p.own().Origin == v1alpha1.OriginAdopted {
+		p.want = p.preserveUnnamed(p.own().Fields)
+	}
+	r.resetRemoved(p)
+}
+
+// preserveUnnamed returns the desired object with Harbor's value in every field that is not in named.
+func (p *pass[P, R]) preserveUnnamed(named Fields) R {
+	if preserver, ok := p.adapter.(Preserver[R]); ok {
+		return preserver.Preserve(p.live, p.want, named)
+	}
+	return p.want
+}
+
+// changedFields returns the fields in which the live object differs from the desired object.
+// Harbor never shows secrets, so their hash is compared with the hash of the secrets that were last applied.
+func (r *Reconciler[P, R]) changedFields(p *pass[P, R], secretsHash string) Fields {
+	changed := Fields(p.adapter.Diff(p.live, p.want))
+	if p.object.GetHarborStatus().AppliedSecretsHash != secretsHash {
+		return changed.union(Fields{r.Kind.SecretField})
+	}
+	return changed
+}
+
+// confirmUpdate reads the object back after an update, and queues an event for the fields that Harbor stored.
+// It sets p.unconfirmed if the read fails or Harbor dropped a field.
+func (r *Reconciler[P, R]) confirmUpdate(ctx context.Context, p *pass[P, R], changed Fields, specUnchanged bool) {
+	// Harbor has accepted the update, so the event is due even if the read fails.
+	stored, dropped, readErr := r.readBack(ctx, p)
 	applied := slices.DeleteFunc(changed, dropped.Has)
-	correctedDrift := err == nil && sameSpec && !p.acquired && !r.droppedBefore(p, applied)
+	correctedDrift := readErr == nil && specUnchanged && !p.acquired && !r.droppedBefore(p, applied)
 
 	fields := strings.Join(applied, ", ")
 	switch {
 	case p.created, len(applied) == 0:
+		// A new object already has its Created event, and an update without effect gets no event.
 	case correctedDrift:
 		p.tell(v1alpha1.EventDriftCorrected, "the object with id %s differed from the spec; changed: %s", p.id, fields)
 	default:
@@ -156,14 +168,27 @@ func (r *Reconciler[P, R]) confirmUpdate(ctx context.Context, p *pass[P, R], cha
 	}
 
 	switch {
-	case err != nil:
-		p.unconfirmed = connection.Outcome(err)
+	case readErr != nil:
+		p.unconfirmed = connection.Outcome(readErr)
 	case len(dropped) > 0:
-		// Where the content is the fingerprint, the next reconcile must recognize the content that Harbor kept.
+		// Some fingerprints are derived from the content, and must match the content that Harbor kept.
 		p.own().Fingerprint = r.fingerprint(stored)
 		p.unconfirmed = r.rememberDropped(ctx, p, stored, dropped)
 		p.storedInstead = &stored
 	default:
 		r.dropped.forget(client.ObjectKeyFromObject(p.object))
 	}
+}
+
+// runBeforeWrite lets the kind block a write, such as a retention policy that would delete too many artifacts.
+func (r *Reconciler[P, R]) runBeforeWrite(ctx context.Context, p *pass[P, R]) outcome.Outcome {
+	if r.Kind.BeforeWrite == nil {
+		return outcome.Continue{}
+	}
+	return r.Kind.BeforeWrite(ctx, r.scope(p), p.id, p.want)
+}
+
+// hasSecrets reports whether the live object has secrets that still fit the desired object.
+func (r *Reconciler[P, R]) hasSecrets(p *pass[P, R]) bool {
+	return r.Kind.HasSecrets != nil && r.Kind.HasSecrets(p.live, p.want)
 }
