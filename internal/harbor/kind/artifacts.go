@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"net/url"
 	"strings"
 	"time"
@@ -11,91 +12,106 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/harborclient"
 )
 
-// scanTimeout bounds reading and matching the artifacts of a project.
+// scanTimeout limits the time for reading the artifacts of one project and matching rules against them.
 const scanTimeout = 10 * time.Minute
 
-// artifactVisitor is given the artifacts of a project, one repository after the other.
+// artifactVisitor receives the artifacts of a project, one repository after the other.
 type artifactVisitor interface {
-	// enter begins a repository, which is named without its project, and reports whether to read it.
+	// enter starts a repository, and reports whether to read its artifacts.
+	// The name has no project prefix: "shop/web" is passed as "web".
 	enter(repository string) bool
-	// visit reports whether to go on.
-	visit(a artifact) bool
+	// visit receives one artifact of the current repository. Returning false ends the whole scan.
+	visit(item artifact) bool
 }
 
-// scanProject reads the artifacts of a project page by page, and keeps none of them. The context has the scanTimeout.
-// The query is that of the lists of artifacts.
+// scanProject streams the artifacts of a project to a visitor. It reads page by page, so its memory use does not
+// grow with the project. The query is added to each request for artifacts.
+// The caller must limit ctx to scanTimeout.
 func scanProject(
-	ctx context.Context,
-	harbor *harborclient.Client,
-	project string,
-	query url.Values,
-	v artifactVisitor,
+	ctx context.Context, harbor *harborclient.Client, project string, query url.Values, visitor artifactVisitor,
+) error {
+	err := visitArtifacts(ctx, harbor, project, query, visitor)
+	if errors.Is(context.Cause(ctx), context.DeadlineExceeded) {
+		return fmt.Errorf("reading the project takes more than %.0f minutes", scanTimeout.Minutes())
+	}
+	return err
+}
+
+// visitArtifacts walks the repositories of a project until the visitor ends the scan or a request fails.
+func visitArtifacts(
+	ctx context.Context, harbor *harborclient.Client, project string, query url.Values, visitor artifactVisitor,
 ) error {
 	type repositoryBody struct {
 		Name string `json:"name"`
 	}
-	at := "/projects/" + project + "/repositories"
-	repositoryName := func(r repositoryBody) string { return r.Name }
-	digest := func(a artifact) string { return a.Digest }
-	var failed error
-	err := eachOnce(ctx, harbor, at, nil, repositoryName, func(r repositoryBody) bool {
-		name := strings.TrimPrefix(r.Name, project+"/")
-		more := true
-		if v.enter(name) {
-			failed = eachOnce(ctx, harbor, artifactsPath(project, name), query, digest, func(a artifact) bool {
-				more = v.visit(a)
-				return more
-			})
-		}
-		return more && failed == nil
-	})
-	if errors.Is(context.Cause(ctx), context.DeadlineExceeded) {
-		return fmt.Errorf("reading the project takes more than %.0f minutes", scanTimeout.Minutes())
-	}
+	byName := func(repo repositoryBody) string { return repo.Name }
+	byDigest := func(item artifact) string { return item.Digest }
 
-	return errors.Join(err, failed)
-}
-
-// artifactsPath is the list of a repository, whose name Harbor decodes twice.
-func artifactsPath(project, repository string) string {
-	return "/projects/" + project + "/repositories/" + url.PathEscape(url.PathEscape(repository)) + "/artifacts"
-}
-
-// eachOnce calls visit for the entries of a list until it returns false. A push moves entries to
-// the next page, where they are skipped.
-func eachOnce[T any](
-	ctx context.Context,
-	harbor *harborclient.Client,
-	at string,
-	query url.Values,
-	key func(T) string,
-	visit func(T) bool,
-) error {
-	var previous map[string]bool
-	for page, err := range harborclient.Pages[T](ctx, harbor, at, query) {
+	for repo, err := range listEntries(ctx, harbor, "/projects/"+project+"/repositories", nil, byName) {
 		if err != nil {
 			return err
 		}
-		seen := make(map[string]bool, len(page.Entries))
-		for _, entry := range page.Entries {
-			seen[key(entry)] = true
-			if !previous[key(entry)] && !visit(entry) {
+
+		name := strings.TrimPrefix(repo.Name, project+"/")
+		if !visitor.enter(name) {
+			continue
+		}
+
+		for item, err := range listEntries(ctx, harbor, artifactsPath(project, name), query, byDigest) {
+			if err != nil {
+				return err
+			}
+			if !visitor.visit(item) {
 				return nil
 			}
 		}
-		previous = seen
 	}
 
 	return nil
 }
 
-// scanPause is how long to leave a project alone after reading its artifacts: the larger it is, the longer.
-func scanPause(artifacts int64, atLeast time.Duration) time.Duration {
-	const perArtifact = 300 * time.Millisecond
-	return max(atLeast, time.Duration(artifacts)*perArtifact)
+// artifactsPath returns the API path of a repository's artifacts.
+// Harbor decodes the name twice, so "team/web" is sent as "team%252Fweb".
+func artifactsPath(project, repository string) string {
+	return "/projects/" + project + "/repositories/" + url.PathEscape(url.PathEscape(repository)) + "/artifacts"
 }
 
-// backOff is the pause after a failure that began at a time. It doubles with each attempt, up to an hour.
-func backOff(since, now time.Time) time.Duration {
-	return min(max(now.Sub(since), time.Minute), time.Hour)
+// listEntries iterates over a paginated list, and ends after the first error. A push during the read shifts entries
+// to the next page, so an entry is skipped if its key was already on the previous page.
+func listEntries[T any](
+	ctx context.Context, harbor *harborclient.Client, path string, query url.Values, keyOf func(T) string,
+) iter.Seq2[T, error] {
+	return func(yield func(T, error) bool) {
+		var previousKeys map[string]bool
+		for page, err := range harborclient.Pages[T](ctx, harbor, path, query) {
+			if err != nil {
+				var noEntry T
+				yield(noEntry, err)
+				return
+			}
+
+			keys := make(map[string]bool, len(page.Entries))
+			for _, entry := range page.Entries {
+				key := keyOf(entry)
+				keys[key] = true
+				if !previousKeys[key] && !yield(entry, nil) {
+					return
+				}
+			}
+			previousKeys = keys
+		}
+	}
+}
+
+// scanPause returns how long to wait before a project is scanned again. The pause grows with the project, to limit
+// the load on Harbor: 100,000 artifacts give about 8 hours.
+func scanPause(artifactCount int64, minimum time.Duration) time.Duration {
+	const pausePerArtifact = 300 * time.Millisecond
+	return max(minimum, time.Duration(artifactCount)*pausePerArtifact)
+}
+
+// scanBackoff returns the pause before a failed scan is retried, between a minute and an hour.
+// The pause equals the time since the first failure, so it doubles with each attempt.
+func scanBackoff(firstFailure, now time.Time) time.Duration {
+	return min(max(now.Sub(firstFailure), time.Minute), time.Hour)
 }

@@ -6,8 +6,67 @@ import (
 	"strings"
 )
 
-// nonZeroDefault returns the value that a fresh installation has for a setting, as a text. It is
-// empty where that is false, 0 or no text.
+// settingsPrefix turns the name of a Harbor setting into its path below the spec of a Configuration.
+const settingsPrefix = "settings."
+
+// Reset implements lifecycle.Resetter, so that a setting removed from a Configuration returns to Harbor's default.
+// It returns a copy of want, with the default of each editable setting that shouldReset selects.
+func (configurations) Reset(live, want configurationBody, shouldReset func(field string) bool) configurationBody {
+	want = maps.Clone(want)
+	for name, current := range live {
+		_, isWanted := want[name]
+		if isWanted || !current.Editable || !shouldReset(settingsPrefix+name) {
+			continue
+		}
+
+		if defaultValue, known := defaultSetting(name, current); known {
+			want[name] = defaultValue
+		}
+	}
+
+	return want
+}
+
+// KeepsRemoved implements lifecycle.Keeper. The settings that logins depend on are never reset, because their
+// defaults would lock out people, robots and perhaps the operator itself.
+func (configurations) KeepsRemoved(field string) bool {
+	loginPrefixes := []string{
+		"auth_mode", "primary_auth_mode", "robot_name_prefix",
+		"ldap_", "oidc_", "uaa_", "http_authproxy_",
+	}
+
+	return slices.ContainsFunc(loginPrefixes, func(prefix string) bool {
+		return strings.HasPrefix(field, settingsPrefix+prefix)
+	})
+}
+
+// defaultSetting returns the value to which a setting is reset. Unless nonZeroDefault lists the setting,
+// a string defaults to "", a boolean defaults to false, and the default of a number is unknown.
+func defaultSetting(name string, current setting) (defaultValue setting, known bool) {
+	if text := nonZeroDefault(name); text != "" {
+		return setting{Value: text}, true
+	}
+
+	switch current.Value.(type) {
+	case string:
+		return setting{Value: ""}, true
+	case bool:
+		return setting{Value: false}, true
+	default:
+		return setting{}, false
+	}
+}
+
+// isDefaultSetting reports whether a setting has the same value as in a fresh installation of Harbor.
+func isDefaultSetting(name string, value any) bool {
+	if text := nonZeroDefault(name); text != "" {
+		return textOf(value) == text
+	}
+	return isZero(value)
+}
+
+// nonZeroDefault returns the value of a setting in a fresh installation of Harbor, formatted as a string.
+// It returns "" if the default is false, 0 or empty.
 func nonZeroDefault(name string) string {
 	switch name {
 	case "auth_mode":
@@ -20,11 +79,8 @@ func nonZeroDefault(name string) string {
 		return "cn"
 	case "ldap_group_membership_attribute":
 		return "memberof"
-	case "ldap_verify_cert",
-		"http_authproxy_verify_cert",
-		"oidc_verify_cert",
-		"notification_enable",
-		"quota_per_project_enable":
+	case "ldap_verify_cert", "http_authproxy_verify_cert", "oidc_verify_cert",
+		"notification_enable", "quota_per_project_enable":
 		return "true"
 	case "project_creation_restriction":
 		return "everyone"
@@ -38,49 +94,7 @@ func nonZeroDefault(name string) string {
 		return "robot$"
 	case "storage_per_project":
 		return "-1"
+	default:
+		return ""
 	}
-
-	return ""
-}
-
-// isDefaultSetting reports whether a value of Harbor's configuration is that of a fresh installation.
-func isDefaultSetting(name string, value any) bool {
-	if text := nonZeroDefault(name); text != "" {
-		return textOf(value) == text
-	}
-	return isZero(value)
-}
-
-// Reset wants the default of each selected setting that can be edited. A number whose default is unknown stays.
-func (configurations) Reset(live, want configurationBody, reset func(field string) bool) configurationBody {
-	want = maps.Clone(want)
-	for name, is := range live {
-		if _, wanted := want[name]; wanted || !is.Editable || !reset("settings."+name) {
-			continue
-		}
-		_, isText := is.Value.(string)
-		_, isSwitch := is.Value.(bool)
-		if text := nonZeroDefault(name); text != "" || isText {
-			want[name] = setting{Value: text}
-		} else if isSwitch {
-			want[name] = setting{Value: false}
-		}
-	}
-
-	return want
-}
-
-// KeepsRemoved selects the settings that logins depend on. Their defaults would lock out people,
-// robots and perhaps the operator.
-func (configurations) KeepsRemoved(field string) bool {
-	logins := []string{
-		"auth_mode",
-		"primary_auth_mode",
-		"robot_name_prefix",
-		"ldap_",
-		"oidc_",
-		"uaa_",
-		"http_authproxy_",
-	}
-	return slices.ContainsFunc(logins, func(prefix string) bool { return strings.HasPrefix(field, "settings."+prefix) })
 }

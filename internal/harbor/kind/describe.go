@@ -16,35 +16,107 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/harbor/rules"
 )
 
-// none is how a plan shows an absent value.
-const none = "none"
+// This file formats field values for the output of "portcullis plan harbor".
+// That output ends up in CI logs, so every value that may be a credential is masked.
+
+const (
+	// noValue is shown in place of an absent value.
+	noValue = "none"
+	// localRegistryID stands for Harbor itself in a replication policy.
+	localRegistryID = 0
+	// plannedRegistryID is the placeholder id of a registry that the same plan creates.
+	plannedRegistryID = math.MaxInt32
+)
 
 var (
-	urlUser  = regexp.MustCompile(`(\w://)\S*@`)
+	// urlUserInfo matches the credentials in "https://user:password@hub.example.com".
+	urlUserInfo = regexp.MustCompile(`(\w://)\S*@`)
+	// urlQuery matches the query in "https://hub.example.com/?token=abc".
 	urlQuery = regexp.MustCompile(`(\w://[^\s?]*\?)\S+`)
 )
 
-// describeValue shows a number, a switch or a text. The user and the query of an address may be credentials.
+// Describe implements lifecycle.Describer for the allowlist, the scanner and the metadata of a project.
+func (projects) Describe(field string, live, want projectBody) (oldValue, newValue string, known bool) {
+	switch field {
+	case allowlistField:
+		return describeAllowlist(live.CVEAllowlist), describeAllowlist(want.CVEAllowlist), true
+	case "scanner":
+		return describeValue(live.scanner), describeValue(want.scanner), true
+	}
+
+	key := strings.TrimPrefix(field, "metadata.")
+	_, known = want.Metadata[key]
+	return cmp.Or(live.Metadata[key], noValue), cmp.Or(want.Metadata[key], noValue), known
+}
+
+// Describe implements lifecycle.Describer for the allowlist and the settings of a Configuration.
+func (configurations) Describe(field string, live, want configurationBody) (oldValue, newValue string, known bool) {
+	if field == allowlistField {
+		return describeAllowlist(live.allowlist()), describeAllowlist(want.allowlist()), true
+	}
+
+	// A setting that this version of the operator does not know may be a secret too.
+	name, isSetting := strings.CutPrefix(field, settingsPrefix)
+	isSecret := want[name].fromSecret || rules.IsSecretSetting(name)
+	if isSecret || !slices.Contains(rules.SettingNames(), name) {
+		return lifecycle.Masked, lifecycle.Masked, isSetting
+	}
+
+	current := live[name].Value
+	desired := like(current, want[name].Value) // Show both values with the type that Harbor uses.
+	return describeValue(current), describeValue(desired), isSetting
+}
+
+// Describe implements lifecycle.Describer for the schedule and the parameters of a system job.
+func (s schedules[P]) Describe(field string, live, want scheduleBody) (oldValue, newValue string, known bool) {
+	if field == "schedule" {
+		oldValue = describeSchedule(live.Schedule.Type, live.Schedule.Cron)
+		newValue = describeSchedule(want.Schedule.Type, want.Schedule.Cron)
+		return oldValue, newValue, true
+	}
+
+	for name, desired := range want.Parameters {
+		if parameterField(s.job, name) != field {
+			continue
+		}
+
+		current, shown := live.Parameters[name]
+		if !shown {
+			return "not shown by Harbor", describeValue(desired), true
+		}
+		return describeValue(current), describeValue(desired), true
+	}
+
+	return "", "", false
+}
+
+// describeValue formats a number, a boolean or a string. In a URL, it masks the user information and the query,
+// as in "https://[masked]@hub.example.com".
 func describeValue(value any) string {
-	text, isText := value.(string)
-	switch {
-	case value == nil:
-		return none
-	case !isText:
+	switch value := value.(type) {
+	case nil:
+		return noValue
+	case string:
+		masked := urlUserInfo.ReplaceAllString(value, "${1}"+lifecycle.Masked+"@")
+		masked = urlQuery.ReplaceAllString(masked, "${1}"+lifecycle.Masked)
+		return strconv.Quote(masked)
+	default:
 		return textOf(value)
 	}
-	text = urlUser.ReplaceAllString(text, "${1}"+lifecycle.Masked+"@")
-	return strconv.Quote(urlQuery.ReplaceAllString(text, "${1}"+lifecycle.Masked))
 }
 
+// describeList joins items in their given order. An empty list is shown as noValue.
 func describeList(items []string, separator string) string {
-	return cmp.Or(strings.Join(items, separator), none)
+	return cmp.Or(strings.Join(items, separator), noValue)
 }
 
+// describeSet joins items in sorted order, for lists whose order has no meaning.
 func describeSet(items []string) string {
-	return describeList(slices.Sorted(slices.Values(items)), ", ")
+	sorted := slices.Sorted(slices.Values(items))
+	return describeList(sorted, ", ")
 }
 
+// roleName returns the name that a Member's spec uses for one of Harbor's role ids.
 func roleName(id int64) string {
 	for _, role := range []string{"admin", "maintainer", "developer", "guest", "limitedGuest"} {
 		if roleID(role) == id {
@@ -54,119 +126,140 @@ func roleName(id int64) string {
 	return fmt.Sprintf("role %d", id)
 }
 
+// describeCertificate shows a short digest in place of the whole PEM text.
 func describeCertificate(pem string) string {
 	pem = strings.TrimSpace(pem)
 	if pem == "" {
-		return none
+		return noValue
 	}
 	return fmt.Sprintf("PEM with SHA-256 %.6x", sha256.Sum256([]byte(pem)))
 }
 
-// describeTargets shows only the host of an address, since services put their token into the path.
-func describeTargets(b webhookBody) string {
-	targets := make([]string, 0, len(b.Targets))
-	for _, t := range b.Targets {
-		address := lifecycle.Masked
-		if at, err := url.Parse(t.Address); err == nil && at.Host != "" {
-			address = at.Scheme + "://" + at.Host
-			if strings.TrimSuffix(t.Address, "/") != address {
-				address += "/" + lifecycle.Masked
-			}
-		}
-
-		parts := []string{t.Type, address, t.PayloadFormat}
-		if t.AuthHeader != "" {
+// describeTargets formats the targets of a webhook policy, such as
+// "http https://chat.example.com/[masked] Default authHeader=[masked]".
+func describeTargets(policy webhookBody) string {
+	targets := make([]string, 0, len(policy.Targets))
+	for _, target := range policy.Targets {
+		parts := []string{target.Type, maskWebhookAddress(target.Address), target.PayloadFormat}
+		if target.AuthHeader != "" {
 			parts = append(parts, "authHeader="+lifecycle.Masked)
 		}
-		if t.SkipCertVerify {
+		if target.SkipCertVerify {
 			parts = append(parts, "skipCertVerify")
 		}
 
-		targets = append(targets, strings.Join(slices.DeleteFunc(parts, func(part string) bool {
-			return part == ""
-		}), " "))
+		parts = slices.DeleteFunc(parts, func(part string) bool { return part == "" })
+		targets = append(targets, strings.Join(parts, " "))
 	}
 
 	return describeList(targets, "; ")
 }
 
+// maskWebhookAddress keeps only the scheme and the host, because many services put their token into the path.
+func maskWebhookAddress(address string) string {
+	parsed, err := url.Parse(address)
+	if err != nil || parsed.Host == "" {
+		return lifecycle.Masked
+	}
+
+	origin := parsed.Scheme + "://" + parsed.Host
+	if strings.TrimSuffix(address, "/") == origin {
+		return origin
+	}
+	return origin + "/" + lifecycle.Masked
+}
+
+// describe names the source or the destination of a replication policy.
 func (s replicationSide) describe() string {
 	switch s.ID {
-	case 0:
+	case localRegistryID:
 		return "this Harbor"
-	case math.MaxInt32:
+	case plannedRegistryID:
 		return "a registry that this plan creates"
+	default:
+		return fmt.Sprintf("the registry with id %d", s.ID)
 	}
-	return fmt.Sprintf("the registry with id %d", s.ID)
 }
 
-func describeSchedule(kind, cron string) string {
+// describeSchedule formats the type of a schedule, followed by its cron expression if it has one.
+func describeSchedule(scheduleType, cron string) string {
 	if cron == "" {
-		return cmp.Or(kind, none)
+		return cmp.Or(scheduleType, noValue)
 	}
-	return fmt.Sprintf("%s %q", kind, cron)
+	return fmt.Sprintf("%s %q", scheduleType, cron)
 }
 
-func describeFilters(b replicationBody) string {
-	filters := make([]string, 0, len(b.Filters))
-	for _, f := range b.Filters {
-		filters = append(
-			filters,
-			fmt.Sprintf("%s %s %s", f.Type, cmp.Or(f.Decoration, "matches"), describeValue(f.Value)),
-		)
+// describeFilters formats the filters of a replication policy, such as `tag matches "v*"`.
+func describeFilters(policy replicationBody) string {
+	filters := make([]string, 0, len(policy.Filters))
+	for _, filter := range policy.Filters {
+		decoration := cmp.Or(filter.Decoration, "matches")
+		filters = append(filters, fmt.Sprintf("%s %s %s", filter.Type, decoration, describeValue(filter.Value)))
 	}
 	return describeList(filters, "; ")
 }
 
+// describeSelectors formats tag or repository selectors, such as `"v*" and not "*-rc"`.
 func describeSelectors(selectors []selectorBody) string {
 	parts := make([]string, 0, len(selectors))
-	for _, s := range selectors {
-		text := strconv.Quote(s.Pattern)
-		if strings.HasSuffix(strings.ToLower(s.Decoration), "excludes") {
+	for _, selector := range selectors {
+		text := strconv.Quote(selector.Pattern)
+		// Harbor writes "excludes" for tags, and "repoExcludes" for repositories.
+		if strings.HasSuffix(strings.ToLower(selector.Decoration), "excludes") {
 			text = "not " + text
 		}
-		parts = append(parts, strings.TrimSpace(text+" "+s.Extras))
+		parts = append(parts, strings.TrimSpace(text+" "+selector.Extras))
 	}
 	return describeList(parts, " and ")
 }
 
-func describeRules(b retentionBody) string {
-	described := make([]string, 0, len(b.Rules))
-	for _, r := range b.Rules {
-		text := r.Template
-		if number, has := r.Params[r.Template]; has {
-			text += " " + describeValue(number)
+// describeRules formats the rules of a retention policy, such as `latestPushedK 10 of tags "v*" in "**"`.
+func describeRules(policy retentionBody) string {
+	descriptions := make([]string, 0, len(policy.Rules))
+	for _, rule := range policy.Rules {
+		text := rule.Template
+		if amount, ok := rule.Params[rule.Template]; ok {
+			text += " " + describeValue(amount)
 		}
-		text += fmt.Sprintf(" of tags %s in %s", describeSelectors(r.Tags), describeSelectors(r.Scope[repository]))
-		if r.Disabled {
+
+		tags := describeSelectors(rule.Tags)
+		repositories := describeSelectors(rule.Scope[repository])
+		text += fmt.Sprintf(" of tags %s in %s", tags, repositories)
+		if rule.Disabled {
 			text += " (disabled)"
 		}
-		described = append(described, text)
+
+		descriptions = append(descriptions, text)
 	}
-	return describeList(described, "; ")
+
+	return describeList(descriptions, "; ")
 }
 
-func describeTrigger(b retentionBody) string {
-	if b.Trigger.cron() == "" {
-		return none
+// describeTrigger formats the cron expression of a retention policy.
+func describeTrigger(policy retentionBody) string {
+	if !policy.hasSchedule() {
+		return noValue
 	}
-	return strconv.Quote(b.Trigger.cron())
+	return strconv.Quote(policy.Trigger.cron())
 }
 
-func describePermissions(b robotBody) string {
-	grants := make([]string, 0, len(b.Permissions))
-	for _, p := range b.Permissions {
-		access := make([]string, 0, len(p.Access))
-		for _, a := range p.Access {
-			access = append(access, a.Resource+" "+a.Action)
+// describePermissions formats the permissions of a robot account, such as "project shop: repository pull".
+// They are sorted, because Harbor returns them in an order of its own.
+func describePermissions(account robotBody) string {
+	grants := make([]string, 0, len(account.Permissions))
+	for _, permission := range account.Permissions {
+		actions := make([]string, 0, len(permission.Access))
+		for _, access := range permission.Access {
+			actions = append(actions, access.Resource+" "+access.Action)
 		}
-		grants = append(grants, fmt.Sprintf("%s %s: %s", p.Kind, p.Namespace, describeSet(access)))
+		grants = append(grants, fmt.Sprintf("%s %s: %s", permission.Kind, permission.Namespace, describeSet(actions)))
 	}
+
 	slices.Sort(grants)
 	return describeList(grants, "; ")
 }
 
-// describeDuration shows the duration of an account as Harbor counts it.
+// describeDuration formats the lifetime of a robot account, which Harbor counts from the account's creation.
 func describeDuration(days int64) string {
 	if days < 0 {
 		return "unlimited"
@@ -174,71 +267,27 @@ func describeDuration(days int64) string {
 	return fmt.Sprintf("%d days from its creation", days)
 }
 
-func describeLimit(bytes *int64) string {
+// describeStorageLimit formats the storage limit of a project in bytes.
+func describeStorageLimit(bytes *int64) string {
 	if bytes == nil || *bytes == 0 {
 		return "Harbor's default"
 	}
 	return strconv.FormatInt(*bytes, 10)
 }
 
+// describeAllowlist formats the CVE ids of an allowlist, followed by the list's expiry if it has one.
 func describeAllowlist(list *allowlistBody) string {
 	if list == nil {
-		return none
+		return noValue
 	}
+
 	ids := make([]string, 0, len(list.Items))
 	for _, item := range list.Items {
 		ids = append(ids, item.CVEID)
 	}
+
 	if list.ExpiresAt == nil {
 		return describeSet(ids)
 	}
 	return describeSet(ids) + " until " + time.Unix(*list.ExpiresAt, 0).UTC().Format(time.RFC3339)
-}
-
-// Describe returns the values of a field.
-func (projects) Describe(field string, live, want projectBody) (old, next string, known bool) {
-	key := strings.TrimPrefix(field, "metadata.")
-	switch field {
-	case allowlistField:
-		return describeAllowlist(live.CVEAllowlist), describeAllowlist(want.CVEAllowlist), true
-	case "scanner":
-		return describeValue(live.scanner), describeValue(want.scanner), true
-	}
-	_, known = want.Metadata[key]
-	return cmp.Or(live.Metadata[key], none), cmp.Or(want.Metadata[key], none), known
-}
-
-// Describe returns the values of a setting. One that this version does not know may be a secret.
-func (configurations) Describe(field string, live, want configurationBody) (old, next string, known bool) {
-	name, isSetting := strings.CutPrefix(field, "settings.")
-	switch {
-	case field == allowlistField:
-		return describeAllowlist(live.allowlist()), describeAllowlist(want.allowlist()), true
-	case want[name].fromSecret || rules.IsSecretSetting(name) || !slices.Contains(rules.SettingNames(), name):
-		return lifecycle.Masked, lifecycle.Masked, isSetting
-	}
-	return describeValue(live[name].Value), describeValue(like(live[name].Value, want[name].Value)), isSetting
-}
-
-// Describe returns the values of the schedule or of a parameter.
-func (s schedules[P]) Describe(field string, live, want scheduleBody) (old, next string, known bool) {
-	if field == "schedule" {
-		return describeSchedule(
-				live.Schedule.Type,
-				live.Schedule.Cron,
-			), describeSchedule(
-				want.Schedule.Type,
-				want.Schedule.Cron,
-			), true
-	}
-	for name, value := range want.Parameters {
-		if parameterField(s.job, name) != field {
-			continue
-		}
-		if is, shown := live.Parameters[name]; shown {
-			return describeValue(is), describeValue(value), true
-		}
-		return "not shown by Harbor", describeValue(value), true
-	}
-	return "", "", false
 }

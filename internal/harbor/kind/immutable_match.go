@@ -1,7 +1,6 @@
 package kind
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -11,97 +10,133 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/lifecycle"
+	"github.com/portcullis-operator/portcullis/internal/harborclient"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
 type tagRuleScope = lifecycle.Scope[*v1alpha1.ImmutableTagRule, tagRuleBody]
 
-// publishTagMatch reports a rule that protects none of the project's tags. It looks again until the
-// rule has matched one.
+// publishTagMatch warns of an ImmutableTagRule that protects none of the project's tags, for example because of
+// a typo in its pattern. The project is scanned periodically until the rule matches a tag, and again when the spec
+// changes. The returned duration is the time until the next scan.
 func publishTagMatch(
-	ctx context.Context,
-	s *tagRuleScope,
-	_ string,
-	want tagRuleBody,
+	ctx context.Context, scope *tagRuleScope, _ string, want tagRuleBody,
 ) (lifecycle.Again, outcome.Outcome) {
-	status := &s.Object.Status
+	status := &scope.Object.Status
 	if want.Disabled {
 		status.Match = nil
-		s.Flag(v1alpha1.ConditionRuleUnmatched, "", "")
-		s.Flag(v1alpha1.ConditionArtifactsUnchecked, "", "")
+		clearCondition(scope, v1alpha1.ConditionRuleUnmatched)
+		clearCondition(scope, v1alpha1.ConditionArtifactsUnchecked)
 		return 0, outcome.Continue{}
 	}
 
-	m := status.Match
-	if m == nil || m.ObservedGeneration != s.Object.Generation ||
-		(m.NextCheck != nil && !s.Now().Before(m.NextCheck.Time)) {
-		status.Match = matchTags(ctx, s, want)
+	if isTagScanDue(scope) {
+		status.Match = scanTags(ctx, scope, want)
 	}
 	if status.Match.NextCheck == nil {
 		return 0, outcome.Continue{}
 	}
 
-	return max(status.Match.NextCheck.Sub(s.Now()), time.Second), outcome.Continue{}
+	untilNextScan := status.Match.NextCheck.Sub(scope.Now())
+	return max(untilNextScan, time.Second), outcome.Continue{}
 }
 
-func matchTags(ctx context.Context, s *tagRuleScope, want tagRuleBody) *v1alpha1.TagMatch {
-	ctx, cancel := context.WithTimeout(ctx, scanTimeout)
-	defer cancel()
-	search := &tagSearch{matcher: newMatcher(ctx), rule: want}
-	match := &v1alpha1.TagMatch{ObservedGeneration: s.Object.Generation}
-	err := cmp.Or(scanProject(ctx, s.Harbor.Client, want.projectName, nil, search), search.matcher.Err())
+// isTagScanDue reports whether status.match is missing, belongs to an earlier spec, or has expired.
+func isTagScanDue(scope *tagRuleScope) bool {
+	match := scope.Object.Status.Match
+	if match == nil || match.ObservedGeneration != scope.Object.Generation {
+		return true
+	}
+	return match.NextCheck != nil && !scope.Now().Before(match.NextCheck.Time)
+}
+
+// scanTags searches the project for a tag that the rule protects. It updates the conditions, and returns the new
+// status.match. A failed scan is reported in a condition and does not fail the reconcile.
+func scanTags(ctx context.Context, scope *tagRuleScope, rule tagRuleBody) *v1alpha1.TagMatch {
+	match := &v1alpha1.TagMatch{ObservedGeneration: scope.Object.Generation}
+
+	search, err := searchProtectedTag(ctx, scope.Harbor.Client, rule)
 	if err != nil {
-		match.NextCheck = &metav1.Time{Time: s.Now().Add(flagUnchecked(s, err))}
+		retryAfter := reportScanFailure(scope, err)
+		match.NextCheck = &metav1.Time{Time: scope.Now().Add(retryAfter)}
+		return match
+	}
+	clearCondition(scope, v1alpha1.ConditionArtifactsUnchecked)
+
+	if search.protectedArtifact != "" {
+		match.Example = search.protectedArtifact
+		clearCondition(scope, v1alpha1.ConditionRuleUnmatched)
 		return match
 	}
 
-	message := ""
-	match.Example = search.protected
-	if match.Example == "" {
-		match.NextCheck = &metav1.Time{Time: s.Now().Add(scanPause(search.seen, time.Hour))}
-		if search.open != "" {
-			message = fmt.Sprintf(
-				"the rule matches no tag of the project, so tags such as %.200s can be overwritten; check its patterns",
-				search.open,
-			)
-		}
+	pause := scanPause(search.artifactCount, time.Hour)
+	match.NextCheck = &metav1.Time{Time: scope.Now().Add(pause)}
+
+	// A project without tags says nothing about the rule's patterns.
+	if search.firstTaggedArtifact == "" {
+		clearCondition(scope, v1alpha1.ConditionRuleUnmatched)
+		return match
 	}
 
-	s.Flag(v1alpha1.ConditionArtifactsUnchecked, "", "")
-	flagWarning(s, v1alpha1.ConditionRuleUnmatched, v1alpha1.ReasonNoMatch, message)
+	message := fmt.Sprintf("the rule matches no tag of the project, so tags such as %.200s can be overwritten; "+
+		"check its patterns", search.firstTaggedArtifact)
+	setWarning(scope, v1alpha1.ConditionRuleUnmatched, v1alpha1.ReasonNoMatch, message)
 	return match
 }
 
-// tagSearch looks for a tag that an immutable tag rule protects.
+// searchProtectedTag scans the rule's project up to the first protected tag.
+func searchProtectedTag(ctx context.Context, harbor *harborclient.Client, rule tagRuleBody) (*tagSearch, error) {
+	ctx, cancel := context.WithTimeout(ctx, scanTimeout)
+	defer cancel()
+
+	search := &tagSearch{matcher: newMatcher(ctx), rule: rule}
+	if err := scanProject(ctx, harbor, rule.projectName, nil, search); err != nil {
+		return nil, err
+	}
+
+	return search, search.matcher.Err()
+}
+
+// tagSearch is an artifactVisitor that looks for a tag which an immutable tag rule protects.
 type tagSearch struct {
 	matcher *matcher
 	rule    tagRuleBody
 
+	// repository is the repository that is being read.
 	repository string
-	seen       int64
-	// protected and open name an artifact with tags that the rule matches, and one that it does not.
-	protected, open string
+	// artifactCount is the number of artifacts read so far.
+	artifactCount int64
+	// protectedArtifact names the artifact that the rule matched, if any.
+	protectedArtifact string
+	// firstTaggedArtifact names the example for the warning, in case the rule matches nothing.
+	firstTaggedArtifact string
 }
 
-// enter skips a repository outside the rule once the project is known to have tags.
+// enter skips the repositories outside the rule's scope, once the project is known to have tags.
 func (t *tagSearch) enter(name string) bool {
 	t.repository = name
-	return t.open == "" || t.inScope()
-}
-
-func (t *tagSearch) inScope() bool {
-	scope := t.rule.Scope[repository]
-	return len(scope) > 0 && t.matcher.PassesName(v1alpha1.Selector(scope[0]), t.repository)
-}
-
-func (t *tagSearch) visit(a artifact) bool {
-	t.seen++
-	if tags := a.tagNames(); len(tags) > 0 {
-		name := artifactName(t.repository, a.Digest, strings.Join(tags, ","))
-		if t.matcher.protects(t.rule, t.repository, tags) {
-			t.protected = name
-		}
-		t.open = cmp.Or(t.open, name)
+	if t.firstTaggedArtifact == "" {
+		return true
 	}
-	return t.protected == "" && t.matcher.Err() == nil
+
+	// Harbor reads only the first selector.
+	selectors := t.rule.Scope[repository]
+	return len(selectors) > 0 && t.matcher.PassesName(v1alpha1.Selector(selectors[0]), name)
+}
+
+// visit ends the scan at the first protected artifact, or when a pattern cannot be evaluated.
+func (t *tagSearch) visit(item artifact) bool {
+	t.artifactCount++
+
+	if tags := item.tagNames(); len(tags) > 0 {
+		name := artifactName(t.repository, item.Digest, strings.Join(tags, ","))
+		if t.firstTaggedArtifact == "" {
+			t.firstTaggedArtifact = name
+		}
+		if t.matcher.protects(t.rule, t.repository, tags) {
+			t.protectedArtifact = name
+		}
+	}
+
+	return t.protectedArtifact == "" && t.matcher.Err() == nil
 }

@@ -10,7 +10,11 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/harborclient"
 )
 
-// findOtherSpelling finds the membership of a person whose name Harbor has in another case.
+// Usernames are case-sensitive in Harbor, and an LDAP user is stored in the directory's spelling. So a Member may say
+// "alice" while Harbor has "Alice". The functions in this file find the spelling that Harbor uses.
+
+// findOtherSpelling looks for a membership under Harbor's spelling of the username.
+// It is called after the spec's spelling was not found, and returns NotFound if there is no other spelling.
 func (m members) findOtherSpelling(ctx context.Context, want memberBody) (string, memberBody, error) {
 	name, err := m.spelling(ctx, want)
 	if err != nil {
@@ -19,66 +23,82 @@ func (m members) findOtherSpelling(ctx context.Context, want memberBody) (string
 	if name == want.username {
 		return "", memberBody{}, harborclient.Missing(m.at)
 	}
+
 	want.username = name
 	return m.part.Find(ctx, "", want)
 }
 
-// spelling returns the name of a person as Harbor has it. It stays as it is unless exactly one
-// account has it in any case: local ones may differ by case alone.
+// spelling returns the username as Harbor spells it. Local accounts may differ by case alone, so another spelling
+// is used only if exactly one account matches. Otherwise the username of the spec is returned.
 func (m members) spelling(ctx context.Context, want memberBody) (string, error) {
-	names, err := m.search(ctx, want.username)
-	if err != nil || slices.Contains(names, want.username) {
-		return want.username, err
-	}
-	if names, err = m.namesInAnyCase(ctx, want); err != nil {
+	sameCase, err := m.searchUsernames(ctx, want.username)
+	if err != nil {
 		return "", err
 	}
-	names = slices.DeleteFunc(names, func(name string) bool { return !strings.EqualFold(name, want.username) })
-	slices.Sort(names)
-	if len(slices.Compact(names)) != 1 {
+	if slices.Contains(sameCase, want.username) {
 		return want.username, nil
 	}
-	return names[0], nil
+
+	candidates, err := m.listCandidates(ctx, want)
+	if err != nil {
+		return "", err
+	}
+
+	var matches []string
+	for _, name := range candidates {
+		if strings.EqualFold(name, want.username) && !slices.Contains(matches, name) {
+			matches = append(matches, name)
+		}
+	}
+
+	if len(matches) != 1 {
+		return want.username, nil
+	}
+	return matches[0], nil
 }
 
-// search returns the accounts whose names contain a name in exactly this case. Every account but a
-// restricted robot may ask.
-func (m members) search(ctx context.Context, name string) ([]string, error) {
-	found, err := harborclient.Best[memberUserBody](
-		ctx,
-		m.harbor,
-		"/users/search",
-		url.Values{"username": {cmp.Or(searchTerm(name), name)}},
-	)
+// searchUsernames runs Harbor's case-sensitive substring search for a username.
+// Every account may search, except a restricted robot account, for which the result is empty.
+func (m members) searchUsernames(ctx context.Context, name string) ([]string, error) {
+	query := url.Values{"username": {cmp.Or(searchTerm(name), name)}}
+	found, err := harborclient.Best[memberUserBody](ctx, m.harbor, "/users/search", query)
 	if harborclient.Is(err, harborclient.Forbidden) {
 		return nil, nil
 	}
 	return usernames(found), err
 }
 
-// namesInAnyCase returns account names that may be another spelling of the wanted one. Only the
-// list of users ignores case. An account that may not read it finds the lower-case spelling and the
-// members of the project.
-func (m members) namesInAnyCase(ctx context.Context, want memberBody) ([]string, error) {
+// listCandidates returns the usernames that may be another spelling of the desired username.
+// It filters the list of all users, which is the only query that ignores case.
+func (m members) listCandidates(ctx context.Context, want memberBody) ([]string, error) {
 	term := cmp.Or(searchTerm(want.username), want.username)
 	found, err := harborclient.List[memberUserBody](ctx, m.harbor, "/users", harborclient.Containing("username", term))
-	if !harborclient.Is(err, harborclient.Forbidden) {
-		return usernames(found), err
+	if harborclient.Is(err, harborclient.Forbidden) {
+		return m.listVisibleCandidates(ctx, want)
 	}
+	return usernames(found), err
+}
 
-	names, err := m.search(ctx, strings.ToLower(want.username))
+// listVisibleCandidates is the fallback for an account that may not list users.
+// It returns the matches for the lower-case spelling, and the users who are already members of the project.
+func (m members) listVisibleCandidates(ctx context.Context, want memberBody) ([]string, error) {
+	names, err := m.searchUsernames(ctx, strings.ToLower(want.username))
 	if err != nil {
 		return nil, err
 	}
 
-	present, err := harborclient.List[memberBody](ctx, m.harbor, "/projects/"+want.project+m.at, nil)
-	for _, member := range present {
+	projectMembers, err := harborclient.List[memberBody](ctx, m.harbor, "/projects/"+want.project+m.at, nil)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, member := range projectMembers {
 		if member.EntityType == want.EntityType {
 			names = append(names, member.EntityName)
 		}
 	}
 
-	return names, err
+	return names, nil
 }
 
 func usernames(accounts []memberUserBody) []string {

@@ -10,68 +10,85 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/harborclient"
 )
 
-// registryParent is the target of a reference to a Registry.
+// A parent is a resource that another resource refers to, such as the Registry of a ReplicationPolicy.
+// The parent's Harbor id is taken from its status, and may be stale because a restored Harbor reuses ids.
+// So before any write, the reconciler calls Identify, which returns NotFound if the id means another object now.
+
+// registryParent describes the target of a reference to a Registry.
 func registryParent(harbor *harborclient.Client) lifecycle.Parent {
-	o := &v1alpha1.Registry{}
+	registry := &v1alpha1.Registry{}
 	return lifecycle.Parent{
 		Kind:  "Registry",
-		Into:  o,
+		Into:  registry,
 		Reach: lifecycle.OwnNamespace,
 		Identify: func(ctx context.Context, id string) (string, error) {
-			live, err := getIf(ctx, harbor, "/registries/"+id, func(b registryBody) bool {
-				own := o.Status.Ownership
-				return b.Name == o.HarborName() ||
-					(own != nil && own.Fingerprint != "" && own.Fingerprint == b.fingerprint())
+			live, err := getIf(ctx, harbor, "/registries/"+id, func(live registryBody) bool {
+				return isRegistryOf(registry, live)
 			})
 			return live.fingerprint(), err
 		},
 	}
 }
 
-// userParent is the target of a reference to a User.
-func userParent(harbor *harborclient.Client, o *v1alpha1.User) lifecycle.Parent {
+// isRegistryOf reports whether a registry in Harbor is the object of the resource.
+// A registry that was renamed in Harbor is recognized by its fingerprint, which is its creation time.
+func isRegistryOf(resource *v1alpha1.Registry, live registryBody) bool {
+	if live.Name == resource.HarborName() {
+		return true
+	}
+
+	record := resource.Status.Ownership
+	return record != nil && record.Fingerprint != "" && record.Fingerprint == live.fingerprint()
+}
+
+// userParent describes the target of a reference to a User. The referenced resource is read into user.
+func userParent(harbor *harborclient.Client, user *v1alpha1.User) lifecycle.Parent {
+	hasUsername := func(live userBody) bool { return live.Username == user.HarborName() }
+
 	return lifecycle.Parent{
 		Kind:  "User",
-		Into:  o,
+		Into:  user,
 		Reach: lifecycle.AnyNamespace,
 		Identify: func(ctx context.Context, id string) (string, error) {
-			live, err := getIf(ctx, harbor, "/users/"+id, func(b userBody) bool { return b.Username == o.HarborName() })
+			live, err := getIf(ctx, harbor, "/users/"+id, hasUsername)
 			if harborclient.Is(err, harborclient.Forbidden) {
-				return "", nil // A project's administrator may not read users. Members are found and added by name, so the id is not relied on.
+				// A project administrator may not read users. That is safe, as members are found and added by name.
+				return "", nil
 			}
 			return live.fingerprint(), err
 		},
 	}
 }
 
-// groupParent is the target of a reference to a UserGroupClaim.
-func groupParent(harbor *harborclient.Client, o *v1alpha1.UserGroupClaim) lifecycle.Parent {
+// groupParent describes the target of a reference to a UserGroupClaim. The referenced resource is read into claim.
+func groupParent(harbor *harborclient.Client, claim *v1alpha1.UserGroupClaim) lifecycle.Parent {
 	return lifecycle.Parent{
 		Kind:  "UserGroupClaim",
-		Into:  o,
+		Into:  claim,
 		Reach: lifecycle.AnyNamespace,
 		Identify: func(ctx context.Context, id string) (string, error) {
-			want := groupOf(o)
-			_, err := getIf(ctx, harbor, "/usergroups/"+id, func(b groupBody) bool { return b.is(want) })
-			if !harborclient.Is(err, harborclient.Forbidden) {
-				return "", err
-			}
-
-			// A project's administrator may not read groups, but may search them.
-			const search = "/usergroups/search"
-			found, err := harborclient.Best[groupBody](
-				ctx,
-				harbor,
-				search,
-				url.Values{"groupname": {cmp.Or(searchTerm(want.Name), want.Name)}},
-			)
-			if err == nil {
-				_, err = harborclient.First(found, search, func(b groupBody) bool {
-					return b.ID == number(id) && b.Name == want.Name
-				})
-			}
-
-			return "", err
+			return "", verifyGroupID(ctx, harbor, id, groupOf(claim)) // A group has no fingerprint.
 		},
 	}
+}
+
+// verifyGroupID returns NotFound unless the id belongs to the desired group.
+func verifyGroupID(ctx context.Context, harbor *harborclient.Client, id string, want groupBody) error {
+	_, err := getIf(ctx, harbor, "/usergroups/"+id, func(live groupBody) bool { return live.is(want) })
+	if !harborclient.Is(err, harborclient.Forbidden) {
+		return err
+	}
+
+	// A project administrator may not read groups, but may search them.
+	const searchPath = "/usergroups/search"
+	query := url.Values{"groupname": {cmp.Or(searchTerm(want.Name), want.Name)}}
+	found, err := harborclient.Best[groupBody](ctx, harbor, searchPath, query)
+	if err != nil {
+		return err
+	}
+
+	_, err = harborclient.First(found, searchPath, func(live groupBody) bool {
+		return live.ID == number(id) && live.Name == want.Name
+	})
+	return err
 }

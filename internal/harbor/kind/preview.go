@@ -1,7 +1,6 @@
 package kind
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 
@@ -11,78 +10,65 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// previewStorageLimit adds what publishStorageLimit would do.
+// The functions in this file are the Preview hooks of "portcullis plan harbor". They add the effects of a reconcile
+// that a comparison of fields does not show, and never write. Their id is empty if the object does not exist yet.
+
+// previewStorageLimit plans the quota change that publishStorageLimit makes for an edited spec.storage_limit.
 func previewStorageLimit(
-	ctx context.Context,
-	s *projectScope,
-	id string,
-	want projectBody,
-	planned *lifecycle.Planned,
+	ctx context.Context, scope *projectScope, id string, want projectBody, planned *lifecycle.Planned,
 ) outcome.Outcome {
+	const fieldName = "storage_limit"
 	if id == "" {
 		return outcome.Continue{}
 	}
-	quota, message, err := quotaToChange(
-		ctx,
-		s.Harbor.Client,
-		id,
-		s.Object.Status.StorageLimit,
-		*cmp.Or(want.StorageLimit, new(int64)),
-	)
-	switch {
-	case quota != "":
-		planned.ChangeValue(
-			"storage_limit",
-			describeLimit(s.Object.Status.StorageLimit),
-			describeLimit(want.StorageLimit),
-		)
-	case message != "" && planned.Assumed:
-		planned.NotCompared = append(
-			planned.NotCompared,
-			"storage_limit",
-		) // Only the status tells an edit from a quota set in Harbor.
-	case message != "":
-		planned.Warnings = append(planned.Warnings, message)
+
+	previousLimit := scope.Object.Status.StorageLimit
+	decision, err := decideQuota(ctx, scope.Harbor.Client, id, previousLimit, valueOrZero(want.StorageLimit))
+	if err != nil {
+		return connection.Outcome(err)
 	}
-	return connection.Outcome(err)
+
+	switch {
+	case decision.quotaID != "":
+		planned.ChangeValue(fieldName, describeStorageLimit(previousLimit), describeStorageLimit(want.StorageLimit))
+	case decision.warning != "" && planned.Assumed:
+		// Without the status, an edit of the spec looks the same as a quota that was set in Harbor.
+		planned.NotCompared = append(planned.NotCompared, fieldName)
+	case decision.warning != "":
+		planned.Warnings = append(planned.Warnings, decision.warning)
+	}
+
+	return outcome.Continue{}
 }
 
-// previewToken adds what publishToken would do with the lifetime of an account.
+// previewToken plans the changes to the lifetime of a robot account, and the rotation of a token that is about
+// to expire.
 func previewToken(
-	_ context.Context,
-	s *robotScope,
-	id string,
-	want robotBody,
-	planned *lifecycle.Planned,
+	_ context.Context, scope *robotScope, id string, want robotBody, planned *lifecycle.Planned,
 ) outcome.Outcome {
 	if id == "" {
 		return outcome.Continue{}
 	}
-	if s.Object.Status.Ownership.Origin == v1alpha1.OriginAdopted && want.made.IsZero() {
-		if spec := s.Object.Spec; s.Object.Status.Username == "" && spec.TokenNonce == "" && spec.TokenFrom == nil {
-			name, _ := tokenSecret(s.Object)
-			planned.Warnings = append(
-				planned.Warnings,
-				fmt.Sprintf(
-					"the adopted account keeps its token, which Harbor does not show, so the Robot writes no Secret; "+
-						"put the token into Secret %s, or set spec.tokenNonce to revoke it and get a new one",
-					name,
-				),
-			)
-		}
-		return outcome.Continue{}
-	}
 
-	account := &robots{live: s.Live}
+	// want.made is the time at which the token was issued. It is zero if the status does not record that time.
+	live := scope.Live
 	if want.made.IsZero() {
-		want.made = want.issued(s.Live, s.Now())
+		if scope.Object.Status.Ownership.Origin == v1alpha1.OriginAdopted {
+			previewAdoptedToken(scope.Object, planned)
+			return outcome.Continue{}
+		}
+		want.made = want.issued(live, scope.Now())
 	}
 
-	account.live.Duration = want.days(s.Live)
-	if account.live.Duration != s.Live.Duration {
-		planned.ChangeValue("duration", describeDuration(s.Live.Duration), describeDuration(account.live.Duration))
+	updated := live
+	updated.Duration = want.days(live)
+	if updated.Duration != live.Duration {
+		planned.ChangeValue("duration", describeDuration(live.Duration), describeDuration(updated.Duration))
 	}
-	if left, expires := account.left(want, s.Now()); expires && left <= 0 && s.Object.Spec.TokenFrom == nil {
+
+	account := &robots{live: updated}
+	untilRotation, expires := account.left(want, scope.Now())
+	if expires && untilRotation <= 0 && scope.Object.Spec.TokenFrom == nil {
 		planned.ChangeValue("token", lifecycle.Masked, lifecycle.Masked)
 		planned.Warnings = append(planned.Warnings, "the token is about to expire, so it is replaced")
 	}
@@ -90,50 +76,71 @@ func previewToken(
 	return outcome.Continue{}
 }
 
-// previewRetention adds the forecast, and what checkRetentionChange and publishRetention would make of it.
+// previewAdoptedToken warns that a newly adopted account gets no Secret, unless the spec asks for a token.
+func previewAdoptedToken(robot *v1alpha1.Robot, planned *lifecycle.Planned) {
+	alreadyReconciled := robot.Status.Username != ""
+	asksForToken := robot.Spec.TokenNonce != "" || robot.Spec.TokenFrom != nil
+	if alreadyReconciled || asksForToken {
+		return
+	}
+
+	secretName, _ := tokenSecret(robot)
+	warning := fmt.Sprintf(
+		"the adopted account keeps its token, which Harbor does not show, so the Robot writes no Secret; "+
+			"put the token into Secret %s, or set spec.tokenNonce to revoke it and get a new one", secretName)
+	planned.Warnings = append(planned.Warnings, warning)
+}
+
+// previewRetention adds the artifacts that a retention policy would delete. It also predicts whether the reconcile
+// would block the change or remove the schedule.
 func previewRetention(
-	ctx context.Context,
-	s *retentionScope,
-	_ string,
-	want retentionBody,
-	planned *lifecycle.Planned,
+	ctx context.Context, scope *retentionScope, _ string, want retentionBody, planned *lifecycle.Planned,
 ) outcome.Outcome {
-	d := decideRetention(ctx, s.Harbor.Client, s.Object, s.Live, want, s.Now())
-	planned.Forecast, planned.ForecastFailed = d.Forecast, d.Forecast == nil
-	planned.Warnings = append(planned.Warnings, d.Warnings...)
+	decision := decideRetention(ctx, scope.Harbor.Client, scope.Object, scope.Live, want, scope.Now())
+	forecast := decision.Forecast
+
+	planned.Forecast = forecast
+	planned.ForecastFailed = forecast == nil
+	planned.Warnings = append(planned.Warnings, decision.Warnings...)
 	if want.dryRun {
 		planned.Warnings = append(planned.Warnings, "dryRun is set, so the rules in Harbor stay as they are")
 	}
-	if d.Disarm && s.Live.Trigger.cron() != "" {
-		planned.ChangeValue("trigger", describeTrigger(s.Live), none)
-	} else if want.dryRun || d.Held != nil {
-		previewStoredLimit(ctx, s, storedPolicy(s.Live, want), planned)
+
+	isBlocked := decision.Held != nil
+	switch {
+	case decision.RemoveSchedule && scope.Live.hasSchedule():
+		planned.ChangeValue("trigger", describeTrigger(scope.Live), noValue)
+	case want.dryRun || isBlocked:
+		previewStoredLimit(ctx, scope, storedPolicy(scope.Live, want), planned)
 	}
 
-	switch {
-	case d.Held != nil:
-		return outcome.Refuse{Reason: v1alpha1.ReasonRetentionHeld, Message: d.Message}
-	case d.Forecast != nil && !want.dryRun && exceeds(d.Forecast, s.Object):
-		planned.Warnings = nil
-		return outcome.Refuse{Reason: v1alpha1.ReasonRetentionHeld, Message: limitMessage(d.Forecast, s.Object)}
+	if isBlocked {
+		return outcome.Refuse{Reason: v1alpha1.ReasonRetentionHeld, Message: decision.Message}
+	}
+	if forecast != nil && !want.dryRun && exceedsLimit(forecast, scope.Object) {
+		planned.Warnings = nil // The warnings would only repeat the refusal.
+		return outcome.Refuse{Reason: v1alpha1.ReasonRetentionHeld, Message: limitMessage(forecast, scope.Object)}
 	}
 
 	return outcome.Continue{}
 }
 
-// previewStoredLimit adds what watchSchedule would do with the schedule of rules that stay in Harbor.
-func previewStoredLimit(ctx context.Context, s *retentionScope, stored retentionBody, planned *lifecycle.Planned) {
-	if stored.Trigger.cron() == "" || !limited(s.Object) {
+// previewStoredLimit checks the rules that stay in Harbor during a dry run or a blocked change.
+// If their next run exceeds spec.maxDeletions, it plans the removal of their schedule.
+func previewStoredLimit(ctx context.Context, scope *retentionScope, stored retentionBody, planned *lifecycle.Planned) {
+	if !stored.hasSchedule() || !hasDeletionLimit(scope.Object) {
 		return
 	}
-	switch f, err := forecastRun(ctx, s.Harbor.Client, stored, s.Now()); {
-	case err != nil:
+
+	forecast, err := forecastRun(ctx, scope.Harbor.Client, stored, scope.Now())
+	if err != nil {
 		planned.ForecastFailed = true
-	case exceeds(f, s.Object):
-		planned.ChangeValue("trigger", describeTrigger(stored), none)
-		planned.Warnings = append(
-			planned.Warnings,
-			"the schedule of the rules in Harbor is removed: "+limitMessage(f, s.Object),
-		)
+		return
+	}
+
+	if exceedsLimit(forecast, scope.Object) {
+		planned.ChangeValue("trigger", describeTrigger(stored), noValue)
+		warning := "the schedule of the rules in Harbor is removed: " + limitMessage(forecast, scope.Object)
+		planned.Warnings = append(planned.Warnings, warning)
 	}
 }

@@ -4,67 +4,89 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"net/url"
 	"strconv"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/harborclient"
 )
 
-// adminID is the user that owns the projects which robot accounts create.
-const adminID = 1
+// adminUserID is the id of Harbor's built-in administrator, who owns the projects that robot accounts create.
+const adminUserID = 1
 
-// OnlyAsRequested reports whether a project has the creator, the quota and no other settings than
-// the request would have given it.
+// OnlyAsRequested implements lifecycle.Witness. If a create request fails and the project exists at the retry,
+// either the response was lost or a person created the project. The project counts as the resource's own only if
+// it has no extra settings, and has the creator and the quota that the request would have given it.
 func (p projects) OnlyAsRequested(ctx context.Context, live, want projectBody) (bool, error) {
-	if live.RegistryID != want.RegistryID || (live.CVEAllowlist != nil && len(live.CVEAllowlist.Items) > 0) {
+	// Harbor ignores the allowlist of a create request, so any entry was added later.
+	hasAllowlist := live.CVEAllowlist != nil && len(live.CVEAllowlist.Items) > 0
+	if live.RegistryID != want.RegistryID || hasAllowlist || hasUnrequestedMetadata(live, want) {
 		return false, nil
 	}
 
-	for key, value := range live.Metadata {
-		_, sent := want.Metadata[key]
-		ofProxy := live.RegistryID != 0 &&
-			(key == "retention_id" || key == "max_upstream_conn" || strings.HasPrefix(key, "proxy_"))
-		if !sent && !ofProxy && value != "" {
-			return false, nil
-		}
-	}
-
-	if ours, err := p.createdByAccount(ctx, live); !ours || err != nil {
+	isCreator, err := p.isCreatedByCurrentAccount(ctx, live)
+	if err != nil || !isCreator {
 		return false, err
 	}
 
 	return p.hasInitialQuota(ctx, live, want)
 }
 
-func (p projects) createdByAccount(ctx context.Context, live projectBody) (bool, error) {
+// hasUnrequestedMetadata reports whether the project has metadata that neither the request nor Harbor has set.
+func hasUnrequestedMetadata(live, want projectBody) bool {
+	isProxyCache := live.RegistryID != 0
+
+	for key, value := range live.Metadata {
+		_, requested := want.Metadata[key]
+		setByHarbor := isProxyCache && isProxyCacheMetadata(key)
+		if value != "" && !requested && !setByHarbor {
+			return true
+		}
+	}
+
+	return false
+}
+
+// isProxyCacheMetadata reports whether Harbor may add a metadata key to a new proxy cache, such as proxy_speed_kb.
+func isProxyCacheMetadata(key string) bool {
+	return key == "retention_id" || key == "max_upstream_conn" || strings.HasPrefix(key, "proxy_")
+}
+
+// isCreatedByCurrentAccount reports whether the project's owner is the account of the connection.
+// It returns true if Harbor shows no owner.
+func (p projects) isCreatedByCurrentAccount(ctx context.Context, live projectBody) (bool, error) {
 	if live.OwnerID == 0 {
 		return true, nil
 	}
+
 	var account struct {
 		ID int64 `json:"user_id"`
 	}
 	err := p.harbor.GetObject(ctx, "/users/current", &account)
-	if e, ok := errors.AsType[*harborclient.Error](err); ok && e.Status == http.StatusPreconditionFailed {
-		return live.OwnerID == adminID, nil // This is Harbor's answer to a robot account.
+
+	// Harbor answers with status 412 if the account is a robot.
+	harborErr, ok := errors.AsType[*harborclient.Error](err)
+	if ok && harborErr.Status == http.StatusPreconditionFailed {
+		return live.OwnerID == adminUserID, nil
 	}
-	return live.OwnerID == account.ID, err
+	if err != nil {
+		return false, err
+	}
+
+	return live.OwnerID == account.ID, nil
 }
 
+// hasInitialQuota reports whether the project has the requested storage limit, or Harbor's default if no limit was
+// requested. It returns true if the project has no quota, or the account may not read quotas.
 func (p projects) hasInitialQuota(ctx context.Context, live, want projectBody) (bool, error) {
-	found, err := harborclient.List[quotaBody](ctx, p.harbor, "/quotas", url.Values{
-		"reference":    {"project"},
-		"reference_id": {strconv.FormatInt(live.ID, 10)},
-	})
+	found, err := listProjectQuotas(ctx, p.harbor, strconv.FormatInt(live.ID, 10))
 	switch {
-	case harborclient.Is(err, harborclient.Forbidden), err == nil && len(found) == 0:
+	case harborclient.Is(err, harborclient.Forbidden):
 		return true, nil
 	case err != nil:
 		return false, err
-	case want.StorageLimit != nil && *want.StorageLimit != 0:
-		return found[0].Hard.Storage == *want.StorageLimit, nil
+	case len(found) == 0:
+		return true, nil
 	}
 
-	foreign, err := quotas{collection: collection[quotaBody]{harbor: p.harbor}}.Foreign(ctx, found[0], quotaBody{}, nil)
-	return foreign == "", err
+	return matchesStorageLimit(ctx, p.harbor, found[0], valueOrZero(want.StorageLimit))
 }

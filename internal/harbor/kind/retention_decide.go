@@ -10,119 +10,135 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/harborclient"
 )
 
-// retentionDecision says what becomes of a change to a retention policy.
+// retentionDecision says whether a change to a retention policy may be written to Harbor.
+// Deleted artifacts cannot be restored, so a change that looks like a mistake is held, which means not written.
 type retentionDecision struct {
-	// Forecast is that of the wanted rules, nil if the artifacts could not be read.
+	// Forecast lists the artifacts that the desired rules would delete. It is nil if the project could not be read.
 	Forecast *v1alpha1.RetentionForecast
-	// Held is set if the change is not written, and Message says why.
-	Held    *v1alpha1.RetentionHold
+	// Held is the value for status.held. It is nil if the change may be written.
+	Held *v1alpha1.RetentionHold
+	// Message explains why the change is held.
 	Message string
-	// Disarm says that the schedule in Harbor is removed, held or not.
-	Disarm bool
-	// Warnings are what the user is told of a change that is not held.
+	// RemoveSchedule is true if the schedule in Harbor is removed, whether or not the change is held.
+	RemoveSchedule bool
+	// Warnings are the messages for a change that is not held.
 	Warnings []string
 }
 
-// rulesInEffect are those to compare a change with. Rules that get their first schedule have
-// deleted nothing so far. A schedule that was removed only because a check failed is not a first
-// one.
-func rulesInEffect(o *v1alpha1.RetentionPolicy, live, want retentionBody) []retentionRuleBody {
-	if live.Trigger.cron() == "" && want.Trigger.cron() != "" && limitUnchecked(o) == nil {
+// decideRetention compares the deletions of the live policy with the deletions of the desired policy.
+// It changes neither Harbor nor the resource. live is the zero value if the project has no policy.
+func decideRetention(
+	ctx context.Context,
+	harbor *harborclient.Client,
+	policy *v1alpha1.RetentionPolicy,
+	live, want retentionBody,
+	now time.Time,
+) retentionDecision {
+	forecast, err := forecastRun(ctx, harbor, want, now, rulesInEffect(policy, live, want))
+	if err != nil {
+		return decideAfterScanFailure(forecast, err, policy, live, want)
+	}
+
+	forecast.ObservedGeneration = policy.Generation
+	return decideByForecast(forecast, policy, live, want)
+}
+
+// decideByForecast holds a change that deletes more than before, but only if a rule matches nothing or a run would
+// exceed spec.maxDeletions. Holding every change that deletes more would block the first policy of each project.
+func decideByForecast(
+	forecast *v1alpha1.RetentionForecast, policy *v1alpha1.RetentionPolicy, live, want retentionBody,
+) retentionDecision {
+	decision := retentionDecision{Forecast: forecast, RemoveSchedule: disarms(live, want)}
+	if want.dryRun {
+		return decision
+	}
+
+	overLimit := exceedsLimit(forecast, policy)
+	objection := unmatchedRuleMessage(forecast, policy)
+	if overLimit {
+		objection = limitMessage(forecast, policy)
+	}
+
+	deletesMoreByMistake := objection != "" && forecast.NewlyDeleted > 0
+	restoresExcessiveSchedule := overLimit && isScheduleAwaitingScan(policy, live)
+	if deletesMoreByMistake || restoresExcessiveSchedule {
+		decision.Held = newHold(forecast)
+		decision.Message = objection
+		return decision
+	}
+
+	if overLimit {
+		decision.RemoveSchedule = true
+	}
+	if isExpectedToRun(live, want) {
+		warnings := []string{deletesMoreMessage(forecast), objection}
+		decision.Warnings = slices.DeleteFunc(warnings, func(message string) bool { return message == "" })
+	}
+
+	return decision
+}
+
+// decideAfterScanFailure decides with the partial forecast that was made before the scan failed.
+// It holds every change that a complete forecast might have held, unless spec.acceptRules accepts the rules.
+func decideAfterScanFailure(
+	partial *v1alpha1.RetentionForecast, scanErr error, policy *v1alpha1.RetentionPolicy, live, want retentionBody,
+) retentionDecision {
+	decision := retentionDecision{RemoveSchedule: disarms(live, want)}
+	failure := scanFailureMessage(scanErr)
+
+	// spec.acceptRules does not bring back a schedule that the deletion limit has removed.
+	if isScheduleAwaitingScan(policy, live) && !want.dryRun {
+		decision.Held = &v1alpha1.RetentionHold{Digest: partial.Digest}
+		decision.Message = scheduleRemovedMessage(failure)
+		return decision
+	}
+
+	isAccepted := policy.Spec.AcceptRules == partial.Digest
+	if want.dryRun || isAccepted || !mightBeHeld(partial, policy, live, want) {
+		decision.Warnings = []string{failure}
+		return decision
+	}
+
+	decision.Held = &v1alpha1.RetentionHold{Digest: partial.Digest}
+	decision.Message = fmt.Sprintf("%s; to apply them unchecked, set spec.acceptRules to %q", failure, partial.Digest)
+	if hasDeletionLimit(policy) {
+		decision.Message += "; with spec.maxDeletions, a run that cannot be checked is skipped"
+	}
+
+	return decision
+}
+
+// mightBeHeld reports whether the unread part of the project could give decideByForecast a reason to hold a change.
+func mightBeHeld(partial *v1alpha1.RetentionForecast, policy *v1alpha1.RetentionPolicy, live, want retentionBody) bool {
+	if deletesNothingNew(rulesInEffect(policy, live, want), want.Rules) {
+		return false
+	}
+
+	hasUnprovenRule := slices.ContainsFunc(partial.UnmatchedRules, func(index int32) bool {
+		return want.Rules[index].canMatchNothing()
+	})
+	return hasUnprovenRule || hasDeletionLimit(policy)
+}
+
+// rulesInEffect returns the rules with which a change is compared. It returns nil for a policy that gets its first
+// schedule, because its rules have deleted nothing so far. Restoring a schedule that the operator removed after
+// a failed check does not count as a first schedule.
+func rulesInEffect(policy *v1alpha1.RetentionPolicy, live, want retentionBody) []retentionRuleBody {
+	addsSchedule := !live.hasSchedule() && want.hasSchedule()
+	if addsSchedule && limitUncheckedCondition(policy) == nil {
 		return nil
 	}
 	return live.Rules
 }
 
-// decideRetention compares what the policy in Harbor deletes with what the wanted one would. It
-// changes neither Harbor nor the resource. Live is the zero value if the project has no policy.
-func decideRetention(
-	ctx context.Context,
-	harbor *harborclient.Client,
-	o *v1alpha1.RetentionPolicy,
-	live, want retentionBody,
-	now time.Time,
-) retentionDecision {
-	f, err := forecastRun(ctx, harbor, want, now, rulesInEffect(o, live, want))
-	f.ObservedGeneration = o.Generation
-	if err != nil {
-		return decideUnchecked(f, err, o, live, want)
-	}
-	return decideByForecast(f, o, live, want)
-}
+// isExpectedToRun is false for a first policy without a schedule: nothing starts it, and nobody has run it by hand.
+func isExpectedToRun(live, want retentionBody) bool { return want.hasSchedule() || len(live.Rules) > 0 }
 
-// decideByForecast holds a change only if it deletes more, and then only for a rule that matches
-// nothing or for the limit.
-func decideByForecast(
-	f *v1alpha1.RetentionForecast,
-	o *v1alpha1.RetentionPolicy,
-	live, want retentionBody,
-) retentionDecision {
-	d := retentionDecision{Forecast: f, Disarm: disarms(live, want)}
-	if want.dryRun {
-		return d
-	}
-
-	objection := unmatchedMessage(f, o)
-	if exceeds(f, o) {
-		objection = limitMessage(f, o)
-	}
-	if (objection != "" && f.NewlyDeleted > 0) || (exceeds(f, o) && awaitsReading(o, live)) {
-		d.Held = holdOf(f)
-		d.Message = objection
-		return d
-	}
-
-	d.Disarm = d.Disarm || exceeds(f, o)
-	if runnable(live, want) {
-		d.Warnings = slices.DeleteFunc([]string{deletesMoreMessage(f), objection}, func(message string) bool {
-			return message == ""
-		})
-	}
-
-	return d
-}
-
-// runnable is false for a first policy without a schedule: nothing runs it, and it has no earlier manual runs.
-func runnable(live, want retentionBody) bool { return want.Trigger.cron() != "" || len(live.Rules) > 0 }
-
-// decideUnchecked decides with the part of a forecast that was made before an error. It holds what
-// the whole one might have held.
-func decideUnchecked(
-	part *v1alpha1.RetentionForecast,
-	err error,
-	o *v1alpha1.RetentionPolicy,
-	live, want retentionBody,
-) retentionDecision {
-	d := retentionDecision{Disarm: disarms(live, want)}
-	if awaitsReading(o, live) && !want.dryRun {
-		d.Held, d.Message = &v1alpha1.RetentionHold{Digest: part.Digest}, scheduleRemovedMessage(uncheckedMessage(err))
-		return d
-	}
-
-	mayMiss := slices.ContainsFunc(part.UnmatchedRules, func(i int32) bool { return want.Rules[i].narrows() })
-	if want.dryRun || o.Spec.AcceptRules == part.Digest || keepsAll(rulesInEffect(o, live, want), want.Rules) ||
-		(!mayMiss && !limited(o)) {
-		d.Warnings = []string{uncheckedMessage(err)}
-		return d
-	}
-
-	d.Held = &v1alpha1.RetentionHold{Digest: part.Digest}
-	d.Message = fmt.Sprintf(
-		"%s; to apply them unchecked, set spec.acceptRules to %q",
-		uncheckedMessage(err),
-		part.Digest,
-	)
-	if limited(o) {
-		d.Message += "; with spec.maxDeletions, a run that cannot be checked is skipped"
-	}
-
-	return d
-}
-
-func holdOf(f *v1alpha1.RetentionForecast) *v1alpha1.RetentionHold {
+// newHold returns the value of status.held for a forecast.
+func newHold(forecast *v1alpha1.RetentionForecast) *v1alpha1.RetentionHold {
 	return &v1alpha1.RetentionHold{
-		RetentionResult: f.RetentionResult,
-		Digest:          f.Digest,
-		UnmatchedRules:  f.UnmatchedRules,
+		RetentionResult: forecast.RetentionResult,
+		Digest:          forecast.Digest,
+		UnmatchedRules:  forecast.UnmatchedRules,
 	}
 }

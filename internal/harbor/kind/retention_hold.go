@@ -6,8 +6,6 @@ import (
 	"slices"
 	"time"
 
-	apimeta "k8s.io/apimachinery/pkg/api/meta"
-
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
 	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
@@ -15,157 +13,208 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
-// heldRecheck is how soon a held change of a small project is checked again.
-const heldRecheck = time.Minute
+// heldRecheckInterval is how soon a held change is checked again. Large projects wait longer.
+const heldRecheckInterval = time.Minute
 
-// checkRetentionChange holds a change, or tells what it newly deletes before it is written.
-func checkRetentionChange(ctx context.Context, s *retentionScope, id string, want retentionBody) outcome.Outcome {
-	status := &s.Object.Status
-	status.Schedule = s.Live.Trigger.cron()
+// checkRetentionChange runs before a retention policy is written to Harbor. It forecasts which artifacts the new
+// rules delete, and then either holds (blocks) the change or warns of the artifacts that were kept until now.
+// The id is empty if the policy is about to be created.
+func checkRetentionChange(ctx context.Context, scope *retentionScope, id string, want retentionBody) outcome.Outcome {
+	status := &scope.Object.Status
+	status.Schedule = scope.Live.Trigger.cron()
 	if want.dryRun {
 		return outcome.Continue{}
 	}
-	if err := undoTrial(ctx, s.Harbor.Client, id, s.Live); err != nil {
+
+	if result := finishInterruptedWork(ctx, scope, id, want); result.Stops() {
+		return result
+	}
+	expireForecastAfterRun(status, scope.Now())
+
+	forecast, result := reviewChange(ctx, scope, id, want)
+	if result.Stops() {
+		return result
+	}
+
+	// Save the change before it is sent, because Harbor may apply it even if the response is lost.
+	status.Pending = &v1alpha1.RetentionChange{Schedule: want.Trigger.cron(), Forecast: forecast}
+	status.NextForecast = nil
+	return scope.Record(ctx)
+}
+
+// finishInterruptedWork restores the rules that an interrupted dry run replaced. It also stops an excessive run,
+// in case an earlier reconcile removed the schedule and then failed to stop that run.
+func finishInterruptedWork(ctx context.Context, scope *retentionScope, id string, want retentionBody) outcome.Outcome {
+	if err := undoTrial(ctx, scope.Harbor.Client, id, scope.Live); err != nil {
 		return connection.Outcome(err)
 	}
-	if id != "" && status.Schedule == "" && limited(s.Object) {
-		// The limit may have removed the schedule, and then failed to stop its run.
-		if o := stopExcessiveRuns(ctx, s, id, storedPolicy(s.Live, want), nil); o.Stops() {
-			return o
-		}
-	}
 
-	forgetRulesThatRan(status, s.Now())
-	change := &v1alpha1.RetentionChange{Schedule: want.Trigger.cron()}
-	inEffect := rulesInEffect(s.Object, s.Live, want)
-	if !keepsAll(inEffect, want.Rules) || awaitsReading(s.Object, s.Live) {
-		if o := disarmFirst(ctx, s, id, want); o.Stops() {
-			return o
-		}
-		d := decideOnce(ctx, s, want)
-		if d.Held != nil {
-			return holdChange(ctx, s, id, want, d)
-		}
-		if runnable(s.Live, want) {
-			change.Forecast = d.Forecast
-			rememberRules(status, inEffect)
-			announce(s, d)
-		}
-	}
-
-	status.Pending = change
-	status.NextForecast = nil
-	return s.Record(ctx)
-}
-
-// disarmFirst applies a removed trigger before the project is read, which may take until after the next run.
-func disarmFirst(ctx context.Context, s *retentionScope, id string, want retentionBody) outcome.Outcome {
-	if !disarms(s.Live, want) {
+	if id == "" || scope.Live.hasSchedule() || !hasDeletionLimit(scope.Object) {
 		return outcome.Continue{}
 	}
-	s.Object.Status.Pending = &v1alpha1.RetentionChange{} // The answer may be lost.
-	if o := s.Record(ctx); o.Stops() {
-		return o
-	}
-	return disarm(ctx, s, id, "the spec has no trigger")
+	return stopExcessiveRuns(ctx, scope, id, storedPolicy(scope.Live, want), nil)
 }
 
-// decideOnce does not read a large project again for each attempt to write the same change.
-func decideOnce(ctx context.Context, s *retentionScope, want retentionBody) retentionDecision {
-	pending := s.Object.Status.Pending
-	if pending != nil && describes(pending.Forecast, s.Object, want) && s.Now().Before(freshUntil(pending.Forecast)) {
-		return decideByForecast(pending.Forecast, s.Object, s.Live, want)
+// reviewChange holds a change or announces its deletions. For an announced change, it returns the forecast if
+// the project could be read. A change that provably deletes nothing new needs no scan.
+func reviewChange(
+	ctx context.Context, scope *retentionScope, id string, want retentionBody,
+) (*v1alpha1.RetentionForecast, outcome.Outcome) {
+	currentRules := rulesInEffect(scope.Object, scope.Live, want)
+	if deletesNothingNew(currentRules, want.Rules) && !isScheduleAwaitingScan(scope.Object, scope.Live) {
+		return nil, outcome.Continue{}
 	}
-	d := decideRetention(ctx, s.Harbor.Client, s.Object, s.Live, want, s.Now())
-	noteReadTime(d.Forecast, s.Now())
-	return d
+
+	// The scan may last until after the next run, so an unwanted schedule is removed first.
+	if result := applyTriggerRemoval(ctx, scope, id, want); result.Stops() {
+		return nil, result
+	}
+
+	decision := decideChange(ctx, scope, want)
+	if decision.Held != nil {
+		return nil, holdChange(ctx, scope, id, want, decision)
+	}
+	if !isExpectedToRun(scope.Live, want) {
+		return nil, outcome.Continue{}
+	}
+
+	rememberEarlierRules(&scope.Object.Status, currentRules)
+	announceDeletions(scope, decision)
+	return decision.Forecast, outcome.Continue{}
 }
 
-// announce tells what a change newly deletes, or that this is not known.
-func announce(s *retentionScope, d retentionDecision) {
-	var message string
-	conditionType := v1alpha1.ConditionArtifactsUnchecked
-	reason := v1alpha1.ReasonReadFailed
-	if d.Forecast == nil {
-		message = d.Warnings[0]
-	} else {
-		conditionType, reason, message = v1alpha1.ConditionDeletesMore, runReason(
-			d.Forecast,
-		), deletesMoreMessage(
-			d.Forecast,
-		)
+// applyTriggerRemoval removes the schedule in Harbor if the spec no longer has a trigger.
+func applyTriggerRemoval(ctx context.Context, scope *retentionScope, id string, want retentionBody) outcome.Outcome {
+	if !disarms(scope.Live, want) {
+		return outcome.Continue{}
 	}
-	was := apimeta.FindStatusCondition(s.Object.Status.Conditions, conditionType)
-	if message != "" && (was == nil || was.Message != message) {
-		s.Warn(conditionType, message)
-		s.Flag(conditionType, reason, message)
+
+	scope.Object.Status.Pending = &v1alpha1.RetentionChange{} // Harbor's response may be lost.
+	if result := scope.Record(ctx); result.Stops() {
+		return result
+	}
+
+	return removeSchedule(ctx, scope, id, "the spec has no trigger")
+}
+
+// decideChange decides whether the change may be written. It reuses the fresh forecast of a pending change,
+// so that a large project is not scanned again for each attempt to write the same rules.
+func decideChange(ctx context.Context, scope *retentionScope, want retentionBody) retentionDecision {
+	if pending := scope.Object.Status.Pending; pending != nil {
+		isSameChange := isForecastOf(pending.Forecast, scope.Object, want)
+		if isSameChange && scope.Now().Before(freshUntil(pending.Forecast)) {
+			return decideByForecast(pending.Forecast, scope.Object, scope.Live, want)
+		}
+	}
+
+	decision := decideRetention(ctx, scope.Harbor.Client, scope.Object, scope.Live, want, scope.Now())
+	setScanDuration(decision.Forecast, scope.Now())
+	return decision
+}
+
+// announceDeletions warns of the artifacts that a change newly deletes, or that those artifacts are unknown.
+func announceDeletions(scope *retentionScope, decision retentionDecision) {
+	if decision.Forecast == nil {
+		// Without a forecast, the decision's only warning is the scan failure.
+		warnIfChanged(scope, v1alpha1.ConditionArtifactsUnchecked, v1alpha1.ReasonReadFailed, decision.Warnings[0])
+		return
+	}
+
+	if message := deletesMoreMessage(decision.Forecast); message != "" {
+		warnIfChanged(scope, v1alpha1.ConditionDeletesMore, runReason(decision.Forecast), message)
 	}
 }
 
-// holdChange leaves the rules as they are. What stays armed is still watched.
+// warnIfChanged sends a warning event and sets a condition, unless the condition already has this message.
+func warnIfChanged(scope *retentionScope, conditionType, reason, message string) {
+	previous := findCondition(scope.Object, conditionType)
+	if previous == nil || previous.Message != message {
+		scope.Warn(conditionType, message)
+		scope.Flag(conditionType, reason, message)
+	}
+}
+
+// holdChange reports a held change, and returns an outcome that always ends the reconcile.
+// The old rules stay in Harbor, so their next run is still checked against spec.maxDeletions.
 func holdChange(
-	ctx context.Context,
-	s *retentionScope,
-	id string,
-	want retentionBody,
-	d retentionDecision,
+	ctx context.Context, scope *retentionScope, id string, want retentionBody, decision retentionDecision,
 ) outcome.Outcome {
-	armed := storedPolicy(s.Live, want)
-	s.Object.Status.Pending = nil
-	if _, o := watchSchedule(ctx, s, id, &armed); o.Stops() {
-		return o
+	status := &scope.Object.Status
+	status.Pending = nil
+
+	stored := storedPolicy(scope.Live, want)
+	if _, result := checkNextRun(ctx, scope, id, &stored); result.Stops() {
+		return result
+	}
+	status.Held = decision.Held
+
+	overLimit := decision.Forecast != nil && exceedsLimit(decision.Forecast, scope.Object)
+	if overLimit && sameRules(scope.Live.Rules, want.Rules) {
+		// The stored rules have now been checked. From here on, the limit itself keeps their schedule away.
+		clearCondition(scope, v1alpha1.ConditionLimitUnchecked)
+	} else if !stored.hasSchedule() {
+		confirmScheduleRemoved(scope)
 	}
 
-	s.Object.Status.Held = d.Held
-	if d.Forecast != nil && exceeds(d.Forecast, s.Object) && sameRules(s.Live.Rules, want.Rules) {
-		s.Flag(
-			v1alpha1.ConditionLimitUnchecked,
-			"",
-			"",
-		) // The run is checked now, and the limit keeps its schedule away.
-	} else if armed.Trigger.cron() == "" {
-		confirmRemoval(s)
+	scope.RetryAfter(heldRetryDelay(scope, decision))
+	if decision.Forecast == nil {
+		return outcome.Wait{Reason: v1alpha1.ReasonRetentionHeld, Message: decision.Message, After: reconciler.Interval}
+	}
+	return outcome.Refuse{Reason: v1alpha1.ReasonRetentionHeld, Message: decision.Message}
+}
+
+// heldRetryDelay returns when to check a held change again. It backs off after failed scans, but never waits beyond
+// the renewal of the stored rules' forecast.
+func heldRetryDelay(scope *retentionScope, decision retentionDecision) time.Duration {
+	delay := scanPause(decision.Held.Total, heldRecheckInterval)
+
+	ready := findCondition(scope.Object, condition.Ready)
+	if decision.Forecast == nil && ready != nil {
+		delay = scanBackoff(ready.LastTransitionTime.Time, scope.Now())
 	}
 
-	var o outcome.Outcome = outcome.Refuse{Reason: v1alpha1.ReasonRetentionHeld, Message: d.Message}
-	retry := scanPause(d.Held.Total, heldRecheck)
-	if d.Forecast == nil {
-		o = outcome.Wait{Reason: v1alpha1.ReasonRetentionHeld, Message: d.Message, After: reconciler.Interval}
-		if ready := apimeta.FindStatusCondition(s.Object.Status.Conditions, condition.Ready); ready != nil {
-			retry = backOff(ready.LastTransitionTime.Time, s.Now())
+	if renewal := timeUntilRenewal(scope); renewal > 0 {
+		return min(delay, renewal)
+	}
+	return delay
+}
+
+// rememberEarlierRules adds the rules that are being replaced to status.earlierRules, with which forecasts compare
+// until the next run. The status keeps only the first and the latest rule set.
+func rememberEarlierRules(status *v1alpha1.RetentionPolicyStatus, replaced []retentionRuleBody) {
+	if replaced == nil {
+		replaced = []retentionRuleBody{} // Store "[]" instead of "null".
+	}
+
+	// The rules were decoded from JSON, so encoding them is not expected to fail.
+	encoded, err := json.Marshal(replaced)
+	if err != nil || slices.Contains(status.EarlierRules, string(encoded)) {
+		return
+	}
+
+	if len(status.EarlierRules) > 1 {
+		status.EarlierRules = status.EarlierRules[:1]
+	}
+	status.EarlierRules = append(status.EarlierRules, string(encoded))
+}
+
+// decodeEarlierRules returns the rule sets in status.earlierRules. It skips a damaged entry.
+func decodeEarlierRules(status *v1alpha1.RetentionPolicyStatus) [][]retentionRuleBody {
+	var ruleSets [][]retentionRuleBody
+	for _, encoded := range status.EarlierRules {
+		var ruleSet []retentionRuleBody
+		if err := json.Unmarshal([]byte(encoded), &ruleSet); err == nil {
+			ruleSets = append(ruleSets, ruleSet)
 		}
 	}
-	if renewal := untilRenewal(s); renewal > 0 {
-		retry = min(retry, renewal)
-	}
-
-	s.RetryAfter(retry)
-	return o
+	return ruleSets
 }
 
-// rememberRules adds rules that are being replaced to the earlier ones, of which the first and the last are kept.
-func rememberRules(status *v1alpha1.RetentionPolicyStatus, rules []retentionRuleBody) {
-	text, err := json.Marshal(append([]retentionRuleBody{}, rules...))
-	if err == nil && !slices.Contains(status.EarlierRules, string(text)) {
-		status.EarlierRules = append(status.EarlierRules[:min(len(status.EarlierRules), 1)], string(text))
-	}
-}
-
-func earlierRules(status *v1alpha1.RetentionPolicyStatus) [][]retentionRuleBody {
-	var earlier [][]retentionRuleBody
-	for _, text := range status.EarlierRules {
-		var rules []retentionRuleBody
-		if json.Unmarshal([]byte(text), &rules) == nil {
-			earlier = append(earlier, rules)
-		}
-	}
-	return earlier
-}
-
-// forgetRulesThatRan ends the comparison with earlier rules once the schedule has run: what it
-// deletes from then on is routine.
-func forgetRulesThatRan(status *v1alpha1.RetentionPolicyStatus, now time.Time) {
-	if f := status.Forecast; f != nil && f.NextRun != nil && now.After(f.NextRun.Time) {
+// expireForecastAfterRun drops the forecast and the earlier rules once the time of the forecast run has passed.
+// From then on, the deletions of the current rules are routine and need no warning.
+func expireForecastAfterRun(status *v1alpha1.RetentionPolicyStatus, now time.Time) {
+	forecast := status.Forecast
+	if forecast != nil && forecast.NextRun != nil && now.After(forecast.NextRun.Time) {
 		status.EarlierRules = nil
 		status.Forecast = nil
 	}

@@ -87,7 +87,7 @@ func TestAForecastIsRenewedBeforeAndAfterEachRun(t *testing.T) {
 	f := (&largeProject{artifacts: 700}).decide(t).Forecast
 	var got []string
 	for range 4 {
-		f.Time.Time = renewalOf(f)
+		f.Time.Time = nextRenewal(f)
 		got = append(got, f.Time.UTC().Format(time.TimeOnly))
 	}
 	if want := "02:45:00 02:59:30 03:01:00 04:01:00"; strings.Join(got, " ") != want {

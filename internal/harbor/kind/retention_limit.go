@@ -1,10 +1,9 @@
 package kind
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"fmt"
+	"slices"
 	"time"
 
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
@@ -12,316 +11,278 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/lifecycle"
-	"github.com/portcullis-operator/portcullis/internal/harbor/rules"
 	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
 const (
-	// guardLead is how long before a run a failed check removes the schedule. Before that, a later
-	// check can still vouch for the run.
-	guardLead = 15 * time.Minute
-	// guardLag is how long after its time a run is still looked for, in order to stop it.
-	guardLag = time.Minute
-	// removalTime is kept free before a run to remove the schedule.
-	removalTime = 10 * time.Second
+	// guardBeforeRun is the period before a run in which a failed check removes the schedule.
+	// After an earlier failure, a later check can still succeed in time.
+	guardBeforeRun = 15 * time.Minute
+	// guardAfterRun is how long after its scheduled time a run is still looked for, in order to stop it.
+	guardAfterRun = time.Minute
+	// scheduleRemovalTime is reserved before a run for removing the schedule.
+	scheduleRemovalTime = 10 * time.Second
 )
 
-// deletionLimit enforces spec.maxDeletions whatever becomes of a reconcile: a schedule stays in
-// Harbor only for a run that was checked.
+// deletionLimit is the lifecycle.Safeguard that enforces spec.maxDeletions of a RetentionPolicy.
+//
+// Harbor starts retention runs on its own, even while the resource fails to reconcile. So the limit fails closed:
+// the schedule stays in Harbor only if a forecast shows that the next run is within the limit.
 type deletionLimit struct{}
 
-// armedSchedules returns the schedules that Harbor may have according to the status.
-func armedSchedules(o *v1alpha1.RetentionPolicy) []string {
-	if o.Status.Pending == nil {
-		return []string{o.Status.Schedule}
-	}
-	return []string{o.Status.Schedule, o.Status.Pending.Schedule}
-}
+// connectFunc sets scope.Harbor from the connection in the resource's status.
+type connectFunc = func(context.Context) outcome.Outcome
 
-// firstRun returns the first run of any of the schedules after a time, or the zero time.
-func firstRun(after time.Time, schedules ...string) time.Time {
-	var first time.Time
-	for _, schedule := range schedules {
-		if run, ok := rules.NextRun(schedule, after); ok && (first.IsZero() || run.Before(first)) {
-			first = run
-		}
-	}
-	return first
-}
-
-// TimeLeft bounds a reconcile until a reading shortly before the next run has vouched for that run.
-func (deletionLimit) TimeLeft(o *v1alpha1.RetentionPolicy, now time.Time) time.Duration {
-	run := firstRun(now, armedSchedules(o)...)
-	if !limited(o) || run.IsZero() {
+// TimeLeft limits a reconcile so that the schedule can still be removed before the next run.
+// It returns zero, for no limit, once a scan shortly before that run has found it within spec.maxDeletions.
+func (deletionLimit) TimeLeft(policy *v1alpha1.RetentionPolicy, now time.Time) time.Duration {
+	run := firstRunAfter(now, possibleSchedules(policy)...)
+	if !hasDeletionLimit(policy) || run.IsZero() || isRunApproved(policy, run) {
 		return 0
 	}
-	if f := o.Status.Forecast; f != nil && !exceeds(f, o) && !f.Time.Add(readTime(f)).Before(run.Add(-readingLead(f))) {
-		return 0
-	}
-	left := run.Sub(now)
-	return max(left-removalTime, left/2)
+
+	untilRun := run.Sub(now)
+	return max(untilRun-scheduleRemovalTime, untilRun/2)
 }
 
-// Enforce checks the next run if the reconcile did not get that far, and removes the schedule
-// before a run that cannot be checked.
+// Enforce checks the next run if the reconcile did not get that far, and removes the schedule before a run that
+// cannot be checked. It returns the outcome to report and the deadline for the next reconcile, if any.
 func (l deletionLimit) Enforce(
-	ctx context.Context, s *retentionScope, o outcome.Outcome, connect func(context.Context) outcome.Outcome,
-) (outcome.Outcome, time.Time) {
-	policy := s.Object
-	if !limited(policy) {
-		if !o.Stops() || cronOf(policy) == "" {
-			s.Flag(v1alpha1.ConditionLimitUnchecked, "", "")
+	ctx context.Context, scope *retentionScope, result outcome.Outcome, connect connectFunc,
+) (reported outcome.Outcome, deadline time.Time) {
+	policy := scope.Object
+	if !hasDeletionLimit(policy) {
+		// The condition explains a missing schedule, so it stays until the schedule is restored or unwanted.
+		if !result.Stops() || cronOf(policy) == "" {
+			clearCondition(scope, v1alpha1.ConditionLimitUnchecked)
 		}
-		return o, removeUnwanted(ctx, s, o, connect)
+		return result, removeUnwantedSchedule(ctx, scope, result, connect)
+	}
+	if !mayOwnPolicy(policy, result) {
+		return result, time.Time{}
 	}
 
-	reason := condition.Rule{}.From(o).Reason
-	if !isRecorded(policy) || reason == v1alpha1.ReasonOwnedByAnother {
-		return o, time.Time{}
+	// A reconcile that succeeded or held a change has already checked the stored policy.
+	var checkErr error
+	if result.Stops() && outcomeReason(result) != v1alpha1.ReasonRetentionHeld {
+		checkErr = l.checkRecordedPolicy(ctx, scope, connect)
+	}
+	if errors.Is(checkErr, errPolicyGone) {
+		return result, time.Time{}
 	}
 
-	var failed error
-	if o.Stops() && reason != v1alpha1.ReasonRetentionHeld { // A blocked change has had this check.
-		failed = l.checkRecorded(ctx, s, connect)
-	}
-
-	switch cause := uncheckedCause(s, failed); {
-	case errors.Is(failed, errPolicyGone):
-		return o, time.Time{}
-	case cause != "":
-		return failClosed(ctx, s, o, connect, cause)
-	case policy.Status.Schedule == "" && failed != nil:
-		return o, retryTime(
-			s.Now(),
-			firstRun(s.Now().Add(-guardLag), cronOf(policy)),
-		) // A run may still have to be stopped.
-	case policy.Status.Schedule == "":
-		return o, time.Time{}
-	}
-
-	s.Flag(v1alpha1.ConditionLimitUnchecked, "", "")
-	return o, cmp.Or(policy.Status.NextForecast, &metav1.Time{}).Time
-}
-
-// isRecorded reports whether the status names a policy that Harbor may have.
-func isRecorded(o *v1alpha1.RetentionPolicy) bool {
-	return o.Status.Ownership != nil && o.Status.Ownership.Project != "" &&
-		(o.GetRemoteID() != "" || o.Status.CreationStarted)
-}
-
-// checkRecorded compares the policy that the status records with the limit. It needs neither the
-// Project nor valid rules in the spec.
-func (l deletionLimit) checkRecorded(
-	ctx context.Context,
-	s *retentionScope,
-	connect func(context.Context) outcome.Outcome,
-) error {
-	ctx, cancel := lifecycle.WithTimeLeft(ctx, l.TimeLeft(s.Object, s.Now()))
-	defer cancel()
-	id, stored, err := findRecordedPolicy(ctx, s, connect)
-	if err != nil {
-		return err
-	}
-	if stored.Trigger.cron() != "" {
-		exceeded, o := watchSchedule(ctx, s, id, &stored)
-		if exceeded != nil {
-			s.Warn(v1alpha1.ReasonRetentionHeld, "the schedule is removed: "+limitMessage(exceeded, s.Object))
-		}
-		return errorOf(o)
-	}
-
-	confirmRemoval(s)
-	noteNoSchedule(s)
-	if run := firstRun(s.Now().Add(-guardLag), cronOf(s.Object)); run.IsZero() || run.After(s.Now()) {
-		return nil
-	}
-
-	return errorOf(stopExcessiveRuns(ctx, s, id, stored, nil))
-}
-
-// uncheckedCause says why nothing vouches for the next run of the schedule in Harbor. It is empty
-// if a forecast does, or if there is no schedule. Failed is the error of this reconcile's attempt
-// to check.
-func uncheckedCause(s *retentionScope, failed error) string {
-	status := &s.Object.Status
-	if firstRun(s.Now().Add(-guardLag), armedSchedules(s.Object)...).IsZero() {
-		return ""
-	}
-
-	unread := apimeta.FindStatusCondition(status.Conditions, v1alpha1.ConditionArtifactsUnchecked)
-	if unread != nil && failed == nil && status.Schedule != "" {
-		return unread.Message
-	}
-
-	f := status.Forecast
-	current := f != nil && !exceeds(f, s.Object) && status.Pending == nil && status.NextForecast != nil &&
-		s.Now().Before(status.NextForecast.Time) &&
-		!apimeta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionArtifactsUnchecked)
-	if failed == nil || current {
-		return ""
-	}
-
-	return failed.Error()
-}
-
-// failClosed removes the schedule if a run is near, or else has the project read again when it is.
-func failClosed(
-	ctx context.Context,
-	s *retentionScope,
-	o outcome.Outcome,
-	connect func(context.Context) outcome.Outcome,
-	cause string,
-) (outcome.Outcome, time.Time) {
-	status := &s.Object.Status
-	run := firstRun(s.Now().Add(-guardLag), armedSchedules(s.Object)...)
-	if near := run.Add(-guardLead); s.Now().Before(near) && limitUnchecked(s.Object) == nil {
-		if status.NextForecast != nil && status.NextForecast.After(near) {
-			status.NextForecast = &metav1.Time{Time: near}
-		}
-		return o, near
-	}
-
-	latest := s.Now().Add(heldRecheck)
-	if err := removeUnchecked(ctx, s, connect, cause); err != nil {
-		latest = retryTime(s.Now(), run)
-		if status.Schedule != "" {
-			flagLimitUnchecked(s, v1alpha1.ReasonScheduleNotRemoved, fmt.Sprintf(
-				"the next run cannot be checked against spec.maxDeletions, and its schedule could not be removed: %s; remove the schedule in Harbor",
-				err,
-			))
-		}
-	}
-	if unchecked := limitUnchecked(s.Object); unchecked != nil && !o.Stops() && !s.Object.Spec.DryRun {
-		o = outcome.Wait{Reason: v1alpha1.ReasonRetentionHeld, Message: unchecked.Message, After: reconciler.Interval}
-	}
-
-	return o, latest
-}
-
-// removeUnchecked removes the schedule, and stops a run that has begun.
-func removeUnchecked(
-	ctx context.Context,
-	s *retentionScope,
-	connect func(context.Context) outcome.Outcome,
-	cause string,
-) error {
-	ctx, cancel := lifecycle.WithTimeLeft(ctx, deletionLimit{}.TimeLeft(s.Object, s.Now()))
-	defer cancel()
-	id, stored, err := findRecordedPolicy(ctx, s, connect)
-	if err != nil {
-		return err
-	}
-
-	s.Object.Status.Schedule = stored.Trigger.cron()
-	if s.Object.Status.Schedule != "" {
-		if o := disarm(ctx, s, id, "the next run cannot be checked against spec.maxDeletions"); o.Stops() {
-			return errorOf(o)
-		}
-		flagScheduleRemoved(s, cause)
-	}
-
-	s.Object.Status.Pending = nil
-	noteNoSchedule(s)
-	return errorOf(stopUncheckedRuns(ctx, s, id))
-}
-
-// removeUnwanted applies the removal of spec.trigger if the reconcile did not get that far: the
-// schedule would go on running, and no longer be checked against the limit. It returns when to try
-// again, zero for no need.
-func removeUnwanted(
-	ctx context.Context,
-	s *retentionScope,
-	o outcome.Outcome,
-	connect func(context.Context) outcome.Outcome,
-) time.Time {
-	policy := s.Object
-	run := firstRun(s.Now(), armedSchedules(policy)...)
-	if !o.Stops() || policy.Spec.MaxDeletions == nil || run.IsZero() || !isRecorded(policy) ||
-		policy.Status.PreviewOnly ||
-		(condition.Rule{}).From(o).Reason == v1alpha1.ReasonOwnedByAnother {
-		return time.Time{}
-	}
-
-	own := policy.Status.Ownership
-	if own.Origin == v1alpha1.OriginAdopted && !lifecycle.Fields(own.Fields).Has("trigger") {
-		return time.Time{} // The schedule was never the resource's.
-	}
-
-	id, stored, err := findRecordedPolicy(ctx, s, connect)
-	if err == nil && stored.Trigger.cron() != "" {
-		err = errorOf(disarm(ctx, s, id, "the spec has no trigger"))
+	if cause := explainUncheckedRun(scope, checkErr); cause != "" {
+		return l.failClosed(ctx, scope, result, connect, cause)
 	}
 
 	switch {
-	case errors.Is(err, errPolicyGone):
-	case err != nil:
-		return retryTime(s.Now(), run)
+	case policy.Status.Schedule != "":
+		clearCondition(scope, v1alpha1.ConditionLimitUnchecked)
+		return result, valueOrZero(policy.Status.NextForecast).Time
+	case checkErr != nil:
+		// The schedule is removed, but a run may still have to be stopped.
+		run := recentOrNextRun(scope.Now(), cronOf(policy))
+		return result, nextRetry(scope.Now(), run)
 	default:
-		policy.Status.Pending = nil
-		noteNoSchedule(s)
+		return result, time.Time{}
+	}
+}
+
+// checkRecordedPolicy checks the policy that the status records against the limit.
+// It needs neither the Project nor valid rules in the spec.
+func (l deletionLimit) checkRecordedPolicy(ctx context.Context, scope *retentionScope, connect connectFunc) error {
+	ctx, cancel := lifecycle.WithTimeLeft(ctx, l.TimeLeft(scope.Object, scope.Now()))
+	defer cancel()
+
+	id, stored, err := findRecordedPolicy(ctx, scope, connect)
+	if err != nil {
+		return err
 	}
 
+	if stored.hasSchedule() {
+		excessive, result := checkNextRun(ctx, scope, id, &stored)
+		if excessive != nil {
+			scope.Warn(v1alpha1.ReasonRetentionHeld, "the schedule is removed: "+limitMessage(excessive, scope.Object))
+		}
+		return outcomeError(result)
+	}
+
+	confirmScheduleRemoved(scope)
+	clearScheduleStatus(scope)
+
+	// A run that was due just now may have started before the schedule was removed.
+	run := recentOrNextRun(scope.Now(), cronOf(scope.Object))
+	if run.IsZero() || run.After(scope.Now()) {
+		return nil
+	}
+	return outcomeError(stopExcessiveRuns(ctx, scope, id, stored, nil))
+}
+
+// explainUncheckedRun says why the next run is not known to be within the limit. checkErr is the error of
+// checkRecordedPolicy, if any. It returns "" if a forecast covers the run, or if no run is scheduled.
+func explainUncheckedRun(scope *retentionScope, checkErr error) string {
+	policy := scope.Object
+	if recentOrNextRun(scope.Now(), possibleSchedules(policy)...).IsZero() {
+		return ""
+	}
+
+	if checkErr != nil {
+		if hasValidForecast(policy, scope.Now()) {
+			return ""
+		}
+		return checkErr.Error()
+	}
+
+	// A failed scan is not returned as an error. It leaves this condition instead.
+	scanFailure := findCondition(policy, v1alpha1.ConditionArtifactsUnchecked)
+	if scanFailure != nil && policy.Status.Schedule != "" {
+		return scanFailure.Message
+	}
+	return ""
+}
+
+// failClosed handles a run that could not be checked. It removes the schedule if the run is near.
+// Otherwise it only asks for another check in time, because every short outage would cause two writes.
+func (l deletionLimit) failClosed(
+	ctx context.Context, scope *retentionScope, result outcome.Outcome, connect connectFunc, cause string,
+) (reported outcome.Outcome, deadline time.Time) {
+	policy := scope.Object
+	status := &policy.Status
+	run := recentOrNextRun(scope.Now(), possibleSchedules(policy)...)
+
+	guardStart := run.Add(-guardBeforeRun)
+	if scope.Now().Before(guardStart) && limitUncheckedCondition(policy) == nil {
+		if status.NextForecast != nil && status.NextForecast.After(guardStart) {
+			status.NextForecast = &metav1.Time{Time: guardStart}
+		}
+		return result, guardStart
+	}
+
+	deadline = scope.Now().Add(heldRecheckInterval)
+	if err := l.removeUncheckedSchedule(ctx, scope, connect, cause); err != nil {
+		deadline = nextRetry(scope.Now(), run)
+		if status.Schedule != "" {
+			reportScheduleNotRemoved(scope, err)
+		}
+	}
+
+	// The resource must not be Ready while its limit is unchecked, unless it only makes a dry run.
+	unchecked := limitUncheckedCondition(policy)
+	if unchecked == nil || result.Stops() || policy.Spec.DryRun {
+		return result, deadline
+	}
+
+	wait := outcome.Wait{Reason: v1alpha1.ReasonRetentionHeld, Message: unchecked.Message, After: reconciler.Interval}
+	return wait, deadline
+}
+
+// removeUncheckedSchedule removes the schedule in Harbor, and stops any scheduled run that has already started.
+func (l deletionLimit) removeUncheckedSchedule(
+	ctx context.Context, scope *retentionScope, connect connectFunc, cause string,
+) error {
+	ctx, cancel := lifecycle.WithTimeLeft(ctx, l.TimeLeft(scope.Object, scope.Now()))
+	defer cancel()
+
+	id, stored, err := findRecordedPolicy(ctx, scope, connect)
+	if err != nil {
+		return err
+	}
+
+	status := &scope.Object.Status
+	status.Schedule = stored.Trigger.cron()
+	if stored.hasSchedule() {
+		result := removeSchedule(ctx, scope, id, "the next run cannot be checked against spec.maxDeletions")
+		if result.Stops() {
+			return outcomeError(result)
+		}
+		reportScheduleRemoved(scope, cause)
+	}
+
+	status.Pending = nil
+	clearScheduleStatus(scope)
+	return outcomeError(stopUncheckedRuns(ctx, scope, id))
+}
+
+// removeUnwantedSchedule applies the removal of spec.trigger if the reconcile failed before it did so. Otherwise the
+// schedule would keep running without being checked against the limit. It returns when to retry, or the zero time.
+func removeUnwantedSchedule(
+	ctx context.Context, scope *retentionScope, result outcome.Outcome, connect connectFunc,
+) time.Time {
+	policy := scope.Object
+	run := firstRunAfter(scope.Now(), possibleSchedules(policy)...)
+	if !result.Stops() || policy.Spec.MaxDeletions == nil || run.IsZero() {
+		return time.Time{}
+	}
+	if !mayOwnPolicy(policy, result) || !managesSchedule(policy) {
+		return time.Time{}
+	}
+
+	id, stored, err := findRecordedPolicy(ctx, scope, connect)
+	if errors.Is(err, errPolicyGone) {
+		return time.Time{}
+	}
+	if err != nil {
+		return nextRetry(scope.Now(), run)
+	}
+
+	if stored.hasSchedule() {
+		if removal := removeSchedule(ctx, scope, id, "the spec has no trigger"); removal.Stops() {
+			return nextRetry(scope.Now(), run)
+		}
+	}
+
+	policy.Status.Pending = nil
+	clearScheduleStatus(scope)
 	return time.Time{}
 }
 
-// noteNoSchedule records that Harbor has no schedule. The earlier rules stay: the run that would
-// end the comparison with them has not happened.
-func noteNoSchedule(s *retentionScope) {
-	status := &s.Object.Status
-	status.Schedule = ""
-	if status.Forecast != nil && status.Forecast.Schedule != "" {
-		status.Forecast = nil
-		status.NextForecast = nil
+// isRunApproved reports whether a scan that ended shortly before the run has found it within the limit.
+func isRunApproved(policy *v1alpha1.RetentionPolicy, run time.Time) bool {
+	forecast := policy.Status.Forecast
+	if forecast == nil || exceedsLimit(forecast, policy) {
+		return false
 	}
-	flagForecast(s)
+
+	lastScanDue := run.Add(-scanLeadTime(forecast))
+	return !scanEnd(forecast).Before(lastScanDue)
 }
 
-// retryTime is when to try again to reach Harbor: the nearer a run is, the sooner.
-func retryTime(now, run time.Time) time.Time {
-	if run.IsZero() {
-		return run
+// hasValidForecast reports whether the forecast in the status is within the limit and still up to date.
+func hasValidForecast(policy *v1alpha1.RetentionPolicy, now time.Time) bool {
+	status := &policy.Status
+	isWithinLimit := status.Forecast != nil && !exceedsLimit(status.Forecast, policy)
+	isUpToDate := status.Pending == nil && status.NextForecast != nil && now.Before(status.NextForecast.Time)
+	scanFailed := apimeta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionArtifactsUnchecked)
+	return isWithinLimit && isUpToDate && !scanFailed
+}
+
+// mayOwnPolicy reports whether the status records a policy that Harbor may have, and no other resource manages it.
+func mayOwnPolicy(policy *v1alpha1.RetentionPolicy, result outcome.Outcome) bool {
+	knowsProject := policy.Status.Ownership != nil && policy.Status.Ownership.Project != ""
+	mayExist := policy.GetRemoteID() != "" || policy.Status.CreationStarted
+	return knowsProject && mayExist && outcomeReason(result) != v1alpha1.ReasonOwnedByAnother
+}
+
+// managesSchedule is false if the schedule in Harbor was never the resource's own: the resource has only made
+// dry runs, or has adopted the policy without ever setting spec.trigger.
+func managesSchedule(policy *v1alpha1.RetentionPolicy) bool {
+	if policy.Status.PreviewOnly {
+		return false
 	}
-	return now.Add(min(max(run.Sub(now)/8, time.Second), reconciler.Interval))
+
+	record := policy.Status.Ownership
+	return record.Origin != v1alpha1.OriginAdopted || slices.Contains(record.Fields, "trigger")
 }
 
-// limitUnchecked returns the condition LimitUnchecked, or nil. While a resource has it, a missing
-// schedule is one that the operator removed.
-func limitUnchecked(o *v1alpha1.RetentionPolicy) *metav1.Condition {
-	return apimeta.FindStatusCondition(o.Status.Conditions, v1alpha1.ConditionLimitUnchecked)
-}
+// outcomeReason returns the reason that a condition would show for an outcome.
+func outcomeReason(result outcome.Outcome) string { return condition.Rule{}.From(result).Reason }
 
-// awaitsReading reports whether only a successful reading restores the schedule of a policy.
-func awaitsReading(o *v1alpha1.RetentionPolicy, live retentionBody) bool {
-	return limitUnchecked(o) != nil && limited(o) && live.Trigger.cron() == ""
-}
-
-func scheduleRemovedMessage(cause string) string {
-	return "the schedule is removed until the next run can be checked against spec.maxDeletions: " + cause
-}
-
-func flagScheduleRemoved(s *retentionScope, cause string) {
-	flagLimitUnchecked(s, v1alpha1.ReasonScheduleRemoved, scheduleRemovedMessage(cause))
-}
-
-// confirmRemoval corrects the condition LimitUnchecked of a policy that turns out to have no schedule.
-func confirmRemoval(s *retentionScope) {
-	if unchecked := limitUnchecked(s.Object); unchecked != nil && unchecked.Reason != v1alpha1.ReasonScheduleRemoved {
-		flagScheduleRemoved(s, "Harbor could not be reached before the run")
-	}
-}
-
-func flagLimitUnchecked(s *retentionScope, reason, message string) {
-	if was := limitUnchecked(s.Object); was == nil || was.Reason != reason {
-		s.Warn(v1alpha1.ConditionLimitUnchecked, message)
-	}
-	s.Flag(v1alpha1.ConditionLimitUnchecked, reason, message)
-}
-
-func errorOf(o outcome.Outcome) error {
-	if !o.Stops() {
+// outcomeError returns an error with the message of an outcome that ends the reconcile, and nil for any other.
+func outcomeError(result outcome.Outcome) error {
+	if !result.Stops() {
 		return nil
 	}
-	return errors.New(condition.Rule{}.From(o).Message)
+	return errors.New(condition.Rule{}.From(result).Message)
 }

@@ -11,25 +11,47 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/harbor/rules"
 )
 
-// artifact is an image, a chart or the like, as Harbor lists it.
+// This file evaluates single retention rules as Harbor does. A rule selects artifacts by repository and tag, and its
+// template says which of those to retain: all of them, the newest N, or those pushed or pulled in the last N days.
+// In a repository that some rule covers, a run deletes every artifact that no rule retains.
+
+// These templates need special handling. The others, latestPushedK and nDaysSinceLastPush, go by the push time.
+const (
+	templateAlways        = "always"
+	templateLatestPulled  = "latestPulledN"
+	templateLatestActive  = "latestActiveK"
+	templateDaysSincePull = "nDaysSinceLastPull"
+)
+
+const (
+	// defaultRetainedDays is Harbor's value for a rule without a valid number of days.
+	defaultRetainedDays = 30
+	// defaultRetainedCount is Harbor's value for a rule without a valid number of artifacts.
+	defaultRetainedCount = 10
+	// maxRuleAmount caps the parameter of a rule, so that it converts safely from float64 to int64.
+	maxRuleAmount = 1 << 53
+)
+
+// artifact is an image, a chart or another OCI artifact, as Harbor lists it.
 type artifact struct {
 	activity
 
 	Digest string        `json:"digest"`
 	Tags   []artifactTag `json:"tags"`
-	// References are the children of an index.
+	// References are the children of an image index.
 	References []artifactReference `json:"references"`
-	// Accessories are listed only on request.
+	// Accessories are listed only if the request asks for them.
 	Accessories []accessory `json:"accessories"`
 }
 
+// artifactReference points from an image index to one of its children.
 type artifactReference struct {
 	Child string `json:"child_digest"`
-	// Platform is set for an image. A child without one may be an index.
+	// Platform is set for an image. A child without a platform may be another index.
 	Platform *struct{} `json:"platform"`
 }
 
-// accessory is a signature, an SBOM or the like. Harbor deletes it with its artifact.
+// accessory is an attachment such as a signature or an SBOM. Harbor deletes it together with its artifact.
 type accessory struct {
 	Type   string `json:"type"`
 	Digest string `json:"digest"`
@@ -41,6 +63,7 @@ type artifactTag struct {
 	Name string `json:"name"`
 }
 
+// activity holds the times of the last push and the last pull of an artifact or a tag.
 type activity struct {
 	Pushed time.Time `json:"push_time"`
 	Pulled time.Time `json:"pull_time"`
@@ -54,117 +77,176 @@ func (a artifact) tagNames() []string {
 	return names
 }
 
-// lastUse is the time by which a template ranks an artifact, in seconds.
+// lastUse returns the Unix time by which a template ranks the artifact. Like Harbor, it uses whole seconds,
+// and takes the latest time among the artifact and its tags.
 func (a artifact) lastUse(template string) int64 {
 	pushed := a.Pushed.Unix()
 	pulled := a.Pulled.Unix()
 	for _, tag := range a.Tags {
-		pushed, pulled = max(pushed, tag.Pushed.Unix()), max(pulled, tag.Pulled.Unix())
+		pushed = max(pushed, tag.Pushed.Unix())
+		pulled = max(pulled, tag.Pulled.Unix())
 	}
+
 	switch template {
-	case "latestPulledN", "nDaysSinceLastPull":
+	case templateLatestPulled, templateDaysSincePull:
 		return pulled
-	case "latestActiveK":
+	case templateLatestActive:
 		return max(pushed, pulled)
+	default:
+		return pushed
 	}
-	return pushed
 }
 
-// matcher evaluates the selectors of rules.
+// matcher evaluates the selectors of rules. Repository names are passed without their project.
+// Callers check Err, which returns the first failure to evaluate a pattern.
 type matcher struct{ rules.Matcher }
 
+// newMatcher returns a matcher that fails once the context has ended.
 func newMatcher(ctx context.Context) *matcher {
-	return &matcher{rules.Matcher{Stop: func(float64) error {
+	stopWithContext := func(float64) error {
 		if err := ctx.Err(); err != nil {
 			return fmt.Errorf("match the patterns: %w", err)
 		}
 		return nil
-	}}}
+	}
+
+	return &matcher{Matcher: rules.Matcher{Stop: stopWithContext}}
 }
 
-// covers reports whether a rule applies to a repository, which is named without its project.
-func (m *matcher) covers(rule retentionRuleBody, name string) bool {
-	return !rule.Disabled && !slices.ContainsFunc(rule.Scope[repository], func(s selectorBody) bool {
-		return !m.PassesName(v1alpha1.Selector(s), name)
-	})
+// coversRepository reports whether a rule is enabled and the repository passes all of its scope selectors.
+func (m *matcher) coversRepository(rule retentionRuleBody, name string) bool {
+	if rule.Disabled {
+		return false
+	}
+
+	for _, selector := range rule.Scope[repository] {
+		if !m.PassesName(v1alpha1.Selector(selector), name) {
+			return false
+		}
+	}
+	return true
 }
 
-// selects reports whether an artifact with these tags passes every tag selector of a rule.
-func (m *matcher) selects(rule retentionRuleBody, tags []string) bool {
-	return !slices.ContainsFunc(rule.Tags, func(s selectorBody) bool {
-		return !m.PassesTags(v1alpha1.Selector(s), tags)
-	})
+// selectsTags reports whether an artifact with these tags passes all tag selectors of a rule.
+func (m *matcher) selectsTags(rule retentionRuleBody, tags []string) bool {
+	for _, selector := range rule.Tags {
+		if !m.PassesTags(v1alpha1.Selector(selector), tags) {
+			return false
+		}
+	}
+	return true
 }
 
-// protects reports whether an immutable tag rule keeps a retention run from deleting an artifact.
-// Harbor reads the first selector of each list.
-func (m *matcher) protects(rule tagRuleBody, name string, tags []string) bool {
+// protects reports whether an immutable tag rule keeps a retention run from deleting an artifact with these tags.
+func (m *matcher) protects(rule tagRuleBody, repositoryName string, tags []string) bool {
 	if rule.Disabled || len(rule.Tags) == 0 || len(rule.Scope[repository]) == 0 {
 		return false
 	}
-	ofTags := v1alpha1.Selector(rule.Tags[0])
-	ofTags.Extras = `{"untagged":false}`
-	return m.PassesName(v1alpha1.Selector(rule.Scope[repository][0]), name) && m.PassesTags(ofTags, tags)
+
+	// Harbor reads only the first selector of each list.
+	repositorySelector := v1alpha1.Selector(rule.Scope[repository][0])
+	tagSelector := v1alpha1.Selector(rule.Tags[0])
+	tagSelector.Extras = `{"untagged":false}`
+
+	return m.PassesName(repositorySelector, repositoryName) && m.PassesTags(tagSelector, tags)
 }
 
-// provenBy reports whether a selected artifact shows that the patterns of a rule match. By default
-// Harbor selects an artifact without tags whatever the pattern is, so such an artifact says nothing
-// about a pattern that asks for certain tags.
-func (r retentionRuleBody) provenBy(selected artifact) bool {
-	return len(selected.Tags) > 0 || !slices.ContainsFunc(r.Tags, func(s selectorBody) bool {
-		return s.Decoration != "excludes" && strings.Trim(s.Pattern, "*") != ""
+// isProvenBy reports whether a selected artifact shows that the rule's patterns match something. By default, Harbor
+// selects an untagged artifact whatever the pattern is. Such an artifact proves "**", but not "release-*".
+func (r retentionRuleBody) isProvenBy(selected artifact) bool {
+	if len(selected.Tags) > 0 {
+		return true
+	}
+
+	asksForCertainTags := slices.ContainsFunc(r.Tags, func(selector selectorBody) bool {
+		return selector.Decoration != "excludes" && strings.Trim(selector.Pattern, "*") != ""
 	})
+	return !asksForCertainTags
 }
 
-// narrows reports whether a rule is enabled and can miss every artifact of a project.
-func (r retentionRuleBody) narrows() bool {
-	return !r.Disabled && !r.selectorsBody.same(selectorsOf(nil, nil))
+// canMatchNothing reports whether the rule is enabled and its selectors could miss every artifact of a project.
+func (r retentionRuleBody) canMatchNothing() bool {
+	return !r.Disabled && !r.selectorsBody.same(selectEverything())
 }
 
-// number is the count or the days of a rule, as Harbor reads them.
-func (r retentionRuleBody) number() int64 {
-	if n, isNumber := r.Params[r.Template].(float64); isNumber && n >= 0 {
-		return int64(min(n, 1<<53))
+// amount returns the rule's parameter, which is a number of artifacts or of days.
+func (r retentionRuleBody) amount() int64 {
+	value, isNumber := r.Params[r.Template].(float64)
+
+	switch {
+	case isNumber && value >= 0:
+		return int64(min(value, maxRuleAmount))
+	case strings.HasPrefix(r.Template, "nDays"):
+		return defaultRetainedDays
+	default:
+		return defaultRetainedCount
 	}
-	if strings.HasPrefix(r.Template, "nDays") {
-		return 30
+}
+
+// isCountBased reports whether the rule retains the newest N artifacts, as latestPushedK does.
+func (r retentionRuleBody) isCountBased() bool { return strings.HasPrefix(r.Template, "latest") }
+
+// isAgeBased reports whether the rule retains the artifacts of the last N days, as nDaysSinceLastPush does.
+func (r retentionRuleBody) isAgeBased() bool { return strings.Contains(r.Template, "Days") }
+
+// retains reports whether a rule that is not count-based retains an artifact that it selects.
+func (r retentionRuleBody) retains(selected artifact, now time.Time) bool {
+	if !r.isAgeBased() {
+		return true
 	}
-	return 10
+
+	maxAge := 24 * time.Hour * time.Duration(r.amount())
+	return selected.lastUse(r.Template) >= now.Add(-maxAge).Unix()
 }
 
-// counts reports whether a rule retains the newest artifacts up to a number.
-func (r retentionRuleBody) counts() bool { return strings.HasPrefix(r.Template, "latest") }
-
-// retains reports whether a rule that does not count retains an artifact that it selects.
-func (r retentionRuleBody) retains(a artifact, now time.Time) bool {
-	return !strings.Contains(r.Template, "Days") ||
-		a.lastUse(r.Template) >= now.Add(-24*time.Hour*time.Duration(r.number())).Unix()
-}
-
-// includes reports whether a rule that counts retains whatever another one does in a repository
-// that both cover. Harbor sorts the same artifacts in the same way for both, so that holds among
-// ties too.
+// includes reports whether this rule retains every artifact that the other rule retains, in a repository
+// that both cover. That also holds for ties, because Harbor sorts the same artifacts in the same way for both.
 func (r retentionRuleBody) includes(other retentionRuleBody) bool {
-	return r.Template == other.Template && r.number() >= other.number() && slices.Equal(r.Tags, other.Tags)
+	return r.Template == other.Template && r.amount() >= other.amount() && slices.Equal(r.Tags, other.Tags)
 }
 
-// keepsAll reports whether the rules alone prove that next deletes nothing that earlier keeps. False proves nothing.
-func keepsAll(earlier, next []retentionRuleBody) bool {
-	everywhere := selectorsOf(nil, nil)
-	for _, rule := range next {
-		// A rule exposes the repositories that it covers, unless it retains everything in them.
-		harmless := rule.Disabled || (rule.Template == "always" && slices.Equal(rule.Tags, everywhere.Tags))
-		if !harmless && !slices.ContainsFunc(earlier, func(old retentionRuleBody) bool {
-			return !old.Disabled && (sameScope(old.Scope, rule.Scope) || sameScope(old.Scope, everywhere.Scope))
-		}) {
+// deletesNothingNew reports whether the rules alone prove that newRules keep every artifact that oldRules keep,
+// as when latestPushedK grows from 10 to 20. If it returns false, only a scan of the project can tell.
+func deletesNothingNew(oldRules, newRules []retentionRuleBody) bool {
+	for _, rule := range newRules {
+		if !rule.Disabled && rule.mayExposeRepositories(oldRules) {
 			return false
 		}
 	}
 
-	return !slices.ContainsFunc(earlier, func(old retentionRuleBody) bool {
-		return !old.Disabled && !slices.ContainsFunc(next, func(rule retentionRuleBody) bool {
-			return !rule.Disabled && rule.selectorsBody.same(old.selectorsBody) &&
-				(rule.Template == "always" || (rule.Template == old.Template && rule.number() >= old.number()))
-		})
-	})
+	for _, rule := range oldRules {
+		if !rule.Disabled && !slices.ContainsFunc(newRules, rule.isPreservedBy) {
+			return false
+		}
+	}
+
+	return true
 }
+
+// mayExposeRepositories reports whether the rule may cause deletions in repositories that no old rule covered.
+func (r retentionRuleBody) mayExposeRepositories(oldRules []retentionRuleBody) bool {
+	everything := selectEverything()
+	retainsAllTags := r.Template == templateAlways && slices.Equal(r.Tags, everything.Tags)
+	if retainsAllTags {
+		return false
+	}
+
+	for _, old := range oldRules {
+		coversScope := sameScope(old.Scope, r.Scope) || sameScope(old.Scope, everything.Scope)
+		if !old.Disabled && coversScope {
+			return false
+		}
+	}
+	return true
+}
+
+// isPreservedBy reports whether a new rule has the same selectors as this rule and retains at least as much.
+func (r retentionRuleBody) isPreservedBy(newRule retentionRuleBody) bool {
+	if newRule.Disabled || !newRule.selectorsBody.same(r.selectorsBody) {
+		return false
+	}
+	return newRule.Template == templateAlways || newRule.includes(r)
+}
+
+// selectEverything returns the selectors for all tags in all repositories.
+func selectEverything() selectorsBody { return selectorsOf(nil, nil) }

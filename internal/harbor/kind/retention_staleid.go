@@ -11,91 +11,93 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/harborclient"
 )
 
-// Before 2.14, Harbor deletes a retention policy but leaves its id in the project's metadata.
-// It refuses a new policy for that project until the stale id is removed.
+// Before 2.14, Harbor deletes a retention policy but leaves its id in the project's metadata, as retention_id.
+// Harbor refuses a new policy for that project until this stale id is removed.
 
-func retentionIDPath(project string) string {
-	return "/projects/" + project + "/metadatas/retention_id"
-}
-
-// recordedPolicies returns Harbor's ids of the policies that a resource manages or has managed.
-func recordedPolicies(o *v1alpha1.RetentionPolicy) []string {
-	records := []v1alpha1.PreviousObject{{ID: o.GetRemoteID()}}
-	if o.Status.Ownership != nil {
-		records = append(records, o.Status.Ownership.Previous...)
-	}
-
-	var policies []string
-	for _, record := range records {
-		if _, policy, _ := strings.Cut(record.ID, "/"); policy != "" {
-			policies = append(policies, policy)
-		}
-	}
-
-	return policies
-}
-
-// CleanUp removes the id of the resource's deleted policy from its project.
+// CleanUp implements lifecycle.Cleaner. It removes the id of the resource's deleted policy from the project.
 func (r retentions) CleanUp(ctx context.Context, want retentionBody) error {
 	return r.removeStaleID(ctx, want.project, want.recorded)
 }
 
-// removeStaleID removes a project's retention_id if it names one of the policies, and that policy is deleted.
+// removeStaleID removes a project's retention_id if it is one of ownPolicyIDs and that policy is deleted.
 // A policy that still exists keeps its id: without it, the policy would go on deleting images unseen.
-func (r retentions) removeStaleID(ctx context.Context, project string, policies []string) error {
-	if project == "" || len(policies) == 0 {
+func (r retentions) removeStaleID(ctx context.Context, projectID string, ownPolicyIDs []string) error {
+	if projectID == "" || len(ownPolicyIDs) == 0 {
 		return nil
 	}
 
-	current, err := r.current(ctx, project)
+	policyID, err := r.current(ctx, projectID)
 	if harborclient.Is(err, harborclient.NotFound) {
-		return nil
+		return nil // The project was deleted, together with its metadata.
 	}
-	if err != nil || !slices.Contains(policies, current) {
+	if err != nil {
 		return err
 	}
+	if !slices.Contains(ownPolicyIDs, policyID) {
+		return nil
+	}
 
-	deleted, err := r.harbor.RetentionPolicyDeleted(ctx, current)
+	deleted, err := r.harbor.RetentionPolicyDeleted(ctx, policyID)
 	if err != nil || !deleted {
 		return err
 	}
 
-	err = r.harbor.Delete(ctx, retentionIDPath(project))
+	err = r.harbor.Delete(ctx, retentionIDPath(projectID))
 	if harborclient.Is(err, harborclient.Forbidden) {
 		err = fmt.Errorf("%w; the Harbor account needs the permission to delete project metadata", err)
 	}
 	if err != nil {
-		return fmt.Errorf("remove the id of the deleted policy %s from its project: %w", current, err)
+		return fmt.Errorf("remove the id of the deleted policy %s from its project: %w", policyID, err)
 	}
 
 	return nil
 }
 
 // isStale reports whether a policy could not be read because it is deleted.
-func (r retentions) isStale(ctx context.Context, policy string, readErr error) bool {
+// Harbor answers with status 500 both for a deleted policy and in an outage, so this takes a second request.
+func (r retentions) isStale(ctx context.Context, policyID string, readErr error) bool {
 	if !harborclient.Is(readErr, harborclient.Unavailable) {
 		return false
 	}
 
-	deleted, _ := r.harbor.RetentionPolicyDeleted(ctx, policy) // The caller reports readErr.
+	deleted, _ := r.harbor.RetentionPolicyDeleted(ctx, policyID) // If this fails too, the caller reports readErr.
 	return deleted
 }
 
-// staleIDError is NotFound for a policy of the resource, whose id Create removes.
-// For the policy of another client, it says how to remove the id.
-func staleIDError(policy string, want retentionBody) error {
-	path := "/retentions/" + policy
-	if slices.Contains(want.recorded, policy) {
+// staleIDError returns the error for a project with a stale id. For a policy of this resource, the error is NotFound,
+// and Create then removes the id. For another client's policy, the error tells the user how to remove the id.
+func staleIDError(policyID string, want retentionBody) error {
+	path := "/retentions/" + policyID
+	if slices.Contains(want.recorded, policyID) {
 		return harborclient.Missing(path)
 	}
 
 	message := fmt.Sprintf(
 		"the policy is deleted, but project %q still has retention_id %s and can get no new policy; "+
 			"remove the id with DELETE /api/v2.0%s",
-		want.projectName,
-		policy,
-		retentionIDPath(want.project),
-	)
+		want.projectName, policyID, retentionIDPath(want.project))
 
 	return &harborclient.Error{Method: http.MethodGet, Path: path, Class: harborclient.Blocked, Message: message}
+}
+
+// recordedPolicies returns Harbor's ids of the policies that a resource manages or has managed.
+func recordedPolicies(policy *v1alpha1.RetentionPolicy) []string {
+	records := []v1alpha1.PreviousObject{{ID: policy.GetRemoteID()}}
+	if policy.Status.Ownership != nil {
+		records = append(records, policy.Status.Ownership.Previous...)
+	}
+
+	var policyIDs []string
+	for _, record := range records {
+		// A recorded id has the form "<project>/<policy>".
+		if _, policyID, _ := strings.Cut(record.ID, "/"); policyID != "" {
+			policyIDs = append(policyIDs, policyID)
+		}
+	}
+
+	return policyIDs
+}
+
+func retentionIDPath(projectID string) string {
+	return "/projects/" + projectID + "/metadatas/retention_id"
 }

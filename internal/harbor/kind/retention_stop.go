@@ -13,106 +13,123 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// finalLead is how long before a run with a limit the project is read once more. On a large project
-// that reading ends after the run has begun, but Harbor too reads a whole repository before it
-// deletes from it, and until then it can be stopped.
-const finalLead = 2 * time.Second
+// Removing the schedule of a retention policy does not stop a run that has already started.
+// The functions in this file stop such a run if it may delete more than spec.maxDeletions.
 
-// executionActionBody is what to do with a run.
+const (
+	// finalScanLeadTime is how long before a limited run the project is scanned one last time. On a large project,
+	// that scan ends after the run has started. But Harbor also reads a whole repository before it deletes from it,
+	// and until then the run can be stopped.
+	finalScanLeadTime = 2 * time.Second
+
+	// uncheckedRunReason is the reason for stopping a run whose deletions are unknown.
+	uncheckedRunReason = "could not be checked against spec.maxDeletions"
+)
+
+// executionActionBody is the request that stops a run.
 type executionActionBody struct {
 	Action string `json:"action"`
 }
 
-// stopExcessiveRuns stops the scheduled runs of a policy that has lost its schedule, unless they
-// are known to be within the limit. Removing a schedule does not stop them. Exceeded is the
-// forecast that is over the limit, nil if none is known.
+// stopExcessiveRuns stops the scheduled runs in progress, unless they are known to be within the limit.
+// excessive is the forecast that exceeded the limit, or nil if the caller has none.
 func stopExcessiveRuns(
-	ctx context.Context,
-	s *retentionScope,
-	id string,
-	stored retentionBody,
-	exceeded *v1alpha1.RetentionForecast,
+	ctx context.Context, scope *retentionScope, id string, stored retentionBody, excessive *v1alpha1.RetentionForecast,
 ) outcome.Outcome {
-	err := stopRuns(ctx, s, id, func() string {
-		f := exceeded
-		limit := *s.Object.Spec.MaxDeletions
-		if !holdsNow(f, stored, s.Now()) {
-			var err error
-			if f, err = forecastRun(ctx, s.Harbor.Client, stored, s.Now()); err != nil {
-				return notChecked
-			}
-		}
-		if f.MostDeleted() <= limit {
-			return ""
-		}
-		return fmt.Sprintf("would delete %s while spec.maxDeletions is %d", f.Share(), limit)
-	})
-	return outcomeOfStop(s, err, exceeded != nil)
+	err := stopRuns(ctx, scope, id, func() string { return findStopReason(ctx, scope, stored, excessive) })
+
+	// Without a sign of an excessive run, a missing permission does not deserve a warning.
+	if excessive == nil && harborclient.Is(err, harborclient.Forbidden) {
+		return outcome.Continue{}
+	}
+	return reportStopResult(scope, err)
 }
 
-// stopUncheckedRuns stops every scheduled run of a policy.
-func stopUncheckedRuns(ctx context.Context, s *retentionScope, id string) outcome.Outcome {
-	return outcomeOfStop(s, stopRuns(ctx, s, id, func() string { return notChecked }), true)
+// stopUncheckedRuns stops every scheduled run in progress. It is used when no forecast can be made.
+func stopUncheckedRuns(ctx context.Context, scope *retentionScope, id string) outcome.Outcome {
+	err := stopRuns(ctx, scope, id, func() string { return uncheckedRunReason })
+	return reportStopResult(scope, err)
 }
 
-const notChecked = "could not be checked against spec.maxDeletions"
-
-// outcomeOfStop lets an account go on that may not list or stop runs. With warn, that is reported.
-func outcomeOfStop(s *retentionScope, err error, warn bool) outcome.Outcome {
+// reportStopResult converts the error of stopRuns to an outcome.
+// If the account may not list or stop runs, it sends a warning event and lets the reconcile continue.
+func reportStopResult(scope *retentionScope, err error) outcome.Outcome {
 	if !harborclient.Is(err, harborclient.Forbidden) {
 		return connection.Outcome(err)
 	}
-	if warn {
-		s.Warn(
-			v1alpha1.EventRunNotStopped,
-			"a run that has begun cannot be stopped: "+err.Error()+"; stop it in Harbor",
-		)
-	}
+
+	message := "a run that has begun cannot be stopped: " + err.Error() + "; stop it in Harbor"
+	scope.Warn(v1alpha1.EventRunNotStopped, message)
 	return outcome.Continue{}
 }
 
-// stopRuns stops the scheduled runs in progress. Objection is called only if there is one, and
-// returns why, or nothing to let them finish.
-func stopRuns(ctx context.Context, s *retentionScope, id string, objection func() string) error {
-	_, own, _ := strings.Cut(id, "/")
-	at := "/retentions/" + own + "/executions"
-	runs, err := harborclient.List[executionBody](ctx, s.Harbor.Client, at, nil)
-	runs = slices.DeleteFunc(runs, func(e executionBody) bool {
-		return e.DryRun || e.Status != "Running" || !strings.EqualFold(e.Trigger, onSchedule)
-	})
-	if err != nil || len(runs) == 0 {
+// stopRuns stops the scheduled runs in progress, unless findReason returns "". Manual runs and dry runs continue.
+// findReason may scan the project, so it is called only if there is a run to stop.
+func stopRuns(ctx context.Context, scope *retentionScope, id string, findReason func() string) error {
+	path := executionsPath(id)
+	runs, err := harborclient.List[executionBody](ctx, scope.Harbor.Client, path, nil)
+	if err != nil {
 		return err
 	}
 
-	why := objection()
-	if why == "" {
+	runs = slices.DeleteFunc(runs, func(run executionBody) bool { return !run.isScheduledAndRunning() })
+	if len(runs) == 0 {
+		return nil
+	}
+
+	reason := findReason()
+	if reason == "" {
 		return nil
 	}
 
 	for _, run := range runs {
-		if err := s.Harbor.Client.Patch(
-			ctx,
-			fmt.Sprintf("%s/%d", at, run.ID),
-			executionActionBody{Action: "stop"},
-			nil,
-		); err != nil {
+		runPath := fmt.Sprintf("%s/%d", path, run.ID)
+		if err := scope.Harbor.Client.Patch(ctx, runPath, executionActionBody{Action: "stop"}, nil); err != nil {
 			return err
 		}
-		s.Warn(v1alpha1.EventRunStopped, fmt.Sprintf("stopped run %d, which %s; "+
-			"Harbor finishes a repository in which it has begun to delete, so read the run's log there", run.ID, why))
+
+		message := fmt.Sprintf("stopped run %d, which %s; "+
+			"Harbor finishes a repository in which it has begun to delete, so read the run's log there", run.ID, reason)
+		scope.Warn(v1alpha1.EventRunStopped, message)
 	}
 
 	return nil
 }
 
-// holdsNow reports whether a forecast, which may be nil, is true of a run in progress. One for a
-// later run also counts what expires until then.
-func holdsNow(f *v1alpha1.RetentionForecast, policy retentionBody, now time.Time) bool {
-	if f == nil {
+func (e executionBody) isScheduledAndRunning() bool {
+	return !e.DryRun && e.Status == "Running" && strings.EqualFold(e.Trigger, onSchedule)
+}
+
+// findStopReason says why a run in progress has to be stopped, or returns "" if the run is within the limit.
+// It scans the project unless the given forecast applies to that run.
+func findStopReason(
+	ctx context.Context, scope *retentionScope, stored retentionBody, forecast *v1alpha1.RetentionForecast,
+) string {
+	if !appliesToCurrentRun(forecast, stored, scope.Now()) {
+		fresh, err := forecastRun(ctx, scope.Harbor.Client, stored, scope.Now())
+		if err != nil {
+			return uncheckedRunReason
+		}
+		forecast = fresh
+	}
+
+	limit := *scope.Object.Spec.MaxDeletions
+	if forecast.MostDeleted() <= limit {
+		return ""
+	}
+	return fmt.Sprintf("would delete %s while spec.maxDeletions is %d", forecast.Share(), limit)
+}
+
+// appliesToCurrentRun reports whether a forecast, which may be nil, is valid for a run in progress.
+// With age-based rules, a forecast for a later run is too high, as it counts the artifacts that expire until then.
+func appliesToCurrentRun(forecast *v1alpha1.RetentionForecast, policy retentionBody, now time.Time) bool {
+	if forecast == nil {
 		return false
 	}
-	byAge := slices.ContainsFunc(policy.Rules, func(r retentionRuleBody) bool {
-		return !r.Disabled && strings.Contains(r.Template, "Days")
+
+	dependsOnTime := slices.ContainsFunc(policy.Rules, func(rule retentionRuleBody) bool {
+		return !rule.Disabled && rule.isAgeBased()
 	})
-	return !byAge || f.NextRun == nil || f.NextRun.Time.Before(now.Add(finalLead))
+	isForNow := forecast.NextRun == nil || forecast.NextRun.Time.Before(now.Add(finalScanLeadTime))
+	return isForNow || !dependsOnTime
 }

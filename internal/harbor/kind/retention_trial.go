@@ -10,96 +10,130 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/harborclient"
 )
 
-// savedPolicy is what a dry run replaced. It is stored in the trial policy, in the same write, so
-// no crash or restore can separate the two.
+// Harbor can make a dry run only of the rules that it has stored. To try other rules, the operator briefly replaces
+// the project's policy with a trial policy that has no schedule, starts the run, and restores the original.
+
+// These constants are the values for the last parameter of restoreRetention.
+const (
+	withSchedule    = false
+	withoutSchedule = true
+)
+
+// savedPolicy is the backup of the policy that a trial replaced. It is stored inside the trial policy, in the same
+// write, so that neither a crash nor a restore of Harbor can separate the two.
 type savedPolicy struct {
 	Rules []retentionRuleBody `json:"rules"`
 	Cron  string              `json:"cron"`
-	// Trial is the digest of the rules that replaced them.
+	// Trial is the digest of the trial rules. It shows whether the rules were edited in Harbor afterwards.
 	Trial string `json:"trial"`
 }
 
-// withoutTrial returns the policy as it was before an interrupted dry run. Rules or a schedule that
-// were set in Harbor since then stay.
+// startTrial starts a dry run of trialRules, restores the live policy, and returns the id of the run.
+// Harbor reads the policy before it responds, so the trial rules do not have to stay until the run ends.
+func startTrial(
+	ctx context.Context, harbor *harborclient.Client, id string, live retentionBody, trialRules []retentionRuleBody,
+) (executionID string, err error) {
+	if sameRules(live.Rules, trialRules) {
+		return postDryRun(ctx, harbor, id)
+	}
+
+	trial, err := newTrialPolicy(live, trialRules)
+	if err != nil {
+		return "", err
+	}
+
+	err = putRetention(ctx, harbor, id, live.Trigger, trial)
+	if err == nil {
+		executionID, err = postDryRun(ctx, harbor, id)
+	}
+
+	// Restore the policy even after a failed write, which may have arrived, and even while the manager shuts down.
+	restoreErr := restoreRetention(context.WithoutCancel(ctx), harbor, id, withSchedule)
+	return executionID, errors.Join(err, restoreErr)
+}
+
+// newTrialPolicy returns a policy with the trial rules, no schedule, and a backup of the live policy.
+func newTrialPolicy(live retentionBody, trialRules []retentionRuleBody) (retentionBody, error) {
+	backup, err := json.Marshal(savedPolicy{Rules: live.Rules, Cron: live.Trigger.cron(), Trial: digestOf(trialRules)})
+	if err != nil {
+		return retentionBody{}, fmt.Errorf("save the retention policy: %w", err)
+	}
+
+	trial := live
+	trial.ID = 0
+	trial.Rules = trialRules
+	trial.Trigger = scheduled("")
+	trial.Trigger.Settings.Owner = live.Trigger.Settings.Owner
+	trial.Trigger.Settings.Saved = string(backup)
+	return trial, nil
+}
+
+// postDryRun starts a dry run of the stored policy, and returns the id of the run.
+func postDryRun(ctx context.Context, harbor *harborclient.Client, id string) (string, error) {
+	return harbor.Post(ctx, executionsPath(id), executionBody{DryRun: true}, nil)
+}
+
+// undoTrial restores the original policy if an interrupted dry run has left its trial policy in Harbor.
+func undoTrial(ctx context.Context, harbor *harborclient.Client, id string, live retentionBody) error {
+	if !live.interrupted {
+		return nil
+	}
+	return restoreRetention(ctx, harbor, id, withSchedule)
+}
+
+// restoreRetention replaces a trial policy with its backup, and removes the schedule if dropSchedule is set.
+// It changes nothing else, and does not write if neither change is needed.
+func restoreRetention(ctx context.Context, harbor *harborclient.Client, id string, dropSchedule bool) error {
+	var stored retentionBody
+	if err := harbor.GetObject(ctx, retentionPath(id), &stored); err != nil {
+		return err
+	}
+
+	restored := stored.withoutTrial()
+	hasUnwantedSchedule := dropSchedule && restored.hasSchedule()
+	if !restored.interrupted && !hasUnwantedSchedule {
+		return nil
+	}
+
+	restored.ID = 0
+	if hasUnwantedSchedule {
+		restored.Trigger.Settings.Cron = new("")
+	}
+	return harbor.Put(ctx, retentionPath(id), restored)
+}
+
+// withoutTrial returns the policy as it was before a trial, and sets interrupted if it found a backup.
+// Rules or a schedule that were set in Harbor since the trial take precedence over the backup.
 func (b retentionBody) withoutTrial() retentionBody {
-	var saved savedPolicy
-	if json.Unmarshal([]byte(b.Trigger.Settings.Saved), &saved) != nil {
-		return b
+	var backup savedPolicy
+	if err := json.Unmarshal([]byte(b.Trigger.Settings.Saved), &backup); err != nil {
+		return b // A policy without a readable backup is not a trial policy.
 	}
 
 	b.interrupted = true
 	b.Trigger.Settings.Saved = ""
-	if saved.Trial != digestOf(b.Rules) {
+
+	editedSinceTrial := backup.Trial != digestOf(b.Rules)
+	if editedSinceTrial {
 		return b
 	}
 
-	b.Rules = saved.Rules
-	if b.Trigger.cron() == "" {
-		b.Trigger.Settings.Cron = &saved.Cron
+	b.Rules = backup.Rules
+	if !b.hasSchedule() {
+		b.Trigger.Settings.Cron = &backup.Cron
 	}
-	if b.Trigger.Kind != onSchedule && saved.Cron != "" {
+	if backup.Cron != "" {
 		b.Trigger.Kind = onSchedule
 	}
 
 	return b
 }
 
-// startTrial starts a dry run of other rules and puts the policy back. Harbor reads the policy
-// before it answers, so the run does not need the rules to stay. It returns the id of the run.
-func startTrial(
-	ctx context.Context,
-	harbor *harborclient.Client,
-	id string,
-	live retentionBody,
-	rules []retentionRuleBody,
-) (string, error) {
-	_, own, _ := strings.Cut(id, "/")
-	run := func() (string, error) {
-		return harbor.Post(ctx, "/retentions/"+own+"/executions", executionBody{DryRun: true}, nil)
-	}
-	if sameRules(live.Rules, rules) {
-		return run()
-	}
-
-	saved, err := json.Marshal(savedPolicy{Rules: live.Rules, Cron: live.Trigger.cron(), Trial: digestOf(rules)})
-	if err != nil {
-		return "", fmt.Errorf("save the retention policy: %w", err)
-	}
-
-	trial := live
-	trial.ID, trial.Rules, trial.Trigger = 0, rules, scheduled("")
-	trial.Trigger.Settings.Owner, trial.Trigger.Settings.Saved = live.Trigger.Settings.Owner, string(saved)
-	execution := ""
-	if err = putRetention(ctx, harbor, id, live.Trigger, trial); err == nil {
-		execution, err = run()
-	}
-
-	// A failed write may have arrived, and a manager that shuts down still finishes this.
-	return execution, errors.Join(err, restoreRetention(context.WithoutCancel(ctx), harbor, id, false))
+// retentionPath returns the API path of a policy. The id has the form "<project>/<policy>".
+func retentionPath(id string) string {
+	_, policyID, _ := strings.Cut(id, "/")
+	return "/retentions/" + policyID
 }
 
-// undoTrial puts back the policy that an interrupted dry run replaced, if there was one.
-func undoTrial(ctx context.Context, harbor *harborclient.Client, id string, live retentionBody) error {
-	if !live.interrupted {
-		return nil
-	}
-	return restoreRetention(ctx, harbor, id, false)
-}
-
-// restoreRetention takes back the trial rules of a dry run, and with disarm removes the schedule.
-// It changes nothing else.
-func restoreRetention(ctx context.Context, harbor *harborclient.Client, id string, disarm bool) error {
-	_, own, _ := strings.Cut(id, "/")
-	var stored retentionBody
-	if err := harbor.GetObject(ctx, "/retentions/"+own, &stored); err != nil {
-		return err
-	}
-	earlier := stored.withoutTrial()
-	if disarm && earlier.Trigger.cron() != "" {
-		earlier.Trigger.Settings.Cron = new("")
-	} else if !earlier.interrupted {
-		return nil
-	}
-	earlier.ID = 0
-	return harbor.Put(ctx, "/retentions/"+own, earlier)
-}
+// executionsPath returns the API path of a policy's runs.
+func executionsPath(id string) string { return retentionPath(id) + "/executions" }

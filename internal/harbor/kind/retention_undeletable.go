@@ -9,35 +9,50 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/harborclient"
 )
 
-// What a forecast looks into beyond the list of artifacts. Past these bounds an artifact counts as deletable.
+// Harbor refuses to delete some artifacts even if no retention rule retains them: an artifact with an immutable tag,
+// an artifact whose signature has an immutable tag, and a child of an image index that stays.
+// This file finds those artifacts, so that the forecast of a run does not count them as deleted.
+
+// Beyond these limits an artifact counts as deletable, so the forecast can only become too high.
 const (
-	// maxChildren is for the children of indexes in one repository.
+	// maxChildren is the most children of image indexes that are tracked in one repository.
 	maxChildren = 100_000
-	// maxReads is for the signatures of a project, and again for its children without a platform. Each takes a request.
+	// maxReads is the most requests of one artifactReader. A forecast has one reader for signatures,
+	// and another for children without a platform.
 	maxReads = 1000
 )
 
-// query asks for accessories only where they matter, since Harbor looks them up for each artifact.
-func (t *tally) query() url.Values {
-	if !slices.ContainsFunc(t.immutable, func(rule tagRuleBody) bool { return !rule.Disabled }) {
+// artifactQuery returns the query for listing artifacts. It asks for accessories, such as signatures, only if
+// an immutable tag rule is enabled, because Harbor has to look them up for each artifact.
+func (t *tally) artifactQuery() url.Values {
+	hasEnabledRule := slices.ContainsFunc(t.immutableRules, func(rule tagRuleBody) bool { return !rule.Disabled })
+	if !hasEnabledRule {
 		return nil
 	}
 	return url.Values{"with_accessory": {"true"}}
 }
 
+// isImmutable reports whether an immutable tag rule protects an artifact with these tags in the current repository.
 func (t *tally) isImmutable(tags []string) bool {
-	return slices.ContainsFunc(t.immutable, func(rule tagRuleBody) bool {
+	return slices.ContainsFunc(t.immutableRules, func(rule tagRuleBody) bool {
 		return t.matcher.protects(rule, t.repository, tags)
 	})
 }
 
-// signaturesOf returns the Cosign signatures of an artifact if the tag that Cosign gives them is immutable.
-func (t *tally) signaturesOf(a artifact) []string {
-	if len(a.Accessories) == 0 || !t.isImmutable([]string{strings.Replace(a.Digest, ":", "-", 1) + ".sig"}) {
+// signaturesToCheck returns the digests of an artifact's Cosign signatures, if their usual tag would be immutable.
+// Cosign tags the signature of "sha256:abc" as "sha256-abc.sig".
+func (t *tally) signaturesToCheck(item artifact) []string {
+	if len(item.Accessories) == 0 {
 		return nil
 	}
+
+	signatureTag := strings.Replace(item.Digest, ":", "-", 1) + ".sig"
+	if !t.isImmutable([]string{signatureTag}) {
+		return nil
+	}
+
 	var digests []string
-	for _, attached := range a.Accessories {
+	for _, attached := range item.Accessories {
 		if attached.Type == "signature.cosign" {
 			digests = append(digests, attached.Digest)
 		}
@@ -45,100 +60,119 @@ func (t *tally) signaturesOf(a artifact) []string {
 	return digests
 }
 
-// hasImmutableSignature reports whether Harbor fails to delete a signature, and so its artifact.
-// One that was pushed as a referrer has no tag.
-func (t *tally) hasImmutableSignature(c *candidate) bool {
-	return slices.ContainsFunc(c.signatures, func(digest string) bool {
+// hasImmutableSignature reports whether one of the artifact's signatures really has an immutable tag.
+// Each signature has to be read, because a signature that was pushed as an OCI referrer has no tag.
+func (t *tally) hasImmutableSignature(signed *candidate) bool {
+	return slices.ContainsFunc(signed.signatures, func(digest string) bool {
 		tags := t.readSignature(t.repository, digest).tagNames()
 		return len(tags) > 0 && t.isImmutable(tags)
 	})
 }
 
-// link ties an artifact to the indexes that have it, and an index to its children.
-func (t *tally) link(c *candidate, a artifact) {
-	c.parents = slices.Clone(t.indexes[a.Digest])
-	if len(c.parents) > 0 {
-		c.undecided++
-		t.children = append(t.children, c)
-	}
-
-	references := t.referencesOf(a)
-	if len(references) == 0 || len(t.indexes)+len(references) > maxChildren {
-		return
-	}
-	if t.indexes == nil {
-		t.indexes = map[string][]*candidate{}
-	}
-
-	c.references = references
-	for _, reference := range references {
-		t.indexes[reference.Child] = append(t.indexes[reference.Child], c)
+// linkToParents postpones the decision about an artifact that belongs to an image index until decideChildren.
+func (t *tally) linkToParents(child *candidate, digest string) {
+	child.parents = slices.Clone(t.indexesByChild[digest])
+	if len(child.parents) > 0 {
+		child.openDecisions++
+		t.children = append(t.children, child)
 	}
 }
 
-// referencesOf returns the children of an index, with those of the untagged indexes within it.
-// Harbor does not list such an index, and keeps it as long as its parent.
-func (t *tally) referencesOf(a artifact) []artifactReference {
-	references := slices.Clone(a.References)
+// registerIndex records an image index under the digests of its children, which Harbor lists later.
+// It does nothing for an artifact without children.
+func (t *tally) registerIndex(index *candidate, item artifact) {
+	references := t.collectDescendants(item)
+	if len(references) == 0 || len(t.indexesByChild)+len(references) > maxChildren {
+		return
+	}
+	if t.indexesByChild == nil {
+		t.indexesByChild = map[string][]*candidate{}
+	}
+
+	index.references = references
+	for _, reference := range references {
+		t.indexesByChild[reference.Child] = append(t.indexesByChild[reference.Child], index)
+	}
+}
+
+// collectDescendants returns the children of an index, including the children of untagged indexes nested in it.
+// Harbor does not list such a nested index, and keeps it as long as its parent.
+func (t *tally) collectDescendants(index artifact) []artifactReference {
+	// The slice is also the work queue, and grows during the loop.
+	references := slices.Clone(index.References)
 	for i := 0; i < len(references) && len(references) <= maxChildren; i++ {
-		if references[i].Platform != nil {
+		isImage := references[i].Platform != nil
+		if isImage {
 			continue
 		}
-		if child := t.readChild(t.repository, references[i].Child); len(child.Tags) == 0 {
+
+		child := t.readChild(t.repository, references[i].Child)
+		if len(child.Tags) == 0 {
 			references = append(references, child.References...)
 		}
 	}
+
 	return references
 }
 
-// unlink forgets an index that no policy retains.
-func (t *tally) unlink(c *candidate) {
-	for _, reference := range c.references {
-		t.indexes[reference.Child] = slices.DeleteFunc(t.indexes[reference.Child], func(index *candidate) bool {
-			return index == c
-		})
-		if len(t.indexes[reference.Child]) == 0 {
-			delete(t.indexes, reference.Child)
+// unregisterIndex forgets an index that no policy retains, because it cannot keep its children.
+func (t *tally) unregisterIndex(index *candidate) {
+	isThisIndex := func(other *candidate) bool { return other == index }
+
+	for _, reference := range index.references {
+		remaining := slices.DeleteFunc(t.indexesByChild[reference.Child], isThisIndex)
+		if len(remaining) == 0 {
+			delete(t.indexesByChild, reference.Child)
+		} else {
+			t.indexesByChild[reference.Child] = remaining
 		}
 	}
 }
 
-// decideChildren keeps the children of an index that stays: Harbor refuses to delete them. Each
-// comes after its parents.
+// decideChildren runs at the end of a repository, and keeps each child whose parent is protected or retained.
+// One loop is enough for nested indexes, because every child is listed after its parents.
 func (t *tally) decideChildren() {
-	for _, c := range t.children {
-		for _, parent := range c.parents {
-			c.protected = c.protected || parent.protected
-			for policy, rules := range parent.retainedBy {
-				c.retainedBy[policy] += min(rules, 1)
+	for _, child := range t.children {
+		for _, parent := range child.parents {
+			child.protected = child.protected || parent.protected
+			for policy, retainers := range parent.retainers {
+				if retainers > 0 {
+					child.retainers[policy]++
+				}
 			}
 		}
-		t.decide(c)
+		t.closeDecision(child)
 	}
-	t.indexes = nil
+
+	t.indexesByChild = nil
 	t.children = nil
 }
 
-// artifactReader reads single artifacts.
+// artifactReader reads single artifacts that are missing from Harbor's lists, with at most maxReads requests.
 type artifactReader struct {
 	harbor  *harborclient.Client
 	project string
 
+	// reads counts the calls of read.
 	reads int
-	err   error
+	// err is the first unexpected error. The caller checks it after the scan.
+	err error
 }
 
-// read returns an empty artifact for one that is gone, that the account may not read, or that comes
-// after an error or after too many others.
+// read returns the artifact with the digest. The result is empty if the artifact no longer exists or the account may
+// not read it. After an error or maxReads calls, the result is always empty.
 func (r *artifactReader) read(ctx context.Context, repository, digest string) artifact {
-	var a artifact
 	r.reads++
 	if r.reads > maxReads || r.err != nil {
-		return a
+		return artifact{}
 	}
-	err := r.harbor.GetObject(ctx, artifactsPath(r.project, repository)+"/"+url.PathEscape(digest), &a)
+
+	var item artifact
+	path := artifactsPath(r.project, repository) + "/" + url.PathEscape(digest)
+	err := r.harbor.GetObject(ctx, path, &item)
 	if !harborclient.Is(err, harborclient.NotFound) && !harborclient.Is(err, harborclient.Forbidden) {
 		r.err = err
 	}
-	return a
+
+	return item
 }

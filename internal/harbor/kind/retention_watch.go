@@ -5,216 +5,224 @@ import (
 	"fmt"
 	"time"
 
-	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
-	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
 	"github.com/portcullis-operator/portcullis/internal/harbor/lifecycle"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// publishRetention reports what is armed in Harbor, and the result of a dry run.
+// publishRetention is the last step in the reconcile of a RetentionPolicy. It keeps status.forecast, the artifacts
+// that the next run deletes, up to date. It also enforces spec.maxDeletions and handles spec.dryRun.
+// The returned duration is the time until the forecast has to be renewed.
 func publishRetention(
-	ctx context.Context,
-	s *retentionScope,
-	id string,
-	want retentionBody,
+	ctx context.Context, scope *retentionScope, id string, want retentionBody,
 ) (lifecycle.Again, outcome.Outcome) {
-	status := &s.Object.Status
-	armed := want
+	stored := policyAfterUpdate(scope, want)
+	confirmPendingChange(scope, stored)
+
+	excessive, result := checkNextRun(ctx, scope, id, &stored)
+	if result.Stops() {
+		return 0, result
+	}
+
+	if excessive != nil && !want.dryRun {
+		scope.Object.Status.Held = newHold(excessive)
+		scope.RetryAfter(scanPause(excessive.Total, heldRecheckInterval))
+		return 0, outcome.Refuse{Reason: v1alpha1.ReasonRetentionHeld, Message: limitMessage(excessive, scope.Object)}
+	}
+
+	requeueAfter := timeUntilRenewal(scope)
+	return requeueAfter, publishDryRun(ctx, scope, id, stored, want)
+}
+
+// policyAfterUpdate returns the policy that Harbor will really run. It differs from the desired policy during
+// a dry run, and if Harbor did not store a change.
+func policyAfterUpdate(scope *retentionScope, want retentionBody) retentionBody {
+	stored := want
 	if want.dryRun {
-		armed = storedPolicy(s.Live, want)
+		stored = storedPolicy(scope.Live, want)
 	}
 
-	// The status and the limit are about the policy that will run, also if Harbor did not store a change.
-	if s.StoredInstead != nil {
-		armed.Rules = s.StoredInstead.Rules
-		armed.Trigger = s.StoredInstead.Trigger
+	if scope.StoredInstead != nil {
+		stored.Rules = scope.StoredInstead.Rules
+		stored.Trigger = scope.StoredInstead.Trigger
 	}
 
-	if pending := status.Pending; pending != nil {
-		// The forecast of the change has compared it with the last rules only.
-		status.Forecast = nil
-		status.NextForecast = nil
-		if describes(pending.Forecast, s.Object, armed) && len(status.EarlierRules) == 1 {
-			keepForecast(s, pending.Forecast)
-		}
-		status.Pending = nil
-	}
-
-	exceeded, o := watchSchedule(ctx, s, id, &armed)
-	if o.Stops() {
-		return 0, o
-	}
-	if exceeded != nil && !want.dryRun {
-		status.Held = holdOf(exceeded)
-		s.RetryAfter(scanPause(exceeded.Total, heldRecheck))
-		return 0, outcome.Refuse{Reason: v1alpha1.ReasonRetentionHeld, Message: limitMessage(exceeded, s.Object)}
-	}
-
-	return untilRenewal(s), publishDryRun(ctx, s, id, armed, want)
+	return stored
 }
 
-// storedPolicy is what Harbor has after a pass that writes no rules: the policy as it was read,
-// without a trigger that the spec removed.
+// storedPolicy returns the policy in Harbor after a reconcile that writes no rules.
+// That is the live policy, without its schedule if the trigger was removed from the spec.
 func storedPolicy(live, want retentionBody) retentionBody {
+	stored := live
+	stored.project = want.project
+	stored.projectName = want.projectName
 	if disarms(live, want) {
-		live.Trigger.Settings.Cron = new("")
+		stored.Trigger.Settings.Cron = new("")
 	}
-	live.project = want.project
-	live.projectName = want.projectName
-	return live
+	return stored
 }
 
-// watchSchedule keeps the status true to the policy in Harbor. If its next run exceeds the limit,
-// it removes the schedule there and in armed, stops a run that has begun, and returns the forecast
-// of that run.
-func watchSchedule(
-	ctx context.Context,
-	s *retentionScope,
-	id string,
-	armed *retentionBody,
-) (*v1alpha1.RetentionForecast, outcome.Outcome) {
-	status := &s.Object.Status
-	status.Schedule = armed.Trigger.cron()
-	renewForecast(ctx, s, *armed)
-	f := status.Forecast
-	flagForecast(s)
-	if f == nil || !exceeds(f, s.Object) {
+// confirmPendingChange clears status.pending after a write, and reuses the forecast of that change if possible.
+func confirmPendingChange(scope *retentionScope, stored retentionBody) {
+	status := &scope.Object.Status
+	if status.Pending == nil {
+		return
+	}
+
+	forecast := status.Pending.Forecast
+	status.Pending = nil
+	clearForecast(status)
+
+	// The forecast compared the change only with the rules that it replaced. More earlier rules need a new scan.
+	if isForecastOf(forecast, scope.Object, stored) && len(status.EarlierRules) == 1 {
+		setForecast(scope, forecast)
+	}
+}
+
+// checkNextRun updates the schedule and the forecast in the status from the policy that Harbor has stored.
+//
+// If the next run exceeds spec.maxDeletions, it removes the schedule from Harbor and from stored, and stops
+// an excessive run in progress. Only in that case does it return the forecast.
+func checkNextRun(
+	ctx context.Context, scope *retentionScope, id string, stored *retentionBody,
+) (excessive *v1alpha1.RetentionForecast, result outcome.Outcome) {
+	status := &scope.Object.Status
+	status.Schedule = stored.Trigger.cron()
+	renewForecast(ctx, scope, *stored)
+	updateForecastConditions(scope)
+
+	forecast := status.Forecast
+	if forecast == nil || !exceedsLimit(forecast, scope.Object) {
 		return nil, outcome.Continue{}
 	}
-	if o := disarm(ctx, s, id, limitMessage(f, s.Object)); o.Stops() {
-		return nil, o
+
+	if result := removeSchedule(ctx, scope, id, limitMessage(forecast, scope.Object)); result.Stops() {
+		return nil, result
+	}
+	stored.Trigger.Settings.Cron = new("")
+
+	// The run will not happen, so the warnings about it no longer apply.
+	clearForecast(status)
+	status.EarlierRules = nil
+	updateForecastConditions(scope)
+	clearCondition(scope, v1alpha1.ConditionLimitUnchecked)
+
+	return forecast, stopExcessiveRuns(ctx, scope, id, *stored, forecast)
+}
+
+// renewForecast scans the project if a new forecast is due. A failed scan is reported in a condition.
+func renewForecast(ctx context.Context, scope *retentionScope, stored retentionBody) {
+	status := &scope.Object.Status
+	now := scope.Now()
+
+	// A policy without a schedule needs a forecast only after a change of its rules.
+	if !stored.hasSchedule() && len(status.EarlierRules) == 0 {
+		clearForecast(status)
+		clearCondition(scope, v1alpha1.ConditionArtifactsUnchecked)
+		return
+	}
+	if !isForecastDue(scope.Object, stored, now) {
+		return
 	}
 
-	armed.Trigger.Settings.Cron = new("")
+	expireForecastAfterRun(status, now)
+	forecast, err := forecastRun(ctx, scope.Harbor.Client, stored, now, decodeEarlierRules(status)...)
+	if err != nil {
+		// An old forecast is still useful, but only if it is about the same policy.
+		if !isForecastOf(status.Forecast, scope.Object, stored) {
+			status.Forecast = nil
+		}
+
+		retryAfter := reportScanFailure(scope, err)
+		status.NextForecast = &metav1.Time{Time: now.Add(retryAfter)}
+		return
+	}
+
+	forecast.ObservedGeneration = scope.Object.Generation
+	setScanDuration(forecast, scope.Now())
+	setForecast(scope, forecast)
+}
+
+// isForecastDue reports whether status.nextForecast has passed, or the forecast is about another policy.
+// After a failed scan, only a change of the spec ends the backoff early.
+func isForecastDue(policy *v1alpha1.RetentionPolicy, stored retentionBody, now time.Time) bool {
+	status := &policy.Status
+	if status.NextForecast == nil || !now.Before(status.NextForecast.Time) {
+		return true
+	}
+
+	scanFailure := findCondition(policy, v1alpha1.ConditionArtifactsUnchecked)
+	isBackingOff := scanFailure != nil && scanFailure.ObservedGeneration == policy.Generation
+	return !isBackingOff && !isForecastOf(status.Forecast, policy, stored)
+}
+
+// setForecast puts the result of a successful scan into the status, and schedules its renewal.
+func setForecast(scope *retentionScope, forecast *v1alpha1.RetentionForecast) {
+	status := &scope.Object.Status
+	clearCondition(scope, v1alpha1.ConditionArtifactsUnchecked)
+
+	// Without a schedule and without new deletions, there is nothing to watch.
+	if forecast.Schedule == "" && forecast.NewlyDeleted == 0 {
+		clearForecast(status)
+		status.EarlierRules = nil
+		return
+	}
+
+	// A run with a limit is checked just before it starts, however large the project is.
+	renewal := nextRenewal(forecast)
+	if hasDeletionLimit(scope.Object) {
+		renewal = advanceRenewal(forecast, renewal, scanLeadTime(forecast))
+		renewal = advanceRenewal(forecast, renewal, finalScanLeadTime)
+	}
+
+	status.Forecast = forecast
+	status.NextForecast = &metav1.Time{Time: renewal}
+}
+
+func clearForecast(status *v1alpha1.RetentionPolicyStatus) {
 	status.Forecast = nil
 	status.NextForecast = nil
-	status.EarlierRules = nil
-	flagForecast(s)
-	s.Flag(v1alpha1.ConditionLimitUnchecked, "", "")
-	return f, stopExcessiveRuns(ctx, s, id, *armed, f)
 }
 
-func disarm(ctx context.Context, s *retentionScope, id, why string) outcome.Outcome {
-	if o := s.References.Verify(ctx); o.Stops() {
-		return o
+// timeUntilRenewal returns the time until the next forecast, at least a second. It returns zero if none is planned.
+func timeUntilRenewal(scope *retentionScope) time.Duration {
+	renewal := scope.Object.Status.NextForecast
+	if renewal == nil {
+		return 0
 	}
-	if err := restoreRetention(ctx, s.Harbor.Client, id, true); err != nil {
-		return connection.Outcome(err)
-	}
-	s.Tell(
-		v1alpha1.EventUpdated,
-		"removed the schedule %q from the object with id %s: %s",
-		s.Object.Status.Schedule,
-		id,
-		why,
-	)
-	s.Object.Status.Schedule = ""
-	return outcome.Continue{}
+	return max(renewal.Sub(scope.Now()), time.Second)
 }
 
-// renewForecast reads the project if the forecast in the status is due, or is not that of the policy in Harbor.
-func renewForecast(ctx context.Context, s *retentionScope, armed retentionBody) {
-	status := &s.Object.Status
-	now := s.Now()
-	if armed.Trigger.cron() == "" && len(status.EarlierRules) == 0 {
-		status.Forecast = nil
-		status.NextForecast = nil
-		s.Flag(v1alpha1.ConditionArtifactsUnchecked, "", "")
-		return
+// updateForecastConditions sets or removes the conditions that follow from the forecast and the schedule.
+func updateForecastConditions(scope *retentionScope) {
+	policy := scope.Object
+
+	if forecast := policy.Status.Forecast; forecast != nil {
+		deletesMore := deletesMoreMessage(forecast)
+		unmatchedRule := unmatchedRuleMessage(forecast, policy)
+		setWarning(scope, v1alpha1.ConditionDeletesMore, runReason(forecast), deletesMore)
+		setWarning(scope, v1alpha1.ConditionRuleUnmatched, v1alpha1.ReasonNoMatch, unmatchedRule)
+	} else {
+		clearCondition(scope, v1alpha1.ConditionDeletesMore)
+		clearCondition(scope, v1alpha1.ConditionRuleUnmatched)
 	}
 
-	failed := apimeta.FindStatusCondition(status.Conditions, v1alpha1.ConditionArtifactsUnchecked)
-	known := describes(status.Forecast, s.Object, armed) ||
-		(failed != nil && failed.ObservedGeneration == s.Object.Generation)
-	if known && status.NextForecast != nil && now.Before(status.NextForecast.Time) {
-		return
+	// Users may expect spec.dryRun to pause all deletions, but the stored rules keep running.
+	if policy.Spec.DryRun && policy.Status.Schedule != "" {
+		message := fmt.Sprintf("Harbor still runs the earlier rules on the schedule %q; "+
+			"status.forecast shows what they delete", policy.Status.Schedule)
+		scope.Flag(v1alpha1.ConditionScheduleArmed, v1alpha1.ReasonDryRun, message)
+	} else {
+		clearCondition(scope, v1alpha1.ConditionScheduleArmed)
 	}
-
-	forgetRulesThatRan(status, now)
-	f, err := forecastRun(ctx, s.Harbor.Client, armed, now, earlierRules(status)...)
-	if err == nil {
-		f.ObservedGeneration = s.Object.Generation
-		noteReadTime(f, s.Now())
-		keepForecast(s, f)
-		return
-	}
-	if !describes(status.Forecast, s.Object, armed) {
-		status.Forecast = nil
-	}
-
-	status.NextForecast = &metav1.Time{Time: now.Add(flagUnchecked(s, err))}
 }
 
-func keepForecast(s *retentionScope, f *v1alpha1.RetentionForecast) {
-	status := &s.Object.Status
-	renewal := renewalOf(f)
-	if limited(s.Object) {
-		renewal = beforeRun(f, renewal, readingLead(f))
-		renewal = beforeRun(f, renewal, finalLead)
-	}
-
-	status.Forecast = f
-	status.NextForecast = &metav1.Time{Time: renewal}
-	if f.Schedule == "" && f.NewlyDeleted == 0 {
-		status.Forecast = nil
-		status.NextForecast = nil
-		status.EarlierRules = nil
-	}
-
-	s.Flag(v1alpha1.ConditionArtifactsUnchecked, "", "")
-}
-
-// untilRenewal is the time until the next forecast, zero for none.
-func untilRenewal(s *retentionScope) time.Duration {
-	if next := s.Object.Status.NextForecast; next != nil {
-		return max(next.Sub(s.Now()), time.Second)
-	}
-	return 0
-}
-
-// flagForecast sets the conditions that follow from the schedule and the forecast in the status.
-func flagForecast(s *retentionScope) {
-	status := &s.Object.Status
-	var reason, deletesMore, unmatched, preview string
-	if f := status.Forecast; f != nil {
-		reason, deletesMore, unmatched = runReason(f), deletesMoreMessage(f), unmatchedMessage(f, s.Object)
-	}
-	if s.Object.Spec.DryRun && status.Schedule != "" {
-		preview = fmt.Sprintf(
-			"Harbor still runs the earlier rules on the schedule %q; status.forecast shows what they delete",
-			status.Schedule,
-		)
-	}
-	flagWarning(s, v1alpha1.ConditionDeletesMore, reason, deletesMore)
-	flagWarning(s, v1alpha1.ConditionRuleUnmatched, v1alpha1.ReasonNoMatch, unmatched)
-	s.Flag(v1alpha1.ConditionScheduleArmed, v1alpha1.ReasonDryRun, preview)
-}
-
-func runReason(f *v1alpha1.RetentionForecast) string {
-	if f.Schedule == "" {
+// runReason returns the reason of the DeletesMore condition, which says how the forecast run would be started.
+func runReason(forecast *v1alpha1.RetentionForecast) string {
+	if forecast.Schedule == "" {
 		return v1alpha1.ReasonManualRun
 	}
 	return v1alpha1.ReasonScheduledRun
-}
-
-// flagWarning sets a condition, or removes it for an empty message. A new one gets a warning event.
-func flagWarning[P lifecycle.Managed, R any](s *lifecycle.Scope[P, R], conditionType, reason, message string) {
-	if message != "" && apimeta.FindStatusCondition(s.Object.GetHarborStatus().Conditions, conditionType) == nil {
-		s.Warn(conditionType, message)
-	}
-	s.Flag(conditionType, reason, message)
-}
-
-// flagUnchecked reports that the artifacts could not be read, and returns the pause before the next attempt.
-func flagUnchecked[P lifecycle.Managed, R any](s *lifecycle.Scope[P, R], err error) time.Duration {
-	since := s.Now()
-	failed := apimeta.FindStatusCondition(s.Object.GetHarborStatus().Conditions, v1alpha1.ConditionArtifactsUnchecked)
-	if failed != nil {
-		since = failed.LastTransitionTime.Time
-	}
-	flagWarning(s, v1alpha1.ConditionArtifactsUnchecked, v1alpha1.ReasonReadFailed, uncheckedMessage(err))
-	return backOff(since, s.Now())
 }

@@ -16,89 +16,114 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// inheritSecret takes over a Secret that ownSecret refused, if the operator wrote it for a Robot
-// that no longer exists. Its token must be revoked, or be for this Robot's own account name: that
-// of an orphaned account may be the only copy, and a refused login proves nothing.
+// inheritSecret takes over a Secret that the operator wrote for a Robot which no longer exists.
+// It receives the results of ownSecret, and returns them unchanged unless it can lift the refusal in access.
+//
+// The token in the Secret must be marked as revoked, or belong to this Robot's account name. Any other token may be
+// the only copy for an orphaned account, and a failed login does not prove that such a token is dead.
 func inheritSecret(
-	ctx context.Context,
-	s *robotScope,
-	secret *corev1.Secret,
-	kind corev1.SecretType,
-	refused outcome.Outcome,
+	ctx context.Context, scope *robotScope, secret *corev1.Secret, secretType corev1.SecretType, access outcome.Outcome,
 ) (*corev1.Secret, outcome.Outcome) {
-	if secret == nil || !refused.Stops() || secret.Type != kind {
-		return secret, refused
+	if secret == nil || !access.Stops() || secret.Type != secretType {
+		return secret, access
 	}
 
+	abandoned, err := isAbandoned(ctx, scope, secret)
+	if err != nil {
+		return nil, outcome.Fail{Reason: v1alpha1.ReasonDependencyNotReady, Err: err}
+	}
+	if !abandoned {
+		return secret, access
+	}
+
+	if !isRevoked(secret) && !hasOnlyLoginOf(secret, scope.Object.Status.Username) {
+		return secret, access
+	}
+
+	return takeOverSecret(ctx, scope, secret)
+}
+
+// isAbandoned reports whether the operator wrote the Secret for a Robot of this namespace that no longer exists.
+func isAbandoned(ctx context.Context, scope *robotScope, secret *corev1.Secret) (bool, error) {
 	owner := &v1alpha1.Robot{}
-	owner.Namespace = s.Object.Namespace
+	owner.Namespace = scope.Object.Namespace
 	owner.Name = secret.Annotations[v1alpha1.AnnotationOwnerName]
 	if owner.Name == "" || !writtenFor(secret, owner) {
-		return secret, refused
-	}
-	if err := s.Client.Get(ctx, client.ObjectKeyFromObject(owner), owner); err == nil {
-		return secret, refused
-	} else if !apierrors.IsNotFound(err) {
-		return nil, outcome.Fail{
-			Reason: v1alpha1.ReasonDependencyNotReady,
-			Err:    fmt.Errorf("read Robot %s: %w", owner.Name, err),
-		}
+		return false, nil
 	}
 
-	revoked := secret.Annotations[v1alpha1.AnnotationTokenRevoked] != ""
-	if !revoked && !isFor(secret, s.Object.Status.Username) {
-		return secret, refused
+	err := scope.Client.Get(ctx, client.ObjectKeyFromObject(owner), owner)
+	if client.IgnoreNotFound(err) != nil {
+		return false, fmt.Errorf("read Robot %s: %w", owner.Name, err)
 	}
 
-	next := secret.DeepCopy()
-	next.Annotations[v1alpha1.AnnotationOwnerName] = s.Object.Name
-	if kind == corev1.SecretTypeOpaque {
-		// A disabled account cannot try its token later, and would keep a dead one.
-		if works, err := hasWorkingToken(ctx, s, secret); err != nil {
+	return apierrors.IsNotFound(err), nil
+}
+
+// takeOverSecret makes the reconciled Robot the owner of a Secret, and returns the updated Secret.
+func takeOverSecret(ctx context.Context, scope *robotScope, secret *corev1.Secret) (*corev1.Secret, outcome.Outcome) {
+	previousOwner := secret.Annotations[v1alpha1.AnnotationOwnerName]
+	updated := secret.DeepCopy()
+	updated.Annotations[v1alpha1.AnnotationOwnerName] = scope.Object.Name
+
+	// Drop a dead token now. A disabled account cannot try its token later, and would keep it.
+	if secret.Type == corev1.SecretTypeOpaque {
+		works, err := hasWorkingToken(ctx, scope, secret)
+		if err != nil {
 			return nil, connection.Outcome(err)
-		} else if !works {
-			next.Data = nil
+		}
+		if !works {
+			updated.Data = nil
 		}
 	}
-	if err := s.Client.Patch(
-		ctx,
-		next,
-		client.MergeFromWithOptions(secret, client.MergeFromWithOptimisticLock{}),
-	); err != nil {
+
+	patch := client.MergeFromWithOptions(secret, client.MergeFromWithOptimisticLock{})
+	if err := scope.Client.Patch(ctx, updated, patch); err != nil {
 		return nil, outcome.Fail{
 			Reason: v1alpha1.ReasonDependencyNotReady,
 			Err:    fmt.Errorf("take over Secret %s: %w", secret.Name, err),
 		}
 	}
 
-	s.Tell(v1alpha1.EventSecretTakenOver, "took over Secret %s from the deleted Robot %s", secret.Name, owner.Name)
-	return next, outcome.Continue{}
+	scope.Tell(v1alpha1.EventSecretTakenOver, "took over Secret %s from the deleted Robot %s",
+		secret.Name, previousOwner)
+	return updated, outcome.Continue{}
 }
 
-// isFor reports whether a token Secret or a pull Secret has the login of one account name, and no other.
-func isFor(secret *corev1.Secret, username string) bool {
+// isRevoked reports whether the Secret was marked when its robot account was deleted in Harbor.
+func isRevoked(secret *corev1.Secret) bool {
+	return secret.Annotations[v1alpha1.AnnotationTokenRevoked] != ""
+}
+
+// hasOnlyLoginOf reports whether a token Secret or a pull Secret holds a login for the username, and for no other.
+func hasOnlyLoginOf(secret *corev1.Secret, username string) bool {
 	if secret.Type != corev1.SecretTypeDockerConfigJson {
 		return string(secret.Data[usernameKey]) == username
 	}
+
 	var config dockerConfig
-	_ = json.Unmarshal(secret.Data[corev1.DockerConfigJsonKey], &config)
+	_ = json.Unmarshal(secret.Data[corev1.DockerConfigJsonKey], &config) // Invalid JSON yields no logins.
 	for _, login := range config.Auths {
 		if login.Username != username {
 			return false
 		}
 	}
+
 	return len(config.Auths) > 0
 }
 
-// hasWorkingToken reports whether the Robot's account accepts the token in a Secret, under whichever key it is.
-func hasWorkingToken(ctx context.Context, s *robotScope, secret *corev1.Secret) (bool, error) {
-	if secret.Annotations[v1alpha1.AnnotationTokenRevoked] != "" {
+// hasWorkingToken reports whether Harbor accepts the token in a Secret for the Robot's account.
+// The previous owner may have used another key, so the token is the first key other than the username.
+func hasWorkingToken(ctx context.Context, scope *robotScope, secret *corev1.Secret) (bool, error) {
+	if isRevoked(secret) {
 		return false, nil
 	}
+
 	for _, key := range slices.Sorted(maps.Keys(secret.Data)) {
 		if key != usernameKey {
-			return s.Harbor.Client.Accepts(ctx, s.Object.Status.Username, string(secret.Data[key]))
+			return scope.Harbor.Client.Accepts(ctx, scope.Object.Status.Username, string(secret.Data[key]))
 		}
 	}
+
 	return false, nil
 }

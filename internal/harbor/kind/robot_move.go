@@ -1,6 +1,7 @@
 package kind
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -15,123 +16,103 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// usernameKey is the key of a Robot's Secret that has the name of the account.
+// Harbor shows a robot's token only once, and a new token revokes the old one. So renaming a Robot or its Secret
+// must not lose the token. This file passes Secrets from one Robot to another, and tokens from one Secret to another.
+
+// usernameKey is the key of a Robot's token Secret that holds the account name.
 const usernameKey = "username"
 
-// writtenFor reports whether the operator wrote a Secret for a Robot.
-func writtenFor(secret *corev1.Secret, o *v1alpha1.Robot) bool {
-	return secret.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy && secret.Annotations[v1alpha1.AnnotationOwnerKind] == "Robot" &&
-		secret.Annotations[v1alpha1.AnnotationOwnerName] == o.Name &&
-		secret.Annotations[v1alpha1.AnnotationOwnerNamespace] == o.Namespace
-}
-
-// secretsOf returns the Secrets that were written for a Robot, the newest first.
-func secretsOf(ctx context.Context, c client.Reader, o *v1alpha1.Robot) ([]corev1.Secret, error) {
-	var list corev1.SecretList
-	err := c.List(
-		ctx,
-		&list,
-		client.InNamespace(o.Namespace),
-		client.MatchingLabels{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy},
-	)
-	if err != nil {
-		return nil, fmt.Errorf("list the Secrets of Robot %s: %w", o.Name, err)
-	}
-	own := slices.DeleteFunc(list.Items, func(secret corev1.Secret) bool { return !writtenFor(&secret, o) })
-	slices.SortStableFunc(own, func(a, b corev1.Secret) int {
-		return b.CreationTimestamp.Compare(a.CreationTimestamp.Time)
-	})
-	return own, nil
-}
-
-func annotate(ctx context.Context, c client.Client, secret *corev1.Secret, key, value string) error {
-	next := secret.DeepCopy()
-	next.Annotations[key] = value
-	err := c.Patch(ctx, next, client.MergeFromWithOptions(secret, client.MergeFromWithOptimisticLock{}))
-	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("annotate Secret %s: %w", secret.Name, err)
-	}
-	return nil
-}
-
-// handOverSecrets gives the Secrets of a Robot to its successor. Where the account was deleted, a
-// Secret goes to a Robot that names it too, or is marked for a later one: its token is revoked, so
-// nothing is given away.
-func handOverSecrets(ctx context.Context, d lifecycle.Departure[*v1alpha1.Robot]) error {
-	heirs, err := secretHeirs(ctx, d)
+// handOverSecrets gives the Secrets of a deleted Robot to its successor, the Robot that takes over the account.
+//
+// Without a successor, the account was deleted and its token is revoked, so passing a Secret on gives nothing away.
+// Each Secret then goes to another Robot that names it, or is marked so that a later Robot may take it over.
+func handOverSecrets(ctx context.Context, departure lifecycle.Departure[*v1alpha1.Robot]) error {
+	robotBySecret, err := findRobotsSharingSecrets(ctx, departure.Cached, departure.Object)
 	if err != nil {
 		return err
 	}
 
-	secrets, err := secretsOf(ctx, d.Client, d.Object)
-	for i := 0; err == nil && i < len(secrets); i++ {
-		heir := d.Successor
-		if heir == "" {
-			heir = heirs[secrets[i].Name]
-		}
-		if heir != "" {
-			err = annotate(ctx, d.Client, &secrets[i], v1alpha1.AnnotationOwnerName, heir)
+	secrets, err := listRobotSecrets(ctx, departure.Client, departure.Object)
+	if err != nil {
+		return err
+	}
+
+	for i := range secrets {
+		secret := &secrets[i]
+		newOwner := cmp.Or(departure.Successor, robotBySecret[secret.Name])
+		if newOwner != "" {
+			err = annotateSecret(ctx, departure.Client, secret, v1alpha1.AnnotationOwnerName, newOwner)
 		} else {
-			err = annotate(ctx, d.Client, &secrets[i], v1alpha1.AnnotationTokenRevoked, "true")
+			err = annotateSecret(ctx, departure.Client, secret, v1alpha1.AnnotationTokenRevoked, "true")
+		}
+		if err != nil {
+			return err
 		}
 	}
 
-	return err
+	return nil
 }
 
-// secretHeirs maps the Secrets that a Robot names to other Robots that name them.
-func secretHeirs(ctx context.Context, d lifecycle.Departure[*v1alpha1.Robot]) (map[string]string, error) {
-	var others v1alpha1.RobotList
-	err := d.Cached.List(ctx, &others, client.InNamespace(d.Object.Namespace), client.UnsafeDisableDeepCopy)
-	if err != nil {
+// findRobotsSharingSecrets finds the remaining Robots that name the same token Secret or pull Secret as
+// a deleted Robot. It returns their names, keyed by the name of the Secret.
+func findRobotsSharingSecrets(
+	ctx context.Context, reader client.Reader, deleted *v1alpha1.Robot,
+) (map[string]string, error) {
+	var list v1alpha1.RobotList
+	if err := reader.List(ctx, &list, client.InNamespace(deleted.Namespace), client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("list every Robot: %w", err)
 	}
 
-	heirs := map[string]string{}
-	token, _ := tokenSecret(d.Object)
-	for i := range others.Items {
-		other := &others.Items[i]
-		theirs, _ := tokenSecret(other)
-		if other.DeletionTimestamp == nil && theirs == token {
-			heirs[token] = other.Name
+	tokenSecretName, _ := tokenSecret(deleted)
+	pullSecretName := deleted.Spec.PullSecret
+
+	robotBySecret := map[string]string{}
+	for i := range list.Items {
+		other := &list.Items[i]
+		if other.DeletionTimestamp != nil {
+			continue
 		}
-		if other.DeletionTimestamp == nil && other.Spec.PullSecret != "" &&
-			other.Spec.PullSecret == d.Object.Spec.PullSecret {
-			heirs[other.Spec.PullSecret] = other.Name
+
+		if name, _ := tokenSecret(other); name == tokenSecretName {
+			robotBySecret[tokenSecretName] = other.Name
+		}
+		if pullSecretName != "" && other.Spec.PullSecret == pullSecretName {
+			robotBySecret[pullSecretName] = other.Name
 		}
 	}
 
-	return heirs, nil
+	return robotBySecret, nil
 }
 
-// moveToken copies the token from an earlier Secret or key of the Robot into the one that the spec names now.
+// moveToken handles a change of spec.secretRef. If the Secret and key in the spec have no current token,
+// it copies the token from an earlier Secret or key of the Robot.
 func (k *tokenKeeper) moveToken(ctx context.Context) outcome.Outcome {
-	if len(k.secret.Data[k.key]) > 0 && k.secret.Annotations[v1alpha1.AnnotationTokenMovedTo] == "" {
+	if k.storedToken() != "" && !isSuperseded(k.secret) {
 		return outcome.Continue{}
 	}
 
-	secrets, err := secretsOf(ctx, k.Client, k.Object)
+	secrets, err := listRobotSecrets(ctx, k.Client, k.Object)
 	if err != nil {
 		return outcome.Fail{Reason: v1alpha1.ReasonDependencyNotReady, Err: err}
 	}
 
 	for i := range secrets {
-		token, err := k.tokenIn(ctx, &secrets[i])
+		token, err := k.findToken(ctx, &secrets[i])
 		if err != nil {
 			return connection.Outcome(err)
 		}
 		if token != "" {
-			return k.moveFrom(ctx, &secrets[i], token)
+			return k.copyToken(ctx, &secrets[i], token)
 		}
 	}
 
 	return outcome.Continue{}
 }
 
-// tokenIn returns the account's token if a Secret has it. A Secret that was left behind is not used
-// again, so that deleting the current one still revokes the token.
-func (k *tokenKeeper) tokenIn(ctx context.Context, secret *corev1.Secret) (string, error) {
-	if secret.Type != corev1.SecretTypeOpaque || secret.Annotations[v1alpha1.AnnotationTokenMovedTo] != "" {
+// findToken returns the account's token if the Secret holds it under any key, and "" otherwise.
+// A superseded Secret is ignored, so that deleting the current Secret still revokes the token.
+func (k *tokenKeeper) findToken(ctx context.Context, secret *corev1.Secret) (string, error) {
+	if secret.Type != corev1.SecretTypeOpaque || isSuperseded(secret) {
 		return "", nil
 	}
 
@@ -140,35 +121,82 @@ func (k *tokenKeeper) tokenIn(ctx context.Context, secret *corev1.Secret) (strin
 		if key == usernameKey || token == "" {
 			continue
 		}
+
+		// A disabled or expired account cannot try the token, so a matching username has to be enough.
 		if !k.canLogIn() && string(secret.Data[usernameKey]) == k.account.live.Name {
 			return token, nil
 		}
-		if accepted, err := k.accepts(ctx, token); accepted || err != nil {
-			return token, err
+
+		accepted, err := k.tryLogin(ctx, token)
+		if err != nil {
+			return "", err
+		}
+		if accepted {
+			return token, nil
 		}
 	}
 
 	return "", nil
 }
 
-func (k *tokenKeeper) moveFrom(ctx context.Context, earlier *corev1.Secret, token string) outcome.Outcome {
-	data := map[string][]byte{k.key: []byte(token), usernameKey: []byte(k.account.live.Name)}
-	if o := writeSecret(ctx, k.Client, k.secret, data, earlier.Annotations[v1alpha1.AnnotationTokenNonce]); o.Stops() {
-		return o
+// copyToken writes the token into the Secret of the spec, and marks the source as superseded if it is another Secret.
+func (k *tokenKeeper) copyToken(ctx context.Context, source *corev1.Secret, token string) outcome.Outcome {
+	// The nonce moves with the token. Otherwise an unchanged spec.tokenNonce would cause a rotation.
+	nonce := source.Annotations[v1alpha1.AnnotationTokenNonce]
+	if result := writeSecret(ctx, k.Client, k.secret, k.secretData(token), nonce); result.Stops() {
+		return result
 	}
-	k.Tell(
-		v1alpha1.EventTokenMoved,
-		"copied the token from Secret %s to key %s of Secret %s",
-		earlier.Name,
-		k.key,
-		k.secret.Name,
-	)
-	if earlier.Name != k.secret.Name {
-		if err := annotate(ctx, k.Client, earlier, v1alpha1.AnnotationTokenMovedTo, k.secret.Name); err != nil {
+	k.Tell(v1alpha1.EventTokenMoved, "copied the token from Secret %s to key %s of Secret %s",
+		source.Name, k.key, k.secret.Name)
+
+	if source.Name != k.secret.Name {
+		if err := annotateSecret(ctx, k.Client, source, v1alpha1.AnnotationTokenMovedTo, k.secret.Name); err != nil {
 			return outcome.Fail{Reason: v1alpha1.ReasonDependencyNotReady, Err: err}
 		}
 	}
-	var o outcome.Outcome
-	k.secret, o = ownSecret(ctx, k.robotScope, k.secret.Name, corev1.SecretTypeOpaque)
-	return o
+
+	// Later steps need the Secret's new data and resource version.
+	written, result := ownSecret(ctx, k.robotScope, k.secret.Name, corev1.SecretTypeOpaque)
+	k.secret = written
+	return result
+}
+
+// isSuperseded reports whether the token of a Secret was moved to another Secret.
+func isSuperseded(secret *corev1.Secret) bool {
+	return secret.Annotations[v1alpha1.AnnotationTokenMovedTo] != ""
+}
+
+// writtenFor reports whether the operator wrote the Secret for this Robot.
+func writtenFor(secret *corev1.Secret, robot *v1alpha1.Robot) bool {
+	return secret.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy &&
+		secret.Annotations[v1alpha1.AnnotationOwnerKind] == "Robot" &&
+		secret.Annotations[v1alpha1.AnnotationOwnerName] == robot.Name &&
+		secret.Annotations[v1alpha1.AnnotationOwnerNamespace] == robot.Namespace
+}
+
+// listRobotSecrets returns the Secrets that the operator wrote for a Robot, newest first.
+func listRobotSecrets(ctx context.Context, reader client.Reader, robot *v1alpha1.Robot) ([]corev1.Secret, error) {
+	var list corev1.SecretList
+	managedByOperator := client.MatchingLabels{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy}
+	if err := reader.List(ctx, &list, client.InNamespace(robot.Namespace), managedByOperator); err != nil {
+		return nil, fmt.Errorf("list the Secrets of Robot %s: %w", robot.Name, err)
+	}
+
+	secrets := slices.DeleteFunc(list.Items, func(secret corev1.Secret) bool { return !writtenFor(&secret, robot) })
+	slices.SortStableFunc(secrets, func(a, b corev1.Secret) int {
+		return b.CreationTimestamp.Compare(a.CreationTimestamp.Time)
+	})
+	return secrets, nil
+}
+
+// annotateSecret sets one annotation on a Secret that the operator wrote. A deleted Secret is not an error.
+func annotateSecret(ctx context.Context, writer client.Client, secret *corev1.Secret, key, value string) error {
+	updated := secret.DeepCopy()
+	updated.Annotations[key] = value
+
+	patch := client.MergeFromWithOptions(secret, client.MergeFromWithOptimisticLock{})
+	if err := writer.Patch(ctx, updated, patch); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("annotate Secret %s: %w", secret.Name, err)
+	}
+	return nil
 }

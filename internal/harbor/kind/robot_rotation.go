@@ -7,7 +7,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -16,185 +15,227 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// tokenKeeper decides in one reconcile whether the token of a robot stays. Harbor shows a token
-// once, and a new one revokes the old.
+// tokenKeeper keeps a working token in the Secret of a Robot, for the length of one reconcile.
+// Harbor shows a token only once, and issuing a new token revokes the old one. Every rotation therefore breaks
+// the clients that still have the old token, so the keeper rotates only when it has to.
 type tokenKeeper struct {
 	*robotScope
 
+	// account holds the live robot account, and the first token if this reconcile created the account.
 	account *robots
-	id      string
-	want    robotBody
-	secret  *corev1.Secret
-	key     string
+	// id is the account's id in Harbor.
+	id string
+	// want is the desired account. Its givenToken is the value of spec.tokenFrom.
+	want robotBody
+	// secret is the token Secret as it was read, or a new Secret that is not stored yet.
+	secret *corev1.Secret
+	// key is the key of the token in the Secret.
+	key string
 }
 
-// ensure returns the token that is in the Secret afterwards, empty where an adopted account keeps an unknown one.
+// ensure keeps, stores or rotates the token, and returns the token that is in the Secret afterwards.
+// It returns "" if an adopted account keeps a token that the operator does not know.
 func (k *tokenKeeper) ensure(ctx context.Context) (string, outcome.Outcome) {
-	name, key := tokenSecret(k.Object)
-	secret, writable := ownSecret(ctx, k.robotScope, name, corev1.SecretTypeOpaque)
-	status := &k.Object.Status
-	mayRevoke := status.Ownership.Origin != v1alpha1.OriginAdopted || status.LastRotatedAt != nil ||
-		k.Object.Spec.TokenNonce != ""
-	if mayRevoke || k.want.givenToken != "" {
-		secret, writable = inheritSecret(ctx, k.robotScope, secret, corev1.SecretTypeOpaque, writable)
+	writable, result := k.loadSecret(ctx)
+	if result.Stops() {
+		return "", result
 	}
 
-	k.secret = secret
-	k.key = key
-	if !writable.Stops() && k.account.token == "" {
-		if o := k.moveToken(ctx); o.Stops() {
-			return "", o
+	if writable && !k.isNewAccount() {
+		if result := k.moveToken(ctx); result.Stops() {
+			return "", result
 		}
 	}
 
 	switch {
-	case secret == nil, (mayRevoke || k.want.givenToken != "") && writable.Stops():
-		return "", writable
 	case k.want.givenToken != "":
-		return k.useGiven(ctx)
-	case k.account.token != "":
-		return k.account.token, k.store(ctx, k.account.token, k.account.live.Created)
-	case !mayRevoke:
-		return k.adopt(ctx, !writable.Stops())
+		return k.ensureGivenToken(ctx)
+	case k.isNewAccount():
+		return k.account.token, k.storeToken(ctx, k.account.token, k.account.live.Created)
+	case !k.mayRevoke():
+		return k.useAdoptedToken(ctx, writable)
+	default:
+		return k.ensureIssuedToken(ctx)
+	}
+}
+
+// loadSecret sets k.secret and k.key, and reports whether the Robot may write the Secret.
+// Only an adopted account that keeps its token can use a Secret that belongs to another writer.
+func (k *tokenKeeper) loadSecret(ctx context.Context) (writable bool, result outcome.Outcome) {
+	name, key := tokenSecret(k.Object)
+	secret, access := ownSecret(ctx, k.robotScope, name, corev1.SecretTypeOpaque)
+	if secret == nil {
+		return false, access
 	}
 
-	token := string(k.secret.Data[key])
-	if why := k.due(token); why != "" {
-		return k.rotate(ctx, why)
+	mustWrite := k.mayRevoke() || k.want.givenToken != ""
+	if mustWrite {
+		secret, access = inheritSecret(ctx, k.robotScope, secret, corev1.SecretTypeOpaque, access)
+		if access.Stops() {
+			return false, access
+		}
 	}
+
+	k.secret = secret
+	k.key = key
+	return !access.Stops(), outcome.Continue{}
+}
+
+// ensureIssuedToken keeps the token in the Secret, unless a rotation is due or Harbor refuses the token.
+func (k *tokenKeeper) ensureIssuedToken(ctx context.Context) (string, outcome.Outcome) {
+	token := k.storedToken()
+	if reason := k.rotationReason(token); reason != "" {
+		return k.rotateToken(ctx, reason)
+	}
+
 	if k.canLogIn() {
-		accepted, err := k.accepts(ctx, token)
+		accepted, err := k.tryLogin(ctx, token)
 		if err != nil {
 			return "", connection.Outcome(err)
 		}
 		if !accepted {
-			return k.replaceRefused(ctx)
+			return k.replaceRefusedToken(ctx)
 		}
 	}
 
-	return token, k.keep(ctx, token)
+	return token, k.keepToken(ctx, token)
 }
 
-// useGiven makes the value of spec.tokenFrom the token of the account. Only a new value renews the account's lifetime.
-func (k *tokenKeeper) useGiven(ctx context.Context) (string, outcome.Outcome) {
-	token := k.want.givenToken
-	known := string(k.secret.Data[k.key]) == token
-	works := known && k.account.token == ""
-	if k.account.token == "" && k.canLogIn() && (known || len(k.secret.Data) == 0) {
-		var err error
-		if works, err = k.accepts(ctx, token); err != nil {
-			return "", connection.Outcome(err)
-		}
-	}
-	if works {
-		return token, k.keep(ctx, token)
-	}
-	return k.rotate(ctx, "it is the value of spec.tokenFrom")
-}
+// rotationReason says why a token must be replaced whether or not it works. It returns "" if the token may stay.
+func (k *tokenKeeper) rotationReason(token string) string {
+	nonce := k.Object.Spec.TokenNonce
+	untilRotation, expires := k.account.left(k.want, k.Now())
 
-// canLogIn is false where Harbor refuses even the right token.
-func (k *tokenKeeper) canLogIn() bool {
-	disabled := k.account.live.Disable
-	return (disabled == nil || !*disabled) && !k.account.expired(k.Now())
-}
-
-func (k *tokenKeeper) accepts(ctx context.Context, token string) (bool, error) {
-	return k.Harbor.Client.Accepts(ctx, k.account.live.Name, token)
-}
-
-// due says why a token must be replaced whether it works or not, empty if it need not.
-func (k *tokenKeeper) due(token string) string {
-	left, expires := k.account.left(k.want, k.Now())
-	switch nonce := k.Object.Spec.TokenNonce; {
+	switch {
 	case nonce != "" && nonce != k.secret.Annotations[v1alpha1.AnnotationTokenNonce]:
 		return "spec.tokenNonce asks for it"
 	case token == "":
 		return "the Secret had none"
-	case expires && left <= 0:
+	case expires && untilRotation <= 0:
 		return "the old one was about to expire"
+	default:
+		return ""
 	}
-	return ""
 }
 
-// adopt uses the token of an adopted account if a Secret has it. Only one that was written for this
-// Robot is managed from then on.
-func (k *tokenKeeper) adopt(ctx context.Context, own bool) (string, outcome.Outcome) {
-	token := strings.TrimRight(string(k.secret.Data[k.key]), "\r\n")
+// ensureGivenToken makes the value of spec.tokenFrom the account's token.
+// A value that is already in effect is not sent again, so it does not renew the account's lifetime.
+func (k *tokenKeeper) ensureGivenToken(ctx context.Context) (string, outcome.Outcome) {
+	inEffect, err := k.isGivenTokenInEffect(ctx)
+	if err != nil {
+		return "", connection.Outcome(err)
+	}
+	if !inEffect {
+		return k.rotateToken(ctx, "it is the value of spec.tokenFrom")
+	}
+
+	return k.want.givenToken, k.keepToken(ctx, k.want.givenToken)
+}
+
+// isGivenTokenInEffect reports whether the account already has the value of spec.tokenFrom as its token.
+func (k *tokenKeeper) isGivenTokenInEffect(ctx context.Context) (bool, error) {
+	isStored := k.storedToken() == k.want.givenToken
+
+	switch {
+	case k.isNewAccount():
+		return false, nil // Harbor has generated a token of its own.
+	case !k.canLogIn():
+		return isStored, nil
+	case isStored, len(k.secret.Data) == 0:
+		return k.tryLogin(ctx, k.want.givenToken)
+	default:
+		return false, nil // The Secret holds another token, so the value is new.
+	}
+}
+
+// useAdoptedToken returns the existing token of an adopted account, if the Secret holds it. It never rotates.
+// The token is managed from then on only if the Robot may write the Secret.
+func (k *tokenKeeper) useAdoptedToken(ctx context.Context, writable bool) (string, outcome.Outcome) {
+	// A Secret that a person created from a file often ends with a line break.
+	token := strings.TrimRight(k.storedToken(), "\r\n")
 	if token == "" || !k.canLogIn() {
-		k.Flag(
-			v1alpha1.ConditionTokenUnavailable,
-			v1alpha1.ReasonTokenKept,
-			"the adopted account keeps its token, which Harbor does not show; to revoke it and write a new one into Secret "+k.secret.Name+", set spec.tokenNonce",
-		)
+		message := "the adopted account keeps its token, which Harbor does not show; " +
+			"to revoke it and write a new one into Secret " + k.secret.Name + ", set spec.tokenNonce"
+		k.Flag(v1alpha1.ConditionTokenUnavailable, v1alpha1.ReasonTokenKept, message)
 		return "", outcome.Continue{}
 	}
 
-	switch accepted, err := k.accepts(ctx, token); {
-	case err != nil:
+	accepted, err := k.tryLogin(ctx, token)
+	if err != nil {
 		return "", connection.Outcome(err)
-	case !accepted:
-		return "", k.refused(
-			"Harbor refuses the token in Secret " + k.secret.Name + "; correct or delete the Secret, or set spec.tokenNonce to issue a new token",
-		)
-	case own:
-		return token, k.keep(ctx, token)
+	}
+	if !accepted {
+		message := "Harbor refuses the token in Secret " + k.secret.Name +
+			"; correct or delete the Secret, or set spec.tokenNonce to issue a new token"
+		return "", k.reportRefusal(message)
+	}
+
+	if !writable {
+		return token, outcome.Continue{}
+	}
+	return token, k.keepToken(ctx, token)
+}
+
+// replaceRefusedToken rotates a token that Harbor refuses. It gives up if the new token is refused too:
+// each write of the Secret triggers another reconcile, so further attempts would loop.
+func (k *tokenKeeper) replaceRefusedToken(ctx context.Context) (string, outcome.Outcome) {
+	const message = "Harbor also refuses a newly issued token; see the log of harbor-core, then change spec.tokenNonce"
+
+	unavailable := findCondition(k.Object, v1alpha1.ConditionTokenUnavailable)
+	if unavailable != nil && unavailable.Reason == v1alpha1.ReasonTokenRefused {
+		return "", k.reportRefusal(message)
+	}
+
+	token, result := k.rotateToken(ctx, "Harbor refused the old one")
+	if result.Stops() {
+		return "", result
+	}
+
+	accepted, err := k.tryLogin(ctx, token)
+	if err != nil {
+		return token, connection.Outcome(err)
+	}
+	if !accepted {
+		return "", k.reportRefusal(message)
 	}
 
 	return token, outcome.Continue{}
 }
 
-func (k *tokenKeeper) refused(message string) outcome.Outcome {
+// reportRefusal sets the TokenUnavailable condition, and returns the outcome that ends the reconcile.
+func (k *tokenKeeper) reportRefusal(message string) outcome.Outcome {
 	k.Flag(v1alpha1.ConditionTokenUnavailable, v1alpha1.ReasonTokenRefused, message)
 	return outcome.Refuse{Reason: v1alpha1.ReasonTokenRefused, Message: message}
 }
 
-// replaceRefused replaces a token that Harbor refuses, but once only: each write of the Secret
-// causes another reconcile.
-func (k *tokenKeeper) replaceRefused(ctx context.Context) (string, outcome.Outcome) {
-	const message = "Harbor also refuses a newly issued token; see the log of harbor-core, then change spec.tokenNonce"
-	was := apimeta.FindStatusCondition(k.Object.Status.Conditions, v1alpha1.ConditionTokenUnavailable)
-	if was != nil && was.Reason == v1alpha1.ReasonTokenRefused {
-		return "", k.refused(message)
+// rotateToken replaces the token in Harbor and stores the new token. If the new token is lost on the way,
+// the next reconcile finds the old token refused and rotates again.
+func (k *tokenKeeper) rotateToken(ctx context.Context, reason string) (string, outcome.Outcome) {
+	// Try the write first, so that no token is revoked for a Secret that cannot be written.
+	if result := k.writeToken(ctx, client.NewDryRunClient(k.Client), "dry-run"); result.Stops() {
+		return "", result
+	}
+	if result := k.References.Verify(ctx); result.Stops() {
+		return "", result
 	}
 
-	token, o := k.rotate(ctx, "Harbor refused the old one")
-	if o.Stops() {
-		return "", o
-	}
-
-	accepted, err := k.accepts(ctx, token)
-	if err == nil && !accepted {
-		return "", k.refused(message)
-	}
-
-	return token, connection.Outcome(err)
-}
-
-// rotate has Harbor issue a token. If that is lost, the next reconcile finds the old one refused.
-func (k *tokenKeeper) rotate(ctx context.Context, why string) (string, outcome.Outcome) {
-	// No token is revoked for a Secret that cannot be written.
-	if o := k.write(ctx, client.NewDryRunClient(k.Client), "dry-run"); o.Stops() {
-		return "", o
-	}
-	if o := k.References.Verify(ctx); o.Stops() {
-		return "", o
-	}
-
-	k.want.made = k.Now()
+	// Harbor counts the duration from the account's creation, so a later token needs a longer duration.
+	issuedAt := k.Now()
+	k.want.made = issuedAt
 	if k.account.live.Duration != k.want.days(k.account.live) {
 		if err := k.account.Update(ctx, k.id, k.account.live, k.want); err != nil {
 			return "", connection.Outcome(err)
 		}
 	}
 
-	var made tokenBody
-	if err := k.Harbor.Client.Patch(ctx, "/robots/"+k.id, tokenBody{Secret: k.want.givenToken}, &made); err != nil {
+	var response tokenBody
+	if err := k.Harbor.Client.Patch(ctx, "/robots/"+k.id, tokenBody{Secret: k.want.givenToken}, &response); err != nil {
 		return "", connection.Outcome(err)
 	}
 
 	// Harbor does not repeat a token that it was given.
-	made.Secret = cmp.Or(made.Secret, k.want.givenToken)
-	if made.Secret == "" {
+	token := cmp.Or(response.Secret, k.want.givenToken)
+	if token == "" {
 		return "", outcome.Wait{
 			Reason:  v1alpha1.ReasonHarborUnavailable,
 			Message: "Harbor returned no token for the robot account",
@@ -202,29 +243,58 @@ func (k *tokenKeeper) rotate(ctx context.Context, why string) (string, outcome.O
 		}
 	}
 
-	k.Tell(v1alpha1.EventTokenRotated, "issued a new token for Secret %s: %s", k.secret.Name, why)
-	return made.Secret, k.store(ctx, made.Secret, k.want.made)
+	k.Tell(v1alpha1.EventTokenRotated, "issued a new token for Secret %s: %s", k.secret.Name, reason)
+	return token, k.storeToken(ctx, token, issuedAt)
 }
 
-// keep leaves a token in place. The username beside it changes with Harbor's prefix.
-func (k *tokenKeeper) keep(ctx context.Context, token string) outcome.Outcome {
-	if made := k.Object.Status.LastRotatedAt; made != nil {
-		return k.store(ctx, token, made.Time)
+// keepToken stores an unchanged token again, because the username beside it changes with Harbor's robot prefix.
+func (k *tokenKeeper) keepToken(ctx context.Context, token string) outcome.Outcome {
+	if issuedAt := k.Object.Status.LastRotatedAt; issuedAt != nil {
+		return k.storeToken(ctx, token, issuedAt.Time)
 	}
-	return k.store(ctx, token, k.want.issued(k.account.live, k.Now()))
+
+	estimatedIssueTime := k.want.issued(k.account.live, k.Now())
+	return k.storeToken(ctx, token, estimatedIssueTime)
 }
 
-func (k *tokenKeeper) store(ctx context.Context, token string, made time.Time) outcome.Outcome {
-	o := k.write(ctx, k.Client, token)
-	if !o.Stops() {
-		k.Object.Status.LastRotatedAt = &metav1.Time{Time: made}
+// storeToken writes the token into the Secret, and its issue time into the status.
+func (k *tokenKeeper) storeToken(ctx context.Context, token string, issuedAt time.Time) outcome.Outcome {
+	if result := k.writeToken(ctx, k.Client, token); result.Stops() {
+		return result
 	}
-	return o
+
+	k.Object.Status.LastRotatedAt = &metav1.Time{Time: issuedAt}
+	return outcome.Continue{}
 }
 
-func (k *tokenKeeper) write(ctx context.Context, c client.Client, token string) outcome.Outcome {
-	return writeSecret(ctx, c, k.secret, map[string][]byte{
-		k.key:       []byte(token),
-		usernameKey: []byte(k.account.live.Name),
-	}, k.Object.Spec.TokenNonce)
+func (k *tokenKeeper) writeToken(ctx context.Context, writer client.Client, token string) outcome.Outcome {
+	return writeSecret(ctx, writer, k.secret, k.secretData(token), k.Object.Spec.TokenNonce)
+}
+
+func (k *tokenKeeper) secretData(token string) map[string][]byte {
+	return map[string][]byte{k.key: []byte(token), usernameKey: []byte(k.account.live.Name)}
+}
+
+func (k *tokenKeeper) storedToken() string { return string(k.secret.Data[k.key]) }
+
+// isNewAccount reports whether this reconcile created the account, and so received its first token.
+func (k *tokenKeeper) isNewAccount() bool { return k.account.token != "" }
+
+// mayRevoke reports whether the operator may replace the token on its own. The token of an adopted account may be
+// in use elsewhere, so it stays until the operator has stored a token or spec.tokenNonce asks for a new one.
+func (k *tokenKeeper) mayRevoke() bool {
+	status := &k.Object.Status
+	isAdopted := status.Ownership.Origin == v1alpha1.OriginAdopted
+	return !isAdopted || status.LastRotatedAt != nil || k.Object.Spec.TokenNonce != ""
+}
+
+// canLogIn is false for a disabled or expired account, for which Harbor refuses even the right token.
+func (k *tokenKeeper) canLogIn() bool {
+	isDisabled := valueOrZero(k.account.live.Disable)
+	return !isDisabled && !k.account.expired(k.Now())
+}
+
+// tryLogin reports whether Harbor accepts the token for the account.
+func (k *tokenKeeper) tryLogin(ctx context.Context, token string) (bool, error) {
+	return k.Harbor.Client.Accepts(ctx, k.account.live.Name, token)
 }
