@@ -2,7 +2,6 @@ package rules
 
 import (
 	"encoding/json"
-	"fmt"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -12,128 +11,117 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// Misread returns the rules of a typed resource that Harbor accepts and applies differently from
-// how they read, errors first. Admission rejects the errors in a new resource; a stored one reports
-// them in a condition.
-func Misread(obj runtime.Object) []finding.Fault {
-	var found []finding.Fault
-	switch o := obj.(type) {
-	case *v1alpha1.RetentionPolicy:
-		found = checkRetention(o.Spec)
-	case *v1alpha1.ImmutableTagRule:
-		found = checkImmutable(o.Spec)
-	case *v1alpha1.ReplicationPolicy:
-		found = checkReplication(o.Spec)
-	case *v1alpha1.Project:
-		found = append(checkProjectLimit(o.Spec), checkPullGuard(o.Spec)...)
-	case *v1alpha1.Quota:
-		found = checkQuota(o.Spec)
-	}
+// These values tell cronFaults whether Harbor rejects a schedule that runs every minute.
+const (
+	allowEveryMinute  = false
+	rejectEveryMinute = true
+)
 
-	found = slices.DeleteFunc(found, func(f finding.Fault) bool { return f.Code != finding.RuleMisread })
-	if len(found) == 0 {
-		return nil
-	}
-
-	return finding.Verdict{Faults: found}.Sorted().Faults
+// checkResource runs the checks of a Harbor resource that its CRD cannot express.
+func checkResource(resource *unstructured.Unstructured) []finding.Fault {
+	findings := checkKind(resource)
+	return append(findings, checkSecretReferences("spec", resource.Object["spec"])...)
 }
 
-// check returns the findings that the CRDs do not express.
-func check(u *unstructured.Unstructured) []finding.Fault {
-	return append(checkKind(u), checkSecretReferences("spec", u.Object["spec"])...)
-}
-
-func checkKind(u *unstructured.Unstructured) []finding.Fault {
-	switch u.GetKind() {
+// checkKind runs the checks that are specific to the resource's kind.
+func checkKind(resource *unstructured.Unstructured) []finding.Fault {
+	switch resource.GetKind() {
 	case "GCSchedule", "PurgeAuditSchedule", "ScanAllSchedule":
-		return cronFaults(u, false, "spec", "schedule", "cron")
+		return cronFaults(resource, allowEveryMinute, "spec", "schedule", "cron")
 	case "RetentionPolicy":
-		return slices.Concat(cronFaults(u, false, "spec", "trigger", "settings", "cron"),
-			withSpec(u, checkRetention), withSpec(u, checkPullOnly), withSpec(u, checkCleanupOnly))
+		return slices.Concat(
+			cronFaults(resource, allowEveryMinute, "spec", "trigger", "settings", "cron"),
+			checkSpec(resource, checkRetention),
+			checkSpec(resource, checkPullOnly),
+			checkSpec(resource, checkUnselectedTags),
+		)
 	case "ImmutableTagRule":
-		return withSpec(u, checkImmutable)
+		return checkSpec(resource, checkImmutableTagRule)
 	case "ReplicationPolicy":
-		return append(cronFaults(u, true, "spec", "trigger", "settings", "cron"), withSpec(u, checkReplication)...)
+		findings := cronFaults(resource, rejectEveryMinute, "spec", "trigger", "settings", "cron")
+		return append(findings, checkSpec(resource, checkReplication)...)
 	case "Robot":
-		secrets := func(spec v1alpha1.RobotSpec) []finding.Fault { return checkRobotSecrets(u.GetName(), spec) }
-		return slices.Concat(permissionFaults(u), checkPushWithoutPull(u), withSpec(u, secrets))
+		checkSecrets := func(spec v1alpha1.RobotSpec) []finding.Fault {
+			return checkRobotSecrets(resource.GetName(), spec)
+		}
+		return slices.Concat(
+			permissionFaults(resource),
+			checkSpec(resource, checkPushWithoutPull),
+			checkSpec(resource, checkSecrets),
+		)
 	case "Project":
 		return slices.Concat(
-			checkPublicIsSet(u),
-			withSpec(u, checkProject),
-			withSpec(u, checkProxySettings),
-			withSpec(u, checkProjectLimit),
-			withSpec(u, checkPullGuard),
+			checkPublicIsSet(resource),
+			checkSpec(resource, checkIgnoredProjectFields),
+			checkSpec(resource, checkProxySettings),
+			checkSpec(resource, checkProjectLimit),
+			checkSpec(resource, checkVulnerabilitySettings),
 		)
 	case "Quota":
-		return withSpec(u, checkQuota)
+		return checkSpec(resource, checkQuota)
 	case "Registry":
-		return withSpec(u, checkRegistry)
+		return checkSpec(resource, checkRegistryCA)
 	case "HarborConnection", "ClusterHarborConnection":
-		return withSpec(u, checkConnection)
+		return checkSpec(resource, checkConnectionCA)
 	case "UserGroupClaim":
-		return withSpec(u, checkGroup)
+		return checkSpec(resource, checkLDAPGroup)
 	case "Configuration":
-		return withSpec(u, checkConfiguration)
+		return checkSpec(resource, checkConfiguration)
 	}
 
 	return nil
 }
 
-// withSpec runs a check on the typed spec. A spec that does not decode fails the CRD's schema, which reports why.
-func withSpec[S any](u *unstructured.Unstructured, check func(S) []finding.Fault) []finding.Fault {
-	var spec S
-	if text, err := json.Marshal(u.Object["spec"]); err != nil || json.Unmarshal(text, &spec) != nil {
+// Misread reports settings that Harbor accepts but applies differently from how they read, such as the tag pattern
+// "v*,latest" without braces. Errors come first. Admission rejects these errors in a new resource, and the
+// reconciler uses Misread to report them in a condition of a resource that is already stored.
+func Misread(resource runtime.Object) []finding.Fault {
+	var findings []finding.Fault
+	switch typed := resource.(type) {
+	case *v1alpha1.RetentionPolicy:
+		findings = checkRetention(typed.Spec)
+	case *v1alpha1.ImmutableTagRule:
+		findings = checkImmutableTagRule(typed.Spec)
+	case *v1alpha1.ReplicationPolicy:
+		findings = checkReplication(typed.Spec)
+	case *v1alpha1.Project:
+		findings = append(checkProjectLimit(typed.Spec), checkVulnerabilitySettings(typed.Spec)...)
+	case *v1alpha1.Quota:
+		findings = checkQuota(typed.Spec)
+	}
+
+	findings = slices.DeleteFunc(findings, func(f finding.Fault) bool { return f.Code != finding.RuleMisread })
+	if len(findings) == 0 {
+		return nil
+	}
+
+	return finding.Verdict{Faults: findings}.Sorted().Faults
+}
+
+// checkSpec runs a check on the typed spec of a resource.
+// It skips a spec that cannot be decoded, because validation against the CRD reports the cause.
+func checkSpec[Spec any](resource *unstructured.Unstructured, check func(Spec) []finding.Fault) []finding.Fault {
+	var spec Spec
+	if !decodeSpec(resource, &spec) {
 		return nil
 	}
 	return check(spec)
 }
 
-// reject returns one error. Its message identifies it across updates, so it has to quote the offending value.
-func reject(code finding.Code, field, format string, args ...any) []finding.Fault {
-	message := fmt.Sprintf(format, args...)
-	return []finding.Fault{fault(code, field, message, message)}
-}
-
-// warn returns one warning.
-func warn(code finding.Code, field, format string, args ...any) []finding.Fault {
-	message := fmt.Sprintf(format, args...)
-	return []finding.Fault{{
-		Severity: finding.Warning,
-		Code:     code,
-		Field:    field,
-		Value:    finding.Digest(message),
-		Message:  message,
-	}}
-}
-
-// advise gives findings their remedy. It may quote the value, so it also tells an old finding from a new one.
-func advise(found []finding.Fault, format string, args ...any) []finding.Fault {
-	for i := range found {
-		found[i].Remedy = fmt.Sprintf(format, args...)
-		found[i].Value = finding.Digest(found[i].Text())
+// decodeSpec decodes the spec of a resource into its Go type, and reports whether that succeeded.
+func decodeSpec[Spec any](resource *unstructured.Unstructured, spec *Spec) bool {
+	encoded, err := json.Marshal(resource.Object["spec"])
+	if err != nil {
+		return false
 	}
-	return found
+	return json.Unmarshal(encoded, spec) == nil
 }
 
-// withFixes is advise for several ways out, or for one with a condition, steps or a text to copy.
-func withFixes(found []finding.Fault, fixes ...finding.Fix) []finding.Fault {
-	for i := range found {
-		found[i] = found[i].WithFix(fixes...)
-		found[i].Value = finding.Digest(found[i].Text())
+// decodeJSON returns the value of a schemaless field. It returns nil for null and for invalid JSON.
+func decodeJSON(raw []byte) any {
+	var value any
+	if json.Unmarshal(raw, &value) != nil {
+		return nil
 	}
-	return found
-}
-
-// withNote adds a further fact to findings.
-func withNote(found []finding.Fault, note string) []finding.Fault {
-	for i := range found {
-		found[i] = found[i].WithNote(note)
-	}
-	return found
-}
-
-// ofDisabledRule lowers the errors of a rule that Harbor does not use.
-func ofDisabledRule(found []finding.Fault) []finding.Fault {
-	return finding.Soften(found, finding.Because("the rule is disabled"), func(finding.Fault) bool { return true })
+	return value
 }

@@ -14,83 +14,144 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// settingCheck validates a setting in its string form: the reconciler converts between "60" and 60 as Harbor needs it.
-type settingCheck func(text string) error
-
-// settings are those that PUT /configurations of Harbor 2.16 takes.
-func settings() map[string]settingCheck {
-	all := map[string]settingCheck{}
-	add := func(check settingCheck, names string) {
-		for name := range strings.FieldsSeq(names) {
-			all[name] = check
-		}
-	}
-	add(oneOf("db_auth", "ldap_auth", "oidc_auth", "uaa_auth", "http_auth"), "auth_mode")
-	add(oneOf("adminonly", "everyone"), "project_creation_restriction")
-	add(oneOf("0", "1", "2"), "ldap_scope ldap_group_search_scope")
-	add(
-		oneOf("true", "false"),
-		`http_authproxy_skip_search http_authproxy_verify_cert ldap_group_attach_parallel ldap_verify_cert
-		notification_enable oidc_auto_onboard oidc_logout oidc_verify_cert primary_auth_mode quota_per_project_enable read_only
-		scanner_skip_update_pulltime self_registration skip_audit_log_database uaa_verify_cert`,
-	)
-	add(integer("a whole number of seconds", func(float64) bool { return true }), "ldap_timeout")
-	add(integer("a positive whole number of at most 10 digits", func(n float64) bool { return n > 0 && n < 1e10 }),
-		"robot_token_duration session_timeout token_expiration")
-	add(integer("a positive number of bytes, or -1 for no limit", func(n float64) bool {
-		return n > 0 || n == -1
-	}), "storage_per_project")
-	add(stringMap, "oidc_extra_redirect_parms")
-	add(notBlank, "ldap_uid robot_name_prefix")
-	// Harbor rejects an empty ldap_url or ldap_base_dn too, but that is their default, and an unchanged setting is not sent.
-	add(func(string) error { return nil }, `audit_log_forward_endpoint banner_message disabled_audit_log_event_types
-		http_authproxy_admin_groups http_authproxy_admin_usernames http_authproxy_endpoint http_authproxy_server_certificate
-		http_authproxy_tokenreview_endpoint ldap_base_dn ldap_filter ldap_group_admin_dn ldap_group_attribute_name ldap_group_base_dn
-		ldap_group_membership_attribute ldap_group_search_filter ldap_search_dn ldap_search_password ldap_url oidc_admin_group
-		oidc_client_id oidc_client_secret oidc_endpoint oidc_group_filter oidc_groups_claim oidc_name oidc_scope oidc_user_claim
-		uaa_client_id uaa_client_secret uaa_endpoint`)
-	return all
-}
-
-// SettingNames returns the settings that a Configuration is known to be able to set, sorted.
-func SettingNames() []string { return slices.Sorted(maps.Keys(settings())) }
-
+// checkConfiguration reports system settings that Harbor does not have, and values that it would reject.
 func checkConfiguration(spec v1alpha1.ConfigurationSpec) []finding.Fault {
-	var out []finding.Fault
-	known := settings()
-	names := SettingNames()
+	validators := settingValidators()
+	knownNames := SettingNames()
+
+	var findings []finding.Fault
 	for name, setting := range spec.Settings {
 		field := "spec.settings." + name
-		check, found := known[name]
-		if !found {
-			out = append(out, unknownSetting(field, schema.Nearest(name, names))...)
-		}
-		if !found || setting.Value == nil {
+
+		validate, isKnown := validators[name]
+		if !isKnown {
+			findings = append(findings, warnUnknownSetting(field, schema.Nearest(name, knownNames))...)
 			continue
 		}
+		if setting.Value == nil {
+			continue // A value from a Secret is not available here.
+		}
 
-		text, isString := decode(setting.Value.Raw).(string)
+		text, isString := decodeJSON(setting.Value.Raw).(string)
 		if !isString {
 			text = string(setting.Value.Raw)
 		}
-		if err := check(text); err != nil {
-			out = append(out, fault(finding.HarborValueInvalid, field+".value", text, err.Error()))
+		if err := validate(text); err != nil {
+			findings = append(findings, fault(finding.HarborValueInvalid, field+".value", text, err.Error()))
 		}
 	}
 
-	return out
+	return findings
 }
 
-// unknownSetting only warns: another version of Harbor may have the setting.
-func unknownSetting(field, nearest string) []finding.Fault {
-	if nearest == "" {
-		return warn(finding.HarborValueInvalid, field, "Harbor 2.16 has no such setting")
+// warnUnknownSetting returns a warning rather than an error, because another version of Harbor may have the setting.
+func warnUnknownSetting(field, suggestion string) []finding.Fault {
+	warning := warn(finding.HarborValueInvalid, field, "Harbor 2.16 has no such setting")
+	if suggestion == "" {
+		return warning
 	}
-	return advise(warn(finding.HarborValueInvalid, field, "Harbor 2.16 has no such setting"),
-		"did you mean %q?", nearest)
+	return withRemedy(warning, "did you mean %q?", suggestion)
 }
 
-func oneOf(allowed ...string) settingCheck {
+// SettingNames returns the sorted names of the known settings of a Configuration.
+func SettingNames() []string {
+	return slices.Sorted(maps.Keys(settingValidators()))
+}
+
+// IsSecretSetting reports whether the value of a setting may be a credential.
+// Callers cannot rely on Harbor to hide such values: it returns uaa_client_secret in clear text.
+func IsSecretSetting(name string) bool {
+	return strings.HasSuffix(name, "_secret") ||
+		strings.HasSuffix(name, "_password") ||
+		name == "oidc_extra_redirect_parms"
+}
+
+// settingValidator validates the string form of a setting.
+// The JSON type does not matter, because the reconciler converts between "60" and 60 as Harbor requires.
+type settingValidator func(text string) error
+
+// settingValidators returns a validator for each setting that PUT /configurations accepts in Harbor 2.16.
+func settingValidators() map[string]settingValidator {
+	boolean := oneOf("true", "false")
+	ldapScope := oneOf("0", "1", "2")
+	anyText := func(string) error { return nil }
+	seconds := integer("a whole number of seconds", func(float64) bool { return true })
+	duration := integer("a positive whole number of at most 10 digits", func(n float64) bool {
+		return n > 0 && n < 1e10
+	})
+	storageLimit := integer("a positive number of bytes, or -1 for no limit", func(n float64) bool {
+		return n > 0 || n == -1
+	})
+
+	return map[string]settingValidator{
+		"audit_log_forward_endpoint":     anyText,
+		"auth_mode":                      oneOf("db_auth", "ldap_auth", "oidc_auth", "uaa_auth", "http_auth"),
+		"banner_message":                 anyText,
+		"disabled_audit_log_event_types": anyText,
+		"notification_enable":            boolean,
+		"primary_auth_mode":              boolean,
+		"project_creation_restriction":   oneOf("adminonly", "everyone"),
+		"quota_per_project_enable":       boolean,
+		"read_only":                      boolean,
+		"robot_name_prefix":              validateNotBlank,
+		"robot_token_duration":           duration,
+		"scanner_skip_update_pulltime":   boolean,
+		"self_registration":              boolean,
+		"session_timeout":                duration,
+		"skip_audit_log_database":        boolean,
+		"storage_per_project":            storageLimit,
+		"token_expiration":               duration,
+
+		"http_authproxy_admin_groups":         anyText,
+		"http_authproxy_admin_usernames":      anyText,
+		"http_authproxy_endpoint":             anyText,
+		"http_authproxy_server_certificate":   anyText,
+		"http_authproxy_skip_search":          boolean,
+		"http_authproxy_tokenreview_endpoint": anyText,
+		"http_authproxy_verify_cert":          boolean,
+
+		// Harbor rejects an empty ldap_url or ldap_base_dn. They are accepted here because they are empty by
+		// default, and the reconciler does not send an unchanged setting.
+		"ldap_base_dn":                    anyText,
+		"ldap_filter":                     anyText,
+		"ldap_group_admin_dn":             anyText,
+		"ldap_group_attach_parallel":      boolean,
+		"ldap_group_attribute_name":       anyText,
+		"ldap_group_base_dn":              anyText,
+		"ldap_group_membership_attribute": anyText,
+		"ldap_group_search_filter":        anyText,
+		"ldap_group_search_scope":         ldapScope,
+		"ldap_scope":                      ldapScope,
+		"ldap_search_dn":                  anyText,
+		"ldap_search_password":            anyText,
+		"ldap_timeout":                    seconds,
+		"ldap_uid":                        validateNotBlank,
+		"ldap_url":                        anyText,
+		"ldap_verify_cert":                boolean,
+
+		"oidc_admin_group":          anyText,
+		"oidc_auto_onboard":         boolean,
+		"oidc_client_id":            anyText,
+		"oidc_client_secret":        anyText,
+		"oidc_endpoint":             anyText,
+		"oidc_extra_redirect_parms": validateStringMap,
+		"oidc_group_filter":         anyText,
+		"oidc_groups_claim":         anyText,
+		"oidc_logout":               boolean,
+		"oidc_name":                 anyText,
+		"oidc_scope":                anyText,
+		"oidc_user_claim":           anyText,
+		"oidc_verify_cert":          boolean,
+
+		"uaa_client_id":     anyText,
+		"uaa_client_secret": anyText,
+		"uaa_endpoint":      anyText,
+		"uaa_verify_cert":   boolean,
+	}
+}
+
+// oneOf returns a validator that accepts only the given values.
+func oneOf(allowed ...string) settingValidator {
 	return func(text string) error {
 		if slices.Contains(allowed, text) {
 			return nil
@@ -99,31 +160,27 @@ func oneOf(allowed ...string) settingCheck {
 	}
 }
 
-func integer(expected string, valid func(float64) bool) settingCheck {
+// integer returns a validator for whole numbers in a range. The description completes the message "must be ...".
+func integer(description string, isInRange func(float64) bool) settingValidator {
 	return func(text string) error {
-		if n, isNumber := decode([]byte(text)).(float64); isNumber && n == math.Trunc(n) && valid(n) {
+		number, isNumber := decodeJSON([]byte(text)).(float64)
+		if isNumber && number == math.Trunc(number) && isInRange(number) {
 			return nil
 		}
-		return fmt.Errorf("must be %s (found %.80q)", expected, text)
+		return fmt.Errorf("must be %s (found %.80q)", description, text)
 	}
 }
 
-func stringMap(text string) error {
+func validateStringMap(text string) error {
 	if json.Unmarshal([]byte(text), &map[string]string{}) != nil {
 		return errors.New(`must be a JSON object of strings, such as {"prompt": "consent"}`)
 	}
 	return nil
 }
 
-func notBlank(text string) error {
+func validateNotBlank(text string) error {
 	if strings.TrimSpace(text) == "" {
 		return errors.New("must not be empty")
 	}
 	return nil
-}
-
-// IsSecretSetting reports whether the value of a setting may be a credential. Harbor shows uaa_client_secret in clear.
-func IsSecretSetting(name string) bool {
-	return strings.HasSuffix(name, "_secret") || strings.HasSuffix(name, "_password") ||
-		name == "oidc_extra_redirect_parms"
 }

@@ -8,155 +8,191 @@ import (
 	"unicode"
 )
 
-// subject is what a pattern is matched against.
-type subject string
+// nameKind is the kind of name that a glob pattern is matched against. Its value appears in messages.
+type nameKind string
 
 const (
-	tags subject = "tag"
-	// repositories are named without their project.
-	repositories subject = "repository"
-	// repositoryPaths are full names in any registry, some of which allow upper case.
-	repositoryPaths subject = "repository path"
+	tagName nameKind = "tag"
+	// repositoryName is the name of a Harbor repository without its project.
+	repositoryName nameKind = "repository"
+	// repositoryPath is the full name of a repository in any registry. Some registries allow upper case.
+	repositoryPath nameKind = "repository path"
 )
 
-// allows reports whether a name can contain a character.
-func (s subject) allows(r rune) bool {
+var (
+	// validClass matches the content of a well-formed character class, such as ^a-f or 0-9\-.
+	validClass = regexp.MustCompile(`^\^?((\\[^a-zA-Z]|[^-\\])(-(\\.|[^-\\]))?)+$`)
+	// wordList matches the content of brackets that were meant as a list, as in [prod,latest].
+	wordList = regexp.MustCompile(`\w\w[,|]|[,|] ?\w\w`)
+)
+
+// allows reports whether a name of this kind can contain the character.
+func (k nameKind) allows(char rune) bool {
 	switch {
-	case r == '/':
-		return s != tags
-	case r >= 'A' && r <= 'Z':
-		return s != repositories
+	case char == '/':
+		return k != tagName
+	case char >= 'A' && char <= 'Z':
+		return k != repositoryName
+	case char >= 'a' && char <= 'z', char >= '0' && char <= '9':
+		return true
+	default:
+		return strings.ContainsRune("._-", char)
 	}
-	return (r >= 'a' && r <= 'z') || (r >= '0' && r <= '9') || strings.ContainsRune("._-", r)
 }
 
-// globError says why a pattern is malformed, or has a part that no name matches. The grammar is
-// that of doublestar 1.3, which Harbor uses; that library reports a malformed pattern only when a
-// name leads the match to the malformed part.
-func globError(pattern string, of subject) error {
-	if err := syntaxError(pattern, of); err != nil {
+// validateGlob returns an error if a pattern is malformed, as in "v[0-9", or has a part that no name can match.
+//
+// It follows the grammar of doublestar 1.3, which Harbor uses. That library cannot do the validation, because it
+// notices a malformed part only when a name matches everything before it.
+func validateGlob(pattern string, kind nameKind) error {
+	if err := validateSyntax(pattern, kind); err != nil {
 		return err
 	}
-	for _, part := range alternatives(pattern) {
-		switch {
-		case strings.IndexAny(part, "./-") == 0:
-			return fmt.Errorf("no %s starts with %q", of, part[:1])
-		case strings.HasSuffix(part, "/"), strings.Contains(part, "//"):
-			return fmt.Errorf("no %s has an empty path segment", of)
+
+	for _, alternative := range splitAlternatives(pattern) {
+		if startsWithAny(alternative, "./-") {
+			return fmt.Errorf("no %s starts with %q", kind, alternative[:1])
+		}
+		if strings.HasSuffix(alternative, "/") || strings.Contains(alternative, "//") {
+			return fmt.Errorf("no %s has an empty path segment", kind)
 		}
 	}
+
 	return nil
 }
 
-func syntaxError(pattern string, of subject) error {
-	depth := 0
-	next := 0
-	for i, r := range pattern {
-		switch rest := pattern[i+1:]; {
-		case i < next, r == '*', r == '?', r == ',' && depth > 0, of.allows(r):
-		case r == '{':
-			depth++
-		case r == '}' && depth > 0:
-			depth--
-		case r == '[':
-			class, _, closed := strings.Cut(rest, "]")
-			if err := classError(class, closed); err != nil {
+// validateSyntax checks that braces and brackets are closed, and that every literal character can occur in a name.
+func validateSyntax(pattern string, kind nameKind) error {
+	openBraces := 0
+	classEnd := 0
+
+	for i, char := range pattern {
+		isInClass := i < classEnd
+		if isInClass || char == '*' || char == '?' || kind.allows(char) {
+			continue
+		}
+
+		rest := pattern[i+1:]
+		switch {
+		case char == '{':
+			openBraces++
+		case char == '}' && openBraces > 0:
+			openBraces--
+		case char == ',' && openBraces > 0:
+			// The comma separates alternatives.
+		case char == '\\' && startsWithAny(rest, "._-"):
+			// Escaping punctuation is harmless, as in v1\.?.
+		case char == '[':
+			class, _, isClosed := strings.Cut(rest, "]")
+			if !isClosed {
+				return errors.New(`"[" is not closed`)
+			}
+			if err := validateClass(class); err != nil {
 				return err
 			}
-			next = i + len(class) + len("[]")
-		case r == '\\' && strings.IndexAny(rest, "._-") == 0:
-		case r == ',':
-			return errors.New("a comma separates alternatives only inside braces")
-		case unicode.IsSpace(r):
-			return fmt.Errorf("white space is matched literally, and no %s contains any", of)
-		case strings.ContainsRune(`\^$|()+`, r):
-			return fmt.Errorf("it is a glob, not a regular expression, so %c does not work as an operator", r)
-		case r == '!':
-			return errors.New(`"!" does not negate it, only "decoration: excludes" does`)
+			classEnd = i + len(class) + len("[]")
 		default:
-			return fmt.Errorf("no %s contains %q", of, string(r))
+			return explainInvalidCharacter(char, kind)
 		}
 	}
 
-	if depth > 0 {
+	if openBraces > 0 {
 		return errors.New(`"{" is not closed`)
 	}
 
 	return nil
 }
 
-var characterClass = regexp.MustCompile(`^\^?((\\[^a-zA-Z]|[^-\\])(-(\\.|[^-\\]))?)+$`)
-
-func classError(class string, closed bool) error {
+// explainInvalidCharacter returns an error that names the likely misunderstanding behind a character.
+func explainInvalidCharacter(char rune, kind nameKind) error {
 	switch {
-	case !closed:
-		return errors.New(`"[" is not closed`)
+	case char == ',':
+		return errors.New("a comma separates alternatives only inside braces")
+	case unicode.IsSpace(char):
+		return fmt.Errorf("white space is matched literally, and no %s contains any", kind)
+	case strings.ContainsRune(`\^$|()+`, char):
+		return fmt.Errorf("it is a glob, not a regular expression, so %c does not work as an operator", char)
+	case char == '!':
+		return errors.New(`"!" does not negate it, only "decoration: excludes" does`)
+	default:
+		return fmt.Errorf("no %s contains %q", kind, string(char))
+	}
+}
+
+// validateClass checks the text between the brackets of a character class.
+func validateClass(class string) error {
+	switch {
 	case strings.HasPrefix(class, "!"):
 		return errors.New(`a character class is negated with "^", not "!"`)
 	case strings.Contains(class, "*"), wordList.MatchString(class):
 		return errors.New("brackets match a single character, alternatives need braces")
-	case !characterClass.MatchString(class):
-		return fmt.Errorf(
-			`the character class %q is malformed (it takes characters and ranges, and \- for a dash)`,
-			"["+class+"]",
-		)
+	case !validClass.MatchString(class):
+		return fmt.Errorf(`the character class %q is malformed (it takes characters and ranges, and \- for a dash)`,
+			"["+class+"]")
 	}
 	return nil
 }
 
-var wordList = regexp.MustCompile(`\w\w[,|]|[,|] ?\w\w`)
+func startsWithAny(text, chars string) bool {
+	return strings.IndexAny(text, chars) == 0
+}
 
-// alternatives splits a,b or {a,b} at its outermost commas.
-func alternatives(pattern string) []string {
-	parts, enclosed := splitAtCommas(pattern)
-	if enclosed {
+// splitAlternatives splits a pattern at its outermost commas. Both "a,b" and "{a,b}" give "a" and "b".
+func splitAlternatives(pattern string) []string {
+	parts, isEnclosed := splitAtCommas(pattern)
+	if isEnclosed {
 		parts, _ = splitAtCommas(pattern[1 : len(pattern)-1])
 	}
 	return parts
 }
 
-// splitAtCommas splits at the commas outside braces, and reports whether one pair of braces encloses the whole pattern.
-func splitAtCommas(pattern string) (parts []string, enclosed bool) {
+// splitAtCommas splits a pattern at the commas outside braces and brackets. It also reports whether one pair of
+// braces encloses the whole pattern, which is true for "{a,b}" and false for "{a,b}-{c,d}".
+func splitAtCommas(pattern string) (parts []string, isEnclosed bool) {
 	depth := 0
-	start := 0
-	firstClose := -1
-	for i, r := range pattern {
-		switch r {
+	partStart := 0
+	firstGroupEnd := -1
+
+	for i, char := range pattern {
+		switch char {
 		case '{', '[':
 			depth++
 		case '}', ']':
 			depth--
-			if depth == 0 && firstClose < 0 {
-				firstClose = i
+			if depth == 0 && firstGroupEnd < 0 {
+				firstGroupEnd = i
 			}
 		case ',':
 			if depth == 0 {
-				parts = append(parts, pattern[start:i])
-				start = i + 1
+				parts = append(parts, pattern[partStart:i])
+				partStart = i + 1
 			}
 		}
 	}
 
-	return append(parts, pattern[start:]), strings.HasPrefix(pattern, "{") && firstClose == len(pattern)-1
+	parts = append(parts, pattern[partStart:])
+	isEnclosed = strings.HasPrefix(pattern, "{") && firstGroupEnd == len(pattern)-1
+	return parts, isEnclosed
 }
 
-// union returns one pattern that matches what any of the given ones matches.
-func union(patterns ...string) string {
-	var parts []string
+// joinPatterns merges patterns into one that matches any of them. "{v*,main}" and "latest" give "{v*,main,latest}".
+func joinPatterns(patterns ...string) string {
+	var alternatives []string
 	for _, pattern := range patterns {
-		for _, part := range alternatives(pattern) {
-			if part == everything {
-				return everything
+		for _, alternative := range splitAlternatives(pattern) {
+			if alternative == matchAll {
+				return matchAll
 			}
-			if part != "" {
-				parts = append(parts, part)
+			if alternative != "" {
+				alternatives = append(alternatives, alternative)
 			}
 		}
 	}
 
-	if len(parts) <= 1 {
-		return strings.Join(parts, "")
+	joined := strings.Join(alternatives, ",")
+	if len(alternatives) <= 1 {
+		return joined
 	}
 
-	return "{" + strings.Join(parts, ",") + "}"
+	return "{" + joined + "}"
 }

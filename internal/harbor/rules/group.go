@@ -7,16 +7,18 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
+// groupTypeLDAP is the group_type of an LDAP group in Harbor's API.
 const groupTypeLDAP = 1
 
-// checkGroup only warns: a claim for a group that Harbor already has creates nothing.
-func checkGroup(spec v1alpha1.UserGroupClaimSpec) []finding.Fault {
-	if spec.GroupType != groupTypeLDAP || strings.Contains(spec.LDAPGroupDN, "=") {
+// checkLDAPGroup reports an LDAP group without a distinguished name, which Harbor needs to create the group.
+// This is only a warning, because the UserGroupClaim creates nothing if Harbor already has the group.
+func checkLDAPGroup(spec v1alpha1.UserGroupClaimSpec) []finding.Fault {
+	hasDistinguishedName := strings.Contains(spec.LDAPGroupDN, "=")
+	if spec.GroupType != groupTypeLDAP || hasDistinguishedName {
 		return nil
 	}
-	return warn(
-		finding.HarborValueInvalid,
-		"spec.ldapGroupDN",
-		`Harbor cannot create an LDAP group without its distinguished name, such as "cn=developers,ou=groups,dc=example,dc=com"`,
-	)
+
+	return warn(finding.HarborValueInvalid, "spec.ldapGroupDN",
+		"Harbor cannot create an LDAP group without its distinguished name, "+
+			`such as "cn=developers,ou=groups,dc=example,dc=com"`)
 }

@@ -11,130 +11,195 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// ProjectOf returns the reference to the project that contains the object of a resource. Its name is empty for none.
-func ProjectOf(resource map[string]any) v1alpha1.ResourceReference {
-	holder, _ := resource["spec"].(map[string]any)
-	if permissions, _ := holder["permissions"].([]any); len(permissions) > 0 && holder["level"] == "project" {
-		holder, _ = permissions[0].(map[string]any)
-	}
-	return v1alpha1.ResourceReference{
-		Name:      values.StringAt(holder, "projectRef", "name"),
-		Namespace: values.StringAt(holder, "projectRef", "namespace"),
-	}
+// revision holds the Harbor resources of one cluster, either before or after a change.
+// It follows the references between them to work out which object in Harbor each resource manages.
+type revision map[resourceKey]*unstructured.Unstructured
+
+// resourceKey identifies a resource in its cluster.
+type resourceKey struct {
+	kind      string
+	namespace string
+	name      string
 }
 
-func specText(u *unstructured.Unstructured, path ...string) string {
-	return values.StringAt(u.Object, append([]string{"spec"}, path...)...)
+// objectKey identifies the object that a resource manages in Harbor. If a deleted and an added resource have the
+// same key, the operator hands the object over instead of deleting it.
+type objectKey struct {
+	kind string
+	// namespace is the resource's namespace. Objects are not handed over between namespaces.
+	namespace string
+	// harbor identifies the Harbor instance. See revision.harborOf.
+	harbor string
+	// project is the name of the Harbor project that contains the object. It is empty for a global object.
+	project string
+	// name distinguishes the object from others of its kind in the project.
+	name string
 }
 
-func specFlag(u *unstructured.Unstructured, field string) bool {
-	return values.At(u.Object, "spec", field) == true
+// withoutLocation returns a key that is equal in every namespace and every Harbor.
+func (k objectKey) withoutLocation() objectKey {
+	k.namespace = ""
+	k.harbor = ""
+	return k
 }
-
-func harborName(u *unstructured.Unstructured) string { return cmp.Or(specText(u, "name"), u.GetName()) }
-
-// resourceName names a resource in its cluster.
-type resourceName struct{ kind, namespace, name string }
-
-func nameOf(u *unstructured.Unstructured) resourceName {
-	return resourceName{u.GetKind(), u.GetNamespace(), u.GetName()}
-}
-
-// revision has the Harbor resources of one cluster.
-type revision map[resourceName]*unstructured.Unstructured
 
 func newRevision(resources []*unstructured.Unstructured) revision {
-	r := revision{}
-	for _, u := range resources {
-		r[nameOf(u)] = u
+	byKey := revision{}
+	for _, resource := range resources {
+		byKey[keyOf(resource)] = resource
 	}
-	return r
+	return byKey
 }
 
-// objectName is equal for two resources of which one can hand its object to the other.
-type objectName struct{ kind, namespace, harbor, project, name string }
-
-func (r revision) objectOf(u *unstructured.Unstructured) objectName {
-	object := objectName{kind: u.GetKind(), namespace: u.GetNamespace(), harbor: r.harborOf(u), name: harborName(u)}
-	ref := ProjectOf(u.Object)
-	object.project = ref.Name
-	if project := r[resourceName{"Project", cmp.Or(ref.Namespace, u.GetNamespace()), ref.Name}]; project != nil {
-		object.project = harborName(project)
+// objectOf returns the key of the Harbor object that a resource manages.
+func (r revision) objectOf(resource *unstructured.Unstructured) objectKey {
+	return objectKey{
+		kind:      resource.GetKind(),
+		namespace: resource.GetNamespace(),
+		harbor:    r.harborOf(resource),
+		project:   r.projectName(resource),
+		name:      r.objectName(resource),
 	}
+}
 
-	switch u.GetKind() {
+// harborOf identifies the Harbor of a resource by the kind and URL of its connection.
+// If the connection is not in the revision, its name stands in for the URL.
+func (r revision) harborOf(resource *unstructured.Unstructured) string {
+	key := connectionKey(resource)
+	if connection := r[key]; connection != nil {
+		return key.kind + " " + baseURL(connection)
+	}
+	return key.kind + " " + key.name
+}
+
+// projectName returns the name that a resource's project has in Harbor.
+// If the Project is not in the revision, it returns the name in the reference.
+func (r revision) projectName(resource *unstructured.Unstructured) string {
+	key := projectKey(resource)
+	if project := r[key]; project != nil {
+		return harborName(project)
+	}
+	return key.name
+}
+
+// objectName returns the name of a resource's object, or a substitute for the kinds that have no name in Harbor.
+func (r revision) objectName(resource *unstructured.Unstructured) string {
+	switch resource.GetKind() {
 	case "RetentionPolicy":
-		object.name = ""
+		return "" // A project has only one retention policy.
 	case "Member":
-		object.name = r.memberOf(u)
+		return r.memberName(resource)
 	case "ImmutableTagRule":
-		object.name = selectorsText(
-			values.At(u.Object, "spec", "tagSelectors"),
-		) + selectorsText(
-			values.At(u.Object, "spec", "scopeSelectors", "repository"),
-		)
+		tagSelectors := values.At(resource.Object, "spec", "tagSelectors")
+		repositorySelectors := values.At(resource.Object, "spec", "scopeSelectors", "repository")
+		return canonicalSelectors(tagSelectors) + canonicalSelectors(repositorySelectors)
+	default:
+		return harborName(resource)
 	}
-
-	return object
 }
 
-// memberOf names the user or the group of a Member, by the referenced resource where that is defined elsewhere.
-func (r revision) memberOf(u *unstructured.Unstructured) string {
-	if username := specText(u, "memberUser", "username"); username != "" {
+// memberName identifies the user or group of a Member, such as "User oncall".
+// If the referenced User or UserGroupClaim is not in the revision, it uses the name in the reference.
+func (r revision) memberName(member *unstructured.Unstructured) string {
+	if username := specString(member, "memberUser", "username"); username != "" {
 		return "User " + username
 	}
 
-	for _, ref := range referencesOf(u) {
-		switch target := r[ref.target]; {
-		case ref.target.kind == "User" && target != nil:
+	for _, ref := range referencesOf(member) {
+		kind := ref.target.kind
+		if kind != "User" && kind != "UserGroupClaim" {
+			continue
+		}
+
+		target := r[ref.target]
+		switch {
+		case target == nil:
+			return kind + " " + ref.target.name
+		case kind == "User":
 			return "User " + harborName(target)
-		case ref.target.kind == "UserGroupClaim" && target != nil:
-			return "UserGroupClaim " + specText(target, "groupName")
-		case ref.target.kind == "User", ref.target.kind == "UserGroupClaim":
-			return ref.target.kind + " " + ref.target.name
+		default:
+			return "UserGroupClaim " + specString(target, "groupName")
 		}
 	}
 
 	return ""
 }
 
-// connectionOf names the connection of a resource.
-func connectionOf(u *unstructured.Unstructured) resourceName {
-	ref := resourceName{
-		cmp.Or(specText(u, "harborConnectionRef", "kind"), "HarborConnection"),
-		u.GetNamespace(),
-		specText(u, "harborConnectionRef", "name"),
+// canonicalSelectors encodes a list of selectors with its defaults filled in, so that an absent list and
+// [{pattern: "**"}] compare as equal.
+func canonicalSelectors(list any) string {
+	selectors, _ := list.([]any)
+	if len(selectors) == 0 {
+		selectors = []any{nil} // One selector with all defaults.
 	}
-	if ref.kind == string(v1alpha1.KindClusterHarborConnection) {
-		ref.namespace = ""
-	}
-	return ref
-}
 
-func addressOf(connection *unstructured.Unstructured) string {
-	return strings.TrimSuffix(specText(connection, "baseURL"), "/")
-}
-
-// harborOf is the address of a resource's connection, or its name where it is defined elsewhere.
-func (r revision) harborOf(u *unstructured.Unstructured) string {
-	ref := connectionOf(u)
-	if found := r[ref]; found != nil {
-		return ref.kind + " " + addressOf(found)
-	}
-	return ref.kind + " " + ref.name
-}
-
-// selectorsText spells out a list of selectors with its defaults.
-func selectorsText(list any) string {
-	items, _ := list.([]any)
-	if len(items) == 0 {
-		items = []any{nil}
-	}
-	var b strings.Builder
-	for _, item := range items {
+	var encoded strings.Builder
+	for _, item := range selectors {
 		selector, _ := item.(map[string]any)
-		excludes := strings.HasSuffix(strings.ToLower(values.StringAt(selector, "decoration")), "excludes")
-		fmt.Fprintf(&b, "%t %q,", excludes, cmp.Or(values.StringAt(selector, "pattern"), "**"))
+		decoration := strings.ToLower(values.StringAt(selector, "decoration"))
+		pattern := cmp.Or(values.StringAt(selector, "pattern"), matchAll)
+		fmt.Fprintf(&encoded, "%t %q,", strings.HasSuffix(decoration, "excludes"), pattern)
 	}
-	return b.String() + ";"
+
+	return encoded.String() + ";"
+}
+
+// ProjectOf returns a resource's reference to the Project that contains its object.
+// The name in the reference is empty if the object belongs to no project.
+func ProjectOf(resource map[string]any) v1alpha1.ResourceReference {
+	spec, _ := resource["spec"].(map[string]any)
+
+	// A project-level Robot has its projectRef in its permissions.
+	parent := spec
+	permissions, _ := spec["permissions"].([]any)
+	if len(permissions) > 0 && spec["level"] == "project" {
+		parent, _ = permissions[0].(map[string]any)
+	}
+
+	return v1alpha1.ResourceReference{
+		Name:      values.StringAt(parent, "projectRef", "name"),
+		Namespace: values.StringAt(parent, "projectRef", "namespace"),
+	}
+}
+
+func keyOf(resource *unstructured.Unstructured) resourceKey {
+	return resourceKey{kind: resource.GetKind(), namespace: resource.GetNamespace(), name: resource.GetName()}
+}
+
+// projectKey returns the key of the Project that ProjectOf finds.
+func projectKey(resource *unstructured.Unstructured) resourceKey {
+	ref := ProjectOf(resource.Object)
+	return resourceKey{kind: "Project", namespace: cmp.Or(ref.Namespace, resource.GetNamespace()), name: ref.Name}
+}
+
+// connectionKey returns the key of the connection in spec.harborConnectionRef.
+func connectionKey(resource *unstructured.Unstructured) resourceKey {
+	key := resourceKey{
+		kind: cmp.Or(specString(resource, "harborConnectionRef", "kind"), "HarborConnection"),
+		name: specString(resource, "harborConnectionRef", "name"),
+	}
+	if key.kind != string(v1alpha1.KindClusterHarborConnection) {
+		key.namespace = resource.GetNamespace()
+	}
+	return key
+}
+
+func baseURL(connection *unstructured.Unstructured) string {
+	return strings.TrimSuffix(specString(connection, "baseURL"), "/")
+}
+
+// harborName returns the name of a resource's object in Harbor, which defaults to the name of the resource.
+func harborName(resource *unstructured.Unstructured) string {
+	return cmp.Or(specString(resource, "name"), resource.GetName())
+}
+
+// specString returns the string at a path below spec, or "" if there is no string.
+func specString(resource *unstructured.Unstructured, path ...string) string {
+	return values.StringAt(resource.Object["spec"], path...)
+}
+
+// specBool returns the boolean at a path below spec, or false if there is no boolean.
+func specBool(resource *unstructured.Unstructured, path ...string) bool {
+	value, _ := values.At(resource.Object["spec"], path...).(bool)
+	return value
 }

@@ -1,90 +1,118 @@
 package rules
 
 import (
-	"fmt"
 	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-func checkImmutable(spec v1alpha1.ImmutableTagRuleSpec) []finding.Fault {
-	ofTags, ofRepositories := selectorLists("spec", spec.TagSelectors, spec.ScopeSelectors)
-	var out []finding.Fault
-	for _, l := range []selectorList{ofTags, ofRepositories} {
-		out = slices.Concat(out, l.checkEach(spec.ProjectRef.Name), checkSingleSelector(l), l.checkNoExtras())
-	}
+// unprotectedTagsFormat is the warning about a rule that is "disabled" or "deleted in Harbor".
+const unprotectedTagsFormat = "the rule is %s, so the tags that only it protects can be overwritten, " +
+	"and deleted by people and retention policies"
+
+// checkImmutableTagRule reports selectors that do not protect the tags that they appear to protect.
+func checkImmutableTagRule(spec v1alpha1.ImmutableTagRuleSpec) []finding.Fault {
+	tags := newTagSelectors("spec", spec.TagSelectors)
+	repositories := newRepositorySelectors("spec", spec.ScopeSelectors)
+
+	findings := slices.Concat(
+		tags.checkPatterns(spec.ProjectRef.Name),
+		checkSingleSelector(tags),
+		tags.checkNoExtras(),
+		repositories.checkPatterns(spec.ProjectRef.Name),
+		checkSingleSelector(repositories),
+		repositories.checkNoExtras(),
+	)
 	if spec.Disabled {
-		return ofDisabledRule(out)
+		return softenForDisabledRule(findings)
 	}
-	return out
+
+	return findings
 }
 
-// checkSingleSelector reports the selectors after the first, which Harbor stores and never evaluates.
-func checkSingleSelector(l selectorList) []finding.Fault {
-	if len(l.items) <= 1 {
+// checkSingleSelector rejects a list of several selectors. Harbor stores them all, but evaluates only the first.
+func checkSingleSelector(selectors selectorList) []finding.Fault {
+	if len(selectors.items) <= 1 {
 		return nil
 	}
-	matching, excluding := l.patterns()
-	fix := fmt.Sprintf("write one selector with pattern %q", union(slices.Concat(matching, excluding)...))
+
+	rejection := reject(finding.RuleMisread, selectors.itemField(1),
+		"Harbor ignores every %s selector of an immutable tag rule but the first", selectors.kind)
+
+	matching, excluding := partitionPatterns(selectors.items)
 	if len(matching) > 0 && len(excluding) > 0 {
-		fix = fmt.Sprintf(
-			"one rule cannot both match %q and exclude %q, so write one narrower pattern",
-			union(matching...),
-			union(excluding...),
-		)
+		return withRemedy(rejection, "one rule cannot both match %q and exclude %q, so write one narrower pattern",
+			joinPatterns(matching...), joinPatterns(excluding...))
 	}
-	return advise(
-		reject(
-			finding.RuleMisread,
-			l.at(1),
-			"Harbor ignores every %s selector of an immutable tag rule but the first",
-			l.of,
-		),
-		"%s",
-		fix,
-	)
+
+	patterns := slices.Concat(matching, excluding)
+	return withRemedy(rejection, "write one selector with pattern %q", joinPatterns(patterns...))
 }
 
-// checkProtectsLess warns if a made-up tag shows that a rule no longer protects all that it did.
+// checkImmutableTagRuleChange warns when an update disables a rule or narrows its selectors.
+func checkImmutableTagRuleChange(before, after *unstructured.Unstructured) []finding.Fault {
+	if specBool(after, "disabled") && !specBool(before, "disabled") {
+		warning := warn(finding.ImmutabilityRemoved, "spec.disabled", unprotectedTagsFormat, "disabled")
+		return withRemedy(warning,
+			"set spec.disabled back to false as soon as nobody needs to overwrite or delete these tags")
+	}
+
+	var oldSpec, newSpec v1alpha1.ImmutableTagRuleSpec
+	if !decodeSpec(before, &oldSpec) || !decodeSpec(after, &newSpec) {
+		return nil // Validation against the CRD reports the cause.
+	}
+
+	return checkProtectsLess(oldSpec, newSpec)
+}
+
+// checkProtectsLess tries both versions of a rule on sample names, and warns about the first image that loses its
+// protection. For example, changing the pattern "v*" to "v9*" leaves app:v1 unprotected.
 func checkProtectsLess(before, after v1alpha1.ImmutableTagRuleSpec) []finding.Fault {
 	if before.Disabled || after.Disabled {
 		return nil
 	}
 
-	both := []v1alpha1.RetentionRule{
+	// Samples are evaluated on retention rules, which have the same selectors.
+	versions := []v1alpha1.RetentionRule{
 		{TagSelectors: before.TagSelectors, ScopeSelectors: before.ScopeSelectors},
 		{TagSelectors: after.TagSelectors, ScopeSelectors: after.ScopeSelectors},
 	}
-	s := samplesOf(both)
-	sampled := s.apply(both)
-	if s.matcher.Err() != nil {
+	samples := newSampleSet(versions)
+	evaluated := samples.evaluate(versions)
+	if samples.isInconclusive() {
 		return nil
 	}
 
-	was := sampled[0]
-	is := sampled[1]
-	for i, repository := range s.repositories {
-		for j, tag := range s.tags {
-			if tag == "" || !was.covers[i] || !was.selects[j] || (is.covers[i] && is.selects[j]) {
+	oldRule := evaluated[0]
+	newRule := evaluated[1]
+	for i, repository := range samples.repositories {
+		for j, tag := range samples.tags {
+			wasProtected := tag != untagged && oldRule.selectsRepository[i] && oldRule.selectsTag[j]
+			if !wasProtected {
 				continue
 			}
-			field := "spec.tagSelectors"
-			if is.selects[j] {
-				field = "spec.scopeSelectors"
+
+			if !newRule.selectsTag[j] {
+				return warnNoLongerProtected("spec.tagSelectors", repository, tag)
 			}
-			return withFixes(warn(
-				finding.ImmutabilityRemoved,
-				field,
-				"the rule no longer protects tags such as %q, so they can be overwritten and deleted unless another rule does",
-				repository+":"+tag,
-			),
-				finding.Fix{
-					When: "if they must stay protected",
-					Do:   "keep this rule as it was and add another one",
-				})
+			if !newRule.selectsRepository[i] {
+				return warnNoLongerProtected("spec.scopeSelectors", repository, tag)
+			}
 		}
 	}
 
 	return nil
+}
+
+func warnNoLongerProtected(field, repository, tag string) []finding.Fault {
+	warning := warn(finding.ImmutabilityRemoved, field,
+		"the rule no longer protects tags such as %q, so they can be overwritten and deleted unless another rule does",
+		repository+":"+tag)
+	return withFixes(warning, finding.Fix{
+		When: "if they must stay protected",
+		Do:   "keep this rule as it was and add another one",
+	})
 }

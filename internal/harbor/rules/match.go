@@ -10,45 +10,66 @@ import (
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 )
 
-// maxMatchSteps bounds the backtracking of one match, which cannot be interrupted.
+// maxMatchSteps limits the estimated backtracking of one match, because a running match cannot be interrupted.
 const maxMatchSteps = 1e8
 
-// Matcher evaluates selectors as Harbor does. It keeps the first error, and matches nothing after it.
+// Matcher evaluates tag and repository selectors as Harbor does, and refuses patterns that would take too long.
+// After the first error no pattern matches, so callers must check Err before they use any result.
 type Matcher struct {
-	// Stop is asked before each match, with the most steps that it can take. An error ends the matching.
+	// Stop is called before each match with an upper bound of its steps. Returning an error ends all matching.
 	Stop func(steps float64) error
 
 	err error
 }
 
-// Err returns the first error.
-func (m *Matcher) Err() error { return m.err }
-
-// PassesName reports whether a selector passes the name of a tag, or of a repository without its project.
-func (m *Matcher) PassesName(s v1alpha1.Selector, name string) bool {
-	return m.match(s.Pattern, name) != excludes(s)
+// Err returns the first error that occurred while matching.
+func (m *Matcher) Err() error {
+	return m.err
 }
 
-// PassesTags reports whether a tag selector passes an artifact. One tag that passes is enough.
-func (m *Matcher) PassesTags(s v1alpha1.Selector, names []string) bool {
-	if len(names) > 0 {
-		return slices.ContainsFunc(names, func(name string) bool { return m.PassesName(s, name) })
+// PassesName reports whether a selector accepts the name of a tag, or the name of a repository without its project.
+func (m *Matcher) PassesName(selector v1alpha1.Selector, name string) bool {
+	matches := m.match(selector.Pattern, name)
+	if isExcluding(selector) {
+		return !matches
 	}
+	return matches
+}
+
+// PassesTags reports whether a tag selector accepts an artifact with these tags. One accepted tag is enough.
+func (m *Matcher) PassesTags(selector v1alpha1.Selector, tags []string) bool {
+	if len(tags) == 0 {
+		return passesUntagged(selector)
+	}
+	return slices.ContainsFunc(tags, func(tag string) bool { return m.PassesName(selector, tag) })
+}
+
+// passesUntagged reports whether a selector accepts an artifact without tags.
+// The selector's extras decide that, such as {"untagged":true}. Without readable extras, the artifact is accepted.
+func passesUntagged(selector v1alpha1.Selector) bool {
 	var extras struct {
 		Untagged bool `json:"untagged"`
 	}
-	return json.Unmarshal([]byte(s.Extras), &extras) != nil || extras.Untagged != excludes(s)
+	if json.Unmarshal([]byte(selector.Extras), &extras) != nil {
+		return true
+	}
+
+	if isExcluding(selector) {
+		return !extras.Untagged
+	}
+	return extras.Untagged
 }
 
+// match reports whether a glob pattern matches a name. It stores any error for Err.
 func (m *Matcher) match(pattern, name string) bool {
 	if m.err != nil {
 		return false
 	}
-	if pattern == "" || pattern == everything {
+	if pattern == "" || pattern == matchAll {
 		return true
 	}
 
-	steps := matchSteps(pattern, len(name))
+	steps := estimateMatchSteps(pattern, len(name))
 	if steps > maxMatchSteps {
 		m.err = fmt.Errorf("the pattern %.80q has too many stars and alternatives", pattern)
 		return false
@@ -67,44 +88,72 @@ func (m *Matcher) match(pattern, name string) bool {
 	return matched
 }
 
-// matchSteps is an upper bound for the steps that matching a name of a length takes.
-func matchSteps(pattern string, length int) float64 {
-	// A part is the text since an opening brace or a comma. Its group has the alternatives before it.
-	type part struct {
-		paths float64
-		stars int
+// estimateMatchSteps returns an upper bound of the steps that it takes to match a name of the given length.
+func estimateMatchSteps(pattern string, nameLength int) float64 {
+	cost := measurePattern(pattern)
+
+	// In each expansion, the stars can divide the name in at most (nameLength+stars choose stars) ways.
+	steps := cost.expansions
+	for i := 1; i <= cost.stars; i++ {
+		steps *= float64(nameLength+i) / float64(i)
 	}
-	type group struct{ before, closed part }
-	current := part{paths: 1}
-	open := []group{}
-	for _, r := range pattern {
-		switch last := len(open) - 1; {
-		case r == '*':
+
+	return steps
+}
+
+// patternCost counts the causes of backtracking. For example, "{v*,latest}" has two expansions and one star.
+type patternCost struct {
+	// expansions is the number of patterns that expanding all braces would give.
+	expansions float64
+	// stars is the largest number of stars in one expansion.
+	stars int
+}
+
+// braceGroup is a pair of braces whose end measurePattern has not reached yet.
+type braceGroup struct {
+	// prefix is the cost of the text before the opening brace.
+	prefix patternCost
+	// alternatives is the combined cost of the alternatives that are complete so far.
+	alternatives patternCost
+}
+
+// measurePattern computes the cost of a pattern without expanding its braces.
+func measurePattern(pattern string) patternCost {
+	current := patternCost{expansions: 1}
+	var openGroups []braceGroup
+
+	for _, char := range pattern {
+		switch char {
+		case '*':
 			current.stars++
-		case r == '{':
-			open = append(open, group{before: current})
-			current = part{paths: 1}
-		case (r == ',' || r == '}') && last >= 0:
-			g := &open[last]
-			g.closed = part{g.closed.paths + current.paths, max(g.closed.stars, current.stars)}
-			current = part{paths: 1}
-			if r == '}' {
-				open = open[:last]
-				current = part{g.before.paths * g.closed.paths, g.before.stars + g.closed.stars}
+		case '{':
+			openGroups = append(openGroups, braceGroup{prefix: current})
+			current = patternCost{expansions: 1}
+		case ',', '}':
+			if len(openGroups) == 0 {
+				continue
 			}
+
+			group := &openGroups[len(openGroups)-1]
+			group.alternatives.expansions += current.expansions
+			group.alternatives.stars = max(group.alternatives.stars, current.stars)
+			if char == ',' {
+				current = patternCost{expansions: 1}
+				continue
+			}
+
+			current.expansions = group.prefix.expansions * group.alternatives.expansions
+			current.stars = group.prefix.stars + group.alternatives.stars
+			openGroups = openGroups[:len(openGroups)-1]
 		}
 	}
 
-	for _, g := range open {
-		current = part{
-			current.paths * g.before.paths * (g.closed.paths + 1),
-			current.stars + g.before.stars + g.closed.stars,
-		}
+	// A malformed pattern leaves braces open. Overestimate their cost.
+	for _, group := range openGroups {
+		current.expansions *= group.prefix.expansions
+		current.expansions *= group.alternatives.expansions + 1
+		current.stars += group.prefix.stars + group.alternatives.stars
 	}
 
-	for i := 1; i <= current.stars; i++ {
-		current.paths *= float64(length+i) / float64(i)
-	}
-
-	return current.paths
+	return current
 }

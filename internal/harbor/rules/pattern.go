@@ -1,92 +1,100 @@
 package rules
 
 import (
-	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// everything matches every name. The reconciler sends it for an empty pattern.
-const everything = "**"
+// matchAll is the glob pattern that matches every name. The reconciler sends it in place of an empty pattern.
+const matchAll = "**"
 
+// These expressions find valid globs that were probably written for a shell or as a regular expression.
 var (
-	// regexpWildcard is a word followed by ".*", unlike the globs v1.* and *-rc.*, whose dot is meant.
+	// repeatCount matches a quantifier, as in [0-9a-f]{40} or sha-?{7,}.
+	repeatCount = regexp.MustCompile(`[\]?]\{\d+,?\}`)
+	// repeatRange matches a quantifier with two bounds, as in v[0-9]{1,3}.
+	repeatRange = regexp.MustCompile(`[\]?]\{\d+,\d+\}`)
+	// shellRange matches a shell's sequence expression, such as {1..9} or {a..f}.
+	shellRange = regexp.MustCompile(`\{(\d+\.\.\d+|[a-zA-Z]\.\.[a-zA-Z])(\.\.\d+)?\}`)
+	// optionalSuffix matches a star and an empty alternative at the end of a path segment, as in v*{,-alpine}.
+	optionalSuffix = regexp.MustCompile(`\*(\{(,[^{}]*|[^{}]*,|[^{}]*,,[^{}]*)\})+($|[,}/])`)
+	// regexpWildcard matches release-.*, but not v1.* or *-rc.*, where the literal dot is intended.
 	regexpWildcard = regexp.MustCompile(`^[A-Za-z_/-]+\.\*$|[-_/]\.\*`)
-	// partialDoubleStar is a ** that is not a whole path segment, or opens an alternative: it does not cross a slash.
+	// partialDoubleStar matches a ** that cannot cross a slash, because it is only part of a path segment, as in
+	// team**, or opens an alternative, as in {**/api,b}.
 	partialDoubleStar = regexp.MustCompile(`[^/]\*\*|\*\*[^/,}]`)
-	// globStar is a star after a letter, digit or dash, which a regular expression would write as ".*".
-	globStar    = regexp.MustCompile(`(^|[^\\])[\w-]\*`)
-	separators  = regexp.MustCompile(`\s*[,;|]\s*|\s+`)
-	stars       = regexp.MustCompile(`\*+`)
-	paddedBrace = regexp.MustCompile(`(\{)\s+|\s+(\})`)
 )
 
-// checkPattern reports a pattern that does not match what it appears to.
-func checkPattern(field, pattern string, of subject) []finding.Fault {
-	if err := globError(pattern, of); err != nil {
-		return advise(
-			reject(finding.RuleMisread, field, "Harbor misreads the pattern %q: %v", pattern, err),
-			"%s",
-			correction(pattern, of),
-		)
-	}
-	if found := append(checkBraces(field, pattern), checkSingleStar(field, pattern, of)...); len(found) > 0 {
-		return found
+// checkPattern reports a tag or repository pattern that does not match the names that it appears to match.
+// Harbor stores such a pattern without complaint, and a retention rule then fails to retain those artifacts.
+func checkPattern(field, pattern string, kind nameKind) []finding.Fault {
+	if err := validateGlob(pattern, kind); err != nil {
+		rejection := reject(finding.RuleMisread, field, "Harbor misreads the pattern %q: %v", pattern, err)
+		return withRemedy(rejection, "%s", suggestPattern(pattern, kind))
 	}
 
-	for _, part := range alternatives(pattern) {
-		if regexpWildcard.MatchString(part) {
-			return advise(warn(finding.RuleMisread, field, "%q is a glob, so its dot matches only a dot", part),
-				"for any characters write %q", strings.ReplaceAll(part, ".*", "*"))
+	findings := checkBraces(field, pattern)
+	findings = append(findings, checkSingleStar(field, pattern, kind)...)
+	if len(findings) > 0 {
+		return findings
+	}
+
+	for _, alternative := range splitAlternatives(pattern) {
+		if regexpWildcard.MatchString(alternative) {
+			warning := warn(finding.RuleMisread, field, "%q is a glob, so its dot matches only a dot", alternative)
+			return withRemedy(warning, "for any characters write %q", strings.ReplaceAll(alternative, ".*", "*"))
 		}
 	}
 
-	if of != tags && partialDoubleStar.MatchString(pattern) {
-		return advise(warn(finding.RuleMisread, field, `in %q, ** does not match a slash`, pattern),
+	if kind != tagName && partialDoubleStar.MatchString(pattern) {
+		warning := warn(finding.RuleMisread, field, `in %q, ** does not match a slash`, pattern)
+		return withRemedy(warning,
 			`for nested repositories make it a whole path segment, as in "team/**" or "**/{api,web}"`)
 	}
 
 	return nil
 }
 
-// correction suggests the spelling that a wrong pattern most likely stands for, if there is a valid one.
-func correction(pattern string, of subject) string {
-	fixed := paddedBrace.ReplaceAllString(strings.TrimSpace(pattern), "$1$2")
-	if strings.HasPrefix(fixed, "[") && strings.Index(fixed, "]") == len(fixed)-1 && strings.ContainsAny(fixed, ",|*") {
-		fixed = strings.Trim(fixed, "[]")
-	}
-	if strings.ContainsAny(fixed, `\^$()+`) || strings.HasPrefix(fixed, ".") {
-		if strings.Contains(fixed, "?") || strings.Contains(fixed, "{") {
-			return "" // Quantifiers and variables have no translation.
-		}
-		wildcard := "*"
-		if globStar.MatchString(fixed) {
-			wildcard = ".*" // The stars are those of a glob, so a dot before one is meant.
-		}
-		fixed = strings.NewReplacer(`\.`, ".", ".*", wildcard, ".+", "?*", `\d+`, "[0-9]*", `\d`, "[0-9]", "]+", "]*",
-			"[^", "[^", "^", "", "$", "", "(", "{", ")", "}").Replace(fixed)
-		if of == tags {
-			fixed = stars.ReplaceAllString(fixed, "*")
-		}
+// checkBraces reports braces that Harbor reads differently from a shell or a regular expression.
+func checkBraces(field, pattern string) []finding.Fault {
+	const (
+		repeatFormat = `in %q, braces are alternatives, not a repeat count`
+		repeatRemedy = `repeat the character class, or follow it with "*"`
+	)
+
+	switch {
+	case repeatCount.MatchString(pattern):
+		rejection := reject(finding.RuleMisread, field, repeatFormat, pattern)
+		return withRemedy(rejection, repeatRemedy)
+	case repeatRange.MatchString(pattern):
+		// {1,3} may really mean "1 or 3", so this is only a warning.
+		warning := warn(finding.RuleMisread, field, repeatFormat, pattern)
+		return withRemedy(warning, repeatRemedy)
+	case shellRange.MatchString(pattern):
+		rejection := reject(finding.RuleMisread, field,
+			"in %q, Harbor matches %s literally", pattern, shellRange.FindString(pattern))
+		return withRemedy(rejection, `write a character class such as "[1-9]", or list the alternatives`)
+	case optionalSuffix.MatchString(pattern):
+		rejection := reject(finding.RuleMisread, field,
+			"in %q, Harbor never matches an empty alternative after a star", pattern)
+		return withRemedy(rejection, `write each alternative in full, as in "{v*,v*-alpine}"`)
 	}
 
-	fixed = union(separators.ReplaceAllString(strings.ReplaceAll(fixed, "[!", "[^"), ","))
-	if of == repositories {
-		fixed = strings.ToLower(fixed)
+	return nil
+}
+
+// checkSingleStar warns about a "*" that seems meant to match all repositories, but misses the nested ones.
+func checkSingleStar(field, pattern string, kind nameKind) []finding.Fault {
+	if kind == tagName || strings.Contains(pattern, "/") {
+		return nil
+	}
+	if !slices.Contains(splitAlternatives(pattern), "*") {
+		return nil
 	}
 
-	fixed = strings.TrimPrefix(fixed, "/")
-	if strings.HasSuffix(fixed, "/") {
-		fixed += everything
-	}
-	if fixed == "*" {
-		fixed = everything
-	}
-	if fixed == "" || globError(fixed, of) != nil {
-		return ""
-	}
-
-	return fmt.Sprintf("write %q", fixed)
+	warning := warn(finding.RuleMisread, field, `"*" does not match a repository with a slash, such as team/web`)
+	return withRemedy(warning, `for all repositories write %q`, matchAll)
 }

@@ -14,140 +14,167 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Names returns the resources of a kind in a namespace: for each name, its spec.name.
+const (
+	connectionField = "spec.harborConnectionRef"
+
+	// maxTypos is the number of wrong letters up to which a name counts as a misspelling of another.
+	maxTypos = 1
+)
+
+// Names lists the resources of a kind in a namespace. It maps each metadata.name to the resource's spec.name.
 type Names func(kind, namespace string) map[string]string
 
-// reference is a field that names another resource.
-type reference struct {
-	field  string
-	target resourceName
-}
-
-// referencesOf returns the references of a resource to other Harbor resources.
-func referencesOf(u *unstructured.Unstructured) []reference {
-	var out []reference
-	add := func(kind, field string, value any) {
-		ref, _ := value.(map[string]any)
-		if name := values.StringAt(ref, "name"); name != "" {
-			out = append(
-				out,
-				reference{field, resourceName{kind, cmp.Or(values.StringAt(ref, "namespace"), u.GetNamespace()), name}},
-			)
-		}
-	}
-	for _, ref := range [][2]string{
-		{"Project", "spec.projectRef"}, {"Registry", "spec.registryRef"}, {"Registry", "spec.sourceRegistryRef"}, {"Registry", "spec.destinationRegistryRef"},
-		{"User", "spec.memberUser.userRef"}, {"UserGroupClaim", "spec.memberGroup.groupClaimRef"}, {connectionOf(u).kind, connectionField},
-	} {
-		add(ref[0], ref[1], values.At(u.Object, strings.Split(ref[1], ".")...))
-	}
-
-	permissions, _ := values.At(u.Object, "spec", "permissions").([]any)
-	for i, item := range permissions {
-		permission, _ := item.(map[string]any)
-		add("Project", fmt.Sprintf("spec.permissions[%d].projectRef", i), permission["projectRef"])
-	}
-
-	return out
-}
-
-const connectionField = "spec.harborConnectionRef"
-
-// MisspelledReferences reports references to a resource that is missing while a similar one is
-// there. Without one, it may come from elsewhere.
-func MisspelledReferences(u *unstructured.Unstructured, names Names) []finding.Fault {
-	var out []finding.Fault
-	for _, ref := range referencesOf(u) {
-		if meant := Meant(ref.target.name, names(ref.target.kind, ref.target.namespace)); meant != "" {
-			out = append(
-				out,
-				advise(
-					warn(
-						finding.ReferenceMissing,
-						ref.field+".name",
-						"%s %q not found, so this resource waits and has no effect",
-						ref.target.kind,
-						ref.target.name,
-					),
-					"%s",
-					finding.DidYouMean(meant),
-				)...)
-		}
-	}
-	return out
-}
-
-// removedReferences reports the references of a resource to one that the change deletes. A deleted
-// connection stays while it is used.
-func removedReferences(
-	u *unstructured.Unstructured,
-	old, next revision,
-	deleted func(*unstructured.Unstructured) bool,
-) []finding.Fault {
-	var out []finding.Fault
-	for _, ref := range referencesOf(u) {
-		target := old[ref.target]
-		if ref.field == connectionField || target == nil || next[ref.target] != nil || !deleted(target) {
+// MisspelledReferences warns about references to a missing resource when a resource with a similar name exists.
+// Other missing resources are not reported, because they may be defined outside the checked manifests.
+func MisspelledReferences(resource *unstructured.Unstructured, listNames Names) []finding.Fault {
+	var findings []finding.Fault
+	for _, ref := range referencesOf(resource) {
+		suggestion := Meant(ref.target.name, listNames(ref.target.kind, ref.target.namespace))
+		if suggestion == "" {
 			continue
 		}
-		if Meant(ref.target.name, next.names(ref.target.kind, ref.target.namespace)) != "" {
-			continue // MisspelledReferences reports it.
+
+		warning := warn(finding.ReferenceMissing, ref.field+".name",
+			"%s %q not found, so this resource waits and has no effect", ref.target.kind, ref.target.name)
+		findings = append(findings, withRemedy(warning, "%s", finding.DidYouMean(suggestion))...)
+	}
+
+	return findings
+}
+
+// Meant returns the resource that a reference to a missing name probably means. specNames is a result of [Names].
+// It returns "" if the name exists, or if no resource is similar.
+func Meant(name string, specNames map[string]string) string {
+	if _, exists := specNames[name]; exists {
+		return ""
+	}
+
+	candidates := slices.Sorted(maps.Keys(specNames))
+
+	// The author may have written the name in Harbor instead of the name of the resource.
+	for _, candidate := range candidates {
+		if specNames[candidate] == name {
+			return candidate
+		}
+	}
+
+	for _, candidate := range candidates {
+		if references.NewName(name).Misspells(references.NewName(candidate), maxTypos) {
+			return candidate
+		}
+	}
+
+	return ""
+}
+
+// checkRemovedReferences warns about references to resources that the change deletes.
+func (c *comparison) checkRemovedReferences(resource *unstructured.Unstructured) []finding.Fault {
+	var findings []finding.Fault
+	for _, ref := range referencesOf(resource) {
+		if ref.field == connectionField {
+			continue // A deleted connection stays for as long as resources use it.
 		}
 
-		effect := "this resource waits and takes no more changes"
-		fixes := []finding.Fix{
-			{Do: "remove this resource too"},
-			{When: "to keep its object in Harbor", Do: "first deploy deletionPolicy: Orphan for it"},
+		target := c.before[ref.target]
+		isRemoved := target != nil && c.after[ref.target] == nil && c.isDeleted(target)
+		if !isRemoved {
+			continue
 		}
-		switch {
-		case u.GetKind() == "RetentionPolicy" && specText(u, "trigger", "settings", "cron") != "":
+
+		remaining := c.after.listNames(ref.target.kind, ref.target.namespace)
+		if Meant(ref.target.name, remaining) != "" {
+			continue // MisspelledReferences reports this reference.
+		}
+
+		findings = append(findings, warnTargetRemoved(resource, ref)...)
+	}
+
+	return findings
+}
+
+// warnTargetRemoved describes how a resource is affected when the target of one of its references is deleted.
+func warnTargetRemoved(resource *unstructured.Unstructured, ref reference) []finding.Fault {
+	effect := "this resource waits and takes no more changes"
+	fixes := []finding.Fix{
+		{Do: "remove this resource too"},
+		{When: "to keep its object in Harbor", Do: "first deploy deletionPolicy: Orphan for it"},
+	}
+
+	switch resource.GetKind() {
+	case "RetentionPolicy":
+		if specString(resource, "trigger", "settings", "cron") != "" {
 			effect += ", while Harbor goes on running its schedule"
-		case u.GetKind() == "Quota":
-			fixes = []finding.Fix{{Do: "remove this resource too"}}
-		case u.GetKind() == "Robot":
-			effect += ", and its token is no longer renewed"
-			if specText(u, "level") != "project" {
-				fixes = []finding.Fix{{Do: "remove this permission"}}
-			}
 		}
-
-		found := warn(finding.ReferenceMissing, ref.field+".name",
-			"this change removes %s %q, so %s", ref.target.kind, ref.target.name, effect)
-		found = advise(found, "keep the %s", ref.target.kind)
-		out = append(out, withFixes(found, fixes...)...)
-	}
-
-	return out
-}
-
-// names returns the resources of a kind in a namespace, as Names does.
-func (r revision) names(kind, namespace string) map[string]string {
-	out := map[string]string{}
-	for name, u := range r {
-		if name.kind == kind && name.namespace == namespace {
-			out[name.name] = specText(u, "name")
+	case "Quota":
+		fixes = []finding.Fix{{Do: "remove this resource too"}}
+	case "Robot":
+		effect += ", and its token is no longer renewed"
+		if specString(resource, "level") != "project" {
+			fixes = []finding.Fix{{Do: "remove this permission"}}
 		}
 	}
-	return out
+
+	warning := warn(finding.ReferenceMissing, ref.field+".name",
+		"this change removes %s %q, so %s", ref.target.kind, ref.target.name, effect)
+	warning = withRemedy(warning, "keep the %s", ref.target.kind)
+	return withFixes(warning, fixes...)
 }
 
-// Meant returns the resource that a reference to a missing one probably means: it has that name in
-// Harbor, or nearly that name.
-func Meant(name string, known map[string]string) string {
-	if _, found := known[name]; found {
-		return ""
+// listNames implements [Names] for the resources of the revision.
+func (r revision) listNames(kind, namespace string) map[string]string {
+	specNames := map[string]string{}
+	for key, resource := range r {
+		if key.kind == kind && key.namespace == namespace {
+			specNames[key.name] = specString(resource, "name")
+		}
+	}
+	return specNames
+}
+
+// reference is a field that names another Harbor resource, such as spec.projectRef.
+type reference struct {
+	field  string
+	target resourceKey
+}
+
+// referencesOf returns the references that a resource sets.
+func referencesOf(resource *unstructured.Unstructured) []reference {
+	refFields := []struct{ path, kind string }{
+		{path: "spec.projectRef", kind: "Project"},
+		{path: "spec.registryRef", kind: "Registry"},
+		{path: "spec.sourceRegistryRef", kind: "Registry"},
+		{path: "spec.destinationRegistryRef", kind: "Registry"},
+		{path: "spec.memberUser.userRef", kind: "User"},
+		{path: "spec.memberGroup.groupClaimRef", kind: "UserGroupClaim"},
+		{path: connectionField, kind: connectionKey(resource).kind},
+	}
+	namespace := resource.GetNamespace()
+
+	var refs []reference
+	for _, field := range refFields {
+		value := values.At(resource.Object, strings.Split(field.path, ".")...)
+		if target := parseTarget(value, field.kind, namespace); target.name != "" {
+			refs = append(refs, reference{field: field.path, target: target})
+		}
 	}
 
-	names := slices.Sorted(maps.Keys(known))
-	at := slices.IndexFunc(names, func(other string) bool { return known[other] == name })
-	if at < 0 {
-		at = slices.IndexFunc(names, func(other string) bool {
-			return references.NewName(name).Misspells(references.NewName(other), 1)
-		})
-	}
-	if at < 0 {
-		return ""
+	permissions, _ := values.At(resource.Object, "spec", "permissions").([]any)
+	for i, item := range permissions {
+		permission, _ := item.(map[string]any)
+		if target := parseTarget(permission["projectRef"], "Project", namespace); target.name != "" {
+			refs = append(refs, reference{field: fmt.Sprintf("spec.permissions[%d].projectRef", i), target: target})
+		}
 	}
 
-	return names[at]
+	return refs
+}
+
+// parseTarget reads a reference such as {name: shop}. The name in the result is empty if the reference is not set.
+func parseTarget(value any, kind, defaultNamespace string) resourceKey {
+	ref, _ := value.(map[string]any)
+	return resourceKey{
+		kind:      kind,
+		namespace: cmp.Or(values.StringAt(ref, "namespace"), defaultNamespace),
+		name:      values.StringAt(ref, "name"),
+	}
 }

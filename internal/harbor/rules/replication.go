@@ -11,119 +11,126 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// repositoryName is the OCI grammar of a repository, with the optional leading host that Harbor allows too.
-var repositoryName = regexp.MustCompile(
-	`^([a-zA-Z0-9]+((\.|-+)[a-zA-Z0-9]+)*(:\d+)?/)?[a-z0-9]+(([._/]|__|-+)[a-z0-9]+)*$`,
+// validDestNamespace matches an OCI repository name such as team_a/mirror. Harbor also allows a leading host.
+var validDestNamespace = regexp.MustCompile(
+	`^([a-zA-Z0-9]+((\.|-+)[a-zA-Z0-9]+)*(:\d+)?/)?` + // host and port
+		`[a-z0-9]+(([._/]|__|-+)[a-z0-9]+)*$`, // path
 )
 
+// checkReplication reports the settings of a ReplicationPolicy that Harbor rejects, ignores, or applies differently
+// from how they read.
 func checkReplication(spec v1alpha1.ReplicationPolicySpec) []finding.Fault {
-	out := slices.Concat(
+	findings := slices.Concat(
 		checkTrigger(spec),
 		checkRepeatedFilters(spec.Filters, "name"),
 		checkRepeatedFilters(spec.Filters, "tag"),
 	)
+
 	for i, filter := range spec.Filters {
-		out = append(out, checkFilter(fmt.Sprintf("spec.filters[%d].value", i), filter)...)
+		field := fmt.Sprintf("spec.filters[%d].value", i)
+		findings = append(findings, checkFilterValue(field, filter)...)
 	}
 
 	if spec.SourceRegistryRef != nil && spec.DestinationRegistryRef != nil {
-		out = append(out, advise(warn(finding.HarborValueInvalid, "spec.destinationRegistryRef",
-			"Harbor refuses two registries, unless one of them has the address of this Harbor"),
-			"remove the reference that stands for this Harbor")...)
+		warning := warn(finding.HarborValueInvalid, "spec.destinationRegistryRef",
+			"Harbor refuses two registries, unless one of them has the address of this Harbor")
+		findings = append(findings, withRemedy(warning, "remove the reference that stands for this Harbor")...)
 	}
-	if spec.DestNamespace != "" && !repositoryName.MatchString(spec.DestNamespace) {
-		out = append(out, reject(
-			finding.HarborValueInvalid,
-			"spec.destNamespace",
+
+	if spec.DestNamespace != "" && !validDestNamespace.MatchString(spec.DestNamespace) {
+		rejection := reject(finding.HarborValueInvalid, "spec.destNamespace",
 			`must be a repository path of lower-case letters and digits, such as "team-a/mirror" (found %q)`,
-			spec.DestNamespace,
-		)...)
+			spec.DestNamespace)
+		findings = append(findings, rejection...)
 	}
 
-	return out
+	return findings
 }
 
+// checkTrigger warns about an event trigger or a cron expression that never starts a replication.
 func checkTrigger(spec v1alpha1.ReplicationPolicySpec) []finding.Fault {
-	switch t := spec.Trigger; {
-	case t == nil:
-	case t.Type == "event_based" && spec.SourceRegistryRef != nil && spec.DestinationRegistryRef == nil:
-		return advise(
-			warn(
-				finding.RuleMisread,
-				"spec.trigger.type",
-				"Harbor gets no events from a source registry, so this never triggers",
-			),
-			"use scheduled",
-		)
-	case t.Type != "scheduled" && t.Settings != nil && t.Settings.Cron != "":
-		return warn(
-			finding.HarborFieldIgnored,
-			"spec.trigger.settings.cron",
-			"has no effect unless the trigger's type is scheduled",
-		)
+	trigger := spec.Trigger
+	if trigger == nil {
+		return nil
 	}
-	return nil
-}
 
-func checkFilter(field string, filter v1alpha1.ReplicationFilter) []finding.Fault {
-	value := decode(filter.Value.Raw)
-	switch text, isString := value.(string); {
-	case value == nil: // The CRD requires it.
-	case filter.Type == "label" && isString:
-		return advise(reject(finding.HarborValueInvalid, field, "a label filter takes a list"),
-			"write %s", encode(separators.Split(text, -1)))
-	case filter.Type == "label":
-		return checkLabels(field, filter)
-	case !isString:
-		return reject(
-			finding.HarborValueInvalid,
-			field,
-			`a %s filter takes one string, such as "1.0" or "{a,b}" (found %s)`,
-			filter.Type,
-			encode(value),
-		)
-	case filter.Type == "name":
-		return checkPattern(field, text, repositoryPaths)
-	case filter.Type == "tag":
-		return checkPattern(field, text, tags)
-	case filter.Type == "resource" && text != "image" && text != "artifact":
-		return reject(finding.HarborValueInvalid, field, "must be image or artifact (found %s)", encode(text))
+	pullsIntoHarbor := spec.SourceRegistryRef != nil && spec.DestinationRegistryRef == nil
+	if trigger.Type == "event_based" && pullsIntoHarbor {
+		warning := warn(finding.RuleMisread, "spec.trigger.type",
+			"Harbor gets no events from a source registry, so this never triggers")
+		return withRemedy(warning, "use scheduled")
+	}
+
+	hasCron := trigger.Settings != nil && trigger.Settings.Cron != ""
+	if trigger.Type != "scheduled" && hasCron {
+		return warn(finding.HarborFieldIgnored, "spec.trigger.settings.cron",
+			"has no effect unless the trigger's type is scheduled")
 	}
 
 	return nil
 }
 
-func checkLabels(field string, filter v1alpha1.ReplicationFilter) []finding.Fault {
+// checkFilterValue checks that the schemaless value of a filter suits the filter's type.
+func checkFilterValue(field string, filter v1alpha1.ReplicationFilter) []finding.Fault {
+	value := decodeJSON(filter.Value.Raw)
+	if value == nil {
+		return nil // Validation against the CRD reports the missing value.
+	}
+	if filter.Type == "label" {
+		return checkLabelFilter(field, filter, value)
+	}
+
+	text, isString := value.(string)
+	if !isString {
+		return reject(finding.HarborValueInvalid, field,
+			`a %s filter takes one string, such as "1.0" or "{a,b}" (found %s)`, filter.Type, quoteJSON(value))
+	}
+
+	switch filter.Type {
+	case "name":
+		return checkPattern(field, text, repositoryPath)
+	case "tag":
+		return checkPattern(field, text, tagName)
+	case "resource":
+		if text != "image" && text != "artifact" {
+			return reject(finding.HarborValueInvalid, field, "must be image or artifact (found %s)", quoteJSON(text))
+		}
+	}
+
+	return nil
+}
+
+// checkLabelFilter requires the decoded value to be a list of labels, and warns about excluding several at once.
+func checkLabelFilter(field string, filter v1alpha1.ReplicationFilter, value any) []finding.Fault {
+	if text, isString := value.(string); isString {
+		rejection := reject(finding.HarborValueInvalid, field, "a label filter takes a list")
+		return withRemedy(rejection, "write %s", quoteJSON(listSeparator.Split(text, -1)))
+	}
+
 	var labels []string
 	if json.Unmarshal(filter.Value.Raw, &labels) != nil {
-		return reject(
-			finding.HarborValueInvalid,
-			field,
-			"a label filter takes a list of strings (found %s)",
-			encode(decode(filter.Value.Raw)),
-		)
+		return reject(finding.HarborValueInvalid, field,
+			"a label filter takes a list of strings (found %s)", quoteJSON(value))
 	}
+
 	if len(labels) > 1 && filter.Decoration == "excludes" {
-		return withFixes(
-			warn(finding.RuleMisread, field, "Harbor excludes only artifacts that have all of these labels"),
-			finding.Fix{
-				When: "to exclude any of them",
-				Do:   "write one filter per label",
-			},
-		)
+		warning := warn(finding.RuleMisread, field, "Harbor excludes only artifacts that have all of these labels")
+		return withFixes(warning, finding.Fix{When: "to exclude any of them", Do: "write one filter per label"})
 	}
+
 	return nil
 }
 
-// checkRepeatedFilters reports filters of one type that read as alternatives. Harbor requires all of them.
-func checkRepeatedFilters(filters []v1alpha1.ReplicationFilter, kind string) []finding.Fault {
+// checkRepeatedFilters rejects several matching filters of one type, such as the names a/b and a/c.
+// They look like alternatives, but Harbor requires an artifact to match all of them.
+func checkRepeatedFilters(filters []v1alpha1.ReplicationFilter, filterType string) []finding.Fault {
 	var patterns []string
-	last := 0
+	lastIndex := 0
 	for i, filter := range filters {
-		pattern, _ := decode(filter.Value.Raw).(string)
-		if filter.Type == kind && filter.Decoration != "excludes" && pattern != "" {
+		pattern, _ := decodeJSON(filter.Value.Raw).(string)
+		if filter.Type == filterType && filter.Decoration != "excludes" && pattern != "" {
 			patterns = append(patterns, pattern)
-			last = i
+			lastIndex = i
 		}
 	}
 
@@ -131,38 +138,33 @@ func checkRepeatedFilters(filters []v1alpha1.ReplicationFilter, kind string) []f
 		return nil
 	}
 
-	return withFixes(
-		reject(
-			finding.RuleMisread,
-			fmt.Sprintf("spec.filters[%d]", last),
-			"Harbor replicates only what matches all %d %s filters at once",
-			len(patterns),
-			kind,
-		),
-		finding.Fix{
-			When: "to replicate what matches any",
-			Do:   fmt.Sprintf("write one filter with value %q", union(patterns...)),
-		},
-	)
+	rejection := reject(finding.RuleMisread, fmt.Sprintf("spec.filters[%d]", lastIndex),
+		"Harbor replicates only what matches all %d %s filters at once", len(patterns), filterType)
+	return withFixes(rejection, finding.Fix{
+		When: "to replicate what matches any",
+		Do:   fmt.Sprintf("write one filter with value %q", joinPatterns(patterns...)),
+	})
 }
 
-// LabelFilters reports the label filters of a policy whose source is a registry of a type without labels.
+// LabelFilters warns about label filters when the source registry is not a Harbor, and therefore has no labels.
+// sourceType is the type of the source Registry. It is empty if the policy has none, or if the type is unknown.
 func LabelFilters(spec v1alpha1.ReplicationPolicySpec, sourceType string) []finding.Fault {
 	if sourceType == "" || sourceType == "harbor" {
 		return nil
 	}
-	var out []finding.Fault
+
+	var findings []finding.Fault
 	for i, filter := range spec.Filters {
-		if labels, _ := decode(filter.Value.Raw).([]any); filter.Type == "label" && len(labels) > 0 {
-			found := warn(
-				finding.RuleMisread,
-				fmt.Sprintf("spec.filters[%d]", i),
-				"%s no artifact, because a registry of type %q has no labels",
-				cmp.Or(filter.Decoration, "matches"),
-				sourceType,
-			)
-			out = append(out, advise(found, "filter by name or tag instead")...)
+		labels, _ := decodeJSON(filter.Value.Raw).([]any)
+		if filter.Type != "label" || len(labels) == 0 {
+			continue
 		}
+
+		verb := cmp.Or(filter.Decoration, "matches")
+		warning := warn(finding.RuleMisread, fmt.Sprintf("spec.filters[%d]", i),
+			"%s no artifact, because a registry of type %q has no labels", verb, sourceType)
+		findings = append(findings, withRemedy(warning, "filter by name or tag instead")...)
 	}
-	return out
+
+	return findings
 }

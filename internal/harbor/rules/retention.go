@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"encoding/json"
 	"fmt"
 	"math"
 	"regexp"
@@ -13,184 +12,181 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// parameter describes the number that a retention template takes.
-type parameter struct {
+const (
+	// templateAlways is the template of a retention rule that retains every artifact that it selects.
+	templateAlways = "always"
+
+	unitDays = "days"
+
+	// maxDays is the largest number of days in a time.Duration. With more days, Harbor's cutoff date wraps into the
+	// future, and the rule retains nothing.
+	maxDays = math.MaxInt64 / int64(24*time.Hour)
+	// maxArtifacts is the limit up to which a float64 holds every whole number.
+	maxArtifacts = 1 << 53
+)
+
+// numberWithUnit matches "50", "365d" and "2 weeks". It captures the digits and the first letter of the unit.
+var numberWithUnit = regexp.MustCompile(`^\s*(\d{1,6})\s*(?:([dwy])(?:ays?|eeks?|ears?)?)?\s*$`)
+
+// checkRetention reports retention rules that Harbor applies differently from how they read.
+// Such a mistake loses data, because Harbor deletes the artifacts that no rule retains.
+func checkRetention(spec v1alpha1.RetentionPolicySpec) []finding.Fault {
+	findings := make([]finding.Fault, 0, len(spec.Rules))
+	for i, rule := range spec.Rules {
+		field := fmt.Sprintf("spec.rules[%d]", i)
+		findings = append(findings, checkRetentionRule(field, rule, spec.ProjectRef.Name)...)
+	}
+	return findings
+}
+
+func checkRetentionRule(field string, rule v1alpha1.RetentionRule, project string) []finding.Fault {
+	tags := newTagSelectors(field, rule.TagSelectors)
+	repositories := newRepositorySelectors(field, rule.ScopeSelectors)
+
+	findings := slices.Concat(
+		checkParameter(field+".params", rule),
+		tags.checkPatterns(project),
+		tags.checkIntersection(),
+		tags.checkExtras(),
+		repositories.checkPatterns(project),
+		repositories.checkIntersection(),
+		repositories.checkNoExtras(),
+	)
+	if rule.Disabled {
+		findings = softenForDisabledRule(findings)
+	}
+
+	// The reconciler rejects a wrong key even in a disabled rule, so these errors are not lowered.
+	return append(findings, checkParameterKeys(field+".params", rule)...)
+}
+
+// checkParameterKeys rejects the keys of params that the template does not read.
+// A template reads only the key of its own name, as in {template: latestPushedK, params: {latestPushedK: 50}}.
+func checkParameterKeys(field string, rule v1alpha1.RetentionRule) []finding.Fault {
+	_, takesNumber := parameterOf(rule.Template)
+
+	var findings []finding.Fault
+	for key := range rule.Params {
+		switch {
+		case rule.Template == templateAlways:
+			rejection := reject(finding.RuleMisread, field, "the template always takes no parameter")
+			findings = append(findings, withRemedy(rejection, "remove %q", key)...)
+		case takesNumber && key != rule.Template:
+			rejection := reject(finding.RuleMisread, field,
+				"unknown key %q; the template %s reads the key %[2]q", key, rule.Template)
+			findings = append(findings, rejection...)
+		}
+	}
+
+	return findings
+}
+
+// checkParameter checks that a rule has the number that its template needs.
+func checkParameter(field string, rule v1alpha1.RetentionRule) []finding.Fault {
+	parameter, takesNumber := parameterOf(rule.Template)
+	if !takesNumber {
+		return nil
+	}
+
+	if len(rule.Params) == 0 {
+		rejection := reject(finding.RuleMisread, field,
+			"Harbor stores the rule without its number and then fails every run")
+		return withRemedy(rejection, "write params: {%s: %d}", rule.Template, parameter.fallback)
+	}
+
+	value, isSet := rule.Params[rule.Template]
+	if !isSet {
+		return nil // checkParameterKeys reports the wrong key.
+	}
+
+	return parameter.checkValue(field+"."+rule.Template, decodeParameter(value.Raw))
+}
+
+// decodeParameter decodes a value of params. Like the reconciler, it accepts both 10 and {value: 10}.
+func decodeParameter(raw []byte) any {
+	value := decodeJSON(raw)
+	if wrapper, ok := value.(map[string]any); ok {
+		return wrapper["value"]
+	}
+	return value
+}
+
+// templateParameter describes the number that a retention template takes.
+type templateParameter struct {
 	unit string
-	// fallback is what Harbor uses in place of anything but a non-negative number.
+	// fallback is the number that Harbor uses if the value is negative or not a number.
 	fallback int
 	// limit is the largest number that does not overflow in Harbor.
 	limit int64
 }
 
-const days = "days"
-
-func parameterOf(template string) (parameter, bool) {
-	// Harbor turns days into a time.Duration. Past its range the cutoff wraps into the future, and nothing is retained.
-	const maxDays = math.MaxInt64 / int64(24*time.Hour)
+func parameterOf(template string) (parameter templateParameter, takesNumber bool) {
 	switch template {
 	case "latestPushedK", "latestPulledN", "latestActiveK":
-		return parameter{"artifacts", 10, 1 << 53}, true
+		return templateParameter{unit: "artifacts", fallback: 10, limit: maxArtifacts}, true
 	case "nDaysSinceLastPush", "nDaysSinceLastPull":
-		return parameter{days, 30, maxDays}, true
+		return templateParameter{unit: unitDays, fallback: 30, limit: maxDays}, true
 	case "lastXDays":
-		return parameter{days, 10, maxDays}, true
+		return templateParameter{unit: unitDays, fallback: 10, limit: maxDays}, true
 	}
-	return parameter{}, false
+	return templateParameter{}, false
 }
 
-func checkRetention(spec v1alpha1.RetentionPolicySpec) []finding.Fault {
-	out := make([]finding.Fault, 0, len(spec.Rules))
-	for i, rule := range spec.Rules {
-		field := fmt.Sprintf("spec.rules[%d]", i)
-		ofTags, ofRepositories := selectorLists(field, rule.TagSelectors, rule.ScopeSelectors)
-		found := slices.Concat(
-			checkParameter(field+".params", rule),
-			ofTags.checkEach(spec.ProjectRef.Name),
-			ofTags.checkIntersection(),
-			ofTags.checkExtras(),
-			ofRepositories.checkEach(
-				spec.ProjectRef.Name,
-			),
-			ofRepositories.checkIntersection(),
-			ofRepositories.checkNoExtras(),
-		)
-		if rule.Disabled {
-			found = ofDisabledRule(found)
-		}
-		out = append(append(out, found...), checkParameterKey(field+".params", rule)...)
+// checkValue reports a value that is not a whole number between 1 and the parameter's limit.
+func (p templateParameter) checkValue(field string, value any) []finding.Fault {
+	number, isNumber := value.(float64)
+	if !isNumber {
+		rejection := reject(finding.RuleMisread, field,
+			"%s is not a number, so Harbor falls back to %d %s", quoteJSON(value), p.fallback, p.unit)
+		return withRemedy(rejection, "write %s, without quotes or unit", p.suggestNumber(value))
 	}
 
-	return out
-}
-
-// checkParameterKey reports what the reconciler rejects, in a disabled rule too.
-func checkParameterKey(field string, rule v1alpha1.RetentionRule) []finding.Fault {
-	var out []finding.Fault
-	_, takesNumber := parameterOf(rule.Template)
-	for key := range rule.Params {
-		switch {
-		case rule.Template == always:
-			out = append(out, advise(reject(finding.RuleMisread, field, "the template always takes no parameter"),
-				"remove %q", key)...)
-		case takesNumber && key != rule.Template:
-			out = append(
-				out,
-				reject(
-					finding.RuleMisread,
-					field,
-					"unknown key %q; the template %s reads the key %[2]q",
-					key,
-					rule.Template,
-				)...)
-		}
-	}
-	return out
-}
-
-func checkParameter(field string, rule v1alpha1.RetentionRule) []finding.Fault {
-	p, takesNumber := parameterOf(rule.Template)
-	if takesNumber && len(rule.Params) == 0 {
-		return advise(
-			reject(finding.RuleMisread, field, "Harbor stores the rule without its number and then fails every run"),
-			"write params: {%s: %d}",
-			rule.Template,
-			p.fallback,
-		)
-	}
-	written, found := rule.Params[rule.Template]
-	if !takesNumber || !found {
-		return nil
-	}
-	return p.check(field+"."+rule.Template, parameterValue(written.Raw))
-}
-
-func parameterValue(raw []byte) any {
-	value := decode(raw)
-	if nested, ok := value.(map[string]any); ok {
-		return nested["value"] // The reconciler unwraps {value: 10}.
-	}
-	return value
-}
-
-func (p parameter) check(field string, value any) []finding.Fault {
-	keepAll := finding.Fix{When: "to retain everything", Do: "use the template always"}
-
-	switch n, isNumber := value.(float64); {
-	case !isNumber:
-		return advise(
-			reject(
-				finding.RuleMisread,
-				field,
-				"%s is not a number, so Harbor falls back to %d %s",
-				encode(value),
-				p.fallback,
-				p.unit,
-			),
-			"write %s",
-			p.correction(value),
-		)
-	case n < 0:
-		return withFixes(
-			reject(
-				finding.RuleMisread,
-				field,
-				"%s is negative, so Harbor falls back to %d %s",
-				encode(n),
-				p.fallback,
-				p.unit,
-			),
-			keepAll,
-		)
-	case n > float64(p.limit):
-		return withFixes(
-			reject(
-				finding.RuleMisread,
-				field,
-				"%s %s overflow in Harbor, which may then retain nothing; the maximum is %d",
-				encode(n),
-				p.unit,
-				p.limit,
-			),
-			keepAll,
-		)
-	case n != math.Trunc(n):
-		return advise(reject(finding.RuleMisread, field, "Harbor rounds %v down to %.0f", n, math.Trunc(n)),
-			"write a whole number, such as %.0f", math.Ceil(n))
-	case n == 0:
-		return withFixes(warn(finding.RuleMisread, field, "0 retains nothing, it does not mean unlimited"),
-			keepAll)
+	retainAll := finding.Fix{When: "to retain everything", Do: "use the template always"}
+	switch {
+	case number < 0:
+		rejection := reject(finding.RuleMisread, field,
+			"%s is negative, so Harbor falls back to %d %s", quoteJSON(number), p.fallback, p.unit)
+		return withFixes(rejection, retainAll)
+	case number > float64(p.limit):
+		rejection := reject(finding.RuleMisread, field,
+			"%s %s overflow in Harbor, which may then retain nothing; the maximum is %d",
+			quoteJSON(number), p.unit, p.limit)
+		return withFixes(rejection, retainAll)
+	case number != math.Trunc(number):
+		rejection := reject(finding.RuleMisread, field, "Harbor rounds %v down to %.0f", number, math.Trunc(number))
+		return withRemedy(rejection, "write a whole number, such as %.0f", math.Ceil(number))
+	case number == 0:
+		warning := warn(finding.RuleMisread, field, "0 retains nothing, it does not mean unlimited")
+		return withFixes(warning, retainAll)
 	}
 
 	return nil
 }
 
-var numberWithUnit = regexp.MustCompile(`^\s*(\d{1,6})\s*(?:([dwy])(?:ays?|eeks?|ears?)?)?\s*$`)
+// suggestNumber returns the number that a string stands for, such as "14" for "2 weeks".
+// For a value that it cannot convert, it describes the expected number instead.
+func (p templateParameter) suggestNumber(value any) string {
+	description := "a whole number of " + p.unit
 
-// correction returns the number that a string such as "50" or "2w" stands for.
-func (p parameter) correction(value any) string {
 	text, _ := value.(string)
-	if m := numberWithUnit.FindStringSubmatch(text); m != nil && (m[2] == "" || p.unit == days) {
-		if n, err := strconv.Atoi(m[1]); err == nil {
-			return strconv.Itoa(n*map[string]int{"": 1, "d": 1, "w": 7, "y": 365}[m[2]]) + ", without quotes or unit"
-		}
+	match := numberWithUnit.FindStringSubmatch(text)
+	if match == nil {
+		return description
 	}
-	return "a whole number of " + p.unit + ", without quotes or unit"
-}
 
-// decode returns the value of a schemaless field; nil for null.
-func decode(raw []byte) any {
-	var value any
-	if json.Unmarshal(raw, &value) != nil {
-		return nil
-	}
-	return value
-}
-
-// encode returns the start of a value's JSON, for a message.
-func encode(value any) string {
-	text, err := json.Marshal(value)
+	number, err := strconv.Atoi(match[1])
 	if err != nil {
-		return "the value"
+		return description
 	}
-	return fmt.Sprintf("%.80s", text)
+
+	timeUnit := match[2]
+	switch {
+	case timeUnit == "":
+		return strconv.Itoa(number)
+	case p.unit == unitDays:
+		daysPerUnit := map[string]int{"d": 1, "w": 7, "y": 365}
+		return strconv.Itoa(number * daysPerUnit[timeUnit])
+	default:
+		return description
+	}
 }

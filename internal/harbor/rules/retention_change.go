@@ -11,204 +11,192 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-const always = "always"
+// implicitRuleIndex stands in for the position in spec.rules of a rule that the policy does not have.
+const implicitRuleIndex = -1
 
-// RetentionChange warns if the rules alone show that a RetentionPolicy deletes artifacts that it
-// kept before. It ignores other kinds.
+// RetentionChange warns if an update lets a RetentionPolicy delete artifacts that it retained before, for example by
+// lowering latestPushedK from 20 to 19. It tries the old and new rules on sample names, and reads no real artifacts.
+// It returns nil for other kinds.
 func RetentionChange(before, after *unstructured.Unstructured) []finding.Fault {
 	if after.GetKind() != "RetentionPolicy" {
 		return nil
 	}
-	return withSpec(before, func(old v1alpha1.RetentionPolicySpec) []finding.Fault {
-		return withSpec(after, func(next v1alpha1.RetentionPolicySpec) []finding.Fault {
-			// The rules of a dry run are not those in Harbor.
-			if old.DryRun || next.DryRun {
-				return nil
-			}
-			return checkKeepsLess(old.Rules, next.Rules)
-		})
-	})
+
+	var oldSpec, newSpec v1alpha1.RetentionPolicySpec
+	if !decodeSpec(before, &oldSpec) || !decodeSpec(after, &newSpec) {
+		return nil // Validation against the CRD reports the cause.
+	}
+	if oldSpec.DryRun || newSpec.DryRun {
+		return nil // The rules of a dry run are not in effect in Harbor.
+	}
+
+	return checkRetainsLess(oldSpec.Rules, newSpec.Rules)
 }
 
-// checkKeepsLess returns one warning for each earlier rule whose artifacts are no longer safe, and
-// one for repositories that had no rule.
-func checkKeepsLess(before, after []v1alpha1.RetentionRule) []finding.Fault {
-	s := samplesOf(slices.Concat(before, after))
-	old := s.apply(before)
-	next := s.apply(after)
-	if s.matcher.Err() != nil {
+// checkRetainsLess returns one warning for each old rule whose artifacts are no longer safe, and one for the
+// repositories to which no old rule applied.
+func checkRetainsLess(before, after []v1alpha1.RetentionRule) []finding.Fault {
+	samples := newSampleSet(slices.Concat(before, after))
+	oldPolicy := samples.evaluate(before)
+	newPolicy := samples.evaluate(after)
+	if samples.isInconclusive() {
 		return nil
 	}
 
-	var out []finding.Fault
-	told := map[int]bool{}
-	for repository := range s.repositories {
-		was := covering(old, repository)
-		is := covering(next, repository)
-		if len(is) == 0 {
-			continue // Harbor leaves the repository alone.
+	var findings []finding.Fault
+	reportedRules := map[int]bool{}
+	for repositoryIndex, repository := range samples.repositories {
+		// Harbor deletes nothing in a repository to which no rule applies.
+		newRules := rulesForRepository(newPolicy, repositoryIndex)
+		if len(newRules) == 0 {
+			continue
 		}
-		if len(was) == 0 {
-			was = []sampledRule{{
-				RetentionRule: v1alpha1.RetentionRule{Template: always},
-				index:         -1,
-				selects:       slices.Repeat([]bool{true}, len(s.tags)),
-			}}
+		oldRules := rulesForRepository(oldPolicy, repositoryIndex)
+		if len(oldRules) == 0 {
+			oldRules = []sampledRule{samples.implicitRetainAll()}
 		}
 
-		for _, rule := range was {
-			if tag := rule.firstLost(is); tag >= 0 && !told[rule.index] {
-				told[rule.index] = true
-				out = append(out, s.keepsLess(rule, is, repository, tag)...)
+		for _, oldRule := range oldRules {
+			tagIndex, isLost := findLostTag(oldRule, newRules)
+			if !isLost || reportedRules[oldRule.index] {
+				continue
 			}
+
+			reportedRules[oldRule.index] = true
+			loss := samples.describeLoss(oldRule, repository, samples.tags[tagIndex])
+			findings = append(findings, warnRetainsLess(loss, oldRule, rulesForTag(newRules, tagIndex))...)
 		}
 	}
 
-	return out
+	return findings
 }
 
-// firstLost returns a sample tag that the rule retains and none of the others is sure to, or -1.
-func (r sampledRule) firstLost(others []sampledRule) int {
-	if r.counts() && r.number() == 0 {
-		return -1
+// implicitRetainAll returns a rule that has the same effect on a repository as having no rule.
+func (s *sampleSet) implicitRetainAll() sampledRule {
+	return sampledRule{
+		RetentionRule: v1alpha1.RetentionRule{Template: templateAlways},
+		index:         implicitRuleIndex,
+		selectsTag:    slices.Repeat([]bool{true}, len(s.tags)),
 	}
-	for tag, selected := range r.selects {
-		if selected && !slices.ContainsFunc(others, func(other sampledRule) bool {
-			return other.selects[tag] && other.retainsAsMuch(r)
-		}) {
-			return tag
+}
+
+// findLostTag returns the first sample tag that the old rule retains and that no new rule is sure to retain.
+func findLostTag(oldRule sampledRule, newRules []sampledRule) (tagIndex int, found bool) {
+	if oldRule.isCountBased() && oldRule.number() == 0 {
+		return 0, false // The old rule retained nothing.
+	}
+
+	for i, wasSelected := range oldRule.selectsTag {
+		if !wasSelected {
+			continue
+		}
+
+		isStillRetained := slices.ContainsFunc(newRules, func(newRule sampledRule) bool {
+			return newRule.selectsTag[i] && newRule.retainsAsMuchAs(oldRule)
+		})
+		if !isStillRetained {
+			return i, true
 		}
 	}
-	return -1
+
+	return 0, false
 }
 
-// retainsAsMuch reports whether a rule retains an artifact that both select whenever the other does.
-func (r sampledRule) retainsAsMuch(other sampledRule) bool {
-	if r.Template == always {
+// retainsAsMuchAs reports whether r retains every artifact that the other rule retains, among those that both select.
+func (r sampledRule) retainsAsMuchAs(other sampledRule) bool {
+	if r.Template == templateAlways {
 		return true
 	}
-	if r.measure() != other.measure() || r.number() < other.number() {
+	if r.canonicalTemplate() != other.canonicalTemplate() || r.number() < other.number() {
 		return false
 	}
-	for tag, selected := range r.selects {
-		// Further tags compete for the places of a count.
-		if r.counts() && selected && !other.selects[tag] {
+	if !r.isCountBased() {
+		return true
+	}
+
+	// Additional tags compete for the same places: the latest 9 of all tags need not include the latest 5 of "v*".
+	for i, isSelected := range r.selectsTag {
+		if isSelected && !other.selectsTag[i] {
 			return false
 		}
 	}
+
 	return true
 }
 
-// measure is the template, with one name for the two that mean the same.
-func (r sampledRule) measure() string {
+// canonicalTemplate returns the rule's template, with lastXDays replaced by its synonym.
+func (r sampledRule) canonicalTemplate() string {
 	return strings.Replace(r.Template, "lastXDays", "nDaysSinceLastPush", 1)
 }
 
-func (r sampledRule) counts() bool { return strings.HasPrefix(r.Template, "latest") }
-
-func (r sampledRule) number() float64 {
-	if n, isNumber := parameterValue(r.Params[r.Template].Raw).(float64); isNumber && n >= 0 {
-		return n
-	}
-	p, _ := parameterOf(r.Template)
-	return float64(p.fallback)
+// isCountBased reports whether the rule retains a fixed number of artifacts, as latestPushedK does.
+func (r sampledRule) isCountBased() bool {
+	return strings.HasPrefix(r.Template, "latest")
 }
 
+// number returns the number of artifacts or days that Harbor uses for the rule.
+func (r sampledRule) number() float64 {
+	number, isNumber := decodeParameter(r.Params[r.Template].Raw).(float64)
+	if isNumber && number >= 0 {
+		return number
+	}
+
+	parameter, _ := parameterOf(r.Template)
+	return float64(parameter.fallback)
+}
+
+// String describes the rule for a message, such as "latestPushedK 20".
 func (r sampledRule) String() string {
-	if r.Template == always {
-		return always
+	if r.Template == templateAlways {
+		return templateAlways
 	}
 	return fmt.Sprintf("%s %.0f", r.Template, r.number())
 }
 
-func (s *samples) keepsLess(lost sampledRule, next []sampledRule, repository, tag int) []finding.Fault {
-	what := fmt.Sprintf("tags such as %q", s.tags[tag])
-	if s.tags[tag] == "" {
-		what = "untagged artifacts"
+// describeLoss says which artifacts were safe under the old rule, with a sample as the example.
+func (s *sampleSet) describeLoss(oldRule sampledRule, repository, tag string) string {
+	isImplicit := oldRule.index == implicitRuleIndex
+
+	artifacts := "untagged artifacts"
+	if tag != untagged {
+		artifacts = fmt.Sprintf("tags such as %q", tag)
 	}
-	if s.scoped || lost.index < 0 {
-		what += fmt.Sprintf(" in a repository such as %q", s.repositories[repository])
+	if s.hasScopedRule || isImplicit {
+		artifacts += fmt.Sprintf(" in a repository such as %q", repository)
 	}
 
+	if isImplicit {
+		return "no earlier rule applied to " + artifacts
+	}
+	return fmt.Sprintf("the earlier rules[%d] (%s) retained %s", oldRule.index, oldRule, artifacts)
+}
+
+// warnRetainsLess returns the warning for a loss. newRules are the rules that now select the affected artifacts.
+func warnRetainsLess(loss string, oldRule sampledRule, newRules []sampledRule) []finding.Fault {
 	field := "spec.rules"
-	now := "no rule retains them now"
-	// Of the rules that select the tag, one with the same template is most likely the edited one.
-	selecting := slices.DeleteFunc(slices.Clone(next), func(r sampledRule) bool { return !r.selects[tag] })
-	if len(selecting) > 0 {
-		rule := selecting[max(0, slices.IndexFunc(selecting, func(r sampledRule) bool {
-			return r.Template == lost.Template
-		}))]
-		field, now = fmt.Sprintf("spec.rules[%d]", rule.index), fmt.Sprintf("now %s decides", rule)
-		if rule.Template == lost.Template && rule.number() >= lost.number() {
-			now += ", and counts other artifacts too"
+	note := "no rule retains them now"
+	if len(newRules) > 0 {
+		edited := guessEditedRule(oldRule, newRules)
+		field = fmt.Sprintf("spec.rules[%d]", edited.index)
+		note = fmt.Sprintf("now %s decides", edited)
+		if edited.Template == oldRule.Template && edited.number() >= oldRule.number() {
+			note += ", and counts other artifacts too"
 		}
 	}
 
-	was := fmt.Sprintf("the earlier rules[%d] (%s) retained %s", lost.index, lost, what)
-	if lost.index < 0 {
-		was = "no earlier rule applied to " + what
-	}
-
-	found := warn(finding.RetentionKeepsLess, field, "the next run can delete more: %s", was)
-	return withFixes(withNote(found, now),
+	warning := warn(finding.RetentionKeepsLess, field, "the next run can delete more: %s", loss)
+	warning = withNote(warning, note)
+	return withFixes(warning,
 		finding.Fix{Do: "keep a rule that retains them"},
 		finding.Fix{When: "if you intend this", Do: "first set dryRun: true, which lists what would be deleted"})
 }
 
-// checkCleanupOnly reports rules that read as "thin out these tags" and delete all others, because
-// no rule retains those.
-func checkCleanupOnly(spec v1alpha1.RetentionPolicySpec) []finding.Fault {
-	if len(checkRetention(spec)) > 0 {
-		return nil // The patterns do not match what they appear to.
-	}
-
-	s := samplesOf(spec.Rules)
-	all := s.apply(spec.Rules)
-	if s.matcher.Err() != nil {
-		return nil
-	}
-
-	for repository := range s.repositories {
-		rules := covering(all, repository)
-		if len(rules) == 0 || slices.ContainsFunc(rules, func(r sampledRule) bool { return r.Template == always }) {
-			continue
-		}
-		for tag, name := range s.tags {
-			if name != "" && !slices.ContainsFunc(rules, func(r sampledRule) bool { return r.selects[tag] }) {
-				return withFixes(warn(
-					finding.RuleMisread,
-					fmt.Sprintf("spec.rules[%d].tagSelectors", rules[0].index),
-					"Harbor deletes every tag that no rule selects, such as %q, however new it is",
-					name,
-				), retainOthers(rules))
-			}
+// guessEditedRule returns the new rule that most likely replaced the old one. It prefers the same template.
+func guessEditedRule(oldRule sampledRule, newRules []sampledRule) sampledRule {
+	for _, rule := range newRules {
+		if rule.Template == oldRule.Template {
+			return rule
 		}
 	}
-
-	return nil
-}
-
-// retainOthers advises a rule for the tags that the given rules do not select.
-func retainOthers(rules []sampledRule) finding.Fix {
-	var matching, excluding []string
-	for _, rule := range rules {
-		matches, excluded := selectorList{items: rule.TagSelectors}.patterns()
-		matching, excluding = append(matching, matches...), append(excluding, excluded...)
-	}
-
-	selector := fmt.Sprintf("{decoration: excludes, pattern: %q}", union(matching...))
-	if len(excluding) > 0 {
-		selector = fmt.Sprintf("{pattern: %q}", union(excluding...))
-	}
-
-	fix := finding.Fix{
-		When: "to keep the others",
-		Do:   "add the rule",
-		Copy: "{template: always, tagSelectors: [" + selector + "]}",
-	}
-	if slices.Contains(rules[0].covers, false) {
-		fix.Do = "add this rule with the same scopeSelectors:"
-	}
-
-	return fix
+	return newRules[0]
 }

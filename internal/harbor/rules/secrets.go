@@ -10,92 +10,90 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// checkSecretReferences reports every reference below a field that no Secret can satisfy. It goes
-// by the names of the fields, so that it covers all kinds.
+// checkSecretReferences walks a value and rejects references that no Secret could satisfy, such as the name
+// "Apps_Token". It recognizes references by their field names, so that it covers every Harbor kind.
 func checkSecretReferences(field string, value any) []finding.Fault {
-	var out []finding.Fault
-	switch v := value.(type) {
+	var findings []finding.Fault
+
+	switch value := value.(type) {
 	case []any:
-		for i, item := range v {
-			out = append(out, checkSecretReferences(fmt.Sprintf("%s[%d]", field, i), item)...)
+		for i, item := range value {
+			itemField := fmt.Sprintf("%s[%d]", field, i)
+			findings = append(findings, checkSecretReferences(itemField, item)...)
 		}
 	case map[string]any:
-		for key, child := range v {
+		for key, child := range value {
 			switch {
-			case key == "secretRef",
-				key == "secretKeyRef",
-				key == "caCertificateRef",
-				strings.HasSuffix(key, "SecretRef"):
-				reference, _ := child.(map[string]any)
-				out = append(out, checkSecretReference(field+"."+key, reference)...)
-			case key != "value" && key != "params": // These are schemaless.
-				out = append(out, checkSecretReferences(field+"."+key, child)...)
+			case key == "value" || key == "params":
+				// These fields are schemaless, so the keys inside them are not references.
+			case isSecretReferenceKey(key):
+				ref, _ := child.(map[string]any)
+				findings = append(findings, validateSecretRef(field+"."+key, ref)...)
+			default:
+				findings = append(findings, checkSecretReferences(field+"."+key, child)...)
 			}
 		}
 	}
 
-	return out
+	return findings
 }
 
-// checkSecretReference quotes no value: a password may have been pasted in place of a name.
-func checkSecretReference(field string, reference map[string]any) []finding.Fault {
-	name, _ := reference["name"].(string)
-	out := checkSecretName(field+".name", name)
-	if key, _ := reference["key"].(string); key != "" && len(validation.IsConfigMapKey(key)) > 0 {
-		out = append(
-			out,
-			fault(
-				finding.FieldInvalid,
-				field+".key",
-				key,
-				`must be a valid Secret key: letters, digits, "-", "_" and "."`,
-			),
-		)
+func isSecretReferenceKey(key string) bool {
+	switch key {
+	case "secretRef", "secretKeyRef", "caCertificateRef":
+		return true
 	}
-	namespace, _ := reference["namespace"].(string)
+	return strings.HasSuffix(key, "SecretRef")
+}
+
+// validateSecretRef checks the name, key and namespace of one reference.
+// The messages quote no value, because a password may have been pasted in place of a name.
+func validateSecretRef(field string, ref map[string]any) []finding.Fault {
+	name, _ := ref["name"].(string)
+	findings := validateSecretName(field+".name", name)
+
+	key, _ := ref["key"].(string)
+	if key != "" && len(validation.IsConfigMapKey(key)) > 0 {
+		const message = `must be a valid Secret key: letters, digits, "-", "_" and "."`
+		findings = append(findings, fault(finding.FieldInvalid, field+".key", key, message))
+	}
+
+	namespace, _ := ref["namespace"].(string)
 	if namespace != "" && len(validation.IsDNS1123Label(namespace)) > 0 {
-		out = append(
-			out,
-			fault(
-				finding.FieldInvalid,
-				field+".namespace",
-				namespace,
-				`must be a valid namespace: lower-case letters, digits and "-"`,
-			),
-		)
+		const message = `must be a valid namespace: lower-case letters, digits and "-"`
+		findings = append(findings, fault(finding.FieldInvalid, field+".namespace", namespace, message))
 	}
-	return out
+
+	return findings
 }
 
-func checkSecretName(field, name string) []finding.Fault {
+// validateSecretName rejects a name that Kubernetes does not allow for a Secret. It accepts an unset name.
+func validateSecretName(field, name string) []finding.Fault {
 	if name == "" || len(validation.IsDNS1123Subdomain(name)) == 0 {
 		return nil
 	}
-	return []finding.Fault{
-		fault(
-			finding.FieldInvalid,
-			field,
-			name,
-			`must be a valid Secret name: lower-case letters, digits, "-" and ".", starting and ending with a letter or digit`,
-		),
-	}
+
+	const message = `must be a valid Secret name: lower-case letters, digits, "-" and ".", ` +
+		"starting and ending with a letter or digit"
+	return []finding.Fault{fault(finding.FieldInvalid, field, name, message)}
 }
 
-// checkRobotSecrets reports Secrets that the operator could not write after Harbor has issued the token.
-func checkRobotSecrets(name string, spec v1alpha1.RobotSpec) []finding.Fault {
-	token := name + "-secret"
+// checkRobotSecrets rejects a Robot whose token Secret or pull Secret the operator could not write.
+// Otherwise the write would fail only after Harbor has issued the token.
+func checkRobotSecrets(robotName string, spec v1alpha1.RobotSpec) []finding.Fault {
+	tokenSecret := robotName + "-secret"
 	if spec.SecretRef != nil {
-		token = spec.SecretRef.Name
-	} else if len(token) > validation.DNS1123SubdomainMaxLength {
-		return reject(
-			finding.FieldInvalid,
-			"spec.secretRef",
-			"is required: the default name, NAME-secret, is too long for a Secret",
-		)
+		tokenSecret = spec.SecretRef.Name
+	} else if len(tokenSecret) > validation.DNS1123SubdomainMaxLength {
+		return reject(finding.FieldInvalid, "spec.secretRef",
+			"is required: the default name, NAME-secret, is too long for a Secret")
 	}
-	if token != "" && spec.PullSecret == token {
-		return advise(reject(finding.FieldInvalid, "spec.pullSecret", "%q is the Secret that holds the token", token),
-			"choose another name")
+
+	if tokenSecret != "" && spec.PullSecret == tokenSecret {
+		rejection := reject(finding.FieldInvalid, "spec.pullSecret",
+			"%q is the Secret that holds the token", tokenSecret)
+		return withRemedy(rejection, "choose another name")
 	}
-	return checkSecretName("spec.pullSecret", spec.PullSecret)
+
+	return validateSecretName("spec.pullSecret", spec.PullSecret)
 }
