@@ -11,6 +11,7 @@ import (
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 )
 
+// user is a user account as Harbor's API returns it.
 type user struct {
 	Username string `json:"username"`
 	Email    string `json:"email"`
@@ -21,18 +22,20 @@ type user struct {
 
 func (u user) harborName() string { return u.Username }
 
-func (b *builder) addUser(ctx context.Context, u user) {
-	id := b.identify("User", nil, u.Username)
-	b.add(ctx, id, &v1alpha1.UserSpec{
-		OwnedSpec: b.adopting(),
+// addUser generates a User. It sets no password, so the account keeps its current one.
+func (b *builder) addUser(ctx context.Context, account user) {
+	id := b.reserveName("User", account.Username)
+	b.addResource(ctx, id, &v1alpha1.UserSpec{
+		OwnedSpec: b.adoptionSpec(),
 		Name:      id.specName,
-		Email:     u.Email,
-		Realname:  u.Realname,
-		Comment:   u.Comment,
-		SysAdmin:  unlessZero(u.SysAdmin),
+		Email:     account.Email,
+		Realname:  account.Realname,
+		Comment:   account.Comment,
+		SysAdmin:  nilIfZero(account.SysAdmin),
 	})
 }
 
+// group is a user group as Harbor's API returns it.
 type group struct {
 	ID   int64  `json:"id"`
 	Name string `json:"group_name"`
@@ -42,21 +45,26 @@ type group struct {
 
 func (g group) harborName() string { return g.Name }
 
-func (b *builder) offerGroups(ctx context.Context, groups []group) {
-	b.groups = onDemand{}
-	for _, g := range groups {
-		id := b.identify("UserGroupClaim", nil, g.Name)
-		b.groups[g.ID] = sync.OnceValue(func() *v1alpha1.ResourceReference {
-			return b.add(ctx, id, &v1alpha1.UserGroupClaimSpec{
-				HarborSpec:  b.adopting().HarborSpec,
-				GroupName:   g.Name,
-				GroupType:   g.Type,
-				LDAPGroupDN: g.DN,
+// prepareGroups reserves a name for each group. Its UserGroupClaim is generated only when it is first needed.
+func (b *builder) prepareGroups(ctx context.Context, groups []group) {
+	b.groups = lazyImports{}
+	for _, group := range groups {
+		id := b.reserveName("UserGroupClaim", group.Name)
+		b.groups[group.ID] = sync.OnceValue(func() *v1alpha1.ResourceReference {
+			return b.addResource(ctx, id, &v1alpha1.UserGroupClaimSpec{
+				HarborSpec:  b.adoptionSpec().HarborSpec,
+				GroupName:   group.Name,
+				GroupType:   group.Type,
+				LDAPGroupDN: group.DN,
 			})
 		})
 	}
 }
 
+// entityTypeGroup marks a project member that is a group rather than a user.
+const entityTypeGroup = "g"
+
+// member is the role of a user or group in a project, as Harbor's API returns it.
 type member struct {
 	EntityName string `json:"entity_name"`
 	EntityType string `json:"entity_type"`
@@ -66,28 +74,32 @@ type member struct {
 
 func (m member) harborName() string { return m.EntityName }
 
-func (m member) isGroup() bool { return m.EntityType == "g" }
+func (m member) isGroup() bool { return m.EntityType == entityTypeGroup }
 
-func (b *builder) addMember(ctx context.Context, project *v1alpha1.ResourceReference, m member) {
-	roles := map[int64]string{1: "admin", 2: "developer", 3: "guest", 4: "maintainer", 5: "limitedGuest"}
-	spec := v1alpha1.MemberSpec{OwnedSpec: b.adopting(), ProjectRef: *project, Role: roles[m.RoleID]}
-	if !m.isGroup() {
-		spec.MemberUser = &v1alpha1.MemberUser{Username: m.EntityName}
-		b.add(ctx, b.identify("Member", project, m.EntityName), &spec)
+// addMember generates a Member. For a group, it also imports the UserGroupClaim that the Member refers to.
+func (b *builder) addMember(ctx context.Context, project *v1alpha1.ResourceReference, member member) {
+	rolesByID := map[int64]string{1: "admin", 2: "developer", 3: "guest", 4: "maintainer", 5: "limitedGuest"}
+	spec := v1alpha1.MemberSpec{OwnedSpec: b.adoptionSpec(), ProjectRef: *project, Role: rolesByID[member.RoleID]}
+
+	if !member.isGroup() {
+		id := b.reserveNameInProject("Member", project, member.EntityName)
+		spec.MemberUser = &v1alpha1.MemberUser{Username: member.EntityName}
+		b.addResource(ctx, id, &spec)
 		return
 	}
 
-	id := b.identify("Member", project, "group-"+m.EntityName)
-	claim := b.groups.reference(m.EntityID)
-	if claim == nil {
+	id := b.reserveNameInProject("Member", project, "group-"+member.EntityName)
+	groupClaim := b.groups.ensureImported(member.EntityID)
+	if groupClaim == nil {
 		b.omit(id, "its group is not imported")
 		return
 	}
 
-	spec.MemberGroup = &v1alpha1.MemberGroup{GroupClaimRef: *claim}
-	b.add(ctx, id, &spec)
+	spec.MemberGroup = &v1alpha1.MemberGroup{GroupClaimRef: *groupClaim}
+	b.addResource(ctx, id, &spec)
 }
 
+// robot is a robot account as Harbor's API returns it. Its Name is the full login name.
 type robot struct {
 	object
 
@@ -98,49 +110,64 @@ type robot struct {
 	Permissions []permission `json:"permissions"`
 }
 
+// permission lists the actions that a robot account may take in a project or on the system.
 type permission struct {
-	Kind      string                 `json:"kind"`
+	Kind string `json:"kind"`
+	// Namespace is the name of a project, or "*" for all projects, if Kind is "project".
 	Namespace string                 `json:"namespace"`
 	Access    []v1alpha1.RobotAccess `json:"access"`
 }
 
-// addRobot imports an account whose own name follows prefix in its login name.
-func (b *builder) addRobot(ctx context.Context, project *v1alpha1.ResourceReference, r robot, prefix string) {
-	_, name, found := strings.Cut(r.Name, prefix)
-	id := b.identify("Robot", project, cmp.Or(name, r.Name))
-	switch {
-	case r.Editable != nil && !*r.Editable:
+// addRobot generates a Robot. project is nil for a system-level account.
+// The account's own name follows prefix in its login name: robot$shop+ci with the prefix "shop+" is named ci.
+func (b *builder) addRobot(ctx context.Context, project *v1alpha1.ResourceReference, account robot, prefix string) {
+	_, name, hasPrefix := strings.Cut(account.Name, prefix)
+	id := b.reserveNameInProject("Robot", project, cmp.Or(name, account.Name))
+
+	if account.Editable != nil && !*account.Editable {
 		b.omit(id, "it is a legacy robot account, which Harbor cannot edit")
 		return
-	case !found:
+	}
+	if !hasPrefix {
 		b.omit(id, "only a Harbor administrator can read the prefix of its name")
 		return
 	}
 
 	spec := v1alpha1.RobotSpec{
-		OwnedSpec:   b.adopting(),
+		OwnedSpec:   b.adoptionSpec(),
 		Name:        id.specName,
-		Level:       r.Level,
-		Description: r.Description,
-		Disable:     unlessZero(r.Disable),
-		Duration:    r.Duration,
+		Level:       account.Level,
+		Description: account.Description,
+		Disable:     nilIfZero(account.Disable),
+		Duration:    account.Duration,
 	}
-	// Harbor returns permissions in a different order each time.
-	slices.SortFunc(r.Permissions, func(x, y permission) int { return cmp.Compare(x.Namespace, y.Namespace) })
-	for _, p := range r.Permissions {
-		if p.Kind == "project" && p.Namespace != "*" && b.projects[p.Namespace] == nil {
-			b.omit(id, fmt.Sprintf("it has permissions in project %q, which is not imported", p.Namespace))
+
+	sortPermissions(account.Permissions)
+	for _, permission := range account.Permissions {
+		projectRef := b.projects[permission.Namespace]
+		isForOneProject := permission.Kind == "project" && permission.Namespace != "*"
+		if isForOneProject && projectRef == nil {
+			b.omit(id, fmt.Sprintf("it has permissions in project %q, which is not imported", permission.Namespace))
 			return
 		}
-		slices.SortFunc(p.Access, func(x, y v1alpha1.RobotAccess) int {
-			return cmp.Or(cmp.Compare(x.Resource, y.Resource), cmp.Compare(x.Action, y.Action))
-		})
+
 		spec.Permissions = append(spec.Permissions, v1alpha1.RobotPermission{
-			Kind:       p.Kind,
-			ProjectRef: b.projects[p.Namespace],
-			Access:     p.Access,
+			Kind:       permission.Kind,
+			ProjectRef: projectRef,
+			Access:     permission.Access,
 		})
 	}
 
-	b.add(ctx, id, &spec)
+	b.addResource(ctx, id, &spec)
+}
+
+// sortPermissions makes the output reproducible, because Harbor returns permissions in a different order each time.
+func sortPermissions(permissions []permission) {
+	slices.SortFunc(permissions, func(a, b permission) int { return cmp.Compare(a.Namespace, b.Namespace) })
+
+	for _, permission := range permissions {
+		slices.SortFunc(permission.Access, func(a, b v1alpha1.RobotAccess) int {
+			return cmp.Or(cmp.Compare(a.Resource, b.Resource), cmp.Compare(a.Action, b.Action))
+		})
+	}
 }

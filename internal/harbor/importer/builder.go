@@ -16,147 +16,181 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 )
 
-// builder turns Harbor's objects into resources.
+// builder converts the objects that were read from Harbor to Kubernetes resources, and collects them in its Result.
+// An object that cannot be converted does not end the import. It is recorded as omitted, with the reason.
 type builder struct {
 	Result
 
-	options  Options
-	reviewer *definition.Reviewer
-	names    names
-	// projects are the imported ones by their names in Harbor.
-	projects           map[string]*v1alpha1.ResourceReference
-	registries, groups onDemand
+	options Options
+	// reviewer runs the admission webhook's checks on each generated resource.
+	reviewer  *definition.Reviewer
+	usedNames nameSet
+
+	// projects maps the name of each imported project in Harbor to its Project resource.
+	projects   map[string]*v1alpha1.ResourceReference
+	registries lazyImports
+	groups     lazyImports
 }
 
-// onDemand imports an object, by its id, when something first refers to it.
-type onDemand map[int64]func() *v1alpha1.ResourceReference
+// lazyImports maps the ID of a Harbor object to a function that imports it on the first call.
+// This lets an import of selected projects include only the registries and groups that they use.
+type lazyImports map[int64]func() *v1alpha1.ResourceReference
 
-// reference is nil for an object that is not imported.
-func (d onDemand) reference(id int64) *v1alpha1.ResourceReference {
-	if add := d[id]; add != nil {
-		return add()
+// ensureImported returns a reference to the resource of an object, or nil if the object is unknown or was omitted.
+func (l lazyImports) ensureImported(id int64) *v1alpha1.ResourceReference {
+	importOnce := l[id]
+	if importOnce == nil {
+		return nil
 	}
-	return nil
+	return importOnce()
 }
 
-// identity names a resource.
-type identity struct {
-	kind, name string
-	// specName is the name in Harbor where it differs from the resource's.
+// resourceID identifies a generated resource.
+type resourceID struct {
+	kind string
+	// name is the resource's metadata.name.
+	name string
+	// specName is the object's name in Harbor. It is empty if it equals name, so that spec.name can be left out.
 	specName string
 }
 
-func (id identity) String() string { return id.kind + " " + id.name }
+func (id resourceID) String() string { return id.kind + " " + id.name }
 
-// identify names the resource for an object of a project, or of all of Harbor if project is nil.
-func (b *builder) identify(kind string, project *v1alpha1.ResourceReference, harborName string) identity {
+// reserveName picks an unused resource name that resembles an object's name in Harbor.
+func (b *builder) reserveName(kind, harborName string) resourceID {
+	return b.reserveNameInProject(kind, nil, harborName)
+}
+
+// reserveNameInProject is like reserveName, but puts the Project's name first unless project is nil.
+func (b *builder) reserveNameInProject(kind string, project *v1alpha1.ResourceReference, harborName string) resourceID {
 	parts := []string{harborName}
 	if project != nil {
 		parts = []string{project.Name, harborName}
 	}
-	id := identity{kind: kind, name: b.names.claim(kind, parts...)}
+
+	id := resourceID{kind: kind, name: b.usedNames.reserve(kind, parts...)}
 	if id.name != harborName {
 		id.specName = harborName
 	}
+
 	return id
 }
 
-// add appends a resource, given a pointer to its spec. One that admission would reject is omitted, and add returns nil.
-func (b *builder) add(ctx context.Context, id identity, spec any) *v1alpha1.ResourceReference {
+// addResource adds a resource to the result and returns a reference to it. spec is a pointer to the typed spec.
+// If admission would reject the resource, addResource records it as omitted and returns nil.
+func (b *builder) addResource(ctx context.Context, id resourceID, spec any) *v1alpha1.ResourceReference {
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(spec)
-	u := &unstructured.Unstructured{Object: map[string]any{"spec": content}}
-	u.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(id.kind))
-	u.SetName(id.name)
-	u.SetNamespace(cmp.Or(b.options.Namespace, "default"))
-	if err == nil {
-		err = b.admit(ctx, id, u)
-	}
 	if err != nil {
 		b.omit(id, err.Error())
 		return nil
 	}
 
-	u.SetNamespace(b.options.Namespace)
-	b.Resources = append(b.Resources, u)
+	resource := &unstructured.Unstructured{Object: map[string]any{"spec": content}}
+	resource.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(id.kind))
+	resource.SetName(id.name)
+
+	// Admission always sees a namespace, even if the output leaves it open.
+	resource.SetNamespace(cmp.Or(b.options.Namespace, "default"))
+	if err := b.validate(ctx, id, resource); err != nil {
+		b.omit(id, err.Error())
+		return nil
+	}
+	resource.SetNamespace(b.options.Namespace)
+
+	b.Resources = append(b.Resources, resource)
 	return &v1alpha1.ResourceReference{Name: id.name}
 }
 
-func (b *builder) admit(ctx context.Context, id identity, u *unstructured.Unstructured) error {
-	if address, _, _ := unstructured.NestedString(u.Object, "spec", "url"); strings.ContainsAny(address, "@?#") {
-		return errors.New("its URL contains credentials or a query") // A finding would quote it.
+// validate returns an error if admission would reject the resource. Otherwise it records admission's warnings.
+func (b *builder) validate(ctx context.Context, id resourceID, resource *unstructured.Unstructured) error {
+	// Check the URL first, because a finding would quote it with its credentials. Most kinds have no URL.
+	address, _, _ := unstructured.NestedString(resource.Object, "spec", "url")
+	if strings.ContainsAny(address, "@?#") {
+		return errors.New("its URL contains credentials or a query")
 	}
 
-	verdict, err := b.reviewer.Verdict(ctx, u, nil)
+	verdict, err := b.reviewer.Verdict(ctx, resource, nil)
 	if err != nil {
 		return err
 	}
+
 	if verdict.Refused() {
-		lines := make([]string, 0, len(verdict.Faults))
-		for _, f := range verdict.Errors() {
-			lines = append(lines, f.Line())
+		reasons := make([]string, 0, len(verdict.Faults))
+		for _, fault := range verdict.Errors() {
+			reasons = append(reasons, fault.Line())
 		}
-		return errors.New(strings.Join(lines, "; "))
+		return errors.New(strings.Join(reasons, "; "))
 	}
 
-	for _, f := range rules.WithReferences(u, verdict.Faults, b.imported) {
-		b.warn(id, f.Line())
+	for _, warning := range rules.WithReferences(resource, verdict.Faults, b.findResource) {
+		b.warn(id, warning.Line())
 	}
 
 	return nil
 }
 
-// imported returns a resource that was added before, or nil.
-func (b *builder) imported(kind, _, name string) map[string]any {
-	for _, u := range slices.Backward(b.Resources) {
-		if u.GetKind() == kind && u.GetName() == name {
-			return u.Object
+// findResource implements rules.Lookup for the resources added so far. They all share one namespace.
+func (b *builder) findResource(kind, _, name string) map[string]any {
+	for _, resource := range slices.Backward(b.Resources) {
+		if resource.GetKind() == kind && resource.GetName() == name {
+			return resource.Object
 		}
 	}
 	return nil
 }
 
-func (b *builder) omit(id identity, why string) {
-	b.Omitted = append(b.Omitted, fmt.Sprintf("%s: %s", id, why))
+// omit records why a resource is left out of the import.
+func (b *builder) omit(id resourceID, reason string) {
+	b.Omitted = append(b.Omitted, fmt.Sprintf("%s: %s", id, reason))
 }
 
-func (b *builder) warn(id identity, what string) {
-	b.Warnings = append(b.Warnings, fmt.Sprintf("%s: %s", id, what))
+func (b *builder) warn(id resourceID, message string) {
+	b.Warnings = append(b.Warnings, fmt.Sprintf("%s: %s", id, message))
 }
 
-// adopting is the part of every spec that adopts the object and leaves it in Harbor on deletion.
-func (b *builder) adopting() v1alpha1.OwnedSpec {
+// adoptionSpec returns the common fields of the generated specs. With them, the operator adopts the existing object,
+// and leaves it in Harbor when the resource is deleted.
+func (b *builder) adoptionSpec() v1alpha1.OwnedSpec {
+	connectionRef := b.options.Connection
+	if connectionRef == nil {
+		connectionRef = &v1alpha1.HarborConnectionReference{Name: ConnectionName}
+	}
+
 	spec := v1alpha1.OwnedSpec{CreationPolicy: v1alpha1.CreationAdopt}
 	spec.DeletionPolicy = v1alpha1.DeletionOrphan
-	spec.HarborConnectionRef = cmp.Or(b.options.Connection, &v1alpha1.HarborConnectionReference{Name: ConnectionName})
+	spec.HarborConnectionRef = connectionRef
 	return spec
 }
 
+// addConnection generates a HarborConnection for the imported Harbor, unless the options name an existing connection.
 func (b *builder) addConnection(ctx context.Context) {
 	if b.options.Connection != nil {
 		return
 	}
 
-	spec := &v1alpha1.HarborConnectionSpec{
-		BaseURL:  strings.TrimRight(b.options.URL, "/"),
-		CABundle: b.options.CABundle,
-		Credentials: &v1alpha1.Credentials{
-			Username:          b.options.Username,
-			PasswordSecretRef: v1alpha1.SecretReference{Name: SecretName, Key: SecretKey},
-		},
+	credentials := &v1alpha1.Credentials{
+		PasswordSecretRef: v1alpha1.SecretReference{Name: SecretName, Key: SecretKey},
 	}
 	if b.options.Bearer {
-		spec.Credentials.Type = v1alpha1.CredentialsBearer
-		spec.Credentials.Username = ""
+		credentials.Type = v1alpha1.CredentialsBearer
+	} else {
+		credentials.Username = b.options.Username
+	}
+
+	spec := &v1alpha1.HarborConnectionSpec{
+		BaseURL:     strings.TrimRight(b.options.URL, "/"),
+		CABundle:    b.options.CABundle,
+		Credentials: credentials,
 	}
 	if b.options.Headers != "" {
 		spec.HeadersSecretRef = &v1alpha1.SecretReference{Name: SecretName, Key: HeadersKey}
 	}
 
-	b.add(ctx, b.identify("HarborConnection", nil, ConnectionName), spec)
+	b.addResource(ctx, b.reserveName("HarborConnection", ConnectionName), spec)
 }
 
-// unlessZero returns nil for a zero value, which keeps the field out of the output.
-func unlessZero[T comparable](value T) *T {
+// nilIfZero returns a pointer to the value, or nil for a zero value, which keeps an optional field out of the output.
+func nilIfZero[T comparable](value T) *T {
 	var zero T
 	if value == zero {
 		return nil

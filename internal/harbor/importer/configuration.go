@@ -12,55 +12,71 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/harbor/rules"
 )
 
+// urlWithSecret matches a URL whose user information or query may hold a secret, such as ldap://user:pass@host.
 var urlWithSecret = regexp.MustCompile(`^\w+://.*[@?]`)
 
-// settings are Harbor's system settings by name.
+// settings are Harbor's system settings by name, as GET /configurations returns them.
 type settings map[string]struct {
 	Value    apiextensionsv1.JSON `json:"value"`
 	Editable bool                 `json:"editable"`
 }
 
-// text is the value of a setting; empty if Harbor does not show it.
-func (s settings) text(name string) string {
-	var text string
-	if json.Unmarshal(s[name].Value.Raw, &text) != nil {
-		return string(s[name].Value.Raw)
-	}
-	return text
-}
-
-// imported reports whether a setting belongs in the Configuration.
-func (s settings) imported(name string) bool {
-	provider, _, _ := strings.Cut(name, "_")
-	switch {
-	case !s[name].Editable, s.text(name) == "":
-		return false
-	case rules.IsSecretSetting(name), urlWithSecret.MatchString(s.text(name)):
-		return false
-	case provider == "ldap", provider == "oidc", provider == "uaa", provider == "http":
-		return s.text("auth_mode") == provider+"_auth"
-	}
-	return name != "read_only" // A maintenance switch, which the operator must not flip back.
-}
-
-// addConfiguration imports only known settings: one of a later Harbor may be a secret.
-func (b *builder) addConfiguration(ctx context.Context, s settings, allowlist v1alpha1.CVEAllowlist) {
-	values := map[string]v1alpha1.ConfigurationValue{}
+// addConfiguration generates a Configuration with Harbor's system settings and its system-wide CVE allowlist.
+func (b *builder) addConfiguration(ctx context.Context, current settings, allowlist v1alpha1.CVEAllowlist) {
+	// Import only known settings, because a setting of a newer Harbor could be a secret.
+	imported := map[string]v1alpha1.ConfigurationValue{}
 	for _, name := range rules.SettingNames() {
-		if s.imported(name) {
-			values[name] = v1alpha1.ConfigurationValue{Value: new(s[name].Value)}
+		if current.isImportable(name) {
+			imported[name] = v1alpha1.ConfigurationValue{Value: new(current[name].Value)}
 		}
+	}
+	if len(imported) == 0 {
+		return // An account that may not read the settings could not use a Configuration either.
 	}
 
 	spec := &v1alpha1.ConfigurationSpec{
-		SettingsSpec:   b.adopting().SettingsSpec,
+		SettingsSpec:   b.adoptionSpec().SettingsSpec,
 		CreationPolicy: v1alpha1.CreationAdopt,
-		Settings:       values,
+		Settings:       imported,
 	}
 	if len(allowlist.Items) > 0 {
 		spec.CVEAllowlist = &allowlist
 	}
-	if len(values) > 0 { // An account that may not read the settings cannot use a Configuration.
-		b.add(ctx, b.identify("Configuration", nil, "settings"), spec)
+
+	b.addResource(ctx, b.reserveName("Configuration", "settings"), spec)
+}
+
+// isImportable reports whether a setting is editable, in use, and safe to write into a manifest.
+func (s settings) isImportable(name string) bool {
+	value := s.stringValue(name)
+	if !s[name].Editable || value == "" {
+		return false
 	}
+	if rules.IsSecretSetting(name) || urlWithSecret.MatchString(value) {
+		return false
+	}
+	if name == "read_only" {
+		return false // Administrators switch this on for maintenance, and the operator must not switch it back.
+	}
+
+	// A setting of an identity provider, such as ldap_url, matters only while Harbor uses that provider.
+	prefix, _, _ := strings.Cut(name, "_")
+	switch prefix {
+	case "ldap", "oidc", "uaa", "http":
+		return s.stringValue("auth_mode") == prefix+"_auth"
+	default:
+		return true
+	}
+}
+
+// stringValue returns a string setting without quotes, and any other setting as JSON.
+// It returns "" if Harbor does not show the setting.
+func (s settings) stringValue(name string) string {
+	raw := s[name].Value.Raw
+
+	var text string
+	if json.Unmarshal(raw, &text) != nil {
+		return string(raw)
+	}
+	return text
 }

@@ -16,68 +16,98 @@ import (
 
 const requestTimeout = 30 * time.Second
 
-// readOnly sends no request that could change Harbor.
-type readOnly struct{ http.RoundTripper }
-
-func (t readOnly) RoundTrip(r *http.Request) (*http.Response, error) {
-	if r.Method != http.MethodGet && r.Method != http.MethodHead {
-		return nil, errors.New("this command only reads")
-	}
-	return t.RoundTripper.RoundTrip(r) //nolint:wrapcheck // the client looks at the cause
-}
-
-// Connect returns a client that only reads. It checks the login first: Harbor answers some lists
-// with only the public entries when the password is wrong.
+// Connect returns a Harbor client that can only read. It verifies the credentials first, because Harbor answers
+// some list requests with just the public entries, and no error, when the password is wrong.
 func Connect(ctx context.Context, options Options) (*harborclient.Client, error) {
 	if strings.ContainsAny(options.URL, "@?#") {
 		return nil, errors.New("the URL of Harbor must not contain credentials, a query or a fragment")
 	}
 
-	roots, err := x509.SystemCertPool()
-	if err != nil {
-		roots = x509.NewCertPool()
-	}
-	if options.CABundle != "" && !roots.AppendCertsFromPEM([]byte(options.CABundle)) {
-		return nil, errors.New("the CA file contains no PEM certificate")
-	}
-	if strings.Contains(options.CABundle, "PRIVATE KEY") {
-		return nil, errors.New(
-			"the CA file contains a private key; it is copied into the HarborConnection, so pass only certificates",
-		)
-	}
-
-	token := ""
-	if options.Bearer {
-		token = options.Password
-		options.Username = ""
-	}
-
-	transport, err := harborclient.WithHeaders(&http.Transport{
-		Proxy:               http.ProxyFromEnvironment,
-		MaxIdleConnsPerHost: projectsAtOnce,
-		IdleConnTimeout:     requestTimeout,
-		TLSClientConfig:     &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12},
-	}, options.Headers, token)
+	transport, err := newTransport(options)
 	if err != nil {
 		return nil, err
 	}
 
+	username := options.Username
+	if options.Bearer {
+		username = "" // Without a name, the client does not use basic authentication.
+	}
+
 	client, err := harborclient.New(harborclient.Options{
 		BaseURL:   options.URL,
-		Username:  options.Username,
+		Username:  username,
 		Password:  options.Password,
 		Timeout:   requestTimeout,
-		Transport: readOnly{transport},
+		Transport: readOnlyTransport{next: transport},
 	})
-	if err == nil {
-		err = client.CheckLogin(ctx)
-	}
-	if _, untrusted := errors.AsType[x509.UnknownAuthorityError](err); untrusted {
-		err = errors.New("the certificate is not trusted; pass its CA with --ca-file")
-	}
 	if err != nil {
-		return nil, fmt.Errorf("log in to %s as %q: %w", options.URL, cmp.Or(options.Username, "bearer token"), err)
+		return nil, wrapLoginError(err, options.URL, username)
+	}
+
+	if err := client.CheckLogin(ctx); err != nil {
+		return nil, wrapLoginError(err, options.URL, username)
 	}
 
 	return client, nil
+}
+
+// newTransport returns a transport with the CAs, headers and bearer token of the options.
+func newTransport(options Options) (http.RoundTripper, error) {
+	rootCAs, err := loadRootCAs(options.CABundle)
+	if err != nil {
+		return nil, err
+	}
+
+	bearerToken := ""
+	if options.Bearer {
+		bearerToken = options.Password
+	}
+
+	transport := &http.Transport{
+		Proxy:               http.ProxyFromEnvironment,
+		MaxIdleConnsPerHost: maxConcurrentProjects,
+		IdleConnTimeout:     requestTimeout,
+		TLSClientConfig:     &tls.Config{RootCAs: rootCAs, MinVersion: tls.VersionTLS12},
+	}
+	return harborclient.WithHeaders(transport, options.Headers, bearerToken)
+}
+
+// loadRootCAs returns the system's CAs together with the certificates in caBundle, which may be empty.
+func loadRootCAs(caBundle string) (*x509.CertPool, error) {
+	pool, err := x509.SystemCertPool()
+	if err != nil {
+		pool = x509.NewCertPool() // The bundle alone may be enough.
+	}
+
+	if caBundle != "" && !pool.AppendCertsFromPEM([]byte(caBundle)) {
+		return nil, errors.New("the CA file contains no PEM certificate")
+	}
+	if strings.Contains(caBundle, "PRIVATE KEY") {
+		return nil, errors.New("the CA file contains a private key; " +
+			"it is copied into the HarborConnection, so pass only certificates")
+	}
+
+	return pool, nil
+}
+
+// wrapLoginError adds the Harbor and the account to an error.
+func wrapLoginError(err error, address, username string) error {
+	// The client's own advice names a field of the HarborConnection, but the CLI takes a flag.
+	if _, isUntrusted := errors.AsType[x509.UnknownAuthorityError](err); isUntrusted {
+		err = errors.New("the certificate is not trusted; pass its CA with --ca-file")
+	}
+	return fmt.Errorf("log in to %s as %q: %w", address, cmp.Or(username, "bearer token"), err)
+}
+
+// readOnlyTransport refuses every request that could change Harbor.
+type readOnlyTransport struct {
+	next http.RoundTripper
+}
+
+// RoundTrip implements http.RoundTripper.
+func (t readOnlyTransport) RoundTrip(request *http.Request) (*http.Response, error) {
+	if request.Method != http.MethodGet && request.Method != http.MethodHead {
+		return nil, errors.New("this command only reads")
+	}
+	return t.next.RoundTrip(request) //nolint:wrapcheck // the client classifies the errors of its transport
 }

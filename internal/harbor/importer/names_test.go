@@ -9,14 +9,14 @@ import (
 )
 
 func TestResourceNamesAreValidAndUnique(t *testing.T) {
-	random, taken, seen := rand.New(rand.NewPCG(1, 2)), names{}, map[string]bool{}
+	random, taken, seen := rand.New(rand.NewPCG(1, 2)), nameSet{}, map[string]bool{}
 	pieces := []string{"a", "A", "-", "_", ".", " ", "@", "团", "7", strings.Repeat("x", 99)}
 	for range 2000 {
 		var written strings.Builder
 		for range random.IntN(7) {
 			written.WriteString(pieces[random.IntN(len(pieces))])
 		}
-		name := taken.claim("Robot", written.String())
+		name := taken.reserve("Robot", written.String())
 		if problems := validation.IsDNS1123Subdomain(name + "-secret"); len(problems) > 0 || seen[name] {
 			t.Fatalf("%q becomes %q: taken %v, %v", written.String(), name, seen[name], problems)
 		}

@@ -13,35 +13,42 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/harborclient"
 )
 
-const projectsAtOnce = 4
+// maxConcurrentProjects is the number of projects whose contents are read in parallel.
+const maxConcurrentProjects = 4
 
-// state is what was read of a Harbor.
-type state struct {
-	projects           []project
-	registries         []registry
-	groups             []group
-	users              []user
-	robots             []robot
-	labels             []label
-	replications       []replication
-	scanners           []scanner
-	settings           settings
-	allowlist          v1alpha1.CVEAllowlist
-	gc, purge, scanAll schedule
-	// unread says what Harbor refused to show.
-	unread []string
+// snapshot holds the objects that were read from Harbor, before they are converted to resources.
+type snapshot struct {
+	projects        []project
+	registries      []registry
+	groups          []group
+	users           []user
+	robots          []robot
+	labels          []label
+	replications    []replication
+	scanners        []scanner
+	settings        settings
+	allowlist       v1alpha1.CVEAllowlist
+	gcSchedule      schedule
+	purgeSchedule   schedule
+	scanAllSchedule schedule
+
+	// readErrors has a message for each request that Harbor answered with an error.
+	readErrors []string
 }
 
-// reader reads as much as the account may. It is safe for concurrent use.
+// reader reads as much of Harbor as the account is allowed to see. It is safe for concurrent use.
 type reader struct {
 	client *harborclient.Client
-	abort  context.CancelCauseFunc
+	// abort cancels all remaining requests and fails the import.
+	abort context.CancelCauseFunc
 
-	mu     sync.Mutex
-	unread []string
+	// mu guards readErrors.
+	mu         sync.Mutex
+	readErrors []string
 }
 
-func read(ctx context.Context, options Options) (*state, error) {
+// readSnapshot logs in to Harbor and reads the objects that the options select.
+func readSnapshot(ctx context.Context, options Options) (*snapshot, error) {
 	client, err := Connect(ctx, options)
 	if err != nil {
 		return nil, err
@@ -50,134 +57,182 @@ func read(ctx context.Context, options Options) (*state, error) {
 	ctx, abort := context.WithCancelCause(ctx)
 	defer abort(nil)
 	r := &reader{client: client, abort: abort}
-	s := &state{}
-	all := len(options.Projects) == 0
-	if s.projects, err = r.projects(ctx, options.Projects); err != nil {
+
+	projects, err := r.readProjects(ctx, options.Projects)
+	if err != nil {
 		return nil, err
 	}
-	if all || slices.ContainsFunc(s.projects, func(p project) bool { return p.selected && p.RegistryID > 0 }) {
-		s.registries = list[registry](ctx, r, "registries", "/registries", nil)
+
+	harbor := &snapshot{projects: projects}
+	importsAll := len(options.Projects) == 0
+	if importsAll || slices.ContainsFunc(projects, needsRegistry) {
+		harbor.registries = listSorted[registry](ctx, r, "registries", "/registries", nil)
 	}
-	if all || slices.ContainsFunc(s.projects, func(p project) bool {
-		return slices.ContainsFunc(p.members, member.isGroup)
-	}) {
-		s.groups = list[group](ctx, r, "user groups", "/usergroups", nil)
+	if importsAll || slices.ContainsFunc(projects, needsGroups) {
+		harbor.groups = listSorted[group](ctx, r, "user groups", "/usergroups", nil)
 	}
-	if all {
-		r.system(ctx, s)
+	if importsAll {
+		r.readSystemObjects(ctx, harbor)
 	}
+
 	if err := context.Cause(ctx); err != nil {
 		return nil, fmt.Errorf("read Harbor: %w", err)
 	}
 
-	s.unread = slices.Sorted(slices.Values(r.unread))
-	return s, nil
+	harbor.readErrors = slices.Sorted(slices.Values(r.readErrors))
+	return harbor, nil
 }
 
-func (r *reader) system(ctx context.Context, s *state) {
-	r.note("settings and users", r.client.Get(ctx, "/configurations", &s.settings))
-	if s.settings.text("auth_mode") == "db_auth" { // Other users belong to the identity provider.
-		s.users = list[user](ctx, r, "users", "/users", nil)
-	}
-
-	r.note("system CVE allowlist", r.client.Get(ctx, "/system/CVEAllowlist", &s.allowlist))
-	s.robots = list[robot](ctx, r, "system robots", "/robots", nil)
-	s.labels = list[label](ctx, r, "global labels", "/labels", url.Values{"scope": {"g"}})
-	s.replications = list[replication](ctx, r, "replication policies", "/replication/policies", nil)
-	s.scanners = list[scanner](ctx, r, "scanners", "/scanners", nil)
-	for job, into := range map[string]*schedule{"gc": &s.gc, "purgeaudit": &s.purge, "scanAll": &s.scanAll} {
-		// An old Harbor has no purge job, and one without a scanner no scan job.
-		err := r.client.Get(ctx, "/system/"+job+"/schedule", into)
-		if !harborclient.Is(err, harborclient.NotFound) && !harborclient.Is(err, harborclient.Blocked) {
-			r.note(job+" schedule", err)
-		}
-	}
+func needsRegistry(p project) bool {
+	return p.selected && p.isProxyCache()
 }
 
-// projects returns all visible projects, and the content of the selected ones.
-func (r *reader) projects(ctx context.Context, only []string) ([]project, error) {
-	all, err := harborclient.List[project](ctx, r.client, "/projects", nil)
+func needsGroups(p project) bool {
+	return slices.ContainsFunc(p.members, member.isGroup)
+}
+
+// readProjects lists all visible projects, and reads the contents of those in selection.
+// An empty selection stands for all projects.
+func (r *reader) readProjects(ctx context.Context, selection []string) ([]project, error) {
+	projects, err := harborclient.List[project](ctx, r.client, "/projects", nil)
 	if err != nil {
 		return nil, fmt.Errorf("list projects: %w", err)
 	}
 
-	for _, name := range only {
-		if !slices.ContainsFunc(all, func(p project) bool { return p.Name == name }) {
+	for _, name := range selection {
+		if !slices.ContainsFunc(projects, func(p project) bool { return p.Name == name }) {
 			return nil, fmt.Errorf("project %q does not exist, or this account may not see it", name)
 		}
 	}
 
-	sortByName(all)
-	var running sync.WaitGroup
-	slots := make(chan struct{}, projectsAtOnce)
-	for i := range all {
-		all[i].selected = len(only) == 0 || slices.Contains(only, all[i].Name)
-		if all[i].selected {
-			slots <- struct{}{}
-			running.Go(func() {
-				r.content(ctx, &all[i])
-				<-slots
-			})
+	sortByName(projects)
+
+	var workers sync.WaitGroup
+	semaphore := make(chan struct{}, maxConcurrentProjects)
+	for i := range projects {
+		project := &projects[i]
+		project.selected = len(selection) == 0 || slices.Contains(selection, project.Name)
+		if !project.selected {
+			continue
 		}
-	}
 
-	running.Wait()
-	return all, nil
+		semaphore <- struct{}{}
+		workers.Go(func() {
+			r.readProjectContents(ctx, project)
+			<-semaphore
+		})
+	}
+	workers.Wait()
+
+	return projects, nil
 }
 
-func (r *reader) content(ctx context.Context, p *project) {
-	id := strconv.FormatInt(p.ID, 10)
-	at := "/projects/" + id
-	of := fmt.Sprintf(" of project %q", p.Name)
-	p.members = list[member](ctx, r, "members"+of, at+"/members", nil)
-	p.robots = list[robot](ctx, r, "robots"+of, "/robots", url.Values{"q": {"Level=project,ProjectID=" + id}})
-	p.labels = list[label](ctx, r, "labels"+of, "/labels", url.Values{"scope": {"p"}, "project_id": {id}})
-	p.webhooks = list[webhook](ctx, r, "webhooks"+of, at+"/webhook/policies", nil)
-	p.immutableRules = list[immutableRule](ctx, r, "immutable tag rules"+of, at+"/immutabletagrules", nil)
-	r.note("scanner"+of, r.client.Get(ctx, at+"/scanner", &p.scanner))
-	var err error
-	p.quotas, err = harborclient.List[quota](ctx, r.client, "/quotas", url.Values{
-		"reference":    {"project"},
-		"reference_id": {id},
-	})
-	r.note("quota"+of, err)
-	if policy := p.Metadata["retention_id"]; policy != "" {
-		r.note("retention policy"+of, r.readRetention(ctx, policy, &p.retention))
+// readProjectContents fills in the members, accounts, policies and settings of a project.
+func (r *reader) readProjectContents(ctx context.Context, project *project) {
+	id := strconv.FormatInt(project.ID, 10)
+	path := "/projects/" + id
+	ofProject := fmt.Sprintf(" of project %q", project.Name)
+
+	robotQuery := url.Values{"q": {"Level=project,ProjectID=" + id}}
+	labelQuery := url.Values{"scope": {"p"}, "project_id": {id}}
+	quotaQuery := url.Values{"reference": {"project"}, "reference_id": {id}}
+
+	project.members = listSorted[member](ctx, r, "members"+ofProject, path+"/members", nil)
+	project.robots = listSorted[robot](ctx, r, "robots"+ofProject, "/robots", robotQuery)
+	project.labels = listSorted[label](ctx, r, "labels"+ofProject, "/labels", labelQuery)
+	project.webhooks = listSorted[webhook](ctx, r, "webhooks"+ofProject, path+"/webhook/policies", nil)
+	project.immutableRules = listSorted[immutableRule](ctx, r,
+		"immutable tag rules"+ofProject, path+"/immutabletagrules", nil)
+
+	err := r.client.Get(ctx, path+"/scanner", &project.scanner)
+	r.recordError("scanner"+ofProject, err)
+
+	project.quotas, err = harborclient.List[quota](ctx, r.client, "/quotas", quotaQuery)
+	r.recordError("quota"+ofProject, err)
+
+	if policyID := project.Metadata["retention_id"]; policyID != "" {
+		err = r.readRetention(ctx, policyID, &project.retention)
+		r.recordError("retention policy"+ofProject, err)
 	}
 }
 
-// readRetention reads a retention policy, unless it is deleted. Before 2.14, a project keeps the id of such a policy.
+// readRetention reads a retention policy. A deleted policy is not an error, because before Harbor 2.14 a project
+// keeps the ID of its deleted policy.
 func (r *reader) readRetention(ctx context.Context, id string, policy *retention) error {
 	err := r.client.Get(ctx, "/retentions/"+url.PathEscape(id), policy)
 	if !harborclient.Is(err, harborclient.Unavailable) {
 		return err
 	}
 
-	// If this request fails too, the first error is the one to report.
-	if deleted, _ := r.client.RetentionPolicyDeleted(ctx, id); deleted {
+	// Harbor answers 500 for a deleted policy. If the second request fails too, report the first error.
+	if isDeleted, _ := r.client.RetentionPolicyDeleted(ctx, id); isDeleted {
 		return nil
 	}
 
 	return err
 }
 
-func list[T named](ctx context.Context, r *reader, what, path string, query url.Values) []T {
-	entries, err := harborclient.List[T](ctx, r.client, path, query)
-	r.note(what, err)
-	sortByName(entries)
-	return entries
+// readSystemObjects reads the settings, accounts, policies and schedules that belong to no project.
+func (r *reader) readSystemObjects(ctx context.Context, harbor *snapshot) {
+	err := r.client.Get(ctx, "/configurations", &harbor.settings)
+	r.recordError("settings and users", err)
+
+	// In every other mode, the users belong to an identity provider.
+	if harbor.settings.stringValue("auth_mode") == "db_auth" {
+		harbor.users = listSorted[user](ctx, r, "users", "/users", nil)
+	}
+
+	err = r.client.Get(ctx, "/system/CVEAllowlist", &harbor.allowlist)
+	r.recordError("system CVE allowlist", err)
+
+	harbor.robots = listSorted[robot](ctx, r, "system robots", "/robots", nil)
+	harbor.labels = listSorted[label](ctx, r, "global labels", "/labels", url.Values{"scope": {"g"}})
+	harbor.replications = listSorted[replication](ctx, r, "replication policies", "/replication/policies", nil)
+	harbor.scanners = listSorted[scanner](ctx, r, "scanners", "/scanners", nil)
+
+	harbor.gcSchedule = r.readSchedule(ctx, "gc")
+	harbor.purgeSchedule = r.readSchedule(ctx, "purgeaudit")
+	harbor.scanAllSchedule = r.readSchedule(ctx, "scanAll")
 }
 
-// note records a request that Harbor refused, and aborts the import when Harbor stops answering or accepting the login.
-func (r *reader) note(what string, err error) {
+// readSchedule reads the schedule of a system job. The schedule is empty if this Harbor does not have the job.
+func (r *reader) readSchedule(ctx context.Context, job string) schedule {
+	var result schedule
+	err := r.client.Get(ctx, "/system/"+job+"/schedule", &result)
+
+	// An old Harbor has no purge job, and a Harbor without a scanner has no scan job.
+	isJobMissing := harborclient.Is(err, harborclient.NotFound) || harborclient.Is(err, harborclient.Blocked)
+	if !isJobMissing {
+		r.recordError(job+" schedule", err)
+	}
+
+	return result
+}
+
+// listSorted lists a collection and sorts it by name. It records any error under the given description.
+func listSorted[T named](ctx context.Context, r *reader, description, path string, query url.Values) []T {
+	objects, err := harborclient.List[T](ctx, r.client, path, query)
+	r.recordError(description, err)
+
+	sortByName(objects)
+	return objects
+}
+
+// recordError notes a failed request, so that the import can continue without the described objects.
+// It aborts the import instead if Harbor stops answering or rejects the credentials. A nil error is ignored.
+func (r *reader) recordError(description string, err error) {
 	if err == nil {
 		return
 	}
-	if e, ok := errors.AsType[*harborclient.Error](err); !ok || e.Status == 0 || e.Class == harborclient.Unauthorized {
-		r.abort(fmt.Errorf("%s: %w", what, err))
+
+	apiErr, isAPIError := errors.AsType[*harborclient.Error](err)
+	harborAnswered := isAPIError && apiErr.Status != 0
+	if !harborAnswered || apiErr.Class == harborclient.Unauthorized {
+		r.abort(fmt.Errorf("%s: %w", description, err))
 		return
 	}
+
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.unread = append(r.unread, what+": "+err.Error())
+	r.readErrors = append(r.readErrors, description+": "+err.Error())
 }

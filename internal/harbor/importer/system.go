@@ -8,40 +8,47 @@ import (
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 )
 
-// addSystem imports what belongs to no project.
-func (b *builder) addSystem(ctx context.Context, s *state) {
-	for _, r := range s.registries {
-		b.registries.reference(r.ID)
+// defaultRobotPrefix is Harbor's default for the setting robot_name_prefix.
+const defaultRobotPrefix = "robot$"
+
+// addSystemObjects generates the resources for the Harbor objects that belong to no project.
+func (b *builder) addSystemObjects(ctx context.Context, harbor *snapshot) {
+	for _, registry := range harbor.registries {
+		b.registries.ensureImported(registry.ID)
 	}
 
-	for _, r := range s.replications {
-		b.addReplication(ctx, r)
+	for _, policy := range harbor.replications {
+		b.addReplication(ctx, policy)
 	}
 
-	for _, g := range s.groups {
-		b.groups.reference(g.ID)
+	for _, group := range harbor.groups {
+		b.groups.ensureImported(group.ID)
 	}
 
-	for _, u := range s.users {
-		b.addUser(ctx, u)
+	for _, user := range harbor.users {
+		b.addUser(ctx, user)
 	}
 
-	for _, r := range s.robots {
-		b.addRobot(ctx, nil, r, cmp.Or(s.settings.text("robot_name_prefix"), "robot$"))
+	robotPrefix := cmp.Or(harbor.settings.stringValue("robot_name_prefix"), defaultRobotPrefix)
+	for _, robot := range harbor.robots {
+		b.addRobot(ctx, nil, robot, robotPrefix)
 	}
 
-	for _, l := range s.labels {
-		b.addLabel(ctx, nil, l)
+	for _, label := range harbor.labels {
+		b.addLabel(ctx, nil, label)
 	}
 
-	for _, scanner := range s.scanners {
+	for _, scanner := range harbor.scanners {
 		b.addScanner(ctx, scanner)
 	}
 
-	b.addSchedules(ctx, s)
-	b.addConfiguration(ctx, s.settings, s.allowlist)
+	b.addGCSchedule(ctx, harbor.gcSchedule)
+	b.addPurgeAuditSchedule(ctx, harbor.purgeSchedule)
+	b.addScanAllSchedule(ctx, harbor.scanAllSchedule)
+	b.addConfiguration(ctx, harbor.settings, harbor.allowlist)
 }
 
+// scanner is a vulnerability scanner as Harbor's API returns it.
 type scanner struct {
 	object
 
@@ -52,27 +59,29 @@ type scanner struct {
 	Default         bool   `json:"is_default"`
 }
 
-func (b *builder) addScanner(ctx context.Context, s scanner) {
-	id := b.identify("ScannerRegistration", nil, s.Name)
-	b.add(ctx, id, &v1alpha1.ScannerRegistrationSpec{
-		OwnedSpec:       b.adopting(),
+// addScanner generates a ScannerRegistration without credentials.
+func (b *builder) addScanner(ctx context.Context, scanner scanner) {
+	id := b.reserveName("ScannerRegistration", scanner.Name)
+	b.addResource(ctx, id, &v1alpha1.ScannerRegistrationSpec{
+		OwnedSpec:       b.adoptionSpec(),
 		Name:            id.specName,
-		URL:             s.URL,
-		Description:     s.Description,
-		SkipCertVerify:  s.SkipCertVerify,
-		UseInternalAddr: s.UseInternalAddr,
-		Disabled:        s.Disabled,
-		Default:         s.Default,
+		URL:             scanner.URL,
+		Description:     scanner.Description,
+		SkipCertVerify:  scanner.SkipCertVerify,
+		UseInternalAddr: scanner.UseInternalAddr,
+		Disabled:        scanner.Disabled,
+		Default:         scanner.Default,
 	})
 }
 
+// schedule is the schedule of a system job, as Harbor's API returns it.
 type schedule struct {
 	Schedule v1alpha1.Schedule `json:"schedule"`
-	// Parameters are JSON in a string.
+	// Parameters is a string that holds jobParameters as JSON.
 	Parameters string `json:"job_parameters"`
 }
 
-// jobParameters are those of all scheduled jobs.
+// jobParameters combines the parameters of garbage collection and of the audit log purge. Both use DryRun.
 type jobParameters struct {
 	v1alpha1.GCParameters
 
@@ -80,61 +89,76 @@ type jobParameters struct {
 	EventTypes     string `json:"include_event_types"`
 }
 
-func (b *builder) addSchedules(ctx context.Context, s *state) {
-	common := b.adopting().SettingsSpec
-	adopt := v1alpha1.CreationAdopt
-	gc := b.identify("GCSchedule", nil, "gc")
-	purge := b.identify("PurgeAuditSchedule", nil, "purge")
-	scan := b.identify("ScanAllSchedule", nil, "scan")
-	if p, ok := b.scheduled(gc, s.gc); ok {
-		b.add(ctx, gc, &v1alpha1.GCScheduleSpec{
-			SettingsSpec:   common,
-			CreationPolicy: adopt,
-			Schedule:       s.gc.Schedule,
-			Parameters:     p.GCParameters,
-		})
-	}
-	if p, ok := b.scheduled(purge, s.purge); ok {
-		b.addPurge(ctx, purge, s.purge.Schedule, p)
-	}
-	if _, ok := b.scheduled(scan, s.scanAll); ok {
-		b.add(ctx, scan, &v1alpha1.ScanAllScheduleSpec{
-			SettingsSpec:   common,
-			CreationPolicy: adopt,
-			Schedule:       s.scanAll.Schedule,
-		})
-	}
-}
-
-func (b *builder) addPurge(ctx context.Context, id identity, when v1alpha1.Schedule, p jobParameters) {
-	if p.EventTypes == "" {
-		b.omit(id, "it has no event types, probably because it was set on an older Harbor; "+
-			"a PurgeAuditSchedule needs Harbor 2.13 or later")
-
+// addGCSchedule generates a GCSchedule if garbage collection is scheduled.
+func (b *builder) addGCSchedule(ctx context.Context, job schedule) {
+	id := b.reserveName("GCSchedule", "gc")
+	parameters, ok := b.decodeScheduledJob(id, job)
+	if !ok {
 		return
 	}
 
-	b.add(ctx, id, &v1alpha1.PurgeAuditScheduleSpec{
-		SettingsSpec:   b.adopting().SettingsSpec,
+	b.addResource(ctx, id, &v1alpha1.GCScheduleSpec{
+		SettingsSpec:   b.adoptionSpec().SettingsSpec,
 		CreationPolicy: v1alpha1.CreationAdopt,
-		Schedule:       when,
+		Schedule:       job.Schedule,
+		Parameters:     parameters.GCParameters,
+	})
+}
+
+// addPurgeAuditSchedule generates a PurgeAuditSchedule if the purge of the audit log is scheduled.
+func (b *builder) addPurgeAuditSchedule(ctx context.Context, job schedule) {
+	id := b.reserveName("PurgeAuditSchedule", "purge")
+	parameters, ok := b.decodeScheduledJob(id, job)
+	if !ok {
+		return
+	}
+
+	if parameters.EventTypes == "" {
+		b.omit(id, "it has no event types, probably because it was set on an older Harbor; "+
+			"a PurgeAuditSchedule needs Harbor 2.13 or later")
+		return
+	}
+
+	b.addResource(ctx, id, &v1alpha1.PurgeAuditScheduleSpec{
+		SettingsSpec:   b.adoptionSpec().SettingsSpec,
+		CreationPolicy: v1alpha1.CreationAdopt,
+		Schedule:       job.Schedule,
 		Parameters: v1alpha1.PurgeAuditParameters{
-			AuditRetentionHour: p.RetentionHours,
-			IncludeEventTypes:  p.EventTypes,
-			DryRun:             p.DryRun,
+			AuditRetentionHour: parameters.RetentionHours,
+			IncludeEventTypes:  parameters.EventTypes,
+			DryRun:             parameters.DryRun,
 		},
 	})
 }
 
-// scheduled returns the parameters of a job, and whether there is a schedule to import.
-func (b *builder) scheduled(id identity, s schedule) (jobParameters, bool) {
-	var p jobParameters
-	if s.Schedule.Type == "" || s.Schedule.Type == "None" {
-		return p, false
+// addScanAllSchedule generates a ScanAllSchedule if the scan of all artifacts is scheduled.
+func (b *builder) addScanAllSchedule(ctx context.Context, job schedule) {
+	id := b.reserveName("ScanAllSchedule", "scan")
+	if _, ok := b.decodeScheduledJob(id, job); !ok {
+		return
 	}
-	if err := json.Unmarshal([]byte(cmp.Or(s.Parameters, "{}")), &p); err != nil {
+
+	b.addResource(ctx, id, &v1alpha1.ScanAllScheduleSpec{
+		SettingsSpec:   b.adoptionSpec().SettingsSpec,
+		CreationPolicy: v1alpha1.CreationAdopt,
+		Schedule:       job.Schedule,
+	})
+}
+
+// decodeScheduledJob returns the parameters of a job. ok is false if the job is not scheduled, or if its parameters
+// are unreadable. Only the second case is recorded as an omission.
+func (b *builder) decodeScheduledJob(id resourceID, job schedule) (parameters jobParameters, ok bool) {
+	if job.Schedule.Type == "" || job.Schedule.Type == "None" {
+		return jobParameters{}, false
+	}
+	if job.Parameters == "" {
+		return jobParameters{}, true
+	}
+
+	if err := json.Unmarshal([]byte(job.Parameters), &parameters); err != nil {
 		b.omit(id, "its parameters cannot be read: "+err.Error())
-		return p, false
+		return jobParameters{}, false
 	}
-	return p, true
+
+	return parameters, true
 }

@@ -10,24 +10,34 @@ import (
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 )
 
-const incompleteRule = "a selector or action is missing or of the wrong kind, and adoption would change what the rule does; save it again in Harbor"
+// incompleteRuleReason explains why a rule that the reconciler would complete with defaults is not imported.
+const incompleteRuleReason = "a selector or action is missing or of the wrong kind, " +
+	"and adoption would change what the rule does; save it again in Harbor"
 
-// selectors are what a retention or immutability rule applies to.
+// selectors choose the tags and repositories to which a retention rule or an immutable tag rule applies.
 type selectors struct {
 	Tags  []v1alpha1.Selector            `json:"tag_selectors"`
 	Scope map[string][]v1alpha1.Selector `json:"scope_selectors"`
 }
 
-// complete reports whether the reconciler would send the selectors back unchanged. It fills in whatever is absent.
-func (s selectors) complete() bool {
-	valid := func(list []v1alpha1.Selector, decorations ...string) bool {
-		return len(list) > 0 && !slices.ContainsFunc(list, func(s v1alpha1.Selector) bool {
-			return s.Kind == "" || s.Pattern == "" || !slices.Contains(decorations, s.Decoration)
-		})
-	}
-	return valid(s.Tags, "matches", "excludes") && valid(s.Scope["repository"], "repoMatches", "repoExcludes")
+// isComplete reports whether the reconciler would send the selectors back to Harbor unchanged.
+// It fills in defaults for anything that is missing, which could change the tags that the rule protects.
+func (s selectors) isComplete() bool {
+	return isCompleteList(s.Tags, "matches", "excludes") &&
+		isCompleteList(s.Scope["repository"], "repoMatches", "repoExcludes")
 }
 
+// isCompleteList reports whether a list has selectors, each with a kind, a pattern and one of the given decorations.
+func isCompleteList(list []v1alpha1.Selector, decorations ...string) bool {
+	for _, selector := range list {
+		if selector.Kind == "" || selector.Pattern == "" || !slices.Contains(decorations, selector.Decoration) {
+			return false
+		}
+	}
+	return len(list) > 0
+}
+
+// immutableRule is an immutable tag rule as Harbor's API returns it.
 type immutableRule struct {
 	selectors
 
@@ -35,16 +45,19 @@ type immutableRule struct {
 	Disabled bool  `json:"disabled"`
 }
 
+// harborName derives a name from the ID, because these rules have no name in Harbor.
 func (r immutableRule) harborName() string { return fmt.Sprintf("rule-%d", r.ID) }
 
+// addImmutableRule generates an ImmutableTagRule, unless adopting the rule would change it.
 func (b *builder) addImmutableRule(ctx context.Context, project *v1alpha1.ResourceReference, rule immutableRule) {
-	id := b.identify("ImmutableTagRule", project, rule.harborName())
-	if !rule.complete() {
-		b.omit(id, incompleteRule)
+	id := b.reserveNameInProject("ImmutableTagRule", project, rule.harborName())
+	if !rule.isComplete() {
+		b.omit(id, incompleteRuleReason)
 		return
 	}
-	b.add(ctx, id, &v1alpha1.ImmutableTagRuleSpec{
-		OwnedSpec:      b.adopting(),
+
+	b.addResource(ctx, id, &v1alpha1.ImmutableTagRuleSpec{
+		OwnedSpec:      b.adoptionSpec(),
 		ProjectRef:     *project,
 		Disabled:       rule.Disabled,
 		TagSelectors:   rule.Tags,
@@ -52,45 +65,69 @@ func (b *builder) addImmutableRule(ctx context.Context, project *v1alpha1.Resour
 	})
 }
 
+// retention is the retention policy of a project, as Harbor's API returns it.
 type retention struct {
-	Rules []struct {
-		selectors
-
-		Disabled bool                            `json:"disabled"`
-		Action   string                          `json:"action"`
-		Template string                          `json:"template"`
-		Params   map[string]apiextensionsv1.JSON `json:"params"`
-	} `json:"rules"`
-	Trigger struct {
-		Kind     string `json:"kind"`
-		Settings struct {
-			Cron  *string `json:"cron"`
-			Saved string  `json:"portcullis_saved"`
-		} `json:"settings"`
-	} `json:"trigger"`
+	Rules   []retentionRule  `json:"rules"`
+	Trigger retentionTrigger `json:"trigger"`
 }
 
+type retentionRule struct {
+	selectors
+
+	Disabled bool                            `json:"disabled"`
+	Action   string                          `json:"action"`
+	Template string                          `json:"template"`
+	Params   map[string]apiextensionsv1.JSON `json:"params"`
+}
+
+type retentionTrigger struct {
+	Kind     string `json:"kind"`
+	Settings struct {
+		// Cron is nil if the key is missing, and empty if the policy runs only on request.
+		Cron *string `json:"cron"`
+		// Saved is set by the operator while a dry run has temporarily replaced the policy's rules.
+		Saved string `json:"portcullis_saved"`
+	} `json:"settings"`
+}
+
+func (t retentionTrigger) hasCron() bool {
+	return t.Settings.Cron != nil && *t.Settings.Cron != ""
+}
+
+// isConsistent reports whether the kind of the trigger agrees with its cron setting.
+func (t retentionTrigger) isConsistent() bool {
+	if t.Kind == "Schedule" {
+		return t.Settings.Cron != nil
+	}
+	return !t.hasCron()
+}
+
+// addRetention generates a RetentionPolicy, unless adopting the policy would change its rules or its schedule.
 func (b *builder) addRetention(ctx context.Context, project *v1alpha1.ResourceReference, policy retention) {
 	if len(policy.Rules) == 0 {
-		return // Removing the last rule leaves a policy that does nothing.
+		return // The project has no policy, or its last rule was removed.
 	}
 
-	id := b.identify("RetentionPolicy", nil, project.Name)
-	if policy.Trigger.Settings.Saved != "" {
+	id := b.reserveName("RetentionPolicy", project.Name)
+	trigger := policy.Trigger
+	if trigger.Settings.Saved != "" {
 		b.omit(id, "it has the trial rules of a dry run; import again when the operator has put the earlier ones back")
 		return
 	}
 
 	spec := v1alpha1.RetentionPolicySpec{
-		SettingsSpec:   b.adopting().SettingsSpec,
+		SettingsSpec:   b.adoptionSpec().SettingsSpec,
 		CreationPolicy: v1alpha1.CreationAdopt,
 		ProjectRef:     *project,
 	}
+
 	for _, rule := range policy.Rules {
-		if !rule.complete() || rule.Action != "retain" {
-			b.omit(id, incompleteRule)
+		if !rule.isComplete() || rule.Action != "retain" {
+			// Omit the whole policy, because without this rule it could delete more.
+			b.omit(id, incompleteRuleReason)
 			return
 		}
+
 		spec.Rules = append(spec.Rules, v1alpha1.RetentionRule{
 			Disabled:       rule.Disabled,
 			Template:       rule.Template,
@@ -100,18 +137,16 @@ func (b *builder) addRetention(ctx context.Context, project *v1alpha1.ResourceRe
 		})
 	}
 
-	cron := policy.Trigger.Settings.Cron
-	scheduled := policy.Trigger.Kind == "Schedule"
-	if cron != nil && *cron != "" {
-		spec.Trigger = &v1alpha1.RetentionTrigger{
-			Kind:     policy.Trigger.Kind,
-			Settings: v1alpha1.RetentionSettings{Cron: *cron},
-		}
-	}
-	if (scheduled && cron == nil) || (!scheduled && spec.Trigger != nil) {
+	if !trigger.isConsistent() {
 		b.omit(id, "the kind and the cron of its trigger disagree, and adoption would change when it runs")
 		return
 	}
+	if trigger.hasCron() {
+		spec.Trigger = &v1alpha1.RetentionTrigger{
+			Kind:     trigger.Kind,
+			Settings: v1alpha1.RetentionSettings{Cron: *trigger.Settings.Cron},
+		}
+	}
 
-	b.add(ctx, id, &spec)
+	b.addResource(ctx, id, &spec)
 }
