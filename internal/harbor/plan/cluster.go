@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -15,88 +16,106 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
+
+	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 )
 
-// key names a resource or a Secret.
-type key struct{ kind, namespace, name string }
-
-func keyOf(u *unstructured.Unstructured) key { return key{u.GetKind(), u.GetNamespace(), u.GetName()} }
-
-func (k key) compare(other key) int {
-	return cmp.Or(
-		cmp.Compare(k.kind, other.kind),
-		cmp.Compare(k.namespace, other.namespace),
-		cmp.Compare(k.name, other.name),
-	)
-}
-
-// cluster is the cluster that the reconcilers see in a plan: objects in memory.
-type cluster struct {
-	// Client is nil. A plan only calls Get, List and Scheme.
+// memoryCluster stands in for the Kubernetes API, so that the reconcilers can run without a cluster.
+// It holds Harbor resources and Secrets.
+type memoryCluster struct {
+	// Client is nil and only completes the interface. While planning, the reconcilers call just Get, List and Scheme.
 	client.Client
 
 	scheme  *runtime.Scheme
-	objects map[key]*unstructured.Unstructured
-	// typed has the same objects by kind, decoded once: each resource is compared with all others of its kind.
-	typed map[string]map[key]runtime.Object
+	objects map[resourceKey]*unstructured.Unstructured
+	// typedByKind caches the decoded objects for List, because each resource is compared with all others of its kind.
+	typedByKind map[string]map[resourceKey]runtime.Object
 }
 
-func (c *cluster) put(u *unstructured.Unstructured) error {
-	object, err := c.scheme.New(u.GroupVersionKind())
-	if err == nil {
-		err = runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, object)
+// newMemoryCluster returns an empty cluster.
+func newMemoryCluster() (*memoryCluster, error) {
+	scheme := runtime.NewScheme()
+	schemeBuilder := runtime.NewSchemeBuilder(corev1.AddToScheme, v1alpha1.AddToScheme)
+	if err := schemeBuilder.AddToScheme(scheme); err != nil {
+		return nil, fmt.Errorf("register the kinds: %w", err)
 	}
+
+	return &memoryCluster{
+		scheme:      scheme,
+		objects:     map[resourceKey]*unstructured.Unstructured{},
+		typedByKind: map[string]map[resourceKey]runtime.Object{},
+	}, nil
+}
+
+// put creates or replaces an object. Call it again after changing a stored object, so that List sees the change.
+func (c *memoryCluster) put(object *unstructured.Unstructured) error {
+	key := keyOf(object)
+
+	typed, err := c.scheme.New(object.GroupVersionKind())
 	if err != nil {
-		return fmt.Errorf("read %s %s: %w", u.GetKind(), client.ObjectKeyFromObject(u), err)
+		return fmt.Errorf("read %s %s: %w", key.kind, client.ObjectKeyFromObject(object), err)
 	}
-	if c.typed[u.GetKind()] == nil {
-		c.typed[u.GetKind()] = map[key]runtime.Object{}
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, typed); err != nil {
+		return fmt.Errorf("read %s %s: %w", key.kind, client.ObjectKeyFromObject(object), err)
 	}
-	c.objects[keyOf(u)], c.typed[u.GetKind()][keyOf(u)] = u, object
+
+	if c.typedByKind[key.kind] == nil {
+		c.typedByKind[key.kind] = map[resourceKey]runtime.Object{}
+	}
+	c.typedByKind[key.kind][key] = typed
+	c.objects[key] = object
+
 	return nil
 }
 
-func (c *cluster) remove(k key) {
-	delete(c.objects, k)
-	delete(c.typed[k.kind], k)
+func (c *memoryCluster) remove(key resourceKey) {
+	delete(c.objects, key)
+	delete(c.typedByKind[key.kind], key)
 }
 
-// Scheme knows the Harbor kinds and Secrets.
-func (c *cluster) Scheme() *runtime.Scheme { return c.scheme }
+// Scheme returns a scheme with the Harbor kinds and the core kinds.
+func (c *memoryCluster) Scheme() *runtime.Scheme {
+	return c.scheme
+}
 
-// Get reads one object.
-func (c *cluster) Get(_ context.Context, name client.ObjectKey, into client.Object, _ ...client.GetOption) error {
+// Get implements client.Reader for typed and unstructured objects.
+func (c *memoryCluster) Get(_ context.Context, key client.ObjectKey, into client.Object, _ ...client.GetOption) error {
 	gvk, err := apiutil.GVKForObject(into, c.scheme)
 	if err != nil {
 		return fmt.Errorf("find the kind: %w", err)
 	}
 
-	found := c.objects[key{gvk.Kind, name.Namespace, name.Name}]
-	if found == nil {
-		return apierrors.NewNotFound(schema.GroupResource{Group: gvk.Group, Resource: gvk.Kind}, name.Name)
+	stored := c.objects[resourceKey{kind: gvk.Kind, namespace: key.Namespace, name: key.Name}]
+	if stored == nil {
+		return apierrors.NewNotFound(schema.GroupResource{Group: gvk.Group, Resource: gvk.Kind}, key.Name)
 	}
-	if u, ok := into.(*unstructured.Unstructured); ok {
-		found.DeepCopyInto(u)
-	} else if err := runtime.DefaultUnstructuredConverter.FromUnstructured(found.Object, into); err != nil {
+
+	if untyped, ok := into.(*unstructured.Unstructured); ok {
+		stored.DeepCopyInto(untyped)
+		return nil
+	}
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(stored.Object, into); err != nil {
 		return fmt.Errorf("decode it: %w", err)
 	}
 
 	return nil
 }
 
-// List reads the objects of a kind, in one namespace or in all.
-func (c *cluster) List(_ context.Context, into client.ObjectList, options ...client.ListOption) error {
+// List implements client.Reader for typed lists. It ignores all options except the namespace.
+func (c *memoryCluster) List(_ context.Context, into client.ObjectList, options ...client.ListOption) error {
 	gvk, err := apiutil.GVKForObject(into, c.scheme)
 	if err != nil {
 		return fmt.Errorf("find the kind: %w", err)
 	}
 
-	namespace := new(client.ListOptions).ApplyOptions(options).Namespace
-	all := c.typed[strings.TrimSuffix(gvk.Kind, "List")]
+	var listOptions client.ListOptions
+	listOptions.ApplyOptions(options)
+	objects := c.typedByKind[strings.TrimSuffix(gvk.Kind, "List")]
+
 	var items []runtime.Object
-	for _, k := range slices.SortedFunc(maps.Keys(all), key.compare) {
-		if namespace == "" || k.namespace == namespace {
-			items = append(items, all[k])
+	for _, key := range sortedKeys(objects) {
+		if listOptions.Namespace == "" || key.namespace == listOptions.Namespace {
+			items = append(items, objects[key])
 		}
 	}
 
@@ -105,4 +124,28 @@ func (c *cluster) List(_ context.Context, into client.ObjectList, options ...cli
 	}
 
 	return nil
+}
+
+// resourceKey identifies a Harbor resource or a Secret in the cluster.
+type resourceKey struct {
+	kind      string
+	namespace string
+	name      string
+}
+
+func keyOf(object *unstructured.Unstructured) resourceKey {
+	return resourceKey{kind: object.GetKind(), namespace: object.GetNamespace(), name: object.GetName()}
+}
+
+func (k resourceKey) compare(other resourceKey) int {
+	return cmp.Or(
+		cmp.Compare(k.kind, other.kind),
+		cmp.Compare(k.namespace, other.namespace),
+		cmp.Compare(k.name, other.name),
+	)
+}
+
+// sortedKeys returns the keys of a map in a fixed order, which keeps a plan reproducible.
+func sortedKeys[V any](byKey map[resourceKey]V) []resourceKey {
+	return slices.SortedFunc(maps.Keys(byKey), resourceKey.compare)
 }

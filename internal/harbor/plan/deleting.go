@@ -14,87 +14,99 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// blockDeleted reports a resource that is applied while the cluster is deleting it. Kubernetes
-// cannot cancel a deletion.
-func (p *planner) blockDeleted(u *unstructured.Unstructured, entry *Entry) {
-	const notCancelled = "the cluster is deleting this resource, and applying it again does not cancel that; "
-	var advice string
-	switch {
-	case p.kinds[u.GetKind()] == nil:
-		advice = "no new resource can use it, so apply it again once the last resource that uses it is gone, or give it another name"
-	case values.StringAt(u.Object, "spec", "deletionPolicy") == string(v1alpha1.DeletionDelete):
-		advice = fmt.Sprintf(
-			"to keep its object in Harbor, run kubectl -n %s patch %s.%s %s --type merge -p '%s', "+
-				"wait until the resource is gone, and apply it with creationPolicy: Adopt",
-			u.GetNamespace(),
-			strings.ToLower(u.GetKind()),
-			v1alpha1.GroupName,
-			u.GetName(),
-			`{"spec":{"deletionPolicy":"Orphan"}}`,
-		)
-	case u.GetKind() == "UserGroupClaim":
-		advice = "wait until the resource is gone, and apply it again"
-	default:
-		advice = "its object stays in Harbor, so wait until the resource is gone, and apply it with creationPolicy: Adopt"
-	}
-
+// blockTerminating marks the entry of a resource that is applied while the cluster is already deleting it.
+// Kubernetes cannot cancel a deletion, so the resource disappears even though the apply succeeds.
+func (p *planner) blockTerminating(resource *unstructured.Unstructured, entry *Entry) {
 	entry.Action = Blocked
 	entry.Reason = v1alpha1.ReasonDeletionBlocked
-	entry.Message = notCancelled + advice
+	entry.Message = "the cluster is deleting this resource, and applying it again does not cancel that; " +
+		p.adviceForTerminating(resource)
 }
 
-func isDeletionBlocked(u *unstructured.Unstructured) bool {
-	conditions, _ := values.At(u.Object, "status", "conditions").([]any)
-	return u.GetDeletionTimestamp() != nil && slices.ContainsFunc(conditions, func(c any) bool {
-		return values.At(c, "reason") == v1alpha1.ReasonDeletionBlocked
+// adviceForTerminating says how to get a terminating resource back without losing its object in Harbor.
+func (p *planner) adviceForTerminating(resource *unstructured.Unstructured) string {
+	const (
+		orphanPatch  = `{"spec":{"deletionPolicy":"Orphan"}}`
+		waitAndAdopt = "wait until the resource is gone, and apply it with creationPolicy: Adopt"
+	)
+
+	kind := resource.GetKind()
+	isConnection := !p.hasHarborObject(kind)
+	deletionPolicy := values.StringAt(resource.Object, "spec", "deletionPolicy")
+
+	switch {
+	case isConnection:
+		return "no new resource can use it, so apply it again once the last resource that uses it is gone, " +
+			"or give it another name"
+	case deletionPolicy == string(v1alpha1.DeletionDelete):
+		command := fmt.Sprintf("kubectl -n %s patch %s.%s %s --type merge -p '%s'",
+			resource.GetNamespace(), strings.ToLower(kind), v1alpha1.GroupName, resource.GetName(), orphanPatch)
+		return "to keep its object in Harbor, run " + command + ", " + waitAndAdopt
+	case kind == "UserGroupClaim": // This kind has no creationPolicy.
+		return "wait until the resource is gone, and apply it again"
+	default:
+		return "its object stays in Harbor, so " + waitAndAdopt
+	}
+}
+
+// isDeletionBlocked reports whether a resource is terminating and the operator cannot finish its deletion.
+func isDeletionBlocked(resource *unstructured.Unstructured) bool {
+	if resource.GetDeletionTimestamp() == nil {
+		return false
+	}
+
+	conditions, _ := values.At(resource.Object, "status", "conditions").([]any)
+	return slices.ContainsFunc(conditions, func(condition any) bool {
+		return values.At(condition, "reason") == v1alpha1.ReasonDeletionBlocked
 	})
 }
 
-// remoteObject names an object in the Harbor of the plan.
-type remoteObject struct{ kind, id string }
+// harborObject identifies an object by the kind of its resource and its ID in Harbor.
+type harborObject struct {
+	kind string
+	id   string
+}
 
-// checkMove handles a resource that finds an object which the plan has deleted with another
-// resource. The operator hands an object over only within a namespace, so the result would depend
-// on whether the change is applied or pruned first.
-func (p *planner) checkMove(k key, entry *Entry, planned lifecycle.Planned) {
-	object := remoteObject{k.kind, planned.ID}
-	if entry.Action == lifecycle.Delete {
-		p.deletedBy[object] = k
+// blockUnsafeMove blocks a resource that finds a Harbor object which the plan deletes with another resource, and
+// blocks that deletion too. The operator hands an object over only within a namespace, so the object's survival
+// would depend on whether the GitOps tool applies or prunes first.
+func (p *planner) blockUnsafeMove(key resourceKey, entry *Entry, planned lifecycle.Planned) {
+	oldKey, isDeleted := p.deletedBy[harborObject{kind: key.kind, id: planned.ID}]
+	if !isDeleted {
 		return
 	}
 
-	from, deleted := p.deletedBy[object]
 	adopts := planned.Action == lifecycle.Adopt
-	if !deleted || (from.namespace == k.namespace && !adopts) {
+	if oldKey.namespace == key.namespace && !adopts {
 		return
 	}
 
-	old := p.entries[from]
-	if old.deletionBlocked {
-		// That resource is pruned already and cannot delete its object, so only one order is left.
+	oldEntry := p.entries[oldKey]
+	if oldEntry.deletionBlocked {
+		// There is no race: the old resource was already pruned, and it cannot delete its object.
 		if adopts {
-			old.Action = lifecycle.HandOver
-			old.Successor = k.namespace + "/" + k.name
-			old.Warnings = nil
+			oldEntry.Action = lifecycle.HandOver
+			oldEntry.Successor = key.namespace + "/" + key.name
+			oldEntry.Warnings = nil
 		}
 		return
 	}
 
 	message := fmt.Sprintf(
 		"%s moves to %s/%s in one step, so its object may be deleted in Harbor and created again; %s",
-		old.title(),
-		k.namespace,
-		k.name,
-		rules.MoveSteps(from.namespace),
-	)
-	for _, e := range []*Entry{old, entry} {
-		*e = Entry{
-			Kind:      e.Kind,
-			Namespace: e.Namespace,
-			Name:      e.Name,
-			Action:    Blocked,
-			Reason:    string(finding.DeletedByMove),
-			Message:   message,
-		}
+		oldEntry.title(), key.namespace, key.name, rules.MoveSteps(oldKey.namespace))
+	oldEntry.resetToBlockedMove(message)
+	entry.resetToBlockedMove(message)
+}
+
+// resetToBlockedMove discards everything that was planned for the resource, and reports the move instead.
+func (e *Entry) resetToBlockedMove(message string) {
+	*e = Entry{
+		Kind:      e.Kind,
+		Namespace: e.Namespace,
+		Name:      e.Name,
+		Action:    Blocked,
+		Reason:    string(finding.DeletedByMove),
+		Message:   message,
 	}
 }

@@ -9,63 +9,92 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// The actions of a resource that the operator would not bring into effect, beside those of package lifecycle.
+// These actions are for resources that would not take effect. Package lifecycle has the others, such as Create.
 const (
-	// Hold is a retention policy that waits for acceptance.
+	// Hold means that a retention policy waits until its deletions are accepted.
 	Hold lifecycle.Action = "hold"
-	// Blocked is refused by admission, would not become Ready, or has no certain result.
+	// Blocked means that the resource is rejected by admission, would not become Ready, or has an uncertain result.
 	Blocked lifecycle.Action = "blocked"
-	// Skipped is suspended or belongs to another Harbor.
+	// Skipped means that the resource is suspended or belongs to another Harbor.
 	Skipped lifecycle.Action = "skipped"
-	// Failed could not be planned.
+	// Failed means that the resource could not be planned, for example because Harbor did not answer.
 	Failed lifecycle.Action = "failed"
 )
 
-// Plan is the output of portcullis plan harbor.
+// Plan lists the actions that the operator would take in Harbor. It is the output of "portcullis plan harbor".
 type Plan struct {
-	URL     string  `json:"url" mask:"-"`
+	// URL is the address of the Harbor with which the resources were compared.
+	URL string `json:"url" mask:"-"`
+	// Entries are in the order in which they were planned.
 	Entries []Entry `json:"resources"`
 	// Summary counts the entries by action.
 	Summary map[lifecycle.Action]int `json:"summary"`
-	// NotPruned are the namespaces with existing resources that the paths do not have, and whose
-	// deletion was not planned.
+	// NotPruned lists the namespaces with existing resources that are missing from the manifests, but whose deletion
+	// was not planned.
 	NotPruned []string `json:"namespacesNotPruned,omitempty"`
-	// Notes say what was assumed.
+	// Notes explain the assumptions that the plan makes.
 	Notes []string `json:"notes,omitempty"`
 }
 
-// Entry is what happens for one resource.
+// Incomplete reports whether a resource could not be planned, or a retention forecast could not be made.
+func (p *Plan) Incomplete() bool {
+	return slices.ContainsFunc(p.Entries, func(entry Entry) bool {
+		return entry.Action == Failed || entry.ForecastFailed
+	})
+}
+
+// HasChanges reports whether any resource is neither unchanged nor skipped.
+// An edited resource also counts if some of its fields could not be compared with Harbor.
+func (p *Plan) HasChanges() bool {
+	return slices.ContainsFunc(p.Entries, func(entry Entry) bool {
+		hasAction := entry.Action != lifecycle.Unchanged && entry.Action != Skipped
+		mayHaveUnseenChange := entry.specChanged && len(entry.NotCompared) > 0
+		return hasAction || mayHaveUnseenChange
+	})
+}
+
+// Entry is the planned action for one Kubernetes resource and the object that it manages in Harbor.
 type Entry struct {
 	Kind      string           `json:"kind" mask:"-"`
 	Namespace string           `json:"namespace,omitempty"`
 	Name      string           `json:"name"`
 	Action    lifecycle.Action `json:"action"`
-	// Fields would change. NotCompared depend on what only the cluster has.
-	Fields      []string `json:"fields,omitempty"`
-	NotCompared []string `json:"notCompared,omitempty"`
-	// Changes have the old and new values of the fields, or the values of a new object. Secret ones are masked.
-	Changes []lifecycle.Change `json:"changes,omitempty"`
-	// Assumed says that the resource is taken to manage its object already.
-	Assumed bool `json:"assumed,omitempty"`
-	// Successor names the resource that gets the object.
-	Successor string `json:"successor,omitempty"`
-	// Reason and Message are those of the condition Ready, or of the finding that refuses the resource.
-	Reason   string   `json:"reason,omitempty" mask:"-"`
-	Message  string   `json:"message,omitempty"`
-	Warnings []string `json:"warnings,omitempty"`
-	// Forecast is what the next run of a retention policy would delete. ForecastFailed says that
-	// the artifacts could not be read.
-	Forecast       *v1alpha1.RetentionForecast `json:"forecast,omitempty"`
-	ForecastFailed bool                        `json:"forecastFailed,omitempty"`
 
-	// edited says that the cluster has the resource with another spec.
-	edited bool
-	// deletionBlocked says that the cluster has deleted the resource already, and that the operator cannot finish that.
+	// Fields lists the fields that would change in Harbor.
+	Fields []string `json:"fields,omitempty"`
+	// NotCompared lists the fields that depend on data that only the cluster has, such as a Secret.
+	NotCompared []string `json:"notCompared,omitempty"`
+	// Changes holds the old and new values of Fields, or the values of a new object. Secret values are masked.
+	Changes []lifecycle.Change `json:"changes,omitempty"`
+	// Assumed is true if the resource's status is unknown, and the plan assumes that it already manages its object.
+	Assumed bool `json:"assumed,omitempty"`
+	// Successor is the resource that takes over the object of this deleted resource.
+	Successor string `json:"successor,omitempty"`
+
+	// Reason is the reason that the Ready condition would have, or the code of the finding that rejects the resource.
+	Reason string `json:"reason,omitempty" mask:"-"`
+	// Message explains why the resource would not take effect.
+	Message string `json:"message,omitempty"`
+	// Warnings come from admission and from the reconciler. They do not stop the action.
+	Warnings []string `json:"warnings,omitempty"`
+
+	// Forecast describes the artifacts that the next run of a retention policy would delete.
+	Forecast *v1alpha1.RetentionForecast `json:"forecast,omitempty"`
+	// ForecastFailed is true if the artifacts could not be read for the forecast.
+	ForecastFailed bool `json:"forecastFailed,omitempty"`
+
+	// specChanged is true if the resource exists in the cluster with a different spec.
+	specChanged bool
+	// deletionBlocked is true if the resource was already terminating, and the operator cannot finish its deletion.
 	deletionBlocked bool
 }
 
-func (e *Entry) describe(planned lifecycle.Planned) {
-	e.Action = planned.Action
+func newEntry(key resourceKey) *Entry {
+	return &Entry{Kind: key.kind, Namespace: key.namespace, Name: key.name}
+}
+
+// setResult fills in the entry from the result of a simulated reconcile.
+func (e *Entry) setResult(planned lifecycle.Planned) {
 	e.Fields = planned.Fields
 	e.NotCompared = planned.NotCompared
 	e.Assumed = planned.Assumed
@@ -76,21 +105,27 @@ func (e *Entry) describe(planned lifecycle.Planned) {
 	e.Changes = slices.SortedFunc(slices.Values(planned.Changes), func(a, b lifecycle.Change) int {
 		return cmp.Compare(a.Field, b.Field)
 	})
-	switch o := planned.Outcome.(type) {
-	case outcome.Continue:
-		return
-	case outcome.Fail:
-		e.Action, e.Reason, e.Message = Failed, string(o.Reason), o.Err.Error()
-		return
-	case outcome.Wait:
-		e.Reason = string(o.Reason)
-		e.Message = o.Message
-	case outcome.Refuse:
-		e.Reason = string(o.Reason)
-		e.Message = o.Message
-	}
 
-	switch e.Reason {
+	switch result := planned.Outcome.(type) {
+	case outcome.Continue:
+		e.Action = planned.Action
+	case outcome.Fail:
+		e.Action = Failed
+		e.Reason = string(result.Reason)
+		e.Message = result.Err.Error()
+	case outcome.Wait:
+		e.setNotReady(string(result.Reason), result.Message)
+	case outcome.Refuse:
+		e.setNotReady(string(result.Reason), result.Message)
+	}
+}
+
+// setNotReady records why the resource would not become Ready, and derives the action from that reason.
+func (e *Entry) setNotReady(reason, message string) {
+	e.Reason = reason
+	e.Message = message
+
+	switch reason {
 	case v1alpha1.ReasonRetentionHeld:
 		e.Action = Hold
 	case v1alpha1.ReasonSuspended:
@@ -103,22 +138,10 @@ func (e *Entry) describe(planned lifecycle.Planned) {
 	}
 }
 
+// title names the resource for display, such as "Project team/shop".
 func (e *Entry) title() string {
 	if e.Namespace == "" {
 		return e.Kind + " " + e.Name
 	}
 	return e.Kind + " " + e.Namespace + "/" + e.Name
-}
-
-// Incomplete reports whether Harbor kept a resource or a forecast from being planned.
-func (p *Plan) Incomplete() bool {
-	return slices.ContainsFunc(p.Entries, func(e Entry) bool { return e.Action == Failed || e.ForecastFailed })
-}
-
-// HasChanges reports whether the operator would write to Harbor, or begin or cease to manage an
-// object. An edited resource with a field that was not compared counts.
-func (p *Plan) HasChanges() bool {
-	return slices.ContainsFunc(p.Entries, func(e Entry) bool {
-		return (e.Action != lifecycle.Unchanged && e.Action != Skipped) || (e.edited && len(e.NotCompared) > 0)
-	})
 }

@@ -10,7 +10,7 @@ import (
 func TestAForecastBesideAChangedImmutableRuleGetsANote(t *testing.T) {
 	for action, want := range map[lifecycle.Action]int{lifecycle.Delete: 1, lifecycle.Update: 1, lifecycle.Create: 0, lifecycle.HandOver: 0} {
 		entries := []Entry{{Kind: "ImmutableTagRule", Action: action}, {Kind: "RetentionPolicy", Forecast: &v1alpha1.RetentionForecast{}}}
-		if notes := (&planner{}).assumptions(entries); len(notes) != want {
+		if notes := (&planner{}).describeAssumptions(entries); len(notes) != want {
 			t.Errorf("%s: %v", action, notes)
 		}
 	}

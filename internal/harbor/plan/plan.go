@@ -1,6 +1,7 @@
-// Package plan tells what the operator would do in a live Harbor with a set of resources.
+// Package plan implements "portcullis plan harbor". It predicts the changes that the operator would make in a live
+// Harbor if a set of resources were applied.
 //
-// It runs the reconcilers' own steps against a cluster in memory, and stops each before its first write.
+// It runs the operator's own reconcilers against a cluster in memory, and stops each before its first write.
 package plan
 
 import (
@@ -11,11 +12,8 @@ import (
 	"slices"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/tools/events"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
@@ -24,86 +22,87 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/harbor/rules"
 	"github.com/portcullis-operator/portcullis/internal/harborclient"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
-	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Options say what to plan.
+// Options are the inputs of a plan.
 type Options struct {
-	// Harbor reads the Harbor at URL.
+	// Harbor is the client with which the plan reads the live objects.
 	Harbor *harborclient.Client
-	URL    string
-	// Resources are the Harbor resources to apply. Those without a namespace go into Namespace, or else into default.
+	// URL is the address that the client uses.
+	URL string
+
+	// Resources are the manifests of the Harbor resources to apply.
 	Resources []*unstructured.Unstructured
+	// Namespace is used for resources without a namespace. It defaults to "default".
 	Namespace string
-	// Existing are the Harbor resources and any Secrets that the cluster has. Nil means that they are not known.
+	// Existing holds the Harbor resources of the cluster, and optionally its Secrets. Nil means that they are unknown.
 	Existing []*unstructured.Unstructured
-	// Prune deletes the existing resources that are not among Resources, in the namespaces that
-	// those use, and the projects that move from another one.
+
+	// Prune plans the deletion of existing resources that are missing from Resources. It covers the namespaces that
+	// Resources use, and Projects that move there from another namespace.
 	Prune bool
-	// AllNamespaces prunes everywhere.
+	// AllNamespaces extends Prune to every namespace.
 	AllNamespaces bool
-	// CreationPolicy and CrossNamespace are the operator's settings.
+
+	// CreationPolicy is the operator's default for spec.creationPolicy.
 	CreationPolicy v1alpha1.CreationPolicy
+	// CrossNamespace is true if the operator allows references to other namespaces.
 	CrossNamespace bool
-	// Now is the clock.
+	// Now returns the current time.
 	Now func() time.Time
 }
 
-type planner struct {
-	Options
-
-	reviewer *definition.Reviewer
-	kinds    map[string]lifecycle.Registrable
-	cluster  *cluster
-	settings lifecycle.Settings
-	// entries are the resources that are applied or pruned, and before has those of them that exist already.
-	entries map[key]*Entry
-	before  map[key]*unstructured.Unstructured
-	// deletedBy has the resources whose objects the plan has deleted so far.
-	deletedBy map[remoteObject]key
-	// assumed are the connections that neither the resources nor the cluster define.
-	assumed map[key]bool
-	// address is the baseURL of the resources that belong to the Harbor of the plan.
-	address string
-	notes   []string
-	// notPruned are the namespaces with resources that might be deleted too.
-	notPruned []string
-}
-
-// Make plans the resources. What stops one of them is in its entry.
+// Make computes the plan. A resource that would be rejected or would fail is reported in its Entry, not as an error.
 func Make(ctx context.Context, options Options) (*Plan, error) {
 	p, err := newPlanner(options)
-	if err == nil {
-		err = p.load(ctx)
-	}
 	if err != nil {
 		return nil, err
 	}
+	if err := p.loadCluster(ctx); err != nil {
+		return nil, err
+	}
 
-	keys := slices.SortedFunc(maps.Keys(p.entries), p.order)
-	for _, k := range keys {
-		entry := p.entries[k]
-		if entry.Action == "" && p.kinds[k.kind] != nil {
-			err = p.plan(ctx, k, entry)
+	keys := slices.SortedFunc(maps.Keys(p.entries), p.compareReconcileOrder)
+	for _, key := range keys {
+		entry := p.entries[key]
+		if err := p.reconcile(ctx, key, entry); err != nil {
+			return nil, fmt.Errorf("plan %s: %w", entry.title(), err)
 		}
-		if err = cmp.Or(err, ctx.Err()); err != nil {
+		if err := ctx.Err(); err != nil {
 			return nil, fmt.Errorf("plan %s: %w", entry.title(), err)
 		}
 	}
 
-	// A later resource can change the entry of a deleted one.
-	out := &Plan{URL: options.URL, Entries: []Entry{}, Summary: map[lifecycle.Action]int{}}
-	for _, k := range keys {
-		if entry := p.entries[k]; entry.Action != "" {
-			out.Entries = append(out.Entries, *entry)
-			out.Summary[entry.Action]++
-		}
-	}
+	// Collect the entries only now, because a later resource can change the entry of a deleted one.
+	return p.buildPlan(keys), nil
+}
 
-	out.NotPruned = p.notPruned
-	out.Notes = slices.Concat(p.notes, p.assumptions(out.Entries))
-	return out, nil
+// planner holds the state of one call of Make.
+type planner struct {
+	Options
+
+	// reviewer runs the checks of the admission webhook.
+	reviewer *definition.Reviewer
+	// reconcilers holds the reconciler of each kind that manages an object in Harbor.
+	reconcilers map[string]lifecycle.Registrable
+	cluster     *memoryCluster
+	settings    lifecycle.Settings
+
+	// entries has an entry for each resource that is applied or pruned.
+	entries map[resourceKey]*Entry
+	// previous maps an applied resource to its existing version, or to the deleted resource whose object it takes over.
+	previous map[resourceKey]*unstructured.Unstructured
+	// deletedBy maps each object whose deletion has been planned so far to the resource that deletes it.
+	deletedBy map[harborObject]resourceKey
+	// placeholders are the connections that were made up, because neither Resources nor Existing defines them.
+	placeholders map[resourceKey]bool
+	// baseURL is the address of the planned Harbor as the connections write it. It can differ from Options.URL.
+	baseURL string
+
+	// notes collects Plan.Notes while the cluster is loaded.
+	notes []string
+	// notPruned becomes Plan.NotPruned.
+	notPruned []string
 }
 
 func newPlanner(options Options) (*planner, error) {
@@ -112,187 +111,75 @@ func newPlanner(options Options) (*planner, error) {
 		return nil, err
 	}
 
-	scheme := runtime.NewScheme()
-	if err := cmp.Or(corev1.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)); err != nil {
-		return nil, fmt.Errorf("register the kinds: %w", err)
+	cluster, err := newMemoryCluster()
+	if err != nil {
+		return nil, err
 	}
 
-	c := &cluster{
-		scheme:  scheme,
-		objects: map[key]*unstructured.Unstructured{},
-		typed:   map[string]map[key]runtime.Object{},
+	reconcilers := map[string]lifecycle.Registrable{}
+	for _, reconciler := range kind.All() {
+		reconcilers[reconciler.KindName()] = reconciler
 	}
-	p := &planner{
-		Options:   options,
-		reviewer:  reviewer,
-		cluster:   c,
-		kinds:     map[string]lifecycle.Registrable{},
-		entries:   map[key]*Entry{},
-		before:    map[key]*unstructured.Unstructured{},
-		assumed:   map[key]bool{},
-		deletedBy: map[remoteObject]key{},
+
+	return &planner{
+		Options:      options,
+		reviewer:     reviewer,
+		reconcilers:  reconcilers,
+		cluster:      cluster,
+		entries:      map[resourceKey]*Entry{},
+		previous:     map[resourceKey]*unstructured.Unstructured{},
+		deletedBy:    map[harborObject]resourceKey{},
+		placeholders: map[resourceKey]bool{},
 		settings: lifecycle.Settings{
-			Client:         c,
-			Cached:         c,
-			Connections:    &connection.Resolver{Cached: c, Fixed: options.Harbor},
+			Client:         cluster,
+			Cached:         cluster,
+			Connections:    &connection.Resolver{Cached: cluster, Fixed: options.Harbor},
 			Events:         &events.FakeRecorder{},
 			CreationPolicy: cmp.Or(options.CreationPolicy, v1alpha1.CreationCreate),
 			CrossNamespace: options.CrossNamespace,
 			Now:            options.Now,
 		},
-	}
-	for _, k := range kind.All() {
-		p.kinds[k.KindName()] = k
-	}
-
-	return p, nil
+	}, nil
 }
 
-// order puts deletions first, which free or hand over objects, and then each resource after those that it may refer to.
-func (p *planner) order(a, b key) int {
-	rank := func(k key) int {
-		if u := p.cluster.objects[k]; u != nil && u.GetDeletionTimestamp() != nil {
-			return -10
-		}
-		return -1 - slices.Index(
-			[]string{"Project", "ScannerRegistration", "UserGroupClaim", "User", "Registry"},
-			k.kind,
-		)
-	}
-	return cmp.Or(cmp.Compare(rank(a), rank(b)), a.compare(b))
+// hasHarborObject reports whether resources of a kind manage an object in Harbor. Connections and Secrets do not.
+func (p *planner) hasHarborObject(kindName string) bool {
+	return p.reconcilers[kindName] != nil
 }
 
-func (p *planner) plan(ctx context.Context, k key, entry *Entry) error {
-	u := p.cluster.objects[k]
-	if found := p.cluster.objects[connectionOf(u)]; found != nil {
-		address := values.StringAt(found.Object, "spec", "baseURL")
-		if connection.Normal(address) != connection.Normal(p.address) {
-			entry.Action = Skipped
-			entry.Message = "it belongs to " + address
-			return nil
-		}
-	}
-
-	planned := p.kinds[k.kind].Plan(ctx, p.settings, client.ObjectKey{
-		Namespace: k.namespace,
-		Name:      k.name,
-	}, p.Existing == nil)
-	p.addTokenChange(k, &planned)
-	addSpecValues(u, &planned)
-	entry.describe(planned)
-	p.checkMove(k, entry, planned)
-	wait, _ := planned.Outcome.(outcome.Wait)
-	if k.kind == "ScanAllSchedule" && wait.Reason == v1alpha1.ReasonConflict && p.creates("ScannerRegistration") {
-		entry.Action = lifecycle.Update
-		entry.Reason = ""
-		entry.Message = ""
-		entry.Fields = []string{"schedule"} // Harbor hides it until it has a scanner.
-		entry.Changes = []lifecycle.Change{{Field: "schedule", New: scheduleOf(u)}}
-	}
-	if planned.Object == nil {
-		return nil
-	}
-
-	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(planned.Object)
-	if err != nil {
-		return fmt.Errorf("encode the status: %w", err)
-	}
-	if u.GetDeletionTimestamp() != nil {
-		p.cluster.remove(k)
-		successor := key{k.kind, k.namespace, planned.Successor}
-		u = p.cluster.objects[successor]
-		if u == nil {
-			return nil
-		}
-		p.before[successor] = &unstructured.Unstructured{Object: content}
-		unstructured.RemoveNestedField(content, "status", "resolvedHarborConnection")
-	}
-
-	u.Object["status"] = content["status"]
-	return p.cluster.put(u)
+// compareReconcileOrder orders the resources so that each needs only one reconcile.
+func (p *planner) compareReconcileOrder(a, b resourceKey) int {
+	return cmp.Or(cmp.Compare(p.reconcileRank(a), p.reconcileRank(b)), a.compare(b))
 }
 
-// addTokenChange adds a token that is replaced on request. The operator sees that in a Secret; the
-// plan sees it in the earlier spec.
-func (p *planner) addTokenChange(k key, planned *lifecycle.Planned) {
-	if k.kind != "Robot" || planned.Outcome.Stops() {
-		return
+// reconcileRank puts deletions first, because they free objects or hand them over.
+// Every other resource comes after the kinds that it may refer to.
+func (p *planner) reconcileRank(key resourceKey) int {
+	if resource := p.cluster.objects[key]; resource != nil && resource.GetDeletionTimestamp() != nil {
+		return -1
 	}
 
-	before := &unstructured.Unstructured{}
-	switch known := p.before[k]; {
-	case planned.Action == lifecycle.Create || p.cluster.objects[k].GetDeletionTimestamp() != nil:
-		return
-	case known != nil:
-		before = known
+	referencedKinds := []string{"Registry", "User", "UserGroupClaim", "ScannerRegistration", "Project"}
+	if rank := slices.Index(referencedKinds, key.kind); rank >= 0 {
+		return rank
 	}
 
-	field := rules.TokenReplacedBy(before, p.cluster.objects[k])
-	switch {
-	case field == "":
-	case p.Existing == nil:
-		planned.NotCompared = append(planned.NotCompared, field)
-	default:
-		planned.ChangeValue(field, lifecycle.Masked, lifecycle.Masked)
-		if planned.Action == lifecycle.Unchanged {
-			planned.Action = lifecycle.Update
-		}
-	}
+	return len(referencedKinds)
 }
 
-func (p *planner) creates(kind string) bool {
-	for k, entry := range p.entries {
-		if k.kind == kind && entry.Action == lifecycle.Create {
-			return true
+// buildPlan assembles the entries in the order of keys.
+func (p *planner) buildPlan(keys []resourceKey) *Plan {
+	result := &Plan{URL: p.URL, Entries: []Entry{}, Summary: map[lifecycle.Action]int{}, NotPruned: p.notPruned}
+	for _, key := range keys {
+		entry := p.entries[key]
+		if entry.Action == "" {
+			continue // A connection has no action unless it is blocked.
 		}
-	}
-	return false
-}
 
-// assumptions says what the plan could not know.
-func (p *planner) assumptions(entries []Entry) []string {
-	var notes []string
-	for _, k := range slices.SortedFunc(maps.Keys(p.assumed), key.compare) {
-		notes = append(
-			notes,
-			fmt.Sprintf(
-				"%s %q is not among the resources; it is taken to be this Harbor and to allow everything.",
-				k.kind,
-				k.name,
-			),
-		)
+		result.Entries = append(result.Entries, *entry)
+		result.Summary[entry.Action]++
 	}
 
-	managed := 0
-	partly := 0
-	for _, entry := range entries {
-		if entry.Assumed {
-			managed++
-		}
-		if len(entry.NotCompared) > 0 {
-			partly++
-		}
-	}
-
-	if managed > 0 {
-		notes = append(notes, fmt.Sprintf("Resources taken to manage an object that Harbor has already: %d. "+
-			"A new resource reports Conflict instead, unless it may adopt; --existing tells them apart.", managed))
-	}
-	if partly > 0 {
-		notes = append(
-			notes,
-			fmt.Sprintf("Resources with fields that depend on the cluster and were not compared: %d. "+
-				"Pass the resources and their Secrets with --existing.", partly),
-		)
-	}
-	if slices.ContainsFunc(entries, func(e Entry) bool {
-		return e.Forecast != nil
-	}) && slices.ContainsFunc(entries, func(e Entry) bool {
-		return e.Kind == "ImmutableTagRule" && (e.Action == lifecycle.Update || e.Action == lifecycle.Delete)
-	}) {
-		notes = append(notes, "Retention forecasts use the immutable tag rules that Harbor has now. "+
-			"This plan changes or deletes one, so a run may delete more.")
-	}
-
-	return notes
+	result.Notes = slices.Concat(p.notes, p.describeAssumptions(result.Entries))
+	return result
 }

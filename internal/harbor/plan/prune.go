@@ -15,77 +15,109 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// prune deletes the existing resources that the plan's own do not include. Other namespaces than
-// theirs may belong to other repositories: there it deletes only the projects that move, and names
-// the rest.
-func (p *planner) prune(namespaces map[string]bool, usedConnections map[key]bool) error {
-	moved := p.movedProjects(namespaces)
-	left := map[string]bool{}
-	for _, k := range slices.SortedFunc(maps.Keys(p.cluster.objects), key.compare) {
-		// A connection that the resources use without defining it comes from elsewhere.
-		if p.entries[k] != nil || usedConnections[k] || k.kind == "Secret" || k.namespace == "" {
+const (
+	movedProjectNote = "Project %s/%s is taken to move, since the resources name its project; " +
+		"it is pruned with what refers to it. If it stays, the new Project reports OwnedByAnother."
+
+	notPrunedNote = "Namespaces that the resources do not use were not pruned: %s. " +
+		"To plan their deletions, add --all-namespaces; if they belong to others, leave them out of --existing."
+)
+
+// prune marks the existing resources that are missing from the manifests as deleted, as a GitOps tool would.
+//
+// A namespace that the manifests do not use may belong to another repository. Unless AllNamespaces is set, prune
+// deletes only moved Projects and their contents there, and names the namespace in a note if resources remain.
+func (p *planner) prune(usedNamespaces map[string]bool, usedConnections map[resourceKey]bool) error {
+	movedProjects := p.findMovedProjects(usedNamespaces)
+	skippedNamespaces := map[string]bool{}
+
+	for _, key := range sortedKeys(p.cluster.objects) {
+		isApplied := p.entries[key] != nil
+		isClusterScoped := key.namespace == ""
+		if isApplied || isClusterScoped || key.kind == "Secret" {
 			continue
 		}
+		if usedConnections[key] {
+			continue // The manifests use this connection without defining it, so it is managed elsewhere.
+		}
 
-		u := p.cluster.objects[k]
-		project := key{"Project", k.namespace, rules.ProjectOf(u.Object).Name}
-		if !p.AllNamespaces && !namespaces[k.namespace] && !moved[k] && !moved[project] {
-			if p.kinds[k.kind] != nil {
-				left[k.namespace] = true
+		resource := p.cluster.objects[key]
+		project := resourceKey{kind: "Project", namespace: key.namespace, name: rules.ProjectOf(resource.Object).Name}
+		isMoved := movedProjects[key] || movedProjects[project]
+
+		if p.AllNamespaces || usedNamespaces[key.namespace] || isMoved {
+			if err := p.markDeleted(key, resource); err != nil {
+				return err
 			}
-			continue
-		}
-
-		p.entries[k] = &Entry{Kind: k.kind, Namespace: k.namespace, Name: k.name, deletionBlocked: isDeletionBlocked(u)}
-		u.SetDeletionTimestamp(&metav1.Time{Time: p.Now()})
-		if err := p.cluster.put(u); err != nil {
-			return err
+		} else if p.hasHarborObject(key.kind) {
+			skippedNamespaces[key.namespace] = true
 		}
 	}
 
-	for _, k := range slices.SortedFunc(maps.Keys(moved), key.compare) {
-		p.notes = append(
-			p.notes,
-			fmt.Sprintf(
-				"Project %s/%s is taken to move, since the resources name its project; it is pruned with what refers to it. "+
-					"If it stays, the new Project reports OwnedByAnother.",
-				k.namespace,
-				k.name,
-			),
-		)
+	for _, key := range sortedKeys(movedProjects) {
+		p.notes = append(p.notes, fmt.Sprintf(movedProjectNote, key.namespace, key.name))
 	}
 
-	p.notPruned = slices.Sorted(maps.Keys(left))
-	if len(left) > 0 {
-		p.notes = append(p.notes, fmt.Sprintf("Namespaces that the resources do not use were not pruned: %s. "+
-			"To plan their deletions, add --all-namespaces; if they belong to others, leave them out of --existing.", strings.Join(p.notPruned, ", ")))
+	p.notPruned = slices.Sorted(maps.Keys(skippedNamespaces))
+	if len(p.notPruned) > 0 {
+		p.notes = append(p.notes, fmt.Sprintf(notPrunedNote, strings.Join(p.notPruned, ", ")))
 	}
 
 	return nil
 }
 
-// movedProjects returns the existing Projects of other namespaces whose project in Harbor is named by a new resource.
-func (p *planner) movedProjects(namespaces map[string]bool) map[key]bool {
-	added := map[[2]string]bool{}
-	moved := map[key]bool{}
-	for k := range p.entries {
-		if u := p.cluster.objects[k]; k.kind == "Project" && u != nil && p.before[k] == nil {
-			added[p.projectOf(u)] = true
+// markDeleted adds an entry for a pruned resource and sets its deletion timestamp, so that its deletion is planned.
+func (p *planner) markDeleted(key resourceKey, resource *unstructured.Unstructured) error {
+	entry := newEntry(key)
+	entry.deletionBlocked = isDeletionBlocked(resource)
+	p.entries[key] = entry
+
+	resource.SetDeletionTimestamp(&metav1.Time{Time: p.Now()})
+	return p.cluster.put(resource)
+}
+
+// findMovedProjects returns the existing Projects outside usedNamespaces that name the same Harbor project as a new
+// Project in the manifests. It returns none if all namespaces are pruned anyway.
+func (p *planner) findMovedProjects(usedNamespaces map[string]bool) map[resourceKey]bool {
+	if p.AllNamespaces {
+		return nil
+	}
+
+	added := map[harborProject]bool{}
+	for key := range p.entries {
+		resource := p.cluster.objects[key]
+		isNew := resource != nil && p.previous[key] == nil
+		if key.kind == "Project" && isNew {
+			added[p.harborProjectOf(resource)] = true
 		}
 	}
-	for k, u := range p.cluster.objects {
-		if k.kind == "Project" && !p.AllNamespaces && !namespaces[k.namespace] && added[p.projectOf(u)] {
-			moved[k] = true
+
+	moved := map[resourceKey]bool{}
+	for key, resource := range p.cluster.objects {
+		if key.kind == "Project" && !usedNamespaces[key.namespace] && added[p.harborProjectOf(resource)] {
+			moved[key] = true
 		}
 	}
+
 	return moved
 }
 
-// projectOf returns the address of a Project's Harbor, and its name there.
-func (p *planner) projectOf(u *unstructured.Unstructured) [2]string {
-	address := p.URL
-	if found := p.cluster.objects[connectionOf(u)]; found != nil {
-		address = values.StringAt(found.Object, "spec", "baseURL")
+// harborProject identifies a project by the normalized URL of its Harbor and its name there.
+type harborProject struct {
+	baseURL string
+	name    string
+}
+
+// harborProjectOf returns the project that a Project resource manages.
+// If its connection is unknown, the project is assumed to be in the Harbor that is being planned.
+func (p *planner) harborProjectOf(project *unstructured.Unstructured) harborProject {
+	baseURL, found := p.findBaseURL(project)
+	if !found {
+		baseURL = p.URL
 	}
-	return [2]string{connection.Normal(address), cmp.Or(values.StringAt(u.Object, "spec", "name"), u.GetName())}
+
+	return harborProject{
+		baseURL: connection.Normal(baseURL),
+		name:    cmp.Or(values.StringAt(project.Object, "spec", "name"), project.GetName()),
+	}
 }

@@ -4,81 +4,98 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/lifecycle"
 )
 
-// Text returns the plan for a terminal. A resource with nothing to say is only counted.
+const (
+	// actionWidth is the width of the first column in the text format.
+	actionWidth = 9
+	// detailIndent is the number of spaces before each detail of an entry in the text format.
+	detailIndent = 13
+	// maxInlineChange is the combined length up to which an old and a new value share a line.
+	maxInlineChange = 80
+	// maxForecastExamples is the number of artifacts that a retention forecast names.
+	maxForecastExamples = 5
+)
+
+// Text formats the plan for a terminal. An unchanged resource without details appears only in the summary.
 func (p *Plan) Text() string {
-	var b strings.Builder
-	for _, e := range p.Entries {
-		if details := e.details(e.values()); e.Action != lifecycle.Unchanged || len(details) > 0 {
-			fmt.Fprintf(&b, "%-9s  %s\n", e.Action, oneLine(e.title()))
-			for _, line := range details {
-				fmt.Fprintf(&b, "%13s%s\n", "", oneLine(line))
-			}
-		}
-	}
-
-	if b.Len() > 0 {
-		b.WriteString("\n")
-	}
-
-	fmt.Fprintf(&b, "Plan for %s: %s.\n", oneLine(p.URL), p.counts())
-	for _, note := range p.Notes {
-		b.WriteString(oneLine(note) + "\n")
-	}
-
-	return b.String()
-}
-
-// Markdown returns the plan for a comment on a pull request.
-func (p *Plan) Markdown() string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "### Harbor plan\n\n%s: %s.\n", code(p.URL), p.counts())
-	header := "\n| Action | Resource | Details | Values |\n| --- | --- | --- | --- |\n"
-	for _, e := range p.Entries {
-		details := e.details(nil)
-		values := e.values()
-		if e.Action == lifecycle.Unchanged && len(details) == 0 {
+	var text strings.Builder
+	for _, entry := range p.Entries {
+		details := entry.detailLines(entry.diffLines())
+		if entry.Action == lifecycle.Unchanged && len(details) == 0 {
 			continue
 		}
-		for i := range details {
-			details[i] = code(details[i])
+
+		fmt.Fprintf(&text, "%-*s  %s\n", actionWidth, entry.Action, singleLine(entry.title()))
+		for _, detail := range details {
+			fmt.Fprintf(&text, "%s%s\n", strings.Repeat(" ", detailIndent), singleLine(detail))
 		}
-		for i := range values {
-			values[i] = code(values[i])
+	}
+
+	if text.Len() > 0 {
+		text.WriteString("\n")
+	}
+
+	fmt.Fprintf(&text, "Plan for %s: %s.\n", singleLine(p.URL), p.formatSummary())
+	for _, note := range p.Notes {
+		text.WriteString(singleLine(note) + "\n")
+	}
+
+	return text.String()
+}
+
+// Markdown formats the plan as a table, for a comment on a pull request.
+func (p *Plan) Markdown() string {
+	var rows strings.Builder
+	for _, entry := range p.Entries {
+		details := entry.detailLines(nil) // The diff has a column of its own.
+		if entry.Action == lifecycle.Unchanged && len(details) == 0 {
+			continue
 		}
-		fmt.Fprintf(
-			&b,
-			"%s| %s | %s | %s | %s |\n",
-			header,
-			e.Action,
-			code(e.title()),
-			strings.Join(details, "<br>"),
-			strings.Join(values, "<br>"),
-		)
-		header = ""
+
+		fmt.Fprintf(&rows, "| %s | %s | %s | %s |\n",
+			entry.Action, codeSpan(entry.title()), tableCell(details), tableCell(entry.diffLines()))
+	}
+
+	var text strings.Builder
+	fmt.Fprintf(&text, "### Harbor plan\n\n%s: %s.\n", codeSpan(p.URL), p.formatSummary())
+	if rows.Len() > 0 {
+		text.WriteString("\n| Action | Resource | Details | Values |\n| --- | --- | --- | --- |\n")
+		text.WriteString(rows.String())
 	}
 
 	for _, note := range p.Notes {
-		fmt.Fprintf(&b, "\n%s\n", code(note))
+		fmt.Fprintf(&text, "\n%s\n", codeSpan(note))
 	}
 
-	return b.String()
+	return text.String()
 }
 
-func (p *Plan) counts() string {
-	var parts []string
-	for _, count := range []struct {
+// formatSummary lists the number of entries for each action, such as "2 to create, 1 unchanged".
+func (p *Plan) formatSummary() string {
+	labels := []struct {
 		action lifecycle.Action
-		words  string
+		text   string
 	}{
-		{lifecycle.Create, "to create"}, {lifecycle.Adopt, "to adopt"}, {lifecycle.Update, "to update"}, {lifecycle.Delete, "to delete"},
-		{lifecycle.HandOver, "to hand over"}, {lifecycle.Orphan, "to leave in Harbor"}, {Hold, "held"}, {Blocked, "blocked"},
-		{Failed, "failed"}, {Skipped, "skipped"}, {lifecycle.Unchanged, "unchanged"},
-	} {
-		if n := p.Summary[count.action]; n > 0 {
-			parts = append(parts, fmt.Sprintf("%d %s", n, count.words))
+		{action: lifecycle.Create, text: "to create"},
+		{action: lifecycle.Adopt, text: "to adopt"},
+		{action: lifecycle.Update, text: "to update"},
+		{action: lifecycle.Delete, text: "to delete"},
+		{action: lifecycle.HandOver, text: "to hand over"},
+		{action: lifecycle.Orphan, text: "to leave in Harbor"},
+		{action: Hold, text: "held"},
+		{action: Blocked, text: "blocked"},
+		{action: Failed, text: "failed"},
+		{action: Skipped, text: "skipped"},
+		{action: lifecycle.Unchanged, text: "unchanged"},
+	}
+
+	var parts []string
+	for _, label := range labels {
+		if count := p.Summary[label.action]; count > 0 {
+			parts = append(parts, fmt.Sprintf("%d %s", count, label.text))
 		}
 	}
 
@@ -89,62 +106,90 @@ func (p *Plan) counts() string {
 	return strings.Join(parts, ", ")
 }
 
-// values has a line for each changed value, and two for a long one.
-func (e *Entry) values() []string {
-	const short = 80
+// diffLines shows the changed values in the style of a diff, such as "~ public: false -> true".
+func (e *Entry) diffLines() []string {
 	var lines []string
-	for _, c := range e.Changes {
+	for _, change := range e.Changes {
 		switch {
-		case c.Old == "":
-			lines = append(lines, fmt.Sprintf("+ %s: %s", c.Field, c.New))
-		case len(c.Old)+len(c.New) <= short:
-			lines = append(lines, fmt.Sprintf("~ %s: %s -> %s", c.Field, c.Old, c.New))
+		case change.Old == "":
+			lines = append(lines, fmt.Sprintf("+ %s: %s", change.Field, change.New))
+		case len(change.Old)+len(change.New) <= maxInlineChange:
+			lines = append(lines, fmt.Sprintf("~ %s: %s -> %s", change.Field, change.Old, change.New))
 		default:
-			lines = append(lines, fmt.Sprintf("- %s: %s", c.Field, c.Old), fmt.Sprintf("+ %s: %s", c.Field, c.New))
+			lines = append(lines,
+				fmt.Sprintf("- %s: %s", change.Field, change.Old),
+				fmt.Sprintf("+ %s: %s", change.Field, change.New))
 		}
 	}
 	return lines
 }
 
-// details returns the lines of an entry, with values after the names of the changed fields.
-func (e *Entry) details(values []string) []string {
-	var lines []string
-	add := func(label string, items ...string) {
-		if text := strings.Join(items, ", "); text != "" {
-			lines = append(lines, label+text)
-		}
-	}
+// detailLines returns the lines that explain an entry. It inserts diff after the names of the changed fields.
+func (e *Entry) detailLines(diff []string) []string {
+	reasonLabel := ""
 	if e.Reason != "" {
-		add(e.Reason+": ", e.Message)
-	} else {
-		add("", e.Message)
+		reasonLabel = e.Reason + ": "
 	}
 
-	add("to: ", e.Successor)
-	add("changes: ", e.Fields...)
-	lines = append(lines, values...)
-	add("not compared: ", e.NotCompared...)
-	if f := e.Forecast; f != nil {
-		add("forecast: ", fmt.Sprintf("a run deletes %s, %d of them newly", f.Share(), f.NewlyDeleted))
-		examples := f.NewlyDeletedArtifacts
-		if len(examples) == 0 {
-			examples = f.Artifacts
-		}
-		add("such as: ", examples[:min(len(examples), 5)]...)
+	var lines []string
+	lines = appendDetail(lines, reasonLabel, e.Message)
+	lines = appendDetail(lines, "to: ", e.Successor)
+	lines = appendDetail(lines, "changes: ", e.Fields...)
+	lines = append(lines, diff...)
+	lines = appendDetail(lines, "not compared: ", e.NotCompared...)
+
+	if forecast := e.Forecast; forecast != nil {
+		summary := fmt.Sprintf("a run deletes %s, %d of them newly", forecast.Share(), forecast.NewlyDeleted)
+		lines = appendDetail(lines, "forecast: ", summary)
+		lines = appendDetail(lines, "such as: ", forecastExamples(forecast)...)
 	}
 
 	for _, warning := range e.Warnings {
-		add("warning: ", warning)
+		lines = appendDetail(lines, "warning: ", warning)
 	}
 
 	return lines
 }
 
-func oneLine(text string) string {
-	return strings.Join(strings.Fields(strings.ToValidUTF8(text, "?")), " ")
+// appendDetail appends a line with a label and its items, unless there is nothing to show after the label.
+func appendDetail(lines []string, label string, items ...string) []string {
+	text := strings.Join(items, ", ")
+	if text == "" {
+		return lines
+	}
+	return append(lines, label+text)
 }
 
-// code keeps text from a repository or from Harbor from becoming markup, a mention or another cell.
-func code(text string) string {
-	return "`" + strings.NewReplacer("`", "'", `\|`, `\ \|`, "|", `\|`).Replace(oneLine(text)) + "`"
+// forecastExamples returns a few artifacts that a retention run would delete. It prefers the newly deleted ones.
+func forecastExamples(forecast *v1alpha1.RetentionForecast) []string {
+	examples := forecast.NewlyDeletedArtifacts
+	if len(examples) == 0 {
+		examples = forecast.Artifacts
+	}
+	return examples[:min(len(examples), maxForecastExamples)]
+}
+
+// singleLine replaces invalid UTF-8, and collapses line breaks and other white space to single spaces.
+func singleLine(text string) string {
+	words := strings.Fields(strings.ToValidUTF8(text, "?"))
+	return strings.Join(words, " ")
+}
+
+// tableCell formats lines as one cell of a Markdown table.
+func tableCell(lines []string) string {
+	spans := make([]string, len(lines))
+	for i, line := range lines {
+		spans[i] = codeSpan(line)
+	}
+	return strings.Join(spans, "<br>")
+}
+
+// codeSpan formats untrusted text as inline code, so that it cannot become markup, a mention or another table cell.
+func codeSpan(text string) string {
+	escaper := strings.NewReplacer(
+		"`", "'",
+		`\|`, `\ \|`, // Keeps an existing backslash from cancelling the escape of the pipe.
+		"|", `\|`,
+	)
+	return "`" + escaper.Replace(singleLine(text)) + "`"
 }
