@@ -9,53 +9,82 @@ import (
 	"golang.org/x/net/http/httpguts"
 )
 
-// WithHeaders returns a transport that adds headers, given as lines "Name: value", and a bearer
-// token. Either may be empty. A request keeps the headers that it has. Errors quote nothing, since
-// any part may be a secret.
-func WithHeaders(next http.RoundTripper, lines, token string) (http.RoundTripper, error) {
-	header := http.Header{}
-	for i, line := range strings.Split(strings.TrimPrefix(lines, "\ufeff"), "\n") {
-		name, value, found := strings.Cut(strings.TrimSpace(line), ":")
-		switch name = http.CanonicalHeaderKey(name); {
-		case name == "" && !found:
-		case !found || !httpguts.ValidHeaderFieldName(name) || !httpguts.ValidHeaderFieldValue(value):
-			return nil, fmt.Errorf(`line %d of the headers must have the form "Name: value"`, i+1)
-		case name == "Authorization",
-			name == "Host",
-			name == "X-Is-Resource-Name",
-			name == "X-Resource-Name-In-Location",
-			strings.HasPrefix(name, "Content-"):
-			return nil, fmt.Errorf("line %d of the headers sets a header that the client controls", i+1)
-		default:
-			header.Add(name, strings.TrimSpace(value))
-		}
+// byteOrderMark is written at the start of a text file by some editors.
+const byteOrderMark = "\ufeff"
+
+// WithHeaders returns a transport that adds headers and a bearer token to every request, for example for a proxy in
+// front of Harbor. Each line of headerLines has the form "Name: value". Both arguments may be empty.
+//
+// Errors never quote the input, because any part of it may be a secret.
+func WithHeaders(next http.RoundTripper, headerLines, bearerToken string) (http.RoundTripper, error) {
+	header, err := parseHeaders(headerLines)
+	if err != nil {
+		return nil, err
 	}
 
-	if !httpguts.ValidHeaderFieldValue(token) {
+	if !httpguts.ValidHeaderFieldValue(bearerToken) {
 		return nil, errors.New("the bearer token contains a line break or a control character")
 	}
-	if token != "" {
-		header.Set("Authorization", "Bearer "+token)
+	if bearerToken != "" {
+		header.Set("Authorization", "Bearer "+bearerToken)
 	}
+
 	if len(header) == 0 {
 		return next, nil
 	}
-
 	return headerTransport{next: next, header: header}, nil
 }
 
+// parseHeaders parses lines of the form "Name: value", and skips blank lines.
+func parseHeaders(text string) (http.Header, error) {
+	text = strings.TrimPrefix(text, byteOrderMark)
+
+	header := http.Header{}
+	for i, line := range strings.Split(text, "\n") {
+		line = strings.TrimSpace(line)
+		if line == "" {
+			continue
+		}
+
+		name, value, hasColon := strings.Cut(line, ":")
+		name = http.CanonicalHeaderKey(name)
+		if !hasColon || !httpguts.ValidHeaderFieldName(name) || !httpguts.ValidHeaderFieldValue(value) {
+			return nil, fmt.Errorf(`line %d of the headers must have the form "Name: value"`, i+1)
+		}
+		if isReservedHeader(name) {
+			return nil, fmt.Errorf("line %d of the headers sets a header that the client controls", i+1)
+		}
+
+		header.Add(name, strings.TrimSpace(value))
+	}
+
+	return header, nil
+}
+
+// isReservedHeader reports whether a header would change the client's login, or the meaning of its requests.
+func isReservedHeader(canonicalName string) bool {
+	switch canonicalName {
+	case "Authorization", "Host", "X-Is-Resource-Name", "X-Resource-Name-In-Location":
+		return true
+	}
+	return strings.HasPrefix(canonicalName, "Content-")
+}
+
+// headerTransport adds fixed headers to each request. A header that the request already has takes precedence.
 type headerTransport struct {
 	next   http.RoundTripper
 	header http.Header
 }
 
-// RoundTrip sends a copy of the request with the headers.
-func (t headerTransport) RoundTrip(r *http.Request) (*http.Response, error) {
-	r = r.Clone(r.Context())
+// RoundTrip implements http.RoundTripper.
+func (t headerTransport) RoundTrip(request *http.Request) (*http.Response, error) {
+	// A RoundTripper must not modify the caller's request.
+	request = request.Clone(request.Context())
 	for name, values := range t.header {
-		if r.Header[name] == nil {
-			r.Header[name] = values
+		if request.Header[name] == nil {
+			request.Header[name] = values
 		}
 	}
-	return t.next.RoundTrip(r) //nolint:wrapcheck // the client classifies the errors of its transport
+
+	return t.next.RoundTrip(request) //nolint:wrapcheck // the client classifies the errors of its transport
 }

@@ -2,7 +2,6 @@ package harborclient
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -14,113 +13,154 @@ import (
 )
 
 const (
+	// loginPath is an endpoint that requires a login, and works for both users and robot accounts.
 	loginPath = "/users/current/permissions"
 	// loginValidity is how long accepted credentials are used without another check.
 	loginValidity = 30 * time.Second
-	// The pause after a refusal triples. It starts short because a typo of another client also causes one.
-	firstLoginPause = 5 * time.Second
-	maxLoginPause   = 5 * time.Minute
+
+	// initialLoginBackoff is short, because another client's typo can also make Harbor reject a correct password.
+	initialLoginBackoff = 5 * time.Second
+	loginBackoffFactor  = 3
+	maxLoginBackoff     = 5 * time.Minute
 )
 
-// Login keeps the clients that share a password from repeating it after Harbor refused it. Each
-// wrong password locks the account for 1.5 seconds, for everyone, even where Harbor then answers
-// the request as an anonymous one.
+// Login caches whether Harbor accepts a password, so that the clients that share it do not keep sending a wrong one.
+//
+// Each wrong password locks the account for 1.5 seconds, for all of its users. That happens even on endpoints where
+// Harbor goes on to serve the request anonymously.
 type Login struct {
-	now    func() time.Time
+	now func() time.Time
+	// checks lets concurrent requests share one check of the credentials.
 	checks singleflight.Group
 
-	mu      sync.Mutex
-	refusal error
-	until   time.Time
-	pause   time.Duration
+	// mu guards the fields below.
+	mu sync.Mutex
+	// rejection is the error with which Harbor rejected the credentials, or nil.
+	rejection error
+	// nextCheck is the time at which the cached result expires.
+	nextCheck time.Time
+	// backoff grows with each consecutive rejection.
+	backoff time.Duration
 }
 
-// NewLogin returns the state of credentials that have not been tried.
-func NewLogin(now func() time.Time) *Login { return &Login{now: now} }
+// NewLogin returns the Login for credentials that have not been checked yet.
+func NewLogin(now func() time.Time) *Login {
+	return &Login{now: now}
+}
 
-// admit returns Harbor's refusal of the credentials, or nil. Concurrent callers share one check.
-func (l *Login) admit(check func() error) error {
-	_, refusal, _ := l.checks.Do("", func() (any, error) {
+// verify returns Harbor's rejection of the credentials, or nil. It calls check only if the cached result has expired.
+func (l *Login) verify(check func() error) error {
+	_, rejection, _ := l.checks.Do("", func() (any, error) {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		if !l.now().Before(l.until) {
-			l.note(check())
+
+		if !l.now().Before(l.nextCheck) {
+			l.recordResult(check())
 		}
-		return struct{}{}, l.refusal
+		return struct{}{}, l.rejection
 	})
-	return refusal //nolint:wrapcheck // it is the error of check
+
+	return rejection //nolint:wrapcheck // it is the error of check
 }
 
-func (l *Login) note(err error) {
+// recordResult caches the result of a check. It ignores errors that say nothing about the credentials, such as a
+// timeout. The caller must hold l.mu.
+func (l *Login) recordResult(err error) {
 	switch {
 	case err == nil:
-		l.refusal, l.pause, l.until = nil, 0, l.now().Add(loginValidity)
+		l.rejection = nil
+		l.backoff = 0
+		l.nextCheck = l.now().Add(loginValidity)
 	case Is(err, Unauthorized):
-		l.pause = min(max(3*l.pause, firstLoginPause), maxLoginPause)
-		l.refusal, l.until = err, l.now().Add(l.pause)
+		l.rejection = err
+		l.backoff = max(loginBackoffFactor*l.backoff, initialLoginBackoff)
+		l.backoff = min(l.backoff, maxLoginBackoff)
+		l.nextCheck = l.now().Add(l.backoff)
 	}
 }
 
-// expire makes the next request check credentials that were accepted so far.
+// expire makes the next request check the credentials again. It does not shorten the backoff after a rejection.
 func (l *Login) expire() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.refusal == nil {
-		l.until = time.Time{}
+
+	if l.rejection == nil {
+		l.nextCheck = time.Time{}
 	}
 }
 
-// guarded sends a request unless the credentials are known to be wrong.
-func (c *Client) guarded(ctx context.Context, r call) (answer, error) {
+// guarded sends a request, unless the credentials are known to be wrong or the attempt to check them fails.
+func (c *Client) guarded(ctx context.Context, request call) (answer, error) {
 	login := c.options.Login
 	if login == nil {
-		return c.exchange(ctx, r)
+		return c.exchange(ctx, request)
 	}
 
-	var failed error
-	refusal := login.admit(func() error {
-		_, failed = c.exchange(ctx, call{method: http.MethodGet, path: loginPath})
-		return failed
-	})
-	if e, ok := errors.AsType[*Error](cmp.Or(refusal, failed)); ok {
-		unsent := *e
+	err := c.verifyLogin(ctx, login)
+	if loginErr, ok := errors.AsType[*Error](err); ok {
+		// Tell the caller that its own request was never sent. Other clients share the error, so change a copy.
+		unsent := *loginErr
 		unsent.Arrived = false
 		return answer{}, &unsent
 	}
 
-	a, err := c.exchange(ctx, r)
+	response, err := c.exchange(ctx, request)
 	if Is(err, Unauthorized) {
 		login.expire()
 	}
 
-	return a, err
+	return response, err
 }
 
-// CheckLogin asks whether Harbor accepts the credentials. It works for people and for robot accounts.
+// verifyLogin returns Harbor's rejection of the credentials, or else the error of a check that this call had to make.
+func (c *Client) verifyLogin(ctx context.Context, login *Login) error {
+	var checkErr error
+	rejection := login.verify(func() error {
+		_, checkErr = c.exchange(ctx, call{method: http.MethodGet, path: loginPath})
+		return checkErr
+	})
+	if rejection != nil {
+		return rejection
+	}
+
+	return checkErr
+}
+
+// CheckLogin returns nil if Harbor accepts the client's credentials. It works for users and for robot accounts.
 func (c *Client) CheckLogin(ctx context.Context) error {
-	r := call{method: http.MethodGet, path: loginPath}
-	a, err := c.read(ctx, r)
+	request := call{method: http.MethodGet, path: loginPath}
+	response, err := c.read(ctx, request)
 	if err != nil {
 		return err
 	}
-	if len(bytes.TrimSpace(a.body)) == 0 {
+
+	// Harbor returns a JSON list. A success with any other body, such as a proxy's login page, proves nothing.
+	if len(bytes.TrimSpace(response.body)) == 0 {
 		return c.notHarbor(ctx, loginPath)
 	}
-	return c.decode(ctx, r, a, new([]json.RawMessage))
+
+	var permissions []json.RawMessage
+	return c.decode(ctx, request, response, &permissions)
 }
 
-// Accepts reports whether Harbor accepts other credentials. A refusal is confirmed once, since
-// Harbor also answers 401 when its database fails during the login.
+// Accepts reports whether Harbor accepts the given credentials in place of the client's own.
 func (c *Client) Accepts(ctx context.Context, username, password string) (bool, error) {
-	other := &Client{options: c.options, base: c.base, http: c.http}
-	other.options.Username = username
-	other.options.Password = password
-	other.options.Login = nil
-	for range 2 {
-		err := other.CheckLogin(ctx)
-		if e, ok := errors.AsType[*Error](err); !ok || e.Class != Unauthorized || !e.spoken {
-			return err == nil, err
+	probe := &Client{options: c.options, base: c.base, http: c.http}
+	probe.options.Username = username
+	probe.options.Password = password
+	probe.options.Login = nil
+
+	// Confirm a rejection, because Harbor also answers 401 when its database fails during the login.
+	const attempts = 2
+	for range attempts {
+		err := probe.CheckLogin(ctx)
+		if err == nil {
+			return true, nil
+		}
+		if !isFromHarbor(err, Unauthorized) {
+			return false, err
 		}
 	}
+
 	return false, nil
 }

@@ -8,62 +8,74 @@ import (
 	"reflect"
 )
 
-// GetObject reads an object into the struct that out points to. An answer with none of its fields
-// is an error: a caller that compares names would take the empty page of a proxy for another
-// object.
-func (c *Client) GetObject(ctx context.Context, at string, out any) error {
-	return c.getObject(ctx, call{method: http.MethodGet, path: at}, out)
+// GetObject reads one object into the struct that result points to.
+//
+// Unlike Get, it fails if the response sets none of the struct's fields. Otherwise a caller that compares names
+// would mistake a proxy's empty page for a different object.
+func (c *Client) GetObject(ctx context.Context, path string, result any) error {
+	return c.getObject(ctx, call{method: http.MethodGet, path: path}, result)
 }
 
-func (c *Client) getObject(ctx context.Context, r call, out any) error {
-	err := c.get(ctx, r, out)
-	if err == nil && reflect.ValueOf(out).Elem().IsZero() {
-		return c.notHarbor(ctx, r.path)
+func (c *Client) getObject(ctx context.Context, request call, result any) error {
+	if err := c.get(ctx, request, result); err != nil {
+		return err
 	}
-	return err
+	if reflect.ValueOf(result).Elem().IsZero() {
+		return c.notHarbor(ctx, request.path)
+	}
+	return nil
 }
 
-func (c *Client) notHarbor(ctx context.Context, at string) error {
-	return c.concealed(ctx, &Error{Method: http.MethodGet, Path: at, Class: Unavailable, Message: notFromHarbor})
-}
-
-// GetProject reads a project by its name. Harbor answers 403 for a missing one to all but its
-// administrators; that is NotFound here.
-func (c *Client) GetProject(ctx context.Context, name string, out any) error {
-	at := "/projects/" + name
-	// Without the header Harbor takes a name of digits for an id.
-	err := c.getObject(ctx, call{
+// GetProject reads a project by its name. It returns a NotFound error for a missing project, even though Harbor
+// answers 403 in that case to everyone but its administrators.
+func (c *Client) GetProject(ctx context.Context, name string, result any) error {
+	request := call{
 		method: http.MethodGet,
-		path:   at,
+		path:   "/projects/" + name,
+		// Without this header, Harbor treats a numeric name as an ID.
 		header: http.Header{"X-Is-Resource-Name": {"true"}},
-	}, out)
-	if e, ok := errors.AsType[*Error](err); !ok || e.Class != Forbidden || !e.spoken {
-		return err
+	}
+	getErr := c.getObject(ctx, request, result)
+	if !isFromHarbor(getErr, Forbidden) {
+		return getErr
 	}
 
-	_, head := c.read(ctx, call{method: http.MethodHead, path: "/projects", query: url.Values{"project_name": {name}}})
-	if !Is(head, NotFound) {
-		return err
+	// The project is either missing or inaccessible. A HEAD request tells the two cases apart.
+	existenceCheck := call{method: http.MethodHead, path: "/projects", query: url.Values{"project_name": {name}}}
+	if _, err := c.read(ctx, existenceCheck); !Is(err, NotFound) {
+		return getErr
 	}
-	// An answer to HEAD has no body that shows who sent it, so it counts only between two answers of Harbor.
+
+	// A response to HEAD has no body, so the 404 could come from a proxy. Trust it only if Harbor still answers.
 	if err := c.CheckLogin(ctx); err != nil {
 		return err
 	}
 
-	return Missing(at)
+	return Missing(request.path)
 }
 
-// GetText reads a plain-text answer, such as the log of a job.
-func (c *Client) GetText(ctx context.Context, at string) (string, error) {
-	a, err := c.read(ctx, call{
+// GetText reads a plain-text response, such as the log of a job.
+func (c *Client) GetText(ctx context.Context, path string) (string, error) {
+	response, err := c.read(ctx, call{
 		method: http.MethodGet,
-		path:   at,
+		path:   path,
 		header: http.Header{"Accept": {"text/plain, application/json"}},
 	})
-	return string(a.body), err
+	return string(response.body), err
 }
 
-// Search reads the answer to a query that has no pages.
-func (c *Client) Search(ctx context.Context, at string, query url.Values, out any) error {
-	return c.get(ctx, call{method: http.MethodGet, path: at, query: query}, out)
+// Search sends a query to an endpoint without pagination, and decodes the response into result.
+func (c *Client) Search(ctx context.Context, path string, query url.Values, result any) error {
+	return c.get(ctx, call{method: http.MethodGet, path: path, query: query}, result)
+}
+
+// notHarbor returns the error for a successful response whose body Harbor would not have sent.
+func (c *Client) notHarbor(ctx context.Context, path string) error {
+	return c.concealed(ctx, &Error{Method: http.MethodGet, Path: path, Class: Unavailable, Message: notFromHarbor})
+}
+
+// isFromHarbor is like Is, but also requires a response in Harbor's error format, which a proxy's response lacks.
+func isFromHarbor(err error, class Class) bool {
+	apiErr, ok := errors.AsType[*Error](err)
+	return ok && apiErr.Class == class && apiErr.spoken
 }
