@@ -1,6 +1,8 @@
-// Package ownership records in Secrets which Harbor object a resource manages, for when its status is lost.
+// Package ownership records in Secrets which Harbor object each resource manages. The operator needs the record when
+// a resource has lost its status, for example after a restore from a backup.
 //
-// The Secrets are in the namespace of the connection's password, where a tenant of a shared connection cannot write. See ADR 0021.
+// The Secrets are in the namespace of the connection's password, so the tenants of a shared connection cannot forge
+// a record. See ADR 0021.
 package ownership
 
 import (
@@ -21,54 +23,109 @@ import (
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 )
 
-// Record is the part of a status that cannot be read from Harbor again.
+// nameDigestBytes is the size of the digest in the name of a Secret.
+const nameDigestBytes = 16
+
+// Record is the part of a resource's status that cannot be recovered from Harbor.
 type Record struct {
 	v1alpha1.Ownership
 
-	// ID is the id in Harbor.
+	// ID is the object's ID in Harbor.
 	ID string `json:"id"`
-	// SecretsHash is status.appliedSecretsHash.
+	// SecretsHash is a copy of status.appliedSecretsHash.
 	SecretsHash string `json:"secretsHash,omitempty"`
 }
 
-// Store is the Secret for the resources of one kind and namespace on one Harbor. Each resource has the key of its name.
+// Store holds the records for all resources of one kind and namespace that use the same Harbor.
+// It is backed by one Secret, which maps the name of each resource to its Record as JSON.
 type Store struct {
-	// Client reads live and writes.
+	// Client must read from the API server, and not from a cache.
 	Client client.Client
 	// Home is the namespace of the Secret.
 	Home string
-	// Harbor is the normalized address.
+	// Harbor is the normalized URL of the Harbor.
 	Harbor string
-	// Kind and Namespace are those of the resources.
-	Kind, Namespace string
+	// Kind is the kind of the resources.
+	Kind string
+	// Namespace is the namespace of the resources.
+	Namespace string
 }
 
-// Key names the Secret.
+// Key returns the namespace and name of the store's Secret.
 func (s Store) Key() client.ObjectKey {
-	sum := sha256.Sum256([]byte(s.Namespace + "/" + s.Harbor))
+	digest := sha256.Sum256([]byte(s.Namespace + "/" + s.Harbor))
 	return client.ObjectKey{
 		Namespace: s.Home,
-		Name:      fmt.Sprintf("harbor-ownership-%s-%x", strings.ToLower(s.Kind), sum[:16]),
+		Name:      fmt.Sprintf("harbor-ownership-%s-%x", strings.ToLower(s.Kind), digest[:nameDigestBytes]),
 	}
 }
 
-// read returns the Secret, or a new one without a resource version.
-func (s Store) read(ctx context.Context) (*corev1.Secret, error) {
+// Load returns the record of the named resource. If the record is missing or damaged, it returns the zero Record.
+func (s Store) Load(ctx context.Context, name string) (Record, error) {
+	secret, err := s.readSecret(ctx)
+	if err != nil {
+		return Record{}, err
+	}
+	return decodeRecord(secret.Data[name]), nil
+}
+
+func decodeRecord(encoded []byte) Record {
+	var record Record
+	if err := json.Unmarshal(encoded, &record); err != nil {
+		return Record{} // A partly decoded record must not prove ownership.
+	}
+	return record
+}
+
+// Save stores the record of the named resource. It writes nothing if the record is unchanged.
+func (s Store) Save(ctx context.Context, name string, record Record) error {
+	encoded, err := json.Marshal(record)
+	if err != nil {
+		return fmt.Errorf("encode the ownership of %s: %w", name, err)
+	}
+	return s.setKey(ctx, name, encoded)
+}
+
+// Remove deletes the record of the named resource. Removing the last record also deletes the Secret.
+func (s Store) Remove(ctx context.Context, name string) error {
+	return s.setKey(ctx, name, nil)
+}
+
+// setKey sets one key of the Secret, or removes the key if value is nil.
+func (s Store) setKey(ctx context.Context, key string, value []byte) error {
+	// Another worker may create or delete the Secret between the read and the write.
+	isRace := func(err error) bool {
+		return apierrors.IsAlreadyExists(err) || apierrors.IsNotFound(err)
+	}
+
+	err := retry.OnError(retry.DefaultRetry, isRace, func() error {
+		secret, err := s.readSecret(ctx)
+		if err != nil {
+			return err
+		}
+
+		switch {
+		case bytes.Equal(secret.Data[key], value):
+			return nil
+		case secret.ResourceVersion == "":
+			return s.createSecret(ctx, secret, key, value)
+		default:
+			return s.patchSecret(ctx, secret, key, value)
+		}
+	})
+	if err != nil {
+		return fmt.Errorf("record ownership in Secret %s: %w", s.Key(), err)
+	}
+
+	return nil
+}
+
+// readSecret returns the store's Secret. If none exists, it returns an empty Secret without a resource version.
+func (s Store) readSecret(ctx context.Context) (*corev1.Secret, error) {
 	secret := &corev1.Secret{}
 	err := s.Client.Get(ctx, s.Key(), secret)
 	if apierrors.IsNotFound(err) {
-		return &corev1.Secret{
-			Type: v1alpha1.SecretTypeOwnership,
-			ObjectMeta: metav1.ObjectMeta{
-				Namespace: s.Home,
-				Name:      s.Key().Name,
-				Labels:    map[string]string{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy},
-				Annotations: map[string]string{
-					v1alpha1.AnnotationOwnerKind:      s.Kind,
-					v1alpha1.AnnotationOwnerNamespace: s.Namespace,
-				},
-			},
-		}, nil
+		return s.newSecret(), nil
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read Secret %s: %w", s.Key(), err)
@@ -77,64 +134,45 @@ func (s Store) read(ctx context.Context) (*corev1.Secret, error) {
 	return secret, nil
 }
 
-// Load returns the record of a resource. One that is missing or damaged has no id.
-func (s Store) Load(ctx context.Context, name string) (Record, error) {
-	secret, err := s.read(ctx)
-	var record Record
-	if err != nil || json.Unmarshal(secret.Data[name], &record) != nil {
-		return Record{}, err
+func (s Store) newSecret() *corev1.Secret {
+	return &corev1.Secret{
+		Type: v1alpha1.SecretTypeOwnership,
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: s.Home,
+			Name:      s.Key().Name,
+			Labels:    map[string]string{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy},
+			Annotations: map[string]string{
+				v1alpha1.AnnotationOwnerKind:      s.Kind,
+				v1alpha1.AnnotationOwnerNamespace: s.Namespace,
+			},
+		},
 	}
-	return record, nil
 }
 
-// Save writes the record of a resource if it changed.
-func (s Store) Save(ctx context.Context, name string, record Record) error {
-	text, err := json.Marshal(record)
-	if err != nil {
-		return fmt.Errorf("encode the ownership of %s: %w", name, err)
-	}
-	return s.set(ctx, name, text)
-}
-
-// Remove deletes the record of a resource, and the Secret with its last record.
-func (s Store) Remove(ctx context.Context, name string) error { return s.set(ctx, name, nil) }
-
-func (s Store) set(ctx context.Context, name string, text []byte) error {
-	raced := func(err error) bool { return apierrors.IsAlreadyExists(err) || apierrors.IsNotFound(err) }
-	err := retry.OnError(retry.DefaultRetry, raced, func() error {
-		secret, err := s.read(ctx)
-		if err != nil || bytes.Equal(secret.Data[name], text) {
-			return err
-		}
-		return s.write(ctx, secret, name, text)
-	})
-	if err != nil {
-		return fmt.Errorf("record ownership in Secret %s: %w", s.Key(), err)
+func (s Store) createSecret(ctx context.Context, secret *corev1.Secret, key string, value []byte) error {
+	secret.Data = map[string][]byte{key: value}
+	if err := s.Client.Create(ctx, secret); err != nil {
+		return fmt.Errorf("create: %w", err)
 	}
 	return nil
 }
 
-// write patches one key without a lock, so that the workers of a kind do not conflict.
-func (s Store) write(ctx context.Context, secret *corev1.Secret, name string, text []byte) error {
-	if secret.ResourceVersion == "" {
-		secret.Data = map[string][]byte{name: text}
-		if err := s.Client.Create(ctx, secret); err != nil {
-			return fmt.Errorf("create: %w", err)
-		}
-		return nil
-	}
-
-	patch, err := json.Marshal(map[string]map[string][]byte{"data": {name: text}})
+// patchSecret changes one key, and deletes the Secret if no key remains.
+// The patch has no optimistic lock, so that the workers of a kind do not conflict with each other.
+func (s Store) patchSecret(ctx context.Context, secret *corev1.Secret, key string, value []byte) error {
+	patch, err := json.Marshal(map[string]map[string][]byte{"data": {key: value}})
 	if err != nil {
 		return fmt.Errorf("encode the patch: %w", err)
 	}
 
+	// The response is decoded into secret. Clear the old keys, so that only the remaining keys are counted below.
 	secret.Data = nil
 	if err := s.Client.Patch(ctx, secret, client.RawPatch(types.MergePatchType, patch)); err != nil {
 		return fmt.Errorf("patch: %w", err)
 	}
+
 	if len(secret.Data) == 0 {
-		// A conflict means that another record arrived, and an empty Secret that stays does no harm.
+		// The error is ignored: a conflict means that a record was just added, and a leftover empty Secret is harmless.
 		_ = s.Client.Delete(ctx, secret, client.Preconditions{ResourceVersion: &secret.ResourceVersion})
 	}
 
