@@ -1,97 +1,92 @@
 package status
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 	"text/tabwriter"
-
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
-	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-func detail(u *unstructured.Unstructured) string {
-	switch u.GetKind() {
-	case "HarborConnection", "ClusterHarborConnection":
-		return finding.WithoutCredentials(values.StringAt(u.Object, "spec", "baseURL"))
-	case "Robot":
-		if expires := values.StringAt(u.Object, "status", "expiresAt"); expires != "" {
-			return values.StringAt(u.Object, "status", "username") + ", expires " + expires
-		}
-		return values.StringAt(u.Object, "status", "username")
-	case "RetentionPolicy":
-		schedule := values.StringAt(u.Object, "status", "schedule")
-		forecast, known := values.At(u.Object, "status", "forecast").(map[string]any)
-		if schedule == "" {
-			return "no schedule"
-		}
-		if !known {
-			return fmt.Sprintf("schedule %q", schedule)
-		}
-		text := fmt.Sprintf(
-			"schedule %q, the next run deletes %v of %v artifacts",
-			schedule,
-			cmp.Or[any](forecast["wouldDelete"], 0),
-			cmp.Or[any](forecast["total"], 0),
-		)
-		if tied := forecast["tiesRetained"]; tied != nil {
-			text += fmt.Sprintf(", less at least %v that win a tie", tied)
-		}
-		return text
+const (
+	// columnPadding is the minimum number of spaces between two columns.
+	columnPadding = 2
+
+	noIndent     = ""
+	itemIndent   = "  "
+	adviceIndent = "    "
+)
+
+// Text formats resources for a terminal: a table with one row for each resource, followed by their problems.
+// It returns "" if there are no resources.
+func Text(resources []Resource) string {
+	if len(resources) == 0 {
+		return ""
 	}
 
-	return ""
+	var text strings.Builder
+	table := tabwriter.NewWriter(&text, 0, 0, columnPadding, ' ', 0)
+	writeOverview(table, resources)
+	writeProblems(table, resources)
+	_ = table.Flush() // Writing to a strings.Builder cannot fail.
+
+	return trimLineEnds(text.String())
 }
 
-// Text describes resources for people: a row for each resource, then the problems.
-func Text(resources []Resource) string {
-	var b strings.Builder
-	out := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
-	row := func(indent string, cells ...string) {
-		for i, cell := range cells {
-			cells[i] = strings.Join(strings.Fields(strings.ToValidUTF8(cell, "?")), " ")
-		}
-		_, _ = fmt.Fprintln(out, indent+strings.Join(cells, "\t")) // A strings.Builder does not fail.
-	}
-	ready := 0
-	heading := "Problems"
+// writeOverview writes the number of ready resources, and a row with the state of each resource.
+func writeOverview(table *tabwriter.Writer, resources []Resource) {
+	readyCount := 0
 	for _, resource := range resources {
 		if resource.Ready {
-			ready++
+			readyCount++
 		}
 	}
 
-	if len(resources) > 0 {
-		row("", fmt.Sprintf("Harbor: %d of %d resources ready", ready, len(resources)))
-	}
-
+	writeRow(table, noIndent, fmt.Sprintf("Harbor: %d of %d resources ready", readyCount, len(resources)))
 	for _, resource := range resources {
-		row("  ", resource.title(), resource.state(), resource.Detail)
+		writeRow(table, itemIndent, resource.title(), resource.state(), resource.Detail)
 	}
-
-	for _, resource := range resources {
-		for _, p := range resource.Problems {
-			row("\n", heading)
-			heading = ""
-			row("  ", resource.title()+": "+p.Reason+": "+p.Message)
-			if p.Remedy != "" {
-				row("    ", "Fix: "+p.Remedy)
-			}
-			row("    ", "Next: "+p.Next)
-		}
-	}
-
-	_ = out.Flush()
-	var text strings.Builder
-	for line := range strings.Lines(strings.ReplaceAll(b.String(), "\n\n\n", "\n\n")) {
-		text.WriteString(strings.TrimRight(line, " \n") + "\n")
-	}
-
-	return text.String()
 }
 
+// writeProblems writes a paragraph for each problem, with its fix and the command to run next.
+func writeProblems(table *tabwriter.Writer, resources []Resource) {
+	hasHeading := false
+	for _, resource := range resources {
+		for _, problem := range resource.Problems {
+			writeRow(table, noIndent) // A blank line starts the paragraph.
+			if !hasHeading {
+				writeRow(table, noIndent, "Problems")
+				hasHeading = true
+			}
+
+			writeRow(table, itemIndent, resource.title()+": "+problem.Reason+": "+problem.Message)
+			if problem.Remedy != "" {
+				writeRow(table, adviceIndent, "Fix: "+problem.Remedy)
+			}
+			writeRow(table, adviceIndent, "Next: "+problem.Next)
+		}
+	}
+}
+
+// writeRow writes one line. The cells hold text from the cluster, so it replaces the tabs, line breaks and invalid
+// UTF-8 that would break the layout.
+func writeRow(table *tabwriter.Writer, indent string, cells ...string) {
+	for i, cell := range cells {
+		words := strings.Fields(strings.ToValidUTF8(cell, "?"))
+		cells[i] = strings.Join(words, " ")
+	}
+
+	_, _ = fmt.Fprintln(table, indent+strings.Join(cells, "\t")) // The table writes to a strings.Builder.
+}
+
+// trimLineEnds removes the padding that the table leaves before an empty last column.
+func trimLineEnds(text string) string {
+	var trimmed strings.Builder
+	for line := range strings.Lines(text) {
+		trimmed.WriteString(strings.TrimRight(line, " \n") + "\n")
+	}
+	return trimmed.String()
+}
+
+// title names the resource for display, such as "Project team/shop".
 func (r Resource) title() string {
 	if r.Namespace == "" {
 		return r.Kind + " " + r.Name
@@ -99,12 +94,15 @@ func (r Resource) title() string {
 	return r.Kind + " " + r.Namespace + "/" + r.Name
 }
 
+// state returns the word for the resource's state in the table.
 func (r Resource) state() string {
 	switch {
 	case r.Suspended:
 		return "Suspended"
 	case r.Ready:
 		return "Ready"
+	default:
+		// The first problem of a resource that is not ready is always its Ready condition.
+		return r.Problems[0].Reason
 	}
-	return r.Problems[0].Reason
 }
