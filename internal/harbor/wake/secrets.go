@@ -12,56 +12,69 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 )
 
-// WatchSecrets reports changes of the Secrets in some namespaces, or in all for nil. It caches only
-// their names and versions.
+// WatchSecrets makes the tracker requeue a resource when a Secret that it has read is created, changed or deleted.
+// It watches the given namespaces, or all namespaces if the map is nil.
+//
+// The watch has its own cache, which holds only the names and resource versions of Secrets and never their data.
 func (t *Tracker) WatchSecrets(ctx context.Context, mgr manager.Manager, namespaces map[string]cache.Config) error {
-	names, err := cache.New(mgr.GetConfig(), cache.Options{
+	noResync := time.Duration(0)
+	secretCache, err := cache.New(mgr.GetConfig(), cache.Options{
 		Scheme:            mgr.GetScheme(),
 		Mapper:            mgr.GetRESTMapper(),
 		DefaultNamespaces: namespaces,
-		DefaultTransform:  nameOnly,
-		SyncPeriod:        new(time.Duration),
+		DefaultTransform:  stripMetadata,
+		SyncPeriod:        &noResync,
 	})
 	if err != nil {
 		return fmt.Errorf("build the cache of Secret names: %w", err)
 	}
 
-	informer, err := names.GetInformer(ctx, &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{
-		APIVersion: "v1",
-		Kind:       Secret,
-	}})
+	secretMetadata := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: Secret}}
+	informer, err := secretCache.GetInformer(ctx, secretMetadata)
 	if err != nil {
 		return fmt.Errorf("watch Secrets: %w", err)
 	}
 
-	changed := func(o any) {
-		if name, err := toolscache.DeletionHandlingObjectToName(o); err == nil {
-			t.Changed(Key{Kind: Secret, Namespace: name.Namespace, Name: name.Name})
-		}
-	}
-	_, err = informer.AddEventHandler(toolscache.ResourceEventHandlerFuncs{
-		AddFunc:    changed,
-		DeleteFunc: changed,
-		UpdateFunc: func(before, after any) {
-			if !reflect.DeepEqual(before, after) {
-				changed(after)
+	handler := toolscache.ResourceEventHandlerFuncs{
+		AddFunc:    t.handleSecretEvent,
+		DeleteFunc: t.handleSecretEvent,
+		UpdateFunc: func(oldSecret, newSecret any) {
+			// When the informer lists again, it also reports Secrets whose resource version is unchanged.
+			if !reflect.DeepEqual(oldSecret, newSecret) {
+				t.handleSecretEvent(newSecret)
 			}
 		},
-	})
-	if err != nil {
+	}
+	if _, err := informer.AddEventHandler(handler); err != nil {
 		return fmt.Errorf("watch Secrets: %w", err)
 	}
-	if err := mgr.Add(names); err != nil {
+
+	if err := mgr.Add(secretCache); err != nil {
 		return fmt.Errorf("add the cache of Secret names: %w", err)
 	}
 
 	return nil
 }
 
-// nameOnly drops annotations, where kubectl keeps a copy of the data.
-func nameOnly(o any) (any, error) {
-	if m, ok := o.(*metav1.PartialObjectMetadata); ok {
-		m.ObjectMeta = metav1.ObjectMeta{Namespace: m.Namespace, Name: m.Name, ResourceVersion: m.ResourceVersion}
+// handleSecretEvent requeues the resources that depend on a Secret. It also accepts the tombstone of a deleted Secret.
+func (t *Tracker) handleSecretEvent(secret any) {
+	name, err := toolscache.DeletionHandlingObjectToName(secret)
+	if err != nil {
+		return // Nothing can depend on an object without a name.
 	}
-	return o, nil
+
+	t.Changed(Key{Kind: Secret, Namespace: name.Namespace, Name: name.Name})
+}
+
+// stripMetadata reduces an object to its namespace, name and resource version before it is cached.
+// The annotations have to go, because kubectl apply keeps a copy of a Secret's data there.
+func stripMetadata(object any) (any, error) {
+	if partial, ok := object.(*metav1.PartialObjectMetadata); ok {
+		partial.ObjectMeta = metav1.ObjectMeta{
+			Namespace:       partial.Namespace,
+			Name:            partial.Name,
+			ResourceVersion: partial.ResourceVersion,
+		}
+	}
+	return object, nil
 }
