@@ -95,11 +95,13 @@ func (r *Reconciler) applyVersion(ctx context.Context, inst instance, req deploy
 		return out
 	}
 
-	var err error
-	if objects.selection, err = r.selectAtRest(ctx, out.inst, objects.Objects); err != nil {
+	selection, patches, err := r.observer().selectAtRest(ctx, out.inst, objects.Objects)
+	if err != nil {
 		return out.endAt(decision.Preparing.Fail(v2alpha1.ReasonDiscoveryFailed, err))
 	}
+	r.Engine.PatchJobs(ctx, patches)
 
+	objects.selection = selection
 	objects.selection.NotPruned = slices.Concat(req.notPruned, objects.selection.NotPruned)
 	out = r.deploy(ctx, req, out, objects)
 	if out.result.Stage == decision.CheckingWorkloads {

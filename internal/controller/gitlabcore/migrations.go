@@ -42,15 +42,15 @@ func (ob observer) judgeMigration(
 
 // selectAtRest chooses the objects of a release outside an upgrade. The chart's migrations Job is
 // left out if a Job of the last upgrade has done its work, or while an earlier Job is at work.
-// Neither of those is pruned.
-func (r *Reconciler) selectAtRest(
+// Neither of those is pruned. The caller sends the patches, which stop the sidecars of succeeded Jobs.
+func (ob observer) selectAtRest(
 	ctx context.Context,
 	inst instance,
 	objects []*unstructured.Unstructured,
-) (release.Selection, error) {
+) (release.Selection, []release.JobPatch, error) {
 	wanted := upgrade.Split(objects).Migrations
 	if wanted == nil || inst.Core.Status.RanVersion() == "" {
-		return release.Selection{Pick: upgrade.AtRest}, nil
+		return release.Selection{Pick: upgrade.AtRest}, nil, nil
 	}
 
 	withoutWanted := func(objects []*unstructured.Unstructured) []*unstructured.Unstructured {
@@ -58,17 +58,21 @@ func (r *Reconciler) selectAtRest(
 			return object.RefOf(u) == object.RefOf(wanted)
 		})
 	}
-	ob := r.observer()
 	jobs, err := ob.migrationJobs(ctx, inst)
+	if err != nil {
+		return release.Selection{}, nil, err
+	}
+
 	at := slices.IndexFunc(jobs, func(job *unstructured.Unstructured) bool { return upgrade.Replaces(job, wanted) })
 	if at >= 0 {
-		return release.Selection{Pick: withoutWanted, NotPruned: []object.Ref{object.RefOf(jobs[at])}}, nil
+		return release.Selection{Pick: withoutWanted, NotPruned: []object.Ref{object.RefOf(jobs[at])}}, nil, nil
 	}
 
 	var working []object.Ref
+	patches := make([]release.JobPatch, 0, len(jobs))
 	for _, live := range jobs {
 		job, patch := ob.judgeMigration(ctx, inst, live)
-		r.Engine.PatchJobs(ctx, []release.JobPatch{patch})
+		patches = append(patches, patch)
 		earlier := job.Name != wanted.GetName() && !job.Batched
 		if earlier && job.State == readiness.Running && ob.JobActivity(ctx, live).Working {
 			working = append(working, object.RefOf(live))
@@ -76,8 +80,8 @@ func (r *Reconciler) selectAtRest(
 	}
 
 	if len(working) > 0 {
-		return release.Selection{Pick: withoutWanted, Postponed: append(working, object.RefOf(wanted))}, nil
+		return release.Selection{Pick: withoutWanted, Postponed: append(working, object.RefOf(wanted))}, patches, nil
 	}
 
-	return release.Selection{Pick: upgrade.AtRest}, err
+	return release.Selection{Pick: upgrade.AtRest}, patches, nil
 }
