@@ -4,85 +4,88 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/chart"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/storeddata"
 	"github.com/portcullis-operator/portcullis/internal/object"
-	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
-	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
-// deployRequest asks to apply a chart version, whole or as one step of an upgrade.
+// deployRequest asks to apply a chart version, either as a whole or as one step of a hop. A hop is the
+// upgrade from one chart version to the next on the upgrade path.
 type deployRequest struct {
+	// target is the chart version to apply now.
 	target release.Target
-	// finalVersion is the end of the path, and upgradeable says whether the instance can go to the requested version.
+	// finalVersion is the chart version at the end of the upgrade path.
 	finalVersion string
-	upgradeable  outcome.Outcome
-	data         storeddata.Observation
-	// hop has the step to apply, and is nil for the whole release. It goes into the version record with backup.
-	hop    *v2alpha1.UpgradeStatus
+	// upgradeable says whether the instance can move to the version in its spec.
+	upgradeable outcome.Outcome
+	// data is the state of the encryption keys and PVCs that GitLab's data depends on.
+	data storeddata.Observation
+	// hop holds the upgrade step to apply. It is nil if the whole release is applied.
+	hop *v2alpha1.UpgradeStatus
+	// backup is the backup taken for the hop, or nil. Both are saved in the version record.
 	backup *v2alpha1.BackupRecord
-	// notPruned stay although they are not rendered.
+	// notPruned lists objects that are kept although they are not rendered.
 	notPruned []object.Ref
 }
 
+// request returns the request for the chart version that this reconcile works on.
 func (o observation) request() deployRequest {
-	req := deployRequest{finalVersion: o.target.version, upgradeable: o.target.upgradeable, data: o.data, hop: o.hop()}
+	hop := o.hop()
 	step := ""
-	if req.hop != nil {
-		step = string(req.hop.Step)
+	if hop != nil {
+		step = string(hop.Step)
 	}
-	req.target = release.NewTarget(o.target.inputs, step)
-	return req
+
+	return deployRequest{
+		target:       release.NewTarget(o.target.inputs, step),
+		finalVersion: o.target.version,
+		upgradeable:  o.target.upgradeable,
+		data:         o.data,
+		hop:          hop,
+	}
 }
 
-// deployment is the result of a deployRequest.
+// deployment is the result of a deployRequest. It has nothing to do with a Kubernetes Deployment.
 type deployment struct {
 	result release.Result
 	// inst is the instance as it is stored afterwards.
 	inst instance
-	// refusedVersion replaces the verdict of the observation, if the plan has found a downgrade or a broken path.
+	// refusedVersion is set if the checks found a downgrade or a broken upgrade path. It then decides
+	// the Upgradeable condition.
 	refusedVersion outcome.Outcome
-	// claimsAtRisk were deleted during the render.
+	// claimsAtRisk names the PVCs that were deleted during the render.
 	claimsAtRisk []string
-	// hop is the requested one with its version of GitLab, if a step was rendered.
+	// hop is the request's hop with its GitLab version filled in. It is nil unless a step was rendered.
 	hop *v2alpha1.UpgradeStatus
 }
 
-func (d deployment) endAt(end decision.Ending) deployment {
-	d.result.Ending = end
+// endAt returns a copy of the deployment with the given ending.
+func (d deployment) endAt(ending decision.Ending) deployment {
+	d.result.Ending = ending
 	return d
 }
 
-// status has the versions and digests after the deployment.
+// status returns the old status with the versions and digests that result from the deployment.
 func (d deployment) status(targetVersion string) v2alpha1.ReleaseStatus {
 	status := d.result.Progress(d.inst.Instance)
 	status.TargetVersion = targetVersion
 	return status
 }
 
-// rendered is a release that is ready for its hooks.
-type rendered struct {
-	release.Rendering
-	usage storeddata.Usage
-	// secrets is its GitLabSecrets, which is applied already and is no longer among the objects.
-	secrets   apply.ChangeSet
-	selection release.Selection
-}
-
-// applyVersion applies the whole release, outside the steps of an upgrade.
+// applyVersion renders and applies the whole release, unless nothing has changed since the last apply.
+// The steps of an upgrade go through applyStep instead.
 func (r *Reconciler) applyVersion(ctx context.Context, inst instance, req deployRequest) deployment {
-	if out, unchanged := r.resume(ctx, inst, req); unchanged {
-		return out
+	if resumed, unchanged := r.resume(ctx, inst, req); unchanged {
+		return resumed
 	}
-	if r.observer().runsWithoutChart(ctx, inst, req) {
+
+	if r.observer().canRunWithoutChart(ctx, inst, req) {
 		result, kept := r.Engine.KeepApplied(ctx, inst.Instance)
 		if !kept {
 			result.Ending = decision.Planning.End(missingInput(inst, req))
@@ -90,249 +93,141 @@ func (r *Reconciler) applyVersion(ctx context.Context, inst instance, req deploy
 		return deployment{inst: inst, result: result}
 	}
 
-	out, objects := r.render(ctx, inst, req)
-	if out.result.Stops() {
-		return out
+	deployed, manifests := r.render(ctx, inst, req)
+	if deployed.result.Stops() {
+		return deployed
 	}
 
-	selection, patches, err := r.observer().selectAtRest(ctx, out.inst, objects.Objects)
+	selection, jobPatches, err := r.observer().selectAtRest(ctx, deployed.inst, manifests.Objects)
 	if err != nil {
-		return out.endAt(decision.Preparing.Fail(v2alpha1.ReasonDiscoveryFailed, err))
+		return deployed.endAt(decision.Preparing.Fail(v2alpha1.ReasonDiscoveryFailed, err))
 	}
-	r.Engine.PatchJobs(ctx, patches)
+	r.Engine.PatchJobs(ctx, jobPatches)
 
-	objects.selection = selection
-	objects.selection.NotPruned = slices.Concat(req.notPruned, objects.selection.NotPruned)
-	out = r.deploy(ctx, req, out, objects)
-	if out.result.Stage == decision.CheckingWorkloads {
-		r.guard().RecordRenderedClaims(ctx, out.inst, req.data, objects.Objects)
+	selection.NotPruned = slices.Concat(req.notPruned, selection.NotPruned)
+	manifests.selection = selection
+	deployed = r.deploy(ctx, req, deployed, manifests)
+
+	fullyApplied := deployed.result.Stage == decision.CheckingWorkloads
+	if fullyApplied {
+		r.guard().RecordRenderedClaims(ctx, deployed.inst, req.data, manifests.Objects)
 	}
 
-	return out
+	return deployed
 }
 
-// resume goes on without a render. It reports false if the inputs or an object have changed since the last apply.
+// resume continues from the last apply without rendering the chart. It reports false if the release has
+// to be applied again, because its inputs or one of its objects have changed.
 func (r *Reconciler) resume(ctx context.Context, inst instance, req deployRequest) (deployment, bool) {
-	out := deployment{inst: inst}
+	deployed := deployment{inst: inst}
+
 	rest, unchanged := r.Engine.Reader().Unchanged(ctx, inst.Instance, req.target)
 	if !unchanged || inst.Recovered {
-		return out, false
+		return deployed, false
 	}
-	if end := r.observer().secretsReady(ctx, inst); end.Stops() {
-		return out.endAt(end), true
+	if ending := r.observer().secretsReady(ctx, inst); ending.Stops() {
+		return deployed.endAt(ending), true
 	}
+
+	// The step is already applied, and the upgrade checks the workloads itself.
 	if req.hop != nil && rest.Failed == nil {
-		return out.endAt(decision.Upgrading.End(outcome.Continue{})), true
+		return deployed.endAt(decision.Upgrading.End(outcome.Continue{})), true
 	}
 
-	out.result.Applied, out.result.Ending = r.Engine.Resume(ctx, inst.Instance, release.ResumeRequest{
+	resumeRequest := release.ResumeRequest{Target: req.target, Rest: rest, NotPruned: req.notPruned}
+	deployed.result.Applied, deployed.result.Ending = r.Engine.Resume(ctx, inst.Instance, resumeRequest)
+	return deployed, true
+}
+
+// canRunWithoutChart reports whether an instance is unchanged and only waits for its chart to be pulled
+// again, as it does after a restart of the operator.
+func (ob observer) canRunWithoutChart(ctx context.Context, inst instance, req deployRequest) bool {
+	inputs := req.target.Inputs
+	if _, awaitsPull := errors.AsType[*chart.PendingError](inputs.ChartErr); !awaitsPull {
+		return false
+	}
+	if inst.Recovered || req.data.KeysVerdict.Outcome.Stops() || inputs.Incomplete() {
+		return false
+	}
+
+	unchanged := decision.AppliedAsIs(inst.Core, inputs.Target) && !valuesChanged(inst.Core, inputs)
+	return unchanged && !ob.secretsReady(ctx, inst).Stops()
+}
+
+// deploy runs the hooks of a rendered release, records the attempt and applies the objects. Each action
+// adds its result to deployed, and decision.RunDeployment stops at the first action that has to wait or fails.
+func (r *Reconciler) deploy(
+	ctx context.Context, req deployRequest, deployed deployment, manifests rendered,
+) deployment {
+	ending := decision.RunDeployment(decision.DeploymentActions{
+		RunHooks:      func() decision.Ending { return r.runHooks(ctx, req, manifests, &deployed) },
+		RecordAttempt: func() decision.Ending { return r.recordAttempt(ctx, req, manifests, &deployed) },
+		Apply:         func() decision.Ending { return r.applyManifests(ctx, req, manifests, &deployed) },
+	})
+	return deployed.endAt(ending)
+}
+
+func (r *Reconciler) runHooks(
+	ctx context.Context, req deployRequest, manifests rendered, deployed *deployment,
+) decision.Ending {
+	hooks, ending := r.Engine.RunHooks(ctx, deployed.inst.Instance, release.HooksRequest{
 		Target:    req.target,
-		Rest:      rest,
-		NotPruned: req.notPruned,
+		Rendering: manifests.Rendering,
+		Check:     *deployed.result.Check,
 	})
-	return out, true
+	deployed.result.Hooks = hooks
+
+	ending.Outcome = storeddata.ExplainHookFailure(ending.Outcome, req.target.Version(), req.data.Keys)
+	return ending
 }
 
-// runsWithoutChart reports whether an instance is unedited and its chart has to be pulled again, as
-// after a restart of the operator.
-func (ob observer) runsWithoutChart(ctx context.Context, inst instance, req deployRequest) bool {
-	in := req.target.Inputs
-	_, pending := errors.AsType[*chart.PendingError](in.ChartErr)
-	if !pending || inst.Recovered || req.data.KeysVerdict.Outcome.Stops() || in.Incomplete() {
-		return false
-	}
-	return decision.AppliedAsIs(inst.Core, in.Target) && !valuesChanged(inst.Core, in) &&
-		!ob.secretsReady(ctx, inst).Stops()
-}
-
-// render takes the release up to its hooks: it is planned and checked, and its Secrets are generated.
-func (r *Reconciler) render(ctx context.Context, inst instance, req deployRequest) (out deployment, objects rendered) {
-	end := decision.RunRender(decision.RenderActions{
-		CheckPlan: func() decision.Ending {
-			out, objects = r.prepare(ctx, inst, req)
-			return out.result.Ending
-		},
-		RecheckClaims: func() (end decision.Ending) {
-			out.claimsAtRisk, end = r.guard().RecheckClaims(ctx, inst, objects.Objects)
-			if end.Stops() {
-				out.result.Check = out.result.Check.WithOldValues(inst.Instance)
-			}
-			return end
-		},
-		StoreRecovered: func() decision.Ending {
-			out = r.storeRecovered(ctx, req, out)
-			return out.result.Ending
-		},
-		ApplySecrets: func() decision.Ending {
-			var o outcome.Outcome
-			objects, o = r.applySecrets(ctx, inst, objects)
-			return decision.Preparing.End(o)
-		},
+// recordAttempt saves the chart version before any of its migrations can start. It writes both the status
+// and the version record, a ConfigMap that outlives the GitLabCore.
+func (r *Reconciler) recordAttempt(
+	ctx context.Context, req deployRequest, manifests rendered, deployed *deployment,
+) decision.Ending {
+	checkpoint, ending := r.Engine.RecordAttempt(ctx, deployed.inst.Instance, release.AttemptRequest{
+		Target:     req.target,
+		Rendering:  manifests.Rendering,
+		Selection:  manifests.selection,
+		Checkpoint: deployed.result.Checkpoint,
 	})
-	return out.endAt(end), objects
+	deployed.result.Checkpoint = checkpoint
+	if ending.Stops() {
+		return ending
+	}
+
+	status := v2alpha1.GitLabCoreStatus{
+		ReleaseStatus: deployed.status(req.finalVersion),
+		Upgrade:       cmp.Or(deployed.hop, req.hop),
+		LastBackup:    req.backup,
+	}
+	if err := r.guard().RecordAttempt(ctx, deployed.inst, status, manifests.usage); err != nil {
+		return decision.Preparing.Fail(v2alpha1.ReasonRecordFailed, err)
+	}
+
+	return ending
 }
 
-// prepare makes the plan, checks it and records its kinds.
-func (r *Reconciler) prepare(ctx context.Context, inst instance, req deployRequest) (out deployment, objects rendered) {
-	review, out := r.observer().review(ctx, inst, req)
-	if out.result.Stops() {
-		return out, objects
+func (r *Reconciler) applyManifests(
+	ctx context.Context, req deployRequest, manifests rendered, deployed *deployment,
+) decision.Ending {
+	applyRequest := release.ApplyRequest{
+		Target:         req.target,
+		Rendering:      manifests.Rendering,
+		Selection:      manifests.selection,
+		AlreadyApplied: manifests.secrets,
+		Check:          *deployed.result.Check,
+		Hooks:          deployed.result.Hooks,
+		Checkpoint:     deployed.result.Checkpoint,
 	}
 
-	usage, o := r.guard().CheckPlan(ctx, inst, req.data, &review.Plan, review.History)
-	if o.Stops() {
-		return out.endAt(decision.Planning.End(o)), objects
+	var ending decision.Ending
+	if deployed.hop != nil {
+		deployed.result.Applied, ending = r.Engine.ApplyPart(ctx, deployed.inst.Instance, applyRequest)
+	} else {
+		deployed.result.Applied, ending = r.Engine.Apply(ctx, deployed.inst.Instance, applyRequest)
 	}
 
-	// Only now is there a Check, so that the status never has the digest of values that are blocked.
-	o = review.Outcome(inst.Ran(), inst.CheckPolicies(review.Plan, req.target.Part)...)
-	out.result.Check = release.NewCheck(inst.Instance, release.CheckRequest{
-		Target:  req.target,
-		Plan:    review.Plan,
-		Verdict: review.Verdict,
-		Checked: review.Checked(),
-		Outcome: o,
-	})
-	if o.Stops() {
-		return out.endAt(decision.Planning.End(o)), objects
-	}
-
-	objects.usage = usage
-	objects.Rendering, out.result.Checkpoint, out.result.Ending = r.Engine.Prepare(ctx, inst.Instance, review.Plan)
-	return out, objects
-}
-
-// review makes the plan, and stops a change that the webhook would have refused.
-func (ob observer) review(ctx context.Context, inst instance, req deployRequest) (admit.Review, deployment) {
-	out := deployment{inst: inst}
-	if o := missingInput(inst, req); o.Stops() {
-		return admit.Review{}, out.endAt(decision.Planning.End(o))
-	}
-
-	baseline := ob.Baseline(inst.Instance, ob.reviewer.Facts)
-	review, err := ob.reviewer.Review(ctx, admit.Request{Inputs: &req.target.Inputs, Baseline: baseline})
-	if err != nil {
-		return review, out.endAt(decision.Planning.Fail(v2alpha1.ReasonRenderFailed, err))
-	}
-	if awaitsChart(inst, req, review) {
-		return review, out.endAt(decision.Planning.End(req.upgradeable))
-	}
-
-	o := review.Hold(ctx, baseline)
-	refusal, refused := o.(outcome.Refuse)
-	if !refused {
-		return review, out.endAt(decision.Gathering.End(o)) // A read that failed says nothing about the spec.
-	}
-	if refusal.Reason == v2alpha1.ReasonDowngradeRefused || refusal.Reason == v2alpha1.ReasonUpgradePathBroken {
-		out.refusedVersion = o
-	}
-
-	return review, out.endAt(decision.Planning.End(o))
-}
-
-// awaitsChart reports whether a GitLab version was raised together with a chart that cannot be applied yet.
-func awaitsChart(inst instance, req deployRequest, review admit.Review) bool {
-	pl := &review.Plan
-	runs := inst.Ran() || inst.Recovered
-	keepsOldChart := runs && req.upgradeable.Stops() && req.hop == nil
-	if !keepsOldChart || pl.Rendered == nil {
-		return false
-	}
-	applied := !inst.Recovered && inst.OldStatus.EffectiveValuesDigest == pl.ValuesDigest()
-	return !applied && pl.PinsGitLab() &&
-		pl.Migrates() != cmp.Or(review.History.Migrated, inst.Core.Status.GitLabVersion)
-}
-
-// missingInput waits for what spec.version or spec.chart.valuesFrom names and is not there yet.
-func missingInput(inst instance, req deployRequest) outcome.Outcome {
-	in := req.target.Inputs
-	if w, ok := req.upgradeable.(outcome.Wait); ok && !inst.Ran() && !inst.Recovered {
-		return w
-	}
-	if _, pending := errors.AsType[*chart.PendingError](in.ChartErr); pending {
-		return unavailable(in.ChartErr)
-	}
-	if in.ChartErr != nil && inst.Ran() {
-		return outcome.Refuse{
-			Reason: v2alpha1.ReasonChartUnavailable,
-			Message: fmt.Sprintf(
-				"%s; the instance runs this version, and drift is not corrected without its chart: put its archive into the folder of HELM_CHARTS",
-				in.ChartErr,
-			),
-		}
-	}
-
-	for _, ref := range in.References {
-		if ref.Invalid {
-			return outcome.Refuse{
-				Reason:  v2alpha1.ReasonValuesReferenceInvalid,
-				Message: ref.Field + ": " + ref.Explain(),
-			}
-		}
-		if ref.Incomplete() {
-			return outcome.Wait{
-				Reason:  v2alpha1.ReasonValuesReferenceNotFound,
-				Message: ref.Field + ": " + ref.Explain(),
-				After:   reconciler.Interval,
-			}
-		}
-	}
-
-	return outcome.Continue{}
-}
-
-// deploy runs the hooks of a rendered release, records the attempt and applies it. It adds the
-// results to those of the render.
-func (r *Reconciler) deploy(ctx context.Context, req deployRequest, out deployment, objects rendered) deployment {
-	inst := out.inst.Instance
-	out.result.Ending = decision.RunDeployment(decision.DeploymentActions{
-		RunHooks: func() (end decision.Ending) {
-			out.result.Hooks, end = r.Engine.RunHooks(ctx, inst, release.HooksRequest{
-				Target:    req.target,
-				Rendering: objects.Rendering,
-				Check:     *out.result.Check,
-			})
-			return end.Stage.End(storeddata.ExplainHookFailure(end.Outcome, req.target.Version(), req.data.Keys))
-		},
-		RecordAttempt: func() (end decision.Ending) {
-			out.result.Checkpoint, end = r.Engine.RecordAttempt(ctx, inst, release.AttemptRequest{
-				Target:     req.target,
-				Rendering:  objects.Rendering,
-				Selection:  objects.selection,
-				Checkpoint: out.result.Checkpoint,
-			})
-			if end.Stops() {
-				return end
-			}
-
-			status := v2alpha1.GitLabCoreStatus{
-				ReleaseStatus: out.status(req.finalVersion),
-				Upgrade:       cmp.Or(out.hop, req.hop),
-				LastBackup:    req.backup,
-			}
-			if err := r.guard().RecordAttempt(ctx, out.inst, status, objects.usage); err != nil {
-				return decision.Preparing.Fail(v2alpha1.ReasonRecordFailed, err)
-			}
-
-			return end
-		},
-		Apply: func() (end decision.Ending) {
-			operation := r.Engine.Apply
-			if out.hop != nil {
-				operation = r.Engine.ApplyPart
-			}
-
-			out.result.Applied, end = operation(ctx, inst, release.ApplyRequest{
-				Target:     req.target,
-				Rendering:  objects.Rendering,
-				Selection:  objects.selection,
-				Before:     objects.secrets,
-				Check:      *out.result.Check,
-				Hooks:      out.result.Hooks,
-				Checkpoint: out.result.Checkpoint,
-			})
-			return end
-		},
-	})
-	return out
+	return ending
 }

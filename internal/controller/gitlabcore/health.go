@@ -16,86 +16,120 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 )
 
-// observeComponents adds the unhealthy objects to the input of a decision. Before a hop these are all of the instance,
-// Helm's included. Within one they are those that its step has applied, and the workloads that it has yet to prune.
-func (ob observer) observeComponents(
-	ctx context.Context,
-	inst instance,
-	q hopQuery,
-	seen hopObservation,
-) (hopObservation, error) {
-	var err error
-	seen.workloads, err = ob.ListOwn(ctx, inst.Instance, nil, release.Deployments, release.StatefulSets)
+// componentWebservice is the component label of the workloads that serve GitLab's UI and API.
+const componentWebservice = "webservice"
+
+// observeHealth adds the unhealthy workloads, Jobs and Secrets to the observation of an upgrade, which
+// decides from them whether it may begin or go on to its next step.
+func (ob observer) observeHealth(ctx context.Context, inst instance, query hopQuery, observed *hopObservation) error {
+	workloads, err := ob.ListOwn(ctx, inst.Instance, nil, release.Deployments, release.StatefulSets)
 	if err != nil {
-		return seen, err
+		return err
+	}
+	observed.workloads = workloads
+
+	expected, err := ob.Expected(ctx, inst.Instance)
+	if err != nil {
+		return err
 	}
 
-	query := release.HealthQuery{CompletedJobs: q.completedJobs}
-	if query.Expected, err = ob.Expected(ctx, inst.Instance); err != nil {
-		return seen, err
-	}
-
-	query.Live = slices.DeleteFunc(
-		slices.Concat(seen.workloads, seen.jobs),
-		func(live *unstructured.Unstructured) bool {
-			if live.GetKind() != "Job" {
-				return q.stepApplied && apply.HelmOwns(inst.Owner.Release, live)
-			}
-			ofRunningVersion := !q.stepApplied && ordinaryJob(live)
-			return !ofRunningVersion && !slices.Contains(query.Expected, object.RefOf(live))
-		},
-	)
-	report := ob.Health(ctx, inst.Instance, query)
-	seen.patches = append(seen.patches, release.StopPatches(report)...)
-	for _, row := range report.Unhealthy() {
-		if q.stepApplied && row.Live == nil && !row.IsSecret() {
-			// Its labels, which say what waits for it, are gone with it. The next pass recreates it.
-			seen.needsRender = true
-			return seen, fmt.Errorf("after the step applied it, %s", row.Message)
-		}
-		if closesGates(row, seen.facts) {
-			seen.facts.Unhealthy = append(seen.facts.Unhealthy, componentOf(row))
-		}
-	}
-
-	seen.facts.WorkloadsMissing = len(report.Workloads(health.Missing)) > 0
-	if !q.stepApplied && len(seen.workloads) == 0 && !seen.facts.WorkloadsMissing {
-		seen.facts.WorkloadsMissing = true
-		none := readiness.Finding{Name: "webservice", Message: "no workload of the release exists", Down: true}
-		seen.facts.Unhealthy = append(seen.facts.Unhealthy, decision.Component{Finding: none})
-	}
-
-	seen.facts.NoWebservice = !slices.ContainsFunc(seen.workloads, func(w *unstructured.Unstructured) bool {
-		return appOf(w) == "webservice"
+	healthReport := ob.Health(ctx, inst.Instance, release.HealthQuery{
+		Expected:      expected,
+		Live:          observed.objectsToCheck(inst.Owner.Release, expected),
+		CompletedJobs: query.completedJobs,
 	})
-	return seen, nil
+	observed.patches = append(observed.patches, release.StopPatches(healthReport)...)
+
+	facts := &observed.facts
+	for _, row := range healthReport.Unhealthy() {
+		if query.stepApplied && row.Live == nil && !row.IsSecret() {
+			// Without the object's labels, the upgrade cannot tell whether this step waits for it.
+			// The next reconcile creates the object again.
+			observed.needsRender = true
+			return fmt.Errorf("after the step applied it, %s", row.Message)
+		}
+		if blocksUpgrade(row, *facts) {
+			facts.Unhealthy = append(facts.Unhealthy, unhealthyComponent(row))
+		}
+	}
+
+	facts.NoWebservice = findComponent(workloads, componentWebservice) == nil
+	facts.WorkloadsMissing = len(healthReport.Workloads(health.Missing)) > 0
+
+	// If no workload exists and none is expected, the report has no complaint although GitLab is down.
+	if !query.stepApplied && len(workloads) == 0 && !facts.WorkloadsMissing {
+		outage := readiness.Finding{Name: componentWebservice, Message: "no workload of the release exists", Down: true}
+		facts.WorkloadsMissing = true
+		facts.Unhealthy = append(facts.Unhealthy, decision.Component{Finding: outage})
+	}
+
+	return nil
 }
 
-// closesGates has the two exceptions to the rule that an upgrade waits for every unhealthy row.
-func closesGates(row health.Row, facts decision.Observation) bool {
-	if row.IsSecret() { // A missing reference blocks the preflight, whose message has the field.
+// objectsToCheck returns the live workloads and Jobs whose health matters to the upgrade.
+//
+// Before the first step, that is the whole running version, even if Helm installed it. Afterwards, it is
+// the objects that the step has applied, and the workloads that the operator has yet to prune.
+func (o *hopObservation) objectsToCheck(key object.ReleaseKey, expected []object.Ref) []*unstructured.Unstructured {
+	var objects []*unstructured.Unstructured
+	for _, workload := range o.workloads {
+		leftByHelm := o.facts.StepApplied && apply.HelmOwns(key, workload)
+		if !leftByHelm {
+			objects = append(objects, workload)
+		}
+	}
+
+	for _, job := range o.jobs {
+		inRunningVersion := !o.facts.StepApplied && isRegularJob(job)
+		if inRunningVersion || slices.Contains(expected, object.RefOf(job)) {
+			objects = append(objects, job)
+		}
+	}
+
+	return objects
+}
+
+// isRegularJob reports whether a Job is neither a hook nor part of an upgrade.
+func isRegularJob(job *unstructured.Unstructured) bool {
+	isHook := job.GetAnnotations()["helm.sh/hook"] != ""
+	isUpgradeJob := upgrade.VersionOf(job) != "" || upgrade.WaitsForBatched(job)
+	return !isHook && !isUpgradeJob
+}
+
+// blocksUpgrade reports whether an unhealthy object counts against the upgrade. There are two exceptions.
+func blocksUpgrade(row health.Row, facts decision.Observation) bool {
+	// An unresolved reference in the spec already blocks the preflight, whose message also names the field.
+	if row.IsSecret() {
 		return facts.Unresolved == ""
 	}
-	// Within an upgrade a person may stop webservice and Sidekiq, which then cannot run on the wrong schema.
-	mayStop := facts.StepApplied && slices.Contains(upgrade.Components(), row.App())
+
+	// During an upgrade, a user may stop webservice and Sidekiq, which then cannot run on the wrong schema.
+	mayBeStopped := facts.StepApplied && slices.Contains(upgrade.Components(), row.App())
 	hasNoReplicas := row.State == health.Stopped || row.State == health.Unreadable
-	return !mayStop || !hasNoReplicas
+	stoppedByUser := mayBeStopped && hasNoReplicas
+	return !stoppedByUser
 }
 
-func componentOf(row health.Row) decision.Component {
-	c := decision.Component{
+// unhealthyComponent converts a row of the health report into an input of the upgrade decision.
+func unhealthyComponent(row health.Row) decision.Component {
+	component := decision.Component{
 		Finding: row.Finding,
 		App:     row.App(),
 		Paused:  row.State == health.Paused,
 		IsJob:   row.IsJob(),
 	}
 	if row.State == health.Failed {
-		c.FailedJob = row.Ref.Name
+		component.FailedJob = row.Ref.Name
 	}
-	return c
+	return component
 }
 
-// ordinaryJob reports whether a Job is one that the chart renders for the running version.
-func ordinaryJob(job *unstructured.Unstructured) bool {
-	return upgrade.VersionOf(job) == "" && job.GetAnnotations()["helm.sh/hook"] == "" && !upgrade.WaitsForBatched(job)
+// findComponent returns the first workload with the given component label, or nil.
+func findComponent(workloads []*unstructured.Unstructured, component string) *unstructured.Unstructured {
+	for _, workload := range workloads {
+		if workload.GetLabels()[upgrade.LabelComponent] == component {
+			return workload
+		}
+	}
+	return nil
 }

@@ -2,7 +2,6 @@ package gitlabcore
 
 import (
 	"context"
-	"slices"
 	"strings"
 
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
@@ -18,88 +17,122 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
-// hopQuery is the part of an upgrade that the reconcile knows without asking the cluster.
+// maxReportedFailures limits how many failures of a preflight or backup Job appear in its message.
+const maxReportedFailures = 4
+
+// hopQuery holds the facts about a hop that the reconcile knows without asking the cluster. A hop is the
+// upgrade from one chart version to the next, and consists of steps such as PreMigrations and Rollout.
 type hopQuery struct {
 	observation observation
-	// running are the inputs of the version that the hop leaves.
-	running     plan.Inputs
+	// running holds the inputs of the chart version from which the hop starts.
+	running plan.Inputs
+	// stepApplied is true once the objects of the current step are known to be applied.
 	stepApplied bool
-	// stepJob is the Job of the step, nil unless the reconcile has rendered it.
-	stepJob       *unstructured.Unstructured
+	// stepJob is the Job of the current step. It is nil unless this reconcile has rendered it.
+	stepJob *unstructured.Unstructured
+	// completedJobs lists the Jobs that have succeeded, and therefore no longer have to exist.
 	completedJobs []v2alpha1.CompletedJob
 }
 
-// hopObservation is the input of one decision, with the live objects behind it.
+// hopObservation is the input for deciding the next action of a hop, with the live objects that the
+// action may need.
 type hopObservation struct {
-	facts           decision.Observation
-	jobs, workloads []*unstructured.Unstructured
-	// reports are those of the preflight and the backup.
+	facts     decision.Observation
+	jobs      []*unstructured.Unstructured
+	workloads []*unstructured.Unstructured
+	// reports holds the results of the preflight Job and the backup Job.
 	reports map[v2alpha1.UpgradeStep]*upgrade.Result
-	// patches have to be sent, and needsRender says that the next reconcile has to render. Both
-	// also hold after an error.
-	patches     []release.JobPatch
+	// patches have to be sent by the caller, even if the observation has failed.
+	patches []release.JobPatch
+	// needsRender is true if the next reconcile has to render the chart. It is also valid after an error.
 	needsRender bool
 }
 
-// observeHop reads the Jobs and workloads without a cache: a stale answer could start a migration.
-func (ob observer) observeHop(ctx context.Context, inst instance, q hopQuery) (seen hopObservation, err error) {
-	in := q.observation.target.inputs
-	seen.reports = map[v2alpha1.UpgradeStep]*upgrade.Result{}
-	seen.facts = decision.Observation{
-		Core:        inst.Core,
-		Path:        q.observation.target.path,
-		Now:         inst.Now,
-		Requested:   inst.Requested(),
-		StepApplied: q.stepApplied,
-		LastFailure: q.observation.lastFailure,
+// observeHop reads the Jobs and workloads of an instance during an upgrade. It bypasses the cache,
+// because stale data could start a migration at the wrong time.
+func (ob observer) observeHop(ctx context.Context, inst instance, query hopQuery) (hopObservation, error) {
+	observed := hopObservation{
+		reports: map[v2alpha1.UpgradeStep]*upgrade.Result{},
+		facts: decision.Observation{
+			Core:        inst.Core,
+			Path:        query.observation.target.path,
+			Now:         inst.Now,
+			Requested:   inst.Requested(),
+			StepApplied: query.stepApplied,
+			LastFailure: query.observation.lastFailure,
+		},
 	}
-	if seen.jobs, err = ob.ListOwn(ctx, inst.Instance, nil, release.Jobs); err != nil {
-		return seen, err
-	}
-
-	for _, live := range seen.jobs {
-		switch step := v2alpha1.UpgradeStep(live.GetLabels()[upgrade.LabelPreparation]); {
-		case step != "" && upgrade.VersionOf(live) == in.Target:
-			job, result := ob.observePreparation(ctx, live, step, preparationOf(inst, in, step))
-			if backup := upgradeSpec(inst.Core).Backup; backup != nil && step == v2alpha1.UpgradeBackup {
-				job.OtherArgs = job.Outdated && !upgrade.HasBackupArgs(live, backup.ExtraArgs)
-			}
-			seen.facts.Jobs = append(seen.facts.Jobs, job)
-			seen.reports[step] = &result
-			seen.patches = append(seen.patches, release.JobPatch{Job: live, Patch: result.Stop})
-		case step == "" && upgrade.Migrates(live):
-			job, patches := ob.observeMigration(ctx, inst, live, q.stepJob)
-			seen.facts.Jobs = append(seen.facts.Jobs, job)
-			seen.patches = append(seen.patches, patches...)
-			if job.OtherPod && !job.Working {
-				seen.needsRender = true // Its pod may not be there yet, and only a render shows that it is another.
-			}
-		}
+	if err := ob.observeJobs(ctx, inst, query, &observed); err != nil {
+		return observed, err
 	}
 
-	if !q.stepApplied {
+	if !query.stepApplied {
+		// A hop that has begun cannot be postponed, so health matters only after its step is applied.
 		if !decision.Cancelable(&inst.Core.Status) {
-			return seen, nil
+			return observed, nil
 		}
-		seen.facts.LastBackup = q.observation.plannedHistory().LastBackup(in.Target)
-		seen.facts.ValuesChanged = valuesChanged(inst.Core, q.running)
-		seen.facts.WorkloadsPostponed = ob.PostponesWorkloads(inst.Instance)
-		seen.facts.RunningChartMissing = q.running.ChartErr != nil
-		seen.facts.ExternalGitaly = gitlabchart.HasExternalGitaly(settings.New(in.Merged(), nil))
-		if len(in.Missing) > 0 {
-			seen.facts.Unresolved = in.Missing[0].Field + ": " + in.Missing[0].Fault().Text()
-		}
+		ob.addPreconditions(inst, query, &observed.facts)
 	}
 
-	return ob.observeComponents(ctx, inst, q, seen)
+	err := ob.observeHealth(ctx, inst, query, &observed)
+	return observed, err
 }
 
+// addPreconditions adds the facts that matter only before a hop begins.
+func (ob observer) addPreconditions(inst instance, query hopQuery, facts *decision.Observation) {
+	inputs := query.observation.target.inputs
+
+	facts.LastBackup = query.observation.plannedHistory().LastBackup(inputs.Target)
+	facts.ValuesChanged = valuesChanged(inst.Core, query.running)
+	facts.WorkloadsPostponed = ob.PostponesWorkloads(inst.Instance)
+	facts.RunningChartMissing = query.running.ChartErr != nil
+	facts.ExternalGitaly = gitlabchart.HasExternalGitaly(settings.New(inputs.Merged(), nil))
+
+	if len(inputs.Missing) > 0 {
+		missing := inputs.Missing[0]
+		facts.Unresolved = missing.Field + ": " + missing.Fault().Text()
+	}
+}
+
+// observeJobs adds all migration Jobs, and the preflight and backup Jobs that prepare this hop.
+func (ob observer) observeJobs(ctx context.Context, inst instance, query hopQuery, observed *hopObservation) error {
+	liveJobs, err := ob.ListOwn(ctx, inst.Instance, nil, release.Jobs)
+	if err != nil {
+		return err
+	}
+	observed.jobs = liveJobs
+
+	inputs := query.observation.target.inputs
+	for _, live := range liveJobs {
+		isPreparation := live.GetLabels()[upgrade.LabelPreparation] != ""
+
+		switch {
+		case isPreparation && upgrade.VersionOf(live) == inputs.Target:
+			job, result := ob.observePreparation(ctx, inst, inputs, live)
+			observed.facts.Jobs = append(observed.facts.Jobs, job)
+			observed.reports[job.Step] = &result
+			observed.patches = append(observed.patches, release.JobPatch{Job: live, Patch: result.Stop})
+
+		case !isPreparation && upgrade.Migrates(live):
+			job, patches := ob.observeMigration(ctx, inst, live, query.stepJob)
+			observed.facts.Jobs = append(observed.facts.Jobs, job)
+			observed.patches = append(observed.patches, patches...)
+
+			// The Job's pod may not exist yet, and only a render can show again that its template is outdated.
+			if job.OtherPod && !job.Working {
+				observed.needsRender = true
+			}
+		}
+	}
+
+	return nil
+}
+
+// observePreparation returns the state and the result of a preflight or backup Job.
 func (ob observer) observePreparation(
-	ctx context.Context,
-	live *unstructured.Unstructured,
-	step v2alpha1.UpgradeStep,
-	wanted upgrade.Preparation,
+	ctx context.Context, inst instance, inputs plan.Inputs, live *unstructured.Unstructured,
 ) (decision.Job, upgrade.Result) {
+	step := v2alpha1.UpgradeStep(live.GetLabels()[upgrade.LabelPreparation])
 	result := upgrade.ResultOf(live, ob.Pods(ctx, live))
 	job := decision.Job{
 		Name:       live.GetName(),
@@ -110,9 +143,16 @@ func (ob observer) observePreparation(
 		Message:    result.Message,
 		Evicted:    result.Evicted,
 		FilledDisk: result.FilledDisk,
-		Outdated:   !wanted.SameInputs(live),
-		Unverified: step == v2alpha1.UpgradeBackup && !upgrade.VerifiesArchive(live),
+		Outdated:   !preparationOf(inst, inputs, step).SameInputs(live),
 	}
+
+	if step == v2alpha1.UpgradeBackup {
+		job.Unverified = !upgrade.VerifiesArchive(live)
+		if backup := upgradeSpec(inst.Core).Backup; backup != nil && job.Outdated {
+			job.OtherArgs = !upgrade.HasBackupArgs(live, backup.ExtraArgs)
+		}
+	}
+
 	switch result.State {
 	case readiness.Running:
 		activity := ob.JobActivity(ctx, live)
@@ -124,8 +164,8 @@ func (ob observer) observePreparation(
 	case readiness.Failed:
 		job.Logs = result.Logs
 		job.BatchedPending = result.BatchedPending
-		if len(result.Failures) > 0 {
-			job.Message = strings.Join(result.Failures[:min(len(result.Failures), 4)], "; ")
+		if count := min(len(result.Failures), maxReportedFailures); count > 0 {
+			job.Message = strings.Join(result.Failures[:count], "; ")
 		}
 	case readiness.Complete:
 	}
@@ -133,21 +173,20 @@ func (ob observer) observePreparation(
 	return job, result
 }
 
+// observeMigration returns the state of a migration Job, and the patches that the Job needs.
 func (ob observer) observeMigration(
-	ctx context.Context,
-	inst instance,
-	live, stepJob *unstructured.Unstructured,
+	ctx context.Context, inst instance, live, stepJob *unstructured.Unstructured,
 ) (decision.Job, []release.JobPatch) {
-	job, stop := ob.judgeMigration(ctx, inst, live)
-	patches := []release.JobPatch{stop}
+	job, stopPatch := ob.readMigrationState(ctx, inst, live)
+	patches := []release.JobPatch{stopPatch}
+
+	// The unfinished Job of a step is outdated once the spec changes. Older operators did not annotate
+	// their Jobs with the digest of the spec, so a patch adds it.
 	if job.Step != "" && job.State != readiness.Complete {
-		same, mark := upgrade.SameSpec(
-			live,
-			inst.Core,
-			apimeta.IsStatusConditionTrue(inst.OldStatus.Conditions, v2alpha1.ConditionSuspended),
-		)
-		patches = append(patches, release.JobPatch{Job: live, Patch: mark})
-		job.Outdated = !same || live.GetDeletionTimestamp() != nil
+		wasSuspended := apimeta.IsStatusConditionTrue(inst.OldStatus.Conditions, v2alpha1.ConditionSuspended)
+		sameSpec, annotationPatch := upgrade.SameSpec(live, inst.Core, wasSuspended)
+		patches = append(patches, release.JobPatch{Job: live, Patch: annotationPatch})
+		job.Outdated = !sameSpec || live.GetDeletionTimestamp() != nil
 	}
 
 	switch job.State {
@@ -166,15 +205,12 @@ func (ob observer) observeMigration(
 	return job, patches
 }
 
-func appOf(o *unstructured.Unstructured) string { return o.GetLabels()[upgrade.LabelComponent] }
-
-// byName is nil where there is no such object.
+// byName returns the object with the given kind and name, or nil.
 func byName(objects []*unstructured.Unstructured, kind, name string) *unstructured.Unstructured {
-	at := slices.IndexFunc(objects, func(o *unstructured.Unstructured) bool {
-		return o.GetKind() == kind && o.GetName() == name
-	})
-	if at >= 0 {
-		return objects[at]
+	for _, obj := range objects {
+		if obj.GetKind() == kind && obj.GetName() == name {
+			return obj
+		}
 	}
 	return nil
 }

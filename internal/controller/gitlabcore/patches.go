@@ -15,56 +15,93 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
 )
 
-// patchFacts come from the index of the chart repository. They have no part in Ready, nor in any action.
+// patchFacts describes the patch releases of GitLab's chart, according to the index of the chart
+// repository. The facts only inform the user. They affect neither the Ready condition nor any action.
 type patchFacts struct {
+	// releases holds the published chart versions, and says whether that list is up to date.
 	releases chart.Releases
-	newer    *v2alpha1.NewerPatch
+	// newerPatch is the new status.newerPatch: a later patch than the version that the spec pins, or nil.
+	newerPatch *v2alpha1.NewerPatch
 }
 
-func readPatches(facts plan.Facts, core *v2alpha1.GitLabCore, next v2alpha1.ReleaseStatus) patchFacts {
-	return patchFacts{newer: plan.NewerPatch(facts, core, next), releases: plan.GitLabReleases(facts)}
-}
-
-// staleIndex says why new patches go unnoticed, or nothing. A restart of the manager does not end that.
-func (in *reportInput) staleIndex() string {
-	if in.done.patches.releases.Stale != nil {
-		return in.done.patches.releases.Stale.Error()
+func readPatches(facts plan.Facts, core *v2alpha1.GitLabCore, status v2alpha1.ReleaseStatus) patchFacts {
+	return patchFacts{
+		newerPatch: plan.NewerPatch(facts, core, status),
+		releases:   plan.GitLabReleases(facts),
 	}
-	was := apimeta.FindStatusCondition(in.next.Conditions, v2alpha1.ConditionUpgradeable)
-	if in.done.patches.releases.Unread && was != nil && was.Reason == v2alpha1.ReasonRepositoryUnreachable &&
-		was.ObservedGeneration == in.core.Generation {
-		return "new patches are not known: the index of the chart repository has not been read since the manager started"
-	}
-	return ""
 }
 
-// patchesStopped returns that condition, or nil. A reason on record stays until there is evidence against it.
-func (in *reportInput) patchesStopped() *metav1.Condition {
-	was := apimeta.FindStatusCondition(in.next.Conditions, v2alpha1.ConditionPatchesStopped)
+// patchesStoppedCondition returns the PatchesStopped condition, which warns that the instance no longer
+// gets GitLab's patch releases. It returns nil if there is no reason for that warning.
+func (in *reportInput) patchesStoppedCondition() *metav1.Condition {
+	previous := apimeta.FindStatusCondition(in.next.Conditions, v2alpha1.ConditionPatchesStopped)
+
+	if heldBack := in.checkImagesHeldBack(previous); heldBack != nil {
+		return heldBack
+	}
+	return in.checkMinorUnmaintained(previous)
+}
+
+// checkImagesHeldBack returns the condition if a value such as global.gitlabVersion keeps the images on
+// an older GitLab version than the chart has.
+func (in *reportInput) checkImagesHeldBack(previous *metav1.Condition) *metav1.Condition {
 	check := in.done.deployed.result.Check
-	var cause *finding.Fault
 	if check != nil {
-		cause = check.ConfigWarning(finding.ImagesHeldBack)
+		if warning := check.ConfigWarning(finding.ImagesHeldBack); warning != nil {
+			return newPatchesStopped(warning)
+		}
 	}
 
-	rendered := check != nil && in.done.Ending.Stage > decision.Planning
-	if cause == nil && !rendered && was != nil && was.Reason == v2alpha1.ReasonImagesHeldBack {
-		return was
-	}
-	if cause == nil {
-		cause = gitlabchart.UnmaintainedMinor(
-			cmp.Or(in.next.Version, in.next.TargetVersion),
-			"spec.version",
-			in.done.patches.releases.Versions,
-		)
-	}
-	if cause != nil {
-		return condition.True(v2alpha1.ConditionPatchesStopped, string(cause.Code), cause.Field+": "+cause.Text())
-	}
-	if in.done.patches.releases.Unread && was != nil && was.Reason == v2alpha1.ReasonMinorUnmaintained &&
-		in.next.Version == in.core.Status.Version {
-		return was
+	// Only a successful render can show that the warning no longer applies.
+	wasRendered := check != nil && in.done.Ending.Stage > decision.Planning
+	if !wasRendered && hasReason(previous, v2alpha1.ReasonImagesHeldBack) {
+		return previous
 	}
 
 	return nil
+}
+
+// checkMinorUnmaintained returns the condition if GitLab no longer maintains the instance's minor version.
+func (in *reportInput) checkMinorUnmaintained(previous *metav1.Condition) *metav1.Condition {
+	releases := in.done.patches.releases
+	chartVersion := cmp.Or(in.next.Version, in.next.TargetVersion)
+	if warning := gitlabchart.UnmaintainedMinor(chartVersion, "spec.version", releases.Versions); warning != nil {
+		return newPatchesStopped(warning)
+	}
+
+	// Until a restarted manager has read the index, it may not know of the newer minor versions.
+	sameVersion := in.next.Version == in.core.Status.Version
+	if releases.Unread && sameVersion && hasReason(previous, v2alpha1.ReasonMinorUnmaintained) {
+		return previous
+	}
+
+	return nil
+}
+
+func newPatchesStopped(warning *finding.Fault) *metav1.Condition {
+	return condition.True(v2alpha1.ConditionPatchesStopped, string(warning.Code), warning.Field+": "+warning.Text())
+}
+
+// staleIndexMessage explains why new patch releases would go unnoticed, or returns "".
+func (in *reportInput) staleIndexMessage() string {
+	releases := in.done.patches.releases
+	if releases.Stale != nil {
+		return releases.Stale.Error()
+	}
+
+	// A restart of the manager must not clear the report of an unreachable repository.
+	previous := apimeta.FindStatusCondition(in.next.Conditions, v2alpha1.ConditionUpgradeable)
+	wasUnreachable := hasReason(previous, v2alpha1.ReasonRepositoryUnreachable) &&
+		previous.ObservedGeneration == in.core.Generation
+	if releases.Unread && wasUnreachable {
+		return "new patches are not known: " +
+			"the index of the chart repository has not been read since the manager started"
+	}
+
+	return ""
+}
+
+// hasReason reports whether a condition exists and has the given reason.
+func hasReason(c *metav1.Condition, reason string) bool {
+	return c != nil && c.Reason == reason
 }

@@ -1,5 +1,6 @@
 package gitlabcore
 
-// Before a resource of any GitLab kind adopts a Helm release, the manager looks for a Flux HelmRelease that still manages it.
+// Before a GitLabCore, Siphon or Orbit adopts a Helm release, the manager checks whether a Flux HelmRelease
+// still manages that release. The marker below adds the permission for this check to the manager's role.
 //
 // +kubebuilder:rbac:groups=helm.toolkit.fluxcd.io,resources=helmreleases,verbs=list

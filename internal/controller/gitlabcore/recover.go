@@ -20,8 +20,11 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
-// recoverVersion gives the instance the version that the namespace knows of, if that is ahead of
-// the status: the resource was re-created or restored, or Helm installed the instance.
+// recoverVersion finds the chart version of an instance whose status is missing or outdated. That happens
+// when the GitLabCore was re-created or restored from a backup, or when Helm installed the instance.
+// Without the real version, the operator could apply an old chart to a migrated database.
+//
+// The recovered version is set on a copy of the resource. storeRecovered writes it to the cluster later.
 func (ob observer) recoverVersion(ctx context.Context, stored release.Instance) (instance, decision.Ending) {
 	inst := instance{Instance: stored}
 	inst.Core = inst.Stored()
@@ -29,50 +32,64 @@ func (ob observer) recoverVersion(ctx context.Context, stored release.Instance) 
 		return inst, release.Suspension()
 	}
 
-	inst.RecordRead = ob.data.RecordCurrent(ctx, inst.Core)
-	if inst.RecordRead {
+	if ob.data.RecordCurrent(ctx, inst.Core) {
+		inst.RecordRead = true
 		return inst, decision.Ending{}
 	}
 
-	found, err := ob.findVersion(ctx, inst)
-	switch {
-	case err != nil:
+	recovery, err := ob.findRunningVersion(ctx, inst)
+	if err != nil {
 		return inst, decision.ReadFailed(err)
-	case found.Problem != "":
-		return inst, decision.Planning.End(outcome.Refuse{
-			Reason:  v2alpha1.ReasonVersionUnresolved,
-			Message: found.Problem,
-		})
-	case found.Source == "":
-		inst.RecordRead = true
-	default:
-		inst.Recovered = true
-		inst.Core = inst.Core.DeepCopy()
-		found.Restore(&inst.Core.Status)
 	}
+	if recovery.Problem != "" {
+		refusal := outcome.Refuse{Reason: v2alpha1.ReasonVersionUnresolved, Message: recovery.Problem}
+		return inst, decision.Planning.End(refusal)
+	}
+
+	statusIsCurrent := recovery.Source == ""
+	if statusIsCurrent {
+		inst.RecordRead = true
+		return inst, decision.Ending{}
+	}
+
+	inst.Recovered = true
+	inst.Core = inst.Core.DeepCopy()
+	recovery.Restore(&inst.Core.Status)
 
 	return inst, decision.Ending{}
 }
 
-func (ob observer) findVersion(ctx context.Context, inst instance) (plan.Recovery, error) {
-	names, err := ob.chartInfos(ctx, inst.Core)
+// findRunningVersion looks for a version that is ahead of the status. It can come from two ConfigMaps:
+// the operator's version record, or the chart-info ConfigMap that the chart renders.
+func (ob observer) findRunningVersion(ctx context.Context, inst instance) (plan.Recovery, error) {
+	chartInfoNames, err := ob.findRenamedChartInfos(ctx, inst.Core)
 	if err != nil {
 		return plan.Recovery{}, err
 	}
 
-	found, err := plan.Recover(ctx, ob.reviewer.Facts, inst.Core, names...)
-	if err != nil || found.Source == "" || strings.HasSuffix(found.Source, version.RecordName("")) {
-		return found, err
+	recovery, err := plan.Recover(ctx, ob.reviewer.Facts, inst.Core, chartInfoNames...)
+	if err != nil {
+		return plan.Recovery{}, err
 	}
 
-	// The chart's ConfigMap has the new version from the first step of a hop on. An unfinished hop is repeated.
-	interrupted, err := ob.interrupted(ctx, inst)
+	recordSuffix := version.RecordName("")
+	fromChartInfo := recovery.Source != "" && !strings.HasSuffix(recovery.Source, recordSuffix)
+	if !fromChartInfo {
+		return recovery, nil
+	}
+
+	// The chart-info ConfigMap gets the new version in the first step of an upgrade, so it does not prove
+	// that the upgrade has finished. An interrupted upgrade is repeated from its first step.
+	interrupted, err := ob.isUpgradeInterrupted(ctx, inst)
+	if err != nil {
+		return plan.Recovery{}, err
+	}
 	if interrupted {
-		found.Record = version.Record{
-			Attempted: found.Version,
+		recovery.Record = version.Record{
+			Attempted: recovery.Version,
 			Upgrade: &v2alpha1.UpgradeStatus{
-				Version:       found.Version,
-				GitLabVersion: found.GitLabVersion,
+				Version:       recovery.Version,
+				GitLabVersion: recovery.GitLabVersion,
 				Hop:           1,
 				Hops:          1,
 				Step:          upgrade.Steps()[0],
@@ -81,11 +98,12 @@ func (ob observer) findVersion(ctx context.Context, inst instance) (plan.Recover
 		}
 	}
 
-	return found, err
+	return recovery, nil
 }
 
-// chartInfos finds the chart's ConfigMap where nameOverride has renamed it, for a resource that knows no version.
-func (ob observer) chartInfos(ctx context.Context, core *v2alpha1.GitLabCore) ([]string, error) {
+// findRenamedChartInfos returns the names of the release's chart-info ConfigMaps that nameOverride has
+// renamed. It searches only if the status has no version at all.
+func (ob observer) findRenamedChartInfos(ctx context.Context, core *v2alpha1.GitLabCore) ([]string, error) {
 	if core.Status.RanVersion() != "" {
 		return nil, nil
 	}
@@ -97,67 +115,85 @@ func (ob observer) chartInfos(ctx context.Context, core *v2alpha1.GitLabCore) ([
 		return nil, fmt.Errorf("look for the version of an existing instance: %w", err)
 	}
 
+	defaultName := version.ChartInfoName(core.Name)
 	var names []string
-	for _, o := range list.Items {
-		if strings.HasSuffix(o.Name, "-chart-info") && o.Name != version.ChartInfoName(core.Name) {
-			names = append(names, o.Name)
+	for _, configMap := range list.Items {
+		if strings.HasSuffix(configMap.Name, "-chart-info") && configMap.Name != defaultName {
+			names = append(names, configMap.Name)
 		}
 	}
 
 	return names, nil
 }
 
-// interrupted reports whether the objects of the release are in the middle of an upgrade.
-func (ob observer) interrupted(ctx context.Context, inst instance) (bool, error) {
-	jobs, err := ob.migrationJobs(ctx, inst)
+// isUpgradeInterrupted reports whether the live objects show an unfinished upgrade, for example by a paused
+// webservice Deployment.
+func (ob observer) isUpgradeInterrupted(ctx context.Context, inst instance) (bool, error) {
+	jobs, err := ob.listMigrationJobs(ctx, inst)
 	if err != nil {
 		return false, err
 	}
+
 	deployments, err := ob.List(ctx, inst.Instance, inst.Owner.Release.Labels(), release.Deployments)
-	return slices.ContainsFunc(slices.Concat(jobs, deployments), upgrade.Interrupted), err
-}
-
-// startsRecorded reports whether a restored instance runs its recorded version although it cannot
-// go to the one that it asks for. It does where that is a later one and GitLab is down. A lower one
-// may be that of a database which was restored on purpose, and running pods must not get values
-// that are meant for another chart.
-func (ob observer) startsRecorded(ctx context.Context, inst instance, asked string) (bool, error) {
-	if later := (version.Record{Attempted: asked}).Ahead(version.RecordOf(&inst.Core.Status)); !later {
-		return false, nil
+	if err != nil {
+		return false, err
 	}
-	webservices, err := ob.ListOwn(
-		ctx,
-		inst.Instance,
-		map[string]string{upgrade.LabelComponent: "webservice"},
-		release.Deployments,
-	)
-	return len(webservices) == 0, err
+
+	return slices.ContainsFunc(slices.Concat(jobs, deployments), upgrade.Interrupted), nil
 }
 
-// storeRecovered writes a recovered version into the status, and returns the deployment with the
-// instance as it is stored then. That waits until the spec has passed the checks of a new resource,
-// so that a hand-written record cannot buy the leniency of a running release.
+// checkRecoveredFallback decides whether an instance may run its recovered version while it cannot move to
+// the requested version. If it may not, the returned ending stops the reconcile.
+func (ob observer) checkRecoveredFallback(ctx context.Context, inst instance, goal target) decision.Ending {
+	if isAutomaticUpgradeDelayed(inst.Core, goal.upgradeable, decision.Action{}) {
+		return decision.Ending{}
+	}
+
+	// An older version in the spec may belong to a database that the user has restored on purpose.
+	requested := version.Record{Attempted: goal.requestedVersion()}
+	if !requested.Ahead(version.RecordOf(&inst.Core.Status)) {
+		return decision.Planning.End(goal.upgradeable)
+	}
+
+	// Running pods must not get values that are meant for another chart, so GitLab has to be down.
+	selector := map[string]string{upgrade.LabelComponent: componentWebservice}
+	webservices, err := ob.ListOwn(ctx, inst.Instance, selector, release.Deployments)
+	if err != nil {
+		return decision.ReadFailed(err)
+	}
+	if len(webservices) > 0 {
+		return decision.Planning.End(goal.upgradeable)
+	}
+
+	return decision.Ending{}
+}
+
+// storeRecovered writes a recovered version into the status, and returns a deployment with the updated instance.
+//
+// A running release is checked more leniently than a new one. The version is therefore stored only after
+// the spec has passed the checks for a new release, so that a forged version record cannot bypass them.
 func (r *Reconciler) storeRecovered(ctx context.Context, req deployRequest, prepared deployment) deployment {
 	inst := prepared.inst
 	if !inst.Recovered || prepared.result.Stops() {
 		return prepared
 	}
-	if lost := req.data.KeysVerdict.Outcome; lost.Stops() {
-		return prepared.endAt(decision.Preparing.End(lost))
+	if keysOutcome := req.data.KeysVerdict.Outcome; keysOutcome.Stops() {
+		return prepared.endAt(decision.Preparing.End(keysOutcome))
 	}
 
-	after := inst.Stored().DeepCopy()
-	after.Status.ReleaseStatus = prepared.result.Checkpoint.Over(inst.OldStatus)
-	version.RecordOf(&inst.Core.Status).Restore(&after.Status)
-	after.Status.TargetVersion = req.finalVersion
-	_, err := reconciler.WriteStatus(ctx, r.Engine.Client, prepared.result.Checkpoint.Base(inst.Instance), after)
-	if err != nil {
+	checkpoint := prepared.result.Checkpoint
+	updated := inst.Stored().DeepCopy()
+	updated.Status.ReleaseStatus = checkpoint.Overlay(inst.OldStatus)
+	version.RecordOf(&inst.Core.Status).Restore(&updated.Status)
+	updated.Status.TargetVersion = req.finalVersion
+
+	if _, err := reconciler.WriteStatus(ctx, r.Engine.Client, checkpoint.Base(inst.Instance), updated); err != nil {
 		return prepared.endAt(decision.Recording.Fail(v2alpha1.ReasonRecordFailed, err))
 	}
 
-	stored := release.NewInstance(plan.OfGitLabCore(after), v2alpha1.KindGitLabCore, inst.Now)
+	stored := release.NewInstance(plan.OfGitLabCore(updated), v2alpha1.KindGitLabCore, inst.Now)
 	return deployment{
-		inst:   instance{Instance: stored, Core: after, RecordRead: true},
+		inst:   instance{Instance: stored, Core: updated, RecordRead: true},
 		result: release.Result{Check: prepared.result.Check},
 	}
 }

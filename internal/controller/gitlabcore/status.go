@@ -17,41 +17,35 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// report is the resource with its new status, and the events to send once that is written.
+// report is the output of a reconcile: the new status, and the events to send once it is stored.
 type report struct {
-	after    *v2alpha1.GitLabCore
-	events   []notice
+	// after is a copy of the resource with its new status.
+	after  *v2alpha1.GitLabCore
+	events []notice
+	// evidence is the input from which release.Status has computed the shared status fields.
 	evidence release.Evidence
 }
 
-// reportInput is the input of the pure functions that make up a report.
+// reportInput is the common input of the pure functions that build a report.
 type reportInput struct {
+	// observed is the state before the actions of the reconcile.
 	observed observation
-	done     results
-	// core is the stored resource. It takes on no version in a reconcile that applies nothing, so
-	// deleting the record still starts afresh.
+	// done holds the results of those actions.
+	done results
+	// core is the stored resource with its old status. It has a recovered version only after storeRecovered,
+	// so until then a user can still start afresh by deleting the version record.
 	core *v2alpha1.GitLabCore
-	// next has the new versions, and the conditions of the last reconcile.
-	next    v2alpha1.ReleaseStatus
+	// next has the new versions and digests, but still the conditions of the previous reconcile.
+	next v2alpha1.ReleaseStatus
+	// secrets masks secret values in messages.
 	secrets values.Redactor
 }
 
-// newReport computes the status from the old status, the observation and the results. It is a pure
-// function, and release.Status decides about Ready.
+// newReport computes the status and the events of a GitLabCore, as a pure function. The Ready condition
+// and the other fields that Siphon and Orbit also have come from release.Status.
 func newReport(observed observation, done results) report {
 	inst := done.deployed.inst
-	evidence := release.Evidence{
-		Result:        done.deployed.endAt(done.Ending).result,
-		Inputs:        observed.target.requested,
-		TargetVersion: observed.target.version,
-		Inspection:    done.inspection,
-		Restart:       done.restart,
-		TriedSecrets:  cmp.Or(done.upgraded.triedSecrets, observed.target.triedSecrets),
-	}
-	if done.remainingDrift != nil {
-		evidence.Result.RemainingDrift = done.remainingDrift
-	}
-
+	evidence := collectEvidence(observed, done)
 	in := &reportInput{
 		observed: observed,
 		done:     done,
@@ -59,6 +53,8 @@ func newReport(observed observation, done results) report {
 		next:     done.deployed.status(observed.target.version),
 		secrets:  evidence.Secrets(),
 	}
+
+	// After an upgrade step has ended, report the progress and reconcile again soon.
 	stepEnded := done.upgraded.Kind == decision.NextStep || done.upgraded.Kind == decision.CompleteHop
 	if stepEnded && done.Ending.Reason() == v2alpha1.ReasonUpgrading {
 		evidence.Result.Outcome = outcome.Wait{
@@ -68,33 +64,59 @@ func newReport(observed observation, done results) report {
 		}
 	}
 
-	after := in.core.DeepCopy()
-	after.Status.ReleaseStatus = release.Status(inst.Instance, evidence, in.ownConditions())
-	after.Status.RejectedVersion = observed.target.rejected
-	after.Status.NewerPatch = done.patches.newer
-	after.Status.LastBackup = cmp.Or(done.upgraded.backup(observed.inst.Core), after.Status.LastBackup)
-	after.Status.LastAppliedDigest = *cmp.Or(evidence.Result.Applied.LastAppliedDigest, &after.Status.LastAppliedDigest)
-	after.Status.Upgrade = done.upgraded.Status(&in.core.Status, &in.next, in.begunHop(), inst.Now)
-	history, preparations := in.preparedHistory()
-	after.Status.UpgradeHops = in.finishHistory(history, after.Status.Upgrade)
-	return report{
-		after:    after,
-		evidence: evidence,
-		events:   slices.Concat(in.statusEvents(&after.Status), preparations, in.waitingEvents(&after.Status)),
+	updated := in.core.DeepCopy()
+	status := &updated.Status
+	status.ReleaseStatus = release.Status(inst.Instance, evidence, in.gitlabConditions())
+	status.RejectedVersion = observed.target.rejectedVersion
+	status.NewerPatch = done.patches.newerPatch
+	if backup := done.upgraded.backup(observed.inst.Core); backup != nil {
+		status.LastBackup = backup
+	}
+	if digest := evidence.Result.Applied.LastAppliedDigest; digest != nil {
+		status.LastAppliedDigest = *digest
+	}
+
+	status.Upgrade = done.upgraded.Status(&in.core.Status, &in.next, in.begunHop(), inst.Now)
+	history, preparationEvents := in.preparedHistory()
+	status.UpgradeHops = in.finishHistory(history, status.Upgrade)
+
+	events := slices.Concat(in.statusEvents(status), preparationEvents, in.pendingUpgradeEvents(status))
+	return report{after: updated, events: events, evidence: evidence}
+}
+
+func collectEvidence(observed observation, done results) release.Evidence {
+	result := done.deployed.result
+	result.Ending = done.Ending
+	if done.remainingDrift != nil {
+		result.RemainingDrift = done.remainingDrift
+	}
+
+	return release.Evidence{
+		Result:        result,
+		Inputs:        observed.target.requested,
+		TargetVersion: observed.target.version,
+		Inspection:    done.inspection,
+		Restart:       done.restart,
+		TriedSecrets:  cmp.Or(done.upgraded.triedSecrets, observed.target.triedSecrets),
 	}
 }
 
-// ownConditions returns the conditions and messages that only a GitLabCore has.
-func (in *reportInput) ownConditions() release.Report {
-	rendered := in.observed.target.inputs.Target
+// gitlabConditions returns the conditions and messages that only a GitLabCore has.
+func (in *reportInput) gitlabConditions() release.Report {
+	renderedVersion := in.observed.target.inputs.Target
 	if in.done.upgraded.Holds() {
-		rendered = in.core.Status.Version
+		renderedVersion = in.core.Status.Version // The running chart stays until the upgrade may begin.
 	}
 
-	patchesStopped := in.patchesStopped()
-	out := release.Report{
+	var removed []string
+	patchesStopped := in.patchesStoppedCondition()
+	if patchesStopped == nil {
+		removed = []string{v2alpha1.ConditionPatchesStopped}
+	}
+
+	return release.Report{
 		Ready:       fmt.Sprintf("GitLab %s (chart %s) runs", in.next.GitLabVersion, in.next.Version),
-		Initialized: fmt.Sprintf("chart %s is rendered and its hooks are done", rendered),
+		Initialized: fmt.Sprintf("chart %s is rendered and its hooks are done", renderedVersion),
 		Available:   "every Deployment and StatefulSet of the release is rolled out",
 		Blocked:     in.blockedVersion(),
 		Conditions: []*metav1.Condition{
@@ -103,94 +125,116 @@ func (in *reportInput) ownConditions() release.Report {
 			in.done.Keys,
 			patchesStopped,
 		},
+		Removed: removed,
 	}
-	if patchesStopped == nil {
-		out.Removed = []string{v2alpha1.ConditionPatchesStopped}
-	}
-
-	return out
 }
 
-// upgradeable says whether the instance can go to the requested version, nil if that is not known.
+// upgradeableCondition returns the Upgradeable condition, or nil to leave it unchanged.
+func (in *reportInput) upgradeableCondition() *metav1.Condition {
+	upgradeable := in.upgradeable()
+	if upgradeable == nil {
+		return nil
+	}
+
+	// A stale repository index is reported only if there is neither an upgrade nor another problem.
+	staleIndex := in.staleIndexMessage()
+	if staleIndex != "" && in.hop() == nil && !upgradeable.Stops() {
+		return condition.False(v2alpha1.ConditionUpgradeable, v2alpha1.ReasonRepositoryUnreachable, staleIndex)
+	}
+
+	rule := condition.Rule{
+		Type:        v2alpha1.ConditionUpgradeable,
+		Done:        v2alpha1.ReasonUpgradePathValid,
+		Waiting:     metav1.ConditionFalse,
+		DoneMessage: fmt.Sprintf("chart %s is available", in.next.TargetVersion),
+	}
+	result := rule.From(upgradeable)
+	result.Message = in.secrets.Clean(result.Message)
+	return &result
+}
+
+// upgradeable says whether the instance can move to the requested version. It returns nil if that is
+// unknown. A problem that the actions have found takes precedence over the earlier observation.
 func (in *reportInput) upgradeable() outcome.Outcome {
-	observed := in.observed.target.upgradeable
-	deployed := &in.done.deployed
-	// A hop that gets as far as its GitLabSecrets reports the loss only in Initialized.
-	beforeSecrets := deployed.result.Check == nil || deployed.inst.Recovered
-	stoppedByKeys := in.done.Ending.Stage == decision.Preparing && decision.KeysLost(in.done.protection.Condition) &&
-		beforeSecrets
-	switch {
-	case deployed.refusedVersion != nil:
-		return deployed.refusedVersion
-	case in.done.upgraded.Holds():
+	if refusal := in.done.deployed.refusedVersion; refusal != nil {
+		return refusal
+	}
+	if in.done.upgraded.Holds() {
 		return upgradeableWhile(in.done.upgraded.Action)
-	case observed == nil || observed.Stops():
-	case stoppedByKeys && in.observed.hop() != nil:
+	}
+
+	observed := in.observed.target.upgradeable
+	if observed != nil && !observed.Stops() && in.isUpgradeStoppedByLostKeys() {
 		return in.done.Ending.Outcome
 	}
 
 	return observed
 }
 
-func (in *reportInput) upgradeableCondition() *metav1.Condition {
-	upgradeable := in.upgradeable()
-	if upgradeable == nil {
-		return nil
-	}
-	if stale := in.staleIndex(); stale != "" && in.hop() == nil && !upgradeable.Stops() {
-		return condition.False(v2alpha1.ConditionUpgradeable, v2alpha1.ReasonRepositoryUnreachable, stale)
-	}
-
-	c := condition.Rule{
-		Type:        v2alpha1.ConditionUpgradeable,
-		Done:        v2alpha1.ReasonUpgradePathValid,
-		Waiting:     metav1.ConditionFalse,
-		DoneMessage: fmt.Sprintf("chart %s is available", in.next.TargetVersion),
-	}.From(upgradeable)
-	c.Message = in.secrets.Clean(c.Message)
-	return &c
+// isUpgradeStoppedByLostKeys reports whether lost encryption keys have stopped an upgrade before it applied
+// its GitLabSecrets. An upgrade that gets further reports the loss in Initialized, not in Upgradeable.
+func (in *reportInput) isUpgradeStoppedByLostKeys() bool {
+	keysLost := in.done.Ending.Stage == decision.Preparing && decision.KeysLost(in.done.protection.Condition)
+	beforeSecrets := in.done.deployed.result.Check == nil || in.done.deployed.inst.Recovered
+	return keysLost && beforeSecrets && in.observed.hop() != nil
 }
 
-// blockedVersion keeps Ready from being True while the requested version is refused, however well
-// the running one does. It is nil otherwise.
+// blockedVersion returns the outcome that keeps a healthy instance from being Ready while it cannot move
+// to the requested version. It returns nil if the running version still satisfies the spec.
 func (in *reportInput) blockedVersion() outcome.Outcome {
 	upgradeable := in.upgradeable()
-	switch {
-	case upgradeable == nil || !upgradeable.Stops():
-	case in.observed.target.asked() == in.next.Version && in.observed.target.inputs.ChartErr != nil: // It needs no chart until something changes.
-	case staysReady(in.core, upgradeable, in.done.upgraded.Action):
-	case newerReleaseUnavailable(in.done.deployed.inst, upgradeable):
-	default:
-		return upgradeable
+	if upgradeable == nil || !upgradeable.Stops() {
+		return nil
 	}
-	return nil
+
+	// An instance that runs the requested version does not need its chart until something changes.
+	runsRequestedVersion := in.observed.target.requestedVersion() == in.next.Version
+	if runsRequestedVersion && in.observed.target.inputs.ChartErr != nil {
+		return nil
+	}
+
+	if isAutomaticUpgradeDelayed(in.core, upgradeable, in.done.upgraded.Action) ||
+		isNewerReleaseUnavailable(in.done.deployed.inst, upgradeable) {
+		return nil
+	}
+
+	return upgradeable
 }
 
-// staysReady reports whether an instance that follows releases is as it should be although it
-// cannot go on: the newer version is rejected or waits, or the repository does not answer.
-func staysReady(core *v2alpha1.GitLabCore, upgradeable outcome.Outcome, action decision.Action) bool {
-	wait, waits := upgradeable.(outcome.Wait)
-	unreachable := waits && wait.Reason == v2alpha1.ReasonRepositoryUnreachable
-	follows := core.Spec.Version.Type != v2alpha1.VersionStatic
-	runsWithoutIndex := unreachable && core.Status.RanVersion() != ""
-	return follows && (isRejection(upgradeable) || action.Holds() || runsWithoutIndex)
-}
-
-// newerReleaseUnavailable reports whether a running instance follows releases, and the charts of a
-// newer one are not pulled, not checked yet or not all in the repository. Only Upgradeable reports
-// that, unless the spec has moved on to another major or minor.
-func newerReleaseUnavailable(inst instance, upgradeable outcome.Outcome) bool {
-	if inst.Core.Spec.Version.Type == v2alpha1.VersionStatic || inst.Recovered ||
-		!version.Covers(inst.Core.Spec.Version, inst.OldStatus.Version) {
+// isAutomaticUpgradeDelayed reports whether an instance follows new releases but stays on its version for
+// now: the next version is rejected or has to wait, or the chart repository does not answer.
+func isAutomaticUpgradeDelayed(core *v2alpha1.GitLabCore, upgradeable outcome.Outcome, action decision.Action) bool {
+	if core.Spec.Version.Type == v2alpha1.VersionStatic {
 		return false
 	}
-	switch o := upgradeable.(type) {
+	if isRejection(upgradeable) || action.Holds() {
+		return true
+	}
+
+	wait, isWait := upgradeable.(outcome.Wait)
+	repositoryUnreachable := isWait && wait.Reason == v2alpha1.ReasonRepositoryUnreachable
+	return repositoryUnreachable && core.Status.RanVersion() != ""
+}
+
+// isNewerReleaseUnavailable reports whether a running instance follows new releases, and the charts for
+// the next release are not pulled yet, not checked yet or not all in the repository.
+func isNewerReleaseUnavailable(inst instance, upgradeable outcome.Outcome) bool {
+	if inst.Core.Spec.Version.Type == v2alpha1.VersionStatic || inst.Recovered {
+		return false
+	}
+	if !version.Covers(inst.Core.Spec.Version, inst.OldStatus.Version) {
+		return false // The user has asked for another major or minor version, so Ready has to wait for it.
+	}
+
+	switch upgradeable := upgradeable.(type) {
 	case outcome.Wait:
-		return o.Reason == v2alpha1.ReasonChartPulling || o.Reason == v2alpha1.ReasonChartPullFailed ||
-			o.Reason == v2alpha1.ReasonUpgrading
+		return upgradeable.Reason == v2alpha1.ReasonChartPulling ||
+			upgradeable.Reason == v2alpha1.ReasonChartPullFailed ||
+			upgradeable.Reason == v2alpha1.ReasonUpgrading
 	case outcome.Refuse:
-		return o.Reason == v2alpha1.ReasonUpgradePathBroken
+		return upgradeable.Reason == v2alpha1.ReasonUpgradePathBroken
 	case outcome.Continue, outcome.Fail:
 	}
+
 	return false
 }

@@ -27,35 +27,37 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// CheckHelm stops a pass before its hooks and its migrations where they would run against a Helm
-// release that it may not adopt.
-func (r Reader) CheckHelm(ctx context.Context, inst Instance, pl plan.Plan) outcome.Outcome {
-	var problem string
+// maxHelmReleaseBytes limits how much of Helm's release Secret is decompressed.
+const maxHelmReleaseBytes = 16 << 20
+
+// CheckHelm refuses a resource that has the name of a Helm release which it may not adopt. It has to
+// run before the hooks and migrations, which would otherwise work on the data of that release.
+func (r Reader) CheckHelm(ctx context.Context, inst Instance, planned plan.Plan) outcome.Outcome {
+	var refusal string
 	var err error
 	switch {
-	case inst.Owner.AdoptChart != "": // The apply checks the chart of each object.
+	case inst.Owner.AdoptChart != "":
+		// The apply itself checks which chart each object comes from.
 	case inst.Owner.AdoptHelm:
-		problem, err = r.otherChart(ctx, inst.Owner.Release, plan.ChartOf(pl.Resource))
+		refusal, err = r.checkHelmChart(ctx, inst.Owner.Release, plan.ChartOf(planned.Resource))
 	case !inst.Ran():
-		problem, err = r.helmWorkload(ctx, inst.Owner.Release, pl.Rendered.Objects)
+		refusal, err = r.checkHelmWorkloads(ctx, inst.Owner.Release, planned.Rendered.Objects)
 	}
 
-	switch {
-	case err != nil:
+	if err != nil {
 		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
-	case problem != "":
-		return outcome.Refuse{Reason: v2alpha1.ReasonHelmReleaseExists, Message: problem}
+	}
+	if refusal != "" {
+		return outcome.Refuse{Reason: v2alpha1.ReasonHelmReleaseExists, Message: refusal}
 	}
 
 	return outcome.Continue{}
 }
 
-// helmWorkload names a rendered workload that Helm owns.
-func (r Reader) helmWorkload(
-	ctx context.Context,
-	key object.ReleaseKey,
-	objects []*unstructured.Unstructured,
-) (string, error) {
+// checkHelmWorkloads returns a refusal message if a rendered workload already exists and belongs to Helm.
+func (r Reader) checkHelmWorkloads(
+	ctx context.Context, key object.ReleaseKey, rendered []*unstructured.Unstructured,
+) (refusal string, err error) {
 	for _, kind := range []string{"Deployment", "StatefulSet"} {
 		list := &metav1.PartialObjectMetadataList{}
 		list.SetGroupVersionKind(appsv1.SchemeGroupVersion.WithKind(kind + "List"))
@@ -64,18 +66,13 @@ func (r Reader) helmWorkload(
 		}
 
 		for _, live := range list.Items {
-			rendered := func(o *unstructured.Unstructured) bool {
-				return o.GetKind() == kind && o.GetName() == live.Name
+			matchesLive := func(obj *unstructured.Unstructured) bool {
+				return obj.GetKind() == kind && obj.GetName() == live.Name
 			}
-			if apply.HelmOwns(key, &live) && slices.ContainsFunc(objects, rendered) {
-				return fmt.Sprintf(
-					"%s %s belongs to the Helm release %s/%s, so nothing is applied: set spec.adoptHelmRelease to true to take it over, "+
-						"or choose another name",
-					kind,
-					live.Name,
-					key.Namespace,
-					key.Name,
-				), nil
+			if apply.HelmOwns(key, &live) && slices.ContainsFunc(rendered, matchesLive) {
+				return fmt.Sprintf("%s %s belongs to the Helm release %s/%s, so nothing is applied: "+
+					"set spec.adoptHelmRelease to true to take it over, or choose another name",
+					kind, live.Name, key.Namespace, key.Name), nil
 			}
 		}
 	}
@@ -83,93 +80,94 @@ func (r Reader) helmWorkload(
 	return "", nil
 }
 
-// otherChart refuses the release of another chart: the author of a resource could otherwise name it
-// after an administrator's release and overwrite that one's objects. It goes by the oldest release
-// Secret, which that author cannot have added.
-func (r Reader) otherChart(ctx context.Context, key object.ReleaseKey, want string) (string, error) {
-	records, err := r.helmRecords(ctx, key)
-	if err != nil || len(records) == 0 {
+// checkHelmChart returns a refusal message if Helm installed the release from a different chart. Without
+// this check, a user could name a resource after an administrator's release and overwrite its objects.
+func (r Reader) checkHelmChart(
+	ctx context.Context, key object.ReleaseKey, chartName string,
+) (refusal string, err error) {
+	secrets, err := r.listHelmSecrets(ctx, key)
+	if err != nil || len(secrets) == 0 {
 		return "", err
 	}
 
-	oldest := slices.MinFunc(records, func(a, b metav1.PartialObjectMetadata) int {
+	// Only the oldest Secret is trusted, because the user could have added a newer one.
+	oldest := slices.MinFunc(secrets, func(a, b metav1.PartialObjectMetadata) int {
 		return a.CreationTimestamp.Compare(b.CreationTimestamp.Time)
 	})
+
 	var secret corev1.Secret
 	if err := r.Live.Get(ctx, client.ObjectKeyFromObject(&oldest), &secret); err != nil {
 		return "", fmt.Errorf("read Helm's release Secret %s: %w", oldest.Name, err)
 	}
-	if helmChartName(secret.Data["release"]) == want {
+	if helmChartName(secret.Data["release"]) == chartName {
 		return "", nil
 	}
 
-	return fmt.Sprintf(
-		"Helm's Secret %s holds no release of chart %s, so nothing is adopted: choose another name, or hand the objects over with labels",
-		oldest.Name,
-		want,
-	), nil
+	return fmt.Sprintf("Helm's Secret %s holds no release of chart %s, so nothing is adopted: "+
+		"choose another name, or hand the objects over with labels", oldest.Name, chartName), nil
 }
 
-// maxHelmRelease bounds what is unpacked of a release Secret.
-const maxHelmRelease = 16 << 20
-
-// helmChartName reads the chart's name from a release as Helm stores it: JSON, gzip, base64. It is
-// empty for anything else.
+// helmChartName returns the chart name in a release that Helm has stored, or "" if the data is invalid.
+// Helm stores JSON such as {"chart":{"metadata":{"name":"gitlab"}}}, gzipped and then base64-encoded.
 func helmChartName(stored []byte) string {
-	unpacked, err := gzip.NewReader(base64.NewDecoder(base64.StdEncoding, bytes.NewReader(stored)))
+	compressed := base64.NewDecoder(base64.StdEncoding, bytes.NewReader(stored))
+	decompressed, err := gzip.NewReader(compressed)
 	if err != nil {
 		return ""
 	}
-	var content struct {
+
+	var helmRelease struct {
 		Chart struct{ Metadata struct{ Name string } }
 	}
-	if json.NewDecoder(io.LimitReader(unpacked, maxHelmRelease)).Decode(&content) != nil {
+	decoder := json.NewDecoder(io.LimitReader(decompressed, maxHelmReleaseBytes))
+	if err := decoder.Decode(&helmRelease); err != nil {
 		return ""
 	}
-	return content.Chart.Metadata.Name
+
+	return helmRelease.Chart.Metadata.Name
 }
 
-func (r Reader) helmRecords(ctx context.Context, key object.ReleaseKey) ([]metav1.PartialObjectMetadata, error) {
+// listHelmSecrets returns the metadata of the Secrets in which Helm stores the revisions of a release.
+func (r Reader) listHelmSecrets(ctx context.Context, key object.ReleaseKey) ([]metav1.PartialObjectMetadata, error) {
 	list := &metav1.PartialObjectMetadataList{}
 	list.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("SecretList"))
-	err := r.Live.List(ctx, list, client.InNamespace(key.Namespace), client.MatchingLabels{
-		"owner": "helm",
-		"name":  key.Name,
-	})
-	if err != nil {
+
+	selector := client.MatchingLabels{"owner": "helm", "name": key.Name}
+	if err := r.Live.List(ctx, list, client.InNamespace(key.Namespace), selector); err != nil {
 		return nil, fmt.Errorf("list Helm's release Secrets: %w", err)
 	}
+
 	return list.Items, nil
 }
 
-// checkAdoption returns the condition Adopted once objects were applied, or nil to leave it. After
-// it is True, the cluster is not asked again until the spec changes.
+// checkAdoption returns the Adopted condition, or nil to leave it unchanged. An adoption is complete
+// when the objects are applied and the user has deleted Helm's release Secrets.
 func (r Reader) checkAdoption(ctx context.Context, inst Instance, stage decision.Stage) *metav1.Condition {
-	was := apimeta.FindStatusCondition(inst.OldStatus.Conditions, v2alpha1.ConditionAdopted)
-	adopted := was != nil && was.Status == metav1.ConditionTrue && was.ObservedGeneration == inst.Object.GetGeneration()
 	applied := stage == decision.Upgrading || stage == decision.CheckingWorkloads
-	if !inst.Owner.AdoptHelm || !applied || adopted {
+	if !inst.Owner.AdoptHelm || !applied {
+		return nil
+	}
+
+	// A complete adoption is not checked again until the spec changes.
+	previous := apimeta.FindStatusCondition(inst.OldStatus.Conditions, v2alpha1.ConditionAdopted)
+	adopted := previous != nil && previous.Status == metav1.ConditionTrue
+	if adopted && previous.ObservedGeneration == inst.Object.GetGeneration() {
 		return nil
 	}
 
 	key := inst.Owner.Release
-	records, err := r.helmRecords(ctx, key)
+	secrets, err := r.listHelmSecrets(ctx, key)
 	if err != nil {
 		logf.FromContext(ctx).Error(err, "condition Adopted is unchanged")
 		return nil
 	}
-	if len(records) == 0 {
-		return condition.True(
-			v2alpha1.ConditionAdopted,
-			v2alpha1.ReasonHelmRecordRemoved,
-			"Helm has no record of the release in this namespace",
-		)
+	if len(secrets) == 0 {
+		return condition.True(v2alpha1.ConditionAdopted, v2alpha1.ReasonHelmRecordRemoved,
+			"Helm has no record of the release in this namespace")
 	}
 
-	return condition.False(v2alpha1.ConditionAdopted, v2alpha1.ReasonHelmRecordRemains, fmt.Sprintf(
-		"do not run helm uninstall, upgrade or rollback: they can delete or change the running objects and their volumes. "+
-			"To finish the move, run: kubectl delete secret -n %s -l owner=helm,name=%s",
-		key.Namespace,
-		key.Name,
-	))
+	message := fmt.Sprintf("do not run helm uninstall, upgrade or rollback: "+
+		"they can delete or change the running objects and their volumes. "+
+		"To finish the move, run: kubectl delete secret -n %s -l owner=helm,name=%s", key.Namespace, key.Name)
+	return condition.False(v2alpha1.ConditionAdopted, v2alpha1.ReasonHelmRecordRemains, message)
 }

@@ -18,91 +18,100 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
-// sourceRef is a ConfigMap or Secret that a resource takes its version or its values from.
-type sourceRef struct{ kind, name string }
+// sourceRef names a source: a ConfigMap or Secret that a resource refers to in versionRef or valuesFrom.
+type sourceRef struct {
+	kind string
+	name string
+}
 
-// Track watches the kinds that an instance has on record, also in a process that may not apply them
-// for a while. If the reconcile annotation asks for it, it ends every back-off.
+// Track starts the drift watches for the kinds in the status, since a restarted operator may apply
+// nothing for a while. It also ends every back-off if the user has requested a reconcile by annotation.
 func (e *Engine) Track(inst Instance) {
 	if e.Drift != nil {
 		_ = e.Drift.Watch(inst.OldStatus.RenderedKinds) // Prepare tries again, and reports the error.
 	}
+
 	if inst.Requested() {
 		e.Memory.ForceFullPass(inst.UID())
 		e.Memory.hooksDone(inst.UID())
 	}
 }
 
-// Announce withdraws the last verdict when the object behind versionRef or valuesFrom has changed.
-// Such a change leaves the generation as it is, so Flux and Argo CD would take the old status for
-// the answer to their commit. They look within milliseconds, which is why this comes first in a
-// pass and reads only the cache. It returns the instance as it is stored then.
+// Announce marks a resource as reconciling when one of its sources has changed, and returns the
+// instance with the resource as it is then stored.
+//
+// Editing a source does not raise the resource's generation, so Flux and Argo CD would take the old
+// status for the result of their commit. They read it within milliseconds, which is why Announce comes
+// first in a reconcile and reads only from the cache.
 func (e *Engine) Announce(ctx context.Context, inst Instance, cached client.Reader) Instance {
-	seen, err := sourceVersions(ctx, cached, inst.Object)
+	versions, err := readSourceVersions(ctx, cached, inst.Object)
 	if err != nil {
-		return inst // The pass reads them again, and reports what goes wrong.
+		return inst // The reconcile reads the sources again, and reports the error then.
 	}
 
-	changed := e.Memory.changedSources(inst.UID(), seen)
-	judged := inst.OldStatus.ObservedGeneration == inst.Object.GetGeneration() &&
+	changed := e.Memory.updateSources(inst.UID(), versions)
+	statusLooksFinal := inst.OldStatus.ObservedGeneration == inst.Object.GetGeneration() &&
 		!apimeta.IsStatusConditionTrue(inst.OldStatus.Conditions, condition.Reconciling)
-	if len(changed) == 0 || !judged || inst.Suspended() {
+	if len(changed) == 0 || !statusLooksFinal || inst.Suspended() {
 		return inst
 	}
 
-	after := inst.copyObject()
-	status := after.GetReleaseStatus()
-	status.Conditions = condition.Summarise(status.Conditions, inst.stamp(), condition.Summary{
-		Outcome: outcome.Wait{
-			Reason:  v2alpha1.ReasonRenderPending,
-			Message: strings.Join(changed, " and ") + " changed, so the chart is rendered again",
-		},
-	})
-	if _, err := reconciler.WriteStatus(ctx, e.Client, inst.Object, after); err != nil {
+	summary := condition.Summary{Outcome: outcome.Wait{
+		Reason:  v2alpha1.ReasonRenderPending,
+		Message: strings.Join(changed, " and ") + " changed, so the chart is rendered again",
+	}}
+	updated := inst.copyObject()
+	status := updated.GetReleaseStatus()
+	status.Conditions = condition.Summarise(status.Conditions, inst.conditionStamp(), summary)
+
+	if _, err := reconciler.WriteStatus(ctx, e.Client, inst.Object, updated); err != nil {
 		logf.FromContext(ctx).V(1).Info("the status stays as it is until the end of the reconcile", "cause", err)
 		return inst
 	}
 
-	inst.Object = after // OldStatus keeps the last verdict, so that no event is sent again for a refusal that stays.
+	// OldStatus keeps the previous conditions, so that a lasting refusal does not get a second event.
+	inst.Object = updated
 	return inst
 }
 
-// sourceVersions returns the resource version of each source of a resource, empty for one that does not exist.
-func sourceVersions(ctx context.Context, cached client.Reader, o plan.Object) (map[sourceRef]string, error) {
+// readSourceVersions returns the resource version of each source. A missing source has an empty version.
+func readSourceVersions(ctx context.Context, cached client.Reader, resource plan.Object) (map[sourceRef]string, error) {
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
-	seen := map[sourceRef]string{}
-	for _, s := range sourcesOf(o) {
-		live := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: s.kind}}
-		err := cached.Get(ctx, client.ObjectKey{Namespace: o.GetNamespace(), Name: s.name}, live)
+
+	versions := map[sourceRef]string{}
+	for _, ref := range sourcesOf(resource) {
+		live := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: ref.kind}}
+		err := cached.Get(ctx, client.ObjectKey{Namespace: resource.GetNamespace(), Name: ref.name}, live)
 		if client.IgnoreNotFound(err) != nil {
-			return nil, err //nolint:wrapcheck // it is not shown
+			return nil, err //nolint:wrapcheck // the caller does not report the error
 		}
-		seen[s] = live.ResourceVersion
+		versions[ref] = live.ResourceVersion
 	}
-	return seen, nil
+
+	return versions, nil
 }
 
-func sourcesOf(o plan.Object) []sourceRef {
-	var version *v2alpha1.VersionReference
+// sourcesOf returns the sources in the spec of a resource. Only a GitLabCore has valuesFrom.
+func sourcesOf(resource plan.Object) []sourceRef {
+	var versionRef *v2alpha1.VersionReference
 	var valuesFrom []v2alpha1.ValuesReference
-	switch o := o.(type) {
+	switch resource := resource.(type) {
 	case *v2alpha1.GitLabCore:
-		version = o.Spec.Version.VersionRef
-		if o.Spec.Chart != nil {
-			valuesFrom = o.Spec.Chart.ValuesFrom
+		versionRef = resource.Spec.Version.VersionRef
+		if resource.Spec.Chart != nil {
+			valuesFrom = resource.Spec.Chart.ValuesFrom
 		}
 	case *v2alpha1.Siphon:
-		version = o.Spec.Version.VersionRef
+		versionRef = resource.Spec.Version.VersionRef
 	case *v2alpha1.Orbit:
-		version = o.Spec.Version.VersionRef
+		versionRef = resource.Spec.Version.VersionRef
 	}
 
 	var sources []sourceRef
-	if version != nil {
-		sources = append(sources, sourceRef{kind: string(v2alpha1.VersionReferenceConfigMap), name: version.Name})
+	if versionRef != nil {
+		sources = append(sources, sourceRef{kind: string(v2alpha1.VersionReferenceConfigMap), name: versionRef.Name})
 	}
-
 	for _, ref := range valuesFrom {
 		sources = append(sources, sourceRef{kind: string(ref.Kind), name: ref.Name})
 	}
@@ -110,17 +119,19 @@ func sourcesOf(o plan.Object) []sourceRef {
 	return sources
 }
 
-// changedSources records the sources of a resource, and names those that were different at the pass before.
-func (m *Memory) changedSources(owner types.UID, seen map[sourceRef]string) []string {
+// updateSources stores the resource versions of a resource's sources. It returns the sources that have
+// changed since the previous reconcile, each as "Kind name".
+func (m *Memory) updateSources(owner types.UID, versions map[sourceRef]string) (changed []string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	var changed []string
-	for s, before := range m.sources[owner] {
-		if now, still := seen[s]; still && now != before {
-			changed = append(changed, s.kind+" "+s.name)
+
+	for ref, previous := range m.sources[owner] {
+		if current, stillUsed := versions[ref]; stillUsed && current != previous {
+			changed = append(changed, ref.kind+" "+ref.name)
 		}
 	}
-	m.sources[owner] = seen
+	m.sources[owner] = versions
+
 	slices.Sort(changed)
 	return changed
 }

@@ -17,14 +17,29 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Selection chooses among the rendered objects. The zero value applies them all.
+// ApplyRequest asks to apply a rendered chart. RunHooks and RecordAttempt must have succeeded first.
+type ApplyRequest struct {
+	Target    Target
+	Rendering Rendering
+	Selection Selection
+	// AlreadyApplied lists the objects of the release that the caller has applied ahead of the hooks.
+	AlreadyApplied apply.ChangeSet
+	// Check is the result of validating the release.
+	Check Check
+	// Hooks is the result of RunHooks.
+	Hooks HooksResult
+	// Checkpoint is the result of RecordAttempt.
+	Checkpoint Checkpoint
+}
+
+// Selection limits an apply to some of the rendered objects. The zero value applies all of them.
 type Selection struct {
 	// Pick returns the objects to apply.
 	Pick func([]*unstructured.Unstructured) []*unstructured.Unstructured
-	// Postponed are Jobs that Pick leaves out for now. They are not pruned, Ready waits for them,
-	// and the next reconcile renders again.
+	// Postponed lists Jobs that Pick leaves out for now. They are not pruned, the Ready condition waits
+	// for them, and the next reconcile renders the chart again.
 	Postponed []object.Ref
-	// NotPruned stay although Pick leaves them out, and leave nothing for the next reconcile to do.
+	// NotPruned lists objects that are kept without being applied. Nothing waits for them.
 	NotPruned []object.Ref
 }
 
@@ -35,27 +50,17 @@ func (s Selection) pick(objects []*unstructured.Unstructured) []*unstructured.Un
 	return s.Pick(objects)
 }
 
-// ApplyRequest is a rendering whose hooks are done and whose attempt is on record.
-type ApplyRequest struct {
-	Target    Target
-	Rendering Rendering
-	Selection Selection
-	// Before are the objects of the release that the caller has applied already.
-	Before apply.ChangeSet
-	// Check is the verdict on the plan, Hooks the result of RunHooks, and Checkpoint the result of RecordAttempt.
-	Check      Check
-	Hooks      HooksResult
-	Checkpoint Checkpoint
-}
-
-// ApplyResult is the effect of an apply. The zero value says that nothing was applied.
+// ApplyResult describes an apply for the status. The zero value means that nothing was applied.
 type ApplyResult struct {
-	// Version is set if the release is applied whole, and GitLabVersion is the version of GitLab then.
-	Version, GitLabVersion string
-	// Rendered are all objects. They differ from those of the request if the chart was rendered
-	// again with generated Secrets.
+	// Version is the chart version. It is set only once the whole release is applied.
+	Version string
+	// GitLabVersion is the GitLab version that belongs to the applied release.
+	GitLabVersion string
+	// Rendered holds all objects, selected or not. They differ from the request's objects if the chart
+	// was rendered again with newly generated Secrets.
 	Rendered []*unstructured.Unstructured
-	// LastAppliedDigest identifies the stored copy of the objects. It is nil if the apply did not come to store them.
+	// LastAppliedDigest identifies the stored copy of the objects. It is nil if the apply ended before
+	// it tried to store them.
 	LastAppliedDigest *string
 
 	// excluded names the rendered objects that the release may not apply, each with the reason.
@@ -64,78 +69,82 @@ type ApplyResult struct {
 	rollout  Rollout
 }
 
-// Health returns the verdict on the applied workloads. It is empty if they are known to be healthy,
-// or were not checked.
+// Health returns the health of the applied workloads. The report is empty if they are already known
+// to be healthy, or were not checked.
 func (a ApplyResult) Health() health.Report { return a.rollout.Report }
 
-// Apply applies a release, prunes it and checks its workloads.
+// Apply applies a whole release, prunes the objects that are no longer rendered, and checks the workloads.
 func (e *Engine) Apply(ctx context.Context, inst Instance, req ApplyRequest) (ApplyResult, decision.Ending) {
-	out, applied := e.applyRendering(ctx, inst, req)
-	end := decision.Applying.End(applied.Outcome)
-	if end.Stops() {
-		e.remember(inst, applied, req.Check.Secrets)
-		return out, end
+	result, applied := e.applyRendering(ctx, inst, req)
+	ending := decision.Applying.End(applied.Outcome)
+	if ending.Stops() {
+		e.rememberApply(inst, applied, req.Check.Secrets)
+		return result, ending
 	}
 
-	out.Version = req.Target.Version()
-	out.GitLabVersion = req.Rendering.AppVersion
-	applied.Changes = slices.Concat(req.Before, applied.Changes)
-	applied.More = applied.More || len(req.Selection.Postponed) > 0
+	result.Version = req.Target.Version()
+	result.GitLabVersion = req.Rendering.AppVersion
+	applied.Changes = slices.Concat(req.AlreadyApplied, applied.Changes)
+	if len(req.Selection.Postponed) > 0 {
+		applied.More = true // A later reconcile has to create the postponed Jobs.
+	}
+
 	wanted := e.wantedAfter(inst, req, applied.Changes)
 	wanted.keep(applied.neededByKeptPods(), inst.OldStatus.RenderedKinds)
-	out.pruned = e.prune(ctx, inst, PruneRequest{
-		Target:     req.Target,
-		Keep:       wanted.objects,
-		Checkpoint: req.Checkpoint,
-	}, wanted.kinds)
-	if !out.pruned.complete() {
+	pruneRequest := PruneRequest{Target: req.Target, Keep: wanted.objects, Checkpoint: req.Checkpoint}
+	result.pruned = e.prune(ctx, inst, pruneRequest, wanted.kinds)
+	if !result.pruned.isComplete() {
 		applied.PendingPrune = &wanted
 	}
 
-	e.remember(inst, applied, req.Check.Secrets)
-	out.rollout, end = e.checkApplied(ctx, inst, slices.Concat(Workloads(applied.Changes), req.Selection.Postponed))
-	return out, end
+	e.rememberApply(inst, applied, req.Check.Secrets)
+
+	workloads := slices.Concat(Workloads(applied.Changes), req.Selection.Postponed)
+	result.rollout, ending = e.finishApply(ctx, inst, workloads)
+	return result, ending
 }
 
-// ApplyPart applies one step on the way to a version. It prunes nothing, and the version does not count as applied.
+// ApplyPart applies one step of an upgrade. It prunes nothing, and the version does not count as applied.
 func (e *Engine) ApplyPart(ctx context.Context, inst Instance, req ApplyRequest) (ApplyResult, decision.Ending) {
-	out, applied := e.applyRendering(ctx, inst, req)
-	applied.Changes = slices.Concat(req.Before, applied.Changes)
-	e.remember(inst, applied, req.Check.Secrets)
-	return out, decision.Upgrading.End(applied.Outcome)
+	result, applied := e.applyRendering(ctx, inst, req)
+	applied.Changes = slices.Concat(req.AlreadyApplied, applied.Changes)
+	e.rememberApply(inst, applied, req.Check.Secrets)
+
+	return result, decision.Upgrading.End(applied.Outcome)
 }
 
-// applyRendering applies the Secrets that the chart generates, and then the selected objects.
+// applyRendering applies the Secrets that the chart generates, and then the selected objects. The
+// ApplyResult is meant for the status, and the Applied for the engine's Memory.
 func (e *Engine) applyRendering(ctx context.Context, inst Instance, req ApplyRequest) (ApplyResult, Applied) {
-	rendering, o := e.generateSecrets(ctx, inst.Owner, req.Rendering)
-	if o.Stops() {
-		return ApplyResult{}, Applied{Digest: req.Target.digest, Outcome: o}
+	rendering, generated := e.generateSecrets(ctx, inst.Owner, req.Rendering)
+	if generated.Stops() {
+		return ApplyResult{}, Applied{Digest: req.Target.digest, Outcome: generated}
 	}
 
-	out := ApplyResult{Rendered: rendering.Objects}
+	result := ApplyResult{Rendered: rendering.Objects}
 	rendering.CompletedJobs = completedAmong(inst.OldStatus.CompletedJobs, rendering.Objects)
 	rendering.Objects = req.Selection.pick(rendering.Objects)
-	out.LastAppliedDigest = new(e.saveLastApplied(ctx, inst, rendering, lastApplied{
-		Version: req.Target.Version(),
-		Checked: &req.Check.checked,
-	}))
+
+	record := lastApplied{Version: req.Target.Version(), Checked: &req.Check.checked}
+	recordDigest := e.saveLastApplied(ctx, inst, rendering, record)
+	result.LastAppliedDigest = &recordDigest
+
 	applied := e.applyUncontested(ctx, inst, rendering, req.Target.digest)
-	applied.More = req.Hooks.completed != nil // The next reconcile deletes the finished hooks.
-	out.excluded = excluded(applied.Changes)
-	e.logChanges(
-		ctx,
-		inst,
-		req.Target.Version(),
-		applied.Changes,
-		e.Memory.Drifted(inst.UID(), applied.Digest, applied.Changes),
-	)
-	return out, applied
+	applied.More = req.Hooks.completed != nil // The next reconcile has to delete the finished hooks.
+	result.excluded = excluded(applied.Changes)
+
+	drifted := e.Memory.Drifted(inst.UID(), applied.Digest, applied.Changes)
+	e.logChanges(ctx, inst, req.Target.Version(), applied.Changes, drifted)
+
+	return result, applied
 }
 
-// applyUncontested applies the objects that are not left to another controller.
+// applyUncontested applies a rendering without its contested objects. An object is contested when
+// another controller keeps changing it, and the operator then leaves it alone for a while.
 func (e *Engine) applyUncontested(ctx context.Context, inst Instance, rendering Rendering, digest string) Applied {
-	rendering, skipped := skipContested(rendering, inst.Owner, e.Memory.Contested(inst.UID(), digest, inst.Now))
-	rendering.revertsUndo = e.revertsUndo(inst, digest)
+	contested := e.Memory.Contested(inst.UID(), digest, inst.Now)
+	rendering, skipped := skipContested(inst, rendering, contested)
+	rendering.revertsUndo = e.rolloutUndoFilter(inst, digest)
 
 	applied := e.applyStartable(ctx, inst, rendering)
 	applied.Digest = digest
@@ -144,125 +153,94 @@ func (e *Engine) applyUncontested(ctx context.Context, inst Instance, rendering 
 	return applied
 }
 
-// revertsUndo selects the workloads whose settings from kubectl rollout undo are removed: all for
-// an edit or on request, and otherwise those that changed while this process watched. The start of
-// an operator restarts no pod.
-func (e *Engine) revertsUndo(inst Instance, digest string) func(*unstructured.Unstructured) bool {
-	appliesEdit := digest != repairDigest(inst) && inst.OldStatus.HooksGeneration != inst.Object.GetGeneration()
-	asked := inst.Requested() || appliesEdit
-	prints := e.Memory.recall(inst.UID()).prints
-	return func(live *unstructured.Unstructured) bool {
-		left, watched := prints[object.RefOf(live)]
-		return asked || (watched && left != object.Fingerprint(live))
-	}
-}
-
-// Unchanged returns the work that an earlier reconcile with this target has left. It reports false
-// if the release has to be applied, because the inputs or an object have changed.
-func (r Reader) Unchanged(ctx context.Context, inst Instance, target Target) (Rest, bool) {
-	rest, unchanged := r.unchanged(ctx, inst, target.digest)
-	return rest, unchanged && inst.HooksDone(target.Version())
-}
-
-// ResumeRequest is a release that needs no apply.
-type ResumeRequest struct {
-	Target Target
-	// Rest is the result of Unchanged.
-	Rest Rest
-	// NotPruned stay although they are not rendered.
-	NotPruned []object.Ref
-}
-
-// Resume repeats an incomplete prune and checks the workloads. If the last apply failed a moment
-// ago, that is still the outcome.
-func (e *Engine) Resume(ctx context.Context, inst Instance, req ResumeRequest) (out ApplyResult, end decision.Ending) {
-	out.excluded = req.Rest.Excluded
-	if req.Rest.Failed != nil {
-		return out, decision.Applying.End(req.Rest.Failed)
-	}
-	if wanted := req.Rest.PendingPrune; wanted != nil {
-		out.pruned = e.prune(ctx, inst, PruneRequest{
-			Target: req.Target,
-			Keep:   slices.Concat(wanted.objects, req.NotPruned),
-		}, wanted.kinds)
-		if out.pruned.complete() {
-			e.Memory.update(inst.UID(), func(known *remembered) { known.pendingPrune = nil })
+// skipContested removes the contested objects from a rendering, and returns them as skipped changes.
+func skipContested(inst Instance, rendering Rendering, contested []object.Ref) (Rendering, apply.ChangeSet) {
+	var skipped apply.ChangeSet
+	uncontested := make([]*unstructured.Unstructured, 0, len(rendering.Objects))
+	for _, obj := range rendering.Objects {
+		// An object without a namespace is either cluster-scoped or in the namespace of the release.
+		i := slices.IndexFunc(contested, func(ref object.Ref) bool {
+			return ref.Same(object.RefOf(obj)) || ref.Same(inst.namespacedRef(obj))
+		})
+		if i < 0 {
+			uncontested = append(uncontested, obj)
+			continue
 		}
+
+		skipped = append(skipped, apply.Change{
+			Ref:    contested[i],
+			Action: apply.Skipped,
+			Reason: "another controller keeps changing it",
+		})
 	}
 
-	out.rollout, end = e.checkApplied(ctx, inst, req.Rest.Workloads)
-	return out, end
+	rendering.Objects = uncontested
+	return rendering, skipped
 }
 
-// checkApplied ends the reconcile of a release that is applied whole. No other ending lets Ready
-// become True, except a suspension.
-func (e *Engine) checkApplied(ctx context.Context, inst Instance, workloads []object.Ref) (Rollout, decision.Ending) {
-	if inst.Workloads != nil {
-		workloads = inst.Workloads
+// rolloutUndoFilter selects the workloads that lose the settings which "kubectl rollout undo" brought back.
+// That replaces pods, which merely starting the operator must never do. So unless the user has edited the
+// spec or requested a reconcile, it selects only workloads that changed after this process applied them.
+func (e *Engine) rolloutUndoFilter(inst Instance, digest string) func(*unstructured.Unstructured) bool {
+	correctsDrift := digest == driftCorrectionDigest(inst)
+	appliesEdit := !correctsDrift && inst.OldStatus.HooksGeneration != inst.Object.GetGeneration()
+	selectAll := inst.Requested() || appliesEdit
+	fingerprints := e.Memory.recall(inst.UID()).prints
+
+	return func(live *unstructured.Unstructured) bool {
+		if selectAll {
+			return true
+		}
+		fingerprint, known := fingerprints[object.RefOf(live)]
+		return known && fingerprint != object.Fingerprint(live)
 	}
+}
+
+// finishApply is the last step for a fully applied release. It protects the PVCs from Argo CD, checks
+// the workloads, and stops the sidecars of succeeded Jobs. Unless the resource is suspended, Ready can
+// only become True in a reconcile that gets here.
+func (e *Engine) finishApply(ctx context.Context, inst Instance, workloads []object.Ref) (Rollout, decision.Ending) {
 	if err := e.protectClaims(ctx, inst); err != nil {
 		logf.FromContext(ctx).Error(err, "a claim stays unprotected until the next reconcile")
 	}
-	rollout := e.Reader().CheckWorkloads(ctx, inst, HealthQuery{
-		Expected:      workloads,
-		CompletedJobs: inst.OldStatus.CompletedJobs,
-	})
+
+	query := HealthQuery{Expected: workloads, CompletedJobs: inst.OldStatus.CompletedJobs}
+	if inst.Workloads != nil {
+		query.Expected = inst.Workloads
+	}
+
+	rollout := e.Reader().CheckWorkloads(ctx, inst, query)
 	e.PatchJobs(ctx, StopPatches(rollout.Report))
 	rollout.contested = e.Reader().ContestedDrift(ctx, inst)
+
 	return rollout, decision.CheckingWorkloads.End(rollout.Available)
+}
+
+// rememberApply stores an apply in Memory, so that later reconciles with the same inputs can skip it.
+// It sends an event for each object that has just become contested.
+func (e *Engine) rememberApply(inst Instance, applied Applied, secrets values.Redactor) {
+	// A later reconcile may repeat this outcome without rendering, and would not know which values to mask.
+	applied.Outcome = withoutSecrets(applied.Outcome, secrets)
+	applied.At = inst.Now
+	applied.Namespace = inst.Owner.Release.Namespace
+
+	available := apimeta.FindStatusCondition(inst.OldStatus.Conditions, v2alpha1.ConditionAvailable)
+	previousApplyFailed := available != nil && available.Reason == v2alpha1.ReasonApplyFailed
+	applied.ServedWhileRefused = inst.OldStatus.Serving && previousApplyFailed
+
+	newlyContested := e.Memory.Remember(inst.UID(), applied)
+	for _, ref := range newlyContested {
+		e.Events.Eventf(inst.Object, nil, corev1.EventTypeWarning, v2alpha1.EventDriftContested, "Apply",
+			"another controller keeps changing %s; the operator leaves it alone for five minutes", ref)
+	}
 }
 
 // excluded names the objects that a release may not apply, each with the reason.
 func excluded(changes apply.ChangeSet) []string {
-	left := changes.Of(apply.Excluded)
-	out := make([]string, 0, len(left))
-	for _, c := range left {
-		out = append(out, c.Ref.String()+": "+c.Reason)
+	exclusions := changes.Of(apply.Excluded)
+	messages := make([]string, 0, len(exclusions))
+	for _, change := range exclusions {
+		messages = append(messages, change.Ref.String()+": "+change.Reason)
 	}
-	return out
-}
-
-// skipContested takes the objects that are left to another writer out of a rendering and says so of each.
-func skipContested(rendering Rendering, owner apply.Owner, contested []object.Ref) (Rendering, apply.ChangeSet) {
-	var left apply.ChangeSet
-	rendering.Objects = slices.DeleteFunc(slices.Clone(rendering.Objects), func(o *unstructured.Unstructured) bool {
-		ref := object.RefOf(o)
-		inside := ref
-		if inside.Namespace == "" {
-			inside.Namespace = owner.Release.Namespace
-		}
-
-		at := slices.IndexFunc(contested, func(c object.Ref) bool { return c.Same(ref) || c.Same(inside) })
-		if at >= 0 {
-			left = append(left, apply.Change{
-				Ref:    contested[at],
-				Action: apply.Skipped,
-				Reason: "another controller keeps changing it",
-			})
-		}
-
-		return at >= 0
-	})
-	return rendering, left
-}
-
-// union returns what is in one of the lists or both, sorted.
-func union(a, b []string) []string {
-	all := append(slices.Clone(a), b...)
-	slices.Sort(all)
-	return slices.Compact(all)
-}
-
-// remember lets the next passes be free, unless this one left something for the next to do.
-func (e *Engine) remember(inst Instance, a Applied, secrets values.Redactor) {
-	// The reconcile that repeats the outcome makes no plan, so it does not know the secrets.
-	a.Outcome = withoutSecrets(a.Outcome, secrets)
-	a.At = inst.Now
-	a.Namespace = inst.Owner.Release.Namespace
-	available := apimeta.FindStatusCondition(inst.OldStatus.Conditions, v2alpha1.ConditionAvailable)
-	a.ServedWhileRefused = inst.OldStatus.Serving && available != nil && available.Reason == v2alpha1.ReasonApplyFailed
-	for _, ref := range e.Memory.Remember(inst.UID(), a) {
-		e.Events.Eventf(inst.Object, nil, corev1.EventTypeWarning, v2alpha1.EventDriftContested, "Apply",
-			"another controller keeps changing %s; the operator leaves it alone for five minutes", ref)
-	}
+	return messages
 }

@@ -4,14 +4,13 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"maps"
-	"slices"
 	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -19,76 +18,102 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 )
 
-// prunableClaims returns the name prefixes of the claims that the applied StatefulSets create with
-// a label that Argo CD tracks.
-func prunableClaims(changes apply.ChangeSet) []string {
-	var out []string
-	for _, c := range changes {
-		if c.Live == nil || c.Live.GetKind() != "StatefulSet" {
-			continue
-		}
-
-		templates, _, _ := unstructured.NestedSlice(c.Live.Object, "spec", "volumeClaimTemplates")
-		for _, entry := range templates {
-			content, _ := entry.(map[string]any)
-			template := unstructured.Unstructured{Object: content}
-			labels := map[string]string{}
-			selector, _, _ := unstructured.NestedStringMap(c.Live.Object, "spec", "selector", "matchLabels")
-			maps.Copy(labels, template.GetLabels())
-			maps.Copy(labels, selector) // A claim gets these too.
-			if len(argocd.PruneProtection(labels, template.GetAnnotations())) > 0 {
-				out = append(out, template.GetName()+"-"+c.Live.GetName()+"-")
-			}
-		}
-	}
-
-	return out
-}
-
-// protectClaims keeps Argo CD from pruning those claims. It annotates the claims themselves,
-// because their templates are immutable.
+// protectClaims annotates the PVCs of a release's StatefulSets, so that Argo CD does not prune them.
+//
+// With label tracking, Argo CD prunes every object without an owner whose instance label names an
+// Application, and a PVC can inherit that label from its StatefulSet. The annotations go on the PVCs
+// themselves, because volumeClaimTemplates are immutable.
 func (e *Engine) protectClaims(ctx context.Context, inst Instance) error {
+	// The last apply has stored the result of prunableClaims.
 	prefixes := e.Memory.recall(inst.UID()).claims
 	if len(prefixes) == 0 {
 		return nil
 	}
 
-	c, err := e.ClientFor(inst.Owner.Release.Namespace)
+	namespace := inst.Owner.Release.Namespace
+	tenant, err := e.ClientFor(namespace)
 	if err != nil {
 		return err
 	}
 
-	list := &metav1.PartialObjectMetadataList{}
-	list.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("PersistentVolumeClaimList"))
-	if err := c.List(ctx, list, client.InNamespace(inst.Owner.Release.Namespace)); err != nil {
+	claims := &metav1.PartialObjectMetadataList{}
+	claims.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("PersistentVolumeClaimList"))
+	if err := tenant.List(ctx, claims, client.InNamespace(namespace)); err != nil {
 		return fmt.Errorf("list the claims of the StatefulSets: %w", err)
 	}
 
-	for _, claim := range list.Items {
-		missing := argocd.PruneProtection(claim.Labels, claim.Annotations)
-		if len(missing) == 0 || !slices.ContainsFunc(prefixes, func(prefix string) bool {
-			ordinal, ours := strings.CutPrefix(claim.Name, prefix)
-			_, err := strconv.ParseUint(ordinal, 10, 32)
-			return ours && err == nil
-		}) {
+	for _, claim := range claims.Items {
+		missingAnnotations := argocd.PruneProtection(claim.Labels, claim.Annotations)
+		if len(missingAnnotations) == 0 || !isStatefulSetClaim(claim.Name, prefixes) {
 			continue
 		}
-
-		patch, err := json.Marshal(map[string]metav1.ObjectMeta{"metadata": {
-			Annotations:     missing,
-			ResourceVersion: claim.ResourceVersion,
-		}})
-		if err == nil {
-			live := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{
-				Namespace: claim.Namespace,
-				Name:      claim.Name,
-			}}
-			err = c.Patch(ctx, live, client.RawPatch(types.MergePatchType, patch), client.FieldOwner(e.Manager))
-		}
-		if err != nil {
+		if err := e.annotateClaim(ctx, tenant, claim.ObjectMeta, missingAnnotations); err != nil {
 			return fmt.Errorf("protect PersistentVolumeClaim %s from pruning: %w", claim.Name, err)
 		}
 	}
 
 	return nil
+}
+
+// isStatefulSetClaim reports whether the name of a PVC consists of one of the prefixes and a pod's
+// ordinal, as in "repo-data-gitlab-gitaly-0".
+func isStatefulSetClaim(name string, prefixes []string) bool {
+	for _, prefix := range prefixes {
+		ordinal, hasPrefix := strings.CutPrefix(name, prefix)
+		if !hasPrefix {
+			continue
+		}
+		if _, err := strconv.ParseUint(ordinal, 10, 32); err == nil {
+			return true
+		}
+	}
+	return false
+}
+
+// annotateClaim sets annotations on a PVC. It fails if the PVC has changed since it was read.
+//
+//nolint:wrapcheck // the caller names the PVC in the error
+func (e *Engine) annotateClaim(
+	ctx context.Context, tenant client.Client, claim metav1.ObjectMeta, annotations map[string]string,
+) error {
+	patch, err := json.Marshal(map[string]metav1.ObjectMeta{
+		"metadata": {Annotations: annotations, ResourceVersion: claim.ResourceVersion},
+	})
+	if err != nil {
+		return err
+	}
+
+	target := &corev1.PersistentVolumeClaim{
+		ObjectMeta: metav1.ObjectMeta{Namespace: claim.Namespace, Name: claim.Name},
+	}
+	return tenant.Patch(ctx, target, client.RawPatch(types.MergePatchType, patch), client.FieldOwner(e.Manager))
+}
+
+// prunableClaims returns the name prefixes of the PVCs that the applied StatefulSets create and that
+// Argo CD could prune, such as "repo-data-gitlab-gitaly-".
+func prunableClaims(changes apply.ChangeSet) []string {
+	var prefixes []string
+	for _, change := range changes {
+		live := change.Live
+		if live == nil || live.GetKind() != "StatefulSet" {
+			continue
+		}
+
+		// The API server has validated the StatefulSet, so these fields have the right types.
+		templates, _, _ := unstructured.NestedSlice(live.Object, "spec", "volumeClaimTemplates")
+		selector, _, _ := unstructured.NestedStringMap(live.Object, "spec", "selector", "matchLabels")
+
+		for _, entry := range templates {
+			content, _ := entry.(map[string]any)
+			template := unstructured.Unstructured{Object: content}
+
+			// Kubernetes gives a PVC the labels of both its template and the StatefulSet's selector.
+			claimLabels := labels.Merge(template.GetLabels(), selector)
+			if len(argocd.PruneProtection(claimLabels, template.GetAnnotations())) > 0 {
+				prefixes = append(prefixes, template.GetName()+"-"+live.GetName()+"-")
+			}
+		}
+	}
+
+	return prefixes
 }

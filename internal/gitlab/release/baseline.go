@@ -3,9 +3,9 @@ package release
 import (
 	"context"
 	"fmt"
-	"slices"
 	"sync"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -16,112 +16,127 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
-// Baseline is what a release was last applied as, for the check of its next plan. It compares with
-// that and not with an earlier spec, so a change counts whichever object it comes through.
+// Baseline is the last applied state of a release, with which the checks compare the next plan.
+// Comparing with the previous spec instead would miss a change that arrives through another object,
+// such as a ConfigMap in valuesFrom.
 type Baseline struct {
 	reader Reader
 	inst   Instance
 	facts  plan.Facts
 
-	once    sync.Once
-	last    lastApplied
-	lastErr error
+	// loadOnce guards stored and storedErr, which cache the stored copy of the last apply.
+	loadOnce  sync.Once
+	stored    lastApplied
+	storedErr error
 }
 
-// Baseline returns the baseline of an instance.
+// Baseline returns the baseline of an instance. It reads from the cluster only when a check needs it.
 func (r Reader) Baseline(inst Instance, facts plan.Facts) *Baseline {
 	return &Baseline{reader: r, inst: inst, facts: facts}
 }
 
-func (b *Baseline) read(ctx context.Context) (lastApplied, error) {
-	b.once.Do(func() { b.last, b.lastErr = b.reader.decodeLastApplied(ctx, b.inst) })
-	return b.last, b.lastErr
-}
-
-// Plan is nil: the values that were applied are not kept.
+// Plan always returns nil, because the operator does not keep the values that it has applied.
 func (*Baseline) Plan(context.Context) *plan.Plan { return nil }
 
-// Applied returns the live objects, and the copy of what was applied last.
+// Applied returns the live objects and the stored copy of the last apply. Both are empty for a new release.
 func (b *Baseline) Applied(ctx context.Context, next *plan.Plan) (plan.Applied, error) {
 	if next.Resource.Object().GetReleaseStatus().RanVersion() == "" {
 		return plan.Applied{}, nil
 	}
+
 	live, err := plan.LiveOf(ctx, b.facts, next.Release)
-	return plan.Applied{
-		Objects: live,
-		Stored: sync.OnceValue(func() *render.Result {
-			last, _ := b.read(ctx) // Without it a loss is still held, and the API server refuses the rest itself.
-			return next.OrLive(last.Objects, live)
-		}),
-	}, err
+	storedObjects := sync.OnceValue(func() *render.Result {
+		// The error is ignored. Without the copy, the checks still block a change that loses data, and
+		// the API server itself refuses an invalid update.
+		stored, _ := b.loadStored(ctx)
+		return next.OrLive(stored.Objects, live)
+	})
+
+	return plan.Applied{Objects: live, Stored: storedObjects}, err
 }
 
-// Bindings returns those of the version record. Helm or an earlier operator left none, and the live objects tell them.
+// Bindings returns where the release has kept its data so far, such as its database and buckets. The
+// version record normally lists them. Helm and older operators did not record them, so for their
+// releases the bindings are read from the live objects.
 func (b *Baseline) Bindings(ctx context.Context, next *plan.Plan, record plan.History) (binding.Set, error) {
 	if record.Of == next.Release.Name && len(record.Bindings.Places) > 0 {
 		return record.Bindings, nil
 	}
-	ran := next.Resource.Object().GetReleaseStatus().RanVersion()
-	if (ran == "" && !b.inst.Owner.AdoptHelm) ||
-		(ran == next.Target && b.inst.OldStatus.EffectiveValuesDigest == next.ValuesDigest()) {
-		return binding.Set{}, nil
+
+	runningVersion := next.Resource.Object().GetReleaseStatus().RanVersion()
+	if runningVersion == "" && !b.inst.Owner.AdoptHelm {
+		return binding.Set{}, nil // A new release has no data yet.
 	}
-	live, err := b.liveCounterparts(ctx, next)
+	if runningVersion == next.Target && b.inst.OldStatus.EffectiveValuesDigest == next.ValuesDigest() {
+		return binding.Set{}, nil // The same chart with the same values moves no data.
+	}
+
+	live, err := b.readLiveCounterparts(ctx, next)
 	return binding.Of(live, next.Release.Namespace), err
 }
 
-// Tolerance returns the errors that the release was last applied with. Without a record of them,
-// the status tells whether the values are the same, and that there were none: ConfigWarning would
-// list them.
+// Tolerance returns the validation errors that the release already had at its last apply, so that the
+// checks can tell them from the errors that a change introduces.
 func (b *Baseline) Tolerance(ctx context.Context, next *plan.Plan) (plan.Tolerance, error) {
 	if !b.inst.Ran() {
 		return plan.Tolerance{}, nil
 	}
 
-	last, err := b.read(ctx)
-	if err == nil && len(last.Objects) == 0 && b.inst.keepsLastApplied() {
-		last.Checked, err = b.reader.unconfirmedCheck(ctx, b.inst)
+	stored, err := b.loadStored(ctx)
+	copyMissing := b.inst.keepsLastApplied() && len(stored.Objects) == 0
+	if err == nil && copyMissing {
+		// The copy may just be newer than the cached status that has to confirm it.
+		stored.Checked, err = b.reader.readUnconfirmedCheck(ctx, b.inst)
 	}
-	if last.Checked != nil {
-		return last.Checked.Tolerance(next), nil
+	if stored.Checked != nil {
+		return stored.Checked.Tolerance(next), nil
 	}
 
+	// If the copy is lost, a status without ConfigWarning shows that there were no errors. That does
+	// not hold for a copy that exists without a check: an older operator wrote it, under other rules.
 	status := b.inst.OldStatus
-	// A copy without the record is an earlier operator's, which had other rules.
-	lost := b.inst.keepsLastApplied() && len(last.Objects) == 0 && status.EffectiveValuesDigest != ""
+	copyLost := copyMissing && status.EffectiveValuesDigest != ""
+	hasWarnings := apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionConfigWarning) != nil
+
 	return plan.Tolerance{
 		Unchanged: status.EffectiveValuesDigest == next.ValuesDigest(),
-		Known:     lost && apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionConfigWarning) == nil,
+		Known:     copyLost && !hasWarnings,
 	}, err
 }
 
-// liveCounterparts returns the live ConfigMaps and workloads that have the name of a rendered one.
-func (b *Baseline) liveCounterparts(ctx context.Context, pl *plan.Plan) ([]*unstructured.Unstructured, error) {
-	c, err := b.reader.tenant(pl.Release.Namespace)
+func (b *Baseline) loadStored(ctx context.Context) (lastApplied, error) {
+	b.loadOnce.Do(func() {
+		b.stored, b.storedErr = b.reader.loadLastApplied(ctx, b.inst)
+	})
+	return b.stored, b.storedErr
+}
+
+// readLiveCounterparts returns the live version of each rendered ConfigMap and workload that exists.
+func (b *Baseline) readLiveCounterparts(ctx context.Context, next *plan.Plan) ([]*unstructured.Unstructured, error) {
+	tenant, err := b.reader.tenantReader(next.Release.Namespace)
 	if err != nil {
 		return nil, err
 	}
 
-	var out []*unstructured.Unstructured
-	for _, rendered := range pl.Rendered.Objects {
-		if !slices.Contains([]string{"ConfigMap", "Deployment", "StatefulSet"}, rendered.GetKind()) {
+	var counterparts []*unstructured.Unstructured
+	for _, rendered := range next.Rendered.Objects {
+		kind := rendered.GetKind()
+		if kind != "ConfigMap" && kind != "Deployment" && kind != "StatefulSet" {
 			continue
 		}
+
 		live := &unstructured.Unstructured{}
 		live.SetGroupVersionKind(rendered.GroupVersionKind())
-		err := c.Get(ctx, client.ObjectKey{Namespace: pl.Release.Namespace, Name: rendered.GetName()}, live)
-		if client.IgnoreNotFound(err) != nil {
-			return nil, fmt.Errorf(
-				"read %s %s to compare where its data is: %w",
-				rendered.GetKind(),
-				rendered.GetName(),
-				err,
-			)
+		err := tenant.Get(ctx, client.ObjectKey{Namespace: next.Release.Namespace, Name: rendered.GetName()}, live)
+		if apierrors.IsNotFound(err) {
+			continue
 		}
-		if err == nil {
-			out = append(out, live)
+		if err != nil {
+			return nil, fmt.Errorf("read %s %s to compare where its data is: %w", kind, rendered.GetName(), err)
 		}
+
+		counterparts = append(counterparts, live)
 	}
 
-	return out, nil
+	return counterparts, nil
 }

@@ -13,27 +13,36 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Check is the verdict on the plan that a reconcile applies.
+// Check carries the result of validating a release to the end of the reconcile, where its warnings
+// become conditions and its digests go into the status.
 type Check struct {
-	// Secrets are those in the values of the plan.
+	// Secrets masks the secret values of the release in messages.
 	Secrets values.Redactor
 
-	// The digests of the values and the policies go into the status, and checked into the copy of the applied objects.
-	effectiveDigest, writtenDigest string
-	policies                       *v2alpha1.PolicyStatus
-	checked                        plan.Checked
-	// config are the warnings about the configuration, and change those about the step that leads to it.
-	config, change []finding.Fault
-	// changed says that the values or the chart are not those of the last reconcile.
-	changed bool
-	// skipped names the rendered objects that an administrator creates. Most charts have some, so
-	// only an event names them.
-	skipped string
-	// skippedDigest identifies those objects in the status.
+	// effectiveDigest identifies the values, including the operator's defaults.
+	effectiveDigest string
+	// writtenDigest identifies only the values that the user wrote.
+	writtenDigest string
+	// policies is the new status.policies.
+	policies *v2alpha1.PolicyStatus
+	// checked is stored with the applied objects, so that the next check knows which errors are not new.
+	checked plan.Checked
+
+	// configWarnings are the findings about the configuration itself.
+	configWarnings []finding.Fault
+	// changeWarnings are the findings about the change from the previous configuration.
+	changeWarnings []finding.Fault
+	// inputsChanged is true if the values or the chart version differ from the last reconcile.
+	inputsChanged bool
+
+	// skippedMessage names the rendered objects that an administrator has to create. Most charts have
+	// such objects, so they get an event and no condition.
+	skippedMessage string
+	// skippedDigest identifies the skipped objects in the status, so that the event is not repeated.
 	skippedDigest string
 }
 
-// CheckRequest is a plan that was reviewed.
+// CheckRequest holds a plan and the results of its review.
 type CheckRequest struct {
 	Target  Target
 	Plan    plan.Plan
@@ -43,101 +52,110 @@ type CheckRequest struct {
 	Outcome outcome.Outcome
 }
 
-// NewCheck keeps the findings that do not stop the reconcile: warnings, and the errors that a
-// running release goes on with. Missing objects have a condition of their own.
+// NewCheck collects the findings that do not stop the reconcile. These are the warnings, and the errors
+// that are tolerated because the release is already running.
 func NewCheck(inst Instance, req CheckRequest) *Check {
-	c := &Check{
+	check := &Check{
 		Secrets:         RedactorOf(req.Plan),
 		effectiveDigest: req.Plan.ValuesDigest(),
 		writtenDigest:   req.Plan.WrittenDigest(),
 		policies:        inst.policiesAfter(req.Plan, req.Target.Part),
 		checked:         req.Checked,
 	}
-	c.changed = inst.OldStatus.EffectiveValuesDigest != c.effectiveDigest ||
-		inst.OldStatus.RanVersion() != req.Target.Version()
+
+	valuesChanged := inst.OldStatus.EffectiveValuesDigest != check.effectiveDigest
+	versionChanged := inst.OldStatus.RanVersion() != req.Target.Version()
+	check.inputsChanged = valuesChanged || versionChanged
+
 	faults := req.Verdict.Faults
 	if req.Outcome.Stops() {
 		faults = req.Verdict.Warnings()
 	}
 
-	faults = slices.DeleteFunc(slices.Clone(faults), func(f finding.Fault) bool {
-		return f.Code == finding.ReferenceMissing &&
-			slices.ContainsFunc(req.Plan.Missing, func(m plan.MissingObject) bool {
-				return m.Field == f.Field
-			})
-	})
-	for _, f := range faults {
+	for _, fault := range faults {
 		switch {
-		case f.Code == finding.ObjectSkipped:
-			c.skipped = f.Explanation().Text()
-			c.skippedDigest = plan.SkippedDigest(f)
-		case f.Code == finding.UpdateRefused: // The API server gives its own answer in this pass.
-		case f.Transition:
-			c.change = append(c.change, f)
+		case isAboutMissingObject(fault, req.Plan.Missing):
+			// The ReferencesResolved condition reports missing objects.
+		case fault.Code == finding.UpdateRefused:
+			// The apply is about to get the API server's own answer.
+		case fault.Code == finding.ObjectSkipped:
+			check.skippedMessage = fault.Explanation().Text()
+			check.skippedDigest = plan.SkippedDigest(fault)
+		case fault.Transition:
+			check.changeWarnings = append(check.changeWarnings, fault)
 		default:
-			c.config = append(c.config, f)
+			check.configWarnings = append(check.configWarnings, fault)
 		}
 	}
 
-	return c
+	return check
 }
 
-// WithOldValues returns the check of a plan whose values are not applied, so that the status keeps its digests.
+func isAboutMissingObject(fault finding.Fault, missing []plan.MissingObject) bool {
+	if fault.Code != finding.ReferenceMissing {
+		return false
+	}
+	return slices.ContainsFunc(missing, func(obj plan.MissingObject) bool { return obj.Field == fault.Field })
+}
+
+// WithOldValues returns a copy that leaves the digests of the values in the status unchanged. It is for
+// values that were checked but not applied.
 func (c Check) WithOldValues(inst Instance) *Check {
 	c.effectiveDigest = inst.OldStatus.EffectiveValuesDigest
 	c.writtenDigest = inst.OldStatus.WrittenValuesDigest
 	return &c
 }
 
-// OnlyWarnings returns the check of a plan that was only tried. The status keeps its policies too.
+// OnlyWarnings is like WithOldValues, but also leaves status.policies unchanged. It is for a trial render.
 func (c Check) OnlyWarnings(inst Instance) *Check {
 	c.policies = inst.OldStatus.Policies
 	return c.WithOldValues(inst)
 }
 
-// ConfigWarning returns the first warning of a code about the configuration, or nil.
+// ConfigWarning returns the first configuration warning with the given code, or nil.
 func (c Check) ConfigWarning(code finding.Code) *finding.Fault {
-	if at := slices.IndexFunc(c.config, func(f finding.Fault) bool { return f.Code == code }); at >= 0 {
-		return &c.config[at]
+	for i := range c.configWarnings {
+		if c.configWarnings[i].Code == code {
+			return &c.configWarnings[i]
+		}
 	}
 	return nil
 }
 
-// conditions sets or removes the conditions of the warnings. No check finds the warnings of
-// a change once it is applied, so they stay until the next change.
-func (c Check) conditions(list []metav1.Condition, at condition.Pass) []metav1.Condition {
-	list = withWarnings(list, at, v2alpha1.ConditionConfigWarning, c.config)
-	if c.changed || len(c.change) > 0 {
-		list = withWarnings(list, at, v2alpha1.ConditionChangeWarning, c.change)
+// updateConditions sets or removes the ConfigWarning and ChangeWarning conditions.
+func (c Check) updateConditions(conditions []metav1.Condition, stamp condition.Pass) []metav1.Condition {
+	conditions = setWarningCondition(conditions, stamp, v2alpha1.ConditionConfigWarning, c.configWarnings)
+
+	// Once a change is applied, no check finds its warnings again. They are kept until the next change.
+	if !c.inputsChanged && len(c.changeWarnings) == 0 {
+		return conditions
 	}
-	return list
+
+	return setWarningCondition(conditions, stamp, v2alpha1.ConditionChangeWarning, c.changeWarnings)
 }
 
-// withWarnings sets a condition that lists findings, or removes it for none. Its reason is the code
-// that all have in common.
-func withWarnings(
-	list []metav1.Condition,
-	at condition.Pass,
-	conditionType string,
-	faults []finding.Fault,
+// setWarningCondition sets a condition that lists the warnings, or removes it if there are none. Its
+// reason is the code of the warnings, or the condition's type if their codes differ.
+func setWarningCondition(
+	conditions []metav1.Condition, stamp condition.Pass, conditionType string, warnings []finding.Fault,
 ) []metav1.Condition {
-	if len(faults) == 0 {
-		return condition.Without(list, conditionType)
+	if len(warnings) == 0 {
+		return condition.Without(conditions, conditionType)
 	}
 
-	reason := string(faults[0].Code)
-	found := make([]string, len(faults))
-	for i, f := range finding.StandInOnce(faults) {
-		found[i] = f.Field + ": " + f.Text()
-		if f.Code != faults[0].Code {
+	reason := string(warnings[0].Code)
+	messages := make([]string, len(warnings))
+	for i, warning := range finding.StandInOnce(warnings) {
+		messages[i] = warning.Field + ": " + warning.Text()
+		if warning.Code != warnings[0].Code {
 			reason = conditionType
 		}
 	}
 
-	return condition.Merge(list, at, metav1.Condition{
+	return condition.Merge(conditions, stamp, metav1.Condition{
 		Type:    conditionType,
 		Status:  metav1.ConditionTrue,
 		Reason:  reason,
-		Message: condition.Join(found),
+		Message: condition.Join(messages),
 	})
 }

@@ -1,7 +1,6 @@
 package release
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,87 +13,75 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
-// Checkpoint has the fields of the status that are written ahead of an apply, so that a crash loses
-// neither of them. If that write fails, the final status still gets them. The zero value changes
-// nothing.
+// errResourceDeleted means that the resource was deleted during its reconcile, so nothing more may be applied.
+var errResourceDeleted = errors.New("the resource is gone")
+
+// Checkpoint holds the status fields that are written before an apply, so that they survive a crash in
+// the middle of it. If that early write fails, the final status still gets the fields. The zero value
+// changes nothing.
 type Checkpoint struct {
-	// kinds are those that the release may own, and attempted is the version floor.
-	kinds     []string
-	attempted string
-	// resourceVersion is the version of the resource after the write.
+	// kinds lists the kinds of objects that the release may own. A prune searches only these kinds.
+	kinds []string
+	// attemptedVersion is the chart version about to be applied. No older version may follow it.
+	attemptedVersion string
+	// resourceVersion is the resource's version after the checkpoint was written, and empty before.
 	resourceVersion string
 }
 
-// Over returns a status with the fields of the checkpoint.
-func (c Checkpoint) Over(status v2alpha1.ReleaseStatus) v2alpha1.ReleaseStatus {
+// Overlay returns the status with the fields of the checkpoint set.
+func (c Checkpoint) Overlay(status v2alpha1.ReleaseStatus) v2alpha1.ReleaseStatus {
 	if c.kinds != nil {
 		status.RenderedKinds = c.kinds
 	}
-	status.LastAttemptedVersion = cmp.Or(c.attempted, status.LastAttemptedVersion)
+	if c.attemptedVersion != "" {
+		status.LastAttemptedVersion = c.attemptedVersion
+	}
 	return status
 }
 
-// Base returns the resource that the next write of the status is compared with.
+// Base returns the resource on which the next status write is based. It carries the resource version
+// of the checkpoint, so that the two writes do not conflict.
 func (c Checkpoint) Base(inst Instance) plan.Object {
 	if c.resourceVersion == "" {
 		return inst.Object
 	}
+
 	base := inst.copyObject()
 	base.SetResourceVersion(c.resourceVersion)
 	return base
 }
 
-// errGone says that a resource was deleted during its pass, so that nothing may be applied for it any more.
-var errGone = errors.New("the resource is gone")
-
-func (e *Engine) writeCheckpoint(ctx context.Context, inst Instance, c Checkpoint) (Checkpoint, error) {
-	after := inst.copyObject()
-	*after.GetReleaseStatus() = c.Over(inst.OldStatus)
-	after.GetReleaseStatus().Conditions = slices.Clone(
-		inst.Object.GetReleaseStatus().Conditions,
-	) // Announce may have withdrawn Ready.
-	written, err := reconciler.WriteStatus(ctx, e.Client, c.Base(inst), after)
-	if err != nil {
-		return c, fmt.Errorf("write the status: %w", err)
-	}
-	if !written {
-		return c, errGone
-	}
-	c.resourceVersion = after.GetResourceVersion()
-	return c, nil
-}
-
-// Prepare renders a plan again with the live Secrets that its chart looks up. It records and
-// watches the kinds of the release, so that the caller may apply objects that come before the
-// hooks.
-func (e *Engine) Prepare(ctx context.Context, inst Instance, pl plan.Plan) (Rendering, Checkpoint, decision.Ending) {
-	if o := e.Reader().CheckHelm(ctx, inst, pl); o.Stops() {
-		return Rendering{}, Checkpoint{}, decision.Planning.End(o)
+// Prepare renders a plan again with the live Secrets that its chart looks up, and then records and
+// watches the rendered kinds. After that, the caller may apply the objects that precede the hooks.
+func (e *Engine) Prepare(
+	ctx context.Context, inst Instance, planned plan.Plan,
+) (Rendering, Checkpoint, decision.Ending) {
+	if helmCheck := e.Reader().CheckHelm(ctx, inst, planned); helmCheck.Stops() {
+		return Rendering{}, Checkpoint{}, decision.Planning.End(helmCheck)
 	}
 
-	rendering, o := e.renderLive(ctx, inst.Owner, pl.Request(), *pl.Rendered)
-	if o.Stops() {
-		return rendering, Checkpoint{}, decision.Planning.End(o)
+	rendering, renderOutcome := e.renderLive(ctx, inst.Owner, planned.Request(), *planned.Rendered)
+	if renderOutcome.Stops() {
+		return rendering, Checkpoint{}, decision.Planning.End(renderOutcome)
 	}
 
-	c := Checkpoint{kinds: union(inst.OldStatus.RenderedKinds, e.Kinds(inst.Owner.Release, rendering.Result))}
-	if len(c.kinds) > len(inst.OldStatus.RenderedKinds) {
-		var err error
-		if c, err = e.writeCheckpoint(ctx, inst, c); err != nil {
-			return rendering, c, decision.Recording.Fail(
-				v2alpha1.ReasonApplyFailed,
-				fmt.Errorf("record the kinds of %s before applying them: %w", inst.Owner.Release, err),
-			)
+	renderedKinds := e.Kinds(inst.Owner.Release, rendering.Result)
+	checkpoint := Checkpoint{kinds: sortedUnion(inst.OldStatus.RenderedKinds, renderedKinds)}
+	hasNewKinds := len(checkpoint.kinds) > len(inst.OldStatus.RenderedKinds)
+	if hasNewKinds {
+		if err := e.writeCheckpoint(ctx, inst, &checkpoint); err != nil {
+			err = fmt.Errorf("record the kinds of %s before applying them: %w", inst.Owner.Release, err)
+			return rendering, checkpoint, decision.Recording.Fail(v2alpha1.ReasonApplyFailed, err)
 		}
 	}
-	if e.Drift == nil {
-		return rendering, c, decision.Ending{}
-	}
-	if err := e.Drift.Watch(c.kinds); err != nil {
-		return rendering, c, decision.Recording.Fail(v2alpha1.ReasonDiscoveryFailed, err)
+
+	if e.Drift != nil {
+		if err := e.Drift.Watch(checkpoint.kinds); err != nil {
+			return rendering, checkpoint, decision.Recording.Fail(v2alpha1.ReasonDiscoveryFailed, err)
+		}
 	}
 
-	return rendering, c, decision.Ending{}
+	return rendering, checkpoint, decision.Ending{}
 }
 
 // AttemptRequest describes an apply that is about to begin.
@@ -106,25 +93,52 @@ type AttemptRequest struct {
 	Checkpoint Checkpoint
 }
 
-// RecordAttempt raises the version floor and writes the inventory, before the first migration of the version can start.
+// RecordAttempt writes status.lastAttemptedVersion and the inventory of objects. It runs before the
+// first migration can start, so that an older version is never applied to a migrated database.
 func (e *Engine) RecordAttempt(ctx context.Context, inst Instance, req AttemptRequest) (Checkpoint, decision.Ending) {
-	c := req.Checkpoint
-	c.attempted = req.Target.Version()
-	if inst.OldStatus.LastAttemptedVersion != c.attempted {
-		var err error
-		if c, err = e.writeCheckpoint(ctx, inst, c); err != nil {
-			return c, decision.Preparing.Fail(
-				v2alpha1.ReasonApplyFailed,
-				fmt.Errorf("record the version of %s before applying it: %w", inst.Owner.Release, err),
-			)
+	checkpoint := req.Checkpoint
+	checkpoint.attemptedVersion = req.Target.Version()
+	if inst.OldStatus.LastAttemptedVersion != checkpoint.attemptedVersion {
+		if err := e.writeCheckpoint(ctx, inst, &checkpoint); err != nil {
+			err = fmt.Errorf("record the version of %s before applying it: %w", inst.Owner.Release, err)
+			return checkpoint, decision.Preparing.Fail(v2alpha1.ReasonApplyFailed, err)
 		}
 	}
 
-	inherited, err := e.writeInventory(ctx, inst, req)
-	c.kinds = union(c.Over(inst.OldStatus).RenderedKinds, inherited)
+	// Objects may have been taken over before an error, so their kinds are kept in either case.
+	inheritedKinds, err := e.writeInventory(ctx, inst, req)
+	checkpoint.kinds = sortedUnion(checkpoint.Overlay(inst.OldStatus).RenderedKinds, inheritedKinds)
 	if err != nil {
-		return c, decision.Preparing.Fail(v2alpha1.ReasonRecordFailed, err)
+		return checkpoint, decision.Preparing.Fail(v2alpha1.ReasonRecordFailed, err)
 	}
 
-	return c, decision.Preparing.End(outcome.Continue{})
+	return checkpoint, decision.Preparing.End(outcome.Continue{})
+}
+
+// writeCheckpoint writes a checkpoint into the status, and updates the checkpoint's resource version.
+func (e *Engine) writeCheckpoint(ctx context.Context, inst Instance, checkpoint *Checkpoint) error {
+	updated := inst.copyObject()
+	status := updated.GetReleaseStatus()
+	*status = checkpoint.Overlay(inst.OldStatus)
+
+	// Announce may have withdrawn Ready since OldStatus was read, and this write must not bring it back.
+	status.Conditions = slices.Clone(inst.Object.GetReleaseStatus().Conditions)
+
+	written, err := reconciler.WriteStatus(ctx, e.Client, checkpoint.Base(inst), updated)
+	if err != nil {
+		return fmt.Errorf("write the status: %w", err)
+	}
+	if !written {
+		return errResourceDeleted
+	}
+
+	checkpoint.resourceVersion = updated.GetResourceVersion()
+	return nil
+}
+
+// sortedUnion returns the strings of both lists, sorted and without duplicates.
+func sortedUnion(a, b []string) []string {
+	all := append(slices.Clone(a), b...)
+	slices.Sort(all)
+	return slices.Compact(all)
 }

@@ -19,161 +19,183 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// digestsKey is the one key of the Secret that holds the digests.
-const digestsKey = "digests.json"
+const (
+	// digestsSuffix ends the name of the Secret that holds the digests of a release.
+	digestsSuffix = "-secret-digests"
+	// digestsKey is the only key in that Secret.
+	digestsKey = "digests.json"
+)
 
-// Digests tell a changed password from a changed label of its Secret. They are derived from the
-// content of Secrets, so they are kept in a Secret of the same namespace and nowhere else.
+// Digests holds salted hashes of the Secrets that the pods of a release read. They let the operator tell
+// a changed password, which needs a restart, from a changed label on its Secret. Since they are derived
+// from secret data, they are stored only in a Secret of the same namespace.
 type Digests struct {
+	// Salt is the random key of the HMACs.
 	Salt string `json:"salt"`
-	// Uses has an entry for each NAME/KEY that was seen.
-	Uses map[string]digest `json:"uses"`
-	// Keys is nil until keys that stored data depends on were seen. Package storeddata maintains it.
+	// Uses has an entry for each Secret key that has existed while pods used it, indexed by "NAME/KEY".
+	Uses map[string]useDigest `json:"uses"`
+	// Keys is maintained by package storeddata, and is nil until that package has seen a key.
 	Keys *KeyDigests `json:"keys,omitempty"`
-	// Secret holds the digests, as it was read.
+	// Secret is the Secret from which the digests were read.
 	Secret *corev1.Secret `json:"-"`
 
-	// lost are the uses whose Secret or key has existed and is gone. Only updateDigests sets them.
+	// lost lists the Secrets and keys that once existed and are now missing. Only updateDigests sets it.
 	lost []secretUse
 }
 
-// KeyDigests are the digests of the keys that stored data depends on. Unlike those of the uses,
-// they do not follow a change by themselves.
+// KeyDigests holds the digests of the keys that GitLab's stored data depends on. Unlike Digests.Uses,
+// they are not updated automatically when a Secret changes.
 type KeyDigests struct {
-	// By is the resource that saw them.
+	// By is the UID of the resource that recorded the digests.
 	By types.UID `json:"by"`
-	// Secrets has the sorted digests of the keys in each.
+	// Secrets maps the name of a Secret to the sorted digests of its keys.
 	Secrets map[string][]string `json:"secrets"`
-	// Fields names the field of each digest of a Rails key. Earlier operators stored none.
+	// Fields maps the digest of a Rails key to the name of its field. Older operators did not store it.
 	Fields map[string]string `json:"fields,omitempty"`
 }
 
-type digest struct {
+// useDigest is the digest of one key of a Secret, or of a Secret that pods read as a whole.
+type useDigest struct {
 	Sum []byte `json:"sum"`
-	// ChangedAt is zero until the content differs from the first one seen.
+	// ChangedAt is the time of the last change. It is zero if the content has never been seen to change.
 	ChangedAt time.Time `json:"changedAt,omitzero"`
 }
 
-const digestsSuffix = "-secret-digests"
-
 func digestsName(key object.ReleaseKey) string { return key.Name + "-" + key.Kind + digestsSuffix }
 
-// ReadDigests returns nil if a foreign Secret has their name. A missing or unreadable Secret gives
-// no digests and a new salt.
-func ReadDigests(ctx context.Context, c client.Reader, of object.ReleaseKey) (*Digests, error) {
-	live, err := readSecret(ctx, c, of.Namespace, digestsName(of))
-	if err != nil || isForeign(live, of) {
+// ReadDigests reads the digests of a release. If their Secret is missing or corrupt, it returns empty
+// digests with a new salt. It returns nil if a Secret that the operator did not write has taken the name.
+func ReadDigests(ctx context.Context, reader client.Reader, key object.ReleaseKey) (*Digests, error) {
+	secret, err := readSecret(ctx, reader, key.Namespace, digestsName(key))
+	if err != nil || isForeign(secret, key) {
 		return nil, err
 	}
-	stored := &Digests{Secret: live}
-	if json.Unmarshal(live.Data[digestsKey], stored) != nil || stored.Salt == "" {
-		stored = &Digests{Secret: live, Salt: rand.Text()}
+
+	digests := &Digests{Secret: secret}
+	if err := json.Unmarshal(secret.Data[digestsKey], digests); err != nil || digests.Salt == "" {
+		digests = &Digests{Secret: secret, Salt: rand.Text()}
 	}
-	return stored, nil
+
+	return digests, nil
 }
 
-func (u secretUse) String() string { return u.Name + "/" + u.Key }
-
-// observe returns the entry of a use after a look at its Secret. What is missing keeps its entry,
-// since it may come back unchanged.
-func (d Digests) observe(use secretUse, secret *corev1.Secret, now time.Time) (digest, bool) {
-	before, known := d.Uses[use.String()]
-	mac := hmac.New(sha256.New, []byte(d.Salt))
-	found := false
-	for _, key := range slices.Sorted(maps.Keys(secret.Data)) {
-		if use.Key == "" || use.Key == key {
-			found = true
-			_, _ = fmt.Fprintf(mac, "%q=%x;", key, secret.Data[key])
-		}
+// WriteDigests stores the digests, unless they are empty, and returns the resource version of their
+// Secret. The write fails if that Secret has changed since it was read.
+func (e *Engine) WriteDigests(ctx context.Context, inst Instance, digests Digests) (string, error) {
+	if len(digests.Uses) == 0 && digests.Keys == nil {
+		return digests.Secret.ResourceVersion, nil
 	}
 
-	switch sum := mac.Sum(nil); {
-	case found && !known:
-		return digest{Sum: sum}, true
-	case found && !hmac.Equal(sum, before.Sum):
-		return digest{Sum: sum, ChangedAt: lastWrite(secret, before.ChangedAt, now)}, true
+	encoded, err := json.Marshal(digests)
+	if err != nil {
+		return "", fmt.Errorf("encode the digests of Secrets: %w", err)
 	}
 
-	return before, known
+	stored, err := e.writeSecret(ctx, inst, digests.Secret, digestsKey, encoded)
+	return stored.ResourceVersion, err
 }
 
-// lastWrite is when the data of a Secret was written, by the API server's record: pods may have
-// restarted before the operator looked.
-func lastWrite(secret *corev1.Secret, after, now time.Time) time.Time {
-	var last time.Time
-	for _, entry := range secret.ManagedFields {
-		if entry.Time == nil || entry.FieldsV1 == nil || !entry.Time.After(last) {
-			continue
-		}
-		raw := entry.FieldsV1.GetRawBytes()
-		if bytes.Contains(raw, []byte(`"f:data"`)) || bytes.Contains(raw, []byte(`"f:stringData"`)) {
-			last = entry.Time.Time
-		}
-	}
-
-	if !last.After(after) {
-		last = now
-	}
-
-	return last.UTC().Truncate(time.Second)
-}
-
-// updateDigests reads the Secrets that the pods use and stores their digests. It also returns the
-// resource version of each, empty for one that does not exist.
+// updateDigests reads the Secrets that the pods use and stores their new digests. It also returns the
+// resource version of each Secret by name, which is empty for a missing Secret.
 func (e *Engine) updateDigests(
-	ctx context.Context,
-	inst Instance,
-	uses []secretUse,
+	ctx context.Context, inst Instance, uses []secretUse,
 ) (Digests, map[string]string, error) {
 	key := inst.Owner.Release
-	c, err := e.ClientFor(key.Namespace)
+	tenant, err := e.ClientFor(key.Namespace)
 	if err != nil {
 		return Digests{}, nil, err
 	}
 
-	stored, err := ReadDigests(ctx, c, key)
+	stored, err := ReadDigests(ctx, tenant, key)
 	if err != nil {
 		return Digests{}, nil, err
 	}
 	if stored == nil {
-		return Digests{}, nil, fmt.Errorf(
-			"the operator needs the name of Secret %s and did not write it: rename it",
-			digestsName(key),
-		)
+		return Digests{}, nil, foreignSecretError(digestsName(key))
 	}
 
-	next := *stored
-	next.Uses = map[string]digest{}
+	updated := *stored
+	updated.Uses = map[string]useDigest{}
 	secrets := map[string]*corev1.Secret{}
 	versions := map[string]string{}
 	for _, use := range uses {
-		if secrets[use.Name] == nil {
-			if secrets[use.Name], err = readSecret(ctx, c, key.Namespace, use.Name); err != nil {
+		secret, alreadyRead := secrets[use.Name]
+		if !alreadyRead {
+			secret, err = readSecret(ctx, tenant, key.Namespace, use.Name)
+			if err != nil {
 				return Digests{}, nil, err
 			}
+			secrets[use.Name] = secret
+			versions[use.Name] = secret.ResourceVersion
 		}
-		versions[use.Name] = secrets[use.Name].ResourceVersion
-		if entry, known := stored.observe(use, secrets[use.Name], inst.Now); known {
-			next.Uses[use.String()] = entry
+
+		if entry, ok := stored.nextEntry(use, secret, inst.Now); ok {
+			updated.Uses[use.String()] = entry
 		}
-		if stored.hasSeen(use) && !keysOf(secrets[use.Name]).provides(use) {
-			next.lost = append(next.lost, use)
+		if stored.hasSeen(use) && !keysOf(secret).provides(use) {
+			updated.lost = append(updated.lost, use)
 		}
 	}
 
-	versions[digestsName(key)], err = e.WriteDigests(ctx, inst, next)
-	return next, versions, err
+	versions[digestsName(key)], err = e.WriteDigests(ctx, inst, updated)
+	return updated, versions, err
 }
 
-// WriteDigests returns the resource version of their Secret. It fails if that has changed since it was read.
-func (e *Engine) WriteDigests(ctx context.Context, inst Instance, d Digests) (string, error) {
-	if len(d.Uses) == 0 && d.Keys == nil {
-		return d.Secret.ResourceVersion, nil
+// hasSeen reports whether a Secret or key has existed while pods used it.
+func (d Digests) hasSeen(use secretUse) bool {
+	_, seen := d.Uses[use.String()]
+	return seen
+}
+
+// nextEntry returns the entry for the current content of a Secret, or false if the data has never existed.
+func (d Digests) nextEntry(use secretUse, secret *corev1.Secret, now time.Time) (useDigest, bool) {
+	previous, recorded := d.Uses[use.String()]
+	sum, found := d.hashData(use, secret)
+
+	switch {
+	case !found:
+		// Missing data keeps its entry, since it may come back unchanged.
+		return previous, recorded
+	case !recorded:
+		return useDigest{Sum: sum}, true
+	case hmac.Equal(sum, previous.Sum):
+		return previous, true
+	default:
+		return useDigest{Sum: sum, ChangedAt: lastDataWrite(secret, previous.ChangedAt, now)}, true
 	}
-	text, err := json.Marshal(d)
-	if err != nil {
-		return "", fmt.Errorf("encode the digests of Secrets: %w", err)
+}
+
+// hashData hashes the part of a Secret that the pods read, and reports whether that part exists.
+func (d Digests) hashData(use secretUse, secret *corev1.Secret) (sum []byte, found bool) {
+	mac := hmac.New(sha256.New, []byte(d.Salt))
+	for _, key := range slices.Sorted(maps.Keys(secret.Data)) {
+		if use.Key == "" || use.Key == key {
+			found = true
+			_, _ = fmt.Fprintf(mac, "%q=%x;", key, secret.Data[key]) // Writing to a hash cannot fail.
+		}
 	}
-	stored, err := e.writeSecret(ctx, inst, d.Secret, digestsKey, text)
-	return stored.ResourceVersion, err
+	return mac.Sum(nil), found
+}
+
+// lastDataWrite returns when the data of a Secret was last written, according to its managed fields.
+// The exact time matters because pods may have restarted before the operator noticed the change.
+// If the managed fields show no write after previousChange, the current time is used.
+func lastDataWrite(secret *corev1.Secret, previousChange, now time.Time) time.Time {
+	var latest time.Time
+	for _, entry := range secret.ManagedFields {
+		if entry.Time == nil || entry.FieldsV1 == nil || !entry.Time.After(latest) {
+			continue
+		}
+
+		owned := entry.FieldsV1.GetRawBytes()
+		if bytes.Contains(owned, []byte(`"f:data"`)) || bytes.Contains(owned, []byte(`"f:stringData"`)) {
+			latest = entry.Time.Time
+		}
+	}
+
+	if !latest.After(previousChange) {
+		latest = now
+	}
+
+	return latest.UTC().Truncate(time.Second)
 }

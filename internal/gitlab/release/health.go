@@ -2,7 +2,6 @@ package release
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -10,43 +9,75 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/health"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 )
 
-// maxCauses is how many workloads are asked for a cause in one observation.
-const maxCauses = 10
+// maxDiagnoses limits how many unfinished objects one health check diagnoses, because a diagnosis may
+// list events. Jobs are diagnosed even beyond the limit.
+const maxDiagnoses = 10
 
-// HealthQuery selects the workloads and Jobs to judge.
+// HealthQuery selects the workloads and Jobs whose health is checked.
 type HealthQuery struct {
-	// Expected should exist.
+	// Expected lists the objects that should exist.
 	Expected []object.Ref
-	// Live are judged too, and are not read again.
+	// Live holds objects that the caller has already read. They are checked too, and not read again.
 	Live []*unstructured.Unstructured
-	// CompletedJobs may be gone.
+	// CompletedJobs lists the Jobs that have succeeded, and therefore no longer have to exist.
 	CompletedJobs []v2alpha1.CompletedJob
 }
 
-// Health reads the facts that health.Judge needs, and returns its verdict.
-func (r Reader) Health(ctx context.Context, inst Instance, q HealthQuery) health.Report {
-	facts := health.Facts{Now: inst.Now, Objects: r.readObjects(ctx, inst, q)}
+// Health reports the health of the selected workloads and Jobs, and any Secrets that their pods miss.
+// It gathers the facts from the cluster, and leaves the decision to the pure function health.Judge.
+func (r Reader) Health(ctx context.Context, inst Instance, query HealthQuery) health.Report {
+	facts := r.readHealthFacts(ctx, inst, query)
+	report := r.withMissingSecrets(ctx, inst, health.Judge(facts))
+
+	// With these digests, the next check can tell a workload that was only scaled from a new rollout.
+	rolledOut := map[object.Ref]string{}
+	for _, row := range report.Workloads(health.Healthy) {
+		rolledOut[row.Ref] = object.DigestWithoutReplicas(row.Live)
+	}
+	r.memory.update(inst.UID(), func(state *remembered) { state.rolledOut = rolledOut })
+
+	return report
+}
+
+// MissesSecret reports whether a Secret or key that new pods must mount is missing.
+func (r Reader) MissesSecret(ctx context.Context, inst Instance) (bool, error) {
+	workloads, err := r.List(ctx, inst, inst.Owner.Release.Labels(), Deployments, StatefulSets)
+	if err != nil {
+		return false, err
+	}
+
+	report := r.Health(ctx, inst, HealthQuery{Live: workloads})
+	return slices.ContainsFunc(report, isMissingSecret), nil
+}
+
+// readHealthFacts reads the selected objects and adds their history from the last apply. To save
+// requests, it reads pods and events only for objects that are not yet rolled out or complete.
+func (r Reader) readHealthFacts(ctx context.Context, inst Instance, query HealthQuery) health.Facts {
+	facts := health.Facts{Now: inst.Now, Objects: r.readObjects(ctx, inst, query)}
 	contested := r.ContestedDrift(ctx, inst)
-	before := r.memory.recall(inst.UID())
-	causes := 0
+	lastApply := r.memory.recall(inst.UID())
+
+	diagnoses := 0
 	for i := range facts.Objects {
-		o := &facts.Objects[i]
-		o.Contested = slices.Contains(contested, o.Ref)
-		existed, applied := before.existed[o.Ref]
-		o.NeverCreated = applied && !existed
-		if !o.Unfinished() {
+		obj := &facts.Objects[i]
+		obj.Contested = slices.Contains(contested, obj.Ref)
+
+		existed, attempted := lastApply.existed[obj.Ref]
+		obj.NeverCreated = attempted && !existed
+
+		if !obj.Unfinished() {
 			continue
 		}
-		o.WasRolledOut = before.rolledOut[o.Ref] == object.DigestWithoutReplicas(o.Live)
-		o.Pods, o.PodsKnown = podsOf(ctx, r.Live, o.Live)
-		if causes < maxCauses || o.IsJob() {
-			causes++
-			o.Cause = causeOf(ctx, r.Live, *o, inst.Now)
+
+		obj.WasRolledOut = lastApply.rolledOut[obj.Ref] == object.DigestWithoutReplicas(obj.Live)
+		obj.Pods, obj.PodsKnown = podsOf(ctx, r.Live, obj.Live)
+		if diagnoses < maxDiagnoses || obj.IsJob() {
+			diagnoses++
+			obj.Cause = causeOf(ctx, r.Live, *obj, inst.Now)
 		}
 	}
 
@@ -54,60 +85,31 @@ func (r Reader) Health(ctx context.Context, inst Instance, q HealthQuery) health
 		facts.Autoscalers, facts.AutoscalersErr = apply.Autoscalers(ctx, r.Live, inst.Owner.Release.Namespace)
 	}
 
-	report := r.withMissingSecrets(ctx, inst, health.Judge(facts))
-
-	rolledOut := map[object.Ref]string{}
-	for _, row := range report.Workloads(health.Healthy) {
-		rolledOut[row.Ref] = object.DigestWithoutReplicas(row.Live)
-	}
-
-	r.memory.update(inst.UID(), func(known *remembered) { known.rolledOut = rolledOut })
-	return report
+	return facts
 }
 
-func (r Reader) readObjects(ctx context.Context, inst Instance, q HealthQuery) []health.Object {
-	objects := make([]health.Object, 0, len(q.Expected))
-	for _, live := range q.Live {
+// readObjects returns an entry for each object of the query, even if the object is missing or unreadable.
+func (r Reader) readObjects(ctx context.Context, inst Instance, query HealthQuery) []health.Object {
+	objects := make([]health.Object, 0, len(query.Expected))
+	for _, live := range query.Live {
 		objects = append(objects, health.Object{Ref: object.RefOf(live), Live: live})
 	}
 
-	for _, ref := range q.Expected {
+	for _, ref := range query.Expected {
 		ref.Namespace = inst.Owner.Release.Namespace
-		if slices.ContainsFunc(objects, func(o health.Object) bool { return o.Ref == ref }) {
+		alreadyRead := slices.ContainsFunc(objects, func(obj health.Object) bool { return obj.Ref == ref })
+		if alreadyRead {
 			continue
 		}
-		live, err := r.get(ctx, ref)
+
+		live, err := r.getLive(ctx, ref)
 		objects = append(objects, health.Object{
 			Ref:       ref,
 			Live:      live,
 			Err:       client.IgnoreNotFound(err),
-			Succeeded: apply.IsJob(ref) && JobCompleted(q.CompletedJobs, ref.Name),
+			Succeeded: apply.IsJob(ref) && JobCompleted(query.CompletedJobs, ref.Name),
 		})
 	}
 
 	return objects
-}
-
-// get reads an object without a cache.
-func (r Reader) get(ctx context.Context, ref object.Ref) (*unstructured.Unstructured, error) {
-	live := &unstructured.Unstructured{}
-	live.SetGroupVersionKind(ref.GVK)
-	if err := r.Live.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, live); err != nil {
-		return nil, fmt.Errorf("get it: %w", err)
-	}
-	return live, nil
-}
-
-// tracksSecrets is false for the add-ons, which read no Secret.
-func (inst Instance) tracksSecrets() bool {
-	return inst.Owner.Release.Kind == plan.ReleaseKindGitLabCore
-}
-
-// MissesSecret reports whether a Secret or key that new pods must mount is missing.
-func (r Reader) MissesSecret(ctx context.Context, inst Instance) (bool, error) {
-	live, err := r.List(ctx, inst, inst.Owner.Release.Labels(), Deployments, StatefulSets)
-	if err != nil {
-		return false, err
-	}
-	return len(r.Health(ctx, inst, HealthQuery{Live: live}).Where(isMissingSecret)) > 0, nil
 }

@@ -9,6 +9,7 @@ import (
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
@@ -19,22 +20,25 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// HooksRequest is a rendering whose pre-install hooks have to be done.
+// hookTokenBytes is the number of hash bytes in the token of a hook run.
+const hookTokenBytes = 8
+
+// HooksRequest asks to run the pre-install hooks of a rendered chart.
 type HooksRequest struct {
 	Target    Target
 	Rendering Rendering
-	// Check is the verdict on the plan.
+	// Check is the result of validating the release.
 	Check Check
 }
 
-// HooksResult says how far the hooks are. The zero value says that the reconcile did not come to them.
+// HooksResult is the progress of the hooks. The zero value means that the reconcile ended before them.
 type HooksResult struct {
-	// Pending are the objects that wait for the hooks.
+	// Pending holds the objects that cannot be applied until the hooks are done.
 	Pending []*unstructured.Unstructured
 
-	// token marks the hooks of this run.
+	// token identifies this run of the hooks. Each hook object carries it in an annotation.
 	token string
-	// completed is the run, if it has ended in this reconcile.
+	// completed is the run to record in the status. It is set only in the reconcile that finishes the run.
 	completed *decision.HookRun
 }
 
@@ -43,58 +47,74 @@ func (h HooksResult) Includes(hook metav1.Object) bool {
 	return h.token != "" && hook.GetAnnotations()[object.AnnotationHookRun] == h.token
 }
 
-// RunHooks takes the hooks as far as they go without waiting, unless they ran for this generation,
-// version and values. It deletes finished hooks only once the status has their run, so that a crash
-// in between never runs them again.
+// RunHooks runs the chart's pre-install hooks, unless they have run for this generation, chart version
+// and values. It never blocks: while a hook is running, the reconcile ends and a later one continues.
 func (e *Engine) RunHooks(ctx context.Context, inst Instance, req HooksRequest) (HooksResult, decision.Ending) {
+	if nameCheck := e.Memory.checkJobNames(inst, req.Target, req.Rendering); nameCheck.Stops() {
+		return HooksResult{}, decision.Planning.End(nameCheck)
+	}
+
 	run := inst.hookRun(req.Target.Version(), req.Check.effectiveDigest)
+	alreadyDone := run.Done(&inst.OldStatus)
 	token := inst.hookToken(run)
-	waiting := HooksResult{token: token, Pending: req.Rendering.Objects}
-	if o := e.Memory.checkJobNames(inst, req.Target, req.Rendering); o.Stops() {
-		return HooksResult{}, decision.Planning.End(o)
-	}
+	pending := HooksResult{token: token, Pending: req.Rendering.Objects}
 
-	c, err := e.ClientFor(inst.Owner.Release.Namespace)
-	if err != nil && run.Done(&inst.OldStatus) {
-		return HooksResult{token: token}, decision.Ending{} // The apply reports the error.
-	}
+	tenant, err := e.ClientFor(inst.Owner.Release.Namespace)
 	if err != nil {
-		return waiting, decision.Preparing.Fail(v2alpha1.ReasonApplyFailed, &decision.HookError{Err: err})
+		if alreadyDone {
+			return HooksResult{token: token}, decision.Ending{} // The apply reports the error.
+		}
+		return pending, decision.Preparing.Fail(v2alpha1.ReasonApplyFailed, &decision.HookError{Err: err})
 	}
 
-	execution := e.hookExecution(inst, token)
-	if earlier := inst.earlierHookToken(run); earlier != "" {
-		if err := hookexec.TakeOver(ctx, c, execution, req.Rendering.Hooks, earlier); err != nil {
+	execution := e.newHookExecution(inst, token)
+	if legacyToken := inst.legacyHookToken(run); legacyToken != "" {
+		if err := hookexec.TakeOver(ctx, tenant, execution, req.Rendering.Hooks, legacyToken); err != nil {
 			logf.FromContext(ctx).Error(err, "the hooks of an earlier operator are not taken over")
 		}
 	}
-	if run.Done(&inst.OldStatus) {
-		if err := hookexec.Cleanup(ctx, c, execution, req.Rendering.Hooks); err != nil {
+
+	// Finished hooks are deleted only after the status has recorded their run. Otherwise, a crash between
+	// the two steps would run them again.
+	if alreadyDone {
+		if err := hookexec.Cleanup(ctx, tenant, execution, req.Rendering.Hooks); err != nil {
 			logf.FromContext(ctx).Error(err, "a finished hook stays until the next reconcile")
 		}
 		return HooksResult{token: token}, decision.Ending{}
 	}
 
-	execution.Retry = inst.hooksFailed()
-	if pause := e.Memory.hooksPause(inst.UID(), token, inst.Now); execution.Retry && pause.Stops() {
-		return waiting, decision.Preparing.End(pause)
+	if progress := e.advanceHooks(ctx, tenant, inst, req, execution); progress.Stops() {
+		return pending, decision.Preparing.End(progress)
 	}
 
-	o := hookexec.Step(ctx, c, execution, req.Rendering.Hooks)
-	switch failure, fails := o.(outcome.Fail); {
-	case !o.Stops():
-		e.Memory.hooksDone(inst.UID())
-		return HooksResult{token: token, completed: &run}, decision.Ending{}
-	case failure.Reason == v2alpha1.ReasonHooksFailed:
-		e.hookFailed(inst, token, failure.Err, req.Check.Secrets)
-	case fails:
-		return waiting, decision.Preparing.Fail(failure.Reason, &decision.HookError{Err: failure.Err})
-	}
-
-	return waiting, decision.Preparing.End(o)
+	e.Memory.hooksDone(inst.UID())
+	return HooksResult{token: token, completed: &run}, decision.Ending{}
 }
 
-func (e *Engine) hookExecution(inst Instance, token string) hookexec.Run {
+// advanceHooks takes the hooks as far as they go without waiting. A failed hook is retried after a back-off.
+func (e *Engine) advanceHooks(
+	ctx context.Context, tenant client.Client, inst Instance, req HooksRequest, execution hookexec.Run,
+) outcome.Outcome {
+	execution.Retry = inst.hooksFailed()
+	pause := e.Memory.hooksPause(inst.UID(), execution.Token, inst.Now)
+	if execution.Retry && pause.Stops() {
+		return pause
+	}
+
+	progress := hookexec.Step(ctx, tenant, execution, req.Rendering.Hooks)
+	failure, failed := progress.(outcome.Fail)
+	if !failed {
+		return progress
+	}
+	if failure.Reason == v2alpha1.ReasonHooksFailed {
+		e.hookFailed(inst, execution.Token, failure.Err, req.Check.Secrets)
+		return failure
+	}
+
+	return outcome.Fail{Reason: failure.Reason, Err: &decision.HookError{Err: failure.Err}}
+}
+
+func (e *Engine) newHookExecution(inst Instance, token string) hookexec.Run {
 	return hookexec.Run{
 		Release:   inst.Owner.Release,
 		Owner:     *metav1.NewControllerRef(inst.Object, inst.Owner.GVK),
@@ -115,46 +135,54 @@ func (e *Engine) hookExecution(inst Instance, token string) hookexec.Run {
 	}
 }
 
-// earlierHookToken returns the token without values that an earlier operator gave this run, or
-// nothing. Its hooks need the new token, because only the first reconcile can tell that operator's
-// status from ours.
-func (inst Instance) earlierHookToken(run decision.HookRun) string {
-	earlierOperator := inst.OldStatus.EffectiveValuesDigest != "" && inst.OldStatus.WrittenValuesDigest == ""
-	sameValues := inst.OldStatus.EffectiveValuesDigest == run.Values || len(sourcesOf(inst.Object)) == 0
-	if !earlierOperator || !sameValues || run.Values == "" {
-		return ""
-	}
-	return inst.hookToken(inst.hookRun(run.Version, ""))
+// HooksDone reports whether the status records the hooks of a chart version as complete, for the
+// current generation and the applied values.
+func (inst Instance) HooksDone(chartVersion string) bool {
+	run := inst.hookRun(chartVersion, inst.OldStatus.EffectiveValuesDigest)
+	return run.Done(&inst.OldStatus)
 }
 
-// HooksDone reports whether the status has the hooks of a chart version as complete, for this
-// generation and the applied values.
-func (inst Instance) HooksDone(version string) bool {
-	return inst.hookRun(version, inst.OldStatus.EffectiveValuesDigest).Done(&inst.OldStatus)
-}
-
-// WithoutHookRun returns an instance whose hooks have to run again.
+// WithoutHookRun returns a copy of the instance whose hooks have to run again.
 func (inst Instance) WithoutHookRun() Instance {
 	inst.OldStatus.HooksGeneration = 0
 	return inst
 }
 
-// hookRun has the values only for a GitLabCore: an add-on has no valuesFrom.
-func (inst Instance) hookRun(version, valuesDigest string) decision.HookRun {
-	run := decision.HookRun{Generation: inst.Object.GetGeneration(), Version: version}
+// hookRun identifies a run of the hooks. The values count only for a GitLabCore, where valuesFrom can
+// change them without a new generation. The other kinds have no valuesFrom.
+func (inst Instance) hookRun(chartVersion, valuesDigest string) decision.HookRun {
+	run := decision.HookRun{Generation: inst.Object.GetGeneration(), Version: chartVersion}
 	if inst.Owner.Release.Kind == plan.ReleaseKindGitLabCore {
 		run.Values = valuesDigest
 	}
 	return run
 }
 
+// hookToken returns the short hash that marks the hook objects of a run.
 func (inst Instance) hookToken(run decision.HookRun) string {
-	sum := sha256.Sum256(fmt.Appendf(nil, "%s/%d/%s%s", inst.UID(), run.Generation, run.Version, run.Values))
-	return hex.EncodeToString(sum[:8])
+	identity := fmt.Appendf(nil, "%s/%d/%s%s", inst.UID(), run.Generation, run.Version, run.Values)
+	sum := sha256.Sum256(identity)
+	return hex.EncodeToString(sum[:hookTokenBytes])
+}
+
+// legacyHookToken returns the token that an older operator gave the same run, or "". That token did not
+// cover the values. Its hooks need the new token at once, because only the first reconcile can
+// recognize a status that the older operator wrote.
+func (inst Instance) legacyHookToken(run decision.HookRun) string {
+	isLegacyStatus := inst.OldStatus.EffectiveValuesDigest != "" && inst.OldStatus.WrittenValuesDigest == ""
+	sameValues := inst.OldStatus.EffectiveValuesDigest == run.Values || len(sourcesOf(inst.Object)) == 0
+	if !isLegacyStatus || !sameValues || run.Values == "" {
+		return ""
+	}
+
+	runWithoutValues := inst.hookRun(run.Version, "")
+	return inst.hookToken(runWithoutValues)
 }
 
 // hooksFailed reports whether the last reconcile recorded a failure of this generation's hooks.
 func (inst Instance) hooksFailed() bool {
-	c := apimeta.FindStatusCondition(inst.OldStatus.Conditions, v2alpha1.ConditionInitialized)
-	return c != nil && c.Reason == v2alpha1.ReasonHooksFailed && c.ObservedGeneration == inst.Object.GetGeneration()
+	initialized := apimeta.FindStatusCondition(inst.OldStatus.Conditions, v2alpha1.ConditionInitialized)
+	return initialized != nil &&
+		initialized.Reason == v2alpha1.ReasonHooksFailed &&
+		initialized.ObservedGeneration == inst.Object.GetGeneration()
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
@@ -16,22 +17,22 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
-// Instance is a resource as one reconcile has read it. Operations take it by value and change
-// nothing that it points to.
+// Instance is a GitLabCore, Siphon or Orbit as one reconcile has read it. It lets the engine treat all
+// three kinds alike. Operations take an Instance by value and never modify the objects it points to.
 type Instance struct {
-	// Object is the stored resource.
+	// Object is the resource as it is stored in the cluster.
 	Object plan.Object
-	// Owner is the resource as the owner of its release.
+	// Owner identifies the release, and the resource that owns its objects.
 	Owner apply.Owner
-	// Now is the time of the reconcile.
+	// Now is the time at which the reconcile began.
 	Now time.Time
-	// OldStatus is the verdict of the last reconcile, also if Announce has withdrawn that from Object.
+	// OldStatus is the status that the previous reconcile left, even after Announce has updated Object.
 	OldStatus v2alpha1.ReleaseStatus
-	// Workloads decide about readiness, whether they are applied or not. Nil means all that were applied.
+	// Workloads overrides which workloads decide about readiness. If it is nil, all applied workloads do.
 	Workloads []object.Ref
 }
 
-// NewInstance returns the instance of a resource of a kind.
+// NewInstance returns the Instance for one reconcile. The kind is a constant such as v2alpha1.KindOrbit.
 func NewInstance(resource plan.Resource, kind string, now time.Time) Instance {
 	inst := Instance{
 		Object:    resource.Object(),
@@ -39,20 +40,22 @@ func NewInstance(resource plan.Resource, kind string, now time.Time) Instance {
 		Now:       now,
 		OldStatus: *resource.Object().GetReleaseStatus(),
 	}
-	_, inst.Owner.AdoptHelm = switches(inst.Object)
+
+	inst.Owner.AdoptHelm = commonSpecOf(inst.Object).adoptHelm
 	if inst.Owner.AdoptHelm && kind == v2alpha1.KindOrbit {
-		inst.Owner.AdoptChart = plan.ChartOf(
-			resource,
-		) // An Orbit reads no Secret, so each object has to name its chart.
+		// The Orbit controller does not read Helm's release Secret, so each adopted object has to name its chart.
+		inst.Owner.AdoptChart = plan.ChartOf(resource)
 	}
+
 	if kind == v2alpha1.KindGitLabCore {
+		// Older operators did not record for which values the hooks had run.
 		decision.AdoptHookRun(&inst.OldStatus)
 	}
 
 	return inst
 }
 
-// OwnerOf is a resource as the owner of its release.
+// OwnerOf describes a resource as the owner of the objects in its release.
 func OwnerOf(resource plan.Resource, kind string) apply.Owner {
 	return apply.Owner{
 		Release: resource.Release(),
@@ -61,32 +64,16 @@ func OwnerOf(resource plan.Resource, kind string) apply.Owner {
 	}
 }
 
-// switches returns the fields that the specs of all kinds share.
-func switches(o plan.Object) (suspend, adoptHelm bool) {
-	switch o := o.(type) {
-	case *v2alpha1.GitLabCore:
-		return o.Spec.Suspend, o.Spec.AdoptHelmRelease
-	case *v2alpha1.Siphon:
-		return o.Spec.Suspend, o.Spec.AdoptHelmRelease
-	case *v2alpha1.Orbit:
-		return o.Spec.Suspend, o.Spec.AdoptHelmRelease
-	}
-	return false, false
-}
-
-// UID identifies the resource.
+// UID returns the UID of the resource.
 func (inst Instance) UID() types.UID { return inst.Object.GetUID() }
 
-// Ran reports whether a release of this resource was applied before.
+// Ran reports whether the release has been fully applied at least once.
 func (inst Instance) Ran() bool { return inst.OldStatus.Version != "" }
 
-// Suspended reports whether the reconcile only reports.
-func (inst Instance) Suspended() bool {
-	suspend, _ := switches(inst.Object)
-	return suspend
-}
+// Suspended reports whether spec.suspend is set. A suspended release is observed, but not applied.
+func (inst Instance) Suspended() bool { return commonSpecOf(inst.Object).suspend }
 
-// Suspension is the ending of a suspended reconcile.
+// Suspension returns the ending for the reconcile of a suspended resource.
 func Suspension() decision.Ending {
 	return decision.Ending{Outcome: outcome.Wait{
 		Reason:  v2alpha1.ReasonSuspended,
@@ -95,37 +82,75 @@ func Suspension() decision.Ending {
 	}}
 }
 
-// Requested reports whether the reconcile annotation asks for this reconcile, which then skips every back-off.
+// Requested reports whether the user has asked for this reconcile by giving the reconcile annotation
+// a new value. Such a reconcile skips every back-off.
 func (inst Instance) Requested() bool {
 	request := inst.Object.GetAnnotations()[v2alpha1.AnnotationReconcileRequest]
-	return request != "" && request != inst.OldStatus.LastHandledReconcileAt && !inst.Suspended()
+	isNew := request != "" && request != inst.OldStatus.LastHandledReconcileAt
+	return isNew && !inst.Suspended()
 }
 
-func (inst Instance) stamp() condition.Pass {
+// tracksSecrets reports whether the operator checks the Secrets that the pods mount. The controllers
+// of Siphon and Orbit do not read those Secrets.
+func (inst Instance) tracksSecrets() bool {
+	return inst.Owner.Release.Kind == plan.ReleaseKindGitLabCore
+}
+
+// conditionStamp returns the generation and the time for the conditions that this reconcile sets.
+func (inst Instance) conditionStamp() condition.Pass {
 	return condition.Pass{Generation: inst.Object.GetGeneration(), Now: inst.Now}
 }
 
-func (inst Instance) copyObject() plan.Object {
-	return inst.Object.DeepCopyObject().(plan.Object) //nolint:forcetypeassert // the copy of an object is one
+// namespacedRef returns the reference of a rendered object, with the release's namespace as the default.
+func (inst Instance) namespacedRef(rendered *unstructured.Unstructured) object.Ref {
+	ref := object.RefOf(rendered)
+	if ref.Namespace == "" {
+		ref.Namespace = inst.Owner.Release.Namespace
+	}
+	return ref
 }
 
-// Target is the chart version that a reconcile applies, with its inputs.
+func (inst Instance) copyObject() plan.Object {
+	return inst.Object.DeepCopyObject().(plan.Object) //nolint:forcetypeassert // a copy has the same type
+}
+
+// commonSpec holds the spec fields that all three kinds have.
+type commonSpec struct {
+	suspend   bool
+	adoptHelm bool
+}
+
+func commonSpecOf(resource plan.Object) commonSpec {
+	switch resource := resource.(type) {
+	case *v2alpha1.GitLabCore:
+		return commonSpec{suspend: resource.Spec.Suspend, adoptHelm: resource.Spec.AdoptHelmRelease}
+	case *v2alpha1.Siphon:
+		return commonSpec{suspend: resource.Spec.Suspend, adoptHelm: resource.Spec.AdoptHelmRelease}
+	case *v2alpha1.Orbit:
+		return commonSpec{suspend: resource.Spec.Suspend, adoptHelm: resource.Spec.AdoptHelmRelease}
+	}
+	return commonSpec{}
+}
+
+// Target is the chart version that a reconcile applies, with the inputs for rendering it.
 type Target struct {
 	Inputs plan.Inputs
-	// Part names the step of an upgrade, or the wait before it. It is empty for a release at rest.
+	// Part names the step of an upgrade, such as "Rollout", or is "waiting" until the upgrade may begin.
+	// It is empty outside an upgrade.
 	Part string
-	// digest is equal for two reconciles that apply the same objects.
+	// digest is equal for two reconciles that apply the same objects, so that the second can skip the apply.
 	digest string
 }
 
-// NewTarget returns the target for the chart version of the inputs.
-func NewTarget(in plan.Inputs, part string) Target {
+// NewTarget returns the target for the chart version that the inputs select.
+func NewTarget(inputs plan.Inputs, part string) Target {
+	generation := inputs.Resource.Object().GetGeneration()
 	return Target{
-		Inputs: in,
+		Inputs: inputs,
 		Part:   part,
-		digest: fmt.Sprintf("%d/%s/%s", in.Resource.Object().GetGeneration(), in.Digest(), part),
+		digest: fmt.Sprintf("%d/%s/%s", generation, inputs.Digest(), part),
 	}
 }
 
-// Version is the chart version.
+// Version returns the chart version.
 func (t Target) Version() string { return t.Inputs.Target }

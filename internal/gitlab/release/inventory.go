@@ -15,27 +15,35 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 )
 
-// readInventory reads the ConfigMap from which a re-created or restored resource learns what to
-// prune. Its owner reference shows how the resource is being deleted: the garbage collector removes
-// it for an orphaning deletion, and unlike those of applied objects no reconcile that is still
-// under way puts it back.
-func (r Reader) readInventory(ctx context.Context, of object.ReleaseKey) (*corev1.ConfigMap, error) {
-	return r.ReadRecord(ctx, of.Namespace, inventory.Name(of))
-}
-
-// Inventory returns the objects on record for the release, also by the resource that this one was
-// restored from. During an upgrade they include those that were pruned.
+// Inventory returns the objects in the inventory of a release. The inventory is a ConfigMap that lists
+// the applied objects, so that a re-created or restored resource knows which objects to prune.
+// During an upgrade, it also lists objects that have already been pruned.
 func (r Reader) Inventory(ctx context.Context, inst Instance) ([]object.Ref, error) {
 	live, err := r.readInventory(ctx, inst.Owner.Release)
-	if err != nil || live.Labels[labelRecord] != inst.Owner.Release.Name {
+	if err != nil {
 		return nil, err
 	}
+	if live.Labels[labelRecord] != inst.Owner.Release.Name {
+		return nil, nil // The ConfigMap is missing, or the operator did not write it.
+	}
+
 	return inventory.Parse(live), nil
 }
 
-// writeInventory lists the objects that are about to be applied. It returns the kinds of the
-// objects that it took from a predecessor.
-func (e *Engine) writeInventory(ctx context.Context, inst Instance, req AttemptRequest) ([]string, error) {
+// readInventory reads the inventory ConfigMap.
+//
+// Its owner reference also shows how a resource is being deleted. The garbage collector removes the
+// reference in an orphaning deletion. A reconcile that is still running may restore the references
+// of applied objects, but not the reference of the inventory.
+func (r Reader) readInventory(ctx context.Context, key object.ReleaseKey) (*corev1.ConfigMap, error) {
+	return r.ReadRecord(ctx, key.Namespace, inventory.Name(key))
+}
+
+// writeInventory records the objects that are about to be applied. If an earlier resource of the same
+// name has left other objects behind, it takes them over and returns their kinds.
+func (e *Engine) writeInventory(
+	ctx context.Context, inst Instance, req AttemptRequest,
+) (inheritedKinds []string, err error) {
 	live, err := e.Reader().readInventory(ctx, inst.Owner.Release)
 	if err != nil {
 		return nil, err
@@ -44,84 +52,94 @@ func (e *Engine) writeInventory(ctx context.Context, inst Instance, req AttemptR
 		return nil, err
 	}
 
-	objects := req.Selection.pick(req.Rendering.Objects)
-	applied := slices.DeleteFunc(RefsOf(objects), func(ref object.Ref) bool {
+	selected := req.Selection.pick(req.Rendering.Objects)
+	toApply := slices.DeleteFunc(RefsOf(selected), func(ref object.Ref) bool {
 		return object.IsRBAC(ref.GVK) || object.IsDefinition(ref.GVK)
 	})
-	listed := slices.Concat(applied, req.Selection.Postponed)
-	earlier := inventory.Parse(live)
+
+	previousEntries := inventory.Parse(live)
+	entries := slices.Concat(toApply, req.Selection.Postponed)
 	if req.Target.Part != "" {
-		listed = append(listed, earlier...) // An upgrade prunes at its end.
+		// An upgrade prunes at its end, so the old objects stay listed until then.
+		entries = append(entries, previousEntries...)
 	}
 
-	next := live.DeepCopy()
-	next.Data = inventory.Data(listed)
-	if metav1.IsControlledBy(live, inst.Object) {
-		if maps.Equal(live.Data, next.Data) {
-			return nil, nil
-		}
-		return nil, e.WriteRecord(ctx, inst.Owner.Release, live, next)
-	}
+	desired := live.DeepCopy()
+	desired.Data = inventory.Data(entries)
 
-	return e.takeInventory(ctx, inst, live, next, slices.DeleteFunc(earlier, func(old object.Ref) bool {
-		return slices.ContainsFunc(applied, func(ref object.Ref) bool {
-			return ref.GVK == old.GVK && ref.Name == old.Name
+	if !metav1.IsControlledBy(live, inst.Object) {
+		leftovers := slices.DeleteFunc(previousEntries, func(ref object.Ref) bool {
+			return containsKindAndName(toApply, ref)
 		})
-	}))
+		return e.takeOverInventory(ctx, inst, live, desired, leftovers)
+	}
+	if maps.Equal(live.Data, desired.Data) {
+		return nil, nil
+	}
+
+	return nil, e.WriteRecord(ctx, inst.Owner.Release, live, desired)
 }
 
-// takeInventory makes the resource the owner of the inventory, and of what a predecessor left that
-// this pass does not apply.
-func (e *Engine) takeInventory(
-	ctx context.Context,
-	inst Instance,
-	live, next *corev1.ConfigMap,
-	left []object.Ref,
+// containsKindAndName ignores namespaces, because a rendered object may not have one yet.
+func containsKindAndName(objects []object.Ref, wanted object.Ref) bool {
+	return slices.ContainsFunc(objects, func(ref object.Ref) bool {
+		return ref.GVK == wanted.GVK && ref.Name == wanted.Name
+	})
+}
+
+// takeOverInventory makes the resource the owner of the inventory and of the leftovers, which are listed
+// there but not about to be applied. It returns the kinds that it has taken over, even on an error.
+func (e *Engine) takeOverInventory(
+	ctx context.Context, inst Instance, live, desired *corev1.ConfigMap, leftovers []object.Ref,
 ) (kinds []string, err error) {
-	engine, err := e.applier(inst.Owner)
+	applier, err := e.applier(inst.Owner)
 	if err != nil {
-		return kinds, err
+		return nil, err
 	}
-	if err := e.checkAlive(ctx, inst.Owner); err != nil {
-		return kinds, err
+	if err := e.checkOwnerExists(ctx, inst.Owner); err != nil {
+		return nil, err
 	}
 
-	for _, ref := range left {
-		switch err := engine.Claim(ctx, inst.Owner, ref); {
-		case err == nil:
-			kinds = append(kinds, object.KindKey(ref.GVK))
-		case !apierrors.IsForbidden(err): // What we may not read, we never applied.
+	for _, ref := range leftovers {
+		err := applier.Claim(ctx, inst.Owner, ref)
+		if apierrors.IsForbidden(err) {
+			continue // The operator cannot have applied an object that it may not read.
+		}
+		if err != nil {
 			return kinds, err
 		}
+		kinds = append(kinds, object.KindKey(ref.GVK))
 	}
 
-	next.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(inst.Object, inst.Owner.GVK)}
-	if err := e.WriteRecord(ctx, inst.Owner.Release, live, next); err != nil {
+	desired.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(inst.Object, inst.Owner.GVK)}
+	if err := e.WriteRecord(ctx, inst.Owner.Release, live, desired); err != nil {
 		return kinds, err
 	}
 
-	// A deletion that began meanwhile may have been through with orphaning before the reference was there.
-	return kinds, e.checkAlive(ctx, inst.Owner)
+	// If a deletion has begun meanwhile, the garbage collector may have finished orphaning the
+	// dependents before the new owner reference was written.
+	return kinds, e.checkOwnerExists(ctx, inst.Owner)
 }
 
-// checkAlive returns errGone unless the API server has the owner and it is not being deleted.
-func (e *Engine) checkAlive(ctx context.Context, owner apply.Owner) error {
-	live, err := e.Reader().metadataOf(ctx, object.Ref{
-		GVK:       owner.GVK,
-		Namespace: owner.Release.Namespace,
-		Name:      owner.Object.GetName(),
-	})
-	if err == nil && (live.UID != owner.Object.GetUID() || live.DeletionTimestamp != nil) {
-		return errGone
+// checkOwnerExists returns errResourceDeleted if the owner is missing, replaced or being deleted.
+func (e *Engine) checkOwnerExists(ctx context.Context, owner apply.Owner) error {
+	ref := object.Ref{GVK: owner.GVK, Namespace: owner.Release.Namespace, Name: owner.Object.GetName()}
+	live, err := e.Reader().getLiveMetadata(ctx, ref)
+	if err != nil {
+		return err
 	}
-	return err
+	if live.UID != owner.Object.GetUID() || live.DeletionTimestamp != nil {
+		return errResourceDeleted
+	}
+
+	return nil
 }
 
-// RefsOf returns the identities of objects.
+// RefsOf returns a reference to each object, in the same order.
 func RefsOf(objects []*unstructured.Unstructured) []object.Ref {
-	out := make([]object.Ref, len(objects))
-	for i, o := range objects {
-		out[i] = object.RefOf(o)
+	objectRefs := make([]object.Ref, len(objects))
+	for i, obj := range objects {
+		objectRefs[i] = object.RefOf(obj)
 	}
-	return out
+	return objectRefs
 }

@@ -11,39 +11,39 @@ import (
 )
 
 const (
-	// maxJobNames is how many different sets of Jobs the same inputs may render within
-	// jobNamesWindow. A name may follow the date, or a Secret that a hook generates.
-	maxJobNames    = 3
+	// maxJobNameSets is how many different sets of Job names the same inputs may render within
+	// jobNamesWindow. A few are allowed, since a name may depend on the date or on a generated Secret.
+	maxJobNameSets = 3
+	// jobNamesWindow is how long a set of Job names counts after it was last rendered.
 	jobNamesWindow = time.Hour
 )
 
-// renderedJobs has the sets of Job names that one target has rendered lately, each with the time of its last render.
+// renderedJobs tracks the Job names that a release has recently rendered from the same inputs.
 type renderedJobs struct {
-	digest string
-	names  map[string]time.Time
+	// targetDigest identifies the inputs.
+	targetDigest string
+	// lastRendered maps each set of names, joined by spaces, to the time of its last render.
+	lastRendered map[string]time.Time
 }
 
-// checkJobNames refuses a target whose Jobs get new names in every render. Each reconcile would create them again.
+// checkJobNames records the Job names of a render, and refuses the release if they keep changing.
+//
+// That happens, for example, if global.job.nameSuffixOverride is a template that prints the current
+// time. Helm renders once per upgrade, but the operator would create new Jobs in every reconcile.
 func (m *Memory) checkJobNames(inst Instance, target Target, rendering Rendering) outcome.Outcome {
-	var names []string
-	for _, ref := range RefsOf(rendering.WithHooks()) {
-		if apply.IsJob(ref) {
-			names = append(names, ref.Name)
-		}
-	}
+	names := jobNamesOf(rendering)
 
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	seen := m.jobNames[inst.UID()]
-	if seen.digest != target.digest {
-		seen = renderedJobs{digest: target.digest, names: map[string]time.Time{}}
-		m.jobNames[inst.UID()] = seen
+
+	history := m.jobNames[inst.UID()]
+	if history.targetDigest != target.digest {
+		history = renderedJobs{targetDigest: target.digest, lastRendered: map[string]time.Time{}}
+		m.jobNames[inst.UID()] = history
 	}
-	if len(seen.names) <= maxJobNames { // A refusal lasts until the inputs change.
-		maps.DeleteFunc(seen.names, func(_ string, at time.Time) bool { return inst.Now.Sub(at) > jobNamesWindow })
-		seen.names[strings.Join(names, " ")] = inst.Now
-	}
-	if len(seen.names) <= maxJobNames {
+
+	history.record(names, inst.Now)
+	if !history.exceedsLimit() {
 		return outcome.Continue{}
 	}
 
@@ -53,4 +53,32 @@ func (m *Memory) checkJobNames(inst Instance, target Target, rendering Rendering
 			"so the operator creates no more of them; remove the time or random text from their names, " +
 			"as in global.job.nameSuffixOverride",
 	}
+}
+
+// record adds a set of names and drops the expired sets. Once the limit is exceeded, nothing expires
+// any more, so that the refusal lasts until the inputs change.
+func (r renderedJobs) record(names []string, now time.Time) {
+	if r.exceedsLimit() {
+		return
+	}
+
+	maps.DeleteFunc(r.lastRendered, func(_ string, renderedAt time.Time) bool {
+		return now.Sub(renderedAt) > jobNamesWindow
+	})
+	r.lastRendered[strings.Join(names, " ")] = now
+}
+
+func (r renderedJobs) exceedsLimit() bool {
+	return len(r.lastRendered) > maxJobNameSets
+}
+
+// jobNamesOf returns the names of all rendered Jobs, including hooks.
+func jobNamesOf(rendering Rendering) []string {
+	var names []string
+	for _, ref := range RefsOf(rendering.WithHooks()) {
+		if apply.IsJob(ref) {
+			names = append(names, ref.Name)
+		}
+	}
+	return names
 }

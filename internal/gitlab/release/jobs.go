@@ -17,8 +17,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
-// JudgeJob judges a live Job by its main container. The caller passes the result's Stop to
-// PatchJobs, which ends the sidecars.
+// JudgeJob returns the state of a Job according to its main container. Kubernetes waits for all
+// containers, so a sidecar such as a mesh proxy can keep a finished Job running for ever. The caller
+// ends such sidecars by passing the result's Stop patch to PatchJobs.
 func (r Reader) JudgeJob(ctx context.Context, job *unstructured.Unstructured) readiness.JobResult {
 	if state, _ := readiness.CheckJob(job); state == readiness.Complete {
 		return readiness.JobResult{State: state}
@@ -26,119 +27,138 @@ func (r Reader) JudgeJob(ctx context.Context, job *unstructured.Unstructured) re
 	return readiness.JudgeJob(job, r.Pods(ctx, job))
 }
 
-// JobPatch is a JSON merge patch that an observation has found necessary. A nil Patch stands for none.
-type JobPatch struct {
-	Job   *unstructured.Unstructured
-	Patch []byte
-}
-
-// PatchJobs sends each patch once. A failure is only logged, since the next reconcile finds the same patch.
-func (e *Engine) PatchJobs(ctx context.Context, patches []JobPatch) {
-	for i, p := range patches {
-		if p.Patch == nil || slices.ContainsFunc(patches[:i], func(sent JobPatch) bool {
-			return sent.Job == p.Job && bytes.Equal(sent.Patch, p.Patch)
-		}) {
-			continue
-		}
-		c, err := e.ClientFor(p.Job.GetNamespace())
-		if err == nil {
-			err = c.Patch(
-				ctx,
-				p.Job.DeepCopy(),
-				client.RawPatch(types.MergePatchType, p.Patch),
-				client.FieldOwner(e.Manager),
-			)
-		}
-		if client.IgnoreNotFound(err) != nil {
-			logf.FromContext(ctx).Error(err, "cannot patch a Job, retrying later", "job", p.Job.GetName())
-		}
-	}
-}
-
-// DeleteJob deletes a live Job with its pods, unless another Job has taken its name.
-func (e *Engine) DeleteJob(ctx context.Context, job *unstructured.Unstructured) error {
-	c, err := e.ClientFor(job.GetNamespace())
-	if err == nil {
-		err = client.IgnoreNotFound(
-			c.Delete(
-				ctx,
-				job.DeepCopy(),
-				client.PropagationPolicy(metav1.DeletePropagationBackground),
-				client.Preconditions{UID: new(job.GetUID())},
-			),
-		)
-	}
-	if err != nil {
-		return fmt.Errorf("delete Job %s: %w", job.GetName(), err)
-	}
-	return nil
-}
-
-// Pods returns the pods of a live workload, none where they cannot be read.
+// Pods returns the pods of a live workload or Job. It returns no pods if they cannot be listed.
 func (r Reader) Pods(ctx context.Context, workload *unstructured.Unstructured) []corev1.Pod {
 	pods, _ := podsOf(ctx, r.Live, workload)
 	return pods
 }
 
-// JobActivity is what the pods of an unfinished Job show.
+// JobActivity describes the pods of an unfinished Job.
 type JobActivity struct {
-	// Working says that its main container runs right now, or that the pods could not be read.
+	// Working is true if the main container is running, or if the pods cannot be read.
 	Working bool
-	// NeverStarted says that its pods are there, or cannot be created, and its main container has not run.
+	// NeverStarted is true if the main container has not run, and the Job has pods or cannot create them.
 	NeverStarted bool
-	// Cause is what holds it up, if the cluster says.
+	// Cause explains why the Job makes no progress. It is empty if the cluster gives no reason.
 	Cause string
-	// Unscheduled says that one of its pods has no node, and ContainerStuck that the cause is in a container.
-	Unscheduled, ContainerStuck bool
+	// Unscheduled is true if the scheduler has found no node for one of the pods.
+	Unscheduled bool
+	// ContainerStuck is true if Cause comes from the state of a container.
+	ContainerStuck bool
 }
 
-// JobActivity tells whether a Job can be deleted without interrupting its work.
+// JobActivity inspects the pods of a Job, so that the caller can tell whether deleting the Job would
+// interrupt its work.
 func (r Reader) JobActivity(ctx context.Context, job *unstructured.Unstructured) JobActivity {
-	pods, known := podsOf(ctx, r.Live, job)
-	if !known {
+	pods, listed := podsOf(ctx, r.Live, job)
+	if !listed {
 		return JobActivity{Working: true}
 	}
 
-	out := JobActivity{Cause: Cause(ctx, r.Live, job)}
+	cause := Cause(ctx, r.Live, job)
 	working, started := readiness.Activity(job, pods)
-	out.Working, out.NeverStarted = working, !started && (len(pods) > 0 || out.Cause != "")
-	out.Unscheduled = slices.ContainsFunc(pods, func(pod corev1.Pod) bool {
-		return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-			return c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse
-		})
+	triedToStart := len(pods) > 0 || cause != ""
+
+	return JobActivity{
+		Working:        working,
+		NeverStarted:   triedToStart && !started,
+		Cause:          cause,
+		Unscheduled:    slices.ContainsFunc(pods, isUnscheduled),
+		ContainerStuck: cause != "" && cause == containerCause(pods),
+	}
+}
+
+func isUnscheduled(pod corev1.Pod) bool {
+	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse
 	})
+}
+
+// containerCause diagnoses pods without their conditions, so that only a container can be the cause.
+func containerCause(pods []corev1.Pod) string {
+	pods = slices.Clone(pods)
 	for i := range pods {
-		pods[i].Status.Conditions = nil // Only the containers are left to give a cause.
+		pods[i].Status.Conditions = nil
 	}
-
-	out.ContainerStuck = out.Cause != "" && out.Cause == readiness.Cause(pods)
-	return out
+	return readiness.Cause(pods)
 }
 
-// WhyJobFailed says why a Job failed for good.
-func (r Reader) WhyJobFailed(ctx context.Context, live *unstructured.Unstructured) string {
-	return health.WhyJobFailed(health.Object{Live: live, Pods: r.Pods(ctx, live), Cause: Cause(ctx, r.Live, live)})
+// WhyJobFailed explains the failure of a Job that will not be retried.
+func (r Reader) WhyJobFailed(ctx context.Context, job *unstructured.Unstructured) string {
+	return health.WhyJobFailed(health.Object{
+		Live:  job,
+		Pods:  r.Pods(ctx, job),
+		Cause: Cause(ctx, r.Live, job),
+	})
 }
 
-// JobProgress says how far a running Job is, and whether it failed before and is being tried again.
-func (r Reader) JobProgress(ctx context.Context, live *unstructured.Unstructured) (message string, retrying bool) {
-	pods := r.Pods(ctx, live)
-	if job := (health.Object{Live: live, Pods: pods}); job.MigrationsTimedOut() {
-		return health.DescribeDeadline(job), true
+// JobProgress describes a running Job, and reports whether it is being retried after a failure.
+func (r Reader) JobProgress(ctx context.Context, job *unstructured.Unstructured) (message string, retrying bool) {
+	pods := r.Pods(ctx, job)
+	jobWithPods := health.Object{Live: job, Pods: pods}
+	if jobWithPods.MigrationsTimedOut() {
+		return health.DescribeDeadline(jobWithPods), true
 	}
 
-	message = readiness.JudgeJob(live, pods).Message
-	if attempts := readiness.Attempts(live, pods); attempts != "" {
+	message = readiness.JudgeJob(job, pods).Message
+	if attempts := readiness.Attempts(job, pods); attempts != "" {
 		return readiness.Explain(message, attempts), true
 	}
-	return readiness.Explain(message, Cause(ctx, r.Live, live)), false
+
+	return readiness.Explain(message, Cause(ctx, r.Live, job)), false
 }
 
-// StopPatches returns the patches that end the sidecars of the judged Jobs.
+// JobPatch is a pending change to a Job. Code that may only read returns it for PatchJobs to send.
+type JobPatch struct {
+	Job *unstructured.Unstructured
+	// Patch is a JSON merge patch, or nil if the Job needs no change.
+	Patch []byte
+}
+
+func (p JobPatch) equals(other JobPatch) bool {
+	return p.Job == other.Job && bytes.Equal(p.Patch, other.Patch)
+}
+
+// StopPatches returns the patches that stop the sidecars of the succeeded Jobs in a health report.
 func StopPatches(report health.Report) []JobPatch {
 	patches := make([]JobPatch, len(report))
 	for i, row := range report {
 		patches[i] = JobPatch{Job: row.Live, Patch: row.Stop}
 	}
 	return patches
+}
+
+// PatchJobs sends the patches, skipping duplicates. A failure is only logged, because the next reconcile
+// computes the same patch again.
+func (e *Engine) PatchJobs(ctx context.Context, patches []JobPatch) {
+	for i, patch := range patches {
+		if patch.Patch == nil || slices.ContainsFunc(patches[:i], patch.equals) {
+			continue
+		}
+
+		tenant, err := e.ClientFor(patch.Job.GetNamespace())
+		if err == nil {
+			mergePatch := client.RawPatch(types.MergePatchType, patch.Patch)
+			err = tenant.Patch(ctx, patch.Job.DeepCopy(), mergePatch, client.FieldOwner(e.Manager))
+		}
+		if client.IgnoreNotFound(err) != nil {
+			logf.FromContext(ctx).Error(err, "cannot patch a Job, retrying later", "job", patch.Job.GetName())
+		}
+	}
+}
+
+// DeleteJob deletes a live Job and its pods. It fails if another Job has taken the name meanwhile.
+func (e *Engine) DeleteJob(ctx context.Context, job *unstructured.Unstructured) error {
+	tenant, err := e.ClientFor(job.GetNamespace())
+	if err != nil {
+		return fmt.Errorf("delete Job %s: %w", job.GetName(), err)
+	}
+
+	withPods := client.PropagationPolicy(metav1.DeletePropagationBackground)
+	sameUID := client.Preconditions{UID: new(job.GetUID())}
+	if err := tenant.Delete(ctx, job.DeepCopy(), withPods, sameUID); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("delete Job %s: %w", job.GetName(), err)
+	}
+
+	return nil
 }

@@ -20,11 +20,11 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// missingMounts is the effect of missing Secrets and keys on one apply.
+// missingMounts records the Secrets and keys that were missing during an apply.
 type missingMounts struct {
-	// postponed has the workloads that were not applied, each with the Secrets and keys that its new pods would miss.
+	// postponed maps each workload that was not updated to the Secrets and keys that its new pods would miss.
 	postponed map[object.Ref][]secretUse
-	// versions has the resource version of each missing or incomplete Secret. Its change causes the next apply.
+	// versions maps each missing or incomplete Secret to its resource version. A new version triggers an apply.
 	versions map[string]string
 }
 
@@ -34,17 +34,20 @@ func (r Reader) PostponesWorkloads(inst Instance) bool {
 }
 
 // applyStartable applies a rendering, except for the running workloads whose new pods would miss a Secret or a key.
-// Every other object is applied, because it may be the one that creates the Secret.
+//
+// Gitaly and the toolbox stop their only pod before they start its replacement, so such an update would
+// be an outage. All other objects are applied, because any of them may create the Secret.
 func (e *Engine) applyStartable(ctx context.Context, inst Instance, rendering Rendering) Applied {
-	mounts, left, err := e.findUnstartable(ctx, inst, rendering)
+	mounts, withheld, err := e.findUnstartable(ctx, inst, rendering)
 	if err != nil {
+		// Without the check, no workload can be updated safely.
 		err = fmt.Errorf("check the Secrets that new pods need: %w", err)
-		left = failWorkloads(inst, rendering.Objects, err)
+		withheld = failWorkloads(inst, rendering.Objects, err)
 	}
 
-	leftRefs := left.Refs()
-	rendering.Objects = slices.DeleteFunc(slices.Clone(rendering.Objects), func(o *unstructured.Unstructured) bool {
-		return slices.Contains(leftRefs, inst.refOf(o))
+	withheldRefs := withheld.Refs()
+	rendering.Objects = slices.DeleteFunc(slices.Clone(rendering.Objects), func(obj *unstructured.Unstructured) bool {
+		return slices.Contains(withheldRefs, inst.namespacedRef(obj))
 	})
 
 	changes, result := e.ApplyObjects(ctx, inst.Owner, rendering)
@@ -52,23 +55,14 @@ func (e *Engine) applyStartable(ctx context.Context, inst Instance, rendering Re
 		result = outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: err}
 	}
 
-	return Applied{Changes: slices.Concat(changes, left), Outcome: result, mounts: mounts}
+	return Applied{Changes: slices.Concat(changes, withheld), Outcome: result, mounts: mounts}
 }
 
-// refOf names a rendered object of a namespaced kind as it is stored.
-func (inst Instance) refOf(rendered *unstructured.Unstructured) object.Ref {
-	ref := object.RefOf(rendered)
-	if ref.Namespace == "" {
-		ref.Namespace = inst.Owner.Release.Namespace
-	}
-
-	return ref
-}
-
+// failWorkloads returns a failed change for each Deployment and StatefulSet in the release's namespace.
 func failWorkloads(inst Instance, objects []*unstructured.Unstructured, err error) apply.ChangeSet {
 	var failed apply.ChangeSet
-	for _, o := range objects {
-		ref := inst.refOf(o)
+	for _, obj := range objects {
+		ref := inst.namespacedRef(obj)
 		isWorkload := health.Object{Ref: ref}.IsWorkload()
 		if isWorkload && ref.Namespace == inst.Owner.Release.Namespace {
 			failed = append(failed, apply.Change{Ref: ref, Action: apply.Failed, Err: err, Transient: true})
@@ -78,7 +72,8 @@ func failWorkloads(inst Instance, objects []*unstructured.Unstructured, err erro
 	return failed
 }
 
-// findUnstartable returns the workloads that have to keep their pods, also as skipped changes.
+// findUnstartable finds the workloads whose update would replace started pods with pods that cannot start.
+// It returns the missing Secrets and keys, and a skipped change for each of those workloads.
 func (e *Engine) findUnstartable(
 	ctx context.Context, inst Instance, rendering Rendering,
 ) (missingMounts, apply.ChangeSet, error) {
@@ -117,18 +112,23 @@ func (e *Engine) findUnstartable(
 }
 
 // workloadUpdate is a Deployment or StatefulSet that exists and is about to be applied.
-type workloadUpdate struct{ live, rendered *unstructured.Unstructured }
-
-// mountFacts show whether the new pods of existing workloads find their Secrets.
-type mountFacts struct {
-	updates []workloadUpdate
-	// secrets are the live Secrets that the current or the new pods require.
-	secrets map[string]secretKeys
-	// renderedSecrets are applied together with the workloads.
-	renderedSecrets map[string]*unstructured.Unstructured
-	record          Digests
+type workloadUpdate struct {
+	live     *unstructured.Unstructured
+	rendered *unstructured.Unstructured
 }
 
+// mountFacts holds the data for deciding whether the new pods of existing workloads will find their Secrets.
+type mountFacts struct {
+	updates []workloadUpdate
+	// secrets holds the keys of the live Secrets that the current or the new pods require, by name.
+	secrets map[string]secretKeys
+	// renderedSecrets holds the Secrets that are applied together with the workloads, by name.
+	renderedSecrets map[string]*unstructured.Unstructured
+	// digests shows which Secrets and keys have existed earlier.
+	digests Digests
+}
+
+// readMountFacts pairs the rendered workloads with the live workloads, and reads the Secrets that they require.
 func (r Reader) readMountFacts(
 	ctx context.Context, inst Instance, objects []*unstructured.Unstructured,
 ) (mountFacts, error) {
@@ -141,18 +141,18 @@ func (r Reader) readMountFacts(
 
 	liveRefs := RefsOf(workloads)
 	var uses []secretUse
-	for _, o := range objects {
-		if o.GetKind() == "Secret" {
-			facts.renderedSecrets[o.GetName()] = o
+	for _, obj := range objects {
+		if obj.GetKind() == "Secret" {
+			facts.renderedSecrets[obj.GetName()] = obj
 		}
-		if at := slices.Index(liveRefs, inst.refOf(o)); at >= 0 {
-			facts.updates = append(facts.updates, workloadUpdate{live: workloads[at], rendered: o})
-			uses = slices.Concat(uses, requiredSecrets(o), requiredSecrets(workloads[at]))
+		if i := slices.Index(liveRefs, inst.namespacedRef(obj)); i >= 0 {
+			facts.updates = append(facts.updates, workloadUpdate{live: workloads[i], rendered: obj})
+			uses = slices.Concat(uses, requiredSecrets(obj), requiredSecrets(workloads[i]))
 		}
 	}
 
 	for _, use := range uses {
-		if _, read := facts.secrets[use.Name]; read {
+		if _, alreadyRead := facts.secrets[use.Name]; alreadyRead {
 			continue
 		}
 
@@ -162,25 +162,31 @@ func (r Reader) readMountFacts(
 		}
 	}
 
-	facts.record, err = r.readRecordOfUses(ctx, inst)
+	facts.digests, err = r.readDigestsOrEmpty(ctx, inst)
 
 	return facts, err
 }
 
 // missingAfter returns the Secrets and keys that are known to keep the new pods of a workload from starting.
 func (f mountFacts) missingAfter(update workloadUpdate) []secretUse {
+	// The Secrets Store CSI driver can create Secrets when a pod starts, and the operator cannot tell which.
 	if readiness.Replicas(update.rendered) == 0 || references.MountsSecretStore(update.rendered) {
 		return nil
 	}
 
-	current := requiredSecrets(update.live)
+	currentUses := requiredSecrets(update.live)
 
-	return slices.DeleteFunc(requiredSecrets(update.rendered), func(use secretUse) bool {
-		// The current pods either still wait for it, or do without it, as when an injector replaces the volume.
-		neverSeen := slices.Contains(current, use) && !f.record.hasSeen(use)
+	var missing []secretUse
+	for _, use := range requiredSecrets(update.rendered) {
+		// If the current pods require a Secret that has never existed, the update makes nothing worse.
+		// They are either still waiting for it, or run without it because an injector replaces the volume.
+		alwaysMissing := slices.Contains(currentUses, use) && !f.digests.hasSeen(use)
+		if !alwaysMissing && !f.provides(use) {
+			missing = append(missing, use)
+		}
+	}
 
-		return neverSeen || f.provides(use)
-	})
+	return missing
 }
 
 // provides reports whether a Secret or key exists, or comes with this apply.
@@ -190,32 +196,40 @@ func (f mountFacts) provides(use secretUse) bool {
 	}
 
 	secret, rendered := f.renderedSecrets[use.Name]
-	if !rendered || use.Key == "" {
-		return rendered
+	if !rendered {
+		return false
+	}
+	if use.Key == "" {
+		return true
 	}
 
 	return values.At(secret.Object, "data", use.Key) != nil || values.At(secret.Object, "stringData", use.Key) != nil
 }
 
-// hasPodsToLose is false for a workload whose pods have never started, because they still wait for a Secret or key.
+// hasPodsToLose reports whether a workload may have started pods, as opposed to pods that wait for a Secret.
 // A pod that started before its Secret was deleted counts even while it is not ready, since it may recover.
 func (f mountFacts) hasPodsToLose(live *unstructured.Unstructured) bool {
 	available, _, _ := unstructured.NestedInt64(live.Object, "status", "availableReplicas")
 	neverStarted := slices.ContainsFunc(requiredSecrets(live), func(use secretUse) bool {
-		return !f.provides(use) && !f.record.hasSeen(use)
+		return !f.provides(use) && !f.digests.hasSeen(use)
 	})
 
 	return available > 0 || !neverStarted
 }
 
-// replacesPods asks the API server whether an apply would start a rollout. Without an answer, it assumes so.
+// replacesPods uses a dry run to find out whether an update would start a rollout. In doubt, it reports true.
 func (e *Engine) replacesPods(ctx context.Context, inst Instance, update workloadUpdate) bool {
-	engine, err := e.applier(inst.Owner)
-	if err != nil || !undo.Fields(update.live).Empty() { // A dry run does not remove the fields of a rollout undo.
+	applier, err := e.applier(inst.Owner)
+	if err != nil {
 		return true
 	}
 
-	changes := engine.DryRun(ctx, inst.Owner, []*unstructured.Unstructured{update.rendered}, apply.Options{})
+	// An apply may remove the fields that "kubectl rollout undo" has set, which a dry run does not show.
+	if !undo.Fields(update.live).Empty() {
+		return true
+	}
+
+	changes := applier.DryRun(ctx, inst.Owner, []*unstructured.Unstructured{update.rendered}, apply.Options{})
 	if len(changes) == 0 || changes[0].Live == nil {
 		return true
 	}
@@ -231,6 +245,7 @@ func (e *Engine) replacesPods(ctx context.Context, inst Instance, update workloa
 }
 
 // neededByKeptPods returns the ConfigMaps, Secrets, PVCs and ServiceAccounts that postponed workloads still use.
+// They must not be pruned, even if the chart no longer renders them.
 func (a Applied) neededByKeptPods() []object.Ref {
 	var needed []object.Ref
 	for _, change := range a.Changes {
@@ -247,14 +262,4 @@ func (a Applied) neededByKeptPods() []object.Ref {
 	}
 
 	return needed
-}
-
-// keep adds objects that are no longer rendered. Their kinds stay on record, so that a later prune finds them.
-func (w *Wanted) keep(refs []object.Ref, recordedKinds []string) {
-	for _, ref := range refs {
-		if kind := object.KindKey(ref.GVK); slices.Contains(recordedKinds, kind) {
-			w.objects = append(w.objects, ref)
-			w.kinds = append(w.kinds, kind)
-		}
-	}
 }

@@ -23,89 +23,122 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-const lastAppliedKey = "objects.json.gz"
+const (
+	// lastAppliedKey is the only key in the Secret NAME-last-applied.
+	lastAppliedKey = "objects.json.gz"
+	// maxUnconfirmedBytes limits the decompressed size of a copy that the operator may not have written.
+	maxUnconfirmedBytes = 16 << 20
+)
 
-// lastApplied is the content of the Secret NAME-last-applied. It has no Secret with generated keys.
+// lastApplied is a copy of the last applied objects, stored in the Secret NAME-last-applied. It lets the
+// operator correct drift on the running version while a change is blocked or waiting.
+//
+// The objects are trusted only if the digest in the status confirms the copy. Otherwise, the right to
+// write Secrets would be enough to make the operator apply arbitrary objects.
 type lastApplied struct {
-	Version string                       `json:"version"`
+	// Version is the chart version.
+	Version string `json:"version"`
+	// Objects holds the applied objects, except for Secrets with generated keys.
 	Objects []*unstructured.Unstructured `json:"objects"`
-	// Checked is nil where an earlier operator wrote it.
+	// Checked records the validation of the release. It is nil if an older operator wrote the copy.
 	Checked *plan.Checked `json:"checked,omitempty"`
 }
 
-// lastAppliedDigest goes into the status, so that the right to write Secrets is not enough to have
-// objects applied. It is keyed with the Secret's UID, so that a reader of the status cannot test
-// guesses of secret values against it.
-func lastAppliedDigest(secret *corev1.Secret) string {
-	mac := hmac.New(sha256.New, []byte(secret.UID))
-	mac.Write(secret.Data[lastAppliedKey])
-	return hex.EncodeToString(mac.Sum(nil))
+// LastApplied returns the objects that were applied last. It returns no objects if the stored copy is
+// missing, was modified, or belongs to a different chart version than the status.
+func (r Reader) LastApplied(ctx context.Context, inst Instance) ([]*unstructured.Unstructured, error) {
+	content, err := r.loadLastApplied(ctx, inst)
+	return content.Objects, err
 }
 
-// keepsLastApplied is true for a GitLabCore, whose drift is corrected from that copy while a change waits.
-func (inst Instance) keepsLastApplied() bool {
-	return inst.Owner.Release.Kind == plan.ReleaseKindGitLabCore
-}
-
-// confirmedDigest is the digest of the copy in the status, empty for none.
-func (inst Instance) confirmedDigest() string {
-	if core, isCore := inst.Object.(*v2alpha1.GitLabCore); isCore {
-		return core.Status.LastAppliedDigest
+// loadLastApplied returns the stored copy if the status confirms it, and otherwise the zero value.
+func (r Reader) loadLastApplied(ctx context.Context, inst Instance) (lastApplied, error) {
+	if inst.confirmedDigest() == "" {
+		return lastApplied{}, nil
 	}
-	return ""
+
+	secret, err := r.readLastAppliedSecret(ctx, inst.Owner.Release)
+	if err != nil {
+		return lastApplied{}, err
+	}
+	if lastAppliedDigest(secret) != inst.confirmedDigest() {
+		return lastApplied{}, nil
+	}
+
+	var content lastApplied
+	if err := decodeLastApplied(secret, math.MaxInt64, &content); err != nil {
+		return lastApplied{}, err
+	}
+	if content.Version != inst.OldStatus.RanVersion() {
+		return lastApplied{}, nil
+	}
+
+	return content, nil
 }
 
-func (r Reader) readLastApplied(ctx context.Context, of object.ReleaseKey) (*corev1.Secret, error) {
-	c, err := r.tenant(of.Namespace)
-	if err != nil {
+// readUnconfirmedCheck returns the validation record from a copy that the status does not confirm, or nil.
+// The status is written after the copy and read from a cache, so it is often one reconcile behind.
+// Using the record is safe: it can only block a change, and the objects of such a copy are never applied.
+func (r Reader) readUnconfirmedCheck(ctx context.Context, inst Instance) (*plan.Checked, error) {
+	secret, err := r.readLastAppliedSecret(ctx, inst.Owner.Release)
+	if err != nil || !metav1.IsControlledBy(secret, inst.Object) {
 		return nil, err
 	}
-	return readSecret(ctx, c, of.Namespace, of.Name+"-last-applied")
+
+	// The objects are not decoded, since they would take many times their size in memory.
+	var content struct {
+		Version string        `json:"version"`
+		Checked *plan.Checked `json:"checked"`
+	}
+	err = decodeLastApplied(secret, maxUnconfirmedBytes, &content)
+	if err != nil || content.Version != inst.OldStatus.RanVersion() {
+		content.Checked = nil // A corrupt or outdated copy counts as lost.
+	}
+
+	return content.Checked, nil
 }
 
-// saveLastApplied stores the objects before the first of them is applied, so that a repair never
-// goes back behind a change that has begun. A failure stops nothing, and leaves no copy to repair
-// from.
-func (e *Engine) saveLastApplied(
-	ctx context.Context,
-	inst Instance,
-	rendering Rendering,
-	content lastApplied,
-) (digest string) {
+// saveLastApplied stores the rendered objects and returns the digest for the status. It runs before the
+// first object is applied, so that drift correction never reverts a change that has begun. A failure
+// is only logged, and leaves the release without a confirmed copy.
+func (e *Engine) saveLastApplied(ctx context.Context, inst Instance, rendering Rendering, content lastApplied) string {
 	if !inst.keepsLastApplied() {
 		return ""
 	}
-	content.Objects = slices.DeleteFunc(slices.Clone(rendering.Objects), func(o *unstructured.Unstructured) bool {
-		return o.GetKind() == "Secret" && slices.ContainsFunc(rendering.Guarded, func(g object.Ref) bool {
-			return g.Name == o.GetName()
-		})
-	})
+
+	content.Objects = slices.DeleteFunc(slices.Clone(rendering.Objects), rendering.isGeneratedSecret)
 	digest, err := e.writeLastApplied(ctx, inst, content)
 	if err != nil {
 		logf.FromContext(ctx).Error(err, "cannot correct drift on the running version while a change waits")
+		return ""
 	}
+
 	return digest
 }
 
-func (e *Engine) writeLastApplied(ctx context.Context, inst Instance, content lastApplied) (digest string, err error) {
-	var packed bytes.Buffer
-	zip := gzip.NewWriter(&packed)
-	if err = json.NewEncoder(zip).Encode(content); err == nil {
-		err = zip.Close()
+// isGeneratedSecret reports whether an object is a Secret that the chart generates once and then looks up.
+func (r Rendering) isGeneratedSecret(obj *unstructured.Unstructured) bool {
+	if obj.GetKind() != "Secret" {
+		return false
 	}
+	return slices.ContainsFunc(r.Guarded, func(ref object.Ref) bool { return ref.Name == obj.GetName() })
+}
+
+func (e *Engine) writeLastApplied(ctx context.Context, inst Instance, content lastApplied) (digest string, err error) {
+	encoded, err := encodeLastApplied(content)
 	if err != nil {
-		return "", fmt.Errorf("encode the applied objects: %w", err)
+		return "", err
 	}
 
-	live, err := e.Reader().readLastApplied(ctx, inst.Owner.Release)
+	live, err := e.Reader().readLastAppliedSecret(ctx, inst.Owner.Release)
 	if err != nil {
 		return "", err
 	}
 	if isForeign(live, inst.Owner.Release) {
-		return "", fmt.Errorf("the operator needs the name of Secret %s and did not write it: rename it", live.Name)
+		return "", foreignSecretError(live.Name)
 	}
 
-	stored, err := e.writeSecret(ctx, inst, live, lastAppliedKey, packed.Bytes())
+	stored, err := e.writeSecret(ctx, inst, live, lastAppliedKey, encoded)
 	if err != nil {
 		return "", err
 	}
@@ -113,58 +146,58 @@ func (e *Engine) writeLastApplied(ctx context.Context, inst Instance, content la
 	return lastAppliedDigest(stored), nil
 }
 
-// LastApplied returns the objects that were applied last. There are none where the stored copy is
-// gone, was changed, or is of another version than the one that ran.
-func (r Reader) LastApplied(ctx context.Context, inst Instance) ([]*unstructured.Unstructured, error) {
-	content, err := r.decodeLastApplied(ctx, inst)
-	return content.Objects, err
-}
-
-func (r Reader) decodeLastApplied(ctx context.Context, inst Instance) (lastApplied, error) {
-	if inst.confirmedDigest() == "" {
-		return lastApplied{}, nil
-	}
-	live, err := r.readLastApplied(ctx, inst.Owner.Release)
-	if err != nil || lastAppliedDigest(live) != inst.confirmedDigest() {
-		return lastApplied{}, err
-	}
-	var content lastApplied
-	if err := unpack(live, math.MaxInt64, &content); err != nil || content.Version != inst.OldStatus.RanVersion() {
-		return lastApplied{}, err
-	}
-	return content, nil
-}
-
-// maxUnconfirmed bounds the unpacked size of a copy that anybody may have written.
-const maxUnconfirmed = 16 << 20
-
-// unconfirmedCheck returns the check in a copy whose digest the status does not have, or nil. The
-// status is written after the copy and read from a cache, so it is often a pass behind. Such a copy
-// is never applied, and its check can only hold a change.
-func (r Reader) unconfirmedCheck(ctx context.Context, inst Instance) (*plan.Checked, error) {
-	live, err := r.readLastApplied(ctx, inst.Owner.Release)
-	if err != nil || !metav1.IsControlledBy(live, inst.Object) {
+func (r Reader) readLastAppliedSecret(ctx context.Context, key object.ReleaseKey) (*corev1.Secret, error) {
+	tenant, err := r.tenantReader(key.Namespace)
+	if err != nil {
 		return nil, err
 	}
-	// One that cannot be read counts as lost. Its objects are not decoded, since they take many times their size.
-	var content struct {
-		Version string        `json:"version"`
-		Checked *plan.Checked `json:"checked"`
-	}
-	if unpack(live, maxUnconfirmed, &content) != nil || content.Version != inst.OldStatus.RanVersion() {
-		content.Checked = nil
-	}
-	return content.Checked, nil
+	return readSecret(ctx, tenant, key.Namespace, key.Name+"-last-applied")
 }
 
-// unpack decodes the copy in a Secret, from at most limit bytes.
-func unpack[T any](live *corev1.Secret, limit int64, content *T) error {
-	zip, err := gzip.NewReader(bytes.NewReader(live.Data[lastAppliedKey]))
-	if err == nil {
-		err = json.NewDecoder(io.LimitReader(zip, limit)).Decode(content)
+// keepsLastApplied reports whether the operator stores a copy for this kind of resource.
+func (inst Instance) keepsLastApplied() bool {
+	return inst.Owner.Release.Kind == plan.ReleaseKindGitLabCore
+}
+
+// confirmedDigest returns status.lastAppliedDigest, which only a GitLabCore has.
+func (inst Instance) confirmedDigest() string {
+	if core, isCore := inst.Object.(*v2alpha1.GitLabCore); isCore {
+		return core.Status.LastAppliedDigest
 	}
+	return ""
+}
+
+// lastAppliedDigest returns the digest of a stored copy. It is keyed with the Secret's UID, so that
+// a reader of the status cannot test guesses of secret values against it.
+func lastAppliedDigest(secret *corev1.Secret) string {
+	mac := hmac.New(sha256.New, []byte(secret.UID))
+	mac.Write(secret.Data[lastAppliedKey])
+	return hex.EncodeToString(mac.Sum(nil))
+}
+
+// encodeLastApplied returns a copy as gzipped JSON.
+func encodeLastApplied(content lastApplied) ([]byte, error) {
+	var compressed bytes.Buffer
+	writer := gzip.NewWriter(&compressed)
+	if err := json.NewEncoder(writer).Encode(content); err != nil {
+		return nil, fmt.Errorf("encode the applied objects: %w", err)
+	}
+	if err := writer.Close(); err != nil {
+		return nil, fmt.Errorf("encode the applied objects: %w", err)
+	}
+
+	return compressed.Bytes(), nil
+}
+
+// decodeLastApplied decodes the copy in a Secret into content. It decompresses at most maxBytes.
+func decodeLastApplied[T any](secret *corev1.Secret, maxBytes int64, content *T) error {
+	reader, err := gzip.NewReader(bytes.NewReader(secret.Data[lastAppliedKey]))
 	if err != nil {
-		return fmt.Errorf("decode Secret %s: %w", live.Name, err)
+		return fmt.Errorf("decode Secret %s: %w", secret.Name, err)
 	}
+	if err := json.NewDecoder(io.LimitReader(reader, maxBytes)).Decode(content); err != nil {
+		return fmt.Errorf("decode Secret %s: %w", secret.Name, err)
+	}
+
 	return nil
 }

@@ -3,6 +3,7 @@ package release
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -16,8 +17,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// withMissingSecrets adds a row for each Secret that keeps new pods of a GitLab from starting, and marks the workloads
-// whose change waits for a Secret. In an installation, a missing Secret shows in the pods that wait for it.
+// withMissingSecrets adds a row to a health report for each Secret that would keep new pods from starting.
+// Running pods outlive the deletion of their Secret, so the workloads alone would look healthy. It also
+// marks the workloads whose update was postponed because of a missing Secret.
 func (r Reader) withMissingSecrets(ctx context.Context, inst Instance, report health.Report) health.Report {
 	if !inst.tracksSecrets() {
 		return report
@@ -25,13 +27,14 @@ func (r Reader) withMissingSecrets(ctx context.Context, inst Instance, report he
 
 	postponed := r.memory.recall(inst.UID()).mounts.postponed
 
-	var mounted, awaited []secretUse
+	var mounted []secretUse // The current pods require these.
+	var awaited []secretUse // The postponed updates wait for these.
 	for i, row := range report {
 		if !row.IsWorkload() || row.Live == nil {
 			continue
 		}
 
-		if missing, waits := postponed[row.Ref]; waits {
+		if missing, isPostponed := postponed[row.Ref]; isPostponed {
 			awaited = append(awaited, missing...)
 			report[i] = markPostponed(row, missing[0])
 		} else if readiness.Replicas(row.Live) > 0 {
@@ -43,17 +46,19 @@ func (r Reader) withMissingSecrets(ctx context.Context, inst Instance, report he
 		return report
 	}
 
-	record, err := r.readRecordOfUses(ctx, inst)
+	digests, err := r.readDigestsOrEmpty(ctx, inst)
 	if err != nil {
 		return append(report, secretRow(inst, digestsName(inst.Owner.Release), err))
 	}
 
-	mounted = slices.DeleteFunc(mounted, func(use secretUse) bool { return !record.hasSeen(use) })
+	// A mounted Secret counts only if it once existedBefore. In a new installation, the waiting pods report it.
+	mounted = slices.DeleteFunc(mounted, func(use secretUse) bool { return !digests.hasSeen(use) })
+	uses := sortUses(slices.Concat(mounted, awaited))
 
-	return append(report, r.missingSecretRows(ctx, inst, sortUses(slices.Concat(mounted, awaited)), record)...)
+	return append(report, r.missingSecretRows(ctx, inst, uses, digests)...)
 }
 
-// markPostponed says that a workload serves, but not with its declared template.
+// markPostponed marks a healthy workload as stuck, because it still runs its previous pod template.
 func markPostponed(row health.Row, missing secretUse) health.Row {
 	if row.State != health.Healthy {
 		return row
@@ -69,35 +74,36 @@ func markPostponed(row health.Row, missing secretUse) health.Row {
 	return row
 }
 
-// missingSecretRows returns one row for each Secret that does not provide all its uses, which are sorted.
-func (r Reader) missingSecretRows(ctx context.Context, inst Instance, uses []secretUse, record Digests) health.Report {
-	var rows health.Report
-	for i, first := range uses {
-		if i > 0 && uses[i-1].Name == first.Name {
-			continue
-		}
+// missingSecretRows returns a row for each Secret that is missing, incomplete or unreadable, sorted by name.
+func (r Reader) missingSecretRows(ctx context.Context, inst Instance, uses []secretUse, digests Digests) health.Report {
+	usesBySecret := map[string][]secretUse{}
+	for _, use := range uses {
+		usesBySecret[use.Name] = append(usesBySecret[use.Name], use)
+	}
 
-		keys, err := r.lookUpKeys(ctx, inst, first.Name)
-		missing := slices.DeleteFunc(slices.Clone(uses), func(use secretUse) bool {
-			return use.Name != first.Name || keys.provides(use)
-		})
+	var rows health.Report
+	for _, name := range slices.Sorted(maps.Keys(usesBySecret)) {
+		// An unreadable Secret provides no keys, so it always gets a row, which carries the error.
+		keys, readErr := r.lookUpKeys(ctx, inst, name)
+		missing := slices.DeleteFunc(usesBySecret[name], keys.provides)
 		if len(missing) == 0 {
 			continue
 		}
 
-		row := secretRow(inst, first.Name, err)
+		row := secretRow(inst, name, readErr)
 		for _, use := range missing {
 			if use.Key != "" {
 				row.MissingKeys = append(row.MissingKeys, use.Key)
 			}
 		}
 
-		existed := slices.ContainsFunc(missing, record.hasSeen)
+		existedBefore := slices.ContainsFunc(missing, digests.hasSeen)
 		switch {
-		case err != nil: // The row already says why the Secret cannot be read.
+		case readErr != nil:
+			// The row already says why the Secret cannot be read.
 		case keys.exists():
-			row.Message = describeMissingKeys(row, existed)
-		case !existed:
+			row.Message = describeMissingKeys(row, existedBefore)
+		case !existedBefore:
 			row.Message = row.Name + " does not exist, and new pods cannot start without it; " +
 				"create it, or correct its name in the values"
 		}
@@ -108,9 +114,10 @@ func (r Reader) missingSecretRows(ctx context.Context, inst Instance, uses []sec
 	return rows
 }
 
-func describeMissingKeys(secret health.Row, existed bool) string {
+// describeMissingKeys returns the message for a Secret that exists without some required keys.
+func describeMissingKeys(secret health.Row, existedBefore bool) string {
 	advice := "add the key, or correct its name in the values"
-	if existed {
+	if existedBefore {
 		advice = "restore the key, or, if the chart generates it, give the annotation " +
 			v2alpha1.AnnotationReconcileRequest + " a new value"
 	}
@@ -119,7 +126,7 @@ func describeMissingKeys(secret health.Row, existed bool) string {
 		secret.Ref.Name, strings.Join(secret.MissingKeys, " or "), advice)
 }
 
-// secretRow is the row of a Secret that was deleted or, with an error, cannot be read.
+// secretRow returns the health row for a deleted Secret, or for an unreadable Secret if err is set.
 func secretRow(inst Instance, name string, err error) health.Row {
 	ref := object.Ref{
 		GVK:       corev1.SchemeGroupVersion.WithKind("Secret"),
@@ -127,37 +134,35 @@ func secretRow(inst Instance, name string, err error) health.Row {
 		Name:      name,
 	}
 
-	return health.Judge(health.Facts{Objects: []health.Object{{Ref: ref, Err: err}}})[0]
+	report := health.Judge(health.Facts{Objects: []health.Object{{Ref: ref, Err: err}}})
+	return report[0]
 }
 
-// readRecordOfUses returns the digests of the Secrets that the pods have used. They are empty if none are stored.
-func (r Reader) readRecordOfUses(ctx context.Context, inst Instance) (Digests, error) {
-	c, err := r.tenant(inst.Owner.Release.Namespace)
+// readDigestsOrEmpty returns the digests of the Secrets that the pods have used. They are empty if none are stored.
+func (r Reader) readDigestsOrEmpty(ctx context.Context, inst Instance) (Digests, error) {
+	tenant, err := r.tenantReader(inst.Owner.Release.Namespace)
 	if err != nil {
 		return Digests{}, err
 	}
 
-	digests, err := ReadDigests(ctx, c, inst.Owner.Release)
-	if digests == nil {
+	digests, err := ReadDigests(ctx, tenant, inst.Owner.Release)
+	if err != nil || digests == nil {
 		return Digests{}, err
 	}
 
 	return *digests, nil
 }
 
-// hasSeen reports whether a Secret or key has existed while pods used it.
-func (d Digests) hasSeen(use secretUse) bool {
-	_, seen := d.Uses[use.String()]
-
-	return seen
-}
-
 // missesMount reports whether a restart would replace the pods of a workload with pods that cannot start.
+// The lost argument lists the Secrets and keys that have been deleted.
 func (r Reader) missesMount(inst Instance, live *unstructured.Unstructured, lost []secretUse) bool {
 	// The ConfigMaps of a postponed workload are applied already, and may name a file of the missing Secret.
-	if _, postponed := r.memory.recall(inst.UID()).mounts.postponed[object.RefOf(live)]; postponed {
+	postponed := r.memory.recall(inst.UID()).mounts.postponed
+	if _, isPostponed := postponed[object.RefOf(live)]; isPostponed {
 		return true
 	}
+
+	// The Secrets Store CSI driver may create the Secret when a new pod starts.
 	if references.MountsSecretStore(live) {
 		return false
 	}

@@ -18,7 +18,7 @@ func TestWhatAPolicyStopsOfAReleaseThatRan(t *testing.T) {
 		return plan.Plan{Inputs: plan.Inputs{Policies: set(generation)}, BrokenRules: broken}
 	}
 	on := func(generation string, broken, refused []string) *v2alpha1.PolicyStatus {
-		return &v2alpha1.PolicyStatus{Evaluated: evaluated(breaking(generation)), Broken: broken, Refused: refused}
+		return &v2alpha1.PolicyStatus{Evaluated: policyIdentities(breaking(generation)), Broken: broken, Refused: refused}
 	}
 	one, other := []string{"a/1"}, []string{"a/2"}
 	for name, c := range map[string]struct {

@@ -16,120 +16,148 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
-// Wanted is the part of a release that a prune keeps.
+// PruneRequest asks to delete the objects that a release no longer renders.
+type PruneRequest struct {
+	Target Target
+	// Keep lists the objects that must not be deleted.
+	Keep []object.Ref
+	// Checkpoint supplies the kinds that this reconcile has added to the status.
+	Checkpoint Checkpoint
+}
+
+// pruneResult describes a prune for the status.
+type pruneResult struct {
+	// ran is false if the reconcile did not prune.
+	ran bool
+	// kinds lists the kinds of objects that the release may still own.
+	kinds []string
+	// undeleted holds messages about the objects that remain. The Ready condition reports them.
+	undeleted []string
+	// unlistedKinds names the kinds whose objects could not be listed.
+	unlistedKinds []string
+}
+
+func (p pruneResult) isComplete() bool { return len(p.undeleted) == 0 && len(p.unlistedKinds) == 0 }
+
+// prune deletes the objects that a release no longer renders, among all kinds in its status. The
+// wantedKinds stay in the status, as does any other kind of which objects may remain.
+func (e *Engine) prune(ctx context.Context, inst Instance, req PruneRequest, wantedKinds []string) pruneResult {
+	recordedKinds := req.Checkpoint.Overlay(inst.OldStatus).RenderedKinds
+	pruned, postponedMessage := e.pruneKinds(ctx, inst, req, recordedKinds)
+	if err := Failures(pruned.Changes); err != nil {
+		logf.FromContext(ctx).Error(err, "prune incomplete, retrying later")
+	}
+
+	result := pruneResult{ran: true, kinds: sortedUnion(wantedKinds, pruned.Remaining)}
+	if postponedMessage != "" {
+		result.undeleted = []string{postponedMessage}
+	}
+
+	for _, change := range pruned.Changes.Failed() {
+		listFailed := change.Ref.Name == ""
+		if listFailed {
+			result.unlistedKinds = append(result.unlistedKinds, cmp.Or(change.Ref.GVK.Kind, "any kind"))
+		} else {
+			result.undeleted = append(result.undeleted, change.Err.Error())
+		}
+	}
+
+	return result
+}
+
+// PruneWorkloads prunes only workloads and CronJobs. An upgrade cannot leave them to its final prune,
+// because they would run old code on a migrated database.
+func (e *Engine) PruneWorkloads(ctx context.Context, inst Instance, req PruneRequest) outcome.Outcome {
+	var workloadKinds []string
+	for _, kind := range req.Checkpoint.Overlay(inst.OldStatus).RenderedKinds {
+		if strings.HasPrefix(kind, "apps/") || strings.HasSuffix(kind, "/CronJob") {
+			workloadKinds = append(workloadKinds, kind)
+		}
+	}
+
+	pruned, postponedMessage := e.pruneKinds(ctx, inst, req, workloadKinds)
+	if postponedMessage != "" {
+		return outcome.Wait{Reason: v2alpha1.ReasonUpgrading, Message: postponedMessage, After: reconciler.Interval}
+	}
+	if err := Failures(pruned.Changes); err != nil {
+		return outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: err}
+	}
+
+	return outcome.Continue{}
+}
+
+// pruneKinds prunes the objects of the given kinds.
+//
+// While an API does not answer discovery, the chart may leave out objects that are still wanted.
+// Nothing is deleted then, and postponedMessage names the objects that would have been.
+func (e *Engine) pruneKinds(
+	ctx context.Context, inst Instance, req PruneRequest, kinds []string,
+) (result apply.PruneResult, postponedMessage string) {
+	applier, err := e.applier(inst.Owner)
+	if err != nil {
+		return apply.PruneResult{Changes: failure(err), Remaining: kinds}, ""
+	}
+
+	if !req.Target.Inputs.RenderMayLackObjects() {
+		result = applier.Prune(ctx, inst.Owner, req.Keep, kinds)
+		e.logPruned(ctx, inst, req.Target.Version(), result.Changes)
+		return result, ""
+	}
+
+	result = applier.DryPrune(ctx, inst.Owner, req.Keep, kinds)
+	result.Remaining = kinds
+	candidates := result.Changes.Of(apply.Deleted)
+	if len(candidates) == 0 {
+		return result, ""
+	}
+
+	apis := strings.Join(req.Target.Inputs.Capabilities.Unanswered, ", ")
+	if apis == "" {
+		apis = "a part of the cluster's API"
+	}
+	return result, fmt.Sprintf("nothing is pruned while %s does not answer; fix that API, or delete %s",
+		apis, named(candidates))
+}
+
+// Wanted lists the objects that a prune keeps, and their kinds.
 type Wanted struct {
 	objects []object.Ref
 	kinds   []string
 }
 
-// PruneRequest says which objects of a release stay.
-type PruneRequest struct {
-	Target Target
-	Keep   []object.Ref
-	// Checkpoint adds the kinds that this reconcile has recorded.
-	Checkpoint Checkpoint
-}
-
-// pruneResult is zero if no prune ran.
-type pruneResult struct {
-	ran bool
-	// kinds are those that the release may still own.
-	kinds []string
-	// undeleted has a sentence for the objects that are known to remain, and unlisted names the
-	// kinds that could not be searched.
-	undeleted, unlisted []string
-}
-
-func (p pruneResult) complete() bool { return len(p.undeleted) == 0 && len(p.unlisted) == 0 }
-
-// wantedAfter returns the objects and kinds that an applied release consists of.
+// wantedAfter returns everything that belongs to a release after an apply: the objects of the apply,
+// the objects that the selection protects, and the hooks.
 func (e *Engine) wantedAfter(inst Instance, req ApplyRequest, changes apply.ChangeSet) Wanted {
 	wanted := Wanted{
 		objects: slices.Concat(changes.Refs(), req.Selection.Postponed, req.Selection.NotPruned),
 		kinds:   e.Kinds(inst.Owner.Release, req.Rendering.Result),
 	}
-	for _, h := range req.Rendering.Hooks {
-		ref := object.RefOf(h.Object)
-		ref.Namespace = cmp.Or(ref.Namespace, inst.Object.GetNamespace())
+
+	for _, hook := range req.Rendering.Hooks {
+		ref := object.RefOf(hook.Object)
+		if ref.Namespace == "" {
+			ref.Namespace = inst.Object.GetNamespace()
+		}
 		wanted.objects = append(wanted.objects, ref)
 	}
 
-	for _, c := range changes {
-		if c.Action != apply.Skipped && c.Action != apply.Excluded {
-			wanted.kinds = append(wanted.kinds, object.KindKey(c.Ref.GVK))
+	for _, change := range changes {
+		if change.Action != apply.Skipped && change.Action != apply.Excluded {
+			wanted.kinds = append(wanted.kinds, object.KindKey(change.Ref.GVK))
 		}
 	}
 
 	return wanted
 }
 
-// prune deletes the objects that the release no longer renders. The condition Ready names those that remain.
-func (e *Engine) prune(ctx context.Context, inst Instance, req PruneRequest, wantedKinds []string) pruneResult {
-	result, postponed := e.pruneKinds(ctx, inst, req, req.Checkpoint.Over(inst.OldStatus).RenderedKinds)
-	if err := Failures(result.Changes); err != nil {
-		logf.FromContext(ctx).Error(err, "prune incomplete, retrying later")
-	}
-
-	out := pruneResult{ran: true, kinds: union(wantedKinds, result.Remaining)}
-	if postponed != "" {
-		out.undeleted = []string{postponed}
-	}
-
-	for _, c := range result.Changes.Failed() {
-		if c.Ref.Name == "" {
-			out.unlisted = append(out.unlisted, cmp.Or(c.Ref.GVK.Kind, "any kind"))
-		} else {
-			out.undeleted = append(out.undeleted, c.Err.Error())
+// keep protects objects that may no longer be rendered. Their kinds stay in the status, so that a later
+// prune finds them. An object whose kind is not recorded needs no protection.
+func (w *Wanted) keep(objects []object.Ref, recordedKinds []string) {
+	for _, ref := range objects {
+		kind := object.KindKey(ref.GVK)
+		if slices.Contains(recordedKinds, kind) {
+			w.objects = append(w.objects, ref)
+			w.kinds = append(w.kinds, kind)
 		}
 	}
-
-	return out
-}
-
-// PruneWorkloads deletes the workloads of a release that are not kept. An upgrade does not leave
-// them to its final prune, since they would run old code on a migrated database.
-func (e *Engine) PruneWorkloads(ctx context.Context, inst Instance, req PruneRequest) outcome.Outcome {
-	kinds := slices.DeleteFunc(slices.Clone(req.Checkpoint.Over(inst.OldStatus).RenderedKinds), func(kind string) bool {
-		return !strings.HasPrefix(kind, "apps/") && !strings.HasSuffix(kind, "/CronJob")
-	})
-	result, postponed := e.pruneKinds(ctx, inst, req, kinds)
-	if postponed != "" {
-		return outcome.Wait{Reason: v2alpha1.ReasonUpgrading, After: reconciler.Interval, Message: postponed}
-	}
-	if err := Failures(result.Changes); err != nil {
-		return outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: err}
-	}
-	return outcome.Continue{}
-}
-
-// pruneKinds deletes nothing by a render that may lack objects. Postponed then names the objects
-// that it would have deleted.
-func (e *Engine) pruneKinds(
-	ctx context.Context,
-	inst Instance,
-	req PruneRequest,
-	kinds []string,
-) (result apply.PruneResult, postponed string) {
-	engine, err := e.applier(inst.Owner)
-	if err != nil {
-		return apply.PruneResult{Changes: failure(err), Remaining: kinds}, ""
-	}
-	if !req.Target.Inputs.RenderMayLackObjects() {
-		result = engine.Prune(ctx, inst.Owner, req.Keep, kinds)
-		e.logPruned(ctx, inst, req.Target.Version(), result.Changes)
-		return result, ""
-	}
-
-	result = engine.DryPrune(ctx, inst.Owner, req.Keep, kinds)
-	result.Remaining = kinds
-	if left := result.Changes.Of(apply.Deleted); len(left) > 0 {
-		api := cmp.Or(strings.Join(req.Target.Inputs.Capabilities.Unanswered, ", "), "a part of the cluster's API")
-		postponed = fmt.Sprintf(
-			"nothing is pruned while %s does not answer; fix that API, or delete %s",
-			api,
-			named(left),
-		)
-	}
-
-	return result, postponed
 }

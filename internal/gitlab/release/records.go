@@ -13,12 +13,13 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// labelRecord marks the ConfigMaps that the operator keeps about a resource, with the name of that
-// resource. They have no release labels, so that no prune finds them.
+// labelRecord marks a record: a ConfigMap or Secret in which the operator keeps its own state about a
+// resource, such as the inventory. The label's value is the name of the resource. Records do not have
+// the labels of the release, so they are never pruned.
 const labelRecord = "operator.gitlab.com/record-of"
 
-// ReadRecord reads one of the operator's own ConfigMaps live. One that does not exist comes back
-// without a resource version.
+// ReadRecord reads a record ConfigMap from the API server. If the ConfigMap does not exist, the result
+// has only its namespace and name, and WriteRecord will create it.
 func (r Reader) ReadRecord(ctx context.Context, namespace, name string) (*corev1.ConfigMap, error) {
 	live := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
 	if err := r.Live.Get(ctx, client.ObjectKeyFromObject(live), live); client.IgnoreNotFound(err) != nil {
@@ -27,75 +28,79 @@ func (r Reader) ReadRecord(ctx context.Context, namespace, name string) (*corev1
 	return live, nil
 }
 
-// CheckRecord refuses a foreign ConfigMap that has the name of one of the operator's.
-func CheckRecord(live *corev1.ConfigMap, of object.ReleaseKey) error {
-	if isForeign(live, of) {
-		return fmt.Errorf(
-			"the operator needs the name of ConfigMap %s and did not write it: rename it, or hand it over with the label %s=%s",
-			live.Name,
-			labelRecord,
-			of.Name,
-		)
+// CheckRecord returns an error if a user's ConfigMap has the name of a record, so that it is not overwritten.
+func CheckRecord(live *corev1.ConfigMap, key object.ReleaseKey) error {
+	if !isForeign(live, key) {
+		return nil
 	}
-	return nil
+	return fmt.Errorf("the operator needs the name of ConfigMap %s and did not write it: "+
+		"rename it, or hand it over with the label %s=%s", live.Name, labelRecord, key.Name)
 }
 
-// WriteRecord replaces live, as ReadRecord returned it, with next. It fails where the ConfigMap has changed since.
-func (e *Engine) WriteRecord(ctx context.Context, of object.ReleaseKey, live, next *corev1.ConfigMap) error {
-	return e.writeOwn(ctx, of, "ConfigMap", live, next.DeepCopy())
+// WriteRecord creates or updates a record ConfigMap. It fails if the ConfigMap has changed since
+// ReadRecord returned it as live.
+func (e *Engine) WriteRecord(ctx context.Context, key object.ReleaseKey, live, desired *corev1.ConfigMap) error {
+	return e.createOrPatchRecord(ctx, key, "ConfigMap", live, desired.DeepCopy())
 }
 
-// writeSecret gives one of the operator's own Secrets a single key, and returns it as it is stored.
-func (e *Engine) writeSecret(
-	ctx context.Context,
-	inst Instance,
-	live *corev1.Secret,
-	key string,
-	content []byte,
-) (*corev1.Secret, error) {
-	if bytes.Equal(live.Data[key], content) && metav1.IsControlledBy(live, inst.Object) {
-		return live, nil
-	}
-	next := live.DeepCopy()
-	next.Data = map[string][]byte{key: content}
-	next.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(inst.Object, inst.Owner.GVK)}
-	return next, e.writeOwn(ctx, inst.Owner.Release, "Secret", live, next)
-}
-
-// readSecret returns a Secret without a resource version if it does not exist.
-func readSecret(ctx context.Context, c client.Reader, namespace, name string) (*corev1.Secret, error) {
+// readSecret reads a Secret. If the Secret does not exist, the result has only its namespace and name.
+func readSecret(ctx context.Context, reader client.Reader, namespace, name string) (*corev1.Secret, error) {
 	live := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
-	if err := c.Get(ctx, client.ObjectKeyFromObject(live), live); client.IgnoreNotFound(err) != nil {
+	if err := reader.Get(ctx, client.ObjectKeyFromObject(live), live); client.IgnoreNotFound(err) != nil {
 		return nil, fmt.Errorf("read Secret %s: %w", name, err)
 	}
 	return live, nil
 }
 
-// isForeign reports whether an object has the name of one of the operator's records, and another author.
-func isForeign(live metav1.Object, of object.ReleaseKey) bool {
-	return live.GetResourceVersion() != "" && live.GetLabels()[labelRecord] != of.Name
+// writeSecret stores content as the only key of a record Secret, and makes the resource its owner.
+// It returns the Secret as it is then stored.
+func (e *Engine) writeSecret(
+	ctx context.Context, inst Instance, live *corev1.Secret, dataKey string, content []byte,
+) (*corev1.Secret, error) {
+	upToDate := bytes.Equal(live.Data[dataKey], content) && metav1.IsControlledBy(live, inst.Object)
+	if upToDate {
+		return live, nil
+	}
+
+	desired := live.DeepCopy()
+	desired.Data = map[string][]byte{dataKey: content}
+	desired.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(inst.Object, inst.Owner.GVK)}
+
+	err := e.createOrPatchRecord(ctx, inst.Owner.Release, "Secret", live, desired)
+	return desired, err
 }
 
-func (e *Engine) writeOwn(ctx context.Context, of object.ReleaseKey, kind string, live, next client.Object) error {
-	c, err := e.ClientFor(of.Namespace)
+// createOrPatchRecord labels desired as a record and writes it. The API server's response updates desired.
+func (e *Engine) createOrPatchRecord(
+	ctx context.Context, key object.ReleaseKey, kind string, live, desired client.Object,
+) error {
+	tenant, err := e.ClientFor(key.Namespace)
 	if err != nil {
 		return err
 	}
 
-	next.SetLabels(labels.Merge(next.GetLabels(), labels.Set{labelRecord: of.Name}))
+	desired.SetLabels(labels.Merge(desired.GetLabels(), labels.Set{labelRecord: key.Name}))
+
 	if live.GetResourceVersion() == "" {
-		err = c.Create(ctx, next, client.FieldOwner(e.Manager))
+		err = tenant.Create(ctx, desired, client.FieldOwner(e.Manager))
 	} else {
-		err = c.Patch(
-			ctx,
-			next,
-			client.MergeFromWithOptions(live, client.MergeFromWithOptimisticLock{}),
-			client.FieldOwner(e.Manager),
-		)
+		patch := client.MergeFromWithOptions(live, client.MergeFromWithOptimisticLock{})
+		err = tenant.Patch(ctx, desired, patch, client.FieldOwner(e.Manager))
 	}
 	if err != nil {
 		return fmt.Errorf("write %s %s: %w", kind, live.GetName(), err)
 	}
 
 	return nil
+}
+
+// isForeign reports whether an object exists but is not labelled as a record of the release.
+func isForeign(live metav1.Object, key object.ReleaseKey) bool {
+	exists := live.GetResourceVersion() != ""
+	return exists && live.GetLabels()[labelRecord] != key.Name
+}
+
+// foreignSecretError returns the error for a user's Secret that has the name of a record.
+func foreignSecretError(name string) error {
+	return fmt.Errorf("the operator needs the name of Secret %s and did not write it: rename it", name)
 }

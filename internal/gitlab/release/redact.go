@@ -3,50 +3,65 @@ package release
 import (
 	"slices"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	"github.com/portcullis-operator/portcullis/internal/gitlab/health"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// RedactorOf masks the secrets in the values of a plan. The names and keys of the Secrets that its objects refer to
-// stay readable, unless they come from the values in another Secret.
-func RedactorOf(p plan.Plan) values.Redactor {
-	if p.Rendered == nil {
-		return p.Effective.Secrets()
+// RedactorOf returns a redactor that masks the secret values of a plan in conditions and events.
+//
+// The names and keys of the Secrets that the rendered objects refer to stay readable, because a user
+// needs them to fix a missing Secret. The exception is a name that itself comes from values in a Secret.
+func RedactorOf(planned plan.Plan) values.Redactor {
+	if planned.Rendered == nil {
+		return planned.Effective.Secrets()
 	}
 
-	var names []string
+	readable := referencedSecretNames(planned.Rendered.WithHooks(), planned.Release.Namespace)
+	return planned.Effective.Secrets(readable...)
+}
+
+// referencedSecretNames returns the sorted names of the Secrets and keys that the objects refer to.
+func referencedSecretNames(objects []*unstructured.Unstructured, namespace string) []string {
 	table := references.NewTable()
-	for _, rendered := range p.Rendered.WithHooks() {
-		for _, need := range table.Needs(rendered, p.Release.Namespace) {
-			// A text that cannot be a name may be a password that was written in its place.
-			if need.Kind != "Secret" || !values.CanNameSecret(need.Name) {
+
+	var names []string
+	for _, obj := range objects {
+		for _, reference := range table.Needs(obj, namespace) {
+			// An invalid name may be a password that the user has put into the wrong field.
+			if reference.Kind != "Secret" || !values.CanNameSecret(reference.Name) {
 				continue
 			}
-			names = append(names, need.Name)
-			for _, key := range need.Keys {
+
+			names = append(names, reference.Name)
+			for _, key := range reference.Keys {
 				names = append(names, key.Value)
 			}
 		}
 	}
 
 	slices.Sort(names)
-	return p.Effective.Secrets(slices.Compact(names)...)
+	return slices.Compact(names)
 }
 
-// redactorWithoutPlan masks the names of Secrets and keys as RedactorOf does, in a reconcile that renders nothing.
+// redactorWithoutPlan returns the redactor for a reconcile that has rendered nothing. Its health messages
+// can still quote the names of Secrets and keys, so it masks the names that RedactorOf would mask.
 func (e Evidence) redactorWithoutPlan() values.Redactor {
 	names := quotedSecretNames(e.rollout().Report)
 	if len(names) == 0 || e.Inputs == nil {
 		return values.Redactor{}
 	}
 
-	allSecrets := e.Inputs.Merged().Secrets(names...)
+	// A name is secret if it is masked even by a redactor that was asked to keep it readable.
+	fullRedactor := e.Inputs.Merged().Secrets(names...)
 
 	var hiddenNames values.Credentials
 	for _, name := range names {
-		if allSecrets.Clean(name) == values.Mask {
+		if fullRedactor.Clean(name) == values.Mask {
 			hiddenNames.AddFromSecret(name)
 		}
 	}
@@ -62,11 +77,42 @@ func quotedSecretNames(report health.Report) []string {
 		case isMissingSecret(row):
 			names = append(names, row.Ref.Name)
 			names = append(names, row.MissingKeys...)
-		case row.Cause != "": // The kubelet names the Secret or key that it cannot mount.
+		case row.Cause != "":
+			// The cause may be the kubelet's message about a Secret or key that it cannot mount.
 			for _, use := range requiredSecrets(row.Live) {
 				names = append(names, use.Name, use.Key)
 			}
 		}
 	}
+
+	// A Secret that is mounted as a whole has added an empty key.
 	return slices.DeleteFunc(names, func(name string) bool { return name == "" })
 }
+
+// withoutSecrets returns an outcome with the secret values in its message masked.
+func withoutSecrets(result outcome.Outcome, secrets values.Redactor) outcome.Outcome {
+	switch result := result.(type) {
+	case outcome.Wait:
+		result.Message = secrets.Clean(result.Message)
+		return result
+	case outcome.Refuse:
+		result.Message = secrets.Clean(result.Message)
+		return result
+	case outcome.Fail:
+		result.Err = &redactedError{text: secrets.Clean(result.Err.Error()), cause: result.Err}
+		return result
+	}
+	return result
+}
+
+// redactedError replaces the text of an error, and keeps the original for errors.Is and errors.As.
+type redactedError struct {
+	text  string
+	cause error
+}
+
+// Error returns the masked text.
+func (e *redactedError) Error() string { return e.text }
+
+// Unwrap returns the original error, whose text is not masked.
+func (e *redactedError) Unwrap() error { return e.cause }

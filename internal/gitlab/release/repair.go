@@ -1,9 +1,7 @@
 package release
 
 import (
-	"cmp"
 	"context"
-	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -23,38 +21,160 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// DriftRequest asks to look after the running version in a reconcile that applies no change.
+// DriftRequest asks to correct drift on the running version, in a reconcile that could not apply the spec.
 type DriftRequest struct {
+	// Upkeep says which objects may be applied again.
 	Upkeep decision.Upkeep
-	// Stopped is the reason why no change is applied.
+	// Stopped is the reason why the spec was not applied.
 	Stopped outcome.Outcome
-	// Pending are the objects of a change that waits for its hooks. They are nil before the change is rendered.
+	// Pending holds the objects of a change that waits for its hooks. It is nil until the change is rendered.
 	Pending []*unstructured.Unstructured
-	// AtRisk reports whether an object uses a deleted or lost claim. Such an object is left alone.
+	// AtRisk reports whether an object uses a deleted or lost PVC. Such an object is left alone.
 	AtRisk func(*unstructured.Unstructured) bool
 }
 
-// leavesOut reports whether an object of the last apply must not be applied again.
-func (req DriftRequest) leavesOut(ctx context.Context, old *unstructured.Unstructured) bool {
-	switch {
-	case req.AtRisk != nil && req.AtRisk(old):
-		return true
-	case req.Upkeep == decision.RepairWithoutPods:
-		_, hasPods := references.PodOf(old)
-		return hasPods
-	case req.Upkeep != decision.RepairUpdatable:
-		return false
-	case req.Pending == nil:
-		return old.GetKind() == "StatefulSet" // A person deletes it to enlarge its volumes.
+// CorrectDrift restores changed and deleted objects from the stored copy of the last apply. It prunes
+// nothing. If drift remains, it returns the outcome for the Available condition, and otherwise nil.
+func (e *Engine) CorrectDrift(ctx context.Context, inst Instance, req DriftRequest) outcome.Outcome {
+	reportOnly := req.Upkeep == decision.ReportMissing
+	lastDigest := e.Memory.recall(inst.UID()).digest
+
+	if rest, unchanged := e.Reader().checkUnchanged(ctx, inst, lastDigest); unchanged {
+		if reportOnly || onlyJobsFailed(rest.Failed) {
+			return nil
+		}
+		return rest.Failed
+	}
+	if reportOnly {
+		return req.explainMissing(e.Reader().describeMissingInventory(ctx, inst))
 	}
 
-	at := slices.IndexFunc(req.Pending, func(o *unstructured.Unstructured) bool {
-		return object.RefOf(o) == object.RefOf(old)
-	})
-	return at >= 0 && len(hazard.Refusals(ctx, old, req.Pending[at], false)) > 0
+	objects, err := e.Reader().LastApplied(ctx, inst)
+	if err != nil {
+		logf.FromContext(ctx).Error(err, "cannot correct drift on the running version")
+	}
+	if len(objects) > 0 {
+		return e.reapply(ctx, inst, req, objects)
+	}
+
+	// Without a stored copy, deleted objects can only be reported.
+	e.Memory.ForceFullPass(inst.UID())
+	missing := e.Reader().describeMissingInventory(ctx, inst)
+	if missing == "" {
+		return nil
+	}
+
+	return outcome.Refuse{
+		Reason: v2alpha1.ReasonObjectsMissing,
+		Message: missing + "; the operator cannot re-create objects " +
+			"while a change waits: set spec.version and the values back to those that ran",
+	}
 }
 
-// explainMissing says why deleted objects are not created again. It is nil if there is nothing to report.
+// KeepApplied replaces Apply while the chart of an unchanged release is not available. It corrects drift
+// from the stored copy and checks the workloads. It reports false if it could not apply the whole copy.
+func (e *Engine) KeepApplied(ctx context.Context, inst Instance) (result Result, kept bool) {
+	result.RemainingDrift = e.CorrectDrift(ctx, inst, DriftRequest{Upkeep: decision.Repair})
+
+	lastApply := e.Memory.recall(inst.UID())
+	copyApplied := lastApply.digest == driftCorrectionDigest(inst) && lastApply.settled
+	if !copyApplied || result.RemainingDrift != nil {
+		return result, false
+	}
+
+	result.Applied.rollout, result.Ending = e.finishApply(ctx, inst, lastApply.workloads)
+	return result, true
+}
+
+// reapply applies the objects of the stored copy, as far as the request allows.
+func (e *Engine) reapply(
+	ctx context.Context, inst Instance, req DriftRequest, objects []*unstructured.Unstructured,
+) (remainingDrift outcome.Outcome) {
+	rendering := Rendering{CompletedJobs: inst.OldStatus.CompletedJobs}
+	var skipped apply.ChangeSet
+	for _, obj := range objects {
+		if req.mustSkip(ctx, obj) {
+			skipped = append(skipped, skippedCorrection(obj, inst.Owner.Release.Namespace))
+		} else {
+			rendering.Objects = append(rendering.Objects, obj)
+		}
+	}
+
+	applied := e.applyUncontested(ctx, inst, rendering, driftCorrectionDigest(inst))
+	applied.Changes = append(applied.Changes, skipped...)
+	applied.More = len(skipped) > 0
+
+	lastDigest := e.Memory.recall(inst.UID()).digest
+	drifted := e.Memory.Drifted(inst.UID(), lastDigest, applied.Changes)
+	e.logChanges(ctx, inst, inst.OldStatus.RanVersion(), applied.Changes, drifted)
+
+	failures := applied.Changes.Failed()
+	if onlyJobsFailed(applied.Outcome) {
+		// Jobs serve no requests, so the release stays available. The next reconcile tries again.
+		logf.FromContext(ctx).Info("a Job of the running version cannot be created", "jobs", refs(failures))
+		applied.Outcome = outcome.Continue{}
+		applied.More = true
+	}
+
+	if applied.Outcome.Stops() {
+		// The API server's errors are left out. They can quote earlier values, which this reconcile cannot mask.
+		remainingDrift = outcome.Refuse{
+			Reason:  v2alpha1.ReasonApplyFailed,
+			Message: "drift on the running version cannot be corrected; not applied: " + named(failures),
+		}
+		applied.Outcome = remainingDrift
+	} else {
+		missing := e.Reader().describeMissing(ctx, Workloads(skipped))
+		remainingDrift = req.explainMissing(missing)
+	}
+
+	e.rememberApply(inst, applied, values.Redactor{})
+	return remainingDrift
+}
+
+func skippedCorrection(obj *unstructured.Unstructured, namespace string) apply.Change {
+	ref := object.RefOf(obj)
+	ref.Namespace = namespace
+	return apply.Change{Ref: ref, Action: apply.Skipped, Reason: "its drift is not corrected for now"}
+}
+
+// driftCorrectionDigest identifies an apply of the stored copy in Memory, in place of a target's digest.
+func driftCorrectionDigest(inst Instance) string { return "repair/" + inst.confirmedDigest() }
+
+// mustSkip reports whether an object of the stored copy must not be applied again.
+func (req DriftRequest) mustSkip(ctx context.Context, stored *unstructured.Unstructured) bool {
+	if req.AtRisk != nil && req.AtRisk(stored) {
+		return true
+	}
+
+	// The running pods may hold the last copy of lost encryption keys.
+	if req.Upkeep == decision.RepairWithoutPods {
+		_, hasPods := references.PodOf(stored)
+		return hasPods
+	}
+
+	return req.Upkeep == decision.RepairUpdatable && req.blocksPendingChange(ctx, stored)
+}
+
+// blocksPendingChange reports whether the pending change could not update an object. A user deletes
+// such an object on purpose, for example a StatefulSet whose volumes are to be enlarged.
+func (req DriftRequest) blocksPendingChange(ctx context.Context, stored *unstructured.Unstructured) bool {
+	if req.Pending == nil {
+		return stored.GetKind() == "StatefulSet" // Until the change is rendered, it may affect any of them.
+	}
+
+	const serverSide = false
+	for _, pending := range req.Pending {
+		if object.RefOf(pending) == object.RefOf(stored) {
+			return len(hazard.Refusals(ctx, stored, pending, serverSide)) > 0
+		}
+	}
+
+	return false
+}
+
+// explainMissing extends a message about missing objects with the reason why they are not re-created.
+// It returns nil if there is nothing to report.
 func (req DriftRequest) explainMissing(missing string) outcome.Outcome {
 	switch {
 	case missing == "" || req.Upkeep == decision.Repair:
@@ -72,148 +192,50 @@ func (req DriftRequest) explainMissing(missing string) outcome.Outcome {
 	}
 
 	message := "drift is not corrected until you fix the cause in the condition Ready: " + missing
-	if wait, waits := req.Stopped.(outcome.Wait); waits { // The phase stays that of the wait.
+	if wait, isWait := req.Stopped.(outcome.Wait); isWait {
+		// A refusal would set status.phase to Failed, although the reconcile is only waiting.
 		return outcome.Wait{Reason: v2alpha1.ReasonObjectsMissing, Message: message, After: wait.After}
 	}
 
 	return outcome.Refuse{Reason: v2alpha1.ReasonObjectsMissing, Message: message}
 }
 
-// CorrectDrift applies the stored copy of the last apply again, and prunes nothing. If drift
-// remains, it returns the outcome for the condition Available, and otherwise nil.
-func (e *Engine) CorrectDrift(ctx context.Context, inst Instance, req DriftRequest) outcome.Outcome {
-	rest, intact := e.Reader().unchanged(ctx, inst, e.Memory.recall(inst.UID()).digest)
-	switch onlyReports := req.Upkeep == decision.ReportMissing; {
-	case intact && (onlyReports || onlyJobsFailed(rest.Failed)):
-		return nil
-	case intact:
-		return rest.Failed
-	case onlyReports:
-		return req.explainMissing(e.Reader().missingObjects(ctx, inst))
-	}
-
-	objects, err := e.Reader().LastApplied(ctx, inst)
-	if err != nil {
-		logf.FromContext(ctx).Error(err, "cannot correct drift on the running version")
-	}
-	if len(objects) > 0 {
-		return e.applyAgain(ctx, inst, req, objects)
-	}
-
-	e.Memory.ForceFullPass(inst.UID())
-	if missing := e.Reader().missingObjects(ctx, inst); missing != "" {
-		return outcome.Refuse{
-			Reason: v2alpha1.ReasonObjectsMissing,
-			Message: missing + "; the operator cannot re-create objects " +
-				"while a change waits: set spec.version and the values back to those that ran",
-		}
-	}
-
-	return nil
-}
-
-func (e *Engine) applyAgain(
-	ctx context.Context,
-	inst Instance,
-	req DriftRequest,
-	objects []*unstructured.Unstructured,
-) (remaining outcome.Outcome) {
-	rendering := Rendering{CompletedJobs: inst.OldStatus.CompletedJobs}
-	var left apply.ChangeSet
-	for _, o := range objects {
-		if !req.leavesOut(ctx, o) {
-			rendering.Objects = append(rendering.Objects, o)
-			continue
-		}
-		ref := object.RefOf(o)
-		ref.Namespace = inst.Owner.Release.Namespace
-		left = append(left, apply.Change{Ref: ref, Action: apply.Skipped, Reason: "its drift is not corrected for now"})
-	}
-
-	applied := e.applyUncontested(ctx, inst, rendering, repairDigest(inst))
-	applied.Changes = append(applied.Changes, left...)
-	applied.More = len(left) > 0
-	e.logChanges(
-		ctx,
-		inst,
-		inst.OldStatus.RanVersion(),
-		applied.Changes,
-		e.Memory.Drifted(inst.UID(), e.Memory.recall(inst.UID()).digest, applied.Changes),
-	)
-	if onlyJobsFailed(applied.Outcome) {
-		logf.FromContext(ctx).
-			Info("a Job of the running version cannot be created", "jobs", refs(applied.Changes.Failed()))
-		applied.Outcome = outcome.Continue{}
-		applied.More = true
-	}
-	if applied.Outcome.Stops() {
-		// The API server's words can quote values of that earlier render, which this reconcile cannot mask.
-		remaining = outcome.Refuse{
-			Reason: v2alpha1.ReasonApplyFailed,
-			Message: "drift on the running version cannot be corrected; not applied: " + named(
-				applied.Changes.Failed(),
-			),
-		}
-		applied.Outcome = remaining
-	} else {
-		remaining = req.explainMissing(e.Reader().missingOf(ctx, Workloads(left)))
-	}
-
-	e.remember(inst, applied, values.Redactor{})
-	return remaining
-}
-
-func repairDigest(inst Instance) string { return "repair/" + inst.confirmedDigest() }
-
-// KeepApplied stands in for Apply while the chart of an unchanged release is not available. It
-// corrects drift from the stored copy and checks the workloads. It reports false if it could not
-// apply that copy whole.
-func (e *Engine) KeepApplied(ctx context.Context, inst Instance) (out Result, kept bool) {
-	out.RemainingDrift = e.CorrectDrift(ctx, inst, DriftRequest{Upkeep: decision.Repair})
-	known := e.Memory.recall(inst.UID())
-	if known.digest != repairDigest(inst) || !known.settled || out.RemainingDrift != nil {
-		return out, false
-	}
-	out.Applied.rollout, out.Ending = e.checkApplied(ctx, inst, known.workloads)
-	return out, true
-}
-
-// missingObjects names the deleted objects that the release cannot serve without. It is empty if no
-// such object is known.
-func (r Reader) missingObjects(ctx context.Context, inst Instance) string {
-	inventory, err := r.Inventory(ctx, inst)
+// describeMissingInventory calls describeMissing for the inventory. It returns "" if that cannot be read.
+func (r Reader) describeMissingInventory(ctx context.Context, inst Instance) string {
+	objects, err := r.Inventory(ctx, inst)
 	if err != nil {
 		return ""
 	}
-	return r.missingOf(ctx, inventory)
+	return r.describeMissing(ctx, objects)
 }
 
-func (r Reader) missingOf(ctx context.Context, objects []object.Ref) string {
+// describeMissing names the objects that are needed to serve requests and do not exist, or returns "".
+func (r Reader) describeMissing(ctx context.Context, objects []object.Ref) string {
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
-	reader := cmp.Or[client.Reader](r.metadata, r.Live)
-	needed := []string{
-		"Deployment",
-		"StatefulSet",
-		"Service",
-		"ConfigMap",
-		"Ingress",
-		"Gateway",
-		"HTTPRoute",
-		"TCPRoute",
-		"IngressRouteTCP",
-	}
-	var missing []string
+
+	var messages []string
 	for _, ref := range objects {
+		if !isNeededToServe(ref.GVK.Kind) {
+			continue
+		}
+
 		live := &metav1.PartialObjectMetadata{}
 		live.SetGroupVersionKind(ref.GVK)
-		if slices.Contains(needed, ref.GVK.Kind) && apierrors.IsNotFound(reader.Get(ctx, client.ObjectKey{
-			Namespace: ref.Namespace,
-			Name:      ref.Name,
-		}, live)) {
-			missing = append(missing, ref.GVK.Kind+" "+ref.Name+" does not exist")
+		err := r.metadataReader().Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, live)
+		if apierrors.IsNotFound(err) {
+			messages = append(messages, ref.GVK.Kind+" "+ref.Name+" does not exist")
 		}
 	}
 
-	return condition.Join(missing)
+	return condition.Join(messages)
+}
+
+func isNeededToServe(kind string) bool {
+	switch kind {
+	case "Deployment", "StatefulSet", "ConfigMap",
+		"Service", "Ingress", "Gateway", "HTTPRoute", "TCPRoute", "IngressRouteTCP":
+		return true
+	}
+	return false
 }

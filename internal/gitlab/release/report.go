@@ -8,49 +8,36 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// refusedInterval is when a refused resource is reconciled again although nothing it depends on was
-// seen to change: an API may have been installed.
+// refusedInterval is the delay before a refused resource is reconciled again. No watch reports some of
+// the changes that end a refusal, such as the installation of an API.
 const refusedInterval = 20 * reconciler.Interval
 
-// WriteStatus writes the status of after, sends the events that every kind has, and says when to
-// reconcile again. Written is false if the write failed, as when the reconcile began from an old
-// read.
+// WriteStatus ends a reconcile. It stores the status of the updated resource, sends the events that all
+// kinds share, and returns when to reconcile again. The written result is false if the write failed,
+// for example because the reconcile began with an outdated resource from the cache.
 func (e *Engine) WriteStatus(
-	ctx context.Context,
-	inst Instance,
-	evidence Evidence,
-	after plan.Object,
+	ctx context.Context, inst Instance, evidence Evidence, updated plan.Object,
 ) (written bool, result ctrl.Result, err error) {
-	o := withoutSecrets(evidence.Result.Outcome, evidence.Secrets())
-	written, result, err = reconciler.Report(
-		ctx,
-		e.Client,
-		evidence.Result.Checkpoint.Base(inst),
-		after,
-		o,
-		inst.pauseAfter(o),
-	)
+	finalOutcome := withoutSecrets(evidence.Result.Outcome, evidence.Secrets())
+	base := evidence.Result.Checkpoint.Base(inst)
+	retryAfter := inst.refusalRetryDelay(finalOutcome)
+
+	written, result, err = reconciler.Report(ctx, e.Client, base, updated, finalOutcome, retryAfter)
 	if written {
-		conditions := after.GetReleaseStatus().Conditions
-		e.sendEvents(inst, after, evidence.Result.Check)
-		e.sendRotationEvent(inst, after, conditions)
-		reconciler.WarnOnce(e.Events, after, inst.OldStatus.Conditions, conditions,
-			v2alpha1.ConditionReferencesResolved, v2alpha1.ReasonReferenceNotFound, v2alpha1.ReasonReferenceNotFound)
+		e.sendEvents(inst, updated, evidence.Result.Check)
 	} else {
-		// The apply is on no record, and a reconcile with nothing to do would leave it so.
+		// The status does not record this apply, and a reconcile that skips the apply would not add it.
 		e.Memory.ForceFullPass(inst.UID())
 	}
+
 	if err != nil {
 		return written, result, fmt.Errorf("reconcile %s: %w", inst.Owner.Release, err)
 	}
@@ -58,100 +45,102 @@ func (e *Engine) WriteStatus(
 	return written, result, nil
 }
 
-// pauseAfter is when a refused resource is reconciled again. No watch tells that the HelmRelease in
-// the way was suspended.
-func (inst Instance) pauseAfter(o outcome.Outcome) time.Duration {
-	refused, ok := o.(outcome.Refuse)
-	if ok && refused.Reason == v2alpha1.ReasonHelmReleaseExists && inst.Owner.AdoptHelm {
+// refusalRetryDelay returns the delay before the next reconcile, in case the outcome is a refusal.
+func (inst Instance) refusalRetryDelay(result outcome.Outcome) time.Duration {
+	// An adoption may be waiting for the user to suspend a Flux HelmRelease, which is not watched.
+	refusal, refused := result.(outcome.Refuse)
+	if refused && refusal.Reason == v2alpha1.ReasonHelmReleaseExists && inst.Owner.AdoptHelm {
 		return reconciler.Interval
 	}
+
 	return refusedInterval
 }
 
-// sendEvents sends the events that every kind has, each when its condition begins or says something new.
-func (e *Engine) sendEvents(inst Instance, after plan.Object, check *Check) {
-	for _, c := range []struct{ condition, reason, event string }{
-		{v2alpha1.ConditionInitialized, v2alpha1.ReasonApplyFailed, v2alpha1.EventApplyFailed},
-		{v2alpha1.ConditionAvailable, v2alpha1.ReasonApplyFailed, v2alpha1.EventApplyFailed},
-		{v2alpha1.ConditionReady, v2alpha1.ReasonJobFailed, v2alpha1.EventJobFailed},
-		{v2alpha1.ConditionReady, v2alpha1.ReasonPruneIncomplete, ""},
-		{v2alpha1.ConditionReady, v2alpha1.ReasonClaimTerminating, ""},
-		{v2alpha1.ConditionReady, v2alpha1.ReasonClaimLost, ""},
-		{v2alpha1.ConditionInitialized, v2alpha1.ReasonHooksBlocked, ""},
-		{v2alpha1.ConditionInitialized, v2alpha1.ReasonHelmReleaseExists, v2alpha1.ReasonHelmReleaseExists},
-		{v2alpha1.ConditionAdopted, v2alpha1.ReasonHelmRecordRemains, v2alpha1.ReasonHelmRecordRemains},
-		{v2alpha1.ConditionConfigWarning, "", v2alpha1.EventConfigWarning},
-		{v2alpha1.ConditionChangeWarning, "", ""},
-	} {
-		was := apimeta.FindStatusCondition(inst.OldStatus.Conditions, c.condition)
-		is := apimeta.FindStatusCondition(after.GetReleaseStatus().Conditions, c.condition)
-		if is == nil || (c.reason != "" && is.Reason != c.reason) ||
-			(was != nil && was.Reason == is.Reason && was.Message == is.Message) {
-			continue
-		}
-		e.Events.Eventf(
-			after,
-			nil,
-			corev1.EventTypeWarning,
-			cmp.Or(c.event, is.Reason),
-			"Reconcile",
-			"%s",
-			eventText(is.Message),
-		)
+// sendEvents sends events for the differences between the old and the new status. The check may be nil.
+func (e *Engine) sendEvents(inst Instance, updated plan.Object, check *Check) {
+	status := updated.GetReleaseStatus()
+
+	for _, rule := range warningRules() {
+		e.sendWarning(inst, updated, rule)
 	}
 
-	if check != nil && check.skipped != "" &&
-		inst.OldStatus.SkippedObjectsDigest != after.GetReleaseStatus().SkippedObjectsDigest {
-		e.Events.Eventf(
-			after,
-			nil,
-			corev1.EventTypeNormal,
-			v2alpha1.EventObjectsSkipped,
-			"Reconcile",
-			"%s",
-			eventText(check.skipped),
-		)
+	skipsObjects := check != nil && check.skippedMessage != ""
+	if skipsObjects && inst.OldStatus.SkippedObjectsDigest != status.SkippedObjectsDigest {
+		message := eventText(check.skippedMessage)
+		e.Events.Eventf(updated, nil, corev1.EventTypeNormal, v2alpha1.EventObjectsSkipped, "Reconcile", "%s", message)
+	}
+
+	e.sendRestartEvent(inst, updated)
+
+	reconciler.WarnOnce(e.Events, updated, inst.OldStatus.Conditions, status.Conditions,
+		v2alpha1.ConditionReferencesResolved, v2alpha1.ReasonReferenceNotFound, v2alpha1.ReasonReferenceNotFound)
+}
+
+// warningRule selects a condition that is also reported as a Warning event.
+type warningRule struct {
+	// condition is the type of the condition.
+	condition string
+	// reason is the reason that the condition must have. If it is empty, every reason matches.
+	reason string
+	// event is the reason of the event. It defaults to the reason of the condition.
+	event string
+}
+
+func warningRules() []warningRule {
+	return []warningRule{
+		{
+			condition: v2alpha1.ConditionInitialized,
+			reason:    v2alpha1.ReasonApplyFailed,
+			event:     v2alpha1.EventApplyFailed,
+		},
+		{condition: v2alpha1.ConditionAvailable, reason: v2alpha1.ReasonApplyFailed, event: v2alpha1.EventApplyFailed},
+		{condition: v2alpha1.ConditionReady, reason: v2alpha1.ReasonJobFailed, event: v2alpha1.EventJobFailed},
+		{condition: v2alpha1.ConditionReady, reason: v2alpha1.ReasonPruneIncomplete},
+		{condition: v2alpha1.ConditionReady, reason: v2alpha1.ReasonClaimTerminating},
+		{condition: v2alpha1.ConditionReady, reason: v2alpha1.ReasonClaimLost},
+		{condition: v2alpha1.ConditionInitialized, reason: v2alpha1.ReasonHooksBlocked},
+		{condition: v2alpha1.ConditionInitialized, reason: v2alpha1.ReasonHelmReleaseExists},
+		{condition: v2alpha1.ConditionAdopted, reason: v2alpha1.ReasonHelmRecordRemains},
+		{condition: v2alpha1.ConditionConfigWarning, event: v2alpha1.EventConfigWarning},
+		{condition: v2alpha1.ConditionChangeWarning},
 	}
 }
 
-// sendRotationEvent tells once of each reason of the condition.
-func (e *Engine) sendRotationEvent(inst Instance, after client.Object, conditions []metav1.Condition) {
-	was := apimeta.FindStatusCondition(inst.OldStatus.Conditions, v2alpha1.ConditionRestartRequired)
-	is := apimeta.FindStatusCondition(conditions, v2alpha1.ConditionRestartRequired)
-	if is == nil || (was != nil && was.Reason == is.Reason) {
+// sendWarning sends the event of a rule if its condition is new, or has a new reason or message.
+func (e *Engine) sendWarning(inst Instance, updated plan.Object, rule warningRule) {
+	current := apimeta.FindStatusCondition(updated.GetReleaseStatus().Conditions, rule.condition)
+	if current == nil {
 		return
 	}
+	if rule.reason != "" && current.Reason != rule.reason {
+		return
+	}
+
+	previous := apimeta.FindStatusCondition(inst.OldStatus.Conditions, rule.condition)
+	if previous != nil && previous.Reason == current.Reason && previous.Message == current.Message {
+		return
+	}
+
+	reason := cmp.Or(rule.event, current.Reason)
+	e.Events.Eventf(updated, nil, corev1.EventTypeWarning, reason, "Reconcile", "%s", eventText(current.Message))
+}
+
+// sendRestartEvent sends an event if the RestartRequired condition is new or has a new reason. The event
+// is a warning unless the pods are already being replaced.
+func (e *Engine) sendRestartEvent(inst Instance, updated plan.Object) {
+	current := apimeta.FindStatusCondition(updated.GetReleaseStatus().Conditions, v2alpha1.ConditionRestartRequired)
+	if current == nil {
+		return
+	}
+
+	previous := apimeta.FindStatusCondition(inst.OldStatus.Conditions, v2alpha1.ConditionRestartRequired)
+	if previous != nil && previous.Reason == current.Reason {
+		return
+	}
+
 	eventType := corev1.EventTypeWarning
-	if is.Reason == v2alpha1.ReasonRestarting {
+	if current.Reason == v2alpha1.ReasonRestarting {
 		eventType = corev1.EventTypeNormal
 	}
-	e.Events.Eventf(after, nil, eventType, is.Reason, "Reconcile", "%s", is.Message)
+	e.Events.Eventf(updated, nil, eventType, current.Reason, "Reconcile", "%s", current.Message)
 }
-
-// withoutSecrets removes secrets from the message of an outcome.
-func withoutSecrets(o outcome.Outcome, secrets values.Redactor) outcome.Outcome {
-	switch o := o.(type) {
-	case outcome.Wait:
-		o.Message = secrets.Clean(o.Message)
-		return o
-	case outcome.Refuse:
-		o.Message = secrets.Clean(o.Message)
-		return o
-	case outcome.Fail:
-		o.Err = &redactedError{text: secrets.Clean(o.Err.Error()), cause: o.Err}
-		return o
-	}
-	return o
-}
-
-// redactedError is an error whose text holds no secret.
-type redactedError struct {
-	text  string
-	cause error
-}
-
-// Error returns the text.
-func (e *redactedError) Error() string { return e.text }
-
-// Unwrap returns the cause.
-func (e *redactedError) Unwrap() error { return e.cause }

@@ -10,142 +10,141 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/portcullis-operator/portcullis/internal/gitlab/health"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// CheckWorkloads judges the expected objects. If they were healthy and have not changed since, they
-// are not read again: their versions come from the metadata cache, so a resource at rest costs the
-// API server nothing.
-func (r Reader) CheckWorkloads(ctx context.Context, inst Instance, q HealthQuery) Rollout {
-	seen := versions(ctx, r.metadata, q.Expected)
-	ready := r.memory.recall(inst.UID()).ready
-	unchanged := seen != nil && ready != nil && maps.Equal(ready, seen)
-	if unchanged && (!inst.tracksSecrets() || r.secretsUnchanged(ctx, inst)) {
-		return Rollout{Available: outcome.Continue{}, secretsUnchanged: true}
-	}
-
-	report := r.Health(ctx, inst, q)
-	// The pod that an autoscaler has added can fail without a change of its workload.
-	if len(report.Unhealthy()) > 0 || slices.ContainsFunc(report, health.Row.Unfinished) {
-		seen = nil
-	}
-
-	// The versions were taken before the workloads were read: one that moved in between is read again.
-	r.memory.update(inst.UID(), func(known *remembered) { known.ready = seen })
-	return newRollout(report)
-}
-
-// versions returns the resource version of each workload, or nil when one is not cached.
-func versions(ctx context.Context, metadata client.Reader, workloads []object.Ref) map[object.Ref]string {
-	if metadata == nil {
-		return nil
-	}
-
-	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
-	defer cancel()
-	out := make(map[object.Ref]string, len(workloads))
-	for _, ref := range workloads {
-		live := &metav1.PartialObjectMetadata{}
-		live.SetGroupVersionKind(ref.GVK)
-		if err := metadata.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, live); err != nil {
-			return nil
-		}
-		out[ref] = live.ResourceVersion
-	}
-
-	return out
-}
-
-// unchanged is Memory.Unchanged, for which the replicas that an autoscaler sets are no change. The arrival of a
-// Secret that the last apply missed is a change.
-func (r Reader) unchanged(ctx context.Context, inst Instance, digest string) (Rest, bool) {
-	known := r.memory.recall(inst.UID())
-	if !HaveVersions(ctx, r.SecretVersions, "Secret", inst.Owner.Release.Namespace, known.mounts.versions) {
-		return Rest{}, false
-	}
-
-	rest, unchanged := r.memory.Unchanged(ctx, r.metadata, inst.UID(), digest, inst.Now)
-	if unchanged || known.digest != digest || inst.Now.Sub(known.at) >= known.lasts() {
-		return rest, unchanged
-	}
-
-	prints := maps.Clone(known.prints)
-	for ref, applied := range known.scalable {
-		if live, err := r.get(ctx, ref); err == nil && object.DigestWithoutReplicas(live) == applied {
-			prints[ref] = object.Fingerprint(live)
-		}
-	}
-
-	if maps.Equal(prints, known.prints) {
-		return rest, false
-	}
-
-	r.memory.update(inst.UID(), func(known *remembered) { known.prints = prints })
-	return r.memory.Unchanged(ctx, r.metadata, inst.UID(), digest, inst.Now)
-}
-
-func scalableOf(changes apply.ChangeSet) map[object.Ref]string {
-	out := map[object.Ref]string{}
-	for _, c := range changes {
-		if c.Scalable {
-			out[c.Ref] = object.DigestWithoutReplicas(c.Live)
-		}
-	}
-	return out
-}
-
-// Rest is what is left to do for a pass that has nothing to apply.
+// Rest is the work that remains for a reconcile that skips the render and the apply. Most reconciles
+// skip them, because a full apply of GitLab costs about a hundred writes that usually change nothing.
 type Rest struct {
-	// Workloads are those to judge.
+	// Workloads lists the workloads and Jobs whose health has to be checked.
 	Workloads []object.Ref
-	// Excluded names what the release may not apply, each with the reason.
+	// Excluded names the objects that the release may not apply, each with the reason.
 	Excluded []string
-	// Failed is how the last full pass ended, when it failed so short a while ago that another would end alike.
+	// Failed is the outcome of the last apply if it failed and its back-off has not expired. Otherwise it is nil.
 	Failed outcome.Outcome
-	// PendingPrune is set while the prune has not got through.
+	// PendingPrune is set if the last prune was incomplete and has to be repeated.
 	PendingPrune *Wanted
 }
 
-// Unchanged reports whether a pass with these inputs has nothing to apply: the last full pass had
-// the same inputs, every object is as it left it, and it is recent; one that failed, more recent
-// than the back-off of its failures. Reading comes from the metadata cache and costs the API server
-// nothing.
-func (m *Memory) Unchanged(
-	ctx context.Context,
-	metadata client.Reader,
-	owner types.UID,
-	digest string,
-	now time.Time,
-) (Rest, bool) {
-	known := m.recall(owner)
-	if metadata == nil || known.digest != digest || now.Sub(known.at) >= known.lasts() {
+// Unchanged reports whether the apply of a target can be skipped, because neither its inputs nor its
+// objects have changed. If so, the caller passes the remaining work to Resume.
+func (r Reader) Unchanged(ctx context.Context, inst Instance, target Target) (Rest, bool) {
+	rest, unchanged := r.checkUnchanged(ctx, inst, target.digest)
+	return rest, unchanged && inst.HooksDone(target.Version())
+}
+
+// ResumeRequest describes a release that needs no apply.
+type ResumeRequest struct {
+	Target Target
+	// Rest is the result of Unchanged.
+	Rest Rest
+	// NotPruned lists objects that are kept although they are not rendered.
+	NotPruned []object.Ref
+}
+
+// Resume replaces Apply for an unchanged release. It repeats an incomplete prune and checks the workloads.
+// During the back-off after a failed apply, it only reports that failure again.
+func (e *Engine) Resume(ctx context.Context, inst Instance, req ResumeRequest) (ApplyResult, decision.Ending) {
+	result := ApplyResult{excluded: req.Rest.Excluded}
+	if req.Rest.Failed != nil {
+		return result, decision.Applying.End(req.Rest.Failed)
+	}
+
+	if wanted := req.Rest.PendingPrune; wanted != nil {
+		pruneRequest := PruneRequest{Target: req.Target, Keep: slices.Concat(wanted.objects, req.NotPruned)}
+		result.pruned = e.prune(ctx, inst, pruneRequest, wanted.kinds)
+		if result.pruned.isComplete() {
+			e.Memory.update(inst.UID(), func(state *remembered) { state.pendingPrune = nil })
+		}
+	}
+
+	rollout, ending := e.finishApply(ctx, inst, req.Rest.Workloads)
+	result.rollout = rollout
+	return result, ending
+}
+
+// checkUnchanged refines Memory.Unchanged in two ways. The arrival of a Secret that the last apply missed
+// counts as a change, and a replica count that an autoscaler has set does not.
+func (r Reader) checkUnchanged(ctx context.Context, inst Instance, digest string) (Rest, bool) {
+	lastApply := r.memory.recall(inst.UID())
+	if !HaveVersions(ctx, r.SecretVersions, "Secret", inst.Owner.Release.Namespace, lastApply.mounts.versions) {
 		return Rest{}, false
 	}
 
-	rest := Rest{
-		Workloads:    known.workloads,
-		Excluded:     known.excluded,
-		Failed:       known.failed,
-		PendingPrune: known.pendingPrune,
+	if rest, unchanged := r.memory.Unchanged(ctx, r.metadataCache, inst.UID(), digest, inst.Now); unchanged {
+		return rest, true
 	}
+	if !lastApply.isValidFor(digest, inst.Now) {
+		return Rest{}, false
+	}
+
+	// Accept the new fingerprint of each workload that was only scaled, and then compare again.
+	fingerprints := maps.Clone(lastApply.prints)
+	for ref, appliedDigest := range lastApply.scalable {
+		live, err := r.getLive(ctx, ref)
+		if err == nil && object.DigestWithoutReplicas(live) == appliedDigest {
+			fingerprints[ref] = object.Fingerprint(live)
+		}
+	}
+	if maps.Equal(fingerprints, lastApply.prints) {
+		return Rest{}, false
+	}
+
+	r.memory.update(inst.UID(), func(state *remembered) { state.prints = fingerprints })
+	return r.memory.Unchanged(ctx, r.metadataCache, inst.UID(), digest, inst.Now)
+}
+
+// Unchanged reports whether the last apply is recent, had the inputs with the given digest, and left
+// every object as it is now. It reads only the metadata cache, so it puts no load on the API server.
+func (m *Memory) Unchanged(
+	ctx context.Context, metadataCache client.Reader, owner types.UID, digest string, now time.Time,
+) (Rest, bool) {
+	lastApply := m.recall(owner)
+	if metadataCache == nil || !lastApply.isValidFor(digest, now) {
+		return Rest{}, false
+	}
+
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
-	for ref, left := range known.prints {
-		if known.isContested(ref, now) {
-			continue
+
+	for ref, fingerprint := range lastApply.prints {
+		if lastApply.isContested(ref, now) {
+			continue // Another controller keeps changing the object, so an apply would skip it anyway.
 		}
+
 		live := &metav1.PartialObjectMetadata{}
 		live.SetGroupVersionKind(ref.GVK)
-		if err := metadata.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, live); err != nil {
-			return Rest{}, false
-		}
-		if object.Fingerprint(live) != left {
+		err := metadataCache.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, live)
+		if err != nil || object.Fingerprint(live) != fingerprint {
 			return Rest{}, false
 		}
 	}
 
-	return rest, true
+	return Rest{
+		Workloads:    lastApply.workloads,
+		Excluded:     lastApply.excluded,
+		Failed:       lastApply.failed,
+		PendingPrune: lastApply.pendingPrune,
+	}, true
+}
+
+// isValidFor reports whether the remembered apply had the same inputs and has not expired. A failed apply
+// expires at the end of its back-off.
+func (r *remembered) isValidFor(digest string, now time.Time) bool {
+	return r.digest == digest && now.Sub(r.at) < r.lasts()
+}
+
+// scalableOf returns a digest for each applied workload whose replica count is left to others, such as
+// an autoscaler. Scaling the workload does not change that digest.
+func scalableOf(changes apply.ChangeSet) map[object.Ref]string {
+	digests := map[object.Ref]string{}
+	for _, change := range changes {
+		if change.Scalable {
+			digests[change.Ref] = object.DigestWithoutReplicas(change.Live)
+		}
+	}
+	return digests
 }

@@ -13,91 +13,105 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
-// Rollout turns the health of a release into the outcomes that its conditions report.
+// errHealthUnknown marks a failure to read the workloads, which sets the Available condition to Unknown.
+var errHealthUnknown = errors.New("the health of the release is unknown")
+
+// Rollout translates the health of a release into the outcomes for two conditions. Available depends
+// only on the Deployments and StatefulSets, whereas Ready also depends on Jobs, Secrets and drift.
 type Rollout struct {
-	// Report is empty for a release that was healthy, and has not changed since.
+	// Report has one row for each object. It is empty if the release was healthy and has not changed since.
 	health.Report
-	// Available is Continue when every Deployment and StatefulSet is rolled out, and nil if they were not checked.
+	// Available is the outcome for the Available condition, or nil if the workloads were not checked.
 	Available outcome.Outcome
-	// unreachable says that the release has no workload, or has lost a Service or a route.
+
+	// unreachable is true if the release has no workload, or has lost a Service or a route.
 	unreachable bool
-	// contested are the objects of any kind that another controller has changed and that are left to it.
+	// contested lists the objects whose drift is not corrected, because another controller keeps changing them.
 	contested []object.Ref
-	// secretsUnchanged says that no Secret was written since the pods were last seen up to date.
+	// secretsUnchanged is true if no Secret was written since the pods were last found up to date.
 	secretsUnchanged bool
 }
 
-// errUnreadable makes the condition Available Unknown.
-var errUnreadable = errors.New("the health of the release is unknown")
-
-func unknown(cause error) outcome.Outcome {
-	return outcome.Fail{Reason: v2alpha1.ReasonWorkloadsNotReady, Err: fmt.Errorf("%w: %w", errUnreadable, cause)}
-}
-
-func isUnknown(o outcome.Outcome) bool {
-	failure, _ := o.(outcome.Fail)
-	return errors.Is(failure.Err, errUnreadable)
-}
-
 func newRollout(report health.Report) Rollout {
-	out := Rollout{Report: report, Available: outcome.Continue{}}
-	late := report.Workloads(health.Missing, health.InProgress, health.Paused)
-	unreadable := report.Workloads(health.Unreadable)
-	switch {
-	case len(late) > 0:
-		// Pods may be waiting for a Job or a Secret.
-		causes := report.Where(func(row health.Row) bool { return !row.IsWorkload() && row.Stuck })
-		out.Available = notReady(describe(slices.Concat(late, causes)))
-	case report.Down():
-		message := describe(report.Workloads(health.Stopped))
-		out.Available = outcome.Wait{Reason: v2alpha1.ReasonScaledToZero, Message: message, After: reconciler.Interval}
-	case len(unreadable) > 0:
-		out.Available = unknown(errors.New(describe(unreadable)))
-	}
-
-	return out
+	return Rollout{Report: report, Available: workloadAvailability(report)}
 }
 
-// ready is Continue only if every row is healthy.
-func (r Rollout) ready() outcome.Outcome {
-	unhealthy := r.Unhealthy()
-	for _, refusal := range []struct {
-		reason outcome.Reason
-		rows   health.Report
-	}{
-		{v2alpha1.ReasonMountedSecretMissing, unhealthy.Where(isMissingSecret)},
-		{v2alpha1.ReasonJobFailed, unhealthy.Where(func(row health.Row) bool { return row.State == health.Failed })},
-		{v2alpha1.ReasonScaledToZero, unhealthy.Workloads(health.Stopped)},
-		{v2alpha1.ReasonDriftContested, unhealthy.Workloads(health.Drifted)},
-	} {
-		if len(refusal.rows) > 0 {
-			return outcome.Refuse{Reason: refusal.reason, Message: describe(refusal.rows)}
-		}
+// workloadAvailability returns Continue if the Deployments and StatefulSets are rolled out and serve users.
+func workloadAvailability(report health.Report) outcome.Outcome {
+	if pending := report.Workloads(health.Missing, health.InProgress, health.Paused); len(pending) > 0 {
+		// The pods may be waiting for a Job or a Secret, so the message names those too.
+		causes := report.Where(func(row health.Row) bool { return !row.IsWorkload() && row.Stuck })
+		return notReady(describeRows(slices.Concat(pending, causes)))
 	}
 
-	switch {
-	case len(r.contested) > 0:
-		return outcome.Refuse{Reason: v2alpha1.ReasonDriftContested, Message: health.DescribeContested(r.contested[0])}
-	case len(unhealthy) > 0:
-		return notReady(describe(unhealthy))
+	if report.Down() {
+		message := describeRows(report.Workloads(health.Stopped))
+		return outcome.Wait{Reason: v2alpha1.ReasonScaledToZero, Message: message, After: reconciler.Interval}
+	}
+
+	if unreadable := report.Workloads(health.Unreadable); len(unreadable) > 0 {
+		return unknownHealth(errors.New(describeRows(unreadable)))
 	}
 
 	return outcome.Continue{}
 }
 
-func (r Rollout) down() bool { return r.unreachable || r.Down() }
+// readyOutcome returns Continue only if every object is healthy. Problems that a user has to fix are
+// reported first, as refusals. For any other problem, the outcome is to wait.
+func (r Rollout) readyOutcome() outcome.Outcome {
+	unhealthy := r.Unhealthy()
 
-// serves is true only for workloads that were checked.
-func (r Rollout) serves() bool {
-	return r.Available != nil && !isUnknown(r.Available) && !r.unreachable && r.Serves()
+	if secrets := unhealthy.Where(isMissingSecret); len(secrets) > 0 {
+		return outcome.Refuse{Reason: v2alpha1.ReasonMountedSecretMissing, Message: describeRows(secrets)}
+	}
+	if jobs := unhealthy.Where(hasFailed); len(jobs) > 0 {
+		return outcome.Refuse{Reason: v2alpha1.ReasonJobFailed, Message: describeRows(jobs)}
+	}
+	if stopped := unhealthy.Workloads(health.Stopped); len(stopped) > 0 {
+		return outcome.Refuse{Reason: v2alpha1.ReasonScaledToZero, Message: describeRows(stopped)}
+	}
+	if drifted := unhealthy.Workloads(health.Drifted); len(drifted) > 0 {
+		return outcome.Refuse{Reason: v2alpha1.ReasonDriftContested, Message: describeRows(drifted)}
+	}
+	if len(r.contested) > 0 {
+		return outcome.Refuse{Reason: v2alpha1.ReasonDriftContested, Message: health.DescribeContested(r.contested[0])}
+	}
+
+	if len(unhealthy) > 0 {
+		return notReady(describeRows(unhealthy))
+	}
+
+	return outcome.Continue{}
 }
 
-func isMissingSecret(row health.Row) bool {
-	return row.State == health.Missing && row.IsSecret()
+// hasOutage reports whether the release is known not to serve its users.
+func (r Rollout) hasOutage() bool { return r.unreachable || r.Down() }
+
+// isServing reports whether the release is known to serve its users. If the workloads were not checked,
+// both isServing and hasOutage are false.
+func (r Rollout) isServing() bool {
+	checked := r.Available != nil && !isUnknownHealth(r.Available)
+	return checked && !r.unreachable && r.Serves()
 }
 
-func describe(rows health.Report) string { return condition.Join(rows.Describe()) }
+func isMissingSecret(row health.Row) bool { return row.State == health.Missing && row.IsSecret() }
 
+func hasFailed(row health.Row) bool { return row.State == health.Failed }
+
+// describeRows returns a condition message about unhealthy objects, with the worst first.
+func describeRows(rows health.Report) string { return condition.Join(rows.Describe()) }
+
+// notReady returns the outcome of waiting for workloads.
 func notReady(message string) outcome.Outcome {
 	return outcome.Wait{Reason: v2alpha1.ReasonWorkloadsNotReady, Message: message, After: reconciler.Interval}
+}
+
+// unknownHealth returns the outcome for workloads that cannot be read.
+func unknownHealth(cause error) outcome.Outcome {
+	return outcome.Fail{Reason: v2alpha1.ReasonWorkloadsNotReady, Err: fmt.Errorf("%w: %w", errHealthUnknown, cause)}
+}
+
+func isUnknownHealth(result outcome.Outcome) bool {
+	failure, failed := result.(outcome.Fail)
+	return failed && errors.Is(failure.Err, errHealthUnknown)
 }

@@ -10,13 +10,23 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 )
 
-// secretUse is a key of a Secret that a pod reads. An empty Key stands for the whole Secret.
-type secretUse struct{ Name, Key string }
+// secretUse is a Secret, or one key of a Secret, that a pod reads. The operator tracks single keys, so
+// that changing one key does not restart the pods that read only other keys.
+type secretUse struct {
+	// Name is the name of the Secret.
+	Name string
+	// Key is empty if the pod reads the whole Secret, as it does with envFrom.
+	Key string
+}
+
+// String returns "NAME/KEY", under which the digest of the data is stored.
+func (u secretUse) String() string { return u.Name + "/" + u.Key }
 
 // secretUses returns the Secrets and keys that the containers of a workload read, including the optional ones.
 func secretUses(workload *unstructured.Unstructured) []secretUse {
@@ -28,10 +38,10 @@ func requiredSecrets(workload *unstructured.Unstructured) []secretUse {
 	return selectUses(workload, references.PodSecret.Required)
 }
 
-func selectUses(workload *unstructured.Unstructured, selected func(references.PodSecret) bool) []secretUse {
+func selectUses(workload *unstructured.Unstructured, include func(references.PodSecret) bool) []secretUse {
 	var uses []secretUse
 	for _, secret := range references.PodSecrets(workload) {
-		if selected(secret) {
+		if include(secret) {
 			uses = append(uses, secretUse{Name: secret.Name, Key: secret.Key})
 		}
 	}
@@ -39,7 +49,7 @@ func selectUses(workload *unstructured.Unstructured, selected func(references.Po
 	return sortUses(uses)
 }
 
-// sortUses sorts a list in place, and removes its repeats.
+// sortUses sorts a list in place by name and key, and returns it without duplicates.
 func sortUses(uses []secretUse) []secretUse {
 	slices.SortFunc(uses, func(a, b secretUse) int {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Key, b.Key))
@@ -48,11 +58,12 @@ func sortUses(uses []secretUse) []secretUse {
 	return slices.Compact(uses)
 }
 
-// secretKeys has the names of the keys in a Secret, and none of their values.
+// secretKeys lists the keys of a Secret without their values, so that it is safe to keep in memory.
 type secretKeys struct {
-	// version is the resource version. It is empty if the Secret does not exist.
+	// version is the resource version of the Secret. It is empty if the Secret does not exist.
 	version string
-	names   []string
+	// names holds the names of the keys, in no particular order.
+	names []string
 }
 
 func keysOf(secret *corev1.Secret) secretKeys {
@@ -61,6 +72,7 @@ func keysOf(secret *corev1.Secret) secretKeys {
 
 func (k secretKeys) exists() bool { return k.version != "" }
 
+// provides reports whether the Secret has the data that a pod reads from it.
 func (k secretKeys) provides(use secretUse) bool {
 	if use.Key == "" {
 		return k.exists()
@@ -69,7 +81,8 @@ func (k secretKeys) provides(use secretUse) bool {
 	return slices.Contains(k.names, use.Key)
 }
 
-// lookUpKeys returns the keys of a Secret. It asks the API server only if the Secret has changed since the last time.
+// lookUpKeys returns the keys of a Secret. It reads the Secret from the API server only if its resource
+// version has changed since the previous lookup. A missing Secret is not an error.
 func (r Reader) lookUpKeys(ctx context.Context, inst Instance, name string) (secretKeys, error) {
 	namespace := inst.Owner.Release.Namespace
 
@@ -84,23 +97,29 @@ func (r Reader) lookUpKeys(ctx context.Context, inst Instance, name string) (sec
 		}
 	}
 
-	c, err := r.tenant(namespace)
+	tenant, err := r.tenantReader(namespace)
 	if err != nil {
 		return secretKeys{}, err
 	}
 
-	secret, err := readSecret(ctx, c, namespace, name)
+	secret, err := readSecret(ctx, tenant, namespace, name)
 	if err != nil {
 		return secretKeys{}, err
 	}
 
 	keys := keysOf(secret)
-	r.memory.update(inst.UID(), func(known *remembered) {
-		all := map[string]secretKeys{}
-		maps.Copy(all, known.secretKeys)
-		all[name] = keys
-		known.secretKeys = all
-	})
+	r.memory.rememberKeys(inst.UID(), name, keys)
 
 	return keys, nil
+}
+
+// rememberKeys stores the keys of a Secret for the next lookup.
+func (m *Memory) rememberKeys(owner types.UID, secretName string, keys secretKeys) {
+	m.update(owner, func(state *remembered) {
+		// Readers use the map without holding the lock, so it is replaced instead of modified.
+		updated := map[string]secretKeys{}
+		maps.Copy(updated, state.secretKeys)
+		updated[secretName] = keys
+		state.secretKeys = updated
+	})
 }
