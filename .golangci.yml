@@ -136,7 +136,7 @@ linters:
             - - skip-package-name-checks: true
         - name: file-length-limit
           arguments:
-            - max: 300
+            - max: 400
         - name: indent-error-flow
         - name: superfluous-else
     # Errors of other modules are wrapped where they come in, and say there what was being done. On the way up through our
@@ -167,8 +167,16 @@ linters:
       # The scheme builder is the one package variable every Kubernetes API package has.
       - path: ^api/
         linters: [gochecknoglobals]
+      # The width of 120 columns is for the product. Tests keep one row of a table on one line, and api is the source of the CRDs.
+      - path-except: ^(cmd|internal|webhooks|webhooktest)/
+        linters: [golines]
+      - path: (^internal/testing/|_test\.go$)
+        linters: [golines]
 formatters:
-  enable: [gofmt, gci]
+  enable: [gofmt, gci, golines]
   settings:
+    golines:
+      max-len: 120
+      reformat-tags: false
     gci:
       sections: [standard, default, prefix(github.com/portcullis-operator/portcullis)]
