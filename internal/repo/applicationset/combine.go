@@ -10,202 +10,220 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// matrix returns every combination of what two generators give.
-func (e *expansion) matrix(field string, of map[string]any, outer parameters) []parameters {
-	generators := list(of["generators"])
+// generateMatrix runs a matrix generator, which yields every combination of the results of its two child generators.
+func (e *expansion) generateMatrix(field string, config map[string]any, outer parameters) []parameters {
+	generators := list(config["generators"])
 	if len(generators) != 2 {
 		e.problem(field+".generators", fmt.Sprintf("must have 2 generators, not %d", len(generators)))
 		return nil
 	}
 
-	var out []parameters
-	for _, first := range e.child(field, generators, 0, outer) {
-		above, err := joined(outer, first)
+	var combinations []parameters
+	for _, first := range e.generateChild(generatorField(field, 0), generators[0], outer) {
+		// The fields of the second generator may use the parameters of the first.
+		inherited, err := mergeParameters(outer, first)
 		if err != nil {
-			above = outer
+			inherited = outer // The enclosing matrix merges the same parameters, and reports the error.
 		}
 
-		for _, second := range e.child(field, generators, 1, above) {
-			p, err := e.combined(first, second)
+		for _, second := range e.generateChild(generatorField(field, 1), generators[1], inherited) {
+			combination, err := e.combine(first, second)
 			if err != nil {
 				e.refused(field, err)
 				return nil
 			}
-			out = append(out, p)
-			if len(out) > maxApplications {
-				return out
+
+			combinations = append(combinations, combination)
+			if len(combinations) > maxApplications {
+				return combinations
 			}
 		}
 	}
-
-	return out
+	return combinations
 }
 
-// child returns what a generator of a matrix or merge gives.
-func (e *expansion) child(field string, generators []any, i int, outer parameters) []parameters {
-	field = fmt.Sprintf("%s.generators[%d]", field, i)
-	if kinds := kindsOf(table(generators[i])); len(kinds) != 1 {
-		e.problem(field, fmt.Sprintf("must have 1 generator, not %d", len(kinds)))
+// generateChild runs one entry of a matrix or merge generator. Such an entry must have exactly one type.
+func (e *expansion) generateChild(field string, entry any, outer parameters) []parameters {
+	generator := table(entry)
+	if types := generatorTypes(generator); len(types) != 1 {
+		e.problem(field, fmt.Sprintf("must have 1 generator, not %d", len(types)))
 		return nil
 	}
-	return e.generate(field, table(generators[i]), outer)
+	return e.generate(field, generator, outer)
 }
 
-// combined returns one combination of a matrix. Without Go templates every parameter becomes a
-// text, and both must agree.
-func (e *expansion) combined(first, second parameters) (parameters, error) {
+// combine returns one combination of a matrix. Without Go templates, every parameter becomes a string, and a
+// parameter that both generators set must have the same value in both.
+func (e *expansion) combine(first, second parameters) (parameters, error) {
 	if e.goTemplate {
-		return joined(first, second)
+		return mergeParameters(first, second)
 	}
-	first.values, second.values = printed(first.values), printed(second.values)
+
+	first.values = stringifyValues(first.values)
+	second.values = stringifyValues(second.values)
 	for _, key := range slices.Sorted(maps.Keys(first.values)) {
-		other, both := second.values[key]
-		if both && other != first.values[key] && !HasMark(fmt.Sprint(other, first.values[key])) {
+		firstValue := first.values[key]
+		secondValue, setByBoth := second.values[key]
+		differs := setByBoth && firstValue != secondValue
+		if differs && !containsMark(firstValue) && !containsMark(secondValue) {
 			return parameters{}, fmt.Errorf("both generators set %s, to different values", key)
 		}
 	}
-	return joined(first, second)
+	return mergeParameters(first, second)
 }
 
-func printed(tree map[string]any) map[string]any {
-	out := make(map[string]any, len(tree))
-	for key, value := range tree {
-		out[key] = fmt.Sprint(value)
+func stringifyValues(original map[string]any) map[string]any {
+	converted := make(map[string]any, len(original))
+	for key, value := range original {
+		converted[key] = fmt.Sprint(value)
 	}
-	return out
+	return converted
 }
 
-// merge returns what the first generator gives, changed by those of the others that have the same
-// values of the merge keys.
-func (e *expansion) merge(field string, of map[string]any, outer parameters) []parameters {
-	generators := list(of["generators"])
-	keys := make([]string, len(list(of["mergeKeys"])))
-	for i, key := range list(of["mergeKeys"]) {
-		keys[i] = text(key)
-	}
-
-	switch {
-	case len(generators) < 2:
+// generateMerge runs a merge generator. Its first child yields the base parameters. Each later child overrides the
+// bases that have the same values for the merge keys.
+func (e *expansion) generateMerge(field string, config map[string]any, outer parameters) []parameters {
+	generators := list(config["generators"])
+	if len(generators) < 2 {
 		e.problem(field+".generators", fmt.Sprintf("must have at least 2 generators, not %d", len(generators)))
 		return nil
-	case len(keys) == 0:
+	}
+
+	mergeKeys := asStrings(list(config["mergeKeys"]))
+	if len(mergeKeys) == 0 {
 		e.problem(field+".mergeKeys", "must have at least 1 key")
 		return nil
 	}
 
-	var out []parameters
-	for i := range generators {
-		at := fmt.Sprintf("%s.generators[%d]", field, i)
-		found := e.child(field, generators, i, outer)
-		if repeatsKeys(found, keys) {
-			e.problem(at, "gives the same "+strings.Join(keys, ", ")+" twice, which is a merge key")
+	var merged []parameters
+	for i, generator := range generators {
+		childField := generatorField(field, i)
+		generated := e.generateChild(childField, generator, outer)
+		if hasDuplicateMergeIDs(generated, mergeKeys) {
+			e.problem(childField, "gives the same "+strings.Join(mergeKeys, ", ")+" twice, which is a merge key")
 			return nil
 		}
 		if i == 0 {
-			out = found
+			merged = generated
 			continue
 		}
 
 		var err error
-		if out, err = overriddenBy(out, found, keys); err != nil {
-			e.refused(at, err)
+		merged, err = applyOverrides(merged, generated, mergeKeys)
+		if err != nil {
+			e.refused(childField, err)
 			return nil
 		}
 	}
-
-	return out
+	return merged
 }
 
-func repeatsKeys(found []parameters, keys []string) bool {
-	seen := map[string]bool{}
-	for _, p := range found {
-		if id, known := identity(p, keys); known && !p.assumed {
-			if seen[id] {
-				return true
-			}
-			seen[id] = true
+// mergeID encodes the values of the merge keys as one string. known is false if one of the values is unknown.
+func mergeID(params parameters, mergeKeys []string) (id string, known bool) {
+	keyValues := make([]any, len(mergeKeys))
+	for i, key := range mergeKeys {
+		if params.isUnknownName(key, params.values) {
+			return "", false
 		}
+		keyValues[i] = params.values[key]
+	}
+
+	encoded, err := json.Marshal(keyValues)
+	return string(encoded), err == nil
+}
+
+func hasDuplicateMergeIDs(generated []parameters, mergeKeys []string) bool {
+	seen := map[string]bool{}
+	for _, params := range generated {
+		id, known := mergeID(params, mergeKeys)
+		if !known || params.assumed {
+			continue
+		}
+		if seen[id] {
+			return true
+		}
+		seen[id] = true
 	}
 	return false
 }
 
-// overriddenBy applies one generator of a merge. A base whose keys only Argo CD knows may match each override, or none.
-func overriddenBy(bases, overrides []parameters, keys []string) ([]parameters, error) {
-	byKeys := map[string]parameters{}
-	uncertain := []parameters(nil)
-	var certain []parameters
-	for _, p := range overrides {
-		if id, known := identity(p, keys); known && !p.assumed {
-			byKeys[id], certain = p, append(certain, p)
-		} else {
-			uncertain = append(uncertain, p)
+// applyOverrides applies one child of a merge generator to the bases. A base whose merge keys are unknown may match
+// any override or none, so it yields a result for each of these possibilities.
+func applyOverrides(bases, overrides []parameters, mergeKeys []string) ([]parameters, error) {
+	var certain, uncertain []parameters
+	certainByID := map[string]parameters{}
+	for _, override := range overrides {
+		id, known := mergeID(override, mergeKeys)
+		if !known || override.assumed {
+			uncertain = append(uncertain, override)
+			continue
 		}
+		certain = append(certain, override)
+		certainByID[id] = override
 	}
 
-	out := make([]parameters, 0, len(bases))
+	results := make([]parameters, 0, len(bases))
 	for _, base := range bases {
-		id, known := identity(base, keys)
-		matching := certain[:max(0, min(len(certain), maxApplications-len(out)))]
-		override, matched := byKeys[id]
-		if known && matched {
-			matching = []parameters{override}
-		} else if known {
-			matching = nil
+		id, known := mergeID(base, mergeKeys)
+		match, hasMatch := certainByID[id]
+
+		var candidates []parameters
+		switch {
+		case !known:
+			room := max(0, maxApplications-len(results))
+			candidates = certain[:min(len(certain), room)]
+		case hasMatch:
+			candidates = []parameters{match}
 		}
 
-		for _, override := range matching {
-			p, err := joined(override, base)
+		for _, override := range candidates {
+			merged, err := mergeParameters(override, base)
 			if err != nil {
 				return nil, err
 			}
-			out = append(out, mayBeChanged(p, uncertain, keys))
+			results = append(results, forgetOverridableValues(merged, uncertain, mergeKeys))
+		}
+		if known && hasMatch {
+			continue
 		}
 
-		if !known || !matched {
-			base.open = base.open || len(matching) > 0 // The overrides may cover every base, and give what it lacks.
-			out = append(out, mayBeChanged(base, uncertain, keys))
-		}
+		// Every real base may have an override, so a parameter that this base does not have is not yet a mistake.
+		base.mayHaveOthers = base.mayHaveOthers || len(candidates) > 0
+		results = append(results, forgetOverridableValues(base, uncertain, mergeKeys))
 	}
-
-	return out, nil
+	return results, nil
 }
 
-// mayBeChanged hides the parameters that some overrides set, of which only Argo CD knows whether they apply.
-func mayBeChanged(base parameters, overrides []parameters, keys []string) parameters {
+// forgetOverridableValues handles overrides that may or may not apply: each parameter that they set becomes unknown.
+// For example, the base {a: one, b: two} and such an override {b: three} leave only a known.
+func forgetOverridableValues(base parameters, overrides []parameters, mergeKeys []string) parameters {
+	isMergeKey := func(path values.Path) bool {
+		return slices.Contains(mergeKeys, strings.Join(path, "."))
+	}
+
 	for _, override := range overrides {
-		if override.open {
+		if override.mayHaveOthers {
 			return anyParameters()
 		}
 
-		set := parameters{hidden: slices.Clone(override.hidden)}
-		for key, value := range override.values {
-			below, isTexts := value.(map[string]string)
-			for name := range below {
-				set.hidden = append(set.hidden, values.Path{key, name})
-			}
-			if !isTexts {
-				set.hidden = append(set.hidden, values.Path{key})
-			}
-		}
-
-		set.hidden = slices.DeleteFunc(set.hidden, func(p values.Path) bool {
-			return slices.Contains(keys, strings.Join(p, "."))
-		})
-		base, _ = joined(set, base) // No values are merged.
+		overridable := slices.DeleteFunc(pathsSetBy(override), isMergeKey)
+		base, _ = mergeParameters(parameters{unknownPaths: overridable}, base) // Without values, it cannot fail.
 	}
-
 	return base
 }
 
-// identity returns the values of the merge keys, and whether they are known.
-func identity(p parameters, keys []string) (string, bool) {
-	parts := make([]any, len(keys))
-	for i, key := range keys {
-		parts[i] = p.values[key]
-		if p.unknownFlat(key, p.values) {
-			return "", false
+// pathsSetBy lists the parameters of an override. A map of strings, such as "values", counts key by key.
+func pathsSetBy(override parameters) []values.Path {
+	paths := slices.Clone(override.unknownPaths)
+	for name, value := range override.values {
+		stringMap, isStringMap := value.(map[string]string)
+		if !isStringMap {
+			paths = append(paths, values.Path{name})
+			continue
+		}
+		for key := range stringMap {
+			paths = append(paths, values.Path{name, key})
 		}
 	}
-	data, err := json.Marshal(parts)
-	return string(data), err == nil
+	return paths
 }

@@ -1,11 +1,12 @@
-// Package applicationset tells which Applications an ApplicationSet of Argo CD generates.
+// Package applicationset computes the Applications that an Argo CD ApplicationSet generates.
 //
-// Lists, known clusters and the files of known repositories are followed. What only Argo CD knows, such as pull requests, becomes one
-// Application with a mark in place of each parameter, so that all else of it can be checked.
+// Generators run as in Argo CD if their input is available: lists, known clusters, and the files of known
+// repositories. A generator that needs a live system, such as pullRequest, yields one Application with a mark in
+// place of each parameter. For example, "{{name}}.example.com" becomes "⟦name⟧.example.com". The rest of that
+// Application can then still be checked.
 package applicationset
 
 import (
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -17,101 +18,98 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// maxApplications is more than a controller manages; a matrix multiplies what its generators give.
-const maxApplications = 5_000
+// A matrix multiplies the results of its generators, so a short ApplicationSet can ask for unbounded work.
+const (
+	// maxApplications limits the Applications of one ApplicationSet.
+	maxApplications = 5_000
+	// maxCombinations limits the parameter sets of all generators, including the sets that a selector drops.
+	maxCombinations = 200_000
+)
 
-// maxTried is how many combinations are tried for them.
-const maxTried = 200_000
-
-// Files returns a revision of a Git repository.
+// Files opens a revision of a Git repository.
 type Files func(url, ref string) (remote.Tree, error)
 
-// Expansion is what an ApplicationSet generates.
+// Expansion is the result of expanding an ApplicationSet. Assumed, Partial and Unbound have one item per Application.
 type Expansion struct {
-	// Applications are complete resources. A text may have marks: see HasMark.
+	// Applications are the generated resources. Their strings may contain marks; see HasMark.
 	Applications []map[string]any
-	// Assumed says for each Application that only Argo CD knows whether it is generated.
+	// Assumed is true for an Application that Argo CD may or may not generate.
 	Assumed []bool
-	// Partial says for each Application that its patch may set more, by a condition that only Argo CD can decide.
+	// Partial is true for an Application whose templatePatch may set more fields, depending on an unknown parameter.
 	Partial []bool
-	// Unbound has, for each Application that only the name of a file suggests, its form with the
-	// marks, and nil for the others.
+	// Unbound is set for an Application whose marks got their values from the name of a file or folder.
+	// It is that Application with the marks still in place.
 	Unbound []map[string]any
-	// Files are those of the checked repository that Git generators have read.
+	// Files lists the files of the checked repository that Git generators have read.
 	Files []string
-	// Unknown are the fields of the generators that gave placeholders.
+	// Unknown lists the generators that need a live system, by their fields, such as "spec.generators[0].clusters".
 	Unknown []string
-	// Selectors limit the values of the marks.
+	// Selectors limit the values that the marks can have.
 	Selectors Selectors
-	// Problems keep the controller from generating some or all of them.
+	// Problems are the mistakes in the ApplicationSet, and the reasons why a part of it was not expanded.
 	Problems []Problem
 }
 
-// UnknownClusters counts the generators whose clusters only Argo CD knows.
+// UnknownClusters counts the clusters generators that may select clusters which the repository does not show.
 func (e Expansion) UnknownClusters() int {
-	return len(slices.DeleteFunc(slices.Clone(e.Unknown), func(field string) bool {
-		return !strings.HasSuffix(field, ".clusters")
-	}))
+	count := 0
+	for _, field := range e.Unknown {
+		if strings.HasSuffix(field, ".clusters") {
+			count++
+		}
+	}
+	return count
 }
 
-// Problem is something that Argo CD refuses, or that is most likely not meant.
-type Problem struct {
-	Field string
-	// Passes says that Argo CD goes on.
-	Passes bool
-	// Doubt says why it may go on, where it would fail with what the files show.
-	Doubt string
-	// Message is one sentence without a final stop.
-	Message string
-	// Fix says how to correct the ApplicationSet. It may be empty.
-	Fix string
-	// Remedy is set if a Git repository is not available, and says how to provide it.
-	Remedy string
-	// Limit says that the expansion was given up, although Argo CD may finish it.
-	Limit bool
-}
-
-// expansion expands one ApplicationSet.
+// expansion is the state of one call of Expand.
 type expansion struct {
 	renderer
 	files      Files
 	controller Controller
-	out        Expansion
-	// tried counts the parameters of all generators, those that a selector leaves out as well.
-	tried int
-	// listings are the folders or files of each repository, which a matrix asks for many times.
+	// out is the result so far.
+	out Expansion
+	// combinations is the count that maxCombinations limits.
+	combinations int
+	// listings caches the folders or files of each repository, because a matrix asks for them many times.
 	listings map[listing][]string
-	noted    map[Problem]bool
-	// ownFiles says that the repository that was opened last is the checked one.
+	// reported keeps a problem from being reported once per Application.
+	reported map[Problem]bool
+	// ownFiles is true if the repository that was opened last is the checked repository.
 	ownFiles bool
-	// localFails says that the set needs metadata of Argo CD's own cluster, and hideLocal that
-	// placeholders stand for it.
-	localFails, hideLocal bool
+	// needsLocalSecret is set when a template reads the metadata of Argo CD's own cluster, which has no known Secret.
+	needsLocalSecret bool
+	// assumeLocalSecret makes the labels and annotations of that cluster unknown instead of missing.
+	assumeLocalSecret bool
 }
 
 // Expand returns the Applications that an ApplicationSet generates.
 func Expand(set map[string]any, files Files, controller Controller) Expansion {
-	set = table(replaced(set, strings.NewReplacer(markStart, "[")))
+	// The user's own text must not pass for a mark.
+	set = table(replaceInStrings(set, strings.NewReplacer(markStart, "[")))
 	spec := table(set["spec"])
+
 	e := &expansion{
 		renderer: renderer{
 			goTemplate: spec["goTemplate"] == true,
-			budget:     budget.New(maxOutput),
+			budget:     budget.New(maxOutputBytes),
 			parsed:     map[string]parsedTemplate{},
 		},
 		files:      files,
 		controller: controller,
 		listings:   map[listing][]string{},
-		noted:      map[Problem]bool{},
+		reported:   map[Problem]bool{},
 	}
-	if !e.readOptions(list(spec["goTemplateOptions"])) {
+	if !e.applyTemplateOptions(list(spec["goTemplateOptions"])) {
 		return e.out
 	}
 
-	e.expand(set)
-	if e.localFails { // The warning stays, and the Application of that cluster is checked with placeholders.
-		e.hideLocal, e.out, e.tried = true, Expansion{Problems: e.out.Problems}, 0
-		e.expand(set)
+	e.runGenerators(set)
+	if e.needsLocalSecret {
+		// The Secret may exist outside the repository. Keep the warning, and start again as if it does.
+		e.assumeLocalSecret = true
+		e.out = Expansion{Problems: e.out.Problems}
+		e.combinations = 0
+		e.runGenerators(set)
 	}
 
 	slices.Sort(e.out.Unknown)
@@ -119,30 +117,15 @@ func Expand(set map[string]any, files Files, controller Controller) Expansion {
 	return e.out
 }
 
-func (e *expansion) expand(set map[string]any) {
-	spec := table(set["spec"])
-	e.out.Selectors = selectorsOf(spec)
-	for i, generator := range list(values.DeepCopy(spec)["generators"]) { // The copy has float64 numbers, as Argo CD reads them.
-		field := fmt.Sprintf("spec.generators[%d]", i)
-		template := overridden(table(spec["template"]), templateOf(table(generator)))
-		for _, p := range e.generate(field, table(generator), parameters{}) {
-			if len(e.out.Applications) == maxApplications {
-				e.problem(field, fmt.Sprintf("generates more than %d Applications", maxApplications))
-				return
-			}
-			e.add(set, template, p)
-		}
-	}
-}
-
-// readOptions reports whether the options of Go templates are valid. A set without those never reads them.
-func (e *expansion) readOptions(options []any) bool {
+// applyTemplateOptions reads spec.goTemplateOptions, of which the last wins. It returns false after reporting an
+// unknown option. Without Go templates, Argo CD ignores the options.
+func (e *expansion) applyTemplateOptions(options []any) bool {
 	for i, option := range options {
-		e.missingKey = text(option)
-		if e.goTemplate && !slices.Contains(templateOptions(), e.missingKey) {
+		e.missingKeyOption = text(option)
+		if e.goTemplate && !slices.Contains(templateOptions(), e.missingKeyOption) {
 			e.note(Problem{
 				Field:   fmt.Sprintf("spec.goTemplateOptions[%d]", i),
-				Message: fmt.Sprintf("unknown option %q, so Argo CD generates nothing", e.missingKey),
+				Message: fmt.Sprintf("unknown option %q, so Argo CD generates nothing", e.missingKeyOption),
 				Fix:     "use one of " + strings.Join(templateOptions(), ", "),
 			})
 			return false
@@ -151,177 +134,114 @@ func (e *expansion) readOptions(options []any) bool {
 	return true
 }
 
-// failed notes a text that cannot be rendered with some parameters.
-func (e *expansion) failed(field string, err error, p parameters) {
-	if errors.Is(err, budget.ErrLimit) {
-		e.note(Problem{
-			Field:  field,
-			Passes: true,
-			Limit:  true,
-			Message: fmt.Sprintf(
-				"its Applications are not checked: the templates produce more than %d MiB",
-				maxOutput>>20,
-			),
-		})
-		return
-	}
-	if len(p.inferred.marks) > 0 {
-		e.inferredFails(field, err)
-		return
-	}
+// runGenerators adds an Application for each set of parameters that spec.generators yield.
+func (e *expansion) runGenerators(set map[string]any) {
+	spec := table(set["spec"])
+	e.out.Selectors = readSelectors(spec)
 
-	p.local = p.local && (strings.Contains(err.Error(), "metadata") || strings.Contains(err.Error(), "nil"))
-	e.localFails = e.localFails || p.local
+	// The copy turns all numbers into float64, which is how Argo CD reads them.
+	generators := list(values.DeepCopy(spec)["generators"])
+	for i, entry := range generators {
+		generator := table(entry)
+		field := generatorField("spec", i)
+		template := overrideTemplate(table(spec["template"]), generatorTemplate(generator))
 
-	fix := fixFor(err)
-	message := err.Error()
-	if e.controller.Complete && strings.Contains(message, "<.metadata.") {
-		fix = "if the cluster has it, add it to its entry under argocd.clusters in .portcullis.yaml"
-	}
-
-	e.note(Problem{Field: field, Message: message, Fix: fix, Passes: p.local, Doubt: unlessLocalSecret(p)})
-}
-
-func (e *expansion) problem(field, message string) { e.note(Problem{Field: field, Message: message}) }
-
-// refused notes an error for which Argo CD refuses a generator.
-func (e *expansion) refused(field string, err error) {
-	e.note(Problem{Field: field, Message: err.Error(), Fix: fixFor(err)})
-}
-
-// fixFor returns the advice for an error, or "" for an error without a known fix.
-func fixFor(err error) string {
-	switch {
-	case errors.Is(err, errNotText):
-		return "set spec.goTemplate to use other types"
-	case errors.Is(err, errMixedMaps):
-		return "use another key"
-	case errors.Is(err, errValuesObject):
-		return "set it in one of the two"
-	}
-	return ""
-}
-
-// doubt notes something that Argo CD takes.
-func (e *expansion) doubt(field, message string) {
-	e.note(Problem{Field: field, Message: message, Passes: true})
-}
-
-func (e *expansion) note(p Problem) {
-	if !e.noted[p] {
-		e.noted[p], e.out.Problems = true, append(e.out.Problems, p)
+		for _, params := range e.generate(field, generator, parameters{}) {
+			if len(e.out.Applications) == maxApplications {
+				e.problem(field, fmt.Sprintf("generates more than %d Applications", maxApplications))
+				return
+			}
+			if application, ok := e.renderApplication(set, template, params); ok {
+				e.addApplication(application, params)
+			}
+		}
 	}
 }
 
-// add renders the template with one set of parameters. Without any, Argo CD takes the template as it is.
-func (e *expansion) add(set, template map[string]any, p parameters) {
+// renderApplication renders the template and the templatePatch with one set of parameters.
+// If that fails, it reports a problem and returns false.
+func (e *expansion) renderApplication(set, template map[string]any, params parameters) (map[string]any, bool) {
+	// Without any parameters, Argo CD takes the template as it is.
 	application := maps.Clone(template)
-	if !p.isEmpty() {
-		rendered, field, err := e.renderTree(template, "spec.template", p)
+	if !params.isEmpty() {
+		rendered, failedField, err := e.renderMap(template, "spec.template", params)
 		if err != nil {
-			e.failed(field, err, p)
-			return
+			e.reportRenderError(failedField, err, params)
+			return nil, false
 		}
 		application = rendered
 	}
-	if missing := e.findMissing(application, p); missing && p.local {
-		e.localFails = true
-		return
+
+	missesParameters := e.reportMissingParameters(application, params)
+	if missesParameters && params.localWithoutSecret {
+		e.needsLocalSecret = true
+		return nil, false
 	}
 
-	e.partial = false
+	e.partial = false // Only the patch counts for Expansion.Partial.
 	if patch := text(table(set["spec"])["templatePatch"]); patch != "" {
-		var err error
-		if application, err = e.patched(application, patch, p); err != nil {
-			e.failed("spec.templatePatch", err, p)
-			return
+		patched, err := e.patched(application, patch, params)
+		if err != nil {
+			e.reportRenderError("spec.templatePatch", err, params)
+			return nil, false
+		}
+		application = patched
+	}
+
+	metadata := map[string]any{}
+	maps.Copy(metadata, table(application["metadata"]))
+	metadata["namespace"] = table(set["metadata"])["namespace"]
+
+	application["apiVersion"] = set["apiVersion"]
+	application["kind"] = argocd.KindApplication.Name()
+	application["metadata"] = metadata
+	return application, true
+}
+
+// addApplication adds an Application to the result, after filling in the marks whose values were inferred from a path.
+func (e *expansion) addApplication(application map[string]any, params parameters) {
+	var unbound map[string]any
+	if len(params.inferred.marks) > 0 {
+		unbound = application
+		application = params.inferred.apply(unbound, nameAndDestinationFields)
+		if application == nil {
+			return // The inferred values contradict each other.
 		}
 	}
 
-	metadata := maps.Clone(table(application["metadata"]))
-	if metadata == nil {
-		metadata = map[string]any{}
-	}
-
-	metadata["namespace"] = table(set["metadata"])["namespace"]
-	application["metadata"], application["apiVersion"], application["kind"] = metadata, set["apiVersion"], argocd.KindApplication.Name()
-	var unbound map[string]any
-	if len(p.inferred.marks) > 0 {
-		unbound = application
-		application = p.inferred.apply(unbound, identifyingFields)
-	}
-	if application == nil {
-		return
-	}
-
-	e.out.Unbound = append(e.out.Unbound, unbound)
 	e.out.Applications = append(e.out.Applications, application)
-	e.out.Assumed, e.out.Partial = append(e.out.Assumed, p.assumed), append(e.out.Partial, e.partial)
+	e.out.Assumed = append(e.out.Assumed, params.assumed)
+	e.out.Partial = append(e.out.Partial, e.partial)
+	e.out.Unbound = append(e.out.Unbound, unbound)
 }
 
-// templateOf returns the template of a generator, which is a part of its one type.
-func templateOf(generator map[string]any) map[string]any {
-	for _, kind := range kindsOf(generator) {
-		if template := table(table(generator[kind])["template"]); template != nil {
+// generatorTemplate returns a generator's own template, such as the field list.template, or nil.
+func generatorTemplate(generator map[string]any) map[string]any {
+	for _, generatorType := range generatorTypes(generator) {
+		config := table(generator[generatorType])
+		if template := table(config["template"]); template != nil {
 			return template
 		}
 	}
 	return nil
 }
 
-// overridden returns a template with the fields that a generator sets.
-func overridden(template, by map[string]any) map[string]any {
-	out := maps.Clone(template)
-	if out == nil {
-		out = map[string]any{}
-	}
+// overrideTemplate returns spec.template with the fields of a generator's template on top.
+// Empty fields override nothing, and helm.valuesObject is replaced as a whole.
+func overrideTemplate(template, overrides map[string]any) map[string]any {
+	merged := map[string]any{}
+	maps.Copy(merged, template)
 
-	for key, value := range by {
-		below, isTable := value.(map[string]any)
-		switch {
-		case isTable && key != "valuesObject":
-			out[key] = overridden(table(out[key]), below)
-		case value != nil && value != "" && (list(value) == nil || len(list(value)) > 0):
-			out[key] = value
+	for key, value := range overrides {
+		if nested, isMap := value.(map[string]any); isMap && key != "valuesObject" {
+			merged[key] = overrideTemplate(table(merged[key]), nested)
+			continue
+		}
+
+		isEmptyList := list(value) != nil && len(list(value)) == 0
+		if value != nil && value != "" && !isEmptyList {
+			merged[key] = value
 		}
 	}
-
-	return out
-}
-
-// replaced applies a replacer to every text of a value.
-func replaced(value any, by *strings.Replacer) any {
-	switch v := value.(type) {
-	case string:
-		return by.Replace(v)
-	case map[string]any:
-		out := make(map[string]any, len(v))
-		for key, below := range v {
-			out[by.Replace(key)] = replaced(below, by)
-		}
-		return out
-	case []any:
-		out := make([]any, len(v))
-		for i, below := range v {
-			out[i] = replaced(below, by)
-		}
-		return out
-	}
-
-	return value
-}
-
-func table(value any) map[string]any {
-	found, _ := value.(map[string]any)
-	return found
-}
-
-func list(value any) []any {
-	found, _ := value.([]any)
-	return found
-}
-
-func text(value any) string {
-	found, _ := value.(string)
-	return found
+	return merged
 }

@@ -7,88 +7,114 @@ import (
 	"text/template"
 
 	"github.com/Masterminds/sprig/v3"
+	"k8s.io/apimachinery/pkg/util/validation"
 	"sigs.k8s.io/yaml"
 )
 
 var (
-	errNotMap      = errors.New("the text is not YAML with a map")
-	errNotList     = errors.New("the text is not YAML with a list")
+	errNotYAMLMap  = errors.New("the text is not YAML with a map")
+	errNotYAMLList = errors.New("the text is not YAML with a list")
 	errSlugifyArgs = errors.New("the arguments are an optional length, an optional boolean and a string")
+
+	invalidDNSCharacter = regexp.MustCompile(`[^-a-z0-9.]`)
+	wordSeparators      = regexp.MustCompile(`[-.]+`)
 )
 
-// functions are those of a template: Sprig's without the ones that read the machine, and five of Argo CD's own.
-func functions() template.FuncMap {
-	out := sprig.TxtFuncMap()
-	for _, name := range []string{"env", "expandenv", "getHostByName"} {
-		delete(out, name)
-	}
+const defaultSlugLength = 50
 
-	out["normalize"], out["slugify"] = normalize, slugify
-	out["toYaml"] = func(value any) (string, error) {
-		written, err := yaml.Marshal(value)
-		return strings.TrimSuffix(string(written), "\n"), err
-	}
-	out["fromYaml"] = func(text string) (map[string]any, error) {
-		value, err := readYAML([]byte(text))
-		if err != nil || (value != nil && table(value) == nil) {
-			return nil, errNotMap
-		}
-		return table(value), nil
-	}
-	out["fromYamlArray"] = func(text string) ([]any, error) {
-		value, err := readYAML([]byte(text))
-		if err != nil || (value != nil && list(value) == nil) {
-			return nil, errNotList
-		}
-		return list(value), nil
-	}
-	return out
+// templateFunctions returns the functions that Argo CD offers to the Go templates of an ApplicationSet.
+func templateFunctions() template.FuncMap {
+	functions := sprig.TxtFuncMap()
+
+	// A template must read neither the environment nor the network.
+	delete(functions, "env")
+	delete(functions, "expandenv")
+	delete(functions, "getHostByName")
+
+	functions["normalize"] = normalize
+	functions["slugify"] = slugify
+	functions["toYaml"] = toYAML
+	functions["fromYaml"] = fromYAML
+	functions["fromYamlArray"] = fromYAMLArray
+	return functions
 }
 
-var (
-	notInName  = regexp.MustCompile(`[^-a-z0-9.]`)
-	separators = regexp.MustCompile(`[-.]+`)
-)
+func toYAML(value any) (string, error) {
+	encoded, err := yaml.Marshal(value)
+	return strings.TrimSuffix(string(encoded), "\n"), err
+}
 
-// normalize returns a text as a DNS name.
+// fromYAML parses a map. It drops the parser's error, which may quote a secret.
+func fromYAML(source string) (map[string]any, error) {
+	value, err := readYAML([]byte(source))
+	if err != nil || !isMapOrNull(value) {
+		return nil, errNotYAMLMap
+	}
+	return table(value), nil
+}
+
+// fromYAMLArray is like fromYAML, for a list.
+func fromYAMLArray(source string) ([]any, error) {
+	value, err := readYAML([]byte(source))
+	if err != nil || !isListOrNull(value) {
+		return nil, errNotYAMLList
+	}
+	return list(value), nil
+}
+
+// normalize turns a string into a DNS name: "Feat/one_two" becomes "feat-one-two".
 func normalize(name string) string {
-	name = notInName.ReplaceAllString(strings.ToLower(name), "-")
-	return strings.Trim(name[:min(len(name), 253)], "-.")
+	name = invalidDNSCharacter.ReplaceAllString(strings.ToLower(name), "-")
+	name = truncate(name, validation.DNS1123SubdomainMaxLength)
+	return strings.Trim(name, "-.")
 }
 
-// slugify returns its last argument as words between dashes. Before it may stand the length, and
-// whether to cut between words.
+// slugify turns its last argument into words that are joined by dashes. Two optional arguments come before it: the
+// maximum length, and whether to keep words whole.
+//
+//	slugify 9 "Feat/one_two"    gives "feat-one"
+//	slugify 6 false "Feat/one"  gives "feat-o"
 func slugify(arguments ...any) (string, error) {
-	length := 50
+	maxLength := defaultSlugLength
 	wholeWords := true
 	name := ""
+
 	for i, argument := range arguments {
-		ok := true
+		hasRightType := true
 		switch i {
 		case len(arguments) - 1:
-			name, ok = argument.(string)
+			name, hasRightType = argument.(string)
 		case 0:
-			length, ok = argument.(int)
+			maxLength, hasRightType = argument.(int)
 		case 1:
-			wholeWords, ok = argument.(bool)
+			wholeWords, hasRightType = argument.(bool)
 		}
-		if !ok {
+		if !hasRightType {
 			return "", errSlugifyArgs
 		}
 	}
 
-	name = normalize(name)
+	return makeSlug(name, maxLength, wholeWords), nil
+}
+
+func makeSlug(name string, maxLength int, wholeWords bool) string {
+	slug := normalize(name)
 	if !wholeWords {
-		name = name[:max(0, min(len(name), length))]
+		slug = truncate(slug, max(0, maxLength))
 	}
 
-	name = strings.Trim(separators.ReplaceAllString(name, "-"), "-")
-	if length <= 0 || len(name) <= length {
-		return name, nil
-	}
-	if end := strings.LastIndexByte(name[:length+1], '-'); end >= 0 {
-		return name[:end], nil
+	slug = strings.Trim(wordSeparators.ReplaceAllString(slug, "-"), "-")
+	if maxLength <= 0 || len(slug) <= maxLength {
+		return slug
 	}
 
-	return name[:length], nil
+	// A dash right after the limit also ends a word that fits.
+	if wordEnd := strings.LastIndexByte(slug[:maxLength+1], '-'); wordEnd >= 0 {
+		return slug[:wordEnd]
+	}
+	return slug[:maxLength]
+}
+
+func truncate(name string, maxLength int) string {
+	return name[:min(len(name), maxLength)]
 }

@@ -8,215 +8,270 @@ import (
 	"strings"
 )
 
-// generate returns the parameters that a generator gives. Those of the first generator of a matrix
-// can stand in the fields of the second.
+var (
+	errNotString = errors.New("must be a string")
+	errNotMap    = errors.New("must be a map")
+)
+
+// generate runs one entry of a list of generators, and returns a set of parameters for each Application.
+//
+// In the second generator of a matrix, outer holds the parameters of the first, which its fields may use.
 func (e *expansion) generate(field string, generator map[string]any, outer parameters) []parameters {
+	if e.combinations > maxCombinations {
+		return nil // The limit is already reported.
+	}
 	selector := table(generator["selector"])
-	if e.tried > maxTried || !e.validSelector(field+".selector", selector, false) {
+	if !e.validateSelector(field+".selector", selector, requirement.validate) {
 		return nil
 	}
 
-	var out []parameters
-	for _, kind := range kindsOf(generator) {
-		out = append(out, e.generateOne(field+"."+kind, kind, table(generator[kind]), outer)...)
+	var generated []parameters
+	for _, generatorType := range generatorTypes(generator) {
+		config := table(generator[generatorType])
+		generated = append(generated, e.generateByType(field+"."+generatorType, generatorType, config, outer)...)
 	}
 
-	e.tried += max(1, len(out))
-	if e.tried > maxTried {
-		e.problem("spec.generators", fmt.Sprintf("give more than %d combinations", maxTried))
+	// A generator without results costs time too.
+	e.combinations += max(1, len(generated))
+	if e.combinations > maxCombinations {
+		e.problem("spec.generators", fmt.Sprintf("give more than %d combinations", maxCombinations))
 		return nil
 	}
 
-	return selected(out, selector)
+	return filterBySelector(generated, selector)
 }
 
-// kindsOf returns the types of a generator, which usually has one.
-func kindsOf(generator map[string]any) []string {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(generator)), func(kind string) bool {
-		return kind == "selector" || table(generator[kind]) == nil
+// generatorField returns the field path of a generator, such as "spec.generators[0]".
+func generatorField(parent string, index int) string {
+	return fmt.Sprintf("%s.generators[%d]", parent, index)
+}
+
+// generatorTypes returns the types that an entry configures, such as "git" or "list". Usually there is one.
+func generatorTypes(generator map[string]any) []string {
+	keys := slices.Sorted(maps.Keys(generator))
+	return slices.DeleteFunc(keys, func(key string) bool {
+		return key == "selector" || table(generator[key]) == nil
 	})
 }
 
-func (e *expansion) generateOne(field, kind string, of map[string]any, outer parameters) []parameters {
-	switch kind {
+func (e *expansion) generateByType(field, generatorType string, config map[string]any, outer parameters) []parameters {
+	// These two pass the outer parameters on to their children.
+	switch generatorType {
 	case "matrix":
-		return e.matrix(field, of, outer)
+		return e.generateMatrix(field, config, outer)
 	case "merge":
-		return e.merge(field, of, outer)
+		return e.generateMerge(field, config, outer)
 	}
 
-	if !outer.isEmpty() {
-		written := maps.Clone(of)
-		for _, later := range []string{"template", "values"} { // They are rendered with what this generator gives.
-			delete(written, later)
-		}
-		rendered, at, err := e.renderTree(written, field, outer)
-		if err != nil {
-			e.failed(at, err, outer)
-			return nil
-		}
-		rendered["values"] = of["values"]
-		of = rendered
+	config, ok := e.renderGeneratorConfig(field, config, outer)
+	if !ok {
+		return nil
 	}
 
-	p := anyParameters()
-	switch kind {
+	switch generatorType {
 	case "list":
-		return e.list(field, of)
+		return e.generateList(field, config)
 	case "git":
-		return e.withValues(field, e.git(field, of), of, outer)
+		return e.addGeneratorValues(field, e.git(field, config), config, outer)
 	case "clusters":
-		return e.clusters(field, of, outer)
-	case "pullRequest":
-		p = hiddenParameters("number", "title", "branch", "branch_slug", "target_branch", "target_branch_slug",
-			"head_sha", "head_short_sha", "head_short_sha_7", "author", "labels")
-	case "scmProvider":
-		p = hiddenParameters("organization", "repository", "repository_id", "url", "branch", "branchNormalized",
-			"sha", "short_sha", "short_sha_7", "labels")
-	case "plugin", "clusterDecisionResource":
-	default:
+		return e.generateClusters(field, config, outer)
+	}
+
+	placeholders, isLiveGenerator := liveGeneratorParameters(generatorType)
+	if !isLiveGenerator {
 		e.note(Problem{
 			Field:   field,
 			Message: "is not a generator",
-			Fix:     "use list, git, clusters, matrix, merge, plugin, pullRequest, scmProvider or clusterDecisionResource",
+			Fix: "use list, git, clusters, matrix, merge, plugin, " +
+				"pullRequest, scmProvider or clusterDecisionResource",
 		})
 		return nil
 	}
 
 	e.out.Unknown = append(e.out.Unknown, field)
-	return e.withValues(field, []parameters{p}, of, outer)
+	return e.addGeneratorValues(field, []parameters{placeholders}, config, outer)
 }
 
-// list returns the elements of a list. Those of elementsYaml are taken as they are, also without Go templates.
-func (e *expansion) list(field string, of map[string]any) []parameters {
-	if of["elements"] == nil && of["elementsYaml"] == nil {
+// liveGeneratorParameters returns placeholders for a type of generator that asks a live system.
+func liveGeneratorParameters(generatorType string) (placeholders parameters, isLiveGenerator bool) {
+	switch generatorType {
+	case "pullRequest":
+		return unknownParameters("number", "title", "branch", "branch_slug", "target_branch", "target_branch_slug",
+			"head_sha", "head_short_sha", "head_short_sha_7", "author", "labels"), true
+	case "scmProvider":
+		return unknownParameters("organization", "repository", "repository_id", "url", "branch", "branchNormalized",
+			"sha", "short_sha", "short_sha_7", "labels"), true
+	case "plugin", "clusterDecisionResource":
+		return anyParameters(), true
+	default:
+		return parameters{}, false
+	}
+}
+
+// renderGeneratorConfig fills the outer parameters into a generator's fields. It returns false if that fails.
+func (e *expansion) renderGeneratorConfig(
+	field string,
+	config map[string]any,
+	outer parameters,
+) (map[string]any, bool) {
+	if outer.isEmpty() {
+		return config, true
+	}
+
+	// The template and the values are rendered later, when the generator's own parameters are known.
+	settings := maps.Clone(config)
+	delete(settings, "template")
+	delete(settings, "values")
+
+	rendered, failedField, err := e.renderMap(settings, field, outer)
+	if err != nil {
+		e.reportRenderError(failedField, err, outer)
+		return nil, false
+	}
+
+	rendered["values"] = config["values"]
+	return rendered, true
+}
+
+// generateList runs a list generator, which yields the items of its fields elements and elementsYaml.
+func (e *expansion) generateList(field string, config map[string]any) []parameters {
+	if config["elements"] == nil && config["elementsYaml"] == nil {
 		e.doubt(field, "has neither elements nor elementsYaml, so nothing is generated")
 	}
 
-	out := e.elements(field, list(of["elements"]))
-	written := text(of["elementsYaml"])
-	if HasMark(written) {
-		return append(out, anyParameters())
-	}
-
-	more, err := readYAML([]byte(written))
-	isNoMap := func(element any) bool { return element != nil && table(element) == nil }
-	if err != nil || (more != nil && list(more) == nil) || slices.ContainsFunc(list(more), isNoMap) {
-		e.problem(field+".elementsYaml", "must be a list of elements")
-		return nil
-	}
-
-	for _, element := range list(more) {
-		out = append(out, parameters{values: table(element)})
-	}
-
-	return out
-}
-
-func (e *expansion) elements(field string, elements []any) []parameters {
-	out := make([]parameters, 0, len(elements))
-	for i, element := range elements {
-		values := table(element)
-		err := error(nil)
-		if element != nil && values == nil {
-			err = errNoElement
-		} else if !e.goTemplate {
-			values, err = flattenedElement(values)
-		}
+	var generated []parameters
+	for i, element := range list(config["elements"]) {
+		elementValues, err := e.readElement(element)
 		if err != nil {
 			e.refused(fmt.Sprintf("%s.elements[%d]", field, i), err)
 			continue
 		}
-		out = append(out, parameters{values: values})
+		generated = append(generated, parameters{values: elementValues})
 	}
 
-	return out
+	elementsYAML := text(config["elementsYaml"])
+	if HasMark(elementsYAML) {
+		return append(generated, anyParameters())
+	}
+
+	elements, err := fromYAMLArray(elementsYAML)
+	isInvalid := func(element any) bool { return !isMapOrNull(element) }
+	if err != nil || slices.ContainsFunc(elements, isInvalid) {
+		e.problem(field+".elementsYaml", "must be a list of elements")
+		return nil
+	}
+
+	// Argo CD takes these elements as they are, even without Go templates.
+	for _, element := range elements {
+		generated = append(generated, parameters{values: table(element)})
+	}
+	return generated
 }
 
-var (
-	// errNotText is a value that a set without Go templates cannot have.
-	errNotText   = errors.New("must be a string")
-	errNoElement = errors.New("must be a map")
-)
-
-// flattenedElement returns an element of a list as parameters without Go templates.
-func flattenedElement(element map[string]any) (map[string]any, error) {
-	out := maps.Clone(element)
-	if written, has := element["values"]; has {
-		if table(written) == nil {
-			return nil, fmt.Errorf("values %w", errNoElement)
-		}
-		delete(out, "values")
-		for name, value := range table(written) {
-			out["values."+name] = value
-		}
+func (e *expansion) readElement(element any) (map[string]any, error) {
+	if !isMapOrNull(element) {
+		return nil, errNotMap
 	}
-
-	for _, key := range slices.Sorted(maps.Keys(out)) {
-		if _, isText := out[key].(string); !isText {
-			return nil, fmt.Errorf("%s %w", key, errNotText)
-		}
+	if e.goTemplate {
+		return table(element), nil
 	}
-
-	return out, nil
+	return flattenElement(table(element))
 }
 
-// withValues adds what the field values of a generator says, in which other parameters can stand.
-func (e *expansion) withValues(field string, found []parameters, of map[string]any, outer parameters) []parameters {
-	written := table(of["values"])
-	if len(written) == 0 {
-		return found
+// flattenElement converts a list element for an ApplicationSet without Go templates, whose parameters are all strings.
+// Only the key "values" may hold a map: {values: {tier: one}} becomes the parameter "values.tier".
+func flattenElement(element map[string]any) (map[string]any, error) {
+	flat := maps.Clone(element)
+	if nested, hasValues := element["values"]; hasValues {
+		if table(nested) == nil {
+			return nil, fmt.Errorf("values %w", errNotMap)
+		}
+
+		delete(flat, "values")
+		for name, value := range table(nested) {
+			flat["values."+name] = value
+		}
 	}
 
-	out := make([]parameters, 0, len(found))
-	for _, p := range found {
-		added, key, err := e.renderValues(written, p, outer)
+	for _, key := range slices.Sorted(maps.Keys(flat)) {
+		if _, isString := flat[key].(string); !isString {
+			return nil, fmt.Errorf("%s %w", key, errNotString)
+		}
+	}
+	return flat, nil
+}
+
+// addGeneratorValues adds a generator's field "values" to each set of parameters. The values are templates that may
+// use the other parameters, as in "clusters: {values: {at: '{{ .name }}'}}".
+func (e *expansion) addGeneratorValues(
+	field string,
+	generated []parameters,
+	config map[string]any,
+	outer parameters,
+) []parameters {
+	templates := table(config["values"])
+	if len(templates) == 0 {
+		return generated
+	}
+
+	extended := make([]parameters, 0, len(generated))
+	for _, params := range generated {
+		rendered, failedKey, err := e.renderGeneratorValues(templates, params, outer)
 		if err != nil {
-			p.local = p.local || outer.local
-			e.failed(field+".values."+key, err, p)
+			params.localWithoutSecret = params.localWithoutSecret || outer.localWithoutSecret
+			e.reportRenderError(field+".values."+failedKey, err, params)
 			continue
 		}
-		p.values = maps.Clone(p.values)
-		if e.goTemplate {
-			p.values["values"] = added
-		} else {
-			maps.Copy(p.values, flattened(map[string]any{"values": added}))
-		}
-		out = append(out, p)
-	}
 
-	return out
+		params.values = maps.Clone(params.values)
+		if e.goTemplate {
+			params.values["values"] = rendered
+		} else {
+			maps.Copy(params.values, flattened(map[string]any{"values": rendered}))
+		}
+		extended = append(extended, params)
+	}
+	return extended
 }
 
-// renderValues renders each text with the parameters of the first generator of a matrix if those
-// suffice, and then with its own.
-func (e *expansion) renderValues(
-	written map[string]any,
+// renderGeneratorValues renders each value twice: with the outer parameters, and then with the generator's own.
+func (e *expansion) renderGeneratorValues(
+	templates map[string]any,
 	own, outer parameters,
-) (out map[string]string, key string, err error) {
-	out = map[string]string{}
-	for _, key := range slices.Sorted(maps.Keys(written)) {
-		value := text(written[key])
-		if !outer.isEmpty() {
-			if value, err = e.renderOuter(value, outer); err != nil {
-				return nil, key, err
-			}
+) (rendered map[string]string, failedKey string, err error) {
+	rendered = map[string]string{}
+	for _, key := range slices.Sorted(maps.Keys(templates)) {
+		source, err := e.renderWithOuter(text(templates[key]), outer)
+		if err != nil {
+			return nil, key, err
 		}
-		if out[key], err = e.render(value, own); err != nil {
+
+		rendered[key], err = e.render(source, own)
+		if err != nil {
 			return nil, key, err
 		}
 	}
-	return out, "", nil
+	return rendered, "", nil
 }
 
-func (e *expansion) renderOuter(value string, outer parameters) (string, error) {
-	if !e.goTemplate || !strings.Contains(value, "{{") {
-		return e.render(value, outer)
+// renderWithOuter renders a value with the outer parameters. A Go template that needs others is returned unchanged.
+func (e *expansion) renderWithOuter(source string, outer parameters) (string, error) {
+	if outer.isEmpty() || !strings.Contains(source, "{{") {
+		return source, nil
 	}
-	rendered, err := e.execute(value, outer, "missingkey=error")
-	if err != nil &&
-		(strings.Contains(err.Error(), "map has no entry for key") || strings.Contains(err.Error(), "can't evaluate field")) {
-		return value, nil
+	if !e.goTemplate {
+		return e.render(source, outer)
+	}
+
+	rendered, err := e.executeGoTemplate(source, outer, "missingkey=error")
+	if err != nil && isMissingParameterError(err) {
+		return source, nil
 	}
 	return rendered, err
+}
+
+// isMissingParameterError goes by the words of text/template, whose errors have no types.
+func isMissingParameterError(err error) bool {
+	cause := err.Error()
+	return strings.Contains(cause, "map has no entry for key") || strings.Contains(cause, "can't evaluate field")
 }

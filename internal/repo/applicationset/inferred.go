@@ -7,65 +7,70 @@ import (
 	"strings"
 )
 
-// inferFromPaths returns the parameters of a Git generator whose paths have marks. Each mark is a
-// wildcard, and gets its value from the folder or file that matches. Without a match, placeholders
-// stand for what the generator gives.
-func (e *expansion) inferFromPaths(field string, of map[string]any, from listing, files fs.FS) []parameters {
-	entries := list(of["files"])
-	matcher := e.matchFile
-	prefix := text(of["pathParamPrefix"])
-	if from.folders {
-		entries = list(of["directories"])
-		matcher = matchFolder
+// globSyntax matches the special parts of a glob: **/, *, ?, [abc] and {a,b}.
+var globSyntax = regexp.MustCompile(`\*\*/|\*+|\?|\[[^\]]*\]|\{[^}]*\}`)
+
+// inferFromPaths runs a Git generator whose paths contain marks, the placeholders of unknown parameters.
+//
+// The repository suggests the values of the marks: for the path "clusters/⟦name⟧/*", the folder clusters/eu/web
+// suggests a cluster named "eu". If nothing matches, all parameters of the generator are unknown.
+func (e *expansion) inferFromPaths(field string, config map[string]any, source listing, files fs.FS) []parameters {
+	entries := list(config["files"])
+	newMatcher := e.matchFile
+	if source.folders {
+		entries = list(config["directories"])
+		newMatcher = matchFolder
 	}
 
-	var patterns []markedPath
-	for _, entry := range entries {
-		if table(entry)["exclude"] == true {
-			continue
-		}
-		written := path.Clean(strings.TrimPrefix(text(table(entry)["path"]), "/"))
-		if saysNothing(written) {
-			return []parameters{anyParameters()}
-		}
-		patterns = append(patterns, newMarkedPath(written))
-	}
-
-	var out []parameters
-	for _, name := range e.listed(from, files) {
-		bound, matches := bindingOf(patterns, name)
-		if !matches || len(chosen([]string{name}, list(replaced(entries, bound.replacer())), matcher)) == 0 {
-			continue
-		}
-		if len(bound.marks) == 1 && e.out.Selectors.RuleOut(bound.marks[0], bound.values[0]) {
-			continue
-		}
-
-		found := []parameters{{values: e.pathParameters(name, "", prefix)}}
-		if !from.folders {
-			var err error
-			found, err = e.fileParameters(files, name, prefix)
-			if err != nil {
-				e.inferredFails(field+".files", err)
-			}
-		}
-
-		for _, p := range found {
-			p.assumed = true
-			p.inferred = bound
-			out = append(out, p)
-		}
-	}
-
-	if len(out) == 0 {
+	patterns, specific := compileIncludedPaths(entries)
+	if !specific {
 		return []parameters{anyParameters()}
 	}
 
-	return out
+	var generated []parameters
+	for _, name := range e.listed(source, files) {
+		inferred, matches := inferMarkValues(patterns, name)
+		if !matches {
+			continue
+		}
+
+		// The patterns are loose. With the values filled in, the generator's own rules and exclusions decide.
+		filledEntries := list(replaceInStrings(entries, inferred.replacer()))
+		if len(chosen([]string{name}, filledEntries, newMatcher)) == 0 {
+			continue
+		}
+		if len(inferred.marks) == 1 && e.out.Selectors.RuleOut(inferred.marks[0], inferred.values[0]) {
+			continue
+		}
+
+		matched, err := e.readMatch(source, files, name, text(config["pathParamPrefix"]))
+		if err != nil {
+			e.reportInferredFailure(field+".files", err)
+			continue
+		}
+		for _, params := range matched {
+			params.assumed = true
+			params.inferred = inferred
+			generated = append(generated, params)
+		}
+	}
+
+	if len(generated) == 0 {
+		return []parameters{anyParameters()}
+	}
+	return generated
 }
 
-// inferredFails notes a failure that Argo CD has only if a mark gets the value that a file suggests.
-func (e *expansion) inferredFails(field string, err error) {
+// readMatch returns the parameters that a Git generator yields for one folder or file.
+func (e *expansion) readMatch(source listing, files fs.FS, name, prefix string) ([]parameters, error) {
+	if source.folders {
+		return []parameters{{values: e.pathParameters(name, "", prefix)}}, nil
+	}
+	return e.fileParameters(files, name, prefix)
+}
+
+// reportInferredFailure reports an error as "not checked", because Argo CD meets it only if an inferred value is real.
+func (e *expansion) reportInferredFailure(field string, err error) {
 	e.note(Problem{
 		Field:   field,
 		Passes:  true,
@@ -75,56 +80,75 @@ func (e *expansion) inferredFails(field string, err error) {
 	})
 }
 
-// saysNothing reports whether a path has only marks, stars and an extension, and so matches files of any purpose.
-func saysNothing(written string) bool {
-	pattern := Pattern(written)
-	return strings.Trim(strings.TrimSuffix(pattern, path.Ext(pattern)), "*/") == ""
+// compileIncludedPaths compiles the paths that a Git generator includes. specific is false if one of them is too
+// general to infer anything from.
+func compileIncludedPaths(entries []any) (patterns []markedPath, specific bool) {
+	for _, item := range entries {
+		entry := table(item)
+		if entry["exclude"] == true {
+			continue
+		}
+
+		glob := path.Clean(strings.TrimPrefix(text(entry["path"]), "/"))
+		if isTooGeneral(glob) {
+			return nil, false
+		}
+		patterns = append(patterns, compileMarkedPath(glob))
+	}
+	return patterns, true
 }
 
-// markedPath finds the values of the marks in a path of a Git generator. It matches more than the generator does.
+// isTooGeneral reports whether a path has only marks, stars and an extension. "⟦name⟧/*.yaml" matches unrelated files.
+func isTooGeneral(glob string) bool {
+	pattern := Pattern(glob)
+	withoutExtension := strings.TrimSuffix(pattern, path.Ext(pattern))
+	return strings.Trim(withoutExtension, "*/") == ""
+}
+
+// markedPath extracts the values of marks from the name of a file. It matches more names than the generator does.
 type markedPath struct {
-	marks   []string
+	marks []string
+	// matcher has one capturing group for each mark.
 	matcher *regexp.Regexp
 }
 
-var globSyntax = regexp.MustCompile(`\*\*/|\*+|\?|\[[^\]]*\]|\{[^}]*\}`)
+func compileMarkedPath(glob string) markedPath {
+	marks := markPattern.FindAllString(glob, -1)
+	betweenMarks := markPattern.Split(strings.ToValidUTF8(glob, ""), -1)
 
-func newMarkedPath(written string) markedPath {
-	out := markedPath{marks: marks.FindAllString(written, -1)}
 	var expression strings.Builder
-	for i, between := range marks.Split(strings.ToValidUTF8(written, ""), -1) {
-		literals := globSyntax.Split(between, -1)
-		for j, literal := range literals {
-			literals[j] = regexp.QuoteMeta(literal)
+	for i, part := range betweenMarks {
+		expression.WriteString(looseGlobExpression(part))
+		if i >= len(marks) {
+			continue
 		}
-		expression.WriteString(strings.Join(literals, ".*"))
-		switch {
-		case i >= len(out.marks):
-		case withoutSlash.MatchString(out.marks[i]):
+
+		if markWithoutSlash.MatchString(marks[i]) {
 			expression.WriteString("([^/]+)")
-		default:
+		} else {
 			expression.WriteString("(.+?)")
 		}
 	}
 
-	out.matcher = regexp.MustCompile("^" + expression.String() + "(?:/.*)?$")
-	return out
+	// A path that names a folder also matches everything in that folder.
+	return markedPath{marks: marks, matcher: regexp.MustCompile("^" + expression.String() + "(?:/.*)?$")}
 }
 
-// bindingOf returns what a name gives to the marks of the first path that it matches.
-func bindingOf(patterns []markedPath, name string) (binding, bool) {
-	for _, p := range patterns {
-		if found := p.matcher.FindStringSubmatch(name); found != nil {
-			return binding{p.marks, found[1:]}, true
+// looseGlobExpression converts a glob into a regular expression in which each special part matches anything.
+func looseGlobExpression(glob string) string {
+	literals := globSyntax.Split(glob, -1)
+	for i, literal := range literals {
+		literals[i] = regexp.QuoteMeta(literal)
+	}
+	return strings.Join(literals, ".*")
+}
+
+// inferMarkValues takes the values of the marks from the first pattern that matches the name.
+func inferMarkValues(patterns []markedPath, name string) (inferred markValues, matches bool) {
+	for _, pattern := range patterns {
+		if groups := pattern.matcher.FindStringSubmatch(name); groups != nil {
+			return markValues{marks: pattern.marks, values: groups[1:]}, true
 		}
 	}
-	return binding{}, false
-}
-
-func (b binding) replacer() *strings.Replacer {
-	pairs := make([]string, 0, 2*len(b.marks))
-	for i, one := range b.marks {
-		pairs = append(pairs, one, b.values[i])
-	}
-	return strings.NewReplacer(pairs...)
+	return markValues{}, false
 }

@@ -2,38 +2,56 @@ package applicationset
 
 import (
 	"bytes"
+	"fmt"
 	"regexp"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// A mark stands for a parameter that only Argo CD knows.
-const markStart, markEnd = values.MarkStart, values.MarkEnd
+// A mark is the placeholder for a parameter that only a running Argo CD knows. It is the parameter's name between
+// these two brackets, as in "web-⟦name⟧".
+const (
+	markStart = values.MarkStart
+	markEnd   = values.MarkEnd
+)
 
-var marks = regexp.MustCompile(markStart + "[^" + markEnd + "]*" + markEnd)
+// yamlCommentStart precedes a mark that replaces whole lines of a template, so that the result is still valid YAML.
+const yamlCommentStart = " # "
+
+// markPattern matches one mark with its brackets.
+var markPattern = regexp.MustCompile(markStart + "[^" + markEnd + "]*" + markEnd)
+
+// Placeholder returns the mark for an unknown value with the given name.
+func Placeholder(name string) string { return mark(name) }
 
 func mark(name string) string { return markStart + strings.TrimSpace(name) + markEnd }
 
-// HasMark reports whether a text has the mark of a parameter that is not known.
+// HasMark reports whether a text contains the mark of an unknown parameter.
 func HasMark(text string) bool { return strings.Contains(text, markStart) }
 
-// Unmarked returns a text that a person wrote without what would pass for a mark.
+// containsMark is HasMark for a value of any type, including the keys and items of maps and lists.
+func containsMark(value any) bool { return HasMark(fmt.Sprint(value)) }
+
+// HasGap reports whether lines were left out of a text, because they depend on an unknown parameter.
+func HasGap(text string) bool { return strings.Contains(text, yamlCommentStart+markStart) }
+
+// Unmarked replaces the opening bracket of marks in a user's text, so that the text cannot pass for a mark.
 func Unmarked(text []byte) []byte { return bytes.ReplaceAll(text, []byte(markStart), []byte("[")) }
 
-// Example returns a name that a text may have once its marks are known.
+// Example turns a text with marks into a valid name that it might have: "web-⟦name⟧" becomes "web-name".
 func Example(text string) string {
 	if !HasMark(text) {
 		return text
 	}
-	return normalize(strings.NewReplacer(markStart, "", markEnd, "").Replace(Unqualified(text)))
+	return normalize(stripMarkBrackets(Unqualified(text)))
 }
 
-// gap starts a comment of YAML.
-const gap = " # "
+// AsVariables replaces each mark with a variable: "web-⟦name⟧" becomes "web-${parameter}".
+func AsVariables(text string) string {
+	return markPattern.ReplaceAllLiteralString(text, "${parameter}")
+}
 
-// HasGap reports whether lines of a text are left out, since only Argo CD knows whether they are there.
-func HasGap(text string) bool { return strings.Contains(text, gap+markStart) }
-
-// AsVariables returns a text with a variable in place of each mark.
-func AsVariables(text string) string { return marks.ReplaceAllLiteralString(text, "${parameter}") }
+func stripMarkBrackets(text string) string {
+	return strings.NewReplacer(markStart, "", markEnd, "").Replace(text)
+}

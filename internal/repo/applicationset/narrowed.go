@@ -1,110 +1,130 @@
 package applicationset
 
 import (
-	"fmt"
 	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// NeedsCluster reports whether a set has a generator that asks something else than Git.
+// NeedsCluster reports whether an ApplicationSet has a generator whose results come from a live system, and not from
+// a list or from Git.
 func NeedsCluster(set map[string]any) bool {
-	return values.Any(table(set["spec"])["generators"], nil, func(at values.Path, _ any) bool {
-		return len(at) > 0 &&
-			slices.Contains(
-				[]string{"clusters", "plugin", "pullRequest", "scmProvider", "clusterDecisionResource"},
-				at[len(at)-1],
-			)
+	liveTypes := []string{"clusters", "plugin", "pullRequest", "scmProvider", "clusterDecisionResource"}
+	generators := table(set["spec"])["generators"]
+
+	return values.Any(generators, nil, func(path values.Path, _ any) bool {
+		return len(path) > 0 && slices.Contains(liveTypes, path[len(path)-1])
 	})
 }
 
-// selection is a clusters generator with all that its clusters must meet.
-type selection struct {
-	// at is the generator, and requirements have whole fields.
-	at           string
+// Narrowed compares two versions of an ApplicationSet. If the newer may select fewer clusters, and so lose their
+// Applications, it returns the field that is responsible. Otherwise it returns "".
+//
+// For example, adding "env: prod" to the matchLabels of a clusters generator narrows the selection.
+func Narrowed(before, after map[string]any) string {
+	oldSelections := clusterSelections("spec", table(before["spec"]), nil)
+	newSelections := clusterSelections("spec", table(after["spec"]), nil)
+
+	for _, old := range oldSelections {
+		if slices.ContainsFunc(newSelections, old.isCoveredBy) {
+			continue
+		}
+
+		for _, current := range newSelections {
+			if current.generatorField == old.generatorField {
+				return current.firstStricterField(old)
+			}
+		}
+		return "spec.generators" // The generator was removed or moved.
+	}
+	return ""
+}
+
+// clusterSelection describes which clusters one clusters generator selects.
+type clusterSelection struct {
+	generatorField string
+	// requirements come from the generator's own selectors, and from the generators that it is nested in.
+	// Their fields are full paths in the ApplicationSet.
 	requirements []requirement
 }
 
-// Narrowed returns the field of a set by which it may select fewer clusters than an earlier version
-// of it, empty if it cannot.
-func Narrowed(before, after map[string]any) string {
-	now := selections("spec", table(after["spec"]), nil)
-	for _, old := range selections("spec", table(before["spec"]), nil) {
-		if slices.ContainsFunc(now, func(s selection) bool { return s.beyond(old) == "" }) {
-			continue
-		}
-		if i := slices.IndexFunc(now, func(s selection) bool { return s.at == old.at }); i >= 0 {
-			return now[i].beyond(old)
-		}
-		return "spec.generators"
-	}
-	return ""
-}
-
-// selections returns the clusters generators that decide which Applications exist. The later ones of a merge do not.
-func selections(field string, of map[string]any, above []requirement) []selection {
-	with := func(list []requirement, at string, selector any) []requirement {
-		list = slices.Clone(list)
-		for _, r := range requirementsOf(table(selector)) {
-			r.field = at + ".selector" + r.field
-			if r.field == at+".selector.matchLabels" {
-				r.field = values.Path{r.key}.Under(r.field)
-			}
-			list = append(list, r)
-		}
-		return list
-	}
-	var out []selection
-	for i, entry := range list(of["generators"]) {
+// clusterSelections finds the clusters generators that decide which Applications exist.
+// The parent is the ApplicationSet's spec, a matrix or a merge.
+func clusterSelections(parentField string, parent map[string]any, inherited []requirement) []clusterSelection {
+	var selections []clusterSelection
+	for i, entry := range list(parent["generators"]) {
 		generator := table(entry)
-		at := fmt.Sprintf("%s.generators[%d]", field, i)
-		own := with(above, at, generator["selector"])
+		field := generatorField(parentField, i)
+		required := slices.Concat(inherited, locatedRequirements(field, generator))
+
 		if clusters := table(generator["clusters"]); clusters != nil {
-			out = append(out, selection{at, with(own, at+".clusters", clusters["selector"])})
+			selections = append(selections, clusterSelection{
+				generatorField: field,
+				requirements:   slices.Concat(required, locatedRequirements(field+".clusters", clusters)),
+			})
 		}
-		out = slices.Concat(
-			out,
-			selections(at+".matrix", table(generator["matrix"]), own),
-			selections(at+".merge", table(generator["merge"]), own),
-		)
-		if of["mergeKeys"] != nil {
-			break
+		selections = append(selections, clusterSelections(field+".matrix", table(generator["matrix"]), required)...)
+		selections = append(selections, clusterSelections(field+".merge", table(generator["merge"]), required)...)
+
+		if parent["mergeKeys"] != nil {
+			break // The later generators of a merge only override parameters.
 		}
 	}
-
-	return out
+	return selections
 }
 
-// beyond returns the field of the first requirement that does not follow from those of another selection.
-func (s selection) beyond(other selection) string {
-	for _, r := range s.requirements {
-		if !slices.ContainsFunc(other.requirements, r.followsFrom) {
-			return r.field
+// locatedRequirements parses the selector of a generator, and gives each requirement its full field path.
+func locatedRequirements(field string, generator map[string]any) []requirement {
+	requirements := parseSelector(table(generator["selector"]))
+	for i, required := range requirements {
+		fullField := field + ".selector" + required.field
+		if required.field == matchLabelsField {
+			fullField = values.Path{required.key}.Under(fullField)
+		}
+		requirements[i].field = fullField
+	}
+	return requirements
+}
+
+// isCoveredBy reports whether the other selection certainly includes every cluster of s.
+func (s clusterSelection) isCoveredBy(other clusterSelection) bool {
+	return other.firstStricterField(s) == ""
+}
+
+// firstStricterField returns the field of the first requirement that a cluster of the other selection may fail, or "".
+func (s clusterSelection) firstStricterField(other clusterSelection) string {
+	for _, required := range s.requirements {
+		if !slices.ContainsFunc(other.requirements, required.followsFrom) {
+			return required.field
 		}
 	}
 	return ""
 }
 
-func (r requirement) followsFrom(other requirement) bool {
-	count := func(in, of []any) int {
-		return len(slices.DeleteFunc(slices.Clone(of), func(value any) bool {
-			return !slices.ContainsFunc(in, func(one any) bool { return text(one) == text(value) })
-		}))
-	}
-	if r.key != other.key {
+// followsFrom reports whether every cluster that meets the premise also meets r.
+// For example, "env In (prod, dev)" follows from "env In (prod)".
+func (r requirement) followsFrom(premise requirement) bool {
+	if r.key != premise.key {
 		return false
 	}
 
-	switch other.operator + " " + r.operator {
-	case "In In":
-		return count(r.values, other.values) == len(other.values)
-	case "NotIn NotIn":
-		return count(other.values, r.values) == len(r.values)
-	case "In NotIn":
-		return count(r.values, other.values) == 0
-	case "In Exists", "Exists Exists", "DoesNotExist DoesNotExist", "DoesNotExist NotIn":
-		return true
-	}
+	ownValues := sets.New(asStrings(r.values)...)
+	premiseValues := asStrings(premise.values)
 
-	return false
+	switch r.operator {
+	case operatorIn:
+		return premise.operator == operatorIn && ownValues.HasAll(premiseValues...)
+	case operatorNotIn:
+		allowsOnlyOthers := premise.operator == operatorIn && !ownValues.HasAny(premiseValues...)
+		excludesThemToo := premise.operator == operatorNotIn && sets.New(premiseValues...).IsSuperset(ownValues)
+		return allowsOnlyOthers || excludesThemToo || premise.operator == operatorDoesNotExist
+	case operatorExists:
+		return premise.operator == operatorIn || premise.operator == operatorExists
+	case operatorDoesNotExist:
+		return premise.operator == operatorDoesNotExist
+	default:
+		return false
+	}
 }

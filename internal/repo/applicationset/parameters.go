@@ -13,39 +13,48 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// parameters are what one Application is rendered with.
+var errMixedMaps = errors.New(
+	"gives a map that Argo CD cannot merge with the values, labels or annotations of the other generator",
+)
+
+// parameters are the input from which the template renders one Application. Some of them may be unknown, because
+// only a running Argo CD has them, such as the branch of a pull request.
 type parameters struct {
-	// values have the Go types that Argo CD gives them, since template functions tell a map of strings from other maps.
+	// values have the same Go types as in Argo CD, because template functions treat a map of strings differently
+	// from other maps.
 	values map[string]any
-	// hidden are the parameters that exist and that only Argo CD knows, each with all that is below it.
-	hidden []values.Path
-	// open says that there may be any other parameter too.
-	open bool
-	// assumed says that only Argo CD knows whether it has these parameters at all.
+	// unknownPaths are the parameters that exist but have unknown values. Each includes everything nested in it.
+	unknownPaths []values.Path
+	// mayHaveOthers is true if any other parameter may exist too, as with a plugin generator.
+	mayHaveOthers bool
+	// assumed is true if Argo CD may not generate this set of parameters at all.
 	assumed bool
-	// local says that they include Argo CD's own cluster, for which a Secret may exist outside the repository.
-	local bool
-	// inferred has the values that the name of a file gives to marks.
-	inferred binding
+	// localWithoutSecret is true for Argo CD's own cluster, if it has no Secret in the repository but may have one
+	// elsewhere.
+	localWithoutSecret bool
+	// inferred holds the values of unknown parameters that the name of a file or folder suggests.
+	inferred markValues
 }
 
-// anyParameters stand for whatever a generator gives.
+// anyParameters returns parameters whose names and values are all unknown.
 func anyParameters() parameters {
-	return parameters{values: map[string]any{}, open: true, assumed: true}
+	return parameters{values: map[string]any{}, mayHaveOthers: true, assumed: true}
 }
 
-// hiddenParameters stand for what a generator gives that has a fixed set of them.
-func hiddenParameters(names ...string) parameters {
-	p := parameters{values: map[string]any{}, assumed: true}
+// unknownParameters returns parameters with the given names, such as "metadata.labels", and unknown values.
+func unknownParameters(names ...string) parameters {
+	params := parameters{values: map[string]any{}, assumed: true}
 	for _, name := range names {
-		p.hidden = append(p.hidden, strings.Split(name, "."))
+		params.unknownPaths = append(params.unknownPaths, strings.Split(name, "."))
 	}
-	return p
+	return params
 }
 
-func (p parameters) isEmpty() bool { return len(p.values) == 0 && len(p.hidden) == 0 && !p.open }
+func (p parameters) isEmpty() bool {
+	return len(p.values) == 0 && len(p.unknownPaths) == 0 && !p.mayHaveOthers
+}
 
-// lookup returns the value at a path.
+// lookup returns the value at a path. The empty path gives all values.
 func (p parameters) lookup(path values.Path) (value any, found bool) {
 	value = p.values
 	for _, key := range path {
@@ -61,123 +70,138 @@ func (p parameters) lookup(path values.Path) (value any, found bool) {
 			return nil, false
 		}
 	}
-
 	return value, true
 }
 
-// unknown reports whether only Argo CD knows the value at a path, or a part of it.
-func (p parameters) unknown(path values.Path) bool {
+// isUnknownPath reports whether the value at a path, or any part of that value, is unknown.
+func (p parameters) isUnknownPath(path values.Path) bool {
+	// A single value can be known inside an unknown map, such as a label that the selector fixes.
 	value, found := p.lookup(path)
-	if found && isLeaf(value) {
-		return HasMark(fmt.Sprint(value))
+	if found && !isMap(value) {
+		return containsMark(value)
 	}
-	if slices.ContainsFunc(p.hidden, func(hidden values.Path) bool {
-		return path.Within(hidden) || hidden.Within(path)
-	}) {
-		return true
+
+	for _, unknown := range p.unknownPaths {
+		if path.Within(unknown) || unknown.Within(path) {
+			return true
+		}
 	}
 	if !found {
-		return p.open
+		return p.mayHaveOthers
 	}
-	return (p.open && len(path) == 0) || HasMark(fmt.Sprint(value))
+
+	isIncompleteRoot := len(path) == 0 && p.mayHaveOthers
+	return isIncompleteRoot || containsMark(value)
 }
 
-// unknownFlat is unknown for a name with dots, as selectors and sets without Go templates write it.
-func (p parameters) unknownFlat(name string, flat map[string]any) bool {
-	if value, found := flat[name]; found {
-		return HasMark(fmt.Sprint(value))
+// isUnknownName is isUnknownPath for a dotted name, such as "metadata.labels.env", which is looked up in flatValues.
+// Selectors, merge keys and ApplicationSets without Go templates use such names.
+func (p parameters) isUnknownName(name string, flatValues map[string]any) bool {
+	if value, found := flatValues[name]; found {
+		return containsMark(value)
 	}
-	return p.open || slices.ContainsFunc(p.hidden, func(hidden values.Path) bool {
-		return strings.HasPrefix(name+".", strings.Join(hidden, ".")+".")
+	if p.mayHaveOthers {
+		return true
+	}
+
+	return slices.ContainsFunc(p.unknownPaths, func(unknown values.Path) bool {
+		unknownName := strings.Join(unknown, ".")
+		return name == unknownName || strings.HasPrefix(name, unknownName+".")
 	})
 }
 
-func isLeaf(value any) bool {
+func isMap(value any) bool {
 	switch value.(type) {
 	case map[string]any, map[string]string:
+		return true
+	default:
 		return false
 	}
-	return true
 }
 
-var errMixedMaps = errors.New(
-	"gives a map that Argo CD cannot merge with the values, labels or annotations of the other generator",
-)
-
-// joined returns the parameters of two generators; those of the first win.
-func joined(first, second parameters) (out parameters, err error) {
+// mergeParameters merges the parameters of two generators. Where both set a value, the winner's is used.
+func mergeParameters(winner, base parameters) (merged parameters, err error) {
+	// The library can panic on maps of different types, as it does in Argo CD.
 	defer func() {
-		if recover() != nil { // Argo CD's merge panics as well.
+		if recover() != nil {
 			err = errMixedMaps
 		}
 	}()
-	out = parameters{
-		values:  table(copied(second.values)),
-		hidden:  slices.Concat(first.hidden, second.hidden),
-		open:    first.open || second.open,
-		assumed: first.assumed || second.assumed,
-		local:   first.local || second.local,
-		inferred: binding{
-			slices.Concat(first.inferred.marks, second.inferred.marks),
-			slices.Concat(first.inferred.values, second.inferred.values),
+
+	merged = parameters{
+		values:             table(copied(base.values)),
+		unknownPaths:       slices.Concat(winner.unknownPaths, base.unknownPaths),
+		mayHaveOthers:      winner.mayHaveOthers || base.mayHaveOthers,
+		assumed:            winner.assumed || base.assumed,
+		localWithoutSecret: winner.localWithoutSecret || base.localWithoutSecret,
+		inferred: markValues{
+			marks:  slices.Concat(winner.inferred.marks, base.inferred.marks),
+			values: slices.Concat(winner.inferred.values, base.inferred.values),
 		},
 	}
-	for _, hidden := range first.hidden {
-		delete(out.values, strings.Join(hidden, "."))
-		if parent, _ := out.lookup(hidden[:len(hidden)-1]); len(hidden) > 1 {
-			if below, isText := parent.(map[string]string); isText {
-				delete(below, hidden[len(hidden)-1])
-			}
-		}
+
+	// An unknown value of the winner also overrides the base.
+	for _, path := range winner.unknownPaths {
+		merged.deleteValue(path)
 	}
 
-	if mergo.Merge(&out.values, table(copied(first.values)), mergo.WithOverride) != nil {
-		return out, errMixedMaps
+	if err := mergo.Merge(&merged.values, table(copied(winner.values)), mergo.WithOverride); err != nil {
+		return merged, errMixedMaps
 	}
-
-	return out, nil
+	return merged, nil
 }
 
-// copied returns a value with maps of its own, of the same types.
+// deleteValue removes a parameter, whether it is stored under a dotted name or in a nested map of strings.
+func (p parameters) deleteValue(path values.Path) {
+	delete(p.values, strings.Join(path, "."))
+
+	last := len(path) - 1
+	parent, _ := p.lookup(path[:last])
+	if stringMap, isStringMap := parent.(map[string]string); isStringMap {
+		delete(stringMap, path[last])
+	}
+}
+
+// copied returns a copy of nested maps that keeps their Go types. Lists are shared with the original.
 func copied(value any) any {
-	switch v := value.(type) {
+	switch original := value.(type) {
 	case map[string]any:
-		out := make(map[string]any, len(v))
-		for key, below := range v {
-			out[key] = copied(below)
+		clone := make(map[string]any, len(original))
+		for key, child := range original {
+			clone[key] = copied(child)
 		}
-		return out
+		return clone
 	case map[string]string:
-		return maps.Clone(v)
+		return maps.Clone(original)
+	default:
+		return value
 	}
-	return value
 }
 
-// flattened returns nested values by names such as cluster.address, as texts.
-func flattened(tree map[string]any) map[string]any {
-	out := map[string]any{}
-	var add func(name string, value any)
-	add = func(name string, value any) {
-		switch v := value.(type) {
-		case map[string]any:
-			for key, below := range v {
-				add(name+"."+key, below)
-			}
-		case map[string]string:
-			for key, below := range v {
-				out[name+"."+key] = below
-			}
-		case []any:
-			for i, below := range v {
-				add(name+"."+strconv.Itoa(i), below)
-			}
-		default:
-			out[name] = fmt.Sprint(value)
-		}
+// flattened converts nested values into strings with dotted names: {app: {port: 80}} becomes {"app.port": "80"}.
+func flattened(nested map[string]any) map[string]any {
+	flat := map[string]any{}
+	for name, value := range nested {
+		flattenInto(flat, name, value)
 	}
-	for key, value := range tree {
-		add(key, value)
-	}
+	return flat
+}
 
-	return out
+func flattenInto(flat map[string]any, name string, value any) {
+	switch children := value.(type) {
+	case map[string]any:
+		for key, child := range children {
+			flattenInto(flat, name+"."+key, child)
+		}
+	case map[string]string:
+		for key, child := range children {
+			flat[name+"."+key] = child
+		}
+	case []any:
+		for i, child := range children {
+			flattenInto(flat, name+"."+strconv.Itoa(i), child)
+		}
+	default:
+		flat[name] = fmt.Sprint(value)
+	}
 }

@@ -8,55 +8,75 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Selectors are those of the clusters generators of a set. They limit the values that the
-// placeholder of a label can have.
-type Selectors struct{ selections []selection }
+// Selectors holds the label selectors of an ApplicationSet's clusters generators. They limit the values of a label
+// even if the clusters are unknown: with "env In (dev, prod)", the path "apps/⟦metadata.labels.env⟧" cannot be
+// "apps/base". The zero value rules out nothing.
+type Selectors struct {
+	selections []clusterSelection
+}
 
 var (
-	// labelAction matches an action of a template that may read a label, and plainAction an action
-	// that only prints a parameter.
-	labelAction = regexp.MustCompile(`\{\{[^}]*\b(metadata|values)\b[^}]*\}\}`)
-	plainAction = regexp.MustCompile(`^\{\{-?\s*([\w./-]+|index [\w.]+( "[^"]*")+)\s*-?\}\}$`)
+	// actionReadingLabels matches a template action that may read a label, directly or through the generator's values.
+	actionReadingLabels = regexp.MustCompile(`\{\{[^}]*\b(metadata|values)\b[^}]*\}\}`)
+	// printOnlyAction matches an action that prints a parameter unchanged, such as {{ .metadata.labels.env }} or
+	// {{ index .metadata.labels "env" }}.
+	printOnlyAction = regexp.MustCompile(`^\{\{-?\s*([\w./-]+|index [\w.]+( "[^"]*")+)\s*-?\}\}$`)
 )
 
-// selectorsOf returns none if a template may compute a text from a label, because that text has the
-// placeholder of the label.
-func selectorsOf(spec map[string]any) Selectors {
-	for _, written := range values.All[string](spec, nil) {
-		for _, action := range labelAction.FindAllString(written, -1) {
-			if !plainAction.MatchString(action) {
+// readSelectors returns the selectors in an ApplicationSet's spec.
+//
+// It returns none if a template may transform a label, as {{ .metadata.labels.env | upper }} does. The result gets
+// the label's placeholder, but can have other values than the selector allows.
+func readSelectors(spec map[string]any) Selectors {
+	for _, source := range values.All[string](spec, nil) {
+		for _, action := range actionReadingLabels.FindAllString(source, -1) {
+			if !printOnlyAction.MatchString(action) {
 				return Selectors{}
 			}
 		}
 	}
-	return Selectors{selections("spec", spec, nil)}
+	return Selectors{selections: clusterSelections("spec", spec, nil)}
 }
 
-// RuleOut reports whether no selected cluster has the labels that make a text with placeholders equal to a name.
+// RuleOut reports whether a pattern with placeholders cannot equal the name for any selected cluster.
 func (s Selectors) RuleOut(pattern, name string) bool {
-	allows := func(one selection) bool {
-		return !slices.ContainsFunc(one.requirements, func(r requirement) bool { return r.rulesOut(pattern, name) })
-	}
-	return len(s.selections) > 0 && !slices.ContainsFunc(s.selections, allows)
-}
-
-func (r requirement) rulesOut(pattern, name string) bool {
-	label := mark("metadata.labels." + r.key)
-	isOfLabels := strings.Contains(r.field, ".clusters.selector")
-	isTemplated := slices.ContainsFunc(r.values, func(value any) bool {
-		return unknownText(text(value)) || strings.Contains(text(value), "{{")
-	})
-	if !isOfLabels || isTemplated || !strings.Contains(pattern, label) {
+	if len(s.selections) == 0 {
 		return false
 	}
 
-	with := func(value any) string { return strings.ReplaceAll(pattern, label, text(value)) }
-	switch r.operator {
-	case "In":
-		return !slices.ContainsFunc(r.values, func(value any) bool { return NewWildcard(with(value)).Matches(name) })
-	case "NotIn":
-		return slices.ContainsFunc(r.values, func(value any) bool { return with(value) == name })
+	rulesOut := func(required requirement) bool { return required.rulesOut(pattern, name) }
+	for _, selection := range s.selections {
+		if !slices.ContainsFunc(selection.requirements, rulesOut) {
+			return false
+		}
+	}
+	return true
+}
+
+// rulesOut reports whether no label value that meets the requirement makes the pattern equal to the name.
+func (r requirement) rulesOut(pattern, name string) bool {
+	// A selector beside the generator matches parameters. Only the selector inside "clusters" matches labels.
+	selectsByLabel := strings.Contains(r.field, ".clusters.selector")
+	placeholder := mark("metadata.labels." + r.key)
+	if !selectsByLabel || !strings.Contains(pattern, placeholder) {
+		return false
 	}
 
-	return false
+	candidates := make([]string, 0, len(r.values))
+	for _, value := range asStrings(r.values) {
+		if values.Unknown(value) || strings.Contains(value, "{{") {
+			return false
+		}
+		candidates = append(candidates, strings.ReplaceAll(pattern, placeholder, value))
+	}
+
+	switch r.operator {
+	case operatorIn:
+		mayEqualName := func(candidate string) bool { return NewWildcard(candidate).Matches(name) }
+		return !slices.ContainsFunc(candidates, mayEqualName)
+	case operatorNotIn:
+		return slices.Contains(candidates, name)
+	default:
+		return false
+	}
 }

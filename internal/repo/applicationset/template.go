@@ -1,6 +1,7 @@
 package applicationset
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -13,68 +14,89 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/budget"
 )
 
-// maxOutput is how many bytes all templates of a set may produce.
-const maxOutput = 64 << 20
+// The limit on the output of all templates of one ApplicationSet.
+const (
+	maxOutputMiB   = 64
+	maxOutputBytes = maxOutputMiB << 20
+)
 
-// renderer puts parameters into texts.
+var (
+	errUnclosedTag = errors.New(`has "{{" without "}}"`)
+
+	// closedTag matches a complete tag, such as {{name}}.
+	closedTag = regexp.MustCompile(`\{\{.*\}\}`)
+	// templateErrorPrefix matches the position in an error of text/template: `template: :1:3: executing "" at `.
+	templateErrorPrefix = regexp.MustCompile(`^template: :?[\d:]*( executing "" at )?(: )?`)
+)
+
+// renderer fills parameters into the strings of an ApplicationSet. An unknown parameter becomes a mark, a placeholder
+// such as ⟦name⟧.
 type renderer struct {
+	// goTemplate selects Go templates ({{ .name }}) in place of plain substitution ({{name}}).
 	goTemplate bool
-	// missingKey is the last option of the set, empty for none.
-	missingKey string
-	budget     *budget.Budget
-	// parsed has each text once, since every Application renders the same ones.
-	parsed    map[string]parsedTemplate
+	// missingKeyOption is the last of spec.goTemplateOptions, or empty.
+	missingKeyOption string
+	// budget stops a template that runs or prints without end.
+	budget *budget.Budget
+	// parsed caches templates by their source, because every Application renders the same strings.
+	parsed map[string]parsedTemplate
+	// functions is built when the first template is parsed.
 	functions template.FuncMap
-	// partial is set when a render leaves out more than values.
+	// partial is set when a render drops a whole block that depends on an unknown parameter.
 	partial bool
 }
 
+// parsedTemplate is the result of parsing one string.
 type parsedTemplate struct {
 	template *template.Template
-	root     *parse.ListNode
-	err      error
+	// originalRoot keeps the parse tree, because each render gives the template a rewritten one.
+	originalRoot *parse.ListNode
+	err          error
 }
 
-// templateOptions are those that text/template takes. It panics on any other.
+// templateOptions lists the options that text/template accepts. It panics on any other.
 func templateOptions() []string {
 	return []string{"missingkey=error", "missingkey=zero", "missingkey=default", "missingkey=invalid"}
 }
 
-// renderTree renders every text of a tree, keys too, and drops the keys that are null. An error comes with its field.
-func (r *renderer) renderTree(
-	tree map[string]any,
+// renderMap renders every string in a map, including the keys, and drops the entries that are null.
+func (r *renderer) renderMap(
+	entries map[string]any,
 	field string,
-	p parameters,
-) (out map[string]any, at string, err error) {
-	out = make(map[string]any, len(tree))
-	for _, key := range slices.Sorted(maps.Keys(tree)) {
-		if tree[key] == nil {
+	params parameters,
+) (rendered map[string]any, failedField string, err error) {
+	rendered = make(map[string]any, len(entries))
+	for _, key := range slices.Sorted(maps.Keys(entries)) {
+		if entries[key] == nil {
 			continue
 		}
-		name, err := r.render(key, p)
+
+		renderedKey, err := r.render(key, params)
 		if err != nil {
 			return nil, field, err
 		}
-		if out[name], at, err = r.renderValue(tree[key], field+"."+key, p); err != nil {
-			return nil, at, err
+		renderedValue, failedField, err := r.renderValue(entries[key], field+"."+key, params)
+		if err != nil {
+			return nil, failedField, err
 		}
+		rendered[renderedKey] = renderedValue
 	}
-
-	return out, "", nil
+	return rendered, "", nil
 }
 
-func (r *renderer) renderValue(value any, field string, p parameters) (out any, at string, err error) {
-	switch v := value.(type) {
+func (r *renderer) renderValue(value any, field string, params parameters) (result any, failedField string, err error) {
+	switch typed := value.(type) {
 	case string:
-		rendered, err := r.render(v, p)
+		rendered, err := r.render(typed, params)
 		return rendered, field, err
 	case map[string]any:
-		return r.renderTree(v, field, p)
+		return r.renderMap(typed, field, params)
 	case []any:
-		items := make([]any, len(v))
-		for i, item := range v {
-			if items[i], at, err = r.renderValue(item, fmt.Sprintf("%s[%d]", field, i), p); err != nil {
-				return nil, at, err
+		items := make([]any, len(typed))
+		for i, item := range typed {
+			items[i], failedField, err = r.renderValue(item, fmt.Sprintf("%s[%d]", field, i), params)
+			if err != nil {
+				return nil, failedField, err
 			}
 		}
 		return items, "", nil
@@ -83,100 +105,106 @@ func (r *renderer) renderValue(value any, field string, p parameters) (out any, 
 	}
 }
 
-// render puts parameters into a text. One that is not known becomes a mark, and so does what a condition on it decides.
-func (r *renderer) render(text string, p parameters) (string, error) {
+// render fills the parameters into one string.
+func (r *renderer) render(source string, params parameters) (string, error) {
 	switch {
-	case !strings.Contains(text, "{{"):
-		return text, nil
+	case !strings.Contains(source, "{{"):
+		return source, nil
 	case r.goTemplate:
-		return r.execute(text, p, r.missingKey)
-	case !closedTag.MatchString(text):
-		return text, nil
+		return r.executeGoTemplate(source, params, r.missingKeyOption)
+	case closedTag.MatchString(source):
+		return substituteTags(source, params)
+	default:
+		return source, nil
 	}
-	return substitute(text, p)
 }
 
-var (
-	closedTag   = regexp.MustCompile(`\{\{.*\}\}`)
-	errOpenTag  = errors.New(`has "{{" without "}}"`)
-	errorPrefix = regexp.MustCompile(`^template: :?[\d:]*( executing "" at )?(: )?`)
-)
-
-// substitute replaces the tags of a set without Go templates. One that names no parameter stays.
-func substitute(text string, p parameters) (string, error) {
-	var out strings.Builder
+// substituteTags replaces tags such as {{name}} in an ApplicationSet without Go templates.
+func substituteTags(source string, params parameters) (string, error) {
+	var result strings.Builder
 	for {
-		before, rest, found := strings.Cut(text, "{{")
-		out.WriteString(before)
-		if !found {
-			return out.String(), nil
+		before, rest, opened := strings.Cut(source, "{{")
+		result.WriteString(before)
+		if !opened {
+			return result.String(), nil
 		}
 
 		tag, after, closed := strings.Cut(rest, "}}")
 		if !closed {
-			return "", errOpenTag
+			return "", errUnclosedTag
 		}
-
-		name := strings.TrimSpace(tag)
-		if value, known := p.values[name].(string); known && name != "" {
-			out.WriteString(value)
-		} else if name != "" && p.unknownFlat(name, p.values) {
-			out.WriteString(mark(name))
-		} else {
-			out.WriteString("{{" + tag + "}}")
-		}
-
-		text = after
+		result.WriteString(resolveTag(tag, params))
+		source = after
 	}
 }
 
-// execute runs a Go template.
-func (r *renderer) execute(text string, p parameters, missingKey string) (string, error) {
-	parsed := r.parse(text)
-	if parsed.err != nil || parsed.root == nil {
+// resolveTag returns the replacement for the content of a tag. As in Argo CD, a tag that names no parameter stays.
+func resolveTag(tag string, params parameters) string {
+	if name := strings.TrimSpace(tag); name != "" {
+		if value, known := params.values[name].(string); known {
+			return value
+		}
+		if params.isUnknownName(name, params.values) {
+			return mark(name)
+		}
+	}
+	return "{{" + tag + "}}"
+}
+
+// executeGoTemplate runs a Go template, after replacing the actions that need an unknown parameter with marks.
+func (r *renderer) executeGoTemplate(source string, params parameters, missingKeyOption string) (string, error) {
+	parsed := r.parseOnce(source)
+	if parsed.err != nil {
 		return "", parsed.err
 	}
-
-	h := hider{parameters: p}
-	parsed.template.Root = h.hide(parsed.root, true)
-	r.partial = r.partial || h.partial || h.whole != ""
-	if h.whole != "" {
-		return mark(h.whole), nil
-	}
-	if missingKey == "" {
-		missingKey = "missingkey=default"
+	if parsed.originalRoot == nil {
+		return "", nil
 	}
 
-	out, err := r.budget.Execute(parsed.template.Option(missingKey), p.values)
+	const dotIsRoot = true
+	rewriter := templateRewriter{params: params}
+	parsed.template.Root = rewriter.rewriteBlock(parsed.originalRoot, dotIsRoot)
+	if rewriter.taintedBy != "" {
+		r.partial = true
+		return mark(rewriter.taintedBy), nil
+	}
+	if rewriter.droppedBlock {
+		r.partial = true
+	}
+
+	// The cached template still has the option of its last render.
+	parsed.template.Option(cmp.Or(missingKeyOption, "missingkey=default"))
+
+	rendered, err := r.budget.Execute(parsed.template, params.values)
 	if err != nil && !errors.Is(err, budget.ErrLimit) {
-		return "", templateError(err)
+		return "", withoutTemplatePosition(err)
 	}
-
-	return out, err
+	return rendered, err
 }
 
-func (r *renderer) parse(text string) parsedTemplate {
-	out, known := r.parsed[text]
-	if known {
-		return out
+func (r *renderer) parseOnce(source string) parsedTemplate {
+	if cached, found := r.parsed[source]; found {
+		return cached
 	}
 	if r.functions == nil {
-		r.functions = r.budget.Bound(functions())
+		r.functions = r.budget.Bound(templateFunctions())
 	}
 
-	out.template, out.err = template.New("").Funcs(r.functions).Parse(text)
-	if out.err != nil {
-		out.err = templateError(out.err)
-	} else if out.template.Tree != nil {
-		budget.CountSteps(out.template)
-		out.root = out.template.Root
+	var parsed parsedTemplate
+	compiled, err := template.New("").Funcs(r.functions).Parse(source)
+	if err != nil {
+		parsed = parsedTemplate{err: withoutTemplatePosition(err)}
+	} else if compiled.Tree != nil {
+		budget.CountSteps(compiled)
+		parsed = parsedTemplate{template: compiled, originalRoot: compiled.Root}
 	}
 
-	r.parsed[text] = out
-	return out
+	r.parsed[source] = parsed
+	return parsed
 }
 
-// templateError returns what is wrong without the name that the template package gives a text.
-func templateError(err error) error {
-	return errors.New(strings.TrimPrefix(errorPrefix.ReplaceAllString(err.Error(), ""), " "))
+// withoutTemplatePosition drops the position from an error. It is relative to one string, and not to the user's file.
+func withoutTemplatePosition(err error) error {
+	cause := templateErrorPrefix.ReplaceAllString(err.Error(), "")
+	return errors.New(strings.TrimPrefix(cause, " "))
 }
