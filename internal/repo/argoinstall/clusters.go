@@ -14,26 +14,30 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-var clusterLabel = regexp.MustCompile(regexp.QuoteMeta(argocd.LabelSecretType) + `["']?: *["']?cluster\b`)
+// clusterLabelInText matches "argocd.argoproj.io/secret-type: cluster" in a file that cannot be parsed.
+var clusterLabelInText = regexp.MustCompile(regexp.QuoteMeta(argocd.LabelSecretType) + `["']?: *["']?cluster\b`)
 
-// clusterSecret registers a cluster.
+// clusterSecret is a Secret that registers a cluster with Argo CD.
 type clusterSecret struct {
 	applicationset.Cluster
-	scope, namespace string
+	// scope names the cluster of the repository that the Secret is applied to. It is empty if that is unknown.
+	scope     string
+	namespace string
 }
 
-// IsClusterSecret reports whether an object is the Secret of a cluster, or a resource that makes one.
-func IsClusterSecret(object map[string]any) bool { return secretOf(object) != nil }
+// IsClusterSecret reports whether an object registers a cluster with Argo CD: as a Secret, or as a SealedSecret or
+// ExternalSecret that creates such a Secret.
+func IsClusterSecret(object map[string]any) bool { return findClusterSecret(object) != nil }
 
-// secretOf returns the Secret of a cluster that an object is, or the template from which its controller makes one.
-func secretOf(object map[string]any) map[string]any {
+// findClusterSecret returns the part of an object that describes a cluster Secret, or nil.
+func findClusterSecret(object map[string]any) map[string]any {
 	var candidates []any
 	switch object["kind"] {
 	case "Secret":
 		candidates = []any{object}
 	case "SealedSecret":
 		candidates = []any{values.At(object, "spec", "template")}
-	case "ExternalSecret":
+	case "ExternalSecret": // The Secret may also inherit the ExternalSecret's own labels.
 		candidates = []any{values.At(object, "spec", "target", "template"), object}
 	}
 
@@ -43,114 +47,144 @@ func secretOf(object map[string]any) map[string]any {
 			return secret
 		}
 	}
-
 	return nil
 }
 
-func (in *Installation) addSecret(scope string, object map[string]any) {
-	secret := secretOf(object)
+// addClusterSecret records the cluster that an object registers, if there is one.
+func (in *Installation) addClusterSecret(scope string, object map[string]any) {
+	secret := findClusterSecret(object)
 	if secret == nil {
-		in.moreClusters = in.moreClusters || makesClusterSecret(object)
+		in.hasUnreadableClusters = in.hasUnreadableClusters || mayCreateClusterSecret(object)
 		return
 	}
 
-	name := values.StringAt(object, "metadata", "name")
-	plain := object["kind"] == "Secret"
-	field := func(key string) string {
-		text, found := values.At(secret, "stringData", key).(string)
-		if !found {
-			text, found = values.At(secret, "data", key).(string)
-			if found && plain {
-				decoded, err := base64.StdEncoding.DecodeString(text)
-				text = string(decoded)
-				found = err == nil
-				if !found {
-					return applicationset.Placeholder(key + " of " + name)
-				}
-			}
-		}
-		if !found && !plain {
-			return applicationset.Placeholder(key + " of " + name)
-		}
-
-		return orPlaceholder(text, key+" of "+name)
+	reader := secretReader{
+		secret:     secret,
+		name:       values.StringAt(object, "metadata", "name"),
+		isTemplate: object["kind"] != "Secret",
 	}
 	in.secrets = append(in.secrets, clusterSecret{
 		scope:     scope,
 		namespace: values.StringAt(object, "metadata", "namespace"),
 		Cluster: applicationset.Cluster{
-			Name:        field("name"),
-			Server:      field("server"),
-			Project:     field("project"),
-			Labels:      texts(secret, "labels", name),
-			Annotations: texts(secret, "annotations", name),
+			Name:        reader.data("name"),
+			Server:      reader.data("server"),
+			Project:     reader.data("project"),
+			Labels:      reader.metadata("labels"),
+			Annotations: reader.metadata("annotations"),
 		},
 	})
 }
 
-// makesClusterSecret reports whether an object has the label of a cluster anywhere but in a
-// selector, or has it encrypted.
-func makesClusterSecret(object map[string]any) bool {
-	return object["kind"] != "CustomResourceDefinition" &&
-		values.Any(object, nil, func(at values.Path, value any) bool {
-			text, _ := value.(string)
-			if len(at) < 2 || at[len(at)-1] != argocd.LabelSecretType || at[len(at)-2] != "labels" {
-				return false
-			}
-			return (text == "cluster" || values.Unknown(text)) && object["secretGenerator"] == nil // Its build has the Secret.
-		})
-}
-
-func orPlaceholder(text, name string) string {
-	if values.Unknown(text) || strings.Contains(text, "{{") {
-		return applicationset.Placeholder(name)
+// mayCreateClusterSecret reports whether an object sets the label of a cluster Secret at any depth, for example in
+// the values of a chart. An encrypted label counts too. A selector's matchLabels do not.
+func mayCreateClusterSecret(object map[string]any) bool {
+	// The Secret of a secretGenerator is read from the result of its build.
+	if object["kind"] == "CustomResourceDefinition" || object["secretGenerator"] != nil {
+		return false
 	}
-	return text
-}
 
-func texts(secret map[string]any, field, name string) map[string]string {
-	written, _ := values.At(secret, "metadata", field).(map[string]any)
-	out := make(map[string]string, len(written))
-	for key, value := range written {
-		out[key] = ""
-		if value != nil {
-			out[key] = orPlaceholder(fmt.Sprint(value), key+" of "+name)
+	return values.Any(object, nil, func(path values.Path, value any) bool {
+		last := len(path) - 1
+		if last < 1 || path[last-1] != "labels" || path[last] != argocd.LabelSecretType {
+			return false
 		}
-	}
-	return out
+		secretType, _ := value.(string)
+		return secretType == "cluster" || values.Unknown(secretType)
+	})
 }
 
-// clustersOf returns the clusters that a set sees. Secrets that contradict each other belong to
-// several installations, of which only one in the set's own scope can be told.
-func (in *Installation) clustersOf(scope, namespace string) []applicationset.Cluster {
-	secrets := slices.DeleteFunc(slices.Clone(in.secrets), func(s clusterSecret) bool {
-		return s.namespace != "" && namespace != "" && s.namespace != namespace
-	})
-	if clusters, ok := distinct(secrets); ok {
+// secretReader reads a cluster Secret. A value that is encrypted or templated becomes a placeholder.
+type secretReader struct {
+	secret map[string]any
+	name   string
+	// isTemplate is true if a controller creates the Secret. The data is then not base64, and may be incomplete.
+	isTemplate bool
+}
+
+func (r secretReader) data(key string) string {
+	if value, found := values.At(r.secret, "stringData", key).(string); found {
+		return r.literalOrPlaceholder(key, value)
+	}
+
+	value, found := values.At(r.secret, "data", key).(string)
+	if r.isTemplate {
+		if !found {
+			return r.placeholder(key)
+		}
+		return r.literalOrPlaceholder(key, value)
+	}
+
+	decoded, err := base64.StdEncoding.DecodeString(value)
+	if err != nil {
+		return r.placeholder(key)
+	}
+	return r.literalOrPlaceholder(key, string(decoded))
+}
+
+// metadata returns the Secret's "labels" or "annotations".
+func (r secretReader) metadata(field string) map[string]string {
+	entries, _ := values.At(r.secret, "metadata", field).(map[string]any)
+
+	converted := make(map[string]string, len(entries))
+	for key, value := range entries {
+		if value == nil {
+			value = ""
+		}
+		converted[key] = r.literalOrPlaceholder(key, fmt.Sprint(value))
+	}
+	return converted
+}
+
+func (r secretReader) literalOrPlaceholder(key, value string) string {
+	if values.Unknown(value) || strings.Contains(value, "{{") {
+		return r.placeholder(key)
+	}
+	return value
+}
+
+func (r secretReader) placeholder(key string) string {
+	return applicationset.Placeholder(key + " of " + r.name)
+}
+
+// visibleClusters returns the clusters that an ApplicationSet in the given scope and namespace can select.
+func (in *Installation) visibleClusters(scope, namespace string) []applicationset.Cluster {
+	inOtherNamespace := func(secret clusterSecret) bool {
+		return namespace != "" && secret.namespace != "" && secret.namespace != namespace
+	}
+	secrets := slices.DeleteFunc(slices.Clone(in.secrets), inOtherNamespace)
+	if clusters, consistent := distinctClusters(secrets); consistent {
 		return clusters
 	}
-	clusters, _ := distinct(slices.DeleteFunc(secrets, func(s clusterSecret) bool {
-		return s.scope != scope || scope == ""
-	}))
+
+	// Contradicting Secrets belong to several installations of Argo CD, so only the ApplicationSet's own scope counts.
+	// If that still leaves a contradiction, no cluster is known.
+	outsideScope := func(secret clusterSecret) bool { return scope == "" || secret.scope != scope }
+	clusters, _ := distinctClusters(slices.DeleteFunc(secrets, outsideScope))
 	return clusters
 }
 
-// distinct returns each cluster once, by name. It is false if two Secrets describe one cluster differently.
-func distinct(secrets []clusterSecret) ([]applicationset.Cluster, bool) {
+// distinctClusters returns each cluster once, sorted by name. consistent is false if two different Secrets have the
+// same cluster name or server.
+func distinctClusters(secrets []clusterSecret) (clusters []applicationset.Cluster, consistent bool) {
 	byName := map[string]applicationset.Cluster{}
-	byServer := map[string]bool{}
-	out := make([]applicationset.Cluster, 0, len(secrets))
-	for _, s := range secrets {
-		other, repeated := byName[s.Name]
-		switch {
-		case repeated && reflect.DeepEqual(other, s.Cluster):
-		case repeated, byServer[s.Server]:
-			return nil, false
-		default:
-			byName[s.Name], byServer[s.Server], out = s.Cluster, true, append(out, s.Cluster)
+	seenServers := map[string]bool{}
+
+	clusters = make([]applicationset.Cluster, 0, len(secrets))
+	for _, secret := range secrets {
+		earlier, nameRepeats := byName[secret.Name]
+		if nameRepeats && reflect.DeepEqual(earlier, secret.Cluster) {
+			continue
 		}
+		if nameRepeats || seenServers[secret.Server] {
+			return nil, false
+		}
+
+		byName[secret.Name] = secret.Cluster
+		seenServers[secret.Server] = true
+		clusters = append(clusters, secret.Cluster)
 	}
 
-	slices.SortFunc(out, func(a, b applicationset.Cluster) int { return cmp.Compare(a.Name, b.Name) })
-	return out, true
+	slices.SortFunc(clusters, func(a, b applicationset.Cluster) int { return cmp.Compare(a.Name, b.Name) })
+	return clusters, true
 }

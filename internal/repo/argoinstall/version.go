@@ -14,30 +14,80 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
+// Argo CD ships with its own Helm and Kustomize, whose versions change how a source is rendered.
+// These releases of Argo CD upgraded a tool. The suffix "-0" includes their release candidates.
 const (
-	// firstWithHelm4 is the first release of Argo CD that renders with Helm 4.
-	firstWithHelm4 = "3.5.0-0"
-	// firstWithKustomize58 is the first release of Argo CD that builds with Kustomize 5.8.
-	firstWithKustomize58 = "3.3.0-0"
-	// firstWithKustomize5 is the first release of Argo CD that builds with Kustomize 5.
-	firstWithKustomize5 = "2.7.0-0"
-	// lastChartWithHelm3 is the last version of the chart argo-cd that is known to install an earlier one.
-	lastChartWithHelm3 = "10.1.1"
+	firstReleaseWithHelm4       = "3.5.0-0"
+	firstReleaseWithKustomize58 = "3.3.0-0"
+	firstReleaseWithKustomize5  = "2.7.0-0"
+)
 
-	// lastChartWithKustomize57 is the last one that installs a release before firstWithKustomize58.
+// These are the last versions of the chart argo-cd that are known to install an Argo CD with the older tool.
+const (
+	lastChartWithHelm3       = "10.1.1"
 	lastChartWithKustomize57 = "9.3.7"
+)
 
+const (
 	chartName = "argo-cd"
+	imageName = "argoproj/argocd"
 )
 
 var (
-	image     = regexp.MustCompile(`(?:^|/)argoproj/argocd:(v\d+\.\d+\.\d+)`)
-	manifests = regexp.MustCompile(
+	// imagePattern captures the version in an image, such as argoproj/argocd:v3.1.0.
+	imagePattern = regexp.MustCompile(`(?:^|/)argoproj/argocd:(v\d+\.\d+\.\d+)`)
+	// manifestURLPattern captures the version in a URL that ends like argoproj/argo-cd/v3.4.2/manifests/install.yaml
+	// or like argoproj/argo-cd//manifests/cluster-install?ref=v2.14.0.
+	manifestURLPattern = regexp.MustCompile(
 		`argoproj/argo-cd(?:/(?:refs/tags/)?(v\d+\.\d+\.\d+)/manifests/|\b.*[?&](?:ref|version)=(v\d+\.\d+\.\d+))`,
 	)
+	// leadingMajor matches the start of a version range, such as "~7" in ~7.8.
+	leadingMajor = regexp.MustCompile(`^[~^]?v?\d+`)
 )
 
-func versionKeywords() []string { return []string{chartName, "argoproj/argocd", "kind: ArgoCD"} }
+// toolVersions is a bit set, because a repository may name several versions of Argo CD.
+type toolVersions int
+
+const (
+	olderTool toolVersions = 1 << iota
+	newerTool
+
+	notDetected toolVersions = 0
+)
+
+// Helm is a bit set of major versions of Helm. Zero means that no version was detected.
+type Helm int
+
+// The versions of Helm that Argo CD renders with.
+const (
+	Helm3 = Helm(olderTool)
+	Helm4 = Helm(newerTool)
+)
+
+// HelmOfRelease returns the Helm that a version of Argo CD ships with.
+func HelmOfRelease(version string) Helm { return Helm(helmUpgrade().forRelease(version)) }
+
+// HelmOf returns the Helm of the Argo CD that an object installs.
+func HelmOf(object map[string]any) Helm { return Helm(helmUpgrade().forObject(object)) }
+
+// Kustomize is a bit set of the versions of Kustomize that build charts differently.
+type Kustomize int
+
+// Kustomize57 includes earlier versions, and Kustomize58 includes later versions.
+const (
+	Kustomize57 = Kustomize(olderTool)
+	Kustomize58 = Kustomize(newerTool)
+)
+
+// KustomizeOfRelease returns the Kustomize that a version of Argo CD ships with.
+func KustomizeOfRelease(version string) Kustomize {
+	return Kustomize(kustomizeUpgrade().forRelease(version))
+}
+
+// KustomizeOf returns the Kustomize of the Argo CD that an object installs.
+func KustomizeOf(object map[string]any) Kustomize {
+	return Kustomize(kustomizeUpgrade().forObject(object))
+}
 
 // IsVersion reports whether a text names a release of Argo CD, such as 3.4 or v3.4.2.
 func IsVersion(text string) bool {
@@ -45,171 +95,181 @@ func IsVersion(text string) bool {
 	return err == nil && strings.Contains(text, ".")
 }
 
-// HasKustomize4 reports whether a text names a release of Argo CD whose Kustomize is 4 or earlier.
+// HasKustomize4 reports whether a version of Argo CD ships with Kustomize 4 or earlier.
 func HasKustomize4(version string) bool {
-	return IsVersion(version) && semver.MustParse(version).LessThan(semver.MustParse(firstWithKustomize5))
+	return toolUpgrade{firstRelease: firstReleaseWithKustomize5}.forRelease(version) == olderTool
 }
 
-// InstallsKustomize4 reports whether an object names images or manifests of Argo CD, and only those of such releases.
+// InstallsKustomize4 reports whether an object names images or manifests of Argo CD, and all of them have Kustomize 4
+// or earlier.
 func InstallsKustomize4(object map[string]any) bool {
-	var versions []string
+	versions := imageOverrideTags(object)
 	for _, text := range values.All[string](object, nil) {
-		for _, pattern := range []*regexp.Regexp{image, manifests} {
-			if found := pattern.FindStringSubmatch(text); found != nil {
-				versions = append(versions, strings.Join(found[1:], ""))
+		for _, pattern := range []*regexp.Regexp{imagePattern, manifestURLPattern} {
+			if version := captureVersion(pattern, text); version != "" {
+				versions = append(versions, version)
 			}
 		}
 	}
 
-	for _, entry := range values.MapsAt(object, "images") {
-		if strings.HasSuffix(values.StringAt(entry, "name"), "argoproj/argocd") {
-			versions = append(versions, values.StringAt(entry, "newTag"))
+	for _, version := range versions {
+		if !HasKustomize4(version) {
+			return false
 		}
 	}
-
-	return len(versions) > 0 && !slices.ContainsFunc(versions, func(version string) bool {
-		return !HasKustomize4(version)
-	})
+	return len(versions) > 0
 }
 
-// Helm is a set of major versions of Helm.
-type Helm int
+func versionKeywords() []string { return []string{chartName, imageName, "kind: ArgoCD"} }
 
-// The versions that Argo CD renders with.
-const (
-	Helm3 = Helm(before)
-	Helm4 = Helm(since)
-)
-
-// HelmOfRelease returns the Helm of a release of Argo CD, and none for another text.
-func HelmOfRelease(version string) Helm { return Helm(helmBoundary().ofRelease(version)) }
-
-// HelmOf returns the Helm of the Argo CD that an object installs.
-func HelmOf(object map[string]any) Helm { return Helm(helmBoundary().of(object)) }
-
-// Kustomize is a set of versions of Kustomize that build charts differently.
-type Kustomize int
-
-// Kustomize57 stands for earlier versions too, and Kustomize58 for later ones.
-const (
-	Kustomize57 = Kustomize(before)
-	Kustomize58 = Kustomize(since)
-)
-
-// KustomizeOfRelease returns the Kustomize of a release of Argo CD, and none for another text.
-func KustomizeOfRelease(version string) Kustomize {
-	return Kustomize(kustomizeBoundary().ofRelease(version))
+// toolUpgrade is the point at which Argo CD moved to a newer version of a tool. Its methods detect whether an
+// installation has the older or the newer tool.
+type toolUpgrade struct {
+	// firstRelease is the first release of Argo CD with the newer tool.
+	firstRelease string
+	// lastChart is the last version of the chart argo-cd with the older tool.
+	lastChart string
 }
 
-// KustomizeOf returns the Kustomize of the Argo CD that an object installs.
-func KustomizeOf(object map[string]any) Kustomize { return Kustomize(kustomizeBoundary().of(object)) }
+func helmUpgrade() toolUpgrade {
+	return toolUpgrade{firstRelease: firstReleaseWithHelm4, lastChart: lastChartWithHelm3}
+}
 
-// boundary is the first release of Argo CD with a new version of a tool, and the last chart that
-// installs an earlier one.
-type boundary struct{ firstRelease, lastChart string }
+func kustomizeUpgrade() toolUpgrade {
+	return toolUpgrade{firstRelease: firstReleaseWithKustomize58, lastChart: lastChartWithKustomize57}
+}
 
-func helmBoundary() boundary      { return boundary{firstWithHelm4, lastChartWithHelm3} }
-func kustomizeBoundary() boundary { return boundary{firstWithKustomize58, lastChartWithKustomize57} }
-
-// sides is a set of the sides of a boundary.
-type sides int
-
-const (
-	before sides = 1 << iota
-	since
-)
-
-// ofRelease returns the side of a release of Argo CD, and none for another text.
-func (b boundary) ofRelease(version string) sides {
+func (u toolUpgrade) forRelease(version string) toolVersions {
 	switch {
 	case !IsVersion(version):
-		return 0
-	case semver.MustParse(version).LessThan(semver.MustParse(b.firstRelease)):
-		return before
+		return notDetected
+	case semver.MustParse(version).LessThan(semver.MustParse(u.firstRelease)):
+		return olderTool
+	default:
+		return newerTool
 	}
-	return since
 }
 
-// of returns the side of the Argo CD that an object installs: as a workload, in a kustomization
-// file, as a chart, or as the resource of its operator.
-func (b boundary) of(object map[string]any) (found sides) {
-	switch kind := object["kind"]; kind {
+// forObject knows the usual ways to install Argo CD: its operator, plain manifests, its chart, and Kustomize.
+func (u toolUpgrade) forObject(object map[string]any) toolVersions {
+	switch object["kind"] {
 	case "ArgoCD":
-		return b.ofRelease(values.StringAt(object, "spec", "version"))
+		return u.forRelease(values.StringAt(object, "spec", "version"))
 	case "Deployment":
-		if strings.HasSuffix(values.StringAt(object, "metadata", "name"), "repo-server") {
-			for _, container := range values.MapsAt(object, "spec", "template", "spec", "containers") {
-				found |= b.inText(image, values.StringAt(container, "image"))
-			}
-		}
+		return u.forDeployment(object)
 	case flux.KindHelmRelease.Name():
-		if spec := values.At(object, "spec", "chart", "spec"); values.StringAt(spec, "chart") == chartName {
-			return b.ofChart(values.StringAt(spec, "version"), values.At(object, "spec", "values"))
-		}
+		return u.forHelmRelease(object)
 	case argocd.KindApplication.Name():
-		source, _ := values.At(object, "spec", "source").(map[string]any)
-		for _, source := range append(values.MapsAt(object, "spec", "sources"), source) {
-			if source["chart"] == chartName {
-				found |= b.ofChart(values.StringAt(source, "targetRevision"), values.At(source, "helm", "valuesObject"))
-			}
-		}
+		return u.forApplication(object)
 	case nil, types.KustomizationKind, types.ComponentKind:
-		return b.ofFile(object)
+		return u.forConfigFile(object)
+	default:
+		return notDetected
 	}
-
-	return found
 }
 
-// ofFile reads a kustomization file, a Chart.yaml or a values file.
-func (b boundary) ofFile(file map[string]any) (found sides) {
+// forDeployment reads the image of the repo server, which is the component that runs Helm and Kustomize.
+func (u toolUpgrade) forDeployment(deployment map[string]any) toolVersions {
+	if !strings.HasSuffix(values.StringAt(deployment, "metadata", "name"), "repo-server") {
+		return notDetected
+	}
+
+	detected := notDetected
+	for _, container := range values.MapsAt(deployment, "spec", "template", "spec", "containers") {
+		detected |= u.forRelease(captureVersion(imagePattern, values.StringAt(container, "image")))
+	}
+	return detected
+}
+
+func (u toolUpgrade) forHelmRelease(release map[string]any) toolVersions {
+	chart := values.At(release, "spec", "chart", "spec")
+	if values.StringAt(chart, "chart") != chartName {
+		return notDetected
+	}
+	return u.forChart(values.StringAt(chart, "version"), values.At(release, "spec", "values"))
+}
+
+func (u toolUpgrade) forApplication(application map[string]any) toolVersions {
+	singleSource, _ := values.At(application, "spec", "source").(map[string]any)
+	sources := append(values.MapsAt(application, "spec", "sources"), singleSource)
+
+	detected := notDetected
+	for _, source := range sources {
+		if source["chart"] == chartName {
+			detected |= u.forChart(values.StringAt(source, "targetRevision"), values.At(source, "helm", "valuesObject"))
+		}
+	}
+	return detected
+}
+
+// forConfigFile reads a kustomization file, or the Chart.yaml or values of a chart that depends on argo-cd.
+func (u toolUpgrade) forConfigFile(file map[string]any) toolVersions {
+	detected := u.forRelease(values.StringAt(file, chartName, "global", "image", "tag"))
+
 	for _, field := range []string{"resources", "bases"} {
-		for _, address := range values.All[string](file[field], nil) {
-			found |= b.inText(manifests, address)
+		for _, url := range values.All[string](file[field], nil) {
+			detected |= u.forRelease(captureVersion(manifestURLPattern, url))
 		}
 	}
-
-	for _, entry := range values.MapsAt(file, "images") {
-		if strings.HasSuffix(values.StringAt(entry, "name"), "argoproj/argocd") {
-			found |= b.ofRelease(values.StringAt(entry, "newTag"))
-		}
+	for _, tag := range imageOverrideTags(file) {
+		detected |= u.forRelease(tag)
 	}
 
-	for _, chart := range append(values.MapsAt(file, "helmCharts"), values.MapsAt(file, "dependencies")...) {
+	charts := slices.Concat(values.MapsAt(file, "helmCharts"), values.MapsAt(file, "dependencies"))
+	for _, chart := range charts {
 		if path.Base(values.StringAt(chart, "name")) == chartName {
-			found |= b.ofChart(values.StringAt(chart, "version"), chart["valuesInline"])
+			detected |= u.forChart(values.StringAt(chart, "version"), chart["valuesInline"])
 		}
 	}
-
-	return found | b.ofRelease(values.StringAt(file, chartName, "global", "image", "tag"))
+	return detected
 }
 
-func (b boundary) inText(pattern *regexp.Regexp, text string) sides {
-	if found := pattern.FindStringSubmatch(text); found != nil {
-		return b.ofRelease(strings.Join(found[1:], ""))
+// forChart reads a version or a version range of the chart argo-cd. An image tag in the values takes precedence.
+func (u toolUpgrade) forChart(versionOrRange string, chartValues any) toolVersions {
+	if tag := values.StringAt(chartValues, "global", "image", "tag"); IsVersion(tag) {
+		return u.forRelease(tag)
 	}
-	return 0
+
+	lastChart := semver.MustParse(u.lastChart)
+	version, err := semver.NewVersion(versionOrRange)
+	isRange := err != nil
+
+	switch {
+	case isRange && staysBelowMajor(versionOrRange, lastChart.Major()):
+		return olderTool
+	case !isRange && !version.GreaterThan(lastChart):
+		return olderTool
+	default:
+		return newerTool
+	}
 }
 
-// ofChart reads a version or a range of the chart argo-cd, unless its values choose the image.
-func (b boundary) ofChart(version string, set any) sides {
-	if tag := values.StringAt(set, "global", "image", "tag"); IsVersion(tag) {
-		return b.ofRelease(tag)
+// staysBelowMajor reports whether a simple range, such as 7.x, ~7.8 or ^8.0.0, cannot reach the major version.
+func staysBelowMajor(versionRange string, major uint64) bool {
+	if strings.ContainsAny(versionRange, " |,") {
+		return false // The range has several parts.
 	}
-	last := semver.MustParse(b.lastChart)
-	early := staysBelow(version, last.Major())
-	if v, err := semver.NewVersion(version); err == nil {
-		early = !v.GreaterThan(last)
-	}
-	if early {
-		return before
-	}
-	return since
+
+	start, err := semver.NewVersion(strings.TrimLeft(leadingMajor.FindString(versionRange), "~^"))
+	return err == nil && start.Major() < major
 }
 
-var leadingNumber = regexp.MustCompile(`^[~^]?v?\d+`)
+// imageOverrideTags returns the tags that the field "images" of a kustomization file gives to Argo CD's image.
+func imageOverrideTags(kustomization map[string]any) []string {
+	var tags []string
+	for _, image := range values.MapsAt(kustomization, "images") {
+		if strings.HasSuffix(values.StringAt(image, "name"), imageName) {
+			tags = append(tags, values.StringAt(image, "newTag"))
+		}
+	}
+	return tags
+}
 
-// staysBelow reports whether a range such as 7.x, ~7.8 or ^8.0.0 stays within a major version before another.
-func staysBelow(versions string, major uint64) bool {
-	v, err := semver.NewVersion(strings.TrimLeft(leadingNumber.FindString(versions), "~^"))
-	return err == nil && v.Major() < major && !strings.ContainsAny(versions, " |,")
+// captureVersion returns the version that a pattern finds, or "". Only one group of the pattern can match.
+func captureVersion(pattern *regexp.Regexp, text string) string {
+	groups := pattern.FindStringSubmatch(text)
+	if groups == nil {
+		return ""
+	}
+	return strings.Join(groups[1:], "")
 }

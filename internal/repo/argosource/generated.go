@@ -13,238 +13,280 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// maxInferred is how many Applications may stand for one with placeholders. Each placeholder multiplies their number.
+// maxInferred limits the Applications that are inferred from one Application. Each placeholder multiplies them.
 const maxInferred = 5_000
 
-// Generated is an Application of an ApplicationSet.
+// Generated is an Application that an ApplicationSet generates.
 type Generated struct {
 	Object map[string]any
-	// Assumed and Partial are those of applicationset.Expansion.
-	Assumed, Partial bool
-	// Inferred says that some of its parameters are taken from the names of files.
+	// Assumed is true if Argo CD may or may not generate the Application.
+	Assumed bool
+	// Partial is true if the templatePatch may set more fields, depending on an unknown parameter.
+	Partial bool
+	// Inferred is true if some parameters were taken from the names of files or folders.
 	Inferred bool
 }
 
-// GeneratedBy returns the Applications of an expansion. A placeholder is a wildcard: each folder,
-// component, included file and override file that it matches gets an Application.
+// GeneratedBy returns the Applications of an expanded ApplicationSet, and infers their unknown parameters from the
+// repository. For example, with the folders clusters/north and clusters/south, an Application whose path is
+// "clusters/⟦name⟧" becomes two Applications.
 func GeneratedBy(expanded applicationset.Expansion, open Open) []Generated {
-	out := make([]Generated, 0, len(expanded.Applications))
-	known := map[string]bool{}
+	expandedNames := map[string]bool{}
 	for _, object := range expanded.Applications {
-		known[nameOf(object)] = true
+		expandedNames[applicationName(object)] = true
 	}
 
+	applications := make([]Generated, 0, len(expanded.Applications))
 	for i, object := range expanded.Applications {
-		written := Generated{
+		original := Generated{
 			Object:   object,
 			Assumed:  expanded.Assumed[i],
 			Partial:  expanded.Partial[i],
 			Inferred: expanded.Unbound[i] != nil,
 		}
-		spec := table(object["spec"])
-		if !(values.Placeholders{Marks: true}).In(
-			[]any{nameOf(object), spec["source"], spec["sources"], spec["sourceHydrator"]},
-		) {
-			out = append(out, written)
+		if !hasPlaceholderInNameOrSources(object) {
+			applications = append(applications, original)
 			continue
 		}
 
-		for _, one := range written.inferAll(open, expanded.Selectors) {
-			if name := nameOf(one.Object); name == nameOf(object) || !known[name] {
-				out = append(out, one)
+		for _, inferred := range original.inferFromAllSources(open, expanded.Selectors) {
+			name := applicationName(inferred.Object)
+			duplicatesAnother := name != applicationName(object) && expandedNames[name]
+			if !duplicatesAnother {
+				applications = append(applications, inferred)
 			}
 		}
 	}
-
-	return out
+	return applications
 }
 
-// slot is a field whose placeholders can be inferred from the files.
-type slot struct {
-	// text is the field as it is compared with the names.
-	text  string
-	names []string
-	// stays says that the Application with the placeholder stands for more than those names.
-	stays bool
+func hasPlaceholderInNameOrSources(application map[string]any) bool {
+	spec := asMap(application["spec"])
+	fields := []any{applicationName(application), spec["source"], spec["sources"], spec["sourceHydrator"]}
+	return values.Placeholders{Marks: true}.In(fields)
 }
 
-// inferAll binds the slots of each source in turn. Override files come last, since the folders decide where those are.
-func (g Generated) inferAll(open Open, selectors applicationset.Selectors) []Generated {
-	out := []Generated{g}
-	sources := len(Of(g.Object, open))
-	for _, slotsOf := range []func(Source, map[string]any) []slot{folderSlots, componentSlots, includeSlots, overrideSlots} {
-		for i := range sources {
-			next := make([]Generated, 0, len(out))
-			for _, one := range out {
-				next = append(next, one.infer(i, slotsOf, open, selectors)...)
+// wildcardField is a field with placeholders, together with the values that the repository suggests for it.
+type wildcardField struct {
+	// pattern is the field's value, such as "clusters/⟦name⟧".
+	pattern string
+	// candidates are the names to match against the pattern, such as "clusters/north".
+	candidates []string
+	// incomplete is true if the field can have other values too, so the Application with the placeholders is kept.
+	incomplete bool
+}
+
+// wildcardFinder finds one sort of wildcardField in a source of an Application.
+type wildcardFinder func(source Source, application map[string]any) []wildcardField
+
+// inferFromAllSources fills in the placeholders field by field. If that gives too many Applications, it infers nothing.
+func (g Generated) inferFromAllSources(open Open, selectors applicationset.Selectors) []Generated {
+	// The path comes first, because the other files are looked up in its folder.
+	finders := []wildcardFinder{findPathWildcard, findComponentWildcards, findIncludeWildcard, findNameWildcard}
+	sourceCount := len(Of(g.Object, open))
+
+	applications := []Generated{g}
+	for _, finder := range finders {
+		for sourceIndex := range sourceCount {
+			refined := make([]Generated, 0, len(applications))
+			for _, application := range applications {
+				refined = append(refined, application.inferFromSource(sourceIndex, finder, open, selectors)...)
 			}
-			out = next
-			if len(out) > maxInferred {
+			if len(refined) > maxInferred {
 				return []Generated{g}
 			}
+			applications = refined
 		}
 	}
-
-	return out
+	return applications
 }
 
-// infer returns an Application for each name that a slot of one source matches.
-func (g Generated) infer(
-	index int,
-	slotsOf func(Source, map[string]any) []slot,
+// inferFromSource returns an Application for each candidate that the finder finds in one source.
+func (g Generated) inferFromSource(
+	sourceIndex int,
+	finder wildcardFinder,
 	open Open,
 	selectors applicationset.Selectors,
 ) []Generated {
-	source := Of(g.Object, open)[index]
+	source := Of(g.Object, open)[sourceIndex]
 	if source.Tree.Files == nil {
 		return []Generated{g}
 	}
 
-	var out []Generated
-	stays := false
-	for _, s := range slotsOf(source, g.Object) {
-		stays = stays || s.stays
-		wildcard := applicationset.NewWildcard(s.text)
-		for _, name := range s.names {
-			if selectors.RuleOut(s.text, name) {
+	var inferred []Generated
+	keepOriginal := false
+	for _, field := range finder(source, g.Object) {
+		keepOriginal = keepOriginal || field.incomplete
+
+		wildcard := applicationset.NewWildcard(field.pattern)
+		for _, candidate := range field.candidates {
+			if selectors.RuleOut(field.pattern, candidate) {
 				continue
 			}
-			object := wildcard.BindApart(g.Object, name)
-			if object != nil && !slices.ContainsFunc(Of(object, open), Source.lacksFolder) {
-				out = append(out, Generated{Object: object, Assumed: true, Partial: g.Partial, Inferred: true})
+
+			// A value that leads another source to a missing folder is a wrong guess.
+			object := wildcard.BindApart(g.Object, candidate)
+			if object == nil || slices.ContainsFunc(Of(object, open), Source.isFolderMissing) {
+				continue
 			}
+			inferred = append(inferred, Generated{Object: object, Assumed: true, Partial: g.Partial, Inferred: true})
 		}
 	}
 
-	if stays || len(out) == 0 {
-		return append([]Generated{g}, out...)
+	if keepOriginal || len(inferred) == 0 {
+		return append([]Generated{g}, inferred...)
 	}
-
-	return out
+	return inferred
 }
 
-func (s Source) lacksFolder() bool {
+func (s Source) isFolderMissing() bool {
 	return s.Tree.Files != nil && !Undecided(s.Dir) && !s.Has(".")
 }
 
-// folderSlots has the folders that the path of a source matches. Of those that only a placeholder
-// with slashes matches, or a path that is all placeholders, it has the edited charts: overlays and
-// manifests are compared by themselves.
-func folderSlots(source Source, _ map[string]any) []slot {
+// findPathWildcard suggests folders for the path of a source.
+func findPathWildcard(source Source, _ map[string]any) []wildcardField {
 	if !applicationset.HasMark(source.Dir) {
 		return nil
 	}
 
-	var near []string
+	var folders []string
 	if !IsVague(source.Dir) {
-		near = slices.DeleteFunc(matches(source.Tree, source.Dir, false), func(dir string) bool {
-			return !source.mayRead(dir)
-		})
+		for _, dir := range globPlaceholders(source.Tree, source.Dir, requiredPath) {
+			if source.isPlausibleFolder(dir) {
+				folders = append(folders, dir)
+			}
+		}
 	}
+	incomplete := len(folders) == 0
 
-	names := slices.Clone(near)
+	// A path such as "⟦path⟧" matches folders at any depth. Of those, only the edited charts need an Application:
+	// overlays and plain manifests are compared without one.
 	if source.Tool != Kustomize && source.Tool != Directory {
-		names = append(names, EditedCharts(source.Tree.Change, source.Dir)...)
+		folders = append(folders, EditedCharts(source.Tree.Change, source.Dir)...)
 	}
 
-	names = slices.DeleteFunc(names, func(dir string) bool { return isLibrary(source.Tree.Files, dir) })
-	return []slot{{text: source.Dir, names: sortedSet(names), stays: len(near) == 0}}
+	folders = slices.DeleteFunc(folders, func(dir string) bool { return isLibraryChart(source.Tree.Files, dir) })
+	return []wildcardField{{pattern: source.Dir, candidates: sortedUnique(folders), incomplete: incomplete}}
 }
 
-// isLibrary reports whether a folder has a chart that only other charts can use.
-func isLibrary(files fs.FS, dir string) bool {
-	text, err := fs.ReadFile(files, path.Join(dir, "Chart.yaml"))
-	if err != nil {
-		return false
-	}
-	content, _ := values.Decode(text) // The check of the release reports a file that cannot be read.
-	return content["type"] == "library"
-}
-
-// mayRead reports whether a folder that the path of a source matches suits its tool, and is not
-// only a part of other folders.
-func (s Source) mayRead(dir string) bool {
-	pattern := strings.Split(applicationset.Pattern(s.Dir), "/")
-	for i, name := range strings.Split(dir, "/") {
-		isPart := convention.Bases.Is(name) || convention.Patches.Is(name) || name == "components"
-		isShared := isPart || convention.SharedValues.Is(name)
-		if name != pattern[i] && (isShared || strings.HasPrefix(name, ".") || strings.HasPrefix(name, "_")) {
+// isPlausibleFolder reports whether a folder that matches the source's path can be deployed by itself, with the
+// source's tool. For "apps/⟦name⟧", apps/north is plausible and apps/base is not.
+func (s Source) isPlausibleFolder(dir string) bool {
+	patternSegments := strings.Split(applicationset.Pattern(s.Dir), "/")
+	for i, segment := range strings.Split(dir, "/") {
+		fillsPlaceholder := segment != patternSegments[i]
+		if fillsPlaceholder && isSharedOrHiddenName(segment) {
 			return false
 		}
 	}
-
-	if isComponent(s.Tree.Files, dir) {
+	if isKustomizeComponent(s.Tree.Files, dir) {
 		return false
 	}
 
-	s.Dir = dir
-	switch s.Tool {
-	case Helm:
-		return s.Has("Chart.yaml")
-	case Kustomize:
-		return s.IsOverlay()
-	case Directory, Plugin:
+	candidate := s
+	candidate.Dir = dir
+	if s.Tool == Helm {
+		return candidate.Has("Chart.yaml")
 	}
-
-	info, err := fs.Stat(s.Tree.Files, dir)
-	return err == nil && info.IsDir()
+	if s.Tool == Kustomize {
+		return candidate.IsOverlay()
+	}
+	return isDirectory(s.Tree.Files, dir)
 }
 
-func componentSlots(source Source, _ map[string]any) []slot {
-	options := table(source.Spec[string(Kustomize)])
+func isSharedOrHiddenName(name string) bool {
+	isKustomizePart := convention.Bases.Is(name) || convention.Patches.Is(name) || name == "components"
+	isHidden := strings.HasPrefix(name, ".") || strings.HasPrefix(name, "_")
+	return isKustomizePart || isHidden || convention.SharedValues.Is(name)
+}
+
+// findComponentWildcards suggests folders for the entries of kustomize.components.
+func findComponentWildcards(source Source, _ map[string]any) []wildcardField {
+	if Undecided(source.Dir) {
+		return nil
+	}
+
+	options := asMap(source.Spec[string(Kustomize)])
 	components, _ := options["components"].([]any)
 	optional := options["ignoreMissingComponents"] == true
-	var out []slot
+
+	// A folder that exists only in the other revision of a comparison stays a candidate.
+	isOtherFolder := func(dir string) bool {
+		return exists(source.Tree.Files, dir) && !isKustomizeComponent(source.Tree.Files, dir)
+	}
+
+	var fields []wildcardField
 	for _, entry := range components {
-		if name, _ := entry.(string); applicationset.HasMark(name) && !Undecided(source.Dir) {
-			text := path.Join(source.Dir, name)
-			names := slices.DeleteFunc(matches(source.Tree, text, optional), func(dir string) bool {
-				return exists(source.Tree.Files, dir) && !isComponent(source.Tree.Files, dir)
-			})
-			out = append(out, slot{text: text, names: names})
+		component, _ := entry.(string)
+		if !applicationset.HasMark(component) {
+			continue
 		}
-	}
 
-	return out
+		pattern := path.Join(source.Dir, component)
+		folders := slices.DeleteFunc(globPlaceholders(source.Tree, pattern, optional), isOtherFolder)
+		fields = append(fields, wildcardField{pattern: pattern, candidates: folders})
+	}
+	return fields
 }
 
-func isComponent(files fs.FS, dir string) bool {
-	for _, name := range konfig.RecognizedKustomizationFileNames() {
-		if text, err := fs.ReadFile(files, path.Join(dir, name)); err == nil {
-			content, _ := values.Decode(text) // The build reports a file that cannot be read.
-			return content == nil || content["kind"] == "Component"
-		}
-	}
-	return false
-}
-
-func includeSlots(source Source, _ map[string]any) []slot {
+// findIncludeWildcard suggests files for directory.include.
+func findIncludeWildcard(source Source, _ map[string]any) []wildcardField {
 	include := values.StringAt(source.Spec, string(Directory), "include")
 	if !applicationset.HasMark(include) || Undecided(source.Dir) {
 		return nil
 	}
-	text := path.Join(source.Dir, include)
-	return []slot{{text: text, names: matches(source.Tree, text, true)}}
+
+	pattern := path.Join(source.Dir, include)
+	return []wildcardField{{pattern: pattern, candidates: globPlaceholders(source.Tree, pattern, optionalPath)}}
 }
 
-// overrideSlots has the names of the Applications that have an override file, as an image updater writes it.
-func overrideSlots(source Source, application map[string]any) []slot {
-	name := nameOf(application)
+// findNameWildcard suggests names for the Application from the override files that an image updater writes.
+// The file .argocd-source-web-north.yaml shows that there is an Application "web-north".
+func findNameWildcard(source Source, application map[string]any) []wildcardField {
+	name := applicationName(application)
 	if !applicationset.HasMark(name) || Undecided(source.Dir) {
 		return nil
 	}
-	files := matches(
-		source.Tree,
-		path.Join(source.Dir, overridePrefix+applicationset.Placeholder("name")+".yaml"),
-		true,
-	)
+
+	anyOverride := path.Join(source.Dir, overridePrefix+applicationset.Placeholder("name")+".yaml")
+	files := globPlaceholders(source.Tree, anyOverride, optionalPath)
+	namespacePrefix := values.StringAt(application, "metadata", "namespace") + "_"
+
+	names := make([]string, len(files))
 	for i, file := range files {
-		files[i] = strings.TrimSuffix(strings.TrimPrefix(path.Base(file), overridePrefix), ".yaml")
-		files[i] = strings.TrimPrefix(files[i], values.StringAt(application, "metadata", "namespace")+"_")
+		qualifiedName := strings.TrimSuffix(strings.TrimPrefix(path.Base(file), overridePrefix), ".yaml")
+		names[i] = strings.TrimPrefix(qualifiedName, namespacePrefix)
 	}
-	return []slot{{text: applicationset.Unqualified(name), names: sortedSet(files), stays: true}}
+
+	pattern := applicationset.Unqualified(name)
+	return []wildcardField{{pattern: pattern, candidates: sortedUnique(names), incomplete: true}}
 }
 
-func nameOf(application map[string]any) string {
+// isLibraryChart reports whether a folder has a chart that only other charts can use.
+func isLibraryChart(files fs.FS, dir string) bool {
+	text, err := fs.ReadFile(files, path.Join(dir, "Chart.yaml"))
+	if err != nil {
+		return false
+	}
+
+	metadata, _ := values.Decode(text) // The check of the release reports an invalid file.
+	return metadata["type"] == "library"
+}
+
+// isKustomizeComponent reports whether a folder's kustomization file is a Component. An invalid file may be one.
+func isKustomizeComponent(files fs.FS, dir string) bool {
+	for _, name := range konfig.RecognizedKustomizationFileNames() {
+		text, err := fs.ReadFile(files, path.Join(dir, name))
+		if err != nil {
+			continue
+		}
+
+		kustomization, _ := values.Decode(text) // The build reports an invalid file.
+		return kustomization == nil || kustomization["kind"] == "Component"
+	}
+	return false
+}
+
+func applicationName(application map[string]any) string {
 	return values.StringAt(application, "metadata", "name")
 }

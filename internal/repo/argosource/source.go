@@ -1,5 +1,5 @@
-// Package argosource reads the sources of an Argo CD Application as its repository server does:
-// which files they name, and which tool makes manifests of them.
+// Package argosource reads the sources of an Argo CD Application as Argo CD's repo server does. It finds the folder
+// of each source, and the tool that turns that folder into manifests.
 package argosource
 
 import (
@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"path"
 	"slices"
 	"strconv"
@@ -20,7 +19,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Tool makes the manifests of a source. Its value is the field that holds its options.
+// Tool generates the manifests of a source. Its value is the field of the source that holds the tool's options.
 type Tool string
 
 // The tools of Argo CD.
@@ -31,34 +30,43 @@ const (
 	Plugin    Tool = "plugin"
 )
 
+const (
+	// sharedOverrideFile applies to every Application that uses its folder.
+	sharedOverrideFile = ".argocd-source.yaml"
+	// overridePrefix starts the name of a file that applies to one Application, such as .argocd-source-web.yaml.
+	overridePrefix = ".argocd-source-"
+)
+
+// ErrUndecided is returned for a field whose value has a placeholder or a variable.
+var ErrUndecided = errors.New("depends on a parameter that only the cluster knows")
+
 // Source is one source of an Application.
 type Source struct {
-	// Field leads to it from spec.
+	// Field is the source's path in the Application's spec, such as {"sources", "0"}.
 	Field values.Path
-	// Spec is the source with its Overrides applied.
+	// Spec holds the source's fields, with the Overrides applied.
 	Spec map[string]any
-	// Tool is empty if the source names none and its files are not available.
+	// Tool is empty if the source names no tool and its files are not available.
 	Tool Tool
-	// Conflict is a second tool that the source names, which Argo CD refuses.
+	// Conflict is set if the source names a second tool, which Argo CD refuses.
 	Conflict Tool
-	// Dir is the folder of a Git source. It is empty for a chart repository, an OCI artifact and a
-	// source that only provides value files.
+	// Dir is the folder of a Git source. It is empty for a chart repository, an OCI artifact, and a source that only
+	// provides value files.
 	Dir string
-	// Tree holds Dir, unless Err says why it is not available.
+	// Tree is the revision of the repository that contains Dir.
 	Tree remote.Tree
-	Err  error
-	// Overrides are the .argocd-source files of Dir, the last one winning.
+	// Err says why Tree is not available.
+	Err error
+	// Overrides are the .argocd-source files in Dir, in the order in which they apply.
 	Overrides []Override
 }
 
-// overridePrefix starts the name of the Override of one Application.
-const overridePrefix = ".argocd-source-"
-
-// Override is a file that changes the options of a source.
+// Override is a file in a source's folder that changes the source's options. Image updaters write such files.
 type Override struct {
 	File  string
 	Patch map[string]any
-	Err   error
+	// Err says why the file cannot be parsed.
+	Err error
 }
 
 // Open returns a revision of a Git repository.
@@ -66,149 +74,183 @@ type Open func(url, ref string) (remote.Tree, error)
 
 // Of returns the sources of an Application.
 func Of(application map[string]any, open Open) []Source {
-	spec := table(application["spec"])
-	out := []Source{{Field: values.Path{"source"}, Spec: table(spec["source"])}}
-	if hydrator := table(spec["sourceHydrator"]); hydrator != nil {
-		out = []Source{{Field: values.Path{"sourceHydrator", "drySource"}, Spec: table(hydrator["drySource"])}}
-	} else if list, _ := spec["sources"].([]any); len(list) > 0 {
-		out = make([]Source, len(list))
-		for i, item := range list {
-			out[i] = Source{Field: values.Path{"sources", strconv.Itoa(i)}, Spec: table(item)}
-		}
+	sources := declaredSources(asMap(application["spec"]))
+	for i := range sources {
+		sources[i].openFolder(asMap(application["metadata"]), open)
+		sources[i].chooseTool()
 	}
-
-	for i := range out {
-		out[i].resolve(table(application["metadata"]), open)
-	}
-
-	return out
+	return sources
 }
 
-// Ref returns the revision that the source selects in a Git repository.
-func (s Source) Ref() string {
-	return remote.WithTagPrefix(s.text("tagPrefix"), s.text("targetRevision"))
-}
-
-// Repository opens the Git repository of the source. A revision that only Argo CD knows, such as
-// that of a pull request, is taken for the default branch.
-func (s Source) Repository(open Open) (remote.Tree, error) {
-	url := s.text("repoURL")
-	ref := s.Ref()
-	if Undecided(url) {
-		return remote.Tree{}, fmt.Errorf("repoURL %w", ErrUndecided)
-	}
-	if !Undecided(ref) {
-		return open(url, ref)
-	}
-	tree, err := open(url, "")
-	tree.Assumed = true
-	return tree, err
-}
-
-// ErrUndecided says that a field has a placeholder or a variable.
-var ErrUndecided = errors.New("depends on a parameter that only the cluster knows")
-
-// Undecided reports whether a string has a placeholder or a variable.
-func Undecided(text string) bool {
-	return values.Unknown(text) || strings.Contains(text, "{{")
-}
-
-// IsOCI reports whether repoURL is the address of one OCI artifact.
-func (s Source) IsOCI() bool { return strings.HasPrefix(s.text("repoURL"), "oci://") }
-
-func (s *Source) resolve(metadata map[string]any, open Open) {
-	if s.text("chart") == "" && !s.IsOCI() && s.text("path") != "" {
-		s.Dir = cmp.Or(strings.TrimPrefix(path.Clean("/"+s.text("path")), "/"), ".")
-		s.Tree, s.Err = s.Repository(open)
-		if s.Err == nil {
-			s.override(".argocd-source.yaml")
-			// An Application outside Argo CD's own namespace goes by namespace_name.
-			if !s.override(fmt.Sprintf(overridePrefix+"%v_%v.yaml", metadata["namespace"], metadata["name"])) {
-				s.override(fmt.Sprintf(overridePrefix+"%v.yaml", metadata["name"]))
-			}
-		}
+// declaredSources reads the first of spec.sourceHydrator, spec.sources and spec.source that is set.
+func declaredSources(spec map[string]any) []Source {
+	if hydrator := asMap(spec["sourceHydrator"]); hydrator != nil {
+		return []Source{{Field: values.Path{"sourceHydrator", "drySource"}, Spec: asMap(hydrator["drySource"])}}
 	}
 
-	named := slices.DeleteFunc([]Tool{Plugin, Helm, Kustomize, Directory}, func(tool Tool) bool {
-		return s.Spec[string(tool)] == nil || (tool != Plugin && isZero(s.Spec[string(tool)]))
-	})
-	switch {
-	case len(named) > 1:
-		s.Tool = named[0]
-		s.Conflict = named[1]
-	case len(named) == 1:
-		s.Tool = named[0]
-	case s.IsOverlay():
-		s.Tool = Kustomize
-	case s.text("chart") != "" || s.Has("Chart.yaml"):
-		s.Tool = Helm
-	case s.Has("."):
-		s.Tool = Directory
+	items, _ := spec["sources"].([]any)
+	if len(items) == 0 {
+		return []Source{{Field: values.Path{"source"}, Spec: asMap(spec["source"])}}
+	}
+
+	sources := make([]Source, len(items))
+	for i, item := range items {
+		sources[i] = Source{Field: values.Path{"sources", strconv.Itoa(i)}, Spec: asMap(item)}
+	}
+	return sources
+}
+
+// openFolder opens the repository of a Git source, and applies the override files of the Application.
+func (s *Source) openFolder(metadata map[string]any, open Open) {
+	if !s.isGit() || s.stringField("path") == "" {
+		return
+	}
+
+	// Cleaning the path from the root keeps ".." inside the repository.
+	rooted := path.Clean("/" + s.stringField("path"))
+	s.Dir = cmp.Or(strings.TrimPrefix(rooted, "/"), ".")
+
+	s.Tree, s.Err = s.Repository(open)
+	if s.Err != nil {
+		return
+	}
+
+	s.applyOverride(sharedOverrideFile)
+
+	// The file of an Application outside Argo CD's own namespace is named after namespace_name.
+	found := s.applyOverride(fmt.Sprintf(overridePrefix+"%v_%v.yaml", metadata["namespace"], metadata["name"]))
+	if !found {
+		s.applyOverride(fmt.Sprintf(overridePrefix+"%v.yaml", metadata["name"]))
 	}
 }
 
-// Has reports whether the folder of the source has a file.
-func (s Source) Has(name string) bool {
-	if s.Tree.Files == nil {
-		return false
-	}
-	_, err := fs.Stat(s.Tree.Files, path.Join(s.Dir, name))
-	return err == nil
-}
-
-// IsOverlay reports whether the folder of the source has a kustomization file.
-func (s Source) IsOverlay() bool {
-	return slices.ContainsFunc(konfig.RecognizedKustomizationFileNames(), s.Has)
-}
-
-// Options returns those of the source's tool, nil if none is set.
-func (s Source) Options() map[string]any {
-	if isZero(s.Spec[string(s.Tool)]) {
-		return nil
-	}
-	return table(s.Spec[string(s.Tool)])
-}
-
-func (s *Source) override(name string) bool {
+// applyOverride merges an override file into the source, if the folder has that file.
+func (s *Source) applyOverride(name string) (found bool) {
 	file := path.Join(s.Dir, name)
 	text, err := fs.ReadFile(s.Tree.Files, file)
 	if err != nil {
 		return false
 	}
 
-	patch, err := values.Decode(applicationset.Unmarked(text))
-	for _, fixed := range []string{"chart", "path", "repoURL", "targetRevision"} {
-		delete(patch, fixed)
+	override := Override{File: file}
+	override.Patch, override.Err = values.Decode(applicationset.Unmarked(text))
+
+	// An override cannot point the source at other files.
+	for _, field := range []string{"chart", "path", "repoURL", "targetRevision"} {
+		delete(override.Patch, field)
 	}
 
-	s.Spec, s.Overrides = values.MergePatch(s.Spec, patch), append(s.Overrides, Override{
-		File:  file,
-		Patch: patch,
-		Err:   err,
-	})
+	s.Spec = values.MergePatch(s.Spec, override.Patch)
+	s.Overrides = append(s.Overrides, override)
 	return true
 }
 
-// isZero reports whether options set nothing. Argo CD removes those before it chooses the tool.
-func isZero(value any) bool {
-	switch v := value.(type) {
-	case map[string]any:
-		return len(table(v["valuesObject"])) == 0 &&
-			!slices.ContainsFunc(slices.Collect(maps.Values(v)), func(below any) bool {
-				return !isZero(below)
-			})
-	case []any:
-		return len(v) == 0
+// chooseTool takes the tool whose options the source sets. Without options, the files in the folder decide.
+func (s *Source) chooseTool() {
+	var configured []Tool
+	if s.Spec[string(Plugin)] != nil { // Even "plugin: {}" counts.
+		configured = append(configured, Plugin)
 	}
-	return value == nil || value == "" || value == false
+	for _, tool := range []Tool{Helm, Kustomize, Directory} {
+		if !isUnset(s.Spec[string(tool)]) {
+			configured = append(configured, tool)
+		}
+	}
+
+	switch {
+	case len(configured) > 1:
+		s.Tool = configured[0]
+		s.Conflict = configured[1]
+	case len(configured) == 1:
+		s.Tool = configured[0]
+	case s.IsOverlay():
+		s.Tool = Kustomize
+	case s.stringField("chart") != "" || s.Has("Chart.yaml"):
+		s.Tool = Helm
+	case s.Has("."):
+		s.Tool = Directory
+	}
 }
 
-func (s Source) text(field string) string {
-	text, _ := s.Spec[field].(string)
-	return text
+// Ref returns the revision that the source selects in a Git repository.
+func (s Source) Ref() string {
+	return remote.WithTagPrefix(s.stringField("tagPrefix"), s.stringField("targetRevision"))
 }
 
-func table(value any) map[string]any {
-	found, _ := value.(map[string]any)
-	return found
+// Repository opens the Git repository of the source. If the revision is unknown, as the branch of a pull request is,
+// the default branch takes its place.
+func (s Source) Repository(open Open) (remote.Tree, error) {
+	url := s.stringField("repoURL")
+	if Undecided(url) {
+		return remote.Tree{}, fmt.Errorf("repoURL %w", ErrUndecided)
+	}
+	if ref := s.Ref(); !Undecided(ref) {
+		return open(url, ref)
+	}
+
+	const defaultBranch = ""
+	tree, err := open(url, defaultBranch)
+	tree.Assumed = true
+	return tree, err
+}
+
+// Undecided reports whether a string has a placeholder, a variable or a template, so that its final value is unknown.
+func Undecided(text string) bool {
+	return values.Unknown(text) || strings.Contains(text, "{{")
+}
+
+// IsOCI reports whether repoURL is the address of one OCI artifact.
+func (s Source) IsOCI() bool { return strings.HasPrefix(s.stringField("repoURL"), "oci://") }
+
+func (s Source) isGit() bool { return s.stringField("chart") == "" && !s.IsOCI() }
+
+// Has reports whether the source's folder has a file. The name "." asks for the folder itself.
+func (s Source) Has(name string) bool {
+	return s.Tree.Files != nil && exists(s.Tree.Files, path.Join(s.Dir, name))
+}
+
+// IsOverlay reports whether the source's folder has a kustomization file.
+func (s Source) IsOverlay() bool {
+	return slices.ContainsFunc(konfig.RecognizedKustomizationFileNames(), s.Has)
+}
+
+// Options returns the options of the source's tool, or nil if none is set.
+func (s Source) Options() map[string]any {
+	options := s.Spec[string(s.Tool)]
+	if isUnset(options) {
+		return nil
+	}
+	return asMap(options)
+}
+
+// isUnset reports whether options hold only zero values, as in "directory: {recurse: false}".
+// Argo CD removes such options before it chooses the tool.
+func isUnset(options any) bool {
+	switch typed := options.(type) {
+	case map[string]any:
+		if len(asMap(typed["valuesObject"])) > 0 {
+			return false // In Helm values, false and "" have a meaning.
+		}
+		for _, option := range typed {
+			if !isUnset(option) {
+				return false
+			}
+		}
+		return true
+	case []any:
+		return len(typed) == 0
+	default:
+		return options == nil || options == "" || options == false
+	}
+}
+
+func (s Source) stringField(name string) string {
+	value, _ := s.Spec[name].(string)
+	return value
+}
+
+// asMap returns nil for a value of another type.
+func asMap(value any) map[string]any {
+	typed, _ := value.(map[string]any)
+	return typed
 }

@@ -8,32 +8,35 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// annotationCopyFrom makes the operator fill a ConfigMap or Secret from another one before it applies it.
+// annotationCopyFrom makes Flux Operator fill a ConfigMap or Secret with the data of another object in the cluster.
 const annotationCopyFrom = "fluxcd.controlplane.io/copyFrom"
 
-// markCopiedData gives a copy a key that stands for all of its data, which only the cluster knows.
-func markCopiedData(u *unstructured.Unstructured) {
-	kind := deploy.KindOf(u)
-	if (kind != "Secret" && kind != "ConfigMap") || deploy.Annotation(u, annotationCopyFrom) == "" {
+// markCopiedData replaces the data of a copied ConfigMap or Secret with placeholders, so that no check reports a key
+// as missing. Other objects are left unchanged.
+func markCopiedData(object *unstructured.Unstructured) {
+	kind := deploy.KindOf(object)
+	holdsData := kind == "Secret" || kind == "ConfigMap"
+	if !holdsData || deploy.Annotation(object, annotationCopyFrom) == "" {
 		return
 	}
 
-	field := "data"
-	if kind == "Secret" {
-		field = "stringData"
-	}
-
-	delete(u.Object, "data")
+	// The unknown key stands for any keys. The API server accepted the original, so that also has the keys of its type.
 	data := map[string]any{values.UnknownText: values.UnknownText}
-	for _, key := range requiredKeys()[corev1.SecretType(values.StringAt(u.Object, "type"))] {
+	secretType := corev1.SecretType(values.StringAt(object.Object, "type"))
+	for _, key := range requiredKeysByType()[secretType] {
 		data[key] = values.UnknownText
 	}
 
-	u.Object[field] = data
+	if kind == "ConfigMap" {
+		object.Object["data"] = data
+		return
+	}
+	delete(object.Object, "data")
+	object.Object["stringData"] = data
 }
 
-// requiredKeys returns those that the original has, since the API server accepted it with its type.
-func requiredKeys() map[corev1.SecretType][]string {
+// requiredKeysByType lists keys that make a Secret of each type valid.
+func requiredKeysByType() map[corev1.SecretType][]string {
 	return map[corev1.SecretType][]string{
 		corev1.SecretTypeDockercfg:        {corev1.DockerConfigKey},
 		corev1.SecretTypeDockerConfigJson: {corev1.DockerConfigJsonKey},

@@ -1,4 +1,7 @@
-// Package resourceset renders a ResourceSet of Flux Operator with the inputs that a repository holds.
+// Package resourceset computes the objects that a ResourceSet of Flux Operator generates.
+//
+// A ResourceSet renders its templates once for each input. The inputs that are written in the repository are used.
+// Inputs from a live system, such as pull requests, are reported as not checked.
 package resourceset
 
 import (
@@ -16,32 +19,37 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Expansion is what a ResourceSet generates.
+// annotationReconcile with the value "disabled" makes Flux Operator skip a generated object.
+const annotationReconcile = "fluxcd.controlplane.io/reconcile"
+
+// Expansion is the result of rendering a ResourceSet.
 type Expansion struct {
 	Objects  []Object
 	Problems []Problem
 }
 
-// Object is a generated resource with the field that holds its template.
+// Object is an object that a ResourceSet generates.
 type Object struct {
 	Content map[string]any
-	Field   values.Path
+	// Field is the path of the object's template in the ResourceSet.
+	Field values.Path
 }
 
-// Problem keeps some resources from being generated.
+// Problem says why some objects were not generated.
 type Problem struct {
 	Field   values.Path
 	Message string
-	// Unchecked says that the operator may well generate them.
+	// Unchecked is true if Flux Operator may still generate the objects, and false if it fails too.
 	Unchecked bool
 }
 
-// resource is a ResourceSet or a ResourceSetInputProvider.
+// resource is a ResourceSet or a ResourceSetInputProvider. They share a type because both provide inputs.
 type resource struct {
 	metav1.TypeMeta
 
 	Metadata metav1.ObjectMeta `json:"metadata"`
 	Spec     struct {
+		// The fields of a ResourceSet.
 		templates
 
 		Steps         []templates `json:"steps"`
@@ -53,85 +61,105 @@ type resource struct {
 			Name     string                `json:"name"`
 			Selector *metav1.LabelSelector `json:"selector"`
 		} `json:"inputsFrom"`
+
+		// The fields of a ResourceSetInputProvider.
 		Type          string `json:"type"`
 		DefaultValues input  `json:"defaultValues"`
 	} `json:"spec"`
 }
 
+// templates are the two ways to write the objects of a ResourceSet, or of one of its steps.
 type templates struct {
 	Resources         []json.RawMessage `json:"resources"`
 	ResourcesTemplate string            `json:"resourcesTemplate"`
 }
 
-type expansion struct {
-	Expansion
+type objectKey struct{ group, kind, namespace, name string }
 
-	seen map[[4]string]bool
-	// budget limits what all templates produce.
+// expander holds the state of one call of Expand.
+type expander struct {
+	result Expansion
+	seen   map[objectKey]bool
+	// budget limits the output of all templates together.
 	budget *budget.Budget
 }
 
 // Expand renders a ResourceSet. The providers are the ResourceSetInputProviders of its namespace.
 func Expand(object map[string]any, providers []map[string]any) Expansion {
-	e := &expansion{seen: map[[4]string]bool{}, budget: budget.New(maxOutput)}
-	var all []resource
-	data, err := json.Marshal(append([]map[string]any{object}, providers...))
-	if err == nil {
-		err = json.Unmarshal(data, &all)
-	}
+	e := &expander{seen: map[objectKey]bool{}, budget: budget.New(maxOutputBytes)}
+
+	set, typedProviders, err := decodeResources(object, providers)
 	if err != nil {
-		e.unchecked(values.Path{"spec"}, "it or an input provider has a field of the wrong type: "+err.Error())
-		return e.Expansion
+		e.reportUnchecked(values.Path{"spec"}, err.Error())
+		return e.result
 	}
 
-	set := all[0]
-	inputs := e.inputs(set, all[1:])
+	inputs := e.collectInputs(set, typedProviders)
 	if len(inputs) > maxInputs {
-		e.unchecked(values.Path{"spec", "inputs"}, fmt.Sprintf("it has more than %d inputs", maxInputs))
-		return e.Expansion
+		e.reportUnchecked(values.Path{"spec", "inputs"}, fmt.Sprintf("it has more than %d inputs", maxInputs))
+		return e.result
 	}
 	if len(inputs) == 0 && len(set.Spec.InputsFrom) == 0 {
-		inputs = []input{nil}
+		inputs = []input{nil} // A ResourceSet that declares no inputs is rendered once.
 	}
 
-	e.step(set.Spec.templates, inputs, "spec")
+	e.renderTemplates(set.Spec.templates, inputs, values.Path{"spec"})
 	for i, step := range set.Spec.Steps {
-		e.step(step, inputs, "spec", "steps", strconv.Itoa(i))
+		e.renderTemplates(step, inputs, values.Path{"spec", "steps", strconv.Itoa(i)})
 	}
-
-	return e.Expansion
+	return e.result
 }
 
-func (e *expansion) step(of templates, inputs []input, field ...string) {
-	for i, raw := range of.Resources {
-		text, _ := yaml.JSONToYAML(raw) // Expand has parsed this JSON.
-		e.add(string(text), inputs, slices.Concat(field, []string{"resources", strconv.Itoa(i)}))
-	}
-	e.add(of.ResourcesTemplate, inputs, slices.Concat(field, []string{"resourcesTemplate"}))
-}
+func decodeResources(set map[string]any, providers []map[string]any) (resource, []resource, error) {
+	const wrongType = "it or an input provider has a field of the wrong type: %w"
 
-// add keeps the first of the resources with one name, as the operator does.
-func (e *expansion) add(text string, inputs []input, field values.Path) {
-	objects, err := e.render(text, inputs)
+	encoded, err := json.Marshal(append([]map[string]any{set}, providers...))
 	if err != nil {
-		e.Problems = append(e.Problems, Problem{
-			Field:     field,
-			Message:   err.Error(),
-			Unchecked: errors.Is(err, errLimit),
-		})
+		return resource{}, nil, fmt.Errorf(wrongType, err)
 	}
 
-	for _, object := range objects {
-		u := unstructured.Unstructured{Object: object}
-		key := [4]string{u.GroupVersionKind().Group, u.GetKind(), u.GetNamespace(), u.GetName()}
-		if !e.seen[key] && u.GetAnnotations()["fluxcd.controlplane.io/reconcile"] != "disabled" {
-			e.seen[key] = true
-			markCopiedData(&u)
-			e.Objects = append(e.Objects, Object{Content: object, Field: field})
+	var decoded []resource
+	if err := json.Unmarshal(encoded, &decoded); err != nil {
+		return resource{}, nil, fmt.Errorf(wrongType, err)
+	}
+	return decoded[0], decoded[1:], nil
+}
+
+func (e *expander) renderTemplates(sources templates, inputs []input, parent values.Path) {
+	for i, encoded := range sources.Resources {
+		source, _ := yaml.JSONToYAML(encoded) // The JSON is valid, because it was just decoded.
+		e.addObjects(string(source), inputs, slices.Concat(parent, values.Path{"resources", strconv.Itoa(i)}))
+	}
+	e.addObjects(sources.ResourcesTemplate, inputs, slices.Concat(parent, values.Path{"resourcesTemplate"}))
+}
+
+// addObjects renders one template. If an object is generated twice, the first wins, as in Flux Operator.
+func (e *expander) addObjects(source string, inputs []input, field values.Path) {
+	rendered, err := e.render(source, inputs)
+	if err != nil {
+		problem := Problem{Field: field, Message: err.Error(), Unchecked: errors.Is(err, errOutputLimit)}
+		e.result.Problems = append(e.result.Problems, problem)
+		return
+	}
+
+	for _, content := range rendered {
+		object := &unstructured.Unstructured{Object: content}
+		key := objectKey{
+			group:     object.GroupVersionKind().Group,
+			kind:      object.GetKind(),
+			namespace: object.GetNamespace(),
+			name:      object.GetName(),
 		}
+		if e.seen[key] || object.GetAnnotations()[annotationReconcile] == "disabled" {
+			continue
+		}
+		e.seen[key] = true
+
+		markCopiedData(object)
+		e.result.Objects = append(e.result.Objects, Object{Content: content, Field: field})
 	}
 }
 
-func (e *expansion) unchecked(field values.Path, message string) {
-	e.Problems = append(e.Problems, Problem{Field: field, Message: message, Unchecked: true})
+func (e *expander) reportUnchecked(field values.Path, message string) {
+	e.result.Problems = append(e.result.Problems, Problem{Field: field, Message: message, Unchecked: true})
 }
