@@ -11,6 +11,9 @@ const (
 	KubeVersionAssumed Code = "KubeVersionAssumed"
 )
 
+// PostRenderFailed is a patch that Kustomize cannot apply to what a chart renders.
+const PostRenderFailed Code = "PostRenderFailed"
+
 // The causes for which a release is not checked in full although its chart is available.
 const (
 	NeedsLookup   Cause = "template needs lookup"

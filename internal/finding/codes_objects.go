@@ -27,3 +27,28 @@ const (
 	// ProjectViolated is a source, destination or object that the AppProject of an Application does not permit.
 	ProjectViolated Code = "ProjectViolated"
 )
+
+// Codes about the order in which a cluster gets its objects. docs/reference/codes/objects.md explains each.
+const (
+	// AppliedTooLate is an object that needs another one which can only arrive after it, so that a
+	// new cluster does not come up.
+	AppliedTooLate Code = "AppliedTooLate"
+)
+
+// The codes about objects that are valid and do not work together. docs/reference/codes/objects.md explains them.
+const (
+	// NamespaceMissing is an object whose namespace nothing creates.
+	NamespaceMissing Code = "NamespaceMissing"
+	// SelectorUnmatched is a selector of a Service, a monitor or a budget that matches nothing.
+	SelectorUnmatched Code = "SelectorUnmatched"
+	// RouteNotAccepted is a route that no listener takes, or a reference across namespaces without a ReferenceGrant.
+	RouteNotAccepted Code = "RouteNotAccepted"
+	// QuotaViolated is a pod or a claim that a ResourceQuota or a LimitRange refuses.
+	QuotaViolated Code = "QuotaViolated"
+	// RunsAsRoot is a container with runAsNonRoot and user 0.
+	RunsAsRoot Code = "RunsAsRoot"
+	// RolloutBlocked is a rolling update of pods whose volume has a single writer.
+	RolloutBlocked Code = "RolloutBlocked"
+	// DrainBlocked is a PodDisruptionBudget that allows no eviction.
+	DrainBlocked Code = "DrainBlocked"
+)
