@@ -1,11 +1,12 @@
 package finding
 
-// The codes of the command's configuration.
+// Codes about the configuration of the portcullis command. They point out ignore rules and values files that
+// have no effect.
 const (
-	// IgnoreUnused is an ignore that matches no finding.
+	// IgnoreUnused reports an ignore rule that matches no finding.
 	IgnoreUnused Code = "IgnoreUnused"
-	// IgnoreInvalid is an ignore comment without a known code or without a reason.
+	// IgnoreInvalid reports an ignore comment without a known code or without a reason.
 	IgnoreInvalid Code = "IgnoreInvalid"
-	// ValuesFileUnused is a values file beside a chart that no known release reads.
+	// ValuesFileUnused reports a values file beside a chart that no known release reads.
 	ValuesFileUnused Code = "ValuesFileUnused"
 )

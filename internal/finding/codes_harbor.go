@@ -1,33 +1,33 @@
 package finding
 
-// The codes of the Harbor kinds. docs/reference/codes/harbor.md explains them.
+// Codes about the spec of a Harbor resource. docs/reference/codes/harbor.md explains each code.
 const (
-	// RuleMisread is a selector, pattern or parameter that Harbor stores and then applies
-	// differently from how it reads.
+	// RuleMisread reports a selector, pattern or parameter that Harbor accepts, but interprets differently than a
+	// reader would expect.
 	RuleMisread Code = "RuleMisread"
-	// HarborValueInvalid is a value that the CRD allows and Harbor rejects.
+	// HarborValueInvalid reports a value that the CRD allows and Harbor rejects.
 	HarborValueInvalid Code = "HarborValueInvalid"
-	// HarborFieldIgnored is a field that has no effect in Harbor.
+	// HarborFieldIgnored reports a field that has no effect in Harbor.
 	HarborFieldIgnored Code = "HarborFieldIgnored"
-	// RetentionKeepsLess is a change after which a retention policy deletes artifacts that it kept.
+	// RetentionKeepsLess reports a change after which a retention policy deletes artifacts that it used to keep.
 	RetentionKeepsLess Code = "RetentionKeepsLess"
 )
 
-// The codes of a change to Harbor resources.
+// Codes about the side effects that a change to a resource has in Harbor.
 const (
-	// TokenRevoked is a change after which a robot account's token no longer works.
+	// TokenRevoked reports a change after which a robot account's token no longer works.
 	TokenRevoked Code = "TokenRevoked"
-	// TokenSecretRenamed is a renamed Robot whose Secret gets another name with it.
+	// TokenSecretRenamed reports a renamed Robot whose Secret is renamed too.
 	TokenSecretRenamed Code = "TokenSecretRenamed"
-	// ProjectMadePublic is a private project that becomes public.
+	// ProjectMadePublic reports a private project that becomes public.
 	ProjectMadePublic Code = "ProjectMadePublic"
-	// ImmutabilityRemoved is an immutable tag rule that is deleted, disabled or narrowed.
+	// ImmutabilityRemoved reports an immutable tag rule that is deleted, disabled or narrowed.
 	ImmutabilityRemoved Code = "ImmutabilityRemoved"
-	// DeletedByRename is a renamed Project, User or Label whose object is deleted in Harbor, and created again.
+	// DeletedByRename reports a renamed Project, User or Label whose object is deleted in Harbor, and created again.
 	DeletedByRename Code = "DeletedByRename"
-	// DeletedByMove is a resource that moves to another namespace in one step, so that its object
-	// may be deleted in Harbor.
+	// DeletedByMove reports a resource that moves to another namespace in one step, so that its object may be
+	// deleted in Harbor.
 	DeletedByMove Code = "DeletedByMove"
-	// UntaggedDeleted is a garbage collection that begins to delete untagged artifacts.
+	// UntaggedDeleted reports a garbage collection that begins to delete untagged artifacts.
 	UntaggedDeleted Code = "UntaggedDeleted"
 )

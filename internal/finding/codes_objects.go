@@ -1,54 +1,56 @@
 package finding
 
-// The codes about objects and the cluster they are applied to. docs/reference/codes/objects.md explains them.
+// Codes about objects and the cluster that they are applied to.
+// docs/reference/codes/objects.md explains each code in this file.
 const (
-	// APINotServed is an API version that the cluster's Kubernetes version, or the CRD, does not serve.
+	// APINotServed reports an API version that the cluster's Kubernetes version, or the CRD, does not serve.
 	APINotServed Code = "APINotServed"
-	// APIDeprecated is an API version that is served and due for removal.
+	// APIDeprecated reports an API version that is served and due for removal.
 	APIDeprecated Code = "APIDeprecated"
-	// ObjectTooLarge is an object that does not fit into the annotation of client-side apply.
+	// ObjectTooLarge reports an object that does not fit into the annotation of client-side apply.
 	ObjectTooLarge Code = "ObjectTooLarge"
-	// ReleaseTooLarge is a release that does not fit into Helm's release Secret.
+	// ReleaseTooLarge reports a release that does not fit into Helm's release Secret.
 	ReleaseTooLarge Code = "ReleaseTooLarge"
-	// RenderUnstable is output that is random or relies on lookup, under Argo CD or the operator.
+	// RenderUnstable reports chart output that is random or relies on lookup, under Argo CD or the operator.
 	RenderUnstable Code = "RenderUnstable"
-	// PodSecurityViolated is a workload whose pods the Pod Security level of their Namespace forbids.
+	// PodSecurityViolated reports a workload whose pods the Pod Security level of their Namespace forbids.
 	PodSecurityViolated Code = "PodSecurityViolated"
-	// AdmissionDenied is an object that a ValidatingAdmissionPolicy of its cluster denies or warns about.
+	// AdmissionDenied reports an object that a ValidatingAdmissionPolicy of its cluster denies or warns about.
 	AdmissionDenied Code = "AdmissionDenied"
-	// OwnerConflict is an object that two releases of one cluster render.
+	// OwnerConflict reports an object that two releases of one cluster render.
 	OwnerConflict Code = "OwnerConflict"
-	// NamespaceRenamed is a Namespace that the targetNamespace of a Flux Kustomization gives another name.
+	// NamespaceRenamed reports a Namespace that the targetNamespace of a Flux Kustomization renames.
 	NamespaceRenamed Code = "NamespaceRenamed"
-	// DependencyCycle is a dependsOn entry that leads back to its own resource.
+	// DependencyCycle reports a dependsOn entry that leads back to its own resource.
 	DependencyCycle Code = "DependencyCycle"
-	// DependencyMissing is a dependsOn entry that names no resource of the cluster.
+	// DependencyMissing reports a dependsOn entry that names no resource of the cluster.
 	DependencyMissing Code = "DependencyMissing"
-	// ProjectViolated is a source, destination or object that the AppProject of an Application does not permit.
+	// ProjectViolated reports a source, destination or object that the AppProject of an Application does not permit.
 	ProjectViolated Code = "ProjectViolated"
 )
 
-// Codes about the order in which a cluster gets its objects. docs/reference/codes/objects.md explains each.
+// Codes about the order in which objects are applied.
 const (
-	// AppliedTooLate is an object that needs another one which can only arrive after it, so that a
-	// new cluster does not come up.
+	// AppliedTooLate reports an object whose dependency can only be applied after the object itself, so that a new
+	// cluster does not come up.
 	AppliedTooLate Code = "AppliedTooLate"
 )
 
-// The codes about objects that are valid and do not work together. docs/reference/codes/objects.md explains them.
+// Codes about objects that are each valid, but do not work together.
 const (
-	// NamespaceMissing is an object whose namespace nothing creates.
+	// NamespaceMissing reports an object whose namespace nothing creates.
 	NamespaceMissing Code = "NamespaceMissing"
-	// SelectorUnmatched is a selector of a Service, a monitor or a budget that matches nothing.
+	// SelectorUnmatched reports a selector of a Service, a monitor or a PodDisruptionBudget that matches nothing.
 	SelectorUnmatched Code = "SelectorUnmatched"
-	// RouteNotAccepted is a route that no listener takes, or a reference across namespaces without a ReferenceGrant.
+	// RouteNotAccepted reports a route that no listener accepts, or a reference across namespaces without a
+	// ReferenceGrant.
 	RouteNotAccepted Code = "RouteNotAccepted"
-	// QuotaViolated is a pod or a claim that a ResourceQuota or a LimitRange refuses.
+	// QuotaViolated reports a pod or a PVC that a ResourceQuota or a LimitRange refuses.
 	QuotaViolated Code = "QuotaViolated"
-	// RunsAsRoot is a container with runAsNonRoot and user 0.
+	// RunsAsRoot reports a container with runAsNonRoot and user 0.
 	RunsAsRoot Code = "RunsAsRoot"
-	// RolloutBlocked is a rolling update of pods whose volume has a single writer.
+	// RolloutBlocked reports a rolling update of pods whose volume has a single writer.
 	RolloutBlocked Code = "RolloutBlocked"
-	// DrainBlocked is a PodDisruptionBudget that allows no eviction.
+	// DrainBlocked reports a PodDisruptionBudget that allows no eviction.
 	DrainBlocked Code = "DrainBlocked"
 )

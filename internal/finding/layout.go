@@ -13,20 +13,30 @@ import (
 // Width is the column at which prose is wrapped.
 const Width = 100
 
-// Only the first line of a part starts at the margin, so a quoted value cannot pass for a label or a finding.
+// Only the first line of a message, note, fix or detail starts at the margin. All other lines are indented
+// further, so that a quoted value cannot be mistaken for a label or for another finding.
 const (
-	margin      = "  "
-	hanging     = margin + "  "
-	quoteMargin = hanging + "| "
-	stepHanging = hanging + "   "
-	copyIndent  = "  "
+	margin = "  "
+	// hangingIndent starts the continuation lines of a paragraph.
+	hangingIndent = margin + "  "
+	// quoteMargin starts the lines of a quoted text.
+	quoteMargin = hangingIndent + "| "
+	// stepIndent aligns the continuation lines of a step with the text after "1. ".
+	stepIndent = hangingIndent + "   "
+	// copyIndent sets off a line that the reader should copy.
+	copyIndent = "  "
 )
 
-// unbreakable matches a word with the spaces before it. A short quotation counts as one word.
+// unbreakable matches a word with the spaces before it. A short quotation such as "two words" is one word.
 var unbreakable = regexp.MustCompile(`\s*("[^"]{0,80}"|\S)+`)
 
-// Layout returns the indented lines that a person reads below the field and the code of a finding:
-// what is wrong, each fix, and the source last.
+// Layout formats the explanation for a person. The lines are printed below the field and code of the finding:
+//
+//	the size cannot change
+//	Note: the pods keep running
+//	Fix: revert the change
+//	Only a warning: the release is suspended
+//	Source: chart db 1.0.0
 func (e Explanation) Layout() []string {
 	return e.StyledLayout(func(label string) string { return label })
 }
@@ -38,6 +48,7 @@ type LabelStyle func(label string) string
 func (e Explanation) StyledLayout(style LabelStyle) []string {
 	lines := layOutMessage(e.Message)
 	for _, note := range e.Notes {
+		// The reason for a warning is printed after the fixes, under its own label.
 		if note != e.Lowered {
 			lines = append(lines, style.paragraph("Note", note)...)
 		}
@@ -58,25 +69,28 @@ func (e Explanation) StyledLayout(style LabelStyle) []string {
 	return lines
 }
 
-// layOutMessage keeps the lines of a quoted text, such as the error of a template, and marks them as quoted.
+// layOutMessage wraps a message. Any lines after the first come from a quoted text, such as a template error,
+// so they stay separate and are marked as quoted.
 func layOutMessage(message string) []string {
 	first, rest, _ := strings.Cut(strings.TrimSpace(message), "\n")
 
-	lines := wrap(margin, hanging, first)
+	lines := wrap(margin, hangingIndent, first)
 	for line := range strings.Lines(rest) {
 		lines = append(lines, wrap(quoteMargin, quoteMargin, line)...)
 	}
 	return lines
 }
 
-// paragraph wraps a text that follows a label. The style comes last, because its escape codes take no columns.
+// paragraph wraps a text that follows a label. The style is applied after wrapping, because its escape
+// codes take no columns.
 func (style LabelStyle) paragraph(label, text string) []string {
 	label += ":"
-	lines := wrap(margin, hanging, label+" "+text)
+	lines := wrap(margin, hangingIndent, label+" "+text)
 	lines[0] = strings.Replace(lines[0], label, style(label), 1)
 	return lines
 }
 
+// layOut returns the lines of a fix: its action, the line to copy and the numbered steps.
 func (fix Fix) layOut(style LabelStyle, isFirst bool) []string {
 	action := fix.Do
 	if fix.Copy != "" || len(fix.Steps) > 0 {
@@ -85,7 +99,7 @@ func (fix Fix) layOut(style LabelStyle, isFirst bool) []string {
 
 	lines := style.paragraph(fix.label(isFirst), action)
 	if fix.Copy != "" {
-		lines = append(lines, hanging+copyIndent+Escape(fix.Copy))
+		lines = append(lines, hangingIndent+copyIndent+Escape(fix.Copy))
 	}
 	for i, step := range fix.Steps {
 		lines = append(lines, step.layOut(i+1)...)
@@ -93,6 +107,7 @@ func (fix Fix) layOut(style LabelStyle, isFirst bool) []string {
 	return lines
 }
 
+// label returns the capitalized condition of a fix, such as "To accept it", or else "Fix" or "Or".
 func (fix Fix) label(isFirst bool) string {
 	switch {
 	case fix.When != "":
@@ -104,21 +119,25 @@ func (fix Fix) label(isFirst bool) string {
 	return "Or"
 }
 
+// layOut returns the lines of a numbered step.
 func (s Step) layOut(number int) []string {
-	start := fmt.Sprintf("%s%d. ", hanging, number)
+	start := fmt.Sprintf("%s%d. ", hangingIndent, number)
 	switch {
 	case s.Copy == "":
-		return wrap(start, stepHanging, s.Do)
+		return wrap(start, stepIndent, s.Do)
 	case s.Do == "":
 		return []string{start + Escape(s.Copy)}
 	}
-	return append(wrap(start, stepHanging, withColon(s.Do)), stepHanging+copyIndent+Escape(s.Copy))
+
+	lines := wrap(start, stepIndent, withColon(s.Do))
+	return append(lines, stepIndent+copyIndent+Escape(s.Copy))
 }
 
 // wrap breaks a text between words. The first line begins with start, and the others with indent.
 // A blank text gives no line.
 func wrap(start, indent, text string) []string {
-	words := unbreakable.FindAllString(Escape(strings.TrimRightFunc(text, unicode.IsSpace)), -1)
+	text = Escape(strings.TrimRightFunc(text, unicode.IsSpace))
+	words := unbreakable.FindAllString(text, -1)
 	if len(words) == 0 {
 		return nil
 	}
@@ -137,7 +156,8 @@ func wrap(start, indent, text string) []string {
 	return append(lines, line)
 }
 
-// Escape keeps a text on one line. It writes line breaks and all other control characters but the tab as Go does.
+// Escape keeps a text on one line. It replaces line breaks and other control characters, except tabs, with Go
+// escape sequences such as \n.
 func Escape(text string) string {
 	var escaped strings.Builder
 	for _, r := range text {

@@ -5,67 +5,76 @@ import (
 	"strings"
 )
 
-// Doubt says why a finding that would be an error is only a warning.
+// Doubt is the reason why a finding is reported as a warning instead of an error. An error must be certain, so a
+// check that cannot be sure passes a Doubt to Fault.Lower. Create one with Because, Unless or If.
 type Doubt struct {
 	// Reason is a clause without a capital letter or a full stop.
 	Reason string
-	// isCondition says that the Reason continues the message, which would claim too much without it.
+	// isCondition means that Reason is appended to the message, which would claim too much without it.
 	isCondition bool
 }
 
-// Because returns a reason that becomes a note of the finding.
-func Because(reason string) Doubt { return Doubt{Reason: reason} }
+// Because returns a reason that is added as a note, as in "is wrong; it may change".
+func Because(reason string) Doubt {
+	return Doubt{Reason: reason}
+}
 
-// Unless returns the reason that a condition may prevent what a message says.
-func Unless(condition string) Doubt { return Doubt{Reason: "unless " + condition, isCondition: true} }
+// Unless returns a reason that adds an exception to the message, as in "is wrong, unless it moved".
+func Unless(condition string) Doubt {
+	return Doubt{Reason: "unless " + condition, isCondition: true}
+}
 
-// If returns the reason that what a message says happens only under a condition.
-func If(condition string) Doubt { return Doubt{Reason: "if " + condition, isCondition: true} }
+// If returns a reason that adds a condition to the message, as in "is wrong, if both apply".
+func If(condition string) Doubt {
+	return Doubt{Reason: "if " + condition, isCondition: true}
+}
 
-// Lower is the only place where an error becomes a warning. It records the reason, and adds it to a
-// finding that does not have it yet. A finding that is a warning already gets the words, and keeps
-// the reason for which it is one.
-func (f Fault) Lower(why Doubt) Fault {
-	switch {
-	case strings.Contains(f.Statement(), why.Reason):
-	case why.isCondition:
-		f.Message += ", " + why.Reason
-	default:
-		f = f.WithNote(why.Reason)
+// Lower turns an error into a warning and adds the reason to its text. No other code lowers a severity.
+// A finding that is already a warning gets the text too, but keeps its original WarningReason.
+func (f Fault) Lower(doubt Doubt) Fault {
+	alreadyStated := strings.Contains(f.Statement(), doubt.Reason)
+	if !alreadyStated {
+		if doubt.isCondition {
+			f.Message += ", " + doubt.Reason
+		} else {
+			f = f.WithNote(doubt.Reason)
+		}
 	}
 
 	if f.Severity == Error {
 		f.Severity = Warning
-		f.Lowered = why.Reason
+		f.Lowered = doubt.Reason
 	}
 	return f
 }
 
-// Soften lowers the errors that are uncertain, in place.
-func Soften(faults []Fault, why Doubt, uncertain func(Fault) bool) []Fault {
-	for i, f := range faults {
-		if f.Severity == Error && uncertain(f) {
-			faults[i] = f.Lower(why)
+// Soften lowers every error that isUncertain selects. It modifies the slice in place and returns it.
+func Soften(faults []Fault, doubt Doubt, isUncertain func(Fault) bool) []Fault {
+	for i, fault := range faults {
+		if fault.Severity == Error && isUncertain(fault) {
+			faults[i] = fault.Lower(doubt)
 		}
 	}
 	return faults
 }
 
-// WarningReason returns why a warning is not an error, as its text has it. It is empty for an
-// error, and for a finding that its check reports as a warning. Where a mask has changed the text,
-// the reason is masked whole, so that it shows no more than that.
+// WarningReason returns the reason why Lower turned the finding into a warning.
+// It is empty for an error, and for a finding that was a warning from the start.
 func (f Fault) WarningReason() string {
-	switch {
-	case f.Severity != Warning:
+	if f.Severity != Warning {
 		return ""
-	case strings.Contains(f.Text(), f.Lowered):
-		return f.Lowered
 	}
-	return "[masked]"
+
+	// If masking has changed the reason in the text, the original reason would reveal the secret.
+	if !strings.Contains(f.Text(), f.Lowered) {
+		return "[masked]"
+	}
+	return f.Lowered
 }
 
 // WithoutReason returns the finding without the note that Lower added to it.
 func (f Fault) WithoutReason() Fault {
-	f.Notes = slices.DeleteFunc(slices.Clone(f.Notes), func(note string) bool { return note == f.Lowered })
+	isReason := func(note string) bool { return note == f.Lowered }
+	f.Notes = slices.DeleteFunc(slices.Clone(f.Notes), isReason)
 	return f
 }

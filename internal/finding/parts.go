@@ -6,23 +6,24 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Fix is one way to resolve a finding. Its texts are clauses without a capital letter or a full stop.
+// Fix is one way to resolve a finding. Its parts are kept separate so that it can be printed on one line or
+// laid out for a person. All texts are clauses without a capital letter or a full stop.
 type Fix struct {
 	// When is an optional condition or purpose, such as "if you emptied the database".
 	When string
-	// Do says what to do.
+	// Do is the action, such as "add the annotation".
 	Do string
 	// Copy is one line for the reader to copy, such as a command or an annotation. It is never wrapped.
 	Copy string
 	// Steps are a procedure, which is printed with numbers.
 	Steps []Step
-	// ClosesGap marks the fix that AsGap added.
+	// ClosesGap marks advice on how to get a skipped check to run. AsGap sets it.
 	ClosesGap bool
 }
 
 // Step is one action of a procedure.
 type Step struct {
-	// Do says what to do.
+	// Do is the action, such as "expand each PVC".
 	Do string
 	// Copy is one line for the reader to copy.
 	Copy string
@@ -30,13 +31,14 @@ type Step struct {
 
 // Detail says where a finding comes from, such as a template or a rendered object.
 type Detail struct {
-	// Label is a constant, capitalized word. The one-line form leaves it out.
+	// Label is a constant, capitalized word such as "Source".
 	Label string `mask:"-"`
-	// Text must be clear without the label.
+	// Text must be clear without the label, because the one-line form leaves the label out.
 	Text string
 }
 
-// Advise returns the finding with one more fix, which is a single clause. An empty remedy adds nothing.
+// Advise returns the finding with one more fix that is a single clause, such as "revert the change".
+// The first fix is stored in Remedy, and later ones in Fixes. An empty remedy adds nothing.
 func (f Fault) Advise(remedy string) Fault {
 	if f.Remedy != "" || len(f.Fixes) > 0 {
 		return f.WithFix(Fix{Do: remedy})
@@ -49,7 +51,9 @@ func (f Fault) Advise(remedy string) Fault {
 // WithFix returns the finding with further fixes. It skips a fix that has no action.
 func (f Fault) WithFix(fixes ...Fix) Fault {
 	for _, fix := range fixes {
-		if fix.Do != "" || fix.Copy != "" || len(fix.Steps) > 0 {
+		hasAction := fix.Do != "" || fix.Copy != "" || len(fix.Steps) > 0
+		if hasAction {
+			// Copies of a Fault share their slices. Clip keeps append from writing into another copy.
 			f.Fixes = append(slices.Clip(f.Fixes), fix)
 		}
 	}
@@ -90,7 +94,7 @@ func (f Fault) WithDetail(label, text string) Fault {
 // WithSource returns the finding with the chart, template or schema that it comes from.
 func (f Fault) WithSource(source string) Fault { return f.WithDetail("Source", source) }
 
-// AndOthers returns the finding as one that stands for n further problems too.
+// AndOthers returns the finding with a count of n similar problems that are not reported separately.
 func (f Fault) AndOthers(n int) Fault {
 	if n > 0 {
 		f.Others = n
@@ -98,13 +102,15 @@ func (f Fault) AndOthers(n int) Fault {
 	return f
 }
 
-// AsGap returns the finding as one that says that something was not checked. The remedy says how to get it checked.
+// AsGap returns the finding marked as a gap, which is a notice that a check could not be made.
+// The remedy says how to get the check to run.
 func (f Fault) AsGap(cause Cause, remedy string) Fault {
 	f.Unchecked = cause
 	return f.WithFix(Fix{Do: remedy, ClosesGap: true})
 }
 
-// GapRemedy returns the advice for a summary of what was not checked: the last remedy of AsGap, or else all fixes.
+// GapRemedy returns the advice for the summary of skipped checks. That is the remedy last passed to AsGap,
+// or all fixes if there is no such remedy.
 func (f Fault) GapRemedy() string {
 	for _, fix := range slices.Backward(f.Fixes) {
 		if fix.ClosesGap {
@@ -123,7 +129,7 @@ func (f Fault) WithText(message string) Fault {
 	return f.WithoutFixes()
 }
 
-// MapText returns a copy of the finding in which every printed part has gone through change, such as a mask.
+// MapText returns a copy of the finding with change applied to every printed part, for example to mask secrets.
 // Empty parts stay empty. The Field and the Object, which locate the finding, stay as they are.
 func (f Fault) MapText(change func(string) string) Fault {
 	for _, text := range []*string{&f.Message, &f.Remedy, &f.Lowered} {

@@ -2,6 +2,8 @@ package finding
 
 import "slices"
 
+// A stand-in chart is a small imitation of a published chart. It can refuse valid values and accept invalid
+// ones, so the output must tell the reader when a finding comes from it.
 const (
 	// StandInNote ends the one-line text of a finding that comes from a stand-in chart.
 	StandInNote = " (stand-in chart, not the published one)"
@@ -14,13 +16,19 @@ func FromStandIn(faults []Fault) bool {
 	return slices.ContainsFunc(faults, func(f Fault) bool { return f.StandIn })
 }
 
-// StandInOnce returns a copy of the findings of one answer, in which only the first says that its chart is a stand-in.
+// StandInOnce returns a copy of the findings in which only the first stand-in finding keeps its mark, so that a
+// response does not repeat StandInNote on every line.
 func StandInOnce(faults []Fault) []Fault {
-	out := slices.Clone(faults)
-	said := false
-	for i, f := range out {
-		out[i].StandIn = f.StandIn && !said
-		said = said || f.StandIn
+	result := slices.Clone(faults)
+
+	alreadyMarked := false
+	for i, fault := range faults {
+		if alreadyMarked {
+			result[i].StandIn = false
+		} else {
+			alreadyMarked = fault.StandIn
+		}
 	}
-	return out
+
+	return result
 }

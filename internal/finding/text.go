@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// Explanation holds the printed parts of a finding and nothing else. Every form of output is derived from it.
+// Explanation holds the printed parts of a finding and nothing else. Every form of output is derived from
+// it: Text joins the parts on one line, and Layout arranges them on several lines for a person.
 type Explanation struct {
 	// Message says what is wrong.
 	Message string
@@ -32,7 +33,8 @@ func (f Fault) Explanation() Explanation {
 	return e
 }
 
-// Text returns all parts of the finding on one line. Only a text that it quotes can have a line break.
+// Text returns all parts of the finding on one line. Only a quoted text, such as a template error, can
+// contain a line break.
 func (f Fault) Text() string {
 	if f.StandIn {
 		return f.Explanation().Text() + StandInNote
@@ -46,7 +48,7 @@ func (f Fault) Statement() string { return f.WithoutFixes().Explanation().Text()
 // RemedyText returns all fixes on one line. It is empty for a finding without a fix.
 func (f Fault) RemedyText() string { return Explanation{Fixes: f.AllFixes()}.RemedyText() }
 
-// Line returns the fault as one text: field, message, code.
+// Line returns the fault in the form "field: text [Code]".
 func (f Fault) Line() string {
 	return joinNonEmpty(": ", f.Field, f.Text()+" ["+string(f.Code)+"]")
 }
@@ -72,26 +74,31 @@ func (e Explanation) RemedyText() string {
 	var text strings.Builder
 	for i, fix := range e.Fixes {
 		if i > 0 {
-			text.WriteString(separator(e.Fixes[i-1], fix))
+			text.WriteString(fixSeparator(e.Fixes[i-1], fix))
 		}
 		text.WriteString(fix.text())
 	}
 	return text.String()
 }
 
-// separator returns the words between two fixes. After a condition or a procedure, a comma would seem to continue it.
-func separator(previous, next Fix) string {
-	switch {
-	case next.When != "":
+// fixSeparator returns the words between two fixes. Only a plain clause is followed by a comma, which would
+// otherwise seem to continue a condition, a command or a list of steps.
+func fixSeparator(previous, next Fix) string {
+	if next.When != "" {
 		return "; "
-	case previous.When == "" && previous.Copy == "" && len(previous.Steps) == 0:
+	}
+
+	isPlainClause := previous.When == "" && previous.Copy == "" && len(previous.Steps) == 0
+	if isPlainClause {
 		return ", or "
 	}
 	return "; or "
 }
 
+// text returns the fix on one line, such as "resize it yourself: (1) expand each PVC; (2) run kubectl ...".
 func (fix Fix) text() string {
-	text := joinNonEmpty(", ", fix.When, joinNonEmpty(" ", fix.Do, fix.Copy))
+	action := joinNonEmpty(" ", fix.Do, fix.Copy)
+	text := joinNonEmpty(", ", fix.When, action)
 	if len(fix.Steps) == 0 {
 		return text
 	}
@@ -104,10 +111,11 @@ func (fix Fix) text() string {
 }
 
 func joinNonEmpty(separator string, texts ...string) string {
-	return strings.Join(slices.DeleteFunc(texts, func(text string) bool { return text == "" }), separator)
+	texts = slices.DeleteFunc(texts, func(text string) bool { return text == "" })
+	return strings.Join(texts, separator)
 }
 
-// withColon ends a text that introduces something.
+// withColon appends a colon to a text, unless the text is empty or already ends in a colon.
 func withColon(text string) string {
 	if text == "" || strings.HasSuffix(text, ":") {
 		return text

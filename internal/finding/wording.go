@@ -5,43 +5,48 @@ import (
 	"strings"
 )
 
-// Distance counts the letters to add, drop, replace or swap between two names; more than the limit is not counted out.
+// Distance returns the edit distance between two names, which is used to suggest corrections for typos.
+// Inserting, deleting or replacing a byte is one edit, and so is swapping two adjacent bytes.
+// If the lengths alone differ by more than limit, it returns limit+1 without comparing the names.
 func Distance(a, b string, limit int) int {
-	if gap := len(a) - len(b); gap > limit || -gap > limit {
+	if len(a)-len(b) > limit || len(b)-len(a) > limit {
 		return limit + 1
 	}
 	if a == b {
 		return 0
 	}
 
-	before := make([]int, len(b)+1)
-	above := make([]int, len(b)+1)
-	for j := range above {
-		above[j] = j
+	// Column j of row i is the distance between a[:i] and b[:j]. A row depends only on the two previous rows.
+	twoRowsUp := make([]int, len(b)+1)
+	oneRowUp := make([]int, len(b)+1)
+	for j := range oneRowUp {
+		oneRowUp[j] = j
 	}
 
 	for i := 1; i <= len(a); i++ {
 		row := make([]int, len(b)+1)
 		row[0] = i
 		for j := 1; j <= len(b); j++ {
-			cost := 1
+			replaceCost := 1
 			if a[i-1] == b[j-1] {
-				cost = 0
+				replaceCost = 0
 			}
-			row[j] = min(above[j]+1, row[j-1]+1, above[j-1]+cost)
-			if i > 1 && j > 1 && a[i-1] == b[j-2] && a[i-2] == b[j-1] {
-				row[j] = min(row[j], before[j-2]+1)
+			row[j] = min(oneRowUp[j]+1, row[j-1]+1, oneRowUp[j-1]+replaceCost)
+
+			isSwapped := i > 1 && j > 1 && a[i-1] == b[j-2] && a[i-2] == b[j-1]
+			if isSwapped {
+				row[j] = min(row[j], twoRowsUp[j-2]+1)
 			}
 		}
 
-		before = above
-		above = row
+		twoRowsUp = oneRowUp
+		oneRowUp = row
 	}
 
-	return above[len(b)]
+	return oneRowUp[len(b)]
 }
 
-// List joins at most limit names, and counts the rest.
+// List joins at most limit names for a message and counts the rest, as in "a, b and 3 more".
 func List(names []string, limit int) string {
 	if len(names) <= limit {
 		return strings.Join(names, ", ")
@@ -49,7 +54,7 @@ func List(names []string, limit int) string {
 	return fmt.Sprintf("%s and %d more", strings.Join(names[:limit], ", "), len(names)-limit)
 }
 
-// DidYouMean returns the remedy for a misspelled name, and "" without a suggestion.
+// DidYouMean returns the remedy that suggests name in place of a misspelling. It returns "" for an empty name.
 func DidYouMean(name string) string {
 	if name == "" {
 		return ""
