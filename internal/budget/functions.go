@@ -9,94 +9,142 @@ import (
 	"text/template"
 )
 
-// The functions whose result differs between two calls, by what they return.
+// A template function is volatile if two calls with the same arguments can return different results.
+// Each constant is a list of Sprig functions, separated by spaces.
 const (
+	// RandomOfLength lists the functions that take a length and return a random string.
 	RandomOfLength = "randAlpha randAlphaNum randAscii randNumeric randBytes"
-	RandomStrings  = "uuidv4 shuffle bcrypt htpasswd encryptAES genPrivateKey ago"
-	Certificates   = "genCA genCAWithKey genSelfSignedCert genSelfSignedCertWithKey genSignedCert genSignedCertWithKey"
-	// Volatile are all of them.
+	// RandomStrings lists the other volatile functions that return a string.
+	RandomStrings = "uuidv4 shuffle bcrypt htpasswd encryptAES genPrivateKey ago"
+	// Certificates lists the functions that generate a certificate.
+	Certificates = "genCA genCAWithKey genSelfSignedCert genSelfSignedCertWithKey genSignedCert genSignedCertWithKey"
+	// Volatile lists all volatile functions.
 	Volatile = RandomOfLength + " " + RandomStrings + " " + Certificates + " randInt now"
 )
 
-// IsVolatile reports whether the result of a function differs between two calls.
-func IsVolatile(function string) bool { return slices.Contains(strings.Fields(Volatile), function) }
-
-// itemSize is what an item of a list takes in memory.
+// itemSize is the number of bytes that one list item takes in memory.
 const itemSize = 16
 
-// Bound makes the functions that can build a large value from small ones check its size first.
-func Bound(all template.FuncMap, reserve func(size float64) error) {
-	type arguments = []reflect.Value
-	number := func(v reflect.Value) float64 { return float64(v.Int()) }
-	all["print"], all["printf"] = fmt.Sprint, fmt.Sprintf
-	for names, size := range map[string]func(arguments) float64{
-		RandomOfLength: func(a arguments) float64 { return number(a[0]) },
-		"repeat":       func(a arguments) float64 { return number(a[0]) * float64(a[1].Len()) },
-		"indent nindent": func(a arguments) float64 {
-			return number(a[0]) * float64(1+strings.Count(a[1].String(), "\n"))
-		},
-		"replace": func(a arguments) float64 {
-			return float64(a[1].Len()) * float64(strings.Count(a[2].String(), a[0].String()))
-		},
-		"until":     func(a arguments) float64 { return listSize(0, number(a[0]), 1) },
-		"untilStep": func(a arguments) float64 { return listSize(number(a[0]), number(a[1]), number(a[2])) },
-		"seq":       func(a arguments) float64 { return sequenceSize(a[0]) },
+// IsVolatile reports whether a template function depends on randomness or on the clock.
+func IsVolatile(function string) bool {
+	return slices.Contains(strings.Fields(Volatile), function)
+}
 
-		"print printf cat concat": func(a arguments) float64 { return totalSize(a[len(a)-1]) },
-	} {
+// Bound wraps the template functions that can build a large value from small arguments, such as repeat.
+// Each wrapper first passes the estimated size in bytes to reserve, and fails if reserve returns an error.
+func Bound(functions template.FuncMap, reserve func(size float64) error) {
+	// These two are built into text/template, so they must be added to the map before they can be wrapped.
+	functions["print"] = fmt.Sprint
+	functions["printf"] = fmt.Sprintf
+
+	estimators := map[string]func(args []reflect.Value) float64{
+		RandomOfLength:            estimateRandom,
+		"repeat":                  estimateRepeat,
+		"indent nindent":          estimateIndent,
+		"replace":                 estimateReplace,
+		"until":                   estimateUntil,
+		"untilStep":               estimateUntilStep,
+		"seq":                     estimateSeq,
+		"print printf cat concat": estimateConcatenation,
+	}
+	for names, estimate := range estimators {
 		for name := range strings.FieldsSeq(names) {
-			if all[name] == nil {
+			if functions[name] == nil {
 				continue
 			}
-			all[name] = Preceded(all[name], func(a arguments) {
-				if err := reserve(size(a)); err != nil {
-					panic(err) // text/template turns it into the error of the call.
+			functions[name] = Preceded(functions[name], func(args []reflect.Value) {
+				if err := reserve(estimate(args)); err != nil {
+					panic(err) // text/template recovers and reports it as the error of the call.
 				}
 			})
 		}
 	}
 }
 
-func listSize(from, to, step float64) float64 {
-	return itemSize * math.Abs(to-from) / max(1, math.Abs(step))
+// Preceded wraps a function of any type. The wrapper has the same type, and passes its arguments to before and
+// then to the original function.
+func Preceded(function any, before func(args []reflect.Value)) any {
+	original := reflect.ValueOf(function)
+	wrapper := reflect.MakeFunc(original.Type(), func(args []reflect.Value) []reflect.Value {
+		before(args)
+		if original.Type().IsVariadic() {
+			return original.CallSlice(args)
+		}
+		return original.Call(args)
+	})
+	return wrapper.Interface()
 }
 
-// sequenceSize takes the arguments of seq: the end; the start and the end; or the start, the step and the end.
-func sequenceSize(list reflect.Value) float64 {
-	at := func(i int) float64 { return float64(list.Index(i).Int()) }
-	switch list.Len() {
-	case 1:
-		return listSize(1, at(0), 1)
-	case 2:
-		return listSize(at(0), at(1), 1)
-	case 3:
-		return listSize(at(0), at(2), at(1))
+// estimateRandom estimates a call such as "randAlpha LENGTH".
+func estimateRandom(args []reflect.Value) float64 {
+	return toFloat(args[0])
+}
+
+// estimateRepeat estimates "repeat COUNT TEXT".
+func estimateRepeat(args []reflect.Value) float64 {
+	return toFloat(args[0]) * float64(args[1].Len())
+}
+
+// estimateIndent counts the spaces that "indent WIDTH TEXT" adds.
+func estimateIndent(args []reflect.Value) float64 {
+	lines := 1 + strings.Count(args[1].String(), "\n")
+	return toFloat(args[0]) * float64(lines)
+}
+
+// estimateReplace counts the bytes that "replace OLD NEW TEXT" inserts.
+func estimateReplace(args []reflect.Value) float64 {
+	replacements := strings.Count(args[2].String(), args[0].String())
+	return float64(args[1].Len()) * float64(replacements)
+}
+
+// estimateUntil estimates "until END".
+func estimateUntil(args []reflect.Value) float64 {
+	return listSize(0, toFloat(args[0]), 1)
+}
+
+// estimateUntilStep estimates "untilStep START END STEP".
+func estimateUntilStep(args []reflect.Value) float64 {
+	return listSize(toFloat(args[0]), toFloat(args[1]), toFloat(args[2]))
+}
+
+// estimateSeq estimates the three forms of seq, whose variadic arguments arrive as one slice.
+func estimateSeq(args []reflect.Value) float64 {
+	variadic := args[0]
+	arg := func(i int) float64 { return toFloat(variadic.Index(i)) }
+
+	switch variadic.Len() {
+	case 1: // seq END
+		return listSize(1, arg(0), 1)
+	case 2: // seq START END
+		return listSize(arg(0), arg(1), 1)
+	case 3: // seq START STEP END
+		return listSize(arg(0), arg(2), arg(1))
 	}
 	return 0
 }
 
-// totalSize adds up the strings and lists among variadic arguments.
-func totalSize(list reflect.Value) float64 {
+// estimateConcatenation adds up the strings and lists among the variadic arguments of a call.
+func estimateConcatenation(args []reflect.Value) float64 {
+	variadic := args[len(args)-1]
+
 	size := 0
-	for i := range list.Len() {
-		switch item := list.Index(i).Interface().(type) {
+	for i := range variadic.Len() {
+		switch arg := variadic.Index(i).Interface().(type) {
 		case string:
-			size += len(item)
+			size += len(arg)
 		case []any:
-			size += itemSize * len(item)
+			size += itemSize * len(arg)
 		}
 	}
 	return float64(size)
 }
 
-// Preceded returns a function of the same type that shows its arguments to first and then calls the original.
-func Preceded(function any, first func([]reflect.Value)) any {
-	original := reflect.ValueOf(function)
-	return reflect.MakeFunc(original.Type(), func(arguments []reflect.Value) []reflect.Value {
-		first(arguments)
-		if original.Type().IsVariadic() {
-			return original.CallSlice(arguments)
-		}
-		return original.Call(arguments)
-	}).Interface()
+// listSize returns the size in bytes of the list of numbers from start to end.
+func listSize(start, end, step float64) float64 {
+	return itemSize * math.Abs(end-start) / max(1, math.Abs(step))
+}
+
+// toFloat converts an integer argument, so that products of large arguments cannot overflow.
+func toFloat(integer reflect.Value) float64 {
+	return float64(integer.Int())
 }
