@@ -1,16 +1,42 @@
 package memo
 
 import (
-	"bytes"
 	"crypto/sha256"
 	"encoding/json"
-	"slices"
 	"sync"
 )
 
-// Store keeps bytes for later runs of the same build, and may lose them. Values can hold secrets
-// that are among the inputs of their key, so a Store on a disk must not reveal a value to a reader
-// who lacks its key.
+// Cache keeps the results of expensive work under a digest of its inputs. There are three ways to use it:
+//
+//   - Value caches a small result as JSON, in memory and in the Store.
+//   - Shared caches any result, in memory only.
+//   - Holds remembers that a check has passed.
+//
+// A Cache is safe for concurrent use. A nil Cache keeps nothing.
+type Cache struct {
+	// store keeps results for later runs of the program. It may be nil.
+	store Store
+	// values holds the results of Value.
+	values Map[Digest, *jsonEntry]
+	// shared holds the results of Shared, by their kind.
+	shared Map[string, *sharedKind]
+
+	// factsKey is the store key of the facts, which are the digests of the checks that passed in Holds.
+	factsKey Digest
+	// savedFacts returns the sorted facts of earlier runs. It reads the store on first use.
+	savedFacts func() []Digest
+
+	// mu guards the fields below.
+	mu sync.Mutex
+	// usedFacts are the facts that this run has needed.
+	usedFacts map[Digest]bool
+	// hasUnsavedFacts means that usedFacts contains a fact that is not in the store yet.
+	hasUnsavedFacts bool
+}
+
+// Store keeps data for later runs of the same build. It may lose entries at any time.
+// A value can contain secrets from the inputs of its key, so a Store on disk must not reveal a value to a reader
+// who does not know the key.
 type Store interface {
 	Get(key []byte) ([]byte, bool)
 	Put(key, value []byte)
@@ -19,54 +45,29 @@ type Store interface {
 // Digest identifies the inputs of a result.
 type Digest [sha256.Size]byte
 
-// Sum returns the digest of some values, which Encode accepts. By convention the first names the kind of result.
-func Sum(inputs ...any) Digest { return sha256.Sum256(appendValue(make([]byte, 0, 256), inputs)) }
+// Sum returns the digest of the inputs, which may be any values that Encode accepts.
+// By convention, the first input names the kind of result, such as "manifests of a directory".
+func Sum(inputs ...any) Digest {
+	const initialCapacity = 256
 
-// maxFacts bounds the facts that are saved for one scope.
-const maxFacts = 200_000
-
-// Cache keeps results by the digest of their inputs. It is safe for concurrent use, and nil keeps nothing.
-type Cache struct {
-	store Store
-	scope Digest
-	// values are those of Value.
-	values Map[Digest, *slot]
-	// shared are the results of Shared, by their kind.
-	shared Map[string, *sharedKind]
-
-	// saved are the facts of earlier runs, in order.
-	saved func() []Digest
-	mu    sync.Mutex
-	// facts are those that this run asked for and that hold. Learned says that one is not among saved.
-	facts   map[Digest]bool
-	learned bool
+	encoded := appendValue(make([]byte, 0, initialCapacity), inputs)
+	return sha256.Sum256(encoded)
 }
 
-// slot holds a value as JSON. It is locked while the value is computed.
-type slot struct {
-	sync.Mutex
-	data []byte
-}
-
-// New returns a cache that lasts for this run, and for later ones if there is a store. Runs with
-// the same scope share their facts.
+// New returns a cache backed by store, or a cache for this run only if store is nil.
+// Runs with the same scope, such as a working directory, share the results of Holds.
 func New(store Store, scope string) *Cache {
-	c := &Cache{store: store, scope: Sum("facts", scope), facts: map[Digest]bool{}}
-	c.saved = sync.OnceValue(func() []Digest {
-		data, _ := c.Get(c.scope)
-		saved := make([]Digest, len(data)/sha256.Size)
-		for i := range saved {
-			saved[i] = Digest(data[i*sha256.Size:])
-		}
-		return saved
-	})
+	c := &Cache{store: store, factsKey: Sum("facts", scope), usedFacts: map[Digest]bool{}}
+	c.savedFacts = sync.OnceValue(c.loadFacts)
 	return c
 }
 
-// Persistent reports whether Put keeps anything.
-func (c *Cache) Persistent() bool { return c != nil && c.store != nil }
+// Persistent reports whether the cache has a Store. Without one, Get and Put do nothing.
+func (c *Cache) Persistent() bool {
+	return c != nil && c.store != nil
+}
 
-// Get returns what Put stored.
+// Get reads an entry from the Store, and reports whether it exists.
 func (c *Cache) Get(key Digest) ([]byte, bool) {
 	if !c.Persistent() {
 		return nil, false
@@ -74,15 +75,22 @@ func (c *Cache) Get(key Digest) ([]byte, bool) {
 	return c.store.Get(key[:])
 }
 
-// Put stores bytes for later runs.
+// Put writes an entry to the Store for later runs.
 func (c *Cache) Put(key Digest, value []byte) {
 	if c.Persistent() {
 		c.store.Put(key[:], value)
 	}
 }
 
-// Value returns a small result that survives a round trip through JSON. Compute reports whether it
-// would give the same one again. Callers with the same key wait for each other.
+// jsonEntry holds one result of Value. It is locked while the result is computed.
+type jsonEntry struct {
+	sync.Mutex
+	data []byte
+}
+
+// Value returns the cached result for key, or computes it. The result must be small and survive a round trip
+// through JSON. It is cached only if compute reports it as repeatable, meaning that another call would return
+// the same result. Callers with the same key wait for each other.
 func Value[T any](c *Cache, key Digest, compute func() (value T, repeatable bool)) T {
 	var value T
 	if c == nil {
@@ -90,81 +98,28 @@ func Value[T any](c *Cache, key Digest, compute func() (value T, repeatable bool
 		return value
 	}
 
-	own := c.values.Get(key, func() *slot { return &slot{} })
-	own.Lock()
-	defer own.Unlock()
-	data, found := own.data, own.data != nil
+	entry := c.values.Get(key, func() *jsonEntry { return &jsonEntry{} })
+	entry.Lock()
+	defer entry.Unlock()
+
+	cached := entry.data
+	found := cached != nil
 	if !found {
-		data, found = c.Get(key)
+		cached, found = c.Get(key)
 	}
-	if found && json.Unmarshal(data, &value) == nil {
-		own.data = data
+
+	// A JSON error in either direction only costs a cache miss, so it is not reported.
+	if found && json.Unmarshal(cached, &value) == nil {
+		entry.data = cached
 		return value
 	}
 
 	value, repeatable := compute()
-	if data, err := json.Marshal(value); err == nil && repeatable {
-		own.data = data
-		c.Put(key, data)
+	encoded, err := json.Marshal(value)
+	if err == nil && repeatable {
+		entry.data = encoded
+		c.Put(key, encoded)
 	}
 
 	return value
-}
-
-// Holds returns the result of a test, and does not repeat one that has passed. Such facts are too
-// many for an entry each.
-func (c *Cache) Holds(fact Digest, test func() bool) bool {
-	if c == nil {
-		return test()
-	}
-
-	c.mu.Lock()
-	known := c.facts[fact]
-	c.mu.Unlock()
-	if known {
-		return true
-	}
-
-	_, saved := slices.BinarySearchFunc(c.saved(), fact, compare)
-	if !saved && !test() {
-		return false
-	}
-
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.facts[fact], c.learned = true, c.learned || !saved
-	return true
-}
-
-func compare(a, b Digest) int { return bytes.Compare(a[:], b[:]) }
-
-// Save stores the facts. If they are too many, it drops those that this run did not need.
-func (c *Cache) Save() {
-	if !c.Persistent() {
-		return
-	}
-
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if !c.learned {
-		return
-	}
-
-	var all []Digest
-	if len(c.saved())+len(c.facts) <= maxFacts {
-		all = slices.Clone(c.saved())
-	}
-
-	for fact := range c.facts {
-		all = append(all, fact)
-	}
-
-	slices.SortFunc(all, compare)
-	data := make([]byte, 0, len(all)*sha256.Size)
-	for _, fact := range slices.Compact(all) {
-		data = append(data, fact[:]...)
-	}
-
-	c.Put(c.scope, data)
-	c.learned = false
 }

@@ -1,54 +1,61 @@
-// Package memo avoids repeated work: within a run by a Map, and between runs by a Cache whose keys
-// are digests of the inputs.
+// Package memo avoids repeating expensive work. Map remembers results in memory. Cache identifies results by a
+// digest of their inputs, and can keep them for later runs of the program.
 package memo
 
 import "sync"
 
-// Map computes the value of each key once. The zero value is ready, and safe for concurrent use.
+// Map computes the value of each key once and never evicts it.
+// The zero value is an empty Map. It is safe for concurrent use.
 type Map[K comparable, V any] struct {
-	mu     sync.Mutex
-	values map[K]func() V
+	mu sync.Mutex
+	// getters holds a sync.OnceValue for each key. They are called without the lock, so that a slow
+	// computation does not block other keys.
+	getters map[K]func() V
 }
 
-// Get returns the value of a key. Callers with the same key wait for the first one's function.
+// Get returns the value for key. The first caller computes it, and concurrent callers wait for that result.
 func (m *Map[K, V]) Get(key K, compute func() V) V {
 	m.mu.Lock()
-	value, known := m.values[key]
-	if !known {
-		if m.values == nil {
-			m.values = map[K]func() V{}
-		}
-		value = sync.OnceValue(compute)
-		m.values[key] = value
+	if m.getters == nil {
+		m.getters = map[K]func() V{}
+	}
+	getValue, found := m.getters[key]
+	if !found {
+		getValue = sync.OnceValue(compute)
+		m.getters[key] = getValue
 	}
 	m.mu.Unlock()
-	return value()
+
+	return getValue()
 }
 
-// Load returns the value of a key that Get was called with.
-func (m *Map[K, V]) Load(key K) (found V, known bool) {
+// Load returns the value for key if Get has been called with that key. It waits for a running computation.
+func (m *Map[K, V]) Load(key K) (value V, found bool) {
 	m.mu.Lock()
-	value, known := m.values[key]
+	getValue, found := m.getters[key]
 	m.mu.Unlock()
-	if known {
-		found = value()
+
+	if found {
+		value = getValue()
 	}
-	return found, known
+	return value, found
 }
 
-// Results is a Map for functions that can fail. It keeps errors too.
-type Results[K comparable, V any] struct{ results Map[K, result[V]] }
+// Results is a Map for computations that can fail. An error is remembered like a value, and is not retried.
+type Results[K comparable, V any] struct {
+	results Map[K, result[V]]
+}
 
 type result[V any] struct {
 	value V
 	err   error
 }
 
-// Get returns the result for a key.
+// Get returns the value and the error for key, and computes them on the first call.
 func (r *Results[K, V]) Get(key K, compute func() (V, error)) (V, error) {
-	found := r.results.Get(key, func() result[V] {
+	cached := r.results.Get(key, func() result[V] {
 		value, err := compute()
-		return result[V]{value, err}
+		return result[V]{value: value, err: err}
 	})
-	return found.value, found.err
+	return cached.value, cached.err
 }

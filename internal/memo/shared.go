@@ -5,46 +5,54 @@ import (
 	"sync/atomic"
 )
 
-// sharedKind has the results of one kind, and counts how often one was computed.
-type sharedKind struct {
-	results  Map[Digest, *sharedResult]
-	computed atomic.Int64
-}
-
-// sharedResult is locked while its value is computed.
-type sharedResult struct {
-	sync.Mutex
-	value any
-}
-
-// Shared is Value for a result that is kept in memory, for this run only. All callers get the same
-// one, so none may change it.
+// Shared returns the cached result for key, or computes it. The result stays in memory for this run only, and is
+// not copied, so callers must not modify it.
+//
+// A result is cached only if compute reports it as repeatable, meaning that another call would return the same
+// result. Each kind of result has its own keys and its own counter for Cache.Computed.
 func Shared[T any](c *Cache, kind string, key Digest, compute func() (value T, repeatable bool)) T {
 	if c == nil {
 		value, _ := compute()
 		return value
 	}
 
-	all := c.sharedKind(kind)
-	own := all.results.Get(key, func() *sharedResult { return &sharedResult{} })
-	own.Lock()
-	defer own.Unlock()
-	if value, known := own.value.(T); known {
+	results := c.resultsOfKind(kind)
+	entry := results.entries.Get(key, func() *sharedEntry { return &sharedEntry{} })
+
+	// Callers with the same key wait here instead of computing the result again.
+	entry.Lock()
+	defer entry.Unlock()
+	if value, found := entry.value.(T); found {
 		return value
 	}
 
-	all.computed.Add(1)
+	results.computed.Add(1)
 	value, repeatable := compute()
 	if repeatable {
-		own.value = value
+		entry.value = value
 	}
 
 	return value
 }
 
-// Computed returns how often Shared has computed a result of a kind.
-func (c *Cache) Computed(kind string) int { return int(c.sharedKind(kind).computed.Load()) }
+// Computed returns the number of cache misses that Shared has had for a kind of result.
+func (c *Cache) Computed(kind string) int {
+	return int(c.resultsOfKind(kind).computed.Load())
+}
 
-func (c *Cache) sharedKind(kind string) *sharedKind {
+// sharedKind holds the cached results of one kind.
+type sharedKind struct {
+	entries Map[Digest, *sharedEntry]
+	// computed counts the cache misses.
+	computed atomic.Int64
+}
+
+// sharedEntry holds one result. Its value is nil until a repeatable result has been computed.
+type sharedEntry struct {
+	sync.Mutex
+	value any
+}
+
+func (c *Cache) resultsOfKind(kind string) *sharedKind {
 	return c.shared.Get(kind, func() *sharedKind { return &sharedKind{} })
 }
