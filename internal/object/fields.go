@@ -7,11 +7,16 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 )
 
-// FieldsOf reads an entry of managedFields. The API server wrote it; one that cannot be read owns nothing.
+// FieldsOf returns the fields that one entry of metadata.managedFields owns.
+// The API server writes these entries, so an unreadable entry is not reported and counts as owning nothing.
 func FieldsOf(entry metav1.ManagedFieldsEntry) *fieldpath.Set {
 	fields := fieldpath.NewSet()
-	if entry.FieldsV1 == nil || fields.FromJSON(bytes.NewReader(entry.FieldsV1.GetRawBytes())) != nil {
-		return fieldpath.NewSet()
+	if entry.FieldsV1 == nil {
+		return fields
+	}
+
+	if err := fields.FromJSON(bytes.NewReader(entry.FieldsV1.GetRawBytes())); err != nil {
+		return fieldpath.NewSet() // Discard any fields that were read before the error.
 	}
 	return fields
 }

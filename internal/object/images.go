@@ -8,47 +8,59 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// imageReference has a registry, a folder, a tag or a digest. In a custom resource, a bare word may name anything.
+// imageReference matches an image with a registry, a path, a tag or a digest, such as
+// registry.example.com/postgresql:17. It rejects a bare word, which could name anything in a custom resource.
 var imageReference = regexp.MustCompile(`^[a-z0-9$\[][\w.${}\[\]-]*([/:@][\w.${}\[\]+=-]+)+$`)
 
-// Images returns the images that an object runs or mounts, sorted and each once. It finds
-// containers and image volumes at any depth, and the fields image and imageName of custom
-// resources.
-func Images(u *unstructured.Unstructured) []string {
-	group := u.GroupVersionKind().Group
-	describesPods := strings.HasSuffix(group, "kyverno.io") || strings.HasSuffix(group, "gatekeeper.sh")
-	if describesPods || u.GetKind() == "CustomResourceDefinition" {
+// Images returns the container images that an object runs or mounts, sorted and without duplicates.
+// It finds containers and image volumes at any depth, and the fields image and imageName of custom resources.
+func Images(obj *unstructured.Unstructured) []string {
+	// Policies and CRDs describe pods without running any.
+	group := obj.GroupVersionKind().Group
+	isPolicy := strings.HasSuffix(group, "kyverno.io") || strings.HasSuffix(group, "gatekeeper.sh")
+	if isPolicy || obj.GetKind() == "CustomResourceDefinition" {
 		return nil
 	}
-	var found []string
-	collectImages("", u.Object["spec"], &found)
-	collectImages("", u.Object["template"], &found) // A PodTemplate has no spec.
-	slices.Sort(found)
-	return slices.Compact(found)
+
+	images := appendImages(nil, "", obj.Object["spec"])
+	images = appendImages(images, "", obj.Object["template"]) // A PodTemplate has no spec.
+
+	slices.Sort(images)
+	return slices.Compact(images)
 }
 
-func collectImages(parent string, value any, found *[]string) {
+// appendImages appends the images at any depth of value, which is stored under parentKey.
+func appendImages(images []string, parentKey string, value any) []string {
 	switch v := value.(type) {
 	case []any:
 		for _, item := range v {
-			collectImages(parent, item, found)
+			images = appendImages(images, parentKey, item)
 		}
 	case map[string]any:
 		for key, child := range v {
-			if text, ok := child.(string); ok && isImage(parent, key, text) {
-				*found = append(*found, text)
+			if text, ok := child.(string); ok && isImageField(parentKey, key, text) {
+				images = append(images, text)
 			}
-			if !slices.Contains([]string{"metadata", "selector", "nodeSelector"}, key) {
-				collectImages(key, child, found)
+
+			// A label may be called "image" too.
+			holdsLabels := key == "metadata" || key == "selector" || key == "nodeSelector"
+			if !holdsLabels {
+				images = appendImages(images, key, child)
 			}
 		}
 	}
+	return images
 }
 
-func isImage(parent, key, text string) bool {
-	switch parent + "." + key {
+// isImageField reports whether the field parentKey.key holds a container image. The fields of a pod spec always
+// do. In any other field, the value must also look like an image reference.
+func isImageField(parentKey, key, value string) bool {
+	switch parentKey + "." + key {
 	case "containers.image", "initContainers.image", "ephemeralContainers.image", "image.reference":
-		return text != ""
+		return value != ""
 	}
-	return (key == "image" || key == "imageName") && parent != "rbd" && imageReference.MatchString(text)
+
+	hasImageKey := key == "image" || key == "imageName"
+	isCephDisk := parentKey == "rbd"
+	return hasImageKey && !isCephDisk && imageReference.MatchString(value)
 }

@@ -1,4 +1,4 @@
-// Package parallel runs the turns of a loop concurrently.
+// Package parallel runs the iterations of a loop concurrently.
 package parallel
 
 import (
@@ -10,30 +10,36 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// Each calls a function for each index below count, on as many of them at once as there are cores.
-// A render takes more than 100 MB, so there are never more. It returns the first error, and starts
-// no call after it.
-func Each(ctx context.Context, count int, do func(ctx context.Context, i int) error) error {
-	return Limited(ctx, runtime.GOMAXPROCS(0), count, do)
+// Each calls work for every index from 0 to count-1. It returns the first error, and starts no call after it.
+// It runs at most one call per CPU core at a time, because a single chart render can take more than 100 MB.
+func Each(ctx context.Context, count int, work func(ctx context.Context, i int) error) error {
+	return Limited(ctx, runtime.GOMAXPROCS(0), count, work)
 }
 
-// Limited is Each with another limit, for work that waits for the network.
-func Limited(ctx context.Context, limit, count int, do func(ctx context.Context, i int) error) error {
+// Limited is like Each, but runs up to limit calls at a time. Use it for work that waits for the network.
+func Limited(ctx context.Context, limit, count int, work func(ctx context.Context, i int) error) error {
 	group, ctx := errgroup.WithContext(ctx)
-	var next atomic.Int64
-	for range min(limit, count) { // A goroutine for each call would grow a new stack each time.
-		group.Go(func() error {
-			for i := int(next.Add(1)) - 1; i < count; i = int(next.Add(1)) - 1 {
-				if ctx.Err() != nil {
-					return fmt.Errorf("interrupted: %w", ctx.Err())
-				}
-				if err := do(ctx, i); err != nil {
-					return err
-				}
+
+	// Workers claim indexes from a shared counter. A goroutine per index would have to grow a new stack each time.
+	var claimed atomic.Int64
+	worker := func() error {
+		for {
+			i := int(claimed.Add(1)) - 1
+			if i >= count {
+				return nil
 			}
-			return nil
-		})
+
+			if err := ctx.Err(); err != nil {
+				return fmt.Errorf("interrupted: %w", err)
+			}
+			if err := work(ctx, i); err != nil {
+				return err
+			}
+		}
 	}
 
-	return group.Wait() //nolint:wrapcheck // it comes from the function above
+	for range min(limit, count) {
+		group.Go(worker)
+	}
+	return group.Wait() //nolint:wrapcheck // Wait only passes on the error of a worker
 }
