@@ -16,104 +16,136 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// allFunctions returns the template functions of Helm, bound to the run.
-func (r *run) allFunctions(e *Engine) template.FuncMap {
-	all := sprig.TxtFuncMap()
-	delete(all, "env")
-	delete(all, "expandenv")
-	for name := range strings.FieldsSeq(r.release.functions) {
-		all[name] = func(arguments ...any) (any, error) { return r.release.call(name, arguments...) }
+// maxRecordedAPIs is how many earlier API versions recordAPI keeps besides the latest.
+const maxRecordedAPIs = 256
+
+// buildFuncMap returns the functions that Helm offers to templates: Sprig's functions and Helm's additions.
+// They are bound to this render, so that they can enforce its limits and record its questions about the cluster.
+func (r *run) buildFuncMap(engine *Engine) template.FuncMap {
+	// As in Helm, templates can neither read the environment nor resolve host names.
+	functions := sprig.TxtFuncMap()
+	delete(functions, "env")
+	delete(functions, "expandenv")
+	functions["getHostByName"] = func(string) string { return "" }
+
+	for name := range strings.FieldsSeq(r.release.delegatedFunctions) {
+		functions[name] = func(args ...any) (any, error) { return r.release.callHelmFunction(name, args...) }
 	}
 
-	has, _ := all["has"].(func(any, any) bool)
-	deepCopy, _ := all["mustDeepCopy"].(func(any) (any, error))
-	maps.Copy(all, template.FuncMap{
-		"include":       r.include,
-		"tpl":           r.tpl,
-		"lookup":        r.lookup,
-		noteAPI:         r.noteAPI,
-		"required":      required,
-		"toYaml":        e.yaml,
-		"keys":          sortedKeys,
-		"values":        sortedValues,
-		"deepCopy":      copier{deepCopy}.deepCopy,
-		"mustDeepCopy":  copier{deepCopy}.deepCopy,
-		"fail":          func(message string) (string, error) { return "", refusalError(message) },
-		"getHostByName": func(string) string { return "" },
-		"fromYaml": r.decoder("fromYaml", func(text []byte) ([]byte, error) {
-			return e.fromYAML.convert(text, values.YAMLToJSON)
-		}),
-		"fromJson": r.decoder("fromJson", func(text []byte) ([]byte, error) { return text, nil }),
-		"has": func(needle, list any) bool {
-			if _, ok := list.(common.VersionSet); ok {
-				r.noteAPI(fmt.Sprint(needle))
-			}
-			return has(needle, list)
-		},
+	sprigHas, _ := functions["has"].(func(any, any) bool)
+	has := func(needle, list any) bool {
+		if _, isAPIVersions := list.(common.VersionSet); isAPIVersions {
+			r.recordAPI(fmt.Sprint(needle))
+		}
+		return sprigHas(needle, list)
+	}
+
+	sprigCopy, _ := functions["mustDeepCopy"].(func(any) (any, error))
+	deepCopy := copier{sprigCopy: sprigCopy}.deepCopy
+
+	yamlToJSON := func(text []byte) ([]byte, error) { return engine.fromYAMLCache.convert(text, values.YAMLToJSON) }
+	keepJSON := func(text []byte) ([]byte, error) { return text, nil }
+
+	maps.Copy(functions, template.FuncMap{
+		"include":         r.include,
+		"tpl":             r.tpl,
+		"lookup":          r.lookup,
+		"required":        required,
+		"fail":            fail,
+		"toYaml":          engine.toYAML,
+		"fromYaml":        r.newDecoder("fromYaml", yamlToJSON),
+		"fromJson":        r.newDecoder("fromJson", keepJSON),
+		"keys":            sortedKeys,
+		"values":          sortedValues,
+		"deepCopy":        deepCopy,
+		"mustDeepCopy":    deepCopy,
+		"has":             has,
+		recordAPIFunction: r.recordAPI,
 	})
-	r.watchVolatile(all)
-	budget.Bound(all, r.reserve)
+
+	shiftClock(functions, r.options.ClockOffset)
+	r.recordVolatileCalls(functions)
+	budget.Bound(functions, r.checkLimits)
 	if r.options.Comparable {
-		makeComparable(all, e.yaml)
+		makeComparable(functions, engine.toYAML)
 	}
 
-	return all
+	return functions
 }
 
+// include implements Helm's include, which returns the output of a named template.
 func (r *run) include(name string, data any) (string, error) {
-	t := r.set.Lookup(name)
-	if t == nil {
+	included := r.templates.Lookup(name)
+	if included == nil {
 		return "", fmt.Errorf("template: no template %q associated with template %q", name, rootName)
 	}
-	before := r.lookedUp
-	text, err := r.execute(t, data)
-	if err == nil && strings.Contains(name, "/templates/") && !isPartial(name) {
-		r.lookedUp = before // Another manifest is included for its checksum, which decides nothing.
+
+	calledLookupBefore := r.calledLookup
+	text, err := r.execute(included, data)
+	if err != nil {
+		return text, err
 	}
-	return text, err
+
+	// Charts include another manifest to take its checksum. Its lookups decide nothing in the current file.
+	isManifest := strings.Contains(name, "/templates/") && !isPartial(name)
+	if isManifest {
+		r.calledLookup = calledLookupBefore
+	}
+	return text, nil
 }
 
-func (r *run) tpl(text string, data any) (string, error) {
-	if !strings.Contains(text, "{{") {
-		return withoutNoValue(text), nil
+// tpl implements Helm's tpl, which executes a string as a template.
+func (r *run) tpl(source string, data any) (string, error) {
+	if !strings.Contains(source, "{{") {
+		return stripNoValue(source), nil
 	}
 
-	parsed, err := r.parse(rootName, text)
+	trees, err := r.parse(rootName, source)
 	if err != nil {
 		return "", err
 	}
-	if len(parsed) > 1 { // What the string defines holds only while it runs.
-		outer := r.set
-		defer func() { r.set = outer }()
-		if r.set, err = outer.Clone(); err != nil {
+
+	// Templates that the string defines are visible only while it runs, so they go into a temporary copy of the set.
+	definesTemplates := len(trees) > 1
+	if definesTemplates {
+		original := r.templates
+		temporary, err := original.Clone()
+		if err != nil {
 			return "", fmt.Errorf("copy the templates: %w", err)
 		}
-		if err := parsed.addTo(r.set.Option("missingkey=zero")); err != nil {
+		if err := trees.addTo(temporary.Option("missingkey=zero")); err != nil {
 			return "", err
 		}
+
+		r.templates = temporary
+		defer func() { r.templates = original }()
 	}
 
-	t := r.set.New(rootName)
-	t.Tree = parsed[rootName]
-	text, err = r.execute(t, data)
-	return withoutNoValue(text), err
+	inline := r.templates.New(rootName)
+	inline.Tree = trees[rootName]
+	text, err := r.execute(inline, data)
+	return stripNoValue(text), err
 }
 
+// lookup implements Helm's lookup, and records that the current file depends on the cluster.
 func (r *run) lookup(apiVersion, kind, namespace, name string) map[string]any {
-	r.lookedUp = true
+	r.calledLookup = true
 	return r.options.Lookup(apiVersion, kind, namespace, name)
 }
 
-// maxAPIs is how many of the APIs asked for are remembered.
-const maxAPIs = 256
+// recordAPI adds or moves an API version to the end of Output.APIs. It returns its argument for use in a pipeline.
+func (r *run) recordAPI(api string) string {
+	apis := slices.DeleteFunc(r.output.APIs, func(other string) bool { return other == api })
+	if len(apis) > maxRecordedAPIs {
+		apis = apis[len(apis)-maxRecordedAPIs:]
+	}
 
-func (r *run) noteAPI(api string) string {
-	others := slices.DeleteFunc(r.out.APIs, func(other string) bool { return other == api })
-	r.out.APIs = others[max(0, len(others)-maxAPIs):]
-	r.out.APIs = append(r.out.APIs, api)
+	apis = append(apis, api)
+	r.output.APIs = apis
 	return api
 }
 
+// required implements Helm's required, which stops the render if a value is nil or an empty string.
 func required(message string, value any) (any, error) {
 	if value == nil || value == "" {
 		return nil, refusalError(message)
@@ -121,37 +153,47 @@ func required(message string, value any) (any, error) {
 	return value, nil
 }
 
-// decoder returns fromYaml or fromJson. Helm puts its error message into the result, so bad input is left to it.
-func (r *run) decoder(name string, toJSON func([]byte) ([]byte, error)) func(string) (any, error) {
+// fail implements Helm's fail, which stops the render with the chart's own message.
+func fail(message string) (string, error) {
+	return "", refusalError(message)
+}
+
+// newDecoder returns the implementation of fromYaml or fromJson. toJSON converts the function's input to JSON.
+func (r *run) newDecoder(name string, toJSON func([]byte) ([]byte, error)) func(string) (any, error) {
 	return func(text string) (any, error) {
 		data, err := toJSON([]byte(text))
-		if _, ok := errors.AsType[*values.ExpansionError](err); ok {
+		if _, expandsTooFar := errors.AsType[*values.ExpansionError](err); expandsTooFar {
 			return nil, ErrLimit
 		}
-		out := map[string]any{}
-		if err != nil || json.Unmarshal(data, &out) != nil {
-			return r.release.call(name, text)
+
+		// Helm puts its own error message into the result, so invalid input is left to Helm.
+		decoded := map[string]any{}
+		if err != nil || json.Unmarshal(data, &decoded) != nil {
+			return r.release.callHelmFunction(name, text)
 		}
-		if out == nil && name == "fromYaml" {
-			return map[string]any{}, nil // Helm's fromJson gives a nil map for null; its fromYaml gives one that can be set.
+
+		// For null, Helm's fromJson returns a nil map, but its fromYaml returns a map that accepts new keys.
+		if decoded == nil && name == "fromYaml" {
+			return map[string]any{}, nil
 		}
-		return out, nil
+		return decoded, nil
 	}
 }
 
-// sortedKeys and sortedValues fix an order that Sprig leaves to chance, so that two renders can be compared.
-func sortedKeys(tables ...map[string]any) []string {
-	out := make([]string, 0, len(tables))
-	for _, table := range tables {
-		out = append(out, slices.Sorted(maps.Keys(table))...)
+// sortedKeys replaces Sprig's keys, whose random order would keep two renders from being compared.
+func sortedKeys(dicts ...map[string]any) []string {
+	keys := make([]string, 0, len(dicts))
+	for _, dict := range dicts {
+		keys = append(keys, slices.Sorted(maps.Keys(dict))...)
 	}
-	return out
+	return keys
 }
 
-func sortedValues(table map[string]any) []any {
-	out := make([]any, 0, len(table))
-	for _, key := range sortedKeys(table) {
-		out = append(out, table[key])
+// sortedValues replaces Sprig's values, and returns them in the order of their keys.
+func sortedValues(dict map[string]any) []any {
+	sorted := make([]any, 0, len(dict))
+	for _, key := range sortedKeys(dict) {
+		sorted = append(sorted, dict[key])
 	}
-	return out
+	return sorted
 }

@@ -6,48 +6,59 @@ import (
 	"helm.sh/helm/v3/pkg/engine"
 )
 
-// Helm3 returns the release of a chart whose dependencies are processed.
+// helm3Functions names the less common template functions of Helm 3, which this package does not reimplement.
+const helm3Functions = "toToml fromToml toYamlPretty fromYamlArray fromJsonArray"
+
+// Helm3 returns a Release that renders as Helm 3 does. The chart's dependencies must already be processed, and data
+// must hold Helm's built-in objects, such as .Values and .Release.
 func Helm3(c *chart.Chart, data chartutil.Values) *Release {
-	run := func(c *chart.Chart, template string, data chartutil.Values) error {
-		_, err := engine.Render(withTemplate3(c, template), data)
-		return err //nolint:wrapcheck // the callers reword it
-	}
-	r := &Release{
-		functions: "toToml fromToml toYamlPretty fromYamlArray fromJsonArray",
-		helm:      func(template string) error { return run(c, template, data) },
-		enter: func(dot any, f file) {
-			dot.(chartutil.Values)["Template"] = chartutil.Values{"Name": f.name, "BasePath": f.basePath}
+	releaseObject, _ := data["Release"].(map[string]any)
+
+	release := &Release{
+		releaseObject:      releaseObject,
+		delegatedFunctions: helm3Functions,
+		runInEachChart: func(template string) error {
+			return runInHelm3(c, template, data)
 		},
-		evaluate: func(template string, values map[string]any) error {
-			return run(
-				&chart.Chart{Metadata: &chart.Metadata{Name: "call"}},
-				template,
-				chartutil.Values{"Values": values},
-			)
+		runWithValues: func(template string, values map[string]any) error {
+			emptyChart := &chart.Chart{Metadata: &chart.Metadata{Name: "call"}}
+			return runInHelm3(emptyChart, template, chartutil.Values{"Values": values})
+		},
+		setTemplateObject: func(scope any, f file) {
+			scope.(chartutil.Values)["Template"] = chartutil.Values{"Name": f.name, "BasePath": f.basePath}
 		},
 	}
-	r.about, _ = data["Release"].(map[string]any)
-	r.addChart3(c)
-	return r
+	release.addHelm3Files(c)
+
+	return release
 }
 
-func (r *Release) addChart3(c *chart.Chart) {
-	for _, sub := range c.Dependencies() {
-		r.addChart3(sub)
+// addHelm3Files adds the template files of a chart and of all its subcharts.
+func (r *Release) addHelm3Files(c *chart.Chart) {
+	for _, subchart := range c.Dependencies() {
+		r.addHelm3Files(subchart)
 	}
-	for _, t := range c.Templates {
-		r.add(c.ChartFullPath(), c.Metadata.Type, t.Name, &t.Data)
+	for _, template := range c.Templates {
+		r.addFile(c.ChartFullPath(), c.Metadata.Type, template.Name, &template.Data)
 	}
 }
 
-func withTemplate3(c *chart.Chart, text string) *chart.Chart {
-	out := &chart.Chart{
-		Metadata:  private(c.Metadata),
+// runInHelm3 runs a template in Helm's own engine, once in the chart and once in each subchart.
+// The output is discarded, because the template passes its results back by modifying data.
+func runInHelm3(c *chart.Chart, template string, data chartutil.Values) error {
+	_, err := engine.Render(replaceHelm3Templates(c, template), data)
+	return err //nolint:wrapcheck // the callers reword it
+}
+
+// replaceHelm3Templates returns a copy of a chart in which the chart and each subchart have only the given template.
+func replaceHelm3Templates(c *chart.Chart, template string) *chart.Chart {
+	copied := &chart.Chart{
+		Metadata:  copyMetadata(c.Metadata),
 		Files:     c.Files,
-		Templates: []*chart.File{{Name: "templates/t", Data: []byte(text)}},
+		Templates: []*chart.File{{Name: "templates/t", Data: []byte(template)}},
 	}
-	for _, sub := range c.Dependencies() {
-		out.AddDependency(withTemplate3(sub, text))
+	for _, subchart := range c.Dependencies() {
+		copied.AddDependency(replaceHelm3Templates(subchart, template))
 	}
-	return out
+	return copied
 }

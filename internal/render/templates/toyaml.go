@@ -13,48 +13,61 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// yaml is toYaml. It gives an empty string for what has no YAML form, as in Helm.
-func (e *Engine) yaml(value any) string {
-	w := yamlWriter{library: &e.toYAML}
-	if !w.collection(value, 0) {
-		w.byLibrary(value, 0)
+const (
+	// indentStep is the number of spaces for each level of nesting.
+	indentStep = 2
+	// maxIndent is the indentation beyond which the library takes over, since it detects a value that contains itself.
+	maxIndent = 64
+	// maxWordLength is the longest key that the library writes in the simple form "key: value".
+	maxWordLength = 128
+	// plainIntegerLimit bounds the whole numbers that are written directly. A float64 holds all of them exactly.
+	plainIntegerLimit = 1e15
+)
+
+// toYAML implements the template function toYaml. As in Helm, a value that cannot be marshaled yields "".
+func (e *Engine) toYAML(value any) string {
+	w := yamlWriter{cache: &e.toYAMLCache}
+	if !w.tryWriteCollection(value, 0) {
+		w.writeWithLibrary(value, 0)
 	}
 	if w.err != nil {
 		return ""
 	}
-	return string(bytes.TrimSuffix(w.out, []byte("\n")))
+	return string(bytes.TrimSuffix(w.buf, []byte("\n")))
 }
 
-// yamlWriter writes what Helm's YAML library would. That goes through JSON and two passes of
-// reflection, a third of a GitLab render. Here only nesting, words and whole numbers are written;
-// the library gets each entry that needs any judgment.
+// yamlWriter produces the same bytes as Helm's YAML library, but faster. The library goes through JSON and two
+// passes of reflection, which takes a third of the time of a GitLab render.
+//
+// The writer handles only the simple cases: nesting, plain words and whole numbers. It passes every other entry
+// to the library, such as a string that may need quoting or folding.
 type yamlWriter struct {
-	library *memo
-	out     []byte
-	// afterDash says that the line has its indentation already.
+	// cache holds earlier results of the library.
+	cache *conversionCache
+	buf   []byte
+	// afterDash means that the current line ends in the "- " of a list item, and needs no more indentation.
 	afterDash bool
-	err       error
+	// err is the first error. Writing stops once it is set.
+	err error
 }
 
-// maxIndent is where the library takes over, which notices a value that contains itself.
-const maxIndent = 64
-
-// collection writes a map or list that has entries. It reports false, with nothing written, for any other value.
-func (w *yamlWriter) collection(value any, indent int) bool {
+// tryWriteCollection writes a non-empty map or list. It writes nothing and returns false for any other value, and
+// for a collection that must be left to the library.
+func (w *yamlWriter) tryWriteCollection(value any, indent int) bool {
 	if indent > maxIndent {
 		return false
 	}
 
 	switch v := value.(type) {
 	case map[string]any:
-		keys := orderedWords(v)
+		keys := sortPlainKeys(v)
 		for i := 0; i < len(keys) && w.err == nil; i++ {
-			w.entry(keys[i], v[keys[i]], indent)
+			w.writeMapEntry(keys[i], v[keys[i]], indent)
 		}
 		return len(keys) > 0
 	case []any:
 		for i := 0; i < len(v) && w.err == nil; i++ {
-			w.item(v[i], indent)
+			w.writeListItem(v[i], indent)
 		}
 		return len(v) > 0
 	}
@@ -62,97 +75,124 @@ func (w *yamlWriter) collection(value any, indent int) bool {
 	return false
 }
 
-func (w *yamlWriter) entry(key string, value any, indent int) {
-	start := len(w.out)
-	afterDash := w.afterDash
-	w.beginLine(indent)
-	w.out = append(append(w.out, key...), ':')
-	if text := plainScalar(value); text != "" {
-		w.out = append(append(append(w.out, ' '), text...), '\n')
+func (w *yamlWriter) writeMapEntry(key string, value any, indent int) {
+	start := w.position()
+	w.writeIndent(indent)
+	w.write(key)
+	w.write(":")
+
+	if scalar := formatPlainScalar(value); scalar != "" {
+		w.write(" ")
+		w.write(scalar)
+		w.write("\n")
 		return
 	}
 
-	w.out = append(w.out, '\n')
-	below := indent + 2
+	valueIndent := indent + indentStep
 	if _, isList := value.([]any); isList {
-		below = indent
+		valueIndent = indent // The library does not indent a list below its key.
 	}
-	if !w.collection(value, below) {
-		w.out = w.out[:start]
-		w.afterDash = afterDash
-		w.byLibrary(map[string]any{key: value}, indent)
+
+	w.write("\n")
+	if !w.tryWriteCollection(value, valueIndent) {
+		w.rewind(start)
+		w.writeWithLibrary(map[string]any{key: value}, indent)
 	}
 }
 
-func (w *yamlWriter) item(value any, indent int) {
-	start := len(w.out)
-	afterDash := w.afterDash
-	w.beginLine(indent)
-	w.out = append(w.out, "- "...)
-	if text := plainScalar(value); text != "" {
-		w.out = append(append(w.out, text...), '\n')
+func (w *yamlWriter) writeListItem(value any, indent int) {
+	start := w.position()
+	w.writeIndent(indent)
+	w.write("- ")
+
+	if scalar := formatPlainScalar(value); scalar != "" {
+		w.write(scalar)
+		w.write("\n")
 		return
 	}
 
 	w.afterDash = true
-	if !w.collection(value, indent+2) {
-		w.out = w.out[:start]
-		w.afterDash = afterDash
-		w.byLibrary([]any{value}, indent)
+	if !w.tryWriteCollection(value, indent+indentStep) {
+		w.rewind(start)
+		w.writeWithLibrary([]any{value}, indent)
 	}
 }
 
-func (w *yamlWriter) beginLine(indent int) {
-	for i := 0; i < indent && !w.afterDash; i++ {
-		w.out = append(w.out, ' ')
-	}
-	w.afterDash = false
-}
-
-// byLibrary writes a value at an indentation. Where long texts are folded depends on that, so the
-// value is put into as many maps.
-func (w *yamlWriter) byLibrary(value any, indent int) {
-	levels := indent / 2
+// writeWithLibrary has the YAML library write a value. The library folds long strings by column, so the value is
+// wrapped in dummy maps until it has the right indentation. The lines of those maps are removed afterwards.
+func (w *yamlWriter) writeWithLibrary(value any, indent int) {
+	wrappers := indent / indentStep
 	if _, isList := value.([]any); isList && indent > 0 {
-		levels++ // A list is not indented below its key.
+		wrappers++ // The library does not indent a list below its key.
 	}
-
-	for range levels {
+	for range wrappers {
 		value = map[string]any{"a": value}
 	}
 
-	text, err := json.Marshal(value)
-	if err == nil {
-		text, err = w.library.convert(text, yaml.JSONToYAML)
+	jsonText, err := json.Marshal(value)
+	if err != nil {
+		w.err = fmt.Errorf("write YAML: %w", err)
+		return
 	}
+	yamlText, err := w.cache.convert(jsonText, yaml.JSONToYAML)
 	if err != nil {
 		w.err = fmt.Errorf("write YAML: %w", err)
 		return
 	}
 
-	for range levels {
-		_, text, _ = bytes.Cut(text, []byte("\n"))
+	for range wrappers {
+		_, yamlText, _ = bytes.Cut(yamlText, []byte("\n"))
 	}
-
-	w.beginLine(indent)
-	w.out = append(w.out, text[indent:]...)
+	w.writeIndent(indent)
+	w.buf = append(w.buf, yamlText[indent:]...)
 }
 
-// plainScalar returns the text of a value that has one short form, and else nothing.
-func plainScalar(value any) string {
+func (w *yamlWriter) writeIndent(indent int) {
+	if w.afterDash {
+		w.afterDash = false
+		return
+	}
+	for range indent {
+		w.buf = append(w.buf, ' ')
+	}
+}
+
+func (w *yamlWriter) write(text string) {
+	w.buf = append(w.buf, text...)
+}
+
+// writerPosition is a state that the writer returns to when an entry turns out to need the library.
+type writerPosition struct {
+	length    int
+	afterDash bool
+}
+
+func (w *yamlWriter) position() writerPosition {
+	return writerPosition{length: len(w.buf), afterDash: w.afterDash}
+}
+
+func (w *yamlWriter) rewind(position writerPosition) {
+	w.buf = w.buf[:position.length]
+	w.afterDash = position.afterDash
+}
+
+// formatPlainScalar returns the YAML of a value that has one short form, such as true, -3 or {}.
+// It returns an empty string for all other values.
+func formatPlainScalar(value any) string {
 	switch v := value.(type) {
 	case nil:
 		return "null"
 	case bool:
 		return strconv.FormatBool(v)
 	case float64:
-		if v == math.Trunc(v) && math.Abs(v) < 1e15 {
+		if v == math.Trunc(v) && math.Abs(v) < plainIntegerLimit {
 			return strconv.FormatInt(int64(v), 10)
 		}
 	case string:
 		if v == "" {
 			return `""`
-		} else if isWord(v) {
+		}
+		if isPlainWord(v) {
 			return v
 		}
 	case map[string]any:
@@ -168,58 +208,78 @@ func plainScalar(value any) string {
 	return ""
 }
 
-// isWord reports whether a text needs no quotes, as a value and as a key.
-func isWord(text string) bool {
-	const maxKey = 128
-	if text == "" || len(text) > maxKey || !isLetter(text[0]) {
+// isPlainWord reports whether a text certainly needs no quotes, either as a value or as a key.
+func isPlainWord(text string) bool {
+	if text == "" || len(text) > maxWordLength || !isLetter(text[0]) {
 		return false
 	}
+
 	for _, c := range []byte(text) {
-		if !isLetter(c) && !isDigit(c) && c != '_' && c != '.' && c != '/' && c != '-' {
+		isAllowed := isLetter(c) || isDigit(c) || c == '_' || c == '.' || c == '/' || c == '-'
+		if !isAllowed {
 			return false
 		}
 	}
-	return len(text) > len("false") ||
-		!slices.Contains([]string{"y", "yes", "true", "on", "n", "no", "false", "off", "null"}, strings.ToLower(text))
+
+	return !isYAMLKeyword(text)
 }
 
-func isLetter(c byte) bool { return 'a' <= c|0x20 && c|0x20 <= 'z' }
+// isYAMLKeyword reports whether YAML 1.1 may read an unquoted word as a boolean or as null, like "No".
+func isYAMLKeyword(word string) bool {
+	const longestKeyword = len("false")
+	if len(word) > longestKeyword {
+		return false
+	}
 
-func isDigit(c byte) bool { return '0' <= c && c <= '9' }
+	switch strings.ToLower(word) {
+	case "y", "yes", "true", "on", "n", "no", "false", "off", "null":
+		return true
+	}
+	return false
+}
 
-// orderedWords returns the keys of a map in the library's order, which has letters last. It is nil
-// unless all are words, and no number decides their order.
-func orderedWords(table map[string]any) []string {
-	keys := make([]string, 0, len(table))
-	for key := range table {
-		if !isWord(key) {
+// sortPlainKeys returns the keys of a map in the library's order. It returns nil if the map must be left to the
+// library, because a key is not a plain word or because the order depends on numbers inside the keys.
+func sortPlainKeys(dict map[string]any) []string {
+	keys := make([]string, 0, len(dict))
+	for key := range dict {
+		if !isPlainWord(key) {
 			return nil
 		}
 		keys = append(keys, key)
 	}
 
-	byNumber := false
+	needsNumericOrder := false
 	slices.SortFunc(keys, func(a, b string) int {
-		i := 0
-		for i < min(len(a), len(b)) && a[i] == b[i] {
-			i++
-		}
-
-		switch {
-		case i == min(len(a), len(b)):
-			return len(a) - len(b)
-		case isLetter(a[i]) && !isLetter(b[i]):
-			return 1
-		case isLetter(b[i]) && !isLetter(a[i]):
-			return -1
-		}
-
-		byNumber = byNumber || isDigit(a[i]) || isDigit(b[i])
-		return cmp.Compare(a[i], b[i])
+		order, decidedByDigit := compareKeys(a, b)
+		needsNumericOrder = needsNumericOrder || decidedByDigit
+		return order
 	})
-	if byNumber {
+	if needsNumericOrder {
 		return nil
 	}
 
 	return keys
 }
+
+// compareKeys orders two keys by their first differing byte. As in the library, letters follow all other bytes.
+// If a digit decides, the order is unreliable, because the library compares whole numbers.
+func compareKeys(a, b string) (order int, decidedByDigit bool) {
+	for i := range min(len(a), len(b)) {
+		switch {
+		case a[i] == b[i]:
+			continue
+		case isLetter(a[i]) && !isLetter(b[i]):
+			return 1, false
+		case isLetter(b[i]) && !isLetter(a[i]):
+			return -1, false
+		default:
+			return cmp.Compare(a[i], b[i]), isDigit(a[i]) || isDigit(b[i])
+		}
+	}
+	return len(a) - len(b), false
+}
+
+func isLetter(c byte) bool { return ('a' <= c && c <= 'z') || ('A' <= c && c <= 'Z') }
+
+func isDigit(c byte) bool { return '0' <= c && c <= '9' }

@@ -64,7 +64,7 @@ func TestToYAMLWritesWhatHelmsLibraryDoes(t *testing.T) {
 	var e Engine
 	for i, value := range all {
 		text, _ := yaml.Marshal(value)
-		if got, want := e.yaml(value), strings.TrimSuffix(string(text), "\n"); got != want {
+		if got, want := e.toYAML(value), strings.TrimSuffix(string(text), "\n"); got != want {
 			t.Fatalf("value %d: got\n%s\nwant\n%s", i, got, want)
 		}
 	}

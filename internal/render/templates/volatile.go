@@ -9,33 +9,44 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/budget"
 )
 
-func (r *run) watchVolatile(all template.FuncMap) {
-	if now, ok := all["now"].(func() time.Time); ok && r.options.ClockOffset != 0 {
-		all["now"] = func() time.Time { return now().Add(r.options.ClockOffset) }
-	}
+// recordVolatileCalls wraps the volatile template functions, so that calling any of them sets Output.Volatile.
+// A function is volatile if it depends on randomness or on the clock, like randAlpha and now.
+func (r *run) recordVolatileCalls(functions template.FuncMap) {
+	markVolatile := func([]reflect.Value) { r.output.Volatile = true }
 	for name := range strings.FieldsSeq(budget.Volatile) {
-		all[name] = budget.Preceded(all[name], func([]reflect.Value) { r.out.Volatile = true })
+		functions[name] = budget.Preceded(functions[name], markVolatile)
 	}
 }
 
-// makeComparable replaces the volatile functions by constant ones. Checksums too: charts take them
-// of all values, used or not.
-func makeComparable(all template.FuncMap, toYAML func(any) string) {
-	constant := strings.Repeat("0", 64)
+// shiftClock adds an offset to the result of the template function now.
+func shiftClock(functions template.FuncMap, offset time.Duration) {
+	now, ok := functions["now"].(func() time.Time)
+	if ok && offset != 0 {
+		functions["now"] = func() time.Time { return now().Add(offset) }
+	}
+}
+
+// makeComparable replaces the volatile functions with deterministic ones, so that two renders differ only where
+// the chart uses a changed value. Checksums become constant too: charts take a checksum of all their values,
+// which would make every value look used.
+func makeComparable(functions template.FuncMap, toYAML func(any) string) {
+	const sha256HexLength = 64
+	placeholder := strings.Repeat("0", sha256HexLength)
+
 	for name := range strings.FieldsSeq(budget.RandomOfLength + " sha1sum sha256sum sha512sum adler32sum") {
-		all[name] = func(any) string { return constant }
+		functions[name] = func(any) string { return placeholder }
 	}
 
+	// These results include the arguments, so that a value such as the password for htpasswd still counts as used.
 	for name := range strings.FieldsSeq(budget.RandomStrings) {
-		all[name] = func(arguments ...any) string { return constant + toYAML(arguments) }
+		functions[name] = func(args ...any) string { return placeholder + toYAML(args) }
 	}
-
 	for name := range strings.FieldsSeq(budget.Certificates + " buildCustomCert") {
-		all[name] = func(arguments ...any) map[string]any {
-			return map[string]any{"Cert": toYAML(arguments), "Key": constant}
+		functions[name] = func(args ...any) map[string]any {
+			return map[string]any{"Cert": toYAML(args), "Key": placeholder}
 		}
 	}
 
-	all["randInt"] = func(lowest, _ int) int { return lowest }
-	all["now"] = func() time.Time { return time.Unix(0, 0) }
+	functions["randInt"] = func(lowest, _ int) int { return lowest }
+	functions["now"] = func() time.Time { return time.Unix(0, 0) }
 }
