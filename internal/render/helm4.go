@@ -16,58 +16,53 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/render/templates"
 )
 
-// executeHelm4 runs the templates with the steps of Helm 4. After a template fails, the output
-// still says what was asked.
+// executeHelm4 runs the chart's templates as Helm 4 does, which is how Flux, Argo CD and Kustomize render.
+// If a template fails, the output still lists the lookups and API versions that the templates asked for.
 func (p *Prepared) executeHelm4(ctx context.Context, req Request) (output, error) {
 	pristine, err := p.helm4()
 	if err != nil {
 		return output{}, &Error{Kind: Internal, Text: err.Error(), Cause: err}
 	}
-	c, data, err := p.helm4Data(req, pristine)
+
+	processed, data, err := p.helm4Data(req, pristine)
 	if err != nil {
 		return output{}, err
 	}
-	return p.runTemplates(ctx, req, templates.Helm4(ctx, c, data), asHelm3(c))
+
+	release := templates.Helm4(ctx, processed, data)
+	return p.runTemplates(ctx, req, release, asHelm3(processed))
 }
 
-// helm4Data returns the chart with its enabled subcharts, and what its templates see.
+// helm4Data validates a request and prepares it for rendering. It returns a copy of the pristine chart without
+// the disabled subcharts, and the template data, such as .Values, .Release and .Capabilities.
 func (p *Prepared) helm4Data(req Request, pristine *chart4.Chart) (*chart4.Chart, common.Values, error) {
 	if chartutil4.ValidateReleaseName(req.Release.Name) != nil {
-		return nil, nil, &Error{
-			Kind: Input,
-			Text: fmt.Sprintf(
-				`invalid release name %q (%d characters): Helm allows at most 53 lowercase letters, digits, "-" and "."`,
-				req.Release.Name,
-				len(req.Release.Name),
-			),
-		}
+		return nil, nil, invalidReleaseName(req.Release.Name)
 	}
 
-	version, err := common.ParseKubeVersion(req.Capabilities.KubeVersion)
+	kubeVersion, err := common.ParseKubeVersion(req.Capabilities.KubeVersion)
 	if err != nil {
-		return nil, nil, &Error{
-			Kind:  Input,
-			Text:  fmt.Sprintf("invalid Kubernetes version %q", req.Capabilities.KubeVersion),
-			Cause: err,
-		}
+		text := fmt.Sprintf("invalid Kubernetes version %q", req.Capabilities.KubeVersion)
+		return nil, nil, &Error{Kind: Input, Text: text, Cause: err}
 	}
-	if err := installable(p.pristine, version.String()); err != nil {
+	if err := installable(p.pristine, kubeVersion.String()); err != nil {
 		return nil, nil, err
 	}
 
-	c, err := p.processed4.Get(req.Values, func(map[string]any) (*chart4.Chart, error) {
-		c := copyChart4(pristine)
-		return c, chartutil4.ProcessDependencies(c, req.Values)
+	processed, err := p.processed4.Get(req.Values, func(map[string]any) (*chart4.Chart, error) {
+		copied := copyChart4(pristine)
+		return copied, chartutil4.ProcessDependencies(copied, req.Values)
 	})
 	if err != nil {
-		return nil, nil, explainValues(asHelm3(c), err)
+		return nil, nil, explainValues(asHelm3(processed), err)
 	}
 
 	capabilities := common.DefaultCapabilities.Copy()
-	capabilities.KubeVersion = *version
+	capabilities.KubeVersion = *kubeVersion
 	capabilities.APIVersions = req.Capabilities.APIVersions
-	// The SDK names no patch version, and charts match the three numbers of a released Helm.
+	// The SDK's version has no patch number, but charts expect the three numbers of a released Helm.
 	capabilities.HelmVersion.Version += ".0"
+
 	options := common.ReleaseOptions{
 		Name:      req.Release.Name,
 		Namespace: req.Release.Namespace,
@@ -75,68 +70,91 @@ func (p *Prepared) helm4Data(req Request, pristine *chart4.Chart) (*chart4.Chart
 		IsInstall: req.Revision <= 1,
 		IsUpgrade: req.Revision > 1,
 	}
-	data, err := commonutil.ToRenderValuesWithSchemaValidation(c, req.Values, options, capabilities, true)
+
+	const skipSchema = true // The values schema is checked separately from rendering.
+	data, err := commonutil.ToRenderValuesWithSchemaValidation(processed, req.Values, options, capabilities, skipSchema)
 	if err != nil {
-		return nil, nil, explainValues(asHelm3(c), err)
+		return nil, nil, explainValues(asHelm3(processed), err)
 	}
 
-	return c, data, nil
+	return processed, data, nil
 }
 
-// asHelm4 converts a loaded chart, which saves parsing it a second time.
-func asHelm4(c *helmchart.Chart) (*chart4.Chart, error) {
-	out := &chart4.Chart{Values: chart.Helm4Defaults(c)}
-	metadata, err := json.Marshal(c.Metadata)
-	if err == nil {
-		err = json.Unmarshal(metadata, &out.Metadata)
-	}
+func invalidReleaseName(name string) error {
+	const format = `invalid release name %q (%d characters): ` +
+		`Helm allows at most 53 lowercase letters, digits, "-" and "."`
+	return &Error{Kind: Input, Text: fmt.Sprintf(format, name, len(name))}
+}
+
+// asHelm4 converts a chart that Helm 3 has loaded to the type of Helm 4, which saves parsing it a second time.
+func asHelm4(source *helmchart.Chart) (*chart4.Chart, error) {
+	converted := &chart4.Chart{Values: chart.Helm4Defaults(source)}
+
+	// Both metadata types describe Chart.yaml, so JSON converts between them.
+	metadata, err := json.Marshal(source.Metadata)
 	if err != nil {
-		return nil, fmt.Errorf("convert Chart.yaml of %s: %w", c.Name(), err)
+		return nil, fmt.Errorf("convert Chart.yaml of %s: %w", source.Name(), err)
+	}
+	if err := json.Unmarshal(metadata, &converted.Metadata); err != nil {
+		return nil, fmt.Errorf("convert Chart.yaml of %s: %w", source.Name(), err)
 	}
 
-	for _, f := range c.Templates {
-		out.Templates = append(out.Templates, &common.File{Name: f.Name, Data: f.Data})
+	for _, file := range source.Templates {
+		converted.Templates = append(converted.Templates, &common.File{Name: file.Name, Data: file.Data})
+	}
+	for _, file := range source.Files {
+		converted.Files = append(converted.Files, &common.File{Name: file.Name, Data: file.Data})
 	}
 
-	for _, f := range c.Files {
-		out.Files = append(out.Files, &common.File{Name: f.Name, Data: f.Data})
-	}
-
-	for _, sub := range c.Dependencies() {
-		converted, err := asHelm4(sub)
+	for _, subchart := range source.Dependencies() {
+		convertedSubchart, err := asHelm4(subchart)
 		if err != nil {
 			return nil, err
 		}
-		out.AddDependency(converted)
+		converted.AddDependency(convertedSubchart)
 	}
 
-	return out, nil
+	return converted, nil
 }
 
-// asHelm3 returns the names and files of a processed chart in the type that the rest of this package reads.
-func asHelm3(c *chart4.Chart) *helmchart.Chart {
-	out := &helmchart.Chart{Metadata: &helmchart.Metadata{Name: c.Name(), AppVersion: c.AppVersion()}}
-	for _, f := range c.Templates {
-		out.Templates = append(out.Templates, &helmchart.File{Name: f.Name, Data: f.Data})
+// asHelm3 converts a chart back to the type of Helm 3, which the rest of this package reads.
+// It keeps only the name, the app version, the files and the subcharts.
+func asHelm3(source *chart4.Chart) *helmchart.Chart {
+	converted := &helmchart.Chart{
+		Metadata: &helmchart.Metadata{Name: source.Name(), AppVersion: source.AppVersion()},
 	}
-	for _, f := range c.Files {
-		out.Files = append(out.Files, &helmchart.File{Name: f.Name, Data: f.Data})
+
+	for _, file := range source.Templates {
+		converted.Templates = append(converted.Templates, &helmchart.File{Name: file.Name, Data: file.Data})
 	}
-	for _, sub := range c.Dependencies() {
-		out.AddDependency(asHelm3(sub))
+	for _, file := range source.Files {
+		converted.Files = append(converted.Files, &helmchart.File{Name: file.Name, Data: file.Data})
 	}
-	return out
+	for _, subchart := range source.Dependencies() {
+		converted.AddDependency(asHelm3(subchart))
+	}
+
+	return converted
 }
 
-// copyChart4 copies what dependency processing changes, as copyChart does.
-func copyChart4(c *chart4.Chart) *chart4.Chart {
-	out := &chart4.Chart{Metadata: new(*c.Metadata), Templates: c.Templates, Values: c.Values, Files: c.Files}
-	out.Metadata.Dependencies = slices.Clone(c.Metadata.Dependencies)
-	for i, dependency := range c.Metadata.Dependencies {
-		out.Metadata.Dependencies[i] = new(*dependency)
+// copyChart4 copies the parts of a chart that Helm's ProcessDependencies modifies: the metadata and the subcharts.
+// Templates, files and default values are shared with the source.
+func copyChart4(source *chart4.Chart) *chart4.Chart {
+	metadata := *source.Metadata
+	metadata.Dependencies = slices.Clone(metadata.Dependencies)
+	for i, dependency := range metadata.Dependencies {
+		metadata.Dependencies[i] = new(*dependency)
 	}
-	for _, sub := range c.Dependencies() {
-		out.AddDependency(copyChart4(sub))
+
+	copied := &chart4.Chart{
+		Metadata:  &metadata,
+		Templates: source.Templates,
+		Values:    source.Values,
+		Files:     source.Files,
 	}
-	return out
+	for _, subchart := range source.Dependencies() {
+		copied.AddDependency(copyChart4(subchart))
+	}
+
+	return copied
 }

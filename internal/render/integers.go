@@ -6,32 +6,41 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Integer is a number that "helm --set" gives to the templates as an int64. Any other number is a
-// float64, which they print as 1e+06.
+// Integer is a chart value that must reach the templates as an int64, as a number from "helm --set" does.
+// All other numbers are float64. The type shows in the output: a template prints the float 1000000 as 1e+06.
 type Integer struct {
-	Path  values.Path
+	// Path locates the number in the chart values.
+	Path values.Path
+	// Value is the exact number, which a float64 may have rounded.
 	Value int64
 }
 
-// RestoreIn gives the number its type in a tree of values, unless the tree has something else than
-// a whole number there.
+// RestoreIn converts the float64 at i.Path in tree back to an int64.
+// It does nothing unless the tree has a whole number at that path.
 func (i Integer) RestoreIn(tree map[string]any) {
-	found, _ := values.Lookup(tree, i.Path)
-	number, isNumber := found.(float64)
-	if number != float64(i.Value) { // A trial or an earlier revision has another value.
-		i.Value = int64(number)
-	}
-	if !isNumber || number != float64(i.Value) {
+	number, isNumber := values.At(tree, i.Path...).(float64)
+	if !isNumber {
 		return
 	}
 
-	last := len(i.Path) - 1
-	parent, _ := values.Lookup(tree, i.Path[:last])
-	switch parent := parent.(type) {
+	// A trial render or an earlier revision can have a different number at the path. That number is kept.
+	integer := i.Value
+	if number != float64(integer) {
+		integer = int64(number)
+	}
+
+	isWhole := number == float64(integer)
+	if !isWhole {
+		return
+	}
+
+	parentPath := i.Path[:len(i.Path)-1]
+	key := i.Path[len(i.Path)-1]
+	switch parent := values.At(tree, parentPath...).(type) {
 	case map[string]any:
-		parent[i.Path[last]] = i.Value
+		parent[key] = integer
 	case []any:
-		index, _ := strconv.Atoi(i.Path[last]) // Lookup has found the item.
-		parent[index] = i.Value
+		index, _ := strconv.Atoi(key) // The number was found at this index, so the index is valid.
+		parent[index] = integer
 	}
 }

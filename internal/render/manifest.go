@@ -5,31 +5,40 @@ import (
 	"unicode"
 )
 
-// manifest returns the documents of a rendered file as Helm sends them to the cluster: each ends in
-// a newline, which a block scalar at its end keeps. Helm 3 trims the white space before that
-// newline, and Helm 4 does not.
+// manifest splits the output of a template into the YAML documents that Helm sends to the cluster.
+//
+// Helm appends a newline to each document. Helm 3 trims trailing white space first, and Helm 4 does not.
+// This matters when a document ends in a block scalar, because the white space can become part of its value.
 func manifest(text string, helm4 bool) []string {
-	if !helm4 {
-		parts := splitDocuments(text)
-		for i := range parts {
-			parts[i] += "\n"
-		}
-		return parts
+	if helm4 {
+		return splitManifestHelm4(text)
 	}
 
-	var parts []string
-	text = "\n" + strings.TrimLeftFunc(text, unicode.IsSpace)
-	for found := true; found; {
-		var part string
-		part, text, found = strings.Cut(text, "\n---")
-		if found {
-			part += "\n"
+	docs := splitDocuments(text)
+	for i := range docs {
+		docs[i] += "\n"
+	}
+	return docs
+}
+
+// splitManifestHelm4 splits a text at every "---" that starts a line, and drops blank documents.
+func splitManifestHelm4(text string) []string {
+	// The added newline lets a separator on the first line match too.
+	remaining := "\n" + strings.TrimLeftFunc(text, unicode.IsSpace)
+
+	var docs []string
+	for remaining != "" {
+		doc, rest, hasSeparator := strings.Cut(remaining, "\n---")
+		if hasSeparator {
+			doc += "\n" // The newline before the separator belongs to the document.
 		}
-		part = strings.TrimLeftFunc(part, unicode.IsSpace)
-		if part != "" {
-			parts = append(parts, part+"\n")
+
+		doc = strings.TrimLeftFunc(doc, unicode.IsSpace)
+		if doc != "" {
+			docs = append(docs, doc+"\n")
 		}
+		remaining = rest
 	}
 
-	return parts
+	return docs
 }

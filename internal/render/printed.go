@@ -12,49 +12,61 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// PrintFlags are the flags of "helm template" that choose what it prints.
-type PrintFlags struct {
-	IncludeCRDs, NoHooks, SkipTests bool
-}
-
-// Printed is a text that "helm template" prints: a document of a template, or a file of a crds folder.
+// Printed is one piece of the output of "helm template": a YAML document from a template, or a file from a crds
+// folder. A program such as Kustomize transforms these texts, and Result.With takes the transformed objects back.
 type Printed struct {
-	Template, Text string
-	IsDefinition   bool
+	// Template is the path of the template or CRD file.
+	Template string
+	// Text is the YAML as Helm prints it.
+	Text string
+	// IsDefinition marks a file from a crds folder.
+	IsDefinition bool
 }
 
-// Rebuilt is what another program has made of an object in a Printed text.
+// PrintFlags are the flags of "helm template" that select its output.
+type PrintFlags struct {
+	IncludeCRDs bool // --include-crds
+	NoHooks     bool // --no-hooks
+	SkipTests   bool // --skip-tests
+}
+
+// Rebuilt is an object from a Printed text after another program has transformed it.
 type Rebuilt struct {
+	// Object is the transformed object.
 	Object map[string]any
-	From   Printed
-	// Was names the object in that text.
+	// From is the text that contained the original object.
+	From Printed
+	// Was identifies the original object, whose name or namespace may differ.
 	Was object.Ref
 }
 
-// Rename is an object that another program has given a new name or namespace.
+// Rename records that a transformation changed the name or namespace of an object.
 type Rename struct {
 	From, To object.Ref
 }
 
-// printed returns the texts of a render whose documents could all be read.
-func (flags PrintFlags) printed(out output, helm4 bool) []Printed {
+// printed returns the texts that "helm template" prints with these flags.
+// The caller must have checked that all rendered documents can be decoded.
+func (flags PrintFlags) printed(rendered output, helm4 bool) []Printed {
 	var texts []Printed
 	if flags.IncludeCRDs {
-		for _, file := range out.chart.CRDObjects() {
+		for _, crd := range rendered.chart.CRDObjects() {
 			texts = append(texts, Printed{
-				Template:     file.Filename,
-				Text:         string(file.File.Data) + "\n",
+				Template:     crd.Filename,
+				Text:         string(crd.File.Data) + "\n",
 				IsDefinition: true,
 			})
 		}
 	}
 
-	for _, name := range slices.Sorted(maps.Keys(out.Files)) {
-		if strings.HasPrefix(path.Base(name), "_") {
+	for _, name := range slices.Sorted(maps.Keys(rendered.Files)) {
+		isPartial := strings.HasPrefix(path.Base(name), "_")
+		if isPartial {
 			continue
 		}
-		for _, text := range manifest(out.Files[name], helm4) {
-			if flags.prints(text) {
+
+		for _, text := range manifest(rendered.Files[name], helm4) {
+			if flags.shouldPrint(text) {
 				texts = append(texts, Printed{Template: name, Text: text})
 			}
 		}
@@ -63,58 +75,82 @@ func (flags PrintFlags) printed(out output, helm4 bool) []Printed {
 	return texts
 }
 
-// prints is false for the hooks that Helm leaves out.
-func (flags PrintFlags) prints(text string) bool {
+// shouldPrint reports whether Helm prints a document. Helm omits the hooks that a flag excludes, and hooks with
+// an unknown event.
+func (flags PrintFlags) shouldPrint(text string) bool {
+	// Most documents are not hooks, and need not be decoded.
 	if !strings.Contains(text, helm.AnnotationHook) {
 		return true
 	}
-	content, _, _ := decodeDocument(text) // It was read before.
-	u := &unstructured.Unstructured{Object: content}
-	_, unknown, isHook := hookOf(u)
+
+	content, _, _ := decodeDocument(text) // The render has already decoded this text without an error.
+	obj := &unstructured.Unstructured{Object: content}
+	_, unknownEvents, isHook := hookOf(obj)
 	if !isHook {
 		return true
 	}
-	return len(unknown) == 0 && !flags.NoHooks && (!flags.SkipTests || !isTest(u))
+	if flags.NoHooks || len(unknownEvents) > 0 {
+		return false
+	}
+
+	isSkippedTest := flags.SkipTests && isTest(obj)
+	return !isSkippedTest
 }
 
-// With returns the render with the objects that a program has made of its Printed texts.
+// With returns a copy of the result whose objects, hooks and CRDs are replaced by the transformed objects.
 func (r Result) With(objects []Rebuilt) (Result, error) {
 	var docs []document
-	var definitions []Rebuilt
-	var renamed []Rename
-	kept := map[object.Ref]bool{}
-	for _, o := range objects {
-		kept[o.Was] = true
-		if ref := object.RefOf(&unstructured.Unstructured{Object: o.Object}); ref != o.Was {
-			renamed = append(renamed, Rename{From: o.Was, To: ref})
-		}
-		if o.From.IsDefinition {
-			definitions = append(definitions, o)
+	var crds []Rebuilt
+	for _, rebuilt := range objects {
+		if rebuilt.From.IsDefinition {
+			crds = append(crds, rebuilt)
 		} else {
-			docs = append(docs, document{template: o.From.Template, content: o.Object})
+			docs = append(docs, document{template: rebuilt.From.Template, content: rebuilt.Object})
 		}
 	}
+
+	r.Renamed = findRenames(objects)
+	r.Warnings = dropObsoleteWarnings(r.Warnings, objects)
 
 	split, err := splitHooks(Request{Helm4: true, KeepNulls: true}, docs)
 	if err != nil {
 		return Result{}, err
 	}
-
 	r.Objects = split.Objects
 	r.Hooks = split.Hooks
 	r.Templates = split.Templates
-	r.Renamed = renamed
+
 	r.Definitions = nil
-	for _, o := range definitions {
-		u := &unstructured.Unstructured{Object: o.Object}
-		object.DropNulls(u)
-		r.Definitions = append(r.Definitions, u)
-		r.Templates[object.RefOf(u)] = o.From.Template
+	for _, rebuilt := range crds {
+		crd := &unstructured.Unstructured{Object: rebuilt.Object}
+		object.DropNulls(crd)
+		r.Definitions = append(r.Definitions, crd)
+		r.Templates[object.RefOf(crd)] = rebuilt.From.Template
+	}
+	object.SortInstall(r.Definitions)
+
+	return r, nil
+}
+
+func findRenames(objects []Rebuilt) []Rename {
+	var renames []Rename
+	for _, rebuilt := range objects {
+		ref := object.RefOf(&unstructured.Unstructured{Object: rebuilt.Object})
+		if ref != rebuilt.Was {
+			renames = append(renames, Rename{From: rebuilt.Was, To: ref})
+		}
+	}
+	return renames
+}
+
+// dropObsoleteWarnings returns a copy of the warnings without the duplicate keys of objects that were removed.
+func dropObsoleteWarnings(warnings []Warning, remaining []Rebuilt) []Warning {
+	stillExists := map[object.Ref]bool{}
+	for _, rebuilt := range remaining {
+		stillExists[rebuilt.Was] = true
 	}
 
-	object.SortInstall(r.Definitions)
-	r.Warnings = slices.DeleteFunc(slices.Clone(r.Warnings), func(w Warning) bool {
-		return w.Reason == DuplicateKey && !kept[w.Object]
+	return slices.DeleteFunc(slices.Clone(warnings), func(warning Warning) bool {
+		return warning.Reason == DuplicateKey && !stillExists[warning.Object]
 	})
-	return r, nil
 }

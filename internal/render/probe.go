@@ -9,25 +9,39 @@ import (
 	"slices"
 )
 
-// Probe returns a digest of what the templates write for a request, with random values, the time
-// and checksums held constant. Two requests have the same digest if the values in which they differ
-// have no effect. It is cheaper than Render, since nothing is decoded.
+// Probe returns a digest of the chart's output for a request. Callers use it to find out whether a value has any
+// effect: if two requests have the same digest, the values in which they differ do not affect the output.
+//
+// Random values, the time and checksums are held constant. Probe is cheaper than Render, because it does not
+// decode the output.
 func (p *Prepared) Probe(ctx context.Context, req Request) (string, error) {
-	req = isolate(req)
+	req = isolate(req) // Templates can modify their values, so they get a copy.
 	req.probe = true
+
 	return interruptible(ctx, func() (string, error) {
-		out, err := p.execute(ctx, req)
+		rendered, err := p.execute(ctx, req)
 		if err != nil {
 			return "", err
 		}
-		sum := sha256.New()
-		for _, name := range slices.Sorted(maps.Keys(out.Files)) {
-			_, _ = fmt.Fprintf(sum, "%q %d %s", name, len(out.Files[name]), out.Files[name])
-		}
-		for _, crd := range out.chart.CRDObjects() {
-			_, _ = fmt.Fprintf(sum, "%q", crd.Filename)
-		}
-		_, _ = fmt.Fprint(sum, out.lookups)
-		return hex.EncodeToString(sum.Sum(nil)), nil
+		return hashOutput(rendered), nil
 	})
+}
+
+// hashOutput hashes the rendered files, the names of the CRD files and the lookups that the templates made.
+// Write errors are ignored, because writing to a hash never fails.
+func hashOutput(rendered output) string {
+	hash := sha256.New()
+
+	for _, name := range slices.Sorted(maps.Keys(rendered.Files)) {
+		text := rendered.Files[name]
+		_, _ = fmt.Fprintf(hash, "%q %d %s", name, len(text), text)
+	}
+
+	// CRD files are not templated, so values can only switch them on or off with their subchart.
+	for _, crd := range rendered.chart.CRDObjects() {
+		_, _ = fmt.Fprintf(hash, "%q", crd.Filename)
+	}
+	_, _ = fmt.Fprint(hash, rendered.lookups)
+
+	return hex.EncodeToString(hash.Sum(nil))
 }

@@ -10,30 +10,39 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
-// TakeOver gives the token of a run to the hooks that carry an earlier token of the same run, so
-// that none of them runs again.
-func TakeOver(ctx context.Context, c client.Client, run Run, hooks []render.Hook, earlier string) error {
+// TakeOver keeps Helm hooks from running a second time when the token of their run changes.
+//
+// Each hook object is annotated with the token of the run that created it, and a different token makes the hook
+// run again. TakeOver replaces previousToken with run.Token on the hook objects that belong to the release.
+func TakeOver(ctx context.Context, c client.Client, run Run, hooks []render.Hook, previousToken string) error {
 	steps, err := run.prepare(c, hooks)
 	if err != nil {
 		return err
 	}
 
-	x := executor{client: c, run: run}
-	for _, s := range steps {
-		live, err := x.read(ctx, s)
+	exec := executor{client: c, run: run}
+	for _, hook := range steps {
+		live, err := exec.read(ctx, hook)
 		if err != nil {
 			return err
 		}
-		if live == nil || !run.ours(live) || live.GetAnnotations()[object.AnnotationHookRun] != earlier {
+		if live == nil || !run.ours(live) {
+			continue
+		}
+
+		annotations := live.GetAnnotations()
+		if annotations[object.AnnotationHookRun] != previousToken {
 			continue
 		}
 
 		patch := client.MergeFrom(live.DeepCopy())
-		annotations := live.GetAnnotations()
 		annotations[object.AnnotationHookRun] = run.Token
 		live.SetAnnotations(annotations)
-		if err := c.Patch(ctx, live, patch, client.FieldOwner(run.Manager)); client.IgnoreNotFound(err) != nil {
-			return fmt.Errorf("patch hook %s: %w", s.ref, err)
+
+		// The hook may have been deleted since it was read.
+		err = c.Patch(ctx, live, patch, client.FieldOwner(run.Manager))
+		if client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("patch hook %s: %w", hook.ref, err)
 		}
 	}
 

@@ -8,82 +8,111 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
-// recentSize bounds the kept renders, as render.Result.Size estimates them. That is about a dozen of GitLab's.
-const recentSize = 32 << 20
+// The sizes are in bytes, as render.Result.Size estimates them.
+const (
+	// recentSize is the capacity of the cache. It holds about a dozen renders of GitLab's chart.
+	recentSize = 32 << 20
+	// minEntrySize is the least that an entry counts for, which limits the number of entries.
+	minEntrySize = recentSize / 1000
+	// maxEntrySize keeps a single render from evicting most of the cache.
+	maxEntrySize = recentSize / 4
+)
 
-// recent keeps the last renders of admission requests, so that a dry run, the apply after it and
-// the next update share them. It also keeps what a chart refused: Flux repeats a refused dry run at
-// each interval, and locating its cause takes many renders. Reconciles never read it: what they
-// apply may need fresh random values.
+// recent is an LRU cache of the renders for admission requests. It lets a dry run, the apply that follows and
+// the next update share one render. Reconciles never read it, because the objects that they apply may need fresh
+// random values.
+//
+// Chart errors are cached too: Flux repeats a refused dry run at every interval, and locating the cause of an
+// error takes many renders.
 type recent struct {
 	mu sync.Mutex
-	// renders are in the order of their last use, the latest last.
-	renders []keptRender
-	size    int
+	// entries is ordered from least to most recently used.
+	entries []cachedRender
+	// size is the sum of the entries' sizes.
+	size int
 }
 
-type keptRender struct {
+// cachedRender is the result or the error of one render.
+type cachedRender struct {
+	// digest identifies the render request.
 	digest string
 	result render.Result
-	// failure is set in place of a result.
+	// failure is set instead of result if the render failed.
 	failure *render.Error
 	size    int
 }
 
-// outcome returns a copy of the result or of the failure.
-func (k keptRender) outcome() (render.Result, error) {
-	if k.failure != nil {
-		failure := *k.failure
+// outcome returns a copy of the result or of the error, which the caller may modify.
+func (c cachedRender) outcome() (render.Result, error) {
+	if c.failure != nil {
+		failure := *c.failure
 		return render.Result{}, &failure
 	}
-	return k.result.DeepCopy(), nil
+	return c.result.DeepCopy(), nil
 }
 
-func (r *recent) get(digest string) (keptRender, bool) {
-	r.mu.Lock()
-	i := r.index(digest)
-	if i < 0 {
-		r.mu.Unlock()
-		return keptRender{}, false
-	}
-	kept := r.renders[i]
-	r.renders = append(slices.Delete(r.renders, i, i+1), kept)
-	r.mu.Unlock()
-	return kept, true
-}
-
-func (r *recent) put(digest string, result render.Result) {
-	kept := keptRender{digest: digest, size: max(result.Size(), recentSize/1000)}
-	if kept.size > recentSize/4 {
-		return
-	}
-	kept.result = result.DeepCopy()
-	r.add(kept)
-}
-
-// putFailure keeps an error that follows from the chart and the values alone.
-func (r *recent) putFailure(digest string, err error) {
-	failed, ok := errors.AsType[*render.Error](err)
-	if !ok || (failed.Kind != render.Failed && failed.Kind != render.Template && failed.Kind != render.Values) ||
-		len(failed.Text) > recentSize/1000 {
-		return
-	}
-	failure := *failed
-	r.add(keptRender{digest: digest, failure: &failure, size: recentSize / 1000})
-}
-
-func (r *recent) add(kept keptRender) {
+// get returns the entry for a request, and marks it as the most recently used.
+func (r *recent) get(digest string) (cachedRender, bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.index(kept.digest) >= 0 {
-		return
+
+	i := r.indexOf(digest)
+	if i < 0 {
+		return cachedRender{}, false
 	}
-	for r.size += kept.size; r.size > recentSize; r.renders = slices.Delete(r.renders, 0, 1) {
-		r.size -= r.renders[0].size
-	}
-	r.renders = append(r.renders, kept)
+
+	entry := r.entries[i]
+	r.entries = slices.Delete(r.entries, i, i+1)
+	r.entries = append(r.entries, entry)
+	return entry, true
 }
 
-func (r *recent) index(digest string) int {
-	return slices.IndexFunc(r.renders, func(kept keptRender) bool { return kept.digest == digest })
+// put caches a copy of a successful render, unless it is too large.
+func (r *recent) put(digest string, result render.Result) {
+	size := max(result.Size(), minEntrySize)
+	if size > maxEntrySize {
+		return
+	}
+	r.add(cachedRender{digest: digest, result: result.DeepCopy(), size: size})
+}
+
+// putFailure caches an error that depends only on the chart and its values.
+// Other errors, such as a timeout, may not occur again.
+func (r *recent) putFailure(digest string, err error) {
+	renderErr, ok := errors.AsType[*render.Error](err)
+	if !ok {
+		return
+	}
+
+	kind := renderErr.Kind
+	isRepeatable := kind == render.Failed || kind == render.Template || kind == render.Values
+	if !isRepeatable || len(renderErr.Text) > minEntrySize {
+		return
+	}
+
+	failure := *renderErr
+	r.add(cachedRender{digest: digest, failure: &failure, size: minEntrySize})
+}
+
+// add inserts an entry unless its request is already cached, and evicts the oldest entries to make room.
+func (r *recent) add(entry cachedRender) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	if r.indexOf(entry.digest) >= 0 {
+		return
+	}
+
+	for r.size+entry.size > recentSize {
+		r.size -= r.entries[0].size
+		r.entries = slices.Delete(r.entries, 0, 1)
+	}
+
+	r.size += entry.size
+	r.entries = append(r.entries, entry)
+}
+
+// indexOf returns the position of an entry, or -1. The caller must hold r.mu.
+func (r *recent) indexOf(digest string) int {
+	return slices.IndexFunc(r.entries, func(entry cachedRender) bool { return entry.digest == digest })
 }
