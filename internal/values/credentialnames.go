@@ -7,289 +7,104 @@ import (
 	"unicode"
 )
 
-// evidence is how much speaks for a value being a credential.
-type evidence int
+// nameInfo is the result of classifying the name of a map key, an environment variable or a flag.
+type nameInfo struct {
+	// evidence says how strongly the name suggests that its value is a credential.
+	evidence evidence
+	// lastWord is the last word of the name, in lower case.
+	lastWord string
+	// isSetting means that the value describes or locates something, as under secretName or tokenUrl.
+	isSetting bool
+	// isReference means that all values below the name are settings, as under secretKeyRef.
+	isReference bool
+}
 
-const (
-	harmless evidence = iota
-	// ifRandom is a credential if it looks generated, as under "key" or "auth".
-	ifRandom
-	// nameOrSecret is a doubtful value that reads like the name of a Secret, and is one if it
-	// starts with the name of an object.
-	nameOrSecret
-	// doubtful is a credential unless it looks like a setting or names something, as under "secret".
-	doubtful
-	certain
-	// fromSecret was read from a Secret, whatever it is.
-	fromSecret
-)
-
-// The words that say what kind of key or secret a name means, by the word before it: apiKey, but topologyKey.
+// The meaning of "key", "secret", "tokens" and "pass" depends on the preceding word, which these patterns match.
 var (
+	// credentialQualifier marks a credential, as in apiKey or clientSecret.
 	credentialQualifier = regexp.MustCompile(
-		`(?:api|access|account|app|application|admin|auth|client|consumer|cookie|csrf|deploy|encryption|gpg|hmac|jwt|` +
-			`licen[cs]e|master|private|priv|session|shared|signing|ssh|webhook)$`,
+		`(?:api|access|account|app|application|admin|auth|client|consumer|cookie|csrf|deploy|encryption|` +
+			`gpg|hmac|jwt|licen[cs]e|master|private|priv|session|shared|signing|ssh|webhook)$`,
 	)
-	keyOfSomethingElse = regexp.MustCompile(
-		`^(?:password|pass|token|user|username|name|host|port|url|uri|database|id|email|config|values|data|file|ca|cert|crt|` +
-			`topology|label|annotation|taint|public|pub|partition|sort|primary|foreign|cache|hash|group|index|map|merge|path|message|time|level|log|object|tag|key|` +
+	// lookupKeyQualifier marks a key that only selects or identifies something, as in topologyKey or passwordKey.
+	lookupKeyQualifier = regexp.MustCompile(
+		`^(?:password|pass|token|user|username|name|host|port|url|uri|database|id|email|config|values|` +
+			`data|file|ca|cert|crt|topology|label|annotation|taint|public|pub|partition|sort|primary|foreign|` +
+			`cache|hash|group|index|map|merge|path|message|time|level|log|object|tag|key|` +
 			`translation|routing|election|selector|contact|idempotency)$`,
 	)
-	// tokenCount comes before the tokens that a language model counts.
-	tokenCount   = regexp.MustCompile(`^(?:max|min|num|total|input|output|completion|prompt|context|per)$`)
-	nginxModule  = regexp.MustCompile(`^(?:proxy|fastcgi|uwsgi|scgi|grpc)$`)
-	secretObject = regexp.MustCompile(
-		`^(?:pull|tls|ssl|ca|certs?|certificate|password|credentials?|token|keys?|env|config|from|external|sealed|generate|create)$`,
+	// secretObjectQualifier marks the name of a Kubernetes Secret, as in tlsSecret or imagePullSecrets.
+	secretObjectQualifier = regexp.MustCompile(
+		`^(?:pull|tls|ssl|ca|certs?|certificate|password|credentials?|token|keys?|env|config|` +
+			`from|external|sealed|generate|create)$`,
 	)
+	// tokenCountQualifier marks the tokens that a language model counts, as in max_tokens.
+	tokenCountQualifier = regexp.MustCompile(`^(?:max|min|num|total|input|output|completion|prompt|context|per)$`)
+	// nginxModule marks an nginx directive, as in uwsgi_pass.
+	nginxModule = regexp.MustCompile(`^(?:proxy|fastcgi|uwsgi|scgi|grpc)$`)
 )
 
-// isSettingWord reports whether a word ends the name of what describes or locates a thing and is
-// never the credential: secretName, tokenURL, PASSWORD_FILE. It runs for every key of a repository,
-// for which a regular expression is too slow.
-func isSettingWord(word string) bool {
-	switch word {
-	case "policy",
-		"policies",
-		"strategy",
-		"strategies",
-		"repository",
-		"repositories",
-		"registry",
-		"registries",
-		"directory",
-		"directories",
-		"property",
-		"properties",
-		"expiry",
-		"expiries",
-		"address",
-		"addresses",
-		"class",
-		"js",
-		"affinity",
-		"enabled",
-		"create":
-		return true
+// classifyName decides from a name whether its value may be a credential that must be masked.
+// The last word matters most: DB_PASSWORD holds a credential, and DB_PASSWORD_FILE does not.
+func classifyName(name string) nameInfo {
+	// The prefix of an annotation is ignored, as in nginx.ingress.kubernetes.io/auth-secret.
+	prefix, unprefixed, hasPrefix := strings.Cut(name, "/")
+	isAnnotation := hasPrefix && strings.Contains(prefix, ".")
+	isChecksum := prefix == "checksum"
+	if isAnnotation || isChecksum {
+		name = unprefixed
 	}
 
-	switch strings.TrimSuffix(word, "s") {
-	case "name",
-		"hostname",
-		"username",
-		"filename",
-		"namespace",
-		"kind",
-		"type",
-		"version",
-		"mode",
-		"method",
-		"protocol",
-		"scheme",
-		"format",
-		"level",
-		"driver",
-		"provider",
-		"backend",
-		"engine",
-		"store",
-		"algorithm",
-		"alg",
-		"encoding",
-		"operator",
-		"effect",
-		"action",
-		"verb",
-		"group",
-		"role",
-		"scope",
-		"audience",
-		"issuer",
-		"claim",
-		"header",
-		"field",
-		"prefix",
-		"suffix",
-		"pattern",
-		"regex",
-		"image",
-		"tag",
-		"digest",
-		"chart",
-		"host",
-		"port",
-		"domain",
-		"server",
-		"endpoint",
-		"url",
-		"uri",
-		"addr",
-		"ip",
-		"cidr",
-		"region",
-		"zone",
-		"bucket",
-		"project",
-		"cluster",
-		"database",
-		"user",
-		"email",
-		"id",
-		"path",
-		"file",
-		"dir",
-		"folder",
-		"mount",
-		"volume",
-		"location",
-		"source",
-		"target",
-		"template",
-		"command",
-		"description",
-		"title",
-		"label",
-		"annotation",
-		"resource",
-		"length",
-		"size",
-		"count",
-		"limit",
-		"ttl",
-		"age",
-		"timeout",
-		"interval",
-		"period",
-		"duration",
-		"lifetime",
-		"expiration",
-		"second",
-		"minute",
-		"day",
-		"date",
-		"time",
-		"schedule",
-		"env",
-		"environment",
-		"stdin",
-		"keyout",
-		"service",
-		"realm",
-		"tz",
-		"timezone",
-		"locale",
-		"strength",
-		"separator",
-		"yaml",
-		"yml",
-		"json",
-		"toml",
-		"ini",
-		"conf",
-		"cfg",
-		"xml",
-		"sh",
-		"py",
-		"rb",
-		"lua",
-		"erb",
-		"tpl",
-		"crt",
-		"cert",
-		"certificate",
-		"ca",
-		"pub":
-		return true
-	}
-
-	return false
-}
-
-// holdsSecrets reports whether a name ends in a setting's word and is a credential all the same.
-func holdsSecrets(words []string) bool {
-	endsIn := func(end ...string) bool { return slices.Equal(words[max(0, len(words)-len(end)):], end) }
-	return endsIn("secret", "id") || endsIn("secret", "env") || endsIn("secret", "environment") ||
-		endsIn("access", "key", "id")
-}
-
-// isReferenceWord reports whether a word ends the name of a map that selects or refers to something.
-func isReferenceWord(word string) bool {
-	return slices.Contains(
-		[]string{"ref", "refs", "selector", "selectors", "tolerations", "affinity", "labels", "limits", "requests"},
-		word,
-	)
-}
-
-// name is what a key, variable or flag says about its value.
-type name struct {
-	evidence evidence
-	// last is its last word, in lower case.
-	last string
-	// setting says that its value describes something, and reference that all below it does.
-	setting, reference bool
-}
-
-func nameOf(key string) name {
-	prefix, unprefixed, qualified := strings.Cut(key, "/")
-	qualified = qualified && strings.Contains(prefix, ".")
-	if qualified || prefix == "checksum" {
-		key = unprefixed
-	}
-
-	words := wordsOf(key)
+	words := splitWords(name)
 	if len(words) == 0 {
-		return name{}
+		return nameInfo{}
 	}
 
-	n := name{last: words[len(words)-1]}
-	existing := slices.Contains(words, "existing") && key != "existingPassword"
-	n.reference = isReferenceWord(n.last) || existing || key == "secretKeys" || prefix == "checksum"
-	n.setting = n.reference || isSettingWord(n.last)
+	info := nameInfo{lastWord: words[len(words)-1]}
 	switch {
-	case !n.reference && holdsSecrets(words):
-		n.evidence = doubtful
-		n.setting = false
-	case !n.setting:
-		n.evidence = evidenceOf(key, words)
-	case !n.reference && slices.Contains([]string{"json", "database"}, n.last): // As in credentialsJson and PASSWORD_OF_DATABASE.
-		n.evidence = min(evidenceOf(key, words), ifRandom)
+	case isChecksum || isReferenceName(name, words):
+		info.isReference = true
+		info.isSetting = true
+	case isCredentialNamedLikeSetting(words):
+		info.evidence = doubtful
+	case info.lastWord == "json" || info.lastWord == "database":
+		// These usually end a setting, but not in credentialsJson or PASSWORD_OF_DATABASE.
+		info.isSetting = true
+		info.evidence = min(classifyWords(name, words), ifRandom)
+	case isSettingWord(info.lastWord):
+		info.isSetting = true
+	default:
+		info.evidence = classifyWords(name, words)
 	}
 
-	namesOne := n.evidence == doubtful || n.last == "secret"
-	if qualified && namesOne { // An annotation names a Secret far more often than it holds one.
-		n.evidence = ifRandom
+	// An annotation names a Secret far more often than it holds a credential.
+	mayNameSecret := info.evidence == doubtful || info.lastWord == "secret"
+	if isAnnotation && mayNameSecret {
+		info.evidence = ifRandom
 	}
 
-	return n
+	return info
 }
 
-// mentionsCredential is a cheap test that most names and texts fail.
-func mentionsCredential(text string) bool {
-	lower := strings.ToLower(text)
-	return slices.ContainsFunc(
-		[]string{"pass", "pw", "token", "secret", "key", "cred", "auth", "salt", "psk", "sig"},
-		func(part string) bool {
-			return strings.Contains(lower, part)
-		},
-	)
-}
-
-// evidenceOf judges a name by its last word. A credential's word further ahead, as in PASSWORD_ADMIN, leaves a doubt.
-func evidenceOf(key string, words []string) evidence {
-	switch last := words[len(words)-1]; {
-	case last == "cookie" && slices.Contains(words, "erlang"):
+// classifyWords returns the evidence from the words of a name.
+func classifyWords(name string, words []string) evidence {
+	lastWord := words[len(words)-1]
+	switch {
+	case lastWord == "cookie" && slices.Contains(words, "erlang"):
 		return certain
-	case last == "pat": // A personal access token.
+	case lastWord == "pat": // A personal access token, as in GITHUB_PAT.
 		return ifRandom
-	case !mentionsCredential(key):
+	case !mentionsCredential(name):
 		return harmless
 	}
 
-	if found, decided := evidenceOfLast(words); decided {
-		return found
+	if result, recognized := classifyLastWord(words); recognized {
+		return result
 	}
 
+	// An earlier word is weaker evidence, as in PASSWORD_ADMIN.
 	for end := len(words) - 1; end > 0; end-- {
-		if found, _ := evidenceOfLast(words[:end]); found >= doubtful {
+		if result, _ := classifyLastWord(words[:end]); result >= doubtful {
 			return doubtful
 		}
 	}
@@ -297,172 +112,208 @@ func evidenceOf(key string, words []string) evidence {
 	return harmless
 }
 
-func evidenceOfLast(words []string) (found evidence, decided bool) {
-	last := words[len(words)-1]
-	before := ""
+// classifyLastWord returns the evidence from the last word and the qualifier before it.
+// recognized is false if the last word says nothing about credentials either way.
+func classifyLastWord(words []string) (result evidence, recognized bool) {
+	word := words[len(words)-1]
+	singular := strings.TrimSuffix(word, "s")
+	qualifier := ""
 	if len(words) > 1 {
-		before = words[len(words)-2]
+		qualifier = words[len(words)-2]
 	}
 
-	ends := func(suffixes ...string) bool {
-		return slices.ContainsFunc(suffixes, func(suffix string) bool {
-			return strings.HasSuffix(strings.TrimSuffix(last, "s"), suffix)
-		})
-	}
 	switch {
-	case last == "onepassword", last == "bypass", last == "compass", last == "pass" && nginxModule.MatchString(before):
+	case onlyResemblesCredential(qualifier, word):
 		return harmless, true
-	case last == "tokens" && tokenCount.MatchString(before), last == "token" && before == "per":
-		return harmless, true
-	case last == "tokens": // Also a count.
+	case word == "tokens": // This may still be a count.
 		return doubtful, true
-	case ends("password", "passwd", "passphrase", "pwd", "token"),
-		strings.HasSuffix(last, "pass"),
-		last == "pw",
-		last == "psk",
-		last == "masterauth":
+	case hasAnySuffix(singular, "password", "passwd", "passphrase", "pwd", "token"):
 		return certain, true
-	case ends("secret"):
-		return evidenceOfSecret(last, before), true
-	case ends("key"):
-		return evidenceOfKey(last, before), true
-	case ends("credential", "cred", "authorization", "salt"):
+	case strings.HasSuffix(word, "pass"), word == "pw", word == "psk", word == "masterauth":
+		return certain, true
+	case strings.HasSuffix(singular, "secret"):
+		return classifySecretWord(qualifier, word), true
+	case strings.HasSuffix(singular, "key"):
+		return classifyKeyWord(qualifier, word), true
+	case hasAnySuffix(singular, "credential", "cred", "authorization", "salt"):
 		return doubtful, true
-	case last == "auth":
+	case word == "auth":
 		return ifRandom, true
 	}
 
 	return harmless, false
 }
 
-func evidenceOfSecret(last, before string) evidence {
-	glued, plural := strings.CutSuffix(last, "secrets")
-	glued = strings.TrimSuffix(glued, "secret")
-	if glued != "" {
-		before = glued
+// onlyResemblesCredential recognizes harmless names that end like a credential, such as cost_per_token.
+func onlyResemblesCredential(qualifier, word string) bool {
+	switch word {
+	case "onepassword", "bypass", "compass":
+		return true
+	case "pass":
+		return nginxModule.MatchString(qualifier)
+	case "tokens":
+		return tokenCountQualifier.MatchString(qualifier)
+	case "token":
+		return qualifier == "per"
+	}
+	return false
+}
+
+// classifySecretWord handles a word that ends in "secret" or "secrets". It can mean a credential, as in
+// clientSecret, or the name of a Kubernetes Secret, as in tlsSecret.
+func classifySecretWord(qualifier, word string) evidence {
+	prefix, isPlural := strings.CutSuffix(word, "secrets")
+	prefix = strings.TrimSuffix(prefix, "secret")
+	if prefix != "" {
+		qualifier = prefix // The name is written as one word.
 	}
 
 	switch {
-	case plural && before == "env":
+	case isPlural && qualifier == "env":
 		return doubtful
-	case plural && before == "shared":
+	case isPlural && qualifier == "shared": // shared-secrets is a component of GitLab's chart.
 		return harmless
-	case secretObject.MatchString(before):
+	case secretObjectQualifier.MatchString(qualifier):
 		return ifRandom
-	case !plural && credentialQualifier.MatchString(before) && !slices.Contains([]string{"auth", "admin", "ssh", "account", "license"}, before):
+	}
+
+	isAmbiguous := isPlural || slices.Contains([]string{"auth", "admin", "ssh", "account", "license"}, qualifier)
+	if !isAmbiguous && credentialQualifier.MatchString(qualifier) {
 		return certain
 	}
-
 	return doubtful
 }
 
-func evidenceOfKey(last, before string) evidence {
-	glued := strings.TrimSuffix(strings.TrimSuffix(last, "s"), "key")
+// classifyKeyWord handles a word that ends in "key" or "keys".
+func classifyKeyWord(qualifier, word string) evidence {
+	singular := strings.TrimSuffix(word, "s")
+	if prefix := strings.TrimSuffix(singular, "key"); prefix != "" {
+		switch {
+		case credentialQualifier.MatchString(prefix): // apikey
+			return certain
+		case strings.HasSuffix(prefix, "secret"):
+			return doubtful
+		default: // An unrelated word, such as valkey.
+			return harmless
+		}
+	}
+
 	switch {
-	case credentialQualifier.MatchString(glued), glued == "" && credentialQualifier.MatchString(before):
+	case credentialQualifier.MatchString(qualifier): // API_KEY
 		return certain
-	case strings.HasSuffix(glued, "secret"):
-		return doubtful
-	case glued != "": // The letters end another word, such as valkey.
-		return harmless
-	case before == "", last == "keys", keyOfSomethingElse.MatchString(before):
+	case qualifier == "", word == "keys", lookupKeyQualifier.MatchString(qualifier): // topologyKey
 		return ifRandom
-	}
-	return doubtful
-}
-
-// wordsOf splits a key at what is no letter and before capitals, and returns its words in lower case.
-func wordsOf(key string) []string {
-	if key != "" && !strings.ContainsFunc(key, func(r rune) bool {
-		return r < 'a' || r > 'z'
-	}) { // Most keys are one word.
-		return []string{key}
-	}
-
-	var b strings.Builder
-	b.Grow(len(key) + 4)
-	lower := false
-	for _, r := range key {
-		if unicode.IsUpper(r) && lower {
-			b.WriteByte(' ')
-		}
-		lower = unicode.IsLower(r)
-		if !unicode.IsLetter(r) {
-			r = ' '
-		}
-		b.WriteRune(unicode.ToLower(r))
-	}
-
-	return strings.Fields(b.String())
-}
-
-// The shapes of values that are no credentials.
-var (
-	// placeholder stands for a credential that is kept elsewhere.
-	placeholder = regexp.MustCompile(
-		`(?s)^(?:\$\{[\w.]+(?::?[=-])?\}|\$\(.*\)|\$[A-Z_][A-Z0-9_]*|\$[a-z-]+[.:][\w.:-]+|\$__\w+\{.*|\{\{.*|<%.*|<.*>|\.{3}|\*+|%\(?\w+[%)]s?|%\{.*\}%?|` +
-			`ENC\[.*|\[masked\]|\[random\]|\.\.PLACEHOLDER.*|(?:vault:|op://|ref\+|os\.environ/|env:|file:|!secret |!env(?:_var)? |urn:[a-z]+:|arn:aws).*|` +
-			`(?i:true|false|null|none|yes|no|on|off|enabled|disabled|base64))$`,
-	)
-	filePath = regexp.MustCompile(`^(?:\.{0,2}|~)/[a-z.][a-z0-9._-]*(?:/[\w.${}()-]+)*/?$`)
-	quantity = regexp.MustCompile(`^-?\d{1,5}(?:\.\d+)*(?:(?:[smhdwy%]|ms|[kKMGT]i?B?)\d{0,2}){0,3}$`)
-	// nameOfSecret is how people name a Secret, one of its keys, or a file.
-	nameOfSecret = regexp.MustCompile(
-		`^(?:(?:[a-z][a-z0-9]*[-_./])*(?:secrets?|tls|certs?|credentials?|creds|auth|token|password|keys?|env|config|json|ya?ml|pem|crt)|` +
-			`(?:[A-Z]+_)+(?:SECRET|TOKEN|PASSWORD|KEY))$`,
-	)
-	// hyphenatedWords are how people name any object, and storePath how they name an entry of a
-	// secret store or a bucket.
-	hyphenatedWords = regexp.MustCompile(`^[a-z]+\d?(?:-[a-z]+\d?)+$`)
-	storePath       = regexp.MustCompile(
-		`^[a-z][a-z_-]*\d?(?:/[a-z][a-z_-]*\d?)+(?:[/#][a-z][a-z_-]*\d?(?:\.[a-z]{2,4})?|\.[a-z]{2,4})$`,
-	)
-	userAndPassword = regexp.MustCompile(`^(?:neo4j/|[\w.@-]+:)[^\s/\d${]\S{3,}$`)
-	emailAddress    = regexp.MustCompile(`^[a-z][a-z0-9.+-]*@[a-z0-9.-]+\.[a-z]{2,}$`)
-	uuid            = regexp.MustCompile(`[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-`)
-	identifier      = regexp.MustCompile(`^[A-Za-z][a-z]+(?:[A-Z_][a-z]+)*$`)
-	// sentenceOrURL is judged by the form of its parts.
-	sentenceOrURL = regexp.MustCompile(`^(?:[A-Z][a-z]* .*|.*(?:://|\{\{.*\}\}|\$\{.*\}| == ).*|[\w.-]+:\d+)$`)
-	passphrase    = regexp.MustCompile(`^\w+(?: \w+)+$`)
-	plainWord     = regexp.MustCompile(`^(?:[a-z]{1,15}|[A-Z]{1,5}|(?:[A-Z][a-z]+){1,4}[A-Z]{0,3})$`)
-)
-
-// looksRandom reports whether a text is long and mixes letters and digits as no words do.
-func looksRandom(text string) bool {
-	const shortest, fewestChanges = 16, 4
-	changes := 0
-	previous := ' '
-	for _, r := range text {
-		capital := unicode.IsUpper(r) && unicode.IsLower(previous)
-		if capital || (unicode.IsLetter(r) && unicode.IsDigit(previous)) {
-			changes++
-		}
-		previous = r
-	}
-	return len(text) >= shortest && changes >= fewestChanges && !strings.ContainsAny(text, " .:\n")
-}
-
-// about returns the evidence for a value under a name with this evidence: harmless, doubtful or certain.
-func (e evidence) about(text string) evidence {
-	text = strings.TrimSpace(text)
-	switch {
-	case e == harmless, text == "", placeholder.MatchString(text), filePath.MatchString(text):
-		return harmless
-	case e >= certain:
-		return e
-	case e == ifRandom && uuid.MatchString(text),
-		e == ifRandom && identifier.MatchString(text),
-		emailAddress.MatchString(text):
-		return harmless
-	case looksRandom(text):
+	default:
 		return doubtful
-	case e == ifRandom,
-		quantity.MatchString(text),
-		nameOfSecret.MatchString(text),
-		storePath.MatchString(text),
-		sentenceOrURL.MatchString(text):
-		return harmless
+	}
+}
+
+// mentionsCredential is a cheap filter that spares most names and texts the slower tests.
+func mentionsCredential(text string) bool {
+	fragments := []string{"pass", "pw", "token", "secret", "key", "cred", "auth", "salt", "psk", "sig"}
+	return containsAnyOf(strings.ToLower(text), fragments)
+}
+
+// isReferenceName reports whether a name selects or refers to something, like secretKeyRef or existingSecret.
+func isReferenceName(name string, words []string) bool {
+	switch words[len(words)-1] {
+	case "ref", "refs", "selector", "selectors", "tolerations", "affinity", "labels", "limits", "requests":
+		return true
 	}
 
-	return doubtful
+	// existingPassword holds the password itself.
+	namesExistingObject := slices.Contains(words, "existing") && name != "existingPassword"
+	return namesExistingObject || name == "secretKeys"
+}
+
+// isCredentialNamedLikeSetting recognizes the exceptions to isSettingWord, such as secret_id and secretEnv.
+func isCredentialNamedLikeSetting(words []string) bool {
+	endsWith := func(suffix ...string) bool {
+		return len(words) >= len(suffix) && slices.Equal(words[len(words)-len(suffix):], suffix)
+	}
+	return endsWith("secret", "id") ||
+		endsWith("secret", "env") ||
+		endsWith("secret", "environment") ||
+		endsWith("access", "key", "id")
+}
+
+// isSettingWord reports whether a name that ends in word describes or locates something instead of holding a
+// credential, as in secretName, tokenURL and PASSWORD_FILE. It runs for every key of a repository, so a regular
+// expression would be too slow.
+func isSettingWord(word string) bool {
+	// These words do not form a plural by adding "s".
+	switch word {
+	case "policy", "policies", "strategy", "strategies", "repository", "repositories", "registry", "registries",
+		"directory", "directories", "property", "properties", "expiry", "expiries", "address", "addresses",
+		"class", "js", "affinity", "enabled", "create":
+		return true
+	}
+
+	switch strings.TrimSuffix(word, "s") {
+	// Names and descriptions.
+	case "name", "hostname", "username", "filename", "namespace", "user", "email", "id", "description", "title",
+		"label", "annotation", "resource", "image", "tag", "digest", "chart":
+		return true
+	// Options.
+	case "kind", "type", "version", "mode", "method", "protocol", "scheme", "format", "level", "driver",
+		"provider", "backend", "engine", "store", "algorithm", "alg", "encoding", "operator", "effect",
+		"header", "field", "prefix", "suffix", "pattern", "regex", "template", "command", "locale", "separator":
+		return true
+	// Access control.
+	case "action", "verb", "group", "role", "scope", "audience", "issuer", "claim", "realm":
+		return true
+	// Locations.
+	case "host", "port", "domain", "server", "endpoint", "url", "uri", "addr", "ip", "cidr", "region", "zone",
+		"bucket", "project", "cluster", "database", "service", "path", "file", "dir", "folder", "mount",
+		"volume", "location", "source", "target", "env", "environment", "stdin", "keyout":
+		return true
+	// Sizes and times.
+	case "length", "size", "count", "limit", "strength", "ttl", "age", "timeout", "interval", "period", "duration",
+		"lifetime", "expiration", "second", "minute", "day", "date", "time", "schedule", "tz", "timezone":
+		return true
+	// File types and public certificates.
+	case "yaml", "yml", "json", "toml", "ini", "conf", "cfg", "xml", "sh", "py", "rb", "lua", "erb", "tpl",
+		"crt", "cert", "certificate", "ca", "pub":
+		return true
+	}
+
+	return false
+}
+
+// splitWords splits a name into lowercase words, and drops all characters but letters.
+// Both dbPass and DB_PASS become "db" and "pass".
+func splitWords(name string) []string {
+	// Most names are a single lowercase word.
+	isNotLowercase := func(r rune) bool { return r < 'a' || r > 'z' }
+	if name != "" && !strings.ContainsFunc(name, isNotLowercase) {
+		return []string{name}
+	}
+
+	const roomForSpaces = 4
+	var spaced strings.Builder
+	spaced.Grow(len(name) + roomForSpaces)
+
+	previousIsLower := false
+	for _, r := range name {
+		if unicode.IsUpper(r) && previousIsLower {
+			spaced.WriteByte(' ')
+		}
+		previousIsLower = unicode.IsLower(r)
+
+		if unicode.IsLetter(r) {
+			spaced.WriteRune(unicode.ToLower(r))
+		} else {
+			spaced.WriteByte(' ')
+		}
+	}
+
+	return strings.Fields(spaced.String())
+}
+
+func hasAnySuffix(text string, suffixes ...string) bool {
+	return slices.ContainsFunc(suffixes, func(suffix string) bool { return strings.HasSuffix(text, suffix) })
+}
+
+func containsAnyOf(text string, parts []string) bool {
+	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(text, part) })
 }

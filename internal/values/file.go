@@ -5,11 +5,14 @@ import (
 	"errors"
 )
 
-// DecodeFile reads a values file as "helm --values" does in Helm 4: all its YAML documents, merged
-// in order. The errors are those of Decode, with lines counted from the start of the file.
+// utf16LittleEndianBOM is the byte order mark at the start of a little-endian UTF-16 file.
+const utf16LittleEndianBOM = "\xff\xfe"
+
+// DecodeFile reads a values file as "helm --values" does in Helm 4, which merges all its YAML documents in order.
+// It returns the same errors as Decode, with line numbers that count from the start of the file.
 func DecodeFile(text []byte) (map[string]any, error) {
-	if bytes.HasPrefix(text, []byte("\xff\xfe")) {
-		// Helm splits the bytes into lines first, which only big-endian text survives.
+	// Helm splits the raw bytes into lines before it decodes them. Only big-endian UTF-16 survives that.
+	if bytes.HasPrefix(text, []byte(utf16LittleEndianBOM)) {
 		return nil, &SyntaxError{Format: "YAML", Line: 1, Problem: "Helm cannot read UTF-16; save the file as UTF-8"}
 	}
 	if len(text) > TextLimit {
@@ -21,14 +24,16 @@ func DecodeFile(text []byte) (map[string]any, error) {
 		return nil, err
 	}
 
+	// The documents share one budget, so that the size limits apply to the file as a whole.
 	var budget Budget
+	if len(documents) == 1 {
+		return documents[0].decode(&budget)
+	}
+
 	layers := make([]Layer, 0, len(documents))
-	for _, d := range documents {
-		tree, err := budget.Decode(d.text)
-		if syntax, ok := errors.AsType[*SyntaxError](err); ok && syntax.Line > 0 {
-			syntax.Line += d.linesBefore
-		}
-		if err != nil || len(documents) == 1 {
+	for _, document := range documents {
+		tree, err := document.decode(&budget)
+		if err != nil {
 			return tree, err
 		}
 		layers = append(layers, Tree(FreeForm, "", tree))
@@ -37,37 +42,57 @@ func DecodeFile(text []byte) (map[string]any, error) {
 	return Merge(layers...).Values(), nil
 }
 
+// fileDocument is one YAML document of a values file.
 type fileDocument struct {
-	text        []byte
+	text []byte
+	// linesBefore is the number of lines that precede the document in its file.
 	linesBefore int
 }
 
-// splitFile cuts a file at its separators. As in Helm, the last line gets a newline, which a block scalar there keeps.
+// decode decodes the document, and converts the line of a syntax error to a line of the file.
+func (d fileDocument) decode(budget *Budget) (map[string]any, error) {
+	tree, err := budget.Decode(d.text)
+	if syntaxErr, ok := errors.AsType[*SyntaxError](err); ok && syntaxErr.Line > 0 {
+		syntaxErr.Line += d.linesBefore
+	}
+	return tree, err
+}
+
+// splitFile splits a file at the lines that start with "---". It returns at least one document.
 func splitFile(text []byte) ([]fileDocument, error) {
+	// Helm ends the last line with a newline too, which becomes part of a block scalar there.
 	if !bytes.HasSuffix(text, []byte("\n")) {
 		text = append(bytes.Clone(text), '\n')
 	}
 
-	var out []fileDocument
-	start := 0
-	end := 0
-	number := 0
-	before := 0
+	var (
+		documents     []fileDocument
+		documentStart int // The byte offset of the current document.
+		linesBefore   int // The number of lines before the current document.
+		lineEnd       int
+		lineNumber    int
+	)
 	for line := range bytes.Lines(text) {
-		number++
-		if rest, ok := bytes.CutPrefix(line, []byte("---")); ok {
-			rest = bytes.TrimSpace(rest)
-			if len(rest) > 0 && rest[0] != '#' {
-				return nil, &SyntaxError{Format: "YAML", Line: number, Problem: "Helm allows only a comment after ---"}
-			}
-			if end > start {
-				out = append(out, fileDocument{text[start:end], before})
-			}
-			start = end + len(line)
-			before = number
+		lineStart := lineEnd
+		lineEnd += len(line)
+		lineNumber++
+
+		rest, isSeparator := bytes.CutPrefix(line, []byte("---"))
+		if !isSeparator {
+			continue
 		}
-		end += len(line)
+
+		rest = bytes.TrimSpace(rest)
+		if len(rest) > 0 && rest[0] != '#' {
+			return nil, &SyntaxError{Format: "YAML", Line: lineNumber, Problem: "Helm allows only a comment after ---"}
+		}
+
+		if lineStart > documentStart {
+			documents = append(documents, fileDocument{text: text[documentStart:lineStart], linesBefore: linesBefore})
+		}
+		documentStart = lineEnd
+		linesBefore = lineNumber
 	}
 
-	return append(out, fileDocument{text[start:], before}), nil
+	return append(documents, fileDocument{text: text[documentStart:], linesBefore: linesBefore}), nil
 }

@@ -6,13 +6,16 @@ import (
 	"fmt"
 )
 
-// Fingerprint returns a digest of all layers with their origins. Values with the same one give the same findings.
+// Fingerprint returns a digest of the chart values for caching their findings. A finding points at the file or
+// field that set a value, so the digest covers each layer with its origin, and not just the merged result.
 func (e Effective) Fingerprint() string {
-	sum := sha256.New()
-	for _, l := range e.layers {
-		tree := Digest(Merge(l).Values())
-		l.root = nil
-		sum.Write(fmt.Appendf(nil, "%#v %s\n", l, tree))
+	hash := sha256.New()
+	for _, layer := range e.layers {
+		contentDigest := Digest(Merge(layer).Values())
+
+		// The other fields describe the origin. The root is a pointer, which would be printed as an address.
+		layer.root = nil
+		hash.Write(fmt.Appendf(nil, "%#v %s\n", layer, contentDigest))
 	}
-	return hex.EncodeToString(sum.Sum(nil))
+	return hex.EncodeToString(hash.Sum(nil))
 }

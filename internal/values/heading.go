@@ -5,11 +5,16 @@ import (
 	"regexp"
 )
 
+// helmHeading matches the heading that "helm get values" prints, such as "USER-SUPPLIED VALUES:".
 var helmHeading = regexp.MustCompile(`(?m)^(USER-SUPPLIED|COMPUTED) VALUES:`)
 
-// WithoutHelmHeading turns the heading that "helm get values" prints into a comment, which keeps
-// the line numbers. Computed says that the values were printed with --all, and so include the
-// chart's defaults.
-func WithoutHelmHeading(output []byte) (text []byte, computed bool) {
-	return helmHeading.ReplaceAll(output, []byte("#")), bytes.HasPrefix(helmHeading.Find(output), []byte("COMPUTED"))
+// WithoutHelmHeading makes the output of "helm get values" usable as a values file. It replaces the heading with
+// an empty comment, which keeps the line numbers.
+//
+// includesDefaults reports whether the values were printed with --all, and so contain the chart's defaults.
+func WithoutHelmHeading(output []byte) (text []byte, includesDefaults bool) {
+	heading := helmHeading.Find(output)
+	includesDefaults = bytes.HasPrefix(heading, []byte("COMPUTED"))
+
+	return helmHeading.ReplaceAll(output, []byte("#")), includesDefaults
 }

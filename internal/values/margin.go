@@ -7,124 +7,143 @@ import (
 	"sync"
 )
 
-// The operator and the webhook write to people who may be unable to read the values, and see no rendered object that tells a name from
-// a credential. So their messages keep a margin around the rule of place: they also hide what merely stands near a credential's word.
+// This file adds a safety margin to the masking in messages of the operator and the webhook. Their readers may
+// not be allowed to see the chart values, and no rendered objects are available to tell a name from a credential.
+// So these messages also hide any value that is merely near a sensitive word such as "password" or "key".
 
-// Concealed returns a value without its credentials, and without the texts and numbers under a key
-// that has a credential's word in it.
-func Concealed(p Path, value any) any {
-	return Redactor{}.Value(
-		nil,
-		p,
-		nearCredential(value, slices.ContainsFunc(p, sensitiveKey), func(scalar any, near bool) any {
-			text, isText := scalar.(string)
-			switch {
-			case near && scalar != "":
-				return Mask
-			case isText:
-				return maskSpans(text, slices.Concat(place{}.certainIn(text), assignments(text, len(margins()))))
-			}
-			return normal(scalar)
-		}),
-	)
+// Concealed returns a copy of the value at a path that is safe to show to any reader. Besides the credentials, it
+// masks all strings and numbers below a key that contains a sensitive word.
+func Concealed(path Path, value any) any {
+	isSensitive := slices.ContainsFunc(path, isSensitiveKey)
+	masked := mapScalars(value, isSensitive, concealScalar)
+	return Redactor{}.Value(nil, path, masked)
 }
 
-// WithoutCredentials masks what may be a credential by its form in a message: the password of a URL
-// or connection string, password=… and its relatives, and the token of an Authorization header.
-func WithoutCredentials(text string) string { return maskSpans(text, inMessage(text)) }
+// WithoutCredentials masks everything in a message that has the format of a credential: the password in a URL or
+// connection string, assignments such as password=x, and the token of an Authorization header.
+func WithoutCredentials(text string) string {
+	return maskSpans(text, findInMessage(text))
+}
 
-// WithoutCertainCredentials is WithoutCredentials without the margin.
+// WithoutCertainCredentials is like WithoutCredentials, but masks only the parts that are certainly credentials.
 func WithoutCertainCredentials(text string) string {
-	return maskSpans(text, onlyCertain(inProse(text, false)))
+	return maskSpans(text, keepCertain(findInPlainText(text)))
 }
 
-func inMessage(text string) []span {
-	return append(onlyCertain(inProse(text, false)), assignments(text, marginsOfMessages)...)
+func concealScalar(scalar any, isSensitive bool) any {
+	if isSensitive && scalar != "" {
+		return Mask
+	}
+
+	text, isText := scalar.(string)
+	if !isText {
+		return normal(scalar)
+	}
+
+	spans := keepCertain(place{}.findInText(text))
+	spans = appendMarginMatches(spans, text, valuePatterns)
+	return maskSpans(text, spans)
 }
 
-func (p place) certainIn(text string) []span { return onlyCertain(p.inText(text)) }
-
-func onlyCertain(found []span) []span {
-	return slices.DeleteFunc(found, func(s span) bool { return s.evidence < certain })
+func findInMessage(text string) []span {
+	spans := keepCertain(findInPlainText(text))
+	return appendMarginMatches(spans, text, messagePatterns)
 }
 
-// nearCredential returns a copy of a value with each text and number replaced.
-func nearCredential(value any, near bool, replace func(scalar any, near bool) any) any {
+func keepCertain(spans []span) []span {
+	return slices.DeleteFunc(spans, func(s span) bool { return s.evidence < certain })
+}
+
+// mapScalars returns a copy of a value in which each string and number has gone through replace.
+// isSensitive means that the value is below a sensitive key, or belongs to a sensitive variable or flag.
+func mapScalars(value any, isSensitive bool, replace func(scalar any, isSensitive bool) any) any {
 	switch v := value.(type) {
 	case map[string]any:
-		out := make(map[string]any, len(v))
-		named, _ := v["name"].(string)
-		for key, child := range v {
-			out[key] = nearCredential(
-				child,
-				near || sensitiveKey(key) || (key == "value" && sensitiveKey(named)),
-				replace,
-			)
+		copied := make(map[string]any, len(v))
+		for key, entry := range v {
+			copied[key] = mapScalars(entry, isSensitive || isSensitiveEntry(v, key), replace)
 		}
-		return out
+		return copied
 	case []any:
-		out := make([]any, len(v))
-		for i, child := range v {
-			flag := textOf(v[max(0, i-1)])
-			afterFlag := i > 0 && strings.HasPrefix(flag, "-") && !strings.Contains(flag, "=") && sensitiveKey(flag)
-			out[i] = nearCredential(child, near || afterFlag, replace)
+		copied := make([]any, len(v))
+		for i, item := range v {
+			followsSensitiveFlag := i > 0 && isSensitiveFlag(textOf(v[i-1]))
+			copied[i] = mapScalars(item, isSensitive || followsSensitiveFlag, replace)
 		}
-		return out
+		return copied
 	case nil, bool:
 		return v
 	}
 
-	return replace(value, near)
+	return replace(value, isSensitive)
 }
 
-// nearCredentials returns the texts that Concealed hides. A word of the paths, such as the
-// "connection" of connection.key, is left out: it names a key inside a Secret, and masking it would
-// blank the paths in every message.
-func (e Effective) nearCredentials(names []string) *textSet {
+// nearCredentials returns the texts that Concealed hides in the user's values, so that they can be masked in any
+// message that quotes them. Public words are left out, unless they come from a Secret.
+func (e Effective) nearCredentials(publicNames []string) *textSet {
+	isPublic := e.collectPublicWords(publicNames)
+
+	secrets := map[string]bool{}
+	addSecret := func(text string) {
+		if len(text) >= minSecret {
+			addForms(secrets, text, strings.Split(text, "\n"))
+		}
+	}
+
+	for _, layer := range e.userLayers() {
+		const rootIsSensitive = false
+		mapScalars(layer.root.plain(), rootIsSensitive, func(scalar any, isSensitive bool) any {
+			text := textOf(scalar)
+			if layer.sensitive || (isSensitive && !isPublic[text]) {
+				addSecret(text)
+			}
+
+			for _, embedded := range findInMessage(text) {
+				if !isPublic[embedded.secret] && !repeatsPrecedingText(text, embedded) {
+					addSecret(embedded.secret)
+				}
+			}
+			return nil // Only the traversal is needed, not the copy.
+		})
+	}
+
+	return newTextSet(secrets)
+}
+
+// collectPublicWords returns the words that messages need to stay readable, including all keys of the values.
+// For example, masking the value of "key: connection" would also blank the path connection.key in every message.
+func (e Effective) collectPublicWords(publicNames []string) map[string]bool {
+	messageWords := []string{"default", "unknown", "values", "schema"}
+
 	words := map[string]bool{}
-	texts := map[string]bool{}
-	for _, word := range slices.Concat(names, e.derivedSecretNames(), sensitiveWords(), []string{"default", "unknown", "values", "schema"}) {
+	for _, word := range slices.Concat(publicNames, e.derivedSecretNames(), sensitiveWords(), messageWords) {
 		words[word] = true
 	}
 
 	for _, layer := range e.layers {
 		if layer.root != nil {
-			layer.root.keys(words)
+			layer.root.collectKeys(words)
 		}
 	}
 
-	for _, layer := range e.writtenLayers() {
+	// In {secret: images, key: config}, the word "config" only names a key of the Secret.
+	for _, layer := range e.userLayers() {
 		for _, table := range All[map[string]any](layer.root.plain(), nil) {
-			if key := textOf(table["key"]); textOf(table["secret"]) != "" && plainWord.MatchString(key) {
-				words[key] = true // It names a key of that Secret.
+			key := textOf(table["key"])
+			if textOf(table["secret"]) != "" && plainWord.MatchString(key) {
+				words[key] = true
 			}
 		}
 	}
 
-	for _, layer := range e.writtenLayers() {
-		nearCredential(layer.root.plain(), false, func(scalar any, near bool) any {
-			text := textOf(scalar)
-			if len(text) >= minSecret && (layer.sensitive || (near && !words[text])) {
-				addForms(texts, text, strings.Split(text, "\n"))
-			}
-			for _, s := range inMessage(text) {
-				if len(s.secret) >= minSecret && !words[s.secret] &&
-					!strings.Contains(text[max(0, s.start-maxPrinted):s.start], s.secret) {
-					addForms(texts, s.secret, strings.Split(s.secret, "\n"))
-				}
-			}
-			return nil
-		})
-	}
-
-	return newTextSet(texts)
+	return words
 }
 
-// keys collects every key of a layer.
-func (n *node) keys(into map[string]bool) {
-	for key, child := range n.table {
-		into[key] = true
-		child.keys(into)
+// collectKeys adds the keys of a map and of its nested maps to a set.
+func (n *node) collectKeys(keys map[string]bool) {
+	for key, entry := range n.table {
+		keys[key] = true
+		entry.collectKeys(keys)
 	}
 }
 
@@ -132,61 +151,98 @@ func sensitiveWords() []string {
 	return []string{"password", "passwd", "token", "secret", "key", "credential", "private", "passphrase", "pwd"}
 }
 
-// sensitiveKey reports whether a key has a credential's word in it, except for some that are known to hold plain words.
-func sensitiveKey(key string) bool {
+// isSensitiveKey reports whether a key contains a sensitive word. A few keys with harmless values are exempt.
+func isSensitiveKey(key string) bool {
 	lower := strings.ToLower(key)
-	if slices.Contains([]string{"shared-secrets", "keyalgorithm", "keysize", "secretname", "topologykey"}, lower) {
+	switch lower {
+	case "shared-secrets", "keyalgorithm", "keysize", "secretname", "topologykey":
 		return false
 	}
-	hasWord := slices.ContainsFunc(sensitiveWords(), func(word string) bool { return strings.Contains(lower, word) })
-	hasPass := strings.Contains(lower, "pass") &&
-		slices.ContainsFunc(wordsOf(key), func(word string) bool {
-			return strings.HasSuffix(word, "pass") && word != "bypass"
-		})
-	return hasWord || hasPass || strings.HasSuffix(lower, "authorization") || strings.HasSuffix(lower, "dsn")
+
+	if containsAnyOf(lower, sensitiveWords()) || hasAnySuffix(lower, "authorization", "dsn") {
+		return true
+	}
+
+	// "pass" counts only at the end of a word, as in dbPass.
+	endsInPass := func(word string) bool { return strings.HasSuffix(word, "pass") && word != "bypass" }
+	return strings.Contains(lower, "pass") && slices.ContainsFunc(splitWords(key), endsInPass)
 }
 
-// marginsOfMessages is how many of the margins apply to a message. The others take the rest of a
-// line, which only a value can spare.
-const marginsOfMessages = 7
+// isSensitiveEntry judges a map entry by its key, and the value in {name: DB_PASSWORD, value: x} by the name.
+func isSensitiveEntry(table map[string]any, key string) bool {
+	if key == "value" {
+		return isSensitiveKey(StringAt(table, "name"))
+	}
+	return isSensitiveKey(key)
+}
 
-// margins match whatever is assigned to a name that ends in a credential's word.
+// isSensitiveFlag recognizes a flag such as --db-password, whose value is the next argument.
+func isSensitiveFlag(arg string) bool {
+	return strings.HasPrefix(arg, "-") && !strings.Contains(arg, "=") && isSensitiveKey(arg)
+}
+
+// appendMarginMatches appends the matches of the patterns. A text that cannot match is ruled out cheaply first.
+func appendMarginMatches(spans []span, text string, patterns func() []*regexp.Regexp) []span {
+	mayMatch := strings.ContainsAny(text, "@:=") ||
+		strings.Contains(text, "earer") || // "Bearer" or "bearer"
+		strings.Contains(text, "--") ||
+		mentionsCredential(text)
+	if !mayMatch {
+		return spans
+	}
+
+	for _, pattern := range patterns() {
+		spans = appendMatches(spans, text, pattern)
+	}
+	return spans
+}
+
+// messagePatterns capture any value that is assigned to a sensitive name, shown as SECRET in the examples.
 //
 //nolint:gochecknoglobals // constant, and too slow to compile for every string
-var margins = sync.OnceValue(func() []*regexp.Regexp {
-	const name = `(?:password|passwd|passphrase|pwd|[_-]pass|token|[a-z_-]secret|(?:api|access|account|secret|private)[_-]?key|signature|[?&;](?:sig|key|secret|pass))`
-	const word = `(?:password|passwd|passphrase|pwd|[-_.]pass|token|secret|credentials?|authorization|dsn|` +
-		`(?:api|access|account|secret|private|license|encryption|signing|master|auth|app|ssh|deploy|tls|client|shared|admin|gpg)[-_.]?key(?:[-_]?base)?|_key)`
+var messagePatterns = sync.OnceValue(func() []*regexp.Regexp {
+	const name = `(?:password|passwd|passphrase|pwd|[_-]pass|token|[a-z_-]secret|` +
+		`(?:api|access|account|secret|private)[_-]?key|signature|[?&;](?:sig|key|secret|pass))`
+
 	return []*regexp.Regexp{
+		// client_secret=SECRET
 		regexp.MustCompile(`(?i)` + name + `=([^\s"'\\&;$<{\[=` + "`" + `][^\s"'\\&;]*)`),
+		// password='SECRET' and {"password":"SECRET"}
 		regexp.MustCompile(`(?i)` + name + `(?: ?= ?|\\?": ?)\\?["']([^"'\\$<{\[\n][^"'\\\n]*)`),
-		regexp.MustCompile(
-			`(?i)(?:authorization\\?["']?[:=] *\\?["']?(?:bearer|basic|token)|(?:private-token|x-api-key|x-auth-token):) +([\w.~+/=-]+)`,
-		),
+		// Authorization: Basic SECRET and PRIVATE-TOKEN: SECRET
+		regexp.MustCompile(`(?i)(?:authorization\\?["']?[:=] *\\?["']?(?:bearer|basic|token)|` +
+			`(?:private-token|x-api-key|x-auth-token):) +([\w.~+/=-]+)`),
+		// {name: API_TOKEN, value: "SECRET"}
 		regexp.MustCompile(`(?i)name: *["']?\w*` + name + `["']?(?:,|\s*\n)\s*value: *["']?([^\s"'$<{\[|>][^\n"'}]*)`),
-		regexp.MustCompile(
-			`(?im)^[ -]*\w*(?:password|passphrase|token|client_?secret|api_?key|secret_access_key): +["']?([^\s"'$<{\[|>*&#][^\s"']{5,})["']?\r?$`,
-		),
+		// password: SECRET, alone on a line
+		regexp.MustCompile(`(?im)^[ -]*\w*(?:password|passphrase|token|client_?secret|api_?key|secret_access_key): +` +
+			`["']?([^\s"'$<{\[|>*&#][^\s"']{5,})["']?\r?$`),
+		// password = SECRET
 		regexp.MustCompile(`(?i)(?:` + name + `|\bsecret)(?: += *| *= +)([^\s"'\\$<{\[=` + "`" + `][^\s"'\\;]*)`),
-		regexp.MustCompile(
-			`(?i)(?:--[\w-]*(?:password|passwd|passphrase|token|api-key)|\brequirepass|\bmasterauth) +["']?([^\s"'\\$<{\[-][^\s"'\\]*)`,
-		),
-		regexp.MustCompile(
-			`(?i)(?:` + word + `["'\]]*[ \t]*(?:=>?|:[ \t"'])[ \t]*|(?:--[\w-]*` + word + `|bearer) +)(\S.*)`,
-		),
-		regexp.MustCompile(`(?i)` + word + `["']?\s*\n\s*value: *(\S.*)`),
-		regexp.MustCompile(`://[^/\s:@]*:([^\s/]+)@`),
+		// --db-password SECRET and requirepass SECRET
+		regexp.MustCompile(`(?i)(?:--[\w-]*(?:password|passwd|passphrase|token|api-key)|\brequirepass|\bmasterauth) +` +
+			`["']?([^\s"'\\$<{\[-][^\s"'\\]*)`),
 	}
 })
 
-// assignments returns the matches of the first margins.
-func assignments(text string, count int) []span {
-	var out []span
-	if mentionsCredential(text) || strings.ContainsAny(text, "@:=") || strings.Contains(text, "earer") ||
-		strings.Contains(text, "--") {
-		for _, pattern := range margins()[:count] {
-			out = append(out, matches(text, pattern)...)
-		}
+// valuePatterns adds broader patterns to messagePatterns. They can mask the rest of a line, which is acceptable
+// in a quoted value but would destroy a message.
+//
+//nolint:gochecknoglobals // constant, and too slow to compile for every string
+var valuePatterns = sync.OnceValue(func() []*regexp.Regexp {
+	const word = `(?:password|passwd|passphrase|pwd|[-_.]pass|token|secret|credentials?|authorization|dsn|` +
+		`(?:api|access|account|secret|private|license|encryption|signing|master|auth|app|ssh|deploy|tls|` +
+		`client|shared|admin|gpg)[-_.]?key(?:[-_]?base)?|_key)`
+
+	broader := []*regexp.Regexp{
+		// The rest of the line after "token: ", "--token " or "Bearer ".
+		regexp.MustCompile(
+			`(?i)(?:` + word + `["'\]]*[ \t]*(?:=>?|:[ \t"'])[ \t]*|(?:--[\w-]*` + word + `|bearer) +)(\S.*)`,
+		),
+		// The rest of a "value:" line that follows a sensitive name.
+		regexp.MustCompile(`(?i)` + word + `["']?\s*\n\s*value: *(\S.*)`),
+		// The password of a URL, even if it looks like a placeholder.
+		regexp.MustCompile(`://[^/\s:@]*:([^\s/]+)@`),
 	}
-	return out
-}
+	return slices.Concat(messagePatterns(), broader)
+})

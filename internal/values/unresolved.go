@@ -6,68 +6,95 @@ import (
 	"strings"
 )
 
-// MarkStart and MarkEnd enclose a parameter that only the controller of an ApplicationSet knows.
-// They have no meaning in YAML.
+// MarkStart and MarkEnd enclose a parameter whose value only the ApplicationSet controller knows.
+// These characters have no meaning in YAML, so a marked text can still be parsed.
 const (
 	MarkStart = "⟦"
 	MarkEnd   = "⟧"
 )
 
-const sopsStart = "ENC["
+const (
+	// sopsPrefix starts a value that SOPS has encrypted.
+	sopsPrefix = "ENC["
+	// gitCryptHeader starts a file that git-crypt has encrypted.
+	gitCryptHeader = "\x00GITCRYPT\x00"
+)
 
-// UnknownText stands in for a text that only the cluster knows. Every check takes it for a value that SOPS encrypted.
-const UnknownText = sopsStart + "unknown]"
+// UnknownText stands in for a text that only the cluster knows. It looks like a value encrypted by SOPS, so that
+// every check treats it as unknown.
+const UnknownText = sopsPrefix + "unknown]"
 
-// pluginReference is the start of what argocd-vault-plugin, argocd-vault-replacer or argocd-secret-replacer replaces.
-var pluginReference = regexp.MustCompile(`<(path|vault|secret):`)
+var (
+	// variableStart matches the start of a variable that Flux or Argo CD substitutes, such as ${DB_PASSWORD}.
+	// It needs no closing brace, because a field may hold only a part of the expression.
+	variableStart = regexp.MustCompile(`\$\{#?[A-Za-z_]\w*([:=/#%,^}-]|$)`)
+	// pluginReferenceStart matches the start of a reference such as <path:kv/web#host>, which is resolved by
+	// argocd-vault-plugin, argocd-vault-replacer or argocd-secret-replacer.
+	pluginReferenceStart = regexp.MustCompile(`<(path|vault|secret):`)
+)
 
-// pluginReferenceAt returns where the first reference of a text starts, or -1.
-func pluginReferenceAt(text string) int {
-	if !strings.Contains(text, "<") { // Every string of every object gets here.
-		return -1
-	}
-	if at := pluginReference.FindStringIndex(text); at != nil {
-		return at[0]
-	}
-	return -1
-}
-
-// IsLocked reports whether a file is encrypted with git-crypt.
-func IsLocked(text []byte) bool { return bytes.HasPrefix(text, []byte("\x00GITCRYPT\x00")) }
-
-// Placeholders says what stands for a value that the files do not tell. A value that SOPS encrypted always does.
+// Placeholders selects the kinds of placeholders to look for. A placeholder is text that is replaced during
+// deployment, so the real value cannot be checked. A value encrypted by SOPS always counts as a placeholder.
 type Placeholders struct {
-	// Variables says that something replaces ${name}, and Marks that the value may come from an ApplicationSet.
-	Variables, Marks bool
-	// NoPlugins says that Flux applies the value, so that no plugin of Argo CD replaces anything.
+	// Variables includes ${name}. Set it if the deployment substitutes variables.
+	Variables bool
+	// Marks includes text after MarkStart. Set it if the value may come from an ApplicationSet.
+	Marks bool
+	// NoPlugins excludes the references of Argo CD plugins. Set it if Flux applies the value.
 	NoPlugins bool
 }
 
-// In reports whether a key or a string of a value has a placeholder.
+// In reports whether any key or string in a value contains one of the selected placeholders.
 func (p Placeholders) In(value any) bool {
 	return AnyString(value, func(text string) bool {
 		switch {
-		case strings.Contains(text, sopsStart), !p.NoPlugins && pluginReferenceAt(text) >= 0:
+		case strings.Contains(text, sopsPrefix):
+			return true
+		case !p.NoPlugins && indexPluginReference(text) >= 0:
 			return true
 		case p.Variables && HasVariable(text):
 			return true
+		default:
+			return p.Marks && strings.Contains(text, MarkStart)
 		}
-		return p.Marks && strings.Contains(text, MarkStart)
 	})
 }
 
-// Unknown reports whether a value has a placeholder of any kind.
-func Unknown(value any) bool { return Placeholders{Variables: true, Marks: true}.In(value) }
+// Unknown reports whether a value contains a placeholder of any kind.
+func Unknown(value any) bool {
+	return Placeholders{Variables: true, Marks: true}.In(value)
+}
 
-// variable is the start of an expression that Flux or Argo CD replaces. A field may have only a
-// part of it, or a shortened one.
-var variable = regexp.MustCompile(`\$\{#?[A-Za-z_]\w*([:=/#%,^}-]|$)`)
+// HasVariable reports whether a text contains a variable of Flux or Argo CD: ${name}, with or without a default.
+func HasVariable(text string) bool {
+	return strings.Contains(text, "${") && variableStart.MatchString(text)
+}
 
-// HasVariable reports whether a text has a variable of Flux or Argo CD: ${name}, with or without a default.
-func HasVariable(text string) bool { return strings.Contains(text, "${") && variable.MatchString(text) }
-
-// IsPlaceholder reports whether a whole text is unknown, not only some values of the document that it holds.
+// IsPlaceholder reports whether a text is unknown as a whole, like "${PASSWORD}".
+// It is false for a document that only contains placeholders, like "password: ${PASSWORD}".
 func IsPlaceholder(text string) bool {
-	onlyVariable := strings.HasPrefix(text, "${") && strings.IndexByte(text, '}') == len(strings.TrimSpace(text))-1
-	return onlyVariable || strings.HasPrefix(text, sopsStart) || pluginReferenceAt(text) == 0
+	if strings.HasPrefix(text, "${") {
+		lastIndex := len(strings.TrimSpace(text)) - 1
+		return strings.IndexByte(text, '}') == lastIndex
+	}
+	return strings.HasPrefix(text, sopsPrefix) || indexPluginReference(text) == 0
+}
+
+// IsLocked reports whether a file is encrypted with git-crypt.
+func IsLocked(content []byte) bool {
+	return bytes.HasPrefix(content, []byte(gitCryptHeader))
+}
+
+// indexPluginReference returns the offset of the first plugin reference in a text, or -1.
+func indexPluginReference(text string) int {
+	// This runs for every string of every object, so the regular expression is avoided where possible.
+	if !strings.Contains(text, "<") {
+		return -1
+	}
+
+	match := pluginReferenceStart.FindStringIndex(text)
+	if match == nil {
+		return -1
+	}
+	return match[0]
 }
