@@ -52,6 +52,10 @@ type guess struct {
 func (g guess) rendered(ctx context.Context) guess {
 	_, err := g.renderer.Render(ctx, g.release.Request())
 	g.failure, _ = errors.AsType[*render.Error](err)
+	if err != nil && g.failure == nil {
+		// The renderer itself failed, which must not count as a successful render.
+		g.failure = &render.Error{Kind: render.Internal, Text: err.Error(), Cause: err}
+	}
 	return g
 }
 
