@@ -12,27 +12,33 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// IgnoredConditions warns about a global that is written below a dependency, and that switches a subchart only from
-// the top level. An example is gitlab.global.gatewayApi.installEnvoy in a chart that wraps GitLab's.
-// Helm's own dependency processing decides both halves, so nothing is rendered.
-func (k *Checker) IgnoredConditions(c *chart.Chart, e values.Effective) []finding.Fault {
-	p, err := k.plan(c)
+// IgnoredConditions warns about a global value that is meant to enable or disable a subchart, but that Helm ignores
+// because it is set below a dependency. For example, a chart that wraps GitLab's chart must set
+// global.gatewayApi.installEnvoy, and not gitlab.global.gatewayApi.installEnvoy.
+//
+// Helm's own dependency processing confirms both the mistake and the fix, so nothing is rendered.
+func (k *Checker) IgnoredConditions(c *chart.Chart, effective values.Effective) []finding.Fault {
+	chartPlan, err := k.plan(c)
 	if err != nil {
 		return nil // Check reports a chart that does not load.
 	}
 
 	var faults []finding.Fault
-	for _, condition := range globalConditions(p.root, nil) {
-		path, wanted := condition.writtenBelowTop(e)
-		if path == nil || p.installs(e, condition.subchart) == wanted {
+	for _, condition := range collectGlobalConditions(chartPlan.root, nil) {
+		nestedPath, wantEnabled := condition.findNestedSetting(effective)
+		if nestedPath == nil || chartPlan.isSubchartEnabled(effective, condition.subchart) == wantEnabled {
 			continue
 		}
-		if p.installs(e.With(condition.global, wanted), condition.subchart) != wanted {
-			continue // Something else decides, such as an earlier condition or a parent that is off.
+
+		corrected := effective.With(condition.valuePath, wantEnabled)
+		if chartPlan.isSubchartEnabled(corrected, condition.subchart) != wantEnabled {
+			continue // Something else decides, such as an earlier condition or a disabled parent.
 		}
 
-		fault := condition.ignored(wanted).At(e.Origin(path))
-		if !slices.ContainsFunc(faults, func(other finding.Fault) bool { return other.Field == fault.Field }) {
+		// Several subcharts can have the same condition.
+		fault := condition.ignoredWarning(wantEnabled).At(effective.Origin(nestedPath))
+		isReported := slices.ContainsFunc(faults, func(other finding.Fault) bool { return other.Field == fault.Field })
+		if !isReported {
 			faults = append(faults, fault)
 		}
 	}
@@ -40,71 +46,74 @@ func (k *Checker) IgnoredConditions(c *chart.Chart, e values.Effective) []findin
 	return faults
 }
 
-// globalCondition is a global value that switches a subchart.
+// globalCondition is the condition of a dependency in Chart.yaml that refers to a global value.
 type globalCondition struct {
-	// subchart has the names that lead from the top chart to the subchart.
+	// subchart lists the chart names that lead from the top chart to the dependency.
 	subchart values.Path
-	// global is the condition in Chart.yaml.
-	global values.Path
+	// valuePath is the path of the global value, such as global.gatewayApi.installEnvoy.
+	valuePath values.Path
 }
 
-func globalConditions(o *outline, at values.Path) []globalCondition {
+// collectGlobalConditions returns the global conditions of all direct and indirect subcharts of a chart.
+func collectGlobalConditions(parent *outline, parentPath values.Path) []globalCondition {
 	var found []globalCondition
-	for _, sub := range o.subcharts {
-		path := join(at, sub.name)
-		for _, condition := range sub.switches {
+	for _, child := range parent.subcharts {
+		childPath := join(parentPath, child.name)
+		for _, condition := range child.switches {
 			if strings.HasPrefix(condition, chartutil.GlobalKey+".") {
-				found = append(found, globalCondition{subchart: path, global: strings.Split(condition, ".")})
+				found = append(found, globalCondition{subchart: childPath, valuePath: strings.Split(condition, ".")})
 			}
 		}
-		found = append(found, globalConditions(sub.of, path)...)
+		found = append(found, collectGlobalConditions(child.of, childPath)...)
 	}
 
 	return found
 }
 
-// writtenBelowTop returns the outermost place that sets the condition, and its value.
-// The path is nil if no such place exists, or if the top level sets the condition too and so overrides it on purpose.
-func (c globalCondition) writtenBelowTop(e values.Effective) (path values.Path, value bool) {
-	if e.SetAnywhere(c.global) {
+// findNestedSetting returns the outermost path below a dependency that sets the condition, and the value there.
+// The path is nil if there is no such setting, or if the top level sets the condition too and so overrides it.
+func (c globalCondition) findNestedSetting(effective values.Effective) (path values.Path, enabled bool) {
+	if effective.SetAnywhere(c.valuePath) {
 		return nil, false
 	}
 
 	for depth := 1; depth < len(c.subchart); depth++ {
-		place := join(c.subchart[:depth], c.global...)
-		written, _ := e.Lookup(place)
-		if enabled, isSwitch := written.(bool); isSwitch {
-			return place, enabled
+		nestedPath := join(c.subchart[:depth], c.valuePath...)
+		value, _ := effective.Lookup(nestedPath)
+		if setting, isBool := value.(bool); isBool {
+			return nestedPath, setting
 		}
 	}
 
 	return nil, false
 }
 
-func (c globalCondition) ignored(wanted bool) finding.Fault {
-	result := "installs"
-	if wanted {
-		result = "leaves out"
+// ignoredWarning returns the warning that Helm does the opposite of the user's setting.
+func (c globalCondition) ignoredWarning(wantEnabled bool) finding.Fault {
+	helmAction := "installs"
+	if wantEnabled {
+		helmAction = "leaves out"
 	}
-	message := fmt.Sprintf("Helm ignores this switch here and %s subchart %s", result, dotted(c.subchart))
+	message := fmt.Sprintf("Helm ignores this switch here and %s subchart %s", helmAction, dotted(c.subchart))
 
-	return finding.Fault{
+	fault := finding.Fault{
 		Severity: finding.Warning,
 		Code:     finding.UnknownValue,
 		Message:  message,
 		Value:    finding.Digest(message),
-	}.Advise(fmt.Sprintf("set %s at the top level of the values", c.global))
+	}
+	return fault.Advise(fmt.Sprintf("set %s at the top level of the values", c.valuePath))
 }
 
-// installs reports whether Helm keeps a subchart with some values.
-func (p *plan) installs(e values.Effective, subchart values.Path) bool {
-	current := p.variant(e.Values()).root
-	if current == nil {
+// isSubchartEnabled reports whether Helm's dependency processing keeps a subchart, given the values.
+func (p *plan) isSubchartEnabled(effective values.Effective, subchartPath values.Path) bool {
+	current := p.variant(effective.Values()).root
+	if current == nil { // Helm cannot process the chart at all.
 		return false
 	}
 
-	for _, name := range subchart {
-		i := slices.IndexFunc(current.subcharts, func(sub *node) bool { return sub.name == name })
+	for _, name := range subchartPath {
+		i := slices.IndexFunc(current.subcharts, func(child *node) bool { return child.name == name })
 		if i < 0 {
 			return false
 		}

@@ -10,57 +10,88 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// InCopiedMaps returns the written keys that nothing declares and no template names, in maps that the templates copy or
-// walk, and of which they do name other keys. Only a render can tell whether such a key has an effect.
-func (k *Checker) InCopiedMaps(ctx context.Context, c *chart.Chart, e values.Effective) ([]Suspect, error) {
-	s, err := k.finder(c, e, true)
+// InCopiedMaps returns the user's keys that may be mistakes, in maps that the templates copy or loop over.
+//
+// A template that loops over global.psql seems to read every key, even the wrong key "user". A key is suspect if the
+// chart neither declares it nor reads it by name, while templates do read other keys of its map by name.
+// Only a render can tell whether such a key has an effect, so the caller must confirm each result.
+func (k *Checker) InCopiedMaps(ctx context.Context, c *chart.Chart, effective values.Effective) ([]Suspect, error) {
+	finder, err := k.newUnknownFinder(c, effective)
 	if err != nil {
 		return nil, err
 	}
-	err = s.copiedTable(ctx, s.written, s.known.defaults, nil)
-	return s.found, err
+	finder.confirmedByRender = true
+
+	err = finder.checkCopiedMap(ctx, finder.written, finder.known.defaults, nil)
+	return finder.suspects, err
 }
 
-func (s *unknownFinder) copiedTable(ctx context.Context, written, defaults map[string]any, at values.Path) error {
+// checkCopiedMap collects the suspect keys of the user's map at mapPath, and of the known maps below it.
+func (s *unknownFinder) checkCopiedMap(
+	ctx context.Context,
+	written, defaults map[string]any,
+	mapPath values.Path,
+) error {
 	if err := canceled(ctx); err != nil {
 		return err
 	}
-
-	offByDefault := written["enabled"] == nil && defaults["enabled"] == false
-	switchedOff := written["enabled"] == false || offByDefault
-	if switchedOff {
+	if isComponentDisabled(written, defaults) {
 		return nil
 	}
 
-	schemaKeys := keyRulesOf(s.schemasAt(at))
-	names := s.namesRead(at)
+	schemaKeys := keyRulesOf(s.schemasAt(mapPath))
+	templateKeys := s.keysReadByName(mapPath)
 	for _, key := range sortedKeys(written) {
-		path := join(at, key)
-		fallback, declared := defaults[key]
-		below, isTable := written[key].(map[string]any)
-		isKnown := declared || schemaKeys.closed || slices.Contains(schemaKeys.names, key) ||
-			slices.Contains(names, key)
-		switch {
-		case len(s.found) >= maxHints:
+		if len(s.suspects) >= maxHints {
 			return nil
-		case freeFormKey(key), written[key] == nil, s.inTexts(key):
-		case isKnown && isTable:
-			known, _ := fallback.(map[string]any)
-			if err := s.copiedTable(ctx, below, known, path); err != nil {
+		}
+		if isFreeFormKey(key) || written[key] == nil || s.isInUserTemplate(key) {
+			continue
+		}
+
+		path := join(mapPath, key)
+		defaultValue, hasDefault := defaults[key]
+		isCoveredBySchema := schemaKeys.closed || slices.Contains(schemaKeys.names, key)
+		isKnown := hasDefault || isCoveredBySchema || slices.Contains(templateKeys, key)
+		writtenChild, isChildMap := written[key].(map[string]any)
+
+		switch {
+		case isKnown && isChildMap:
+			childDefaults, _ := defaultValue.(map[string]any)
+			if err := s.checkCopiedMap(ctx, writtenChild, childDefaults, path); err != nil {
 				return err
 			}
-		case !isKnown && len(names) > 0 && !s.isChart(at) && s.plan.reads().Of(path) == reads.AsAny:
-			s.copiedKey(path, slices.Concat(sortedKeys(defaults), names))
+		case !isKnown && len(templateKeys) > 0 && s.isOnlyCopied(path):
+			s.reportCopiedKey(path, slices.Concat(sortedKeys(defaults), templateKeys))
 		}
 	}
 
 	return nil
 }
 
-func (s *unknownFinder) copiedKey(path values.Path, siblings []string) {
-	s.unknown(path, false, func() []string { return siblings })
-	suspect := &s.found[len(s.found)-1]
+// isComponentDisabled reports whether a map has "enabled: false", either from the user or by default.
+func isComponentDisabled(written, defaults map[string]any) bool {
+	if written["enabled"] != nil {
+		return written["enabled"] == false
+	}
+
+	return defaults["enabled"] == false
+}
+
+// isOnlyCopied reports whether templates read a key only along with all other keys of its map.
+// The top-level keys of a chart or subchart do not count.
+func (s *unknownFinder) isOnlyCopied(path values.Path) bool {
+	mapPath, _ := splitPath(path)
+	return !s.isChart(mapPath) && s.plan.reads().Of(path) == reads.AsAny
+}
+
+// reportCopiedKey adds a suspect, with the details that the caller needs to confirm it by rendering.
+func (s *unknownFinder) reportCopiedKey(path values.Path, siblings []string) {
+	suspect := s.newUnknownKeySuspect(path, func() []string { return siblings })
 	suspect.Siblings = siblings
-	suspect.Fault.Minor = false // Its map is in use, so it is seldom a leftover.
-	suspect.WithoutSuggestion = s.warning(finding.UnknownValue, path, "unknown key; it has no effect", unknownKeyRemedy)
+	// The map is in use, so the key is seldom a harmless leftover from an older chart.
+	suspect.Fault.Minor = false
+	suspect.WithoutSuggestion = s.newWarning(finding.UnknownValue, path, noEffectMessage, unknownKeyRemedy)
+
+	s.suspects = append(s.suspects, suspect)
 }

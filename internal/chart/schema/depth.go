@@ -2,7 +2,6 @@ package schema
 
 import (
 	"fmt"
-	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,241 +12,233 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// maxPlaces is how many equally likely places are named. More would be a guess.
-const maxPlaces = 3
+const (
+	// maxSuggestedPaths is how many equally likely paths a warning may suggest. More would only be a guess.
+	maxSuggestedPaths = 3
+	// minSubjectLength is the shortest first word that identifies the subject of a key. It rules out "tls".
+	minSubjectLength = 4
+)
 
-// rightPlaces returns where the chart knows a key at another depth. The nearest places win.
-func (s *unknownFinder) rightPlaces(path values.Path) []values.Path {
-	value, _ := s.effective.Lookup(path)
-	at := path[:len(path)-1]
-	if _, known := values.Lookup(s.known.defaults, at); !known && len(at) > 1 {
-		return nil // An item of a list, or an entry of a map with names of the user's choice.
+// findIntendedPaths returns the paths where an unknown key probably belongs, assuming that the user wrote it at the
+// wrong depth. For example, it suggests web.deployment.livenessProbe for web.livenessProbe.
+func (s *unknownFinder) findIntendedPaths(path values.Path) []values.Path {
+	parent, _ := splitPath(path)
+	if !s.hasDefault(parent) && len(parent) > 1 {
+		// The parent is a list item, or an entry whose name the user has chosen.
+		return nil
 	}
 
-	for _, places := range s.candidates(path, isMap(value)) {
-		places = slices.DeleteFunc(places, func(place values.Path) bool {
-			return slices.Equal(place, path) || !s.takes(place, value)
+	value, _ := s.effective.Lookup(path)
+	for _, candidates := range s.candidateGroups(path, isMap(value)) {
+		candidates = slices.DeleteFunc(candidates, func(candidate values.Path) bool {
+			return slices.Equal(candidate, path) || !s.acceptsValue(candidate, value)
 		})
-		if len(places) > 0 {
-			return s.likeliest(places)
+		if len(candidates) > 0 {
+			candidates = preferPaths(candidates, s.hasDefault)
+			return preferPaths(candidates, isWorkloadSetting)
 		}
 	}
 
 	return nil
 }
 
-// isSetAt reports whether the value of a key is already that of some places, as their default or
-// because it is written there too.
-func (s *unknownFinder) isSetAt(path values.Path, places []values.Path) bool {
-	value, _ := s.effective.Lookup(path)
-	return len(places) > 0 && !values.Any(value, nil, func(below values.Path, wanted any) bool {
-		table, _ := wanted.(map[string]any)
-		return len(table) == 0 && slices.ContainsFunc(places, func(place values.Path) bool {
-			actual, isWritten := s.effective.Lookup(slices.Concat(place, below))
-			if !isWritten {
-				actual, _ = values.Lookup(s.known.defaults, slices.Concat(place, below))
-			}
-			return !reflect.DeepEqual(actual, wanted)
-		})
-	})
-}
+// candidateGroups returns the paths where a key may belong, in groups of equally likely paths, the likeliest first.
+// The chart need not know these paths.
+func (s *unknownFinder) candidateGroups(path values.Path, valueIsMap bool) [][]values.Path {
+	parent, key := splitPath(path)
 
-// candidates returns groups of places where a key may belong, the likeliest group first.
-func (s *unknownFinder) candidates(path values.Path, isTable bool) [][]values.Path {
-	at := path[:len(path)-1]
-	key := path[len(path)-1]
 	var groups [][]values.Path
-	if isTable {
-		groups = append(groups, s.inSubchart(path, len(at)))
+	if valueIsMap {
+		groups = append(groups, s.pathsInSubchart(path))
 	}
-	if len(at) == 1 && s.hasSubcharts(at) {
-		groups = append(groups, s.inGlobals(path, isTable, 0))
+	if len(parent) == 1 && s.isUmbrellaChart(parent) {
+		groups = append(groups, s.pathsInGlobals(path, valueIsMap, 0))
 	}
 
 	switch key {
 	case "enabled", "name":
-	case "port": // Any other map with a port describes another server.
-		groups = append(groups, []values.Path{join(at, "service", key)})
+		// Too many maps have these keys.
+	case "port":
+		// Any other map with a port describes another server.
+		groups = append(groups, []values.Path{join(parent, "service", key)})
 	default:
-		groups = append(groups, withKeys(s.below(at, 1), key))
+		groups = append(groups, s.pathsFurtherDown(path, 1))
 	}
 
-	// A short word, such as host, stands in many places by chance.
-	if isTable || key != strings.ToLower(key) || strings.Contains(key, "_") {
-		groups = append(groups, s.above(path, 1), withKeys(s.below(at, 2), key), s.above(path, 2))
+	// A single word, such as host, occurs in many maps by chance, so the wider search skips it.
+	hasSeveralWords := key != strings.ToLower(key) || strings.Contains(key, "_")
+	if valueIsMap || hasSeveralWords {
+		groups = append(groups, s.pathsFurtherUp(path, 1), s.pathsFurtherDown(path, 2), s.pathsFurtherUp(path, 2))
 	}
 
-	for i := range slices.Backward(at) {
-		groups = append(groups, s.inSubchart(path, i))
+	// Any ancestor of the key may be the name of a misplaced subchart.
+	for i := range slices.Backward(parent) {
+		groups = append(groups, s.pathsInSubchart(path[:i+1], path[i+1:]...))
 	}
 
-	return append(groups, s.inGlobals(path, isTable, 0), s.inGlobals(path, isTable, 1), s.movedTo(path))
+	return append(groups,
+		s.pathsInGlobals(path, valueIsMap, 0),
+		s.pathsInGlobals(path, valueIsMap, 1),
+		s.pathsInRelatedSection(path),
+	)
 }
 
-// movedTo returns the one section at the top of a chart that declares a key and is named after its
-// first word, as backupStore is after backupTarget. In any other section the key configures
-// something else, and so does a class of storage or a key of a component.
-func (s *unknownFinder) movedTo(path values.Path) []values.Path {
-	at := path[:len(path)-1]
-	key := path[len(path)-1]
-	subject := key[:max(0, strings.IndexFunc(key, unicode.IsUpper))]
-	isDistinctive := len(subject) > len("tls") && subject != "storage"
-	if !isDistinctive || len(at) == 0 || s.isComponent(at) || !s.isChart(at[:len(at)-1]) {
+// pathsFurtherDown moves a key down by some levels, as from web.className to web.storage.className.
+func (s *unknownFinder) pathsFurtherDown(path values.Path, levels int) []values.Path {
+	parent, key := splitPath(path)
+	return appendToEach(s.defaultMapsBelow(parent, levels), key)
+}
+
+// pathsFurtherUp moves a key up by some levels, as from web.ingress.replicaCount to web.replicaCount.
+// A key never leaves its component, and a pod setting only leaves a map such as "deployment". Otherwise the key would
+// configure other pods.
+func (s *unknownFinder) pathsFurtherUp(path values.Path, levels int) []values.Path {
+	parent, key := splitPath(path)
+	for range levels {
+		if s.isComponent(parent) {
+			return nil
+		}
+
+		grandparent, parentKey := splitPath(parent)
+		if isPodSetting(key) && !isWorkloadKey(parentKey) {
+			return nil
+		}
+		parent = grandparent
+	}
+
+	return []values.Path{join(parent, key)}
+}
+
+// pathsInSubchart takes the last key of a path for the name of a subchart, and returns the real paths of such
+// subcharts, followed by innerKeys. For example, web becomes group.web if web is a subchart of group.
+func (s *unknownFinder) pathsInSubchart(path values.Path, innerKeys ...string) []values.Path {
+	_, name := splitPath(path)
+	rootAndSections := slices.Concat(s.defaultMapsBelow(nil, 0), s.defaultMapsBelow(nil, 1))
+
+	var paths []values.Path
+	for _, parent := range rootAndSections {
+		if subchartPath := join(parent, name); s.isChart(subchartPath) {
+			paths = append(paths, join(subchartPath, innerKeys...))
+		}
+	}
+
+	return paths
+}
+
+// pathsInGlobals moves a map into the maps that are some levels below global, as from ldap to global.app.ldap.
+// It does not move the settings of one component, such as registry.ingress, because a global reaches all components.
+func (s *unknownFinder) pathsInGlobals(path values.Path, valueIsMap bool, levels int) []values.Path {
+	var movable []values.Path
+	if !s.isChart(path[:1]) {
+		movable = append(movable, path)
+	}
+	if len(path) > 1 && s.isUmbrellaChart(path[:1]) {
+		movable = append(movable, path[1:])
+	}
+
+	var paths []values.Path
+	for _, keys := range movable {
+		startsWithMap := valueIsMap || len(keys) > 1
+		if startsWithMap {
+			globalMaps := s.defaultMapsBelow(values.Path{chartutil.GlobalKey}, levels)
+			paths = append(paths, appendToEach(globalMaps, keys...)...)
+		}
+	}
+
+	return paths
+}
+
+// pathsInRelatedSection moves a key to the only top-level section of its chart that declares the key and is named after
+// its first word, as from settings.backupTarget to backup.backupTarget. In any other section, the key would configure
+// something else. So would a storage class or a key of a component, which are never moved.
+func (s *unknownFinder) pathsInRelatedSection(path values.Path) []values.Path {
+	parent, key := splitPath(path)
+	if len(parent) == 0 {
 		return nil
 	}
 
-	sections := slices.DeleteFunc(s.below(at[:len(at)-1], 1), func(section values.Path) bool {
-		_, declared := values.Lookup(s.known.defaults, join(section, key))
-		_, written := s.effective.Lookup(join(section, key))
-		return !declared || written || !strings.Contains(strings.ToLower(section[len(section)-1]), subject)
-	})
+	firstWordEnd := strings.IndexFunc(key, unicode.IsUpper)
+	if firstWordEnd < minSubjectLength {
+		return nil
+	}
+
+	subject := key[:firstWordEnd]
+	chartPath, _ := splitPath(parent)
+	if subject == "storage" || s.isComponent(parent) || !s.isChart(chartPath) {
+		return nil
+	}
+
+	var sections []values.Path
+	for _, section := range s.defaultMapsBelow(chartPath, 1) {
+		_, sectionName := splitPath(section)
+		candidate := join(section, key)
+		_, isSet := s.effective.Lookup(candidate)
+		if s.hasDefault(candidate) && !isSet && strings.Contains(strings.ToLower(sectionName), subject) {
+			sections = append(sections, section)
+		}
+	}
 	if len(sections) != 1 || s.isComponent(sections[0]) {
 		return nil
 	}
 
-	return withKeys(sections, key)
+	return appendToEach(sections, key)
 }
 
-// isComponent reports whether a path leads to a chart, or to the settings of some pods.
-func (s *unknownFinder) isComponent(at values.Path) bool {
-	table, _ := values.At(s.known.defaults, at...).(map[string]any)
-	return s.isChart(at) || table["image"] != nil || table["resources"] != nil
-}
-
-func withKeys(places []values.Path, keys ...string) []values.Path {
-	for i, place := range places {
-		places[i] = slices.Concat(place, keys)
+// preferPaths narrows the paths to the preferred paths, if there are any.
+func preferPaths(paths []values.Path, isPreferred func(values.Path) bool) []values.Path {
+	if !slices.ContainsFunc(paths, isPreferred) {
+		return paths
 	}
-	return places
+
+	return slices.DeleteFunc(paths, func(path values.Path) bool { return !isPreferred(path) })
 }
 
-// below returns the maps of the defaults that lie some levels below a path. Those of metrics repeat
-// the keys of their component.
-func (s *unknownFinder) below(at values.Path, levels int) []values.Path {
-	if levels == 0 {
-		return []values.Path{at}
-	}
-	var out []values.Path
-	table, _ := values.At(s.known.defaults, at...).(map[string]any)
-	for _, key := range sortedKeys(table) {
-		copyOfGlobals := key == chartutil.GlobalKey && len(at) > 0
-		if isMap(table[key]) && key != "metrics" && !freeFormKey(key) && !copyOfGlobals {
-			out = append(out, s.below(join(at, key), levels-1)...)
-		}
-	}
-	return out
+// isWorkloadSetting tells a setting of the workload, such as deployment.livenessProbe, from a setting of a sidecar.
+func isWorkloadSetting(path values.Path) bool {
+	return len(path) > 1 && isWorkloadKey(path[len(path)-2])
 }
 
-// above returns the place of a key some levels further up. It does not leave a component, and moves
-// a setting of pods only out of their workload: elsewhere the key would configure other pods.
-func (s *unknownFinder) above(path values.Path, levels int) []values.Path {
-	at := path[:len(path)-1]
-	key := path[len(path)-1]
-	ofPods := slices.Contains([]string{"resources", "image", "affinity", "tolerations", "securityContext"}, key) ||
-		freeFormKey(key)
-	for ; levels > 0; levels-- {
-		if s.isComponent(at) || (ofPods && !isWorkload(at[len(at)-1])) {
-			return nil
-		}
-		at = at[:len(at)-1]
-	}
-	return withKeys([]values.Path{at}, key)
-}
-
-func isWorkload(key string) bool {
+func isWorkloadKey(key string) bool {
 	return slices.Contains([]string{"deployment", "statefulset", "daemonset"}, strings.ToLower(key))
 }
 
-// inSubchart returns the places of a path whose key at an index names a subchart that stands elsewhere.
-func (s *unknownFinder) inSubchart(path values.Path, index int) []values.Path {
-	var out []values.Path
-	for _, parent := range slices.Concat(s.below(nil, 0), s.below(nil, 1)) {
-		if s.isChart(join(parent, path[index])) {
-			out = append(out, slices.Concat(parent, path[index:]))
-		}
-	}
-	return out
+func isPodSetting(key string) bool {
+	podKeys := []string{"resources", "image", "affinity", "tolerations", "securityContext"}
+	return slices.Contains(podKeys, key) || isFreeFormKey(key)
 }
 
-// inGlobals returns the places of a path some levels below global. A key of a component, such as
-// its ingress, has none: as a global it would reach all others.
-func (s *unknownFinder) inGlobals(path values.Path, isTable bool, levels int) []values.Path {
-	var out []values.Path
-	for i := range min(len(path), 2) {
-		namesMap := isTable || i < len(path)-1
-		outsideComponents := (i == 0 && !s.isChart(path[:1])) || (i == 1 && s.hasSubcharts(path[:1]))
-		if namesMap && outsideComponents {
-			out = append(out, withKeys(s.below(values.Path{chartutil.GlobalKey}, levels), path[i:]...)...)
-		}
-	}
-	return out
-}
-
-func (s *unknownFinder) isChart(at values.Path) bool {
-	_, found := s.plan.find(at)
-	return found
-}
-
-// hasSubcharts reports whether a path leads to a chart that only groups others.
-func (s *unknownFinder) hasSubcharts(at values.Path) bool {
-	table, _ := values.At(s.known.defaults, at...).(map[string]any)
-	return table["image"] == nil && slices.ContainsFunc(s.below(at, 1), s.isChart)
-}
-
-// takes reports whether the chart knows a place, and a value has the shape that it expects there. A
-// map needs a default: templates also ask for maps that were removed, to refuse them.
-func (s *unknownFinder) takes(place values.Path, value any) bool {
-	fallback, declared := values.Lookup(s.known.defaults, place)
-	if !declared && (isMap(value) || !slices.Contains(s.plan.reads().Keys(place[:len(place)-1]), place[len(place)-1])) {
-		return false
-	}
-
-	table, isTable := value.(map[string]any)
-	if !isTable {
-		bothScalars := values.IsScalar(fallback) && values.IsScalar(value)
-		return fallback == nil || bothScalars || values.TypeName(fallback) == values.TypeName(value)
-	}
-
-	defaults, _ := fallback.(map[string]any)
-	names := append(sortedKeys(defaults), s.plan.reads().Keys(place)...)
-	known := slices.DeleteFunc(sortedKeys(table), func(key string) bool { return !slices.Contains(names, key) })
-	takesAny := len(names) == 0 || freeFormKey(place[len(place)-1])
-	return (fallback == nil || defaults != nil) && (takesAny || 2*len(known) >= len(table))
-}
-
-// likeliest prefers the places that the defaults declare, and of those the one for the workload
-// itself to that of a sidecar.
-func (s *unknownFinder) likeliest(places []values.Path) []values.Path {
-	declared := func(place values.Path) bool {
-		_, found := values.Lookup(s.known.defaults, place)
-		return found
-	}
-	ofWorkload := func(place values.Path) bool { return len(place) > 1 && isWorkload(place[len(place)-2]) }
-	for _, preferred := range []func(values.Path) bool{declared, ofWorkload} {
-		if slices.ContainsFunc(places, preferred) {
-			places = slices.DeleteFunc(places, func(place values.Path) bool { return !preferred(place) })
-		}
-	}
-	return places
-}
-
-// placesRemedy names places from the map that the key was written in, or else from the top.
-func placesRemedy(at values.Path, places []values.Path) string {
-	if len(places) == 0 || len(places) > maxPlaces {
+// suggestPaths returns advice such as `did you mean "backup.cron" or "vacuum.cron"?`, or "" for no or too many paths.
+// The paths are shown relative to parent, the map with the unknown key, unless any of them is outside that map.
+func suggestPaths(parent values.Path, paths []values.Path) string {
+	if len(paths) == 0 || len(paths) > maxSuggestedPaths {
 		return ""
 	}
 
-	start := len(at)
-	words := ""
-	if slices.ContainsFunc(places, func(place values.Path) bool { return !place.Within(at) }) {
-		start = 0
-		words = "the full path "
+	omittedKeys := len(parent)
+	label := ""
+	if slices.ContainsFunc(paths, func(path values.Path) bool { return !path.Within(parent) }) {
+		omittedKeys = 0
+		label = "the full path "
 	}
 
-	names := make([]string, len(places))
-	for i, place := range places {
-		names[i] = strconv.Quote(place[start:].String())
+	quotedPaths := make([]string, len(paths))
+	for i, path := range paths {
+		quotedPaths[i] = strconv.Quote(path[omittedKeys:].String())
 	}
 
-	return fmt.Sprintf("did you mean %s%s?", words, strings.Join(names, " or "))
+	return fmt.Sprintf("did you mean %s%s?", label, strings.Join(quotedPaths, " or "))
+}
+
+// splitPath splits a path, which must not be empty, before its last key.
+func splitPath(path values.Path) (parent values.Path, key string) {
+	return path[:len(path)-1], path[len(path)-1]
+}
+
+// appendToEach extends every path by the keys. It changes the slice in place and returns it.
+func appendToEach(paths []values.Path, keys ...string) []values.Path {
+	for i, path := range paths {
+		paths[i] = slices.Concat(path, keys)
+	}
+
+	return paths
 }

@@ -3,65 +3,83 @@ package schema
 import (
 	"slices"
 
-	helmchart "helm.sh/helm/v3/pkg/chart"
 	"helm.sh/helm/v3/pkg/chartutil"
 
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// known is what a chart lets a person set.
+// known holds the values that a chart declares. The user's values are compared with it to find unknown keys.
 type known struct {
-	defaults map[string]any // the whole release, all subcharts, with their switches
-	globals  map[string]any // of all charts together: a global reaches every one of them
+	// defaults are the default values of the chart and of all its subcharts, enabled or not.
+	// A key that only Chart.yaml names, such as the condition of a dependency, is present with a null value.
+	defaults map[string]any
+	// globals are the global defaults of all charts together, since a global value reaches every chart.
+	globals map[string]any
 }
 
-func newKnown(p *plan) *known {
-	k := &known{defaults: p.root.defaults(), globals: map[string]any{}}
-	for _, condition := range p.projection.conditions {
-		if _, there := values.Lookup(k.defaults, condition); !there {
-			addNull(k.defaults, condition)
+// newKnown collects the declared values of a chart and its subcharts.
+func newKnown(chartPlan *plan) *known {
+	defaults := chartPlan.root.defaults()
+
+	// Helm itself reads conditions and tags, so they are valid keys even without a default.
+	for _, condition := range chartPlan.projection.conditions {
+		if _, hasDefault := values.Lookup(defaults, condition); !hasDefault {
+			declareKey(defaults, condition)
 		}
 	}
-	if _, there := k.defaults["tags"]; !there && p.root.hasTags() {
-		k.defaults["tags"] = nil
+	if _, hasDefault := defaults["tags"]; !hasDefault && chartPlan.root.hasTags() {
+		defaults["tags"] = nil
 	}
-	p.root.collectGlobals(k.globals)
-	k.defaults[chartutil.GlobalKey] = k.globals
-	return k
+
+	globals := map[string]any{}
+	chartPlan.root.collectGlobals(globals)
+	defaults[chartutil.GlobalKey] = globals
+
+	return &known{defaults: defaults, globals: globals}
 }
 
-func addNull(into map[string]any, path []string) {
-	for _, key := range path[:len(path)-1] {
-		switch next := into[key].(type) {
-		case map[string]any:
-			into = next
-		case nil:
-			below := map[string]any{}
-			into[key] = below
-			into = below
-		default:
+// declareKey adds a null at a path and creates the maps that lead to it, so db.enabled gives {db: {enabled: null}}.
+// It never replaces a value other than null.
+func declareKey(defaults map[string]any, path []string) {
+	parentKeys, lastKey := splitPath(path)
+
+	current := defaults
+	for _, key := range parentKeys {
+		if current[key] == nil {
+			current[key] = map[string]any{}
+		}
+
+		child, isChildMap := current[key].(map[string]any)
+		if !isChildMap {
 			return
 		}
+		current = child
 	}
 
-	if last := path[len(path)-1]; into[last] == nil {
-		into[last] = nil
+	if _, exists := current[lastKey]; !exists {
+		current[lastKey] = nil
 	}
 }
 
-func (o *outline) collectGlobals(into map[string]any) {
-	if global, ok := o.values[chartutil.GlobalKey].(map[string]any); ok {
-		addDefaults(into, global, true)
+// collectGlobals merges the global defaults of a chart and its subcharts into globals. A parent's default wins.
+func (o *outline) collectGlobals(globals map[string]any) {
+	const keepNulls = true
+	if ownGlobals, ok := o.values[chartutil.GlobalKey].(map[string]any); ok {
+		addDefaults(globals, ownGlobals, keepNulls)
 	}
-	for _, dep := range o.deps {
-		dep.collectGlobals(into)
+
+	for _, dependency := range o.deps {
+		dependency.collectGlobals(globals)
 	}
 }
 
-// hasTags reports whether the key tags switches any subchart.
+// hasTags reports whether any direct or indirect dependency of a chart is enabled through tags.
 func (o *outline) hasTags() bool {
-	return slices.ContainsFunc(o.meta.Dependencies, func(d *helmchart.Dependency) bool {
-		return d != nil && len(d.Tags) > 0
-	}) ||
-		slices.ContainsFunc(o.deps, (*outline).hasTags)
+	for _, dependency := range o.meta.Dependencies {
+		if dependency != nil && len(dependency.Tags) > 0 {
+			return true
+		}
+	}
+
+	return slices.ContainsFunc(o.deps, (*outline).hasTags)
 }

@@ -2,7 +2,6 @@ package schema
 
 import (
 	"context"
-	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,269 +10,253 @@ import (
 	"helm.sh/helm/v3/pkg/chartutil"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
-	"github.com/portcullis-operator/portcullis/internal/chart/schema/reads"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Unknown returns warnings for what a person wrote without effect: keys that neither the default
-// values of the chart and its subcharts nor their schemas have and that no template reads at that
-// place, with the nearest known key, and nulls that delete nothing. Maps in which any key is as
-// good as another (labels, annotations) are left alone, and so is what Check refuses, whose faults
-// it takes. The error says that the chart cannot be loaded, or that ctx ended.
-func (k *Checker) Unknown(
-	ctx context.Context,
-	c *chart.Chart,
-	e values.Effective,
-	violations []finding.Fault,
-) ([]finding.Fault, error) {
-	found, err := k.unknown(ctx, c, e, false)
-	faults := make([]finding.Fault, len(found))
-	for i, suspect := range found {
-		faults[i] = suspect.Fault
-	}
-	return withoutRefused(faults, violations), err
-}
-
-// Suspect is a warning about a written key that a render can confirm or refute.
+// Suspect is a key in the user's values that may have no effect. Rendering the chart can confirm or refute that.
 type Suspect struct {
-	Path  values.Path
+	// Path is the path of the key in the values.
+	Path values.Path
+	// Fault is the warning to report for the key.
 	Fault finding.Fault
-	// Likely says that it is worth reporting even where nothing is rendered.
+	// Likely is true if the warning is worth reporting even without a render.
 	Likely bool
-	// Suggested is the key of the same map that the warning suggests, or empty.
+	// Suggested is the key of the same map that the warning suggests instead. It may be empty.
 	Suggested string
-	// Siblings are the keys that the chart knows in that map, and WithoutSuggestion replaces Fault if the suggestion
-	// has no effect. Only InCopiedMaps sets them.
-	Siblings          []string
+	// Siblings are the keys that the chart knows in the same map. Only InCopiedMaps sets them.
+	Siblings []string
+	// WithoutSuggestion replaces Fault if the suggested key has no effect either. Only InCopiedMaps sets it.
 	WithoutSuggestion finding.Fault
 }
 
-// Suspects returns the keys that may have no effect, the likely ones first: those of Unknown, keys
-// that the chart declares and no template seems to read, and keys that no template mentions in a
-// chart that passes its values around as a whole.
-func (k *Checker) Suspects(ctx context.Context, c *chart.Chart, e values.Effective) ([]Suspect, error) {
-	found, err := k.unknown(ctx, c, e, true)
-	var likely, others []Suspect
-	for _, suspect := range found {
-		switch {
-		case suspect.Fault.Code != finding.UnknownValue:
-		case suspect.Likely:
+// Unknown warns about values that Helm silently ignores: keys that no default, schema or template of the chart knows,
+// such as "replica" for "replicas", and nulls that delete nothing. Maps that take any key, such as labels, are skipped.
+//
+// The violations are the result of Check, and keep a value from being reported twice.
+// An error means that the chart cannot be loaded, or that ctx has ended.
+func (k *Checker) Unknown(
+	ctx context.Context,
+	c *chart.Chart,
+	effective values.Effective,
+	violations []finding.Fault,
+) ([]finding.Fault, error) {
+	finder, err := k.newUnknownFinder(c, effective)
+	if err != nil {
+		return []finding.Fault{}, err
+	}
+
+	// If ctx ends, the warnings found so far are returned with the error.
+	err = finder.checkMap(ctx, finder.written, finder.known.defaults, nil)
+
+	warnings := make([]finding.Fault, len(finder.suspects))
+	for i, suspect := range finder.suspects {
+		warnings[i] = suspect.Fault
+	}
+	return withoutRejectedNulls(warnings, violations), err
+}
+
+// Suspects returns the keys that may have no effect, for a caller that confirms them by rendering.
+// The keys that Unknown reports come first. Weaker suspects follow, such as declared keys that no template seems to
+// read, and keys that no template mentions in a chart that passes its values around as a whole.
+func (k *Checker) Suspects(ctx context.Context, c *chart.Chart, effective values.Effective) ([]Suspect, error) {
+	finder, err := k.newUnknownFinder(c, effective)
+	if err != nil {
+		return nil, err
+	}
+	finder.confirmedByRender = true
+
+	// If ctx ends, the suspects found so far are returned with the error.
+	err = finder.checkMap(ctx, finder.written, finder.known.defaults, nil)
+
+	var likely, weaker []Suspect
+	for _, suspect := range finder.suspects {
+		if suspect.Fault.Code != finding.UnknownValue {
+			continue
+		}
+
+		if suspect.Likely {
 			likely = append(likely, suspect)
-		default:
-			others = append(others, suspect)
+		} else {
+			weaker = append(weaker, suspect)
 		}
 	}
-	return append(likely, others...), err
+	return append(likely, weaker...), err
 }
 
-func (k *Checker) unknown(ctx context.Context, c *chart.Chart, e values.Effective, rendered bool) ([]Suspect, error) {
-	s, err := k.finder(c, e, rendered)
-	if err != nil {
-		return nil, err
+// withoutRejectedNulls drops the warning about a null that violates the schema, since that null does have an effect.
+func withoutRejectedNulls(warnings, violations []finding.Fault) []finding.Fault {
+	rejectedFields := map[string]bool{}
+	for _, violation := range violations {
+		if violation.Severity == finding.Error {
+			rejectedFields[violation.Field] = true
+		}
 	}
-	err = s.table(ctx, s.written, s.known.defaults, nil)
-	return s.found, err
-}
 
-func (k *Checker) finder(c *chart.Chart, e values.Effective, rendered bool) (*unknownFinder, error) {
-	p, err := k.plan(c)
-	if err != nil {
-		return nil, err
-	}
-	written := e.Written()
-	return &unknownFinder{
-		reporter: reporter{plan: p, effective: e},
-		known:    p.known(),
-		written:  written,
-		texts:    templatesIn(written),
-		rendered: rendered,
-	}, nil
-}
-
-// withoutRefused drops the warnings about nulls at fields where an error stands: a null that breaks
-// the schema has an effect.
-func withoutRefused(warnings, violations []finding.Fault) []finding.Fault {
-	refused := map[string]bool{}
-	for _, f := range violations {
-		refused[f.Field] = refused[f.Field] || f.Severity == finding.Error
-	}
-	return slices.DeleteFunc(warnings, func(f finding.Fault) bool {
-		return f.Code == finding.NullWithoutEffect && refused[f.Field]
+	return slices.DeleteFunc(warnings, func(warning finding.Fault) bool {
+		return warning.Code == finding.NullWithoutEffect && rejectedFields[warning.Field]
 	})
 }
 
-// unknownFinder walks what was written and what is known side by side.
+// unknownFinder walks the user's values and the chart's defaults side by side, and collects the keys without effect.
 type unknownFinder struct {
 	reporter
-	known   *known
+	// known holds the values that the chart declares.
+	known *known
+	// written holds the values that the user wrote.
 	written map[string]any
-	// texts are the templates that a person wrote among the values.
-	texts []string
-	// rendered says that the caller confirms what is found, so that weaker signs count too.
-	rendered bool
-	found    []Suspect
+	// userTemplates are the user's strings that the chart may evaluate with tpl, such as "{{ .Values.mine }}".
+	userTemplates []string
+	// confirmedByRender is true if the caller confirms each suspect by rendering, so that weaker evidence is enough.
+	confirmedByRender bool
+	// suspects is the result of the walk.
+	suspects []Suspect
 }
 
-func (s *unknownFinder) table(ctx context.Context, written, defaults map[string]any, at []string) error {
+func (k *Checker) newUnknownFinder(c *chart.Chart, effective values.Effective) (*unknownFinder, error) {
+	chartPlan, err := k.plan(c)
+	if err != nil {
+		return nil, err
+	}
+
+	written := effective.Written()
+	return &unknownFinder{
+		reporter:      reporter{plan: chartPlan, effective: effective},
+		known:         chartPlan.known(),
+		written:       written,
+		userTemplates: findUserTemplates(written),
+	}, nil
+}
+
+// mapDeclaration is the chart's description of one map in the values.
+type mapDeclaration struct {
+	path     values.Path
+	defaults map[string]any
+	// isChart is true for the top-level map of the chart or of a subchart.
+	isChart bool
+	// schemaKeys returns the keys that the schemas allow. It is lazy, because most keys have a default.
+	schemaKeys func() keyRules
+}
+
+// checkMap checks each key of the user's map at a path.
+func (s *unknownFinder) checkMap(ctx context.Context, written, defaults map[string]any, path values.Path) error {
 	if err := canceled(ctx); err != nil {
 		return err
 	}
 
-	schemaKeys := sync.OnceValue(func() keyRules { return keyRulesOf(s.schemasAt(at)) })
-	_, isChart := s.plan.find(at)
+	declaration := mapDeclaration{
+		path:       path,
+		defaults:   defaults,
+		isChart:    s.isChart(path),
+		schemaKeys: sync.OnceValue(func() keyRules { return keyRulesOf(s.schemasAt(path)) }),
+	}
 	for _, key := range sortedKeys(written) {
-		if len(s.found) >= maxFindings {
+		if len(s.suspects) >= maxFindings {
 			return nil
 		}
-
-		path := join(at, key)
-		fallback, there := defaults[key]
-		if key == chartutil.GlobalKey && isChart {
-			fallback = s.known.globals
-			there = true
-		}
-
-		below, isTable := written[key].(map[string]any)
-		declared := there || holdsAnchors(key) || schemaKeys().closed || schemaKeys().allows(key)
-		names := func() []string { return slices.Concat(sortedKeys(defaults), schemaKeys().names, s.namesRead(at)) }
-		switch {
-		case !declared && !s.isRead(path, defaults):
-			s.unknown(path, true, names)
-		case s.rendered && !declared && isChart && !isTable && !s.mentioned(key):
-			s.unknown(path, false, names)
-		case s.rendered && (there || schemaKeys().allows(key)) && differs(written[key], fallback) && s.neverRead(path):
-			s.unread(path)
-		case written[key] == nil && !there && (!s.plan.dropsNulls || s.plan.reads().Of(path) == reads.Never): // Helm 4 shows it to templates.
-			s.nullWithoutEffect(path)
-		case isTable:
-			if known, _ := fallback.(map[string]any); (len(known) > 0 && !freeFormKey(key)) || s.readsOnlyNames(path) {
-				if err := s.table(ctx, below, known, path); err != nil {
-					return err
-				}
-			}
-		case s.rendered:
-			s.inItems(written[key], path)
+		if err := s.checkKey(ctx, declaration, key, written[key]); err != nil {
+			return err
 		}
 	}
 
 	return nil
 }
 
-// inItems nominates the near misses among the keys of list items. Defaults rarely show an item, so
-// the templates decide.
-func (s *unknownFinder) inItems(value any, at values.Path) {
+// checkKey reports a key that has no effect, or else goes on to the keys below it.
+func (s *unknownFinder) checkKey(ctx context.Context, parent mapDeclaration, key string, value any) error {
+	path := join(parent.path, key)
+	defaultValue, hasDefault := parent.defaults[key]
+	if key == chartutil.GlobalKey && parent.isChart {
+		defaultValue = s.known.globals
+		hasDefault = true
+	}
+
+	isDeclared := hasDefault || parent.schemaKeys().allows(key)
+	// If the schema has a rule for additional keys, they are left to Check.
+	mayBeUnknown := !isDeclared && !isAnchorHolder(key) && !parent.schemaKeys().closed
+	if mayBeUnknown {
+		if suspect, isUnknown := s.checkUndeclaredKey(parent, path, value); isUnknown {
+			s.suspects = append(s.suspects, suspect)
+			return nil
+		}
+	}
+
+	writtenMap, valueIsMap := value.(map[string]any)
+	switch {
+	case s.confirmedByRender && isDeclared && s.isUnreadOverride(path, value, defaultValue):
+		s.reportUnreadKey(path)
+	case value == nil && !hasDefault && !s.canTemplateSeeNull(path):
+		s.reportNullWithoutEffect(path)
+	case valueIsMap:
+		defaults, _ := defaultValue.(map[string]any)
+		hasFixedKeys := len(defaults) > 0 && !isFreeFormKey(key)
+		if hasFixedKeys || s.isReadOnlyByName(path) {
+			return s.checkMap(ctx, writtenMap, defaults, path)
+		}
+	case s.confirmedByRender:
+		s.checkListItems(value, path)
+	}
+
+	return nil
+}
+
+// checkUndeclaredKey returns a suspect for a key without a default or a schema, unless a template uses the key.
+func (s *unknownFinder) checkUndeclaredKey(parent mapDeclaration, path values.Path, value any) (Suspect, bool) {
+	knownKeys := func() []string {
+		return slices.Concat(sortedKeys(parent.defaults), parent.schemaKeys().names, s.keysReadByName(parent.path))
+	}
+
+	if !s.isRead(path, parent.defaults) {
+		suspect := s.newUnknownKeySuspect(path, knownKeys)
+		suspect.Likely = true
+		return suspect, true
+	}
+
+	// A chart that passes its values around as a whole only seems to read every top-level key.
+	_, key := splitPath(path)
+	isTopLevelSetting := parent.isChart && !isMap(value)
+	if s.confirmedByRender && isTopLevelSetting && !s.isMentioned(key) {
+		return s.newUnknownKeySuspect(path, knownKeys), true
+	}
+
+	return Suspect{}, false
+}
+
+// checkListItems looks for misspelled keys at any depth inside a list.
+// Defaults rarely show a list item, so the keys are compared with the keys that templates read.
+func (s *unknownFinder) checkListItems(value any, path values.Path) {
 	items, _ := value.([]any)
 	for i, item := range items {
-		s.inItems(item, join(at, strconv.Itoa(i)))
+		s.checkListItems(item, join(path, strconv.Itoa(i)))
 	}
 
-	table, _ := value.(map[string]any)
-	for _, key := range sortedKeys(table) {
-		if len(s.found) >= maxHints {
+	fields, _ := value.(map[string]any)
+	for _, key := range sortedKeys(fields) {
+		if len(s.suspects) >= maxHints {
 			return
 		}
-		if path := join(at, key); s.isRead(path, nil) {
-			s.inItems(table[key], path)
-		} else if near := nearestInItem(key, s.namesRead(at)); near != "" && table[near] == nil {
-			s.unknown(path, false, func() []string { return []string{near} })
+
+		keyPath := join(path, key)
+		if s.isRead(keyPath, nil) {
+			s.checkListItems(fields[key], keyPath)
+			continue
+		}
+
+		similarKey := nearestItemKey(key, s.keysReadByName(path))
+		if similarKey != "" && fields[similarKey] == nil {
+			suspect := s.newUnknownKeySuspect(keyPath, func() []string { return []string{similarKey} })
+			s.suspects = append(s.suspects, suspect)
 		}
 	}
 }
 
-// nearestInItem also knows that charts differ in whether they write secret or secretName.
-func nearestInItem(key string, names []string) string {
-	if short, found := strings.CutSuffix(key, "Name"); found && slices.Contains(names, short) {
-		return short
-	}
-	return Nearest(key, names)
-}
-
-// isRead reports whether a template reads a key. One that is read only as any key of its map is
-// still a mistake where it is nearly the name of another.
-func (s *unknownFinder) isRead(path values.Path, siblings map[string]any) bool {
-	key := path[len(path)-1]
-	if s.inTexts(key) {
-		return true
+// nearestItemKey returns the known key that the user probably meant in a list item, or "".
+// Besides spelling mistakes, it matches "secretName" to "secret", because charts differ in which form they use.
+func nearestItemKey(key string, knownKeys []string) string {
+	shortKey, hasSuffix := strings.CutSuffix(key, "Name")
+	if hasSuffix && slices.Contains(knownKeys, shortKey) {
+		return shortKey
 	}
 
-	switch s.plan.reads().Of(path) {
-	case reads.ByName:
-		return true
-	case reads.AsAny:
-		known := append(sortedKeys(siblings), s.namesRead(path[:len(path)-1])...)
-		return slices.Contains(known, key) || !slices.ContainsFunc(known, func(name string) bool {
-			return misspelled(key, name)
-		})
-	case reads.Never:
-	}
-
-	return false
-}
-
-func (s *unknownFinder) inTexts(key string) bool {
-	return slices.ContainsFunc(s.texts, func(text string) bool { return strings.Contains(text, key) })
-}
-
-func (s *unknownFinder) mentioned(key string) bool {
-	return s.inTexts(key) || s.plan.reads().Mentions(key)
-}
-
-// neverRead is about a key that the chart declares. Helm itself reads tags.
-func (s *unknownFinder) neverRead(path values.Path) bool {
-	return path[0] != "tags" && !slices.ContainsFunc(path, s.inTexts) && s.plan.reads().Of(path) == reads.Never
-}
-
-// differs reports whether a written value changes anything in its default. People start from a copy of the defaults.
-func differs(written, fallback any) bool {
-	table, ok := written.(map[string]any)
-	if !ok {
-		return written != nil && !reflect.DeepEqual(written, fallback)
-	}
-	defaults, _ := fallback.(map[string]any)
-	for key, below := range table {
-		if differs(below, defaults[key]) {
-			return true
-		}
-	}
-	return false
-}
-
-// namesRead returns the keys of a map that templates ask for.
-func (s *unknownFinder) namesRead(path values.Path) []string {
-	names, _ := s.plan.reads().Names(path)
-	return names
-}
-
-func (s *unknownFinder) readsOnlyNames(path values.Path) bool {
-	_, only := s.plan.reads().Names(path)
-	return only
-}
-
-// templatesIn returns the texts among values that tpl may evaluate.
-func templatesIn(value any) (found []string) {
-	for _, text := range values.All[string](value, nil) {
-		if strings.Contains(text, "{{") {
-			found = append(found, text)
-		}
-	}
-	return found
-}
-
-// freeFormKey reports whether a map of that name takes any key, unless templates read it by name
-// only. Of the names that end in config only the plain one does: charts hand such a map on as a
-// file.
-func freeFormKey(key string) bool {
-	lower := strings.ToLower(key)
-	for _, ending := range []string{"labels", "annotations", "nodeselector", "env"} {
-		if strings.HasSuffix(lower, ending) {
-			return true
-		}
-	}
-	return lower == "config" || strings.HasPrefix(lower, "extra") || holdsAnchors(lower)
-}
-
-// holdsAnchors reports whether a key is one by which people mark maps that only hold YAML anchors.
-func holdsAnchors(key string) bool {
-	return strings.HasPrefix(key, ".") || strings.HasPrefix(key, "x-")
+	return Nearest(key, knownKeys)
 }

@@ -6,49 +6,67 @@ import (
 	"text/template/parse"
 )
 
-// parsed is a template file: its own text, and what it defines.
+// wordSeparators are the characters that separate names in a template action, the code between {{ and }}.
+const wordSeparators = " \t\r\n.\"`()|\\,"
+
+// parsed is a parsed template file.
 type parsed struct {
-	tree    *parse.Tree
+	// tree is the body of the file.
+	tree *parse.Tree
+	// defines holds the named templates of the file, such as its {{ define }} blocks.
 	defines map[string]*parse.Tree
 }
 
-// parse adds a file with its definitions and returns its tree, or nil if it does not parse: that
-// fails every render, which says so. Which of several definitions of a name wins depends on the
-// subcharts that are enabled, so all of them count.
+// parse registers a template file under its name, so that the reader can follow calls of it, and returns its syntax
+// tree. Files with the same text are parsed only once. It returns nil if the file has a syntax error.
 func (r *reader) parse(name, text string) *parse.Tree {
-	file, known := r.files[text]
-	if !known {
+	file, isCached := r.files[text]
+	if !isCached {
 		file = parsed{tree: parse.New(name), defines: map[string]*parse.Tree{}}
+		// The parser does not know Helm's functions.
 		file.tree.Mode = parse.SkipFuncCheck
 		if _, err := file.tree.Parse(text, "", "", file.defines); err != nil {
-			return nil
+			return nil // Rendering the template reports the syntax error.
 		}
+
 		r.files[text] = file
 		r.addWords(text)
-		for defined, tree := range file.defines {
-			r.templates[defined] = append(r.templates[defined], tree)
-		}
+		r.addDefinitions(file)
 	}
+
 	if !slices.Contains(r.templates[name], file.tree) {
 		r.templates[name] = append(r.templates[name], file.tree)
 	}
-
 	return file.tree
 }
 
-// addWords notes the names that occur in the actions of a template.
+// addDefinitions registers the named templates of a file. Every definition of a name is kept, because the enabled
+// subcharts decide which definition Helm uses.
+func (r *reader) addDefinitions(file parsed) {
+	for name, definition := range file.defines {
+		r.templates[name] = append(r.templates[name], definition)
+	}
+}
+
+// addWords records the words in the actions of a template, for Tree.Mentions.
+// For example, {{ toYaml .Values.extraEnv }} has the words toYaml, Values and extraEnv.
 func (r *reader) addWords(text string) {
-	for _, rest := range strings.Split(text, "{{")[1:] {
-		action, _, _ := strings.Cut(rest, "}}")
-		for word := range strings.FieldsFuncSeq(action, func(c rune) bool {
-			return strings.ContainsRune(" \t\r\n.\"`()|\\,", c)
-		}) {
+	for _, afterBraces := range strings.Split(text, "{{")[1:] {
+		action, _, _ := strings.Cut(afterBraces, "}}")
+		for word := range strings.FieldsFuncSeq(action, isWordSeparator) {
 			if !r.words[word] {
+				// A substring would keep the whole template in memory.
 				r.words[strings.Clone(word)] = true
 			}
 		}
 	}
 }
 
-// Mentions reports whether a name occurs in any action of any template.
-func (t *Tree) Mentions(name string) bool { return t.words == nil || t.words[name] }
+func isWordSeparator(char rune) bool {
+	return strings.ContainsRune(wordSeparators, char)
+}
+
+// Mentions reports whether a name occurs in any action of any template. The zero Tree mentions every name.
+func (t *Tree) Mentions(name string) bool {
+	return t.words == nil || t.words[name]
+}

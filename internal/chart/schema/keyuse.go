@@ -1,0 +1,124 @@
+package schema
+
+import (
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/chart/schema/reads"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// This file decides, without rendering, whether a chart uses a key of the user's values. It relies on package reads,
+// which analyses the chart's templates, and on the naming conventions of charts.
+
+// isRead reports whether a template reads the key at a path. The siblingDefaults are the defaults of the key's map.
+func (s *unknownFinder) isRead(path values.Path, siblingDefaults map[string]any) bool {
+	parent, key := splitPath(path)
+	if s.isInUserTemplate(key) {
+		return true
+	}
+
+	use := s.plan.reads().Of(path)
+	if use != reads.AsAny {
+		return use == reads.ByName
+	}
+
+	// The templates take any key of this map, as a loop does.
+	// A near miss of a known key, such as "passwords" next to "password", still counts as a mistake.
+	knownKeys := append(sortedKeys(siblingDefaults), s.keysReadByName(parent)...)
+	if slices.Contains(knownKeys, key) {
+		return true
+	}
+	return !slices.ContainsFunc(knownKeys, func(knownKey string) bool { return misspelled(key, knownKey) })
+}
+
+// isUnreadOverride reports whether the user changes a default that no template reads.
+// An unchanged default does not count, because users often start from a copy of values.yaml.
+func (s *unknownFinder) isUnreadOverride(path values.Path, value, defaultValue any) bool {
+	if !changesDefault(value, defaultValue) {
+		return false
+	}
+
+	isReadByHelm := path[0] == "tags"
+	if isReadByHelm || slices.ContainsFunc(path, s.isInUserTemplate) {
+		return false
+	}
+
+	return s.plan.reads().Of(path) == reads.Never
+}
+
+// changesDefault reports whether a value, or any entry of a map, differs from its default. Nulls are ignored.
+func changesDefault(value, defaultValue any) bool {
+	written, valueIsMap := value.(map[string]any)
+	if !valueIsMap {
+		return value != nil && !reflect.DeepEqual(value, defaultValue)
+	}
+
+	defaults, _ := defaultValue.(map[string]any)
+	for key, child := range written {
+		if changesDefault(child, defaults[key]) {
+			return true
+		}
+	}
+
+	return false
+}
+
+// canTemplateSeeNull reports whether a null that deletes no default can still reach a template, as it does in Helm 4.
+func (s *unknownFinder) canTemplateSeeNull(path values.Path) bool {
+	isHelm4 := s.plan.dropsNulls
+	return isHelm4 && s.plan.reads().Of(path) != reads.Never
+}
+
+// keysReadByName returns the keys that templates read by name from the map at a path.
+func (s *unknownFinder) keysReadByName(mapPath values.Path) []string {
+	keys, _ := s.plan.reads().Names(mapPath)
+	return keys
+}
+
+// isReadOnlyByName reports whether templates read single keys of a map, and never loop over it or use it as a whole.
+func (s *unknownFinder) isReadOnlyByName(mapPath values.Path) bool {
+	_, onlyByName := s.plan.reads().Names(mapPath)
+	return onlyByName
+}
+
+// isMentioned reports whether a key occurs in any template of the chart or of the user, whatever its path.
+func (s *unknownFinder) isMentioned(key string) bool {
+	return s.isInUserTemplate(key) || s.plan.reads().Mentions(key)
+}
+
+// isInUserTemplate reports whether a key occurs in a template that the user wrote as a value.
+func (s *unknownFinder) isInUserTemplate(key string) bool {
+	return slices.ContainsFunc(s.userTemplates, func(template string) bool { return strings.Contains(template, key) })
+}
+
+// findUserTemplates returns the user's strings that a chart may evaluate with tpl, such as "{{ .Values.mine }}".
+func findUserTemplates(written map[string]any) []string {
+	var templates []string
+	for _, text := range values.All[string](written, nil) {
+		if strings.Contains(text, "{{") {
+			templates = append(templates, text)
+		}
+	}
+
+	return templates
+}
+
+// isFreeFormKey reports whether a map with this name usually takes any key, as podAnnotations and extraEnv do.
+// So does "config", which charts pass on as a file. A longer name such as appConfig does not count.
+func isFreeFormKey(key string) bool {
+	name := strings.ToLower(key)
+	for _, suffix := range []string{"labels", "annotations", "nodeselector", "env"} {
+		if strings.HasSuffix(name, suffix) {
+			return true
+		}
+	}
+
+	return name == "config" || strings.HasPrefix(name, "extra") || isAnchorHolder(name)
+}
+
+// isAnchorHolder reports whether a key, such as ".shared" or "x-common", by convention only holds YAML anchors.
+func isAnchorHolder(key string) bool {
+	return strings.HasPrefix(key, ".") || strings.HasPrefix(key, "x-")
+}
