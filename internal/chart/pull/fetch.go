@@ -9,203 +9,240 @@ import (
 )
 
 const (
-	// quotaWindow is the time in which reviews may start maxReviewPulls, those of one namespace maxNamespacePulls.
-	quotaWindow       = 10 * time.Minute
-	maxReviewPulls    = 24
+	// quotaWindow is the period over which optional pulls are counted.
+	quotaWindow = 10 * time.Minute
+	// maxReviewPulls is how many pulls all admission reviews together may start in a quotaWindow.
+	maxReviewPulls = 24
+	// maxNamespacePulls is how many pulls the admission reviews of one namespace may start in a quotaWindow.
 	maxNamespacePulls = 8
-	// maxPrefetched is how many versions are kept ahead of any request, and how many of their pulls
-	// start in a quotaWindow.
+	// maxPrefetched is how many versions Prefetch keeps in the cache, and how many pulls it may start in a quotaWindow.
 	maxPrefetched = 8
-	// reviewPause is how long after a failure a review may start the pull again.
+	// reviewPause is how long after a failed pull an admission review may try again.
 	reviewPause = 30 * time.Second
 )
 
-// optionalPull is a pull that counts against a quota.
+// optionalPull is the download of a chart that no stored resource needs yet. It is started by an admission review or by
+// Prefetch, and counts against a quota.
 type optionalPull struct {
-	// namespace is that of the review, unless the pull is a prefetch.
-	namespace string
-	prefetch  bool
-	at        time.Time
+	// namespace is the namespace of the reviewed resource. It is empty for a prefetch.
+	namespace   string
+	isPrefetch  bool
+	requestedAt time.Time
 }
 
-// Fetch pulls versions for a review, and waits until they are on disk, or cannot be had, or ctx ends; a pull goes on after that.
-// It reads an old index again if a version is not listed, or none is named. It reports whether a pull or a read has ended.
+// Fetch pulls the chart versions that an admission review needs into the chart store. It waits until the pulls finish
+// or ctx ends, in which case they continue in the background. It refreshes an old index if a version is not listed, or
+// if versions is empty. The result is true if any pull or refresh ended during the wait.
 //
-// Anyone can send a review, so these pulls have a quota, and evict no chart that an instance runs or needs.
+// Anyone can send a review, so these pulls have a quota, and evict no chart that a GitLab instance runs or needs.
 func (s *Shelf) Fetch(ctx context.Context, namespace string, versions []string) bool {
-	if s.options.Repository == nil || s.CheckKeyring() != nil {
+	if !s.canPull() {
 		return false
 	}
 
-	changed := false
-	tried := map[string]bool{}
+	madeProgress := false
+	triedVersions := map[string]bool{}
 	for {
-		progress := s.startFetch(namespace, versions, tried)
+		progress := s.startFetch(namespace, versions, triedVersions)
 		if progress == nil {
-			return changed
+			return madeProgress
 		}
+
 		select {
 		case <-progress:
-			changed = true
+			madeProgress = true
 		case <-ctx.Done():
-			return changed
+			return madeProgress
 		}
 	}
 }
 
-// startFetch starts what a review needs and has not tried yet. It returns what to wait for, or nil
-// if nothing is under way.
-func (s *Shelf) startFetch(namespace string, versions []string, tried map[string]bool) <-chan struct{} {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	now := s.options.Now()
-	waits := false
-	unlisted := len(versions) == 0
-	for _, version := range versions {
-		key := chart.VersionKey(version)
-		if key == "" || s.onDisk(key) {
-			continue
-		}
-		if !s.lists(key) {
-			unlisted = true
-			continue
-		}
-		if !tried[key] {
-			tried[key] = true
-			s.startOptional(key, optionalPull{namespace: namespace, at: now})
-		}
-		if a := s.pulls[key]; a != nil && a.waits {
-			waits = true
-		}
-	}
-
-	// A repository that did not answer last time is not waited for.
-	if unlisted && s.indexErr == nil && now.Sub(s.indexTried) >= indexPause {
-		s.askForIndex()
-		waits = true
-	}
-	if !waits {
-		return nil
-	}
-
-	return s.progress
-}
-
-// Prefetch keeps the charts of the first maxPrefetched versions that are not bundled. It starts one
-// pull at most, and none beside another optional one, so that a review finds a free worker. Call it
-// again when Options.Changed is called.
+// Prefetch keeps charts in the cache before they are requested. It takes the first maxPrefetched versions that are not
+// bundled with the operator. It starts a pull only while no other optional pull is active, so that a review finds a
+// free worker. To start the next pull, call it again when Options.Changed fires.
 func (s *Shelf) Prefetch(versions []string) {
-	if s.options.Repository == nil || s.CheckKeyring() != nil {
+	if !s.canPull() {
 		return
 	}
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	versions = slices.DeleteFunc(slices.Clone(versions), s.bundles)
-	for _, version := range versions[:min(len(versions), maxPrefetched)] {
-		key := chart.VersionKey(version)
-		if name, held := s.cached(key); held != nil {
-			s.use(name, priorityPrefetched)
-		} else if s.lists(key) && !s.pullsOptional() && s.hasRoomBelow(priorityPrefetched) {
-			s.priorities.note(key, priorityPrefetched)
-			s.startOptional(key, optionalPull{prefetch: true, at: s.options.Now()})
+
+	unbundled := slices.DeleteFunc(slices.Clone(versions), s.isBundled)
+	for _, version := range unbundled[:min(len(unbundled), maxPrefetched)] {
+		versionKey := chart.VersionKey(version)
+		if cachedVersion, cachedChart := s.cached(versionKey); cachedChart != nil {
+			s.use(cachedVersion, priorityPrefetched)
+			continue
+		}
+
+		if s.isInIndex(versionKey) && !s.hasActiveOptionalPull() && s.hasRoomFor(priorityPrefetched) {
+			s.priorities.note(versionKey, priorityPrefetched)
+			s.queueOptionalPull(versionKey, optionalPull{isPrefetch: true, requestedAt: s.options.Now()})
 		}
 	}
 }
 
-// startOptional queues the pull of a listed version, unless it is under way, failed a moment ago or exceeds the quota.
-func (s *Shelf) startOptional(key string, pull optionalPull) {
-	a := s.pulls[key]
-	if a == nil {
-		a = &attempt{optional: true}
+// canPull reports whether a repository is configured, along with any keys that are needed to verify its charts.
+func (s *Shelf) canPull() bool {
+	return s.options.Repository != nil && s.CheckKeyring() == nil
+}
+
+// startFetch queues the missing versions that a review has not tried yet, and records them in triedVersions.
+// It returns a channel that is closed when the next pull or index refresh ends, or nil if there is nothing to wait for.
+func (s *Shelf) startFetch(namespace string, versions []string, triedVersions map[string]bool) <-chan struct{} {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	now := s.options.Now()
+	mustWait := false
+	needsFreshIndex := len(versions) == 0
+	for _, version := range versions {
+		versionKey := chart.VersionKey(version)
+		if versionKey == "" || s.isOnDisk(versionKey) {
+			continue
+		}
+		if !s.isInIndex(versionKey) {
+			needsFreshIndex = true
+			continue
+		}
+
+		if !triedVersions[versionKey] {
+			triedVersions[versionKey] = true
+			s.queueOptionalPull(versionKey, optionalPull{namespace: namespace, requestedAt: now})
+		}
+		if state := s.pulls[versionKey]; state != nil && state.waits {
+			mustWait = true
+		}
 	}
 
-	next := a.next
-	if !pull.prefetch {
-		next = next.Add(reviewPause - pullPause)
+	// A review does not wait for a repository that failed to answer last time.
+	mayRefreshIndex := s.indexErr == nil && now.Sub(s.indexTried) >= indexPause
+	if needsFreshIndex && mayRefreshIndex {
+		s.askForIndex()
+		mustWait = true
 	}
 
-	// Until the instances are listed, any chart in the cache may be one that runs.
-	mayEvictRunning := func() bool { return !s.priorities.runningKnown() && !s.hasRoomBelow(priorityReviewed) }
-	if a.waits || pull.at.Before(next) || !s.withinQuota(pull) || mayEvictRunning() {
+	if !mustWait {
+		return nil
+	}
+	return s.progress
+}
+
+// queueOptionalPull queues the pull of a version, unless the pull is already active, failed recently or exceeds the
+// quota. The caller must hold s.mu, as for all functions below.
+func (s *Shelf) queueOptionalPull(versionKey string, pull optionalPull) {
+	state := s.pulls[versionKey]
+	if state == nil {
+		state = &attempt{optional: true}
+	}
+
+	retryAt := state.next
+	if !pull.isPrefetch {
+		// state.next is pullPause after the failure, but a review may retry sooner.
+		retryAt = retryAt.Add(reviewPause - pullPause)
+	}
+	if state.waits || pull.requestedAt.Before(retryAt) {
+		return
+	}
+
+	s.forgetExpiredPulls(pull.requestedAt)
+	if !s.isWithinQuota(pull) {
+		return
+	}
+
+	// Until the instances are listed, any cached chart may be in use and must not be evicted.
+	if !s.priorities.knowsRunningVersions() && !s.hasRoomFor(priorityReviewed) {
 		return
 	}
 
 	select {
-	case s.optional <- key:
-		a.waits = true
-		s.pulls[key] = a
+	case s.optional <- versionKey:
+		state.waits = true
+		s.pulls[versionKey] = state
 		s.started = append(s.started, pull)
 	default:
+		// The queue is full. A later request can try again.
 	}
 }
 
-func (s *Shelf) withinQuota(pull optionalPull) bool {
-	s.started = slices.DeleteFunc(s.started, func(p optionalPull) bool { return pull.at.Sub(p.at) >= quotaWindow })
-	all := 0
-	own := 0
+// forgetExpiredPulls drops the pulls that no longer count against a quota.
+func (s *Shelf) forgetExpiredPulls(now time.Time) {
+	s.started = slices.DeleteFunc(s.started, func(pull optionalPull) bool {
+		return now.Sub(pull.requestedAt) >= quotaWindow
+	})
+}
+
+// isWithinQuota reports whether one more pull may start. Prefetches and reviews have separate quotas.
+func (s *Shelf) isWithinQuota(pull optionalPull) bool {
+	total := 0
+	inNamespace := 0
 	for _, earlier := range s.started {
-		if earlier.prefetch != pull.prefetch {
+		if earlier.isPrefetch != pull.isPrefetch {
 			continue
 		}
-		all++
+
+		total++
 		if earlier.namespace == pull.namespace {
-			own++
+			inNamespace++
 		}
 	}
 
-	if pull.prefetch {
-		return all < maxPrefetched
+	if pull.isPrefetch {
+		return total < maxPrefetched
 	}
-
-	return all < maxReviewPulls && own < maxNamespacePulls
+	return total < maxReviewPulls && inNamespace < maxNamespacePulls
 }
 
-// hasRoomBelow reports whether one more chart fits, beside those under way, without evicting any of
-// this priority or a higher one.
-func (s *Shelf) hasRoomBelow(priority int) bool {
-	taken := 0
+// hasRoomFor reports whether the cache can take one more chart without evicting a chart of the given or a higher
+// priority. Each active pull counts as such a chart.
+func (s *Shelf) hasRoomFor(priority int) bool {
+	occupied := 0
 	for version := range s.cache.Charts() {
 		if s.priorities.of(version) >= priority {
-			taken++
+			occupied++
 		}
 	}
-	for _, a := range s.pulls {
-		if a.waits {
-			taken++
+	for _, state := range s.pulls {
+		if state.waits {
+			occupied++
 		}
 	}
-	return taken < maxCached
+
+	return occupied < maxCached
 }
 
-func (s *Shelf) pullsOptional() bool {
-	for _, a := range s.pulls {
-		if a.waits && a.optional {
+// hasActiveOptionalPull reports whether an optional pull is queued or running.
+func (s *Shelf) hasActiveOptionalPull() bool {
+	for _, state := range s.pulls {
+		if state.waits && state.optional {
 			return true
 		}
 	}
+
 	return false
 }
 
-func (s *Shelf) lists(version string) bool {
+func (s *Shelf) isInIndex(version string) bool {
 	if s.index == nil {
 		return false
 	}
-	_, listed := s.index.Find(version)
-	return listed
+
+	_, found := s.index.Find(version)
+	return found
 }
 
-func (s *Shelf) bundles(version string) bool {
+func (s *Shelf) isBundled(version string) bool {
 	_, err := s.bundled.Open(chart.Ref{Name: PulledChart, Version: version})
 	return err == nil
 }
 
-func (s *Shelf) onDisk(key string) bool {
-	_, held := s.cached(key)
-	return held != nil || s.bundles(key)
+func (s *Shelf) isOnDisk(versionKey string) bool {
+	_, cachedChart := s.cached(versionKey)
+	return cachedChart != nil || s.isBundled(versionKey)
 }
 
-// announceProgress wakes every Fetch. The caller holds the lock.
+// announceProgress wakes every waiting Fetch.
 func (s *Shelf) announceProgress() {
 	close(s.progress)
 	s.progress = make(chan struct{})

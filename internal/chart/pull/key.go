@@ -11,56 +11,62 @@ import (
 )
 
 const (
-	// GitLabFingerprint identifies the key that signs GitLab's charts.
+	// GitLabFingerprint is the fingerprint of the OpenPGP key that signs GitLab's charts.
+	// Pinning it here means that the key server need not be trusted.
 	GitLabFingerprint = "5E46F79EF5836E986A663B4AE30F9C687683D663"
-	// BundledKeyring is the name of the file with that key, in the folder of the bundled charts.
+	// BundledKeyring is the name of the file with GitLab's key, in the folder of the bundled charts.
 	BundledKeyring = "keyring.gpg"
 )
 
-// ErrWrongKey says that a text does not hold a usable key with the pinned fingerprint.
+// ErrWrongKey means that a keyring does not hold a usable key with the pinned fingerprint, or holds further keys.
 var ErrWrongKey = errors.New("not the pinned signing key")
 
-// DownloadKey asks a key server for a key, with the protocol that gpg uses. Only PinnedKey can tell
-// whether it is that key.
+// DownloadKey downloads a public key from a key server over HKP, the protocol that gpg uses.
+// The server can answer with any key, so pass the result to PinnedKey before using it.
 func DownloadKey(ctx context.Context, server, fingerprint string, allowHTTP bool) ([]byte, error) {
-	address, err := url.JoinPath(server, "pks/lookup")
+	lookupURL, err := url.JoinPath(server, "pks/lookup")
 	if err != nil {
 		return nil, ErrAddress
 	}
-	return File(ctx, address+"?op=get&options=mr&search=0x"+fingerprint, allowHTTP, nil)
+
+	// The option "mr" asks for machine-readable output.
+	return File(ctx, lookupURL+"?op=get&options=mr&search=0x"+fingerprint, allowHTTP, nil)
 }
 
-// PinnedKey returns a keyring with only the key of a text whose primary key has the fingerprint. It
-// must be able to sign at the given time: no signature of a key that has expired or is revoked
-// would be accepted.
-func PinnedKey(text []byte, fingerprint string, now time.Time) ([]byte, error) {
-	keys, err := readKeys(text)
+// PinnedKey finds the key whose primary key has the given fingerprint, and returns a keyring with only that key.
+// The key must be able to sign at the time now, because no signature of an expired or revoked key would be accepted.
+func PinnedKey(keyring []byte, fingerprint string, now time.Time) ([]byte, error) {
+	keys, err := readKeys(keyring)
 	if err != nil {
 		return nil, fmt.Errorf("%w: no public key can be read: %w", ErrWrongKey, err)
 	}
 
 	for _, key := range keys {
-		if !strings.EqualFold(fmt.Sprintf("%X", key.PrimaryKey.Fingerprint), fingerprint) {
+		keyFingerprint := fmt.Sprintf("%X", key.PrimaryKey.Fingerprint)
+		if !strings.EqualFold(keyFingerprint, fingerprint) {
 			continue
 		}
-		if _, signs := key.SigningKey(now); !signs {
+		if _, canSign := key.SigningKey(now); !canSign {
 			return nil, fmt.Errorf("%w: key %s has expired, is revoked or cannot sign", ErrWrongKey, fingerprint)
 		}
-		var keyring bytes.Buffer
-		if err := key.Serialize(&keyring); err != nil {
+
+		var pinned bytes.Buffer
+		if err := key.Serialize(&pinned); err != nil {
 			return nil, fmt.Errorf("write key %s: %w", fingerprint, err)
 		}
-		return keyring.Bytes(), nil
+		return pinned.Bytes(), nil
 	}
 
 	return nil, fmt.Errorf("%w: no key has the fingerprint %s", ErrWrongKey, fingerprint)
 }
 
-// CheckPinnedKeyring says why a keyring is not the usable key with the fingerprint and no other.
-func CheckPinnedKeyring(text []byte, fingerprint string, now time.Time) error {
-	if keys, _ := readKeys(text); len(keys) > 1 { // PinnedKey reports a text that cannot be read.
+// CheckPinnedKeyring verifies that a keyring holds exactly one key, which has the given fingerprint and can sign.
+func CheckPinnedKeyring(keyring []byte, fingerprint string, now time.Time) error {
+	keys, _ := readKeys(keyring) // PinnedKey reports this error below.
+	if len(keys) > 1 {
 		return fmt.Errorf("%w: the keyring has %d keys", ErrWrongKey, len(keys))
 	}
-	_, err := PinnedKey(text, fingerprint, now)
+
+	_, err := PinnedKey(keyring, fingerprint, now)
 	return err
 }

@@ -7,33 +7,41 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chart"
 )
 
-// indexTrust is how long the last index stands in for a repository that does not answer. A short
-// outage is worth no alert.
-const indexTrust = 6 * time.Hour
+// indexStaleAfter is the age at which an index that cannot be refreshed is reported as stale.
+// A short outage of the repository should not raise an alert.
+const indexStaleAfter = 6 * time.Hour
 
-// Releases returns the released versions of a chart, and whether newer ones may have gone unnoticed.
+// Releases returns the known published versions of a chart: the bundled versions and, for the GitLab chart, the
+// versions in the repository's index. The result also says whether that index is unread or stale, in which case newer
+// releases may be missing.
 func (c Charts) Releases(name string) chart.Releases {
-	s := c.shelf
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	out := s.bundled.Releases(name)
-	if name != PulledChart || s.options.Repository == nil {
-		return out
+	store := c.shelf
+	store.mu.Lock()
+	defer store.mu.Unlock()
+
+	releases := store.bundled.Releases(name)
+	if name != PulledChart || store.options.Repository == nil {
+		return releases
 	}
-	if s.index == nil {
-		out.Unread = true
-		return out
+	if store.index == nil {
+		releases.Unread = true
+		return releases
 	}
 
-	out.Versions = append(out.Versions, s.index.Versions()...)
-	if s.indexErr != nil && s.options.Now().Sub(s.indexRead) >= indexTrust {
-		cause := &chart.IndexError{Repository: s.options.Repository.String(), Err: s.indexErr}
-		out.Stale = fmt.Errorf(
-			"patches released after %s are not known: %w",
-			s.indexRead.UTC().Format(time.RFC3339),
-			cause,
-		)
+	releases.Versions = append(releases.Versions, store.index.Versions()...)
+	releases.Stale = store.checkIndexAge()
+	return releases
+}
+
+// checkIndexAge returns an error if the last refresh failed and the index has reached the age indexStaleAfter.
+// The caller must hold s.mu.
+func (s *Shelf) checkIndexAge() error {
+	isStale := s.indexErr != nil && s.options.Now().Sub(s.indexRead) >= indexStaleAfter
+	if !isStale {
+		return nil
 	}
 
-	return out
+	lastRead := s.indexRead.UTC().Format(time.RFC3339)
+	cause := &chart.IndexError{Repository: s.options.Repository.String(), Err: s.indexErr}
+	return fmt.Errorf("patches released after %s are not known: %w", lastRead, cause)
 }

@@ -9,47 +9,61 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chart/pull"
 )
 
-// maxCharts and maxBytes bound the cached archives.
 const (
+	// maxCharts is the largest number of archives in a chart cache.
 	maxCharts = 5000
-	maxBytes  = 1 << 30
+	// maxBytes is the largest total size of the archives in a chart cache.
+	maxBytes = 1 << 30
 )
 
-// answers is a folder with what servers answered: the digest that each query selected last, and
-// schemas. Every file name is a digest, so none can lead out of the folder. An empty name keeps
-// nothing, and a folder that cannot be written only costs the next run its time.
+// answers is the path of a folder that caches the answers of servers, so that a later run can work offline.
+// It holds, for example, downloaded schemas and the digest of the archive that each chart query last selected.
+//
+// URLs and queries are hashed before they become file names, so they cannot lead out of the folder.
+// An empty path disables the cache.
 type answers string
 
-// in returns a path in the folder; empty if there is no folder.
-func (a answers) in(name string) string {
-	if a == "" {
-		return ""
-	}
-	return filepath.Join(string(a), name)
+// selected returns the digest of the archive that a query last selected, or "" if no digest is cached.
+func (a answers) selected(query chart.Query) string {
+	return string(a.read(queryFileName(query)))
 }
 
-func queryFile(q chart.Query) string {
-	parts := []string{q.Repository, q.Name, q.Version, q.TagFilter, q.Tag, q.Digest, q.LayerType}
-	return "queries/" + pull.Digest(fmt.Appendf(nil, "%q %t", parts, q.Flux))
-}
-
-// selected returns the digest that a query selected last.
-func (a answers) selected(q chart.Query) string { return string(a.read(queryFile(q))) }
-
-// remember notes what a query selects now: a digest, or nothing.
-func (a answers) remember(q chart.Query, digest string) {
-	if a.selected(q) != digest {
-		a.write(queryFile(q), []byte(digest))
+// remember caches the digest of the archive that a query selects. An empty digest clears the entry.
+func (a answers) remember(query chart.Query, digest string) {
+	if a.selected(query) != digest {
+		a.write(queryFileName(query), []byte(digest))
 	}
 }
 
+// read returns the content of a cached file, which is empty on a cache miss.
 func (a answers) read(name string) []byte {
+	// A file that cannot be read is just a cache miss.
 	content, _ := os.ReadFile(a.in(name))
 	return content
 }
 
+// write stores a file in the cache, unless the cache is disabled.
 func (a answers) write(name string, content []byte) {
-	if a != "" {
-		_ = pull.WriteFile(a.in(name), content)
+	if a == "" {
+		return
 	}
+
+	// A failed write only makes the next run ask the server again.
+	_ = pull.WriteFile(a.in(name), content)
+}
+
+// in returns the full path of a file or subfolder of the cache, or "" if the cache is disabled.
+func (a answers) in(name string) string {
+	if a == "" {
+		return ""
+	}
+
+	return filepath.Join(string(a), name)
+}
+
+// queryFileName returns the name of a query's cache file, which depends on every field of the query.
+func queryFileName(q chart.Query) string {
+	fields := []string{q.Repository, q.Name, q.Version, q.TagFilter, q.Tag, q.Digest, q.LayerType}
+	cacheKey := fmt.Appendf(nil, "%q %t", fields, q.Flux)
+	return "queries/" + pull.Digest(cacheKey)
 }

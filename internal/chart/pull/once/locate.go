@@ -12,100 +12,130 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chart/pull"
 )
 
-// index is a chart repository with what it lists.
+// index is the downloaded index.yaml of a chart repository, with the client that downloads the listed archives.
 type index struct {
 	repository *pull.Repository
 	listing    pull.Listing
 }
 
-func (p *Puller) inIndex(ctx context.Context, q chart.Query) (located, error) {
-	all, err := p.indexes.Get(q.Repository, func() (index, error) {
-		repository, err := p.open(q.Repository)
+// inIndex finds the archive that a query selects in an HTTP chart repository.
+// It does not download the archive, so that the caller can first look for its digest in the cache.
+func (p *Puller) inIndex(ctx context.Context, query chart.Query) (located, error) {
+	repositoryIndex, err := p.loadIndex(ctx, query.Repository)
+	if err != nil {
+		return located{}, fmt.Errorf("read the index: %w", err)
+	}
+
+	chartIndex, err := repositoryIndex.listing.Index(query.Name)
+	if err != nil {
+		return located{}, fmt.Errorf("read the index: %w", err)
+	}
+
+	version, err := query.Select(chartIndex.Versions())
+	if err != nil {
+		return located{}, err
+	}
+	entry, _ := chartIndex.Find(version) // The version was selected from this index.
+
+	// An index may list an oci:// URL in place of an archive.
+	if reference, isOCI := entry.Reference(); isOCI {
+		if query.Flux {
+			return located{}, unsupportedByFluxError(entry.Ref, reference)
+		}
+		return p.resolveArtifact(ctx, reference, "")
+	}
+
+	download := func(ctx context.Context) ([]byte, error) {
+		return repositoryIndex.repository.Archive(ctx, entry)
+	}
+	return located{digest: entry.Digest, download: download}, nil
+}
+
+// loadIndex returns the index of a repository, which is downloaded once for all its charts.
+func (p *Puller) loadIndex(ctx context.Context, repositoryURL string) (index, error) {
+	return p.indexes.Get(repositoryURL, func() (index, error) {
+		repository, err := p.openRepository(repositoryURL)
 		if err != nil {
 			return index{}, err
 		}
+
 		listing, err := repository.Listing(ctx)
-		return index{repository, listing}, err
+		return index{repository: repository, listing: listing}, err
 	})
-	if err != nil {
-		return located{}, fmt.Errorf("read the index: %w", err)
-	}
-
-	listed, err := all.listing.Index(q.Name)
-	if err != nil {
-		return located{}, fmt.Errorf("read the index: %w", err)
-	}
-
-	version, err := q.Select(listed.Versions())
-	if err != nil {
-		return located{}, err
-	}
-
-	entry, _ := listed.Find(version)
-	reference, inRegistry := entry.Reference()
-	switch {
-	case inRegistry && q.Flux:
-		return located{}, &chart.Problem{
-			Cause: chart.ErrUnavailable,
-			Sentence: fmt.Sprintf(
-				"the index lists chart %s at %s, which Flux cannot pull through an HTTP repository; use that registry as the source",
-				entry.Ref,
-				reference,
-			),
-		}
-	case inRegistry:
-		artifact, err := p.registry().Resolve(ctx, reference, "")
-		return located{artifact.Digest, artifact.Download}, err
-	}
-
-	return located{entry.Digest, func(ctx context.Context) ([]byte, error) {
-		return all.repository.Archive(ctx, entry)
-	}}, nil
 }
 
-func (p *Puller) registry() pull.Registry {
-	return pull.Registry{Keychain: p.options.Keychain, AllowHTTP: p.options.AllowHTTP, Transport: p.options.Transport}
+func unsupportedByFluxError(chartRef chart.Ref, reference string) error {
+	const format = "the index lists chart %s at %s, which Flux cannot pull through an HTTP repository; " +
+		"use that registry as the source"
+	return &chart.Problem{Cause: chart.ErrUnavailable, Sentence: fmt.Sprintf(format, chartRef, reference)}
 }
 
-func (p *Puller) inRegistry(ctx context.Context, q chart.Query) (located, error) {
-	address := q.Repository + "/" + q.Name
-	if pin := pinOf(q); pin != "" {
-		artifact, err := p.registry().Resolve(ctx, address+pin, q.LayerType)
+// inRegistry finds the archive that a query selects in an OCI registry, without downloading it.
+func (p *Puller) inRegistry(ctx context.Context, query chart.Query) (located, error) {
+	chartURL := query.Repository + "/" + query.Name
+	if suffix := exactReferenceSuffix(query); suffix != "" {
+		archive, err := p.resolveArtifact(ctx, chartURL+suffix, query.LayerType)
 		if !errors.Is(err, pull.ErrMissing) {
-			return located{artifact.Digest, artifact.Download}, err
+			return archive, err
 		}
 	}
 
-	// The tags say what a range selects, or what there is instead. Version 1.0.0 also selects the tags v1.0.0 and 1.0.0_build.
-	versions, err := p.registry().Versions(ctx, address)
+	// The list of tags is needed to resolve a range or to suggest other versions.
+	// It can also resolve an exact version, since 1.0.0 selects the tags v1.0.0 and 1.0.0_build too.
+	versions, err := p.registryClient().Versions(ctx, chartURL)
 	if err != nil && !errors.Is(err, pull.ErrMissing) {
 		return located{}, fmt.Errorf("list the versions: %w", err)
 	}
-	if q.Tag != "" {
-		return located{}, q.Missing(versions)
+	if query.Tag != "" {
+		return located{}, query.Missing(versions)
 	}
 
-	version, err := q.Select(versions)
+	version, err := query.Select(versions)
 	if err != nil {
 		return located{}, err
 	}
 
-	artifact, err := p.registry().Resolve(ctx, address+":"+strings.ReplaceAll(version, "+", "_"), q.LayerType)
-	return located{artifact.Digest, artifact.Download}, err
+	return p.resolveArtifact(ctx, chartURL+tagSuffix(version), query.LayerType)
 }
 
-// pinOf returns the @digest or :tag that a query names, or nothing for a range.
-func pinOf(q chart.Query) string {
-	_, notRange := semver.NewConstraint(q.Version)
-	switch {
-	case q.Digest != "":
-		return "@" + q.Digest
-	case q.Tag != "":
-		return ":" + q.Tag
-	case strings.HasPrefix(q.Version, "sha256:"):
-		return "@" + q.Version
-	case q.TagFilter == "" && q.Version != "" && (chart.IsVersion(q.Version) || notRange != nil):
-		return ":" + strings.ReplaceAll(q.Version, "+", "_")
+// resolveArtifact reads the manifest of an OCI reference. An empty layerType accepts the usual layers of charts.
+func (p *Puller) resolveArtifact(ctx context.Context, reference, layerType string) (located, error) {
+	artifact, err := p.registryClient().Resolve(ctx, reference, layerType)
+	if err != nil {
+		return located{}, err
 	}
-	return ""
+
+	return located{digest: artifact.Digest, download: artifact.Download}, nil
+}
+
+func (p *Puller) registryClient() pull.Registry {
+	return pull.Registry{Keychain: p.options.Keychain, AllowHTTP: p.options.AllowHTTP, Transport: p.options.Transport}
+}
+
+// exactReferenceSuffix returns the "@digest" or ":tag" that a query names.
+// It returns "" if the version has to be selected from the list of tags.
+func exactReferenceSuffix(query chart.Query) string {
+	switch {
+	case query.Digest != "":
+		return "@" + query.Digest
+	case query.Tag != "":
+		return ":" + query.Tag
+	case strings.HasPrefix(query.Version, "sha256:"):
+		return "@" + query.Version
+	case query.TagFilter != "" || query.Version == "" || isVersionRange(query.Version):
+		return ""
+	default:
+		return tagSuffix(query.Version)
+	}
+}
+
+// isVersionRange is true for a range such as "9.x", and false for "1.2.0" or "latest".
+func isVersionRange(version string) bool {
+	_, err := semver.NewConstraint(version)
+	return err == nil && !chart.IsVersion(version)
+}
+
+// tagSuffix returns the ":tag" of a version. A tag cannot contain a plus sign, so Helm pushes 1.2.0+b as 1.2.0_b.
+func tagSuffix(version string) string {
+	return ":" + strings.ReplaceAll(version, "+", "_")
 }
