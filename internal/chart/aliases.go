@@ -7,22 +7,25 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// parsedByLoader matches the files of a chart and of its unpacked subcharts that Helm's loader reads as YAML.
+// parsedByLoader matches the files of a chart and of its unpacked subcharts that Helm's loader parses as YAML.
+// It matches charts/sub/values.yaml, but not files/values.yaml.
 var parsedByLoader = regexp.MustCompile(`^(charts/[^/_.][^/]*/)*(values\.yaml|(Chart|requirements)\.(yaml|lock))$`)
 
-// checkAliases refuses the files of a chart whose aliases stand for too much, since Helm's loader
-// would expand them without a limit.
+// checkAliases returns an error if the YAML aliases in a chart expand to more data than the budget allows.
+// Helm's loader does not limit that size, so a small file that repeats an alias of a long string could exhaust the
+// memory. The chart and all its subcharts share one budget.
 func checkAliases(files []File, limits Limits, budget *values.ExpansionBudget) error {
-	for _, f := range files {
+	for _, file := range files {
 		switch {
-		case parsedByLoader.MatchString(f.Name):
-			if err := budget.Take(f.Data); err != nil {
-				return fmt.Errorf("%s %w", f.Name, err)
+		case parsedByLoader.MatchString(file.Name):
+			if err := budget.Take(file.Data); err != nil {
+				return fmt.Errorf("%s %w", file.Name, err)
 			}
-		case isSubchartArchive(f.Name):
-			inner, _ := readArchive(f.Data, newBudget(limits)) // It was read when the chart was made.
-			if err := checkAliases(inner, limits, budget); err != nil {
-				return fmt.Errorf("in %s, %w", f.Name, err)
+		case isSubchartArchive(file.Name):
+			// This cannot fail, because the archive was already read when the chart was opened.
+			subchartFiles, _ := readArchive(file.Data, newBudget(limits))
+			if err := checkAliases(subchartFiles, limits, budget); err != nil {
+				return fmt.Errorf("in %s, %w", file.Name, err)
 			}
 		}
 	}

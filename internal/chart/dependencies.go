@@ -7,55 +7,90 @@ import (
 	"helm.sh/helm/v3/pkg/chartutil"
 )
 
-// ProcessDependencies does what Helm 3 does before a render: it removes the disabled subcharts and
-// adds the defaults of the others to those of their parents. Helm copies all defaults by reflection
-// at every level of the chart, so it gets only those that can decide. The maps in the result are
-// shared, and must be copied before they are changed. Errors have Helm's wording.
+// defaultsIndexKey is a temporary key in the values of a chart, which holds the index of the chart's saved defaults.
+// A pointer could not identify the chart, because Helm copies a subchart for each of its aliases.
+const defaultsIndexKey = "\x00number"
+
+// ProcessDependencies prepares a chart for rendering as Helm 3 does: it removes the disabled subcharts, and merges the
+// defaults of the remaining subcharts into their parents. Errors keep Helm's wording.
+//
+// Helm copies all defaults by reflection at every level of the chart, which is slow. It therefore only gets the
+// defaults that can enable or disable a subchart. The resulting maps are shared, so copy them before changing them.
 func ProcessDependencies(c *helmchart.Chart, values map[string]any) error {
-	if importsValues(c) {
-		return chartutil.ProcessDependenciesWithMerge(c, values) //nolint:wrapcheck // the callers read its text
+	if hasImportValues(c) {
+		// An import-values entry can refer to any default, so Helm needs them all.
+		return chartutil.ProcessDependenciesWithMerge(c, values) //nolint:wrapcheck // callers parse Helm's message
 	}
 
-	// Helm copies a subchart for each of its names, so the way back to its defaults stands among its values.
-	const number = "\x00number"
-	var defaults []map[string]any
-	keys := switchKeysOf(c)
-	_ = eachChart(c, func(c *helmchart.Chart) error {
-		switches := keys.project(c.Values).(map[string]any)
-		switches[number] = len(defaults)
-		c.Values, defaults = switches, append(defaults, c.Values)
-		return nil
-	})
+	savedDefaults := reduceDefaults(c)
 	if err := chartutil.ProcessDependenciesWithMerge(c, values); err != nil {
-		return err //nolint:wrapcheck // as above
+		return err //nolint:wrapcheck // callers parse Helm's message
 	}
+	restoreDefaults(c, savedDefaults)
 
-	_ = eachChart(c, func(c *helmchart.Chart) error {
-		i, projected := c.Values[number].(int)
-		if projected { // Aliases share their subcharts, which are then met again.
-			c.Values = defaults[i]
-		}
-		return nil
-	})
-	return eachChart(c, func(c *helmchart.Chart) (err error) {
-		if c.Metadata.Dependencies != nil {
-			c.Values, err = chartutil.MergeValues(c, nil)
-		}
-		return err //nolint:wrapcheck // as above
-	})
+	return mergeSubchartDefaults(c)
 }
 
-func importsValues(c *helmchart.Chart) bool {
-	imports := func(d *helmchart.Dependency) bool { return d != nil && len(d.ImportValues) > 0 }
-	return slices.ContainsFunc(c.Metadata.Dependencies, imports) || slices.ContainsFunc(c.Dependencies(), importsValues)
-}
-
-// eachChart visits the subcharts of a chart and then the chart, up to the first error.
-func eachChart(c *helmchart.Chart, visit func(*helmchart.Chart) error) error {
-	for _, sub := range c.Dependencies() {
-		if err := eachChart(sub, visit); err != nil {
-			return err
+// hasImportValues reports whether a chart or any of its subcharts has a dependency with import-values.
+func hasImportValues(c *helmchart.Chart) bool {
+	for _, dependency := range c.Metadata.Dependencies {
+		if dependency != nil && len(dependency.ImportValues) > 0 {
+			return true
 		}
 	}
-	return visit(c)
+
+	return slices.ContainsFunc(c.Dependencies(), hasImportValues)
+}
+
+// reduceDefaults leaves each chart only the defaults that can enable or disable a subchart.
+// It returns the complete defaults for restoreDefaults.
+func reduceDefaults(root *helmchart.Chart) []map[string]any {
+	keys := collectSwitchKeys(root)
+	charts := listBottomUp(root)
+
+	savedDefaults := make([]map[string]any, len(charts))
+	for i, c := range charts {
+		savedDefaults[i] = c.Values
+		c.Values = keys.filter(c.Values)
+		c.Values[defaultsIndexKey] = i
+	}
+
+	return savedDefaults
+}
+
+// restoreDefaults undoes reduceDefaults for the charts that Helm has kept.
+func restoreDefaults(root *helmchart.Chart, savedDefaults []map[string]any) {
+	for _, c := range listBottomUp(root) {
+		// The aliases of a chart share its subcharts, so a subchart may be restored already.
+		if i, isReduced := c.Values[defaultsIndexKey].(int); isReduced {
+			c.Values = savedDefaults[i]
+		}
+	}
+}
+
+// mergeSubchartDefaults adds the defaults of the subcharts to each chart that declares dependencies.
+func mergeSubchartDefaults(root *helmchart.Chart) error {
+	for _, c := range listBottomUp(root) {
+		if c.Metadata.Dependencies == nil {
+			continue
+		}
+
+		var err error
+		c.Values, err = chartutil.MergeValues(c, nil)
+		if err != nil {
+			return err //nolint:wrapcheck // callers parse Helm's message
+		}
+	}
+
+	return nil
+}
+
+// listBottomUp returns a chart and all its subcharts, with each subchart before its parent.
+func listBottomUp(c *helmchart.Chart) []*helmchart.Chart {
+	charts := make([]*helmchart.Chart, 0, len(c.Dependencies())+1)
+	for _, subchart := range c.Dependencies() {
+		charts = append(charts, listBottomUp(subchart)...)
+	}
+
+	return append(charts, c)
 }

@@ -1,22 +1,24 @@
 package chart
 
-// Releases is what is known of the versions that the publisher of a chart has released.
+// Releases lists the known published versions of a chart, and says whether newer versions may be missing from the list.
 type Releases struct {
-	// Versions are those in the index of the repository and those on disk, in any order.
+	// Versions are the versions in the repository's index and on disk, in no particular order.
 	Versions []string
-	// Unread says that there is a repository, and that its index has not been read since the program started.
+	// Unread is true if a repository is configured, but its index has not been read since the program started.
 	Unread bool
-	// Stale says why an index that was read once has not been read for hours. It is nil otherwise.
+	// Stale is the reason why the index could not be refreshed for several hours. It is nil otherwise.
 	Stale error
 }
 
-// Releases returns the versions of a chart on disk. Those of stand-ins are invented, and do not count.
+// Releases returns the versions of a chart that are on disk.
+// It skips stand-in charts, which only imitate a published chart and have invented versions.
 func (c *Catalogue) Releases(name string) Releases {
-	var out Releases
-	for _, s := range c.charts[name] {
-		if !s.chart.StandIn {
-			out.Versions = append(out.Versions, s.chart.Ref.Version)
+	var releases Releases
+	for _, stored := range c.charts[name] {
+		if !stored.chart.StandIn {
+			releases.Versions = append(releases.Versions, stored.chart.Ref.Version)
 		}
 	}
-	return out
+
+	return releases
 }

@@ -12,102 +12,133 @@ import (
 	"k8s.io/utils/lru"
 )
 
-// switchKeys are the keys that Helm looks at to decide which subcharts are enabled: their names, conditions and tags.
-type switchKeys map[string]bool
+const (
+	// selectionLocks is the number of locks in a Selections: one for each possible first byte of a cache key.
+	selectionLocks = 256
+	// otherValue replaces a string, number or list, since its content cannot enable or disable a subchart.
+	otherValue = "other"
+)
 
-func switchKeysOf(c *helmchart.Chart) switchKeys {
-	keys := switchKeys{"global": true, "tags": true}
-	keys.add(c)
-	return keys
-}
-
-func (k switchKeys) add(c *helmchart.Chart) {
-	names := []string{c.Name()}
-	for _, d := range c.Metadata.Dependencies {
-		names = append(
-			append(append(names, d.Name, d.Alias), d.Tags...),
-			strings.Split(strings.TrimSpace(d.Condition), ",")...)
-	}
-	for _, name := range names {
-		k[name] = true
-		for key := range strings.SplitSeq(name, ".") {
-			k[key] = true
-		}
-	}
-	for _, sub := range c.Dependencies() {
-		k.add(sub)
-	}
-}
-
-// project returns the part of some values that can decide: the maps, booleans and nulls below those keys. It holds no
-// written string, which Helm could log.
-func (k switchKeys) project(value any) any {
-	switch v := value.(type) {
-	case nil, bool:
-		return v
-	case map[string]any:
-		out := map[string]any{}
-		for key, below := range v {
-			if k[key] {
-				out[key] = k.project(below)
-			}
-		}
-		return out
-	}
-	return "other"
-}
-
-// appendSwitches writes a projection so that equal ones have the same bytes.
-func appendSwitches(out []byte, value any) []byte {
-	switch v := value.(type) {
-	case nil:
-		return append(out, "null"...)
-	case bool:
-		return strconv.AppendBool(out, v)
-	case map[string]any:
-		out = append(out, '{')
-		for _, key := range slices.Sorted(maps.Keys(v)) {
-			out = appendSwitches(strconv.AppendQuote(out, key), v[key])
-		}
-		return append(out, '}')
-	}
-	return append(out, "other"...)
-}
-
-// Selections keeps what is derived from each set of enabled subcharts. Few edits change the result of Helm's
-// dependency processing. It is safe for concurrent use.
+// Selections caches a result of Helm's slow dependency processing for each selection of enabled subcharts.
+//
+// The cache key is made of the switches, which are the values that can enable or disable a subchart. For a dependency
+// with the condition db.enabled, editing db.enabled needs a new result, and editing replicas does not.
+// A Selections is safe for concurrent use.
 type Selections[T any] struct {
-	keys  switchKeys
-	known *lru.Cache
-	// processing holds a lock for each first byte of a key, so that requests that arrive together
-	// process a new selection once.
-	processing *[256]sync.Mutex
+	keys    switchKeys
+	results *lru.Cache
+	// locks make concurrent requests for a new selection process it only once.
+	locks *[selectionLocks]sync.Mutex
 }
 
-// NewSelections keeps at most limit results for a chart.
+// NewSelections returns a cache that keeps at most limit results for a chart.
 func NewSelections[T any](c *helmchart.Chart, limit int) Selections[T] {
-	return Selections[T]{switchKeysOf(c), lru.New(limit), new([256]sync.Mutex)}
+	return Selections[T]{
+		keys:    collectSwitchKeys(c),
+		results: lru.New(limit),
+		locks:   new([selectionLocks]sync.Mutex),
+	}
 }
 
-// Get returns the shared result for some values, or else that of process, which gets a copy of
-// those that can switch a subchart.
+// Get returns the cached result for the values, which all callers share.
+// On a cache miss, it calls process with a copy of the switches. Errors are not cached.
 func (s Selections[T]) Get(values map[string]any, process func(switches map[string]any) (T, error)) (T, error) {
-	switches := s.keys.project(values).(map[string]any)
-	key := sha256.Sum256(appendSwitches(nil, switches))
-	if result, ok := s.known.Get(key); ok {
+	switches := s.keys.filter(values)
+	cacheKey := sha256.Sum256(appendSwitches(nil, switches))
+	if result, found := s.results.Get(cacheKey); found {
 		return result.(T), nil
 	}
 
-	s.processing[key[0]].Lock()
-	defer s.processing[key[0]].Unlock()
-	if result, ok := s.known.Get(key); ok {
+	lock := &s.locks[cacheKey[0]]
+	lock.Lock()
+	defer lock.Unlock()
+
+	// Another request may have stored the result while this request waited for the lock.
+	if result, found := s.results.Get(cacheKey); found {
 		return result.(T), nil
 	}
 
 	result, err := process(switches)
-	if err == nil {
-		s.known.Add(key, result)
+	if err != nil {
+		return result, err
 	}
 
-	return result, err
+	s.results.Add(cacheKey, result)
+	return result, nil
+}
+
+// switchKeys is the set of keys that Helm reads to decide which subcharts are enabled.
+// It holds their names, aliases and tags, and each part of their conditions.
+type switchKeys map[string]bool
+
+// collectSwitchKeys returns the switch keys of a chart and all its subcharts.
+func collectSwitchKeys(c *helmchart.Chart) switchKeys {
+	keys := switchKeys{"global": true, "tags": true}
+	keys.addChart(c)
+	return keys
+}
+
+func (k switchKeys) addChart(c *helmchart.Chart) {
+	k.addNames(c.Name())
+	for _, dependency := range c.Metadata.Dependencies {
+		conditions := strings.Split(strings.TrimSpace(dependency.Condition), ",")
+		k.addNames(dependency.Name, dependency.Alias)
+		k.addNames(dependency.Tags...)
+		k.addNames(conditions...)
+	}
+
+	for _, subchart := range c.Dependencies() {
+		k.addChart(subchart)
+	}
+}
+
+// addNames adds each name together with its parts, such as "db.enabled", "db" and "enabled".
+func (k switchKeys) addNames(names ...string) {
+	for _, name := range names {
+		k[name] = true
+		for part := range strings.SplitSeq(name, ".") {
+			k[part] = true
+		}
+	}
+}
+
+// filter returns a copy of the values that has only switch keys, at every level.
+// The copy holds none of the user's strings, because Helm could log them.
+func (k switchKeys) filter(values map[string]any) map[string]any {
+	switches := map[string]any{}
+	for key, value := range values {
+		if !k[key] {
+			continue
+		}
+
+		switch v := value.(type) {
+		case nil, bool:
+			switches[key] = v
+		case map[string]any:
+			switches[key] = k.filter(v)
+		default:
+			switches[key] = otherValue
+		}
+	}
+
+	return switches
+}
+
+// appendSwitches encodes filtered values with sorted keys, so that equal switches give equal bytes.
+func appendSwitches(encoded []byte, value any) []byte {
+	switch v := value.(type) {
+	case nil:
+		return append(encoded, "null"...)
+	case bool:
+		return strconv.AppendBool(encoded, v)
+	case map[string]any:
+		encoded = append(encoded, '{')
+		for _, key := range slices.Sorted(maps.Keys(v)) {
+			encoded = strconv.AppendQuote(encoded, key)
+			encoded = appendSwitches(encoded, v[key])
+		}
+		return append(encoded, '}')
+	default:
+		return append(encoded, otherValue...)
+	}
 }
