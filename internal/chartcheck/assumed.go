@@ -16,180 +16,254 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
-// Assumed says which of a release's capabilities are defaults and not facts about its cluster.
-type Assumed struct {
-	// APIs says that the cluster may serve more of them, and KubeVersion that it may run another version.
-	APIs, KubeVersion bool
-}
-
 const (
-	// maxGuesses is how many failures in a row are put down to the cluster.
+	// maxGuesses is how many render failures in a row may be resolved by guessing other capabilities.
 	maxGuesses = 16
-	// maxAPIGuesses is how many APIs are added to get past one failure.
+	// maxAPIGuesses is how many APIs may be added to get past one failure.
 	maxAPIGuesses = 8
+	// highPatch stands for the latest patch of a Kubernetes minor version, for ranges that exclude its first patches.
+	highPatch = 99
 )
 
-// Fitted returns the release with capabilities under which a failed render gets further, and false
-// if no assumption is behind the failure.
-func (r Release) Fitted(ctx context.Context, tools Tools, assumed Assumed, err error) (Release, bool) {
-	g := guess{release: r, renderer: tools.Renderer}
-	g.failure, _ = errors.AsType[*render.Error](err)
-	for i := range maxGuesses {
-		if !g.advance(ctx, assumed) {
-			return g.release, i > 0
-		}
-	}
-	return g.release, true
+// Assumed says which capabilities of a release are only defaults, because its real cluster is not known.
+type Assumed struct {
+	// APIs is true if the cluster may serve more APIs.
+	APIs bool
+	// KubeVersion is true if the cluster may run another Kubernetes version.
+	KubeVersion bool
 }
 
-// guess is a release with how its render fails; nil if it does not.
-type guess struct {
+// Fitted keeps a wrong assumption about the cluster from being reported as the user's mistake. For example, a chart may
+// fail unless .Capabilities has monitoring.coreos.com/v1, which the real cluster may well serve.
+//
+// It returns a copy of the release with capabilities that get past renderErr, and whether it found any.
+func (r Release) Fitted(ctx context.Context, tools Tools, assumed Assumed, renderErr error) (Release, bool) {
+	failure, isRenderError := errors.AsType[*render.Error](renderErr)
+	if !isRenderError {
+		return r, false
+	}
+
+	current := capabilityGuess{release: r, renderer: tools.Renderer, failure: failure}
+	isFitted := false
+	for range maxGuesses {
+		better, found := current.improve(ctx, assumed)
+		if !found {
+			break
+		}
+		current = better
+		isFitted = true
+	}
+
+	return current.release, isFitted
+}
+
+// VersionWarning tells the user if the release is checked with another Kubernetes version than the default.
+func (r Release) VersionWarning(defaultVersion string) []finding.Fault {
+	if r.Capabilities.KubeVersion == defaultVersion {
+		return nil
+	}
+
+	message := fmt.Sprintf("chart %s does not render for the default Kubernetes version %s, so it is checked for %s",
+		r.Chart.Ref, defaultVersion, r.Capabilities.KubeVersion)
+	warning := Fault(finding.Warning, finding.KubeVersionAssumed, r.Fields.Chart, message)
+	warning.Remedy = "set --kube-version to your cluster's version"
+	return []finding.Fault{warning}
+}
+
+// AfterLookup turns render errors into "not checked" warnings if the failing template had called Helm's lookup
+// function. Lookups find nothing here, so the template may work in the real cluster. The faults are changed in place.
+func (r Release) AfterLookup(faults []finding.Fault, renderErr error) []finding.Fault {
+	failure, isRenderError := errors.AsType[*render.Error](renderErr)
+	if !isRenderError || !failure.AfterLookup {
+		return faults
+	}
+	if r.Applier == ArgoCD || r.Applier == Kustomize {
+		// These tools run "helm template", whose lookups find nothing either, so the failure is certain.
+		return faults
+	}
+
+	uncertainty := finding.Because("a template fails after lookup, which finds nothing without a cluster")
+	for i, fault := range faults {
+		if fault.Code != finding.RenderFailed {
+			continue
+		}
+
+		fault.Code = finding.RenderSkipped
+		fault.Unchecked = finding.NeedsLookup
+		fault.Message = uncertainty.Reason + ": " + fault.Message
+		faults[i] = fault.Lower(uncertainty).WithoutFixes().
+			Advise("pass the looked-up data as values").
+			Advise("ignore RenderSkipped for this release")
+	}
+
+	return faults
+}
+
+// capabilityGuess is a release with guessed capabilities, together with the outcome of rendering it.
+type capabilityGuess struct {
 	release  Release
 	renderer Renderer
-	failure  *render.Error
+	// failure is nil if the release renders.
+	failure *render.Error
 }
 
-func (g guess) rendered(ctx context.Context) guess {
-	_, err := g.renderer.Render(ctx, g.release.Request())
-	g.failure, _ = errors.AsType[*render.Error](err)
-	if err != nil && g.failure == nil {
-		// The renderer itself failed, which must not count as a successful render.
-		g.failure = &render.Error{Kind: render.Internal, Text: err.Error(), Cause: err}
-	}
-	return g
-}
-
-// advance reports whether other assumptions get the render past its failure.
-func (g *guess) advance(ctx context.Context, assumed Assumed) bool {
+// improve returns a guess that gets past the current failure, and whether there is such a guess.
+func (g capabilityGuess) improve(ctx context.Context, assumed Assumed) (capabilityGuess, bool) {
 	if g.failure == nil {
-		return false
+		return g, false
 	}
-	if assumed.APIs && g.moreAPIs(ctx) {
-		return true
+
+	if assumed.APIs {
+		if better, found := g.tryMoreAPIs(ctx); found {
+			return better, true
+		}
 	}
-	return assumed.KubeVersion && g.otherVersion(ctx)
+	if assumed.KubeVersion {
+		return g.tryOtherVersions(ctx)
+	}
+
+	return g, false
 }
 
-func (g guess) getsPast(earlier *render.Error) bool {
-	if g.failure == nil {
-		return true
-	}
-	return chartSpoke(g.failure) && g.failure.Error() != earlier.Error()
-}
+// tryMoreAPIs adds the APIs that the failing template asked for, one at a time and the most recent first.
+func (g capabilityGuess) tryMoreAPIs(ctx context.Context) (capabilityGuess, bool) {
+	// The Kubernetes version alone decides whether a stable built-in API exists, so these APIs are never added.
+	builtInAPIs := render.BuiltIn(kubeVersionAt(0, 0)).APIVersions
 
-// moreAPIs adds the APIs that the failing template looked for, the last first.
-func (g *guess) moreAPIs(ctx context.Context) bool {
-	trial := *g
-	// A cluster has a stable API of Kubernetes by its version alone, so none is assumed.
-	builtIn := render.BuiltIn(fmt.Sprintf("v1.%d.0", builtin.Release)).APIVersions
+	trial := g
 	for range maxAPIGuesses {
-		served := trial.release.Capabilities.APIVersions
-		missing := slices.DeleteFunc(slices.Clone(trial.failure.APIs), func(api string) bool {
-			isFallback := isRetired(api) && !strings.Contains(g.failure.Text, api)
-			return slices.Contains(served, api) || slices.Contains(builtIn, api) || isFallback
+		servedAPIs := trial.release.Capabilities.APIVersions
+		missingAPIs := slices.DeleteFunc(slices.Clone(trial.failure.APIs), func(api string) bool {
+			isFallback := isRetiredAPI(api) && !strings.Contains(g.failure.Text, api)
+			return slices.Contains(servedAPIs, api) || slices.Contains(builtInAPIs, api) || isFallback
 		})
-		if len(missing) == 0 {
+		if len(missingAPIs) == 0 {
 			break
 		}
 
-		trial.release.Capabilities.APIVersions = append(slices.Clip(served), missing[len(missing)-1])
-		trial = trial.rendered(ctx)
+		mostRecent := missingAPIs[len(missingAPIs)-1]
+		trial.release.Capabilities.APIVersions = append(slices.Clip(servedAPIs), mostRecent)
+		trial.failure = trial.tryRender(ctx)
 		if trial.getsPast(g.failure) {
-			*g = trial
-			return true
+			return trial, true
 		}
 	}
 
-	return false
+	return g, false
 }
 
-// isRetired recognizes the old APIs of Kubernetes that charts fall back to. Assuming one would hide
-// a failure on every current cluster.
-func isRetired(api string) bool {
+// tryOtherVersions renders the release for other Kubernetes versions until the chart accepts a version.
+func (g capabilityGuess) tryOtherVersions(ctx context.Context) (capabilityGuess, bool) {
+	rejectedByChartYAML := g.failure.KubeVersions != ""
+
+	for _, version := range g.candidateVersions() {
+		trial := g
+		trial.release.Capabilities.KubeVersion = version
+		trial.failure = trial.tryRender(ctx)
+		if trial.failure == nil || rejectedByChartYAML {
+			return trial, true
+		}
+
+		// The new version may itself cause another failure, so that only counts as progress if the chart has stopped
+		// complaining about Kubernetes.
+		if mentionsKubernetes(g.failure) && !mentionsKubernetes(trial.failure) && trial.getsPast(g.failure) {
+			return trial, true
+		}
+	}
+
+	return g, false
+}
+
+// candidateVersions returns the nearest Kubernetes version that Chart.yaml allows, or else a few recent versions if a
+// template may have checked the version.
+func (g capabilityGuess) candidateVersions() []string {
+	if allowedRange := g.failure.KubeVersions; allowedRange != "" {
+		if version, found := nearestKubeVersion(allowedRange); found {
+			return []string{version}
+		}
+	}
+
+	loaded, err := g.release.Chart.Shared()
+	if err != nil {
+		return nil // No version helps a chart that does not load.
+	}
+	if !chartSpoke(g.failure) || !readsKubeVersion(loaded) {
+		return nil
+	}
+
+	minorOffsets := []int{-1, -3, -5, -8, 1}
+	versions := make([]string, len(minorOffsets))
+	for i, offset := range minorOffsets {
+		versions[i] = kubeVersionAt(offset, 0)
+	}
+	return versions
+}
+
+// tryRender renders the release, and returns nil only if that succeeds.
+func (g capabilityGuess) tryRender(ctx context.Context) *render.Error {
+	_, err := g.renderer.Render(ctx, g.release.Request())
+	if err == nil {
+		return nil
+	}
+	if failure, isRenderError := errors.AsType[*render.Error](err); isRenderError {
+		return failure
+	}
+
+	// The renderer itself failed, which says nothing about the capabilities.
+	return &render.Error{Kind: render.Internal, Text: err.Error(), Cause: err}
+}
+
+// getsPast reports whether the release renders, or the chart fails for another reason than before.
+// A render that was canceled or hit a limit proves nothing.
+func (g capabilityGuess) getsPast(earlier *render.Error) bool {
+	if g.failure == nil {
+		return true
+	}
+
+	return chartSpoke(g.failure) && g.failure.Error() != earlier.Error()
+}
+
+// nearestKubeVersion returns the version in a range that is closest to the default. In a tie, the older version wins.
+func nearestKubeVersion(allowedRange string) (string, bool) {
+	for distance := range builtin.Release {
+		candidates := []string{
+			kubeVersionAt(-distance, 0), kubeVersionAt(-distance, highPatch),
+			kubeVersionAt(distance, 0), kubeVersionAt(distance, highPatch),
+		}
+		for _, version := range candidates {
+			if chartutil.IsCompatibleRange(allowedRange, version) {
+				return version, true
+			}
+		}
+	}
+
+	return "", false
+}
+
+// kubeVersionAt returns the Kubernetes version that is minorOffset minor versions away from the default.
+func kubeVersionAt(minorOffset, patch int) string {
+	return fmt.Sprintf("v1.%d.%d", builtin.Release+minorOffset, patch)
+}
+
+// isRetiredAPI recognizes the old Kubernetes APIs that charts fall back to, such as policy/v1beta1.
+// Assuming such an API would hide a failure that happens on every current cluster.
+func isRetiredAPI(api string) bool {
 	group, _, _ := strings.Cut(api, "/")
 	isBuiltIn := !strings.Contains(group, ".") || group == "networking.k8s.io"
 	return isBuiltIn && strings.Contains(api, "beta")
 }
 
-func (g *guess) otherVersion(ctx context.Context) bool {
-	// A template that does not speak of Kubernetes must render completely: the version may only have led it to another failure.
-	aboutVersion := func(e *render.Error) bool {
-		return e != nil && strings.Contains(strings.ToLower(e.Text), "kubernetes")
-	}
-	for _, version := range g.versions() {
-		trial := *g
-		trial.release.Capabilities.KubeVersion = version
-		trial = trial.rendered(ctx)
-		versionAccepted := aboutVersion(g.failure) && trial.getsPast(g.failure) && !aboutVersion(trial.failure)
-		if trial.failure == nil || g.failure.KubeVersions != "" || versionAccepted {
-			*g = trial
+func mentionsKubernetes(failure *render.Error) bool {
+	return strings.Contains(strings.ToLower(failure.Text), "kubernetes")
+}
+
+// readsKubeVersion reports whether any template of a chart or its subcharts mentions .KubeVersion.
+func readsKubeVersion(c *helmchart.Chart) bool {
+	for _, template := range c.Templates {
+		if bytes.Contains(template.Data, []byte(".KubeVersion")) {
 			return true
 		}
 	}
 
-	return false
-}
-
-// versions returns those to try: the nearest that Chart.yaml allows, or some recent ones if a
-// template may have looked at the version.
-func (g guess) versions() []string {
-	name := func(offset, patch int) string { return fmt.Sprintf("v1.%d.%d", builtin.Release+offset, patch) }
-	if allowed := g.failure.KubeVersions; allowed != "" {
-		for distance := range builtin.Release {
-			for _, version := range []string{name(-distance, 0), name(-distance, 99), name(distance, 0), name(distance, 99)} {
-				if chartutil.IsCompatibleRange(allowed, version) {
-					return []string{version}
-				}
-			}
-		}
-	}
-	if loaded, err := g.release.Chart.Shared(); err != nil || !chartSpoke(g.failure) || !readsKubeVersion(loaded) {
-		return nil
-	}
-
-	return []string{name(-1, 0), name(-3, 0), name(-5, 0), name(-8, 0), name(1, 0)}
-}
-
-func readsKubeVersion(c *helmchart.Chart) bool {
-	return slices.ContainsFunc(c.Templates, func(f *helmchart.File) bool {
-		return bytes.Contains(f.Data, []byte(".KubeVersion"))
-	}) ||
-		slices.ContainsFunc(c.Dependencies(), readsKubeVersion)
-}
-
-// VersionWarning reports that the release is checked with another Kubernetes version than the default, if it is.
-func (r Release) VersionWarning(byDefault string) []finding.Fault {
-	if r.Capabilities.KubeVersion == byDefault {
-		return nil
-	}
-	f := Fault(finding.Warning, finding.KubeVersionAssumed, r.Fields.Chart, fmt.Sprintf(
-		"chart %s does not render for the default Kubernetes version %s, so it is checked for %s",
-		r.Chart.Ref,
-		byDefault,
-		r.Capabilities.KubeVersion,
-	))
-	f.Remedy = "set --kube-version to your cluster's version"
-	return []finding.Fault{f}
-}
-
-// AfterLookup turns the findings of a render that failed after a lookup into "not checked". Argo CD
-// and Kustomize run "helm template", whose lookups find nothing either, so for them the failure is
-// certain.
-func (r Release) AfterLookup(faults []finding.Fault, err error) []finding.Fault {
-	failure, ok := errors.AsType[*render.Error](err)
-	if !ok || !failure.AfterLookup || r.Applier == ArgoCD || r.Applier == Kustomize {
-		return faults
-	}
-
-	for i := range faults {
-		if f := &faults[i]; f.Code == finding.RenderFailed {
-			why := finding.Because("a template fails after lookup, which finds nothing without a cluster")
-			f.Code, f.Unchecked, f.Message = finding.RenderSkipped, finding.NeedsLookup, why.Reason+": "+f.Message
-			*f = f.Lower(why).WithoutFixes().
-				Advise("pass the looked-up data as values").
-				Advise("ignore RenderSkipped for this release")
-		}
-	}
-
-	return faults
+	return slices.ContainsFunc(c.Dependencies(), readsKubeVersion)
 }

@@ -1,13 +1,10 @@
 package chartcheck
 
 import (
-	"cmp"
 	"context"
 	"encoding/base64"
 	"fmt"
-	"regexp"
 	"slices"
-	"strconv"
 
 	"github.com/portcullis-operator/portcullis/internal/chart/schema"
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -15,268 +12,100 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// LostKeys judges the keys of maps that the templates copy, whose text cannot show which keys count. It adds a warning
-// for each key that reaches no object, and takes a suggestion out of the findings if that would reach none either. It
-// renders only if there is such a key: once, or twice if the chart refuses a marked number.
+// LostKeys adds a warning for each of the user's keys that a template copies but that reaches no rendered object.
+// For example, a chart copies the map "database" and then reads only host and username, so database.user is lost.
+// The warning replaces an earlier finding with the same code and field.
+//
+// The templates' source cannot show this, so the chart is rendered with a recognizable number, a mark, in each
+// suspect key. Without a suspect, nothing is rendered.
 func (r Release) LostKeys(ctx context.Context, tools Tools, faults []finding.Fault) []finding.Fault {
-	for _, s := range r.lostKeys(ctx, tools) {
-		faults = slices.DeleteFunc(faults, func(f finding.Fault) bool {
-			return f.Code == s.Fault.Code && f.Field == s.Fault.Field
+	for _, lost := range r.findLostKeys(ctx, tools) {
+		faults = slices.DeleteFunc(faults, func(fault finding.Fault) bool {
+			return fault.Code == lost.Fault.Code && fault.Field == lost.Fault.Field
 		})
-		faults = append(faults, s.Fault)
+		faults = append(faults, lost.Fault)
 	}
+
 	return faults
 }
 
-func (r Release) lostKeys(ctx context.Context, tools Tools) []schema.Suspect {
-	suspects, _ := tools.Schemas.InCopiedMaps(
-		ctx,
-		r.Chart,
-		r.Effective,
-	) // CheckValues reports a chart that does not load.
+// findLostKeys returns the suspect keys whose marks do not appear in the output.
+// It renders the chart once, or twice if the chart rejects a marked number.
+func (r Release) findLostKeys(ctx context.Context, tools Tools) []schema.Suspect {
+	// The error is ignored, because CheckValues reports a chart that does not load.
+	suspects, _ := tools.Schemas.InCopiedMaps(ctx, r.Chart, r.Effective)
 	if len(suspects) == 0 {
 		return nil
 	}
 
-	request := r.Request()
-	m := r.newMarker(tools, request)
-	marked := m.markAll(suspects)
-	if len(marked) == 0 {
+	marker := r.newValueMarker(tools)
+	markedKeys := marker.markSuspects(suspects)
+	if len(markedKeys) == 0 {
 		return nil
 	}
 
-	rendered, err := tools.Renderer.Render(ctx, request)
-	if chartSpoke(err) && m.hasNumberWitness {
-		// A number that is out of the chart's range must not hide the lost keys of other maps.
-		request = r.Request()
-		m = r.newMarker(tools, request)
-		m.mayMarkNumber = func(values.Path) bool { return false }
-		marked = m.markAll(suspects)
-		if len(marked) == 0 {
+	rendered, err := tools.Renderer.Render(ctx, marker.request)
+	rejectedByChart := chartSpoke(err)
+	if rejectedByChart && marker.hasMarkedKnownNumber {
+		// A marked number may be out of the chart's range, which must not hide the lost keys of other maps.
+		marker = r.newValueMarker(tools)
+		marker.keepKnownNumbers = true
+		markedKeys = marker.markSuspects(suspects)
+		if len(markedKeys) == 0 {
 			return nil
 		}
-		rendered, err = tools.Renderer.Render(ctx, request)
+		rendered, err = tools.Renderer.Render(ctx, marker.request)
 	}
-	if err != nil { // A chart may refuse a mark, which says nothing about the other keys.
+	if err != nil {
+		// A chart may reject a mark, which says nothing about the other keys.
 		tools.markIfSkipped(err)
 		return nil
 	}
 
-	shown := marksIn(rendered)
+	return selectLostKeys(markedKeys, collectMarks(rendered))
+}
+
+// selectLostKeys returns the keys that are missing from the output although other keys of their map are in it.
+// If a whole map is missing, as for a disabled component, the output says nothing about its keys.
+func selectLostKeys(keys []markedKey, renderedMarks map[string]bool) []schema.Suspect {
 	var lost []schema.Suspect
-	for _, key := range marked {
-		if key.suggestion != "" && !shown[key.suggestion] {
+	for _, key := range keys {
+		isMapUsed := renderedMarks[key.siblingMark]
+		if !isMapUsed || renderedMarks[key.ownMark] {
+			continue
+		}
+
+		// Do not suggest a key that would be lost as well.
+		if key.suggestionMark != "" && !renderedMarks[key.suggestionMark] {
 			key.Fault = key.WithoutSuggestion
 		}
-		if shown[key.witness] && !shown[key.own] {
-			lost = append(lost, key.Suspect)
-		}
+		lost = append(lost, key.Suspect)
 	}
 
 	return lost
 }
 
-// markedKey has the marks that a render shows if it uses the key, the suggested key, and the map that they are in.
-type markedKey struct {
-	schema.Suspect
-	own, suggestion, witness string
-}
+// collectMarks returns the set of marks in the rendered notes, objects and hooks, including their base64-encoded data.
+func collectMarks(rendered render.Result) map[string]bool {
+	marks := map[string]bool{}
+	addMarks(marks, rendered.Notes)
 
-// A mark is a number, so that it survives a conversion and is valid in most names. Below a million,
-// templates print it whole.
-const firstMark = 738000
+	for _, obj := range rendered.WithHooks() {
+		addMarks(marks, fmt.Sprint(obj.Object))
 
-var markPattern = regexp.MustCompile(`738\d{3}`)
-
-// marker puts marks into the values of a request.
-type marker struct {
-	values, defaults map[string]any
-	witnesses        map[string]string
-	count            int
-	// mayMarkNumber reports whether the number at a path can be replaced by a much larger one.
-	mayMarkNumber func(values.Path) bool
-	// hasNumberWitness says that such a number was replaced.
-	hasNumberWitness bool
-}
-
-// countsNothing matches the keys of numbers that no template loops over.
-var countsNothing = regexp.MustCompile(`(?i)(port|timeout|seconds|interval)$`)
-
-func (r Release) newMarker(tools Tools, request render.Request) *marker {
-	return &marker{
-		values:    request.Values,
-		defaults:  tools.Schemas.Known(r.Chart),
-		witnesses: map[string]string{},
-		// A mark in "range until (int .replicas)" would render 738,001 items. Such a loop needs the conversion.
-		mayMarkNumber: func(path values.Path) bool {
-			return countsNothing.MatchString(path[len(path)-1]) || !tools.Schemas.Converts(r.Chart, path)
-		},
-	}
-}
-
-// markAll marks the keys whose map has a witness, and returns them.
-func (m *marker) markAll(suspects []schema.Suspect) []markedKey {
-	var marked []markedKey
-	for _, s := range suspects {
-		witness := m.markWitness(s)
-		if witness == "" {
-			continue
-		}
-
-		suggestion := m.markSuggestion(s)
-		own := m.markKey(s)
-		marked = append(marked, markedKey{Suspect: s, witness: witness, suggestion: suggestion, own: own})
-	}
-
-	return marked
-}
-
-func (m *marker) next() string {
-	m.count++
-	return strconv.Itoa(firstMark + m.count)
-}
-
-func (m *marker) tableOf(s schema.Suspect) map[string]any {
-	table, _ := values.At(m.values, s.Path[:len(s.Path)-1]...).(map[string]any)
-	return table
-}
-
-// markWitness marks the texts that the chart knows beside a key, or else the numbers. If none shows, the whole map is
-// unused, as for a component that is off, and says nothing about its keys.
-func (m *marker) markWitness(s schema.Suspect) string {
-	parent := s.Path[:len(s.Path)-1]
-	table := m.tableOf(s)
-	if mark, done := m.witnesses[parent.String()]; done || table == nil {
-		return mark
-	}
-
-	witnesses := m.textsBeside(s)
-	if len(witnesses) == 0 {
-		witnesses = m.numbersBeside(s)
-		m.hasNumberWitness = m.hasNumberWitness || len(witnesses) > 0
-	}
-
-	mark := ""
-	if len(witnesses) > 0 {
-		mark = m.next()
-	}
-
-	for name, value := range witnesses {
-		table[name] = withMark(value, mark)
-	}
-
-	m.witnesses[parent.String()] = mark
-
-	return mark
-}
-
-// textsBeside returns the known texts in the map of a key that can take a mark.
-func (m *marker) textsBeside(s schema.Suspect) map[string]any {
-	texts := map[string]any{}
-	for _, name := range s.Siblings {
-		path := siblingPath(s.Path, name)
-		text := cmp.Or(values.StringAt(m.values, path...), values.StringAt(m.defaults, path...))
-		if text != "" && takesAnyText.MatchString(name) {
-			texts[name] = text
+		dataFields := []any{obj.Object["data"], obj.Object["binaryData"]}
+		for _, text := range values.All[string](dataFields, nil) {
+			// Data that is not base64 has been searched above, as part of the object.
+			decoded, _ := base64.StdEncoding.DecodeString(text)
+			addMarks(marks, string(decoded))
 		}
 	}
 
-	return texts
+	return marks
 }
 
-// numbersBeside returns the known numbers in the map of a key that can take a mark. A zero often
-// means "off", and stays.
-func (m *marker) numbersBeside(s schema.Suspect) map[string]any {
-	numbers := map[string]any{}
-	for _, name := range s.Siblings {
-		path := siblingPath(s.Path, name)
-		value, written := values.Lookup(m.values, path)
-		if !written {
-			value = values.At(m.defaults, path...)
-		}
-
-		number, _ := value.(float64)
-		if number != 0 && m.mayMarkNumber(path) {
-			numbers[name] = number
-		}
+func addMarks(marks map[string]bool, text string) {
+	for _, mark := range markPattern.FindAllString(text, -1) {
+		marks[mark] = true
 	}
-
-	return numbers
-}
-
-func siblingPath(path values.Path, name string) values.Path {
-	return slices.Concat(path[:len(path)-1], values.Path{name})
-}
-
-// takesAnyText matches the keys whose value a chart does not compare with a list of choices, as it does a scheme.
-var takesAnyText = regexp.MustCompile(
-	`(?i)(host|name|secret|key|address|url|uri|domain|database|user|bucket|path|repository)$`,
-)
-
-// markSuggestion sets the suggested key. Only a text or a number can show.
-func (m *marker) markSuggestion(s schema.Suspect) string {
-	table := m.tableOf(s)
-	value := table[s.Path[len(s.Path)-1]]
-	_, isSwitch := value.(bool)
-	canShow := scalarText(value) != "" && !isSwitch
-	if s.Suggested == "" || table[s.Suggested] != nil || !canShow {
-		return ""
-	}
-	mark := m.next()
-	table[s.Suggested] = withMark(value, mark)
-	return mark
-}
-
-// markKey marks a value, and adds a copy under a marked key for the templates that print only the keys.
-func (m *marker) markKey(s schema.Suspect) string {
-	table := m.tableOf(s)
-	key := s.Path[len(s.Path)-1]
-	mark := m.next()
-	table[key+mark] = table[key]
-	table[key] = withMark(table[key], mark)
-	return mark
-}
-
-// withMark returns a copy of a value that has the mark in each of its scalars.
-func withMark(value any, mark string) any {
-	switch v := value.(type) {
-	case map[string]any:
-		out := make(map[string]any, len(v))
-		for key, below := range v {
-			out[key] = withMark(below, mark)
-		}
-		return out
-	case []any:
-		out := make([]any, len(v))
-		for i, item := range v {
-			out[i] = withMark(item, mark)
-		}
-		return out
-	case string:
-		return v + mark
-	case float64:
-		number, _ := strconv.ParseFloat(mark, 64)
-		return number
-	}
-
-	return mark
-}
-
-func marksIn(rendered render.Result) map[string]bool {
-	shown := map[string]bool{}
-	note := func(text string) {
-		for _, mark := range markPattern.FindAllString(text, -1) {
-			shown[mark] = true
-		}
-	}
-	note(rendered.Notes)
-	for _, u := range rendered.WithHooks() {
-		note(fmt.Sprint(u.Object))
-		for _, text := range values.All[string]([]any{u.Object["data"], u.Object["binaryData"]}, nil) {
-			decoded, _ := base64.StdEncoding.DecodeString(text) // Other texts were searched as they are.
-			note(string(decoded))
-		}
-	}
-
-	return shown
 }

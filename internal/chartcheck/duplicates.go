@@ -11,87 +11,120 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// duplicateKeys reports each key that is set twice at the first object that has it, and counts the
-// others: one helper can reach them all.
+// RepeatedValues warns about each key that occurs twice in one map of the user's values.
+// The layer is the source of those values, such as a values file.
+func RepeatedValues(layer values.Layer, duplicates []values.Duplicate) []finding.Fault {
+	const message = "is written twice in its map, and Helm silently drops the first"
+
+	warnings := make([]finding.Fault, len(duplicates))
+	for i, duplicate := range duplicates {
+		warning := Fault(finding.Warning, finding.FieldDuplicate, "", message)
+		warning.Value = finding.Digest(duplicate.Path.String())
+		warnings[i] = warning.Advise("merge the two").At(layer.OriginOf(duplicate.Path))
+	}
+
+	return warnings
+}
+
+// DuplicateMessage returns the message of a finding about a duplicate key, given the text of the renderer's warning.
+func DuplicateMessage(chartRef chart.Ref, text string) string {
+	return fmt.Sprintf("chart %s: %s", chartRef, text)
+}
+
+// duplicateKeys warns about the keys that the templates print twice in one map, such as a label.
+// One helper template can put the same duplicate into every object, so each key is reported only for the first object.
 func (r Release) duplicateKeys(rendered render.Result) []finding.Fault {
-	var out []finding.Fault
-	var others []int
-	reportedBy := map[string]int{}
-	occurrences := map[int][]string{}
-	for _, w := range duplicatesOf(rendered) {
-		adds := false
-		repeats := map[int]bool{}
-		for _, key := range w.Keys {
-			i, known := reportedBy[key]
-			if !known {
-				i = len(out)
-				adds = true
-				reportedBy[key] = i
-			} else if i < len(out) {
-				repeats[i] = true
+	groups := groupDuplicates(duplicateKeyWarnings(rendered))
+	if len(groups) == 0 {
+		return nil
+	}
+
+	faults := make([]finding.Fault, len(groups))
+	for i, group := range groups {
+		faults[i] = r.newDuplicateFault(group)
+	}
+
+	return faults
+}
+
+// duplicateGroup holds the duplicate keys that first occur in the same object. It becomes one finding.
+type duplicateGroup struct {
+	// first is the renderer's warning about that object.
+	first render.Warning
+	// keys has an entry for each occurrence of these keys, in any object.
+	keys []string
+	// otherObjects counts the later objects that have any of these keys.
+	otherObjects int
+}
+
+// groupDuplicates assigns each duplicate key to the first warning that has it.
+func groupDuplicates(warnings []render.Warning) []*duplicateGroup {
+	var groups []*duplicateGroup
+	groupByKey := map[string]*duplicateGroup{}
+
+	for _, warning := range warnings {
+		newGroup := &duplicateGroup{first: warning}
+		earlierGroups := map[*duplicateGroup]bool{}
+		for _, key := range warning.Keys {
+			if groupByKey[key] == nil {
+				groupByKey[key] = newGroup
 			}
-			// It names no object, so that one can be renamed or moved.
-			occurrences[i] = append(occurrences[i], finding.Digest(r.Chart.Ref.Name+" "+key))
+
+			group := groupByKey[key]
+			group.keys = append(group.keys, key)
+			if group != newGroup {
+				earlierGroups[group] = true
+			}
 		}
 
-		for i := range repeats {
-			others[i]++
+		for group := range earlierGroups {
+			group.otherObjects++
 		}
 
-		if !adds && len(repeats) > 0 {
+		onlyRepeatsEarlierKeys := len(earlierGroups) > 0 && len(newGroup.keys) == 0
+		if !onlyRepeatsEarlierKeys {
+			groups = append(groups, newGroup)
+		}
+	}
+
+	return groups
+}
+
+func (r Release) newDuplicateFault(group *duplicateGroup) finding.Fault {
+	// The digests identify the finding across revisions. They name no object, so that objects can be renamed or moved.
+	digests := make([]string, len(group.keys))
+	for i, key := range group.keys {
+		digests[i] = finding.Digest(r.Chart.Ref.Name + " " + key)
+	}
+
+	message := DuplicateMessage(r.Chart.Ref, group.first.Text)
+	fault := Fault(finding.Warning, finding.FieldDuplicate, r.Fields.Spec, message).WithSource(group.first.Template)
+	fault.Remedy = "set it only once, in your values or in the template"
+	fault.Template = group.first.Template
+	fault.Subject = group.first.Object.String()
+	fault.Value = finding.Occurrences(digests)
+
+	return fault.AndOthers(group.otherObjects)
+}
+
+// duplicateKeyWarnings returns the renderer's warnings about duplicate keys.
+// Hooks come last, because Flux refuses a duplicate in a regular object but may accept it in a hook.
+func duplicateKeyWarnings(rendered render.Result) []render.Warning {
+	var objectWarnings, hookWarnings []render.Warning
+	for _, warning := range rendered.Warnings {
+		if warning.Reason != render.DuplicateKey {
 			continue
 		}
 
-		f := Fault(finding.Warning, finding.FieldDuplicate, r.Fields.Spec, DuplicateMessage(r.Chart.Ref, w.Text))
-		f = f.WithSource(w.Template)
-		f.Remedy = "set it only once, in your values or in the template"
-		f.Template, f.Subject = w.Template, w.Object.String()
-		out, others = append(out, f), append(others, 0)
-	}
-
-	for i, n := range others {
-		out[i].Value = finding.Occurrences(occurrences[i])
-		out[i] = out[i].AndOthers(n)
-	}
-
-	return out
-}
-
-// DuplicateMessage returns the message for the text of a warning about a template.
-func DuplicateMessage(of chart.Ref, text string) string {
-	return fmt.Sprintf("chart %s: %s", of, text)
-}
-
-// duplicatesOf returns the warnings about duplicate keys. Those of hooks come last, since Flux may
-// accept a hook and refuses the others.
-func duplicatesOf(rendered render.Result) []render.Warning {
-	var ofObjects, ofHooks []render.Warning
-	for _, w := range rendered.Warnings {
-		switch {
-		case w.Reason != render.DuplicateKey:
-		case slices.ContainsFunc(rendered.Hooks, func(h render.Hook) bool {
-			return object.RefOf(h.Object) == w.Object
-		}):
-			ofHooks = append(ofHooks, w)
-		default:
-			ofObjects = append(ofObjects, w)
+		isAboutHook := slices.ContainsFunc(rendered.Hooks, func(hook render.Hook) bool {
+			return object.RefOf(hook.Object) == warning.Object
+		})
+		if isAboutHook {
+			hookWarnings = append(hookWarnings, warning)
+		} else {
+			objectWarnings = append(objectWarnings, warning)
 		}
 	}
-	return append(ofObjects, ofHooks...)
-}
 
-// RepeatedValues warns of the keys that the text of a layer sets twice.
-func RepeatedValues(layer values.Layer, keys []values.Duplicate) []finding.Fault {
-	out := make([]finding.Fault, len(keys))
-	for i, key := range keys {
-		f := Fault(
-			finding.Warning,
-			finding.FieldDuplicate,
-			"",
-			"is written twice in its map, and Helm silently drops the first",
-		)
-		f.Value = finding.Digest(key.Path.String())
-		out[i] = f.Advise("merge the two").At(layer.OriginOf(key.Path))
-	}
-	return out
+	return append(objectWarnings, hookWarnings...)
 }

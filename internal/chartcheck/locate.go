@@ -14,31 +14,34 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Symptom is a field of a rendered object whose cause is looked for among the written values.
+const (
+	// maxSingleTrials is how many of the likeliest values are removed one by one before the search bisects.
+	maxSingleTrials = 3
+	// firstBisectStep is the largest number of values that the first halving of a bisection removes.
+	firstBisectStep = 4
+)
+
+// Symptom is a wrong field in a rendered object, such as an invalid port of a Service.
+// Users edit values and not rendered objects, so Locate traces the symptom back to a value.
 type Symptom struct {
 	Object *unstructured.Unstructured
-	// Field is the path in the object. It need not exist.
+	// Field is the path of the field in the object. The field need not exist.
 	Field values.Path
-	// Hint is a text that may name other fields involved.
+	// Hint describes the problem. Values whose keys occur in the hint are tried earlier.
 	Hint string
-	// Persists reports whether another render has the symptom too. If nil: whether the field has the same value there.
+	// Persists reports whether a render with other values has the symptom too.
+	// If it is nil, the symptom persists as long as the field is unchanged.
 	Persists func(render.Result) bool
-	// Quick limits the search to values that resemble the field.
+	// Quick limits the search to the values that seem to be copied into the field.
 	Quick bool
-	// inherent, if set, makes it Quick where it returns true. It costs a render, so it is asked
-	// only if those values are not the cause.
-	inherent func() bool
+	// occursByDefault, which may be nil, limits the search like Quick if the chart has the symptom by default.
+	// It costs a render, so it is called only when no copied value is the cause.
+	occursByDefault func() bool
 }
 
-func (s Symptom) isQuick() bool {
-	if s.Quick || s.inherent == nil {
-		return s.Quick
-	}
-	return s.inherent()
-}
-
-// Locate returns, for each symptom, the path of the written value that causes it, or nil if none was found.
-// Values are ranked by their likeness to the field, and confirmed by a bounded number of renders without them.
+// Locate returns, for each symptom, the path of the user's value that causes it, or nil if no cause is found.
+// It ranks the values by their similarity to the field, and confirms a cause by rendering the chart without it.
+// These trial renders are limited in number and time.
 func (r Release) Locate(ctx context.Context, tools Tools, symptoms []Symptom) []values.Path {
 	if len(symptoms) == 0 {
 		return nil
@@ -46,161 +49,166 @@ func (r Release) Locate(ctx context.Context, tools Tools, symptoms []Symptom) []
 
 	ctx, cancel := tracingContext(ctx)
 	defer cancel()
-	l := locator{
-		release:  r,
-		tools:    tools,
-		symptoms: symptoms,
-		written:  writtenValues(r.Effective),
-		trials:   map[string][]outcome{},
-		altered:  map[string][]bool{},
+
+	search := locator{
+		release:       r,
+		tools:         tools,
+		symptoms:      symptoms,
+		written:       listWrittenValues(r.Effective),
+		removalTrials: map[string][]trialOutcome{},
+		editTrials:    map[string][]bool{},
 	}
-	out := make([]values.Path, len(symptoms))
+	causes := make([]values.Path, len(symptoms))
 	for i := range symptoms {
-		if ctx.Err() == nil || i < maxTrials { // Out of time, the first ones still get their likeliest value.
-			out[i] = l.locate(ctx, i)
+		// After the deadline, the first symptoms still get their likeliest value, which needs no render.
+		if ctx.Err() == nil || i < maxTrials {
+			causes[i] = search.findCause(ctx, i)
 		}
 	}
 
-	return out
+	return causes
 }
 
-// tracingContext leaves the caller time to answer. Without a deadline it is generous, so that a slow
-// machine reports the same lines.
+// originOfCause returns the field that sets a value found by Locate, or the release as a whole for a nil cause.
+func (r Release) originOfCause(cause values.Path) values.Origin {
+	if cause == nil {
+		return values.Origin{Field: r.Fields.Spec}
+	}
+
+	return r.Effective.Origin(cause)
+}
+
+// tracingContext limits a search to at most half of the remaining time, so that the caller can still answer.
+// Without a deadline the limit is generous, so that a slow machine reports the same lines as a fast machine.
 func tracingContext(ctx context.Context) (context.Context, context.CancelFunc) {
 	if deadline, ok := ctx.Deadline(); ok {
 		return context.WithTimeout(ctx, min(maxTracing, time.Until(deadline)/2))
 	}
+
 	return context.WithTimeout(ctx, time.Minute)
 }
 
-// outcome is what became of a symptom in a render without some values.
-type outcome int
+// trialOutcome says how a symptom responds to the removal of some values.
+type trialOutcome int
 
 const (
-	untried outcome = iota
-	persists
-	cured
-	unrenderable
+	// outcomeUnknown means that the trial was skipped or did not finish.
+	outcomeUnknown trialOutcome = iota
+	// outcomePersists means that the chart renders and still has the symptom.
+	outcomePersists
+	// outcomeResolved means that the chart renders without the symptom.
+	outcomeResolved
+	// outcomeChartFails means that the chart does not render without the values.
+	outcomeChartFails
 )
 
-func (o outcome) endsSymptom() bool { return o == cured || o == unrenderable }
+func (o trialOutcome) endsSymptom() bool { return o == outcomeResolved || o == outcomeChartFails }
 
+// locator holds the state of one call of Locate.
+// One value often causes many symptoms, so each trial is evaluated for all symptoms and cached.
 type locator struct {
 	release  Release
 	tools    Tools
 	symptoms []Symptom
 	written  []writtenValue
-	// trials holds the outcomes of all symptoms by the removed values: one value often causes many.
-	trials map[string][]outcome
-	// altered holds, by a value that was given another text, which fields stayed as they are.
-	altered map[string][]bool
+	// removalTrials maps a set of removed values to the outcome for each symptom.
+	removalTrials map[string][]trialOutcome
+	// editTrials maps the path of an edited string to whether the field of each symptom stayed the same.
+	editTrials map[string][]bool
 }
 
-// maxSingles is how many of the likeliest values are tried one by one.
-const maxSingles = 3
-
-func (l *locator) locate(ctx context.Context, symptom int) values.Path {
-	suspects := rank(l.written, l.symptoms[symptom])
+// findCause returns the value that causes one symptom, or nil. It takes the cheapest steps first.
+func (l *locator) findCause(ctx context.Context, symptomIndex int) values.Path {
+	symptom := l.symptoms[symptomIndex]
+	suspects := rankSuspects(l.written, symptom)
 	if len(suspects) == 0 {
 		return nil
 	}
 
-	for suspects[0].distinctive && l.coincides(ctx, symptom, suspects[0]) {
-		suspects[0].copied, suspects[0].distinctive = false, false
-		suspects = append(suspects[1:], suspects[0])
+	suspects = l.demoteCoincidences(ctx, symptomIndex, suspects)
+	likeliest := suspects[0]
+	hasRival := len(suspects) > 1 && suspects[1].isCopied
+	if likeliest.isDistinctive && !hasRival {
+		return likeliest.path
 	}
 
-	hasRival := len(suspects) > 1 && suspects[1].copied
-	if suspects[0].distinctive && !hasRival {
-		return suspects[0].path
+	if cause := l.removeOneByOne(ctx, symptomIndex, suspects); cause != nil {
+		return cause
 	}
 
-	for i, s := range suspects[:min(maxSingles, len(suspects))] {
-		if isFirstGuess := i == 0 && !s.copied && !l.symptoms[symptom].isQuick(); !s.copied && !isFirstGuess {
-			break
-		}
-		got := l.without(ctx, symptom, suspects[i:i+1])
-		if got == cured {
-			return s.path
-		}
-		if got != persists && s.copied && !l.coincides(ctx, symptom, s) {
-			return s.path
-		}
+	// Removing a single value does not help if the user wrote it twice, or in two sources of values.
+	if likeliest.isDistinctive {
+		return likeliest.path
 	}
-
-	if suspects[0].distinctive { // Written twice, or in two layers.
-		return suspects[0].path
-	}
-	if l.symptoms[symptom].isQuick() {
+	if symptom.isQuick() {
 		return nil
 	}
 
-	return l.bisect(ctx, symptom, suspects)
+	return l.bisect(ctx, symptomIndex, suspects)
 }
 
-// coincides reports whether a value only has the same text as the field: with another text in its
-// place, the field stays as it is. The webhook has no time to doubt a value that also has the
-// field's key.
-func (l *locator) coincides(ctx context.Context, symptom int, s suspect) bool {
-	tree := l.release.Effective.Values()
-	text, isText := values.At(tree, s.path...).(string)
-	trusted := l.release.Applier == Operator && sharedSuffix(s.path, l.symptoms[symptom].Field) > 0
-	if !isText || !s.copied || trusted {
-		return false
+// demoteCoincidences moves the leading suspects to the end if they only equal the field by chance.
+func (l *locator) demoteCoincidences(ctx context.Context, symptomIndex int, suspects []rankedValue) []rankedValue {
+	for suspects[0].isDistinctive && l.isCoincidence(ctx, symptomIndex, suspects[0]) {
+		demoted := suspects[0]
+		demoted.isCopied = false
+		demoted.isDistinctive = false
+		suspects = append(suspects[1:], demoted)
 	}
 
-	key := s.path.String()
-	if l.altered[key] == nil {
-		if len(l.altered) >= maxTrials || ctx.Err() != nil {
-			return false
+	return suspects
+}
+
+// removeOneByOne renders the chart without each of the likeliest suspects in turn, and returns the cause or nil.
+func (l *locator) removeOneByOne(ctx context.Context, symptomIndex int, suspects []rankedValue) values.Path {
+	for i, suspect := range suspects[:min(maxSingleTrials, len(suspects))] {
+		// A value that is not copied into the field is worth a render only as the first guess of a full search.
+		isFirstGuess := i == 0 && !suspect.isCopied && !l.symptoms[symptomIndex].isQuick()
+		if !suspect.isCopied && !isFirstGuess {
+			return nil
 		}
 
-		last := s.path[len(s.path)-1]
-		switch parent := values.At(tree, s.path[:len(s.path)-1]...).(type) {
-		case map[string]any:
-			parent[last] = "x" + text
-		case []any:
-			index, _ := strconv.Atoi(last)
-			parent[index] = "x" + text
+		outcome := l.outcomeWithout(ctx, symptomIndex, []rankedValue{suspect})
+		if outcome == outcomeResolved {
+			return suspect.path
 		}
 
-		request := l.release.Request()
-		request.Values = l.release.Moment.withReused(tree)
-		result, err := l.tools.Renderer.Render(ctx, request)
-		for _, other := range l.symptoms {
-			l.altered[key] = append(l.altered[key], err == nil && Symptom{
-				Object: other.Object,
-				Field:  other.Field,
-			}.in(result))
+		isInconclusive := outcome != outcomePersists
+		if isInconclusive && suspect.isCopied && !l.isCoincidence(ctx, symptomIndex, suspect) {
+			return suspect.path
 		}
 	}
 
-	return l.altered[key][symptom]
+	return nil
 }
 
-// bisect finds the shortest run of the likeliest suspects without which the symptom is gone. Its last one is the cause.
-// A value that the chart cannot render without stays, and the search goes on behind it.
-func (l *locator) bisect(ctx context.Context, symptom int, suspects []suspect) values.Path {
-	low := 0 // The symptom persists without the suspects before it.
+// bisect finds the shortest prefix of the suspects whose removal ends the symptom. Its last value is the cause.
+func (l *locator) bisect(ctx context.Context, symptomIndex int, suspects []rankedValue) values.Path {
+	// The symptom persists without suspects[:low], and highOutcome is the outcome without suspects[:high].
+	low := 0
 	for low < len(suspects) {
 		high := len(suspects)
-		last := l.without(ctx, symptom, suspects)
-		for high-low > 1 && last.endsSymptom() {
-			middle := min((low+high)/2, 2*low+4) // The cause is usually near the front.
-			if got := l.without(ctx, symptom, suspects[:middle]); got == persists {
+		highOutcome := l.outcomeWithout(ctx, symptomIndex, suspects)
+
+		for high-low > 1 && highOutcome.endsSymptom() {
+			// The cause is usually near the front, so the first steps are small.
+			middle := min((low+high)/2, 2*low+firstBisectStep)
+			outcome := l.outcomeWithout(ctx, symptomIndex, suspects[:middle])
+			if outcome == outcomePersists {
 				low = middle
 			} else {
 				high = middle
-				last = got
+				highOutcome = outcome
 			}
 		}
 
-		switch last {
-		case cured:
+		switch highOutcome {
+		case outcomeResolved:
 			return suspects[low].path
-		case unrenderable:
+		case outcomeChartFails:
+			// The chart needs this value, so leave it set and search among the remaining suspects.
 			suspects = slices.Delete(suspects, low, high)
-		case persists, untried:
+		case outcomePersists, outcomeUnknown:
 			return nil
 		}
 	}
@@ -208,73 +216,148 @@ func (l *locator) bisect(ctx context.Context, symptom int, suspects []suspect) v
 	return nil
 }
 
-func (l *locator) without(ctx context.Context, symptom int, suspects []suspect) outcome {
+// outcomeWithout returns the outcome of removing some suspects, from the cache or from a new trial.
+func (l *locator) outcomeWithout(ctx context.Context, symptomIndex int, suspects []rankedValue) trialOutcome {
 	paths := make([]values.Path, len(suspects))
-	names := make([]string, len(suspects))
-	for i, s := range suspects {
-		paths[i], names[i] = s.unit, s.unit.String()
+	pathNames := make([]string, len(suspects))
+	for i, suspect := range suspects {
+		paths[i] = suspect.removalPath
+		pathNames[i] = suspect.removalPath.String()
 	}
 
-	slices.Sort(names)
-	key := strings.Join(names, "\n")
-	if l.trials[key] == nil {
-		if len(l.trials) >= maxTrials || ctx.Err() != nil {
-			return untried
+	slices.Sort(pathNames)
+	cacheKey := strings.Join(pathNames, "\n")
+	if l.removalTrials[cacheKey] == nil {
+		if len(l.removalTrials) >= maxTrials || ctx.Err() != nil {
+			return outcomeUnknown
 		}
-		l.trials[key] = l.try(ctx, paths)
+		l.removalTrials[cacheKey] = l.runRemovalTrial(ctx, paths)
 	}
 
-	return l.trials[key][symptom]
+	return l.removalTrials[cacheKey][symptomIndex]
 }
 
-func (l *locator) try(ctx context.Context, removed []values.Path) []outcome {
-	release := l.release
-	release.Effective = release.Effective.Without(removed...)
-	result, err := l.tools.Renderer.Render(ctx, release.Request())
-	out := make([]outcome, len(l.symptoms))
-	for i, s := range l.symptoms {
+// runRemovalTrial renders the chart without some values, and returns the outcome for each symptom.
+func (l *locator) runRemovalTrial(ctx context.Context, removed []values.Path) []trialOutcome {
+	trial := l.release
+	trial.Effective = trial.Effective.Without(removed...)
+	result, err := l.tools.Renderer.Render(ctx, trial.Request())
+
+	outcomes := make([]trialOutcome, len(l.symptoms))
+	for i, symptom := range l.symptoms {
 		switch {
 		case chartSpoke(err):
-			out[i] = unrenderable
+			outcomes[i] = outcomeChartFails
 		case err != nil:
-		case s.in(result):
-			out[i] = persists
+			outcomes[i] = outcomeUnknown
+		case symptom.occursIn(result):
+			outcomes[i] = outcomePersists
 		default:
-			out[i] = cured
+			outcomes[i] = outcomeResolved
 		}
 	}
 
-	return out
+	return outcomes
 }
 
-func (s Symptom) in(other render.Result) bool {
-	if s.Persists != nil {
-		return s.Persists(other)
+// isCoincidence reports whether a string only seems to be copied into the field: editing it leaves the field unchanged.
+func (l *locator) isCoincidence(ctx context.Context, symptomIndex int, suspect rankedValue) bool {
+	valuesCopy := l.release.Effective.Values()
+	text, isString := values.At(valuesCopy, suspect.path...).(string)
+	if !isString || !suspect.isCopied {
+		return false
 	}
-	value, depth := values.Nearest(s.Object.Object, s.Field)
-	return slices.ContainsFunc(counterparts(s.Object, other), func(u *unstructured.Unstructured) bool {
-		got, reached := values.Nearest(u.Object, s.Field)
-		if depth < len(s.Field) {
-			return reached < len(s.Field)
+
+	// The operator's webhook has no time to test a value that has the same key as the field, too.
+	hasSameKey := commonSuffixLength(suspect.path, l.symptoms[symptomIndex].Field) > 0
+	if l.release.Applier == Operator && hasSameKey {
+		return false
+	}
+
+	cacheKey := suspect.path.String()
+	if l.editTrials[cacheKey] == nil {
+		if len(l.editTrials) >= maxTrials || ctx.Err() != nil {
+			return false
 		}
-		return reached == depth && reflect.DeepEqual(got, value)
+		replaceString(valuesCopy, suspect.path, "x"+text)
+		l.editTrials[cacheKey] = l.runEditTrial(ctx, valuesCopy)
+	}
+
+	return l.editTrials[cacheKey][symptomIndex]
+}
+
+// runEditTrial renders the chart with edited values, and reports for each symptom whether its field is unchanged.
+func (l *locator) runEditTrial(ctx context.Context, edited map[string]any) []bool {
+	isUnchanged := make([]bool, len(l.symptoms))
+
+	request := l.release.Request()
+	request.Values = l.release.Moment.withReused(edited)
+	result, err := l.tools.Renderer.Render(ctx, request)
+	if err != nil {
+		return isUnchanged // A failed render proves no coincidence.
+	}
+
+	for i, symptom := range l.symptoms {
+		isUnchanged[i] = symptom.isFieldUnchangedIn(result)
+	}
+	return isUnchanged
+}
+
+// replaceString overwrites the map entry or list item at a path, which must exist.
+func replaceString(root map[string]any, path values.Path, text string) {
+	switch parent := values.At(root, parentPath(path)...).(type) {
+	case map[string]any:
+		parent[lastKey(path)] = text
+	case []any:
+		index, _ := strconv.Atoi(lastKey(path)) // The path exists, so its last key is an index.
+		parent[index] = text
+	}
+}
+
+func (s Symptom) isQuick() bool {
+	if s.Quick {
+		return true
+	}
+
+	return s.occursByDefault != nil && s.occursByDefault()
+}
+
+// occursIn reports whether a trial render has the symptom.
+func (s Symptom) occursIn(trial render.Result) bool {
+	if s.Persists != nil {
+		return s.Persists(trial)
+	}
+
+	return s.isFieldUnchangedIn(trial)
+}
+
+// isFieldUnchangedIn reports whether the field has the same value in a trial render, or is missing there too.
+func (s Symptom) isFieldUnchangedIn(trial render.Result) bool {
+	original, existed := values.Lookup(s.Object.Object, s.Field)
+
+	return slices.ContainsFunc(findCounterparts(s.Object, trial), func(obj *unstructured.Unstructured) bool {
+		value, exists := values.Lookup(obj.Object, s.Field)
+		return exists == existed && reflect.DeepEqual(value, original)
 	})
 }
 
-// counterparts returns the same object in another render, or all of its kind if none has its name:
-// values can change names.
-func counterparts(u *unstructured.Unstructured, other render.Result) []*unstructured.Unstructured {
-	var kind, named []*unstructured.Unstructured
-	for _, candidate := range other.WithHooks() {
-		if candidate.GetKind() == u.GetKind() {
-			kind = append(kind, candidate)
-			if candidate.GetName() == u.GetName() {
-				named = append(named, candidate)
-			}
+// findCounterparts returns the objects of a trial render that have the kind and name of the original.
+// Values can change names, so if no name matches, it returns all objects of that kind.
+func findCounterparts(original *unstructured.Unstructured, trial render.Result) []*unstructured.Unstructured {
+	var sameKind, sameName []*unstructured.Unstructured
+	for _, candidate := range trial.WithHooks() {
+		if candidate.GetKind() != original.GetKind() {
+			continue
+		}
+
+		sameKind = append(sameKind, candidate)
+		if candidate.GetName() == original.GetName() {
+			sameName = append(sameName, candidate)
 		}
 	}
-	if len(named) > 0 {
-		return named
+
+	if len(sameName) > 0 {
+		return sameName
 	}
-	return kind
+	return sameKind
 }

@@ -8,78 +8,116 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// maxRenames is how many of the trials may give an unknown key another name.
+// maxRenames is how many trial renders may be spent on renaming unknown keys, for each problem.
 const maxRenames = 3
 
-// misnamed returns the unknown key under whose right name a problem is gone, or nil. Without this trial, the switch or
-// the neighbour of the missing value would be taken for the cause.
-func (t *trace) misnamed(ctx context.Context, one problem) values.Path {
-	r := t.release
-	copied, _ := t.tools.Schemas.InCopiedMaps(
-		ctx,
-		r.Chart,
-		r.Effective,
-	) // CheckValues reports a chart that does not load.
-	unknown, _ := t.tools.Schemas.Suspects(ctx, r.Chart, r.Effective)
-	tried := map[string]bool{}
-	for _, s := range slices.Concat(copied, unknown) {
-		value, _ := r.Effective.Lookup(s.Path)
-		if value == false && one.failure != nil { // Turning a component off hides whatever is wrong in it.
-			continue
-		}
+// misnamed returns the misspelled or misplaced key that makes a render fail, or nil.
+//
+// If a chart requires database.username and the user wrote database.usernam, removing the wrong key changes nothing.
+// A search by removal would blame a neighbour, such as database.enabled, so unknown keys are renamed first.
+func (t *trace) misnamed(ctx context.Context, failed problem) values.Path {
+	// Both errors are ignored, because CheckValues reports a chart that does not load.
+	copiedKeys, _ := t.tools.Schemas.InCopiedMaps(ctx, t.release.Chart, t.release.Effective)
+	unknownKeys, _ := t.tools.Schemas.Suspects(ctx, t.release.Chart, t.release.Effective)
 
-		for _, right := range rightPaths(s, one) {
-			trial := s.Path.String() + " " + right.String()
-			if tried[trial] || len(tried) == maxRenames || r.Effective.SetAnywhere(right) {
-				continue
-			}
-			tried[trial] = true
-			both := r.Effective.Without(t.removed...).With(right, value)
-			if !one.shows(t.try(ctx, both.Without(s.Path))) && t.isWrongKey(ctx, s, right, both) {
-				t.replaced = true // Without the key, the chart only misses it again.
-				return s.Path
-			}
-		}
+	if cause := t.tryRenames(ctx, failed, slices.Concat(copiedKeys, unknownKeys)); cause != nil {
+		t.replaced = true // Stop tracing, since the chart would fail in the same way without the key.
+		return cause
 	}
 
-	// A chart may also refuse the keys that it does not know.
-	if len(copied) > 0 && one.said != "" && !t.isRemoved(copied[0].Path) && !one.shows(t.without(ctx, copied[0].Path)) {
-		return copied[0].Path
+	// A chart that loops over a map may also reject the keys that it does not know.
+	if len(copiedKeys) > 0 && t.isKeyRejected(ctx, failed, copiedKeys[0].Path) {
+		return copiedKeys[0].Path
 	}
 
 	return nil
 }
 
-// isWrongKey reports whether a key is certainly a mistake. Under the name of a missing value, a correct key helps too.
-func (t *trace) isWrongKey(ctx context.Context, s schema.Suspect, right values.Path, renderable values.Effective) bool {
-	name := right[len(right)-1]
-	misplaced := s.Likely && name == s.Path[len(s.Path)-1]
-	if misplaced || name == s.Suggested {
+// tryRenames moves each suspect key to the paths where it may belong.
+// It returns the first wrong key whose move resolves the problem, or nil.
+func (t *trace) tryRenames(ctx context.Context, failed problem, suspects []schema.Suspect) values.Path {
+	effective := t.release.Effective
+	isBrokenTemplate := failed.failure != nil
+
+	triedRenames := map[string]bool{}
+	for _, suspect := range suspects {
+		value, _ := effective.Lookup(suspect.Path)
+		if value == false && isBrokenTemplate {
+			continue // The move could disable a component, which would hide any error in its templates.
+		}
+
+		for _, target := range renameTargets(suspect, failed) {
+			rename := suspect.Path.String() + " " + target.String()
+			if triedRenames[rename] || len(triedRenames) == maxRenames || effective.SetAnywhere(target) {
+				continue
+			}
+			triedRenames[rename] = true
+
+			withBothKeys := effective.Without(t.removed...).With(target, value)
+			result, err := t.try(ctx, withBothKeys.Without(suspect.Path))
+			if !failed.shows(result, err) && t.isWrongKey(ctx, suspect, target, withBothKeys) {
+				return suspect.Path
+			}
+		}
+	}
+
+	return nil
+}
+
+// renameTargets returns the paths where a suspect key may belong. The suggested spelling comes first.
+// The other paths are derived from the values that the error message names or that the failing template reads.
+func renameTargets(suspect schema.Suspect, failed problem) []values.Path {
+	var targets []values.Path
+	if suspect.Suggested != "" {
+		targets = append(targets, siblingPath(suspect.Path, suspect.Suggested))
+	}
+
+	parent := parentPath(suspect.Path)
+	for _, wanted := range slices.Concat(failed.named, failed.paths) {
+		keyIndex := slices.Index(wanted, lastKey(suspect.Path))
+		switch {
+		case keyIndex >= 0: // The chart wants the same key in another map.
+			targets = append(targets, wanted[:keyIndex+1])
+		case len(wanted) > len(parent) && wanted.Within(parent): // The chart wants another key in the same map.
+			targets = append(targets, wanted[:len(parent)+1])
+		}
+	}
+
+	return targets
+}
+
+// isWrongKey reports whether a key is certainly a mistake. A successful rename does not prove that, because the value
+// of a correct key would fill the missing target just as well.
+func (t *trace) isWrongKey(
+	ctx context.Context,
+	suspect schema.Suspect,
+	target values.Path,
+	withBothKeys values.Effective,
+) bool {
+	isMisplaced := suspect.Likely && lastKey(target) == lastKey(suspect.Path)
+	isMisspelled := lastKey(target) == suspect.Suggested
+	if isMisplaced || isMisspelled {
 		return true
 	}
-	r := t.release
-	r.Effective = renderable
-	return slices.ContainsFunc(r.lostKeys(ctx, Tools{
-		Schemas:  t.tools.Schemas,
-		Renderer: t.tools.Renderer,
-	}), func(lost schema.Suspect) bool {
-		return slices.Equal(lost.Path, s.Path)
+
+	// With the target set, a render can show whether the suspect key reaches any object.
+	trial := t.release
+	trial.Effective = withBothKeys
+	// Tools.Unfinished is left out, because a timeout while tracing does not make the check incomplete.
+	trialTools := Tools{Schemas: t.tools.Schemas, Renderer: t.tools.Renderer}
+
+	return slices.ContainsFunc(trial.findLostKeys(ctx, trialTools), func(lost schema.Suspect) bool {
+		return slices.Equal(lost.Path, suspect.Path)
 	})
 }
 
-// rightPaths returns the suggestion for a key, and the values beside it or of its name that a problem is about.
-func rightPaths(s schema.Suspect, one problem) []values.Path {
-	last := len(s.Path) - 1
-	var out []values.Path
-	if s.Suggested != "" {
-		out = append(out, slices.Concat(s.Path[:last], values.Path{s.Suggested}))
+// isKeyRejected reports whether the chart fails with a message of its own that disappears once a key is removed.
+func (t *trace) isKeyRejected(ctx context.Context, failed problem, path values.Path) bool {
+	hasChartMessage := failed.said != ""
+	if !hasChartMessage || t.isRemoved(path) {
+		return false
 	}
-	for _, path := range slices.Concat(one.named, one.paths) {
-		if at := slices.Index(path, s.Path[last]); at >= 0 {
-			out = append(out, path[:at+1])
-		} else if len(path) > last && path.Within(s.Path[:last]) {
-			out = append(out, path[:last+1])
-		}
-	}
-	return out
+
+	result, err := t.without(ctx, path)
+	return !failed.shows(result, err)
 }

@@ -13,93 +13,137 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// maxInlineField is the length up to which the path in a rendered object stands whole in a message.
-const maxInlineField = 40
+const (
+	// maxInlineField is the length up to which a message shows the whole path of a field.
+	maxInlineField = 40
+	// shortFieldKeys is how many trailing keys a message shows of a longer path.
+	shortFieldKeys = 2
+)
 
-// FaultOf returns a problem of a rendered object as a finding of the release as a whole.
-func (r Release) FaultOf(u *unstructured.Unstructured, p objectcheck.Problem, rendered render.Result) finding.Fault {
-	return r.objectFinding(u, p, rendered, false)
+// FaultOf converts a problem of a rendered object into a finding about the release as a whole.
+// The object is not in the user's files, so the finding names the object, its field and the template that printed it.
+func (r Release) FaultOf(obj *unstructured.Unstructured, p objectcheck.Problem, rendered render.Result) finding.Fault {
+	return r.newObjectFault(newObjectProblem(obj, p, rendered))
 }
 
-// objectFinding is FaultOf. If atValue is set, the finding will stand at the wrong value, whose key it need not repeat.
-func (r Release) objectFinding(
-	u *unstructured.Unstructured, p objectcheck.Problem, rendered render.Result, atValue bool,
-) finding.Fault {
-	found := ""
-	if len(p.Path) > 0 { // For a whole object, Found is a measure such as its size.
-		found = p.Found
-		p.Found = ""
+// objectProblem is a problem of a rendered object, such as a field that the API server would reject.
+type objectProblem struct {
+	objectcheck.Problem
+	object *unstructured.Unstructured
+	// template is the path of the template that printed the object.
+	template string
+	// cause is the path of the user's value that causes the problem, or nil if it is not known.
+	cause values.Path
+}
+
+func newObjectProblem(obj *unstructured.Unstructured, p objectcheck.Problem, rendered render.Result) objectProblem {
+	return objectProblem{Problem: p, object: obj, template: rendered.Templates[object.RefOf(obj)]}
+}
+
+// newObjectFault builds the finding for a problem. It points to the release's spec until the caller moves it.
+func (r Release) newObjectFault(p objectProblem) finding.Fault {
+	// For a problem of the whole object, Found is not a value but a measure, such as the object's size.
+	var fault finding.Fault
+	if len(p.Path) > 0 && p.Found != "" {
+		fault = p.describeWrongValue()
+	} else {
+		fault = p.describeWrongObject()
 	}
 
-	f := p.Fault(u)
-	field := shortField(p.Path)
-	switch {
-	case found != "" && atValue:
-		f.Message = fmt.Sprintf("the value %s %s", found, f.Message)
-	case found != "":
-		f.Message = fmt.Sprintf("the value %s of %s %s", found, field, f.Message)
-	}
-
-	// Their expressions can quote any field, also a default of the chart.
-	if f.Code == finding.AdmissionDenied || f.Code == finding.RuleViolated {
-		var own values.Credentials
-		own.Add(u.Object)
-		f = f.MapText(values.NewRedactor(&own).Clean)
-	}
-
-	ref := object.RefOf(u)
-	location := ref.String() + ", " + f.Field
-	switch {
-	case found != "":
-		f = f.WithDetail("Object", location)
-	case f.Field == "":
-		f.Message = fmt.Sprintf("renders %s, which %s", ref, f.Message)
-	case field == f.Field:
-		f.Message = fmt.Sprintf("renders %s, whose %s %s", ref, f.Field, f.Message)
-	default:
-		f.Message = fmt.Sprintf("renders %s, whose %s %s", ref, field, f.Message)
-		f = f.WithDetail("Object", location)
-	}
-
-	f.Object = finding.Object{
-		APIVersion: u.GetAPIVersion(),
-		Kind:       u.GetKind(),
+	ref := object.RefOf(p.object)
+	fault.Object = finding.Object{
+		APIVersion: p.object.GetAPIVersion(),
+		Kind:       p.object.GetKind(),
 		Namespace:  ref.Namespace,
 		Name:       ref.Name,
-		Field:      f.Field,
-		Template:   rendered.Templates[ref],
+		Field:      fault.Field,
+		Template:   p.template,
 	}
-	f.Field = r.Fields.Spec
-	f.Value = values.Digest(map[string]any{f.Object.Template: f.Value})
-	if f.Code == finding.FieldInvalid || f.Code == finding.FieldUnknown || f.Code == finding.RuleViolated {
-		f.Code = finding.ObjectInvalid
+	fault.Field = r.Fields.Spec
+	// Value identifies the finding, and two templates can have the same problem.
+	fault.Value = values.Digest(map[string]any{p.template: fault.Value})
+
+	// These codes are for fields that the user wrote. Rendered objects have a code of their own.
+	if fault.Code == finding.FieldInvalid || fault.Code == finding.FieldUnknown || fault.Code == finding.RuleViolated {
+		fault.Code = finding.ObjectInvalid
 	}
 
 	source := "chart " + r.Chart.Ref.String()
-	if f.Object.Template != "" {
-		source += ", " + f.Object.Template
+	if p.template != "" {
+		source += ", " + p.template
 	}
-
-	return f.WithSource(source)
+	return fault.WithSource(source)
 }
 
-// shortField returns only the last two keys of a long path, such as env[1].value.
-func shortField(path values.Path) string {
-	whole := path.String()
-	if len(whole) <= maxInlineField {
-		return whole
+// describeWrongValue returns a finding whose message starts with the wrong value. The object is named in a detail.
+func (p objectProblem) describeWrongValue() finding.Fault {
+	withoutValue := p.Problem
+	withoutValue.Found = ""
+	fault := withoutValue.Fault(p.object)
+
+	if p.cause != nil {
+		// The finding will point to the user's key, so the message need not name a field.
+		fault.Message = fmt.Sprintf("the value %s %s", p.Found, fault.Message)
+	} else {
+		fault.Message = fmt.Sprintf("the value %s of %s %s", p.Found, shortenField(p.Path), fault.Message)
 	}
 
-	keys := 0
+	return p.withObjectDetail(p.redactCredentials(fault))
+}
+
+// describeWrongObject returns a finding whose message starts with the object, for a problem without a value to show.
+func (p objectProblem) describeWrongObject() finding.Fault {
+	fault := p.redactCredentials(p.Fault(p.object))
+	ref := object.RefOf(p.object)
+	if fault.Field == "" {
+		fault.Message = fmt.Sprintf("renders %s, which %s", ref, fault.Message)
+		return fault
+	}
+
+	shortField := shortenField(p.Path)
+	fault.Message = fmt.Sprintf("renders %s, whose %s %s", ref, shortField, fault.Message)
+	if shortField != fault.Field {
+		return p.withObjectDetail(fault)
+	}
+
+	return fault
+}
+
+// withObjectDetail adds a line with the object and the full path of the field.
+func (p objectProblem) withObjectDetail(fault finding.Fault) finding.Fault {
+	return fault.WithDetail("Object", object.RefOf(p.object).String()+", "+fault.Field)
+}
+
+// redactCredentials masks the object's credentials in the finding of an admission policy or a validation rule.
+// Their expressions can quote any field, even a default of the chart, which masking the user's values would miss.
+func (p objectProblem) redactCredentials(fault finding.Fault) finding.Fault {
+	if fault.Code != finding.AdmissionDenied && fault.Code != finding.RuleViolated {
+		return fault
+	}
+
+	var credentials values.Credentials
+	credentials.Add(p.object.Object)
+	return fault.MapText(values.NewRedactor(&credentials).Clean)
+}
+
+// shortenField cuts a long path down to its last keys, not counting list indexes.
+// For example, spec.template.spec.containers[0].env[1].value becomes env[1].value.
+func shortenField(path values.Path) string {
+	fullPath := path.String()
+	if len(fullPath) <= maxInlineField {
+		return fullPath
+	}
+
+	keyCount := 0
 	for i := len(path) - 1; i > 0; i-- {
-		isIndex := strings.Trim(path[i], "0123456789") == ""
+		isIndex := strings.Trim(path[i], digits) == ""
 		if !isIndex {
-			keys++
+			keyCount++
 		}
-		if keys == 2 {
+		if keyCount == shortFieldKeys {
 			return path[i:].String()
 		}
 	}
 
-	return whole
+	return fullPath
 }

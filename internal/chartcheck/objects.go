@@ -18,84 +18,18 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// maxProblems is how many problems of one release are traced and reported.
+// maxProblems is how many problems in the objects of one release are traced to a value and reported.
 const maxProblems = 200
 
 // ObjectCheck returns the problems of one rendered object.
-type ObjectCheck func(u *unstructured.Unstructured) []objectcheck.Problem
+type ObjectCheck func(obj *unstructured.Unstructured) []objectcheck.Problem
 
-// CRDSource returns a lookup of CRDs for one check. The lookup calls timedOut if a CRD does not arrive in time.
+// CRDSource returns a function that looks up the CRDs of a kind in a live cluster, for the duration of one check.
+// That function calls timedOut if a CRD does not arrive in time.
 type CRDSource func(ctx context.Context, timedOut func()) func(schema.GroupVersionKind) []*definition.CRD
 
-// objectProblem is a problem with the object that has it.
-type objectProblem struct {
-	objectcheck.Problem
-	object   *unstructured.Unstructured
-	template string
-}
-
-// ObjectTarget returns Target with the Kubernetes version of the release.
-func (r Release) ObjectTarget() objectcheck.Target {
-	target := r.Target
-	target.KubeVersion = cmp.Or(target.KubeVersion, r.Capabilities.KubeVersion)
-	return target
-}
-
-// Applied returns the objects and hooks that the applier sends to the API server.
-func (r Release) Applied(rendered render.Result) []*unstructured.Unstructured {
-	out := slices.Clone(rendered.Objects)
-	for _, hook := range rendered.Hooks {
-		events := r.Events(hook)
-		runs := len(events) > 0
-		if r.Applier == Operator {
-			runs = slices.Contains(events, "pre-install")
-		}
-		if runs {
-			out = append(out, hook.Object)
-		}
-	}
-
-	return slices.DeleteFunc(out, func(u *unstructured.Unstructured) bool {
-		_, never := object.NeverApplied(u)
-		return never && r.Applier == Operator
-	})
-}
-
-// invalidObjects returns what the API server would refuse.
-func (r Release) invalidObjects(ctx context.Context, tools Tools, rendered render.Result) []finding.Fault {
-	target := r.ObjectTarget()
-	var crds func(schema.GroupVersionKind) []*definition.CRD
-	if tools.CRDs != nil {
-		crds = tools.CRDs(ctx, tools.MarkUnfinished)
-	}
-
-	return r.CheckObjects(ctx, tools, rendered, func(u *unstructured.Unstructured) []objectcheck.Problem {
-		if r.AsApplied != nil {
-			u = r.AsApplied(u)
-		}
-
-		found := tools.Passed.Check(ctx, u, target)
-		gvk := u.GroupVersionKind()
-		for _, p := range objectcheck.CheckKubeletRules(u, target) {
-			if r.Applier == Operator {
-				p = p.Warn("it is applied anyway, so that the operator can correct drift on the running instance")
-			}
-			found = append(found, p)
-		}
-
-		if tools.CRDs == nil { // A live cluster says itself what it serves.
-			found = append(found, objectcheck.CheckAPIServed(u, target)...)
-		}
-		if crds != nil && !objectcheck.IsBuiltIn(gvk) {
-			found = append(found, objectcheck.CheckCustom(ctx, u, objectcheck.Schema{CRDs: crds(gvk)}, target)...)
-		}
-
-		return found
-	})
-}
-
-// CheckObjects runs a check on each applied object, and places every problem at the written value that causes it.
-// One value gives one finding, however many objects it reaches.
+// CheckObjects runs a check on each rendered object that will be applied, and reports every problem at the user's value
+// that causes it. A value gets one finding, however many objects it reaches: an invalid common label is reported once.
 func (r Release) CheckObjects(
 	ctx context.Context,
 	tools Tools,
@@ -103,144 +37,267 @@ func (r Release) CheckObjects(
 	check ObjectCheck,
 ) []finding.Fault {
 	var problems []objectProblem
-	for _, u := range r.Applied(rendered) {
-		for _, p := range check(u) {
-			problems = append(problems, objectProblem{p, u, rendered.Templates[object.RefOf(u)]})
+	for _, obj := range r.Applied(rendered) {
+		for _, p := range check(obj) {
+			problems = append(problems, newObjectProblem(obj, p, rendered))
 		}
 	}
+	if len(problems) == 0 {
+		return nil
+	}
 
+	// Errors sort first, so that the limit cuts off warnings before errors.
 	slices.SortStableFunc(problems, func(a, b objectProblem) int { return cmp.Compare(a.Severity, b.Severity) })
-	rest := len(problems) - maxProblems
+	unlistedCount := len(problems) - maxProblems
 	problems = problems[:min(len(problems), maxProblems)]
-	var out []finding.Fault
-	var others []int
-	fromSecrets := len(problems) > 0 && slices.ContainsFunc(r.Effective.Leaves(), func(l values.Leaf) bool {
-		return l.Origin.Sensitive
+
+	for i, cause := range r.Locate(ctx, tools, newObjectSymptoms(problems, check)) {
+		problems[i].cause = cause
+	}
+
+	faults := r.reportObjectProblems(problems, rendered)
+	if unlistedCount > 0 {
+		message := fmt.Sprintf("%d more findings in rendered objects are not listed", unlistedCount)
+		warning := Fault(finding.Warning, finding.TooManyFaults, r.Fields.Spec, message)
+		faults = append(faults, warning.Advise("correct the listed ones, and check again"))
+	}
+
+	return faults
+}
+
+// ObjectTarget returns the settings for validating the release's objects.
+// The Kubernetes version defaults to the version that the chart is rendered for.
+func (r Release) ObjectTarget() objectcheck.Target {
+	target := r.Target
+	if target.KubeVersion == "" {
+		target.KubeVersion = r.Capabilities.KubeVersion
+	}
+
+	return target
+}
+
+// Applied returns the rendered objects and hooks that the release's applier, such as Flux, sends to the API server.
+func (r Release) Applied(rendered render.Result) []*unstructured.Unstructured {
+	objects := slices.Clone(rendered.Objects)
+	for _, hook := range rendered.Hooks {
+		if r.runsHook(hook) {
+			objects = append(objects, hook.Object)
+		}
+	}
+	if r.Applier != Operator {
+		return objects
+	}
+
+	// The operator leaves CRDs and RBAC to the cluster administrator.
+	return slices.DeleteFunc(objects, func(obj *unstructured.Unstructured) bool {
+		_, isNeverApplied := object.NeverApplied(obj)
+		return isNeverApplied
 	})
-	seen := map[string]int{}
-	for i, cause := range r.Locate(ctx, tools, symptomsOf(problems, check)) {
-		p := problems[i]
-		if cause == nil && r.Applier == Helm && p.Code == finding.FieldInvalid {
-			continue // Nothing says that the chart is installed with its bare defaults.
-		}
-		key := p.group(cause)
-		if first, repeated := seen[key]; repeated {
-			others[first]++
-			continue
-		}
-		seen[key] = len(out)
-		out, others = append(out, r.objectFault(p, cause, rendered, fromSecrets)), append(others, 0)
-	}
-
-	for i, n := range others {
-		out[i] = out[i].AndOthers(n)
-	}
-
-	if rest > 0 {
-		out = append(out, Fault(finding.Warning, finding.TooManyFaults, r.Fields.Spec,
-			fmt.Sprintf("%d more findings in rendered objects are not listed", rest)).
-			Advise("correct the listed ones, and check again"))
-	}
-
-	return out
 }
 
-// group is equal for the problems that one finding stands for. Warnings are folded further: one
-// flaw of a chart can cause dozens.
-func (p objectProblem) group(cause values.Path) string {
-	if p.Severity == finding.Warning {
-		return fmt.Sprint(len(cause), cause[:max(0, len(cause)-1)], p.Rule)
+func (r Release) runsHook(hook render.Hook) bool {
+	events := r.Events(hook)
+	if r.Applier == Operator {
+		return slices.Contains(events, "pre-install")
 	}
-	return cmp.Or(cause.String(), p.template+p.Identity(p.object))
+
+	return len(events) > 0
 }
 
-func symptomsOf(problems []objectProblem, check ObjectCheck) []Symptom {
-	identities := map[*unstructured.Unstructured][]string{}
-	has := func(u *unstructured.Unstructured, identity string) bool {
-		if _, checked := identities[u]; !checked {
-			identities[u] = nil
-			for _, p := range check(u) {
-				identities[u] = append(identities[u], p.Identity(u))
+// invalidObjects reports the rendered objects that the API server or the kubelet would reject.
+func (r Release) invalidObjects(ctx context.Context, tools Tools, rendered render.Result) []finding.Fault {
+	target := r.ObjectTarget()
+	hasLiveCluster := tools.CRDs != nil
+
+	var findCRDs func(schema.GroupVersionKind) []*definition.CRD
+	if hasLiveCluster {
+		findCRDs = tools.CRDs(ctx, tools.MarkUnfinished)
+	}
+
+	validate := func(obj *unstructured.Unstructured) []objectcheck.Problem {
+		if r.AsApplied != nil {
+			obj = r.AsApplied(obj)
+		}
+
+		problems := tools.Passed.Check(ctx, obj, target)
+		for _, p := range objectcheck.CheckKubeletRules(obj, target) {
+			if r.Applier == Operator {
+				p = p.Warn("it is applied anyway, so that the operator can correct drift on the running instance")
 			}
+			problems = append(problems, p)
 		}
-		return slices.Contains(identities[u], identity)
+
+		// A live cluster reports its APIs itself.
+		if !hasLiveCluster {
+			problems = append(problems, objectcheck.CheckAPIServed(obj, target)...)
+		}
+
+		gvk := obj.GroupVersionKind()
+		if findCRDs != nil && !objectcheck.IsBuiltIn(gvk) {
+			crdSchema := objectcheck.Schema{CRDs: findCRDs(gvk)}
+			problems = append(problems, objectcheck.CheckCustom(ctx, obj, crdSchema, target)...)
+		}
+
+		return problems
 	}
-	out := make([]Symptom, len(problems))
+
+	return r.CheckObjects(ctx, tools, rendered, validate)
+}
+
+// newObjectSymptoms describes the problems for Locate, which renders the chart with other values to find their causes.
+func newObjectSymptoms(problems []objectProblem, check ObjectCheck) []Symptom {
+	cache := cachedCheck{check: check, identities: map[*unstructured.Unstructured][]string{}}
+
+	symptoms := make([]Symptom, len(problems))
 	for i, p := range problems {
 		identity := p.Identity(p.object)
-		out[i] = Symptom{
+		hasSameProblem := func(obj *unstructured.Unstructured) bool { return cache.hasProblem(obj, identity) }
+
+		// Many charts have harmless flaws of their own, which are not worth a full search in every release.
+		hasSeriousCode := p.Code == finding.APINotServed || p.Code == finding.PodSecurityViolated
+		symptoms[i] = Symptom{
 			Object: p.object,
 			Field:  p.Path,
 			Hint:   p.Rule + " " + p.Found,
-			// Many charts have harmless flaws of their own, which are not worth a search in every release.
-			Quick: p.Severity == finding.Warning && p.Code != finding.APINotServed &&
-				p.Code != finding.PodSecurityViolated,
-			Persists: func(other render.Result) bool {
-				return slices.ContainsFunc(counterparts(p.object, other), func(u *unstructured.Unstructured) bool {
-					return has(u, identity)
-				})
+			Quick:  p.Severity == finding.Warning && !hasSeriousCode,
+			Persists: func(trial render.Result) bool {
+				return slices.ContainsFunc(findCounterparts(p.object, trial), hasSameProblem)
 			},
 		}
 	}
 
-	return out
+	return symptoms
 }
 
-func (r Release) objectFault(
-	p objectProblem,
-	cause values.Path,
-	rendered render.Result,
-	fromSecrets bool,
-) finding.Fault {
-	value, _ := values.Nearest(p.object.Object, p.Path)
-	written, _ := r.Effective.Lookup(cause)
-	origin := values.Origin{Field: r.Fields.Spec}
-	if cause != nil {
-		origin = r.Effective.Origin(cause)
+// cachedCheck checks each object only once, however many symptoms ask about it.
+type cachedCheck struct {
+	check ObjectCheck
+	// identities holds the Identity of every problem of each checked object.
+	identities map[*unstructured.Unstructured][]string
+}
+
+func (c cachedCheck) hasProblem(obj *unstructured.Unstructured, identity string) bool {
+	identities, isChecked := c.identities[obj]
+	if !isChecked {
+		for _, p := range c.check(obj) {
+			identities = append(identities, p.Identity(obj))
+		}
+		c.identities[obj] = identities
 	}
 
-	copied := cause != nil && alike(written, value)
-	mayHideSecret := !copied && fromSecrets // A template can change a secret so that no mask finds it.
-	if values.Printable(cause, "x", origin) != `"x"` || mayHideSecret {
+	return slices.Contains(identities, identity)
+}
+
+// reportObjectProblems returns one finding for each group of problems, which counts the rest of its group.
+func (r Release) reportObjectProblems(problems []objectProblem, rendered render.Result) []finding.Fault {
+	hasSecretValues := slices.ContainsFunc(r.Effective.Leaves(), func(leaf values.Leaf) bool {
+		return leaf.Origin.Sensitive
+	})
+
+	var faults []finding.Fault
+	faultIndexByGroup := map[string]int{}
+	for _, p := range problems {
+		if p.cause == nil && r.Applier == Helm && p.Code == finding.FieldInvalid {
+			continue // This is a bare chart folder, which may never be installed with its defaults alone.
+		}
+
+		group := p.groupKey()
+		if first, isReported := faultIndexByGroup[group]; isReported {
+			faults[first].Others++
+			continue
+		}
+		faultIndexByGroup[group] = len(faults)
+		faults = append(faults, r.reportAtCause(p, rendered, hasSecretValues))
+	}
+
+	return faults
+}
+
+// groupKey is equal for the problems that are reported as one finding. Errors are grouped by their cause.
+// One flaw of a chart can cause dozens of warnings, so warnings are grouped by their rule and the map of their cause.
+func (p objectProblem) groupKey() string {
+	if p.Severity == finding.Warning {
+		return fmt.Sprint(len(p.cause), parentPath(p.cause), p.Rule)
+	}
+	if cause := p.cause.String(); cause != "" {
+		return cause
+	}
+
+	return p.template + p.Identity(p.object)
+}
+
+// reportAtCause returns the finding for a problem, at the user's value if that is known.
+func (r Release) reportAtCause(p objectProblem, rendered render.Result, hasSecretValues bool) finding.Fault {
+	hasCause := p.cause != nil
+	origin := r.originOfCause(p.cause)
+	fieldValue, _ := values.Nearest(p.object.Object, p.Path)
+	causeValue, _ := r.Effective.Lookup(p.cause)
+	isCopied := hasCause && isLooselyEqual(causeValue, fieldValue)
+
+	// A template can transform a secret so that masking no longer recognizes it.
+	mayDeriveFromSecret := hasSecretValues && !isCopied
+	if isMaskedValue(p.cause, origin) || mayDeriveFromSecret {
 		p.Found = ""
 	}
 
-	p.Problem = r.withoutGuesses(p, cause != nil, copied, rendered)
-	p.Minor = cause == nil && r.isPublishersField(p)
-	f := r.objectFinding(p.object, p.Problem, rendered, cause != nil).At(origin)
-	if cause == nil && f.Code == finding.ObjectInvalid && f.RemedyText() == "" {
-		f = f.Advise("correct the template, or the value that it reads for this field")
+	if reason := r.reasonToOnlyWarn(p, rendered, isCopied); reason != "" {
+		p.Problem = p.Warn(reason)
+	}
+	p.Minor = !hasCause && r.isPublishersUnknownField(p)
+
+	fault := r.newObjectFault(p).At(origin)
+	if !hasCause && fault.Code == finding.ObjectInvalid && fault.RemedyText() == "" {
+		fault = fault.Advise("correct the template, or the value that it reads for this field")
 	}
 
-	indirect := !copied && p.Code != finding.FieldUnknown && values.IsScalar(written)
-	f.Lacking = !p.Local || cause == nil || value == "" || indirect
-	return f
+	// Lacking tells callers that further values may resolve the finding.
+	isIndirect := !isCopied && p.Code != finding.FieldUnknown && values.IsScalar(causeValue)
+	isWrongByItself := p.Local && hasCause && fieldValue != ""
+	fault.Lacking = !isWrongByItself || isIndirect
+	return fault
 }
 
-// withoutGuesses turns into a warning what the real render may not have.
-func (r Release) withoutGuesses(p objectProblem, traced, copied bool, rendered render.Result) objectcheck.Problem {
-	value, _ := values.Nearest(p.object.Object, p.Path)
-	empty := p.Missing || value == ""
-	mayLackValues := !traced || empty
-	emptyAfterLookup := !traced && empty && len(rendered.Lookups) > 0
-	mayNeedLookup := slices.Contains(rendered.LookedUp, p.template) || emptyAfterLookup
+// isMaskedValue reports whether the output would mask even a harmless string at a path, as for a password.
+func isMaskedValue(path values.Path, origin values.Origin) bool {
+	return values.Printable(path, "x", origin) != `"x"`
+}
+
+// reasonToOnlyWarn explains why a problem may not break the real deployment. It returns "" if there is no such reason.
+// isCopied is true if the field holds the user's value unchanged.
+func (r Release) reasonToOnlyWarn(p objectProblem, rendered render.Result, isCopied bool) string {
+	if r.isHookOutsideDeployment(p.object, rendered) {
+		return "the hook runs only on deletion or rollback"
+	}
+	if isCopied && !p.Missing {
+		return ""
+	}
+
+	fieldValue, _ := values.Nearest(p.object.Object, p.Path)
+	isEmpty := p.Missing || fieldValue == ""
+	mayNeedMoreValues := p.cause == nil || isEmpty
+	isEmptyAfterLookup := p.cause == nil && isEmpty && len(rendered.Lookups) > 0
+	mayNeedLookup := slices.Contains(rendered.LookedUp, p.template) || isEmptyAfterLookup
+
 	switch {
-	case slices.ContainsFunc(rendered.Hooks, func(h render.Hook) bool {
-		return h.Object == p.object && !slices.ContainsFunc(r.Events(h), deploys)
-	}):
-		return p.Warn("the hook runs only on deletion or rollback")
-	case copied && !p.Missing:
-	case r.Applier == Helm && mayLackValues:
-		return p.Warn("the chart may be installed with further values")
+	case r.Applier == Helm && mayNeedMoreValues:
+		return "the chart may be installed with further values"
 	case r.Applier != ArgoCD && mayNeedLookup:
-		return p.Warn("this may change with what lookup finds in the cluster")
+		return "this may change with what lookup finds in the cluster"
 	case r.Applier != Operator && p.Missing && p.object.GetKind() == "Secret":
-		return p.Warn("the API server accepts the key with a null value") // The render has dropped such keys.
+		// The renderer drops null keys, so the key may only seem to be missing.
+		return "the API server accepts the key with a null value"
+	default:
+		return ""
 	}
-
-	return p.Problem
 }
 
-func deploys(event string) bool {
+// isHookOutsideDeployment reports whether an object is a hook that runs neither on install nor on upgrade.
+func (r Release) isHookOutsideDeployment(obj *unstructured.Unstructured, rendered render.Result) bool {
+	return slices.ContainsFunc(rendered.Hooks, func(hook render.Hook) bool {
+		return hook.Object == obj && !slices.ContainsFunc(r.Events(hook), isInstallOrUpgrade)
+	})
+}
+
+func isInstallOrUpgrade(event string) bool {
 	return strings.HasSuffix(event, "-install") || strings.HasSuffix(event, "-upgrade")
 }

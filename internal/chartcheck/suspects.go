@@ -2,220 +2,237 @@ package chartcheck
 
 import (
 	"cmp"
-	"fmt"
-	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// writtenValue is a value, or a part of one, that a person wrote.
-type writtenValue struct {
-	// unit is what a trial removes: the value or the list that it is in, with the maps that hold nothing else.
-	path, unit    values.Path
-	value, parent any
-	// group marks a map outside lists. Its entries are values of their own.
-	group bool
+// The scores of a value, by how it relates to the wrong field. They only decide the order in which values are tried.
+const (
+	// scoreEqual is for a value that equals the field.
+	scoreEqual = 40
+	// scoreKeyAsName is for a value whose key equals the field, as when a key becomes the name of a port.
+	scoreKeyAsName = 30
+	// scoreSubstring is for a value that is part of the field, as a tag is part of an image.
+	scoreSubstring = 20
+	// scoreEmpty is for null or an empty string.
+	scoreEmpty = 4
+	// scoreNearby is for a value that equals an entry of the field or a neighbour of the field.
+	scoreNearby = 3
+	// scoreEnablesObject is for a key such as "enabled". Removing it removes the whole object, whatever is wrong in it.
+	scoreEnablesObject = -20
+
+	// bonusEqualParent is added to scoreEqual if the enclosing maps or lists are equal too.
+	bonusEqualParent = 10
+	// bonusFullCoverage is added to scoreSubstring, in proportion to how much of the field the value covers.
+	bonusFullCoverage = 15
+	// bonusPerKey is added for each key in the value's path that matches the field's path or description.
+	bonusPerKey = 2
+)
+
+const (
+	// minMatchLength is the length below which a key or a substring matches too often by chance.
+	minMatchLength = 3
+	// minDistinctiveLength is the length from which an equal string is unlikely to be a coincidence.
+	minDistinctiveLength = 4
+	// maxSiblings limits the size of the maps and lists that are searched again for each of the user's values.
+	maxSiblings = 64
+
+	digits = "0123456789"
+)
+
+// rankedValue is a value of the user that may cause a wrong field in a rendered object.
+type rankedValue struct {
+	path values.Path
+	// removalPath is the path that a trial render deletes to remove the value.
+	removalPath values.Path
+	// score is higher for a likelier cause.
+	score int
+	// isCopied is true if the field contains the value or its key.
+	isCopied bool
+	// isDistinctive is true if the match is unlikely to be a coincidence, as for a host name but not for the number 1.
+	isDistinctive bool
 }
 
-func writtenValues(effective values.Effective) []writtenValue {
-	var out []writtenValue
-	var visit func(w writtenValue, inList bool)
-	visit = func(w writtenValue, inList bool) {
-		table, _ := w.value.(map[string]any)
-		list, _ := w.value.([]any)
-		if !inList {
-			w.group = len(table) > 0
-			if w.unit == nil {
-				w.unit = w.path
-			}
-			if !w.group && effective.Origin(w.path).Field == "" {
-				return
-			}
+// rankSuspects orders the user's values by how likely they are to cause a symptom, a wrong field in a rendered object.
+// Confirming a cause costs a render, so the likeliest value comes first. Of values that can only be removed together,
+// such as the items of a list, the best match represents all.
+func rankSuspects(allValues []writtenValue, symptom Symptom) []rankedValue {
+	field := newWrongField(symptom)
+
+	var suspects []rankedValue
+	for _, written := range allValues {
+		if path, found := findInEmbeddedObject(written, symptom); found {
+			return []rankedValue{{path: path, isDistinctive: true}}
 		}
 
-		isWritten := !w.group || effective.Origin(w.path).Field != ""
-		if len(w.path) > 0 && isWritten {
-			out = append(out, w)
-		}
-		if w.group && len(table) > 1 {
-			w.unit = nil
+		suspect := field.rate(written)
+		if written.isSection && !suspect.isCopied {
+			continue // The entries of this map are rated separately.
 		}
 
-		for _, key := range slices.Sorted(maps.Keys(table)) {
-			visit(writtenValue{
-				path:   append(slices.Clip(w.path), key),
-				unit:   w.unit,
-				value:  table[key],
-				parent: w.value,
-			}, inList)
-		}
-
-		for i, item := range list {
-			visit(writtenValue{
-				path:   append(slices.Clip(w.path), strconv.Itoa(i)),
-				unit:   w.unit,
-				value:  item,
-				parent: w.value,
-			}, true)
-		}
-	}
-	visit(writtenValue{value: effective.Values()}, false)
-	return out
-}
-
-// suspect is a written value with its likeness to a symptom.
-type suspect struct {
-	path, unit values.Path
-	score      int
-	// copied says that the field holds the value, and distinctive that this is no coincidence.
-	copied, distinctive bool
-}
-
-// evidence is what a symptom shows of its cause.
-type evidence struct {
-	// path and value are those of the field, or of its closest existing parent.
-	path          values.Path
-	value, parent any
-	// words are the field, the object's name and the hint, in lower case.
-	words string
-}
-
-// rank returns one suspect per removable value, the likeliest first.
-func rank(written []writtenValue, s Symptom) []suspect {
-	value, depth := values.Nearest(s.Object.Object, s.Field)
-	e := evidence{path: s.Field[:depth], value: value}
-	e.parent, _ = values.Nearest(s.Object.Object, s.Field[:max(0, depth-1)])
-	e.words = strings.ToLower(
-		strings.Join(slices.Concat(s.Field, []string{s.Object.GetKind(), s.Object.GetName(), s.Hint}), " "),
-	)
-	var out []suspect
-	for _, w := range written {
-		if table, ok := w.value.(map[string]any); ok && table["kind"] == s.Object.GetKind() {
-			name, _ := values.Nearest(table, values.Path{"metadata", "name"})
-			if name == any(s.Object.GetName()) { // The values hold the whole object.
-				_, written := values.Nearest(table, s.Field)
-				return []suspect{{path: slices.Concat(w.path, s.Field[:written]), distinctive: true}}
-			}
-		}
-
-		next := e.weigh(w)
-		switch last := len(out) - 1; {
-		case w.group && !next.copied:
-		case last < 0 || !slices.Equal(out[last].unit, w.unit):
-			out = append(out, next)
-		case next.score >= out[last].score && next.copied,
-			next.score > out[last].score: // Of two equal items the second is the duplicate.
-			out[last] = next
+		// Values that are removed together follow each other.
+		last := len(suspects) - 1
+		if last < 0 || !slices.Equal(suspects[last].removalPath, suspect.removalPath) {
+			suspects = append(suspects, suspect)
+		} else if suspect.outranks(suspects[last]) {
+			suspects[last] = suspect
 		}
 	}
 
-	slices.SortStableFunc(out, func(a, b suspect) int { return cmp.Compare(b.score, a.score) })
-	return out
+	slices.SortStableFunc(suspects, func(a, b rankedValue) int { return cmp.Compare(b.score, a.score) })
+	return suspects
 }
 
-func (e evidence) weigh(w writtenValue) suspect {
-	s := suspect{path: w.path, unit: w.unit}
-	key := w.path[len(w.path)-1]
-	shared := sharedSuffix(w.path, e.path)
-	text := scalarText(w.value)
-	rendered := scalarText(e.value)
-	_, isString := w.value.(string)
-	_, isSwitch := w.value.(bool)
-	isCommonSwitch := isSwitch && key == "enabled" && shared <= 1
-	isText := text != "" && !isSwitch
+// outranks reports whether a value is a better match than an earlier value.
+// A copied value wins a tie, because the second of two equal list items is the duplicate.
+func (v rankedValue) outranks(earlier rankedValue) bool {
+	if v.score == earlier.score {
+		return v.isCopied
+	}
+
+	return v.score > earlier.score
+}
+
+// findInEmbeddedObject checks whether a value is the whole manifest of the symptom's object.
+// If so, it returns the path in the values of the wrong field, or of its closest existing parent.
+func findInEmbeddedObject(written writtenValue, symptom Symptom) (values.Path, bool) {
+	manifest, isMap := written.value.(map[string]any)
+	if !isMap || manifest["kind"] != symptom.Object.GetKind() {
+		return nil, false
+	}
+
+	name, _ := values.Nearest(manifest, values.Path{"metadata", "name"})
+	if name != any(symptom.Object.GetName()) {
+		return nil, false
+	}
+
+	_, depth := values.Nearest(manifest, symptom.Field)
+	return slices.Concat(written.path, symptom.Field[:depth]), true
+}
+
+// wrongField is the field of a symptom, or its closest existing parent if the field is missing.
+type wrongField struct {
+	path  values.Path
+	value any
+	// parent is the map or list that contains the value.
+	parent any
+	// description joins the symptom's path, the object's kind and name, and the hint, in lower case.
+	description string
+}
+
+func newWrongField(symptom Symptom) wrongField {
+	value, depth := values.Nearest(symptom.Object.Object, symptom.Field)
+	path := symptom.Field[:depth]
+	words := slices.Concat(symptom.Field, []string{symptom.Object.GetKind(), symptom.Object.GetName(), symptom.Hint})
+
+	return wrongField{
+		path:        path,
+		value:       value,
+		parent:      values.At(symptom.Object.Object, parentPath(path)...),
+		description: strings.ToLower(strings.Join(words, " ")),
+	}
+}
+
+// rate scores a value by how much its content and its path resemble the field.
+func (f wrongField) rate(written writtenValue) rankedValue {
+	commonKeys := commonSuffixLength(written.path, f.path)
+
+	suspect := f.rateContent(written, commonKeys)
+	suspect.path = written.path
+	suspect.removalPath = written.removalPath
+	suspect.score += bonusPerKey * (commonKeys + f.countMentionedKeys(written.path))
+	return suspect
+}
+
+// rateContent gives a value its base score. commonKeys is the number of trailing keys that it shares with the field.
+func (f wrongField) rateContent(written writtenValue, commonKeys int) rankedValue {
+	key := lastKey(written.path)
+	text := scalarText(written.value)
+	fieldText := scalarText(f.value)
+
+	_, isBool := written.value.(bool)
+	isSearchable := text != "" && !isBool
+	// "enabled: true" is everywhere, so it only counts as equal if the key of its map matches too.
+	isCommonFlag := isBool && key == "enabled" && commonKeys <= 1
+
 	switch {
-	case alike(w.value, e.value) && !isCommonSwitch:
-		s.score = 40
-		s.copied = true
-		isWord := isString && len(text) > 3 && !strings.ContainsAny(text[:1], "0123456789")
-		isNamedCollection := shared > 0 && !w.group && entries(w.value) > 0
-		s.distinctive = isWord || isNamedCollection
-		if entries(w.parent) <= maxSiblings && alike(w.parent, e.parent) {
-			s.score += 10
+	case isLooselyEqual(written.value, f.value) && !isCommonFlag:
+		return f.rateEqualValue(written, commonKeys)
+	case isSearchable && len(text) >= minMatchLength && strings.Contains(fieldText, text):
+		return rankedValue{score: scoreSubstring + bonusFullCoverage*len(text)/len(fieldText), isCopied: true}
+	case len(key) >= minMatchLength && key == fieldText:
+		return rankedValue{score: scoreKeyAsName, isCopied: true}
+	case isSearchable && f.hasNearby(text):
+		return rankedValue{score: scoreNearby}
+	case written.value == nil || written.value == "":
+		return rankedValue{score: scoreEmpty}
+	case key == "enabled" || key == "create" || key == "install":
+		return rankedValue{score: scoreEnablesObject}
+	default:
+		return rankedValue{}
+	}
+}
+
+// rateEqualValue scores a value that equals the field, and decides whether that is distinctive.
+func (f wrongField) rateEqualValue(written writtenValue, commonKeys int) rankedValue {
+	score := scoreEqual
+	if entries(written.parent) <= maxSiblings && isLooselyEqual(written.parent, f.parent) {
+		score += bonusEqualParent
+	}
+
+	text, _ := written.value.(string)
+	isWord := len(text) >= minDistinctiveLength && !strings.ContainsAny(text[:1], digits)
+	isCollectionWithSameKey := commonKeys > 0 && !written.isSection && entries(written.value) > 0
+
+	return rankedValue{score: score, isCopied: true, isDistinctive: isWord || isCollectionWithSameKey}
+}
+
+// countMentionedKeys counts the keys of a path that occur in the description, ignoring case and a plural "s".
+func (f wrongField) countMentionedKeys(path values.Path) int {
+	count := 0
+	for _, key := range path {
+		singular := strings.TrimSuffix(strings.ToLower(key), "s")
+		if len(key) >= minMatchLength && strings.Contains(f.description, singular) {
+			count++
 		}
-	case len(text) > 2 && !isSwitch && strings.Contains(rendered, text):
-		s.score = 20 + 15*len(text)/len(rendered)
-		s.copied = true
-	case len(key) > 2 && key == rendered: // A key becomes a name.
-		s.score = 30
-		s.copied = true
-	case isText && holds(e.value, text), isText && holds(e.parent, text):
-		s.score = 3
-	case w.value == nil || w.value == "":
-		s.score = 4
-	case key == "enabled" || key == "create" || key == "install": // Without it the whole object is gone, whatever is wrong in it.
-		s.score = -20
 	}
 
-	s.score += 2 * shared
-	for _, part := range w.path {
-		if len(part) > 2 && strings.Contains(e.words, strings.TrimSuffix(strings.ToLower(part), "s")) {
-			s.score += 2
-		}
-	}
-
-	return s
+	return count
 }
 
-// sharedSuffix counts the last keys that two paths have in common. Any list index matches any other.
-func sharedSuffix(a, b values.Path) int {
-	n := 0
-	for n < min(len(a), len(b)) && strings.Trim(a[len(a)-1-n], "0123456789") == strings.Trim(b[len(b)-1-n], "0123456789") {
-		n++
-	}
-	return n
+// hasNearby reports whether an entry of the field, or a neighbour of the field, has the given text.
+func (f wrongField) hasNearby(text string) bool {
+	return hasEntryWithText(f.value, text) || hasEntryWithText(f.parent, text)
 }
 
-// alike compares values as templates pass them on, where 80 and "80" are the same.
-func alike(a, b any) bool {
-	switch v := a.(type) {
-	case map[string]any:
-		other, ok := b.(map[string]any)
-		return ok && maps.EqualFunc(v, other, alike)
-	case []any:
-		other, ok := b.([]any)
-		return ok && slices.EqualFunc(v, other, alike)
-	}
-	if a == b {
-		return true
-	}
-	return scalarText(a) != "" && scalarText(a) == scalarText(b)
-}
-
-func scalarText(value any) string {
-	switch v := value.(type) {
-	case nil, map[string]any, []any:
-		return ""
-	case string:
-		return v
-	case float64:
-		return strconv.FormatFloat(v, 'f', -1, 64)
-	}
-	return fmt.Sprint(value)
-}
-
-// maxSiblings bounds the maps and lists that are searched once for each written value.
-const maxSiblings = 64
-
-func entries(value any) int {
-	table, _ := value.(map[string]any)
-	list, _ := value.([]any)
-	return len(table) + len(list)
-}
-
-// holds reports whether a map has an entry with the given text.
-func holds(value any, text string) bool {
-	table, _ := value.(map[string]any)
-	if len(table) > maxSiblings {
+// hasEntryWithText reports whether a value is a small map that has the text as one of its values.
+func hasEntryWithText(value any, text string) bool {
+	fields, _ := value.(map[string]any)
+	if len(fields) > maxSiblings {
 		return false
 	}
-	for _, entry := range table {
+
+	for _, entry := range fields {
 		if scalarText(entry) == text {
 			return true
 		}
 	}
 	return false
+}
+
+// commonSuffixLength counts the trailing keys that two paths share. Any list index matches any other index, so
+// service.ports[0].name and spec.ports[2].name share three keys.
+func commonSuffixLength(a, b values.Path) int {
+	limit := min(len(a), len(b))
+	for i := range limit {
+		keyA := strings.Trim(a[len(a)-1-i], digits)
+		keyB := strings.Trim(b[len(b)-1-i], digits)
+		if keyA != keyB {
+			return i
+		}
+	}
+
+	return limit
 }

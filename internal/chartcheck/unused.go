@@ -16,201 +16,255 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Prober tells whether two requests render the same; see render.Prepared.Probe.
+const (
+	// maxProbes is the budget of renders for each kind of warning of one release.
+	// A warning that is not confirmed within the budget is not reported.
+	maxProbes = 48
+	// probeText is added to a key or value to make it different.
+	probeText = "probe"
+)
+
+// Prober renders a chart and returns a digest of the output, which shows whether two requests render the same.
+// See render.Prepared.Probe.
 type Prober interface {
 	Probe(ctx context.Context, req render.Request) (digest string, err error)
 }
 
-// maxProbes is how many renders may be spent on each kind of warning of one release. What is not
-// confirmed by then is not reported.
-const maxProbes = 48
-
-// Confirmed replaces the warnings of CheckValues about unused keys and quoted booleans by those
-// that rendering confirms. They stay as they are if the release does not render.
+// Confirmed replaces the warnings of CheckValues about unused keys and quoted booleans, which come from reading the
+// templates, by warnings that a render has confirmed. A key is unused if editing it leaves the output the same.
+// The string "false" is misread if the boolean false changes the output.
+//
+// The faults are returned unchanged if the release does not render.
 func (r Release) Confirmed(
 	ctx context.Context,
 	tools Tools,
 	prober Prober,
 	faults []finding.Fault,
 ) ([]finding.Fault, error) {
-	unused, err := tools.Schemas.Suspects(ctx, r.Chart, r.Effective)
-	if _, unusable := errors.AsType[*chart.Problem](err); unusable {
-		return faults, nil // They say so.
+	unusedKeys, err := tools.Schemas.Suspects(ctx, r.Chart, r.Effective)
+	if _, isChartUnusable := errors.AsType[*chart.Problem](err); isChartUnusable {
+		return faults, nil // The faults already report the chart.
 	}
-
-	refused := func(s schema.Suspect) bool {
-		return slices.ContainsFunc(faults, func(f finding.Fault) bool {
-			return f.Code == finding.SchemaViolation && f.Field == s.Fault.Field
-		})
-	}
-	unused, quoted := slices.DeleteFunc(
-		slices.DeleteFunc(unused, refused),
-		r.forAnotherTool,
-	), slices.DeleteFunc(
-		r.quotedFalse(tools),
-		refused,
-	)
-	unused = r.withLostKeys(ctx, tools, unused)
-	if err != nil || len(unused)+len(quoted) == 0 {
+	if err != nil {
 		return faults, err
 	}
 
-	x := experiment{release: r, prober: prober, left: maxProbes}
-	if x.baseline, err = prober.Probe(ctx, r.Request()); err != nil {
-		return faults, nil //nolint:nilerr // the render reports why it fails
+	unusedKeys = withoutSchemaViolations(unusedKeys, faults)
+	unusedKeys = slices.DeleteFunc(unusedKeys, r.isForAnotherTool)
+	unusedKeys = r.prependLostKeys(ctx, tools, unusedKeys)
+	quotedBooleans := withoutSchemaViolations(r.quotedFalse(tools), faults)
+	if len(unusedKeys) == 0 && len(quotedBooleans) == 0 {
+		return faults, nil
 	}
 
-	faults = slices.DeleteFunc(faults, func(f finding.Fault) bool {
-		ofRender := f.Object != finding.Object{}
-		return f.Code == finding.UnknownValue || (f.Code == finding.ValueMisread && !ofRender)
-	})
-	faults = append(faults, x.withoutEffect(ctx, unused)...)
-	x.left = maxProbes
-	for _, s := range quoted {
-		if x.left > 0 && !x.same(ctx, []schema.Suspect{s}, func(table map[string]any, key string) {
-			table[key] = false
-		}) {
-			faults = append(faults, s.Fault)
-		}
+	baseline, err := prober.Probe(ctx, r.Request())
+	if err != nil {
+		return faults, nil //nolint:nilerr // Release.Render reports why the chart does not render
 	}
 
+	keyExperiment := experiment{release: r, prober: prober, baseline: baseline, probesLeft: maxProbes}
+	booleanExperiment := keyExperiment // The copy has its own budget.
+
+	faults = slices.DeleteFunc(faults, needsConfirmation)
+	faults = append(faults, keyExperiment.confirmUnusedKeys(ctx, unusedKeys)...)
+	faults = append(faults, booleanExperiment.confirmQuotedBooleans(ctx, quotedBooleans)...)
 	return faults, nil
 }
 
-// withLostKeys puts the keys that copied maps lose in front of the other suspects.
-func (r Release) withLostKeys(ctx context.Context, tools Tools, others []schema.Suspect) []schema.Suspect {
-	lost := r.lostKeys(ctx, tools)
-	others = slices.DeleteFunc(others, func(other schema.Suspect) bool {
-		return slices.ContainsFunc(lost, func(s schema.Suspect) bool { return slices.Equal(s.Path, other.Path) })
-	})
-	return append(lost, others...)
+// needsConfirmation reports whether a finding is about an unknown key, or about a misread value that was not seen in a
+// rendered object.
+func needsConfirmation(fault finding.Fault) bool {
+	if fault.Code == finding.ValueMisread {
+		return fault.Object == finding.Object{}
+	}
+
+	return fault.Code == finding.UnknownValue
 }
 
-// forAnotherTool reports whether a YAML file of the chart that Helm does not evaluate names the
-// whole path of a key as a value.
-func (r Release) forAnotherTool(s schema.Suspect) bool {
-	if s.Likely {
+// withoutSchemaViolations drops the suspects that the chart's schema already rejects.
+func withoutSchemaViolations(suspects []schema.Suspect, faults []finding.Fault) []schema.Suspect {
+	return slices.DeleteFunc(suspects, func(suspect schema.Suspect) bool {
+		return slices.ContainsFunc(faults, func(fault finding.Fault) bool {
+			return fault.Code == finding.SchemaViolation && fault.Field == suspect.Fault.Field
+		})
+	})
+}
+
+// isForAnotherTool reports whether a weak suspect seems to be read by a tool other than Helm. That is so if a top-level
+// YAML file of the chart, which Helm does not evaluate, has the key's whole path as a value.
+func (r Release) isForAnotherTool(suspect schema.Suspect) bool {
+	if suspect.Likely {
 		return false
 	}
+
 	loaded, err := r.Chart.Shared()
-	return err == nil && slices.ContainsFunc(loaded.Files, func(f *helmchart.File) bool {
-		return strings.HasSuffix(f.Name, ".yaml") && !strings.Contains(f.Name, "/") &&
-			bytes.Contains(f.Data, []byte(": "+s.Path.String()+"\n"))
+	if err != nil {
+		return false // CheckValues reports a chart that does not load.
+	}
+
+	reference := []byte(": " + suspect.Path.String() + "\n")
+	return slices.ContainsFunc(loaded.Files, func(file *helmchart.File) bool {
+		isTopLevelYAML := strings.HasSuffix(file.Name, ".yaml") && !strings.Contains(file.Name, "/")
+		return isTopLevelYAML && bytes.Contains(file.Data, reference)
 	})
 }
 
-// experiment renders a release with edited values.
-type experiment struct {
-	release  Release
-	prober   Prober
-	baseline string
-	left     int
+// prependLostKeys puts the keys that templates copy and then ignore before the other suspects, without duplicates.
+func (r Release) prependLostKeys(ctx context.Context, tools Tools, suspects []schema.Suspect) []schema.Suspect {
+	lostKeys := r.findLostKeys(ctx, tools)
+	for _, lost := range lostKeys {
+		suspects = slices.DeleteFunc(suspects, func(suspect schema.Suspect) bool {
+			return slices.Equal(suspect.Path, lost.Path)
+		})
+	}
+
+	return append(lostKeys, suspects...)
 }
 
-// withoutEffect returns the warnings about the keys that change nothing. All are tried at once, and
-// a batch with an effect is halved. A new value does not show a key that only has to be set, and a
-// new name does not show one that repeats a fallback, so both are tried.
-func (x *experiment) withoutEffect(ctx context.Context, batch []schema.Suspect) []finding.Fault {
-	if len(batch) == 0 || x.left <= 0 {
+// experiment renders a release with edited values, and compares the output with the original output.
+type experiment struct {
+	release Release
+	prober  Prober
+	// baseline is the digest of the original output.
+	baseline   string
+	probesLeft int
+}
+
+// keyEdit changes one entry of a map in place.
+type keyEdit func(parent map[string]any, key string)
+
+// confirmUnusedKeys returns the warnings about the keys that have no effect on the output.
+// It edits a whole batch at once, and halves the batch if the output changes.
+func (e *experiment) confirmUnusedKeys(ctx context.Context, batch []schema.Suspect) []finding.Fault {
+	if len(batch) == 0 || e.probesLeft <= 0 {
 		return nil
 	}
-	if x.same(ctx, batch, changeValue) && x.same(ctx, batch, changeName) {
-		out := make([]finding.Fault, len(batch))
-		for i, s := range batch {
-			out[i] = s.Fault
+
+	// Both edits are needed. A new value misses a key that only has to be set, and a new name misses a key whose value
+	// equals the template's fallback.
+	if e.rendersSame(ctx, batch, changeValue) && e.rendersSame(ctx, batch, renameKey) {
+		warnings := make([]finding.Fault, len(batch))
+		for i, suspect := range batch {
+			warnings[i] = suspect.Fault
 		}
-		return out
+		return warnings
 	}
 	if len(batch) == 1 {
 		return nil
 	}
 
 	half := len(batch) / 2
-	return append(x.withoutEffect(ctx, batch[:half]), x.withoutEffect(ctx, batch[half:])...)
+	warnings := e.confirmUnusedKeys(ctx, batch[:half])
+	return append(warnings, e.confirmUnusedKeys(ctx, batch[half:])...)
 }
 
-// same reports whether the release renders as before with an edit at each key. A render that fails shows an effect.
-func (x *experiment) same(
-	ctx context.Context,
-	batch []schema.Suspect,
-	edit func(table map[string]any, key string),
-) bool {
-	x.left--
-	request := x.release.Request()
-	for _, s := range batch {
-		if table, _ := values.At(request.Values, s.Path[:len(s.Path)-1]...).(map[string]any); table != nil {
-			edit(table, s.Path[len(s.Path)-1])
+// confirmQuotedBooleans returns the warnings about the strings that render differently from the boolean false.
+func (e *experiment) confirmQuotedBooleans(ctx context.Context, suspects []schema.Suspect) []finding.Fault {
+	var warnings []finding.Fault
+	for _, suspect := range suspects {
+		if e.probesLeft <= 0 {
+			break
+		}
+		if !e.rendersSame(ctx, []schema.Suspect{suspect}, setFalse) {
+			warnings = append(warnings, suspect.Fault)
 		}
 	}
-	digest, err := x.prober.Probe(ctx, request)
-	return err == nil && digest == x.baseline
+
+	return warnings
 }
 
-const probeMark = "probe"
+// rendersSame spends one probe to see whether the output stays the same after an edit of each key in the batch.
+// A failed render counts as a change.
+func (e *experiment) rendersSame(ctx context.Context, batch []schema.Suspect, edit keyEdit) bool {
+	e.probesLeft--
 
-// changeName renames a key. Removing it could leave an empty map, which templates do notice.
-func changeName(table map[string]any, key string) {
-	table[key+probeMark] = table[key]
-	delete(table, key)
+	request := e.release.Request()
+	for _, suspect := range batch {
+		if parent := parentMap(request.Values, suspect.Path); parent != nil {
+			edit(parent, lastKey(suspect.Path))
+		}
+	}
+
+	digest, err := e.prober.Probe(ctx, request)
+	return err == nil && digest == e.baseline
 }
 
-func changeValue(table map[string]any, key string) { table[key] = changed(table[key]) }
+// renameKey hides a key from the templates. Removing the key could leave an empty map, which templates do notice.
+func renameKey(parent map[string]any, key string) {
+	parent[key+probeText] = parent[key]
+	delete(parent, key)
+}
 
-// changed returns another value of the same type. Maps and lists are changed in place.
-func changed(value any) any {
+func setFalse(parent map[string]any, key string) {
+	parent[key] = false
+}
+
+func changeValue(parent map[string]any, key string) {
+	parent[key] = differentValue(parent[key])
+}
+
+// differentValue returns another value of the same type, or a string for null. It changes maps and lists in place.
+func differentValue(value any) any {
 	switch v := value.(type) {
 	case bool:
 		return !v
 	case float64:
 		return v + 1
 	case string:
-		return probeMark + v
+		return probeText + v
 	case []any:
-		for i := range v {
-			v[i] = changed(v[i])
+		for i, item := range v {
+			v[i] = differentValue(item)
 		}
-		return append(v, probeMark)
+		return append(v, probeText)
 	case map[string]any:
 		for key := range v {
 			changeValue(v, key)
 		}
-		v[probeMark] = probeMark
+		v[probeText] = probeText
 		return v
+	default:
+		return probeText
 	}
-
-	return probeMark
 }
 
-// quotedFalse returns the strings that are meant to switch something off.
+// quotedFalse finds strings such as "false" where the chart expects a boolean.
+// The user wants to turn something off, but a template takes every non-empty string for true.
 func (r Release) quotedFalse(tools Tools) []schema.Suspect {
-	var out []schema.Suspect
+	const message = "is a string where the chart expects a boolean, and any string counts as true"
+
+	var suspects []schema.Suspect
 	for _, leaf := range r.Effective.Leaves() {
 		text, _ := leaf.Value.(string)
-		if len(text) > len("false") || !slices.Contains([]string{"false", "no", "off", "0"}, strings.ToLower(text)) ||
-			leaf.Origin.Field == "" {
+		isFromUser := leaf.Origin.Field != ""
+		if !isFromUser || !meansFalse(text) {
 			continue
 		}
 
-		key := leaf.Path[len(leaf.Path)-1]
-		fallback := values.At(tools.Schemas.Known(r.Chart), leaf.Path...)
-		tested := tools.Schemas.Tests(r.Chart, leaf.Path)
-		_, isBoolean := fallback.(bool)
-		isUndeclaredSwitch := fallback == nil && key == "enabled" && tested
-		if !isBoolean && !isUndeclaredSwitch {
+		defaultValue := values.At(tools.Schemas.Known(r.Chart), leaf.Path...)
+		_, hasBoolDefault := defaultValue.(bool)
+		isCondition := tools.Schemas.Tests(r.Chart, leaf.Path)
+		isUndeclaredFlag := defaultValue == nil && lastKey(leaf.Path) == "enabled" && isCondition
+		if !hasBoolDefault && !isUndeclaredFlag {
 			continue
 		}
 
-		f := Fault(
-			finding.Warning,
-			finding.ValueMisread,
-			"",
-			"is a string where the chart expects a boolean, and any string counts as true",
-		).At(leaf.Origin)
-		f.Remedy = "write false without quotes"
-		// GitLab's charts ask for the type of a switch to see whether it is set, not to read a string.
-		mayReadString := !r.StrictTypes && tools.Schemas.AsksType(r.Chart, leaf.Path)
-		out = append(out, schema.Suspect{Path: leaf.Path, Fault: f, Likely: tested && !mayReadString})
+		warning := Fault(finding.Warning, finding.ValueMisread, "", message).At(leaf.Origin)
+		warning.Remedy = "write false without quotes"
+
+		// A chart that checks the type may accept a string. GitLab's charts only check it to see if the value is set.
+		mayAcceptString := !r.StrictTypes && tools.Schemas.AsksType(r.Chart, leaf.Path)
+		isLikely := isCondition && !mayAcceptString
+		suspects = append(suspects, schema.Suspect{Path: leaf.Path, Fault: warning, Likely: isLikely})
 	}
 
-	return out
+	return suspects
+}
+
+func meansFalse(text string) bool {
+	if len(text) > len("false") {
+		return false // This avoids converting long strings to lower case.
+	}
+
+	return slices.Contains([]string{"false", "no", "off", "0"}, strings.ToLower(text))
 }

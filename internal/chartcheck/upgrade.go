@@ -10,56 +10,67 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Moment is when in the life of a release its chart is rendered.
+// clockStep is the time between two simulated renders. It is chosen so that each part of a printed timestamp changes,
+// from the year to the second.
+const clockStep = 430*24*time.Hour + 2*time.Hour + 2*time.Minute + 2*time.Second
+
+// Moment is the point in a release's life at which its chart is rendered. The zero value is the first install.
+// The same values can render differently in an upgrade, because templates see the revision, the clock and live objects.
 type Moment struct {
-	// Revision is above 1 for an upgrade.
+	// Revision is the Helm revision, which is above 1 for an upgrade.
 	Revision int
-	// Live are the objects that lookup finds.
-	Live        map[render.LookupKey]map[string]any
+	// Live holds the objects that Helm's lookup function finds.
+	Live map[render.LookupKey]map[string]any
+	// ClockOffset is added to the time that the templates see.
 	ClockOffset time.Duration
-	// Reused are the values of the previous revision, if they lie below the new ones as with helm
-	// upgrade --reuse-values.
+	// Reused holds the values of the previous revision for "helm upgrade --reuse-values". It is nil otherwise.
 	Reused map[string]any
 }
 
-func (m Moment) withReused(own map[string]any) map[string]any {
-	if m.Reused == nil {
-		return own
-	}
-	return values.Merge(values.Tree(values.FreeForm, "", m.Reused), values.Tree(values.FreeForm, "", own)).Values()
-}
-
-// Next returns the moment of a later render. Every part of the date and time differs, and so does
-// the revision of an upgrade.
+// Next returns a moment with a later time and, for an upgrade, the next revision.
+// Comparing the renders at both moments shows which fields change by themselves.
 func (m Moment) Next() Moment {
-	const day = 24 * time.Hour
-	m.ClockOffset += 430*day + 2*time.Hour + 2*time.Minute + 2*time.Second
+	m.ClockOffset += clockStep
 	if m.Revision > 1 {
 		m.Revision++
 	}
+
 	return m
 }
 
-// Events returns the events at which the applier runs a hook.
+// withReused merges the new values over the reused values of the previous revision, if there are any.
+func (m Moment) withReused(newValues map[string]any) map[string]any {
+	if m.Reused == nil {
+		return newValues
+	}
+
+	reusedLayer := values.Tree(values.FreeForm, "", m.Reused)
+	newLayer := values.Tree(values.FreeForm, "", newValues)
+	return values.Merge(reusedLayer, newLayer).Values()
+}
+
+// Events returns the events, such as pre-upgrade, at which a hook runs. It leaves out the release's SkippedHooks.
 func (r Release) Events(hook render.Hook) []string {
 	return slices.DeleteFunc(slices.Clone(hook.Events), func(event string) bool {
 		return slices.Contains(r.SkippedHooks, event)
 	})
 }
 
-// Failure returns the findings of a failed render, without a search for the values behind them.
-func (r Release) Failure(tools Tools, err error) []finding.Fault {
-	problems := r.problems(tools, err)
-	out := make([]finding.Fault, len(problems))
+// Failure converts the error of a failed render into findings.
+// Unlike Render, it does not search for the values that cause the error, so it renders nothing.
+func (r Release) Failure(tools Tools, renderErr error) []finding.Fault {
+	problems := r.problems(tools, renderErr)
+
+	faults := make([]finding.Fault, len(problems))
 	for i, p := range problems {
-		out[i] = p.fault(r, values.Origin{Field: p.field})
+		faults[i] = p.fault(r, values.Origin{Field: p.field})
 	}
-	return out
+
+	return faults
 }
 
-// Refused returns the errors in the objects of a render.
+// Refused validates the objects of a render, and returns only the errors, without the warnings.
 func (r Release) Refused(ctx context.Context, tools Tools, rendered render.Result) []finding.Fault {
-	return slices.DeleteFunc(r.invalidObjects(ctx, tools, rendered), func(f finding.Fault) bool {
-		return f.Severity != finding.Error
-	})
+	faults := r.invalidObjects(ctx, tools, rendered)
+	return slices.DeleteFunc(faults, func(fault finding.Fault) bool { return fault.Severity != finding.Error })
 }

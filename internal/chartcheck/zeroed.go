@@ -16,92 +16,121 @@ import (
 )
 
 const (
-	// markerNumber is a valid port, and unlikely to be in a render by itself.
+	// markerNumber replaces a suspect string in a trial render. It is a valid port, and unlikely to occur by chance.
 	markerNumber = "48271"
-	// maxZeroed is how many texts are tried, with a render each.
-	maxZeroed = 4
+	// maxZeroTrials is how many strings of one release are tried. Each string costs a render.
+	maxZeroTrials = 4
 )
 
-// zeroedTexts warns of a written text that a template converts to a number, which gives 0 without
-// any error. The evidence is a second render, with a number in place of the text, that has this
-// number where the first has 0.
-func (r Release) zeroedTexts(ctx context.Context, tools Tools, rendered render.Result) []finding.Fault {
+// checkZeroedStrings warns about a string that a template converts to a number, as in "port: abc". The conversion gives
+// 0 without any error. Only charts with StrictTypes are checked, since other charts may accept strings on purpose.
+//
+// The proof is a trial render with markerNumber in place of the string, which has the marker where the original has 0.
+func (r Release) checkZeroedStrings(ctx context.Context, tools Tools, rendered render.Result) []finding.Fault {
 	if !r.StrictTypes {
 		return nil
 	}
 
-	suspects := r.convertedTexts(tools)
-	var out []finding.Fault
-	for _, leaf := range suspects[:min(len(suspects), maxZeroed)] {
+	suspects := r.findConvertedStrings(tools)
+	suspects = suspects[:min(len(suspects), maxZeroTrials)]
+
+	var warnings []finding.Fault
+	for _, suspect := range suspects {
 		trial := r
-		trial.Effective = r.Effective.With(leaf.Path, markerNumber)
+		trial.Effective = r.Effective.With(suspect.Path, markerNumber)
 		marked, err := tools.Renderer.Render(ctx, trial.Request())
 		if err != nil {
+			// A failed trial proves nothing. If it did not finish, the check counts as incomplete.
 			tools.markIfSkipped(err)
 			continue
 		}
 
-		for _, u := range r.Applied(rendered) {
-			field := zeroedField(u, marked)
-			if field == nil {
-				continue
-			}
-			out = append(out, r.FaultOf(u, objectcheck.Problem{
-				Severity: finding.Warning,
-				Code:     finding.ValueMisread,
-				Path:     field,
-				Remedy:   "write a number",
-				Rule:     "holds this value as 0, because the template converts it to a number",
-			}, rendered).At(leaf.Origin))
-			break
+		if warning, found := r.reportFirstZero(rendered, marked); found {
+			warnings = append(warnings, warning.At(suspect.Origin))
 		}
 	}
 
-	return out
+	return warnings
 }
 
-// convertedTexts returns the written texts that are no numbers, and that a template may take for one.
-func (r Release) convertedTexts(tools Tools) []values.Leaf {
-	var out []values.Leaf
+// findConvertedStrings returns the user's strings that are not numeric, but that a template may convert to a number.
+func (r Release) findConvertedStrings(tools Tools) []values.Leaf {
+	var suspects []values.Leaf
 	for _, leaf := range r.Effective.Leaves() {
 		text, _ := leaf.Value.(string)
-		if text == "" || leaf.Origin.Field == "" || !tools.Schemas.Converts(r.Chart, leaf.Path) ||
-			values.Unknown(text) {
+		isUserString := text != "" && leaf.Origin.Field != ""
+		if !isUserString || !tools.Schemas.Converts(r.Chart, leaf.Path) {
 			continue
 		}
-		_, err := strconv.ParseFloat(text, 64)
-		if err != nil {
-			out = append(out, leaf)
+		if values.Unknown(text) {
+			continue // A placeholder such as ${PORT} may become a number.
+		}
+
+		if _, err := strconv.ParseFloat(text, 64); err != nil {
+			suspects = append(suspects, leaf)
 		}
 	}
-	return out
+
+	return suspects
 }
 
-// zeroedField returns the first field of an object that has 0 where the marked render has markerNumber, or nil.
-func zeroedField(u *unstructured.Unstructured, marked render.Result) values.Path {
-	var first values.Path
-	for _, other := range counterparts(u, marked) {
-		for path, value := range values.All[any](other.Object, nil) {
-			isEarlier := first == nil || slices.Compare(path, first) < 0
-			if isEarlier && values.IsScalar(value) &&
-				hasZeroForMarker(fmt.Sprint(values.At(u.Object, path...)), fmt.Sprint(value)) {
-				first = slices.Clone(path)
+// reportFirstZero returns a warning about the first applied object that has 0 where the marked render has the marker.
+func (r Release) reportFirstZero(rendered, marked render.Result) (finding.Fault, bool) {
+	for _, obj := range r.Applied(rendered) {
+		field := findZeroedField(obj, marked)
+		if field == nil {
+			continue
+		}
+
+		misread := objectcheck.Problem{
+			Severity: finding.Warning,
+			Code:     finding.ValueMisread,
+			Path:     field,
+			Rule:     "holds this value as 0, because the template converts it to a number",
+			Remedy:   "write a number",
+		}
+		return r.FaultOf(obj, misread, rendered), true
+	}
+
+	return finding.Fault{}, false
+}
+
+// findZeroedField returns a field of an object that has 0 where the marked render has the marker, or nil.
+// Of several fields it returns the path that sorts first, so that the result is stable.
+func findZeroedField(original *unstructured.Unstructured, marked render.Result) values.Path {
+	var firstPath values.Path
+	for _, markedObject := range findCounterparts(original, marked) {
+		for path, markedValue := range values.All[any](markedObject.Object, nil) {
+			sortsEarlier := firstPath == nil || slices.Compare(path, firstPath) < 0
+			if !sortsEarlier || !values.IsScalar(markedValue) {
+				continue
+			}
+
+			originalValue := values.At(original.Object, path...)
+			if hasZeroForMarker(fmt.Sprint(originalValue), fmt.Sprint(markedValue)) {
+				firstPath = slices.Clone(path)
 			}
 		}
 	}
-	return first
+
+	return firstPath
 }
 
-// hasZeroForMarker compares two texts line by line, since other lines may hold random values.
-func hasZeroForMarker(text, marked string) bool {
+// hasZeroForMarker reports whether a line such as "port: 48271" reads "port: 0" in the original text.
+// It compares single lines, because other lines of an embedded file may hold random values.
+func hasZeroForMarker(original, marked string) bool {
 	if !strings.Contains(marked, markerNumber) {
 		return false
 	}
-	lines := strings.Split(text, "\n")
-	for i, line := range strings.Split(marked, "\n") {
-		if i < len(lines) && line != lines[i] && strings.ReplaceAll(line, markerNumber, "0") == lines[i] {
+
+	originalLines := strings.Split(original, "\n")
+	markedLines := strings.Split(marked, "\n")
+	for i := range min(len(originalLines), len(markedLines)) {
+		withZero := strings.ReplaceAll(markedLines[i], markerNumber, "0")
+		if markedLines[i] != originalLines[i] && withZero == originalLines[i] {
 			return true
 		}
 	}
+
 	return false
 }
