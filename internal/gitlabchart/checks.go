@@ -65,7 +65,12 @@ func checks() []check {
 
 // Check runs the checks of some stages.
 func Check(in Input, stages ...Stage) []finding.Fault {
-	place := review{Installer: in.Installer, Surroundings: in.Surroundings, Previous: in.Previous, Files: in.Files}
+	place := review{
+		Installer:    in.Installer,
+		Surroundings: in.Surroundings.withDefaults(),
+		Previous:     in.Previous.withDefaults(),
+		Files:        in.Files,
+	}
 	r := place.with(in.Current)
 	var out []finding.Fault
 	for _, c := range checks() {

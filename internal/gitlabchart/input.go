@@ -1,6 +1,8 @@
 package gitlabchart
 
 import (
+	"errors"
+
 	"github.com/Masterminds/semver/v3"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -73,6 +75,29 @@ type Previous struct {
 	Bindings func() (binding.Set, error)
 }
 
+// withDefaults replaces each nil callback with one that answers "unknown", so that checks need no nil tests.
+func (p Previous) withDefaults() Previous {
+	if p.Edited == nil {
+		p.Edited = func() Revision { return Revision{} }
+	}
+	if p.Running == nil {
+		p.Running = func() Revision { return Revision{} }
+	}
+	if p.Objects == nil {
+		// An empty list would let a change pass that was never compared.
+		p.Objects = func() ([]*unstructured.Unstructured, error) {
+			return nil, errors.New("the objects of the previous release are unknown")
+		}
+	}
+	if p.LastRender == nil {
+		p.LastRender = func() []*unstructured.Unstructured { return nil }
+	}
+	if p.Bindings == nil {
+		p.Bindings = func() (binding.Set, error) { return binding.Set{}, nil }
+	}
+	return p
+}
+
 // AsPrevious takes a rendered revision for the release that runs.
 func (r Revision) AsPrevious() Previous {
 	migrated, _ := r.Migrates()
@@ -102,6 +127,23 @@ type Surroundings struct {
 	Partial bool
 	// Released are the known versions of the chart.
 	Released []string
+}
+
+// withDefaults replaces each nil callback with one that knows of no objects.
+func (s Surroundings) withDefaults() Surroundings {
+	if s.Get == nil {
+		s.Get = func(_, _, _ string) *unstructured.Unstructured { return nil }
+	}
+	if s.List == nil {
+		s.List = func(string, schema.GroupKind) ([]*unstructured.Unstructured, bool) { return nil, false }
+	}
+	if s.Secret == nil {
+		s.Secret = func(_, _ string) Presence { return Unknown }
+	}
+	if s.Forwards == nil {
+		s.Forwards = func(string) bool { return false }
+	}
+	return s
 }
 
 // Presence says whether an object is there.

@@ -67,6 +67,6 @@ func hasOwnWebRoute(r *review) bool {
 }
 
 func hasOwnSSHRoute(r *review) bool {
-	forwarded := r.Forwards != nil && slices.ContainsFunc(servicesOf(r.Rendered.Objects, "gitlab-shell"), r.Forwards)
+	forwarded := slices.ContainsFunc(servicesOf(r.Rendered.Objects, "gitlab-shell"), r.Forwards)
 	return forwarded || hasOwnRoute(r, "gitlab-shell", tcpRouteKinds(), nil)
 }
