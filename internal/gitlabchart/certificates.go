@@ -10,209 +10,275 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// servedCertificate is a Secret with which a rendered Ingress or Gateway ends TLS.
-type servedCertificate struct {
-	by *unstructured.Unstructured
-	// listener is empty for an Ingress.
-	secret, listener, host string
-}
+// The annotations with which an Ingress or a Gateway asks cert-manager for its certificates.
+const (
+	annotationIssuer        = "cert-manager.io/issuer"
+	annotationClusterIssuer = "cert-manager.io/cluster-issuer"
+)
 
-// certificateFaults warns of certificates that nothing issues, or that Ingresses compete for. Each cause gives one
-// finding.
-func certificateFaults(r *review) []finding.Fault {
+// checkCertificates warns about TLS certificates that clients will not accept: ones that nothing issues, the chart's
+// self-signed fallback, and ones that several Ingresses compete for. Each cause is reported once.
+func checkCertificates(r *review) []finding.Fault {
 	if https, _ := r.Settings.Written("global.hosts.https"); https == false {
 		return nil
 	}
 
-	served := servedCertificates(r)
-	out := sharedCertificateFaults(r, served)
-	for _, c := range served {
-		if _, named := r.chosen().Naming(c.secret); named {
+	certs := findCertificates(r)
+	faults := checkSharedCertificates(r, certs)
+	for _, cert := range certs {
+		if r.isNamedByUser(cert.secretName) {
 			continue
 		}
 
-		f, found := listenerCertificateFault(r, c)
-		if c.listener == "" {
-			f, found = ingressCertificateFault(r, c)
-		}
-		if !found || slices.ContainsFunc(out, func(other finding.Fault) bool { return other.Value == f.Value }) {
+		fault, found := checkDefaultCertificate(r, cert)
+		hasSameCause := func(other finding.Fault) bool { return other.Value == fault.Value }
+		if !found || slices.ContainsFunc(faults, hasSameCause) {
 			continue
 		}
-		// The user may have created a Secret under the chart's name. That of the self-signed certificate exists in any
-		// case.
-		if strings.HasSuffix(c.secret, "-wildcard-tls") || r.Secret(c.secret, "") != Present {
-			out = append(out, f)
+
+		// The user may have created a Secret under the default name. The self-signed Secret exists in any case.
+		if cert.isSelfSigned() || r.Surroundings.Secret(cert.secretName, "") != Present {
+			faults = append(faults, fault)
 		}
 	}
-
-	return out
+	return faults
 }
 
-// sharedCertificateFaults warns of a Secret that cert-manager fills for one Ingress, and that an Ingress of another
-// host uses too.
-func sharedCertificateFaults(r *review, served []servedCertificate) []finding.Fault {
-	for _, c := range served {
-		annotations, _ := values.At(c.by.Object, "metadata", "annotations").(map[string]any)
-		asks := annotations["cert-manager.io/issuer"] != nil || annotations["cert-manager.io/cluster-issuer"] != nil
-		shared := slices.ContainsFunc(served, func(other servedCertificate) bool {
-			return other.listener == "" && other.secret == c.secret && other.host != c.host
-		})
-		if c.listener != "" || !asks || !shared {
+// certificateRef is a reference to a Secret with which the release terminates TLS.
+type certificateRef struct {
+	// owner is the Ingress or Gateway that has the reference.
+	owner *unstructured.Unstructured
+	// listener is the name of the Gateway's listener. It is empty for an Ingress.
+	listener   string
+	secretName string
+	hostname   string
+}
+
+func (c certificateRef) isForIngress() bool {
+	return c.listener == ""
+}
+
+// isSelfSigned reports whether the Secret has the name under which the chart generates a self-signed certificate.
+func (c certificateRef) isSelfSigned() bool {
+	return strings.HasSuffix(c.secretName, "-wildcard-tls")
+}
+
+// findCertificates returns the certificates of the rendered Ingresses and Gateways, up to maxSecretLookups.
+func findCertificates(r *review) []certificateRef {
+	var certs []certificateRef
+	for _, obj := range r.Rendered.Objects {
+		switch {
+		case obj.GetKind() == "Ingress" && !isUnservedIngress(r, obj):
+			certs = append(certs, ingressCertificates(obj)...)
+		case isGateway(obj):
+			certs = append(certs, gatewayCertificates(obj)...)
+		}
+	}
+
+	certs = certs[:min(len(certs), maxSecretLookups)]
+	return slices.DeleteFunc(certs, func(cert certificateRef) bool { return cert.secretName == "" })
+}
+
+func ingressCertificates(ingress *unstructured.Unstructured) []certificateRef {
+	var hostname string
+	if rules := values.MapsAt(ingress.Object, "spec", "rules"); len(rules) > 0 {
+		hostname = values.StringAt(rules[0], "host")
+	}
+
+	entries := values.MapsAt(ingress.Object, "spec", "tls")
+	certs := make([]certificateRef, len(entries))
+	for i, entry := range entries {
+		certs[i] = certificateRef{owner: ingress, secretName: values.StringAt(entry, "secretName"), hostname: hostname}
+	}
+	return certs
+}
+
+func gatewayCertificates(gateway *unstructured.Unstructured) []certificateRef {
+	var certs []certificateRef
+	for _, listener := range values.MapsAt(gateway.Object, "spec", "listeners") {
+		for _, ref := range values.MapsAt(listener, "tls", "certificateRefs") {
+			certs = append(certs, certificateRef{
+				owner:      gateway,
+				listener:   values.StringAt(listener, "name"),
+				secretName: values.StringAt(ref, "name"),
+				hostname:   values.StringAt(listener, "hostname"),
+			})
+		}
+	}
+	return certs
+}
+
+// checkSharedCertificates warns if cert-manager fills a Secret for one Ingress, while an Ingress for another hostname
+// uses the same Secret.
+func checkSharedCertificates(r *review, certs []certificateRef) []finding.Fault {
+	for _, cert := range certs {
+		if !cert.isForIngress() || !usesCertManager(cert.owner) {
 			continue
 		}
 
-		keys := "gitlab.webservice.ingress.tls.secretName, gitlab.kas.ingress.tls.secretName"
-		if len(servicesOf(r.Rendered.Objects, "gitlab-pages")) > 0 {
-			keys += ", gitlab.gitlab-pages.ingress.tls.secretName"
+		isShared := slices.ContainsFunc(certs, func(other certificateRef) bool {
+			return other.isForIngress() && other.secretName == cert.secretName && other.hostname != cert.hostname
+		})
+		if isShared {
+			return []finding.Fault{sharedCertificateFault(r, cert)}
 		}
-
-		// Without tls.enabled, the pods mount a self-signed CA that is no longer generated.
-		remedy := "give each Ingress its own Secret in " + keys +
-			" and registry.ingress.tls.secretName, and set global.ingress.tls.enabled: true"
-		own := finding.Fix{When: "if you provide this certificate"}
-		origin, named := r.chosen().Naming(c.secret)
-		switch {
-		case !named:
-			origin, _ = r.chosen().
-				At("global.ingress.enabled", "gitlab.webservice.ingress.enabled", "global.ingress.class")
-		case hasChartsIssuer(r, c.by):
-			own.Do = "set global.ingress.configureCertmanager: false instead"
-		default:
-			own.Do = "remove cert-manager's annotation instead"
-		}
-
-		return []finding.Fault{r.warn(
-			finding.NotProvided,
-			"shared certificate",
-			origin,
-			"several Ingresses ask cert-manager to write the same Secret, so only one Ingress gets its certificate",
-			remedy,
-		).
-			WithFix(own)}
 	}
-
 	return nil
 }
 
-// ingressCertificateFault judges a Secret of an Ingress that the user did not name.
-func ingressCertificateFault(r *review, c servedCertificate) (finding.Fault, bool) {
-	routing, _ := r.chosen().At("global.ingress.enabled", "gitlab.webservice.ingress.enabled", "global.ingress.class")
-	selfSigned := strings.HasSuffix(c.secret, "-wildcard-tls")
-	generates, _ := r.Settings.Written("shared-secrets.enabled")
-	pages, hasPages := r.chosen().At("global.pages.enabled")
-	switch {
-	case hasPages && strings.HasSuffix(c.secret, "-pages-tls") && (!isIssued(c.by) || asksChartForWildcard(r, c)):
-		return r.warn(finding.NotProvided, "certificate of Pages", pages, noWildcard,
-			"name your certificate in gitlab.gitlab-pages.ingress.tls.secretName"), true
-	case !selfSigned || isIssued(c.by) || generates == false || turnsOff(r, "global.ingress.configureCertmanager"):
-		return finding.Fault{}, false
+func sharedCertificateFault(r *review, cert certificateRef) finding.Fault {
+	secretPaths := "gitlab.webservice.ingress.tls.secretName, gitlab.kas.ingress.tls.secretName"
+	if len(serviceNames(r.Rendered.Objects, "gitlab-pages")) > 0 {
+		secretPaths += ", gitlab.gitlab-pages.ingress.tls.secretName"
 	}
 
-	return r.warn(finding.NotProvided, "self-signed certificate", routing,
-		"the Ingress gets a self-signed certificate, which runners and Git clients reject",
-		"name your certificate in global.ingress.tls.secretName").
-		Advise("set global.ingress.configureCertmanager: true and certmanager-issuer.email").
-		WithFix(finding.Fix{
-			When: "to keep the self-signed one",
-			Do:   "set global.ingress.configureCertmanager: false",
-		}), true
+	origin, isNamed := r.userValues().Naming(cert.secretName)
+	if !isNamed {
+		origin = ingressOrigin(r)
+	}
+
+	fault := r.warn(warning{
+		code:   finding.NotProvided,
+		id:     "shared certificate",
+		origin: origin,
+		message: "several Ingresses ask cert-manager to write the same Secret, " +
+			"so only one Ingress gets its certificate",
+		// Without tls.enabled, the pods would mount a self-signed CA that is no longer generated.
+		remedy: "give each Ingress its own Secret in " + secretPaths +
+			" and registry.ingress.tls.secretName, and set global.ingress.tls.enabled: true",
+	})
+	if !isNamed {
+		return fault
+	}
+
+	// A user who names the Secret may fill it too, and then does not need cert-manager.
+	disableCertManager := "remove cert-manager's annotation instead"
+	if usesChartIssuer(r, cert.owner) {
+		disableCertManager = "set global.ingress.configureCertmanager: false instead"
+	}
+	return fault.WithFix(finding.Fix{When: "if you provide this certificate", Do: disableCertManager})
 }
 
-// listenerCertificateFault judges a Secret of the release's Gateway that the user did not name.
-func listenerCertificateFault(r *review, c servedCertificate) (finding.Fault, bool) {
-	pages, hasPages := r.chosen().At("global.pages.enabled")
-	if hasPages && c.listener == "pages-web" && asksChartForWildcard(r, c) {
-		return r.warn(finding.NotProvided, "certificate of Pages", pages, noWildcard,
-			"name your certificate in gatewayApiResources.gateway.listeners.pages-web.tls.certificateRefs"), true
+// checkDefaultCertificate checks that a Secret with one of the chart's default names gets a trusted certificate.
+func checkDefaultCertificate(r *review, cert certificateRef) (finding.Fault, bool) {
+	if cert.isForIngress() {
+		return checkIngressCertificate(r, cert)
 	}
-	if isIssued(c.by) || turnsOff(r, "global.gatewayApi.configureCertmanager") {
+	return checkListenerCertificate(r, cert)
+}
+
+func checkIngressCertificate(r *review, cert certificateRef) (finding.Fault, bool) {
+	isForPages := r.isSetByUser("global.pages.enabled") && strings.HasSuffix(cert.secretName, "-pages-tls")
+	isIssued := hasCertificateProvider(cert.owner) && !asksChartIssuerForWildcard(r, cert)
+	if isForPages && !isIssued {
+		return pagesCertificateFault(r, "gitlab.gitlab-pages.ingress.tls.secretName"), true
+	}
+
+	generatesSecrets, _ := r.Settings.Written("shared-secrets.enabled")
+	getsSelfSigned := cert.isSelfSigned() && generatesSecrets != false && !hasCertificateProvider(cert.owner)
+
+	// Disabling the chart's issuer is the way to ask for the self-signed certificate.
+	if !getsSelfSigned || r.isDisabledByUser("global.ingress.configureCertmanager") {
 		return finding.Fault{}, false
 	}
 
-	routing, _ := r.chosen().At("global.gatewayApi.enabled")
-	issue := "set certmanager-issuer.email and global.gatewayApi.configureCertmanager: true"
-	if field := r.Fields.Issuers[routing.Field]; field != "" {
-		issue = "set " + field
+	return r.warn(warning{
+		code:    finding.NotProvided,
+		id:      "self-signed certificate",
+		origin:  ingressOrigin(r),
+		message: "the Ingress gets a self-signed certificate, which runners and Git clients reject",
+		remedy:  "name your certificate in global.ingress.tls.secretName",
+		fixes: []finding.Fix{
+			{Do: "set global.ingress.configureCertmanager: true and certmanager-issuer.email"},
+			{When: "to keep the self-signed one", Do: "set global.ingress.configureCertmanager: false"},
+		},
+	}), true
+}
+
+func checkListenerCertificate(r *review, cert certificateRef) (finding.Fault, bool) {
+	isForPages := r.isSetByUser("global.pages.enabled") && cert.listener == "pages-web"
+	if isForPages && asksChartIssuerForWildcard(r, cert) {
+		return pagesCertificateFault(r, "gatewayApiResources.gateway.listeners.pages-web.tls.certificateRefs"), true
 	}
 
-	return r.warn(finding.NotProvided, "certificate of the Gateway", routing,
-		"nothing issues the certificates of the release's Gateway", issue).
-		WithFix(finding.Fix{
+	// A user who disables the chart's issuer means to create the Secrets.
+	if hasCertificateProvider(cert.owner) || r.isDisabledByUser("global.gatewayApi.configureCertmanager") {
+		return finding.Fault{}, false
+	}
+
+	origin := r.firstUserOrigin("global.gatewayApi.enabled")
+	remedy := "set certmanager-issuer.email and global.gatewayApi.configureCertmanager: true"
+	if issuerField := r.Fields.Issuers[origin.Field]; issuerField != "" {
+		remedy = "set " + issuerField
+	}
+
+	return r.warn(warning{
+		code:    finding.NotProvided,
+		id:      "certificate of the Gateway",
+		origin:  origin,
+		message: "nothing issues the certificates of the release's Gateway",
+		remedy:  remedy,
+		fixes: []finding.Fix{{
 			When: "for certificates of your own",
-			Do: "set global.gatewayApi.configureCertmanager: false and create the Secrets that its listeners name, such as " +
-				r.describe(
-					"Secret",
-					c.secret,
-				),
-		}), true
+			Do: "set global.gatewayApi.configureCertmanager: false and create the Secrets that its listeners name, " +
+				"such as " + r.describeObject("Secret", cert.secretName),
+		}},
+	}), true
 }
 
-const noWildcard = "nothing issues the certificate of Pages, because the chart's issuer cannot get a wildcard"
-
-func asksChartForWildcard(r *review, c servedCertificate) bool {
-	return strings.HasPrefix(c.host, "*") && hasChartsIssuer(r, c.by)
+// pagesCertificateFault asks the user to provide the wildcard certificate of GitLab Pages in the value at secretPath.
+func pagesCertificateFault(r *review, secretPath string) finding.Fault {
+	return r.warn(warning{
+		code:    finding.NotProvided,
+		id:      "certificate of Pages",
+		origin:  r.originOf("global.pages.enabled"),
+		message: "nothing issues the certificate of Pages, because the chart's issuer cannot get a wildcard",
+		remedy:  "name your certificate in " + secretPath,
+	})
 }
 
-// turnsOff reports whether the user has written false. To turn the chart's issuer off is how one asks for the chart's
-// other certificates.
-func turnsOff(r *review, path string) bool {
-	_, written := r.chosen().At(path)
-	value, _ := r.Settings.Written(path)
-	return written && value == false
+// ingressOrigin returns the value with which the user asked for an Ingress.
+func ingressOrigin(r *review) values.Origin {
+	return r.firstUserOrigin("global.ingress.enabled", "gitlab.webservice.ingress.enabled", "global.ingress.class")
 }
 
-// hasChartsIssuer reports whether an object asks one of the chart's own issuers, which answer only HTTP-01 challenges.
-func hasChartsIssuer(r *review, o *unstructured.Unstructured) bool {
-	issuer := values.StringAt(o.Object, "metadata", "annotations", "cert-manager.io/issuer")
-	_, named := r.chosen().Naming(issuer)
-	return !named && (issuer == r.Key.Name+"-issuer" || issuer == r.Key.Name+"-gw-issuer")
+// asksChartIssuerForWildcard reports whether a wildcard certificate is requested from one of the chart's issuers.
+// That fails, because they answer only HTTP-01 challenges.
+func asksChartIssuerForWildcard(r *review, cert certificateRef) bool {
+	return strings.HasPrefix(cert.hostname, "*") && usesChartIssuer(r, cert.owner)
 }
 
-// isIssued reports whether an annotation makes cert-manager, an ingress controller or a cloud's load balancer provide
-// the certificate.
-func isIssued(o *unstructured.Unstructured) bool {
-	annotations, _ := values.At(o.Object, "metadata", "annotations").(map[string]any)
+// usesChartIssuer reports whether an Ingress or Gateway names a cert-manager Issuer that the chart creates.
+func usesChartIssuer(r *review, obj *unstructured.Unstructured) bool {
+	issuer := values.StringAt(obj.Object, "metadata", "annotations", annotationIssuer)
+	hasDefaultName := issuer == r.Key.Name+"-issuer" || issuer == r.Key.Name+"-gw-issuer"
+	return hasDefaultName && !r.isNamedByUser(issuer)
+}
+
+func usesCertManager(obj *unstructured.Unstructured) bool {
+	annotations, _ := values.At(obj.Object, "metadata", "annotations").(map[string]any)
+	return annotations[annotationIssuer] != nil || annotations[annotationClusterIssuer] != nil
+}
+
+// hasCertificateProvider reports whether an annotation makes cert-manager, an ingress controller or a cloud load
+// balancer provide the certificate of an Ingress or Gateway.
+func hasCertificateProvider(obj *unstructured.Unstructured) bool {
+	const awsLoadBalancerPrefix = "alb.ingress.kubernetes.io/"
+	providerAnnotations := []string{
+		annotationIssuer,
+		annotationClusterIssuer,
+		"kubernetes.io/tls-acme",
+		"networking.gke.io/managed-certificates",
+		"ingress.gcp.kubernetes.io/pre-shared-cert",
+		"appgw.ingress.kubernetes.io/appgw-ssl-certificate",
+		"traefik.ingress.kubernetes.io/router.tls.certresolver",
+	}
+
+	annotations, _ := values.At(obj.Object, "metadata", "annotations").(map[string]any)
 	for key := range annotations {
-		if strings.HasPrefix(key, "alb.ingress.kubernetes.io/") || slices.Contains([]string{
-			"cert-manager.io/issuer",
-			"cert-manager.io/cluster-issuer",
-			"kubernetes.io/tls-acme",
-			"networking.gke.io/managed-certificates",
-			"ingress.gcp.kubernetes.io/pre-shared-cert",
-			"appgw.ingress.kubernetes.io/appgw-ssl-certificate",
-			"traefik.ingress.kubernetes.io/router.tls.certresolver",
-		}, key) {
+		if strings.HasPrefix(key, awsLoadBalancerPrefix) || slices.Contains(providerAnnotations, key) {
 			return true
 		}
 	}
 	return false
-}
-
-func servedCertificates(r *review) []servedCertificate {
-	var out []servedCertificate
-	for _, o := range r.Rendered.Objects {
-		switch {
-		case o.GetKind() == "Ingress" && !isUnserved(r, o):
-			var host string
-			if rules := values.MapsAt(o.Object, "spec", "rules"); len(rules) > 0 {
-				host = values.StringAt(rules[0], "host")
-			}
-			for _, tls := range values.MapsAt(o.Object, "spec", "tls") {
-				out = append(out, servedCertificate{by: o, secret: values.StringAt(tls, "secretName"), host: host})
-			}
-		case isGateway(o):
-			for _, listener := range values.MapsAt(o.Object, "spec", "listeners") {
-				for _, ref := range values.MapsAt(listener, "tls", "certificateRefs") {
-					out = append(out, servedCertificate{
-						by:       o,
-						secret:   values.StringAt(ref, "name"),
-						listener: values.StringAt(listener, "name"),
-						host:     values.StringAt(listener, "hostname"),
-					})
-				}
-			}
-		}
-	}
-
-	return slices.DeleteFunc(out[:min(len(out), maxLookups)], func(c servedCertificate) bool { return c.secret == "" })
 }

@@ -1,5 +1,8 @@
-// Package gitlabchart has the rules about GitLab's chart, whatever installs it. The operator and the checker each build
-// an Input, and run the table in checks.go.
+// Package gitlabchart checks a release of GitLab's Helm chart for mistakes that Helm and Kubernetes accept, such as a
+// hostname without a route, a downgrade, or a change that detaches GitLab from its database.
+//
+// The same checks apply whether the operator, Flux, Argo CD or Helm installs the chart. The caller describes the
+// release in an Input and passes it to Check.
 package gitlabchart
 
 import (
@@ -8,88 +11,104 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// Stage is a group of checks that read the same parts of an Input. A caller runs each stage once it has those parts, so
-// that a webhook can refuse values without a render.
+// Stage is a group of checks that read the same parts of an Input. A caller runs each stage as soon as it has those
+// parts, so that the webhook can refuse bad values without rendering the chart.
 type Stage int
 
 const (
-	// OfValues reads the values.
+	// OfValues checks the chart values alone.
 	OfValues Stage = iota
-	// OfVersions also reads the versions of Previous.
+	// OfVersions compares the chart and GitLab versions with the versions in Input.Previous.
 	OfVersions
-	// OfObjects reads the rendered objects.
+	// OfObjects checks the rendered objects.
 	OfObjects
-	// OfSurroundings also reads the Surroundings.
+	// OfSurroundings checks the rendered objects against Input.Surroundings, such as the Secrets that pods mount.
 	OfSurroundings
-	// OfAddresses is like OfSurroundings. A release that runs in spite of its findings may have routes that no check
-	// sees.
+	// OfAddresses checks that GitLab's public addresses work. It reads the same input as OfSurroundings, but is a
+	// separate stage because a release that already runs despite these findings may have routes that no check sees.
 	OfAddresses
-	// OfChange reads all of the Input.
+	// OfChange checks that a change takes no data, server or Gateway away. It reads the whole Input.
 	OfChange
-	// OfUpgrade compares a later chart with Previous.Running.
+	// OfUpgrade compares the routes of a newer chart with the routes of the running chart.
 	OfUpgrade
 )
 
-// check is one row of the table.
-type check struct {
-	stage Stage
-	run   func(*review) []finding.Fault
-	// needs is nil for a check that always runs.
-	needs func(*review) bool
-}
+// Check runs the checks of the given stages and returns their findings, in the order of allChecks.
+func Check(input Input, stages ...Stage) []finding.Fault {
+	r := newReview(input)
 
-func checks() []check {
-	return []check{
-		{OfValues, hostFaults, nil},
-		{OfValues, bundledServerFaults, nil},
-		{OfValues, settingFaults, nil},
-		{OfValues, jobSuffixFaults, nil},
-		{OfVersions, versionFaults, nil},
-		{OfVersions, requiredStopFaults, replacesRelease},
-		{OfObjects, notUnderstoodFaults, isRendered},
-		{OfObjects, notProvidedFaults, isFullyRendered},
-		{OfSurroundings, hostnameFaults, isFullyRendered},
-		{OfSurroundings, mountFaults, isFullyRendered},
-		{OfSurroundings, poolerFaults, isFullyRendered},
-		{OfSurroundings, imageFaults, isRendered},
-		{OfSurroundings, minorFaults, nil},
-		{OfAddresses, addressFaults, isFullyRendered},
-		{OfChange, dataFaults, isRendered},
-		{OfChange, removedServerFaults, replacesRelease},
-		{OfChange, prunedGatewayFaults, replacesRelease},
-		{OfChange, externalGitalyFaults, nil},
-		{OfUpgrade, lostRouteFaults, isRendered},
-		{OfUpgrade, lostIngressFaults, isRendered},
-	}
-}
-
-// Check runs the checks of some stages.
-func Check(in Input, stages ...Stage) []finding.Fault {
-	place := review{
-		Installer:    in.Installer,
-		Surroundings: in.Surroundings.withDefaults(),
-		Previous:     in.Previous.withDefaults(),
-		Files:        in.Files,
-	}
-	r := place.with(in.Current)
-	var out []finding.Fault
-	for _, c := range checks() {
-		if slices.Contains(stages, c.stage) && (c.needs == nil || c.needs(r)) {
-			out = append(out, c.run(r)...)
+	var faults []finding.Fault
+	for _, check := range allChecks() {
+		if !slices.Contains(stages, check.stage) {
+			continue
+		}
+		if check.onlyIf == nil || check.onlyIf(r) {
+			faults = append(faults, check.run(r)...)
 		}
 	}
-	return out
+	return faults
 }
 
-func isRendered(r *review) bool { return r.Rendered != nil }
+// stagedCheck is a check together with the conditions under which it runs.
+type stagedCheck struct {
+	stage Stage
+	run   func(*review) []finding.Fault
+	// onlyIf is an optional precondition, so that run does not have to test for missing input.
+	onlyIf func(*review) bool
+}
 
-// isFullyRendered is for the checks that report something as missing. Unknown values may provide anything.
-func isFullyRendered(r *review) bool { return isRendered(r) && !r.Incomplete }
+// allChecks lists every check of the package. A new check needs a row here.
+func allChecks() []stagedCheck {
+	return []stagedCheck{
+		{stage: OfValues, run: checkHosts},
+		{stage: OfValues, run: checkBundledServers},
+		{stage: OfValues, run: checkSettings},
+		{stage: OfValues, run: checkJobNameSuffix},
 
-func replacesRelease(r *review) bool { return isRendered(r) && r.Previous.Version != "" }
+		{stage: OfVersions, run: checkGitLabVersions},
+		{stage: OfVersions, run: checkRequiredStop, onlyIf: isRenderedUpdate},
 
-func settingFaults(r *review) []finding.Fault { return r.Settings.Check(r.Incomplete) }
+		{stage: OfObjects, run: checkChartLayout, onlyIf: isRendered},
+		{stage: OfObjects, run: checkPodDependencies, onlyIf: isFullyRendered},
 
-func notProvidedFaults(r *review) []finding.Fault {
-	return r.Files.NotProvided(r.Rendered.WithHooks(), r.Key, r.chosen(), r.Fields.Spec)
+		{stage: OfSurroundings, run: checkHostnameRoute, onlyIf: isFullyRendered},
+		{stage: OfSurroundings, run: checkMountedSecrets, onlyIf: isFullyRendered},
+		{stage: OfSurroundings, run: checkBackupThroughPooler, onlyIf: isFullyRendered},
+		{stage: OfSurroundings, run: checkPinnedImages, onlyIf: isRendered},
+		{stage: OfSurroundings, run: checkMaintainedMinor},
+
+		{stage: OfAddresses, run: checkAddresses, onlyIf: isFullyRendered},
+
+		{stage: OfChange, run: checkDataLocations, onlyIf: isRendered},
+		{stage: OfChange, run: checkRemovedServers, onlyIf: isRenderedUpdate},
+		{stage: OfChange, run: checkPrunedGateways, onlyIf: isRenderedUpdate},
+		{stage: OfChange, run: checkExternalGitaly},
+
+		{stage: OfUpgrade, run: checkLostRoutes, onlyIf: isRendered},
+		{stage: OfUpgrade, run: checkLostIngress, onlyIf: isRendered},
+	}
+}
+
+func isRendered(r *review) bool {
+	return r.Rendered != nil
+}
+
+// isFullyRendered guards the checks that report something as missing, which unread values could still provide.
+func isFullyRendered(r *review) bool {
+	return isRendered(r) && !r.Incomplete
+}
+
+// isRenderedUpdate guards the checks that compare the rendered objects with an existing release.
+func isRenderedUpdate(r *review) bool {
+	return isRendered(r) && r.Previous.Version != ""
+}
+
+// checkSettings reports values that the chart accepts but GitLab cannot use, such as an unknown time zone.
+func checkSettings(r *review) []finding.Fault {
+	return r.Settings.Check(r.Incomplete)
+}
+
+// checkPodDependencies reports the servers and stores that pods use by default although nothing provides them.
+func checkPodDependencies(r *review) []finding.Fault {
+	return r.Files.NotProvided(r.Rendered.WithHooks(), r.Key, r.userValues(), r.Fields.Spec)
 }

@@ -8,110 +8,139 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// dataFaults keeps a change from separating GitLab from its data.
-func dataFaults(r *review) []finding.Fault {
+// checkDataLocations reports a change that detaches GitLab from its data, such as a renamed bucket.
+//
+// It compares bindings, which say where a release keeps its data: databases, buckets and encryption keys. The old
+// bindings come from a render of the previous revision or, without one, from the record that the operator keeps.
+func checkDataLocations(r *review) []finding.Fault {
 	recorded, err := r.Previous.Bindings()
 	if err != nil {
-		return notCompared(
-			"the live objects could not be read, so changes to databases, stores and keys are not checked",
+		const message = "the live objects could not be read, so changes to databases, stores and keys are not checked"
+		return notCompared(message)
+	}
+	hasRecord := len(recorded.Places) > 0
+
+	// Most updates match the record, which saves rendering the previous revision.
+	desired := r.readBindings(r.Revision)
+	changesFromRecord := binding.Compare(recorded, desired)
+	if hasRecord && len(changesFromRecord) == 0 && len(desired.Unread) == 0 {
+		return nil
+	}
+
+	var previous Revision
+	if r.Previous.Version != "" {
+		previous = r.Previous.Edited()
+	}
+
+	if previous.Rendered != nil {
+		// Report only the changes of this edit, and allow a return to the recorded location. The user can then undo
+		// a blocked edit, or make unrelated edits while it is blocked.
+		before := r.readBindings(previous)
+		changes := slices.DeleteFunc(binding.Compare(before, desired), recorded.Restores)
+		baseline := dataBaseline{revision: previous, hasRecord: hasRecord}
+		return slices.Concat(
+			baseline.reportChanges(r, changes),
+			binding.NotRead(before, desired, r.Fields.Spec),
+			checkPreviousChartLayout(r, previous),
 		)
 	}
 
-	next := r.bindingsOf(r.Revision)
-	known := len(recorded.Places) > 0
-	changes := binding.Compare(recorded, next)
-	if known && len(changes) == 0 && len(next.Unread) == 0 {
-		return nil // Most updates, and they need no second render.
+	if !hasRecord || r.Incomplete {
+		return nil
 	}
 
-	var old Revision
-	if r.Previous.Version != "" {
-		old = r.Previous.Edited()
-	}
-
-	switch {
-	case old.Rendered != nil:
-		// An edit that is blocked can be undone, and other edits stay possible beside it.
-		before := r.bindingsOf(old)
-		found := bindingFaults(r, slices.DeleteFunc(binding.Compare(before, next), recorded.Restores), old, known)
-		return slices.Concat(found, binding.NotRead(before, next, r.Fields.Spec), previousNotUnderstoodFaults(r, old))
-	case known && !r.Incomplete:
-		found := bindingFaults(r, changes, Revision{Hidden: r.Audience == AnyCaller}, known)
-		return append(found, binding.NotRead(recorded, next, r.Fields.Spec)...)
-	}
-
-	return nil
+	// The values behind the record are unknown, so treat them as hidden from a caller of the webhook.
+	baseline := dataBaseline{revision: Revision{Hidden: r.Audience == AnyCaller}, hasRecord: true}
+	faults := baseline.reportChanges(r, changesFromRecord)
+	return append(faults, binding.NotRead(recorded, desired, r.Fields.Spec)...)
 }
 
-// bindingFaults words changes as the audience may read them. Recorded says that the old places are on record.
-func bindingFaults(r *review, changes []binding.Change, old Revision, recorded bool) []finding.Fault {
-	hidden := r.Hidden || old.Hidden
+// dataBaseline describes where the old bindings of a comparison come from.
+type dataBaseline struct {
+	// revision is the previous revision. It has no values if only the record is available.
+	revision Revision
+	// hasRecord is true if the old locations are recorded, and so do not depend on values that could not be read.
+	hasRecord bool
+}
+
+// reportChanges turns changed bindings into findings that reveal no hidden values.
+func (b dataBaseline) reportChanges(r *review, changes []binding.Change) []finding.Fault {
+	hasHiddenValues := r.Hidden || b.revision.Hidden
 	return binding.Faults(changes, binding.Context{
-		Before:     old.Effective,
+		Before:     b.revision.Effective,
 		After:      r.Effective,
 		Field:      r.Fields.Spec,
-		Hidden:     hidden,
+		Hidden:     hasHiddenValues,
 		Accepted:   r.Annotations[binding.AnnotationAccept],
 		AcceptedBy: r.AcceptedBy,
-		// A caller of the webhook could make a template put a hidden value where its digest is taken.
-		NoDigest: hidden && r.Audience == AnyCaller,
-		Lower: func(f finding.Fault, changes []binding.Change, edited values.Leaf) finding.Fault {
-			return lowerUncertainMove(r, old, f, dataMove{changes: changes, edited: edited, recorded: recorded})
+		// A caller of the webhook could use a template to get the digest of a hidden value.
+		NoDigest: hasHiddenValues && r.Audience == AnyCaller,
+		Lower: func(fault finding.Fault, changes []binding.Change, edited values.Leaf) finding.Fault {
+			return b.lowerIfUncertain(r, fault, dataMove{changes: changes, edited: edited})
 		},
 	})
 }
 
-// dataMove is the subject of one DataDetached error.
+// dataMove is the group of changed bindings that one DataDetached error reports.
 type dataMove struct {
 	changes []binding.Change
-	// edited is the value behind the changes. Its path is nil if none is found.
+	// edited is the value that causes the changes. Its path is nil if no such value was found.
 	edited values.Leaf
-	// recorded says that the old places are on record, so that they do not depend on unknown values.
-	recorded bool
 }
 
-// decidingValues returns the values of a revision that can prevent the move.
-func (m dataMove) decidingValues(r Revision) []values.Path {
-	if m.recorded {
-		return []values.Path{m.edited.Path}
+// lowerIfUncertain turns the error about a move into a warning if an unknown value can keep the data where it is.
+func (b dataBaseline) lowerIfUncertain(r *review, fault finding.Fault, move dataMove) finding.Fault {
+	paths := b.preventingValues(r.Revision, move)
+	if r.Unknown.CanSet(paths...) {
+		return r.lowerIfUnknown(fault, paths...)
 	}
 
-	paths := r.pathsOf(m.changes[0].Kind.ValuesBeside(m.edited))
-	if m.edited.Path != nil {
-		paths = append(paths, m.edited.Path)
+	for _, change := range move.changes {
+		fields := slices.Concat(change.From.Fields(), change.To.Fields())
+		if slices.ContainsFunc(fields, r.isPlaceholder) {
+			return fault.Lower(finding.Unless("a value that only the cluster knows prevents it"))
+		}
 	}
 
+	if !b.hasRecord && b.revision.Unknown.CanSet(b.preventingValues(b.revision, move)...) {
+		return fault.Lower(finding.Because("values that were not read may already have this setting"))
+	}
+	return fault
+}
+
+// preventingValues returns the paths of the values that can cancel a move. For example, turning off
+// global.minio.enabled moves no images if registry.storage is set.
+func (b dataBaseline) preventingValues(revision Revision, move dataMove) []values.Path {
+	if b.hasRecord {
+		return []values.Path{move.edited.Path}
+	}
+
+	kind := move.changes[0].Kind
+	paths := revision.resolvePaths(kind.ValuesBeside(move.edited))
+	if move.edited.Path != nil {
+		paths = append(paths, move.edited.Path)
+	}
 	return paths
 }
 
-// lowerUncertainMove turns the error of a move into a warning if an unknown value can prevent that move.
-func lowerUncertainMove(r *review, old Revision, f finding.Fault, move dataMove) finding.Fault {
-	deciding := move.decidingValues(r.Revision)
-	hasPlaceholder := slices.ContainsFunc(move.changes, func(c binding.Change) bool {
-		return slices.ContainsFunc(append(c.From.Fields(), c.To.Fields()...), r.isPlaceholder)
-	})
-
-	switch {
-	case r.Unknown.CanSet(deciding...):
-		return r.lowerIfUnknown(f, deciding...)
-	case hasPlaceholder:
-		return f.Lower(finding.Unless("a value that only the cluster knows prevents it"))
-	case !move.recorded && old.Unknown.CanSet(move.decidingValues(old)...):
-		return f.Lower(finding.Because("values that were not read may already have this setting"))
-	}
-
-	return f
+// readBindings returns where a rendered revision keeps its data.
+func (r *review) readBindings(revision Revision) binding.Set {
+	return r.Files.Read(revision.Rendered.WithHooks(), revision.Key.Namespace, revision.Settings.Value)
 }
 
-// previousBindings returns where the data of the running release is.
-func previousBindings(r *review) (binding.Set, error) {
+// readPreviousBindings returns where the running release keeps its data, or an empty set if that is unknown.
+func (r *review) readPreviousBindings() (binding.Set, error) {
 	recorded, err := r.Previous.Bindings()
 	if err != nil || len(recorded.Places) > 0 {
 		return recorded, err
 	}
-	old := r.Previous.Edited()
-	if old.Rendered == nil || (old.Incomplete && r.Operator) { // The operator checks again once it has all values.
+
+	previous := r.Previous.Edited()
+	if previous.Rendered == nil {
 		return binding.Set{}, nil
 	}
-	return r.bindingsOf(old), nil
+	if previous.Incomplete && r.Operator {
+		return binding.Set{}, nil // The operator checks again once it has all values.
+	}
+	return r.readBindings(previous), nil
 }

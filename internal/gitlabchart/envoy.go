@@ -12,155 +12,169 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// firstToConfigureEnvoy is the first chart that renders Envoy Gateway's policies without the bundled controller.
-const firstToConfigureEnvoy = "10.4.0-0"
+const (
+	// groupEnvoy is the API group of Envoy Gateway's policies, and the prefix of its controller name.
+	groupEnvoy = "gateway.envoyproxy.io"
+	// firstChartWithConfigureEnvoy is the first chart that can render those policies without the bundled controller.
+	firstChartWithConfigureEnvoy = "10.4.0-0"
+)
 
-// askedPolicy is a policy of Envoy Gateway that the chart renders for a value.
-type askedPolicy struct {
-	value, kind string
-	// mark is a dotted path in the spec of a policy that does the same. Without one, any policy of the kind does.
-	mark string
-	// effect is what is lost without it.
-	effect string
+// checkEnvoyFeatures warns about chart values that have no effect because their Envoy Gateway policy is missing.
+// For example, a securityPolicySpec protects nothing unless the chart or the user creates a SecurityPolicy.
+func checkEnvoyFeatures(r *review) []finding.Fault {
+	gateways := parentGateways(r, r.Rendered.Objects)
+	if len(gateways) == 0 {
+		return nil
+	}
+	gateway := gateways[0]
+
+	var faults []finding.Fault
+	for _, feature := range envoyFeatures() {
+		if !feature.isRequested(r) {
+			continue
+		}
+		if feature.worksWithOtherControllers && !isServedByEnvoy(r, resolveGateway(r, gateway)) {
+			continue
+		}
+		if feature.hasPolicy(r, gateway) {
+			continue
+		}
+
+		remedy := "create that " + feature.policyKind + " yourself"
+		if canConfigureEnvoy(r, gateway) {
+			remedy = configureEnvoyRemedy(r)
+		}
+
+		faults = append(faults, r.warn(warning{
+			code:    finding.NotProvided,
+			id:      feature.valuePath,
+			origin:  r.originOf(feature.valuePath),
+			message: "the chart's " + feature.policyKind + " for this value is not rendered, so " + feature.consequence,
+			remedy:  remedy,
+		}))
+	}
+	return faults
 }
 
-func askedPolicies() []askedPolicy {
-	return []askedPolicy{
-		{"gatewayApiResources.envoy.securityPolicySpec", "SecurityPolicy", "", "these rules protect nothing"},
+// envoyFeature is a feature that the chart implements with a policy of Envoy Gateway.
+type envoyFeature struct {
+	// valuePath is the chart value that requests the feature.
+	valuePath  string
+	policyKind string
+	// policyField is the field in the policy's spec that implements the feature. If it is nil, any policy counts.
+	policyField values.Path
+	// consequence tells the user the effect of the missing policy.
+	consequence string
+	// worksWithOtherControllers is true if the policy is needed only when Envoy Gateway serves the Gateway.
+	worksWithOtherControllers bool
+}
+
+func envoyFeatures() []envoyFeature {
+	return []envoyFeature{
 		{
-			"gatewayApiResources.envoy.clientTrafficPolicySpec",
-			"ClientTrafficPolicy",
-			"",
-			"these settings have no effect",
+			valuePath:   "gatewayApiResources.envoy.securityPolicySpec",
+			policyKind:  "SecurityPolicy",
+			consequence: "these rules protect nothing",
 		},
-		{"global.shell.tcp.proxyProtocol", "BackendTrafficPolicy", "proxyProtocol",
-			"Envoy Gateway sends gitlab-shell no PROXY header"},
-		{"global.appConfig.smartcard.enabled", "ClientTrafficPolicy", "tls.clientValidation",
-			"Envoy Gateway asks for no client certificate"},
-		{"global.geo.gatewayApi.additionalHostname", "ClientTrafficPolicy", "path",
-			"Envoy Gateway redirects API paths with %2F on that hostname"},
+		{
+			valuePath:   "gatewayApiResources.envoy.clientTrafficPolicySpec",
+			policyKind:  "ClientTrafficPolicy",
+			consequence: "these settings have no effect",
+		},
+		{
+			valuePath:                 "global.shell.tcp.proxyProtocol",
+			policyKind:                "BackendTrafficPolicy",
+			policyField:               values.Path{"proxyProtocol"},
+			consequence:               "Envoy Gateway sends gitlab-shell no PROXY header",
+			worksWithOtherControllers: true,
+		},
+		{
+			valuePath:                 "global.appConfig.smartcard.enabled",
+			policyKind:                "ClientTrafficPolicy",
+			policyField:               values.Path{"tls", "clientValidation"},
+			consequence:               "Envoy Gateway asks for no client certificate",
+			worksWithOtherControllers: true,
+		},
+		{
+			valuePath:                 "global.geo.gatewayApi.additionalHostname",
+			policyKind:                "ClientTrafficPolicy",
+			policyField:               values.Path{"path"},
+			consequence:               "Envoy Gateway redirects API paths with %2F on that hostname",
+			worksWithOtherControllers: true,
+		},
 	}
 }
 
-// askedPolicyFaults warns of values for a policy that is neither rendered nor beside the release.
-func askedPolicyFaults(r *review) []finding.Fault {
-	parents := parentsOf(r, r.Rendered.Objects)
-	var out []finding.Fault
-	for _, asked := range askedPolicies() {
-		origin, written := r.chosen().At(asked.value)
-		value, _ := r.Settings.Written(asked.value)
-		table, isTable := value.(map[string]any)
-		if !written || value == false || (isTable && len(table) == 0) || len(parents) == 0 {
-			continue
-		}
-		// Smartcards, Geo and the PROXY protocol also work with other controllers.
-		if !strings.Contains(asked.value, ".envoy.") && !isServedByEnvoy(r, gatewayOf(r, parents[0])) {
-			continue
-		}
-
-		kind := schema.GroupKind{Group: groupEnvoy, Kind: asked.kind}
-		namespace := r.Key.Namespace
-		if r.Audience == FileOwner {
-			namespace = parents[0].namespace
-		}
-
-		own, _ := r.List(namespace, kind)
-		if slices.ContainsFunc(slices.Concat(own, r.Rendered.Objects), func(o *unstructured.Unstructured) bool {
-			return o.GroupVersionKind().GroupKind() == kind &&
-				(asked.mark == "" || values.At(o.Object["spec"], strings.Split(asked.mark, ".")...) != nil)
-		}) {
-			continue
-		}
-
-		remedy := "create that " + asked.kind + " yourself"
-		if !versioning.Older(r.Version, firstToConfigureEnvoy) && parents[0].namespace == r.Key.Namespace {
-			remedy = remedyConfigureEnvoy(r)
-		}
-
-		out = append(out, r.warn(finding.NotProvided, asked.value, origin,
-			"the chart's "+asked.kind+" for this value is not rendered, so "+asked.effect, remedy))
+// isRequested reports whether the user has set the feature's value to something other than false or an empty map.
+func (f envoyFeature) isRequested(r *review) bool {
+	if !r.isSetByUser(f.valuePath) {
+		return false
 	}
 
-	return out
+	value, _ := r.Settings.Written(f.valuePath)
+	if spec, isMap := value.(map[string]any); isMap {
+		return len(spec) > 0
+	}
+	return value != false
 }
 
-// envoyFaults warns of a route to webservice through Envoy Gateway, unless the policy that applies to it keeps escaped
-// slashes.
-func envoyFaults(r *review) []finding.Fault {
-	kind := schema.GroupKind{Group: groupEnvoy, Kind: "ClientTrafficPolicy"}
-	rendered := slices.DeleteFunc(slices.Clone(r.Rendered.Objects), func(o *unstructured.Unstructured) bool {
-		return o.GroupVersionKind().GroupKind() != kind
-	})
-	for _, named := range parentsOf(r, webRoutes(r)) {
-		gateway := gatewayOf(r, named)
-		if !isServedByEnvoy(r, gateway) {
-			continue
-		}
-
-		policies, known := r.List(named.namespace, kind)
-		if !known {
-			continue
-		}
-
-		remedy := "create a ClientTrafficPolicy for the Gateway with path.escapedSlashesAction: KeepUnchanged, " +
-			"and the other policies that 'portcullis explain NotProvided' links to"
-		if named.namespace == r.Key.Namespace {
-			policies = append(policies, rendered...)
-			if !versioning.Older(r.Version, firstToConfigureEnvoy) && len(rendered) == 0 {
-				remedy = remedyConfigureEnvoy(r)
-			}
-		}
-
-		for _, listener := range webListeners(r, gateway) {
-			switch winners := winningPolicies(policies, gateway, listener); {
-			case len(winners) == 0:
-				return []finding.Fault{r.warn(finding.NotProvided, "Envoy's policies", gatewayOrigin(r),
-					"the chart's traffic policies are not rendered, and without a ClientTrafficPolicy, "+
-						"Envoy Gateway redirects API paths with %2F, and GitLab answers 404", remedy)}
-			case slices.ContainsFunc(winners, unescapesSlashes):
-				return []finding.Fault{r.warn(finding.NotProvided, "Envoy's policies", gatewayOrigin(r),
-					"Envoy Gateway applies only one ClientTrafficPolicy to GitLab's listener, "+
-						"and one that can win redirects API paths with %2F, so GitLab answers 404",
-					"set path.escapedSlashesAction: KeepUnchanged in each policy of that listener or, if it has none, "+
-						"in each of the Gateway")}
-			}
-		}
+// hasPolicy reports whether the release or the user provides a policy that implements the feature.
+func (f envoyFeature) hasPolicy(r *review, gateway gatewayRef) bool {
+	// In a cluster, the readers of the finding may have no access to other namespaces.
+	namespace := r.Key.Namespace
+	if r.Audience == FileOwner {
+		namespace = gateway.namespace
 	}
 
-	return nil
-}
-
-// gatewayOf returns the Gateway that a route names, or nil if it is not known.
-func gatewayOf(r *review, named parent) *unstructured.Unstructured {
-	gateway := findRendered(r, "Gateway", named.name)
-	if gateway == nil || named.namespace != r.Key.Namespace {
-		return r.Get("Gateway", named.namespace, named.name)
+	kind := schema.GroupKind{Group: groupEnvoy, Kind: f.policyKind}
+	userPolicies, _ := r.Surroundings.List(namespace, kind)
+	for _, obj := range slices.Concat(userPolicies, r.Rendered.Objects) {
+		if obj.GroupVersionKind().GroupKind() != kind {
+			continue
+		}
+		if f.policyField == nil || values.At(obj.Object["spec"], f.policyField...) != nil {
+			return true
+		}
 	}
-	return gateway
+	return false
 }
 
-// isServedByEnvoy goes by the controller of the Gateway's class. Where the class cannot be read, only its usual names
-// tell.
+// isServedByEnvoy reports whether Envoy Gateway is the controller of a Gateway's class. The Gateway may be nil.
 func isServedByEnvoy(r *review, gateway *unstructured.Unstructured) bool {
 	if gateway == nil {
 		return false
 	}
 
-	name := values.StringAt(gateway.Object, "spec", "gatewayClassName")
-	class := findRendered(r, "GatewayClass", name)
+	className := values.StringAt(gateway.Object, "spec", "gatewayClassName")
+	class := findGatewayAPIObject(r.Rendered.Objects, "GatewayClass", className)
 	if class == nil {
-		class = r.Get("GatewayClass", "", name)
+		class = r.Surroundings.Get("GatewayClass", "", className)
 	}
-	if class == nil {
-		// An adopted release keeps the policies that Helm created with the chart's own class.
-		bundled := name == "gitlab-gw" && !r.Adopts
-		return r.Audience == FileOwner && (bundled || name == "eg" || name == "envoy" || name == "envoy-gateway")
+	if class != nil {
+		controllerName := values.StringAt(class.Object, "spec", "controllerName")
+		return strings.HasPrefix(controllerName, groupEnvoy+"/")
 	}
 
-	return strings.HasPrefix(values.StringAt(class.Object, "spec", "controllerName"), groupEnvoy+"/")
+	// A repository need not contain the GatewayClass, so there the usual names decide.
+	if r.Audience != FileOwner {
+		return false
+	}
+	switch className {
+	case "eg", "envoy", "envoy-gateway":
+		return true
+	case "gitlab-gw":
+		// This is the chart's own class. An adopted release keeps the policies that Helm created with it.
+		return !r.Adopts
+	}
+	return false
 }
 
-func remedyConfigureEnvoy(r *review) string {
+// canConfigureEnvoy reports whether global.gatewayApi.configureEnvoy would give the Gateway the chart's policies.
+func canConfigureEnvoy(r *review, gateway gatewayRef) bool {
+	return gateway.namespace == r.Key.Namespace && !versioning.Older(r.Version, firstChartWithConfigureEnvoy)
+}
+
+func configureEnvoyRemedy(r *review) string {
 	remedy := "set global.gatewayApi.configureEnvoy: true"
 	if r.Operator {
 		remedy += ", or configureEnvoy: true in " + r.Fields.Networking

@@ -9,42 +9,57 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 )
 
-// GitalyKeptAheadFix is for users who upgrade their external Gitaly without being asked.
+// The fixes in this file tell a user how to accept a finding about something that is intended. Depending on the tool
+// that installs the chart, that takes a field, an annotation or an entry in the CLI's configuration file.
+
+// GitalyKeptAheadFix tells users of an external Gitaly how to stop the operator from waiting for their approval
+// before each minor upgrade.
 func GitalyKeptAheadFix() finding.Fix {
-	return finding.Fix{When: "if you always upgrade Gitaly in time", Do: "set spec.upgrade.externalGitalyKeptAhead"}
-}
-
-// IgnoreFix says how a user of the CLI accepts a finding under a condition.
-func IgnoreFix(when string, code finding.Code) finding.Fix {
-	return ignoreFixWith(when, "code: "+string(code))
-}
-
-func ignoreFixWith(when, fields string) finding.Fix {
 	return finding.Fix{
-		When: when,
+		When: "if you always upgrade Gitaly in time",
+		Do:   "set spec.upgrade.externalGitalyKeptAhead",
+	}
+}
+
+// IgnoreFix tells a user of the CLI how to ignore a finding code. The condition says when that is safe, such as
+// "if the base revision never ran".
+func IgnoreFix(condition string, code finding.Code) finding.Fix {
+	return ignoreEntryFix(condition, "code: "+string(code))
+}
+
+// ignoreEntryFix offers an ignore entry to copy. The selector holds its YAML fields, as in "code: NoRoute, route: ssh".
+func ignoreEntryFix(condition, selector string) finding.Fix {
+	return finding.Fix{
+		When: condition,
 		Do:   `add this to "ignores" in .portcullis.yaml (a new file starts with "version: 1"):`,
-		Copy: "{" + fields + ", reason: REASON}",
+		Copy: "{" + selector + ", reason: REASON}",
 	}
 }
 
-// externalRouteFix says how to add an entry to AnnotationExternalRoutes without losing those that it has.
-// An installer without annotations gets an ignore for that one route.
-func (i Installer) externalRouteFix(when string, code finding.Code, entry string) finding.Fix {
-	if i.Kind == "" {
-		return ignoreFixWith(when, fmt.Sprintf("code: %s, route: %s", code, entry))
+// externalRouteFix tells the user how to declare that a route, such as "ssh", is provided outside the release.
+func (i Installer) externalRouteFix(condition string, code finding.Code, routeName string) finding.Fix {
+	canAnnotate := i.Kind != ""
+	if !canAnnotate {
+		return ignoreEntryFix(condition, fmt.Sprintf("code: %s, route: %s", code, routeName))
 	}
 
-	entries := slices.DeleteFunc(RouteNames(), func(known string) bool {
-		return known != entry && !slices.Contains(ExternalRoutes(i.Annotations), known)
-	})
+	// The suggested annotation replaces the current one, so it has to repeat the routes that are already declared.
+	declared := ExternalRoutes(i.Annotations)
+	var entries []string
+	for _, name := range RouteNames() {
+		if name == routeName || slices.Contains(declared, name) {
+			entries = append(entries, name)
+		}
+	}
+
 	return finding.Fix{
-		When: when,
+		When: condition,
 		Do:   "annotate the " + i.Kind + " with",
 		Copy: AnnotationExternalRoutes + "=" + strings.Join(entries, ","),
 	}
 }
 
-// rollbackFix is for users who mean to downgrade.
+// rollbackFix tells the user how to go ahead with an intended downgrade.
 func (i Installer) rollbackFix() finding.Fix {
 	if i.Operator {
 		return versioning.RestoreFix()

@@ -10,91 +10,122 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// HostValues refuses written values that name a server and hold more than its host. The charts of GitLab's add-ons have
-// such values too.
-func HostValues(e values.Effective) []finding.Fault {
-	return hostFaults(&review{Revision: Revision{Settings: settings.New(e, nil)}, Installer: Installer{Operator: true}})
+// HostValues reports values that must be a bare host but have a scheme, port or path. It offers that check alone,
+// for the charts of GitLab's add-ons, which the operator installs.
+func HostValues(effective values.Effective) []finding.Fault {
+	return checkHosts(&review{
+		Revision:  Revision{Settings: settings.New(effective, nil)},
+		Installer: Installer{Operator: true},
+	})
 }
 
-// hostFaults looks into lists too, such as the sentinels of Redis. A structured field has a rule in its CRD.
-func hostFaults(r *review) []finding.Fault {
+// checkHosts reports values that must be a bare host but are not, such as global.psql.host: pg.example.com:5432.
+func checkHosts(r *review) []finding.Fault {
+	effective := r.Settings.Effective()
+
 	var faults []finding.Fault
-	e := r.Settings.Effective()
-	prefix := r.Settings.Prefix()
-	for _, leaf := range e.Leaves() {
-		written := leaf.Origin.Kind == values.FreeForm || leaf.Origin.Kind == values.Reference
-		skipped := len(prefix)
-		if isGlobalOfGitLab(leaf.Path) {
-			skipped = 0
-		}
-		if !written || (skipped > 0 && !leaf.Path.Within(prefix)) {
+	for _, leaf := range effective.Leaves() {
+		// Check only inline values and valuesFrom. The CRD validates a host in a structured field.
+		if leaf.Origin.Kind != values.FreeForm && leaf.Origin.Kind != values.Reference {
 			continue
 		}
 
-		for at, host := range values.All[string](leaf.Value, leaf.Path) {
-			problem, remedy := hostFault(at[skipped:], host)
+		// In a wrapper chart, GitLab gets the values below its subchart's key, and the globals.
+		prefix := r.Settings.Prefix()
+		if isGitLabGlobal(leaf.Path) {
+			prefix = nil
+		}
+		if len(prefix) > 0 && !leaf.Path.Within(prefix) {
+			continue
+		}
+
+		// A leaf can be a list with several hosts, such as global.redis.sentinels.
+		for path, host := range values.All[string](leaf.Value, leaf.Path) {
+			problem, remedy := validateHost(path[len(prefix):], host)
 			if problem == "" || r.isPlaceholder(host) {
 				continue
 			}
-			f := finding.Fault{Code: finding.HostInvalid, Value: finding.Digest(host)}
-			f.Message = problem + foundHost(e, at, host)
-			faults = append(faults, f.Advise(remedy).At(e.Origin(at)))
+
+			origin := effective.Origin(path)
+			fault := finding.Fault{
+				Code:    finding.HostInvalid,
+				Message: problem + quoteHost(path, host, origin),
+				Remedy:  remedy,
+				Value:   finding.Digest(host),
+			}
+			faults = append(faults, fault.At(origin))
 		}
 	}
-
 	return faults
 }
 
-// isGlobalOfGitLab tells the globals in which GitLab's chart has hosts from those of a chart that wraps it.
-func isGlobalOfGitLab(at values.Path) bool {
-	return len(at) > 1 && at[0] == "global" &&
-		slices.Contains([]string{"hosts", "psql", "redis", "clickhouse", "geo", "praefect", "openbao"}, at[1])
+// isGitLabGlobal reports whether a path lies in a section of "global" in which GitLab's chart has hosts. Other
+// sections may belong to a wrapper chart.
+func isGitLabGlobal(path values.Path) bool {
+	sections := []string{"hosts", "psql", "redis", "clickhouse", "geo", "praefect", "openbao"}
+	return len(path) > 1 && path[0] == "global" && slices.Contains(sections, path[1])
 }
 
-// hostFault says what is wrong with a value that names a host, and nothing of any other. A template is left to the
-// render.
-func hostFault(at values.Path, text string) (problem, remedy string) {
-	switch {
-	case strings.Contains(text, "{{"), strings.Contains(text, "<%"):
-	case slices.Contains(at, "psql") && strings.HasPrefix(text, "/"): // The folder of a socket.
-	case isServerHost(at) && !isHost(text):
+// validateHost describes the problem of a host value. The problem is empty if the value is valid, if it is a Helm or
+// ERB template, or if the path does not lead to a host.
+func validateHost(path values.Path, value string) (problem, remedy string) {
+	isTemplate := strings.Contains(value, "{{") || strings.Contains(value, "<%")
+	isSocketDirectory := slices.Contains(path, "psql") && strings.HasPrefix(value, "/")
+	if isTemplate || isSocketDirectory {
+		return "", ""
+	}
+
+	if isServerHostPath(path) && !isBareHost(value) {
 		return "must be a host name or an IP address, without scheme, port or path",
 			"write only the host, and set the port in its own key"
-	case isSiteHost(at) && strings.Contains(text, "/"):
+	}
+	if isPublicHostPath(path) && strings.Contains(value, "/") {
 		return "must be a DNS name, without scheme or path", ""
 	}
 	return "", ""
 }
 
-// isServerHost reports whether a path leads to the host of a database, of Redis or of ClickHouse. The charts take one
-// for the instance and for each of its parts, so it is told by its name and what it lies in.
-func isServerHost(at values.Path) bool {
-	return len(at) > 1 && at[len(at)-1] == "host" && slices.ContainsFunc(at[:len(at)-1], func(key string) bool {
-		return slices.Contains([]string{"psql", "postgresql", "database", "databases", "redis", "clickhouse"}, key)
-	})
-}
-
-// isSiteHost reports whether a path leads to a name that GitLab is served at.
-func isSiteHost(at values.Path) bool {
-	return len(at) > 2 && at[0] == "global" && at[1] == "hosts" &&
-		slices.Contains([]string{"domain", "name"}, at[len(at)-1])
-}
-
-func isHost(text string) bool {
-	if strings.ContainsAny(text, "/@?# \t\n") {
+// isServerHostPath reports whether a path leads to the host of a database, Redis or ClickHouse. Many components have
+// their own, such as registry.database.host, so any key "host" below a matching section counts.
+func isServerHostPath(path values.Path) bool {
+	if len(path) < 2 || path[len(path)-1] != "host" {
 		return false
 	}
-	if !strings.Contains(text, ":") {
+
+	sections := []string{"psql", "postgresql", "database", "databases", "redis", "clickhouse"}
+	return slices.ContainsFunc(path, func(key string) bool { return slices.Contains(sections, key) })
+}
+
+// isPublicHostPath reports whether a path leads to a name at which GitLab is served, such as global.hosts.domain.
+func isPublicHostPath(path values.Path) bool {
+	if len(path) < 3 || path[0] != "global" || path[1] != "hosts" {
+		return false
+	}
+
+	key := path[len(path)-1]
+	return key == "domain" || key == "name"
+}
+
+// isBareHost reports whether a value has none of the other parts of a URL.
+func isBareHost(value string) bool {
+	if strings.ContainsAny(value, "/@?# \t\n") {
+		return false
+	}
+	if !strings.Contains(value, ":") {
 		return true
 	}
-	_, err := netip.ParseAddr(strings.TrimSuffix(strings.TrimPrefix(text, "["), "]"))
+
+	// A colon is allowed only in an IPv6 address, such as 2001:db8::1 or [2001:db8::1].
+	withoutBrackets := strings.TrimSuffix(strings.TrimPrefix(value, "["), "]")
+	_, err := netip.ParseAddr(withoutBrackets)
 	return err == nil
 }
 
-// foundHost quotes the value, unless it may hold a password.
-func foundHost(e values.Effective, at values.Path, text string) string {
-	if origin := e.Origin(at); !origin.Sensitive && !strings.Contains(text, "@") {
-		return " (found " + values.Printable(at, text, origin) + ")"
+// quoteHost returns the end of a message that repeats the value. It returns "" if the value comes from a Secret or
+// may contain a password, as in redis://:PASSWORD@redis.
+func quoteHost(path values.Path, host string, origin values.Origin) string {
+	if origin.Sensitive || strings.Contains(host, "@") {
+		return ""
 	}
-	return ""
+	return " (found " + values.Printable(path, host, origin) + ")"
 }

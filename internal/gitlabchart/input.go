@@ -16,62 +16,95 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Input is all that the checks know of a release.
+// Input describes a release of GitLab's chart to Check. A caller fills in only the parts that its stages read.
 type Input struct {
+	// Current is the revision to check.
 	Current Revision
-	// Previous is zero for an install.
-	Previous     Previous
+	// Previous is the release that Current replaces. It is zero for an install.
+	Previous Previous
+	// Surroundings looks up objects outside the release.
 	Surroundings Surroundings
-	Installer    Installer
-	// Files lets several checks share the rendered files that they have parsed. It may be nil.
+	// Installer describes the tool that installs the chart.
+	Installer Installer
+	// Files caches the configuration files that the checks parse from the rendered objects. It may be nil.
 	Files *binding.Files
 }
 
-// Step is a version of GitLab's chart.
+// Step is one version of GitLab's chart. An upgrade across several minor versions has a step for each of them.
 type Step struct {
-	Version, AppVersion string
-	// Unavailable says that the chart cannot be opened, and Resumed that the upgrade to it has begun.
-	Unavailable, Resumed bool
+	// Version is the chart version, such as "10.3.1".
+	Version string
+	// AppVersion is the GitLab version that the chart deploys by default, such as "v19.3.1".
+	AppVersion string
+	// Unavailable is true if the chart cannot be opened.
+	Unavailable bool
+	// Resumed is true if the upgrade to this version has begun and has not finished.
+	Resumed bool
 }
 
-// Revision is a chart with its values and objects.
+// Revision is one state of a release: a chart, its values and the objects rendered from them.
 type Revision struct {
 	Step
+	// Key identifies the release.
 	Key object.ReleaseKey
-	// Chart is GitLab's, or wraps it.
+	// Chart is GitLab's chart, or a wrapper chart that has it as a dependency.
 	Chart *chart.Chart
-	// Effective are the values of Chart, and Settings the same values as GitLab's chart sees them.
+	// Effective holds the merged values that are passed to Chart.
 	Effective values.Effective
-	Settings  settings.Release
-	// Rendered is nil without a render.
+	// Settings holds the same values as GitLab's chart sees them, also inside a wrapper chart.
+	Settings settings.Release
+	// Rendered is nil if the chart has not been rendered.
 	Rendered *render.Result
-	// Unknown are the sources of further values that cannot be read.
+
+	// Unknown lists the sources of values that cannot be read, such as a Secret in valuesFrom.
 	Unknown values.UnknownSources
-	// Incomplete says that those sources can add objects or settings, so that nothing counts as missing.
+	// Incomplete is true if the unknown sources can add objects or settings, so nothing may be reported as missing.
 	Incomplete bool
-	// Doubt, if set, is the reason of a finding that those sources can prevent. Otherwise the reason names the source.
+	// Doubt optionally replaces the reason that is printed when an unknown source lowers an error to a warning.
+	// The default reason names the source.
 	Doubt finding.Doubt
-	// Hidden says that some values come from a Secret, or that the audience may be unable to read them.
+
+	// Hidden is true if some values come from a Secret, or if the readers of the findings may have no access to them.
 	Hidden bool
-	// VersionRefused says that the version which the values select has an error already.
+	// VersionRefused is true if the GitLab version that the values select already has an error.
 	VersionRefused bool
 }
 
-// Previous is the release that a change replaces. Its functions may render a chart or read a cluster.
+// AsPrevious describes the revision as the running release that a change replaces. The revision must be rendered.
+func (r Revision) AsPrevious() Previous {
+	migrated, _ := r.Migrates()
+	return Previous{
+		Version:    r.Version,
+		Migrated:   migrated,
+		Edited:     func() Revision { return r },
+		Running:    func() Revision { return r },
+		Objects:    func() ([]*unstructured.Unstructured, error) { return r.Rendered.Objects, nil },
+		LastRender: func() []*unstructured.Unstructured { return r.Rendered.Objects },
+		Bindings:   func() (binding.Set, error) { return binding.Set{}, nil },
+	}
+}
+
+// Previous is the release that a change replaces. Its callbacks can render a chart or read the cluster, so a check
+// calls them only when it needs the result. Any callback may be nil.
 type Previous struct {
-	// Version is the chart that ran, and Migrated the last GitLab whose migrations may have started, or nil.
-	Version  string
+	// Version is the chart version that last ran.
+	Version string
+	// Migrated is the last GitLab version whose database migrations may have started, or nil if it is unknown.
 	Migrated *semver.Version
-	// UpgradeBegun says that the change can no longer be taken back.
+	// UpgradeBegun is true once the change can no longer be taken back.
 	UpgradeBegun bool
-	// Edited returns the revision that the change edits, and Running the one with the chart that
-	// runs. They differ while an upgrade waits. An unknown revision is zero.
-	Edited, Running func() Revision
-	// Objects returns those that the change is applied over. A cluster gives only kinds with immutable fields.
+
+	// Edited returns the revision that was requested before the change, or the zero value if it is unknown.
+	Edited func() Revision
+	// Running returns the revision with the running chart, or the zero value if it is unknown.
+	// It differs from Edited while an upgrade is waiting.
+	Running func() Revision
+	// Objects returns the objects that the change is applied over. From a cluster, only the kinds that have
+	// immutable fields are read.
 	Objects func() ([]*unstructured.Unstructured, error)
-	// LastRender returns the rendered objects of all kinds, also where their values are not known.
+	// LastRender returns the previously rendered objects of all kinds, even if their values are no longer known.
 	LastRender func() []*unstructured.Unstructured
-	// Bindings returns where the data is on record. It is empty without a record.
+	// Bindings returns the recorded locations of GitLab's data, such as its database. It is empty without a record.
 	Bindings func() (binding.Set, error)
 }
 
@@ -98,34 +131,20 @@ func (p Previous) withDefaults() Previous {
 	return p
 }
 
-// AsPrevious takes a rendered revision for the release that runs.
-func (r Revision) AsPrevious() Previous {
-	migrated, _ := r.Migrates()
-	itself := func() Revision { return r }
-	return Previous{
-		Version:    r.Version,
-		Migrated:   migrated,
-		Edited:     itself,
-		Running:    itself,
-		Objects:    func() ([]*unstructured.Unstructured, error) { return r.Rendered.Objects, nil },
-		LastRender: func() []*unstructured.Unstructured { return r.Rendered.Objects },
-		Bindings:   func() (binding.Set, error) { return binding.Set{}, nil },
-	}
-}
-
-// Surroundings are the objects beside a release. No message quotes them: the audience may be unable to read them.
+// Surroundings looks up things outside the release, in a cluster or a repository. Any callback may be nil.
+// Findings must not quote these objects, because their readers may have no access to them.
 type Surroundings struct {
-	// Get returns a Gateway or a class, and nil if it is missing or not known.
+	// Get returns a Gateway, GatewayClass or IngressClass, or nil if the object is missing or unknown.
 	Get func(kind, namespace, name string) *unstructured.Unstructured
-	// List returns the objects of a kind that are not the release's, and whether all of them are known.
-	List func(namespace string, kind schema.GroupKind) ([]*unstructured.Unstructured, bool)
-	// Secret looks for a Secret in the release's namespace, and for a key unless that is empty.
+	// List returns the objects of a kind that do not belong to the release.
+	List func(namespace string, kind schema.GroupKind) (objects []*unstructured.Unstructured, complete bool)
+	// Secret looks for a key of a Secret in the release's namespace. An empty key asks for the Secret alone.
 	Secret func(name, key string) Presence
-	// Forwards reports whether an ingress controller forwards a TCP port to a Service. It may be nil.
+	// Forwards reports whether an ingress controller forwards a TCP port to the Service.
 	Forwards func(service string) bool
-	// Partial says that routes may exist which List does not return.
+	// Partial is true if routes may exist that List does not return.
 	Partial bool
-	// Released are the known versions of the chart.
+	// Released lists the known versions of the chart.
 	Released []string
 }
 
@@ -146,18 +165,18 @@ func (s Surroundings) withDefaults() Surroundings {
 	return s
 }
 
-// Presence says whether an object is there.
+// Presence is the result of looking for an object.
 type Presence int
 
 const (
-	// Unknown means that it was not looked up, as in an offline check.
+	// Unknown means that the object was not looked up, as in an offline check.
 	Unknown Presence = iota
-	// Missing means that it was looked up and not found.
+	// Missing means that the object was looked up and not found.
 	Missing
-	// Present says that it is there.
+	// Present means that the object exists.
 	Present
-	// Deferred says that this check reads no object of that kind, and the reconciler does.
+	// Deferred means that objects of this kind are not read now, but later by the reconciler.
 	Deferred
-	// WithoutKey says that a Secret is there and the key that was asked for is not.
+	// WithoutKey means that the Secret exists but does not have the requested key.
 	WithoutKey
 )

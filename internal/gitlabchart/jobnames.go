@@ -9,25 +9,40 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// templateWord matches a quoted text, a field, a variable or a function.
-var templateWord = regexp.MustCompile("\"[^\"]*\"|`[^`]*`|[.$]?\\w+")
+// templateToken matches a string literal, field, variable or function name in a Go template action. A token keeps its
+// quotes, dot or dollar sign, so that "now", .now and $now are not mistaken for the function now.
+var templateToken = regexp.MustCompile("\"[^\"]*\"|`[^`]*`|[.$]?\\w+")
 
-// jobSuffixFaults warns of a suffix from the clock. Helm renders once for each upgrade, and the operator many times.
-func jobSuffixFaults(r *review) []finding.Fault {
-	const path = "global.job.nameSuffixOverride"
-	suffix, _ := r.Settings.Value(path).(string)
+// checkJobNameSuffix warns about a suffix for Job names that differs in every render, such as
+//
+//	nameSuffixOverride: '{{ dateInZone "2006-01-02-15-04-05" (now) "UTC" }}'
+//
+// That works with Helm, which renders once per upgrade. The operator renders many times, and would rerun the Jobs.
+func checkJobNameSuffix(r *review) []finding.Fault {
+	const suffixPath = "global.job.nameSuffixOverride"
+	suffix, _ := r.Settings.Value(suffixPath).(string)
 	if !r.Operator || !callsVolatileFunction(suffix) {
 		return nil
 	}
-	const problem = "depends on the time or on chance, so the Jobs get new names without a change and run again"
-	return []finding.Fault{r.warn(finding.RenderUnstable, problem, r.originOf(path), problem,
-		"remove it, and the chart renames its Jobs whenever the version or a value changes")}
+
+	const message = "depends on the time or on chance, so the Jobs get new names without a change and run again"
+	fault := r.warn(warning{
+		code:    finding.RenderUnstable,
+		id:      message,
+		origin:  r.originOf(suffixPath),
+		message: message,
+		remedy:  "remove it, and the chart renames its Jobs whenever the version or a value changes",
+	})
+	return []finding.Fault{fault}
 }
 
+// callsVolatileFunction reports whether a template calls a function whose result differs between calls, such as now
+// or randInt. Only the text between "{{" and "}}" is searched.
 func callsVolatileFunction(template string) bool {
-	for _, rest := range strings.Split(template, "{{")[1:] {
-		action, _, _ := strings.Cut(rest, "}}")
-		if slices.ContainsFunc(templateWord.FindAllString(action, -1), budget.IsVolatile) {
+	for _, afterOpening := range strings.Split(template, "{{")[1:] {
+		action, _, _ := strings.Cut(afterOpening, "}}")
+		tokens := templateToken.FindAllString(action, -1)
+		if slices.ContainsFunc(tokens, budget.IsVolatile) {
 			return true
 		}
 	}

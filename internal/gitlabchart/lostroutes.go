@@ -13,119 +13,167 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// lostRouteFaults refuses a new chart without a route that the running one has. The messages quote no value.
-func lostRouteFaults(r *review) []finding.Fault {
-	// This may render a chart, so it is called only where a route is missing.
-	before := sync.OnceValue(func() Routes { return r.Previous.Running().Routes() })
-	after := r.routes()
-	var out []finding.Fault
-	refuse := func(route, field, purpose string, kinds []string, fixes []finding.Fix, deciding []string) {
-		message := fmt.Sprintf("chart %s removes the last route %s (%s)", r.Version, purpose, strings.Join(kinds, ", "))
-		f := chartcheck.Fault(finding.Error, finding.RouteRemoved, field, message).WithFix(fixes...)
-		out = append(out, r.lowerIfEitherUnknown(aboutRoute(route, f), deciding))
-	}
-	if needsRoute(r, "http") && after.Webservice && len(after.HTTP) == 0 {
-		had := before().HTTP
-		askedFor := turnsOff(r, "global.ingress.enabled") && slices.Equal(had, []string{"Ingress"})
-		if len(had) > 0 && !askedFor && !hasOwnWebRoute(r) {
-			refuse("http", r.Fields.Hostname, "to the hostname", had, httpFixes(r, finding.RouteRemoved), httpValues())
-		}
-	}
-	if needsRoute(r, "ssh") && after.Shell && len(after.SSH) == 0 && !after.Forwarded {
-		had := before().SSH // The ConfigMap of NGINX does not replace these: no controller may read it.
-		// Only the operator has to assume that an NGINX outside the release reads it.
-		assumed := r.Operator && before().nginxSSH() && !after.TCPServices
-		if len(had) == 0 && (before().Forwarded || assumed) {
-			had = []string{"the TCP ConfigMap of NGINX"}
-		}
-		if len(had) > 0 && !hasOwnSSHRoute(r) {
-			refuse("ssh", r.Fields.Networking, "for Git over SSH", had, sshFixes(r, finding.RouteRemoved), sshValues())
-		}
-	}
+// checkLostRoutes refuses a chart upgrade that removes the last route for HTTP or SSH. That can happen with unchanged
+// values, because the new chart has other defaults. The messages quote no values, so any audience may read them.
+func checkLostRoutes(r *review) []finding.Fault {
+	// Getting the old routes can render a chart, so it waits until a route turns out to be missing.
+	oldRoutes := sync.OnceValue(func() Routes { return r.Previous.Running().Routes() })
 
-	return out
+	var faults []finding.Fault
+	if needsRoute(r, routeHTTP) && r.routes().lacksHTTP() {
+		faults = append(faults, checkLostHTTPRoute(r, oldRoutes())...)
+	}
+	if needsRoute(r, routeSSH) && r.routes().lacksSSH() {
+		faults = append(faults, checkLostSSHRoute(r, oldRoutes())...)
+	}
+	return faults
 }
 
-// lostIngressFaults refuses a new chart whose defaults take away the Ingress or its controller, as those of chart 10
-// do. The Gateway that they add has an address of its own.
-func lostIngressFaults(r *review) []finding.Fault {
-	_, named := r.chosen().At("global.gatewayApi.gatewayRef.name")
-	enabled, _ := r.Settings.Written("global.gatewayApi.enabled")
-	askedFor := named || enabled == true || turnsOff(r, "global.ingress.enabled")
-	if askedFor || !needsRoute(r, "http") || len(r.routes().HTTP) == 0 ||
-		(hasServedIngress(r) && !losesBundledClass(r)) {
+// checkLostHTTPRoute refuses a missing route to the hostname if the running release has one and nothing replaces it.
+func checkLostHTTPRoute(r *review, oldRoutes Routes) []finding.Fault {
+	lostKinds := oldRoutes.HTTP
+	isIntended := r.isDisabledByUser("global.ingress.enabled") && slices.Equal(lostKinds, []string{"Ingress"})
+	if len(lostKinds) == 0 || isIntended || hasUserWebRoute(r) {
 		return nil
 	}
 
-	old := r.Previous.Running()
-	if old.Rendered == nil || !hasServedIngress(r.with(old)) || hasOwnWebRoute(r) {
+	fault := lostRouteError(r, r.Fields.Hostname, "to the hostname", lostKinds)
+	fault = fault.WithFix(httpRouteFixes(r, finding.RouteRemoved)...)
+	fault = withRouteName(fault, routeHTTP)
+	return []finding.Fault{r.lowerIfEitherUnknown(fault, httpValues())}
+}
+
+// checkLostSSHRoute refuses a missing route for SSH if the running release has one and nothing replaces it.
+// NGINX's TCP ConfigMap alone is no replacement, because there may be no controller that reads it.
+func checkLostSSHRoute(r *review, oldRoutes Routes) []finding.Fault {
+	lostKinds := oldRoutes.SSH
+	if len(lostKinds) == 0 && losesNGINXForwarding(r, oldRoutes) {
+		lostKinds = []string{"the TCP ConfigMap of NGINX"}
+	}
+	if len(lostKinds) == 0 || hasUserSSHRoute(r) {
 		return nil
 	}
 
-	keep := []string{"global.ingress.enabled: true"}
+	fault := lostRouteError(r, r.Fields.Networking, "for Git over SSH", lostKinds)
+	fault = fault.WithFix(sshRouteFixes(r, finding.RouteRemoved)...)
+	fault = withRouteName(fault, routeSSH)
+	return []finding.Fault{r.lowerIfEitherUnknown(fault, sshValues())}
+}
+
+// losesNGINXForwarding reports whether a release that now lacks a route for SSH had it forwarded by NGINX before.
+func losesNGINXForwarding(r *review, oldRoutes Routes) bool {
+	if oldRoutes.Forwarded {
+		return true
+	}
+
+	// The operator installs no controller, so it has to assume that the one behind the Ingress reads the ConfigMap.
+	losesConfigMap := oldRoutes.TCPServices && !r.routes().TCPServices
+	return r.Operator && losesConfigMap && slices.Contains(oldRoutes.HTTP, "Ingress")
+}
+
+func lostRouteError(r *review, field, purpose string, lostKinds []string) finding.Fault {
+	message := fmt.Sprintf("chart %s removes the last route %s (%s)", r.Version, purpose, strings.Join(lostKinds, ", "))
+	return chartcheck.Fault(finding.Error, finding.RouteRemoved, field, message)
+}
+
+// checkLostIngress refuses a chart upgrade whose defaults remove the Ingress or its controller, as chart 10 does.
+// The hostname still has a route through the new Gateway, but DNS keeps pointing to the old address.
+func checkLostIngress(r *review) []finding.Fault {
+	if isLeavingIngressOnPurpose(r) || !needsRoute(r, routeHTTP) {
+		return nil
+	}
+	if len(r.routes().HTTP) == 0 {
+		return nil // checkLostRoutes covers a release without any route.
+	}
+	if hasServedIngress(r) && !losesBundledIngressClass(r) {
+		return nil
+	}
+
+	running := r.Previous.Running()
+	hadServedIngress := running.Rendered != nil && hasServedIngress(r.withRevision(running))
+	if !hadServedIngress || hasUserWebRoute(r) {
+		return nil
+	}
+
+	message := "chart " + r.Version + " removes the Ingress of the hostname or its controller, " +
+		"so the current address stops serving GitLab"
+	fault := chartcheck.Fault(finding.Error, finding.RouteRemoved, r.Fields.Hostname, message)
+	fault = fault.WithFix(lostIngressFixes(r, running)...)
+	fault = withRouteName(fault, routeHTTP)
+
+	// The error becomes a warning if the address in DNS may keep working.
+	if r.isSetByUser("global.hosts.externalIP") && slices.Contains(r.routes().HTTP, "HTTPRoute") {
+		fault = fault.Lower(finding.Unless("the new Gateway takes over global.hosts.externalIP"))
+	}
+	if slices.ContainsFunc(r.Rendered.Objects, isWebserviceWithPublicAddress) {
+		fault = fault.Lower(finding.Unless("the hostname points to the Service of webservice"))
+	}
+	return []finding.Fault{r.lowerIfEitherUnknown(fault, httpValues())}
+}
+
+// isLeavingIngressOnPurpose reports whether the values ask for a Gateway, or disable the Ingress.
+func isLeavingIngressOnPurpose(r *review) bool {
+	gatewayEnabled, _ := r.Settings.Written("global.gatewayApi.enabled")
+	asksForGateway := gatewayEnabled == true || r.isSetByUser("global.gatewayApi.gatewayRef.name")
+	return asksForGateway || r.isDisabledByUser("global.ingress.enabled")
+}
+
+// hasServedIngress reports whether an Ingress routes the hostname, and its controller is not known to be missing.
+func hasServedIngress(r *review) bool {
+	return slices.Contains(r.routes().HTTP, "Ingress") && findUnservedClass(r, "Ingress", "ingressClassName") == ""
+}
+
+// losesBundledIngressClass reports whether an Ingress uses the class of a bundled controller that the new chart's
+// defaults turn off.
+func losesBundledIngressClass(r *review) bool {
+	if r.Operator {
+		return false // The operator never installs the controller.
+	}
+	if _, isExplicit := r.Settings.Written("nginx-ingress.enabled"); isExplicit {
+		return false
+	}
+
+	oldObjects := r.Previous.LastRender()
+	for _, obj := range r.Rendered.Objects {
+		class := values.StringAt(obj.Object, "spec", "ingressClassName")
+		isRemoved := containsObject(oldObjects, "IngressClass", class) &&
+			!containsObject(r.Rendered.Objects, "IngressClass", class)
+		if isRemoved && r.Surroundings.Get("IngressClass", "", class) == nil {
+			return true
+		}
+	}
+	return false
+}
+
+// lostIngressFixes offers both ways forward: restoring the running chart's settings, or moving to the Gateway.
+func lostIngressFixes(r *review, running Revision) []finding.Fix {
+	toRestore := []string{"global.ingress.enabled: true"}
 	for _, path := range []string{"nginx-ingress.enabled", "global.ingress.configureCertmanager"} {
-		if old.Settings.Value(path) == true && r.Settings.Value(path) != true {
-			keep = append(keep, path+": true")
+		if running.Settings.Value(path) == true && r.Settings.Value(path) != true {
+			toRestore = append(toRestore, path+": true")
 		}
 	}
 
-	f := chartcheck.Fault(finding.Error, finding.RouteRemoved, r.Fields.Hostname,
-		"chart "+r.Version+" removes the Ingress of the hostname or its controller, "+
-			"so the current address stops serving GitLab")
-	f = f.WithFix(
-		finding.Fix{
+	return []finding.Fix{
+		{
 			When: "to keep the Ingress",
-			Do: "set " + strings.Join(keep, ", ") +
+			Do: "set " + strings.Join(toRestore, ", ") +
 				", and turn off enabled, installEnvoy and configureCertmanager in global.gatewayApi",
 		},
-		finding.Fix{
+		{
 			When: "to move to the chart's Gateway",
 			Do:   "set global.gatewayApi.enabled: true and point DNS to its address",
 		},
-	)
-	_, fixedAddress := r.chosen().At("global.hosts.externalIP")
-	if fixedAddress && slices.Contains(r.routes().HTTP, "HTTPRoute") {
-		f = f.Lower(finding.Unless("the new Gateway takes over global.hosts.externalIP"))
 	}
-	if hasWebAddress(r) {
-		f = f.Lower(finding.Unless("the hostname points to the Service of webservice"))
-	}
-
-	return []finding.Fault{r.lowerIfEitherUnknown(aboutRoute("http", f), httpValues())}
 }
 
-// hasWebAddress reports whether a Service of webservice has an address that DNS can point to. A NodePort has none: it
-// is often only the backend of the cloud load balancer that serves the Ingress.
-func hasWebAddress(r *review) bool {
-	return slices.ContainsFunc(r.Rendered.Objects, func(o *unstructured.Unstructured) bool {
-		if o.GetKind() != "Service" || o.GetLabels()["app"] != "webservice" {
-			return false
-		}
-
-		addresses, _ := values.At(o.Object, "spec", "externalIPs").([]any)
-
-		return len(addresses) > 0 || values.StringAt(o.Object, "spec", "type") == "LoadBalancer"
-	})
-}
-
-func hasServedIngress(r *review) bool {
-	return slices.Contains(r.routes().HTTP, "Ingress") && missingClass(r, "Ingress", "ingressClassName") == ""
-}
-
-// losesBundledClass reports whether an Ingress names the class of a bundled controller that the
-// chart's new defaults turn off.
-func losesBundledClass(r *review) bool {
-	_, chosen := r.Settings.Written("nginx-ingress.enabled")
-	if chosen || r.Operator { // The operator installs no controller.
+// isWebserviceWithPublicAddress reports whether an object is a Service of webservice that DNS can point to.
+// A NodePort does not count: it is often only the backend of the cloud load balancer that serves the Ingress.
+func isWebserviceWithPublicAddress(obj *unstructured.Unstructured) bool {
+	if obj.GetKind() != "Service" || obj.GetLabels()["app"] != "webservice" {
 		return false
 	}
-	before := r.Previous.LastRender()
-	return slices.ContainsFunc(r.Rendered.Objects, func(o *unstructured.Unstructured) bool {
-		class := values.StringAt(o.Object, "spec", "ingressClassName")
-		isClass := func(c *unstructured.Unstructured) bool {
-			return c.GetKind() == "IngressClass" && c.GetName() == class
-		}
-		return slices.ContainsFunc(before, isClass) && !slices.ContainsFunc(r.Rendered.Objects, isClass) &&
-			r.Get("IngressClass", "", class) == nil
-	})
+
+	externalIPs, _ := values.At(obj.Object, "spec", "externalIPs").([]any)
+	return len(externalIPs) > 0 || values.StringAt(obj.Object, "spec", "type") == "LoadBalancer"
 }

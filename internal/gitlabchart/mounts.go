@@ -11,142 +11,78 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// maxLookups bounds the requests of one check for Secrets that pods mount.
-const maxLookups = 64
+// These limits bound the API requests that one check can cause.
+const (
+	maxSecretLookups = 64
+	maxKeysPerSecret = 8
+)
 
-// mountFaults reports the Secrets that the pods of an instance need and that nothing generates. One that the user has
-// named is reported only if a cluster says that it is missing.
-func mountFaults(r *review) []finding.Fault {
-	// Anyone may call the webhook, and a template can put a value that they may not read into the name of a Secret.
+// envoyGatewaySecret holds the certificates of the bundled Envoy Gateway. A hook creates it without naming it, so the
+// rendered objects do not show that it is generated.
+const envoyGatewaySecret = "envoy-gateway"
+
+// checkMountedSecrets warns about Secrets that pods need in order to start, and that the release does not create.
+//
+// A Secret with one of the chart's default names is reported unless it is known to exist. A Secret that the user has
+// named is reported only if the cluster says that the Secret or its key is missing.
+func checkMountedSecrets(r *review) []finding.Fault {
+	// Anyone may call the webhook, and could use a template to put a hidden value into the name of a Secret.
 	if r.Audience == AnyCaller && r.Hidden {
 		return nil
 	}
 
-	mounts, generates := r.Files.Mounts(r.Rendered.WithHooks(), r.Key.Namespace)
-	var out []finding.Fault
-	for _, m := range mounts[:min(len(mounts), maxLookups)] {
-		origin, named := r.chosen().Naming(m.Secret)
-		if !values.CanNameSecret(m.Secret) {
-			out = append(out, invalidSecretName(r, m.Secret))
+	mounts, generatesSecrets := r.Files.Mounts(r.Rendered.WithHooks(), r.Key.Namespace)
+	mounts = mounts[:min(len(mounts), maxSecretLookups)]
+
+	var faults []finding.Fault
+	for _, mount := range mounts {
+		if !values.CanNameSecret(mount.Secret) {
+			faults = append(faults, invalidSecretNameFault(r, mount.Secret))
 			continue
 		}
 
-		// A hook of the bundled Envoy Gateway creates its certificates, and names them nowhere.
-		byDefault := !named && generates && !isLeftOver(r, m) && m.Secret != "envoy-gateway"
-		if !byDefault && r.Audience == FileOwner {
+		// If the chart generates no Secrets at all, the user knows that they have to create every one.
+		isOverlooked := generatesSecrets && isUnprovidedDefault(r, mount)
+		if !isOverlooked && r.Audience == FileOwner {
 			continue
 		}
 
-		presence, key := lookUpSecret(r, m)
-		secret := fmt.Sprintf("Secret %q", m.Secret)
-		shownKey := key
-		if r.Audience != FileOwner && r.Hidden {
-			shownKey = "that the values name"
-			if !named || origin.Sensitive {
-				secret = "a Secret"
-			}
-		}
-
-		f := finding.Fault{Severity: finding.Warning, Code: finding.ReferenceMissing}
+		presence, key := lookUpSecret(r, mount)
 		switch {
 		case presence == WithoutKey:
-			if path := findKeyReference(r, m.Secret, key); path != nil {
-				origin = r.Effective.Origin(path)
-			}
-			client := cmp.Or(m.ClientOfKey[key], m.Client)
-			f.Message = fmt.Sprintf("%s mounts %s, which has no key %s", client, secret, shownKey)
-			f.Remedy = "add it"
-			f.Fixes = []finding.Fix{{Do: "correct the key"}}
-		case presence != Present && byDefault:
-			f.Code = finding.NotProvided
-			f.Message = fmt.Sprintf("%s mounts %s, which nothing generates, so its pods start only if you create it",
-				m.Client, secret)
-			origin, f.Fixes = secretAdvice(r, m)
+			faults = append(faults, missingKeyFault(r, mount, key))
+		case presence != Present && isOverlooked:
+			faults = append(faults, notGeneratedFault(r, mount))
 		case presence == Missing:
-			f.Message = fmt.Sprintf("%s mounts %s, which does not exist", m.Client, secret)
-			f.Remedy = "create it"
-			f.Fixes = []finding.Fix{{Do: "correct the name"}}
-		default:
-			continue
-		}
-
-		out = append(out, f.At(visibleOrigin(r, origin)))
-	}
-
-	return out
-}
-
-// findKeyReference returns the path of the value "secret" in {secret: NAME, key: KEY}, or nil. Several settings can
-// use different keys of one Secret, such as "connection" for Rails and "s3cfg" for backups.
-func findKeyReference(r *review, secret, key string) values.Path {
-	var first values.Path
-	for path, text := range values.All[string](r.Effective.Values(), nil) {
-		if text != secret {
-			continue
-		}
-
-		parent := slices.Clone(path[:len(path)-1])
-		if sibling, _ := r.Effective.Lookup(append(parent, "key")); sibling != key {
-			continue
-		}
-		if first == nil || slices.Compare(path, first) < 0 {
-			first = slices.Clone(path)
+			faults = append(faults, missingSecretFault(r, mount))
 		}
 	}
-
-	return first
+	return faults
 }
 
-func visibleOrigin(r *review, origin values.Origin) values.Origin {
-	if origin.Sensitive && r.Audience != FileOwner {
-		origin = values.Origin{Field: origin.In.Reference} // The path of the value is content of a Secret too.
+// isUnprovidedDefault reports whether a Secret has a default name of the chart, and no known way of being created.
+func isUnprovidedDefault(r *review, mount binding.Mount) bool {
+	if r.isNamedByUser(mount.Secret) || mount.Secret == envoyGatewaySecret {
+		return false
 	}
-	origin.Field = cmp.Or(origin.Field, r.Fields.Spec)
-	return origin
+
+	if mount.Client == "postgresql" {
+		// The chart stops generating the bundled PostgreSQL's Secret once the values name another server. An existing
+		// instance still has it. A new one that did not ask for that server is warned by checkBundledServers.
+		isInstall := r.Previous.Version == ""
+		return isInstall && r.isSetByUser("postgresql.install")
+	}
+	return true
 }
 
-// invalidSecretName does not print the name, which may be the password itself.
-func invalidSecretName(r *review, name string) finding.Fault {
-	var first values.Path
-	for path, text := range values.All[string](r.Effective.Values(), nil) {
-		namesSecret := text == name && strings.Contains(strings.ToLower(path.String()), "secret")
-		if namesSecret && (first == nil || slices.Compare(path, first) < 0) {
-			first = slices.Clone(path)
-		}
+// lookUpSecret looks for a Secret and its mounted keys. It stops at the first key that is not known to be present.
+func lookUpSecret(r *review, mount binding.Mount) (presence Presence, missingKey string) {
+	if len(mount.Keys) == 0 {
+		return r.Surroundings.Secret(mount.Secret, ""), ""
 	}
 
-	if first == nil {
-		problem := "a pod mounts a Secret with a name that no Secret can have, so it never starts"
-		return r.warn(
-			finding.SettingInvalid,
-			problem,
-			values.Origin{Field: r.Fields.Spec},
-			problem,
-			"correct that name in the values",
-		)
-	}
-
-	origin := r.Effective.Origin(first)
-	const problem = "is not a name that a Secret can have, so the pods that mount it never start"
-	return r.warn(finding.SettingInvalid, problem, visibleOrigin(r, origin), problem,
-		`write the name of a Secret, in lower-case letters, digits, "-" and "."`)
-}
-
-// isLeftOver reports whether a Secret is one of the bundled PostgreSQL, which the chart stops generating once the
-// values name another server. An instance that ran has it from before, and a new one that did not ask for that server
-// is told so by BundledServer.
-func isLeftOver(r *review, m binding.Mount) bool {
-	_, askedFor := r.chosen().At("postgresql.install")
-	return m.Client == "postgresql" && (!askedFor || r.Previous.Version != "")
-}
-
-// lookUpSecret asks for a Secret by its metadata. It returns the first key that is missing.
-func lookUpSecret(r *review, m binding.Mount) (presence Presence, key string) {
-	if len(m.Keys) == 0 {
-		return r.Secret(m.Secret, ""), ""
-	}
-	for _, key := range m.Keys[:min(len(m.Keys), 8)] {
-		presence = r.Secret(m.Secret, key)
+	for _, key := range mount.Keys[:min(len(mount.Keys), maxKeysPerSecret)] {
+		presence = r.Surroundings.Secret(mount.Secret, key)
 		if presence != Present {
 			return presence, key
 		}
@@ -154,33 +90,140 @@ func lookUpSecret(r *review, m binding.Mount) (presence Presence, key string) {
 	return Present, ""
 }
 
-// secretAdvice returns the value that causes a default name of a Secret, and what to write instead.
-func secretAdvice(r *review, m binding.Mount) (values.Origin, []finding.Fix) {
-	if origin, askedFor := r.chosen().At("postgresql.install"); askedFor && m.Client == "postgresql" {
-		return origin, []finding.Fix{{Do: "set postgresql.install: false"}, {Do: "create the Secret"}}
+func missingSecretFault(r *review, mount binding.Mount) finding.Fault {
+	origin, _ := r.userValues().Naming(mount.Secret)
+	return finding.Fault{
+		Severity: finding.Warning,
+		Code:     finding.ReferenceMissing,
+		Message:  fmt.Sprintf("%s mounts %s, which does not exist", mount.Client, describeSecret(r, mount.Secret)),
+		Remedy:   "create it",
+		Fixes:    []finding.Fix{{Do: "correct the name"}},
+	}.At(r.visibleOrigin(origin))
+}
+
+func missingKeyFault(r *review, mount binding.Mount, key string) finding.Fault {
+	// Several settings can use one Secret, such as its key "connection" for Rails and "s3cfg" for backups.
+	// Prefer the setting {secret: NAME, key: KEY} that names the missing key.
+	namesKey := func(secretPath values.Path) bool {
+		keyPath := append(slices.Clone(secretPath[:len(secretPath)-1]), "key")
+		value, _ := r.Effective.Lookup(keyPath)
+		return value == key
 	}
-	if strings.Contains(m.Secret, "-redis-secret") {
-		origin, _ := r.chosen().At("global.redis.host", "redis.install")
-		return origin, []finding.Fix{
+	origin, _ := r.userValues().Naming(mount.Secret)
+	if path := findSecretReference(r, mount.Secret, namesKey); path != nil {
+		origin = r.Effective.Origin(path)
+	}
+
+	client := cmp.Or(mount.ClientOfKey[key], mount.Client)
+	shownKey := key
+	if !r.canShowNames() {
+		shownKey = "that the values name"
+	}
+
+	return finding.Fault{
+		Severity: finding.Warning,
+		Code:     finding.ReferenceMissing,
+		Message:  fmt.Sprintf("%s mounts %s, which has no key %s", client, describeSecret(r, mount.Secret), shownKey),
+		Remedy:   "add it",
+		Fixes:    []finding.Fix{{Do: "correct the key"}},
+	}.At(r.visibleOrigin(origin))
+}
+
+func notGeneratedFault(r *review, mount binding.Mount) finding.Fault {
+	causes, fixes := adviseOnDefaultSecret(r, mount)
+	origin := r.firstUserOrigin(causes...)
+
+	const format = "%s mounts %s, which nothing generates, so its pods start only if you create it"
+	return finding.Fault{
+		Severity: finding.Warning,
+		Code:     finding.NotProvided,
+		Message:  fmt.Sprintf(format, mount.Client, describeSecret(r, mount.Secret)),
+		Fixes:    fixes,
+	}.At(r.visibleOrigin(origin))
+}
+
+// adviseOnDefaultSecret returns the chart values that can leave a default Secret ungenerated, and the ways to fix it.
+func adviseOnDefaultSecret(r *review, mount binding.Mount) (causes []string, fixes []finding.Fix) {
+	switch {
+	case mount.Client == "postgresql" && r.isSetByUser("postgresql.install"):
+		causes = []string{"postgresql.install"}
+		fixes = []finding.Fix{{Do: "set postgresql.install: false"}, {Do: "create the Secret"}}
+
+	case strings.Contains(mount.Secret, "-redis-secret"):
+		causes = []string{"global.redis.host", "redis.install"}
+		fixes = []finding.Fix{
 			{Do: "name your Secret in global.redis.auth.secret"},
 			{Do: "set global.redis.auth.enabled: false"},
 		}
-	}
 
-	for _, row := range []struct{ part, at, remedy string }{
-		{"-postgresql-password", "global.psql.host postgresql.install", "name your Secret in global.psql.password.secret"},
-		{"-registry-database-password", "registry.database.enabled",
-			"name your Secret in registry.database.password.secret"},
-		{"-openbao-", "global.openbao.enabled openbao.install", "set global.openbao.enabled: true"},
-	} {
-		if strings.Contains(m.Secret, row.part) {
-			origin, _ := r.chosen().At(strings.Fields(row.at)...)
-			return origin, []finding.Fix{{Do: row.remedy}}
+	case strings.Contains(mount.Secret, "-postgresql-password"):
+		causes = []string{"global.psql.host", "postgresql.install"}
+		fixes = []finding.Fix{{Do: "name your Secret in global.psql.password.secret"}}
+
+	case strings.Contains(mount.Secret, "-registry-database-password"):
+		causes = []string{"registry.database.enabled"}
+		fixes = []finding.Fix{{Do: "name your Secret in registry.database.password.secret"}}
+
+	case strings.Contains(mount.Secret, "-openbao-"):
+		causes = []string{"global.openbao.enabled", "openbao.install"}
+		fixes = []finding.Fix{{Do: "set global.openbao.enabled: true"}}
+
+	default:
+		fixes = []finding.Fix{
+			{Do: "create it and write its name in the chart values"},
+			{Do: "turn off the feature that needs it"},
 		}
 	}
+	return causes, fixes
+}
 
-	return values.Origin{}, []finding.Fix{
-		{Do: "create it and write its name in the chart values"},
-		{Do: "turn off the feature that needs it"},
+// invalidSecretNameFault reports a name that Kubernetes does not allow for a Secret. The name is not printed, because
+// the user may have written the password in its place.
+func invalidSecretNameFault(r *review, name string) finding.Fault {
+	path := findSecretReference(r, name, func(path values.Path) bool {
+		return strings.Contains(strings.ToLower(path.String()), "secret")
+	})
+	if path == nil {
+		const message = "a pod mounts a Secret with a name that no Secret can have, so it never starts"
+		return r.warn(warning{
+			code:    finding.SettingInvalid,
+			id:      message,
+			message: message,
+			remedy:  "correct that name in the values",
+		})
 	}
+
+	const message = "is not a name that a Secret can have, so the pods that mount it never start"
+	return r.warn(warning{
+		code:    finding.SettingInvalid,
+		id:      message,
+		origin:  r.visibleOrigin(r.Effective.Origin(path)),
+		message: message,
+		remedy:  `write the name of a Secret, in lower-case letters, digits, "-" and "."`,
+	})
+}
+
+// findSecretReference returns the path of a value that equals secretName and passes the filter, or nil.
+// Of several such paths it returns the first in sorted order, so that findings are stable.
+func findSecretReference(r *review, secretName string, filter func(values.Path) bool) values.Path {
+	var first values.Path
+	for path, value := range values.All[string](r.Effective.Values(), nil) {
+		if value != secretName || !filter(path) {
+			continue
+		}
+		if first == nil || slices.Compare(path, first) < 0 {
+			first = slices.Clone(path)
+		}
+	}
+	return first
+}
+
+// describeSecret names a Secret for a message, unless its name could reveal a hidden value.
+func describeSecret(r *review, name string) string {
+	origin, isNamed := r.userValues().Naming(name)
+	isInVisibleValues := isNamed && !origin.Sensitive
+	if r.canShowNames() || isInVisibleValues {
+		return fmt.Sprintf("Secret %q", name)
+	}
+	return "a Secret"
 }

@@ -11,42 +11,65 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-var skipsDatabase = regexp.MustCompile(`--skip\s+db\b`)
+// skipDatabaseFlag matches "--skip db", with which GitLab's backup-utility leaves out the database.
+var skipDatabaseFlag = regexp.MustCompile(`--skip\s+db\b`)
 
-// poolerFaults warns if the backup before an upgrade, or the chart's scheduled one, dumps the database through
-// PgBouncer.
-func poolerFaults(r *review) []finding.Fault {
-	objects := r.Rendered.Objects
-	toolbox := releasedContainer{app: "toolbox", name: "toolbox"}
-	pooled := binding.IsPooler(toolboxDatabase(r, "host"), toolboxDatabase(r, "port"))
-	if !pooled || layout.MayDumpDirectly(objects, toolbox.findIn(objects)) {
+// checkBackupThroughPooler warns if a backup dumps the database through the connection pooler PgBouncer, which breaks
+// the queries of other clients. It covers the operator's backup before an upgrade and the chart's scheduled backup.
+func checkBackupThroughPooler(r *review) []finding.Fault {
+	if !dumpsThroughPooler(r) {
 		return nil
 	}
 
-	const problem = "the database seems to be behind PgBouncer, " +
+	const message = "the database seems to be behind PgBouncer, " +
 		"and a backup through PgBouncer breaks the queries of other clients"
-	if r.Fields.Backup != "" {
-		origin := values.Origin{Field: r.Fields.Backup}
-		return []finding.Fault{r.warn(finding.BackupThroughPooler, problem, origin, problem, layout.PoolerRemedy)}
-	}
+	poolerWarning := warning{code: finding.BackupThroughPooler, message: message, remedy: layout.PoolerRemedy}
 
-	arguments := r.Settings.Value("gitlab.toolbox.backups.cron.extraArgs")
-	if !slices.ContainsFunc(objects, layout.IsBackupCronJob) || values.AnyString(arguments, skipsDatabase.MatchString) {
+	// Point to the setting that asks for the backup.
+	backsUpBeforeUpgrades := r.Fields.Backup != ""
+	switch {
+	case backsUpBeforeUpgrades:
+		poolerWarning.id = message
+		poolerWarning.origin = values.Origin{Field: r.Fields.Backup}
+	case hasScheduledDatabaseBackup(r):
+		poolerWarning.id = "scheduled backup"
+		poolerWarning.origin = r.originOf("gitlab.toolbox.backups.cron.enabled")
+	default:
 		return nil
 	}
-
-	origin := r.originOf("gitlab.toolbox.backups.cron.enabled")
-	return []finding.Fault{
-		r.warn(finding.BackupThroughPooler, "scheduled backup", origin, problem, layout.PoolerRemedy),
-	}
+	return []finding.Fault{r.warn(poolerWarning)}
 }
 
-func toolboxDatabase(r *review, key string) string {
-	for _, parent := range []string{"gitlab.toolbox.psql.", "global.psql.main.", "global.psql."} {
-		value, _ := r.Settings.Written(parent + key)
-		if value != nil {
+// dumpsThroughPooler reports whether the toolbox, the component that makes backups, seems to connect to PgBouncer.
+// This is guessed from the address, such as a host named "pgbouncer" or the port 6432.
+func dumpsThroughPooler(r *review) bool {
+	host := toolboxDatabaseSetting(r, "host")
+	port := toolboxDatabaseSetting(r, "port")
+	if !binding.IsPooler(host, port) {
+		return false
+	}
+
+	// Variables such as GITLAB_BACKUP_PGHOST can give backups a direct connection.
+	toolbox := gitLabContainer{app: "toolbox", name: "toolbox"}.findIn(r.Rendered.Objects)
+	return !layout.MayDumpDirectly(r.Rendered.Objects, toolbox)
+}
+
+// toolboxDatabaseSetting returns a PostgreSQL setting from the most specific section that sets it, or "".
+func toolboxDatabaseSetting(r *review, key string) string {
+	for _, section := range []string{"gitlab.toolbox.psql.", "global.psql.main.", "global.psql."} {
+		if value, _ := r.Settings.Written(section + key); value != nil {
 			return fmt.Sprint(value)
 		}
 	}
 	return ""
+}
+
+// hasScheduledDatabaseBackup reports whether the chart renders a backup CronJob that includes the database.
+func hasScheduledDatabaseBackup(r *review) bool {
+	if !slices.ContainsFunc(r.Rendered.Objects, layout.IsBackupCronJob) {
+		return false
+	}
+
+	extraArgs := r.Settings.Value("gitlab.toolbox.backups.cron.extraArgs")
+	return !values.AnyString(extraArgs, skipDatabaseFlag.MatchString)
 }

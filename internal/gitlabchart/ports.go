@@ -3,7 +3,6 @@ package gitlabchart
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -13,182 +12,181 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// entrance is the port of a component's pods at which its clients must arrive.
-type entrance struct {
-	// protocol is its entry in AnnotationExternalRoutes, and portName the name of the container's port.
-	protocol, app, portName string
-	kinds                   []schema.GroupKind
-	hosts                   []string
-	field, problem          string
+// checkBackendPorts warns if the user's own routes reach the right pods on the wrong port. For example, a route that
+// bypasses Workhorse, GitLab's reverse proxy, and goes straight to Rails breaks Git over HTTPS and uploads.
+func checkBackendPorts(r *review) []finding.Fault {
+	web := backend{
+		routeName:  routeHTTP,
+		app:        "webservice",
+		portName:   "http-workhorse",
+		routeKinds: httpRouteKinds(),
+		hostnames:  gitLabHostnames(r.Settings),
+		field:      r.Fields.Hostname,
+		message:    "the route to the hostname does not lead to Workhorse, so Git over HTTPS and uploads fail",
+	}
+	ssh := backend{
+		routeName:  routeSSH,
+		app:        "gitlab-shell",
+		portName:   "ssh",
+		routeKinds: tcpRouteKinds(),
+		field:      r.Fields.Networking,
+		message:    "the route for SSH leads to a port on which gitlab-shell does not take SSH connections",
+	}
+	return slices.Concat(web.checkPort(r), ssh.checkPort(r))
 }
 
-// portFaults warns if the hostname or SSH has routes, and each of them ends at a wrong port.
-func portFaults(r *review) []finding.Fault {
-	entrances := []entrance{
-		{
-			protocol: "http",
-			app:      "webservice",
-			portName: "http-workhorse",
-			kinds:    httpRouteKinds(),
-			hosts:    hostsOf(r.Settings),
-			field:    r.Fields.Hostname,
-			problem:  "the route to the hostname does not lead to Workhorse, so Git over HTTPS and uploads fail",
-		},
-		{
-			protocol: "ssh",
-			app:      "gitlab-shell",
-			portName: "ssh",
-			kinds:    tcpRouteKinds(),
-			field:    r.Fields.Networking,
-			problem:  "the route for SSH leads to a port on which gitlab-shell does not take SSH connections",
-		},
-	}
-	var out []finding.Fault
-	for _, e := range entrances {
-		listening := listeningPort(r, e)
-		if !needsRoute(r, e.protocol) || len(listening) == 0 {
-			continue
-		}
-
-		services := servicesOf(r.Rendered.Objects, e.app)
-		arrives := func(route *unstructured.Unstructured) bool { return mayArrive(r, route, services, listening) }
-		if slices.ContainsFunc(renderedRoutesTo(r, services), arrives) {
-			continue
-		}
-
-		own := ownRoutes(r, e.app, e.kinds, e.hosts)
-		if len(own) > 0 && !slices.ContainsFunc(own, arrives) {
-			remedy := remedyPort(r, e, own[0], listening)
-			f := r.warn(finding.NoRoute, "port for "+e.protocol, values.Origin{Field: e.field}, e.problem, remedy)
-			out = append(out, aboutRoute(e.protocol, f))
-		}
-	}
-
-	return out
+// backend is a component that has to receive outside traffic on one particular container port.
+type backend struct {
+	// routeName is the name of the component's route in AnnotationExternalRoutes.
+	routeName string
+	// app is the "app" label of the component's pods and Services.
+	app string
+	// portName is the name of the right container port.
+	portName string
+	// routeKinds are the kinds of route that can carry the traffic.
+	routeKinds []schema.GroupKind
+	// hostnames, if set, restricts the check to the user's routes for these names.
+	hostnames []string
+	// field is the field that the warning points to.
+	field string
+	// message is the text of the warning.
+	message string
 }
 
-// listeningPort returns the number and the name of an entrance, or nothing if the pods do not declare it.
-func listeningPort(r *review, e entrance) []string {
-	containers := containersOf(r.Rendered.Objects, e.app)
-	declared := make([]map[string]any, 0, len(containers))
+// namedPort is a port of a container or a Service. A route can refer to it by number or by name.
+type namedPort struct {
+	number string
+	name   string
+}
+
+func (p namedPort) matches(numberOrName string) bool {
+	return numberOrName == p.number || numberOrName == p.name
+}
+
+// checkPort warns if the user has routes to the backend, and neither they nor the release's reach the right port.
+func (b backend) checkPort(r *review) []finding.Fault {
+	containerPort, found := b.findContainerPort(r)
+	if !found || !needsRoute(r, b.routeName) {
+		return nil
+	}
+
+	services := serviceNames(r.Rendered.Objects, b.app)
+	mayWork := func(route *unstructured.Unstructured) bool { return mayReachPort(r, route, services, containerPort) }
+	if slices.ContainsFunc(renderedRoutesTo(r, services), mayWork) {
+		return nil
+	}
+
+	userRoutes := findUserRoutes(r, b.app, b.routeKinds, b.hostnames)
+	if len(userRoutes) == 0 || slices.ContainsFunc(userRoutes, mayWork) {
+		return nil
+	}
+
+	fault := r.warn(warning{
+		code:    finding.NoRoute,
+		id:      "port for " + b.routeName,
+		origin:  values.Origin{Field: b.field},
+		message: b.message,
+		remedy:  b.portRemedy(r, userRoutes[0], containerPort),
+	})
+	return []finding.Fault{withRouteName(fault, b.routeName)}
+}
+
+// findContainerPort returns the port named portName from the backend's pods, or else their only port.
+func (b backend) findContainerPort(r *review) (namedPort, bool) {
+	containers := containersOf(r.Rendered.Objects, b.app)
+	ports := make([]map[string]any, 0, len(containers))
 	for _, container := range containers {
-		declared = append(declared, values.MapsAt(container, "ports")...)
+		ports = append(ports, values.MapsAt(container, "ports")...)
 	}
-	for _, port := range declared {
-		if values.StringAt(port, "name") == e.portName || len(declared) == 1 {
-			return []string{references.Text(port["containerPort"]), values.StringAt(port, "name")}
+
+	for _, port := range ports {
+		name := values.StringAt(port, "name")
+		if name == b.portName || len(ports) == 1 {
+			return namedPort{number: references.Text(port["containerPort"]), name: name}, true
 		}
 	}
-	return nil
+	return namedPort{}, false
 }
 
-// servicePortsTo returns the numbers and names of the ports of some rendered Services that forward to a port of the
-// pods.
-func servicePortsTo(r *review, services, listening []string) []string {
-	var out []string
-	for _, o := range r.Rendered.Objects {
-		if o.GetKind() != "Service" || !slices.Contains(services, o.GetName()) {
-			continue
-		}
-		for _, port := range values.MapsAt(o.Object, "spec", "ports") {
-			if slices.Contains(listening, targetOf(port)) {
-				out = append(out, references.Text(port["port"]), values.StringAt(port, "name"))
-			}
-		}
+// portRemedy says which port to write into a route.
+func (b backend) portRemedy(r *review, route *unstructured.Unstructured, containerPort namedPort) string {
+	servicePorts := findServicePorts(r, serviceNames(r.Rendered.Objects, b.app), containerPort)
+	switch {
+	case !r.canShowNames() || len(servicePorts) == 0:
+		return "send it to the port that is named " + b.portName
+	case route.GetKind() == "Service" || route.GetKind() == "Route":
+		return "set its targetPort to " + containerPort.number
+	default:
+		return "set the port of its backend to " + servicePorts[0].number
 	}
-	return out
 }
 
-func targetOf(servicePort map[string]any) string {
-	return cmp.Or(references.Text(servicePort["targetPort"]), references.Text(servicePort["port"]))
-}
-
-// mayArrive reports whether a route or a load balancer leads to a port of the pods, or does not say where it leads.
-func mayArrive(r *review, route *unstructured.Unstructured, services, listening []string) bool {
-	var named []string
-	right := listening
+// mayReachPort reports whether a route or an exposed Service leads to a container port. It also returns true if the
+// route names no port, or uses a variable such as ${PORT}.
+func mayReachPort(r *review, route *unstructured.Unstructured, services []string, containerPort namedPort) bool {
+	var targets []string
+	var validPorts []namedPort
 	switch route.GetKind() {
 	case "Service":
 		for _, port := range values.MapsAt(route.Object, "spec", "ports") {
-			named = append(named, targetOf(port))
+			targets = append(targets, targetPortOf(port))
 		}
-	case "Route": // OpenShift takes the number of the pod's port, or the name of the Service's.
-		named = []string{references.Text(values.At(route.Object, "spec", "port", "targetPort"))}
-		right = slices.Concat(listening, servicePortsTo(r, services, listening))
+		validPorts = []namedPort{containerPort}
+	case "Route":
+		// OpenShift takes the number of the container's port, or the name of the Service's port.
+		targets = []string{references.Text(values.At(route.Object, "spec", "port", "targetPort"))}
+		validPorts = append(findServicePorts(r, services, containerPort), containerPort)
 	default:
-		named = backendPorts(route, services)
-		right = servicePortsTo(r, services, listening)
+		targets = findRoutedPorts(route, services)
+		validPorts = findServicePorts(r, services, containerPort)
 	}
 
-	return len(named) == 0 || slices.ContainsFunc(named, func(port string) bool {
-		return port == "" || values.Unknown(port) || slices.Contains(right, port)
-	})
-}
-
-// backendPorts returns the port of each backend of a route that is one of the Services. All kinds put it beside the
-// name or the host.
-func backendPorts(route *unstructured.Unstructured, services []string) []string {
-	var out []string
-	for _, backend := range values.All[map[string]any](route.Object["spec"], nil) {
-		if mentions(backend["name"], services) || mentions(backend["host"], services) {
-			port := backend["port"]
-			out = append(out, cmp.Or(references.Text(port), references.Text(values.At(port, "number")),
-				values.StringAt(port, "name")))
-		}
-	}
-	return out
-}
-
-func remedyPort(r *review, e entrance, route *unstructured.Unstructured, listening []string) string {
-	ports := servicePortsTo(r, servicesOf(r.Rendered.Objects, e.app), listening)
-	switch {
-	case !r.showsNames() || len(ports) == 0:
-		return "send it to the port that is named " + e.portName
-	case route.GetKind() == "Service" || route.GetKind() == "Route":
-		return "set its targetPort to " + listening[0]
-	}
-	return "set the port of its backend to " + ports[0]
-}
-
-// sshListenerFaults warns if SSH arrives only at listeners with another port than that of the clone addresses.
-func sshListenerFaults(r *review) []finding.Fault {
-	advertised := cmp.Or(references.Text(r.Settings.Value("global.shell.port")), "22")
-	routes := renderedRoutesTo(r, servicesOf(r.Rendered.Objects, "gitlab-shell"))
-	mayListen := func(route *unstructured.Unstructured) bool { return mayListenOn(r, route, advertised) }
-	if values.Unknown(advertised) || r.routes().Forwarded || slices.ContainsFunc(routes, mayListen) {
-		return nil
-	}
-
-	own := ownRoutes(r, "gitlab-shell", tcpRouteKinds(), nil)
-	if len(routes)+len(own) == 0 || slices.ContainsFunc(own, mayListen) {
-		return nil
-	}
-
-	origin, _ := r.chosen().At("global.shell.port", "global.gatewayApi.gatewayRef.name", "global.gatewayApi.enabled")
-	f := r.warn(finding.NoRoute, "listener for ssh", origin,
-		"the SSH clone addresses have another port than the Gateway's listener for SSH",
-		"give global.shell.port and the listener the same port").
-		WithFix(r.externalRouteFix("if a load balancer maps the port", finding.NoRoute, "ssh"))
-
-	return []finding.Fault{aboutRoute("ssh", f)}
-}
-
-// mayListenOn is false only for a TCPRoute whose listeners are all known, and have other ports.
-func mayListenOn(r *review, route *unstructured.Unstructured, port string) bool {
-	var ports []string
-	for _, ref := range values.MapsAt(route.Object, "spec", "parentRefs") {
-		gateway := gatewayOf(r, parentOf(r, ref))
-		// Traefik's listeners have the ports of its pods, which its Service maps to others.
-		if gateway == nil || strings.Contains(values.StringAt(gateway.Object, "spec", "gatewayClassName"), "traefik") {
+	for _, target := range targets {
+		isValid := slices.ContainsFunc(validPorts, func(port namedPort) bool { return port.matches(target) })
+		if isValid || target == "" || values.Unknown(target) {
 			return true
 		}
-		section := values.StringAt(ref, "sectionName")
-		for _, listener := range values.MapsAt(gateway.Object, "spec", "listeners") {
-			if listener["protocol"] == "TCP" && (section == "" || listener["name"] == section) {
-				ports = append(ports, references.Text(listener["port"]))
+	}
+	return len(targets) == 0
+}
+
+// findServicePorts returns the ports of the named, rendered Services that forward to a container port.
+func findServicePorts(r *review, services []string, containerPort namedPort) []namedPort {
+	var ports []namedPort
+	for _, obj := range r.Rendered.Objects {
+		if obj.GetKind() != "Service" || !slices.Contains(services, obj.GetName()) {
+			continue
+		}
+
+		for _, port := range values.MapsAt(obj.Object, "spec", "ports") {
+			if containerPort.matches(targetPortOf(port)) {
+				number := references.Text(port["port"])
+				ports = append(ports, namedPort{number: number, name: values.StringAt(port, "name")})
 			}
 		}
 	}
+	return ports
+}
 
-	return len(ports) == 0 || slices.Contains(ports, port) || values.Unknown(strings.Join(ports, " "))
+// targetPortOf returns the targetPort of a Service's port, which defaults to the port itself.
+func targetPortOf(servicePort map[string]any) string {
+	return cmp.Or(references.Text(servicePort["targetPort"]), references.Text(servicePort["port"]))
+}
+
+// findRoutedPorts returns the port numbers or names to which a route sends the traffic for the Services. Every kind
+// of route has a field "port" next to the Service's "name" or "host".
+func findRoutedPorts(route *unstructured.Unstructured, services []string) []string {
+	var ports []string
+	for _, ref := range values.All[map[string]any](route.Object["spec"], nil) {
+		if !mentionsService(ref["name"], services) && !mentionsService(ref["host"], services) {
+			continue
+		}
+
+		// An HTTPRoute has "port: 8181". An Ingress has "port: {number: 8181}" or "port: {name: http-workhorse}".
+		scalar := references.Text(ref["port"])
+		number := references.Text(values.At(ref["port"], "number"))
+		name := values.StringAt(ref["port"], "name")
+		ports = append(ports, cmp.Or(scalar, number, name))
+	}
+	return ports
 }

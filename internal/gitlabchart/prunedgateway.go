@@ -10,80 +10,101 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// unrendered is a Gateway or a GatewayClass that the rendered objects name and do not include. It is the user's, unless
-// the release had it before.
-type unrendered struct{ kind, namespace, name string }
-
-func findUnrendered(r *review) []unrendered {
-	var out []unrendered
-	for _, named := range parentsOf(r, r.Rendered.Objects) {
-		if named.namespace == r.Key.Namespace && findRendered(r, "Gateway", named.name) == nil {
-			out = append(out, unrendered{"Gateway", named.namespace, named.name})
-		}
-	}
-
-	class := r.Key.ClusterName() // The operator lets a release own only the class of this name.
-	for _, o := range r.Rendered.Objects {
-		namesClass := isGateway(o) && values.StringAt(o.Object, "spec", "gatewayClassName") == class
-		if namesClass && findRendered(r, "GatewayClass", class) == nil {
-			return append(out, unrendered{kind: "GatewayClass", name: class})
-		}
-	}
-
-	return out
-}
-
-// prunedGatewayFaults keeps a change from deleting the Gateway, or its class, while the release still names it.
-func prunedGatewayFaults(r *review) []finding.Fault {
-	named := findUnrendered(r)
-	if len(named) == 0 {
+// checkPrunedGateways refuses a change that deletes the release's Gateway or GatewayClass while it is still in use.
+// For example, setting global.gatewayApi.gatewayRef.name to the release's own Gateway stops the chart from rendering
+// that Gateway, so it is pruned although the routes still attach to it.
+func checkPrunedGateways(r *review) []finding.Fault {
+	refs := findUnrenderedRefs(r)
+	if len(refs) == 0 {
 		return nil
 	}
 
-	before, err := r.Previous.Objects()
+	existing, err := r.Previous.Objects()
 	if err != nil {
 		return notCompared("the live objects could not be read, so the deletion of a Gateway is not checked")
 	}
 
-	var out []finding.Fault
-	for _, u := range named {
-		if isPruned(r, u, before) {
-			out = append(out, r.lowerIfWasUnknown(prunedFault(r, u), gatewayValues()))
+	var faults []finding.Fault
+	for _, ref := range refs {
+		if willBePruned(r, ref, existing) {
+			fault := prunedGatewayFault(r, ref)
+			faults = append(faults, r.lowerIfPreviouslyUnknown(fault, gatewayValues()))
 		}
 	}
 
-	// While the reconciler blocks a stored change, other edits stay possible.
-	return finding.Soften(out, NotByThisEdit(), func(finding.Fault) bool {
-		old := r.Previous.Edited()
-		return old.Rendered != nil && slices.Equal(findUnrendered(r.with(old)), named)
-	})
+	// If the stored spec already has this problem, the reconciler blocks it. Allow unrelated edits in the meantime.
+	predatesEdit := func(finding.Fault) bool {
+		previous := r.Previous.Edited()
+		return previous.Rendered != nil && slices.Equal(findUnrenderedRefs(r.withRevision(previous)), refs)
+	}
+	return finding.Soften(faults, NotByThisEdit(), predatesEdit)
 }
 
-// isPruned goes by the live object. Without one, the objects of the release before decide.
-func isPruned(r *review, u unrendered, before []*unstructured.Unstructured) bool {
-	// A file of that name does not keep the live object from being pruned.
-	if live := r.Get(u.kind, u.namespace, u.name); live != nil && r.Audience != FileOwner {
+// unrenderedRef is a Gateway or GatewayClass that the release references but does not render. That is fine if the
+// user created the object, but not if it belonged to the release before.
+type unrenderedRef struct {
+	kind string
+	// namespace is empty for a GatewayClass.
+	namespace string
+	name      string
+}
+
+// findUnrenderedRefs returns the referenced but unrendered objects that could have belonged to the release.
+func findUnrenderedRefs(r *review) []unrenderedRef {
+	var refs []unrenderedRef
+	for _, gateway := range parentGateways(r, r.Rendered.Objects) {
+		if gateway.namespace == r.Key.Namespace && !rendersGateway(r, gateway.name) {
+			refs = append(refs, unrenderedRef{kind: "Gateway", namespace: gateway.namespace, name: gateway.name})
+		}
+	}
+
+	// The operator lets a release own a GatewayClass only under this name.
+	ownClass := r.Key.ClusterName()
+	usesOwnClass := slices.ContainsFunc(r.Rendered.Objects, func(obj *unstructured.Unstructured) bool {
+		return isGateway(obj) && values.StringAt(obj.Object, "spec", "gatewayClassName") == ownClass
+	})
+	if usesOwnClass && findGatewayAPIObject(r.Rendered.Objects, "GatewayClass", ownClass) == nil {
+		refs = append(refs, unrenderedRef{kind: "GatewayClass", name: ownClass})
+	}
+	return refs
+}
+
+// willBePruned reports whether the object belongs to the release and lacks "helm.sh/resource-policy: keep".
+// It asks the live object if there is one, and otherwise the objects of the previous release.
+func willBePruned(r *review, ref unrenderedRef, existing []*unstructured.Unstructured) bool {
+	// In a repository, Get returns a manifest. A manifest of the same name does not protect the live object.
+	readsCluster := r.Audience != FileOwner
+	live := r.Surroundings.Get(ref.kind, ref.namespace, ref.name)
+	if live != nil && readsCluster {
 		owner, _ := object.ReleaseOf(live)
 		return owner == r.Key && !object.Kept(live) && live.GetDeletionTimestamp() == nil
 	}
-	had := findGatewayObject(slices.Concat(before, r.Previous.LastRender()), u.kind, u.name)
-	return had != nil && !object.Kept(had)
+
+	previousObjects := slices.Concat(existing, r.Previous.LastRender())
+	previous := findGatewayAPIObject(previousObjects, ref.kind, ref.name)
+	return previous != nil && !object.Kept(previous)
 }
 
-func prunedFault(r *review, u unrendered) finding.Fault {
-	f := finding.Fault{Code: finding.RouteRemoved, Value: finding.Digest(u.kind + "/" + u.name)}
-	f.Message = "this change deletes the release's own " + r.describe(u.kind, u.name)
-	if u.kind == "GatewayClass" {
-		f.Message += ", while its Gateway still names it"
-		f = f.Advise("name a GatewayClass that you created").Advise("undo the change")
-		return r.PlaceChange(r.Revision, f, r.Settings.PathOf("gatewayApiResources.class.name"))
+// prunedGatewayFault returns the error for a pruned Gateway or GatewayClass, at the value that references it.
+func prunedGatewayFault(r *review, ref unrenderedRef) finding.Fault {
+	fault := finding.Fault{
+		Code:    finding.RouteRemoved,
+		Message: "this change deletes the release's own " + r.describeObject(ref.kind, ref.name),
+		Value:   finding.Digest(ref.kind + "/" + ref.name),
 	}
 
-	f.Message += " with its address, while the routes still name it"
-	f = f.Advise("name a Gateway that you created").Advise("undo the change").WithFix(finding.Fix{
+	if ref.kind == "GatewayClass" {
+		fault.Message += ", while its Gateway still names it"
+		fault = fault.Advise("name a GatewayClass that you created").Advise("undo the change")
+		return r.PlaceChange(r.Revision, fault, r.Settings.PathOf("gatewayApiResources.class.name"))
+	}
+
+	keepGateway := finding.Fix{
 		When: "to keep this Gateway and manage it yourself",
 		Do: "first apply gatewayApiResources.gateway.annotations: {" + object.AnnotationResourcePolicy +
 			": keep} in a change of its own",
-	})
-	return r.PlaceChange(r.Revision, f, r.Settings.PathOf("global.gatewayApi.gatewayRef.name"))
+	}
+	fault.Message += " with its address, while the routes still name it"
+	fault = fault.Advise("name a Gateway that you created").Advise("undo the change").WithFix(keepGateway)
+	return r.PlaceChange(r.Revision, fault, r.Settings.PathOf("global.gatewayApi.gatewayRef.name"))
 }

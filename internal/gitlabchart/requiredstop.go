@@ -1,11 +1,12 @@
 package gitlabchart
 
 import (
-	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/Masterminds/semver/v3"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -13,71 +14,96 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
-// upgradeCheckScript is run by a hook of the chart, and refuses an upgrade that skips a required stop.
+// upgradeCheckScript is the script with which a hook of the chart refuses an upgrade that skips a required stop.
 const upgradeCheckScript = "templates/_runcheck.tpl"
 
-// HasUpgradeCheck reports whether a chart has that script, which tells GitLab's chart from others of its name.
-func HasUpgradeCheck(c *chart.Chart) bool {
-	isScript := func(file chart.File) bool { return file.Name == upgradeCheckScript }
-	return c.Ref.Name == "gitlab" && slices.ContainsFunc(c.Files(), isScript)
-}
+// minVersionAssignment matches the lines "MIN_VERSION=18.11" and "CHART_MIN_VERSION=9.11" of upgradeCheckScript.
+var minVersionAssignment = regexp.MustCompile(`(?m)^(\w*MIN_VERSION)=(\d+\.\d+)`)
 
-// requiredStopFaults predicts the chart's own check, which fails only after the change is merged.
-func requiredStopFaults(r *review) []finding.Fault {
-	if r.Operator { // It goes through each minor.
-		return nil
+// checkRequiredStop reports an upgrade that skips a required stop, which is a version that GitLab must run before any
+// later one. The chart checks this too, but its hook fails only after the change has been merged.
+func checkRequiredStop(r *review) []finding.Fault {
+	if r.Operator {
+		return nil // The operator upgrades through every minor version.
 	}
 
-	from := r.Previous.Version
-	ran := r.Previous.Migrated
-	runs, _ := r.Migrates()
-	known := ran != nil && runs != nil
-	chartStop, gitLabStop := RequiredStop(r.Chart)
-	stop := versioning.OfTag(gitLabStop + ".0")
-	f := finding.Fault{Severity: finding.Warning, Code: finding.UpgradePathBroken, Field: r.Fields.Version}
+	oldChart := r.Previous.Version
+	oldGitLab := r.Previous.Migrated
+	newGitLab, _ := r.Migrates()
+	hasGitLabVersions := oldGitLab != nil && newGitLab != nil
+
+	chartStop, gitLabStopMinor := RequiredStop(r.Chart)
+	gitLabStop := versioning.OfTag(gitLabStopMinor + ".0")
+
+	fault := finding.Fault{Severity: finding.Warning, Code: finding.UpgradePathBroken, Field: r.Fields.Version}
 	switch {
-	case versioning.Older(from, chartStop) && versioning.Older(from, r.Version):
-		f.Message = fmt.Sprintf(
-			"the upgrade from chart %s to %s skips the required stop %s",
-			from,
-			r.Version,
-			chartStop,
-		)
-		f.Remedy = "upgrade to the latest " + chartStop + ".x first, in a change of its own"
-		f = f.WithNote("chart " + chartStop + " may require an earlier stop")
-	case known && stop != nil && ran.LessThan(stop) && runs.GreaterThan(stop) && !versioning.SameMinor(runs, stop):
-		f.Message = fmt.Sprintf("the upgrade from GitLab %s to %s skips the required stop %s", ran, runs, minor(stop))
-		f.Remedy = "upgrade to the latest GitLab " + minor(stop) + ".x first, in a change of its own"
+	case versioning.Older(oldChart, chartStop) && versioning.Older(oldChart, r.Version):
+		fault.Message = fmt.Sprintf("the upgrade from chart %s to %s skips the required stop %s",
+			oldChart, r.Version, chartStop)
+		fault.Remedy = "upgrade to the latest " + chartStop + ".x first, in a change of its own"
+		fault = fault.WithNote("chart " + chartStop + " may require an earlier stop")
+
+	case hasGitLabVersions && skipsStop(oldGitLab, newGitLab, gitLabStop):
+		// Pinned images can skip the stop although the chart versions do not.
+		fault.Message = fmt.Sprintf("the upgrade from GitLab %s to %s skips the required stop %s",
+			oldGitLab, newGitLab, majorMinor(gitLabStop))
+		fault.Remedy = "upgrade to the latest GitLab " + majorMinor(gitLabStop) + ".x first, in a change of its own"
+
 	default:
 		return nil
 	}
 
-	checked := !r.SkipsHooks && slices.ContainsFunc(r.Rendered.Hooks, func(h render.Hook) bool {
-		return h.Object.GetKind() == "Job" && strings.HasSuffix(h.Object.GetName(), "-upgrade-check")
-	})
-	if checked && known {
-		f.Severity = finding.Error
-		f.Message += ", so the chart's upgrade check fails"
+	if hasGitLabVersions && runsUpgradeCheck(r) {
+		fault.Severity = finding.Error
+		fault.Message += ", so the chart's upgrade check fails"
 
-		// The check passes if it is turned off, or if either GitLab version is no semantic version.
-		f = r.lowerIfUnknown(f, r.pathsOf([]string{"upgradeCheck.enabled"})...)
-		f = r.lowerIfEitherUnknown(f, []string{"global.gitlabVersion"})
+		// Unread values can still turn the hook off, or set a GitLab version that the hook cannot compare.
+		fault = r.lowerIfUnknown(fault, r.resolvePaths([]string{"upgradeCheck.enabled"})...)
+		fault = r.lowerIfEitherUnknown(fault, []string{"global.gitlabVersion"})
 	}
-
-	return []finding.Fault{f}
+	return []finding.Fault{fault}
 }
 
-var stopVariable = regexp.MustCompile(`(?m)^(\w*MIN_VERSION)=(\d+\.\d+)`)
+// skipsStop reports whether an upgrade starts before the minor version of stop and ends after it. Stop may be nil.
+func skipsStop(from, to, stop *semver.Version) bool {
+	if stop == nil || versioning.SameMinor(to, stop) {
+		return false
+	}
+	return from.LessThan(stop) && to.GreaterThan(stop)
+}
 
-// RequiredStop returns the oldest minors from which a chart upgrades. Each is empty if the script does not name it.
-func RequiredStop(c *chart.Chart) (ofChart, ofGitLab string) {
-	stops := map[string]string{}
+// runsUpgradeCheck reports whether the chart renders its upgrade check and the installer runs it.
+func runsUpgradeCheck(r *review) bool {
+	if r.SkipsHooks {
+		return false
+	}
+	return slices.ContainsFunc(r.Rendered.Hooks, func(hook render.Hook) bool {
+		return hook.Object.GetKind() == "Job" && strings.HasSuffix(hook.Object.GetName(), "-upgrade-check")
+	})
+}
+
+// RequiredStop returns the oldest chart and GitLab minors from which a chart can be upgraded to, such as "9.11" and
+// "18.11". A result is empty if the chart's upgrade check does not name it.
+func RequiredStop(c *chart.Chart) (chartMinor, gitLabMinor string) {
+	variables := map[string]string{}
 	for _, file := range c.AllFiles() {
-		if strings.HasSuffix(file.Name, upgradeCheckScript) {
-			for _, found := range stopVariable.FindAllStringSubmatch(string(file.Data), -1) {
-				stops[found[1]] = cmp.Or(stops[found[1]], found[2])
+		if !strings.HasSuffix(file.Name, upgradeCheckScript) {
+			continue
+		}
+
+		for _, match := range minVersionAssignment.FindAllStringSubmatch(string(file.Data), -1) {
+			name, version := match[1], match[2]
+			if _, seen := variables[name]; !seen {
+				variables[name] = version
 			}
 		}
 	}
-	return stops["CHART_MIN_VERSION"], stops["MIN_VERSION"]
+	return variables["CHART_MIN_VERSION"], variables["MIN_VERSION"]
+}
+
+// HasUpgradeCheck reports whether a chart is named "gitlab" and has the script of the upgrade check. This tells
+// GitLab's own chart from other charts of the same name.
+func HasUpgradeCheck(c *chart.Chart) bool {
+	isScript := func(file chart.File) bool { return file.Name == upgradeCheckScript }
+	return c.Ref.Name == "gitlab" && slices.ContainsFunc(c.Files(), isScript)
 }

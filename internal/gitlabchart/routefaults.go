@@ -4,135 +4,137 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// AnnotationExternalRoutes lists, on a resource, the routes that its release need not have: "http" for all hostnames,
-// "ssh", "registry", "kas" and "pages", separated by commas.
-const AnnotationExternalRoutes = "operator.gitlab.com/external-routes"
-
-// httpFixes names the certificate too, because chart 10 no longer asks cert-manager for that of an Ingress.
-func httpFixes(r *review, code finding.Code) []finding.Fix {
-	return []finding.Fix{
-		{Do: "set global.ingress.enabled: true, global.ingress.class and global.ingress.tls.secretName"},
-		{Do: remedyGateway(r)},
-		r.externalRouteFix("for a route of your own", code, "http"),
-	}
-}
-
-func sshFixes(r *review, code finding.Code) []finding.Fix {
-	route := "set gitlab.gitlab-shell.service.type: LoadBalancer, and a DNS name for it in global.hosts.ssh"
-	if slices.Contains(r.routes().HTTP, "HTTPRoute") {
-		route = remedyGatewayRoute(r, "gitlab.gitlab-shell")
-	}
-	return []finding.Fix{{Do: route}, r.externalRouteFix("for a route of your own or no SSH", code, "ssh")}
-}
-
-// ExternalRoutes returns the entries of AnnotationExternalRoutes.
-func ExternalRoutes(annotations map[string]string) []string {
-	return binding.Entries(annotations[AnnotationExternalRoutes])
-}
-
-// UnusedRoutes returns the kinds of route that no Gateway has to accept, because the user has declared other routes.
-func UnusedRoutes(annotations map[string]string) []string {
-	var kinds []string
-	if slices.Contains(ExternalRoutes(annotations), "http") {
-		kinds = append(kinds, "HTTPRoute")
-	}
-	if slices.Contains(ExternalRoutes(annotations), "ssh") {
-		kinds = append(kinds, "TCPRoute")
-	}
-	return kinds
-}
-
-// needsRoute reports whether the release has to route a protocol itself.
-func needsRoute(r *review, protocol string) bool {
-	return !slices.Contains(ExternalRoutes(r.Annotations), protocol)
-}
-
-// hostnameFaults warns of an unreachable instance.
-func hostnameFaults(r *review) []finding.Fault {
-	found := unroutedFaults(r)
-	if len(found) == 0 || hasOwnWebRoute(r) {
+// checkHostnameRoute warns if GitLab would run but be unreachable, because neither the release nor the user's own
+// objects route its hostname.
+func checkHostnameRoute(r *review) []finding.Fault {
+	faults := checkRenderedHostnameRoute(r)
+	if len(faults) == 0 || hasUserWebRoute(r) {
 		return nil
 	}
-	return found
+	return faults
 }
 
-// unroutedFaults goes by the rendered objects alone.
-func unroutedFaults(r *review) []finding.Fault {
-	if !needsRoute(r, "http") {
+// checkRenderedHostnameRoute warns if the release renders no route for the hostname, or one that no controller serves.
+func checkRenderedHostnameRoute(r *review) []finding.Fault {
+	if !needsRoute(r, routeHTTP) {
 		return nil
 	}
-	out := classFaults(r)
-	if r.routes().Webservice && len(r.routes().HTTP) == 0 {
-		message := "no Ingress or HTTPRoute serves the hostname"
-		at := values.Origin{Field: r.Fields.Hostname}
-		f := r.warn(finding.NoRoute, message, at, message+r.unlessElsewhere(), "").
-			WithFix(httpFixes(r, finding.NoRoute)...)
-		f.Minor = r.isHelmCommand() && turnsOffHTTPRoute(r, "gitlab.webservice")
-		out = append(out, aboutRoute("http", f))
+
+	faults := checkControllerClasses(r)
+	if !r.routes().lacksHTTP() {
+		return faults
 	}
-	return out
+
+	const message = "no Ingress or HTTPRoute serves the hostname"
+	fault := r.warn(warning{
+		code:    finding.NoRoute,
+		id:      message,
+		origin:  values.Origin{Field: r.Fields.Hostname},
+		message: message + unseenRouteCaveat(r),
+		fixes:   httpRouteFixes(r, finding.NoRoute),
+	})
+	fault.Minor = r.isHelmCommand() && isHTTPRouteDisabledByUser(r, "gitlab.webservice")
+	return append(faults, withRouteName(fault, routeHTTP))
 }
 
-// classFaults warns of a route with the class of a bundled controller, that does not run.
-func classFaults(r *review) []finding.Fault {
-	why := "which is turned off"
+// checkControllerClasses warns about an Ingress or Gateway that keeps the chart's default class, although the bundled
+// controller of that class is not installed.
+func checkControllerClasses(r *review) []finding.Fault {
+	var faults []finding.Fault
+
+	// Chart 9 renders its Ingress in addition to any other route, in which case the Ingress is not needed.
+	hasOtherRoute := slices.ContainsFunc(r.routes().HTTP, func(kind string) bool { return kind != "Ingress" })
+	ingressClass := findUnservedClass(r, "Ingress", "ingressClassName")
+	if ingressClass != "" && !hasOtherRoute {
+		origin := r.firstUserOrigin("gitlab.webservice.ingress.enabled", "global.ingress.enabled")
+		fault := unservedClassFault(r, "Ingress", ingressClass, origin)
+		faults = append(faults, fault.Advise("name the class of your controller in global.ingress.class"))
+	}
+
+	// ClusterName is the name that the operator gives to a release's own GatewayClass, not a default of the chart.
+	gatewayClass := findUnservedClass(r, "Gateway", "gatewayClassName")
+	if gatewayClass != "" && gatewayClass != r.Key.ClusterName() {
+		origin := r.firstUserOrigin("global.gatewayApi.enabled")
+		fault := unservedClassFault(r, "Gateway", gatewayClass, origin)
+		faults = append(faults, fault.Advise("name the class of your controller in gatewayApiResources.class.name"))
+	}
+
+	return faults
+}
+
+func unservedClassFault(r *review, kind, class string, origin values.Origin) finding.Fault {
+	reason := "which is turned off"
 	if r.Operator {
-		why = "which the operator does not run"
+		reason = "which the operator does not run"
 	}
 
-	var out []finding.Fault
-	warn := func(route, class, toggles, remedy string) {
-		origin, _ := r.chosen().At(strings.Fields(toggles)...)
-		origin.Field = cmp.Or(origin.Field, r.Fields.Hostname)
-		message := fmt.Sprintf("the %s has the class %q of the chart's bundled controller, %s", route, class, why)
-		if !r.showsNames() {
-			message = fmt.Sprintf("the %s has the class of the chart's bundled controller, %s", route, why)
-		}
-		out = append(out, aboutRoute("http", r.warn(finding.NoRoute, message, origin, message, remedy)))
-	}
-	// Chart 9 renders its Ingress beside any other route.
-	otherRoute := slices.ContainsFunc(r.routes().HTTP, func(kind string) bool { return kind != "Ingress" })
-	if class := missingClass(r, "Ingress", "ingressClassName"); class != "" && !otherRoute {
-		warn("Ingress", class, "gitlab.webservice.ingress.enabled global.ingress.enabled",
-			"name the class of your controller in global.ingress.class")
-	}
-	if class := missingClass(r, "Gateway", "gatewayClassName"); class != "" && class != r.Key.ClusterName() {
-		warn("Gateway", class, "global.gatewayApi.enabled",
-			"name the class of your controller in gatewayApiResources.class.name")
+	message := fmt.Sprintf("the %s has the class of the chart's bundled controller, %s", kind, reason)
+	if r.canShowNames() {
+		message = fmt.Sprintf("the %s has the class %q of the chart's bundled controller, %s", kind, class, reason)
 	}
 
-	return out
+	origin.Field = cmp.Or(origin.Field, r.Fields.Hostname)
+	fault := r.warn(warning{code: finding.NoRoute, id: message, origin: origin, message: message})
+	return withRouteName(fault, routeHTTP)
 }
 
-// missingClass returns a class of the objects of a kind that neither the user names nor the chart renders, or "".
-func missingClass(r *review, kind, field string) string {
-	for _, o := range r.Rendered.Objects {
-		class := values.StringAt(o.Object, "spec", field)
-		_, named := r.chosen().Naming(class)
-		named = named ||
-			r.Settings.Value("global.ingress.class") == class // A copy of the chart may have it as a default.
-		if o.GetKind() != kind || class == "" || named {
+// findUnservedClass returns the class of a rendered Ingress or Gateway if the user did not choose that class and
+// nothing defines it. Otherwise it returns "". The class is read from classField in the object's spec.
+func findUnservedClass(r *review, kind, classField string) string {
+	classKind := kind + "Class"
+	for _, obj := range r.Rendered.Objects {
+		class := values.StringAt(obj.Object, "spec", classField)
+		if obj.GetKind() != kind || class == "" {
 			continue
 		}
 
-		isClass := func(c *unstructured.Unstructured) bool {
-			return c.GetKind() == kind+"Class" && c.GetName() == class
+		// The user's own copy of the chart may have the chosen class as a default.
+		if r.isNamedByUser(class) || r.Settings.Value("global.ingress.class") == class {
+			continue
 		}
-		// In a cluster, the class may be left over from a bundled controller.
-		declared := r.Audience == FileOwner && r.Get(kind+"Class", "", class) != nil
-		if !declared && !slices.ContainsFunc(r.Rendered.Objects, isClass) {
+
+		// A class in a cluster proves nothing, because it may be left over from a bundled controller.
+		isInRepository := r.Audience == FileOwner && r.Surroundings.Get(classKind, "", class) != nil
+		if !isInRepository && !containsObject(r.Rendered.Objects, classKind, class) {
 			return class
 		}
 	}
-
 	return ""
+}
+
+// isUnservedIngress reports whether an object is an Ingress for a bundled controller that is not installed.
+func isUnservedIngress(r *review, obj *unstructured.Unstructured) bool {
+	class := values.StringAt(obj.Object, "spec", "ingressClassName")
+	return obj.GetKind() == "Ingress" && class != "" && class == findUnservedClass(r, "Ingress", "ingressClassName")
+}
+
+func containsObject(objects []*unstructured.Unstructured, kind, name string) bool {
+	return slices.ContainsFunc(objects, func(obj *unstructured.Unstructured) bool {
+		return obj.GetKind() == kind && obj.GetName() == name
+	})
+}
+
+// unseenRouteCaveat returns a suffix for a message about a missing route, if routes may exist that no check sees.
+func unseenRouteCaveat(r *review) string {
+	if r.Surroundings.Partial {
+		return ", unless one exists outside the release"
+	}
+	return ""
+}
+
+// httpRouteFixes lists the ways to route the hostname. The advice for an Ingress includes its certificate, because
+// chart 10 no longer asks cert-manager for one.
+func httpRouteFixes(r *review, code finding.Code) []finding.Fix {
+	return []finding.Fix{
+		{Do: "set global.ingress.enabled: true, global.ingress.class and global.ingress.tls.secretName"},
+		{Do: nameGatewayRemedy(r)},
+		r.externalRouteFix("for a route of your own", code, routeHTTP),
+	}
 }

@@ -2,75 +2,105 @@ package gitlabchart
 
 import (
 	"maps"
-	"net/url"
 	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Routes are the ways into an instance that its objects declare. HTTP and SSH hold the kinds of those objects, sorted.
+// Routes summarizes how traffic from outside the cluster reaches a GitLab release. HTTP has to reach the component
+// webservice, and SSH the component gitlab-shell. An exposed Service, such as a LoadBalancer, counts as a route.
 type Routes struct {
-	// HTTP leads from the hostname to webservice, and SSH to gitlab-shell.
-	HTTP, SSH []string
-	// Webservice and Shell say that there is a Service to lead to.
-	Webservice, Shell bool
-	// TCPServices says that a ConfigMap lists gitlab-shell for an NGINX ingress controller. The
-	// chart renders it with or without one.
+	// HTTP lists the kinds of the objects that route the hostname to webservice, such as "Ingress". It is sorted.
+	HTTP []string
+	// SSH lists the kinds of the objects that route to gitlab-shell, such as "TCPRoute". It is sorted.
+	SSH []string
+	// Webservice is true if the release has a Service for webservice.
+	Webservice bool
+	// Shell is true if the release has a Service for gitlab-shell.
+	Shell bool
+	// TCPServices is true if a ConfigMap tells an NGINX ingress controller to forward a port to gitlab-shell.
+	// The chart renders that ConfigMap even if it installs no controller.
 	TCPServices bool
-	// Forwarded says that a bundled controller reads that ConfigMap.
+	// Forwarded is true if a controller in the release reads that ConfigMap.
 	Forwarded bool
 }
 
-// RoutesOf finds the routes among the objects of an instance with the given values.
+// Routes returns the routes among the revision's objects. It returns the zero value if the revision is not rendered.
+func (r Revision) Routes() Routes {
+	if r.Rendered == nil {
+		return Routes{}
+	}
+	return RoutesOf(r.Rendered.Objects, r.Settings)
+}
+
+// RoutesOf finds the routes among the objects of a release. The release's values provide the hostname.
 func RoutesOf(objects []*unstructured.Unstructured, release settings.Release) Routes {
-	web := servicesOf(objects, "webservice")
-	shell := servicesOf(objects, "gitlab-shell")
-	routes := Routes{Webservice: len(web) > 0, Shell: len(shell) > 0}
-	hosts := hostsOf(release)
-	http := map[string]bool{}
-	ssh := map[string]bool{}
-	for _, o := range objects {
-		switch kind := o.GetKind(); kind {
+	webServices := serviceNames(objects, "webservice")
+	shellServices := serviceNames(objects, "gitlab-shell")
+	hostnames := gitLabHostnames(release)
+
+	routes := Routes{Webservice: len(webServices) > 0, Shell: len(shellServices) > 0}
+	httpKinds := map[string]bool{}
+	sshKinds := map[string]bool{}
+	for _, obj := range objects {
+		switch kind := obj.GetKind(); kind {
 		case "Ingress", "HTTPRoute", "Route", "IngressRoute", "HTTPProxy", "VirtualService":
-			if mentions(o.Object["spec"], web) && servesHost(o, hosts) {
-				http[kind] = true
+			if mentionsService(obj.Object["spec"], webServices) && servesHost(obj, hostnames) {
+				httpKinds[kind] = true
 			}
 		case "TCPRoute", "IngressRouteTCP":
-			if mentions(o.Object["spec"], shell) {
-				ssh[kind] = true
+			if mentionsService(obj.Object["spec"], shellServices) {
+				sshKinds[kind] = true
 			}
 		case "Service":
-			if exposed(o) && slices.Contains(web, o.GetName()) {
-				http[kind] = true
-			} else if exposed(o) && slices.Contains(shell, o.GetName()) {
-				ssh[kind] = true
+			if !isExposed(obj) {
+				continue
+			}
+			if slices.Contains(webServices, obj.GetName()) {
+				httpKinds[kind] = true
+			} else if slices.Contains(shellServices, obj.GetName()) {
+				sshKinds[kind] = true
 			}
 		case "ConfigMap":
-			if strings.HasSuffix(o.GetName(), "-tcp") && mentions(o.Object["data"], shell) {
+			// The chart names the ConfigMap RELEASE-nginx-ingress-tcp.
+			if strings.HasSuffix(obj.GetName(), "-tcp") && mentionsService(obj.Object["data"], shellServices) {
 				routes.TCPServices = true
-				routes.Forwarded = routes.Forwarded || isReadByController(objects, o)
+				routes.Forwarded = routes.Forwarded || isReadByController(objects, obj)
 			}
 		}
 	}
 
-	routes.HTTP = slices.Sorted(maps.Keys(http))
-	routes.SSH = slices.Sorted(maps.Keys(ssh))
+	routes.HTTP = slices.Sorted(maps.Keys(httpKinds))
+	routes.SSH = slices.Sorted(maps.Keys(sshKinds))
 	return routes
 }
 
-// isReadByController reports whether the arguments of a workload name a ConfigMap, as those of NGINX and HAProxy do.
+// lacksHTTP reports whether the release has webservice but no route to it.
+func (r Routes) lacksHTTP() bool {
+	return r.Webservice && len(r.HTTP) == 0
+}
+
+// lacksSSH reports whether the release has gitlab-shell but no route to it. NGINX's ConfigMap alone is not a route.
+func (r Routes) lacksSSH() bool {
+	return r.Shell && len(r.SSH) == 0 && !r.Forwarded
+}
+
+// isReadByController reports whether a workload gets the ConfigMap as NAMESPACE/NAME in an argument, as the NGINX and
+// HAProxy ingress controllers do.
 func isReadByController(objects []*unstructured.Unstructured, configMap *unstructured.Unstructured) bool {
-	namesIt := func(arg string) bool {
+	namesConfigMap := func(arg string) bool {
 		arg = strings.ReplaceAll(arg, "$(POD_NAMESPACE)", configMap.GetNamespace())
 		return strings.HasSuffix(arg, "/"+configMap.GetName())
 	}
-	for _, o := range objects {
-		for _, container := range values.MapsAt(o.Object, "spec", "template", "spec", "containers") {
-			if values.AnyString(container["args"], namesIt) {
+
+	for _, obj := range objects {
+		for _, container := range values.MapsAt(obj.Object, "spec", "template", "spec", "containers") {
+			if values.AnyString(container["args"], namesConfigMap) {
 				return true
 			}
 		}
@@ -78,78 +108,64 @@ func isReadByController(objects []*unstructured.Unstructured, configMap *unstruc
 	return false
 }
 
-// nginxSSH reports whether the ingress controller that serves the hostname is told to forward SSH as well.
-func (r Routes) nginxSSH() bool { return r.TCPServices && slices.Contains(r.HTTP, "Ingress") }
+// renderedRoutesTo returns the release's routes to any of the Services, and the Services that are exposed themselves.
+// It leaves out an Ingress that no controller serves.
+func renderedRoutesTo(r *review, services []string) []*unstructured.Unstructured {
+	routeKinds := slices.Concat(httpRouteKinds(), tcpRouteKinds())
 
-func servicesOf(objects []*unstructured.Unstructured, app string) []string {
+	var routes []*unstructured.Unstructured
+	for _, obj := range r.Rendered.Objects {
+		isRoute := slices.ContainsFunc(routeKinds, func(gk schema.GroupKind) bool { return gk.Kind == obj.GetKind() })
+		routesToService := isRoute && mentionsService(obj.Object["spec"], services) && !isUnservedIngress(r, obj)
+		isExposedService := obj.GetKind() == "Service" && isExposed(obj) && slices.Contains(services, obj.GetName())
+		if routesToService || isExposedService {
+			routes = append(routes, obj)
+		}
+	}
+	return routes
+}
+
+// webserviceHTTPRoutes returns the release's HTTPRoutes to webservice.
+func webserviceHTTPRoutes(r *review) []*unstructured.Unstructured {
+	services := serviceNames(r.Rendered.Objects, "webservice")
+
+	var routes []*unstructured.Unstructured
+	for _, obj := range r.Rendered.Objects {
+		if obj.GetKind() == "HTTPRoute" && mentionsService(obj.Object["spec"], services) {
+			routes = append(routes, obj)
+		}
+	}
+	return routes
+}
+
+// serviceNames returns the names of the Services with the given "app" label.
+func serviceNames(objects []*unstructured.Unstructured, app string) []string {
 	var names []string
-	for _, o := range objects {
-		if o.GetKind() == "Service" && o.GetLabels()["app"] == app {
-			names = append(names, o.GetName())
+	for _, obj := range objects {
+		if obj.GetKind() == "Service" && obj.GetLabels()["app"] == app {
+			names = append(names, obj.GetName())
 		}
 	}
 	return names
 }
 
-// exposed reports whether a Service has an address outside the cluster.
-func exposed(service *unstructured.Unstructured) bool {
-	kind, _ := values.At(service.Object, "spec", "type").(string)
-	addresses, _ := values.At(service.Object, "spec", "externalIPs").([]any)
-	return kind == "LoadBalancer" || kind == "NodePort" || len(addresses) > 0
+// isExposed reports whether a Service can be reached from outside the cluster.
+func isExposed(service *unstructured.Unstructured) bool {
+	serviceType, _ := values.At(service.Object, "spec", "type").(string)
+	externalIPs, _ := values.At(service.Object, "spec", "externalIPs").([]any)
+	return serviceType == "LoadBalancer" || serviceType == "NodePort" || len(externalIPs) > 0
 }
 
-// mentions reports whether a tree names one of the Services: bare, as a DNS name, or as NAMESPACE/NAME:PORT.
-func mentions(tree any, services []string) bool {
+// mentionsService reports whether any string in a YAML tree names one of the Services, as NAME, NAME.NAMESPACE.svc or
+// NAMESPACE/NAME:PORT. Searching every string works for all kinds of route, whatever their schema.
+func mentionsService(tree any, services []string) bool {
+	isSeparator := func(char rune) bool { return char == '/' || char == ':' || char == '.' }
 	for _, text := range values.All[string](tree, nil) {
-		words := strings.FieldsFunc(text, func(r rune) bool { return r == '/' || r == ':' || r == '.' })
-		if slices.ContainsFunc(words, func(word string) bool { return slices.Contains(services, word) }) {
-			return true
+		for word := range strings.FieldsFuncSeq(text, isSeparator) {
+			if slices.Contains(services, word) {
+				return true
+			}
 		}
 	}
 	return false
-}
-
-// hostsOf returns the hostname of an instance, and the one that its routes get instead behind a proxy.
-func hostsOf(release settings.Release) []string {
-	var hosts []string
-	if address, err := url.Parse(release.URL()); err == nil {
-		hosts = append(hosts, address.Hostname(), address.Host)
-	}
-	override := release.Value("global.hosts.gitlab.hostnameOverride")
-	if host, ok := override.(string); ok && host != "" {
-		hosts = append(hosts, host)
-	}
-	return hosts
-}
-
-// servesHost reports whether a route takes requests for one of the hosts. One that names no host takes all, and so does
-// any where the host is not known.
-func servesHost(route *unstructured.Unstructured, hosts []string) bool {
-	named := len(hosts) > 0 && !values.Unknown(hosts[0])
-	var patterns []string
-	for at, text := range values.All[string](route.Object["spec"], nil) {
-		if len(at) > 0 && (at[0] == "hostnames" || at[0] == "hosts" || (at[len(at)-1] == "host" && len(at) <= 3) ||
-			at[len(at)-1] == "fqdn") {
-			patterns = append(patterns, strings.ToLower(text))
-		}
-	}
-	return !named || len(patterns) == 0 || slices.ContainsFunc(patterns, func(pattern string) bool {
-		return coversHost(pattern, hosts) || values.Unknown(pattern)
-	})
-}
-
-// coversHost reports whether a name or a wildcard stands for one of the hosts.
-func coversHost(pattern string, hosts []string) bool {
-	suffix, wildcard := strings.CutPrefix(pattern, "*")
-	return slices.ContainsFunc(hosts, func(host string) bool {
-		return strings.EqualFold(host, pattern) || (wildcard && strings.HasSuffix(strings.ToLower(host), suffix))
-	})
-}
-
-// Routes returns those of a revision, and none without a render.
-func (r Revision) Routes() Routes {
-	if r.Rendered == nil {
-		return Routes{}
-	}
-	return RoutesOf(r.Rendered.Objects, r.Settings)
 }

@@ -1,7 +1,6 @@
 package gitlabchart
 
 import (
-	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -9,152 +8,112 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/removal"
-	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
-	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// bundledServerFaults warns of an external server beside the chart's own, which charts before 10 install by default.
-func bundledServerFaults(r *review) []finding.Fault {
-	var faults []finding.Fault
-	for _, server := range []struct{ external, install, name string }{
-		{"global.psql.host", "postgresql.install", "PostgreSQL"},
-		{"global.redis.host", "redis.install", "Redis"},
-		{"global.appConfig.object_store.connection.secret", "global.minio.enabled", "MinIO, where backups go by default"},
-	} {
-		named, _ := r.Settings.Written(server.external)
-		// A switch that is written is a choice, as while data is moved from one server to the other.
-		_, chosen := r.Settings.Written(server.install)
-		if named == nil || named == "" || chosen || r.Settings.Value(server.install) != true {
-			continue
-		}
-		f := finding.Fault{Severity: finding.Warning, Code: finding.BundledServer}
-		f.Message = "names an external server, but the chart still installs its bundled " + server.name
-		f = f.Advise(
-			"once the bundled server holds no data that you need, set " + server.install + ": false in " + r.Fields.Values,
-		)
-		faults = append(faults, f.At(r.originOf(server.external)))
-	}
+// checkRemovedServers refuses a change that removes a server which GitLab still needs, such as the bundled PostgreSQL.
+// There are two cases:
+//
+//   - The pods of the new revision are still configured to use the server.
+//   - A major upgrade drops the server, and GitLab leaves it only in that same change. If the data was not copied
+//     first, the new chart cannot bring the server back.
+func checkRemovedServers(r *review) []finding.Fault {
+	const notRead = " could not be read, so the removal of bundled servers is not checked"
 
-	return faults
-}
-
-// removedServerFaults keeps a change from removing a server that GitLab still needs.
-func removedServerFaults(r *review) []finding.Fault {
-	const unchecked = " could not be read, so the removal of bundled servers is not checked"
-	applied, err := r.Previous.Objects()
+	existing, err := r.Previous.Objects()
 	if err != nil {
-		return notCompared("the live objects" + unchecked)
+		return notCompared("the live objects" + notRead)
 	}
 
-	servers := removal.Servers(applied, r.Rendered.Objects)
+	servers := removal.Servers(existing, r.Rendered.Objects)
 	if len(servers) == 0 {
 		return nil
 	}
 
 	removals := binding.StillUsed(servers, r.Rendered.Objects, r.Key.Namespace)
 	if changesMajor(r.Previous.Version, r.Version) {
-		before, err := previousBindings(r)
+		previousBindings, err := r.readPreviousBindings()
 		if err != nil {
-			return notCompared("the record of GitLab's databases and stores" + unchecked)
+			return notCompared("the record of GitLab's databases and stores" + notRead)
 		}
-		removals = append(removals, binding.LeftTooLate(servers, binding.Compare(before, r.bindingsOf(r.Revision)))...)
+
+		dataMoves := binding.Compare(previousBindings, r.readBindings(r.Revision))
+		removals = append(removals, binding.LeftTooLate(servers, dataMoves)...)
 	}
 
-	var out []finding.Fault
+	var faults []finding.Fault
 	for _, removed := range removals {
 		if !removed.Accepted(r.Annotations[binding.AnnotationAccept]) {
-			out = append(out, removalFault(r, removed, applied))
+			faults = append(faults, removedServerFault(r, removed, existing))
+		}
+	}
+	return faults
+}
+
+// removedServerFault returns the finding for a removed server. It is an error only if the removal is certain and
+// refusing this change would prevent it.
+func removedServerFault(r *review, removed binding.Removal, existing []*unstructured.Unstructured) finding.Fault {
+	removed.AcceptedBy = r.AcceptedBy
+	cause := removed.Cause(r.Effective)
+	fault := removed.Fault()
+
+	// Values that could not be read may keep the server, or point GitLab to another one.
+	switch {
+	case r.Operator:
+		fault = r.lowerIfUnknown(fault, cause)
+	case isDroppedWithData(removed):
+		// No value of the new chart brings the server back, so only the old values matter.
+		fault = r.lowerIfPreviouslyUnknown(fault, serverValues(removed.Service))
+	default:
+		fault = r.lowerIfEitherUnknown(fault, serverValues(removed.Service))
+	}
+
+	fault = r.placeAtValue(r.Revision, fault, cause)
+	if cause == nil && changesMajor(r.Previous.Version, r.Version) {
+		fault.Field = r.Fields.Version
+	}
+
+	if fault.Severity != finding.Error {
+		return fault
+	}
+	if r.Previous.UpgradeBegun {
+		// Blocking the upgrade now would not bring the server back.
+		return fault.Lower(finding.Because("the upgrade has begun"))
+	}
+	if isRemovedByPreviousEdit(r, removed, existing) {
+		// Allow unrelated edits while the earlier edit is blocked.
+		return fault.Lower(NotByThisEdit())
+	}
+	return fault
+}
+
+// isDroppedWithData reports whether the server holds GitLab's data right up to the upgrade that drops it.
+func isDroppedWithData(removed binding.Removal) bool {
+	return removed.Data != ""
+}
+
+// isRemovedByPreviousEdit reports whether the revision before this edit already asks for the same removal.
+func isRemovedByPreviousEdit(r *review, removed binding.Removal, existing []*unstructured.Unstructured) bool {
+	previous := r.Previous.Edited()
+	if previous.Rendered == nil {
+		return false
+	}
+
+	var matching []removal.Server
+	for _, server := range removal.Servers(existing, previous.Rendered.Objects) {
+		if server.Service.GetName() == removed.Service {
+			matching = append(matching, server)
 		}
 	}
 
-	return out
+	if isDroppedWithData(removed) {
+		return len(matching) > 0 && changesMajor(r.Previous.Version, previous.Version)
+	}
+	stillUsed := binding.StillUsed(matching, previous.Rendered.Objects, previous.Key.Namespace)
+	return len(stillUsed) > 0
 }
 
-func removalFault(r *review, removed binding.Removal, applied []*unstructured.Unstructured) finding.Fault {
-	removed.AcceptedBy = r.AcceptedBy
-	cause := removed.Cause(r.Effective)
-	f := r.placeAt(r.Revision, lowerUncertainRemoval(r, removed, cause), cause)
-	if cause == nil && changesMajor(r.Previous.Version, r.Version) {
-		f.Field = r.Fields.Version
-	}
-
-	switch {
-	case f.Severity != finding.Error:
-	case r.Previous.UpgradeBegun: // To block it would not bring the server back.
-		return f.Lower(finding.Because("the upgrade has begun"))
-	case wasRemoved(r, removed, applied):
-		return f.Lower(NotByThisEdit())
-	}
-
-	return f
-}
-
-// lowerUncertainRemoval returns the finding of a removal, as a warning if unknown values can keep the server or do
-// without it.
-func lowerUncertainRemoval(r *review, removed binding.Removal, cause values.Path) finding.Fault {
-	f := removed.Fault()
-	deciding := serverValues(removed.Service)
-
-	switch {
-	case r.Operator:
-		return r.lowerIfUnknown(f, cause)
-	case removed.Data != "": // No value of the new revision brings the server back.
-		return r.lowerIfWasUnknown(f, deciding)
-	}
-
-	return r.lowerIfEitherUnknown(f, deciding)
-}
-
-// wasRemoved reports whether the edited revision makes the same removal. Other edits stay possible while that is
-// blocked.
-func wasRemoved(r *review, removed binding.Removal, applied []*unstructured.Unstructured) bool {
-	old := r.Previous.Edited()
-	if old.Rendered == nil {
-		return false
-	}
-	servers := slices.DeleteFunc(removal.Servers(applied, old.Rendered.Objects), func(s removal.Server) bool {
-		return s.Service.GetName() != removed.Service
-	})
-	if removed.Data != "" {
-		return changesMajor(r.Previous.Version, old.Version) && len(servers) > 0
-	}
-	return len(binding.StillUsed(servers, old.Rendered.Objects, old.Key.Namespace)) > 0
-}
-
+// changesMajor reports whether two chart versions have different major numbers, as 9.11.0 and 10.0.0 do.
 func changesMajor(from, to string) bool {
 	major, _, _ := strings.Cut(from, ".")
 	return !strings.HasPrefix(to, major+".")
-}
-
-// HasExternalGitaly reports whether GitLab has a storage on a Gitaly or Praefect that the release does not run.
-func HasExternalGitaly(release settings.Release) bool {
-	storages, _ := release.Value("global.gitaly.external").([]any)
-	host := release.Value("global.gitaly.host")
-	return len(storages) > 0 || (host != nil && host != "")
-}
-
-// externalGitalyFaults warns of an upgrade to a new minor, because the release does not upgrade such a Gitaly.
-func externalGitalyFaults(r *review) []finding.Fault {
-	from := r.Previous.Version
-	newMinor := versioning.Older(from, r.Version) && versioning.GitLabMinor(from) != versioning.GitLabMinor(r.Version)
-	if !newMinor || r.GitalyKeptAhead || !HasExternalGitaly(r.Settings) {
-		return nil
-	}
-
-	f := finding.Fault{
-		Severity:   finding.Warning,
-		Code:       finding.ExternalGitalyNotUpgraded,
-		Field:      r.Fields.Chart,
-		Transition: true,
-		Message:    "a Gitaly outside the release must be upgraded before GitLab",
-		Remedy:     "upgrade it to " + versioning.GitLabMinor(r.Version) + " first",
-	}
-	if r.Operator {
-		f.Message += ", so each new minor waits for approval"
-		f.Remedy = "upgrade it and approve the upgrade, one minor at a time"
-		f = f.WithFix(GitalyKeptAheadFix())
-	}
-
-	return []finding.Fault{f}
 }

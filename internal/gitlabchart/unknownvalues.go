@@ -9,6 +9,58 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
+// A release can take values from an unknown source, which the checks cannot read, such as a Secret in valuesFrom that
+// exists only in the cluster. An error has to be certain, so it is lowered to a warning if such a source can set a
+// value that prevents it. This file does the lowering, and lists the values on which each kind of error depends.
+
+// MayHaveUnknown reports whether an unknown source can set any of the chart values, such as "global.psql.host".
+func (r Revision) MayHaveUnknown(dottedPaths []string) bool {
+	return r.Unknown.CanSet(r.resolvePaths(dottedPaths)...)
+}
+
+// lowerIfUnknown turns an error into a warning if an unknown source of this revision can set any of the paths.
+func (r Revision) lowerIfUnknown(fault finding.Fault, paths ...values.Path) finding.Fault {
+	source, found := r.Unknown.Setting(paths...)
+	if !found || fault.Severity != finding.Error {
+		return fault
+	}
+
+	defaultReason := finding.Unless("the values of " + source.Name + " prevent it")
+	return fault.Lower(cmp.Or(r.Doubt, defaultReason))
+}
+
+// lowerIfPreviouslyUnknown turns an error into a warning if an unknown source of the previous revision can set any of
+// the chart values. This does not apply to the operator, which sees the running release and needs no earlier values.
+func (r *review) lowerIfPreviouslyUnknown(fault finding.Fault, dottedPaths []string) finding.Fault {
+	isInstall := r.Previous.Version == ""
+	if r.Operator || isInstall {
+		return fault
+	}
+
+	previous := r.Previous.Edited()
+	return previous.lowerIfUnknown(fault, previous.resolvePaths(dottedPaths)...)
+}
+
+// lowerIfEitherUnknown turns an error into a warning if the chart values are uncertain before or after the change.
+func (r *review) lowerIfEitherUnknown(fault finding.Fault, dottedPaths []string) finding.Fault {
+	fault = r.lowerIfUnknown(fault, r.resolvePaths(dottedPaths)...)
+	return r.lowerIfPreviouslyUnknown(fault, dottedPaths)
+}
+
+// resolvePaths returns the paths at which the revision can set values of GitLab's chart. If that chart is the
+// subchart "forge" of a wrapper, "global.psql.host" can be set both at the top level and below "forge".
+func (r Revision) resolvePaths(dottedPaths []string) []values.Path {
+	var paths []values.Path
+	for _, dottedPath := range dottedPaths {
+		path := values.Path(strings.Split(dottedPath, "."))
+		if path[0] == "global" {
+			paths = append(paths, path)
+		}
+		paths = append(paths, slices.Concat(r.Settings.Prefix(), path))
+	}
+	return paths
+}
+
 // versionValues returns the values that select the version of GitLab's migrations.
 func versionValues() []string {
 	return []string{"global.gitlabVersion", "gitlab.migrations.image.tag"}
@@ -44,52 +96,6 @@ func sshValues() []string {
 	)
 }
 
-// pathsOf turns dotted paths of GitLab's chart, such as "global.psql.host", into paths in the values of the revision.
-// If another chart wraps GitLab's, they lie below the subchart's key, and a global can also be at the top.
-func (r Revision) pathsOf(dotted []string) []values.Path {
-	var paths []values.Path
-	for _, name := range dotted {
-		path := values.Path(strings.Split(name, "."))
-		if path[0] == "global" {
-			paths = append(paths, path)
-		}
-
-		paths = append(paths, slices.Concat(r.Settings.Prefix(), path))
-	}
-
-	return paths
-}
-
-// MayHaveUnknown reports whether an unknown source can set any of the dotted paths.
-func (r Revision) MayHaveUnknown(dotted []string) bool { return r.Unknown.CanSet(r.pathsOf(dotted)...) }
-
-// lowerIfUnknown turns an error into a warning if an unknown source can set any of the paths.
-func (r Revision) lowerIfUnknown(f finding.Fault, paths ...values.Path) finding.Fault {
-	source, found := r.Unknown.Setting(paths...)
-	if !found || f.Severity != finding.Error {
-		return f
-	}
-
-	return f.Lower(cmp.Or(r.Doubt, finding.Unless("the values of "+source.Name+" prevent it")))
-}
-
-// lowerIfWasUnknown is lowerIfUnknown for dotted paths of the previous revision. The operator sees what runs, so it
-// needs no earlier values.
-func (r *review) lowerIfWasUnknown(f finding.Fault, dotted []string) finding.Fault {
-	if r.Operator || r.Previous.Version == "" {
-		return f
-	}
-
-	old := r.Previous.Edited()
-
-	return old.lowerIfUnknown(f, old.pathsOf(dotted)...)
-}
-
-// lowerIfEitherUnknown is lowerIfUnknown for dotted paths of both revisions.
-func (r *review) lowerIfEitherUnknown(f finding.Fault, dotted []string) finding.Fault {
-	return r.lowerIfWasUnknown(r.lowerIfUnknown(f, r.pathsOf(dotted)...), dotted)
-}
-
 // serverValues returns the values that install the bundled server behind a Service, or that name another server.
 func serverValues(service string) []string {
 	switch {
@@ -101,5 +107,6 @@ func serverValues(service string) []string {
 		return []string{"global.minio.enabled", "global.appConfig.object_store.enabled", "registry.storage.secret"}
 	}
 
+	// Any other Service can depend on the switch of any component. A "*" matches every key.
 	return []string{"*.enabled", "*.install", "global.*.enabled", "gitlab.*.enabled", "global.appConfig.*.enabled"}
 }

@@ -6,248 +6,233 @@ import (
 
 	"github.com/Masterminds/semver/v3"
 
-	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// image is the GitLab version that a component runs with one chart.
-type image struct {
-	// version is nil where the tag is no version.
-	version *semver.Version
-	// origin is the value that selects it, if pinned; otherwise the chart does, and it is the field
-	// of the chart version.
-	origin values.Origin
-	pinned bool
-	// hidden says that the audience may be unable to read the value.
-	hidden bool
-}
-
-func (i image) String() string {
-	if i.hidden {
-		return "the version of this value"
-	}
-	return i.version.String()
-}
-
-func (i image) fault(severity finding.Severity, code finding.Code, step Step, message, remedy string) finding.Fault {
-	id := finding.Digest(fmt.Sprint(i.version, step.Version))
-	return finding.Fault{Severity: severity, Code: code, Message: message, Value: id}.Advise(remedy).At(i.origin)
-}
-
-func (i image) differsFrom(other image) bool {
-	return i.version != nil && other.version != nil && !i.version.Equal(other.version)
-}
-
-func minor(v *semver.Version) string { return fmt.Sprintf("%d.%d", v.Major(), v.Minor()) }
-
-// imageOf selects the tag as the chart does: the component's, else global.gitlabVersion, else the chart's own version.
-// A rendered image wins, because a post-renderer can change it.
-func imageOf(r *review, component string, step Step) image {
-	out := image{version: versioning.OfTag(step.AppVersion), origin: values.Origin{Field: r.Fields.Version}}
-	for _, path := range []string{"global.gitlabVersion", "gitlab." + component + ".image.tag"} {
-		value, _ := r.Settings.Written(path)
-		if value == nil || value == "" {
-			continue
-		}
-		out = image{version: versioning.OfTag(fmt.Sprint(value)), origin: r.originOf(path)}
-		out.pinned = !r.isPlaceholder(fmt.Sprint(value))
-		out.hidden = out.origin.Sensitive || (r.Audience == AnyCaller && out.origin.In.Reference != "")
-	}
-
-	container := releasedContainer{app: component, name: component}
-	if r.Rendered != nil && container.findIn(r.Rendered.Objects) != nil {
-		out.version = container.versionIn(r.Rendered.Objects)
-	}
-	if out.pinned && out.version != nil && out.version.Major() < firstMajorWithChart {
-		out.version = nil // A custom image with version numbers of its own.
-	}
-
-	return out
-}
-
-const firstMajorWithChart = 11
-
-// keepsTag reports whether a value selects the same image of the migrations as before, whatever the chart.
-func keepsTag(r *review) bool {
-	old := r.Previous.Edited().Settings
-	for _, path := range []string{"gitlab.migrations.image.tag", "global.gitlabVersion"} {
-		now, _ := r.Settings.Written(path)
-		if before, _ := old.Written(path); now != nil || before != nil {
-			return now != "" && fmt.Sprint(now) == fmt.Sprint(before)
-		}
-	}
-	return false
-}
-
-// Migrates returns the GitLab version whose migrations a revision runs, or nil if its image tag is no version. Pinned
-// says that a value selects it.
-func (r Revision) Migrates() (version *semver.Version, pinned bool) {
-	found := imageOf(&review{Revision: r}, "migrations", r.Step)
-	return found.version, found.pinned
-}
-
-// versionFaults checks the GitLab version that runs with each chart on the way. Values can set it apart from the
-// chart's.
-func versionFaults(r *review) []finding.Fault {
+// checkGitLabVersions reports downgrades, skipped minor versions, and components that run different GitLab versions.
+// The chart version alone does not show these, because values such as global.gitlabVersion can pin the images.
+//
+// It walks through the steps of an upgrade, and returns the findings of the first step with an error, or else of the
+// last step that it could check.
+func checkGitLabVersions(r *review) []finding.Fault {
 	steps := r.Steps
 	if len(steps) == 0 {
 		steps = []Step{r.Step}
 	}
 
-	from := r.Previous.Migrated
-	var out []finding.Fault
+	var faults []finding.Fault
+	databaseVersion := r.Previous.Migrated
 	for _, step := range steps {
-		to := imageOf(r, "migrations", step)
-		if step.Unavailable || (r.Operator && r.Incomplete && !to.pinned) {
-			return out // The operator checks again once it has the chart and the values.
+		migrations := resolveImage(r, "migrations", step)
+		waitsForValues := r.Operator && r.Incomplete && !migrations.pinned
+		if step.Unavailable || waitsForValues {
+			return faults // The operator checks again once it has the chart and the values.
 		}
-		out = stepFaults(r, from, to, step)
-		if to.pinned || !r.MayHaveUnknown(versionValues()) {
-			out = append(out, mixedFaults(r, to, step)...)
+
+		faults = migration{from: databaseVersion, to: migrations, step: step}.check(r)
+		if migrations.pinned || !r.MayHaveUnknown(versionValues()) {
+			faults = append(faults, checkMixedVersions(r, migrations, step)...)
 		}
-		if finding.Refused(out) {
+		if finding.Refused(faults) {
 			break
 		}
-		from = to.version
+		databaseVersion = migrations.version
 	}
 
-	why := finding.Because("this may change with the values that were not read")
-	return finding.Soften(out, why, func(f finding.Fault) bool {
-		return f.Source.Reference != "" && r.Unknown.CanSet(strings.Split(f.Source.Path, "."))
+	mayBeOverridden := func(fault finding.Fault) bool {
+		return fault.Source.Reference != "" && r.Unknown.CanSet(strings.Split(fault.Source.Path, "."))
+	}
+	reason := finding.Because("this may change with the values that were not read")
+	return finding.Soften(faults, reason, mayBeOverridden)
+}
+
+// migration is the move of GitLab's database from one version to another in one upgrade step.
+type migration struct {
+	// from is the GitLab version of the database before the step, or nil if it is unknown.
+	from *semver.Version
+	// to is the image that runs the migrations.
+	to   componentImage
+	step Step
+}
+
+// check returns at most one finding about the migration.
+func (m migration) check(r *review) []finding.Fault {
+	switch {
+	case m.isChartDowngrade(r):
+		versions := "chart " + r.Previous.Version + " to " + m.step.Version
+		return []finding.Fault{m.downgradeError(r, versions, "use "+r.Previous.Version+" or later")}
+
+	case m.to.version == nil && m.to.pinned:
+		return []finding.Fault{m.to.report(m.step, finding.Fault{
+			Severity: finding.Warning,
+			Code:     finding.VersionUnresolved,
+			Message:  "this tag is not a GitLab version, so downgrades and skipped minors are not detected",
+			Remedy:   "use a tag that begins with the version, such as v19.3.0-custom",
+		})}
+
+	case !m.hasBothVersions():
+		return nil
+
+	case m.to.version.LessThan(m.from):
+		return []finding.Fault{m.imageDowngradeError(r)}
+
+	case r.Operator && !versioning.SameMinor(m.from, m.to.version):
+		return m.checkMinorUpgrade(r)
+	}
+	return nil
+}
+
+func (m migration) hasBothVersions() bool {
+	return m.from != nil && m.to.version != nil
+}
+
+// isChartDowngrade reports whether an older chart takes GitLab back with it. The operator is left out, because it
+// compares the chart version with its own record.
+func (m migration) isChartDowngrade(r *review) bool {
+	if r.Operator || !versioning.Older(m.step.Version, r.Previous.Version) {
+		return false
+	}
+	if m.hasBothVersions() {
+		return m.to.version.LessThan(m.from)
+	}
+	return !keepsMigrationsTag(r)
+}
+
+// keepsMigrationsTag reports whether the values pin the migrations to the same image tag before and after the change.
+func keepsMigrationsTag(r *review) bool {
+	previousSettings := r.Previous.Edited().Settings
+	for _, path := range []string{"gitlab.migrations.image.tag", "global.gitlabVersion"} {
+		newTag, _ := r.Settings.Written(path)
+		oldTag, _ := previousSettings.Written(path)
+		if newTag != nil || oldTag != nil {
+			return newTag != "" && fmt.Sprint(newTag) == fmt.Sprint(oldTag)
+		}
+	}
+	return false
+}
+
+// imageDowngradeError reports an image that is older than the database, as when a pin is lowered or removed too early.
+func (m migration) imageDowngradeError(r *review) finding.Fault {
+	if m.to.pinned {
+		versions := fmt.Sprintf("%s to %s", m.from, m.to)
+		return m.downgradeError(r, versions, fmt.Sprintf("use %s or later", m.from))
+	}
+
+	versions := fmt.Sprintf("%s to %s, which chart %s deploys", m.from, m.to, m.step.Version)
+	remedy := fmt.Sprintf("keep global.gitlabVersion at %s until the chart deploys that version", m.from)
+	return r.lowerIfEitherUnknown(m.downgradeError(r, versions, remedy), versionValues())
+}
+
+// downgradeError builds the error for a downgrade. The versions are given as text, such as "19.3.0 to 19.2.0".
+func (m migration) downgradeError(r *review, versions, remedy string) finding.Fault {
+	return m.to.report(m.step, finding.Fault{
+		Severity: finding.Error,
+		Code:     finding.VersionDowngrade,
+		Message:  "cannot downgrade GitLab from " + versions,
+		Remedy:   remedy,
+		Fixes:    []finding.Fix{r.rollbackFix()},
 	})
 }
 
-// stepFaults compares the migrations of a step with the state of the database before it.
-func stepFaults(r *review, from *semver.Version, to image, step Step) []finding.Fault {
-	refuse := func(versions, remedy string) []finding.Fault {
-		message := "cannot downgrade GitLab from " + versions
-		f := to.fault(finding.Error, finding.VersionDowngrade, step, message, remedy)
-		return []finding.Fault{f.WithFix(r.rollbackFix())}
-	}
-	known := from != nil && to.version != nil
-	lower := known && to.version.LessThan(from)
-	switch ran := r.Previous.Version; {
-	case !r.Operator && versioning.Older(step.Version, ran) && (lower || (!known && !keepsTag(r))): // The operator asks its record.
-		return refuse("chart "+ran+" to "+step.Version, "use "+ran+" or later")
-	case to.version == nil && to.pinned:
-		return []finding.Fault{to.fault(finding.Warning, finding.VersionUnresolved, step,
-			"this tag is not a GitLab version, so downgrades and skipped minors are not detected",
-			"use a tag that begins with the version, such as v19.3.0-custom")}
-	case lower && to.pinned:
-		return refuse(fmt.Sprintf("%s to %s", from, to), fmt.Sprintf("use %s or later", from))
-	case lower:
-		faults := refuse(fmt.Sprintf("%s to %s, which chart %s deploys", from, to, step.Version),
-			fmt.Sprintf("keep global.gitlabVersion at %s until the chart deploys that version", from))
-
-		return []finding.Fault{r.lowerIfEitherUnknown(faults[0], versionValues())}
-	case known && r.Operator && !versioning.SameMinor(from, to.version):
-		return nextMinorFaults(r, from, to, step)
+// checkMinorUpgrade reports values that bypass the operator's upgrade procedure, which completes one minor version
+// before it starts the next.
+func (m migration) checkMinorUpgrade(r *review) []finding.Fault {
+	if skipped := versioning.SkippedMinor(m.from, m.to.version); skipped != nil {
+		return []finding.Fault{m.skippedMinorError(r, skipped)}
 	}
 
-	return nil
+	if m.step.Resumed {
+		return []finding.Fault{m.to.report(m.step, finding.Fault{
+			Severity: finding.Error,
+			Code:     finding.UpgradePathBroken,
+			Message:  fmt.Sprintf("the upgrade to GitLab %s has not finished, so %s cannot follow yet", m.from, m.to),
+			Remedy:   "wait until status.version is " + m.step.Version,
+		})}
+	}
+
+	upgradesChart := len(r.Steps) > 0
+	if upgradesChart {
+		return nil
+	}
+
+	message := fmt.Sprintf("GitLab goes from %s to %s with the same chart, "+
+		"so the operator applies it at once, without window, preflight or backup", m.from, m.to)
+	return []finding.Fault{m.to.report(m.step, finding.Fault{
+		Severity:   finding.Warning,
+		Code:       finding.UpgradePathBroken,
+		Message:    message,
+		Remedy:     "raise spec.version in the same change",
+		Transition: true,
+	})}
 }
 
-// nextMinorFaults keeps values from defeating the operator's upgrade, which goes through each minor.
-func nextMinorFaults(r *review, from *semver.Version, to image, step Step) []finding.Fault {
-	switch skipped := versioning.SkippedMinor(from, to.version); {
-	case skipped != nil:
-		remedy := fmt.Sprintf("set global.gitlabVersion to the latest %s.x first", minor(skipped))
-		if to.pinned {
-			remedy = fmt.Sprintf("go to the latest %s.x first", minor(skipped))
-		}
-		message := fmt.Sprintf(
-			"GitLab must be upgraded one minor at a time, but with chart %s it would go from %s to %s",
-			step.Version,
-			from,
-			to,
-		)
+func (m migration) skippedMinorError(r *review, skipped *semver.Version) finding.Fault {
+	const format = "GitLab must be upgraded one minor at a time, but with chart %s it would go from %s to %s"
+	fault := m.to.report(m.step, finding.Fault{
+		Severity: finding.Error,
+		Code:     finding.UpgradePathBroken,
+		Message:  fmt.Sprintf(format, m.step.Version, m.from, m.to),
+	})
 
-		f := to.fault(finding.Error, finding.UpgradePathBroken, step, message, "")
-		if to.pinned && len(r.Steps) > 1 {
-			f = f.Advise("remove this value, so that each chart on the way runs its own version")
-		}
-		return []finding.Fault{f.Advise(remedy)}
-	case step.Resumed:
-		message := fmt.Sprintf("the upgrade to GitLab %s has not finished, so %s cannot follow yet", from, to)
-		remedy := "wait until status.version is " + step.Version
-		return []finding.Fault{to.fault(finding.Error, finding.UpgradePathBroken, step, message, remedy)}
-	case len(r.Steps) == 0:
-		message := fmt.Sprintf("GitLab goes from %s to %s with the same chart, "+
-			"so the operator applies it at once, without window, preflight or backup", from, to)
-		f := to.fault(
-			finding.Warning,
-			finding.UpgradePathBroken,
-			step,
-			message,
-			"raise spec.version in the same change",
-		)
-		f.Transition = true
-		return []finding.Fault{f}
+	if !m.to.pinned {
+		return fault.Advise(fmt.Sprintf("set global.gitlabVersion to the latest %s.x first", majorMinor(skipped)))
 	}
-
-	return nil
+	if len(r.Steps) > 1 {
+		fault = fault.Advise("remove this value, so that each chart on the way runs its own version")
+	}
+	return fault.Advise(fmt.Sprintf("go to the latest %s.x first", majorMinor(skipped)))
 }
 
-// mixedFaults reports the components whose code is not that of the migrations. Another patch works, and the toolbox
-// serves nothing.
-func mixedFaults(r *review, migrations image, step Step) []finding.Fault {
-	const remedy = "give all components the same version: " +
-		"remove their image tags, and set global.gitlabVersion if you need to pin it"
+// checkMixedVersions reports the components that run a different GitLab version than the database migrations.
+func checkMixedVersions(r *review, migrations componentImage, step Step) []finding.Fault {
 	if r.Settings.Value("gitlab.migrations.enabled") == false {
-		return nil // They run elsewhere, with an image that is not known.
+		return nil // The migrations run elsewhere, with an unknown image.
 	}
 
-	var out []finding.Fault
+	var faults []finding.Fault
 	for _, component := range []string{"webservice", "sidekiq", "toolbox"} {
-		own := imageOf(r, component, step)
-		if r.Settings.Value("gitlab."+component+".enabled") == false || !own.differsFrom(migrations) {
+		image := resolveImage(r, component, step)
+		if r.Settings.Value("gitlab."+component+".enabled") == false || !image.differsFrom(migrations) {
 			continue
 		}
 
-		message := fmt.Sprintf("with chart %s, %s would run GitLab %s, but the migrations would run %s",
-			step.Version, component, own, migrations)
-		at := own
-		tag, _ := r.Settings.Written("gitlab." + component + ".image.tag")
-		if tag == nil || tag == "" {
-			at = migrations
+		// If the component has no tag of its own, the migrations are the exception.
+		cause := image
+		if tag, _ := r.Settings.Written(imageTagPath(component)); tag == nil || tag == "" {
+			cause = migrations
 		}
 
-		f := at.fault(finding.Warning, finding.UpgradePathBroken, step, message, remedy)
-		if component != "toolbox" && !versioning.SameMinor(own.version, migrations.version) {
-			f.Severity = finding.Error
-		}
-		if own.version.LessThan(migrations.version) {
-			f.Code = finding.VersionDowngrade
-		}
-		if len(out) == 0 || out[len(out)-1].Field != f.Field {
-			out = append(out, f)
+		fault := cause.report(step, mixedVersionFault(component, image, migrations, step))
+		repeatsField := len(faults) > 0 && faults[len(faults)-1].Field == fault.Field
+		if !repeatsField {
+			faults = append(faults, fault)
 		}
 	}
-
-	return out
+	return faults
 }
 
-// UnmaintainedMinor returns the warning for a chart version whose minor GitLab no longer patches, or nil.
-func UnmaintainedMinor(chartVersion, field string, released []string) *finding.Fault {
-	own := versioning.OfTag(chartVersion)
-	oldest := versioning.OldestMaintained(released)
-	if own == nil || oldest == nil || !own.LessThan(oldest) {
-		return nil
+func mixedVersionFault(component string, image, migrations componentImage, step Step) finding.Fault {
+	fault := finding.Fault{
+		Severity: finding.Warning,
+		Code:     finding.UpgradePathBroken,
+		Message: fmt.Sprintf("with chart %s, %s would run GitLab %s, but the migrations would run %s",
+			step.Version, component, image, migrations),
+		Remedy: "give all components the same version: " +
+			"remove their image tags, and set global.gitlabVersion if you need to pin it",
 	}
-	// The message leaves out the version, which can come from a ConfigMap that the caller of a webhook may not read.
-	message := fmt.Sprintf("this minor gets no more security patches, "+
-		"because GitLab no longer maintains charts before %s (GitLab %s)",
-		minor(oldest), versioning.GitLabMinor(oldest.String()))
-	// A folder or a mirror can lag behind GitLab, so the oldest minor is only a lower bound.
-	remedy := "use chart " + minor(oldest) + " or later, and check that it is among GitLab's three newest minors"
-	return new(chartcheck.Fault(finding.Warning, finding.MinorUnmaintained, field, message).Advise(remedy))
+
+	// A different patch release still works, and the toolbox serves no requests.
+	if component != "toolbox" && !versioning.SameMinor(image.version, migrations.version) {
+		fault.Severity = finding.Error
+	}
+	if image.version.LessThan(migrations.version) {
+		fault.Code = finding.VersionDowngrade
+	}
+	return fault
 }
 
-func minorFaults(r *review) []finding.Fault {
-	if found := UnmaintainedMinor(r.Version, r.Fields.Chart, r.Released); found != nil {
-		return []finding.Fault{*found}
-	}
-	return nil
+// majorMinor formats version 19.3.1 as "19.3".
+func majorMinor(version *semver.Version) string {
+	return fmt.Sprintf("%d.%d", version.Major(), version.Minor())
 }
