@@ -6,44 +6,63 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// autoscalerRules finds the limits that only the template for KEDA reads. Webservice, Pages and the
-// registry do read them under hpa.
+// autoscalerRules report replica limits that the chart ignores, such as gitlab.sidekiq.hpa.maxReplicas.
+//
+// Webservice, Pages and the registry take their limits below "hpa". Sidekiq, GitLab Shell and KAS take them one level
+// higher, and read the limits below "hpa" only if they are scaled by KEDA.
 func autoscalerRules() []rule {
-	onlyForKEDA := func(at string) rule {
-		return rule{
-			at:       at,
-			severity: finding.Warning,
-			absent:   true,
-			broken:   when(isIgnoredLimit),
-			problem:  "has no effect, because only the template for KEDA reads it and KEDA is off",
-			remedy:   "move it up one level, beside hpa",
-			source:   "the chart's hpa.yaml",
-		}
+	return []rule{
+		ignoredReplicaLimitRule("gitlab.*.hpa.*"),
+		ignoredReplicaLimitRule("gitlab.sidekiq.pods.*.hpa.*"),
 	}
-	return []rule{onlyForKEDA("gitlab.*.hpa.*"), onlyForKEDA("gitlab.sidekiq.pods.*.hpa.*")}
 }
 
-func isIgnoredLimit(s setting) bool {
-	if !oneOf(s.path[1], "sidekiq", "gitlab-shell", "kas") || !oneOf(s.key(), "minReplicas", "maxReplicas") ||
-		!s.written() {
+func ignoredReplicaLimitRule(path string) rule {
+	return rule{
+		path:           path,
+		severity:       finding.Warning,
+		dependsOnUnset: true,
+		violatedBy:     isIgnoredReplicaLimit,
+		problem:        "has no effect, because only the template for KEDA reads it and KEDA is off",
+		remedy:         "move it up one level, beside hpa",
+		source:         "the chart's hpa.yaml",
+	}
+}
+
+// isIgnoredReplicaLimit reports whether a key of "hpa" asks for a limit that the autoscaler does not get.
+func isIgnoredReplicaLimit(limit setting) bool {
+	componentName := limit.path[1] // The path starts with gitlab.COMPONENT.
+	if !isOneOf(componentName, "sidekiq", "gitlab-shell", "kas") {
+		return false
+	}
+	if !isOneOf(limit.key(), "minReplicas", "maxReplicas") || !limit.isExplicit() {
 		return false
 	}
 
-	component := s.top("gitlab").child(s.path[1])
-	if component.get("enabled").off() || (component.key() == "kas" && s.top("global.kas.enabled").off()) {
+	component := limit.fromRoot("gitlab").child(componentName)
+	if isComponentDisabled(component) || usesKEDA(component) {
 		return false
 	}
 
-	scopes := append(component.get("pods").children(), component, s.top("global"))
-	if slices.ContainsFunc(scopes, func(scope setting) bool { return scope.get("keda.enabled").on() }) {
-		return false
+	// The limit in effect is next to "hpa". A Sidekiq pod without one inherits the component's.
+	hpa := limit.parent()
+	effectiveLimit := hpa.sibling(limit.key())
+	if !effectiveLimit.isTruthy() {
+		effectiveLimit = component.child(limit.key())
 	}
+	return effectiveLimit.text() != limit.text()
+}
 
-	hpa := setting{release: s.release, path: s.path[:len(s.path)-1]}
-	applied := hpa.sibling(s.key())
-	if !applied.on() {
-		applied = component.child(s.key())
+// isComponentDisabled reports whether a component is turned off. KAS has a second, global switch.
+func isComponentDisabled(component setting) bool {
+	if component.get("enabled").isFalse() {
+		return true
 	}
+	return component.key() == "kas" && component.fromRoot("global.kas.enabled").isFalse()
+}
 
-	return applied.text() != s.text()
+// usesKEDA reports whether KEDA is enabled for any of a component's pods, for the component, or globally.
+func usesKEDA(component setting) bool {
+	scopes := append(component.get("pods").children(), component, component.fromRoot("global"))
+	return slices.ContainsFunc(scopes, func(scope setting) bool { return scope.get("keda.enabled").isTruthy() })
 }

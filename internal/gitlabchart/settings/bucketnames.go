@@ -7,133 +7,178 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// bucket is a value that names a bucket.
-type bucket struct {
-	at, byDefault string
-	// backedUpAs is the name of its data for backup-utility, empty if backups do not copy it.
-	backedUpAs string
-}
-
+// The chart values of the buckets that need special handling.
 const (
-	backupBucket   = "global.appConfig.backups.bucket"
-	restoreBucket  = "global.appConfig.backups.tmpBucket"
-	pagesBucket    = "global.pages.objectStore.bucket"
-	registryBucket = "global.registry.bucket"
+	backupBucketPath   = "global.appConfig.backups.bucket"
+	restoreBucketPath  = "global.appConfig.backups.tmpBucket"
+	pagesBucketPath    = "global.pages.objectStore.bucket"
+	registryBucketPath = "global.registry.bucket"
 )
 
-// buckets leaves out that of the registry, which its storage Secret decides.
+// bucketRules report two mistakes with GitLab's many object storage buckets: a bucket that was forgotten when the
+// others were renamed, and backups that are stored in a bucket which is itself backed up.
+func bucketRules() []rule {
+	return []rule{
+		forgottenBucketRule("global.appConfig.*.bucket"),
+		forgottenBucketRule(restoreBucketPath),
+		forgottenBucketRule(pagesBucketPath),
+		{
+			path:       backupBucketPath,
+			severity:   finding.Warning,
+			violatedBy: isInBackedUpBucket,
+			problem: "is also a bucket that backups copy, " +
+				"so each backup contains all earlier ones, and a restore empties the bucket",
+			remedy: "give the backups a bucket of their own",
+			source: "backup-utility",
+		},
+		{
+			path:       restoreBucketPath,
+			severity:   finding.Warning,
+			violatedBy: isInBackedUpBucket,
+			problem: "is also a bucket that a restore empties, " +
+				"so the restore deletes the copy that it has made of the old data",
+			remedy: "name a bucket that holds nothing else",
+			source: "backup-utility",
+		},
+	}
+}
+
+func forgottenBucketRule(path string) rule {
+	return rule{
+		path:           path,
+		severity:       finding.Warning,
+		dependsOnUnset: true,
+		violatedBy:     isForgottenBucket,
+		problem: "a bucket in use keeps the chart's default name while others have names of your own, " +
+			"and nothing creates it",
+		remedy: "create a bucket and name it here, or write the default name if you have that bucket",
+		hint: func(name setting) string {
+			return "create a bucket and name it in " + strings.Join(name.path, ".") +
+				", or write " + name.text() + " there if you have that bucket"
+		},
+		source: "chart manual, external object storage",
+	}
+}
+
+// isForgottenBucket reports whether a bucket in use still has its default name although the user has renamed others.
+// An example is a user who names the buckets for artifacts and LFS, and later enables terraformState.
+func isForgottenBucket(name setting) bool {
+	root := name.release.root()
+	usesBundledMinIO := root.get("global.minio.enabled").isTruthy() &&
+		!root.get("global.appConfig.object_store.enabled").isTruthy() &&
+		!name.sibling("connection").isTruthy()
+	if name.value == nil || name.isExplicit() || usesBundledMinIO {
+		return false
+	}
+
+	path := strings.Join(name.path, ".")
+	isInUse := slices.ContainsFunc(buckets(), func(b bucket) bool { return b.path == path && b.isInUse(root) })
+	return isInUse && hasCustomBucketNames(root)
+}
+
+// hasCustomBucketNames reports whether the user seems to follow a naming scheme. A private object store may well have
+// the default names, so at least two of the explicit names, and most of them, have to differ from the defaults.
+func hasCustomBucketNames(root setting) bool {
+	var customNames, defaultNames int
+	for _, bucket := range buckets() {
+		name := root.get(bucket.path)
+		if !bucket.isInUse(root) || !name.isExplicit() {
+			continue
+		}
+
+		if name.text() == bucket.defaultName {
+			defaultNames++
+		} else {
+			customNames++
+		}
+	}
+	return customNames >= 2 && customNames > defaultNames
+}
+
+// isInBackedUpBucket reports whether a value names a bucket that backups copy, or a folder in such a bucket.
+// If artifacts are in the bucket "a", this holds for "a" and "a/backups", but not for "a-backups".
+func isInBackedUpBucket(name setting) bool {
+	root := name.release.root()
+	if root.get("gitlab.toolbox.enabled").isFalse() {
+		return false // The toolbox makes the backups.
+	}
+
+	// An argument that names a kind of data excludes it, as in "--skip registry".
+	backupArgs := strings.Fields(root.get("gitlab.toolbox.backups.cron.extraArgs").text())
+
+	registry := bucket{path: registryBucketPath, backupName: "registry"}
+	for _, bucket := range append(buckets(), registry) {
+		isBackedUp := bucket.backupName != "" && bucket.isInUse(root) && !slices.Contains(backupArgs, bucket.backupName)
+		if isBackedUp && strings.HasPrefix(name.text()+"/", root.get(bucket.path).text()+"/") {
+			return true
+		}
+	}
+	return false
+}
+
+// bucket describes one of GitLab's object storage buckets.
+type bucket struct {
+	// path is the chart value that names the bucket.
+	path        string
+	defaultName string
+	// backupName is the name of the bucket's data in backup-utility. It is empty if backups do not copy the bucket.
+	backupName string
+}
+
+// buckets lists GitLab's buckets, except the registry's, which is named in the registry's storage Secret.
 func buckets() []bucket {
 	return []bucket{
-		{"global.appConfig.artifacts.bucket", "gitlab-artifacts", "artifacts"},
-		{"global.appConfig.lfs.bucket", "git-lfs", "lfs"},
-		{"global.appConfig.uploads.bucket", "gitlab-uploads", "uploads"},
-		{"global.appConfig.packages.bucket", "gitlab-packages", "packages"},
-		{"global.appConfig.externalDiffs.bucket", "gitlab-mr-diffs", "external_diffs"},
-		{"global.appConfig.terraformState.bucket", "gitlab-terraform-state", "terraform_state"},
-		{"global.appConfig.ciSecureFiles.bucket", "gitlab-ci-secure-files", "ci_secure_files"},
-		{"global.appConfig.agentPlanContent.bucket", "gitlab-agent-plan-content", "agent_plan_content"},
-		{"global.appConfig.ciCatalogBundles.bucket", "gitlab-ci-catalog-bundles", "ci_catalog_bundles"},
-		{"global.appConfig.dependencyProxy.bucket", "gitlab-dependency-proxy", ""},
-		{pagesBucket, "gitlab-pages", "pages"},
-		{backupBucket, "gitlab-backups", ""},
-		{restoreBucket, "tmp", ""},
+		{path: "global.appConfig.artifacts.bucket", defaultName: "gitlab-artifacts", backupName: "artifacts"},
+		{path: "global.appConfig.lfs.bucket", defaultName: "git-lfs", backupName: "lfs"},
+		{path: "global.appConfig.uploads.bucket", defaultName: "gitlab-uploads", backupName: "uploads"},
+		{path: "global.appConfig.packages.bucket", defaultName: "gitlab-packages", backupName: "packages"},
+		{path: "global.appConfig.externalDiffs.bucket", defaultName: "gitlab-mr-diffs", backupName: "external_diffs"},
+		{
+			path:        "global.appConfig.terraformState.bucket",
+			defaultName: "gitlab-terraform-state",
+			backupName:  "terraform_state",
+		},
+		{
+			path:        "global.appConfig.ciSecureFiles.bucket",
+			defaultName: "gitlab-ci-secure-files",
+			backupName:  "ci_secure_files",
+		},
+		{
+			path:        "global.appConfig.agentPlanContent.bucket",
+			defaultName: "gitlab-agent-plan-content",
+			backupName:  "agent_plan_content",
+		},
+		{
+			path:        "global.appConfig.ciCatalogBundles.bucket",
+			defaultName: "gitlab-ci-catalog-bundles",
+			backupName:  "ci_catalog_bundles",
+		},
+		{path: "global.appConfig.dependencyProxy.bucket", defaultName: "gitlab-dependency-proxy"},
+		{path: pagesBucketPath, defaultName: "gitlab-pages", backupName: "pages"},
+		{path: backupBucketPath, defaultName: "gitlab-backups"},
+		{path: restoreBucketPath, defaultName: "tmp"},
 	}
 }
 
-func bucketRules() []rule {
-	leftAtDefault := func(at string) rule {
-		return rule{
-			at:       at,
-			severity: finding.Warning,
-			absent:   true,
-			broken:   isLeftAtDefault,
-			problem:  "a bucket in use keeps the chart's default name while others have names of your own, and nothing creates it",
-			remedy:   "create a bucket and name it here, or write the default name if you have that bucket",
-			source:   "chart manual, external object storage",
-		}
-	}
-	return []rule{
-		leftAtDefault("global.appConfig.*.bucket"),
-		leftAtDefault(restoreBucket),
-		leftAtDefault(pagesBucket),
-		{
-			at:       backupBucket,
-			severity: finding.Warning,
-			broken:   when(isBackedUp),
-			problem:  "is also a bucket that backups copy, so each backup contains all earlier ones, and a restore empties the bucket",
-			remedy:   "give the backups a bucket of their own",
-			source:   "backup-utility",
-		},
-		{
-			at:       restoreBucket,
-			severity: finding.Warning,
-			broken:   when(isBackedUp),
-			problem:  "is also a bucket that a restore empties, so the restore deletes the copy that it has made of the old data",
-			remedy:   "name a bucket that holds nothing else",
-			source:   "backup-utility",
-		},
-	}
-}
-
-func (b bucket) inUse(root setting) bool {
-	name := root.get(b.at)
-	switch {
-	case name.text() == "" || name.sibling("enabled").off():
+// isInUse reports whether the release enables the feature that stores its data in the bucket.
+func (b bucket) isInUse(root setting) bool {
+	name := root.get(b.path)
+	if name.text() == "" || name.sibling("enabled").isFalse() {
 		return false
-	case b.at == pagesBucket:
-		return root.get("global.pages.enabled").on()
-	case b.at == registryBucket:
-		return root.get("registry.enabled").on()
-	case b.at == backupBucket || b.at == restoreBucket:
+	}
+
+	switch b.path {
+	case pagesBucketPath:
+		return root.get("global.pages.enabled").isTruthy()
+	case registryBucketPath:
+		return root.get("registry.enabled").isTruthy()
+	case backupBucketPath, restoreBucketPath:
 		backups := root.get("gitlab.toolbox.backups")
-		configured := name.written() || backups.get("objectStorage.config").on() || backups.get("cron.enabled").on()
-		return configured && !root.get("gitlab.toolbox.enabled").off()
+		configuresBackups := name.isExplicit() ||
+			backups.get("objectStorage.config").isTruthy() ||
+			backups.get("cron.enabled").isTruthy()
+		return configuresBackups && !root.get("gitlab.toolbox.enabled").isFalse()
+	default:
+		return true
 	}
-
-	return true
-}
-
-// isLeftAtDefault finds a bucket that was forgotten. A private store may well have the default
-// names, so most written names must differ.
-func isLeftAtDefault(s setting) (bool, string) {
-	root := s.release.root()
-	path := strings.Join(s.path, ".")
-	inBundledMinIO := root.get("global.minio.enabled").on() &&
-		!root.get("global.appConfig.object_store.enabled").on() &&
-		!s.sibling("connection").on()
-	if s.value == nil || s.written() || inBundledMinIO {
-		return false, ""
-	}
-
-	used := slices.DeleteFunc(buckets(), func(b bucket) bool { return !b.inUse(root) })
-	renamed := 0
-	confirmed := 0
-	for _, b := range used {
-		name := root.get(b.at)
-		if name.written() && name.text() != b.byDefault {
-			renamed++
-		} else if name.written() {
-			confirmed++
-		}
-	}
-
-	isUsed := slices.ContainsFunc(used, func(b bucket) bool { return b.at == path })
-	return isUsed && renamed > 1 &&
-		renamed > confirmed, "create a bucket and name it in " + path + ", or write " + s.text() + " there if you have that bucket"
-}
-
-// isBackedUp reports whether a value names a bucket that backups copy, or a folder in it.
-func isBackedUp(s setting) bool {
-	root := s.release.root()
-	if root.get("gitlab.toolbox.enabled").off() {
-		return false
-	}
-	skipped := strings.Fields(root.get("gitlab.toolbox.backups.cron.extraArgs").text())
-	return slices.ContainsFunc(append(buckets(), bucket{
-		at:         registryBucket,
-		backedUpAs: "registry",
-	}), func(b bucket) bool {
-		copied := b.backedUpAs != "" && b.inUse(root) && !slices.Contains(skipped, b.backedUpAs)
-		return copied && strings.HasPrefix(s.text()+"/", root.get(b.at).text()+"/")
-	})
 }

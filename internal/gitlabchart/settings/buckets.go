@@ -9,52 +9,79 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-var skipsRegistry = regexp.MustCompile(`--skip[ =]+registry\b`)
+// The container registry's bucket is named in two places. The registry reads the name from its storage Secret, while
+// backups read it from global.registry.bucket. If the two differ, the backups miss all images.
 
-// BackupUses returns the key that says where the registry keeps its images, if backups are to
-// include them. Arguments are further ones of backup-utility.
-func (r Release) BackupUses(arguments []string) []SecretUse {
-	root := r.root()
-	bucket := root.get("global.registry.bucket")
-	all := strings.Join(arguments, " ") + " " + root.get("gitlab.toolbox.backups.cron.extraArgs").text()
-	if root.get("gitlab.toolbox.enabled").off() || root.get("global.registry.enabled").off() || bucket.unknown() ||
-		skipsRegistry.MatchString(all) {
+// defaultRegistryBucket is the chart's default for global.registry.bucket.
+const defaultRegistryBucket = "registry"
+
+// skipRegistryFlag matches "--skip registry" and "--skip=registry" in the arguments of GitLab's backup-utility.
+var skipRegistryFlag = regexp.MustCompile(`--skip[ =]+registry\b`)
+
+// BackupUses returns the registry's storage Secret, together with the bucket that backups expect it to name.
+// It returns nil if backups leave out the registry. The caller passes its own arguments for backup-utility.
+func (r Release) BackupUses(backupArgs []string) []SecretUse {
+	bucketName := r.root().get(registryBucketPath)
+	if !r.backsUpRegistry(backupArgs) || bucketName.hasPlaceholder() {
 		return nil
 	}
 
 	for _, use := range r.SecretUses() {
-		if use.Format == RegistryStorage {
-			use.Bucket = cmp.Or(bucket.text(), "registry")
-			if bucket.written() {
-				use.at = bucket
-			}
-			return []SecretUse{use}
+		if use.Format != RegistryStorage {
+			continue
 		}
-	}
 
+		use.Bucket = cmp.Or(bucketName.text(), defaultRegistryBucket)
+		if bucketName.isExplicit() {
+			use.reportAt = bucketName
+		}
+		return []SecretUse{use}
+	}
 	return nil
 }
 
-// Problem says what is wrong with the content of the key, or "". It repeats nothing of the content.
-func (u SecretUse) Problem(content string) string {
-	if u.Bucket == "" {
-		return u.Format.Problem(content)
+// backsUpRegistry reports whether the toolbox, the component that makes backups, would copy the registry's bucket.
+func (r Release) backsUpRegistry(backupArgs []string) bool {
+	root := r.root()
+	if root.get("gitlab.toolbox.enabled").isFalse() || root.get("global.registry.enabled").isFalse() {
+		return false
 	}
-	tree, _ := values.Decode([]byte(content)) // The check of the format reports a text that is no map.
-	for _, path := range [][]string{{"s3", "bucket"}, {"s3_v2", "bucket"}, {"gcs", "bucket"}, {"azure", "container"}, {"azure_v2", "container"}} {
-		bucket := values.StringAt(tree, path...)
-		if bucket != "" && bucket != u.Bucket && !values.Unknown(bucket) && !strings.Contains(bucket, "{") {
+
+	allArgs := strings.Join(backupArgs, " ") + " " + root.get("gitlab.toolbox.backups.cron.extraArgs").text()
+	return !skipRegistryFlag.MatchString(allArgs)
+}
+
+// bucketProblem describes a mismatch between u.Bucket and the registry's storage settings, such as
+// "s3: {bucket: my-registry}". It returns "" if there is none.
+func (u SecretUse) bucketProblem(content string) string {
+	storage, _ := values.Decode([]byte(content)) // Format.Problem reports content that is not a YAML map.
+
+	bucketFields := []values.Path{
+		{"s3", "bucket"},
+		{"s3_v2", "bucket"},
+		{"gcs", "bucket"},
+		{"azure", "container"},
+		{"azure_v2", "container"},
+	}
+	for _, field := range bucketFields {
+		name := values.StringAt(storage, field...)
+		hasPlaceholder := values.Unknown(name) || strings.Contains(name, "{")
+		if name != "" && name != u.Bucket && !hasPlaceholder {
 			return "names a different bucket"
 		}
 	}
 	return ""
 }
 
+// bucketFault returns the warning for a result of bucketProblem.
 func (u SecretUse) bucketFault(problem string) finding.Fault {
-	return finding.Fault{
+	message := "the registry's storage Secret " + problem + " than global.registry.bucket, so backups miss the images"
+	fault := finding.Fault{
 		Severity: finding.Warning,
 		Code:     finding.BackupIncomplete,
+		Message:  message,
+		Remedy:   "set global.registry.bucket to the bucket in that Secret",
 		Value:    finding.Digest("the registry's bucket"),
-		Message:  "the registry's storage Secret " + problem + " than global.registry.bucket, so backups miss the images",
-	}.Advise("set global.registry.bucket to the bucket in that Secret").At(u.at.origin())
+	}
+	return fault.At(u.reportAt.origin())
 }

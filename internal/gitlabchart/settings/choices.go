@@ -2,65 +2,79 @@ package settings
 
 import (
 	"regexp"
-	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Choices is what the user of a release has written, in chart values or in fields of a resource.
-type Choices struct {
-	release Release
-	words   map[string]values.Origin
-}
-
 var (
-	nameWord = regexp.MustCompile(`[\w.-]+`)
-	pathWord = regexp.MustCompile(`/[\w./-]+`)
+	// namePattern finds names and hosts inside a value, such as "cache.prod.svc" in "redis://cache.prod.svc:6379".
+	namePattern = regexp.MustCompile(`[\w.-]+`)
+	// filePathPattern finds file paths inside a value, such as "/etc/gitlab/key".
+	filePathPattern = regexp.MustCompile(`/[\w./-]+`)
 )
 
-// Choices returns the choices of a release.
-func (r Release) Choices() Choices {
-	c := Choices{release: r, words: map[string]values.Origin{}}
-	for _, leaf := range r.effective.Leaves() {
-		if leaf.Origin.Field == "" {
-			continue
-		}
-		for _, text := range values.All[string](leaf.Value, nil) {
-			c.words[text] = leaf.Origin // A value that is the word itself is the best place for a finding.
-			for _, word := range append(nameWord.FindAllString(text, -1), pathWord.FindAllString(text, -1)...) {
-				if _, known := c.words[word]; !known {
-					c.words[word] = leaf.Origin
-				}
-			}
-		}
-	}
-
-	delete(c.words, "")
-	return c
+// Choices tells the values that a user has chosen, in chart values or in the fields of a resource, from defaults.
+// Checks need the difference: a Secret that the user has named is probably created elsewhere, while a Secret that only
+// a default names has probably been overlooked.
+type Choices struct {
+	release Release
+	// originByWord indexes the user's string values, and the names and file paths inside them.
+	originByWord map[string]values.Origin
 }
 
-// At returns the origin of the first of some dotted paths that the user has set.
+// Choices indexes the user's values. It reads all of them, so a caller should keep the result.
+func (r Release) Choices() Choices {
+	choices := Choices{release: r, originByWord: map[string]values.Origin{}}
+	for _, leaf := range r.effective.Leaves() {
+		if leaf.Origin.Field == "" {
+			continue // The value does not come from the user.
+		}
+		for _, text := range values.All[string](leaf.Value, nil) {
+			choices.index(text, leaf.Origin)
+		}
+	}
+	return choices
+}
+
+// index records the origin of a string value and of the words in it.
+func (c Choices) index(text string, origin values.Origin) {
+	if text == "" {
+		return
+	}
+
+	// A value that equals a word is the best place for a finding, so it replaces a value that only contains the word.
+	c.originByWord[text] = origin
+
+	words := namePattern.FindAllString(text, -1)
+	words = append(words, filePathPattern.FindAllString(text, -1)...)
+	for _, word := range words {
+		if _, isIndexed := c.originByWord[word]; !isIndexed {
+			c.originByWord[word] = origin
+		}
+	}
+}
+
+// At returns the origin of the first of the dotted paths that the user has set to something other than null or "".
 func (c Choices) At(paths ...string) (values.Origin, bool) {
 	for _, path := range paths {
-		if s := c.release.root().get(path); s.written() && s.value != "" && s.origin().Field != "" {
-			return s.origin(), true
+		candidate := c.release.root().get(path)
+		if candidate.isExplicit() && candidate.value != "" && candidate.hasUserField() {
+			return candidate.origin(), true
 		}
 	}
 	return values.Origin{}, false
 }
 
-// Naming returns the origin of a value that has a name, host or path as a word. A template such as
-// {{ .Release.Name }}-db has every name with that end.
+// Naming returns the origin of a user's value that contains a name, host or file path as a whole word.
+// It also tries each suffix that starts with a dash, so that "gitlab-extra" is found in "{{ .Release.Name }}-extra".
 func (c Choices) Naming(word string) (values.Origin, bool) {
-	for rest := word; rest != ""; {
-		if origin, found := c.words[rest]; found {
+	for i, char := range word {
+		if i > 0 && char != '-' {
+			continue
+		}
+		if origin, found := c.originByWord[word[i:]]; found {
 			return origin, true
 		}
-		next := strings.IndexByte(rest[1:], '-')
-		if next < 0 {
-			break
-		}
-		rest = rest[1+next:]
 	}
 	return values.Origin{}, false
 }

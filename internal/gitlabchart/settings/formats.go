@@ -2,87 +2,106 @@ package settings
 
 import (
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Format is what a component expects in a key of a Secret.
+// Format is the kind of configuration that a GitLab component expects in a Secret key. The formats are easy to
+// confuse, because Rails, the registry and backups each need their own description of the same object storage.
 type Format int
 
-// The formats, which people confuse because three of them describe the same object storage.
 const (
-	// RailsConnection is checked by GitLab's config/initializers/direct_upload_support.rb.
+	// RailsConnection connects Rails to object storage. GitLab checks it in
+	// config/initializers/direct_upload_support.rb.
 	RailsConnection Format = iota
-	// RegistryStorage becomes the section storage of the registry's configuration, which takes exactly one driver.
+	// RegistryStorage becomes the "storage" section of the registry's configuration, which takes exactly one driver.
 	RegistryStorage
-	// S3cmdConfig is the file .s3cfg of the toolbox.
+	// S3cmdConfig is the INI file .s3cfg, which the toolbox uses for backups.
 	S3cmdConfig
 	// OmniAuthProvider becomes one item of omniauth.providers in gitlab.yml.
 	OmniAuthProvider
 )
 
-func (f Format) name() string {
-	return [...]string{"a Rails connection", "the registry's storage settings", "an s3cmd file", "an OmniAuth provider"}[f]
-}
-
-func (f Format) example() string {
-	return [...]string{
-		`a map with "provider: AWS", Google or AzureRM`,
-		"a map with one driver such as s3, gcs or azure, for example " +
-			`"s3: {bucket: my-registry, region: us-east-1, accesskey: ..., secretkey: ...}"`,
-		`lines such as "access_key = ..."`, `one map with a name, such as "name: saml"`,
-	}[f]
-}
-
+// iniLine matches a section header or an assignment of an INI file, such as "[default]" or "access_key = a".
 var iniLine = regexp.MustCompile(`(?m)^\s*(\[\w+\]\s*$|\w+\s*=)`)
 
-// Problem says what is wrong with the content of a key, or "". It is one of a few fixed phrases, so
-// it repeats nothing of the content.
+// Problem describes why the content of a Secret key does not have the format, or returns "" if it may have it.
+// The result is one of a few fixed phrases, such as "holds an s3cmd file", and never repeats the content.
 func (f Format) Problem(content string) string {
 	if values.Unknown(content) || strings.Contains(content, "{{") {
-		return ""
+		return "" // The content is encrypted, or is filled in later.
 	}
 
-	tree, err := values.Decode([]byte(content))
-	if f.fits(content, tree) {
-		return ""
-	}
-
-	for _, other := range []Format{RailsConnection, RegistryStorage, S3cmdConfig} {
-		if other.fits(content, tree) && (other != S3cmdConfig || iniLine.MatchString(content)) {
-			return "holds " + other.name()
-		}
-	}
+	// Invalid YAML is not a problem yet, because the content can be an INI file.
+	parsed, yamlErr := values.Decode([]byte(content))
 
 	switch {
-	case err != nil || len(tree) == 0:
+	case f.matches(content, parsed):
+		return ""
+	case RailsConnection.matches(content, parsed):
+		return "holds " + RailsConnection.name()
+	case RegistryStorage.matches(content, parsed):
+		return "holds " + RegistryStorage.name()
+	case iniLine.MatchString(content):
+		return "holds " + S3cmdConfig.name()
+	case yamlErr != nil || len(parsed) == 0:
 		return "is not a YAML map"
-	case f == RailsConnection && tree["provider"] != nil:
+	case f == RailsConnection && parsed["provider"] != nil:
 		return "has an unknown provider"
-	case f == RegistryStorage && tree["storage"] != nil:
+	case f == RegistryStorage && parsed["storage"] != nil:
 		return "has its driver one level too deep, below storage"
+	default:
+		return "has a different format"
 	}
-
-	return "has a different format"
 }
 
-func (f Format) fits(content string, tree map[string]any) bool {
+// matches reports whether content has the distinguishing keys of the format. parsed is the content as a YAML map.
+func (f Format) matches(content string, parsed map[string]any) bool {
 	switch f {
 	case RailsConnection:
-		return oneOf(values.StringAt(tree, "provider"), "AWS", "Google", "AzureRM") || tree[":provider"] != nil
+		usesRubySymbols := parsed[":provider"] != nil
+		return usesRubySymbols || isOneOf(values.StringAt(parsed, "provider"), "AWS", "Google", "AzureRM")
 	case RegistryStorage:
-		drivers := []string{"s3", "s3_v2", "gcs", "azure", "azure_v2", "filesystem", "inmemory", "swift", "oss"}
-		return tree["provider"] == nil && slices.ContainsFunc(drivers, func(driver string) bool {
-			_, found := tree[driver]
-			return found
-		})
+		return parsed["provider"] == nil && hasStorageDriver(parsed)
 	case S3cmdConfig:
-		return len(tree) == 0 || iniLine.MatchString(content) // With a role of the pod, the file may be empty.
+		// The file may be empty if the pod gets its credentials from a role.
+		return len(parsed) == 0 || iniLine.MatchString(content)
 	case OmniAuthProvider:
-		return tree["name"] != nil
+		return parsed["name"] != nil
 	}
-
 	return false
+}
+
+// hasStorageDriver reports whether a map has a key that names one of the registry's storage drivers.
+func hasStorageDriver(storage map[string]any) bool {
+	for key := range storage {
+		if isOneOf(key, "s3", "s3_v2", "gcs", "azure", "azure_v2", "filesystem", "inmemory", "swift", "oss") {
+			return true
+		}
+	}
+	return false
+}
+
+// name returns the format's name for a message.
+func (f Format) name() string {
+	names := [...]string{
+		RailsConnection:  "a Rails connection",
+		RegistryStorage:  "the registry's storage settings",
+		S3cmdConfig:      "an s3cmd file",
+		OmniAuthProvider: "an OmniAuth provider",
+	}
+	return names[f]
+}
+
+// example describes valid content for a remedy.
+func (f Format) example() string {
+	examples := [...]string{
+		RailsConnection: `a map with "provider: AWS", Google or AzureRM`,
+		RegistryStorage: "a map with one driver such as s3, gcs or azure, for example " +
+			`"s3: {bucket: my-registry, region: us-east-1, accesskey: ..., secretkey: ...}"`,
+		S3cmdConfig:      `lines such as "access_key = ..."`,
+		OmniAuthProvider: `one map with a name, such as "name: saml"`,
+	}
+	return examples[f]
 }

@@ -1,7 +1,7 @@
 package settings
 
 import (
-	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/chart/schema"
@@ -9,118 +9,151 @@ import (
 )
 
 const (
-	ldapServer = "global.appConfig.ldap.servers.*."
-	ldapConfig = "GitLab, lib/gitlab/auth/ldap/config.rb"
+	ldapServerPath   = "global.appConfig.ldap.servers.*"
+	ldapConfigSource = "GitLab, lib/gitlab/auth/ldap/config.rb"
 )
 
+// The well-known ports of an LDAP server.
+const (
+	ldapPort  = "389" // Starts in plain text, and can switch to TLS with StartTLS.
+	ldapsPort = "636" // Expects TLS from the first byte.
+)
+
+// ldapRules report mistakes in the settings of an LDAP server. The chart passes these settings on unchecked, so a
+// mistake otherwise shows only when users cannot sign in.
 func ldapRules() []rule {
 	return []rule{
 		{
-			at:       ldapServer + "encryption",
-			severity: finding.Error,
-			key:      keyLDAPEncryption,
-			broken:   when(func(s setting) bool { return !s.off() && !isEncryption(strings.ToLower(s.text())) }),
-			problem:  "unknown encryption, so every LDAP sign-in fails",
-			remedy:   `use "simple_tls", "start_tls" or "plain"`,
-			source:   "omniauth-ldap, adaptor.rb",
+			path:       ldapServerPath + ".encryption",
+			severity:   finding.Error,
+			storedKey:  keyLDAPEncryption,
+			violatedBy: isUnknownEncryption,
+			problem:    "unknown encryption, so every LDAP sign-in fails",
+			remedy:     `use "simple_tls", "start_tls" or "plain"`,
+			source:     "omniauth-ldap, adaptor.rb",
 		},
 		{
-			at:       ldapServer + "encryption",
-			severity: finding.Warning,
-			broken: when(func(s setting) bool {
-				lower := strings.ToLower(s.text())
-				return lower != s.text() && lower != "plain" && isEncryption(lower)
-			}),
-			problem: "has upper-case letters, so GitLab looks up users without encryption",
-			remedy:  "write it in lower case",
-			source:  ldapConfig,
+			path:       ldapServerPath + ".encryption",
+			severity:   finding.Warning,
+			violatedBy: isMiscapitalizedEncryption,
+			problem:    "has upper-case letters, so GitLab looks up users without encryption",
+			remedy:     "write it in lower case",
+			source:     ldapConfigSource,
 		},
 		{
-			at:       ldapServer + "port",
-			severity: finding.Warning,
-			absent:   true,
-			broken: when(func(s setting) bool {
-				return s.text() == "636" && oneOf(encryptionOf(s), "", "plain", "start_tls", "tls")
-			}),
-			problem: "port 636 expects TLS from the first byte, so LDAP sign-in fails",
-			remedy:  "set encryption: simple_tls",
-			source:  ldapConfig,
+			path:           ldapServerPath + ".port",
+			severity:       finding.Warning,
+			dependsOnUnset: true,
+			violatedBy:     isLDAPSPortWithoutTLS,
+			problem:        "port 636 expects TLS from the first byte, so LDAP sign-in fails",
+			remedy:         "set encryption: simple_tls",
+			source:         ldapConfigSource,
 		},
 		{
-			at:       ldapServer + "port",
-			severity: finding.Warning,
-			broken: when(func(s setting) bool {
-				return s.text() == "389" && oneOf(encryptionOf(s), "simple_tls", "ssl")
-			}),
+			path:        ldapServerPath + ".port",
+			severity:    finding.Warning,
+			violatedBy:  isLDAPPortWithTLS,
 			problem:     "port 389 does not begin with TLS, so LDAP sign-in fails",
 			remedy:      "set encryption: start_tls",
 			alternative: "use port 636",
-			source:      ldapConfig,
+			source:      ldapConfigSource,
 		},
 		{
-			at:       ldapServer + "user_filter",
-			severity: finding.Error,
-			key:      keyLDAPFilter,
-			broken: when(func(s setting) bool {
-				return s.on() && strings.TrimSpace(s.text()) != "" && !isFilter(s.text())
-			}),
-			problem: "is not an LDAP filter, so LDAP sign-in cannot be set up",
-			remedy:  "check the parentheses, as in (&(objectClass=person)(memberOf=cn=gitlab,dc=example,dc=com))",
-			source:  ldapConfig,
+			path:       ldapServerPath + ".user_filter",
+			severity:   finding.Error,
+			storedKey:  keyLDAPFilter,
+			violatedBy: isInvalidUserFilter,
+			problem:    "is not an LDAP filter, so LDAP sign-in cannot be set up",
+			remedy:     "check the parentheses, as in (&(objectClass=person)(memberOf=cn=gitlab,dc=example,dc=com))",
+			source:     ldapConfigSource,
 		},
-		requiredOfServer("host", "hosts"),
-		requiredOfServer("base"),
-		requiredOfServer("uid"),
+		requiredLDAPKeyRule("host", "hosts"),
+		requiredLDAPKeyRule("base"),
+		requiredLDAPKeyRule("uid"),
 		{
-			at:       ldapServer + "*",
-			severity: finding.Warning,
-			broken: func(s setting) (bool, string) {
-				meant := meantLDAPKey(s.key())
-				return meant != "", finding.DidYouMean(meant)
-			},
-			problem: "GitLab ignores this key of an LDAP server",
-			remedy:  "correct its spelling",
-			source:  "GitLab, config/gitlab.yml.example",
+			path:       ldapServerPath + ".*",
+			severity:   finding.Warning,
+			violatedBy: func(field setting) bool { return suggestLDAPKey(field.key()) != "" },
+			hint:       func(field setting) string { return finding.DidYouMean(suggestLDAPKey(field.key())) },
+			problem:    "GitLab ignores this key of an LDAP server",
+			remedy:     "correct its spelling",
+			source:     "GitLab, config/gitlab.yml.example",
 		},
 	}
 }
 
-// requiredOfServer is the rule that a server has one of some keys. A misspelled one has a finding of its own.
-func requiredOfServer(keys ...string) rule {
+// requiredLDAPKeyRule requires every server to have one of the keys. The message names the first.
+func requiredLDAPKeyRule(keys ...string) rule {
 	return rule{
-		at:       strings.TrimSuffix(ldapServer, "."),
-		severity: finding.Warning,
-		absent:   true,
-		broken: when(func(s setting) bool {
-			for key, value := range mapOf(s.value) {
-				if value != nil && (oneOf(key, keys...) || oneOf(meantLDAPKey(key), keys...)) {
-					return false
-				}
-			}
-			return s.on() && mapOf(s.value) != nil
-		}),
-		problem: "has no " + keys[0] + ", so LDAP sign-in fails",
-		remedy:  "set " + keys[0],
-		source:  ldapConfig,
+		path:           ldapServerPath,
+		severity:       finding.Warning,
+		dependsOnUnset: true,
+		violatedBy:     func(server setting) bool { return lacksLDAPKey(server, keys) },
+		problem:        "has no " + keys[0] + ", so LDAP sign-in fails",
+		remedy:         "set " + keys[0],
+		source:         ldapConfigSource,
 	}
 }
 
-// isEncryption includes the former names ssl and tls, which GitLab translates.
-func isEncryption(name string) bool {
-	return oneOf(name, "simple_tls", "start_tls", "plain", "ssl", "tls")
+// lacksLDAPKey reports whether a server has settings, but none of the keys. A misspelled key counts as present,
+// because it gets a finding of its own.
+func lacksLDAPKey(server setting, keys []string) bool {
+	fields := mapOf(server.value)
+	for key, value := range fields {
+		if value == nil {
+			continue
+		}
+		if slices.Contains(keys, key) || slices.Contains(keys, suggestLDAPKey(key)) {
+			return false
+		}
+	}
+	return len(fields) > 0
 }
 
-// encryptionOf returns the encryption of the server that a setting belongs to. Its former key is method.
-func encryptionOf(s setting) string {
-	if encryption := s.sibling("encryption"); encryption.on() {
+// isUnknownEncryption is true for a value such as "starttls", which is not a method in any capitalization.
+func isUnknownEncryption(encryption setting) bool {
+	return !encryption.isFalse() && !isEncryptionMethod(strings.ToLower(encryption.text()))
+}
+
+// isMiscapitalizedEncryption is true for a value such as "START_TLS", with which user lookups fall back to plain text.
+// For "PLAIN" that makes no difference.
+func isMiscapitalizedEncryption(encryption setting) bool {
+	lowerCase := strings.ToLower(encryption.text())
+	return lowerCase != encryption.text() && lowerCase != "plain" && isEncryptionMethod(lowerCase)
+}
+
+// isEncryptionMethod reports whether GitLab knows a method. It reads the former names "ssl" and "tls" as "simple_tls"
+// and "start_tls".
+func isEncryptionMethod(name string) bool {
+	return isOneOf(name, "simple_tls", "start_tls", "plain", "ssl", "tls")
+}
+
+// isLDAPSPortWithoutTLS reports whether GitLab would start in plain text on the port that expects TLS.
+func isLDAPSPortWithoutTLS(port setting) bool {
+	return port.text() == ldapsPort && isOneOf(encryptionMethod(port.parent()), "", "plain", "start_tls", "tls")
+}
+
+// isLDAPPortWithTLS reports whether GitLab would start with TLS on the port that expects plain text.
+func isLDAPPortWithTLS(port setting) bool {
+	return port.text() == ldapPort && isOneOf(encryptionMethod(port.parent()), "simple_tls", "ssl")
+}
+
+// encryptionMethod returns a server's "encryption", or else the value of that setting's former key, "method".
+func encryptionMethod(server setting) string {
+	if encryption := server.get("encryption"); encryption.isTruthy() {
 		return encryption.text()
 	}
-	return s.sibling("method").text()
+	return server.get("method").text()
 }
 
-// meantLDAPKey returns the key of a server that an unknown one is nearly. Newer releases add keys,
-// so no other is reported.
-func meantLDAPKey(key string) string {
+func isInvalidUserFilter(filter setting) bool {
+	isBlank := !filter.isTruthy() || strings.TrimSpace(filter.text()) == ""
+	return !isBlank && !isLDAPFilter(filter.text())
+}
+
+// suggestLDAPKey corrects a misspelled key of a server, such as bindDn for bind_dn. It returns "" for a known key, and
+// for a key that resembles none, because newer releases of GitLab add keys.
+func suggestLDAPKey(key string) string {
 	known := []string{
 		"active_directory",
 		"admin_group",
@@ -150,58 +183,9 @@ func meantLDAPKey(key string) string {
 		"user_filter",
 		"verify_certificates",
 	}
-	if oneOf(key, known...) {
+
+	if slices.Contains(known, key) {
 		return ""
 	}
 	return schema.Nearest(key, known)
-}
-
-// comparison matches as much of one as there is, since net-ldap goes on behind that. It takes any
-// value without parentheses: releases of net-ldap differ in the characters that they allow.
-var comparison = regexp.MustCompile(`^\s*(?:[-\w:.]*\w\s*(?:(?:<=|>=|!=|:=|=)([^()]+)?)?)?`)
-
-// maxFilter is the length of the longest filter that is checked.
-const maxFilter = 16 << 10
-
-// isFilter reports whether net-ldap may parse a filter. It is more lenient than RFC 4515 and Go's
-// libraries: it skips white space, needs no outer parentheses and ignores what follows the filter.
-func isFilter(text string) bool {
-	p := filterParser{rest: text}
-	return len(text) > maxFilter || p.comparison() || p.group()
-}
-
-type filterParser struct{ rest string }
-
-func (p *filterParser) take(token string) bool {
-	rest, found := strings.CutPrefix(strings.TrimSpace(p.rest), token)
-	if found {
-		p.rest = rest
-	}
-	return found
-}
-
-func (p *filterParser) comparison() bool {
-	found := comparison.FindStringSubmatch(p.rest)
-	p.rest = p.rest[len(found[0]):]
-	return found[1] != ""
-}
-
-func (p *filterParser) group() bool {
-	if !p.take("(") {
-		return false
-	}
-
-	parsed := false
-	switch {
-	case p.take("&"), p.take("|"):
-		for p.group() {
-			parsed = true
-		}
-	case p.take("!"):
-		parsed = p.group()
-	default:
-		parsed = p.comparison()
-	}
-
-	return parsed && p.take(")")
 }

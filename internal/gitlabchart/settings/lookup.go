@@ -6,10 +6,14 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Value returns the value at a dotted path of GitLab's chart, or else its default.
-func (r Release) Value(path string) any { return r.root().get(path).value }
+// Value returns the value that GitLab's chart sees at a dotted path, such as "global.psql.host". That is the release's
+// own value, or else the chart's default, or else nil.
+func (r Release) Value(path string) any {
+	return r.root().get(path).value
+}
 
-// Written returns the value at a dotted path without the chart's default. A null counts as found.
+// Written returns the value that the release sets at a dotted path, ignoring the chart's default.
+// An explicit null counts as found.
 func (r Release) Written(path string) (value any, found bool) {
 	value, found = r.effective.Lookup(r.PathOf(path))
 	if !found {
@@ -18,27 +22,43 @@ func (r Release) Written(path string) (value any, found bool) {
 	return value, true
 }
 
-// PathOf returns where the values of the release have a dotted path of GitLab's chart.
-func (r Release) PathOf(path string) values.Path { return r.root().get(path).writtenAt() }
+// PathOf translates a dotted path of GitLab's chart into a path in the Effective values. If a wrapper chart includes
+// GitLab's chart as "forge", then "gitlab.sidekiq.queues" becomes forge.gitlab.sidekiq.queues.
+func (r Release) PathOf(path string) values.Path {
+	return r.root().get(path).effectivePath()
+}
 
-// Effective returns the values that count as written.
-func (r Release) Effective() values.Effective { return r.effective }
+// Effective returns the values that the release sets, each with its origin, and without the chart's defaults.
+func (r Release) Effective() values.Effective {
+	return r.effective
+}
 
-// Prefix is the key of GitLab's chart in a chart that wraps it, or empty.
-func (r Release) Prefix() values.Path { return r.prefix }
+// Prefix returns the key of GitLab's chart in a wrapper chart. It is empty without a wrapper.
+func (r Release) Prefix() values.Path {
+	return r.prefix
+}
 
-// URL returns the address of the instance, as the chart puts it together.
+// URL returns the address of the GitLab instance as the chart builds it, such as "https://gitlab.example.com".
+// It also works for a Release that was created without the chart's defaults.
 func (r Release) URL() string {
 	hosts := r.root().get("global.hosts")
-	name := "gitlab"
-	if suffix := hosts.get("hostSuffix").text(); suffix != "" {
-		name += "-" + suffix
+
+	host := hosts.get("gitlab.name").text()
+	if host == "" {
+		subdomain := "gitlab"
+		if suffix := hosts.get("hostSuffix").text(); suffix != "" {
+			subdomain += "-" + suffix
+		}
+		host = subdomain + "." + cmp.Or(hosts.get("domain").text(), "example.com")
 	}
-	host := cmp.Or(hosts.get("gitlab.name").text(), name+"."+cmp.Or(hosts.get("domain").text(), "example.com"))
-	scheme := "http"
-	_, written := r.Written("global.hosts.https")
-	if !written || hosts.get("https").on() || hosts.get("gitlab.https").on() {
-		scheme = "https"
+
+	// HTTPS is the default. If it is turned off for all hosts, it can still be turned on for GitLab's.
+	scheme := "https"
+	_, isHTTPSSet := r.Written("global.hosts.https")
+	if isHTTPSSet && !hosts.get("https").isTruthy() && !hosts.get("gitlab.https").isTruthy() {
+		scheme = "http"
 	}
-	return scheme + "://" + host + r.root().get("global.appConfig.relativeUrlRoot").text()
+
+	urlRoot := r.root().get("global.appConfig.relativeUrlRoot").text()
+	return scheme + "://" + host + urlRoot
 }

@@ -7,130 +7,193 @@ import (
 )
 
 const (
-	smtp         = "global.smtp."
-	smtpTemplate = "chart, _smtp.tpl"
-	smtpLibrary  = "mail gem, delivery_methods/smtp.rb"
+	smtpPrefix         = "global.smtp."
+	smtpTemplateSource = "chart, _smtp.tpl"
+	smtpLibrarySource  = "mail gem, delivery_methods/smtp.rb"
 )
 
+// The well-known mail ports. SMTPS and IMAPS use implicit TLS, which begins with the first byte. The other ports begin
+// in plain text, and can switch to TLS with STARTTLS.
+const (
+	smtpPort       = "25"
+	smtpsPort      = "465"
+	submissionPort = "587"
+	imapPort       = "143"
+	imapsPort      = "993"
+)
+
+// mailRules report settings with which GitLab runs normally but cannot send or fetch mail, such as a port that does
+// not match the kind of encryption.
 func mailRules() []rule {
 	return []rule{
 		{
-			at:       smtp + "address",
-			severity: finding.Warning,
-			absent:   true,
-			broken: when(func(s setting) bool {
-				return s.on() && s.written() && s.sibling("enabled").off() && !s.sibling("enabled").written()
-			}),
-			problem: "SMTP is off by default, so GitLab does not use this server",
-			remedy:  "set " + smtp + "enabled",
-			source:  smtpTemplate,
+			path:           smtpPrefix + "address",
+			severity:       finding.Warning,
+			dependsOnUnset: true,
+			violatedBy:     isUnusedSMTPAddress,
+			problem:        "SMTP is off by default, so GitLab does not use this server",
+			remedy:         "set " + smtpPrefix + "enabled",
+			source:         smtpTemplateSource,
 		},
 		{
-			at:       smtp + "authentication",
-			severity: finding.Warning,
-			broken:   whenSending(func(s setting) bool { return s.on() && !signsIn(s) && s.text() != "none" }),
-			problem:  "the chart drops the user name and password for this value",
-			remedy:   `write "login", "plain", "cram_md5" or "none", in lower case`,
-			source:   smtpTemplate,
+			path:       smtpPrefix + "authentication",
+			severity:   finding.Warning,
+			violatedBy: ifSMTPEnabled(hasUnknownAuthentication),
+			problem:    "the chart drops the user name and password for this value",
+			remedy:     `write "login", "plain", "cram_md5" or "none", in lower case`,
+			source:     smtpTemplateSource,
 		},
 		{
-			at:       smtp + "user_name",
-			severity: finding.Warning,
-			absent:   true,
-			broken: whenSending(func(s setting) bool {
-				return signsIn(s) && !s.on() && !s.sibling("user_name_secret").get("secret").on()
-			}),
-			problem:     "GitLab signs in to the mail server with an empty user name",
-			remedy:      "set it",
-			alternative: `set authentication: ""`,
-			source:      smtpTemplate,
+			path:           smtpPrefix + "user_name",
+			severity:       finding.Warning,
+			dependsOnUnset: true,
+			violatedBy:     ifSMTPEnabled(lacksUserName),
+			problem:        "GitLab signs in to the mail server with an empty user name",
+			remedy:         "set it",
+			alternative:    `set authentication: ""`,
+			source:         smtpTemplateSource,
 		},
 		{
-			at:       smtp + "starttls_auto",
-			severity: finding.Error,
-			key:      keySMTPStartTLS,
-			broken:   whenSending(func(s setting) bool { return s.on() && usesTLS(s) }),
-			problem:  "tls and starttls_auto exclude each other, so no mail is sent",
-			remedy:   "keep tls for port 465, and starttls_auto for any other",
-			source:   smtpLibrary,
+			path:       smtpPrefix + "starttls_auto",
+			severity:   finding.Error,
+			storedKey:  keySMTPStartTLS,
+			violatedBy: ifSMTPEnabled(hasBothTLSModes),
+			problem:    "tls and starttls_auto exclude each other, so no mail is sent",
+			remedy:     "keep tls for port 465, and starttls_auto for any other",
+			source:     smtpLibrarySource,
 		},
 		{
-			at:       smtp + "port",
-			severity: finding.Warning,
-			absent:   true,
-			broken: whenSending(func(s setting) bool {
-				return s.text() == "465" && !usesTLS(s) && !s.sibling("tls").unknown()
-			}),
-			problem: "port 465 expects TLS from the first byte, so sending times out",
-			remedy:  "set tls: true and starttls_auto: false",
-			source:  smtpLibrary,
+			path:           smtpPrefix + "port",
+			severity:       finding.Warning,
+			dependsOnUnset: true,
+			violatedBy:     ifSMTPEnabled(lacksImplicitTLS),
+			problem:        "port 465 expects TLS from the first byte, so sending times out",
+			remedy:         "set tls: true and starttls_auto: false",
+			source:         smtpLibrarySource,
 		},
 		{
-			at:       smtp + "port",
-			severity: finding.Warning,
-			broken: whenSending(func(s setting) bool {
-				return oneOf(s.text(), "25", "587") && usesTLS(s) && !s.sibling("starttls_auto").on()
-			}),
-			problem: "ports 25 and 587 do not begin with TLS, so no mail is sent",
-			remedy:  "set starttls_auto: true and tls: false",
-			source:  smtpLibrary,
+			path:       smtpPrefix + "port",
+			severity:   finding.Warning,
+			violatedBy: ifSMTPEnabled(usesImplicitTLSOnPlainPort),
+			problem:    "ports 25 and 587 do not begin with TLS, so no mail is sent",
+			remedy:     "set starttls_auto: true and tls: false",
+			source:     smtpLibrarySource,
 		},
 		{
-			at:       smtp + "port",
-			severity: finding.Warning,
-			absent:   true,
-			broken: whenSending(func(s setting) bool {
-				starts := s.sibling("starttls_auto")
-				return s.text() == "587" && signsIn(s) && !usesTLS(s) && starts.off() && !starts.written()
-			}),
-			problem: "STARTTLS is off by default, so the server refuses the password or gets it unencrypted",
-			remedy:  "set starttls_auto: true",
-			source:  smtpTemplate,
+			path:           smtpPrefix + "port",
+			severity:       finding.Warning,
+			dependsOnUnset: true,
+			violatedBy:     ifSMTPEnabled(lacksStartTLS),
+			problem:        "STARTTLS is off by default, so the server refuses the password or gets it unencrypted",
+			remedy:         "set starttls_auto: true",
+			source:         smtpTemplateSource,
 		},
 		{
-			at:       smtp + "openssl_verify_mode",
-			severity: finding.Error,
-			key:      keySMTPVerifyMode,
-			broken: whenSending(func(s setting) bool {
-				encrypts := usesTLS(s) || s.sibling("starttls_auto").value == true
-				return encrypts && s.on() &&
-					!oneOf(strings.ToLower(s.text()), "none", "peer", "client_once", "fail_if_no_peer_cert")
-			}),
-			problem: "OpenSSL has no such mode, so no mail is sent",
-			remedy:  `use "peer" or "none"`,
-			source:  smtpLibrary,
+			path:       smtpPrefix + "openssl_verify_mode",
+			severity:   finding.Error,
+			storedKey:  keySMTPVerifyMode,
+			violatedBy: ifSMTPEnabled(hasUnknownVerifyMode),
+			problem:    "OpenSSL has no such mode, so no mail is sent",
+			remedy:     `use "peer" or "none"`,
+			source:     smtpLibrarySource,
 		},
-		mailboxRule("incomingEmail"),
-		mailboxRule("serviceDeskEmail"),
+		mailboxPortRule("incomingEmail"),
+		mailboxPortRule("serviceDeskEmail"),
 	}
 }
 
-func mailboxRule(mailbox string) rule {
+// isUnusedSMTPAddress reports whether the user names a mail server but has forgotten to enable SMTP.
+func isUnusedSMTPAddress(address setting) bool {
+	return address.isTruthy() && address.isExplicit() && address.sibling("enabled").isFalseByDefault()
+}
+
+// ifSMTPEnabled turns a test of the whole section global.smtp into the test of a rule for one of its keys.
+// The test runs only if SMTP is certainly enabled.
+func ifSMTPEnabled(isInvalid func(smtp setting) bool) func(setting) bool {
+	return func(field setting) bool {
+		smtp := field.parent()
+		enabled := smtp.get("enabled")
+		return enabled.isTruthy() && !enabled.hasPlaceholder() && isInvalid(smtp)
+	}
+}
+
+// hasUnknownAuthentication is true for a method that the chart does not recognize, such as "LOGIN" in upper case.
+func hasUnknownAuthentication(smtp setting) bool {
+	method := smtp.get("authentication")
+	return method.isTruthy() && method.text() != "none" && !sendsCredentials(smtp)
+}
+
+func lacksUserName(smtp setting) bool {
+	hasUserName := smtp.get("user_name").isTruthy() || smtp.get("user_name_secret.secret").isTruthy()
+	return sendsCredentials(smtp) && !hasUserName
+}
+
+func hasBothTLSModes(smtp setting) bool {
+	return usesImplicitTLS(smtp) && smtp.get("starttls_auto").isTruthy()
+}
+
+func lacksImplicitTLS(smtp setting) bool {
+	return smtp.get("port").text() == smtpsPort && !usesImplicitTLS(smtp) && !smtp.get("tls").hasPlaceholder()
+}
+
+// usesImplicitTLSOnPlainPort leaves out settings with both TLS modes, which get an error of their own.
+func usesImplicitTLSOnPlainPort(smtp setting) bool {
+	isPlainPort := isOneOf(smtp.get("port").text(), smtpPort, submissionPort)
+	return isPlainPort && usesImplicitTLS(smtp) && !hasBothTLSModes(smtp)
+}
+
+// lacksStartTLS reports whether the password would go to the submission port unencrypted, only because of a default.
+func lacksStartTLS(smtp setting) bool {
+	if smtp.get("port").text() != submissionPort || !sendsCredentials(smtp) {
+		return false
+	}
+	return !usesImplicitTLS(smtp) && smtp.get("starttls_auto").isFalseByDefault()
+}
+
+// hasUnknownVerifyMode is true for a mode that OpenSSL does not have, such as "full". It matters only with encryption.
+func hasUnknownVerifyMode(smtp setting) bool {
+	mode := smtp.get("openssl_verify_mode")
+	isEncrypted := usesImplicitTLS(smtp) || smtp.get("starttls_auto").value == true
+	isKnown := isOneOf(strings.ToLower(mode.text()), "none", "peer", "client_once", "fail_if_no_peer_cert")
+	return isEncrypted && mode.isTruthy() && !isKnown
+}
+
+// sendsCredentials reports whether the chart passes the user name and password on to GitLab.
+func sendsCredentials(smtp setting) bool {
+	return isOneOf(smtp.get("authentication").text(), "login", "plain", "cram_md5")
+}
+
+// usesImplicitTLS reports whether "tls" is the boolean true. The chart drops any other value, even the string "true".
+func usesImplicitTLS(smtp setting) bool {
+	return smtp.get("tls").value == true
+}
+
+// mailboxPortRule checks the IMAP port of a mailbox from which GitLab fetches mail, such as "incomingEmail".
+func mailboxPortRule(mailbox string) rule {
 	return rule{
-		at:       "global.appConfig." + mailbox + ".port",
-		severity: finding.Warning,
-		absent:   true,
-		broken: when(func(s setting) bool {
-			reads := s.sibling("enabled").on() && s.sibling("inboxMethod").text() != "microsoft_graph"
-			return reads &&
-				((s.text() == "143" && s.sibling("ssl").value == true) || (s.text() == "993" && s.sibling("ssl").off()))
-		}),
-		problem: "does not match the setting ssl, so no mail is fetched",
-		remedy:  "use port 993 with ssl: true, or port 143 with ssl: false",
-		source:  "GitLab manual, Incoming email",
+		path:           "global.appConfig." + mailbox + ".port",
+		severity:       finding.Warning,
+		dependsOnUnset: true,
+		violatedBy:     isMismatchedIMAPPort,
+		problem:        "does not match the setting ssl, so no mail is fetched",
+		remedy:         "use port 993 with ssl: true, or port 143 with ssl: false",
+		source:         "GitLab manual, Incoming email",
 	}
 }
 
-// whenSending is when for a key of global.smtp that matters only while that is enabled.
-func whenSending(broken func(s setting) bool) func(setting) (bool, string) {
-	return when(func(s setting) bool {
-		return s.sibling("enabled").on() && !s.sibling("enabled").unknown() && broken(s)
-	})
-}
+func isMismatchedIMAPPort(port setting) bool {
+	mailbox := port.parent()
+	usesIMAP := mailbox.get("enabled").isTruthy() && mailbox.get("inboxMethod").text() != "microsoft_graph"
+	if !usesIMAP {
+		return false
+	}
 
-func signsIn(s setting) bool {
-	return oneOf(s.sibling("authentication").text(), "login", "plain", "cram_md5")
+	switch port.text() {
+	case imapPort:
+		return mailbox.get("ssl").value == true
+	case imapsPort:
+		return mailbox.get("ssl").isFalse()
+	default:
+		return false
+	}
 }
-
-// usesTLS asks for a boolean, since the chart drops anything else.
-func usesTLS(s setting) bool { return s.sibling("tls").value == true }

@@ -6,32 +6,49 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
+// pagesRules report GitLab Pages being served on GitLab's own hostname. Pages hosts websites that users publish, so it
+// needs a separate domain. There is one rule for each of the two values that can set that domain.
 func pagesRules() []rule {
-	onOwnHost := func(at string, counts func(setting) bool) rule {
-		return rule{
-			at:       at,
-			severity: finding.Warning,
-			broken: when(func(s setting) bool {
-				return s.on() && s.top("global.pages.enabled").on() && counts(s) &&
-					strings.EqualFold(s.text(), gitLabHost(s.top("global.hosts")))
-			}),
-			problem: "is GitLab's own host, so Pages gets requests that are meant for GitLab, and every site can read GitLab's session cookies",
-			remedy:  "give Pages a domain of its own",
-			source:  "GitLab manual, Pages administration",
-		}
-	}
 	return []rule{
-		onOwnHost("global.pages.host", setting.on),
-		onOwnHost("global.hosts.pages.name", func(s setting) bool { return !s.top("global.pages.host").on() }),
+		sharedPagesHostRule("global.pages.host", isPagesOnGitLabHost),
+		sharedPagesHostRule("global.hosts.pages.name", func(pagesHost setting) bool {
+			isOverridden := pagesHost.fromRoot("global.pages.host").isTruthy()
+			return !isOverridden && isPagesOnGitLabHost(pagesHost)
+		}),
 	}
 }
 
+func sharedPagesHostRule(path string, violatedBy func(setting) bool) rule {
+	return rule{
+		path:       path,
+		severity:   finding.Warning,
+		violatedBy: violatedBy,
+		problem: "is GitLab's own host, so Pages gets requests that are meant for GitLab, " +
+			"and every site can read GitLab's session cookies",
+		remedy: "give Pages a domain of its own",
+		source: "GitLab manual, Pages administration",
+	}
+}
+
+// isPagesOnGitLabHost reports whether Pages is enabled and its host equals GitLab's, ignoring case as DNS does.
+func isPagesOnGitLabHost(pagesHost setting) bool {
+	if !pagesHost.isTruthy() || !pagesHost.fromRoot("global.pages.enabled").isTruthy() {
+		return false
+	}
+
+	hosts := pagesHost.fromRoot("global.hosts")
+	return strings.EqualFold(pagesHost.text(), gitLabHost(hosts))
+}
+
+// gitLabHost returns GitLab's hostname as the chart derives it from global.hosts, such as "gitlab.example.com".
 func gitLabHost(hosts setting) string {
-	if name := hosts.get("gitlab.name"); name.on() {
+	if name := hosts.get("gitlab.name"); name.isTruthy() {
 		return name.text()
 	}
-	if suffix := hosts.get("hostSuffix"); suffix.on() {
-		return "gitlab-" + suffix.text() + "." + hosts.get("domain").text()
+
+	domain := hosts.get("domain").text()
+	if suffix := hosts.get("hostSuffix"); suffix.isTruthy() {
+		return "gitlab-" + suffix.text() + "." + domain
 	}
-	return "gitlab." + hosts.get("domain").text()
+	return "gitlab." + domain
 }

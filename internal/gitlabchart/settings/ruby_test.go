@@ -34,19 +34,19 @@ func TestNothingIsRefusedThatRubyAccepts(t *testing.T) {
 	}
 	var refused []string
 	for range 2000 {
-		if text := draw(1, "", "(", "(&(", "(|(a=b)") + draw(1+random.IntN(6), "", "(", ")", ")", "&", "!", " ", "a=b", "(c>=d e)", "x", "="); !isFilter(text) {
+		if text := draw(1, "", "(", "(&(", "(|(a=b)") + draw(1+random.IntN(6), "", "(", ")", ")", "&", "!", " ", "a=b", "(c>=d e)", "x", "="); !isLDAPFilter(text) {
 			refused = append(refused, "filter "+text)
 		}
 	}
 	for range 200 {
 		text := draw(4+random.IntN(3), " ", "*", "*", "*", "0", "1-5", "7", "8", "13", "24", "25", "32", "60", "*/5", "1,2") + draw(1, "", "", " UTC", " +08:00")
-		if isBrokenSchedule(text) {
+		if isInvalidSchedule(text) {
 			refused = append(refused, "cron "+text)
 		}
 	}
 	for _, zone := range railsZones() {
 		for _, text := range []string{"Europe/" + zone, "Asia/" + zone, zone + "x"} {
-			if !isZone(text) {
+			if !isTimeZone(text) {
 				refused = append(refused, "zone "+text)
 			}
 		}

@@ -10,124 +10,168 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// SecretUse is a key of a Secret that a component reads in a format of its own.
+// SecretUse is a Secret key that a GitLab component reads as configuration. This package reads no Secrets: the caller
+// fetches the key's content, passes it to Problem, and turns a problem into a finding with Fault.
 type SecretUse struct {
-	Name, Key string
-	Format    Format
-	// Bucket, if set, is the one that the content has to name. Its format is then not checked.
+	// Name is the name of the Secret.
+	Name string
+	// Key is the key in the Secret's data.
+	Key string
+	// Format is the format that the component expects.
+	Format Format
+	// Bucket, if set, is the bucket that the content has to name. Problem then checks that instead of the format.
 	Bucket string
 
-	// at is the map that names it.
-	at setting
+	// reportAt is the value that findings point to, usually the map {secret: NAME, key: KEY}.
+	reportAt setting
 }
 
-// allUses returns the uses in the order of the formats.
-func (r Release) allUses() []SecretUse {
-	var out []SecretUse
-	add := func(at setting, defaultKey string, format Format) {
-		if name, key := at.get(
-			"secret",
-		), at.get(
-			"key",
-		); name.text() != "" && !name.unknown() && !key.unknown() &&
-			len(out) < maxFindings {
-			out = append(out, SecretUse{Name: name.text(), Key: cmp.Or(key.text(), defaultKey), Format: format, at: at})
-		}
-	}
-	root := r.root()
-	if store := root.get("global.appConfig.object_store"); store.get("enabled").on() {
-		add(store.get("connection"), "connection", RailsConnection)
-	} else {
-		for _, kind := range root.get("global.appConfig").children() {
-			if kind.key() != "object_store" && !kind.get("enabled").off() {
-				add(kind.get("connection"), "connection", RailsConnection)
-			}
-		}
-		if pages := root.get("global.pages"); pages.get("enabled").on() && !pages.get("objectStore.enabled").off() {
-			add(pages.get("objectStore.connection"), "connection", RailsConnection)
-		}
-	}
-	if registry := root.get("registry"); !registry.get("enabled").off() {
-		add(registry.get("storage"), "config", RegistryStorage)
-	}
+// SecretUses returns the Secret keys whose content should be checked, each once. It leaves out a key that is used in
+// two formats, which Check reports.
+func (r Release) SecretUses() []SecretUse {
+	allUses := r.allSecretUses()
 
-	toolbox := root.get("gitlab.toolbox")
-	backups := toolbox.get("backups.objectStorage")
-	usesAWSCLI := strings.Contains(toolbox.get("backups.cron.extraArgs").text(), "awscli")
-	if !toolbox.get("enabled").off() && oneOf(backups.get("backend").text(), "", "s3") && !usesAWSCLI {
-		add(backups.get("config"), "config", S3cmdConfig)
-	}
-	if root.get(omniAuth + "enabled").on() {
-		for _, provider := range root.get(omniAuth + "providers").children() {
-			add(provider, "provider", OmniAuthProvider)
+	var uses []SecretUse
+	for _, use := range allUses {
+		hasConflict := slices.ContainsFunc(allUses, func(other SecretUse) bool {
+			return use.hasSameKey(other) && use.Format != other.Format
+		})
+		isDuplicate := slices.ContainsFunc(uses, use.hasSameKey)
+		if !hasConflict && !isDuplicate && use.reportAt.hasUserField() {
+			uses = append(uses, use)
 		}
 	}
-
-	return out
+	return uses
 }
 
-func (u SecretUse) sameKey(other SecretUse) bool { return u.Name == other.Name && u.Key == other.Key }
+// Problem describes the mistake in the key's content, or returns "" if it finds none. It never repeats the content.
+func (u SecretUse) Problem(content string) string {
+	if u.Bucket != "" {
+		return u.bucketProblem(content)
+	}
+	return u.Format.Problem(content)
+}
 
-// sharedSecretKeys finds a key that is used in two formats. No content satisfies both, so the Secret need not be read.
-func (r Release) sharedSecretKeys() []finding.Fault {
-	var out []finding.Fault
-	uses := r.allUses()
+// Fault returns the finding for a result of Problem. It is only a warning, because the Secret can change
+// independently of the release.
+func (u SecretUse) Fault(problem string) finding.Fault {
+	if u.Bucket != "" {
+		return u.bucketFault(problem)
+	}
+
+	message := fmt.Sprintf("needs %s, but the Secret key that it names %s", u.Format.name(), problem)
+	return u.formatFault(finding.Warning, message)
+}
+
+func (u SecretUse) formatFault(severity finding.Severity, message string) finding.Fault {
+	fault := finding.Fault{
+		Severity: severity,
+		Code:     finding.SecretFormat,
+		Message:  message,
+		Remedy:   "name a Secret key that holds " + u.Format.example(),
+		Value:    values.Digest(map[string]any{message: u.reportAt.value}),
+	}
+	return fault.At(u.reportAt.origin())
+}
+
+func (u SecretUse) hasSameKey(other SecretUse) bool {
+	return u.Name == other.Name && u.Key == other.Key
+}
+
+// checkSharedSecretKeys reports a Secret key that is used in two formats, such as Rails' object storage connection
+// reused for the registry. No content satisfies both, so the Secret does not have to be read.
+func (r Release) checkSharedSecretKeys() []finding.Fault {
+	uses := r.allSecretUses()
+
+	var faults []finding.Fault
 	for _, use := range uses {
-		first := uses[slices.IndexFunc(uses, use.sameKey)]
-		if first.Format == use.Format || use.at.origin().Field == "" {
+		firstUse := uses[slices.IndexFunc(uses, use.hasSameKey)]
+		if firstUse.Format == use.Format || !use.reportAt.hasUserField() {
 			continue
 		}
 
-		// Backups may be made with another tool, while Rails and the registry do not start.
+		// Rails or the registry would not start, whereas backups may be made with another tool.
 		severity := finding.Warning
 		if use.Format == RegistryStorage {
 			severity = finding.Error
 		}
 
-		f := use.fault(severity, fmt.Sprintf("names the same Secret key as %s, but needs %s, not %s",
-			first.at.path, use.Format.name(), first.Format.name()))
+		firstPath := firstUse.reportAt.path
+		message := fmt.Sprintf("names the same Secret key as %s, but needs %s, not %s",
+			firstPath, use.Format.name(), firstUse.Format.name())
+		fault := use.formatFault(severity, message)
 
-		key := fmt.Sprintf(keySharedSecret, first.at.path, use.Format.key(), first.Format.key())
-		f.Value = values.Digest(map[string]any{key: use.at.value})
-		out = append(out, f)
+		// Running instances store the digest of an error, so it must not depend on the wording of the message.
+		storedKey := fmt.Sprintf(keySharedSecret, firstPath, use.Format.storedKey(), firstUse.Format.storedKey())
+		fault.Value = values.Digest(map[string]any{storedKey: use.reportAt.value})
+		faults = append(faults, fault)
 	}
-
-	return out
+	return faults
 }
 
-// SecretUses returns the keys whose content is worth checking, each once. One that has two formats
-// is reported by Check.
-func (r Release) SecretUses() []SecretUse {
-	var out []SecretUse
-	uses := r.allUses()
-	for _, use := range uses {
-		disputed := slices.ContainsFunc(uses, func(other SecretUse) bool {
-			return use.sameKey(other) && use.Format != other.Format
-		})
-		if !disputed && !slices.ContainsFunc(out, use.sameKey) && use.at.origin().Field != "" {
-			out = append(out, use)
+// allSecretUses returns the Secret keys that the enabled components read, ordered by format and up to maxFindings.
+func (r Release) allSecretUses() []SecretUse {
+	root := r.root()
+
+	var uses []SecretUse
+	for _, connection := range railsConnections(root) {
+		uses = appendSecretUse(uses, connection, "connection", RailsConnection)
+	}
+	if registry := root.get("registry"); !registry.get("enabled").isFalse() {
+		uses = appendSecretUse(uses, registry.get("storage"), "config", RegistryStorage)
+	}
+	if toolbox := root.get("gitlab.toolbox"); backsUpWithS3cmd(toolbox) {
+		uses = appendSecretUse(uses, toolbox.get("backups.objectStorage.config"), "config", S3cmdConfig)
+	}
+	if root.get(omniAuthPrefix + "enabled").isTruthy() {
+		for _, provider := range root.get(omniAuthPrefix + "providers").children() {
+			uses = appendSecretUse(uses, provider, "provider", OmniAuthProvider)
 		}
 	}
-	return out
+	return uses
 }
 
-// Fault returns the finding for a problem that Problem found. It is a warning, since the Secret
-// changes apart from the release.
-func (u SecretUse) Fault(problem string) finding.Fault {
-	if u.Bucket != "" {
-		return u.bucketFault(problem)
+// appendSecretUse appends the key that a map {secret: NAME, key: KEY} references, if it is known and the list has room.
+func appendSecretUse(uses []SecretUse, reference setting, defaultKey string, format Format) []SecretUse {
+	name := reference.get("secret")
+	key := reference.get("key")
+	isKnown := name.text() != "" && !name.hasPlaceholder() && !key.hasPlaceholder()
+	if !isKnown || len(uses) >= maxFindings {
+		return uses
 	}
-	return u.fault(
-		finding.Warning,
-		fmt.Sprintf("needs %s, but the Secret key that it names %s", u.Format.name(), problem),
-	)
+
+	return append(uses, SecretUse{
+		Name:     name.text(),
+		Key:      cmp.Or(key.text(), defaultKey),
+		Format:   format,
+		reportAt: reference,
+	})
 }
 
-func (u SecretUse) fault(severity finding.Severity, message string) finding.Fault {
-	return finding.Fault{
-		Severity: severity,
-		Code:     finding.SecretFormat,
-		Message:  message,
-		Value:    values.Digest(map[string]any{message: u.at.value}),
-	}.Advise("name a Secret key that holds " + u.Format.example()).At(u.at.origin())
+// railsConnections returns the settings that can connect Rails to object storage. That is the consolidated
+// object_store if it is enabled, and otherwise one connection for each feature, such as LFS or artifacts.
+func railsConnections(root setting) []setting {
+	if store := root.get("global.appConfig.object_store"); store.get("enabled").isTruthy() {
+		return []setting{store.get("connection")}
+	}
+
+	var connections []setting
+	for _, feature := range root.get("global.appConfig").children() {
+		if feature.key() != "object_store" && !feature.get("enabled").isFalse() {
+			connections = append(connections, feature.get("connection"))
+		}
+	}
+
+	pages := root.get("global.pages")
+	if pages.get("enabled").isTruthy() && !pages.get("objectStore.enabled").isFalse() {
+		connections = append(connections, pages.get("objectStore.connection"))
+	}
+	return connections
+}
+
+// backsUpWithS3cmd reports whether the toolbox uploads backups with s3cmd, its default tool for S3.
+func backsUpWithS3cmd(toolbox setting) bool {
+	usesS3 := isOneOf(toolbox.get("backups.objectStorage.backend").text(), "", "s3")
+	usesAWSCLI := strings.Contains(toolbox.get("backups.cron.extraArgs").text(), "awscli")
+	return !toolbox.get("enabled").isFalse() && usesS3 && !usesAWSCLI
 }

@@ -158,17 +158,17 @@ func TestEachMistakeIsFoundAtItsValueAndItsCorrectionIsQuiet(t *testing.T) {
 
 func TestEveryRuleHasASourceAndAnExample(t *testing.T) {
 	for _, rule := range rules() {
-		shown := slices.ContainsFunc(examples(), func(e example) bool { return len(release(t, e.wrong).apply(rule)) > 0 })
-		if !shown || rule.source == "" || rule.remedy == "" || rule.absent && rule.severity == finding.Error {
-			t.Errorf("%s: %s", rule.at, rule.problem)
+		shown := slices.ContainsFunc(examples(), func(e example) bool { return len(release(t, e.wrong).checkRule(rule)) > 0 })
+		if !shown || rule.source == "" || rule.remedy == "" || rule.dependsOnUnset && rule.severity == finding.Error {
+			t.Errorf("%s: %s", rule.path, rule.problem)
 		}
 	}
 }
 
 func TestEveryErrorHasAStoredKey(t *testing.T) {
 	for _, rule := range rules() {
-		if rule.severity == finding.Error && rule.key == "" {
-			t.Errorf("the rule at %s has no key, so its wording would be stored", rule.at)
+		if rule.severity == finding.Error && rule.storedKey == "" {
+			t.Errorf("the rule at %s has no key, so its wording would be stored", rule.path)
 		}
 	}
 }

@@ -1,7 +1,9 @@
 package settings
 
-// Running instances store digests of these keys to remember the errors that they tolerate. The keys are never printed.
-// Do not edit one: the error would count as new, and block the next change of every instance that has it.
+// These keys identify errors in stored data. A running instance remembers the errors that it tolerates as digests of
+// a key and the invalid value. The keys look like messages but are never printed, so the messages can be reworded.
+//
+// Do not edit a key. Its error would count as new, and would block the next change of every instance that has it.
 const (
 	keyLDAPEncryption = "unknown encryption, so every LDAP sign-in fails"
 	keyLDAPFilter     = "is not an LDAP filter, so LDAP sign-in cannot be set up"
@@ -9,10 +11,19 @@ const (
 	keySMTPVerifyMode = "OpenSSL has no such mode, so no mail is sent"
 	keyWorkerQuery    = "is not a worker query, so webservice and Sidekiq fail when they route a job"
 	keyTimeZone       = "unknown time zone, so webservice and Sidekiq exit at start"
-	keySharedSecret   = "names the same Secret key as %s, but needs %s, not %s"
+
+	// keySharedSecret takes the path of the other setting, the needed Format and the other Format.
+	keySharedSecret = "names the same Secret key as %s, but needs %s, not %s"
 )
 
-// key is the part of keySharedSecret that stands for the format.
-func (f Format) key() string {
-	return [...]string{"a Rails connection", "the registry's storage settings", "an s3cmd file", "an OmniAuth provider"}[f]
+// storedKey returns the text that stands for the format in keySharedSecret, and must not be edited either.
+// It repeats Format.name on purpose, so that the printed names are free to change.
+func (f Format) storedKey() string {
+	keys := [...]string{
+		RailsConnection:  "a Rails connection",
+		RegistryStorage:  "the registry's storage settings",
+		S3cmdConfig:      "an s3cmd file",
+		OmniAuthProvider: "an OmniAuth provider",
+	}
+	return keys[f]
 }

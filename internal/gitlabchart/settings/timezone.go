@@ -10,57 +10,73 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
+// maxZoneLength is longer than the name of any time zone. A longer value is refused without a lookup.
+const maxZoneLength = 64
+
+// timeZoneRules report a global.time_zone that Rails does not know. The chart passes any name on, and GitLab then
+// exits at startup.
 func timeZoneRules() []rule {
 	return []rule{{
-		at:       "global.time_zone",
-		severity: finding.Error,
-		key:      keyTimeZone,
-		quotes:   true,
-		broken: func(s setting) (bool, string) {
-			if isZone(s.text()) {
-				return false, ""
-			}
-			return true, finding.DidYouMean(nearestZone(s.text()))
-		},
-		problem: "unknown time zone, so webservice and Sidekiq exit at start",
-		remedy:  `use an IANA name, such as "Europe/Berlin" or "UTC"`,
-		source:  "GitLab, config/initializers/time_zone.rb",
+		path:        "global.time_zone",
+		severity:    finding.Error,
+		storedKey:   keyTimeZone,
+		quotesValue: true,
+		violatedBy:  func(zone setting) bool { return !isTimeZone(zone.text()) },
+		hint:        func(zone setting) string { return finding.DidYouMean(nearestZone(zone.text())) },
+		problem:     "unknown time zone, so webservice and Sidekiq exit at start",
+		remedy:      `use an IANA name, such as "Europe/Berlin" or "UTC"`,
+		source:      "GitLab, config/initializers/time_zone.rb",
 	}}
 }
 
-// isZone reports whether Rails knows a zone. Go has two names of its own, "" and Local.
-func isZone(name string) bool {
-	if name == "" || name == "Local" || len(name) > 64 {
+// isTimeZone reports whether Rails accepts a name: an IANA name such as "Europe/Berlin", or one of railsZones.
+func isTimeZone(name string) bool {
+	isGoOnlyName := name == "" || name == "Local"
+	if isGoOnlyName || len(name) > maxZoneLength {
 		return false
 	}
-	_, err := time.LoadLocation(name)
-	return err == nil || slices.Contains(railsZones(), name)
+
+	if _, err := time.LoadLocation(name); err == nil {
+		return true
+	}
+	return slices.Contains(railsZones(), name)
 }
 
-// nearestZone tries the city of a name in every region: as it is written, capitalized, and as the
-// nearest name of Rails.
+// nearestZone suggests a valid time zone for an unknown name, or returns "". For example, it corrects "Europe/Berln"
+// to "Europe/Berlin", "Shanghai" to "Asia/Shanghai", and "Asia/Beijing" to "Beijing".
 func nearestZone(name string) string {
 	city := name[strings.LastIndex(name, "/")+1:]
-	if city == "" || len(name) > 64 {
+	if city == "" || len(name) > maxZoneLength {
 		return ""
 	}
 
 	capitalized := strings.ToUpper(city[:1]) + strings.ToLower(city[1:])
-	for _, city := range []string{city, capitalized, schema.Nearest(city, railsZones())} {
-		for _, region := range []string{"Europe/", "America/", "Asia/", "Africa/", "Australia/", "Pacific/", "Atlantic/", "Indian/"} {
-			if zone := region + strings.ReplaceAll(city, " ", "_"); isZone(zone) {
-				return zone
-			}
-		}
-		if isZone(city) {
-			return city
+	respelled := schema.Nearest(city, railsZones())
+	for _, candidate := range []string{city, capitalized, respelled} {
+		if zone := findZoneOfCity(candidate); zone != "" {
+			return zone
 		}
 	}
-
 	return ""
 }
 
-// railsZones are the names that ActiveSupport::TimeZone takes beside those of IANA.
+// findZoneOfCity returns the time zone that is named after a city, or "". It prefers an IANA name to a Rails name.
+func findZoneOfCity(city string) string {
+	regions := []string{"Europe/", "America/", "Asia/", "Africa/", "Australia/", "Pacific/", "Atlantic/", "Indian/"}
+	for _, region := range regions {
+		zone := region + strings.ReplaceAll(city, " ", "_")
+		if isTimeZone(zone) {
+			return zone
+		}
+	}
+
+	if isTimeZone(city) {
+		return city
+	}
+	return ""
+}
+
+// railsZones lists the names that Rails' ActiveSupport::TimeZone accepts in addition to the IANA names.
 func railsZones() []string {
 	return []string{
 		"Abu Dhabi",

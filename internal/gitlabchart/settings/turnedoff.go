@@ -8,64 +8,124 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// component is a part of the chart that the operator turns off.
-type component struct {
-	name, toggle string
-	// settings are the values that configure it, and instead those that show that the user does without it.
-	settings, instead string
-	remedy            string
-}
-
-func components() []component {
-	const separately = "install it separately, and remove these values"
-	return []component{
-		{
-			"the registry",
-			"registry.enabled",
-			"registry global.registry.bucket global.hosts.registry.name",
-			"global.registry.enabled global.registry.host global.registry.api.host",
-			"set registry.enabled to true, or to false to do without it",
-		},
-		{
-			"the Gateway API", "global.gatewayApi.enabled", "gatewayApiResources global.gatewayApi.gatewayRef", "",
-			"set global.gatewayApi.enabled to true, or to false to do without it",
-		},
-		{"the bundled Runner", "gitlab-runner.install", "gitlab-runner", "", separately},
-		{"the bundled NGINX", "nginx-ingress.enabled", "nginx-ingress", "", separately},
-		{"the bundled cert-manager", "installCertmanager", "certmanager", "certmanager.install", separately},
-		{"the bundled Envoy Gateway", "global.gatewayApi.installEnvoy", "envoy-gateway", "", separately},
-	}
-}
-
-// TurnedOff warns of settings for a component that is on by the chart's defaults, and that only the
-// operator turns off. Values that were written for Helm rely on those defaults. Written are the
-// user's chart values, with those that an override replaces.
-func (r Release) TurnedOff(defaults, written map[string]any) []finding.Fault {
-	var out []finding.Fault
-	at := func(root any, path string) any { return values.At(root, strings.Split(path, ".")...) }
-	for _, c := range components() {
-		paths := strings.Fields(c.settings)
-		i := slices.IndexFunc(paths, func(path string) bool { return configures(at(written, path)) })
-		if i < 0 || at(defaults, c.toggle) != true || !r.root().get(c.toggle).off() || at(written, c.toggle) != nil {
+// TurnedOff warns about settings for a component that Helm installs by default but the operator does not. Values that
+// were written for Helm rely on that default: they set registry.storage, for example, but not registry.enabled.
+//
+// userValues are the chart values as the user wrote them, before the operator overrides any.
+func (r Release) TurnedOff(chartDefaults, userValues map[string]any) []finding.Fault {
+	var faults []finding.Fault
+	for _, component := range optionalComponents() {
+		configuredPath, isConfigured := component.findConfiguration(userValues)
+		if !isConfigured || component.isDecidedByUser(userValues) {
 			continue
 		}
-		if !slices.ContainsFunc(strings.Fields(c.instead), func(path string) bool {
-			return at(written, path) == false || configures(at(written, path))
-		}) {
-			out = append(out, finding.Fault{
-				Severity: finding.Warning,
-				Code:     finding.ComponentOff,
-				Message:  "has settings for " + c.name + ", which is on by default with Helm but off under the operator",
-			}.Advise(c.remedy).At(r.root().get(paths[i]).origin()))
-		}
-	}
 
-	return out
+		isOnWithHelm := valueAt(chartDefaults, component.enabledPath) == true
+		isOffNow := r.root().get(component.enabledPath).isFalse()
+		if !isOnWithHelm || !isOffNow {
+			continue
+		}
+
+		fault := finding.Fault{
+			Severity: finding.Warning,
+			Code:     finding.ComponentOff,
+			Message: "has settings for " + component.name +
+				", which is on by default with Helm but off under the operator",
+			Remedy: component.remedy,
+		}
+		origin := r.root().get(configuredPath).origin()
+		faults = append(faults, fault.At(origin))
+	}
+	return faults
 }
 
-// configures reports whether a value does more than turn things off.
-func configures(value any) bool {
-	return values.Any(value, nil, func(_ values.Path, below any) bool {
-		return values.IsScalar(below) && setting{value: below}.on()
+// optionalComponent is a part of the chart that the operator turns off.
+type optionalComponent struct {
+	// name is the component's name in a message.
+	name string
+	// enabledPath is the chart value that turns the component on.
+	enabledPath string
+	// configPaths are the chart values that configure the component.
+	configPaths []string
+	// optOutPaths are chart values that show that the user does without the component, such as an external host.
+	optOutPaths []string
+	remedy      string
+}
+
+func optionalComponents() []optionalComponent {
+	const installSeparately = "install it separately, and remove these values"
+	return []optionalComponent{
+		{
+			name:        "the registry",
+			enabledPath: "registry.enabled",
+			configPaths: []string{"registry", "global.registry.bucket", "global.hosts.registry.name"},
+			optOutPaths: []string{"global.registry.enabled", "global.registry.host", "global.registry.api.host"},
+			remedy:      "set registry.enabled to true, or to false to do without it",
+		},
+		{
+			name:        "the Gateway API",
+			enabledPath: "global.gatewayApi.enabled",
+			configPaths: []string{"gatewayApiResources", "global.gatewayApi.gatewayRef"},
+			remedy:      "set global.gatewayApi.enabled to true, or to false to do without it",
+		},
+		{
+			name:        "the bundled Runner",
+			enabledPath: "gitlab-runner.install",
+			configPaths: []string{"gitlab-runner"},
+			remedy:      installSeparately,
+		},
+		{
+			name:        "the bundled NGINX",
+			enabledPath: "nginx-ingress.enabled",
+			configPaths: []string{"nginx-ingress"},
+			remedy:      installSeparately,
+		},
+		{
+			name:        "the bundled cert-manager",
+			enabledPath: "installCertmanager",
+			configPaths: []string{"certmanager"},
+			optOutPaths: []string{"certmanager.install"},
+			remedy:      installSeparately,
+		},
+		{
+			name:        "the bundled Envoy Gateway",
+			enabledPath: "global.gatewayApi.installEnvoy",
+			configPaths: []string{"envoy-gateway"},
+			remedy:      installSeparately,
+		},
+	}
+}
+
+// findConfiguration returns the first of the component's configPaths at which the user configures something.
+func (c optionalComponent) findConfiguration(userValues map[string]any) (path string, found bool) {
+	for _, path := range c.configPaths {
+		if configuresSomething(valueAt(userValues, path)) {
+			return path, true
+		}
+	}
+	return "", false
+}
+
+// isDecidedByUser reports whether the user has set the component's switch, or has opted out in another way.
+func (c optionalComponent) isDecidedByUser(userValues map[string]any) bool {
+	if valueAt(userValues, c.enabledPath) != nil {
+		return true
+	}
+
+	return slices.ContainsFunc(c.optOutPaths, func(path string) bool {
+		value := valueAt(userValues, path)
+		return value == false || configuresSomething(value)
 	})
+}
+
+// configuresSomething reports whether a value does more than turn things off. It is true for {concurrent: 4}, and
+// false for {ingress: {enabled: false}, storage: {}}.
+func configuresSomething(value any) bool {
+	return values.Any(value, nil, func(_ values.Path, nested any) bool {
+		return values.IsScalar(nested) && setting{value: nested}.isTruthy()
+	})
+}
+
+func valueAt(tree map[string]any, dottedPath string) any {
+	return values.At(tree, strings.Split(dottedPath, ".")...)
 }
