@@ -1,5 +1,6 @@
-// Package removal finds the servers that a change of a release takes away. The gate asks whether
-// pods are still told to use one, and the Jobs before an upgrade whether a Secret names one.
+// Package removal finds the servers that a change takes away from a release, such as the bundled Redis after
+// redis.install is set to false. Admission then checks whether pods are still configured to use such a server, and the
+// Jobs before an upgrade check whether a Secret names it.
 package removal
 
 import (
@@ -12,77 +13,109 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// Server is a Service that a change deletes, or leaves without pods.
+// Server is a Service that a change deletes or leaves without pods.
 type Server struct {
+	// Service is the Service as it was before the change.
 	Service *unstructured.Unstructured
-	// Workloads are those that it selected.
+	// Workloads are the workloads whose pods the Service selected before the change.
 	Workloads []*unstructured.Unstructured
 }
 
-// Servers compares the objects of a release, rendered or live, with those that replace them. The
-// result is sorted by name.
+// Servers returns the servers that are removed when a release's objects, rendered or live, are replaced by new ones.
+// The result is sorted by the name of the Service.
 func Servers(before, after []*unstructured.Unstructured) []Server {
+	// An object with "helm.sh/resource-policy: keep" stays even if it is no longer rendered.
 	remaining := slices.Clone(after)
-	for _, u := range before {
-		if object.Kept(u) && find(after, u) == nil {
-			remaining = append(remaining, u)
+	for _, obj := range before {
+		if object.Kept(obj) && findByKindAndName(after, obj) == nil {
+			remaining = append(remaining, obj)
 		}
 	}
 
-	var out []Server
-	for _, service := range before {
-		if service.GetKind() != "Service" || service.GetDeletionTimestamp() != nil {
+	var removed []Server
+	for _, obj := range before {
+		if obj.GetKind() != "Service" || obj.GetDeletionTimestamp() != nil {
 			continue
 		}
-		server := Server{service, selected(service, before)}
-		next := find(remaining, service)
-		// Another selector may be for pods outside the release.
-		emptied := next != nil && len(server.Workloads) > 0 && maps.Equal(selector(service), selector(next)) &&
-			len(selected(next, remaining)) == 0
-		if next == nil || emptied {
-			out = append(out, server)
+
+		server := Server{Service: obj, Workloads: selectedWorkloads(obj, before)}
+		if server.isRemoved(remaining) {
+			removed = append(removed, server)
 		}
 	}
 
-	slices.SortFunc(out, func(a, b Server) int { return strings.Compare(a.Service.GetName(), b.Service.GetName()) })
-	return out
+	slices.SortFunc(removed, func(a, b Server) int { return strings.Compare(a.Service.GetName(), b.Service.GetName()) })
+	return removed
 }
 
-// IsMinIO reports whether it is the object store of the charts before 10.
-func (s Server) IsMinIO() bool { return selector(s.Service)["app"] == "minio" }
+// IsMinIO reports whether the server is MinIO, the object store that charts before version 10 bundle.
+func (s Server) IsMinIO() bool {
+	return selectorOf(s.Service)["app"] == "minio"
+}
 
-func find(objects []*unstructured.Unstructured, like *unstructured.Unstructured) *unstructured.Unstructured {
-	for _, u := range objects {
-		if u.GetKind() == like.GetKind() && u.GetName() == like.GetName() {
-			return u
+// isRemoved reports whether the objects that remain after the change lack the server's Service, or all of its pods.
+func (s Server) isRemoved(remaining []*unstructured.Unstructured) bool {
+	newService := findByKindAndName(remaining, s.Service)
+	if newService == nil {
+		return true
+	}
+
+	// A Service that had no workloads, or that gets another selector, may lead to pods outside the release.
+	if len(s.Workloads) == 0 || !maps.Equal(selectorOf(s.Service), selectorOf(newService)) {
+		return false
+	}
+	return len(selectedWorkloads(newService, remaining)) == 0
+}
+
+// findByKindAndName returns the object with the same kind and name as wanted, or nil.
+func findByKindAndName(
+	objects []*unstructured.Unstructured,
+	wanted *unstructured.Unstructured,
+) *unstructured.Unstructured {
+	for _, obj := range objects {
+		if obj.GetKind() == wanted.GetKind() && obj.GetName() == wanted.GetName() {
+			return obj
 		}
 	}
 	return nil
 }
 
-func selector(service *unstructured.Unstructured) map[string]string {
-	found, _, _ := unstructured.NestedStringMap(service.Object, "spec", "selector")
-	return found
+// selectorOf returns a Service's selector, or nil if it is missing or malformed.
+func selectorOf(service *unstructured.Unstructured) map[string]string {
+	selector, _, _ := unstructured.NestedStringMap(service.Object, "spec", "selector")
+	return selector
 }
 
-func selected(service *unstructured.Unstructured, objects []*unstructured.Unstructured) []*unstructured.Unstructured {
-	wanted := selector(service)
-	var out []*unstructured.Unstructured
-	for _, u := range objects {
-		if len(wanted) == 0 || !slices.Contains([]string{"Deployment", "StatefulSet", "DaemonSet"}, u.GetKind()) {
-			continue
-		}
-		// Only the wanted labels are read: a chart may leave another one null.
-		template, _, _ := unstructured.NestedFieldNoCopy(u.Object, "spec", "template", "metadata", "labels")
-		written, _ := template.(map[string]any)
-		has := map[string]string{}
-		for name := range wanted {
-			has[name], _ = written[name].(string)
-		}
-		if maps.Equal(has, wanted) {
-			out = append(out, u)
-		}
+// selectedWorkloads returns the workloads among the objects whose pods a Service selects.
+func selectedWorkloads(
+	service *unstructured.Unstructured,
+	objects []*unstructured.Unstructured,
+) []*unstructured.Unstructured {
+	selector := selectorOf(service)
+	if len(selector) == 0 {
+		return nil
 	}
 
-	return out
+	workloadKinds := []string{"Deployment", "StatefulSet", "DaemonSet"}
+	var workloads []*unstructured.Unstructured
+	for _, obj := range objects {
+		if slices.Contains(workloadKinds, obj.GetKind()) && hasPodLabels(obj, selector) {
+			workloads = append(workloads, obj)
+		}
+	}
+	return workloads
+}
+
+// hasPodLabels reports whether a workload's pod template has all the wanted labels. A malformed template has none.
+func hasPodLabels(workload *unstructured.Unstructured, wanted map[string]string) bool {
+	// NestedStringMap would fail if the chart leaves an unrelated label null.
+	field, _, _ := unstructured.NestedFieldNoCopy(workload.Object, "spec", "template", "metadata", "labels")
+	podLabels, _ := field.(map[string]any)
+
+	for name, wantedValue := range wanted {
+		if value, _ := podLabels[name].(string); value != wantedValue {
+			return false
+		}
+	}
+	return true
 }
