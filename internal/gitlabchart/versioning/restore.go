@@ -2,7 +2,8 @@ package versioning
 
 import "github.com/portcullis-operator/portcullis/internal/finding"
 
-// RestoreFix leads to the steps for going back to an older version under the operator.
+// RestoreFix returns the advice for a downgrade that the operator refuses. An older GitLab cannot use a database that
+// a newer one has migrated, so the advice points to the guide for restoring a backup.
 func RestoreFix() finding.Fix {
 	return finding.Fix{
 		When: "to go back with an older database",
