@@ -1,18 +1,21 @@
 package deploy
 
-// HookRun says when an object that is a hook is created and deleted.
+// HookRun describes when Helm or Argo CD creates and deletes a hook. It is zero for an object that is not a hook.
 type HookRun struct {
-	// Annotation is the one that makes it a hook. It is empty for any other object.
+	// Annotation is the key that makes the object a hook, such as "helm.sh/hook".
 	Annotation string
-	// OnInstall and OnUpdate say that it runs in the first release or sync, and in each later one.
-	OnInstall, OnUpdate bool
-	// DeletedBefore says that the previous object is deleted before the hook runs, and DeletedAfter
-	// that it is deleted once it succeeds.
-	DeletedBefore, DeletedAfter bool
+	// OnInstall is true if the hook runs in the installation, or in the first sync.
+	OnInstall bool
+	// OnUpdate is true if the hook runs in every upgrade, or in every later sync.
+	OnUpdate bool
+	// DeletedBefore is true if the object from the previous run is deleted before the hook runs.
+	DeletedBefore bool
+	// DeletedAfter is true if the object is deleted when the hook has succeeded.
+	DeletedAfter bool
 }
 
 // PersistsBetweenRuns reports whether the object exists between two releases or syncs.
 func (h HookRun) PersistsBetweenRuns() bool { return (h.OnInstall || h.OnUpdate) && !h.DeletedAfter }
 
-// DeletedOnUpdate reports whether each upgrade or sync deletes the object that the previous one left.
+// DeletedOnUpdate reports whether every upgrade or sync deletes the object, before or after running it.
 func (h HookRun) DeletedOnUpdate() bool { return h.OnUpdate && (h.DeletedBefore || h.DeletedAfter) }

@@ -7,7 +7,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// Kind is the kind of an object with its API group, such as "Job.batch". Several projects use the same names.
+// Kind is the kind of an object with its API group, such as "Job.batch". The group matters because projects share
+// names: both Flux and Kustomize have a Kustomization.
 type Kind string
 
 // The built-in kinds that the tools treat differently from others.
@@ -17,11 +18,11 @@ const (
 )
 
 // KindOf returns the kind of an object. It is empty for nil.
-func KindOf(u *unstructured.Unstructured) Kind {
-	if u == nil {
+func KindOf(obj *unstructured.Unstructured) Kind {
+	if obj == nil {
 		return ""
 	}
-	return KindIn(u.Object)
+	return KindIn(obj.Object)
 }
 
 // KindIn returns the kind of an object or a reference that is given as a map.
@@ -31,7 +32,8 @@ func KindIn(object map[string]any) Kind {
 	return KindNamed(apiVersion, kind)
 }
 
-// KindNamed returns the kind that the two fields of an object name. It is empty if the apiVersion is malformed.
+// KindNamed combines an apiVersion and a kind: "batch/v1" and "Job" give "Job.batch".
+// The result is empty if the apiVersion is malformed.
 func KindNamed(apiVersion, kind string) Kind {
 	version, err := schema.ParseGroupVersion(apiVersion)
 	if err != nil {
@@ -49,14 +51,16 @@ func (k Kind) Name() string {
 // GroupKind returns the kind in the form that the Kubernetes libraries take.
 func (k Kind) GroupKind() schema.GroupKind { return schema.ParseGroupKind(string(k)) }
 
-// IsNamespaceOrCRD reports whether an object is of a kind that the tools apply before the objects that need it.
-func IsNamespaceOrCRD(u *unstructured.Unstructured) bool {
-	kind := KindOf(u)
+// IsNamespaceOrCRD reports whether an object is a Namespace or a CRD. The tools apply those first.
+func IsNamespaceOrCRD(obj *unstructured.Unstructured) bool {
+	kind := KindOf(obj)
 	return kind == KindNamespace || kind == KindCRD
 }
 
-// API is a group of kinds with the versions that some release of their controller serves, newest first.
+// API describes one API group of a tool.
 type API struct {
-	Group           string
-	Kinds, Versions []string
+	Group string
+	Kinds []string
+	// Versions are the API versions that any release of the tool serves, newest first.
+	Versions []string
 }

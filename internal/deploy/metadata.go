@@ -9,36 +9,36 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Annotation returns one annotation of an object, which may be nil. Unlike GetAnnotations, it
-// copies nothing, and another annotation of the wrong type does not hide it.
-func Annotation(u *unstructured.Unstructured, key string) string {
-	if u == nil {
+// Annotation returns the value of one annotation, or "" for a nil object. Unlike GetAnnotations, it copies nothing,
+// and it still works if another annotation has the wrong type.
+func Annotation(obj *unstructured.Unstructured, key string) string {
+	if obj == nil {
 		return ""
 	}
-	return values.StringAt(u.Object, "metadata", "annotations", key)
+	return values.StringAt(obj.Object, "metadata", "annotations", key)
 }
 
-// List is the comma-separated entries of an annotation.
+// List holds the entries of a comma-separated annotation, such as "Prune=false,Delete=false".
 type List []string
 
-// ParseList splits a text at its commas, and drops blanks and empty entries.
+// ParseList splits a text at its commas. It trims each entry, and drops empty entries.
 func ParseList(text string) List {
-	var out List
+	var entries List
 	for entry := range strings.SplitSeq(text, ",") {
 		entry = strings.TrimSpace(entry)
 		if entry != "" {
-			out = append(out, entry)
+			entries = append(entries, entry)
 		}
 	}
-	return out
+	return entries
 }
 
-// Has reports whether the list has any of some entries.
+// Has reports whether the list contains at least one of the wanted entries.
 func (l List) Has(wanted ...string) bool {
 	return slices.ContainsFunc(l, func(entry string) bool { return slices.Contains(wanted, entry) })
 }
 
-// NewNamespace returns a Namespace with some metadata.
+// NewNamespace returns a Namespace with the given metadata.
 func NewNamespace(metadata map[string]any) *unstructured.Unstructured {
 	return &unstructured.Unstructured{Object: map[string]any{
 		"apiVersion": "v1",

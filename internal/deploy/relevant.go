@@ -5,25 +5,32 @@ import (
 	"slices"
 )
 
-// RelevantSpec returns the spec of an owner or a source without the fields that only say when it is
-// reconciled, how long it waits and how it logs in. Any other field may change which objects a
-// cluster gets.
+// RelevantSpec returns the fields of a Flux or Argo CD resource's spec that may change which objects a cluster gets.
+// It drops the fields about timing, health, history and credentials, so that an edit of "interval" is no change.
 func RelevantSpec(resource map[string]any) map[string]any {
-	harmless := []string{
-		"interval", "retryInterval", "timeout", "wait", "dependsOn", "healthChecks", "healthCheckExprs", "maxHistory",
-		"secretRef", "certSecretRef", "proxySecretRef", "info", "revisionHistoryLimit",
-	}
-	spec, _ := resource["spec"].(map[string]any)
-	spec = maps.Clone(spec)
-	maps.DeleteFunc(spec, func(field string, _ any) bool { return slices.Contains(harmless, field) })
-	if policy, ok := spec["syncPolicy"].(map[string]any); ok {
-		policy = maps.Clone(policy)
-		delete(policy, "retry")
-		spec["syncPolicy"] = policy
-		if len(policy) == 0 {
-			delete(spec, "syncPolicy")
-		}
+	irrelevantFields := []string{
+		"interval", "retryInterval", "timeout", "dependsOn",
+		"wait", "healthChecks", "healthCheckExprs",
+		"maxHistory", "revisionHistoryLimit", "info",
+		"secretRef", "certSecretRef", "proxySecretRef",
 	}
 
+	original, _ := resource["spec"].(map[string]any)
+	spec := maps.Clone(original)
+	maps.DeleteFunc(spec, func(field string, _ any) bool { return slices.Contains(irrelevantFields, field) })
+
+	syncPolicy, hasSyncPolicy := spec["syncPolicy"].(map[string]any)
+	if !hasSyncPolicy {
+		return spec
+	}
+
+	// A syncPolicy that only configures retries must equal no syncPolicy.
+	syncPolicy = maps.Clone(syncPolicy)
+	delete(syncPolicy, "retry")
+	if len(syncPolicy) == 0 {
+		delete(spec, "syncPolicy")
+	} else {
+		spec["syncPolicy"] = syncPolicy
+	}
 	return spec
 }

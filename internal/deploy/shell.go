@@ -2,10 +2,12 @@ package deploy
 
 import "strings"
 
-// ShellQuote returns a name as one argument of a command that a person pastes into a shell.
+// ShellQuote quotes a name for a command that a person pastes into a shell. An ordinary name stays unquoted.
 func ShellQuote(name string) string {
-	const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.:/@+=,"
-	if strings.Trim(name, plain) == "" {
+	const safeCharacters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.:/@+=,"
+
+	isSafe := strings.Trim(name, safeCharacters) == ""
+	if isSafe {
 		return name
 	}
 	return "'" + strings.ReplaceAll(name, "'", `'\''`) + "'"

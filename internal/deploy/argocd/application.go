@@ -22,29 +22,30 @@ const (
 	LocalServer = "https://kubernetes.default.svc"
 )
 
-// Application is the deploy.Tool of an Application.
+// Application predicts how Argo CD syncs the objects of one Application. It implements deploy.Tool.
 type Application struct {
 	Resource *unstructured.Unstructured
 	Settings Settings
 }
 
-// Role does not depend on where the object comes from: Argo CD applies a chart's crds folder like any template.
-func (Application) Role(o deploy.Object) deploy.Role { return RoleOf(o.Unstructured) }
+// Role goes by the object's annotations alone, because Argo CD applies a chart's crds folder like any template.
+func (Application) Role(obj deploy.Object) deploy.Role { return RoleOf(obj.Unstructured) }
 
-// DestinationOf returns spec.destination of an Application, which may be nil.
+// DestinationOf returns an Application's spec.destination. It is empty for a nil Application.
 func DestinationOf(application *unstructured.Unstructured) Destination {
 	if application == nil {
 		return Destination{}
 	}
-	d := values.At(application.Object, "spec", "destination")
+
+	destination := values.At(application.Object, "spec", "destination")
 	return Destination{
-		Server:    values.StringAt(d, "server"),
-		Name:      values.StringAt(d, "name"),
-		Namespace: values.StringAt(d, "namespace"),
+		Server:    values.StringAt(destination, "server"),
+		Name:      values.StringAt(destination, "name"),
+		Namespace: values.StringAt(destination, "namespace"),
 	}
 }
 
-// APIServer names the cluster of a destination, and is empty for the one that Argo CD runs in.
+// APIServer returns the name or URL of the destination's cluster, or "" for the cluster that Argo CD runs in.
 func (d Destination) APIServer() string {
 	if d.Name == LocalName || strings.HasPrefix(d.Server, LocalServer) {
 		return ""
@@ -52,79 +53,87 @@ func (d Destination) APIServer() string {
 	return cmp.Or(d.Name, d.Server)
 }
 
-// Destination has the Namespace that CreateNamespace=true asks for.
+// Destination returns spec.destination, together with the Namespace that CreateNamespace=true creates.
 func (a Application) Destination() deploy.Destination {
-	written := DestinationOf(a.Resource)
-	d := deploy.Destination{APIServer: written.APIServer(), Namespace: written.Namespace}
-	if d.Namespace != "" && SyncOptions(a.Resource).Has("CreateNamespace=true") {
-		managed, _ := values.At(a.Resource.Object, "spec", "syncPolicy", "managedNamespaceMetadata").(map[string]any)
-		metadata := map[string]any{}
-		maps.Copy(metadata, managed)
-		metadata["name"] = d.Namespace
-		d.Created = deploy.NewNamespace(metadata)
+	declared := DestinationOf(a.Resource)
+	destination := deploy.Destination{APIServer: declared.APIServer(), Namespace: declared.Namespace}
+	if declared.Namespace == "" || !SyncOptions(a.Resource).Has("CreateNamespace=true") {
+		return destination
 	}
-	return d
+
+	managed, _ := values.At(a.Resource.Object, "spec", "syncPolicy", "managedNamespaceMetadata").(map[string]any)
+	metadata := map[string]any{}
+	maps.Copy(metadata, managed)
+	metadata["name"] = declared.Namespace
+
+	destination.Created = deploy.NewNamespace(metadata)
+	return destination
 }
 
-// IsTracked reports whether an Application takes an object for its own, so that two of them take it from each other.
-func IsTracked(u *unstructured.Unstructured) bool {
-	return u.GetName() != "" && RoleOf(u) == deploy.Regular && deploy.KindOf(u) != deploy.KindCRD
+// IsTracked reports whether an Application claims an object. Two Applications that apply the same tracked object
+// take it from each other.
+func IsTracked(obj *unstructured.Unstructured) bool {
+	return obj.GetName() != "" && RoleOf(obj) == deploy.Regular && deploy.KindOf(obj) != deploy.KindCRD
 }
 
-// Marks returns the label or the annotation of the tracking method. A CRD gets none.
-func (a Application) Marks(o deploy.Object) deploy.Marks {
-	if deploy.KindOf(o.Unstructured) == deploy.KindCRD {
+// Marks returns the label or annotation by which Argo CD tracks an object. A CRD gets neither.
+func (a Application) Marks(obj deploy.Object) deploy.Marks {
+	if deploy.KindOf(obj.Unstructured) == deploy.KindCRD {
 		return deploy.Marks{}
 	}
 
-	name := a.Resource.GetName()
-	namespace := a.Resource.GetNamespace()
-	if own := a.Settings.Namespace; own != "" && namespace != "" && namespace != own {
-		name = namespace + "_" + name
-	}
+	name := a.instanceName()
+	labelKey := cmp.Or(a.Settings.InstanceLabel, "app.kubernetes.io/instance")
 
-	var marks deploy.Marks
-	label := cmp.Or(a.Settings.InstanceLabel, "app.kubernetes.io/instance")
 	switch a.Settings.TrackingMethod {
 	case "label":
-		return deploy.Marks{Labels: map[string]string{label: name}}
+		return deploy.Marks{Labels: map[string]string{labelKey: name}}
 	case "annotation+label":
-		marks.Labels = map[string]string{
-			label: strings.TrimRight(name[:min(len(name), validation.LabelValueMaxLength)], "-_."),
-		}
+		// The annotation has the full name, so Argo CD may shorten the label.
+		shortName := name[:min(len(name), validation.LabelValueMaxLength)]
+		labels := map[string]string{labelKey: strings.TrimRight(shortName, "-_.")}
+		return deploy.Marks{Labels: labels, Annotations: a.trackingAnnotations(obj)}
+	default:
+		return deploy.Marks{Annotations: a.trackingAnnotations(obj)}
 	}
-
-	namespace = cmp.Or(o.GetNamespace(), DestinationOf(a.Resource).Namespace)
-	marks.Annotations = map[string]string{
-		AnnotationTrackingID: fmt.Sprintf(
-			"%s:%s/%s:%s/%s",
-			name,
-			o.GroupVersionKind().Group,
-			o.GetKind(),
-			namespace,
-			o.GetName(),
-		),
-	}
-	if id := a.Settings.InstallationID; id != "" {
-		marks.Annotations["argocd.argoproj.io/installation-id"] = id
-	}
-
-	return marks
 }
 
-// ApplicationSet is the deploy.Tool of an ApplicationSet, whose objects are its Applications.
+// instanceName returns the Application's name, or "namespace_name" if it is outside Argo CD's own namespace.
+func (a Application) instanceName() string {
+	namespace := a.Resource.GetNamespace()
+	bothKnown := namespace != "" && a.Settings.Namespace != ""
+	if bothKnown && namespace != a.Settings.Namespace {
+		return namespace + "_" + a.Resource.GetName()
+	}
+	return a.Resource.GetName()
+}
+
+// trackingAnnotations returns the tracking ID, such as "shop:apps/Deployment:prod/web", and the installation's ID.
+func (a Application) trackingAnnotations(obj deploy.Object) map[string]string {
+	group := obj.GroupVersionKind().Group
+	namespace := cmp.Or(obj.GetNamespace(), DestinationOf(a.Resource).Namespace)
+	trackingID := fmt.Sprintf("%s:%s/%s:%s/%s", a.instanceName(), group, obj.GetKind(), namespace, obj.GetName())
+
+	annotations := map[string]string{AnnotationTrackingID: trackingID}
+	if a.Settings.InstallationID != "" {
+		annotations["argocd.argoproj.io/installation-id"] = a.Settings.InstallationID
+	}
+	return annotations
+}
+
+// ApplicationSet predicts how an ApplicationSet manages its Applications. It implements deploy.Tool.
 type ApplicationSet struct{ Resource *unstructured.Unstructured }
 
 // Role is regular for every Application.
 func (ApplicationSet) Role(deploy.Object) deploy.Role { return deploy.Regular }
 
-// Destination is the namespace of the set.
+// Destination returns the ApplicationSet's own namespace, in which it creates the Applications.
 func (s ApplicationSet) Destination() deploy.Destination {
 	return deploy.Destination{Namespace: s.Resource.GetNamespace()}
 }
 
-// Marks returns none: the Applications get an owner reference.
+// Marks returns nothing, because the Applications get an owner reference instead.
 func (ApplicationSet) Marks(deploy.Object) deploy.Marks { return deploy.Marks{} }
 
-// Stages returns no order.
+// Stages returns nothing, because an ApplicationSet creates its Applications in no order.
 func (ApplicationSet) Stages([]deploy.Object) deploy.Order { return deploy.Order{} }

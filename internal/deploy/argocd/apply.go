@@ -9,57 +9,63 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// SyncsAutomatically reports whether an Application applies a commit without being told to.
+// SyncsAutomatically reports whether an Application applies a new commit without a manual sync.
 func SyncsAutomatically(application *unstructured.Unstructured) bool {
+	if deploy.Annotation(application, "argocd."+Group+"/skip-reconcile") == "true" {
+		return false
+	}
+
 	automated := values.At(application.Object, "spec", "syncPolicy", "automated")
-	skipped := deploy.Annotation(application, "argocd."+Group+"/skip-reconcile") == "true"
-	return automated != nil && values.At(automated, "enabled") != false && !skipped
+	return automated != nil && values.At(automated, "enabled") != false
 }
 
-// Apply reads the options of the Application, of the object and of the live one. The Application's Resource may be nil.
-// Argo CD takes Force only from annotations, and no annotation turns the Application's Replace off.
-func (a Application) Apply(o deploy.Object, live *unstructured.Unstructured) deploy.Apply {
-	shared := SyncOptions(a.Resource)
-	own := ObjectOptions(o.Unstructured)
-	annotated := slices.Concat(own, ObjectOptions(live))
+// Apply returns how a sync updates an object. Argo CD reads sync options from the Application, from the manifest and
+// from the live object. The Application's Resource may be nil.
+func (a Application) Apply(obj deploy.Object, live *unstructured.Unstructured) deploy.Apply {
+	applicationOptions := SyncOptions(a.Resource)
+	manifestOptions := ObjectOptions(obj.Unstructured)
+	annotatedOptions := slices.Concat(manifestOptions, ObjectOptions(live))
+
+	// Force counts only in an annotation, and no annotation turns off the Application's Replace.
 	apply := deploy.Apply{
-		CreateOnly:      a.Role(o) == deploy.Ignored,
-		Force:           annotated.Has("Force=true"),
-		Replace:         annotated.Has("Replace=true") || shared.Has("Replace=true"),
+		CreateOnly:      a.Role(obj) == deploy.Ignored,
+		Force:           annotatedOptions.Has("Force=true"),
+		Replace:         annotatedOptions.Has("Replace=true") || applicationOptions.Has("Replace=true"),
 		ForceAnnotation: AnnotationSyncOptions + ": Force=true,Replace=true",
-		OnlyChanged:     shared.Has("ApplyOutOfSyncOnly=true"),
-		KeepsIgnored:    shared.Has("RespectIgnoreDifferences=true") && a.ignoresKind(o.GetKind()),
+		OnlyChanged:     applicationOptions.Has("ApplyOutOfSyncOnly=true"),
+		KeepsIgnored:    applicationOptions.Has("RespectIgnoreDifferences=true") && a.ignoresKind(obj.GetKind()),
 	}
 	if apply.Replace {
-		apply.Recreates = apply.Force && !deploy.IsNamespaceOrCRD(o.Unstructured)
+		// A forced replace deletes the object first. Argo CD spares Namespaces and CRDs.
+		apply.Recreates = apply.Force && !deploy.IsNamespaceOrCRD(obj.Unstructured)
 		apply.RecreatesRefused = apply.Recreates
 		return apply
 	}
 
 	inherited := DefaultMethod
-	if shared.Has("ServerSideApply=true") {
+	if applicationOptions.Has("ServerSideApply=true") {
 		inherited = deploy.MethodServerSide
 	}
-	apply.ServerSide = ApplyMethod(inherited, own) == deploy.MethodServerSide
+	apply.ServerSide = ApplyMethod(inherited, manifestOptions) == deploy.MethodServerSide
 	apply.OnlyServerSide = apply.ServerSide
 	apply.RecreatesRefused = apply.Force && !apply.ServerSide
 	return apply
 }
 
+// ignoresKind reports whether spec.ignoreDifferences has a rule for the kind.
 func (a Application) ignoresKind(kind string) bool {
-	return slices.ContainsFunc(
-		values.MapsAt(a.Resource.Object, "spec", "ignoreDifferences"),
-		func(rule map[string]any) bool {
-			return rule["kind"] == kind || rule["kind"] == "*"
-		},
-	)
+	rules := values.MapsAt(a.Resource.Object, "spec", "ignoreDifferences")
+	return slices.ContainsFunc(rules, func(rule map[string]any) bool {
+		return rule["kind"] == kind || rule["kind"] == "*"
+	})
 }
 
-// Apply follows spec.syncPolicy.applicationsSync.
+// Apply returns whether spec.syncPolicy.applicationsSync lets the ApplicationSet update its Applications.
 func (s ApplicationSet) Apply(deploy.Object, *unstructured.Unstructured) deploy.Apply {
-	return deploy.Apply{CreateOnly: s.policy() == "create-only" || s.policy() == "create-delete"}
+	policy := s.applicationsSync()
+	return deploy.Apply{CreateOnly: policy == "create-only" || policy == "create-delete"}
 }
 
-func (s ApplicationSet) policy() string {
+func (s ApplicationSet) applicationsSync() string {
 	return values.StringAt(s.Resource.Object, "spec", "syncPolicy", "applicationsSync")
 }

@@ -12,38 +12,50 @@ import (
 )
 
 // HasPruneDisabled reports whether an object asks an Application not to prune it.
-func HasPruneDisabled(u *unstructured.Unstructured) bool { return ObjectOptions(u).Has("Prune=false") }
-
-// Delete never deletes a CRD. Helm's keep annotation means Delete=false, but not Prune=false.
-func (a Application) Delete(o deploy.Object, state deploy.OwnerState) deploy.Delete {
-	d := deploy.Delete{KeepAnnotation: AnnotationSyncOptions + ": Prune=false,Delete=false"}
-	if deploy.KindOf(o.Unstructured) == deploy.KindCRD {
-		return d
-	}
-
-	options := slices.Concat(ObjectOptions(o.Unstructured), SyncOptions(a.Resource))
-	prune := optionValue(options, "Prune")
-	deletion := optionValue(options, "Delete")
-	kept := deletion == "false" || deletion == "confirm" || object.Kept(o)
-	d.Prunes = prune != "false"
-	d.Cascades = a.hasFinalizer(state.Parent) && !kept
-	d.Orphans = SyncOptions(a.Resource).Has("PrunePropagationPolicy=orphan")
-
-	automated := values.At(a.Resource.Object, "spec", "syncPolicy", "automated")
-	switch {
-	case prune == "confirm" || !SyncsAutomatically(a.Resource) || values.At(automated, "prune") != true:
-		d.Manual = true
-		d.PruneUnless = "it is left out of every manual prune"
-	case state.Empty && values.At(automated, "allowEmpty") != true:
-		d.Manual = true
-		d.PruneUnless = "its Application stays empty and is never pruned by hand (automated sync needs allowEmpty to remove the last object)"
-	}
-
-	return d
+func HasPruneDisabled(obj *unstructured.Unstructured) bool {
+	return ObjectOptions(obj).Has("Prune=false")
 }
 
-// hasFinalizer reports whether the Application deletes its objects when it goes. An ApplicationSet
-// adds the finalizer by default.
+// Delete returns when Argo CD deletes an object of the Application. It never deletes a CRD.
+func (a Application) Delete(obj deploy.Object, state deploy.OwnerState) deploy.Delete {
+	deletion := deploy.Delete{KeepAnnotation: AnnotationSyncOptions + ": Prune=false,Delete=false"}
+	if deploy.KindOf(obj.Unstructured) == deploy.KindCRD {
+		return deletion
+	}
+
+	// The object's own options come first, so they win.
+	options := slices.Concat(ObjectOptions(obj.Unstructured), SyncOptions(a.Resource))
+	pruneOption := optionValue(options, "Prune")
+	deleteOption := optionValue(options, "Delete")
+
+	// Helm's "resource-policy: keep" means Delete=false to Argo CD, but not Prune=false.
+	outlivesApplication := deleteOption == "false" || deleteOption == "confirm" || object.Kept(obj)
+	deletion.Cascades = a.hasFinalizer(state.Parent) && !outlivesApplication
+	deletion.Prunes = pruneOption != "false"
+	deletion.Orphans = SyncOptions(a.Resource).Has("PrunePropagationPolicy=orphan")
+
+	switch {
+	case pruneOption == "confirm" || !a.prunesAutomatically():
+		deletion.Manual = true
+		deletion.PruneUnless = "it is left out of every manual prune"
+	case state.Empty && !a.hasAutomatedOption("allowEmpty"):
+		deletion.Manual = true
+		deletion.PruneUnless = "its Application stays empty and is never pruned by hand " +
+			"(automated sync needs allowEmpty to remove the last object)"
+	}
+	return deletion
+}
+
+func (a Application) prunesAutomatically() bool {
+	return SyncsAutomatically(a.Resource) && a.hasAutomatedOption("prune")
+}
+
+func (a Application) hasAutomatedOption(name string) bool {
+	return values.At(a.Resource.Object, "spec", "syncPolicy", "automated", name) == true
+}
+
+// hasFinalizer reports whether deleting the Application also deletes its objects. A parent ApplicationSet adds that
+// finalizer by default.
 func (a Application) hasFinalizer(parent *unstructured.Unstructured) bool {
 	finalizers := a.Resource.GetFinalizers()
 	if len(finalizers) == 0 && deploy.KindOf(parent) == KindApplicationSet {
@@ -54,7 +66,7 @@ func (a Application) hasFinalizer(parent *unstructured.Unstructured) bool {
 	})
 }
 
-// optionValue returns the value of the first option with a name.
+// optionValue returns the value of the first option with the given name, such as "false" for Prune=false.
 func optionValue(options deploy.List, name string) string {
 	for _, option := range options {
 		if value, found := strings.CutPrefix(option, name+"="); found {
@@ -64,15 +76,16 @@ func optionValue(options deploy.List, name string) string {
 	return ""
 }
 
-// Delete leaves the Applications of a deleted set to the garbage collector of Kubernetes, which
-// races with a policy that keeps them.
+// Delete returns when an ApplicationSet deletes an Application. If the ApplicationSet itself is deleted, the garbage
+// collector of Kubernetes deletes its Applications, and races with a policy that keeps them.
 func (s ApplicationSet) Delete(deploy.Object, deploy.OwnerState) deploy.Delete {
-	keeps := s.policy() == "create-only" || s.policy() == "create-update"
-	return deploy.Delete{Prunes: !keeps, Cascades: true, CascadeRaces: keeps}
+	policy := s.applicationsSync()
+	keepsApplications := policy == "create-only" || policy == "create-update"
+	return deploy.Delete{Prunes: !keepsApplications, Cascades: true, CascadeRaces: keepsApplications}
 }
 
 // PrunesLast reports whether an Application prunes an object only after all others are synced.
 // Otherwise each wave prunes first.
-func PrunesLast(application, u *unstructured.Unstructured) bool {
-	return slices.Concat(SyncOptions(application), ObjectOptions(u)).Has("PruneLast=true")
+func PrunesLast(application, obj *unstructured.Unstructured) bool {
+	return slices.Concat(SyncOptions(application), ObjectOptions(obj)).Has("PruneLast=true")
 }

@@ -16,40 +16,40 @@ const (
 	AnnotationHookDeletePolicy = "argocd.argoproj.io/hook-delete-policy"
 )
 
-// RoleOf returns what Argo CD takes an object for. It reads Helm's annotation on a plain manifest
-// too, except for crd-install.
-func RoleOf(u *unstructured.Unstructured) deploy.Role {
+// RoleOf returns whether Argo CD treats an object as a regular object, runs it as a hook, or skips it.
+// Helm's hook annotation counts too, even on a plain manifest, except with the value crd-install.
+func RoleOf(obj *unstructured.Unstructured) deploy.Role {
 	switch {
-	case slices.Equal(ownPhases(u), deploy.List{"Skip"}):
+	case slices.Equal(annotatedPhases(obj), deploy.List{"Skip"}):
 		return deploy.Ignored
-	case values.At(u.Object, "metadata", "annotations", AnnotationHook) != nil:
+	case values.At(obj.Object, "metadata", "annotations", AnnotationHook) != nil:
 		return deploy.Hook
-	case helm.IsHook(u) && deploy.Annotation(u, helm.AnnotationHook) != "crd-install":
+	case helm.IsHook(obj) && deploy.Annotation(obj, helm.AnnotationHook) != "crd-install":
 		return deploy.Hook
 	}
 	return deploy.Regular
 }
 
-// ownPhases returns the valid entries of Argo CD's own annotation.
-func ownPhases(u *unstructured.Unstructured) deploy.List {
-	valid := deploy.List{"PreSync", "Sync", "PostSync", "SyncFail", "Skip"}
-	return slices.DeleteFunc(deploy.ParseList(deploy.Annotation(u, AnnotationHook)), func(phase string) bool {
-		return !valid.Has(phase)
-	})
+// annotatedPhases returns the valid phases in Argo CD's own hook annotation.
+func annotatedPhases(obj *unstructured.Unstructured) deploy.List {
+	validPhases := deploy.List{"PreSync", "Sync", "PostSync", "SyncFail", "Skip"}
+	phases := deploy.ParseList(deploy.Annotation(obj, AnnotationHook))
+	return slices.DeleteFunc(phases, func(phase string) bool { return !validPhases.Has(phase) })
 }
 
-// phasesOf returns the phases in which a sync applies an object. Helm's install and upgrade hooks run in every sync.
-func phasesOf(u *unstructured.Unstructured) deploy.List {
-	if RoleOf(u) == deploy.Regular {
+// phasesOf returns the phases in which a sync applies an object. Argo CD does not tell an installation from an
+// upgrade, so Helm's hooks for either run in every sync.
+func phasesOf(obj *unstructured.Unstructured) deploy.List {
+	if RoleOf(obj) == deploy.Regular {
 		return deploy.List{"Sync"}
 	}
 
-	phases := ownPhases(u)
+	phases := annotatedPhases(obj)
 	if len(phases) > 0 {
 		return phases
 	}
 
-	events := deploy.ParseList(deploy.Annotation(u, helm.AnnotationHook))
+	events := deploy.ParseList(deploy.Annotation(obj, helm.AnnotationHook))
 	if events.Has("pre-install", "pre-upgrade") {
 		phases = append(phases, "PreSync")
 	}
@@ -60,21 +60,31 @@ func phasesOf(u *unstructured.Unstructured) deploy.List {
 	return phases
 }
 
-// HookOf reads an object as Argo CD does. One that is skipped counts as a hook that never runs.
-func HookOf(u *unstructured.Unstructured) deploy.HookRun {
-	if RoleOf(u) == deploy.Regular {
+// HookOf returns when Argo CD runs and deletes a hook. A skipped object counts as a hook that never runs.
+func HookOf(obj *unstructured.Unstructured) deploy.HookRun {
+	if RoleOf(obj) == deploy.Regular {
 		return deploy.HookRun{}
 	}
-	runs := phasesOf(u).Has("PreSync", "Sync", "PostSync")
-	h := deploy.HookRun{Annotation: AnnotationHook, OnInstall: runs, OnUpdate: runs}
-	if len(ownPhases(u)) == 0 && helm.IsHook(u) {
-		h.Annotation = helm.AnnotationHook
+
+	annotation := AnnotationHook
+	if len(annotatedPhases(obj)) == 0 && helm.IsHook(obj) {
+		annotation = helm.AnnotationHook
 	}
-	policies := deploy.ParseList(
-		deploy.Annotation(u, AnnotationHookDeletePolicy) + "," + deploy.Annotation(u, helm.AnnotationHookDeletePolicy),
+	runsInEverySync := phasesOf(obj).Has(syncPhases()...)
+
+	// Argo CD reads the delete policies of both tools. Without a policy, it deletes the hook before the next run.
+	policies := slices.Concat(
+		deploy.ParseList(deploy.Annotation(obj, AnnotationHookDeletePolicy)),
+		deploy.ParseList(deploy.Annotation(obj, helm.AnnotationHookDeletePolicy)),
 	)
-	h.DeletedAfter = policies.Has("HookSucceeded", "hook-succeeded")
-	byDefault := !h.DeletedAfter && !policies.Has("HookFailed", "hook-failed")
-	h.DeletedBefore = byDefault || policies.Has("BeforeHookCreation", "before-hook-creation")
-	return h
+	deletedOnSuccess := policies.Has("HookSucceeded", "hook-succeeded")
+	hasOtherPolicy := deletedOnSuccess || policies.Has("HookFailed", "hook-failed")
+
+	return deploy.HookRun{
+		Annotation:    annotation,
+		OnInstall:     runsInEverySync,
+		OnUpdate:      runsInEverySync,
+		DeletedBefore: policies.Has("BeforeHookCreation", "before-hook-creation") || !hasOtherPolicy,
+		DeletedAfter:  deletedOnSuccess,
+	}
 }

@@ -1,4 +1,4 @@
-// Package argocd has the rules by which Argo CD applies objects.
+// Package argocd has the rules by which Argo CD applies, orders and deletes objects.
 package argocd
 
 import "github.com/portcullis-operator/portcullis/internal/deploy"
@@ -16,10 +16,11 @@ const (
 // LabelSecretType marks the Secrets in which Argo CD finds its clusters and repositories.
 const LabelSecretType = "argocd.argoproj.io/secret-type"
 
-// IsOwner reports whether resources of a kind apply objects.
+// IsOwner reports whether a kind applies other objects: an Application its manifests, or an ApplicationSet its
+// Applications.
 func IsOwner(kind deploy.Kind) bool { return kind == KindApplication || kind == KindApplicationSet }
 
-// API returns the kinds of Argo CD.
+// API returns the group, kinds and versions that Argo CD serves.
 func API() deploy.API {
 	return deploy.API{
 		Group:    Group,

@@ -1,8 +1,6 @@
 package argocd
 
 import (
-	"maps"
-	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -20,8 +18,8 @@ const (
 	AnnotationCompareOptions = "argocd.argoproj.io/compare-options"
 )
 
-// SyncOptions returns spec.syncPolicy.syncOptions of an Application, which may be nil. Argo CD
-// compares each item as it is written.
+// SyncOptions returns an Application's spec.syncPolicy.syncOptions, or nil for a nil Application.
+// The items are not trimmed or split, because Argo CD compares them exactly as written.
 func SyncOptions(application *unstructured.Unstructured) deploy.List {
 	if application == nil {
 		return nil
@@ -34,19 +32,18 @@ func SyncOptions(application *unstructured.Unstructured) deploy.List {
 	return options
 }
 
-// ObjectOptions returns the sync options in the annotation of an object, which may be nil.
-func ObjectOptions(u *unstructured.Unstructured) deploy.List {
-	return deploy.ParseList(deploy.Annotation(u, AnnotationSyncOptions))
+// ObjectOptions returns the sync options in an object's annotation, or nil for a nil object.
+func ObjectOptions(obj *unstructured.Unstructured) deploy.List {
+	return deploy.ParseList(deploy.Annotation(obj, AnnotationSyncOptions))
 }
 
-// IgnoresExtraneous reports whether an Application stays in sync when the object leaves its files.
-func IgnoresExtraneous(u *unstructured.Unstructured) bool {
-	return deploy.ParseList(deploy.Annotation(u, AnnotationCompareOptions)).Has("IgnoreExtraneous")
+// IgnoresExtraneous reports whether an Application stays in sync when the object is removed from Git.
+func IgnoresExtraneous(obj *unstructured.Unstructured) bool {
+	return deploy.ParseList(deploy.Annotation(obj, AnnotationCompareOptions)).Has("IgnoreExtraneous")
 }
 
-// StopRecreationFix is the advice for an object that each sync deletes, where it is not known whether
-// the options are deployed. Argo CD also reads those of the live object, so a sync after only one
-// of the two edits still deletes it.
+// StopRecreationFix returns the steps that stop every sync from deleting an object with Force=true and Replace=true.
+// Argo CD also reads these options from the live object, so no sync may run until both places are edited.
 func StopRecreationFix() finding.Fix {
 	return finding.Fix{Steps: []finding.Step{
 		{Do: "first turn off automated sync (in the cluster before Git, if the Application manages itself) " +
@@ -58,32 +55,44 @@ func StopRecreationFix() finding.Fix {
 
 // RecreatedOnSync reports whether Argo CD deletes an object before it applies it.
 func RecreatedOnSync(annotations map[string]string) bool {
-	set := deploy.ParseList(annotations[AnnotationSyncOptions])
-	return set.Has("Force=true") && set.Has("Replace=true")
+	options := deploy.ParseList(annotations[AnnotationSyncOptions])
+	return options.Has("Force=true") && options.Has("Replace=true")
 }
 
-// PruneProtection returns the missing annotations that an object needs for Argo CD to leave it
-// alone. With label tracking, Argo CD prunes every object without an owner whose instance label
-// names an Application. An object without such a label needs none.
+// PruneProtection returns the annotations to set on an object so that Argo CD does not prune it. Options that the
+// object already has are kept.
+//
+// With label tracking, Argo CD prunes any object that has no owner and whose instance label names an Application.
+// An object without an instance label needs no protection.
 func PruneProtection(labels, annotations map[string]string) map[string]string {
-	isInstance := func(key string) bool { return strings.HasSuffix("/"+key, "/instance") }
-	if !slices.ContainsFunc(slices.Collect(maps.Keys(labels)), isInstance) {
+	if !hasInstanceLabel(labels) {
 		return nil
 	}
 
-	missing := map[string]string{}
-	for key, wanted := range map[string][]string{
+	requiredOptions := map[string][]string{
 		AnnotationSyncOptions:    {"Prune=false", "Delete=false"},
 		AnnotationCompareOptions: {"IgnoreExtraneous"},
-	} {
-		set := deploy.ParseList(annotations[key])
-		for _, option := range wanted {
-			if !set.Has(option) {
-				set = append(set, option)
-				missing[key] = strings.Join(set, ",")
+	}
+
+	updates := map[string]string{}
+	for key, required := range requiredOptions {
+		options := deploy.ParseList(annotations[key])
+		for _, option := range required {
+			if !options.Has(option) {
+				options = append(options, option)
+				updates[key] = strings.Join(options, ",")
 			}
 		}
 	}
+	return updates
+}
 
-	return missing
+// hasInstanceLabel accepts any prefix, because Argo CD can be set to use another key than app.kubernetes.io/instance.
+func hasInstanceLabel(labels map[string]string) bool {
+	for key := range labels {
+		if key == "instance" || strings.HasSuffix(key, "/instance") {
+			return true
+		}
+	}
+	return false
 }

@@ -24,14 +24,15 @@ type Project struct {
 	NamespaceResourceBlacklist []ResourcePattern `json:"namespaceResourceBlacklist"`
 }
 
-// Destination is a cluster, by address or by name, and a namespace. In a Project each is a pattern.
+// Destination is a namespace in a cluster, which is given by its URL or by its name.
+// In a Project, each field is a glob, and a leading "!" negates it.
 type Destination struct {
 	Server    string `json:"server"`
 	Name      string `json:"name"`
 	Namespace string `json:"namespace"`
 }
 
-// ResourcePattern is a pattern for objects.
+// ResourcePattern selects objects with globs. An empty Name selects every name.
 type ResourcePattern struct {
 	Group string `json:"group"`
 	Kind  string `json:"kind"`
@@ -39,16 +40,18 @@ type ResourcePattern struct {
 }
 
 // ReadProject returns the restrictions of an AppProject.
-func ReadProject(u *unstructured.Unstructured) (Project, error) {
-	var p Project
-	spec, _ := u.Object["spec"].(map[string]any)
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(spec, &p); err != nil {
-		return Project{}, fmt.Errorf("read AppProject %s: %w", u.GetName(), err)
+func ReadProject(obj *unstructured.Unstructured) (Project, error) {
+	spec, _ := obj.Object["spec"].(map[string]any)
+
+	var project Project
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(spec, &project); err != nil {
+		return Project{}, fmt.Errorf("read AppProject %s: %w", obj.GetName(), err)
 	}
-	return p, nil
+	return project, nil
 }
 
-// initialSpec returns the lists that Argo CD's server creates a project with. It creates only "default".
+// initialSpec returns the spec that a project has before any manifest is applied. Argo CD creates the project
+// "default" by itself, and lets it do everything.
 func initialSpec(name string) map[string]any {
 	if name != "default" {
 		return map[string]any{}
@@ -60,50 +63,62 @@ func initialSpec(name string) map[string]any {
 	}
 }
 
-// ReadAppliedProject returns the restrictions that hold once an AppProject is applied over the one
-// that Argo CD creates: the lists that the manifest omits stay.
-func ReadAppliedProject(u *unstructured.Unstructured) (Project, error) {
-	spec := initialSpec(u.GetName())
-	written, _ := u.Object["spec"].(map[string]any)
+// ReadAppliedProject is like ReadProject, but for the project as it is in the cluster. A manifest of the project
+// "default" is applied over Argo CD's own version, so a list that the manifest omits keeps its initial value.
+func ReadAppliedProject(obj *unstructured.Unstructured) (Project, error) {
+	spec := initialSpec(obj.GetName())
+	written, _ := obj.Object["spec"].(map[string]any)
 	maps.Copy(spec, written)
 	return ReadProject(&unstructured.Unstructured{Object: map[string]any{
-		"metadata": u.Object["metadata"],
+		"metadata": obj.Object["metadata"],
 		"spec":     spec,
 	}})
 }
 
-// DroppedLists returns the fields that ReadAppliedProject takes for kept, although applying a
-// project over its earlier manifest deletes them.
+// DroppedLists returns the exceptions to ReadAppliedProject: the initial lists that a change deletes, because the old
+// manifest set them and the new manifest does not.
 func DroppedLists(before, after *unstructured.Unstructured, serverSide bool) []string {
-	old, _ := before.Object["spec"].(map[string]any)
-	next, _ := after.Object["spec"].(map[string]any)
-	var out []string
-	for field, initial := range initialSpec(after.GetName()) {
-		list, had := old[field]
-		// Argo CD's server still owns a list that no server-side apply has changed.
-		if _, set := next[field]; had && !set && (!serverSide || !reflect.DeepEqual(list, initial)) {
-			out = append(out, field)
+	oldSpec, _ := before.Object["spec"].(map[string]any)
+	newSpec, _ := after.Object["spec"].(map[string]any)
+
+	var dropped []string
+	for field, initialList := range initialSpec(after.GetName()) {
+		oldList, wasSet := oldSpec[field]
+		_, isSet := newSpec[field]
+		if !wasSet || isSet {
+			continue
+		}
+
+		// A server-side apply of the same value only shares the field, so Argo CD's server still owns it.
+		stillOwnedByServer := serverSide && reflect.DeepEqual(oldList, initialList)
+		if !stillOwnedByServer {
+			dropped = append(dropped, field)
 		}
 	}
-	slices.Sort(out)
-	return out
+
+	slices.Sort(dropped)
+	return dropped
 }
 
-// PermitsSource reports whether an Application may use a repository.
+// PermitsSource reports whether an Application may use a repository. An entry "!pattern" denies the repositories
+// that match, and permits all others.
 func (p Project) PermitsSource(url string) bool {
 	permitted := false
 	for _, entry := range p.SourceRepos {
-		pattern, deny := strings.CutPrefix(entry, "!")
-		hit := matches(normalize(pattern), normalize(url), '/')
-		if deny && hit {
+		pattern, negated := strings.CutPrefix(entry, "!")
+		matches := matchesGlob(normalizeRepoURL(pattern), normalizeRepoURL(url), '/')
+		if negated && matches {
 			return false
 		}
-		permitted = permitted || deny || hit
+		if negated || matches {
+			permitted = true
+		}
 	}
 	return permitted
 }
 
-func normalize(url string) string {
+// normalizeRepoURL makes the spellings of one URL equal: git@example.com:Team/app.git and ssh://git@example.com/team/app.
+func normalizeRepoURL(url string) string {
 	url = strings.TrimSuffix(strings.ToLower(strings.TrimSpace(url)), ".git")
 	if !strings.Contains(url, "://") && strings.Contains(url, "@") {
 		url = strings.Replace(url, ":", "/", 1)
@@ -111,51 +126,80 @@ func normalize(url string) string {
 	return strings.TrimPrefix(url, "ssh://")
 }
 
-// PermitsDestination reports whether an Application may deploy to a namespace of a cluster. Only
-// Argo CD knows which name belongs to which address, so an entry that identifies clusters the other
-// way is taken to match.
-func (p Project) PermitsDestination(d Destination) bool {
+// PermitsDestination reports whether an Application may deploy to a namespace of a cluster.
+// One entry must permit the destination, and no negated entry may deny it.
+func (p Project) PermitsDestination(target Destination) bool {
 	permitted := false
 	for _, entry := range p.Destinations {
-		byServer := d.Server != "" && allows(entry.Server, d.Server)
-		byName := d.Name != "" && allows(entry.Name, d.Name)
-		cluster := byServer || byName || (d.Server == "" && entry.Server != "") || (d.Name == "" && entry.Name != "")
-		switch namespace := allows(entry.Namespace, d.Namespace); {
-		case cluster && namespace:
+		serverMatches := target.Server != "" && matchesNegatableGlob(entry.Server, target.Server)
+		nameMatches := target.Name != "" && matchesNegatableGlob(entry.Name, target.Name)
+		namespaceMatches := matchesNegatableGlob(entry.Namespace, target.Namespace)
+
+		// Only Argo CD knows which name belongs to which URL, so an entry that uses the other of the two may match.
+		serverUnknown := target.Server == "" && entry.Server != ""
+		nameUnknown := target.Name == "" && entry.Name != ""
+		clusterMayMatch := serverMatches || nameMatches || serverUnknown || nameUnknown
+
+		negatesCluster := isNegated(entry.Server) || isNegated(entry.Name)
+		coversServer := serverMatches || entry.Server == "*"
+
+		switch {
+		case clusterMayMatch && namespaceMatches:
 			permitted = true
-		case namespace && (negated(entry.Server) || negated(entry.Name)),
-			negated(entry.Namespace) && (byServer || entry.Server == "*"):
+		case negatesCluster && namespaceMatches:
+			return false
+		case isNegated(entry.Namespace) && coversServer:
 			return false
 		}
 	}
 	return permitted
 }
 
-// PermitsObject reports whether an Application may apply an object. Cluster-scoped kinds are denied unless listed.
+// PermitsObject reports whether an Application may apply an object. Without a whitelist, all namespaced kinds are
+// permitted, and all cluster-scoped kinds are denied.
 func (p Project) PermitsObject(kind schema.GroupKind, name string, namespaced bool) bool {
-	listed := func(list []ResourcePattern) bool {
-		return slices.ContainsFunc(list, func(r ResourcePattern) bool {
-			return matchesName(r.Group, kind.Group) && matchesName(r.Kind, kind.Kind) &&
-				(r.Name == "" || matchesName(r.Name, name))
-		})
+	isListedIn := func(patterns []ResourcePattern) bool {
+		return slices.ContainsFunc(patterns, func(pattern ResourcePattern) bool { return pattern.selects(kind, name) })
 	}
-	if namespaced {
-		return (p.NamespaceResourceWhitelist == nil || listed(p.NamespaceResourceWhitelist)) &&
-			!listed(p.NamespaceResourceBlacklist)
+
+	if !namespaced {
+		return isListedIn(p.ClusterResourceWhitelist) && !isListedIn(p.ClusterResourceBlacklist)
 	}
-	return listed(p.ClusterResourceWhitelist) && !listed(p.ClusterResourceBlacklist)
+	whitelisted := p.NamespaceResourceWhitelist == nil || isListedIn(p.NamespaceResourceWhitelist)
+	return whitelisted && !isListedIn(p.NamespaceResourceBlacklist)
 }
 
-func negated(pattern string) bool { return strings.HasPrefix(pattern, "!") }
-
-func allows(pattern, text string) bool {
-	return matches(strings.TrimPrefix(pattern, "!"), text) != negated(pattern)
+func (r ResourcePattern) selects(kind schema.GroupKind, name string) bool {
+	if !matchesName(r.Group, kind.Group) || !matchesName(r.Kind, kind.Kind) {
+		return false
+	}
+	return r.Name == "" || matchesName(r.Name, name)
 }
 
-func matches(pattern, text string, separators ...rune) (hit bool) {
-	defer func() { hit = recover() == nil && hit }() // The library panics on some malformed patterns.
+func isNegated(pattern string) bool { return strings.HasPrefix(pattern, "!") }
+
+func matchesNegatableGlob(pattern, text string) bool {
+	if positive, negated := strings.CutPrefix(pattern, "!"); negated {
+		return !matchesGlob(positive, text)
+	}
+	return matchesGlob(pattern, text)
+}
+
+// matchesGlob matches as Argo CD does. A lone "*" matches everything, and any other "*" stops at the separators.
+func matchesGlob(pattern, text string, separators ...rune) (matches bool) {
+	if pattern == "*" {
+		return true
+	}
+
+	// The library panics on some malformed patterns, which match nothing.
+	defer func() {
+		if recover() != nil {
+			matches = false
+		}
+	}()
+
 	compiled, err := glob.Compile(pattern, separators...)
-	return pattern == "*" || (err == nil && compiled.Match(text))
+	return err == nil && compiled.Match(text)
 }
 
 func matchesName(pattern, name string) bool {

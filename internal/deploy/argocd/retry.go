@@ -4,15 +4,15 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// RetryCommand returns the command that repeats a failed sync. Automated sync tries each commit
-// once, also with selfHeal.
+// RetryCommand returns the command that repeats a failed sync. The user needs it because automated sync tries each
+// commit only once, even with selfHeal.
 func (a Application) RetryCommand(namespace string) string {
-	command := "argocd app sync " + deploy.ShellQuote(strings.TrimPrefix(namespace+"/"+a.Resource.GetName(), "/"))
-	if SyncsAutomatically(a.Resource) &&
-		values.At(a.Resource.Object, "spec", "syncPolicy", "automated", "prune") == true {
+	qualifiedName := strings.TrimPrefix(namespace+"/"+a.Resource.GetName(), "/")
+
+	command := "argocd app sync " + deploy.ShellQuote(qualifiedName)
+	if a.prunesAutomatically() {
 		command += " --prune"
 	}
 	return command

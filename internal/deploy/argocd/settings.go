@@ -8,38 +8,49 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Settings are what the ConfigMap argocd-cm says about applying objects. The zero value stands for the defaults.
+// Settings holds the options in the ConfigMap argocd-cm that affect a sync. The zero value means Argo CD's defaults.
 type Settings struct {
-	// Namespace is Argo CD's own. Applications in any other have theirs in front of their name.
-	Namespace                                     string
-	TrackingMethod, InstanceLabel, InstallationID string
-	// CustomHealth has the kinds whose health check is replaced.
+	// Namespace is the namespace that Argo CD runs in.
+	Namespace string
+	// TrackingMethod is "label", "annotation" or "annotation+label".
+	TrackingMethod string
+	// InstanceLabel replaces app.kubernetes.io/instance as the tracking label.
+	InstanceLabel string
+	// InstallationID tells several installations of Argo CD in one cluster apart.
+	InstallationID string
+	// CustomHealth contains the kinds that have a custom health check.
 	CustomHealth map[string]bool
 }
 
 // ReadSettings reads argocd-cm. It reports false for any other object.
-func ReadSettings(u *unstructured.Unstructured) (Settings, bool) {
-	if u.GetKind() != "ConfigMap" || u.GetName() != "argocd-cm" {
+func ReadSettings(obj *unstructured.Unstructured) (Settings, bool) {
+	if obj.GetKind() != "ConfigMap" || obj.GetName() != "argocd-cm" {
 		return Settings{}, false
 	}
 
-	data, _ := u.Object["data"].(map[string]any)
-	s := Settings{
-		Namespace:      u.GetNamespace(),
+	data, _ := obj.Object["data"].(map[string]any)
+	return Settings{
+		Namespace:      obj.GetNamespace(),
 		TrackingMethod: values.StringAt(data, "application.resourceTrackingMethod"),
 		InstanceLabel:  values.StringAt(data, "application.instanceLabelKey"),
 		InstallationID: values.StringAt(data, "installationID"),
-		CustomHealth:   map[string]bool{},
-	}
-	if strings.Contains(values.StringAt(data, "resource.customizations"), Group+"/Application:") {
-		s.CustomHealth[KindApplication.Name()] = true
-	}
+		CustomHealth:   kindsWithCustomHealth(data),
+	}, true
+}
 
+// kindsWithCustomHealth reads keys such as resource.customizations.health.argoproj.io_Application.
+func kindsWithCustomHealth(data map[string]any) map[string]bool {
+	kinds := map[string]bool{}
 	for key := range data {
-		if kind, found := strings.CutPrefix(key, "resource.customizations.health."); found {
-			s.CustomHealth[kind[strings.LastIndex(kind, "_")+1:]] = true
+		if groupAndKind, found := strings.CutPrefix(key, "resource.customizations.health."); found {
+			kindStart := strings.LastIndex(groupAndKind, "_") + 1
+			kinds[groupAndKind[kindStart:]] = true
 		}
 	}
 
-	return s, true
+	// The older format has all kinds in one YAML string. Only the entry for Applications is looked for there.
+	if strings.Contains(values.StringAt(data, "resource.customizations"), Group+"/Application:") {
+		kinds[KindApplication.Name()] = true
+	}
+	return kinds
 }

@@ -17,8 +17,12 @@ import (
 // AnnotationWave orders the objects of one phase.
 const AnnotationWave = "argocd.argoproj.io/sync-wave"
 
-// wave is a step of a sync. Phase is an index into syncPhases.
-type wave struct{ phase, number int }
+// wave is one step of a sync. A sync runs phase by phase, and within a phase in the order of the waves' numbers.
+type wave struct {
+	// phase is an index into syncPhases.
+	phase  int
+	number int
+}
 
 func syncPhases() []string { return []string{"PreSync", "Sync", "PostSync"} }
 
@@ -26,63 +30,75 @@ func (w wave) String() string {
 	return fmt.Sprintf("in wave %d of the %s phase", w.number, syncPhases()[w.phase])
 }
 
-// waveOf returns the first wave in which a successful sync applies an object, and false if there is none.
-func waveOf(u *unstructured.Unstructured) (wave, bool) {
-	number, err := strconv.Atoi(deploy.Annotation(u, AnnotationWave))
+// waveOf returns the first wave that applies an object. synced is false if a successful sync never applies it.
+func waveOf(obj *unstructured.Unstructured) (first wave, synced bool) {
+	number, err := strconv.Atoi(deploy.Annotation(obj, AnnotationWave))
 	if err != nil {
-		number = helm.Weight(u)
+		number = helm.Weight(obj) // Argo CD falls back on Helm's hook weight.
 	}
-	phases := phasesOf(u)
+
+	phases := phasesOf(obj)
 	phase := slices.IndexFunc(syncPhases(), func(name string) bool { return phases.Has(name) })
-	return wave{phase, number}, phase >= 0
+	return wave{phase: phase, number: number}, phase >= 0
 }
 
 func compareWaves(a, b wave) int {
 	return cmp.Or(cmp.Compare(a.phase, b.phase), cmp.Compare(a.number, b.number))
 }
 
-// SyncedBefore reports whether a sync waits for one object of an Application before it applies another.
+// SyncedBefore reports whether a sync applies the first object in an earlier wave than the second.
 func SyncedBefore(first, second *unstructured.Unstructured) bool {
-	a, syncsFirst := waveOf(first)
-	b, syncsSecond := waveOf(second)
-	return syncsFirst && syncsSecond && compareWaves(a, b) < 0
+	firstWave, firstIsSynced := waveOf(first)
+	secondWave, secondIsSynced := waveOf(second)
+	return firstIsSynced && secondIsSynced && compareWaves(firstWave, secondWave) < 0
 }
 
-// Stages returns the first sync. Argo CD resolves all kinds before it applies anything, moves
-// Namespaces and CRDs in front of their users, and waits for each wave but the last to be healthy.
-// What a custom health check waits for is not known, except that one for Applications makes a wave
-// wait for them.
+// Stages returns the order of the Application's first sync. Argo CD moves Namespaces and CRDs ahead of the objects
+// that need them, and resolves the kinds of the other objects in a dry run. It then applies the waves, and waits for
+// each to be healthy before the next.
 func (a Application) Stages(objects []deploy.Object) deploy.Order {
 	const skipDryRun = "SkipDryRunOnMissingResource=true"
-	customHealth := a.Settings.CustomHealth
-	shared := SyncOptions(a.Resource)
-	order := deploy.Order{
-		Remedy:         "give the needed object an earlier phase or a lower " + AnnotationWave,
-		AwaitsChildren: customHealth[KindApplication.Name()],
-	}
+	skipsAllDryRuns := SyncOptions(a.Resource).Has(skipDryRun)
+
 	definitions := deploy.Stage{Name: "with the CRDs and Namespaces"}
 	dryRun := deploy.Stage{Name: "in the dry run"}
-	waves := map[wave][]deploy.Object{}
-	for _, o := range objects {
-		switch w, synced := waveOf(o.Unstructured); {
-		case values.Unknown(deploy.Annotation(o.Unstructured, AnnotationWave)),
-			synced && deploy.IsNamespaceOrCRD(o.Unstructured):
-			definitions.Objects = append(definitions.Objects, o)
+	objectsByWave := map[wave][]deploy.Object{}
+	var notSynced []deploy.Object
+
+	for _, obj := range objects {
+		objectWave, synced := waveOf(obj.Unstructured)
+		switch {
+		case values.Unknown(deploy.Annotation(obj.Unstructured, AnnotationWave)):
+			// An unknown wave counts as the earliest, so that the object is never reported as too late.
+			definitions.Objects = append(definitions.Objects, obj)
 		case !synced:
-			order.Later = append(order.Later, o)
+			notSynced = append(notSynced, obj)
+		case deploy.IsNamespaceOrCRD(obj.Unstructured):
+			definitions.Objects = append(definitions.Objects, obj)
 		default:
-			waves[w] = append(waves[w], o)
-			if !shared.Has(skipDryRun) && !ObjectOptions(o.Unstructured).Has(skipDryRun) {
-				dryRun.Resolved = append(dryRun.Resolved, o)
+			objectsByWave[objectWave] = append(objectsByWave[objectWave], obj)
+			if !skipsAllDryRuns && !ObjectOptions(obj.Unstructured).Has(skipDryRun) {
+				dryRun.Resolved = append(dryRun.Resolved, obj)
 			}
 		}
 	}
 
-	order.Stages = []deploy.Stage{definitions, dryRun}
-	awaits := func(u *unstructured.Unstructured) bool { return !customHealth[u.GetKind()] }
-	for _, w := range slices.SortedFunc(maps.Keys(waves), compareWaves) {
-		order.Stages = append(order.Stages, deploy.Stage{Name: w.String(), Objects: waves[w], Awaits: awaits})
+	return deploy.Order{
+		Stages: append([]deploy.Stage{definitions, dryRun}, a.waveStages(objectsByWave)...),
+		Later:  notSynced,
+		Remedy: "give the needed object an earlier phase or a lower " + AnnotationWave,
+		// An Application has no health by default, so a wave waits for it only with a custom health check.
+		AwaitsChildren: a.Settings.CustomHealth[KindApplication.Name()],
 	}
+}
 
-	return order
+func (a Application) waveStages(objectsByWave map[wave][]deploy.Object) []deploy.Stage {
+	// A custom health check may accept anything, so only the built-in checks are known to wait.
+	hasBuiltInHealth := func(obj *unstructured.Unstructured) bool { return !a.Settings.CustomHealth[obj.GetKind()] }
+
+	stages := make([]deploy.Stage, 0, len(objectsByWave))
+	for _, w := range slices.SortedFunc(maps.Keys(objectsByWave), compareWaves) {
+		stages = append(stages, deploy.Stage{Name: w.String(), Objects: objectsByWave[w], Awaits: hasBuiltInHealth})
+	}
+	return stages
 }

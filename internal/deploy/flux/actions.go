@@ -2,23 +2,34 @@ package flux
 
 import "cmp"
 
-// SkippedHooks returns the events whose hooks the HelmRelease disables.
+// SkippedHooks returns the hook events that the HelmRelease disables. For example, spec.uninstall.disableHooks
+// disables pre-delete and post-delete.
 func (r HelmRelease) SkippedHooks() []string {
-	var out []string
-	for _, action := range []struct{ field, event string }{{"install", "install"}, {"upgrade", "upgrade"}, {"rollback", "rollback"}, {"uninstall", "delete"}} {
+	actions := []struct{ field, event string }{
+		{field: "install", event: "install"},
+		{field: "upgrade", event: "upgrade"},
+		{field: "rollback", event: "rollback"},
+		{field: "uninstall", event: "delete"},
+	}
+
+	var skipped []string
+	for _, action := range actions {
 		if r.spec(action.field, "disableHooks") == true {
-			out = append(out, "pre-"+action.event, "post-"+action.event)
+			skipped = append(skipped, "pre-"+action.event, "post-"+action.event)
 		}
 	}
-	return out
+	return skipped
 }
 
 // UninstallsAfterFailure reports whether Flux uninstalls the release when an upgrade fails.
 func (r HelmRelease) UninstallsAfterFailure() bool {
-	if r.spec("upgrade", "remediation", "strategy") != "uninstall" ||
-		r.spec("upgrade", "strategy", "name") == "RetryOnFailure" {
+	remediatesByUninstall := r.spec("upgrade", "remediation", "strategy") == "uninstall"
+	skipsRemediation := r.spec("upgrade", "strategy", "name") == "RetryOnFailure"
+	if !remediatesByUninstall || skipsRemediation {
 		return false
 	}
+
+	// Without retries, Flux remediates only if it is told to.
 	return r.ReinstallsAfterFailure() || r.spec("upgrade", "remediation", "remediateLastFailure") == true
 }
 
@@ -33,14 +44,15 @@ func (r HelmRelease) ReinstallsAfterFailure() bool {
 	return false
 }
 
-// Storage is where Helm records a release. Two HelmReleases with the same one manage the same release.
+// Storage identifies Helm's record of a release. Two HelmReleases with the same Storage manage the same release.
 type Storage struct {
-	// APIServer is as in deploy.Destination.
-	APIServer       string
-	Namespace, Name string
+	// APIServer names a remote cluster. It is empty for the HelmRelease's own cluster.
+	APIServer string
+	Namespace string
+	Name      string
 }
 
-// Storage returns where the release is recorded under its name.
+// Storage returns where Helm records the release with the given name.
 func (r HelmRelease) Storage(name string) Storage {
 	namespace, _ := r.spec("storageNamespace").(string)
 	return Storage{

@@ -10,40 +10,43 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
+// The labels or annotations with which an object changes how it is applied.
 const (
 	keyForce             = GroupKustomize + "/force"
 	keyReconcile         = GroupKustomize + "/reconcile"
 	keyOperatorReconcile = GroupOperator + "/reconcile"
 )
 
-// IsSuspended reports whether a resource applies and deletes nothing for now.
+// IsSuspended reports whether a resource has spec.suspend set, and so applies and deletes nothing.
 func IsSuspended(resource *unstructured.Unstructured) bool {
 	return values.At(resource.Object, "spec", "suspend") == true
 }
 
-// HasForceEnabled reports whether an object asks a Kustomization to delete it if its update is refused.
-func HasForceEnabled(u *unstructured.Unstructured) bool {
-	return HasLabelOrAnnotation(u, keyForce, "enabled")
+// HasForceEnabled reports whether an object asks its Kustomization to recreate it when an update is refused.
+func HasForceEnabled(obj *unstructured.Unstructured) bool {
+	return HasLabelOrAnnotation(obj, keyForce, "enabled")
 }
 
 func (k Kustomization) spec(path ...string) any { return values.At(k.Resource.Object["spec"], path...) }
 
-// marked is Marked for the object with the Kustomization's commonMetadata.
-func (k Kustomization) marked(o deploy.Object, key, value string) bool {
+// hasOption reports whether an object has a label or annotation, by itself or from spec.commonMetadata.
+func (k Kustomization) hasOption(obj deploy.Object, key, value string) bool {
 	common := k.spec("commonMetadata")
-	shared := cmp.Or(values.StringAt(common, "annotations", key), values.StringAt(common, "labels", key))
-	return HasLabelOrAnnotation(o.Unstructured, key, value) || strings.EqualFold(shared, value)
+	commonValue := cmp.Or(values.StringAt(common, "annotations", key), values.StringAt(common, "labels", key))
+	return HasLabelOrAnnotation(obj.Unstructured, key, value) || strings.EqualFold(commonValue, value)
 }
 
-func (k Kustomization) leavesAlone(o deploy.Object) bool {
-	return k.marked(o, keyReconcile, "disabled") || k.marked(o, KeySSA, "ignore")
+// skipsObject reports whether the Kustomization neither updates nor prunes an object.
+func (k Kustomization) skipsObject(obj deploy.Object) bool {
+	return k.hasOption(obj, keyReconcile, "disabled") || k.hasOption(obj, KeySSA, "ignore")
 }
 
-// Apply is server-side, and forced by spec.force or by a mark of the object.
-func (k Kustomization) Apply(o deploy.Object, _ *unstructured.Unstructured) deploy.Apply {
-	force := k.spec("force") == true || k.marked(o, keyForce, "enabled")
+// Apply returns how a Kustomization updates an object. It always uses server-side apply. With spec.force or the
+// object's force annotation, it recreates an object whose update is refused.
+func (k Kustomization) Apply(obj deploy.Object, _ *unstructured.Unstructured) deploy.Apply {
+	force := k.spec("force") == true || k.hasOption(obj, keyForce, "enabled")
 	return deploy.Apply{
-		CreateOnly:       k.leavesAlone(o) || k.marked(o, KeySSA, "IfNotPresent"),
+		CreateOnly:       k.skipsObject(obj) || k.hasOption(obj, KeySSA, "IfNotPresent"),
 		ServerSide:       true,
 		OnlyServerSide:   true,
 		Force:            force,
@@ -52,25 +55,27 @@ func (k Kustomization) Apply(o deploy.Object, _ *unstructured.Unstructured) depl
 	}
 }
 
-// Apply is server-side, and forced by a mark of the object.
-func (ResourceSet) Apply(o deploy.Object, _ *unstructured.Unstructured) deploy.Apply {
-	force := HasLabelOrAnnotation(o.Unstructured, GroupOperator+"/force", "enabled")
+// Apply returns how a ResourceSet updates an object. It always uses server-side apply, and only the object itself can
+// ask to be recreated.
+func (ResourceSet) Apply(obj deploy.Object, _ *unstructured.Unstructured) deploy.Apply {
+	force := HasLabelOrAnnotation(obj.Unstructured, GroupOperator+"/force", "enabled")
 	return deploy.Apply{ServerSide: true, OnlyServerSide: true, Force: force, RecreatesRefused: force}
 }
 
-// Apply never deletes an object: spec.upgrade.force only asks for a PUT, and server-side apply ignores it.
-func (r HelmRelease) Apply(o deploy.Object, _ *unstructured.Unstructured) deploy.Apply {
+// Apply returns how a HelmRelease updates an object. It never recreates the object: spec.upgrade.force only asks for
+// a PUT, and server-side apply ignores that option.
+func (r HelmRelease) Apply(obj deploy.Object, _ *unstructured.Unstructured) deploy.Apply {
 	serverSide := r.UpgradesServerSide()
 	return deploy.Apply{
-		CreateOnly:     o.InCRDFolder && r.UpgradesCRDs() == No,
+		CreateOnly:     obj.InCRDFolder && r.UpgradesCRDs() == No,
 		ServerSide:     serverSide != No,
 		OnlyServerSide: serverSide == Yes && r.spec("install", "serverSideApply") == true,
 		Replace:        serverSide != Yes && r.spec("upgrade", "force") == true,
 	}
 }
 
-// UpgradesCRDs answers whether an upgrade updates the crds folder. The default, Create, does so
-// only with server-side apply.
+// UpgradesCRDs returns whether an upgrade updates the CRDs in the chart's crds folder. The default policy, Create,
+// does so only with server-side apply.
 func (r HelmRelease) UpgradesCRDs() Answer {
 	switch r.spec("upgrade", "crds") {
 	case "CreateReplace":

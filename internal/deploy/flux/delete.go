@@ -12,71 +12,91 @@ import (
 const keyPrune = GroupKustomize + "/prune"
 
 // HasPruneDisabled reports whether an object asks a Kustomization not to delete it.
-func HasPruneDisabled(u *unstructured.Unstructured) bool {
-	return HasLabelOrAnnotation(u, keyPrune, "disabled")
+func HasPruneDisabled(obj *unstructured.Unstructured) bool {
+	return HasLabelOrAnnotation(obj, keyPrune, "disabled")
 }
 
-// Delete follows spec.prune, and spec.deletionPolicy when the Kustomization itself goes.
-func (k Kustomization) Delete(o deploy.Object, _ deploy.OwnerState) deploy.Delete {
-	d := deploy.Delete{KeepAnnotation: keyPrune + ": disabled"}
-	if k.leavesAlone(o) || k.marked(o, keyPrune, "disabled") {
-		return d
+// Delete returns when a Kustomization deletes an object. spec.prune decides about a removed manifest, and
+// spec.deletionPolicy about the deletion of the Kustomization itself.
+func (k Kustomization) Delete(obj deploy.Object, _ deploy.OwnerState) deploy.Delete {
+	deletion := deploy.Delete{KeepAnnotation: keyPrune + ": disabled"}
+	if k.skipsObject(obj) || k.hasOption(obj, keyPrune, "disabled") {
+		return deletion
 	}
-	d.Prunes = k.spec("prune") == true
+
+	deletion.Prunes = k.spec("prune") == true
+	if IsSuspended(k.Resource) {
+		return deletion // A Kustomization that is deleted while it is suspended leaves its objects.
+	}
+
 	switch k.spec("deletionPolicy") {
 	case "Delete", "WaitForTermination":
-		d.Cascades = !IsSuspended(k.Resource)
+		deletion.Cascades = true
 	case "Orphan":
-	default:
-		d.Cascades = d.Prunes && !IsSuspended(k.Resource)
+		deletion.Cascades = false
+	default: // MirrorPrune
+		deletion.Cascades = deletion.Prunes
 	}
-	return d
+	return deletion
 }
 
-// Delete deletes every object that is not marked to be kept.
-func (ResourceSet) Delete(o deploy.Object, _ deploy.OwnerState) deploy.Delete {
+// Delete returns when a ResourceSet deletes an object: always, unless the object disables pruning.
+func (ResourceSet) Delete(obj deploy.Object, _ deploy.OwnerState) deploy.Delete {
 	const key = GroupOperator + "/prune"
-	deleted := !HasLabelOrAnnotation(o.Unstructured, key, "disabled")
+	deleted := !HasLabelOrAnnotation(obj.Unstructured, key, "disabled")
 	return deploy.Delete{Prunes: deleted, Cascades: deleted, KeepAnnotation: key + ": disabled"}
 }
 
-// Delete is Helm's. A HelmRelease that is deleted while it is suspended leaves its release.
-func (r HelmRelease) Delete(o deploy.Object, state deploy.OwnerState) deploy.Delete {
-	d := helm.Release{}.Delete(o, state)
-	if r.spec("commonMetadata", "annotations", object.AnnotationResourcePolicy) == "keep" {
-		return deploy.Delete{KeepAnnotation: d.KeepAnnotation}
+// Delete returns when a HelmRelease deletes an object. These are Helm's rules, with two additions of Flux.
+func (r HelmRelease) Delete(obj deploy.Object, state deploy.OwnerState) deploy.Delete {
+	deletion := helm.Release{}.Delete(obj, state)
+
+	keepsAllObjects := r.spec("commonMetadata", "annotations", object.AnnotationResourcePolicy) == "keep"
+	if keepsAllObjects {
+		return deploy.Delete{KeepAnnotation: deletion.KeepAnnotation}
 	}
-	d.Cascades = d.Cascades && !IsSuspended(r.Resource)
-	return d
+	if IsSuspended(r.Resource) {
+		deletion.Cascades = false // Flux does not uninstall a suspended HelmRelease.
+	}
+	return deletion
 }
 
-// Installation is a HelmRelease with the release that it stands for.
+// Installation is a HelmRelease together with the Helm release that it installs.
 type Installation struct {
 	Resource *unstructured.Unstructured
-	Key      object.ReleaseKey
+	// Key holds the name and the target namespace of the release.
+	Key object.ReleaseKey
 	// Chart is the name in Chart.yaml.
 	Chart string
 }
 
-func (i Installation) text(path ...string) string {
+func (i Installation) storageNamespace() string {
+	return HelmRelease{Resource: i.Resource}.Storage(i.Key.Name).Namespace
+}
+
+func (i Installation) specString(path ...string) string {
 	return values.StringAt(i.Resource.Object["spec"], path...)
 }
 
-// ReinstallField returns the field whose change makes Flux uninstall a release before it installs it again, if any.
+// ReinstallField returns the field whose change makes Flux uninstall a release and install it again.
+// It returns "" if Flux upgrades the release in place.
 func ReinstallField(before, after Installation) string {
-	storage := func(i Installation) Storage { return HelmRelease{Resource: i.Resource}.Storage(i.Key.Name) }
+	// The default name of a release includes the target namespace, so a new name can have either cause.
+	releaseNameEdited := before.specString("releaseName") != after.specString("releaseName")
+	allowsOtherChart := after.specString("upgrade", "chartNameChangeStrategy") == "InPlaceUpdate"
+
 	switch {
-	case before.Key.Name != after.Key.Name && before.text("releaseName") != after.text("releaseName"):
+	case before.Key.Name != after.Key.Name && releaseNameEdited:
 		return "spec.releaseName"
 	case before.Key != after.Key:
 		return "spec.targetNamespace"
-	case storage(before).Namespace != storage(after).Namespace:
+	case before.storageNamespace() != after.storageNamespace():
 		return "spec.storageNamespace"
-	case before.Chart == after.Chart || after.text("upgrade", "chartNameChangeStrategy") == "InPlaceUpdate":
+	case before.Chart == after.Chart || allowsOtherChart:
 		return ""
-	case after.text("chartRef", "name") != "":
+	case after.specString("chartRef", "name") != "":
 		return "spec.chartRef.name"
+	default:
+		return "spec.chart.spec.chart"
 	}
-
-	return "spec.chart.spec.chart"
 }

@@ -12,34 +12,36 @@ import (
 )
 
 var (
-	// The minor version of kustomize-controller 1 is that of Flux 2.
+	// controllerImage captures the minor version in an image. kustomize-controller:v1.7.2 belongs to Flux 2.7.
 	controllerImage = regexp.MustCompile(`(?:^|/)(?:fluxcd-)?kustomize-controller:v?1\.(\d{1,3})\.`)
-	gatesArgument   = regexp.MustCompile(`--feature-gates[= ]["']?([\w=, ]+)`)
+	// gatesArgument captures the list in an argument such as --feature-gates=UseHelm3Defaults=true.
+	gatesArgument = regexp.MustCompile(`--feature-gates[= ]["']?([\w=, ]+)`)
 )
 
-// VersionEvidence collects what objects say about the Flux that they install. The zero value is empty.
+// VersionEvidence detects a cluster's version and settings of Flux from the objects that install Flux.
+// The zero value is ready to use.
 type VersionEvidence struct {
 	versions []Version
 	gates    map[string]bool
-	// confined is as Version.OwnNamespaceOnly.
-	confined map[string]bool
+	// ownNamespaceOnly contains the kinds whose controller refuses references to other namespaces.
+	ownNamespaceOnly map[string]bool
 }
 
-// Add reads an object: a controller of gotk-components.yaml, a FluxInstance, the HelmRelease of the
-// chart flux-instance, or the OCIRepository of Flux's manifests. It ignores any other.
+// Add reads an object that installs Flux: a controller in gotk-components.yaml, a FluxInstance, the HelmRelease of
+// the chart flux-instance, or the OCIRepository of Flux's manifests. Other objects are ignored.
 func (e *VersionEvidence) Add(object map[string]any) {
 	spec := object["spec"]
 	name := values.StringAt(object, "metadata", "name")
+
 	switch object["kind"] {
 	case "Deployment":
-		if name == "kustomize-controller" || name == "helm-controller" {
-			e.addController(object)
-		}
+		e.addController(name, object)
 	case "FluxInstance":
 		e.addInstance(spec)
 	case "HelmRelease":
-		if name == "flux-instance" || values.StringAt(spec, "chart", "spec", "chart") == "flux-instance" ||
-			values.StringAt(spec, "chartRef", "name") == "flux-instance" {
+		chart := values.StringAt(spec, "chart", "spec", "chart")
+		chartRef := values.StringAt(spec, "chartRef", "name")
+		if slices.Contains([]string{name, chart, chartRef}, "flux-instance") {
 			e.addInstance(values.At(spec, "values", "instance"))
 		}
 	case "OCIRepository":
@@ -49,52 +51,64 @@ func (e *VersionEvidence) Add(object map[string]any) {
 	}
 }
 
-func (e *VersionEvidence) addController(deployment map[string]any) {
-	containers := values.MapsAt(deployment, "spec", "template", "spec", "containers")
-	kind := "Kustomization"
-	if values.StringAt(deployment, "metadata", "name") == "helm-controller" {
-		kind = "HelmRelease"
+func (e *VersionEvidence) addController(name string, deployment map[string]any) {
+	switch name {
+	case "helm-controller":
+		e.addArguments("HelmRelease", deployment)
+	case "kustomize-controller":
+		e.addArguments("Kustomization", deployment)
+		e.addVersion(fluxVersionOf(deployment))
 	}
-
-	for _, container := range containers {
-		e.addGates(container["args"])
-		arguments, _ := container["args"].([]any)
-		if slices.Contains(arguments, "--no-cross-namespace-refs=true") ||
-			slices.Contains(arguments, "--no-cross-namespace-refs") {
-			e.confine(kind)
-		}
-	}
-
-	if kind == "HelmRelease" {
-		return
-	}
-
-	for _, container := range containers {
-		if found := controllerImage.FindStringSubmatch(values.StringAt(container, "image")); found != nil {
-			e.addVersion("2." + found[1])
-			return
-		}
-	}
-
-	e.addVersion(values.StringAt(deployment, "metadata", "labels", "app.kubernetes.io/version"))
 }
 
+// addArguments reads the flags of the controller that reconciles a kind.
+func (e *VersionEvidence) addArguments(kind string, deployment map[string]any) {
+	const flag = "--no-cross-namespace-refs"
+
+	for _, container := range containersOf(deployment) {
+		e.addGates(container["args"])
+
+		arguments, _ := container["args"].([]any)
+		if slices.Contains(arguments, flag) || slices.Contains(arguments, flag+"=true") {
+			e.restrictToOwnNamespace(kind)
+		}
+	}
+}
+
+// fluxVersionOf reads the version of Flux from the image of kustomize-controller, or else from its version label.
+func fluxVersionOf(deployment map[string]any) string {
+	for _, container := range containersOf(deployment) {
+		if groups := controllerImage.FindStringSubmatch(values.StringAt(container, "image")); groups != nil {
+			return "2." + groups[1]
+		}
+	}
+	return values.StringAt(deployment, "metadata", "labels", "app.kubernetes.io/version")
+}
+
+func containersOf(deployment map[string]any) []map[string]any {
+	return values.MapsAt(deployment, "spec", "template", "spec", "containers")
+}
+
+// addInstance reads the spec of a FluxInstance.
 func (e *VersionEvidence) addInstance(spec any) {
 	e.addVersion(values.StringAt(spec, "distribution", "version"))
+
 	patches := values.At(spec, "kustomize", "patches")
 	e.addGates(patches)
-	if values.At(spec, "cluster", "multitenant") == true &&
-		!strings.Contains(fmt.Sprint(patches), "no-cross-namespace-refs") {
-		e.confine("Kustomization")
-		e.confine("HelmRelease")
+
+	// Multi-tenancy forbids references to other namespaces, but a patch that mentions the flag may allow them again.
+	isMultitenant := values.At(spec, "cluster", "multitenant") == true
+	if isMultitenant && !strings.Contains(fmt.Sprint(patches), "no-cross-namespace-refs") {
+		e.restrictToOwnNamespace("Kustomization")
+		e.restrictToOwnNamespace("HelmRelease")
 	}
 }
 
-func (e *VersionEvidence) confine(kind string) {
-	if e.confined == nil {
-		e.confined = map[string]bool{}
+func (e *VersionEvidence) restrictToOwnNamespace(kind string) {
+	if e.ownNamespaceOnly == nil {
+		e.ownNamespaceOnly = map[string]bool{}
 	}
-	e.confined[kind] = true
+	e.ownNamespaceOnly[kind] = true
 }
 
 func (e *VersionEvidence) addVersion(text string) {
@@ -103,38 +117,52 @@ func (e *VersionEvidence) addVersion(text string) {
 	}
 }
 
-// addGates reads the feature gates in every text of a tree.
+// addGates searches a container's arguments, or the patches of a FluxInstance, for feature gates.
 func (e *VersionEvidence) addGates(tree any) {
-	values.Any(tree, nil, func(_ values.Path, leaf any) bool {
-		text, _ := leaf.(string)
-		for _, argument := range gatesArgument.FindAllStringSubmatch(text, -1) {
-			for gate := range strings.SplitSeq(argument[1], ",") {
-				name, value, _ := strings.Cut(strings.TrimSpace(gate), "=")
-				if on, err := strconv.ParseBool(value); err == nil {
-					if e.gates == nil {
-						e.gates = map[string]bool{}
-					}
-					e.gates[name] = on
-				}
+	values.Any(tree, nil, func(_ values.Path, value any) bool {
+		text, _ := value.(string)
+		for _, groups := range gatesArgument.FindAllStringSubmatch(text, -1) {
+			for gate := range strings.SplitSeq(groups[1], ",") {
+				e.addGate(gate)
 			}
 		}
-		return false
+		return false // Visit every value.
 	})
 }
 
-// Empty reports whether no object has said anything.
-func (e *VersionEvidence) Empty() bool { return len(e.versions)+len(e.gates)+len(e.confined) == 0 }
-
-// Version returns what all the objects agree on.
-func (e *VersionEvidence) Version() Version {
-	var out Version
-	for i, v := range e.versions {
-		if i == 0 {
-			out = v
-		}
-		out.Exact = out.Exact && v.Exact && v.Minor == out.Minor
-		out.Minor = min(out.Minor, v.Minor)
+// addGate records a gate such as "UseHelm3Defaults=true". A gate without a boolean value is ignored.
+func (e *VersionEvidence) addGate(gate string) {
+	name, value, _ := strings.Cut(strings.TrimSpace(gate), "=")
+	enabled, err := strconv.ParseBool(value)
+	if err != nil {
+		return
 	}
-	out.Gates, out.OwnNamespaceOnly = maps.Clone(e.gates), maps.Clone(e.confined)
-	return out
+
+	if e.gates == nil {
+		e.gates = map[string]bool{}
+	}
+	e.gates[name] = enabled
+}
+
+// Empty reports whether nothing was detected.
+func (e *VersionEvidence) Empty() bool {
+	return len(e.versions) == 0 && len(e.gates) == 0 && len(e.ownNamespaceOnly) == 0
+}
+
+// Version combines the evidence. If the objects name different versions, the lowest counts as a lower bound.
+func (e *VersionEvidence) Version() Version {
+	var combined Version
+	if len(e.versions) > 0 {
+		combined = e.versions[0]
+	}
+	for _, version := range e.versions {
+		if !version.Exact || version.Minor != combined.Minor {
+			combined.Exact = false
+		}
+		combined.Minor = min(combined.Minor, version.Minor)
+	}
+
+	combined.Gates = maps.Clone(e.gates)
+	combined.OwnNamespaceOnly = maps.Clone(e.ownNamespaceOnly)
+	return combined
 }

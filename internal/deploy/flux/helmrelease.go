@@ -10,31 +10,41 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// HelmRelease is the deploy.Tool of a HelmRelease, in a cluster with some version of Flux.
+// The minor versions of Flux 2 that changed a default of helm-controller.
+const (
+	serverSideApplySince = 8
+	postRenderHooksSince = 9
+)
+
+// HelmRelease predicts how helm-controller installs and upgrades one HelmRelease. It implements deploy.Tool.
 type HelmRelease struct {
 	Resource *unstructured.Unstructured
-	Version  Version
+	// Version is the cluster's version of Flux, which decides several defaults.
+	Version Version
 }
 
 func (r HelmRelease) spec(path ...string) any { return values.At(r.Resource.Object["spec"], path...) }
 
-// Role is Helm's.
-func (HelmRelease) Role(o deploy.Object) deploy.Role { return helm.Release{}.Role(o) }
+// Role tells templates, hooks and the crds folder apart, as Helm does.
+func (HelmRelease) Role(obj deploy.Object) deploy.Role { return helm.Release{}.Role(obj) }
 
-// Destination has the Namespace that spec.install.createNamespace asks for.
+// Destination returns the release's cluster, together with the Namespace that spec.install.createNamespace creates.
 func (r HelmRelease) Destination() deploy.Destination {
-	d := deploy.Destination{APIServer: apiServerOf(r.Resource)}
-	if name, _ := r.spec("targetNamespace").(string); name != "" && r.spec("install", "createNamespace") == true {
-		d.Created = deploy.NewNamespace(map[string]any{"name": name, "labels": map[string]any{"name": name}})
+	destination := deploy.Destination{APIServer: apiServerOf(r.Resource)}
+
+	namespace, _ := r.spec("targetNamespace").(string)
+	if namespace != "" && r.spec("install", "createNamespace") == true {
+		labels := map[string]any{"name": namespace} // Helm adds this label.
+		destination.Created = deploy.NewNamespace(map[string]any{"name": namespace, "labels": labels})
 	}
-	return d
+	return destination
 }
 
-// Marks returns Helm's, and the labels that name the HelmRelease. A post-renderer sets those, so a
-// hook may not get them.
-func (r HelmRelease) Marks(o deploy.Object) deploy.Marks {
-	marks := helm.Release{}.Marks(o)
-	if r.Role(o) == deploy.Hook && r.PostRendersHooks() == No {
+// Marks returns Helm's labels and annotations, and the labels that name the HelmRelease. Flux adds its labels with a
+// post-renderer, so a hook gets them only if hooks are post-rendered.
+func (r HelmRelease) Marks(obj deploy.Object) deploy.Marks {
+	marks := helm.Release{}.Marks(obj)
+	if r.Role(obj) == deploy.Hook && r.PostRendersHooks() == No {
 		return marks
 	}
 	labels := ownerLabels(GroupHelm, r.Resource)
@@ -42,7 +52,7 @@ func (r HelmRelease) Marks(o deploy.Object) deploy.Marks {
 	return deploy.Marks{Labels: labels, Annotations: marks.Annotations}
 }
 
-// Stages returns Helm's install with the options of spec.install.
+// Stages returns the order of a Helm installation with the options in spec.install.
 func (r HelmRelease) Stages(objects []deploy.Object) deploy.Order {
 	return helm.Release{
 		NoHooks:       r.spec("install", "disableHooks") == true,
@@ -51,18 +61,18 @@ func (r HelmRelease) Stages(objects []deploy.Object) deploy.Order {
 	}.Stages(objects)
 }
 
-// PostRendersHooks answers whether post-renderers get the hooks of the release.
+// PostRendersHooks returns whether the post-renderers also process the hooks of the release.
 func (r HelmRelease) PostRendersHooks() Answer {
 	switch r.spec("postRenderStrategy") {
 	case nil, "":
-		return r.Version.helm4Default(9)
+		return r.Version.helm4Default(postRenderHooksSince)
 	case "nohooks":
 		return No
 	}
 	return Yes
 }
 
-// InstallsServerSide answers whether Flux installs the release with server-side apply.
+// InstallsServerSide returns whether Flux installs the release with server-side apply.
 func (r HelmRelease) InstallsServerSide() Answer {
 	switch r.spec("install", "serverSideApply") {
 	case true:
@@ -70,10 +80,11 @@ func (r HelmRelease) InstallsServerSide() Answer {
 	case false:
 		return No
 	}
-	return r.Version.helm4Default(8)
+	return r.Version.helm4Default(serverSideApplySince)
 }
 
-// UpgradesServerSide answers whether Flux upgrades the release with server-side apply, if this version installed it.
+// UpgradesServerSide returns whether Flux upgrades the release with server-side apply. By default an upgrade keeps
+// the method of the installation, which is assumed to have run with the same version of Flux.
 func (r HelmRelease) UpgradesServerSide() Answer {
 	switch r.spec("upgrade", "serverSideApply") {
 	case "enabled":

@@ -1,4 +1,4 @@
-// Package flux has the rules by which Flux and the Flux operator apply objects.
+// Package flux has the rules by which Flux and Flux Operator apply, order and delete objects.
 package flux
 
 import (
@@ -24,7 +24,7 @@ const (
 	KindResourceSet   deploy.Kind = "ResourceSet." + GroupOperator
 )
 
-// IsGroup reports whether an API group is one of Flux itself, without its operator.
+// IsGroup reports whether an API group belongs to Flux itself. The group of Flux Operator does not.
 func IsGroup(group string) bool { return strings.HasSuffix(group, "."+Domain) }
 
 // IsOwner reports whether resources of a kind apply objects.
@@ -32,8 +32,8 @@ func IsOwner(kind deploy.Kind) bool {
 	return kind == KindKustomization || kind == KindHelmRelease || kind == KindResourceSet
 }
 
-// IsOperatorKind reports whether a value names a kind of the Flux operator, which adds its kinds to
-// the enums of Flux's CRDs.
+// IsOperatorKind reports whether a value names a kind of Flux Operator. The operator adds these kinds to the enums in
+// Flux's CRDs.
 func IsOperatorKind(name any) bool {
 	return name == "FluxInstance" || name == "ResourceSet" || name == "ResourceSetInputProvider"
 }

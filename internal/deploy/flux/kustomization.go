@@ -10,18 +10,19 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Kustomization is the deploy.Tool of a Kustomization.
+// Kustomization predicts how kustomize-controller applies the objects of one Kustomization. It implements deploy.Tool.
 type Kustomization struct{ Resource *unstructured.Unstructured }
 
-// Role is regular unless the object opts out. Flux has no hooks outside a HelmRelease.
-func (Kustomization) Role(o deploy.Object) deploy.Role {
-	if HasLabelOrAnnotation(o.Unstructured, KeySSA, "ignore") {
+// Role returns Ignored for an object with "ssa: ignore", and otherwise Regular. A Kustomization has no hooks.
+func (Kustomization) Role(obj deploy.Object) deploy.Role {
+	if HasLabelOrAnnotation(obj.Unstructured, KeySSA, "ignore") {
 		return deploy.Ignored
 	}
 	return deploy.Regular
 }
 
-// Destination has no default namespace: spec.targetNamespace is part of the build.
+// Destination returns the Kustomization's cluster. There is no default namespace, because spec.targetNamespace is
+// already applied by the build.
 func (k Kustomization) Destination() deploy.Destination {
 	return deploy.Destination{APIServer: apiServerOf(k.Resource)}
 }
@@ -31,37 +32,45 @@ func (k Kustomization) Marks(deploy.Object) deploy.Marks {
 	return deploy.Marks{Labels: ownerLabels(GroupKustomize, k.Resource)}
 }
 
-// Stages returns definitions, classes and the rest. Each stage is tried as a whole before any of it is applied.
+// Stages returns the three stages of kustomize-controller: definitions, classes such as a StorageClass, and the rest.
 func (k Kustomization) Stages(objects []deploy.Object) deploy.Order {
-	stages := []deploy.Stage{
-		{Name: "with the CRDs and Namespaces"},
-		{Name: "with the classes"},
-		{Name: "with the other objects"},
-	}
-	definitions := &stages[0]
-	classes := &stages[1]
-	rest := &stages[2]
-	for _, o := range objects {
+	var definitions, classes, others []deploy.Object
+	for _, obj := range objects {
 		switch {
-		case deploy.IsNamespaceOrCRD(o.Unstructured),
-			deploy.KindOf(o.Unstructured) == "ClusterRole.rbac.authorization.k8s.io":
-			definitions.Objects = append(definitions.Objects, o)
-		case strings.HasSuffix(o.GetKind(), "Class"):
-			classes.Objects = append(classes.Objects, o)
+		case isDefinition(obj.Unstructured):
+			definitions = append(definitions, obj)
+		case strings.HasSuffix(obj.GetKind(), "Class"):
+			classes = append(classes, obj)
 		default:
-			rest.Objects = append(rest.Objects, o)
+			others = append(others, obj)
 		}
 	}
 
-	for i := range stages {
-		stages[i].Atomic, stages[i].Resolved = true, stages[i].Objects
+	lastStage := atomicStage("with the other objects", others)
+	if k.spec("wait") == true {
+		// A health expression may accept anything, so only the built-in checks are known to wait.
+		lastStage.Awaits = func(obj *unstructured.Unstructured) bool {
+			return !HasHealthExpression(k.Resource, obj.GetKind())
+		}
 	}
 
-	if values.At(k.Resource.Object, "spec", "wait") == true {
-		rest.Awaits = func(u *unstructured.Unstructured) bool { return !HasHealthExpression(k.Resource, u.GetKind()) }
+	return deploy.Order{
+		Stages: []deploy.Stage{
+			atomicStage("with the CRDs and Namespaces", definitions),
+			atomicStage("with the classes", classes),
+			lastStage,
+		},
+		Remedy: "move the needed object to a Kustomization that comes earlier",
 	}
+}
 
-	return deploy.Order{Stages: stages, Remedy: "move the needed object to a Kustomization that comes earlier"}
+func isDefinition(obj *unstructured.Unstructured) bool {
+	return deploy.IsNamespaceOrCRD(obj) || deploy.KindOf(obj) == "ClusterRole.rbac.authorization.k8s.io"
+}
+
+// atomicStage returns a stage whose objects all pass a dry run before any of them is applied.
+func atomicStage(name string, objects []deploy.Object) deploy.Stage {
+	return deploy.Stage{Name: name, Objects: objects, Resolved: objects, Atomic: true}
 }
 
 // HasHealthExpression reports whether spec.healthCheckExprs of a resource replaces the health check of a kind.
@@ -70,18 +79,18 @@ func HasHealthExpression(resource *unstructured.Unstructured, kind string) bool 
 	return slices.ContainsFunc(expressions, func(expression map[string]any) bool { return expression["kind"] == kind })
 }
 
-// ResourceSet is the deploy.Tool of a ResourceSet. The Flux operator applies with the same library as a Kustomization.
+// ResourceSet predicts how Flux Operator applies the objects of one ResourceSet. It implements deploy.Tool.
 type ResourceSet struct{ Resource *unstructured.Unstructured }
 
-// Role is regular unless the object opts out.
-func (ResourceSet) Role(o deploy.Object) deploy.Role {
-	if deploy.Annotation(o.Unstructured, keyOperatorReconcile) == "disabled" {
+// Role returns Ignored for an object with "reconcile: disabled", and otherwise Regular.
+func (ResourceSet) Role(obj deploy.Object) deploy.Role {
+	if deploy.Annotation(obj.Unstructured, keyOperatorReconcile) == "disabled" {
 		return deploy.Ignored
 	}
 	return deploy.Regular
 }
 
-// Destination is the cluster that has the ResourceSet.
+// Destination returns the ResourceSet's own cluster.
 func (ResourceSet) Destination() deploy.Destination { return deploy.Destination{} }
 
 // Marks returns the labels that name the ResourceSet.
@@ -89,7 +98,7 @@ func (s ResourceSet) Marks(deploy.Object) deploy.Marks {
 	return deploy.Marks{Labels: ownerLabels("resourceset."+GroupOperator, s.Resource)}
 }
 
-// Stages returns those of a Kustomization.
+// Stages returns the stages of a Kustomization, because Flux Operator applies objects with the same library.
 func (s ResourceSet) Stages(objects []deploy.Object) deploy.Order {
 	return Kustomization(s).Stages(objects)
 }

@@ -1,23 +1,27 @@
 package flux
 
 import (
-	"cmp"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// lifetime says which minor versions of Flux 2 serve a version of an API, as the CRDs of its releases show.
-type lifetime struct {
-	// group is the part before the Domain. Without kinds the row is for all of the group.
-	group, version string
-	kinds          []string
-	added, removed int
+// servedVersion records which releases of Flux serve one API version, according to their CRDs.
+type servedVersion struct {
+	// group is the API group without the suffix toolkit.fluxcd.io.
+	group   string
+	version string
+	// kinds is nil if the row holds for the whole group.
+	kinds []string
+	// added is the N of the first Flux 2.N that serves the version.
+	added int
+	// removed is the N of the first Flux 2.N that no longer serves the version, or 0.
+	removed int
 }
 
-// lifetimes has the newest version of each kind first.
-func lifetimes() []lifetime {
-	return []lifetime{
+// servedVersions lists the API versions of each kind from the newest to the oldest. LifetimeOf relies on that order.
+func servedVersions() []servedVersion {
+	return []servedVersion{
 		{group: "kustomize", version: "v1"},
 		{group: "kustomize", version: "v1beta2", removed: 8},
 		{group: "kustomize", version: "v1beta1", removed: 7},
@@ -41,23 +45,30 @@ func lifetimes() []lifetime {
 	}
 }
 
-// Lifetime says from which minor version of Flux 2 an API is served, and until which.
+// Lifetime is the range of releases of Flux that serve an API version. For example, HelmRelease v2beta2 was added in
+// Flux 2.2 and removed in Flux 2.8.
 type Lifetime struct {
-	// Removed is 0 for an API that is still served.
-	Added, Removed int
+	// Added is the minor version of Flux that added the API version.
+	Added int
+	// Removed is the minor version of Flux that removed it, or 0 if it is still served.
+	Removed int
 	// Newest is the newest apiVersion of the kind.
 	Newest string
 }
 
-// LifetimeOf reports false for a kind or a version that is not known.
+// LifetimeOf returns the lifetime of one API version of a Flux kind, and false if the table does not have it.
 func LifetimeOf(gvk schema.GroupVersionKind) (Lifetime, bool) {
 	newest := ""
-	for _, row := range lifetimes() {
-		hasKind := row.kinds == nil || slices.Contains(row.kinds, gvk.Kind)
-		if row.group+"."+Domain != gvk.Group || !hasKind {
+	for _, row := range servedVersions() {
+		coversGroup := row.group+"."+Domain == gvk.Group
+		coversKind := row.kinds == nil || slices.Contains(row.kinds, gvk.Kind)
+		if !coversGroup || !coversKind {
 			continue
 		}
-		newest = cmp.Or(newest, gvk.Group+"/"+row.version)
+
+		if newest == "" {
+			newest = gvk.Group + "/" + row.version
+		}
 		if row.version == gvk.Version {
 			return Lifetime{Added: row.added, Removed: row.removed, Newest: newest}, true
 		}

@@ -25,37 +25,40 @@ const (
 	LabelHelmReleaseNamespace   = GroupHelm + "/namespace"
 )
 
-// HasLabelOrAnnotation reports whether a label or an annotation of an object has a value. Flux reads both, in any case.
-func HasLabelOrAnnotation(u *unstructured.Unstructured, key, value string) bool {
-	return strings.EqualFold(deploy.Annotation(u, key), value) ||
-		strings.EqualFold(values.StringAt(u.Object, "metadata", "labels", key), value)
+// HasLabelOrAnnotation reports whether an object sets a key to a value. Flux accepts its options both as labels and
+// as annotations, and ignores the case of the value.
+func HasLabelOrAnnotation(obj *unstructured.Unstructured, key, value string) bool {
+	return strings.EqualFold(deploy.Annotation(obj, key), value) || strings.EqualFold(labelOf(obj, key), value)
 }
 
-// Substitutes reports whether a Kustomization replaces the variables of an object. For this key the
-// case of the value matters.
-func Substitutes(u *unstructured.Unstructured) bool {
-	return deploy.Annotation(u, KeySubstitute) != "disabled" &&
-		values.StringAt(u.Object, "metadata", "labels", KeySubstitute) != "disabled"
+func labelOf(obj *unstructured.Unstructured, key string) string {
+	return values.StringAt(obj.Object, "metadata", "labels", key)
 }
 
-// AllowsDecryption reports whether a Kustomization that has a key decrypts an object.
-func AllowsDecryption(u *unstructured.Unstructured) bool {
-	return !strings.EqualFold(deploy.Annotation(u, KeyDecrypt), "disabled")
+// Substitutes reports whether a Kustomization replaces the variables in an object. Unlike the other options, the
+// value "disabled" must be in lower case here.
+func Substitutes(obj *unstructured.Unstructured) bool {
+	return deploy.Annotation(obj, KeySubstitute) != "disabled" && labelOf(obj, KeySubstitute) != "disabled"
+}
+
+// AllowsDecryption reports whether an object lets its Kustomization decrypt it with SOPS.
+func AllowsDecryption(obj *unstructured.Unstructured) bool {
+	return !strings.EqualFold(deploy.Annotation(obj, KeyDecrypt), "disabled")
 }
 
 // HasMergePolicy reports whether a manifest is meant to add to an object of another owner.
-func HasMergePolicy(u *unstructured.Unstructured) bool {
-	return HasLabelOrAnnotation(u, KeySSA, "merge")
+func HasMergePolicy(obj *unstructured.Unstructured) bool {
+	return HasLabelOrAnnotation(obj, KeySSA, "merge")
 }
 
 // IsCreateOnly reports whether a Kustomization leaves an object alone once it exists.
-func IsCreateOnly(u *unstructured.Unstructured) bool {
-	return HasLabelOrAnnotation(u, KeySSA, "IfNotPresent")
+func IsCreateOnly(obj *unstructured.Unstructured) bool {
+	return HasLabelOrAnnotation(obj, KeySSA, "IfNotPresent")
 }
 
-// IsWatched reports whether a change of a ConfigMap or Secret reconciles the resources that refer to it at once.
-func IsWatched(u *unstructured.Unstructured) bool {
-	return u.GetLabels()["reconcile.fluxcd.io/watch"] == "Enabled"
+// IsWatched reports whether Flux watches a ConfigMap or Secret, so that a change reconciles its users at once.
+func IsWatched(obj *unstructured.Unstructured) bool {
+	return obj.GetLabels()["reconcile.fluxcd.io/watch"] == "Enabled"
 }
 
 func ownerLabels(prefix string, owner *unstructured.Unstructured) map[string]string {
@@ -65,20 +68,16 @@ func ownerLabels(prefix string, owner *unstructured.Unstructured) map[string]str
 	}
 }
 
-// apiServerOf names the other API server that a resource applies to by its kubeconfig. The name
-// holds only within its cluster.
+// apiServerOf names the remote cluster in a resource's spec.kubeConfig, or returns "" if there is none.
+// The name is the reference to the kubeconfig, so it is unique only within the resource's own cluster.
 func apiServerOf(owner *unstructured.Unstructured) string {
-	config := values.At(owner.Object, "spec", "kubeConfig")
-	if config == nil {
+	kubeConfig := values.At(owner.Object, "spec", "kubeConfig")
+	if kubeConfig == nil {
 		return ""
 	}
-	return owner.GetNamespace() + "/" + values.StringAt(
-		config,
-		"secretRef",
-		"name",
-	) + values.StringAt(
-		config,
-		"configMapRef",
-		"name",
-	)
+
+	// A valid resource sets only one of the two.
+	secretName := values.StringAt(kubeConfig, "secretRef", "name")
+	configMapName := values.StringAt(kubeConfig, "configMapRef", "name")
+	return owner.GetNamespace() + "/" + secretName + configMapName
 }

@@ -6,24 +6,32 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// PatchTarget is the target of a post-renderer's patch. Kustomize skips the patch if it selects nothing.
+// PatchTarget selects the objects that a post-renderer patches. Kustomize silently skips a patch that selects nothing.
 type PatchTarget struct {
-	// Kind and Name are regular expressions, and may be empty.
-	Kind, Name string
-	// Field is where the name is written.
+	// Kind is a regular expression. If it is empty, any kind matches.
+	Kind string
+	// Name is a regular expression.
+	Name string
+	// Field is the path of the name in the HelmRelease.
 	Field string
 }
 
-// PatchTargets returns the targets of the release's patches that have a name.
+// PatchTargets returns the targets in spec.postRenderers that select objects by name.
 func (r HelmRelease) PatchTargets() []PatchTarget {
-	var out []PatchTarget
+	var targets []PatchTarget
 	for i, renderer := range values.MapsAt(r.Resource.Object, "spec", "postRenderers") {
 		for j, patch := range values.MapsAt(renderer, "kustomize", "patches") {
-			if name := values.StringAt(patch, "target", "name"); name != "" {
-				field := fmt.Sprintf("spec.postRenderers[%d].kustomize.patches[%d].target.name", i, j)
-				out = append(out, PatchTarget{Kind: values.StringAt(patch, "target", "kind"), Name: name, Field: field})
+			name := values.StringAt(patch, "target", "name")
+			if name == "" {
+				continue
 			}
+
+			targets = append(targets, PatchTarget{
+				Kind:  values.StringAt(patch, "target", "kind"),
+				Name:  name,
+				Field: fmt.Sprintf("spec.postRenderers[%d].kustomize.patches[%d].target.name", i, j),
+			})
 		}
 	}
-	return out
+	return targets
 }

@@ -19,17 +19,26 @@ func TargetNamespace(resource *unstructured.Unstructured) string {
 // CreatesOwnNamespace reports whether a HelmRelease asks Helm to create the namespace that the
 // HelmRelease itself is in.
 func CreatesOwnNamespace(resource *unstructured.Unstructured) bool {
+	if deploy.KindOf(resource) != KindHelmRelease {
+		return false
+	}
+
 	spec := resource.Object["spec"]
-	return deploy.KindOf(resource) == KindHelmRelease && values.At(spec, "install", "createNamespace") == true &&
-		values.At(spec, "targetNamespace") == nil
+	return values.At(spec, "install", "createNamespace") == true && values.At(spec, "targetNamespace") == nil
 }
 
-// SourceField returns the path of the reference to the source of a resource of Flux, or nil.
+// SourceField returns the field in which a Flux resource refers to its source, or nil if it has none.
 func SourceField(resource *unstructured.Unstructured) values.Path {
 	if !IsGroup(resource.GroupVersionKind().Group) {
 		return nil
 	}
-	for _, field := range []values.Path{{"spec", "sourceRef"}, {"spec", "chartRef"}, {"spec", "chart", "spec", "sourceRef"}} {
+
+	candidates := []values.Path{
+		{"spec", "sourceRef"},
+		{"spec", "chartRef"},
+		{"spec", "chart", "spec", "sourceRef"},
+	}
+	for _, field := range candidates {
 		if values.At(resource.Object, field...) != nil {
 			return field
 		}

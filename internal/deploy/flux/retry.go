@@ -2,19 +2,20 @@ package flux
 
 import "github.com/portcullis-operator/portcullis/internal/deploy"
 
-// RetryCommand returns the command that makes a failed resource apply its objects again at once, or
-// nothing for another kind. A HelmRelease stalls after a failed upgrade, so only a forced one
-// creates an object that was deleted.
+// RetryCommand returns the command that makes a failed Kustomization or HelmRelease apply its objects again.
+// It returns "" for any other kind.
 func RetryCommand(kind deploy.Kind, namespace, name string) string {
-	name = deploy.ShellQuote(name)
+	arguments := deploy.ShellQuote(name)
 	if namespace != "" {
-		name += " -n " + deploy.ShellQuote(namespace)
+		arguments += " -n " + deploy.ShellQuote(namespace)
 	}
+
 	if kind == KindKustomization {
-		return "flux reconcile kustomization " + name
+		return "flux reconcile kustomization " + arguments
 	}
 	if kind == KindHelmRelease {
-		return "flux reconcile helmrelease " + name + " --force"
+		// A HelmRelease stalls after a failed upgrade. Without --force, it would not recreate a deleted object.
+		return "flux reconcile helmrelease " + arguments + " --force"
 	}
 	return ""
 }

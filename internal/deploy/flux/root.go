@@ -9,22 +9,22 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// The kinds of the Flux operator that decide what is built.
+// The kinds with which Flux Operator installs Flux, and feeds a ResourceSet.
 const (
 	KindInstance      deploy.Kind = "FluxInstance." + GroupOperator
 	KindInputProvider deploy.Kind = "ResourceSetInputProvider." + GroupOperator
 )
 
-// UninstallsFlux reports whether the operator removes Flux's controllers and CRDs when an object is deleted.
-func UninstallsFlux(u *unstructured.Unstructured) bool {
-	return deploy.KindOf(u) == KindInstance && deploy.Annotation(u, keyOperatorReconcile) != "disabled"
+// UninstallsFlux reports whether deleting an object makes Flux Operator remove Flux's controllers and CRDs.
+func UninstallsFlux(obj *unstructured.Unstructured) bool {
+	return deploy.KindOf(obj) == KindInstance && deploy.Annotation(obj, keyOperatorReconcile) != "disabled"
 }
 
-// DefaultRoot is the name and the namespace of the source and the Kustomization that Flux installs itself with.
+// DefaultRoot is the default name and namespace of a cluster's first Kustomization, and of its source.
 const DefaultRoot = "flux-system"
 
-// NewRootKustomization returns the first Kustomization of a cluster, as flux bootstrap and the operator write it.
-// It has the name of its source.
+// NewRootKustomization returns a cluster's first Kustomization, as "flux bootstrap" and Flux Operator create it.
+// The Kustomization and its source have the same name.
 func NewRootKustomization(sourceKind, namespace, name, dir string) map[string]any {
 	return map[string]any{
 		"apiVersion": GroupKustomize + "/v1",
@@ -39,29 +39,33 @@ func NewRootKustomization(sourceKind, namespace, name, dir string) map[string]an
 	}
 }
 
-// SyncObjects returns the source and the root that the operator makes of spec.sync of a FluxInstance.
+// SyncObjects returns the source and the Kustomization that Flux Operator creates for a FluxInstance's spec.sync.
 func SyncObjects(instance map[string]any) []map[string]any {
-	setting := func(name string) string { return values.StringAt(instance, "spec", "sync", name) }
+	sync := values.At(instance, "spec", "sync")
 	namespace := cmp.Or(values.StringAt(instance, "metadata", "namespace"), DefaultRoot)
-	kind := cmp.Or(setting("kind"), "GitRepository")
-	name := cmp.Or(setting("name"), namespace)
-	source := map[string]any{"interval": "1m"}
+	name := cmp.Or(values.StringAt(sync, "name"), namespace)
+	sourceKind := cmp.Or(values.StringAt(sync, "kind"), "GitRepository")
+
+	source := map[string]any{
+		"apiVersion": GroupSource + "/v1",
+		"kind":       sourceKind,
+		"metadata":   map[string]any{"name": name, "namespace": namespace},
+		"spec":       sourceSpec(sourceKind, values.StringAt(sync, "url"), values.StringAt(sync, "ref")),
+	}
+	root := NewRootKustomization(sourceKind, namespace, name, values.StringAt(sync, "path"))
+	return []map[string]any{source, root}
+}
+
+// sourceSpec puts the url and the ref of spec.sync into the fields that the kind of source has for them.
+func sourceSpec(kind, url, ref string) map[string]any {
+	const interval = "1m"
+
 	switch kind {
 	case "Bucket":
-		source["endpoint"], source["bucketName"] = setting("url"), setting("ref")
+		return map[string]any{"interval": interval, "endpoint": url, "bucketName": ref}
 	case "OCIRepository":
-		source["url"], source["ref"] = setting("url"), map[string]any{"tag": setting("ref")}
+		return map[string]any{"interval": interval, "url": url, "ref": map[string]any{"tag": ref}}
 	default:
-		source["url"], source["ref"] = setting("url"), map[string]any{"name": setting("ref")}
-	}
-
-	return []map[string]any{
-		{
-			"apiVersion": GroupSource + "/v1",
-			"kind":       kind,
-			"metadata":   map[string]any{"name": name, "namespace": namespace},
-			"spec":       source,
-		},
-		NewRootKustomization(kind, namespace, name, setting("path")),
+		return map[string]any{"interval": interval, "url": url, "ref": map[string]any{"name": ref}}
 	}
 }

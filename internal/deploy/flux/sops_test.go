@@ -52,7 +52,7 @@ func TestEditsAgreeWithSOPS(t *testing.T) {
 			return slices.ContainsFunc(Ciphertexts(edit.Before), func(old Value) bool { return old.Text == value.Text && !slices.Equal(old.Keys, value.Keys) })
 		})
 		// Outside the encrypted part SOPS passes a ciphertext on as it is, which is of no use either.
-		passedOn := slices.ContainsFunc(Ciphertexts(edit.After), func(value Value) bool { return !encryptsUnder(edit.After["sops"].(map[string]any))(value.Keys) })
+		passedOn := slices.ContainsFunc(Ciphertexts(edit.After), func(value Value) bool { return !encryptionRule(edit.After["sops"].(map[string]any))(value.Keys) })
 		if refused := FirstUndecryptablePath(edit.After) != nil || (moved && !passedOn); refused == edit.Decrypts {
 			t.Errorf("seed %d: refused is %v for %s", seed, refused, line)
 		}

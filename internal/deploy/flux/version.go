@@ -6,55 +6,75 @@ import (
 	"github.com/Masterminds/semver/v3"
 )
 
-// NewestMinor is the minor version of the latest Flux 2 whose behaviour is known here.
+// NewestMinor is the N of the latest Flux 2.N whose behaviour this package knows.
 const NewestMinor = 9
 
-// Version is what is known about the Flux of a cluster. The zero value knows nothing.
+const (
+	majorVersion = 2
+	// strictVariablesSince is the minor version that turned on the gate StrictPostBuildSubstitutions by default.
+	strictVariablesSince = 9
+)
+
+// Version describes the Flux of a cluster, as far as the repository shows it. The zero value means any Flux 2.
 type Version struct {
-	// Minor is the N of 2.N. Unless Exact is set, the cluster may run any later release.
+	// Minor is the N of Flux 2.N.
 	Minor int
+	// Exact is false if Minor is only a lower bound.
 	Exact bool
-	// LikelyBefore is a minor version that the cluster has probably not reached, to judge by the
-	// other clusters. It is 0 for none.
+	// LikelyBefore is a minor version that the cluster has probably not reached, judging by the repository's other
+	// clusters. It is 0 if there is no such hint.
 	LikelyBefore int
-	// Gates are the feature gates that the arguments of the controllers set.
+	// Gates are the feature gates that the controllers' arguments set.
 	Gates map[string]bool
-	// OwnNamespaceOnly has the kinds whose controller refuses a source in another namespace.
+	// OwnNamespaceOnly contains the kinds whose controller refuses a source in another namespace.
 	OwnNamespaceOnly map[string]bool
 }
 
-// ParseVersion reads a version such as 2.9 or v2.9.1, or a range. Of a range with an upper bound,
-// the highest version counts.
+// ParseVersion reads a version, such as 2.9 or v2.9.1, or a range, such as 2.x. It returns false unless that is Flux 2.
 func ParseVersion(text string) (Version, bool) {
-	if v, err := semver.NewVersion(text); err == nil && text != "2" && text != "v2" {
-		if v.Major() != 2 {
-			return Version{}, false
-		}
-		return Version{Minor: int(min(v.Minor(), 1000)), Exact: true}, true //nolint:gosec // it is at most 1000
+	const maxMinor = 1000
+
+	version, err := semver.NewVersion(text)
+	isMajorOnly := text == "2" || text == "v2"
+	if err != nil || isMajorOnly {
+		return parseRange(text)
+	}
+	if version.Major() != majorVersion {
+		return Version{}, false
 	}
 
-	allowed, err := semver.NewConstraint(text)
+	minor := int(min(version.Minor(), maxMinor)) //nolint:gosec // maxMinor fits into an int
+	return Version{Minor: minor, Exact: true}, true
+}
+
+// parseRange assumes that the highest allowed version is installed. If the range reaches beyond the known releases,
+// only its lower bound is certain.
+func parseRange(text string) (Version, bool) {
+	constraint, err := semver.NewConstraint(text)
 	if err != nil {
 		return Version{}, false
 	}
 
-	var minors []int
-	for minor := range 100 {
-		first := semver.New(2, uint64(minor), 0, "", "")
-		last := semver.New(2, uint64(minor), 99, "", "")
-		if allowed.Check(first) || allowed.Check(last) {
-			minors = append(minors, minor)
+	// The library does not reveal the bounds of a range, so each minor version is tried.
+	const highestTried = 99
+	var allowed []int
+	for minor := range highestTried + 1 {
+		firstPatch := semver.New(majorVersion, uint64(minor), 0, "", "")
+		lastPatch := semver.New(majorVersion, uint64(minor), highestTried, "", "")
+		if constraint.Check(firstPatch) || constraint.Check(lastPatch) {
+			allowed = append(allowed, minor)
 		}
 	}
-
-	if len(minors) == 0 {
+	if len(allowed) == 0 {
 		return Version{}, false
 	}
-	if highest := minors[len(minors)-1]; highest <= NewestMinor || len(minors) == 1 {
+
+	lowest := allowed[0]
+	highest := allowed[len(allowed)-1]
+	if highest <= NewestMinor || highest == lowest {
 		return Version{Minor: highest, Exact: true}, true
 	}
-
-	return Version{Minor: minors[0]}, true
+	return Version{Minor: lowest}, true
 }
 
 // AtLeast reports whether the cluster certainly runs Flux 2.minor or a later release.
@@ -74,7 +94,7 @@ func (v Version) String() string {
 // VersionRemedy says how to turn a warning that depends on the version into a certain result.
 const VersionRemedy = "set fluxVersion in .portcullis.yaml"
 
-// Answer says whether the Flux of a cluster does something.
+// Answer says whether the Flux of a cluster has some behaviour.
 type Answer int
 
 // The answers. Unknown means that it depends on a version that is not known.
@@ -84,7 +104,7 @@ const (
 	No
 )
 
-// Since answers for what Flux does from 2.minor on.
+// Since returns whether the cluster has a behaviour that came with Flux 2.minor.
 func (v Version) Since(minor int) Answer {
 	switch {
 	case v.AtLeast(minor):
@@ -95,19 +115,21 @@ func (v Version) Since(minor int) Answer {
 	return Unknown
 }
 
-// StrictVariables answers whether a variable without a value and a default fails a Kustomization.
-// Otherwise it becomes empty.
+// StrictVariables returns whether an undefined variable without a default fails a Kustomization.
+// Otherwise the variable becomes empty.
 func (v Version) StrictVariables() Answer {
-	switch on, set := v.Gates["StrictPostBuildSubstitutions"]; {
-	case on:
+	enabled, isSet := v.Gates["StrictPostBuildSubstitutions"]
+	switch {
+	case !isSet:
+		return v.Since(strictVariablesSince)
+	case enabled:
 		return Yes
-	case set:
+	default:
 		return No
 	}
-	return v.Since(9)
 }
 
-// helm4Default answers for a default that came with Helm 4 in 2.minor.
+// helm4Default is like Since, for a default of Helm 4. The gate UseHelm3Defaults turns all of those off.
 func (v Version) helm4Default(minor int) Answer {
 	if v.Gates["UseHelm3Defaults"] {
 		return No

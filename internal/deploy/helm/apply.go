@@ -6,7 +6,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 )
 
-// Apply never deletes an object to update it, and installs the crds folder only once.
-func (r Release) Apply(o deploy.Object, _ *unstructured.Unstructured) deploy.Apply {
-	return deploy.Apply{CreateOnly: r.Role(o) == deploy.CRDFolder}
+// Apply returns how Helm updates an object. Helm never recreates an object, and never updates the crds folder.
+func (r Release) Apply(obj deploy.Object, _ *unstructured.Unstructured) deploy.Apply {
+	return deploy.Apply{CreateOnly: r.Role(obj) == deploy.CRDFolder}
 }

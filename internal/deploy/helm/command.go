@@ -7,19 +7,22 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// KindRelease is the kind of the resource that stands for a "helm upgrade" command. No file or
-// cluster has such a resource.
+// KindRelease is a synthetic kind that represents a "helm upgrade" command, so that the checks can treat the command
+// like a HelmRelease. No file or cluster has a resource of this kind.
 const KindRelease deploy.Kind = "Release.helm.sh"
 
 // Flags are the flags of "helm upgrade" that decide how the objects are applied.
 type Flags struct {
-	NoHooks, Wait, WaitForJobs, SkipCRDs, ForceReplace bool
-	// ServerSide is true, false or auto.
+	NoHooks      bool
+	Wait         bool
+	WaitForJobs  bool
+	SkipCRDs     bool
+	ForceReplace bool
+	// ServerSide is "true", "false" or "auto".
 	ServerSide string
 }
 
-// Resource returns the resource of KindRelease for a release. Its fields have the names that a
-// HelmRelease has for the same flags.
+// Resource encodes the flags as a resource of KindRelease, under the field names of Flux's HelmRelease.
 func (f Flags) Resource(namespace, name string) *unstructured.Unstructured {
 	return &unstructured.Unstructured{Object: map[string]any{
 		"apiVersion": "helm.sh/v2",
@@ -42,16 +45,19 @@ func (f Flags) Resource(namespace, name string) *unstructured.Unstructured {
 	}}
 }
 
-// Command is the deploy.Tool of a resource of KindRelease.
+// Command predicts how "helm upgrade" applies objects with the given flags. It implements deploy.Tool.
+// Unless a flag chooses the method, Helm upgrades a release in the way that it was installed.
 type Command struct {
 	Release
-	// Replaces says that each object is sent with a PUT.
+	// Replaces is true with --force-replace, which sends each object with a PUT.
 	Replaces bool
-	// AlwaysServerSide and NeverServerSide are both false if Helm upgrades the release the way it was installed.
-	AlwaysServerSide, NeverServerSide bool
+	// AlwaysServerSide is true with --server-side=true.
+	AlwaysServerSide bool
+	// NeverServerSide is true with --server-side=false or --force-replace.
+	NeverServerSide bool
 }
 
-// CommandOf reads a resource that Flags.Resource has made.
+// CommandOf decodes a resource that Flags.Resource has created.
 func CommandOf(resource *unstructured.Unstructured) Command {
 	upgrade, _ := values.At(resource.Object, "spec", "upgrade").(map[string]any)
 	return Command{
@@ -66,9 +72,9 @@ func CommandOf(resource *unstructured.Unstructured) Command {
 	}
 }
 
-// Apply adds the flags to the rules of a Release.
-func (c Command) Apply(o deploy.Object, live *unstructured.Unstructured) deploy.Apply {
-	apply := c.Release.Apply(o, live)
+// Apply returns how the command updates an object: by Helm's rules, with the method that the flags choose.
+func (c Command) Apply(obj deploy.Object, live *unstructured.Unstructured) deploy.Apply {
+	apply := c.Release.Apply(obj, live)
 	apply.ServerSide = !c.NeverServerSide
 	apply.Replace = c.Replaces
 	return apply

@@ -5,8 +5,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// Delete deletes the templates that are not marked to be kept. Hooks and the crds folder are no part of the release.
-func (r Release) Delete(o deploy.Object, _ deploy.OwnerState) deploy.Delete {
-	deleted := r.Role(o) == deploy.Regular && !object.Kept(o)
+// Delete returns when Helm deletes an object. An upgrade and an uninstall both delete a regular template, unless it has
+// "resource-policy: keep". Hooks and the crds folder are not part of the release, and stay.
+func (r Release) Delete(obj deploy.Object, _ deploy.OwnerState) deploy.Delete {
+	deleted := r.Role(obj) == deploy.Regular && !object.Kept(obj)
 	return deploy.Delete{Prunes: deleted, Cascades: deleted, KeepAnnotation: object.AnnotationResourcePolicy + ": keep"}
 }

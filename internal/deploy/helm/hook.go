@@ -19,23 +19,25 @@ const (
 	AnnotationHookDeletePolicy = "helm.sh/hook-delete-policy"
 )
 
-// IsHook reports whether Helm keeps an object out of the release because of its hook annotation,
-// whatever events that names.
-func IsHook(u *unstructured.Unstructured) bool {
-	annotations, _ := values.At(u.Object, "metadata", "annotations").(map[string]any)
+// IsHook reports whether an object has the hook annotation. Helm then keeps it out of the release, even if the
+// annotation names no valid event.
+func IsHook(obj *unstructured.Unstructured) bool {
+	annotations, _ := values.At(obj.Object, "metadata", "annotations").(map[string]any)
 	_, annotated := annotations[AnnotationHook]
 	return annotated
 }
 
 // HookEvents returns the events that a hook names, in lower case.
-func HookEvents(u *unstructured.Unstructured) deploy.List {
-	return deploy.ParseList(strings.ToLower(deploy.Annotation(u, AnnotationHook)))
+func HookEvents(obj *unstructured.Unstructured) deploy.List {
+	return deploy.ParseList(strings.ToLower(deploy.Annotation(obj, AnnotationHook)))
 }
 
-// Weight returns the weight of a hook. A chart may write it without quotes, and one that is no
-// whole number counts as 0.
-func Weight(u *unstructured.Unstructured) int {
-	weight, err := strconv.Atoi(fmt.Sprint(values.At(u.Object, "metadata", "annotations", AnnotationHookWeight)))
+// Weight returns the weight that orders a hook. A weight that is missing or not an integer counts as 0.
+func Weight(obj *unstructured.Unstructured) int {
+	// A chart may write the weight without quotes, so it need not be a string.
+	annotation := values.At(obj.Object, "metadata", "annotations", AnnotationHookWeight)
+
+	weight, err := strconv.Atoi(fmt.Sprint(annotation))
 	if err != nil {
 		return 0
 	}
@@ -43,30 +45,34 @@ func Weight(u *unstructured.Unstructured) int {
 }
 
 // DeletePolicies returns the delete policies of a hook in lower case, or Helm's default.
-func DeletePolicies(u *unstructured.Unstructured) deploy.List {
-	if policies := deploy.ParseList(strings.ToLower(deploy.Annotation(u, AnnotationHookDeletePolicy))); len(policies) > 0 {
-		return policies
+func DeletePolicies(obj *unstructured.Unstructured) deploy.List {
+	annotation := deploy.Annotation(obj, AnnotationHookDeletePolicy)
+	policies := deploy.ParseList(strings.ToLower(annotation))
+	if len(policies) == 0 {
+		return deploy.List{"before-hook-creation"}
 	}
-	return deploy.List{"before-hook-creation"}
+	return policies
 }
 
-// HookOf reads an object as Helm does, which never deletes a CRD that is a hook. Skipped are the
-// events whose hooks are disabled.
-func HookOf(u *unstructured.Unstructured, skipped []string) deploy.HookRun {
-	events := HookEvents(u)
+// HookOf returns when Helm runs and deletes a hook. skipped lists the events whose hooks are disabled.
+func HookOf(obj *unstructured.Unstructured, skipped []string) deploy.HookRun {
+	events := HookEvents(obj)
 	if len(events) == 0 {
 		return deploy.HookRun{}
 	}
 
 	events = slices.DeleteFunc(events, func(event string) bool { return slices.Contains(skipped, event) })
-	h := deploy.HookRun{
+	hook := deploy.HookRun{
 		Annotation: AnnotationHook,
 		OnInstall:  events.Has("pre-install", "post-install"),
 		OnUpdate:   events.Has("pre-upgrade", "post-upgrade"),
 	}
-	if policies := DeletePolicies(u); deploy.KindOf(u) != deploy.KindCRD {
-		h.DeletedBefore, h.DeletedAfter = policies.Has("before-hook-creation"), policies.Has("hook-succeeded")
+	if deploy.KindOf(obj) == deploy.KindCRD {
+		return hook // Helm ignores the delete policy of a CRD.
 	}
 
-	return h
+	policies := DeletePolicies(obj)
+	hook.DeletedBefore = policies.Has("before-hook-creation")
+	hook.DeletedAfter = policies.Has("hook-succeeded")
+	return hook
 }

@@ -16,75 +16,89 @@ const (
 	AnnotationReleaseNamespace = "meta.helm.sh/release-namespace"
 )
 
-// Release is the deploy.Tool of a release that Helm installs. The zero value runs the hooks and waits for every object.
+// Release predicts how Helm installs and upgrades a release. It implements deploy.Tool.
+// The zero value runs the hooks, and waits for workloads and Jobs.
 type Release struct {
-	NoHooks, NoWait, NoWaitForJobs bool
+	NoHooks       bool
+	NoWait        bool
+	NoWaitForJobs bool
 }
 
-// Role tells hooks and the crds folder from templates.
-func (Release) Role(o deploy.Object) deploy.Role {
+// Role returns whether an object is a regular template, a hook, or part of the crds folder.
+func (Release) Role(obj deploy.Object) deploy.Role {
 	switch {
-	case o.InCRDFolder:
+	case obj.InCRDFolder:
 		return deploy.CRDFolder
-	case IsHook(o.Unstructured):
+	case IsHook(obj.Unstructured):
 		return deploy.Hook
 	}
 	return deploy.Regular
 }
 
-// Destination is the cluster of the caller.
+// Destination returns the local cluster.
 func (Release) Destination() deploy.Destination { return deploy.Destination{} }
 
-// Marks returns those of a template. Hooks and the crds folder get none.
-func (r Release) Marks(o deploy.Object) deploy.Marks {
-	if r.Role(o) != deploy.Regular {
+// Marks returns the label and annotations that Helm adds to a regular template. Hooks and the crds folder get none.
+func (r Release) Marks(obj deploy.Object) deploy.Marks {
+	if r.Role(obj) != deploy.Regular {
 		return deploy.Marks{}
 	}
 	return deploy.Marks{
 		Labels: map[string]string{"app.kubernetes.io/managed-by": "Helm"},
 		Annotations: map[string]string{
-			AnnotationReleaseName:      o.Release.Name,
-			AnnotationReleaseNamespace: o.Release.Namespace,
+			AnnotationReleaseName:      obj.Release.Name,
+			AnnotationReleaseNamespace: obj.Release.Namespace,
 		},
 	}
 }
 
-// Stages returns an install, whose hooks are given in the order in which they run. Helm resolves
-// the kinds of all templates before it runs a hook or creates anything.
+// Stages returns the order of an installation. The hooks among the objects must be in the order in which they run.
 func (r Release) Stages(objects []deploy.Object) deploy.Order {
-	order := deploy.Order{Remedy: "make the needed object a hook that runs earlier, or apply it outside the chart"}
 	crds := deploy.Stage{Name: "from the crds folder"}
-	templates := deploy.Stage{Name: "as a regular template", Awaits: r.awaits}
-	var before, after []deploy.Stage
-	for _, o := range objects {
-		switch role, events := r.Role(o), HookEvents(o.Unstructured); {
+	templates := deploy.Stage{Name: "as a regular template", Awaits: r.waitsFor}
+	var preInstall, postInstall []deploy.Stage
+	var otherHooks []deploy.Object
+
+	for _, obj := range objects {
+		role := r.Role(obj)
+		events := HookEvents(obj.Unstructured)
+
+		switch {
 		case role == deploy.CRDFolder:
-			crds.Objects = append(crds.Objects, o)
+			crds.Objects = append(crds.Objects, obj)
 		case role == deploy.Regular:
-			templates.Objects = append(templates.Objects, o)
+			templates.Objects = append(templates.Objects, obj)
 		case !r.NoHooks && events.Has("pre-install"):
-			before = append(before, hookStage("pre-install", o))
+			preInstall = append(preInstall, hookStage("pre-install", obj))
 		case !r.NoHooks && events.Has("post-install"):
-			after = append(after, hookStage("post-install", o))
+			postInstall = append(postInstall, hookStage("post-install", obj))
 		default:
-			order.Later = append(order.Later, o)
+			otherHooks = append(otherHooks, obj)
 		}
 	}
 
-	lookup := deploy.Stage{Name: templates.Name, Resolved: templates.Objects}
-	order.Stages = slices.Concat([]deploy.Stage{crds, lookup}, before, []deploy.Stage{templates}, after)
-	return order
+	// Helm resolves the kinds of all templates before it runs a hook, so a hook cannot provide their CRDs.
+	resolveKinds := deploy.Stage{Name: templates.Name, Resolved: templates.Objects}
+
+	return deploy.Order{
+		Stages: slices.Concat([]deploy.Stage{crds, resolveKinds}, preInstall, []deploy.Stage{templates}, postInstall),
+		Later:  otherHooks,
+		Remedy: "make the needed object a hook that runs earlier, or apply it outside the chart",
+	}
 }
 
-// awaits leaves out custom resources: whether Helm waits for those depends on its version.
-func (r Release) awaits(u *unstructured.Unstructured) bool {
-	if r.NoWait || (r.NoWaitForJobs && u.GetKind() == "Job") {
+// waitsFor reports whether Helm certainly waits for an object. For a custom resource, that depends on Helm's version.
+func (r Release) waitsFor(obj *unstructured.Unstructured) bool {
+	isSkippedJob := r.NoWaitForJobs && obj.GetKind() == "Job"
+	if r.NoWait || isSkippedJob {
 		return false
 	}
-	return slices.Contains([]string{"", "apps", "batch"}, u.GroupVersionKind().Group)
+
+	group := obj.GroupVersionKind().Group
+	return group == "" || group == "apps" || group == "batch"
 }
 
-// hookStage holds one hook: Helm runs them one by one, and waits only for Jobs and Pods.
+// hookStage gives a hook its own stage, because Helm runs hooks one by one. It waits only for Jobs and Pods.
 func hookStage(event string, hook deploy.Object) deploy.Stage {
 	objects := []deploy.Object{hook}
 	return deploy.Stage{
@@ -92,6 +106,6 @@ func hookStage(event string, hook deploy.Object) deploy.Stage {
 		Objects:  objects,
 		Resolved: objects,
 		Atomic:   true,
-		Awaits:   func(u *unstructured.Unstructured) bool { return u.GetKind() == "Job" || u.GetKind() == "Pod" },
+		Awaits:   func(obj *unstructured.Unstructured) bool { return obj.GetKind() == "Job" || obj.GetKind() == "Pod" },
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// ReconcilesAutomatically reports whether an owner applies a commit without being told to.
+// ReconcilesAutomatically reports whether an owner applies a new commit without a manual step.
 func ReconcilesAutomatically(owner *unstructured.Unstructured) bool {
 	if deploy.KindOf(owner) == argocd.KindApplication {
 		return argocd.SyncsAutomatically(owner)
@@ -18,16 +18,19 @@ func ReconcilesAutomatically(owner *unstructured.Unstructured) bool {
 	return !flux.IsSuspended(owner)
 }
 
-// Operator is the deploy.Tool of the operator's own kinds, such as GitLabCore.
+// Operator predicts how the Portcullis operator applies the chart of a resource such as a GitLabCore.
+// It implements deploy.Tool.
 type Operator struct{ helm.Release }
 
-// Apply is server-side, and leaves CRDs and RBAC to the administrator.
-func (Operator) Apply(o deploy.Object, _ *unstructured.Unstructured) deploy.Apply {
-	_, skipped := object.NeverApplied(o)
+// Apply returns how the operator updates an object. It uses server-side apply, and leaves CRDs and RBAC objects to the
+// administrator.
+func (Operator) Apply(obj deploy.Object, _ *unstructured.Unstructured) deploy.Apply {
+	_, skipped := object.NeverApplied(obj)
 	return deploy.Apply{CreateOnly: skipped, ServerSide: true, RemovesDefaults: true}
 }
 
-func (unknown) Apply(o deploy.Object, _ *unstructured.Unstructured) deploy.Apply {
-	force := flux.HasForceEnabled(o.Unstructured) || argocd.ObjectOptions(o.Unstructured).Has("Force=true")
+// Apply honours the force option of both Flux and Argo CD.
+func (unknownTool) Apply(obj deploy.Object, _ *unstructured.Unstructured) deploy.Apply {
+	force := flux.HasForceEnabled(obj.Unstructured) || argocd.ObjectOptions(obj.Unstructured).Has("Force=true")
 	return deploy.Apply{Force: force, RecreatesRefused: force}
 }

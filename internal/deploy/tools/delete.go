@@ -7,17 +7,21 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// Delete is Helm's, but keeps what holds data and what the operator never applied.
-func (p Operator) Delete(o deploy.Object, state deploy.OwnerState) deploy.Delete {
-	d := p.Release.Delete(o, state)
-	_, skipped := object.NeverApplied(o)
-	if _, kept := object.NeverPruned(o); kept || skipped {
-		return deploy.Delete{KeepAnnotation: d.KeepAnnotation}
+// Delete returns when the operator deletes an object. It follows Helm, but keeps the objects that hold data, and the
+// objects that it never applies.
+func (o Operator) Delete(obj deploy.Object, state deploy.OwnerState) deploy.Delete {
+	deletion := o.Release.Delete(obj, state)
+
+	_, neverApplied := object.NeverApplied(obj)
+	_, neverPruned := object.NeverPruned(obj)
+	if neverApplied || neverPruned {
+		return deploy.Delete{KeepAnnotation: deletion.KeepAnnotation}
 	}
-	return d
+	return deletion
 }
 
-func (unknown) Delete(o deploy.Object, _ deploy.OwnerState) deploy.Delete {
-	kept := object.Kept(o) || flux.HasPruneDisabled(o.Unstructured) || argocd.HasPruneDisabled(o.Unstructured)
+// Delete assumes that the object may be deleted, unless it has the keep annotation of any tool.
+func (unknownTool) Delete(obj deploy.Object, _ deploy.OwnerState) deploy.Delete {
+	kept := object.Kept(obj) || flux.HasPruneDisabled(obj.Unstructured) || argocd.HasPruneDisabled(obj.Unstructured)
 	return deploy.Delete{Prunes: !kept, PruneUnless: "the tool that applies it does not prune", Cascades: !kept}
 }

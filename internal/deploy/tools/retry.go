@@ -8,8 +8,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 )
 
-// RetryCommand returns the command that makes an owner in a namespace apply its objects again after
-// a failure, if one is known.
+// RetryCommand returns the flux or argocd command that makes a failed owner apply its objects again.
+// It returns "" if the owner's kind has no such command.
 func RetryCommand(owner *unstructured.Unstructured, namespace string) string {
 	if deploy.KindOf(owner) == argocd.KindApplication {
 		return argocd.Application{Resource: owner}.RetryCommand(namespace)

@@ -1,4 +1,5 @@
-// Package tools chooses the deploy.Tool of an owner.
+// Package tools chooses the deploy.Tool for an owner, which is a resource that applies other objects, such as a
+// Kustomization, a HelmRelease or an Application.
 package tools
 
 import (
@@ -13,17 +14,17 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
 )
 
-// Installed is what is known about the tools of a cluster. The zero value knows nothing.
+// Installed describes the Flux and Argo CD of a cluster. The zero value means that nothing is known about them.
 type Installed struct {
 	Flux   flux.Version
 	ArgoCD argocd.Settings
 }
 
-// ForOwner returns the tool of the resource that applies an object, which is nil if the repository does
-// not say. A resource of neither Flux nor Argo CD installs a chart as Helm does.
+// ForOwner returns the tool of an owner. Pass nil for a manifest whose owner the repository does not show.
+// An owner of any other kind is assumed to install a chart as Helm does.
 func (i Installed) ForOwner(owner *unstructured.Unstructured) deploy.Tool {
 	if owner == nil {
-		return unknown{}
+		return unknownTool{}
 	}
 
 	switch deploy.KindOf(owner) { //nolint:exhaustive // any kind may occur
@@ -44,11 +45,11 @@ func (i Installed) ForOwner(owner *unstructured.Unstructured) deploy.Tool {
 	}
 }
 
-// ForOwner returns the tool of an owner, for a question that depends on no version or setting.
+// ForOwner is a shortcut for callers whose question depends on neither the version of Flux nor Argo CD's settings.
 func ForOwner(owner *unstructured.Unstructured) deploy.Tool { return Installed{}.ForOwner(owner) }
 
-// APIServerOf returns the APIServer of an owner's Destination. It is asked for every object, so it
-// does not make the rest of that.
+// APIServerOf returns the APIServer of an owner's Destination. It is called for every object, so it avoids building
+// an Application's whole Destination.
 func APIServerOf(owner *unstructured.Unstructured) string {
 	if deploy.KindOf(owner) == argocd.KindApplication {
 		return argocd.DestinationOf(owner).APIServer()
@@ -56,24 +57,27 @@ func APIServerOf(owner *unstructured.Unstructured) string {
 	return ForOwner(owner).Destination().APIServer
 }
 
-// IsOwner reports whether a kind is one of Flux, Argo CD or Helm that applies objects.
+// IsOwner reports whether a kind of Flux, Argo CD or Helm applies other objects.
 func IsOwner(kind deploy.Kind) bool {
 	return flux.IsOwner(kind) || argocd.IsOwner(kind) || kind == helm.KindRelease
 }
 
-// IsGitOpsResource reports whether an object is a resource of Flux or Argo CD, without those of the Flux operator.
-func IsGitOpsResource(u *unstructured.Unstructured) bool {
-	kind := deploy.KindOf(u)
-	return flux.IsGroup(u.GroupVersionKind().Group) || argocd.IsOwner(kind) || kind == argocd.KindAppProject
+// IsGitOpsResource reports whether an object is a resource of Flux or Argo CD. Flux Operator's resources do not count.
+func IsGitOpsResource(obj *unstructured.Unstructured) bool {
+	kind := deploy.KindOf(obj)
+	return flux.IsGroup(obj.GroupVersionKind().Group) || argocd.IsOwner(kind) || kind == argocd.KindAppProject
 }
 
+// releaseKind matches a text that starts with a line such as "kind: HelmRelease", with or without quotes.
 var releaseKind = regexp.MustCompile(`^["']?kind["']?\s*:\s*["']?(Application|ApplicationSet|HelmRelease)\b`)
 
-// IsTemplateOfRelease reports whether a template holds an Application, an ApplicationSet or a HelmRelease.
+// IsTemplateOfRelease reports whether an unrendered template declares an Application, ApplicationSet or HelmRelease.
 func IsTemplateOfRelease(text []byte) bool {
+	// Searching with the regular expression is slow, so it is tried only at lines that start with "kind".
 	rest := text
-	for line := range bytes.Lines(text) { // The pattern is slow if it has to search.
-		if bytes.HasPrefix(bytes.TrimLeft(line, `"'`), []byte("kind")) && releaseKind.Match(rest) {
+	for line := range bytes.Lines(text) {
+		startsWithKind := bytes.HasPrefix(bytes.TrimLeft(line, `"'`), []byte("kind"))
+		if startsWithKind && releaseKind.Match(rest) {
 			return true
 		}
 		rest = rest[len(line):]
@@ -81,22 +85,22 @@ func IsTemplateOfRelease(text []byte) bool {
 	return false
 }
 
-// APIs returns the kinds of both tools that decide what a cluster gets.
+// APIs returns the APIs of Flux and Argo CD that decide which objects a cluster gets.
 func APIs() []deploy.API { return append(flux.APIs(), argocd.API()) }
 
-// unknown is the tool of a manifest that no known resource applies. Its annotations are the only
-// hint at the tool, so all of them count.
-type unknown struct{}
+// unknownTool is the tool of a manifest without a known owner. The manifest's annotations are the only hint at the
+// real tool, so the annotations of every tool count.
+type unknownTool struct{}
 
-func (unknown) Role(o deploy.Object) deploy.Role {
-	if deploy.Annotation(o.Unstructured, argocd.AnnotationHook) != "" {
-		return argocd.RoleOf(o.Unstructured)
+func (unknownTool) Role(obj deploy.Object) deploy.Role {
+	if deploy.Annotation(obj.Unstructured, argocd.AnnotationHook) != "" {
+		return argocd.RoleOf(obj.Unstructured)
 	}
-	return flux.Kustomization{}.Role(o)
+	return flux.Kustomization{}.Role(obj)
 }
 
-func (unknown) Destination() deploy.Destination { return deploy.Destination{} }
+func (unknownTool) Destination() deploy.Destination { return deploy.Destination{} }
 
-func (unknown) Marks(deploy.Object) deploy.Marks { return deploy.Marks{} }
+func (unknownTool) Marks(deploy.Object) deploy.Marks { return deploy.Marks{} }
 
-func (unknown) Stages([]deploy.Object) deploy.Order { return deploy.Order{} }
+func (unknownTool) Stages([]deploy.Object) deploy.Order { return deploy.Order{} }
