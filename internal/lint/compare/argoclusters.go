@@ -4,78 +4,89 @@ import (
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
-	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
 )
 
-// generatedBy returns the Applications of each ApplicationSet that both revisions have.
-func (s *Side) generatedBy() map[*Node][]*Node {
-	out := map[*Node][]*Node{}
-	for _, n := range s.Nodes {
-		if n.Kind == argocd.KindApplication && n.OwnedBy(argocd.KindApplicationSet) && n.Owner.InOtherRevision != nil {
-			out[n.Owner] = append(out[n.Owner], n)
-		}
-	}
-	return out
-}
-
-// markUnknownClusters marks the generated Applications that only seem to come or go, because a
-// placeholder takes the place of known clusters or the other way round. Argo CD also deletes
-// nothing from a cluster that is no longer registered.
+// markUnknownClusters marks the generated Applications that only seem to be added or removed, so that they cause no
+// false findings.
+//
+// An ApplicationSet can generate an Application for each cluster that is registered in Argo CD. If the repository does
+// not list those clusters, a placeholder Application stands in for them. A change that adds or removes the list
+// therefore changes the Applications of the comparison, although Argo CD may keep the same ones.
 func (s *Side) markUnknownClusters() {
-	for set, applications := range s.generatedBy() {
-		if !applicationset.NeedsCluster(set.Object) || !slices.ContainsFunc(applications, func(n *Node) bool {
-			return n.InOtherRevision == nil
-		}) {
+	isUnpaired := func(n *Node) bool { return n.InOtherRevision == nil }
+
+	for set, applications := range s.generatedApplications() {
+		if !applicationset.NeedsCluster(set.Object) || !slices.ContainsFunc(applications, isUnpaired) {
 			continue
 		}
 
-		here := set.Expansion()
-		there := set.InOtherRevision.Expansion()
-		placeholdersGo := here.UnknownClusters() > there.UnknownClusters()
-		for _, n := range applications {
-			if n.InOtherRevision != nil {
+		expansion := set.Expansion()
+		otherExpansion := set.InOtherRevision.Expansion()
+		hasMorePlaceholders := expansion.UnknownClusters() > otherExpansion.UnknownClusters()
+
+		for _, application := range applications {
+			if !isUnpaired(application) {
 				continue
 			}
-			replaced := placeholdersGo && standsForAny(n, here)
-			leftInCluster := s.IsBase && unregistered(n, set)
-			n.unknown = n.unknown || replaced || leftInCluster
+
+			isReplacedPlaceholder := hasMorePlaceholders && isAssumedApplication(application, expansion)
+			// Argo CD deletes nothing from a cluster that is no longer registered.
+			isLeftInCluster := s.IsBase && isDestinationUnregistered(application, set)
+			if isReplacedPlaceholder || isLeftInCluster {
+				application.unknown = true
+			}
 		}
 	}
 }
 
-// Expansion returns what the node of an ApplicationSet generates.
+// generatedApplications maps each ApplicationSet that exists in both revisions to its Applications in this revision.
+func (s *Side) generatedApplications() map[*Node][]*Node {
+	bySet := map[*Node][]*Node{}
+	for _, n := range s.Nodes {
+		if n.isGeneratedApplication() && n.Owner.InOtherRevision != nil {
+			bySet[n.Owner] = append(bySet[n.Owner], n)
+		}
+	}
+
+	return bySet
+}
+
+func (n *Node) isGeneratedApplication() bool {
+	return n.Kind == argocd.KindApplication && n.OwnedBy(argocd.KindApplicationSet)
+}
+
+// Expansion runs the generators of an ApplicationSet, and returns the resulting Applications.
 func (n *Node) Expansion() applicationset.Expansion { return n.OwnEntry().ExpandApplicationSet() }
 
-// OwnEntry returns the entry that is about the resource itself, also if a release renders it.
-func (n *Node) OwnEntry() *lint.Entry {
-	if len(n.OwnEntries) > 0 {
-		return n.OwnEntries[0]
-	}
-	return n.Entry
+// isAssumedApplication reports whether only Argo CD knows if the ApplicationSet really generates the Application.
+func isAssumedApplication(application *Node, expansion applicationset.Expansion) bool {
+	i := indexOfApplication(expansion, application.ID.Name)
+	isInferredFromFile := i < 0
+
+	return isInferredFromFile || expansion.Assumed[i]
 }
 
-// standsForAny reports whether an Application is one that may not exist.
-func standsForAny(application *Node, in applicationset.Expansion) bool {
-	i := indexOfName(in, application.ID.Name)
-	return i < 0 || in.Assumed[i] // A name that is not there was inferred from a file.
-}
-
-// unregistered reports whether the destination of an Application is a known cluster that the other
-// revision of its set lacks.
-func unregistered(application, set *Node) bool {
-	isDestination := func(c applicationset.Cluster) bool {
-		return c.Server == application.StringAt("spec", "destination", "server") ||
-			c.Name == application.StringAt("spec", "destination", "name")
+// isDestinationUnregistered reports whether the change removes the destination of an Application from the clusters
+// that Argo CD knows. The Application and its ApplicationSet are nodes of the base revision.
+func isDestinationUnregistered(application, set *Node) bool {
+	isDestination := func(cluster applicationset.Cluster) bool {
+		return cluster.Server == application.StringAt("spec", "destination", "server") ||
+			cluster.Name == application.StringAt("spec", "destination", "name")
 	}
-	before := set.OwnEntry().ArgoCDController().Clusters
-	after := set.InOtherRevision.OwnEntry().ArgoCDController().Clusters
-	i := slices.IndexFunc(before, isDestination)
-	switch {
-	case i < 0 || slices.ContainsFunc(after, isDestination):
+	oldClusters := set.OwnEntry().ArgoCDController().Clusters
+	newClusters := set.InOtherRevision.OwnEntry().ArgoCDController().Clusters
+
+	i := slices.IndexFunc(oldClusters, isDestination)
+	if i < 0 || slices.ContainsFunc(newClusters, isDestination) {
 		return false
-	case before[i].Server == argocd.LocalServer: // Argo CD always reaches its own cluster, but without any known one it may have a Secret elsewhere.
-		return len(after) == 0
 	}
+
+	if oldClusters[i].Server == argocd.LocalServer {
+		// Argo CD always reaches its own cluster. But if the repository no longer lists any cluster, the cluster's
+		// Secret may be kept elsewhere.
+		return len(newClusters) == 0
+	}
+
 	return true
 }

@@ -7,99 +7,136 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 )
 
-// RefusedObject is an object of the new revision that the running cluster does not accept.
+// RefusedObject is an object of the head revision that the running cluster does not accept.
+//
+// The refusal fails the object's owner, such as its Kustomization, and blocks every owner that depends on that owner.
+// The methods of RefusedObject tell which other parts of the change therefore never reach the cluster.
 type RefusedObject struct {
 	*Node
-	// UnknownKind says that the API server does not serve its kind or version, which tools find out
-	// before they apply anything.
+	// UnknownKind is true if the API server does not serve the object's kind or version. A controller can notice that
+	// before it applies anything.
 	UnknownKind bool
 }
 
-// BlocksDeletion reports whether the refusal keeps a deletion from ever happening.
-func (r RefusedObject) BlocksDeletion(d *Deletion) bool {
-	if d.ReinstallField != "" {
-		return r.BlockedNode(d.Trigger.InOtherRevision) != nil
+// BlocksDeletion reports whether the refusal prevents a deletion.
+func (r RefusedObject) BlocksDeletion(deletion *Deletion) bool {
+	if deletion.ReinstallField != "" {
+		// Flux uninstalls the release only after the new HelmRelease has been applied.
+		return r.BlockedNode(deletion.Trigger.InOtherRevision) != nil
 	}
-	return r.BlockedNode(d.Trigger) != nil
+
+	return r.BlockedNode(deletion.Trigger) != nil
 }
 
-// BlockedNode finds out whether the refusal keeps another object from ever being applied or, if it is
-// one of the base, from being pruned. It returns what is held back: that object, or a resource
-// through whose change it comes. It is nil if the cluster gets there anyway.
-func (r RefusedObject) BlockedNode(other *Node) *Node {
-	for at, depth := other, 0; r.Owner != nil && at != nil && depth < maxOwners; at, depth = at.cause(), depth+1 {
-		switch owner := at.newOwner(); {
-		case owner == nil:
-			return nil
-		case owner == r.Owner && r.stopsBefore(at), r.awaitedBy(owner):
-			return at
-		case owner == r.Owner:
+// BlockedNode checks whether the refusal keeps a head object from being applied, or a base object from being pruned.
+// It returns the blocked node, which is the target itself or a resource whose update the target needs.
+// It returns nil if the target changes despite the refusal.
+func (r RefusedObject) BlockedNode(target *Node) *Node {
+	if r.Owner == nil {
+		return nil
+	}
+
+	current := target
+	for depth := 0; current != nil && depth < maxOwners; depth++ {
+		owner := current.ownerInHead()
+		if owner == nil {
 			return nil
 		}
+
+		hasSameOwner := owner == r.Owner
+		ownerFailsFirst := hasSameOwner && r.failsOwnerBefore(current)
+		if ownerFailsFirst || r.isAwaitedBy(owner) {
+			return current
+		}
+		if hasSameOwner {
+			return nil
+		}
+
+		current = current.requiredUpdate()
 	}
+
 	return nil
 }
 
-// newOwner returns the owner of an object of either side as the new revision has it, or nil.
-func (n *Node) newOwner() *Node {
+// ownerInHead returns the head revision of the object's owner, or nil. The object may be of either revision.
+func (n *Node) ownerInHead() *Node {
 	if n.Side.IsBase && n.Owner != nil {
 		return n.Owner.InOtherRevision
 	}
+
 	return n.Owner
 }
 
-// awaitedBy reports whether an owner of the new revision waits for that of the refused object, with its old spec too.
-func (r RefusedObject) awaitedBy(owner *Node) bool {
-	waited := owner.InOtherRevision == nil || r.Owner.InOtherRevision.finishesBefore(owner.InOtherRevision)
-	return waited && r.Owner.finishesBefore(owner)
-}
-
-// stopsBefore reports whether the owner of the refused object fails before it applies or prunes another one.
-func (r RefusedObject) stopsBefore(other *Node) bool {
-	if other.Side.IsBase {
-		return !r.OwnedBy(argocd.KindApplication) || argocd.PrunesLast(r.Owner.Unstructured, other.Unstructured)
-	}
-
-	stages := r.toolOf(r.Owner).Stages([]deploy.Object{r.DeployObject(), other.DeployObject()}).Stages
-	has := func(objects []deploy.Object, n *Node) bool {
-		return slices.ContainsFunc(objects, func(o deploy.Object) bool { return o.Unstructured == n.Unstructured })
-	}
-	fails := slices.IndexFunc(stages, func(s deploy.Stage) bool {
-		lookupFails := r.UnknownKind && has(s.Resolved, r.Node)
-		return has(s.Objects, r.Node) || lookupFails
-	})
-	applies := slices.IndexFunc(stages, func(s deploy.Stage) bool { return has(s.Objects, other) })
-	if fails < 0 || applies < fails {
+// isAwaitedBy reports whether a head owner waits for the owner of the refused object. An existing owner must wait in
+// the base too, because it can read the commit with its old spec.
+func (r RefusedObject) isAwaitedBy(owner *Node) bool {
+	oldOwner := owner.InOtherRevision
+	if oldOwner != nil && !r.Owner.InOtherRevision.finishesBefore(oldOwner) {
 		return false
 	}
 
-	return applies > fails || stages[fails].Atomic
+	return r.Owner.finishesBefore(owner)
 }
 
-// cause returns the resource of the new revision without whose update an object stays as it is. It
-// is nil if the object may follow from the files of the commit alone.
-func (n *Node) cause() *Node {
-	owner := n.newOwner()
+// failsOwnerBefore reports whether the refused object fails its owner before that owner applies or prunes a sibling.
+func (r RefusedObject) failsOwnerBefore(sibling *Node) bool {
+	if sibling.Side.IsBase {
+		// Only Argo CD can prune before it applies.
+		return !r.OwnedBy(argocd.KindApplication) || argocd.PrunesLast(r.Owner.Unstructured, sibling.Unstructured)
+	}
+
+	objects := []deploy.Object{r.DeployObject(), sibling.DeployObject()}
+	stages := r.toolOf(r.Owner).Stages(objects).Stages
+
+	failingStage := slices.IndexFunc(stages, func(stage deploy.Stage) bool {
+		kindLookupFails := r.UnknownKind && containsNode(stage.Resolved, r.Node)
+		return containsNode(stage.Objects, r.Node) || kindLookupFails
+	})
+	siblingStage := slices.IndexFunc(stages, func(stage deploy.Stage) bool {
+		return containsNode(stage.Objects, sibling)
+	})
+	if failingStage < 0 || siblingStage < failingStage {
+		return false
+	}
+
+	return siblingStage > failingStage || stages[failingStage].Atomic
+}
+
+func containsNode(objects []deploy.Object, n *Node) bool {
+	return slices.ContainsFunc(objects, func(o deploy.Object) bool { return o.Unstructured == n.Unstructured })
+}
+
+// requiredUpdate returns the head resource that must be applied before the object can change, such as a HelmRelease
+// with new inline values. It returns nil if the files of the commit alone may change the object.
+func (n *Node) requiredUpdate() *Node {
+	owner := n.ownerInHead()
 	if owner.InOtherRevision == nil {
 		return owner
 	}
 
-	r := owner.OnlyRelease()
-	if n.Release == nil || r == nil || r.Chart == nil || r.InOtherRevision == nil || r.InOtherRevision.Chart == nil {
+	release := owner.OnlyRelease()
+	if n.Release == nil || release == nil || release.Chart == nil {
 		return nil
 	}
 
-	_, inGit := r.ChartFolder()
-	source := owner.ChartSource()
-	otherChart := r.Chart.Digest != r.InOtherRevision.Chart.Digest
-	inlineValues := owner.ValueAt("spec", "valuesFrom") == nil && len(r.Effective.Files()) == 0
-	switch {
-	case otherChart && inGit:
-	case otherChart && source != nil && source.SpecChanged():
-		return source
-	case owner.SpecChanged() && (otherChart || inlineValues):
-		return owner
+	oldRelease := release.InOtherRevision
+	if oldRelease == nil || oldRelease.Chart == nil {
+		return nil
 	}
 
-	return nil
+	_, isChartInGit := release.ChartFolder()
+	chartSource := owner.ChartSource()
+	chartChanged := release.Chart.Digest != oldRelease.Chart.Digest
+	hasOnlyInlineValues := owner.ValueAt("spec", "valuesFrom") == nil && len(release.Effective.Files()) == 0
+
+	switch {
+	case chartChanged && isChartInGit:
+		return nil
+	case chartChanged && chartSource != nil && chartSource.SpecChanged():
+		return chartSource
+	case owner.SpecChanged() && (chartChanged || hasOnlyInlineValues):
+		return owner
+	default:
+		return nil
+	}
 }

@@ -1,336 +1,199 @@
 package compare
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
-	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
-	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// maxProbes bounds the renders for each sort of input of one release. More inputs than that are reverted in groups.
-const maxProbes = 16
+// CausingEdits traces a changed field of an object back to the edited lines that cause the change, such as the line of
+// a Helm value. For a nil field, it returns the edits that add or remove the object. The result is never empty.
+func (c *Comparison) CausingEdits(ctx context.Context, change *Change, field *diff.Field) []Edit {
+	n := change.node()
+	if upgrade := c.UpgradeOf(n); upgrade != nil {
+		return upgrade.causingEdits(ctx, n, field)
+	}
 
-// Upgrade is a release whose inputs changed. The cause of a difference is found by reverting each
-// input and rendering again.
-type Upgrade struct {
-	Before, After *ReleaseNode
-
-	probeOnce, bumpOnce sync.Once
-	probes              []probe
-	// settings are the changed fields of the resource that shape the output.
-	settings []diff.Field
-	versions []ChartBump
-
-	// valueTrials returns the effects that the single unknown values of both revisions can have.
-	valueTrials func() []valueTrial
-	// inputsBehind returns the inputs that change a field of an object or, without a field, that add or remove it.
-	inputsBehind func(*Node, *diff.Field) []Input
-}
-
-// probe is what reverting some inputs does to the objects of the release.
-type probe struct {
-	inputs []Input
-	// effect is nil if it is unknown, because the render failed or was not needed.
-	effect *effect
-}
-
-// effect is how a trial render differs from the real one.
-type effect struct {
-	fields map[object.ID]diff.Index
-	// toggled are the objects that only one of them has.
-	toggled map[object.ID]bool
-}
-
-func (e *effect) none() bool { return e != nil && len(e.fields)+len(e.toggled) == 0 }
-
-// undoes reports whether the trial render differs in a field of an object or, without a field, in
-// whether it has the object.
-func (e *effect) undoes(n *Node, f *diff.Field) bool {
+	isManifest := n.Release == nil
 	switch {
-	case e == nil:
-		return false
-	case f == nil:
-		return e.toggled[n.ID]
-	}
-	return e.fields[n.ID].Touches(f.Name)
-}
-
-// trialRender renders the release from other inputs. It returns nil if that fails.
-func (r *ReleaseNode) trialRender(ctx context.Context, c *chart.Chart, effective values.Effective) *effect {
-	rendered, err := r.Rerender(ctx, c, effective)
-	if err != nil {
-		return nil
-	}
-
-	out := &effect{fields: map[object.ID]diff.Index{}, toggled: map[object.ID]bool{}}
-	others := r.nodesOf(rendered)
-	for _, n := range slices.Concat(r.Objects, others) {
-		out.toggled[n.ID] = true
-	}
-
-	r.matchRender(others, func(own, other *Node) {
-		delete(out.toggled, own.ID)
-		delete(out.toggled, other.ID)
-		fields := diff.Fields(other.Object, own.Object)
-		if own.SecondRender != nil {
-			random := diff.Fields(own.SecondRender, own.Object)
-			fields = slices.DeleteFunc(fields, func(f diff.Field) bool { return diff.Touches(random, f.Name) })
-			fields = append(fields, diff.Fields(diff.MaskRandomValues(own.withoutRandomOutput(), other.Object), own.withoutRandomOutput())...)
-		}
-		if len(fields) > 0 {
-			out.fields[own.ID] = diff.NewIndex(fields)
-		}
-	}, func(own *Node) bool { return own.ID.Name != own.GetName() })
-	return out
-}
-
-// runProbes returns the probes of all inputs, that of the whole chart last.
-func (u *Upgrade) runProbes(ctx context.Context) []probe {
-	u.probeOnce.Do(func() {
-		written, defaults := u.changedValues()
-		for _, inputs := range [][]Input{written, defaults, u.changedFiles()} {
-			for group := range slices.Chunk(inputs, max(1, (len(inputs)+maxProbes-1)/maxProbes)) {
-				u.probes = append(u.probes, probe{inputs: group})
-			}
-		}
-
-		if u.ChartChanged() {
-			u.probes = append(u.probes, probe{inputs: []Input{{}}})
-		}
-
-		u.settings = slices.DeleteFunc(
-			diff.Fields(u.Before.Resource.Object, u.After.Resource.Object),
-			func(f diff.Field) bool {
-				return !shapesOutput(f)
-			},
-		)
-		severalSuspects := len(u.probes)+len(u.settings) > 1 || u.buildChanged()
-		for i := 0; i < len(u.probes) && severalSuspects; i++ {
-			u.probes[i].effect = u.revert(ctx, u.probes[i].inputs)
-		}
-	})
-	return u.probes
-}
-
-func (p probe) wholeChart() bool { return p.inputs[0].Path == nil && p.inputs[0].file == "" }
-
-func (u *Upgrade) revert(ctx context.Context, inputs []Input) *effect {
-	switch {
-	case (probe{inputs: inputs}).wholeChart():
-		return u.After.trialRender(ctx, u.Before.Chart, u.After.Effective)
-	case inputs[0].file != "":
-		reverted := func(f chart.File) bool {
-			return slices.ContainsFunc(inputs, func(in Input) bool { return in.file == f.Name })
-		}
-		old := slices.DeleteFunc(slices.Clone(u.Before.Chart.Files()), func(f chart.File) bool { return !reverted(f) })
-		mixed, err := chart.FromFiles(
-			append(slices.DeleteFunc(slices.Clone(u.After.Chart.Files()), reverted), old...),
-			chart.DefaultLimits(),
-		)
-		if err != nil {
-			return nil
-		}
-		return u.After.trialRender(ctx, mixed, u.After.Effective)
-	}
-
-	tree := u.After.Effective.Values()
-	for _, in := range inputs {
-		if _, hasDefault := values.Lookup(u.After.defaults(), in.Path); in.Before == nil && !hasDefault {
-			unstructured.RemoveNestedField(tree, in.Path...)
-		} else {
-			setValue(tree, in.Path, in.Before) // A null removes the default.
-		}
-	}
-
-	return u.After.trialRender(ctx, u.After.Chart, asValues(tree))
-}
-
-// setValue replaces whatever lies in the way of a path.
-func setValue(tree map[string]any, path values.Path, value any) {
-	for _, key := range path[:len(path)-1] {
-		below, isMap := tree[key].(map[string]any)
-		if !isMap {
-			below = map[string]any{}
-			tree[key] = below
-		}
-		tree = below
-	}
-	tree[path[len(path)-1]] = value
-}
-
-func withValue(effective values.Effective, path values.Path, value any) values.Effective {
-	tree := effective.Values()
-	setValue(tree, path, value)
-	return asValues(tree)
-}
-
-// CausingEdits returns at least one edit behind a field of a change or, without a field, behind the object's coming or going.
-func (c *Comparison) CausingEdits(ctx context.Context, ch *Change, f *diff.Field) []Edit {
-	n := cmp.Or(ch.After, ch.Before)
-	switch u := c.UpgradeOf(n); {
-	case u != nil:
-		return u.causes(ctx, n, f)
-	case n.Release == nil && f != nil:
-		return []Edit{n.manifestFieldEdit(*f)}
-	case n.Release == nil:
+	case isManifest && field != nil:
+		return []Edit{n.manifestFieldEdit(*field)}
+	case isManifest:
 		return []Edit{n.WholeObjectEdit()}
 	case n.Owner.InOtherRevision != nil:
 		return []Edit{EditAt(n.Entry.Locate(n.Release.chartFault()), n.Side.IsBase)}
+	default:
+		// The rendered object is added or removed together with its owner.
+		return c.CausingEdits(ctx, &Change{After: n.Owner}, nil)
 	}
-	return c.CausingEdits(ctx, &Change{After: n.Owner}, nil)
 }
 
-func (u *Upgrade) causes(ctx context.Context, n *Node, f *diff.Field) []Edit {
-	field := *cmp.Or(f, &diff.Field{After: n.ID.Name, Path: values.Path{"kind"}})
-	var out []Edit
-	if at, changed := u.rendererEdit(); changed && !u.After.Edited {
-		return []Edit{at}
+// causingEdits implements CausingEdits for an object that the upgraded release renders.
+func (u *Upgrade) causingEdits(ctx context.Context, n *Node, field *diff.Field) []Edit {
+	if u.changesOnlyRenderer() {
+		return []Edit{u.rendererEdit()}
 	}
 
-	for _, p := range u.responsibleProbes(ctx, n, f) {
-		inputs := FilterOrAll(p.inputs, func(in Input) bool { return in.file != "" && n.renderedFrom(in.file) })
-		for _, in := range FilterOrAll(inputs, showsIn(field)) {
-			out = append(out, u.edits(in, field)...)
+	// The hint chooses among several edited lines. For a whole object, look for its kind or its name.
+	hint := diff.Field{After: n.ID.Name, Path: values.Path{"kind"}}
+	if field != nil {
+		hint = *field
+	}
+
+	isTemplateOfObject := func(input Input) bool { return input.file != "" && n.isRenderedFrom(input.file) }
+
+	var edits []Edit
+	for _, p := range u.responsibleProbes(ctx, n, field) {
+		// A probe can revert a group of inputs. Narrow the group to its most likely members.
+		inputs := FilterOrAll(p.inputs, isTemplateOfObject)
+		inputs = FilterOrAll(inputs, appearsIn(hint))
+		for _, input := range inputs {
+			edits = append(edits, u.inputEdits(input, hint)...)
 		}
 	}
-
-	if len(out) > 0 {
-		return out
-	}
-	if at, found := u.buildEdit(n, field); found {
-		return []Edit{at}
+	if len(edits) > 0 {
+		return edits
 	}
 
-	for _, setting := range u.settings {
-		e := u.After.FieldEdit(setting.Path.String())
-		e.Cause.What = setting.Path.String()
-		out = append(out, e)
+	if edit, found := u.findBuildEdit(n, hint); found {
+		return []Edit{edit}
 	}
 
-	if len(out) == 0 {
-		out = []Edit{EditAt(u.After.Entry.Locate(u.After.chartFault()), false)}
-		out[0].Cause.What = "settings of the release or its cluster"
-	}
-
-	return out
+	return u.settingEdits()
 }
 
-// buildChanged reports whether the Kustomize build around the chart differs.
+// settingEdits returns an edit for each changed setting of the release, such as spec.postRenderers.
+// If there is none, it points at the field that names the chart.
+func (u *Upgrade) settingEdits() []Edit {
+	if len(u.settings) == 0 {
+		edit := u.editAtChartField()
+		edit.Cause.What = "settings of the release or its cluster"
+
+		return []Edit{edit}
+	}
+
+	edits := make([]Edit, len(u.settings))
+	for i, setting := range u.settings {
+		edits[i] = u.After.FieldEdit(setting.Path.String())
+		edits[i].Cause.What = setting.Path.String()
+	}
+
+	return edits
+}
+
+// editAtChartField points at the field that names the chart. It stands in for a cause that has no line of its own.
+func (u *Upgrade) editAtChartField() Edit {
+	return editInHead(u.After.Entry.Locate(u.After.chartFault()))
+}
+
+// buildChanged reports whether the chart is in the helmCharts of a kustomization file whose build has changed.
 func (u *Upgrade) buildChanged() bool {
 	return inflationOf(u.Before.Release) != inflationOf(u.After.Release)
 }
 
-// buildEdit returns the line of the Kustomize build around the chart that most likely changes an object.
-func (u *Upgrade) buildEdit(n *Node, f diff.Field) (Edit, bool) {
+// findBuildEdit returns the line of the Kustomize build around the chart that most likely changes a field of an object.
+func (u *Upgrade) findBuildEdit(n *Node, field diff.Field) (Edit, bool) {
 	if !u.buildChanged() {
 		return Edit{}, false
 	}
-	text := fmt.Sprint(f.After)
-	files := slices.Concat(
-		u.After.Resource.inputs(),
-		u.Before.Resource.inputs(),
-		[]string{n.Owner.Entry.Document.Position("kind").File},
-	)
-	return u.After.Resource.Side.search(
-		files,
-		text,
-		text[strings.LastIndex(text, ":")+1:],
-		n.ID.Name,
-		"namePrefix",
-		"nameSuffix",
-		"",
-	)
+
+	ownerFile := n.Owner.Entry.Document.Position("kind").File
+	files := slices.Concat(u.After.Resource.buildInputs(), u.Before.Resource.buildInputs(), []string{ownerFile})
+
+	newValue := fmt.Sprint(field.After)
+	hints := []string{newValue, afterLastColon(newValue), n.ID.Name, "namePrefix", "nameSuffix", anyLine}
+
+	return u.After.Resource.Side.findEdit(files, hints...)
 }
 
-// rendererEdit returns the cause for a release that Argo CD now renders with another major version of Helm.
-func (u *Upgrade) rendererEdit() (Edit, bool) {
-	before := rendersWithHelm3(u.Before.Release)
-	after := rendersWithHelm3(u.After.Release)
-	at := EditAt(u.After.Entry.Locate(u.After.chartFault()), false)
-	at.Cause.What = "Argo CD now renders it with Helm 4"
-	if after {
-		at.Cause.What = "Argo CD now renders it with Helm 3"
+// changesOnlyRenderer reports whether the release itself is not edited, but Argo CD renders it with another major
+// version of Helm.
+func (u *Upgrade) changesOnlyRenderer() bool {
+	return !u.After.Edited && rendersWithHelm3(u.Before.Release) != rendersWithHelm3(u.After.Release)
+}
+
+// rendererEdit names the new major version of Helm as the cause of a change.
+func (u *Upgrade) rendererEdit() Edit {
+	edit := u.editAtChartField()
+	if rendersWithHelm3(u.After.Release) {
+		edit.Cause.What = "Argo CD now renders it with Helm 3"
+	} else {
+		edit.Cause.What = "Argo CD now renders it with Helm 4"
 	}
-	return at, before != after
+
+	return edit
 }
 
-// RendererIsGuessed reports whether the release changes only with its version of Helm, and the
-// files do not tell which of several clusters gets that.
+// RendererIsGuessed reports whether only the Helm version of the release changes, and the repository does not tell
+// which of several clusters gets the Argo CD with that version.
 func (u *Upgrade) RendererIsGuessed() bool {
-	ambiguous := func(r *ReleaseNode) bool {
-		return r.Resource.Side.Snapshot.Cluster(r.Entry.Cluster).ArgoCDIsAmbiguous()
-	}
-	if _, changed := u.rendererEdit(); !changed || u.After.Edited {
+	if !u.changesOnlyRenderer() {
 		return false
 	}
-	severalClusters := slices.ContainsFunc(u.After.Resource.Side.Nodes, func(n *Node) bool {
+
+	hasOtherClusters := slices.ContainsFunc(u.After.Resource.Side.Nodes, func(n *Node) bool {
 		return n.Kind == argocd.KindApplication && n.Entry.Cluster != u.After.Entry.Cluster && len(n.Releases) > 0
 	})
-	return severalClusters && (ambiguous(u.Before) || ambiguous(u.After))
+	if !hasOtherClusters {
+		return false
+	}
+
+	return u.Before.hasAmbiguousArgoCD() || u.After.hasAmbiguousArgoCD()
 }
 
-// renderedFrom reports whether an object stands in a file of its chart.
-func (n *Node) renderedFrom(file string) bool {
+func (r *ReleaseNode) hasAmbiguousArgoCD() bool {
+	return r.Resource.Side.Snapshot.Cluster(r.Entry.Cluster).ArgoCDIsAmbiguous()
+}
+
+// isRenderedFrom reports whether a file of the chart, such as templates/pvc.yaml, is the template of the object.
+func (n *Node) isRenderedFrom(file string) bool {
 	for ref, template := range n.Release.Rendered.Templates {
 		if ref.Name == n.GetName() && ref.GVK.Kind == n.GetKind() && strings.HasSuffix(template, "/"+file) {
 			return true
 		}
 	}
+
 	return false
 }
 
-// responsibleProbes returns the probes that undo a difference. If none does and no setting explains it,
-// any of them may be the cause.
-func (u *Upgrade) responsibleProbes(ctx context.Context, n *Node, f *diff.Field) []probe {
-	var out []probe
-	inChart := false
-	for _, p := range u.runProbes(ctx) {
-		explained := inChart && p.wholeChart()
-		if p.effect.undoes(n, f) && !explained {
-			out = append(out, p)
-			inChart = inChart || p.inputs[0].isDefault || p.inputs[0].file != ""
-		}
+// appearsIn returns a test for the inputs whose old value is a part of the field's old value, or whose new value is a
+// part of the field's new value. For example, the tag "1.1" appears in the image "web:1.1".
+func appearsIn(field diff.Field) func(Input) bool {
+	oldText := fmt.Sprint(field.Before)
+	newText := fmt.Sprint(field.After)
+
+	return func(input Input) bool {
+		return containsValue(oldText, input.Before) || containsValue(newText, input.After)
 	}
-	if len(out) > 0 || len(u.settings) > 0 || u.buildChanged() {
-		return out
-	}
-	return FilterOrAll(u.probes, func(p probe) bool { return p.effect == nil })
 }
 
-// showsIn returns the test whether the old or new text of an input appears in a field.
-func showsIn(f diff.Field) func(Input) bool {
-	before := fmt.Sprint(f.Before)
-	after := fmt.Sprint(f.After)
-	contains := func(field string, value any) bool {
-		text, isText := value.(string)
-		if !isText && value != nil {
-			text = fmt.Sprint(value)
-		}
-		return text != "" && strings.Contains(field, text)
+// containsValue reports whether a text contains the printed form of a value that is neither nil nor empty.
+func containsValue(text string, value any) bool {
+	printed, isString := value.(string)
+	if !isString && value != nil {
+		printed = fmt.Sprint(value)
 	}
-	return func(in Input) bool { return contains(before, in.Before) || contains(after, in.After) }
+
+	return printed != "" && strings.Contains(text, printed)
 }
 
-// FilterOrAll returns the items that pass a test, or all of them if none does.
+// FilterOrAll returns the items that pass a test, or all items if none passes.
 func FilterOrAll[T any](items []T, test func(T) bool) []T {
-	var kept []T
+	var passed []T
 	for _, item := range items {
 		if test(item) {
-			kept = append(kept, item)
+			passed = append(passed, item)
 		}
 	}
-	if len(kept) > 0 {
-		return kept
+
+	if len(passed) == 0 {
+		return items
 	}
-	return items
+
+	return passed
 }

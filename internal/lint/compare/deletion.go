@@ -10,216 +10,264 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 )
 
-// Deletion says why an object of the base is deleted from the cluster.
+// Deletion explains why the change deletes an object of the base revision from the cluster.
+//
+// The owner of an object is the Kustomization, HelmRelease or Application that applies it. An object is deleted when
+// its owner prunes it, when its owner is deleted, or when Flux reinstalls its Helm release.
 type Deletion struct {
-	// Trigger is the outermost object that goes: the object itself, or a resource that takes it along.
+	// Trigger is the outermost object that is deleted or reinstalled: the object itself, or one of its owners.
 	Trigger *Node
-	// ReinstallField is the field of the trigger that makes Flux uninstall its release.
+	// ReinstallField is the changed field of the Trigger that makes Flux uninstall its release, if any.
 	ReinstallField string
 	// Certainty names the conditions that would prevent the deletion.
 	Certainty Certainty
-	// Manual says that only a manual sync deletes it.
+	// Manual is true if a person has to start or confirm the deletion.
 	Manual bool
-	// Keep is the setting that prevents it.
+	// Keep is the setting that would prevent the deletion.
 	Keep KeepSetting
-	// orphans says that Kubernetes leaves what has an owner reference to the trigger.
+	// orphans is true if Kubernetes keeps the objects that have an owner reference to the Trigger.
 	orphans bool
 }
 
-// Deletion returns nil for an object that stays. One that is deleted may be created again afterwards.
-// Annotations count as the base has them, because appliers read them from the live object.
+// Deletion returns why the change deletes a base object, or nil if the object stays. A deleted object may be created
+// again afterwards. The annotations of the base decide, because controllers read them from the live object.
 func (n *Node) Deletion() *Deletion {
 	if n.Role != deploy.Regular || !n.IsKnownInBothRevisions() || n.mayStay {
 		return nil
 	}
 	if n.AppliesItself() {
-		return n.selfPruning()
+		return n.selfPruneDeletion()
 	}
 	if n.Owner == nil {
-		return cmp.Or(n.chartPruning(), n.pruneDeletion(nil))
+		return cmp.Or(n.rootChartDeletion(), n.pruneDeletion(nil))
 	}
-	if d := n.cascadeDeletion(); d != nil {
-		return d
+	if deletion := n.cascadeDeletion(); deletion != nil {
+		return deletion
 	}
 
-	next := n.Owner.InOtherRevision
-	if next == nil || n.Owner.IsNeverUpdated() {
+	headOwner := n.Owner.InOtherRevision
+	if headOwner == nil || n.Owner.IsNeverUpdated() {
 		return nil
 	}
+
 	if field := n.Release.ReinstallField(); field != "" && n.DeleteRule().Prunes {
 		return &Deletion{
 			Trigger:        n.Owner,
 			ReinstallField: field,
 			Keep:           n.KeepSetting(),
-			Certainty:      CertainUnless(next.suspendedCondition(), next.suspendedOwnerCondition()),
+			Certainty:      CertainUnless(headOwner.suspendedCondition(), headOwner.suspendedOwnerCondition()),
 		}
 	}
 
-	return n.pruneDeletion(next)
+	return n.pruneDeletion(headOwner)
 }
 
-// cascadeDeletion returns the deletion of an object together with its owner.
+// addUnless records a fact outside the files that would prevent the deletion. The first recorded fact is kept.
+func (d *Deletion) addUnless(condition string) {
+	d.Certainty = d.Certainty.Merge(Certainty{Unless: condition})
+}
+
+// addRace records an order of the controllers that would prevent the deletion. The first recorded order is kept.
+func (d *Deletion) addRace(order string) {
+	d.Certainty = d.Certainty.Merge(Certainty{Race: order})
+}
+
+// cascadeDeletion returns the deletion of an object together with its owner, or nil.
 func (n *Node) cascadeDeletion() *Deletion {
 	rule := n.DeleteRule()
 	if !rule.Cascades {
 		return nil
 	}
 
-	d := n.Owner.Deletion()
-	if d == nil {
+	deletion := n.Owner.Deletion()
+	if deletion == nil {
 		return nil
 	}
 
-	direct := d.Trigger == n.Owner
-	if direct && d.orphans && n.OwnedBy(argocd.KindApplicationSet) {
+	isOwnerTrigger := deletion.Trigger == n.Owner
+	if isOwnerTrigger && deletion.orphans && n.OwnedBy(argocd.KindApplicationSet) {
 		return nil
 	}
-	if direct || !d.Keep.Exists() || n.Owner.keptWithOtherFiles() {
-		d.Keep = n.KeepSetting()
+
+	// Advise a setting on the object itself, unless keeping an owner below the trigger would save it too.
+	if isOwnerTrigger || !deletion.Keep.Exists() || n.Owner.readsChangedFilesIfKept() {
+		deletion.Keep = n.KeepSetting()
 	}
+
 	if rule.CascadeRaces {
-		d.Certainty.Race = cmp.Or(d.Certainty.Race, n.Owner.String()+" releases "+n.String()+" first")
-	}
-	if updated := n.Owner.OldSpecStep().UpdatedNode(n); updated != nil && !updated.DeleteRule().Cascades {
-		d.Certainty.Race = cmp.Or(d.Certainty.Race, n.Owner.String()+" applies the new setting that keeps it first")
+		deletion.addRace(n.Owner.String() + " releases " + n.String() + " first")
 	}
 
-	h, moves := HandoverOf(n)
-	if moves && h.receivedAtOnce() && h.NewOwner.ID != n.Owner.ID { // A copy of the owner goes with it.
-		d.Certainty.Race = cmp.Or(d.Certainty.Race, h.RequiredOrder())
+	// The owner may still apply the commit before it is deleted.
+	updated := n.Owner.OldSpecStep().UpdatedNode(n)
+	if updated != nil && !updated.DeleteRule().Cascades {
+		deletion.addRace(n.Owner.String() + " applies the new setting that keeps it first")
 	}
 
-	return d
+	// A new owner with the same ID is a copy of the old owner, and is deleted with it.
+	handover, hasNewOwner := HandoverOf(n)
+	if hasNewOwner && handover.isReceivedAtOnce() && handover.NewOwner.ID != n.Owner.ID {
+		deletion.addRace(handover.RequiredOrder())
+	}
+
+	return deletion
 }
 
-// pruneDeletion returns the deletion of an object that its owner no longer has. Next is that owner in the
-// new revision, or nil.
-func (n *Node) pruneDeletion(next *Node) *Deletion {
-	rule := n.DeleteRuleOf(next)
-	if !rule.Prunes || n.keepsOwner(next) {
+// pruneDeletion returns the deletion of an object that its owner no longer applies, or nil.
+// headOwner is that owner in the head revision. It is nil if the object has no known owner.
+func (n *Node) pruneDeletion(headOwner *Node) *Deletion {
+	rule := n.DeleteRuleOf(headOwner)
+	if !rule.Prunes || n.keepsOwner(headOwner) {
 		return nil
 	}
-	if next != nil && next.Kind == argocd.KindApplication && next.TargetServer() != n.Owner.TargetServer() {
-		return nil // It now looks at another cluster only. Another kubeConfig of Flux is more often for the same one.
+
+	// An Application with a new destination no longer looks at the old cluster. Flux is treated differently, because a
+	// new kubeConfig more often leads to the same cluster.
+	isApplication := headOwner != nil && headOwner.Kind == argocd.KindApplication
+	if isApplication && headOwner.TargetServer() != n.Owner.TargetServer() {
+		return nil
 	}
 
-	heir := n.AppliedInHead()
-	if next != nil && heir != nil && heir.Owner.renderedSelf() == next {
-		return nil // A root chart goes on without the file that first installed it.
+	// A chart that renders its own Application keeps running without the file that first installed it.
+	headObject := n.AppliedInHead()
+	if headOwner != nil && headObject != nil && headObject.Owner.selfManagingApplication() == headOwner {
+		return nil
 	}
 
-	d := &Deletion{
+	deletion := &Deletion{
 		Trigger:   n,
-		Certainty: CertainUnless(rule.PruneUnless, next.suspendedCondition()),
+		Certainty: CertainUnless(rule.PruneUnless, headOwner.suspendedCondition()),
 		Manual:    rule.Manual,
 		Keep:      n.KeepSetting(),
 		orphans:   rule.Orphans,
 	}
-	if h, moves := HandoverOf(n); moves {
-		if h.IsSafe() {
+
+	if handover, hasNewOwner := HandoverOf(n); hasNewOwner {
+		if handover.IsSafe() {
 			return nil
 		}
-		d.Certainty.Race = h.RequiredOrder()
-	} else if heir != nil && !n.IsAppliedByHelm() {
-		if heir.Owner == next {
+		deletion.addRace(handover.RequiredOrder())
+	} else if headObject != nil && !n.IsAppliedByHelm() {
+		if headObject.Owner == headOwner {
 			return nil
 		}
-		d.Certainty.Unless = cmp.Or(d.Certainty.Unless, heir.Owner.String()+" takes it over first")
+		deletion.addUnless(headObject.Owner.String() + " takes it over first")
 	}
 
-	early := n.Owner.OldSpecStep()
-	if !early.drops(n) {
-		d.Certainty.Unless = cmp.Or(d.Certainty.Unless, next.suspendedOwnerCondition())
+	deletion.addOldSpecConditions(n, headOwner)
+
+	return deletion
+}
+
+// addOldSpecConditions records how an object can escape pruning while its owner reads the commit with the old spec.
+func (d *Deletion) addOldSpecConditions(n, headOwner *Node) {
+	step := n.Owner.OldSpecStep()
+	if !step.drops(n) {
+		d.addUnless(headOwner.suspendedOwnerCondition())
 	} else if n.OwnedBy(flux.KindKustomization) && !n.DeleteRule().Prunes {
-		// This is no Race: the other order has not been seen with Flux.
-		d.Certainty.Unless = cmp.Or(
-			d.Certainty.Unless,
-			n.Owner.String()+" first applies this commit with its old spec, which does not prune",
-		)
-	}
-	if updated := early.UpdatedNode(n); updated != nil && !updated.DeleteRuleOf(next).Prunes {
-		d.Certainty.Race = cmp.Or(d.Certainty.Race, n.Owner.String()+" applies the new setting that keeps it first")
+		// This does not count as a race, because the other order has not been observed with Flux.
+		d.addUnless(n.Owner.String() + " first applies this commit with its old spec, which does not prune")
 	}
 
-	return d
+	updated := step.UpdatedNode(n)
+	if updated != nil && !updated.DeleteRuleOf(headOwner).Prunes {
+		d.addRace(n.Owner.String() + " applies the new setting that keeps it first")
+	}
 }
 
-// keepsOwner reports whether the new revision has the object with the same owner, as far as that is known.
-func (n *Node) keepsOwner(next *Node) bool {
-	if n.InOtherRevision == nil {
-		return false
-	}
-	return n.InOtherRevision.Owner == next || !n.HasKnownTool() || n.stillBuiltBy(next)
-}
-
-// suspendedCondition returns a condition for a resource of Flux that applies nothing for now. The node may be nil.
+// suspendedCondition returns the clause "... stays suspended" for a suspended Flux resource.
+// It returns "" for any other node, and for nil.
 func (n *Node) suspendedCondition() string {
 	if n != nil && flux.IsOwner(n.Kind) && flux.IsSuspended(n.Unstructured) {
 		return n.String() + " stays suspended"
 	}
+
 	return ""
 }
 
-// suspendedOwnerCondition returns a condition for a resource whose new spec waits in a suspended owner. The node may be nil.
+// suspendedOwnerCondition returns the suspendedCondition of an owner that is suspended in both revisions, and so does
+// not deliver the resource's new spec. It returns "" if there is no such owner, or if n is nil.
 func (n *Node) suspendedOwnerCondition() string {
-	for at := n; at != nil && at.SpecChanged(); at = at.Owner {
-		if unless := at.Owner.suspendedCondition(); unless != "" && at.Owner.InOtherRevision.suspendedCondition() != "" {
-			return unless
+	for current := n; current != nil && current.SpecChanged(); current = current.Owner {
+		condition := current.Owner.suspendedCondition()
+		if condition != "" && current.Owner.InOtherRevision.suspendedCondition() != "" {
+			return condition
 		}
 	}
+
 	return ""
 }
 
-// AppliedInHead returns the object as another resource of the new revision applies it.
+// AppliedInHead returns the head object that has the ID, cluster and API server of a base object, and that an owner
+// applies. That may be the same owner as in the base. It returns nil if there is no such object.
 func (n *Node) AppliedInHead() *Node {
-	for _, other := range n.Side.Other.NodesByID[n.ID] {
-		sameCluster := other == n.InOtherRevision || other.Cluster() == n.Cluster()
-		if other.Owner != nil && sameCluster && other.APIServer().name == n.APIServer().name && !n.hasTwin(other) {
-			return other
+	for _, candidate := range n.Side.Other.NodesByID[n.ID] {
+		isSameCluster := candidate == n.InOtherRevision || candidate.Cluster() == n.Cluster()
+		if candidate.Owner == nil || !isSameCluster {
+			continue
+		}
+
+		if candidate.APIServer().name == n.APIServer().name && !n.hasTwinInOtherCluster(candidate) {
+			return candidate
 		}
 	}
+
 	return nil
 }
 
-// ReplacementResource returns the new resource that applies what a removed one did, or that has its place in the file.
+// ReplacementResource returns the added resource that replaces a removed resource, as after a rename, or nil.
+// The replacement applies one of the same objects, or else has the same kind and position in the file.
 func (n *Node) ReplacementResource() *Node {
 	for _, child := range n.Children() {
-		if heir := child.AppliedInHead(); heir != nil && heir.Owner.InOtherRevision == nil {
-			return heir.Owner
+		headChild := child.AppliedInHead()
+		if headChild != nil && headChild.Owner.InOtherRevision == nil {
+			return headChild.Owner
 		}
 	}
-	place := n.Entry.Document.Position("kind")
-	for _, other := range n.Side.Other.Nodes {
-		isNew := other.InOtherRevision == nil && other.IsCompared()
-		if isNew && other.Kind == n.Kind && other.Cluster() == n.Cluster() &&
-			other.Entry.Document.Position("kind") == place {
-			return other
+
+	position := n.Entry.Document.Position("kind")
+	for _, candidate := range n.Side.Other.Nodes {
+		isAdded := candidate.InOtherRevision == nil && candidate.IsCompared()
+		if !isAdded || candidate.Kind != n.Kind || candidate.Cluster() != n.Cluster() {
+			continue
+		}
+
+		if candidate.Entry.Document.Position("kind") == position {
+			return candidate
 		}
 	}
+
 	return nil
 }
 
 // HoldsData reports whether data is lost if the object is deleted.
 func (n *Node) HoldsData() bool {
-	undeletable := n.Kind == deploy.KindNamespace && IsSystemNamespace(n.ID.Name)
-	if n.Role != deploy.Regular || undeletable {
+	isUndeletable := n.Kind == deploy.KindNamespace && IsSystemNamespace(n.ID.Name)
+	if n.Role != deploy.Regular || isUndeletable {
 		return false
 	}
-	holds := func() bool { return hazard.DescribeData(n.Unstructured) != "" }
+
+	holdsData := func() bool { return hazard.DescribeData(n.Unstructured) != "" }
 	if n.Side == nil {
-		return holds()
+		return holdsData()
 	}
-	return n.Side.holdData.Get(n.Unstructured, holds)
+
+	return n.Side.holdsDataCache.Get(n.Unstructured, holdsData)
 }
 
-// IsSystemNamespace reports whether every cluster has a namespace. The API server refuses to delete those.
+// IsSystemNamespace reports whether a namespace exists in every cluster, and the API server refuses to delete it.
 func IsSystemNamespace(name string) bool {
 	return slices.Contains([]string{"default", "kube-system", "kube-public"}, name)
 }
 
-// IsOrphaned reports whether a resource of the base is removed from the repository, and nothing
-// deletes it from the cluster.
+// IsOrphaned reports whether a Kustomization or Application of the base is removed from the repository, but keeps
+// running because nothing deletes it from the cluster.
 func (n *Node) IsOrphaned() bool {
-	applies := n.Kind == flux.KindKustomization || n.Kind == argocd.KindApplication
-	return applies && !n.mayStay && n.Owner != nil && n.AppliedInHead() == nil && n.Deletion() == nil
+	if n.Kind != flux.KindKustomization && n.Kind != argocd.KindApplication {
+		return false
+	}
+
+	isRemoved := !n.mayStay && n.Owner != nil && n.AppliedInHead() == nil
+
+	return isRemoved && n.Deletion() == nil
 }

@@ -3,10 +3,8 @@ package compare
 import (
 	"cmp"
 	"fmt"
-	"io/fs"
 	"path"
 	"reflect"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,184 +16,186 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Edit is a place where the change was written.
+// Edit is the line of a file that causes a change in a cluster. Findings are reported there, so that a reviewer sees
+// them beside the edited line, even if the affected object is rendered or built from other files.
 type Edit struct {
+	// Cause is the edited line as the diff names it. It may be a removed line of the base revision.
 	Cause Cause
-	// Position and origin are where a finding about it stands: in the new revision, if that still has the resource.
+	// Position is where a finding is reported. It is in the head revision, if that still has the resource.
 	Position repo.Position
-	Origin   values.Origin
-	// InChart marks an edit of a chart, which other releases may share.
+	// Origin is the field or the source of values that the finding names.
+	Origin values.Origin
+	// InChart is true for an edit of a chart, which other releases may share.
 	InChart bool
-	// value is the path of the chart value that it sets, unless that is a boolean.
-	value values.Path
+	// valuePath is the Helm value that the line sets. It is nil for a boolean, which cannot be a secret.
+	valuePath values.Path
 }
 
-// EditAt returns the edit of one line. Removed says that the position counts in the base.
-func EditAt(p repo.Position, removed bool) Edit {
-	return Edit{Cause: Cause{File: p.File, Line: p.Line, Removed: removed}, Position: p}
+// EditAt returns the edit of one line. If removed is true, the position refers to the base revision.
+func EditAt(position repo.Position, removed bool) Edit {
+	return Edit{Cause: Cause{File: position.File, Line: position.Line, Removed: removed}, Position: position}
 }
 
-// EditedLine is a line that the other revision does not have at that place.
-type EditedLine struct {
-	repo.Position
-	text string
+func editInHead(position repo.Position) Edit { return EditAt(position, false) }
+
+func editInBase(position repo.Position) Edit { return EditAt(position, true) }
+
+// withCause returns a copy of e that names the line of another edit as its cause. The position of the finding follows,
+// unless that line is removed.
+func (e Edit) withCause(other Edit) Edit {
+	e.Cause = other.Cause
+	if !other.Cause.Removed {
+		e.Position = other.Position
+	}
+
+	return e
 }
 
-// isProse reports whether the line is a comment, other than an item of a list that is commented out.
-func (l EditedLine) isProse() bool {
-	comment, found := strings.CutPrefix(strings.TrimSpace(l.text), "#")
-	return found && !strings.HasPrefix(strings.TrimLeft(comment, "# "), "- ")
-}
+// setsSecret reports whether the edited value comes from a sensitive source, or is named like a credential.
+func (e Edit) setsSecret() bool { return e.Origin.Sensitive || values.NamesCredential(e.valuePath) }
 
-// EditedLines takes a file as the output names it.
-func (s *Side) EditedLines(file string) []EditedLine {
-	if found, ok := s.edited.Load(file); ok {
-		return found.([]EditedLine)
-	}
-
-	name, _ := s.Snapshot.Inside(file)
-	read := func(from *Side) []string {
-		data, _ := fs.ReadFile(from.Snapshot.Files, name) // A missing file has no lines.
-		return slices.Collect(strings.Lines(string(data)))
-	}
-	lines := read(s)
-	numbers := diff.ChangedLines(read(s.Other), lines)
-	out := make([]EditedLine, len(numbers))
-	for i, number := range numbers {
-		out[i] = EditedLine{repo.Position{File: file, Line: number, Column: 1}, lines[number-1]}
-	}
-
-	s.edited.Store(file, out)
-	return out
-}
-
-// editedValue returns the first edited line of a value whose key is at a position.
-func (s *Side) editedValue(p repo.Position, value any) (repo.Position, bool) {
-	text, _ := value.(string)
-	lines := s.EditedLines(p.File)
-	i, _ := slices.BinarySearchFunc(lines, p.Line, func(l EditedLine, number int) int { return l.Line - number })
-	if i < len(lines) {
-		line := lines[i]
-		if line.Line == p.Line {
-			return p, true
-		}
-		if strings.Contains(text, "\n") && line.Line <= p.Line+strings.Count(text, "\n")+1 {
-			return line.Position, true
-		}
-	}
-	return p, false
-}
-
-// search returns the first edited line of some files that has a hint, trying the hints in order.
-// The receiver is the new revision.
-func (s *Side) search(files []string, hints ...string) (Edit, bool) {
-	for _, hint := range hints {
-		for _, in := range []*Side{s, s.Other} {
-			for _, file := range files {
-				for _, line := range in.EditedLines(file) {
-					if strings.Contains(line.text, hint) && !line.isProse() {
-						return EditAt(line.Position, in != s), true
-					}
-				}
-			}
-		}
-	}
-	return Edit{}, false
-}
-
-// locate chooses the line that changes a field of a resource of the new revision: the one that sets
-// it now, the one that set it before, or one that it takes its value from, such as a variable or an
-// anchor.
-func (n *Node) locate(f diff.Field, before, after repo.Position) Edit {
-	if p, ok := n.Side.editedValue(after, f.After); ok && f.After != nil {
-		return EditAt(p, false)
-	}
-
-	out := EditAt(after, false)
-	if p, ok := n.Side.Other.editedValue(before, f.Before); ok && f.Before != nil {
-		out.Cause = EditAt(p, true).Cause
-		return out
-	}
-
-	text := fmt.Sprint(f.After)
-	hints := []string{text, text[strings.LastIndex(text, ":")+1:], path.Base(after.File), path.Base(before.File)}
-	if found, ok := n.Side.search(append([]string{after.File}, n.inputs()...), hints...); ok {
-		out.Cause = found.Cause
-		if !found.Cause.Removed {
-			out.Position = found.Position
-		}
-	}
-
-	return out
-}
-
-// inputs returns the files of the builds that lead to an object.
-func (n *Node) inputs() []string {
-	var files []string
-	for at := range n.SelfAndOwners() {
-		if built := at.Entry.Document.Built; built != nil && at.Release == nil {
-			for _, name := range built.Inputs {
-				files = append(files, n.Side.Snapshot.DisplayPath(name))
-			}
-		}
-	}
-	return files
-}
-
-// firstItem narrows a changed list to the first item that differs.
-func firstItem(f diff.Field) diff.Field {
-	before, wasList := f.Before.([]any)
-	after, isList := f.After.([]any)
-	if !wasList || !isList {
-		return f
-	}
-	i := 0
-	for i < min(len(before), len(after)) && reflect.DeepEqual(before[i], after[i]) {
-		i++
-	}
-	f.Path, f.OldPath = append(slices.Clip(f.Path), strconv.Itoa(i)), append(slices.Clip(f.OldPath), strconv.Itoa(i))
-	return f
-}
-
-// manifestFieldEdit returns the edit of a field of a plain manifest.
-func (n *Node) manifestFieldEdit(f diff.Field) Edit {
-	f = firstItem(f)
-	out := n.locate(f, n.InOtherRevision.Entry.Document.PositionAt(f.OldPath), n.Entry.Document.PositionAt(f.Path))
-	out.Origin.Field = f.Path.String()
-	return out
-}
-
-// FieldEdit returns the edit of a field of the resource of a release that both revisions have.
+// FieldEdit returns the edit of a field, such as "spec.postRenderers", in the resource that declares the release.
 func (r *ReleaseNode) FieldEdit(field string) Edit {
+	// The fields of a generated Application are written in the template of its ApplicationSet.
 	if r.Resource.OwnedBy(argocd.KindApplicationSet) && !strings.HasPrefix(field, "spec.template.") {
 		field = "spec.template." + field
 	}
-	fault := finding.Fault{Field: field}
-	value := cmp.Or(r.Resource.StringAt(strings.Split(field, ".")...), field)
-	out := r.Resource.locate(diff.Field{
-		Before: value,
-		After:  value,
-	}, cmp.Or(r.InOtherRevision, r).Entry.Locate(fault), r.Entry.Locate(fault))
-	out.Origin.Field = field
-	return out
-}
 
-// WholeObjectEdit returns the edit that adds or removes a written object: its own lines, or the line that
-// lists its file or folder.
-func (n *Node) WholeObjectEdit() Edit {
-	if at, ok := n.generatorEdit(); ok {
-		return at
+	fault := finding.Fault{Field: field}
+	oldRelease := cmp.Or(r.InOtherRevision, r)
+	oldPosition := oldRelease.Entry.Locate(fault)
+	newPosition := r.Entry.Locate(fault)
+
+	hint := r.Resource.StringAt(strings.Split(field, ".")...)
+	if hint == "" {
+		hint = field
 	}
 
-	name := n.Entry.Document.Position("metadata.name")
-	for _, p := range []repo.Position{name, n.Entry.Document.Position("metadata.namespace")} {
-		if _, edited := n.Side.editedValue(p, nil); edited {
-			return EditAt(p, n.Side.IsBase)
+	edit := r.Resource.locateFieldEdit(diff.Field{Before: hint, After: hint}, oldPosition, newPosition)
+	edit.Origin.Field = field
+
+	return edit
+}
+
+// manifestFieldEdit returns the edit of a field of a head object that no chart renders.
+func (n *Node) manifestFieldEdit(field diff.Field) Edit {
+	field = narrowToChangedItem(field)
+	oldPosition := n.InOtherRevision.Entry.Document.PositionAt(field.OldPath)
+	newPosition := n.Entry.Document.PositionAt(field.Path)
+
+	edit := n.locateFieldEdit(field, oldPosition, newPosition)
+	edit.Origin.Field = field.Path.String()
+
+	return edit
+}
+
+// locateFieldEdit returns the edited line that changes a field of a head resource. It prefers the line that sets the
+// field in the head, and then the line that set it in the base.
+func (n *Node) locateFieldEdit(field diff.Field, oldPosition, newPosition repo.Position) Edit {
+	addedLine, isAdded := n.Side.findEditedValue(newPosition, field.After)
+	if isAdded && field.After != nil {
+		return editInHead(addedLine)
+	}
+
+	edit := editInHead(newPosition)
+
+	removedLine, isRemoved := n.Side.Other.findEditedValue(oldPosition, field.Before)
+	if isRemoved && field.Before != nil {
+		return edit.withCause(editInBase(removedLine))
+	}
+
+	// The value comes from elsewhere, such as a variable, a YAML anchor or a patch that the build now lists.
+	newValue := fmt.Sprint(field.After)
+	hints := []string{newValue, afterLastColon(newValue), path.Base(newPosition.File), path.Base(oldPosition.File)}
+	files := append([]string{newPosition.File}, n.buildInputs()...)
+	if cause, found := n.Side.findEdit(files, hints...); found {
+		return edit.withCause(cause)
+	}
+
+	return edit
+}
+
+// buildInputs returns the files from which the object and its owners are built, named as in the command's output.
+func (n *Node) buildInputs() []string {
+	var files []string
+	for current := range n.SelfAndOwners() {
+		built := current.Entry.Document.Built
+		if built == nil || current.Release != nil {
+			continue
+		}
+
+		for _, name := range built.Inputs {
+			files = append(files, n.Side.Snapshot.DisplayPath(name))
 		}
 	}
 
-	if n.Owner != nil && n.Owner.InOtherRevision == nil && n.Owner.Release == nil {
+	return files
+}
+
+// narrowToChangedItem extends the paths of a changed list by the index of the first item that differs.
+// It returns any other field as it is.
+func narrowToChangedItem(field diff.Field) diff.Field {
+	oldItems, wasList := field.Before.([]any)
+	newItems, isList := field.After.([]any)
+	if !wasList || !isList {
+		return field
+	}
+
+	i := 0
+	for i < min(len(oldItems), len(newItems)) && reflect.DeepEqual(oldItems[i], newItems[i]) {
+		i++
+	}
+
+	field.Path = append(slices.Clip(field.Path), strconv.Itoa(i))
+	field.OldPath = append(slices.Clip(field.OldPath), strconv.Itoa(i))
+
+	return field
+}
+
+// WholeObjectEdit returns the edit that adds or removes a manifest. That is a line of the manifest itself, or a line
+// elsewhere, such as the entry of a kustomization file that lists it.
+func (n *Node) WholeObjectEdit() Edit {
+	if edit, found := n.findGeneratorEdit(); found {
+		return edit
+	}
+
+	namePosition := n.Entry.Document.Position("metadata.name")
+	namespacePosition := n.Entry.Document.Position("metadata.namespace")
+	for _, position := range []repo.Position{namePosition, namespacePosition} {
+		if _, isEdited := n.Side.findEditedValue(position, nil); isEdited {
+			return EditAt(position, n.Side.IsBase)
+		}
+	}
+
+	isOwnerAddedOrRemoved := n.Owner != nil && n.Owner.InOtherRevision == nil
+	if isOwnerAddedOrRemoved && n.Owner.Release == nil {
 		return n.Owner.WholeObjectEdit()
+	}
+
+	if edit, found := n.findIndirectEdit(namePosition); found {
+		return edit
+	}
+
+	return EditAt(namePosition, n.Side.IsBase)
+}
+
+// findIndirectEdit searches the build of a manifest for the line that adds, removes or renames the manifest.
+func (n *Node) findIndirectEdit(namePosition repo.Position) (Edit, bool) {
+	file := namePosition.File
+
+	hints := append(n.Side.variableKeysAt(namePosition), path.Base(file))
+	if !n.Side.IsBase {
+		// An object whose own lines are unchanged is often new only because it gets another name.
+		hints = append(hints, "namePrefix", "nameSuffix")
+	}
+	hints = append(hints, n.ID.Name, path.Base(path.Dir(file)), anyLine)
+
+	files := append(n.buildInputs(), file)
+	if n.stopsApplyingItself() && n.InOtherRevision != nil {
+		// The resource has left its own build, so only the other objects of that build lead to the new files.
+		if children := n.InOtherRevision.Children(); len(children) > 0 {
+			files = append(files, children[0].buildInputs()...)
+		}
 	}
 
 	head := n.Side
@@ -203,68 +203,47 @@ func (n *Node) WholeObjectEdit() Edit {
 		head = head.Other
 	}
 
-	hints := append(n.Side.variablesAt(name), path.Base(name.File), n.ID.Name, path.Base(path.Dir(name.File)), "")
-	if n.Side == head { // An object whose own lines stay is often added by getting another name.
-		hints = slices.Insert(hints, len(hints)-3, "namePrefix", "nameSuffix")
-	}
-
-	files := append(n.inputs(), name.File)
-	if n.stopsApplyingItself() && n.InOtherRevision != nil && len(n.InOtherRevision.Children()) > 0 {
-		files = append(files, n.InOtherRevision.Children()[0].inputs()...)
-	}
-	if found, ok := head.search(files, hints...); ok {
-		return found
-	}
-
-	return EditAt(name, n.Side.IsBase)
+	return head.findEdit(files, hints...)
 }
 
-var variableName = regexp.MustCompile(`\$\{(\w+)`)
-
-// variablesAt returns the variables of Flux in a line, each as the key that sets it.
-func (s *Side) variablesAt(p repo.Position) []string {
-	name, _ := s.Snapshot.Inside(p.File)
-	text, _ := fs.ReadFile(s.Snapshot.Files, name) // A missing file has no lines.
-	lines := strings.Split(string(text), "\n")
-	if p.Line < 1 || p.Line > len(lines) {
-		return nil
-	}
-	found := variableName.FindAllStringSubmatch(lines[p.Line-1], -1)
-	keys := make([]string, len(found))
-	for i, match := range found {
-		keys[i] = match[1] + ":"
-	}
-	return keys
-}
-
-// generatorEdit returns the edit of the ApplicationSet that adds or removes an Application.
-func (n *Node) generatorEdit() (Edit, bool) {
-	if !n.Implied || !n.OwnedBy(argocd.KindApplicationSet) || n.Owner.InOtherRevision == nil || n.Owner.Implied ||
-		n.Owner.Release != nil {
+// findGeneratorEdit returns the edit of an ApplicationSet's generators or name template that adds or removes a
+// generated Application.
+func (n *Node) findGeneratorEdit() (Edit, bool) {
+	if !n.Implied || !n.OwnedBy(argocd.KindApplicationSet) {
 		return Edit{}, false
 	}
-	set := n.Owner
-	if set.Side.IsBase {
-		set = set.InOtherRevision
+
+	isSetInFile := !n.Owner.Implied && n.Owner.Release == nil
+	if !isSetInFile || n.Owner.InOtherRevision == nil {
+		return Edit{}, false
 	}
-	for _, f := range diff.Fields(set.InOtherRevision.Object, set.Object) {
-		if f.Name == "spec.template.metadata.name" || diff.IsWithin(f.Name, "spec.generators") {
-			return set.manifestFieldEdit(f), true
+
+	set := n.ownerInHead()
+	for _, field := range diff.Fields(set.InOtherRevision.Object, set.Object) {
+		if field.Name == "spec.template.metadata.name" || diff.IsWithin(field.Name, "spec.generators") {
+			return set.manifestFieldEdit(field), true
 		}
 	}
+
 	return Edit{}, false
 }
 
-// MoveToReplacementLine moves an edit that removes a line of a chart in the repository to the line that
-// takes its place, if there is one.
-func (c *Comparison) MoveToReplacementLine(at Edit) Edit {
-	if !at.InChart || !at.Cause.Removed {
-		return at
+// MoveToReplacementLine moves the position of a removed chart line to the nearest added line of the same file, if there
+// is one. It returns any other edit as it is.
+func (c *Comparison) MoveToReplacementLine(edit Edit) Edit {
+	if !edit.InChart || !edit.Cause.Removed {
+		return edit
 	}
-	name, _ := c.Base.Snapshot.Inside(at.Cause.File)
-	if lines := c.Head.EditedLines(c.Head.Snapshot.DisplayPath(name)); len(lines) > 0 {
-		distance := func(line EditedLine) int { return max(line.Line-at.Cause.Line, at.Cause.Line-line.Line) }
-		at.Position = slices.MinFunc(lines, func(a, b EditedLine) int { return distance(a) - distance(b) }).Position
+
+	headFile := c.Head.Snapshot.DisplayPath(c.Base.repositoryPath(edit.Cause.File))
+	addedLines := c.Head.EditedLines(headFile)
+	if len(addedLines) == 0 {
+		return edit
 	}
-	return at
+
+	distance := func(line EditedLine) int { return max(line.Line-edit.Cause.Line, edit.Cause.Line-line.Line) }
+	nearest := slices.MinFunc(addedLines, func(a, b EditedLine) int { return distance(a) - distance(b) })
+	edit.Position = nearest.Position
+
+	return edit
 }

@@ -5,68 +5,94 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
-// attach makes a node known by its name and its owner.
-func (s *Side) attach(n *Node) {
-	n.Side, s.NodesByID[n.ID] = s, append(s.NodesByID[n.ID], n)
-	s.below()[n.Owner] = append(s.below()[n.Owner], n)
+// pairEmptyApplications pairs the generated Applications that apply no objects in the other revision.
+//
+// An Application of an ApplicationSet gets its node through the objects that it applies. An Application without objects
+// therefore has no node, and would look added or deleted although the set generates it in both revisions.
+func (s *Side) pairEmptyApplications() {
+	manifestsBySet := map[*Node]applicationManifests{}
+
+	for _, n := range s.Nodes {
+		if n.InOtherRevision != nil || !n.isGeneratedApplication() {
+			continue
+		}
+
+		otherSet := n.Owner.InOtherRevision
+		if otherSet == nil {
+			continue
+		}
+		if manifestsBySet[otherSet] == nil {
+			manifestsBySet[otherSet] = generateManifests(otherSet)
+		}
+
+		manifest := manifestsBySet[otherSet][n.ID.Name]
+		if manifest == nil || otherSet.hasChildNamed(n.ID.Name) {
+			continue
+		}
+
+		pairNodes(n, s.Other.addEmptyApplication(otherSet, manifest))
+
+		// If a source could not be built, the Application only looks empty, and may still have these objects.
+		for _, child := range n.Children() {
+			if !child.unknown && otherSet.hasUnknownSource() {
+				child.unknown = true
+				s.hiddenByGaps = append(s.hiddenByGaps, child)
+			}
+		}
+	}
 }
 
-// hasUnknownSource reports whether Argo CD refuses a source of a resource, or may get manifests
-// from it that no build here has.
+// applicationManifests has the Applications that one ApplicationSet generates, by name.
+type applicationManifests map[string]map[string]any
+
+func generateManifests(set *Node) applicationManifests {
+	manifests := applicationManifests{}
+	for _, application := range set.OwnEntry().Applications() {
+		name := lint.Identify(application.Object).Name
+		manifests[name] = application.Object
+	}
+
+	return manifests
+}
+
+func (n *Node) hasChildNamed(name string) bool {
+	return slices.ContainsFunc(n.Children(), func(child *Node) bool { return child.ID.Name == name })
+}
+
+// addEmptyApplication creates the node of a generated Application. The node can be found by its ID and through its
+// ApplicationSet, but is not added to s.Nodes.
+func (s *Side) addEmptyApplication(set *Node, manifest map[string]any) *Node {
+	entry := set.OwnEntry()
+	application := &Node{
+		Placed:  entry.PlaceGenerated(&unstructured.Unstructured{Object: manifest}, set.ID.Namespace),
+		Side:    s,
+		Entry:   entry,
+		Owner:   set,
+		Implied: true,
+	}
+
+	s.NodesByID[application.ID] = append(s.NodesByID[application.ID], application)
+
+	children := s.childrenByOwner()
+	children[set] = append(children[set], application)
+
+	return application
+}
+
+// hasUnknownSource reports whether an Argo CD resource has a source that Argo CD refuses, or that was not built.
 func (n *Node) hasUnknownSource() bool {
-	for _, e := range n.OwnEntries {
-		for _, f := range e.Findings {
-			refused := f.Severity == finding.Error && e.Release == nil
-			if refused || f.Code == finding.NotBuilt {
+	for _, entry := range n.OwnEntries {
+		for _, f := range entry.Findings {
+			isRefused := f.Severity == finding.Error && entry.Release == nil
+			if isRefused || f.Code == finding.NotBuilt {
 				return true
 			}
 		}
 	}
+
 	return false
-}
-
-// pairEmptyApplications finds the counterparts of generated Applications among those that apply
-// nothing, and so have no node yet.
-func (s *Side) pairEmptyApplications() {
-	generated := map[*Node]map[string]map[string]any{}
-	for _, n := range s.Nodes {
-		if n.InOtherRevision != nil || n.Kind != argocd.KindApplication || !n.OwnedBy(argocd.KindApplicationSet) ||
-			n.Owner.InOtherRevision == nil {
-			continue
-		}
-
-		set := n.Owner.InOtherRevision
-		if generated[set] == nil {
-			generated[set] = map[string]map[string]any{}
-			for _, application := range set.OwnEntry().Applications() {
-				generated[set][lint.Identify(application.Object).Name] = application.Object
-			}
-		}
-
-		content := generated[set][n.ID.Name]
-		if content == nil || slices.ContainsFunc(set.Children(), func(other *Node) bool {
-			return other.ID.Name == n.ID.Name
-		}) {
-			continue
-		}
-
-		n.InOtherRevision = &Node{
-			Placed: set.OwnEntry().PlaceGenerated(&unstructured.Unstructured{Object: content}, set.ID.Namespace),
-			Entry:  set.OwnEntry(),
-		}
-		n.InOtherRevision.InOtherRevision = n
-		n.InOtherRevision.Owner = set
-		n.InOtherRevision.Implied = true
-		s.Other.attach(n.InOtherRevision)
-		for _, child := range n.Children() {
-			if !child.unknown && set.hasUnknownSource() {
-				child.unknown, s.hidden = true, append(s.hidden, child)
-			}
-		}
-	}
 }

@@ -1,9 +1,7 @@
 package compare
 
 import (
-	"cmp"
 	"fmt"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -13,255 +11,260 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// subject is what a finding is about in both revisions.
-type subject struct{ cluster, resource, application string }
+// maxListedBuilds limits the names in the note about builds that fail in both revisions.
+const maxListedBuilds = 5
 
-func (s *Side) subject(e *lint.Entry) subject {
-	return subject{s.cluster(e), fmt.Sprint(e.Resource), e.Application()}
-}
-
-// withoutOrigin returns a fault without what changes when values move between a resource, a ConfigMap and a file.
-func withoutOrigin(f finding.Fault) finding.Fault {
-	if f.Object.Kind != "" && f.Value != "" { // The rendered object and the digest of the problem identify it.
-		f.Field = ""
-		f.Source = values.Source{}
-		return f
-	}
-	for _, parent := range []string{".values.", ".valuesObject.", ".valuesInline."} {
-		if _, key, found := strings.Cut(f.Field, parent); found && f.Source.Path == "" {
-			f.Source.Path = key
-		}
-	}
-	return f
-}
-
-// findings returns those of each subject, in the order of the entries.
-func (s *Side) findings() map[subject][]lint.Finding {
-	out := map[subject][]lint.Finding{}
-	for _, e := range s.Entries {
-		for _, f := range e.Findings {
-			out[s.subject(e)] = append(out[s.subject(e)], f)
-		}
-	}
-	return out
-}
-
-// existing is finding.Existing for those of one subject.
-func existing(before, after []lint.Finding) []bool {
-	faults := func(found []lint.Finding) []finding.Fault {
-		out := make([]finding.Fault, len(found))
-		for i, f := range found {
-			out[i] = withoutOrigin(f.Fault)
-		}
-		return out
-	}
-	return finding.Existing(faults(before), faults(after))
-}
-
-// NewFindings returns the findings of an entry that the change is to answer for.
-func (c *Comparison) NewFindings(e *lint.Entry) []lint.Finding {
-	var out []lint.Finding
-	old := c.old()[e]
-	for i, f := range e.Findings {
-		if i >= len(old) || !old[i] {
-			out = append(out, f)
-		}
-	}
-	return out
-}
-
-// HideExisting removes and counts all other findings.
+// HideExisting removes the findings that the base revision has too, so that a change is blamed only for the problems
+// that it introduces. It counts the removed findings in the Result, and adds notes about the parts that stay unchecked.
 func (c *Comparison) HideExisting() {
+	existing := c.existing()
+	notes := c.notesOnExisting()
+
+	for _, entry := range c.Head.Entries {
+		flags := existing[entry]
+		isExisting := func(i int, _ lint.Finding) bool { return i < len(flags) && flags[i] }
+		c.Result.Existing += entry.Hide(lint.Existing, isExisting)
+
+		entry.Findings = c.Head.editedValuesFilesFirst(entry.Findings)
+		if entry.Resource == nil && len(entry.Findings) == 0 {
+			entry.State = lint.Skipped
+		}
+	}
+
+	clear(existing) // All remaining findings are new.
+	c.Result.Notes = append(c.Result.Notes, notes...)
+}
+
+// NewFindings returns the findings of a head entry that HideExisting would keep.
+func (c *Comparison) NewFindings(entry *lint.Entry) []lint.Finding {
+	isExisting := c.existing()[entry]
+
+	var introduced []lint.Finding
+	for i, f := range entry.Findings {
+		if i >= len(isExisting) || !isExisting[i] {
+			introduced = append(introduced, f)
+		}
+	}
+
+	return introduced
+}
+
+// notesOnExisting sums up the existing findings about failed builds and unchecked parts, which must not pass silently.
+func (c *Comparison) notesOnExisting() []string {
 	unchecked := 0
-	var broken []string
-	for _, e := range c.Head.Entries {
-		for i, old := range c.old()[e] {
-			if old && e.Findings[i].Unchecked != "" {
+	var failedBuilds []string
+	for _, entry := range c.Head.Entries {
+		for i, isExisting := range c.existing()[entry] {
+			if !isExisting {
+				continue
+			}
+
+			if entry.Findings[i].Unchecked != "" {
 				unchecked++
-			} else if old {
-				broken = appendNew(broken, e.Document.FailedBuild)
+			} else {
+				failedBuilds = appendDistinct(failedBuilds, entry.Document.FailedBuild)
 			}
 		}
-		old := c.old()[e]
-		c.Result.Existing += e.Hide(lint.Existing, func(i int, _ lint.Finding) bool { return i < len(old) && old[i] })
-		e.Findings = c.Head.editedFilesFirst(e.Findings)
-		if e.Resource == nil && len(e.Findings) == 0 {
-			e.State = lint.Skipped
-		}
 	}
 
-	clear(c.old())
-	if len(broken) > 0 {
-		c.Result.Notes = append(c.Result.Notes, "the build fails in the base too: "+finding.List(broken, 5))
+	var notes []string
+	if len(failedBuilds) > 0 {
+		notes = append(notes, "the build fails in the base too: "+finding.List(failedBuilds, maxListedBuilds))
 	}
 	if unchecked > 0 {
-		c.Result.Notes = append(
-			c.Result.Notes,
-			fmt.Sprintf("not checked in the base either: %d; run without --base to list them", unchecked),
-		)
+		note := fmt.Sprintf("not checked in the base either: %d; run without --base to list them", unchecked)
+		notes = append(notes, note)
 	}
+
+	return notes
 }
 
-// editedFilesFirst moves the unread values files that the change edits to the front: the line that
-// counts them names only the first.
-func (s *Side) editedFilesFirst(found []lint.Finding) []lint.Finding {
+// editedValuesFilesFirst moves the findings about unused values files that the change edits to the front, because the
+// summary of such findings names only the first file.
+func (s *Side) editedValuesFilesFirst(findings []lint.Finding) []lint.Finding {
 	var edited, others []lint.Finding
-	for _, f := range found {
-		if f.Code == finding.ValuesFileUnused && s.files.hasChangedFile(f) {
+	for _, f := range findings {
+		if f.Code == finding.ValuesFileUnused && s.files.isInChangedFile(f) {
 			edited = append(edited, f)
 		} else {
 			others = append(others, f)
 		}
 	}
+
 	return append(edited, others...)
 }
 
-// findOld marks the findings that the base has too. A gap in something that the change edits stays reported.
-func (c *Comparison) findOld() map[*lint.Entry][]bool {
-	before := c.Base.findings()
-	after := c.Head.findings()
-	existed := map[subject][]bool{}
-	displaced := c.displacedWarnings(before, after)
-	for of, found := range after {
-		old := before[of]
-		if old == nil {
-			old = displaced[subject{resource: of.resource, application: of.application}]
-		}
-		existed[of] = existing(old, found)
-	}
+// findExisting returns a flag for each finding of each head entry. The flag is true if the finding can be hidden.
+func (c *Comparison) findExisting() map[*lint.Entry][]bool {
+	baseFindings := c.Base.findingsBySubject()
+	inBase := c.matchFindings(baseFindings, c.Head.findingsBySubject())
+	changedEntries := c.changedEntries()
+	orders := c.newExistingOrders(baseFindings)
 
-	changed := c.changedEntries()
-	late := wrongOrders(before)
-	mayBeOld := c.uncomparedOrders()
-	out := map[*lint.Entry][]bool{}
-	for _, e := range c.Head.Entries {
-		of := c.Head.subject(e)
-		for i, f := range e.Findings {
-			isLate := f.Code == finding.AppliedTooLate
-			wasLate := isLate && late[wrongOrder{of.cluster, f.Value}]
-			mayHaveBeenLate := isLate && mayBeOld(e, f)
-			inBase := existed[of][i] || wasLate || mayHaveBeenLate
-			hidesChange := f.Unchecked != "" && cmp.Or(changed[e], c.Head.editsUnchecked(e, f))
-			if f.Unchecked == gitops.CauseOCI {
-				hidesChange = !slices.ContainsFunc(c.Head.Nodes, func(n *Node) bool {
-					return slices.Contains(n.OwnEntries, e) && !n.editsOCISources()
-				})
-			}
-			excused := c.Base.CountsAsExisting == nil || c.Base.CountsAsExisting(f)
-			out[e] = append(out[e], inBase && excused && !hidesChange && e.Failure == nil)
+	existing := map[*lint.Entry][]bool{}
+	for _, entry := range c.Head.Entries {
+		subject := c.Head.subjectOf(entry)
+		for i, f := range entry.Findings {
+			isOld := inBase[subject][i] || orders.mayInclude(entry, f)
+			concealsChange := c.Head.leavesChangeUnchecked(entry, f, changedEntries[entry])
+			mayBeHidden := c.Base.CountsAsExisting == nil || c.Base.CountsAsExisting(f)
+
+			isExisting := isOld && mayBeHidden && !concealsChange && entry.Failure == nil
+			existing[entry] = append(existing[entry], isExisting)
 		}
 
-		existed[of] = existed[of][len(e.Findings):]
+		// Several entries can share a subject. The remaining flags belong to the later entries.
+		inBase[subject] = inBase[subject][len(entry.Findings):]
 	}
 
-	return out
+	return existing
 }
 
-// displacedWarnings returns those of the base that their cluster no longer has, without that
-// cluster, if a build fails in one revision. The folders of that build are then checked by
-// themselves.
-func (c *Comparison) displacedWarnings(before, after map[subject][]lint.Finding) map[subject][]lint.Finding {
-	if len(c.Base.FailuresOnlyInRevision())+len(c.Head.FailuresOnlyInRevision()) == 0 {
+// findingSubject identifies the resource that a finding is about. It is equal in both revisions.
+type findingSubject struct {
+	cluster     string
+	resource    string
+	application string
+}
+
+func (s findingSubject) withoutCluster() findingSubject {
+	return findingSubject{resource: s.resource, application: s.application}
+}
+
+func (s *Side) subjectOf(entry *lint.Entry) findingSubject {
+	return findingSubject{
+		cluster:     s.clusterOf(entry),
+		resource:    fmt.Sprint(entry.Resource),
+		application: entry.Application(),
+	}
+}
+
+// subjectFindings has the findings of each subject, in the order of the entries.
+type subjectFindings map[findingSubject][]lint.Finding
+
+func (s *Side) findingsBySubject() subjectFindings {
+	findings := subjectFindings{}
+	for _, entry := range s.Entries {
+		if len(entry.Findings) > 0 {
+			subject := s.subjectOf(entry)
+			findings[subject] = append(findings[subject], entry.Findings...)
+		}
+	}
+
+	return findings
+}
+
+// matchFindings tells for each head finding whether the base has the same finding for the same subject.
+func (c *Comparison) matchFindings(base, head subjectFindings) map[findingSubject][]bool {
+	displaced := c.displacedWarnings(base, head)
+
+	inBase := map[findingSubject][]bool{}
+	for subject, headFindings := range head {
+		baseFindings := base[subject]
+		if baseFindings == nil {
+			baseFindings = displaced[subject.withoutCluster()]
+		}
+
+		inBase[subject] = finding.Existing(comparableFaults(baseFindings), comparableFaults(headFindings))
+	}
+
+	return inBase
+}
+
+// displacedWarnings returns the base warnings that may reappear under another cluster, by their subject without its
+// cluster. That happens when a build fails in only one revision, because its folders are then checked on their own.
+func (c *Comparison) displacedWarnings(base, head subjectFindings) subjectFindings {
+	if len(c.Base.FailuresOnlyInRevision()) == 0 && len(c.Head.FailuresOnlyInRevision()) == 0 {
 		return nil
 	}
-	out := map[subject][]lint.Finding{}
-	for of, found := range before {
-		anywhere := subject{resource: of.resource, application: of.application}
-		for _, f := range found {
-			if after[of] == nil && f.Severity == finding.Warning && f.Unchecked == "" {
-				out[anywhere] = append(out[anywhere], f)
-			}
+
+	displaced := subjectFindings{}
+	for subject, findings := range base {
+		if head[subject] != nil {
+			continue
 		}
-	}
-	return out
-}
 
-// editsUnchecked reports whether the change edits the files behind a finding that says what is not checked.
-func (s *Side) editsUnchecked(e *lint.Entry, f lint.Finding) bool {
-	switch {
-	case e.Document.FailedBuild != "":
-		return s.editsBuild(e.Document)
-	case f.Code == finding.ValuesFileUnused:
-		return s.files.hasChangedFile(f)
-	}
-	return f.Code == finding.NotBuilt && s.files.reachUnbuilt(e)
-}
-
-// wrongOrder belongs to its cluster: its finding stands at any one of the objects that wait.
-type wrongOrder struct{ cluster, identity string }
-
-func wrongOrders(findings map[subject][]lint.Finding) map[wrongOrder]bool {
-	out := map[wrongOrder]bool{}
-	for of, found := range findings {
-		for _, f := range found {
-			if f.Code == finding.AppliedTooLate && f.Value != "" {
-				out[wrongOrder{of.cluster, f.Value}] = true
-			}
-		}
-	}
-	return out
-}
-
-// uncomparedOrders returns the test for a wrong order that the base may have had unseen: it
-// involves a release that only the new revision renders, and the change edits neither the object
-// that waits nor a dependency. That release is reported as not compared.
-func (c *Comparison) uncomparedOrders() func(*lint.Entry, lint.Finding) bool {
-	edited := map[*lint.Entry]bool{}
-	reordered := map[string]bool{}
-	for _, ch := range c.Changes {
-		if n := ch.After; n != nil {
-			edited[n.Entry] = true
-			if n.InOtherRevision != nil && !sameOrder(n, n.InOtherRevision) {
-				reordered[n.Cluster()] = true
+		key := subject.withoutCluster()
+		for _, f := range findings {
+			if f.Severity == finding.Warning && f.Unchecked == "" {
+				displaced[key] = append(displaced[key], f)
 			}
 		}
 	}
 
-	revealed := slices.DeleteFunc(slices.Clone(c.Head.Releases), func(r *ReleaseNode) bool {
-		if r.Rendered == nil || r.InOtherRevision == nil {
-			return true
-		}
-		// A release that failed may be compared with an earlier commit, and then leaves no gap.
-		return r.InOtherRevision.RenderFailure().Unchecked == "" || !r.InOtherRevision.isAffectedGap()
-	})
-	return func(e *lint.Entry, f lint.Finding) bool {
-		return !reordered[e.Cluster] && slices.ContainsFunc(revealed, func(r *ReleaseNode) bool {
-			provides := r.Entry.Cluster == e.Cluster && !edited[e] && slices.Contains(f.Involves, r.Resource.String())
-			return r.Entry == e || provides
-		})
+	return displaced
+}
+
+func comparableFaults(findings []lint.Finding) []finding.Fault {
+	faults := make([]finding.Fault, len(findings))
+	for i, f := range findings {
+		faults[i] = withoutOrigin(f.Fault)
 	}
+
+	return faults
 }
 
-// sameOrder reports whether two revisions of a resource wait for the same things.
-func sameOrder(a, b *Node) bool {
-	differs := func(field string) bool { return !reflect.DeepEqual(a.ValueAt("spec", field), b.ValueAt("spec", field)) }
-	sameOwner := a.Owner == nil || a.Owner.InOtherRevision == b.Owner
-	return sameOwner && !slices.ContainsFunc([]string{"dependsOn", "wait", "healthChecks"}, differs)
+// withoutOrigin normalizes a fault, so that it still matches after Helm values move between a resource, a ConfigMap and
+// a file. For example, the field spec.values.web.port gets the source path web.port.
+func withoutOrigin(fault finding.Fault) finding.Fault {
+	if fault.Object.Kind != "" && fault.Value != "" {
+		// The rendered object and the digest of the problem are enough to identify the fault.
+		fault.Field = ""
+		fault.Source = values.Source{}
+
+		return fault
+	}
+
+	for _, parent := range []string{".values.", ".valuesObject.", ".valuesInline."} {
+		_, key, isInline := strings.Cut(fault.Field, parent)
+		if isInline && fault.Source.Path == "" {
+			fault.Source.Path = key
+		}
+	}
+
+	return fault
 }
 
-// changedEntries returns the entries whose release or, without one, whose resource is edited.
+// changedEntries returns the entries whose release is edited. An entry without a release counts if its resource is.
 func (c *Comparison) changedEntries() map[*lint.Entry]bool {
 	changed := map[*lint.Entry]bool{}
-	for _, ch := range c.Changes {
-		for _, e := range cmp.Or(ch.After, ch.Before).OwnEntries {
-			changed[e] = true
+	for _, change := range c.Changes {
+		for _, entry := range change.node().OwnEntries {
+			changed[entry] = true
 		}
 	}
-	for _, r := range c.Head.Releases {
-		changed[r.Entry] = r.Edited
+
+	for _, release := range c.Head.Releases {
+		changed[release.Entry] = release.Edited
 	}
+
 	return changed
 }
 
-// RenderFailure returns the finding that kept a release from being rendered.
-func (r *ReleaseNode) RenderFailure() finding.Fault {
-	if i := slices.IndexFunc(r.Entry.Findings, StopsRender); i >= 0 && r.Rendered == nil {
-		return r.Entry.Findings[i].Fault
+// leavesChangeUnchecked reports whether a finding says that a part was not checked, and the change edits that part.
+// Such a finding stays visible even if the base has it too.
+func (s *Side) leavesChangeUnchecked(entry *lint.Entry, f lint.Finding, isEntryChanged bool) bool {
+	if f.Unchecked == "" {
+		return false
 	}
-	return finding.Fault{Message: "its values are incomplete"}
+
+	if f.Unchecked == gitops.CauseOCI {
+		keepsArtifacts := func(n *Node) bool { return slices.Contains(n.OwnEntries, entry) && !n.editsOCISources() }
+
+		return !slices.ContainsFunc(s.Nodes, keepsArtifacts)
+	}
+
+	return s.editsUncheckedFiles(entry, f) || isEntryChanged
 }
 
-// StopsRender reports whether a finding can be the reason why its release is not rendered.
-func StopsRender(f lint.Finding) bool {
-	return f.Unchecked != "" || f.Severity == finding.Error || f.Code == finding.RenderFailed
+// editsUncheckedFiles reports whether the change edits the inputs of the unchecked part that a finding names.
+func (s *Side) editsUncheckedFiles(entry *lint.Entry, f lint.Finding) bool {
+	switch {
+	case entry.Document.FailedBuild != "":
+		return s.editsBuild(entry.Document)
+	case f.Code == finding.ValuesFileUnused:
+		return s.files.isInChangedFile(f)
+	default:
+		return f.Code == finding.NotBuilt && s.files.affectsUnbuilt(entry)
+	}
 }

@@ -17,7 +17,7 @@ func TestAFailedBuildIsComparedWithOneObjectOfEachBuildAndOwner(t *testing.T) {
 			}
 		}
 	}
-	if got := len(buildersOf(nodes)); got != 4 {
+	if got := len(sampleBuilds(nodes)); got != 4 {
 		t.Errorf("two builds of two owners take %d comparisons", got)
 	}
 }

@@ -5,142 +5,180 @@ import (
 	"errors"
 	"io"
 	"io/fs"
-	"maps"
 	"path"
 	"regexp"
 	"slices"
 
-	nodes "go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v3"
 
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// fileChanges compares texts. An edit that leaves every value as it was can still matter: 1.10 for
-// 1.1, or an anchor that loses its use.
+// fileChanges tells which files differ between the base and the head revision, and caches the answers.
+//
+// It compares the text of files, because an edit can matter even if every parsed value stays the same. Examples are a
+// version that changes from 1.1 to 1.10, and a YAML anchor that is no longer used.
 type fileChanges struct {
-	base, head *repo.Snapshot
-	// unchanged is that of the base Revision.
-	unchanged func(name string) bool
-	differs   memo.Map[string, bool]
-	folders   memo.Map[string, folderChange]
-	// ofOtherTools has the results of readByOtherTool.
-	ofOtherTools memo.Map[string, []string]
+	base *repo.Snapshot
+	head *repo.Snapshot
+	// isUnchanged is the optional shortcut Revision.Unchanged, which saves reading both files.
+	isUnchanged func(name string) bool
+
+	// fileCache has the results of isChanged.
+	fileCache memo.Map[string, bool]
+	// folderCache has the results of changesUnder.
+	folderCache memo.Map[string, folderChange]
+	// otherToolCache has the results of readByOtherTool.
+	otherToolCache memo.Map[string, []string]
 }
 
-// folderChange is what differs at or below a path.
+// folderChange describes the differences at or below a path.
 type folderChange struct {
-	// names are sorted. Links has the target of each symbolic link, changed or not.
+	// names are the sorted paths of the files and symbolic links that are added, edited or deleted.
 	names []string
+	// links maps each symbolic link of the head, changed or not, to its target.
 	links map[string]string
 }
 
 func newFileChanges(base, head Revision) *fileChanges {
-	return &fileChanges{base: base.Snapshot, head: head.Snapshot, unchanged: base.Unchanged}
+	return &fileChanges{base: base.Snapshot, head: head.Snapshot, isUnchanged: base.Unchanged}
 }
 
-// texts returns a file in both revisions. One that is missing, or is of another repository, is empty.
-func (f *fileChanges) texts(name string) (before, after []byte) {
+// isChanged reports whether the content of a file differs between the revisions.
+func (f *fileChanges) isChanged(name string) bool {
+	return f.fileCache.Get(name, func() bool {
+		before, after := f.readBoth(name)
+		return !bytes.Equal(before, after)
+	})
+}
+
+// readBoth returns the content of a file in both revisions. A file that cannot be read counts as empty, since it may be
+// added, deleted, or part of another repository.
+func (f *fileChanges) readBoth(name string) (before, after []byte) {
 	before, _ = fs.ReadFile(f.base.Files, name)
 	after, _ = fs.ReadFile(f.head.Files, name)
+
 	return before, after
 }
 
-func (f *fileChanges) changed(name string) bool {
-	return f.differs.Get(name, func() bool { return !bytes.Equal(f.texts(name)) })
+// hasChangesIn reports whether a file at or below a path has changed. It is false for the root of the repository, which
+// every change would match.
+func (f *fileChanges) hasChangesIn(folder string) bool {
+	folder = path.Join(".", folder)
+
+	return folder != "." && len(f.changesUnder(folder).names) > 0
 }
 
-// below returns the files and links that the change adds, edits or deletes at or below a path.
-func (f *fileChanges) below(folder string) folderChange {
-	return f.folders.Get(folder, func() folderChange {
-		out := folderChange{links: map[string]string{}}
-		before := fileTypes(f.base.Files, folder)
-		after := fileTypes(f.head.Files, folder)
-		for name, mode := range after {
-			if !mode.IsRegular() {
-				out.links[name] = path.Join(path.Dir(name), f.head.LinkTarget(name))
-			}
-			old, existed := before[name]
-			if !existed || old != mode || f.isEdited(name, mode) {
-				out.names = append(out.names, name)
-			}
-			delete(before, name)
+// changesUnder returns the differences at or below a path.
+func (f *fileChanges) changesUnder(folder string) folderChange {
+	return f.folderCache.Get(folder, func() folderChange { return f.compareFolder(folder) })
+}
+
+func (f *fileChanges) compareFolder(folder string) folderChange {
+	oldTypes := listFileTypes(f.base.Files, folder)
+	newTypes := listFileTypes(f.head.Files, folder)
+
+	change := folderChange{links: map[string]string{}}
+	for name, newType := range newTypes {
+		if !newType.IsRegular() {
+			change.links[name] = path.Join(path.Dir(name), f.head.LinkTarget(name))
 		}
 
-		out.names = slices.AppendSeq(out.names, maps.Keys(before))
-		slices.Sort(out.names)
-		return out
-	})
-}
-
-func (f *fileChanges) isEdited(name string, mode fs.FileMode) bool {
-	switch {
-	case !mode.IsRegular():
-		return f.base.LinkTarget(name) != f.head.LinkTarget(name)
-	case f.unchanged != nil:
-		return !f.unchanged(name)
+		oldType, existed := oldTypes[name]
+		if !existed || oldType != newType || f.isEdited(name, newType) {
+			change.names = append(change.names, name)
+		}
 	}
-	return f.changed(name)
+
+	for name := range oldTypes {
+		if _, stillExists := newTypes[name]; !stillExists {
+			change.names = append(change.names, name)
+		}
+	}
+
+	slices.Sort(change.names)
+
+	return change
 }
 
-// fileTypes returns the regular files and the links at or below a path, which may be missing.
-func fileTypes(files fs.FS, folder string) map[string]fs.FileMode {
-	out := map[string]fs.FileMode{}
+// isEdited compares a file or symbolic link that has the same type in both revisions.
+func (f *fileChanges) isEdited(name string, fileType fs.FileMode) bool {
+	switch {
+	case !fileType.IsRegular():
+		return f.base.LinkTarget(name) != f.head.LinkTarget(name)
+	case f.isUnchanged != nil:
+		return !f.isUnchanged(name)
+	default:
+		return f.isChanged(name)
+	}
+}
+
+// listFileTypes returns the type of each regular file and symbolic link at or below a path.
+func listFileTypes(files fs.FS, folder string) map[string]fs.FileMode {
+	types := map[string]fs.FileMode{}
+
+	// Errors are skipped, because the path may exist in only one revision.
 	_ = fs.WalkDir(files, folder, func(name string, entry fs.DirEntry, err error) error {
-		if err == nil && entry.Type()&^fs.ModeSymlink == 0 {
-			out[name] = entry.Type()
+		if err == nil && (entry.Type().IsRegular() || entry.Type() == fs.ModeSymlink) {
+			types[name] = entry.Type()
 		}
 		return nil
 	})
-	return out
+
+	return types
 }
 
-// changedIn reports whether a file at or below a path has changed. It is false for the root of the
-// repository, which every change edits.
-func (f *fileChanges) changedIn(folder string) bool {
-	folder = path.Join(".", folder)
-	return folder != "." && len(f.below(folder).names) > 0
-}
+var (
+	// activeComment matches the comments that a template engine or Argo CD acts on. They start with "#@", contain "{{"
+	// or "{%", or are a directive such as "# +argocd:skip-file-rendering".
+	activeComment = regexp.MustCompile(`#(@|.*(\{\{|\{%|\+argocd:))`)
 
-// differsOnlyInComments reports whether both revisions of a YAML file have the same documents.
+	// imagePolicyComment matches the marker by which Flux's image automation finds a field to update, such as the
+	// comment {"$imagepolicy": "flux-system:stable"}.
+	imagePolicyComment = regexp.MustCompile(`.*\$imagepolicy.*`)
+)
+
+// differsOnlyInComments reports whether both revisions of a YAML file have the same documents, apart from spacing and
+// comments that no tool reads.
 func (f *fileChanges) differsOnlyInComments(name string) bool {
-	if (path.Ext(name) != ".yaml" && path.Ext(name) != ".yml") || f.base.LinkTarget(name) != f.head.LinkTarget(name) {
+	isYAML := path.Ext(name) == ".yaml" || path.Ext(name) == ".yml"
+	if !isYAML || f.base.LinkTarget(name) != f.head.LinkTarget(name) {
 		return false
 	}
-	before, after := f.texts(name)
-	old, wasYAML := plainDocuments(before)
-	next, isYAML := plainDocuments(after)
-	return wasYAML && isYAML && slices.EqualFunc(old, next, sameNode)
+
+	before, after := f.readBoth(name)
+	oldDocuments, wasPlain := parsePlainYAML(before)
+	newDocuments, isPlain := parsePlainYAML(after)
+
+	return wasPlain && isPlain && slices.EqualFunc(oldDocuments, newDocuments, equalYAMLNodes)
 }
 
-// activeComment matches the comments that a template engine or Argo CD acts on.
-var activeComment = regexp.MustCompile(`#(@|.*(\{\{|\{%|\+argocd:))`)
-
-// plainDocuments is false for a text that is no YAML, or whose comments may have an effect.
-func plainDocuments(text []byte) ([]*nodes.Node, bool) {
+// parsePlainYAML returns the documents of a text. It returns false if the text is not YAML, or has an activeComment.
+func parsePlainYAML(text []byte) ([]*yaml.Node, bool) {
 	decoder, err := values.YAMLNodes(text)
 	if err != nil || activeComment.Match(text) {
 		return nil, false
 	}
-	var out []*nodes.Node
+
+	var documents []*yaml.Node
 	for {
-		document := &nodes.Node{}
+		document := &yaml.Node{}
 		if err := decoder.Decode(document); err != nil {
-			return out, errors.Is(err, io.EOF)
+			return documents, errors.Is(err, io.EOF)
 		}
-		out = append(out, document)
+		documents = append(documents, document)
 	}
 }
 
-func sameNode(a, b *nodes.Node) bool {
-	same := a.Kind == b.Kind && a.Style == b.Style && a.Tag == b.Tag && a.Value == b.Value && a.Anchor == b.Anchor
-	return same && imageMarker(a) == imageMarker(b) && slices.EqualFunc(a.Content, b.Content, sameNode)
-}
-
-// imagePolicy matches the marker by which Flux's image automation finds a field to update.
-var imagePolicy = regexp.MustCompile(`.*\$imagepolicy.*`)
-
-func imageMarker(node *nodes.Node) string {
-	return imagePolicy.FindString(node.LineComment)
+// equalYAMLNodes compares two YAML trees. It ignores positions, and all comments except image policy markers.
+func equalYAMLNodes(a, b *yaml.Node) bool {
+	return a.Kind == b.Kind &&
+		a.Style == b.Style &&
+		a.Tag == b.Tag &&
+		a.Value == b.Value &&
+		a.Anchor == b.Anchor &&
+		imagePolicyComment.FindString(a.LineComment) == imagePolicyComment.FindString(b.LineComment) &&
+		slices.EqualFunc(a.Content, b.Content, equalYAMLNodes)
 }

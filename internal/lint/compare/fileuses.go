@@ -20,233 +20,269 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// use is what a comparison has made of a file. Of several uses, the greatest counts.
-type use int
+// fileUse says how far the comparison accounts for a file. If a file has several uses, the greatest counts.
+type fileUse int
 
 const (
-	useNone use = iota
-	// useCompared files feed a build or a render that both revisions show, and useVisible files
-	// feed one that shows a difference.
+	// useNone means that nothing is known to read the file.
+	useNone fileUse = iota
+	// useCompared means that the file is an input of a build or render that was compared.
 	useCompared
+	// useVisible means that such a build or render also shows a difference in the diff.
 	useVisible
-	// useHidden files feed something that one of the revisions does not show.
+	// useHidden means that the file is an input of something that a revision could not build or render.
 	useHidden
 )
 
-// fileUses has the evidence for the verdicts, by the names in the repository.
+// fileUses records which builds and renders read each file. It is the evidence from which ClassifyChangedPaths decides
+// whether an edit was checked. All paths are relative to the root of the repository.
 type fileUses struct {
-	sides []*Side
-	files map[string]use
-	// chartFolders are those of the repository that releases install, and namedCharts the names of
-	// all other charts, with and without their versions. Catalogue is the folder that may hold
-	// those.
-	chartFolders, namedCharts map[string]use
-	catalogue                 string
-	// releases are those of each of the chartFolders.
-	releases map[string][]*ReleaseNode
-	// sourceIgnore is the use of each .sourceignore file in a repository of Flux.
-	sourceIgnore use
-	// templates has the text of those of each chart that read files.
-	templates memo.Map[string, []byte]
-	// namedByValues has the results of filesNamedByValues.
-	namedByValues memo.Map[string, []string]
+	base *Side
+	head *Side
+
+	// files has the uses of single files.
+	files map[string]fileUse
+	// chartFolders has the uses of the charts that releases install from a folder of the repository.
+	chartFolders map[string]fileUse
+	// releasesByFolder has the releases that install each of the chartFolders.
+	releasesByFolder map[string][]*ReleaseNode
+	// namedCharts has the uses of the charts that releases select by name, under both "web" and "web-1.0.0".
+	namedCharts map[string]fileUse
+	// chartStore is the folder of --charts, which may hold the namedCharts.
+	chartStore string
+	// sourceIgnore is the use of every .sourceignore file, if Flux applies the repository.
+	sourceIgnore fileUse
+
+	// templateCache has the text of the templates that use .Files, by chart folder.
+	templateCache memo.Map[string, []byte]
+	// patternCache has the results of filesNamedByValues, by chart folder.
+	patternCache memo.Map[string, []string]
 }
 
-func (c *Comparison) fileUses(scope PathScope) *fileUses {
-	u := &fileUses{
-		sides:        []*Side{c.Base, c.Head},
-		files:        map[string]use{},
-		chartFolders: map[string]use{},
-		namedCharts:  map[string]use{},
-		releases:     map[string][]*ReleaseNode{},
-		catalogue:    scope.Charts,
-		sourceIgnore: useCompared,
-	}
-	comparedEarlier := func(e *lint.Entry) bool {
-		return slices.ContainsFunc(c.Earlier, func(earlier EarlierComparison) bool { return earlier.Gap.Entry == e })
-	}
-	isHidden := func(r *ReleaseNode) bool {
-		return r != nil && r.Rendered == nil && r.mayDiffer() && !comparedEarlier(r.Entry)
-	}
-	for _, s := range u.sides {
-		u.addManifests(s)
-		u.add(useHidden, s.Snapshot.OpaqueFiles()...)
-		for _, e := range s.Entries {
-			if !comparedEarlier(e) {
-				u.add(useHidden, e.Document.Suspects...)
-			}
-		}
-
-		for _, r := range s.Releases {
-			if isHidden(r) || isHidden(r.InOtherRevision) {
-				u.addRelease(r, useHidden)
-				u.add(useHidden, r.Resource.ownFile())
-			} else {
-				u.addRelease(r, useCompared)
-			}
-		}
+// collectFileUses records the inputs of all manifests, builds and releases of both revisions.
+func (c *Comparison) collectFileUses(scope PathScope) *fileUses {
+	uses := &fileUses{
+		base:             c.Base,
+		head:             c.Head,
+		files:            map[string]fileUse{},
+		chartFolders:     map[string]fileUse{},
+		releasesByFolder: map[string][]*ReleaseNode{},
+		namedCharts:      map[string]fileUse{},
+		chartStore:       scope.Charts,
+		sourceIgnore:     useCompared,
 	}
 
-	u.addVisible(c)
+	uses.addRevision(c, c.Base)
+	uses.addRevision(c, c.Head)
+	uses.addVisible(c)
+	uses.addChartDependencies()
+
 	for _, n := range c.NodesHiddenByGaps() {
-		u.add(useHidden, n.ownFile())
+		uses.add(useHidden, n.ownFile())
 	}
+	uses.add(useHidden, scope.Uncloned...)
+	uses.add(useHidden, c.readByUnbuilt...)
 
-	for folder, found := range maps.Clone(u.chartFolders) {
-		for _, s := range u.sides {
-			for _, dependency := range withBases(s.Snapshot.Files, []string{folder}) {
-				u.chartFolders[dependency] = max(u.chartFolders[dependency], found)
-			}
-		}
-	}
-
-	u.add(useHidden, slices.Concat(scope.Uncloned, c.readByUnbuilt)...)
-	return u
+	return uses
 }
 
-// ownFile returns the name of the file in which an object, or the resource of its release, is written.
-func (n *Node) ownFile() string {
-	name, _ := n.Side.Snapshot.Inside(n.Entry.Document.Position("kind").File)
-	return name
-}
+func (u *fileUses) sides() []*Side { return []*Side{u.base, u.head} }
 
-func (u *fileUses) add(found use, names ...string) {
+// add raises the use of each file to at least the given use.
+func (u *fileUses) add(use fileUse, names ...string) {
 	for _, name := range names {
 		name = path.Clean(name)
-		u.files[name] = max(u.files[name], found)
+		u.files[name] = max(u.files[name], use)
 	}
 }
 
-// addManifests adds the files that are compared as they are: those in which every document is an object.
-func (u *fileUses) addManifests(s *Side) {
+// addRevision records the manifests, the encrypted files, the failed builds and the releases of one revision.
+func (u *fileUses) addRevision(c *Comparison, side *Side) {
+	u.addManifests(side)
+	u.add(useHidden, side.Snapshot.OpaqueFiles()...)
+
+	for _, entry := range side.Entries {
+		if !c.isComparedEarlier(entry) {
+			u.add(useHidden, entry.Document.Suspects...)
+		}
+	}
+
+	for _, release := range side.Releases {
+		if c.mayHideChange(release) || c.mayHideChange(release.InOtherRevision) {
+			u.addRelease(release, useHidden)
+			u.add(useHidden, release.Resource.ownFile())
+		} else {
+			u.addRelease(release, useCompared)
+		}
+	}
+}
+
+// isComparedEarlier reports whether an older commit stands in for an entry that fails in the base.
+func (c *Comparison) isComparedEarlier(entry *lint.Entry) bool {
+	return slices.ContainsFunc(c.Earlier, func(earlier EarlierComparison) bool { return earlier.Gap.Entry == entry })
+}
+
+// mayHideChange reports whether a release, which may be nil, is not rendered although its objects may have changed.
+func (c *Comparison) mayHideChange(release *ReleaseNode) bool {
+	isUnrendered := release != nil && release.Rendered == nil
+
+	return isUnrendered && release.mayDiffer() && !c.isComparedEarlier(release.Entry)
+}
+
+// addManifests records the files that are compared without a build. Every document of such a file must be an object.
+func (u *fileUses) addManifests(side *Side) {
 	isObject := map[*repo.Document]bool{}
-	onlyObjects := map[string]bool{}
-	for _, n := range s.Nodes {
-		if d := n.Entry.Document; d.Built == nil && n.Release == nil && !n.Implied {
-			isObject[d], onlyObjects[d.File] = true, true
+	manifestFiles := map[string]bool{}
+	for _, n := range side.Nodes {
+		document := n.Entry.Document
+		if document.Built == nil && n.Release == nil && !n.Implied {
+			isObject[document] = true
+			manifestFiles[document.File] = true
 		}
 	}
 
-	for _, d := range s.Snapshot.Documents {
-		if d.Built == nil && d.FailedBuild == "" && !isObject[d] {
-			delete(onlyObjects, d.File)
+	for _, document := range side.Snapshot.Documents {
+		if document.Built == nil && document.FailedBuild == "" && !isObject[document] {
+			delete(manifestFiles, document.File)
 		}
 	}
 
-	for file := range onlyObjects {
-		name, _ := s.Snapshot.Inside(file)
-		u.add(useCompared, name)
+	for file := range manifestFiles {
+		u.add(useCompared, side.repositoryPath(file))
 	}
 }
 
-func (u *fileUses) addRelease(r *ReleaseNode, found use) {
-	u.add(found, r.Effective.Files()...)
-	inFiles := r.GitOps != nil && r.GitOps.Chart.Files != nil
-	if r.Chart != nil && !inFiles {
-		for _, name := range []string{r.Chart.Ref.Name, r.Chart.Ref.Name + "-" + r.Chart.Ref.Version} {
-			u.namedCharts[name] = max(u.namedCharts[name], found)
+// addRelease records the chart and the values files of a release.
+func (u *fileUses) addRelease(release *ReleaseNode, use fileUse) {
+	u.add(use, release.Effective.Files()...)
+
+	isChartInGit := release.GitOps != nil && release.GitOps.Chart.Files != nil
+	if release.Chart != nil && !isChartInGit {
+		ref := release.Chart.Ref
+		for _, name := range []string{ref.Name, ref.Name + "-" + ref.Version} {
+			u.namedCharts[name] = max(u.namedCharts[name], use)
 		}
 	}
-	if !inFiles || r.GitOps.Chart.Label != nil {
+
+	if !hasChartInWorkTree(release.Release) {
 		return
 	}
 
-	folder := path.Clean(r.GitOps.Chart.Path)
-	u.chartFolders[folder] = max(u.chartFolders[folder], found)
-	u.releases[folder] = append(u.releases[folder], r)
-	u.add(found, folder) // It may be an archive.
-	u.add(found, r.GitOps.Chart.ValuesFiles...)
-	u.add(found, r.GitOps.OverrideFiles()...)
+	folder := path.Clean(release.GitOps.Chart.Path)
+	u.chartFolders[folder] = max(u.chartFolders[folder], use)
+	u.releasesByFolder[folder] = append(u.releasesByFolder[folder], release)
+
+	u.add(use, folder) // The path may name a chart archive instead of a folder.
+	u.add(use, release.GitOps.Chart.ValuesFiles...)
+	u.add(use, release.GitOps.OverrideFiles()...)
 }
 
-// of returns the use of a file.
-func (u *fileUses) of(name string) use {
-	found := u.files[name]
-	for _, s := range u.sides {
-		if s.Snapshot.ReadByBuild(name) {
-			found = max(found, useCompared)
+// addChartDependencies passes the use of each chart on to its local dependencies, such as file://../common.
+func (u *fileUses) addChartDependencies() {
+	for folder, use := range maps.Clone(u.chartFolders) {
+		for _, side := range u.sides() {
+			for _, dependency := range withBases(side.Snapshot.Files, []string{folder}) {
+				u.chartFolders[dependency] = max(u.chartFolders[dependency], use)
+			}
 		}
-		if path.Base(name) == ".sourceignore" && s.fleet.Layout().ByFlux {
-			found = max(found, u.sourceIgnore)
+	}
+}
+
+// useOf returns the greatest use of a file: by itself, as the input of a build, or as a part of a chart.
+func (u *fileUses) useOf(name string) fileUse {
+	use := u.files[name]
+	for _, side := range u.sides() {
+		if side.Snapshot.ReadByBuild(name) {
+			use = max(use, useCompared)
+		}
+		if path.Base(name) == ".sourceignore" && side.fleet.Layout().ByFlux {
+			use = max(use, u.sourceIgnore)
 		}
 	}
 
-	if archive, isArchive := strings.CutSuffix(path.Base(name), ".tgz"); isArchive && path.Dir(name) == u.catalogue {
-		found = max(found, u.namedCharts[archive])
+	chartName, isArchive := strings.CutSuffix(path.Base(name), ".tgz")
+	if isArchive && path.Dir(name) == u.chartStore {
+		use = max(use, u.namedCharts[chartName])
 	}
 
+	// Any folder above the file may be a chart.
 	for folder := name; folder != "."; {
 		folder = path.Dir(folder)
-		ofChart := u.chartFolders[folder]
-		if path.Dir(folder) == u.catalogue {
-			ofChart = max(ofChart, u.namedCharts[path.Base(folder)])
+
+		chartUse := u.chartFolders[folder]
+		if path.Dir(folder) == u.chartStore {
+			chartUse = max(chartUse, u.namedCharts[path.Base(folder)])
 		}
-		if ofChart > found && u.chartReads(folder, strings.TrimPrefix(name, folder+"/")) {
-			found = ofChart
+		if chartUse > use && u.isReadByChart(folder, strings.TrimPrefix(name, folder+"/")) {
+			use = chartUse
 		}
 	}
 
-	return found
+	return use
 }
 
-// chartReads reports whether Helm renders the chart in a folder from one of its files. The values
-// of an environment often lie there too, and only a release that names them reads those.
-func (u *fileUses) chartReads(folder, file string) bool {
-	first, _, _ := strings.Cut(file, "/")
-	if slices.Contains(chartParts(), first) {
+// isReadByChart reports whether Helm or a template reads a file, given by its path within the chart's folder.
+// That folder often also holds files such as values-prod.yaml, which matter only to a release that names them.
+func (u *fileUses) isReadByChart(folder, file string) bool {
+	topLevelName, _, _ := strings.Cut(file, "/")
+	if slices.Contains(standardChartPaths(), topLevelName) {
 		return true
 	}
 
-	reading := u.templates.Get(folder, func() []byte {
+	templates := u.templateCache.Get(folder, func() []byte {
 		return slices.Concat(
-			gitops.TemplatesReadingFiles(u.sides[0].Snapshot.Files, folder),
-			gitops.TemplatesReadingFiles(u.sides[1].Snapshot.Files, folder),
+			gitops.TemplatesReadingFiles(u.base.Snapshot.Files, folder),
+			gitops.TemplatesReadingFiles(u.head.Snapshot.Files, folder),
 		)
 	})
-	if bytes.Contains(reading, []byte(`"`+first)) || (first == "files" && len(reading) > 0) {
+	isNamedByTemplate := bytes.Contains(templates, []byte(`"`+topLevelName))
+	isInUsualFolder := topLevelName == "files" && len(templates) > 0
+	if isNamedByTemplate || isInUsualFolder {
 		return true
 	}
 
-	return slices.ContainsFunc(u.namedByValues.Get(folder, func() []string {
-		return u.filesNamedByValues(folder, reading)
-	}), func(pattern string) bool {
+	patterns := u.patternCache.Get(folder, func() []string { return u.filesNamedByValues(folder, templates) })
+
+	return slices.ContainsFunc(patterns, func(pattern string) bool {
 		return doublestar.MatchUnvalidated(pattern, file)
 	})
 }
 
-// fileOfValue matches a template's call that reads the file which a value names, and captures the path of that value.
-var fileOfValue = regexp.MustCompile(
-	`\.Files\.(?:Get|GetBytes|Glob|Lines)[\s(]+\$?\w*\.Values\.([\w.]+)|\.Values\.([\w.]+)\s*\|\s*\$?\w*\.Files\.`,
+// fileFromValue matches a template that takes a file name from a value, and captures the path of that value.
+var fileFromValue = regexp.MustCompile(
+	`\.Files\.(?:Get|GetBytes|Glob|Lines)[\s(]+\$?\w*\.Values\.([\w.]+)` + // .Files.Get .Values.settings
+		`|\.Values\.([\w.]+)\s*\|\s*\$?\w*\.Files\.`, // .Values.settings | .Files.Get
 )
 
-// filesNamedByValues returns the names and patterns that the releases of a chart pass from their
-// values straight to .Files. A name that a template computes is not among them, so its file stays
-// unread.
+// filesNamedByValues returns the file names and patterns that the releases of a chart pass from their values directly
+// to .Files. It misses a name that a template computes, so such a file is reported as unread.
 func (u *fileUses) filesNamedByValues(folder string, templates []byte) []string {
-	var out []string
-	calls := fileOfValue.FindAllStringSubmatch(string(templates), -1)
+	calls := fileFromValue.FindAllStringSubmatch(string(templates), -1)
 	if len(calls) == 0 {
 		return nil
 	}
 
-	for _, r := range u.releases[folder] {
-		text, _ := fs.ReadFile(r.Resource.Side.Snapshot.Files, path.Join(folder, "values.yaml"))
-		defaults, _ := values.Decode(text) // The render reports a file that cannot be read.
+	var patterns []string
+	for _, release := range u.releasesByFolder[folder] {
+		// The file is optional, and the render reports a malformed file.
+		text, _ := fs.ReadFile(release.Resource.Side.Snapshot.Files, path.Join(folder, "values.yaml"))
+		defaults, _ := values.Decode(text)
+
 		for _, call := range calls {
-			key := strings.Split(cmp.Or(call[1], call[2]), ".")
-			value, isSet, _ := unstructured.NestedFieldNoCopy(r.Effective.Values(), key...)
+			keys := strings.Split(cmp.Or(call[1], call[2]), ".")
+			value, isSet, _ := unstructured.NestedFieldNoCopy(release.Effective.Values(), keys...)
 			if !isSet {
-				value = values.At(defaults, key...)
+				value = values.At(defaults, keys...)
 			}
-			out = append(out, values.StringAt(value))
+			patterns = append(patterns, values.StringAt(value))
 		}
 	}
 
-	return out
+	return patterns
 }
 
-// chartParts returns what Helm itself reads in the folder of a chart.
-func chartParts() []string {
+// standardChartPaths returns the files and folders that Helm itself reads in the folder of a chart.
+func standardChartPaths() []string {
 	return []string{
 		"Chart.yaml",
 		"Chart.lock",

@@ -10,128 +10,159 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// releaseName names a HelmRelease in both revisions.
-type releaseName struct {
+// unbumpedReleases is the set of HelmReleases whose chart in Git is edited without a new version.
+//
+// With the default reconcileStrategy, Flux packages a chart again only when its version changes. These releases
+// therefore keep the chart of the base revision, and only Comparison.Pending shows the effect of the edits.
+type unbumpedReleases map[releaseID]bool
+
+// releaseID identifies the resource of a release in any revision.
+type releaseID struct {
 	cluster  string
 	resource lint.Resource
 }
 
-func releaseNameOf(e *lint.Entry) releaseName { return releaseName{e.Cluster, *e.Resource} }
+func releaseIDOf(entry *lint.Entry) releaseID {
+	return releaseID{cluster: entry.Cluster, resource: *entry.Resource}
+}
 
-// unbumped are the HelmReleases whose chart in Git changes without a new version. Flux does not
-// package such a chart again, so they keep that of the base.
-type unbumped map[releaseName]bool
-
-// add finds them among the entries of two surveys.
-func (u unbumped) add(base, head Revision) {
-	before := map[releaseName]*lint.Entry{}
-	for _, e := range base.fleet.Result().Entries {
-		if packagedByVersion(e) != nil {
-			before[releaseNameOf(e)] = e
+// collect fills the set from two revisions whose charts have been loaded by Fleet.Survey.
+func (u unbumpedReleases) collect(base, head Revision) {
+	oldEntries := map[releaseID]*lint.Entry{}
+	for _, entry := range base.fleet.Result().Entries {
+		if versionedChartSpec(entry) != nil {
+			oldEntries[releaseIDOf(entry)] = entry
 		}
 	}
 
-	for _, e := range head.fleet.Result().Entries {
-		template := packagedByVersion(e)
-		if template == nil || before[releaseNameOf(e)] == nil {
+	for _, entry := range head.fleet.Result().Entries {
+		if versionedChartSpec(entry) == nil {
 			continue
 		}
-		old := before[releaseNameOf(e)]
-		from := old.Release.Chart
-		to := e.Release.Chart
-		if from.Digest != to.Digest && from.Ref == to.Ref && reflect.DeepEqual(template, packagedByVersion(old)) {
-			u[releaseNameOf(e)] = true
+
+		id := releaseIDOf(entry)
+		oldEntry := oldEntries[id]
+		if oldEntry == nil {
+			continue
+		}
+
+		isChartEdited := oldEntry.Release.Chart.Digest != entry.Release.Chart.Digest
+		if isChartEdited && shareChartPackage(oldEntry, entry) {
+			u[id] = true
 		}
 	}
 }
 
-// packagedByVersion returns the spec of a release's HelmChart if that packages a chart of this
-// repository only for a new version.
-func packagedByVersion(e *lint.Entry) any {
-	r := e.Release
-	if r == nil || r.Applier != chartcheck.Flux || r.Chart == nil || r.GitOps.Chart.Files == nil ||
-		r.GitOps.Chart.Label != nil {
+// versionedChartSpec returns the spec of a release's HelmChart, if Flux packages the chart from this repository once
+// per version. It returns nil for all other entries.
+func versionedChartSpec(entry *lint.Entry) any {
+	release := entry.Release
+	isFluxRelease := release != nil && release.Applier == chartcheck.Flux
+	if !isFluxRelease || release.Chart == nil || !hasChartInWorkTree(release) {
 		return nil
 	}
-	template := e.HelmChartSpec()
-	if strategy := values.StringAt(template, "reconcileStrategy"); strategy != "" && strategy != "ChartVersion" {
+
+	spec := entry.HelmChartSpec()
+	strategy := values.StringAt(spec, "reconcileStrategy")
+	if strategy != "" && strategy != "ChartVersion" {
 		return nil
 	}
-	return template
+
+	return spec
 }
 
-func (u unbumped) clusters() map[string]bool {
-	out := map[string]bool{}
-	for name := range u {
-		out[name.cluster] = true
+// shareChartPackage reports whether two revisions of a release have the same chart name, version and HelmChart spec, so
+// that Flux has no reason to package the chart again.
+func shareChartPackage(a, b *lint.Entry) bool {
+	return a.Release.Chart.Ref == b.Release.Chart.Ref && reflect.DeepEqual(versionedChartSpec(a), versionedChartSpec(b))
+}
+
+// clusters returns the names of the clusters that have a release of the set.
+func (u unbumpedReleases) clusters() map[string]bool {
+	clusters := map[string]bool{}
+	for id := range u {
+		clusters[id.cluster] = true
 	}
-	return out
+
+	return clusters
 }
 
-// chartFiles returns a function for lint.Options.ChartFiles.
-func (u unbumped) chartFiles(base Revision) func(*lint.Entry) fs.FS {
-	return func(e *lint.Entry) fs.FS {
-		if !u[releaseNameOf(e)] {
+// chartFiles returns a callback for lint.Options.ChartFiles that gives each release of the set its chart from the base.
+func (u unbumpedReleases) chartFiles(base Revision) func(*lint.Entry) fs.FS {
+	return func(entry *lint.Entry) fs.FS {
+		if !u[releaseIDOf(entry)] {
 			return nil
 		}
-		if base.Options.ChartFiles != nil && base.Options.ChartFiles(e) != nil {
-			return base.Options.ChartFiles(e)
+
+		// The base itself may run the chart of an older commit.
+		if base.Options.ChartFiles != nil {
+			if files := base.Options.ChartFiles(entry); files != nil {
+				return files
+			}
 		}
+
 		return base.Snapshot.Files
 	}
 }
 
-// above returns the outermost of the releases that an entry is or follows from.
-func (u unbumped) above(e *lint.Entry) (name releaseName, found bool) {
-	for ; e != nil && e.Resource != nil; e = e.Parent {
-		if u[releaseNameOf(e)] {
-			name = releaseNameOf(e)
+// findOutermost returns the outermost release of the set among an entry and the releases that render the entry.
+func (u unbumpedReleases) findOutermost(entry *lint.Entry) (outermost releaseID, found bool) {
+	for current := entry; current != nil && current.Resource != nil; current = current.Parent {
+		if id := releaseIDOf(current); u[id] {
+			outermost = id
 			found = true
 		}
 	}
-	return name, found
+
+	return outermost, found
 }
 
 // Undeployed is a HelmRelease that keeps the chart of the base, although its chart in Git has changed.
 type Undeployed struct {
-	// Deployed is the release with the old chart, and Written that of the Pending comparison.
-	Deployed, Written *ReleaseNode
-	// Entries are those of the Pending comparison that the release is or renders.
+	// Deployed is the release with the old chart, as Flux runs it.
+	Deployed *ReleaseNode
+	// Written is the release with the edited chart, from the Pending comparison.
+	Written *ReleaseNode
+	// Entries are the results of the Pending comparison for the release and for the resources that it renders.
 	Entries []*lint.Entry
 }
 
-// Undeployed returns the releases that keep their charts.
+// Undeployed returns the releases whose chart edits Flux does not deploy.
 func (c *Comparison) Undeployed() []Undeployed {
 	if c.Pending == nil {
 		return nil
 	}
 
-	deployed := map[releaseName]*ReleaseNode{}
-	entries := map[releaseName][]*lint.Entry{}
-	for _, r := range c.Head.Releases {
-		deployed[releaseNameOf(r.Entry)] = r
+	deployed := map[releaseID]*ReleaseNode{}
+	for _, release := range c.Head.Releases {
+		deployed[releaseIDOf(release.Entry)] = release
 	}
 
-	for _, e := range c.Pending.Result.Entries {
-		if name, found := c.unbumped.above(e); found {
-			entries[name] = append(entries[name], e)
+	entries := map[releaseID][]*lint.Entry{}
+	for _, entry := range c.Pending.Result.Entries {
+		if id, found := c.unbumped.findOutermost(entry); found {
+			entries[id] = append(entries[id], entry)
 		}
 	}
 
-	var out []Undeployed
-	for _, r := range c.Pending.Head.Releases {
-		if name := releaseNameOf(r.Entry); c.unbumped[name] && deployed[name] != nil {
-			out = append(out, Undeployed{deployed[name], r, entries[name]})
+	var undeployed []Undeployed
+	for _, written := range c.Pending.Head.Releases {
+		id := releaseIDOf(written.Entry)
+		if c.unbumped[id] && deployed[id] != nil {
+			undeployed = append(undeployed, Undeployed{Deployed: deployed[id], Written: written, Entries: entries[id]})
 		}
 	}
 
-	return out
+	return undeployed
 }
 
-// Differs reports whether the new chart may render other objects than the deployed one.
+// Differs reports whether the edited chart may render other objects than the deployed chart.
 func (u Undeployed) Differs(ctx context.Context) bool {
 	if u.Written.Rendered == nil || u.Deployed.Rendered == nil {
 		return u.Deployed.Chart != nil
 	}
-	return !u.Written.trialRender(ctx, u.Deployed.Chart, u.Written.Effective).none()
+
+	effect := u.Written.trialRender(ctx, u.Deployed.Chart, u.Written.Effective)
+
+	return !effect.isEmpty()
 }

@@ -12,6 +12,46 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 )
 
+// IgnoredDifferences returns a test for the fields of an object that its Argo CD Application lists in
+// spec.ignoreDifferences. The diff hides changes of these fields. For any other object, the test matches no field.
+func IgnoredDifferences(n *Node) func(diff.Field) bool {
+	patterns := ignoredPatterns(n)
+
+	return func(field diff.Field) bool {
+		return slices.ContainsFunc(patterns, func(pattern fieldPattern) bool { return pattern.matches(field) })
+	}
+}
+
+func ignoredPatterns(n *Node) []fieldPattern {
+	if !n.OwnedBy(argocd.KindApplication) {
+		return nil
+	}
+
+	items, _ := n.Owner.ValueAt("spec", "ignoreDifferences").([]any)
+
+	var patterns []fieldPattern
+	for _, item := range items {
+		content, _ := item.(map[string]any)
+
+		var rule ignoreRule
+		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(content, &rule); err != nil {
+			continue // A malformed rule hides nothing.
+		}
+		if !rule.selects(n) {
+			continue
+		}
+
+		for _, pointer := range rule.JSONPointers {
+			patterns = append(patterns, parseJSONPointer(pointer))
+		}
+		for _, expression := range rule.JQPathExpressions {
+			patterns = append(patterns, parseJQPath(expression))
+		}
+	}
+
+	return patterns
+}
+
 // ignoreRule is an item of spec.ignoreDifferences of an Application.
 type ignoreRule struct {
 	Group             string   `json:"group"`
@@ -22,86 +62,95 @@ type ignoreRule struct {
 	JQPathExpressions []string `json:"jqPathExpressions"`
 }
 
-// anyItem is the step of a pattern that matches every key and index.
-const anyItem = "[]"
-
-// pattern selects the fields at and below a path.
-type pattern struct {
-	steps []string
-	// items are merge keys that the name of the field must have, such as [name=web].
-	items []string
-}
-
-// IgnoredDifferences returns a test for the fields of an object that its Application ignores.
-func IgnoredDifferences(n *Node) func(diff.Field) bool {
-	var rules []any
-	if n.OwnedBy(argocd.KindApplication) {
-		rules, _ = n.Owner.ValueAt("spec", "ignoreDifferences").([]any)
-	}
-
-	var patterns []pattern
-	for _, item := range rules {
-		var rule ignoreRule
-		content, _ := item.(map[string]any)
-		if runtime.DefaultUnstructuredConverter.FromUnstructured(content, &rule) != nil || !rule.selects(n) {
-			continue
-		}
-		for _, pointer := range rule.JSONPointers {
-			patterns = append(patterns, parsePointer(pointer))
-		}
-		for _, expression := range rule.JQPathExpressions {
-			patterns = append(patterns, parseJQ(expression))
-		}
-	}
-
-	return func(f diff.Field) bool {
-		return slices.ContainsFunc(patterns, func(p pattern) bool { return p.matches(f) })
-	}
-}
-
+// selects reports whether the rule applies to an object. Group and Kind are globs; a malformed glob matches nothing.
 func (r ignoreRule) selects(n *Node) bool {
-	group, _ := path.Match(r.Group, n.GroupVersionKind().Group)
-	kind, _ := path.Match(r.Kind, n.GetKind())
-	name := r.Name == "" || r.Name == n.ID.Name
-	namespace := r.Namespace == "" || r.Namespace == n.ID.Namespace
-	return group && kind && name && namespace
+	groupMatches, _ := path.Match(r.Group, n.GroupVersionKind().Group)
+	kindMatches, _ := path.Match(r.Kind, n.GetKind())
+	nameMatches := r.Name == "" || r.Name == n.ID.Name
+	namespaceMatches := r.Namespace == "" || r.Namespace == n.ID.Namespace
+
+	return groupMatches && kindMatches && nameMatches && namespaceMatches
 }
 
-func (p pattern) matches(f diff.Field) bool {
-	return len(p.steps) > 0 && len(p.steps) <= len(f.Path) &&
-		slices.EqualFunc(p.steps, f.Path[:len(p.steps)], func(step, key string) bool {
-			return step == key || step == anyItem
-		}) &&
-		!slices.ContainsFunc(p.items, func(item string) bool { return !strings.Contains(f.Name, item) })
+// anyKey is the key of a fieldPattern that matches every map key and list index.
+const anyKey = "[]"
+
+// fieldPattern selects the fields at and below a path. The zero value matches nothing.
+type fieldPattern struct {
+	// keys are the map keys and list indexes of the path.
+	keys []string
+	// selectors are merge keys that the name of the field must contain, such as [name=app].
+	selectors []string
 }
 
-func parsePointer(pointer string) pattern {
-	steps := strings.Split(pointer, "/")[1:]
-	for i, step := range steps {
-		steps[i] = strings.NewReplacer("~1", "/", "~0", "~").Replace(step)
+func (p fieldPattern) matches(field diff.Field) bool {
+	if len(p.keys) == 0 || len(p.keys) > len(field.Path) {
+		return false
 	}
-	return pattern{steps: steps}
+
+	for i, key := range p.keys {
+		if key != anyKey && key != field.Path[i] {
+			return false
+		}
+	}
+
+	for _, selector := range p.selectors {
+		if !strings.Contains(field.Name, selector) {
+			return false
+		}
+	}
+
+	return true
 }
 
-// parseJQ reads paths, pipes and select(.key == "value"). Any other expression matches nothing, so
-// its fields stay visible.
-func parseJQ(expression string) pattern {
-	token := regexp.MustCompile(
-		`^(?:[\s|?]+|select\(\s*\.(\w+)\s*==\s*"([^"]*)"\s*\)|\.(\w+)|\."([^"]*)"|\.?\["([^"]*)"\]|\.?\[(\d+)\]|\.?(\[\]))`,
-	)
-	var p pattern
+// parseJSONPointer parses a pointer of RFC 6901, such as /spec/replicas.
+func parseJSONPointer(pointer string) fieldPattern {
+	unescaper := strings.NewReplacer("~1", "/", "~0", "~")
+
+	keys := strings.Split(pointer, "/")[1:]
+	for i, key := range keys {
+		keys[i] = unescaper.Replace(key)
+	}
+
+	return fieldPattern{keys: keys}
+}
+
+// jqToken matches the next token of a jq path. Groups 1 and 2 capture the key and the value of a select.
+// Each later group captures one way to write a key of the path.
+var jqToken = regexp.MustCompile(`^(?:` +
+	`[\s|?]+` + // spaces, pipes and "?", which are skipped
+	`|select\(\s*\.(\w+)\s*==\s*"([^"]*)"\s*\)` + // select(.name == "app")
+	`|\.(\w+)` + // .key
+	`|\."([^"]*)"` + // ."key"
+	`|\.?\["([^"]*)"\]` + // ["key"]
+	`|\.?\[(\d+)\]` + // [0]
+	`|\.?(\[\])` + // []
+	`)`)
+
+// parseJQPath parses a jq expression that consists of paths, pipes and simple selects, such as:
+//
+//	.spec.template.spec.containers[] | select(.name == "app").image
+//
+// Any other expression matches nothing, so its fields stay visible in the diff.
+func parseJQPath(expression string) fieldPattern {
+	var pattern fieldPattern
 	for expression != "" {
-		found := token.FindStringSubmatch(expression)
-		if found == nil {
-			return pattern{}
+		match := jqToken.FindStringSubmatch(expression)
+		if match == nil {
+			return fieldPattern{}
 		}
-		if step := strings.Join(found[3:], ""); step != "" {
-			p.steps = append(p.steps, step)
-		} else if found[1] != "" {
-			p.items = append(p.items, "["+found[1]+"="+found[2]+"]")
+
+		selectKey := match[1]
+		selectValue := match[2]
+		pathKey := strings.Join(match[3:], "") // At most one of these groups has matched.
+		if pathKey != "" {
+			pattern.keys = append(pattern.keys, pathKey)
+		} else if selectKey != "" {
+			pattern.selectors = append(pattern.selectors, "["+selectKey+"="+selectValue+"]")
 		}
-		expression = expression[len(found[0]):]
+
+		expression = expression[len(match[0]):]
 	}
 
-	return p
+	return pattern
 }

@@ -8,38 +8,53 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
-// keptWithOtherFiles reports whether a resource of the base would go on with files that the change
-// edits, if a setting kept it in the cluster although no owner has it any more. It may then fail or
-// prune, so keeping it does not keep what it applies.
-func (n *Node) keptWithOtherFiles() bool {
-	folders := sourceFolders(n.Object)
-	if folder, inGit := n.ChartFolder(); inGit {
-		folders = append(folders, folder)
-	}
-	return n.AppliedInHead() == nil && slices.ContainsFunc(folders, n.Side.files.changedIn)
-}
-
-// ChartFolder returns where the repository has the chart of a resource with one release, or false.
-func (n *Node) ChartFolder() (string, bool) {
-	if r := n.OnlyRelease(); r != nil {
-		return r.ChartFolder()
-	}
-	return "", false
-}
-
-// stillBuiltBy reports whether a Kustomization of the new revision has an object of the base in its
-// build. The graph may give the object another owner when two Kustomizations apply each other.
-func (n *Node) stillBuiltBy(next *Node) bool {
-	if next == nil || next.Kind != flux.KindKustomization || n.Cluster() == "" {
+// keepsOwner reports whether an object of the base revision is still applied by the same owner, such as its
+// Kustomization, so that the owner does not prune it. headOwner is that owner in the head revision, and may be nil.
+//
+// If the repository does not say which tool applies the object, it is enough that the head still has the object.
+func (n *Node) keepsOwner(headOwner *Node) bool {
+	if n.InOtherRevision == nil {
 		return false
 	}
-	return slices.ContainsFunc(n.Side.Other.NodesByID[n.ID], func(other *Node) bool {
-		by := other.Entry.Document.AppliedBy()
-		written := by != nil && other.Release == nil && other.Role == deploy.Regular
-		return written && lint.Identify(by.Object) == next.ID && other.Cluster() == n.Cluster()
-	})
+
+	return n.InOtherRevision.Owner == headOwner || !n.HasKnownTool() || n.isStillBuiltBy(headOwner)
 }
 
-// keepsSpec reports whether a resource of the base has the same spec in the new revision. It
-// then applies the new files, whether or not its owner fails.
-func (n *Node) keepsSpec() bool { return n.Side.IsBase && !n.SpecChanged() }
+// isStillBuiltBy reports whether the build of a head Kustomization contains a base object. Node.Owner alone does not
+// tell, because it can name another owner when two Kustomizations apply each other.
+func (n *Node) isStillBuiltBy(kustomization *Node) bool {
+	if kustomization == nil || kustomization.Kind != flux.KindKustomization || n.Cluster() == "" {
+		return false
+	}
+
+	for _, headObject := range n.Side.Other.NodesByID[n.ID] {
+		isPlainManifest := headObject.Release == nil && headObject.Role == deploy.Regular
+		if !isPlainManifest || headObject.Cluster() != n.Cluster() {
+			continue
+		}
+
+		applier := headObject.Entry.Document.AppliedBy()
+		if applier != nil && lint.Identify(applier.Object) == kustomization.ID {
+			return true
+		}
+	}
+
+	return false
+}
+
+// readsChangedFilesIfKept reports whether the change removes an owner and also edits the folders that the owner reads.
+//
+// An annotation that keeps such an owner in the cluster does not protect its objects. For example, a kept Kustomization
+// goes on reading its folder, and fails or prunes if the same commit deletes the manifests there.
+func (n *Node) readsChangedFilesIfKept() bool {
+	if n.AppliedInHead() != nil {
+		return false
+	}
+
+	folders := sourceFolders(n.Object)
+	if chartFolder, isLocal := n.ChartFolder(); isLocal {
+		folders = append(folders, chartFolder)
+	}
+
+	return slices.ContainsFunc(folders, n.Side.files.hasChangesIn)
+}

@@ -8,173 +8,206 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// With more owners than this, only one of them at a time is ahead or behind. The number of steps doubles with each.
+// maxMixedOwners is the most owners for which every order is built. The number of orders doubles with each owner.
 const maxMixedOwners = 4
 
-// input is a resource of Flux, or a ConfigMap or Secret with its values or variables, in both
-// revisions. One of the two may be nil.
-type input struct{ before, after *Node }
+// mixedSteps returns the intermediate states in which only some inputs of a Flux resource of the base are updated.
+//
+// For example, one Kustomization applies a HelmRelease, and another applies the ConfigMap with its values. If a commit
+// changes both, the release can run with the new spec and the old values, or the other way round.
+func mixedSteps(resource *Node) []*Step {
+	inputs := resource.changedInputs()
 
-// owner returns the resource that brings the change of the input, preferably as the base has it. It may be nil.
-func (in input) owner() *Node {
-	if in.after == nil || in.after.Owner == nil {
-		return cmp.Or(in.before, in.after).Owner
-	}
-	return cmp.Or(in.after.Owner.InOtherRevision, in.after.Owner)
-}
-
-// mixedSteps returns the steps of a resource whose spec and sources are changed by several owners,
-// of which only some have applied the commit.
-func mixedSteps(n *Node) []*Step {
-	inputs := n.changedInputs()
 	var owners []*Node
-	for _, in := range inputs {
-		if !slices.Contains(owners, in.owner()) {
-			owners = append(owners, in.owner())
+	for _, input := range inputs {
+		owner := input.owner()
+		if owner == nil {
+			return nil // The repository does not say when this input arrives.
 		}
+		owners = appendDistinct(owners, owner)
 	}
 
-	if slices.Contains(owners, nil) {
-		return nil
-	}
-
-	var out []*Step
-	for _, ahead := range subsets(len(owners)) {
-		var early, late []input
-		for _, in := range inputs {
-			if ahead[slices.Index(owners, in.owner())] {
-				early = append(early, in)
+	var steps []*Step
+	for _, isOwnerEarly := range properSubsets(len(owners)) {
+		var early, late []changedInput
+		for _, input := range inputs {
+			if isOwnerEarly[slices.Index(owners, input.owner())] {
+				early = append(early, input)
 			} else {
-				late = append(late, in)
+				late = append(late, input)
 			}
 		}
-		if s := mixedStep(n, early, late); s != nil && s.reachable(early, late) {
-			s.opposite = mixedStep(n, late, early)
-			out = append(out, s)
+
+		step := newMixedStep(resource, early, late)
+		if step != nil && isPossibleOrder(resource, early, late) {
+			step.opposite = newMixedStep(resource, late, early)
+			steps = append(steps, step)
 		}
 	}
 
-	return out
+	return steps
 }
 
-// subsets returns the ways to choose some, but not all, of a number of items.
-func subsets(count int) [][]bool {
-	var out [][]bool
-	if count > maxMixedOwners {
-		for i := range count {
-			only := make([]bool, count)
-			allBut := slices.Repeat([]bool{true}, count)
-			only[i], allBut[i] = true, false
-			out = append(out, only, allBut)
-		}
-		return out
-	}
-
-	for set := 1; set < 1<<count-1; set++ {
-		chosen := make([]bool, count)
-		for i := range chosen {
-			chosen[i] = set>>i&1 == 1
-		}
-		out = append(out, chosen)
-	}
-
-	return out
+// changedInput is a changed object that decides the output of a Flux resource. It is the resource itself, or a
+// ConfigMap or Secret with the resource's values or variables.
+type changedInput struct {
+	// before is the object in the base revision, or nil if it is added.
+	before *Node
+	// after is the object in the head revision, or nil if it is removed.
+	after *Node
 }
 
-// inputListField returns the field in which a resource of Flux names its ConfigMaps and Secrets, or nil.
-func (n *Node) inputListField() []string {
-	switch n.Kind { //nolint:exhaustive // any kind may occur
-	case flux.KindHelmRelease:
-		return []string{"spec", "valuesFrom"}
-	case flux.KindKustomization:
-		return []string{"spec", "postBuild", "substituteFrom"}
+// changedInputOf returns the input for an object of either revision.
+func changedInputOf(n *Node) changedInput {
+	if n.Side.IsBase {
+		return changedInput{before: n, after: n.InOtherRevision}
 	}
+
+	return changedInput{before: n.InOtherRevision, after: n}
+}
+
+// node returns the object in the head, or in the base if it is removed.
+func (in changedInput) node() *Node { return cmp.Or(in.after, in.before) }
+
+func (in changedInput) isAdded() bool { return in.before == nil }
+
+// isWatched reports whether a change of the ConfigMap or Secret makes Flux reconcile the resource at once.
+func (in changedInput) isWatched() bool { return flux.IsWatched(in.node().Unstructured) }
+
+// owner returns the resource that applies the change of the input, or nil. It prefers that resource's node in the base.
+func (in changedInput) owner() *Node {
+	if in.after != nil && in.after.Owner != nil {
+		return cmp.Or(in.after.Owner.InOtherRevision, in.after.Owner)
+	}
+	if in.before != nil {
+		return in.before.Owner
+	}
+
 	return nil
 }
 
-// changedInputs leaves out the required sources that come or go: without one, the resource waits.
-func (n *Node) changedInputs() []input {
+// changedInputs returns the changed inputs of a HelmRelease or Kustomization of the base that is updated in place.
+func (n *Node) changedInputs() []changedInput {
 	if n.inputListField() == nil || n.InOtherRevision == nil || n.OnlyRelease().ReinstallField() != "" {
 		return nil
 	}
 
-	var out []input
+	var inputs []changedInput
 	for _, resource := range []*Node{n, n.InOtherRevision} {
-		for _, source := range resource.referencedInputs(n.inputListField()...) {
-			in := input{source, source.InOtherRevision}
-			if resource != n {
-				in = input{source.InOtherRevision, source}
-			}
-			comesOrGoes := source.InOtherRevision == nil
-			if source.IsUnchanged() || slices.Contains(out, in) || (comesOrGoes && !resource.worksWithout(source)) {
+		for _, source := range resource.referencedInputs() {
+			// Flux waits while a required source is missing, so adding or removing it gives no intermediate state.
+			isAddedOrRemoved := source.InOtherRevision == nil
+			blocksWhileMissing := isAddedOrRemoved && !resource.hasOptionalInput(source)
+			if blocksWhileMissing || source.IsUnchanged() {
 				continue
 			}
-			out = append(out, in)
+
+			inputs = appendDistinct(inputs, changedInputOf(source))
 		}
 	}
 
 	if n.SpecChanged() {
-		out = append(out, input{n, n.InOtherRevision})
+		inputs = append(inputs, changedInputOf(n))
 	}
 
-	return out
+	return inputs
 }
 
-func (n *Node) worksWithout(source *Node) bool {
-	return slices.ContainsFunc(values.MapsAt(n.Object, n.inputListField()...), func(ref map[string]any) bool {
+// hasOptionalInput reports whether a Flux resource refers to a ConfigMap or Secret with "optional: true".
+func (n *Node) hasOptionalInput(source *Node) bool {
+	refs := values.MapsAt(n.Object, n.inputListField()...)
+
+	return slices.ContainsFunc(refs, func(ref map[string]any) bool {
 		return ref["name"] == source.ID.Name && ref["optional"] == true
 	})
 }
 
-// mixedStep returns the step in which some inputs are new and the others old. It is nil if that
-// cannot be built: a step reads the files of the revision that its spec is not from, and can only
-// add sources to those.
-func mixedStep(n *Node, early, late []input) *Step {
-	s := &Step{
-		Applier:    n,
-		Spec:       n,
-		EarlyInput: cmp.Or(early[0].after, early[0].before),
-		LateInput:  cmp.Or(late[0].after, late[0].before),
+// properSubsets returns the ways to choose some, but not all, of count items. Each subset has one flag per item.
+// Above maxMixedOwners, it returns only the subsets with a single item, and with all but a single item.
+func properSubsets(count int) [][]bool {
+	var subsets [][]bool
+	if count > maxMixedOwners {
+		for i := range count {
+			onlyOne := make([]bool, count)
+			onlyOne[i] = true
+
+			allButOne := slices.Repeat([]bool{true}, count)
+			allButOne[i] = false
+
+			subsets = append(subsets, onlyOne, allButOne)
+		}
+
+		return subsets
 	}
-	newSpec := slices.Contains(early, input{n, n.InOtherRevision})
-	notYetAdded := slices.ContainsFunc(late, func(in input) bool { return in.before == nil })
-	if newSpec || (notYetAdded && !n.SpecChanged()) {
-		s.Spec = n.InOtherRevision
+
+	fullMask := (1 << count) - 1
+	for mask := 1; mask < fullMask; mask++ {
+		subset := make([]bool, count)
+		for i := range subset {
+			subset[i] = mask&(1<<i) != 0
+		}
+		subsets = append(subsets, subset)
 	}
-	if !s.Spec.ReconcilesAutomatically() || (s.Spec != n && n.Kind == flux.KindKustomization) {
+
+	return subsets
+}
+
+// newMixedStep returns the step in which the early inputs of a resource are updated, and the late inputs are not.
+// It returns nil if the resource does not reconcile in that state, or if a Step cannot express the state.
+func newMixedStep(resource *Node, early, late []changedInput) *Step {
+	step := &Step{Applier: resource, Spec: resource, EarlyInput: early[0].node(), LateInput: late[0].node()}
+	isKustomization := resource.Kind == flux.KindKustomization
+	hasNewSpec := slices.Contains(early, changedInputOf(resource))
+
+	// A step combines the spec of one revision with the files of the other, and can only add sources to those files.
+	// So a source that does not exist yet calls for the files of the base.
+	lacksAddedSource := slices.ContainsFunc(late, changedInput.isAdded) && !resource.SpecChanged()
+	readsBaseFiles := hasNewSpec || lacksAddedSource
+	if readsBaseFiles && isKustomization {
 		return nil
 	}
 
-	for _, source := range s.Spec.referencedInputs(n.inputListField()...) {
-		fromFiles := late
-		if s.Spec == n {
-			fromFiles = early
-		}
-		if !slices.ContainsFunc(fromFiles, func(in input) bool { return in.before == source || in.after == source }) {
-			s.PinnedInputs = append(s.PinnedInputs, source)
+	inputsFromFiles := early
+	if readsBaseFiles {
+		step.Spec = resource.InOtherRevision
+		inputsFromFiles = late
+	}
+	if !step.Spec.ReconcilesAutomatically() {
+		return nil
+	}
+
+	for _, source := range step.Spec.referencedInputs() {
+		if !slices.Contains(inputsFromFiles, changedInputOf(source)) {
+			step.PinnedInputs = append(step.PinnedInputs, source)
 		}
 	}
 
-	s.Certainty.Race = s.LateInput.String() + " is updated first"
-	reconciled := newSpec || n.Kind == flux.KindKustomization || slices.ContainsFunc(early, func(in input) bool {
-		return flux.IsWatched(cmp.Or(in.after, in.before).Unstructured)
-	})
-	if !reconciled {
-		s.Certainty.Unless = s.LateInput.String() + " is updated before the release is next reconciled"
+	step.Certainty.Race = step.LateInput.String() + " is updated first"
+
+	reconcilesAtOnce := hasNewSpec || isKustomization || slices.ContainsFunc(early, changedInput.isWatched)
+	if !reconcilesAtOnce {
+		step.Certainty.Unless = step.LateInput.String() + " is updated before the release is next reconciled"
 	}
 
-	return s
+	return step
 }
 
-// reachable reports whether the owners allow the order of a step.
-func (s *Step) reachable(early, late []input) bool {
-	for _, first := range early {
-		waits := slices.ContainsFunc(late, func(second input) bool {
-			return second.owner().finishesBefore(first.owner()) || second.owner().finishesBefore(s.Applier)
-		})
-		if waits || !first.owner().ReconcilesAutomatically() {
+// isPossibleOrder reports whether a resource can see the early inputs without the late inputs. A suspended owner or a
+// dependsOn can rule that out.
+func isPossibleOrder(resource *Node, early, late []changedInput) bool {
+	for _, earlyInput := range early {
+		earlyOwner := earlyInput.owner()
+		if !earlyOwner.ReconcilesAutomatically() {
 			return false
 		}
+
+		for _, lateInput := range late {
+			lateOwner := lateInput.owner()
+			if lateOwner.finishesBefore(earlyOwner) || lateOwner.finishesBefore(resource) {
+				return false
+			}
+		}
 	}
+
 	return true
 }

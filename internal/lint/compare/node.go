@@ -3,224 +3,190 @@ package compare
 import (
 	"fmt"
 	"iter"
-	"slices"
+	"reflect"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
-	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
-	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
-	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// maxOwners bounds a chain of resources that apply each other.
+// maxOwners limits a walk along resources that apply each other, so that a cycle cannot make it endless.
 const maxOwners = 32
 
-// Node is an object that one revision applies.
+// Node is one Kubernetes object in one revision: the base, which the clusters run, or the head, which has the change.
+//
+// The nodes of a revision form a tree through Owner. For example, a Kustomization owns a HelmRelease, which owns the
+// PVC that its chart renders. InOtherRevision links the trees of the two revisions.
 type Node struct {
 	lint.Placed
+	// Side is the revision that has the object.
 	Side *Side
-	// Entry is that of its document, or of the release that renders it.
+	// Entry is the check result of the object's document, or of the release that renders the object.
 	Entry *lint.Entry
-	// Release rendered it; nil for a written object.
+	// Release is the Helm release that renders the object. It is nil for a plain manifest.
 	Release *ReleaseNode
-	// Owner is the resource that applies it; nil if the repository does not say.
+	// Owner is the resource that applies the object. It is nil if the repository does not say.
 	Owner *Node
-	// InOtherRevision is the same object in the other revision.
+	// InOtherRevision is the same object in the other revision. It is nil if that revision does not have the object.
 	InOtherRevision *Node
-	// Releases are the releases that it declares.
-	Releases []*ReleaseNode
-	// OwnEntries are the entries that are about it.
-	OwnEntries []*lint.Entry
-	// Steps are the states that a resource of the base passes on its way to the new revision.
-	Steps []*Step
-	// Implied marks an owner that is no manifest of the run, such as a generated Application or a chart folder.
-	Implied bool
-	// inGraph is the resource in lint.Owners, if it applies objects.
-	inGraph *lint.Owner
-	// unknown marks an object whose state in the other revision is not known.
-	unknown bool
-	// mayStay marks an Application of the base that was inferred from files which are gone. Its
-	// generator may still give it.
-	mayStay bool
-	// ofDroppedCopy marks an object of the base that stands for one of another cluster, where it is compared.
-	ofDroppedCopy bool
-	// KeptOnlyInGit marks an object of the base that is deleted, because the edit of its chart that
-	// keeps it was never deployed.
-	KeptOnlyInGit bool
-	// SecondRender is the object from a second render, if that differs.
-	SecondRender map[string]any
-	// InstallRender is the object as an install renders it, if the node is from an upgrade and differs.
-	InstallRender *unstructured.Unstructured
-	Stage         Stage
-}
 
-// ReleaseNode is a Helm release of one revision.
-type ReleaseNode struct {
-	*lint.Release
-	Entry           *lint.Entry
-	Resource        *Node
-	Objects         []*Node
-	InOtherRevision *ReleaseNode
-	signature       signature
-	// HasSameInputs says that the other revision has it with the same inputs.
-	HasSameInputs bool
-	// Edited says that it is new or that its own inputs differ, and not only those that all
-	// releases of its cluster share.
-	Edited bool
-	// Upgrade is nil unless Flux upgrades it.
-	Upgrade *HelmUpgrade
+	// Releases are the Helm releases that the object declares, as a HelmRelease or an Application does.
+	Releases []*ReleaseNode
+	// OwnEntries are the check results that are about this object itself.
+	OwnEntries []*lint.Entry
+	// Steps are the intermediate states through which a base owner can pass on its way to the head.
+	Steps []*Step
+	// Implied is true for an owner that is not a checked manifest, such as a generated Application or a chart folder.
+	Implied bool
+	// KeptOnlyInGit is true for a base object that is deleted, because the chart edit that keeps it was never deployed.
+	KeptOnlyInGit bool
+
+	// SecondRender is the object from a later render with the same inputs. It is nil unless that render differs.
+	SecondRender map[string]any
+	// InstallRender is the object as an install renders it. It is nil unless the node is from an upgrade, and differs.
+	InstallRender *unstructured.Unstructured
+	// Stage says whether the chart renders the object in installs, in upgrades or in both.
+	Stage Stage
+
+	// inGraph is the object in the dependency graph lint.Owners. It is nil if the object applies nothing.
+	inGraph *lint.Owner
+	// unknown is true if the state of the object in the other revision is not known, as after a failed build.
+	unknown bool
+	// mayStay is true for a base Application that was inferred from files which the change deletes. Its ApplicationSet
+	// may still generate it.
+	mayStay bool
+	// ofDroppedCopy is true for a base object that duplicates an object of another cluster. See isDroppedCopy.
+	ofDroppedCopy bool
 }
 
 // String returns "Kind namespace/name".
 func (n *Node) String() string { return n.ID.String() }
 
-// SelfAndOwners yields the node and its owners, from the inside out.
+// ValueAt returns the value at a path of the object, or nil.
+func (n *Node) ValueAt(path ...string) any { return values.At(n.Object, path...) }
+
+// StringAt returns the string at a path of the object, or "".
+func (n *Node) StringAt(path ...string) string { return values.StringAt(n.Object, path...) }
+
+// IsTrueAt reports whether the value at a path of the object is true.
+func (n *Node) IsTrueAt(path ...string) bool { return n.ValueAt(path...) == true }
+
+// HasPlaceholder reports whether a value of the object has an unresolved variable, such as ${SIZE}, or is encrypted.
+func (n *Node) HasPlaceholder(value any) bool {
+	document := n.Entry.Document
+	isSubstituted := document.Built != nil && document.Built.Substituted
+	hasUnknownOwner := document.AppliedBy() == nil && deploy.KindIn(document.Object) != helm.KindRelease
+
+	placeholders := values.Placeholders{Variables: isSubstituted || hasUnknownOwner, Marks: true}
+
+	return placeholders.In(fmt.Sprint(value))
+}
+
+// SelfAndOwners yields the node, its owner, the owner's owner and so on. It yields nothing for a nil node.
 func (n *Node) SelfAndOwners() iter.Seq[*Node] {
 	return func(yield func(*Node) bool) {
-		for at := n; at != nil && yield(at); {
-			at = at.Owner
+		for current := n; current != nil; current = current.Owner {
+			if !yield(current) {
+				return
+			}
 		}
 	}
 }
 
+// isAtOrBelow reports whether the ancestor is the node itself, or one of its direct or indirect owners.
+func (n *Node) isAtOrBelow(ancestor *Node) bool {
+	for current := range n.SelfAndOwners() {
+		if current == ancestor {
+			return true
+		}
+	}
+
+	return false
+}
+
+// OwnedBy reports whether the direct owner of the object has the given kind.
+func (n *Node) OwnedBy(kind deploy.Kind) bool { return n.Owner != nil && n.Owner.Kind == kind }
+
+// Children returns the objects that the resource applies directly.
+func (n *Node) Children() []*Node { return n.Side.childrenByOwner()[n] }
+
+// OwnEntry returns the first of the OwnEntries, or Entry if there is none. The two differ for a resource that a chart
+// renders, such as an Application in an app of apps.
+func (n *Node) OwnEntry() *lint.Entry {
+	if len(n.OwnEntries) > 0 {
+		return n.OwnEntries[0]
+	}
+
+	return n.Entry
+}
+
+// ownFile returns the path in the repository of the file that defines the object, or the resource of its release.
+func (n *Node) ownFile() string {
+	return n.Side.repositoryPath(n.Entry.Document.Position("kind").File)
+}
+
 // IsKnownInBothRevisions reports whether the other revision certainly has, or certainly lacks, the object.
 func (n *Node) IsKnownInBothRevisions() bool {
-	for at := range n.SelfAndOwners() {
-		if !at.unknown {
+	for current := range n.SelfAndOwners() {
+		if !current.unknown {
 			continue
 		}
-		if at == n || !at.keepsSpec() {
+
+		// A base owner that keeps its spec applies the new files, even if its own owner fails.
+		isOwnerWithSameSpec := current != n && current.Side.IsBase && !current.SpecChanged()
+		if !isOwnerWithSameSpec {
 			return false
 		}
 	}
+
 	return true
 }
 
 // IsCompared reports whether the object may differ from the other revision, and both states are known.
 func (n *Node) IsCompared() bool {
-	sameRelease := n.Release != nil && n.Release.HasSameInputs
-	return !n.Implied && n.IsKnownInBothRevisions() && !sameRelease
+	isInUnchangedRelease := n.Release != nil && n.Release.HasSameInputs
+
+	return !n.Implied && n.IsKnownInBothRevisions() && !isInUnchangedRelease
 }
 
-// MayBeApplied is lint.Layout.MayApply for the node. An implied owner is no object of the run.
+// IsUnchanged reports whether the other revision has the object with the same content.
+func (n *Node) IsUnchanged() bool {
+	return n.InOtherRevision != nil && reflect.DeepEqual(n.Object, n.InOtherRevision.Object)
+}
+
+// SpecChanged reports whether the object is missing from the other revision, or has another spec there.
+func (n *Node) SpecChanged() bool {
+	return n.InOtherRevision == nil || !reflect.DeepEqual(n.Object["spec"], n.InOtherRevision.Object["spec"])
+}
+
+func haveSameSpecField(a, b *Node, field string) bool {
+	return reflect.DeepEqual(a.ValueAt("spec", field), b.ValueAt("spec", field))
+}
+
+// MayBeApplied reports whether the object may reach a cluster. It is false for an implied owner.
 func (n *Node) MayBeApplied() bool {
-	return !n.Implied && !n.isLeftOut() && n.Side.fleet.Layout().MayApply(lint.Object{
-		Entry:    n.Entry,
-		Rendered: n.Release != nil,
-	})
-}
-
-// lacksItsOwner reports whether a resource of both revisions applies the object only in the other
-// one, and nothing else does in this one.
-func (n *Node) lacksItsOwner() bool {
-	other := n.InOtherRevision
-	if n.Owner != nil || other == nil || other.Owner == nil || other.Owner.InOtherRevision == nil {
+	if n.Implied || n.isLeftOut() {
 		return false
 	}
-	return n.IsCompared() && other.IsCompared()
+
+	return n.Side.fleet.Layout().MayApply(lint.Object{Entry: n.Entry, Rendered: n.Release != nil})
 }
 
-// isLeftOut reports whether such an object is a loose manifest, such as a file that is taken off a
-// kustomization and stays in its folder.
+// isLeftOut reports whether this revision has the object's file, but only the other revision applies it. That happens
+// when a file is taken off a kustomization file and stays in its folder.
 func (n *Node) isLeftOut() bool { return n.lacksItsOwner() && !n.Side.fleet.Layout().Applies(n.Entry) }
 
-// Cluster returns the name that the cluster of the object has in the new revision.
-func (n *Node) Cluster() string { return n.Side.cluster(n.Entry) }
-
-// RootCluster is the cluster of the outermost owner. Unlike the cluster of an Argo CD source, it stays
-// when the source's folder moves.
-func (n *Node) RootCluster() string {
-	for n.Owner != nil {
-		if n.Owner.Implied && n.Owner.Owner == nil {
-			break
-		}
-		n = n.Owner
+// lacksItsOwner reports whether the object has an owner only in the other revision, although that owner exists in both.
+func (n *Node) lacksItsOwner() bool {
+	other := n.InOtherRevision
+	if n.Owner != nil || other == nil {
+		return false
 	}
-	if argocd.IsOwner(n.Kind) && n.Entry.Document.Built == nil && n.Entry.Document.ChartFolder == "" {
-		return "" // Such a root gets a cluster only while another one has the same objects.
-	}
-	return n.Cluster()
-}
 
-// APIServer is equal for objects, of either revision, that go to one API server. Its name is empty
-// for that of the cluster itself.
-type APIServer struct{ cluster, name string }
+	isOwnerInBothRevisions := other.Owner != nil && other.Owner.InOtherRevision != nil
 
-// APIServer returns where the object is applied.
-func (n *Node) APIServer() APIServer { return APIServer{n.RootCluster(), n.sharedName(n.Server)} }
-
-// APIServer returns where the objects of the release are applied.
-func (r *ReleaseNode) APIServer() APIServer {
-	return (&Node{
-		Placed: lint.Placed{Server: r.Entry.ReleaseServer()},
-		Entry:  r.Entry,
-		Side:   r.Resource.Side,
-		Owner:  r.Resource,
-	}).APIServer()
-}
-
-// SharesAPIServer reports whether two objects, of either revision, go to one API server.
-func (n *Node) SharesAPIServer(other *Node) bool { return n.APIServer() == other.APIServer() }
-
-// Destination is the cluster that Argo CD applies the object to, or empty for its own.
-func (n *Node) Destination() string {
-	for at := range n.Owner.SelfAndOwners() {
-		if at.Kind != argocd.KindApplication {
-			continue
-		}
-		if target := at.TargetServer(); target != "" {
-			return target
-		}
-	}
-	return ""
-}
-
-// TargetServer is the API server that a resource deploys to, or empty for its own.
-func (n *Node) TargetServer() string {
-	return n.sharedName(tools.APIServerOf(n.Unstructured))
-}
-
-// sharedName returns the same name for an API server in both revisions.
-func (n *Node) sharedName(name string) string {
-	if name == "" {
-		return ""
-	}
-	sides := []*Side{n.Side, n.Side.Other} // The change may register the cluster, so both sides ask both in one order.
-	if n.Side.IsBase {
-		slices.Reverse(sides)
-	}
-	for _, side := range sides {
-		if side != nil {
-			name = side.Snapshot.Cluster(n.Entry.Cluster).APIServer(name)
-		}
-	}
-	return finding.WithoutCredentials(name)
-}
-
-// OwnedBy reports whether a resource of a kind applies the object.
-func (n *Node) OwnedBy(kind deploy.Kind) bool { return n.Owner != nil && n.Owner.Kind == kind }
-
-// ValueAt returns the value at a path, or nil.
-func (n *Node) ValueAt(path ...string) any { return values.At(n.Object, path...) }
-
-// StringAt returns the string at a path.
-func (n *Node) StringAt(path ...string) string { return values.StringAt(n.Object, path...) }
-
-// IsTrueAt reports whether the value at a path is true.
-func (n *Node) IsTrueAt(path ...string) bool { return n.ValueAt(path...) == true }
-
-// chartFault stands at the field that names the chart.
-func (r *ReleaseNode) chartFault() finding.Fault { return finding.Fault{Field: r.Check.Fields.Chart} }
-
-// HasPlaceholder reports whether a value has an unresolved variable or is encrypted.
-func (n *Node) HasPlaceholder(value any) bool {
-	text := fmt.Sprint(value)
-	d := n.Entry.Document
-	substituted := d.Built != nil && d.Built.Substituted
-	applierUnknown := d.AppliedBy() == nil && deploy.KindIn(d.Object) != helm.KindRelease
-	return values.Placeholders{Variables: substituted || applierUnknown, Marks: true}.In(text)
+	return isOwnerInBothRevisions && n.IsCompared() && other.IsCompared()
 }

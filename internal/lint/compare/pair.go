@@ -1,162 +1,26 @@
 package compare
 
 import (
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
-	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 )
 
-// alignClusters recognises a cluster whose folder was renamed: it shares most of its objects with one that is new.
-func alignClusters(base, head *Side) {
-	before := base.clusterSizes()
-	after := head.clusterSizes()
-	base.renamed = map[string]string{}
-	for _, n := range base.Nodes { // A root that stays in its file tells, also beside a copy with the same objects.
-		old := n.Entry.Cluster
-		if n.Owner != nil || !tools.IsOwner(n.Kind) || after[old] > 0 || old == "" || base.renamed[old] != "" {
-			continue
-		}
-		for _, other := range head.NodesByID[n.ID] {
-			name := other.Entry.Cluster
-			if before[name] == 0 && name != "" && other.Owner == nil && other.rootFile() == n.rootFile() {
-				base.renamed[old] = name
-				before[name]++ // The name is taken.
-				break
-			}
-		}
-	}
-
-	for _, old := range slices.Sorted(maps.Keys(before)) {
-		if after[old] > 0 || old == "" || base.renamed[old] != "" {
-			continue
-		}
-
-		shared := map[string]int{}
-		best := before[old] / 2
-		for _, n := range base.Nodes {
-			if n.Entry.Cluster != old {
-				continue
-			}
-			for _, other := range head.NodesByID[n.ID] {
-				name := other.Entry.Cluster
-				shared[name]++
-				if before[name] == 0 && name != "" && shared[name] > best {
-					base.renamed[old], best = name, shared[name]
-				}
-			}
-		}
-
-		before[base.renamed[old]]++ // The name is taken.
-	}
-}
-
-// rootFile returns the file of a resource that nothing applies, or the first one of its build.
-func (n *Node) rootFile() string {
-	if built := n.Entry.Document.Built; built != nil && len(built.Inputs) > 0 {
-		return n.Side.Snapshot.DisplayPath(built.Inputs[0])
-	}
-	return n.Entry.Document.File
-}
-
-func (s *Side) clusterSizes() map[string]int {
-	sizes := map[string]int{}
-	for _, n := range s.Nodes {
-		sizes[n.Entry.Cluster]++
-	}
-	return sizes
-}
-
-// match links the items that have the same key, trying each key on those that are left.
-func match[T comparable](before, after []T, link func(before, after T), keys ...func(T) string) {
-	linked := map[T]bool{}
-	for _, key := range keys {
-		waiting := map[string][]T{}
-		for _, item := range before {
-			if !linked[item] {
-				k := key(item)
-				waiting[k] = append(waiting[k], item)
-			}
-		}
-
-		for _, item := range after {
-			if linked[item] {
-				continue
-			}
-			if k := key(item); len(waiting[k]) > 0 {
-				link(waiting[k][0], item)
-				linked[waiting[k][0]], linked[item], waiting[k] = true, true, waiting[k][1:]
-			}
-		}
-	}
-}
-
-func markSame(base, head *Side) {
-	match(base.Releases, head.Releases, func(a, b *ReleaseNode) {
-		a.HasSameInputs = true
-		b.HasSameInputs = true
-		a.Edited = false
-		b.Edited = false
-		a.InOtherRevision, b.InOtherRevision = b, a
-	},
-		func(r *ReleaseNode) string { return r.signature.String() + r.Entry.Document.File },
-		func(r *ReleaseNode) string { return r.signature.String() })
-}
-
-// key identifies an object in both revisions.
-func (n *Node) key() string {
-	role := n.Role
-	if role == deploy.Ignored { // It stays the same object in the cluster. One that becomes a hook counts as removed and added.
-		role = deploy.Regular
-	}
-	return strings.Join(
-		[]string{n.RootCluster(), n.Destination(), string(n.Kind), n.ID.Namespace, n.ID.Name, strconv.Itoa(int(role)), ""},
-		"\x00",
-	)
-}
-
-// specificKeys tell apart objects with one key. They keep that of each owner, which many objects share.
-type specificKeys map[*Node]string
-
-func (k specificKeys) withOwner(n *Node) string {
-	if n.Owner == nil {
-		return n.key()
-	}
-	if k[n.Owner] == "" {
-		k[n.Owner] = k.withOwner(n.Owner)
-	}
-	return n.key() + k[n.Owner]
-}
-
-func (k specificKeys) withFile(n *Node) string {
-	if built := n.Entry.Document.Built; built != nil {
-		return k.withOwner(n) + n.Cluster() + built.BuiltBy
-	}
-	return k.withOwner(n) + n.Entry.Document.File
-}
-
-// pair finds the counterpart of each object and release.
-func pair(base, head *Side) {
-	keys := specificKeys{}
+// pairSides links each object and each changed release of the base revision to the same one in the head revision, by
+// setting InOtherRevision. An object that stays unpaired is added or removed, unless a failed build or render hides it.
+func pairSides(base, head *Side) {
 	base.markDroppedCopies()
-	before := slices.DeleteFunc(slices.Clone(base.Nodes), func(n *Node) bool { return n.ofDroppedCopy })
-	match(before, head.Nodes, func(a, b *Node) {
-		a.InOtherRevision, b.InOtherRevision = b, a
-	}, keys.withFile, keys.withOwner, (*Node).key)
-	changed := func(n *Node) []*ReleaseNode {
-		return slices.DeleteFunc(slices.Clone(n.Releases), func(r *ReleaseNode) bool { return r.HasSameInputs })
-	}
+	baseNodes := slices.DeleteFunc(slices.Clone(base.Nodes), func(n *Node) bool { return n.ofDroppedCopy })
+
+	// A repository can define an object more than once, so try the most specific key first.
+	keys := nodeKeys{}
+	matchByKeys(baseNodes, head.Nodes, pairNodes, keys.withFile, keys.withOwners, (*Node).identityKey)
+
 	for _, n := range head.Nodes {
 		if n.InOtherRevision != nil && len(n.Releases) > 0 {
-			match(changed(n.InOtherRevision), changed(n), pairChanged,
-				func(r *ReleaseNode) string {
-					return r.ChartName() + "/" + r.Key.Name
-				}, (*ReleaseNode).ChartName, func(*ReleaseNode) string {
-					return ""
-				})
+			pairReleasesOf(n.InOtherRevision, n)
 		}
 	}
 
@@ -164,21 +28,128 @@ func pair(base, head *Side) {
 	head.markUnknown()
 }
 
-func pairChanged(before, after *ReleaseNode) {
-	edited := before.signature.own != after.signature.own
-	before.InOtherRevision = after
-	before.Edited = edited
-	after.InOtherRevision = before
-	after.Edited = edited
+func pairNodes(a, b *Node) {
+	a.InOtherRevision = b
+	b.InOtherRevision = a
 }
 
-// ChartName returns the name of the chart, also of one that is not available.
-func (r *ReleaseNode) ChartName() string {
-	switch {
-	case r.Chart != nil:
-		return r.Chart.Ref.Name
-	case r.GitOps != nil:
-		return r.GitOps.Chart.Name
+// pairUnchangedReleases links the releases that have the same inputs in both revisions, preferably in the same file.
+func pairUnchangedReleases(base, head *Side) {
+	byInputsAndFile := func(r *ReleaseNode) string { return r.signature.String() + r.Entry.Document.File }
+	byInputs := func(r *ReleaseNode) string { return r.signature.String() }
+
+	link := func(before, after *ReleaseNode) {
+		pairReleases(before, after)
+		before.HasSameInputs = true
+		after.HasSameInputs = true
 	}
-	return ""
+	matchByKeys(base.Releases, head.Releases, link, byInputsAndFile, byInputs)
+}
+
+// pairReleasesOf links the changed releases of one resource. An Application can have a release for each of its sources.
+func pairReleasesOf(oldResource, newResource *Node) {
+	byChartAndName := func(r *ReleaseNode) string { return r.ChartName() + "/" + r.Key.Name }
+	byChart := (*ReleaseNode).ChartName
+	inOrder := func(*ReleaseNode) string { return "" }
+
+	oldReleases := oldResource.changedReleases()
+	newReleases := newResource.changedReleases()
+	matchByKeys(oldReleases, newReleases, pairReleases, byChartAndName, byChart, inOrder)
+}
+
+func (n *Node) changedReleases() []*ReleaseNode {
+	return slices.DeleteFunc(slices.Clone(n.Releases), func(r *ReleaseNode) bool { return r.HasSameInputs })
+}
+
+// pairReleases links two revisions of a release, and records whether its own inputs are edited.
+func pairReleases(before, after *ReleaseNode) {
+	before.InOtherRevision = after
+	after.InOtherRevision = before
+
+	isEdited := before.signature.own != after.signature.own
+	before.Edited = isEdited
+	after.Edited = isEdited
+}
+
+// matchByKeys calls link for each pair of items that have the same key. It tries the key functions in turn, each on the
+// items that are still unmatched. Several items with one key are matched in their order.
+func matchByKeys[T comparable](before, after []T, link func(before, after T), keyFuncs ...func(T) string) {
+	matched := map[T]bool{}
+	for _, keyOf := range keyFuncs {
+		candidates := map[string][]T{}
+		for _, item := range before {
+			if !matched[item] {
+				key := keyOf(item)
+				candidates[key] = append(candidates[key], item)
+			}
+		}
+
+		for _, item := range after {
+			if matched[item] {
+				continue
+			}
+
+			key := keyOf(item)
+			if len(candidates[key]) == 0 {
+				continue
+			}
+
+			partner := candidates[key][0]
+			candidates[key] = candidates[key][1:]
+
+			link(partner, item)
+			matched[partner] = true
+			matched[item] = true
+		}
+	}
+}
+
+// identityKey identifies an object in both revisions by its cluster, kind, name and role. An object that becomes a hook
+// gets another key, and so counts as removed and added.
+func (n *Node) identityKey() string {
+	const separator = "\x00"
+
+	// An object that its owner starts to ignore stays the same object in the cluster.
+	role := n.Role
+	if role == deploy.Ignored {
+		role = deploy.Regular
+	}
+
+	parts := []string{
+		n.RootCluster(),
+		n.Destination(),
+		string(n.Kind),
+		n.ID.Namespace,
+		n.ID.Name,
+		strconv.Itoa(int(role)),
+		"", // End with a separator, so that more parts can be appended.
+	}
+
+	return strings.Join(parts, separator)
+}
+
+// nodeKeys builds longer keys that tell apart objects with the same identityKey. It caches the key of each owner,
+// because many objects share it.
+type nodeKeys map[*Node]string
+
+// withOwners returns the key of an object, followed by the keys of its owners.
+func (k nodeKeys) withOwners(n *Node) string {
+	if n.Owner == nil {
+		return n.identityKey()
+	}
+
+	if k[n.Owner] == "" {
+		k[n.Owner] = k.withOwners(n.Owner)
+	}
+
+	return n.identityKey() + k[n.Owner]
+}
+
+// withFile extends withOwners by the build or the file that the object comes from.
+func (k nodeKeys) withFile(n *Node) string {
+	if built := n.Entry.Document.Built; built != nil {
+		return k.withOwners(n) + n.Cluster() + built.BuiltBy
+	}
+
+	return k.withOwners(n) + n.Entry.Document.File
 }

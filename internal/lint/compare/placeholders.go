@@ -3,133 +3,177 @@ package compare
 import (
 	"path"
 	"slices"
+	"sync"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// markPlaceholders keeps the comparison from taking a placeholder of the new revision for the
-// absence of what it may stand for. It returns the first Application of each set of the base whose
-// change is not compared for that reason.
+// markPlaceholders keeps generated Applications of the base, and their objects, from wrongly counting as deleted.
+//
+// Some parameters of an ApplicationSet, such as its pull requests or clusters, are known only to Argo CD. Portcullis
+// puts placeholders in their place, and a placeholder in the head may stand for the same Application or folder.
+//
+// It returns the first Application of each ApplicationSet whose change cannot be compared for that reason.
 func (s *Side) markPlaceholders() []*Node {
-	generated := s.generatedBy()
-	var out []*Node
+	applicationsBySet := s.generatedApplications()
+
+	var firstOfEachSet []*Node
 	for _, set := range s.Nodes {
-		if len(generated[set]) == 0 {
+		applications := applicationsBySet[set]
+		if len(applications) == 0 {
 			continue
 		}
 
-		var first *Node
-		var before, after *applicationset.Expansion
-		for _, n := range generated[set] {
-			if n.unknown || (n.InOtherRevision != nil && !n.markUnknownFolder()) {
-				continue
-			}
-			if n.InOtherRevision == nil && before == nil {
-				before, after = new(set.Expansion()), new(set.InOtherRevision.Expansion())
-			}
-			uncompared := n.InOtherRevision != nil || n.markStillGenerated(*before, *after)
-			if uncompared && first == nil {
-				first = n
-			}
-		}
-
-		if first != nil {
-			out = append(out, first)
+		if uncompared := markPlaceholdersOfSet(set, applications); len(uncompared) > 0 {
+			firstOfEachSet = append(firstOfEachSet, uncompared[0])
 		}
 	}
 
-	return out
+	return firstOfEachSet
 }
 
-// markUnknownFolder reports whether an Application gets other folders, one of which only Argo CD
-// knows, and then marks its objects.
-func (n *Node) markUnknownFolder() bool {
-	before := sourceFolders(n.Object)
-	after := sourceFolders(n.InOtherRevision.Object)
-	if slices.Equal(before, after) || !slices.ContainsFunc(slices.Concat(before, after), applicationset.HasMark) {
+// markPlaceholdersOfSet marks the Applications of one base ApplicationSet, and returns those that cannot be compared.
+func markPlaceholdersOfSet(set *Node, applications []*Node) (uncompared []*Node) {
+	// The generators have to run only if an Application is missing from the head.
+	oldExpansion := sync.OnceValue(set.Expansion)
+	newExpansion := sync.OnceValue(set.InOtherRevision.Expansion)
+
+	for _, application := range applications {
+		if application.unknown {
+			continue
+		}
+
+		if application.InOtherRevision != nil {
+			if application.changesUnknownFolder() {
+				application.markMissingChildrenUnknown()
+				uncompared = append(uncompared, application)
+			}
+			continue
+		}
+
+		if !application.mayStillBeGenerated(oldExpansion(), newExpansion()) {
+			continue
+		}
+
+		if application.isHarmlessRemoval(oldExpansion(), newExpansion()) {
+			application.mayStay = true
+		} else {
+			application.unknown = true
+			uncompared = append(uncompared, application)
+		}
+	}
+
+	return uncompared
+}
+
+// changesUnknownFolder reports whether an Application gets other source folders, and an old or new folder has a
+// placeholder.
+func (n *Node) changesUnknownFolder() bool {
+	oldFolders := sourceFolders(n.Object)
+	newFolders := sourceFolders(n.InOtherRevision.Object)
+	if slices.Equal(oldFolders, newFolders) {
 		return false
 	}
-	for _, child := range n.Children() {
-		child.unknown = child.unknown || !child.keepsOwner(n.InOtherRevision)
-	}
-	return true
+
+	return slices.ContainsFunc(slices.Concat(oldFolders, newFolders), applicationset.HasMark)
 }
 
-// markStillGenerated marks an Application of the base for which the new revision has only a
-// placeholder. It reports whether the user must be told that the change is not compared.
-func (n *Node) markStillGenerated(before, after applicationset.Expansion) bool {
-	i := indexOfName(before, n.ID.Name)
-	if i >= 0 && !before.Assumed[i] && applicationset.NeedsCluster(n.Owner.Object) {
-		return false // The files tell that its cluster drops out.
+// markMissingChildrenUnknown marks the objects that a base Application no longer seems to apply in the head.
+func (n *Node) markMissingChildrenUnknown() {
+	for _, child := range n.Children() {
+		if !child.unknown && !child.keepsOwner(n.InOtherRevision) {
+			child.unknown = true
+		}
+	}
+}
+
+// mayStillBeGenerated reports whether the head has a placeholder Application whose name can match a base Application.
+func (n *Node) mayStillBeGenerated(before, after applicationset.Expansion) bool {
+	if !isAssumedApplication(n, before) && applicationset.NeedsCluster(n.Owner.Object) {
+		return false // The files show that the Application's cluster is no longer selected.
 	}
 
-	for j, application := range after.Applications {
+	for i, application := range after.Applications {
 		name := values.StringAt(application, "metadata", "name")
-		if !after.Assumed[j] || !applicationset.MayBeEqual(n.ID.Name, name) {
-			continue
+		if after.Assumed[i] && applicationset.MayBeEqual(n.ID.Name, name) {
+			return true
 		}
-		// No setting lists pull requests, so the end of a preview must pass.
-		if i < 0 && !n.Owner.SpecChanged() && (after.UnknownClusters() == 0 || n.losesFolderOfOther()) {
-			n.mayStay = true
-			return false
-		}
-		n.unknown = true
-		return true
 	}
 
 	return false
 }
 
-// losesFolderOfOther reports whether the change deletes the folders of an inferred Application, and
-// a written one applied each of them. The findings of that one tell what becomes of the objects.
-func (n *Node) losesFolderOfOther() bool {
-	written := map[string]bool{}
+// isHarmlessRemoval reports whether the change only deletes the files from which an Application was inferred, and needs
+// no report. For example, the end of a preview must pass, because no setting could list the open pull requests.
+func (n *Node) isHarmlessRemoval(before, after applicationset.Expansion) bool {
+	isInferredFromFiles := indexOfApplication(before, n.ID.Name) < 0
+	if !isInferredFromFiles || n.Owner.SpecChanged() {
+		return false
+	}
+
+	return after.UnknownClusters() == 0 || n.losesOnlySharedFolders()
+}
+
+// losesOnlySharedFolders reports whether the change deletes all folders of a generated Application, and a hand-written
+// Application applied each of them too. The findings of that other Application then cover the objects.
+func (n *Node) losesOnlySharedFolders() bool {
+	sharedFolders := map[string]bool{}
 	for _, other := range n.Side.Nodes {
-		if other.Kind == argocd.KindApplication && !other.OwnedBy(argocd.KindApplicationSet) {
+		if other.Kind == argocd.KindApplication && !other.isGeneratedApplication() {
 			for _, folder := range sourceFolders(other.Object) {
-				written[path.Join(".", folder)] = true
+				sharedFolders[path.Join(".", folder)] = true
 			}
 		}
 	}
+
 	folders := slices.DeleteFunc(sourceFolders(n.Object), func(folder string) bool { return folder == "" })
-	return len(folders) > 0 && !slices.ContainsFunc(folders, func(folder string) bool {
+	for _, folder := range folders {
 		folder = path.Join(".", folder)
-		return !written[folder] || n.Side.Other.HasPath(folder)
-	})
+		if !sharedFolders[folder] || n.Side.Other.HasPath(folder) {
+			return false
+		}
+	}
+
+	return len(folders) > 0
 }
 
-func indexOfName(in applicationset.Expansion, name string) int {
-	return slices.IndexFunc(in.Applications, func(application map[string]any) bool {
+// indexOfApplication returns the index of the named Application in the output of an ApplicationSet, or -1.
+func indexOfApplication(expansion applicationset.Expansion, name string) int {
+	return slices.IndexFunc(expansion.Applications, func(application map[string]any) bool {
 		return values.StringAt(application, "metadata", "name") == name
 	})
 }
 
-// InferredApplication returns the Application that applies an object, if only the names of files
-// suggest that its set generates it.
+// InferredApplication returns the Application at or above an object, if only the names of files suggest that its
+// ApplicationSet generates it. It returns nil otherwise.
 func (n *Node) InferredApplication() *Node {
-	for at := range n.SelfAndOwners() {
-		isGenerated := at.OwnedBy(argocd.KindApplicationSet) && len(at.Owner.OwnEntries) > 0
+	for current := range n.SelfAndOwners() {
+		isGenerated := current.OwnedBy(argocd.KindApplicationSet) && len(current.Owner.OwnEntries) > 0
 		if !isGenerated {
 			continue
 		}
-		expanded := at.Owner.Expansion()
-		if i := indexOfName(expanded, at.ID.Name); i < 0 || expanded.Unbound[i] != nil {
-			return at
+
+		expansion := current.Owner.Expansion()
+		i := indexOfApplication(expansion, current.ID.Name)
+		if i < 0 || expansion.Unbound[i] != nil {
+			return current
 		}
 	}
+
 	return nil
 }
 
-// hasTwin reports whether an object of the other revision is what another Application of the same
-// set has had all along, at an API server that is a placeholder. That is most likely another
-// cluster.
-func (n *Node) hasTwin(other *Node) bool {
-	twin := other.InOtherRevision
+// hasTwinInOtherCluster reports whether a head object with the ID of a base object is most likely in another cluster.
+// That is assumed if the destination is a placeholder, and a sibling Application already had the object in the base.
+func (n *Node) hasTwinInOtherCluster(headObject *Node) bool {
+	twin := headObject.InOtherRevision
 	if twin == nil || twin.Owner == nil || n.Owner == nil || twin.Owner == n.Owner {
 		return false
 	}
-	return n.Owner.OwnedBy(argocd.KindApplicationSet) && twin.Owner.Owner == n.Owner.Owner &&
-		applicationset.HasMark(n.Destination())
+
+	isOfSameSet := n.Owner.OwnedBy(argocd.KindApplicationSet) && twin.Owner.Owner == n.Owner.Owner
+
+	return isOfSameSet && applicationset.HasMark(n.Destination())
 }

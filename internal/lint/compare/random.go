@@ -11,12 +11,16 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 )
 
-// findRandom renders a changed release as it would be at a later time, to learn what differs without any change.
-func (r *ReleaseNode) findRandom(ctx context.Context) {
+// markRandomOutput finds the parts of a changed release that differ in every render, such as generated passwords and
+// timestamps, so that they do not count as changes. It renders the release once more, as at a later time, and stores
+// each object that differs in Node.SecondRender.
+func (r *ReleaseNode) markRandomOutput(ctx context.Context) {
 	if r.HasSameInputs || r.Rendered == nil {
 		return
 	}
-	if !r.Rendered.Volatile && r.Check.Moment.Revision == 0 {
+
+	// An install varies only with randomness or the clock. An upgrade can also vary with .Release.Revision.
+	if !r.Rendered.Volatile && !r.isRenderedAsUpgrade() {
 		return
 	}
 
@@ -24,95 +28,123 @@ func (r *ReleaseNode) findRandom(ctx context.Context) {
 	later.Check.Moment = r.Check.Moment.Next()
 	rendered, err := later.Rerender(ctx, r.Chart, r.Effective)
 	if err != nil {
-		return // Everything then counts as a real change.
+		return // Every difference then counts as a real change.
 	}
 
-	r.matchRender(r.nodesOf(rendered), func(n, second *Node) {
-		if n.ID != second.ID {
-			n.ID.Name = randomName(n.ID.Name, second.ID.Name)
-			n.Role = deploy.Hook // It is never updated, only replaced.
-		}
-		if !reflect.DeepEqual(n.Object, second.Object) {
-			n.SecondRender = second.Object
-		}
-	}, func(*Node) bool { return true })
+	anyObject := func(*Node) bool { return true }
+	r.matchRender(r.nodesOf(rendered), recordSecondRender, anyObject)
 }
 
-// matchRender links the objects of the release with those of another render. Those that may have a
-// random name match by its stem, or else in their order.
-func (r *ReleaseNode) matchRender(others []*Node, link func(own, other *Node), mayBeRandom func(own *Node) bool) {
-	kind := func(n *Node) string {
-		return string(n.Kind) + "/" + deploy.Annotation(n.Unstructured, helm.AnnotationHook)
+// recordSecondRender stores on a node how its second render differs.
+func recordSecondRender(n, second *Node) {
+	if n.ID != second.ID {
+		n.ID.Name = maskRandomName(n.ID.Name, second.ID.Name)
+		n.Role = deploy.Hook // Like a hook, the object is never updated, only replaced.
 	}
-	exact := func(n *Node) string { return string(n.Kind) + "/" + n.ID.String() }
-	ifRandom := func(key func(*Node) string) func(*Node) string {
-		return func(n *Node) string {
-			if slices.Contains(r.Objects, n) && !mayBeRandom(n) {
-				return ""
-			}
-			return key(n)
-		}
+
+	if !reflect.DeepEqual(n.Object, second.Object) {
+		n.SecondRender = second.Object
 	}
-	match(r.Objects, others, link, func(n *Node) string { return kind(n) + exact(n) }, exact,
-		ifRandom(func(n *Node) string { return kind(n) + "/" + stem(n.GetName()) }), ifRandom(kind))
 }
 
-// HasVolatileName reports whether the name of an object holds randomness, the time or the revision of its release.
+// matchRender calls link for each object of the release and the same object of another render. Objects match by name.
+// An object that may have a random name can also match by the stem of its name, or else by its order within its kind.
+func (r *ReleaseNode) matchRender(others []*Node, link func(own, other *Node), mayHaveRandomName func(own *Node) bool) {
+	byID := func(n *Node) string { return string(n.Kind) + "/" + n.ID.String() }
+	byHookAndID := func(n *Node) string { return kindAndHook(n) + byID(n) }
+
+	// The empty key matches no object of the other render.
+	hasFixedName := func(n *Node) bool { return slices.Contains(r.Objects, n) && !mayHaveRandomName(n) }
+	byStem := func(n *Node) string {
+		if hasFixedName(n) {
+			return ""
+		}
+		return kindAndHook(n) + "/" + nameStem(n.GetName())
+	}
+	byKind := func(n *Node) string {
+		if hasFixedName(n) {
+			return ""
+		}
+		return kindAndHook(n)
+	}
+
+	matchByKeys(r.Objects, others, link, byHookAndID, byID, byStem, byKind)
+}
+
+func kindAndHook(n *Node) string {
+	return string(n.Kind) + "/" + deploy.Annotation(n.Unstructured, helm.AnnotationHook)
+}
+
+// HasVolatileName reports whether the object's name contains a random part, the time or the revision of its release.
 func (n *Node) HasVolatileName() bool { return n.GetName() != "" && n.ID.Name != n.GetName() }
 
-// randomName returns what two names of one object have in common.
-func randomName(first, second string) string {
-	parts := strings.Split(first, "-")
-	others := strings.Split(second, "-")
-	sameStem := len(parts) > 1 && stem(first) == stem(second)
-	if sameStem || len(parts) != len(others) {
-		return stem(first) + diff.Random
+// maskRandomName returns a stable name for an object that has different names in two renders.
+// For example, migrate-x7k2p and migrate-b9qfz give "migrate-[random]".
+func maskRandomName(first, second string) string {
+	firstParts := strings.Split(first, "-")
+	secondParts := strings.Split(second, "-")
+
+	hasSameStem := len(firstParts) > 1 && nameStem(first) == nameStem(second)
+	if hasSameStem || len(firstParts) != len(secondParts) {
+		return nameStem(first) + diff.Random
 	}
-	for i, part := range parts {
-		if part != others[i] {
-			parts[i] = diff.Random
+
+	for i, part := range firstParts {
+		if part != secondParts[i] {
+			firstParts[i] = diff.Random
 		}
 	}
-	return strings.Join(parts, "-")
+
+	return strings.Join(firstParts, "-")
 }
 
-// stem returns a name without its last part and without a trailing timestamp.
-func stem(name string) string {
-	return strings.TrimRight(name[:strings.LastIndex(name, "-")+1], "-0123456789") + "-"
+// nameStem removes the last part of a name and any digits before it. Both migrate-x7k2p and migrate-2026-01-31 have the
+// stem "migrate-".
+func nameStem(name string) string {
+	withoutLastPart := name[:strings.LastIndex(name, "-")+1]
+
+	return strings.TrimRight(withoutLastPart, "-0123456789") + "-"
 }
 
-// withoutRandomOutput returns the object with a placeholder for its random output.
+// withoutRandomOutput returns the content of the object, with "[random]" in place of each random value or line.
 func (n *Node) withoutRandomOutput() map[string]any {
 	if n.SecondRender == nil {
 		return n.Object
 	}
+
 	return diff.MaskRandomValues(n.Object, n.SecondRender)
 }
 
-// ChangeOf compares an object of the new revision with its counterpart.
-func ChangeOf(n *Node) *Change {
-	ch := &Change{Before: n.InOtherRevision, After: n}
-	if n.InOtherRevision == nil {
-		return ch
+// ChangeOf compares a head object with the same object in the base, and sets random output apart from real changes.
+func ChangeOf(after *Node) *Change {
+	before := after.InOtherRevision
+	if before == nil {
+		return &Change{After: after}
 	}
 
-	ch.Fields = diff.Fields(n.InOtherRevision.Object, n.Object)
-	if n.SecondRender == nil && n.InOtherRevision.SecondRender == nil {
-		return ch
+	allFields := diff.Fields(before.Object, after.Object)
+	if before.SecondRender == nil && after.SecondRender == nil {
+		return &Change{Before: before, After: after, Fields: allFields}
 	}
 
-	all := len(ch.Fields)
-	ch.Fields = diff.Fields(n.InOtherRevision.withoutRandomOutput(), n.withoutRandomOutput())
-	// A timestamp can be the same in two renders, so a real change must show between any render of each side.
-	for _, before := range []map[string]any{n.InOtherRevision.Object, n.InOtherRevision.SecondRender} {
-		for _, after := range []map[string]any{n.Object, n.SecondRender} {
-			if before != nil && after != nil {
-				seen := diff.Fields(before, after)
-				ch.Fields = slices.DeleteFunc(ch.Fields, func(f diff.Field) bool { return !diff.Touches(seen, f.Name) })
-			}
+	fields := diff.Fields(before.withoutRandomOutput(), after.withoutRandomOutput())
+
+	// A timestamp can be equal in two renders by chance. So a real change must show between every pair of renders.
+	for _, oldRender := range before.renders() {
+		for _, newRender := range after.renders() {
+			differing := diff.Fields(oldRender, newRender)
+			fields = slices.DeleteFunc(fields, func(f diff.Field) bool { return !diff.Touches(differing, f.Name) })
 		}
 	}
 
-	ch.Random = max(0, all-len(ch.Fields))
-	return ch
+	return &Change{Before: before, After: after, Fields: fields, Random: max(0, len(allFields)-len(fields))}
+}
+
+// renders returns the content of the object in each of its distinct renders.
+func (n *Node) renders() []map[string]any {
+	if n.SecondRender == nil {
+		return []map[string]any{n.Object}
+	}
+
+	return []map[string]any{n.Object, n.SecondRender}
 }

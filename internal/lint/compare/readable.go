@@ -15,108 +15,133 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// mayReadChangedFile reports whether the change edits a file that the tool of a Kustomization or an
-// Application can read.
+// mayReadChangedFile reports whether the change edits a file that a Flux Kustomization or an Application can read.
+//
+// It is used when the resource's build fails or is skipped, so that its real inputs are not known. When in doubt it
+// answers true, because a wrong "no" would let an unchecked change pass.
 func (n *Node) mayReadChangedFile() bool {
 	files := n.Side.files
-	changed := files.changedFor(n.Entry, sourceFolders(n.Object))
+
+	changed := files.changedInLocalSources(n.Entry, sourceFolders(n.Object))
 	if len(changed) == 0 {
 		return false
 	}
-	if slices.ContainsFunc(changed, changesSource) || files.isLinked(changed) {
+	if slices.ContainsFunc(changed, isSourceSettingsFile) || files.isAnyLinked(changed) {
 		return true
 	}
+
 	if n.Kind != argocd.KindApplication {
 		return files.overlayMayRead(n.StringAt("spec", "path"), n.ValueAt("spec"), changed)
 	}
 
 	sources := argosource.Of(n.Object, n.Side.Snapshot.Cluster(n.Entry.Cluster).Repository)
-	return slices.ContainsFunc(sources, func(s argosource.Source) bool {
-		switch s.Tool {
-		case argosource.Directory:
-			return slices.ContainsFunc(changed, func(name string) bool {
-				return lint.IsAtOrBelow(name, s.Dir) && build.DirectoryMayRead(s.Options(), s.Dir, name)
-			})
-		case argosource.Kustomize:
-			return files.overlayMayRead(s.Dir, s.Options(), changed)
-		case argosource.Helm, argosource.Plugin:
-		}
-		return len(files.changedBelow([]string{s.Dir})) > 0
+
+	return slices.ContainsFunc(sources, func(source argosource.Source) bool {
+		return files.argoSourceMayRead(source, changed)
 	})
 }
 
-// editsOverlay reports whether the change edits a file below a folder that a build of the folder can read.
+// argoSourceMayRead reports whether the tool of an Application's source may read one of the changed files.
+func (f *fileChanges) argoSourceMayRead(source argosource.Source, changed []string) bool {
+	if source.Tool == argosource.Directory {
+		return slices.ContainsFunc(changed, func(name string) bool {
+			return lint.IsAtOrBelow(name, source.Dir) && build.DirectoryMayRead(source.Options(), source.Dir, name)
+		})
+	}
+
+	if source.Tool == argosource.Kustomize {
+		return f.overlayMayRead(source.Dir, source.Options(), changed)
+	}
+
+	// A Helm chart or a plugin can read any file of its folder.
+	return len(f.changedInSources([]string{source.Dir})) > 0
+}
+
+// editsOverlay reports whether the change edits a file below a folder that a Kustomize build of the folder can read.
 func (f *fileChanges) editsOverlay(folder string) bool {
-	if !f.changedIn(folder) {
+	if !f.hasChangesIn(folder) {
 		return false
 	}
-	changed := f.below(folder).names
-	return f.isLinked(changed) || f.overlayMayRead(folder, nil, changed)
+
+	changed := f.changesUnder(folder).names
+
+	return f.isAnyLinked(changed) || f.overlayMayRead(folder, nil, changed)
 }
 
-// changesSource reports whether Flux or Argo CD reads a file before it calls a tool.
-func changesSource(name string) bool {
-	return path.Base(name) == ".sourceignore" || strings.HasPrefix(path.Base(name), ".argocd-source")
+// isSourceSettingsFile reports whether Flux or Argo CD itself reads a file, before it calls Kustomize or Helm.
+func isSourceSettingsFile(name string) bool {
+	fileName := path.Base(name)
+
+	return fileName == ".sourceignore" || strings.HasPrefix(fileName, ".argocd-source")
 }
 
-// isLinked reports whether a symbolic link gives one of some files another name.
-func (f *fileChanges) isLinked(names []string) bool {
-	for link, target := range f.below(".").links {
+// isAnyLinked reports whether a symbolic link gives one of the files another name, under which a build may read it.
+func (f *fileChanges) isAnyLinked(names []string) bool {
+	for link, target := range f.changesUnder(".").links {
 		if slices.ContainsFunc(names, func(name string) bool { return lint.IsAtOrBelow(name, link, target) }) {
 			return true
 		}
 	}
+
 	return false
 }
 
-// overlayMayRead reports whether Kustomize may read one of some files when it builds a folder with
-// the options of an owner. Any text of a kustomization file counts as a path, so that no field can
-// be forgotten.
+// overlayMayRead reports whether Kustomize may read one of the named files when it builds a folder. The options are the
+// Kustomize settings of the resource that applies the folder, and can add components.
 func (f *fileChanges) overlayMayRead(folder string, options any, names []string) bool {
-	queue := append(pathsIn(values.At(options, "components"), folder), path.Join(".", folder))
-	var read []string
-	for next := 0; next < len(queue); next++ {
-		at := queue[next]
-		content := kustomizationIn(f.head.Files, at)
-		if content == nil || readsUnnamedFiles(content) {
-			read = append(read, at)
+	queue := possiblePaths(values.At(options, "components"), folder)
+	queue = append(queue, path.Join(".", folder))
+
+	var readable []string
+	for i := 0; i < len(queue); i++ {
+		current := queue[i]
+
+		// Everything at or below a path counts, unless a kustomization file lists all its inputs.
+		kustomization := readKustomization(f.head.Files, current)
+		if kustomization == nil || readsUnnamedFiles(kustomization) {
+			readable = append(readable, current)
 		}
-		for _, file := range konfig.RecognizedKustomizationFileNames() {
-			read = append(read, path.Join(at, file))
+
+		for _, fileName := range konfig.RecognizedKustomizationFileNames() {
+			readable = append(readable, path.Join(current, fileName))
 		}
-		for _, named := range pathsIn(content, at) {
-			queue = appendNew(queue, named)
+		for _, referenced := range possiblePaths(kustomization, current) {
+			queue = appendDistinct(queue, referenced)
 		}
 	}
 
-	return slices.ContainsFunc(names, func(name string) bool { return lint.IsAtOrBelow(name, read...) })
+	return slices.ContainsFunc(names, func(name string) bool { return lint.IsAtOrBelow(name, readable...) })
 }
 
-// kustomizationIn returns nil for a path that has no readable kustomization file.
-func kustomizationIn(files fs.FS, folder string) map[string]any {
+// readKustomization returns the content of a folder's kustomization file, or nil if it has no readable one.
+func readKustomization(files fs.FS, folder string) map[string]any {
 	for _, name := range konfig.RecognizedKustomizationFileNames() {
 		if text, err := fs.ReadFile(files, path.Join(folder, name)); err == nil {
-			content, _ := values.Decode(text) // The build reports it.
+			content, _ := values.Decode(text) // The build reports a malformed file.
 			return content
 		}
 	}
+
 	return nil
 }
 
-// readsUnnamedFiles reports whether a kustomization file has plugins or charts.
+// readsUnnamedFiles reports whether a kustomization file has plugins or charts, which read files that it does not list.
 func readsUnnamedFiles(kustomization map[string]any) bool {
 	fields := []string{"generators", "transformers", "validators", "helmCharts", "helmChartInflationGenerator"}
+
 	return slices.ContainsFunc(fields, func(field string) bool { return kustomization[field] != nil })
 }
 
-// pathsIn returns each text of a tree as a path from a folder, also without the key that a generator may put before it.
-func pathsIn(tree any, folder string) []string {
-	var out []string
+// possiblePaths treats every string of a YAML tree as a path from a folder, so that no field of Kustomize is forgotten.
+// A generator's entry such as "values.yaml=prod.yaml" also gives the path after its key.
+func possiblePaths(tree any, folder string) []string {
+	var paths []string
 	for _, text := range values.All[string](tree, nil) {
-		out = append(out, path.Join(".", folder, text))
+		paths = append(paths, path.Join(".", folder, text))
 		if _, file, hasKey := strings.Cut(text, "="); hasKey {
-			out = append(out, path.Join(".", folder, file))
+			paths = append(paths, path.Join(".", folder, file))
 		}
 	}
-	return out
+
+	return paths
 }

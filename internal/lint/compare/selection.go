@@ -3,7 +3,6 @@ package compare
 import (
 	"bytes"
 	"context"
-	"io/fs"
 	"reflect"
 	"slices"
 
@@ -11,73 +10,93 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/memo"
 )
 
-// reachedClusters returns the clusters whose checks may give another result in the new revision.
-func reachedClusters(ctx context.Context, base, head Revision) (map[string]bool, error) {
-	before, err := base.fleet.Survey(ctx)
+// affectedClusters tells for each cluster whether its checks may give another result in the head than in the base.
+//
+// Rendering charts is the slow part of a comparison. So this function compares only the inputs of each cluster, and the
+// caller skips the clusters that map to false.
+func affectedClusters(ctx context.Context, base, head Revision) (map[string]bool, error) {
+	oldClusters, err := base.fleet.Survey(ctx)
 	if err != nil {
 		return nil, err
 	}
 
-	after, err := head.fleet.Survey(ctx)
+	newClusters, err := head.fleet.Survey(ctx)
 	if err != nil {
 		return nil, err
+	}
+
+	// A removed cluster keeps this value. All others get theirs below.
+	affected := map[string]bool{}
+	for name := range oldClusters {
+		affected[name] = true
 	}
 
 	files := newFileChanges(base, head)
-	reached := map[string]bool{}
-	for name := range before {
-		reached[name] = true
+	for name, newCluster := range newClusters {
+		oldCluster := oldClusters[name]
+		hasSameInputs := oldCluster != nil && isSameCluster(base, head, oldCluster, newCluster)
+		affected[name] = !hasSameInputs || files.affectsCluster(newCluster)
 	}
 
-	for name, c := range after {
-		reached[name] = before[name] == nil || !sameInputs(base, head, before[name], c) || files.reach(c)
+	return affected, nil
+}
+
+// isSameCluster reports whether a cluster has the same settings, documents and releases in both revisions.
+func isSameCluster(base, head Revision, before, after *lint.Cluster) bool {
+	if base.targetDigest(before.Name) != head.targetDigest(after.Name) {
+		return false
+	}
+	if !reflect.DeepEqual(before.Surroundings, after.Surroundings) {
+		return false
 	}
 
-	return reached, nil
+	return slices.EqualFunc(before.Entries, after.Entries, func(oldEntry, newEntry *lint.Entry) bool {
+		return isSameDocument(oldEntry, newEntry) && isSameRelease(base, head, oldEntry, newEntry)
+	})
 }
 
-// hasChangedFile reports whether a finding of the new revision stands in a file that has changed.
-func (f *fileChanges) hasChangedFile(found lint.Finding) bool {
-	name, _ := f.head.Inside(found.File)
-	return found.File != "" && f.changed(name)
-}
-
-func sameInputs(base, head Revision, before, after *lint.Cluster) bool {
-	sameEntry := func(a, b *lint.Entry) bool { return sameDocument(a, b) && sameRelease(base, head, a, b) }
-	return base.target(before.Name) == head.target(after.Name) &&
-		reflect.DeepEqual(before.Surroundings, after.Surroundings) &&
-		slices.EqualFunc(before.Entries, after.Entries, sameEntry)
-}
-
-func sameDocument(a, b *lint.Entry) bool {
-	sameFinding := func(a, b lint.Finding) bool {
-		return a.Fingerprint == b.Fingerprint && a.Statement() == b.Statement()
+// isSameDocument reports whether two entries have the same file, object, owner and findings.
+// An entry whose check has failed equals no other entry.
+func isSameDocument(before, after *lint.Entry) bool {
+	if before.Failure != nil || after.Failure != nil {
+		return false
 	}
-	return a.Failure == nil && b.Failure == nil && a.Document.File == b.Document.File && bytes.Equal(a.Document.FileText(), b.Document.FileText()) &&
-		reflect.DeepEqual(a.Document.Object, b.Document.Object) && reflect.DeepEqual(a.Applier(), b.Applier()) &&
-		slices.EqualFunc(a.Findings, b.Findings, sameFinding)
+
+	return before.Document.File == after.Document.File &&
+		bytes.Equal(before.Document.FileText(), after.Document.FileText()) &&
+		reflect.DeepEqual(before.Document.Object, after.Document.Object) &&
+		reflect.DeepEqual(before.Applier(), after.Applier()) &&
+		slices.EqualFunc(before.Findings, after.Findings, isSameFinding)
 }
 
-func sameRelease(base, head Revision, a, b *lint.Entry) bool {
-	if a.Release == nil || b.Release == nil {
-		return a.Release == b.Release
+func isSameFinding(a, b lint.Finding) bool {
+	return a.Fingerprint == b.Fingerprint && a.Statement() == b.Statement()
+}
+
+// isSameRelease reports whether two entries have Helm releases with the same inputs, or both have no release.
+func isSameRelease(base, head Revision, before, after *lint.Entry) bool {
+	if before.Release == nil || after.Release == nil {
+		return before.Release == after.Release
 	}
-	return a.Release.Inputs == b.Release.Inputs && base.signature(a) == head.signature(b)
+
+	return before.Release.Inputs == after.Release.Inputs && base.signatureOf(before) == head.signatureOf(after)
 }
 
-// reach reports whether a build or a release of a cluster reads a changed file, or a finding stands in one.
-func (f *fileChanges) reach(c *lint.Cluster) bool {
-	var last []string
-	for _, e := range c.Entries {
-		if built := e.Document.Built; built != nil && !slices.Equal(built.Inputs, last) {
-			last = built.Inputs
-			if slices.ContainsFunc(last, f.changed) {
+// affectsCluster reports whether a build or a release of a cluster may read a changed file, or a finding is in one.
+func (f *fileChanges) affectsCluster(cluster *lint.Cluster) bool {
+	// The documents of one build follow each other, and their shared inputs need only one check.
+	var checkedInputs []string
+
+	for _, entry := range cluster.Entries {
+		built := entry.Document.Built
+		if built != nil && !slices.Equal(built.Inputs, checkedInputs) {
+			if slices.ContainsFunc(built.Inputs, f.isChanged) {
 				return true
 			}
+			checkedInputs = built.Inputs
 		}
-		valuesChange := e.Release != nil && slices.ContainsFunc(e.Release.Effective.Files(), f.changed)
-		if valuesChange || f.reachUnbuilt(e) || slices.ContainsFunc(e.Document.Suspects, f.changed) ||
-			slices.ContainsFunc(e.Findings, f.hasChangedFile) {
+
+		if f.affectsEntry(entry) {
 			return true
 		}
 	}
@@ -85,22 +104,25 @@ func (f *fileChanges) reach(c *lint.Cluster) bool {
 	return false
 }
 
-// target returns a digest of what is known about the API server of a cluster.
-func (r Revision) target(cluster string) memo.Digest {
-	return r.targets.Get(cluster, func() memo.Digest { return memo.Sum(r.Options.Cluster(cluster)) })
+// affectsEntry reports whether a changed file concerns an entry other than as the input of a successful build.
+func (f *fileChanges) affectsEntry(entry *lint.Entry) bool {
+	if entry.Release != nil && slices.ContainsFunc(entry.Release.Effective.Files(), f.isChanged) {
+		return true
+	}
+
+	return f.affectsUnbuilt(entry) ||
+		slices.ContainsFunc(entry.Document.Suspects, f.isChanged) ||
+		slices.ContainsFunc(entry.Findings, f.isInChangedFile)
 }
 
-// folderContents returns the name and the text of each file at or below a path.
-func folderContents(files fs.FS, folder string) (contents []any) {
-	if files == nil {
-		return nil
-	}
-	_ = fs.WalkDir(files, folder, func(name string, entry fs.DirEntry, err error) error {
-		if err == nil && entry.Type().IsRegular() {
-			data, _ := fs.ReadFile(files, name)
-			contents = append(contents, name, data)
-		}
-		return nil
-	})
-	return contents
+// isInChangedFile reports whether a finding of the head is reported in a file that has changed.
+func (f *fileChanges) isInChangedFile(found lint.Finding) bool {
+	name, _ := f.head.Inside(found.File)
+
+	return found.File != "" && f.isChanged(name)
+}
+
+// targetDigest returns a digest of the facts about a cluster's API server, such as its Kubernetes version.
+func (r Revision) targetDigest(cluster string) memo.Digest {
+	return r.targetDigests.Get(cluster, func() memo.Digest { return memo.Sum(r.Options.Cluster(cluster)) })
 }

@@ -2,229 +2,280 @@ package compare
 
 import (
 	"cmp"
-	"context"
-	"slices"
+	"io/fs"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/deploy"
-	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/object"
-	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// Side is one revision as a tree of objects, each below the resource that applies it.
+// Side is one of the two compared revisions: the base, which the clusters run, or the head, which has the change.
+// It arranges the revision's objects as a tree of Nodes, each below the resource that applies it.
 type Side struct {
 	Revision
-	Other    *Side
-	IsBase   bool
+	// Other is the revision that this side is compared with.
+	Other  *Side
+	IsBase bool
+	// Entries are the check results from which the nodes are built.
 	Entries  []*lint.Entry
 	Nodes    []*Node
 	Releases []*ReleaseNode
-	// NodesByID has the nodes of all clusters by identity.
+	// NodesByID has the nodes by kind, namespace and name. Several clusters can have an object with the same ID.
 	NodesByID map[object.ID][]*Node
-	// renamed maps clusters of the base to their new names.
-	renamed map[string]string
-	// files is shared with the other side.
+
+	// renamedClusters maps the old name of each renamed cluster to its new name. It is set only for the base.
+	renamedClusters map[string]string
+	// files tells which files differ. Both sides share it.
 	files *fileChanges
-	// edited maps a file to its editedLines.
-	edited sync.Map
-	// owners says who applies whom, byOwner has the node of each, and below the nodes that each one applies.
-	owners  *lint.Owners
-	byOwner map[*lint.Owner]*Node
-	below   func() map[*Node][]*Node
-	// unrendered are the releases that differ from the other revision and are not rendered. It is
-	// valid once they are paired.
-	unrendered func() []*ReleaseNode
-	// hidden are the nodes that are unknown because of a gap in the other revision.
-	hidden []*Node
-	// builders are the buildersOf the nodes.
-	builders func() []builder
-	// holdData has the answers of HoldsData, which reads the whole spec of a custom resource.
-	holdData memo.Map[*unstructured.Unstructured, bool]
+	// owners is the graph of the resources that apply objects.
+	owners *lint.Owners
+	// nodeOfOwner has the node of each resource in that graph.
+	nodeOfOwner map[*lint.Owner]*Node
+	// hiddenByGaps are the nodes that cannot be compared, because the other revision lacks a build or a render.
+	hiddenByGaps []*Node
+
+	// childrenByOwner returns the nodes that each resource applies.
+	childrenByOwner func() map[*Node][]*Node
+	// unrenderedReleases returns the releases that may differ and are not rendered. Call it only after the pairing.
+	unrenderedReleases func() []*ReleaseNode
+	// buildSamples returns the result of sampleBuilds for all nodes.
+	buildSamples func() []buildSample
+
+	// editedLinesCache has the results of EditedLines by file.
+	editedLinesCache sync.Map
+	// holdsDataCache has the results of Node.HoldsData, which reads the whole spec of a custom resource.
+	holdsDataCache memo.Map[*unstructured.Unstructured, bool]
 }
 
+// newSide builds the tree of a revision from its check results.
 func newSide(revision Revision, entries []*lint.Entry) *Side {
 	s := &Side{
-		Revision:  revision,
-		Entries:   entries,
-		NodesByID: map[object.ID][]*Node{},
-		owners:    lint.NewOwners(entries),
-		byOwner:   map[*lint.Owner]*Node{},
-	}
-	s.builders = sync.OnceValue(func() []builder { return buildersOf(s.Nodes) })
-	s.unrendered = sync.OnceValue(func() []*ReleaseNode {
-		return slices.DeleteFunc(slices.Clone(s.Releases), func(r *ReleaseNode) bool {
-			return r.Rendered != nil || !r.mayDiffer()
-		})
-	})
-	s.below = sync.OnceValue(func() map[*Node][]*Node {
-		out := map[*Node][]*Node{}
-		for _, n := range s.Nodes {
-			out[n.Owner] = append(out[n.Owner], n)
-		}
-		return out
-	})
-	written := map[*repo.Document]*Node{}
-	releases := map[*lint.Entry]*ReleaseNode{}
-	for _, e := range s.Entries {
-		if e.Resource == nil || e.Object.GetKind() == "" || e.Object.GetAPIVersion() == "" {
-			continue
-		}
-		if written[e.Document] == nil {
-			written[e.Document] = s.addDocument(e)
-		}
-
-		resource := written[e.Document]
-		if parent := releases[e.Parent]; e.Parent != nil && (parent == nil || parent.Rendered == nil) {
-			continue // The controller does not get as far as the check did.
-		} else if parent != nil {
-			resource = s.child(parent.Resource, e.Object, e, lint.Object{
-				Unstructured: e.Object,
-				Entry:        e.Parent,
-				Rendered:     true,
-				Owner:        e.Parent.Installer(),
-			}.DefaultNamespace())
-		}
-
-		resource.OwnEntries = append(resource.OwnEntries, e)
-		if e.Release != nil {
-			releases[e] = s.addRelease(e, resource)
-		}
+		Revision:    revision,
+		Entries:     entries,
+		NodesByID:   map[object.ID][]*Node{},
+		owners:      lint.NewOwners(entries),
+		nodeOfOwner: map[*lint.Owner]*Node{},
 	}
 
-	for _, e := range s.Entries {
-		if n := written[e.Document]; n != nil && n.Entry == e {
-			s.setOwner(n, s.owners.OfDocument(e))
-		}
-	}
+	// These are computed on first use, because rendering and pairing still change the nodes.
+	s.childrenByOwner = sync.OnceValue(s.groupByOwner)
+	s.unrenderedReleases = sync.OnceValue(s.findUnrenderedReleases)
+	s.buildSamples = sync.OnceValue(func() []buildSample { return sampleBuilds(s.Nodes) })
 
-	for _, r := range s.Releases {
-		for _, n := range r.Objects {
-			n.Owner = r.applier()
-		}
-	}
+	documentNodes := s.addEntries()
+	s.linkOwners(documentNodes)
 
 	return s
 }
 
-// applier returns the owner of the rendered objects. Those of a kustomization file belong to what
-// applies that file, if that is known.
-func (r *ReleaseNode) applier() *Node {
-	if r.Applier == chartcheck.Kustomize {
-		return cmp.Or(r.Resource.Owner, r.Resource)
+// addEntries adds the nodes of all documents, releases and rendered objects. It returns the node of each document.
+func (s *Side) addEntries() map[*repo.Document]*Node {
+	documentNodes := map[*repo.Document]*Node{}
+	releases := map[*lint.Entry]*ReleaseNode{}
+
+	for _, entry := range s.Entries {
+		isObject := entry.Resource != nil && entry.Object.GetKind() != "" && entry.Object.GetAPIVersion() != ""
+		if !isObject {
+			continue
+		}
+
+		if documentNodes[entry.Document] == nil {
+			documentNodes[entry.Document] = s.addDocument(entry)
+		}
+		resource := documentNodes[entry.Document]
+
+		// An entry with a parent is about a resource that the parent's chart renders.
+		if entry.Parent != nil {
+			parent := releases[entry.Parent]
+			if parent == nil || parent.Rendered == nil {
+				continue // The check has rendered the parent, but its controller would not.
+			}
+			resource = s.findOrAddChild(parent.Resource, entry.Object, entry, namespaceFromParent(entry))
+		}
+
+		resource.OwnEntries = append(resource.OwnEntries, entry)
+		if entry.Release != nil {
+			releases[entry] = s.addRelease(entry, resource)
+		}
 	}
-	return r.Resource
+
+	return documentNodes
 }
 
-// Children returns the objects that a resource applies.
-func (n *Node) Children() []*Node { return n.Side.below()[n] }
+// namespaceFromParent returns the default namespace of a resource that the release of its parent entry renders.
+func namespaceFromParent(entry *lint.Entry) string {
+	rendered := lint.Object{
+		Unstructured: entry.Object,
+		Entry:        entry.Parent,
+		Rendered:     true,
+		Owner:        entry.Parent.Installer(),
+	}
 
-func (s *Side) cluster(e *lint.Entry) string { return cmp.Or(s.renamed[e.Cluster], e.Cluster) }
+	return rendered.DefaultNamespace()
+}
 
-func (s *Side) add(n *Node) *Node {
+func (s *Side) addNode(n *Node) *Node {
 	n.Side = s
-	s.Nodes, s.NodesByID[n.ID] = append(s.Nodes, n), append(s.NodesByID[n.ID], n)
+	s.Nodes = append(s.Nodes, n)
+	s.NodesByID[n.ID] = append(s.NodesByID[n.ID], n)
+
 	return n
 }
 
-// Find returns the objects of all clusters that have a name.
-func (s *Side) Find(kind deploy.Kind, namespace, name string) []*Node {
-	return s.NodesByID[object.ID{GroupKind: kind.GroupKind(), Namespace: namespace, Name: name}]
-}
+func (s *Side) addDocument(entry *lint.Entry) *Node {
+	n := &Node{Placed: entry.DocumentObject().Place(s.scopeIn(entry.Cluster)), Entry: entry}
 
-func (s *Side) addDocument(e *lint.Entry) *Node {
-	n := &Node{Placed: e.DocumentObject().Place(s.scopeIn(e.Cluster)), Entry: e}
-	n.Implied = e.Document.ChartFolder != "" || n.ID.Name == "" || n.ID.Group == "kustomize.config.k8s.io"
-	if n.GetName() == "" { // It is never updated, only created again.
-		n.Role = deploy.Hook
-	}
-	s.register(n, s.owners.DeclaredByEntry(e))
-	return s.add(n)
-}
+	isChart := entry.Document.ChartFolder != ""
+	isKustomizationFile := n.ID.Group == "kustomize.config.k8s.io"
+	n.Implied = isChart || isKustomizationFile || n.ID.Name == ""
 
-// register notes that a node is an owner of the graph, which may be nil. Of several with one name,
-// the first stands for it.
-func (s *Side) register(n *Node, owner *lint.Owner) {
-	n.inGraph = owner
-	if owner != nil && s.byOwner[owner] == nil {
-		s.byOwner[owner] = n
-	}
-}
-
-func (s *Side) addRelease(e *lint.Entry, resource *Node) *ReleaseNode {
-	if generated := e.Installer(); generated.GetKind() != resource.GetKind() {
-		resource = s.child(resource, generated, e, resource.ID.Namespace)
-		s.register(resource, s.owners.OfRelease(e))
+	if n.GetName() == "" {
+		n.Role = deploy.Hook // Like a hook, an object without a name is never updated, only created again.
 	}
 
-	r := &ReleaseNode{Release: asApplied(e), Entry: e, Resource: resource, signature: s.signature(e), Edited: true}
-	s.Releases, resource.Releases = append(s.Releases, r), append(resource.Releases, r)
-	if r.Rendered != nil {
-		for _, n := range r.nodesOf(r.Rendered) {
-			r.Objects = append(r.Objects, s.add(n))
-			if tools.IsOwner(n.Kind) {
-				s.register(n, s.owners.DeclaredByObject(lint.Object{Unstructured: n.Unstructured, Entry: e, Rendered: true}))
+	s.registerOwner(n, s.owners.DeclaredByEntry(entry))
+
+	return s.addNode(n)
+}
+
+// addRelease adds the release of an entry, and a node for each of its rendered objects.
+func (s *Side) addRelease(entry *lint.Entry, resource *Node) *ReleaseNode {
+	// The release of an ApplicationSet belongs to one of its generated Applications.
+	if installer := entry.Installer(); installer.GetKind() != resource.GetKind() {
+		resource = s.findOrAddChild(resource, installer, entry, resource.ID.Namespace)
+		s.registerOwner(resource, s.owners.OfRelease(entry))
+	}
+
+	release := &ReleaseNode{
+		Release:   releaseAsApplied(entry),
+		Entry:     entry,
+		Resource:  resource,
+		Edited:    true, // The pairing corrects this if the other revision has the release.
+		signature: s.signatureOf(entry),
+	}
+	s.Releases = append(s.Releases, release)
+	resource.Releases = append(resource.Releases, release)
+
+	if release.Rendered == nil {
+		return release
+	}
+
+	for _, n := range release.nodesOf(release.Rendered) {
+		release.Objects = append(release.Objects, s.addNode(n))
+		if tools.IsOwner(n.Kind) {
+			rendered := lint.Object{Unstructured: n.Unstructured, Entry: entry, Rendered: true}
+			s.registerOwner(n, s.owners.DeclaredByObject(rendered))
+		}
+	}
+
+	return release
+}
+
+// findOrAddChild returns the node of a resource that an owner renders or generates. It adds an implied node if needed.
+func (s *Side) findOrAddChild(owner *Node, u *unstructured.Unstructured, entry *lint.Entry, namespace string) *Node {
+	placed := entry.PlaceGenerated(u, namespace)
+	idInNamespace := object.ID{GroupKind: placed.ID.GroupKind, Namespace: namespace, Name: placed.ID.Name}
+
+	for _, id := range []object.ID{placed.ID, idInNamespace} {
+		for _, existing := range s.NodesByID[id] {
+			if existing.Owner == owner {
+				return existing
 			}
 		}
 	}
 
-	return r
+	return s.addNode(&Node{Placed: placed, Entry: entry, Owner: owner, Implied: true})
 }
 
-// child returns the node of a resource that another one renders or generates.
-func (s *Side) child(owner *Node, u *unstructured.Unstructured, e *lint.Entry, namespace string) *Node {
-	n := &Node{Placed: e.PlaceGenerated(u, namespace), Entry: e}
-	for _, id := range []object.ID{n.ID, {GroupKind: n.ID.GroupKind, Namespace: namespace, Name: n.ID.Name}} {
-		if i := slices.IndexFunc(s.NodesByID[id], func(other *Node) bool { return other.Owner == owner }); i >= 0 {
-			return s.NodesByID[id][i]
+// registerOwner links a node to its resource in the owner graph, which may be nil. If several nodes have the same
+// resource, the first represents it.
+func (s *Side) registerOwner(n *Node, inGraph *lint.Owner) {
+	n.inGraph = inGraph
+	if inGraph != nil && s.nodeOfOwner[inGraph] == nil {
+		s.nodeOfOwner[inGraph] = n
+	}
+}
+
+// linkOwners sets the Owner of the documents, and then of the rendered objects, whose owner can depend on the former.
+func (s *Side) linkOwners(documentNodes map[*repo.Document]*Node) {
+	for _, entry := range s.Entries {
+		if n := documentNodes[entry.Document]; n != nil && n.Entry == entry {
+			s.setOwner(n, s.owners.OfDocument(entry))
 		}
 	}
-	n.Owner = owner
-	n.Implied = true
-	return s.add(n)
+
+	for _, release := range s.Releases {
+		for _, n := range release.Objects {
+			n.Owner = release.objectOwner()
+		}
+	}
 }
 
-// setOwner gives a node the owner that it has in the graph, which may be nil. An owner that is no
-// object of the run gets an implied node.
+// setOwner gives a node its owner from the graph, which may be nil. An owner without a node gets an implied node.
 func (s *Side) setOwner(n *Node, owner *lint.Owner) {
 	if owner == nil || n.AppliesItself() {
 		return
 	}
-	if s.byOwner[owner] == nil {
-		implied := s.add(&Node{Placed: owner.Place(), Entry: n.Entry, Implied: true})
-		s.register(implied, owner)
+
+	if s.nodeOfOwner[owner] == nil {
+		implied := s.addNode(&Node{Placed: owner.Place(), Entry: n.Entry, Implied: true})
+		s.registerOwner(implied, owner)
 		s.setOwner(implied, owner.Parent)
 	}
-	found := s.byOwner[owner]
-	if !slices.Contains(slices.Collect(found.SelfAndOwners()), n) { // Two resources may apply each other.
-		n.Owner = found
+
+	// Two resources may apply each other, but the tree must have no cycle.
+	if ownerNode := s.nodeOfOwner[owner]; !ownerNode.isAtOrBelow(n) {
+		n.Owner = ownerNode
 	}
 }
 
-// nodesOf returns the objects of a render of the release: its CRDs, its hooks, and then the others.
-func (r *ReleaseNode) nodesOf(rendered *render.Result) []*Node {
-	scope := r.Resource.Side.scopeIn(r.Entry.Cluster)
-	var first, rest []*Node
-	for _, o := range r.Entry.ObjectsToApply(rendered, true) {
-		n := &Node{Placed: o.Place(scope), Entry: r.Entry, Release: r, Owner: r.applier()}
-		if o.DeployObject().InCRDFolder || helm.IsHook(o.Unstructured) {
-			first = append(first, n)
-		} else {
-			rest = append(rest, n)
+func (s *Side) groupByOwner() map[*Node][]*Node {
+	children := map[*Node][]*Node{}
+	for _, n := range s.Nodes {
+		children[n.Owner] = append(children[n.Owner], n)
+	}
+
+	return children
+}
+
+func (s *Side) findUnrenderedReleases() []*ReleaseNode {
+	var unrendered []*ReleaseNode
+	for _, release := range s.Releases {
+		if release.Rendered == nil && release.mayDiffer() {
+			unrendered = append(unrendered, release)
 		}
 	}
-	return append(first, rest...)
+
+	return unrendered
 }
 
-// scopeIn asks the CRDs of a cluster in this revision first. One that only the other revision has
-// does not make other objects of a kind.
+// Find returns the objects with a kind, namespace and name, from all clusters.
+func (s *Side) Find(kind deploy.Kind, namespace, name string) []*Node {
+	return s.NodesByID[object.ID{GroupKind: kind.GroupKind(), Namespace: namespace, Name: name}]
+}
+
+// Request returns the input with which a lint.Checker checks an entry of this revision.
+func (s *Side) Request(entry *lint.Entry) lint.Request {
+	return lint.Request{
+		Target:    s.Options.Cluster(entry.Cluster),
+		Object:    entry.Object,
+		Resources: s.Snapshot.Cluster(entry.Cluster),
+	}
+}
+
+// clusterOf returns the name that the cluster of an entry has in the head.
+func (s *Side) clusterOf(entry *lint.Entry) string {
+	return cmp.Or(s.renamedClusters[entry.Cluster], entry.Cluster)
+}
+
+// scopeIn returns a function that tells whether a kind is namespaced in a cluster. It falls back on the CRDs of the
+// other revision, so that adding or removing a CRD does not change the identity of its objects.
 func (s *Side) scopeIn(cluster string) lint.Scope {
 	return func(u *unstructured.Unstructured) (namespaced, known bool) {
 		for _, scopes := range s.scopes {
@@ -233,32 +284,36 @@ func (s *Side) scopeIn(cluster string) lint.Scope {
 				break
 			}
 		}
+
 		return namespaced, known
 	}
 }
 
-// Request returns what a lint.Checker gets for an entry.
-func (s *Side) Request(e *lint.Entry) lint.Request {
-	return lint.Request{
-		Target:    s.Options.Cluster(e.Cluster),
-		Object:    e.Object,
-		Resources: s.Snapshot.Cluster(e.Cluster),
-	}
+// repositoryPath converts a file name of the command's output into a path from the root of the repository.
+func (s *Side) repositoryPath(file string) string {
+	name, _ := s.Snapshot.Inside(file) // A file outside the repository is treated like a missing file.
+
+	return name
 }
 
-// SkippedNodes renders an unchanged release whose cluster the change does not reach. Each object is
-// its own counterpart.
-func (r *ReleaseNode) SkippedNodes(ctx context.Context) []*Node {
-	if r.Entry.UsesGuessedValues() {
+// HasPath reports whether the revision has a file or folder.
+func (s *Side) HasPath(name string) bool {
+	_, err := fs.Stat(s.Snapshot.Files, name)
+
+	return err == nil
+}
+
+// hasFilesIn reports whether a folder contains any file. Git does not keep empty folders.
+func (s *Side) hasFilesIn(folder string) bool {
+	found := false
+
+	// Errors are skipped, because the folder may not exist.
+	_ = fs.WalkDir(s.Snapshot.Files, folder, func(_ string, entry fs.DirEntry, err error) error {
+		if err == nil && !entry.IsDir() {
+			found = true
+		}
 		return nil
-	}
-	rendered := r.RenderSkipped(ctx)
-	if rendered == nil {
-		return nil
-	}
-	nodes := r.nodesOf(rendered)
-	for _, n := range nodes {
-		n.Side, n.InOtherRevision = r.Resource.Side, n
-	}
-	return nodes
+	})
+
+	return found
 }

@@ -19,65 +19,65 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// signature identifies the inputs of a release. Own has its resource, values, chart and the chain
-// of resources that apply it, and includes unread, which has what no render could read. Shared has
-// what it gets from its cluster, including the version of Helm.
-type signature struct{ own, unread, shared memo.Digest }
+// signature is a set of digests of everything that decides the objects of a Helm release. Two releases with the same
+// signature count as unchanged, even if they cannot be rendered.
+type signature struct {
+	// own covers the release's resource, values and chart, and the resources that apply it. It includes unread.
+	own memo.Digest
+	// unread covers the settings and files that select a chart or values which could not be loaded.
+	unread memo.Digest
+	// shared covers the inputs that the release gets from its cluster, such as the version of Helm.
+	shared memo.Digest
+}
 
+// String returns the raw bytes of the digests, for use as a map key.
 func (s signature) String() string { return string(s.own[:]) + string(s.shared[:]) }
 
-func (r Revision) signature(e *lint.Entry) signature {
-	return r.signatures.Get(e, func() signature {
-		namespace := r.Snapshot.Cluster(e.Cluster).Resource("", "Namespace", "", e.Release.Key.Namespace)
-		unread := r.unreadInputs(e)
+// signatureOf returns the signature of an entry's release.
+func (r Revision) signatureOf(entry *lint.Entry) signature {
+	return r.signatures.Get(entry, func() signature {
+		unread := r.digestUnreadInputs(entry)
+
 		return signature{
-			own:    memo.Sum(ownInputs(e), unread),
+			own:    memo.Sum(digestOwnInputs(entry), unread),
 			unread: unread,
-			shared: memo.Sum(
-				e.Cluster,
-				r.target(e.Cluster),
-				namespace,
-				rendersWithHelm3(e.Release),
-				inflationOf(e.Release),
-			),
+			shared: r.digestSharedInputs(entry),
 		}
 	})
 }
 
-func rendersWithHelm3(r *lint.Release) bool { return r.GitOps != nil && r.GitOps.Helm3 }
+func (r Revision) digestSharedInputs(entry *lint.Entry) memo.Digest {
+	release := entry.Release
+	target := r.targetDigest(entry.Cluster)
+	namespace := r.Snapshot.Cluster(entry.Cluster).Resource("", "Namespace", "", release.Key.Namespace)
 
-// inflationOf identifies the build around the chart of a kustomization file, which the other
-// objects of that build share.
-func inflationOf(r *lint.Release) memo.Digest {
-	if r.GitOps == nil || r.GitOps.PostRender.Inflated == nil {
-		return memo.Digest{}
-	}
-	return r.GitOps.PostRender.Inflated.ID
+	return memo.Sum(entry.Cluster, target, namespace, rendersWithHelm3(release), inflationOf(release))
 }
 
-func ownInputs(e *lint.Entry) memo.Digest {
-	release := e.Release
-	installer := e.Installer().Object
-	if release.Chart == nil && release.GitOps != nil {
-		installer = maps.Clone(installer)
-		installer["spec"] = deploy.RelevantSpec(installer)
-	}
-	if release.Applier == chartcheck.Kustomize { // Its field transformations has what of these can reach the chart.
-		installer = maps.Clone(installer)
-		for _, field := range []string{"resources", "components", "patches", "configMapGenerator", "secretGenerator"} {
-			delete(installer, field)
-		}
+func rendersWithHelm3(release *lint.Release) bool {
+	return release.GitOps != nil && release.GitOps.Helm3
+}
+
+// inflationOf returns a digest of the Kustomize build around a chart in the helmCharts of a kustomization file.
+// The chart shares that build with other objects. For any other release, the digest is zero.
+func inflationOf(release *lint.Release) memo.Digest {
+	if release.GitOps == nil || release.GitOps.PostRender.Inflated == nil {
+		return memo.Digest{}
 	}
 
-	inputs := []any{installer, release.Effective.Values(), release.Missing}
-	for at := e; at != nil; at = at.Parent {
-		inputs = append(inputs, at.Resource, at.Release.Key)
-	}
+	return release.GitOps.PostRender.Inflated.ID
+}
 
-	for by := e.Document.AppliedBy(); by != nil; by = by.AppliedBy {
-		inputs = append(inputs, fmt.Sprint(lint.Identify(by.Object)))
-	}
+func digestOwnInputs(entry *lint.Entry) memo.Digest {
+	release := entry.Release
+	inputs := []any{relevantInstaller(entry), release.Effective.Values(), release.Missing}
 
+	for current := entry; current != nil; current = current.Parent {
+		inputs = append(inputs, current.Resource, current.Release.Key)
+	}
+	for owner := entry.Document.AppliedBy(); owner != nil; owner = owner.AppliedBy {
+		inputs = append(inputs, fmt.Sprint(lint.Identify(owner.Object)))
+	}
 	if release.Chart != nil {
 		inputs = append(inputs, release.Chart.Digest)
 	}
@@ -85,98 +85,141 @@ func ownInputs(e *lint.Entry) memo.Digest {
 	return memo.Sum(inputs...)
 }
 
-// unreadInputs identifies all that says which chart and which values files a release gets, where
-// those could not be opened.
-func (r Revision) unreadInputs(e *lint.Entry) memo.Digest {
-	release := e.Release.GitOps
-	if release == nil {
+// relevantInstaller returns the resource that installs a release, without fields that must not count as a change.
+func relevantInstaller(entry *lint.Entry) map[string]any {
+	release := entry.Release
+	installer := entry.Installer().Object
+
+	// Without the chart, no render can show that a field such as spec.interval is harmless.
+	if release.Chart == nil && release.GitOps != nil {
+		installer = maps.Clone(installer)
+		installer["spec"] = deploy.RelevantSpec(installer)
+	}
+
+	// The installer's field "transformations" already has the parts of these fields that can affect the chart.
+	if release.Applier == chartcheck.Kustomize {
+		installer = maps.Clone(installer)
+		for _, field := range []string{"resources", "components", "patches", "configMapGenerator", "secretGenerator"} {
+			delete(installer, field)
+		}
+	}
+
+	return installer
+}
+
+// digestUnreadInputs covers everything that selects a chart or a values file which could not be loaded.
+func (r Revision) digestUnreadInputs(entry *lint.Entry) memo.Digest {
+	release := entry.Release
+	if release.GitOps == nil {
 		return memo.Digest{}
 	}
 
 	var inputs []any
-	if len(release.Unread) > 0 && r.mayMissCheckout(e) {
-		for _, pattern := range release.Unread {
+	if len(release.GitOps.Unread) > 0 && r.mayReadThisRepository(entry) {
+		for _, pattern := range release.GitOps.Unread {
 			names, _ := doublestar.Glob(r.Snapshot.Files, pattern) // A malformed pattern matches nothing.
-			inputs = append(inputs, chartAndValues(r.Snapshot.Files, names...)...)
+			inputs = append(inputs, readChartsAndFiles(r.Snapshot.Files, names)...)
 		}
 	}
-	if from := release.Chart; e.Release.Chart == nil || from.ByName {
-		inputs = append(inputs, chartAndValues(from.Files, append([]string{from.Path}, from.ValuesFiles...)...)...)
-		inputs = append(
-			inputs,
-			from.Repository,
-			from.Name,
-			from.Version,
-			from.Tag,
-			from.Digest,
-			from.TagFilter,
-			from.LayerType,
-			from.Unresolved,
-		)
-		inputs = append(inputs, r.sourceSpecs(e)...)
+
+	// With ByName, the loaded chart only stands in for the real chart.
+	if release.Chart == nil || release.GitOps.Chart.ByName {
+		inputs = append(inputs, r.chartSelection(entry)...)
 	}
-	if e.Release.Chart == nil {
-		inputs = append(inputs, r.referencedValues(e)...)
-		if by := e.Applier(); by != nil && e.Release.Applier == chartcheck.Kustomize {
-			inputs = append(inputs, values.At(by.Object, "spec", "destination"))
+
+	if release.Chart == nil {
+		inputs = append(inputs, r.encryptedValues(entry)...)
+		if owner := entry.Applier(); owner != nil && release.Applier == chartcheck.Kustomize {
+			inputs = append(inputs, values.At(owner.Object, "spec", "destination"))
 		}
 	}
 
 	return memo.Sum(inputs...)
 }
 
-// mayMissCheckout reports whether a repository that a release could not open may be the checkout under another address.
-func (r Revision) mayMissCheckout(e *lint.Entry) bool {
-	if e.Release.Applier == chartcheck.Flux {
-		return !slices.ContainsFunc(r.sourceSpecs(e), func(spec any) bool {
-			return r.Snapshot.IsElsewhere(values.StringAt(spec, "url"))
-		})
+// chartSelection returns the files, settings and Flux sources that decide which chart a release gets.
+func (r Revision) chartSelection(entry *lint.Entry) []any {
+	source := entry.Release.GitOps.Chart
+	paths := append([]string{source.Path}, source.ValuesFiles...)
+	settings := []any{
+		source.Repository,
+		source.Name,
+		source.Version,
+		source.Tag,
+		source.Digest,
+		source.TagFilter,
+		source.LayerType,
+		source.Unresolved,
 	}
 
-	open := r.Snapshot.Cluster(e.Cluster).Repository
-	return slices.ContainsFunc(argosource.Of(e.Installer().Object, open), func(s argosource.Source) bool {
-		isGit := s.Dir != "" || s.Spec["ref"] != nil
-		if !isGit || r.Snapshot.IsElsewhere(values.StringAt(s.Spec, "repoURL")) {
-			return false
-		}
-		_, err := s.Repository(open)
-		return err != nil
-	})
+	return slices.Concat(readChartsAndFiles(source.Files, paths), settings, r.chartSourceSpecs(entry))
 }
 
-// referencedValues returns the texts that the valuesFrom of a HelmRelease name. The values of the
-// release lack those that are encrypted.
-func (r Revision) referencedValues(e *lint.Entry) []any {
+// mayReadThisRepository reports whether a Git repository that a release could not open may be the checked repository
+// under another URL.
+func (r Revision) mayReadThisRepository(entry *lint.Entry) bool {
+	if entry.Release.Applier == chartcheck.Flux {
+		isElsewhere := func(spec any) bool { return r.Snapshot.IsElsewhere(values.StringAt(spec, "url")) }
+
+		return !slices.ContainsFunc(r.chartSourceSpecs(entry), isElsewhere)
+	}
+
+	openRepository := r.Snapshot.Cluster(entry.Cluster).Repository
+	for _, source := range argosource.Of(entry.Installer().Object, openRepository) {
+		isGit := source.Dir != "" || source.Spec["ref"] != nil
+		if !isGit || r.Snapshot.IsElsewhere(values.StringAt(source.Spec, "repoURL")) {
+			continue
+		}
+
+		if _, err := source.Repository(openRepository); err != nil {
+			return true
+		}
+	}
+
+	return false
+}
+
+// encryptedValues returns the encrypted texts that spec.valuesFrom of a HelmRelease refers to. The merged values of the
+// release do not include them.
+func (r Revision) encryptedValues(entry *lint.Entry) []any {
+	helmRelease := entry.Installer()
+
 	var texts []any
-	release := e.Installer()
-	for _, ref := range values.MapsAt(release.Object, "spec", "valuesFrom") {
-		holder := r.Snapshot.Cluster(e.Cluster).
-			Resource("", values.StringAt(ref, "kind"), release.GetNamespace(), values.StringAt(ref, "name"))
+	for _, ref := range values.MapsAt(helmRelease.Object, "spec", "valuesFrom") {
+		kind := values.StringAt(ref, "kind")
+		name := values.StringAt(ref, "name")
 		key := cmp.Or(values.StringAt(ref, "valuesKey"), "values.yaml")
+		source := r.Snapshot.Cluster(entry.Cluster).Resource("", kind, helmRelease.GetNamespace(), name)
+
 		for _, field := range []string{"data", "stringData"} {
-			if text := values.StringAt(holder, field, key); flux.HasCiphertext(text) {
+			if text := values.StringAt(source, field, key); flux.HasCiphertext(text) {
 				texts = append(texts, text)
 			}
 		}
 	}
+
 	return texts
 }
 
-// sourceSpecs returns those of the resources through which a HelmRelease gets its chart.
-func (r Revision) sourceSpecs(e *lint.Entry) []any {
+// chartSourceSpecs returns the specs of the Flux sources through which a HelmRelease gets its chart.
+func (r Revision) chartSourceSpecs(entry *lint.Entry) []any {
 	const longestChain = 2 // A HelmChart has a source of its own.
-	var specs []any
-	spec := e.Installer().Object["spec"]
-	namespace := e.Installer().GetNamespace()
-	ref := values.At(spec, "chartRef")
+
+	helmRelease := entry.Installer()
+	namespace := helmRelease.GetNamespace()
+
+	ref := values.At(helmRelease.Object, "spec", "chartRef")
 	if ref == nil {
-		ref = values.At(spec, "chart", "spec", "sourceRef")
+		ref = values.At(helmRelease.Object, "spec", "chart", "spec", "sourceRef")
 	}
 
+	var specs []any
 	for ref != nil && len(specs) < longestChain {
+		kind := values.StringAt(ref, "kind")
+		name := values.StringAt(ref, "name")
 		namespace = cmp.Or(values.StringAt(ref, "namespace"), namespace)
-		source := r.Snapshot.Cluster(e.Cluster).
-			Resource(flux.GroupSource, values.StringAt(ref, "kind"), namespace, values.StringAt(ref, "name"))
+
+		source := r.Snapshot.Cluster(entry.Cluster).Resource(flux.GroupSource, kind, namespace, name)
 		specs = append(specs, deploy.RelevantSpec(source))
 		ref = values.At(source, "spec", "sourceRef")
 	}
@@ -184,28 +227,49 @@ func (r Revision) sourceSpecs(e *lint.Entry) []any {
 	return specs
 }
 
-// chartAndValues stands in for the digest of a chart that is not opened, and of values files. Of
-// folders only charts count.
-func chartAndValues(files fs.FS, names ...string) (contents []any) {
+// readChartsAndFiles returns the names and contents of files and chart folders, with their local dependencies, as the
+// input of a digest. It skips missing paths, and folders that are not charts.
+func readChartsAndFiles(files fs.FS, names []string) []any {
 	if files == nil {
 		return nil
 	}
 
+	var contents []any
 	for _, name := range withBases(files, names) {
 		name = path.Join(".", name)
-		_, noChart := fs.Stat(files, path.Join(name, "Chart.yaml"))
-		switch text, err := fs.ReadFile(files, name); {
-		case err == nil:
-			contents = append(contents, name, text)
-		case noChart != nil:
-		case name == ".": // The repository holds more than the chart.
-			for _, part := range append(chartParts(), "files") {
-				contents = append(contents, folderContents(files, part)...)
-			}
-		default:
-			contents = append(contents, folderContents(files, name)...)
+		if data, err := fs.ReadFile(files, name); err == nil {
+			contents = append(contents, name, data)
+			continue
+		}
+
+		if _, err := fs.Stat(files, path.Join(name, "Chart.yaml")); err != nil {
+			continue
+		}
+
+		chartPaths := []string{name}
+		if name == "." {
+			chartPaths = append(standardChartPaths(), "files") // The repository holds more than the chart.
+		}
+		for _, chartPath := range chartPaths {
+			contents = append(contents, readFolder(files, chartPath)...)
 		}
 	}
+
+	return contents
+}
+
+// readFolder returns the name and the content of each regular file at or below a path.
+func readFolder(files fs.FS, folder string) []any {
+	var contents []any
+
+	// The path may not exist, and a file that cannot be read counts as empty.
+	_ = fs.WalkDir(files, folder, func(name string, entry fs.DirEntry, err error) error {
+		if err == nil && entry.Type().IsRegular() {
+			data, _ := fs.ReadFile(files, name)
+			contents = append(contents, name, data)
+		}
+		return nil
+	})
 
 	return contents
 }

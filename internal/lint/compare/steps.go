@@ -1,7 +1,6 @@
 package compare
 
 import (
-	"cmp"
 	"context"
 	"reflect"
 	"slices"
@@ -11,236 +10,258 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/lint"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// buildSteps builds the states that a cluster passes on its way to the new revision, for the
-// resources that have or receive data, or whose files change. A controller reads a commit as soon
-// as it arrives, and gets its own new spec from that commit only later.
+// buildSteps builds the intermediate states through which the clusters can pass between the base and the head revision.
+//
+// A controller reads a commit as soon as it arrives, but gets its own new spec from that commit only later. In between,
+// it can prune objects that both revisions have. Steps cost builds, so only the owners that are at risk get them.
 func (c *Comparison) buildSteps(ctx context.Context) {
-	concerned := map[*Node]bool{}
-	nodes := c.Base.Nodes
-	for _, n := range nodes {
+	atRisk := c.ownersOfData()
+	c.addOwnersWithChangedFiles(atRisk)
+
+	for _, n := range c.Base.Nodes {
+		needsSteps := atRisk[n] || n.AppliesItself() || n.IsOrphaned()
+		if !needsSteps || n.ofDroppedCopy || !n.IsKnownInBothRevisions() || n.Entry.UsesGuessedValues() {
+			continue
+		}
+
+		for _, step := range planSteps(n) {
+			if err := step.build(ctx, withoutChecks); err != nil {
+				continue // Run reports an interruption.
+			}
+			n.Steps = append(n.Steps, step)
+		}
+	}
+}
+
+// ownersOfData returns the base resources that apply an object with data, directly or not, or that receive one.
+func (c *Comparison) ownersOfData() map[*Node]bool {
+	owners := map[*Node]bool{}
+	for _, n := range c.Base.Nodes {
 		isHookWithData := n.Role == deploy.Hook && n.SyncedByArgo() && hazard.DescribeData(n.Unstructured) != ""
 		if !n.HoldsData() && !isHookWithData {
 			continue
 		}
-		for at := range n.SelfAndOwners() {
-			concerned[at] = concerned[at] || at != n
-			if heir := at.AppliedInHead(); heir != nil {
-				concerned[heir.Owner.InOtherRevision] = true
+
+		for current := range n.SelfAndOwners() {
+			if current != n {
+				owners[current] = true
+			}
+			if headObject := current.AppliedInHead(); headObject != nil {
+				owners[headObject.Owner.InOtherRevision] = true
 			}
 		}
 	}
 
-	for _, ch := range c.Changes {
-		if n := ch.After; n != nil && n.Owner != nil && !concerned[n.Owner.InOtherRevision] {
-			concerned[n.Owner.InOtherRevision] = n.hasChangedFiles()
-		}
-	}
+	return owners
+}
 
-	for _, n := range nodes {
-		matters := concerned[n] || n.AppliesItself() || n.IsOrphaned()
-		if !matters || n.ofDroppedCopy || !n.IsKnownInBothRevisions() || n.Entry.UsesGuessedValues() {
+// addOwnersWithChangedFiles adds the base resources that apply a changed object from changed files.
+func (c *Comparison) addOwnersWithChangedFiles(owners map[*Node]bool) {
+	for _, change := range c.Changes {
+		n := change.After
+		if n == nil || n.Owner == nil {
 			continue
 		}
-		for _, s := range append([]*Step{oldSpecStep(n), newValuesStep(n)}, mixedSteps(n)...) {
-			if s != nil && s.build(ctx, false) == nil { // Run reports an interruption.
-				n.Steps = append(n.Steps, s)
-			}
+
+		oldOwner := n.Owner.InOtherRevision
+		if !owners[oldOwner] && n.hasChangedFiles() {
+			owners[oldOwner] = true
 		}
 	}
 }
 
-// hasChangedFiles reports whether an object of the new revision may differ for its files, and not
-// only for the spec of its owner.
+// hasChangedFiles reports whether a head object may differ because of its files, and not only its owner's spec.
 func (n *Node) hasChangedFiles() bool {
 	files := n.Side.files
-	if r := n.Release; r != nil {
-		_, inGit := r.ChartFolder()
-		chartEdited := inGit && r.InOtherRevision != nil && r.InOtherRevision.Chart != nil &&
-			r.Chart.Digest != r.InOtherRevision.Chart.Digest
-		return chartEdited || slices.ContainsFunc(r.Effective.Files(), files.changed)
+	document := n.Entry.Document
+
+	switch {
+	case n.Release != nil:
+		return n.Release.hasEditedLocalChart() || slices.ContainsFunc(n.Release.Effective.Files(), files.isChanged)
+	case document.Built != nil:
+		return slices.ContainsFunc(document.Built.Inputs, files.isChanged)
+	default:
+		return files.isChanged(n.Side.repositoryPath(document.File))
 	}
-	if built := n.Entry.Document.Built; built != nil {
-		return slices.ContainsFunc(built.Inputs, files.changed)
-	}
-	file, _ := n.Side.Snapshot.Inside(n.Entry.Document.File)
-	return files.changed(file)
 }
 
-// OldSpecStep returns the step in which a resource of the base reads the new files, or nil.
-func (n *Node) OldSpecStep() *Step {
-	if n != nil && len(n.Steps) > 0 && n.Steps[0].Spec == n && n.Steps[0].EarlyInput == nil {
-		return n.Steps[0]
+func (r *ReleaseNode) hasEditedLocalChart() bool {
+	_, isLocal := r.ChartFolder()
+	other := r.InOtherRevision
+
+	return isLocal && other != nil && other.Chart != nil && r.Chart.Digest != other.Chart.Digest
+}
+
+// planSteps returns the possible steps of a base resource, not yet built. The step with the old spec comes first.
+func planSteps(n *Node) []*Step {
+	var steps []*Step
+	if step := planOldSpecStep(n); step != nil {
+		steps = append(steps, step)
 	}
+	if step := planNewValuesStep(n); step != nil {
+		steps = append(steps, step)
+	}
+
+	return append(steps, mixedSteps(n)...)
+}
+
+// OldSpecStep returns the step in which a base resource reads the new files with its old spec.
+// It returns nil if there is no such step, or if n is nil.
+func (n *Node) OldSpecStep() *Step {
+	if n == nil || len(n.Steps) == 0 {
+		return nil
+	}
+
+	if first := n.Steps[0]; first.Spec == n && first.EarlyInput == nil {
+		return first
+	}
+
 	return nil
 }
 
-// oldSpecStep returns nil if a resource of the base cannot read the new files before it is updated or deleted.
-func oldSpecStep(n *Node) *Step {
+// planOldSpecStep returns the step in which a base resource reads the new files before it is updated or deleted.
+// It returns nil if that cannot happen, or if the step would equal the head.
+func planOldSpecStep(n *Node) *Step {
 	if !n.ReconcilesAutomatically() {
 		return nil
 	}
 
-	s := &Step{Applier: n, Spec: n}
+	var oldInputs []*Node
 	switch n.Kind { //nolint:exhaustive // any kind may occur
 	case flux.KindHelmRelease:
-		if !n.ChartArrivesAlone() {
-			return nil
-		}
-		s.PinnedInputs = n.referencedInputs(n.inputListField()...)
-		s.Certainty.Race = "the new values arrive first"
-		if source := n.ChartSource(); source != nil && source.Owner == n.Owner {
-			s.Certainty.Unless = s.Certainty.Race // One apply brings both, and the chart still has to be fetched.
-		}
-		return s
+		return planNewChartStep(n)
 	case flux.KindKustomization:
-		s.PinnedInputs = slices.DeleteFunc(n.referencedInputs(n.inputListField()...), func(source *Node) bool {
-			return source.IsUnchanged() || source.Owner.finishesBefore(n)
-		})
 		if n.SpecChanged() && n.Owner.finishesBefore(n) {
-			return nil
+			return nil // The Kustomization waits for the owner that updates it.
 		}
+		oldInputs = slices.DeleteFunc(n.referencedInputs(), func(input *Node) bool {
+			return input.IsUnchanged() || input.Owner.finishesBefore(n)
+		})
 	case argocd.KindApplication, argocd.KindApplicationSet:
+		// These have no inputs besides their spec and the files.
 	default:
 		return nil
 	}
 
-	if !n.SpecChanged() && len(s.PinnedInputs) == 0 && !n.stopsApplyingItself() {
+	if !n.SpecChanged() && len(oldInputs) == 0 && !n.stopsApplyingItself() {
 		return nil
 	}
 
-	s.Certainty = n.oldSpecCertainty()
-	return s
+	return &Step{Applier: n, Spec: n, PinnedInputs: oldInputs, Certainty: n.oldSpecCertainty()}
 }
 
-// oldSpecCertainty returns a condition for a resource that may well get its new spec before it reads the commit.
+// oldSpecCertainty returns the condition under which a base resource gets its new spec before it reads the commit.
 func (n *Node) oldSpecCertainty() Certainty {
-	byHand := n.Implied || n.Entry.Document.AppliedBy() == nil
+	isAppliedByHand := n.Implied || n.Entry.Document.AppliedBy() == nil
+
 	switch {
 	case n.IsNeverUpdated():
-	case n.Owner == nil && byHand:
+		return Certainty{}
+	case n.Owner == nil && isAppliedByHand:
 		return Certainty{Unless: n.String() + " is updated before the merge"}
 	case n.waitsForDependencies() && !n.finishesBefore(n.Owner):
 		return Certainty{Race: n.String() + " is updated while it waits for its dependencies"}
 	case n.OwnedBy(argocd.KindApplicationSet) && n.Owner.StringAt("spec", "strategy", "type") == "RollingSync":
 		return Certainty{Unless: "progressive syncs are enabled"}
+	default:
+		return Certainty{}
 	}
-	return Certainty{}
 }
 
-// newValuesStep returns the step in which a HelmRelease has its new values, and still the chart of the base.
-func newValuesStep(n *Node) *Step {
-	if n.Kind != flux.KindHelmRelease || !n.ChartArrivesAlone() || !n.InOtherRevision.ReconcilesAutomatically() ||
-		n.OnlyRelease().ReinstallField() != "" {
+// planNewChartStep returns the step in which a HelmRelease has its new chart and still its old values, or nil.
+func planNewChartStep(n *Node) *Step {
+	if !n.ChartArrivesAlone() {
 		return nil
 	}
-	s := &Step{Applier: n, Spec: n.InOtherRevision, PinnedInputs: n.InOtherRevision.referencedInputs(n.inputListField()...)}
-	if n.ValueAt("spec", "chartRef") != nil || n.StringAt("spec", "chart", "spec", "reconcileStrategy") == "Revision" ||
-		n.InOtherRevision.Owner.waitsForDependencies() {
-		s.Certainty.Race = "the new chart arrives first"
+
+	certainty := Certainty{Race: "the new values arrive first"}
+	if source := n.ChartSource(); source != nil && source.Owner == n.Owner {
+		// This step is unlikely: one apply brings both changes, and the chart still has to be fetched.
+		certainty.Unless = certainty.Race
 	}
-	return s
+
+	return &Step{Applier: n, Spec: n, PinnedInputs: n.referencedInputs(), Certainty: certainty}
 }
 
-// ChartArrivesAlone reports whether a HelmRelease of the base gets other values, and another chart
-// through its source and not its spec.
+// planNewValuesStep returns the step in which a HelmRelease has its new values and still its old chart, or nil.
+func planNewValuesStep(n *Node) *Step {
+	if n.Kind != flux.KindHelmRelease || !n.ChartArrivesAlone() {
+		return nil
+	}
+
+	updated := n.InOtherRevision
+	if !updated.ReconcilesAutomatically() || n.OnlyRelease().ReinstallField() != "" {
+		return nil
+	}
+
+	step := &Step{Applier: n, Spec: updated, PinnedInputs: updated.referencedInputs()}
+
+	hasChartRef := n.ValueAt("spec", "chartRef") != nil
+	packagesEveryCommit := n.StringAt("spec", "chart", "spec", "reconcileStrategy") == "Revision"
+	if hasChartRef || packagesEveryCommit || updated.Owner.waitsForDependencies() {
+		step.Certainty.Race = "the new chart arrives first"
+	}
+
+	return step
+}
+
+// ChartArrivesAlone reports whether a base HelmRelease gets a new chart and new values at different times. That happens
+// if the chart changes through its source, such as a folder in Git, and not through the HelmRelease's spec.
 func (n *Node) ChartArrivesAlone() bool {
-	r := n.OnlyRelease()
-	if r == nil || r.InOtherRevision == nil || r.Rendered == nil || r.InOtherRevision.Rendered == nil ||
-		r.Chart.Digest == r.InOtherRevision.Chart.Digest {
+	before := n.OnlyRelease()
+	if before == nil || !before.isRenderedInBothRevisions() {
 		return false
 	}
-	if _, inGit := r.ChartFolder(); !inGit && n.ValueAt("spec", "chartRef") == nil {
+
+	after := before.InOtherRevision
+	if before.Chart.Digest == after.Chart.Digest {
 		return false
 	}
-	same := func(field string) bool {
-		return reflect.DeepEqual(n.ValueAt("spec", field), r.InOtherRevision.Resource.ValueAt("spec", field))
+
+	_, isLocal := before.ChartFolder()
+	hasChartRef := n.ValueAt("spec", "chartRef") != nil
+	if !isLocal && !hasChartRef {
+		return false
 	}
-	otherValues := !same("postRenderers") || !reflect.DeepEqual(r.Effective.Values(), r.InOtherRevision.Effective.Values())
-	return same("chart") && same("chartRef") && otherValues
-}
 
-// source returns the source of Flux that a field of the spec names, or nil.
-func (n *Node) source(field string) *Node {
-	ref := n.ValueAt("spec", field)
-	kind := deploy.Kind(values.StringAt(ref, "kind") + "." + flux.GroupSource)
-	sources := n.Side.Find(
-		kind,
-		cmp.Or(values.StringAt(ref, "namespace"), n.ID.Namespace),
-		values.StringAt(ref, "name"),
-	)
-	if i := slices.IndexFunc(sources, n.SharesAPIServer); i >= 0 {
-		return sources[i]
+	updated := after.Resource
+	if !haveSameSpecField(n, updated, "chart") || !haveSameSpecField(n, updated, "chartRef") {
+		return false
 	}
-	return nil
+
+	return !haveSameSpecField(n, updated, "postRenderers") ||
+		!reflect.DeepEqual(before.Effective.Values(), after.Effective.Values())
 }
 
-// ChartSource returns the resource that spec.chartRef of a HelmRelease names, or nil.
-func (n *Node) ChartSource() *Node { return n.source("chartRef") }
-
-// OnlyRelease returns the release of a resource that has exactly one, or nil.
-func (n *Node) OnlyRelease() *ReleaseNode {
-	if len(n.Releases) != 1 {
-		return nil
-	}
-	return n.Releases[0]
-}
-
-// SpecChanged reports whether a resource is missing from the other revision, or is there with another spec.
-func (n *Node) SpecChanged() bool {
-	return n.InOtherRevision == nil || !reflect.DeepEqual(n.Object["spec"], n.InOtherRevision.Object["spec"])
-}
-
-// IsUnchanged reports whether the other revision has the object with the same content.
-func (n *Node) IsUnchanged() bool {
-	return n.InOtherRevision != nil && reflect.DeepEqual(n.Object, n.InOtherRevision.Object)
-}
-
-// IsNeverUpdated reports whether a resource of the base keeps its spec, whatever the new revision says.
+// IsNeverUpdated reports whether a base resource keeps its old spec despite an edit, because its owner only creates it.
 func (n *Node) IsNeverUpdated() bool {
-	return n.InOtherRevision != nil && n.InOtherRevision.Owner != nil && n.InOtherRevision.ApplyRule().CreateOnly && n.SpecChanged()
-}
-
-// referencedInputs returns the written ConfigMaps and Secrets that a list of a Flux resource names.
-func (n *Node) referencedInputs(path ...string) []*Node {
-	cluster := n.Cluster()
-	if children := n.Children(); len(children) > 0 {
-		cluster = children[0].Cluster() // The first Kustomization of a cluster may be written outside of it.
+	updated := n.InOtherRevision
+	if updated == nil || updated.Owner == nil {
+		return false
 	}
 
-	var out []*Node
-	for _, ref := range values.MapsAt(n.Object, path...) {
-		candidates := n.Side.Find(
-			deploy.Kind(values.StringAt(ref, "kind")),
-			n.ID.Namespace,
-			values.StringAt(ref, "name"),
-		)
-		i := slices.IndexFunc(candidates, func(other *Node) bool {
-			return other.Release == nil && other.Cluster() == cluster
-		})
-		if i >= 0 {
-			out = append(out, candidates[i])
-		}
-	}
-
-	return out
+	return updated.ApplyRule().CreateOnly && n.SpecChanged()
 }
 
-// finishesBefore reports whether a resource has applied and pruned a commit before another one of its
-// side starts. Either may be nil.
+// finishesBefore reports whether a resource has applied and pruned a commit before another resource of the same
+// revision starts on it. It is false if either node is nil.
 func (n *Node) finishesBefore(other *Node) bool {
 	return n != nil && other.waitsForDependencies() && n.inGraph.FinishesBefore(other.inGraph)
 }
 
-// waitsForDependencies reports whether a Kustomization waits for others before it reads a commit. The node may be nil.
+// waitsForDependencies reports whether a Kustomization waits for others before it reads a commit. An unknown dependency
+// counts too. It is false for other kinds, and for nil.
 func (n *Node) waitsForDependencies() bool {
 	if n == nil || n.Kind != flux.KindKustomization || n.ValueAt("spec", "dependsOn") == nil {
 		return false
 	}
-	own := n.inGraph
-	return own == nil || slices.ContainsFunc(own.DependsOn, func(d lint.Dependency) bool {
-		return d.Owner == nil || d.Owner.FinishesBefore(own)
+	if n.inGraph == nil {
+		return true
+	}
+
+	return slices.ContainsFunc(n.inGraph.DependsOn, func(dependency lint.Dependency) bool {
+		return dependency.Owner == nil || dependency.Owner.FinishesBefore(n.inGraph)
 	})
 }

@@ -1,7 +1,6 @@
 package compare
 
 import (
-	"cmp"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -12,152 +11,166 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
-	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
-// toolOf returns the tool with which an owner, which may be nil or of the other revision, applies the object.
+// toolOf returns the rules by which an owner applies and deletes the object. Flux, Argo CD and Helm differ in these
+// rules, so the comparison asks a deploy.Tool. The owner may be nil, or a node of the other revision.
 func (n *Node) toolOf(owner *Node) deploy.Tool {
-	switch {
-	case n.ofOperator():
+	if n.Release != nil && n.Release.Applier == chartcheck.Operator {
 		return tools.Operator{}
-	case owner != nil && owner.renderedSelf() != nil:
-		return tools.ForOwner(owner.renderedSelf().Unstructured)
-	case owner == nil || !tools.IsOwner(owner.Kind):
-		return tools.ForOwner(nil)
+	}
+	if owner == nil {
+		return unknownTool()
+	}
+	if application := owner.selfManagingApplication(); application != nil {
+		return tools.ForOwner(application.Unstructured)
+	}
+
+	switch {
+	case !tools.IsOwner(owner.Kind):
+		return unknownTool()
 	case owner.Kind == flux.KindHelmRelease:
 		return owner.HelmRelease()
+	default:
+		return tools.ForOwner(owner.Unstructured)
 	}
-	return tools.ForOwner(owner.Unstructured)
 }
 
-func (n *Node) ofOperator() bool { return n.Release != nil && n.Release.Applier == chartcheck.Operator }
+// unknownTool returns the rules that are assumed if the repository does not say who applies an object.
+func unknownTool() deploy.Tool { return tools.ForOwner(nil) }
 
-// HelmRelease returns the tool of a resource of that kind.
+// HasKnownTool reports whether the repository says which tool applies the object.
+func (n *Node) HasKnownTool() bool { return n.toolOf(n.ownerOrSelf()) != unknownTool() }
+
+// ownerOrSelf returns the object's owner, or the object itself if it applies itself, as flux-system does.
+func (n *Node) ownerOrSelf() *Node {
+	if n.AppliesItself() {
+		return n
+	}
+
+	return n.Owner
+}
+
+// HelmRelease returns the rules of a HelmRelease node, for the Flux version of its cluster.
 func (n *Node) HelmRelease() flux.HelmRelease {
 	return flux.HelmRelease{Resource: n.Unstructured, Version: n.Side.Options.Cluster(n.Entry.Cluster).Flux}
 }
 
-// applier returns the owner of the object, or the object itself for a root.
-func (n *Node) applier() *Node {
-	if n.AppliesItself() {
-		return n
-	}
-	return n.Owner
-}
-
-// AppliesItself reports whether a resource gets its spec from its own build, as the first
-// Kustomization of a cluster does.
-func (n *Node) AppliesItself() bool {
-	by := n.Entry.Document.AppliedBy()
-	if by == nil || n.Implied || n.Release != nil || !tools.IsOwner(n.Kind) {
-		return false
-	}
-	id := lint.Identify(by.Object)
-	id.Namespace = cmp.Or(id.Namespace, n.ID.Namespace)
-	return id == n.ID
-}
-
-// HasKnownTool reports whether the repository says which tool applies the object.
-func (n *Node) HasKnownTool() bool { return n.toolOf(n.applier()) != tools.ForOwner(nil) }
-
-// DeployObject returns the object as a deploy.Tool takes it.
+// DeployObject converts the node into the input of a deploy.Tool.
 func (n *Node) DeployObject() deploy.Object {
 	return deploy.Object{Unstructured: n.Unstructured, InCRDFolder: n.Role == deploy.CRDFolder}
 }
 
-// ApplyRule says how the object is updated from its state in the other revision.
+// ApplyRule returns how the object's owner applies it. The object in the other revision serves as the live object.
 func (n *Node) ApplyRule() deploy.Apply {
 	var live *unstructured.Unstructured
 	if n.InOtherRevision != nil {
 		live = n.InOtherRevision.Unstructured
 	}
-	return n.toolOf(n.applier()).Apply(n.DeployObject(), live)
+
+	return n.toolOf(n.ownerOrSelf()).Apply(n.DeployObject(), live)
 }
 
-// DeleteRule says when the owner of the object deletes it.
-func (n *Node) DeleteRule() deploy.Delete { return n.DeleteRuleOf(n.applier()) }
+// DeleteRule returns when the object's owner deletes it.
+func (n *Node) DeleteRule() deploy.Delete { return n.DeleteRuleOf(n.ownerOrSelf()) }
 
-// DeleteRuleOf is Delete for the owner as either revision has it.
+// DeleteRuleOf returns when the given owner deletes the object. The owner may be nil, or of either revision.
 func (n *Node) DeleteRuleOf(owner *Node) deploy.Delete {
-	var state deploy.OwnerState
-	if owner != nil {
-		state.Empty = !owner.AppliesItself() && !slices.ContainsFunc(owner.Children(), func(child *Node) bool {
-			return child.Role == deploy.Regular
-		})
-		if owner.Owner != nil {
-			state.Parent = owner.Owner.Unstructured
-		}
+	return n.toolOf(owner).Delete(n.DeployObject(), ownerStateOf(owner))
+}
+
+// ownerStateOf returns the facts about an owner that affect deletions, and that its own manifest does not show.
+func ownerStateOf(owner *Node) deploy.OwnerState {
+	if owner == nil {
+		return deploy.OwnerState{}
 	}
-	return n.toolOf(owner).Delete(n.DeployObject(), state)
+
+	isRegular := func(child *Node) bool { return child.Role == deploy.Regular }
+	hasObjects := owner.AppliesItself() || slices.ContainsFunc(owner.Children(), isRegular)
+
+	state := deploy.OwnerState{Empty: !hasObjects}
+	if owner.Owner != nil {
+		state.Parent = owner.Owner.Unstructured
+	}
+
+	return state
 }
 
 // KeepSetting is a setting that keeps an object from being deleted. The zero value means that no setting keeps it.
 type KeepSetting struct {
 	// Object names the object that takes the setting.
 	Object string
-	// Annotation is "key: value". It is empty if the tool that applies the object is not known.
+	// Annotation is a text such as "helm.sh/resource-policy: keep". It is empty if the object's tool is not known.
 	Annotation string
 }
 
 // Exists reports whether there is such a setting.
 func (s KeepSetting) Exists() bool { return s.Object != "" }
 
-// String names the setting within a sentence.
+// String names the setting for use within a sentence.
 func (s KeepSetting) String() string {
 	switch {
 	case !s.Exists():
 		return ""
 	case s.Annotation == "":
 		return "a setting that turns pruning off for " + s.Object
+	default:
+		return "the annotation " + s.Annotation + " on " + s.Object
 	}
-	return "the annotation " + s.Annotation + " on " + s.Object
 }
 
-// KeepSetting returns the setting that keeps the object from being deleted, if its tool has one.
+// KeepSetting returns the setting that would keep the object from being deleted, if its tool has one.
 func (n *Node) KeepSetting() KeepSetting {
 	if !n.HasKnownTool() {
 		return KeepSetting{Object: n.String()}
 	}
+
 	if annotation := n.DeleteRule().KeepAnnotation; annotation != "" {
 		return KeepSetting{Object: n.String(), Annotation: annotation}
 	}
+
 	return KeepSetting{}
 }
 
-// ReconcilesAutomatically reports whether a resource applies a commit without being told to.
+// ReconcilesAutomatically reports whether a resource applies a new commit by itself. A suspended Kustomization and an
+// Application with manual sync do not.
 func (n *Node) ReconcilesAutomatically() bool { return tools.ReconcilesAutomatically(n.Unstructured) }
 
-// ReinstallField returns the field of a HelmRelease whose change makes Flux uninstall a release of
-// the base, which may be nil.
+// ReinstallField returns the changed field of a HelmRelease, such as its target namespace, that makes Flux uninstall
+// the base release. It returns "" if there is none, or if r is nil.
 func (r *ReleaseNode) ReinstallField() string {
 	if r == nil || r.InOtherRevision == nil || r.Resource.Kind != flux.KindHelmRelease {
 		return ""
 	}
-	installation := func(r *ReleaseNode) flux.Installation {
-		return flux.Installation{Resource: r.Resource.Unstructured, Key: r.Key, Chart: r.ChartName()}
-	}
-	return flux.ReinstallField(installation(r), installation(r.InOtherRevision))
+
+	return flux.ReinstallField(r.fluxInstallation(), r.InOtherRevision.fluxInstallation())
 }
 
-// SyncedByArgo includes the charts of a kustomization file, whose applier the files do not tell,
-// and which Flux does not build.
+func (r *ReleaseNode) fluxInstallation() flux.Installation {
+	return flux.Installation{Resource: r.Resource.Unstructured, Key: r.Key, Chart: r.ChartName()}
+}
+
+// SyncedByArgo reports whether Argo CD applies the object. That is assumed for the helmCharts of a kustomization file
+// even without a known owner, because Flux does not build them.
 func (n *Node) SyncedByArgo() bool {
-	ofKustomize := n.Release != nil && n.Release.Applier == chartcheck.Kustomize
-	return ofKustomize || n.OwnedBy(argocd.KindApplication)
+	isFromKustomizeChart := n.Release != nil && n.Release.Applier == chartcheck.Kustomize
+
+	return isFromKustomizeChart || n.OwnedBy(argocd.KindApplication)
 }
 
-// Hook reads the hook annotations as the applier of the object does.
+// IsAppliedByHelm reports whether Helm applies the object, on behalf of Flux or from the command line.
+func (n *Node) IsAppliedByHelm() bool {
+	return n.OwnedBy(flux.KindHelmRelease) || n.OwnedBy(helm.KindRelease)
+}
+
+// Hook interprets the object's hook annotations as its tool does. Tools without hooks give the zero value.
 func (n *Node) Hook() deploy.HookRun {
 	switch {
 	case n.SyncedByArgo():
 		return argocd.HookOf(n.Unstructured)
 	case n.Release != nil && n.Release.Applier.RunsHelm():
 		return helm.HookOf(n.Unstructured, n.Release.Check.SkippedHooks)
+	default:
+		return deploy.HookRun{}
 	}
-	return deploy.HookRun{}
-}
-
-// IsAppliedByHelm reports whether Helm applies the object, for Flux or for a person.
-func (n *Node) IsAppliedByHelm() bool {
-	return n.OwnedBy(flux.KindHelmRelease) || n.OwnedBy(helm.KindRelease)
 }

@@ -2,7 +2,6 @@ package compare
 
 import (
 	"path"
-	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -22,170 +21,197 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// reachUnbuilt reports whether an entry has a part that is not built, and that may read a changed file.
-func (f *fileChanges) reachUnbuilt(e *lint.Entry) bool { return len(f.readByUnbuilt(e)) > 0 }
-
-// readByUnbuilt returns the changed files that a plugin, another tool or another source of an entry
-// that is not built may read.
-func (f *fileChanges) readByUnbuilt(e *lint.Entry) []string {
-	if e.Document.OtherRelease != nil {
-		return f.readByOtherTool(e.Document)
+// readByUnbuilt returns the changed files that the unbuilt sources of an entry may read.
+//
+// Portcullis does not run Argo CD plugins or helmfile, and cannot open every repository. It estimates the inputs of
+// such a source from its folder and settings, so that an edit of those files is reported as not checked.
+func (f *fileChanges) readByUnbuilt(entry *lint.Entry) []string {
+	if entry.Document.OtherRelease != nil {
+		return f.readByOtherTool(entry.Document)
 	}
 
-	causes := unbuiltCauses(e)
-	if e.Resource == nil || len(causes) == 0 {
+	causes := unbuiltCauses(entry)
+	if entry.Resource == nil || len(causes) == 0 {
 		return nil
 	}
 
-	var folders, named []string
-	readsAll := false
-	for _, resource := range withGenerated(e) {
+	var folders, pluginPatterns []string
+	readsWholeRepository := false
+	for _, resource := range resourceAndGenerated(entry) {
 		folders = append(folders, sourceFolders(resource)...)
-		for _, source := range sourcesOf(resource) {
-			readsAll = readsAll || f.isOwnRoot(source)
-			for _, setting := range values.All[string](source.Spec["plugin"], nil) {
-				named = append(named, namedPaths(setting, values.StringAt(source.Spec, "path"), ".")...)
-			}
+		for _, source := range declaredSources(resource) {
+			readsWholeRepository = readsWholeRepository || f.mayBeRepositoryRoot(source)
+			pluginPatterns = append(pluginPatterns, pathsInPluginSettings(source)...)
 		}
 	}
 
+	// A repository that is not available may be this one under another URL.
 	if slices.Contains(causes, remote.Cause) {
-		return append(f.changedFor(e, append(folders, e.UnavailablePaths()...)), f.matching(named)...)
+		folders = append(folders, entry.UnavailablePaths()...)
+		return append(f.changedInLocalSources(entry, folders), f.changedMatching(pluginPatterns)...)
 	}
 
-	out := append(f.changedBelow(folders), f.matching(named)...)
-	if readsAll {
-		out = append(out, slices.DeleteFunc(f.matching([]string{"*"}), f.isExcludedSourceCode)...)
+	changed := append(f.changedInSources(folders), f.changedMatching(pluginPatterns)...)
+	if readsWholeRepository {
+		allChanged := f.changedMatching([]string{"*"})
+		changed = append(changed, slices.DeleteFunc(allChanged, f.isExcludedSourceCode)...)
 	}
 
-	return out
+	return changed
 }
 
-// isExcludedSourceCode reports whether a plugin at the root is assumed not to read a file. Any other excluded file
-// may be a manifest or values, and exclude never hides those from an owner.
+// affectsUnbuilt reports whether an unbuilt source of an entry may read a changed file.
+func (f *fileChanges) affectsUnbuilt(entry *lint.Entry) bool { return len(f.readByUnbuilt(entry)) > 0 }
+
+// unbuiltCauses returns the reasons why sources of an entry are not built. It leaves out OCI artifacts, which read no
+// file of the repository.
+func unbuiltCauses(entry *lint.Entry) []finding.Cause {
+	var causes []finding.Cause
+	for _, f := range entry.Findings {
+		if f.Code == finding.NotBuilt && f.Unchecked != gitops.CauseOCI {
+			causes = append(causes, f.Unchecked)
+		}
+	}
+
+	return causes
+}
+
+// resourceAndGenerated returns the resource of an entry and, for an ApplicationSet, its generated Applications.
+func resourceAndGenerated(entry *lint.Entry) []map[string]any {
+	resources := []map[string]any{entry.Object.Object}
+	if deploy.KindOf(entry.Object) == argocd.KindApplicationSet {
+		for _, application := range entry.Applications() {
+			resources = append(resources, application.Object)
+		}
+	}
+
+	return resources
+}
+
+// mayBeRepositoryRoot reports whether a source may point at the root of this repository, where a plugin can read every
+// file.
+func (f *fileChanges) mayBeRepositoryRoot(source argosource.Source) bool {
+	folder := values.StringAt(source.Spec, "path")
+	isRoot := folder != "" && path.Clean(folder) == "."
+
+	return isRoot && !source.IsOCI() && !f.head.IsOtherRepository(values.StringAt(source.Spec, "repoURL"))
+}
+
+// isExcludedSourceCode reports whether a plugin at the root is assumed not to read a file. Any other excluded file may
+// be a manifest or values, and the exclude setting never hides those from a resource that applies them.
 func (f *fileChanges) isExcludedSourceCode(name string) bool {
 	return f.head.IsExcluded(name) && convention.IsSourceCode(name)
 }
 
-// isOwnRoot reports whether the folder of a source may be the root of this repository, where a
-// plugin can read every file.
-func (f *fileChanges) isOwnRoot(source argosource.Source) bool {
+// pathsInPluginSettings returns glob patterns for the files that the settings of a source's plugin may name, relative
+// to the source's folder or to the root.
+func pathsInPluginSettings(source argosource.Source) []string {
 	folder := values.StringAt(source.Spec, "path")
-	return folder != "" && path.Clean(folder) == "." && !source.IsOCI() &&
-		!f.head.IsOtherRepository(values.StringAt(source.Spec, "repoURL"))
-}
 
-// unbuiltCauses says why sources of an entry are not built. It leaves out OCI artifacts, which read
-// no file of the repository.
-func unbuiltCauses(e *lint.Entry) []finding.Cause {
-	var out []finding.Cause
-	for _, f := range e.Findings {
-		if f.Code == finding.NotBuilt && f.Unchecked != gitops.CauseOCI {
-			out = append(out, f.Unchecked)
-		}
+	var patterns []string
+	for _, setting := range values.All[string](source.Spec["plugin"], nil) {
+		patterns = append(patterns, guessPathPatterns(setting, folder, ".")...)
 	}
-	return out
+
+	return patterns
 }
 
-// withGenerated returns the resource of an entry and, for an ApplicationSet, its Applications.
-func withGenerated(e *lint.Entry) []map[string]any {
-	out := []map[string]any{e.Object.Object}
-	if deploy.KindOf(e.Object) == argocd.KindApplicationSet {
-		for _, application := range e.Applications() {
-			out = append(out, application.Object)
-		}
-	}
-	return out
-}
+// readByOtherTool returns the changed files that a helmfile or a fleet.yaml names, and that file itself if it changed.
+func (f *fileChanges) readByOtherTool(document *repo.Document) []string {
+	toolFile, _ := f.head.Inside(document.File)
 
-// editsOCISources reports whether the change alters which artifacts a resource applies, with which options, or where.
-func (n *Node) editsOCISources() bool {
-	inputs := func(of *Node) (out []any) {
-		for _, resource := range withGenerated(of.OwnEntry()) {
-			for _, source := range sourcesOf(resource) {
-				if source.IsOCI() {
-					out = append(out, lint.Identify(resource), source.Spec, values.At(resource, "spec", "destination"))
-				}
-			}
-		}
-		return out
-	}
-	return n.InOtherRevision == nil || !reflect.DeepEqual(inputs(n), inputs(n.InOtherRevision))
-}
+	return f.otherToolCache.Get(toolFile, func() []string {
+		_, text := f.readBoth(toolFile)
+		patterns := guessPathPatterns(string(text), path.Dir(toolFile))
 
-// readByOtherTool returns the changed files that a helmfile or a fleet.yaml is or names.
-func (f *fileChanges) readByOtherTool(d *repo.Document) []string {
-	name, _ := f.head.Inside(d.File)
-	return f.ofOtherTools.Get(name, func() []string {
-		_, text := f.texts(name)
-		patterns := namedPaths(string(text), path.Dir(name))
-		out := slices.DeleteFunc(f.matching(patterns), func(file string) bool {
-			// A wildcard matches the files of an unrelated overlay by chance.
-			isOfOverlay := f.head.ReadByBuild(file) || f.base.ReadByBuild(file)
-			matchesByChance := isOfOverlay && !lint.IsAtOrBelow(file, patterns...)
+		changed := slices.DeleteFunc(f.changedMatching(patterns), func(file string) bool {
+			// A wildcard can match the files of an unrelated Kustomize overlay by chance.
+			isInOverlay := f.head.ReadByBuild(file) || f.base.ReadByBuild(file)
+			matchesByChance := isInOverlay && !lint.IsAtOrBelow(file, patterns...)
+
 			return matchesByChance || f.differsOnlyInComments(file) || f.head.IsExcluded(file)
 		})
-		if f.changed(name) {
-			out = append(out, name)
+		if f.isChanged(toolFile) {
+			changed = append(changed, toolFile)
 		}
-		return out
+
+		return changed
 	})
 }
 
 var (
-	comment    = regexp.MustCompile(`(?m)(^|\s)#.*`)
-	expression = regexp.MustCompile(`\{\{.*?\}\}|\$\{[^}]*\}|\$\w+`)
-	pathLike   = regexp.MustCompile(`[\pL\d_*@+-]*[./][\pL\d_*@+./-]*`)
+	// lineComment matches a YAML or shell comment.
+	lineComment = regexp.MustCompile(`(?m)(^|\s)#.*`)
+	// variableReference matches {{ .Environment.Name }}, ${ENV} and $ENV.
+	variableReference = regexp.MustCompile(`\{\{.*?\}\}|\$\{[^}]*\}|\$\w+`)
+	// pathLikeWord matches a word with a dot or a slash, such as values.yaml or ../charts/web.
+	pathLikeWord = regexp.MustCompile(`[\pL\d_*@+-]*[./][\pL\d_*@+./-]*`)
 )
 
-// namedPaths returns a pattern for each word of a text that may be a path from one of some folders.
-// A variable is a wildcard.
-func namedPaths(text string, folders ...string) []string {
-	text = applicationset.Pattern(expression.ReplaceAllString(comment.ReplaceAllString(text, ""), "*"))
-	var out []string
-	for _, word := range pathLike.FindAllString(text, -1) {
+// guessPathPatterns returns a glob pattern for each word of a text that may be a path from one of the folders.
+// Variables become wildcards, so "values/${ENV}.yaml" and the folder apps give apps/values/*.yaml.
+func guessPathPatterns(text string, folders ...string) []string {
+	text = lineComment.ReplaceAllString(text, "")
+	text = variableReference.ReplaceAllString(text, "*")
+	text = applicationset.Pattern(text)
+
+	var patterns []string
+	for _, word := range pathLikeWord.FindAllString(text, -1) {
 		if strings.Trim(word, "./*") == "" {
-			continue
+			continue // A word such as "./*" would match everything.
 		}
+
 		for _, folder := range folders {
-			out = append(out, path.Join(".", applicationset.Pattern(folder), word))
+			patterns = append(patterns, path.Join(".", applicationset.Pattern(folder), word))
 		}
 	}
-	return out
+
+	return patterns
 }
 
-// matching returns the changed files at or below the paths that some patterns match, unless they are harmless.
-func (f *fileChanges) matching(patterns []string) []string {
+// changedMatching returns the changed files at or below the paths that match a glob pattern. It leaves out harmless
+// files, such as documentation.
+func (f *fileChanges) changedMatching(patterns []string) []string {
 	if len(patterns) == 0 {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(f.below(".").names), func(name string) bool {
+
+	var changed []string
+	for _, name := range f.changesUnder(".").names {
 		matches := slices.ContainsFunc(patterns, func(pattern string) bool {
 			return doublestar.MatchUnvalidated(pattern, name) || doublestar.MatchUnvalidated(pattern+"/**", name)
 		})
-		return !matches || convention.IsHarmless(name)
-	})
-}
-
-// changedFor is changedBelow without the folders that an entry looks for in another repository.
-func (f *fileChanges) changedFor(e *lint.Entry, folders []string) []string {
-	var out []string
-	for _, folder := range folders {
-		if names := f.changedBelow([]string{folder}); len(names) > 0 && !e.IsPathInOtherRepository(folder) {
-			out = append(out, names...)
+		if matches && !convention.IsHarmless(name) {
+			changed = append(changed, name)
 		}
 	}
-	return out
+
+	return changed
 }
 
-// changedBelow returns the changed files of some folders and of what they include, except READMEs. The root has none.
-func (f *fileChanges) changedBelow(folders []string) []string {
-	var out []string
+// changedInSources returns the changed files in some folders, and in their Kustomize bases and chart dependencies.
+// The root of the repository is skipped, because every change would match it.
+func (f *fileChanges) changedInSources(folders []string) []string {
+	var changed []string
 	for _, folder := range withBases(f.head.Files, folders) {
-		if f.changedIn(folder) {
-			out = append(out, f.below(path.Join(".", folder)).names...)
+		if f.hasChangesIn(folder) {
+			changed = append(changed, f.changesUnder(path.Join(".", folder)).names...)
 		}
 	}
-	// Any other document may be the content of a ConfigMap.
-	return slices.DeleteFunc(out, func(name string) bool { return path.Base(name) == "README.md" })
+
+	// Only a README is left out. Any other document may be the content of a ConfigMap.
+	return slices.DeleteFunc(changed, func(name string) bool { return path.Base(name) == "README.md" })
+}
+
+// changedInLocalSources is like changedInSources, but skips the folders that an entry reads from another repository.
+func (f *fileChanges) changedInLocalSources(entry *lint.Entry, folders []string) []string {
+	var changed []string
+	for _, folder := range folders {
+		names := f.changedInSources([]string{folder})
+		if len(names) > 0 && !entry.IsPathInOtherRepository(folder) {
+			changed = append(changed, names...)
+		}
+	}
+
+	return changed
 }

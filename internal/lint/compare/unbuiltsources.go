@@ -2,6 +2,7 @@ package compare
 
 import (
 	"path"
+	"reflect"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -11,92 +12,144 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// sourceGaps returns the sources of Argo CD that the base does not build, and that the change
-// deletes or replaces with one that is built. A source that the new revision does not build either
-// has its own finding.
+// sourceGaps returns a Gap for each Argo CD resource of the base that has an unbuilt source, such as a plugin, and that
+// the change deletes or switches to built sources. The old objects are unknown, so a lost volume would go unnoticed.
+//
+// A source that is not built in the head either needs no Gap, because it has a finding of its own there.
 func (s *Side) sourceGaps() []Gap {
-	var out []Gap
+	var gaps []Gap
 	for _, n := range s.Nodes {
-		problem, unbuilt := n.unbuiltSource()
-		if !unbuilt {
+		problem, hasUnbuiltSource := n.findUnbuiltSource()
+		if !hasUnbuiltSource {
 			continue
 		}
-		if n.deletesItsObjects() || n.getsBuiltSources() {
-			out = append(out, Gap{Entry: n.OwnEntry(), Problem: problem, Application: n, owners: []*Node{n}})
+
+		if n.isDeletedWithItsObjects() || n.switchesToBuiltSources() {
+			gaps = append(gaps, Gap{Entry: n.OwnEntry(), Problem: problem, Application: n, owners: []*Node{n}})
 		}
 	}
-	return out
+
+	return gaps
 }
 
-// unbuiltSource returns the first finding that says why a source of an Application or ApplicationSet is not built.
-func (n *Node) unbuiltSource() (finding.Fault, bool) {
+// findUnbuiltSource returns the first finding that says why a source of an Application or ApplicationSet is not built.
+func (n *Node) findUnbuiltSource() (finding.Fault, bool) {
 	if !argocd.IsOwner(n.Kind) {
 		return finding.Fault{}, false
 	}
-	for _, e := range n.OwnEntries {
-		isUnbuilt := func(f lint.Finding) bool {
-			lacksRevision := f.NotServed && e.Release == nil // A release has a gap of its own.
-			return f.Code == finding.NotBuilt || lacksRevision
-		}
-		if i := slices.IndexFunc(e.Findings, isUnbuilt); i >= 0 {
-			return e.Findings[i].Fault, true
+
+	for _, entry := range n.OwnEntries {
+		for _, f := range entry.Findings {
+			lacksGitRevision := f.NotServed && entry.Release == nil // A Helm release gets a Gap of its own.
+			if f.Code == finding.NotBuilt || lacksGitRevision {
+				return f.Fault, true
+			}
 		}
 	}
+
 	return finding.Fault{}, false
 }
 
-// IsSourceFolder reports whether a Kustomization or an Application may name a folder, whatever its
-// revision and tool are.
-func (s *Side) IsSourceFolder(dir string) bool {
-	isFolder := func(written string) bool { return written != "" && path.Join(".", written) == dir }
-	return s.Snapshot.MayGenerate(dir) || slices.ContainsFunc(s.Nodes, func(n *Node) bool {
-		return tools.IsOwner(n.Kind) && slices.ContainsFunc(sourceFolders(n.Object), isFolder)
-	})
-}
-
-// Excludes reports whether a path is excluded, and no owner of either revision has it in a source
-// or has a source in it.
-func (c *Comparison) Excludes(name string) bool {
-	overlaps := func(folder string) bool {
-		folder = path.Join(".", folder)
-		return lint.IsAtOrBelow(folder, name) || (folder != "." && lint.IsAtOrBelow(name, folder))
-	}
-	applies := func(n *Node) bool {
-		folders := append(sourceFolders(n.Object), n.StringAt("spec", "chart", "spec", "chart"))
-		return tools.IsOwner(n.Kind) && slices.ContainsFunc(withBases(n.Side.Snapshot.Files, folders), overlaps)
-	}
-	return c.Head.Snapshot.IsExcluded(name) && !slices.ContainsFunc(slices.Concat(c.Base.Nodes, c.Head.Nodes), applies)
-}
-
-func (n *Node) getsBuiltSources() bool {
+// switchesToBuiltSources reports whether a base resource gets a new spec, all of whose sources are built.
+func (n *Node) switchesToBuiltSources() bool {
 	if n.InOtherRevision == nil || !n.SpecChanged() {
 		return false
 	}
-	_, unbuilt := n.InOtherRevision.unbuiltSource()
-	return !unbuilt
+
+	_, hasUnbuiltSource := n.InOtherRevision.findUnbuiltSource()
+
+	return !hasUnbuiltSource
 }
 
-// deletesItsObjects reports whether the change deletes an Application or ApplicationSet together
-// with what it has applied.
-func (n *Node) deletesItsObjects() bool {
-	d := n.Deletion()
-	if d == nil {
+// isDeletedWithItsObjects reports whether the change deletes an Application or ApplicationSet, and Argo CD then deletes
+// the objects that it has applied.
+func (n *Node) isDeletedWithItsObjects() bool {
+	deletion := n.Deletion()
+	if deletion == nil {
 		return false
 	}
 
-	application := n.Unstructured
-	state := deploy.OwnerState{}
-	if n.Kind == argocd.KindApplicationSet {
-		if d.Trigger == n && d.orphans {
-			return false
-		}
-		template, _ := n.ValueAt("spec", "template").(map[string]any)
-		application = &unstructured.Unstructured{Object: template}
-		state.Parent = n.Unstructured
+	// The real objects are unknown, so ask about an object without annotations.
+	plainObject := deploy.Object{Unstructured: &unstructured.Unstructured{}}
+
+	if n.Kind != argocd.KindApplicationSet {
+		application := argocd.Application{Resource: n.Unstructured}
+		return application.Delete(plainObject, deploy.OwnerState{}).Cascades
 	}
 
-	anyObject := deploy.Object{Unstructured: &unstructured.Unstructured{}}
-	return argocd.Application{Resource: application}.Delete(anyObject, state).Cascades
+	keepsApplications := deletion.Trigger == n && deletion.orphans
+	if keepsApplications {
+		return false
+	}
+
+	template, _ := n.ValueAt("spec", "template").(map[string]any)
+	generated := argocd.Application{Resource: &unstructured.Unstructured{Object: template}}
+
+	return generated.Delete(plainObject, deploy.OwnerState{Parent: n.Unstructured}).Cascades
+}
+
+// editsOCISources reports whether the change alters the OCI artifacts of an Argo CD resource, their options or their
+// destination. These settings stand in for the content of the artifacts, which is not built.
+func (n *Node) editsOCISources() bool {
+	return n.InOtherRevision == nil || !reflect.DeepEqual(n.ociSettings(), n.InOtherRevision.ociSettings())
+}
+
+func (n *Node) ociSettings() []any {
+	var settings []any
+	for _, resource := range resourceAndGenerated(n.OwnEntry()) {
+		for _, source := range declaredSources(resource) {
+			if source.IsOCI() {
+				destination := values.At(resource, "spec", "destination")
+				settings = append(settings, lint.Identify(resource), source.Spec, destination)
+			}
+		}
+	}
+
+	return settings
+}
+
+// IsSourceFolder reports whether a Kustomization or an Application may name a folder, for any Git revision or tool.
+func (s *Side) IsSourceFolder(dir string) bool {
+	if s.Snapshot.MayGenerate(dir) {
+		return true
+	}
+
+	isSameFolder := func(folder string) bool { return folder != "" && path.Join(".", folder) == dir }
+
+	return slices.ContainsFunc(s.Nodes, func(n *Node) bool {
+		return tools.IsOwner(n.Kind) && slices.ContainsFunc(sourceFolders(n.Object), isSameFolder)
+	})
+}
+
+// Excludes reports whether the exclude setting hides a path. It never hides a path that overlaps a source of either
+// revision.
+func (c *Comparison) Excludes(name string) bool {
+	if !c.Head.Snapshot.IsExcluded(name) {
+		return false
+	}
+
+	for _, n := range slices.Concat(c.Base.Nodes, c.Head.Nodes) {
+		if tools.IsOwner(n.Kind) && n.hasSourceOverlapping(name) {
+			return false
+		}
+	}
+
+	return true
+}
+
+// hasSourceOverlapping reports whether a path contains a folder that the resource reads, or lies in such a folder other
+// than the root.
+func (n *Node) hasSourceOverlapping(name string) bool {
+	chartFolder := n.StringAt("spec", "chart", "spec", "chart")
+	folders := append(sourceFolders(n.Object), chartFolder)
+
+	return slices.ContainsFunc(withBases(n.Side.Snapshot.Files, folders), func(folder string) bool {
+		folder = path.Join(".", folder)
+		isInFolder := folder != "." && lint.IsAtOrBelow(name, folder)
+
+		return isInFolder || lint.IsAtOrBelow(folder, name)
+	})
 }

@@ -6,61 +6,21 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 
+	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// trialText replaces the stand-in of an unknown value, to show which fields are made of that value.
+// trialText is another content for an unknown value. A render with it shows which fields depend on that value.
 const trialText = "another0"
 
-// valueTrial is the effect of another content of an unknown value.
-type valueTrial struct {
-	source string
-	// effect is nil if the chart refuses that content.
-	effect *effect
-}
-
-// newUpgrade returns an Upgrade that makes its trial renders only once a finding needs them.
-func newUpgrade(ctx context.Context, before, after *ReleaseNode) *Upgrade {
-	u := &Upgrade{Before: before, After: after}
-	u.valueTrials = sync.OnceValue(func() []valueTrial {
-		return slices.Concat(after.tryUnknownValues(ctx), before.tryUnknownValues(ctx))
-	})
-	u.inputsBehind = func(n *Node, f *diff.Field) []Input {
-		var inputs []Input
-		for _, p := range u.responsibleProbes(ctx, n, f) {
-			inputs = append(inputs, p.inputs...)
-		}
-
-		return inputs
-	}
-
-	return u
-}
-
-// tryUnknownValues renders a release with other contents of each single value that is not known.
-func (r *ReleaseNode) tryUnknownValues(ctx context.Context) []valueTrial {
-	var trials []valueTrial
-	for _, source := range r.UnknownSources {
-		if source.IsFile() {
-			continue
-		}
-
-		choices := append([]any{trialText}, chartcheck.UseOf(r.Tools, r.Chart, source.Path).Choices...)
-		for _, choice := range choices[:min(len(choices), maxProbes)] {
-			result := r.trialRender(ctx, r.Chart, r.Effective.With(source.Path, choice))
-			trials = append(trials, valueTrial{source: source.Name, effect: result})
-		}
-	}
-
-	return trials
-}
-
-// SourceThatMayPrevent names an unknown source of values that can prevent the change of some fields of an object.
-// Without fields, it is about the object as a whole. The name is empty if no source can.
+// SourceThatMayPrevent names an unknown source of Helm values that could prevent a predicted change, or returns "".
+// The change is that of the given fields of an object or, without fields, of the object as a whole.
+//
+// A release can take values from a Secret that only the cluster has. Such a source is either a whole values file, which
+// can set any key, or a single value at a known path.
 func (u *Upgrade) SourceThatMayPrevent(n *Node, fields []diff.Field) string {
 	for _, source := range slices.Concat(u.After.UnknownSources, u.Before.UnknownSources) {
 		if source.IsFile() && u.fileMayPrevent(source, n, fields) {
@@ -68,7 +28,8 @@ func (u *Upgrade) SourceThatMayPrevent(n *Node, fields []diff.Field) string {
 		}
 	}
 
-	if n.Stage == InstallOnly { // The trials render an upgrade, which never has this object.
+	// The trials render an upgrade, which never has this object. Take the first source that can affect the render.
+	if n.Stage == InstallOnly {
 		return cmp.Or(u.Before.DecisiveSources...)
 	}
 
@@ -81,6 +42,36 @@ func (u *Upgrade) SourceThatMayPrevent(n *Node, fields []diff.Field) string {
 	return ""
 }
 
+// valueTrial is a render of the release with another content for one unknown value.
+type valueTrial struct {
+	// source names the ConfigMap or Secret that holds the value.
+	source string
+	// effect is nil if the chart refuses that content.
+	effect *renderEffect
+}
+
+// tryUnknownValues renders the release with other contents for each single unknown value. It tries an arbitrary text,
+// and the choices that the chart suggests for the value.
+func (r *ReleaseNode) tryUnknownValues(ctx context.Context) []valueTrial {
+	var trials []valueTrial
+	for _, source := range r.UnknownSources {
+		if source.IsFile() {
+			continue
+		}
+
+		use := chartcheck.UseOf(r.Tools, r.Chart, source.Path)
+		choices := append([]any{trialText}, use.Choices...)
+		for _, choice := range firstN(choices, maxProbes) {
+			effect := r.trialRender(ctx, r.Chart, r.Effective.With(source.Path, choice))
+			trials = append(trials, valueTrial{source: source.Name, effect: effect})
+		}
+	}
+
+	return trials
+}
+
+// mayPrevent reports whether the tried value affects the existence of an object, one of its changed fields, or the way
+// that its controller treats it.
 func (t valueTrial) mayPrevent(n *Node, fields []diff.Field) bool {
 	if t.effect == nil {
 		return false
@@ -90,15 +81,15 @@ func (t valueTrial) mayPrevent(n *Node, fields []diff.Field) bool {
 		fields = diff.Fields(n.InOtherRevision.Object, n.Object)
 	}
 
-	changesField := slices.ContainsFunc(fields, func(f diff.Field) bool { return t.effect.undoes(n, &f) })
+	changesField := slices.ContainsFunc(fields, func(field diff.Field) bool { return t.effect.affects(n, &field) })
 
 	return t.effect.toggled[n.ID] || changesField || changesToolAnnotation(t.effect.fields[n.ID])
 }
 
-// toolAnnotation matches the field of an annotation that Helm, Flux or Argo CD reads.
+// toolAnnotation matches the field of an annotation that Helm, Flux or Argo CD reads, such as helm.sh/resource-policy.
 var toolAnnotation = regexp.MustCompile(`^metadata\.annotations.*\b(helm\.sh|fluxcd\.io|argoproj\.io)/`)
 
-// changesToolAnnotation reports whether the changed fields may have an annotation that keeps an object or makes it a
+// changesToolAnnotation reports whether the changed fields may include an annotation that keeps an object or makes it a
 // hook. Other annotations, such as the checksum of a password, prevent nothing.
 func changesToolAnnotation(changed diff.Index) bool {
 	if changed["metadata.annotations"] { // The whole map is added or removed.
@@ -114,60 +105,70 @@ func changesToolAnnotation(changed diff.Index) bool {
 	return false
 }
 
-// fileMayPrevent is false only if the edited values that cause a change win over the file.
+// fileMayPrevent reports whether an unknown values file could prevent a change. That is ruled out only if the edited
+// values that cause the change take precedence over the file.
 func (u *Upgrade) fileMayPrevent(file values.UnknownSource, n *Node, fields []diff.Field) bool {
 	if len(fields) > 0 {
-		return slices.ContainsFunc(fields, func(f diff.Field) bool { return !winOver(file, u.inputsBehind(n, &f)) })
+		return slices.ContainsFunc(fields, func(field diff.Field) bool {
+			return fileMayOverride(file, u.causingInputs(n, &field))
+		})
 	}
 
+	// For a whole object, the only certain case is a removal by a switch such as "persistence.enabled: false".
 	isRemoved := n.Side.IsBase && n.InOtherRevision == nil
 	if !isRemoved || u.ChartChanged() {
 		return true
 	}
 
-	inputs := u.inputsBehind(n, nil)
-	isTurnedOff := slices.ContainsFunc(inputs, func(in Input) bool { return in.After == false })
+	inputs := u.causingInputs(n, nil)
+	isTurnedOff := slices.ContainsFunc(inputs, func(input Input) bool { return input.After == false })
 
-	return !isTurnedOff || !winOver(file, inputs) || fileMayKeep(file, n)
+	return !isTurnedOff || fileMayOverride(file, inputs) || fileMayKeep(file, n)
 }
 
-// winOver reports whether there are inputs, and each is a value that a file cannot set.
-func winOver(file values.UnknownSource, inputs []Input) bool {
-	return len(inputs) > 0 && !slices.ContainsFunc(inputs, func(in Input) bool { return file.CanSet(in.Path) })
+// fileMayOverride reports whether a file can set one of the inputs that cause a change. It is true if none is known.
+func fileMayOverride(file values.UnknownSource, inputs []Input) bool {
+	return len(inputs) == 0 || slices.ContainsFunc(inputs, func(input Input) bool { return file.CanSet(input.Path) })
+}
+
+// fileMayKeep reports whether the template of an object may let a values file keep the object or do without it, for
+// example with persistence.annotations or persistence.existingClaim. It reads the template up to the object's spec.
+func fileMayKeep(file values.UnknownSource, n *Node) bool {
+	chartFiles := n.Release.Chart.Files()
+	i := slices.IndexFunc(chartFiles, func(f chart.File) bool { return n.isRenderedFrom(f.Name) })
+	if i < 0 {
+		return true
+	}
+
+	template := chartFiles[i]
+	text := string(template.Data)
+	kindOffset := strings.LastIndex(text, "kind: "+n.GetKind())
+	if kindOffset < 0 || !strings.HasPrefix(template.Name, "templates/") {
+		return true // A named template or a subchart renders the object.
+	}
+
+	metadata, _, _ := strings.Cut(text[kindOffset:], "\nspec:")
+	if strings.Contains(strings.ToLower(metadata), "annotations") {
+		return true
+	}
+
+	actions := chartcheck.TemplateActions(text[:kindOffset] + metadata)
+
+	return slices.ContainsFunc(actions, func(action string) bool { return fileMayControl(file, action) })
 }
 
 var (
+	// controlAction matches a template action that starts a condition or a loop, such as {{- with .Values.labels }}.
 	controlAction = regexp.MustCompile(`^\{\{-?\s*(else\s+)?(if|with|range)\b`)
-	plainSwitch   = regexp.MustCompile(`^\{\{-?\s*if\s+\.Values\.([\w.]+)\s*-?\}\}$`)
+	// plainSwitch captures the value in a simple condition, such as {{- if .Values.persistence.enabled }}.
+	plainSwitch = regexp.MustCompile(`^\{\{-?\s*if\s+\.Values\.([\w.]+)\s*-?\}\}$`)
 )
 
-// fileMayKeep reports whether the template of an object may let a file keep it or do without it, for example with
-// persistence.annotations or persistence.existingClaim. It reads the template up to the spec of the object.
-func fileMayKeep(file values.UnknownSource, n *Node) bool {
-	for _, template := range n.Release.Chart.Files() {
-		if !n.renderedFrom(template.Name) {
-			continue
-		}
-
-		text := string(template.Data)
-		kind := strings.LastIndex(text, "kind: "+n.GetKind())
-		if kind < 0 || !strings.HasPrefix(template.Name, "templates/") {
-			return true // A helper or a subchart renders it.
-		}
-
-		metadata, _, _ := strings.Cut(text[kind:], "\nspec:")
-		if strings.Contains(strings.ToLower(metadata), "annotations") {
-			return true
-		}
-
-		return slices.ContainsFunc(chartcheck.TemplateActions(text[:kind]+metadata), func(action string) bool {
-			if found := plainSwitch.FindStringSubmatch(action); found != nil {
-				return file.CanSet(strings.Split(found[1], "."))
-			}
-
-			return controlAction.MatchString(action)
-		})
+// fileMayControl reports whether a template action is a condition or a loop that may depend on a values file.
+func fileMayControl(file values.UnknownSource, action string) bool {
+	if match := plainSwitch.FindStringSubmatch(action); match != nil {
+		return file.CanSet(strings.Split(match[1], "."))
 	}
 
-	return true
+	return controlAction.MatchString(action)
 }

@@ -2,267 +2,257 @@ package compare
 
 import (
 	"context"
-	"encoding/base64"
-	"fmt"
 	"reflect"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/deploy"
-	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
-// Stage says in which renders of a release an object of the base appears. The files do not tell
-// whether it has been upgraded before.
+// firstUpgradeRevision is the value of .Release.Revision in the first upgrade after an install.
+const firstUpgradeRevision = 2
+
+// Stage says in which renders of a Helm release an object appears. It matters for the base revision, because the files
+// do not tell whether the running release was only installed, or has been upgraded since.
 type Stage int
 
-// The stages of an object.
 const (
+	// everyRender is the stage of an object that both an install and an upgrade render.
 	everyRender Stage = iota
+	// InstallOnly is the stage of an object that an upgrade does not render.
 	InstallOnly
+	// upgradeOnly is the stage of an object that an install does not render.
 	upgradeOnly
 )
 
-// HelmUpgrade is how a release that Flux upgrades differs from its install.
+// HelmUpgrade records the attempt to render a release as an upgrade.
 type HelmUpgrade struct {
-	// Installed is the render as an install; nil if that fails.
+	// Installed is the earlier render as an install. It is nil if that render failed.
 	Installed *render.Result
-	// Err is why the render as an upgrade fails. The release then keeps the objects of its install.
+	// Err is the error of the render as an upgrade. If it is set, the release keeps the objects of its install.
 	Err error
 }
 
-// renderChanged renders the changed releases as their appliers would now, and finds their random
-// output. Flux upgrades a release that it has installed. Argo CD and Kustomize always render an
-// install.
+// renderChanged renders the changed releases as their controllers would for this change, and marks their random output.
+//
+// The checks have rendered each release as an install, as Argo CD and Kustomize always do. But Flux runs an upgrade, in
+// which a chart can give other objects, for example because lookup finds the installed Secret.
 func renderChanged(ctx context.Context, base, head *Side) {
+	forEachParallel(ctx, pairHelmUpgrades(base, head), func(upgrade *Upgrade) {
+		upgrade.renderBothRevisions(ctx)
+	})
+
+	forEachParallel(ctx, slices.Concat(base.Releases, head.Releases), func(release *ReleaseNode) {
+		if !release.isRenderedAsUpgrade() { // renderAsUpgrade has marked the other releases.
+			release.markRandomOutput(ctx)
+		}
+	})
+
+	base.reindexNodes()
+	head.reindexNodes()
+}
+
+// pairHelmUpgrades pairs the changed releases that Helm itself applies, and returns the pairs that start an upgrade.
+func pairHelmUpgrades(base, head *Side) []*Upgrade {
+	keys := nodeKeys{}
+	byFile := func(r *ReleaseNode) string { return keys.withFile(r.Resource) }
+	byOwners := func(r *ReleaseNode) string { return keys.withOwners(r.Resource) }
+	byIdentity := func(r *ReleaseNode) string { return r.Resource.identityKey() }
+
 	var upgrades []*Upgrade
-	keys := specificKeys{}
-	match(base.changedFluxReleases(), head.changedFluxReleases(), func(before, after *ReleaseNode) {
-		pairChanged(before, after)
-		if upgradedByFlux(before, after) {
+	link := func(before, after *ReleaseNode) {
+		pairReleases(before, after)
+		if startsHelmUpgrade(before, after) {
 			upgrades = append(upgrades, &Upgrade{Before: before, After: after})
 		}
-	},
-		func(r *ReleaseNode) string { return keys.withFile(r.Resource) },
-		func(r *ReleaseNode) string { return keys.withOwner(r.Resource) },
-		func(r *ReleaseNode) string { return r.Resource.key() })
-	forEachParallel(ctx, upgrades, func(u *Upgrade) {
-		moment := chartcheck.Moment{Revision: 2, Live: u.Before.LiveObjects()}
-		if u.After.Resource.IsTrueAt("spec", "upgrade", "preserveValues") {
-			moment.Reused = asValues(u.Before.defaults(), u.Before.Effective.Values()).Values()
-		}
-		if u.After.renderAsUpgrade(ctx, moment) {
-			u.Before.renderAsUpgrade(ctx, moment)
-		}
-	})
-	forEachParallel(ctx, slices.Concat(base.Releases, head.Releases), func(r *ReleaseNode) {
-		if r.Check.Moment.Revision == 0 {
-			r.findRandom(ctx)
-		}
-	})
-	base.collectRendered()
-	head.collectRendered()
+	}
+	matchByKeys(base.changedHelmReleases(), head.changedHelmReleases(), link, byFile, byOwners, byIdentity)
+
+	return upgrades
 }
 
-func (s *Side) changedFluxReleases() []*ReleaseNode {
-	return slices.DeleteFunc(slices.Clone(s.Releases), func(r *ReleaseNode) bool {
-		return r.HasSameInputs || !r.Applier.RunsHelm()
-	})
+func (s *Side) changedHelmReleases() []*ReleaseNode {
+	var changed []*ReleaseNode
+	for _, release := range s.Releases {
+		if !release.HasSameInputs && release.Applier.RunsHelm() {
+			changed = append(changed, release)
+		}
+	}
+
+	return changed
 }
 
-// upgradedByFlux reports whether helm-controller runs an upgrade. Other changes of a HelmRelease,
-// such as its interval, start none.
-func upgradedByFlux(before, after *ReleaseNode) bool {
-	if before.Chart == nil || after.Chart == nil || after.Resource.IsTrueAt("spec", "suspend") ||
-		before.ReinstallField() != "" {
+// startsHelmUpgrade reports whether the change of a release leads to a Helm upgrade. Some changes of a HelmRelease,
+// such as a new interval, do not.
+func startsHelmUpgrade(before, after *ReleaseNode) bool {
+	if before.Chart == nil || after.Chart == nil {
 		return false
 	}
-	if after.Applier == chartcheck.HelmCommand { // It upgrades whether or not anything differs.
-		return true
+	if after.Resource.IsTrueAt("spec", "suspend") || before.ReinstallField() != "" {
+		return false
 	}
-	return before.Chart.Digest != after.Chart.Digest || changedSetting(before, after) != "" ||
+	if after.Applier == chartcheck.HelmCommand {
+		return true // "helm upgrade" runs whether or not anything differs.
+	}
+
+	return before.Chart.Digest != after.Chart.Digest ||
+		changedUpgradeSetting(before, after) != "" ||
 		!reflect.DeepEqual(before.Effective.Values(), after.Effective.Values())
 }
 
-// changedSetting returns a changed field of a HelmRelease that starts an upgrade without showing in
-// its chart or its known values.
-func changedSetting(before, after *ReleaseNode) string {
+// changedUpgradeSetting returns a changed field of a HelmRelease that starts an upgrade without changing the chart or
+// the known values. It returns "" if there is none.
+func changedUpgradeSetting(before, after *ReleaseNode) string {
 	for _, field := range []string{"postRenderers", "commonMetadata"} {
-		if !reflect.DeepEqual(before.Resource.ValueAt("spec", field), after.Resource.ValueAt("spec", field)) {
+		if !haveSameSpecField(before.Resource, after.Resource, field) {
 			return "spec." + field
 		}
 	}
+
 	if !slices.Equal(before.Missing, after.Missing) {
 		return "spec.valuesFrom"
 	}
+
 	return ""
 }
 
+// renderBothRevisions renders the head as an upgrade of the installed base. If that works, it renders the base in the
+// same way, so that the two differ only by the change.
+func (u *Upgrade) renderBothRevisions(ctx context.Context) {
+	moment := chartcheck.Moment{Revision: firstUpgradeRevision, Live: u.Before.LiveObjects()}
+	if u.After.Resource.IsTrueAt("spec", "upgrade", "preserveValues") {
+		moment.Reused = u.Before.valuesWithDefaults()
+	}
+
+	if u.After.renderAsUpgrade(ctx, moment) {
+		u.Before.renderAsUpgrade(ctx, moment)
+	}
+}
+
+func (r *ReleaseNode) isRenderedAsUpgrade() bool { return r.Check.Moment.Revision != 0 }
+
 // renderAsUpgrade replaces the objects of a release with those of its upgrade, and reports whether that worked.
 func (r *ReleaseNode) renderAsUpgrade(ctx context.Context, moment chartcheck.Moment) bool {
-	why := r.RenderFailure()
-	if r.Rendered == nil && why.Code != finding.RenderFailed && why.Unchecked != finding.NeedsLookup {
+	// A template that fails in an install may work in an upgrade. Other failures, such as missing values, remain.
+	failure := r.RenderFailure()
+	failedInTemplate := failure.Code == finding.RenderFailed || failure.Unchecked == finding.NeedsLookup
+	if r.Rendered == nil && !failedInTemplate {
 		return false
 	}
 
-	r.Upgrade = &HelmUpgrade{Installed: r.Rendered}
-	next := *r.Release // The entry keeps its own.
-	next.Check.Moment = moment
-	next.Rendered, r.Upgrade.Err = next.Rerender(ctx, r.Chart, r.Effective)
-	if r.Upgrade.Err != nil {
+	// Work on a copy, because the lint.Entry keeps the release as an install.
+	upgraded := *r.Release
+	upgraded.Check.Moment = moment
+
+	rendered, err := upgraded.Rerender(ctx, r.Chart, r.Effective)
+	r.Upgrade = &HelmUpgrade{Installed: r.Rendered, Err: err}
+	if err != nil {
 		return false
 	}
 
-	installed := r.Objects
-	r.Release = &next
-	r.Objects = r.nodesOf(r.Rendered)
-	if r.Rendered.Volatile || !reflect.DeepEqual(r.Rendered, r.Upgrade.Installed) {
-		r.findRandom(ctx)
+	installedNodes := r.Objects
+	upgraded.Rendered = rendered
+	r.Release = &upgraded
+	r.Objects = r.nodesOf(rendered)
+
+	if rendered.Volatile || !reflect.DeepEqual(rendered, r.Upgrade.Installed) {
+		r.markRandomOutput(ctx)
 	}
 	if r.Upgrade.Installed != nil {
-		r.mergeInstalled(installed)
+		r.mergeInstalled(installedNodes)
 	}
 
 	return true
 }
 
-// mergeInstalled keeps the nodes of the install, to which others refer, and gives them the content of the upgrade.
-// The base also keeps what only its install has, since the upgrade may be the first.
-func (r *ReleaseNode) mergeInstalled(installed []*Node) {
-	linked := map[*Node]*Node{}
-	matched := map[*Node]bool{}
-	r.matchRender(installed, func(own, first *Node) {
-		linked[own], matched[first] = first, true
-	}, (*Node).HasVolatileName)
-	for i, own := range r.Objects {
-		first := linked[own]
-		if first == nil {
-			own.Stage = upgradeOnly
+// mergeInstalled puts the nodes of the install back into r.Objects, with the content of the upgrade, because other
+// nodes already point to them. It also sets the Stage of each object that is in only one render.
+func (r *ReleaseNode) mergeInstalled(installedNodes []*Node) {
+	installedNodeOf := map[*Node]*Node{}
+	isInUpgrade := map[*Node]bool{}
+	link := func(upgraded, installed *Node) {
+		installedNodeOf[upgraded] = installed
+		isInUpgrade[installed] = true
+	}
+	r.matchRender(installedNodes, link, (*Node).HasVolatileName)
+
+	for i, upgraded := range r.Objects {
+		installed := installedNodeOf[upgraded]
+		if installed == nil {
+			upgraded.Stage = upgradeOnly
 			continue
 		}
-		if !reflect.DeepEqual(first.Object, own.Object) {
-			first.InstallRender = first.Unstructured
-		}
-		first.Unstructured = own.Unstructured
-		first.ID = own.ID
-		first.Role = own.Role
-		first.SecondRender = own.SecondRender
-		r.Objects[i] = first
+
+		installed.takeUpgradedContent(upgraded)
+		r.Objects[i] = installed
 	}
 
-	for _, n := range installed {
-		deleted := r.Resource.Side.IsBase && n.Role == deploy.Regular && !object.Kept(n)
-		needed := deleted || len(n.Releases) > 0
-		if needed && !matched[n] {
-			n.Stage, r.Objects = InstallOnly, append(r.Objects, n)
+	for _, installed := range installedNodes {
+		if isInUpgrade[installed] {
+			continue
+		}
+
+		// If this upgrade is the first, it deletes the objects that only the install has rendered.
+		mayBeDeleted := r.Resource.Side.IsBase && installed.Role == deploy.Regular && !object.Kept(installed)
+		if mayBeDeleted || len(installed.Releases) > 0 {
+			installed.Stage = InstallOnly
+			r.Objects = append(r.Objects, installed)
 		}
 	}
 }
 
-// collectRendered updates the lists of a side after its releases got other objects, or objects other names.
-func (s *Side) collectRendered() {
-	all := s.Nodes
-	listed := map[*ReleaseNode]bool{}
-	s.Nodes, s.NodesByID = make([]*Node, 0, len(all)), make(map[object.ID][]*Node, len(s.NodesByID))
-	addObjects := func(r *ReleaseNode) {
-		if !listed[r] {
-			listed[r] = true
-			for _, n := range r.Objects {
-				s.add(n)
-			}
-		}
-	}
-	for _, n := range all {
-		if n.Release == nil {
-			s.add(n)
-		} else {
-			addObjects(n.Release)
-		}
+func (n *Node) takeUpgradedContent(upgraded *Node) {
+	if !reflect.DeepEqual(n.Object, upgraded.Object) {
+		n.InstallRender = n.Unstructured
 	}
 
-	for _, r := range s.Releases {
-		addObjects(r)
-	}
+	n.Unstructured = upgraded.Unstructured
+	n.ID = upgraded.ID
+	n.Role = upgraded.Role
+	n.SecondRender = upgraded.SecondRender
 }
 
-// LiveObjects returns what lookup finds of a release once it is installed.
-func (r *ReleaseNode) LiveObjects() map[render.LookupKey]map[string]any {
-	live := map[render.LookupKey]map[string]any{}
-	for _, n := range r.Objects {
-		key := render.LookupKey{
-			APIVersion: n.GetAPIVersion(),
-			Kind:       n.GetKind(),
-			Namespace:  n.ID.Namespace,
-			Name:       n.GetName(),
-		}
-		if n.Kind == deploy.KindCRD && !slices.Contains(r.Rendered.Lookups, key) {
-			continue // They are large, and each render copies what it may find.
-		}
-
-		h := helm.HookOf(n.Unstructured, r.Check.SkippedHooks)
-		leftByInstall := h.OnInstall && h.PersistsBetweenRuns()
-		if leftByInstall || n.Role != deploy.Hook {
-			live[key] = n.stored()
-		}
-	}
-
-	return live
-}
-
-// stored returns an object of a release with what Helm and the API server add to it, as far as
-// charts commonly read that.
-func (n *Node) stored() map[string]any {
-	live := n.DeepCopy().Object
-	set := func(value string, path ...string) {
-		_ = unstructured.SetNestedField(live, value, path...)
-	} // An invalid object stays as it is.
-	o := n.DeployObject()
-	o.Release.Namespace, o.Release.Name = n.Release.Check.Key.Namespace, n.Release.Check.Key.Name
-	marks := helm.Release{}.Marks(o)
-	for field, added := range map[string]map[string]string{"labels": marks.Labels, "annotations": marks.Annotations} {
-		for key, value := range added {
-			set(value, "metadata", field, key)
-		}
-	}
-
-	if n.Kind == "Secret" && n.StringAt("type") == "" {
-		set("Opaque", "type")
-	}
-	if plain, ok := live["stringData"].(map[string]any); ok && n.Kind == "Secret" {
-		for key, value := range plain {
-			set(base64.StdEncoding.EncodeToString(fmt.Append(nil, value)), "data", key)
-		}
-		delete(live, "stringData")
-	}
-
-	return live
-}
-
-// NeedsEarlierUpgrade reports whether an object of either side exists in the cluster only if its
-// release was upgraded before.
+// NeedsEarlierUpgrade reports whether an object of either revision exists in the cluster only if its release has been
+// upgraded before this change.
 func (n *Node) NeedsEarlierUpgrade() bool {
+	inBase := n
 	if !n.Side.IsBase {
-		n = n.InOtherRevision
+		inBase = n.InOtherRevision
 	}
-	return n != nil && n.Stage == upgradeOnly
+
+	return inBase != nil && inBase.Stage == upgradeOnly
 }
 
-// TriggeringEdit returns an edit that makes Flux upgrade the release.
-func (u *Upgrade) TriggeringEdit() Edit {
-	if written, _ := u.changedValues(); len(written) > 0 {
-		return u.edits(written[0], diff.Field{})[0]
+// reindexNodes rebuilds Nodes and NodesByID after releases got other objects, or objects got other names.
+// The objects of each release keep their place in the list.
+func (s *Side) reindexNodes() {
+	oldNodes := s.Nodes
+	s.Nodes = make([]*Node, 0, len(oldNodes))
+	s.NodesByID = make(map[object.ID][]*Node, len(s.NodesByID))
+
+	added := map[*ReleaseNode]bool{}
+	for _, n := range oldNodes {
+		if n.Release == nil {
+			s.addNode(n)
+		} else if !added[n.Release] {
+			added[n.Release] = true
+			s.addObjectsOf(n.Release)
+		}
 	}
-	if u.ChartChanged() {
-		return u.ChartEdit("", diff.Field{})
+
+	// A release may have had no objects as an install.
+	for _, release := range s.Releases {
+		if !added[release] {
+			s.addObjectsOf(release)
+		}
 	}
-	if field := changedSetting(u.Before, u.After); field != "" {
-		return u.After.FieldEdit(field)
+}
+
+func (s *Side) addObjectsOf(release *ReleaseNode) {
+	for _, n := range release.Objects {
+		s.addNode(n)
 	}
-	return EditAt(u.After.Entry.Locate(u.After.chartFault()), false)
 }

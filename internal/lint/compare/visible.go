@@ -2,121 +2,161 @@ package compare
 
 import (
 	"bytes"
-	"cmp"
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
+	"github.com/portcullis-operator/portcullis/internal/repo/build"
 )
 
-// isVisible reports whether the diff shows anything of a change.
-func (c *Comparison) isVisible(ch *Change) bool {
-	if ch.Before == nil || ch.After == nil {
-		return true
-	}
-	applied := slices.DeleteFunc(slices.Clone(ch.Fields), IgnoredDifferences(ch.After))
-	isShown := func(f diff.Field) bool { return !f.IsNoise() && !c.shownByRelease(ch.After, f) }
-	return slices.ContainsFunc(applied, isShown) || restarts(ch, applied)
-}
-
-// addVisible adds the files of the builds and renders that lead to a visible change, in both revisions.
+// addVisible gives useVisible to the files of every build and render that has a change in the diff, in both revisions.
+// The diff accounts for edits of these files. The report lists other compared files as edited without an effect.
 func (u *fileUses) addVisible(c *Comparison) {
-	inputs := visibleInputs{
-		uses:     u,
-		nodes:    map[*Node]bool{},
-		releases: map[*ReleaseNode]bool{},
-		builds:   map[buildName]bool{},
+	tracer := inputTracer{
+		uses:         u,
+		seenNodes:    map[*Node]bool{},
+		seenReleases: map[*ReleaseNode]bool{},
+		builds:       map[buildID]bool{},
 	}
-	c.eachDescribed(func(of *Comparison, ch *Change) {
-		if of.isVisible(ch) {
-			u.sourceIgnore = useVisible
-			inputs.addNode(cmp.Or(ch.After, ch.Before))
+
+	c.forEachDescribedChange(func(source *Comparison, change *Change) {
+		if source.isVisible(change) {
+			u.sourceIgnore = useVisible // A .sourceignore file can be the cause of any change.
+			tracer.traceNode(change.node())
 		}
 	})
-	encrypted := c.Head.encryptedManifests()
-	isEncrypted := func(name string) bool { return encrypted[name] }
-	for _, s := range u.sides {
-		var last []string
-		for _, d := range s.Snapshot.Documents {
-			b := d.Built
-			if b != nil && inputs.builds[buildName{b.Cluster, b.BuiltBy}] && !slices.Equal(b.Inputs, last) {
-				last = b.Inputs
-				u.add(useVisible, slices.DeleteFunc(slices.Clone(last), isEncrypted)...)
-			}
-		}
+
+	// Only its own Secret accounts for a SOPS file. New recipients can stop a sync, whatever else the build shows.
+	encrypted := c.Head.changedEncryptedManifests()
+	for _, side := range u.sides() {
+		tracer.addBuildInputs(side, encrypted)
 	}
 }
 
-// encryptedManifests returns the changed SOPS files that hold a Secret. Only their own objects
-// account for them: new recipients can stop a sync, whatever else the build shows.
-func (s *Side) encryptedManifests() map[string]bool {
-	out := map[string]bool{}
+// isVisible reports whether the diff shows any part of a change.
+func (c *Comparison) isVisible(change *Change) bool {
+	if change.isAddedOrRemoved() {
+		return true
+	}
+
+	applied := slices.DeleteFunc(slices.Clone(change.Fields), IgnoredDifferences(change.After))
+	isShown := func(field diff.Field) bool { return !field.IsNoise() && !c.isShownByRelease(change.After, field) }
+
+	return slices.ContainsFunc(applied, isShown) || restartsPods(change, applied)
+}
+
+// changedEncryptedManifests returns the changed files that hold a Secret, and that SOPS has encrypted in the base.
+func (s *Side) changedEncryptedManifests() map[string]bool {
+	const sopsValuePrefix = "ENC["
+
+	encrypted := map[string]bool{}
 	for _, n := range s.Nodes {
 		if n.Kind != "Secret" || n.Release != nil {
 			continue
 		}
-		if name := n.ownFile(); s.files.changed(name) {
-			before, _ := s.files.texts(name)
-			out[name] = bytes.Contains(before, []byte("ENC["))
+
+		if name := n.ownFile(); s.files.isChanged(name) {
+			oldText, _ := s.files.readBoth(name)
+			encrypted[name] = bytes.Contains(oldText, []byte(sopsValuePrefix))
 		}
 	}
-	return out
+
+	return encrypted
 }
 
-// buildName identifies a build in both revisions.
-type buildName struct{ cluster, name string }
-
-// visibleInputs follows changed objects back to their files, and visits each node and release once.
-type visibleInputs struct {
-	uses     *fileUses
-	nodes    map[*Node]bool
-	releases map[*ReleaseNode]bool
-	builds   map[buildName]bool
+// buildID identifies a Kustomize build in both revisions.
+type buildID struct {
+	cluster string
+	name    string
 }
 
-func (v visibleInputs) addNode(n *Node) {
-	if n == nil || v.nodes[n] {
+func buildIDOf(built *build.Resource) buildID {
+	return buildID{cluster: built.Cluster, name: built.BuiltBy}
+}
+
+// inputTracer follows changed objects back to their files, and marks those files as useVisible.
+// It visits each node and each release once.
+type inputTracer struct {
+	uses         *fileUses
+	seenNodes    map[*Node]bool
+	seenReleases map[*ReleaseNode]bool
+	// builds collects the builds of the traced objects. addBuildInputs marks their files at the end.
+	builds map[buildID]bool
+}
+
+// traceNode traces an object in both revisions, with its release and the owners that may have caused its change.
+func (t inputTracer) traceNode(n *Node) {
+	if n == nil || t.seenNodes[n] {
 		return
 	}
+	t.seenNodes[n] = true
 
-	v.nodes[n] = true
-	v.uses.add(useVisible, n.ownFile())
-	if built := n.Entry.Document.Built; built != nil {
-		v.builds[buildName{built.Cluster, built.BuiltBy}] = true
-	} else {
-		v.addReplacedBuild(n)
-	}
+	t.uses.add(useVisible, n.ownFile())
 	if n.Kind == argocd.KindApplicationSet {
-		v.uses.add(useVisible, n.Expansion().Files...)
+		t.uses.add(useVisible, n.Expansion().Files...)
 	}
 
-	v.addRelease(n.Release)
-	v.addNode(n.InOtherRevision)
-	// An owner that is as it was has not caused the change, so the other files of its build are not accounted for.
-	if n.Owner != nil && (n.Owner.Implied || n.Owner.Kind == argocd.KindApplicationSet || !n.Owner.IsUnchanged()) {
-		v.addNode(n.Owner)
+	if built := n.Entry.Document.Built; built != nil {
+		t.builds[buildIDOf(built)] = true
+	} else {
+		t.traceReplacedBuild(n)
+	}
+
+	t.traceRelease(n.Release)
+	t.traceNode(n.InOtherRevision)
+	if n.Owner != nil && mayCauseChanges(n.Owner) {
+		t.traceNode(n.Owner)
 	}
 }
 
-// addReplacedBuild adds the build that the owner of a plain manifest has in the other revision, as
-// when a kustomization file is deleted.
-func (v visibleInputs) addReplacedBuild(n *Node) {
+// mayCauseChanges reports whether an owner may be the reason why its objects change. An unchanged manifest is not, so
+// the diff does not account for the other files of its build. An ApplicationSet also depends on its generators' files.
+func mayCauseChanges(owner *Node) bool {
+	return owner.Implied || owner.Kind == argocd.KindApplicationSet || !owner.IsUnchanged()
+}
+
+// traceReplacedBuild collects the builds that the owner of a plain manifest has in the other revision. This accounts
+// for a kustomization file that the change deletes.
+func (t inputTracer) traceReplacedBuild(n *Node) {
 	if n.Release != nil || n.Owner == nil || n.Owner.InOtherRevision == nil {
 		return
 	}
-	for _, other := range n.Owner.InOtherRevision.Children() {
-		if built := other.Entry.Document.Built; built != nil {
-			v.builds[buildName{built.Cluster, built.BuiltBy}] = true
+
+	for _, sibling := range n.Owner.InOtherRevision.Children() {
+		if built := sibling.Entry.Document.Built; built != nil {
+			t.builds[buildIDOf(built)] = true
 		}
 	}
 }
 
-func (v visibleInputs) addRelease(r *ReleaseNode) {
-	if r == nil || v.releases[r] {
+// traceRelease traces the chart, the values and the resource of a release in both revisions.
+func (t inputTracer) traceRelease(release *ReleaseNode) {
+	if release == nil || t.seenReleases[release] {
 		return
 	}
-	v.releases[r] = true
-	v.uses.addRelease(r, useVisible)
-	v.addNode(r.Resource)
-	v.addRelease(r.InOtherRevision)
+	t.seenReleases[release] = true
+
+	t.uses.addRelease(release, useVisible)
+	t.traceNode(release.Resource)
+	t.traceRelease(release.InOtherRevision)
+}
+
+// addBuildInputs marks the files that the collected builds read in one revision, except the skipped files.
+func (t inputTracer) addBuildInputs(side *Side, skipped map[string]bool) {
+	// The documents of one build follow each other, and share their inputs.
+	var previousInputs []string
+
+	for _, document := range side.Snapshot.Documents {
+		built := document.Built
+		if built == nil || !t.builds[buildIDOf(built)] || slices.Equal(built.Inputs, previousInputs) {
+			continue
+		}
+		previousInputs = built.Inputs
+
+		for _, name := range built.Inputs {
+			if !skipped[name] {
+				t.uses.add(useVisible, name)
+			}
+		}
+	}
 }

@@ -6,62 +6,82 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 )
 
-// RefusedWithoutNamespace reports whether no cluster has the object, because Flux refuses it or one of its owners
-// for a missing namespace.
+// RefusedWithoutNamespace reports whether Flux refuses the object, or one of its owners, for a missing namespace.
+//
+// Unlike kubectl, a Flux Kustomization has no default namespace. It cannot apply a PVC that names none, so a change
+// that adds the namespace does not delete an old PVC.
 func (n *Node) RefusedWithoutNamespace() bool { return n.findWithoutNamespace() != nil }
 
-// findWithoutNamespace returns the object or the owner that a Flux Kustomization cannot apply, or nil.
+// findWithoutNamespace returns the first of the object and its owners that lacks a required namespace, or nil.
 func (n *Node) findWithoutNamespace() *Node {
-	for at := range n.SelfAndOwners() {
-		if at.Implied || at.Release != nil || !at.OwnedBy(flux.KindKustomization) {
-			continue
-		}
-
-		// An unknown parent may patch a targetNamespace into a Kustomization that is not settled.
-		document := at.Entry.Document
-		if document.GetNamespace() != "" || document.Built == nil || !document.Built.Settled {
-			continue
-		}
-
-		namespaced, known := at.Side.scopeIn(at.Entry.Cluster)(at.Unstructured)
-		if namespaced && known {
-			return at
+	for current := range n.SelfAndOwners() {
+		if current.lacksRequiredNamespace() {
+			return current
 		}
 	}
 
 	return nil
 }
 
-// NamespaceGaps returns the Kustomizations that fail in the base for a missing namespace, and whose data the change
-// moves or removes. The cluster may still have that data from an earlier commit that named a namespace.
+// lacksRequiredNamespace reports whether a Flux Kustomization certainly builds a namespaced object without a namespace.
+func (n *Node) lacksRequiredNamespace() bool {
+	isManifest := !n.Implied && n.Release == nil
+	if !isManifest || !n.OwnedBy(flux.KindKustomization) {
+		return false
+	}
+
+	document := n.Entry.Document
+	if document.GetNamespace() != "" {
+		return false
+	}
+
+	// Unless the repository shows how the Kustomization reaches the cluster, a parent may patch in a targetNamespace.
+	if document.Built == nil || !document.Built.Settled {
+		return false
+	}
+
+	scopeOf := n.Side.scopeIn(n.Entry.Cluster)
+	isNamespaced, isScopeKnown := scopeOf(n.Unstructured)
+
+	return isNamespaced && isScopeKnown
+}
+
+// NamespaceGaps returns a Gap for each Kustomization that fails in the base revision for a missing namespace, and whose
+// data the change moves or removes. The cluster may still have that data from an earlier commit that named a namespace.
 func (c *Comparison) NamespaceGaps() []Gap {
 	var gaps []Gap
-	seen := map[*Node]bool{}
+	hasGap := map[*Node]bool{}
+
 	for _, n := range c.Base.Nodes {
 		refused := n.findWithoutNamespace()
-		if refused == nil || seen[refused.Owner] {
+		if refused == nil || hasGap[refused.Owner] {
 			continue
 		}
 
-		stays := n.InOtherRevision != nil && n.Deletion() == nil
-		if stays || !n.holdsOrMountsData() {
+		staysInPlace := n.InOtherRevision != nil && n.Deletion() == nil
+		if staysInPlace || !n.holdsOrMountsData() {
 			continue
 		}
 
-		seen[refused.Owner] = true
-		problem := finding.Fault{Severity: finding.Error, Code: finding.FieldInvalid}
-		gaps = append(gaps, Gap{Entry: refused.Entry, Problem: problem, owners: []*Node{refused.Owner}})
+		hasGap[refused.Owner] = true
+		gaps = append(gaps, Gap{
+			Entry:   refused.Entry,
+			Problem: finding.Fault{Severity: finding.Error, Code: finding.FieldInvalid},
+			owners:  []*Node{refused.Owner},
+		})
 	}
 
 	return gaps
 }
 
+// holdsOrMountsData reports whether the object stores data, has volumes of its own, or keeps data in a mounted PVC.
 func (n *Node) holdsOrMountsData() bool {
 	if n.HoldsData() || hazard.HasVolumes(n.Unstructured) || hazard.HasOperatorVolumes(n.Unstructured) {
 		return true
 	}
 
-	const sameClaims = false // As for the same workload in another namespace.
+	// Ask which data the same workload would lose in another namespace, where its claims are other objects.
+	const sameClaims = false
 
 	return len(hazard.FindHiddenData(n.Unstructured, n.Unstructured, sameClaims)) > 0
 }
