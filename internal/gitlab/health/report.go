@@ -6,41 +6,54 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
-// Report has a row for each object that a release should have.
+// Report is the health of a release. It has one row for each workload, Job or mounted Secret that was checked.
 type Report []Row
 
-// Unhealthy returns the rows that keep the release from being Ready, and an upgrade from beginning.
+// Unhealthy returns the rows that are not healthy. They keep the release from being Ready and block a new upgrade.
 func (r Report) Unhealthy() Report {
 	return r.Where(func(row Row) bool { return row.State != Healthy })
 }
 
-// Where returns the rows that match.
-func (r Report) Where(matches func(Row) bool) Report {
-	return slices.DeleteFunc(slices.Clone(r), func(row Row) bool { return !matches(row) })
-}
-
-// Workloads returns the Deployments and StatefulSets that are in one of the states.
+// Workloads returns the rows of the Deployments and StatefulSets that are in one of the given states.
 func (r Report) Workloads(states ...State) Report {
-	return r.Where(func(row Row) bool { return row.IsWorkload() && slices.Contains(states, row.State) })
+	return r.Where(func(row Row) bool {
+		return row.IsWorkload() && slices.Contains(states, row.State)
+	})
 }
 
-// Down reports whether a workload that users need is known not to serve.
+// Where returns a copy of the report that has only the matching rows.
+func (r Report) Where(matches func(Row) bool) Report {
+	rows := slices.Clone(r)
+	return slices.DeleteFunc(rows, func(row Row) bool { return !matches(row) })
+}
+
+// Down reports whether a user-facing workload, such as the registry, is known to be unavailable.
 func (r Report) Down() bool {
-	return slices.ContainsFunc(r, func(row Row) bool { return row.servesUsers() && row.Down })
+	return slices.ContainsFunc(r, func(row Row) bool {
+		return row.isUserFacing() && row.Down
+	})
 }
 
-// Serves reports whether every workload could be read, and those that users need serve.
-func (r Report) Serves() bool { return !r.Down() && len(r.Workloads(Unreadable)) == 0 }
+// Serves reports whether the release is known to be available to its users.
+// If a workload could not be read, Serves and Down can both be false.
+func (r Report) Serves() bool {
+	return !r.Down() && len(r.Workloads(Unreadable)) == 0
+}
 
-// Describe says what is wrong with unhealthy rows, the worst first.
+// Describe returns the messages for a report of unhealthy rows, starting with the failure to fix first.
 func (r Report) Describe() []string {
-	found := make([]readiness.Finding, len(r))
+	findings := make([]readiness.Finding, len(r))
 	for i, row := range r {
-		found[i] = row.Finding
-		found[i].Order = row.FailureOrder()
+		finding := row.Finding
+		finding.Order = row.FailureOrder()
+
+		// Suggest running a failed Job again, unless it would only reach the same deadline.
 		if row.State == Failed && !row.MigrationsTimedOut() {
-			found[i].Message = readiness.WithRerun(row.Message, row.Live.GetNamespace(), row.Ref.Name)
+			finding.Message = readiness.WithRerun(row.Message, row.Live.GetNamespace(), row.Ref.Name)
 		}
+		findings[i] = finding
 	}
-	return slices.Compact(readiness.Findings(found))
+
+	messages := readiness.Findings(findings)
+	return slices.Compact(messages)
 }

@@ -11,20 +11,27 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
-// FailsWithOldSecret reports whether a restart may fix a workload: its program fails in a pod that was created before
-// a Secret changed. Restart is the condition RestartRequired, and may be nil.
-func (r Row) FailsWithOldSecret(restart *metav1.Condition, now time.Time) bool {
-	if restart == nil || restart.Reason != v2alpha1.ReasonSecretChanged {
+// FailsWithOldSecret reports whether a workload's container fails in a pod that was created before a Secret changed.
+// Such a pod may still use an old password, for example, so restarting the workload may fix it.
+//
+// restartRequired is the RestartRequired condition of the release, or nil if the release has none.
+func (r Row) FailsWithOldSecret(restartRequired *metav1.Condition, now time.Time) bool {
+	if restartRequired == nil || restartRequired.Reason != v2alpha1.ReasonSecretChanged {
 		return false
 	}
 	if !r.IsWorkload() || r.State != InProgress {
 		return false
 	}
 
+	// An old Secret can explain only a failure of the program itself, not a lack of memory or a lost node.
 	diagnosis := readiness.PodFacts{Pods: r.Pods, Now: now}.DiagnosePods()
-	programFails := diagnosis.Container != "" && !diagnosis.OutOfMemory
-	restarted := slices.ContainsFunc(r.Pods, func(pod corev1.Pod) bool {
-		return pod.Name == diagnosis.Pod && pod.CreationTimestamp.After(restart.LastTransitionTime.Time)
+	if diagnosis.Container == "" || diagnosis.OutOfMemory {
+		return false
+	}
+
+	secretChangedAt := restartRequired.LastTransitionTime.Time
+	podHasNewSecret := slices.ContainsFunc(r.Pods, func(pod corev1.Pod) bool {
+		return pod.Name == diagnosis.Pod && pod.CreationTimestamp.After(secretChangedAt)
 	})
-	return programFails && !restarted
+	return !podHasNewSecret
 }
