@@ -8,98 +8,105 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 )
 
-// order puts the problem first that a person has to solve first, since the others often follow from it.
-func (in *Instance) order() {
-	rank := func(p Problem) int {
-		own := p.Kind == in.Kind
-		ownError := own && p.Severity == severityError
-		switch {
-		case p.Reason == v2alpha1.ReasonSecretLost, decision.ReportsClaim(p.Reason):
-			return 0
-		case own && p.Reason == v2alpha1.ReasonSuspended:
-			return 1
-		case ownError && p.Reason == v2alpha1.ReasonReferenceNotFound:
-			return 2
-		case ownError && p.Reason == v2alpha1.ReasonMountedSecretMissing:
-			return 3
-		case ownError && p.Reason == v2alpha1.ReasonSecretChanged:
-			return 4
-		case ownError && p.Reason == in.Reason:
-			return 5
-		case p.Severity == severityError:
-			return 6
-		case !p.isFinding:
-			return 7
-		}
+// priority orders the problems of an instance. A problem with a lower value is shown earlier.
+type priority int
 
-		return 8
+const (
+	priorityDataAtRisk priority = iota
+	prioritySuspended
+	priorityMissingReference
+	priorityMissingMountedSecret
+	priorityChangedSecret
+	priorityReadyReason // The error has the same reason as the Ready condition.
+	priorityOtherError
+	priorityWarning
+	priorityFinding // The warning is about the configuration and blocks nothing.
+)
+
+// prioritizeProblems moves the likely root cause to the front of an instance's problems, and removes harmful advice.
+// One failure often causes many problems, and the text output gives advice only for the first one.
+func (r *reader) prioritizeProblems(instance *Instance) {
+	instance.dropRestartAdvice()
+	if instance.Suspended {
+		r.replaceStartAdvice(instance)
 	}
-	slices.SortStableFunc(in.Problems, func(a, b Problem) int { return cmp.Compare(rank(a), rank(b)) })
+
+	slices.SortStableFunc(instance.Problems, func(a, b Problem) int {
+		return cmp.Compare(instance.priorityOf(a), instance.priorityOf(b))
+	})
 }
 
-// dropRestartAdvice drops the advice that would destroy a volume or the last copy of lost keys, and
-// the problems that repeat the loss.
+// priorityOf ranks a problem. For example, a missing database Secret comes before a Deployment that is stuck.
+func (in *Instance) priorityOf(problem Problem) priority {
+	isAboutCore := problem.Kind == in.Kind
+	isCoreError := isAboutCore && problem.Severity == severityError
+
+	switch {
+	case problem.Reason == v2alpha1.ReasonSecretLost, decision.ReportsClaim(problem.Reason):
+		return priorityDataAtRisk
+	case isAboutCore && problem.Reason == v2alpha1.ReasonSuspended:
+		return prioritySuspended
+	case isCoreError && problem.Reason == v2alpha1.ReasonReferenceNotFound:
+		return priorityMissingReference
+	case isCoreError && problem.Reason == v2alpha1.ReasonMountedSecretMissing:
+		return priorityMissingMountedSecret
+	case isCoreError && problem.Reason == v2alpha1.ReasonSecretChanged:
+		return priorityChangedSecret
+	case isCoreError && problem.Reason == in.Reason:
+		return priorityReadyReason
+	case problem.Severity == severityError:
+		return priorityOtherError
+	case problem.isFinding:
+		return priorityFinding
+	default:
+		return priorityWarning
+	}
+}
+
+// dropRestartAdvice removes the problems that could lead the user to restart pods while that would destroy data.
 func (in *Instance) dropRestartAdvice() {
-	if slices.ContainsFunc(in.Problems, func(p Problem) bool { return decision.ReportsClaim(p.Reason) }) {
+	// A deleted PersistentVolumeClaim lasts only as long as a pod uses it.
+	claimAtRisk := slices.ContainsFunc(in.Problems, func(p Problem) bool { return decision.ReportsClaim(p.Reason) })
+	if claimAtRisk {
+		in.Problems = slices.DeleteFunc(in.Problems, Problem.isAboutWorkload)
+	}
+
+	// The running pods may hold the last copy of a lost Secret.
+	secretLost := slices.ContainsFunc(in.Problems, func(p Problem) bool { return decision.ReportsSecret(p.Reason) })
+	if secretLost {
+		symptoms := []string{
+			v2alpha1.ReasonSecretChanged,
+			v2alpha1.ReasonWaitingForSecrets,
+			v2alpha1.ReasonMountedSecretMissing,
+		}
 		in.Problems = slices.DeleteFunc(in.Problems, func(p Problem) bool {
-			return p.Kind == "StatefulSet" || p.Kind == "Deployment"
+			return p.Kind == in.Kind && slices.Contains(symptoms, p.Reason)
 		})
 	}
-	if !slices.ContainsFunc(in.Problems, func(p Problem) bool { return decision.ReportsSecret(p.Reason) }) {
-		return
-	}
-	repeats := []string{
-		v2alpha1.ReasonSecretChanged,
-		v2alpha1.ReasonWaitingForSecrets,
-		v2alpha1.ReasonMountedSecretMissing,
-	}
-	in.Problems = slices.DeleteFunc(in.Problems, func(p Problem) bool {
-		return p.Kind == in.Kind && slices.Contains(repeats, p.Reason)
-	})
 }
 
-// dropStartAdvice leaves a suspended instance without advice that starts pods. A restore stops them
-// on purpose, and a resumed operator would start some too.
-func (r *reader) dropStartAdvice(in *Instance) {
-	if !in.Suspended {
-		return
-	}
+// replaceStartAdvice replaces any advice that would start pods of a suspended instance. During a restore, the pods
+// are stopped on purpose, and ending the suspension would make the operator start some of them.
+func (r *reader) replaceStartAdvice(instance *Instance) {
+	readOnlyCommands := []string{r.kubectl("get", "deployments,statefulsets,jobs", "-n", instance.Namespace)}
 
-	look := []string{r.kubectl("get", "deployments,statefulsets,jobs", "-n", in.Namespace)}
-	for i, p := range in.Problems {
+	for i := range instance.Problems {
+		problem := &instance.Problems[i]
+		advisesResume := problem.Reason == v2alpha1.ReasonSuspended && problem.Kind == instance.Kind
+		advisesStart := problem.Reason == v2alpha1.ReasonScaledToZero || problem.Reason == v2alpha1.ReasonSecretChanged
+
 		switch {
-		case p.Reason == v2alpha1.ReasonSuspended && p.Kind == in.Kind && !in.Ready:
-			in.Problems[i].Remedy = "First finish the work that the instance is suspended for, such as a restore, and start no pod until then. Then remove `spec.suspend`"
-			in.Problems[i].Commands = look
-		case p.Reason == v2alpha1.ReasonScaledToZero,
-			p.Reason == v2alpha1.ReasonSecretChanged,
-			p.Kind == "Deployment",
-			p.Kind == "StatefulSet":
-			in.Problems[i].Remedy = "Wait until the suspension ends"
-			in.Problems[i].Commands = look
+		case advisesResume && !instance.Ready:
+			problem.Remedy = "First finish the work that the instance is suspended for, such as a restore, " +
+				"and start no pod until then. Then remove `spec.suspend`"
+			problem.Commands = readOnlyCommands
+		case advisesStart || problem.isAboutWorkload():
+			problem.Remedy = "Wait until the suspension ends"
+			problem.Commands = readOnlyCommands
 		}
 	}
 }
 
-// addPostponedValues tells of values that wait for an upgrade, which a condition only mentions
-// beside what the upgrade waits for.
-func (r *reader) addPostponedValues(in *Instance, core *v2alpha1.GitLabCore) {
-	running := core.Status.Version
-	hop := core.Status.Upgrade
-	listed := slices.ContainsFunc(in.Problems, func(p Problem) bool { return p.Reason == v2alpha1.ReasonValuesHeld })
-	if listed || hop == nil || hop.Step != v2alpha1.UpgradeWindow || !hop.ValuesHeld ||
-		!plainVersion.MatchString(running) {
-		return
-	}
-
-	in.Problems = append(in.Problems, Problem{
-		Severity: severityWarning,
-		Kind:     in.Kind,
-		Name:     in.Name,
-		Reason:   v2alpha1.ReasonValuesHeld,
-		Cause:    "your changes to the values are not applied until the upgrade to chart " + hop.Version + " begins",
-		Remedy: "Wait. To apply them now, set spec.version to " + running + " (the running version) with type Static, " +
-			"and remove any values that need the newer chart",
-		Commands: []string{r.kubectl("edit", "gitlabcore", "-n", core.Namespace, core.Name)},
-	})
+func (p Problem) isAboutWorkload() bool {
+	return p.Kind == "Deployment" || p.Kind == "StatefulSet"
 }

@@ -20,82 +20,151 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-const (
-	kindJob = "Job"
+const kindJob = "Job"
 
-	componentStuck       = "Stuck"
-	componentMissing     = "Missing"
-	componentPaused      = "Paused"
-	componentFailed      = "Failed"
-	componentUnavailable = "Unavailable"
+// The values of Component.State.
+const (
+	componentReady        = "Ready"
+	componentRunning      = string(Running)
+	componentRollingOut   = "RollingOut"
+	componentScaledToZero = "ScaledToZero"
+	componentStuck        = "Stuck"
+	componentMissing      = "Missing"
+	componentPaused       = "Paused"
+	componentFailed       = "Failed"
+	componentUnavailable  = "Unavailable"
 )
 
-// judge returns the health of the workloads and Jobs that a resource has or should have.
-func (r *reader) judge(ctx context.Context, kind string, owner resource) health.Report {
+// checkHealth returns the health of the workloads and Jobs of a GitLabCore or an add-on.
+// It uses the same rules as the operator, so that the output agrees with the resource's conditions.
+func (r *reader) checkHealth(ctx context.Context, kind string, owner releaseOwner) health.Report {
 	facts := health.Facts{Now: r.query.Now}
-	for _, live := range ofRelease(r.workloads, kind, owner) {
-		o := health.Object{Ref: object.RefOf(live), Live: live}
-		if o.Unfinished() {
-			o.Pods = readiness.OwnPods(live, r.podsOf(ctx, live))
-			o.PodsKnown = len(o.Pods) > 0
-			r.diagnoses[o.Ref] = r.diagnose(ctx, o)
-			o.Cause = r.diagnoses[o.Ref].Cause
-		}
-		facts.Objects = append(facts.Objects, o)
+	for _, live := range objectsOfRelease(r.workloads, kind, owner) {
+		facts.Objects = append(facts.Objects, r.observeWorkload(ctx, live))
 	}
 
-	for _, ref := range r.expected(ctx, kind, owner) {
-		exists := slices.ContainsFunc(facts.Objects, func(o health.Object) bool { return o.Ref == ref })
-		if o := (health.Object{Ref: ref}); o.IsWorkload() && !exists {
-			facts.Objects = append(facts.Objects, o)
+	// Add the workloads that should exist and do not.
+	for _, ref := range r.readInventory(ctx, kind, owner) {
+		expected := health.Object{Ref: ref}
+		exists := slices.ContainsFunc(facts.Objects, func(obj health.Object) bool { return obj.Ref == ref })
+		if expected.IsWorkload() && !exists {
+			facts.Objects = append(facts.Objects, expected)
 		}
 	}
 
 	if facts.NeedsAutoscalers() {
-		for _, kind := range object.AutoscalerKinds() {
-			plural, _ := apimeta.UnsafeGuessKindToResource(kind)
-			for _, autoscaler := range r.list(ctx, plural, owner.GetNamespace(), "") {
-				facts.Autoscalers = append(facts.Autoscalers, &autoscaler)
-			}
-		}
+		facts.Autoscalers = r.listAutoscalers(ctx, owner.GetNamespace())
 	}
 
 	return health.Judge(facts)
 }
 
-// expected returns the inventory of a resource that the operator finds unavailable. During an install or an upgrade it
-// also lists objects that are yet to come or were pruned, so it is not used then.
-func (r *reader) expected(ctx context.Context, kind string, owner resource) []object.Ref {
+// observeWorkload collects the facts about a workload or Job. If the object is unfinished, observeWorkload reads
+// its pods and saves their diagnosis, which later selects the command to suggest.
+func (r *reader) observeWorkload(ctx context.Context, live *unstructured.Unstructured) health.Object {
+	workload := health.Object{Ref: object.RefOf(live), Live: live}
+	if !workload.Unfinished() {
+		return workload
+	}
+
+	workload.Pods = readiness.OwnPods(live, r.listPods(ctx, live))
+	workload.PodsKnown = len(workload.Pods) > 0
+
+	diagnosis := r.diagnose(ctx, workload)
+	r.diagnoses[workload.Ref] = diagnosis
+	workload.Cause = diagnosis.Cause
+	return workload
+}
+
+// listPods returns the pods that a workload or Job selects. It returns none if the selector is invalid or empty.
+func (r *reader) listPods(ctx context.Context, workload *unstructured.Unstructured) []corev1.Pod {
+	rawSelector, _, _ := unstructured.NestedMap(workload.Object, "spec", "selector")
+	var labelSelector metav1.LabelSelector
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(rawSelector, &labelSelector); err != nil {
+		return nil
+	}
+
+	selector, err := metav1.LabelSelectorAsSelector(&labelSelector)
+	if err != nil || selector.Empty() {
+		return nil
+	}
+
+	options := metav1.ListOptions{LabelSelector: selector.String()}
+	pods := r.list(ctx, corev1.SchemeGroupVersion.WithResource("pods"), workload.GetNamespace(), options)
+	return decodeItems[corev1.Pod](r, pods)
+}
+
+// diagnose finds out why a workload or Job is stuck. It lists events only if the pods do not show the cause.
+func (r *reader) diagnose(ctx context.Context, workload health.Object) readiness.Diagnosis {
+	listEvents := func(selector fields.Set) []corev1.Event {
+		options := metav1.ListOptions{FieldSelector: selector.String(), Limit: readiness.MaxEvents}
+		events := r.list(ctx, corev1.SchemeGroupVersion.WithResource("events"), workload.Ref.Namespace, options)
+		return decodeItems[corev1.Event](r, events)
+	}
+
+	facts := readiness.PodFacts{Pods: workload.Pods, Now: r.query.Now, Events: listEvents}
+	return facts.Diagnose(workload.Live)
+}
+
+// readInventory returns the objects that the operator has recorded for a release in its inventory ConfigMap.
+// The inventory serves to find deleted workloads, so it is read only while the release is not Available.
+func (r *reader) readInventory(ctx context.Context, kind string, owner releaseOwner) []object.Ref {
 	status := owner.GetReleaseStatus()
-	atRest := status.Version != "" && status.RanVersion() == status.Version
-	if !atRest || !r.workloadsKnown || apimeta.IsStatusConditionTrue(status.Conditions, v2alpha1.ConditionAvailable) {
+	if !r.allWorkloadsListed || apimeta.IsStatusConditionTrue(status.Conditions, v2alpha1.ConditionAvailable) {
+		return nil
+	}
+
+	// During an install or an upgrade, the inventory also lists objects that are not created yet or already pruned.
+	if status.Version == "" || status.RanVersion() != status.Version {
 		return nil
 	}
 
 	name := inventory.Name(object.ReleaseKey{Name: owner.GetName(), Kind: strings.ToLower(kind)})
 	options := metav1.ListOptions{FieldSelector: fields.OneTermEqualSelector("metadata.name", name).String()}
-	listed := r.listWith(ctx, corev1.SchemeGroupVersion.WithResource("configmaps"), owner.GetNamespace(), options)
-	for _, record := range decode[corev1.ConfigMap](r, listed) {
-		if record.Name == name {
-			return inventory.Parse(&record)
+	configMaps := r.list(ctx, corev1.SchemeGroupVersion.WithResource("configmaps"), owner.GetNamespace(), options)
+	for _, configMap := range decodeItems[corev1.ConfigMap](r, configMaps) {
+		if configMap.Name == name {
+			return inventory.Parse(&configMap)
 		}
 	}
 
 	return nil
 }
 
-// componentOf describes a workload or a Job.
-func componentOf(row health.Row) Component {
-	c := Component{Kind: row.Ref.GVK.Kind, Name: row.Ref.Name, State: stateOf(row)}
-	if row.IsWorkload() && row.Live != nil {
-		c.Desired = readiness.Replicas(row.Live)
-		c.Available, _, _ = unstructured.NestedInt64(row.Live.Object, "status", "availableReplicas")
-		c.Updated, _, _ = unstructured.NestedInt64(row.Live.Object, "status", "updatedReplicas")
+// listAutoscalers returns the HorizontalPodAutoscalers and KEDA ScaledObjects of a namespace.
+func (r *reader) listAutoscalers(ctx context.Context, namespace string) []*unstructured.Unstructured {
+	var autoscalers []*unstructured.Unstructured
+	for _, gvk := range object.AutoscalerKinds() {
+		resource, _ := apimeta.UnsafeGuessKindToResource(gvk)
+		for _, autoscaler := range r.list(ctx, resource, namespace, metav1.ListOptions{}) {
+			autoscalers = append(autoscalers, &autoscaler)
+		}
 	}
-	return c
+	return autoscalers
 }
 
-func stateOf(row health.Row) string {
+// describeComponents returns the rows of the "Components" table. It leaves out the completed Jobs.
+func describeComponents(report health.Report) []Component {
+	var components []Component
+	for _, row := range report {
+		if row.IsJob() && row.State == health.Healthy {
+			continue
+		}
+
+		component := Component{Kind: row.Ref.GVK.Kind, Name: row.Ref.Name, State: componentState(row)}
+		if row.IsWorkload() && row.Live != nil {
+			// Kubernetes omits these counts from the status when they are zero.
+			component.Available, _, _ = unstructured.NestedInt64(row.Live.Object, "status", "availableReplicas")
+			component.Updated, _, _ = unstructured.NestedInt64(row.Live.Object, "status", "updatedReplicas")
+			component.Desired = readiness.Replicas(row.Live)
+		}
+		components = append(components, component)
+	}
+	return components
+}
+
+// componentState sums up the health of a workload or an unfinished Job in one word.
+func componentState(row health.Row) string {
 	switch {
 	case row.State == health.Missing:
 		return componentMissing
@@ -104,86 +173,16 @@ func stateOf(row health.Row) string {
 	case row.State == health.InProgress && row.Stuck:
 		return componentStuck
 	case row.IsJob():
-		return string(Running)
+		return componentRunning
 	case row.State != health.Healthy && readiness.Down(row.Live):
 		return componentUnavailable
 	case values.At(row.Live.Object, "spec", "paused") == true:
 		return componentPaused
 	case row.State == health.InProgress:
-		return "RollingOut"
+		return componentRollingOut
 	case readiness.Replicas(row.Live) == 0:
-		return "ScaledToZero"
-	}
-
-	return "Ready"
-}
-
-// problemOf is nil for a row that is healthy, only takes its time, or has a reason of its own in the conditions.
-func (r *reader) problemOf(row health.Row) *Problem {
-	p := &Problem{
-		Severity: severityError,
-		Kind:     row.Ref.GVK.Kind,
-		Name:     row.Ref.Name,
-		Reason:   stateOf(row),
-		Cause:    row.Message,
-	}
-	p.workload = row.Finding
-	switch {
-	case row.State == health.Paused:
-		p.Reason = componentPaused
-		p.Commands = r.commandsIn(row.Message, row.Ref.Namespace)
-	case row.State == health.Missing:
-		p.Commands = []string{r.kubectl("get", "deployments,statefulsets", "-n", row.Ref.Namespace)}
-	case p.Reason == componentUnavailable:
-		p.Severity = severityWarning // Its pods may only be starting.
-		p.Commands = []string{r.inspect(row)}
-	case p.Reason == componentFailed, p.Reason == componentStuck:
-		p.Commands = []string{r.inspect(row)}
+		return componentScaledToZero
 	default:
-		return nil
+		return componentReady
 	}
-
-	return p
-}
-
-// withWorkloadProblem adds the problem of a workload. Where a condition reports the same Job, it
-// only adds the command for its log. A failed Job that no condition names is a leftover that holds
-// nothing up.
-func withWorkloadProblem(problems []Problem, c Component, p *Problem) []Problem {
-	if p == nil {
-		return problems
-	}
-
-	at := slices.IndexFunc(problems, func(other Problem) bool {
-		return c.Kind == kindJob && other.workload.Name == "" && strings.Contains(other.Cause, c.Name)
-	})
-	if at < 0 {
-		if c.State == componentFailed {
-			p.Severity = severityWarning
-		}
-		return append(problems, *p)
-	}
-	if !slices.ContainsFunc(problems[at].Commands, func(command string) bool {
-		return strings.Contains(command, " logs ")
-	}) {
-		problems[at].Commands = slices.Concat(p.Commands, problems[at].Commands)
-	}
-
-	return problems
-}
-
-func (r *reader) podsOf(ctx context.Context, live *unstructured.Unstructured) []corev1.Pod {
-	raw, _, _ := unstructured.NestedMap(live.Object, "spec", "selector")
-	var written metav1.LabelSelector
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(raw, &written); err != nil {
-		return nil
-	}
-	selector, err := metav1.LabelSelectorAsSelector(&written)
-	if err != nil || selector.Empty() {
-		return nil
-	}
-	return decode[corev1.Pod](
-		r,
-		r.list(ctx, corev1.SchemeGroupVersion.WithResource("pods"), live.GetNamespace(), selector.String()),
-	)
 }

@@ -12,91 +12,95 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/health"
-	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 	"github.com/portcullis-operator/portcullis/internal/object"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// resource is a GitLabCore, a Siphon or an Orbit.
-type resource interface {
+// releaseOwner is a custom resource that installs a chart: a GitLabCore, or one of the add-ons Siphon and Orbit.
+type releaseOwner interface {
 	metav1.Object
 	GetReleaseStatus() *v2alpha1.ReleaseStatus
 }
 
-func (r *reader) instance(ctx context.Context, core *v2alpha1.GitLabCore) Instance {
-	in := Instance{
-		Namespace: core.Namespace,
-		Follows:   follows(core.Spec.Version),
-		Addresses: r.addresses(core),
-		Upgrade:   upgradeOf(core),
+// describeInstance builds the status report of one GitLabCore, including its Secrets and add-ons.
+func (r *reader) describeInstance(ctx context.Context, core *v2alpha1.GitLabCore) Instance {
+	release, problems := r.describeRelease(ctx, v2alpha1.KindGitLabCore, core)
+	instance := Instance{
+		Release:    release,
+		Namespace:  core.Namespace,
+		Follows:    describeVersionPolicy(core.Spec.Version),
+		Addresses:  r.findAddresses(core),
+		Upgrade:    describeUpgrade(core),
+		NewerPatch: core.Status.NewerPatch,
+		Backup:     core.Status.LastBackup,
+		Problems:   problems,
 	}
-	in.Backup = core.Status.LastBackup
-	in.NewerPatch = core.Status.NewerPatch
-	in.Release, in.Problems = r.release(ctx, v2alpha1.KindGitLabCore, core)
-	r.addApproval(&in, core)
-	r.addPostponedValues(&in, core)
-	r.addSecrets(&in, core)
-	r.addAddons(ctx, &in)
-	return in
+
+	r.addApprovalCommand(&instance, core)
+	r.addPostponedValuesWarning(&instance, core)
+	r.addSecrets(&instance, core)
+	r.completeInstance(ctx, &instance)
+	return instance
 }
 
-// missingInstances stands for the GitLabCores that add-ons wait for, so that those add-ons are shown too.
-func (r *reader) missingInstances(ctx context.Context, existing []Instance) []Instance {
-	var missing []Instance
-	add := func(namespace, name string) {
-		same := func(in Instance) bool { return in.Namespace == namespace && in.Name == name }
-		if !slices.ContainsFunc(existing, same) && !slices.ContainsFunc(missing, same) {
-			in := Instance{
-				Release:   Release{Kind: v2alpha1.KindGitLabCore, Name: name, Phase: PhaseNotFound},
-				Namespace: namespace,
-			}
-			r.addAddons(ctx, &in)
-			missing = append(missing, in)
+// appendMissingInstances adds a placeholder for each GitLabCore that an add-on refers to and that does not exist.
+// Add-ons are listed under their instance, so an add-on with a misspelled reference would otherwise not be shown.
+func (r *reader) appendMissingInstances(ctx context.Context, instances []Instance) []Instance {
+	for _, addon := range r.addons {
+		if slices.ContainsFunc(instances, addon.belongsTo) {
+			continue
 		}
-	}
-	for _, siphon := range r.siphons {
-		add(siphon.Namespace, siphon.Spec.GitLabRef.Name)
-	}
 
-	for _, orbit := range r.orbits {
-		add(orbit.Namespace, orbit.Spec.GitLabRef.Name)
-	}
-
-	return missing
-}
-
-// addAddons completes an instance, and orders its problems.
-func (r *reader) addAddons(ctx context.Context, in *Instance) {
-	add := func(kind string, addon resource, gitlab, endpoint string) {
-		if addon.GetNamespace() == in.Namespace && gitlab == in.Name {
-			release, problems := r.release(ctx, kind, addon)
-			release.Endpoint = endpoint
-			in.Addons, in.Problems = append(in.Addons, release), append(in.Problems, problems...)
+		placeholder := Instance{
+			Release:   Release{Kind: v2alpha1.KindGitLabCore, Name: addon.gitLabName, Phase: PhaseNotFound},
+			Namespace: addon.resource.GetNamespace(),
 		}
+		r.completeInstance(ctx, &placeholder)
+		instances = append(instances, placeholder)
 	}
-	for i, siphon := range r.siphons {
-		add(v2alpha1.KindSiphon, &r.siphons[i], siphon.Spec.GitLabRef.Name, siphon.Status.StreamName)
-	}
-
-	for i, orbit := range r.orbits {
-		add(v2alpha1.KindOrbit, &r.orbits[i], orbit.Spec.GitLabRef.Name, orbit.Status.GRPCEndpoint)
-	}
-
-	if in.Problems == nil {
-		in.Problems = []Problem{}
-	}
-
-	in.dropRestartAdvice()
-	r.dropStartAdvice(in)
-	in.order()
+	return instances
 }
 
-func (r *reader) release(ctx context.Context, kind string, o resource) (Release, []Problem) {
-	status := o.GetReleaseStatus()
+// completeInstance adds the add-ons to an instance, and then puts all problems in their final order.
+func (r *reader) completeInstance(ctx context.Context, instance *Instance) {
+	for _, addon := range r.addons {
+		if !addon.belongsTo(*instance) {
+			continue
+		}
+
+		release, problems := r.describeRelease(ctx, addon.kind, addon.resource)
+		release.Endpoint = addon.endpoint
+		instance.Addons = append(instance.Addons, release)
+		instance.Problems = append(instance.Problems, problems...)
+	}
+
+	if instance.Problems == nil {
+		instance.Problems = []Problem{} // The JSON output has [] instead of null.
+	}
+	r.prioritizeProblems(instance)
+}
+
+// describeRelease returns the state of a GitLabCore or an add-on, and the problems of its conditions and workloads.
+func (r *reader) describeRelease(ctx context.Context, kind string, owner releaseOwner) (Release, []Problem) {
+	healthReport := r.checkHealth(ctx, kind, owner)
+
+	release := releaseFromStatus(kind, owner)
+	release.Components = describeComponents(healthReport)
+
+	problems := r.conditionProblems(kind, owner, release.Conditions)
+	problems = r.appendWorkloadProblems(problems, healthReport)
+	r.adviseLongerDeadline(problems, healthReport, owner)
+	r.escalateChangedSecret(problems, healthReport, owner)
+	r.addDefaultCommands(problems, owner.GetNamespace())
+
+	return release, problems
+}
+
+// releaseFromStatus fills in the fields of a Release that come from the custom resource itself.
+func releaseFromStatus(kind string, owner releaseOwner) Release {
+	status := owner.GetReleaseStatus()
 	release := Release{
 		Kind:          kind,
-		Name:          o.GetName(),
+		Name:          owner.GetName(),
 		Phase:         cmp.Or(string(status.Phase), "Pending"),
 		Conditions:    status.Conditions,
 		Version:       status.Version,
@@ -104,151 +108,109 @@ func (r *reader) release(ctx context.Context, kind string, o resource) (Release,
 		GitLabVersion: status.GitLabVersion,
 		Suspended:     apimeta.IsStatusConditionTrue(status.Conditions, v2alpha1.ConditionSuspended),
 	}
+
 	ready := apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionReady)
-	if ready != nil && ready.ObservedGeneration == o.GetGeneration() {
+	if ready != nil && ready.ObservedGeneration == owner.GetGeneration() {
 		release.Ready = ready.Status == metav1.ConditionTrue
 		release.Reason = ready.Reason
 		release.Message = ready.Message
 	} else {
 		release.Reason = reasonNotReconciled
 	}
-	if o.GetDeletionTimestamp() != nil {
+
+	if owner.GetDeletionTimestamp() != nil {
 		release.Phase = "Terminating"
 		release.Ready = false
 	}
 
-	problems := r.problemsOf(kind, o, status.Conditions)
-	fromConditions := len(problems)
-
-	report := r.judge(ctx, kind, o)
-	for _, row := range report {
-		if row.IsJob() && row.State == health.Healthy {
-			continue
-		}
-		component := componentOf(row)
-		release.Components = append(release.Components, component)
-		problems = withWorkloadProblem(problems, component, r.problemOf(row))
-	}
-
-	// The problems of the conditions stay in front, and those of the workloads follow, the cause first.
-	slices.SortStableFunc(problems[fromConditions:], func(a, b Problem) int {
-		return readiness.CompareFindings(a.workload, b.workload)
-	})
-	r.adviseOnDeadline(problems, report, o)
-	r.escalateChangedSecret(problems, report, o)
-
-	for i, p := range problems {
-		if len(p.Commands) == 0 {
-			problems[i].Commands = r.defaultCommands(p, o.GetNamespace())
-		}
-	}
-
-	return release, problems
+	return release
 }
 
-// ofRelease returns the objects of a resource. Those of an early operator have no label for the
-// kind, and belong to a GitLabCore.
-func ofRelease(objects []unstructured.Unstructured, kind string, o metav1.Object) []*unstructured.Unstructured {
-	var out []*unstructured.Unstructured
-	for i := range objects {
-		key, _ := object.ReleaseOf(&objects[i])
-		if key.Name == o.GetName() && objects[i].GetNamespace() == o.GetNamespace() &&
-			strings.EqualFold(cmp.Or(key.Kind, v2alpha1.KindGitLabCore), kind) {
-			out = append(out, &objects[i])
+// addSecrets fills in the state of the Secrets that an instance refers to or generates.
+func (r *reader) addSecrets(instance *Instance, core *v2alpha1.GitLabCore) {
+	conditions := core.Status.Conditions
+	keysAbsent := apimeta.IsStatusConditionFalse(conditions, v2alpha1.ConditionKeysPresent)
+	keysReason := conditionReason(conditions, v2alpha1.ConditionKeysPresent)
+
+	instance.Secrets = Secrets{
+		References:   conditionReason(conditions, v2alpha1.ConditionReferencesResolved),
+		KeysLost:     keysAbsent && keysReason != v2alpha1.ReasonSecretMissing,
+		mountMissing: instance.Reason == v2alpha1.ReasonMountedSecretMissing,
+	}
+
+	for i := range r.gitLabSecrets {
+		generated := &r.gitLabSecrets[i]
+		if metav1.IsControlledBy(generated, core) {
+			r.addGeneratedSecrets(instance, generated)
+			return
 		}
 	}
-	return out
 }
 
-func (r *reader) addSecrets(in *Instance, core *v2alpha1.GitLabCore) {
-	in.Secrets.References = reasonOf(core.Status.Conditions, v2alpha1.ConditionReferencesResolved)
-	in.Secrets.mountMissing = in.Reason == v2alpha1.ReasonMountedSecretMissing
-	in.Secrets.KeysLost = apimeta.IsStatusConditionFalse(core.Status.Conditions, v2alpha1.ConditionKeysPresent) &&
-		reasonOf(core.Status.Conditions, v2alpha1.ConditionKeysPresent) != v2alpha1.ReasonSecretMissing
-	at := slices.IndexFunc(r.secrets, func(s v2alpha1.GitLabSecrets) bool { return metav1.IsControlledBy(&s, core) })
-	if at < 0 {
-		return
-	}
-
-	secrets := &r.secrets[at]
-	in.Secrets.Name, in.Secrets.Total = secrets.Name, max(len(secrets.Spec.Secrets), len(secrets.Status.Secrets))
-	in.Secrets.Certificates = reasonOf(secrets.Status.Conditions, v2alpha1.ConditionCertificatesValid)
-	for _, secret := range secrets.Status.Secrets {
+// addGeneratedSecrets adds the state and the problems of the GitLabSecrets that generates an instance's Secrets.
+func (r *reader) addGeneratedSecrets(instance *Instance, generated *v2alpha1.GitLabSecrets) {
+	summary := &instance.Secrets
+	summary.Name = generated.Name
+	summary.Total = max(len(generated.Spec.Secrets), len(generated.Status.Secrets))
+	summary.Certificates = conditionReason(generated.Status.Conditions, v2alpha1.ConditionCertificatesValid)
+	for _, secret := range generated.Status.Secrets {
 		if secret.Ready {
-			in.Secrets.Ready++
+			summary.Ready++
 		} else {
-			in.Secrets.NotReady = append(in.Secrets.NotReady, secret.Name)
+			summary.NotReady = append(summary.NotReady, secret.Name)
 		}
 	}
 
-	for _, p := range r.problemsOf(v2alpha1.KindGitLabSecrets, secrets, secrets.Status.Conditions) {
-		if len(p.Commands) == 0 {
-			p.Commands = r.defaultCommands(p, core.Namespace)
-		}
-		if p.Reason == v2alpha1.ReasonUnitsReported { // The GitLabCore only repeats it.
-			in.Problems = slices.DeleteFunc(in.Problems, func(other Problem) bool {
+	problems := r.conditionProblems(v2alpha1.KindGitLabSecrets, generated, generated.Status.Conditions)
+	r.addDefaultCommands(problems, instance.Namespace)
+
+	for _, problem := range problems {
+		// The GitLabCore's WaitingForSecrets only repeats this problem.
+		if problem.Reason == v2alpha1.ReasonUnitsReported {
+			instance.Problems = slices.DeleteFunc(instance.Problems, func(other Problem) bool {
 				return other.Reason == v2alpha1.ReasonWaitingForSecrets
 			})
 		}
-		in.Problems = append(in.Problems, p)
+		instance.Problems = append(instance.Problems, problem)
 	}
 }
 
-// addresses returns the hosts that the release routes to webservice.
-func (r *reader) addresses(core *v2alpha1.GitLabCore) []Address {
-	var out []Address
-	add := func(host any, source string, rules any) {
-		name, _ := host.(string)
-		address := (Address{Host: name, Source: source})
-		if name != "" && leadsToWebservice(rules) && !slices.Contains(out, address) {
-			out = append(out, address)
+// objectsOfRelease returns the objects in the owner's namespace whose release labels name that owner.
+func objectsOfRelease(all []unstructured.Unstructured, kind string, owner metav1.Object) []*unstructured.Unstructured {
+	var owned []*unstructured.Unstructured
+	for i := range all {
+		obj := &all[i]
+		release, _ := object.ReleaseOf(obj)
+		if release.Name != owner.GetName() || obj.GetNamespace() != owner.GetNamespace() {
+			continue
+		}
+
+		// Early versions of the operator set no label for the kind. Their objects belong to a GitLabCore.
+		releaseKind := cmp.Or(release.Kind, v2alpha1.KindGitLabCore)
+		if strings.EqualFold(releaseKind, kind) {
+			owned = append(owned, obj)
 		}
 	}
-	for _, ingress := range ofRelease(r.ingresses, v2alpha1.KindGitLabCore, core) {
-		rules, _ := values.At(ingress.Object, "spec", "rules").([]any)
-		for _, rule := range rules {
-			if rule, ok := rule.(map[string]any); ok {
-				add(rule["host"], "Ingress", rule["http"])
-			}
-		}
-	}
-
-	for _, route := range ofRelease(r.routes, v2alpha1.KindGitLabCore, core) {
-		hosts, _ := values.At(route.Object, "spec", "hostnames").([]any)
-		for _, host := range hosts {
-			add(host, "HTTPRoute", values.At(route.Object, "spec", "rules"))
-		}
-	}
-
-	if len(out) == 0 && core.Spec.Hostname != "" {
-		out = append(out, Address{Host: core.Spec.Hostname, Source: "spec.hostname"})
-	}
-
-	return out
+	return owned
 }
 
-func leadsToWebservice(rules any) bool {
-	for at, text := range values.All[string](rules, nil) {
-		if len(at) > 0 && at[len(at)-1] == "name" && strings.Contains(text, "webservice") {
-			return true
-		}
-	}
-	return false
-}
-
-func follows(v v2alpha1.VersionSpec) string {
+// describeVersionPolicy says which chart versions an instance follows, such as "Patch of 10.2" or
+// "Latest of major 10". It returns "" for a fixed version.
+func describeVersionPolicy(spec v2alpha1.VersionSpec) string {
 	switch {
-	case v.Minor != "":
-		return fmt.Sprintf("%s of %s", v.Type, v.Minor)
-	case v.Major != 0:
-		return fmt.Sprintf("%s of major %d", v.Type, v.Major)
+	case spec.Minor != "":
+		return fmt.Sprintf("%s of %s", spec.Type, spec.Minor)
+	case spec.Major != 0:
+		return fmt.Sprintf("%s of major %d", spec.Type, spec.Major)
+	default:
+		return ""
 	}
-	return ""
 }
 
-func reasonOf(conditions []metav1.Condition, conditionType string) string {
-	if c := apimeta.FindStatusCondition(conditions, conditionType); c != nil {
-		return c.Reason
+// conditionReason returns the reason of a condition, or "" if the condition is not set.
+func conditionReason(conditions []metav1.Condition, conditionType string) string {
+	if condition := apimeta.FindStatusCondition(conditions, conditionType); condition != nil {
+		return condition.Reason
 	}
 	return ""
 }

@@ -2,7 +2,6 @@ package status
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -13,121 +12,143 @@ import (
 	"github.com/portcullis-operator/portcullis/docs"
 )
 
-// reasonNotReconciled says that the conditions are about an earlier spec, or that there are none.
+// reasonNotReconciled means that the Ready condition is missing or describes an earlier generation of the spec.
 const reasonNotReconciled = "NotReconciled"
 
-// problemsOf returns one problem for each reason among the conditions that is not a normal wait.
-func (r *reader) problemsOf(kind string, o metav1.Object, conditions []metav1.Condition) []Problem {
-	var out []Problem
+// conditionProblems turns the abnormal conditions of a resource into problems for the user.
+// Conditions with the same reason become one problem. A normal wait, such as a rollout, is not a problem.
+func (r *reader) conditionProblems(kind string, resource metav1.Object, conditions []metav1.Condition) []Problem {
+	var problems []Problem
+
 	ready := apimeta.FindStatusCondition(conditions, v2alpha1.ConditionReady)
-	if ready == nil || ready.ObservedGeneration != o.GetGeneration() {
-		out = append(out, Problem{
-			Severity: severityWarning,
-			Kind:     kind,
-			Name:     o.GetName(),
-			Reason:   reasonNotReconciled,
-			Cause:    fmt.Sprintf("the operator has not reported on generation %d yet", o.GetGeneration()),
-			Remedy:   "If this lasts, check that the operator runs and watches this namespace",
-			Commands: []string{
-				r.kubectl("get", "pods", "--all-namespaces", "-l", "app.kubernetes.io/part-of=portcullis"),
-			},
-		})
+	if ready == nil || ready.ObservedGeneration != resource.GetGeneration() {
+		problems = append(problems, r.notReconciledProblem(kind, resource))
 	}
 
-	for _, c := range summariesLast(conditions) {
-		severity := severityOf(c)
-		repeatsPatchesStopped := c.Type == v2alpha1.ConditionConfigWarning && c.Reason == v2alpha1.ReasonImagesHeldBack
-		if severity == "" || repeatsPatchesStopped {
+	for _, condition := range withSummariesLast(conditions) {
+		if !isProblem(condition) {
 			continue
 		}
 
-		p := Problem{
-			Severity: severity,
+		problem := Problem{
+			Severity: severityOf(condition),
 			Kind:     kind,
-			Name:     o.GetName(),
-			Reason:   c.Reason,
-			Cause:    c.Message,
-			Remedy:   docs.Remedy(c.Reason),
-			Commands: r.commandsIn(c.Message, o.GetNamespace()),
-		}
-		if c.Type == v2alpha1.ConditionConfigWarning || c.Type == v2alpha1.ConditionChangeWarning {
-			out = append(out, asWarning(p, c.Type))
-			continue
+			Name:     resource.GetName(),
+			Reason:   condition.Reason,
+			Cause:    condition.Message,
+			Remedy:   docs.Remedy(condition.Reason),
+			Commands: r.extractCommands(condition.Message, resource.GetNamespace()),
 		}
 
-		// Ready and Stalled repeat another condition, at times in short.
-		switch at := slices.IndexFunc(out, func(other Problem) bool {
-			return other.Reason == p.Reason && !other.isFinding
-		}); {
-		case at < 0:
-			out = append(out, p)
-		case c.Type != v2alpha1.ConditionReady && c.Type != v2alpha1.ConditionStalled && len(p.Cause) > len(out[at].Cause):
-			p.Severity = min(p.Severity, out[at].Severity)
-			out[at] = p
+		switch condition.Type {
+		case v2alpha1.ConditionConfigWarning, v2alpha1.ConditionChangeWarning:
+			problems = append(problems, asFinding(problem, condition.Type))
 		default:
-			out[at].Severity = min(p.Severity, out[at].Severity)
+			problems = mergeByReason(problems, problem, condition.Type)
 		}
 	}
 
-	return out
+	return problems
 }
 
-// summariesLast moves Ready and Stalled behind the conditions that they repeat.
-func summariesLast(conditions []metav1.Condition) []metav1.Condition {
-	isSummary := func(c metav1.Condition) bool {
-		return c.Type == v2alpha1.ConditionReady || c.Type == v2alpha1.ConditionStalled
+func (r *reader) notReconciledProblem(kind string, resource metav1.Object) Problem {
+	listOperatorPods := r.kubectl("get", "pods", "--all-namespaces", "-l", "app.kubernetes.io/part-of=portcullis")
+	return Problem{
+		Severity: severityWarning,
+		Kind:     kind,
+		Name:     resource.GetName(),
+		Reason:   reasonNotReconciled,
+		Cause:    fmt.Sprintf("the operator has not reported on generation %d yet", resource.GetGeneration()),
+		Remedy:   "If this lasts, check that the operator runs and watches this namespace",
+		Commands: []string{listOperatorPods},
 	}
-	isDetail := func(c metav1.Condition) bool { return !isSummary(c) }
-	return slices.Concat(
-		slices.DeleteFunc(slices.Clone(conditions), isSummary),
-		slices.DeleteFunc(slices.Clone(conditions), isDetail),
-	)
 }
 
-// asWarning adapts the problem of a condition that lists findings. Its reason is a finding code,
-// and the remedy of a reason with that name is for a change that is blocked.
-func asWarning(p Problem, conditionType string) Problem {
-	p.Remedy = ""
-	p.isFinding = true
+// mergeByReason adds the problem of a condition to a list, or merges it with a problem that has the same reason.
+// The higher severity wins. So does the longer message, unless it comes from a summary condition.
+func mergeByReason(problems []Problem, problem Problem, conditionType string) []Problem {
+	index := slices.IndexFunc(problems, func(other Problem) bool {
+		return other.Reason == problem.Reason && !other.isFinding
+	})
+	if index < 0 {
+		return append(problems, problem)
+	}
+
+	existing := problems[index]
+	if !isSummary(conditionType) && len(problem.Cause) > len(existing.Cause) {
+		problems[index] = problem
+	}
+	if existing.Severity == severityError || problem.Severity == severityError {
+		problems[index].Severity = severityError
+	}
+	return problems
+}
+
+// withSummariesLast returns the conditions with Ready and Stalled moved to the end.
+func withSummariesLast(conditions []metav1.Condition) []metav1.Condition {
+	var details, summaries []metav1.Condition
+	for _, condition := range conditions {
+		if isSummary(condition.Type) {
+			summaries = append(summaries, condition)
+		} else {
+			details = append(details, condition)
+		}
+	}
+	return slices.Concat(details, summaries)
+}
+
+// isSummary reports whether a condition repeats another condition, possibly with a shortened message.
+func isSummary(conditionType string) bool {
+	return conditionType == v2alpha1.ConditionReady || conditionType == v2alpha1.ConditionStalled
+}
+
+// asFinding adapts the problem of a ConfigWarning or ChangeWarning condition. The reason of these conditions is
+// the code of a finding from the admission checks, such as NoRoute.
+func asFinding(problem Problem, conditionType string) Problem {
+	problem.isFinding = true
+
+	// The documented remedy for a reason of the same name is about a blocked change, so it does not apply here.
+	problem.Remedy = ""
 	if conditionType == v2alpha1.ConditionChangeWarning {
-		p.Remedy = "Check that you meant this change, and revert it if not. The warning blocks nothing, and goes away when other values or another version are applied"
+		problem.Remedy = "Check that you meant this change, and revert it if not. " +
+			"The warning blocks nothing, and goes away when other values or another version are applied"
 	}
-	if docs.Code(p.Reason) != "" {
-		p.Commands = append(p.Commands, "portcullis explain "+p.Reason)
+
+	if docs.Code(problem.Reason) != "" {
+		problem.Commands = append(problem.Commands, "portcullis explain "+problem.Reason)
 	}
-	return p
+	return problem
 }
 
-// severityOf is empty for a condition that is as it should be.
-func severityOf(c metav1.Condition) string {
-	holds := c.Status == metav1.ConditionTrue
-	abnormal := !holds
-	severity := severityError
-	switch c.Type {
-	case v2alpha1.ConditionReconciling:
-		abnormal = false
-	case v2alpha1.ConditionStalled:
-		abnormal = holds
-	case v2alpha1.ConditionConfigWarning,
-		v2alpha1.ConditionChangeWarning,
-		v2alpha1.ConditionSuspended,
-		v2alpha1.ConditionRestartRequired,
-		v2alpha1.ConditionPatchesStopped:
-		abnormal = holds
-		severity = severityWarning
-	case v2alpha1.ConditionProgressing:
-		abnormal = !holds && c.Reason != v2alpha1.ReasonUpgradeComplete
-		if strings.HasPrefix(c.Reason, v2alpha1.ReasonRetryingPrefix) {
-			abnormal = true
-			severity = severityWarning
-		}
+// isProblem reports whether a condition needs the user's attention.
+func isProblem(condition metav1.Condition) bool {
+	isTrue := condition.Status == metav1.ConditionTrue
+
+	switch {
+	case condition.Type == v2alpha1.ConditionStalled:
+		return isTrue
+	case condition.Type == v2alpha1.ConditionReconciling, isNormalWait(condition.Reason):
+		return false
+	case condition.Type == v2alpha1.ConditionConfigWarning && condition.Reason == v2alpha1.ReasonImagesHeldBack:
+		return false // The PatchesStopped condition reports the same problem.
+	case isWarningType(condition.Type):
+		return isTrue
+	case isRetrying(condition):
+		return true
+	case condition.Type == v2alpha1.ConditionProgressing:
+		return !isTrue && condition.Reason != v2alpha1.ReasonUpgradeComplete
+	default:
+		return !isTrue
+	}
+}
+
+// severityOf returns the severity of a condition that is a problem.
+func severityOf(condition metav1.Condition) string {
+	if isWarningType(condition.Type) || isRetrying(condition) {
+		return severityWarning
 	}
 
-	if !abnormal || (c.Type != v2alpha1.ConditionStalled && resolvesByItself(c.Reason)) {
-		return ""
-	}
-
-	switch c.Reason {
+	switch condition.Reason {
 	case v2alpha1.ReasonSuspended,
 		v2alpha1.ReasonHelmRecordRemains,
 		v2alpha1.ReasonCertificateExpiring,
@@ -139,13 +160,34 @@ func severityOf(c metav1.Condition) string {
 		v2alpha1.ReasonLossAccepted,
 		v2alpha1.ReasonValuesHeld:
 		return severityWarning
+	default:
+		return severityError
 	}
-
-	return severity
 }
 
-// resolvesByItself reports whether a reason is a normal wait. A workload that is stuck is reported from its pods.
-func resolvesByItself(reason string) bool {
+// isWarningType reports whether a condition of this type is a warning while its status is True.
+func isWarningType(conditionType string) bool {
+	switch conditionType {
+	case v2alpha1.ConditionConfigWarning,
+		v2alpha1.ConditionChangeWarning,
+		v2alpha1.ConditionSuspended,
+		v2alpha1.ConditionRestartRequired,
+		v2alpha1.ConditionPatchesStopped:
+		return true
+	default:
+		return false
+	}
+}
+
+// isRetrying reports whether a condition says that an upgrade step is being retried.
+func isRetrying(condition metav1.Condition) bool {
+	return condition.Type == v2alpha1.ConditionProgressing &&
+		strings.HasPrefix(condition.Reason, v2alpha1.ReasonRetryingPrefix)
+}
+
+// isNormalWait reports whether a reason describes a state that ends without the user's help.
+// That includes WorkloadsNotReady, because a stuck workload is reported separately, from its pods.
+func isNormalWait(reason string) bool {
 	switch reason {
 	case v2alpha1.ReasonProgressing,
 		v2alpha1.ReasonUpgrading,
@@ -161,74 +203,17 @@ func resolvesByItself(reason string) bool {
 		string(v2alpha1.UpgradePreflight),
 		string(v2alpha1.UpgradeBackup):
 		return true
+	default:
+		return false
 	}
-	return false
 }
 
-const namePattern = `[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?`
-
-// suggested matches the commands that the operator writes into messages. A message can also quote a
-// chart or a value, so no other command is passed on to the reader, who may have more rights than
-// its author.
-var suggested = regexp.MustCompile(`kubectl (?:` +
-	`logs -n (` + namePattern + `) (?:job/)?` + namePattern + `(?: -c ` + namePattern + `)?(?: --previous| --all-containers)?` +
-	`|delete job -n (` + namePattern + `) ` + namePattern +
-	`|scale -n (` + namePattern + `) (?:deployment|statefulset)/` + namePattern + ` --replicas=1` +
-	`|rollout (?:restart|resume) -n (` + namePattern + `)(?: (?:deployment|statefulset)/` + namePattern + `)+)`)
-
-// commandsIn returns the commands of a message that stay in the namespace, those that read a log first.
-func (r *reader) commandsIn(message, namespace string) []string {
-	var reading, changing []string
-	for _, m := range suggested.FindAllStringSubmatch(message, -1) {
-		switch command := r.kubectl(strings.Fields(m[0])[1:]...); namespace {
-		case m[1]:
-			reading = append(reading, command)
-		case m[2], m[3], m[4]:
-			changing = append(changing, command)
+// findProblem returns a pointer to the first problem with the given reason, or nil.
+func findProblem(problems []Problem, reason string) *Problem {
+	for i := range problems {
+		if problems[i].Reason == reason {
+			return &problems[i]
 		}
 	}
-	return slices.Compact(append(reading, changing...))
-}
-
-// defaultCommands are for a problem whose message has none.
-func (r *reader) defaultCommands(p Problem, namespace string) []string {
-	kind := strings.ToLower(p.Kind)
-	switch p.Reason {
-	case v2alpha1.ReasonSuspended:
-		return []string{
-			r.kubectl("patch", kind, "-n", namespace, p.Name, "--type", "merge", "-p", `'{"spec":{"suspend":false}}'`),
-		}
-	case v2alpha1.ReasonHelmRecordRemains:
-		return []string{r.kubectl("delete", "secret", "-n", namespace, "-l", "owner=helm,name="+p.Name)}
-	case v2alpha1.ReasonRenderFailed,
-		v2alpha1.ReasonAdmissionRefused,
-		v2alpha1.ReasonDuplicateObject,
-		v2alpha1.ReasonValueRefused,
-		v2alpha1.ReasonNoIndexerPool,
-		v2alpha1.ReasonDowngradeRefused,
-		v2alpha1.ReasonPreflightRejected,
-		v2alpha1.ReasonGitLabMismatch:
-		return []string{r.kubectl("edit", kind, "-n", namespace, p.Name)}
-	case v2alpha1.ReasonReferenceNotFound, v2alpha1.ReasonValuesReferenceNotFound:
-		return []string{r.kubectl("get", "secrets,configmaps", "-n", namespace)}
-	case v2alpha1.ReasonHooksFailed, v2alpha1.ReasonInstanceUnhealthy:
-		return []string{r.kubectl("get", "jobs,pods", "-n", namespace)}
-	case v2alpha1.ReasonHooksBlocked:
-		return []string{r.kubectl("get", "resourcequotas,limitranges,serviceaccounts", "-n", namespace)}
-	case v2alpha1.ReasonClaimTerminating, v2alpha1.ReasonClaimLost:
-		return []string{r.kubectl("get", "pvc", "-n", namespace)}
-	case v2alpha1.ReasonScaledToZero:
-		return []string{r.kubectl("get", "deployments", "-n", namespace)}
-	case v2alpha1.ReasonGitLabNotFound,
-		v2alpha1.ReasonGitLabNotReady,
-		v2alpha1.ReasonSiphonNotFound,
-		v2alpha1.ReasonSiphonNotReady:
-		return []string{r.kubectl("get", "gitlabcores,siphons", "-n", namespace)}
-	}
-
-	return []string{r.kubectl("describe", kind, "-n", namespace, p.Name)}
-}
-
-func (r *reader) kubectl(words ...string) string {
-	return strings.Join(slices.Concat([]string{"kubectl"}, r.query.KubectlFlags, words), " ")
+	return nil
 }

@@ -13,113 +13,285 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 )
 
-// Text returns the report for people. Times are in the time zone of now.
+const (
+	timeFormat    = "2006-01-02 15:04:05 MST"
+	columnPadding = 2
+	itemIndent    = "  "
+	emptyCell     = "-"
+)
+
+// Text formats the report for a terminal. Times are shown in the time zone of now.
+// The .txt files in testdata show complete examples.
 func (r Report) Text(now time.Time) string {
-	var b strings.Builder
-	p := printer{out: tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0), now: now}
-	for i, in := range r.Instances {
+	var text strings.Builder
+	p := printer{table: tabwriter.NewWriter(&text, 0, 0, columnPadding, ' ', 0), now: now}
+
+	for i, instance := range r.Instances {
 		if i > 0 {
-			p.row("")
+			p.printRow("")
 		}
-		p.instance(in)
+		p.printInstance(instance)
 	}
 
 	if len(r.Unread) > 0 {
-		p.section("Not read, so missing above")
-		for _, cause := range r.Unread {
-			p.item(cause)
+		p.printHeading("Not read, so missing above")
+		for _, message := range r.Unread {
+			p.printItem(message)
 		}
 	}
 
-	_ = p.out.Flush() // A strings.Builder does not fail.
-	return b.String()
+	_ = p.table.Flush() // Writing to a strings.Builder cannot fail.
+	return text.String()
 }
 
+// printer writes the sections of a report in aligned columns.
 type printer struct {
-	out *tabwriter.Writer
-	now time.Time
+	table *tabwriter.Writer
+	now   time.Time
 }
 
-// row writes cells that line up with those of the rows around it. Text from the cluster stays on
-// its line and in its cell.
-func (p printer) row(cells ...string) { p.write("", cells) }
+func (p printer) printInstance(instance Instance) {
+	p.printRow("GitLabCore:", instance.Namespace+"/"+instance.Name)
+	p.printRow("Status:", instance.summary())
 
-func (p printer) item(cells ...string) { p.write("  ", cells) }
-
-func (p printer) write(indent string, cells []string) {
-	cells = slices.Clone(cells)
-	for i, cell := range cells {
-		cells[i] = strings.Join(strings.Fields(strings.ToValidUTF8(cell, "?")), " ")
+	if instance.Phase != PhaseNotFound {
+		p.printOverview(instance)
 	}
-	_, _ = fmt.Fprintln(p.out, indent+strings.TrimRight(strings.Join(cells, "\t"), "\t"))
+	if instance.Upgrade != nil {
+		p.printUpgrade(*instance.Upgrade)
+	}
+	p.printComponents(instance)
+	p.printAddons(instance.Addons)
+	p.printProblems(instance.Problems)
 }
 
-func (p printer) section(title string) {
-	p.row("")
-	p.row(title)
+// printOverview prints the labeled lines at the top of an instance's report.
+func (p printer) printOverview(instance Instance) {
+	if !instance.Ready && isNormalWait(instance.Reason) {
+		p.printRow("Waiting for:", instance.Message)
+	}
+
+	p.printVersions(instance)
+
+	for _, address := range instance.Addresses {
+		p.printRow("Address:", fmt.Sprintf("%s (%s)", address.Host, address.Source))
+	}
+
+	if backup := instance.Backup; backup != nil && backup.Archive != "" {
+		text := fmt.Sprintf("%s (chart %s, %s)", backup.Archive, backup.Version, p.formatTime(backup.FinishedAt.Time))
+		if len(backup.Missing) > 0 {
+			text += ", without " + strings.Join(backup.Missing, ", ")
+		}
+		p.printRow("Backup:", text)
+	}
+
+	if secrets := instance.Secrets.summary(); secrets != "" {
+		p.printRow("Secrets:", secrets)
+	}
 }
 
-func (p printer) instance(in Instance) {
-	p.row("GitLabCore:", in.Namespace+"/"+in.Name)
-	p.row("Status:", in.summary())
-	if in.Phase != PhaseNotFound {
-		p.overview(in)
-	}
-	if in.Upgrade != nil {
-		p.upgrade(*in.Upgrade)
+func (p printer) printVersions(instance Instance) {
+	if instance.Version == "" {
+		p.printRow("Version:", "none is applied yet")
+	} else {
+		p.printRow("Version:", formatVersions(instance.GitLabVersion, instance.Version))
 	}
 
-	p.components(in)
-	if len(in.Addons) > 0 {
-		p.section("Add-ons")
-		p.item("NAME", "CHART", "STATUS", "ENDPOINT")
-		for _, addon := range in.Addons {
-			p.item(
-				strings.ToLower(addon.Kind)+"/"+addon.Name,
-				cmp.Or(addon.Version, "-"),
-				addon.summary(),
-				cmp.Or(addon.Endpoint, "-"),
-			)
+	if instance.TargetVersion != "" && instance.TargetVersion != instance.Version {
+		p.printRow("Target:", "chart "+instance.TargetVersion)
+	}
+	if instance.Follows != "" {
+		p.printRow("Follows:", instance.Follows)
+	}
+	if patch := instance.NewerPatch; patch != nil {
+		versions := formatVersions(patch.GitLabVersion, patch.Version)
+		p.printRow("Newer patch:", versions+"; to install it, change spec.version")
+	}
+}
+
+func (p printer) printUpgrade(upgrade Upgrade) {
+	switch {
+	case upgrade.State == Complete || upgrade.State == Stopped:
+		p.printHeading("Last upgrade: " + string(upgrade.State))
+	case upgrade.Hop == 0:
+		p.printHeading("Upgrade: " + string(upgrade.State))
+	default:
+		p.printHeading(fmt.Sprintf("Upgrade: %s, chart %d of %d", upgrade.State, upgrade.Hop, upgrade.HopCount))
+	}
+
+	if window := upgrade.NextWindow; window != nil {
+		remaining := formatDuration(window.Sub(p.now))
+		p.printItem(fmt.Sprintf("The next window opens at %s, in %s.", p.formatTime(window.Time), remaining))
+	}
+
+	p.printItem("CHART", "STEP", "STATE", "STARTED", "DURATION")
+	for _, hop := range upgrade.Hops {
+		p.printHop(hop)
+	}
+
+	// Warnings follow the table, so that they do not break its alignment.
+	for _, hop := range upgrade.Hops {
+		for _, step := range hop.Steps {
+			if step.Warning != "" {
+				p.printItem(fmt.Sprintf("%s of %s: %s", step.Name, hop.Version, step.Warning))
+			}
 		}
 	}
-	if len(in.Problems) > 0 {
-		p.problems(in.Problems[0], in.Problems[1:])
+}
+
+// printHop prints a table row for each step of the upgrade from one chart version to the next.
+func (p printer) printHop(hop Hop) {
+	versions := strings.TrimSpace(hop.From + " -> " + hop.Version)
+	if len(hop.Steps) == 0 {
+		p.printItem(versions, emptyCell, "NotStarted", emptyCell, emptyCell)
+		return
+	}
+
+	for _, step := range hop.Steps {
+		p.printItem(versions, step.Name, string(step.State), p.formatTime(step.StartedAt.Time), p.stepDuration(step))
+		versions = "" // Only the first row names the versions.
 	}
 }
 
-// problems gives one cause and its next step. The others get no advice, which could contradict that step.
-func (p printer) problems(first Problem, others []Problem) {
-	p.section(first.title())
-	p.item("Cause:", first.Cause)
-	if first.Remedy != "" {
-		p.item("Fix:", first.Remedy)
+// printComponents prints one table for the workloads and Jobs of an instance and its add-ons.
+func (p printer) printComponents(instance Instance) {
+	components := slices.Clone(instance.Components)
+	for _, addon := range instance.Addons {
+		components = append(components, addon.Components...)
+	}
+	if len(components) == 0 {
+		return
 	}
 
-	for i, command := range first.Commands {
-		label := "Next:"
-		if i > 0 {
-			label = "Then:"
+	p.printHeading("Components")
+	p.printItem("NAME", "AVAILABLE", "UP-TO-DATE", "STATE")
+	for _, component := range components {
+		name := kubectlName(component.Kind, component.Name)
+		if component.Kind == kindJob {
+			p.printItem(name, emptyCell, emptyCell, component.State)
+			continue
 		}
-		p.item(label, command)
+
+		available := fmt.Sprintf("%d/%d", component.Available, component.Desired)
+		updated := fmt.Sprintf("%d/%d", component.Updated, component.Desired)
+		p.printItem(name, available, updated, component.State)
+	}
+}
+
+func (p printer) printAddons(addons []Release) {
+	if len(addons) == 0 {
+		return
 	}
 
-	if len(others) > 0 {
-		p.section("Also reported (-o json has the details)")
+	p.printHeading("Add-ons")
+	p.printItem("NAME", "CHART", "STATUS", "ENDPOINT")
+	for _, addon := range addons {
+		version := cmp.Or(addon.Version, emptyCell)
+		endpoint := cmp.Or(addon.Endpoint, emptyCell)
+		p.printItem(kubectlName(addon.Kind, addon.Name), version, addon.summary(), endpoint)
+	}
+}
+
+// printProblems prints the first problem in full, because it is the likely root cause.
+// The other problems are only listed, since their advice could contradict the advice for the first.
+func (p printer) printProblems(problems []Problem) {
+	if len(problems) == 0 {
+		return
+	}
+	p.printProblemWithAdvice(problems[0])
+
+	others := problems[1:]
+	if len(others) == 0 {
+		return
 	}
 
-	for _, other := range others {
-		if other.isFinding {
-			p.item(other.title() + ": " + other.Cause)
+	p.printHeading("Also reported (-o json has the details)")
+	for _, problem := range others {
+		if problem.isFinding {
+			p.printItem(problem.title() + ": " + problem.Cause)
 		} else {
-			p.item(other.title())
+			p.printItem(problem.title())
 		}
 	}
 }
 
-func (p Problem) title() string {
-	return fmt.Sprintf("%s: %s/%s: %s", p.Severity, strings.ToLower(p.Kind), p.Name, p.Reason)
+func (p printer) printProblemWithAdvice(problem Problem) {
+	p.printHeading(problem.title())
+	p.printItem("Cause:", problem.Cause)
+	if problem.Remedy != "" {
+		p.printItem("Fix:", problem.Remedy)
+	}
+
+	for i, command := range problem.Commands {
+		if i == 0 {
+			p.printItem("Next:", command)
+		} else {
+			p.printItem("Then:", command)
+		}
+	}
 }
 
+// printHeading starts a new section after a blank line.
+func (p printer) printHeading(title string) {
+	p.printRow("")
+	p.printRow(title)
+}
+
+// printRow prints a row at the left margin.
+func (p printer) printRow(cells ...string) {
+	p.printCells("", cells)
+}
+
+// printItem prints an indented row of a section.
+func (p printer) printItem(cells ...string) {
+	p.printCells(itemIndent, cells)
+}
+
+// printCells prints one line. It collapses the white space in each cell, because a tab or a newline in text from
+// the cluster would break the table.
+func (p printer) printCells(indent string, cells []string) {
+	cleaned := make([]string, len(cells))
+	for i, cell := range cells {
+		words := strings.Fields(strings.ToValidUTF8(cell, "?"))
+		cleaned[i] = strings.Join(words, " ")
+	}
+
+	line := strings.TrimRight(strings.Join(cleaned, "\t"), "\t")
+	_, _ = fmt.Fprintln(p.table, indent+line) // The table writes to memory, which cannot fail.
+}
+
+// stepDuration formats the time that a step took, or has taken so far.
+func (p printer) stepDuration(step Step) string {
+	switch {
+	case step.FinishedAt != nil:
+		return formatDuration(step.FinishedAt.Sub(step.StartedAt.Time))
+	case step.State == Stopped:
+		return emptyCell
+	default:
+		return formatDuration(p.now.Sub(step.StartedAt.Time))
+	}
+}
+
+func (p printer) formatTime(t time.Time) string {
+	return t.In(p.now.Location()).Format(timeFormat)
+}
+
+// formatDuration formats a duration as kubectl does. A negative duration is shown as zero, because the local clock
+// may differ from the operator's.
+func formatDuration(d time.Duration) string {
+	return duration.HumanDuration(max(d, 0))
+}
+
+func formatVersions(gitLabVersion, chartVersion string) string {
+	return fmt.Sprintf("GitLab %s (chart %s)", cmp.Or(gitLabVersion, "unknown"), chartVersion)
+}
+
+// title returns a line such as "error: deployment/gitlab-kas: Stuck".
+func (p Problem) title() string {
+	return fmt.Sprintf("%s: %s: %s", p.Severity, kubectlName(p.Kind, p.Name), p.Reason)
+}
+
+// summary returns a line such as "Running, not Ready (Upgrading)".
 func (r Release) summary() string {
 	text := r.Phase
 	switch {
@@ -128,59 +300,14 @@ func (r Release) summary() string {
 	case r.Reason != "":
 		text += ", not Ready (" + r.Reason + ")"
 	}
+
 	if r.Suspended {
 		text += ", suspended"
 	}
 	return text
 }
 
-func (p printer) overview(in Instance) {
-	if !in.Ready && resolvesByItself(in.Reason) {
-		p.row("Waiting for:", in.Message)
-	}
-	if in.Version == "" {
-		p.row("Version:", "none is applied yet")
-	} else {
-		p.row("Version:", fmt.Sprintf("GitLab %s (chart %s)", cmp.Or(in.GitLabVersion, "unknown"), in.Version))
-	}
-	if in.TargetVersion != "" && in.TargetVersion != in.Version {
-		p.row("Target:", "chart "+in.TargetVersion)
-	}
-	if in.Follows != "" {
-		p.row("Follows:", in.Follows)
-	}
-	if patch := in.NewerPatch; patch != nil {
-		p.row(
-			"Newer patch:",
-			fmt.Sprintf(
-				"GitLab %s (chart %s); to install it, change spec.version",
-				cmp.Or(patch.GitLabVersion, "unknown"),
-				patch.Version,
-			),
-		)
-	}
-
-	for _, address := range in.Addresses {
-		p.row("Address:", fmt.Sprintf("%s (%s)", address.Host, address.Source))
-	}
-
-	if b := in.Backup; b != nil && b.Archive != "" {
-		text := fmt.Sprintf(
-			"%s (chart %s, %s)",
-			b.Archive,
-			b.Version,
-			b.FinishedAt.In(p.now.Location()).Format(timeFormat),
-		)
-		if len(b.Missing) > 0 {
-			text += ", without " + strings.Join(b.Missing, ", ")
-		}
-		p.row("Backup:", text)
-	}
-	if secrets := in.Secrets.summary(); secrets != "" {
-		p.row("Secrets:", secrets)
-	}
-}
-
+// summary returns a line such as "2 of 2 generated; certificates are valid; all references exist".
 func (s Secrets) summary() string {
 	var parts []string
 	if s.Name != "" {
@@ -202,6 +329,7 @@ func (s Secrets) summary() string {
 		case v2alpha1.ReasonCertificateExpired:
 			parts = append(parts, "a certificate has expired")
 		case v2alpha1.ReasonReferencesFound:
+			// This reassurance would mislead while another Secret is missing.
 			if !s.KeysLost && !s.mountMissing {
 				parts = append(parts, "all references exist")
 			}
@@ -211,89 +339,4 @@ func (s Secrets) summary() string {
 	}
 
 	return strings.Join(parts, "; ")
-}
-
-const timeFormat = "2006-01-02 15:04:05 MST"
-
-func (p printer) upgrade(u Upgrade) {
-	switch {
-	case u.State == Complete || u.State == Stopped:
-		p.section("Last upgrade: " + string(u.State))
-	case u.Hop == 0:
-		p.section("Upgrade: " + string(u.State))
-	default:
-		p.section(fmt.Sprintf("Upgrade: %s, chart %d of %d", u.State, u.Hop, u.HopCount))
-	}
-
-	if next := u.NextWindow; next != nil {
-		p.item(
-			fmt.Sprintf(
-				"The next window opens at %s, in %s.",
-				next.In(p.now.Location()).Format(timeFormat),
-				humanDuration(next.Sub(p.now)),
-			),
-		)
-	}
-
-	var warnings []string
-	p.item("CHART", "STEP", "STATE", "STARTED", "DURATION")
-	for _, hop := range u.Hops {
-		chart := strings.TrimSpace(hop.From + " -> " + hop.Version)
-		if len(hop.Steps) == 0 {
-			p.item(chart, "-", "NotStarted", "-", "-")
-		}
-		for _, step := range hop.Steps {
-			p.item(
-				chart,
-				step.Name,
-				string(step.State),
-				step.StartedAt.In(p.now.Location()).Format(timeFormat),
-				p.took(step),
-			)
-			chart = ""
-			if step.Warning != "" {
-				warnings = append(warnings, fmt.Sprintf("%s of %s: %s", step.Name, hop.Version, step.Warning))
-			}
-		}
-	}
-
-	for _, warning := range warnings {
-		p.item(warning)
-	}
-}
-
-func (p printer) took(step Step) string {
-	switch {
-	case step.FinishedAt != nil:
-		return humanDuration(step.FinishedAt.Sub(step.StartedAt.Time))
-	case step.State == Stopped:
-		return "-"
-	}
-	return humanDuration(p.now.Sub(step.StartedAt.Time))
-}
-
-// humanDuration allows for a clock that differs from the operator's.
-func humanDuration(d time.Duration) string { return duration.HumanDuration(max(d, 0)) }
-
-func (p printer) components(in Instance) {
-	all := slices.Clone(in.Components)
-	for _, addon := range in.Addons {
-		all = append(all, addon.Components...)
-	}
-
-	if len(all) == 0 {
-		return
-	}
-
-	p.section("Components")
-	p.item("NAME", "AVAILABLE", "UP-TO-DATE", "STATE")
-	for _, c := range all {
-		available := fmt.Sprintf("%d/%d", c.Available, c.Desired)
-		updated := fmt.Sprintf("%d/%d", c.Updated, c.Desired)
-		if c.Kind == kindJob {
-			available = "-"
-			updated = "-"
-		}
-		p.item(strings.ToLower(c.Kind)+"/"+c.Name, available, updated, c.State)
-	}
 }

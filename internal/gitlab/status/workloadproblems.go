@@ -1,33 +1,99 @@
 package status
 
 import (
-	"context"
 	"slices"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/fields"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/health"
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
-// diagnose finds out why a workload or Job is stuck, as the operator does.
-func (r *reader) diagnose(ctx context.Context, o health.Object) readiness.Diagnosis {
-	facts := readiness.PodFacts{Pods: o.Pods, Now: r.query.Now}
-	facts.Events = func(selector fields.Set) []corev1.Event {
-		options := metav1.ListOptions{FieldSelector: selector.String(), Limit: readiness.MaxEvents}
-		listed := r.listWith(ctx, corev1.SchemeGroupVersion.WithResource("events"), o.Ref.Namespace, options)
-		return decode[corev1.Event](r, listed)
+// appendWorkloadProblems adds the problems of a release's workloads and Jobs to the problems from its conditions.
+// The added problems are sorted so that the likely cause of the others comes first.
+func (r *reader) appendWorkloadProblems(problems []Problem, report health.Report) []Problem {
+	firstAdded := len(problems)
+
+	for _, row := range report {
+		problem, found := r.workloadProblem(row)
+		if !found {
+			continue
+		}
+
+		if problem.Kind == kindJob {
+			problems = mergeJobProblem(problems, problem)
+		} else {
+			problems = append(problems, problem)
+		}
 	}
-	return facts.Diagnose(o.Live)
+
+	slices.SortStableFunc(problems[firstAdded:], func(a, b Problem) int {
+		return readiness.CompareFindings(a.workload, b.workload)
+	})
+	return problems
 }
 
-// inspect returns the command that tells most about a workload or Job.
-func (r *reader) inspect(row health.Row) string {
+// workloadProblem returns the problem of a workload or Job. It finds none if the object is healthy, is making
+// normal progress, or is in a state that the release's conditions already report.
+func (r *reader) workloadProblem(row health.Row) (problem Problem, found bool) {
+	state := componentState(row)
+	problem = Problem{
+		Severity: severityError,
+		Kind:     row.Ref.GVK.Kind,
+		Name:     row.Ref.Name,
+		Reason:   state,
+		Cause:    row.Message,
+		workload: row.Finding,
+	}
+
+	switch {
+	case row.State == health.Paused:
+		problem.Reason = componentPaused
+		problem.Commands = r.extractCommands(row.Message, row.Ref.Namespace)
+	case state == componentMissing:
+		problem.Commands = []string{r.kubectl("get", "deployments,statefulsets", "-n", row.Ref.Namespace)}
+	case state == componentUnavailable:
+		problem.Severity = severityWarning // The pods may only be starting.
+		problem.Commands = []string{r.inspectCommand(row)}
+	case state == componentFailed, state == componentStuck:
+		problem.Commands = []string{r.inspectCommand(row)}
+	default:
+		return Problem{}, false
+	}
+
+	return problem, true
+}
+
+// mergeJobProblem adds the problem of a Job to a list. If a condition already reports that Job, the condition's
+// problem only gains the command that inspects the Job.
+func mergeJobProblem(problems []Problem, job Problem) []Problem {
+	index := slices.IndexFunc(problems, func(other Problem) bool {
+		isFromCondition := other.workload.Name == ""
+		return isFromCondition && strings.Contains(other.Cause, job.Name)
+	})
+	if index < 0 {
+		// A failed Job that no condition names is a leftover, and blocks nothing.
+		if job.Reason == componentFailed {
+			job.Severity = severityWarning
+		}
+		return append(problems, job)
+	}
+
+	existing := &problems[index]
+	if !slices.ContainsFunc(existing.Commands, isLogsCommand) {
+		existing.Commands = slices.Concat(job.Commands, existing.Commands)
+	}
+	return problems
+}
+
+func isLogsCommand(command string) bool {
+	return strings.Contains(command, " logs ")
+}
+
+// inspectCommand returns the kubectl command that best shows why a workload or Job is unhealthy.
+func (r *reader) inspectCommand(row health.Row) string {
 	namespace := row.Ref.Namespace
 	diagnosis := r.diagnoses[row.Ref]
 
@@ -42,6 +108,7 @@ func (r *reader) inspect(row health.Row) string {
 		return r.kubectl("describe", "pod", "-n", namespace, diagnosis.Pod)
 	}
 
+	// The diagnosis names no pod, so fall back to the first one that is unready or terminating.
 	for _, pod := range readiness.Current(row.Pods) {
 		if !readiness.PodReady(&pod) || pod.DeletionTimestamp != nil {
 			return r.kubectl("describe", "pod", "-n", namespace, pod.Name)
@@ -51,43 +118,53 @@ func (r *reader) inspect(row health.Row) string {
 	return r.kubectl("describe", strings.ToLower(row.Ref.GVK.Kind), "-n", namespace, row.Ref.Name)
 }
 
-// adviseOnDeadline replaces the advice to read the log and repeat the Job, which would only reach the deadline again.
-func (r *reader) adviseOnDeadline(problems []Problem, report health.Report, owner resource) {
-	for _, job := range report.Unhealthy().Where(health.Row.MigrationsTimedOut) {
+// adviseLongerDeadline replaces the advice for migrations that have timed out. The usual advice is to read the log
+// and repeat the Job, but the new Job would reach the same deadline.
+func (r *reader) adviseLongerDeadline(problems []Problem, report health.Report, owner releaseOwner) {
+	timedOutJobs := report.Unhealthy().Where(health.Row.MigrationsTimedOut)
+
+	for _, job := range timedOutJobs {
 		for i := range problems {
-			if problem := &problems[i]; strings.Contains(problem.Cause, job.Message) {
-				problem.Remedy = "Raise `" + health.MigrationsDeadlineSetting + "` in the chart values. " +
-					"If no new Job starts, delete the failed Job"
-				problem.Commands = []string{
-					r.kubectl("edit", "gitlabcore", "-n", owner.GetNamespace(), owner.GetName()),
-				}
+			problem := &problems[i]
+			if !strings.Contains(problem.Cause, job.Message) {
+				continue
 			}
+
+			problem.Remedy = "Raise `" + health.MigrationsDeadlineSetting + "` in the chart values. " +
+				"If no new Job starts, delete the failed Job"
+			problem.Commands = []string{r.kubectl("edit", "gitlabcore", "-n", owner.GetNamespace(), owner.GetName())}
 		}
 	}
 }
 
-// escalateChangedSecret makes SecretChanged an error if pods fail that still hold the old Secret.
-func (r *reader) escalateChangedSecret(problems []Problem, report health.Report, owner resource) {
-	restart := apimeta.FindStatusCondition(owner.GetReleaseStatus().Conditions, v2alpha1.ConditionRestartRequired)
-	podsFail := slices.ContainsFunc(report, func(row health.Row) bool {
-		workload := strings.ToLower(row.Ref.GVK.Kind) + "/" + row.Ref.Name
-		return row.FailsWithOldSecret(restart, r.query.Now) && strings.Contains(restart.Message, workload)
-	})
-	at := slices.IndexFunc(problems, func(p Problem) bool { return p.Reason == v2alpha1.ReasonSecretChanged })
-	if !podsFail || at < 0 {
+// escalateChangedSecret turns the SecretChanged warning into an error if pods with the old Secret are failing.
+func (r *reader) escalateChangedSecret(problems []Problem, report health.Report, owner releaseOwner) {
+	problem := findProblem(problems, v2alpha1.ReasonSecretChanged)
+	if problem == nil || !r.hasFailureWithOldSecret(report, owner) {
 		return
 	}
+	problem.Severity = severityError
 
-	changed := &problems[at]
-	changed.Severity = severityError
-
-	// The restarted pods would wait for the failed migrations.
+	// The restarted pods would wait for the failed migrations, so that Job has to run again too.
 	for _, row := range report {
 		if row.IsMigrations() && row.State == health.Failed {
-			changed.Commands = append(
-				changed.Commands,
-				r.kubectl("delete", "job", "-n", row.Ref.Namespace, row.Ref.Name),
-			)
+			deleteJob := r.kubectl("delete", "job", "-n", row.Ref.Namespace, row.Ref.Name)
+			problem.Commands = append(problem.Commands, deleteJob)
 		}
 	}
+}
+
+// hasFailureWithOldSecret reports whether a workload that the RestartRequired condition names has a failing pod
+// from before the Secret changed.
+func (r *reader) hasFailureWithOldSecret(report health.Report, owner releaseOwner) bool {
+	conditions := owner.GetReleaseStatus().Conditions
+	restart := apimeta.FindStatusCondition(conditions, v2alpha1.ConditionRestartRequired)
+	if restart == nil {
+		return false
+	}
+
+	return slices.ContainsFunc(report, func(row health.Row) bool {
+		name := kubectlName(row.Ref.GVK.Kind, row.Ref.Name)
+		return row.FailsWithOldSecret(restart, r.query.Now) && strings.Contains(restart.Message, name)
+	})
 }
