@@ -19,117 +19,161 @@ import (
 
 const gitLabChart = "gitlab"
 
-// chartSource has the charts for one review: those of the folder, and for a version that is not
-// there, the published ones.
+// chartSource provides the charts for checking one resource. It prefers the local chart directory, and falls back
+// to the chart repository for versions of the GitLab chart that the directory does not have.
+//
+// The lookups treat a repository error as a missing chart. markUnchecked later reports the error to the user.
 type chartSource struct {
-	folder *chart.Catalogue
-	// published is nil if it is not needed, or cannot be asked.
-	published chart.Publisher
+	local *chart.Catalogue
+	// repository is nil if the local charts are enough, or if no repository is available.
+	repository chart.Publisher
 }
 
-// chartsFor returns the charts for a resource, and for some other versions of it.
-func (k *Checker) chartsFor(u *unstructured.Unstructured, others []v2alpha1.VersionSpec) (chartSource, error) {
-	folder, err := k.charts()
+// chartSourceFor returns a source for the chart that a resource selects, and for any extra versions of that chart.
+func (k *Checker) chartSourceFor(
+	resource *unstructured.Unstructured,
+	extraVersions []v2alpha1.VersionSpec,
+) (chartSource, error) {
+	local, err := k.localCharts()
 	if err != nil {
 		return chartSource{}, err
 	}
-	source := chartSource{folder: folder}
-	if k.Published != nil && u.GetKind() == v2alpha1.KindGitLabCore &&
-		slices.ContainsFunc(append(others, versionOf(u)), source.needsPull) {
-		source.published = k.Published()
+
+	source := chartSource{local: local}
+	if k.Published == nil || resource.GetKind() != v2alpha1.KindGitLabCore {
+		return source, nil
+	}
+
+	if slices.ContainsFunc(extraVersions, source.needsPull) || source.needsPull(versionSpecOf(resource)) {
+		source.repository = k.Published()
 	}
 	return source, nil
 }
 
-// versionOf returns spec.version, as far as it is valid.
-func versionOf(u *unstructured.Unstructured) v2alpha1.VersionSpec {
-	var spec v2alpha1.VersionSpec
-	written, _ := values.At(u.Object, "spec", "version").(map[string]any)
-	_ = runtime.DefaultUnstructuredConverter.FromUnstructured(written, &spec) // The review reports a wrong type.
-	return spec
+// Versions returns the known versions of a chart, from the local directory and the repository.
+func (s chartSource) Versions(name string) ([]string, error) {
+	localVersions, err := s.local.Versions(name)
+	if !s.canPull(name) {
+		return localVersions, err
+	}
+
+	// With a repository, the local directory does not need to have the chart at all.
+	published, _ := s.repository.Versions() // markUnchecked reports the error.
+	versions := chart.SortVersions(slices.Concat(localVersions, published))
+	return slices.Compact(versions), nil
 }
 
-// needsPull reports whether the folder may not have the chart of a version.
+// Releases implements plan.Releases. Unlike Versions, it leaves out the local stand-in charts for demos and tests.
+func (s chartSource) Releases(name string) chart.Releases {
+	releases := s.local.Releases(name)
+	if s.canPull(name) {
+		published, _ := s.repository.Versions() // markUnchecked reports the error.
+		releases.Versions = append(releases.Versions, published...)
+	}
+	return releases
+}
+
+// Chart opens a chart from the local directory, or else from the repository.
+func (s chartSource) Chart(ref chart.Ref) (*chart.Chart, error) {
+	local, err := s.local.Open(ref)
+	if err == nil {
+		return local, nil
+	}
+	if !s.canPull(ref.Name) {
+		return nil, fmt.Errorf("open the chart: %w", err)
+	}
+
+	pulled, err := s.repository.Open(ref.Version)
+	if err != nil {
+		versions, _ := s.Versions(ref.Name) // Versions cannot fail with a repository.
+		notFound := &chart.NotFoundError{Ref: ref, Available: chart.Nearest(versions, ref.Version)}
+		return nil, fmt.Errorf("open the chart: %w", notFound)
+	}
+	return pulled, nil
+}
+
+func (s chartSource) canPull(chartName string) bool {
+	return s.repository != nil && chartName == gitLabChart
+}
+
+// needsPull reports whether no local GitLab chart satisfies a version spec.
 func (s chartSource) needsPull(spec v2alpha1.VersionSpec) bool {
-	local, _ := s.folder.Versions(gitLabChart)
+	localVersions, _ := s.local.Versions(gitLabChart) // An error counts as having no versions.
+
 	if spec.Type == "" {
-		return len(local) == 0
+		return len(localVersions) == 0
 	}
 	if spec.Type == v2alpha1.VersionStatic {
-		return !slices.Contains(local, spec.Version)
+		return !slices.Contains(localVersions, spec.Version)
 	}
-	_, err := version.Follow(spec, local, version.Running{})
+
+	_, err := version.Follow(spec, localVersions, version.Running{})
 	return err != nil
 }
 
-// Versions returns the versions there are of a chart.
-func (s chartSource) Versions(name string) ([]string, error) {
-	versions, err := s.folder.Versions(name)
-	if s.published == nil || name != gitLabChart {
-		return versions, err
-	}
-	published, _ := s.published.Versions() // markUnchecked reports the error.
-	return slices.Compact(chart.SortVersions(slices.Concat(versions, published))), nil
-}
-
-// Chart opens a chart.
-func (s chartSource) Chart(ref chart.Ref) (*chart.Chart, error) {
-	opened, err := s.folder.Open(ref)
-	if err == nil {
-		return opened, nil
-	}
-	if s.published != nil && ref.Name == gitLabChart {
-		if pulled, err := s.published.Open(ref.Version); err == nil { // markUnchecked reports the error.
-			return pulled, nil
+// markUnchecked replaces the error about a missing GitLab chart with a "not checked" warning, because the operator
+// may be able to pull that chart. The error stays if the repository confirms that the version does not exist.
+// chartVersion is empty if no known version satisfies the resource's spec.
+func (s chartSource) markUnchecked(faults []finding.Fault, chartVersion string) {
+	for i, fault := range faults {
+		if fault.Code != finding.VersionUnavailable {
+			continue
 		}
-		versions, _ := s.Versions(ref.Name)
-		err = &chart.NotFoundError{Ref: ref, Available: chart.Nearest(versions, ref.Version)}
+		if cause := s.pullError(chartVersion); cause != nil {
+			faults[i] = uncheckedWarning(fault.Field, chartVersion, cause)
+		}
 	}
-	return nil, fmt.Errorf("open the chart: %w", err)
 }
 
-// whyMissing returns why the chart of a target cannot be opened, or nil if it is certainly not
-// published. The target is empty if no known version fits the resource.
-func (s chartSource) whyMissing(target string) error {
-	if s.published == nil {
+// pullError returns the reason why a version of the GitLab chart cannot be pulled.
+// It returns nil if the repository's index was read and does not list that version.
+func (s chartSource) pullError(chartVersion string) error {
+	if s.repository == nil {
 		return chart.ErrNotCached
 	}
-	versions, err := s.published.Versions()
-	if err != nil || !slices.Contains(versions, target) {
+
+	published, err := s.repository.Versions()
+	if err != nil {
 		return err
 	}
-	_, err = s.published.Open(target)
+	if !slices.Contains(published, chartVersion) {
+		return nil
+	}
+
+	_, err = s.repository.Open(chartVersion)
 	return err
 }
 
-// markUnchecked turns the error about the missing chart of a GitLabCore into "not checked", since
-// the operator may pull that chart.
-func (s chartSource) markUnchecked(faults []finding.Fault, target string) {
-	for i, f := range faults {
-		if f.Code != finding.VersionUnavailable {
-			continue
-		}
-
-		cause := s.whyMissing(target)
-		if cause == nil {
-			continue
-		}
-
-		name := "chart " + gitLabChart + " " + target
-		if target == "" {
-			name = "a chart " + gitLabChart + " of this version"
-		}
-
-		f = finding.Fault{Severity: finding.Warning, Code: f.Code, Field: f.Field, Unchecked: finding.ChartUnavailable}
-		if errors.Is(cause, chart.ErrNotCached) {
-			f.Message = "the values are not checked: " + name + " is not available locally"
-			f = f.Advise("use --pull or --charts DIR")
-		} else {
-			f.Message = fmt.Sprintf("the values are not checked: %s cannot be pulled: %v", name, cause)
-			f = f.Advise("check the connection, DYNAMIC_CHART_REPOSITORY and DYNAMIC_CHART_KEYRING").
-				Advise("use --charts DIR")
-		}
-
-		faults[i] = f
+// uncheckedWarning tells the user that the values were not checked, and how to provide the missing chart.
+func uncheckedWarning(field, chartVersion string, cause error) finding.Fault {
+	chartName := "chart " + gitLabChart + " " + chartVersion
+	if chartVersion == "" {
+		chartName = "a chart " + gitLabChart + " of this version"
 	}
+
+	warning := finding.Fault{
+		Severity:  finding.Warning,
+		Code:      finding.VersionUnavailable,
+		Field:     field,
+		Unchecked: finding.ChartUnavailable,
+	}
+	if errors.Is(cause, chart.ErrNotCached) {
+		warning.Message = "the values are not checked: " + chartName + " is not available locally"
+		return warning.Advise("use --pull or --charts DIR")
+	}
+
+	warning.Message = fmt.Sprintf("the values are not checked: %s cannot be pulled: %v", chartName, cause)
+	return warning.
+		Advise("check the connection, DYNAMIC_CHART_REPOSITORY and DYNAMIC_CHART_KEYRING").
+		Advise("use --charts DIR")
+}
+
+// versionSpecOf decodes spec.version of a resource that may be invalid.
+func versionSpecOf(resource *unstructured.Unstructured) v2alpha1.VersionSpec {
+	fields, _ := values.At(resource.Object, "spec", "version").(map[string]any)
+
+	// The error is ignored because the check against the CRD reports a field of the wrong type.
+	var spec v2alpha1.VersionSpec
+	_ = runtime.DefaultUnstructuredConverter.FromUnstructured(fields, &spec)
+	return spec
 }

@@ -11,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/validation"
 
-	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -20,133 +19,215 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// HelmRelease is a release of the GitLab chart that Helm installed.
+// HelmRelease describes an installed release of the GitLab chart that is to be imported.
+// The input is either the output of "helm get values", or the manifest of a Flux HelmRelease.
 type HelmRelease struct {
-	Name, Namespace, ChartVersion string
-	// Values is the output of helm get values in any of its formats, and File its name in messages.
+	// Name is the name of the release. With Flux manifests, it only chooses among several HelmReleases.
+	Name string
+	// Namespace is the namespace of the release. With Flux manifests, it chooses among several HelmReleases, and is
+	// the default for a HelmRelease without a namespace.
+	Namespace string
+	// ChartVersion is the installed chart version. With Flux manifests, it may be empty.
+	ChartVersion string
+	// Values is the output of "helm get values" in any of its formats. It may hold Flux manifests instead, or be nil.
 	Values io.Reader
-	File   string
-	// Manifests hold a Flux HelmRelease and what it refers to. Values may hold them too. Name and
-	// Namespace then only choose among several HelmReleases, and ChartVersion may be empty.
+	// File is the name of Values in messages.
+	File string
+	// Manifests are a Flux HelmRelease and the objects that it refers to.
 	Manifests []*repo.Document
 }
 
-// Import is the GitLabCore that adopts a Helm release, and what adopting it changes.
+// Import is a Helm release that was converted into a GitLabCore. Its methods return that resource, a Secret for
+// the credentials, and a report on the changes that the operator makes when it adopts the release.
 type Import struct {
-	from HelmRelease
-	text []byte
-	// flux is nil for the output of helm get values.
+	source HelmRelease
+	// valuesText is the output of "helm get values". It gives the findings their line numbers.
+	valuesText []byte
+	// includesDefaults is true if that output was printed with --all, and so contains the chart's defaults.
+	includesDefaults bool
+	// flux is nil unless the input is a Flux HelmRelease.
 	flux *fluxRelease
-	// beside are the files that came with a HelmRelease.
-	beside []*repo.Document
-	// values are those of the resource, credentials included.
-	values   map[string]any
-	computed bool
-	// pinned are chart defaults that the resource spells out, because the operator's defaults differ.
-	pinned    []values.Leaf
+	// fluxManifests are all documents that came with a Flux HelmRelease.
+	fluxManifests []*repo.Document
+
+	// values are the GitLabCore's own chart values, including the credentials.
+	values map[string]any
+	// pinnedDefaults are the chart defaults that were added to values, because the operator's defaults differ.
+	pinnedDefaults []values.Leaf
+	// overrides are the values that the operator changes nevertheless.
 	overrides []valueChange
-	findings  []finding.Fault
-	// before and after are the release as Helm and the operator render it.
-	before, after *lint.Release
+	// findings are the result of checking the GitLabCore.
+	findings []finding.Fault
+
+	// helmRelease is the release as Helm renders it. It is nil if the two releases cannot be compared.
+	helmRelease *lint.Release
+	// operatorRelease is the release as the operator renders it.
+	operatorRelease *lint.Release
 }
 
+// valueChange is a chart value that the operator changes. Both values are formatted and masked for printing.
 type valueChange struct {
-	path     values.Path
-	from, to string
+	path          values.Path
+	helmValue     string
+	operatorValue string
 }
 
-// Refused reports whether admission would refuse the resource.
-func (i *Import) Refused() bool { return finding.Refused(i.findings) }
-
-// Import converts a Helm release into a GitLabCore that renders the same objects, as far as the
-// operator's overrides allow.
-func (k *Checker) Import(ctx context.Context, from HelmRelease, target lint.Target) (*Import, error) {
-	i := &Import{from: from}
-	if err := i.read(); err != nil {
+// Import converts a Helm release into a GitLabCore that renders the same objects, as far as the operator's
+// overrides allow.
+func (k *Checker) Import(ctx context.Context, source HelmRelease, target lint.Target) (*Import, error) {
+	imp := &Import{source: source}
+	if err := imp.readSource(); err != nil {
 		return nil, err
 	}
-
-	from = i.from
-	if len(validation.IsDNS1123Subdomain(from.Name))+len(validation.IsDNS1123Label(from.Namespace)) > 0 {
-		return nil, fmt.Errorf(
-			"invalid --name %q or --namespace %q; use those that helm list shows",
-			from.Name,
-			from.Namespace,
-		)
-	}
-
-	helm := values.Merge(values.Tree(values.FreeForm, valuesField, i.allValues()))
-	request := lint.Request{Target: target, Resources: repo.RoutesIn(from.Namespace, i.beside), NoRender: true}
-	if err := i.check(ctx, k, request); err != nil {
+	if err := validateReleaseName(imp.source.Name, imp.source.Namespace); err != nil {
 		return nil, err
 	}
-	if i.after.Chart == nil {
-		return nil, i.missingChartError()
+	helmValues := values.Merge(values.Tree(values.FreeForm, valuesField, imp.allValues()))
+
+	// The first check only opens the chart and computes the values that the operator would use.
+	routes := repo.RoutesIn(imp.source.Namespace, imp.fluxManifests)
+	if err := imp.check(ctx, k, lint.Request{Target: target, Resources: routes, NoRender: true}); err != nil {
+		return nil, err
+	}
+	if imp.operatorRelease.Chart == nil {
+		return nil, imp.missingChartError()
 	}
 
-	defaults, err := k.tools.Schemas.Defaults(i.after.Chart)
+	chartDefaults, err := k.tools.Schemas.Defaults(imp.operatorRelease.Chart)
 	if err != nil {
 		return nil, fmt.Errorf("read the chart's defaults: %w", err)
 	}
+	imp.pinChartDefaults(values.Merge(plainLayer(chartDefaults), plainLayer(helmValues.Values())))
 
-	i.keepChartDefaults(
-		values.Merge(values.Tree(values.FreeForm, "", defaults), values.Tree(values.FreeForm, "", helm.Values())),
-	)
-	request.NoRender = false
-	if err := i.check(ctx, k, request); err != nil || i.after.Rendered == nil {
-		return i, err
+	// The second check renders the finished resource.
+	if err := imp.check(ctx, k, lint.Request{Target: target, Resources: routes}); err != nil {
+		return imp, err
+	}
+	if imp.operatorRelease.Rendered != nil {
+		k.renderForComparison(ctx, imp, helmValues)
 	}
 
-	var patches gitops.PostRender
-	if i.flux != nil {
-		patches = i.flux.postRender
-	}
-	if after := k.renderInstalled(ctx, *i.after, i.after.Effective, gitops.PostRender{}); after != nil {
-		i.before = k.renderInstalled(ctx, *i.after, helm, patches)
-		i.after = after
-	}
-
-	return i, nil
+	return imp, nil
 }
 
-// missingChartError says why the check had no chart, such as a download that failed.
-func (i *Import) missingChartError() error {
-	for _, f := range i.findings {
-		if f.Code == finding.VersionUnavailable {
-			return fmt.Errorf("cannot import the release: %s", f.Text())
+// Refused reports whether the admission webhook would refuse the GitLabCore.
+func (imp *Import) Refused() bool {
+	return finding.Refused(imp.findings)
+}
+
+func validateReleaseName(name, namespace string) error {
+	if len(validation.IsDNS1123Subdomain(name)) > 0 || len(validation.IsDNS1123Label(namespace)) > 0 {
+		return fmt.Errorf("invalid --name %q or --namespace %q; use those that helm list shows", name, namespace)
+	}
+	return nil
+}
+
+// check reviews a GitLabCore with the current values, and stores its release and findings.
+func (imp *Import) check(ctx context.Context, checker *Checker, req lint.Request) error {
+	core := imp.newGitLabCore(imp.allValues(), nil)
+
+	// The references that could not be read tell the check that some values are missing.
+	if unread := imp.unreadValuesFrom(); len(unread) > 0 {
+		if err := unstructured.SetNestedSlice(core.Object, unread, "spec", "chart", "valuesFrom"); err != nil {
+			return fmt.Errorf("add the references of the HelmRelease: %w", err)
 		}
 	}
 
-	return fmt.Errorf(
-		"cannot import the release without chart gitlab %s; use --pull or --charts DIR",
-		i.from.ChartVersion,
-	)
+	req.Object = core
+	outcomes, err := checker.Check(ctx, req)
+	if err != nil {
+		return err
+	}
+
+	imp.operatorRelease = outcomes[0].Release
+	imp.findings = imp.allowForUnknownValues(outcomes[0].Faults)
+	return nil
 }
 
-// renderInstalled renders a release as in a cluster where lookup finds its generated Secrets, so
-// that they make no difference. It returns nil if that fails: Helm may have seen other APIs.
-func (k *Checker) renderInstalled(
+// missingChartError explains why the check had no chart, for example because a download failed.
+func (imp *Import) missingChartError() error {
+	for _, fault := range imp.findings {
+		if fault.Code == finding.VersionUnavailable {
+			return fmt.Errorf("cannot import the release: %s", fault.Text())
+		}
+	}
+
+	return fmt.Errorf("cannot import the release without chart gitlab %s; use --pull or --charts DIR",
+		imp.source.ChartVersion)
+}
+
+// pinChartDefaults adds a chart default to the values wherever the operator has another default, which could
+// otherwise turn off a running registry, for example. It records the remaining differences as overrides.
+func (imp *Import) pinChartDefaults(helmValues values.Effective) {
+	pins := values.NewBuilder(values.FreeForm)
+
+	for _, leaf := range imp.operatorRelease.Effective.Leaves() {
+		helmValue, found := helmValues.Lookup(leaf.Path)
+		if !found || reflect.DeepEqual(helmValue, leaf.Value) {
+			continue
+		}
+
+		// The operator's defaults for shared-secrets have to stay, because the operator creates no RBAC for that Job.
+		isOperatorDefault := leaf.Origin.Kind == values.Derived
+		canPin := isOperatorDefault && leaf.Path[0] != "shared-secrets"
+
+		switch {
+		case canPin:
+			pins.Set("", helmValue, leaf.Path...)
+			imp.pinnedDefaults = append(imp.pinnedDefaults, values.Leaf{Path: leaf.Path, Value: helmValue})
+		case isOperatorDefault || leaf.Origin.Kind == values.Override:
+			imp.overrides = append(imp.overrides, valueChange{
+				path:          leaf.Path,
+				helmValue:     values.Masked(leaf.Path, helmValue),
+				operatorValue: values.Masked(leaf.Path, leaf.Value),
+			})
+		}
+	}
+
+	imp.values = values.Merge(plainLayer(imp.values), pins.Layer()).Values()
+}
+
+// renderForComparison renders the chart once with the operator's values and once with Helm's, so that the report
+// can list the objects that change.
+func (k *Checker) renderForComparison(ctx context.Context, imp *Import, helmValues values.Effective) {
+	checked := *imp.operatorRelease
+
+	operatorRelease := k.renderAsInstalled(ctx, checked, checked.Effective, gitops.PostRender{})
+	if operatorRelease == nil {
+		return
+	}
+	imp.operatorRelease = operatorRelease
+
+	var postRender gitops.PostRender
+	if imp.flux != nil {
+		postRender = imp.flux.postRender
+	}
+	imp.helmRelease = k.renderAsInstalled(ctx, checked, helmValues, postRender)
+}
+
+// renderAsInstalled renders a release again with the given values, as if its Secrets already existed.
+// The chart's lookup calls then find those Secrets, so generated passwords do not show up as differences.
+// It returns nil if the render fails, which can happen if the real cluster serves other APIs.
+func (k *Checker) renderAsInstalled(
 	ctx context.Context,
 	release lint.Release,
-	with values.Effective,
-	patches gitops.PostRender,
+	chartValues values.Effective,
+	postRender gitops.PostRender,
 ) *lint.Release {
-	release.Effective = with
-	release.Check.Effective = with
+	release.Effective = chartValues
+	release.Check.Effective = chartValues
+
 	request := release.Check.Request()
 	request.Found = map[render.LookupKey]map[string]any{}
-	for _, u := range release.Rendered.Objects {
-		if u.GetKind() == "Secret" {
-			request.Found[render.LookupKey{
-				APIVersion: "v1",
-				Kind:       "Secret",
-				Namespace:  release.Key.Namespace,
-				Name:       u.GetName(),
-			}] = u.Object
+	for _, obj := range release.Rendered.Objects {
+		if obj.GetKind() != "Secret" {
+			continue
 		}
+		key := render.LookupKey{APIVersion: "v1", Kind: "Secret", Namespace: release.Key.Namespace, Name: obj.GetName()}
+		request.Found[key] = obj.Object
 	}
 
-	rendered, err := patches.Render(ctx, k.tools.Renderer, request)
+	rendered, err := postRender.Render(ctx, k.tools.Renderer, request)
 	if err != nil {
 		return nil
 	}
@@ -155,76 +236,15 @@ func (k *Checker) renderInstalled(
 	return &release
 }
 
-// allValues returns a copy of the values of the resource, above those that it refers to.
-func (i *Import) allValues() map[string]any {
-	if i.flux == nil {
-		return values.DeepCopy(i.values)
+// allValues returns a copy of the GitLabCore's own values, merged over the values that it refers to.
+func (imp *Import) allValues() map[string]any {
+	if imp.flux == nil {
+		return values.DeepCopy(imp.values)
 	}
-	return values.Merge(values.Tree(values.FreeForm, "", i.flux.all), values.Tree(values.FreeForm, "", i.values)).
-		Values()
+	return values.Merge(plainLayer(imp.flux.mergedValues), plainLayer(imp.values)).Values()
 }
 
-func (i *Import) check(ctx context.Context, k *Checker, request lint.Request) error {
-	request.Object = i.resource(i.allValues(), nil)
-	if unread := i.flux.unreadReferences(); len(unread) > 0 {
-		// With them, the check knows that values are missing.
-		if err := unstructured.SetNestedSlice(
-			request.Object.Object,
-			unread,
-			"spec",
-			"chart",
-			"valuesFrom",
-		); err != nil {
-			return fmt.Errorf("add the references of the HelmRelease: %w", err)
-		}
-	}
-	outcomes, err := k.Check(ctx, request)
-	if err != nil {
-		return err
-	}
-	i.after, i.findings = outcomes[0].Release, i.withoutGuesses(outcomes[0].Faults)
-	return nil
-}
-
-// keepChartDefaults undoes the operator's defaults, which would turn off a running registry, and
-// records what cannot be undone. The settings of shared-secrets stay, because its Job cannot get
-// RBAC from the operator.
-func (i *Import) keepChartDefaults(helm values.Effective) {
-	pins := values.NewBuilder(values.FreeForm)
-	for _, leaf := range i.after.Effective.Leaves() {
-		was, known := helm.Lookup(leaf.Path)
-		switch {
-		case !known || reflect.DeepEqual(was, leaf.Value):
-		case leaf.Origin.Kind == values.Derived && leaf.Path[0] != "shared-secrets":
-			pins.Set("", was, leaf.Path...)
-			i.pinned = append(i.pinned, values.Leaf{Path: leaf.Path, Value: was})
-		case leaf.Origin.Kind == values.Derived || leaf.Origin.Kind == values.Override:
-			i.overrides = append(
-				i.overrides,
-				valueChange{leaf.Path, values.Masked(leaf.Path, was), values.Masked(leaf.Path, leaf.Value)},
-			)
-		}
-	}
-	i.values = values.Merge(values.Tree(values.FreeForm, "", i.values), pins.Layer()).Values()
-}
-
-func (i *Import) secretName() string { return i.from.Name + "-imported-values" }
-
-// resource is unstructured so that it has only the fields that a person would write.
-func (i *Import) resource(inline map[string]any, references []v2alpha1.ValuesReference) *unstructured.Unstructured {
-	chart := map[string]any{"values": inline}
-	if len(references) > 0 {
-		chart["valuesFrom"] = references
-	}
-
-	spec := map[string]any{
-		"adoptHelmRelease": true,
-		"version":          map[string]any{"type": "Static", "version": i.from.ChartVersion},
-		"chart":            chart,
-	}
-	u := &unstructured.Unstructured{Object: map[string]any{"spec": spec}}
-	u.SetGroupVersionKind(v2alpha1.GroupVersion.WithKind(v2alpha1.KindGitLabCore))
-	u.SetName(i.from.Name)
-	u.SetNamespace(i.from.Namespace)
-	return u
+// plainLayer prepares values for merging when their origin does not matter.
+func plainLayer(tree map[string]any) values.Layer {
+	return values.Tree(values.FreeForm, "", tree)
 }

@@ -4,9 +4,7 @@ package offline
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
-	"io/fs"
 	"slices"
 	"strings"
 
@@ -14,270 +12,243 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/deploy"
-	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/repo"
-	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// fluxRelease is the HelmRelease that an import reads, and what follows from it.
+// fluxRelease is a Flux HelmRelease that is being converted into a GitLabCore.
 type fluxRelease struct {
 	document *repo.Document
 	spec     fluxSpec
-	// namespace is that of the HelmRelease, which need not be that of its release.
+	// namespace is the namespace of the HelmRelease object. GitLab itself may be installed in another one.
 	namespace string
-	// references stay in valuesFrom. The values of those among the files are a part of all.
-	references []v2alpha1.ValuesReference
-	all        map[string]any
-	// unread are the references whose values are not known, and lostInputs the other settings whose values are not.
-	unread     []v2alpha1.ValuesReference
-	lostInputs []string
-	// postRender made what runs out of what the chart renders.
+	// postRender holds the changes that Flux makes to the rendered objects.
 	postRender gitops.PostRender
-	// fromSecrets are the single values that a targetPath took from a Secret.
-	fromSecrets []values.Path
-	// secrets knows the values of Secrets, which no report may hold.
-	secrets  values.Redactor
+
+	// mergedValues are all values that could be read, from spec.values and spec.valuesFrom.
+	mergedValues map[string]any
+	// references are the entries of spec.valuesFrom that the GitLabCore keeps.
+	references []v2alpha1.ValuesReference
+	// unreadReferences are the references whose source is encrypted or not among the files.
+	unreadReferences []v2alpha1.ValuesReference
+	// unsupportedInputs names other sources of values that the import cannot read, such as "valuesFiles".
+	unsupportedInputs []string
+
+	// secretPaths are the paths of the values that a targetPath took from a Secret.
+	secretPaths []values.Path
+	// redactor removes the values of Secrets from the text of the report.
+	redactor values.Redactor
+	// warnings describe the settings that could not be checked or carried over.
 	warnings []string
 }
 
-// fluxSpec is the part of a HelmRelease that gitops.Release does not tell.
+// fluxSpec has the fields of a HelmRelease's spec that gitops.Release does not provide.
 type fluxSpec struct {
-	Suspend          bool   `json:"suspend"`
-	StorageNamespace string `json:"storageNamespace"`
-	ValuesFrom       []struct {
-		Kind       v2alpha1.ValuesReferenceKind `json:"kind"`
-		Name       string                       `json:"name"`
-		ValuesKey  string                       `json:"valuesKey"`
-		TargetPath string                       `json:"targetPath"`
-		Optional   bool                         `json:"optional"`
-	} `json:"valuesFrom"`
+	Suspend          bool                  `json:"suspend"`
+	StorageNamespace string                `json:"storageNamespace"`
+	ValuesFrom       []fluxValuesReference `json:"valuesFrom"`
 }
 
-// manifests answers what a HelmRelease refers to. One without a namespace is in any: a kustomization gives it one.
-type manifests []*repo.Document
-
-// Resource returns a resource, nil where it is not among the files.
-func (m manifests) Resource(group, kind, namespace, name string) map[string]any {
-	for _, in := range []string{namespace, ""} {
-		for _, d := range m {
-			if repo.GroupOf(d.GetAPIVersion()) == group && d.GetKind() == kind && d.GetName() == name &&
-				d.GetNamespace() == in {
-				return d.Object
-			}
-		}
-	}
-	return nil
+// fluxValuesReference is one entry of a HelmRelease's spec.valuesFrom.
+type fluxValuesReference struct {
+	Kind       v2alpha1.ValuesReferenceKind `json:"kind"`
+	Name       string                       `json:"name"`
+	ValuesKey  string                       `json:"valuesKey"`
+	TargetPath string                       `json:"targetPath"`
+	Optional   bool                         `json:"optional"`
 }
 
-// Repository finds none: the chart comes from --charts.
-func (manifests) Repository(_, _ string) (remote.Tree, error) { return remote.Tree{}, fs.ErrNotExist }
-
-func isHelmRelease(d *repo.Document) bool {
-	return deploy.KindOf(&d.Unstructured) == flux.KindHelmRelease
-}
-
-// readFlux takes the name, the namespace, the version and the values from a HelmRelease.
-func (i *Import) readFlux(files manifests) error {
-	document, err := files.choose(i.from.Name, i.from.Namespace)
+// readFluxRelease finds GitLab's HelmRelease among the files, and takes the release's name, namespace, chart version
+// and values from it.
+func (imp *Import) readFluxRelease(files manifests) error {
+	document, err := files.findGitLabRelease(imp.source.Name, imp.source.Namespace)
 	if err != nil {
 		return err
 	}
 
-	u := document.DeepCopy()
-	u.SetNamespace(cmp.Or(u.GetNamespace(), i.from.Namespace))
-	if u.GetNamespace() == "" {
+	namespace := cmp.Or(document.GetNamespace(), imp.source.Namespace)
+	if namespace == "" {
 		return fmt.Errorf("%s: the HelmRelease has no namespace; give it with --namespace", document.FileLine())
 	}
+	helmRelease := document.DeepCopy()
+	helmRelease.SetNamespace(namespace)
 
-	f := &fluxRelease{document: document, namespace: u.GetNamespace()}
-	spec, _ := u.Object["spec"].(map[string]any)
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(spec, &f.spec); err != nil {
+	var spec fluxSpec
+	rawSpec, _ := helmRelease.Object["spec"].(map[string]any)
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(rawSpec, &spec); err != nil {
 		return fmt.Errorf("%s: the HelmRelease is invalid: %w", document.FileLine(), err)
 	}
 
-	releases, _ := gitops.Releases(u, files)
-	release := releases[0]
-	i.flux = f
-	i.from.Name = release.Key.Name
-	i.from.Namespace = release.Key.Namespace
-	if i.from.ChartVersion == "" {
-		if i.from.ChartVersion, err = f.version(release.Chart); err != nil {
+	release := files.resolveRelease(helmRelease)
+	imp.flux = &fluxRelease{document: document, spec: spec, namespace: namespace, postRender: release.PostRender}
+	imp.fluxManifests = files
+	imp.source.Name = release.Key.Name
+	imp.source.Namespace = release.Key.Namespace
+
+	if imp.source.ChartVersion == "" {
+		imp.source.ChartVersion, err = imp.flux.chartVersion(release.Chart)
+		if err != nil {
 			return err
 		}
 	}
-	if i.values, err = f.readValues(release.Values(nil)); err != nil {
+
+	imp.values, err = imp.flux.convertValues(release.Values(nil))
+	if err != nil {
 		return err
 	}
 
-	f.postRender = release.PostRender
-	i.beside = files
-	f.noteDropped(release.Chart, files)
+	imp.flux.warnAboutUnsupportedFields(release.Chart)
+	imp.flux.warnAboutDependents(files)
 	return nil
 }
 
-// choose returns the HelmRelease of the GitLab chart. A name and a namespace, its own or its
-// release's, choose among several.
-func (m manifests) choose(name, namespace string) (*repo.Document, error) {
-	var certain, possible []*repo.Document
-	for _, d := range m {
-		if d.Problem != nil {
-			return nil, fmt.Errorf("%s:%d: %s", d.File, d.Problem.Position.Line, d.Problem.Text())
-		}
-		if !isHelmRelease(d) {
-			continue
-		}
-
-		releases, _ := gitops.Releases(&d.Unstructured, m)
-		key := releases[0].Key
-		chart := releases[0].Chart.Name
-		switch {
-		case !slices.Contains([]string{"", d.GetName(), key.Name}, name):
-		case d.GetNamespace() != "" && !slices.Contains([]string{"", d.GetNamespace(), key.Namespace}, namespace):
-		case chart == "gitlab":
-			certain = append(certain, d)
-		case chart == "":
-			possible = append(possible, d)
-		}
+// chartVersion returns the installed chart version from the HelmRelease's status, or else the version that its
+// chart source names. A version range is an error, because it does not tell which version runs.
+func (f *fluxRelease) chartVersion(source gitops.Source) (string, error) {
+	var installed string
+	if history := values.MapsAt(f.document.Object, "status", "history"); len(history) > 0 {
+		installed = values.StringAt(history[0], "chartVersion")
 	}
 
-	if len(certain) == 0 {
-		certain = possible
-	}
+	// Remove a prefix as in "=10.2.4" or "v10.2.4", and the build metadata that Flux appends after a "+".
+	version := cmp.Or(installed, source.Version, source.Tag)
+	version = strings.TrimLeft(version, "=v")
+	version, _, _ = strings.Cut(version, "+")
 
-	switch len(certain) {
-	case 0:
-		return nil, errors.New(
-			"the files hold no HelmRelease of the chart gitlab; check the paths, --name and --namespace",
-		)
-	case 1:
-		return certain[0], nil
-	}
-
-	return nil, fmt.Errorf(
-		"several HelmReleases may install GitLab (%s); choose one with --name and --namespace, or pipe in what kustomize build makes of them",
-		strings.Join(linesOf(certain, (*repo.Document).FileLine), ", "),
-	)
-}
-
-// version returns the chart version that runs, as far as a status tells, or else the exact one that the source names.
-func (f *fluxRelease) version(chart gitops.Source) (string, error) {
-	named := cmp.Or(chart.Version, chart.Tag)
-	if history, _ := values.At(f.document.Object, "status", "history").([]any); len(history) > 0 {
-		named = cmp.Or(values.StringAt(history[0], "chartVersion"), named)
-	}
-	named, _, _ = strings.Cut(strings.TrimLeft(named, "=v"), "+") // Flux appends build metadata.
-	if _, err := semver.StrictNewVersion(named); err != nil {
-		why := cmp.Or(chart.Unresolved, "it names no exact version")
+	if _, err := semver.StrictNewVersion(version); err != nil {
+		reason := cmp.Or(source.Unresolved, "it names no exact version")
 		return "", fmt.Errorf(
 			"%s: the chart version of the HelmRelease is not known: %s; give the one that runs with --chart-version",
-			f.document.FileLine(),
-			why,
-		)
+			f.document.FileLine(), reason)
 	}
-	return named, nil
+	return version, nil
 }
 
-// readValues returns the values that the GitLabCore has to hold itself. It has no targetPath, so
-// those values are among them.
-func (f *fluxRelease) readValues(found gitops.Values) (map[string]any, error) {
-	for _, fault := range found.Faults {
+// convertValues returns the values that the GitLabCore has to hold itself. These are spec.values, and the values
+// that spec.valuesFrom sets through a targetPath, which a GitLabCore does not support.
+func (f *fluxRelease) convertValues(resolved gitops.Values) (map[string]any, error) {
+	for _, fault := range resolved.Faults {
 		if fault.Severity == finding.Error {
 			return nil, fmt.Errorf("%s: %s: %s", f.document.FileLine(), fault.Field, fault.Text())
 		}
 	}
 
-	kept := map[string]bool{}
-	for n, ref := range f.spec.ValuesFrom {
-		name := string(ref.Kind) + " " + ref.Name
-		unread := slices.Contains(found.Missing, name)
-		if ref.TargetPath != "" {
-			if unread {
-				return nil, fmt.Errorf(
-					"%s: spec.valuesFrom[%d] takes %s from %s, which is not among the files or is encrypted; add it, "+
-						"for example from kubectl get -o yaml",
-					f.document.FileLine(),
-					n,
-					ref.TargetPath,
-					name,
-				)
+	keptFields, err := f.convertReferences(resolved.Missing)
+	if err != nil {
+		return nil, err
+	}
+
+	ownValues := values.NewBuilder(values.FreeForm)
+	for _, leaf := range resolved.Effective.Leaves() {
+		staysInReference := keptFields[leaf.Origin.In.Reference]
+		if staysInReference || len(leaf.Path) == 0 {
+			continue
+		}
+
+		ownValues.Set("", leaf.Value, leaf.Path...)
+		if leaf.Origin.Sensitive {
+			f.secretPaths = append(f.secretPaths, leaf.Path)
+		}
+	}
+
+	f.mergedValues = resolved.Effective.Values()
+	f.redactor = resolved.Effective.Secrets()
+	return values.Merge(ownValues.Layer()).Values(), nil
+}
+
+// convertReferences records the entries of spec.valuesFrom that the GitLabCore keeps, and returns their field paths.
+// unreadSources names the ConfigMaps and Secrets that could not be read, as "<kind> <name>".
+func (f *fluxRelease) convertReferences(unreadSources []string) (keptFields map[string]bool, err error) {
+	keptFields = map[string]bool{}
+
+	for i, entry := range f.spec.ValuesFrom {
+		field := fmt.Sprintf("spec.valuesFrom[%d]", i)
+		source := string(entry.Kind) + " " + entry.Name
+		isUnread := slices.Contains(unreadSources, source)
+
+		// The value of a targetPath has to be copied, so its source must be readable.
+		if entry.TargetPath != "" {
+			if isUnread {
+				return nil, fmt.Errorf("%s: %s takes %s from %s, which is not among the files or is encrypted; "+
+					"add it, for example from kubectl get -o yaml",
+					f.document.FileLine(), field, entry.TargetPath, source)
 			}
 			continue
 		}
 
-		kept[fmt.Sprintf("spec.valuesFrom[%d]", n)] = true
-		f.references = append(f.references, v2alpha1.ValuesReference{
-			Kind:      ref.Kind,
-			Name:      ref.Name,
-			ValuesKey: ref.ValuesKey,
-			Optional:  ref.Optional,
-		})
-		if unread {
-			f.unread = append(f.unread, f.references[len(f.references)-1])
-			f.warnings = append(
-				f.warnings,
-				name+" is not among the files or is encrypted: its values are not checked, and the added values win over them",
-			)
+		ref := v2alpha1.ValuesReference{
+			Kind:      entry.Kind,
+			Name:      entry.Name,
+			ValuesKey: entry.ValuesKey,
+			Optional:  entry.Optional,
+		}
+		f.references = append(f.references, ref)
+		keptFields[field] = true
+
+		if isUnread {
+			f.unreadReferences = append(f.unreadReferences, ref)
+			f.warn(source + " is not among the files or is encrypted: " +
+				"its values are not checked, and the added values win over them")
 		}
 	}
 
-	own := values.NewBuilder(values.FreeForm)
-	for _, leaf := range found.Effective.Leaves() {
-		if kept[leaf.Origin.In.Reference] || len(leaf.Path) == 0 {
-			continue
-		}
-		own.Set("", leaf.Value, leaf.Path...)
-		if leaf.Origin.Sensitive {
-			f.fromSecrets = append(f.fromSecrets, leaf.Path)
-		}
-	}
-
-	f.all, f.secrets = found.Effective.Values(), found.Effective.Secrets()
-	return values.Merge(own.Layer()).Values(), nil
+	return keptFields, nil
 }
 
-// noteDropped warns of what the HelmRelease does and a GitLabCore cannot.
-func (f *fluxRelease) noteDropped(chart gitops.Source, files manifests) {
-	for _, dropped := range []struct{ field, effect string }{
-		{"postRenderers", "the operator undoes their changes; express them as values"},
-		{"commonMetadata", "use the values global.common.labels and the chart's annotations"},
-		{"kubeConfig", "apply the GitLabCore to the cluster that it names"},
-		{"dependsOn", "order the Kustomizations instead"},
-		{"upgrade.preserveValues", "values of earlier revisions are lost; import the output of helm get values instead"},
-	} {
-		value := values.At(f.document.Object["spec"], strings.Split(dropped.field, ".")...)
-		if value != nil && value != false {
-			f.warnings = append(f.warnings, "spec."+dropped.field+" is not carried over: "+dropped.effect)
-		}
-	}
+// warnAboutUnsupportedFields adds a warning for each setting of the HelmRelease that a GitLabCore does not have.
+func (f *fluxRelease) warnAboutUnsupportedFields(source gitops.Source) {
+	f.warnIfSet("postRenderers", "the operator undoes their changes; express them as values")
+	f.warnIfSet("commonMetadata", "use the values global.common.labels and the chart's annotations")
+	f.warnIfSet("kubeConfig", "apply the GitLabCore to the cluster that it names")
+	f.warnIfSet("dependsOn", "order the Kustomizations instead")
+	f.warnIfSet("upgrade.preserveValues",
+		"values of earlier revisions are lost; import the output of helm get values instead")
 
 	if values.At(f.document.Object, "spec", "upgrade", "preserveValues") == true {
-		f.lostInputs = append(f.lostInputs, "earlier revisions")
-	}
-	if len(chart.ValuesFiles) > 0 {
-		f.lostInputs = append(f.lostInputs, "valuesFiles")
-		f.warnings = append(
-			f.warnings,
-			"valuesFiles is not carried over: copy the values of "+strings.Join(
-				chart.ValuesFiles,
-				", ",
-			)+" into the resource",
-		)
+		f.unsupportedInputs = append(f.unsupportedInputs, "earlier revisions")
 	}
 
-	for _, d := range files {
-		needs, _ := values.At(d.Object, "spec", "dependsOn").([]any)
-		if isHelmRelease(d) && slices.ContainsFunc(needs, func(need any) bool {
-			return values.StringAt(need, "name") == f.document.GetName() &&
-				cmp.Or(values.StringAt(need, "namespace"), d.GetNamespace(), f.namespace) == f.namespace
-		}) {
-			f.warnings = append(
-				f.warnings,
-				"HelmRelease "+d.GetName()+" depends on it, and would wait for ever: remove that in the second commit",
-			)
+	if len(source.ValuesFiles) > 0 {
+		fileNames := strings.Join(source.ValuesFiles, ", ")
+		f.warn("valuesFiles is not carried over: copy the values of " + fileNames + " into the resource")
+		f.unsupportedInputs = append(f.unsupportedInputs, "valuesFiles")
+	}
+}
+
+// warnIfSet warns that a field of the spec is not carried over, unless the field is absent or false.
+func (f *fluxRelease) warnIfSet(field, advice string) {
+	value := values.At(f.document.Object["spec"], strings.Split(field, ".")...)
+	if value != nil && value != false {
+		f.warn("spec." + field + " is not carried over: " + advice)
+	}
+}
+
+// warnAboutDependents adds a warning for each HelmRelease that would keep waiting for the removed one.
+func (f *fluxRelease) warnAboutDependents(files manifests) {
+	for _, other := range files {
+		if isHelmRelease(other) && f.isDependencyOf(other) {
+			f.warn("HelmRelease " + other.GetName() +
+				" depends on it, and would wait for ever: remove that in the second commit")
 		}
 	}
+}
+
+// isDependencyOf reports whether another HelmRelease names this one in its spec.dependsOn.
+func (f *fluxRelease) isDependencyOf(other *repo.Document) bool {
+	defaultNamespace := cmp.Or(other.GetNamespace(), f.namespace)
+
+	for _, dependency := range values.MapsAt(other.Object, "spec", "dependsOn") {
+		name := values.StringAt(dependency, "name")
+		namespace := cmp.Or(values.StringAt(dependency, "namespace"), defaultNamespace)
+		if name == f.document.GetName() && namespace == f.namespace {
+			return true
+		}
+	}
+	return false
+}
+
+func (f *fluxRelease) warn(message string) {
+	f.warnings = append(f.warnings, message)
 }

@@ -4,10 +4,8 @@ package offline
 
 import (
 	"bytes"
-	"cmp"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -19,125 +17,110 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-const valuesField = "spec.chart.values"
-
 const (
-	// Under these keys the GitLab chart and Kubernetes expect a name, not a credential.
-	referenceKey = `^(secret|key|topologyKey|.*[sS]ecretName|existing\w*Secret\w*|.*[pP]ullSecrets)$`
+	// valuesField is the field of a GitLabCore that holds its chart values.
+	valuesField = "spec.chart.values"
+	// fluxValuesField is the same field of a Flux HelmRelease.
+	fluxValuesField = "spec.values"
+
+	defaultReleaseName = "gitlab"
 )
 
-func isObjectName(text string) bool {
-	return len(text) <= 253 && regexp.MustCompile(`^[\w./-]+$`).MatchString(text)
+// readSource reads the release to import. The file of --values can hold either the output of "helm get values" or
+// a Flux HelmRelease, so its content decides. Without that file, the HelmRelease must be among the manifests.
+func (imp *Import) readSource() error {
+	source := imp.source
+	if source.Values == nil {
+		return imp.readFluxRelease(source.Manifests)
+	}
+
+	text, err := readValuesFile(source.Values, source.File)
+	if err != nil {
+		return err
+	}
+
+	// A file that cannot be read as manifests may still be a valid values file.
+	documents, err := repo.Read([]string{"-"}, repo.Options{Stdin: bytes.NewReader(text)})
+	if err != nil || !slices.ContainsFunc(documents, isHelmRelease) {
+		return imp.readHelmValues(text)
+	}
+
+	for _, document := range documents {
+		document.File = source.File
+	}
+	return imp.readFluxRelease(append(documents, source.Manifests...))
 }
 
-// read reads the values of a Helm release, or a HelmRelease.
-func (i *Import) read() error {
-	if i.from.Values == nil {
-		return i.readFlux(i.from.Manifests)
-	}
-
-	text, err := io.ReadAll(io.LimitReader(i.from.Values, admit.MaxSize+1))
+// readValuesFile returns the content of a file as UTF-8. It rejects a file that is empty or too large for a resource.
+func readValuesFile(file io.Reader, name string) ([]byte, error) {
+	text, err := io.ReadAll(io.LimitReader(file, admit.MaxSize+1))
 	if err != nil {
-		return fmt.Errorf("--values: %w", err)
+		return nil, fmt.Errorf("--values: %w", err)
 	}
 	if len(text) > admit.MaxSize {
-		return fmt.Errorf("%s exceeds the limit of 1 MiB", i.from.File)
+		return nil, fmt.Errorf("%s exceeds the limit of 1 MiB", name)
 	}
 
 	text = build.UTF8(text) // Windows PowerShell redirects output as UTF-16.
 	if len(bytes.TrimSpace(text)) == 0 {
-		return fmt.Errorf("%s is empty; did helm get values fail?", i.from.File)
+		return nil, fmt.Errorf("%s is empty; did helm get values fail?", name)
 	}
-
-	documents, err := repo.Read([]string{"-"}, repo.Options{Stdin: bytes.NewReader(text)})
-	if err == nil && slices.ContainsFunc(documents, isHelmRelease) {
-		for _, d := range documents {
-			d.File = i.from.File
-		}
-		return i.readFlux(append(documents, i.from.Manifests...))
-	}
-	if i.from.ChartVersion == "" || i.from.Namespace == "" || len(i.from.Manifests) > 0 {
-		return fmt.Errorf(
-			"%s holds no HelmRelease; with the output of helm get values, --chart-version and --namespace are required, and no path is read",
-			i.from.File,
-		)
-	}
-
-	i.from.Name = cmp.Or(i.from.Name, "gitlab")
-	return i.decode(text)
+	return text, nil
 }
 
-// decode reads the values.
-func (i *Import) decode(text []byte) (err error) {
-	i.text, i.computed = values.WithoutHelmHeading(text)
-	if i.values, err = values.Decode(i.text); err != nil {
-		return fmt.Errorf("%s %w", i.from.File, err)
+// readHelmValues decodes the output of "helm get values". That output names neither the chart version nor the
+// namespace, so the user has to give both.
+func (imp *Import) readHelmValues(text []byte) error {
+	source := &imp.source
+	if source.ChartVersion == "" || source.Namespace == "" || len(source.Manifests) > 0 {
+		return fmt.Errorf("%s holds no HelmRelease; with the output of helm get values, "+
+			"--chart-version and --namespace are required, and no path is read", source.File)
 	}
+	if source.Name == "" {
+		source.Name = defaultReleaseName
+	}
+
+	imp.valuesText, imp.includesDefaults = values.WithoutHelmHeading(text)
+	decoded, err := values.Decode(imp.valuesText)
+	if err != nil {
+		return fmt.Errorf("%s %w", source.File, err)
+	}
+
+	imp.values = decoded
 	return nil
 }
 
-// split separates the values that hold credentials from the rest. A list stays whole, because Helm
-// does not merge lists.
-func (i *Import) split() (inline map[string]any, secret values.Effective) {
-	open := values.NewBuilder(values.FreeForm)
-	closed := values.NewBuilder(values.FreeForm)
-	for _, leaf := range values.Merge(values.Tree(values.FreeForm, "", i.values)).Leaves() {
-		fromSecret := i.flux != nil && slices.ContainsFunc(i.flux.fromSecrets, leaf.Path.Within)
-		if fromSecret || (len(leaf.Path) > 0 && holdsCredential(leaf.Path[len(leaf.Path)-1], leaf.Value)) {
-			closed.Set("", leaf.Value, leaf.Path...)
-		} else {
-			open.Set("", leaf.Value, leaf.Path...)
-		}
-	}
-	return values.Merge(open.Layer()).Values(), values.Merge(closed.Layer())
-}
-
-func holdsCredential(key string, value any) bool {
-	switch v := value.(type) {
-	case []any:
-		return slices.ContainsFunc(v, func(item any) bool { return holdsCredential(key, item) })
-	case map[string]any:
-		for field, child := range v {
-			if name, ok := v["name"].(string); ok && field == "value" {
-				field = name
-			}
-			if holdsCredential(field, child) {
-				return true
-			}
-		}
-		return false
-	case string:
-		if strings.Contains(v, "PRIVATE KEY-----") {
-			return true
-		}
+// locateField maps a field of the generated GitLabCore back to the user's input, as "file:line:column".
+// A field that the input does not have gets the position of its nearest parent.
+func (imp *Import) locateField(field string) string {
+	if imp.flux == nil {
+		return imp.locateInValuesFile(field)
 	}
 
-	return values.Concealed(values.Path{key}, value) != value && !namesObject(key, value)
+	helmRelease := imp.flux.document
+	position := helmRelease.Position(strings.Replace(field, valuesField, fluxValuesField, 1))
+	return fmt.Sprintf("%s:%d:%d", helmRelease.File, position.Line, position.Column)
 }
 
-func namesObject(key string, value any) bool {
-	name, _ := value.(string)
-	return regexp.MustCompile(referenceKey).MatchString(key) && isObjectName(name)
-}
+// locateInValuesFile finds a field in the output of "helm get values". If that fails, it returns only the file name.
+func (imp *Import) locateInValuesFile(field string) string {
+	file := imp.source.File
 
-// locate returns a finding's place in the values file: the line of its field, or of the nearest key above it.
-func (i *Import) locate(field string) string {
-	if i.flux != nil {
-		at := i.flux.document.Position(strings.Replace(field, valuesField, "spec.values", 1))
-		return fmt.Sprintf("%s:%d:%d", i.flux.document.File, at.Line, at.Column)
+	relativeField, isChartValue := strings.CutPrefix(field, valuesField)
+	path := values.PathOf(imp.values, strings.TrimPrefix(relativeField, "."))
+	if !isChartValue || len(path) == 0 {
+		return file
 	}
 
+	decoder, err := values.YAMLNodes(imp.valuesText)
+	if err != nil {
+		return file
+	}
 	var document yaml.Node
-	decoder, err := values.YAMLNodes(i.text)
-	if err != nil || decoder.Decode(&document) != nil || len(document.Content) == 0 {
-		return i.from.File
+	if err := decoder.Decode(&document); err != nil || len(document.Content) == 0 {
+		return file
 	}
 
-	below, inValues := strings.CutPrefix(field, valuesField)
-	if path := values.PathOf(i.values, strings.TrimPrefix(below, ".")); inValues && len(path) > 0 {
-		key := build.Locate(i.from.File, i.text, 0, document.Content[0], path)
-		return fmt.Sprintf("%s:%d:%d", i.from.File, key.Line, key.Column)
-	}
-
-	return i.from.File
+	position := build.Locate(file, imp.valuesText, 0, document.Content[0], path)
+	return fmt.Sprintf("%s:%d:%d", file, position.Line, position.Column)
 }

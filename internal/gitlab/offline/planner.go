@@ -5,31 +5,43 @@ package offline
 import (
 	"fmt"
 	"io"
-	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/report"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// Planner prints plans for the valid resources of a result. It adds what keeps a resource from
-// having a plan to that result.
+// Planner prints how the operator would act on the resources in a set of files, without contacting a cluster.
+// Its Secrets method plans the generated Secrets, and its Upgrades method plans a change of the chart version.
 type Planner struct {
-	Snapshot       *repo.Snapshot
-	Result         *lint.Result
-	Stdout, Stderr io.Writer
-	Logf           func(format string, args ...any)
-	JSON           bool
+	// Snapshot holds the parsed files.
+	Snapshot *repo.Snapshot
+	// Result holds the checked resources. The Planner adds any finding that keeps a resource from being planned.
+	Result *lint.Result
+	// Stdout receives the plans.
+	Stdout io.Writer
+	// Stderr receives the findings of Result, unless the output is JSON.
+	Stderr io.Writer
+	// Logf prints a note or a warning for the user.
+	Logf func(format string, args ...any)
+	// JSON selects JSON output instead of text.
+	JSON bool
 }
 
-// valid returns the entries that can be planned.
-func (c Planner) valid() []*lint.Entry {
-	return slices.DeleteFunc(slices.Clone(c.Result.Entries), func(e *lint.Entry) bool {
-		return e.Resource == nil || e.State == lint.Skipped || e.HasError()
-	})
+// validEntries returns the resources that were checked and have no error. Only these resources get a plan.
+func (c Planner) validEntries() []*lint.Entry {
+	var valid []*lint.Entry
+	for _, entry := range c.Result.Entries {
+		wasChecked := entry.Resource != nil && entry.State != lint.Skipped
+		if wasChecked && !entry.HasError() {
+			valid = append(valid, entry)
+		}
+	}
+	return valid
 }
 
-// printf ignores errors: the caller checks its output when it flushes it.
+// printf writes formatted text. It escapes control characters, because the text can come from untrusted files.
 func printf(w io.Writer, format string, args ...any) {
-	_, _ = io.WriteString(w, report.Plain(fmt.Sprintf(format, args...)))
+	text := report.Plain(fmt.Sprintf(format, args...))
+	_, _ = io.WriteString(w, text) // The CLI checks for write errors when it flushes its output.
 }

@@ -9,38 +9,45 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
-// keepRunningMinor gives a GitLabCore the status of its running chart, if its version type selects an older chart.
-// The operator keeps such an instance on its minor. The second result names the chart that the review then needs.
-func (k *Checker) keepRunningMinor(req lint.Request) (lint.Request, []v2alpha1.VersionSpec) {
+// keepRunningMinor prevents a false downgrade when a GitLabCore follows a version that is older than the running one,
+// for example after its version type changes from Latest to Previous.
+//
+// The operator keeps such an instance on its running minor, which it reads from status.version. A file in Git has no
+// status, so the returned request has a copy of the resource with that field set. extraVersions then names the
+// running chart, which the review needs. Any other request is returned unchanged.
+func (k *Checker) keepRunningMinor(req lint.Request) (adjusted lint.Request, extraVersions []v2alpha1.VersionSpec) {
 	if req.RunningChart == "" || req.Object.GetKind() != v2alpha1.KindGitLabCore {
 		return req, nil
 	}
 
-	running := []v2alpha1.VersionSpec{{Type: v2alpha1.VersionStatic, Version: req.RunningChart}}
-	if !k.followsOlderChart(req, running) {
+	extraVersions = []v2alpha1.VersionSpec{{Type: v2alpha1.VersionStatic, Version: req.RunningChart}}
+	if !k.followsOlderChart(req, extraVersions) {
 		return req, nil
 	}
 
 	req.Object = req.Object.DeepCopy()
 	req.Object.Object["status"] = map[string]any{"version": req.RunningChart}
-
-	return req, running
+	return req, extraVersions
 }
 
-// followsOlderChart is false if the version cannot be resolved. The review reports that error.
-func (k *Checker) followsOlderChart(req lint.Request, running []v2alpha1.VersionSpec) bool {
-	spec := versionOf(req.Object)
+// followsOlderChart reports whether an automatic version type selects an older chart than the running one.
+// It returns false if the version cannot be resolved, because the review reports that error.
+func (k *Checker) followsOlderChart(req lint.Request, extraVersions []v2alpha1.VersionSpec) bool {
+	spec := versionSpecOf(req.Object)
 	if spec.Type == v2alpha1.VersionStatic {
 		return false
 	}
 
-	charts, err := k.chartsFor(req.Object, running)
+	charts, err := k.chartSourceFor(req.Object, extraVersions)
 	if err != nil {
 		return false
 	}
 
-	released, _ := charts.Versions(gitLabChart) // Without versions, Follow fails.
-	selected, err := version.Follow(spec, released, version.Running{})
+	available, _ := charts.Versions(gitLabChart) // Without versions, Follow fails below.
+	selected, err := version.Follow(spec, available, version.Running{})
+	if err != nil {
+		return false
+	}
 
-	return err == nil && versioning.Older(selected, req.RunningChart)
+	return versioning.Older(selected, req.RunningChart)
 }

@@ -4,104 +4,127 @@ package offline
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// Secrets prints what the operator would do with the Secrets of each GitLabSecrets, and reports
-// whether a person has to act. It generates and prints no value.
-func (c Planner) Secrets(documents []*repo.Document) (reported bool, err error) {
-	out := &secretsReport{}
-	existing, readable := c.readExisting(documents)
-	for _, e := range c.valid() {
-		if !readable {
-			break // The plan would be wrong.
-		}
-		plan, err := c.plan(e, existing)
+// Secrets prints, for each GitLabSecrets resource, which keys the operator would keep and which it would generate.
+// It never generates or prints a secret value.
+//
+// existing holds the documents of the --existing flag, which stand for the Secrets in the cluster.
+// needsAction is true if a plan reports a problem that the user has to fix.
+func (c Planner) Secrets(existing []*repo.Document) (needsAction bool, err error) {
+	output := &secretsReport{}
+
+	// A plan that is based on invalid Secrets would be wrong, so only their findings are printed.
+	secrets, allValid := c.readExistingSecrets(existing)
+	if !allValid {
+		return false, c.writePlans(output)
+	}
+
+	for _, entry := range c.validEntries() {
+		entryPlan, err := c.planSecrets(entry, secrets)
 		if err != nil {
 			return false, err
 		}
-		out.add(plan)
+		output.add(entryPlan)
 	}
 
-	if documents == nil && len(out.plans) > 0 {
+	if existing == nil && len(output.plans) > 0 {
 		c.Logf("warning: without --existing, every Secret is planned as missing")
 	}
 
-	return out.summary.Reported > 0, c.writePlans(out)
+	needsAction = output.summary.Reported > 0
+	return needsAction, c.writePlans(output)
 }
 
-func (c Planner) plan(e *lint.Entry, existing []*repo.Document) (secretsPlan, error) {
-	secrets, ignored, err := inNamespaceOf(e, existing)
+// readExistingSecrets decodes the Secrets among the documents, and adds any findings to the Planner's result.
+func (c Planner) readExistingSecrets(documents []*repo.Document) (secrets []*repo.Document, allValid bool) {
+	allValid = true
+
+	for _, document := range documents {
+		entry := lint.NewEntry(c.Snapshot, document, nil)
+		if document.Problem != nil {
+			entry.AddAt(*document.Problem)
+		}
+
+		if document.GetKind() == "Secret" && document.GetAPIVersion() == "v1" {
+			document.Data, document.DataFaults = document.ReadData()
+			entry.Add(document.DataFaults...)
+			reportDuplicateSecret(entry, document, secrets)
+			secrets = append(secrets, document)
+		}
+
+		if len(entry.Findings) == 0 {
+			continue
+		}
+		c.Result.Entries = append(c.Result.Entries, entry)
+		if entry.HasError() {
+			allValid = false
+		}
+	}
+
+	return secrets, allValid
+}
+
+// reportDuplicateSecret adds an error to a Secret's entry if an earlier Secret has the same namespace and name.
+func reportDuplicateSecret(entry *lint.Entry, secret *repo.Document, earlier []*repo.Document) {
+	for _, other := range earlier {
+		if other.GetName() == secret.GetName() && other.GetNamespace() == secret.GetNamespace() {
+			entry.Add(finding.Fault{
+				Code:    finding.FieldDuplicate,
+				Field:   "metadata.name",
+				Message: "duplicate Secret, also in " + other.FileLine(),
+				Remedy:  "remove one",
+			})
+			return
+		}
+	}
+}
+
+// planSecrets returns the plan for one GitLabSecrets resource.
+func (c Planner) planSecrets(entry *lint.Entry, existing []*repo.Document) (secretsPlan, error) {
+	secretsByName, err := secretsInNamespaceOf(entry, existing)
 	if err != nil {
 		return secretsPlan{}, err
 	}
-	if ignored > 0 {
-		c.Logf("ignored Secrets outside the namespace of %s: %d", e.Resource, ignored)
-	}
-	plan, err := planGitLabSecrets(e, secrets)
-	at := e.Document.Position("")
-	plan.File = at.File
-	plan.Line = at.Line
-	plan.Resource = e.Resource
-	return plan, err
-}
-
-// readExisting returns the Secrets among documents, and whether all of them can be read.
-func (c Planner) readExisting(documents []*repo.Document) (out []*repo.Document, readable bool) {
-	readable = true
-	for _, d := range documents {
-		e := lint.NewEntry(c.Snapshot, d, nil)
-		if d.Problem != nil {
-			e.AddAt(*d.Problem)
-		}
-		if d.GetKind() == "Secret" && d.GetAPIVersion() == "v1" {
-			d.Data, d.DataFaults = d.ReadData()
-			e.Add(d.DataFaults...)
-			same := func(other *repo.Document) bool {
-				return other.GetName() == d.GetName() && other.GetNamespace() == d.GetNamespace()
-			}
-			if i := slices.IndexFunc(out, same); i >= 0 {
-				e.Add(finding.Fault{
-					Code:    finding.FieldDuplicate,
-					Field:   "metadata.name",
-					Message: "duplicate Secret, also in " + out[i].FileLine(),
-					Remedy:  "remove one",
-				})
-			}
-
-			out = append(out, d)
-		}
-		if len(e.Findings) > 0 {
-			c.Result.Entries, readable = append(c.Result.Entries, e), readable && !e.HasError()
-		}
+	if ignored := len(existing) - len(secretsByName); ignored > 0 {
+		c.Logf("ignored Secrets outside the namespace of %s: %d", entry.Resource, ignored)
 	}
 
-	return out, readable
+	result, err := planGitLabSecrets(entry, secretsByName)
+	if err != nil {
+		return secretsPlan{}, err
+	}
+
+	position := entry.Document.Position("")
+	result.File = position.File
+	result.Line = position.Line
+	result.Resource = entry.Resource
+	return result, nil
 }
 
-// inNamespaceOf returns the Secrets in the namespace of a document by name, and how many others
-// there are. A namespace that is set on one side only counts as the same.
-func inNamespaceOf(e *lint.Entry, secrets []*repo.Document) (found map[string]*repo.Document, ignored int, err error) {
-	found = make(map[string]*repo.Document, len(secrets))
-	for _, s := range secrets {
-		if d := e.Document; s.GetNamespace() != "" && d.GetNamespace() != "" && s.GetNamespace() != d.GetNamespace() {
-			ignored++
+// secretsInNamespaceOf indexes the Secrets in a resource's namespace by name.
+// Files often leave out the namespace, so a missing namespace on either side matches any other.
+func secretsInNamespaceOf(entry *lint.Entry, secrets []*repo.Document) (map[string]*repo.Document, error) {
+	namespace := entry.Document.GetNamespace()
+	byName := make(map[string]*repo.Document, len(secrets))
+
+	for _, secret := range secrets {
+		bothHaveNamespace := namespace != "" && secret.GetNamespace() != ""
+		if bothHaveNamespace && secret.GetNamespace() != namespace {
 			continue
 		}
-		if other, duplicate := found[s.GetName()]; duplicate {
-			return nil, 0, fmt.Errorf(
-				"found Secret %s in several namespaces, at %s and %s; set metadata.namespace of %s",
-				s.GetName(),
-				other.FileLine(),
-				s.FileLine(),
-				e.Resource,
-			)
+
+		name := secret.GetName()
+		if other, isDuplicate := byName[name]; isDuplicate {
+			return nil, fmt.Errorf("found Secret %s in several namespaces, at %s and %s; set metadata.namespace of %s",
+				name, other.FileLine(), secret.FileLine(), entry.Resource)
 		}
-		found[s.GetName()] = s
+		byName[name] = secret
 	}
-	return found, ignored, nil
+
+	return byName, nil
 }

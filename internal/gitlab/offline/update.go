@@ -18,87 +18,155 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// CheckUpdate returns what the webhook says about a change of a GitLabCore whose previous revision
-// runs: its errors, and the warnings that the check of one revision cannot give.
+// CheckUpdate reviews the change of a GitLabCore between two Git revisions, as the webhook reviews an update.
+// It assumes that the cluster runs the base revision, which lets it find mistakes such as a downgrade.
+// It returns the errors, and only those warnings that the check of a single revision cannot give.
 func (k *Checker) CheckUpdate(ctx context.Context, before, after lint.Request) ([]finding.Fault, error) {
 	if k.FieldsOnly || after.Object.GetKind() != v2alpha1.KindGitLabCore {
 		return nil, nil
 	}
 
-	ran, err := k.planOf(ctx, before)
-	if err != nil || ran.Target == "" {
+	base, err := k.planWithoutRender(ctx, before)
+	if err != nil {
 		return nil, err
 	}
+	if base.Target == "" {
+		return nil, nil // The base revision selects no chart version to compare with.
+	}
 
-	reviewer, err := k.reviewer(after, versionOf(before.Object))
+	reviewer, err := k.reviewer(after, versionSpecOf(before.Object))
+	if err != nil {
+		return nil, err
+	}
+	review, err := reviewUpdate(ctx, reviewer, base, after.Object)
 	if err != nil {
 		return nil, err
 	}
 
-	status := map[string]any{"version": ran.Target, "gitlabVersion": ran.Migrates()}
-	next := after.Object.DeepCopy()
-	next.Object["status"] = status
-	baseline := admit.Planned(sync.OnceValue(func() *plan.Plan {
-		ran.Render(ctx, reviewer.Tools) // Its findings are those of the base revision.
-		return &ran
-	}))
-	review, err := reviewer.Review(ctx, admit.Request{New: next, Baseline: baseline})
+	faults := slices.DeleteFunc(review.Verdict.Faults, isReportedElsewhere)
+	if isDowngrade(base, &review.Plan) {
+		suggestIgnoringDowngrade(faults)
+	}
+
+	// An error that rests on a guess about the cluster becomes a warning.
+	baseVersionType := values.StringAt(before.Object.Object, "spec", "version", "type")
+	certainty := baseCertainty{
+		versionPinned: baseVersionType == string(v2alpha1.VersionStatic),
+		base:          base,
+		sameChart:     base.Target == review.Plan.Target,
+	}
+	assumption := finding.If("chart " + base.Target + " runs as the base revision suggests")
+	return finding.Soften(faults, assumption, certainty.isUncertain), nil
+}
+
+// planWithoutRender resolves the chart version and the values of a GitLabCore.
+// The plan is empty if the resource cannot be decoded.
+func (k *Checker) planWithoutRender(ctx context.Context, req lint.Request) (*plan.Plan, error) {
+	reviewer, err := k.reviewer(req)
+	if err != nil {
+		return nil, err
+	}
+
+	review, err := reviewer.Review(ctx, admit.Request{New: req.Object, NoRender: true})
 	if err != nil {
 		return nil, fmt.Errorf("internal error: %w", err)
 	}
+	return &review.Plan, nil
+}
+
+// reviewUpdate reviews a resource with the status that it would have in a cluster that runs the base plan.
+func reviewUpdate(
+	ctx context.Context,
+	reviewer *admit.Reviewer,
+	base *plan.Plan,
+	resource *unstructured.Unstructured,
+) (admit.Review, error) {
+	updated := resource.DeepCopy()
+	updated.Object["status"] = map[string]any{"version": base.Target, "gitlabVersion": base.Migrates()}
+
+	// The base is rendered only if a check needs it. The findings of that render are not about this change.
+	renderBase := sync.OnceValue(func() *plan.Plan {
+		base.Render(ctx, reviewer.Tools)
+		return base
+	})
+
+	review, err := reviewer.Review(ctx, admit.Request{New: updated, Baseline: admit.Planned(renderBase)})
+	if err != nil {
+		return admit.Review{}, fmt.Errorf("internal error: %w", err)
+	}
+
 	if facts, ok := reviewer.Facts.(*fileFacts); ok {
 		facts.markUnchecked(review.Verdict.Faults, review.Plan.Target)
 	}
+	return review, nil
+}
 
-	faults := slices.DeleteFunc(review.Verdict.Faults, func(f finding.Fault) bool {
-		// The comparison of the two revisions reports a refused update itself, for objects of any kind.
-		return f.Code == finding.UpdateRefused || (f.Severity != finding.Error && !f.Transition &&
-			!slices.Contains([]finding.Code{finding.MajorUpgrade, finding.UpgradePathBroken, finding.NotCompared}, f.Code))
-	})
-	older := versioning.Older(review.Plan.Target, ran.Target) ||
-		versioning.Older(review.Plan.Migrates(), ran.Migrates())
-	for i, f := range faults {
-		if f.Code == finding.VersionDowngrade && f.Severity == finding.Error && older {
-			faults[i] = f.WithFix(gitlabchart.IgnoreFix("if the base revision never ran", f.Code))
+// isReportedElsewhere reports whether a fault is left to another check.
+func isReportedElsewhere(fault finding.Fault) bool {
+	// The comparison of the two revisions reports a refused update for objects of any kind.
+	if fault.Code == finding.UpdateRefused {
+		return true
+	}
+	if fault.Severity == finding.Error {
+		return false
+	}
+
+	// Check reports the warnings that concern only the new revision.
+	changeCodes := []finding.Code{finding.MajorUpgrade, finding.UpgradePathBroken, finding.NotCompared}
+	isAboutChange := fault.Transition || slices.Contains(changeCodes, fault.Code)
+	return !isAboutChange
+}
+
+// isDowngrade reports whether the updated plan has an older chart or an older GitLab version than the base.
+func isDowngrade(base, updated *plan.Plan) bool {
+	return versioning.Older(updated.Target, base.Target) || versioning.Older(updated.Migrates(), base.Migrates())
+}
+
+// suggestIgnoringDowngrade adds a fix to the downgrade errors: reverting an upgrade that never ran is safe.
+func suggestIgnoringDowngrade(faults []finding.Fault) {
+	for i, fault := range faults {
+		if fault.Code == finding.VersionDowngrade && fault.Severity == finding.Error {
+			faults[i] = fault.WithFix(gitlabchart.IgnoreFix("if the base revision never ran", fault.Code))
 		}
 	}
-
-	kind, _, _ := unstructured.NestedString(before.Object.Object, "spec", "version", "type")
-	return finding.Soften(
-		faults,
-		finding.If("chart "+ran.Target+" runs as the base revision suggests"),
-		func(f finding.Fault) bool {
-			removes := f.Code == finding.ServerRemoved || f.Code == finding.RouteRemoved
-			if f.Code == finding.DataDetached || f.Code == finding.DataLoss ||
-				(removes && ran.Target == review.Plan.Target) {
-				return ran.Incomplete()
-			}
-			return kind != string(v2alpha1.VersionStatic) || (ran.Incomplete() && ran.Target == review.Plan.Target)
-		},
-	), nil
 }
 
-// planOf returns the version and the values of a GitLabCore, and an empty plan for one that cannot be read.
-func (k *Checker) planOf(ctx context.Context, req lint.Request) (plan.Plan, error) {
-	reviewer, err := k.reviewer(req)
-	if err != nil {
-		return plan.Plan{}, err
-	}
-	review, err := reviewer.Review(ctx, admit.Request{New: req.Object, NoRender: true})
-	if err != nil {
-		return plan.Plan{}, fmt.Errorf("internal error: %w", err)
-	}
-	return review.Plan, nil
+// baseCertainty describes how much the base revision tells about the running instance.
+type baseCertainty struct {
+	// versionPinned is true if the base has a fixed chart version. Otherwise, the running version is a guess.
+	versionPinned bool
+	// base is the plan of the base revision. It is incomplete if some of its values are not known.
+	base *plan.Plan
+	// sameChart is true if both revisions select the same chart version.
+	sameChart bool
 }
 
-// Records returns the version records among the files.
+// isUncertain reports whether a fault depends on a version or on values that the base revision leaves open.
+func (c baseCertainty) isUncertain(fault finding.Fault) bool {
+	affectsData := fault.Code == finding.DataDetached || fault.Code == finding.DataLoss
+	isRemoval := fault.Code == finding.ServerRemoved || fault.Code == finding.RouteRemoved
+	isRemovedByValues := isRemoval && c.sameChart
+
+	switch {
+	case affectsData || isRemovedByValues:
+		return c.base.Incomplete()
+	case !c.versionPinned:
+		return true
+	default:
+		return c.sameChart && c.base.Incomplete()
+	}
+}
+
+// Records returns the data of the version records among the files, by the name of their GitLabCore.
+// A version record is the ConfigMap in which the operator remembers the version that an instance has run.
 func (f *fileFacts) Records(_ context.Context, namespace string) (map[string]map[string]string, error) {
 	records := map[string]map[string]string{}
-	for _, d := range f.request.Resources.All("ConfigMap", namespace) {
-		if owner, ok := version.RecordOwner(d.GetName()); ok {
-			records[owner] = d.Data
+	for _, configMap := range f.request.Resources.All("ConfigMap", namespace) {
+		if owner, isRecord := version.RecordOwner(configMap.GetName()); isRecord {
+			records[owner] = configMap.Data
 		}
 	}
 	return records, nil

@@ -17,193 +17,233 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/report"
 	"github.com/portcullis-operator/portcullis/internal/object"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Upgrades prints what an upgrade of each GitLabCore would meet, and reports whether one is refused.
+// Upgrades prints an upgrade plan for each GitLabCore, and reports whether the operator would refuse any of them.
+// A plan lists every chart version on the way, with the values that the chart rejects and the objects that it changes.
+//
+// An empty from stands for the running version, and an empty to for the version that the spec selects.
 func (c Planner) Upgrades(
 	ctx context.Context,
-	k *Checker,
-	target func(cluster string) lint.Target,
+	checker *Checker,
+	targetOf func(cluster string) lint.Target,
 	from, to string,
 ) (refused bool, err error) {
-	out := &upgradeReport{}
-	for _, e := range c.valid() {
-		found, err := k.upgrade(ctx, lint.Request{
-			Target:    target(e.Cluster),
-			Object:    e.Object,
-			Resources: c.Snapshot.Cluster(e.Cluster),
-		}, from, to)
-		if err != nil {
-			return false, fmt.Errorf("%s: %w", e.Resource, err)
+	output := &upgradeReport{}
+	for _, entry := range c.validEntries() {
+		req := lint.Request{
+			Target:    targetOf(entry.Cluster),
+			Object:    entry.Object,
+			Resources: c.Snapshot.Cluster(entry.Cluster),
 		}
-		out.add(e, found)
+		reviewed, err := checker.upgrade(ctx, req, from, to)
+		if err != nil {
+			return false, fmt.Errorf("%s: %w", entry.Resource, err)
+		}
+		output.add(entry, reviewed)
 	}
 
-	err = c.writeUpgrades(out)
-	if out.missing {
+	err = c.writeUpgrades(output)
+	if output.chartMissing {
 		c.Logf("download the missing charts with --pull, or put them into the directory of --charts or HELM_CHARTS")
 	}
-
-	return out.refused, err
+	return output.refused, err
 }
 
-// upgradeReport collects the plans of a run, and what keeps a resource from having one.
+// upgradeReport collects the upgrade plans of all resources.
 type upgradeReport struct {
-	plans   []upgradePlan
+	plans []upgradePlan
+	// refused is true if at least one upgrade has an error.
 	refused bool
-	// missing says that a chart was not found.
-	missing bool
-	// notCompared are running versions whose chart was not found.
+	// chartMissing is true if a required chart was not found.
+	chartMissing bool
+	// notCompared lists the running versions whose chart was not found.
 	notCompared []string
-	// standIn says that a chart on the way only imitates the published one.
+	// standIn is true if a plan used a chart for demos and tests, which only imitates the published chart.
 	standIn bool
 }
 
-// upgradePlan is the plan for one GitLabCore as --output json prints it. Fields may be added, never changed.
+// upgradePlan is the plan for one GitLabCore, as --output json prints it. Fields may be added, but never changed.
 type upgradePlan struct {
 	File     string         `json:"file"`
 	Line     int            `json:"line"`
 	Resource *lint.Resource `json:"resource"`
 	From     string         `json:"from"`
 	To       string         `json:"to"`
-	// RefusedBy is the first chart that refuses the resource.
+	// RefusedBy is the first chart version that refuses the resource.
 	RefusedBy string       `json:"refusedBy,omitempty"`
 	Hops      []plannedHop `json:"hops"`
 }
 
-// plannedHop is one chart that the upgrade goes through.
+// plannedHop is the part of an upgrade that installs one chart version.
 type plannedHop struct {
-	Chart  string `json:"chart"`
+	// Chart is the version of the chart.
+	Chart string `json:"chart"`
+	// GitLab is the version of GitLab that runs after the hop.
 	GitLab string `json:"gitlab"`
-	// Results are the values that the chart refuses or ignores.
+	// Results are the findings, such as values that the chart refuses or ignores.
 	Results []report.Line `json:"results"`
-	// ComparedWith is the chart version that the objects are compared with, empty where nothing was
-	// rendered to compare.
-	ComparedWith string        `json:"comparedWith,omitempty"`
-	Objects      []diff.Change `json:"objects"`
+	// ComparedWith is the earlier chart version that Objects refers to. It is empty if no renders could be compared.
+	ComparedWith string `json:"comparedWith,omitempty"`
+	// Objects are the objects that the hop adds, changes or removes.
+	Objects []diff.Change `json:"objects"`
 }
 
-// add records the plan of a resource, or what keeps it from having one.
-func (r *upgradeReport) add(e *lint.Entry, found *upgrade) {
-	if len(found.faults) > 0 {
-		e.Add(found.faults...)
-		r.missing = r.missing || slices.ContainsFunc(found.faults, func(f finding.Fault) bool {
-			return f.Code == finding.VersionUnavailable || f.Code == finding.UpgradePathBroken
-		})
-		if finding.Refused(found.faults) {
-			r.refused = true
-			return
+// add records the reviewed upgrade of a resource. If there is no valid upgrade path, the resource's entry gets the
+// errors, and the report gets no plan.
+func (r *upgradeReport) add(entry *lint.Entry, reviewed *upgrade) {
+	if len(reviewed.faults) > 0 {
+		entry.Add(reviewed.faults...)
+	}
+	if slices.ContainsFunc(reviewed.faults, isAboutMissingChart) {
+		r.chartMissing = true
+	}
+	if finding.Refused(reviewed.faults) {
+		r.refused = true
+		return
+	}
+
+	if reviewed.running == nil && len(reviewed.hops) > 0 {
+		r.chartMissing = true
+		r.notCompared = append(r.notCompared, reviewed.from)
+	}
+	for _, hop := range reviewed.hops {
+		if hop.Release.Chart.StandIn {
+			r.standIn = true
 		}
 	}
 
-	at := e.Document.Position("")
-	plan := upgradePlan{
-		File:     at.File,
-		Line:     at.Line,
-		Resource: e.Resource,
-		From:     found.from,
-		To:       found.to,
+	entryPlan := newUpgradePlan(entry, reviewed)
+	if entryPlan.RefusedBy != "" {
+		r.refused = true
+	}
+	r.plans = append(r.plans, entryPlan)
+}
+
+func isAboutMissingChart(fault finding.Fault) bool {
+	return fault.Code == finding.VersionUnavailable || fault.Code == finding.UpgradePathBroken
+}
+
+// newUpgradePlan turns the reviews of an upgrade's chart versions into a printable plan.
+func newUpgradePlan(entry *lint.Entry, reviewed *upgrade) upgradePlan {
+	position := entry.Document.Position("")
+	result := upgradePlan{
+		File:     position.File,
+		Line:     position.Line,
+		Resource: entry.Resource,
+		From:     reviewed.from,
+		To:       reviewed.to,
 		Hops:     []plannedHop{},
 	}
-	before := found.running
-	version := found.from
-	known := knownWarnings(found.running)
-	if before == nil && len(found.hops) > 0 {
-		r.missing, r.notCompared = true, append(r.notCompared, found.from)
+
+	// Each hop is compared with the last version before it that could be rendered.
+	previous := hopReview{version: reviewed.from, Outcome: reviewed.running}
+	for _, hop := range reviewed.hops {
+		// A copy of the entry locates the hop's findings in the file, and keeps them out of the resource's own.
+		hopEntry := *entry
+		hopEntry.Findings = nil
+		hopEntry.Add(withoutRedundantWarnings(hop.Faults, reviewed.running)...)
+		if hopEntry.HasError() && result.RefusedBy == "" {
+			result.RefusedBy = hop.version
+		}
+
+		result.Hops = append(result.Hops, newPlannedHop(previous, hop, report.Lines(&hopEntry)))
+		if hop.isRendered() {
+			previous = hop
+		}
 	}
 
-	for _, hop := range found.hops {
-		planned := plannedHop{
-			Chart:   hop.version,
-			GitLab:  strings.TrimPrefix(hop.Release.Chart.AppVersion, "v"),
-			Objects: []diff.Change{},
-		}
-		r.standIn = r.standIn || hop.Release.Chart.StandIn
-		atHop := *e
-		atHop.Findings = nil
-		atHop.Add(known.added(hop.Faults)...)
-		if atHop.HasError() && plan.RefusedBy == "" {
-			plan.RefusedBy = hop.version
-			r.refused = true
-		}
-
-		planned.Results = report.Lines(&atHop)
-		if hop.Release.Rendered != nil {
-			planned.GitLab = cmp.Or(
-				gitlabchart.ServedGitLab(hop.Release.Rendered.Objects),
-				hop.Release.Rendered.AppVersion,
-			)
-			if before != nil && before.Release.Rendered != nil {
-				planned.ComparedWith, planned.Objects = version, append(
-					planned.Objects,
-					compareReleases(before.Release, hop.Release)...)
-			}
-			before = hop.Outcome
-			version = hop.version
-		}
-
-		plan.Hops = append(plan.Hops, planned)
-	}
-
-	r.plans = append(r.plans, plan)
+	return result
 }
 
-// warningsKnown are the warnings that the chart that runs gives as well, by code and field.
-type warningsKnown map[string]bool
-
-// knownWarnings leaves out the values that have no effect, were not checked or hold the images
-// back: those are worth telling whatever runs.
-func knownWarnings(running *lint.Outcome) warningsKnown {
-	known := warningsKnown{}
-	if running != nil {
-		for _, f := range running.Faults {
-			known[string(f.Code)+" "+f.Field] = f.Code != finding.ReferenceMissing && f.Code != finding.UnknownValue &&
-				f.Code != finding.ImagesHeldBack
-		}
+func newPlannedHop(previous, hop hopReview, findings []report.Line) plannedHop {
+	result := plannedHop{
+		Chart:   hop.version,
+		GitLab:  hop.gitLabVersion(),
+		Results: findings,
+		Objects: []diff.Change{}, // The JSON output has [] instead of null.
 	}
-	return known
+
+	if previous.isRendered() && hop.isRendered() {
+		result.ComparedWith = previous.version
+		result.Objects = append(result.Objects, compareReleases(previous.Release, hop.Release)...)
+	}
+	return result
 }
 
-// added returns the errors, and the warnings that are new. Objects that the Operator does not apply
-// are among those compared.
-func (k warningsKnown) added(faults []finding.Fault) []finding.Fault {
-	return slices.DeleteFunc(slices.Clone(faults), func(f finding.Fault) bool {
-		return f.Severity == finding.Warning && (f.Code == finding.ObjectSkipped || k[string(f.Code)+" "+f.Field])
+func (h hopReview) isRendered() bool {
+	return h.Outcome != nil && h.Release.Rendered != nil
+}
+
+// gitLabVersion returns the GitLab version after the hop. It prefers the rendered image, which the values can pin.
+func (h hopReview) gitLabVersion() string {
+	rendered := h.Release.Rendered
+	if rendered == nil {
+		return strings.TrimPrefix(h.Release.Chart.AppVersion, "v")
+	}
+	return cmp.Or(gitlabchart.ServedGitLab(rendered.Objects), rendered.AppVersion)
+}
+
+// withoutRedundantWarnings drops the warnings that tell the user nothing about the upgrade, mainly the ones that
+// the running chart gives too. running is nil if that chart was not found.
+func withoutRedundantWarnings(faults []finding.Fault, running *lint.Outcome) []finding.Fault {
+	// Values that were not checked, have no effect or pin old images matter for any upgrade.
+	alwaysShown := []finding.Code{finding.ReferenceMissing, finding.UnknownValue, finding.ImagesHeldBack}
+
+	return slices.DeleteFunc(slices.Clone(faults), func(fault finding.Fault) bool {
+		if fault.Severity != finding.Warning || slices.Contains(alwaysShown, fault.Code) {
+			return false
+		}
+		if fault.Code == finding.ObjectSkipped {
+			return true // The comparison of the objects covers the ones that the operator does not apply.
+		}
+		return running != nil && containsFault(running.Faults, fault)
 	})
 }
 
-// compareReleases returns how the objects of one render differ from those of another. Hooks run
-// with every version, so they are left out. Names and fields may repeat a secret, which is masked.
+// compareReleases returns the differences between the objects of two rendered releases, with secret values masked.
 func compareReleases(before, after *lint.Release) []diff.Change {
-	a := before.Manifest()
-	b := after.Manifest()
-	out := diff.Objects(withoutHooks(a.Objects), withoutHooks(b.Objects), func(u *unstructured.Unstructured) bool {
-		_, stays := object.NeverPruned(u)
-		return stays
-	})
-	for _, c := range diff.Objects(withoutHooks(a.Provisioned), withoutHooks(b.Provisioned), func(*unstructured.Unstructured) bool {
-		return true
-	}) {
-		c.ByAdministrator = true
-		out = append(out, c)
+	oldManifest := before.Manifest()
+	newManifest := after.Manifest()
+	changes := diff.Objects(withoutHooks(oldManifest.Objects), withoutHooks(newManifest.Objects), isNeverPruned)
+
+	// An administrator provisions objects such as RBAC, so the operator never deletes them.
+	alwaysKept := func(*unstructured.Unstructured) bool { return true }
+	oldProvisioned := withoutHooks(oldManifest.Provisioned)
+	newProvisioned := withoutHooks(newManifest.Provisioned)
+	for _, change := range diff.Objects(oldProvisioned, newProvisioned, alwaysKept) {
+		change.ByAdministrator = true
+		changes = append(changes, change)
 	}
 
-	older := before.Effective.Secrets()
-	newer := after.Effective.Secrets()
-	clean := func(text string) string { return newer.Clean(older.Clean(text)) }
-	for i, c := range out {
-		out[i].Name = clean(c.Name)
-		for j, field := range c.Fields {
-			c.Fields[j] = clean(field)
-		}
-	}
+	maskChanges(changes, before.Effective.Secrets())
+	maskChanges(changes, after.Effective.Secrets())
 
-	slices.SortStableFunc(out, func(a, b diff.Change) int {
+	slices.SortStableFunc(changes, func(a, b diff.Change) int {
 		return cmp.Or(cmp.Compare(a.Change, b.Change), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name))
 	})
-	return out
+	return changes
 }
 
-func withoutHooks(staged []lint.Staged) []*unstructured.Unstructured {
-	return lint.Objects(slices.DeleteFunc(staged, func(s lint.Staged) bool { return s.Stage != "" }))
+// maskChanges hides the secret values that a chart has copied into the names of objects or fields.
+func maskChanges(changes []diff.Change, secrets values.Redactor) {
+	for i := range changes {
+		change := &changes[i]
+		change.Name = secrets.Clean(change.Name)
+		for j, field := range change.Fields {
+			change.Fields[j] = secrets.Clean(field)
+		}
+	}
+}
+
+func isNeverPruned(obj *unstructured.Unstructured) bool {
+	_, neverPruned := object.NeverPruned(obj)
+	return neverPruned
+}
+
+// withoutHooks drops the Helm hooks, which run with every version and are therefore not a change.
+func withoutHooks(objects []lint.Staged) []*unstructured.Unstructured {
+	isHook := func(staged lint.Staged) bool { return staged.Stage != "" }
+	return lint.Objects(slices.DeleteFunc(objects, isHook))
 }
