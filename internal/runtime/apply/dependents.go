@@ -13,32 +13,40 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// Dependents returns the namespaced objects of a release that the owner controls, and those that it
-// would control but does not: an orphaning deletion or a restore removed their owner reference.
-// Beside an error it returns what could be listed.
+// Dependents lists the namespaced objects of a release that are of the given kinds, in two groups:
+//
+//   - controlled objects have a controller reference to the owner.
+//   - ownerless objects should have that reference, but a restore or an orphaning deletion has removed it.
+//
+// If a kind cannot be listed, Dependents returns the error together with the objects that it did find.
 func (e *Engine) Dependents(
 	ctx context.Context,
 	owner Owner,
 	kinds []string,
 ) (controlled, ownerless []object.Ref, err error) {
-	p := &pruning{engine: e, owner: owner, scopes: newScopes(e.Client.RESTMapper())}
+	lister := &pruning{engine: e, owner: owner, scopes: newScopes(e.Client.RESTMapper())}
+
 	for _, kind := range kinds {
 		gvk, ok := object.ParseKind(kind)
 		if !ok {
 			continue
 		}
-		if namespaced, unknown := p.scopes.namespaced(gvk); unknown == nil && !namespaced {
+
+		// A cluster-scoped object cannot have a namespaced owner. A kind of unknown scope is listed anyway.
+		namespaced, scopeErr := lister.scopes.namespaced(gvk)
+		if scopeErr == nil && !namespaced {
 			continue
 		}
 
-		objects, listErr := p.list(ctx, gvk.GroupKind())
+		objects, listErr := lister.list(ctx, gvk.GroupKind())
 		err = errors.Join(err, listErr)
-		for _, f := range objects {
+
+		for _, obj := range objects {
 			switch {
-			case metav1.IsControlledBy(f, owner.Object):
-				controlled = append(controlled, refOf(f))
-			case lacksOwner(owner, f.PartialObjectMetadata):
-				ownerless = append(ownerless, refOf(f))
+			case metav1.IsControlledBy(obj, owner.Object):
+				controlled = append(controlled, refOf(obj))
+			case needsOwnerReference(owner, obj.PartialObjectMetadata):
+				ownerless = append(ownerless, refOf(obj))
 			}
 		}
 	}
@@ -46,63 +54,70 @@ func (e *Engine) Dependents(
 	return controlled, ownerless, err
 }
 
-func lacksOwner(owner Owner, m *metav1.PartialObjectMetadata) bool {
-	labelled, _ := releaseLabels(m)
-	_, kept := protectedBy(owner, m)
-	return labelled == owner.Release && m.Namespace == owner.Release.Namespace && !kept &&
-		metav1.GetControllerOf(m) == nil
-}
-
-// Disown removes the reference to the owner from an object, so that the garbage collector leaves it.
+// Disown removes the owner's reference from an object, so that the garbage collector keeps the object when the
+// owner is deleted.
 func (e *Engine) Disown(ctx context.Context, owner Owner, ref object.Ref) error {
-	return e.changeOwners(ctx, ref, func(m *metav1.PartialObjectMetadata) {
-		m.OwnerReferences = slices.DeleteFunc(m.OwnerReferences, func(r metav1.OwnerReference) bool {
-			return r.UID == owner.Object.GetUID()
-		})
+	isOwner := func(reference metav1.OwnerReference) bool { return reference.UID == owner.Object.GetUID() }
+
+	return e.updateOwnerReferences(ctx, ref, func(obj *metav1.PartialObjectMetadata) {
+		obj.OwnerReferences = slices.DeleteFunc(obj.OwnerReferences, isOwner)
 	})
 }
 
-// Claim makes the owner the controller of an object that has its release labels and no controller,
-// so that it can be pruned.
+// Claim restores the controller reference of an ownerless object of the release, so that the object can be pruned.
 func (e *Engine) Claim(ctx context.Context, owner Owner, ref object.Ref) error {
-	return e.changeOwners(ctx, ref, func(m *metav1.PartialObjectMetadata) {
-		if lacksOwner(owner, m) {
-			m.OwnerReferences = append(m.OwnerReferences, *metav1.NewControllerRef(owner.Object, owner.GVK))
+	return e.updateOwnerReferences(ctx, ref, func(obj *metav1.PartialObjectMetadata) {
+		if needsOwnerReference(owner, obj) {
+			controller := metav1.NewControllerRef(owner.Object, owner.GVK)
+			obj.OwnerReferences = append(obj.OwnerReferences, *controller)
 		}
 	})
 }
 
-// changeOwners adds or removes an owner reference. An object that does not exist needs neither.
-func (e *Engine) changeOwners(ctx context.Context, ref object.Ref, change func(*metav1.PartialObjectMetadata)) error {
+// needsOwnerReference reports whether an object belongs to the owner's release and has no controller.
+// Objects that must outlive their owner, such as PersistentVolumeClaims, never need a reference.
+func needsOwnerReference(owner Owner, obj *metav1.PartialObjectMetadata) bool {
+	release, _ := releaseLabels(obj)
+	if release != owner.Release || obj.Namespace != owner.Release.Namespace {
+		return false
+	}
+
+	_, isProtected := protectedBy(owner, obj)
+	return !isProtected && metav1.GetControllerOf(obj) == nil
+}
+
+// ownerEdit adds an owner reference to an object or removes one.
+type ownerEdit func(obj *metav1.PartialObjectMetadata)
+
+// updateOwnerReferences applies an edit to a live object, and retries after a conflict.
+// It succeeds if the object or its kind does not exist.
+func (e *Engine) updateOwnerReferences(ctx context.Context, ref object.Ref, edit ownerEdit) error {
+	key := client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}
+
 	var err error
 	for range attempts {
 		live := &metav1.PartialObjectMetadata{}
 		live.SetGroupVersionKind(ref.GVK)
-		if err = e.Client.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, live); err != nil {
+		if err = e.Client.Get(ctx, key, live); err != nil {
 			break
 		}
+		live.SetGroupVersionKind(ref.GVK) // Get may overwrite the kind, which Patch needs.
 
-		live.SetGroupVersionKind(ref.GVK)
-		changed := live.DeepCopy()
-		change(changed)
-		if len(changed.OwnerReferences) == len(live.OwnerReferences) {
+		edited := live.DeepCopy()
+		edit(edited)
+		if len(edited.OwnerReferences) == len(live.OwnerReferences) {
 			return nil
 		}
 
-		err = e.Client.Patch(
-			ctx,
-			changed,
-			client.MergeFromWithOptions(live, client.MergeFromWithOptimisticLock{}),
-			client.FieldOwner(e.Manager),
-		)
+		patch := client.MergeFromWithOptions(live, client.MergeFromWithOptimisticLock{})
+		err = e.Client.Patch(ctx, edited, patch, client.FieldOwner(e.Manager))
 		if !apierrors.IsConflict(err) {
 			break
 		}
 	}
 
-	if client.IgnoreNotFound(err) == nil || notServed(err) {
+	if err == nil || apierrors.IsNotFound(err) || notServed(err) {
 		return nil
 	}
-
 	return fmt.Errorf("change the owner of %s: %w", ref, err)
 }

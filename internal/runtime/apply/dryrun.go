@@ -10,40 +10,42 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// DryRun asks the API server whether it would accept an Apply of the objects, and changes nothing.
+// DryRun asks the API server whether it would accept an Apply of the objects. It changes nothing in the cluster.
 func (e *Engine) DryRun(
 	ctx context.Context,
 	owner Owner,
 	objects []*unstructured.Unstructured,
 	opts Options,
 ) ChangeSet {
-	return e.dry().Apply(ctx, owner, objects, opts)
+	return e.dryRunEngine().Apply(ctx, owner, objects, opts)
 }
 
-// DryPrune returns the result that a Prune would have if every deletion succeeded. It only reads.
+// DryPrune returns the result that a Prune would have if every deletion succeeded. It only reads from the cluster.
 func (e *Engine) DryPrune(ctx context.Context, owner Owner, keep []object.Ref, kinds []string) PruneResult {
-	return e.dry().Prune(ctx, owner, keep, kinds)
+	return e.dryRunEngine().Prune(ctx, owner, keep, kinds)
 }
 
-func (e *Engine) dry() *Engine {
+// dryRunEngine returns an Engine whose writes the API server validates but does not store.
+//
+// A real apply can take two writes: the first takes over fields from other field managers, and the second removes
+// those fields. A dry run loses the first write, so the functions below keep it from reporting a false refusal.
+func (e *Engine) dryRunEngine() *Engine {
 	return &Engine{Client: client.NewDryRunClient(e.Client), Manager: e.Manager, dryRun: true}
 }
 
-// withLiveStrategy is for a dry run, which cannot take over the defaulted settings of a strategy first.
-func withLiveStrategy(sent, live *unstructured.Unstructured) {
-	if field, stale := staleStrategy(sent, live); stale {
-		_ = unstructured.SetNestedField(
-			sent.Object,
-			"RollingUpdate",
-			"spec",
-			field,
-			"type",
-		) // staleStrategy has read that field.
+// withLiveStrategy keeps the RollingUpdate strategy in the dry run of a workload that changes to Recreate or OnDelete.
+// The API server would refuse the new type next to the live rollingUpdate settings, which a real apply removes.
+func withLiveStrategy(desired, live *unstructured.Unstructured) {
+	if !hasStaleRollingUpdate(desired, live) {
+		return
 	}
+
+	// This cannot fail, because hasStaleRollingUpdate has just read the same field.
+	_ = unstructured.SetNestedField(desired.Object, "RollingUpdate", "spec", strategyField(desired), "type")
 }
 
-// passesAfterTakeover reports whether a dry run was refused only for fields of other writers, which
-// a real apply takes over and removes.
+// passesAfterTakeover reports whether a real apply would succeed although its dry run was refused. That is the case
+// if the object only conflicts with fields of other managers that the real apply takes over and removes.
 func (e *Engine) passesAfterTakeover(
 	ctx context.Context,
 	desired, live *unstructured.Unstructured,
@@ -52,10 +54,14 @@ func (e *Engine) passesAfterTakeover(
 	if live == nil || classify(refusal) != Refused || len(conflictingFields(refusal)) == 0 {
 		return false
 	}
+
+	// A real apply takes over the manual edits that conflict with the chart.
 	if e.takeOverConflicts(ctx, desired, live, refusal) {
 		return true
 	}
-	entries, _ := inherited(live, desired, e.Manager, fieldpath.NewSet())
-	inherits := entries != nil || len(live.GetManagedFields()) == 0
-	return inherits && e.validAlone(ctx, desired)
+
+	// It also inherits the fields of Helm or a restore tool. An encoding error is left for the real apply to report.
+	newManagedFields, _ := transferManagedFields(live, desired, e.Manager, fieldpath.NewSet())
+	inheritsFields := newManagedFields != nil || len(live.GetManagedFields()) == 0
+	return inheritsFields && e.validAlone(ctx, desired)
 }

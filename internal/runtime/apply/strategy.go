@@ -7,36 +7,52 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// staleStrategy names the strategy field of a workload that stops rolling updates and still has
-// their settings. The API server has defaulted those, so no manager owns them, no apply removes
-// them, and the new type is refused beside them.
-func staleStrategy(desired, live *unstructured.Unstructured) (field string, stale bool) {
-	if live == nil || !hasReplicas(desired) {
-		return "", false
+// staleRollingUpdateFields returns the unowned rollingUpdate settings that keep a workload from changing its strategy.
+//
+// When a Deployment changes from RollingUpdate to Recreate, the API server refuses the new type as long as settings
+// such as maxSurge exist. If these settings are defaults, no field manager owns them, so no server-side apply removes
+// them. The caller takes ownership of the returned fields, and its next apply then removes them.
+func staleRollingUpdateFields(desired, live *unstructured.Unstructured) *fieldpath.Set {
+	if !hasStaleRollingUpdate(desired, live) {
+		return fieldpath.NewSet()
 	}
-	field = "strategy"
-	if desired.GetKind() == "StatefulSet" {
-		field = "updateStrategy"
+
+	strategy := strategyField(desired)
+	stale := fieldpath.NewSet(fieldpath.MakePathOrDie("spec", strategy, "rollingUpdate"))
+	settings, _, _ := unstructured.NestedMap(live.Object, "spec", strategy, "rollingUpdate")
+	for name := range settings {
+		stale.Insert(fieldpath.MakePathOrDie("spec", strategy, "rollingUpdate", name))
 	}
-	strategyType, _, _ := unstructured.NestedString(desired.Object, "spec", field, "type")
-	_, wanted, _ := unstructured.NestedFieldNoCopy(desired.Object, "spec", field, "rollingUpdate")
-	_, present, _ := unstructured.NestedFieldNoCopy(live.Object, "spec", field, "rollingUpdate")
-	return field, (strategyType == "Recreate" || strategyType == "OnDelete") && present && !wanted
+
+	// A setting that has an owner is not a default, and stays with that owner.
+	for _, entry := range live.GetManagedFields() {
+		stale = stale.Difference(object.FieldsOf(entry))
+	}
+	return stale
 }
 
-// staleStrategyFields returns those settings that no manager owns. Once the release owns them, its
-// next apply removes them.
-func staleStrategyFields(desired, live *unstructured.Unstructured) *fieldpath.Set {
-	fields := fieldpath.NewSet()
-	if field, stale := staleStrategy(desired, live); stale {
-		fields.Insert(fieldpath.MakePathOrDie("spec", field, "rollingUpdate"))
-		settings, _, _ := unstructured.NestedMap(live.Object, "spec", field, "rollingUpdate")
-		for name := range settings {
-			fields.Insert(fieldpath.MakePathOrDie("spec", field, "rollingUpdate", name))
-		}
-		for _, entry := range live.GetManagedFields() {
-			fields = fields.Difference(object.FieldsOf(entry))
-		}
+// hasStaleRollingUpdate reports whether a Deployment or StatefulSet turns rolling updates off, while the live object
+// still has settings for them.
+func hasStaleRollingUpdate(desired, live *unstructured.Unstructured) bool {
+	if live == nil || !hasReplicas(desired) {
+		return false
 	}
-	return fields
+
+	strategy := strategyField(desired)
+	desiredType, _, _ := unstructured.NestedString(desired.Object, "spec", strategy, "type")
+	if desiredType != "Recreate" && desiredType != "OnDelete" {
+		return false
+	}
+
+	_, desiredHasSettings, _ := unstructured.NestedFieldNoCopy(desired.Object, "spec", strategy, "rollingUpdate")
+	_, liveHasSettings, _ := unstructured.NestedFieldNoCopy(live.Object, "spec", strategy, "rollingUpdate")
+	return liveHasSettings && !desiredHasSettings
+}
+
+// strategyField returns the name of the field in a workload's spec that holds its update strategy.
+func strategyField(workload *unstructured.Unstructured) string {
+	if workload.GetKind() == "StatefulSet" {
+		return "updateStrategy"
+	}
+	return "strategy"
 }
