@@ -8,20 +8,30 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// checkScaledObject refuses the credentials of KEDA's own namespace, which KEDA would send to any
-// server that a trigger names.
-func checkScaledObject(o *unstructured.Unstructured) *Refusal {
-	const shared = "ClusterTriggerAuthentication"
-	for i, trigger := range values.MapsAt(o.Object, "spec", "triggers") {
-		if values.StringAt(trigger, "authenticationRef", "kind") == shared {
+// checkScaledObject refuses a KEDA ScaledObject whose trigger uses a ClusterTriggerAuthentication.
+// It returns nil if the object is allowed.
+//
+// A ClusterTriggerAuthentication reads credentials from KEDA's own namespace, and KEDA sends them to any server that
+// the trigger names. The author of a release could use that to obtain credentials from outside the release's namespace.
+func checkScaledObject(scaledObject *unstructured.Unstructured) *Refusal {
+	const (
+		forbiddenKind     = "ClusterTriggerAuthentication"
+		problem           = "a " + forbiddenKind + " has credentials from outside the namespace"
+		useNamespacedKind = "use a TriggerAuthentication"
+		askAdministrator  = "have an administrator create the ScaledObject"
+	)
+
+	for i, trigger := range values.MapsAt(scaledObject.Object, "spec", "triggers") {
+		if values.StringAt(trigger, "authenticationRef", "kind") == forbiddenKind {
 			return &Refusal{
 				Field:    fmt.Sprintf("spec.triggers[%d].authenticationRef.kind", i),
-				Value:    shared,
-				Text:     "a " + shared + " has credentials from outside the namespace: use a TriggerAuthentication, or have an administrator create the ScaledObject",
-				Problem:  "a " + shared + " has credentials from outside the namespace",
-				Remedies: []string{"use a TriggerAuthentication", "have an administrator create the ScaledObject"},
+				Value:    forbiddenKind,
+				Text:     problem + ": " + useNamespacedKind + ", or " + askAdministrator,
+				Problem:  problem,
+				Remedies: []string{useNamespacedKind, askAdministrator},
 			}
 		}
 	}
+
 	return nil
 }

@@ -1,7 +1,6 @@
 package boundary
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 
@@ -11,22 +10,34 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// checkTraefikRoute refuses to publish a server of another namespace, or of another provider of Traefik.
-func checkTraefikRoute(release object.ReleaseKey, o *unstructured.Unstructured) *Refusal {
-	for i, route := range values.MapsAt(o.Object, "spec", "routes") {
+// checkTraefikRoute refuses a Traefik IngressRouteTCP with a backend outside the release's namespace, because such
+// a route would publish a server that the release does not own. It returns nil if the route is allowed.
+func checkTraefikRoute(release object.ReleaseKey, ingressRoute *unstructured.Unstructured) *Refusal {
+	for i, route := range values.MapsAt(ingressRoute.Object, "spec", "routes") {
 		for j, service := range values.MapsAt(route, "services") {
-			namespace := cmp.Or(values.StringAt(service, "namespace"), release.Namespace)
-			name := values.StringAt(service, "name")
-			if namespace != release.Namespace || strings.Contains(name, "@") {
-				field := fmt.Sprintf("spec.routes[%d].services[%d]", i, j)
-				return &Refusal{
-					Field: field,
-					Value: name,
-					Text:  fmt.Sprintf("%s must be a Service in %q", field, release.Namespace),
-				}
+			if isLocalTraefikService(service, release.Namespace) {
+				continue
+			}
+
+			field := fmt.Sprintf("spec.routes[%d].services[%d]", i, j)
+			return &Refusal{
+				Field: field,
+				Value: values.StringAt(service, "name"),
+				Text:  fmt.Sprintf("%s must be a Service in %q", field, release.Namespace),
 			}
 		}
 	}
 
 	return nil
+}
+
+// isLocalTraefikService reports whether the backend of a route is a Kubernetes Service in the release's namespace.
+func isLocalTraefikService(service map[string]any, releaseNamespace string) bool {
+	// A name of the form "<service>@<provider>" refers to another configuration provider of Traefik.
+	if strings.Contains(values.StringAt(service, "name"), "@") {
+		return false
+	}
+
+	namespace := values.StringAt(service, "namespace")
+	return namespace == "" || namespace == releaseNamespace
 }

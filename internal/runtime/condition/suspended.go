@@ -6,37 +6,44 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// Suspended is the type and the reason of the condition of a resource with spec.suspend.
+// Suspended is both the type and the reason of the condition that a resource has while spec.suspend is set.
 const Suspended = "Suspended"
 
-// SuspendedMessage says what a suspension means and how it ends.
+// SuspendedMessage tells the user the effect of a suspension and how to end it.
 const SuspendedMessage = "spec.suspend is set: nothing is applied and no drift is corrected until you remove it"
 
-// WithSuspension sets or removes Suspended. A suspended resource is not Reconciling, whatever it
-// waits for. One that is not Ready is Stalled: Flux would otherwise wait for it until its timeout,
-// and hold back the commit that resumes it.
-func WithSuspension(list []metav1.Condition, pass Pass, suspended bool) []metav1.Condition {
+// WithSuspension returns the conditions of a resource, adjusted to the value of its spec.suspend.
+// pass describes the current reconcile.
+//
+// A suspended resource makes no progress, so it is never Reconciling. If it is not Ready, it becomes Stalled.
+// Flux would otherwise wait for the resource until a timeout, and delay the commit that ends the suspension.
+func WithSuspension(conditions []metav1.Condition, pass Pass, suspended bool) []metav1.Condition {
 	if !suspended {
-		return Without(list, Suspended)
+		return Without(conditions, Suspended)
 	}
 
-	set := []metav1.Condition{{
-		Type:    Suspended,
+	updates := []metav1.Condition{newSuspensionCondition(Suspended)}
+	if !slices.ContainsFunc(conditions, isReadyOrStalled) {
+		updates = append(updates, newSuspensionCondition(Stalled))
+	}
+
+	conditions = Without(conditions, Reconciling)
+	return Merge(conditions, pass, updates...)
+}
+
+// newSuspensionCondition returns a True condition of the given type whose reason is the suspension.
+func newSuspensionCondition(conditionType string) metav1.Condition {
+	return metav1.Condition{
+		Type:    conditionType,
 		Status:  metav1.ConditionTrue,
 		Reason:  Suspended,
 		Message: SuspendedMessage,
-	}}
-	decided := slices.ContainsFunc(list, func(c metav1.Condition) bool {
-		return (c.Type == Ready || c.Type == Stalled) && c.Status == metav1.ConditionTrue
-	})
-	if !decided {
-		set = append(set, metav1.Condition{
-			Type:    Stalled,
-			Status:  metav1.ConditionTrue,
-			Reason:  Suspended,
-			Message: SuspendedMessage,
-		})
 	}
+}
 
-	return Merge(Without(list, Reconciling), pass, set...)
+func isReadyOrStalled(condition metav1.Condition) bool {
+	if condition.Status != metav1.ConditionTrue {
+		return false
+	}
+	return condition.Type == Ready || condition.Type == Stalled
 }

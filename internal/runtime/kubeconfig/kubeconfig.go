@@ -1,4 +1,5 @@
-// Package kubeconfig reads the cluster that kubectl would use with the same flags. Its client can only list and watch.
+// Package kubeconfig connects the CLI to the cluster that kubectl would use with the same flags.
+// Its client is read-only: it can only list and watch.
 package kubeconfig
 
 import (
@@ -17,28 +18,77 @@ import (
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 )
 
-// Flags are kubectl's flags of the same names.
+// The client's rate limits are above the defaults of client-go, because one status report sends many requests.
+const (
+	requestsPerSecond = 50
+	requestBurst      = 300
+)
+
+// Flags holds the values of kubectl's connection flags, under the same names. An empty field overrides nothing.
+// Callers convert cli.ClusterFlags to this type, so both must have the same fields in the same order.
 type Flags struct {
-	Kubeconfig, Context, Cluster, User, Namespace       string
-	Server, TLSServerName, CertificateAuthority         string
-	Token, ClientCertificate, ClientKey, RequestTimeout string
-	As, AsUID                                           string
-	AsGroups                                            []string
-	InsecureSkipTLSVerify                               bool
+	Kubeconfig string
+	Context    string
+	Cluster    string
+	User       string
+	Namespace  string
+
+	Server               string
+	TLSServerName        string
+	CertificateAuthority string
+
+	Token             string
+	ClientCertificate string
+	ClientKey         string
+	RequestTimeout    string
+
+	As       string
+	AsUID    string
+	AsGroups []string
+
+	InsecureSkipTLSVerify bool
 }
 
-// Client reads one cluster.
+// Client lists and watches the objects of one cluster.
 type Client struct {
 	dynamic   dynamic.Interface
 	namespace string
 }
 
-// Connect reads the kubeconfig files. It sends no request.
-func Connect(f Flags) (*Client, error) {
+// Connect returns a client for the cluster that the flags and the kubeconfig files select. It sends no request.
+func Connect(flags Flags) (*Client, error) {
 	rules := clientcmd.NewDefaultClientConfigLoadingRules()
-	rules.ExplicitPath = f.Kubeconfig
-	rules.MigrationRules = nil
-	loaded := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{
+	rules.ExplicitPath = flags.Kubeconfig
+	rules.MigrationRules = nil // Migrating a legacy kubeconfig would write to the user's home directory.
+	loader := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, flags.overrides())
+
+	config, err := loader.ClientConfig()
+	if clientcmd.IsEmptyConfig(err) {
+		return nil, errors.New("no cluster is configured; set KUBECONFIG or --kubeconfig")
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read the kubeconfig: %w", err)
+	}
+	config.QPS = requestsPerSecond
+	config.Burst = requestBurst
+	config.WarningHandler = rest.NoWarnings{}
+
+	namespace, _, err := loader.Namespace()
+	if err != nil {
+		return nil, fmt.Errorf("read the namespace from the kubeconfig: %w", err)
+	}
+
+	dynamicClient, err := dynamic.NewForConfig(config)
+	if err != nil {
+		return nil, fmt.Errorf("use the kubeconfig: %w", err)
+	}
+
+	return &Client{dynamic: dynamicClient, namespace: namespace}, nil
+}
+
+// overrides converts the flags into the settings that take precedence over the kubeconfig files.
+func (f Flags) overrides() *clientcmd.ConfigOverrides {
+	return &clientcmd.ConfigOverrides{
 		CurrentContext: f.Context,
 		Timeout:        f.RequestTimeout,
 		Context:        clientcmdapi.Context{Cluster: f.Cluster, AuthInfo: f.User, Namespace: f.Namespace},
@@ -56,33 +106,15 @@ func Connect(f Flags) (*Client, error) {
 			ImpersonateUID:    f.AsUID,
 			ImpersonateGroups: f.AsGroups,
 		},
-	})
-	config, err := loaded.ClientConfig()
-	if clientcmd.IsEmptyConfig(err) {
-		return nil, errors.New("no cluster is configured; set KUBECONFIG or --kubeconfig")
 	}
-	if err != nil {
-		return nil, fmt.Errorf("read the kubeconfig: %w", err)
-	}
-
-	config.QPS = 50
-	config.Burst = 300
-	config.WarningHandler = rest.NoWarnings{}
-	c := &Client{}
-	if c.namespace, _, err = loaded.Namespace(); err != nil {
-		return nil, fmt.Errorf("read the namespace from the kubeconfig: %w", err)
-	}
-	if c.dynamic, err = dynamic.NewForConfig(config); err != nil {
-		return nil, fmt.Errorf("use the kubeconfig: %w", err)
-	}
-
-	return c, nil
 }
 
-// Namespace is that of the flag, or of the context.
-func (c *Client) Namespace() string { return c.namespace }
+// Namespace returns the value of --namespace, or else the namespace of the selected kubeconfig context.
+func (c *Client) Namespace() string {
+	return c.namespace
+}
 
-// List lists a resource in a namespace, or in all if that is empty.
+// List returns the objects of a resource. An empty namespace selects all namespaces.
 func (c *Client) List(
 	ctx context.Context,
 	resource schema.GroupVersionResource,
@@ -96,19 +128,23 @@ func (c *Client) List(
 	return list, nil
 }
 
-// WaitForChange returns at the first change after options.ResourceVersion, or when ctx ends. Where
-// it cannot watch, it waits for ctx.
+// WaitForChange blocks until a selected object changes after options.ResourceVersion, or until ctx is done.
+// If the watch fails, it waits for ctx, so that a caller with a timeout falls back to polling.
 func (c *Client) WaitForChange(
 	ctx context.Context,
 	resource schema.GroupVersionResource,
 	namespace string,
 	options metav1.ListOptions,
 ) {
-	if w, err := c.dynamic.Resource(resource).Namespace(namespace).Watch(ctx, options); err == nil {
-		defer w.Stop()
-		if event, open := <-w.ResultChan(); open && event.Type != watch.Error {
-			return
-		}
+	watcher, err := c.dynamic.Resource(resource).Namespace(namespace).Watch(ctx, options)
+	if err != nil {
+		<-ctx.Done()
+		return
 	}
-	<-ctx.Done()
+	defer watcher.Stop()
+
+	event, isOpen := <-watcher.ResultChan()
+	if !isOpen || event.Type == watch.Error {
+		<-ctx.Done()
+	}
 }
