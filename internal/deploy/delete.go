@@ -27,6 +27,6 @@ type Delete struct {
 	// CascadeRaces is true if the owner may release the object before the garbage collector deletes it.
 	CascadeRaces bool
 
-	// KeepAnnotation prevents both ways, and is written as "key: value". It is empty if the tool has no such annotation.
+	// KeepAnnotation prevents both ways, and is written as "key: value". It is empty if the tool has none.
 	KeepAnnotation string
 }

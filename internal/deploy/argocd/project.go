@@ -117,7 +117,8 @@ func (p Project) PermitsSource(url string) bool {
 	return permitted
 }
 
-// normalizeRepoURL makes the spellings of one URL equal: git@example.com:Team/app.git and ssh://git@example.com/team/app.
+// normalizeRepoURL makes the spellings of one URL equal, such as
+// git@example.com:Team/app.git and ssh://git@example.com/team/app.
 func normalizeRepoURL(url string) string {
 	url = strings.TrimSuffix(strings.ToLower(strings.TrimSpace(url)), ".git")
 	if !strings.Contains(url, "://") && strings.Contains(url, "@") {
