@@ -25,6 +25,8 @@ func (c *command) explainCommand() *cobra.Command {
 	}
 }
 
+// explain prints the manual's entry for a finding code or for the reason of a condition. Without an argument, it lists
+// the codes.
 func (c *command) explain(_ context.Context, args []string) (int, error) {
 	if len(args) == 0 {
 		for _, code := range docs.Codes() {
@@ -33,34 +35,43 @@ func (c *command) explain(_ context.Context, args []string) (int, error) {
 		return ExitOK, nil
 	}
 
-	word := strings.Trim(args[0], "[]")
-	var name string
-	var parts []string
-	known := docs.Codes()
-	for _, code := range known {
-		if strings.EqualFold(code, word) {
-			name = code
-			parts = append(parts, docs.Entry(code))
-		}
-	}
-
-	for _, reason := range docs.Reasons() { // Some names are both.
-		known = append(known, reason.Name)
-		if strings.EqualFold(reason.Name, word) {
-			name = reason.Name
-			parts = append(parts, reason.Text)
-		}
-	}
-
-	if name != "" {
-		printf(c.Stdout, "%s\n\n%s\n", name, strings.Join(parts, "\n\n"))
+	// A finding prints its code as [SchemaViolation], and people paste the brackets too.
+	query := strings.Trim(args[0], "[]")
+	if name, entries := findManualEntries(query); name != "" {
+		printf(c.Stdout, "%s\n\n%s\n", name, strings.Join(entries, "\n\n"))
 		return ExitOK, nil
 	}
-	if near := schema.Nearest(word, known); near != "" {
-		return 0, fmt.Errorf("unknown code %q; did you mean %q?", args[0], near)
-	}
 
-	return 0, errors.New(config.UnknownCode(args[0]))
+	if suggestion := schema.Nearest(query, explainableNames()); suggestion != "" {
+		return ExitFailure, fmt.Errorf("unknown code %q; did you mean %q?", args[0], suggestion)
+	}
+	return ExitFailure, errors.New(config.UnknownCode(args[0]))
+}
+
+// findManualEntries looks up a name in any case, and returns its correct spelling. A name that is both a finding code
+// and a reason has several entries.
+func findManualEntries(query string) (name string, entries []string) {
+	for _, code := range docs.Codes() {
+		if strings.EqualFold(code, query) {
+			name = code
+			entries = append(entries, docs.Entry(code))
+		}
+	}
+	for _, reason := range docs.Reasons() {
+		if strings.EqualFold(reason.Name, query) {
+			name = reason.Name
+			entries = append(entries, reason.Text)
+		}
+	}
+	return name, entries
+}
+
+func explainableNames() []string {
+	names := docs.Codes()
+	for _, reason := range docs.Reasons() {
+		names = append(names, reason.Name)
+	}
+	return names
 }
 
 func (c *command) versionCommand() *cobra.Command {
@@ -77,9 +88,7 @@ func (c *command) version(ctx context.Context, _ []string) (int, error) {
 	printf(c.Stdout, "portcullis %s\n", c.Build.Version)
 	printf(c.Stdout, "built with %s, Helm %s, Kubernetes libraries %s\n", c.Build.Go, c.Build.Helm, c.Build.Kubernetes)
 	printf(c.Stdout, "supported kinds: %s\n", lint.JoinKinds(c.work.Checkers(ctx).Kinds()))
-	printf(
-		c.Stdout,
-		"renders Flux, Argo CD and Kustomize releases as Helm 4 does, and the GitLab kinds and Argo CD before 3.5 as Helm 3 does\n",
-	)
+	printf(c.Stdout, "renders Flux, Argo CD and Kustomize releases as Helm 4 does, "+
+		"and the GitLab kinds and Argo CD before 3.5 as Helm 3 does\n")
 	return ExitOK, nil
 }

@@ -8,18 +8,18 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// Cluster is what status may do with a cluster. No other command uses one.
+// Cluster is the read-only access that the status command has to Kubernetes. No other command contacts a cluster.
 type Cluster interface {
-	// Namespace is that of --namespace, or of the context.
+	// Namespace returns the value of --namespace, or else the namespace of the kubeconfig's context.
 	Namespace() string
-	// List lists a resource in a namespace, or in all if that is empty.
+	// List lists the objects of a resource. An empty namespace means all namespaces.
 	List(
 		ctx context.Context,
 		resource schema.GroupVersionResource,
 		namespace string,
 		options metav1.ListOptions,
 	) (*unstructured.UnstructuredList, error)
-	// WaitForChange returns at the first change after options.ResourceVersion, or when ctx ends.
+	// WaitForChange blocks until the first change after options.ResourceVersion, or until ctx ends.
 	WaitForChange(
 		ctx context.Context,
 		resource schema.GroupVersionResource,
@@ -28,12 +28,25 @@ type Cluster interface {
 	)
 }
 
-// ClusterFlags are kubectl's flags of the same names.
+// ClusterFlags holds the connection flags of the status command. They have the same names and meanings as in kubectl.
 type ClusterFlags struct {
-	Kubeconfig, Context, Cluster, User, Namespace       string
-	Server, TLSServerName, CertificateAuthority         string
-	Token, ClientCertificate, ClientKey, RequestTimeout string
-	As, AsUID                                           string
-	AsGroups                                            []string
-	InsecureSkipTLSVerify                               bool
+	Kubeconfig string
+	Context    string
+	Cluster    string
+	User       string
+	Namespace  string
+
+	Server                string
+	TLSServerName         string
+	CertificateAuthority  string
+	InsecureSkipTLSVerify bool
+	RequestTimeout        string
+
+	Token             string
+	ClientCertificate string
+	ClientKey         string
+
+	As       string
+	AsUID    string
+	AsGroups []string
 }

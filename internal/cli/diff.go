@@ -16,14 +16,17 @@ func (c *command) diffCommand() *cobra.Command {
 		Use:   "diff --base REV|DIR [flags] [PATH...]",
 		Short: "Show what a change does to the rendered objects, and which lines cause it",
 		Example: "  portcullis diff --base origin/main\n" +
-			"  portcullis diff --base origin/main -o html > diff.html\n  portcullis diff --base old new",
+			"  portcullis diff --base origin/main -o html > diff.html\n" +
+			"  portcullis diff --base old new",
 	}
-	c.addBaseFlag(cmd, "show the changes since a Git revision (its merge base), or against a directory; `REV|DIR` "+
-		"is usually origin/main")
-	_ = cmd.MarkFlagRequired("base")
+
+	c.addBaseFlag(cmd, "show the changes since a Git revision (its merge base), or against a directory; "+
+		"`REV|DIR` is usually origin/main")
+	_ = cmd.MarkFlagRequired("base") // Marking fails only for an undefined flag.
 	c.addOutputFlag(cmd, diffreport.Formats()...)
-	exitCode := cmd.Flags().Bool("exit-code", false, "exit with 1 if there are differences")
-	// A pipeline passes the same flags to both commands.
+	failOnDifference := cmd.Flags().Bool("exit-code", false, "exit with 1 if there are differences")
+
+	// A pipeline passes the same flags to validate and diff, so diff accepts all of them.
 	cmd.Flags().AddFlagSet(c.validateCommand().Flags())
 	for _, name := range []string{"no-render", "fail-on-warning", "shard", "report"} {
 		_ = cmd.Flags().MarkHidden(name)
@@ -33,42 +36,51 @@ func (c *command) diffCommand() *cobra.Command {
 		if len(paths) == 0 {
 			paths = []string{"."}
 		}
-		return c.diff(ctx, c.work.Paths(paths), *exitCode)
+		return c.diff(ctx, c.work.Paths(paths), *failOnDifference)
 	})
 	return cmd
 }
 
-func (c *command) diff(ctx context.Context, subject workspace.Subject, exitCode bool) (int, error) {
+// diff compares a repository or a Helm release with its base, and prints the differences.
+func (c *command) diff(ctx context.Context, subject workspace.Subject, failOnDifference bool) (int, error) {
 	if err := c.checkMaxBytes(); err != nil {
-		return 0, err
+		return ExitFailure, err
 	}
 	if err := c.removeOldReports(); err != nil {
-		return 0, err
-	}
-
-	result, found, err := subject.Review(ctx)
-	if err != nil {
-		return 0, err
-	}
-
-	options, err := c.reportOptions(ctx, subject)
-	if err == nil {
-		err = c.writeReports(result, found, options)
-	}
-	if err != nil {
-		return 0, err
-	}
-
-	printed := diffreport.Options{Terminal: c.StdoutTerminal, Colour: c.colour(), MaxBytes: c.maxBytes}
-	err = diffreport.Write(c.Stdout, c.output, found, printed)
-	switch {
-	case !c.allowUnchecked && slices.ContainsFunc(found.Hazards, func(h compare.Hazard) bool { return h.Incomplete }):
 		return ExitFailure, err
-	case exitCode && (len(found.Releases) > 0 || slices.ContainsFunc(found.Hazards, func(h compare.Hazard) bool {
-		return h.Severity == "error"
-	})):
-		return ExitFaults, err
 	}
 
-	return ExitOK, err
+	result, change, err := subject.Review(ctx)
+	if err != nil {
+		return ExitFailure, err
+	}
+
+	reportOptions, err := c.reportOptions(ctx, subject)
+	if err != nil {
+		return ExitFailure, err
+	}
+	if err := c.writeReports(result, change, reportOptions); err != nil {
+		return ExitFailure, err
+	}
+
+	printOptions := diffreport.Options{Terminal: c.StdoutTerminal, Colour: c.colour(), MaxBytes: c.maxBytes}
+	if err := diffreport.Write(c.Stdout, c.output, change, printOptions); err != nil {
+		return ExitFailure, err
+	}
+	return c.diffExitCode(change, failOnDifference), nil
+}
+
+func (c *command) diffExitCode(change *compare.Diff, failOnDifference bool) int {
+	isIncomplete := slices.ContainsFunc(change.Hazards, func(h compare.Hazard) bool { return h.Incomplete })
+	hasErrors := slices.ContainsFunc(change.Hazards, func(h compare.Hazard) bool { return h.Severity == "error" })
+	differs := len(change.Releases) > 0 || hasErrors
+
+	switch {
+	case isIncomplete && !c.allowUnchecked:
+		return ExitFailure
+	case differs && failOnDifference:
+		return ExitFaults
+	default:
+		return ExitOK
+	}
 }

@@ -14,66 +14,79 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
-// Env is everything the command touches outside itself.
+// Env connects the CLI to the outside world. The program's main function fills it in, and tests replace parts of it.
 type Env struct {
-	// Name is how the program was called: portcullis, or kubectl portcullis.
+	// Name is how the program was called: "portcullis", or "kubectl portcullis".
 	Name string
-	// Stdin is read where a path is a dash.
+	// Build holds the versions that the version command prints.
+	Build Build
+	// Lookup reads an environment variable, as os.LookupEnv does.
+	Lookup func(name string) (string, bool)
+	// Now returns the current time, for the commands status and plan harbor.
+	Now func() time.Time
+
+	// Stdin is read for the path "-".
 	Stdin io.Reader
-	// Stdout takes the output, Stderr warnings and errors.
-	Stdout, Stderr io.Writer
-	// StdoutTerminal and StderrTerminal say that a person reads them as they are written: text gets
-	// colours there, and a long run says how far it is.
-	StdoutTerminal, StderrTerminal bool
+	// Stdout receives the result of a command.
+	Stdout io.Writer
+	// Stderr receives warnings and errors.
+	Stderr io.Writer
+	// StdoutTerminal is true if Stdout is a terminal, which gets a layout and colours for people.
+	StdoutTerminal bool
+	// StderrTerminal is true if Stderr is a terminal, on which a long run shows its progress.
+	StderrTerminal bool
+
+	// WorkingDir is the directory that relative paths start from. It is empty if it is unknown.
+	WorkingDir string
 	// DirFS opens a directory, as os.DirFS does.
 	DirFS func(dir string) fs.FS
-	// WorkingDir is the directory that relative paths start from; empty if it is not known.
-	WorkingDir string
-	// Root opens a directory that no link leads out of, as os.OpenRoot does; nil to use DirFS.
+	// Root opens a directory that no link can lead out of, as os.OpenRoot does. If it is nil, DirFS is used.
 	Root func(dir string) (fs.FS, error)
-	// Puller returns what downloads charts; it is nil in a program that has no network.
-	Puller func(PullOptions) replay.Puller
-	// GitLabCharts returns what downloads and verifies the chart of a GitLabCore; nil without a network.
-	GitLabCharts func(context.Context, PullOptions) chart.Publisher
-	// Helm returns what downloads for the helm commands; it is nil in a program that has no network.
-	Helm func(context.Context, HelmDownload) workspace.HelmClient
-	// Clones returns what reads pinned revisions and other Git repositories; nil to read only work trees.
-	Clones func(context.Context, PullOptions) remote.Git
-	// MergeBase opens the merge base of a revision and HEAD in the checkout at dir, whose files are
-	// work; nil without Git.
-	MergeBase func(ctx context.Context, dir, revision string, work fs.FS) (workspace.Revision, error)
-	// Branches returns the current and the default branch of the checkout at dir; nil without Git.
-	Branches func(ctx context.Context, dir string) []string
-	// Ignored returns what Git ignores in the checkout at dir; nil without Git.
-	Ignored func(ctx context.Context, dir string) []string
-	// Cache opens the store of results. It may be nil, or return nil.
-	Cache func() memo.Store
 	// CreateFile writes a file that does not exist yet.
 	CreateFile func(name string, content []byte) error
-	// RemoveFile deletes a file; nil to delete none.
+	// RemoveFile deletes a file. If it is nil, no file is deleted.
 	RemoveFile func(name string) error
 	// MakeDir creates a directory with its parents, as os.MkdirAll does.
 	MakeDir func(name string, mode fs.FileMode) error
-	// Lookup reads an environment variable, as os.LookupEnv does.
-	Lookup func(name string) (string, bool)
-	// Connect opens the cluster that status reads; nil in a program that reaches none.
+	// Cache opens the store of cached results. It may be nil, or return nil.
+	Cache func() memo.Store
+
+	// The following functions use the network. They are nil in a program without one.
+
+	// Puller creates the downloader for the charts of a repository.
+	Puller func(PullOptions) replay.Puller
+	// GitLabCharts creates the downloader for the chart of a GitLabCore, which also verifies that chart.
+	GitLabCharts func(context.Context, PullOptions) chart.Publisher
+	// Helm creates the client with which the helm commands find charts and values files.
+	Helm func(context.Context, HelmDownload) workspace.HelmClient
+	// Connect opens the cluster that the status command reads.
 	Connect func(ClusterFlags) (Cluster, error)
-	// Now is the clock of status and plan harbor.
-	Now func() time.Time
-	// Build is what version prints.
-	Build Build
+
+	// The following functions use Git. They are nil in a program without it.
+
+	// Clones creates the reader for pinned revisions and for other Git repositories.
+	Clones func(context.Context, PullOptions) remote.Git
+	// MergeBase opens the merge base of a revision and HEAD. dir is the checkout, and work is its work tree.
+	MergeBase func(ctx context.Context, dir, revision string, work fs.FS) (workspace.Revision, error)
+	// Branches returns the current and the default branch of the checkout at dir.
+	Branches func(ctx context.Context, dir string) []string
+	// Ignored returns the paths that Git ignores in the checkout at dir.
+	Ignored func(ctx context.Context, dir string) []string
 }
 
-// PullOptions are the settings of a Puller.
+// PullOptions configure the download of charts and Git repositories.
 type PullOptions struct {
-	// Offline uses only what earlier runs downloaded, and PlainHTTP allows servers without TLS.
-	Offline, PlainHTTP bool
+	// Offline allows only the files that earlier runs have downloaded.
+	Offline bool
+	// PlainHTTP allows servers without TLS.
+	PlainHTTP bool
 	// Logf prints a warning.
 	Logf func(format string, args ...any)
 }
 
+// system configures the environment with the flags of this run, for use by the workspace.
 func (c *command) system(ctx context.Context, useCache bool) workspace.System {
-	s := workspace.System{
+	system := workspace.System{
 		Stdin:      c.Stdin,
 		WorkingDir: c.WorkingDir,
 		DirFS:      c.DirFS,
@@ -82,30 +95,31 @@ func (c *command) system(ctx context.Context, useCache bool) workspace.System {
 		MergeBase:  c.MergeBase,
 		Logf:       c.logf,
 	}
-	if c.Puller != nil { // It logs through the workspace, so that a replayed run repeats its warnings.
-		s.Puller = c.Puller(PullOptions{
-			Offline:   !c.Pull,
-			PlainHTTP: c.plainHTTP,
-			Logf:      func(format string, args ...any) { c.work.Logf(format, args...) },
-		})
+
+	pullOptions := PullOptions{Offline: !c.Pull, PlainHTTP: c.plainHTTP, Logf: c.logf}
+	if c.Puller != nil {
+		// The workspace records these warnings, so that a run from the cache repeats them. It does not exist yet.
+		recorded := pullOptions
+		recorded.Logf = func(format string, args ...any) { c.work.Logf(format, args...) }
+		system.Puller = c.Puller(recorded)
 	}
 	if c.GitLabCharts != nil {
-		s.Publisher = c.GitLabCharts(ctx, PullOptions{Offline: !c.Pull, PlainHTTP: c.plainHTTP, Logf: c.logf})
+		system.Publisher = c.GitLabCharts(ctx, pullOptions)
 	}
 	if c.Clones != nil {
-		s.Git = c.Clones(ctx, PullOptions{Offline: !c.Pull, PlainHTTP: c.plainHTTP, Logf: c.logf})
-	}
-	if c.Branches != nil {
-		s.Branches = func(dir string) []string { return c.Branches(ctx, dir) }
-	}
-	if c.Ignored != nil {
-		s.Ignored = func(dir string) []string { return c.Ignored(ctx, dir) }
-	}
-	if useCache && c.Cache != nil {
-		s.Store = c.Cache()
+		system.Git = c.Clones(ctx, pullOptions)
 	}
 
-	return s
+	if c.Branches != nil {
+		system.Branches = func(dir string) []string { return c.Branches(ctx, dir) }
+	}
+	if c.Ignored != nil {
+		system.Ignored = func(dir string) []string { return c.Ignored(ctx, dir) }
+	}
+	if useCache && c.Cache != nil {
+		system.Store = c.Cache()
+	}
+	return system
 }
 
 // operators returns the checkers of the GitLab and Harbor kinds that this build has.
@@ -113,8 +127,10 @@ func operators(w *workspace.Workspace) lint.Checkers {
 	return append(gitlabCheckers(w), newHarborChecker())
 }
 
-// Build holds the versions of the program and of what it was built with.
+// Build holds the version of the program, and the versions of Go and of the libraries that it was built with.
 type Build struct {
-	Version              string
-	Go, Helm, Kubernetes string
+	Version    string
+	Go         string
+	Helm       string
+	Kubernetes string
 }

@@ -11,29 +11,34 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// CheckChange returns the updates that the API server refuses, and what the change destroys in Harbor.
+// CheckChange compares the Harbor resources of two revisions. For each resource, it returns the updates that the API
+// server would refuse, followed by the data that the change would destroy in Harbor.
 func (c harborChecker) CheckChange(
 	ctx context.Context,
 	change compare.ResourceChange,
 ) (map[*unstructured.Unstructured][]finding.Fault, error) {
 	deleted := maps.Clone(change.Deleted)
-	refused := map[*unstructured.Unstructured][]finding.Fault{}
+	refusals := map[*unstructured.Unstructured][]finding.Fault{}
+
 	for before, after := range change.Updates {
 		reviewer, err := c.reviewer()
 		if err != nil {
 			return nil, err
 		}
-		if faults := rules.RefusedUpdate(ctx, reviewer.Set, before, after); change.Forced[before] {
+
+		faults := rules.RefusedUpdate(ctx, reviewer.Set, before, after)
+		if change.Forced[before] {
+			// With a force option, the tool answers a refused update by deleting and recreating the resource.
 			deleted[before] = len(faults) > 0
 		} else {
-			refused[after] = faults
+			refusals[after] = faults
 		}
 	}
 
-	found := rules.Compare(change.Before, change.After, func(u *unstructured.Unstructured) bool { return deleted[u] })
-	for u, faults := range refused {
-		found[u] = append(faults, found[u]...)
+	isDeleted := func(resource *unstructured.Unstructured) bool { return deleted[resource] }
+	findings := rules.Compare(change.Before, change.After, isDeleted)
+	for resource, faults := range refusals {
+		findings[resource] = append(faults, findings[resource]...)
 	}
-
-	return found, nil
+	return findings, nil
 }

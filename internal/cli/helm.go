@@ -15,6 +15,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/workspace"
 )
 
+// helmArguments is the part of the help that helm validate and helm diff share.
 const helmArguments = "It takes the arguments of \"helm upgrade\" and contacts no cluster.\n" +
 	"CHART is a folder, an archive, REPO/NAME, a URL, or a name with --repo.\n" +
 	"Helm's other flags, such as --install and --wait, are accepted too, except those for post-renderers."
@@ -27,10 +28,13 @@ func (c *command) helmValidateCommand() *cobra.Command {
 			"the running release with --base, --base-values, --base-version or --base-chart.\n\n" +
 			helmArguments,
 		Example: "  portcullis helm validate gitlab gitlab/gitlab --version 10.3.0 -f values.yaml\n" +
-			"  helm get values gitlab --revision DEPLOYED | portcullis helm validate gitlab gitlab/gitlab -f values.yaml --base-values - --base-version 10.2.4",
+			"  helm get values gitlab --revision DEPLOYED | " +
+			"portcullis helm validate gitlab gitlab/gitlab -f values.yaml --base-values - --base-version 10.2.4",
 	}
+
 	flags := c.addHelmFlags(cmd)
 	c.addOutputFlag(cmd, report.Formats()...)
+
 	cmd.RunE = c.runHelm(flags, func(ctx context.Context, release *workspace.HelmRun) (int, error) {
 		return c.printFindings(ctx, release, c.Stdout)
 	})
@@ -46,13 +50,15 @@ func (c *command) helmDiffCommand() *cobra.Command {
 			helmArguments,
 		Example: "  portcullis helm diff gitlab gitlab/gitlab --version 10.3.0 -f values.yaml --base HEAD",
 	}
+
 	flags := c.addHelmFlags(cmd)
 	c.addOutputFlag(cmd, diffreport.Formats()...)
-	cmd.MarkFlagsOneRequired("base", "base-values", "base-version", "base-chart")
+	cmd.MarkFlagsOneRequired(helmBaseFlags()...)
 	_ = cmd.Flags().MarkHidden("fail-on-warning")
-	exitCode := cmd.Flags().Bool("exit-code", false, "exit with 1 if there are differences")
+	failOnDifference := cmd.Flags().Bool("exit-code", false, "exit with 1 if there are differences")
+
 	cmd.RunE = c.runHelm(flags, func(ctx context.Context, release *workspace.HelmRun) (int, error) {
-		code, err := c.diff(ctx, release, *exitCode)
+		code, err := c.diff(ctx, release, *failOnDifference)
 		for _, note := range release.Assumptions() {
 			c.logf("note: %s", note)
 		}
@@ -61,75 +67,104 @@ func (c *command) helmDiffCommand() *cobra.Command {
 	return cmd
 }
 
-// runHelm adapts a function of a release to cobra.
-func (c *command) runHelm(
-	f *helmFlags,
-	do func(context.Context, *workspace.HelmRun) (int, error),
-) func(*cobra.Command, []string) error {
-	run := c.run(func(ctx context.Context, args []string) (int, error) {
-		upgrade, err := c.helmUpgrade(ctx, *f, args[0], args[1])
+// helmAction is the work of a helm command on the opened release. It returns the exit code.
+type helmAction func(context.Context, *workspace.HelmRun) (int, error)
+
+// runHelm returns the RunE of a helm command, which checks the arguments, opens the release, and calls the action.
+func (c *command) runHelm(flags *helmFlags, action helmAction) func(*cobra.Command, []string) error {
+	openAndRun := c.run(func(ctx context.Context, args []string) (int, error) {
+		upgrade, err := c.helmUpgrade(ctx, *flags, args[0], args[1])
 		if err != nil {
 			return ExitFailure, err
 		}
+
 		release, err := c.work.OpenHelm(upgrade)
 		if err != nil {
 			return ExitFailure, err
 		}
-		return do(ctx, release)
+		return action(ctx, release)
 	})
+
 	return func(cmd *cobra.Command, args []string) error {
-		if len(args) != 2 {
-			return errors.New(`must specify the name of the release and its chart, as for "helm upgrade"`)
+		if err := checkHelmArguments(cmd, args); err != nil {
+			return err
 		}
-		for _, name := range []string{"base", "base-values", "base-version", "base-chart"} {
-			flag := cmd.Flag(name)
-			if flag.Changed && flag.Value.String() == "" { // An unset variable must not turn the comparison off.
-				return fmt.Errorf("--%s is empty", name)
-			}
-		}
-		c.Pull = true // Helm too downloads the schemas that a chart refers to.
-		c.plainHTTP = f.download.PlainHTTP
-		return run(cmd, args)
+
+		// Helm downloads the schemas that a chart refers to, so these commands need no --pull.
+		c.Pull = true
+		c.plainHTTP = flags.download.PlainHTTP
+		return openAndRun(cmd, args)
 	}
 }
 
-func (c *command) helmUpgrade(ctx context.Context, f helmFlags, name, chart string) (workspace.HelmUpgrade, error) {
-	upgrade := f.HelmUpgrade
-	if c.Helm == nil {
-		return upgrade, errors.New("this program cannot find charts as Helm does")
+// helmBaseFlags lists the flags that describe the running release.
+func helmBaseFlags() []string { return []string{"base", "base-values", "base-version", "base-chart"} }
+
+func checkHelmArguments(cmd *cobra.Command, args []string) error {
+	if len(args) != 2 {
+		return errors.New(`must specify the name of the release and its chart, as for "helm upgrade"`)
 	}
 
-	upgrade.Helm = c.Helm(ctx, f.download)
+	// In a pipeline, --base "$UNSET" must not silently turn the comparison off.
+	for _, name := range helmBaseFlags() {
+		flag := cmd.Flag(name)
+		if flag.Changed && flag.Value.String() == "" {
+			return fmt.Errorf("--%s is empty", name)
+		}
+	}
+	return nil
+}
+
+// helmUpgrade describes the "helm upgrade" command that the flags and arguments stand for.
+func (c *command) helmUpgrade(ctx context.Context, flags helmFlags, name, chart string) (workspace.HelmUpgrade, error) {
+	if c.Helm == nil {
+		return workspace.HelmUpgrade{}, errors.New("this program cannot find charts as Helm does")
+	}
+
+	upgrade := flags.HelmUpgrade
+	upgrade.Helm = c.Helm(ctx, flags.download)
 	upgrade.Name = name
 	upgrade.Chart = chart
 	upgrade.Namespace = upgrade.Helm.Namespace()
-	upgrade.HasRepo = f.download.Repo != ""
-	upgrade.Wait = f.rollsBack || (f.wait != "hookOnly" && f.wait != "false")
-	if f.devel && f.Version == "" {
+	upgrade.HasRepo = flags.download.Repo != ""
+
+	// As in Helm, --rollback-on-failure implies --wait, and --devel allows prereleases.
+	waitsForObjects := flags.wait != "hookOnly" && flags.wait != "false"
+	upgrade.Wait = waitsForObjects || flags.rollsBack
+	if flags.devel && flags.Version == "" {
 		upgrade.Version = ">0.0.0-0"
 	}
 
-	reuses := (f.ReuseValues || f.ResetThenReuseValues) && !f.ResetValues
-	switch {
-	case chartutil.ValidateReleaseName(name) != nil:
-		return upgrade, fmt.Errorf(
-			"invalid release name %q; use at most 53 lower-case letters, digits, dashes and dots",
-			name,
-		)
-	case len(validation.IsDNS1123Label(upgrade.Namespace)) > 0:
-		return upgrade, fmt.Errorf(
-			"invalid --namespace %q; use lower-case letters, digits and dashes",
-			upgrade.Namespace,
-		)
-	case !slices.Contains([]string{"true", "false", "auto"}, f.ServerSide):
-		return upgrade, fmt.Errorf("invalid --server-side %q; use true, false or auto", f.ServerSide)
-	case f.BaseValues == "-" && slices.Contains(f.ValuesFiles, "-"):
-		return upgrade, errors.New("standard input can be only one of --values and --base-values")
-	case reuses && f.BaseValues == "":
-		return upgrade, errors.New(
-			`to reuse the values of the running release, pass the output of "helm get values" to --base-values`,
-		)
+	return upgrade, validateHelmUpgrade(upgrade)
+}
+
+func validateHelmUpgrade(upgrade workspace.HelmUpgrade) error {
+	if chartutil.ValidateReleaseName(upgrade.Name) != nil {
+		const rule = "use at most 53 lower-case letters, digits, dashes and dots"
+		return fmt.Errorf("invalid release name %q; %s", upgrade.Name, rule)
+	}
+	if err := validateNamespaceFlag(upgrade.Namespace); err != nil {
+		return err
+	}
+	if !slices.Contains([]string{"true", "false", "auto"}, upgrade.ServerSide) {
+		return fmt.Errorf("invalid --server-side %q; use true, false or auto", upgrade.ServerSide)
+	}
+	if upgrade.BaseValues == "-" && slices.Contains(upgrade.ValuesFiles, "-") {
+		return errors.New("standard input can be only one of --values and --base-values")
 	}
 
-	return upgrade, nil
+	// Helm reads the values to reuse from the cluster, which this command does not contact.
+	asksForReuse := upgrade.ReuseValues || upgrade.ResetThenReuseValues
+	if asksForReuse && !upgrade.ResetValues && upgrade.BaseValues == "" {
+		return errors.New("to reuse the values of the running release, " +
+			`pass the output of "helm get values" to --base-values`)
+	}
+	return nil
+}
+
+func validateNamespaceFlag(namespace string) error {
+	if len(validation.IsDNS1123Label(namespace)) > 0 {
+		return fmt.Errorf("invalid --namespace %q; use lower-case letters, digits and dashes", namespace)
+	}
+	return nil
 }

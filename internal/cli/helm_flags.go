@@ -2,27 +2,46 @@ package cli
 
 import (
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
 	"github.com/portcullis-operator/portcullis/internal/lint/workspace"
 )
 
-// HelmDownload holds the flags of Helm that say how a chart is downloaded, and those that choose the namespace.
+// HelmDownload holds the flags of Helm that configure the download of a chart, and that choose the namespace.
 type HelmDownload struct {
-	Repo, Username, Password                          string
-	CAFile, CertFile, KeyFile, Keyring                string
-	RepositoryConfig, RepositoryCache, RegistryConfig string
-	ReleaseNamespace, KubeConfig, KubeContext         string
-	InsecureSkipTLSVerify, PlainHTTP                  bool
-	PassCredentials, Verify                           bool
+	Repo            string
+	Username        string
+	Password        string
+	PassCredentials bool
+
+	CAFile                string
+	CertFile              string
+	KeyFile               string
+	InsecureSkipTLSVerify bool
+	PlainHTTP             bool
+
+	Verify  bool
+	Keyring string
+
+	RepositoryConfig string
+	RepositoryCache  string
+	RegistryConfig   string
+
+	ReleaseNamespace string
+	KubeConfig       string
+	KubeContext      string
 }
 
 // helmFlags are the flags of helm validate and helm diff.
 type helmFlags struct {
 	workspace.HelmUpgrade
-	download         HelmDownload
-	wait             string
-	rollsBack, devel bool
+	download HelmDownload
+	// wait is the strategy of --wait, such as "watcher" or "hookOnly".
+	wait string
+	// rollsBack is set by --rollback-on-failure, and by its older name --atomic.
+	rollsBack bool
+	devel     bool
 }
 
 func (c *command) addHelmFlags(cmd *cobra.Command) *helmFlags {
@@ -37,117 +56,120 @@ func (c *command) addHelmFlags(cmd *cobra.Command) *helmFlags {
 		"read chart values from this `FILE` or URL; - reads standard input; repeatable")
 	flags.StringArrayVar(&f.Set.Plain, "set", nil,
 		"set a chart value as `KEY=VALUE`; --set-string, --set-file, --set-json and --set-literal work too")
+
+	// These flags describe the running release, which Helm would read from the cluster.
 	flags.StringVar(&c.Base, "base", "", "compare with the same files at the merge base of the Git revision `REV`")
-	flags.StringVar(&f.BaseValues, "base-values", "",
-		"compare with the running release's values in `FILE`, the output of \"helm get values\"; - reads standard "+
-			"input")
+	flags.StringVar(
+		&f.BaseValues,
+		"base-values",
+		"",
+		"compare with the running release's values in `FILE`, the output of \"helm get values\"; - reads standard input",
+	)
 	flags.StringVar(&f.BaseVersion, "base-version", "",
 		"compare with this chart `VERSION`, which runs now (default: the same chart)")
 	flags.StringVar(&f.BaseChart, "base-chart", "",
 		"compare with this `CHART`, if the release now runs another archive, folder or URL")
+
 	flags.StringSliceVar(&f.Accepted, binding.FlagAccept, nil,
 		"allow a change that an error reports as a risk to GitLab's data; copy the `VALUE` from that error")
-	shared := c.validateCommand().Flags()
-	for _, name := range []string{"kube-version", "api-versions", "crds", "allow-unchecked", "fail-on-warning", "report", "max-bytes"} {
-		flags.AddFlag(shared.Lookup(name))
+
+	validateFlags := c.validateCommand().Flags()
+	sharedNames := []string{
+		"kube-version", "api-versions", "crds", "allow-unchecked", "fail-on-warning", "report", "max-bytes",
+	}
+	for _, name := range sharedNames {
+		flags.AddFlag(validateFlags.Lookup(name))
 	}
 
 	f.addUnlistedFlags(cmd)
 	return f
 }
 
-// addUnlistedFlags adds the other flags of "helm upgrade", so that a command line can be pasted.
-// Helm's own help describes them.
+// addUnlistedFlags adds the other flags of "helm upgrade", so that an existing command line can be pasted.
+// They are hidden, because Helm's own help describes them.
 func (f *helmFlags) addUnlistedFlags(cmd *cobra.Command) {
-	flags := cmd.Flags()
-	hide := func(name string) { flags.Lookup(name).Hidden = true }
-	for name, list := range map[string]*[]string{
-		"set-string":  &f.Set.String,
-		"set-file":    &f.Set.File,
-		"set-json":    &f.Set.JSON,
-		"set-literal": &f.Set.Literal,
-	} {
-		flags.StringArrayVar(list, name, nil, "")
-		hide(name)
-	}
+	unlisted := pflag.NewFlagSet("helm", pflag.ContinueOnError)
+	f.addValueFlags(unlisted)
+	f.addUpgradeFlags(unlisted)
+	f.download.addFlags(unlisted)
+	addIgnoredHelmFlags(unlisted)
 
-	d := &f.download
-	ignoredText := new(string)
-	for name, text := range map[string]*string{
-		"username":          &d.Username,
-		"password":          &d.Password,
-		"ca-file":           &d.CAFile,
-		"cert-file":         &d.CertFile,
-		"key-file":          &d.KeyFile,
-		"keyring":           &d.Keyring,
-		"repository-config": &d.RepositoryConfig,
-		"repository-cache":  &d.RepositoryCache,
-		"registry-config":   &d.RegistryConfig,
-		"kube-context":      &d.KubeContext,
-		"kubeconfig":        &d.KubeConfig,
+	unlisted.VisitAll(func(flag *pflag.Flag) {
+		flag.Hidden = true
+		cmd.Flags().AddFlag(flag)
+	})
+}
 
-		"timeout":              ignoredText,
-		"history-max":          ignoredText,
-		"description":          ignoredText,
-		"dry-run":              ignoredText,
-		"burst-limit":          ignoredText,
-		"qps":                  ignoredText,
-		"kube-apiserver":       ignoredText,
-		"kube-token":           ignoredText,
-		"kube-ca-file":         ignoredText,
-		"kube-tls-server-name": ignoredText,
-		"kube-as-user":         ignoredText,
-		"kube-as-group":        ignoredText,
-		"color":                ignoredText,
-		"content-cache":        ignoredText,
-	} {
-		flags.StringVar(text, name, "", "")
-		hide(name)
-	}
+func (f *helmFlags) addValueFlags(flags *pflag.FlagSet) {
+	flags.StringArrayVar(&f.Set.String, "set-string", nil, "")
+	flags.StringArrayVar(&f.Set.File, "set-file", nil, "")
+	flags.StringArrayVar(&f.Set.JSON, "set-json", nil, "")
+	flags.StringArrayVar(&f.Set.Literal, "set-literal", nil, "")
 
-	ignored := new(bool)
-	for name, on := range map[string]*bool{
-		"insecure-skip-tls-verify": &d.InsecureSkipTLSVerify,
-		"plain-http":               &d.PlainHTTP,
-		"pass-credentials":         &d.PassCredentials,
-		"verify":                   &d.Verify,
-		"devel":                    &f.devel,
-		"dependency-update":        &f.DependencyUpdate,
-		"skip-schema-validation":   &f.SkipSchemaValidation,
-		"reuse-values":             &f.ReuseValues,
-		"reset-then-reuse-values":  &f.ResetThenReuseValues,
-		"reset-values":             &f.ResetValues,
-		"no-hooks":                 &f.NoHooks,
-		"skip-crds":                &f.SkipCRDs,
-		"wait-for-jobs":            &f.WaitForJobs,
-		"force":                    &f.ForceReplace,
-		"force-replace":            &f.ForceReplace,
-		"atomic":                   &f.rollsBack,
-		"rollback-on-failure":      &f.rollsBack,
+	flags.BoolVar(&f.ReuseValues, "reuse-values", false, "")
+	flags.BoolVar(&f.ResetThenReuseValues, "reset-then-reuse-values", false, "")
+	flags.BoolVar(&f.ResetValues, "reset-values", false, "")
+	flags.BoolVar(&f.SkipSchemaValidation, "skip-schema-validation", false, "")
+}
 
-		"create-namespace":              ignored,
-		"cleanup-on-fail":               ignored,
-		"force-conflicts":               ignored,
-		"take-ownership":                ignored,
-		"debug":                         ignored,
-		"disable-openapi-validation":    ignored,
-		"hide-notes":                    ignored,
-		"hide-secret":                   ignored,
-		"render-subchart-notes":         ignored,
-		"kube-insecure-skip-tls-verify": ignored,
-	} {
-		flags.BoolVar(on, name, false, "")
-		hide(name)
-	}
-
-	flags.BoolVarP(ignored, "install", "i", false, "")
-	flags.StringVarP(ignoredText, "labels", "l", "", "")
+func (f *helmFlags) addUpgradeFlags(flags *pflag.FlagSet) {
+	flags.BoolVar(&f.devel, "devel", false, "")
+	flags.BoolVar(&f.DependencyUpdate, "dependency-update", false, "")
+	flags.BoolVar(&f.NoHooks, "no-hooks", false, "")
+	flags.BoolVar(&f.SkipCRDs, "skip-crds", false, "")
 	flags.StringVar(&f.ServerSide, "server-side", "auto", "")
-	flags.StringVar(&f.wait, "wait", "hookOnly", "")
-	for _, name := range []string{"install", "labels", "server-side", "wait"} {
-		hide(name)
-	}
 
+	flags.StringVar(&f.wait, "wait", "hookOnly", "")
 	flags.Lookup("wait").NoOptDefVal = "watcher"
+	flags.BoolVar(&f.WaitForJobs, "wait-for-jobs", false, "")
+
+	// Helm 4 renamed these two flags, and both names work.
+	flags.BoolVar(&f.ForceReplace, "force", false, "")
+	flags.BoolVar(&f.ForceReplace, "force-replace", false, "")
+	flags.BoolVar(&f.rollsBack, "atomic", false, "")
+	flags.BoolVar(&f.rollsBack, "rollback-on-failure", false, "")
+}
+
+func (d *HelmDownload) addFlags(flags *pflag.FlagSet) {
+	flags.StringVar(&d.Username, "username", "", "")
+	flags.StringVar(&d.Password, "password", "", "")
+	flags.BoolVar(&d.PassCredentials, "pass-credentials", false, "")
+
+	flags.StringVar(&d.CAFile, "ca-file", "", "")
+	flags.StringVar(&d.CertFile, "cert-file", "", "")
+	flags.StringVar(&d.KeyFile, "key-file", "", "")
+	flags.BoolVar(&d.InsecureSkipTLSVerify, "insecure-skip-tls-verify", false, "")
+	flags.BoolVar(&d.PlainHTTP, "plain-http", false, "")
+
+	flags.BoolVar(&d.Verify, "verify", false, "")
+	flags.StringVar(&d.Keyring, "keyring", "", "")
+
+	flags.StringVar(&d.RepositoryConfig, "repository-config", "", "")
+	flags.StringVar(&d.RepositoryCache, "repository-cache", "", "")
+	flags.StringVar(&d.RegistryConfig, "registry-config", "", "")
+
+	flags.StringVar(&d.KubeConfig, "kubeconfig", "", "")
+	flags.StringVar(&d.KubeContext, "kube-context", "", "")
+}
+
+// addIgnoredHelmFlags accepts the flags that no check depends on.
+func addIgnoredHelmFlags(flags *pflag.FlagSet) {
+	withValue := []string{
+		"timeout", "history-max", "description", "dry-run", "burst-limit", "qps", "color", "content-cache",
+		"kube-apiserver", "kube-token", "kube-ca-file", "kube-tls-server-name", "kube-as-user", "kube-as-group",
+	}
+	for _, name := range withValue {
+		flags.String(name, "", "")
+	}
+	flags.StringP("labels", "l", "", "")
 	flags.Lookup("dry-run").NoOptDefVal = "client"
+
+	switches := []string{
+		"create-namespace", "cleanup-on-fail", "force-conflicts", "take-ownership", "disable-openapi-validation",
+		"debug", "hide-notes", "hide-secret", "render-subchart-notes", "kube-insecure-skip-tls-verify",
+	}
+	for _, name := range switches {
+		flags.Bool(name, false, "")
+	}
+	flags.BoolP("install", "i", false, "")
 }

@@ -29,12 +29,15 @@ func (c *command) importGitLabCommand() *cobra.Command {
 			"  helm -n gitlab get values gitlab |\n" +
 			"    portcullis import gitlab --pull -f - --chart-version 9.7.1 -n gitlab > gitlab.yaml",
 	}
+
 	cmd.RunE = c.run(func(ctx context.Context, paths []string) (int, error) {
 		if !cmd.Flags().Changed("name") {
-			release.Name = "" // The default is that of helm get values, and must not choose among HelmReleases.
+			// The default name is meant for a values file. It must not select one of several HelmReleases.
+			release.Name = ""
 		}
 		return c.importGitLab(ctx, release, paths, printSecret)
 	})
+
 	flags := cmd.Flags()
 	flags.StringVarP(&release.File, "values", "f", "",
 		"convert this `FILE`: the output of \"helm get values\", or a HelmRelease; - reads standard input")
@@ -43,17 +46,14 @@ func (c *command) importGitLabCommand() *cobra.Command {
 	flags.StringVar(&release.Name, "name", "gitlab",
 		"`NAME` of the Helm release to adopt; also selects one of several HelmReleases")
 	flags.StringVarP(&release.Namespace, "namespace", "n", "", "`NAMESPACE` of the Helm release or the HelmRelease")
-	flags.BoolVar(
-		&printSecret,
-		"print-secret",
-		false,
-		"print the Secret with the credentials instead of the GitLabCore",
-	)
+	flags.BoolVar(&printSecret, "print-secret", false,
+		"print the Secret with the credentials instead of the GitLabCore")
 	c.addChartsFlag(cmd)
 	c.addClusterFlags(cmd)
 	return cmd
 }
 
+// importGitLab converts a Helm release, and prints either its GitLabCore or the Secret with its credentials.
 func (c *command) importGitLab(
 	ctx context.Context,
 	release offline.HelmRelease,
@@ -63,14 +63,16 @@ func (c *command) importGitLab(
 	if len(paths) == 0 && release.File == "" {
 		return ExitFailure, errors.New("a PATH with a HelmRelease, or --values, is required")
 	}
+	release.ChartVersion = c.chartVersion
+
 	if len(paths) > 0 {
-		var err error
-		if release.Manifests, err = c.work.Read(paths); err != nil {
+		manifests, err := c.work.Read(paths)
+		if err != nil {
 			return ExitFailure, err
 		}
+		release.Manifests = manifests
 	}
 
-	release.ChartVersion = c.chartVersion
 	if release.File == "-" {
 		release.File = "stdin"
 		release.Values = c.Stdin
@@ -79,7 +81,7 @@ func (c *command) importGitLab(
 		if err != nil {
 			return ExitFailure, fmt.Errorf("--values: %w", err)
 		}
-		defer func() { _ = file.Close() }()
+		defer func() { _ = file.Close() }() // The file is only read.
 		release.Values = file
 	}
 
@@ -88,17 +90,22 @@ func (c *command) importGitLab(
 		return ExitFailure, err
 	}
 
-	manifest := imported.Secret
+	encodeManifest := imported.Secret
 	if !printSecret {
-		manifest = imported.Resource
+		encodeManifest = imported.Resource
 		printf(c.Stderr, "%s", imported.Report())
 	}
 
-	text, err := manifest()
-	printf(c.Stdout, "%s", text)
-	if imported.Refused() {
-		return ExitFaults, err
-	}
+	// A refused resource is printed too, so that the user can correct it.
+	manifest, err := encodeManifest()
+	printf(c.Stdout, "%s", manifest)
 
-	return ExitOK, err
+	switch {
+	case err != nil:
+		return ExitFailure, err
+	case imported.Refused():
+		return ExitFaults, nil
+	default:
+		return ExitOK, nil
+	}
 }

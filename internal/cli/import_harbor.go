@@ -11,21 +11,26 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/importer"
 )
 
-const maxPassword = 64 << 10
+// maxPasswordBytes limits how many bytes --password-stdin reads.
+const maxPasswordBytes = 64 << 10
+
+// byteOrderMark starts the files and pipes of some Windows programs.
+const byteOrderMark = "\ufeff"
 
 // harborImportFlags are the flags of import harbor.
 type harborImportFlags struct {
 	importer.Options
 
-	passwordStdin                         bool
-	headersFile                           string
-	caFile, connection, clusterConnection string
+	passwordStdin     bool
+	headersFile       string
+	caFile            string
+	connection        string
+	clusterConnection string
 }
 
 func (c *command) importHarborCommand() *cobra.Command {
@@ -42,7 +47,9 @@ func (c *command) importHarborCommand() *cobra.Command {
 		Example: "  portcullis import harbor --url https://harbor.example.com --namespace registry > harbor.yaml",
 		RunE:    c.run(func(ctx context.Context, _ []string) (int, error) { return c.importHarbor(ctx, f) }),
 	}
+
 	f.addConnectionFlags(cmd)
+
 	flags := cmd.Flags()
 	flags.StringVarP(&f.Namespace, "namespace", "n", "", "put the generated resources into this `NAMESPACE`")
 	flags.StringSliceVar(&f.Projects, "project", nil,
@@ -55,7 +62,7 @@ func (c *command) importHarborCommand() *cobra.Command {
 	return cmd
 }
 
-// addConnectionFlags adds the flags that reach a Harbor.
+// addConnectionFlags adds the flags for logging in to Harbor, which import harbor and plan harbor share.
 func (f *harborImportFlags) addConnectionFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringVar(&f.URL, "url", "", "connect to the Harbor at this `URL` (default: $HARBOR_URL)")
@@ -68,71 +75,100 @@ func (f *harborImportFlags) addConnectionFlags(cmd *cobra.Command) {
 	flags.StringVar(&f.caFile, "ca-file", "", "trust the CA in this PEM `FILE` when verifying Harbor's certificate")
 }
 
-func (c *command) importHarbor(ctx context.Context, f harborImportFlags) (int, error) {
-	options, err := c.harborImportOptions(f)
+// connectionReference returns the existing connection that the flags name, or nil if the import generates one.
+func (f *harborImportFlags) connectionReference() *v1alpha1.HarborConnectionReference {
+	switch {
+	case f.connection != "":
+		return &v1alpha1.HarborConnectionReference{Name: f.connection}
+	case f.clusterConnection != "":
+		return &v1alpha1.HarborConnectionReference{
+			Name: f.clusterConnection,
+			Kind: v1alpha1.KindClusterHarborConnection,
+		}
+	default:
+		return nil
+	}
+}
+
+func (c *command) importHarbor(ctx context.Context, flags harborImportFlags) (int, error) {
+	options, err := c.harborImportOptions(flags)
 	if err != nil {
 		return ExitFailure, err
 	}
+
 	result, err := importer.Import(ctx, options)
 	if err != nil {
 		return ExitFailure, err
 	}
+
 	result.Log(options, c.logf)
-	if err := result.WriteYAML(c.Stdout); err != nil || len(result.Omitted) > 0 {
+	if err := result.WriteYAML(c.Stdout); err != nil {
 		return ExitFailure, err
+	}
+	if len(result.Omitted) > 0 {
+		return ExitFailure, nil // The log has named the omitted objects.
 	}
 	return ExitOK, nil
 }
 
-func (c *command) harborImportOptions(f harborImportFlags) (importer.Options, error) {
-	o := f.Options
-	o.URL, o.Username = cmp.Or(
-		o.URL,
-		c.work.Variable("HARBOR_URL", ""),
-	), cmp.Or(
-		o.Username,
-		c.work.Variable("HARBOR_USERNAME", "admin"),
-	)
-	switch {
-	case o.URL == "":
-		return o, errors.New("no Harbor to read; set --url or HARBOR_URL")
-	case o.Namespace != "" && len(validation.IsDNS1123Label(o.Namespace)) > 0:
-		return o, fmt.Errorf("invalid --namespace %q; use lower-case letters, digits and dashes", o.Namespace)
-	case f.connection != "":
-		o.Connection = &v1alpha1.HarborConnectionReference{Name: f.connection}
-	case f.clusterConnection != "":
-		o.Connection = &v1alpha1.HarborConnectionReference{
-			Name: f.clusterConnection,
-			Kind: v1alpha1.KindClusterHarborConnection,
+// harborImportOptions completes the flags from the environment, and reads the files that they name.
+func (c *command) harborImportOptions(flags harborImportFlags) (importer.Options, error) {
+	options := flags.Options
+	options.URL = cmp.Or(flags.URL, c.work.Variable("HARBOR_URL", ""))
+	options.Username = cmp.Or(flags.Username, c.work.Variable("HARBOR_USERNAME", "admin"))
+	options.Connection = flags.connectionReference()
+
+	if options.URL == "" {
+		return options, errors.New("no Harbor to read; set --url or HARBOR_URL")
+	}
+	if options.Namespace != "" {
+		if err := validateNamespaceFlag(options.Namespace); err != nil {
+			return options, err
 		}
 	}
 
-	if f.headersFile != "" {
-		headers, err := fs.ReadFile(c.DirFS(filepath.Dir(f.headersFile)), filepath.Base(f.headersFile))
-		if err != nil {
-			return o, fmt.Errorf("read --headers-file: %w", err)
-		}
-		o.Headers = string(headers)
-	}
-	if f.caFile != "" {
-		bundle, err := fs.ReadFile(c.DirFS(filepath.Dir(f.caFile)), filepath.Base(f.caFile))
-		if err != nil {
-			return o, fmt.Errorf("read --ca-file: %w", err)
-		}
-		o.CABundle = strings.TrimPrefix(string(bundle), "\ufeff")
+	var err error
+	options.Headers, err = c.readFileFlag("--headers-file", flags.headersFile)
+	if err != nil {
+		return options, err
 	}
 
-	o.Password = c.work.Variable("HARBOR_PASSWORD", "")
-	if f.passwordStdin {
-		password, err := io.ReadAll(io.LimitReader(c.Stdin, maxPassword))
-		if err != nil {
-			return o, fmt.Errorf("read the password: %w", err)
-		}
-		o.Password = strings.TrimRight(strings.TrimPrefix(string(password), "\ufeff"), "\r\n")
+	caBundle, err := c.readFileFlag("--ca-file", flags.caFile)
+	if err != nil {
+		return options, err
 	}
-	if o.Password == "" {
-		return o, errors.New("no password; set HARBOR_PASSWORD or use --password-stdin")
+	options.CABundle = strings.TrimPrefix(caBundle, byteOrderMark)
+
+	options.Password, err = c.readHarborPassword(flags.passwordStdin)
+	return options, err
+}
+
+// readFileFlag returns the content of the file that a flag names, or "" if the flag is not set.
+func (c *command) readFileFlag(flag, file string) (string, error) {
+	if file == "" {
+		return "", nil
 	}
 
-	return o, nil
+	content, err := fs.ReadFile(c.DirFS(filepath.Dir(file)), filepath.Base(file))
+	if err != nil {
+		return "", fmt.Errorf("read %s: %w", flag, err)
+	}
+	return string(content), nil
+}
+
+// readHarborPassword never takes the password from an argument, which other users could see in the list of processes.
+func (c *command) readHarborPassword(fromStdin bool) (string, error) {
+	password := c.work.Variable("HARBOR_PASSWORD", "")
+	if fromStdin {
+		input, err := io.ReadAll(io.LimitReader(c.Stdin, maxPasswordBytes))
+		if err != nil {
+			return "", fmt.Errorf("read the password: %w", err)
+		}
+		password = strings.TrimRight(strings.TrimPrefix(string(input), byteOrderMark), "\r\n")
+	}
+
+	if password == "" {
+		return "", errors.New("no password; set HARBOR_PASSWORD or use --password-stdin")
+	}
+	return password, nil
 }

@@ -13,67 +13,77 @@ import (
 
 func (c *command) valuesCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "values [flags] PATH...",
-		Short: "Print the merged values that each release passes to its chart",
-		RunE:  c.run(c.values),
+		Use:     "values [flags] PATH...",
+		Short:   "Print the merged values that each release passes to its chart",
+		Example: "  portcullis values --origins apps/production",
+		RunE:    c.run(c.printValues),
 	}
-	cmd.Example = "  portcullis values --origins apps/production"
+
 	c.addPaths(cmd)
 	c.addChartsFlag(cmd)
 	c.addShowSecretsFlag(cmd)
-	cmd.Flags().BoolVar(&c.listing.Origins, "origins", false,
-		"show where each value was set: its layer, field and line")
-	cmd.Flags().BoolVar(&c.listing.Defaults, "defaults", false, "include the chart's default values")
+
+	flags := cmd.Flags()
+	flags.BoolVar(&c.listing.Origins, "origins", false, "show where each value was set: its layer, field and line")
+	flags.BoolVar(&c.listing.Defaults, "defaults", false, "include the chart's default values")
 	return cmd
 }
 
 func (c *command) renderCommand() *cobra.Command {
-	var namespace string
-	render := func(ctx context.Context, paths []string) (int, error) { return c.list(ctx, paths, namespace) }
 	cmd := &cobra.Command{
 		Use:   "render [flags] PATH...",
 		Short: "Print only the objects that Helm charts render, in apply order",
-		RunE:  c.run(render),
+		Example: "  portcullis render --pull apps/production\n" +
+			"  portcullis render --rbac -n gitlab -f gitlab.yaml --charts charts | kubectl apply -f -",
 	}
-	cmd.Example = "  portcullis render --pull apps/production\n  portcullis render --rbac -n gitlab -f gitlab.yaml --charts charts | kubectl apply -f -"
+
 	c.addPaths(cmd)
 	c.addChartsFlag(cmd)
 	c.addClusterFlags(cmd)
 	c.addShowSecretsFlag(cmd)
-	cmd.Flags().StringVarP(&namespace, "namespace", "n", "",
-		"use this `NAMESPACE` for GitLab resources without metadata.namespace, and for their ConfigMaps and "+
-			"Secrets")
-	cmd.Flags().
-		BoolVar(&c.listing.RBAC, "rbac", false, "print only the RBAC objects and CRDs that the operator leaves to an administrator")
+
+	flags := cmd.Flags()
+	namespace := flags.StringP("namespace", "n", "",
+		"use this `NAMESPACE` for GitLab resources without metadata.namespace, and for their ConfigMaps and Secrets")
+	flags.BoolVar(&c.listing.RBAC, "rbac", false,
+		"print only the RBAC objects and CRDs that the operator leaves to an administrator")
+
+	cmd.RunE = c.run(func(ctx context.Context, paths []string) (int, error) {
+		return c.printReleases(ctx, paths, *namespace)
+	})
 	return cmd
 }
 
-func (c *command) values(ctx context.Context, args []string) (int, error) {
+func (c *command) printValues(ctx context.Context, args []string) (int, error) {
 	c.work.NoRender = true
 	c.listing.OnlyValues = true
-	return c.list(ctx, args, "")
+	return c.printReleases(ctx, args, "")
 }
 
-// list checks the named files and prints each release that is written there. Findings go to standard error.
-func (c *command) list(ctx context.Context, paths []string, namespace string) (int, error) {
+// printReleases checks the files, and prints the values or the objects of each release in them.
+// Findings go to standard error.
+func (c *command) printReleases(ctx context.Context, paths []string, namespace string) (int, error) {
 	if namespace != "" && len(validation.IsDNS1123Label(namespace)) > 0 {
-		return 0, fmt.Errorf("--namespace must be the name of a namespace, such as gitlab (found %q)", namespace)
+		return ExitFailure, fmt.Errorf(
+			"--namespace must be the name of a namespace, such as gitlab (found %q)",
+			namespace,
+		)
 	}
 
 	result, err := c.work.Releases(ctx, paths, namespace)
 	if err != nil {
-		return 0, err
+		return ExitFailure, err
 	}
 
 	printed, err := c.listing.Write(result)
 	if err != nil {
-		return 0, err
+		return ExitFailure, err
 	}
 
-	report.WriteLines(c.Stderr, report.Lines(result.Entries...), false)
+	c.logFindings(report.Lines(result.Entries...))
 	summary := report.Summarize(result, report.Options{})
 	if printed == 0 && summary.Failed == 0 {
-		return 0, fmt.Errorf("no resources with chart values found in %s", strings.Join(paths, ", "))
+		return ExitFailure, fmt.Errorf("no resources with chart values found in %s", strings.Join(paths, ", "))
 	}
 
 	return c.exitCode(summary), nil

@@ -26,9 +26,12 @@ const exitChanges = 3
 type harborPlanFlags struct {
 	harborImportFlags
 
-	cluster, creationPolicy string
-	prune, crossNamespace   bool
-	allNamespaces, detailed bool
+	cluster        string
+	creationPolicy string
+	crossNamespace bool
+	prune          bool
+	allNamespaces  bool
+	detailed       bool
 }
 
 func (c *command) planHarborCommand() *cobra.Command {
@@ -45,10 +48,12 @@ func (c *command) planHarborCommand() *cobra.Command {
 			"  kubectl get harbor -A -o yaml | portcullis plan harbor --existing - --prune -o markdown .",
 		RunE: c.run(func(ctx context.Context, paths []string) (int, error) { return c.planHarbor(ctx, f, paths) }),
 	}
+
 	c.addPaths(cmd)
 	f.addConnectionFlags(cmd)
 	c.addChartsFlag(cmd)
 	c.addOutputFlag(cmd, outputText, "markdown", outputJSON)
+
 	flags := cmd.Flags()
 	flags.StringVarP(&f.Namespace, "namespace", "n", "",
 		"use this `NAMESPACE` for resources without metadata.namespace")
@@ -59,13 +64,8 @@ func (c *command) planHarborCommand() *cobra.Command {
 	flags.BoolVar(&f.prune, "prune", false,
 		"also plan to delete the --existing resources that are not in your files; covers only the namespaces "+
 			"that your files use")
-	flags.BoolVarP(
-		&f.allNamespaces,
-		"all-namespaces",
-		"A",
-		false,
-		"with --prune, plan deletions in every namespace of --existing",
-	)
+	flags.BoolVarP(&f.allNamespaces, "all-namespaces", "A", false,
+		"with --prune, plan deletions in every namespace of --existing")
 	flags.BoolVar(&f.detailed, "detailed-exitcode", false, "exit with 3 if there are changes")
 	flags.StringVar(&f.creationPolicy, "default-creation-policy", string(v1alpha1.CreationCreate),
 		"use this `POLICY` for resources without a creationPolicy: Create, Adopt or CreateOrAdopt; match the "+
@@ -75,127 +75,186 @@ func (c *command) planHarborCommand() *cobra.Command {
 	return cmd
 }
 
-func (c *command) checkHarborPlanFlags(f harborPlanFlags, paths []string) error {
-	inputs := slices.DeleteFunc(slices.Concat(paths, c.existing), func(path string) bool { return path != "-" })
-	policies := []v1alpha1.CreationPolicy{
-		v1alpha1.CreationCreate,
-		v1alpha1.CreationAdopt,
-		v1alpha1.CreationCreateOrAdopt,
+func (c *command) checkHarborPlanFlags(flags harborPlanFlags, paths []string) error {
+	stdinReaders := 0
+	for _, path := range slices.Concat(paths, c.existing) {
+		if path == "-" {
+			stdinReaders++
+		}
 	}
+	if flags.passwordStdin {
+		stdinReaders++
+	}
+
 	switch {
-	case len(inputs) > 1 || (len(inputs) == 1 && f.passwordStdin):
+	case stdinReaders > 1:
 		return errors.New("standard input can be only one of the resources, --existing and the password")
-	case f.prune && len(c.existing) == 0:
+	case flags.prune && len(c.existing) == 0:
 		return errors.New("--prune needs --existing")
-	case f.allNamespaces && !f.prune:
+	case flags.allNamespaces && !flags.prune:
 		return errors.New("--all-namespaces needs --prune")
-	case !slices.Contains(policies, v1alpha1.CreationPolicy(f.creationPolicy)):
-		return fmt.Errorf("invalid --default-creation-policy %q; use Create, Adopt or CreateOrAdopt", f.creationPolicy)
 	}
-	return nil
+
+	policy := v1alpha1.CreationPolicy(flags.creationPolicy)
+	switch policy {
+	case v1alpha1.CreationCreate, v1alpha1.CreationAdopt, v1alpha1.CreationCreateOrAdopt:
+		return nil
+	default:
+		return fmt.Errorf("invalid --default-creation-policy %q; use Create, Adopt or CreateOrAdopt", policy)
+	}
 }
 
-func (c *command) planHarbor(ctx context.Context, f harborPlanFlags, paths []string) (int, error) {
-	if err := c.checkHarborPlanFlags(f, paths); err != nil {
+// planHarbor builds the Harbor resources in the paths, compares them with the running Harbor, and prints the plan.
+func (c *command) planHarbor(ctx context.Context, flags harborPlanFlags, paths []string) (int, error) {
+	if err := c.checkHarborPlanFlags(flags, paths); err != nil {
 		return ExitFailure, err
 	}
-
-	login, err := c.harborImportOptions(f.harborImportFlags)
+	login, err := c.harborImportOptions(flags.harborImportFlags)
 	if err != nil {
 		return ExitFailure, err
 	}
 
-	options := plan.Options{
+	desired, err := c.buildHarborResources(ctx, flags, paths)
+	if err != nil {
+		return ExitFailure, err
+	}
+	existing, err := c.existingObjects()
+	if err != nil {
+		return ExitFailure, err
+	}
+	harbor, err := importer.Connect(ctx, login)
+	if err != nil {
+		return ExitFailure, err
+	}
+
+	planned, err := plan.Make(ctx, plan.Options{
+		Harbor:         harbor,
 		URL:            login.URL,
-		Namespace:      f.Namespace,
-		Prune:          f.prune,
-		CreationPolicy: v1alpha1.CreationPolicy(f.creationPolicy),
-		CrossNamespace: f.crossNamespace,
+		Resources:      desired.resources,
+		Existing:       existing,
+		Namespace:      flags.Namespace,
+		Prune:          flags.prune,
+		AllNamespaces:  flags.allNamespaces,
+		CreationPolicy: v1alpha1.CreationPolicy(flags.creationPolicy),
+		CrossNamespace: flags.crossNamespace,
 		Now:            c.Now,
-		AllNamespaces:  f.allNamespaces,
-	}
-	built, err := c.work.Build(ctx, paths, slices.DeleteFunc([]string{f.cluster}, func(name string) bool {
-		return name == ""
-	}))
+	})
 	if err != nil {
 		return ExitFailure, err
 	}
 
-	report.WriteLines(c.Stderr, report.Lines(built.Result.Entries...), false)
-	incomplete := c.exitCode(report.Summarize(built.Result, report.Options{}))
-	if incomplete != ExitOK && f.prune {
-		return ExitFailure, errors.New(
-			"--prune needs a complete build; a resource that was not built would be planned as deleted",
-		)
-	}
-	if options.Resources, err = harborResources(built); err != nil {
+	if err := c.printHarborPlan(values.MaskAll(planned, desired.maskSecrets)); err != nil {
 		return ExitFailure, err
 	}
-	if len(options.Resources) == 0 && (!f.allNamespaces || len(built.Objects) == 0) {
-		return ExitFailure, fmt.Errorf("no Harbor resources found in %s", strings.Join(paths, ", "))
+	return harborPlanExitCode(planned, desired.exitCode, flags.detailed)
+}
+
+// harborBuild is the result of building the user's files for a plan.
+type harborBuild struct {
+	resources []*unstructured.Unstructured
+	// exitCode is ExitOK unless the build has errors or is incomplete.
+	exitCode int
+	// maskSecrets hides the secret values of the repository in a text.
+	maskSecrets func(string) string
+}
+
+func (c *command) buildHarborResources(
+	ctx context.Context,
+	flags harborPlanFlags,
+	paths []string,
+) (harborBuild, error) {
+	clusters := []string{}
+	if flags.cluster != "" {
+		clusters = append(clusters, flags.cluster)
 	}
-	if options.Existing, err = c.existingObjects(); err != nil {
-		return ExitFailure, err
-	}
-	if options.Harbor, err = importer.Connect(ctx, login); err != nil {
-		return ExitFailure, err
+	built, err := c.work.Build(ctx, paths, clusters)
+	if err != nil {
+		return harborBuild{}, err
 	}
 
-	planned, err := plan.Make(ctx, options)
-	if err == nil {
-		err = c.printHarborPlan(values.MaskAll(planned, built.Objects[0].Source.Entry.Secrets().Clean))
+	c.logFindings(report.Lines(built.Result.Entries...))
+	exitCode := c.exitCode(report.Summarize(built.Result, report.Options{}))
+	if exitCode != ExitOK && flags.prune {
+		return harborBuild{}, errors.New("--prune needs a complete build; " +
+			"a resource that was not built would be planned as deleted")
 	}
+
+	resources, err := harborResources(built)
+	if err != nil {
+		return harborBuild{}, err
+	}
+
+	// With --all-namespaces, a repository whose last Harbor resource was removed still has deletions to plan.
+	mayPruneEverything := flags.allNamespaces && len(built.Objects) > 0
+	if len(resources) == 0 && !mayPruneEverything {
+		return harborBuild{}, fmt.Errorf("no Harbor resources found in %s", strings.Join(paths, ", "))
+	}
+
+	secrets := built.Objects[0].Source.Entry.Secrets()
+	return harborBuild{resources: resources, exitCode: exitCode, maskSecrets: secrets.Clean}, nil
+}
+
+func harborPlanExitCode(planned *plan.Plan, buildExitCode int, detailed bool) (int, error) {
+	hasBlockedResources := planned.Summary[plan.Hold] > 0 || planned.Summary[plan.Blocked] > 0
 
 	switch {
-	case err != nil || planned.Incomplete():
-		return ExitFailure, err
-	case planned.Summary[plan.Hold]+planned.Summary[plan.Blocked] > 0:
-		return max(ExitFaults, incomplete), nil
-	case !f.detailed || incomplete != ExitOK:
-		return incomplete, nil
-	case planned.HasChanges():
+	case planned.Incomplete():
+		return ExitFailure, nil
+	case buildExitCode != ExitOK:
+		return buildExitCode, nil
+	case hasBlockedResources:
+		return ExitFaults, nil
+	case detailed && planned.HasChanges():
 		return exitChanges, nil
-	case len(planned.NotPruned) > 0:
+	case detailed && len(planned.NotPruned) > 0:
 		return ExitFailure, errors.New("cannot tell that nothing changes, because namespaces were not pruned")
+	default:
+		return ExitOK, nil
 	}
-
-	return ExitOK, nil
 }
 
-// harborResources returns the Harbor resources of a build, which must be those of one cluster.
+// harborResources returns the Harbor resources of a build. They must all belong to one cluster.
 func harborResources(built *lint.Built) ([]*unstructured.Unstructured, error) {
 	var resources []*unstructured.Unstructured
 	clusters := map[string]bool{}
-	for _, a := range built.Objects {
-		if a.Submitted.GroupVersionKind().Group == v1alpha1.GroupName {
-			resources = append(resources, a.Submitted)
-			clusters[a.Destination] = true
+	for _, object := range built.Objects {
+		if object.Submitted.GroupVersionKind().Group != v1alpha1.GroupName {
+			continue
+		}
+
+		resources = append(resources, object.Submitted)
+		if object.Destination != "" {
+			clusters[object.Destination] = true
 		}
 	}
-	delete(clusters, "")
+
 	if len(clusters) > 1 {
-		return nil, fmt.Errorf(
-			"several clusters have Harbor resources; choose one with --cluster: %q",
-			slices.Sorted(maps.Keys(clusters)),
-		)
+		names := slices.Sorted(maps.Keys(clusters))
+		return nil, fmt.Errorf("several clusters have Harbor resources; choose one with --cluster: %q", names)
 	}
 	return resources, nil
 }
 
-// existingObjects reads --existing. The result is nil only without that flag.
+// existingObjects reads the files of --existing. Nil means that the flag is not set, and an empty list that the cluster
+// has no resources.
 func (c *command) existingObjects() ([]*unstructured.Unstructured, error) {
 	if len(c.existing) == 0 {
 		return nil, nil
 	}
+
 	documents, err := c.work.Read(c.existing)
-	objects := make([]*unstructured.Unstructured, 0, len(documents))
-	for _, d := range documents {
-		if d.Problem != nil {
-			return nil, fmt.Errorf("--existing: %s: %s", d.File, d.Problem.Text())
-		}
-		objects = append(objects, &d.Unstructured)
+	if err != nil {
+		return nil, err
 	}
-	return objects, err
+
+	objects := make([]*unstructured.Unstructured, 0, len(documents))
+	for _, document := range documents {
+		if document.Problem != nil {
+			return nil, fmt.Errorf("--existing: %s: %s", document.File, document.Problem.Text())
+		}
+		objects = append(objects, &document.Unstructured)
+	}
+	return objects, nil
 }
 
 func (c *command) printHarborPlan(planned *plan.Plan) error {

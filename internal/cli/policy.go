@@ -15,6 +15,7 @@ func (c *command) policyTestCommand() *cobra.Command {
 		Example: "  portcullis policy test --charts charts policies/",
 		RunE:    c.run(c.testPolicies),
 	}
+
 	c.addPaths(cmd)
 	cmd.Args = c.needsPaths("must specify a file or directory with tests")
 	c.addChartsFlag(cmd)
@@ -22,10 +23,13 @@ func (c *command) policyTestCommand() *cobra.Command {
 	return cmd
 }
 
+// testPolicies runs the test cases in the paths, prints the result of each, and ends with a summary.
 func (c *command) testPolicies(ctx context.Context, paths []string) (int, error) {
-	cases := report.Cases{Out: c.Stdout}
-	if err := c.work.TestPolicies(ctx, paths, cases.Add); err != nil {
-		return 0, err
+	results := report.Cases{Out: c.Stdout}
+	if err := c.work.TestPolicies(ctx, paths, results.Add); err != nil {
+		return ExitFailure, err
 	}
-	return c.exitCode(cases.Close()), nil
+
+	summary := results.Close()
+	return c.exitCode(summary), nil
 }

@@ -17,33 +17,41 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/workspace"
 )
 
-// diffPrefix marks the formats of --report that are those of the diff command.
+// diffPrefix selects a format of the diff command in --report, as in diff-markdown.
 const diffPrefix = "diff-"
 
-// reportFile is one value of --report.
-type reportFile struct{ format, name string }
+// reportFile is one value of --report, such as sarif=out.sarif. With that flag, one run writes several formats.
+type reportFile struct {
+	format string
+	name   string
+}
+
+func (r reportFile) needsOldFindings() bool { return report.NeedsOldFindings(r.format) }
 
 func (r reportFile) isDiff() bool { return strings.HasPrefix(r.format, diffPrefix) }
 
 func (c *command) addReportFlags(cmd *cobra.Command) {
+	const reportUsage = "also save a report, given as `FORMAT=FILE`: sarif=out.sarif, diff-markdown=diff.md; " +
+		"takes the formats of validate, and those of diff after \"diff-\"; repeatable"
+
+	cmd.Flags().Func("report", reportUsage, c.parseReportFlag)
+	cmd.Flags().IntVar(&c.maxBytes, "max-bytes", diffreport.DefaultMaxBytes,
+		"shorten the Markdown diff to at most `N` bytes, so that it fits into a comment")
+}
+
+func (c *command) parseReportFlag(value string) error {
 	formats := report.Formats()
 	for _, format := range diffreport.Formats() {
 		formats = append(formats, diffPrefix+format)
 	}
 
-	cmd.Flags().Func("report",
-		"also save a report, given as `FORMAT=FILE`: sarif=out.sarif, diff-markdown=diff.md; takes the formats "+
-			"of validate, and those of diff after \"diff-\"; repeatable",
-		func(value string) error {
-			format, name, _ := strings.Cut(value, "=")
-			if name == "" || !slices.Contains(formats, format) {
-				return fmt.Errorf("use FORMAT=FILE with the format %s", joinWords(formats))
-			}
-			c.reports = append(c.reports, reportFile{format, name})
-			return nil
-		})
-	cmd.Flags().IntVar(&c.maxBytes, "max-bytes", diffreport.DefaultMaxBytes,
-		"shorten the Markdown diff to at most `N` bytes, so that it fits into a comment")
+	format, name, _ := strings.Cut(value, "=")
+	if name == "" || !slices.Contains(formats, format) {
+		return fmt.Errorf("use FORMAT=FILE with the format %s", joinWords(formats))
+	}
+
+	c.reports = append(c.reports, reportFile{format: format, name: name})
+	return nil
 }
 
 func (c *command) checkMaxBytes() error {
@@ -53,7 +61,7 @@ func (c *command) checkMaxBytes() error {
 	return nil
 }
 
-// findings checks the subject, and describes the change if a report needs that.
+// findings removes old reports and checks the subject. It computes the diff only if a report has a diff format.
 func (c *command) findings(ctx context.Context, subject workspace.Subject) (*lint.Result, *compare.Diff, error) {
 	if err := c.removeOldReports(); err != nil {
 		return nil, nil, err
@@ -72,37 +80,44 @@ func (c *command) findings(ctx context.Context, subject workspace.Subject) (*lin
 	return subject.Review(ctx)
 }
 
-// reportOptions checks the subject once more without the base if a format must list the old findings too.
-func (c *command) reportOptions(ctx context.Context, subject workspace.Subject) (options report.Options, err error) {
-	options = report.Options{FailOnWarning: c.failOnWarning, Version: c.Build.Version}
-	needs := func(r reportFile) bool { return report.NeedsOldFindings(r.format) }
-	if subject.HasBase() && (report.NeedsOldFindings(c.output) || slices.ContainsFunc(c.reports, needs)) {
-		options.WithoutBase, err = subject.WithoutBase(ctx)
+// reportOptions returns the options for all reports of this run. Some formats must also list the findings that the base
+// already has. For those, the subject is checked once more without the base.
+func (c *command) reportOptions(ctx context.Context, subject workspace.Subject) (report.Options, error) {
+	options := report.Options{FailOnWarning: c.failOnWarning, Version: c.Build.Version}
+
+	needsOldFindings := report.NeedsOldFindings(c.output) || slices.ContainsFunc(c.reports, reportFile.needsOldFindings)
+	if !subject.HasBase() || !needsOldFindings {
+		return options, nil
 	}
+
+	var err error
+	options.WithoutBase, err = subject.WithoutBase(ctx)
 	return options, err
 }
 
+// writeReports creates the files of --report.
 func (c *command) writeReports(result *lint.Result, change *compare.Diff, options report.Options) error {
-	for _, r := range c.reports {
+	for _, file := range c.reports {
 		var text bytes.Buffer
 		var err error
-		if r.isDiff() {
-			err = diffreport.Write(
-				&text,
-				strings.TrimPrefix(r.format, diffPrefix),
-				change,
-				diffreport.Options{MaxBytes: c.maxBytes},
-			)
+		if diffFormat, isDiff := strings.CutPrefix(file.format, diffPrefix); isDiff {
+			err = diffreport.Write(&text, diffFormat, change, diffreport.Options{MaxBytes: c.maxBytes})
 		} else {
-			_, err = report.Write(&text, r.format, result, options)
-		}
-		if err == nil {
-			err = c.CreateFile(r.name, text.Bytes())
+			_, err = report.Write(&text, file.format, result, options)
 		}
 		if err != nil {
 			return fmt.Errorf("--report: %w", err)
 		}
-	}
 
+		if err := c.CreateFile(file.name, text.Bytes()); err != nil {
+			return fmt.Errorf("--report: %w", err)
+		}
+	}
 	return nil
+}
+
+// logFindings prints findings to standard error, for a command whose standard output has another purpose.
+func (c *command) logFindings(findings []report.Line) {
+	const colour = false
+	report.WriteLines(c.Stderr, findings, colour)
 }

@@ -12,9 +12,10 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/status"
 )
 
-// gitlabStatus is the part of a status about GitLab.
+// gitlabStatus is the GitLab part of the status command's output.
 type gitlabStatus = status.Report
 
+// gitlab converts the command's query. An instance may be named as "gitlab" or as "gitlabcore/gitlab".
 func (q statusQuery) gitlab() status.Query {
 	return status.Query{
 		Namespace:    q.Namespace,
@@ -23,30 +24,38 @@ func (q statusQuery) gitlab() status.Query {
 	}
 }
 
-// readGitLab also reports whether its error only means that the cluster or the user has no GitLab.
+// readGitLab reads the status of the GitLab instances. absent is true if there is no GitLab to show: the query names
+// another kind, the CRD is not installed, or the user may not list GitLabCores.
 func readGitLab(
 	ctx context.Context,
 	cluster Cluster,
 	q statusQuery,
 	now time.Time,
-) (read gitlabStatus, absent bool, err error) {
-	if strings.Contains(q.gitlab().Name, "/") {
-		return gitlabStatus{Instances: []status.Instance{}}, true, nil
-	}
+) (result gitlabStatus, absent bool, err error) {
+	empty := gitlabStatus{Instances: []status.Instance{}}
+
 	query := q.gitlab()
 	query.Now = now
-	if read, err = status.Read(ctx, cluster, query); err == nil {
-		return read, false, nil
+	namesOtherKind := strings.Contains(query.Name, "/")
+	if namesOtherKind {
+		return empty, true, nil
 	}
-	resource, options := q.gitlab().GitLabCores()
-	_, cause := cluster.List(ctx, resource, q.Namespace, options)
-	return gitlabStatus{
-			Instances: []status.Instance{},
-		}, apierrors.IsNotFound(cause) ||
-			apierrors.IsForbidden(cause), err
+
+	result, err = status.Read(ctx, cluster, query)
+	if err != nil {
+		return empty, isGitLabUnavailable(ctx, cluster, query), err
+	}
+	return result, false, nil
 }
 
-// waitForGitLab returns when a GitLabCore changes or ctx ends.
+// isGitLabUnavailable lists the GitLabCores once more, to tell a missing CRD or permission from any other failure.
+func isGitLabUnavailable(ctx context.Context, cluster Cluster, query status.Query) bool {
+	resource, options := query.GitLabCores()
+	_, err := cluster.List(ctx, resource, query.Namespace, options)
+	return apierrors.IsNotFound(err) || apierrors.IsForbidden(err)
+}
+
+// waitForGitLab blocks until a GitLabCore changes or ctx ends. After a failed read, it waits only for ctx.
 func waitForGitLab(ctx context.Context, cluster Cluster, q statusQuery, last gitlabStatus) {
 	if last.ResourceVersion == "" {
 		<-ctx.Done()

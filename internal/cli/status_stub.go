@@ -16,7 +16,7 @@ type gitlabStatus struct {
 	ResourceVersion string     `json:"-"`
 }
 
-// Text names what could not be read.
+// Text lists the resources that could not be read.
 func (s gitlabStatus) Text(time.Time) string {
 	if len(s.Unread) == 0 {
 		return ""
@@ -24,12 +24,11 @@ func (s gitlabStatus) Text(time.Time) string {
 	return "Not read:\n  " + strings.Join(s.Unread, "\n  ") + "\n"
 }
 
-func readGitLab(context.Context, Cluster, statusQuery, time.Time) (read gitlabStatus, absent bool, err error) {
-	return gitlabStatus{
-			Instances: []struct{}{},
-		}, true, errors.New(
-			"GitLabCore is not supported by this build of portcullis; rebuild it with -tags bridge",
-		)
+// readGitLab reports GitLab as absent, so that the status of Harbor is still shown.
+func readGitLab(context.Context, Cluster, statusQuery, time.Time) (result gitlabStatus, absent bool, err error) {
+	empty := gitlabStatus{Instances: []struct{}{}}
+	unsupported := errors.New("GitLabCore is not supported by this build of portcullis; rebuild it with -tags bridge")
+	return empty, true, unsupported
 }
 
 func waitForGitLab(ctx context.Context, _ Cluster, _ statusQuery, _ gitlabStatus) { <-ctx.Done() }
