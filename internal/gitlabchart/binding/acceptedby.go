@@ -1,23 +1,63 @@
 package binding
 
-import "github.com/portcullis-operator/portcullis/internal/finding"
+import (
+	"fmt"
+	"strings"
+	"sync"
 
-// FlagAccept is the flag of "portcullis helm" that takes the entries of AnnotationAccept.
+	"github.com/portcullis-operator/portcullis/internal/finding"
+)
+
+// AnnotationAccept lets a user confirm a change that is refused because it would separate GitLab from its data.
+// Its value is a list of entries of the form KIND.DIGEST, such as "rails-keys.4c5af47d". The digest covers the old
+// and the new location of the data, so an entry that stays in Git does not accept a different move later.
+const AnnotationAccept = "operator.gitlab.com/accept-data-change"
+
+// FlagAccept is the flag of "portcullis helm" that takes the same entries as AnnotationAccept.
 const FlagAccept = "accept-data-change"
+
+// acceptDigestLength is the number of hexadecimal digits in the digest of an entry.
+const acceptDigestLength = 8
 
 // AcceptedBy is the way in which a user accepts a refused change.
 type AcceptedBy int
 
-// A resource gets AnnotationAccept. A plain Helm release has no resource, so its check gets FlagAccept.
 const (
+	// ByAnnotation means that the user adds AnnotationAccept to the resource that installs GitLab.
 	ByAnnotation AcceptedBy = iota
+	// ByFlag means that the user passes FlagAccept, because a plain Helm release has no resource to annotate.
 	ByFlag
 )
 
-// fix says how to accept one entry under a condition.
-func (by AcceptedBy) fix(when, entry string) finding.Fix {
-	if by == ByFlag {
-		return finding.Fix{When: when, Do: "run this check with", Copy: "--" + FlagAccept + "=" + entry}
+// Entries splits the value of AnnotationAccept at commas, spaces and line breaks.
+func Entries(annotation string) []string {
+	return strings.FieldsFunc(annotation, func(r rune) bool { return r == ',' || r == ' ' || r == '\n' })
+}
+
+// acceptEntryFor returns the entry that accepts all refused changes of a kind.
+// Users keep these entries in their repositories, so the hashed text must never change.
+func acceptEntryFor(changes []Change, kind Kind) string {
+	// The wordings compile many regular expressions, which only a refused change needs.
+	loadWordings := sync.OnceValue(releasedWordings)
+
+	var text strings.Builder
+	for _, change := range changes {
+		if change.Kind != kind || !change.Refused {
+			continue
+		}
+
+		from := loadWordings().describe(change.From)
+		to := loadWordings().describe(change.To)
+		fmt.Fprintf(&text, "%q %q %q\n", change.releasedName(), from, to)
 	}
-	return finding.Fix{When: when, Do: "add the annotation", Copy: AnnotationAccept + ": " + entry}
+
+	return string(kind) + "." + finding.Digest(text.String())[:acceptDigestLength]
+}
+
+// fixFor tells the user where to write an entry. The condition introduces the advice, as in "to keep the change".
+func (by AcceptedBy) fixFor(condition, entry string) finding.Fix {
+	if by == ByFlag {
+		return finding.Fix{When: condition, Do: "run this check with", Copy: "--" + FlagAccept + "=" + entry}
+	}
+	return finding.Fix{When: condition, Do: "add the annotation", Copy: AnnotationAccept + ": " + entry}
 }

@@ -9,143 +9,154 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
-	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Address is a Service of the release's namespace that a component is told to connect to.
-type Address struct {
-	// Service is its name, and Host the name as the configuration has it.
-	Service, Host string
-	// Client is the component, such as webservice.
-	Client string
-	// Provided says that the release has the Service.
-	Provided bool
-}
-
-// Addresses lists the Services that the pods of a release connect to, by their configuration files
-// and variables. It is sorted, and has each Service once for each client. A host name without a
-// domain counts as a Service.
-func Addresses(objects []*unstructured.Unstructured, namespace string) []Address {
-	r := new(Files).reader(objects, namespace)
-	return r.addresses(r.clients())
-}
-
-func (r *reader) addresses(clients []client) []Address {
-	var out []Address
-	for _, c := range clients {
-		for _, host := range c.hosts() {
-			if service := r.serviceOf(host); service != "" {
-				out = append(out, Address{
-					Service:  service,
-					Host:     host,
-					Client:   c.app,
-					Provided: r.object("Service", service) != nil,
-				})
-			}
-		}
-	}
-
-	slices.SortStableFunc(out, func(a, b Address) int {
-		return cmp.Or(cmp.Compare(a.Service, b.Service), cmp.Compare(a.Client, b.Client))
-	})
-	return slices.CompactFunc(out, func(a, b Address) bool { return a.Service == b.Service && a.Client == b.Client })
-}
-
-// client is a pod that runs, with the files of the ConfigMaps in its volumes.
-type client struct {
-	app    string
-	object *unstructured.Unstructured
-	pod    references.Pod
-	files  []*configFile
-}
-
-// clients returns the workloads and Jobs, apart from those that start no pod. A bare Pod is a test of Helm.
-func (r *reader) clients() []client {
-	var out []client
-	for _, u := range r.objects {
-		pod, found := references.PodOf(u)
-		if !found || u.GetKind() == "Pod" || references.Text(values.At(u.Object, "spec", "replicas")) == "0" ||
-			values.At(u.Object, "spec", "suspend") == true {
-			continue
-		}
-		c := client{app: cmp.Or(layout.ComponentOf(u), u.GetName()), object: u, pod: pod}
-		for _, name := range configMapsOf([]*unstructured.Unstructured{u}) {
-			c.files = append(c.files, r.filesOf(r.object("ConfigMap", name))...)
-		}
-		out = append(out, c)
-	}
-	return out
-}
-
-func (r *reader) object(kind, name string) *unstructured.Unstructured {
-	i := slices.IndexFunc(r.objects, func(u *unstructured.Unstructured) bool {
-		return u.GetKind() == kind && u.GetName() == name
-	})
-	if i >= 0 {
-		return r.objects[i]
-	}
-	return nil
-}
-
+// hostPattern captures a host name or an IPv4 address.
 const hostPattern = `([a-zA-Z0-9][\w.-]*)`
 
 var (
-	// hostInText finds the host of a URL, and that of a setting in TOML or in a connection string.
-	hostInText  = regexp.MustCompile(`\b[a-z]+:///?(?:[^@/\s"']*@)?` + hostPattern + `|\bhost ?= ?["']?` + hostPattern)
-	hostSetting = regexp.MustCompile(`(?i)(^|_)(hosts?|hostname|addr|address|addresses)$`)
+	// hostInText captures the host of a URL such as redis://cache:6379 in its first group. Its second group captures
+	// the host of a setting in TOML or in a connection string, such as host = 'db'.
+	hostInText = regexp.MustCompile(`\b[a-z]+:///?(?:[^@/\s"']*@)?` + hostPattern + `|\bhost ?= ?["']?` + hostPattern)
+	// hostSettingName matches the name of a setting that holds a host, such as "hosts" or "gitaly_address".
+	hostSettingName = regexp.MustCompile(`(?i)(^|_)(hosts?|hostname|addr|address|addresses)$`)
+	// hostAndPort matches a value that is only a host with an optional port, such as "cache:6379".
 	hostAndPort = regexp.MustCompile(`^` + hostPattern + `(?::\d+)?$`)
-	comment     = regexp.MustCompile(`(?m)^\s*#.*$`)
+	// podOrdinal matches the number that ends the name of a StatefulSet's pod, as in "gitaly-0".
+	podOrdinal = regexp.MustCompile(`-\d+$`)
 )
 
-// appendHosts adds the host names in the value of a setting or a variable.
-func appendHosts(hosts []string, key, text string) []string {
-	if whole := hostAndPort.FindStringSubmatch(text); whole != nil && hostSetting.MatchString(key) {
-		hosts = append(hosts, whole[1])
+// Address is a Service in the release's namespace that a component of GitLab is configured to connect to.
+type Address struct {
+	// Service is the name of the Service, such as "cache".
+	Service string
+	// Host is the host name in the configuration, such as "cache.prod.svc".
+	Host string
+	// Client is the component that connects, such as webservice.
+	Client string
+	// Provided means that the Service is an object of the release.
+	Provided bool
+}
+
+// Addresses lists the Services that the pods of a release connect to, according to their configuration files and
+// environment variables. The list is sorted, and has one item for each pair of a Service and a client.
+// A host name without a domain counts as a Service.
+func Addresses(objects []*unstructured.Unstructured, namespace string) []Address {
+	r := new(Files).newReader(objects, namespace)
+	return r.findAddresses(r.findClients())
+}
+
+func (r *reader) findAddresses(clients []client) []Address {
+	var addresses []Address
+	for _, c := range clients {
+		for _, host := range c.findHosts() {
+			service := r.serviceOf(host)
+			if service == "" {
+				continue
+			}
+
+			provided := r.findObject("Service", service) != nil
+			addresses = append(addresses, Address{Service: service, Host: host, Client: c.app, Provided: provided})
+		}
 	}
-	if !strings.Contains(text, "://") && !strings.Contains(text, "host") {
+
+	slices.SortStableFunc(addresses, func(a, b Address) int {
+		return cmp.Or(cmp.Compare(a.Service, b.Service), cmp.Compare(a.Client, b.Client))
+	})
+	return slices.CompactFunc(addresses, func(a, b Address) bool {
+		return a.Service == b.Service && a.Client == b.Client
+	})
+}
+
+// serviceOf returns the Service in the release's namespace that a host name resolves to, or "".
+// In the namespace prod, "cache.prod" and "node-0.cache.prod.svc" both resolve to the Service "cache".
+func (r *reader) serviceOf(host string) string {
+	if _, err := netip.ParseAddr(host); err == nil {
+		return ""
+	}
+
+	shortHost := r.normalizeHost(host)
+	if shortHost == "localhost" || shortHost == unknownOutput {
+		return ""
+	}
+
+	pod, service, hasDot := strings.Cut(shortHost, ".")
+	switch {
+	case !hasDot:
+		return shortHost
+	case strings.Contains(service, "."):
+		return ""
+	case strings.Contains(host, r.serviceDomain()):
+		return service
+	}
+
+	// Without the namespace, POD.SERVICE looks like any external host, so both parts must be plausible.
+	isKnownService := r.findObject("Service", service) != nil || slices.Contains(r.removedServices, service)
+	if isKnownService && podOrdinal.MatchString(pod) {
+		return service
+	}
+	return ""
+}
+
+// findHosts returns the sorted host names in the pod's configuration files and environment variables.
+func (c client) findHosts() []string {
+	var hosts []string
+	for _, file := range c.files {
+		hosts = append(hosts, file.hosts()...)
+	}
+
+	for _, container := range c.pod.Containers() {
+		for _, variable := range values.MapsAt(container.Spec, "env") {
+			hosts = appendHosts(hosts, values.StringAt(variable, "name"), values.StringAt(variable, "value"))
+		}
+	}
+
+	slices.Sort(hosts)
+	return slices.Compact(hosts)
+}
+
+// findHosts returns the host names in a file. A file that is neither YAML nor JSON is searched line by line.
+func (f *configFile) findHosts() []string {
+	var hosts []string
+	if f.settings != nil {
+		for path, text := range values.All[string](f.settings, nil) {
+			hosts = appendHosts(hosts, lastKey(path), text)
+		}
 		return hosts
 	}
-	for _, found := range hostInText.FindAllStringSubmatch(text, -1) {
-		if !strings.HasPrefix(found[0], "file:") && !strings.HasPrefix(found[0], "unix:") {
-			hosts = append(hosts, found[1]+found[2])
+
+	for line := range strings.Lines(templateTag.ReplaceAllString(f.text, "")) {
+		isComment := strings.HasPrefix(strings.TrimSpace(line), "#")
+		if !isComment {
+			hosts = appendHosts(hosts, "", line)
 		}
 	}
 	return hosts
 }
 
-func (f *configFile) findHosts() []string {
-	var out []string
-	if f.settings == nil {
-		for line := range strings.Lines(templateTag.ReplaceAllString(f.text, "")) {
-			if !strings.HasPrefix(strings.TrimSpace(line), "#") {
-				out = appendHosts(out, "", line)
-			}
+// appendHosts appends the host names in the value of a setting or an environment variable.
+func appendHosts(hosts []string, name, value string) []string {
+	// A bare word is a host only if the name says so: "host: db" counts, and "user: db" does not.
+	if match := hostAndPort.FindStringSubmatch(value); match != nil && hostSettingName.MatchString(name) {
+		hosts = append(hosts, match[1])
+	}
+
+	// Most values have no address, and this test is cheaper than the regular expression.
+	if !strings.Contains(value, "://") && !strings.Contains(value, "host") {
+		return hosts
+	}
+
+	for _, match := range hostInText.FindAllStringSubmatch(value, -1) {
+		isLocalPath := strings.HasPrefix(match[0], "file:") || strings.HasPrefix(match[0], "unix:")
+		if !isLocalPath {
+			hosts = append(hosts, match[1]+match[2]) // Only one of the groups matches.
 		}
 	}
-	for path, text := range values.All[string](f.settings, nil) {
-		out = appendHosts(out, lastKey(path), text)
-	}
-	return out
+	return hosts
 }
 
-// hosts returns the host names in the files and variables of a pod.
-func (c client) hosts() []string {
-	var out []string
-	for _, file := range c.files {
-		out = append(out, file.hosts()...)
-	}
-	for _, container := range c.pod.Containers() {
-		for _, variable := range values.MapsAt(container.Spec, "env") {
-			out = appendHosts(out, values.StringAt(variable, "name"), values.StringAt(variable, "value"))
-		}
-	}
-	slices.Sort(out)
-	return slices.Compact(out)
-}
-
-// lastKey returns the key of a value, or that of the list which it is in.
+// lastKey returns the last key of a path that is not a list index, such as "hosts" for load_balancing.hosts[0].
 func lastKey(path values.Path) string {
 	for _, key := range slices.Backward(path) {
 		if strings.Trim(key, "0123456789") != "" {
@@ -154,27 +165,3 @@ func lastKey(path values.Path) string {
 	}
 	return ""
 }
-
-// serviceOf returns the Service of the release's namespace that a host name leads to, or "".
-func (r *reader) serviceOf(host string) string {
-	short := r.host(host)
-	if _, err := netip.ParseAddr(host); err == nil || short == "localhost" || short == "unknown" {
-		return ""
-	}
-
-	pod, service, isPod := strings.Cut(short, ".")
-	if !isPod {
-		return short
-	}
-
-	// Without its namespace, the name of a pod looks like a host in any domain.
-	qualified := strings.Contains(host, "."+r.namespace+".svc")
-	knownService := r.object("Service", service) != nil || slices.Contains(r.removed, service)
-	if !strings.Contains(service, ".") && (qualified || (podName.MatchString(pod) && knownService)) {
-		return service
-	}
-
-	return ""
-}
-
-var podName = regexp.MustCompile(`-\d+$`)

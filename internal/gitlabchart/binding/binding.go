@@ -1,6 +1,12 @@
-// Package binding finds what ties a GitLab instance to its stored data, what a change of it would lose, and what its pods need.
+// Package binding detects changes that would separate a GitLab instance from its stored data.
 //
-// It reads rendered objects, not values, so that every way of writing a value counts and a rewrite that renders the same does not.
+// A binding ties one kind of data to the place where GitLab looks for it. For example, the Rails encryption keys
+// are bound to the Secret "gitlab-rails-secret". Of reads the bindings of a release, Compare finds the bindings that
+// an update moves, and Faults reports them. The package also checks that a release provides the Services, files and
+// Secrets that its pods need.
+//
+// Bindings are read from the rendered objects instead of the chart values. This covers every way of writing a value,
+// and ignores an edit that renders the same objects.
 package binding
 
 import (
@@ -11,10 +17,11 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// Kind is a class of bindings. It is part of the version record and of AnnotationAccept, so it never changes.
+// Kind is a class of bindings. Kinds are stored in the version record, a ConfigMap that the operator keeps for each
+// instance, and users write them in AnnotationAccept. Their values must therefore never change.
 type Kind string
 
-// The kinds. rules has what each of them protects.
+// The kinds of bindings. The function rules describes the data that each kind protects.
 const (
 	RailsKeys        Kind = "rails-keys"
 	RailsEnvironment Kind = "rails-environment"
@@ -34,100 +41,123 @@ const (
 	LDAPServer       Kind = "ldap-server"
 )
 
-// gitalyEndpoint has no rule. It holds the scheme and the host of a storage, which tell TLS from a move.
+// gitalyEndpoint records the host of a Gitaly storage and whether it uses TLS, so that enabling TLS is not mistaken
+// for a move. This kind has no rule, and its own changes are never reported.
 const gitalyEndpoint Kind = "gitaly-endpoint"
 
-// Set is where an instance looks for its data.
+// Set holds all bindings of a GitLab instance.
 type Set struct {
+	// Places maps each binding to the location of its data.
 	Places map[ID]Place
-	// Unread are the rendered files that could not be parsed, so that their places are not known.
+	// Unread lists the rendered files that could not be parsed. Their bindings are missing from Places.
 	Unread []string
 
-	// coarse says that the places come from a record of bbbcee83, which saw less of them.
+	// coarse means that the set comes from the first record format (commit bbbcee83), which stored less detail.
+	// For example, that format has a single Redis server, without a port.
 	coarse bool
-	// coarsePlaces has what that release would see of a place, where that differs.
+	// coarsePlaces holds the places that the first record format would have stored differently.
 	coarsePlaces map[ID]Place
 }
 
-// Of reads the objects and hooks of a release of the GitLab chart, rendered or live.
+// Of reads the bindings from the rendered or live objects of a GitLab release, including its hooks.
 func Of(objects []*unstructured.Unstructured, namespace string) Set {
 	return new(Files).Of(objects, namespace)
 }
 
-// Of is the package's Of, with the files that were read already.
+// Of is like the function Of, but reuses the configuration files that f has already parsed.
 func (f *Files) Of(objects []*unstructured.Unstructured, namespace string) Set {
 	return f.Read(objects, namespace, nil)
 }
 
-// Read is Of for a render whose values are known. They tell a place that cannot be found from one that is gone.
+// Read is like Of, but also takes the values that the objects were rendered with. The values show whether a missing
+// setting was removed, or is only rendered in a form that this package does not recognise.
 func (f *Files) Read(objects []*unstructured.Unstructured, namespace string, chartValues Values) Set {
-	return f.read(objects, namespace, chartValues).set
+	r := f.newReader(objects, namespace)
+	r.readBindings(chartValues)
+	return r.set
 }
 
-func (f *Files) read(objects []*unstructured.Unstructured, namespace string, chartValues Values) *reader {
-	r := f.reader(objects, namespace)
-	r.values = chartValues
-	r.readPods()
-	r.readPraefect()
-	r.readRails()
-	r.readRegistry()
-	r.readOpenBao()
-	r.readEnvironment()
-	return r
+// SecretOf returns the name of the Secret that holds a kind of keys, such as RailsKeys, or "" if the set has none.
+func (s Set) SecretOf(kind Kind) string {
+	return s.Places[ID{Kind: kind}].SecretName()
 }
 
-// SecretOf returns the name of the Secret that holds the keys of a kind, such as RailsKeys. It is
-// empty if the set has none.
-func (s Set) SecretOf(kind Kind) string { return s.Places[ID{Kind: kind}].SecretName() }
+// Change is a binding whose place differs between two sets.
+type Change struct {
+	ID
 
-// ids returns the bindings in the order on which the values of AnnotationAccept depend.
-func (s Set) ids() []ID {
+	// From is the old place.
+	From Place
+	// To is the new place. It is zero if the binding is dropped.
+	To Place
+	// Refused means that the change loses data or makes it unreachable.
+	// Other changes are safe once the user has moved the data.
+	Refused bool
+
+	// coarseTo is the new place as the first record format would have stored it.
+	coarseTo Place
+}
+
+// Compare returns the changes that may separate an instance from its data, sorted by kind and name.
+// It ignores new bindings, and components that are switched off, because their data stays where it is.
+func Compare(before, after Set) []Change {
+	var changes []Change
+	for _, id := range before.sortedIDs() {
+		change := Change{ID: id, From: before.Places[id], To: after.Places[id], coarseTo: after.coarsePlace(id)}
+		if before.coarse {
+			// A detail that the old record could not store is not a change.
+			change.To = change.coarseTo
+		}
+
+		switchedOff := change.To.IsZero() && !after.isDroppedIfMissing(id)
+		if change.From == change.To || change.From.isEphemeral() || switchedOff {
+			continue
+		}
+
+		if result := classifyChange(change, before, after); result != harmless {
+			change.Refused = result == lost
+			changes = append(changes, change)
+		}
+	}
+
+	return changes
+}
+
+// Restores reports whether a change moves a binding back to the place that it has in s.
+func (s Set) Restores(change Change) bool {
+	if len(s.Places) == 0 {
+		return false
+	}
+
+	place := s.Places[change.ID]
+	if place == change.To {
+		return true
+	}
+	return s.coarse && !place.IsZero() && place == change.coarseTo
+}
+
+// Over merges s over the recorded set, and returns the set to record next. The bindings of a component that is
+// switched off are kept, so that a move is still detected when the component is switched on again.
+func (s Set) Over(recorded Set) Set {
+	merged := Set{Places: map[ID]Place{}, coarse: recorded.coarse && len(s.Places) == 0}
+	for id, place := range recorded.Places {
+		if !s.isDroppedIfMissing(id) {
+			merged.Places[id] = place
+		}
+	}
+
+	maps.Copy(merged.Places, s.Places)
+	return merged
+}
+
+// sortedIDs returns the IDs by kind and name. The digests in AnnotationAccept depend on this order.
+func (s Set) sortedIDs() []ID {
 	return slices.SortedFunc(maps.Keys(s.Places), func(a, b ID) int {
 		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.releasedName(), b.releasedName()))
 	})
 }
 
-// Change is a binding that differs between two sets.
-type Change struct {
-	ID
-
-	// From and To are the places. To is zero for a binding that is dropped.
-	From, To Place
-	// Refused says that data is lost or out of reach. Otherwise the change is right after the data was moved.
-	Refused bool
-
-	// coarseTo is To as a coarse set has it.
-	coarseTo Place
-}
-
-// Compare returns the changes that may separate an instance from its data, sorted. What is added
-// changes nothing, and neither does a component that is switched off: its data stays where it is.
-func Compare(before, after Set) []Change {
-	var out []Change
-	all := rules()
-	for _, id := range before.ids() {
-		c := Change{ID: id, From: before.Places[id], To: after.Places[id], coarseTo: after.coarsePlace(id)}
-		if before.coarse {
-			c.To = c.coarseTo
-		}
-
-		rule, known := all[c.Kind]
-		switchedOff := c.To.IsZero() && !after.drops(id)
-		if !known || c.From == c.To || c.From.losesData() || switchedOff {
-			continue
-		}
-		if rule.sameData != nil && rule.sameData(c, before, after) {
-			continue
-		}
-		if verdict := rule.judge(c); verdict != harmless {
-			c.Refused = verdict == lost
-			out = append(out, c)
-		}
-	}
-
-	return out
-}
-
+// coarsePlace returns the place of a binding as the first record format would have stored it.
 func (s Set) coarsePlace(id ID) Place {
 	if place, differs := s.coarsePlaces[id]; differs {
 		return place
@@ -135,36 +165,18 @@ func (s Set) coarsePlace(id ID) Place {
 	return s.Places[id]
 }
 
-// drops reports whether the set has the whole list of a kind, so that a binding which is not in it is gone.
-func (s Set) drops(id ID) bool {
-	_, alwaysThere := redisFallbacks()[id.Name]
-	ownRedis := id.Kind == Redis && id.Name != "" && !alwaysThere
-	if !slices.Contains([]Kind{GitalyStorage, PraefectNode, LDAPServer, UnsealField}, id.Kind) && !ownRedis {
+// isDroppedIfMissing reports whether the absence of a binding from s would mean that the user removed it from a list.
+// For example, a set with one Gitaly storage has all of them, but a set without any may have Rails switched off.
+func (s Set) isDroppedIfMissing(id ID) bool {
+	listKinds := []Kind{GitalyStorage, PraefectNode, LDAPServer, UnsealField}
+	if !slices.Contains(listKinds, id.Kind) && !isOptionalRedis(id) {
 		return false
 	}
+
 	for other := range s.Places {
 		if other.Kind == id.Kind && other.Name != "" {
 			return true
 		}
 	}
 	return false
-}
-
-// Restores reports whether a change leads to what the set has.
-func (s Set) Restores(c Change) bool {
-	place := s.Places[c.ID]
-	return len(s.Places) > 0 && (place == c.To || (s.coarse && !place.IsZero() && place == c.coarseTo))
-}
-
-// Over returns the places to remember once the set is applied over recorded ones. Those of a
-// component that is switched off stay, so that it cannot come back on other data.
-func (s Set) Over(recorded Set) Set {
-	out := Set{Places: map[ID]Place{}, coarse: recorded.coarse && len(s.Places) == 0}
-	for id, place := range recorded.Places {
-		if !s.drops(id) {
-			out.Places[id] = place
-		}
-	}
-	maps.Copy(out.Places, s.Places)
-	return out
 }

@@ -11,165 +11,203 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-const mainDatabase = "main"
+// The databases of Rails. The tables of ci and sec are in the main database unless they are configured separately.
+const (
+	mainDatabase = "main"
+	ciDatabase   = "ci"
+	secDatabase  = "sec"
+)
 
-func databaseOf(component, name string) ID {
-	return ID{Kind: Database, Name: name, Component: component}
-}
+const (
+	defaultPostgreSQLPort = "5432"
+	defaultPgBouncerPort  = "6432"
+)
 
-// databaseApps are the components of Rails that can each have a database of their own.
-func databaseApps() []string { return append(railsApps(), layout.Migrations) }
+// poolerHost matches the default names of PgBouncer's Services, including those of common PostgreSQL operators.
+var poolerHost = regexp.MustCompile(`(?i)pg-?bouncer|pooler`)
 
-// readDatabases finds the databases of Rails. Settings names the component whose ClickHouse counts.
-func (r *reader) readDatabases(settings string) {
-	for name, server := range table(r.decode(settings, layout.ClickHouseSettings), "production") {
-		if at := address(values.StringAt(server, "url")); at.Host != "" {
-			r.addPlace(databaseOf(clickHouse, name), Place{
-				Type:     typeServer,
-				Host:     r.host(at.Hostname()),
-				Database: references.Text(values.At(server, "database")),
-			})
+// readDatabases records the PostgreSQL databases that a Rails component connects to, so that Compare can warn when
+// an update points the component at another database.
+func (r *reader) readDatabases(app string) {
+	for name, config := range r.productionSettings(app, layout.DatabaseSettings) {
+		id := databaseID(app, name)
+		place := r.databasePlace(values.At(config, "host"), values.At(config, "port"), values.At(config, "database"))
+		if override := r.databaseFromEnv(app, name, config); !override.IsZero() {
+			r.set.coarsePlaces[id] = place // The first record format ignored the variable.
+			place = override
 		}
+		r.addByID(id, place)
 	}
 
-	for _, app := range databaseApps() {
-		for name, db := range table(r.decode(app, layout.DatabaseSettings), "production") {
-			place := r.database(values.At(db, "host"), values.At(db, "port"), values.At(db, "database"))
-			if byURL := r.databaseURL(app, name, db); !byURL.IsZero() {
-				r.set.coarsePlaces[databaseOf(app, name)] = place
-				place = byURL
-			}
-			r.addPlace(databaseOf(app, name), place)
-		}
+	mainPlace := r.set.Places[databaseID(app, mainDatabase)]
+	if mainPlace.IsZero() {
+		return
+	}
 
-		// Tables without a database of their own are in the main one.
-		main := r.set.Places[databaseOf(app, mainDatabase)]
-		for _, id := range []ID{databaseOf(app, "ci"), databaseOf(app, "sec")} {
-			if !main.IsZero() && r.set.Places[id].IsZero() {
-				r.addPlace(id, main)
-				r.set.coarsePlaces[id] = Place{}
-			}
+	// Record the implied databases too, so that splitting one off from the main database counts as a move.
+	for _, name := range []string{ciDatabase, secDatabase} {
+		if id := databaseID(app, name); !r.hasBinding(id) {
+			r.addByID(id, mainPlace)
+			r.set.coarsePlaces[id] = Place{}
 		}
 	}
 }
 
-// databaseURL returns the database that a variable of a component lays over its settings. It is zero without one.
-func (r *reader) databaseURL(app, name string, db any) Place {
-	variable := r.variable(app, strings.ToUpper(name)+"_DATABASE_URL")
+// readClickHouse records the ClickHouse databases in the configuration of a Rails component.
+func (r *reader) readClickHouse(app string) {
+	for name, server := range r.productionSettings(app, layout.ClickHouseSettings) {
+		address := parseURL(values.StringAt(server, "url"))
+		if address.Host == "" {
+			continue
+		}
+
+		r.addByID(databaseID(clickHouse, name), Place{
+			Type:     typeServer,
+			Host:     r.normalizeHost(address.Hostname()),
+			Database: references.Text(values.At(server, "database")),
+		})
+	}
+}
+
+// databaseFromEnv returns the database that a variable such as DATABASE_URL or CI_DATABASE_URL selects in place of
+// config, the entry in database.yml. It returns the zero Place if the component has no such variable.
+func (r *reader) databaseFromEnv(app, name string, config any) Place {
+	variable := r.findEnvVar(app, strings.ToUpper(name)+"_DATABASE_URL")
 	if variable == nil && name == mainDatabase {
-		variable = r.variable(app, "DATABASE_URL")
+		variable = r.findEnvVar(app, "DATABASE_URL")
 	}
-	if ref := table(variable, "valueFrom", "secretKeyRef"); ref != nil {
+
+	if ref := mapAt(variable, "valueFrom", "secretKeyRef"); ref != nil {
 		return Place{Type: typeURLInSecret, Name: references.Text(ref["name"]), Key: references.Text(ref["key"])}
 	}
-	if ref := table(variable, "valueFrom", "configMapKeyRef"); ref != nil {
+	if ref := mapAt(variable, "valueFrom", "configMapKeyRef"); ref != nil {
 		return Place{Type: typeURLInConfigMap, Name: references.Text(ref["name"]), Key: references.Text(ref["key"])}
 	}
 
-	text := values.StringAt(variable, "value")
-	at := serverAddress(text)
-	switch {
-	case text == "":
+	rawURL := values.StringAt(variable, "value")
+	if rawURL == "" {
 		return Place{}
-	case at.Host == "": // It may hold a password.
+	}
+
+	address := parseURLWithCredentials(rawURL)
+	if address.Host == "" {
+		// The text may hold a password, so only the name of the variable is recorded.
 		return Place{Type: typeURLInVariable, Name: values.StringAt(variable, "name")}
 	}
 
-	setting := func(name string) string { return references.Text(values.At(db, name)) }
-	return r.database(
-		at.Hostname(),
-		cmp.Or(at.Port(), setting("port")),
-		cmp.Or(strings.Trim(at.Path, "/"), setting("database")),
-	)
+	port := cmp.Or(address.Port(), references.Text(values.At(config, "port")))
+	database := cmp.Or(strings.Trim(address.Path, "/"), references.Text(values.At(config, "database")))
+	return r.databasePlace(address.Hostname(), port, database)
 }
 
-// variable returns the entry of env that the first container of a component to have one gets.
-func (r *reader) variable(app, name string) map[string]any {
-	for _, u := range r.objects {
-		pod, isWorkload := references.PodOf(u)
-		if !isWorkload || layout.ComponentOf(u) != app {
-			continue
-		}
-		for _, container := range values.MapsAt(pod.Spec, "containers") {
-			for _, variable := range slices.Backward(values.MapsAt(container, "env")) {
-				if variable["name"] == name {
-					return variable
-				}
-			}
-		}
+// databasePlace returns the location of a PostgreSQL database, or the zero Place if the host is empty.
+// Each argument may be a string or a number, as decoded from YAML.
+func (r *reader) databasePlace(host, port, name any) Place {
+	if references.Text(host) == "" {
+		return Place{}
 	}
 
-	return nil
+	return Place{
+		Type:     typeServer,
+		Host:     r.normalizeHost(references.Text(host)),
+		Port:     cmp.Or(references.Text(port), defaultPostgreSQLPort),
+		Database: references.Text(name),
+	}
 }
 
-// poolerHost matches the names that PgBouncer's Services have by default, also under the common PostgreSQL operators.
-var poolerHost = regexp.MustCompile(`(?i)pg-?bouncer|pooler`)
+func databaseID(component, name string) ID {
+	return ID{Kind: Database, Name: name, Component: component}
+}
 
-// IsPooler goes by the name and the port of a database server: PgBouncer listens on 6432, which a
-// forwarded port often ends in.
+// databaseApps returns the Rails components that can each be configured with their own database.
+func databaseApps() []string {
+	return append(railsApps(), layout.Migrations)
+}
+
+// IsPooler guesses whether a database address belongs to a connection pooler, as pgbouncer:6432 does.
+// Any port that ends in 6432 counts, because a forwarded port often keeps those digits.
 func IsPooler(host, port string) bool {
-	return poolerHost.MatchString(host) || strings.HasSuffix(port, "6432")
+	return poolerHost.MatchString(host) || strings.HasSuffix(port, defaultPgBouncerPort)
 }
 
-// bypassesPooler recognises the migrations, or the toolbox, leaving or joining the server of
-// webservice under the same database name. GitLab recommends that they connect to PostgreSQL
-// itself. For the toolbox, which makes the backups, the pooler must be evident.
-func bypassesPooler(c Change, before, after Set) bool {
-	served := databaseOf(layout.Webservice, c.Name)
-	if !sameDatabaseName(c) || (c.Component != layout.Migrations && c.Component != layout.Toolbox) {
+// isPoolerBypass reports whether the migrations or the toolbox stop or start sharing the server of webservice, and
+// keep the database name. That moves no data: GitLab recommends that both connect to PostgreSQL directly.
+func isPoolerBypass(change Change, before, after Set) bool {
+	if !keepsDatabaseName(change) {
 		return false
 	}
-	for _, shared := range [][2]Place{{c.From, before.Places[served]}, {c.To, after.Places[served]}} {
-		if shared[0] == shared[1] && (c.Component == layout.Migrations || IsPooler(shared[0].Host, shared[0].Port)) {
-			return true
-		}
+
+	webserviceDatabase := databaseID(layout.Webservice, change.Name)
+	sharedBefore := change.From == before.Places[webserviceDatabase]
+	sharedAfter := change.To == after.Places[webserviceDatabase]
+
+	switch change.Component {
+	case layout.Migrations:
+		return sharedBefore || sharedAfter
+	case layout.Toolbox:
+		// The toolbox makes the backups, so the shared server must clearly be a pooler.
+		leavesPooler := sharedBefore && IsPooler(change.From.Host, change.From.Port)
+		joinsPooler := sharedAfter && IsPooler(change.To.Host, change.To.Port)
+		return leavesPooler || joinsPooler
 	}
 	return false
 }
 
-func sameDatabaseName(c Change) bool {
-	return c.From.Type == typeServer && c.To.Type == typeServer && c.From.Database == c.To.Database
+func keepsDatabaseName(change Change) bool {
+	return change.From.Type == typeServer && change.To.Type == typeServer && change.From.Database == change.To.Database
 }
 
-// databaseLabel leaves out what follows: ci and sec the main database, and the other components webservice.
-func databaseLabel(changes []Change) string {
-	var databases, apps, labels []string
-	others := map[string]string{praefect: "of Praefect", registry: "of the registry", openBao: "of OpenBao"}
-	for _, c := range changes {
+// databaseSubject names the changed databases in a message, such as "the sec database" or "the database of toolbox".
+func databaseSubject(changes []Change) string {
+	owners := map[string]string{praefect: "of Praefect", registry: "of the registry", openBao: "of OpenBao"}
+
+	var railsDatabases, apps, subjects []string
+	for _, change := range changes {
 		switch {
-		case slices.Contains(databaseApps(), c.Component):
-			databases = append(databases, c.Name)
-			apps = append(apps, c.Component)
-		case c.Component == clickHouse:
-			labels = append(labels, "the database "+c.Name+" in ClickHouse")
+		case slices.Contains(databaseApps(), change.Component):
+			railsDatabases = append(railsDatabases, change.Name)
+			apps = append(apps, change.Component)
+		case change.Component == clickHouse:
+			subjects = append(subjects, "the database "+change.Name+" in ClickHouse")
 		default:
-			labels = append(labels, "the database "+others[c.Component])
+			subjects = append(subjects, "the database "+owners[change.Component])
 		}
 	}
 
-	if len(databases) == 0 {
-		return joinNames(labels)
+	if len(railsDatabases) > 0 {
+		subjects = slices.Insert(subjects, 0, railsDatabaseSubject(railsDatabases, apps))
 	}
-
-	slices.Sort(databases)
-	slices.Sort(apps)
-	label := "the database"
-	if !slices.Contains(databases, mainDatabase) {
-		label = "the " + joinNames(slices.Compact(databases)) + " database"
-	}
-	if !slices.Contains(apps, layout.Webservice) {
-		label += " of " + joinNames(slices.Compact(apps))
-	}
-
-	return joinNames(append([]string{label}, labels...))
+	return joinNames(subjects)
 }
 
-func databaseEffect(changes []Change) string {
-	effect := "an empty database is set up as a new installation"
-	if !slices.ContainsFunc(changes, func(c Change) bool { return c.Name != "ci" && c.Name != "sec" }) {
-		effect = "its tables stay in the old database"
+// railsDatabaseSubject names the changed databases of Rails in one phrase. The main database stands for all
+// databases, and webservice for all components, because the others normally follow them.
+func railsDatabaseSubject(databases, apps []string) string {
+	slices.Sort(databases)
+	slices.Sort(apps)
+
+	subject := "the database"
+	if !slices.Contains(databases, mainDatabase) {
+		subject = "the " + joinNames(slices.Compact(databases)) + " database"
 	}
-	if sameDatabaseName(changes[0]) {
+	if !slices.Contains(apps, layout.Webservice) {
+		subject += " of " + joinNames(slices.Compact(apps))
+	}
+	return subject
+}
+
+// databaseEffect explains the consequence of changing the databases without copying them first.
+func databaseEffect(changes []Change) string {
+	movesInstallation := slices.ContainsFunc(changes, func(change Change) bool {
+		return change.Name != ciDatabase && change.Name != secDatabase
+	})
+
+	effect := "its tables stay in the old database"
+	if movesInstallation {
+		effect = "an empty database is set up as a new installation"
+	}
+
+	if keepsDatabaseName(changes[0]) {
 		return "unless this is a pooler or another address of the same server, " + effect
 	}
 	return effect

@@ -2,169 +2,211 @@ package binding
 
 import (
 	"fmt"
-	"reflect"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// AnnotationAccept lists the refused changes that are meant. Each entry is KIND.DIGEST and covers
-// one move from one place to another.
-const AnnotationAccept = "operator.gitlab.com/accept-data-change"
-
-// Entries splits the value of AnnotationAccept.
-func Entries(annotation string) []string {
-	return strings.FieldsFunc(annotation, func(r rune) bool { return r == ',' || r == ' ' || r == '\n' })
-}
-
-// Context is what findings about changes need beside them.
+// Context holds the inputs that Faults needs to word its findings and to point them at a chart value.
 type Context struct {
-	// Before and After are the values of the two renders. Before is empty where only its places are known.
-	Before, After values.Effective
+	// Before holds the old values. It is empty if only the old locations of the data are known.
+	Before values.Effective
+	// After holds the new values.
+	After values.Effective
 	// Accepted is the value of AnnotationAccept.
-	Accepted   string
+	Accepted string
+	// AcceptedBy selects whether findings suggest the annotation or the command-line flag.
 	AcceptedBy AcceptedBy
-	// Field is where a finding stands that no written value is found for.
+	// Field is the field to report if no edited value explains a change.
 	Field string
-	// Hidden says that the reader may not see all values, so that no name and no place is told.
+	// Hidden means that the user may not be allowed to read all values, so findings show no names or locations.
 	Hidden bool
-	// NoDigest keeps the digest of the places from the reader too. The kind alone then accepts a
-	// change, and the reconciler asks again.
+	// NoDigest also hides the digest of the locations. The kind alone, such as "rails-keys", then accepts a change,
+	// and the reconciler asks for the full entry later.
 	NoDigest bool
-	// Lower, if set, returns an error as a warning where it is not certain. It gets the changes of that error, and the
-	// edited value behind them, whose path is nil if none is found.
-	Lower func(f finding.Fault, changes []Change, edited values.Leaf) finding.Fault
+	// Lower, if set, is called for each error and may turn an uncertain error into a warning. It receives the changes
+	// that the error reports and the edited value that causes them, whose path is nil if no value was found.
+	Lower func(fault finding.Fault, changes []Change, edited values.Leaf) finding.Fault
 }
 
-// Faults returns one finding for the changes that one value causes, leaving out those that are accepted.
+// changeGroup identifies the changes that share one finding.
+type changeGroup struct {
+	kind    Kind
+	refused bool
+	// origin is where the value that causes the changes is written.
+	origin values.Origin
+}
+
+// Faults reports the changes that separate GitLab from its data, leaving out those that the user has accepted.
+// Changes of one kind with the same cause share a finding. For example, editing global.psql.host moves the database
+// of every Rails component, but is reported once.
 func Faults(changes []Change, c Context) []finding.Fault {
 	if len(changes) == 0 {
 		return nil
 	}
 
-	type cause struct {
-		kind    Kind
-		refused bool
-		origin  values.Origin
+	edits := findEditedValues(c.Before, c.After)
+	acceptEntries := acceptEntriesByKind(changes)
+
+	var groups []changeGroup
+	changesByGroup := map[changeGroup][]Change{}
+	for _, change := range changes {
+		if change.Refused && c.isAccepted(change.Kind, acceptEntries[change.Kind]) {
+			continue
+		}
+
+		edit := c.findCausingEdit(change, edits)
+		group := changeGroup{kind: change.Kind, refused: change.Refused, origin: edit.Origin}
+		if changesByGroup[group] == nil {
+			groups = append(groups, group)
+		}
+		changesByGroup[group] = append(changesByGroup[group], change)
 	}
-	var causes []cause
-	groups := map[cause][]Change{}
-	accepted := Entries(c.Accepted)
-	edited := editedValues(c.Before, c.After)
+
+	faults := make([]finding.Fault, len(groups))
+	for i, group := range groups {
+		grouped := changesByGroup[group]
+		fault := c.reportChanges(grouped, acceptEntries[group.kind]).At(group.origin)
+		if group.refused && c.Lower != nil {
+			fault = c.Lower(fault, grouped, c.findCausingEdit(grouped[0], edits))
+		}
+		faults[i] = fault
+	}
+
+	return faults
+}
+
+// NotRead warns about the configuration files of either set that could not be parsed, and so were not compared.
+func NotRead(before, after Set, field string) []finding.Fault {
+	files := slices.Concat(before.Unread, after.Unread)
+	if len(files) == 0 {
+		return nil
+	}
+
+	slices.Sort(files)
+	names := strings.Join(slices.Compact(files), ", ")
+	return []finding.Fault{{
+		Severity: finding.Warning,
+		Code:     finding.NotCompared,
+		Field:    field,
+		Message:  "the rendered " + names + " is not valid YAML, so the stores and databases in it are not compared",
+		Remedy:   "check yourself that the change keeps them",
+	}}
+}
+
+// acceptEntriesByKind returns the AnnotationAccept entry for each kind that has a change.
+func acceptEntriesByKind(changes []Change) map[Kind]string {
 	entries := map[Kind]string{}
 	for _, change := range changes {
 		if entries[change.Kind] == "" {
-			entries[change.Kind] = acceptance(changes, change.Kind)
-		}
-		if change.Refused &&
-			(slices.Contains(accepted, entries[change.Kind]) || (c.NoDigest && slices.Contains(accepted, string(change.Kind)))) {
-			continue
-		}
-		by := cause{change.Kind, change.Refused, c.editBehind(change, edited).Origin}
-		if groups[by] == nil {
-			causes = append(causes, by)
-		}
-		groups[by] = append(groups[by], change)
-	}
-
-	out := make([]finding.Fault, len(causes))
-	for i, by := range causes {
-		out[i] = c.fault(groups[by], entries[by.kind]).At(by.origin)
-		if by.refused && c.Lower != nil {
-			out[i] = c.Lower(out[i], groups[by], c.editBehind(groups[by][0], edited))
+			entries[change.Kind] = acceptEntryFor(changes, change.Kind)
 		}
 	}
-
-	return out
+	return entries
 }
 
-// acceptance is the entry of AnnotationAccept for the refused changes of a kind.
-func acceptance(changes []Change, kind Kind) string {
-	var text strings.Builder
-	released := sync.OnceValue(releasedWordings)
-	for _, c := range changes {
-		if c.Kind == kind && c.Refused {
-			fmt.Fprintf(&text, "%q %q %q\n", c.releasedName(), released().describe(c.From), released().describe(c.To))
-		}
+// isAccepted reports whether the user has accepted the refused changes of a kind.
+func (c Context) isAccepted(kind Kind, acceptEntry string) bool {
+	accepted := Entries(c.Accepted)
+	if slices.Contains(accepted, acceptEntry) {
+		return true
 	}
-	return string(kind) + "." + finding.Digest(text.String())[:8]
+	return c.NoDigest && slices.Contains(accepted, string(kind))
 }
 
-func (c Context) fault(changes []Change, acceptance string) finding.Fault {
+// reportChanges builds the finding for one group. It describes the first move in full, and only names the others.
+func (c Context) reportChanges(changes []Change, acceptEntry string) finding.Fault {
 	first := changes[0]
 	rule := rules()[first.Kind]
-	var alike, others []Change
+
+	var sameMove, otherMoves []Change
 	for _, change := range changes {
-		if change.To == first.To && (change.From == first.From || first.To.IsZero()) {
-			alike = append(alike, change)
+		if isSameMove(first, change) {
+			sameMove = append(sameMove, change)
 		} else {
-			others = append(others, change)
+			otherMoves = append(otherMoves, change)
 		}
 	}
 
-	effect := rule.effect
-	if rule.explain != nil && !c.Hidden {
-		effect = rule.explain(alike)
-	}
-	if first.To.Type == typePodDisk {
-		effect += ", and new data is lost when the pod is replaced"
-	}
-
-	f := finding.Fault{
+	fault := finding.Fault{
 		Severity:   finding.Warning,
 		Code:       finding.DataDetached,
 		Transition: true,
-		Message:    c.describe(rule, alike),
+		Message:    c.describeMove(rule, sameMove),
 		Remedy:     "revert the change",
 	}
-	if len(others) > 0 && !c.Hidden {
-		f.Message += ", and " + rule.name(others) + " changes too"
+	if len(otherMoves) > 0 && !c.Hidden {
+		fault.Message += ", and " + rule.subjectFor(otherMoves) + " changes too"
 	}
 	if first.Refused {
-		f.Severity = finding.Error
+		fault.Severity = finding.Error
 	}
 
-	return f.WithNote(effect).WithFix(c.keepFix(rule, changes, acceptance))
+	fault = fault.WithNote(c.describeEffect(rule, sameMove))
+	return fault.WithFix(c.fixToKeepChanges(rule, changes, acceptEntry))
 }
 
-// describe says what happens in changes that have the same places, as far as the reader may know it.
-func (c Context) describe(rule rule, alike []Change) string {
-	first := alike[0]
-	subject := rule.name(alike)
+// isSameMove reports whether two bindings are both dropped, or move between the same two locations.
+func isSameMove(a, b Change) bool {
+	if a.To != b.To {
+		return false
+	}
+	return a.To.IsZero() || a.From == b.From
+}
+
+// describeMove returns a message such as "Redis changes from redis:6379/0 to b:6379/0", without the details that the
+// user may not see. All changes must make the same move.
+func (c Context) describeMove(rule rule, changes []Change) string {
+	subject := rule.subjectFor(changes)
 	if c.Hidden {
 		subject = strings.Replace(rule.subject, "%s", "(name not shown)", 1)
 	}
 
+	move := changes[0]
 	switch {
-	case first.To.IsZero():
+	case move.To.IsZero():
 		return subject + " is dropped"
 	case c.Hidden:
 		return subject + " changes"
-	case len(c.Before.Values()) == 0: // The old place may have come from a Secret.
-		return subject + " changes to " + first.To.String()
-	case rule.reading != "":
-		return fmt.Sprintf("%s from %s instead of %s", rule.reading, first.To, first.From)
+	case len(c.Before.Values()) == 0:
+		// The old values are unknown, so the old location may have come from a Secret.
+		return subject + " changes to " + move.To.String()
+	case rule.keySourceMessage != "":
+		return fmt.Sprintf("%s from %s instead of %s", rule.keySourceMessage, move.To, move.From)
+	default:
+		return fmt.Sprintf("%s changes from %s to %s", subject, move.From, move.To)
 	}
-
-	return fmt.Sprintf("%s changes from %s to %s", subject, first.From, first.To)
 }
 
-// keepFix says how to make the changes on purpose.
-func (c Context) keepFix(rule rule, changes []Change, acceptance string) finding.Fix {
-	const when = "to keep the change"
-
-	preparation := "first " + rule.first
-	if rule.prepare != nil && !c.Hidden {
-		preparation = "first " + rule.prepare(changes)
+// describeEffect explains the consequence of a move for the stored data.
+func (c Context) describeEffect(rule rule, changes []Change) string {
+	effect := rule.effect
+	if rule.customEffect != nil && !c.Hidden {
+		effect = rule.customEffect(changes)
 	}
 
-	switch {
-	case !changes[0].Refused:
+	if changes[0].To.Type == typePodDisk {
+		effect += ", and new data is lost when the pod is replaced"
+	}
+	return effect
+}
+
+// fixToKeepChanges tells a user who intends the changes how to prepare them, and how to accept them if necessary.
+func (c Context) fixToKeepChanges(rule rule, changes []Change, acceptEntry string) finding.Fix {
+	const when = "to keep the change"
+
+	preparation := "first " + rule.preparation
+	if rule.customPreparation != nil && !c.Hidden {
+		preparation = "first " + rule.customPreparation(changes)
+	}
+
+	if !changes[0].Refused {
 		return finding.Fix{When: when, Do: preparation, Copy: rule.command}
-	case c.NoDigest:
+	}
+
+	if c.NoDigest {
 		return finding.Fix{
 			When: when,
 			Steps: []finding.Step{
@@ -175,116 +217,40 @@ func (c Context) keepFix(rule rule, changes []Change, acceptance string) finding
 		}
 	}
 
-	fix := c.AcceptedBy.fix(when, acceptance)
+	fix := c.AcceptedBy.fixFor(when, acceptEntry)
 	fix.Do = preparation + ", then " + fix.Do
 	return fix
 }
 
-// name is the subject of a sentence about some changes.
-func (r rule) name(changes []Change) string {
-	if r.label != nil {
-		return r.label(changes)
+// subjectFor names the changed bindings in a message, such as "Gitaly storage default".
+func (r rule) subjectFor(changes []Change) string {
+	if r.customSubject != nil {
+		return r.customSubject(changes)
 	}
 	return strings.Replace(r.subject, "%s", joinNames(namesOf(changes)), 1)
 }
 
 func namesOf(changes []Change) []string {
 	names := make([]string, len(changes))
-	for i, c := range changes {
-		names[i] = c.Name
+	for i, change := range changes {
+		names[i] = change.Name
 	}
 	return names
 }
 
-// joinNames lists names before a verb, where "and 3 more" would be read together with "changes".
+// joinNames lists names as "a, b and c", or as "a, b and 3 others" if there are more than three.
+// It avoids "and 3 more", which would be misread before the verb "changes".
 func joinNames(names []string) string {
-	const most = 3
-	last := len(names) - 1
+	const maxItems = 3
+
 	switch {
-	case len(names) > most:
-		return fmt.Sprintf("%s and %d others", strings.Join(names[:most-1], ", "), len(names)-most+1)
-	case last > 0:
+	case len(names) > maxItems:
+		shown := names[:maxItems-1]
+		return fmt.Sprintf("%s and %d others", strings.Join(shown, ", "), len(names)-len(shown))
+	case len(names) > 1:
+		last := len(names) - 1
 		return strings.Join(names[:last], ", ") + " and " + names[last]
-	}
-	return strings.Join(names, "")
-}
-
-// editedValues returns the values that differ, the written ones before the removed ones.
-func editedValues(before, after values.Effective) []values.Leaf {
-	var out []values.Leaf
-	for _, leaf := range after.Leaves() {
-		if old, _ := before.Lookup(leaf.Path); !reflect.DeepEqual(old, leaf.Value) {
-			out = append(out, leaf)
-		}
-	}
-	for _, leaf := range before.Leaves() {
-		if _, kept := after.Lookup(leaf.Path); !kept {
-			out = append(out, leaf)
-		}
-	}
-	return slices.DeleteFunc(out, func(leaf values.Leaf) bool { return leaf.Origin.Field == "" })
-}
-
-// editBehind returns the edited value that most likely causes a change. It takes no render.
-func (c Context) editBehind(change Change, edited []values.Leaf) values.Leaf {
-	best := values.Leaf{Origin: values.Origin{Field: c.Field}}
-	most := 0
-	patterns := change.Kind.Values()
-	for _, leaf := range edited {
-		score := 0
-		if i := slices.IndexFunc(patterns, func(pattern string) bool { return below(leaf.Path, pattern) }); i >= 0 {
-			score = 1 + len(patterns) - i
-			// Of several values in one place, the new place tells which it is, unless that would reveal it.
-			text := fmt.Sprint(leaf.Value)
-			if !c.Hidden && text != "" && strings.Contains(strings.Join(change.To.Fields(), "\n"), text) {
-				score += len(patterns)
-				// Without the old values all count as edited, also the host beside a new port.
-				if slices.Contains(change.To.Fields(), text) && !slices.Contains(change.From.Fields(), text) {
-					score += len(patterns)
-				}
-			}
-		} else if len(edited) == 1 {
-			score = 1
-		}
-		if score > most {
-			best = leaf
-			most = score
-		}
-	}
-
-	if best.Origin.Kind == values.Reference && c.Hidden {
-		best.Origin = values.Origin{Field: best.Origin.In.Reference}
-	}
-
-	return best
-}
-
-// below reports whether a path is at or below a pattern, or is a null or an empty map above it.
-func below(path values.Path, pattern string) bool {
-	for i, key := range strings.Split(pattern, ".") {
-		if i < len(path) && key != "*" && key != path[i] {
-			return false
-		}
-	}
-	return true
-}
-
-// NotRead names the files of either set that could not be compared.
-func NotRead(before, after Set, field string) []finding.Fault {
-	files := slices.Compact(slices.Sorted(slices.Values(slices.Concat(before.Unread, after.Unread))))
-	if len(files) == 0 {
-		return nil
-	}
-	return []finding.Fault{
-		{
-			Severity: finding.Warning,
-			Code:     finding.NotCompared,
-			Field:    field,
-			Message: fmt.Sprintf(
-				"the rendered %s is not valid YAML, so the stores and databases in it are not compared",
-				strings.Join(files, ", "),
-			),
-			Remedy: "check yourself that the change keeps them",
-		},
+	default:
+		return strings.Join(names, "")
 	}
 }

@@ -14,85 +14,96 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Files reads each configuration file once, however many checks and renders of a request have it.
-// The zero value is ready, and safe for concurrent use.
+// estimatedEntryBytes approximates the memory for a cached file without its text, or for a decoded value and its copy.
+const estimatedEntryBytes = 256
+
+// structuredFileName matches YAML and JSON files and their templates, such as config.json or gitlab.yml.erb.
+var structuredFileName = regexp.MustCompile(`\.(ya?ml|json)(\.erb|\.tpl)?$`)
+
+// Files caches the parsed configuration files from the ConfigMaps of GitLab releases. Several checks read the same
+// files, and most files are equal before and after an update, so each distinct file is parsed only once.
+//
+// The zero value is ready to use. Files is safe for concurrent use.
 type Files struct {
+	// decoded holds the results of DecodeERB by the text of the file.
 	decoded memo.Results[string, map[string]any]
-	files   memo.Map[[2]string, *configFile]
-	// size is about the memory that both take.
-	size atomic.Int64
+	files   memo.Map[fileKey, *configFile]
+	// estimatedBytes approximates the memory that both caches use.
+	estimatedBytes atomic.Int64
 }
 
-// configFile is a key of a ConfigMap. Settings is its content if it is YAML or JSON, without the
-// sections that are turned off.
+// fileKey identifies a file by its name and content, whichever ConfigMap it is in.
+type fileKey struct {
+	name string
+	text string
+}
+
+// configFile is one entry in the data of a ConfigMap.
 type configFile struct {
-	name, text string
-	settings   map[string]any
-	// hosts returns the host names in it.
+	name string
+	text string
+	// settings is the decoded content without its disabled sections. It is nil unless the file is valid YAML or JSON.
+	settings map[string]any
+	// hosts returns the host names in the file. It searches for them on the first call.
 	hosts func() []string
 }
 
-// reader returns one for the objects of a release. Nil Files serve this reader only.
-func (f *Files) reader(objects []*unstructured.Unstructured, namespace string) *reader {
-	if f == nil {
-		f = &Files{}
-	}
-	return &reader{
-		Files:     f,
-		namespace: namespace,
-		objects:   objects,
-		set:       Set{Places: map[ID]Place{}, coarsePlaces: map[ID]Place{}},
-	}
-}
-
-// decodeERB is DecodeERB for a caller that only reads the result.
-func (f *Files) decodeERB(text string) (map[string]any, error) {
-	return f.decoded.Get(text, func() (map[string]any, error) {
-		tree, err := DecodeERB(text)
-		f.size.Add(int64(len(text) + entrySize*values.Count(tree)))
-		return tree, err
-	})
-}
-
-var structuredFile = regexp.MustCompile(`\.(ya?ml|json)(\.erb|\.tpl)?$`)
-
-// filesOf returns the files of a ConfigMap, which may be nil.
+// filesOf returns the files of a ConfigMap, sorted by name. A nil ConfigMap has no files.
 func (f *Files) filesOf(configMap *unstructured.Unstructured) []*configFile {
 	if configMap == nil {
 		return nil
 	}
-	data := table(configMap.Object, "data")
-	out := make([]*configFile, 0, len(data))
+
+	data := mapAt(configMap.Object, "data")
+	files := make([]*configFile, 0, len(data))
 	for _, name := range slices.Sorted(maps.Keys(data)) {
 		text := references.Text(data[name])
-		out = append(out, f.files.Get([2]string{name, text}, func() *configFile { return f.newFile(name, text) }))
+		file := f.files.Get(fileKey{name: name, text: text}, func() *configFile {
+			return f.parseFile(name, text)
+		})
+		files = append(files, file)
 	}
-	return out
+	return files
 }
 
-func (f *Files) newFile(name, text string) *configFile {
+// parseFile builds the cache entry for a file. A file that cannot be decoded is treated as plain text.
+func (f *Files) parseFile(name, text string) *configFile {
+	f.estimatedBytes.Add(int64(len(name) + len(text) + estimatedEntryBytes))
+
 	file := &configFile{name: name, text: text}
-	f.size.Add(int64(len(name) + len(text) + entrySize))
 	file.hosts = sync.OnceValue(file.findHosts)
-	if structuredFile.MatchString(name) {
-		if tree, err := f.decodeERB(text); err == nil {
-			file.settings = withoutDisabled(tree)
-		}
+	if !structuredFileName.MatchString(name) {
+		return file
+	}
+
+	if settings, err := f.decodeCached(text); err == nil {
+		file.settings = withoutDisabledSections(settings)
 	}
 	return file
 }
 
-// withoutDisabled returns a copy in which the maps with enabled: false are empty. The chart writes
-// the default address of a component there all the same.
-func withoutDisabled(section map[string]any) map[string]any {
+// decodeCached calls DecodeERB once for each text. The result is shared, so the caller must not modify it.
+func (f *Files) decodeCached(text string) (map[string]any, error) {
+	return f.decoded.Get(text, func() (map[string]any, error) {
+		settings, err := DecodeERB(text)
+		// A failure is cached too, so its text counts towards the size.
+		f.estimatedBytes.Add(int64(len(text) + estimatedEntryBytes*values.Count(settings)))
+		return settings, err
+	})
+}
+
+// withoutDisabledSections returns a copy in which each map with "enabled: false" is empty. The chart writes a default
+// address even for a disabled component, as in registry: {enabled: false, api_url: ...}, but nothing connects to it.
+func withoutDisabledSections(section map[string]any) map[string]any {
 	if section["enabled"] == false {
 		return map[string]any{}
 	}
-	out := maps.Clone(section)
+
+	filtered := maps.Clone(section)
 	for name, value := range section {
-		if child, isMap := value.(map[string]any); isMap {
-			out[name] = withoutDisabled(child)
+		if subsection, isMap := value.(map[string]any); isMap {
+			filtered[name] = withoutDisabledSections(subsection)
 		}
 	}
-	return out
+	return filtered
 }

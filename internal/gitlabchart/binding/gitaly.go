@@ -10,106 +10,155 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// podHost is the name of a StatefulSet's pod, which stays the same under another Service.
+// The conventional ports of Gitaly, and of Praefect, the router in front of a Gitaly cluster.
+const (
+	gitalyPort            = "8075"
+	gitalyTLSPort         = "8076"
+	externalGitalyTLSPort = "9999"
+	praefectPort          = "2305"
+	praefectTLSPort       = "3305"
+)
+
+// podHost captures the pod in a host name such as gitaly-0.gitaly.prod.svc.
 var podHost = regexp.MustCompile(`^([^.]+-\d+)\.[^.]+\.[^.]+\.svc$`)
 
-// readStorage finds the node of a storage.
-func (r *reader) readStorage(name, text string) {
-	at := address(text)
-	if target := strings.Trim(cmp.Or(at.Path, at.Opaque), "/"); at.Host == "" { // As in dns:///host:8075.
-		at.Host = target
-	} else if strings.HasPrefix(at.Scheme, "dns") && target != "" { // The host of the URL is a name server.
-		r.set.coarsePlaces[ID{Kind: GitalyStorage, Name: name}] = r.gitaly(name, at)
-		at.Host = target
+// readGitalyStorage records which server holds the repositories of a storage, so that Compare can refuse an update
+// that points the storage at another server. rawAddress is the gitaly_address, such as tcp://a.example:8075.
+func (r *reader) readGitalyStorage(name, rawAddress string) {
+	address := parseURL(rawAddress)
+
+	// A gRPC address can have the server in its path.
+	serverInPath := strings.Trim(cmp.Or(address.Path, address.Opaque), "/")
+	if address.Host == "" { // dns:///a.example:8075
+		address.Host = serverInPath
+	} else if strings.HasPrefix(address.Scheme, "dns") && serverInPath != "" { // dns://10.0.0.1:53/a.example:2305
+		// The host of this URL is a name server, which the first record format stored as the location.
+		r.set.coarsePlaces[ID{Kind: GitalyStorage, Name: name}] = r.gitalyPlace(name, address)
+		address.Host = serverInPath
 	}
 
-	r.add(GitalyStorage, name, r.gitaly(name, at))
-	if at.Host == "" {
+	r.add(GitalyStorage, name, r.gitalyPlace(name, address))
+	if address.Host == "" {
 		return
 	}
 
 	r.add(gitalyEndpoint, name, Place{
 		Type: typeEndpoint,
-		Host: r.host(at.Hostname()),
-		TLS:  strings.HasSuffix(at.Scheme, "tls"),
+		Host: r.normalizeHost(address.Hostname()),
+		TLS:  strings.HasSuffix(address.Scheme, "tls"),
 	})
 }
 
-// gitaly returns the node behind the address of a storage.
-func (r *reader) gitaly(storage string, at url.URL) Place {
-	host := r.withoutClusterDomain(at.Hostname())
-	own := strings.HasSuffix(host, "."+r.namespace+".svc")
-	switch pod := r.ownPod(host); {
-	case pod != "" && r.renamed(pod):
-		return Place{Type: typeRenamedPod, Name: pod}
-	case pod != "":
+// gitalyPlace identifies the server of a storage as a pod in the namespace, the release's Praefect, or another host.
+func (r *reader) gitalyPlace(storage string, address url.URL) Place {
+	host := r.withoutClusterDomain(address.Hostname())
+
+	// Only the pod's name is recorded, because the pod stays the same under another Service.
+	if pod := r.podOfHost(host); pod != "" {
+		if r.isGitalyRenamed(pod) {
+			return Place{Type: typeRenamedPod, Name: pod}
+		}
 		return Place{Type: typePod, Name: pod}
-	case own && slices.Contains(r.virtual, storage):
+	}
+
+	if strings.HasSuffix(host, r.serviceDomain()) && r.isPraefectStorage(storage) {
 		return Place{Type: typePraefect}
-	case own && len(r.virtual) == 0 && r.value("global.praefect.enabled") == true: // Its configuration is not understood.
-		return Place{Type: typePraefect}
-	case host == "" && at.Port() == "":
+	}
+
+	port := address.Port()
+	switch {
+	case host == "" && port == "":
 		return Place{}
-	case slices.Contains([]string{"", "8075", "8076"}, at.Port()):
-		return Place{Type: typeAddress, Host: r.host(host)}
+	case port == "" || port == gitalyPort || port == gitalyTLSPort:
+		return Place{Type: typeAddress, Host: r.normalizeHost(host)}
+	default:
+		return Place{Type: typeAddress, Host: r.normalizeHost(host) + ":" + port}
 	}
-
-	return Place{Type: typeAddress, Host: r.host(host) + ":" + at.Port()}
 }
 
-// ownPod returns the pod of the release's namespace that a host name leads to, or "".
-func (r *reader) ownPod(host string) string {
+// isPraefectStorage reports whether the release's own Praefect serves a storage.
+// If Praefect is enabled but its configuration was not understood, it is assumed to serve every storage.
+func (r *reader) isPraefectStorage(storage string) bool {
+	if len(r.virtualStorages) == 0 {
+		return r.isTrue("global.praefect.enabled")
+	}
+	return slices.Contains(r.virtualStorages, storage)
+}
+
+// podOfHost returns the StatefulSet pod in the release's namespace that a host name resolves to, or "".
+func (r *reader) podOfHost(host string) string {
 	host = r.withoutClusterDomain(host)
-	if pod := podHost.FindStringSubmatch(host); pod != nil && strings.HasSuffix(host, "."+r.namespace+".svc") {
-		return pod[1]
+	match := podHost.FindStringSubmatch(host)
+	if match == nil || !strings.HasSuffix(host, r.serviceDomain()) {
+		return ""
 	}
-	return ""
+	return match[1]
 }
 
-// renamed reports whether the release has a Gitaly, and none that a pod belongs to.
-func (r *reader) renamed(pod string) bool {
-	all := r.gitalies()
-	return len(all) > 0 && !slices.ContainsFunc(all, func(u *unstructured.Unstructured) bool {
-		return u.GetName() == pod[:strings.LastIndex(pod, "-")]
-	})
+// isGitalyRenamed reports whether the release runs Gitaly, but none of its StatefulSets creates the given pod.
+// Setting gitlab.gitaly.nameOverride has that effect. The pod's name must end in an ordinal, as "gitaly-0" does.
+func (r *reader) isGitalyRenamed(pod string) bool {
+	expectedName := pod[:strings.LastIndex(pod, "-")]
+
+	statefulSets := r.gitalyStatefulSets()
+	for _, statefulSet := range statefulSets {
+		if statefulSet.GetName() == expectedName {
+			return false
+		}
+	}
+	return len(statefulSets) > 0
 }
 
-// sameGitaly recognises TLS being turned on or off, which moves a storage to another port of its host.
-func sameGitaly(c Change, before, after Set) bool {
-	if c.From.Type != typeAddress || c.To.Type != typeAddress {
+// isGitalyTLSSwitch reports whether a storage only gets another port because TLS is turned on or off,
+// as in a change from tcp://a.example:8075 to tls://a.example:9999.
+func isGitalyTLSSwitch(change Change, before, after Set) bool {
+	if change.From.Type != typeAddress || change.To.Type != typeAddress {
 		return false
 	}
 
-	usual := strings.NewReplacer(":9999\n", "", ":3305\n", ":2305", "\n", "")
-	from := usual.Replace(c.From.Host + "\n")
-	to := usual.Replace(c.To.Host + "\n")
+	from := withPlaintextPort(change.From.Host)
+	to := withPlaintextPort(change.To.Host)
 	if from == to {
 		return true
 	}
 
-	id := ID{Kind: gitalyEndpoint, Name: c.Name}
-	old := before.Places[id]
-	next := after.Places[id]
-	if old.Host == "" || old.Host != next.Host || old.TLS == next.TLS || !strings.HasPrefix(from, old.Host) ||
-		!strings.HasPrefix(to, old.Host) {
+	// With custom ports, the recorded endpoints must show that the host stays and the scheme changes.
+	endpointID := ID{Kind: gitalyEndpoint, Name: change.Name}
+	oldEndpoint := before.Places[endpointID]
+	newEndpoint := after.Places[endpointID]
+	host := oldEndpoint.Host
+	if host == "" || host != newEndpoint.Host || oldEndpoint.TLS == newEndpoint.TLS {
+		return false
+	}
+	if !strings.HasPrefix(from, host) || !strings.HasPrefix(to, host) {
 		return false
 	}
 
-	// From Gitaly's port to Praefect's, or back, is another server.
-	known := []string{old.Host, old.Host + ":2305"}
-	return !slices.Contains(known, from) || !slices.Contains(known, to)
+	// Gitaly and Praefect are different servers, even on the same host.
+	gitalyAndPraefect := []string{host, host + ":" + praefectPort}
+	switchesServer := slices.Contains(gitalyAndPraefect, from) && slices.Contains(gitalyAndPraefect, to)
+	return !switchesServer
 }
 
-// ReportsRenameOf reports whether a StatefulSet that the set no longer has is a Gitaly whose loss
-// Compare reports, as a storage that gets another pod. A second finding would ask for a second
-// acceptance.
+// withPlaintextPort replaces a conventional TLS port in an address with the same server's port without TLS.
+// Like gitalyPlace, it omits Gitaly's default port.
+func withPlaintextPort(address string) string {
+	if host, isPraefect := strings.CutSuffix(address, ":"+praefectTLSPort); isPraefect {
+		return host + ":" + praefectPort
+	}
+	return strings.TrimSuffix(address, ":"+externalGitalyTLSPort)
+}
+
+// ReportsRenameOf reports whether a removed object is a Gitaly StatefulSet that Compare already covers, as a storage
+// that moves to another pod in s. A second finding would make the user accept the same change twice.
 func (s Set) ReportsRenameOf(removed *unstructured.Unstructured) bool {
-	r := reader{objects: []*unstructured.Unstructured{removed}}
-	if len(r.gitalies()) == 0 {
+	if !isGitalyStatefulSet(removed) {
 		return false
 	}
+
 	for id, place := range s.Places {
-		if id.Kind == GitalyStorage && (place.Type == typePod || place.Type == typeRenamedPod) {
+		isOnPod := place.Type == typePod || place.Type == typeRenamedPod
+		if id.Kind == GitalyStorage && isOnPod {
 			return true
 		}
 	}

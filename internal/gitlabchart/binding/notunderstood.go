@@ -10,64 +10,90 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// Values returns the chart's value at a dotted path, or else its default.
-type Values func(path string) any
-
-// NotUnderstood is a component that is enabled, but whose objects are missing something that a guard reads.
+// NotUnderstood describes an enabled component of GitLab that cannot be fully checked. The checks rely on internal
+// details of the chart, such as the names of files and containers, which a new chart version can change.
+// Reporting such a component keeps a dangerous update from passing silently.
 type NotUnderstood struct {
+	// Component is the name of the component, such as "Rails".
 	Component string
-	// Missing is what was not found, and Guards what is not checked without it.
-	Missing, Guards []string
+	// Missing lists the details that were not found, such as "the mount of secrets.yml".
+	Missing []string
+	// Guards lists the data and steps that go unchecked as a result, such as "the Rails keys".
+	Guards []string
 }
 
-// NotUnderstood returns the components of a render whose guards are off. Operator adds what only
-// the operator's upgrades need.
+// NotUnderstood returns the components of a rendered release that cannot be fully checked.
+// If forOperator is true, it also requires the details that only the operator's upgrades need.
 func (f *Files) NotUnderstood(
 	objects []*unstructured.Unstructured,
 	namespace string,
 	chartValues Values,
-	operator bool,
+	forOperator bool,
 ) []NotUnderstood {
-	r := f.read(objects, namespace, chartValues)
-	// A chart without GitLab's switches makes no promise about its components, beyond the settings that they mount.
-	_, hasSwitches := r.value("gitlab.migrations.enabled").(bool)
-	var out []NotUnderstood
-	for _, c := range r.components() {
-		if len(c.workloads) == 0 && (!c.switchedOn || !hasSwitches) {
+	r := f.newReader(objects, namespace)
+	r.readBindings(chartValues)
+
+	// A chart without GitLab's usual switches need not have the usual components.
+	// Only the Rails settings that its pods mount are expected of such a chart.
+	_, hasUsualSwitches := r.chartValue("gitlab.migrations.enabled").(bool)
+	isExpected := func(detail fact) bool {
+		if detail.operatorOnly && !forOperator {
+			return false
+		}
+		return hasUsualSwitches || detail.isRailsSettings
+	}
+
+	var reports []NotUnderstood
+	for _, c := range r.listComponents() {
+		expectsWorkload := c.enabled && hasUsualSwitches
+		if len(c.workloads) == 0 && !expectsWorkload {
 			continue
 		}
 
-		found := NotUnderstood{Component: c.name}
-		for _, fact := range c.facts {
-			expected := (hasSwitches || fact.isSettings) && (operator || !fact.ofOperator)
-			if fact.missing && expected &&
-				!slices.Contains(r.set.Unread, fact.what) { // NotRead names a file that does not parse.
-				found.Missing = append(found.Missing, fact.what)
-				found.Guards = append(found.Guards, fact.guard)
-			}
-		}
-
-		found.Missing = slices.Compact(found.Missing)
-		if len(c.workloads) == 0 {
-			found.Missing = []string{"its workload"}
-		}
-		if len(found.Guards) > 0 {
-			out = append(out, found)
+		if report := r.checkComponent(c, isExpected); len(report.Guards) > 0 {
+			reports = append(reports, report)
 		}
 	}
 
-	return out
+	return reports
 }
 
-// Fault returns the finding without its field. Chart says which one it is about, such as "this
-// chart". It quotes no value.
-func (n NotUnderstood) Fault(chart string) finding.Fault {
+// checkComponent collects the expected details that are missing from a component.
+func (r *reader) checkComponent(c component, isExpected func(fact) bool) NotUnderstood {
+	report := NotUnderstood{Component: c.name}
+	for _, detail := range c.facts {
+		if !detail.missing || !isExpected(detail) {
+			continue
+		}
+		if slices.Contains(r.set.Unread, detail.name) {
+			continue // NotRead reports a file that exists but cannot be parsed.
+		}
+
+		report.Missing = append(report.Missing, detail.name)
+		report.Guards = append(report.Guards, detail.protects)
+	}
+
+	if len(c.workloads) == 0 {
+		report.Missing = []string{"its workload"}
+	} else {
+		report.Missing = slices.Compact(report.Missing) // Two checks can need the same container.
+	}
+	return report
+}
+
+// Fault returns the warning for the component, whose field the caller must set. chartPhrase names the chart in the
+// message, such as "this chart". The message quotes no chart values.
+func (n NotUnderstood) Fault(chartPhrase string) finding.Fault {
+	missing := strings.Join(n.Missing, ", ")
+	unchecked := strings.Join(n.Guards, ", or ")
+	message := fmt.Sprintf("%s is not understood in %s (not found: %s), so nothing guards %s",
+		n.Component, chartPhrase, missing, unchecked)
+
 	return finding.Fault{
 		Severity: finding.Warning,
 		Code:     finding.NotCompared,
-		Message: fmt.Sprintf("%s is not understood in %s (not found: %s), so nothing guards %s",
-			n.Component, chart, strings.Join(n.Missing, ", "), strings.Join(n.Guards, ", or ")),
-		Remedy: "review such changes yourself",
-		Fixes:  []finding.Fix{{When: "unless a value such as nameOverride causes this", Do: "update Portcullis"}},
+		Message:  message,
+		Remedy:   "review such changes yourself",
+		Fixes:    []finding.Fix{{When: "unless a value such as nameOverride causes this", Do: "update Portcullis"}},
 	}
 }

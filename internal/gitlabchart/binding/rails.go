@@ -1,9 +1,7 @@
 package binding
 
 import (
-	"cmp"
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
@@ -11,109 +9,139 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// readRails finds the storages, buckets and databases in the configuration of Rails.
+// environmentLine captures the Rails environment from a line of the shared-secrets script, such as env=production.
+var environmentLine = regexp.MustCompile(`(?m)^\s*env=(\S+)$`)
+
+// readRails records the data locations in the configuration files of GitLab's Rails application: Gitaly storages,
+// object stores, LDAP servers, Redis and databases.
 func (r *reader) readRails() {
-	app := "" // Any component, for ConfigMaps without labels.
-	i := slices.IndexFunc(railsApps(), func(app string) bool { return r.text(app, layout.RailsSettings) != "" })
-	if i >= 0 {
-		app = railsApps()[i]
-	}
-
-	settings := table(r.decode(app, layout.RailsSettings), "production")
+	app := r.findAppWithRailsSettings()
+	settings := r.productionSettings(app, layout.RailsSettings)
 	r.hasRailsSettings = len(settings) > 0
-	for name, storage := range table(settings, "repositories", "storages") {
-		r.readStorage(name, values.StringAt(storage, "gitaly_address"))
-	}
 
-	r.readStores(settings)
+	for name, storage := range mapAt(settings, "repositories", "storages") {
+		r.readGitalyStorage(name, values.StringAt(storage, "gitaly_address"))
+	}
+	r.readObjectStores(settings)
 	r.readLDAP(settings)
 	r.readRedis(app)
-	r.readDatabases(app)
-}
+	r.readClickHouse(app)
 
-func table(root any, path ...string) map[string]any {
-	found, _ := values.At(root, path...).(map[string]any)
-	return found
-}
-
-// readLDAP finds the keys of the LDAP servers. Each identity in the database has "ldap" and that key as its provider.
-func (r *reader) readLDAP(settings map[string]any) {
-	if values.At(settings, "ldap", "enabled") == false {
-		return
-	}
-	for name, server := range table(settings, "ldap", "servers") {
-		host := named(r.host(references.Text(values.At(server, "host"))))
-		r.add(LDAPServer, name, cmp.Or(host, Place{Type: typeLDAPHosts, Name: strings.ToLower(name)}))
+	// Unlike the settings above, the PostgreSQL connection is read for each component.
+	for _, databaseApp := range databaseApps() {
+		r.readDatabases(databaseApp)
 	}
 }
 
-// sameDirectory lets an LDAP server get another address, unless its old address goes to another key.
-func sameDirectory(c Change, before, after Set) bool {
-	for id, host := range after.Places {
-		if id.Kind == LDAPServer && host == c.From && before.Places[id] != host {
-			return false
+// findAppWithRailsSettings returns the first Rails component that has a gitlab.yml.erb.
+// It falls back to anyApp, which also finds ConfigMaps without labels.
+func (r *reader) findAppWithRailsSettings() string {
+	for _, app := range railsApps() {
+		if r.fileText(app, layout.RailsSettings) != "" {
+			return app
 		}
 	}
-	return !c.To.IsZero()
+	return anyApp
 }
 
-// readStores finds the bucket and the connection of each type of object, in the consolidated form or in its own.
-func (r *reader) readStores(settings map[string]any) {
-	common := table(settings, "object_store")
+// readObjectStores records the bucket and the store for each type of object, such as lfs or uploads.
+// A type has either its own object_store section, or a bucket in the consolidated section that all types share.
+func (r *reader) readObjectStores(settings map[string]any) {
+	consolidated := mapAt(settings, "object_store")
 	for name, section := range settings {
-		if values.At(section, "enabled") == false && name != "uploads" { // GitLab always takes uploads.
+		// GitLab accepts uploads even if their section is disabled.
+		if values.At(section, "enabled") == false && name != "uploads" {
 			continue
 		}
 
-		own := table(section, "object_store")
-		switch bucket := values.At(common, "objects", name, "bucket"); {
-		case own["connection"] != nil && own["enabled"] != false:
-			r.add(Bucket, name, named(references.Text(own["remote_directory"])))
-			r.add(ObjectStore, name, r.connection(own["connection"]))
-		case bucket != nil && common["enabled"] == true:
-			r.add(Bucket, name, named(references.Text(bucket)))
-			r.add(ObjectStore, name, r.connection(common["connection"]))
+		ownStore := mapAt(section, "object_store")
+		consolidatedBucket := values.At(consolidated, "objects", name, "bucket")
+		switch {
+		case ownStore["connection"] != nil && ownStore["enabled"] != false:
+			r.add(Bucket, name, namedPlace(references.Text(ownStore["remote_directory"])))
+			r.add(ObjectStore, name, r.objectStorePlace(ownStore["connection"]))
+
+		case consolidatedBucket != nil && consolidated["enabled"] == true:
+			r.add(Bucket, name, namedPlace(references.Text(consolidatedBucket)))
+			r.add(ObjectStore, name, r.objectStorePlace(consolidated["connection"]))
+
 		case values.At(section, "local_store", "enabled") == true:
-			r.add(ObjectStore, name, Place{
-				Type:   typeLocalStore,
-				Folder: values.StringAt(section, "local_store", "path"),
-			})
+			folder := values.StringAt(section, "local_store", "path")
+			r.add(ObjectStore, name, Place{Type: typeLocalStore, Folder: folder})
+			// The first record format did not store the folder.
 			r.set.coarsePlaces[ID{Kind: ObjectStore, Name: name}] = Place{Type: typeLocalStore}
+
 		case name == "uploads" || name == "pages":
 			r.add(ObjectStore, name, Place{Type: typePodDisk})
 		}
 	}
 }
 
-// connection returns an object store: the Secret that says where it is, or the bundled MinIO.
-func (r *reader) connection(value any) Place {
-	if values.At(value, "endpoint") != nil {
+// objectStorePlace identifies an object store by its connection setting. The chart writes the connection of the
+// bundled MinIO inline, and loads any other connection from a Secret, which then stands for the store.
+func (r *reader) objectStorePlace(connection any) Place {
+	if values.At(connection, "endpoint") != nil {
 		return Place{Type: typeMinIO}
 	}
-	file, isFile := strings.CutPrefix(references.Text(value), loaded)
-	if !isFile {
+
+	filePath, isLoadedFromFile := strings.CutPrefix(references.Text(connection), loadedFilePrefix)
+	if !isLoadedFromFile {
 		return Place{}
 	}
-	return r.secretAt(file, railsApps()...)
+	return r.secretKeyAt(filePath, railsApps()...)
 }
 
-var environmentLine = regexp.MustCompile(`(?m)^\s*env=(\S+)$`)
-
-// readEnvironment finds the section of secrets.yml that keys are generated for. The chart's Job
-// replaces the whole file if that is missing.
-func (r *reader) readEnvironment() {
-	if line := environmentLine.FindStringSubmatch(r.text("", layout.SecretsScript)); line != nil {
-		r.add(RailsEnvironment, "", named(line[1]))
+// readLDAP records the LDAP servers by their keys. GitLab stores the key in each user's identity, as the provider
+// "ldapmain" for the key "main", so renaming a key locks those users out.
+func (r *reader) readLDAP(settings map[string]any) {
+	if values.At(settings, "ldap", "enabled") == false {
+		return
 	}
 
-	for _, u := range r.objects {
-		if u.GetKind() != "GitLabSecrets" {
+	for key, server := range mapAt(settings, "ldap", "servers") {
+		host := r.normalizeHost(references.Text(values.At(server, "host")))
+		if host != "" {
+			r.add(LDAPServer, key, namedPlace(host))
+		} else {
+			r.add(LDAPServer, key, Place{Type: typeLDAPHosts, Name: strings.ToLower(key)})
+		}
+	}
+}
+
+// isSameLDAPDirectory reports whether an LDAP server only gets a new address. That is not the case if the server is
+// dropped, or if another key takes over its old address, as when two servers swap their keys.
+func isSameLDAPDirectory(change Change, before, after Set) bool {
+	if change.To.IsZero() {
+		return false
+	}
+
+	for id, place := range after.Places {
+		hasOldAddress := id.Kind == LDAPServer && place == change.From
+		if hasOldAddress && before.Places[id] != place {
+			return false
+		}
+	}
+	return true
+}
+
+// readRailsEnvironment records the section of secrets.yml, such as "production", for which keys are generated.
+// If that section is missing, the chart's Job replaces the whole file, so changing the environment loses the keys.
+func (r *reader) readRailsEnvironment() {
+	script := r.fileText(anyApp, layout.SecretsScript)
+	if match := environmentLine.FindStringSubmatch(script); match != nil {
+		r.add(RailsEnvironment, "", namedPlace(match[1]))
+	}
+
+	// A GitLabSecrets resource can generate the keys instead of the script.
+	for _, object := range r.objects {
+		if object.GetKind() != "GitLabSecrets" {
 			continue
 		}
-		for _, secret := range values.MapsAt(u.Object, "spec", "secrets") {
+
+		for _, secret := range values.MapsAt(object.Object, "spec", "secrets") {
 			for _, generator := range values.MapsAt(secret, "generators") {
 				if generator["type"] == "railsSecrets" {
-					r.add(RailsEnvironment, "", named(values.StringAt(generator, "env")))
+					r.add(RailsEnvironment, "", namedPlace(values.StringAt(generator, "env")))
 				}
 			}
 		}

@@ -1,11 +1,7 @@
 package binding
 
 import (
-	"cmp"
-	"net/url"
-	"regexp"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -14,35 +10,76 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// reader collects the places of one release.
+// anyApp selects the ConfigMaps of all components when a file is looked up.
+const anyApp = ""
+
+// Values returns the chart value at a dotted path such as "global.psql.host", or the chart's default for that path.
+type Values func(path string) any
+
+// reader inspects the objects of one GitLab release. Its read methods collect the release's bindings, which say
+// where each kind of data is stored.
 type reader struct {
 	*Files
+
 	namespace string
 	objects   []*unstructured.Unstructured
-	// values are what the objects were rendered with, or nil.
-	values Values
-	set    Set
-	// hasRailsSettings says that the main configuration of Rails was found.
+	// chartValues looks up the values that the objects were rendered with. It is nil if they are unknown.
+	chartValues Values
+	// removedServices lists the Services that the previous revision of the release had, and that objects does not.
+	removedServices []string
+
+	// set holds the bindings that were found so far.
+	set Set
+	// hasRailsSettings means that the main configuration file of Rails was found and parsed.
 	hasRailsSettings bool
-	// virtual are the storages of the release's own Praefect.
-	virtual []string
-	// removed are the Services that the release had before these objects.
-	removed []string
+	// virtualStorages lists the storages that the release's own Praefect serves.
+	virtualStorages []string
 }
 
+// newReader returns a reader that caches parsed files in f. If f is nil, the reader gets its own cache.
+func (f *Files) newReader(objects []*unstructured.Unstructured, namespace string) *reader {
+	if f == nil {
+		f = &Files{}
+	}
+
+	return &reader{
+		Files:     f,
+		namespace: namespace,
+		objects:   objects,
+		set:       Set{Places: map[ID]Place{}, coarsePlaces: map[ID]Place{}},
+	}
+}
+
+// readBindings fills r.set with all bindings of the release. chartValues may be nil.
+func (r *reader) readBindings(chartValues Values) {
+	r.chartValues = chartValues
+
+	r.readPods()
+	r.readPraefect() // This finds the virtual storages, which readRails needs.
+	r.readRails()
+	r.readRegistry()
+	r.readOpenBao()
+	r.readRailsEnvironment()
+}
+
+// add is like addByID for a binding that its kind and name identify.
 func (r *reader) add(kind Kind, name string, place Place) {
-	r.addPlace(ID{Kind: kind, Name: name}, place)
+	r.addByID(ID{Kind: kind, Name: name}, place)
 }
 
-// addPlace keeps the first place of a binding. A zero one is not known.
-func (r *reader) addPlace(id ID, place Place) {
-	if !place.IsZero() && r.set.Places[id].IsZero() {
+// addByID records the place of a binding, unless the place is unknown (zero) or the binding already has a place.
+func (r *reader) addByID(id ID, place Place) {
+	if !place.IsZero() && !r.hasBinding(id) {
 		r.set.Places[id] = place
 	}
 }
 
-// has reports whether a binding of a kind was found.
-func (r *reader) has(kind Kind) bool {
+func (r *reader) hasBinding(id ID) bool {
+	return !r.set.Places[id].IsZero()
+}
+
+// hasKind reports whether any binding of a kind was found.
+func (r *reader) hasKind(kind Kind) bool {
 	for id := range r.set.Places {
 		if id.Kind == kind {
 			return true
@@ -51,111 +88,71 @@ func (r *reader) has(kind Kind) bool {
 	return false
 }
 
-// value returns the chart's value at a dotted path. It is nil where only the objects are known.
-func (r *reader) value(dotted string) any {
-	if r.values == nil {
+// chartValue returns the chart value at a dotted path, or nil if the values are unknown.
+func (r *reader) chartValue(path string) any {
+	if r.chartValues == nil {
 		return nil
 	}
-	return r.values(dotted)
+	return r.chartValues(path)
 }
 
-// isSet reports whether a value names something.
-func (r *reader) isSet(dotted string) bool { return references.Text(r.value(dotted)) != "" }
+// isSet reports whether the chart value at a dotted path is a number or a non-empty string.
+func (r *reader) isSet(path string) bool {
+	return references.Text(r.chartValue(path)) != ""
+}
 
-// text returns a file of the first ConfigMap of a component that has it. An empty component stands for any.
-func (r *reader) text(app, file string) string {
-	var others []*unstructured.Unstructured
-	for _, u := range r.objects {
-		if text := values.StringAt(u.Object, "data", file); text != "" && u.GetKind() == "ConfigMap" {
-			if app == "" || layout.ComponentOf(u) == app {
-				return text
-			}
-			others = append(others, u)
+// isTrue reports whether the chart value at a dotted path is the boolean true.
+func (r *reader) isTrue(path string) bool {
+	return r.chartValue(path) == true
+}
+
+// productionSettings returns the "production" section of one of a Rails component's configuration files.
+func (r *reader) productionSettings(app, fileName string) map[string]any {
+	return mapAt(r.decodeFile(app, fileName), "production")
+}
+
+// decodeFile returns the content of a component's YAML or JSON file, which the caller must not modify.
+// A file that cannot be parsed is added to Set.Unread, so that the user can be warned about it.
+func (r *reader) decodeFile(app, fileName string) map[string]any {
+	settings, err := r.decodeCached(r.fileText(app, fileName))
+	if err != nil && !slices.Contains(r.set.Unread, fileName) {
+		r.set.Unread = append(r.set.Unread, fileName)
+	}
+	return settings
+}
+
+// fileText returns a file from the first ConfigMap of a component that has the file, or "".
+func (r *reader) fileText(app, fileName string) string {
+	var withOtherLabels []*unstructured.Unstructured
+	for _, object := range r.objects {
+		text := values.StringAt(object.Object, "data", fileName)
+		if text == "" || object.GetKind() != "ConfigMap" {
+			continue
 		}
+
+		if app == anyApp || layout.ComponentOf(object) == app {
+			return text
+		}
+		withOtherLabels = append(withOtherLabels, object)
 	}
 
-	// Flux's commonMetadata can replace the labels of an object, but not those of its pods.
-	for _, u := range others {
-		if slices.Contains(configMapsOf(slices.Concat(r.workloads(app), r.jobs(app))), u.GetName()) {
-			return values.StringAt(u.Object, "data", file)
-		}
+	if len(withOtherLabels) == 0 {
+		return ""
 	}
 
+	// Flux's commonMetadata can replace the labels of a ConfigMap, but not the labels of the pods that mount it.
+	workloads := slices.Concat(r.workloads(app), r.jobs(app))
+	mounted := configMapsOf(workloads...)
+	for _, configMap := range withOtherLabels {
+		if slices.Contains(mounted, configMap.GetName()) {
+			return values.StringAt(configMap.Object, "data", fileName)
+		}
+	}
 	return ""
 }
 
-// decode returns the content of a file as text finds it, and notes a file that cannot be read.
-func (r *reader) decode(app, file string) map[string]any {
-	tree, err := r.decodeERB(r.text(app, file))
-	if err != nil && !slices.Contains(r.set.Unread, file) {
-		r.set.Unread = append(r.set.Unread, file)
-	}
-	return tree
-}
-
-var (
-	templateTag = regexp.MustCompile(`(?s)<%.*?%>|\{%.*?%\}`)
-	// actionLine matches a line of nothing but gomplate's actions. They print whole lines, or nothing.
-	actionLine = regexp.MustCompile(`(?m)^[ \t]*(?:\{%(?:[^%]|%[^}])*%\}[ \t]*)+$`)
-	loadedFile = regexp.MustCompile(`YAML\.load_file\(["']([\w./-]+)["']\)`)
-)
-
-// loaded stands in a decoded file before the path of a file that a container loads in its place.
-const loaded = "loaded-from:"
-
-// DecodeERB decodes a YAML file that a container completes when it starts, with ERB or gomplate.
-// What that prints becomes a word.
-func DecodeERB(text string) (map[string]any, error) {
-	if strings.Contains(text, "{%") {
-		text = actionLine.ReplaceAllString(text, "")
-	}
-	plain := templateTag.ReplaceAllStringFunc(text, func(tag string) string {
-		if file := loadedFile.FindStringSubmatch(tag); file != nil {
-			return loaded + file[1]
-		}
-		if strings.HasPrefix(tag, "<%") && !strings.HasPrefix(tag, "<%=") {
-			return ""
-		}
-		return "unknown"
-	})
-	return values.Decode([]byte(plain))
-}
-
-// host returns one name for a host: a Service has several.
-func (r *reader) host(name string) string {
-	name = r.withoutClusterDomain(strings.ToLower(name))
-	for _, suffix := range []string{".", ".cluster.local", ".svc", "." + r.namespace} {
-		name = strings.TrimSuffix(name, suffix)
-	}
-	return name
-}
-
-// withoutClusterDomain ends the name of a Service of the release's namespace at ".svc".
-func (r *reader) withoutClusterDomain(host string) string {
-	suffix := "." + r.namespace + ".svc"
-	if service, _, found := strings.Cut(host, suffix+"."); found {
-		return service + suffix
-	}
-	return host
-}
-
-// database returns a database on a server, and is zero without a host.
-func (r *reader) database(host, port, name any) Place {
-	if references.Text(host) == "" {
-		return Place{}
-	}
-	return Place{
-		Type:     typeServer,
-		Host:     r.host(references.Text(host)),
-		Port:     cmp.Or(references.Text(port), "5432"),
-		Database: references.Text(name),
-	}
-}
-
-// address takes a URL apart. It is empty for one that does not parse.
-func address(text string) url.URL {
-	if parsed, err := url.Parse(text); err == nil {
-		return *parsed
-	}
-	return url.URL{}
+// mapAt returns the map at a path, or nil if the value is missing or has another type.
+func mapAt(root any, path ...string) map[string]any {
+	found, _ := values.At(root, path...).(map[string]any)
+	return found
 }

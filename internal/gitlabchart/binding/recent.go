@@ -1,34 +1,46 @@
 package binding
 
-import (
-	"cmp"
-	"sync/atomic"
-)
+import "sync/atomic"
 
-const (
-	// maxRecent bounds the Files that are kept between requests. Those of one GitLab take about a tenth of it.
-	maxRecent = 8 << 20
-	// entrySize estimates a file without its text, or one decoded value with its copy.
-	entrySize = 256
-)
+// maxRecentBytes limits the cache that is kept between requests. One GitLab instance needs about a tenth of it.
+const maxRecentBytes = 8 << 20
 
-// Recent keeps Files between requests, since an edit of an instance changes few of its files. It is
-// safe for concurrent use, and nil keeps nothing.
-type Recent struct{ files atomic.Pointer[Files] }
+// Recent shares a cache of parsed configuration files between requests. An edit of a GitLab instance changes few of
+// its files, so the next request can reuse most of the work.
+//
+// Recent is safe for concurrent use. The zero value is ready to use, and a nil *Recent shares nothing.
+type Recent struct {
+	files atomic.Pointer[Files]
+}
 
-// Borrow returns the Files for a request, and a function to call at its end. That forgets them all
-// once they are too large.
+// Borrow returns the cache for one request. The caller must call done when the request ends, which discards the
+// whole cache if it has grown too large.
 func (r *Recent) Borrow() (files *Files, done func()) {
-	files = &Files{}
 	if r == nil {
-		return files, func() {}
+		return &Files{}, func() {}
 	}
-	if !r.files.CompareAndSwap(nil, files) {
-		files = cmp.Or(r.files.Load(), files)
+
+	files = r.loadOrCreate()
+	return files, func() { r.discardIfTooLarge(files) }
+}
+
+// loadOrCreate returns the shared cache, and creates it if there is none.
+func (r *Recent) loadOrCreate() *Files {
+	empty := &Files{}
+	if r.files.CompareAndSwap(nil, empty) {
+		return empty
 	}
-	return files, func() {
-		if files.size.Load() > maxRecent {
-			r.files.CompareAndSwap(files, nil)
-		}
+	if shared := r.files.Load(); shared != nil {
+		return shared
+	}
+
+	// Another request has just discarded the shared cache, so this request uses its own.
+	return empty
+}
+
+// discardIfTooLarge stops sharing a cache that exceeds the limit. Running requests can keep using it.
+func (r *Recent) discardIfTooLarge(files *Files) {
+	if files.estimatedBytes.Load() > maxRecentBytes {
+		r.files.CompareAndSwap(files, nil)
 	}
 }

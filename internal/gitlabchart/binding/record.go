@@ -5,51 +5,56 @@ import (
 	"fmt"
 )
 
-// storedSet is a Set in the version record.
+// storedSet is the JSON form of a Set. The operator stores it in the version record, a ConfigMap for each GitLab
+// instance, to remember where the instance keeps its data:
+//
+//	{"bindings":[{"kind":"rails-keys","place":{"type":"secret","name":"gitlab-rails-secret"}}]}
 type storedSet struct {
-	// Coarse is Set.coarse.
+	// Coarse means that the bindings were carried over from the first record format, which stored less detail.
 	Coarse   bool            `json:"coarse,omitempty"`
 	Bindings []storedBinding `json:"bindings"`
 }
 
+// storedBinding is one entry of Set.Places. The entries form a list because a JSON object cannot have structs as keys.
 type storedBinding struct {
 	ID
 
 	Place Place `json:"place"`
 }
 
-// MarshalJSON writes the places for the version record.
+// MarshalJSON encodes the set for the version record. The bindings are sorted, so equal sets give equal bytes.
 func (s Set) MarshalJSON() ([]byte, error) {
 	stored := storedSet{Coarse: s.coarse}
-	for _, id := range s.ids() {
+	for _, id := range s.sortedIDs() {
 		stored.Bindings = append(stored.Bindings, storedBinding{ID: id, Place: s.Places[id]})
 	}
-	text, err := json.Marshal(stored)
+
+	data, err := json.Marshal(stored)
 	if err != nil {
 		return nil, fmt.Errorf("encode the bindings: %w", err)
 	}
-	return text, nil
+	return data, nil
 }
 
-// ParseSet reads what MarshalJSON wrote, or the descriptions that earlier operators stored. It is
-// empty for anything else.
-func ParseSet(text []byte) Set {
-	var described map[string]string
-	if json.Unmarshal(text, &described) == nil {
-		return parseDescriptions(described)
+// ParseSet decodes the bindings of a version record, in the current format or in an earlier one.
+// Data in any other format gives an empty set, as if nothing had been recorded.
+func ParseSet(data []byte) Set {
+	// Earlier operators stored a flat map of descriptions, such as {"redis/queues": "redis:6379/0"}.
+	var descriptions map[string]string
+	if err := json.Unmarshal(data, &descriptions); err == nil {
+		return parseDescriptions(descriptions)
 	}
 
 	var stored storedSet
-	if json.Unmarshal(text, &stored) != nil {
+	if err := json.Unmarshal(data, &stored); err != nil {
 		return Set{}
 	}
 
 	set := Set{Places: map[ID]Place{}, coarse: stored.Coarse}
-	for _, b := range stored.Bindings {
-		if !b.Place.IsZero() {
-			set.Places[b.ID] = b.Place
+	for _, binding := range stored.Bindings {
+		if !binding.Place.IsZero() {
+			set.Places[binding.ID] = binding.Place
 		}
 	}
-
 	return set
 }

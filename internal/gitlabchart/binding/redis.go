@@ -2,7 +2,6 @@ package binding
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
@@ -11,157 +10,213 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// redisFallbacks has the uses of Redis that every GitLab keeps data in, each with the use whose
-// server it takes without one of its own.
-func redisFallbacks() map[string]string {
-	return map[string]string{
-		"queues":       "",
-		"shared_state": "",
-		"sessions":     "shared_state",
-		"trace_chunks": "shared_state",
-	}
-}
+// GitLab divides its Redis data into instances, and each instance can have its own server.
+// Every installation has these instances, and cannot rebuild their data.
+const (
+	redisQueues      = "queues"
+	redisSharedState = "shared_state"
+	redisSessions    = "sessions"
+	redisTraceChunks = "trace_chunks"
+)
 
-// rebuilt reports whether GitLab fills an empty Redis for some use again.
-func rebuilt(use string) bool {
-	return strings.HasSuffix(use, "cache") || strings.HasSuffix(use, "rate_limiting") ||
-		slices.Contains([]string{"action_cable", "chat", "db_load_balancing", "feature_flag", "workhorse"}, use)
-}
+const (
+	defaultRedisPort     = "6379"
+	defaultRedisDatabase = "0"
+)
 
-// readRedis finds the server of each use of Redis, in the order of Gitlab::Redis::Wrapper.
+// readRedis records the server of each Redis instance that holds lasting data, so that Compare can warn when an
+// update leaves queued jobs or sessions on the old server.
 func (r *reader) readRedis(app string) {
-	file := func(name string) map[string]any { return table(r.decode(app, name), "production") }
-	main := file(layout.RedisSettings)
-	overrides := file(layout.RedisOverrides)
+	mainServer := r.productionSettings(app, layout.RedisSettings)
+	overrides := r.productionSettings(app, layout.RedisOverrides)
 	if r.missingRedisFile() != "" {
-		return // A use with a server of its own would seem to move to the main one.
+		return // Without its file, an instance with its own server would seem to move to the main server.
 	}
 
-	uses := redisFallbacks()
-	for use := range overrides {
-		if _, known := uses[use]; !known && !rebuilt(use) {
-			uses[use] = ""
+	// The overrides can define further instances, such as queues_shard_1.
+	fallbacks := redisFallbacks()
+	for instance := range overrides {
+		if _, isStandard := fallbacks[instance]; !isStandard && !isDisposableRedis(instance) {
+			fallbacks[instance] = ""
 		}
 	}
 
-	for use, fallback := range uses {
-		servers := []map[string]any{
-			table(overrides, use),
-			file(layout.RedisSettingsFor(use)),
-			file(layout.RedisSettingsFor(fallback)),
-			table(overrides, fallback),
-			main,
+	for instance, fallback := range fallbacks {
+		// This is the order of precedence in Gitlab::Redis::Wrapper.
+		candidates := []map[string]any{
+			mapAt(overrides, instance),
+			r.productionSettings(app, layout.RedisSettingsFor(instance)),
+			r.productionSettings(app, layout.RedisSettingsFor(fallback)),
+			mapAt(overrides, fallback),
+			mainServer,
 		}
-		if i := slices.IndexFunc(servers, func(server map[string]any) bool { return len(server) > 0 }); i >= 0 {
-			r.add(Redis, use, r.redis(servers[i]))
+		for _, server := range candidates {
+			if len(server) > 0 {
+				r.add(Redis, instance, r.redisPlace(server))
+				break
+			}
 		}
 	}
 
-	if at := address(values.StringAt(main, "url")); at.Host != "" {
+	// The first record format stored only the main server, without an instance name or a port.
+	if address := parseURL(values.StringAt(mainServer, "url")); address.Host != "" {
 		r.set.coarsePlaces[ID{Kind: Redis}] = Place{
 			Type:     typeServer,
-			Host:     r.host(at.Hostname()),
-			Database: cmp.Or(strings.Trim(at.Path, "/"), "0"),
+			Host:     r.normalizeHost(address.Hostname()),
+			Database: cmp.Or(strings.Trim(address.Path, "/"), defaultRedisDatabase),
 		}
 	}
 }
 
-// missingRedisFile returns a file that the values ask for and that the release lacks, or "".
+// redisFallbacks maps each standard instance to the instance whose server it shares by default.
+// An empty string stands for the main server.
+func redisFallbacks() map[string]string {
+	return map[string]string{
+		redisQueues:      "",
+		redisSharedState: "",
+		redisSessions:    redisSharedState,
+		redisTraceChunks: redisSharedState,
+	}
+}
+
+// isOptionalRedis reports whether a binding is a Redis instance that the user has added, such as queues_shard_1.
+func isOptionalRedis(id ID) bool {
+	_, isStandard := redisFallbacks()[id.Name]
+	return id.Kind == Redis && id.Name != "" && !isStandard
+}
+
+// isDisposableRedis reports whether GitLab rebuilds the data of an instance on an empty server, as it does a cache.
+func isDisposableRedis(instance string) bool {
+	switch instance {
+	case "action_cable", "chat", "db_load_balancing", "feature_flag", "workhorse":
+		return true
+	}
+	return strings.HasSuffix(instance, "cache") || strings.HasSuffix(instance, "rate_limiting")
+}
+
+// missingRedisFile returns the name of a Redis configuration file that the values call for, but that no ConfigMap of
+// the release has. It returns "" if no file is missing.
 func (r *reader) missingRedisFile() string {
-	overrides, _ := r.value("global.redis.redisYmlOverride").(map[string]any)
-	if len(overrides) > 0 && r.text("", layout.RedisOverrides) == "" {
+	overrides, _ := r.chartValue("global.redis.redisYmlOverride").(map[string]any)
+	if len(overrides) > 0 && r.fileText(anyApp, layout.RedisOverrides) == "" {
 		return layout.RedisOverrides
 	}
-	for _, use := range []struct{ key, name string }{{"queues", "queues"}, {"sharedState", "shared_state"}, {"sessions", "sessions"}, {"traceChunks", "trace_chunks"}} {
-		file := layout.RedisSettingsFor(use.name)
-		if r.isSet("global.redis."+use.key+".host") && r.text("", file) == "" {
-			return file
+
+	instances := []struct{ name, hostValue string }{
+		{name: redisQueues, hostValue: "global.redis.queues.host"},
+		{name: redisSharedState, hostValue: "global.redis.sharedState.host"},
+		{name: redisSessions, hostValue: "global.redis.sessions.host"},
+		{name: redisTraceChunks, hostValue: "global.redis.traceChunks.host"},
+	}
+	for _, instance := range instances {
+		fileName := layout.RedisSettingsFor(instance.name)
+		if r.isSet(instance.hostValue) && r.fileText(anyApp, fileName) == "" {
+			return fileName
 		}
 	}
 	return ""
 }
 
-// redis returns a server. Behind Sentinels, the host is only the name of a master, which many have in common.
-func (r *reader) redis(server map[string]any) Place {
-	if nodes := r.nodes(server["cluster"]); nodes != "" {
+// redisPlace identifies a Redis Cluster, a Sentinel setup or a single server by its settings.
+// Separate settings such as "host" and "db" take precedence over the parts of "url".
+func (r *reader) redisPlace(server map[string]any) Place {
+	if nodes := r.joinRedisHosts(server["cluster"]); nodes != "" {
 		return Place{Type: typeCluster, Nodes: nodes}
 	}
 
-	at := serverAddress(values.StringAt(server, "url"))
-	host := r.host(cmp.Or(references.Text(server["name"]), references.Text(server["host"]), at.Hostname()))
+	address := parseURLWithCredentials(values.StringAt(server, "url"))
+	configuredHost := cmp.Or(references.Text(server["name"]), references.Text(server["host"]), address.Hostname())
+	host := r.normalizeHost(configuredHost)
 	if host == "" {
 		return Place{}
 	}
 
-	number := cmp.Or(references.Text(server["db"]), strings.Trim(at.Path, "/"), "0")
-	if sentinels := r.nodes(server["sentinels"]); sentinels != "" {
-		return Place{Type: typeSentinels, Name: host, Database: number, Nodes: sentinels}
+	database := cmp.Or(references.Text(server["db"]), strings.Trim(address.Path, "/"), defaultRedisDatabase)
+
+	// With Sentinels, the host is only the name of a master, such as "mymaster", which many setups have in common.
+	if sentinels := r.joinRedisHosts(server["sentinels"]); sentinels != "" {
+		return Place{Type: typeSentinels, Name: host, Database: database, Nodes: sentinels}
 	}
 
-	port := cmp.Or(references.Text(server["port"]), at.Port(), "6379")
 	return Place{
 		Type:     typeServer,
 		Host:     host,
-		Port:     port,
-		Database: number,
-		TLS:      at.Scheme == "rediss" || server["ssl"] == true,
+		Port:     cmp.Or(references.Text(server["port"]), address.Port(), defaultRedisPort),
+		Database: database,
+		TLS:      address.Scheme == "rediss" || server["ssl"] == true,
 	}
 }
 
-// nodes lists the hosts of Sentinels or of a cluster, each a map or a URL.
-func (r *reader) nodes(list any) string {
-	items, _ := list.([]any)
-	hosts := map[string]bool{}
-	for _, item := range items {
-		text, _ := item.(string)
-		at := serverAddress(text)
-		if host := cmp.Or(references.Text(values.At(item, "host")), at.Hostname()); host != "" {
-			hosts[r.host(host)] = true
+// joinRedisHosts returns the sorted, comma-separated hosts of a list of Sentinels or cluster nodes.
+// Each node is a map or a URL, so [{host: a}, "redis://b"] gives "a,b".
+func (r *reader) joinRedisHosts(list any) string {
+	nodes, _ := list.([]any)
+
+	var hosts []string
+	for _, node := range nodes {
+		host := references.Text(values.At(node, "host"))
+		if rawURL, isURL := node.(string); isURL {
+			address := parseURLWithCredentials(rawURL)
+			host = address.Hostname()
+		}
+
+		if host != "" {
+			hosts = append(hosts, r.normalizeHost(host))
 		}
 	}
-	return strings.Join(slices.Sorted(maps.Keys(hosts)), ",")
+
+	slices.Sort(hosts)
+	return strings.Join(slices.Compact(hosts), ",")
 }
 
-// sameRedis recognises TLS being turned on or off, and Sentinels or nodes of a cluster of which one stays.
-func sameRedis(c Change, _, _ Set) bool {
-	from := c.From
-	to := c.To
+// isSameRedis reports whether a change keeps the data: either a single server turns TLS on or off, which may change
+// its port, or at least one Sentinel or cluster node stays.
+func isSameRedis(change Change, _, _ Set) bool {
+	from := change.From
+	to := change.To
 	if from.Type != to.Type || from.Name != to.Name || from.Host != to.Host || from.Database != to.Database {
 		return false
 	}
 	if from.Type == typeServer {
 		return from.TLS != to.TLS
 	}
-	kept := func(node string) bool { return slices.Contains(strings.Split(to.Nodes, ","), node) }
-	return slices.ContainsFunc(strings.Split(from.Nodes, ","), kept)
+
+	oldNodes := strings.Split(from.Nodes, ",")
+	newNodes := strings.Split(to.Nodes, ",")
+	return slices.ContainsFunc(oldNodes, func(node string) bool { return slices.Contains(newNodes, node) })
 }
 
-func redisLabel(changes []Change) string {
-	uses := namesOf(changes)
-	if slices.Contains(uses, "") || (slices.Contains(uses, "queues") && slices.Contains(uses, "shared_state")) {
+// redisSubject names the changed instances in a message, such as "the Redis for queues".
+func redisSubject(changes []Change) string {
+	instances := namesOf(changes)
+	movesMainServer := slices.Contains(instances, "")
+	movesCoreInstances := slices.Contains(instances, redisQueues) && slices.Contains(instances, redisSharedState)
+	if movesMainServer || movesCoreInstances {
 		return "Redis"
 	}
-	return "the Redis for " + joinNames(uses)
+	return "the Redis for " + joinNames(instances)
 }
 
-// holdsJobs reports whether Sidekiq keeps its queues in one of the servers. A coarse record has one
-// Redis, without a name.
-func holdsJobs(changes []Change) bool {
-	return slices.ContainsFunc(changes, func(c Change) bool {
-		return c.Name == "" || strings.HasPrefix(c.Name, "queues")
-	})
-}
-
+// redisEffect explains which data stays on the old server.
 func redisEffect(changes []Change) string {
-	if holdsJobs(changes) {
+	if movesSidekiqQueues(changes) {
 		return rules()[Redis].effect
 	}
 	return "its data stays in the old Redis"
 }
 
+// redisPreparation returns the step that the user must take before the changes.
 func redisPreparation(changes []Change) string {
-	if holdsJobs(changes) {
-		return rules()[Redis].first
+	if movesSidekiqQueues(changes) {
+		return rules()[Redis].preparation
 	}
 	return "copy its keys"
+}
+
+// movesSidekiqQueues reports whether a changed instance holds queued jobs.
+// That includes the unnamed main server of the first record format.
+func movesSidekiqQueues(changes []Change) bool {
+	return slices.ContainsFunc(changes, func(change Change) bool {
+		return change.Name == "" || strings.HasPrefix(change.Name, redisQueues)
+	})
 }

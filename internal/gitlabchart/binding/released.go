@@ -9,92 +9,276 @@ import (
 	"strings"
 )
 
-// This file has the words with which releases up to 14ee4862 stored bindings. They must never change: records have them, and the
-// values of AnnotationAccept in users' repositories are digests of them. Messages use Place.String instead.
+// Operators released up to commit 14ee4862 recorded the location of GitLab's data as English descriptions:
+//
+//	{"format": "2", "rails-keys": "Secret \"gitlab-rails-secret\"", "database/main of webservice": "pg:5432/gitlab"}
+//
+// This file converts between that format and the types ID and Place. Its wording must never change: clusters still
+// have such records, and the AnnotationAccept entries in users' repositories are digests of these descriptions.
+// Messages use Place.String instead.
 
-// wording is one form of a released description. In its text, {FIELD} stands for a field, and
-// {"FIELD"} for a quoted one.
+// parseDescriptions converts a record in the released format to a Set.
+func parseDescriptions(record map[string]string) Set {
+	// The first format (commit bbbcee83) stored less detail, and did not have this key.
+	const formatKey = "format"
+
+	set := Set{Places: map[ID]Place{}, coarse: record[formatKey] == ""}
+	allWordings := releasedWordings()
+	for key, description := range record {
+		if key == formatKey || description == "" {
+			continue
+		}
+
+		id := parseReleasedKey(key)
+		set.Places[id] = allWordings.parsePlace(id.Kind, description)
+	}
+	return set
+}
+
+// parseReleasedKey parses a key of the form KIND or KIND/NAME, such as "database/main of webservice".
+func parseReleasedKey(key string) ID {
+	kind, name, _ := strings.Cut(key, "/")
+	if Kind(kind) != Database {
+		return ID{Kind: Kind(kind), Name: name}
+	}
+
+	for component, suffix := range releasedDatabaseSuffixes() {
+		if database, found := strings.CutSuffix(name, suffix); found {
+			return databaseID(component, database)
+		}
+	}
+
+	database, component, _ := strings.Cut(name, " of ")
+	return databaseID(component, database)
+}
+
+// releasedName returns the NAME part of the binding's key, such as "main of webservice".
+func (id ID) releasedName() string {
+	if id.Component == "" {
+		return id.Name
+	}
+	if suffix, found := releasedDatabaseSuffixes()[id.Component]; found {
+		return id.Name + suffix
+	}
+	return id.Name + " of " + id.Component
+}
+
+// releasedDatabaseSuffixes returns the end of the key for each component that does not run Rails.
+// Among them only ClickHouse has named databases, so only its suffix starts with a space.
+func releasedDatabaseSuffixes() map[string]string {
+	return map[string]string{
+		clickHouse: " in ClickHouse",
+		praefect:   "of Praefect",
+		registry:   "of the registry",
+		openBao:    "of OpenBao",
+	}
+}
+
+// wordings is a list of the forms that a description can take. Parsing tries them in order.
+type wordings []wording
+
+// releasedWordings returns every form of description that the released operators wrote.
+func releasedWordings() wordings {
+	const (
+		seal     = `{provider} key {"name"}`
+		previous = `, rotated from {provider} key {"previousName"}`
+	)
+	stores := []Kind{Volume, RegistryStorage, ObjectStore}
+
+	return wordings{
+		newWording(typeSecret, `Secret {"name"}`, RailsKeys, HostKeys, UnsealKey),
+		newWording(typeSecret, `Secret {"name"} in namespace {namespace}`, RailsKeys, HostKeys, UnsealKey),
+
+		newWording(typeSecretKey, `key {"key"} of Secret {"name"}`, stores...),
+		newWording(typePodDisk, `the pod's own disk`, stores...),
+		newWording(typeNoStorage, `no storage`, stores...),
+		newWording(typeClaimTemplate, `the claims {"name"}`, stores...),
+		newWording(typeClaimTemplate, `folder {"folder"} of the claims {"name"}`, stores...),
+		newWording(typeClaim, `claim {"name"}`, stores...),
+		newWording(typeClaim, `folder {"folder"} of claim {"name"}`, stores...),
+		newWording(typeVolume, `volume {"name"}`, stores...),
+		newWording(typeVolume, `folder {"folder"} of volume {"name"}`, stores...),
+		newWording(typeMinIO, `the bundled MinIO`, stores...),
+		newWording(typeMinIO, `bucket {"name"} of the bundled MinIO`, stores...),
+		newWording(typeLocalStore, `a local store in {"folder"}`, ObjectStore),
+		newWording(typeLocalStore, `a local store`, ObjectStore),
+
+		newWording(typeInDatabase, `the database`, RegistryMetadata),
+		newWording(typeInStorage, `the storage`, RegistryMetadata),
+		newWording(typePreferDatabase, `the database if the storage has none`, RegistryMetadata),
+
+		newWording(typePod, `pod {"name"}`, GitalyStorage),
+		newWording(typeRenamedPod, `pod {"name"}, whose StatefulSet has another name`, GitalyStorage),
+		newWording(typePraefect, `Praefect`, GitalyStorage),
+		newWording(typeAddress, `{host}`, GitalyStorage),
+		newWording(typeEndpoint, `tcp://{host}`, gitalyEndpoint),
+		newWording(typeEndpoint, `tls://{host}`, gitalyEndpoint).withTLS(),
+		newWording(typeStorage, `storage {"name"}`, PraefectNode),
+
+		newWording(typeURLInSecret, `the URL in key {"key"} of Secret {"name"}`, Database),
+		newWording(typeURLInConfigMap, `the URL in ConfigMap {name}, key {key}`, Database),
+		newWording(typeURLInVariable, `the URL in {name}`, Database),
+		newWording(typeCluster, `the cluster of {nodes}`, Redis),
+		newWording(typeSentinels, `{name}/{database} behind the Sentinels {nodes}`, Redis),
+		newWording(typeServer, `{host}:{port}/{database} with TLS`, Redis).withTLS(),
+		newWording(typeServer, `{host}:{port}/{database}`, Database, Redis),
+		newWording(typeServer, `{host}/{database}`, Database, Redis),
+
+		newWording(typeLDAPHosts, `the hosts of {"name"}`, LDAPServer),
+
+		newWording(typeSeal, seal+` in {key}`+previous+` in {previousKey}`, Seal),
+		newWording(typeSeal, seal+` in {key}`+previous, Seal),
+		newWording(typeSeal, seal+previous+` in {previousKey}`, Seal),
+		newWording(typeSeal, seal+previous, Seal),
+		newWording(typeSeal, seal+` in {key}`, Seal),
+		newWording(typeSeal, seal, Seal),
+
+		// This wording matches any description, so it must come last.
+		newWording(typeNamed, `{name}`),
+	}
+}
+
+// parsePlace parses a description with the first wording that matches. It returns the zero Place if none does.
+func (list wordings) parsePlace(kind Kind, description string) Place {
+	if description == "" {
+		return Place{}
+	}
+
+	for _, w := range list {
+		if len(w.kinds) > 0 && !slices.Contains(w.kinds, kind) {
+			continue
+		}
+		if place, matches := w.parse(description); matches {
+			return place
+		}
+	}
+	return Place{}
+}
+
+// describe is the inverse of parsePlace. It returns the shortest description that parses back to the same place.
+func (list wordings) describe(place Place) string {
+	if place.IsZero() {
+		return ""
+	}
+
+	var candidates []string
+	for _, w := range list {
+		if w.base.Type != place.Type {
+			continue
+		}
+
+		description := w.format(place)
+		if parsed, matches := w.parse(description); matches && parsed == place {
+			candidates = append(candidates, description)
+		}
+	}
+
+	if len(candidates) == 0 {
+		// No wording can express this place, but its digest must still differ from the digests of other places.
+		return fmt.Sprintf("%s %q", place.Type, place.Fields())
+	}
+	return slices.MinFunc(candidates, func(a, b string) int { return cmp.Compare(len(a), len(b)) })
+}
+
+// wording is one form of a description. It can both format and parse a place.
 type wording struct {
-	kinds   []Kind
-	base    Place
-	text    string
+	// kinds lists the kinds of bindings that use the wording. An empty list means all kinds.
+	kinds []Kind
+	// base holds the fields that the wording itself implies, such as the type.
+	base Place
+	// template is the description with placeholders: {host} stands for a field, and {"name"} for a quoted field.
+	template string
+	// pattern matches a description, with one group for each placeholder.
 	pattern *regexp.Regexp
 }
 
-var placeholder = regexp.MustCompile(`\{("?)(\w+)"?\}`)
+// placeholderPattern matches a placeholder in a template, and captures its opening quote and its field name.
+var placeholderPattern = regexp.MustCompile(`\{("?)(\w+)"?\}`)
 
-func newWording(base Place, text string, kinds ...Kind) wording {
-	literals := placeholder.Split(text, -1)
-	var pattern strings.Builder
-	for i, field := range placeholder.FindAllStringSubmatch(text, -1) {
-		group := `(.*?)`
-		if field[1] != "" {
-			group = `("(?:[^"\\]|\\.)*")`
-		} else if field[2] == "port" {
-			group = `([^:/]*)`
+func newWording(placeType PlaceType, template string, kinds ...Kind) wording {
+	// The literal parts surround the placeholders, so there is one more of them.
+	literals := placeholderPattern.Split(template, -1)
+
+	var expression strings.Builder
+	expression.WriteString(regexp.QuoteMeta(literals[0]))
+	for i, placeholder := range placeholderPattern.FindAllString(template, -1) {
+		expression.WriteString(captureGroupFor(placeholder))
+		expression.WriteString(regexp.QuoteMeta(literals[i+1]))
+	}
+
+	return wording{
+		kinds:    kinds,
+		base:     Place{Type: placeType},
+		template: template,
+		pattern:  regexp.MustCompile("(?s)^" + expression.String() + "$"),
+	}
+}
+
+// withTLS returns a copy of the wording for places that use TLS.
+func (w wording) withTLS() wording {
+	w.base.TLS = true
+	return w
+}
+
+// parse returns the place in a description, and false if the description has another form.
+func (w wording) parse(description string) (Place, bool) {
+	groups := w.pattern.FindStringSubmatch(description)
+	if groups == nil {
+		return Place{}, false
+	}
+
+	place := w.base
+	for i, placeholder := range placeholderPattern.FindAllString(w.template, -1) {
+		fieldName, isQuoted := parsePlaceholder(placeholder)
+		value := groups[i+1]
+		if isQuoted {
+			// A value with an invalid escape sequence is kept as it was written.
+			if unquoted, err := strconv.Unquote(value); err == nil {
+				value = unquoted
+			}
 		}
-		pattern.WriteString(regexp.QuoteMeta(literals[i]) + group)
+		*place.fieldByName(fieldName) = value
 	}
-	pattern.WriteString(regexp.QuoteMeta(literals[len(literals)-1]))
-	return wording{kinds: kinds, base: base, text: text, pattern: regexp.MustCompile("(?s)^" + pattern.String() + "$")}
+
+	place.Nodes = strings.ReplaceAll(place.Nodes, ", ", ",")
+	return place, true
 }
 
-// wordings are tried in their order. One without kinds is for all.
-type wordings []wording
+// format fills the template with the fields of a place.
+func (w wording) format(place Place) string {
+	place.Nodes = strings.ReplaceAll(place.Nodes, ",", ", ")
 
-func releasedWordings() wordings {
-	of := func(t PlaceType, text string, kinds ...Kind) wording {
-		return newWording(Place{Type: t}, text, kinds...)
-	}
-	stores := []Kind{Volume, RegistryStorage, ObjectStore}
-	const seal, previous = `{provider} key {"name"}`, `, rotated from {provider} key {"previousName"}`
-	return wordings{
-		of(typeSecret, `Secret {"name"}`, RailsKeys, HostKeys, UnsealKey),
-		of(typeSecret, `Secret {"name"} in namespace {namespace}`, RailsKeys, HostKeys, UnsealKey),
-		of(typeSecretKey, `key {"key"} of Secret {"name"}`, stores...),
-		of(typePodDisk, `the pod's own disk`, stores...),
-		of(typeNoStorage, `no storage`, stores...),
-		of(typeClaimTemplate, `the claims {"name"}`, stores...),
-		of(typeClaimTemplate, `folder {"folder"} of the claims {"name"}`, stores...),
-		of(typeClaim, `claim {"name"}`, stores...),
-		of(typeClaim, `folder {"folder"} of claim {"name"}`, stores...),
-		of(typeVolume, `volume {"name"}`, stores...),
-		of(typeVolume, `folder {"folder"} of volume {"name"}`, stores...),
-		of(typeMinIO, `the bundled MinIO`, stores...),
-		of(typeMinIO, `bucket {"name"} of the bundled MinIO`, stores...),
-		of(typeLocalStore, `a local store in {"folder"}`, ObjectStore),
-		of(typeLocalStore, `a local store`, ObjectStore),
-		of(typeInDatabase, `the database`, RegistryMetadata),
-		of(typeInStorage, `the storage`, RegistryMetadata),
-		of(typePreferDatabase, `the database if the storage has none`, RegistryMetadata),
-		of(typePod, `pod {"name"}`, GitalyStorage),
-		of(typeRenamedPod, `pod {"name"}, whose StatefulSet has another name`, GitalyStorage),
-		of(typePraefect, `Praefect`, GitalyStorage),
-		of(typeAddress, `{host}`, GitalyStorage),
-		of(typeEndpoint, `tcp://{host}`, gitalyEndpoint),
-		newWording(Place{Type: typeEndpoint, TLS: true}, `tls://{host}`, gitalyEndpoint),
-		of(typeStorage, `storage {"name"}`, PraefectNode),
-		of(typeURLInSecret, `the URL in key {"key"} of Secret {"name"}`, Database),
-		of(typeURLInConfigMap, `the URL in ConfigMap {name}, key {key}`, Database),
-		of(typeURLInVariable, `the URL in {name}`, Database),
-		of(typeCluster, `the cluster of {nodes}`, Redis),
-		of(typeSentinels, `{name}/{database} behind the Sentinels {nodes}`, Redis),
-		newWording(Place{Type: typeServer, TLS: true}, `{host}:{port}/{database} with TLS`, Redis),
-		of(typeServer, `{host}:{port}/{database}`, Database, Redis),
-		of(typeServer, `{host}/{database}`, Database, Redis),
-		of(typeLDAPHosts, `the hosts of {"name"}`, LDAPServer),
-		of(typeSeal, seal+` in {key}`+previous+` in {previousKey}`, Seal),
-		of(typeSeal, seal+` in {key}`+previous, Seal),
-		of(typeSeal, seal+previous+` in {previousKey}`, Seal),
-		of(typeSeal, seal+previous, Seal),
-		of(typeSeal, seal+` in {key}`, Seal),
-		of(typeSeal, seal, Seal),
-		of(typeNamed, `{name}`),
+	return placeholderPattern.ReplaceAllStringFunc(w.template, func(placeholder string) string {
+		fieldName, isQuoted := parsePlaceholder(placeholder)
+		value := *place.fieldByName(fieldName)
+		if isQuoted {
+			return strconv.Quote(value)
+		}
+		return value
+	})
+}
+
+// captureGroupFor returns the regular expression that captures the value of a placeholder.
+func captureGroupFor(placeholder string) string {
+	fieldName, isQuoted := parsePlaceholder(placeholder)
+	switch {
+	case isQuoted:
+		return `("(?:[^"\\]|\\.)*")`
+	case fieldName == "port": // The host before it can contain colons, as in fd00::1:5432/gitlab.
+		return `([^:/]*)`
+	default:
+		return `(.*?)`
 	}
 }
 
-func (p *Place) field(name string) *string {
-	return map[string]*string{
+func parsePlaceholder(placeholder string) (fieldName string, isQuoted bool) {
+	match := placeholderPattern.FindStringSubmatch(placeholder)
+	return match[2], match[1] != ""
+}
+
+// fieldByName returns a pointer to the field that a placeholder names.
+func (p *Place) fieldByName(name string) *string {
+	fields := map[string]*string{
 		"name":         &p.Name,
 		"namespace":    &p.Namespace,
 		"key":          &p.Key,
@@ -106,118 +290,6 @@ func (p *Place) field(name string) *string {
 		"provider":     &p.Provider,
 		"previousName": &p.PreviousName,
 		"previousKey":  &p.PreviousKey,
-	}[name]
-}
-
-func (w wording) parse(text string) (Place, bool) {
-	found := w.pattern.FindStringSubmatch(text)
-	place := w.base
-	if found == nil {
-		return Place{}, false
 	}
-
-	for i, field := range placeholder.FindAllStringSubmatch(w.text, -1) {
-		value := found[i+1]
-		if unquoted, err := strconv.Unquote(value); field[1] != "" && err == nil {
-			value = unquoted
-		}
-		*place.field(field[2]) = value
-	}
-
-	place.Nodes = strings.ReplaceAll(place.Nodes, ", ", ",")
-	return place, true
-}
-
-func (w wording) format(place Place) string {
-	place.Nodes = strings.ReplaceAll(place.Nodes, ",", ", ")
-	return placeholder.ReplaceAllStringFunc(w.text, func(written string) string {
-		field := placeholder.FindStringSubmatch(written)
-		if field[1] != "" {
-			return strconv.Quote(*place.field(field[2]))
-		}
-		return *place.field(field[2])
-	})
-}
-
-// parsePlace reads a released description.
-func (all wordings) parsePlace(kind Kind, text string) Place {
-	for _, w := range all {
-		if text == "" || (len(w.kinds) > 0 && !slices.Contains(w.kinds, kind)) {
-			continue
-		}
-		if place, fits := w.parse(text); fits {
-			return place
-		}
-	}
-	return Place{}
-}
-
-// describe is the inverse of parsePlace: the shortest wording that has every field. A place without
-// one is told apart by its fields.
-func (all wordings) describe(p Place) string {
-	var texts []string
-	for _, w := range all {
-		if w.base.Type != p.Type {
-			continue
-		}
-		if again, _ := w.parse(w.format(p)); again == p {
-			texts = append(texts, w.format(p))
-		}
-	}
-
-	switch {
-	case p.IsZero():
-		return ""
-	case len(texts) == 0:
-		return fmt.Sprintf("%s %q", p.Type, p.Fields())
-	}
-
-	return slices.MinFunc(texts, func(a, b string) int { return cmp.Compare(len(a), len(b)) })
-}
-
-// releasedComponents are the ends of the released names of databases that do not belong to Rails.
-func releasedComponents() map[string]string {
-	return map[string]string{
-		clickHouse: " in ClickHouse",
-		praefect:   "of Praefect",
-		registry:   "of the registry",
-		openBao:    "of OpenBao",
-	}
-}
-
-// releasedName is the part of a released key after the kind.
-func (id ID) releasedName() string {
-	if suffix, other := releasedComponents()[id.Component]; other || id.Component == "" {
-		return id.Name + suffix
-	}
-	return id.Name + " of " + id.Component
-}
-
-func parseID(key string) ID {
-	kind, name, _ := strings.Cut(key, "/")
-	id := ID{Kind: Kind(kind), Name: name}
-	if id.Kind != Database {
-		return id
-	}
-	for component, suffix := range releasedComponents() {
-		if database, found := strings.CutSuffix(name, suffix); found {
-			return ID{Kind: Database, Name: database, Component: component}
-		}
-	}
-	id.Name, id.Component, _ = strings.Cut(name, " of ")
-	return id
-}
-
-// parseDescriptions reads a released record, which has a description for each KIND or KIND/NAME.
-// That of bbbcee83 has no key "format".
-func parseDescriptions(described map[string]string) Set {
-	const keyFormat = "format"
-	set := Set{Places: map[ID]Place{}, coarse: described[keyFormat] == ""}
-	all := releasedWordings()
-	for key, text := range described {
-		if id := parseID(key); key != keyFormat && text != "" {
-			set.Places[id] = all.parsePlace(id.Kind, text)
-		}
-	}
-	return set
+	return fields[name]
 }

@@ -11,121 +11,147 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// acceptServer and the name of a Service are the entry of AnnotationAccept that lets a change remove it.
-const acceptServer = "server."
+// acceptServerPrefix starts the AnnotationAccept entry that allows a removal, such as "server.gitlab-postgresql".
+const acceptServerPrefix = "server."
 
-// Removal is a server that a change removes while GitLab needs it.
+// Removal is a server of the release, such as the bundled PostgreSQL, that an update removes while GitLab needs it.
+// Either Host and Clients are set, or Data is.
 type Removal struct {
+	// AcceptedBy selects whether the finding suggests the annotation or the command-line flag.
 	AcceptedBy AcceptedBy
-	Service    string
-	// Host is its name in the configuration of the Clients, which are still told to use it.
-	Host    string
+	// Service is the name of the server's Service.
+	Service string
+	// Host is the name under which the server still appears in the configuration.
+	Host string
+	// Clients lists the components that are still configured to connect to the server.
 	Clients []string
-	// Data is set instead where GitLab leaves the server only with this change. It names what is kept there.
+	// Data describes the data that the server holds until this update, such as "the database".
 	Data string
 }
 
-// StillUsed returns the servers that the new objects of a release are told to use, although they
-// replace those that provided them.
-func StillUsed(servers []removal.Server, after []*unstructured.Unstructured, namespace string) []Removal {
+// StillUsed returns the removed servers that the new objects of a release are still configured to connect to.
+func StillUsed(servers []removal.Server, newObjects []*unstructured.Unstructured, namespace string) []Removal {
 	if len(servers) == 0 {
 		return nil
 	}
 
-	r := new(Files).reader(after, namespace)
+	r := new(Files).newReader(newObjects, namespace)
 	for _, server := range servers {
-		r.removed = append(r.removed, server.Service.GetName())
+		r.removedServices = append(r.removedServices, server.Service.GetName())
 	}
 
-	addresses := r.addresses(r.clients())
-	places := r.Of(after, namespace)
-	var out []Removal
+	addresses := r.findAddresses(r.findClients())
+	bindings := r.Of(newObjects, namespace)
+	runsGitaly := len(r.gitalyStatefulSets()) > 0
+
+	var removals []Removal
 	for _, server := range servers {
-		if len(r.gitalies()) > 0 && slices.ContainsFunc(server.Workloads, places.ReportsRenameOf) {
-			continue
+		if runsGitaly && slices.ContainsFunc(server.Workloads, bindings.ReportsRenameOf) {
+			continue // Gitaly is renamed instead of removed, and Compare reports that.
 		}
-		found := Removal{Service: server.Service.GetName()}
-		for _, a := range addresses {
-			if a.Service == found.Service {
-				found.Host, found.Clients = a.Host, append(found.Clients, a.Client)
+
+		removed := Removal{Service: server.Service.GetName()}
+		for _, address := range addresses {
+			if address.Service == removed.Service {
+				removed.Host = address.Host
+				removed.Clients = append(removed.Clients, address.Client)
 			}
 		}
-		if len(found.Clients) > 0 {
-			out = append(out, found)
+
+		if len(removed.Clients) > 0 {
+			removals = append(removals, removed)
 		}
 	}
 
-	return out
+	return removals
 }
 
-// LeftTooLate returns the servers that held a database or objects until the very change that
-// removes them. Where that change is an upgrade to a chart without them, nothing brings them back
-// if the data was not copied.
+// LeftTooLate returns the servers that hold a database or objects until the same update that removes them.
+// If the update is an upgrade to a chart without these servers, they cannot be brought back to copy the data.
 func LeftTooLate(servers []removal.Server, changes []Change) []Removal {
-	var out []Removal
+	var removals []Removal
 	for _, server := range servers {
-		byKind := map[Kind][]Change{}
-		for _, c := range changes {
-			database := c.Kind == Database && c.From.Host == server.Service.GetName() && c.From.Port != ""
-			// A refused change has its error.
-			if !c.Refused && (database || (server.IsMinIO() && c.From.Type == typeMinIO)) {
-				byKind[c.Kind] = append(byKind[c.Kind], c)
-			}
+		if data := describeDataOn(server, changes); data != "" {
+			removals = append(removals, Removal{Service: server.Service.GetName(), Data: data})
 		}
+	}
+	return removals
+}
 
-		var data []string
-		for _, kind := range []Kind{Database, ObjectStore, RegistryStorage} {
-			if len(byKind[kind]) > 0 {
-				data = append(data, rules()[kind].name(byKind[kind]))
-			}
-		}
-
-		if len(data) > 0 {
-			out = append(out, Removal{Service: server.Service.GetName(), Data: strings.Join(data, ", and ")})
+// describeDataOn names the data whose old location is the server, or returns "" if there is none.
+func describeDataOn(server removal.Server, changes []Change) string {
+	changesByKind := map[Kind][]Change{}
+	for _, change := range changes {
+		// A refused change has its own error already.
+		if !change.Refused && leavesServer(change, server) {
+			changesByKind[change.Kind] = append(changesByKind[change.Kind], change)
 		}
 	}
 
-	return out
+	var subjects []string
+	for _, kind := range []Kind{Database, ObjectStore, RegistryStorage} {
+		if len(changesByKind[kind]) > 0 {
+			subjects = append(subjects, rules()[kind].subjectFor(changesByKind[kind]))
+		}
+	}
+	return strings.Join(subjects, ", and ")
 }
 
-// Accepted reports whether the value of AnnotationAccept lets the server go.
+// leavesServer reports whether the old location of a change is a PostgreSQL database or a MinIO store on the server.
+func leavesServer(change Change, server removal.Server) bool {
+	isPostgreSQL := change.Kind == Database && change.From.Port != "" // ClickHouse is recorded without a port.
+	if isPostgreSQL && change.From.Host == server.Service.GetName() {
+		return true
+	}
+	return server.IsMinIO() && change.From.Type == typeMinIO
+}
+
+// Accepted reports whether the given value of AnnotationAccept allows the removal.
 func (r Removal) Accepted(annotation string) bool {
-	return slices.Contains(Entries(annotation), acceptServer+r.Service)
+	return slices.Contains(Entries(annotation), acceptServerPrefix+r.Service)
 }
 
-// Fault returns the finding without its field. It names the Service and components, and no value.
+// Fault returns the error for the removal, whose field the caller must set. The message quotes no chart values.
 func (r Removal) Fault() finding.Fault {
-	entry := acceptServer + r.Service
-	f := finding.Fault{Code: finding.ServerRemoved, Transition: true}
+	acceptEntry := acceptServerPrefix + r.Service
+	fault := finding.Fault{Code: finding.ServerRemoved, Transition: true}
+
 	if r.Data != "" {
-		f.Message = "the upgrade removes the server behind Service " + r.Service + ", which the running release uses as " + r.Data
-		f.Remedy = "move GitLab to the new server with the running version first, and upgrade once that works"
-		return f.WithFix(r.AcceptedBy.fix("if the data is moved already", entry))
+		fault.Message = "the upgrade removes the server behind Service " + r.Service +
+			", which the running release uses as " + r.Data
+		fault.Remedy = "move GitLab to the new server with the running version first, and upgrade once that works"
+		return fault.WithFix(r.AcceptedBy.fixFor("if the data is moved already", acceptEntry))
 	}
-	f.Message = "the change removes the server behind Service " + r.Service + ", which is still in the configuration of " + joinNames(
-		r.Clients,
-	)
-	return f.Advise("keep the server").
+
+	fault.Message = "the change removes the server behind Service " + r.Service +
+		", which is still in the configuration of " + joinNames(r.Clients)
+	return fault.Advise("keep the server").
 		Advise("first point GitLab to another server or turn off the feature that uses it").
-		WithFix(r.AcceptedBy.fix("if the Service is provided outside the release", entry))
+		WithFix(r.AcceptedBy.fixFor("if the Service is provided outside the release", acceptEntry))
 }
 
-// Cause returns the path of the written value that names the server, or else of a switch of its
-// component. It is nil without either.
-func (r Removal) Cause(e values.Effective) values.Path {
-	for _, leaf := range e.Leaves() {
-		if r.Host != "" && leaf.Origin.Field != "" && values.AnyString(leaf.Value, r.isNamedBy) {
+// Cause returns the path of the user's value that names the server's host, or else of a value that turns the server
+// off, such as postgresql.install. It returns nil if the user has written neither.
+func (r Removal) Cause(effective values.Effective) values.Path {
+	if r.Host == "" {
+		return nil
+	}
+
+	for _, leaf := range effective.Leaves() {
+		if leaf.Origin.Field != "" && values.AnyString(leaf.Value, r.isHostIn) {
 			return leaf.Path
 		}
 	}
 
-	for component, a := range serviceAdvice() {
-		if r.Host == "" || !strings.HasSuffix(r.Service, "-"+component) {
+	for shortName, advice := range bundledServiceAdvice() {
+		if !strings.HasSuffix(r.Service, "-"+shortName) {
 			continue
 		}
-		for dotted := range strings.FieldsSeq(a.at) {
-			path := values.Path(strings.Split(dotted, "."))
-			if value, set := e.Lookup(path); set && value != true && e.Origin(path).Field != "" {
+
+		for _, dottedPath := range advice.causes {
+			path := values.Path(strings.Split(dottedPath, "."))
+			value, isSet := effective.Lookup(path)
+			if isSet && value != true && effective.Origin(path).Field != "" {
 				return path
 			}
 		}
@@ -134,8 +160,8 @@ func (r Removal) Cause(e values.Effective) values.Path {
 	return nil
 }
 
-func (r Removal) isNamedBy(text string) bool {
-	return slices.Contains(strings.FieldsFunc(text, func(c rune) bool {
-		return strings.ContainsRune(":/@ ", c)
-	}), r.Host)
+// isHostIn reports whether the server's host is a whole word of a text, as "cache" is in "redis://cache:6379".
+func (r Removal) isHostIn(text string) bool {
+	words := strings.FieldsFunc(text, func(c rune) bool { return strings.ContainsRune(":/@ ", c) })
+	return slices.Contains(words, r.Host)
 }

@@ -3,67 +3,94 @@ package binding
 import (
 	"fmt"
 	"maps"
-	"net/url"
 	"path"
 	"slices"
 	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// readPraefect finds the virtual storages, their nodes and the database. The file is a template,
-// which no TOML parser reads.
+// This file finds where the GitLab services that do not run Rails keep their data: Praefect, the container registry
+// and OpenBao.
+
+// readPraefect records Praefect's virtual storages, their Gitaly nodes and its database. The configuration is a
+// template that a TOML parser would reject, so it is scanned for "[section]" and "key = 'value'" lines.
 func (r *reader) readPraefect() {
 	section := ""
 	database := map[string]string{}
-	for line := range strings.Lines(r.text(layout.Praefect, layout.PraefectSettings)) {
+	for line := range strings.Lines(r.fileText(layout.Praefect, layout.PraefectSettings)) {
 		line = strings.TrimSpace(line)
-		name, value, _ := strings.Cut(line, " = ")
+		if strings.HasPrefix(line, "[") {
+			section = strings.Trim(line, "[]")
+			continue
+		}
+
+		key, value, _ := strings.Cut(line, " = ")
 		value = strings.Trim(value, `'"`)
 		switch {
-		case strings.HasPrefix(line, "["):
-			section = strings.Trim(line, "[]")
-		case section == "virtual_storage" && name == "name":
-			r.virtual = append(r.virtual, value)
-		case section == "virtual_storage.node" && name == "storage" && len(r.virtual) > 0:
-			r.add(PraefectNode, value, Place{Type: typeStorage, Name: r.virtual[len(r.virtual)-1]})
+		case section == "virtual_storage" && key == "name":
+			r.virtualStorages = append(r.virtualStorages, value)
+		case section == "virtual_storage.node" && key == "storage" && len(r.virtualStorages) > 0:
+			currentStorage := r.virtualStorages[len(r.virtualStorages)-1]
+			r.add(PraefectNode, value, Place{Type: typeStorage, Name: currentStorage})
 		case section == "database":
-			database[name] = value
+			database[key] = value
 		}
 	}
 
-	r.addPlace(databaseOf(praefect, ""), r.database(database["host"], database["port"], database["dbname"]))
+	r.addByID(databaseID(praefect, ""), r.databasePlace(database["host"], database["port"], database["dbname"]))
 }
 
-// readRegistry finds where the images and their metadata are.
+// readRegistry records where the registry keeps its images and their metadata.
 func (r *reader) readRegistry() {
-	settings := r.decode(layout.Registry, layout.RegistrySettings)
-	pods := r.workloads(layout.Registry)
-	if len(settings) == 0 || len(pods) == 0 {
+	settings := r.decodeFile(layout.Registry, layout.RegistrySettings)
+	workloads := r.workloads(layout.Registry)
+	if len(settings) == 0 || len(workloads) == 0 {
 		return
 	}
 
-	secret, hasSecret := r.secret(layout.SecretFile.IsRegistryStorage, layout.Registry)
-	switch storage := table(settings, "storage"); {
-	case hasSecret:
-		r.add(RegistryStorage, "", secretKey(secret))
-	case r.isSet("registry.storage.secret"): // The chart mounts it in a way that we do not know.
+	r.add(RegistryStorage, "", r.registryStoragePlace(workloads[0], mapAt(settings, "storage")))
+	r.readRegistryMetadata(mapAt(settings, "database"))
+}
+
+// registryStoragePlace returns the location of the images, or the zero Place if it is unknown.
+// A Secret with storage settings takes precedence over the storage section that the chart renders.
+func (r *reader) registryStoragePlace(workload *unstructured.Unstructured, storage map[string]any) Place {
+	if file, found := r.findSecretFile(layout.SecretFile.IsRegistryStorage, layout.Registry); found {
+		return secretKeyPlace(file)
+	}
+	if r.isSet("registry.storage.secret") {
+		return Place{} // The chart mounts the Secret in a way that is not recognised.
+	}
+
+	otherDrivers := []string{"gcs", "azure", "s3_v2", "azure_v2"}
+	hasOtherDriver := slices.ContainsFunc(otherDrivers, func(driver string) bool { return storage[driver] != nil })
+
+	switch {
 	case storage["s3"] != nil:
-		r.add(RegistryStorage, "", Place{Type: typeMinIO, Name: references.Text(values.At(storage, "s3", "bucket"))})
+		return Place{Type: typeMinIO, Name: references.Text(values.At(storage, "s3", "bucket"))}
 	case storage["filesystem"] != nil:
-		r.add(RegistryStorage, "", volumeAt(pods[0], values.StringAt(storage, "filesystem", "rootdirectory")))
-	case len(storage) > 0 && storage["gcs"] == nil && storage["azure"] == nil && storage["s3_v2"] == nil && storage["azure_v2"] == nil:
-		r.add(RegistryStorage, "", Place{Type: typeNoStorage})
+		return volumeAt(workload, values.StringAt(storage, "filesystem", "rootdirectory"))
+	case len(storage) > 0 && !hasOtherDriver:
+		return Place{Type: typeNoStorage}
+	default:
+		return Place{}
+	}
+}
+
+// readRegistryMetadata records whether the registry keeps its metadata in a database, and if so, in which database.
+func (r *reader) readRegistryMetadata(database map[string]any) {
+	requestedMode := r.chartValue("registry.database.enabled")
+	expectsDatabase := requestedMode == true || requestedMode == "prefer"
+	if expectsDatabase && database["enabled"] == nil {
+		return // The chart configures the database in a way that is not recognised.
 	}
 
-	db := table(settings, "database")
-	if asked := r.value("registry.database.enabled"); db["enabled"] == nil && (asked == true || asked == "prefer") {
-		return // The chart configures it in a way that we do not know.
-	}
-
-	switch fmt.Sprint(db["enabled"]) {
+	switch fmt.Sprint(database["enabled"]) { // The setting is a boolean or a string.
 	case "true":
 		r.add(RegistryMetadata, "", Place{Type: typeInDatabase})
 	case "prefer":
@@ -73,49 +100,59 @@ func (r *reader) readRegistry() {
 		return
 	}
 
-	r.addPlace(databaseOf(registry, ""), r.database(db["host"], db["port"], db["dbname"]))
+	r.addByID(databaseID(registry, ""), r.databasePlace(database["host"], database["port"], database["dbname"]))
 }
 
-// readOpenBao finds the database and the seal.
+// readOpenBao records OpenBao's database, and the seal that is needed to decrypt it.
 func (r *reader) readOpenBao() {
-	settings := r.decode(layout.OpenBao, layout.OpenBaoSettings)
-	at := address(values.StringAt(settings, "storage", "postgresql", "connection_url"))
-	r.addPlace(databaseOf(openBao, ""), r.database(at.Hostname(), at.Port(), strings.Trim(at.Path, "/")))
+	settings := r.decodeFile(layout.OpenBao, layout.OpenBaoSettings)
 
-	seals := table(settings, "seal")
-	for _, kind := range slices.Sorted(maps.Keys(seals)) {
-		key := func(which string) (id, file string) {
-			written := values.StringAt(seals[kind], which+"_key")
-			if strings.HasPrefix(written, "file://") { // Anything else is the key itself.
-				file = path.Base(written)
-			}
-			return values.StringAt(seals[kind], which+"_key_id") + values.StringAt(seals[kind], "kms_key_id"), file
-		}
-		place := Place{Type: typeSeal, Provider: kind}
-		place.Name, place.Key = key("current")
-		if values.StringAt(seals[kind], "previous_key_id") != "" {
-			place.PreviousName, place.PreviousKey = key("previous")
-		}
+	address := parseURL(values.StringAt(settings, "storage", "postgresql", "connection_url"))
+	database := r.databasePlace(address.Hostname(), address.Port(), strings.Trim(address.Path, "/"))
+	r.addByID(databaseID(openBao, ""), database)
 
-		r.add(Seal, "", place)
-		for _, which := range []string{"current", "previous"} {
-			if file, isFile := strings.CutPrefix(values.StringAt(seals[kind], which+"_key"), "file://"); isFile {
-				id, _ := key(which)
-				r.add(UnsealField, id, r.secretAt(file, layout.OpenBao))
-			}
+	seals := mapAt(settings, "seal")
+	for _, provider := range slices.Sorted(maps.Keys(seals)) {
+		r.readSeal(provider, seals[provider])
+	}
+}
+
+// readSeal records a seal, and the Secret key from which each of its key files is mounted.
+func (r *reader) readSeal(provider string, seal any) {
+	current := parseSealKey(seal, "current")
+	previous := parseSealKey(seal, "previous")
+
+	place := Place{Type: typeSeal, Provider: provider, Name: current.id, Key: current.fileName}
+	if values.StringAt(seal, "previous_key_id") != "" {
+		place.PreviousName = previous.id
+		place.PreviousKey = previous.fileName
+	}
+	r.add(Seal, "", place)
+
+	for _, key := range []sealKey{current, previous} {
+		if key.fileName != "" {
+			r.add(UnsealField, key.id, r.secretKeyAt(key.filePath, layout.OpenBao))
 		}
 	}
 }
 
-// serverAddress takes a URL with credentials apart. It is empty where a password with a slash would
-// be taken for the path.
-func serverAddress(text string) url.URL {
-	at := address(text)
-	query, _, found := strings.Cut(at.RawQuery, "@")
-	// As in /database?user=name@server, which Azure asks for.
-	inParameter := at.Path != "" && strings.Contains(query, "=")
-	if strings.Contains(at.Path+at.Fragment, "@") || (found && !inParameter) {
-		return url.URL{}
+// sealKey refers to a key of OpenBao's seal. A key that is not read from a file has only an ID.
+type sealKey struct {
+	id       string
+	filePath string
+	fileName string
+}
+
+// parseSealKey reads the "current" or the "previous" key from the settings of a seal,
+// such as {current_key_id: one, current_key: "file:///keys/one"}.
+func parseSealKey(seal any, generation string) sealKey {
+	// A static seal has the first of these IDs, and a KMS seal has the second.
+	id := values.StringAt(seal, generation+"_key_id") + values.StringAt(seal, "kms_key_id")
+
+	source := values.StringAt(seal, generation+"_key")
+	filePath, isFile := strings.CutPrefix(source, "file://")
+	if !isFile {
+		return sealKey{id: id} // The setting may be the key itself, which must not be recorded.
 	}
-	return at
+	return sealKey{id: id, filePath: filePath, fileName: path.Base(source)}
 }
