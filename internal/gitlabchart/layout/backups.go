@@ -9,39 +9,57 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// PoolerRemedy is the advice for a database behind PgBouncer.
+// PoolerRemedy tells the user how to make backups bypass a connection pooler such as PgBouncer.
 const PoolerRemedy = "set GITLAB_BACKUP_PGHOST and GITLAB_BACKUP_PGPORT in gitlab.toolbox.extraEnv to PostgreSQL itself"
 
-// IsBackupCronJob reports whether an object is the chart's backup CronJob. The toolbox has other CronJobs too.
-func IsBackupCronJob(o *unstructured.Unstructured) bool {
-	if o.GetKind() != "CronJob" || (o.GetLabels()[LabelComponent] != Toolbox && ComponentOf(o) != Toolbox) {
+// IsBackupCronJob reports whether an object is the CronJob that makes GitLab's scheduled backups.
+// The toolbox has other CronJobs too, so the command must also call BackupUtility.
+func IsBackupCronJob(object *unstructured.Unstructured) bool {
+	if object.GetKind() != "CronJob" {
 		return false
 	}
-	_, calls := BackupArgs(Script(CommandOf(scheduledContainer(o))))
-	return calls
+
+	belongsToToolbox := object.GetLabels()[LabelComponent] == Toolbox || ComponentOf(object) == Toolbox
+	if !belongsToToolbox {
+		return false
+	}
+
+	command := CommandOf(mainContainerOf(object))
+	_, callsBackupUtility := BackupArgs(Script(command))
+	return callsBackupUtility
 }
 
-// scheduledContainer returns the main container of a CronJob, which the chart puts last.
-func scheduledContainer(cronJob *unstructured.Unstructured) map[string]any {
+// MayDumpDirectly reports whether a backup may bypass GitLab's connection pooler, because an environment variable
+// gives pg_dump another address. It inspects the backup CronJob, or toolboxContainer if the release has no such
+// CronJob. It also returns true if the environment is not fully known.
+func MayDumpDirectly(objects []*unstructured.Unstructured, toolboxContainer map[string]any) bool {
+	container := toolboxContainer
+	if i := slices.IndexFunc(objects, IsBackupCronJob); i >= 0 {
+		container = mainContainerOf(objects[i])
+	}
+
+	hasUnknownVariables := container == nil || len(values.MapsAt(container, "envFrom")) > 0
+	if hasUnknownVariables {
+		return true
+	}
+	return slices.ContainsFunc(values.MapsAt(container, "env"), isBackupAddressVariable)
+}
+
+// isBackupAddressVariable reports whether an env entry sets the database host or port for backups,
+// as GITLAB_BACKUP_PGHOST does.
+func isBackupAddressVariable(variable map[string]any) bool {
+	setting, isForBackup := strings.CutPrefix(values.StringAt(variable, "name"), "GITLAB_BACKUP_")
+	if !isForBackup {
+		return false
+	}
+	return strings.HasSuffix(setting, "PGHOST") || strings.HasSuffix(setting, "PGPORT")
+}
+
+// mainContainerOf returns the main container of a CronJob, which the chart puts last, or nil if there is none.
+func mainContainerOf(cronJob *unstructured.Unstructured) map[string]any {
 	containers := values.MapsAt(cronJob.Object, "spec", "jobTemplate", "spec", "template", "spec", "containers")
 	if len(containers) == 0 {
 		return nil
 	}
 	return containers[len(containers)-1]
-}
-
-// MayDumpDirectly reports whether variables may give pg_dump another address than GitLab's. Toolbox is the container
-// that makes the backup if no CronJob does.
-func MayDumpDirectly(objects []*unstructured.Unstructured, toolbox map[string]any) bool {
-	container := toolbox
-	if at := slices.IndexFunc(objects, IsBackupCronJob); at >= 0 {
-		container = scheduledContainer(objects[at])
-	}
-	for _, variable := range values.MapsAt(container, "env") {
-		name, forBackup := strings.CutPrefix(values.StringAt(variable, "name"), "GITLAB_BACKUP_")
-		if forBackup && (strings.HasSuffix(name, "PGHOST") || strings.HasSuffix(name, "PGPORT")) {
-			return true
-		}
-	}
-	return container == nil || len(values.MapsAt(container, "envFrom")) > 0
 }

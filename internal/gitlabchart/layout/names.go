@@ -1,6 +1,8 @@
-// Package layout knows what is private to GitLab's chart: the labels, containers, files and volumes
-// that it renders, and the shell text of its pods. Unlike the chart's values, these change without
-// notice. binding.Files.NotUnderstood reports those that a render lacks.
+// Package layout describes the internals of GitLab's Helm chart: the labels, containers, files, volumes and shell
+// commands that the chart renders.
+//
+// Unlike the chart's values, these details can change without notice, so they are kept in one package.
+// binding.Files.NotUnderstood warns when a rendered chart no longer has them.
 package layout
 
 import (
@@ -11,10 +13,10 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// LabelComponent names the component that an object belongs to.
+// LabelComponent is the label that names the component of an object, as in "app: webservice".
 const LabelComponent = "app"
 
-// The components. Each name is also that of the component's main container.
+// The components of the chart. The main container of a component has the same name as the component.
 const (
 	Webservice = "webservice"
 	Sidekiq    = "sidekiq"
@@ -27,10 +29,11 @@ const (
 	OpenBao    = "openbao"
 )
 
-// DependenciesContainer is the init container that holds a pod back until the database schema is that of its version.
+// DependenciesContainer is the init container that waits until the database schema matches the pod's GitLab version.
 const DependenciesContainer = "dependencies"
 
-// The keys of the components' ConfigMaps.
+// The configuration files of the components, by their keys in the ConfigMaps.
+// Files that end in .erb or .tpl are templates, which a container evaluates when it starts.
 const (
 	RailsSettings      = "gitlab.yml.erb"
 	DatabaseSettings   = "database.yml.erb"
@@ -40,33 +43,44 @@ const (
 	RegistrySettings   = "config.yml.tpl"
 	PraefectSettings   = "config.toml.tpl"
 	OpenBaoSettings    = "config.json"
-	// ConfigureScript copies the files of Secrets to where they are read. Charts from 10.6 on begin
-	// to mount them there instead.
+)
+
+// The shell scripts of the components, by their keys in the ConfigMaps.
+const (
+	// ConfigureScript copies the files of Secrets to the paths where a component reads them.
+	// From version 10.6 on, the chart mounts some of these files there directly.
 	ConfigureScript = "configure"
-	// SecretsScript generates the Secrets, in a hook.
+	// SecretsScript runs in a Helm hook and generates the Secrets of the release.
 	SecretsScript = "generate-secrets"
 )
 
-// RedisSettingsFor returns the file of one use of Redis, such as queues.
-func RedisSettingsFor(use string) string { return "redis." + use + ".yml.erb" }
-
 const (
-	// BackupBucketVariable tells the toolbox where backups go.
+	// BackupBucketVariable is the toolbox's environment variable that names the bucket for backups.
 	BackupBucketVariable = "BACKUP_BUCKET_NAME"
-	// RepositoriesFolder is where Gitaly mounts its volume.
+	// RepositoriesFolder is the path at which Gitaly mounts its volume.
 	RepositoriesFolder = "/home/git/repositories"
-	// SecretsFolder is where Rails and the toolbox read the files of Secrets.
+	// SecretsFolder is the folder from which Rails and the toolbox read the files of Secrets.
 	SecretsFolder = "/etc/gitlab/"
-	// S3cmdSettings is the file with the credentials of s3cmd.
+	// S3cmdSettings is the file with the credentials of s3cmd, the program that uploads backups.
 	S3cmdSettings = ".s3cfg"
 )
 
-// ComponentOf returns the component that an object belongs to. The label of its pods counts before its own.
-func ComponentOf(u *unstructured.Unstructured) string {
-	labels := values.At(u.Object, "metadata", "labels")
+// RedisSettingsFor returns the configuration file of one Redis instance, such as redis.queues.yml.erb for "queues".
+func RedisSettingsFor(instance string) string {
+	return "redis." + instance + ".yml.erb"
+}
+
+// ComponentOf returns the component that an object belongs to, or "" if no label names a component.
+// The pod template takes precedence, because a tool such as Flux can replace the labels of the object itself.
+func ComponentOf(object *unstructured.Unstructured) string {
+	podLabels := values.At(object.Object, "spec", "template", "metadata", "labels")
+	cronJobPodLabels := values.At(object.Object, "spec", "jobTemplate", "spec", "template", "metadata", "labels")
+	ownLabels := values.At(object.Object, "metadata", "labels")
+
 	return cmp.Or(
-		values.StringAt(u.Object, "spec", "template", "metadata", "labels", LabelComponent),
-		values.StringAt(u.Object, "spec", "jobTemplate", "spec", "template", "metadata", "labels", LabelComponent),
-		values.StringAt(labels, LabelComponent), values.StringAt(labels, "app.kubernetes.io/name"),
+		values.StringAt(podLabels, LabelComponent),
+		values.StringAt(cronJobPodLabels, LabelComponent),
+		values.StringAt(ownLabels, LabelComponent),
+		values.StringAt(ownLabels, "app.kubernetes.io/name"),
 	)
 }

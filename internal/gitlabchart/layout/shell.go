@@ -10,81 +10,157 @@ import (
 	"mvdan.cc/sh/v3/syntax"
 )
 
-// BackupUtility is the toolbox's program that makes a backup.
+// BackupUtility is the program in GitLab's toolbox image that makes a backup.
 const BackupUtility = "backup-utility"
 
-// maxScript bounds the text that is parsed. The chart's command lines have about a hundred bytes,
-// and values can add any script.
-const maxScript = 16 << 10
+// maxScriptBytes limits the size of a script that is parsed. The chart's own commands have about a hundred bytes,
+// but values can add a script of any size.
+const maxScriptBytes = 16 << 10
 
-// ErrNoWait says that a toolbox does something other than set itself up and wait. It quotes
-// nothing, since a command can hold a password.
+// ErrNoWait means that no backup script can be derived from the toolbox's command.
+// The message does not quote the command, which can contain a password.
 var ErrNoWait = errors.New("the toolbox's command does not end in a wait, such as sleep inf")
 
-// parse returns an empty script if the text is not valid shell.
-func parse(script string) *syntax.File {
-	if len(script) > maxScript {
-		return &syntax.File{}
-	}
-	file, err := syntax.NewParser().Parse(strings.NewReader(script), "")
-	if err != nil {
-		return &syntax.File{}
-	}
-	return file
-}
-
-// CommandOf returns the command line of a container.
+// CommandOf returns the command of a container, followed by its arguments.
 func CommandOf(container map[string]any) []string {
+	// A field that is missing or malformed counts as empty.
 	command, _, _ := unstructured.NestedStringSlice(container, "command")
 	args, _, _ := unstructured.NestedStringSlice(container, "args")
 	return append(command, args...)
 }
 
-// Script returns the text that a command line, such as bash -c TEXT, gives to a shell. It is empty for any other.
+// Script returns the script in a command line of the form "bash -c SCRIPT", or "" for any other command line.
 func Script(command []string) string {
-	if len(command) != 3 || !slices.Contains([]string{"sh", "bash"}, path.Base(command[0])) {
+	if len(command) != 3 {
 		return ""
 	}
-	if flags := command[1]; !strings.HasPrefix(flags, "-") || !strings.Contains(flags, "c") {
+
+	program := path.Base(command[0])
+	flags := command[1]
+	isShell := program == "sh" || program == "bash"
+	hasCommandFlag := strings.HasPrefix(flags, "-") && strings.Contains(flags, "c")
+	if !isShell || !hasCommandFlag {
 		return ""
 	}
 	return command[2]
 }
 
-// BackupScript returns what the command line of a toolbox does to set up its credentials, with
-// BackupUtility in place of its final wait.
+// BackupScript derives a backup script from the toolbox's command, which sets up credentials and then waits forever.
+// The backup needs the same setup, so only the wait is replaced:
+//
+//	cp -L /etc/gitlab/.s3cfg $HOME/.s3cfg && sleep inf
+//	cp -L /etc/gitlab/.s3cfg $HOME/.s3cfg && backup-utility
+//
+// It returns ErrNoWait if the command does not end in a wait.
 func BackupScript(command []string) (string, error) {
-	if len(command) == 0 || isWait(command) { // It sets nothing up.
-		return BackupUtility, nil
+	if len(command) == 0 || isWaitCommand(command) {
+		return BackupUtility, nil // There is no setup to keep.
 	}
 
 	script := Script(command)
-	var wait *syntax.Stmt
-	for _, statement := range slices.Backward(parse(script).Stmts) {
-		if onlyWaits(statement) {
-			wait = statement
-			continue
-		}
-		if list, isList := statement.Cmd.(*syntax.BinaryCmd); isList && list.Op == syntax.AndStmt && onlyWaits(list.Y) {
-			wait = list.Y
-		}
-		break
-	}
-
+	wait := findFinalWait(parseScript(script))
 	if wait == nil {
 		return "", ErrNoWait
 	}
 
-	return script[:wait.Pos().Offset()] + BackupUtility, nil
+	setup := script[:wait.Pos().Offset()]
+	return setup + BackupUtility, nil
 }
 
-func isWait(words []string) bool {
+// BackupArgs returns the arguments with which a script calls BackupUtility, and whether it has such a call.
+// A call by path does not count, because only a call by name can be wrapped in a shell function.
+func BackupArgs(script string) ([]string, bool) {
+	for _, words := range commandsIn(parseScript(script)) {
+		if words[0] == BackupUtility {
+			return words[1:], true
+		}
+	}
+	return nil, false
+}
+
+// RequiredFiles returns the files in SecretsFolder that a script copies unconditionally.
+// For example, "cp FILE ~" requires the file, but "test -f FILE && cp FILE ~" and "cp FILE ~ || true" do not.
+func RequiredFiles(script string) []string {
+	if !strings.Contains(script, SecretsFolder) {
+		return nil
+	}
+
+	parsed := parseScript(script)
+	optional := wordsInOrLists(parsed)
+
+	var copied []string
+	for _, words := range commandsIn(parsed) {
+		switch words[0] {
+		case "test", "[":
+			optional = append(optional, words...)
+		case "cp":
+			copied = append(copied, words[:len(words)-1]...) // The last word is the destination.
+		}
+	}
+
+	return slices.DeleteFunc(copied, func(word string) bool {
+		isLiteralSecretPath := strings.HasPrefix(word, SecretsFolder) && !strings.ContainsAny(word, "$*?")
+		return !isLiteralSecretPath || slices.Contains(optional, word)
+	})
+}
+
+// parseScript parses a shell script. A script that is invalid or too long is treated as empty.
+func parseScript(script string) *syntax.File {
+	if len(script) > maxScriptBytes {
+		return &syntax.File{}
+	}
+
+	parsed, err := syntax.NewParser().Parse(strings.NewReader(script), "")
+	if err != nil {
+		return &syntax.File{}
+	}
+	return parsed
+}
+
+// findFinalWait returns the statement from which a script does nothing but wait, or nil.
+// The wait can span several statements, as in "sleep inf & wait $!".
+func findFinalWait(script *syntax.File) *syntax.Stmt {
+	var wait *syntax.Stmt
+	for _, statement := range slices.Backward(script.Stmts) {
+		if isWaitStatement(statement) {
+			wait = statement
+			continue
+		}
+
+		// This is the last statement that does any work. It may have the form "SETUP && WAIT".
+		list, isList := statement.Cmd.(*syntax.BinaryCmd)
+		if isList && list.Op == syntax.AndStmt && isWaitStatement(list.Y) {
+			return list.Y
+		}
+		break
+	}
+	return wait
+}
+
+// isWaitStatement reports whether a statement waits and does nothing else, as "while sleep 3600; do :; done" does.
+func isWaitStatement(statement *syntax.Stmt) bool {
+	noOps := []string{":", "true", "false"}
+
+	waits := false
+	for _, words := range commandsIn(statement) {
+		if isWaitCommand(words) {
+			waits = true
+		} else if !slices.Contains(noOps, words[0]) {
+			return false
+		}
+	}
+	return waits
+}
+
+// isWaitCommand recognises commands such as "exec /bin/sleep infinity" and "tail -f /dev/null".
+func isWaitCommand(words []string) bool {
 	if len(words) == 0 {
 		return false
 	}
+
 	switch path.Base(words[0]) {
 	case "exec":
-		return isWait(words[1:])
+		return isWaitCommand(words[1:])
 	case "sleep", "wait":
 		return true
 	case "tail":
@@ -93,41 +169,45 @@ func isWait(words []string) bool {
 	return false
 }
 
-// onlyWaits reports whether a statement waits, also in a loop, and does nothing else.
-func onlyWaits(statement *syntax.Stmt) bool {
-	waits := false
-	for _, words := range commandsIn(statement) {
-		if isWait(words) {
-			waits = true
-		} else if !slices.Contains([]string{":", "true", "false"}, words[0]) {
-			return false
+// wordsInOrLists returns the words of all commands on either side of a "||".
+func wordsInOrLists(script *syntax.File) []string {
+	var words []string
+	syntax.Walk(script, func(node syntax.Node) bool {
+		list, isList := node.(*syntax.BinaryCmd)
+		if !isList || list.Op != syntax.OrStmt {
+			return true
 		}
-	}
-	return waits
+
+		for _, command := range commandsIn(list) {
+			words = append(words, command...)
+		}
+		return false
+	})
+	return words
 }
 
-// commandsIn returns the words of each simple command below a node. A test in [[ ]] counts as one
-// with the command test.
+// commandsIn returns the words of each simple command below a node. Every command has at least one word, which is
+// empty for a bare assignment. A condition such as [[ -f FILE ]] is returned as the command "test FILE".
 func commandsIn(root syntax.Node) [][]string {
-	var out [][]string
+	var commands [][]string
 	syntax.Walk(root, func(node syntax.Node) bool {
 		switch node := node.(type) {
 		case *syntax.CallExpr:
-			words := make([]string, max(1, len(node.Args))) // An assignment has none.
+			words := make([]string, max(1, len(node.Args)))
 			for i, word := range node.Args {
-				words[i] = literal(word)
+				words[i] = unquoteWord(word)
 			}
-			out = append(out, words)
+			commands = append(commands, words)
 		case *syntax.UnaryTest:
-			out = append(out, []string{"test", literal(node.X)})
+			commands = append(commands, []string{"test", unquoteWord(node.X)})
 		}
 		return true
 	})
-	return out
+	return commands
 }
 
-// literal returns a word without its quotes, and with a dollar sign for each expansion.
-func literal(word syntax.Node) string {
+// unquoteWord returns a word without its quotes, and with a "$" for each expansion: "$HOME/.s3cfg" becomes $/.s3cfg.
+func unquoteWord(word syntax.Node) string {
 	var text strings.Builder
 	syntax.Walk(word, func(node syntax.Node) bool {
 		switch node := node.(type) {
@@ -142,46 +222,4 @@ func literal(word syntax.Node) string {
 		return true
 	})
 	return text.String()
-}
-
-// BackupArgs returns the arguments with which a script calls BackupUtility, and false if it does
-// not call it by that name. Only such a call can be wrapped in a shell function.
-func BackupArgs(script string) ([]string, bool) {
-	for _, words := range commandsIn(parse(script)) {
-		if words[0] == BackupUtility {
-			return words[1:], true
-		}
-	}
-	return nil, false
-}
-
-// RequiredFiles returns the files in SecretsFolder that a script copies without a test that they
-// exist, and without going on after a failure.
-func RequiredFiles(script string) []string {
-	if !strings.Contains(script, SecretsFolder) {
-		return nil
-	}
-
-	file := parse(script)
-	var copied, optional []string
-	syntax.Walk(file, func(node syntax.Node) bool {
-		if list, isList := node.(*syntax.BinaryCmd); isList && list.Op == syntax.OrStmt {
-			optional = append(optional, slices.Concat(commandsIn(list)...)...)
-			return false
-		}
-		return true
-	})
-	for _, words := range commandsIn(file) {
-		switch words[0] {
-		case "test", "[":
-			optional = append(optional, words...)
-		case "cp":
-			copied = append(copied, words[:len(words)-1]...)
-		}
-	}
-
-	return slices.DeleteFunc(copied, func(word string) bool {
-		return !strings.HasPrefix(word, SecretsFolder) || strings.ContainsAny(word, "$*?") ||
-			slices.Contains(optional, word)
-	})
 }
