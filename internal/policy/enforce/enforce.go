@@ -1,5 +1,7 @@
-// Package enforce evaluates ReleasePolicies for one release, whichever program installs it, and
-// reports each offender at the written value behind it.
+// Package enforce checks a Helm release against ReleasePolicies, whichever tool installs the release.
+//
+// It reports each violation at the value that the user has written. For example, a forbidden image in a rendered
+// Deployment is traced back to the chart value that sets the image's tag.
 package enforce
 
 import (
@@ -17,114 +19,148 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Release is a release with what is known about it.
+// Release is a Helm release together with the inputs that are needed to check it against policies.
 type Release struct {
 	chartcheck.Release
 
+	// Tools renders the chart again to find the value that causes a violation.
 	Tools chartcheck.Tools
-	// Rendered is nil where nothing was rendered. Rules that need objects are then left out.
+	// Rendered holds the release's objects. If it is nil, rules that need the objects are skipped.
 	Rendered *render.Result
-	// Input is what expressions see. Check adds the objects and masks secrets.
+	// Input holds the variables of the CEL expressions. Check adds the rendered objects and the masking of secrets.
 	Input policy.Input
-	// ObjectField is where Input.Object is written in the checked resource; empty if it is that resource.
+	// ObjectField is the field of the checked resource that contains Input.Object.
+	// It is empty if Input.Object is the checked resource itself.
 	ObjectField string
-	// Undecided ends the message of a rule that depends on an unknown value.
+	// Undecided is the reason that is added to the finding for a rule that depends on an unknown value.
 	Undecided finding.Doubt
-	// Provisional is set while missing values may change the objects. It ends the message of an
-	// offending object, which is only a warning unless a known written value causes it.
+	// Provisional is set while missing values may still change the objects. It turns a violation in an object into a
+	// warning, unless a known, written value causes the violation.
 	Provisional finding.Doubt
-	// Quick spends fewer renders on finding the written values.
+	// Quick spends fewer renders on the search for the written values.
 	Quick bool
 }
 
-// Finding is one offender of a rule. Its Value is a finding.Offender.
+// Finding reports one value that violates a rule. Its Fault.Value is the string form of a finding.Offender.
 type Finding struct {
 	finding.Fault
 
-	// Offender may be stored where others read it: it has no digest of a secret.
+	// Offender identifies the violation across updates. It has no digest of a secret, so it is safe to store.
 	Offender finding.Offender
-	// Truncated says that the rule may have more offenders than were found.
+	// Truncated means that the rule may have more violations than were found.
 	Truncated bool
 }
 
-// Check evaluates policies. The caller masks the messages. The error says that the context ended.
+// tracedViolation is a violation together with its location in the rendered objects and in the values.
+type tracedViolation struct {
+	policy.Violation
+
+	// object is the rendered object with the offending field. It is zero if the violation is not in a single object.
+	object finding.Object
+	// valuePath is the path of the written value that produces the offending field, or nil if none was found.
+	valuePath values.Path
+}
+
+// Check evaluates the policies and returns a finding for each violation. The caller must mask secrets in the
+// messages. An error means that the context ended before the policies were evaluated.
 func (r Release) Check(ctx context.Context, policies policy.Set) ([]Finding, error) {
 	var objects []*unstructured.Unstructured
 	if r.Rendered != nil && slices.ContainsFunc(policies.Policies, (*policy.Policy).NeedsObjects) {
 		objects = r.Rendered.WithHooks()
-		r.Input.Objects = make([]*unstructured.Unstructured, len(objects))
-		for i, u := range objects {
-			r.Input.Objects[i], _ = apiserver.Default(u)
-		}
+		r.Input.Objects = withServerDefaults(objects)
 	}
+	r.Input.Reader.Shown = r.maskValue
 
-	r.Input.Reader.Shown = r.shown
-	found, err := policies.Evaluate(ctx, r.Input)
-	// Another finding says why there are no values or no objects.
-	found = slices.DeleteFunc(found, func(v policy.Violation) bool {
-		return v.State != policy.Broken && (r.Input.Values == nil || (v.Objects && r.Rendered == nil))
-	})
-	if len(found) == 0 {
+	violations, err := policies.Evaluate(ctx, r.Input)
+	if err != nil {
 		return nil, err
 	}
 
-	out := make([]Finding, len(found))
-	secrets := r.Effective.Secrets()
-	for i, v := range r.trace(ctx, found, objects) {
-		out[i] = r.finding(v, secrets)
+	violations = slices.DeleteFunc(violations, r.isDueToMissingInput)
+	if len(violations) == 0 {
+		return nil, nil
 	}
 
-	return out, nil
+	secrets := r.Effective.Secrets()
+	findings := make([]Finding, len(violations))
+	for i, violation := range r.traceViolations(ctx, violations, objects) {
+		findings[i] = r.buildFinding(violation, secrets)
+	}
+	return findings, nil
 }
 
-// traced is a violation with what is known about its rendered object.
-type traced struct {
-	policy.Violation
-
-	object finding.Object
-	// written is the value that puts the offending field into the object; nil if none was found.
-	written values.Path
+// withServerDefaults returns the objects with the defaults that the API server would add.
+func withServerDefaults(objects []*unstructured.Unstructured) []*unstructured.Unstructured {
+	defaulted := make([]*unstructured.Unstructured, len(objects))
+	for i, rendered := range objects {
+		defaulted[i], _ = apiserver.Default(rendered) // An object that cannot be defaulted comes back unchanged.
+	}
+	return defaulted
 }
 
-func (r Release) trace(ctx context.Context, found []policy.Violation, objects []*unstructured.Unstructured) []traced {
-	out := make([]traced, len(found))
+// isDueToMissingInput reports whether a rule has no result because the values or the objects are unavailable.
+// Another finding already explains why they are missing.
+func (r Release) isDueToMissingInput(violation policy.Violation) bool {
+	if violation.State == policy.Broken {
+		return false
+	}
+
+	needsMissingObjects := violation.Objects && r.Rendered == nil
+	return r.Input.Values == nil || needsMissingObjects
+}
+
+// traceViolations finds the written value behind each violation in a rendered object.
+// It looks for all values in one search, so that they share the trial renders.
+func (r Release) traceViolations(
+	ctx context.Context,
+	violations []policy.Violation,
+	objects []*unstructured.Unstructured,
+) []tracedViolation {
+	traced := make([]tracedViolation, len(violations))
+
 	var symptoms []chartcheck.Symptom
-	var of []*traced
-	for i, v := range found {
-		out[i].Violation = v
-		if v.Cause == nil || v.Cause.Object == "" {
+	var violationOfSymptom []*tracedViolation
+	for i, violation := range violations {
+		traced[i].Violation = violation
+		cause := violation.Cause
+		if cause == nil || cause.Object == "" {
 			continue
 		}
 
-		u := objects[v.Cause.Index]
-		out[i].object = finding.Object{
-			APIVersion: u.GetAPIVersion(),
-			Kind:       u.GetKind(),
-			Namespace:  u.GetNamespace(),
-			Name:       u.GetName(),
-			Field:      v.Cause.Path.String(),
-			Template:   r.Rendered.Templates[object.RefOf(u)],
-		}
-		symptom := chartcheck.Symptom{Object: u, Field: v.Cause.Path, Quick: r.Quick}
-		if len(symptom.Field) == 0 {
-			symptom.Field = values.Path{"metadata", "name"} // The object offends by being there.
-		}
+		rendered := objects[cause.Index]
+		traced[i].object = r.describeObject(rendered, cause.Path)
 
-		symptoms, of = append(symptoms, symptom), append(of, &out[i])
+		field := cause.Path
+		if len(field) == 0 {
+			field = values.Path{"metadata", "name"} // The object violates the rule just by existing.
+		}
+		symptoms = append(symptoms, chartcheck.Symptom{Object: rendered, Field: field, Quick: r.Quick})
+		violationOfSymptom = append(violationOfSymptom, &traced[i])
 	}
 
-	for i, written := range r.Locate(ctx, r.Tools, symptoms) {
-		of[i].written = written
+	for i, valuePath := range r.Locate(ctx, r.Tools, symptoms) {
+		violationOfSymptom[i].valuePath = valuePath
 	}
-
-	return out
+	return traced
 }
 
-// shown returns a value as a message may show it.
-func (r Release) shown(at values.Path, value any) any {
-	origin := r.Effective.Origin(at)
-	if _, written := r.Effective.Lookup(at); written && origin.Sensitive {
+// describeObject identifies a field of a rendered object, and the chart template that renders the object.
+func (r Release) describeObject(rendered *unstructured.Unstructured, field values.Path) finding.Object {
+	return finding.Object{
+		APIVersion: rendered.GetAPIVersion(),
+		Kind:       rendered.GetKind(),
+		Namespace:  rendered.GetNamespace(),
+		Name:       rendered.GetName(),
+		Field:      field.String(),
+		Template:   r.Rendered.Templates[object.RefOf(rendered)],
+	}
+}
+
+// maskValue returns a chart value with its secrets masked, for use in a policy's messageExpression.
+func (r Release) maskValue(path values.Path, value any) any {
+	origin := r.Effective.Origin(path)
+	if _, isWritten := r.Effective.Lookup(path); isWritten && origin.Sensitive {
 		return values.Mask
 	}
-	return origin.Concealed(at, value)
+	return origin.Concealed(path, value)
 }
