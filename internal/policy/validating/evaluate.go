@@ -19,139 +19,156 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Verdict is what a policy says about one request with one parameter.
+// Verdict is the result of a ValidatingAdmissionPolicy for one request and one parameter object.
 type Verdict struct {
+	// Denials lists the validations that certainly fail.
 	Denials []Denial
-	// Undecided says why some validation has no answer, as a clause such as "it depends on the requesting user".
+	// Undecided is set if a validation cannot be decided without the cluster.
+	// It is a clause for a message, such as "it depends on the requesting user".
 	Undecided string
 }
 
 // Denial is a validation that an object does not pass.
 type Denial struct {
-	// Fields searches for those of the object that cause it, as far as the expression tells. They
-	// may be missing from the object. The denials of one Verdict are for one goroutine.
-	Fields  func() []values.Path
+	// Fields searches for the object's fields that cause the denial, including fields that are missing.
+	// The denials of one Verdict share state, so their Fields must not be called concurrently.
+	Fields func() []values.Path
+	// Message explains the denial on a single line.
 	Message string
 }
 
-// Evaluate runs the match conditions and validations. The objects must have their defaults, and params may be nil.
-func (p *Policy) Evaluate(ctx context.Context, r Request, params *unstructured.Unstructured) Verdict {
+// Evaluate runs the policy's match conditions and validations without a cluster. The request's objects must already
+// have their defaults, and params may be nil.
+//
+// Two evaluators take part. The API server's validator denies the request and words the message. A policy.Tracer
+// checks that the denial does not depend on unknown data, such as the requesting user, and finds the fields to blame.
+func (p *Policy) Evaluate(ctx context.Context, request Request, params *unstructured.Unstructured) Verdict {
 	tracer, err := p.tracer()
 	if err != nil {
 		return Verdict{Undecided: "it cannot be compiled here: " + err.Error()}
 	}
 
-	trace := tracer.Trace(ctx, r.traced(params))
-	may, certain := trace.Applies()
-	if !may {
+	trace := tracer.Trace(ctx, request.toTracedRequest(params))
+	mayApply, certainlyApplies := trace.Applies()
+	if !mayApply {
 		return Verdict{}
 	}
 
-	decisions := p.decide(ctx, r, params)
-	confidential := r.Confidential || r.subject().GetKind() == "Secret" ||
-		(params != nil && params.GetKind() == "Secret")
-	var out Verdict
+	decisions := p.runValidator(ctx, request, params)
+	hasDecisionPerValidation := len(decisions) == len(p.spec.Validations)
+	confidential := request.Confidential || isSecret(request.subject()) || isSecret(params)
+
+	var verdict Verdict
 	for i, validation := range p.spec.Validations {
 		holds, known := trace.Result(i)
-		switch {
-		case known && holds:
-		case !known || !certain:
-			out.Undecided = p.dependsOn()
-		case len(decisions) == len(p.spec.Validations) && decisions[i].Action == validating.ActionDeny:
-			fields := sync.OnceValue(func() []values.Path { return trace.Offenders(i) })
-			out.Denials = append(out.Denials, Denial{
-				Fields:  fields,
-				Message: message(decisions[i], validation, confidential),
+		if known && holds {
+			continue
+		}
+
+		if !known || !certainlyApplies {
+			verdict.Undecided = p.undecidedReason()
+		} else if hasDecisionPerValidation && isDenial(decisions[i]) {
+			verdict.Denials = append(verdict.Denials, Denial{
+				Fields:  sync.OnceValue(func() []values.Path { return trace.Offenders(i) }),
+				Message: denialMessage(decisions[i], validation, confidential),
 			})
 		}
 	}
 
-	if certain && len(out.Denials) == 0 && out.Undecided == "" {
-		out.Denials = failures(decisions, confidential)
+	if certainlyApplies && len(verdict.Denials) == 0 && verdict.Undecided == "" {
+		verdict.Denials = findPolicyFailure(decisions, confidential)
 	}
-
-	return out
+	return verdict
 }
 
-// failures returns the denial of a policy that fails as a whole, as it does when a match condition cannot be evaluated.
-func failures(decisions []validating.PolicyDecision, confidential bool) []Denial {
-	i := slices.IndexFunc(decisions, func(d validating.PolicyDecision) bool {
-		return d.Action == validating.ActionDeny
-	})
-	if i < 0 || decisions[i].Evaluation != validating.EvalError {
-		return nil
-	}
-	return []Denial{{
-		Fields:  func() []values.Path { return nil },
-		Message: message(decisions[i], admissionregistrationv1.Validation{}, confidential),
-	}}
-}
-
-// decide asks the API server's validator, as a user without a name or permissions. Evaluate uses no
-// answer that depends on that.
-func (p *Policy) decide(ctx context.Context, r Request, params *unstructured.Unstructured) []validating.PolicyDecision {
-	versioned, err := admission.NewVersionedAttributes(r.attributes(), r.subject().GroupVersionKind(), nil)
-	if err != nil { // Nothing is converted.
-		return nil
+// runValidator calls the API server's validator as a user without a name or permissions. Evaluate discards every
+// decision that depends on the user. The result is nil if the context ends or the policy does not compile.
+func (p *Policy) runValidator(
+	ctx context.Context,
+	request Request,
+	params *unstructured.Unstructured,
+) []validating.PolicyDecision {
+	attributes, err := admission.NewVersionedAttributes(request.attributes(), request.subject().GroupVersionKind(), nil)
+	if err != nil {
+		return nil // Only a conversion can fail, and the object already has the requested version.
 	}
 
-	var parameter runtime.Object
+	// A nil pointer must become a nil interface.
+	var paramObject runtime.Object
 	if params != nil {
-		parameter = params
+		paramObject = params
 	}
 
 	ctx = logr.NewContext(ctx, logr.Discard())
-	decisions := p.validator().
-		Validate(ctx, r.Resource, versioned, parameter, r.Namespace, celconfig.RuntimeCELCostBudget, authorizerfactory.NewAlwaysDenyAuthorizer()).
-		Decisions
-	if ctx.Err() != nil || slices.ContainsFunc(decisions, func(d validating.PolicyDecision) bool {
-		return strings.Contains(d.Message, "compilation ")
-	}) {
-		return nil // The API server does not store a policy that does not compile, and the check of the policy says so.
-	}
+	denyAll := authorizerfactory.NewAlwaysDenyAuthorizer()
+	result := p.validator().Validate(
+		ctx, request.Resource, attributes, paramObject, request.Namespace, celconfig.RuntimeCELCostBudget, denyAll,
+	)
 
-	return decisions
+	// The API server would not store a policy that does not compile. The check of the policy itself reports that.
+	if ctx.Err() != nil || slices.ContainsFunc(result.Decisions, isCompilationError) {
+		return nil
+	}
+	return result.Decisions
 }
 
-func (p *Policy) dependsOn() string {
+// findPolicyFailure returns a denial if the policy fails as a whole, for example on an error in a match condition.
+func findPolicyFailure(decisions []validating.PolicyDecision, confidential bool) []Denial {
+	i := slices.IndexFunc(decisions, isDenial)
+	if i < 0 || decisions[i].Evaluation != validating.EvalError {
+		return nil
+	}
+
+	return []Denial{{
+		Fields:  func() []values.Path { return nil },
+		Message: denialMessage(decisions[i], admissionregistrationv1.Validation{}, confidential),
+	}}
+}
+
+func (p *Policy) undecidedReason() string {
 	if p.readsUser {
 		return "it depends on the requesting user"
 	}
 	return "it depends on values that only the cluster knows"
 }
 
-func message(d validating.PolicyDecision, v admissionregistrationv1.Validation, confidential bool) string {
-	text := d.Message
+// denialMessage returns the message of a decision on a single line. For a confidential request it uses only the
+// policy's fixed texts, because an error or a messageExpression can quote the object.
+func denialMessage(
+	decision validating.PolicyDecision,
+	validation admissionregistrationv1.Validation,
+	confidential bool,
+) string {
+	var message string
 	switch {
-	case d.Evaluation == validating.EvalError:
-		_, cause, found := strings.Cut(text, "' resulted in error: ")
-		text = "its expression fails"
-		if found && !confidential {
-			text += " with " + cause
+	case decision.Evaluation == validating.EvalError:
+		// The API server writes "expression 'EXPRESSION' resulted in error: CAUSE".
+		_, cause, hasCause := strings.Cut(decision.Message, "' resulted in error: ")
+		message = "its expression fails"
+		if hasCause && !confidential {
+			message += " with " + cause
 		}
-		if v.Message != "" {
-			text = v.Message + " (" + text + ")"
+		if validation.Message != "" {
+			message = validation.Message + " (" + message + ")"
 		}
 	case confidential:
-		text = cmp.Or(v.Message, "failed expression: "+v.Expression)
+		message = cmp.Or(validation.Message, "failed expression: "+validation.Expression)
+	default:
+		message = decision.Message
 	}
 
-	return strings.Join(strings.Fields(text), " ")
+	return strings.Join(strings.Fields(message), " ")
 }
 
-// Denies reports whether the binding refuses a request that fails.
-func (b Binding) Denies() bool {
-	return slices.Contains(b.ValidationActions, admissionregistrationv1.Deny)
+func isDenial(decision validating.PolicyDecision) bool {
+	return decision.Action == validating.ActionDeny
 }
 
-// Warns reports whether the binding answers a request that fails with a warning.
-func (b Binding) Warns() bool {
-	return slices.Contains(b.ValidationActions, admissionregistrationv1.Warn)
+// isCompilationError goes by the message, because a decision has no field for the type of its error.
+func isCompilationError(decision validating.PolicyDecision) bool {
+	return strings.Contains(decision.Message, "compilation ")
 }
 
-// DeniesWithoutParams reports whether the binding refuses every request for which it finds no
-// parameter, whatever its actions are.
-func (b Binding) DeniesWithoutParams() bool {
-	action := b.ParamRef.ParameterNotFoundAction
-	return action != nil && *action == admissionregistrationv1.DenyAction && !b.Policy.ignoresFailures()
+func isSecret(object *unstructured.Unstructured) bool {
+	return object != nil && object.GetKind() == "Secret"
 }

@@ -14,157 +14,202 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/memo"
 )
 
-// Match says whether some rules and selectors cover a request. A combination of them is the least of its parts.
+// Match says how certain it is that the resource rules and selectors of a policy cover a request. Files do not show
+// every label that exists in the cluster, so there are more answers than yes and no.
+//
+// The values are ordered: min combines conditions that must all match, and max combines alternatives.
 type Match int
 
 const (
-	// Never is certain.
+	// Never means that the request is certainly not covered.
 	Never Match = iota
-	// Possibly needs labels that the files do not show.
+	// Possibly means that the match depends on a label, or a label's value, that the files do not show.
 	Possibly
-	// Converted covers another version of the resource, whose fields may differ.
+	// Converted means that a rule covers another API version of the resource, whose fields may differ.
 	Converted
-	// Probably holds unless the Namespace has labels that the files do not show.
+	// Probably means that the request is covered, unless its Namespace has labels that the files do not show.
 	Probably
-	// Always is certain.
+	// Always means that the request is certainly covered.
 	Always
 )
 
-// Match reports whether both the policy and the binding cover a request. It does not need the defaults of the object.
-func (b Binding) Match(r Request) Match {
-	r.selectors = &b.Policy.selectors
-	ofPolicy := r.Match(b.Policy.spec.MatchConstraints)
-	if ofPolicy == Never || r.exempt() {
+// Match reports whether both the binding and its policy cover a request. The objects need not have their defaults.
+func (b Binding) Match(request Request) Match {
+	request.selectors = &b.Policy.selectors
+
+	policyMatch := request.Match(b.Policy.spec.MatchConstraints)
+	if policyMatch == Never || request.isExempt() {
 		return Never
 	}
-	return min(ofPolicy, r.Match(b.MatchResources))
+	return min(policyMatch, request.Match(b.MatchResources))
 }
 
-// exempt reports whether the request is about admission policies, which no policy may lock.
-func (r Request) exempt() bool {
-	return r.Resource.Group == admissionregistrationv1.GroupName && slices.Contains([]string{
+// Match reports whether the constraints of a policy or a binding cover the request. Nil covers every request.
+func (r Request) Match(constraints *admissionregistrationv1.MatchResources) Match {
+	if constraints == nil {
+		return Always
+	}
+
+	matchPolicy := admissionregistrationv1.Equivalent
+	if constraints.MatchPolicy != nil {
+		matchPolicy = *constraints.MatchPolicy
+	}
+
+	ruleMatch := Always
+	if len(constraints.ResourceRules) > 0 {
+		ruleMatch = r.matchRules(constraints.ResourceRules, matchPolicy)
+	}
+	if ruleMatch == Never || r.matchRules(constraints.ExcludeResourceRules, matchPolicy) != Never {
+		return Never
+	}
+
+	return min(ruleMatch, r.matchNamespace(constraints.NamespaceSelector), r.matchObject(constraints.ObjectSelector))
+}
+
+// isExempt reports whether the request is for an admission policy or its binding.
+// The API server applies no policies to these, so that a broken policy can always be repaired.
+func (r Request) isExempt() bool {
+	exemptResources := []string{
 		"validatingadmissionpolicies",
 		"validatingadmissionpolicybindings",
 		"mutatingadmissionpolicies",
 		"mutatingadmissionpolicybindings",
-	}, r.Resource.Resource)
+	}
+	return r.Resource.Group == admissionregistrationv1.GroupName &&
+		slices.Contains(exemptResources, r.Resource.Resource)
 }
 
-// Match reports whether some constraints cover the request. Nil covers all.
-func (r Request) Match(m *admissionregistrationv1.MatchResources) Match {
-	if m == nil {
-		return Always
-	}
-	equivalent := m.MatchPolicy == nil || *m.MatchPolicy == admissionregistrationv1.Equivalent
-	byRules := Always
-	if len(m.ResourceRules) > 0 {
-		byRules = r.matchRules(m.ResourceRules, equivalent)
-	}
-	if byRules == Never || r.matchRules(m.ExcludeResourceRules, equivalent) != Never {
+// matchRules reports whether a rule covers the request in its own API version, or else in an equivalent version.
+func (r Request) matchRules(
+	resourceRules []admissionregistrationv1.NamedRuleWithOperations,
+	matchPolicy admissionregistrationv1.MatchPolicyType,
+) Match {
+	// Most rules are for other resources. Rule them out before building the costly input of the API server's matcher.
+	if !slices.ContainsFunc(resourceRules, r.isResourceListedIn) {
 		return Never
 	}
-	return min(byRules, r.matchNamespace(m.NamespaceSelector), r.matchObject(m.ObjectSelector))
-}
-
-func (r Request) matchRules(list []admissionregistrationv1.NamedRuleWithOperations, equivalent bool) Match {
-	if !slices.ContainsFunc(list, r.mayBeNamedBy) {
+	if r.isCoveredBy(resourceRules) {
+		return Always
+	}
+	if matchPolicy != admissionregistrationv1.Equivalent {
 		return Never
 	}
 
-	covered := func(version string) bool {
-		r.Resource.Version = version
-		attributes := r.attributes()
-		return slices.ContainsFunc(list, func(rule admissionregistrationv1.NamedRuleWithOperations) bool {
-			matcher := rules.Matcher{Rule: rule.RuleWithOperations, Attr: attributes}
-			return matcher.Matches() &&
-				(len(rule.ResourceNames) == 0 || slices.Contains(rule.ResourceNames, attributes.GetName()))
-		})
+	for _, version := range r.OtherVersions {
+		converted := r
+		converted.Resource.Version = version
+		if converted.isCoveredBy(resourceRules) {
+			return Converted
+		}
 	}
-	switch {
-	case covered(r.Resource.Version):
-		return Always
-	case equivalent && slices.ContainsFunc(r.OtherVersions, covered):
-		return Converted
-	}
-
 	return Never
 }
 
-// mayBeNamedBy spares most pairs of a request and a rule the API server's matcher, whose input is costly to make.
-func (r Request) mayBeNamedBy(rule admissionregistrationv1.NamedRuleWithOperations) bool {
-	ofGroup := slices.Contains(rule.APIGroups, "*") || slices.Contains(rule.APIGroups, r.Resource.Group)
-	return ofGroup && slices.ContainsFunc(rule.Resources, func(written string) bool {
-		resource, _, _ := strings.Cut(written, "/")
+// isResourceListedIn reports whether a rule lists the request's group and resource. It ignores subresources,
+// so "secrets/*" counts as "secrets".
+func (r Request) isResourceListedIn(rule admissionregistrationv1.NamedRuleWithOperations) bool {
+	if !slices.Contains(rule.APIGroups, "*") && !slices.Contains(rule.APIGroups, r.Resource.Group) {
+		return false
+	}
+
+	return slices.ContainsFunc(rule.Resources, func(entry string) bool {
+		resource, _, _ := strings.Cut(entry, "/")
 		return resource == "*" || resource == r.Resource.Resource
 	})
 }
 
-func (r Request) matchNamespace(selector *metav1.LabelSelector) Match {
-	switch {
-	case r.isNamespace():
-		return r.matchLabels(selector, labelsOf(r.subject()), true)
-	case r.Namespace == nil:
-		return Always
-	}
-	return r.matchLabels(selector, r.Namespace.Labels, r.NamespaceKnown)
-}
-
-// matchObject asks both sides of an update, so that a label cannot be removed to escape a policy.
-func (r Request) matchObject(selector *metav1.LabelSelector) Match {
-	best := Never
-	for _, u := range []*unstructured.Unstructured{r.Object, r.OldObject} {
-		if u != nil {
-			best = max(best, r.matchLabels(selector, labelsOf(u), true))
+// isCoveredBy asks the API server's matcher whether one of the rules covers the request.
+func (r Request) isCoveredBy(resourceRules []admissionregistrationv1.NamedRuleWithOperations) bool {
+	attributes := r.attributes()
+	for _, rule := range resourceRules {
+		matcher := rules.Matcher{Rule: rule.RuleWithOperations, Attr: attributes}
+		coversName := len(rule.ResourceNames) == 0 || slices.Contains(rule.ResourceNames, attributes.GetName())
+		if coversName && matcher.Matches() {
+			return true
 		}
 	}
-	return best
+	return false
 }
 
-// selectors parses each selector once. Nil keeps none.
-type selectors struct {
+// matchNamespace applies a namespaceSelector. A Namespace is matched by its own labels, and any other cluster-scoped
+// object always matches.
+func (r Request) matchNamespace(selector *metav1.LabelSelector) Match {
+	if r.isNamespace() {
+		return r.matchLabels(selector, labelsOf(r.subject()))
+	}
+	if r.Namespace == nil {
+		return Always
+	}
+	return r.matchLabels(selector, knownLabels{set: r.Namespace.Labels, isComplete: r.NamespaceKnown})
+}
+
+// matchObject applies an objectSelector to both the new and the old object, so that removing a label does not let an
+// update escape a policy.
+func (r Request) matchObject(selector *metav1.LabelSelector) Match {
+	match := Never
+	for _, object := range []*unstructured.Unstructured{r.Object, r.OldObject} {
+		if object != nil {
+			match = max(match, r.matchLabels(selector, labelsOf(object)))
+		}
+	}
+	return match
+}
+
+// matchLabels applies a label selector, allowing for unknown labels and for placeholders such as ${TEAM}.
+func (r Request) matchLabels(selector *metav1.LabelSelector, known knownLabels) Match {
+	if selector == nil {
+		return Always
+	}
+
+	parsed, err := r.selectors.parse(selector)
+	if err != nil {
+		return Never // The API server would not store a policy or binding with an invalid selector.
+	}
+
+	match := Always
+	requirements, _ := parsed.Requirements()
+	for _, requirement := range requirements {
+		value, hasLabel := known.set[requirement.Key()]
+		mayHaveLabelInCluster := !hasLabel && !known.isComplete
+		isSatisfied := requirement.Matches(known.set)
+
+		switch {
+		case r.Placeholder(value), mayHaveLabelInCluster && !isSatisfied:
+			match = min(match, Possibly)
+		case mayHaveLabelInCluster:
+			match = min(match, Probably)
+		case !isSatisfied:
+			return Never
+		}
+	}
+	return match
+}
+
+// knownLabels holds the labels of an object as far as the files show them.
+type knownLabels struct {
+	set labels.Set
+	// isComplete means that the object has no further labels in the cluster.
+	isComplete bool
+}
+
+// labelsOf returns the labels of a submitted object, including the name label that the API server gives a Namespace.
+func labelsOf(object *unstructured.Unstructured) knownLabels {
+	set := object.GetLabels()
+	if object.GetAPIVersion() == "v1" && object.GetKind() == "Namespace" {
+		set = labels.Merge(set, labels.Set{corev1.LabelMetadataName: object.GetName()})
+	}
+	return knownLabels{set: set, isComplete: true}
+}
+
+// selectorCache parses each label selector once. A nil cache parses the selector on every call.
+type selectorCache struct {
 	parsed memo.Results[*metav1.LabelSelector, labels.Selector]
 }
 
-func (s *selectors) parse(written *metav1.LabelSelector) (labels.Selector, error) {
-	parse := func() (labels.Selector, error) { return metav1.LabelSelectorAsSelector(written) }
-	if s == nil {
+func (c *selectorCache) parse(selector *metav1.LabelSelector) (labels.Selector, error) {
+	parse := func() (labels.Selector, error) { return metav1.LabelSelectorAsSelector(selector) }
+	if c == nil {
 		return parse()
 	}
-	return s.parsed.Get(written, parse)
-}
-
-// labelsOf includes the label that the API server gives each Namespace.
-func labelsOf(u *unstructured.Unstructured) map[string]string {
-	if u.GetAPIVersion() == "v1" && u.GetKind() == "Namespace" {
-		return labels.Merge(u.GetLabels(), labels.Set{corev1.LabelMetadataName: u.GetName()})
-	}
-	return u.GetLabels()
-}
-
-// matchLabels takes the labels that the files show, and whether those are all.
-func (r Request) matchLabels(written *metav1.LabelSelector, set labels.Set, complete bool) Match {
-	if written == nil {
-		return Always
-	}
-
-	selector, err := r.selectors.parse(written)
-	if err != nil { // The API server refuses the policy or the binding.
-		return Never
-	}
-
-	requirements, _ := selector.Requirements()
-	out := Always
-	for _, requirement := range requirements {
-		value, found := set[requirement.Key()]
-		switch matches := requirement.Matches(set); {
-		case r.Placeholder(value), !found && !complete && !matches:
-			out = min(out, Possibly)
-		case !matches:
-			return Never
-		case !found && !complete:
-			out = min(out, Probably)
-		}
-	}
-
-	return out
+	return c.parsed.Get(selector, parse)
 }

@@ -1,11 +1,13 @@
 // Package validating evaluates ValidatingAdmissionPolicies without a cluster.
 //
-// Every denial comes from the validator of k8s.io/apiserver. Its dispatcher needs informers and stops at the first denial, so
-// bindings and parameters are resolved here, with an answer for what the files do not tell.
+// Every denial comes from the validator in k8s.io/apiserver. The API server's dispatcher is not used, because it needs
+// informers and stops at the first denial. This package matches requests to bindings itself, and reports when the
+// result depends on data that the files do not show.
 package validating
 
 import (
 	"maps"
+	"slices"
 	"strings"
 	"sync"
 
@@ -22,20 +24,21 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// The kinds that this package reads, with their group.
+// The kinds that this package reads, in the form KIND.GROUP.
 const (
 	KindPolicy  = "ValidatingAdmissionPolicy.admissionregistration.k8s.io"
 	KindBinding = "ValidatingAdmissionPolicyBinding.admissionregistration.k8s.io"
 )
 
-// Compiler compiles each distinct policy once, when an object first matches it. It is safe for concurrent use.
+// Compiler caches policies by their spec, so that a policy that many clusters share is compiled only once.
+// It is safe for concurrent use.
 type Compiler struct {
 	environments func() *environment.EnvSet
 	tracers      *policy.TracerCompiler
 	policies     memo.Map[memo.Digest, *Policy]
 }
 
-// NewCompiler returns a Compiler that has done no work yet.
+// NewCompiler returns a Compiler that builds its CEL environments on first use.
 func NewCompiler() *Compiler {
 	return &Compiler{
 		environments: sync.OnceValue(func() *environment.EnvSet {
@@ -45,114 +48,163 @@ func NewCompiler() *Compiler {
 	}
 }
 
-// Policy is a ValidatingAdmissionPolicy.
+// Policy decodes a ValidatingAdmissionPolicy. It returns nil if the spec is malformed or has no resource rules.
+func (c *Compiler) Policy(object *unstructured.Unstructured) *Policy {
+	digest := memo.Sum(object.Object["spec"])
+	return c.policies.Get(digest, func() *Policy { return c.newPolicy(object, digest) })
+}
+
+func (c *Compiler) newPolicy(object *unstructured.Unstructured, digest memo.Digest) *Policy {
+	var spec admissionregistrationv1.ValidatingAdmissionPolicySpec
+	if !decodeSpec(object, &spec) {
+		return nil
+	}
+	if spec.MatchConstraints == nil || len(spec.MatchConstraints.ResourceRules) == 0 {
+		return nil
+	}
+
+	return &Policy{
+		spec:      spec,
+		digest:    digest,
+		readsUser: values.AnyString(object.Object["spec"], mentionsUser),
+		validator: sync.OnceValue(func() validating.Validator {
+			return compileValidator(object.GetName(), spec, c.environments())
+		}),
+		tracer: sync.OnceValues(func() (*policy.Tracer, error) {
+			return c.tracers.Compile(spec)
+		}),
+	}
+}
+
+// Policy is a ValidatingAdmissionPolicy. Its expressions are compiled when the first request is evaluated.
 type Policy struct {
-	spec      admissionregistrationv1.ValidatingAdmissionPolicySpec
-	validator func() validating.Validator
-	tracer    func() (*policy.Tracer, error)
-	// readsUser says that an expression may depend on who sends the request.
+	spec   admissionregistrationv1.ValidatingAdmissionPolicySpec
+	digest memo.Digest
+	// readsUser means that an expression may depend on the user who sends the request.
 	readsUser bool
-	digest    memo.Digest
-	// selectors are those of the policy and of its bindings.
-	selectors selectors
+	// validator returns the API server's evaluator, which decides whether a request is denied.
+	validator func() validating.Validator
+	// tracer returns the evaluator that finds offending fields and results that depend on unknown data.
+	tracer func() (*policy.Tracer, error)
+	// selectors caches the label selectors of the policy and of its bindings.
+	selectors selectorCache
 }
 
-// Policy reads a policy. It is nil for one that the API server refuses to decode or that matches nothing.
-func (c *Compiler) Policy(u *unstructured.Unstructured) *Policy {
-	digest := memo.Sum(u.Object["spec"])
-	return c.policies.Get(digest, func() *Policy {
-		p := &Policy{digest: digest}
-		if !decodeSpec(u, &p.spec) || p.spec.MatchConstraints == nil ||
-			len(p.spec.MatchConstraints.ResourceRules) == 0 {
-			return nil
-		}
-		p.validator = sync.OnceValue(func() validating.Validator {
-			return compile(u.GetName(), p.spec, c.environments())
-		})
-		p.tracer = sync.OnceValues(func() (*policy.Tracer, error) { return c.tracers.Compile(p.spec) })
-		p.readsUser = values.AnyString(u.Object["spec"], func(text string) bool {
-			return strings.Contains(text, "userInfo") || strings.Contains(text, "authorizer")
-		})
-		return p
-	})
+// Digest returns a hash of the policy's spec. Policies with the same digest give the same verdicts.
+func (p *Policy) Digest() memo.Digest {
+	return p.digest
 }
 
-// Digest is equal for policies that judge alike.
-func (p *Policy) Digest() memo.Digest { return p.digest }
-
-// ParamKind returns the kind of the policy's parameters, or nil.
-func (p *Policy) ParamKind() *admissionregistrationv1.ParamKind { return p.spec.ParamKind }
+// ParamKind returns the kind of the policy's parameters, or nil if the policy takes none.
+func (p *Policy) ParamKind() *admissionregistrationv1.ParamKind {
+	return p.spec.ParamKind
+}
 
 func (p *Policy) ignoresFailures() bool {
 	return p.spec.FailurePolicy != nil && *p.spec.FailurePolicy == admissionregistrationv1.Ignore
 }
 
-// Binding is a ValidatingAdmissionPolicyBinding with its policy.
+// Binding is a ValidatingAdmissionPolicyBinding together with the policy that it refers to.
 type Binding struct {
 	Policy *Policy
 	admissionregistrationv1.ValidatingAdmissionPolicyBindingSpec
 }
 
-// ReadBinding returns a binding without its policy, and false for one that the API server refuses to decode.
-func ReadBinding(u *unstructured.Unstructured) (Binding, bool) {
-	var b Binding
-	ok := decodeSpec(u, &b.ValidatingAdmissionPolicyBindingSpec)
-	return b, ok
+// ReadBinding decodes a binding, whose Policy the caller must set. It returns false if the spec is malformed.
+func ReadBinding(object *unstructured.Unstructured) (Binding, bool) {
+	var binding Binding
+	ok := decodeSpec(object, &binding.ValidatingAdmissionPolicyBindingSpec)
+	return binding, ok
 }
 
-// decodeSpec reads the spec of any version: they have the same fields.
-func decodeSpec(u *unstructured.Unstructured, into any) bool {
-	spec, ok := u.Object["spec"].(map[string]any)
-	return ok && runtime.DefaultUnstructuredConverter.FromUnstructured(maps.Clone(spec), into) == nil
+// Denies reports whether the binding rejects a request that fails validation.
+func (b Binding) Denies() bool {
+	return slices.Contains(b.ValidationActions, admissionregistrationv1.Deny)
 }
 
-// compile makes the validator that the API server makes of a stored policy. Audit annotations are left out.
-func compile(
+// Warns reports whether the binding returns a warning for a request that fails validation.
+func (b Binding) Warns() bool {
+	return slices.Contains(b.ValidationActions, admissionregistrationv1.Warn)
+}
+
+// DeniesWithoutParams reports whether a missing parameter object makes the binding reject a request, regardless of
+// its validationActions. The binding must have a paramRef.
+func (b Binding) DeniesWithoutParams() bool {
+	action := b.ParamRef.ParameterNotFoundAction
+	return action != nil && *action == admissionregistrationv1.DenyAction && !b.Policy.ignoresFailures()
+}
+
+// decodeSpec decodes the spec of a policy or binding into its v1 type, and reports whether that succeeded.
+// It ignores the object's API version, because all versions have the same fields.
+func decodeSpec(object *unstructured.Unstructured, into any) bool {
+	spec, isMap := object.Object["spec"].(map[string]any)
+	if !isMap {
+		return false
+	}
+
+	err := runtime.DefaultUnstructuredConverter.FromUnstructured(maps.Clone(spec), into)
+	return err == nil
+}
+
+// mentionsUser guesses whether an expression depends on the requesting user, as request.userInfo.username does.
+func mentionsUser(expression string) bool {
+	return strings.Contains(expression, "userInfo") || strings.Contains(expression, "authorizer")
+}
+
+// compileValidator builds a validator as the API server does for a stored policy, but without audit annotations.
+func compileValidator(
 	name string,
 	spec admissionregistrationv1.ValidatingAdmissionPolicySpec,
 	environments *environment.EnvSet,
 ) validating.Validator {
 	compiler, err := cel.NewCompositedCompiler(environments)
 	if err != nil {
+		// This validator answers every request with the error.
 		return validating.NewValidator(nil, nil, nil, nil, spec.FailurePolicy, err)
 	}
 
-	declared := cel.OptionalVariableDeclarations{HasParams: spec.ParamKind != nil, HasAuthorizer: true}
+	declarations := cel.OptionalVariableDeclarations{HasParams: spec.ParamKind != nil, HasAuthorizer: true}
 	for _, v := range spec.Variables {
-		compiler.CompileAndStoreVariable(&validating.Variable{
-			Name:       v.Name,
-			Expression: v.Expression,
-		}, declared, environment.StoredExpressions)
+		variable := &validating.Variable{Name: v.Name, Expression: v.Expression}
+		compiler.CompileAndStoreVariable(variable, declarations, environment.StoredExpressions)
 	}
 
-	evaluator := func(expressions []cel.ExpressionAccessor) cel.ConditionEvaluator {
-		return compiler.CompileCondition(expressions, declared, environment.StoredExpressions)
-	}
-	conditions := make([]cel.ExpressionAccessor, len(spec.MatchConditions))
-	for i, m := range spec.MatchConditions {
-		conditions[i] = &matchconditions.MatchCondition{Name: m.Name, Expression: m.Expression}
+	compile := func(expressions []cel.ExpressionAccessor) cel.ConditionEvaluator {
+		return compiler.CompileCondition(expressions, declarations, environment.StoredExpressions)
 	}
 
-	rules := make([]cel.ExpressionAccessor, len(spec.Validations))
-	messages := make([]cel.ExpressionAccessor, len(spec.Validations))
-	for i, v := range spec.Validations {
+	var matcher matchconditions.Matcher
+	if len(spec.MatchConditions) > 0 {
+		conditions := compile(matchExpressions(spec.MatchConditions))
+		matcher = matchconditions.NewMatcher(conditions, spec.FailurePolicy, "policy", "validate", name)
+	}
+
+	rules, messages := validationExpressions(spec.Validations)
+	validations := compile(rules)
+	noAuditAnnotations := compile(nil)
+	return validating.NewValidator(validations, matcher, noAuditAnnotations, compile(messages), spec.FailurePolicy, nil)
+}
+
+func matchExpressions(conditions []admissionregistrationv1.MatchCondition) []cel.ExpressionAccessor {
+	expressions := make([]cel.ExpressionAccessor, len(conditions))
+	for i, condition := range conditions {
+		expressions[i] = &matchconditions.MatchCondition{Name: condition.Name, Expression: condition.Expression}
+	}
+	return expressions
+}
+
+// validationExpressions returns the expression and the messageExpression of each validation.
+// The validator pairs them by index, so a validation without a messageExpression has nil in messages.
+func validationExpressions(
+	validations []admissionregistrationv1.Validation,
+) (rules, messages []cel.ExpressionAccessor) {
+	rules = make([]cel.ExpressionAccessor, len(validations))
+	messages = make([]cel.ExpressionAccessor, len(validations))
+	for i, v := range validations {
 		rules[i] = &validating.ValidationCondition{Expression: v.Expression, Message: v.Message, Reason: v.Reason}
 		if v.MessageExpression != "" {
 			messages[i] = &validating.MessageExpressionCondition{MessageExpression: v.MessageExpression}
 		}
 	}
-
-	var matcher matchconditions.Matcher
-	if len(conditions) > 0 {
-		matcher = matchconditions.NewMatcher(evaluator(conditions), spec.FailurePolicy, "policy", "validate", name)
-	}
-
-	return validating.NewValidator(
-		evaluator(rules),
-		matcher,
-		evaluator(nil),
-		evaluator(messages),
-		spec.FailurePolicy,
-		nil,
-	)
+	return rules, messages
 }
