@@ -12,163 +12,221 @@ import (
 	"github.com/google/cel-go/common/types/traits"
 )
 
-// closure is a part of an expression with the variables that it sees.
-type closure struct {
-	in   *search
-	expr ast.Expr
-}
-
-// item is one of a list or a map.
+// item is an element of a CEL list, or an entry of a CEL map, together with its origin in the policy's input.
+//
+// Maps and lists from the input know their own path, but strings and computed lists do not. For those, the item
+// keeps the expression that produced it. A string in containers.map(c, c.image) thus leads back to an image field.
 type item struct {
-	key, value ref.Val
-	ofMap      bool
-	at         *place
-	// from computed it, and filter let it into its list. A string does not know its place, so this leads back to it.
-	from, filter closure
+	// key is the index in the list or the key in the map.
+	key        ref.Val
+	value      ref.Val
+	isMapEntry bool
+	// knownPlace is the item's path in the input, if it is known without evaluating producedBy.
+	knownPlace *place
+	// producedBy is the expression that computed the item, such as c.image in map(c, c.image).
+	producedBy boundExpr
+	// selectedBy is the condition of the filter that let the item into its list.
+	selectedBy boundExpr
 }
 
+// boundExpr is a subexpression together with the search that holds its loop variables. The zero value means none.
+type boundExpr struct {
+	search *search
+	expr   ast.Expr
+}
+
+func (b boundExpr) isSet() bool {
+	return b.search != nil
+}
+
+// place returns the item's path in the input, or nil if the item does not come from the input.
 func (i item) place() *place {
-	if i.at == nil && i.from.in != nil {
-		return i.from.in.source(i.from.expr)
+	if i.knownPlace == nil && i.producedBy.isSet() {
+		return i.producedBy.search.source(i.producedBy.expr)
 	}
-	return i.at
+	return i.knownPlace
 }
 
-// with returns the search inside one iteration of a loop.
-func (s *search) with(loop ast.ComprehensionExpr, one item) *search {
+// enterIteration returns the search for the body of a loop, with the loop's variables bound to one item.
+func (s *search) enterIteration(loop ast.ComprehensionExpr, current item) *search {
 	inner := *s
 	inner.depth++
-	one.at = one.place()
-	if one.at.inObject() || (one.at != nil && !s.subject.inObject()) {
-		inner.subject = one.at
-	} else if text, isString := one.value.(types.String); isString {
+	current.knownPlace = current.place()
+
+	// The subject is the item that a violation is about. Items of rendered objects take precedence over other items.
+	becomesSubject := current.knownPlace != nil
+	if s.subject.inObject() {
+		becomesSubject = current.knownPlace.inObject()
+	}
+
+	if becomesSubject {
+		inner.subject = current.knownPlace
+	} else if text, isString := current.value.(types.String); isString {
 		inner.items += strconv.Quote(string(text))
 	}
 
 	inner.locals = make(map[string]item, len(s.locals)+1)
 	maps.Copy(inner.locals, s.locals)
-	inner.locals[loop.IterVar()] = one
-	if loop.HasIterVar2() {
-		inner.locals[loop.IterVar2()] = one
-	}
-	if loop.HasIterVar2() || one.ofMap {
-		inner.locals[loop.IterVar()] = item{value: one.key, at: one.at}
+
+	key := item{value: current.key, knownPlace: current.knownPlace}
+	switch {
+	case loop.HasIterVar2(): // all(key, value, ...)
+		inner.locals[loop.IterVar2()] = current
+		inner.locals[loop.IterVar()] = key
+	case current.isMapEntry: // A loop with one variable visits the keys of a map.
+		inner.locals[loop.IterVar()] = key
+	default:
+		inner.locals[loop.IterVar()] = current
 	}
 
 	return &inner
 }
 
-// definition returns the expression behind a variable of the policy or of a loop; nil where there is none.
-func (s *search) definition(name string) (*search, ast.Expr) {
-	if v := s.policy.variables[name]; v != nil {
-		return s.in(v), v.ast.NativeRep().Expr()
+// definitionOf returns the expression that computes a policy variable or a loop variable, if there is one.
+func (s *search) definitionOf(name string) boundExpr {
+	if variable := s.policy.variables[name]; variable != nil {
+		return boundExpr{search: s.in(variable), expr: variable.ast.NativeRep().Expr()}
 	}
-	return s.locals[name].from.in, s.locals[name].from.expr
+	return s.locals[name].producedBy
 }
 
-// elements returns the items of a list or a map, with where they come from.
-func (s *search) elements(e ast.Expr) []item {
-	value := s.value(e)
-	out := itemsOf(value)
-	if len(out) == 0 || placeOf(value) != nil {
-		return out
+// evaluateItems evaluates an expression to a list or a map, and returns the items with their origins.
+func (s *search) evaluateItems(expr ast.Expr) []item {
+	collection := s.value(expr)
+	items := itemsOf(collection)
+	isFromInput := placeOf(collection) != nil
+	if len(items) == 0 || isFromInput {
+		return items
 	}
-	if traced := s.trace(e); len(traced) == len(out) {
-		for i, t := range traced {
-			out[i].from, out[i].filter = t.from, t.filter
-			if out[i].at == nil {
-				out[i].at = t.at
-			}
+
+	origins := s.traceOrigins(expr)
+	if len(origins) != len(items) {
+		return items // The list is computed in a way that cannot be traced.
+	}
+
+	for i, origin := range origins {
+		items[i].producedBy = origin.producedBy
+		items[i].selectedBy = origin.selectedBy
+		if items[i].knownPlace == nil {
+			items[i].knownPlace = origin.knownPlace
 		}
 	}
-
-	return out
+	return items
 }
 
-func itemsOf(value ref.Val) []item {
-	at := placeOf(value)
-	var out []item
-	switch v := value.(type) {
+// itemsOf returns the items of a list or a map, and nil for any other value. It skips unknown map keys.
+func itemsOf(collection ref.Val) []item {
+	parent := placeOf(collection)
+
+	var items []item
+	switch typed := collection.(type) {
 	case traits.Mapper:
-		for keys := v.Iterator(); keys.HasNext() == types.True; {
-			if key := keys.Next(); !types.IsUnknown(key) {
-				out = append(out, item{key: key, value: v.Get(key), ofMap: true, at: at.below(fmt.Sprint(key.Value()))})
+		for keys := typed.Iterator(); keys.HasNext() == types.True; {
+			key := keys.Next()
+			if types.IsUnknown(key) {
+				continue
 			}
+
+			itemPlace := parent.below(fmt.Sprint(key.Value()))
+			items = append(items, item{key: key, value: typed.Get(key), isMapEntry: true, knownPlace: itemPlace})
 		}
+
 	case traits.Lister:
-		for i, all := 0, v.Iterator(); all.HasNext() == types.True; i++ {
-			one := item{key: types.Int(i), value: all.Next(), at: at.below(strconv.Itoa(i))}
-			if own := placeOf(one.value); own != nil {
-				one.at = own // A filtered list has other indexes.
+		for elements := typed.Iterator(); elements.HasNext() == types.True; {
+			index := len(items)
+			value := elements.Next()
+
+			// Prefer the path that the element knows itself, because filtering a list changes its indexes.
+			itemPlace := placeOf(value)
+			if itemPlace == nil {
+				itemPlace = parent.below(strconv.Itoa(index))
 			}
-			out = append(out, one)
+			items = append(items, item{key: types.Int(index), value: value, knownPlace: itemPlace})
 		}
 	}
 
-	return out
+	return items
 }
 
-// trace returns where the items of a computed list come from, in order.
-func (s *search) trace(e ast.Expr) []item {
-	var out []item
-	switch e.Kind() {
+// traceOrigins returns the origin of each item of a computed list, in order. The items need not have their values.
+func (s *search) traceOrigins(expr ast.Expr) []item {
+	var origins []item
+	switch expr.Kind() {
 	case ast.IdentKind:
-		if in, definition := s.definition(e.AsIdent()); in != nil {
-			return in.elements(definition)
+		if definition := s.definitionOf(expr.AsIdent()); definition.isSet() {
+			origins = definition.search.evaluateItems(definition.expr)
 		}
 	case ast.ComprehensionKind:
-		return s.traceLoop(e.AsComprehension())
+		origins = s.traceLoop(expr.AsComprehension())
 	case ast.CallKind:
-		return s.traceCall(e.AsCall())
+		origins = s.traceCall(expr.AsCall())
 	case ast.ListKind:
-		for _, element := range e.AsList().Elements() {
-			out = append(out, item{from: closure{s, element}})
+		for _, element := range expr.AsList().Elements() {
+			origins = append(origins, item{producedBy: boundExpr{search: s, expr: element}})
 		}
 	case ast.UnspecifiedExprKind, ast.LiteralKind, ast.MapKind, ast.SelectKind, ast.StructKind:
 	}
-
-	return out
+	return origins
 }
 
+// traceCall traces the lists "a + b", "condition ? a : b" and "lists.flatten()".
 func (s *search) traceCall(call ast.CallExpr) []item {
-	var out []item
-	switch args := call.Args(); call.FunctionName() {
+	args := call.Args()
+	switch call.FunctionName() {
 	case operators.Add:
-		return append(s.elements(args[0]), s.elements(args[1])...)
+		return append(s.evaluateItems(args[0]), s.evaluateItems(args[1])...)
 	case operators.Conditional:
-		return s.elements(s.branch(args))
+		return s.evaluateItems(s.branch(args))
 	case "flatten":
-		for _, list := range s.elements(call.Target()) {
-			if list.from.in != nil {
-				out = append(out, list.from.in.elements(list.from.expr)...)
+		var origins []item
+		for _, innerList := range s.evaluateItems(call.Target()) {
+			if producer := innerList.producedBy; producer.isSet() {
+				origins = append(origins, producer.search.evaluateItems(producer.expr)...)
 			}
 		}
+		return origins
 	}
-
-	return out
+	return nil
 }
 
-// traceLoop follows filter() and map(), whose step is [condition ?] result + [item] [: result].
+// traceLoop traces the result of filter() or map() by repeating the loop.
 func (s *search) traceLoop(loop ast.ComprehensionExpr) []item {
-	var condition ast.Expr
-	step := loop.LoopStep().AsCall()
-	if step.FunctionName() == operators.Conditional {
-		condition, step = step.Args()[0], step.Args()[1].AsCall()
-	}
-	if step.FunctionName() != operators.Add || step.Args()[1].AsList().Size() != 1 {
+	element, condition := parseListLoop(loop)
+	if element == nil {
 		return nil
 	}
 
-	var out []item
-	for _, one := range s.elements(loop.IterRange()) {
-		inner := s.with(loop, one)
+	var origins []item
+	for _, input := range s.evaluateItems(loop.IterRange()) {
+		inner := s.enterIteration(loop, input)
+		if condition != nil && inner.value(condition) != types.True {
+			continue
+		}
+
+		origin := item{producedBy: boundExpr{search: inner, expr: element}, selectedBy: input.selectedBy}
 		if condition != nil {
-			one.filter = closure{inner, condition}
+			origin.selectedBy = boundExpr{search: inner, expr: condition}
 		}
-		if condition == nil || inner.value(condition) == types.True {
-			out = append(out, item{from: closure{inner, step.Args()[1].AsList().Elements()[0]}, filter: one.filter})
-		}
+		origins = append(origins, origin)
+	}
+	return origins
+}
+
+// parseListLoop takes apart a loop that builds a list. CEL expands map() to the step "result + [element]", and
+// filter() to "condition ? result + [element] : result". Both results are nil for any other loop.
+func parseListLoop(loop ast.ComprehensionExpr) (element, condition ast.Expr) {
+	step := loop.LoopStep().AsCall()
+	if step.FunctionName() == operators.Conditional {
+		condition = step.Args()[0]
+		step = step.Args()[1].AsCall()
+	}
+	if step.FunctionName() != operators.Add {
+		return nil, nil
 	}
 
-	return out
+	appended := step.Args()[1].AsList()
+	if appended.Size() != 1 {
+		return nil, nil
+	}
+	return appended.Elements()[0], condition
 }

@@ -6,12 +6,15 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 )
 
-// NamespaceObject returns a namespace as Set.Namespace takes it, with the name label that the API
-// server adds and a manifest lacks.
+// NamespaceObject converts a Namespace to the form that Set.Namespace takes. The result has only the name, labels and
+// annotations, which policies read through namespaceSelector and the CEL variable namespaceObject.
 func NamespaceObject(namespace metav1.Object) map[string]any {
-	var out unstructured.Unstructured
-	out.SetName(namespace.GetName())
-	out.SetLabels(labels.Merge(namespace.GetLabels(), labels.Set{"kubernetes.io/metadata.name": namespace.GetName()}))
-	out.SetAnnotations(namespace.GetAnnotations())
-	return out.Object
+	// The API server adds this label to every Namespace, but a manifest in Git usually does not have it.
+	nameLabel := labels.Set{"kubernetes.io/metadata.name": namespace.GetName()}
+
+	var object unstructured.Unstructured
+	object.SetName(namespace.GetName())
+	object.SetLabels(labels.Merge(namespace.GetLabels(), nameLabel))
+	object.SetAnnotations(namespace.GetAnnotations())
+	return object.Object
 }

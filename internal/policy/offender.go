@@ -14,62 +14,97 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Offender returns the identity of a violation of the given input.
-func (v Violation) Offender(in Input) finding.Offender {
-	o := finding.Offender{Rule: v.Policy + "/" + v.Rule, Place: digest(v.State), Chart: digest(in.ChartVersion)}
-	switch c := v.Cause; {
-	case v.Truncated:
-		o.Value = digest(values.Digest(in.Values)) // Any change of the values may add an offender that is not seen.
-	case c == nil:
-	case c.Object != "":
-		o.Place, o.Value = digest(c.identity), objectValue(in.Objects[c.Index], c.Value)
-	case c.Variable == varObjects, c.Variable == varChart, len(c.Path) == 0:
-		o.Place = digest(c.identity)
-	default:
-		o.Place, o.Value = digest(c.identity), digest(values.Digest(map[string]any{"": c.Value}))
-	}
-	return o
-}
+// shortDigestBytes is the number of bytes that an offender keeps of each SHA-256 hash.
+const shortDigestBytes = 8
 
-// objectValue leaves out what changes with unrelated edits: whole maps, generated names, and random data in a Secret.
-func objectValue(object *unstructured.Unstructured, value any) string {
-	isMap := func(v any) bool { _, is := v.(map[string]any); return is }
-	if list, _ := value.([]any); isMap(value) || slices.ContainsFunc(list, isMap) || object.GetKind() == "Secret" {
-		return ""
-	}
-	return digest(strings.ReplaceAll(fmt.Sprint(value), object.GetName(), ""))
-}
-
-func digest(value any) string {
-	sum := sha256.Sum256(fmt.Append(nil, value))
-	return hex.EncodeToString(sum[:8])
-}
-
+// hashInName matches the generated part of an object's name, such as "3fa9c1d" in "db-3fa9c1d".
 var hashInName = regexp.MustCompile(`\b[0-9a-f]{5,}\b`)
 
-// stableName identifies an object without the generated parts of its name. A Job or Pod cannot be
-// updated, so charts give it a new name each time, in any format; its first container stands in for
-// the name.
-func stableName(u *unstructured.Unstructured) string {
-	var name any = hashInName.ReplaceAllString(u.GetName(), "")
-	switch u.GetKind() {
-	case "Job":
-		name = values.At(u.Object, "spec", "template", "spec", "containers", "0", "name")
-	case "Pod":
-		name = values.At(u.Object, "spec", "containers", "0", "name")
+// Offender returns an identity for the violation that survives unrelated edits of the release. Comparing offenders
+// shows whether an update introduces a violation or only keeps an existing one. For example, a container with a
+// forbidden image stays the same offender when another container is inserted before it.
+//
+// Offenders are stored in the status of resources, so the hashed texts must not change.
+func (v Violation) Offender(input Input) finding.Offender {
+	offender := finding.Offender{
+		Rule:  v.Policy + "/" + v.Rule,
+		Place: shortDigest(v.State),
+		Chart: shortDigest(input.ChartVersion),
 	}
-	return fmt.Sprintf("%s %s/%v", u.GetKind(), u.GetNamespace(), name)
+
+	if v.Truncated {
+		// The search was cut short, so any change of the values may add an offender that it did not see.
+		offender.Value = shortDigest(values.Digest(input.Values))
+	} else if v.Cause != nil {
+		offender.Place = shortDigest(v.Cause.identity)
+		offender.Value = digestOffendingValue(v.Cause, input)
+	}
+	return offender
 }
 
-// stablePath spells a path with the names of list items in place of their indexes.
-func stablePath(value any, path values.Path) string {
+// digestOffendingValue hashes the value that breaks a rule. It returns "", which matches any value, if the value is
+// too broad to identify the violation: a whole variable, the list of objects or the chart.
+func digestOffendingValue(cause *Cause, input Input) string {
+	if cause.Object != "" {
+		return digestObjectField(input.Objects[cause.Index], cause.Value)
+	}
+	if cause.Variable == varObjects || cause.Variable == varChart || len(cause.Path) == 0 {
+		return ""
+	}
+
+	wrapped := map[string]any{"": cause.Value} // values.Digest takes only maps.
+	return shortDigest(values.Digest(wrapped))
+}
+
+// digestObjectField hashes the value of a field in a rendered object. It returns "" for values that unrelated edits
+// change: maps, lists of maps, and the content of a Secret, which may be random.
+func digestObjectField(object *unstructured.Unstructured, value any) string {
+	list, _ := value.([]any)
+	if isMapValue(value) || slices.ContainsFunc(list, isMapValue) || object.GetKind() == "Secret" {
+		return ""
+	}
+
+	// The object's name may be generated, so it must not affect the digest.
+	text := strings.ReplaceAll(fmt.Sprint(value), object.GetName(), "")
+	return shortDigest(text)
+}
+
+func isMapValue(value any) bool {
+	_, isMap := value.(map[string]any)
+	return isMap
+}
+
+func shortDigest(value any) string {
+	sum := sha256.Sum256(fmt.Append(nil, value))
+	return hex.EncodeToString(sum[:shortDigestBytes])
+}
+
+// stableName identifies an object without the generated parts of its name. Charts give a Job or a Pod a new name in
+// any format, because it cannot be updated, so the name of its first container is used instead.
+func stableName(object *unstructured.Unstructured) string {
+	var name any
+	switch object.GetKind() {
+	case "Job":
+		name = values.At(object.Object, "spec", "template", "spec", "containers", "0", "name")
+	case "Pod":
+		name = values.At(object.Object, "spec", "containers", "0", "name")
+	default:
+		name = hashInName.ReplaceAllString(object.GetName(), "")
+	}
+	return fmt.Sprintf("%s %s/%v", object.GetKind(), object.GetNamespace(), name)
+}
+
+// stablePath formats a path with the names of list items in place of their indexes, so that reordering a list does
+// not change it. For example, containers[1].image becomes ["containers" "web" "image"].
+func stablePath(root any, path values.Path) string {
 	keys := slices.Clone(path)
-	for i := range path {
-		_, isList := value.([]any)
-		value = values.At(value, path[i])
-		if isList {
-			keys[i], _ = values.At(value, "name").(string)
+	parent := root
+	for i, key := range path {
+		child := values.At(parent, key)
+		if _, isList := parent.([]any); isList {
+			keys[i] = values.StringAt(child, "name")
 		}
+		parent = child
 	}
 	return fmt.Sprintf("%q", []string(keys))
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// The variables that only a ValidatingAdmissionPolicy has.
+// These CEL variables exist in a ValidatingAdmissionPolicy, but not in a ReleasePolicy.
 const (
 	varParams          = "params"
 	varRequest         = "request"
@@ -25,127 +25,145 @@ const (
 	varRequestResource = "authorizer.requestResource"
 )
 
-// Tracer follows the expressions of a ValidatingAdmissionPolicy through a request. It decides
-// nothing. It tells what the API server's evaluator does not: which fields break a validation, and
-// whether a result depends on something unknown.
-type Tracer struct{ policy *Policy }
+// Tracer answers two questions about a ValidatingAdmissionPolicy that the API server's evaluator does not: which
+// fields of an object break a validation, and whether a result depends on data that only the cluster has.
+// The decision to deny a request stays with the API server's evaluator.
+type Tracer struct {
+	policy *Policy
+}
 
-// TracerCompiler makes Tracers. It is safe for concurrent use.
+// TracerCompiler compiles policies into Tracers. It is safe for concurrent use.
 type TracerCompiler struct {
 	environments func() (*environment.EnvSet, error)
 }
 
-// NewTracerCompiler returns a compiler that makes its environment when it is first used.
+// NewTracerCompiler returns a compiler that builds its CEL environment on first use.
 func NewTracerCompiler() *TracerCompiler {
-	return &TracerCompiler{sync.OnceValues(func() (*environment.EnvSet, error) {
-		return environment.MustBaseEnvSet(environment.DefaultCompatibilityVersion()).
-			Extend(environment.VersionedOptions{
-				IntroducedVersion: version.MajorMinor(1, 0),
-				EnvOptions: []cel.EnvOption{
-					cel.Variable(varObject, cel.DynType),
-					cel.Variable(varOldObject, cel.DynType),
-					cel.Variable(varParams, cel.DynType),
-					cel.Variable(varRequest, cel.DynType),
-					cel.Variable(varNamespace, cel.DynType),
-					cel.Variable(varAuthorizer, library.AuthorizerType),
-					cel.Variable(varRequestResource, library.ResourceCheckType),
-				},
-			})
-	})}
+	return &TracerCompiler{environments: sync.OnceValues(newTracerEnvironments)}
 }
 
-// Compile returns the Tracer of a policy. The error names the first expression that it cannot follow.
-func (c *TracerCompiler) Compile(spec admissionregistrationv1.ValidatingAdmissionPolicySpec) (*Tracer, error) {
-	set, err := c.environments()
+// newTracerEnvironments declares the variables of a ValidatingAdmissionPolicy in the API server's CEL environment.
+func newTracerEnvironments() (*environment.EnvSet, error) {
+	base := environment.MustBaseEnvSet(environment.DefaultCompatibilityVersion())
+	extended, err := base.Extend(environment.VersionedOptions{
+		IntroducedVersion: version.MajorMinor(1, 0),
+		EnvOptions: []cel.EnvOption{
+			cel.Variable(varObject, cel.DynType),
+			cel.Variable(varOldObject, cel.DynType),
+			cel.Variable(varParams, cel.DynType),
+			cel.Variable(varRequest, cel.DynType),
+			cel.Variable(varNamespace, cel.DynType),
+			cel.Variable(varAuthorizer, library.AuthorizerType),
+			cel.Variable(varRequestResource, library.ResourceCheckType),
+		},
+	})
 	if err != nil {
 		return nil, fmt.Errorf("extend the API server's environment: %w", err)
 	}
-
-	var from v1alpha1.ReleasePolicy
-	for _, v := range spec.Variables {
-		from.Spec.Variables = append(from.Spec.Variables, v1alpha1.Variable{Name: v.Name, Expression: v.Expression})
-	}
-
-	for _, m := range spec.MatchConditions {
-		from.Spec.MatchConditions = append(from.Spec.MatchConditions, v1alpha1.MatchCondition{
-			Name:       m.Name,
-			Expression: m.Expression,
-		})
-	}
-
-	for _, v := range spec.Validations {
-		from.Spec.Validations = append(from.Spec.Validations, v1alpha1.Validation{Expression: v.Expression})
-	}
-
-	p := compile(&from, set.StoredExpressionsEnv())
-	if len(p.faults) > 0 {
-		return nil, fmt.Errorf("%s: %s", p.faults[0].Field, p.faults[0].Message)
-	}
-
-	return &Tracer{p}, nil
+	return extended, nil
 }
 
-// TracedValue is the value of one variable. Without Content it is null.
-type TracedValue struct {
-	Content map[string]any
-	// Unknown, if not nil, reports whether the field at a path, which the content has or not, may
-	// be different in the cluster.
-	Unknown func(at values.Path, found bool) bool
+// Compile returns the Tracer for a policy, or an error that names the first expression that does not compile.
+func (c *TracerCompiler) Compile(spec admissionregistrationv1.ValidatingAdmissionPolicySpec) (*Tracer, error) {
+	envSet, err := c.environments()
+	if err != nil {
+		return nil, err
+	}
+
+	compiled := compile(toReleasePolicy(spec), envSet.StoredExpressionsEnv())
+	if len(compiled.faults) > 0 {
+		first := compiled.faults[0]
+		return nil, fmt.Errorf("%s: %s", first.Field, first.Message)
+	}
+	return &Tracer{policy: compiled}, nil
 }
 
-// TracedRequest is what the expressions see. The answers of the authorizer are never known.
+// toReleasePolicy copies the expressions into a ReleasePolicy, so that both kinds share one compiler and one search.
+func toReleasePolicy(source admissionregistrationv1.ValidatingAdmissionPolicySpec) *v1alpha1.ReleasePolicy {
+	var spec v1alpha1.ReleasePolicySpec
+	for _, variable := range source.Variables {
+		spec.Variables = append(spec.Variables, v1alpha1.Variable{Name: variable.Name, Expression: variable.Expression})
+	}
+	for _, condition := range source.MatchConditions {
+		converted := v1alpha1.MatchCondition{Name: condition.Name, Expression: condition.Expression}
+		spec.MatchConditions = append(spec.MatchConditions, converted)
+	}
+	for _, validation := range source.Validations {
+		spec.Validations = append(spec.Validations, v1alpha1.Validation{Expression: validation.Expression})
+	}
+
+	return &v1alpha1.ReleasePolicy{Spec: spec}
+}
+
+// TracedRequest holds the CEL variables of one admission request. The variable authorizer is always unknown.
 type TracedRequest struct {
-	Object, OldObject, Params, Request, Namespace TracedValue
-	// Placeholder reports whether a string stands for a value that is not known.
+	Object    TracedValue
+	OldObject TracedValue
+	Params    TracedValue
+	Request   TracedValue
+	Namespace TracedValue
+	// Placeholder reports whether a string, such as "${IMAGE}", stands for an unknown value.
 	Placeholder func(string) bool
 }
 
-// Trace is one request as one policy sees it. It is for one goroutine.
+// TracedValue is the value of one CEL variable.
+type TracedValue struct {
+	// Content is the value as far as it is known. Nil makes the variable null.
+	Content map[string]any
+	// Unknown, if set, reports whether a field may be different in the cluster. found says whether Content has it.
+	Unknown func(path values.Path, found bool) bool
+}
+
+// Trace is the evaluation of one policy for one request. It is not safe for concurrent use.
 type Trace struct {
 	scope  *scope
 	review review
 }
 
-// Trace starts to follow a request.
-func (t *Tracer) Trace(ctx context.Context, in TracedRequest) *Trace {
-	out := &Trace{review: review{rules: budget{maxReviewCost}, texts: budget{maxReviewCost}}}
-	s := &scope{
+// Trace prepares the evaluation of a request. Expressions only run when the methods of the result are called.
+func (t *Tracer) Trace(ctx context.Context, request TracedRequest) *Trace {
+	trace := &Trace{review: review{rules: budget{left: maxReviewCost}, texts: budget{left: maxReviewCost}}}
+	trace.scope = &scope{
 		policy:    t.policy,
 		ctx:       ctx,
-		budget:    &out.review.rules,
+		budget:    &trace.review.rules,
 		counted:   new(bool),
 		evaluated: map[string]ref.Val{},
 	}
-	root := func(name string, at values.Path, v TracedValue) ref.Val {
-		if v.Content == nil {
+
+	// toCEL wraps a value so that its fields know their paths, which start with the variable and the prefix.
+	toCEL := func(value TracedValue, variable string, prefix ...string) ref.Val {
+		if value.Content == nil {
 			return types.NullValue
 		}
-		in := &tree{root: name, placeholder: in.Placeholder, counted: s.counted}
-		if v.Unknown != nil {
-			in.unknown = func(field values.Path, found bool) bool { return v.Unknown(field[len(at):], found) }
+
+		root := &tree{root: variable, placeholder: request.Placeholder, counted: trace.scope.counted}
+		if value.Unknown != nil {
+			root.unknown = func(path values.Path, found bool) bool { return value.Unknown(path[len(prefix):], found) }
 		}
-		return in.val(at, v.Content)
+		return root.val(prefix, value.Content)
 	}
-	s.roots = map[string]ref.Val{
-		// The search prefers offenders in rendered objects, so the object stands as the first of those.
-		varObject:          root(varObjects, values.Path{"0"}, in.Object),
-		varOldObject:       root(varOldObject, nil, in.OldObject),
-		varParams:          root(varParams, nil, in.Params),
-		varRequest:         root(varRequest, nil, in.Request),
-		varNamespace:       root(varNamespace, nil, in.Namespace),
+
+	trace.scope.roots = map[string]ref.Val{
+		// The search prefers to blame the fields of rendered objects, so the object gets the path objects[0].
+		varObject:          toCEL(request.Object, varObjects, "0"),
+		varOldObject:       toCEL(request.OldObject, varOldObject),
+		varParams:          toCEL(request.Params, varParams),
+		varRequest:         toCEL(request.Request, varRequest),
+		varNamespace:       toCEL(request.Namespace, varNamespace),
 		varAuthorizer:      unknownVal(varAuthorizer),
 		varRequestResource: unknownVal(varAuthorizer),
 	}
-	out.scope = s
-	return out
+	return trace
 }
 
-// Applies reports whether the match conditions may hold, and whether that is certain.
-func (t *Trace) Applies() (may, certain bool) {
+// Applies reports whether the policy's match conditions may all hold, and whether that answer is certain.
+// A condition that fails with an error does not rule the policy out.
+func (t *Trace) Applies() (mayApply, certain bool) {
 	certain = true
 	for _, condition := range t.scope.policy.conditions {
-		is, known, err := t.scope.truth(condition)
-		if known && !is && err == nil {
+		holds, known, err := t.scope.truth(condition)
+		if err == nil && known && !holds {
 			return false, true
 		}
 		certain = certain && known
@@ -153,23 +171,23 @@ func (t *Trace) Applies() (may, certain bool) {
 	return true, certain
 }
 
-// Result reports whether a validation holds, and whether that is known. One that cannot be evaluated does not hold.
-func (t *Trace) Result(validation int) (holds, known bool) {
-	holds, known, _ = t.scope.truth(
-		t.scope.policy.rules[validation].expression,
-	) // The API server's evaluator reports the error.
+// Result reports whether the validation at an index holds, and whether that answer is known without the cluster.
+func (t *Trace) Result(index int) (holds, known bool) {
+	// A validation with an error does not hold. The API server's evaluator reports the error itself.
+	holds, known, _ = t.scope.truth(t.scope.policy.rules[index].expression)
 	return holds, known
 }
 
-// Offenders returns the fields of the object for which a validation is false or fails. A field may
-// be missing from the object.
-func (t *Trace) Offenders(validation int) []values.Path {
-	s := *t.scope
-	var out []values.Path
-	for _, o := range t.review.offences(&s, s.policy.rules[validation]) {
+// Offenders returns the paths of the object's fields that make the validation at an index false or cause its error.
+// A path can name a field that is missing from the object.
+func (t *Trace) Offenders(index int) []values.Path {
+	searchScope := *t.scope // findOffences changes the budget of its scope, so it gets a copy.
+
+	var fields []values.Path
+	for _, o := range t.review.findOffences(&searchScope, searchScope.policy.rules[index]) {
 		if o.at.inObject() {
-			out = append(out, o.at.path[1:])
+			fields = append(fields, o.at.path[1:]) // Drop the index in objects[0].
 		}
 	}
-	return out
+	return fields
 }

@@ -12,86 +12,126 @@ import (
 	"github.com/portcullis-operator/portcullis/api/policy/v1alpha1"
 )
 
-// maxOffenders is how many offenders of one rule are listed.
+// maxOffenders limits the number of offending values that are reported for one rule.
 const maxOffenders = 1000
 
-// offences searches a rule that is false or fails, on the budget for explanations.
-func (r *review) offences(s *scope, of rule) []offence {
-	s.budget = &r.texts
-	found := (&search{
-		scope:      s,
-		expression: of.expression,
-		programs:   map[int64]cel.Program{},
-	}).offences(of.ast.NativeRep().Expr(), false)
-	seen := map[string]bool{}
-	found = slices.DeleteFunc(found, func(o offence) bool {
-		repeated := seen[o.key()]
-		seen[o.key()] = true
-		return repeated
-	})
-	s.truncated = s.truncated || len(found) > maxOffenders
-	return found[:min(len(found), maxOffenders)]
-}
-
-func (o offence) key() string { return fmt.Sprint(o.at, o.items) }
-
-// violations returns one for each offender of a false rule. One that offends only with what the
-// reader cannot see is hidden.
-func (r *review) violations(ctx context.Context, broken rule, s scope, v Violation) []Violation {
-	if broken.text != nil {
-		as := r.asReader()
-		as.shown = r.Reader.Shown
-		reader := r.scope(ctx, s.policy, as)
-		if text, err := reader.eval(broken.text.program, reader); err == nil && fits(text) {
-			v.Message = strings.TrimSpace(string(text.(types.String)))
-		}
+// violations reports a rule that evaluates to false. It returns a copy of base for each offending value, such as each
+// container with a forbidden image, or a single violation if no value can be blamed.
+func (r *review) violations(ctx context.Context, broken rule, s scope, base Violation) []Violation {
+	if message, ok := r.evaluateMessage(ctx, s.policy, broken); ok {
+		base.Message = message
 	}
 
-	found := r.offences(&s, broken)
-	visible := map[string]bool{}
+	offences := r.findOffences(&s, broken)
+
+	var visible map[string]bool
 	if r.Reader.Hidden != nil {
-		reader := r.scope(ctx, s.policy, r.asReader())
-		if is, known, err := reader.truth(broken.expression); !is && known && err == nil {
-			for _, o := range r.offences(reader, broken) {
-				visible[o.key()] = true
-			}
-		}
-	}
-	if out := r.perOffender(&s, v, found, visible); len(out) > 0 {
-		return out
+		visible = r.findVisibleOffences(ctx, s.policy, broken)
 	}
 
-	return []Violation{v}
+	violations := r.reportOffences(&s, base, offences, visible)
+	if len(violations) == 0 {
+		return []Violation{base}
+	}
+	return violations
 }
 
-// failures returns a violation for each item that a rule cannot be evaluated for, or one for the whole rule.
-func (r *review) failures(failed rule, s scope, v Violation, err error) []Violation {
+// failures reports a rule whose evaluation ends in an error, unless the policy's failurePolicy is Ignore. If the error
+// occurs in a loop, as for a container without an image, each affected item gets its own violation.
+func (r *review) failures(failed rule, s scope, base Violation, err error) []Violation {
+	// A rule that has run out of cost or time is not searched.
 	if s.policy.spec.FailurePolicy != v1alpha1.Ignore && !s.atLimit(err) {
-		found := r.offences(&s, failed)
-		if slices.ContainsFunc(found, func(o offence) bool { return o.subject != nil }) {
-			return r.perOffender(&s, v, found, nil)
+		offences := r.findOffences(&s, failed)
+		concernsLoopItem := slices.ContainsFunc(offences, func(o offence) bool { return o.subject != nil })
+		if concernsLoopItem {
+			return r.reportOffences(&s, base, offences, nil)
 		}
 	}
-	v.Truncated = s.atLimit(err)
-	return s.policy.failed(v, failed.field, err)
+
+	base.Truncated = s.atLimit(err)
+	return s.policy.failed(base, failed.field, err)
 }
 
-func (r *review) perOffender(s *scope, of Violation, found []offence, visible map[string]bool) []Violation {
-	out := make([]Violation, 0, len(found))
-	for _, o := range found {
-		v := of
-		v.Cause, v.Hidden = r.cause(s, o), r.Reader.Hidden != nil && !visible[o.key()]
-		if o.err != nil {
-			out = append(out, s.policy.failed(v, v.Rule, o.err)...)
-		} else {
-			out = append(out, v)
+// evaluateMessage runs a rule's messageExpression, with secrets masked. Like the API server, it ignores an expression
+// that fails or gives an unusable text, so that the rule's fixed message applies.
+func (r *review) evaluateMessage(ctx context.Context, policy *Policy, broken rule) (message string, ok bool) {
+	if broken.text == nil {
+		return "", false
+	}
+
+	readerView := r.asReader()
+	readerView.shown = r.Reader.Shown
+	readerScope := r.scope(ctx, policy, readerView)
+
+	result, err := readerScope.eval(broken.text.program, readerScope)
+	if err != nil || !fits(result) {
+		return "", false
+	}
+	return strings.TrimSpace(string(result.(types.String))), true
+}
+
+// findVisibleOffences repeats the search without the values that the user may be unable to read, and returns the keys
+// of the offences that remain. The details of any other offence could reveal a hidden value.
+func (r *review) findVisibleOffences(ctx context.Context, policy *Policy, broken rule) map[string]bool {
+	readerScope := r.scope(ctx, policy, r.asReader())
+	holds, known, err := readerScope.truth(broken.expression)
+	if err != nil || !known || holds {
+		return nil
+	}
+
+	visible := map[string]bool{}
+	for _, o := range r.findOffences(readerScope, broken) {
+		visible[o.key()] = true
+	}
+	return visible
+}
+
+// findOffences returns the distinct reasons why a rule is false or fails. It sets s.truncated if there may be more.
+// It also switches s to the cost budget for explanations, so that a long search does not use up the rules' budget.
+func (r *review) findOffences(s *scope, broken rule) []offence {
+	s.budget = &r.texts
+	ruleSearch := &search{scope: s, expression: broken.expression, programs: map[int64]cel.Program{}}
+
+	var offences []offence
+	seen := map[string]bool{}
+	for _, o := range ruleSearch.explain(broken.ast.NativeRep().Expr(), false) {
+		if key := o.key(); !seen[key] {
+			seen[key] = true
+			offences = append(offences, o)
 		}
 	}
 
-	if s.truncated {
-		of.Truncated = true
-		out = append(out, of)
+	if len(offences) > maxOffenders {
+		s.truncated = true
+		return offences[:maxOffenders]
+	}
+	return offences
+}
+
+// reportOffences returns a copy of base for each offence. visible holds the result of findVisibleOffences, if any.
+func (r *review) reportOffences(s *scope, base Violation, offences []offence, visible map[string]bool) []Violation {
+	violations := make([]Violation, 0, len(offences))
+	for _, o := range offences {
+		violation := base
+		violation.Cause = r.cause(s, o)
+		violation.Hidden = r.Reader.Hidden != nil && !visible[o.key()]
+
+		if o.err != nil {
+			violations = append(violations, s.policy.failed(violation, violation.Rule, o.err)...)
+		} else {
+			violations = append(violations, violation)
+		}
 	}
 
-	return out
+	// One more violation stands for all offences that the search did not reach.
+	if s.truncated {
+		base.Truncated = true
+		violations = append(violations, base)
+	}
+	return violations
+}
+
+// key identifies an offence among the offences of one rule.
+func (o offence) key() string {
+	return fmt.Sprint(o.at, o.items)
 }
