@@ -1,198 +1,168 @@
 package lint
 
 import (
-	"fmt"
 	"maps"
-	"slices"
-	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
-	"github.com/portcullis-operator/portcullis/internal/kube/gitopscrds"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// APIServer is what is applied to one API server.
+// APIServer holds the objects of a Cluster that are applied to one Kubernetes API server.
+// A Cluster can have several, because Flux and Argo CD can apply objects to remote servers.
 type APIServer struct {
+	// Name is empty for the cluster's own API server.
 	Name    string
 	Objects []Object
 
-	// index and applied are made on first use.
-	index   *Index
+	// index caches the result of Cluster.ProviderIndex.
+	index *Index
+	// applied caches the result of Cluster.AppliedToServer.
 	applied []Applied
-	crds    crds
-	known   *KnownCRDs
-	// namespaces are the labels of each declaration of a Namespace.
-	namespaces map[string][]map[string]string
-	// mutated are the API groups that a mutating webhook names.
-	mutated map[string]bool
+	// installedCRDs are the CRDs among the Objects.
+	installedCRDs crdsByKind
+	// knownCRDs are the CRDs that every cluster is assumed to have. The field may be nil.
+	knownCRDs *KnownCRDs
+	// namespaceLabels maps a namespace to one set of labels for each of its declarations.
+	namespaceLabels map[string][]map[string]string
+	// mutatedGroups are the API groups that the rules of a mutating webhook name.
+	mutatedGroups map[string]bool
 }
 
-// crds has the CRDs of each kind. There are several when more than one chart ships it.
-type crds map[schema.GroupKind][]crd
-
-type crd struct {
-	*definition.CRD
-	digest func() memo.Digest
-}
-
-func (c *crds) add(u *unstructured.Unstructured) {
-	read := definition.ReadCRD(u)
-	if read == nil {
-		return
-	}
-	if *c == nil {
-		*c = crds{}
-	}
-	(*c)[read.Kind] = append((*c)[read.Kind], crd{read, sync.OnceValue(func() memo.Digest {
-		return memo.Sum(u.Object["spec"])
-	})})
-}
-
-// KnownCRDs are those that every cluster has besides the ones it installs.
-type KnownCRDs struct {
-	given   crds
-	bundled *gitopscrds.Bundle
-	// deferred are read when an object has their kind.
-	deferred map[schema.GroupKind]func() ([]crd, error)
-}
-
-// AddDeferred adds the CRD of a kind that few repositories have. A given one comes first.
-func (k *KnownCRDs) AddDeferred(kind schema.GroupKind, read func() (*unstructured.Unstructured, error)) {
-	k.deferred[kind] = sync.OnceValues(func() ([]crd, error) {
-		u, err := read()
-		if err != nil {
-			return nil, fmt.Errorf("read the CRD of %s: %w", kind, err)
-		}
-		var one crds
-		one.add(u)
-		return one[kind], nil
-	})
-}
-
-// has reports whether a kind has a given or a deferred CRD.
-func (k *KnownCRDs) has(kind schema.GroupKind) bool {
-	return len(k.given[kind]) > 0 || k.deferred[kind] != nil
-}
-
-// of returns the given CRDs of a kind, or else its deferred one.
-func (k *KnownCRDs) of(kind schema.GroupKind) ([]crd, error) {
-	if len(k.given[kind]) == 0 && k.deferred[kind] != nil {
-		return k.deferred[kind]()
-	}
-	return k.given[kind], nil
-}
-
-// NewKnownCRDs returns some CRDs with the bundled ones of Flux and Argo CD.
-func NewKnownCRDs(given []*unstructured.Unstructured) (*KnownCRDs, error) {
-	bundled, err := gitopscrds.Open()
-	known := &KnownCRDs{bundled: bundled, deferred: map[schema.GroupKind]func() ([]crd, error){}}
-	for _, u := range given {
-		known.given.add(u)
-	}
-	return known, err
-}
-
-// Schema is what describes a custom resource at an API server.
+// Schema describes how an API server validates a custom resource.
 type Schema struct {
 	objectcheck.Schema
-	written []crd
+	// sources are the CRDs of the schema with their digests. A bundled CRD is not listed.
+	sources []digestedCRD
 }
 
-// Digest is equal for schemas that judge alike.
+// Digest returns a cache key for the schema. Schemas with equal digests give an object the same findings.
 func (s Schema) Digest() memo.Digest {
-	written := make([]any, len(s.written))
-	for i, c := range s.written {
-		written[i] = c.digest()
+	digests := make([]any, len(s.sources))
+	for i, crd := range s.sources {
+		digests[i] = crd.digest()
 	}
-	return memo.Sum(s.Bundled, s.Mutated, written)
+
+	return memo.Sum(s.Bundled, s.Mutated, digests)
 }
 
-// Schema prefers the CRDs that the cluster installs, then the given ones, then the bundled ones.
-// The error says that the bundle is damaged.
-func (s *APIServer) Schema(u *unstructured.Unstructured) (Schema, error) {
-	kind := u.GroupVersionKind().GroupKind()
-	out := Schema{Schema: objectcheck.Schema{Mutated: s.mutated[kind.Group]}, written: s.crds[kind]}
-	if len(out.written) == 0 && s.known != nil {
-		known, err := s.known.of(kind)
+// Schema returns the schema of a custom resource. It prefers the CRDs that the cluster installs, then the CRDs
+// that were given to the run, and then the bundled CRDs of Flux and Argo CD.
+// An error means that a CRD which ships with the program is damaged.
+func (s *APIServer) Schema(obj *unstructured.Unstructured) (Schema, error) {
+	gvk := obj.GroupVersionKind()
+	kind := gvk.GroupKind()
+	result := Schema{
+		Schema:  objectcheck.Schema{Mutated: s.mutatedGroups[kind.Group]},
+		sources: s.installedCRDs[kind],
+	}
+
+	if len(result.sources) == 0 && s.knownCRDs != nil {
+		given, err := s.knownCRDs.lookup(kind)
 		if err != nil {
-			return out, err
+			return result, err
 		}
-		out.written = known
+		result.sources = given
 	}
 
-	for _, c := range out.written {
-		out.CRDs = append(out.CRDs, c.CRD)
+	for _, crd := range result.sources {
+		result.CRDs = append(result.CRDs, crd.CRD)
+	}
+	if len(result.CRDs) > 0 || s.knownCRDs == nil {
+		return result, nil
 	}
 
-	if len(out.CRDs) > 0 || s.known == nil {
-		return out, nil
-	}
-
-	bundled, err := s.known.bundled.Lookup(kind)
+	// The cluster may run another release than the bundled one, so an unknown version gets no schema.
+	bundled, err := s.knownCRDs.bundled.Lookup(kind)
 	if bundled != nil {
-		if _, served := bundled.Version(u.GroupVersionKind().Version); served {
-			out.CRDs = []*definition.CRD{bundled}
-			out.Bundled = true
+		if _, served := bundled.Version(gvk.Version); served {
+			result.CRDs = []*definition.CRD{bundled}
+			result.Bundled = true
 		}
 	}
 
-	return out, err
+	return result, err
 }
 
 // KnowsKind reports whether the kind of an object is built in or has a CRD.
-func (s *APIServer) KnowsKind(u *unstructured.Unstructured) bool {
-	if objectcheck.IsBuiltIn(u.GroupVersionKind()) {
+func (s *APIServer) KnowsKind(obj *unstructured.Unstructured) bool {
+	if objectcheck.IsBuiltIn(obj.GroupVersionKind()) {
 		return true
 	}
-	found, _ := s.Schema(u) // The check of the object reports the error.
-	return len(found.CRDs) > 0
+
+	objectSchema, _ := s.Schema(obj) // The check of the object reports the error.
+	return len(objectSchema.CRDs) > 0
 }
 
-func (s *APIServer) add(o Object) {
-	s.Objects = append(s.Objects, o)
-	switch o.GetKind() {
+// IsKindPreinstalled reports whether the kind of an object needs no CRD from the repository,
+// for example because its CRD was given with --crds.
+func (s *APIServer) IsKindPreinstalled(obj *unstructured.Unstructured) bool {
+	// Flux and Argo CD are installed before they apply anything.
+	if tools.IsGitOpsResource(obj) || tools.IsOwner(deploy.KindOf(obj)) {
+		return true
+	}
+
+	return s.knownCRDs != nil && s.knownCRDs.hasKind(obj.GroupVersionKind().GroupKind())
+}
+
+// NamespaceLabels returns the labels of a namespace.
+// It returns nil if the namespace is not declared, or is declared several times with different labels.
+func (s *APIServer) NamespaceLabels(namespace string) map[string]string {
+	declarations := s.namespaceLabels[namespace]
+	if len(declarations) == 0 {
+		return nil
+	}
+
+	first := declarations[0]
+	for _, labels := range declarations[1:] {
+		if !maps.Equal(labels, first) {
+			return nil
+		}
+	}
+
+	return first
+}
+
+// addObject adds an object, and indexes the kinds that affect the validation of other objects.
+func (s *APIServer) addObject(obj Object) {
+	s.Objects = append(s.Objects, obj)
+
+	switch obj.GetKind() {
 	case "CustomResourceDefinition":
-		s.crds.add(o.Unstructured)
+		s.installedCRDs.add(obj.Unstructured)
 	case "Namespace":
-		s.namespaces[o.GetName()] = append(s.namespaces[o.GetName()], o.GetLabels())
+		name := obj.GetName()
+		s.namespaceLabels[name] = append(s.namespaceLabels[name], obj.GetLabels())
 	case "MutatingWebhookConfiguration":
-		for _, webhook := range values.MapsAt(o.Object, "webhooks") {
-			for _, rule := range values.MapsAt(webhook, "rules") {
-				groups, _, _ := unstructured.NestedStringSlice(rule, "apiGroups")
-				for _, group := range groups {
-					s.mutated[group] = true
-				}
+		s.addMutatedGroups(obj.Unstructured)
+	}
+}
+
+func (s *APIServer) addMutatedGroups(webhookConfig *unstructured.Unstructured) {
+	for _, webhook := range values.MapsAt(webhookConfig.Object, "webhooks") {
+		for _, rule := range values.MapsAt(webhook, "rules") {
+			groups, _, _ := unstructured.NestedStringSlice(rule, "apiGroups") // A malformed list names no group.
+			for _, group := range groups {
+				s.mutatedGroups[group] = true
 			}
 		}
 	}
 }
 
+// addManagedNamespace records the labels that an Argo CD Application sets on its destination namespace.
 func (s *APIServer) addManagedNamespace(application *unstructured.Unstructured) {
-	labels, found, _ := unstructured.NestedStringMap(
-		application.Object,
-		"spec",
-		"syncPolicy",
-		"managedNamespaceMetadata",
-		"labels",
-	)
-	if name := argocd.DestinationOf(application).Namespace; found {
-		s.namespaces[name] = append(s.namespaces[name], labels)
+	labelsField := []string{"spec", "syncPolicy", "managedNamespaceMetadata", "labels"}
+	labels, found, err := unstructured.NestedStringMap(application.Object, labelsField...)
+	if err != nil || !found {
+		return
 	}
-}
 
-// NamespaceLabels returns those of a Namespace, and nil where its declarations disagree.
-func (s *APIServer) NamespaceLabels(namespace string) map[string]string {
-	all := s.namespaces[namespace]
-	if len(all) == 0 || slices.ContainsFunc(all, func(labels map[string]string) bool {
-		return !maps.Equal(labels, all[0])
-	}) {
-		return nil
-	}
-	return all[0]
+	namespace := argocd.DestinationOf(application).Namespace
+	s.namespaceLabels[namespace] = append(s.namespaceLabels[namespace], labels)
 }

@@ -1,7 +1,6 @@
 package lint
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -16,147 +15,185 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 )
 
-// Applied is an object in the form in which its applier sends it to the API server.
+// Applied is an object as the API server receives it. That form differs from the manifest, because Flux,
+// Argo CD and Helm add a namespace, labels and annotations, which admission policies can depend on.
 type Applied struct {
 	// Source is the object as it is written or rendered. Findings are reported there.
 	Source Object
-	// Submitted has the namespace, labels and annotations that the applier adds. It shares all but its
-	// metadata with the Source.
+	// Submitted is the object with the added metadata. It shares all other fields with Source.
 	Submitted *unstructured.Unstructured
-	// Applier applies it; nil if the repository does not say.
+	// Applier is the resource that applies the object, such as a Flux Kustomization. It is nil if none is known.
 	Applier *unstructured.Unstructured
-	// Destination names the cluster that gets it.
+	// Destination names the cluster that receives the object.
 	Destination string
 	// Hook says when a hook runs, such as "pre-install hook, weight -5" or "PreSync hook".
 	Hook string
-	// Implied says that no file or chart has this Namespace: the applier creates it on request.
+	// Implied is true for a Namespace that is in no file or chart, and that the Applier creates on request.
 	Implied bool
 
-	installed tools.Installed
-	written   deploy.Object
+	// installedTools and deployObject are needed to compute the added metadata.
+	installedTools tools.Installed
+	deployObject   deploy.Object
 }
 
-// Applied returns what the appliers send to all API servers of the cluster.
-func (c *Cluster) Applied() []Applied {
-	servers := make([][]Applied, len(c.APIServers))
-	for i, name := range slices.Sorted(maps.Keys(c.APIServers)) {
-		servers[i] = c.AppliedToServer(c.APIServers[name])
-	}
-	return slices.Concat(servers...)
-}
-
-// AppliedToServer returns what the appliers send to one API server. It is not safe for concurrent use,
-// and the caller must not change the result.
-func (c *Cluster) AppliedToServer(at *APIServer) []Applied {
-	if at.applied != nil {
-		return at.applied
-	}
-
-	installed := c.Tools()
-	namespaces := map[string]bool{"": true}
-	for _, o := range at.Objects {
-		if o.GetKind() == "Namespace" {
-			namespaces[o.GetName()] = true
-		}
-	}
-
-	out := make([]Applied, 0, len(at.Objects))
-	for _, o := range at.Objects {
-		by := applierOf(o)
-		tool := installed.ForOwner(by)
-		destination := c.destination(at.Name, by)
-		if namespace := tool.Destination().Created; namespace != nil && !namespaces[namespace.GetName()] {
-			namespaces[namespace.GetName()] = true
-			out = append(out, Applied{Source: o, Submitted: namespace, Applier: by, Destination: destination, Implied: true})
-		}
-		a := Applied{Source: o, Applier: by, Destination: destination, installed: installed, written: o.DeployObject()}
-		if o.Role() == deploy.Hook {
-			a.Hook = describeHook(o.Unstructured, by)
-		}
-		out = append(out, c.AppliedWithContent(a, o.Unstructured, at))
-	}
-
-	at.applied = out
-	return out
-}
-
-// AppliedWithContent returns what the applier of an object would send for another one, such as that of
-// a render with other values.
-func (c *Cluster) AppliedWithContent(a Applied, u *unstructured.Unstructured, at *APIServer) Applied {
-	a.Source.Unstructured = u
-	placed := a.Source.Place(func(u *unstructured.Unstructured) (bool, bool) { return c.Namespaced(u, at) })
-	a.Submitted = withOwnMetadata(placed.Unstructured)
-	a.written.Unstructured = a.Submitted
-	if byOperator := a.Source.Rendered && a.Source.Entry.Release.Applier == chartcheck.Operator; !byOperator {
-		marks := a.installed.ForOwner(a.Applier).Marks(a.written)
-		addMetadata(a.Submitted, "labels", marks.Labels)
-		addMetadata(a.Submitted, "annotations", marks.Annotations)
-	}
-	return a
-}
-
-// addMetadata replaces the map of labels or annotations, which other objects share. Values of the
-// wrong type stay as they are.
-func addMetadata(sent *unstructured.Unstructured, field string, added map[string]string) {
-	metadata, ok := sent.Object["metadata"].(map[string]any)
-	if !ok || len(added) == 0 {
-		return
-	}
-	written, _ := metadata[field].(map[string]any)
-	pairs := make(map[string]any, len(written)+len(added))
-	maps.Copy(pairs, written)
-	for key, value := range added {
-		pairs[key] = value
-	}
-	metadata[field] = pairs
-}
-
-func describeHook(hook, by *unstructured.Unstructured) string {
-	if phases := deploy.Annotation(hook, argocd.AnnotationHook); phases != "" && (by == nil || isApplication(by)) {
-		return phases + " hook"
-	}
-	return fmt.Sprintf("%s hook, weight %d", strings.Join(helm.HookEvents(hook), ", "), helm.Weight(hook))
-}
-
-// applierOf looks through a kustomization file that renders a chart, to what applies that file.
-func applierOf(o Object) *unstructured.Unstructured {
-	if o.Rendered && o.Entry.Release.Applier == chartcheck.Kustomize {
-		return o.Entry.Applier()
-	}
-	return o.Owner
-}
-
-// Destinations names the clusters that get the resource of an entry and what it renders.
-func (c *Cluster) Destinations(e *Entry) []string {
-	return []string{c.destination(documentServer(e), e.Applier()), c.destination(releaseServer(e), e.Installer())}
-}
-
-// destination names an API server. Argo CD's names hold everywhere, while that of a kubeconfig
-// Secret holds only within its cluster.
-func (c *Cluster) destination(server string, by *unstructured.Unstructured) string {
-	if server == "" || c.Name == "" || isApplication(by) {
-		return cmp.Or(server, c.Name)
-	}
-	return c.Name + "/" + server
-}
-
-func isApplication(u *unstructured.Unstructured) bool {
-	return deploy.KindOf(u) == argocd.KindApplication
-}
-
-// withOwnMetadata returns a copy whose metadata can be changed.
-func withOwnMetadata(u *unstructured.Unstructured) *unstructured.Unstructured {
-	content := maps.Clone(u.Object)
-	if metadata, ok := content["metadata"].(map[string]any); ok {
-		content["metadata"] = maps.Clone(metadata)
-	}
-	return &unstructured.Unstructured{Object: content}
-}
-
-// Built is everything that some clusters get.
+// Built is the output of "portcullis build": all objects that the chosen clusters receive.
 type Built struct {
 	// Objects are sorted by their destination.
 	Objects []Applied
-	// Result has only the findings that say what is missing from the objects, or why an applier would refuse them.
+	// Result has only the findings that explain why objects are missing, incomplete or would be refused.
 	Result *Result
+}
+
+// Applied returns the objects that are sent to all API servers of the cluster.
+func (c *Cluster) Applied() []Applied {
+	byServer := make([][]Applied, len(c.APIServers))
+	for i, name := range slices.Sorted(maps.Keys(c.APIServers)) {
+		byServer[i] = c.AppliedToServer(c.APIServers[name])
+	}
+
+	return slices.Concat(byServer...)
+}
+
+// AppliedToServer returns the objects that are sent to one API server. The result is cached, so the caller
+// must not change it, and the method is not safe for concurrent use.
+func (c *Cluster) AppliedToServer(server *APIServer) []Applied {
+	if server.applied != nil {
+		return server.applied
+	}
+
+	installedTools := c.Tools()
+	existingNamespaces := map[string]bool{"": true} // A Namespace without a name is never created.
+	for _, obj := range server.Objects {
+		if obj.GetKind() == "Namespace" {
+			existingNamespaces[obj.GetName()] = true
+		}
+	}
+
+	result := make([]Applied, 0, len(server.Objects))
+	for _, obj := range server.Objects {
+		applier := applierOf(obj)
+		destination := c.destinationName(server.Name, applier)
+
+		// An option such as CreateNamespace=true creates the namespace before the first object.
+		namespace := installedTools.ForOwner(applier).Destination().Created
+		if namespace != nil && !existingNamespaces[namespace.GetName()] {
+			existingNamespaces[namespace.GetName()] = true
+			result = append(result, Applied{
+				Source:      obj,
+				Submitted:   namespace,
+				Applier:     applier,
+				Destination: destination,
+				Implied:     true,
+			})
+		}
+
+		applied := Applied{
+			Source:         obj,
+			Applier:        applier,
+			Destination:    destination,
+			installedTools: installedTools,
+			deployObject:   obj.DeployObject(),
+		}
+		if obj.Role() == deploy.Hook {
+			applied.Hook = describeHook(obj.Unstructured, applier)
+		}
+		result = append(result, c.AppliedWithContent(applied, obj.Unstructured, server))
+	}
+
+	server.applied = result
+	return result
+}
+
+// AppliedWithContent returns the object that would be sent if its manifest had the given content,
+// for example after a render with other values.
+func (c *Cluster) AppliedWithContent(applied Applied, content *unstructured.Unstructured, server *APIServer) Applied {
+	scope := func(obj *unstructured.Unstructured) (namespaced, known bool) { return c.Namespaced(obj, server) }
+
+	applied.Source.Unstructured = content
+	placed := applied.Source.Place(scope)
+	applied.Submitted = withOwnMetadata(placed.Unstructured)
+	applied.deployObject.Unstructured = applied.Submitted
+
+	// The operator applies its releases without Flux, Argo CD or Helm.
+	if applied.Source.isRenderedBy(chartcheck.Operator) {
+		return applied
+	}
+
+	added := applied.installedTools.ForOwner(applied.Applier).Marks(applied.deployObject)
+	addMetadata(applied.Submitted, "labels", added.Labels)
+	addMetadata(applied.Submitted, "annotations", added.Annotations)
+	return applied
+}
+
+// Destinations names the cluster that receives the resource of an entry, and the cluster that receives
+// the objects of its release.
+func (c *Cluster) Destinations(entry *Entry) []string {
+	return []string{
+		c.destinationName(documentServerName(entry), entry.Applier()),
+		c.destinationName(releaseServerName(entry), entry.Installer()),
+	}
+}
+
+// destinationName returns a name for an API server that is unique in the repository.
+func (c *Cluster) destinationName(server string, applier *unstructured.Unstructured) string {
+	switch {
+	case server == "":
+		return c.Name
+	case c.Name == "" || isApplication(applier):
+		// The names of Argo CD's destinations mean the same everywhere.
+		return server
+	default:
+		// Flux names a kubeconfig Secret, which is unique only within its cluster.
+		return c.Name + "/" + server
+	}
+}
+
+// addMetadata adds labels or annotations to an object. It replaces their map, because other objects share it.
+// Existing values are kept even if they are not strings.
+func addMetadata(obj *unstructured.Unstructured, field string, added map[string]string) {
+	metadata, ok := obj.Object["metadata"].(map[string]any)
+	if !ok || len(added) == 0 {
+		return
+	}
+
+	existing, _ := metadata[field].(map[string]any)
+	merged := make(map[string]any, len(existing)+len(added))
+	maps.Copy(merged, existing)
+	for key, value := range added {
+		merged[key] = value
+	}
+
+	metadata[field] = merged
+}
+
+// describeHook returns the text of Applied.Hook.
+func describeHook(hook, applier *unstructured.Unstructured) string {
+	mayBeArgoCD := applier == nil || isApplication(applier)
+	phases := deploy.Annotation(hook, argocd.AnnotationHook)
+	if mayBeArgoCD && phases != "" {
+		return phases + " hook"
+	}
+
+	events := strings.Join(helm.HookEvents(hook), ", ")
+	return fmt.Sprintf("%s hook, weight %d", events, helm.Weight(hook))
+}
+
+// applierOf returns the resource that applies an object. A kustomization file only renders its helmCharts,
+// so their objects are applied by the resource that builds the file.
+func applierOf(obj Object) *unstructured.Unstructured {
+	if obj.isRenderedBy(chartcheck.Kustomize) {
+		return obj.Entry.Applier()
+	}
+
+	return obj.Owner
+}
+
+// withOwnMetadata returns a shallow copy of an object whose metadata fields can be set safely.
+func withOwnMetadata(obj *unstructured.Unstructured) *unstructured.Unstructured {
+	content := maps.Clone(obj.Object)
+	if metadata, ok := content["metadata"].(map[string]any); ok {
+		content["metadata"] = maps.Clone(metadata)
+	}
+
+	return &unstructured.Unstructured{Object: content}
 }

@@ -1,117 +1,88 @@
 package lint
 
 import (
-	"cmp"
 	"path"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
-	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
-	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Applier returns the resource that applies the document of an entry, or nil.
-func (e *Entry) Applier() *unstructured.Unstructured { return e.Document.AppliedBy().Unstructured() }
-
-// UnavailablePaths returns what the resource of an entry reads from repositories of Argo CD that are not available.
-func (e *Entry) UnavailablePaths() []string {
-	return e.snapshot.UnavailablePaths(e.Object.Object["spec"])
+// Applier returns the Flux Kustomization, ResourceSet or Argo CD Application that applies the entry's document.
+// It returns nil if the repository has no such resource.
+func (e *Entry) Applier() *unstructured.Unstructured {
+	return e.Document.AppliedBy().Unstructured()
 }
 
-// ReadsThisRepository reports whether the resource of an entry makes Argo CD read the repository that is being checked.
-func (e *Entry) ReadsThisRepository() bool {
-	return IsArgoOwner(e.Document) && e.Parent == nil && e.snapshot.ReadByArgoCD(e.Object.Object["spec"])
-}
-
-// SkipsSubstitution reports whether Flux applies the document of an entry without replacing its variables.
+// SkipsSubstitution reports whether Flux applies the entry's document without replacing variables such as ${DOMAIN}.
 func (e *Entry) SkipsSubstitution() bool {
-	by := e.Applier()
-	d := e.Document
-	return deploy.KindOf(by) == flux.KindKustomization && d.Built != nil && !d.Built.Substituted
+	appliedByFlux := deploy.KindOf(e.Applier()) == flux.KindKustomization
+	built := e.Document.Built
+	return appliedByFlux && built != nil && !built.Substituted
 }
 
-// InstalledCRDs returns the content of the crds folders, unless the release skips them.
-func (e *Entry) InstalledCRDs() []*unstructured.Unstructured {
-	if !e.Release.sendsCRDs(false) {
-		return nil
-	}
-	return e.Release.Rendered.Definitions
-}
-
-// sendsCRDs reports whether an install, or with orUpgrade also an upgrade, applies the crds folders of the chart.
-func (r *Release) sendsCRDs(orUpgrade bool) bool {
-	if r.Applier == chartcheck.Operator {
-		return false
-	}
-	var spec any
-	if r.GitOps.Resource != nil {
-		spec = r.GitOps.Resource.Object["spec"]
-	}
-	skipped := r.GitOps.SkipsCRDs || values.StringAt(spec, "install", "crds") == "Skip" ||
-		values.At(spec, "install", "skipCRDs") == true
-	return !skipped || (orUpgrade && strings.HasPrefix(values.StringAt(spec, "upgrade", "crds"), "Create"))
-}
-
-// documentServer names the API server of an entry's resource, and releaseServer that of the objects which it renders.
-func documentServer(e *Entry) string { return Object{Entry: e}.server() }
-
-func releaseServer(e *Entry) string { return e.apiServer(e.ReleaseServer()) }
-
-func (e *Entry) apiServer(written string) string {
-	if written == "" {
-		return ""
-	}
-	return e.snapshot.Cluster(e.Cluster).APIServer(written)
-}
-
-// Scope is equal for entries that are applied together. Files outside any cluster are so only within one folder:
-// the folders may be environments.
-func (e *Entry) Scope() string {
-	if e.Cluster != "" {
-		return ""
-	}
-	by := e.Document.AppliedBy()
-	switch {
-	case by == nil:
-		return path.Dir(e.Document.File)
-	case deploy.KindIn(by.Object) == argocd.KindApplication && len(by.Root().Inputs) > 0:
-		return path.Dir(e.snapshot.DisplayPath(by.Root().Inputs[0]))
-	}
-	return e.Applier().GetName()
-}
-
-// ConflictScope is equal for entries whose owners can take an object from each other. Applications
-// of different environments are in different clusters already, wherever their files are.
-func (e *Entry) ConflictScope() string {
-	underArgoCD := IsArgoOwner(e.Document) || isApplication(e.Applier())
-	if scope := e.Scope(); !underArgoCD || convention.Samples.In(scope) {
-		return scope
-	}
-	return ""
-}
-
-// NamespaceOf returns the namespace that a namespaced object gets.
-func NamespaceOf(u *unstructured.Unstructured, fallback string) string {
-	return cmp.Or(u.GetNamespace(), fallback, repo.DefaultNamespace)
-}
-
-// remote names the other API server that a resource applies to, and is empty for its own.
-func remote(owner *unstructured.Unstructured) string { return tools.APIServerOf(owner) }
-
-// UsesGuessedValues reports whether the entry follows from the bare defaults of a chart that no known release installs.
+// UsesGuessedValues reports whether the entry comes from a chart folder that no known release installs.
+// Such a chart is rendered with its default values, which may not be the values that are deployed.
 func (e *Entry) UsesGuessedValues() bool {
 	return e.Document.ChartFolder != "" && e.Document.Cluster == ""
 }
 
-// IsPathInOtherRepository reports whether a path that the resource of an entry cannot read is certainly one
-// of another repository.
-func (e *Entry) IsPathInOtherRepository(name string) bool {
-	return e.snapshot.IsPathInOtherRepository(name)
+// Scope returns a key that is equal for the entries of a cluster that are applied together.
+// A named cluster is a single scope. Files outside any cluster are grouped by folder or by applier,
+// because folders such as staging and prod may be different environments.
+func (e *Entry) Scope() string {
+	if e.Cluster != "" {
+		return ""
+	}
+
+	applier := e.Document.AppliedBy()
+	if applier == nil {
+		return path.Dir(e.Document.File)
+	}
+
+	// Everything below an app of apps belongs to the folder of the root Application.
+	if deploy.KindIn(applier.Object) == argocd.KindApplication {
+		if rootFiles := applier.Root().Inputs; len(rootFiles) > 0 {
+			return path.Dir(e.snapshot.DisplayPath(rootFiles[0]))
+		}
+	}
+
+	return e.Applier().GetName()
+}
+
+// ConflictScope returns a key that is equal for the entries of a cluster that conflict if they apply the same object.
+func (e *Entry) ConflictScope() string {
+	scope := e.Scope()
+
+	// Applications of different environments are in different clusters already, so their folders do not
+	// separate them. Folders of examples and tests still do.
+	managedByArgoCD := IsArgoOwner(e.Document) || isApplication(e.Applier())
+	if managedByArgoCD && !convention.Samples.In(scope) {
+		return ""
+	}
+
+	return scope
+}
+
+// documentServerName names the API server that receives the resource of an entry.
+func documentServerName(entry *Entry) string {
+	return Object{Entry: entry}.serverName()
+}
+
+// releaseServerName names the API server that receives the objects of an entry's release.
+func releaseServerName(entry *Entry) string {
+	return entry.canonicalServerName(entry.ReleaseServer())
+}
+
+// canonicalServerName returns the same name for an Argo CD destination, whether it is written by name or by URL.
+// The empty name stands for the cluster's own API server.
+func (e *Entry) canonicalServerName(written string) string {
+	if written == "" {
+		return ""
+	}
+
+	return e.snapshot.Cluster(e.Cluster).APIServer(written)
 }

@@ -11,44 +11,55 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// VersionSuffix stands for the commit or digest that Flux appends to a chart's version.
+// VersionSuffix stands for the commit or digest that Flux can append to a chart's version, as in 1.2.3+0123456789ab.
+// A template that prints the version then renders differently in the cluster than it does from the files.
 const VersionSuffix = "+0123456789ab"
 
-// HelmChartSpec returns the spec of the HelmChart of a HelmRelease: its template, or that of the
-// resource which spec.chartRef names.
+// HelmChartSpec returns the spec of the HelmChart that the entry's HelmRelease installs. That is the HelmChart
+// which spec.chartRef names, or else the template in spec.chart.
 func (e *Entry) HelmChartSpec() any {
-	ref := values.At(e.Object.Object, "spec", "chartRef")
-	if values.StringAt(ref, "kind") != "HelmChart" {
+	chartRef := values.At(e.Object.Object, "spec", "chartRef")
+	if values.StringAt(chartRef, "kind") != "HelmChart" {
 		return values.At(e.Object.Object, "spec", "chart", "spec")
 	}
-	namespace := cmp.Or(values.StringAt(ref, "namespace"), e.Object.GetNamespace())
-	return e.snapshot.Cluster(e.Cluster).Resource(flux.GroupSource, "HelmChart", namespace, values.StringAt(ref, "name"))["spec"]
+
+	name := values.StringAt(chartRef, "name")
+	namespace := cmp.Or(values.StringAt(chartRef, "namespace"), e.Object.GetNamespace())
+	helmChart := e.snapshot.Cluster(e.Cluster).Resource(flux.GroupSource, "HelmChart", namespace, name)
+	return helmChart["spec"]
 }
 
-// VersionHasRevision reports whether Flux appends the revision of its source to the chart version of a HelmRelease.
+// VersionHasRevision reports whether Flux appends the source's revision to the chart version of the entry's
+// HelmRelease. The strategy "Revision" does that for every source except a HelmRepository.
 func (e *Entry) VersionHasRevision() bool {
 	spec := e.HelmChartSpec()
-	return values.StringAt(spec, "reconcileStrategy") == "Revision" &&
-		values.StringAt(spec, "sourceRef", "kind") != "HelmRepository"
+	strategy := values.StringAt(spec, "reconcileStrategy")
+	sourceKind := values.StringAt(spec, "sourceRef", "kind")
+	return strategy == "Revision" && sourceKind != "HelmRepository"
 }
 
-// MayReadVersion reports whether the text of a template may read the version of its chart, also
-// through "with .Chart" or a variable.
-func MayReadVersion(text []byte) bool {
-	return bytes.Count(text, []byte(".Version")) > bytes.Count(text, []byte("KubeVersion.Version"))
+// MayReadVersion reports whether a template may read the version of its chart. Every ".Version" counts except
+// the Kubernetes version, because a template can also write {{ with .Chart }}{{ .Version }}{{ end }}.
+func MayReadVersion(template []byte) bool {
+	allVersions := bytes.Count(template, []byte(".Version"))
+	kubeVersions := bytes.Count(template, []byte("KubeVersion.Version"))
+	return allVersions > kubeVersions
 }
 
-// WithVersionSuffix returns a chart with the VersionSuffix, or nil if that cannot be loaded.
-func WithVersionSuffix(c *chart.Chart) *chart.Chart {
-	files := slices.Clone(c.Files())
-	for i, f := range files {
-		if f.Name == "Chart.yaml" {
-			files[i].Data = gitops.WithBuildMetadata(f.Data, c.Ref.Version, VersionSuffix)
+// WithVersionSuffix returns a copy of a chart whose version ends in VersionSuffix.
+// It returns nil if the copy cannot be loaded.
+func WithVersionSuffix(original *chart.Chart) *chart.Chart {
+	files := slices.Clone(original.Files())
+	for i, file := range files {
+		if file.Name == "Chart.yaml" {
+			files[i].Data = gitops.WithBuildMetadata(file.Data, original.Ref.Version, VersionSuffix)
 		}
 	}
+
 	suffixed, err := chart.FromFiles(files, chart.DefaultLimits())
 	if err != nil {
 		return nil
 	}
+
 	return suffixed
 }

@@ -16,54 +16,58 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// Checker checks the resources of some kinds. It is called concurrently.
+// Checker checks single resources of certain kinds, such as Flux HelmReleases or Harbor Projects.
+// Implementations must be safe for concurrent use.
 type Checker interface {
-	// Kinds returns the kinds it checks. It is cheap: a run may contain none of them.
+	// Kinds returns the supported kinds. It must be cheap, because a run may contain none of them.
 	Kinds() []schema.GroupVersionKind
-	// Namespaced reports whether a resource of one of its kinds gets the default namespace.
+	// Namespaced reports whether a resource of a supported kind gets the default namespace.
 	Namespaced(kind string) bool
-	// Check returns one outcome per release of a resource, or one without a release. It may leave
-	// rendering to Outcome.Render.
+	// Check returns one outcome for each Helm release of a resource, or a single outcome if it installs no chart.
+	// It may leave rendering to Outcome.Render.
 	Check(ctx context.Context, req Request) ([]Outcome, error)
-	// Schema returns the JSON schema of a resource, with the values of its chart.
+	// Schema returns the JSON schema of a resource, including the values of its chart.
 	Schema(ctx context.Context, req Request) (map[string]any, error)
 }
 
-// Request is a resource with what it is checked against.
+// Request is the input of a Checker: a resource and the cluster that it is checked against.
 type Request struct {
 	Target
+	// Object is the resource to check.
 	Object *unstructured.Unstructured
-	// Resources are those that it may refer to.
+	// Resources are the other resources of the cluster, which Object may refer to.
 	Resources *repo.Cluster
-	NoRender  bool
-	// Policies are those of its namespace.
+	// NoRender skips the rendering of chart templates.
+	NoRender bool
+	// Policies are the policies of the resource's namespace.
 	Policies policy.Set
-	// Survey says that most releases will not be rendered.
+	// Survey is true if the caller only looks for releases, and will not render most of them.
 	Survey bool
-	// Entry is that of the resource. It is nil outside a run.
+	// Entry is the entry that collects the findings of the resource. It is nil outside a run.
 	Entry *Entry
-	// ChartFiles replace the files of the snapshot for its chart, unless they are nil.
+	// ChartFiles, if not nil, are read in place of the repository's files to load the chart.
 	ChartFiles fs.FS
-	// RunningChart is the chart version that a resource of the operator has in the base revision, or empty.
+	// RunningChart is the chart version that one of the operator's resources has in the base revision, or empty.
 	RunningChart string
 }
 
-// Outcome is what a Checker found for one release, or for a resource that has none.
+// Outcome is the result of a Checker for one release, or for a resource that installs no chart.
 type Outcome struct {
+	// Release is nil if the resource installs no chart.
 	Release *Release
 	Faults  []finding.Fault
-	// Render, unless it is nil, returns the final outcome of a release that has only its chart and
-	// values so far. The releases of a resource are rendered from the last to the first, because
-	// the last source of an Application wins.
+	// Render is set if the release has only its chart and values so far. It returns the final outcome.
+	// The releases of a resource must be rendered from the last to the first, because a later source of
+	// an Argo CD Application overrides the objects of an earlier source.
 	Render func(context.Context) (Outcome, error)
 }
 
-// FatalError ends a run. Any other error of a Checker is reported for its resource.
+// FatalError ends a run. Any other error of a Checker becomes a finding of the checked resource.
 type FatalError struct{ Err error }
 
 func (e *FatalError) Error() string { return e.Err.Error() }
 
-// Checkers are those of a run.
+// Checkers is the list of all checkers of a run.
 type Checkers []Checker
 
 // Kinds returns all supported kinds.
@@ -72,51 +76,67 @@ func (c Checkers) Kinds() []schema.GroupVersionKind {
 	for i, checker := range c {
 		kinds[i] = checker.Kinds()
 	}
+
 	return slices.Concat(kinds...)
 }
 
-// For returns the checker of a kind, nil for one that is not supported.
+// For returns the checker of a kind, or nil if the kind is not supported.
 func (c Checkers) For(gvk schema.GroupVersionKind) Checker {
 	for _, checker := range c {
 		if slices.Contains(checker.Kinds(), gvk) {
 			return checker
 		}
 	}
+
 	return nil
 }
 
-// NewAdmissionChecker returns a Checker that asks the reviewer of a webhook, which is created on first use.
+// NewAdmissionChecker returns a Checker that validates resources with the reviewer of an admission webhook.
+// The reviewer is created on first use.
 func NewAdmissionChecker(
 	kinds []schema.GroupVersionKind,
-	reviewer func() (*definition.Reviewer, error),
-	crds func() ([][]byte, error),
-	clusterScoped ...string,
+	newReviewer func() (*definition.Reviewer, error),
+	readCRDs func() ([][]byte, error),
+	clusterScopedKinds ...string,
 ) Checker {
-	return admitted{kinds, sync.OnceValues(reviewer), crds, clusterScoped}
+	return admissionChecker{
+		kinds:              kinds,
+		reviewer:           sync.OnceValues(newReviewer),
+		readCRDs:           readCRDs,
+		clusterScopedKinds: clusterScopedKinds,
+	}
 }
 
-type admitted struct {
-	kinds         []schema.GroupVersionKind
-	reviewer      func() (*definition.Reviewer, error)
-	crds          func() ([][]byte, error)
-	clusterScoped []string
+// admissionChecker adapts the reviewer of a webhook to the Checker interface.
+type admissionChecker struct {
+	kinds              []schema.GroupVersionKind
+	reviewer           func() (*definition.Reviewer, error)
+	readCRDs           func() ([][]byte, error)
+	clusterScopedKinds []string
 }
 
-func (a admitted) Kinds() []schema.GroupVersionKind { return a.kinds }
-func (a admitted) Namespaced(kind string) bool      { return !slices.Contains(a.clusterScoped, kind) }
+func (a admissionChecker) Kinds() []schema.GroupVersionKind { return a.kinds }
 
-func (a admitted) Check(ctx context.Context, req Request) ([]Outcome, error) {
-	r, err := a.reviewer()
+func (a admissionChecker) Namespaced(kind string) bool {
+	return !slices.Contains(a.clusterScopedKinds, kind)
+}
+
+// Check reviews the resource as if it were being created, and also reports its unknown fields.
+func (a admissionChecker) Check(ctx context.Context, req Request) ([]Outcome, error) {
+	reviewer, err := a.reviewer()
 	if err != nil {
 		return nil, err
 	}
-	verdict, err := r.Verdict(ctx, req.Object, nil)
+
+	verdict, err := reviewer.Verdict(ctx, req.Object, nil)
 	if err != nil {
 		return nil, fmt.Errorf("internal error: %w", err)
 	}
-	return []Outcome{{Faults: append(verdict.Faults, r.Unknown(req.Object)...)}}, nil
+
+	unknownFields := reviewer.Unknown(req.Object)
+	return []Outcome{{Faults: append(verdict.Faults, unknownFields...)}}, nil
 }
 
-func (a admitted) Schema(_ context.Context, req Request) (map[string]any, error) {
-	return DefinitionSchema(a.crds, req.Object)
+func (a admissionChecker) Schema(_ context.Context, req Request) (map[string]any, error) {
+	return DefinitionSchema(a.readCRDs, req.Object)
 }

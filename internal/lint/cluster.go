@@ -3,14 +3,12 @@ package lint
 import (
 	"context"
 	"io/fs"
-	"iter"
 	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/portcullis-operator/portcullis/internal/chartcheck"
-	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/parallel"
@@ -18,191 +16,173 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// Check looks at one cluster and adds its findings to the entries. Package checks has the list.
-// Clusters are checked concurrently.
+// Check inspects one cluster as a whole and adds its findings to the cluster's entries.
+// Package checks has the list of all checks. Different clusters are checked concurrently.
 type Check func(ctx context.Context, cluster *Cluster) error
 
-// Cluster is everything that one cluster gets. The one without a name holds the files that stand for themselves.
+// Cluster holds all manifests and Helm releases that a repository deploys to one cluster.
+// Checks use it to find problems between objects, such as a reference to a missing Secret.
 type Cluster struct {
+	// Name is empty for the pseudo-cluster of the files that belong to no cluster.
 	Name string
-	// Snapshot is the revision of the repository that it is made of.
+	// Snapshot is the revision of the repository that the cluster was read from.
 	Snapshot *repo.Snapshot
 	Target
 	Surroundings
-	// Entries are its documents and releases. A release whose chart is missing, or that does not
-	// render, is among them without objects.
+	// Entries are the documents and releases of the cluster. A release whose chart is missing or does not
+	// render has an entry too, but no objects.
 	Entries []*Entry
-	// APIServers are the API servers that its objects go to, with its own under the empty name.
-	// Argo CD and Flux can apply to others.
+	// APIServers groups the objects by the API server that receives them, since Argo CD and Flux can apply
+	// to remote servers. The cluster's own API server has the empty name.
 	APIServers map[string]*APIServer
-	// Owners are the resources that apply its objects.
+	// Owners is the graph of the resources that apply the objects.
 	Owners *Owners
-	// Policies returns those of a namespace. It is nil if none are enforced.
+	// Policies returns the policies of a namespace. It is nil if no policies are enforced.
 	Policies func(namespace string) policy.Set
 	// Cache keeps the results of expensive checks. It may be nil.
 	Cache *memo.Cache
 
-	// Notes go to Result.Notes, and WithoutCRD gets the kind of each custom resource that no CRD describes.
-	Notes, WithoutCRD []string
-	// AdmissionNotes are those of the Notes that say what an admission policy was not checked for.
+	// Notes are the lines that checks add to the summary of the run.
+	Notes []string
+	// WithoutCRD lists the kind of each custom resource that no CRD describes.
+	WithoutCRD []string
+	// AdmissionNotes is the subset of Notes about admission policies that could not be checked completely.
 	AdmissionNotes []string
 
-	assumed assumptions
-	lines   memo.Map[string, []string]
+	gapAssumptions gapAssumptions
+	// linesByFile caches the files that LinesFrom has read.
+	linesByFile memo.Map[string, []string]
 }
 
-// Surroundings are all that the checks of a cluster know about the rest of the repository.
+// Surroundings is all that the checks of a cluster know about the rest of the repository.
 type Surroundings struct {
-	// Gaps are its parts that have no entry.
+	// Gaps are the parts of the cluster that have no entry and whose objects are unknown, such as a failed build.
 	Gaps   []Gap
 	Layout Layout
 }
 
-// Object is one that a cluster gets, as a manifest or from a release.
-type Object struct {
-	*unstructured.Unstructured
-	// Entry is its origin: that of its document, or of the release that renders it.
-	Entry    *Entry
-	Rendered bool
-	// Owner is the Kustomization, HelmRelease, ResourceSet or Application that applies it; nil if
-	// the repository does not say.
-	Owner *unstructured.Unstructured
-
-	inCRDFolder bool
-}
-
-// Report adds a finding at the written line that a problem of the object comes from.
-func (o Object) Report(p objectcheck.Problem) {
-	if r := o.Entry.Release; o.Rendered {
-		o.Entry.AddRendered(r.Check.FaultOf(o.Unstructured, p, *r.Rendered))
-		return
-	}
-	o.Entry.State = Checked
-	o.Entry.Add(p.Fault(o.Unstructured))
-}
-
-// AppliedNamespace returns the namespace that the object gets if its kind has one.
-func (o Object) AppliedNamespace() string {
-	if o.Rendered && o.Entry.Release.Applier != chartcheck.Kustomize {
-		return NamespaceOf(o.Unstructured, o.Entry.Release.Key.Namespace)
-	}
-	return NamespaceOf(o.Unstructured, argocd.DestinationOf(o.Entry.Applier()).Namespace)
-}
-
-func (o Object) server() string { return o.Entry.apiServer(o.writtenServer()) }
-
-// objectsOf yields the documents of some entries that are applied, and what their releases render.
-func objectsOf(entries []*Entry, layout Layout) iter.Seq[Object] {
-	return func(yield func(Object) bool) {
-		seen := map[*repo.Document]bool{}
-		for _, e := range entries {
-			if !seen[e.Document] && layout.Applies(e) {
-				seen[e.Document] = true
-				if !yield(e.DocumentObject()) {
-					return
-				}
-			}
-			if e.Release == nil || e.Release.Rendered == nil {
-				continue
-			}
-
-			for _, o := range e.ObjectsToApply(e.Release.Rendered, false) {
-				if !yield(o) {
-					return
-				}
-			}
-		}
-	}
-}
-
-// CollectObjects sorts the objects of the entries into their API servers, and finds their owners.
+// CollectObjects fills APIServers and Owners from the entries. It must be called before the checks run.
 func (c *Cluster) CollectObjects(known *KnownCRDs) {
 	c.APIServers = map[string]*APIServer{}
-	server := func(name string) *APIServer {
-		if c.APIServers[name] == nil {
-			c.APIServers[name] = &APIServer{
-				Name:       name,
-				known:      known,
-				namespaces: map[string][]map[string]string{},
-				mutated:    map[string]bool{},
-			}
-		}
-		return c.APIServers[name]
-	}
-	for o := range objectsOf(c.Entries, c.Layout) {
-		server(o.server()).add(o)
+	for obj := range objectsOf(c.Entries, c.Layout) {
+		c.ensureAPIServer(obj.serverName(), known).addObject(obj)
 	}
 
-	for _, e := range c.Entries {
-		if e.Release != nil && e.Release.Rendered != nil {
-			server(releaseServer(e)).addManagedNamespace(e.Installer())
+	for _, entry := range c.Entries {
+		if entry.hasRenderedRelease() {
+			server := c.ensureAPIServer(releaseServerName(entry), known)
+			server.addManagedNamespace(entry.Installer())
 		}
 	}
 
 	c.Owners = NewOwners(c.Entries)
 }
 
-// FreeMemory releases the APIServers and Owners. If keepApplied is set and a check has asked AppliedAt,
-// it releases only the indexes: the comparison of that cluster asks again.
-func (c *Cluster) FreeMemory(keepApplied bool) {
-	asked := false
-	for _, at := range c.APIServers {
-		at.index = nil
-		asked = asked || at.applied != nil
+func (c *Cluster) ensureAPIServer(name string, known *KnownCRDs) *APIServer {
+	if c.APIServers[name] == nil {
+		c.APIServers[name] = &APIServer{
+			Name:            name,
+			knownCRDs:       known,
+			namespaceLabels: map[string][]map[string]string{},
+			mutatedGroups:   map[string]bool{},
+		}
 	}
-	if !keepApplied || !asked {
-		c.APIServers = nil
-		c.Owners = nil
-	}
+
+	return c.APIServers[name]
 }
 
-// APIServerOfDocument returns where the resource of an entry is applied.
-func (c *Cluster) APIServerOfDocument(e *Entry) *APIServer { return c.APIServers[documentServer(e)] }
-
-// APIServerOfRelease returns where the objects that an entry renders are applied.
-func (c *Cluster) APIServerOfRelease(e *Entry) *APIServer { return c.APIServers[releaseServer(e)] }
-
-// Namespaced reports the scope of an object, and whether it is known.
-func (c *Cluster) Namespaced(u *unstructured.Unstructured, at *APIServer) (namespaced, known bool) {
-	kind := u.GroupVersionKind().GroupKind()
-	if schema, _ := at.Schema(u); len(schema.CRDs) > 0 { // The check of the object reports the error.
-		return schema.CRDs[0].Namespaced, true
+// FreeMemory drops APIServers and Owners after the checks. If keepApplied is set and a check has called
+// AppliedToServer, it drops only the indexes, because the comparison of two revisions will make the same call.
+func (c *Cluster) FreeMemory(keepApplied bool) {
+	hasApplied := false
+	for _, server := range c.APIServers {
+		server.index = nil
+		if server.applied != nil {
+			hasApplied = true
+		}
 	}
-	return c.Capabilities.Namespaced(
-			kind,
-		), objectcheck.IsBuiltIn(u.GroupVersionKind()) &&
-			kind.Kind != "PodSecurityPolicy"
+	if keepApplied && hasApplied {
+		return
+	}
+
+	c.APIServers = nil
+	c.Owners = nil
+}
+
+// APIServerOf returns the API server that receives an object.
+func (c *Cluster) APIServerOf(obj Object) *APIServer {
+	return c.APIServers[obj.serverName()]
+}
+
+// APIServerOfDocument returns the API server that receives the resource of an entry.
+func (c *Cluster) APIServerOfDocument(entry *Entry) *APIServer {
+	return c.APIServers[documentServerName(entry)]
+}
+
+// APIServerOfRelease returns the API server that receives the objects of an entry's release.
+func (c *Cluster) APIServerOfRelease(entry *Entry) *APIServer {
+	return c.APIServers[releaseServerName(entry)]
+}
+
+// APIServerOfOwned returns the API server that an owner applies its objects to, or nil if it receives no objects.
+func (c *Cluster) APIServerOfOwned(owner *Owner) *APIServer {
+	if len(owner.Objects) > 0 {
+		return c.APIServerOf(owner.Objects[0])
+	}
+	if remoteServer := tools.APIServerOf(owner.Object.Unstructured); remoteServer != "" {
+		return c.APIServers[remoteServer]
+	}
+
+	return c.APIServers[owner.location.server]
+}
+
+// Namespaced reports whether the kind of an object is namespaced, and whether that answer is certain.
+func (c *Cluster) Namespaced(obj *unstructured.Unstructured, server *APIServer) (namespaced, known bool) {
+	objectSchema, _ := server.Schema(obj) // The check of the object reports the error.
+	if len(objectSchema.CRDs) > 0 {
+		return objectSchema.CRDs[0].Namespaced, true
+	}
+
+	gvk := obj.GroupVersionKind()
+	namespaced = c.Capabilities.Namespaced(gvk.GroupKind())
+	known = objectcheck.IsBuiltIn(gvk) && gvk.Kind != "PodSecurityPolicy" // Kubernetes has removed this kind.
+	return namespaced, known
 }
 
 // Releases returns the entries that have a release.
 func (c *Cluster) Releases() []*Entry {
-	return slices.DeleteFunc(slices.Clone(c.Entries), func(e *Entry) bool { return e.Release == nil })
+	return slices.DeleteFunc(slices.Clone(c.Entries), func(entry *Entry) bool { return entry.Release == nil })
 }
 
-// ForEachRendered calls a function for each entry whose release was rendered, on all cores.
-func (c *Cluster) ForEachRendered(ctx context.Context, do func(*Entry)) error {
-	return ForEachEntry(ctx, slices.DeleteFunc(c.Releases(), func(e *Entry) bool { return e.Release.Rendered == nil }), do)
+// ForEachRendered calls visit concurrently for each entry whose release was rendered.
+func (c *Cluster) ForEachRendered(ctx context.Context, visit func(*Entry)) error {
+	rendered := slices.DeleteFunc(c.Releases(), func(entry *Entry) bool { return entry.Release.Rendered == nil })
+	return ForEachEntry(ctx, rendered, visit)
 }
 
-// ForEachEntry calls a function for each entry, on all cores. The error is that of the context.
-func ForEachEntry(ctx context.Context, entries []*Entry, do func(*Entry)) error {
+// ForEachEntry calls visit concurrently for each entry. A panic becomes a finding of that entry.
+// It returns an error only if the context ends.
+func ForEachEntry(ctx context.Context, entries []*Entry, visit func(*Entry)) error {
 	return parallel.Each(ctx, len(entries), func(_ context.Context, i int) error {
-		defer recoverAt(entries[i])
-		do(entries[i])
+		defer recoverAsFinding(entries[i])
+		visit(entries[i])
 		return nil
 	})
 }
 
-// LinesFrom returns the lines of a file from a position on, for checks of how a value is spelled. A
-// file outside the repository has none.
-func (c *Cluster) LinesFrom(at repo.Position) []string {
-	lines := c.lines.Get(at.File, func() []string {
-		name, inside := c.Snapshot.Inside(at.File)
-		if !inside {
+// LinesFrom returns the lines of a file from a position to its end, for checks of how a value is spelled.
+// It returns nil for a file outside the repository.
+func (c *Cluster) LinesFrom(position repo.Position) []string {
+	lines := c.linesByFile.Get(position.File, func() []string {
+		name, inRepository := c.Snapshot.Inside(position.File)
+		if !inRepository {
 			return nil
 		}
-		text, _ := fs.ReadFile(c.Snapshot.Files, name)
+
+		text, _ := fs.ReadFile(c.Snapshot.Files, name) // An unreadable file counts as empty.
 		return strings.Split(string(text), "\n")
 	})
-	return lines[min(max(at.Line-1, 0), len(lines)):]
+
+	start := max(position.Line-1, 0)
+	return lines[min(start, len(lines)):]
 }

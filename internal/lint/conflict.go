@@ -10,24 +10,35 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// SingleOwnerFix is the fix for an object that two owners apply. The owner that gives the object up would prune it,
-// so the fix names the annotation that the tool of each given owner respects.
+// SingleOwnerFix returns the fix for an object that two owners apply, such as two Flux Kustomizations.
+// The owner that gives the object up would delete it from the cluster, so the fix turns pruning off first.
 func SingleOwnerFix(shared *unstructured.Unstructured, owners ...*unstructured.Unstructured) finding.Fix {
-	const protect = "if the object is deployed, turn its pruning off in a commit of its own"
-
-	annotations := make([]string, len(owners))
+	// Flux, Argo CD and Helm each have their own annotation that prevents pruning.
+	keepAnnotations := make([]string, len(owners))
 	for i, owner := range owners {
-		annotations[i] = tools.ForOwner(owner).Delete(deploy.Object{Unstructured: shared}, deploy.OwnerState{}).KeepAnnotation
+		deleteRule := tools.ForOwner(owner).Delete(deploy.Object{Unstructured: shared}, deploy.OwnerState{})
+		keepAnnotations[i] = deleteRule.KeepAnnotation
 	}
 
-	steps := []finding.Step{{Do: protect}}
-	if len(annotations) > 0 && !slices.Contains(annotations, "") {
-		steps[0] = finding.Step{Do: protect + ", with this annotation in both owners:", Copy: annotations[0]}
-		for _, annotation := range slices.Compact(annotations)[1:] {
-			steps = append(steps, finding.Step{Do: "add this annotation in the same commit:", Copy: annotation})
-		}
+	removeDuplicate := finding.Step{Do: "keep it in one of the two owners, and rename or remove it in the other"}
+	return finding.Fix{Steps: append(disablePruningSteps(keepAnnotations), removeDuplicate)}
+}
+
+// disablePruningSteps returns the steps that add the keep annotation of each owner to the shared object.
+// If the annotation of any owner is unknown, it returns general advice instead.
+func disablePruningSteps(keepAnnotations []string) []finding.Step {
+	const advice = "if the object is deployed, turn its pruning off in a commit of its own"
+
+	if len(keepAnnotations) == 0 || slices.Contains(keepAnnotations, "") {
+		return []finding.Step{{Do: advice}}
 	}
 
-	steps = append(steps, finding.Step{Do: "keep it in one of the two owners, and rename or remove it in the other"})
-	return finding.Fix{Steps: steps}
+	distinct := slices.Compact(keepAnnotations)
+	steps := make([]finding.Step, 0, len(distinct))
+	steps = append(steps, finding.Step{Do: advice + ", with this annotation in both owners:", Copy: distinct[0]})
+	for _, annotation := range distinct[1:] {
+		steps = append(steps, finding.Step{Do: "add this annotation in the same commit:", Copy: annotation})
+	}
+
+	return steps
 }

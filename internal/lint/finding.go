@@ -8,55 +8,64 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// Finding is a fault with its position. It may quote a secret, so it is printed only through a Masker.
+// RootValuesUnknown is the reason for skipping a check of a chart that no known release installs.
+// Such a chart may be installed from outside the repository, with values that the repository does not show.
+const RootValuesUnknown finding.Cause = "values of a root chart not known"
+
+// Finding is an error or a warning at a position in the repository.
+// Its text may quote a secret, so it must be printed through a Masker.
 type Finding struct {
 	repo.Position
 	finding.Fault
-	// Fingerprint identifies it by cluster, resource, release, code, field and object. It depends
-	// on no file, line or wording.
+	// Fingerprint identifies the finding by cluster, resource, release, code, field and object.
+	// It stays the same when the file, the line or the wording changes.
 	Fingerprint string
-	// Topic is equal for findings at one position that say the same about different releases.
+	// Topic is equal for findings at one position that report the same problem for different releases.
 	Topic string
-	// Late is set for an object that comes after one that needs it.
+	// Late is set if the finding reports that a dependency is applied too late.
 	Late *LateDependency
-	// Involves names the owners and the object that the finding of a wrong order speaks of.
+	// Involves names the owners and the object that a finding about the order of applying mentions.
 	Involves []string
-	// StaysWarning says that no configured severity raises it, because nothing is known to apply what it is about.
+	// StaysWarning prevents the configuration from raising the finding to an error.
+	// It is set when nothing is known to apply the affected object.
 	StaysWarning bool
 
-	// reported is the fault before it was traced through parent releases.
-	reported finding.Fault
+	// original is the result of OriginalFault.
+	original finding.Fault
 }
 
-// LateDependency is what a comparison needs to know of a wrong order.
+// LateDependency tells the comparison of two revisions which dependency is applied too late.
 type LateDependency struct {
+	// Needed is the object that is applied after an object that needs it.
 	Needed object.ID
 }
 
-// OriginalFault returns the fault as its check gave it, before it was traced through parent releases.
-func (f Finding) OriginalFault() finding.Fault { return f.reported }
+// OriginalFault returns the fault as its check reported it. It differs from Fault for a resource that a chart
+// renders, whose faults are traced back to the values or templates of that chart.
+func (f Finding) OriginalFault() finding.Fault { return f.original }
 
-// Keys returns the ways to name what the finding is about: as a field, as a chart value, or as a
-// field of a rendered object.
+// Keys returns the paths by which a user can refer to the finding: as a field of the resource, as a chart value,
+// or as a field of a rendered object. A finding at spec.values.image.tag also has the key image.tag.
 func (f Finding) Keys() []string {
-	keys := []string{f.Field, f.Source.Path, f.reported.Field, f.reported.Source.Path, f.Object.Field}
-	for _, parent := range []string{".values.", ".valuesObject.", ".valuesInline."} {
-		if _, key, ok := strings.Cut(f.reported.Field, parent); ok {
+	keys := []string{f.Field, f.Source.Path, f.original.Field, f.original.Source.Path, f.Object.Field}
+
+	// Flux, Argo CD and Kustomize hold inline chart values in these fields.
+	for _, valuesField := range []string{".values.", ".valuesObject.", ".valuesInline."} {
+		if _, key, ok := strings.Cut(f.original.Field, valuesField); ok {
 			keys = append(keys, key)
 		}
 	}
+
 	return keys
 }
 
-// RootValuesUnknown is the cause of what is not checked because no known release installs a chart.
-const RootValuesUnknown finding.Cause = "values of a root chart not known"
-
-// IsAboutUnknownRootValues reports whether a finding only says that the real values of the chart at the Root
-// of its entry are not known.
+// IsAboutUnknownRootValues reports whether the finding only says that a check was skipped for RootValuesUnknown.
 func (f Finding) IsAboutUnknownRootValues() bool {
-	saysNothingElse := f.Code == finding.RenderSkipped || f.Code == finding.ValuesFileUnused
-	return saysNothingElse && f.Unchecked == RootValuesUnknown
+	isSkipNotice := f.Code == finding.RenderSkipped || f.Code == finding.ValuesFileUnused
+	return isSkipNotice && f.Unchecked == RootValuesUnknown
 }
 
 // IsBlocking reports whether the finding is an error, or says that something was not checked.
-func (f Finding) IsBlocking() bool { return f.Severity == finding.Error || f.Unchecked != "" }
+func (f Finding) IsBlocking() bool {
+	return f.Severity == finding.Error || f.Unchecked != ""
+}

@@ -12,59 +12,96 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// GitLabInput returns a rendered release as the rules of GitLab's chart read it. It is false for any other chart, and
-// for a GitLabCore, whose review runs those rules.
+// GitLabInput converts a rendered release of GitLab's chart to the input of the rules for that chart.
+// It returns false for any other chart, and for a GitLabCore resource, whose own review runs those rules.
 func (r *Release) GitLabInput() (gitlabchart.Input, bool) {
 	if r.GitOps == nil || r.Rendered == nil {
 		return gitlabchart.Input{}, false
 	}
-	in, found := r.GitOps.GitLabInput(r.Tools, r.Check, r.UnknownSources)
-	in.Current.Rendered = r.Rendered
-	return in, found
+
+	input, isGitLab := r.GitOps.GitLabInput(r.Tools, r.Check, r.UnknownSources)
+	input.Current.Rendered = r.Rendered
+	return input, isGitLab
 }
 
-// GitLabSurroundings returns the objects beside the release of an entry. A file that may be applied counts.
-func GitLabSurroundings(e *Entry, entries []*Entry) gitlabchart.Surroundings {
-	var others []Object
-	entries = slices.DeleteFunc(slices.Clone(entries), func(other *Entry) bool { return other.Cluster != e.Cluster })
-	for o := range objectsOf(entries, Layout{}) {
-		if o.Entry != e && o.server() == releaseServer(e) {
-			others = append(others, o)
-		}
-	}
+// GitLabSurroundings lets the rules for GitLab's chart look up the other objects on the API server of a release,
+// such as the Secrets that its values refer to.
+func GitLabSurroundings(gitlab *Entry, entries []*Entry) gitlabchart.Surroundings {
+	others := otherObjectsOnServer(gitlab, entries)
 
-	partial := e.Release.Applier == chartcheck.HelmCommand || e.Release.Applier == chartcheck.Helm
+	// For a release that Helm installs directly, the files do not show the whole cluster.
+	applier := gitlab.Release.Applier
+	partial := applier == chartcheck.HelmCommand || applier == chartcheck.Helm
+
 	return gitlabchart.Surroundings{
 		Partial: partial,
 		Get: func(kind, namespace, name string) *unstructured.Unstructured {
-			for _, o := range others {
-				if o.GetKind() == kind && o.GetName() == name && o.mayBeIn(namespace) {
-					return o.Unstructured
-				}
-			}
-			return nil
+			return findObject(others, kind, namespace, name)
 		},
-		List: func(namespace string, kind schema.GroupKind) ([]*unstructured.Unstructured, bool) {
-			var found []*unstructured.Unstructured
-			for _, o := range others {
-				if o.GroupVersionKind().GroupKind() == kind && o.mayBeIn(namespace) {
-					found = append(found, o.Unstructured)
-				}
-			}
-			return found, !partial
+		List: func(namespace string, kind schema.GroupKind) (items []*unstructured.Unstructured, complete bool) {
+			return listObjects(others, kind, namespace), !partial
 		},
-		// NGINX and HAProxy take NAMESPACE/SERVICE:PORT, in a ConfigMap or in the values of their release.
 		Forwards: func(service string) bool {
-			namesService := func(text string) bool {
-				return strings.Contains(text, e.Release.Key.Namespace+"/"+service+":")
-			}
-			return slices.ContainsFunc(others, func(o Object) bool { return values.AnyString(o.Object, namesService) })
+			return hasTCPForwarding(others, gitlab.Release.Key.Namespace, service)
 		},
 	}
 }
 
-// mayBeIn is true for any namespace if neither the object nor an applier names one.
-func (o Object) mayBeIn(namespace string) bool {
-	assumed := !o.Rendered && o.Owner == nil && o.GetNamespace() == ""
-	return namespace == "" || assumed || o.AppliedNamespace() == namespace
+// otherObjectsOnServer returns the objects that other entries send to the API server of the GitLab release.
+func otherObjectsOnServer(gitlab *Entry, entries []*Entry) []Object {
+	var sameCluster []*Entry
+	for _, entry := range entries {
+		if entry.Cluster == gitlab.Cluster {
+			sameCluster = append(sameCluster, entry)
+		}
+	}
+
+	// The empty Layout includes the manifests that no known resource applies, since they may be applied by hand.
+	var others []Object
+	for obj := range objectsOf(sameCluster, Layout{}) {
+		if obj.Entry != gitlab && obj.serverName() == releaseServerName(gitlab) {
+			others = append(others, obj)
+		}
+	}
+
+	return others
+}
+
+func findObject(objects []Object, kind, namespace, name string) *unstructured.Unstructured {
+	for _, obj := range objects {
+		if obj.GetKind() == kind && obj.GetName() == name && obj.mayBeInNamespace(namespace) {
+			return obj.Unstructured
+		}
+	}
+
+	return nil
+}
+
+func listObjects(objects []Object, kind schema.GroupKind, namespace string) []*unstructured.Unstructured {
+	var matches []*unstructured.Unstructured
+	for _, obj := range objects {
+		if obj.GroupVersionKind().GroupKind() == kind && obj.mayBeInNamespace(namespace) {
+			matches = append(matches, obj.Unstructured)
+		}
+	}
+
+	return matches
+}
+
+// hasTCPForwarding reports whether an ingress controller seems to forward a port to a Service. NGINX and HAProxy
+// take a target such as "gitlab/gitlab-gitlab-shell:22", in a ConfigMap or in the values of their release.
+func hasTCPForwarding(objects []Object, namespace, service string) bool {
+	target := namespace + "/" + service + ":"
+	containsTarget := func(text string) bool { return strings.Contains(text, target) }
+
+	return slices.ContainsFunc(objects, func(obj Object) bool {
+		return values.AnyString(obj.Object, containsTarget)
+	})
+}
+
+// mayBeInNamespace reports whether the object may be created in a namespace. The empty namespace matches all objects.
+func (o Object) mayBeInNamespace(namespace string) bool {
+	// A manifest with neither a namespace nor a known owner can be applied to any namespace.
+	isUndetermined := !o.Rendered && o.Owner == nil && o.GetNamespace() == ""
+	return namespace == "" || isUndetermined || o.AppliedNamespace() == namespace
 }

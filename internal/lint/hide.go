@@ -1,41 +1,46 @@
 package lint
 
-// HideReason says why a finding is not reported. The values are keys of the JSON summary.
+// HideReason says why a finding is left out of the report. The JSON summary counts hidden findings by these
+// values, so that no finding disappears without a trace.
 type HideReason string
 
 const (
-	// Existing findings are in the base revision too.
+	// Existing means that the base revision has the finding too, so the change did not cause it.
 	Existing HideReason = "existing"
-	// Ignored findings match an ignore, or have a code that the configuration turns off.
+	// Ignored means that the finding matches an ignore rule, or that the configuration turns its code off.
 	Ignored HideReason = "ignored"
-	// Minor warnings are counted in a note of an overview.
+	// Minor means that a check of the whole repository only counts the warning in its summary.
 	Minor HideReason = "minor"
-	// NotApplied warnings are about a file that no cluster gets.
+	// NotApplied means that the warning is about a file that is applied to no cluster.
 	NotApplied HideReason = "notApplied"
-	// CheckedWithOverlay findings are about a base by itself. The build of its overlay decides.
+	// CheckedWithOverlay means that the finding is about a Kustomize base, whose overlay is checked instead.
 	CheckedWithOverlay HideReason = "checkedWithOverlay"
-	// UsedElsewhere is a key that one chart does not read, and that has another reader or purpose.
+	// UsedElsewhere means that a values key is unknown to one chart, but has another reader or purpose.
 	UsedElsewhere HideReason = "usedElsewhere"
-	// ProvidedElsewhere is an object that no file has, and that the cluster gets in another way.
+	// ProvidedElsewhere means that an object is missing from the files, but reaches the cluster in another way.
 	ProvidedElsewhere HideReason = "providedElsewhere"
-	// Replaced findings gave way to a later check that knows more about the same thing.
+	// Replaced means that a later check knows more about the same problem.
 	Replaced HideReason = "replaced"
-	// ForValidate findings do not concern a command that prints objects or values.
+	// ForValidate means that the finding matters to "portcullis validate", but not to the running command,
+	// which only prints objects or values.
 	ForValidate HideReason = "forValidate"
 )
 
-// Hide is the only place where an entry loses a finding. It records the reason for each one that a
-// function chooses, by its index before the call, and returns their number.
-func (e *Entry) Hide(why HideReason, chosen func(i int, f Finding) bool) int {
+// Hide removes the findings that shouldHide selects, records the reason for each, and returns their number.
+// The index passed to shouldHide is the finding's index before the call.
+//
+// All code removes findings through Hide, so that the counts in the summary are complete.
+func (e *Entry) Hide(reason HideReason, shouldHide func(i int, f Finding) bool) int {
 	var kept []Finding
 	for i, f := range e.Findings {
-		if chosen(i, f) {
-			e.Hidden = append(e.Hidden, why)
+		if shouldHide(i, f) {
+			e.Hidden = append(e.Hidden, reason)
 		} else {
 			kept = append(kept, f)
 		}
 	}
-	hidden := len(e.Findings) - len(kept)
+
+	hiddenCount := len(e.Findings) - len(kept)
 	e.Findings = kept
-	return hidden
+	return hiddenCount
 }

@@ -11,96 +11,124 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
-// Layout tells how likely it is that a document without a known applier is applied.
+// Layout holds facts about a whole repository that help to tell deployed manifests from examples, fixtures and
+// leftovers. They matter for the documents that no known Kustomization or Application applies.
 type Layout struct {
-	// Managed says that some document has a known applier, and ByFlux that one of those is a Flux Kustomization.
-	Managed, ByFlux bool
-	// Terraformed is what the repository makes besides. It is only read if it is Managed.
+	// Managed is true if a known resource of Flux or Argo CD applies at least one document.
+	Managed bool
+	// ByFlux is true if a Flux Kustomization applies at least one document.
+	ByFlux bool
+	// Terraformed are the objects that the repository's Terraform files create. They are only read if Managed is set.
 	Terraformed repo.TerraformObjects
-	// Links stop Argo CD from reading the repository. They are only looked for if it does.
+	// Links are the symbolic links that make Argo CD refuse the repository. The list is empty unless Argo CD reads it.
 	Links []repo.Position
-	// Releases are the folders with a chart or a resource of Flux or Argo CD.
+	// Releases is the set of folders that contain a chart or a resource of Flux or Argo CD.
 	Releases map[string]bool
-	// ReleasesOfItsOwn says that one of those lies outside the folders of samples.
+	// ReleasesOfItsOwn is true if such a chart or resource lies outside the folders of examples and tests.
 	ReleasesOfItsOwn bool
-	// Unlisted are the files that cannot be read, and that the applied kustomization of their folder leaves out.
+	// Unlisted is the set of unreadable files that the applied kustomization of their folder does not list.
 	Unlisted map[string]bool
-	// Undefined are the dependencies that no document defines.
+	// Undefined is the set of dependsOn items that no document defines.
 	Undefined map[DependencyName]bool
-	// Overlaid has, by cluster, the files of unapplied bases that other builds read too.
+	// Overlaid holds, by cluster, the files of unapplied Kustomize bases that other builds read too.
 	Overlaid map[string]map[string]bool
-	// Leftovers are the overlays and Flux Kustomizations that no cluster gets, by the name that they are checked under.
+	// Leftovers is the set of overlays and Flux Kustomizations that are applied to no cluster.
+	// The keys are the cluster names that they are checked under.
 	Leftovers map[string]bool
 }
 
-// IsOutsideReleaseFolders reports whether a file lies away from the releases of a repository that has some.
-func (l Layout) IsOutsideReleaseFolders(d *repo.Document) bool {
-	return d.File != "" && len(l.Releases) > 0 && !l.Releases[path.Dir(d.File)]
-}
-
-// IsSample reports whether a file lies in a folder of examples or tests.
-func IsSample(file string) bool { return convention.Samples.In(path.Dir(file)) }
-
-// likelihood says whether a cluster gets a document.
+// likelihood says how likely it is that a document is applied to a cluster.
 type likelihood int
 
 const (
 	notApplied likelihood = iota
-	// mayBeApplied is a manifest that something outside the repository may apply, such as an
-	// Application made in Argo CD's web UI.
+	// mayBeApplied is for a manifest that may be applied from outside the repository, for example by an
+	// Application that was created in Argo CD's web UI.
 	mayBeApplied
 	isApplied
 )
 
-// Applies reports whether the document of an entry is meant for a cluster. Where a repository says
-// what it applies, other files are examples, fixtures and leftovers.
-func (l Layout) Applies(e *Entry) bool { return l.likelihoodOf(e) == isApplied }
+// Applies reports whether the document of an entry is meant for a cluster.
+func (l Layout) Applies(entry *Entry) bool { return l.likelihoodOf(entry) == isApplied }
 
-// MayApply reports whether a change of an object can harm a cluster. That holds for what build
-// prints and for the manifests that may be applied from outside, but not for the defaults of a
-// chart that nothing installs.
-func (l Layout) MayApply(o Object) bool {
+// MayApply reports whether a change of an object can affect a cluster. Unlike Applies, it includes the manifests
+// that may be applied from outside the repository. It excludes the objects of a chart that nothing installs.
+func (l Layout) MayApply(obj Object) bool {
 	switch {
-	case o.Entry.UsesGuessedValues():
+	case obj.Entry.UsesGuessedValues():
 		return false
-	case o.Rendered:
+	case obj.Rendered:
 		return true
-	case l.ByFlux && l.IsUnappliedRelease(o.Entry):
+	case l.ByFlux && l.IsUnappliedRelease(obj.Entry):
 		return false
+	default:
+		return l.likelihoodOf(obj.Entry) != notApplied
 	}
-	return l.likelihoodOf(o.Entry) != notApplied
 }
 
 // IsUnappliedRelease reports whether an entry comes from a HelmRelease in a file that nothing applies,
-// beside others that something does.
-func (l Layout) IsUnappliedRelease(e *Entry) bool {
-	d := e.Document
-	isPlainFile := e.Cluster == "" && d.Built == nil && d.AppliedBy() == nil
-	return l.Managed && isPlainFile && deploy.KindOf(&d.Unstructured) == flux.KindHelmRelease
+// although Flux or Argo CD applies other files of the repository.
+func (l Layout) IsUnappliedRelease(entry *Entry) bool {
+	doc := entry.Document
+	isPlainFile := entry.Cluster == "" && doc.Built == nil && doc.AppliedBy() == nil
+	return l.Managed && isPlainFile && deploy.KindOf(&doc.Unstructured) == flux.KindHelmRelease
 }
 
-func (l Layout) likelihoodOf(e *Entry) likelihood {
-	d := e.Document
-	annotations := e.Document.GetAnnotations()
-	switch group := d.GroupVersionKind().Group; {
-	case e.Parent != nil,
-		d.Problem != nil,
-		d.ChartFolder != "",
-		d.GetKind() == "",
-		d.GetAPIVersion() == "",
-		strings.HasSuffix(group, "config.k8s.io"),
-		annotations["config.kubernetes.io/local-config"] == "true",
-		e.snapshot.IsOverridden(d):
+// IsOutsideReleaseFolders reports whether the repository has charts or GitOps resources, but none in the folder
+// of the document's file.
+func (l Layout) IsOutsideReleaseFolders(doc *repo.Document) bool {
+	return doc.File != "" && len(l.Releases) > 0 && !l.Releases[path.Dir(doc.File)]
+}
+
+// IsSample reports whether a file lies below a folder such as examples, docs or testdata.
+func IsSample(file string) bool { return convention.Samples.In(path.Dir(file)) }
+
+// likelihoodOf estimates whether the document of an entry is applied. The first case that matches decides.
+func (l Layout) likelihoodOf(entry *Entry) likelihood {
+	doc := entry.Document
+
+	switch {
+	case entry.Parent != nil:
+		// A rendered resource counts as an object of the release that renders it.
 		return notApplied
-	case tools.ForOwner(e.Applier()).Role(deploy.Object{Unstructured: &d.Unstructured}) == deploy.Ignored:
+	case !isKubernetesObject(doc), isSkippedByApplier(entry):
 		return notApplied
-	case d.Built != nil, d.AppliedBy() != nil, tools.IsGitOpsResource(&d.Unstructured):
+	case doc.Built != nil, doc.AppliedBy() != nil, tools.IsGitOpsResource(&doc.Unstructured):
 		return isApplied
-	case d.Object["metadata"] == nil, l.ByFlux:
+	case doc.Object["metadata"] == nil:
+		// The configuration files of many tools have an apiVersion and a kind, but no metadata.
 		return notApplied
-	case l.Managed, l.IsOutsideReleaseFolders(d) && IsSample(d.File):
+	case l.ByFlux:
+		// A Flux repository declares which files are applied, and this file is not among them.
+		return notApplied
+	case l.Managed, l.IsOutsideReleaseFolders(doc) && IsSample(doc.File):
 		return mayBeApplied
+	default:
+		return isApplied
+	}
+}
+
+// isKubernetesObject reports whether a document is meant for an API server, unlike a Chart.yaml or a kustomization.
+func isKubernetesObject(doc *repo.Document) bool {
+	if doc.Problem != nil || doc.ChartFolder != "" {
+		return false
+	}
+	if doc.GetKind() == "" || doc.GetAPIVersion() == "" {
+		return false
 	}
 
-	return isApplied
+	isToolConfig := strings.HasSuffix(doc.GroupVersionKind().Group, "config.k8s.io")
+	isLocalConfig := doc.GetAnnotations()["config.kubernetes.io/local-config"] == "true"
+	return !isToolConfig && !isLocalConfig
+}
+
+// isSkippedByApplier reports whether a later source of an Application replaces the document of an entry,
+// or whether Flux or Argo CD ignores the document.
+func isSkippedByApplier(entry *Entry) bool {
+	if entry.snapshot.IsOverridden(entry.Document) {
+		return true
+	}
+
+	tool := tools.ForOwner(entry.Applier())
+	return tool.Role(deploy.Object{Unstructured: &entry.Document.Unstructured}) == deploy.Ignored
 }

@@ -9,132 +9,163 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Masker removes secrets from the output about some entries. Findings, names and notes keep their
-// secrets until they are printed.
+// Masker removes secrets from text just before it is printed. Findings, names and notes stay unmasked until then.
+//
+// Telling a secret from the name of an object takes a search of all rendered objects, which is expensive.
+// A Masker therefore runs a cheap test first, and makes that search only for the few texts that match.
 type Masker struct {
-	// suspects are cheap to make, and may take a name for a secret. Few texts have a suspect, and
-	// only those need the rendered objects.
-	suspects func() []values.Redactor
-	secrets  func() values.Redactor
+	// prefilters returns the redactors of the cheap test. They may mistake a name for a secret.
+	prefilters func() []values.Redactor
+	// redactor returns the exact redactor, which is built on first use.
+	redactor func() values.Redactor
 }
 
-// NewMasker returns the Masker for texts about some entries of one result.
+// NewMasker returns a Masker for the output about the given entries, which must belong to one Result.
 func NewMasker(entries ...*Entry) Masker {
-	if len(entries) == 0 || entries[0].change == nil {
+	if len(entries) == 0 || entries[0].changeMasker == nil {
 		return *newMasker(entries, entries)
 	}
-	change := entries[0].change
+
+	// In a comparison, the output can also quote the secrets of the other revisions.
+	change := entries[0].changeMasker
 	return Masker{
-		suspects: sync.OnceValue(func() []values.Redactor {
-			return append(slices.Clip(change.suspects()), secretsOfValues(entries))
+		prefilters: sync.OnceValue(func() []values.Redactor {
+			shared := slices.Clip(change.prefilters()) // Other maskers append to the same slice.
+			return append(shared, valuesRedactor(entries))
 		}),
-		secrets: sync.OnceValue(func() values.Redactor { return change.secrets().With(SecretValues(entries...)) }),
+		redactor: sync.OnceValue(func() values.Redactor {
+			return change.redactor().With(SecretValues(entries...))
+		}),
 	}
 }
 
-// ChangeMasker returns the Masker for a comparison, given the entries of all its revisions. It also
-// knows what the change removes.
+// ChangeMasker returns a Masker for a comparison. It takes the entries of all revisions, so that it also masks
+// the secrets that the change removes.
 func ChangeMasker(entries []*Entry) *Masker {
-	return newMasker(entries, slices.DeleteFunc(slices.Clone(entries), func(e *Entry) bool {
-		return e.State == Unchanged
-	}))
+	changed := slices.DeleteFunc(slices.Clone(entries), func(entry *Entry) bool { return entry.State == Unchanged })
+	return newMasker(entries, changed)
 }
 
-// newMasker takes the entries whose credentials are masked, and those among them that the output is about.
-func newMasker(entries, subjects []*Entry) *Masker {
+// newMasker returns a Masker for the credentials of all entries. For the reported entries, which the output
+// is about, it also masks every chart value that comes from a Secret.
+func newMasker(entries, reported []*Entry) *Masker {
 	return &Masker{
-		suspects: sync.OnceValue(func() []values.Redactor {
-			var snapshots []*repo.Snapshot
-			var suspects []values.Redactor
-			for _, e := range entries {
-				if !slices.Contains(snapshots, e.snapshot) {
-					snapshots, suspects = append(snapshots, e.snapshot), append(suspects, e.Secrets())
-				}
-			}
-			return append(suspects, secretsOfValues(subjects))
+		prefilters: sync.OnceValue(func() []values.Redactor {
+			return append(snapshotRedactors(entries), valuesRedactor(reported))
 		}),
-		secrets: sync.OnceValue(func() values.Redactor { return Secrets(entries...).With(SecretValues(subjects...)) }),
+		redactor: sync.OnceValue(func() values.Redactor {
+			return Secrets(entries...).With(SecretValues(reported...))
+		}),
 	}
 }
 
-// MaskWith adds the secrets of a comparison to those of each entry.
-func (r *Result) MaskWith(change *Masker) {
-	r.change = change
-	for _, e := range r.Entries {
-		e.change = change
+// snapshotRedactors returns one redactor for each revision of the repository that the entries come from.
+func snapshotRedactors(entries []*Entry) []values.Redactor {
+	var seen []*repo.Snapshot
+	var redactors []values.Redactor
+	for _, entry := range entries {
+		if !slices.Contains(seen, entry.snapshot) {
+			seen = append(seen, entry.snapshot)
+			redactors = append(redactors, entry.Secrets())
+		}
 	}
+
+	return redactors
 }
 
-// MaskLike gives the result the secrets of the comparison that another one comes from.
-func (r *Result) MaskLike(other *Result) { r.MaskWith(other.change) }
-
-// Masker returns the one for the texts that belong to no entry.
-func (r *Result) Masker() Masker {
-	checked := slices.DeleteFunc(slices.Clone(r.Entries), func(e *Entry) bool {
-		return e.Release != nil && e.State == Unchanged
-	})
-	if len(checked) == 0 && r.change != nil {
-		return *r.change
-	}
-	return NewMasker(checked...)
-}
-
-// IsCompared reports whether the entry is reported in a comparison, whose secrets its Masker has.
-func (e *Entry) IsCompared() bool { return e.change != nil }
-
-// Redactor returns all that the Masker knows, to mask objects and files.
-func (m Masker) Redactor() values.Redactor { return m.secrets() }
-
-// Text returns a message or a name without the known secrets, and without the credentials of URLs.
+// Text masks the known secrets and the credentials of URLs in a message or a name.
 func (m Masker) Text(text string) string {
-	if m.hasSuspect(text) {
-		text = m.secrets().Clean(text)
+	if m.mayContainSecret(text) {
+		text = m.redactor().Clean(text)
 	}
+
 	return finding.WithoutCredentials(text)
 }
 
-// Quotation is Text for a text that may quote any value of the files, so it also masks what has the
-// form of a credential.
+// Quotation is like Text, but also masks anything that looks like a credential.
+// Use it for text that may quote arbitrary values of the files.
 func (m Masker) Quotation(text string) string {
-	return finding.WithoutCredentials(m.secrets().Text(text))
+	return finding.WithoutCredentials(m.redactor().Text(text))
 }
 
-// For returns the mask for the output about a finding. One about a change quotes the values before and after it.
+// For returns the function that masks the output about a finding.
 func (m Masker) For(f Finding) func(string) string {
+	// A finding about a change quotes the old and the new value.
 	if f.Transition {
 		return m.Quotation
 	}
+
 	return m.Text
 }
 
-func (m Masker) hasSuspect(text string) bool {
-	return slices.ContainsFunc(m.suspects(), func(r values.Redactor) bool { return r.Clean(text) != text })
-}
+// Redactor returns the exact redactor, for masking whole objects and files.
+func (m Masker) Redactor() values.Redactor { return m.redactor() }
 
-// needsObjects reports whether masking a value takes the rendered objects.
-func needsObjects[T any](m Masker, value T) (needs bool) {
-	values.MaskAll(value, func(text string) string {
-		needs = needs || m.hasSuspect(text)
-		return text
+func (m Masker) mayContainSecret(text string) bool {
+	return slices.ContainsFunc(m.prefilters(), func(prefilter values.Redactor) bool {
+		return prefilter.Clean(text) != text
 	})
-	return needs
 }
 
-// KeepForMasking saves the rendered objects that the output about the cluster needs. Only they tell
-// a name from a secret.
+// MaskWith makes the maskers of the result and its entries also mask the secrets of a comparison.
+func (r *Result) MaskWith(change *Masker) {
+	r.changeMasker = change
+	for _, entry := range r.Entries {
+		entry.changeMasker = change
+	}
+}
+
+// MaskLike calls MaskWith for the comparison that another result comes from.
+func (r *Result) MaskLike(other *Result) { r.MaskWith(other.changeMasker) }
+
+// Masker returns a Masker for text that belongs to no single entry, such as the notes of the summary.
+func (r *Result) Masker() Masker {
+	checked := slices.DeleteFunc(slices.Clone(r.Entries), func(entry *Entry) bool {
+		return entry.Release != nil && entry.State == Unchanged
+	})
+	if len(checked) == 0 && r.changeMasker != nil {
+		return *r.changeMasker
+	}
+
+	return NewMasker(checked...)
+}
+
+// IsCompared reports whether the entry is reported in a comparison, so that its Masker covers all revisions.
+func (e *Entry) IsCompared() bool { return e.changeMasker != nil }
+
+// KeepForMasking saves the rendered objects that will be needed to mask the findings and notes of the cluster.
+// Call it before the renders are dropped to free memory.
 func (c *Cluster) KeepForMasking() {
-	rendered := slices.DeleteFunc(slices.Clone(c.Entries), func(e *Entry) bool {
-		return e.Parent == nil && (e.Release == nil || e.Release.Rendered == nil)
-	})
-	all := needsObjects(NewMasker(rendered...), c.Notes)
-	for _, e := range rendered {
-		if !all && !needsObjects(NewMasker(e), e.Findings) {
+	var fromCharts []*Entry
+	for _, entry := range c.Entries {
+		if entry.Parent != nil || entry.hasRenderedRelease() {
+			fromCharts = append(fromCharts, entry)
+		}
+	}
+
+	// A note can quote any release of the cluster.
+	keepAll := needsRenderedObjects(NewMasker(fromCharts...), c.Notes)
+	for _, entry := range fromCharts {
+		if !keepAll && !needsRenderedObjects(NewMasker(entry), entry.Findings) {
 			continue
 		}
-		for at := e; at != nil; at = at.Parent {
-			if at.Release != nil {
-				at.Release.keptForMasking = at.Release.objects()
+
+		for current := entry; current != nil; current = current.Parent {
+			if release := current.Release; release != nil {
+				release.keptForMasking = release.objectsForMasking()
 			}
 		}
 	}
+}
+
+// needsRenderedObjects reports whether any string in the output matches the cheap test of a masker.
+func needsRenderedObjects[T any](masker Masker, output T) bool {
+	// MaskAll only serves to visit the strings that would be masked.
+	matched := false
+	values.MaskAll(output, func(text string) string {
+		matched = matched || masker.mayContainSecret(text)
+		return text
+	})
+
+	return matched
 }

@@ -1,6 +1,3 @@
-// Package lint is the model that checks read and write: clusters with their entries, objects,
-// owners, gaps and findings. Package fleet assembles it. Neither knows a product: the kinds come
-// from Checkers.
 package lint
 
 import (
@@ -12,39 +9,51 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// Options say what a run checks.
+// Options configures a run of the checks on one revision of a repository.
 type Options struct {
+	// Checkers check single resources, and determine which kinds are supported.
 	Checkers Checkers
-	// Cluster returns what is known about a cluster.
+	// Cluster returns the Kubernetes version and the APIs of the named cluster.
 	Cluster func(name string) Target
-	// NoRender leaves the templates out.
+	// NoRender skips the rendering of chart templates.
 	NoRender bool
-	// Keep retains charts and rendered objects in the result.
+	// Keep retains charts and rendered objects in the result. Otherwise they are dropped to save memory.
 	Keep bool
-	// Policies returns those of a namespace; nil for none.
+	// Policies returns the policies of a namespace. It is nil if no policies are enforced.
 	Policies func(cluster, namespace string) policy.Set
-	// Documents are those to check; nil for those of the snapshot, which can be referred to in any case.
+
+	// Documents limits the run to these documents. If it is nil, all documents of the revision are checked.
+	// References are always resolved against the whole revision.
 	Documents []*repo.Document
-	// Roots are checked in addition to the documents.
+	// Roots are the charts to check in addition to the documents.
 	Roots []RootChart
+
 	// Checks run in order for each cluster, after all its releases are rendered.
 	Checks []Check
-	// CRDs and Cache are handed to the Checks. Both may be nil.
-	CRDs  *KnownCRDs
+	// CRDs are assumed to be installed in every cluster. The field may be nil.
+	CRDs *KnownCRDs
+	// Cache keeps the results of expensive checks. It may be nil.
 	Cache *memo.Cache
-	// ChartFiles returns the files that the HelmRelease of an entry has its chart from, in place of
-	// those of the snapshot. It and its result may be nil.
+
+	// ChartFiles returns the files from which an entry's HelmRelease loads its chart.
+	// If the function or its result is nil, the files of the checked revision are used.
 	ChartFiles func(*Entry) fs.FS
-	// RunningChart returns the Request.RunningChart of an entry. It is nil without a base revision.
+	// RunningChart returns the chart version that one of the operator's resources has in the base revision.
+	// It is nil if there is no base revision.
 	RunningChart func(*Entry) string
-	// Overview says that the whole repository is checked, rather than named paths or a change.
+
+	// Overview is true if the whole repository is checked, rather than named paths or a change.
 	Overview bool
-	// Progress, if not nil, is called concurrently for each document that is done.
+	// Progress, if not nil, is called once for each finished document. It must be safe for concurrent use.
 	Progress func()
 }
 
-// RootChart is a chart folder that is installed into a cluster from outside the repository.
+// RootChart is a chart that is installed from outside the repository, such as an app of apps that is installed by
+// hand. No manifest describes such a release, so the user lists it under rootCharts in .portcullis.yaml.
 type RootChart struct {
-	Cluster, Folder string
+	// Cluster names the cluster that the chart is installed in.
+	Cluster string
+	// Folder is the path of the chart in the repository.
+	Folder string
 	gitops.Install
 }

@@ -10,41 +10,53 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Owner is a resource that applies objects, as a node of the graph in Owners.
+// Owner is a resource that applies other objects, such as a Flux Kustomization, a HelmRelease or an Argo CD
+// Application. It is unrelated to metadata.ownerReferences. Owners form a graph, from which checks learn the
+// order in which objects reach the cluster.
 type Owner struct {
-	// Object is the resource. Its Entry is nil if the graph knows it only as the applier of
-	// something else, as with an Application that is written outside the cluster.
+	// Object is the resource itself. Its Entry is nil if the resource is only known because it applies
+	// something else, as with an Application that is declared outside the cluster.
 	Object Object
 	Kind   deploy.Kind
-	// Namespace is the one that it gets, whether or not it is written.
-	Namespace, Name string
-	// Parent applies it. It is nil if the repository does not say, and for a resource that applies itself.
-	Parent   *Owner
+	// Namespace is the namespace that the resource is created in, even if its manifest names none.
+	Namespace string
+	Name      string
+	// Parent is the owner that applies this resource. It is nil if none is known, or if the resource applies itself.
+	Parent *Owner
+	// Children are the owners that have this owner as their Parent.
 	Children []*Owner
-	// Shared says that another owner than Parent applies it too.
+	// Shared is true if an owner other than Parent applies this resource too.
 	Shared bool
-	// DependsOn has one item for each of spec.dependsOn.
+	// DependsOn has one item for each item of spec.dependsOn.
 	DependsOn []Dependency
-	// Awaits are the resources of Flux that must be ready before it is, by spec.wait or spec.healthChecks.
+	// Awaits are the Flux resources that must be ready before this owner is, because of spec.wait or spec.healthChecks.
 	Awaits []*Owner
-	// Objects are those that it applies, and Releases the entries of the charts that it installs.
-	Objects  []Object
+	// Objects are the objects that the owner applies.
+	Objects []Object
+	// Releases are the entries of the charts that the owner installs.
 	Releases []*Entry
 
-	place ownerPlace
+	location ownerLocation
 }
 
-// ownerPlace is equal for owners that can refer to each other by name.
-type ownerPlace struct{ cluster, scope, server string }
+// ownerLocation is equal for owners that can refer to each other by name.
+type ownerLocation struct {
+	cluster string
+	// scope separates the environments among the files outside any cluster. See Entry.Scope.
+	scope string
+	// server names the API server that stores the owner.
+	server string
+}
 
 // Dependency is an item of spec.dependsOn.
 type Dependency struct {
-	// Kind is empty if the item names something that is not an owner.
-	Kind            deploy.Kind
-	Namespace, Name string
-	// Owner is nil if the graph does not have it.
+	// Kind is empty if the item names a kind that is not an owner of Flux.
+	Kind      deploy.Kind
+	Namespace string
+	Name      string
+	// Owner is the named resource, or nil if it is not in the graph.
 	Owner *Owner
-	// Ready says that the item waits for the Ready condition. Otherwise it waits for existence or for an expression.
+	// Ready is true if the item waits for the Ready condition. Otherwise it waits for existence or for an expression.
 	Ready bool
 }
 
@@ -57,121 +69,159 @@ func (o *Owner) Key() string { return o.Namespace + "/" + o.Name }
 // Spec returns the value at a path below spec.
 func (o *Owner) Spec(path ...string) any { return values.At(o.Object.Object["spec"], path...) }
 
-// Ancestors yields the parent, then its parent, and so on. The owner may be nil.
+// Ancestors yields the parent, then its parent, and so on. The receiver may be nil.
 func (o *Owner) Ancestors() iter.Seq[*Owner] {
 	return func(yield func(*Owner) bool) {
-		for at := o; at != nil && at.Parent != nil && yield(at.Parent); {
-			at = at.Parent
+		if o == nil {
+			return
+		}
+
+		for ancestor := o.Parent; ancestor != nil; ancestor = ancestor.Parent {
+			if !yield(ancestor) {
+				return
+			}
 		}
 	}
 }
 
-// IsDescendantOf reports whether another owner applies this one, directly or through others.
+// IsDescendantOf reports whether other applies this owner, directly or indirectly.
 func (o *Owner) IsDescendantOf(other *Owner) bool {
-	for above := range o.Ancestors() {
-		if above == other {
+	for ancestor := range o.Ancestors() {
+		if ancestor == other {
 			return true
 		}
 	}
+
 	return false
 }
 
-// SharesAPIServer reports whether two owners are on one API server, so that they can name each other.
-func (o *Owner) SharesAPIServer(other *Owner) bool { return o.place == other.place }
+// SharesAPIServer reports whether two owners are on one API server, so that they can refer to each other.
+func (o *Owner) SharesAPIServer(other *Owner) bool { return o.location == other.location }
 
-// FinishesBefore reports whether, on a running cluster, the owner has applied and pruned a commit
-// before another one starts on it. Only dependsOn between Kustomizations of one source promises
-// that: Flux compares no other revisions, and Argo CD's waves do not keep a child Application from
-// syncing by itself. Either owner may be nil.
+// FinishesBefore reports whether, on a running cluster, this owner has applied and pruned a new commit before
+// other starts to apply it. Either owner may be nil.
+//
+// Only dependsOn between Kustomizations of the same source guarantees that. Flux compares no other revisions,
+// and the sync waves of Argo CD do not keep a child Application from syncing by itself.
 func (o *Owner) FinishesBefore(other *Owner) bool {
 	if o == nil || other == nil || o == other || o.Kind != flux.KindKustomization {
 		return false
 	}
 
-	seen := map[*Owner]bool{other: true}
-	todo := []*Owner{other}
-	for len(todo) > 0 {
-		at := todo[0]
-		todo = todo[1:]
-		for _, d := range at.DependsOn {
-			if d.Owner != nil && d.Ready && !seen[d.Owner] && d.Owner.Kind == at.Kind &&
-				d.Owner.source() == at.source() {
-				seen[d.Owner], todo = true, append(todo, d.Owner)
+	reached := map[*Owner]bool{other: true}
+	queue := []*Owner{other}
+	for len(queue) > 0 {
+		current := queue[0]
+		queue = queue[1:]
+
+		for _, dependency := range current.DependsOn {
+			if !reached[dependency.Owner] && current.waitsForSameRevision(dependency) {
+				reached[dependency.Owner] = true
+				queue = append(queue, dependency.Owner)
 			}
 		}
 	}
 
-	return seen[o]
+	return reached[o]
 }
 
-func (o *Owner) source() [3]string {
+// waitsForSameRevision reports whether the owner waits for a dependency of its own kind and source to be ready.
+func (o *Owner) waitsForSameRevision(dependency Dependency) bool {
+	if dependency.Owner == nil || !dependency.Ready {
+		return false
+	}
+
+	return dependency.Owner.Kind == o.Kind && dependency.Owner.source() == o.source()
+}
+
+// sourceRef is the spec.sourceRef of a Flux resource, with its namespace defaulted.
+type sourceRef struct{ kind, namespace, name string }
+
+func (o *Owner) source() sourceRef {
 	ref := o.Spec("sourceRef")
-	return [3]string{
-		values.StringAt(ref, "kind"),
-		cmp.Or(values.StringAt(ref, "namespace"), o.Namespace),
-		values.StringAt(ref, "name"),
+	return sourceRef{
+		kind:      values.StringAt(ref, "kind"),
+		namespace: cmp.Or(values.StringAt(ref, "namespace"), o.Namespace),
+		name:      values.StringAt(ref, "name"),
 	}
 }
 
-// StartsAfter reports whether the owner, when it is new, applies nothing until another one has
-// applied its objects: that one creates it, or it waits for that one through dependsOn, wait and
-// health checks. Either owner may be nil.
+// StartsAfter reports whether this owner, when it is new, applies nothing until other has applied its objects.
+// That holds if other creates it, or if it waits for other through dependsOn, wait and health checks.
+// Either owner may be nil.
 func (o *Owner) StartsAfter(other *Owner) bool {
 	if o == nil || other == nil || o == other {
 		return false
 	}
+
 	return Milestone{Owner: o}.PathTo(Milestone{Owner: other}) != nil
 }
 
-// Milestone is a point in the first reconciliation of an owner: it has applied its objects or, after that, it is ready.
+// Milestone is a point in the first reconciliation of an owner. Each owner passes two milestones:
+// first it has applied its objects, and then it is ready.
 type Milestone struct {
 	Owner *Owner
+	// Ready is false for the first milestone and true for the second.
 	Ready bool
 }
 
-// Prerequisites returns the milestones that are reached before this one, by what the owners declare.
+// Prerequisites returns the milestones that must be reached directly before this milestone.
 func (m Milestone) Prerequisites() []Milestone {
-	o := m.Owner
-	out := make([]Milestone, 0, len(o.Awaits)+len(o.DependsOn)+1)
+	owner := m.Owner
+	prerequisites := make([]Milestone, 0, len(owner.Awaits)+len(owner.DependsOn)+1)
+
 	if m.Ready {
-		out = append(out, Milestone{Owner: o})
-		for _, awaited := range o.Awaits {
-			out = append(out, Milestone{awaited, true})
+		prerequisites = append(prerequisites, Milestone{Owner: owner})
+		for _, awaited := range owner.Awaits {
+			prerequisites = append(prerequisites, Milestone{Owner: awaited, Ready: true})
 		}
-		return out
+		return prerequisites
 	}
 
-	for _, d := range o.DependsOn {
-		if d.Owner != nil && d.Ready {
-			out = append(out, Milestone{d.Owner, true})
+	for _, dependency := range owner.DependsOn {
+		if dependency.Owner != nil && dependency.Ready {
+			prerequisites = append(prerequisites, Milestone{Owner: dependency.Owner, Ready: true})
 		}
 	}
 
-	if o.Parent != nil && !o.Shared {
-		out = append(out, Milestone{Owner: o.Parent})
+	// A shared resource need not wait for its parent, since another owner may create it first.
+	if owner.Parent != nil && !owner.Shared {
+		prerequisites = append(prerequisites, Milestone{Owner: owner.Parent})
 	}
 
-	return out
+	return prerequisites
 }
 
-// PathTo returns the shortest chain of prerequisites from this milestone to another, both included, or nil.
+// PathTo returns the shortest chain of prerequisites from this milestone to goal, including both ends.
+// It returns nil if there is no such chain.
 func (m Milestone) PathTo(goal Milestone) []Milestone {
-	from := map[Milestone]Milestone{m: m}
-	for todo := []Milestone{m}; len(todo) > 0; todo = todo[1:] {
-		if todo[0] == goal {
-			way := []Milestone{goal}
-			for at := goal; at != m; at = from[at] {
-				way = append(way, from[at])
-			}
-			slices.Reverse(way)
-			return way
+	reachedFrom := map[Milestone]Milestone{m: m}
+	queue := []Milestone{m}
+	for len(queue) > 0 {
+		current := queue[0]
+		queue = queue[1:]
+		if current == goal {
+			return tracePath(reachedFrom, m, goal)
 		}
-		for _, next := range todo[0].Prerequisites() {
-			if _, seen := from[next]; !seen {
-				from[next], todo = todo[0], append(todo, next)
+
+		for _, next := range current.Prerequisites() {
+			if _, seen := reachedFrom[next]; !seen {
+				reachedFrom[next] = current
+				queue = append(queue, next)
 			}
 		}
 	}
 
 	return nil
+}
+
+// tracePath reconstructs the path from start to goal after a breadth-first search.
+func tracePath(reachedFrom map[Milestone]Milestone, start, goal Milestone) []Milestone {
+	chain := []Milestone{goal}
+	for current := goal; current != start; current = reachedFrom[current] {
+		chain = append(chain, reachedFrom[current])
+	}
+
+	slices.Reverse(chain)
+	return chain
 }

@@ -1,7 +1,6 @@
 package lint
 
 import (
-	"cmp"
 	"reflect"
 	"slices"
 
@@ -14,269 +13,285 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Owners is the graph of the resources that apply objects: who applies whom, and who waits for whom.
+// Owners is the graph of the resources that apply objects, such as Flux Kustomizations, HelmReleases and Argo CD
+// Applications. It records which owner applies each object, and which owners wait for each other.
 type Owners struct {
-	// All are in the order of their entries.
+	// All lists the owners in the order of their entries.
 	All []*Owner
 
-	byName map[ownerName]*Owner
-	// written finds the appliers of documents. A build knows them only as they are written, and not
-	// always with their cluster.
-	written  map[object.ID][]*Owner
-	appliers map[applierKey]*Owner
-	// declared has the owner that a document is, and installers the one that installs the release of an entry.
-	declared   map[*repo.Document]*Owner
-	installers map[*Entry]*Owner
+	// byKey indexes the owners by the name that they have in the cluster.
+	byKey map[ownerKey]*Owner
+	// byWrittenID indexes the owners by the name in their manifest. A build knows the resource that applies
+	// a document only in that form, and does not always know its cluster.
+	byWrittenID map[object.ID][]*Owner
+	// byApplier caches the results of ownerForApplier.
+	byApplier map[applierKey]*Owner
+	// byDocument maps a document to the owner that it declares.
+	byDocument map[*repo.Document]*Owner
+	// byRelease maps an entry to the owner that installs its release.
+	byRelease map[*Entry]*Owner
 }
 
-type ownerName struct {
-	place ownerPlace
-	object.ID
-}
-
-func nameOf(kind deploy.Kind, namespace, name string) object.ID {
-	return object.ID{GroupKind: kind.GroupKind(), Namespace: namespace, Name: name}
+// ownerKey identifies an owner across all clusters.
+type ownerKey struct {
+	location ownerLocation
+	id       object.ID
 }
 
 type applierKey struct {
 	cluster string
-	by      *build.Resource
+	applier *build.Resource
 }
 
-// NewOwners returns the graph of some entries, which may be those of several clusters.
+// NewOwners builds the graph for the given entries, which may belong to several clusters.
 func NewOwners(entries []*Entry) *Owners {
-	g := &Owners{
-		byName:     map[ownerName]*Owner{},
-		written:    map[object.ID][]*Owner{},
-		appliers:   map[applierKey]*Owner{},
-		declared:   map[*repo.Document]*Owner{},
-		installers: map[*Entry]*Owner{},
+	graph := &Owners{
+		byKey:       map[ownerKey]*Owner{},
+		byWrittenID: map[object.ID][]*Owner{},
+		byApplier:   map[applierKey]*Owner{},
+		byDocument:  map[*repo.Document]*Owner{},
+		byRelease:   map[*Entry]*Owner{},
 	}
-	var objects []Object
-	for o := range objectsOf(entries, Layout{}) {
-		objects = append(objects, o)
-		if !tools.IsOwner(deploy.KindOf(o.Unstructured)) {
+	objects := slices.Collect(objectsOf(entries, Layout{}))
+
+	// Create the owners first, because an object can come before the owner that applies it.
+	for _, obj := range objects {
+		if !tools.IsOwner(deploy.KindOf(obj.Unstructured)) {
 			continue
 		}
-		if owner := g.add(o); !o.Rendered {
-			g.declared[o.Entry.Document] = owner
+
+		owner := graph.ensureOwner(obj)
+		if !obj.Rendered {
+			graph.byDocument[obj.Entry.Document] = owner
 		}
 	}
 
-	for _, e := range entries {
-		if e.Release != nil {
-			g.addRelease(e)
+	for _, entry := range entries {
+		if entry.Release != nil {
+			graph.addRelease(entry)
 		}
 	}
 
-	for _, o := range objects {
-		by := g.Of(o)
-		if by != nil {
-			by.Objects = append(by.Objects, o)
-		}
-		if tools.IsOwner(deploy.KindOf(o.Unstructured)) {
-			g.add(o).adopt(by)
+	for _, obj := range objects {
+		graph.assignToOwner(obj)
+	}
+
+	for _, owner := range graph.All {
+		if flux.IsOwner(owner.Kind) {
+			graph.resolveDependsOn(owner)
+			graph.resolveAwaited(owner)
 		}
 	}
 
-	for _, o := range g.All {
-		g.link(o)
-	}
-
-	return g
+	return graph
 }
 
 // Of returns the owner that applies an object, or nil.
-func (g *Owners) Of(o Object) *Owner {
-	if o.Rendered {
-		return g.OfRelease(o.Entry)
+func (g *Owners) Of(obj Object) *Owner {
+	if obj.Rendered {
+		return g.OfRelease(obj.Entry)
 	}
-	return g.applier(o.Entry, o.Entry.Document.AppliedBy())
+
+	return g.ownerForApplier(obj.Entry.Cluster, obj.Entry.Document.AppliedBy())
 }
 
-// OfRelease returns the owner that applies what an entry renders, or nil. For an ApplicationSet it
-// is the generated Application, and for a chart in a kustomization file it is the applier of that
-// file.
-func (g *Owners) OfRelease(e *Entry) *Owner { return g.installers[e] }
+// OfRelease returns the owner that applies the objects of an entry's release, or nil. For an ApplicationSet that is
+// the generated Application. For a chart in a kustomization file, it is the owner that builds the file.
+func (g *Owners) OfRelease(entry *Entry) *Owner { return g.byRelease[entry] }
 
 // OfDocument returns the owner that applies the resource of an entry, or nil.
-func (g *Owners) OfDocument(e *Entry) *Owner {
-	if e.Parent != nil {
-		return g.OfRelease(e.Parent)
+func (g *Owners) OfDocument(entry *Entry) *Owner {
+	if entry.Parent != nil {
+		return g.OfRelease(entry.Parent)
 	}
-	return g.applier(e, e.Document.AppliedBy())
+
+	return g.ownerForApplier(entry.Cluster, entry.Document.AppliedBy())
 }
 
-// DeclaredByObject returns the owner that an object is, or nil.
-func (g *Owners) DeclaredByObject(o Object) *Owner { return g.byName[nameOfOwner(o)] }
+// DeclaredByObject returns the graph's node for an object such as a Kustomization or an Application.
+// It returns nil for a kind that applies nothing.
+func (g *Owners) DeclaredByObject(obj Object) *Owner { return g.byKey[ownerKeyOf(obj)] }
 
-// DeclaredByEntry returns the owner that the resource of an entry is, or nil.
-func (g *Owners) DeclaredByEntry(e *Entry) *Owner {
-	if e.Parent != nil {
-		return g.DeclaredByObject(resourceOf(e))
+// DeclaredByEntry is like DeclaredByObject for the resource of an entry.
+func (g *Owners) DeclaredByEntry(entry *Entry) *Owner {
+	if entry.Parent != nil {
+		return g.DeclaredByObject(resourceOf(entry))
 	}
-	return g.declared[e.Document]
+
+	return g.byDocument[entry.Document]
 }
 
-// Find returns the owner that another one means by a name, or nil.
+// Find resolves a reference from one owner to another on the same API server. It returns nil if there is no match.
 func (g *Owners) Find(from *Owner, kind deploy.Kind, namespace, name string) *Owner {
-	return g.byName[ownerName{from.place, nameOf(kind, namespace, name)}]
+	return g.byKey[ownerKey{location: from.location, id: ownerID(kind, namespace, name)}]
 }
 
-// resourceOf returns the resource of an entry as an object of its cluster.
-func resourceOf(e *Entry) Object {
-	if e.Parent == nil {
-		return Object{Unstructured: &e.Document.Unstructured, Entry: e, Owner: e.Applier()}
+// ensureOwner returns the graph's node for a resource, and creates it if necessary.
+func (g *Owners) ensureOwner(resource Object) *Owner {
+	key := ownerKeyOf(resource)
+	if g.byKey[key] == nil {
+		g.byKey[key] = g.createOwner(resource, key)
 	}
-	return Object{Unstructured: e.Object, Entry: e.Parent, Rendered: true, Owner: e.Parent.Installer()}
+
+	return g.byKey[key]
 }
 
-func nameOfOwner(o Object) ownerName {
-	return ownerName{
-		ownerPlace{o.Entry.Cluster, o.Entry.Scope(), o.server()},
-		nameOf(deploy.KindOf(o.Unstructured), o.AppliedNamespace(), o.GetName()),
-	}
-}
-
-// add returns the owner that an object is, and creates it at its first mention.
-func (g *Owners) add(o Object) *Owner {
-	name := nameOfOwner(o)
-	if g.byName[name] == nil {
-		g.byName[name] = g.create(o, name)
-	}
-	return g.byName[name]
-}
-
-func (g *Owners) create(o Object, name ownerName) *Owner {
+func (g *Owners) createOwner(resource Object, key ownerKey) *Owner {
 	owner := &Owner{
-		Object:    o,
-		Kind:      deploy.KindOf(o.Unstructured),
-		Namespace: name.Namespace,
-		Name:      name.Name,
-		place:     name.place,
+		Object:    resource,
+		Kind:      deploy.KindOf(resource.Unstructured),
+		Namespace: key.id.Namespace,
+		Name:      key.id.Name,
+		location:  key.location,
 	}
-	written := nameOf(owner.Kind, o.GetNamespace(), owner.Name)
-	g.All, g.written[written] = append(g.All, owner), append(g.written[written], owner)
+	g.All = append(g.All, owner)
+
+	writtenID := ownerID(owner.Kind, resource.GetNamespace(), owner.Name)
+	g.byWrittenID[writtenID] = append(g.byWrittenID[writtenID], owner)
 	return owner
 }
 
-func (g *Owners) addRelease(e *Entry) {
-	owner := g.OfDocument(e)
-	if e.Release.Applier != chartcheck.Kustomize {
-		resource := resourceOf(e)
-		declared := g.add(resource)
-		declared.adopt(owner)
-		owner = declared
-		if generated := e.Installer(); generated.GetKind() != resource.GetKind() {
-			resource.Unstructured = generated
-			owner = g.add(resource)
-			owner.adopt(declared)
-		}
+// addRelease links the release of an entry with the owner that installs it.
+func (g *Owners) addRelease(entry *Entry) {
+	installer := g.ensureInstaller(entry)
+	if installer == nil {
+		return
 	}
+
+	g.byRelease[entry] = installer
+	installer.Releases = append(installer.Releases, entry)
+}
+
+// ensureInstaller finds or creates the owner that OfRelease will return for an entry. The result may be nil.
+func (g *Owners) ensureInstaller(entry *Entry) *Owner {
+	parent := g.OfDocument(entry)
+	if entry.Release.Applier == chartcheck.Kustomize {
+		return parent
+	}
+
+	resource := resourceOf(entry)
+	declared := g.ensureOwner(resource)
+	declared.addParent(parent)
+
+	installer := entry.Installer()
+	if installer.GetKind() == resource.GetKind() {
+		return declared
+	}
+
+	// An ApplicationSet installs its release through a generated Application.
+	resource.Unstructured = installer
+	generated := g.ensureOwner(resource)
+	generated.addParent(declared)
+	return generated
+}
+
+// assignToOwner adds an object to the owner that applies it. An object that is itself an owner becomes a child too.
+func (g *Owners) assignToOwner(obj Object) {
+	owner := g.Of(obj)
 	if owner != nil {
-		g.installers[e], owner.Releases = owner, append(owner.Releases, e)
+		owner.Objects = append(owner.Objects, obj)
+	}
+
+	if tools.IsOwner(deploy.KindOf(obj.Unstructured)) {
+		g.ensureOwner(obj).addParent(owner)
 	}
 }
 
-// applier returns the owner for what a build names as the applier of an entry's document.
-func (g *Owners) applier(e *Entry, by *build.Resource) *Owner {
-	key := applierKey{e.Cluster, by}
-	if by == nil || g.appliers[key] != nil {
-		return g.appliers[key]
+// ownerForApplier returns the graph's node for the resource that applies a document, or nil if applier is nil.
+func (g *Owners) ownerForApplier(cluster string, applier *build.Resource) *Owner {
+	if applier == nil {
+		return nil
 	}
-	u := &unstructured.Unstructured{Object: by.Object}
-	owner := g.asWritten(u, e.Cluster, by.Cluster, "")
+
+	cacheKey := applierKey{cluster: cluster, applier: applier}
+	if owner := g.byApplier[cacheKey]; owner != nil {
+		return owner
+	}
+
+	resource := &unstructured.Unstructured{Object: applier.Object}
+	owner := g.findByManifest(resource, cluster, applier.Cluster, "")
 	if owner == nil {
-		owner = g.create(
-			Object{Unstructured: u},
-			ownerName{ownerPlace{cluster: e.Cluster}, nameOf(deploy.KindOf(u), NamespaceOf(u, ""), u.GetName())},
-		)
-		owner.adopt(g.applier(e, by.AppliedBy))
+		// None of the entries declares the resource, so its node has no Entry.
+		key := ownerKey{
+			location: ownerLocation{cluster: cluster},
+			id:       ownerID(deploy.KindOf(resource), NamespaceOf(resource, ""), resource.GetName()),
+		}
+		owner = g.createOwner(Object{Unstructured: resource}, key)
+		owner.addParent(g.ownerForApplier(cluster, applier.AppliedBy))
 	}
-	g.appliers[key] = owner
+
+	g.byApplier[cacheKey] = owner
 	return owner
 }
 
-// asWritten returns the owner with the name of a resource, from the first of some clusters that has
-// one. Files outside any cluster may repeat a name for each environment, so an Application must
-// have the same spec too.
-func (g *Owners) asWritten(u *unstructured.Unstructured, clusters ...string) *Owner {
-	candidates := g.written[nameOf(deploy.KindOf(u), u.GetNamespace(), u.GetName())]
+// findByManifest searches the clusters, in order, for the owner with the name and the spec of a resource.
+// The spec is compared because files may repeat a name for each environment. Only for a Flux resource in a
+// named cluster is the name enough.
+func (g *Owners) findByManifest(resource *unstructured.Unstructured, clusters ...string) *Owner {
+	writtenID := ownerID(deploy.KindOf(resource), resource.GetNamespace(), resource.GetName())
+	candidates := g.byWrittenID[writtenID]
+
 	for _, cluster := range clusters {
-		var namesake *Owner
-		for _, o := range candidates {
-			switch {
-			case o.place.cluster != cluster:
-			case reflect.DeepEqual(o.Object.Object["spec"], u.Object["spec"]):
-				return o
-			case cluster != "" && flux.IsOwner(o.Kind):
-				namesake = cmp.Or(namesake, o)
+		var matchByName *Owner
+		for _, candidate := range candidates {
+			if candidate.location.cluster != cluster {
+				continue
+			}
+			if reflect.DeepEqual(candidate.Object.Object["spec"], resource.Object["spec"]) {
+				return candidate
+			}
+			if matchByName == nil && cluster != "" && flux.IsOwner(candidate.Kind) {
+				matchByName = candidate
 			}
 		}
-		if namesake != nil {
-			return namesake
+
+		if matchByName != nil {
+			return matchByName
 		}
 	}
 
 	return nil
 }
 
-// adopt notes an owner that applies this one. The parents stay a tree.
-func (o *Owner) adopt(parent *Owner) {
-	switch {
-	case parent == nil || parent == o.Parent:
-	case parent == o || parent.IsDescendantOf(o) || o.Parent != nil:
-		o.Shared = o.Shared || parent != o || o.Parent != nil
-	default:
-		o.Parent, parent.Children = parent, append(parent.Children, o)
+// addParent records that parent applies this owner. The Parent links must stay a tree, so a second parent or
+// a cycle only marks the owner as Shared.
+func (o *Owner) addParent(parent *Owner) {
+	if parent == nil || parent == o.Parent {
+		return
+	}
+
+	// A root such as the Kustomization flux-system applies itself.
+	if parent == o && o.Parent == nil {
+		return
+	}
+
+	if o.Parent != nil || parent.IsDescendantOf(o) {
+		o.Shared = true
+		return
+	}
+
+	o.Parent = parent
+	parent.Children = append(parent.Children, o)
+}
+
+// resourceOf returns the resource of an entry as an object of its cluster.
+func resourceOf(entry *Entry) Object {
+	if entry.Parent == nil {
+		return entry.DocumentObject()
+	}
+
+	return Object{Unstructured: entry.Object, Entry: entry.Parent, Rendered: true, Owner: entry.Parent.Installer()}
+}
+
+func ownerKeyOf(obj Object) ownerKey {
+	return ownerKey{
+		location: ownerLocation{cluster: obj.Entry.Cluster, scope: obj.Entry.Scope(), server: obj.serverName()},
+		id:       ownerID(deploy.KindOf(obj.Unstructured), obj.AppliedNamespace(), obj.GetName()),
 	}
 }
 
-// link resolves the names in dependsOn and healthChecks.
-func (g *Owners) link(o *Owner) {
-	if !flux.IsOwner(o.Kind) {
-		return
-	}
-
-	for _, ref := range values.MapsAt(o.Object.Object, "spec", "dependsOn") {
-		d := Dependency{
-			Kind:      o.Kind,
-			Namespace: cmp.Or(values.StringAt(ref, "namespace"), o.Namespace),
-			Name:      values.StringAt(ref, "name"),
-		}
-		d.Ready = ref["readyExpr"] == nil && (o.Kind != flux.KindResourceSet || ref["ready"] == true)
-		if ref["kind"] != nil {
-			d.Kind = deploy.KindIn(ref)
-		}
-		if !flux.IsOwner(d.Kind) {
-			d.Kind = ""
-		}
-
-		d.Owner = g.Find(o, d.Kind, d.Namespace, d.Name)
-		o.DependsOn = append(o.DependsOn, d)
-	}
-
-	if o.Kind == flux.KindHelmRelease {
-		return
-	}
-
-	awaited := o.Children
-	if o.Spec("wait") != true {
-		awaited = nil
-		for _, ref := range values.MapsAt(o.Object.Object, "spec", "healthChecks") {
-			kind := deploy.KindIn(ref)
-			named := g.Find(o, kind, values.StringAt(ref, "namespace"), values.StringAt(ref, "name"))
-			if named != nil && remote(o.Object.Unstructured) == "" {
-				awaited = append(awaited, named)
-			}
-		}
-	}
-
-	o.Awaits = slices.DeleteFunc(slices.Clone(awaited), func(other *Owner) bool {
-		return other == o || !flux.IsOwner(other.Kind) ||
-			flux.HasHealthExpression(o.Object.Unstructured, other.Object.GetKind())
-	})
+func ownerID(kind deploy.Kind, namespace, name string) object.ID {
+	return object.ID{GroupKind: kind.GroupKind(), Namespace: namespace, Name: name}
 }

@@ -2,7 +2,6 @@ package lint
 
 import (
 	"cmp"
-	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -11,133 +10,133 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/object"
-	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
 )
 
-// Placed says which object of which API server an applier makes of a written or rendered one. What
-// build prints, what admission policies review and what a comparison pairs all start from it.
+// Placed is an object with the namespace and the API server that it gets when it is applied. A manifest often
+// leaves both to the HelmRelease or Application that applies it. The build command, admission policies and
+// the comparison of two revisions all start from Placed, so that they agree on the identity of an object.
 type Placed struct {
-	// Unstructured has the namespace that it gets, so that spelling out the default changes
-	// nothing. It may be the written object.
+	// Unstructured has its namespace filled in, so that spelling out the default is not a change.
+	// It may be the original object, and must not be modified.
 	*unstructured.Unstructured
-	// ID has the generateName of an object without a name.
+	// ID identifies the object on its API server. See Identify.
 	ID   object.ID
 	Kind deploy.Kind
+	// Role says whether the object is applied normally or in a special way, for example as a hook.
 	Role deploy.Role
-	// Server is the API server as its applier names it, and is empty for the cluster's own.
+	// Server is the API server as the applying resource names it. It is empty for the cluster's own server.
 	Server string
 }
 
-// Scope reports whether the kind of an object has namespaces, and whether that is known.
+// Scope reports whether the kind of an object is namespaced, and whether that answer is certain.
 type Scope func(*unstructured.Unstructured) (namespaced, known bool)
 
-// Place returns what the applier makes of the object.
+// Place resolves the namespace, the role and the API server of the object.
 func (o Object) Place(scope Scope) Placed {
-	namespace := ""
-	if namespaced, known := scope(o.Unstructured); namespaced && (known || !object.LooksClusterScoped(o.Unstructured)) {
-		namespace = o.GetNamespace()
-		if namespace == "" {
-			namespace = o.DefaultNamespace()
+	placed := placeInNamespace(o.Unstructured, o.resolveNamespace(scope))
+	placed.Role = o.Role()
+	placed.Server = o.serverAsWritten()
+	return placed
+}
+
+// PlaceGenerated is like Object.Place for the entry's own resource, or for an Application that it generates.
+func (e *Entry) PlaceGenerated(resource *unstructured.Unstructured, defaultNamespace string) Placed {
+	placed := placeInNamespace(resource, cmp.Or(resource.GetNamespace(), defaultNamespace))
+	placed.Server = Object{Entry: e}.serverAsWritten()
+	return placed
+}
+
+// Place is like Object.Place for an owner that has no Entry, and is only known because it applies other objects.
+func (o *Owner) Place() Placed {
+	placed := placeInNamespace(o.Object.Unstructured, o.Object.GetNamespace())
+	for ancestor := range o.Ancestors() {
+		if server := tools.APIServerOf(ancestor.Object.Unstructured); server != "" {
+			placed.Server = server
+			break
 		}
 	}
-	out := placed(o.Unstructured, namespace)
-	out.Role, out.Server = o.Role(), o.writtenServer()
-	return out
+
+	return placed
 }
 
-// PlaceGenerated is Place for the resource of the entry, or for an Application that it generates,
-// with a default namespace.
-func (e *Entry) PlaceGenerated(u *unstructured.Unstructured, namespace string) Placed {
-	out := placed(u, cmp.Or(u.GetNamespace(), namespace))
-	out.Server = Object{Entry: e}.writtenServer()
-	return out
-}
-
-// Place is that of Object, for an owner that is only known as the applier of something else.
-func (o *Owner) Place() Placed {
-	out := placed(o.Object.Unstructured, o.Object.GetNamespace())
-	for above := range o.Ancestors() {
-		out.Server = cmp.Or(out.Server, remote(above.Object.Unstructured))
-	}
-	return out
-}
-
-func placed(u *unstructured.Unstructured, namespace string) Placed {
-	if _, isValid := u.Object["metadata"].(map[string]any); isValid && namespace != u.GetNamespace() {
-		u = withOwnMetadata(u)
-		u.SetNamespace(namespace)
-	}
-	return Placed{Unstructured: u, ID: Identify(u.Object), Kind: deploy.KindOf(u)}
-}
-
-// Identify names an object as it is written. One without a name goes by its generateName.
+// Identify returns the ID of an object as it is written. An object without a name is identified by its generateName.
 func Identify(content map[string]any) object.ID {
-	u := unstructured.Unstructured{Object: content}
+	obj := unstructured.Unstructured{Object: content}
 	return object.ID{
-		GroupKind: u.GroupVersionKind().GroupKind(),
-		Namespace: u.GetNamespace(),
-		Name:      cmp.Or(u.GetName(), u.GetGenerateName()),
+		GroupKind: obj.GroupVersionKind().GroupKind(),
+		Namespace: obj.GetNamespace(),
+		Name:      cmp.Or(obj.GetName(), obj.GetGenerateName()),
 	}
 }
 
-// DefaultNamespace returns that of the object's applier. A Flux Kustomization has none.
+// DefaultNamespace returns the namespace that the object gets if its manifest names none.
+// It is empty for an object of a Flux Kustomization, which has no default.
 func (o Object) DefaultNamespace() string {
-	by := applierOf(o)
-	if !o.Rendered ||
-		o.Entry.Release.Applier == chartcheck.Kustomize { // Helm's namespace reaches only the templates that write it.
-		return tools.ForOwner(by).Destination().Namespace
+	applier := applierOf(o)
+
+	// Under Kustomize, the namespace of a release reaches only the templates that print it.
+	if !o.Rendered || o.isRenderedBy(chartcheck.Kustomize) {
+		return tools.ForOwner(applier).Destination().Namespace
 	}
-	if written := argocd.DestinationOf(by).Namespace; written != "" && !applicationset.HasMark(written) {
-		return written
+
+	// The destination of an Application takes precedence, unless it contains an unknown ApplicationSet parameter.
+	destination := argocd.DestinationOf(applier).Namespace
+	if destination != "" && !applicationset.HasMark(destination) {
+		return destination
 	}
+
 	return o.Entry.Release.Key.Namespace
 }
 
-// writtenServer names the API server of the object as the nearest owner with another one does.
-func (o Object) writtenServer() string {
-	e := o.Entry
+// ReleaseServer returns the Placed.Server of the objects that the entry's release renders.
+func (e *Entry) ReleaseServer() string {
+	return Object{Entry: e, Rendered: true}.serverAsWritten()
+}
+
+// resolveNamespace returns the namespace that the object is created in, or "" if it is cluster-scoped.
+func (o Object) resolveNamespace(scope Scope) string {
+	namespaced, known := scope(o.Unstructured)
+	if !namespaced {
+		return ""
+	}
+
+	// Without a CRD, the scope has to be guessed from the object.
+	if !known && object.LooksClusterScoped(o.Unstructured) {
+		return ""
+	}
+
+	if namespace := o.GetNamespace(); namespace != "" {
+		return namespace
+	}
+
+	return o.DefaultNamespace()
+}
+
+// serverAsWritten walks up the resources that apply the object, and returns the first remote API server that
+// one of them names. It returns "" if the object stays in its own cluster.
+func (o Object) serverAsWritten() string {
+	entry := o.Entry
 	if o.Rendered {
-		if written := remote(e.Installer()); written != "" {
-			return written
+		if server := tools.APIServerOf(entry.Installer()); server != "" {
+			return server
 		}
 	}
-	if e.Parent != nil {
-		return Object{Entry: e.Parent, Rendered: true}.writtenServer()
+
+	if entry.Parent != nil {
+		return entry.Parent.ReleaseServer()
 	}
-	return e.Document.AppliedBy().APIServer()
+
+	return entry.Document.AppliedBy().APIServer()
 }
 
-// ReleaseServer is the Placed.Server of what the entry renders.
-func (e *Entry) ReleaseServer() string { return Object{Entry: e, Rendered: true}.writtenServer() }
-
-// DocumentObject returns the document of the entry as an object.
-func (e *Entry) DocumentObject() Object {
-	return Object{Unstructured: &e.Document.Unstructured, Entry: e, Owner: e.Applier()}
-}
-
-// ObjectsToApply returns what the applier of the entry's release sends of a render, which may be a later one
-// than the release has. With orUpgrade it includes what only an upgrade sends.
-func (e *Entry) ObjectsToApply(rendered *render.Result, orUpgrade bool) []Object {
-	definitions, others := e.Release.sends(rendered, orUpgrade)
-	all := slices.Concat(definitions, others)
-	out := make([]Object, len(all))
-	for i, u := range all {
-		out[i] = Object{
-			Unstructured: u,
-			Entry:        e,
-			Rendered:     true,
-			Owner:        e.Installer(),
-			inCRDFolder:  i < len(definitions),
-		}
+// placeInNamespace returns a Placed for an object in a namespace. It copies the object if its namespace differs.
+func placeInNamespace(obj *unstructured.Unstructured, namespace string) Placed {
+	_, hasMetadata := obj.Object["metadata"].(map[string]any)
+	if hasMetadata && namespace != obj.GetNamespace() {
+		obj = withOwnMetadata(obj)
+		obj.SetNamespace(namespace)
 	}
-	return out
-}
 
-// sends returns what the applier takes from the crds folders, and what it takes from the templates.
-func (r *Release) sends(rendered *render.Result, orUpgrade bool) (definitions, others []*unstructured.Unstructured) {
-	if r.sendsCRDs(orUpgrade) {
-		definitions = rendered.Definitions
-	}
-	return definitions, r.Check.Applied(*rendered)
+	return Placed{Unstructured: obj, ID: Identify(obj.Object), Kind: deploy.KindOf(obj)}
 }

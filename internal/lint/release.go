@@ -2,6 +2,7 @@ package lint
 
 import (
 	"context"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -14,39 +15,45 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Release is a chart with its values. Chart, Rendered and Check are dropped after the checks,
-// unless Options.Keep is set.
+// Release is a Helm chart with its values and, once it is rendered, its objects.
+// To save memory, Chart, Rendered and Check are dropped after the checks unless Options.Keep is set.
 type Release struct {
-	Key     object.ReleaseKey
+	// Key is the name and the namespace of the release.
+	Key object.ReleaseKey
+	// Applier is the program that applies the objects, such as Argo CD or the operator.
 	Applier chartcheck.Applier
-	// GitOps is nil for the operator's kinds.
+	// GitOps describes the release as its resource declares it. It is nil for the operator's kinds.
 	GitOps *gitops.Release
-	// Chart is nil if it is not available.
+	// Chart is nil if the chart is not available.
 	Chart *chart.Chart
-	// Effective are the values above the chart's defaults, and Missing names the sources of further
-	// ones that are not known.
+
+	// Effective are the merged values that override the chart's defaults.
 	Effective values.Effective
-	Missing   []string
-	// UnknownSources says which values each of Missing can set.
+	// Missing names the sources of values that could not be read, such as a Secret that only the cluster has.
+	Missing []string
+	// UnknownSources says which values each missing source can set.
 	UnknownSources values.UnknownSources
-	// DecisiveSources are those of Missing that can change the render by more than the text of a stand-in.
+	// DecisiveSources are the missing sources that can change more in the output than the text of a placeholder.
 	DecisiveSources []string
-	// Inputs identifies all that the check of a Flux, Argo CD or Kustomize release depends on. It
-	// is zero if that is not known.
+	// Inputs is a digest of everything that the check of a Flux, Argo CD or Kustomize release depends on.
+	// It is zero if the inputs are not known.
 	Inputs memo.Digest
-	// Rendered is nil if nothing was rendered.
+
+	// Rendered is the output of the chart, or nil if it was not rendered.
 	Rendered *render.Result
-	// Renamed is that of Rendered, and outlasts it.
+	// Renamed repeats Rendered.Renamed, so that it is still available after Rendered is dropped.
 	Renamed []render.Rename
-	// Check and Tools are what it was rendered with.
-	Check  chartcheck.Release
+	// Check is the input with which the release was rendered and checked.
+	Check chartcheck.Release
+	// Tools holds the renderer and the schemas that were used.
 	Tools  chartcheck.Tools
 	Status RenderStatus
-	// Charts found its chart. It is nil for the operator's kinds.
+	// Charts is the store in which the chart was looked up. It is nil for the operator's kinds.
 	Charts *gitops.Charts
-	// Deferred is the Outcome.Render that a survey left out, or nil.
+	// Deferred renders the release if the run has only resolved its chart and values. Otherwise it is nil.
 	Deferred func(context.Context) (Outcome, error)
 
+	// keptForMasking are the rendered objects that Cluster.KeepForMasking has saved.
 	keptForMasking []*unstructured.Unstructured
 }
 
@@ -54,35 +61,88 @@ type Release struct {
 type RenderStatus int
 
 const (
-	// NoRenderDue is for any other release, and for one that the run leaves out.
+	// NoRenderDue means that the run leaves the release out, or that it is another type of release.
 	NoRenderDue RenderStatus = iota
-	// Rendered releases had their objects checked.
+	// Rendered means that the release was rendered and its objects were checked.
 	Rendered
-	// Unrendered releases lack their chart, or failed.
+	// Unrendered means that the chart is missing or failed to render.
 	Unrendered
 )
 
-// RenderSkipped renders a release that a survey left out. It returns nil for any other, and for one
-// that does not render.
+// RenderSkipped runs the Deferred render. It returns nil if no render was deferred, or if the render fails.
 func (r *Release) RenderSkipped(ctx context.Context) *render.Result {
 	if r.Deferred == nil {
 		return nil
 	}
-	o, err := r.Deferred(ctx)
-	if err != nil { // A check of its cluster reports it.
-		return nil
+
+	outcome, err := r.Deferred(ctx)
+	if err != nil {
+		return nil // A check of the release's cluster reports the error.
 	}
-	return o.Release.Rendered
+
+	return outcome.Release.Rendered
 }
 
-// Rerender renders the release with another chart or other values.
-func (r *Release) Rerender(ctx context.Context, c *chart.Chart, effective values.Effective) (*render.Result, error) {
-	check := r.Check
-	check.Chart = c
-	check.Effective = effective
-	rendered, err := r.Tools.Renderer.Render(ctx, check.Request())
+// Rerender renders the release with another chart or other values. It does not change the release.
+func (r *Release) Rerender(
+	ctx context.Context,
+	helmChart *chart.Chart,
+	effective values.Effective,
+) (*render.Result, error) {
+	input := r.Check
+	input.Chart = helmChart
+	input.Effective = effective
+
+	rendered, err := r.Tools.Renderer.Render(ctx, input.Request())
 	if err != nil {
 		return nil, err
 	}
+
 	return &rendered, nil
+}
+
+// installOnly is the value of an includeUpgrade parameter that asks only about the first install.
+const installOnly = false
+
+// InstalledCRDs returns the objects in the crds folders of the entry's rendered chart, unless an install skips them.
+func (e *Entry) InstalledCRDs() []*unstructured.Unstructured {
+	if !e.Release.appliesCRDs(installOnly) {
+		return nil
+	}
+
+	return e.Release.Rendered.Definitions
+}
+
+// objectsToApply returns the objects that are applied from the chart's crds folders and from its templates.
+func (r *Release) objectsToApply(
+	rendered *render.Result,
+	includeUpgrade bool,
+) (crds, templated []*unstructured.Unstructured) {
+	if r.appliesCRDs(includeUpgrade) {
+		crds = rendered.Definitions
+	}
+
+	return crds, r.Check.Applied(*rendered)
+}
+
+// appliesCRDs reports whether an install applies the chart's crds folders. With includeUpgrade, an upgrade counts too.
+func (r *Release) appliesCRDs(includeUpgrade bool) bool {
+	if r.Applier == chartcheck.Operator {
+		return false
+	}
+
+	var spec any
+	if r.GitOps.Resource != nil {
+		spec = r.GitOps.Resource.Object["spec"]
+	}
+
+	skippedOnInstall := r.GitOps.SkipsCRDs ||
+		values.StringAt(spec, "install", "crds") == "Skip" ||
+		values.At(spec, "install", "skipCRDs") == true
+	if !skippedOnInstall {
+		return true
+	}
+
+	// The prefix matches Flux's policies Create and CreateReplace.
+	return includeUpgrade && strings.HasPrefix(values.StringAt(spec, "upgrade", "crds"), "Create")
 }

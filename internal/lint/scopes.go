@@ -1,7 +1,6 @@
 package lint
 
 import (
-	"cmp"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -11,46 +10,64 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/memo"
 )
 
-// Scopes knows which kinds have namespaces in the clusters of one revision, without collecting their objects.
+// Scopes tells namespaced kinds from cluster-scoped kinds for all clusters of one revision.
+// It reads only the CRDs, so it works without the cost of Cluster.CollectObjects.
 type Scopes struct {
 	options Options
-	// defined has the CRDs of each cluster.
-	defined map[string]*APIServer
-	answers memo.Map[clusterKind, [2]bool]
+	// servers maps the name of a cluster to an API server that holds nothing but the cluster's CRDs.
+	servers map[string]*APIServer
+	cache   memo.Map[clusterKind, kindScope]
 }
 
+// clusterKind identifies a kind in one cluster, since clusters can have different CRDs.
 type clusterKind struct{ cluster, apiVersion, kind string }
 
-// NewScopes reads the CRDs among some entries. Of those for one kind, the first decides.
+// kindScope is a cached result of Scopes.Namespaced.
+type kindScope struct{ namespaced, known bool }
+
+// NewScopes indexes the CRDs that the entries declare or render. If a kind has several CRDs, the first decides.
 func NewScopes(entries []*Entry, options Options) *Scopes {
-	s := &Scopes{options: options, defined: map[string]*APIServer{}}
-	for _, e := range entries {
-		objects := []*unstructured.Unstructured{&e.Document.Unstructured}
-		if e.Release != nil && e.Release.Rendered != nil {
-			objects = slices.Concat(e.InstalledCRDs(), e.Release.Rendered.Objects)
+	servers := map[string]*APIServer{}
+	for _, entry := range entries {
+		if servers[entry.Cluster] == nil {
+			servers[entry.Cluster] = &APIServer{knownCRDs: options.CRDs}
 		}
-		if s.defined[e.Cluster] == nil {
-			s.defined[e.Cluster] = &APIServer{known: options.CRDs}
+
+		objects := []*unstructured.Unstructured{&entry.Document.Unstructured}
+		if entry.hasRenderedRelease() {
+			objects = slices.Concat(entry.InstalledCRDs(), entry.Release.Rendered.Objects)
 		}
-		for _, u := range objects {
-			if u.GetKind() == deploy.KindCRD.Name() {
-				s.defined[e.Cluster].crds.add(u)
+
+		for _, obj := range objects {
+			if obj.GetKind() == deploy.KindCRD.Name() {
+				servers[entry.Cluster].installedCRDs.add(obj)
 			}
 		}
 	}
 
-	return s
+	return &Scopes{options: options, servers: servers}
 }
 
-// Namespaced is that of Cluster. It is safe for concurrent use.
-func (s *Scopes) Namespaced(cluster string, u *unstructured.Unstructured) (namespaced, known bool) {
-	answer := s.answers.Get(clusterKind{cluster, u.GetAPIVersion(), u.GetKind()}, func() (answer [2]bool) {
-		if tools.IsGitOpsResource(u) { // To load their schemas would take longer than a small comparison.
-			return [2]bool{true, true}
-		}
-		c := Cluster{Target: s.options.Cluster(cluster)}
-		answer[0], answer[1] = c.Namespaced(u, cmp.Or(s.defined[cluster], &APIServer{known: s.options.CRDs}))
-		return answer
-	})
-	return answer[0], answer[1]
+// Namespaced reports whether the kind of an object is namespaced in a cluster, and whether that answer is certain.
+// It is safe for concurrent use.
+func (s *Scopes) Namespaced(cluster string, obj *unstructured.Unstructured) (namespaced, known bool) {
+	key := clusterKind{cluster: cluster, apiVersion: obj.GetAPIVersion(), kind: obj.GetKind()}
+	scope := s.cache.Get(key, func() kindScope { return s.lookUpScope(cluster, obj) })
+	return scope.namespaced, scope.known
+}
+
+func (s *Scopes) lookUpScope(clusterName string, obj *unstructured.Unstructured) kindScope {
+	// The kinds of Flux and Argo CD are namespaced. Loading their CRDs would take longer than a small comparison.
+	if tools.IsGitOpsResource(obj) {
+		return kindScope{namespaced: true, known: true}
+	}
+
+	server := s.servers[clusterName]
+	if server == nil {
+		server = &APIServer{knownCRDs: s.options.CRDs}
+	}
+
+	cluster := Cluster{Target: s.options.Cluster(clusterName)}
+	namespaced, known := cluster.Namespaced(obj, server)
+	return kindScope{namespaced: namespaced, known: known}
 }

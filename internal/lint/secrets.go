@@ -9,27 +9,29 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Secrets returns what masks the output about some entries: it knows the credentials of their
-// repositories, and of the values and rendered objects of their releases. Values that a release
-// reads from a Secret come on top; see SecretValues.
+// CredentialSearches is the name under which a memo.Cache stores and counts searches for credentials in chart values.
+const CredentialSearches = "credentials of values"
+
+// Secrets returns a redactor for the output about the given entries. It masks the credentials in their repository,
+// and in the values and rendered objects of their releases and parent releases.
+// To mask every value that a release reads from a Secret, combine it with SecretValues.
 func Secrets(entries ...*Entry) values.Redactor {
-	var releases values.Credentials
-	sources := []*values.Credentials{&releases}
+	var fromReleases values.Credentials
+	sources := []*values.Credentials{&fromReleases}
+
 	seen := map[*Entry]bool{}
-	for _, e := range entries {
-		if written := e.snapshot.Credentials(); e.snapshot != nil && !slices.Contains(sources, written) {
-			sources = append(sources, written)
+	for _, entry := range entries {
+		if entry.snapshot != nil {
+			fromFiles := entry.snapshot.Credentials()
+			if !slices.Contains(sources, fromFiles) {
+				sources = append(sources, fromFiles)
+			}
 		}
 
-		for at := e; at != nil && !seen[at]; at = at.Parent {
-			seen[at] = true
-			if at.Release == nil {
-				continue
-			}
-			releases.AddNames(at.Release.Key.Name, at.Release.Key.Namespace)
-			releases.AddValues(at.Release.Effective)
-			for _, u := range at.Release.objects() {
-				releases.Add(u.Object)
+		for current := entry; current != nil && !seen[current]; current = current.Parent {
+			seen[current] = true
+			if current.Release != nil {
+				current.Release.addCredentialsTo(&fromReleases)
 			}
 		}
 	}
@@ -37,73 +39,89 @@ func Secrets(entries ...*Entry) values.Redactor {
 	return values.NewRedactor(sources...)
 }
 
-// objects returns the rendered objects, or after the checks those that were kept for masking.
-func (r *Release) objects() []*unstructured.Unstructured {
-	if r.Rendered != nil {
-		return r.Rendered.WithHooks()
-	}
-	return r.keptForMasking
-}
-
-// SecretValues returns all that the releases of some entries, and those that render them, read from
-// Secrets. Most of it is no credential, so it is masked only in what these releases lead to.
+// SecretValues returns all values that the entries' releases and parent releases read from Secrets.
+// Most such values are not credentials, so they are masked only in the output about these releases.
 func SecretValues(entries ...*Entry) *values.Credentials {
-	var c values.Credentials
-	for _, e := range entries {
-		for at := e; at != nil; at = at.Parent {
-			if at.Release != nil {
-				c.AddSecretLayers(at.Release.Effective)
+	var credentials values.Credentials
+	for _, entry := range entries {
+		for current := entry; current != nil; current = current.Parent {
+			if current.Release != nil {
+				credentials.AddSecretLayers(current.Release.Effective)
 			}
 		}
 	}
-	return &c
+
+	return &credentials
 }
 
-// Secrets masks the credentials of the entry's repository, and the values that Flux substitutes from Secrets.
+// Secrets returns a redactor for the credentials in the entry's repository, and for the values that Flux
+// substitutes from Secrets. The receiver may be nil.
 func (e *Entry) Secrets() values.Redactor {
 	if e == nil {
 		return values.Redactor{}
 	}
+
 	return e.snapshot.Secrets()
 }
 
-// CredentialSearches is the kind of result under which a memo.Cache counts the values that were
-// searched for credentials.
-const CredentialSearches = "credentials of values"
+// addCredentialsTo collects the credentials in the values and the rendered objects of the release.
+func (r *Release) addCredentialsTo(credentials *values.Credentials) {
+	// The names are registered so that they are not mistaken for secrets.
+	credentials.AddNames(r.Key.Name, r.Key.Namespace)
 
-// secretsOfValues knows those of the releases of some entries and of the releases above them, but
-// not the names of their objects.
-func secretsOfValues(entries []*Entry) values.Redactor {
-	var all values.Credentials
-	included := map[*values.Credentials]bool{}
-	for _, e := range entries {
-		if own := e.credentialsOfValues(); own != nil && !included[own] {
-			included[own] = true
-			all.Include(own)
-		}
+	credentials.AddValues(r.Effective)
+	for _, obj := range r.objectsForMasking() {
+		credentials.Add(obj.Object)
 	}
-	return values.NewRedactor(&all)
 }
 
-// credentialsOfValues is nil for an entry that neither is a release nor comes from one.
-func (e *Entry) credentialsOfValues() *values.Credentials {
-	var all []values.Effective
-	var inputs []any
-	for at := e; at != nil; at = at.Parent {
-		if at.Release != nil {
-			all, inputs = append(all, at.Release.Effective), append(inputs, at.Release.Effective.CredentialInputs())
+// objectsForMasking returns the rendered objects, or the saved objects once the render has been dropped.
+func (r *Release) objectsForMasking() []*unstructured.Unstructured {
+	if r.Rendered != nil {
+		return r.Rendered.WithHooks()
+	}
+
+	return r.keptForMasking
+}
+
+// valuesRedactor returns a redactor for the secrets in the chart values of the entries and their parents.
+// It is cheaper than Secrets because it reads no rendered objects, but may mistake an object's name for a secret.
+func valuesRedactor(entries []*Entry) values.Redactor {
+	var combined values.Credentials
+	included := map[*values.Credentials]bool{}
+	for _, entry := range entries {
+		credentials := entry.credentialsInValues()
+		if credentials != nil && !included[credentials] {
+			included[credentials] = true
+			combined.Include(credentials)
 		}
 	}
 
-	if len(all) == 0 {
+	return values.NewRedactor(&combined)
+}
+
+// credentialsInValues returns the secrets in the chart values of the entry and its parents, or nil if none of them
+// has a release. Entries with equal values share the cached result.
+func (e *Entry) credentialsInValues() *values.Credentials {
+	var releaseValues []values.Effective
+	var keyParts []any
+	for current := e; current != nil; current = current.Parent {
+		if release := current.Release; release != nil {
+			releaseValues = append(releaseValues, release.Effective)
+			keyParts = append(keyParts, release.Effective.CredentialInputs())
+		}
+	}
+	if len(releaseValues) == 0 {
 		return nil
 	}
 
-	return memo.Shared(e.snapshot.Memo(), CredentialSearches, memo.Sum(inputs...), func() (*values.Credentials, bool) {
-		own := SecretValues(e)
-		for _, effective := range all {
-			own.AddValues(effective)
+	search := func() (credentials *values.Credentials, cacheable bool) {
+		credentials = SecretValues(e)
+		for _, effective := range releaseValues {
+			credentials.AddValues(effective)
 		}
-		return own, true
-	})
+		return credentials, true
+	}
+
+	return memo.Shared(e.snapshot.Memo(), CredentialSearches, memo.Sum(keyParts...), search)
 }

@@ -11,55 +11,77 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
-// Target is what is known about the API server of a cluster.
+// Target describes the cluster that resources are checked against.
+// These facts come from flags, the configuration and the repository.
 type Target struct {
+	// Capabilities are the Kubernetes version and the APIs that chart templates see.
 	Capabilities render.Capabilities
-	// Assumed says that it may serve more APIs, and KubeVersionAssumed that its version is only the default.
-	Assumed, KubeVersionAssumed bool
-	// Flux is the release of the controllers that apply to it.
+	// Assumed is true if the cluster may serve more APIs than Capabilities lists.
+	Assumed bool
+	// KubeVersionAssumed is true if the Kubernetes version is only the default.
+	KubeVersionAssumed bool
+	// Flux is the version of the Flux controllers that apply to the cluster.
 	Flux flux.Version
-	// Providers are what the configuration says it has besides the objects of the files.
+	// Providers are the configured rules for objects that the cluster has although no file declares them.
 	Providers []references.Provider
 }
 
-// NewTarget returns a cluster that serves APIs besides the built-in ones. Only when apiVersions
-// lists kinds, and no bare group/version, is a kind that is not listed known to be missing.
+// NewTarget returns a Target that serves the built-in APIs of a Kubernetes version and the given additional APIs.
+//
+// The list counts as complete only if it names kinds, as in "monitoring.coreos.com/v1/ServiceMonitor".
+// An empty list, or a bare "monitoring.coreos.com/v1", leaves open which other kinds the cluster serves.
 func NewTarget(kubeVersion string, apiVersions []string) Target {
-	capabilities := render.BuiltIn(kubeVersion)
-	assumed := len(apiVersions) == 0
+	target := Target{Capabilities: render.BuiltIn(kubeVersion), Assumed: len(apiVersions) == 0}
+
+	served := target.Capabilities.APIVersions
 	for _, api := range apiVersions {
-		parts := strings.Split(api, "/")
-		group := api
-		if len(parts) > 1 && isKind(parts[len(parts)-1]) {
-			group = strings.Join(parts[:len(parts)-1], "/")
-		} else if !slices.Contains(capabilities.APIVersions, api) {
-			assumed = true
+		groupVersion, hasKind := cutKind(api)
+		if !hasKind && !slices.Contains(served, api) {
+			target.Assumed = true
 		}
-		for _, entry := range []string{group, api} {
-			if !slices.Contains(capabilities.APIVersions, entry) {
-				capabilities.APIVersions = append(capabilities.APIVersions, entry)
+
+		// Templates can ask for an API with or without its kind.
+		for _, name := range []string{groupVersion, api} {
+			if !slices.Contains(served, name) {
+				served = append(served, name)
 			}
 		}
 	}
 
-	slices.Sort(capabilities.APIVersions)
-	return Target{Capabilities: capabilities, Assumed: assumed}
+	slices.Sort(served)
+	target.Capabilities.APIVersions = served
+	return target
 }
 
-// isKind tells a kind from a version by its capital letter.
-func isKind(part string) bool { return part != "" && part[0] >= 'A' && part[0] <= 'Z' }
+// cutKind removes the kind from an API such as "apps/v1/Deployment". Unlike a version, a kind is capitalized.
+func cutKind(api string) (groupVersion string, hasKind bool) {
+	lastSlash := strings.LastIndex(api, "/")
+	if lastSlash < 0 || !isCapitalized(api[lastSlash+1:]) {
+		return api, false
+	}
 
-// KubeVersion returns a Kubernetes version in the form that templates see, and false for an invalid one.
-func KubeVersion(text string) (string, bool) {
-	v, err := semver.NewVersion(text)
+	return api[:lastSlash], true
+}
+
+func isCapitalized(word string) bool {
+	return word != "" && word[0] >= 'A' && word[0] <= 'Z'
+}
+
+// KubeVersion normalizes a Kubernetes version to the form that templates see, such as "v1.34.0" for "1.34".
+// An invalid version is returned unchanged.
+func KubeVersion(text string) (normalized string, valid bool) {
+	version, err := semver.NewVersion(text)
 	if err != nil {
 		return text, false
 	}
-	return "v" + v.String(), true
+
+	return "v" + version.String(), true
 }
 
-// IsAPI reports whether a text has the form group/version or group/version/Kind.
+// IsAPI reports whether text has the form of an API, such as "v1", "apps/v1" or "apps/v1/Deployment".
 func IsAPI(text string) bool {
-	parts := strings.Split(text, "/")
-	return len(parts) <= 3 && !slices.Contains(parts, "")
+	const maxSegments = 3 // group, version and kind
+
+	segments := strings.Split(text, "/")
+	return len(segments) <= maxSegments && !slices.Contains(segments, "")
 }

@@ -9,30 +9,38 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 )
 
-// Tools returns what the cluster shows of Flux and Argo CD. The settings on its own API server come first.
+// Tools returns the version of Flux and the settings of Argo CD in the cluster, which affect how objects are applied.
+// If several objects hold settings of Argo CD, the first wins. The cluster's own API server is searched first.
 func (c *Cluster) Tools() tools.Installed {
-	for o := range c.Objects() {
-		if settings, found := argocd.ReadSettings(o.Unstructured); found {
+	for obj := range c.Objects() {
+		if settings, found := argocd.ReadSettings(obj.Unstructured); found {
 			return tools.Installed{Flux: c.Flux, ArgoCD: settings}
 		}
 	}
+
 	return tools.Installed{Flux: c.Flux}
 }
 
-// DeployObject returns the object as a deploy.Tool takes it.
+// DeployObject converts the object for package deploy, which models how Flux, Argo CD and Helm treat objects.
 func (o Object) DeployObject() deploy.Object {
-	out := deploy.Object{Unstructured: o.Unstructured}
-	if r := o.Entry.Release; o.Rendered {
-		out.Release = types.NamespacedName{Namespace: r.Key.Namespace, Name: r.Key.Name}
-		out.InCRDFolder = o.inCRDFolder
+	if !o.Rendered {
+		return deploy.Object{Unstructured: o.Unstructured}
 	}
-	return out
+
+	releaseKey := o.Entry.Release.Key
+	return deploy.Object{
+		Unstructured: o.Unstructured,
+		Release:      types.NamespacedName{Namespace: releaseKey.Namespace, Name: releaseKey.Name},
+		InCRDFolder:  o.inCRDFolder,
+	}
 }
 
-// Role says how the tool of the object's owner applies it.
+// Role says whether the object is applied as a regular object, as a hook, as part of a crds folder, or not at all.
 func (o Object) Role() deploy.Role {
-	if o.Rendered && o.Entry.Release.Applier == chartcheck.Kustomize { // Flux does not build such a chart.
+	// Flux does not build the helmCharts of a kustomization file, so the rules of Argo CD apply to them.
+	if o.isRenderedBy(chartcheck.Kustomize) {
 		return argocd.RoleOf(o.Unstructured)
 	}
+
 	return tools.ForOwner(o.Owner).Role(o.DeployObject())
 }
