@@ -20,82 +20,114 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-var placeholder = regexp.MustCompile(values.MarkStart + "[^" + values.MarkEnd + "]*" + values.MarkEnd)
+// placeholderPattern matches the marker that replaces an ApplicationSet parameter which only a live system knows,
+// such as {{server}} of the clusters generator.
+var placeholderPattern = regexp.MustCompile(values.MarkStart + "[^" + values.MarkEnd + "]*" + values.MarkEnd)
 
-// placeholderNotes say which ApplicationSets of the checked clusters have placeholders, and which
-// of their fields those hide.
-func (r *Fleet) placeholderNotes() []string {
-	sets := map[string]bool{}
-	fields := map[string]bool{}
-	ofClusters := false
-	seen := map[*unstructured.Unstructured]bool{}
-	for _, e := range slices.Concat(r.entries...) {
-		if e.Surveyed || e.Object == nil || seen[e.Object] || deploy.KindOf(e.Object) != argocd.KindApplicationSet ||
-			!applicationset.NeedsCluster(e.Object.Object) {
-			continue
-		}
+// HelmNotes returns a summary line for each cluster in which Argo CD may render charts with either Helm 3 or Helm 4.
+func (f *Fleet) HelmNotes() []string {
+	const format = "Helm 4 is assumed for %s: the files install Argo CD both before and from 3.5; " +
+		"set argocd.version in .portcullis.yaml"
 
-		seen[e.Object] = true
-		expanded := e.ExpandApplicationSet()
-		for _, generator := range expanded.Unknown {
-			sets[e.Object.GetName()], ofClusters = true, ofClusters || strings.HasSuffix(generator, ".clusters")
-		}
-
-		for _, application := range expanded.Applications {
-			for at, text := range values.All[string](application["spec"], nil) {
-				if placeholder.MatchString(text) {
-					fields[hiddenField(at)] = true
-				}
-			}
-		}
-	}
-
-	if len(sets) == 0 {
-		return nil
-	}
-
-	const listed = 5
-	note := fmt.Sprintf(
-		"ApplicationSets with placeholders: %d (%s); not checked: which Applications exist",
-		len(sets),
-		finding.List(slices.Sorted(maps.Keys(sets)), listed),
-	)
-	if len(fields) > 0 {
-		note += ", and what depends on their " + finding.List(slices.Sorted(maps.Keys(fields)), 2*listed)
-	}
-	if ofClusters {
-		note += "; " + gitops.RemedyListClusters
-	}
-
-	return []string{note}
-}
-
-// HelmNotes name the checked clusters whose charts Argo CD may render with either Helm.
-func (r *Fleet) HelmNotes() []string {
 	var notes []string
-	byArgoCD := func(e *lint.Entry) bool { return e.Release != nil && e.Release.Applier == chartcheck.ArgoCD }
-	for name, c := range r.clusters {
-		if slices.ContainsFunc(c.Entries, byArgoCD) && c.resources.ArgoCDIsAmbiguous() {
-			notes = append(
-				notes,
-				fmt.Sprintf(
-					"Helm 4 is assumed for %s: the files install Argo CD both before and from 3.5; set argocd.version in .portcullis.yaml",
-					cmp.Or(name, "the Applications"),
-				),
-			)
+	for name, cluster := range f.clusters {
+		if slices.ContainsFunc(cluster.Entries, isArgoCDRelease) && cluster.resources.ArgoCDIsAmbiguous() {
+			notes = append(notes, fmt.Sprintf(format, cmp.Or(name, "the Applications")))
 		}
 	}
+
 	return notes
 }
 
-// hiddenField names a field of an Application's spec, the same for one source as for several.
-func hiddenField(at values.Path) string {
-	if len(at) > 2 && at[0] == "sources" {
-		at = append(values.Path{"source"}, at[2:]...)
+func isArgoCDRelease(entry *lint.Entry) bool {
+	return entry.Release != nil && entry.Release.Applier == chartcheck.ArgoCD
+}
+
+// placeholderNotes returns a summary line about the ApplicationSets that could not be checked completely,
+// because their generators need a live system. It returns nil if there are none.
+func (f *Fleet) placeholderNotes() []string {
+	summary := placeholderSummary{setNames: map[string]bool{}, fields: map[string]bool{}}
+
+	// An ApplicationSet has one entry for each of its releases.
+	seen := map[*unstructured.Unstructured]bool{}
+	for _, entry := range f.allEntries() {
+		resource := entry.Object
+		if entry.Surveyed || resource == nil || seen[resource] {
+			continue
+		}
+
+		if deploy.KindOf(resource) == argocd.KindApplicationSet && applicationset.NeedsCluster(resource.Object) {
+			seen[resource] = true
+			summary.add(resource.GetName(), entry.ExpandApplicationSet())
+		}
 	}
-	depth := 2
-	if len(at) > 2 && (at[1] == "helm" || at[1] == "kustomize") {
-		depth = 3
+
+	if len(summary.setNames) == 0 {
+		return nil
 	}
-	return strings.Join(at[:min(len(at), depth)], ".")
+
+	return []string{summary.note()}
+}
+
+// placeholderSummary collects the parts of ApplicationSets that are unknown without a live system.
+type placeholderSummary struct {
+	// setNames are the ApplicationSets with a generator whose results are unknown.
+	setNames map[string]bool
+	// fields are the fields of the generated Applications that contain a placeholder.
+	fields map[string]bool
+	// hasClustersGenerator is true if listing the clusters in the configuration would help.
+	hasClustersGenerator bool
+}
+
+func (s *placeholderSummary) add(setName string, expansion applicationset.Expansion) {
+	for _, generatorField := range expansion.Unknown {
+		s.setNames[setName] = true
+		if strings.HasSuffix(generatorField, ".clusters") {
+			s.hasClustersGenerator = true
+		}
+	}
+
+	for _, application := range expansion.Applications {
+		for field, text := range values.All[string](application["spec"], nil) {
+			if placeholderPattern.MatchString(text) {
+				s.fields[shortFieldName(field)] = true
+			}
+		}
+	}
+}
+
+func (s *placeholderSummary) note() string {
+	const maxListedFields = 2 * maxListedNames
+
+	names := slices.Sorted(maps.Keys(s.setNames))
+	note := fmt.Sprintf("ApplicationSets with placeholders: %d (%s); not checked: which Applications exist",
+		len(names), finding.List(names, maxListedNames))
+
+	if len(s.fields) > 0 {
+		fields := slices.Sorted(maps.Keys(s.fields))
+		note += ", and what depends on their " + finding.List(fields, maxListedFields)
+	}
+	if s.hasClustersGenerator {
+		note += "; " + gitops.RemedyListClusters
+	}
+
+	return note
+}
+
+// shortFieldName shortens a path in an Application's spec, so that similar fields are listed once.
+// For example, sources[1].helm.valueFiles[0] becomes "source.helm.valueFiles".
+func shortFieldName(field values.Path) string {
+	if len(field) > 2 && field[0] == "sources" {
+		field = append(values.Path{"source"}, field[2:]...)
+	}
+	if len(field) <= 2 {
+		return strings.Join(field, ".")
+	}
+
+	// "source.helm" alone would not say which option is affected.
+	if field[1] == "helm" || field[1] == "kustomize" {
+		return strings.Join(field[:3], ".")
+	}
+
+	return strings.Join(field[:2], ".")
 }

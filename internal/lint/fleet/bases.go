@@ -10,84 +10,126 @@ import (
 )
 
 const (
-	overlayUnknown finding.Cause = "overlay of a base not known"
-	declareBase    string        = "add an overlay, or list the base under clusters or exclude in .portcullis.yaml"
+	// causeOverlayUnknown is the reason why a Kustomize base without a known overlay counts as not checked.
+	causeOverlayUnknown finding.Cause = "overlay of a base not known"
+
+	remedyDeclareBase string = "add an overlay, or list the base under clusters or exclude in .portcullis.yaml"
 )
 
-// overlaidFiles returns, by cluster, the files of unapplied bases that other builds read too.
-func overlaidFiles(documents []*repo.Document) map[string]map[string]bool {
+// relaxBaseFindings revises the findings of a Kustomize base, such as apps/base, that was built by itself because
+// nothing applies it. A base is often incomplete on purpose, and an overlay supplies the rest.
+func (c *clusterState) relaxBaseFindings(entry *lint.Entry) {
+	if len(entry.Findings) == 0 || entry.Failure != nil || !entry.Document.IsOfBareBase() {
+		return
+	}
+
+	// An Application in a base is often the root that is applied by hand, without an overlay.
+	if lint.IsArgoOwner(entry.Document) {
+		return
+	}
+
+	c.hideFindingsCoveredByOverlay(entry)
+	if len(entry.Findings) == 0 {
+		entry.State = lint.Skipped
+		return
+	}
+
+	entry.State = lint.Checked
+	if entry.Release != nil {
+		c.lowerBaseErrors(entry)
+	}
+}
+
+// hideFindingsCoveredByOverlay hides the findings of a resource that a known overlay uses, because the build of
+// that overlay is checked too. Findings in files that only the base reads are kept.
+func (c *clusterState) hideFindingsCoveredByOverlay(entry *lint.Entry) {
+	doc := entry.Document
+	usedByOverlay := c.Layout.Overlaid[c.Name]
+
+	resourceFile, _ := c.Snapshot.Inside(doc.Position("").File)
+	if !usedByOverlay[resourceFile] {
+		return
+	}
+
+	entry.Hide(lint.CheckedWithOverlay, func(_ int, found lint.Finding) bool {
+		file, _ := c.Snapshot.Inside(found.File)
+		return usedByOverlay[file] || !slices.Contains(doc.Built.Inputs, file)
+	})
+}
+
+// lowerBaseErrors turns the errors of a release into warnings if an unknown overlay may correct them.
+func (c *clusterState) lowerBaseErrors(entry *lint.Entry) {
+	for i := range entry.Findings {
+		found := &entry.Findings[i]
+
+		// If nothing is known to apply any file, the base may be deployed as it is. Only missing values are excused.
+		mayBeCorrected := c.Layout.Managed || found.NeedsMoreValues()
+		if found.Severity == finding.Error && mayBeCorrected {
+			found.Fault = found.Lower(finding.Because("this matters if the base is applied without an overlay"))
+			found.Fault = found.AsGap(causeOverlayUnknown, remedyDeclareBase)
+		}
+	}
+}
+
+// findOverlaidFiles returns, by cluster, the files of unapplied bases that other builds read too.
+func findOverlaidFiles(documents []*repo.Document) map[string]map[string]bool {
 	if !slices.ContainsFunc(documents, (*repo.Document).IsOfBareBase) {
 		return nil
 	}
 
-	out := map[string]map[string]bool{}
-	ofOthers := map[string]bool{}
-	seen := map[[2]string]bool{}
-	for _, d := range documents {
-		if d.Built == nil || len(d.Built.Inputs) == 0 {
-			continue
-		}
-
-		build := [2]string{d.Cluster, d.Built.BuiltBy + " " + d.Built.Inputs[0]}
-		if seen[build] {
-			continue
-		}
-
-		seen[build] = true
-		files := ofOthers
-		switch {
-		case d.IsOfBareBase():
-			if out[d.Cluster] == nil {
-				out[d.Cluster] = map[string]bool{}
+	baseFiles := map[string]map[string]bool{}
+	overlayFiles := map[string]bool{}
+	for _, doc := range firstDocumentOfEachBuild(documents) {
+		inputs := doc.Built.Inputs
+		if doc.IsOfBareBase() {
+			if baseFiles[doc.Cluster] == nil {
+				baseFiles[doc.Cluster] = map[string]bool{}
 			}
-			files = out[d.Cluster]
-		case d.AppliedBy() == nil && lint.IsSample(d.Built.Inputs[0]):
+			addToSet(baseFiles[doc.Cluster], inputs)
 			continue
 		}
 
-		for _, name := range d.Built.Inputs {
-			files[name] = true
+		isUnappliedSample := doc.AppliedBy() == nil && lint.IsSample(inputs[0])
+		if !isUnappliedSample {
+			addToSet(overlayFiles, inputs)
 		}
 	}
 
-	for _, files := range out {
-		maps.DeleteFunc(files, func(name string, _ bool) bool { return !ofOthers[name] })
+	for _, files := range baseFiles {
+		maps.DeleteFunc(files, func(file string, _ bool) bool { return !overlayFiles[file] })
 	}
 
-	return out
+	return baseFiles
 }
 
-// allowForOverlays revises the findings about a base that nothing applies, since an overlay may
-// complete it. Those of a file that a known overlay uses are reported with that overlay. An
-// Application is left alone: one in a base is often the root that is applied by hand.
-func (c *member) allowForOverlays(e *lint.Entry) {
-	d := e.Document
-	if len(e.Findings) == 0 || e.Failure != nil || !d.IsOfBareBase() || lint.IsArgoOwner(d) {
-		return
+// buildID identifies a Kustomize build. All documents of one build have the same input files.
+type buildID struct{ cluster, builtBy, firstInput string }
+
+// buildOf returns the build that produced a document, or false if the document was not built from files.
+func buildOf(doc *repo.Document) (buildID, bool) {
+	if doc.Built == nil || len(doc.Built.Inputs) == 0 {
+		return buildID{}, false
 	}
 
-	overlaid := c.Layout.Overlaid[c.Name]
-	if file, _ := c.Snapshot.Inside(d.Position("").File); overlaid[file] {
-		e.Hide(lint.CheckedWithOverlay, func(_ int, f lint.Finding) bool {
-			file, _ := c.Snapshot.Inside(f.File)
-			return overlaid[file] || !slices.Contains(d.Built.Inputs, file)
-		})
-		if len(e.Findings) == 0 {
-			e.State = lint.Skipped
+	return buildID{cluster: doc.Cluster, builtBy: doc.Built.BuiltBy, firstInput: doc.Built.Inputs[0]}, true
+}
+
+func firstDocumentOfEachBuild(documents []*repo.Document) []*repo.Document {
+	var first []*repo.Document
+	seen := map[buildID]bool{}
+	for _, doc := range documents {
+		id, isBuilt := buildOf(doc)
+		if isBuilt && !seen[id] {
+			seen[id] = true
+			first = append(first, doc)
 		}
 	}
 
-	for i := range e.Findings {
-		f := &e.Findings[i]
-		// Where nothing is known to apply anything, the base may be all there is.
-		mayBeCorrected := c.Layout.Managed || f.NeedsMoreValues()
-		if f.Severity == finding.Error && e.Release != nil && mayBeCorrected {
-			f.Fault = f.Lower(finding.Because("this matters if the base is applied without an overlay"))
-			f.Fault = f.AsGap(overlayUnknown, declareBase)
-		}
-	}
+	return first
+}
 
-	if len(e.Findings) > 0 {
-		e.State = lint.Checked
+func addToSet(set map[string]bool, names []string) {
+	for _, name := range names {
+		set[name] = true
 	}
 }

@@ -14,176 +14,255 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// Build builds and renders the named destinations, or all if none is named. It runs no checks across a cluster.
+// Build returns the objects that the repository deploys to the given destinations, or to all if none is given.
+// It implements "portcullis build", and runs no checks across a cluster.
+// A destination is the name of a cluster, of a remote API server, or of a folder that a build starts from.
 func Build(
 	ctx context.Context,
 	snapshot *repo.Snapshot,
 	options lint.Options,
 	destinations []string,
 ) (*lint.Built, error) {
-	byFolder := clustersByFolder(snapshot, destinations)
-	leftovers := slices.DeleteFunc(snapshot.UnappliedBuildNames(), func(name string) bool {
-		return slices.Contains(destinations, name) || byFolder[name]
+	// Overlays that nothing applies are skipped, unless the user asks for them.
+	requestedByFolder := clustersBuildingFolders(snapshot, destinations)
+	skipped := slices.DeleteFunc(snapshot.UnappliedBuildNames(), func(cluster string) bool {
+		return slices.Contains(destinations, cluster) || requestedByFolder[cluster]
 	})
-	wanted := func(name string) bool { return len(destinations) == 0 || slices.Contains(destinations, name) }
-	var (
-		lock    sync.Mutex
-		objects = map[string][]lint.Applied{}
-		known   = map[string]bool{}
-		related = map[*lint.Entry]bool{}
-		loose   []string
-	)
-	options.Checks = []lint.Check{func(_ context.Context, c *lint.Cluster) error {
-		applied := slices.DeleteFunc(c.Applied(), func(a lint.Applied) bool {
-			return c.Layout.IsUnappliedRelease(a.Source.Entry)
-		})
-		lock.Lock()
-		defer lock.Unlock()
-		objects[c.Name] = applied
-		for _, e := range c.Entries {
-			if c.Layout.IsUnappliedRelease(e) {
-				loose = append(loose, e.Document.File)
-				continue
-			}
-			for _, name := range c.Destinations(e) {
-				// Where a part that was not built would go is not known.
-				known[name], related[e] = true, related[e] || wanted(name) || e.Document.Problem != nil
-			}
-		}
 
-		return nil
-	}}
+	collector := &objectCollector{
+		requested:         destinations,
+		objectsByCluster:  map[string][]lint.Applied{},
+		knownDestinations: map[string]bool{},
+		relevantEntries:   map[*lint.Entry]bool{},
+	}
+	options.Checks = []lint.Check{collector.collect}
 	options.Keep = true
+
 	fleet := New(snapshot, options)
 	mayApply := fleet.mayApplyTo(destinations)
-	err := fleet.Check(ctx, func(name string) bool {
-		return (mayApply(name) || byFolder[name]) && !slices.Contains(leftovers, name)
+	err := fleet.Check(ctx, func(cluster string) bool {
+		isNeeded := mayApply(cluster) || requestedByFolder[cluster]
+		return isNeeded && !slices.Contains(skipped, cluster)
 	})
 	if err != nil {
 		return nil, err
 	}
 
-	for name := range fleet.clusters {
-		if !slices.Contains(leftovers, name) {
-			known[name] = true
+	for cluster := range fleet.clusters {
+		if !slices.Contains(skipped, cluster) {
+			collector.knownDestinations[cluster] = true
 		}
 	}
 
-	delete(known, "") // It counts only if it gets objects.
-	built := &lint.Built{Result: fleet.Result()}
-	const listed = 5
-	if len(destinations) == 0 && len(loose) > 0 {
-		built.Result.Notes = append(
-			built.Result.Notes,
-			"HelmReleases left out because nothing applies their files: "+finding.List(slices.Compact(loose), listed),
-		)
-	}
-	if len(destinations) == 0 && len(leftovers) > 0 {
-		built.Result.Notes = append(
-			built.Result.Notes,
-			fmt.Sprintf(
-				"overlays and Flux Kustomizations left out because nothing applies them: %d (%s); print one with --cluster",
-				len(leftovers),
-				finding.List(leftovers, listed),
-			),
-		)
+	result := fleet.Result()
+	objects, err := collector.selectObjects(result.Entries)
+	if err != nil {
+		return nil, err
 	}
 
-	for _, name := range slices.Sorted(maps.Keys(objects)) {
-		built.Objects = append(built.Objects, objects[name]...)
+	if len(destinations) == 0 {
+		result.Notes = append(result.Notes, skippedBuildNotes(collector.unappliedReleaseFiles, skipped)...)
 	}
 
-	all := built.Objects
-	for _, a := range all {
-		known[a.Destination] = true
-	}
-
-	built.Objects = slices.DeleteFunc(slices.Clone(all), func(a lint.Applied) bool { return !wanted(a.Destination) })
-	for _, name := range destinations {
-		if !known[name] && !addFolder(built, name, all, related) {
-			return nil, fmt.Errorf("cluster %q not found; available: %q", name, slices.Sorted(maps.Keys(known)))
-		}
-	}
-
-	slices.SortStableFunc(built.Objects, func(a, b lint.Applied) int {
-		return cmp.Compare(a.Destination, b.Destination)
+	result.Entries = slices.DeleteFunc(result.Entries, func(entry *lint.Entry) bool {
+		return !collector.relevantEntries[entry]
 	})
-	built.Result.Entries = slices.DeleteFunc(built.Result.Entries, func(e *lint.Entry) bool { return !related[e] })
-	for _, e := range built.Result.Entries {
-		onlyGaps(e)
+	for _, entry := range result.Entries {
+		keepBuildFindings(entry)
 	}
 
-	return built, nil
+	return &lint.Built{Objects: objects, Result: result}, nil
 }
 
-// clustersByFolder returns the clusters that build the folders which some names stand for, unless
-// those are the names of clusters.
-func clustersByFolder(snapshot *repo.Snapshot, names []string) map[string]bool {
-	out := map[string]bool{}
-	for _, name := range names {
-		if name == "" || slices.ContainsFunc(snapshot.Documents, func(d *repo.Document) bool {
-			return d.Cluster == name
-		}) {
+// objectCollector gathers the objects of each cluster once its releases are rendered.
+type objectCollector struct {
+	// requested are the destinations that the user asked for. An empty list means all.
+	requested []string
+
+	// mu guards the fields below while clusters are collected concurrently.
+	mu               sync.Mutex
+	objectsByCluster map[string][]lint.Applied
+	// knownDestinations are the names of all clusters and API servers that were found.
+	knownDestinations map[string]bool
+	// relevantEntries are the entries whose findings concern a requested destination.
+	relevantEntries map[*lint.Entry]bool
+	// unappliedReleaseFiles are the files with a HelmRelease that nothing applies.
+	unappliedReleaseFiles []string
+}
+
+// collect is a lint.Check that records the objects and destinations of a cluster.
+func (c *objectCollector) collect(_ context.Context, cluster *lint.Cluster) error {
+	objects := slices.DeleteFunc(cluster.Applied(), func(obj lint.Applied) bool {
+		return cluster.Layout.IsUnappliedRelease(obj.Source.Entry)
+	})
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	c.objectsByCluster[cluster.Name] = objects
+	for _, entry := range cluster.Entries {
+		if cluster.Layout.IsUnappliedRelease(entry) {
+			c.unappliedReleaseFiles = append(c.unappliedReleaseFiles, entry.Document.File)
 			continue
 		}
-		for _, d := range snapshot.Documents {
-			out[d.Cluster] = out[d.Cluster] || d.StartsFrom(name)
+
+		for _, destination := range cluster.Destinations(entry) {
+			c.knownDestinations[destination] = true
+
+			// A part that was not built could have objects for any destination.
+			if c.isRequested(destination) || entry.Document.Problem != nil {
+				c.relevantEntries[entry] = true
+			}
 		}
 	}
-	return out
+
+	return nil
 }
 
-// addFolder adds what is built from a folder as a cluster of that name, and reports whether anything is.
-func addFolder(b *lint.Built, name string, all []lint.Applied, related map[*lint.Entry]bool) (found bool) {
-	for _, e := range b.Result.Entries {
-		if name != "" && e.Document.StartsFrom(name) {
-			related[e], found = true, true
+func (c *objectCollector) isRequested(destination string) bool {
+	return len(c.requested) == 0 || slices.Contains(c.requested, destination)
+}
+
+// selectObjects returns the objects of the requested destinations, sorted by destination. A name that is not
+// a known destination is tried as a folder, whose entries are then marked as relevant.
+func (c *objectCollector) selectObjects(entries []*lint.Entry) ([]lint.Applied, error) {
+	// The unnamed cluster counts as a destination only if it receives objects.
+	delete(c.knownDestinations, "")
+
+	var all []lint.Applied
+	for _, cluster := range slices.Sorted(maps.Keys(c.objectsByCluster)) {
+		for _, obj := range c.objectsByCluster[cluster] {
+			c.knownDestinations[obj.Destination] = true
+			all = append(all, obj)
 		}
 	}
-	for _, a := range all {
-		if found && a.Source.Entry.Document.StartsFrom(name) {
-			a.Destination = name
-			b.Objects = append(b.Objects, a)
+
+	selected := slices.DeleteFunc(slices.Clone(all), func(obj lint.Applied) bool {
+		return !c.isRequested(obj.Destination)
+	})
+	for _, name := range c.requested {
+		if c.knownDestinations[name] {
+			continue
+		}
+
+		if found := c.markEntriesOfFolder(entries, name); !found {
+			available := slices.Sorted(maps.Keys(c.knownDestinations))
+			return nil, fmt.Errorf("cluster %q not found; available: %q", name, available)
+		}
+		selected = append(selected, objectsOfFolder(all, name)...)
+	}
+
+	slices.SortStableFunc(selected, func(a, b lint.Applied) int { return cmp.Compare(a.Destination, b.Destination) })
+	return selected, nil
+}
+
+// markEntriesOfFolder marks the entries that are built from a folder as relevant, and reports whether there are any.
+func (c *objectCollector) markEntriesOfFolder(entries []*lint.Entry, folder string) bool {
+	found := false
+	for _, entry := range entries {
+		if folder != "" && entry.Document.StartsFrom(folder) {
+			c.relevantEntries[entry] = true
+			found = true
 		}
 	}
+
 	return found
 }
 
-// mayApplyTo chooses the clusters that may send objects to the destinations. Argo CD can do so from any.
-func (r *Fleet) mayApplyTo(destinations []string) func(cluster string) bool {
-	argo := len(r.options.Roots) > 0 || slices.ContainsFunc(r.documents, lint.IsArgoOwner)
+// objectsOfFolder returns the objects that are built from a folder, with that folder as their destination.
+func objectsOfFolder(objects []lint.Applied, folder string) []lint.Applied {
+	var matches []lint.Applied
+	for _, obj := range objects {
+		if obj.Source.Entry.Document.StartsFrom(folder) {
+			obj.Destination = folder
+			matches = append(matches, obj)
+		}
+	}
+
+	return matches
+}
+
+// clustersBuildingFolders treats each destination that is not a cluster as a folder, and returns the clusters
+// that build one of these folders.
+func clustersBuildingFolders(snapshot *repo.Snapshot, destinations []string) map[string]bool {
+	clusters := map[string]bool{}
+	for _, name := range destinations {
+		isInCluster := func(doc *repo.Document) bool { return doc.Cluster == name }
+		if name == "" || slices.ContainsFunc(snapshot.Documents, isInCluster) {
+			continue
+		}
+
+		for _, doc := range snapshot.Documents {
+			if !clusters[doc.Cluster] && doc.StartsFrom(name) {
+				clusters[doc.Cluster] = true
+			}
+		}
+	}
+
+	return clusters
+}
+
+// mayApplyTo returns a filter for the clusters that may send objects to one of the destinations.
+func (f *Fleet) mayApplyTo(destinations []string) func(cluster string) bool {
+	// Argo CD can deploy to a destination from any cluster.
+	mayUseArgoCD := len(f.options.Roots) > 0 || slices.ContainsFunc(f.documents, lint.IsArgoOwner)
+
 	return func(cluster string) bool {
-		named := slices.ContainsFunc(destinations, func(name string) bool {
+		if len(destinations) == 0 || mayUseArgoCD || cluster == "" {
+			return true
+		}
+
+		// The name of a remote API server of Flux starts with the cluster that has its kubeconfig.
+		return slices.ContainsFunc(destinations, func(name string) bool {
 			return name == cluster || strings.HasPrefix(name, cluster+"/")
 		})
-		return len(destinations) == 0 || argo || cluster == "" || named
 	}
 }
 
-// onlyGaps removes the warnings about objects that are complete, and names what an incomplete
-// release was rendered without.
-func onlyGaps(e *lint.Entry) {
-	explains := func(f lint.Finding) bool { return f.Severity == finding.Error || f.Unchecked != "" }
-	e.Hide(lint.ForValidate, func(_ int, f lint.Finding) bool { return !explains(f) && e.Document.Problem == nil })
+// skippedBuildNotes returns the summary lines about the HelmReleases and overlays that nothing applies.
+func skippedBuildNotes(releaseFiles, overlays []string) []string {
+	var notes []string
+	if len(releaseFiles) > 0 {
+		list := finding.List(slices.Compact(releaseFiles), maxListedNames)
+		notes = append(notes, "HelmReleases left out because nothing applies their files: "+list)
+	}
+
+	if len(overlays) > 0 {
+		const format = "overlays and Flux Kustomizations left out because nothing applies them: %d (%s); " +
+			"print one with --cluster"
+		notes = append(notes, fmt.Sprintf(format, len(overlays), finding.List(overlays, maxListedNames)))
+	}
+
+	return notes
+}
+
+// keepBuildFindings hides the warnings that do not explain missing objects. If a release is incomplete and no
+// remaining finding says so, it adds a warning.
+func keepBuildFindings(entry *lint.Entry) {
+	entry.Hide(lint.ForValidate, func(_ int, found lint.Finding) bool {
+		return !found.IsBlocking() && entry.Document.Problem == nil
+	})
+
+	if entry.Release == nil || slices.ContainsFunc(entry.Findings, lint.Finding.IsBlocking) {
+		return
+	}
+
 	switch {
-	case e.Release == nil, slices.ContainsFunc(e.Findings, explains):
-	case e.Release.Rendered == nil:
-		e.Add(finding.Fault{
+	case entry.Release.Rendered == nil:
+		entry.Add(finding.Fault{
 			Severity: finding.Warning,
 			Code:     finding.RenderSkipped,
 			Field:    "spec",
 			Message:  "not rendered",
 			Notes:    []string{"portcullis validate says why"},
 		})
-	case len(e.Release.Missing) > 0:
-		e.Add(finding.Fault{
+	case len(entry.Release.Missing) > 0:
+		missingSources := strings.Join(entry.Release.Missing, ", ")
+		entry.Add(finding.Fault{
 			Severity: finding.Warning,
 			Code:     finding.ReferenceMissing,
 			Field:    "spec",
-			Message: "rendered without the values of " + strings.Join(
-				e.Release.Missing,
-				", ",
-			) + ", which are not known here",
+			Message:  "rendered without the values of " + missingSources + ", which are not known here",
 		})
 	}
 }

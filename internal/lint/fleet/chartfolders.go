@@ -12,27 +12,24 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// asResource returns the Chart.yaml of a folder as a resource that is named after the folder.
-func asResource(chartFile *repo.Document) *repo.Document {
-	d := *chartFile
-	d.Object = maps.Clone(d.Object)
-	d.Object["metadata"] = map[string]any{"name": d.ChartFolder}
-	d.SetGroupVersionKind(gitops.ChartKind())
-	return &d
-}
+// checkChartFolders checks the charts of the repository that no release installs, using their default values.
+// It must run after all other documents, because their releases show which charts are installed.
+// The documents of the charts start at index firstChart.
+func (f *Fleet) checkChartFolders(ctx context.Context, firstChart int) error {
+	charts := f.documents[firstChart:]
+	chartEntries := f.entries[firstChart:]
+	manifestEntries := slices.Concat(f.entries[:firstChart]...)
 
-// chartFolders checks the documents from first on, which are charts. One that a release installs is
-// checked with that release only.
-func (r *Fleet) chartFolders(ctx context.Context, first int) error {
-	covered := installed{}
-	charts := r.documents[first:]
-	entries := r.entries[first:]
-	clear(entries) // They may be those of a survey.
-	r.unread = nil
-	covered.add(slices.Concat(r.entries[:first]...))
+	// Discard the results of an earlier call by Survey.
+	clear(chartEntries)
+	f.unreadValues = nil
+
+	installed := installedCharts{}
+	installed.addReleases(manifestEntries)
+
 	err := parallel.Each(ctx, len(charts), func(ctx context.Context, i int) (err error) {
-		if !covered[charts[i].ChartFolder] {
-			entries[i], err = r.document(ctx, charts[i])
+		if !installed[charts[i].ChartFolder] {
+			chartEntries[i], err = f.checkDocument(ctx, charts[i])
 		}
 		return err
 	})
@@ -40,24 +37,27 @@ func (r *Fleet) chartFolders(ctx context.Context, first int) error {
 		return err
 	}
 
-	for i, d := range charts {
-		if !covered[d.ChartFolder] {
-			covered.add(entries[i])
+	// A chart that was just rendered may be an app of apps that installs other charts of the list.
+	for i, doc := range charts {
+		if !installed[doc.ChartFolder] {
+			installed.addReleases(chartEntries[i])
 		}
 	}
 
-	read := valuesFiles(slices.Concat(r.entries...))
-	given := valuesFiles(slices.Concat(r.entries[:first]...))
-	for i, d := range charts {
-		for _, e := range entries[i] { // A values file that a release gives to another chart has the keys of that chart.
-			e.Hide(lint.UsedElsewhere, func(_ int, f lint.Finding) bool {
-				return f.Code == finding.UnknownValue && given[f.OriginalFault().Source.Name]
-			})
+	readByAnyRelease := valuesFilesOf(f.allEntries())
+	readByManifests := valuesFilesOf(manifestEntries)
+	for i, doc := range charts {
+		if entries := chartEntries[i]; entries != nil {
+			hideKeysOfOtherCharts(entries, readByManifests)
+
+			// A chart that turned out to be installed is reported with that release, unless it has unread files.
+			hasUnreadFiles := f.reportUnreadValuesFiles(entries[0], readByAnyRelease)
+			if installed[doc.ChartFolder] && !hasUnreadFiles {
+				chartEntries[i] = nil
+			}
 		}
-		if entries[i] != nil && !r.nameUnread(entries[i][0], read) && covered[d.ChartFolder] {
-			entries[i] = nil
-		}
-		if err := r.done(ctx, first+i); err != nil {
+
+		if err := f.finishDocument(ctx, firstChart+i); err != nil {
 			return err
 		}
 	}
@@ -65,42 +65,72 @@ func (r *Fleet) chartFolders(ctx context.Context, first int) error {
 	return nil
 }
 
-// installed are the folders whose charts a release installs.
-type installed map[string]bool
+// hideKeysOfOtherCharts hides the findings about unknown keys in values files that a release passes to another chart.
+func hideKeysOfOtherCharts(entries []*lint.Entry, sharedFiles map[string]bool) {
+	for _, entry := range entries {
+		entry.Hide(lint.UsedElsewhere, func(_ int, found lint.Finding) bool {
+			return found.Code == finding.UnknownValue && sharedFiles[found.OriginalFault().Source.Name]
+		})
+	}
+}
 
-func (i installed) add(entries []*lint.Entry) {
-	for _, e := range entries {
-		if e.Release == nil || e.Release.GitOps == nil {
+// installedCharts is the set of chart folders that some release installs.
+type installedCharts map[string]bool
+
+func (c installedCharts) addReleases(entries []*lint.Entry) {
+	for _, entry := range entries {
+		if entry.Release == nil || entry.Release.GitOps == nil {
 			continue
 		}
-		from := e.Release.GitOps.Chart
-		if from.Files != nil && from.Label == nil && (from.Path != e.Document.ChartFolder || !e.UsesGuessedValues()) {
-			i[from.Path] = true
+
+		// Rendering a chart with its defaults, only to check it, does not count as installing it.
+		source := entry.Release.GitOps.Chart
+		isStandaloneCheck := entry.UsesGuessedValues() && source.Path == entry.Document.ChartFolder
+		if isInCheckedRepository(source) && !isStandaloneCheck {
+			c[source.Path] = true
 		}
 	}
 }
 
-// checkedByItself reports whether a chart that nothing installs only passes on another chart of the run without values,
-// or a root chart, whose real values are known.
-func (r *Fleet) checkedByItself(e *lint.Entry) bool {
-	if e.Parent == nil || !e.UsesGuessedValues() || e.Release == nil {
+// isInCheckedRepository reports whether a chart comes from the files that are being checked.
+// A chart from a Helm repository has no Files, and a chart from another Git repository has a Label.
+func isInCheckedRepository(source gitops.Source) bool {
+	return source.Files != nil && source.Label == nil
+}
+
+// isChartCheckedSeparately reports whether a release below an uninstalled app of apps needs no render, because
+// the run checks its chart anyway: with the same default values, or as a root chart with its real values.
+func (f *Fleet) isChartCheckedSeparately(entry *lint.Entry) bool {
+	if entry.Parent == nil || !entry.UsesGuessedValues() || entry.Release == nil {
 		return false
 	}
-	folder := e.Release.GitOps.Chart.Path
-	return (e.Release.GitOps.AsItIs && r.charts[folder]) ||
-		slices.ContainsFunc(r.options.Roots, func(root lint.RootChart) bool {
-			return root.Folder == folder
-		})
+
+	folder := entry.Release.GitOps.Chart.Path
+	usesOnlyDefaults := entry.Release.GitOps.AsItIs
+	if usesOnlyDefaults && f.chartFolders[folder] {
+		return true
+	}
+
+	return slices.ContainsFunc(f.options.Roots, func(root lint.RootChart) bool { return root.Folder == folder })
 }
 
-func valuesFiles(entries []*lint.Entry) map[string]bool {
-	out := map[string]bool{}
-	for _, e := range entries {
-		if e.Release != nil {
-			for _, file := range e.Release.Effective.Files() {
-				out[file] = true
-			}
+// chartAsResource gives a copy of a Chart.yaml a kind and a name, so that a Checker can treat it like a resource.
+func chartAsResource(chartFile *repo.Document) *repo.Document {
+	doc := *chartFile
+	doc.Object = maps.Clone(doc.Object)
+	doc.Object["metadata"] = map[string]any{"name": doc.ChartFolder}
+	doc.SetGroupVersionKind(gitops.ChartKind())
+	return &doc
+}
+
+// valuesFilesOf returns the set of values files that the releases of the entries read.
+func valuesFilesOf(entries []*lint.Entry) map[string]bool {
+	files := map[string]bool{}
+	for _, entry := range entries {
+		if entry.Release != nil {
+			addToSet(files, entry.Release.Effective.Files())
 		}
 	}
-	return out
+
+	return files
 }

@@ -7,274 +7,282 @@ import (
 	"slices"
 	"time"
 
-	"k8s.io/apimachinery/pkg/runtime/schema"
-
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
-	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/parallel"
-	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
 const (
-	// checkLimit is how long the check of one release may take. A schema can be written to need
-	// more time than any machine has.
-	checkLimit = 3 * time.Minute
-	// maxDepth is how deep charts may install charts that install charts.
+	// checkTimeout limits the check of one release, because a chart's schema can take arbitrarily long to evaluate.
+	checkTimeout = 3 * time.Minute
+	// maxDepth limits how many levels of charts that install other charts are followed.
 	maxDepth = 4
 )
 
 var errTimedOut = errors.New("check timed out")
 
-// document returns the entries of a document. An error ends the run.
-func (r *Fleet) document(ctx context.Context, d *repo.Document) ([]*lint.Entry, error) {
-	e := lint.NewEntry(r.snapshot, d, r.options.Checkers)
-	e.Surveyed = r.clusters[d.Cluster].stage == surveyed
-	switch {
-	case d.Problem != nil:
-		e.AddAt(*d.Problem)
-		if d.Problem.Severity == finding.Warning && e.Findings[0].Unchecked == "" {
-			e.State = lint.Skipped
-		}
-	case !belongsToOperator(d, r.kinds):
-		// A second kind means that a separator is missing, so that one resource hides another.
-		e.AddAt(slices.DeleteFunc(d.DuplicateKeyFindings(), func(f repo.Located) bool { return f.Field != "kind" })...)
-		if len(e.Findings) == 0 {
-			e.State = lint.Skipped
-			e.Add(d.DataFaults...)
-		}
-	case r.options.Checkers.For(d.GroupVersionKind()) == nil:
-		e.AddAt(d.DuplicateKeyFindings()...)
-		e.Add(unsupportedFault(d.GroupVersionKind(), r.kinds))
-	default:
-		e.AddAt(d.DuplicateKeyFindings()...)
-		e.Object = r.options.Checkers.WithDefaultNamespace(d.DeepCopy())
-		return r.resource(ctx, e, [][]*lint.Entry{{e}})
-	}
+// nesting lists the resources at each level of an app of apps, from the written resource down to the current level.
+type nesting [][]*lint.Entry
 
-	return []*lint.Entry{e}, nil
+// contains reports whether the resource of an entry appears at any level.
+func (n nesting) contains(entry *lint.Entry) bool {
+	return slices.ContainsFunc(slices.Concat(n...), func(other *lint.Entry) bool {
+		return *other.Resource == *entry.Resource
+	})
 }
 
-// resource returns a copy of an entry for each release of its resource, each followed by the
-// entries of what it renders. Levels are the resources at this depth and above.
-func (r *Fleet) resource(ctx context.Context, base *lint.Entry, levels [][]*lint.Entry) ([]*lint.Entry, error) {
-	outcomes, err := r.check(ctx, base)
-	if ctx.Err() != nil {
+// checkResource runs the Checker of a resource, and returns a copy of its entry for each Helm release.
+// If a release renders Applications or HelmReleases, they are checked recursively and follow its entry.
+// An error ends the run.
+func (f *Fleet) checkResource(ctx context.Context, resource *lint.Entry, levels nesting) ([]*lint.Entry, error) {
+	outcomes, err := f.runChecker(ctx, resource)
+	_, isFatal := errors.AsType[*lint.FatalError](err)
+	switch {
+	case ctx.Err() != nil:
 		return nil, fmt.Errorf("interrupted: %w", ctx.Err())
-	}
-	if _, fatal := errors.AsType[*lint.FatalError](err); fatal {
+	case isFatal:
 		return nil, err
-	}
-	if errors.Is(err, errTimedOut) {
-		outcomes = []lint.Outcome{{Faults: []finding.Fault{{
-			Severity:  finding.Warning,
-			Code:      finding.CheckFailed,
-			Unchecked: finding.TimedOut,
-			Message:   err.Error(),
-			Remedy:    "try again on a less busy machine",
-		}}}}
-	} else if err != nil {
-		base.Failure, outcomes = err, []lint.Outcome{{Faults: []finding.Fault{lint.FailedCheckFault(err)}}}
+	case errors.Is(err, errTimedOut):
+		outcomes = []lint.Outcome{{Faults: []finding.Fault{timeoutFault(err)}}}
+	case err != nil:
+		resource.Failure = err
+		outcomes = []lint.Outcome{{Faults: []finding.Fault{lint.FailedCheckFault(err)}}}
 	}
 
-	var out []*lint.Entry
-	for _, o := range outcomes {
-		e := withRelease(base, o.Release)
-		switch {
-		case r.checkedByItself(e):
-			if len(o.Faults) == 0 || o.Release.Chart == nil {
-				continue
-			}
-			e.Release = nil // What remains is about the resource itself.
-		case o.Render != nil:
-			e.State = lint.Unchanged
-			if o.Release.GitOps != nil {
-				o.Release.Deferred = o.Render
-			}
-		case r.options.NoRender, o.Release == nil, o.Release.GitOps == nil:
-		case o.Release.Rendered != nil:
-			o.Release.Status = lint.Rendered
-		default:
-			o.Release.Status = lint.Unrendered
+	var entries []*lint.Entry
+	for _, outcome := range outcomes {
+		entry := f.entryForOutcome(resource, outcome)
+		if entry == nil {
+			continue
 		}
 
-		addFaults(r.snapshot, e, r.belowUnknownValues(e, o.Faults))
-		below, err := r.rendered(ctx, e, levels)
+		children, err := f.checkChildren(ctx, entry, levels)
 		if err != nil {
 			return nil, err
 		}
 
-		out = append(append(out, e), below...)
+		entries = append(entries, entry)
+		entries = append(entries, children...)
 	}
 
-	return out, nil
+	return entries, nil
 }
 
-// belowUnknownValues turns into warnings what the unknown values of an applier or a parent release
-// may resolve. softenGuesses does so below a chart that nothing installs.
-func (r *Fleet) belowUnknownValues(e *lint.Entry, faults []finding.Fault) []finding.Fault {
-	if finding.Refused(faults) && r.snapshot.MayGetValues(e.Document) {
+// entryForOutcome returns a copy of a resource's entry with the release and the faults of one outcome.
+// It returns nil if the release's chart is checked separately and nothing else is left to report.
+func (f *Fleet) entryForOutcome(resource *lint.Entry, outcome lint.Outcome) *lint.Entry {
+	release := outcome.Release
+	entry := copyWithRelease(resource, release)
+	isGitOpsRelease := release != nil && release.GitOps != nil
+
+	switch {
+	case f.isChartCheckedSeparately(entry):
+		if len(outcome.Faults) == 0 || release.Chart == nil {
+			return nil
+		}
+		entry.Release = nil // The remaining faults are about the resource itself.
+	case outcome.Render != nil:
+		// The render was not needed so far, but a comparison may still ask for it.
+		entry.State = lint.Unchanged
+		if isGitOpsRelease {
+			release.Deferred = outcome.Render
+		}
+	case isGitOpsRelease && !f.options.NoRender:
+		release.Status = lint.Unrendered
+		if release.Rendered != nil {
+			release.Status = lint.Rendered
+		}
+	}
+
+	addReleaseFaults(f.snapshot, entry, f.lowerForUnknownValues(entry, outcome.Faults))
+	return entry
+}
+
+// lowerForUnknownValues turns errors into warnings if a patch of a Flux Kustomization, or the unknown values of
+// a parent release, may resolve them.
+func (f *Fleet) lowerForUnknownValues(entry *lint.Entry, faults []finding.Fault) []finding.Fault {
+	if finding.Refused(faults) && f.snapshot.MayGetValues(entry.Document) {
 		faults = gitops.Provisional(faults, []string{"the Flux Kustomization that applies and patches it"})
 	}
-	for above := e.Parent; above != nil && !e.UsesGuessedValues(); above = above.Parent {
-		faults = gitops.Provisional(faults, above.Release.DecisiveSources)
+
+	// The releases below a chart that nothing installs are left to lowerErrorsFromDefaults.
+	if entry.UsesGuessedValues() {
+		return faults
 	}
+
+	for parent := entry.Parent; parent != nil; parent = parent.Parent {
+		faults = gitops.Provisional(faults, parent.Release.DecisiveSources)
+	}
+
 	return faults
 }
 
-func withRelease(e *lint.Entry, release *lint.Release) *lint.Entry {
-	out := *e
-	out.Release, out.Findings = release, slices.Clone(e.Findings)
-	return &out
-}
-
-// check resolves the releases of a resource, and renders those that the stage of its cluster needs.
-func (r *Fleet) check(ctx context.Context, e *lint.Entry) ([]lint.Outcome, error) {
-	r.slots <- struct{}{}
-	defer func() { <-r.slots }()
-	c := r.clusters[e.Cluster]
-	req := lint.Request{
-		Target:    c.Target,
-		Object:    e.Object,
-		Resources: c.resources,
-		NoRender:  r.options.NoRender,
-		Survey:    e.Surveyed,
-		Entry:     e,
-	}
-	if r.options.ChartFiles != nil {
-		req.ChartFiles = r.options.ChartFiles(e)
-	}
-	if r.options.RunningChart != nil {
-		req.RunningChart = r.options.RunningChart(e)
-	}
-	if c.Policies != nil && !req.Survey {
-		req.Policies = c.Policies(e.Object.GetNamespace())
-	}
-
-	timer := time.NewTimer(checkLimit)
-	defer timer.Stop()
-	return until(ctx, timer.C, func(ctx context.Context) ([]lint.Outcome, error) {
-		outcomes, err := r.options.Checkers.For(e.Object.GroupVersionKind()).Check(ctx, req)
-		for i := len(outcomes) - 1; i >= 0 && err == nil; i-- {
-			if o := outcomes[i]; o.Render != nil && r.needsRender(withRelease(e, o.Release)) {
-				timer.Reset(checkLimit) // An ApplicationSet may have thousands of releases.
-				outcomes[i], err = o.Render(ctx)
-			}
-		}
-		return outcomes, err
-	})
-}
-
-// needsRender is true for a release without a chart too, whose render only says why.
-func (r *Fleet) needsRender(e *lint.Entry) bool {
-	if e.Release.Chart == nil {
-		return true
-	}
-	if r.checkedByItself(e) {
-		return false
-	}
-	return r.clusters[e.Cluster].stage == checked || mayDeclareReleases(e.Release, r.options.Cache)
-}
-
-// rendered checks the rendered resources of a release that install charts themselves. An app of
-// apps often renders itself too.
-func (r *Fleet) rendered(ctx context.Context, parent *lint.Entry, levels [][]*lint.Entry) ([]*lint.Entry, error) {
-	if parent.Release == nil || parent.Release.GitOps == nil || parent.Release.Rendered == nil {
-		return nil, nil
-	}
-	if parent.Release.Applier == chartcheck.HelmCommand { // Helm only creates them.
+// checkChildren checks the Applications and HelmReleases that the release of parent renders.
+func (f *Fleet) checkChildren(ctx context.Context, parent *lint.Entry, levels nesting) ([]*lint.Entry, error) {
+	release := parent.Release
+	if release == nil || release.GitOps == nil || release.Rendered == nil {
 		return nil, nil
 	}
 
-	children := slices.DeleteFunc(parent.Children(r.options.Checkers), func(child *lint.Entry) bool {
-		return slices.ContainsFunc(slices.Concat(levels...), func(above *lint.Entry) bool {
-			return *above.Resource == *child.Resource
-		})
-	})
+	// The helm command only creates such resources, and does not install their charts.
+	if release.Applier == chartcheck.HelmCommand {
+		return nil, nil
+	}
+
+	// An app of apps often renders itself too.
+	children := slices.DeleteFunc(parent.Children(f.options.Checkers), levels.contains)
 	if len(children) > 0 && len(levels) > maxDepth {
-		parent.Add(finding.Fault{
-			Severity:  finding.Warning,
-			Code:      finding.RenderSkipped,
-			Unchecked: "releases nested too deeply",
-			Message: fmt.Sprintf(
-				"the releases that it renders are not checked: they are nested more than %d levels deep",
-				maxDepth,
-			),
-		})
+		parent.Add(nestedTooDeeplyFault())
 		return nil, nil
 	}
 
-	out := make([][]*lint.Entry, len(children))
+	childLevels := slices.Concat(levels, nesting{children})
+	entriesByChild := make([][]*lint.Entry, len(children))
 	err := parallel.Each(ctx, len(children), func(ctx context.Context, i int) (err error) {
-		out[i], err = r.resource(ctx, children[i], append(slices.Clip(levels), children))
+		entriesByChild[i], err = f.checkResource(ctx, children[i], childLevels)
 		return err
 	})
-	return slices.Concat(out...), err
+
+	return slices.Concat(entriesByChild...), err
 }
 
-// until abandons a check at the deadline; it may run on until the program ends. A panic fails only its own resource.
-func until(
+// runChecker resolves the charts and values of a resource's releases, and renders the releases that are needed now.
+func (f *Fleet) runChecker(ctx context.Context, entry *lint.Entry) ([]lint.Outcome, error) {
+	f.semaphore <- struct{}{}
+	defer func() { <-f.semaphore }()
+
+	req := f.newRequest(entry)
+	timer := time.NewTimer(checkTimeout)
+	defer timer.Stop()
+
+	return runWithDeadline(ctx, timer.C, func(ctx context.Context) ([]lint.Outcome, error) {
+		checker := f.options.Checkers.For(entry.Object.GroupVersionKind())
+		outcomes, err := checker.Check(ctx, req)
+		if err != nil {
+			return nil, err
+		}
+
+		// Later sources of an Application override earlier sources, so they are rendered first.
+		for i, outcome := range slices.Backward(outcomes) {
+			if outcome.Render == nil || !f.needsRender(copyWithRelease(entry, outcome.Release)) {
+				continue
+			}
+
+			timer.Reset(checkTimeout) // An ApplicationSet may have thousands of releases.
+			outcomes[i], err = outcome.Render(ctx)
+			if err != nil {
+				return nil, err
+			}
+		}
+
+		return outcomes, nil
+	})
+}
+
+func (f *Fleet) newRequest(entry *lint.Entry) lint.Request {
+	cluster := f.clusters[entry.Cluster]
+	req := lint.Request{
+		Target:    cluster.Target,
+		Object:    entry.Object,
+		Resources: cluster.resources,
+		NoRender:  f.options.NoRender,
+		Survey:    entry.Surveyed,
+		Entry:     entry,
+	}
+
+	if f.options.ChartFiles != nil {
+		req.ChartFiles = f.options.ChartFiles(entry)
+	}
+	if f.options.RunningChart != nil {
+		req.RunningChart = f.options.RunningChart(entry)
+	}
+	if cluster.Policies != nil && !req.Survey {
+		req.Policies = cluster.Policies(entry.Object.GetNamespace())
+	}
+
+	return req
+}
+
+// needsRender reports whether the release of an entry must be rendered at the current stage of its cluster.
+func (f *Fleet) needsRender(entry *lint.Entry) bool {
+	switch {
+	case entry.Release.Chart == nil:
+		// The render only reports why the chart is missing.
+		return true
+	case f.isChartCheckedSeparately(entry):
+		return false
+	case f.clusters[entry.Cluster].stage == stageChecked:
+		return true
+	default:
+		// A survey only has to find all releases.
+		return mayDeclareReleases(entry.Release, f.options.Cache)
+	}
+}
+
+// runWithDeadline runs a check in a goroutine, and returns a panic as an error. At the deadline it cancels and
+// abandons the check, which may keep running until the program ends.
+func runWithDeadline(
 	ctx context.Context,
 	deadline <-chan time.Time,
 	check func(context.Context) ([]lint.Outcome, error),
 ) ([]lint.Outcome, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	var outcomes []lint.Outcome
-	ended := make(chan error, 1)
+
+	type checkResult struct {
+		outcomes []lint.Outcome
+		err      error
+	}
+	done := make(chan checkResult, 1)
+
 	go func() {
-		var err error
+		var result checkResult
 		defer func() {
-			if r := recover(); r != nil {
-				err = fmt.Errorf("the check stopped unexpectedly: %v", r)
+			if cause := recover(); cause != nil {
+				result.err = fmt.Errorf("the check stopped unexpectedly: %v", cause)
 			}
-			ended <- err
+			done <- result
 		}()
-		outcomes, err = check(ctx)
+
+		result.outcomes, result.err = check(ctx)
 	}()
+
 	select {
-	case err := <-ended:
-		return outcomes, err
+	case result := <-done:
+		return result.outcomes, result.err
 	case <-ctx.Done():
 		return nil, fmt.Errorf("interrupted: %w", ctx.Err())
 	case <-deadline:
-		return nil, fmt.Errorf("%w after %dm", errTimedOut, checkLimit/time.Minute)
+		return nil, fmt.Errorf("%w after %dm", errTimedOut, checkTimeout/time.Minute)
 	}
 }
 
-// belongsToOperator reports whether a document is a resource that is checked. A GitLab kind without
-// an apiVersion is taken for one; the names of the Harbor kinds, such as User, are those of many
-// other things. A kustomization file is one only with its charts and its folder.
-func belongsToOperator(d *repo.Document, supported []schema.GroupVersionKind) bool {
-	version := d.GetAPIVersion()
-	if repo.GroupOf(version) == lint.GroupKustomize && d.Built == nil {
-		return false
-	}
-	sameKind := func(k schema.GroupVersionKind) bool { return k.Group == repo.GroupApps && k.Kind == d.GetKind() }
-	return repo.IsOperatorResource(&d.Unstructured) || slices.Contains(supported, d.GroupVersionKind()) ||
-		(version == "" && slices.ContainsFunc(supported, sameKind))
+func copyWithRelease(entry *lint.Entry, release *lint.Release) *lint.Entry {
+	copied := *entry
+	copied.Release = release
+	copied.Findings = slices.Clone(entry.Findings)
+	return &copied
 }
 
-// unsupportedFault is the fault of a resource whose kind this build does not support.
-func unsupportedFault(gvk schema.GroupVersionKind, supported []schema.GroupVersionKind) finding.Fault {
-	field := "kind"
-	if slices.ContainsFunc(supported, func(k schema.GroupVersionKind) bool { return k.Kind == gvk.Kind }) {
-		field = "apiVersion"
+func timeoutFault(err error) finding.Fault {
+	return finding.Fault{
+		Severity:  finding.Warning,
+		Code:      finding.CheckFailed,
+		Unchecked: finding.TimedOut,
+		Message:   err.Error(),
+		Remedy:    "try again on a less busy machine",
 	}
+}
 
-	f := finding.Fault{Code: finding.KindUnknown, Field: field, Message: lint.Unsupported(gvk, supported)}
-	if field != "kind" {
-		return f
+func nestedTooDeeplyFault() finding.Fault {
+	const format = "the releases that it renders are not checked: they are nested more than %d levels deep"
+
+	return finding.Fault{
+		Severity:  finding.Warning,
+		Code:      finding.RenderSkipped,
+		Unchecked: "releases nested too deeply",
+		Message:   fmt.Sprintf(format, maxDepth),
 	}
-
-	var kinds []string
-	for _, known := range supported {
-		if known.Group == gvk.Group {
-			kinds = append(kinds, known.Kind)
-		}
-	}
-
-	return f.Advise(finding.DidYouMean(definition.Suggest(gvk.Kind, kinds)))
 }

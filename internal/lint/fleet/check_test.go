@@ -83,15 +83,15 @@ func TestACheckThatDoesNotEndIsAbandoned(t *testing.T) {
 	close(deadline)
 	u.SetName("hangs")
 	check := func(ctx context.Context) ([]lint.Outcome, error) { return byName{}.Check(ctx, lint.Request{Object: u}) }
-	if _, err := until(t.Context(), deadline, check); !errors.Is(err, errTimedOut) {
+	if _, err := runWithDeadline(t.Context(), deadline, check); !errors.Is(err, errTimedOut) {
 		t.Errorf("got %v", err)
 	}
 }
 
 func TestAPanicOfAClusterCheckIsAFinding(t *testing.T) {
 	entries := things(t, "a.yaml", "first", "second")
-	cluster := &member{Cluster: lint.Cluster{Entries: entries}}
-	if err := cluster.run(t.Context(), func(context.Context, *lint.Cluster) error { panic("oops") }); err != nil {
+	cluster := &clusterState{Cluster: lint.Cluster{Entries: entries}}
+	if err := cluster.runCheck(t.Context(), func(context.Context, *lint.Cluster) error { panic("oops") }); err != nil {
 		t.Fatal(err)
 	}
 	err := lint.ForEachEntry(t.Context(), entries[1:], func(*lint.Entry) { panic("oops") })

@@ -9,50 +9,83 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
-	gitremote "github.com/portcullis-operator/portcullis/internal/repo/remote"
+	"github.com/portcullis-operator/portcullis/internal/repo/build"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
-// renderedFacts finds what the releases above an entry render before what the repository has.
-type renderedFacts struct {
+// entryFacts answers the lookups that package gitops makes while it resolves the releases of one resource.
+// It extends the facts of the repository with the objects that parent charts render. For example, a rendered
+// HelmRelease can refer to a HelmRepository from the same chart.
+type entryFacts struct {
 	gitops.Facts
-	entry      *lint.Entry
+	// entry holds the resource whose releases are resolved.
+	entry *lint.Entry
+	// chartFiles, if not nil, replace the files of the checked repository.
 	chartFiles fs.FS
 }
 
-func (f renderedFacts) Resource(group, kind, namespace, name string) map[string]any {
+// Resource looks up an object. The output of parent charts takes precedence over the files of the repository.
+func (f entryFacts) Resource(group, kind, namespace, name string) map[string]any {
+	// A rendered Application is in no file, so a lookup of its own name is answered here.
 	if group == argocd.Group && f.entry.HasFollowedSources() && f.entry.Object.GetName() == name {
 		return f.entry.Object.Object
 	}
-	if u := f.entry.FindRenderedSibling(group, kind, namespace, name); u != nil {
-		return u.Object
+
+	if sibling := f.entry.FindRenderedSibling(group, kind, namespace, name); sibling != nil {
+		return sibling.Object
 	}
+
 	return f.Facts.Resource(group, kind, namespace, name)
 }
 
-func (f renderedFacts) Repository(url, ref string) (gitremote.Tree, error) {
+// Repository returns the files of a Git repository at a revision.
+func (f entryFacts) Repository(url, ref string) (remote.Tree, error) {
 	tree, err := f.Facts.Repository(url, ref)
-	if err == nil && tree.Key == "" && f.chartFiles != nil {
+	if err != nil {
+		return tree, err
+	}
+
+	isCheckedRepository := tree.Key == ""
+	if isCheckedRepository && f.chartFiles != nil {
 		tree.Files = f.chartFiles
 	}
-	return tree, err
+
+	return tree, nil
 }
 
-func (f renderedFacts) AppliedFromGit() bool { return f.entry.Document.AppliedBy().ReadsGit() }
+// AppliedFromGit reports whether the resource is certainly applied from the unmodified files of a commit.
+func (f entryFacts) AppliedFromGit() bool {
+	return f.entry.Document.AppliedBy().ReadsGit()
+}
 
-func (f renderedFacts) ArgoCDController(namespace string) applicationset.Controller {
+// Inflation returns the Kustomize build around the helmCharts of a kustomization file, or nil for other resources.
+func (f entryFacts) Inflation() *build.Inflation {
+	if f.entry == nil || f.entry.Parent != nil || f.entry.Document.Built == nil {
+		return nil
+	}
+
+	return f.entry.Document.Built.Inflation
+}
+
+// The methods below forward the optional interface gitops.ArgoCDFacts, which embedding gitops.Facts would hide.
+var _ gitops.ArgoCDFacts = entryFacts{}
+
+func (f entryFacts) ArgoCDController(namespace string) applicationset.Controller {
 	return gitops.ArgoCDOf(f.Facts).ArgoCDController(namespace)
 }
 
-func (f renderedFacts) Expansions() *applicationset.Cache {
+func (f entryFacts) Expansions() *applicationset.Cache {
 	return gitops.ArgoCDOf(f.Facts).Expansions()
 }
 
-func (f renderedFacts) DeclaredClusters() []applicationset.Cluster {
+func (f entryFacts) DeclaredClusters() []applicationset.Cluster {
 	return gitops.ArgoCDOf(f.Facts).DeclaredClusters()
 }
 
-func (f renderedFacts) ArgoCDHasHelm3() bool { return gitops.ArgoCDOf(f.Facts).ArgoCDHasHelm3() }
+func (f entryFacts) ArgoCDHasHelm3() bool {
+	return gitops.ArgoCDOf(f.Facts).ArgoCDHasHelm3()
+}
 
-func (f renderedFacts) ObjectsAfter(application map[string]any, source int) []*unstructured.Unstructured {
+func (f entryFacts) ObjectsAfter(application map[string]any, source int) []*unstructured.Unstructured {
 	return gitops.ArgoCDOf(f.Facts).ObjectsAfter(application, source)
 }

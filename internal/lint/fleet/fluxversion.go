@@ -6,59 +6,75 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// WithFlux returns targets that also know the Flux which the documents of a snapshot install. A
-// version that is set already wins.
-func WithFlux(snapshot *repo.Snapshot, target func(cluster string) lint.Target) func(cluster string) lint.Target {
-	installations := fluxInstallationsOf(snapshot.Documents)
+// WithFlux wraps targetOf so that each target also has the Flux version and settings that the repository installs.
+// A version that targetOf already sets takes precedence if it is exact, or newer than the detected version.
+func WithFlux(snapshot *repo.Snapshot, targetOf func(cluster string) lint.Target) func(cluster string) lint.Target {
+	evidence := collectFluxEvidence(snapshot.Documents)
+
 	return func(cluster string) lint.Target {
-		t := target(cluster)
-		found := installations.version(cluster)
-		if t.Flux.Exact || t.Flux.Minor > found.Minor {
-			found.Minor = t.Flux.Minor
-			found.Exact = t.Flux.Exact
-			found.LikelyBefore = 0
+		target := targetOf(cluster)
+		configured := target.Flux
+		detected := evidence.detectVersion(cluster)
+
+		target.Flux = detected
+		if configured.Exact || configured.Minor > detected.Minor {
+			target.Flux.Minor = configured.Minor
+			target.Flux.Exact = configured.Exact
+			target.Flux.LikelyBefore = 0 // The guess from other clusters no longer applies.
 		}
-		t.Flux = found
-		return t
+
+		return target
 	}
 }
 
-// fluxInstallations holds what the documents of a repository say about the Flux of its clusters.
-type fluxInstallations struct {
-	ofCluster map[string]*flux.VersionEvidence
-	// unapplied is from the documents that nothing is known to apply, such as those of a bootstrap script.
+// fluxEvidence holds the hints about Flux versions in a repository, such as the manifests of Flux's controllers.
+type fluxEvidence struct {
+	// byCluster has the hints from the documents of each cluster.
+	byCluster map[string]*flux.VersionEvidence
+	// unapplied has the hints from documents that nothing is known to apply, such as the input of a bootstrap script.
 	unapplied flux.VersionEvidence
-	// all is from every document outside the samples.
-	all flux.VersionEvidence
+	// wholeRepository has the hints from all documents outside the folders of examples and tests.
+	wholeRepository flux.VersionEvidence
 }
 
-func fluxInstallationsOf(documents []*repo.Document) *fluxInstallations {
-	f := &fluxInstallations{ofCluster: map[string]*flux.VersionEvidence{}}
-	for _, d := range documents {
-		if f.ofCluster[d.Cluster] == nil {
-			f.ofCluster[d.Cluster] = &flux.VersionEvidence{}
+func collectFluxEvidence(documents []*repo.Document) *fluxEvidence {
+	evidence := &fluxEvidence{byCluster: map[string]*flux.VersionEvidence{}}
+	for _, doc := range documents {
+		if evidence.byCluster[doc.Cluster] == nil {
+			evidence.byCluster[doc.Cluster] = &flux.VersionEvidence{}
 		}
-		f.ofCluster[d.Cluster].Add(d.Object)
-		if lint.IsSample(d.File) {
+		evidence.byCluster[doc.Cluster].Add(doc.Object)
+
+		if lint.IsSample(doc.File) {
 			continue
 		}
-		f.all.Add(d.Object)
-		if d.AppliedBy() == nil {
-			f.unapplied.Add(d.Object)
+
+		evidence.wholeRepository.Add(doc.Object)
+		if doc.AppliedBy() == nil {
+			evidence.unapplied.Add(doc.Object)
 		}
 	}
 
-	return f
+	return evidence
 }
 
-func (f *fluxInstallations) version(cluster string) flux.Version {
-	if evidence := f.ofCluster[cluster]; evidence != nil && !evidence.Empty() && cluster != "" {
-		return evidence.Version()
+// detectVersion returns the Flux version of a cluster. It prefers the cluster's own documents,
+// and falls back to the documents that nothing applies.
+func (e *fluxEvidence) detectVersion(cluster string) flux.Version {
+	own := e.byCluster[cluster]
+	if cluster != "" && own != nil && !own.Empty() {
+		return own.Version()
 	}
-	found := f.unapplied.Version()
-	found.OwnNamespaceOnly = nil // The files may be those of another cluster.
-	if others := f.all.Version(); others.Exact && !found.Exact {
-		found.LikelyBefore = others.Minor + 1
+
+	// The unapplied files may belong to another cluster, so their ban on cross-namespace references is not assumed.
+	version := e.unapplied.Version()
+	version.OwnNamespaceOnly = nil
+
+	// If the other clusters all run Flux 2.6, this cluster has probably not reached 2.7.
+	others := e.wholeRepository.Version()
+	if others.Exact && !version.Exact {
+		version.LikelyBefore = others.Minor + 1
 	}
-	return found
+
+	return version
 }

@@ -4,206 +4,254 @@ import (
 	"bytes"
 	"context"
 	"io/fs"
-	"maps"
 	"path"
 	"regexp"
 	"slices"
 
-	"sigs.k8s.io/kustomize/api/konfig"
-
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo"
-	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// MayBeUsed reports whether an overlay, a chart or a release may use a file, so that it cannot be judged by itself.
-// Only in a Git checkout is a complete manifest worth a search for users.
-func MayBeUsed(files fs.FS, name string, checkout bool) bool {
-	text, err := fs.ReadFile(files, name)
-	if err != nil {
-		return false
-	}
-	if !isManifest(text) ||
-		lint.FindParentFolderWith(files, name, append(konfig.RecognizedKustomizationFileNames(), "Chart.yaml")...) != "" {
-		return true
-	}
-	if !checkout {
-		return false
-	}
-	ofOperator := regexp.MustCompile(`apiVersion"?: *"?(apps\.gitlab\.com|harbor\.harbor-operator\.io|portcullis\.dev)/`).
-		Match(text)
-	return !ofOperator || convention.IsPatch(name) ||
-		regexp.MustCompile(`fluxcd|argoproj|\$\{|kind: *(ConfigMap|Secret)\b`).Match(text)
-}
+// localDependencyPattern captures the path of a local dependency in a Chart.yaml, as in "file://../common".
+var localDependencyPattern = regexp.MustCompile(`file://([^\s"',}]+)`)
 
-// OfChart reports whether a file is a part of a chart that is not a manifest, even if it looks like one.
-func OfChart(files fs.FS, name string) bool {
-	folder := lint.FindParentFolderWith(files, name, "Chart.yaml")
-	return folder != "" && (folder != "." || lint.IsAtOrBelow(name, "templates", "Chart.yaml"))
-}
-
-func isManifest(text []byte) bool {
-	return bytes.Contains(text, []byte("apiVersion")) && regexp.MustCompile(`(?m)^kind:|"kind"`).Match(text)
-}
-
-// Focus selects the entries that some paths of the repository have a part in.
+// Focus limits a report to the resources that some paths of the repository affect. A patch or a values file cannot
+// be checked by itself. When the user names one, its clusters are checked whole, and the Focus filters the result.
 type Focus struct {
 	snapshot *repo.Snapshot
-	paths    []string
-	// documents are written in the paths, or depend on one that is.
-	documents map[*repo.Document]bool
-	// data are the paths that are not manifests.
-	data []string
-	// manifestsOnly says that no path can be a chart or a values file.
+	// paths are the files and folders that the user named, relative to the repository.
+	paths []string
+	// dataPaths are the paths that are not manifests, such as folders and values files.
+	dataPaths []string
+	// manifestsOnly is true if no path can be part of a chart or a values file.
 	manifestsOnly bool
-	// charts remembers the answers of inChart by folder.
-	charts memo.Map[string, bool]
+	// selected is the set of documents that come from the paths, or that depend on such a document.
+	selected map[*repo.Document]bool
+	// affectedCharts caches the results of affectsChart by folder.
+	affectedCharts memo.Map[string, bool]
 }
 
-// NewFocus returns the Focus on what uses the paths, which are names in the repository. It is nil
-// if they are complete by themselves: other files, such as those of another environment, would then
-// only disturb their check.
+// NewFocus returns the Focus for paths of the repository. It returns nil if the paths are self-contained,
+// because other files, such as the files of another environment, would then only disturb their check.
 func NewFocus(snapshot *repo.Snapshot, paths []string) *Focus {
-	f := &Focus{snapshot: snapshot, paths: paths, documents: map[*repo.Document]bool{}, manifestsOnly: true}
-	for _, p := range paths {
-		text, _ := fs.ReadFile(snapshot.Files, p) // A folder has none.
-		f.manifestsOnly = f.manifestsOnly && isManifest(text) && !OfChart(snapshot.Files, p)
+	focus := &Focus{snapshot: snapshot, paths: paths, selected: map[*repo.Document]bool{}, manifestsOnly: true}
+	for _, name := range paths {
+		text, _ := fs.ReadFile(snapshot.Files, name) // A folder has no text.
 		if !isManifest(text) {
-			f.data = append(f.data, p)
+			focus.dataPaths = append(focus.dataPaths, name)
+			focus.manifestsOnly = false
 		}
-		f.addWritten(p, text)
+		if focus.manifestsOnly && OfChart(snapshot.Files, name) {
+			focus.manifestsOnly = false
+		}
+
+		focus.selectDocuments(focusPath{name: name, text: text, overlayInputs: snapshot.FilesOfOverlays(name)})
 	}
 
-	if f.manifestsOnly && f.standsAlone() {
+	if focus.manifestsOnly && focus.isSelfContained() {
 		return nil
 	}
 
-	for _, d := range snapshot.Documents {
-		if f.documents[d] {
-			snapshot.Prefer(d)
+	// If several files declare the same object, references resolve to the file that the user named.
+	for _, doc := range snapshot.Documents {
+		if focus.selected[doc] {
+			snapshot.Prefer(doc)
 		}
 	}
 
-	f.addDependents()
-	return f
+	focus.selectDependents()
+	return focus
 }
 
-// addWritten adds the documents that have a field from a path, or from what its overlays include.
-// If it leaves no trace in a build that reads it, as a patch that only removes, or if the build
-// starts from it, the whole build is added.
-func (f *Focus) addWritten(p string, text []byte) {
-	type buildName struct{ cluster, by, firstInput string }
-	builds := map[buildName][]*repo.Document{}
-	traced := map[buildName]bool{}
-	inPath := func(name string) bool { return lint.IsAtOrBelow(name, p) }
-	included := f.snapshot.FilesOfOverlays(p)
-	isUsed := func(name string) bool { return inPath(name) || included[name] }
-	reads := map[buildName]bool{} // The resources of a build share their inputs.
-	for _, d := range f.snapshot.Documents {
-		if d.Built == nil || len(d.Built.Inputs) == 0 {
-			name := f.name(d.Position("").File)
-			failedBuild := slices.ContainsFunc(d.Suspects, inPath) ||
-				(d.Problem != nil && isKustomization(name) && lint.IsAtOrBelow(p, path.Dir(name)))
-			f.documents[d] = f.documents[d] || failedBuild || lint.IsAtOrBelow(name, p) ||
-				(d.FailedBuild != "" && included[name])
+// focusPath is one file or folder that the user named.
+type focusPath struct {
+	name string
+	// text is the content of a file, and is empty for a folder.
+	text []byte
+	// overlayInputs is the set of files that the Kustomize overlays at or below the path read.
+	overlayInputs map[string]bool
+}
+
+func (p focusPath) contains(file string) bool { return lint.IsAtOrBelow(file, p.name) }
+
+// selectDocuments selects the documents that are written in a path or built from it.
+func (f *Focus) selectDocuments(target focusPath) {
+	var builds []buildID
+	outputs := map[buildID][]*repo.Document{}
+	for _, doc := range f.snapshot.Documents {
+		id, isBuilt := buildOf(doc)
+		if !isBuilt {
+			if f.affectsUnbuiltDocument(target, doc) {
+				f.selected[doc] = true
+			}
 			continue
 		}
 
-		id := buildName{d.Cluster, d.Built.BuiltBy, d.Built.Inputs[0]}
-		if _, known := reads[id]; !known {
-			reads[id] = slices.ContainsFunc(d.Built.Inputs, inPath)
+		if outputs[id] == nil {
+			builds = append(builds, id)
 		}
-		if !reads[id] {
-			continue
-		}
-
-		builds[id] = append(builds[id], d)
-		named := bytes.Contains(text, []byte("\n  name: "+d.GetName()+"\n")) &&
-			bytes.Contains(text, []byte("\nkind: "+d.GetKind()+"\n"))
-		if named || values.Any(d.Object, nil, func(at values.Path, v any) bool {
-			return values.IsScalar(v) && isUsed(f.name(d.PositionAt(at).File))
-		}) {
-			startsInPath := d.Built.Folder() != "" && inPath(d.Built.Folder())
-			f.documents[d], traced[id] = true, !isKustomization(p) && !startsInPath
-		}
+		outputs[id] = append(outputs[id], doc)
 	}
 
-	for id, documents := range builds {
-		for _, d := range documents {
-			f.documents[d] = f.documents[d] || !traced[id]
+	for _, id := range builds {
+		inputs := outputs[id][0].Built.Inputs // The documents of a build share their inputs.
+		if slices.ContainsFunc(inputs, target.contains) {
+			f.selectFromBuild(target, outputs[id])
 		}
 	}
 }
 
-func isKustomization(name string) bool {
-	return slices.Contains(konfig.RecognizedKustomizationFileNames(), path.Base(name))
-}
-
-func (f *Focus) name(file string) string {
-	name, _ := f.snapshot.Inside(file)
-	return name
-}
-
-// clusters returns those that the paths reach. Which releases use a chart or a values file takes a survey.
-func (f *Focus) clusters(ctx context.Context, fleet *Fleet) (map[string]bool, error) {
-	reached := map[string]bool{}
-	for d, has := range f.documents {
-		reached[d.Cluster] = reached[d.Cluster] || has
-	}
-	if f.manifestsOnly {
-		return reached, nil
-	}
-	clusters, err := fleet.Survey(ctx)
-	for name, c := range clusters {
-		reached[name] = reached[name] || slices.ContainsFunc(c.Entries, f.has)
-	}
-	return reached, err
-}
-
-func (f *Focus) has(e *lint.Entry) bool {
-	if f.documents[e.Document] || f.uses(e) || f.uses(e.Parent) {
+// affectsUnbuiltDocument reports whether a document is written in a path, or stands for a failed build
+// that the path takes part in.
+func (f *Focus) affectsUnbuiltDocument(target focusPath, doc *repo.Document) bool {
+	file := f.repositoryPath(doc.Position("").File)
+	if target.contains(file) || slices.ContainsFunc(doc.Suspects, target.contains) {
 		return true
 	}
-	return slices.ContainsFunc(e.Findings, func(found lint.Finding) bool {
-		return found.File != "" && f.named(f.name(found.File))
+
+	isBrokenKustomization := doc.Problem != nil && isKustomizationFile(file)
+	if isBrokenKustomization && lint.IsAtOrBelow(target.name, path.Dir(file)) {
+		return true
+	}
+
+	return doc.FailedBuild != "" && target.overlayInputs[file]
+}
+
+// selectFromBuild selects the documents that a path contributes to, given the output of a build that reads it.
+// It selects the whole output if the path defines the build, or leaves no trace, like a patch that only removes.
+func (f *Focus) selectFromBuild(target focusPath, output []*repo.Document) {
+	var lastAffected *repo.Document
+	for _, doc := range output {
+		if f.contributesTo(target, doc) {
+			f.selected[doc] = true
+			lastAffected = doc
+		}
+	}
+
+	if lastAffected == nil || target.definesBuildOf(lastAffected) {
+		for _, doc := range output {
+			f.selected[doc] = true
+		}
+	}
+}
+
+// definesBuildOf reports whether the path is a kustomization file, or contains the folder that a build starts from.
+func (p focusPath) definesBuildOf(doc *repo.Document) bool {
+	folder := doc.Built.Folder()
+	startsInPath := folder != "" && p.contains(folder)
+	return startsInPath || isKustomizationFile(p.name)
+}
+
+// contributesTo reports whether a path names a built document, or supplies one of its values.
+func (f *Focus) contributesTo(target focusPath, doc *repo.Document) bool {
+	hasName := bytes.Contains(target.text, []byte("\n  name: "+doc.GetName()+"\n"))
+	if hasName && bytes.Contains(target.text, []byte("\nkind: "+doc.GetKind()+"\n")) {
+		return true
+	}
+
+	return values.Any(doc.Object, nil, func(field values.Path, value any) bool {
+		if !values.IsScalar(value) {
+			return false
+		}
+
+		origin := f.repositoryPath(doc.PositionAt(field).File)
+		return target.contains(origin) || target.overlayInputs[origin]
 	})
 }
 
-// uses reports whether the chart or the values of a release, or of one that renders it, come from the paths.
-func (f *Focus) uses(e *lint.Entry) bool {
-	if e == nil || e.Release == nil || e.Release.GitOps == nil {
-		return false
+// affectedClusters returns the set of clusters that the paths affect.
+func (f *Focus) affectedClusters(ctx context.Context, fleet *Fleet) (map[string]bool, error) {
+	affected := map[string]bool{}
+	for doc := range f.selected {
+		affected[doc.Cluster] = true
 	}
-	if slices.ContainsFunc(e.Release.Effective.Files(), f.named) {
+	if f.manifestsOnly {
+		return affected, nil
+	}
+
+	// The users of a chart or a values file are only known once all releases are resolved.
+	clusters, err := fleet.Survey(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	for name, cluster := range clusters {
+		if !affected[name] && slices.ContainsFunc(cluster.Entries, f.includesEntry) {
+			affected[name] = true
+		}
+	}
+
+	return affected, nil
+}
+
+// includesEntry reports whether the paths affect an entry, or contain one of its findings.
+func (f *Focus) includesEntry(entry *lint.Entry) bool {
+	if f.selected[entry.Document] || f.affectsRelease(entry) || f.affectsRelease(entry.Parent) {
 		return true
 	}
-	from := e.Release.GitOps.Chart
-	return (from.Files != nil && from.Label == nil && (f.hasChart(from.Path) || slices.ContainsFunc(from.ValuesFiles, f.named))) ||
-		f.uses(e.Parent)
+
+	return slices.ContainsFunc(entry.Findings, func(found lint.Finding) bool {
+		return found.File != "" && f.containsFile(f.repositoryPath(found.File))
+	})
 }
 
-func (f *Focus) named(name string) bool { return lint.IsAtOrBelow(path.Clean(name), f.paths...) }
+// affectsRelease reports whether the chart or the values of a release, or of a parent release, come from the paths.
+func (f *Focus) affectsRelease(entry *lint.Entry) bool {
+	if entry == nil || entry.Release == nil || entry.Release.GitOps == nil {
+		return false
+	}
 
-func (f *Focus) hasChart(folder string) bool {
-	return f.charts.Get(folder, func() bool { return f.inChart(folder, 0) })
-}
+	if slices.ContainsFunc(entry.Release.Effective.Files(), f.containsFile) {
+		return true
+	}
 
-// inChart reports whether a path is a part of a chart folder or of a dependency beside it. The
-// values file of an environment is not.
-func (f *Focus) inChart(folder string, depth int) bool {
-	for _, p := range f.paths {
-		if lint.IsAtOrBelow(folder, p) ||
-			(lint.IsAtOrBelow(p, folder) && !slices.Contains(slices.Collect(maps.Values(environments(f.snapshot.Files, folder))), p)) {
+	source := entry.Release.GitOps.Chart
+	if isInCheckedRepository(source) {
+		isChartAffected := f.affectedCharts.Get(source.Path, func() bool { return f.affectsChart(source.Path, 0) })
+		if isChartAffected || slices.ContainsFunc(source.ValuesFiles, f.containsFile) {
 			return true
 		}
 	}
-	text, _ := fs.ReadFile(f.snapshot.Files, path.Join(folder, "Chart.yaml"))
-	for _, found := range regexp.MustCompile(`file://([^\s"',}]+)`).FindAllSubmatch(text, -1) {
-		if depth < maxDepth && f.inChart(path.Join(folder, string(found[1])), depth+1) {
+
+	return f.affectsRelease(entry.Parent)
+}
+
+// affectsChart reports whether the paths overlap with a chart or with one of its local dependencies.
+// The depth counts the dependencies that were followed so far.
+func (f *Focus) affectsChart(chartFolder string, depth int) bool {
+	for _, name := range f.paths {
+		if lint.IsAtOrBelow(chartFolder, name) {
+			return true
+		}
+
+		// A file such as values-prod.yaml affects only the releases that read it.
+		if lint.IsAtOrBelow(name, chartFolder) && !isEnvironmentFile(f.snapshot.Files, chartFolder, name) {
 			return true
 		}
 	}
+
+	chartFile, err := fs.ReadFile(f.snapshot.Files, path.Join(chartFolder, "Chart.yaml"))
+	if err != nil || depth >= maxDepth {
+		return false
+	}
+
+	for _, match := range localDependencyPattern.FindAllSubmatch(chartFile, -1) {
+		dependencyFolder := path.Join(chartFolder, string(match[1]))
+		if f.affectsChart(dependencyFolder, depth+1) {
+			return true
+		}
+	}
+
 	return false
+}
+
+// containsFile reports whether a file of the repository is at or below one of the paths.
+func (f *Focus) containsFile(name string) bool { return lint.IsAtOrBelow(path.Clean(name), f.paths...) }
+
+// repositoryPath converts a path as reports print it to a path relative to the repository.
+func (f *Focus) repositoryPath(displayPath string) string {
+	name, _ := f.snapshot.Inside(displayPath)
+	return name
 }

@@ -12,54 +12,71 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// buildGaps returns the builds of a cluster that failed.
-func buildGaps(snapshot *repo.Snapshot, cluster string) []lint.Gap {
-	var out []lint.Gap
+// A gap is a part of a cluster whose objects are unknown. Checks do not report an object as missing if a gap may
+// provide it. This file finds the gaps that are known before any chart is rendered.
+
+// failedBuildGaps returns a gap for each build of a cluster that failed.
+func failedBuildGaps(snapshot *repo.Snapshot, cluster string) []lint.Gap {
+	var gaps []lint.Gap
 	for _, failed := range snapshot.Gaps() {
 		if failed.Cluster == cluster {
-			out = append(out, buildGap(failed))
-		}
-	}
-	return out
-}
-
-// unassignedGaps returns the releases that may be in any cluster.
-func unassignedGaps(documents []*repo.Document) []lint.Gap {
-	var out []lint.Gap
-	for _, d := range documents {
-		if r := d.OtherRelease; r != nil {
-			owner := "the release " + r.Name + " in " + d.File
-			out = append(out, lint.Gap{
-				Gap:      references.ReleaseGap(owner, r.Namespace, []string{r.Name}, nil),
-				Anywhere: true,
-			})
-		}
-		if repo.GroupOf(d.GetAPIVersion()) != lint.GroupKustomize ||
-			(d.Built != nil && d.Built.Folder() != "") { // A build has its charts.
-			continue
-		}
-
-		for _, entry := range slices.Concat(values.MapsAt(d.Object, "helmCharts"), values.MapsAt(d.Object, "generators")) {
-			chart := values.StringAt(entry, "name")
-			namespace := cmp.Or(values.StringAt(d.Object, "namespace"), values.StringAt(entry, "namespace"))
-			names := []string{values.StringAt(entry, "releaseName"), chart}
-			out = append(out, lint.Gap{
-				Gap:      references.ReleaseGap("Kustomize's chart "+chart, namespace, names, nil),
-				Anywhere: true,
-			})
+			gaps = append(gaps, failedBuildGap(failed))
 		}
 	}
 
-	return out
+	return gaps
 }
 
-func buildGap(failed build.Gap) lint.Gap {
-	g := lint.Gap{Gap: &references.Gap{Owner: failed.Name}}
+func failedBuildGap(failed build.Gap) lint.Gap {
+	gap := lint.Gap{Gap: &references.Gap{Owner: failed.Name}}
 	if failed.Owner == nil {
-		return g
+		return gap
 	}
-	owner := failed.Owner.Unstructured()
-	g.Applier, g.Namespace = references.IDOf(owner, ""), flux.TargetNamespace(owner)
-	g.APIServer = failed.Owner.APIServer()
-	return g
+
+	// The resource that applies the build still says where its objects would go.
+	applier := failed.Owner.Unstructured()
+	gap.Applier = references.IDOf(applier, "")
+	gap.Namespace = flux.TargetNamespace(applier)
+	gap.APIServer = failed.Owner.APIServer()
+	return gap
+}
+
+// unassignedReleaseGaps returns a gap for each release that may be in any cluster. These are the releases of
+// unsupported tools, such as helmfile, and the charts of kustomization files that are not part of a build.
+func unassignedReleaseGaps(documents []*repo.Document) []lint.Gap {
+	var gaps []lint.Gap
+	for _, doc := range documents {
+		if release := doc.OtherRelease; release != nil {
+			description := "the release " + release.Name + " in " + doc.File
+			gaps = append(gaps, unassignedReleaseGap(description, release.Namespace, release.Name))
+		}
+
+		isKustomization := repo.GroupOf(doc.GetAPIVersion()) == lint.GroupKustomize
+		isPartOfBuild := doc.Built != nil && doc.Built.Folder() != ""
+		if isKustomization && !isPartOfBuild {
+			gaps = append(gaps, kustomizeChartGaps(doc.Object)...)
+		}
+	}
+
+	return gaps
+}
+
+// kustomizeChartGaps returns a gap for each item in the helmCharts and generators of a kustomization file.
+func kustomizeChartGaps(kustomization map[string]any) []lint.Gap {
+	items := slices.Concat(values.MapsAt(kustomization, "helmCharts"), values.MapsAt(kustomization, "generators"))
+
+	gaps := make([]lint.Gap, len(items))
+	for i, item := range items {
+		chartName := values.StringAt(item, "name")
+		releaseName := values.StringAt(item, "releaseName")
+		namespace := cmp.Or(values.StringAt(kustomization, "namespace"), values.StringAt(item, "namespace"))
+		gaps[i] = unassignedReleaseGap("Kustomize's chart "+chartName, namespace, releaseName, chartName)
+	}
+
+	return gaps
+}
+
+// unassignedReleaseGap returns the gap of a release whose objects are probably named after one of the names.
+func unassignedReleaseGap(description, namespace string, names ...string) lint.Gap {
+	return lint.Gap{Gap: references.ReleaseGap(description, namespace, names, nil), Anywhere: true}
 }

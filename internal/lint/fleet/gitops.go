@@ -2,10 +2,7 @@ package fleet
 
 import (
 	"context"
-	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/kustomize/api/types"
@@ -14,181 +11,161 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
-	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
-// GitOps is the Checker of Flux HelmReleases, Argo CD Applications, kustomization files and chart folders.
+// GitOps is the lint.Checker for everything that installs Helm charts in a GitOps repository:
+// Flux HelmReleases, Argo CD Applications, kustomization files and chart folders.
 type GitOps struct {
-	// Charts is called for each resource, so that a run without one opens no chart.
+	// Charts returns the chart store. It is a function, so that a run without releases opens no chart.
 	Charts func() (gitops.Charts, error)
-	Tools  chartcheck.Tools
-	// Cache may be nil.
+	// Tools renders charts and validates their values.
+	Tools chartcheck.Tools
+	// Cache shares work between releases with equal inputs. It may be nil.
 	Cache *gitops.Cache
 }
 
 // Kinds returns the kinds that install charts.
 func (GitOps) Kinds() []schema.GroupVersionKind { return append(gitops.Kinds(), gitops.FileKinds()...) }
 
-// Namespaced is false for the kinds that are files, not resources of a cluster.
+// Namespaced reports false for the kinds that exist only as files, and true for the resources of a cluster.
 func (GitOps) Namespaced(kind string) bool {
-	return !slices.Contains([]string{gitops.ChartKind().Kind, types.KustomizationKind, types.ComponentKind}, kind)
+	fileKinds := []string{gitops.ChartKind().Kind, types.KustomizationKind, types.ComponentKind}
+	return !slices.Contains(fileKinds, kind)
 }
 
-// Check resolves every chart that a resource installs. A finding of the resource itself concerns each of its releases.
-func (k GitOps) Check(ctx context.Context, req lint.Request) ([]lint.Outcome, error) {
-	charts, err := k.Charts()
+// Check resolves the chart and the values of each release that a resource installs.
+// It leaves rendering to the Render function of each outcome.
+func (g GitOps) Check(ctx context.Context, req lint.Request) ([]lint.Outcome, error) {
+	charts, err := g.Charts()
 	if err != nil {
 		return nil, err
 	}
-	releases, own := gitops.ReleasesUnder(req.Flux, req.Object, renderedFacts{req.Resources, req.Entry, req.ChartFiles})
+
+	facts := entryFacts{Facts: req.Resources, entry: req.Entry, chartFiles: req.ChartFiles}
+	releases, resourceFaults := gitops.ReleasesUnder(req.Flux, req.Object, facts)
 	if len(releases) == 0 {
-		return []lint.Outcome{{Faults: own}}, nil
+		return []lint.Outcome{{Faults: resourceFaults}}, nil
 	}
-	return k.resolve(ctx, req, charts, releases, own), nil
+
+	group := &releaseGroup{checker: g, req: req, charts: &charts, releases: releases, resourceFaults: resourceFaults}
+	return group.resolveAll(ctx), nil
 }
 
-// resolve gives each release its chart and values. Own are the findings of their resource.
-func (k GitOps) resolve(
-	ctx context.Context,
-	req lint.Request,
-	charts gitops.Charts,
-	releases []gitops.Release,
-	own []finding.Fault,
-) []lint.Outcome {
-	request := gitops.Request{
-		Tools:              k.Tools,
-		Capabilities:       req.Capabilities,
-		Assumed:            req.Assumed,
-		KubeVersionAssumed: req.KubeVersionAssumed,
-		NoRender:           req.NoRender,
-		Flux:               req.Flux,
-		ForOwner:           true,
-	}
-	found := make([]gitops.Outcome, len(releases))
-	out := make([]lint.Outcome, len(releases))
-	for i, release := range releases {
-		found[i] = release.Resolve(ctx, k.Cache, charts, request)
-		render := func(ctx context.Context) (lint.Outcome, error) {
-			checked, err := found[i].WithoutOverriddenObjects(found[i+1:]).Check(ctx)
-			// Only a failure is put down to the patch. Values that are not known would also turn every loss into a warning.
-			if patch := valuesPatch(req.Entry); err == nil && patch != "" && valuesMayRepair(checked) {
-				checked, err = release.Lacking("the encrypted patch "+patch).
-					Resolve(ctx, k.Cache, charts, request).
-					WithoutOverriddenObjects(found[i+1:]).
-					Check(ctx)
-			}
-			if err != nil {
-				return lint.Outcome{}, err
-			}
+// releaseGroup holds the releases of one resource until they are rendered. They depend on each other,
+// because a later source of an Application overrides the objects of an earlier source.
+type releaseGroup struct {
+	checker  GitOps
+	req      lint.Request
+	charts   *gitops.Charts
+	releases []gitops.Release
+	// resourceFaults are the faults of the resource itself. They are reported with each release.
+	resourceFaults []finding.Fault
+	// resolved has the chart and the values of each release and, after its render, the objects.
+	resolved []gitops.Outcome
+}
 
-			found[i].Rendered = checked.Rendered
-			violations, err := checkPolicies(ctx, checked, req)
-			return lint.Outcome{
-				Release: releaseOf(checked, &charts),
-				Faults:  slices.Concat(checked.Faults, own, violations),
-			}, err
+// resolveAll returns an outcome for each release that is ready to be rendered.
+func (g *releaseGroup) resolveAll(ctx context.Context) []lint.Outcome {
+	g.resolved = make([]gitops.Outcome, len(g.releases))
+	outcomes := make([]lint.Outcome, len(g.releases))
+	for i, release := range g.releases {
+		g.resolved[i] = g.resolve(ctx, release)
+		outcomes[i] = lint.Outcome{
+			Release: toLintRelease(g.resolved[i], g.charts),
+			Faults:  slices.Clone(g.resourceFaults),
+			Render:  func(ctx context.Context) (lint.Outcome, error) { return g.render(ctx, i) },
 		}
-		out[i] = lint.Outcome{Release: releaseOf(found[i], &charts), Faults: slices.Clone(own), Render: render}
 	}
 
-	return out
+	return outcomes
 }
 
-// valuesMayRepair reports whether a release is not rendered although its templates parse.
-func valuesMayRepair(o gitops.Outcome) bool {
-	return o.Rendered == nil && !slices.ContainsFunc(o.Faults, func(f finding.Fault) bool { return f.OfTemplate })
+// resolve opens the chart of a release and merges its values.
+func (g *releaseGroup) resolve(ctx context.Context, release gitops.Release) gitops.Outcome {
+	return release.Resolve(ctx, g.checker.Cache, *g.charts, gitops.Request{
+		Tools:              g.checker.Tools,
+		Capabilities:       g.req.Capabilities,
+		Assumed:            g.req.Assumed,
+		KubeVersionAssumed: g.req.KubeVersionAssumed,
+		NoRender:           g.req.NoRender,
+		Flux:               g.req.Flux,
+		ForOwner:           true,
+	})
 }
 
-// valuesPatch returns a patch that may set values of a written resource and was not applied, or nothing.
-func valuesPatch(e *lint.Entry) string {
-	if e == nil || e.Parent != nil || e.Document.Built == nil {
+// render renders and checks the release at an index. The later releases must be rendered first.
+func (g *releaseGroup) render(ctx context.Context, index int) (lint.Outcome, error) {
+	later := g.resolved[index+1:]
+	checked, err := g.resolved[index].WithoutOverriddenObjects(later).Check(ctx)
+	if err != nil {
+		return lint.Outcome{}, err
+	}
+
+	// An encrypted patch may have the values that a failed render needs. It counts as a missing source only
+	// after a failure, because missing values would also lower every finding about data loss to a warning.
+	patch := encryptedValuesPatch(g.req.Entry)
+	if patch != "" && mayRenderWithOtherValues(checked) {
+		incomplete := g.releases[index].Lacking("the encrypted patch " + patch)
+		checked, err = g.resolve(ctx, incomplete).WithoutOverriddenObjects(later).Check(ctx)
+		if err != nil {
+			return lint.Outcome{}, err
+		}
+	}
+	g.resolved[index].Rendered = checked.Rendered
+
+	violations, err := checkPolicies(ctx, checked, g.req)
+	return lint.Outcome{
+		Release: toLintRelease(checked, g.charts),
+		Faults:  slices.Concat(checked.Faults, g.resourceFaults, violations),
+	}, err
+}
+
+// mayRenderWithOtherValues reports whether a release was not rendered although its templates parse.
+func mayRenderWithOtherValues(outcome gitops.Outcome) bool {
+	isTemplateError := func(fault finding.Fault) bool { return fault.OfTemplate }
+	return outcome.Rendered == nil && !slices.ContainsFunc(outcome.Faults, isTemplateError)
+}
+
+// encryptedValuesPatch names an encrypted Kustomize patch that may set chart values of an entry's resource,
+// and that the build had to leave out. It returns "" if there is none.
+func encryptedValuesPatch(entry *lint.Entry) string {
+	if entry == nil || entry.Parent != nil || entry.Document.Built == nil {
 		return ""
 	}
-	return e.Document.Built.ValuesPatch
+
+	return entry.Document.Built.ValuesPatch
 }
 
-// checkPolicies applies the policies that cover a release. The operator's kinds apply them as their webhook does.
-func checkPolicies(ctx context.Context, o gitops.Outcome, req lint.Request) ([]finding.Fault, error) {
+// checkPolicies returns the violations of the policies that cover a release.
+// The operator's kinds do not need it, because their webhook's review includes the policies.
+func checkPolicies(ctx context.Context, outcome gitops.Outcome, req lint.Request) ([]finding.Fault, error) {
 	if len(req.Policies.Policies) == 0 {
 		return nil, nil
 	}
-	o.Effective = o.Effective.ForOwner()
-	return o.CheckPolicies(ctx, req.Policies, req.Object, nil)
+
+	outcome.Effective = outcome.Effective.ForOwner()
+	return outcome.CheckPolicies(ctx, req.Policies, req.Object, nil)
 }
 
-func releaseOf(o gitops.Outcome, charts *gitops.Charts) *lint.Release {
-	var renamed []render.Rename
-	if o.Rendered != nil {
-		renamed = o.Rendered.Renamed
-	}
-
-	return &lint.Release{
-		Key:             o.Release.Key,
-		Applier:         o.Release.Applier,
-		GitOps:          new(o.Release),
-		Chart:           o.Chart,
-		Effective:       o.Effective.ForOwner(),
-		Missing:         o.Missing,
-		Rendered:        o.Rendered,
-		Check:           o.Input,
-		Tools:           o.Tools,
-		Inputs:          o.Inputs,
-		Renamed:         renamed,
+func toLintRelease(outcome gitops.Outcome, charts *gitops.Charts) *lint.Release {
+	release := &lint.Release{
+		Key:             outcome.Release.Key,
+		Applier:         outcome.Release.Applier,
+		GitOps:          new(outcome.Release),
+		Chart:           outcome.Chart,
+		Effective:       outcome.Effective.ForOwner(),
+		Missing:         outcome.Missing,
+		Rendered:        outcome.Rendered,
+		Check:           outcome.Input,
+		Tools:           outcome.Tools,
+		Inputs:          outcome.Inputs,
 		Charts:          charts,
-		UnknownSources:  o.Unknown,
-		DecisiveSources: o.DecisiveSources(),
+		UnknownSources:  outcome.Unknown,
+		DecisiveSources: outcome.DecisiveSources(),
 	}
-}
-
-// Schema returns the JSON schema of a resource with the values of its chart.
-func (k GitOps) Schema(ctx context.Context, req lint.Request) (map[string]any, error) {
-	u := req.Object
-	if u.Object["spec"] == nil && u.Object["helmCharts"] == nil {
-		return nil, fmt.Errorf("the values of a %s depend on its chart; name a file with one: -f FILE", u.GetKind())
+	if outcome.Rendered != nil {
+		release.Renamed = outcome.Rendered.Renamed
 	}
 
-	charts, err := k.Charts()
-	if err != nil {
-		return nil, err
-	}
-
-	releases, _ := gitops.Releases(u, req.Resources)
-	if len(releases) == 0 {
-		return nil, fmt.Errorf("%s %s installs no chart", u.GetKind(), u.GetName())
-	}
-
-	opened, err := charts.Open(ctx, releases[0].Chart)
-	if err != nil {
-		return nil, fmt.Errorf("open the chart of %s %s: %w", u.GetKind(), u.GetName(), err)
-	}
-
-	of, definitions, err := k.Tools.Schemas.Document(opened)
-	if err != nil {
-		return nil, fmt.Errorf("read the schema of chart %s: %w", opened.Ref, err)
-	}
-
-	return map[string]any{
-		"$schema":     "http://json-schema.org/draft-07/schema#",
-		"title":       u.GetKind() + " with chart " + opened.Ref.String(),
-		"definitions": definitions,
-		"type":        "object",
-		"properties":  nested(strings.Split(releases[0].ValuesField, "."), of),
-	}, nil
-}
-
-// nested returns the properties that lead to a schema at a field.
-func nested(field []string, of map[string]any) map[string]any {
-	name, index, isItem := strings.Cut(strings.TrimSuffix(field[0], "]"), "[")
-	if len(field) > 1 {
-		of = map[string]any{"type": "object", "properties": nested(field[1:], of)}
-	}
-	if i, err := strconv.Atoi(index); isItem && err == nil {
-		items := make([]any, i+1)
-		for before := range items {
-			items[before] = map[string]any{}
-		}
-		items[i] = of
-		of = map[string]any{"type": "array", "items": items}
-	}
-	return map[string]any{name: of}
+	return release
 }

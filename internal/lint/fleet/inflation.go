@@ -13,42 +13,30 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 )
 
-// InflateCharts returns a snapshot in which the builds whose objects depend on those of their
-// helmCharts have seen them. A name prefix, for one, changes the references of a manifest to the
-// Service of a chart.
+// InflateCharts renders the helmCharts of kustomization files, which Kustomize calls inflation, and returns
+// a snapshot that was built again with their output.
+//
+// This is only done for builds whose other objects depend on a chart's objects. For example, a namePrefix
+// also changes a manifest's reference to the Service of a chart, but only if Kustomize sees that Service.
 func InflateCharts(ctx context.Context, snapshot *repo.Snapshot, options lint.Options) (*repo.Snapshot, error) {
-	options.Policies = nil
-	options.Progress = nil
-	options.Roots = nil
-	options.Checks = nil
-	options.Keep = true
-	options.Documents = nil
-	for _, d := range snapshot.Documents {
-		if d.Built == nil || d.Built.Inflation == nil || !d.Built.Inflation.Entangled {
-			continue
-		}
-		bare := *d
-		bare.Built = new(*d.Built)
-		bare.Built.Inflation = d.Built.Inflation.Deferred()
-		options.Documents = append(options.Documents, &bare)
-	}
-
-	if len(options.Documents) == 0 || options.NoRender {
+	kustomizations := kustomizationsToInflate(snapshot)
+	if len(kustomizations) == 0 || options.NoRender {
 		return snapshot, nil
 	}
 
+	options = renderOnlyOptions(options, kustomizations)
+	options.Keep = true
 	result, err := Run(ctx, snapshot, options)
 	if err != nil {
 		return nil, err
 	}
 
 	var charts []*build.Chart
-	for _, e := range result.Entries {
-		if inflationOf(e) != nil && e.Release.Rendered != nil {
-			charts = append(charts, chartOfBuild(e, options.Cluster(e.Cluster)))
+	for _, entry := range result.Entries {
+		if inflationOf(entry) != nil && entry.Release.Rendered != nil {
+			charts = append(charts, toBuildChart(entry.Release, options.Cluster(entry.Cluster)))
 		}
 	}
-
 	if len(charts) == 0 {
 		return snapshot, nil
 	}
@@ -56,98 +44,133 @@ func InflateCharts(ctx context.Context, snapshot *repo.Snapshot, options lint.Op
 	return snapshot.WithCharts(ctx, charts)
 }
 
-// Inflation returns the build around the charts of the entry's kustomization file, or nil.
-func (f renderedFacts) Inflation() *build.Inflation {
-	if f.entry == nil || f.entry.Parent != nil || f.entry.Document.Built == nil {
-		return nil
-	}
-	return f.entry.Document.Built.Inflation
-}
-
-// inflationOf returns nil unless the release of an entry is a chart of a kustomization file.
-func inflationOf(e *lint.Entry) *gitops.Inflated {
-	if e.Release == nil || e.Release.GitOps == nil {
-		return nil
-	}
-	return e.Release.GitOps.PostRender.Inflated
-}
-
-func chartOfBuild(e *lint.Entry, target lint.Target) *build.Chart {
-	r := e.Release
-	return r.GitOps.ChartOfBuild(r.Chart, *r.Rendered, r.Missing, target.Assumed)
-}
-
-// buildWhole gives Kustomize the builds of a cluster whose charts it has only seen one by one.
-func (c *member) buildWhole() {
-	type use struct {
-		build memo.Digest
-		owner *build.Resource
-	}
-	entries := map[use][]*lint.Entry{}
-	refused := map[use]bool{}
-	for _, e := range c.Entries {
-		in := inflationOf(e)
-		if in == nil || !in.Separate {
+// kustomizationsToInflate returns copies of the kustomization files whose builds depend on their charts.
+// The copies are marked so that a run only collects the output of the charts.
+func kustomizationsToInflate(snapshot *repo.Snapshot) []*repo.Document {
+	var kustomizations []*repo.Document
+	for _, doc := range snapshot.Documents {
+		if doc.Built == nil || doc.Built.Inflation == nil || !doc.Built.Inflation.Entangled {
 			continue
 		}
-		key := use{in.Build, e.Document.AppliedBy()}
-		if e.Release.Rendered != nil {
-			entries[key] = append(entries[key], e)
-		} else if slices.ContainsFunc(e.Findings, func(f lint.Finding) bool {
-			return f.Code == finding.PostRenderFailed
-		}) {
-			refused[key] = true
-		}
+
+		built := *doc.Built
+		built.Inflation = built.Inflation.Deferred()
+
+		copied := *doc
+		copied.Built = &built
+		kustomizations = append(kustomizations, &copied)
 	}
 
-	for key, rendered := range entries {
-		if refused[key] {
+	return kustomizations
+}
+
+// renderOnlyOptions returns the options for a preparatory run that only renders the releases of the documents.
+func renderOnlyOptions(options lint.Options, documents []*repo.Document) lint.Options {
+	options.Documents = documents
+	options.Roots = nil
+	options.Policies = nil
+	options.Checks = nil
+	options.Progress = nil
+	return options
+}
+
+// buildChartsTogether verifies that Kustomize accepts all charts of a build at once. Charts that cannot change
+// each other have so far been built one by one, which does not reveal conflicts between them.
+func (c *clusterState) buildChartsTogether() {
+	type buildKey struct {
+		digest  memo.Digest
+		applier *build.Resource
+	}
+	renderedByBuild := map[buildKey][]*lint.Entry{}
+	alreadyFailed := map[buildKey]bool{}
+
+	for _, entry := range c.Entries {
+		inflation := inflationOf(entry)
+		if inflation == nil || !inflation.Separate {
 			continue
 		}
-		charts := make([]*build.Chart, len(rendered))
-		for i, e := range rendered {
-			charts[i] = chartOfBuild(e, c.Target)
+
+		key := buildKey{digest: inflation.Build, applier: entry.Document.AppliedBy()}
+		if entry.Release.Rendered != nil {
+			renderedByBuild[key] = append(renderedByBuild[key], entry)
+		} else if failsInKustomize(entry) {
+			alreadyFailed[key] = true
 		}
-		if failure := inflationOf(rendered[0]).BuildWhole(charts); failure != nil {
-			c.reportRefusal(rendered, failure)
+	}
+
+	for key, entries := range renderedByBuild {
+		if !alreadyFailed[key] {
+			c.checkCombinedBuild(entries)
 		}
 	}
 }
 
-// reportRefusal adds the failure of a build to one of the entries of its charts.
-func (c *member) reportRefusal(entries []*lint.Entry, failure *build.ChartError) {
-	e := entries[failure.Chart]
-	faults := []finding.Fault{inflationOf(e).Fault(failure)}
-	if failure.Incomplete {
-		faults[0] = gitops.LowerPatchFailure(faults[0])
+// checkCombinedBuild runs one build with the charts of all entries, and reports a failure on one of them.
+func (c *clusterState) checkCombinedBuild(entries []*lint.Entry) {
+	charts := make([]*build.Chart, len(entries))
+	for i, entry := range entries {
+		charts[i] = toBuildChart(entry.Release, c.Target)
 	}
-	for _, other := range entries { // The message can quote any of them.
-		faults = chartcheck.Masked(faults, other.Release.Effective, other.Release.Key.Name, other.Release.Key.Namespace)
-	}
-	addFaults(c.Snapshot, e, faults)
-}
 
-// addFaults adds the faults of a release to its entry. The failure of a Kustomize build stands at
-// the patch that causes it.
-func addFaults(snapshot *repo.Snapshot, e *lint.Entry, faults []finding.Fault) {
-	in := inflationOf(e)
-	i := slices.IndexFunc(faults, func(f finding.Fault) bool {
-		return f.Code == finding.PostRenderFailed && f.Subject != ""
-	})
-	if in == nil || i < 0 {
-		e.Add(faults...)
+	failure := inflationOf(entries[0]).BuildWhole(charts)
+	if failure == nil {
 		return
 	}
 
-	e.Add(faults[:i]...)
-	if at, found := in.PositionOfPatch(faults[i].Subject); found {
-		e.AddAt(repo.Located{
-			Position: repo.Position{File: snapshot.DisplayPath(at.File), Line: at.Line, Column: max(at.Column, 1)},
-			Fault:    faults[i],
-		})
-	} else {
-		e.Add(faults[i])
+	failedEntry := entries[failure.Chart]
+	fault := inflationOf(failedEntry).Fault(failure)
+	if failure.Incomplete {
+		fault = gitops.LowerPatchFailure(fault)
 	}
 
-	e.Add(faults[i+1:]...)
+	// Kustomize's message can quote a secret from any chart of the build.
+	faults := []finding.Fault{fault}
+	for _, entry := range entries {
+		release := entry.Release
+		faults = chartcheck.Masked(faults, release.Effective, release.Key.Name, release.Key.Namespace)
+	}
+
+	addReleaseFaults(c.Snapshot, failedEntry, faults)
+}
+
+// addReleaseFaults adds the faults of a release to its entry, in order.
+// If a Kustomize patch fails on the chart's output, that fault is reported at the patch.
+func addReleaseFaults(snapshot *repo.Snapshot, entry *lint.Entry, faults []finding.Fault) {
+	patchIndex := slices.IndexFunc(faults, func(fault finding.Fault) bool {
+		return fault.Code == finding.PostRenderFailed && fault.Subject != ""
+	})
+
+	for i, fault := range faults {
+		if i == patchIndex && inflationOf(entry) != nil {
+			addPatchFault(snapshot, entry, fault)
+		} else {
+			entry.Add(fault)
+		}
+	}
+}
+
+// addPatchFault adds a fault at the patch that its Subject names, or at the release if the patch cannot be found.
+func addPatchFault(snapshot *repo.Snapshot, entry *lint.Entry, fault finding.Fault) {
+	patch, found := inflationOf(entry).PositionOfPatch(fault.Subject)
+	if !found {
+		entry.Add(fault)
+		return
+	}
+
+	position := repo.Position{File: snapshot.DisplayPath(patch.File), Line: patch.Line, Column: max(patch.Column, 1)}
+	entry.AddAt(repo.Located{Position: position, Fault: fault})
+}
+
+// inflationOf returns the Kustomize build around an entry's release, or nil unless a kustomization file declares it.
+func inflationOf(entry *lint.Entry) *gitops.Inflated {
+	if entry.Release == nil || entry.Release.GitOps == nil {
+		return nil
+	}
+
+	return entry.Release.GitOps.PostRender.Inflated
+}
+
+// toBuildChart converts a rendered release to an input of a Kustomize build.
+func toBuildChart(release *lint.Release, target lint.Target) *build.Chart {
+	return release.GitOps.ChartOfBuild(release.Chart, *release.Rendered, release.Missing, target.Assumed)
 }

@@ -8,33 +8,53 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// WithInstalledAPIs returns targets that also serve the CRDs among the manifests of their cluster,
-// so that a chart which asks for them renders what it does there.
+// WithInstalledAPIs wraps targetOf so that each target also serves the CRDs among the manifests of its cluster.
+// A chart that tests .Capabilities.APIVersions, for example before it adds a ServiceMonitor, then renders the same
+// objects as it does in the cluster.
 func WithInstalledAPIs(
 	snapshot *repo.Snapshot,
-	target func(cluster string) lint.Target,
+	targetOf func(cluster string) lint.Target,
 ) func(cluster string) lint.Target {
-	installed := map[string][]string{}
-	for _, d := range snapshot.Documents {
-		by := d.AppliedBy()
-		if d.Cluster == "" || by == nil || !definition.IsCRD(&d.Unstructured) || by.APIServer() != "" {
+	apisByCluster := findInstalledAPIs(snapshot.Documents)
+
+	return func(cluster string) lint.Target {
+		target := targetOf(cluster)
+		if len(apisByCluster[cluster]) == 0 {
+			return target
+		}
+
+		apis := slices.Concat(target.Capabilities.APIVersions, apisByCluster[cluster])
+		slices.Sort(apis)
+		target.Capabilities.APIVersions = slices.Compact(apis)
+		return target
+	}
+}
+
+// findInstalledAPIs returns, by cluster, the APIs that the applied CRDs define.
+// Like Helm, it lists each API both as "group/version" and as "group/version/Kind".
+func findInstalledAPIs(documents []*repo.Document) map[string][]string {
+	apisByCluster := map[string][]string{}
+	for _, doc := range documents {
+		if !definition.IsCRD(&doc.Unstructured) || !isAppliedToOwnCluster(doc) {
 			continue
 		}
-		if crd := definition.ReadCRD(&d.Unstructured); crd != nil {
-			for _, v := range crd.Versions {
-				api := crd.Kind.Group + "/" + v.Name
-				installed[d.Cluster] = append(installed[d.Cluster], api, api+"/"+crd.Kind.Kind)
-			}
+
+		crd := definition.ReadCRD(&doc.Unstructured)
+		if crd == nil {
+			continue
+		}
+
+		for _, version := range crd.Versions {
+			apiVersion := crd.Kind.Group + "/" + version.Name
+			apisByCluster[doc.Cluster] = append(apisByCluster[doc.Cluster], apiVersion, apiVersion+"/"+crd.Kind.Kind)
 		}
 	}
 
-	return func(cluster string) lint.Target {
-		t := target(cluster)
-		if len(installed[cluster]) > 0 {
-			all := slices.Concat(t.Capabilities.APIVersions, installed[cluster])
-			slices.Sort(all)
-			t.Capabilities.APIVersions = slices.Compact(all)
-		}
-		return t
-	}
+	return apisByCluster
+}
+
+// isAppliedToOwnCluster reports whether Flux or Argo CD applies a document to its cluster, and not to a remote one.
+func isAppliedToOwnCluster(doc *repo.Document) bool {
+	applier := doc.AppliedBy()
+	return doc.Cluster != "" && applier != nil && applier.APIServer() == ""
 }

@@ -10,135 +10,163 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
-	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-func layoutOf(snapshot *repo.Snapshot) lint.Layout {
-	documents := snapshot.Documents
-	l := lint.Layout{
+// detectLayout collects the facts about a whole repository that the checks of a single cluster need,
+// mainly to tell deployed files from examples and leftovers.
+func detectLayout(snapshot *repo.Snapshot) lint.Layout {
+	layout := lint.Layout{
 		Releases:  map[string]bool{},
-		Undefined: undefinedDependencies(documents),
-		Overlaid:  overlaidFiles(documents),
+		Undefined: findUndefinedDependencies(snapshot.Documents),
+		Overlaid:  findOverlaidFiles(snapshot.Documents),
 		Leftovers: map[string]bool{},
+		Links:     findLinksRefusedByArgoCD(snapshot),
 	}
-	for _, name := range snapshot.UnappliedBuildNames() {
-		l.Leftovers[name] = true
-	}
+	addToSet(layout.Leftovers, snapshot.UnappliedBuildNames())
 
-	for _, d := range documents {
-		by := d.AppliedBy()
-		if by != nil {
-			l.Managed = true
-			l.ByFlux = l.ByFlux || deploy.KindIn(by.Object) == flux.KindKustomization
+	for _, doc := range snapshot.Documents {
+		if applier := doc.AppliedBy(); applier != nil {
+			layout.Managed = true
+			layout.ByFlux = layout.ByFlux || deploy.KindIn(applier.Object) == flux.KindKustomization
 		}
-		if d.ChartFolder != "" || tools.IsGitOpsResource(&d.Unstructured) {
-			l.Releases[path.Dir(d.File)] = true
-			l.ReleasesOfItsOwn = l.ReleasesOfItsOwn || !lint.IsSample(firstFile(snapshot, d))
-		}
-	}
 
-	if slices.ContainsFunc(documents, func(d *repo.Document) bool {
-		return lint.IsArgoOwner(d) && snapshot.ReadByArgoCD(d.Object["spec"])
-	}) {
-		for _, link := range snapshot.LinksThatStopArgoCD() {
-			l.Links = append(l.Links, repo.Position{File: snapshot.DisplayPath(link), Line: 1, Column: 1})
+		if doc.ChartFolder != "" || tools.IsGitOpsResource(&doc.Unstructured) {
+			layout.Releases[path.Dir(doc.File)] = true
+			layout.ReleasesOfItsOwn = layout.ReleasesOfItsOwn || !lint.IsSample(sourceFile(snapshot, doc))
 		}
 	}
-	if l.Managed {
-		l.Terraformed, l.Unlisted = snapshot.TerraformObjects(), unlistedFiles(snapshot)
+
+	if layout.Managed {
+		layout.Terraformed = snapshot.TerraformObjects()
+		layout.Unlisted = findUnlistedFiles(snapshot)
 	}
 
-	return l
+	return layout
 }
 
-// firstFile returns the name of the file that a document is written in, or that its build starts
-// from. It is empty outside the repository.
-func firstFile(snapshot *repo.Snapshot, d *repo.Document) string {
-	if d.Built != nil && len(d.Built.Inputs) > 0 {
-		return d.Built.Inputs[0]
-	}
-	if name, inside := snapshot.Inside(d.File); inside {
-		return name
-	}
-	return ""
-}
+// layoutForCluster reduces a layout to the facts that concern one cluster, so that a comparison of two revisions
+// does not take a change elsewhere for a change of this cluster.
+func layoutForCluster(whole lint.Layout, cluster string) lint.Layout {
+	layout := whole
 
-// unlistedFiles returns the unreadable files that no build reads, although an applied one reads the
-// kustomization file beside them.
-func unlistedFiles(snapshot *repo.Snapshot) map[string]bool {
-	out := map[string]bool{}
-	for _, d := range snapshot.Documents {
-		if d.Problem != nil && d.FailedBuild == "" && d.Built == nil && d.AppliedBy() == nil {
-			out[firstFile(snapshot, d)] = true
+	// These facts only concern the files that belong to no cluster.
+	if cluster != "" {
+		layout.Releases = nil
+		layout.ReleasesOfItsOwn = false
+		layout.Unlisted = nil
+	}
+
+	layout.Overlaid = map[string]map[string]bool{cluster: whole.Overlaid[cluster]}
+	layout.Leftovers = map[string]bool{cluster: whole.Leftovers[cluster]}
+
+	layout.Undefined = map[lint.DependencyName]bool{}
+	for dependency := range whole.Undefined {
+		if dependency.Cluster == cluster {
+			layout.Undefined[dependency] = true
 		}
 	}
 
-	if len(out) == 0 {
+	return layout
+}
+
+// findLinksRefusedByArgoCD returns the symbolic links that are absolute or lead out of the repository.
+// It returns nil if Argo CD does not read the repository, or is configured to accept such links.
+func findLinksRefusedByArgoCD(snapshot *repo.Snapshot) []repo.Position {
+	isReadByArgoCD := slices.ContainsFunc(snapshot.Documents, func(doc *repo.Document) bool {
+		return lint.IsArgoOwner(doc) && snapshot.ReadByArgoCD(doc.Object["spec"])
+	})
+	if !isReadByArgoCD {
 		return nil
 	}
 
-	listings := map[string]bool{}
-	var last []string
-	var lastBy *build.Resource
-	for _, d := range snapshot.Documents {
-		if d.Built == nil || (d.AppliedBy() == lastBy && slices.Equal(d.Built.Inputs, last)) {
+	links := snapshot.LinksThatStopArgoCD()
+	if len(links) == 0 {
+		return nil
+	}
+
+	positions := make([]repo.Position, len(links))
+	for i, link := range links {
+		positions[i] = repo.Position{File: snapshot.DisplayPath(link), Line: 1, Column: 1}
+	}
+
+	return positions
+}
+
+// findUnlistedFiles returns the unreadable files that are evidently not deployed: the kustomization file in
+// their folder is applied, but no build reads them.
+func findUnlistedFiles(snapshot *repo.Snapshot) map[string]bool {
+	candidates := map[string]bool{}
+	for _, doc := range snapshot.Documents {
+		isUnreadable := doc.Problem != nil && doc.FailedBuild == ""
+		if isUnreadable && doc.Built == nil && doc.AppliedBy() == nil {
+			candidates[sourceFile(snapshot, doc)] = true
+		}
+	}
+	if len(candidates) == 0 {
+		return nil
+	}
+
+	appliedFolders := map[string]bool{}
+	var previous *repo.Document
+	for _, doc := range snapshot.Documents {
+		// The documents of a build share their inputs, which only need to be visited once.
+		if doc.Built == nil || isFromSameBuild(previous, doc) {
 			continue
 		}
-		last, lastBy = d.Built.Inputs, d.AppliedBy()
-		for _, name := range last {
-			delete(out, name)
-			if lastBy != nil && isKustomization(name) {
-				listings[path.Dir(name)] = true
+		previous = doc
+
+		for _, file := range doc.Built.Inputs {
+			delete(candidates, file)
+			if doc.AppliedBy() != nil && isKustomizationFile(file) {
+				appliedFolders[path.Dir(file)] = true
 			}
 		}
 	}
 
-	maps.DeleteFunc(out, func(name string, _ bool) bool { return !listings[path.Dir(name)] })
-	return out
+	maps.DeleteFunc(candidates, func(file string, _ bool) bool { return !appliedFolders[path.Dir(file)] })
+	return candidates
 }
 
-// seenFrom returns the part that matters to a cluster. Only the one without a name has files that stand for themselves.
-func seenFrom(l lint.Layout, cluster string) lint.Layout {
-	if cluster != "" {
-		l.Releases = nil
-		l.ReleasesOfItsOwn = false
-		l.Unlisted = nil
-	}
+// isFromSameBuild reports whether two built documents have the same applier and inputs. The first may be nil.
+func isFromSameBuild(a, b *repo.Document) bool {
+	return a != nil && a.AppliedBy() == b.AppliedBy() && slices.Equal(a.Built.Inputs, b.Built.Inputs)
+}
 
-	l.Overlaid = map[string]map[string]bool{cluster: l.Overlaid[cluster]}
-	l.Leftovers = map[string]bool{cluster: l.Leftovers[cluster]}
-	all := l.Undefined
-	l.Undefined = map[lint.DependencyName]bool{}
-	for name := range all {
-		if name.Cluster == cluster {
-			l.Undefined[name] = true
+// findUndefinedDependencies returns the dependsOn items of Flux resources that name no resource in any cluster or file.
+func findUndefinedDependencies(documents []*repo.Document) map[lint.DependencyName]bool {
+	var fluxResources []*repo.Document
+	definedAnywhere := map[lint.DependencyName]bool{}
+	for _, doc := range documents {
+		if kind := deploy.KindOf(&doc.Unstructured); flux.IsOwner(kind) {
+			fluxResources = append(fluxResources, doc)
+			definedAnywhere[lint.DependencyName{Kind: kind, Name: doc.GetName()}] = true
 		}
 	}
 
-	return l
-}
-
-// undefinedDependencies returns the items of dependsOn that name nothing in any cluster or file.
-func undefinedDependencies(documents []*repo.Document) map[lint.DependencyName]bool {
-	defined := map[lint.DependencyName]bool{}
-	var dependents []*repo.Document
-	for _, d := range documents {
-		if kind := deploy.KindOf(&d.Unstructured); flux.IsOwner(kind) {
-			defined[lint.DependencyName{Kind: kind, Name: d.GetName()}], dependents = true, append(dependents, d)
-		}
-	}
-
-	out := map[lint.DependencyName]bool{}
-	for _, d := range dependents {
-		for _, ref := range values.MapsAt(d.Object, "spec", "dependsOn") {
-			name := lint.DependencyName{Kind: deploy.KindOf(&d.Unstructured), Name: values.StringAt(ref, "name")}
-			if !defined[name] {
-				name.Cluster = d.Cluster
-				out[name] = true
+	undefined := map[lint.DependencyName]bool{}
+	for _, doc := range fluxResources {
+		kind := deploy.KindOf(&doc.Unstructured)
+		for _, item := range values.MapsAt(doc.Object, "spec", "dependsOn") {
+			name := values.StringAt(item, "name")
+			if !definedAnywhere[lint.DependencyName{Kind: kind, Name: name}] {
+				undefined[lint.DependencyName{Cluster: doc.Cluster, Kind: kind, Name: name}] = true
 			}
 		}
 	}
 
-	return out
+	return undefined
+}
+
+// sourceFile returns the file that a document is written in, or that its build starts from.
+// It returns "" for a file outside the repository.
+func sourceFile(snapshot *repo.Snapshot, doc *repo.Document) string {
+	if doc.Built != nil && len(doc.Built.Inputs) > 0 {
+		return doc.Built.Inputs[0]
+	}
+	if file, inRepository := snapshot.Inside(doc.File); inRepository {
+		return file
+	}
+
+	return ""
 }

@@ -15,69 +15,67 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
-// leaveOutWarnings drops the warnings that say nothing about a file that no cluster gets, and keeps
-// their folders for the summary. Errors stay, and so does what was not checked. An unknown field is
-// wrong wherever a base is used later, so only an overview drops it.
-func (c *member) leaveOutWarnings(e *lint.Entry, overview bool) {
-	if len(e.Findings) == 0 {
+// hideUnappliedWarnings hides the warnings that do not matter in a file that is applied to no cluster, such as an
+// example or an abandoned overlay. It records their paths for the summary.
+// Set overview if the whole repository is checked, rather than named paths or a change.
+func (c *clusterState) hideUnappliedWarnings(entry *lint.Entry, overview bool) {
+	if len(entry.Findings) == 0 {
 		return
 	}
 
-	sample := c.unusedPlace(e, overview)
-	if sample == "" && !c.Layout.Managed {
+	// Unless Flux or Argo CD is known to apply some files, only its location shows that a file is unused.
+	unusedPath := c.findUnusedPath(entry, overview)
+	if unusedPath == "" && !c.Layout.Managed {
 		return
 	}
-	if c.isLeftOver(e) {
-		for i := range e.Findings {
-			e.Findings[i].Minor = true
+
+	if c.isLeftOver(entry) {
+		for i := range entry.Findings {
+			entry.Findings[i].Minor = true
 		}
 	}
 
-	inBase := e.Document.IsOfUnappliedBase() && !lint.IsArgoOwner(e.Document)
-	e.Hide(lint.NotApplied, func(_ int, f lint.Finding) bool {
+	isInBase := entry.Document.IsOfUnappliedBase() && !lint.IsArgoOwner(entry.Document)
+	isInUnappliedOverlay := c.Layout.Leftovers[c.Name]
+	hiddenCount := entry.Hide(lint.NotApplied, func(_ int, found lint.Finding) bool {
 		switch {
-		case f.Severity != finding.Warning, f.Unchecked != "", f.Code == finding.RenderFailed:
+		case !isOrdinaryWarning(found):
 			return false
-		case sample != "":
-			c.leftOut = append(c.leftOut, sample)
-		case inBase && isAboutPlaceholder(f.Code), inBase && overview && f.Code == finding.FieldUnknown,
-			c.Layout.Leftovers[c.Name] && needsACluster(f.Code):
-			c.leftOut = append(c.leftOut, cmp.Or(c.Name, path.Dir(e.Document.File)))
+		case unusedPath != "":
+			return true
+		case isInBase && isToleratedInBase(found.Code, overview):
+			return true
 		default:
-			return false
+			return isInUnappliedOverlay && needsRunningCluster(found.Code)
 		}
-		return true
 	})
+
+	// An unapplied overlay is checked as a cluster of its own, so the cluster's name identifies it.
+	reportedPath := cmp.Or(unusedPath, c.Name, path.Dir(entry.Document.File))
+	for range hiddenCount {
+		c.hiddenWarningPaths = append(c.hiddenWarningPaths, reportedPath)
+	}
 }
 
-// isLeftOver reports whether an entry is of an overlay or a plain file that no cluster gets. A
-// loose resource that leads to others, such as an Application, is often applied by hand.
-func (c *member) isLeftOver(e *lint.Entry) bool {
-	d := e.Document
-	isPlainFile := d.Built == nil && d.ChartFolder == "" && e.Applier() == nil
-	mayBeRoot := tools.IsGitOpsResource(&d.Unstructured) && !isLeafOfFlux(d)
-	return c.Layout.Leftovers[c.Name] || (isPlainFile && !mayBeRoot)
+// isOrdinaryWarning reports whether a finding may be hidden. Errors, skipped checks and failed renders always stay.
+func isOrdinaryWarning(found lint.Finding) bool {
+	return found.Severity == finding.Warning && found.Unchecked == "" && found.Code != finding.RenderFailed
 }
 
-// mayBeGenerated reports whether a plain file lies in a folder that the templated path of an ApplicationSet can match.
-func (c *member) mayBeGenerated(d *repo.Document) bool {
-	return d.Built == nil && c.Snapshot.MayBeGenerated(firstFile(c.Snapshot, d))
+// isToleratedInBase reports whether a warning is hidden in a Kustomize base.
+// Bases commonly leave a valid value or a namespace to their overlays.
+func isToleratedInBase(code finding.Code, overview bool) bool {
+	// An unknown field is wrong wherever the base is used later, so only an overview hides it.
+	if code == finding.FieldUnknown {
+		return overview
+	}
+
+	return code == finding.FieldInvalid || code == finding.ObjectInvalid || code == finding.NamespaceMissing
 }
 
-// isLeafOfFlux reports whether a document is a release or an image automation of Flux. Neither leads to other files.
-func isLeafOfFlux(d *repo.Document) bool {
-	return slices.Contains([]string{flux.GroupHelm, "image." + flux.Domain}, d.GroupVersionKind().Group)
-}
-
-// isAboutPlaceholder reports whether a code is about what bases commonly leave to overlays: a valid
-// value, or a namespace.
-func isAboutPlaceholder(code finding.Code) bool {
-	return slices.Contains([]finding.Code{finding.FieldInvalid, finding.ObjectInvalid, finding.NamespaceMissing}, code)
-}
-
-// needsACluster reports whether a code is about how objects work with the others of a running cluster.
-func needsACluster(code finding.Code) bool {
-	return slices.Contains([]finding.Code{
+// needsRunningCluster reports whether a code is about how an object works with the other objects of a cluster.
+func needsRunningCluster(code finding.Code) bool {
+	codes := []finding.Code{
 		finding.ReferenceMissing,
 		finding.DependencyMissing,
 		finding.NamespaceMissing,
@@ -86,50 +84,81 @@ func needsACluster(code finding.Code) bool {
 		finding.AppliedTooLate,
 		finding.RolloutBlocked,
 		finding.DrainBlocked,
-		finding.ManifestInvalid, // As a warning it is about a variable, which the cluster may set.
-	}, code)
+		finding.ManifestInvalid, // As a warning, this is about a variable that the cluster may set.
+	}
+
+	return slices.Contains(codes, code)
 }
 
-// unusedPlace returns the folder or file that holds the document of an entry, if its place shows
-// that no cluster gets it. It is empty otherwise.
-func (c *member) unusedPlace(e *lint.Entry, overview bool) string {
-	file := firstFile(c.Snapshot, e.Document)
+// isLeftOver reports whether an entry comes from an overlay or a plain file that is applied to no cluster.
+func (c *clusterState) isLeftOver(entry *lint.Entry) bool {
+	if c.Layout.Leftovers[c.Name] {
+		return true
+	}
+
+	doc := entry.Document
+	isUnappliedFile := doc.Built == nil && doc.ChartFolder == "" && entry.Applier() == nil
+	return isUnappliedFile && !mayBeBootstrapResource(doc)
+}
+
+// mayBeBootstrapResource reports whether a document is a resource of Flux or Argo CD that is often applied by hand,
+// such as a root Application. HelmReleases and image automations do not count, since they lead to no other files.
+func mayBeBootstrapResource(doc *repo.Document) bool {
+	if !tools.IsGitOpsResource(&doc.Unstructured) {
+		return false
+	}
+
+	group := doc.GroupVersionKind().Group
+	return group != flux.GroupHelm && group != "image."+flux.Domain
+}
+
+// mayBeGenerated reports whether a plain file lies in a folder that the templated path of an ApplicationSet can match.
+func (c *clusterState) mayBeGenerated(doc *repo.Document) bool {
+	return doc.Built == nil && c.Snapshot.MayBeGenerated(sourceFile(c.Snapshot, doc))
+}
+
+// findUnusedPath returns the file or folder which shows that an entry is not deployed, such as "examples".
+// It returns "" if the location of the entry is no such evidence.
+func (c *clusterState) findUnusedPath(entry *lint.Entry, overview bool) string {
+	file := sourceFile(c.Snapshot, entry.Document)
+
 	switch {
-	case e.Applier() != nil:
+	case entry.Applier() != nil:
 		return ""
 	case overview && c.Layout.Unlisted[file]:
 		return file
 	case c.Layout.Managed:
-		return folderNamed(convention.Samples, file)
-	case overview && c.Layout.ReleasesOfItsOwn && e.Document.Built == nil:
-		return folderNamed(convention.Fixtures, file) // Where no applier is known, the name is all the evidence.
-	}
-	return ""
-}
-
-// folderNamed returns the outermost folder above a file whose name has a meaning, empty for none.
-func folderNamed(meaning convention.Meaning, file string) string {
-	folders := strings.Split(path.Dir(file), "/")
-	sample := slices.IndexFunc(folders, meaning.Is)
-	// A cluster may be named "tests".
-	if sample < 0 || slices.ContainsFunc(folders[:sample], convention.Clusters.Is) {
+		return findFolderWithMeaning(convention.Samples, file)
+	case overview && c.Layout.ReleasesOfItsOwn && entry.Document.Built == nil:
+		// The folder's name is the only evidence here, so only unambiguous names such as testdata count.
+		return findFolderWithMeaning(convention.Fixtures, file)
+	default:
 		return ""
 	}
-	return path.Join(folders[:sample+1]...)
 }
 
-// leftOutNote returns the line about the warnings that were left out, given the folder of each.
-func leftOutNote(folders []string) []string {
-	const listed = 5
-	if len(folders) == 0 {
-		return nil
+// findFolderWithMeaning returns the outermost folder above a file whose name has a conventional meaning, or "".
+// For convention.Samples and "apps/examples/web/pvc.yaml", it returns "apps/examples".
+func findFolderWithMeaning(meaning convention.Meaning, file string) string {
+	folders := strings.Split(path.Dir(file), "/")
+	index := slices.IndexFunc(folders, meaning.Is)
+	if index < 0 {
+		return ""
 	}
-	return []string{
-		fmt.Sprintf(
-			"warnings are left out for paths that nothing applies: %d (%s); if a cluster gets one of these, add it to the paths of "+
-				"that cluster in .portcullis.yaml",
-			len(folders),
-			finding.List(slices.Compact(slices.Sorted(slices.Values(folders))), listed),
-		),
+
+	// In "clusters/tests", the folder is a cluster that happens to be named "tests".
+	if slices.ContainsFunc(folders[:index], convention.Clusters.Is) {
+		return ""
 	}
+
+	return path.Join(folders[:index+1]...)
+}
+
+// hiddenWarningsNote returns the summary line about the hidden warnings, given one path for each warning.
+func hiddenWarningsNote(paths []string) string {
+	const format = "warnings are left out for paths that nothing applies: %d (%s); " +
+		"if a cluster gets one of these, add it to the paths of that cluster in .portcullis.yaml"
+
+	sorted := slices.Sorted(slices.Values(paths))
+	return fmt.Sprintf(format, len(paths), finding.List(slices.Compact(sorted), maxListedNames))
 }

@@ -9,65 +9,97 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// RefusedOverlays returns the folders of the overlays that Kustomize 5.8 refuses with their charts,
-// and that the cluster may build with 5.7.
+// Overlays are built like Kustomize 5.8, which refuses some overlays with helmCharts that 5.7 accepts.
+// A cluster may still run 5.7, so such overlays get a second try before their failure is reported.
+
+// RefusedOverlays returns the sorted folders of the overlays that failed with Kustomize 5.8,
+// and that their cluster may build with 5.7.
 func RefusedOverlays(entries []*lint.Entry) []string {
-	var roots []string
-	for _, e := range entries {
-		if in := inflationOf(e); in != nil && in.MayBe57 && !in.Kustomize57 && failsInKustomize(e) {
-			roots = append(roots, in.Root)
+	var overlays []string
+	for _, entry := range entries {
+		chartBuild := inflationOf(entry)
+		if chartBuild == nil {
+			continue
+		}
+
+		canRetry := chartBuild.MayBe57 && !chartBuild.Kustomize57
+		if canRetry && failsInKustomize(entry) {
+			overlays = append(overlays, chartBuild.Root)
 		}
 	}
-	slices.Sort(roots)
-	return slices.Compact(roots)
+
+	slices.Sort(overlays)
+	return slices.Compact(overlays)
 }
 
-func failsInKustomize(e *lint.Entry) bool {
-	return slices.ContainsFunc(e.Findings, func(f lint.Finding) bool { return f.Code == finding.PostRenderFailed })
-}
-
-// WithKustomize57 returns a snapshot in which that version builds those of some overlays that it
-// accepts, and their folders.
+// WithKustomize57 tries to build the overlays like Kustomize 5.7. It returns a snapshot that uses 5.7 for
+// the overlays which that version accepts, and the folders of these overlays.
 func WithKustomize57(
 	ctx context.Context,
 	snapshot *repo.Snapshot,
 	options lint.Options,
-	roots []string,
+	overlays []string,
 ) (*repo.Snapshot, []string, error) {
-	if len(roots) == 0 {
+	if len(overlays) == 0 {
 		return snapshot, nil, nil
 	}
 
-	older, err := snapshot.WithKustomize57(ctx, roots)
-	if err == nil {
-		older, err = InflateCharts(ctx, older, options)
-	}
+	rebuilt, err := snapshot.WithKustomize57(ctx, overlays)
 	if err != nil {
 		return nil, nil, err
 	}
 
-	options.Policies = nil
-	options.Progress = nil
-	options.Roots = nil
-	options.Checks = nil
-	options.Documents = slices.DeleteFunc(slices.Clone(older.Documents), func(d *repo.Document) bool {
-		return d.Built == nil || d.Built.Inflation == nil || !slices.Contains(roots, d.Built.Inflation.Root)
-	})
-	result, err := Run(ctx, older, options)
+	rebuilt, err = InflateCharts(ctx, rebuilt, options)
 	if err != nil {
 		return nil, nil, err
 	}
 
-	accepted := slices.Clone(roots)
-	for _, e := range result.Entries {
-		if in := inflationOf(e); in != nil && (failsInKustomize(e) || !in.MayBe57) {
-			accepted = slices.DeleteFunc(accepted, func(root string) bool { return root == in.Root })
-		}
+	kustomizations := kustomizationsWithCharts(rebuilt, overlays)
+	result, err := Run(ctx, rebuilt, renderOnlyOptions(options, kustomizations))
+	if err != nil {
+		return nil, nil, err
 	}
 
-	if len(accepted) < len(roots) {
+	// Start over without the overlays that still fail, so that they keep their findings from 5.8.
+	accepted := acceptedOverlays(overlays, result.Entries)
+	if len(accepted) < len(overlays) {
 		return WithKustomize57(ctx, snapshot, options, accepted)
 	}
 
-	return older, accepted, nil
+	return rebuilt, accepted, nil
+}
+
+// kustomizationsWithCharts returns the kustomization files that declare the helmCharts of the overlays.
+func kustomizationsWithCharts(snapshot *repo.Snapshot, overlays []string) []*repo.Document {
+	documents := []*repo.Document{} // In lint.Options, nil would select all documents.
+	for _, doc := range snapshot.Documents {
+		hasCharts := doc.Built != nil && doc.Built.Inflation != nil
+		if hasCharts && slices.Contains(overlays, doc.Built.Inflation.Root) {
+			documents = append(documents, doc)
+		}
+	}
+
+	return documents
+}
+
+// acceptedOverlays returns the overlays for which Kustomize 5.7 is possible and succeeds in every entry.
+func acceptedOverlays(overlays []string, entries []*lint.Entry) []string {
+	rejected := map[string]bool{}
+	for _, entry := range entries {
+		chartBuild := inflationOf(entry)
+		if chartBuild == nil {
+			continue
+		}
+
+		if failsInKustomize(entry) || !chartBuild.MayBe57 {
+			rejected[chartBuild.Root] = true
+		}
+	}
+
+	return slices.DeleteFunc(slices.Clone(overlays), func(overlay string) bool { return rejected[overlay] })
+}
+
+// failsInKustomize reports whether Kustomize refused the output of an entry's chart.
+func failsInKustomize(entry *lint.Entry) bool {
+	return slices.ContainsFunc(entry.Findings, func(f lint.Finding) bool { return f.Code == finding.PostRenderFailed })
 }

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -18,179 +20,153 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
-const declareRoot = `list the chart under rootCharts in .portcullis.yaml ("portcullis init" writes the file), ` +
+// A root chart is a chart that is installed from outside the repository, so that no manifest names its values files.
+// The user can declare it in .portcullis.yaml. Otherwise its values files are reported as not checked.
+
+const remedyDeclareRoot = `list the chart under rootCharts in .portcullis.yaml ("portcullis init" writes the file), ` +
 	"or under exclude to skip it"
 
-// rootDocument returns the resource of a root chart, nil where the snapshot does not have the chart.
-func (r *Fleet) rootDocument(root lint.RootChart) *repo.Document {
+// environmentFilePattern matches the values file of an environment, relative to its chart.
+// Each alternative captures the name of the environment.
+var environmentFilePattern = regexp.MustCompile(`^(?:` +
+	`values[-._]([^/]+)` + // values-prod.yaml
+	`|([^/]+)[-._]values` + // prod-values.yaml
+	`|(?:values|envs?|environments)/(?:values[-._])?([^/]+)(?:/values)?` + // envs/prod.yaml, envs/prod/values.yaml
+	`)\.ya?ml$`)
+
+// rootChartDocument returns a synthetic resource that installs a declared root chart.
+// It returns nil if the chart does not exist in this revision.
+func (f *Fleet) rootChartDocument(root lint.RootChart) *repo.Document {
 	file := path.Join(root.Folder, "Chart.yaml")
-	if _, err := fs.Stat(r.snapshot.Files, file); err != nil {
+	if _, err := fs.Stat(f.snapshot.Files, file); err != nil {
 		return nil
 	}
-	d := &repo.Document{File: r.snapshot.DisplayPath(file), ChartFolder: root.Folder, Cluster: root.Cluster}
-	d.Object = map[string]any{}
-	d = asResource(d)
-	root.Declare(&d.Unstructured)
-	return d
+
+	doc := chartAsResource(&repo.Document{
+		Unstructured: unstructured.Unstructured{Object: map[string]any{}},
+		File:         f.snapshot.DisplayPath(file),
+		ChartFolder:  root.Folder,
+		Cluster:      root.Cluster,
+	})
+	root.Declare(&doc.Unstructured)
+	return doc
 }
 
-// environments returns the values files beside a chart's values.yaml, by environment.
-func environments(files fs.FS, folder string) map[string]string {
-	out := map[string]string{}
-	pattern := regexp.MustCompile(
-		`^(?:values[-._]([^/]+)|([^/]+)[-._]values|(?:values|envs?|environments)/(?:values[-._])?([^/]+)(?:/values)?)\.ya?ml$`,
-	)
-	_ = fs.WalkDir(files, folder, func(name string, _ fs.DirEntry, _ error) error {
-		if found := pattern.FindStringSubmatch(strings.TrimPrefix(name, folder+"/")); found != nil {
-			if env := cmp.Or(found[1:]...); !convention.SampleValues.Is(env) {
-				out[env] = name
-			}
-		}
-		return nil
-	})
-	if len(out) == 0 {
-		return out
-	}
-
-	reading := gitops.TemplatesReadingFiles(files, folder)
-	maps.DeleteFunc(out, func(_, name string) bool {
-		first, _, nested := strings.Cut(strings.TrimPrefix(name, folder+"/"), "/")
-		if nested {
-			first += "/"
-		}
-		return bytes.Contains(reading, []byte(`"`+first))
-	})
-	return out
-}
-
-// nameUnread adds to the entry of a chart a finding for each values file that no release has read,
-// and reports whether it did.
-func (r *Fleet) nameUnread(e *lint.Entry, read map[string]bool) bool {
-	d := e.Document
-	unread := lint.UnreadValues{Folder: d.ChartFolder, Files: environments(r.snapshot.Files, d.ChartFolder)}
-	maps.DeleteFunc(unread.Files, func(_, file string) bool { return read[file] })
-	if len(unread.Files) == 0 {
+// reportUnreadValuesFiles records the environment files of a chart that are not among readFiles, and adds
+// a warning for each to the chart's entry. It returns true if it has added warnings.
+func (f *Fleet) reportUnreadValuesFiles(entry *lint.Entry, readFiles map[string]bool) bool {
+	chartFolder := entry.Document.ChartFolder
+	unreadFiles := findEnvironmentFiles(f.snapshot.Files, chartFolder)
+	maps.DeleteFunc(unreadFiles, func(_, file string) bool { return readFiles[file] })
+	if len(unreadFiles) == 0 {
 		return false
 	}
 
-	unread.AppOfApps = gitops.DeclaresReleases(r.snapshot.Files, d.ChartFolder)
-	r.unread = append(r.unread, unread)
-	if len(r.options.Roots) > 0 && !unread.AppOfApps {
-		return false // The root charts are known, and none of them turns this one on.
+	unread := lint.UnreadValues{
+		Folder:    chartFolder,
+		Files:     unreadFiles,
+		AppOfApps: gitops.DeclaresReleases(f.snapshot.Files, chartFolder),
+	}
+	f.unreadValues = append(f.unreadValues, unread)
+	if f.isDisabledByRootCharts(unread) {
+		return false
 	}
 
-	example := rootExample(unread)
-	for _, file := range slices.Sorted(maps.Values(unread.Files)) {
-		e.AddAt(repo.Located{
-			Position: repo.Position{File: r.snapshot.DisplayPath(file), Line: 1, Column: 1},
-			Fault: finding.Fault{
-				Severity: finding.Warning,
-				Code:     finding.ValuesFileUnused,
-				Message:  path.Base(file) + " is not checked: no known release installs the chart with it",
-			}.AsGap(lint.RootValuesUnknown, declareRoot).WithFix(example...),
+	fixes := rootChartFixes(unread)
+	for _, file := range slices.Sorted(maps.Values(unreadFiles)) {
+		fault := finding.Fault{
+			Severity: finding.Warning,
+			Code:     finding.ValuesFileUnused,
+			Message:  path.Base(file) + " is not checked: no known release installs the chart with it",
+		}
+		entry.AddAt(repo.Located{
+			Position: repo.Position{File: f.snapshot.DisplayPath(file), Line: 1, Column: 1},
+			Fault:    fault.AsGap(lint.RootValuesUnknown, remedyDeclareRoot).WithFix(fixes...),
 		})
 	}
 
 	return true
 }
 
-// rootExample returns the lines of configuration that check a chart with its first unread file, or skip the chart.
-func rootExample(unread lint.UnreadValues) []finding.Fix {
-	name := slices.Min(slices.Collect(maps.Keys(unread.Files)))
-	root := fmt.Sprintf("{path: %q, valuesFiles: [%q]}", unread.Folder, unread.Files[name])
-	check := finding.Fix{
+// isDisabledByRootCharts reports whether an uninstalled chart is probably turned off on purpose: root charts are
+// declared, and none of them installs it. An app of apps may be another root that is not declared yet.
+func (f *Fleet) isDisabledByRootCharts(unread lint.UnreadValues) bool {
+	return len(f.options.Roots) > 0 && !unread.AppOfApps
+}
+
+// rootChartFixes returns configuration to copy, which either checks a chart with its first unread file or skips it.
+func rootChartFixes(unread lint.UnreadValues) []finding.Fix {
+	environment := slices.Sorted(maps.Keys(unread.Files))[0]
+	rootChart := fmt.Sprintf("{path: %q, valuesFiles: [%q]}", unread.Folder, unread.Files[environment])
+	declare := finding.Fix{
 		When: "to check the chart",
 		Do:   `add this, with paths relative to .portcullis.yaml (a new file starts with "version: 1"):`,
-		Copy: fmt.Sprintf("clusters: [{name: %q, rootCharts: [%s]}]", name, root),
-	}
-	if unread.Folder == "." {
-		return []finding.Fix{check} // Excluding this folder would skip the whole repository.
+		Copy: fmt.Sprintf("clusters: [{name: %q, rootCharts: [%s]}]", environment, rootChart),
 	}
 
-	skip := finding.Fix{
+	// Excluding this folder would skip the whole repository.
+	if unread.Folder == "." {
+		return []finding.Fix{declare}
+	}
+
+	exclude := finding.Fix{
 		When: "if the chart is not deployed",
 		Do:   "add:",
 		Copy: fmt.Sprintf("exclude: [%q]", unread.Folder),
 	}
-	return []finding.Fix{check, skip}
+	return []finding.Fix{declare, exclude}
 }
 
-// softenGuesses turns into warnings the errors that other values of a root chart could resolve.
-func (r *Fleet) softenGuesses(e *lint.Entry) {
-	for i := range e.Findings {
-		f := &e.Findings[i]
-		// The check of the chart itself allows for missing values already, except in rendered objects.
-		inObject := f.Code == finding.ObjectInvalid || f.Object != finding.Object{}
-		if f.Severity == finding.Error && e.Failure == nil && (e.Parent != nil || inObject) && !r.writtenOut(e, *f) {
-			f.Fault = f.Lower(
-				finding.Because("this follows from the default values of chart " + e.Document.ChartFolder),
-			)
-			f.Fault = f.AsGap(lint.RootValuesUnknown, declareRoot)
+// findEnvironmentFiles returns the values files in a chart's folder by environment, such as "prod" for
+// values-prod.yaml. It leaves out samples such as values-ci.yaml, and files that the chart's templates read.
+func findEnvironmentFiles(files fs.FS, chartFolder string) map[string]string {
+	prefix := chartFolder + "/"
+	byEnvironment := map[string]string{}
+
+	// The walk skips unreadable folders, so it returns no error.
+	_ = fs.WalkDir(files, chartFolder, func(file string, _ fs.DirEntry, _ error) error {
+		match := environmentFilePattern.FindStringSubmatch(strings.TrimPrefix(file, prefix))
+		if match == nil {
+			return nil
+		}
+
+		environment := cmp.Or(match[1:]...) // Only one of the groups has matched.
+		if !convention.SampleValues.Is(environment) {
+			byEnvironment[environment] = file
+		}
+		return nil
+	})
+	if len(byEnvironment) == 0 {
+		return byEnvironment
+	}
+
+	templates := gitops.TemplatesReadingFiles(files, chartFolder)
+	maps.DeleteFunc(byEnvironment, func(_, file string) bool {
+		return mayReadFile(templates, strings.TrimPrefix(file, prefix))
+	})
+	return byEnvironment
+}
+
+// mayReadFile reports whether templates quote a file of their chart or its top folder, as in .Files.Glob "envs/*".
+func mayReadFile(templates []byte, file string) bool {
+	quoted := `"` + file
+	if folder, _, isNested := strings.Cut(file, "/"); isNested {
+		quoted = `"` + folder + "/"
+	}
+
+	return bytes.Contains(templates, []byte(quoted))
+}
+
+func hasEnvironmentFiles(files fs.FS, chartFolder string) bool {
+	return len(findEnvironmentFiles(files, chartFolder)) > 0
+}
+
+func isEnvironmentFile(files fs.FS, chartFolder, name string) bool {
+	for _, file := range findEnvironmentFiles(files, chartFolder) {
+		if file == name {
+			return true
 		}
 	}
-}
 
-// writtenOut reports whether a finding stands at a literal that no environment is expected to replace.
-func (r *Fleet) writtenOut(e *lint.Entry, f lint.Finding) bool {
-	name, _ := r.snapshot.Inside(f.File)
-	folder := e.Document.ChartFolder
-	if f.NeedsMoreValues() || f.Code == finding.RenderFailed || name == path.Join(folder, "Chart.yaml") {
-		return false
-	}
-	if name == path.Join(folder, "values.yaml") &&
-		(f.Code == finding.ReferenceMissing || len(environments(r.snapshot.Files, folder)) > 0) {
-		return false
-	}
-
-	line, found := r.lineOf(f)
-	if !found {
-		return false
-	}
-	if !lint.IsAtOrBelow(name, folder) ||
-		(f.Code == finding.SchemaViolation && !strings.Contains(name, "templates/") && strings.HasSuffix(line, ":")) {
-		return true
-	}
-
-	ofChart := f.OriginalFault().Field == "" || (e.Release != nil && f.OriginalFault().Field == e.Release.GitOps.Fields.Spec)
-	return !ofChart && !openLine.MatchString(line)
-}
-
-// openLine matches a line whose value is computed, empty or on further lines.
-var openLine = regexp.MustCompile(`\{\{|:\s*(""|''|null|~|[|>]-?)?\s*(#.*)?$`)
-
-// lineOf returns the line that a finding stands at.
-func (r *Fleet) lineOf(f lint.Finding) (string, bool) {
-	name, _ := r.snapshot.Inside(f.File)
-	text, _ := fs.ReadFile(r.snapshot.Files, name)
-	lines := strings.Split(string(text), "\n")
-	if f.Position.Line < 1 || f.Position.Line > len(lines) {
-		return "", false
-	}
-	return strings.TrimSpace(lines[f.Position.Line-1]), true
-}
-
-// countUnrendered makes sure that a release which was not rendered, and has no error, does not pass.
-func countUnrendered(e *lint.Entry) {
-	if e.RenderStatus() != lint.Unrendered || e.HasError() || slices.ContainsFunc(e.Findings, func(f lint.Finding) bool {
-		return f.Unchecked != ""
-	}) {
-		return
-	}
-
-	i := slices.IndexFunc(e.Findings, func(f lint.Finding) bool { return f.Code == finding.RenderFailed })
-	if i < 0 {
-		i = len(e.Findings)
-		e.Add(finding.Fault{
-			Severity: finding.Warning,
-			Code:     finding.RenderSkipped,
-			Field:    e.Release.GitOps.Fields.Spec,
-			Message:  "not rendered: the chart's schema needs values that are not known here",
-		})
-	}
-
-	f := &e.Findings[i]
-	f.Unchecked = finding.DependsOnCluster
-	if e.UsesGuessedValues() && e.Parent == nil {
-		f.Fault = f.AsGap(lint.RootValuesUnknown, declareRoot)
-	}
+	return false
 }

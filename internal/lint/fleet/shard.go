@@ -10,64 +10,101 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
-// Shard is part Index, from 1, of Count parts that together hold every entry once. The zero value is the whole.
-type Shard struct{ Index, Count int }
+const maxShards = 1000
 
-// CheckPart checks the clusters of a shard that a focus reaches, and reports on the entries of that
-// focus. A nil focus has all entries.
-func (r *Fleet) CheckPart(ctx context.Context, shard Shard, focus *Focus) (*lint.Result, error) {
-	chosen := r.clustersOf(shard)
-	wanted := func(*lint.Entry) bool { return true }
+// The estimated costs of checking a document. Rendering a chart takes far longer than checking a plain manifest.
+const (
+	manifestCost = 1
+	renderCost   = 50
+)
+
+// Shard selects a part of a repository's clusters, so that parallel CI jobs can share the work.
+// Each cluster belongs to exactly one shard. The zero value selects all clusters.
+type Shard struct {
+	// Index is the number of this shard, from 1 to Count.
+	Index int
+	// Count is the total number of shards.
+	Count int
+}
+
+// Parse sets the shard from text in the form INDEX/COUNT, such as "2/4".
+func (s *Shard) Parse(text string) error {
+	// The newline makes Sscanf reject trailing characters.
+	_, err := fmt.Sscanf(text+"\n", "%d/%d\n", &s.Index, &s.Count)
+
+	isInRange := 1 <= s.Index && s.Index <= s.Count && s.Count <= maxShards
+	if err != nil || !isInRange {
+		return fmt.Errorf("use I/N with 1 <= I <= N <= %d, such as 2/4", maxShards)
+	}
+
+	return nil
+}
+
+// CheckPart checks the clusters of a shard. If focus is not nil, it checks only the clusters that the user's paths
+// affect, and returns only the affected entries.
+func (f *Fleet) CheckPart(ctx context.Context, shard Shard, focus *Focus) (*lint.Result, error) {
+	chosen := f.clustersOfShard(shard)
 	if focus != nil {
-		reached, err := focus.clusters(ctx, r)
+		affected, err := focus.affectedClusters(ctx, f)
 		if err != nil {
 			return nil, err
 		}
-		maps.DeleteFunc(chosen, func(name string, _ bool) bool { return !reached[name] })
-		wanted = focus.has
+		maps.DeleteFunc(chosen, func(cluster string, _ bool) bool { return !affected[cluster] })
 	}
-	if err := r.Check(ctx, func(name string) bool { return chosen[name] }); err != nil {
+
+	isChosen := func(cluster string) bool { return chosen[cluster] }
+	if err := f.Check(ctx, isChosen); err != nil {
 		return nil, err
 	}
-	if focus == nil && shard.Count <= 1 {
-		return r.Result(), nil
+
+	isWholeRepository := focus == nil && shard.Count <= 1
+	if isWholeRepository {
+		return f.Result(), nil
 	}
 
-	entries := slices.DeleteFunc(slices.Concat(r.entries...), func(e *lint.Entry) bool {
-		return !chosen[e.Cluster] || !wanted(e)
+	entries := slices.DeleteFunc(f.allEntries(), func(entry *lint.Entry) bool {
+		if !chosen[entry.Cluster] {
+			return true
+		}
+		return focus != nil && !focus.includesEntry(entry)
 	})
-	return &lint.Result{Entries: entries, Notes: r.notes(nil), GapNotes: r.gapNotes()}, nil
+
+	// A partial result leaves out the notes about the whole repository, such as the list of unused charts.
+	return &lint.Result{Entries: entries, Notes: f.summaryNotes(), GapNotes: f.gapNotes()}, nil
 }
 
-// clustersOf deals out whole clusters, the largest first.
-func (r *Fleet) clustersOf(s Shard) map[string]bool {
-	weights := map[string]int{}
-	for _, d := range r.documents {
-		weights[d.Cluster]++
-		if slices.Contains(r.kinds, d.GroupVersionKind()) {
-			weights[d.Cluster] += 49 // A render costs far more than a plain manifest.
+// clustersOfShard returns the set of clusters in a shard. To balance the shards, it takes the clusters from the
+// most to the least expensive, and assigns each to the shard with the least work so far.
+func (f *Fleet) clustersOfShard(shard Shard) map[string]bool {
+	costs := f.estimateClusterCosts()
+
+	// Equal costs are ordered by name, so that every job computes the same assignment.
+	clusters := slices.Sorted(maps.Keys(costs))
+	slices.SortStableFunc(clusters, func(a, b string) int { return cmp.Compare(costs[b], costs[a]) })
+
+	ownIndex := max(shard.Index-1, 0)
+	loads := make([]int, max(shard.Count, 1))
+	assigned := map[string]bool{}
+	for _, cluster := range clusters {
+		leastLoaded := slices.Index(loads, slices.Min(loads))
+		loads[leastLoaded] += costs[cluster]
+		if leastLoaded == ownIndex {
+			assigned[cluster] = true
 		}
 	}
 
-	own := map[string]bool{}
-	loads := make([]int, max(s.Count, 1))
-	for _, name := range slices.SortedFunc(maps.Keys(weights), func(a, b string) int {
-		return cmp.Or(weights[b]-weights[a], cmp.Compare(a, b))
-	}) {
-		lightest := slices.Index(loads, slices.Min(loads))
-		loads[lightest] += weights[name]
-		own[name] = lightest == max(s.Index-1, 0)
-	}
-
-	return own
+	return assigned
 }
 
-// Parse reads a Shard in the form I/N.
-func (s *Shard) Parse(text string) error {
-	const maxShards = 1000
-	_, err := fmt.Sscanf(text+"\n", "%d/%d\n", &s.Index, &s.Count)
-	if err != nil || s.Index < 1 || s.Index > s.Count || s.Count > maxShards {
-		return fmt.Errorf("use I/N with 1 <= I <= N <= %d, such as 2/4", maxShards)
+func (f *Fleet) estimateClusterCosts() map[string]int {
+	costs := map[string]int{}
+	for _, doc := range f.documents {
+		if slices.Contains(f.supportedKinds, doc.GroupVersionKind()) {
+			costs[doc.Cluster] += renderCost
+		} else {
+			costs[doc.Cluster] += manifestCost
+		}
 	}
-	return nil
+
+	return costs
 }

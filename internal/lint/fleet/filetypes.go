@@ -1,0 +1,79 @@
+package fleet
+
+import (
+	"bytes"
+	"io/fs"
+	"path"
+	"regexp"
+	"slices"
+
+	"sigs.k8s.io/kustomize/api/konfig"
+
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/repo/convention"
+)
+
+// These patterns classify a file by its text, before the repository is loaded.
+var (
+	// kindPattern matches "kind:" at the start of a YAML line, or the key "kind" in JSON.
+	kindPattern = regexp.MustCompile(`(?m)^kind:|"kind"`)
+
+	// operatorAPIPattern matches an API version of the operator, as in "apiVersion: apps.gitlab.com/v2alpha1".
+	operatorAPIPattern = regexp.MustCompile(
+		`apiVersion"?: *"?(apps\.gitlab\.com|harbor\.harbor-operator\.io|portcullis\.dev)/`)
+
+	// crossFilePattern matches signs that other files are involved: a mention of Flux or Argo CD,
+	// a variable such as ${DOMAIN}, a ConfigMap or a Secret.
+	crossFilePattern = regexp.MustCompile(`fluxcd|argoproj|\$\{|kind: *(ConfigMap|Secret)\b`)
+)
+
+// MayBeUsed reports whether an overlay, a chart or a release may use a file. Such a file cannot be checked by
+// itself, so the caller has to load the repository around it. It returns false for a file that cannot be read.
+func MayBeUsed(files fs.FS, name string, isGitCheckout bool) bool {
+	text, err := fs.ReadFile(files, name)
+	if err != nil {
+		return false
+	}
+
+	if !isManifest(text) || isInOverlayOrChart(files, name) {
+		return true
+	}
+
+	// Searching for the users of a complete manifest is only worthwhile in a Git checkout.
+	if !isGitCheckout {
+		return false
+	}
+
+	// Only the operator's own resources are usually complete without other files.
+	if !operatorAPIPattern.Match(text) {
+		return true
+	}
+
+	return convention.IsPatch(name) || crossFilePattern.Match(text)
+}
+
+// OfChart reports whether a file belongs to a Helm chart. Such a file is not a manifest, even if it looks like one.
+func OfChart(files fs.FS, name string) bool {
+	chartFolder := lint.FindParentFolderWith(files, name, "Chart.yaml")
+
+	// A chart at the root of the repository shares its folder with unrelated files.
+	if chartFolder == "." {
+		return lint.IsAtOrBelow(name, "templates", "Chart.yaml")
+	}
+
+	return chartFolder != ""
+}
+
+// isManifest reports whether text looks like a Kubernetes manifest, as opposed to a values file, for example.
+func isManifest(text []byte) bool {
+	return bytes.Contains(text, []byte("apiVersion")) && kindPattern.Match(text)
+}
+
+func isInOverlayOrChart(files fs.FS, name string) bool {
+	markers := append(konfig.RecognizedKustomizationFileNames(), "Chart.yaml")
+	return lint.FindParentFolderWith(files, name, markers...) != ""
+}
+
+func isKustomizationFile(name string) bool {
+	return slices.Contains(konfig.RecognizedKustomizationFileNames(), path.Base(name))
+}
