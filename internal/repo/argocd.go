@@ -9,6 +9,8 @@ import (
 	"strings"
 	"sync"
 
+	"sigs.k8s.io/kustomize/api/konfig"
+
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/repo/argoinstall"
@@ -66,8 +68,7 @@ func (r *Snapshot) installation(files []argoFile, built *build.Result) *argoinst
 	out := &argoinstall.Installation{Settings: r.options.ArgoCD}
 	for _, file := range files {
 		out.AddUnreadable(file.unreadable)
-		replaced := built.Consumed[file.name] ||
-			(built.Files[file.name].AppliedBy == nil && built.Consumed[path.Join(path.Dir(file.name), "kustomization.yaml")])
+		replaced := built.Consumed[file.name] || isLeftOutOfOverlay(built, file.name)
 		for _, object := range file.objects {
 			if !replaced || !argoinstall.IsClusterSecret(object) {
 				out.Add("", object)
@@ -86,6 +87,16 @@ func (r *Snapshot) installation(files []argoFile, built *build.Result) *argoinst
 	}
 
 	return out
+}
+
+// isLeftOutOfOverlay reports whether nothing applies a file, although its folder is built with Kustomize.
+func isLeftOutOfOverlay(built *build.Result, file string) bool {
+	if built.Files[file].AppliedBy != nil {
+		return false
+	}
+	return slices.ContainsFunc(konfig.RecognizedKustomizationFileNames(), func(name string) bool {
+		return built.Consumed[path.Join(path.Dir(file), name)]
+	})
 }
 
 // buildWithArgoCD builds the paths, and does so again if the builds change the clusters or settings

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"sigs.k8s.io/kustomize/api/konfig"
+
 	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
@@ -84,7 +86,7 @@ func isManifest(change *remote.Change, name string) bool {
 // mayHoldValues rules out the files whose names show another purpose.
 func mayHoldValues(name string) bool {
 	base := path.Base(name)
-	isToolConfig := base == "Chart.yaml" || base == "kustomization.yaml"
+	isToolConfig := base == "Chart.yaml" || slices.Contains(konfig.RecognizedKustomizationFileNames(), base)
 	isHidden := strings.HasPrefix(base, ".")
 	return !isToolConfig && !isHidden && path.Ext(base) != ".md"
 }
