@@ -18,6 +18,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/portcullis-operator/portcullis/internal/chart/pull"
 	"github.com/portcullis-operator/portcullis/internal/repo/gitfs"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
@@ -99,7 +100,7 @@ func (c *Cache) Clone(url, ref string) (files fs.FS, stale bool, err error) {
 		files, err = c.fetched(url, id, folder)
 	}
 	if err == nil {
-		err = os.WriteFile(pointer, []byte(id), 0o600)
+		err = pull.WriteFile(pointer, []byte(id))
 	}
 	if err != nil {
 		return nil, false, fmt.Errorf("cannot be fetched: %w", err)

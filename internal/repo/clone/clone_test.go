@@ -2,6 +2,7 @@ package clone
 
 import (
 	"errors"
+	"io"
 	"io/fs"
 	"net/http/cgi"
 	"net/http/httptest"
@@ -131,4 +132,38 @@ func TestSupersededCommitsAreRemoved(t *testing.T) {
 	if options.Pull = false; len(kept) != 3 || version(New(t.Context(), options).Clone(server.URL+"/.git", "v1.0.0")) != "v1.0.0" {
 		t.Errorf("want the tag and the last two commits of the branch, got %q", kept)
 	}
+}
+
+// A ref file that is rewritten in place is empty for a moment, and stays empty if the run is killed. Another run would
+// then miss the cache, or prune the commit.
+func TestAReaderOfARefFileIsNotDisturbedByAPull(t *testing.T) {
+	dir, server := served(t)
+	options := Options{Folder: t.TempDir(), Pull: true, PlainHTTP: true}
+	pull := func(want string) {
+		if got := version(New(t.Context(), options).Clone(server.URL+"/.git", "main")); got != want {
+			t.Fatalf("got %s, want %s", got, want)
+		}
+	}
+
+	pull("v2.0.0")
+	firstCommit := git(t, dir, "rev-parse", "HEAD")
+	refFiles, _ := filepath.Glob(filepath.Join(options.Folder, "*", "ref-*"))
+	if len(refFiles) != 1 {
+		t.Fatalf("ref files: %v", refFiles)
+	}
+	reader, err := os.Open(refFiles[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = reader.Close() }()
+
+	commit(t, dir, "v3.0.0")
+	pull("v3.0.0")
+
+	if got, err := io.ReadAll(reader); err != nil || string(got) != firstCommit {
+		t.Errorf("the open file changed to %q (%v), want %q", got, err, firstCommit)
+	}
+
+	options.Pull = false
+	pull("v3.0.0")
 }
