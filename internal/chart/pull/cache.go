@@ -242,7 +242,7 @@ func WriteFile(file string, content []byte) error {
 		}
 	}
 	if err != nil {
-		return fmt.Errorf("write to the cache: %w", err)
+		return fmt.Errorf("write to the chart cache: %w", err)
 	}
 	return nil
 }

@@ -18,7 +18,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/portcullis-operator/portcullis/internal/chart/pull"
 	"github.com/portcullis-operator/portcullis/internal/repo/gitfs"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
@@ -100,7 +99,7 @@ func (c *Cache) Clone(url, ref string) (files fs.FS, stale bool, err error) {
 		files, err = c.fetched(url, id, folder)
 	}
 	if err == nil {
-		err = pull.WriteFile(pointer, []byte(id))
+		err = writeRefFile(pointer, id)
 	}
 	if err != nil {
 		return nil, false, fmt.Errorf("cannot be fetched: %w", err)
@@ -178,4 +177,22 @@ func (c *Cache) open(dir, revision string) (fs.FS, error) {
 func digest(text string) string {
 	sum := sha256.Sum256([]byte(text))
 	return hex.EncodeToString(sum[:16])
+}
+
+// writeRefFile records the commit of a ref. It replaces the file in one step, so that no other run finds it empty.
+func writeRefFile(file, commit string) error {
+	temporary, err := os.CreateTemp(filepath.Dir(file), "partial-")
+	if err != nil {
+		return fmt.Errorf("create the ref file: %w", err)
+	}
+	defer func() { _ = os.Remove(temporary.Name()) }() // After the rename, there is nothing to remove.
+
+	_, writeErr := temporary.WriteString(commit)
+	if err := errors.Join(writeErr, temporary.Close()); err != nil {
+		return fmt.Errorf("write the ref file: %w", err)
+	}
+	if err := os.Rename(temporary.Name(), file); err != nil {
+		return fmt.Errorf("replace the ref file: %w", err)
+	}
+	return nil
 }

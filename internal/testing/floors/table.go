@@ -105,13 +105,13 @@ func table() []room {
 		{path: "internal/lint/replay", floor: 7, nature: pure},
 		{path: "internal/repo/argoinstall", floor: 7, nature: pure},
 		{path: "internal/repo/argosource", floor: 7, nature: pure},
+		{path: "internal/repo/clone", floor: 7, nature: mixed},
 		{path: "internal/runtime/apply", floor: 7, nature: effect},
 		{path: "internal/runtime/statemetrics", floor: 7, nature: effect},
 		{path: "webhooks", floor: 7, nature: door, also: []string{
 			"sigs.k8s.io/controller-runtime/pkg/webhook", "sigs.k8s.io/controller-runtime/pkg/log",
 		}},
 
-		{path: "internal/repo/clone", floor: 8, nature: mixed},
 		{path: "internal/chart/pull/once", floor: 8, nature: mixed},
 		{path: "internal/gitlabchart/settings", floor: 8, nature: pure},
 		{path: "internal/gitlab/decision", floor: 8, nature: pure},
