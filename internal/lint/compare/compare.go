@@ -1,6 +1,3 @@
-// Package compare pairs the clusters of two revisions: which objects change, which are deleted,
-// which findings are new, and which written line causes each difference. Package changechecks
-// judges the result.
 package compare
 
 import (
