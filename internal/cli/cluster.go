@@ -29,6 +29,7 @@ type Cluster interface {
 }
 
 // ClusterFlags holds the connection flags of the status command. They have the same names and meanings as in kubectl.
+// The program converts them to kubeconfig.Flags, so the fields of both have the same order.
 type ClusterFlags struct {
 	Kubeconfig string
 	Context    string
@@ -36,17 +37,18 @@ type ClusterFlags struct {
 	User       string
 	Namespace  string
 
-	Server                string
-	TLSServerName         string
-	CertificateAuthority  string
-	InsecureSkipTLSVerify bool
-	RequestTimeout        string
+	Server               string
+	TLSServerName        string
+	CertificateAuthority string
 
 	Token             string
 	ClientCertificate string
 	ClientKey         string
+	RequestTimeout    string
 
 	As       string
 	AsUID    string
 	AsGroups []string
+
+	InsecureSkipTLSVerify bool
 }
