@@ -10,76 +10,101 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/parallel"
 )
 
-// lookahead is how far a run has guessed its builds. A pass takes one step after the other, because
-// each can change what the next builds. Kustomize is most of that work, so the likely builds run on
-// all cores first. They only fill the cache: a wrong guess costs time and changes no result.
+// lookahead tracks the builds that run ahead of time to warm the cache.
+//
+// The steps of a pass over the repository must run in order, because each can change the input of the next.
+// Kustomize takes most of their time, so the builds that are likely to be needed run on all cores first.
+// A wrong prediction costs time but never changes the result.
 type lookahead struct {
-	// overlays are the roots that have not been guessed yet.
-	overlays []*start
-	// resources counts the resources of the pass that were looked at.
-	resources int
-	// runs is how often Kustomize had run by the last guess.
-	runs int64
+	// pendingRoots are the roots that have not been considered for a prediction yet.
+	pendingRoots []*startPoint
+	// seenResources is the number of resources of the current pass that have been considered.
+	seenResources int
+	// kustomizeRuns is the number of times that Kustomize had run after the last prediction.
+	kustomizeRuns int64
 }
 
-// fewBuilds is how many an edit of one overlay usually causes.
-const fewBuilds = 3
+// buildsPerEdit is the number of Kustomize builds that an edit of one overlay usually causes.
+const buildsPerEdit = 3
 
-// buildAhead guesses only after steps have missed the cache, so that a warm run prepares nothing twice.
+// buildAhead runs the predicted builds in parallel. It only does so after cache misses,
+// so that a run with a warm cache does not prepare any folder twice.
 func (r *run) buildAhead(ctx context.Context) {
 	cache := r.repository.cache
-	if runs := cache.runs.Load(); runs == r.ahead.runs || runs <= fewBuilds {
+	runs := cache.runs.Load()
+	if runs == r.ahead.kustomizeRuns || runs <= buildsPerEdit {
 		return
 	}
 
-	var likely []*folder
-	for _, s := range r.ahead.overlays {
-		if s.resource == nil && s.whole == "" && !r.includes(s) && !r.isIgnored(s) {
-			likely = append(likely, r.folder(s.dir))
-		}
-	}
+	folders := r.prepareForParallelBuild(r.predictFolders())
 
-	for i := r.ahead.resources; i < len(r.result.Resources); i++ {
-		likely = append(likely, r.likelyFolder(r.result.Resources[i]))
-	}
-
-	likely = slices.DeleteFunc(likely, func(f *folder) bool {
-		if f == nil || f.kustomization.Kind == types.ComponentKind {
-			return true
-		}
-		_, err := r.closure(f) // From here on the planner is only read.
-		return err != nil
-	})
-	// The pass meets an error or a panic again, and reports it.
-	_ = parallel.Each(ctx, len(likely), func(_ context.Context, i int) error {
+	// Errors and panics are dropped here, because the pass runs into them again and reports them.
+	_ = parallel.Each(ctx, len(folders), func(_ context.Context, i int) error {
 		defer func() { _ = recover() }()
-		_, _, _ = r.kustomize(likely[i])
+		_, _, _ = r.kustomize(folders[i])
 		return nil
 	})
-	r.ahead = lookahead{resources: len(r.result.Resources), runs: cache.runs.Load()}
+
+	r.ahead = lookahead{seenResources: len(r.result.Resources), kustomizeRuns: cache.runs.Load()}
 }
 
-// likelyFolder returns what a Flux Kustomization builds if its source is this repository. It is nil
-// for other resources, and for folders that nothing has read yet: to read one has effects on the
-// result.
-func (r *run) likelyFolder(resource Resource) *folder {
+// predictFolders returns the root overlays that are not built yet, and the folders of new Flux Kustomizations.
+func (r *run) predictFolders() []*folder {
+	var folders []*folder
+	for _, root := range r.ahead.pendingRoots {
+		buildsOwnFolder := root.isOverlay() && root.clusterDir == ""
+		if buildsOwnFolder && !r.isReached(root) && !r.isIgnoredByFlux(root) {
+			folders = append(folders, r.folder(root.dir))
+		}
+	}
+
+	for i := r.ahead.seenResources; i < len(r.result.Resources); i++ {
+		if predicted := r.predictFluxFolder(r.result.Resources[i]); predicted != nil {
+			folders = append(folders, predicted)
+		}
+	}
+
+	return folders
+}
+
+// predictFluxFolder returns the folder that a Flux Kustomization builds, assuming that its source is this
+// repository. It returns nil for other kinds, and if no prediction is possible.
+func (r *run) predictFluxFolder(resource Resource) *folder {
 	if !isFluxKustomization(resource.Object) {
 		return nil
 	}
 
-	k, err := readFlux(&resource)
-	if err != nil || r.done[resource.Cluster+" "+k.name()] {
+	kustomization, err := readFlux(&resource)
+	if err != nil || r.visited[resource.Cluster+" "+kustomization.name()] {
 		return nil
 	}
 
-	dir := path.Join(".", k.Spec.Path)
+	// Reading a folder for the first time affects the result, so a prediction must not read anything new.
+	spec := kustomization.Spec
+	dir := path.Join(".", spec.Path)
 	isUnread := func(name string) bool { return r.folders[path.Join(dir, name)] == nil }
-	if isUnread(".") || slices.ContainsFunc(k.Spec.Components, isUnread) {
+	isPatchFile := func(patch types.Patch) bool { return patch.Path != "" }
+	if isUnread(".") || slices.ContainsFunc(spec.Components, isUnread) {
 		return nil
 	}
-	if slices.ContainsFunc(k.Spec.Patches, func(p types.Patch) bool { return p.Path != "" }) {
+	if slices.ContainsFunc(spec.Patches, isPatchFile) {
 		return nil
 	}
 
-	return r.edited(r.folders[dir], k.Spec.edits, k.Spec.TargetNamespace, k.Spec.Images, resource.origins.below("spec"))
+	return r.edited(r.folders[dir], spec.edits, spec.TargetNamespace, spec.Images, resource.origins.below("spec"))
+}
+
+// prepareForParallelBuild loads the bases of the folders, so that the parallel builds only read shared state.
+// It returns the folders that can be built by themselves.
+func (r *run) prepareForParallelBuild(folders []*folder) []*folder {
+	var buildable []*folder
+	for _, f := range folders {
+		if f.isComponent() {
+			continue
+		}
+		if _, err := r.closure(f); err == nil {
+			buildable = append(buildable, f)
+		}
+	}
+	return buildable
 }

@@ -16,171 +16,221 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// placed is an object on an API server.
-type placed struct {
-	apiServer string
-	id        object.ID
+// findInstallations returns the files and folders that each belong to an Argo CD installation of their own.
+//
+// The Applications of different clusters often all have the destination "in-cluster", so only collisions tell
+// them apart. For example, if staging/web.yaml and production/web.yaml both define the Application "web",
+// the two folders cannot be for one Argo CD.
+func (r *run) findInstallations(roots map[string]*argoRoot) installations {
+	found := installations{}
+	r.separateByApplicationName(roots, found)
+	r.separateByAppliedObjects(roots, found)
+	return found
 }
 
-// holders has the files or folders of the roots that lead to each object.
-type holders map[placed]map[string]bool
-
-func (h holders) add(at placed, holder string) {
-	if h[at] == nil {
-		h[at] = map[string]bool{}
+// separateByApplicationName separates the roots that lead to Applications of the same name.
+func (r *run) separateByApplicationName(roots map[string]*argoRoot, found installations) {
+	for files := range r.indexApplications(roots).collisions() {
+		folders := pathPair{first: path.Dir(files.first), second: path.Dir(files.second)}
+		if folders.first != folders.second {
+			found.separate(folders)
+		} else if r.repository.kustomizationFile(folders.first) == "" {
+			found.separate(files)
+		}
 	}
-	h[at][holder] = true
 }
 
-// neighbours returns the holders that collide. Pairs that follow each other by name show every
-// folder in which the paths part.
-func (h holders) neighbours() map[[2]string]bool {
-	pairs := map[[2]string]bool{}
-	for _, all := range h {
-		names := slices.Sorted(maps.Keys(all))
-		for i := 1; i < len(names); i++ {
-			pairs[[2]string{names[i-1], names[i]}] = true
-		}
-	}
-	return pairs
-}
-
-// copies returns the holders that share several objects with others, and most of those that they have.
-func (h holders) copies() map[string]bool {
-	total := map[string]int{}
-	shared := map[string]int{}
-	out := map[string]bool{}
-	for _, all := range h {
-		for holder := range all {
-			total[holder]++
-			if len(all) > 1 {
-				shared[holder]++
-			}
-		}
-	}
-
-	for holder, count := range shared {
-		out[holder] = count > 1 && 2*count > total[holder]
-	}
-
-	return out
-}
-
-// installations returns the files and folders whose roots are for an Argo CD of their own. One Argo
-// CD cannot have two Applications of one name. Two folders that apply the same object are
-// environments if they are named so or if one repeats the other, and else a slip.
-func (r *run) installations(roots map[string]*argoRoot) map[string]bool {
-	apart := map[string]bool{}
-	separate := func(a, b string) {
-		fork := commonFolder(a, b)
-		for _, name := range []string{a, b} {
-			if name != fork {
-				apart[stepTowards(fork, name)] = true
-			}
-		}
-	}
-	for files := range r.applicationNames(roots).neighbours() {
-		if a, b := path.Dir(files[0]), path.Dir(files[1]); a != b {
-			separate(a, b)
-		} else if r.repository.kustomizationFile(a) == "" {
-			separate(files[0], files[1])
-		}
-	}
-
+// separateByAppliedObjects separates two folders that apply the same object, if their names suggest different
+// environments or if one is mostly a copy. Any other collision is taken for a mistake within one cluster.
+func (r *run) separateByAppliedObjects(roots map[string]*argoRoot, found installations) {
 	environments := map[string]string{}
 	for _, root := range roots {
 		environments[root.folder] = root.environment
 	}
 
-	objects := r.appliedObjects(roots)
-	copies := objects.copies()
-	var repeated [][2]string
-	for folders := range objects.neighbours() {
-		a := folders[0]
-		b := folders[1]
-		if environments[a] != environments[b] || convention.Samples.In(a) != convention.Samples.In(b) {
-			separate(a, b)
-		} else if copies[a] || copies[b] {
-			repeated = append(repeated, folders)
+	applied := r.indexAppliedObjects(roots)
+	isCopy := applied.findCopies()
+
+	var copies []pathPair
+	for folders := range applied.collisions() {
+		environmentsDiffer := environments[folders.first] != environments[folders.second]
+		onlyOneIsSample := convention.Samples.In(folders.first) != convention.Samples.In(folders.second)
+		if environmentsDiffer || onlyOneIsSample {
+			found.separate(folders)
+		} else if isCopy[folders.first] || isCopy[folders.second] {
+			copies = append(copies, folders)
 		}
 	}
 
-	repeated = slices.DeleteFunc(repeated, func(folders [2]string) bool {
-		return innermost(folders[0], apart) != innermost(folders[1], apart)
+	// Being a copy is weak evidence. It only counts for folders that are still together, and is reported as a guess.
+	copies = slices.DeleteFunc(copies, func(folders pathPair) bool {
+		return found.containing(folders.first) != found.containing(folders.second)
 	})
-	for _, folders := range repeated {
-		separate(folders[0], folders[1])
-		r.guesses.Repeated = append(r.guesses.Repeated, folders[:]...)
+	for _, folders := range copies {
+		found.separate(folders)
+		r.guesses.Repeated = append(r.guesses.Repeated, folders.first, folders.second)
 	}
 
 	slices.Sort(r.guesses.Repeated)
 	r.guesses.Repeated = slices.Compact(r.guesses.Repeated)
-	return apart
 }
 
-// applicationNames returns the Applications with the files of their roots.
-func (r *run) applicationNames(roots map[string]*argoRoot) holders {
-	names := holders{}
+// indexApplications maps the name of each Application to the files of the roots that lead to it.
+func (r *run) indexApplications(roots map[string]*argoRoot) rootIndex {
+	applications := rootIndex{}
 	for _, application := range r.applications {
 		root := roots[application.EntryPoint()]
 		if root == nil || application.Assumed {
 			continue
 		}
-		// A root that another one applies too is a copy for the first installation, so the two are not compared.
-		name := object.ID{Name: application.Unstructured().GetName()}
-		if application.isChild() {
-			name.Namespace = "child"
+
+		// A root that another Application applies too is a copy for bootstrapping.
+		// A made-up namespace keeps the two from colliding.
+		id := object.ID{Name: application.Unstructured().GetName()}
+		if application.hasParentApplication() {
+			id.Namespace = "child"
 		}
-		names.add(placed{application.AppliedBy.APIServer(), name}, root.file)
+		applications.add(serverObject{apiServer: application.AppliedBy.APIServer(), id: id}, root.file)
 	}
 
-	return names
+	return applications
 }
 
-// appliedObjects returns what the roots lead to, with their folders. A chart stands for the objects that it renders.
-func (r *run) appliedObjects(roots map[string]*argoRoot) holders {
-	objects := holders{}
+// indexAppliedObjects maps each applied object to the folders of the roots that lead to it.
+// It returns nil if all roots are in one folder, since nothing can collide then.
+func (r *run) indexAppliedObjects(roots map[string]*argoRoot) rootIndex {
 	folders := map[string]bool{}
 	for _, root := range roots {
 		folders[root.folder] = true
 	}
-
 	if len(folders) < 2 {
 		return nil
 	}
 
-	add := func(resource Resource) {
-		u := resource.Unstructured()
-		root := roots[resource.EntryPoint()]
-		if root != nil && argocd.IsTracked(u) && !deploy.IsNamespaceOrCRD(u) && !resource.AppliesOthers() {
-			namespace := argocd.DestinationOf(resource.AppliedBy.Unstructured()).Namespace
-			objects.add(placed{resource.AppliedBy.APIServer(), object.IDIn(u, namespace)}, root.folder)
-		}
-	}
+	applied := rootIndex{}
 	for _, resource := range r.result.Resources {
-		add(resource)
+		applied.addResource(resource, roots)
 	}
 
+	// Plain manifests of directory sources may be listed by file only.
 	for name, resource := range r.result.Files {
 		source, err := r.repository.file(name)
 		if err != nil || resource.AppliedBy == nil {
 			continue
 		}
-		for _, found := range source.objects(func(_, kind string) bool { return kind != "" }) {
-			resource.Object = found.object
-			add(resource)
+		for _, manifest := range source.objects(hasKind) {
+			resource.Object = manifest.object
+			applied.addResource(resource, roots)
 		}
 	}
 
 	for _, application := range r.applications {
 		for _, source := range argosource.Of(application.Object, r.options.Repositories.Open) {
 			if source.Tool == argosource.Helm {
-				chart := &unstructured.Unstructured{Object: map[string]any{"kind": "Chart"}}
-				chart.SetName(cmp.Or(values.StringAt(source.Spec, "chart"), path.Base(source.Dir)))
-				add(Resource{Object: chart.Object, AppliedBy: application})
+				applied.addResource(Resource{Object: chartStandIn(source), AppliedBy: application}, roots)
 			}
 		}
 	}
 
-	return objects
+	return applied
+}
+
+// chartStandIn returns one object that stands for all objects of a chart, which this package does not render.
+func chartStandIn(source argosource.Source) map[string]any {
+	chart := &unstructured.Unstructured{Object: map[string]any{"kind": "Chart"}}
+	chart.SetName(cmp.Or(values.StringAt(source.Spec, "chart"), path.Base(source.Dir)))
+	return chart.Object
+}
+
+// installations is the set of files and folders that each belong to an Argo CD of their own.
+type installations map[string]bool
+
+// pathPair is two files or two folders whose roots collide.
+type pathPair struct {
+	first, second string
+}
+
+// separate puts two paths into different installations, at the level where the paths diverge.
+// For argo/eu/apps and argo/us/apps, it adds argo/eu and argo/us.
+func (s installations) separate(paths pathPair) {
+	parent := commonFolder(paths.first, paths.second)
+	for _, name := range []string{paths.first, paths.second} {
+		if name != parent {
+			s[childTowards(parent, name)] = true
+		}
+	}
+}
+
+// containing returns the innermost installation that is or contains a path, or "" if there is none.
+func (s installations) containing(name string) string {
+	innermost := ""
+	for installation := range s {
+		if isAtOrBelow(name, installation) {
+			innermost = longerPath(innermost, installation)
+		}
+	}
+	return innermost
+}
+
+// serverObject identifies an object on one API server.
+type serverObject struct {
+	apiServer string
+	id        object.ID
+}
+
+// rootIndex maps each object to the set of root files or root folders that lead to it.
+type rootIndex map[serverObject]map[string]bool
+
+func (x rootIndex) add(key serverObject, rootPath string) {
+	if x[key] == nil {
+		x[key] = map[string]bool{}
+	}
+	x[key][rootPath] = true
+}
+
+// addResource indexes a resource under the folder of its root. It leaves out Namespaces, CRDs,
+// resources that apply others, and objects that Argo CD does not track.
+func (x rootIndex) addResource(resource Resource, roots map[string]*argoRoot) {
+	manifest := resource.Unstructured()
+	root := roots[resource.EntryPoint()]
+	if root == nil || !argocd.IsTracked(manifest) || deploy.IsNamespaceOrCRD(manifest) || resource.AppliesOthers() {
+		return
+	}
+
+	namespace := argocd.DestinationOf(resource.AppliedBy.Unstructured()).Namespace
+	key := serverObject{apiServer: resource.AppliedBy.APIServer(), id: object.IDIn(manifest, namespace)}
+	x.add(key, root.folder)
+}
+
+// collisions returns pairs of paths that lead to the same object. It only pairs paths that are adjacent
+// in sorted order, which is enough to find every folder in which the paths diverge.
+func (x rootIndex) collisions() map[pathPair]bool {
+	pairs := map[pathPair]bool{}
+	for _, rootPaths := range x {
+		sorted := slices.Sorted(maps.Keys(rootPaths))
+		for i := 1; i < len(sorted); i++ {
+			pairs[pathPair{first: sorted[i-1], second: sorted[i]}] = true
+		}
+	}
+	return pairs
+}
+
+// findCopies returns the paths that share at least two objects, and more than half of their objects, with others.
+func (x rootIndex) findCopies() map[string]bool {
+	total := map[string]int{}
+	colliding := map[string]int{}
+	for _, rootPaths := range x {
+		for rootPath := range rootPaths {
+			total[rootPath]++
+			if len(rootPaths) > 1 {
+				colliding[rootPath]++
+			}
+		}
+	}
+
+	isCopy := map[string]bool{}
+	for rootPath, count := range colliding {
+		isCopy[rootPath] = count > 1 && 2*count > total[rootPath]
+	}
+	return isCopy
 }

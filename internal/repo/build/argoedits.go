@@ -1,111 +1,226 @@
 package build
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
+	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/kustomize/api/types"
 
+	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// refuseEdit notes an option of a source that Argo CD cannot add to the kustomization file of its folder.
-func (r *run) refuseEdit(dir string, options kustomizeOptions, application *Resource, field values.Path) {
-	if len(options.CommonLabels)+len(options.CommonAnnotations) == 0 {
-		return
-	}
+// kustomizeOptions is the "kustomize" field of an Argo CD source. Before a build, Argo CD writes these
+// options into the kustomization file, mostly with "kustomize edit".
+type kustomizeOptions struct {
+	edits
 
-	var written types.Kustomization
-	source, err := r.repository.file(r.repository.kustomizationFile(dir))
-	if err != nil {
-		return
-	}
-	if content, err := values.Decode(source.text); err != nil || convert(content, &written) != nil {
-		return // The build reports it.
-	}
+	Namespace string   `json:"namespace"`
+	Images    []string `json:"images"`
+	Replicas  []struct {
+		Name  string             `json:"name"`
+		Count intstr.IntOrString `json:"count"`
+	} `json:"replicas"`
 
-	option, reason, remedy := options.refusal(&written)
-	if reason != "" {
-		at := application.at(slices.Concat(field, []string{"kustomize"}, option)...)
-		r.problem(Problem{
-			File:    at.File,
-			Line:    at.Line,
-			Name:    application.name(),
-			Message: "kustomize." + option[0] + ": " + reason,
-			Remedy:  remedy,
-		})
-	}
+	ForceCommonLabels         bool              `json:"forceCommonLabels"`
+	ForceCommonAnnotations    bool              `json:"forceCommonAnnotations"`
+	CommonLabels              map[string]string `json:"commonLabels"`
+	LabelWithoutSelector      bool              `json:"labelWithoutSelector"`
+	LabelIncludeTemplates     bool              `json:"labelIncludeTemplates"`
+	CommonAnnotations         map[string]string `json:"commonAnnotations"`
+	CommonAnnotationsEnvsubst bool              `json:"commonAnnotationsEnvsubst"`
 }
 
-// refusal returns the option on which "kustomize edit" fails for a kustomization file, why, and what to do.
-// All are empty if it succeeds.
-func (o *kustomizeOptions) refusal(k *types.Kustomization) (field []string, reason, remedy string) {
-	labels := k.CommonLabels //nolint:staticcheck // it is the field that Argo CD edits
-	if o.LabelWithoutSelector {
-		labels = nil
-		if i := o.labelsEntry(k); i >= 0 {
-			labels = k.Labels[i].Pairs
+// expandVariables replaces Argo CD's build variables, such as $ARGOCD_APP_NAME, by calling expand.
+// Unknown ApplicationSet parameters become ${parameter}, because later checks skip values with a variable.
+func (o *kustomizeOptions) expandVariables(expand func(string) string) {
+	o.Namespace = applicationset.AsVariables(o.Namespace)
+	o.NamePrefix = applicationset.AsVariables(o.NamePrefix)
+	o.NameSuffix = applicationset.AsVariables(o.NameSuffix)
+	for i, patch := range o.Patches {
+		o.Patches[i].Patch = applicationset.AsVariables(patch.Patch)
+	}
+
+	for i, image := range o.Images {
+		o.Images[i] = applicationset.AsVariables(expand(image))
+	}
+	for key, value := range o.CommonLabels {
+		o.CommonLabels[key] = applicationset.AsVariables(expand(value))
+	}
+
+	if o.CommonAnnotationsEnvsubst {
+		for key, value := range o.CommonAnnotations {
+			o.CommonAnnotations[key] = expand(value)
 		}
 	}
-
-	const exists = "the kustomization file has the %s %q already, so Argo CD builds nothing"
-	const force = "set %s: true, or remove one of the two"
-	if len(o.CommonLabels) > 0 && o.LabelIncludeTemplates && !o.LabelWithoutSelector {
-		return []string{"labelIncludeTemplates"}, "Argo CD builds nothing unless labelWithoutSelector is set too", ""
-	}
-	if key := keyOfBoth(o.CommonLabels, labels); key != "" && !o.ForceCommonLabels {
-		return []string{"commonLabels", key}, fmt.Sprintf(exists, "label", key),
-			fmt.Sprintf(force, "forceCommonLabels")
-	}
-	if key := keyOfBoth(o.CommonAnnotations, k.CommonAnnotations); key != "" && !o.ForceCommonAnnotations {
-		return []string{"commonAnnotations", key}, fmt.Sprintf(exists, "annotation", key),
-			fmt.Sprintf(force, "forceCommonAnnotations")
-	}
-
-	return nil, "", ""
 }
 
-// labelsEntry returns the index of the item of labels that Kustomize adds labels without selector to, or -1.
-func (o *kustomizeOptions) labelsEntry(k *types.Kustomization) int {
-	return slices.IndexFunc(k.Labels, func(l types.Label) bool {
-		return !l.IncludeSelectors && l.IncludeTemplates == o.LabelIncludeTemplates
-	})
-}
-
-func keyOfBoth(a, b map[string]string) string {
-	for _, key := range slices.Sorted(maps.Keys(a)) {
-		if _, both := b[key]; both {
-			return key
-		}
+// parseImages converts the image overrides to entries of a kustomization file.
+func (o *kustomizeOptions) parseImages() []types.Image {
+	images := make([]types.Image, len(o.Images))
+	for i, argument := range o.Images {
+		images[i] = parseImage(argument)
 	}
-	return ""
+	return images
 }
 
-// addTo leaves the maps of the kustomization as they are, since the folder without options shares them.
-func (o *kustomizeOptions) addTo(k *types.Kustomization) {
-	for _, replica := range o.Replicas {
-		k.Replicas = append(slices.DeleteFunc(slices.Clone(k.Replicas), func(r types.Replica) bool {
-			return r.Name == replica.Name
-		}),
-			types.Replica{Name: replica.Name, Count: int64(replica.Count.IntValue())})
+// parseImage parses an argument of "kustomize edit set image", which has the form [name=]image[:tag][@digest].
+// An example is web=example.com:5000/web:2. A "*" keeps the current image name or tag.
+func parseImage(argument string) types.Image {
+	oldName, replacement, isRenamed := strings.Cut(argument, "=")
+	name, digest, _ := strings.Cut(cmp.Or(replacement, oldName), "@")
+
+	// A colon before the last slash belongs to the port of the registry.
+	tag := ""
+	if colon := strings.LastIndex(name, ":"); colon > strings.LastIndex(name, "/") {
+		tag = strings.Trim(name[colon+1:], "*")
+		name = name[:colon]
+	}
+
+	if isRenamed {
+		return types.Image{Name: oldName, NewName: strings.Trim(name, "*"), NewTag: tag, Digest: digest}
+	}
+	return types.Image{Name: name, NewTag: tag, Digest: digest}
+}
+
+// addTo adds the replicas, labels and annotations to a kustomization. It replaces maps and slices
+// instead of changing them, because the build without options shares them.
+func (o *kustomizeOptions) addTo(kustomization *types.Kustomization) {
+	for _, override := range o.Replicas {
+		replicas := copyWithout(kustomization.Replicas, func(r types.Replica) bool { return r.Name == override.Name })
+		replicas = append(replicas, types.Replica{Name: override.Name, Count: int64(override.Count.IntValue())})
+		kustomization.Replicas = replicas
 	}
 
 	if len(o.CommonLabels) > 0 {
-		k.Labels = append(slices.Clip(k.Labels), types.Label{
+		kustomization.Labels = append(slices.Clip(kustomization.Labels), types.Label{
 			Pairs:            o.CommonLabels,
 			IncludeSelectors: !o.LabelWithoutSelector,
 			IncludeTemplates: o.LabelIncludeTemplates,
 		})
 	}
+
 	if len(o.CommonAnnotations) > 0 {
-		k.CommonAnnotations = withPairs(k.CommonAnnotations, o.CommonAnnotations)
+		annotations := map[string]string{}
+		maps.Copy(annotations, kustomization.CommonAnnotations)
+		maps.Copy(annotations, o.CommonAnnotations)
+		kustomization.CommonAnnotations = annotations
 	}
 }
 
-func withPairs(under, over map[string]string) map[string]string {
-	out := make(map[string]string, len(under)+len(over))
-	maps.Copy(out, under)
-	maps.Copy(out, over)
-	return out
+// checkKustomizeOptions reports an option that Argo CD cannot add to the kustomization file in dir.
+// The options stand at the given field of the Application.
+func (r *run) checkKustomizeOptions(dir string, options kustomizeOptions, application *Resource, field values.Path) {
+	if len(options.CommonLabels) == 0 && len(options.CommonAnnotations) == 0 {
+		return
+	}
+
+	kustomization, err := r.decodeKustomizationFile(dir)
+	if err != nil {
+		return // The build reports a file that cannot be read.
+	}
+
+	conflict := options.findConflict(kustomization)
+	if conflict == nil {
+		return
+	}
+
+	position := application.positionAt(slices.Concat(field, conflict.field)...)
+	r.reportProblem(Problem{
+		File:    position.File,
+		Line:    position.Line,
+		Name:    application.name(),
+		Message: "kustomize." + conflict.field[0] + ": " + conflict.reason,
+		Remedy:  conflict.remedy,
+	})
+}
+
+// decodeKustomizationFile returns the kustomization file of a folder as it is written.
+func (r *run) decodeKustomizationFile(dir string) (*types.Kustomization, error) {
+	source, err := r.repository.file(r.repository.kustomizationFile(dir))
+	if err != nil {
+		return nil, err
+	}
+
+	content, err := values.Decode(source.text)
+	if err != nil {
+		return nil, err
+	}
+
+	var kustomization types.Kustomization
+	if err := convert(content, &kustomization); err != nil {
+		return nil, err
+	}
+	return &kustomization, nil
+}
+
+// optionConflict describes an option on which "kustomize edit" fails.
+type optionConflict struct {
+	// field is the path of the option below "kustomize".
+	field  values.Path
+	reason string
+	remedy string
+}
+
+// findConflict returns the first option that "kustomize edit" cannot add to a kustomization, or nil.
+func (o *kustomizeOptions) findConflict(kustomization *types.Kustomization) *optionConflict {
+	const (
+		reasonFormat = "the kustomization file has the %s %q already, so Argo CD builds nothing"
+		remedyFormat = "set %s: true, or remove one of the two"
+	)
+
+	if len(o.CommonLabels) > 0 && o.LabelIncludeTemplates && !o.LabelWithoutSelector {
+		return &optionConflict{
+			field:  values.Path{"labelIncludeTemplates"},
+			reason: "Argo CD builds nothing unless labelWithoutSelector is set too",
+		}
+	}
+
+	label := firstCommonKey(o.CommonLabels, o.existingLabels(kustomization))
+	if label != "" && !o.ForceCommonLabels {
+		return &optionConflict{
+			field:  values.Path{"commonLabels", label},
+			reason: fmt.Sprintf(reasonFormat, "label", label),
+			remedy: fmt.Sprintf(remedyFormat, "forceCommonLabels"),
+		}
+	}
+
+	annotation := firstCommonKey(o.CommonAnnotations, kustomization.CommonAnnotations)
+	if annotation != "" && !o.ForceCommonAnnotations {
+		return &optionConflict{
+			field:  values.Path{"commonAnnotations", annotation},
+			reason: fmt.Sprintf(reasonFormat, "annotation", annotation),
+			remedy: fmt.Sprintf(remedyFormat, "forceCommonAnnotations"),
+		}
+	}
+
+	return nil
+}
+
+// existingLabels returns the labels in the part of a kustomization to which "kustomize edit" adds commonLabels.
+func (o *kustomizeOptions) existingLabels(kustomization *types.Kustomization) map[string]string {
+	if !o.LabelWithoutSelector {
+		return kustomization.CommonLabels //nolint:staticcheck // Argo CD edits this deprecated field.
+	}
+
+	for _, labels := range kustomization.Labels {
+		if !labels.IncludeSelectors && labels.IncludeTemplates == o.LabelIncludeTemplates {
+			return labels.Pairs
+		}
+	}
+	return nil
+}
+
+// firstCommonKey returns the smallest key that both maps have, or "" if there is none.
+func firstCommonKey(a, b map[string]string) string {
+	for _, key := range slices.Sorted(maps.Keys(a)) {
+		if _, found := b[key]; found {
+			return key
+		}
+	}
+	return ""
 }

@@ -12,64 +12,48 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
-// argoRoot is a file or an overlay with Applications or ApplicationSets that nothing applies.
+// argoRoot is a file or an overlay with Applications or ApplicationSets that nothing in the repository applies.
+// Such a root does not say in which cluster it is installed, so that is inferred from the repository's layout.
 type argoRoot struct {
-	start *start
-	// file is the kustomization file for an overlay, and folder holds it.
-	file, folder string
-	// environment is the part of the folder's path that is named like one, if any.
+	start *startPoint
+	// file holds the Applications. For an overlay, it is the kustomization file.
+	file string
+	// folder contains file.
+	folder string
+	// environment is the leading part of folder that is named like an environment, such as envs/prod, if any.
 	environment string
-	// parent is the resource that leads to further Applications, nil for none.
-	parent *Resource
+	// appOfApps is the resource of this root that leads to further Applications, or nil.
+	appOfApps *Resource
 }
 
-func (a *argoRoot) isOverlay() bool { return a.start.resource == nil }
-
-// argoGroup is equal for the roots that are for one Argo CD.
+// argoGroup is the key that the roots of one cluster share. The zero value stands for the unnamed cluster.
 type argoGroup struct {
-	// installation is the folder or file that is set apart from the others, empty for the rest of the repository.
+	// installation is the file or folder that has an Argo CD of its own, or "" for the rest of the repository.
 	installation string
-	// Beside an app of apps, other Applications are most likely leftovers, and do not join it.
-	withParent, overlays bool
+	// hasAppOfApps keeps an app of apps apart from Applications elsewhere, which are most likely leftovers.
+	hasAppOfApps bool
+	// isPlainOverlay is true for overlays without an app of apps.
+	isPlainOverlay bool
 }
 
-// placeArgoRoots returns the cluster of each root that gets another one than it has, by its file or
-// overlay. Roots are for one Argo CD unless something sets them apart. Files without an app of apps
-// then stay in the cluster without a name.
-func (r *run) placeArgoRoots() map[string]string {
-	roots := r.argoRoots()
-	apart := r.installations(roots)
-	unitOf := func(root *argoRoot) string {
-		if root.isOverlay() || apart[root.file] {
-			return root.file
-		}
-		return root.folder
-	}
-	withParent := map[string]bool{}
-	for _, root := range roots {
-		withParent[unitOf(root)] = withParent[unitOf(root)] || root.parent != nil
-	}
+// assignArgoClusters sorts the Argo CD roots into clusters. It returns the new cluster name of each file or
+// overlay whose cluster changes. Roots share one Argo CD unless a collision or the layout separates them.
+// Plain files that are not separated and have no app of apps stay in the unnamed cluster.
+func (r *run) assignArgoClusters() map[string]string {
+	groups := r.groupArgoRoots(r.findArgoRoots())
+	r.guesses.Loose = r.findLooseRoots(groups)
 
-	groups := map[argoGroup][]*argoRoot{}
-	for _, root := range roots {
-		group := argoGroup{installation: innermost(root.file, apart), withParent: withParent[unitOf(root)]}
-		group.overlays = root.isOverlay() && !group.withParent
-		if group.withParent || group.overlays {
-			group.installation = longer(group.installation, r.apartByName(root))
-		}
-		groups[group] = append(groups[group], root)
-	}
-
-	r.guesses.Loose = r.looseRoots(groups)
 	clusters := map[string]string{}
 	for group, members := range groups {
 		if group == (argoGroup{}) {
 			continue
 		}
-		name := r.relative(r.folderOfCluster(group, members))
+
+		cluster := r.clusterName(r.argoClusterFolder(group, members))
 		for _, root := range members {
-			if !root.isOverlay() || name != root.start.cluster {
-				clusters[root.start.name()] = name
+			isUnchanged := root.start.isOverlay() && root.start.cluster == cluster
+			if !isUnchanged {
+				clusters[root.start.name()] = cluster
 			}
 		}
 	}
@@ -77,32 +61,16 @@ func (r *run) placeArgoRoots() map[string]string {
 	return clusters
 }
 
-// looseRoots returns the roots that only an app of apps beside them keeps out of its cluster.
-func (r *run) looseRoots(groups map[argoGroup][]*argoRoot) (names []string) {
-	for group, members := range groups {
-		if group.withParent || groups[argoGroup{installation: group.installation, withParent: true}] == nil {
-			continue
-		}
-		for _, root := range members {
-			if r.apartByName(root) == "" {
-				names = append(names, root.start.name())
-			}
-		}
-	}
-	slices.Sort(names)
-	return names
-}
-
-// argoRoots returns the roots that this pass has built, by their file or overlay.
-func (r *run) argoRoots() map[string]*argoRoot {
+// findArgoRoots returns the Argo CD roots that the current pass has built, by their file or overlay folder.
+func (r *run) findArgoRoots() map[string]*argoRoot {
 	roots := map[string]*argoRoot{}
 	var folders []string
-	for _, s := range r.starts {
-		if !r.finished[s.name()] || !s.isOfArgoCD() {
+	for _, start := range r.starts {
+		if !r.finished[start.name()] || !start.isArgoCD() {
 			continue
 		}
-		file := cmp.Or(s.file, r.repository.kustomizationFile(s.dir))
-		roots[s.name()] = &argoRoot{start: s, file: file, folder: path.Dir(file)}
+		file := cmp.Or(start.file, r.repository.kustomizationFile(start.dir))
+		roots[start.name()] = &argoRoot{start: start, file: file, folder: path.Dir(file)}
 		folders = append(folders, path.Dir(file))
 	}
 
@@ -113,113 +81,158 @@ func (r *run) argoRoots() map[string]*argoRoot {
 
 	for _, application := range r.applications {
 		root := roots[application.EntryPoint()]
-		top := application.Root()
-		if root != nil && application.isChild() &&
-			application.Unstructured().GetName() != top.Unstructured().GetName() {
-			root.parent = top
+		if root == nil || !application.hasParentApplication() {
+			continue
+		}
+
+		// An Application that only applies itself is not an app of apps.
+		outermost := application.Root()
+		if application.Unstructured().GetName() != outermost.Unstructured().GetName() {
+			root.appOfApps = outermost
 		}
 	}
 
 	return roots
 }
 
-// isOfArgoCD reports whether the start is an Application or ApplicationSet, or an overlay with some
-// and with no resource of Flux.
-func (s *start) isOfArgoCD() bool {
-	if s.resource != nil {
-		return argocd.IsOwner(deploy.KindIn(s.resource.Object))
-	}
-	resources := slices.DeleteFunc(slices.Clone(s.leads), func(lead *start) bool { return lead.resource == nil })
-	return len(resources) > 0 && every(resources, (*start).isOfArgoCD)
-}
+// groupArgoRoots returns the roots of each cluster.
+func (r *run) groupArgoRoots(roots map[string]*argoRoot) map[argoGroup][]*argoRoot {
+	separated := r.findInstallations(roots)
 
-// isChild reports whether an Application leads to the resource.
-func (r *Resource) isChild() bool {
-	for above := r.AppliedBy; above != nil; above = above.AppliedBy {
-		if deploy.KindIn(above.Object) == argocd.KindApplication {
-			return true
+	hasAppOfApps := map[string]bool{}
+	for _, root := range roots {
+		if root.appOfApps != nil {
+			hasAppOfApps[root.installPath(separated)] = true
 		}
 	}
-	return false
+
+	groups := map[argoGroup][]*argoRoot{}
+	for _, root := range roots {
+		group := argoGroup{
+			installation: separated.containing(root.file),
+			hasAppOfApps: hasAppOfApps[root.installPath(separated)],
+		}
+		group.isPlainOverlay = root.start.isOverlay() && !group.hasAppOfApps
+		if group.hasAppOfApps || group.isPlainOverlay {
+			group.installation = longerPath(group.installation, r.installationByLayout(root))
+		}
+		groups[group] = append(groups[group], root)
+	}
+
+	return groups
 }
 
-// apartByName returns the folder or file that a root shares its cluster within, as far as the layout tells.
-func (r *run) apartByName(root *argoRoot) string {
-	switch {
-	case convention.Samples.In(root.folder):
+// installPath returns a path that is equal for roots that are installed together.
+// The plain files of a folder go together, unless a collision has separated them.
+func (a *argoRoot) installPath(separated installations) string {
+	if a.start.isOverlay() || separated[a.file] {
+		return a.file
+	}
+	return a.folder
+}
+
+// installationByLayout returns the folder to which the layout confines the cluster of a root,
+// such as examples/web or envs/prod. It returns "" if the layout gives no hint.
+func (r *run) installationByLayout(root *argoRoot) string {
+	if convention.Samples.In(root.folder) {
 		return root.folder
-	case !root.isOverlay() && r.repository.kustomizationFile(root.folder) != "": // Its folder does not list it.
+	}
+
+	// A file beside a kustomization file is only a root if the kustomization does not list it.
+	isUnlisted := !root.start.isOverlay() && r.repository.kustomizationFile(root.folder) != ""
+	if isUnlisted {
 		return root.folder
 	}
 	return root.environment
 }
 
-// folderOfCluster returns what a cluster is named after: the folder that its only app of apps
-// reads, or else the one of its roots.
-func (r *run) folderOfCluster(group argoGroup, members []*argoRoot) string {
-	var parents []*argoRoot
-	folder := members[0].folder
-	for _, root := range members {
-		folder = commonFolder(folder, root.folder)
-		if root.parent != nil {
-			parents = append(parents, root)
+// findLooseRoots returns the sorted roots that are kept out of a cluster only because its app of apps
+// does not apply them.
+func (r *run) findLooseRoots(groups map[argoGroup][]*argoRoot) []string {
+	var names []string
+	for group, members := range groups {
+		appOfAppsGroup := argoGroup{installation: group.installation, hasAppOfApps: true}
+		if group.hasAppOfApps || groups[appOfAppsGroup] == nil {
+			continue
+		}
+
+		for _, root := range members {
+			if r.installationByLayout(root) == "" {
+				names = append(names, root.start.name())
+			}
 		}
 	}
 
-	if group.installation == members[0].file {
-		folder = strings.TrimSuffix(group.installation, path.Ext(group.installation))
-	}
-
-	switch {
-	case len(parents) != 1:
-		return folder
-	case parents[0].isOverlay():
-		return parents[0].folder
-	}
-
-	return cmp.Or(r.folderOfApplications(parents[0].parent), folder)
+	slices.Sort(names)
+	return names
 }
 
-// folderOfApplications returns the folder that an app of apps reads, which names its cluster as the
-// path of Flux's root does. It is empty for a chart and for a folder that another root reads too.
-func (r *run) folderOfApplications(root *Resource) string {
-	folderOf := func(application *Resource) string {
-		sources := argosource.Of(application.Object, r.options.Repositories.Open)
-		if len(sources) != 1 || !isBuilt(sources[0]) || sources[0].Tree.Key != "" {
-			return ""
-		}
-		return sources[0].Dir
-	}
-	dir := folderOf(root)
-	for _, other := range r.applications {
-		if other.AppliedBy == nil && other != root && folderOf(other) == dir {
-			return ""
+// argoClusterFolder returns the path after which a cluster is named. A single app of apps decides it,
+// as the path of the root Kustomization does in Flux. Otherwise it is the common folder of the roots.
+func (r *run) argoClusterFolder(group argoGroup, members []*argoRoot) string {
+	var withAppOfApps []*argoRoot
+	rootsPath := members[0].folder
+	for _, root := range members {
+		rootsPath = commonFolder(rootsPath, root.folder)
+		if root.appOfApps != nil {
+			withAppOfApps = append(withAppOfApps, root)
 		}
 	}
 
+	// A file that is an installation by itself, such as argo/prod.yaml, names the cluster argo/prod.
+	if group.installation == members[0].file {
+		rootsPath = strings.TrimSuffix(group.installation, path.Ext(group.installation))
+	}
+	if len(withAppOfApps) != 1 {
+		return rootsPath
+	}
+
+	root := withAppOfApps[0]
+	if root.start.isOverlay() {
+		return root.folder
+	}
+	return cmp.Or(r.exclusiveSourceFolder(root.appOfApps), rootsPath)
+}
+
+// exclusiveSourceFolder returns the source folder of an app of apps, or "" if another root reads it too.
+func (r *run) exclusiveSourceFolder(appOfApps *Resource) string {
+	dir := r.singleSourceFolder(appOfApps)
+	for _, other := range r.applications {
+		isOtherRoot := other.AppliedBy == nil && other != appOfApps
+		if isOtherRoot && r.singleSourceFolder(other) == dir {
+			return ""
+		}
+	}
 	return dir
 }
 
-// innermost returns the longest of some paths that is or holds a file, empty for none.
-func innermost(file string, paths map[string]bool) (found string) {
-	for name := range paths {
-		if isBelow(file, name) {
-			found = longer(found, name)
+// singleSourceFolder returns the folder of this repository that an Application builds.
+// It returns "" for a chart, for another repository, and for several sources.
+func (r *run) singleSourceFolder(application *Resource) string {
+	sources := argosource.Of(application.Object, r.options.Repositories.Open)
+	if len(sources) != 1 || !isBuildable(sources[0]) || sources[0].Tree.Key != "" {
+		return ""
+	}
+	return sources[0].Dir
+}
+
+// isArgoCD reports whether the start point is an Application or ApplicationSet.
+// An overlay counts if it includes such a resource and no Flux resource that applies others.
+func (s *startPoint) isArgoCD() bool {
+	if !s.isOverlay() {
+		return argocd.IsOwner(deploy.KindIn(s.resource.Object))
+	}
+
+	resources := copyWithout(s.included, (*startPoint).isOverlay)
+	return len(resources) > 0 && every(resources, (*startPoint).isArgoCD)
+}
+
+// hasParentApplication reports whether an Application applies the resource, directly or indirectly.
+func (r *Resource) hasParentApplication() bool {
+	for owner := r.AppliedBy; owner != nil; owner = owner.AppliedBy {
+		if deploy.KindIn(owner.Object) == argocd.KindApplication {
+			return true
 		}
 	}
-	return found
-}
-
-func longer(a, b string) string {
-	if len(b) > len(a) {
-		return b
-	}
-	return a
-}
-
-func commonFolder(a, b string) string {
-	for !isBelow(b, a) {
-		a = path.Dir(a)
-	}
-	return a
+	return false
 }

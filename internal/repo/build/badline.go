@@ -9,31 +9,48 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// FirstBadLine returns the number and the text of the line with which a document starts to have a
-// problem, 0 if that is not known. For these problems the parser names a line before or after it.
-func FirstBadLine(text []byte, problem string) (int, []byte) {
-	if !slices.Contains([]string{
-		"did not find expected key",
+// FirstBadLine finds the line that causes a YAML syntax error, given the parser's description of the problem.
+// For some problems, such as a wrongly indented key, the parser itself names an earlier or a later line.
+//
+// It returns the line's number, starting at 1, and its text. The number is 0 if no better line is known.
+func FirstBadLine(text []byte, problem string) (number int, line []byte) {
+	if !isReportedAtWrongLine(problem) {
+		return 0, nil
+	}
+
+	// The shortest prefix of the text that has the same problem ends with the bad line.
+	lines := slices.Collect(bytes.Lines(text))
+	bad := sort.Search(len(lines), func(last int) bool {
+		return hasSyntaxProblem(bytes.Join(lines[:last+1], nil), problem)
+	})
+	if bad == len(lines) {
+		return 0, nil
+	}
+
+	// A no-break space after a colon turns the key into plain text, which the parser only refuses on the next line.
+	if bad > 0 && bytes.Contains(lines[bad-1], []byte(":\u00a0")) {
+		bad--
+	}
+
+	return bad + 1, lines[bad]
+}
+
+// isReportedAtWrongLine reports whether the line number that the YAML parser gives for a problem is unreliable.
+func isReportedAtWrongLine(problem string) bool {
+	switch problem {
+	case "did not find expected key",
 		"did not find expected '-' indicator",
 		"could not find expected ':'",
-		"mapping values are not allowed in this context",
-	}, problem) {
-		return 0, nil
+		"mapping values are not allowed in this context":
+		return true
+	default:
+		return false
 	}
+}
 
-	lines := slices.Collect(bytes.Lines(text))
-	i := sort.Search(len(lines), func(i int) bool {
-		_, err := values.Decode(bytes.Join(lines[:i+1], nil))
-		syntax, ok := errors.AsType[*values.SyntaxError](err)
-		return ok && syntax.Problem == problem
-	})
-	if i == len(lines) {
-		return 0, nil
-	}
-	// A key whose colon is followed by a no-break space is plain text, which the parser refuses only on the next line.
-	if i > 0 && bytes.Contains(lines[i-1], []byte(":\u00a0")) {
-		i--
-	}
-
-	return i + 1, lines[i]
+// hasSyntaxProblem reports whether parsing the text fails with the given problem.
+func hasSyntaxProblem(text []byte, problem string) bool {
+	_, err := values.Decode(text)
+	syntaxErr, ok := errors.AsType[*values.SyntaxError](err)
+	return ok && syntaxErr.Problem == problem
 }

@@ -12,170 +12,194 @@ import (
 	"sigs.k8s.io/kustomize/api/types"
 )
 
-// ReadKustomizationWithCharts returns a kustomization file as a resource, so that the charts in its helmCharts can be
-// checked. Its name is its folder. It is false for any other file, and for one without charts.
+// ReadKustomizationWithCharts returns a kustomization file as a Resource, so that the caller can render and check
+// the charts in its helmCharts. The resource is named after its folder.
+// The second result is false if the file is not a kustomization file or has no charts.
 func ReadKustomizationWithCharts(files fs.FS, name string, options Options) (Resource, bool) {
 	r := newRun(files, options)
-	if _, ok := r.charted(name); !ok {
+	if _, ok := r.readChartKustomization(name); !ok {
 		return Resource{}, false
 	}
+
 	dir := path.Dir(name)
-	return r.chartsIn(r.folder(dir), chartUse{kustomized: r.alone(dir)})[0], true
+	resources := r.chartKustomizations(r.folder(dir), chartUse{build: r.standaloneBuild(dir)})
+	return resources[0], true
 }
 
-// alone returns the build of a folder with charts that nothing is known to include.
-func (r *run) alone(dir string) kustomized {
-	b := kustomized{root: r.folder(dir)}
-	b.folders, b.err = r.closure(b.root)
-	return b
-}
-
-func (r *run) charted(name string) (Resource, bool) {
-	source, err := r.repository.file(name)
-	if err != nil || r.repository.kustomizationFile(path.Dir(name)) != name {
-		return Resource{}, false
-	}
-
-	roots, err := source.documents()
-	if err != nil || len(roots) != 1 {
-		return Resource{}, false
-	}
-
-	object, err := plainObject(roots[0])
-	if err != nil {
-		return Resource{}, false
-	}
-
-	for key, value := range object { // Kustomize takes any case.
-		if strings.EqualFold(key, "helmCharts") {
-			object["helmCharts"] = value
-		}
-	}
-
-	f := r.folder(path.Dir(name))
-	if object["helmCharts"] == nil && len(f.inflators) == 0 {
-		return Resource{}, false
-	}
-
-	tree, dir := r.repository.files.split(f.dir)
-	object["apiVersion"], object["metadata"] = types.KustomizationVersion, map[string]any{"name": dir}
-	object["repository"] = map[string]any{"url": tree.url, "ref": tree.ref}
-	if object["kind"] == types.ComponentKind {
-		object["apiVersion"] = types.ComponentVersion
-	} else {
-		object["kind"] = types.KustomizationKind
-	}
-
-	written := f.withInflators(object, writtenIn(source.place(), roots[0]))
-	return Resource{Object: object, BuiltBy: tree.Label(dir), Inputs: f.reads, origins: written}, true
-}
-
-// chartUse is a build that includes a folder with charts.
+// chartUse is a build that includes a folder with charts. Each use can transform the charts differently.
 type chartUse struct {
-	common Resource
-	kustomized
-	// namespace is that of an overlay which is not part of the build.
-	namespace string
+	build folderBuild
+	// provenance holds the cluster and the owner of the build. It is zero if no build includes the folder.
+	provenance Resource
+	// fallbackNamespace comes from an overlay that is not part of the build.
+	fallbackNamespace string
 }
 
-func (r *run) useCharts(b kustomized, common Resource) {
-	for _, f := range b.folders {
+// recordChartUses remembers the build for each of its folders that has charts.
+func (r *run) recordChartUses(build folderBuild, provenance Resource) {
+	for _, f := range build.folders {
 		if len(f.charts) > 0 && f.copyOf == "" {
-			r.chartUses[f.dir] = append(r.chartUses[f.dir], chartUse{common: common, kustomized: b})
+			r.chartUses[f.dir] = append(r.chartUses[f.dir], chartUse{build: build, provenance: provenance})
 		}
 	}
 }
 
-// addCharted adds every kustomization file with charts, whatever became of its build: for each
-// build that has it, or else once without a cluster.
-func (r *run) addCharted() {
+// addChartKustomizations adds every kustomization file with charts to the result, even if its build failed.
+// A file is added for each build that includes it, or else once without a cluster.
+func (r *run) addChartKustomizations() {
 	dirs := slices.Sorted(maps.Keys(r.folders))
 	namespaces := map[string]string{}
 	for _, dir := range dirs {
-		r.inheritNamespace(r.folders[dir], "", namespaces)
+		r.propagateNamespace(r.folders[dir], "", namespaces)
 	}
 
 	for _, dir := range dirs {
 		f := r.folders[dir]
-		if (len(f.charts) == 0 && f.err == nil) || r.result.Ignored[f.file] {
+		mayHaveCharts := len(f.charts) > 0 || f.err != nil
+		if !mayHaveCharts || r.result.Ignored[f.file] {
 			continue
 		}
-		r.addUsedCharts(dir)
+
+		r.addChartUses(dir)
 		if len(r.chartUses[dir]) == 0 {
-			r.addCharts(f, chartUse{kustomized: r.alone(dir), namespace: namespaces[dir]})
+			r.addChartUse(f, chartUse{build: r.standaloneBuild(dir), fallbackNamespace: namespaces[dir]})
 		}
 	}
 }
 
-// addUsedCharts adds the kustomization file of a folder for each build that has it.
-func (r *run) addUsedCharts(dir string) {
+// propagateNamespace fills in the namespace for the charts of a folder and of its bases.
+// A folder without its own namespace inherits one from the first overlay that has one.
+func (r *run) propagateNamespace(f *folder, inherited string, namespaces map[string]string) {
+	namespace := cmp.Or(f.kustomization.Namespace, inherited)
+	current, visited := namespaces[f.dir]
+	if current != "" {
+		return
+	}
+	if visited && namespace == "" {
+		return
+	}
+
+	namespaces[f.dir] = namespace
+	for _, dir := range f.bases {
+		r.propagateNamespace(r.folder(dir), namespace, namespaces)
+	}
+}
+
+// standaloneBuild collects the folders for an overlay that no known build includes. It does not build the overlay.
+func (r *run) standaloneBuild(dir string) folderBuild {
+	root := r.folder(dir)
+	folders, err := r.closure(root)
+	return folderBuild{root: root, folders: folders, err: err}
+}
+
+// addChartUses adds the kustomization file of a folder for each build that includes it.
+func (r *run) addChartUses(dir string) {
 	for _, use := range r.chartUses[dir] {
-		r.addCharts(r.folder(dir), use)
+		r.addChartUse(r.folder(dir), use)
 	}
 }
 
-func (r *run) addCharts(f *folder, use chartUse) {
-	for _, resource := range r.chartsIn(f, use) {
-		if use.common.BuiltBy != "" {
-			resource.BuiltBy = use.common.BuiltBy
-			resource.Inputs = use.inputs
-			resource.dir = use.common.dir
+// addChartUse adds the kustomization file of a folder with the cluster and the owner of one build.
+func (r *run) addChartUse(f *folder, use chartUse) {
+	for _, resource := range r.chartKustomizations(f, use) {
+		resource.Cluster = use.provenance.Cluster
+		resource.AppliedBy = use.provenance.AppliedBy
+		resource.Source = use.provenance.Source
+		if use.provenance.BuiltBy != "" {
+			resource.BuiltBy = use.provenance.BuiltBy
+			resource.Inputs = use.build.inputs
+			resource.dir = use.provenance.dir
 		}
-		resource.Cluster = use.common.Cluster
-		resource.AppliedBy = use.common.AppliedBy
-		resource.Source = use.common.Source
+
 		r.result.Resources = append(r.result.Resources, resource)
 		r.result.Consumed[f.file] = true
 	}
 }
 
-// chartsIn returns the kustomization file of a folder for each namespace that a build installs its charts in. Its field
-// "transformations" changes with all of that build that may reach their objects.
-func (r *run) chartsIn(f *folder, use chartUse) []Resource {
+// chartKustomizations returns the kustomization file of a folder once for each namespace
+// in which a build installs its charts.
+func (r *run) chartKustomizations(f *folder, use chartUse) []Resource {
+	// The charts are still checked if the build around them cannot be prepared.
+	folders, err := r.closure(use.build.root)
+	canBuild := err == nil
+
 	var namespaces map[string]string
-	folders, err := r.closure(use.root)
-	if err == nil {
+	if canBuild {
 		folders, namespaces = r.byNamespace(folders)
 	}
 
-	var out []Resource
-	for _, own := range folders {
-		if cmp.Or(own.copyOf, own.dir) != f.dir {
+	owner := use.provenance.AppliedBy
+	isOwnerAssumed := owner != nil && owner.Assumed
+
+	var resources []Resource
+	for _, instance := range folders {
+		originalDir := cmp.Or(instance.copyOf, instance.dir)
+		if originalDir != f.dir {
 			continue
 		}
 
-		resource, ok := r.charted(f.file)
+		resource, ok := r.readChartKustomization(f.file)
 		if !ok {
 			return nil
 		}
-		if namespace := cmp.Or(namespaces[own.dir], use.namespace); namespace != "" {
+		if namespace := cmp.Or(namespaces[instance.dir], use.fallbackNamespace); namespace != "" {
 			resource.Object["namespace"] = namespace
 		}
-		if err == nil {
-			resource.Inflation = r.inflation(
-				folders,
-				own.dir,
-				use.common.AppliedBy != nil && use.common.AppliedBy.Assumed,
-			)
+		if canBuild {
+			resource.Inflation = r.newInflation(folders, instance.dir, isOwnerAssumed)
 		}
 
-		digest := use.transformations(f, false)
+		// This field makes the resource differ between revisions if the build may treat the charts differently.
+		digest := use.build.transformationsDigest(f, anyKind)
 		resource.Object["transformations"] = hex.EncodeToString(digest[:])
-		out = append(out, resource)
+		resources = append(resources, resource)
 	}
 
-	return out
+	return resources
 }
 
-// inheritNamespace notes the namespace that the charts of a folder and its bases are installed in:
-// their own, or else that of an overlay, the first of several.
-func (r *run) inheritNamespace(f *folder, inherited string, namespaces map[string]string) {
-	namespace := cmp.Or(f.kustomization.Namespace, inherited)
-	if known, visited := namespaces[f.dir]; known != "" || (visited && namespace == "") {
-		return
+// readChartKustomization converts a kustomization file with charts to a Resource.
+// It returns false for any other file.
+func (r *run) readChartKustomization(name string) (Resource, bool) {
+	source, err := r.repository.file(name)
+	if err != nil || r.repository.kustomizationFile(path.Dir(name)) != name {
+		return Resource{}, false
 	}
-	namespaces[f.dir] = namespace
-	for _, dir := range f.bases {
-		r.inheritNamespace(r.folder(dir), namespace, namespaces)
+
+	documents, err := source.documents()
+	if err != nil || len(documents) != 1 {
+		return Resource{}, false
 	}
+
+	content, err := plainObject(documents[0])
+	if err != nil {
+		return Resource{}, false
+	}
+
+	// Kustomize ignores the case of field names.
+	for key, value := range content {
+		if strings.EqualFold(key, "helmCharts") {
+			content["helmCharts"] = value
+		}
+	}
+
+	f := r.folder(path.Dir(name))
+	if content["helmCharts"] == nil && len(f.inflators) == 0 {
+		return Resource{}, false
+	}
+
+	// A kustomization file may omit its type and name, but a Resource needs both.
+	tree, dir := r.repository.files.split(f.dir)
+	content["metadata"] = map[string]any{"name": dir}
+	content["repository"] = map[string]any{"url": tree.url, "ref": tree.ref}
+	if content["kind"] == types.ComponentKind {
+		content["apiVersion"] = types.ComponentVersion
+	} else {
+		content["apiVersion"] = types.KustomizationVersion
+		content["kind"] = types.KustomizationKind
+	}
+
+	content["generators"] = f.inflatorConfigs()
+	origins := f.originsWithInflators(writtenIn(source.place(), documents[0]))
+	return Resource{Object: content, BuiltBy: tree.Label(dir), Inputs: f.reads, origins: origins}, true
 }

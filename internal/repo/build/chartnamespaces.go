@@ -5,93 +5,131 @@ import (
 	"slices"
 )
 
-// byNamespace returns the folders of a build, the root first, with a copy of a folder for each
-// further namespace that its charts inherit: Kustomize runs Helm again on every way to a folder.
-// The result has the namespace of each folder's charts too.
+// byNamespace works out in which namespaces the helmCharts of a build are rendered.
+//
+// Kustomize runs Helm once for each overlay that includes a base. If two overlays with the namespaces "a" and "b"
+// include the base "web", its charts are rendered twice, so this function adds a copy of the base named "web@b".
+// It returns the folders, the root first, and the namespace for the charts of each folder.
 func (p *planner) byNamespace(folders []*folder) ([]*folder, map[string]string) {
 	if !hasCharts(folders) {
 		return folders, nil
 	}
 
-	chosen, _ := p.kustomize57(folders[0].dir)
-	if chosen { // Before 5.8, Helm gets only the namespace of the chart's own entry.
+	// Before Kustomize 5.8, Helm only gets the namespace of the chart's own entry.
+	if isKustomize57, _ := p.kustomize57(folders[0].dir); isKustomize57 {
 		return folders, nil
 	}
 
-	u := unfolding{
-		written:  map[string]*folder{},
-		inherits: map[string]bool{},
-		entered:  map[string]bool{},
-		copies:   map[[2]string]string{},
+	walk := namespaceWalk{
+		originals:  map[string]*folder{},
+		inherits:   map[string]bool{},
+		inProgress: map[string]bool{},
+		instances:  map[namespacedDir]string{},
+		folders:    slices.Clone(folders),
+		namespaces: map[string]string{},
 	}
 	for _, f := range folders {
-		u.written[f.dir] = f
+		walk.originals[f.dir] = f
 	}
 
-	u.folders = slices.Clone(folders)
-	u.namespaces = map[string]string{}
-	u.enter(folders[0], "")
-	return u.folders, u.namespaces
+	walk.visit(folders[0], "")
+	return walk.folders, walk.namespaces
 }
 
-// unfolding is the state of byNamespace.
-type unfolding struct {
-	// written are the folders of the build by their dir, and inherits holds the results of passesOn.
-	written  map[string]*folder
+// namespaceWalk passes namespaces from overlays down to their bases.
+// It creates an instance of a folder for each namespace that reaches the folder's charts.
+type namespaceWalk struct {
+	// originals are the unchanged folders of the build, by path.
+	originals map[string]*folder
+	// inherits caches the results of inheritsNamespace.
 	inherits map[string]bool
-	// entered are the folders on the way to the current one.
-	entered map[string]bool
-	// copies has the dir that stands for a folder and a namespace.
-	copies map[[2]string]string
+	// inProgress holds the folders between the root and the current folder, to detect cycles.
+	inProgress map[string]bool
+	// instances holds the path of the instance for each folder and namespace.
+	instances map[namespacedDir]string
 
-	folders    []*folder
+	// folders are the resulting instances.
+	folders []*folder
+	// namespaces holds the namespace of each instance, by path.
 	namespaces map[string]string
 }
 
-// passesOn reports whether the namespace of an overlay reaches a chart in or below a folder.
-func (u *unfolding) passesOn(f *folder) bool {
-	if known, visited := u.inherits[f.dir]; visited || f.kustomization.Namespace != "" {
-		return known
-	}
-	u.inherits[f.dir] = false // It ends a cycle, which Kustomize reports itself.
-	u.inherits[f.dir] = slices.ContainsFunc(f.charts, func(c chartEntry) bool { return c.inheritsNamespace }) ||
-		slices.ContainsFunc(f.bases, func(dir string) bool { return u.passesOn(u.written[dir]) })
-	return u.inherits[f.dir]
+// namespacedDir is the path of a folder with the namespace that its charts get.
+type namespacedDir struct {
+	dir       string
+	namespace string
 }
 
-// enter returns the dir that stands for a folder below an overlay with some namespace.
-func (u *unfolding) enter(f *folder, inherited string) string {
-	namespace := cmp.Or(f.kustomization.Namespace, inherited)
-	_, visited := u.namespaces[f.dir]
-	if dir, known := u.copies[[2]string{f.dir, namespace}]; known {
+// visit returns the path of the folder's instance for an inherited namespace, and creates the instance if needed.
+func (w *namespaceWalk) visit(original *folder, inherited string) string {
+	namespace := cmp.Or(original.kustomization.Namespace, inherited)
+	key := namespacedDir{dir: original.dir, namespace: namespace}
+	if dir, found := w.instances[key]; found {
 		return dir
 	}
-	if u.entered[f.dir] || (visited && !u.passesOn(f)) {
-		return f.dir
+	if w.inProgress[original.dir] {
+		return original.dir
 	}
 
-	own := f.clone()
-	if visited {
-		own.dir, own.copyOf = f.dir+"@"+namespace, f.dir
-		u.folders = append(u.folders, own)
+	_, hasInstance := w.namespaces[original.dir]
+	if hasInstance && !w.inheritsNamespace(original) {
+		return original.dir
+	}
+
+	// The first instance takes the place of the original, and later ones get a path of their own.
+	instance := original.clone()
+	if hasInstance {
+		instance.dir = original.dir + "@" + namespace
+		instance.copyOf = original.dir
+		w.folders = append(w.folders, instance)
 	} else {
-		u.folders[slices.Index(u.folders, f)] = own
+		w.folders[slices.Index(w.folders, original)] = instance
+	}
+	w.instances[key] = instance.dir
+	w.namespaces[instance.dir] = namespace
+
+	w.inProgress[original.dir] = true
+	w.linkBases(original, instance, namespace)
+	w.inProgress[original.dir] = false
+
+	return instance.dir
+}
+
+// linkBases points an instance to the instances of its bases and components for the given namespace.
+func (w *namespaceWalk) linkBases(original, instance *folder, namespace string) {
+	kustomization := &instance.kustomization
+	kustomization.Resources = slices.Clone(kustomization.Resources)
+
+	for _, baseDir := range original.bases {
+		baseInstance := w.visit(w.originals[baseDir], namespace)
+
+		oldEntry := relative(original.dir, baseDir)
+		newEntry := relative(instance.dir, baseInstance)
+		replaceFirst(kustomization.Resources, oldEntry, newEntry)
+		replaceFirst(kustomization.Components, oldEntry, newEntry)
+	}
+}
+
+// inheritsNamespace reports whether the namespace of an overlay reaches a chart of the folder or of its bases.
+func (w *namespaceWalk) inheritsNamespace(f *folder) bool {
+	if f.kustomization.Namespace != "" {
+		return false
+	}
+	if inherits, found := w.inherits[f.dir]; found {
+		return inherits
 	}
 
-	u.copies[[2]string{f.dir, namespace}], u.namespaces[own.dir] = own.dir, namespace
-	u.entered[f.dir] = true
-	k := &own.kustomization
-	k.Resources = slices.Clone(k.Resources)
-	for _, base := range f.bases {
-		from := relative(f.dir, base)
-		to := relative(own.dir, u.enter(u.written[base], namespace))
-		for _, entries := range [][]string{k.Resources, k.Components} {
-			if i := slices.Index(entries, from); i >= 0 {
-				entries[i] = to
-			}
-		}
-	}
+	// The provisional answer ends a cycle of bases, which Kustomize reports itself.
+	w.inherits[f.dir] = false
 
-	u.entered[f.dir] = false
-	return own.dir
+	chartInherits := func(chart chartEntry) bool { return chart.inheritsNamespace }
+	baseInherits := func(dir string) bool { return w.inheritsNamespace(w.originals[dir]) }
+	w.inherits[f.dir] = slices.ContainsFunc(f.charts, chartInherits) || slices.ContainsFunc(f.bases, baseInherits)
+	return w.inherits[f.dir]
+}
+
+func replaceFirst(entries []string, oldEntry, newEntry string) {
+	if i := slices.Index(entries, oldEntry); i >= 0 {
+		entries[i] = newEntry
+	}
 }

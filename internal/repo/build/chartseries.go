@@ -10,100 +10,125 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// ChartSeries builds the renders of one chart. Most renders are trials that differ from the first
-// in a few documents, and only those go through Kustomize again. The zero value is ready, and it is
-// safe for concurrent use.
+// ChartSeries passes repeated renders of one chart through Kustomize. Most renders are trials that differ from
+// the first in a few documents, so only those documents are built again.
+// The zero value is ready to use, and it is safe for concurrent use.
 type ChartSeries struct {
-	// first has what the first build made of each document, by the digest of its text. It is nil if
-	// documents may depend on each other.
-	first atomic.Pointer[map[memo.Digest][]encodedObject]
+	// baseline is the result of the first build. It stays nil if the documents may depend on each other.
+	baseline atomic.Pointer[builtDocuments]
 }
 
-// encodedObject is a ChartObject that no caller can change.
+// builtDocuments holds the objects that Kustomize made of each document, by the digest of the document's text.
+type builtDocuments map[memo.Digest][]encodedObject
+
+// encodedObject stores a ChartObject in a form that callers cannot change.
 type encodedObject struct {
 	content string
-	was     object.Ref
+	// renderedAs identifies the object in the output of Helm.
+	renderedAs object.Ref
 }
 
-// Apply returns what Inflation.Apply does, but may accept a later render in which a patch has lost its object.
-func (s *ChartSeries) Apply(in *Inflation, chart *Chart) ([]ChartObject, error) {
-	if first := s.first.Load(); first != nil {
-		if out, ok := applyChanged(in, chart, *first); ok {
-			return out, nil
+// Apply returns the same objects as Inflation.Apply. Unlike that method, it may accept a later render
+// that no longer has the target of a patch.
+func (s *ChartSeries) Apply(inflation *Inflation, chart *Chart) ([]ChartObject, error) {
+	if baseline := s.baseline.Load(); baseline != nil {
+		if objects, ok := buildChangedDocuments(inflation, chart, *baseline); ok {
+			return objects, nil
 		}
 	}
 
-	out, err := in.Apply(chart)
-	if err != nil || in.Entangled || slices.ContainsFunc(out, ChartObject.isRenamed) {
-		return out, err
+	objects, err := inflation.Apply(chart)
+	if err != nil {
+		return nil, err
 	}
 
-	built := make([][]encodedObject, len(chart.output.Documents))
-	for _, o := range out {
-		built[o.Document] = append(built[o.Document], encodedObject{string(memo.Encode(o.Object)), o.Was})
+	areIndependent := !inflation.Entangled && !slices.ContainsFunc(objects, ChartObject.isRenamed)
+	if areIndependent {
+		baseline := indexByDocument(chart, objects)
+		s.baseline.CompareAndSwap(nil, &baseline)
 	}
-
-	first := make(map[memo.Digest][]encodedObject, len(built))
-	for i, document := range chart.output.Documents {
-		first[memo.Sum(document.Text)] = built[i]
-	}
-
-	s.first.CompareAndSwap(nil, &first)
-	return out, nil
+	return objects, nil
 }
 
-// isRenamed reports whether the build has changed a name, and with it the references of other objects.
+// indexByDocument groups the built objects of a chart by the document that they come from.
+func indexByDocument(chart *Chart, objects []ChartObject) builtDocuments {
+	byIndex := make([][]encodedObject, len(chart.output.Documents))
+	for _, o := range objects {
+		encoded := encodedObject{content: string(memo.Encode(o.Object)), renderedAs: o.Was}
+		byIndex[o.Document] = append(byIndex[o.Document], encoded)
+	}
+
+	byDigest := make(builtDocuments, len(byIndex))
+	for i, document := range chart.output.Documents {
+		byDigest[memo.Sum(document.Text)] = byIndex[i]
+	}
+	return byDigest
+}
+
+// buildChangedDocuments builds the documents that the baseline does not have, and reuses the rest.
+// It returns false if the whole render must be built.
+func buildChangedDocuments(inflation *Inflation, chart *Chart, baseline builtDocuments) ([]ChartObject, bool) {
+	var objects []ChartObject
+	var changedIndexes []int
+	changed := ChartOutput{Partial: true}
+
+	for i, document := range chart.output.Documents {
+		reusable, found := baseline[memo.Sum(document.Text)]
+		if !found {
+			changedIndexes = append(changedIndexes, i)
+			changed.Documents = append(changed.Documents, document)
+			continue
+		}
+		for _, encoded := range reusable {
+			objects = append(objects, encoded.decode(i))
+		}
+	}
+	if len(changedIndexes) == 0 {
+		return objects, true
+	}
+
+	rebuilt, err := inflation.Apply(inflation.Chart(chart.field, changed))
+	if err != nil || slices.ContainsFunc(rebuilt, ChartObject.isRenamed) {
+		return nil, false
+	}
+	for _, o := range rebuilt {
+		o.Document = changedIndexes[o.Document]
+		objects = append(objects, o)
+	}
+
+	// Kustomize only updates the namespace in a reference if the referenced object is in the same build.
+	hasReferences := slices.ContainsFunc(rebuilt, ChartObject.mayHaveNamespacedReference)
+	if hasReferences && slices.ContainsFunc(objects, ChartObject.hasNewNamespace) {
+		return nil, false
+	}
+
+	slices.SortStableFunc(objects, func(a, b ChartObject) int { return a.Document - b.Document })
+	return objects, true
+}
+
+// decode returns a fresh copy of the object, attributed to the document with the given index.
+func (e encodedObject) decode(document int) ChartObject {
+	decoded, _ := memo.Decode(e.content) // The content comes from memo.Encode, so it is valid.
+	content, _ := decoded.(map[string]any)
+	return ChartObject{Object: content, Document: document, Was: e.renderedAs}
+}
+
+// isRenamed reports whether the build changed the object's name, which also changes references in other objects.
 func (o ChartObject) isRenamed() bool {
 	return values.StringAt(o.Object, "metadata", "name") != o.Was.Name
 }
 
-// applyChanged builds the documents that the first render does not have. It is false if the whole render must be built.
-func applyChanged(in *Inflation, chart *Chart, first map[memo.Digest][]encodedObject) ([]ChartObject, bool) {
-	var out []ChartObject
-	var numbers []int
-	changed := ChartOutput{Partial: true}
-	for i, document := range chart.output.Documents {
-		known, found := first[memo.Sum(document.Text)]
-		if !found {
-			numbers, changed.Documents = append(numbers, i), append(changed.Documents, document)
-		}
-		for _, o := range known {
-			tree, _ := memo.Decode(o.content) // Encode has made it.
-			content, _ := tree.(map[string]any)
-			out = append(out, ChartObject{Object: content, Document: i, Was: o.was})
-		}
-	}
-
-	if len(numbers) == 0 {
-		return out, true
-	}
-
-	built, err := in.Apply(in.Chart(chart.field, changed))
-	if err != nil || slices.ContainsFunc(built, ChartObject.isRenamed) {
-		return nil, false
-	}
-
-	for _, o := range built {
-		o.Document = numbers[o.Document]
-		out = append(out, o)
-	}
-
-	if slices.ContainsFunc(built, ChartObject.followsNamespace) && slices.ContainsFunc(out, ChartObject.isMoved) {
-		return nil, false
-	}
-
-	slices.SortStableFunc(out, func(a, b ChartObject) int { return a.Document - b.Document })
-	return out, true
-}
-
-func (o ChartObject) isMoved() bool {
+// hasNewNamespace reports whether the build changed the object's namespace.
+func (o ChartObject) hasNewNamespace() bool {
 	return values.StringAt(o.Object, "metadata", "namespace") != o.Was.Namespace
 }
 
-// followsNamespace reports whether Kustomize may write the new namespace of another object into this one.
-func (o ChartObject) followsNamespace() bool {
+// mayHaveNamespacedReference reports whether Kustomize may write the new namespace of another object into this one,
+// as it does for the ServiceAccount among the subjects of a RoleBinding.
+func (o ChartObject) mayHaveNamespacedReference() bool {
 	kind := o.Was.GVK.Kind
-	return strings.HasSuffix(kind, "RoleBinding") || strings.HasSuffix(kind, "WebhookConfiguration") ||
+	return strings.HasSuffix(kind, "RoleBinding") ||
+		strings.HasSuffix(kind, "WebhookConfiguration") ||
 		kind == "APIService" ||
 		kind == "PersistentVolume"
 }

@@ -1,285 +1,245 @@
 package build
 
 import (
-	"bufio"
 	"bytes"
-	"encoding/json"
 	"errors"
-	"io"
 	"io/fs"
-	"iter"
 	"path"
 	"slices"
 	"strings"
 
 	"github.com/bmatcuk/doublestar/v4"
-	streams "k8s.io/apimachinery/pkg/util/yaml"
-	"sigs.k8s.io/kustomize/api/types"
 
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// skipMarker makes Argo CD leave out the file that has it anywhere.
+// skipMarker makes Argo CD leave out any file that contains it.
 const skipMarker = "+argocd:skip-file-rendering"
 
-// ErrLinkCycle is the error of a file system for symbolic links that lead to each other.
+// ErrLinkCycle is the error that a file system returns for symbolic links that lead to each other.
 var ErrLinkCycle = errors.New("the link leads into a cycle of links")
 
-// RefusedFile is one that fails a directory source.
+// RefusedFile is a file that makes Argo CD fail a whole directory source.
 type RefusedFile struct {
 	Problem
-	// Uncertain says that only Argo CD knows whether the source exists as it is here.
+	// Uncertain is true if only Argo CD knows whether an ApplicationSet really generates this source.
 	Uncertain bool
 }
 
-// addDirectory adds the files of a directory source. Those that the caller reads anyway stay with
-// it, for one source and unless their cluster is declared.
-func (r *run) addDirectory(dir string, options map[string]any, common Resource) {
-	_, declared := r.objects.declared[common.Cluster]
-	loose := !declared && r.wasAsked(dir)
-	matches := func(option, name string) bool { return matchesOption(options, option, dir, name) }
+// unreadFolder is a subfolder that Argo CD skips, because the directory source does not set "recurse".
+type unreadFolder struct {
+	application *Resource
+	// options is the "directory" field of the source.
+	options map[string]any
+}
+
+// addDirectorySource adds the plain manifests that an Argo CD Application reads from a folder.
+// The options are the "directory" field of the source, and provenance holds the cluster and the Application.
+func (r *run) addDirectorySource(dir string, options map[string]any, provenance Resource) {
+	application := provenance.AppliedBy
+
 	err := fs.WalkDir(r.repository.files, dir, func(name string, entry fs.DirEntry, err error) error {
-		switch {
-		case err != nil || name == dir:
+		if err != nil || name == dir {
 			return err
-		case entry.IsDir() && options["recurse"] != true:
-			r.result.unreadFolders[name] = unreadFolder{common.AppliedBy, options}
-			return fs.SkipDir
-		case entry.IsDir(), matches("exclude", name), common.AppliedBy.inferred && r.options.Exclude(name):
-		case values.StringAt(options, "include") != "" && !matches("include", name):
-			if !common.AppliedBy.inferred && !applicationset.HasMark(values.StringAt(options, "include")) {
-				r.result.NotIncluded[name] = common.AppliedBy
-			}
-		case strings.HasSuffix(name, ".jsonnet"):
-			r.skipJsonnet(name, dir, options)
-		case !isYAML(name) && !strings.HasSuffix(name, ".json"),
-			!r.takes(name, entry.Type()&fs.ModeSymlink != 0, common):
-		case r.result.Files[name].AppliedBy != nil, r.options.Exclude(name):
-			r.addFile(name, common)
-		case loose && !r.hiddenFromCaller(name), slices.Contains(r.options.Files, name) && !r.wasAsked(name):
-			r.leaveToCaller(name, common)
-		default:
-			r.addFile(name, common)
 		}
 
+		if !entry.IsDir() {
+			isLink := entry.Type()&fs.ModeSymlink != 0
+			r.addDirectoryFile(dir, name, isLink, options, provenance)
+			return nil
+		}
+		if options["recurse"] != true {
+			r.result.unreadFolders[name] = unreadFolder{application: application, options: options}
+			return fs.SkipDir
+		}
 		return nil
 	})
 	if err != nil {
-		r.stopped(common.AppliedBy.at("spec"), common.BuiltBy, obstacle{reason: err.Error(), cause: causeBuildFailed})
+		r.reportObstacle(application.positionAt("spec"), provenance.BuiltBy, buildFailure(err))
 	}
 }
 
-// matchesOption reports whether include or exclude matches a file of a directory source. In these
-// patterns a star matches slashes too.
-func matchesOption(options map[string]any, option, dir, name string) bool {
-	flat := strings.NewReplacer("/", "\x00")
-	return doublestar.MatchUnvalidated(
-		flat.Replace(values.StringAt(options, option)),
-		flat.Replace(strings.TrimPrefix(name, dir+"/")),
-	)
+// addDirectoryFile adds one file of the directory source in dir, if Argo CD takes manifests from it.
+func (r *run) addDirectoryFile(dir, name string, isLink bool, options map[string]any, provenance Resource) {
+	application := provenance.AppliedBy
+	if isExcluded(options, dir, name) {
+		return
+	}
+	if application.inferred && r.options.Exclude(name) {
+		return // The user's exclusion outweighs a guessed Application.
+	}
+	if !isIncluded(options, dir, name) {
+		isCertain := !application.inferred && !applicationset.HasMark(values.StringAt(options, "include"))
+		if isCertain {
+			r.result.NotIncluded[name] = application
+		}
+		return
+	}
+
+	if strings.HasSuffix(name, ".jsonnet") {
+		r.skipJsonnet(name, dir, options)
+		return
+	}
+	if !isYAMLOrJSON(name) {
+		return
+	}
+	if accepted := r.checkDirectoryFile(name, isLink, provenance); !accepted {
+		return
+	}
+
+	if r.canLeaveToCaller(dir, name, provenance.Cluster) {
+		r.leaveToCaller(name, provenance)
+	} else {
+		r.addFile(name, provenance)
+	}
 }
 
-// DirectoryMayRead reports whether a directory source with some options may read a file below its folder.
-func DirectoryMayRead(options map[string]any, dir, name string) bool {
-	if strings.HasSuffix(name, "sonnet") { // Jsonnet imports files whatever the options say.
+// canLeaveToCaller reports whether the caller of Build reads a file anyway, so that recording its owner is enough.
+// That works for one source per file. In a declared cluster, it only works for files that were named explicitly.
+func (r *run) canLeaveToCaller(dir, name, cluster string) bool {
+	if r.result.fileHasOwner(name) || r.options.Exclude(name) {
+		return false
+	}
+	if !r.isDeclared(cluster) && r.isRequested(dir) && !r.isHiddenFromCaller(name) {
 		return true
 	}
-	isReached := options["recurse"] == true || path.Dir(name) == dir
-	isManifest := isYAML(name) || strings.HasSuffix(name, ".json")
-	return isReached && isManifest && (values.Unknown(options) || isSelected(options, dir, name))
+	return slices.Contains(r.options.Files, name) && !r.isRequested(name)
 }
 
-// isSelected reports whether include and exclude leave a file in a directory source.
-func isSelected(options map[string]any, dir, name string) bool {
-	isIncluded := values.StringAt(options, "include") == "" || matchesOption(options, "include", dir, name)
-	return isIncluded && !matchesOption(options, "exclude", dir, name)
-}
-
-// unreadFolder is a subfolder of a directory source that does not recurse.
-type unreadFolder struct {
-	application *Resource
-	options     map[string]any
-}
-
-// ApplicationWithoutRecurse returns the nearest Application that would read a file with directory.recurse, and its
-// folder. It returns nil otherwise.
-func (r *Result) ApplicationWithoutRecurse(name string) (application *Resource, dir string) {
-	for below := path.Dir(name); below != "." && below != "/"; below = path.Dir(below) {
-		folder, found := r.unreadFolders[below]
-		if !found {
-			continue
-		}
-		dir = path.Dir(below)
-		if !isSelected(folder.options, dir, name) {
-			return nil, ""
-		}
-		return folder.application, dir
-	}
-	return nil, ""
-}
-
-// leaveToCaller notes the Application of a file, and queues what the resources in it apply.
-func (r *run) leaveToCaller(name string, common Resource) {
-	r.result.Files[name] = common
-	r.reach(name)
-	for _, s := range r.inFile[name] {
-		inner := common
-		inner.Object = s.resource.Object
-		inner.Inputs = s.resource.Inputs
-		inner.origins = s.resource.origins
-		r.queue = append(r.queue, func() { r.follow(&inner) })
-	}
-}
-
-// hiddenFromCaller reports whether a file lies in a folder that a search for manifests leaves out,
-// although Argo CD reads it. That folder may be above the source's own.
-func (r *run) hiddenFromCaller(name string) bool {
-	for at := path.Dir(name); at != "." && !slices.Contains(r.dirs, at); at = path.Dir(at) {
-		isTemplates := path.Base(at) == "templates" && IsChart(r.repository.files, path.Dir(at))
-		if strings.HasPrefix(path.Base(at), ".") || IsChart(r.repository.files, at) || isTemplates {
+// isHiddenFromCaller reports whether a file lies in a chart or in a dot folder, which may be above the source's
+// folder. The caller's search for manifests skips such folders, whereas Argo CD reads them.
+func (r *run) isHiddenFromCaller(name string) bool {
+	files := r.repository.files
+	for dir := path.Dir(name); dir != "." && !slices.Contains(r.dirs, dir); dir = path.Dir(dir) {
+		isChartTemplates := path.Base(dir) == "templates" && IsChart(files, path.Dir(dir))
+		if r.isDotFolderOrChart(dir) || isChartTemplates {
 			return true
 		}
 	}
 	return false
 }
 
-// takes reports whether Argo CD takes manifests from a file of a directory source, and notes a file
-// that fails the whole source.
-func (r *run) takes(name string, isLink bool, common Resource) bool {
+// leaveToCaller records the Application of a file, and queues the builds of the file's resources that apply others.
+func (r *run) leaveToCaller(name string, provenance Resource) {
+	r.result.Files[name] = provenance
+	r.markReached(name)
+
+	for _, start := range r.startsByFile[name] {
+		resource := provenance
+		resource.Object = start.resource.Object
+		resource.Inputs = start.resource.Inputs
+		resource.origins = start.resource.origins
+		r.enqueue(func() { r.follow(&resource) })
+	}
+}
+
+// checkDirectoryFile returns whether Argo CD takes manifests from a file. It reports a file that fails the source.
+func (r *run) checkDirectoryFile(name string, isLink bool, provenance Resource) (accepted bool) {
 	source, err := r.repository.file(name)
 	switch {
 	case errors.Is(err, ErrLinkCycle):
-		r.refuse(source, decoded{problem: ErrLinkCycle.Error(), line: 1}, common)
+		r.refuseFile(source, fileRejection{reason: ErrLinkCycle.Error(), line: 1}, provenance)
 		return false
-	case errors.Is(err, fs.ErrNotExist), errors.Is(err, fs.ErrInvalid): // Argo CD skips a link that leads to no file.
-		return false
+	case errors.Is(err, fs.ErrNotExist), errors.Is(err, fs.ErrInvalid):
+		return false // Argo CD skips a link that does not lead to a file.
 	case err != nil && isLink && !errors.Is(err, errTooLarge):
-		r.refuse(source, decoded{problem: "the link leads out of the repository", line: 1}, common)
+		r.refuseFile(source, fileRejection{reason: "the link leads out of the repository", line: 1}, provenance)
 		return false
 	case err != nil:
-		return true
+		return true // The error is reported when the manifests are read.
 	}
 
-	text := UTF8(source.text)
-	if bytes.Contains(text, []byte(skipMarker)) {
+	content := UTF8(source.text)
+	if bytes.Contains(content, []byte(skipMarker)) {
 		r.result.Consumed[name] = true
 		return false
 	}
 
-	var found decoded
-	if r.repository.cache.Memo.Holds(memo.Sum("manifests of a directory", path.Ext(name), source.digest), func() bool {
-		found = decodeAsArgoCD(name, text)
-		return found.problem == ""
-	}) {
-		return true
+	// The cache only remembers accepted files, so a rejected file is always decoded here.
+	var rejection *fileRejection
+	key := memo.Sum("manifests of a directory", path.Ext(name), source.digest)
+	accepted = r.repository.cache.Memo.Holds(key, func() bool {
+		rejection = decodeAsArgoCD(name, content)
+		return rejection == nil
+	})
+	if rejection != nil {
+		r.refuseFile(source, *rejection, provenance)
 	}
-
-	r.refuse(source, found, common)
-	return false
+	return accepted
 }
 
-func (r *run) refuse(source *file, found decoded, common Resource) {
-	if found.ignored && !values.IsLocked(source.text) { // Once unlocked, it may be a manifest.
+// refuseFile records that a file fails its directory source, unless Argo CD ignores the file.
+func (r *run) refuseFile(source *file, rejection fileRejection, provenance Resource) {
+	// A file that git-crypt has encrypted may be a manifest once it is unlocked.
+	if rejection.isIgnored && !values.IsLocked(source.text) {
 		return
 	}
 
-	r.gap(source.label)
-	if r.first("refused " + source.name) {
-		r.result.Refused = append(r.result.Refused, RefusedFile{
-			Problem{
-				File:    source.label,
-				Line:    found.line,
-				Name:    common.BuiltBy,
-				Message: found.problem,
-			}, common.AppliedBy.Assumed,
-		})
+	r.recordGap(source.label)
+	if !r.firstVisit("refused " + source.name) {
+		return
 	}
+
+	problem := Problem{File: source.label, Line: rejection.line, Name: provenance.BuiltBy, Message: rejection.reason}
+	r.result.Refused = append(r.result.Refused, RefusedFile{Problem: problem, Uncertain: provenance.AppliedBy.Assumed})
 }
 
-// decoded is what keeps Argo CD from using a file.
-type decoded struct {
-	// problem is empty for a file of manifests. Ignored says that Argo CD takes the file for
-	// something else, and goes on.
-	problem string
-	line    int
-	ignored bool
+// DirectoryMayRead reports whether a directory source with the given options may read a file below its folder.
+func DirectoryMayRead(options map[string]any, dir, name string) bool {
+	// Jsonnet can import .jsonnet and .libsonnet files whatever the options say.
+	if strings.HasSuffix(name, "sonnet") {
+		return true
+	}
+
+	isReached := options["recurse"] == true || path.Dir(name) == dir
+	if !isReached || !isYAMLOrJSON(name) {
+		return false
+	}
+	return values.Unknown(options) || isSelected(options, dir, name)
 }
 
-func decodeAsArgoCD(name string, text []byte) decoded {
-	if strings.HasSuffix(name, ".json") {
-		var object map[string]any
-		if err := json.Unmarshal(text, &object); err != nil || object == nil {
-			return decoded{problem: "the file is not one JSON object", line: 1}
+// ApplicationWithoutRecurse returns the nearest Application that would read a file if it set directory.recurse,
+// and the folder of its source. The Application is nil if there is none.
+func (r *Result) ApplicationWithoutRecurse(name string) (application *Resource, dir string) {
+	for subfolder := path.Dir(name); subfolder != "." && subfolder != "/"; subfolder = path.Dir(subfolder) {
+		unread, found := r.unreadFolders[subfolder]
+		if !found {
+			continue
 		}
-		return decoded{problem: notManifest(object), line: 1}
+
+		sourceDir := path.Dir(subfolder)
+		if !isSelected(unread.options, sourceDir, name) {
+			return nil, ""
+		}
+		return unread.application, sourceDir
 	}
-
-	has := func(word string) bool { return bytes.Contains(text, []byte(word)) }
-	ignored := !has("apiVersion:") || !has("kind:") || !has("metadata:")
-	rest := text
-	for document, err := range splitAsArgoCD(text) {
-		if at := bytes.Index(rest, bytes.TrimSpace(document)); at >= 0 {
-			rest = rest[at:]
-		}
-
-		line := 1 + bytes.Count(text[:len(text)-len(rest)], []byte("\n"))
-		var object map[string]any
-		if err == nil {
-			document, err = values.YAMLToJSON(document)
-		}
-
-		switch {
-		case err != nil:
-			return decoded{"the file is not valid YAML", line, ignored}
-		case json.Unmarshal(document, &object) != nil:
-			return decoded{"the document is not a map", line, ignored}
-		case object != nil && notManifest(object) != "":
-			return decoded{notManifest(object), line, ignored && values.StringAt(object, "kind") == ""}
-		}
-
-		ignored = ignored && object == nil
-	}
-
-	return decoded{}
+	return nil, ""
 }
 
-// splitAsArgoCD yields the documents of a file, which is a stream of JSON objects or else YAML.
-func splitAsArgoCD(text []byte) iter.Seq2[[]byte, error] {
-	return func(yield func([]byte, error) bool) {
-		read := streams.NewYAMLReader(bufio.NewReader(bytes.NewReader(text))).Read
-		if decoder := json.NewDecoder(bytes.NewReader(text)); streams.IsJSONBuffer(text) && isJSONStream(text) {
-			read = func() (document []byte, err error) {
-				err = decoder.Decode((*json.RawMessage)(&document))
-				return document, err //nolint:wrapcheck // only its presence counts
-			}
-		}
-		for {
-			if document, err := read(); errors.Is(err, io.EOF) || !yield(document, err) || err != nil {
-				return
-			}
-		}
-	}
+// isSelected reports whether a file passes both the "include" and the "exclude" option of a directory source.
+func isSelected(options map[string]any, dir, name string) bool {
+	return isIncluded(options, dir, name) && !isExcluded(options, dir, name)
 }
 
-func isJSONStream(text []byte) bool {
-	for decoder := json.NewDecoder(bytes.NewReader(text)); ; {
-		if err := decoder.Decode(new(json.RawMessage)); err != nil {
-			return errors.Is(err, io.EOF)
-		}
-	}
+func isIncluded(options map[string]any, dir, name string) bool {
+	pattern := values.StringAt(options, "include")
+	return pattern == "" || matchesArgoGlob(pattern, dir, name)
 }
 
-// notManifest says why an object cannot be applied, empty if it can.
-func notManifest(object map[string]any) string {
-	kind := values.StringAt(object, "kind")
-	apiVersion := values.StringAt(object, "apiVersion")
-	switch {
-	case kind == "":
-		return "the document has no kind"
-	case strings.HasPrefix(apiVersion, "kustomize.config.k8s.io/") || (kind == types.KustomizationKind && apiVersion == ""):
-		return "the kustomization file is taken for a manifest, since a directory source does not run Kustomize"
-	}
-	return ""
+func isExcluded(options map[string]any, dir, name string) bool {
+	return matchesArgoGlob(values.StringAt(options, "exclude"), dir, name)
+}
+
+// matchesArgoGlob matches the path of a file below dir as Argo CD does. A star matches slashes too,
+// so old/* matches old/deep/c.jsonnet.
+func matchesArgoGlob(pattern, dir, name string) bool {
+	hideSlashes := strings.NewReplacer("/", "\x00")
+	relativeName := strings.TrimPrefix(name, dir+"/")
+	return doublestar.MatchUnvalidated(hideSlashes.Replace(pattern), hideSlashes.Replace(relativeName))
+}
+
+func isYAMLOrJSON(name string) bool {
+	return isYAML(name) || strings.HasSuffix(name, ".json")
 }

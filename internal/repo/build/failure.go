@@ -10,136 +10,159 @@ import (
 
 	nodes "go.yaml.in/yaml/v3"
 
-	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-const (
-	causeBuildFailed = "build failed"
-	causeDeprecated  = "deprecated Kustomize field"
-	causeIncomplete  = "needs a part that the build leaves out"
-	causePlugin      = "Kustomize plugin"
-	causeRemoteFile  = "remote file not available"
-	causeVariable    = "variable in a path"
-
-	remedyVariable = "give the cluster its variables in .portcullis.yaml"
-)
-
-// NeedsEdit reports whether the remedy for a Skipped.Cause is an edit of the files that are built.
-func NeedsEdit(cause string) bool {
-	return slices.Contains([]string{causeDeprecated, causeEncrypted, CauseKSOPS, causeStrayFile}, cause)
+// reportFailedBuild reports a Kustomize build that failed. It is an error if Kustomize saw the same inputs
+// as the controller will. Otherwise the build is reported as not checked.
+// Provenance holds the name and the owner of the build, and fallback is used if no better position is found.
+func (r *run) reportFailedBuild(build folderBuild, provenance Resource, fallback Position) {
+	r.recordBuild(build)
+	r.reportCauseOfFailure(build, provenance, fallback)
+	r.queueUnpatchedKustomizations(build, provenance.Cluster)
 }
 
-// fail reports a build that failed. That is an error if Kustomize saw all the inputs that a controller does.
-// The Flux Kustomizations in its files are built as they stand there.
-func (r *run) fail(b kustomized, common Resource, at Position) {
-	r.consume(b)
-	stop := obstacle{
-		reason:    b.err.Error(),
-		cause:     causeBuildFailed,
-		inputs:    b.inputs,
-		ofEnvFile: errors.Is(b.err, errEnvEncoding),
-	}
-	stop.certain = !errors.Is(b.err, errTooLarge) && !errors.Is(b.err, errInvalid)
-	if common.AppliedBy != nil {
-		stop.ofEmptyBase = r.hasEmptyBase(b)
-		stop.certain = stop.certain || stop.ofEmptyBase
-		stop.certain = stop.certain && (!common.AppliedBy.Assumed || common.failsByItself)
-	} else {
-		stop.certain = stop.certain && common.BuiltBy == b.folders[0].dir &&
-			!slices.ContainsFunc(b.folders, r.isTemplate)
+// reportCauseOfFailure reports the most specific cause that can be found for a failed build.
+func (r *run) reportCauseOfFailure(build folderBuild, provenance Resource, position Position) {
+	failure := r.classifyFailure(build, provenance)
+
+	// A malformed file fails the build whatever else was left out of it.
+	if filePosition, reason := r.findMalformedFile(build); reason != "" {
+		failure.reason = reason
+		failure.ofEnvFile = false
+		r.reportObstacle(filePosition, provenance.BuiltBy, failure)
+		return
 	}
 
-	isRefused := stop.certain
-	absent := ""
-	for _, f := range b.folders {
-		absent = cmp.Or(absent, f.absent())
-		stop.certain = stop.certain && absent == "" && !f.reordered && len(f.problems) == 0
+	if part := firstAbsentPart(build.folders); part != "" {
+		failure.reason += fmt.Sprintf("; it may need %s, which the build leaves out", part)
+		failure.cause = causeIncomplete
+		failure.certain = false
+
+		root := build.folders[0]
+		r.reportObstacle(Position{File: cmp.Or(root.file, position.File), Line: 1}, root.dir, failure)
+		return
 	}
 
-	isReported := false
-	switch where, reason := r.malformed(b); {
-	case reason != "":
-		at = where
-		stop.reason = reason
-		stop.certain = isRefused // No part that is left out can cure the file.
-		stop.ofEnvFile = false
-	case absent != "":
-		stop.reason += fmt.Sprintf("; it may need %s, which the build leaves out", absent)
-		root := b.folders[0]
-		at = Position{File: cmp.Or(root.file, at.File), Line: 1}
-		common.BuiltBy = root.dir
-		stop.cause = causeIncomplete
-	case hasCharts(b.folders) && errors.Is(b.err, errBuild):
-		isReported = true // Its charts go through the same build.
-	case errors.Is(b.err, errBuild):
-		if patch, found := r.repository.cache.failedPatch(b.folders, b.err); found && patch.at().File != "" {
-			at = patch.at()
+	if errors.Is(build.err, errBuild) {
+		if hasCharts(build.folders) {
+			// The charts go through the same build, and their check reports the failure.
+			r.recordGap(provenance.BuiltBy)
+			return
+		}
+
+		patch, found := r.repository.cache.findFailedPatch(build.folders, build.err)
+		if found && patch.position().File != "" {
+			position = patch.position()
 		}
 	}
 
-	if isReported {
-		r.gap(common.BuiltBy)
-	} else {
-		r.stopped(at, common.BuiltBy, stop)
+	// Deprecated patches run in another order here, and faulty entries are dropped. Either may be the cause.
+	differsFromOriginal := func(f *folder) bool { return f.reordered || len(f.problems) > 0 }
+	if slices.ContainsFunc(build.folders, differsFromOriginal) {
+		failure.certain = false
+	}
+	r.reportObstacle(position, provenance.BuiltBy, failure)
+}
+
+// classifyFailure describes the error of a build. It decides from the error and the owner
+// whether the controller would certainly fail on the same inputs.
+func (r *run) classifyFailure(build folderBuild, provenance Resource) obstacle {
+	failure := buildFailure(build.err)
+	failure.inputs = build.inputs
+	failure.ofEnvFile = errors.Is(build.err, errEnvEncoding)
+
+	// These two errors come from this package's own checks, which Kustomize may not share.
+	isOwnError := errors.Is(build.err, errTooLarge) || errors.Is(build.err, errInvalid)
+
+	owner := provenance.AppliedBy
+	if owner == nil {
+		isPlainOverlay := provenance.BuiltBy == build.folders[0].dir
+		failure.certain = !isOwnError && isPlainOverlay && !slices.ContainsFunc(build.folders, r.isTemplate)
+		return failure
 	}
 
-	for _, name := range b.inputs {
-		for _, inside := range r.inFile[name] {
-			if inside.flux != nil {
-				k := *inside.flux
-				k.unpatched = true
-				r.queue = append(r.queue, func() { r.buildFlux(common.Cluster, &k) })
+	failure.ofEmptyBase = r.hasEmptyBase(build)
+	kustomizeRefuses := !isOwnError || failure.ofEmptyBase
+	dependsOnGuess := owner.Assumed && !provenance.failsByItself
+	failure.certain = kustomizeRefuses && !dependsOnGuess
+	return failure
+}
+
+// queueUnpatchedKustomizations queues the Flux Kustomizations in the files of a failed build as they are written,
+// so that one failure does not hide everything below it.
+func (r *run) queueUnpatchedKustomizations(build folderBuild, cluster string) {
+	for _, name := range build.inputs {
+		for _, start := range r.startsByFile[name] {
+			if !start.isFluxKustomization() {
+				continue
 			}
+
+			kustomization := *start.flux
+			kustomization.unpatched = true
+			r.enqueue(func() { r.buildFlux(cluster, &kustomization) })
 		}
 	}
 }
 
-// hasEmptyBase reports whether a build fails at an empty kustomization file other than its first,
-// which a controller may complete.
-func (r *run) hasEmptyBase(b kustomized) bool {
-	failed := slices.IndexFunc(b.folders, func(f *folder) bool { return f.err != nil })
-	return failed > 0 && b.folders[failed].file != "" && r.isEmpty(b.folders[failed].file)
+// firstAbsentPart names the first part that a build leaves out, such as a remote base, or returns "".
+func firstAbsentPart(folders []*folder) string {
+	for _, f := range folders {
+		if part := f.absent(); part != "" {
+			return part
+		}
+	}
+	return ""
 }
 
-// isTemplate reports whether a kustomization file that cannot be read is one for Jinja or Go templates to fill in.
+// hasEmptyBase reports whether a build fails because the kustomization file of a base is empty.
+// The root folder does not count, since a controller may add settings to its file.
+func (r *run) hasEmptyBase(build folderBuild) bool {
+	for i, f := range build.folders {
+		if f.err != nil {
+			return i > 0 && f.file != "" && r.isEmptyFile(f.file)
+		}
+	}
+	return false
+}
+
+// isEmptyFile reports whether a file is valid YAML without any content.
+func (r *run) isEmptyFile(name string) bool {
+	source, err := r.repository.file(name)
+	if err != nil {
+		return false
+	}
+
+	documents, err := source.documents()
+	return err == nil && len(documents) == 0
+}
+
+// isTemplate reports whether a kustomization file that cannot be read looks like a Jinja or Go template.
 func (r *run) isTemplate(f *folder) bool {
 	source := r.repository.known[f.file]
-	return f.err != nil && source != nil &&
-		(bytes.Contains(source.text, []byte("{%")) || bytes.Contains(source.text, []byte("{{")))
+	if f.err == nil || source == nil {
+		return false
+	}
+	return bytes.Contains(source.text, []byte("{%")) || bytes.Contains(source.text, []byte("{{"))
 }
 
-// malformed looks for the causes that Kustomize reports without a file or a line.
-func (r *run) malformed(b kustomized) (Position, string) {
-	for _, f := range b.folders {
+// findMalformedFile locates the mistakes that Kustomize reports without a file or a line, such as a duplicate key.
+// The reason is empty if there is no such mistake.
+func (r *run) findMalformedFile(build folderBuild) (position Position, reason string) {
+	for _, f := range build.folders {
 		if f.err != nil && f.file != "" {
 			return Position{File: f.file, Line: r.lineOfError(f)}, f.err.Error()
 		}
 	}
 
-	for _, f := range b.folders {
+	for _, f := range build.folders {
 		for _, name := range slices.Concat(f.entries, f.patchFiles) {
 			source := r.repository.known[name]
 			if source == nil {
-				continue
+				continue // The entry is a folder.
 			}
-
-			for _, root := range source.roots() {
-				found := firstMap(root, func(n *nodes.Node) bool { key, _ := badKey(n); return key != nil })
-				if found != nil {
-					key, reason := badKey(found)
-					return Position{source.label, key.Line, key.Column}, reason
-				}
-				if lacksName(root) && strings.Contains(b.err.Error(), "missing metadata.name") {
-					return Position{
-							source.label,
-							root.Line,
-							root.Column,
-						}, text(
-							root,
-							"kind",
-						) + " has no metadata.name, which Kustomize needs"
-				}
+			if node, reason := findMalformedNode(source, build.err); node != nil {
+				return Position{File: source.label, Line: node.Line, Column: node.Column}, reason
 			}
 		}
 	}
@@ -147,98 +170,66 @@ func (r *run) malformed(b kustomized) (Position, string) {
 	return Position{}, ""
 }
 
-// lacksName reports whether a document is an object without a name. A list needs none.
-func lacksName(root *nodes.Node) bool {
-	kind := text(root, "kind")
-	return kind != "" && !strings.HasSuffix(kind, "List") && text(root, "metadata", "name") == ""
+// findMalformedNode returns the first invalid key or nameless object in a file, or nil.
+func findMalformedNode(source *file, buildErr error) (node *nodes.Node, reason string) {
+	for _, document := range source.roots() {
+		if invalidMap := firstMap(document, hasInvalidKey); invalidMap != nil {
+			return findInvalidKey(invalidMap)
+		}
+		if isNameMissing(document) && strings.Contains(buildErr.Error(), "missing metadata.name") {
+			return document, text(document, "kind") + " has no metadata.name, which Kustomize needs"
+		}
+	}
+	return nil, ""
 }
 
-// lineOfError returns where a kustomization file has invalid YAML or an unknown field.
+// isNameMissing reports whether a document is an object without a name. A List needs no name.
+func isNameMissing(document *nodes.Node) bool {
+	kind := text(document, "kind")
+	return kind != "" && !strings.HasSuffix(kind, "List") && text(document, "metadata", "name") == ""
+}
+
+// lineOfError returns the line at which a kustomization file has invalid YAML or an unknown field, or else 1.
 func (r *run) lineOfError(f *folder) int {
-	if syntax, ok := errors.AsType[*values.SyntaxError](f.err); ok {
-		return max(syntax.Line, 1)
+	if syntaxErr, ok := errors.AsType[*values.SyntaxError](f.err); ok {
+		return max(syntaxErr.Line, 1)
 	}
+
+	// The decoder's error ends with the name of the field, as in: unknown field "patch".
 	_, field, _ := strings.Cut(strings.TrimSuffix(f.err.Error(), `"`), `unknown field "`)
-	for _, root := range r.repository.known[f.file].roots() {
-		if key, _, ok := child(firstMap(root, func(n *nodes.Node) bool {
-			_, _, ok := child(n, field)
-			return ok
-		}), field); ok {
+	hasField := func(mapping *nodes.Node) bool {
+		_, _, found := child(mapping, field)
+		return found
+	}
+
+	for _, document := range r.repository.known[f.file].roots() {
+		mapping := firstMap(document, hasField)
+		if key, _, found := child(mapping, field); found {
 			return key.Line
 		}
 	}
 	return 1
 }
 
-func badKey(table *nodes.Node) (*nodes.Node, string) {
+func hasInvalidKey(mapping *nodes.Node) bool {
+	key, _ := findInvalidKey(mapping)
+	return key != nil
+}
+
+// findInvalidKey returns the first key of a map that is a duplicate, a number or a boolean, or nil.
+func findInvalidKey(mapping *nodes.Node) (invalid *nodes.Node, reason string) {
 	seen := map[string]bool{}
-	for i := 0; i < len(table.Content); i += 2 {
-		key := table.Content[i]
-		switch {
-		case slices.Contains([]string{"!!int", "!!float", "!!bool"}, key.Tag):
+	for i := 0; i < len(mapping.Content); i += 2 {
+		key := mapping.Content[i]
+		if key.Tag == "!!int" || key.Tag == "!!float" || key.Tag == "!!bool" {
 			return key, fmt.Sprintf("Kustomize needs string keys; write %q in quotes", key.Value)
-		case key.Tag == "!!str" && seen[key.Value]:
+		}
+
+		isString := key.Tag == "!!str"
+		if isString && seen[key.Value] {
 			return key, fmt.Sprintf("Kustomize refuses the duplicate key %q; remove one", key.Value)
 		}
-		seen[key.Value] = key.Tag == "!!str"
+		seen[key.Value] = isString
 	}
 	return nil, ""
-}
-
-func (r *run) stopped(at Position, name string, by obstacle) {
-	line := Position{File: at.File, Line: at.Line}
-	r.repository.files.relabel(&line.File)
-	r.result.Suspects[line] = append(r.result.Suspects[line], by.inputs...)
-	if by.certain {
-		r.problem(Problem{
-			File:        at.File,
-			Line:        at.Line,
-			Name:        name,
-			Message:     by.reason,
-			OfEnvFile:   by.ofEnvFile,
-			OfEmptyBase: by.ofEmptyBase,
-			NotServed:   by.notServed,
-			Remedy:      by.fix,
-		})
-		return
-	}
-
-	r.skip(Skipped{File: at.File, Line: at.Line, Name: name, Reason: by.reason, Cause: by.cause, Remedy: by.remedy})
-}
-
-// gap notes that the build in progress lacks a part.
-func (r *run) gap(name string) { r.addGap(Gap{Name: name}) }
-
-func (r *run) addGap(gap Gap) {
-	gap.Cluster = r.building.Cluster
-	gap.Owner = r.building.Owner
-	r.repository.files.relabel(&gap.Name, &gap.File)
-	if !r.gaps[gap] {
-		r.gaps[gap], r.result.Gaps = true, append(r.result.Gaps, gap)
-	}
-}
-
-func (r *run) skip(s Skipped) { r.skipPart(s, memo.Digest{}) }
-
-// skipPart is skip for a part of an overlay whose inputs may be known.
-func (r *run) skipPart(s Skipped, inputs memo.Digest) {
-	gap := Gap{Name: s.Name, Inputs: inputs}
-	if inputs != (memo.Digest{}) {
-		gap.File = s.File
-	}
-	r.addGap(gap)
-	if !r.skipped[s] {
-		r.skipped[s] = true
-		r.repository.files.relabel(&s.File, &s.Name, &s.Reason)
-		r.result.Skipped = append(r.result.Skipped, s)
-	}
-}
-
-func (r *run) problem(p Problem) {
-	r.gap(p.Name)
-	if !r.problems[p] {
-		r.problems[p] = true
-		r.repository.files.relabel(&p.File, &p.Name, &p.Message)
-		r.result.Problems = append(r.result.Problems, p)
-	}
 }

@@ -89,7 +89,7 @@ resources: [extra.yaml]
 		t.Errorf("the patched value is at %v, want %v", got, want)
 	}
 	pod := named(t, result, "Pod", "acme-pod")
-	if got := leaves(pod.Object, func(s string) bool { return s == "nginx:2" }); len(got) != 1 {
+	if got := findStringPaths(pod.Object, func(s string) bool { return s == "nginx:2" }); len(got) != 1 {
 		t.Errorf("the image was not changed: %v", pod.Object)
 	}
 	named(t, result, "ConfigMap", "acme-extra")

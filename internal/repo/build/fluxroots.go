@@ -12,229 +12,244 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// fluxLayout finds the folders that Flux is pointed at from outside the repository, as by
-// Terraform. Flux reads their subfolders too.
+// fluxLayout infers which folders of a repository are the entry points of Flux clusters.
+//
+// "flux bootstrap" commits a Kustomization that names the entry point, but Terraform and other installers
+// may not. Flux reads subfolders too, so the Kustomizations in production/apps and production/infra
+// can belong to one cluster, "production", although no file says so.
 type fluxLayout struct {
 	*run
-	// below are the Flux Kustomizations in and below each folder, and hasRoot the folders with one
-	// that nothing applies.
-	below   map[string][]*start
+
+	// kustomizationsBelow holds the Flux Kustomizations in each folder and its subfolders.
+	kustomizationsBelow map[string][]*startPoint
+	// hasRoot is true for a folder that directly holds a Flux Kustomization which nothing applies.
 	hasRoot map[string]bool
-	// taken are the folders that are or hold the known entry point of a cluster.
-	taken map[string]bool
-	// folders remembers the answers of folderAround.
-	folders map[string]string
+	// reserved holds the folders that are or contain the known entry point of a cluster.
+	reserved map[string]bool
+	// outermostClusters caches the results of outermostClusterFolder.
+	outermostClusters map[string]string
 }
 
-// placeFluxRoots gives the roots that one Flux reads the same cluster.
-func (r *run) placeFluxRoots(roots []*start) {
-	layout := r.fluxLayout(roots)
-	for _, s := range roots {
-		bootstrap := slices.IndexFunc(s.leads, func(lead *start) bool {
-			return lead.liesInItsPath() && isBelow(s.dir, lead.applies)
-		})
-		switch {
-		case s.liesInItsPath():
-		case s.resource == nil && bootstrap >= 0: // The folder of its cluster does not list this one.
-			s.cluster = s.leads[bootstrap].cluster
-		case s.flux != nil && r.repository.kustomizationFile(path.Dir(s.file)) != "":
-			s.cluster = r.relative(s.file) // Its folder does not list it, so it is no part of that cluster.
-		case s.flux != nil:
-			layout.place(s, path.Dir(s.file))
-		case s.resource == nil && slices.ContainsFunc(s.leads, func(lead *start) bool { return lead.flux != nil }):
-			layout.place(s, s.dir)
+// assignFluxClusters gives the same cluster to the roots that one Flux installation reads.
+// A root is an overlay or a resource that nothing else in the repository applies.
+func (r *run) assignFluxClusters(roots []*startPoint) {
+	layout := r.newFluxLayout(roots)
+	for _, root := range roots {
+		if root.isOverlay() {
+			layout.assignOverlay(root)
+		} else if root.isFluxKustomization() && !root.isInOwnPath() {
+			layout.assignKustomization(root)
 		}
 	}
 }
 
-// liesInItsPath reports whether the start is a Flux Kustomization in the folder that it applies, as
-// that of flux bootstrap is.
-func (s *start) liesInItsPath() bool { return s.applies != "" && isBelow(s.file, s.applies) }
-
-// isBootstrap reports whether the start is the Kustomization with which flux bootstrap makes a folder apply itself.
-func (s *start) isBootstrap() bool {
-	if !s.liesInItsPath() {
-		return false
+// newFluxLayout indexes the Flux Kustomizations, and reserves the folders whose clusters are already known.
+func (r *run) newFluxLayout(roots []*startPoint) fluxLayout {
+	layout := fluxLayout{
+		run:                 r,
+		kustomizationsBelow: map[string][]*startPoint{},
+		hasRoot:             map[string]bool{},
+		reserved:            map[string]bool{},
+		outermostClusters:   map[string]string{},
 	}
-	return s.flux.Metadata.Name == flux.DefaultRoot || path.Base(s.file) == "gotk-sync.yaml"
-}
 
-// pointsAtClusterOf reports whether the start applies the folder of a bootstrap Kustomization from
-// outside. A folder further up may be the rest of the same cluster, unless both Kustomizations have
-// one name. An overlay that includes it may patch its path.
-func (s *start) pointsAtClusterOf(lead *start) bool {
-	if s.applies == "" || !lead.isBootstrap() || isBelow(s.file, lead.applies) {
-		return false
-	}
-	return isBelow(s.applies, lead.applies) || (isBelow(lead.applies, s.applies) && s.flux.key() == lead.flux.key())
-}
-
-func (r *run) fluxLayout(roots []*start) fluxLayout {
-	l := fluxLayout{r, map[string][]*start{}, map[string]bool{}, map[string]bool{}, map[string]string{}}
-	take := func(entry string) {
-		for dir := path.Join(".", entry); dir != "." && !l.taken[dir]; dir = path.Dir(dir) {
-			l.taken[dir] = true
-		}
-	}
 	for _, cluster := range r.options.Clusters {
-		for _, entry := range cluster.Paths {
-			take(entry)
+		for _, entryPoint := range cluster.Paths {
+			layout.reserve(entryPoint)
 		}
 	}
 
-	for _, s := range r.starts {
+	for _, start := range r.starts {
 		switch {
-		case s.liesInItsPath():
-			take(s.applies)
-		case s.flux != nil:
-			for dir := path.Dir(s.file); dir != "."; dir = path.Dir(dir) {
-				l.below[dir] = append(l.below[dir], s)
+		case start.isInOwnPath():
+			layout.reserve(start.appliedDir)
+		case start.isFluxKustomization():
+			for dir := path.Dir(start.file); dir != "."; dir = path.Dir(dir) {
+				layout.kustomizationsBelow[dir] = append(layout.kustomizationsBelow[dir], start)
 			}
-		case s.resource != nil:
-			take(values.StringAt(s.resource.Object, "spec", "sync", "path")) // Only a FluxInstance has one.
+		case !start.isOverlay():
+			// Only a FluxInstance has this field.
+			layout.reserve(values.StringAt(start.resource.Object, "spec", "sync", "path"))
 		}
 	}
 
-	for _, s := range roots {
-		if s.flux != nil {
-			l.hasRoot[path.Dir(s.file)] = true
+	for _, root := range roots {
+		if root.isFluxKustomization() {
+			layout.hasRoot[path.Dir(root.file)] = true
 		}
 	}
 
-	for _, dir := range foldersOfVariants(roots) {
-		take(dir)
-	}
-
-	return l
+	layout.reserveVariants(roots)
+	return layout
 }
 
-// foldersOfVariants returns those with two overlays that build on the same Flux Kustomization, and
-// so are for different clusters.
-func foldersOfVariants(roots []*start) (folders []string) {
-	lastUser := map[*start]*start{}
-	for _, s := range roots {
-		for _, lead := range s.leads {
-			if s.resource != nil || lead.flux == nil {
+// reserve keeps a path and all folders above it from being taken for a further cluster.
+func (l fluxLayout) reserve(entryPoint string) {
+	for dir := path.Join(".", entryPoint); dir != "." && !l.reserved[dir]; dir = path.Dir(dir) {
+		l.reserved[dir] = true
+	}
+}
+
+// reserveVariants reserves the common folder of two overlays that include the same Flux Kustomization,
+// because such overlays are for different clusters.
+func (l fluxLayout) reserveVariants(roots []*startPoint) {
+	lastIncludedBy := map[*startPoint]*startPoint{}
+	for _, root := range roots {
+		if !root.isOverlay() {
+			continue
+		}
+
+		for _, included := range root.included {
+			if !included.isFluxKustomization() {
 				continue
 			}
-			if other := lastUser[lead]; other != nil && other != s {
-				folders = append(folders, commonFolder(other.dir, s.dir))
+			if other := lastIncludedBy[included]; other != nil && other != root {
+				l.reserve(commonFolder(other.dir, root.dir))
 			}
-			lastUser[lead] = s
+			lastIncludedBy[included] = root
 		}
 	}
-	return folders
 }
 
-// place names the cluster of a root in a folder, and makes the root build the whole folder of that
-// cluster if Flux could.
-func (l fluxLayout) place(s *start, dir string) {
+// assignOverlay sets the cluster of a root overlay that includes Flux Kustomizations.
+func (l fluxLayout) assignOverlay(root *startPoint) {
+	// An overlay such as clusters/a/flux-system belongs to the cluster that it bootstraps,
+	// even if the folder of that cluster does not list it.
+	for _, included := range root.included {
+		if included.isInOwnPath() && isAtOrBelow(root.dir, included.appliedDir) {
+			root.cluster = included.cluster
+			return
+		}
+	}
+
+	if slices.ContainsFunc(root.included, (*startPoint).isFluxKustomization) {
+		l.assignByFolder(root, root.dir)
+	}
+}
+
+// assignKustomization sets the cluster of a root Flux Kustomization in a plain file.
+func (l fluxLayout) assignKustomization(root *startPoint) {
+	dir := path.Dir(root.file)
+	if l.repository.kustomizationFile(dir) != "" {
+		// The kustomization file of the folder does not list the root, so it is no part of that cluster.
+		root.cluster = l.clusterName(root.file)
+		return
+	}
+	l.assignByFolder(root, dir)
+}
+
+// assignByFolder names the cluster of a root in dir. If Flux could apply the whole folder of that cluster,
+// the folder is later built in place of the root.
+func (l fluxLayout) assignByFolder(root *startPoint, dir string) {
 	if !l.mayBeOneCluster(dir) {
 		return
 	}
 
-	top := cmp.Or(l.folderAround(dir), dir)
-	s.cluster = l.relative(top)
-	appliesAPart := func(k *start) bool { return k.applies != "" && isBelow(k.applies, top) }
-	if top == s.dir || slices.ContainsFunc(l.starts, appliesAPart) {
+	clusterDir := cmp.Or(l.outermostClusterFolder(path.Dir(dir)), dir)
+	root.cluster = l.clusterName(clusterDir)
+
+	appliesPartOfFolder := func(start *startPoint) bool {
+		return start.appliedDir != "" && isAtOrBelow(start.appliedDir, clusterDir)
+	}
+	if clusterDir == root.dir || slices.ContainsFunc(l.starts, appliesPartOfFolder) {
 		return
 	}
 
-	whole := l.kustomized(top, func() *folder { return l.sourced(location{dir: top}) })
-	builds := whole.err == nil && len(whole.folders[0].skipped) == 0
-	if convention.Clusters.In(path.Dir(top)) || builds {
-		s.whole = top
+	build := l.buildFolder(clusterDir, func() *folder { return l.prepareFluxFolder(location{dir: clusterDir}) })
+	buildsCleanly := build.err == nil && len(build.folders[0].skipped) == 0
+	if buildsCleanly || convention.Clusters.In(path.Dir(clusterDir)) {
+		root.clusterDir = clusterDir
 	}
 }
 
-// folderAround returns the outermost folder above another one that is one cluster, empty for none.
-func (l fluxLayout) folderAround(dir string) string {
-	above := path.Dir(dir)
-	found, known := l.folders[above]
-	if known || !l.mayBeOneCluster(above) || l.repository.kustomizationFile(above) != "" {
-		return found
+// outermostClusterFolder returns the outermost folder at or above dir that looks like one cluster, or "".
+func (l fluxLayout) outermostClusterFolder(dir string) string {
+	if outermost, found := l.outermostClusters[dir]; found {
+		return outermost
 	}
-	if l.hasRoot[above] || l.isNamedAsCluster(above) || l.holdsLayers(above) || l.repeatsItsNeighbour(above) ||
-		l.subfoldersDepend(above) {
-		found = above
+	if !l.mayBeOneCluster(dir) || l.repository.kustomizationFile(dir) != "" {
+		return ""
 	}
-	l.folders[above] = cmp.Or(l.folderAround(above), found)
-	return l.folders[above]
+
+	outermost := l.outermostClusterFolder(path.Dir(dir))
+	if outermost == "" && l.looksLikeCluster(dir) {
+		outermost = dir
+	}
+
+	l.outermostClusters[dir] = outermost
+	return outermost
 }
 
-// mayBeOneCluster is false for a folder with two Kustomizations of one name, which are those of different clusters.
+// mayBeOneCluster reports whether nothing rules out that a folder is the entry point of a single cluster.
 func (l fluxLayout) mayBeOneCluster(dir string) bool {
-	if dir == "." || l.taken[dir] || !l.wasAsked(dir) || convention.Clusters.Is(path.Base(dir)) {
+	if dir == "." || l.reserved[dir] || !l.isRequested(dir) || convention.Clusters.Is(path.Base(dir)) {
 		return false
 	}
-	folders := map[string]string{}
-	for _, s := range l.below[dir] {
-		if first, repeated := folders[s.flux.key()]; repeated && first != path.Dir(s.file) {
+
+	// Kustomizations of the same name in different folders belong to different clusters.
+	folderByName := map[string]string{}
+	for _, start := range l.kustomizationsBelow[dir] {
+		name := start.flux.key()
+		if other, found := folderByName[name]; found && other != path.Dir(start.file) {
 			return false
 		}
-		folders[s.flux.key()] = path.Dir(s.file)
+		folderByName[name] = path.Dir(start.file)
 	}
 	return true
 }
 
-// isNamedAsCluster reports whether the name or the place of a folder is that of a cluster, and it
-// holds more than environments.
-func (l fluxLayout) isNamedAsCluster(dir string) bool {
-	return convention.IsCluster(dir) && !l.holdsEnvironments(dir)
+// looksLikeCluster reports whether there is evidence that the subfolders of a folder belong to one cluster.
+func (l fluxLayout) looksLikeCluster(dir string) bool {
+	if l.hasRoot[dir] || l.isSplitInto(dir, l.isLayer) {
+		return true
+	}
+
+	// A folder such as clusters/eu is named like a cluster, but it is several if it holds staging and production.
+	if !l.isSplitInto(dir, convention.IsEnvironment) {
+		if convention.IsCluster(dir) || l.sharesNameWithSibling(dir) {
+			return true
+		}
+	}
+
+	return l.hasDependencyAcrossSubfolders(dir)
 }
 
-// holdsLayers reports whether all Kustomizations of a folder lie in several subfolders that are
-// named like the parts of one cluster.
-func (l fluxLayout) holdsLayers(dir string) bool {
-	return l.holdsOnly(dir, func(subfolder string) bool {
-		return convention.Layers.Is(path.Base(subfolder)) && l.hasRoot[subfolder]
+// isLayer reports whether a folder holds a root and is named like a part of a cluster, such as apps or infra.
+func (l fluxLayout) isLayer(dir string) bool {
+	return convention.Layers.Is(path.Base(dir)) && l.hasRoot[dir]
+}
+
+// isSplitInto reports whether the Kustomizations of a folder are spread over several subfolders that all match.
+func (l fluxLayout) isSplitInto(dir string, matches func(subfolder string) bool) bool {
+	subfolders := map[string]bool{}
+	for _, start := range l.kustomizationsBelow[dir] {
+		subfolders[childTowards(dir, start.file)] = true
+	}
+	return len(subfolders) > 1 && every(slices.Collect(maps.Keys(subfolders)), matches)
+}
+
+// sharesNameWithSibling reports whether a folder and one beside it have a Kustomization of the same name,
+// as the folders of two clusters would.
+func (l fluxLayout) sharesNameWithSibling(dir string) bool {
+	names := map[string]bool{}
+	for _, start := range l.kustomizationsBelow[dir] {
+		names[start.flux.key()] = true
+	}
+
+	return slices.ContainsFunc(l.starts, func(start *startPoint) bool {
+		hasSameName := start.isFluxKustomization() && names[start.flux.key()]
+		return hasSameName && isAtOrBelow(start.file, path.Dir(dir)) && !isAtOrBelow(start.file, dir)
 	})
 }
 
-// repeatsItsNeighbour reports whether a folder beside this one has a Kustomization of the same
-// name, as another cluster would.
-func (l fluxLayout) repeatsItsNeighbour(dir string) bool {
-	own := map[string]bool{}
-	for _, s := range l.below[dir] {
-		own[s.flux.key()] = true
-	}
-	isRepeat := func(s *start) bool {
-		return s.flux != nil && own[s.flux.key()] && isBelow(s.file, path.Dir(dir)) && !isBelow(s.file, dir)
-	}
-	return !l.holdsEnvironments(dir) && slices.ContainsFunc(l.starts, isRepeat)
-}
-
-// holdsEnvironments reports whether all Kustomizations of a folder lie in several subfolders that
-// are named like environments.
-func (l fluxLayout) holdsEnvironments(dir string) bool {
-	return l.holdsOnly(dir, convention.IsEnvironment)
-}
-
-func (l fluxLayout) holdsOnly(dir string, fits func(subfolder string) bool) bool {
-	subfolders := map[string]bool{}
-	for _, s := range l.below[dir] {
-		subfolders[stepTowards(dir, s.file)] = true
-	}
-	return len(subfolders) > 1 && every(slices.Collect(maps.Keys(subfolders)), fits)
-}
-
-// stepTowards returns the entry of a folder that is or holds a path below it.
-func stepTowards(dir, name string) string {
-	for path.Dir(name) != dir {
-		name = path.Dir(name)
-	}
-	return name
-}
-
-// subfoldersDepend reports whether a Kustomization depends on one that only another subfolder has.
-func (l fluxLayout) subfoldersDepend(dir string) bool {
-	for _, s := range l.below[dir] {
-		subfolder := stepTowards(dir, s.file)
-		for _, dependency := range values.MapsAt(s.resource.Object, "spec", "dependsOn") {
-			isMeant := func(other *start) bool {
-				return other.flux.Metadata.Name == values.StringAt(dependency, "name")
-			}
-			if slices.ContainsFunc(l.below[dir], isMeant) && !slices.ContainsFunc(l.below[subfolder], isMeant) {
+// hasDependencyAcrossSubfolders reports whether the dependsOn of a Kustomization in one subfolder
+// names a Kustomization that only another subfolder has.
+func (l fluxLayout) hasDependencyAcrossSubfolders(dir string) bool {
+	for _, start := range l.kustomizationsBelow[dir] {
+		subfolder := childTowards(dir, start.file)
+		for _, dependency := range values.MapsAt(start.resource.Object, "spec", "dependsOn") {
+			name := values.StringAt(dependency, "name")
+			if l.hasKustomization(dir, name) && !l.hasKustomization(subfolder, name) {
 				return true
 			}
 		}
@@ -242,28 +257,45 @@ func (l fluxLayout) subfoldersDepend(dir string) bool {
 	return false
 }
 
-// impliedRoot returns the Kustomization that applies the folder of a cluster and is not in the
-// repository. It is nil for other folders.
-func (r *run) impliedRoot(cluster, dir string, b kustomized) *Resource {
-	holdsKustomization := slices.ContainsFunc(r.options.FormerRoots, func(root *Resource) bool {
-		return root.Implied && root.dir == dir
+func (l fluxLayout) hasKustomization(dir, name string) bool {
+	return slices.ContainsFunc(l.kustomizationsBelow[dir], func(start *startPoint) bool {
+		return start.flux.Metadata.Name == name
 	})
-	for _, resource := range b.resources {
-		isBootstrap := isFluxKustomization(resource.object) &&
-			values.StringAt(resource.object, "metadata", "name") == flux.DefaultRoot
-		if isBootstrap || deploy.KindIn(resource.object) == flux.KindInstance {
-			return nil
-		}
-		holdsKustomization = holdsKustomization || isFluxKustomization(resource.object)
+}
+
+// impliedRoot returns a stand-in for the Kustomization that an installer such as Terraform creates for a folder
+// like clusters/production. It returns nil if the folder is not a cluster's, or if the repository defines its root.
+func (r *run) impliedRoot(cluster, dir string, build folderBuild) *Resource {
+	if !convention.Clusters.In(path.Dir(dir)) || slices.ContainsFunc(build.resources, installsFlux) {
+		return nil
 	}
 
-	isWritten := slices.ContainsFunc(r.starts, func(s *start) bool {
-		return s.liesInItsPath() && s.applies != "." && isBelow(dir, s.applies)
+	hasWrittenRoot := slices.ContainsFunc(r.starts, func(start *startPoint) bool {
+		return start.isInOwnPath() && start.appliedDir != "." && isAtOrBelow(dir, start.appliedDir)
 	})
-	if isWritten || !holdsKustomization || !convention.Clusters.In(path.Dir(dir)) {
+	if hasWrittenRoot {
+		return nil
+	}
+
+	// Flux keeps reading the folder after a change has removed its last Kustomization.
+	hadImpliedRoot := slices.ContainsFunc(r.options.FormerRoots, func(root *Resource) bool {
+		return root.Implied && root.dir == dir
+	})
+	hasKustomization := slices.ContainsFunc(build.resources, func(output built) bool {
+		return isFluxKustomization(output.object)
+	})
+	if !hadImpliedRoot && !hasKustomization {
 		return nil
 	}
 
 	root := flux.NewRootKustomization("GitRepository", flux.DefaultRoot, flux.DefaultRoot, "./"+dir)
-	return &Resource{Object: root, Cluster: cluster, Inputs: b.inputs, Settled: true, Implied: true, dir: dir}
+	return &Resource{Object: root, Cluster: cluster, Inputs: build.inputs, Settled: true, Implied: true, dir: dir}
+}
+
+// installsFlux reports whether an object is the Kustomization "flux-system" or a FluxInstance.
+func installsFlux(output built) bool {
+	if isFluxKustomization(output.object) {
+		return values.StringAt(output.object, "metadata", "name") == flux.DefaultRoot
+	}
+	return deploy.KindIn(output.object) == flux.KindInstance
 }

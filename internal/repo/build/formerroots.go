@@ -1,117 +1,137 @@
 package build
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 )
 
-// FormerRoots returns the roots of an earlier result that still read their folders here, although
-// the files no longer say so: implied ones, and those that their own folder now sends to another.
-// Calls must not overlap.
+// FormerRoots returns the root Flux Kustomizations of the base revision that still read their folders
+// in this revision, although its files no longer show that. Pass them to Build in Options.FormerRoots.
+//
+// There are two cases. A root that was created outside Git keeps running after the last Kustomization has been
+// removed from its folder. A root whose spec.path is changed learns the new path from its old folder.
+//
+// FormerRoots is not safe for concurrent use.
 func (r *Result) FormerRoots(base *Result) []*Resource {
-	return slices.Concat(r.lostRoots(base), r.movedRoots(base))
+	return slices.Concat(r.findLostImpliedRoots(base), r.findMovedRoots(base))
 }
 
-// lostRoots returns the implied roots of an earlier result whose folders still exist here, and that
-// nothing applies any more.
-func (r *Result) lostRoots(base *Result) []*Resource {
-	roots := map[string]*Resource{}
+// findLostImpliedRoots returns the implied roots of the base whose folders still exist but now have no owner.
+func (r *Result) findLostImpliedRoots(base *Result) []*Resource {
+	rootsByDir := map[string]*Resource{}
 	for _, resource := range base.Resources {
-		if by := resource.AppliedBy; by != nil && by.Implied {
-			roots[by.dir] = by
+		if owner := resource.AppliedBy; owner != nil && owner.Implied {
+			rootsByDir[owner.dir] = owner
 		}
 	}
-	for _, resource := range slices.Concat(r.Resources, slices.Collect(maps.Values(r.Files))) {
+
+	plainFiles := slices.Collect(maps.Values(r.Files))
+	for _, resource := range slices.Concat(r.Resources, plainFiles) {
 		if resource.AppliedBy != nil {
-			delete(roots, resource.dir)
+			delete(rootsByDir, resource.dir)
 		}
 	}
-	maps.DeleteFunc(roots, func(dir string, _ *Resource) bool { return !r.run.repository.isDir(dir) })
-	return slices.SortedFunc(maps.Values(roots), func(a, b *Resource) int { return cmp.Compare(a.dir, b.dir) })
+
+	var lost []*Resource
+	for _, dir := range slices.Sorted(maps.Keys(rootsByDir)) {
+		if r.run.repository.isDir(dir) {
+			lost = append(lost, rootsByDir[dir])
+		}
+	}
+	return lost
 }
 
-// movedRoots returns the roots of an earlier result that applied themselves, and to which their
-// folders here give another path.
-func (r *Result) movedRoots(base *Result) []*Resource {
-	var roots []*Resource
+// findMovedRoots returns the self-applying roots of the base to which their folder now gives another path.
+func (r *Result) findMovedRoots(base *Result) []*Resource {
+	var moved []*Resource
 	for _, resource := range base.Resources {
-		if !resource.isOwnRoot() {
+		if !resource.isSelfApplyingRoot() || r.hasSameRoot(resource) {
 			continue
 		}
 
-		stays := func(other Resource) bool {
-			return other.dir == resource.dir && other.isOwnRoot() && other.name() == resource.name()
-		}
 		root := &Resource{
 			Object:  resource.AppliedBy.Object,
 			Cluster: resource.Cluster,
 			origins: resource.AppliedBy.origins,
 			dir:     resource.dir,
 		}
-		if slices.ContainsFunc(r.Resources, stays) {
-			continue
-		}
-		if next, _ := r.run.nextSpec(root); next != nil {
-			roots = append(roots, root)
+		if redirected, _ := r.run.buildFormerFolder(root); redirected != nil {
+			moved = append(moved, root)
 		}
 	}
-
-	return roots
+	return moved
 }
 
-// isOwnRoot reports whether the resource is a Flux Kustomization that only it applies.
-func (r Resource) isOwnRoot() bool {
-	by := r.AppliedBy
-	return by != nil && by.AppliedBy == nil && !by.Implied && isFluxKustomization(r.Object) && by.name() == r.name()
+// hasSameRoot reports whether the result has a self-applying root with the same name and folder.
+func (r *Result) hasSameRoot(root Resource) bool {
+	return slices.ContainsFunc(r.Resources, func(other Resource) bool {
+		return other.dir == root.dir && other.isSelfApplyingRoot() && other.name() == root.name()
+	})
 }
 
-// nextSpec returns a former root with the other path that its folder now gives it, or nil, and the
-// build of that folder.
-func (r *run) nextSpec(root *Resource) (*fluxKustomization, kustomized) {
-	k, err := readFlux(root)
-	if err != nil {
-		return nil, kustomized{}
+// isSelfApplyingRoot reports whether the resource is a Flux Kustomization that is applied only by itself.
+func (r Resource) isSelfApplyingRoot() bool {
+	owner := r.AppliedBy
+	if owner == nil || owner.AppliedBy != nil || owner.Implied {
+		return false
 	}
-	from, stop := r.sourceFolder(root.Cluster, k)
-	if stop != nil {
-		return nil, kustomized{}
-	}
-	b := r.kustomizedFlux(from, k)
-	return r.redirected(root.Cluster, k, from, b), b
+	return isFluxKustomization(r.Object) && owner.name() == r.name()
 }
 
-// followMove builds the new folder of the root that has moved away from a folder, and reports
-// whether there is such a root.
-func (r *run) followMove(cluster, dir string) bool {
+// buildMovedRoot builds the new folder of the former root that has moved away from dir.
+// It returns false if there is no such root.
+func (r *run) buildMovedRoot(cluster, dir string) bool {
 	for _, root := range r.options.FormerRoots {
 		if root.Implied || root.dir != dir {
 			continue
 		}
-		if next, old := r.nextSpec(root); next != nil {
-			r.building = Gap{Cluster: cluster, Owner: next.resource}
-			r.passThrough(old)
-			r.buildFlux(cluster, next)
-			return true
+
+		redirected, formerBuild := r.buildFormerFolder(root)
+		if redirected == nil {
+			continue
 		}
+
+		r.building = Gap{Cluster: cluster, Owner: redirected.resource}
+		r.recordTransitionalBuild(formerBuild)
+		r.buildFlux(cluster, redirected)
+		return true
 	}
 	return false
 }
 
-// passThrough reports the problems of a build that a cluster applies only on its way. Its files
-// start no builds. Those with Flux Kustomizations are left to the caller, like the files of a build
-// that failed: a mistake there keeps the root from moving.
-func (r *run) passThrough(b kustomized) {
-	for _, f := range b.folders {
+// buildFormerFolder builds the current files with the spec of a former root.
+// If that build gives the root another path, redirected is the root with its new spec. Otherwise it is nil.
+func (r *run) buildFormerFolder(root *Resource) (redirected *fluxKustomization, build folderBuild) {
+	kustomization, err := readFlux(root)
+	if err != nil {
+		return nil, folderBuild{}
+	}
+
+	source, failure := r.resolveSource(root.Cluster, kustomization)
+	if failure != nil {
+		return nil, folderBuild{}
+	}
+
+	build = r.buildFluxFolder(source, kustomization)
+	return r.findRedirect(root.Cluster, kustomization, source, build), build
+}
+
+// recordTransitionalBuild reports the problems of a folder that a cluster only applies on the way to its new folder,
+// and keeps its files from starting further builds.
+func (r *run) recordTransitionalBuild(build folderBuild) {
+	for _, f := range build.folders {
 		for _, name := range f.reads {
-			if slices.ContainsFunc(r.inFile[name], func(s *start) bool { return s.flux != nil }) {
-				r.failed[name] = true
+			// A mistake in a Flux Kustomization keeps the root from moving,
+			// so the caller must check that file, as it does after a failed build.
+			if slices.ContainsFunc(r.startsByFile[name], (*startPoint).isFluxKustomization) {
+				r.failedFiles[name] = true
 			} else {
 				r.result.Consumed[name] = true
 			}
 		}
+
 		for _, problem := range f.problems {
-			r.problem(problem)
+			r.reportProblem(problem)
 		}
 	}
 }

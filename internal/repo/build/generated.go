@@ -9,48 +9,42 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
-// sourced prepares a folder as Flux finds it: with its kustomization file, or else with all manifests below it.
-func (p *planner) sourced(from location) *folder {
-	file := p.repository.kustomizationFile(from.dir)
-	if _, inner := p.repository.files.split(file); file != "" && from.ignore.ChecksOut(inner) {
-		return p.folder(from.dir)
+// prepareFluxFolder prepares a folder for Kustomize as Flux does. If the folder has no kustomization file,
+// Flux generates one that lists all manifests in the folder and its subfolders.
+func (p *planner) prepareFluxFolder(source location) *folder {
+	file := p.repository.kustomizationFile(source.dir)
+	_, pathInSource := p.repository.files.split(file)
+	if file != "" && source.ignore.ChecksOut(pathInSource) {
+		return p.folder(source.dir)
 	}
-	key := location{dir: from.dir, ignore: from.ignore}
-	if p.generated[key] == nil {
-		f := &folder{dir: from.dir, copied: map[string]copied{}}
-		p.generated[key], f.err = f, p.generate(f, from.ignore)
+
+	key := location{dir: source.dir, ignore: source.ignore}
+	if generated := p.generated[key]; generated != nil {
+		return generated
 	}
-	return p.generated[key]
+
+	generated := &folder{dir: source.dir, copied: map[string]copied{}}
+	generated.err = p.generateKustomization(generated, source.ignore)
+	p.generated[key] = generated
+	return generated
 }
 
-// generate lists all manifests below a folder. Sub-folders with a kustomization file are bases.
-func (p *planner) generate(f *folder, ignore remote.Filter) error {
+// generateKustomization fills in the kustomization of a folder from the files that the Flux source contains.
+func (p *planner) generateKustomization(f *folder, filter remote.Filter) error {
 	w := &rewriter{planner: p, folder: f}
+
 	err := fs.WalkDir(p.repository.files, f.dir, func(name string, entry fs.DirEntry, err error) error {
-		switch {
-		case err != nil || name == f.dir:
+		if err != nil || name == f.dir {
 			return err
-		case entry.IsDir():
-			if file := p.repository.kustomizationFile(name); file != "" && !p.leavesOut(file, ignore) {
-				w.base(name)
-				return fs.SkipDir
-			}
-			if entry.Name() == ".git" {
-				return fs.SkipDir
-			}
-			if IsChart(p.repository.files, name) {
-				if file := path.Join(name, "Chart.yaml"); !p.leavesOut(file, ignore) && !p.leavesOutByDefault(file) {
-					f.chartFiles = append(f.chartFiles, file)
-				}
-				return fs.SkipDir
-			}
-		case !isYAML(name) || p.leavesOutByDefault(name):
-		case p.leavesOut(name, ignore):
-			f.ignored = append(f.ignored, name)
-		default:
-			w.manifest(name)
 		}
 
+		if !entry.IsDir() {
+			w.addFoundFile(name, filter)
+			return nil
+		}
+		if descend := w.addFoundFolder(name, filter); !descend {
+			return fs.SkipDir
+		}
 		return nil
 	})
 	if err != nil {
@@ -61,34 +55,76 @@ func (p *planner) generate(f *folder, ignore remote.Filter) error {
 	return nil
 }
 
-// leavesOut reports whether .sourceignore or the spec of its source keeps a file out of it.
-func (p *planner) leavesOut(name string, ignore remote.Filter) bool {
-	patterns, inner := p.ignoreOf(name, ignore)
-	return patterns.Excludes(inner)
+// addFoundFile adds a YAML file to a generated kustomization, unless the Flux source leaves it out.
+func (w *rewriter) addFoundFile(name string, filter remote.Filter) {
+	if !isYAML(name) || w.isExcludedByDefault(name) {
+		return
+	}
+
+	if w.isExcludedFromSource(name, filter) {
+		w.folder.ignored = append(w.folder.ignored, name)
+		return
+	}
+	w.manifest(name)
 }
 
-func (p *planner) leavesOutByDefault(name string) bool {
-	patterns, inner := p.ignoreOf(name, remote.Filter{})
-	return patterns.ExcludesByDefault(inner)
+// addFoundFolder adds a subfolder as a base if it has a kustomization file.
+// It returns whether the search for manifests continues inside the subfolder.
+func (w *rewriter) addFoundFolder(dir string, filter remote.Filter) (descend bool) {
+	if file := w.repository.kustomizationFile(dir); file != "" && !w.isExcludedFromSource(file, filter) {
+		w.base(dir)
+		return false
+	}
+	if path.Base(dir) == ".git" {
+		return false
+	}
+	if !IsChart(w.repository.files, dir) {
+		return true
+	}
+
+	// Flux fails on the files of a chart. The chart is recorded once, so that it is not reported for each template.
+	chartFile := path.Join(dir, "Chart.yaml")
+	if !w.isExcludedFromSource(chartFile, filter) && !w.isExcludedByDefault(chartFile) {
+		w.folder.chartFiles = append(w.folder.chartFiles, chartFile)
+	}
+	return false
 }
 
-// ignoreOf returns the patterns of the source that holds a file, and the name of the file in that source.
-func (p *planner) ignoreOf(name string, ignore remote.Filter) (*remote.Ignore, string) {
-	tree, inner := p.repository.files.split(name)
-	key := location{dir: mountOf(name), ignore: ignore}
+// isExcludedFromSource reports whether .sourceignore or the spec of a Flux source leaves out a file.
+func (p *planner) isExcludedFromSource(name string, filter remote.Filter) bool {
+	patterns, pathInSource := p.ignorePatterns(name, filter)
+	return patterns.Excludes(pathInSource)
+}
+
+// isExcludedByDefault reports whether the built-in ignore patterns of Flux leave out a file.
+func (p *planner) isExcludedByDefault(name string) bool {
+	patterns, pathInSource := p.ignorePatterns(name, remote.Filter{})
+	return patterns.ExcludesByDefault(pathInSource)
+}
+
+// ignorePatterns returns the ignore patterns of the repository that holds a file, and the file's path within it.
+func (p *planner) ignorePatterns(name string, filter remote.Filter) (patterns *remote.Ignore, pathInSource string) {
+	tree, pathInSource := p.repository.files.split(name)
+
+	key := location{dir: mountOf(name), ignore: filter}
 	if p.ignores[key] == nil {
-		p.ignores[key] = remote.NewIgnore(tree.Files, ignore)
+		p.ignores[key] = remote.NewIgnore(tree.Files, filter)
 	}
-	return p.ignores[key], inner
+	return p.ignores[key], pathInSource
 }
 
-// isIgnored reports whether a start is meant for Flux, which never sees it.
-func (r *run) isIgnored(s *start) bool {
-	if s.resource != nil {
-		return r.ignored[s.file]
+// isIgnoredByFlux reports whether an overlay or a resource is meant for Flux, but is left out of its source.
+func (r *run) isIgnoredByFlux(start *startPoint) bool {
+	if !start.isOverlay() {
+		return r.ignoredByFlux[start.file]
 	}
-	f := r.folder(s.dir)
-	return r.ignored[f.file] || (slices.ContainsFunc(f.reads, func(name string) bool {
-		return r.ignored[name]
-	}) && r.leavesOut(f.file, remote.Filter{}))
+
+	overlay := r.folder(start.dir)
+	if r.ignoredByFlux[overlay.file] {
+		return true
+	}
+
+	// A kustomization file does not say which tool it is for, but the files that it reads do.
+	readsIgnoredFile := slices.ContainsFunc(overlay.reads, func(name string) bool { return r.ignoredByFlux[name] })
+	return readsIgnoredFile && r.isExcludedFromSource(overlay.file, remote.Filter{})
 }

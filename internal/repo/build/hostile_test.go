@@ -92,7 +92,7 @@ func FuzzNothingStopsABuild(f *testing.F) {
 			"apps/a.yaml":             resource,
 		}, ".")
 		for _, r := range result.Resources {
-			for _, path := range leaves(r.Object, func(string) bool { return true }) {
+			for _, path := range findStringPaths(r.Object, func(string) bool { return true }) {
 				r.Position(path)
 			}
 		}

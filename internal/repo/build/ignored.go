@@ -13,74 +13,95 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// The cause and the remedy of a file that Git ignores, where no controller builds the overlay from Git.
+// A kustomization file may name a file that .gitignore keeps out of the repository, such as an env file with secrets.
+// That works for a script that writes the file first, but not for a controller that builds from Git.
+
 const (
-	CauseIgnoredByGit  = "file that Git ignores"
+	// CauseIgnoredByGit is the Skipped.Cause of an ignored file, if no controller builds the overlay from Git.
+	CauseIgnoredByGit = "file that Git ignores"
+	// RemedyIgnoredByGit is the Skipped.Remedy that goes with CauseIgnoredByGit.
 	RemedyIgnoredByGit = "if a script writes it, exclude the overlay in .portcullis.yaml; otherwise commit it"
 )
 
-// isIgnoredByGit reports whether Git ignores an entry of the kustomization file that the checkout does not have.
+// isIgnoredByGit reports whether an entry of the kustomization file is missing from the checkout and ignored by Git.
 func (w *rewriter) isIgnoredByGit(name string) bool {
-	full, ok := resolve(w.folder.dir, name)
-	return ok && mountOf(full) == "." && !w.repository.isFile(full) && remote.IgnoredByGit(w.repository.files, full)
+	fullPath, ok := resolve(w.folder.dir, name)
+	isInThisRepository := ok && mountOf(fullPath) == "."
+	if !isInThisRepository || w.repository.isFile(fullPath) {
+		return false
+	}
+	return remote.IgnoredByGit(w.repository.files, fullPath)
 }
 
+// skipIgnored records that the build leaves out an ignored file, which the kustomization names at the given field.
 func (w *rewriter) skipIgnored(name string, field ...string) {
-	w.skip(Skipped{
-		Name:   name,
-		Reason: "Git ignores it",
-		Cause:  CauseIgnoredByGit,
-		Remedy: RemedyIgnoredByGit,
-	}, field...)
+	skipped := Skipped{Name: name, Reason: "Git ignores it", Cause: CauseIgnoredByGit, Remedy: RemedyIgnoredByGit}
+	w.skip(skipped, field...)
 }
 
-// dropIgnoredSettings takes out the settings whose files Git ignores.
+// skipIfIgnored records a file as skipped if Git ignores it.
+func (w *rewriter) skipIfIgnored(name, field string) (skipped bool) {
+	if !w.isIgnoredByGit(name) {
+		return false
+	}
+	w.skipIgnored(name, field)
+	return true
+}
+
+// dropIgnoredSettings removes the settings whose files Git ignores, so that the rest of the overlay still builds.
 func (w *rewriter) dropIgnoredSettings() {
-	k := &w.folder.kustomization
-	skipsIn := func(field string) func(name string) bool {
-		return func(name string) bool {
-			ignored := w.isIgnoredByGit(name)
-			if ignored {
-				w.skipIgnored(name, field)
-			}
-			return ignored
-		}
-	}
-	k.Configurations = slices.DeleteFunc(k.Configurations, skipsIn("configurations"))
-	k.Crds = slices.DeleteFunc(k.Crds, skipsIn("crds"))
-	k.Replacements = slices.DeleteFunc(k.Replacements, func(r types.ReplacementField) bool {
-		return skipsIn("replacements")(r.Path)
+	kustomization := &w.folder.kustomization
+
+	kustomization.Configurations = slices.DeleteFunc(kustomization.Configurations, func(name string) bool {
+		return w.skipIfIgnored(name, "configurations")
 	})
-	if skipsIn("openapi")(k.OpenAPI["path"]) {
-		k.OpenAPI = nil
+	kustomization.Crds = slices.DeleteFunc(kustomization.Crds, func(name string) bool {
+		return w.skipIfIgnored(name, "crds")
+	})
+	kustomization.Replacements = slices.DeleteFunc(kustomization.Replacements, func(r types.ReplacementField) bool {
+		return w.skipIfIgnored(r.Path, "replacements")
+	})
+
+	if w.skipIfIgnored(kustomization.OpenAPI["path"], "openapi") {
+		kustomization.OpenAPI = nil
 	}
 }
 
-// skipOrRefuse notes a part that a build leaves out. A controller that reads Git never gets an
-// ignored file, so its build fails.
-func (r *run) skipOrRefuse(b kustomized, f *folder, s Skipped) {
-	if s.Cause != CauseIgnoredByGit || !r.building.Owner.ReadsGit() {
-		r.skipPart(s, r.inputsOfSkipped(b, f, s))
+// reportOmittedPart reports a part of a folder that the build leaves out. It usually counts as not checked.
+// An ignored file is an error if the owner builds from Git, because that controller never gets the file.
+func (r *run) reportOmittedPart(build folderBuild, f *folder, skipped Skipped) {
+	if skipped.Cause == CauseIgnoredByGit && r.building.Owner.ReadsGit() {
+		r.reportProblem(Problem{
+			File:    skipped.File,
+			Line:    skipped.Line,
+			Name:    f.dir,
+			Message: fmt.Sprintf("%q not found, because Git ignores it", skipped.Name),
+		})
 		return
 	}
-	r.problem(Problem{
-		File:    s.File,
-		Line:    s.Line,
-		Name:    f.dir,
-		Message: fmt.Sprintf("%q not found, because Git ignores it", s.Name),
-	})
+
+	r.reportSkippedPart(skipped, r.skippedPartDigest(build, f, skipped))
 }
 
-// ReadsGit reports whether a resource certainly builds the files of a commit as they are. It is false for nil.
+// ReadsGit reports whether the resource certainly builds the files of a commit as they are.
+// An OCI artifact or an Argo CD plugin, in contrast, may add files. It returns false for nil.
 func (r *Resource) ReadsGit() bool {
 	if r == nil || r.Assumed {
 		return false
 	}
-	if deploy.KindIn(r.Object) == flux.KindKustomization {
+
+	kind := deploy.KindIn(r.Object)
+	if kind == flux.KindKustomization {
 		return r.Implied || values.StringAt(r.Object, "spec", "sourceRef", "kind") == "GitRepository"
 	}
-	hasPlugin := func(source map[string]any) bool { return source["plugin"] != nil }
-	return deploy.KindIn(r.Object) == argocd.KindApplication &&
-		values.At(r.Object, "spec", "source", "plugin") == nil &&
-		!slices.ContainsFunc(values.MapsAt(r.Object, "spec", "sources"), hasPlugin)
+	return kind == argocd.KindApplication && !hasPluginSource(r.Object)
+}
+
+func hasPluginSource(application map[string]any) bool {
+	for _, source := range values.MapsAt(application, "spec", "sources") {
+		if source["plugin"] != nil {
+			return true
+		}
+	}
+	return values.At(application, "spec", "source", "plugin") != nil
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -15,153 +16,189 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/memo"
 )
 
-// buildTolerantly builds some folders, the root first. If that fails and a part is absent, it goes
-// on without what needs that part.
-func buildTolerantly(folders []*folder, build func([]*folder) ([]resource, error)) ([]resource, []*folder, error) {
+// buildFunc runs Kustomize on some folders, of which the first is the root.
+type buildFunc func(folders []*folder) ([]resource, error)
+
+// buildTolerantly builds an overlay of which a part may be unavailable, such as a remote base or a chart.
+//
+// Kustomize fails if a patch or a merging generator does not find its object. Since that object may be in the
+// missing part, the build is repeated without those requirements. It also returns the folders as they were last built.
+func buildTolerantly(folders []*folder, build buildFunc) ([]resource, []*folder, error) {
 	resources, err := build(folders)
 	if err == nil {
 		return resources, folders, nil
 	}
 	if !lacksPart(folders) {
-		return buildWithoutConditional(folders, err, build)
+		return retryWithConditionalKinds(folders, err, build)
 	}
-	folders = optionalPatches(folders, func(string) bool { return true })
-	for dropGenerator(folders, err); ; {
-		if resources, err = build(folders); err == nil || !dropGenerator(folders, err) {
+
+	allKinds := func(string) bool { return true }
+	folders = withOptionalPatches(folders, allKinds)
+	dropFailedGenerators(folders, err)
+
+	// Kustomize stops at the first generator that fails, so each attempt can reveal another.
+	for {
+		resources, err = build(folders)
+		if err == nil {
+			return resources, folders, nil
+		}
+		if dropped := dropFailedGenerators(folders, err); !dropped {
 			return resources, folders, err
 		}
 	}
 }
 
-// buildWithoutConditional repeats a build that failed, without the patches for objects that a chart
-// may only render in the real cluster.
-func buildWithoutConditional(
-	folders []*folder,
-	failure error,
-	build func([]*folder) ([]resource, error),
-) ([]resource, []*folder, error) {
-	if !slices.ContainsFunc(folders, func(f *folder) bool { return len(f.conditional) > 0 }) {
+// retryWithConditionalKinds repeats a failed build, allowing patches to match nothing if they are for a kind
+// that a chart may only render in the real cluster. Without such kinds, it returns the original failure.
+func retryWithConditionalKinds(folders []*folder, failure error, build buildFunc) ([]resource, []*folder, error) {
+	isConditional := map[string]bool{}
+	for _, f := range folders {
+		for _, kind := range f.conditional {
+			isConditional[kind] = true
+		}
+	}
+	if len(isConditional) == 0 {
 		return nil, folders, failure
 	}
-	lenient := optionalPatches(folders, func(kind string) bool {
-		return slices.ContainsFunc(folders, func(f *folder) bool { return slices.Contains(f.conditional, kind) })
-	})
+
+	lenient := withOptionalPatches(folders, func(kind string) bool { return isConditional[kind] })
 	resources, err := build(lenient)
 	return resources, lenient, err
 }
 
-// optionalPatches returns the folders in which the patches of some kinds may match nothing: their
-// objects can be in a remote base or in a chart. A patch with a target is optional for Kustomize.
-func optionalPatches(folders []*folder, mayBeAbsent func(kind string) bool) []*folder {
-	out := make([]*folder, 0, len(folders))
-	for _, f := range folders {
-		f = f.clone()
+// withOptionalPatches returns copies of the folders in which the patches for some kinds may match nothing.
+func withOptionalPatches(folders []*folder, mayBeAbsent func(kind string) bool) []*folder {
+	copies := make([]*folder, len(folders))
+	for i, original := range folders {
+		f := original.clone()
+
 		patches := make([]types.Patch, 0, len(f.kustomization.Patches))
 		for _, patch := range f.kustomization.Patches {
-			patches = append(patches, f.optional(patch, mayBeAbsent)...)
+			patches = append(patches, f.makePatchOptional(patch, mayBeAbsent)...)
 		}
+
 		f.kustomization.Patches = patches
-		out = append(out, f)
+		copies[i] = f
 	}
-	return out
+	return copies
 }
 
-// dropGenerator removes the generators that failed because they change an object which the build
-// leaves out, and names them.
-func dropGenerator(folders []*folder, err error) (dropped bool) {
-	for _, f := range folders {
-		failed := func(kind string, args types.GeneratorArgs) bool {
-			name := fmt.Sprintf("generated %s %q", kind, args.Name)
-			if args.Behavior == "" || !strings.Contains(err.Error(), name+" does not exist") {
-				return false
-			}
-
-			dropped = true
-			for _, source := range slices.Concat(args.FileSources, args.EnvSources) {
-				key, stored, _ := strings.Cut(source, "=")
-				// A dashboard is large, and every skipped part of the folder hashes this list.
-				f.unread = append(f.unread, key, memo.Sum(f.copied[cmp.Or(stored, key)].text))
-			}
-
-			f.skipped = append(f.skipped, Skipped{
-				File:   f.file,
-				Line:   1,
-				Name:   name,
-				Reason: "it merges into an object of a remote base, chart or plugin that is not built",
-				Cause:  causeIncomplete,
-			})
-			return true
-		}
-		k := &f.kustomization
-		k.ConfigMapGenerator = slices.DeleteFunc(slices.Clone(k.ConfigMapGenerator), func(g types.ConfigMapArgs) bool {
-			return failed("ConfigMap", g.GeneratorArgs)
-		})
-		k.SecretGenerator = slices.DeleteFunc(slices.Clone(k.SecretGenerator), func(g types.SecretArgs) bool {
-			return failed("Secret", g.GeneratorArgs)
-		})
+// makePatchOptional splits a patch into one file per document, and returns a patch for each file.
+// A document whose object may be absent gets an explicit target, since Kustomize lets a target match nothing.
+func (f *folder) makePatchOptional(patch types.Patch, mayBeAbsent func(kind string) bool) []types.Patch {
+	unchanged := []types.Patch{patch}
+	if patch.Target != nil {
+		return unchanged
 	}
 
+	patchFile := f.copied[patch.Path]
+	documents, _ := parse(patchFile.text) // The patch was parsed when it was added.
+	isOptional := func(document *nodes.Node) bool { return mayBeAbsent(text(document, "kind")) }
+	if !slices.ContainsFunc(documents, isOptional) {
+		return unchanged
+	}
+
+	// The marked form, which traces values to their lines, is only split when a position is asked for.
+	markedDocuments := sync.OnceValue(func() []*nodes.Node {
+		marked, err := parse(patchFile.marked())
+		if err != nil || len(marked) != len(documents) {
+			return nil
+		}
+		return marked
+	})
+
+	parts := make([]types.Patch, len(documents))
+	for i, document := range documents {
+		content, err := nodes.Marshal(document)
+		if err != nil || document.Kind != nodes.MappingNode {
+			return unchanged
+		}
+
+		part := patch
+		part.Path = patch.Path + "-" + strconv.Itoa(i)
+		if isOptional(document) {
+			part.Target = implicitTarget(document)
+		}
+
+		marked := sync.OnceValue(func() []byte { return marshalDocumentOr(markedDocuments(), i, content) })
+		f.copied[part.Path] = copied{text: content, marked: marked}
+		parts[i] = part
+	}
+
+	return parts
+}
+
+// marshalDocumentOr returns the document at index i as YAML, or fallback if it is missing or cannot be written.
+func marshalDocumentOr(documents []*nodes.Node, i int, fallback []byte) []byte {
+	if i >= len(documents) {
+		return fallback
+	}
+
+	content, err := nodes.Marshal(documents[i])
+	if err != nil {
+		return fallback
+	}
+	return content
+}
+
+// implicitTarget returns a selector for the object that Kustomize looks up for a patch without a target.
+func implicitTarget(document *nodes.Node) *types.Selector {
+	gvk := resid.Gvk{Version: text(document, "apiVersion"), Kind: text(document, "kind")}
+	if group, version, found := strings.Cut(gvk.Version, "/"); found {
+		gvk.Group = group
+		gvk.Version = version
+	}
+
+	// Selectors are regular expressions. Kustomize gives cluster-scoped objects the namespace TotallyNotANamespace.
+	namespace := cmp.Or(text(document, "metadata", "namespace"), resid.DefaultNamespace)
+	return &types.Selector{ResId: resid.ResId{
+		Gvk:       gvk,
+		Name:      regexp.QuoteMeta(text(document, "metadata", "name")),
+		Namespace: regexp.QuoteMeta(namespace) + "|" + resid.TotallyNotANamespace,
+	}}
+}
+
+// dropFailedGenerators removes the generators that failed because the object to merge into does not exist.
+func dropFailedGenerators(folders []*folder, buildErr error) (dropped bool) {
+	for _, f := range folders {
+		skippedBefore := len(f.skipped)
+
+		k := &f.kustomization
+		k.ConfigMapGenerator = copyWithout(k.ConfigMapGenerator, func(generator types.ConfigMapArgs) bool {
+			return f.skipGeneratorIfFailed("ConfigMap", generator.GeneratorArgs, buildErr)
+		})
+		k.SecretGenerator = copyWithout(k.SecretGenerator, func(generator types.SecretArgs) bool {
+			return f.skipGeneratorIfFailed("Secret", generator.GeneratorArgs, buildErr)
+		})
+
+		if len(f.skipped) > skippedBefore {
+			dropped = true
+		}
+	}
 	return dropped
 }
 
-// optional returns a patch for each document of a patch, with what the document names as its target.
-func (f *folder) optional(patch types.Patch, mayBeAbsent func(kind string) bool) []types.Patch {
-	if patch.Target != nil {
-		return []types.Patch{patch}
+// skipGeneratorIfFailed records a generator as skipped if the error says that its object does not exist.
+func (f *folder) skipGeneratorIfFailed(kind string, generator types.GeneratorArgs, buildErr error) (skipped bool) {
+	name := fmt.Sprintf("generated %s %q", kind, generator.Name)
+	if generator.Behavior == "" || !strings.Contains(buildErr.Error(), name+" does not exist") {
+		return false
 	}
 
-	whole := f.copied[patch.Path]
-	documents, _ := parse(whole.text)
-	isOptional := func(document *nodes.Node) bool { return mayBeAbsent(text(document, "kind")) }
-	if !slices.ContainsFunc(documents, isOptional) {
-		return []types.Patch{patch}
+	// The inputs are remembered so that a change to them is noticed. Only their digests are kept, because
+	// a file such as a dashboard is large, and every skipped part of the folder hashes this list.
+	for _, source := range slices.Concat(generator.FileSources, generator.EnvSources) {
+		key, file, _ := strings.Cut(source, "=") // A source is either "key=file" or "file".
+		content := f.copied[cmp.Or(file, key)].text
+		f.unread = append(f.unread, key, memo.Sum(content))
 	}
 
-	marked := sync.OnceValue(func() []*nodes.Node {
-		roots, _ := parse(whole.marked())
-		return roots
+	f.skipped = append(f.skipped, Skipped{
+		File:   f.file,
+		Line:   1,
+		Name:   name,
+		Reason: "it merges into an object of a remote base, chart or plugin that is not built",
+		Cause:  causeIncomplete,
 	})
-	out := make([]types.Patch, 0, len(documents))
-	for i, document := range documents {
-		text, err := nodes.Marshal(document)
-		if err != nil || document.Kind != nodes.MappingNode {
-			return []types.Patch{patch}
-		}
-
-		one := copied{
-			text: text,
-			marked: sync.OnceValue(func() []byte {
-				if len(marked()) == len(documents) {
-					if withMarks, err := nodes.Marshal(marked()[i]); err == nil {
-						return withMarks
-					}
-				}
-				return text
-			}),
-		}
-		next := patch
-		next.Path = patch.Path + "-" + index(i)
-		if isOptional(document) {
-			next.Target = targetOf(document)
-		}
-
-		f.copied[next.Path], out = one, append(out, next)
-	}
-
-	return out
-}
-
-// targetOf selects what Kustomize looks up for a patch without a target.
-func targetOf(document *nodes.Node) *types.Selector {
-	group, version, found := strings.Cut(text(document, "apiVersion"), "/")
-	if !found {
-		group, version = "", group
-	}
-	return &types.Selector{ResId: resid.ResId{
-		Gvk:  resid.Gvk{Group: group, Version: version, Kind: text(document, "kind")},
-		Name: regexp.QuoteMeta(text(document, "metadata", "name")),
-		Namespace: regexp.QuoteMeta(
-			cmp.Or(text(document, "metadata", "namespace"), resid.DefaultNamespace),
-		) + "|" + resid.TotallyNotANamespace,
-	}}
+	return true
 }

@@ -1,64 +1,84 @@
 package build
 
 import (
+	"strconv"
+
 	nodes "go.yaml.in/yaml/v3"
 
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// inflates takes an entry of generators out of the build if it holds only
-// HelmChartInflationGenerators. The entry is a file, a folder that builds them, or their text.
-func (w *rewriter) inflates(i int, entry, file string, roots []*nodes.Node) bool {
-	var found []built
-	var reads []string
-	at := w.written("generators", index(i)).within()
-	if dir, ok := resolve(w.folder.dir, entry); ok && w.repository.kustomizationFile(dir) != "" {
-		var folders []*folder
-		found, folders, _ = w.kustomize(w.planner.folder(dir)) // The caller names an entry that gives nothing.
-		for _, f := range folders {
-			reads = append(reads, f.reads...)
-		}
-	} else if file != "" {
-		at = w.repository.known[file].place()
-		reads = []string{file}
-	}
+// An inflator is a HelmChartInflationGenerator under "generators" in a kustomization file.
+// It is the long form of an entry of helmCharts. Kustomize would start Helm for it,
+// so it is taken out of the build, and its chart is rendered like the other helmCharts.
 
-	for _, root := range roots {
-		if object, err := plainObject(root); err == nil {
-			found = append(found, built{shared{object: object}, writtenIn(at, root)})
-		}
-	}
-
-	if len(found) == 0 || !every(found, func(b built) bool {
-		return b.object["apiVersion"] == "builtin" && b.object["kind"] == "HelmChartInflationGenerator"
-	}) {
+// inflates records the charts of an entry of "generators" and returns true, if the entry holds only inflators.
+// The entry is a file name, a folder name or inline YAML. For a file, file is its path; documents is the parsed YAML.
+func (w *rewriter) inflates(entryIndex int, entry, file string, documents []*nodes.Node) bool {
+	generators, inputs := w.readGenerators(entryIndex, entry, file, documents)
+	if len(generators) == 0 || !every(generators, isInflator) {
 		return false
 	}
 
-	w.folder.reads = append(w.folder.reads, reads...)
-	for _, b := range found {
-		field := "generators[" + index(len(w.folder.inflators)) + "]"
-		w.folder.charts = append(w.folder.charts, chartEntry{name: values.StringAt(b.object, "name"), field: field})
-		w.folder.inflators = append(w.folder.inflators, b)
+	f := w.folder
+	f.reads = append(f.reads, inputs...)
+	for _, inflator := range generators {
+		field := "generators[" + strconv.Itoa(len(f.inflators)) + "]"
+		f.charts = append(f.charts, chartEntry{name: values.StringAt(inflator.object, "name"), field: field})
+		f.inflators = append(f.inflators, inflator)
 	}
-
 	return true
 }
 
-// withInflators replaces the generators of a kustomization by the settings of those that render
-// charts, and returns its new origins.
-func (f *folder) withInflators(kustomization map[string]any, written *resourceOrigins) *resourceOrigins {
-	settings := make([]any, len(f.inflators))
-	for i, inflator := range f.inflators {
-		settings[i] = inflator.object
+// readGenerators returns the generator configurations of an entry of "generators", and the files that hold them.
+func (w *rewriter) readGenerators(
+	entryIndex int,
+	entry, file string,
+	documents []*nodes.Node,
+) (generators []built, inputs []string) {
+	writtenAt := w.written("generators", strconv.Itoa(entryIndex)).within()
+
+	dir, ok := resolve(w.folder.dir, entry)
+	isOverlay := ok && w.repository.kustomizationFile(dir) != ""
+	if isOverlay {
+		// A failed build gives no generators, and the entry is then reported as a skipped plugin.
+		var folders []*folder
+		generators, folders, _ = w.kustomize(w.planner.folder(dir))
+		for _, f := range folders {
+			inputs = append(inputs, f.reads...)
+		}
+	} else if file != "" {
+		writtenAt = w.repository.known[file].place()
+		inputs = []string{file}
 	}
-	kustomization["generators"] = settings
+
+	return append(generators, decodeObjects(documents, writtenAt)...), inputs
+}
+
+func isInflator(generator built) bool {
+	return generator.object["apiVersion"] == "builtin" && generator.object["kind"] == "HelmChartInflationGenerator"
+}
+
+// inflatorConfigs returns the configurations of the folder's inflators.
+// They replace the field "generators" when the kustomization file is returned as a Resource.
+func (f *folder) inflatorConfigs() []any {
+	configs := make([]any, len(f.inflators))
+	for i, inflator := range f.inflators {
+		configs[i] = inflator.object
+	}
+	return configs
+}
+
+// originsWithInflators locates the fields of such a Resource. A field such as generators[0].version is looked up
+// where the inflator is written, and any other field in the kustomization file.
+func (f *folder) originsWithInflators(kustomizationFile *resourceOrigins) *resourceOrigins {
 	return &resourceOrigins{derived: func(field values.Path) *origin {
+		isInGenerator := len(field) > 1 && field[0] == "generators"
 		for i, inflator := range f.inflators {
-			if len(field) > 1 && field[0] == "generators" && field[1] == index(i) {
+			if isInGenerator && field[1] == strconv.Itoa(i) {
 				return inflator.origins.origin(field[2:])
 			}
 		}
-		return written.origin(field)
+		return kustomizationFile.origin(field)
 	}}
 }

@@ -4,91 +4,114 @@ import (
 	"io/fs"
 	"path"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
-// mountPrefix starts the folders at which other repositories and revisions appear. No tracked file has such a path.
+// mountPrefix starts the name of each mount point. Git never tracks a file below .git, so no real path collides.
 const mountPrefix = ".git/tree-"
 
-// mounts is the checked repository with the others that its builds refer to.
+// mountedPath matches a path below a mount point within a message, such as .git/tree-0/apps/web.yaml.
+var mountedPath = regexp.MustCompile(regexp.QuoteMeta(mountPrefix) + `[\w./-]+`)
+
+// mounts is one file system for the checked repository and for the other repositories and revisions that it
+// refers to. The checked repository is at the top, and the others appear at .git/tree-0, .git/tree-1 and so on.
+// That lets a build treat a remote base like any other folder.
 type mounts struct {
-	own      fs.FS
+	// checkout holds the files of the checked repository.
+	checkout fs.FS
+	// resolver finds the files behind a Git URL.
 	resolver *remote.Resolver
-	trees    []mounted
+	// trees are the mounted revisions, indexed by the number of their mount point.
+	trees []mountedTree
 }
 
-type mounted struct {
+// mountedTree is a revision of a repository, with the URL and the Git ref by which it was first requested.
+type mountedTree struct {
 	remote.Tree
 
-	url, ref string
+	url string
+	ref string
 }
 
-// mount returns the folder at which a tree can be read.
+// mount makes a tree readable and returns its mount point, which is "." for the checked repository.
 func (m *mounts) mount(tree remote.Tree, url, ref string) string {
 	if tree.Key == "" {
 		return "."
 	}
-	i := slices.IndexFunc(m.trees, func(t mounted) bool { return t.Key == tree.Key && t.Ref == tree.Ref })
-	if i < 0 {
-		i, m.trees = len(m.trees), append(m.trees, mounted{tree, url, ref})
+
+	for i, mounted := range m.trees {
+		if mounted.Key == tree.Key && mounted.Ref == tree.Ref {
+			return mountPrefix + strconv.Itoa(i)
+		}
 	}
-	return mountPrefix + index(i)
+
+	m.trees = append(m.trees, mountedTree{Tree: tree, url: url, ref: ref})
+	return mountPrefix + strconv.Itoa(len(m.trees)-1)
 }
 
-// mountOf returns the root of the repository that a path lies in.
+// mountOf returns the mount point that a path lies in, which is "." for the checked repository.
 func mountOf(name string) string {
 	rest, found := strings.CutPrefix(name, mountPrefix)
 	if !found {
 		return "."
 	}
+
 	number, _, _ := strings.Cut(rest, "/")
 	return mountPrefix + number
 }
 
-// split returns the tree that holds a path, and the path in it.
-func (m *mounts) split(name string) (mounted, string) {
-	root := mountOf(name)
-	if i, err := strconv.Atoi(strings.TrimPrefix(root, mountPrefix)); err == nil && i >= 0 && i < len(m.trees) {
-		return m.trees[i], path.Join(".", name[len(root):])
+// split returns the tree that holds a path, and the path within that tree.
+func (m *mounts) split(name string) (tree mountedTree, pathInTree string) {
+	mountPoint := mountOf(name)
+	number, err := strconv.Atoi(strings.TrimPrefix(mountPoint, mountPrefix))
+	isMounted := err == nil && number >= 0 && number < len(m.trees)
+	if isMounted {
+		return m.trees[number], path.Join(".", name[len(mountPoint):])
 	}
-	return mounted{Tree: remote.Tree{Files: m.own, Assumed: m.resolver.Own.Sparse}}, name
+
+	// A controller may see files that a sparse checkout does not have.
+	return mountedTree{Tree: remote.Tree{Files: m.checkout, Assumed: m.resolver.Own.Sparse}}, name
 }
 
-// label returns the name of a path in findings.
+// label returns the name of a path in findings. A mounted file is shown with its repository,
+// as in https://example.com/acme/other//apps/web.yaml?ref=main.
 func (m *mounts) label(name string) string {
-	tree, inner := m.split(name)
-	return tree.Label(inner)
+	tree, pathInTree := m.split(name)
+	return tree.Label(pathInTree)
 }
 
-// relabel applies label to the paths in some messages.
+// relabel replaces the mounted paths in each text with their labels.
 func (m *mounts) relabel(texts ...*string) {
 	for _, text := range texts {
 		if strings.Contains(*text, mountPrefix) {
-			*text = regexp.MustCompile(regexp.QuoteMeta(mountPrefix)+`[\w./-]+`).ReplaceAllStringFunc(*text, m.label)
+			*text = mountedPath.ReplaceAllStringFunc(*text, m.label)
 		}
 	}
 }
 
+// Open implements fs.FS.
 func (m *mounts) Open(name string) (fs.File, error) {
-	tree, inner := m.split(name)
-	return tree.Files.Open(inner) //nolint:wrapcheck // a file system returns the error of the one below it
+	tree, pathInTree := m.split(name)
+	return tree.Files.Open(pathInTree) //nolint:wrapcheck // File system errors pass through unchanged.
 }
 
+// Stat implements fs.StatFS.
 func (m *mounts) Stat(name string) (fs.FileInfo, error) {
-	tree, inner := m.split(name)
-	return fs.Stat(tree.Files, inner) //nolint:wrapcheck // as in Open
+	tree, pathInTree := m.split(name)
+	return fs.Stat(tree.Files, pathInTree) //nolint:wrapcheck // File system errors pass through unchanged.
 }
 
+// ReadDir implements fs.ReadDirFS.
 func (m *mounts) ReadDir(name string) ([]fs.DirEntry, error) {
-	tree, inner := m.split(name)
-	return fs.ReadDir(tree.Files, inner) //nolint:wrapcheck // as in Open
+	tree, pathInTree := m.split(name)
+	return fs.ReadDir(tree.Files, pathInTree) //nolint:wrapcheck // File system errors pass through unchanged.
 }
 
+// ReadFile implements fs.ReadFileFS.
 func (m *mounts) ReadFile(name string) ([]byte, error) {
-	tree, inner := m.split(name)
-	return fs.ReadFile(tree.Files, inner) //nolint:wrapcheck // as in Open
+	tree, pathInTree := m.split(name)
+	return fs.ReadFile(tree.Files, pathInTree) //nolint:wrapcheck // File system errors pass through unchanged.
 }

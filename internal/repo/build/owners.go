@@ -1,82 +1,48 @@
 package build
 
 import (
-	"maps"
+	"fmt"
 	"slices"
-
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Unstructured returns the object of a resource, nil for nil.
-func (r *Resource) Unstructured() *unstructured.Unstructured {
-	if r == nil {
-		return nil
-	}
-	return &unstructured.Unstructured{Object: r.Object}
-}
+// An owner is a resource that applies others, such as a Flux Kustomization or an Argo CD Application.
+// Resource.AppliedBy links each resource to its owner. This is unrelated to ownerReferences in Kubernetes.
 
-// Root returns the outermost resource that leads to this one.
+// Root returns the outermost owner of the resource, or the resource itself if it has no owner.
 func (r *Resource) Root() *Resource {
-	for r.AppliedBy != nil {
-		r = r.AppliedBy
+	root := r
+	for root.AppliedBy != nil {
+		root = root.AppliedBy
 	}
-	return r
+	return root
 }
 
-// EntryPoint returns the overlay or the file that holds the root of a resource. It is empty if a
-// chart or an operator makes that root.
+// EntryPoint returns the file or the overlay folder that holds the root of the resource.
+// It returns "" if a chart or an operator creates that root.
 func (r *Resource) EntryPoint() string {
 	root := r.Root()
-	if root.BuiltBy == "" && len(root.Inputs) == 1 {
+	isFromPlainFile := root.BuiltBy == "" && len(root.Inputs) == 1
+	isFromOverlay := root.BuiltBy == root.dir
+
+	switch {
+	case isFromPlainFile:
 		return root.Inputs[0]
-	}
-	if root.BuiltBy == root.dir {
+	case isFromOverlay:
 		return root.dir
+	default:
+		return ""
 	}
-	return ""
 }
 
-// Folder returns the one that the build of a resource starts from, empty for none.
-func (r *Resource) Folder() string { return r.dir }
-
-// FilesOfOverlays returns all that the overlays at or below a path read, also through their bases and components.
-func (r *Result) FilesOfOverlays(name string) map[string]bool {
-	out := map[string]bool{}
-	r.run.lock.Lock()
-	defer r.run.lock.Unlock()
-	for _, f := range slices.Collect(maps.Values(r.run.folders)) {
-		if f.file == "" || !isBelow(f.file, name) {
-			continue
-		}
-		folders, _ := r.run.closure(f) // A build that fails has read these too.
-		for _, included := range folders {
-			out[included.file] = true
-			for _, read := range included.reads {
-				out[read] = true
-			}
-		}
-	}
-
-	delete(out, "")
-	return out
-}
-
-// ClusterNameOf returns the name that a cluster has if it starts from a folder.
-func (r *Result) ClusterNameOf(folder string) string {
-	if !r.run.wasAsked(folder) {
-		return r.run.repository.files.label(folder)
-	}
-	return r.run.relative(folder)
-}
-
-// APIServer names the one that an owner sends its objects to. It is empty for that of the root, and for nil.
+// APIServer names the remote API server to which an owner sends its objects.
+// It returns "" for the API server that has the root, and for nil.
 func (r *Resource) APIServer() string {
-	for at := r; at != nil; at = at.AppliedBy {
-		if name := tools.APIServerOf(at.Unstructured()); name != "" {
+	for owner := r; owner != nil; owner = owner.AppliedBy {
+		if name := tools.APIServerOf(owner.Unstructured()); name != "" {
 			return name
 		}
 	}
@@ -86,31 +52,25 @@ func (r *Resource) APIServer() string {
 // Rendered is an Application or ApplicationSet that a chart renders.
 type Rendered struct {
 	Object map[string]any
-	// By is the Application that installs the chart. It is nil for any other release, and Cluster
-	// and File are then those of that release.
-	By            map[string]any
-	Cluster, File string
+	// By is the Application that installs the chart. It is nil for any other kind of release.
+	By map[string]any
+	// Cluster is the cluster of the release. It is only used if By is nil.
+	Cluster string
+	// File is the file that defines the release. It is only used if By is nil.
+	File string
 }
 
-// digestOfOwner is equal for the copies of an Application or ApplicationSet that differ only in
-// their labels and namespace.
-func digestOfOwner(object map[string]any) memo.Digest {
-	return memo.Sum(object["kind"], values.StringAt(object, "metadata", "name"), object["spec"])
-}
-
-// followRendered queues what a chart renders, at the position of the resource or file that stands for the chart.
+// followRendered queues the build of a resource that a chart renders. The resource has no file of its own, so its
+// findings point to the spec of the parent Application, or to the file of the release if parent is nil.
 func (r *run) followRendered(rendered Rendered, parent *Resource) {
-	resource := &Resource{
-		Object:    rendered.Object,
-		BuiltBy:   rendered.File,
-		Cluster:   rendered.Cluster,
-		Inputs:    []string{rendered.File},
-		AppliedBy: parent,
-	}
-	resource.origins = &resourceOrigins{derived: func(values.Path) *origin {
-		return &origin{place: place{file: rendered.File}}
-	}}
-	if parent != nil {
+	resource := &Resource{Object: rendered.Object, AppliedBy: parent, origins: &resourceOrigins{}}
+
+	if parent == nil {
+		resource.BuiltBy = rendered.File
+		resource.Cluster = rendered.Cluster
+		resource.Inputs = []string{rendered.File}
+		resource.origins.derived = func(values.Path) *origin { return &origin{place: place{file: rendered.File}} }
+	} else {
 		resource.BuiltBy = parent.name()
 		resource.Cluster = parent.Cluster
 		resource.Inputs = parent.Inputs
@@ -118,36 +78,64 @@ func (r *run) followRendered(rendered Rendered, parent *Resource) {
 		resource.origins.derived = func(values.Path) *origin { return parent.origins.origin(values.Path{"spec"}) }
 	}
 
-	r.queue = append(r.queue, func() { r.follow(resource) })
+	r.enqueue(func() { r.follow(resource) })
 }
 
-// dropTakenOver removes the resources that were built without an owner, if an owner in that cluster
-// applies them from the same folder. That is a root which applies itself. An owner counts as the
-// same in any folder, since an overlay may include it for the first installation.
-func (r *run) dropTakenOver() {
-	type source struct {
-		cluster, dir, kind, name string
-		owner                    memo.Digest
-	}
-	sourcesOf := func(resource Resource) []source {
-		u := resource.Unstructured()
-		sources := []source{{cluster: resource.Cluster, dir: resource.dir, kind: u.GetKind(), name: u.GetName()}}
-		if resource.AppliesOthers() {
-			sources = append(sources, source{cluster: resource.Cluster, owner: digestOfOwner(resource.Object)})
-		}
-		return sources
-	}
-	owned := map[source]bool{}
+// digestOfOwner identifies an owner by its kind, name and spec.
+// Copies that differ only in their labels or namespace have the same digest.
+func digestOfOwner(object map[string]any) memo.Digest {
+	return memo.Sum(object["kind"], values.StringAt(object, "metadata", "name"), object["spec"])
+}
+
+// firstVisitOfOwner marks an owner as visited. It returns false if a copy on the same API server was visited before.
+func (r *run) firstVisitOfOwner(owner *Resource) bool {
+	key := fmt.Sprint(owner.Cluster, " ", owner.AppliedBy.APIServer(), " ", digestOfOwner(owner.Object))
+	return r.firstVisit(key)
+}
+
+// dropUnownedDuplicates removes each resource without an owner that the same cluster also gets from an owner.
+// That happens when a root applies its own folder, which is then built both as an overlay and for the root.
+func (r *run) dropUnownedDuplicates() {
+	owned := map[duplicateKey]bool{}
 	for _, resource := range r.result.Resources {
-		if resource.AppliedBy != nil && resource.dir != "" {
-			for _, from := range sourcesOf(resource) {
-				owned[from] = true
-			}
+		if resource.AppliedBy == nil || resource.dir == "" {
+			continue
+		}
+		for _, key := range duplicateKeys(resource) {
+			owned[key] = true
 		}
 	}
 
-	isOwned := func(from source) bool { return owned[from] }
+	isOwned := func(key duplicateKey) bool { return owned[key] }
 	r.result.Resources = slices.DeleteFunc(r.result.Resources, func(resource Resource) bool {
-		return resource.AppliedBy == nil && resource.dir != "" && slices.ContainsFunc(sourcesOf(resource), isOwned)
+		isFromUnownedOverlay := resource.AppliedBy == nil && resource.dir != ""
+		return isFromUnownedOverlay && slices.ContainsFunc(duplicateKeys(resource), isOwned)
 	})
+}
+
+// duplicateKey identifies a resource within a cluster, either by folder, kind and name, or by ownerDigest.
+type duplicateKey struct {
+	cluster     string
+	dir         string
+	kind        string
+	name        string
+	ownerDigest memo.Digest
+}
+
+// duplicateKeys returns the keys of a resource. Two resources are duplicates if they share a key.
+func duplicateKeys(resource Resource) []duplicateKey {
+	manifest := resource.Unstructured()
+	byFolder := duplicateKey{
+		cluster: resource.Cluster,
+		dir:     resource.dir,
+		kind:    manifest.GetKind(),
+		name:    manifest.GetName(),
+	}
+	if !resource.AppliesOthers() {
+		return []duplicateKey{byFolder}
+	}
+
+	// An owner is the same in any folder, since another overlay may include it for bootstrapping.
+	byContent := duplicateKey{cluster: resource.Cluster, ownerDigest: digestOfOwner(resource.Object)}
+	return []duplicateKey{byFolder, byContent}
 }

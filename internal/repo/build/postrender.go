@@ -1,6 +1,7 @@
 package build
 
 import (
+	"bytes"
 	"errors"
 	"sort"
 	"strings"
@@ -9,15 +10,19 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// Transformation is a Kustomize post-renderer.
+// Transformation is a set of Kustomize patches and image overrides for objects that are already rendered.
+// It is the "kustomize" field of a HelmRelease's post-renderer or of a FluxInstance.
 type Transformation struct {
 	Patches []types.Patch `json:"patches"`
 	Images  []types.Image `json:"images"`
 }
 
-// PatchError says that Kustomize refuses a transformation.
+// noPatch is the PatchError.Index of a failure that no patch causes.
+const noPatch = -1
+
+// PatchError says why Kustomize refuses a Transformation.
 type PatchError struct {
-	// Index is that of the patch that fails, -1 if none is to blame.
+	// Index is the index of the failing patch, or -1 if no patch is to blame.
 	Index  int
 	Reason string
 }
@@ -25,44 +30,69 @@ type PatchError struct {
 // Error returns the reason.
 func (e *PatchError) Error() string { return e.Reason }
 
-// Apply returns changed copies of some objects, in their order. The error is a *PatchError.
+// Apply returns transformed copies of the objects, in the same order. Any error is a *PatchError.
 func (t Transformation) Apply(objects []map[string]any) ([]map[string]any, error) {
-	var text []byte
+	var manifests bytes.Buffer
 	for _, object := range objects {
-		data, err := yaml.Marshal(object)
+		document, err := yaml.Marshal(object)
 		if err != nil {
-			return nil, &PatchError{-1, err.Error()}
+			return nil, &PatchError{Index: noPatch, Reason: err.Error()}
 		}
-		text = append(append(text, "---\n"...), data...)
+		manifests.WriteString("---\n")
+		manifests.Write(document)
 	}
 
-	resources, err := t.build(text)
+	resources, err := t.build(manifests.Bytes())
 	if err != nil {
-		// Kustomize does not say which patch failed.
-		failing := sort.Search(len(t.Patches)+1, func(count int) bool {
-			_, err := Transformation{Patches: t.Patches[:count]}.build(text)
-			return err != nil
-		})
-		return nil, &PatchError{failing%(len(t.Patches)+1) - 1, strings.TrimPrefix(err.Error(), errBuild.Error()+": ")}
+		return nil, &PatchError{Index: t.findFailedPatch(manifests.Bytes()), Reason: kustomizeReason(err)}
 	}
 
-	out := make([]map[string]any, len(resources))
-	for i, r := range resources {
-		out[i] = r.object
+	transformed := make([]map[string]any, len(resources))
+	for i, output := range resources {
+		transformed[i] = output.object
 	}
-
-	return out, nil
+	return transformed, nil
 }
 
-func (t Transformation) build(text []byte) ([]resource, error) {
-	name := copyPath(repositoryRoot, "rendered.yaml")
-	k := types.Kustomization{Resources: []string{name}, Images: t.Images}
-	f := &folder{dir: ".", kustomization: k, copied: map[string]copied{name: {text: text}}}
+// build runs Kustomize on an in-memory overlay that holds only the manifests and the transformation.
+func (t Transformation) build(manifests []byte) ([]resource, error) {
+	manifestPath := copyPath(repositoryRoot, "rendered.yaml")
+	overlay := &folder{
+		dir:           ".",
+		kustomization: types.Kustomization{Resources: []string{manifestPath}, Images: t.Images},
+		copied:        map[string]copied{manifestPath: {text: manifests}},
+	}
+
+	// The patches need no positions here, because a PatchError names its patch by index.
+	unknownOrigin := func() *origin { return &origin{} }
+	w := &rewriter{planner: &planner{}, folder: overlay}
 	for _, patch := range t.Patches {
-		(&rewriter{planner: &planner{}, folder: f}).inline(patch, func() *origin { return &origin{} })
+		w.addInlinePatch(patch, unknownOrigin)
 	}
-	if len(f.problems) > 0 {
-		return nil, errors.New(f.problems[0].Message)
+	if len(overlay.problems) > 0 {
+		return nil, errors.New(overlay.problems[0].Message)
 	}
-	return copiedBuild(f, []*folder{f}, asWritten.text)
+
+	return buildUncached([]*folder{overlay})
+}
+
+// findFailedPatch returns the index of the patch that makes the build fail, or noPatch.
+// Kustomize does not name the patch, so a binary search finds the shortest list of patches that fails.
+func (t Transformation) findFailedPatch(manifests []byte) int {
+	shortest := sort.Search(len(t.Patches)+1, func(count int) bool {
+		_, err := Transformation{Patches: t.Patches[:count]}.build(manifests)
+		return err != nil
+	})
+
+	failsWithoutPatches := shortest == 0
+	allPatchesWork := shortest > len(t.Patches)
+	if failsWithoutPatches || allPatchesWork {
+		return noPatch
+	}
+	return shortest - 1
+}
+
+// kustomizeReason returns the message of a build error without the prefix "kustomize build failed".
+func kustomizeReason(err error) string {
+	return strings.TrimPrefix(err.Error(), errBuild.Error()+": ")
 }

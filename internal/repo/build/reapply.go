@@ -6,54 +6,67 @@ import (
 	"slices"
 )
 
-// Reapply builds what one resource applies, from the files that the result was built from. The
-// resource may be that of another revision, and it comes first in the new result. Held are
-// ConfigMaps and Secrets that replace those of its cluster. Rendered replaces Options.Rendered.
-// Calls must not overlap.
+// Reapply builds only the objects that one Flux or Argo CD resource applies, using the files of this result.
+// The resource may come from another revision. That shows what happens if a controller reads a new commit
+// before its own spec has been updated.
+//
+// The overrides are ConfigMaps and Secrets that replace their namesakes in the resource's cluster for this call,
+// and rendered replaces Options.Rendered. The resource itself comes first in the returned Resources.
+// Reapply is not safe for concurrent use.
 func (r *Result) Reapply(
 	ctx context.Context,
 	resource Resource,
-	held []map[string]any,
+	overrides []map[string]any,
 	rendered []Rendered,
 ) (*Result, error) {
-	again := r.run
-	undo := again.objects.forNow()
-	defer undo()
-	for _, object := range held {
-		again.objects.add(resource.Cluster, object)
+	rerun := r.run
+
+	restoreObjects := rerun.objects.forNow()
+	defer restoreObjects()
+	for _, object := range overrides {
+		rerun.objects.add(resource.Cluster, object)
 	}
 
-	// Nothing else starts a build, and no file is left to the caller.
-	again.starts = nil
-	again.unreadable = nil
-	again.dirs = nil
-	again.options.Files = nil
-	again.options.Clusters = nil
+	// The resource becomes the only root of the pass.
 	resource.AppliedBy = nil
 	resource.BuiltBy = ""
-	again.options.Rendered = rendered
-	if err := again.pass(ctx, []*start{{resource: &resource}}); err != nil {
+	rerun.forgetStartPoints()
+	rerun.options.Rendered = rendered
+	if err := rerun.runPass(ctx, []*startPoint{{resource: &resource}}); err != nil {
 		return nil, err
 	}
 
-	for _, dir := range slices.Sorted(maps.Keys(again.chartUses)) {
-		again.addUsedCharts(dir)
+	for _, dir := range slices.Sorted(maps.Keys(rerun.chartUses)) {
+		rerun.addChartUses(dir)
 	}
 
-	out := again.result
-	out.run = again
-	isUpdate := func(found Resource) bool { return found.updates(&resource) }
-	out.HasReapplied = slices.ContainsFunc(out.Resources, isUpdate)
-	out.Resources = slices.DeleteFunc(out.Resources, isUpdate)
-	out.Resources = slices.Insert(out.Resources, 0, resource)
-	out.sort()
-	return out, nil
+	// A resource that applies itself has built its own next version, which belongs to a later reconcile.
+	result := rerun.result
+	isFromNextVersion := func(other Resource) bool { return other.comesFromNextVersionOf(&resource) }
+	result.HasReapplied = slices.ContainsFunc(result.Resources, isFromNextVersion)
+	result.Resources = slices.DeleteFunc(result.Resources, isFromNextVersion)
+
+	result.Resources = slices.Insert(result.Resources, 0, resource)
+	result.run = rerun
+	result.sortByPosition()
+	return result, nil
 }
 
-// updates reports whether the resource is a newer form of one that applies itself, or follows from that form.
-func (r Resource) updates(root *Resource) bool {
-	for at := &r; at != nil && at != root; at = at.AppliedBy {
-		if at.name() == root.name() {
+// forgetStartPoints clears everything that would start a build or leave a file for the caller to read.
+// The parsed files and the cached builds are kept.
+func (r *run) forgetStartPoints() {
+	r.starts = nil
+	r.unreadable = nil
+	r.dirs = nil
+	r.options.Files = nil
+	r.options.Clusters = nil
+}
+
+// comesFromNextVersionOf reports whether the resource, or one of its owners below root,
+// has the same kind, namespace and name as root.
+func (r Resource) comesFromNextVersionOf(root *Resource) bool {
+	for current := &r; current != nil && current != root; current = current.AppliedBy {
+		if current.name() == root.name() {
 			return true
 		}
 	}

@@ -7,54 +7,66 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
-// remote adds the resources behind a URL: a file, or a folder of a Git repository.
+// remote adds an entry of "resources" that is a URL, which names either a file or a folder of a Git repository.
+// Kustomize must not use the network, so the content is resolved here and added to the in-memory copy that it reads.
+// The field is the entry's path in the kustomization file, where any failure is reported.
 func (w *rewriter) remote(url string, field ...string) {
-	if !w.isRemoteFile(url) {
+	if w.isRemoteFile(url) {
+		w.addRemoteManifest(url, field)
+	} else {
 		w.remoteFolder(url, w.base, field...)
-		return
+	}
+}
+
+// isRemoteFile tells a file, such as https://example.com/install.yaml, from a Git repository.
+// If the URL itself does not show which it is, a download is tried first, as in Kustomize.
+func (w *rewriter) isRemoteFile(url string) bool {
+	if !strings.HasPrefix(url, "https://") && !strings.HasPrefix(url, "http://") {
+		return false
 	}
 
+	withoutQuery, _, _ := strings.Cut(url, "?")
+	if isYAMLOrJSON(withoutQuery) {
+		return true
+	}
+
+	looksLikeGit := strings.Contains(url, "ref=") || strings.Contains(withoutQuery+"/", ".git/")
+	if looksLikeGit || w.repository.fetch == nil {
+		return false
+	}
+
+	documents, err := w.repository.fetched(url).documents()
+	return err == nil && len(documents) > 0 && areResources(documents)
+}
+
+// addRemoteManifest downloads a file and adds its resources. A file that cannot be used is recorded as skipped.
+func (w *rewriter) addRemoteManifest(url string, field []string) {
 	source := w.fetched(url, field...)
 	if source == nil {
 		return
 	}
 
-	roots, err := source.documents()
-	if err == nil && !areResources(roots) {
-		err = errors.New("not a Kubernetes resource")
-	}
+	documents, err := source.documents()
 	if err != nil {
-		w.skip(Skipped{Name: url, Reason: err.Error(), Cause: causeRemoteFile}, field...)
+		w.skip(skippedRemoteFile(url, err.Error()), field...)
+		return
+	}
+	if !areResources(documents) {
+		w.skip(skippedRemoteFile(url, "not a Kubernetes resource"), field...)
 		return
 	}
 
 	w.add(copyPath(repositoryRoot, url), source, asResource)
 }
 
-// isRemoteFile goes by the name where it can. Otherwise it tries a download first, as Kustomize does.
-func (w *rewriter) isRemoteFile(url string) bool {
-	name, _, _ := strings.Cut(url, "?")
-	switch {
-	case !strings.HasPrefix(url, "https://") && !strings.HasPrefix(url, "http://"):
-		return false
-	case isYAML(name) || strings.HasSuffix(name, ".json"):
-		return true
-	case w.repository.fetch == nil || strings.Contains(url, "ref=") || strings.Contains(name+"/", ".git/"):
-		return false
-	}
-	roots, err := w.repository.fetched(url).documents()
-	return err == nil && len(roots) > 0 && areResources(roots)
-}
-
-// remoteFolder adds a base or component of a Git repository.
+// remoteFolder resolves a base or component such as https://example.com/acme/other//apps?ref=main,
+// and calls add with the folder at which it can be read.
 func (w *rewriter) remoteFolder(url string, add func(dir string), field ...string) {
-	base := remote.ParseBase(url)
-	files := w.repository.files
-	tree, err := files.resolver.Open(base.URL, base.Ref)
-	if err == nil && tree.Key == "" && tree.Assumed { // A repository hardly names itself by URL.
-		tree, err = files.resolver.OpenOther(base.URL, base.Ref)
-	}
+	address := remote.ParseBase(url)
+
+	tree, err := w.openRemoteRepository(address.URL, address.Ref)
 	if errors.Is(err, remote.ErrNoRevision) {
+		// The server does not have the revision, so the controller fails too.
 		w.problem(err.Error(), field...)
 		w.folder.problems[len(w.folder.problems)-1].NotServed = true
 		return
@@ -64,11 +76,13 @@ func (w *rewriter) remoteFolder(url string, add func(dir string), field ...strin
 		return
 	}
 
-	dir, ok := resolve(files.mount(tree, base.URL, base.Ref), base.Dir)
+	mountPoint := w.repository.files.mount(tree, address.URL, address.Ref)
+	dir, isInRepository := resolve(mountPoint, address.Dir)
+
 	switch {
-	case ok && w.repository.kustomizationFile(dir) != "":
+	case isInRepository && w.repository.kustomizationFile(dir) != "":
 		add(dir)
-	case ok && !w.complete(dir):
+	case isInRepository && !w.complete(dir):
 		w.skip(Skipped{
 			Name:   url,
 			Reason: "it is not checked out",
@@ -76,35 +90,54 @@ func (w *rewriter) remoteFolder(url string, add func(dir string), field ...strin
 			Remedy: remote.RemedyCheckOut,
 		}, field...)
 	default:
-		w.problem(tree.Label(base.Dir)+" has no kustomization.yaml", field...)
+		w.problem(tree.Label(address.Dir)+" has no kustomization.yaml", field...)
 	}
 }
 
-// fetched returns what a URL has, nil if it is not fetched.
+// openRemoteRepository returns the files of the repository that holds a remote base.
+func (w *rewriter) openRemoteRepository(url, ref string) (remote.Tree, error) {
+	resolver := w.repository.files.resolver
+	tree, err := resolver.Open(url, ref)
+	if err != nil {
+		return remote.Tree{}, err
+	}
+
+	// The resolver may have guessed that the URL is the checked repository,
+	// but an overlay hardly ever refers to its own repository by URL.
+	if tree.Key == "" && tree.Assumed {
+		return resolver.OpenOther(url, ref)
+	}
+	return tree, nil
+}
+
+// fetched downloads a file. If downloads are off or this one fails, it records the file as skipped and returns nil.
 func (w *rewriter) fetched(url string, field ...string) *file {
 	if w.repository.fetch == nil {
-		w.skip(Skipped{
-			Name:   url,
-			Reason: "remote files are not fetched",
-			Cause:  causeRemoteFile,
-			Remedy: "use --pull",
-		}, field...)
+		skipped := skippedRemoteFile(url, "remote files are not fetched")
+		skipped.Remedy = "use --pull"
+		w.skip(skipped, field...)
 		return nil
 	}
 
 	source := w.repository.fetched(url)
 	if source.err != nil {
-		w.skip(Skipped{Name: url, Reason: source.err.Error(), Cause: causeRemoteFile}, field...)
+		w.skip(skippedRemoteFile(url, source.err.Error()), field...)
 		return nil
 	}
-
 	return source
 }
 
-// isRemote reports whether Kustomize would fetch an entry: a URL, or a repository in the short form of Git.
-func isRemote(name string) bool {
-	lower := strings.ToLower(name)
-	return strings.Contains(lower, "://") || strings.HasPrefix(lower, "github.com/") || strings.HasPrefix(lower, "github.com:") ||
-		strings.HasPrefix(lower, "git::") || strings.Contains(lower, "?ref=") ||
-		(strings.Contains(lower, "@") && strings.Contains(lower, ":"))
+func skippedRemoteFile(url, reason string) Skipped {
+	return Skipped{Name: url, Reason: reason, Cause: causeRemoteFile}
+}
+
+// isRemote reports whether Kustomize would fetch an entry. Besides URLs, it accepts short forms
+// such as github.com/acme/base and git@github.com:acme/base.git.
+func isRemote(entry string) bool {
+	entry = strings.ToLower(entry)
+
+	hasScheme := strings.Contains(entry, "://") || strings.HasPrefix(entry, "git::")
+	isGitHub := strings.HasPrefix(entry, "github.com/") || strings.HasPrefix(entry, "github.com:")
+	isSCPStyle := strings.Contains(entry, "@") && strings.Contains(entry, ":")
+	return hasScheme || isGitHub || isSCPStyle || strings.Contains(entry, "?ref=")
 }

@@ -3,89 +3,68 @@ package build
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"io/fs"
 	"maps"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/memo"
-	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
-// run is one call of Build.
-type run struct {
-	planner
-
-	options Options
-	dirs    []string
-	starts  []*start
-	// inFile are the starts of each file.
-	inFile map[string][]*start
-	// fluxFiles are the files that mention an API of Flux, and ignored those that Flux leaves out of its source.
-	fluxFiles []string
-	ignored   map[string]bool
-	// unreadable are Flux Kustomizations with fields of a wrong type.
-	unreadable []Skipped
-	objects    *objects
-	// builds are those of Kustomize; several clusters and passes share them.
-	builds map[string]kustomized
-	// rendered are the Options.Rendered by their Application, and argoClusters the result of placeArgoRoots.
-	rendered     map[memo.Digest][]Rendered
-	argoClusters map[string]string
-	guesses      ClusterGuesses
-	ahead        lookahead
-
-	progress
-}
-
-// progress is the state of one pass.
-type progress struct {
-	result *Result
-	// done are the resources and folders that this pass has built, and failed the files of builds that failed.
-	done, failed map[string]bool
-	queue        []func()
-	// finished are the folders and files of the starts that are built. Premature are those that a later start led to.
-	finished, premature map[string]bool
-	skipped             map[Skipped]bool
-	problems            map[Problem]bool
-	gaps                map[Gap]bool
-	// applications are all that were met, and chartUses the builds that include each folder with charts.
-	applications []*Resource
-	chartUses    map[string][]chartUse
-	// building has the cluster, the owner and the variables of the build in progress.
-	building Gap
-}
-
-// maxPasses is how often everything is built. Each pass knows the ConfigMaps of the one before, and
-// where its variables led.
+// maxPasses limits how often a run builds the whole repository.
 const maxPasses = 5
 
-func newRun(files fs.FS, options Options) *run {
-	if options.Repositories == nil {
-		options.Repositories = &remote.Resolver{Own: remote.Checkout{Files: files}}
-	}
-	if options.Exclude == nil {
-		options.Exclude = func(string) bool { return false }
-	}
-	if options.Kustomize57 == nil {
-		options.Kustomize57 = func(string) (bool, bool) { return false, false }
-	}
-	if options.Cache == nil {
-		options.Cache = &Cache{Memo: memo.New(nil, "")}
-	}
+// run holds the state of one call of Build.
+//
+// A run first discovers the start points, which are the overlays and the resources that apply others. It then builds
+// them in passes, beginning with the roots, which nothing else includes. One pass is not always enough:
+// a Flux Kustomization may need variables from a ConfigMap that only a later build generates.
+type run struct {
+	planner
+	progress
 
-	declared := map[string]map[string]string{}
+	options Options
+	// dirs are the folders that were passed to Build.
+	dirs []string
+
+	// starts are all start points.
+	starts []*startPoint
+	// startsByFile holds the start points that are resources, by their file.
+	startsByFile map[string][]*startPoint
+	// fluxFiles are the files that mention an API group of Flux.
+	fluxFiles []string
+	// ignoredByFlux holds the files that Flux leaves out of its source.
+	ignoredByFlux map[string]bool
+	// unreadable lists the Flux Kustomizations that have a field of the wrong type.
+	unreadable []Skipped
+
+	// objects holds the ConfigMaps, Secrets and Flux sources that any pass has found.
+	objects *objects
+	// builds holds the Kustomize builds by key. All clusters and passes share them.
+	builds map[string]folderBuild
+	// rendered holds the Options.Rendered by the digest of the Application that renders them.
+	rendered map[memo.Digest][]Rendered
+	// argoClusters holds the inferred cluster of each Argo CD root. It is nil until the roots are known.
+	argoClusters map[string]string
+	// guesses lists the Argo CD roots whose cluster is uncertain.
+	guesses ClusterGuesses
+	// ahead tracks the builds that run early to warm the cache.
+	ahead lookahead
+}
+
+func newRun(files fs.FS, options Options) *run {
+	options = options.withDefaults(files)
+
+	clusterVariables := map[string]map[string]string{}
 	for _, cluster := range options.Clusters {
-		declared[cluster.Name] = cluster.Variables
+		clusterVariables[cluster.Name] = cluster.Variables
 	}
 
 	return &run{
 		planner: planner{
 			repository: &repository{
-				files: &mounts{own: files, resolver: options.Repositories},
+				files: &mounts{checkout: files, resolver: options.Repositories},
 				fetch: options.Fetch,
 				known: map[string]*file{},
 				cache: options.Cache,
@@ -97,224 +76,230 @@ func newRun(files fs.FS, options Options) *run {
 			kustomize57: options.Kustomize57,
 			kustomize4:  options.Kustomize4,
 		},
-		options: options,
-		builds:  map[string]kustomized{},
-		inFile:  map[string][]*start{},
-		ignored: map[string]bool{},
+		options:       options,
+		builds:        map[string]folderBuild{},
+		startsByFile:  map[string][]*startPoint{},
+		ignoredByFlux: map[string]bool{},
 		objects: &objects{
 			known:    map[objectKey]map[string]any{},
 			missing:  map[objectKey]bool{},
 			disputed: map[objectKey]bool{},
 			ofKind:   map[string][]objectKey{},
-			declared: declared,
+			declared: clusterVariables,
 			secrets:  map[string]bool{},
 		},
 	}
 }
 
+// withDefaults fills in the options that a run uses without checking for nil.
+func (o Options) withDefaults(files fs.FS) Options {
+	if o.Repositories == nil {
+		o.Repositories = &remote.Resolver{Own: remote.Checkout{Files: files}}
+	}
+	if o.Exclude == nil {
+		o.Exclude = func(string) bool { return false }
+	}
+	if o.Kustomize57 == nil {
+		o.Kustomize57 = func(string) (bool, bool) { return false, false }
+	}
+	if o.Cache == nil {
+		o.Cache = &Cache{Memo: memo.New(nil, "")}
+	}
+	return o
+}
+
+// build discovers and builds everything below the given folders.
 func (r *run) build(ctx context.Context, dirs []string) (*Result, error) {
 	if err := r.discover(ctx, dirs); err != nil {
 		return nil, err
 	}
 
-	roots := r.roots()
-	r.ahead = lookahead{overlays: slices.Clone(roots), runs: r.repository.cache.runs.Load()}
-	r.placeFluxRoots(roots)
-	for range maxPasses {
-		clear(r.objects.missing)
-		ignored := len(r.ignored)
-		if err := r.pass(ctx, roots); err != nil {
-			return nil, err
-		}
+	sortStartPoints(r.starts)
+	roots := findRoots(r.starts)
+	r.ahead = lookahead{pendingRoots: slices.Clone(roots), kustomizeRuns: r.repository.cache.runs.Load()}
+	r.assignFluxClusters(roots)
 
-		placed := len(r.argoClusters)
-		if r.argoClusters == nil && len(r.premature) == 0 {
-			r.argoClusters = r.placeArgoRoots()
-		}
-		if !r.objects.resolved() && len(r.premature) == 0 && len(r.ignored) == ignored &&
-			len(r.argoClusters) == placed {
-			break
-		}
-
-		isPremature := func(s *start) bool { return r.premature[s.name()] }
-		later := slices.DeleteFunc(slices.Clone(roots), func(s *start) bool { return !isPremature(s) })
-		slices.Reverse(later)
-		roots = append(slices.DeleteFunc(roots, isPremature), later...)
+	if err := r.runPassesUntilStable(ctx, roots); err != nil {
+		return nil, err
 	}
+	r.ahead.pendingRoots = nil // A later Reapply builds none of them.
 
-	r.ahead.overlays = nil // Reapply builds none of them.
-	for name := range r.ignored {
-		if !r.result.Consumed[name] && r.result.Files[name].AppliedBy == nil {
-			r.result.Ignored[name], r.result.Consumed[name] = true, true
-		}
-	}
-
-	maps.Copy(r.result.Consumed, r.patchFiles())
-	maps.DeleteFunc(r.result.Consumed, func(name string, _ bool) bool { return r.result.Files[name].AppliedBy != nil })
-	r.addCharted()
-	r.dropTakenOver()
-	r.result.SecretVariables = slices.Sorted(maps.Keys(r.objects.secrets))
-	r.result.Guesses = r.guesses
-	r.result.sort()
+	r.completeResult()
 	return r.result, nil
 }
 
-// discover finds the starts below some folders, and how they lead to each other.
-func (r *run) discover(ctx context.Context, dirs []string) error {
-	for _, dir := range dirs {
-		r.dirs = append(r.dirs, path.Clean(dir))
-	}
+// runPassesUntilStable repeats the pass as long as it learns something that would change its own result.
+func (r *run) runPassesUntilStable(ctx context.Context, roots []*startPoint) error {
+	for range maxPasses {
+		clear(r.objects.missing)
+		ignoredBefore := len(r.ignoredByFlux)
 
-	for _, name := range r.options.Files {
-		r.findObjects(name)
-	}
-
-	r.fluxFiles, r.starts = nil, slices.DeleteFunc(r.starts, func(s *start) bool { return s.flux != nil })
-	for i, dir := range r.dirs {
-		if slices.ContainsFunc(r.dirs[:i], func(other string) bool { return isBelow(dir, other) }) ||
-			slices.ContainsFunc(r.dirs[i+1:], func(other string) bool { return dir != other && isBelow(dir, other) }) {
-			continue
-		}
-		if err := r.find(ctx, dir); err != nil {
+		if err := r.runPass(ctx, roots); err != nil {
 			return err
 		}
-	}
 
-	if len(r.fluxFiles) > 0 {
-		r.kustomize4 = nil
-	}
-
-	for _, name := range r.fluxFiles {
-		if r.leavesOut(name, remote.Filter{}) {
-			r.ignored[name] = true
+		// The Argo CD roots are sorted into clusters once, as soon as it is clear which are really roots.
+		foundFalseRoots := len(r.falseRoots) > 0
+		foundArgoClusters := false
+		if r.argoClusters == nil && !foundFalseRoots {
+			r.argoClusters = r.assignArgoClusters()
+			foundArgoClusters = len(r.argoClusters) > 0
 		}
-	}
 
-	r.dropPatches()
-	for _, root := range r.options.FormerRoots {
-		r.starts = slices.DeleteFunc(r.starts, func(s *start) bool { return s.dir == root.dir })
-		r.starts = append(r.starts, &start{dir: root.dir, cluster: root.Cluster})
-	}
+		foundMissingObjects := r.objects.resolved()
+		foundIgnoredFiles := len(r.ignoredByFlux) > ignoredBefore
+		if !foundFalseRoots && !foundArgoClusters && !foundMissingObjects && !foundIgnoredFiles {
+			return nil
+		}
 
-	return r.outline(ctx)
+		roots = r.withFalseRootsLast(roots)
+	}
+	return nil
 }
 
-// isBelow reports whether a folder is another one or lies in it.
-func isBelow(dir, other string) bool { return other == "." || strings.HasPrefix(dir+"/", other+"/") }
-
-// pass builds the declared clusters, the roots and all that they lead to, and then whatever none of them reached.
-func (r *run) pass(ctx context.Context, roots []*start) error {
-	r.progress = progress{
-		result: &Result{
-			Consumed: map[string]bool{},
-			Ignored:  map[string]bool{},
-			Files:    map[string]Resource{},
-			Suspects: map[Position][]string{},
-		},
-		done:      map[string]bool{},
-		failed:    map[string]bool{},
-		finished:  map[string]bool{},
-		premature: map[string]bool{},
-		skipped:   map[Skipped]bool{},
-		problems:  map[Problem]bool{},
-		gaps:      map[Gap]bool{},
-	}
-	r.result.NotIncluded = map[string]*Resource{}
-	r.result.templatedPaths = map[string]applicationset.Wildcard{}
-	r.result.unreadFolders = map[string]unreadFolder{}
-	r.ahead.resources = 0
-	r.chartUses = map[string][]chartUse{}
-	r.rendered = map[memo.Digest][]Rendered{}
-	for _, rendered := range r.options.Rendered {
-		if rendered.By == nil {
-			r.followRendered(rendered, nil)
+// withFalseRootsLast moves the roots that a later build included to the end, in reverse order.
+// The next pass then reaches them through their owners first.
+func (r *run) withFalseRootsLast(roots []*startPoint) []*startPoint {
+	var trueRoots, falseRoots []*startPoint
+	for _, root := range roots {
+		if r.falseRoots[root.name()] {
+			falseRoots = append(falseRoots, root)
 		} else {
-			by := digestOfOwner(rendered.By)
-			r.rendered[by] = append(r.rendered[by], rendered)
+			trueRoots = append(trueRoots, root)
 		}
 	}
 
-	for _, s := range r.unreadable {
-		r.skip(s)
+	slices.Reverse(falseRoots)
+	return append(trueRoots, falseRoots...)
+}
+
+// runPass builds the declared clusters, then the roots, and then every start point that none of them has reached.
+func (r *run) runPass(ctx context.Context, roots []*startPoint) error {
+	r.progress = newProgress()
+	r.ahead.seenResources = 0
+	r.registerRendered()
+
+	for _, skipped := range r.unreadable {
+		r.reportSkipped(skipped)
 	}
 
 	for _, cluster := range r.options.Clusters {
 		for _, name := range cluster.Paths {
-			r.enter(cluster.Name, path.Clean(name))
+			r.buildDeclaredPath(cluster.Name, path.Clean(name))
 		}
 	}
-
-	if err := r.drain(ctx); err != nil {
+	if err := r.drainQueue(ctx); err != nil {
 		return err
 	}
 
-	// An overlay leads to more than its bases do, so it comes before them.
-	rest := slices.SortedStableFunc(slices.Values(r.starts), func(a, b *start) int {
-		return len(b.leads) - len(a.leads)
-	})
-	// Only a declared cluster takes the place of a root that stands alone.
-	alone := slices.DeleteFunc(slices.Clone(roots), func(s *start) bool { return !s.standsAlone || r.includes(s) })
-	begun := map[*start]bool{}
-	for _, s := range slices.Concat(roots, rest) {
-		if begun[s] || (r.includes(s) && !slices.Contains(alone, s)) || r.isIgnored(s) {
+	return r.buildUnreached(ctx, roots)
+}
+
+// registerRendered indexes the resources that the charts of Applications render, and queues all other rendered ones.
+func (r *run) registerRendered() {
+	r.rendered = map[memo.Digest][]Rendered{}
+	for _, rendered := range r.options.Rendered {
+		if rendered.By == nil {
+			r.followRendered(rendered, nil)
 			continue
 		}
-		begun[s] = true
-		r.queue = append(r.queue, func() { r.begin(s) })
-		if err := r.drain(ctx); err != nil {
-			return err
-		}
-		r.finished[s.name()] = !s.standsAlone // It stays a root when a later build leads to it.
-	}
 
-	return nil
+		parent := digestOfOwner(rendered.By)
+		r.rendered[parent] = append(r.rendered[parent], rendered)
+	}
 }
 
-// includes reports whether a build of this pass has led to a start.
-func (r *run) includes(s *start) bool {
-	if s.resource == nil {
-		return r.done[s.dir]
-	}
-	return r.result.Consumed[s.file] || r.result.Files[s.file].AppliedBy != nil || (r.failed[s.file] && s.flux != nil)
-}
-
-func (r *run) drain(ctx context.Context) error {
-	for ; len(r.queue) > 0; r.queue = r.queue[1:] {
-		if err := ctx.Err(); err != nil {
-			return fmt.Errorf("build the manifests: %w", err)
-		}
-		r.buildAhead(ctx)
-		r.queue[0]()
-	}
-	return nil
-}
-
-// enter builds an entry point of a declared cluster.
-func (r *run) enter(cluster, name string) {
+// buildDeclaredPath builds one entry point of a declared cluster: a kustomization file, a folder or a manifest.
+func (r *run) buildDeclaredPath(cluster, name string) {
 	r.building = Gap{Cluster: cluster}
+
 	switch {
 	case r.repository.kustomizationFile(path.Dir(name)) == name:
 		r.buildOverlay(cluster, path.Dir(name))
 	case r.repository.isDir(name):
 		r.buildOverlay(cluster, name)
-	case r.first(cluster + " " + name):
+	case r.firstVisit(cluster + " " + name):
 		r.addFile(name, Resource{BuiltBy: name, Cluster: cluster})
 	}
 }
 
-func (r *run) begin(s *start) {
-	switch {
-	case s.whole != "":
-		r.buildOverlay(s.cluster, s.whole)
-	case s.flux != nil:
-		r.result.Files[s.file] = Resource{Cluster: s.cluster}
-		r.buildFlux(s.cluster, r.applied(s))
-	case s.resource != nil:
-		if cluster := r.argoClusters[s.file]; cluster != "" {
-			s.resource.Cluster, r.result.Files[s.file] = cluster, Resource{Cluster: cluster}
-		}
-		r.follow(s.resource)
-	default:
-		r.buildOverlay(cmp.Or(r.argoClusters[s.dir], s.cluster), s.dir)
+// isDeclared reports whether the user has declared a cluster in Options.Clusters.
+func (r *run) isDeclared(cluster string) bool {
+	_, declared := r.objects.declared[cluster]
+	return declared
+}
+
+// buildUnreached builds the roots and then the other start points, skipping any that an earlier build has included.
+func (r *run) buildUnreached(ctx context.Context, roots []*startPoint) error {
+	// An overlay includes more than its bases do, so this order builds it before them.
+	largestFirst := slices.Clone(r.starts)
+	slices.SortStableFunc(largestFirst, func(a, b *startPoint) int { return len(b.included) - len(a.included) })
+
+	// Only a declared cluster can take the place of a permanent root, and those are built by now.
+	mustBuild := map[*startPoint]bool{}
+	for _, root := range roots {
+		mustBuild[root] = root.isPermanentRoot && !r.isReached(root)
 	}
+
+	started := map[*startPoint]bool{}
+	for _, start := range slices.Concat(roots, largestFirst) {
+		isCovered := r.isReached(start) && !mustBuild[start]
+		if started[start] || isCovered || r.isIgnoredByFlux(start) {
+			continue
+		}
+
+		started[start] = true
+		r.enqueue(func() { r.buildStartPoint(start) })
+		if err := r.drainQueue(ctx); err != nil {
+			return err
+		}
+
+		// A permanent root must not count as a false root when a later build includes it.
+		r.finished[start.name()] = !start.isPermanentRoot
+	}
+
+	return nil
+}
+
+// buildStartPoint builds an overlay or a resource as a root of its cluster.
+func (r *run) buildStartPoint(start *startPoint) {
+	switch {
+	case start.clusterDir != "":
+		r.buildOverlay(start.cluster, start.clusterDir)
+	case start.isOverlay():
+		r.buildOverlay(cmp.Or(r.argoClusters[start.dir], start.cluster), start.dir)
+	case start.isFluxKustomization():
+		r.result.Files[start.file] = Resource{Cluster: start.cluster}
+		r.buildFlux(start.cluster, r.withOwnPatches(start))
+	default:
+		if cluster := r.argoClusters[start.file]; cluster != "" {
+			start.resource.Cluster = cluster
+			r.result.Files[start.file] = Resource{Cluster: cluster}
+		}
+		r.follow(start.resource)
+	}
+}
+
+// completeResult adds the facts that are only known after the last pass.
+func (r *run) completeResult() {
+	result := r.result
+
+	// A file only counts as ignored if no other build uses it.
+	for name := range r.ignoredByFlux {
+		if !result.Consumed[name] && !result.fileHasOwner(name) {
+			result.Ignored[name] = true
+			result.Consumed[name] = true
+		}
+	}
+
+	// The caller must not take a patch for a manifest, but must read every file that is applied as it is.
+	maps.Copy(result.Consumed, r.patchOnlyFiles())
+	maps.DeleteFunc(result.Consumed, func(name string, _ bool) bool { return result.fileHasOwner(name) })
+
+	r.addChartKustomizations()
+	r.dropUnownedDuplicates()
+
+	result.SecretVariables = slices.Sorted(maps.Keys(r.objects.secrets))
+	result.Guesses = r.guesses
+	result.sortByPosition()
 }

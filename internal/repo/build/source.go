@@ -11,196 +11,198 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// location is the folder that a Flux Kustomization applies, with what its source leaves out.
+// location is the folder that a Flux Kustomization applies, with the rules by which its source leaves out files.
 type location struct {
-	dir    string
+	dir string
+	// ignore holds spec.ignore and spec.sparseCheckout of the source.
 	ignore remote.Filter
-	// known says that the source is a GitRepository in the files, so that it has no other patterns.
-	known bool
+	// hasGitRepository is true if the manifest of the GitRepository was found, so that ignore is complete.
+	hasGitRepository bool
 }
 
-// obstacle says why something is not built. It is certain if the controller fails as well.
-type obstacle struct {
-	reason, cause, remedy string
-	certain               bool
-	// ofEnvFile is that of Problem.
-	ofEnvFile bool
-	// ofEmptyBase says that the kustomization file of a base is empty.
-	ofEmptyBase bool
-	// notServed says that a Git server does not have the revision to build.
-	notServed bool
-	// inputs are the files whose content may cause it.
-	inputs []string
-	// fix corrects a certain failure, whereas remedy gets a skipped build checked.
-	fix string
-}
-
-// sourceFolder returns the folder that a Kustomization applies, or why it applies none.
-func (r *run) sourceFolder(cluster string, k *fluxKustomization) (location, *obstacle) {
-	ref := k.Spec.SourceRef
-	wanted := k.Spec.Path
-	ref.Namespace = cmp.Or(ref.Namespace, k.Metadata.Namespace)
-	if strings.Contains(wanted, "${") {
-		return location{}, &obstacle{
-			reason: fmt.Sprintf("its path %q has a variable", wanted),
-			cause:  causeVariable,
-			remedy: remedyVariable,
-		}
+// resolveSource finds the folder that spec.sourceRef and spec.path of a Flux Kustomization refer to.
+// If the folder is not available, it returns an obstacle that says why.
+func (r *run) resolveSource(cluster string, kustomization *fluxKustomization) (location, *obstacle) {
+	specPath := kustomization.Spec.Path
+	if strings.Contains(specPath, "${") {
+		reason := fmt.Sprintf("its path %q has a variable", specPath)
+		return location{}, &obstacle{reason: reason, cause: causeVariable, remedy: remedyVariable}
 	}
 
-	source := r.objects.find(objectKey{cluster, ref.Kind, ref.Namespace, ref.Name})
+	ref := kustomization.Spec.SourceRef
+	ref.Namespace = cmp.Or(ref.Namespace, kustomization.Metadata.Namespace)
+	source := r.objects.find(objectKey{cluster: cluster, kind: ref.Kind, namespace: ref.Namespace, name: ref.Name})
+
 	if ref.Kind == "GitRepository" && source != nil {
-		return r.gitFolder(cluster, source, strings.TrimPrefix(path.Clean("/"+wanted), "/"))
+		// Flux keeps a path inside the source, so ../../apps and /apps both mean apps.
+		pathInSource := strings.TrimPrefix(path.Clean("/"+specPath), "/")
+		source, pathInSource = r.followIncludes(cluster, source, pathInSource)
+		return r.resolveGitFolder(source, path.Clean(pathInSource))
 	}
 
-	found := true
+	// Any other source is assumed to be made from this repository if the folder exists here.
+	localPath := specPath
+	isPathKnown := true
 	if ref.Kind == "ExternalArtifact" {
-		wanted, found = r.artifactPath(cluster, ref.Namespace, ref.Name, wanted)
+		localPath, isPathKnown = r.resolveArtifactPath(cluster, ref.Namespace, ref.Name, specPath)
 	}
+	dir, exists := r.findLocalFolder(kustomization, localPath)
 
-	dir, ok := r.locate(ref.Kind, k, wanted)
-	if found && ok && (dir != "." || ref.Name == remote.Bootstrap) {
+	// Every repository has a top folder, so that only counts for the source from which Flux was installed.
+	isConclusive := dir != "." || ref.Name == remote.Bootstrap
+	if isPathKnown && exists && isConclusive {
 		return location{dir: dir, ignore: remote.ReadGitRepository(source).Ignore}, nil
 	}
 
-	reason := fmt.Sprintf(
-		"folder %q of %s %s/%s is not in this repository",
-		path.Clean(k.Spec.Path),
-		ref.Kind,
-		ref.Namespace,
-		ref.Name,
-	)
+	const format = "folder %q of %s %s/%s is not in this repository"
+	reason := fmt.Sprintf(format, path.Clean(specPath), ref.Kind, ref.Namespace, ref.Name)
 	return location{}, &obstacle{reason: reason, cause: "Flux source not available"}
 }
 
-// gitFolder returns a folder of a GitRepository, or of one that it includes.
-func (r *run) gitFolder(cluster string, source map[string]any, wanted string) (location, *obstacle) {
-	includes, _ := values.At(source, "spec", "include").([]any)
-	for _, entry := range includes {
-		include, _ := entry.(map[string]any)
+// followIncludes returns the GitRepository that really holds a folder, and the folder's path in it.
+// With spec.include, a GitRepository copies fromPath of another GitRepository to its own toPath.
+func (r *run) followIncludes(cluster string, source map[string]any, dir string) (map[string]any, string) {
+	namespace := values.StringAt(source, "metadata", "namespace")
+
+	for _, include := range values.MapsAt(source, "spec", "include") {
 		name := values.StringAt(include, "repository", "name")
-		rest, below := strings.CutPrefix(
-			wanted+"/",
-			path.Join(".", cmp.Or(values.StringAt(include, "toPath"), name))+"/",
-		)
-		other := r.objects.find(
-			objectKey{cluster, "GitRepository", values.StringAt(source, "metadata", "namespace"), name},
-		)
-		if below && other != nil {
-			source, wanted = other, path.Join(".", values.StringAt(include, "fromPath"), rest)
-			break
+		included := r.objects.find(objectKey{cluster: cluster, kind: "GitRepository", namespace: namespace, name: name})
+
+		toPath := path.Join(".", cmp.Or(values.StringAt(include, "toPath"), name))
+		rest, isInside := strings.CutPrefix(dir+"/", toPath+"/")
+		if isInside && included != nil {
+			return included, path.Join(".", values.StringAt(include, "fromPath"), rest)
 		}
 	}
 
-	files := r.repository.files
-	wanted = path.Clean(wanted)
+	return source, dir
+}
+
+// resolveGitFolder opens the revision that a GitRepository names, and returns the location of a folder in it.
+func (r *run) resolveGitFolder(source map[string]any, pathInSource string) (location, *obstacle) {
 	git := remote.ReadGitRepository(source)
-	if git.Bootstrap && r.repository.isDir(wanted) {
-		git.Ref = "" // A cluster that follows tags gets the work tree with the next one.
+	if git.Bootstrap && r.repository.isDir(pathInSource) {
+		git.Ref = "" // Even a cluster that follows tags gets the work tree, with the next tag.
 	}
 
-	tree, err := git.Open(files.resolver.Open, wanted)
-	if err == nil && tree.Key == "" && !git.Bootstrap && !files.resolver.Is(git.URL) &&
-		(wanted == "." || !r.repository.isDir(wanted)) {
-		tree, err = git.Open(files.resolver.OpenOther, wanted)
-	}
+	tree, err := r.openGitRepository(git, pathInSource)
 	if err != nil {
-		notServed := errors.Is(err, remote.ErrNoRevision)
+		isRevisionMissing := errors.Is(err, remote.ErrNoRevision)
 		return location{}, &obstacle{
 			reason:    err.Error(),
 			cause:     remote.Cause,
 			remedy:    remote.Remedy(err),
-			certain:   notServed,
-			notServed: notServed,
+			certain:   isRevisionMissing,
+			notServed: isRevisionMissing,
 		}
 	}
 
-	dir, ok := resolve(files.mount(tree, git.URL, git.Ref), wanted)
-	if !ok || !r.repository.isDir(dir) || remote.EmptySubmodule(tree.Files, wanted) != "" {
+	mountPoint := r.repository.files.mount(tree, git.URL, git.Ref)
+	dir, ok := resolve(mountPoint, pathInSource)
+	if !ok || !r.repository.isDir(dir) || remote.EmptySubmodule(tree.Files, pathInSource) != "" {
 		return location{}, &obstacle{
-			reason:  fmt.Sprintf("folder %q not found", tree.Label(wanted)),
+			reason:  fmt.Sprintf("folder %q not found", tree.Label(pathInSource)),
 			cause:   remote.CauseNotCheckedOut,
 			remedy:  remote.RemedyCheckOut,
-			certain: tree.Lacks(wanted),
-		}
-	}
-	if !git.Ignore.ChecksOutPartOf(wanted) {
-		return location{}, &obstacle{
-			reason:  fmt.Sprintf("sparseCheckout leaves folder %q out of the source", wanted),
-			certain: true,
+			certain: tree.Lacks(pathInSource),
 		}
 	}
 
-	return location{dir: dir, ignore: git.Ignore, known: true}, nil
+	if !git.Ignore.ChecksOutPartOf(pathInSource) {
+		reason := fmt.Sprintf("sparseCheckout leaves folder %q out of the source", pathInSource)
+		return location{}, &obstacle{reason: reason, certain: true}
+	}
+	return location{dir: dir, ignore: git.Ignore, hasGitRepository: true}, nil
 }
 
-// locate finds the folder of a path. An OCI artifact often holds one folder of the repository, so
-// its paths start there: in a folder above the file of the Kustomization.
-func (r *run) locate(kind string, k *fluxKustomization, wanted string) (string, bool) {
-	dir, ok := resolve(".", "./"+strings.TrimLeft(wanted, "/"))
-	if ok && r.repository.isDir(dir) {
+// openGitRepository returns the files of a GitRepository. The resolver may guess that the URL is the checked
+// repository. That guess is only accepted if dir is an existing subfolder of the checked repository.
+func (r *run) openGitRepository(git remote.GitRepository, dir string) (remote.Tree, error) {
+	resolver := r.repository.files.resolver
+	tree, err := git.Open(resolver.Open, dir)
+	if err != nil {
+		return remote.Tree{}, err
+	}
+
+	isGuess := tree.Key == "" && !git.Bootstrap && !resolver.Is(git.URL)
+	if !isGuess {
+		return tree, nil
+	}
+	if dir != "." && r.repository.isDir(dir) {
+		return tree, nil
+	}
+	return git.Open(resolver.OpenOther, dir)
+}
+
+// findLocalFolder looks for the path of a Kustomization in the checked repository.
+func (r *run) findLocalFolder(kustomization *fluxKustomization, specPath string) (string, bool) {
+	dir, ok := resolve(".", "./"+strings.TrimLeft(specPath, "/"))
+	if !ok {
+		return "", false
+	}
+	if r.repository.isDir(dir) {
 		return dir, true
 	}
-	if !ok || kind == "GitRepository" {
+	if kustomization.Spec.SourceRef.Kind == "GitRepository" {
 		return "", false
 	}
 
-	above := "."
-	for part := range strings.SplitSeq(path.Dir(k.position("metadata", "name").File), "/") {
-		above = path.Join(above, part)
-		if found := path.Join(above, dir); r.repository.isDir(found) {
-			return found, true
+	// An OCI artifact often holds only one folder of the repository, and its paths start there.
+	// Try each folder above the file of the Kustomization, the outermost first.
+	file := kustomization.position("metadata", "name").File
+	artifactRoot := "."
+	for segment := range strings.SplitSeq(path.Dir(file), "/") {
+		artifactRoot = path.Join(artifactRoot, segment)
+		if candidate := path.Join(artifactRoot, dir); r.repository.isDir(candidate) {
+			return candidate, true
 		}
 	}
-
 	return "", false
 }
 
-// artifactPath translates a path inside an ExternalArtifact into one of this repository. An
-// ArtifactGenerator makes it by copying folders.
-func (r *run) artifactPath(cluster, namespace, name, wanted string) (string, bool) {
-	wanted = path.Join("/", wanted)
+// resolveArtifactPath translates a path in the named ExternalArtifact to a path in this repository,
+// by following the copy steps of the ArtifactGenerator that creates the artifact.
+func (r *run) resolveArtifactPath(cluster, namespace, name, pathInArtifact string) (string, bool) {
 	for _, generator := range r.objects.all(cluster, "ArtifactGenerator", namespace) {
-		artifacts, _ := values.At(generator, "spec", "artifacts").([]any)
-		for _, entry := range artifacts {
-			artifact, _ := entry.(map[string]any)
+		for _, artifact := range values.MapsAt(generator, "spec", "artifacts") {
 			if values.StringAt(artifact, "name") != name {
 				continue
 			}
-			steps, _ := values.At(artifact, "copy").([]any)
-			for _, entry := range steps {
-				step, _ := entry.(map[string]any)
-				if found, ok := translate(values.StringAt(step, "from"), values.StringAt(step, "to"), wanted); ok {
-					return found, true
+
+			for _, step := range values.MapsAt(artifact, "copy") {
+				if original, ok := pathBeforeCopy(step, pathInArtifact); ok {
+					return original, true
 				}
 			}
 		}
 	}
-
 	return "", false
 }
 
-// translate follows one copy back: with "@repo/apps/**" copied to "@artifact/x/", /x/web is apps/web.
-func translate(from, to, wanted string) (string, bool) {
-	_, source, ok := strings.Cut(strings.TrimPrefix(from, "@"), "/")
-	_, target, isArtifact := strings.Cut(strings.TrimPrefix(to, "@"), "/")
-	if !ok || !isArtifact {
+// pathBeforeCopy undoes one copy step. If "@repo/apps/**" is copied to "@artifact/x/", then x/web was apps/web.
+// It returns false if the step does not produce the path, or uses any other glob pattern.
+func pathBeforeCopy(step map[string]any, pathInArtifact string) (string, bool) {
+	// Both ends start with an alias, such as "@repo/".
+	_, pattern, hasFrom := strings.Cut(values.StringAt(step, "from"), "/")
+	_, toDir, hasTo := strings.Cut(values.StringAt(step, "to"), "/")
+	if !hasFrom || !hasTo {
 		return "", false
 	}
 
-	folder := strings.TrimSuffix(source, "**")
-	if strings.ContainsAny(folder, "*?[") {
-		return "", false
-	}
-	if folder != "" && !strings.HasSuffix(folder, "/") { // a folder that is copied itself keeps its name
-		target = path.Join(target, path.Base(folder))
-	}
-
-	target = path.Join("/", target)
-	rest, below := strings.CutPrefix(wanted+"/", strings.TrimSuffix(target, "/")+"/")
-	if !below {
+	fromDir := strings.TrimSuffix(pattern, "**")
+	if strings.ContainsAny(fromDir, "*?[") {
 		return "", false
 	}
 
-	return path.Join(".", folder, rest), true
+	// Without a trailing slash, the folder itself is copied, and keeps its name.
+	if fromDir != "" && !strings.HasSuffix(fromDir, "/") {
+		toDir = path.Join(toDir, path.Base(fromDir))
+	}
+
+	prefix := strings.TrimSuffix(path.Join("/", toDir), "/") + "/"
+	rest, isInside := strings.CutPrefix(path.Join("/", pathInArtifact)+"/", prefix)
+	if !isInside {
+		return "", false
+	}
+	return path.Join(".", fromDir, rest), true
 }

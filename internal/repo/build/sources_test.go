@@ -19,7 +19,7 @@ func outcomes(result *Result) string {
 	var out []string
 	for _, r := range result.Resources {
 		if r.Object["kind"] == "HelmRelease" {
-			at := r.at("spec", "values", "replicas")
+			at := r.positionAt("spec", "values", "replicas")
 			out = append(out, fmt.Sprintf("%s:%d in %s by %s", at.File, at.Line, r.Cluster, r.BuiltBy))
 		}
 	}

@@ -1,317 +1,202 @@
 package build
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"fmt"
-	"io/fs"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
-	nodes "go.yaml.in/yaml/v3"
-
-	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
-	"github.com/portcullis-operator/portcullis/internal/repo/convention"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// start is where a build may begin: an overlay, or a resource in a file that applies others.
-type start struct {
+// startPoint is a place where a build can begin: an overlay, or a resource in a file that applies others.
+// Start points form a graph, because an overlay includes its bases and resources, and a Flux Kustomization
+// includes its folder. The roots of that graph are where the clusters begin.
+type startPoint struct {
+	// dir is the folder of an overlay. It is empty for a resource.
 	dir string
-	// resource is nil for an overlay, and flux for all but a Flux Kustomization.
+	// resource is the Flux or Argo CD resource. It is nil for an overlay.
 	resource *Resource
-	flux     *fluxKustomization
 	// file holds the resource.
 	file string
-	// cluster is the folder it belongs to.
+	// flux is the decoded resource if it is a Flux Kustomization, and otherwise nil.
+	flux *fluxKustomization
+	// appliedDir is the folder that the Flux Kustomization applies, if it was found.
+	appliedDir string
+
+	// cluster names the cluster that the start point belongs to if it is a root.
 	cluster string
-	// applies is the folder that a Flux Kustomization applies, and whole that of a cluster which is
-	// built in place of the start.
-	applies, whole string
-	// standsAlone marks the bootstrap Kustomization of a cluster whose folder another Flux Kustomization applies too.
-	standsAlone bool
+	// clusterDir, if set, is the folder of that whole cluster, which is built in place of the start point.
+	clusterDir string
+	// isPermanentRoot is true for the bootstrap Kustomization of a cluster whose folder another
+	// Flux Kustomization applies too. It stays a root although it is included.
+	isPermanentRoot bool
 
-	// leads are the starts that its build includes, as far as the files tell.
-	leads []*start
+	// included are the start points in the build of this one, as far as the unpatched files show.
+	included []*startPoint
 }
 
-// name is the file of the resource, or the folder of the overlay.
-func (s *start) name() string { return cmp.Or(s.file, s.dir) }
-
-// find lists every place below a folder where a build may begin, and notes the objects that Kustomizations refer to.
-func (r *run) find(ctx context.Context, dir string) error {
-	err := fs.WalkDir(r.repository.files, dir, func(name string, entry fs.DirEntry, err error) error {
-		switch {
-		case err != nil:
-			return err
-		case ctx.Err() != nil:
-			return fmt.Errorf("stop at %s: %w", name, ctx.Err())
-		case r.options.Exclude(name) && entry.IsDir():
-			return fs.SkipDir
-		case r.options.Exclude(name):
-		case entry.IsDir():
-			if name != dir && (strings.HasPrefix(entry.Name(), ".") || IsChart(r.repository.files, name)) {
-				return fs.SkipDir
-			}
-			if file := r.repository.kustomizationFile(name); file != "" && !r.options.Exclude(file) {
-				r.starts = append(r.starts, &start{dir: name, cluster: r.relative(name)})
-			}
-		case isYAML(name):
-			r.findObjects(name)
-		}
-
-		return nil
-	})
-	if err != nil {
-		return fmt.Errorf("read the manifests of %s: %w", dir, err)
-	}
-
-	return nil
+// name returns the file of the resource, or the folder of the overlay.
+func (s *startPoint) name() string {
+	return cmp.Or(s.file, s.dir)
 }
 
-// MayApply reports whether something below a directory, and outside some of its folders, may apply
-// or build on what those hold.
-func MayApply(ctx context.Context, files fs.FS, dir string, folders []string, exclude func(name string) bool) bool {
-	r := newRun(files, Options{Exclude: func(name string) bool {
-		return exclude(name) || slices.Contains(folders, name)
-	}})
-	if r.find(ctx, dir) != nil {
+func (s *startPoint) isOverlay() bool {
+	return s.resource == nil
+}
+
+func (s *startPoint) isFluxKustomization() bool {
+	return s.flux != nil
+}
+
+// isInOwnPath reports whether the start point is a Flux Kustomization inside the folder that it applies.
+func (s *startPoint) isInOwnPath() bool {
+	return s.appliedDir != "" && isAtOrBelow(s.file, s.appliedDir)
+}
+
+// isBootstrap reports whether the start point is the self-applying Kustomization that "flux bootstrap" writes.
+func (s *startPoint) isBootstrap() bool {
+	if !s.isInOwnPath() {
 		return false
 	}
-
-	isInside := func(name string) bool {
-		return slices.ContainsFunc(folders, func(folder string) bool { return isBelow(name, folder) })
-	}
-	return slices.ContainsFunc(r.starts, func(s *start) bool {
-		if s.resource != nil {
-			return true
-		}
-		f := r.folder(s.dir)
-		return slices.ContainsFunc(slices.Concat(f.bases, f.reads), isInside)
-	})
+	return s.flux.Metadata.Name == flux.DefaultRoot || path.Base(s.file) == "gotk-sync.yaml"
 }
 
-// findObjects reads a file that may hold a resource that applies others, or something that one refers to.
-func (r *run) findObjects(name string) {
-	source, err := r.repository.file(name)
-	if err != nil || convention.IsBuildOutput(name, source.text) {
-		return
-	}
-
-	content := UTF8(source.text)
-	has := func(word string) bool { return bytes.Contains(content, []byte(word)) }
-	r.objects.injected = r.objects.injected || has(injector)
-	r.objects.sopsPlugin = r.objects.sopsPlugin || (has("discover:") && has("sops"))
-	if has(".fluxcd.io/") || has(flux.GroupOperator+"/") {
-		r.fluxFiles = append(r.fluxFiles, name)
-	} else if !has(argocd.Group+"/v") && !mayHaveConfigMapOrSecret(content) {
-		return
-	}
-
-	cluster := r.relative(path.Dir(name))
-	wanted := func(apiVersion, kind string) bool { return referable(kind) || appliesOthers(apiVersion, kind) }
-	hasNone := func(roots []*nodes.Node) bool {
-		if len(itemsOf(roots, wanted)) == 0 {
-			return true
-		}
-		_, _ = source.cache.documents.Get(source.digest, func() ([]*nodes.Node, error) {
-			return roots, nil
-		}) // They are needed next.
+// appliesClusterOf reports whether other is a bootstrap Kustomization, and s applies its folder from outside.
+// An overlay never counts, because it may patch the path of the bootstrap Kustomization.
+func (s *startPoint) appliesClusterOf(other *startPoint) bool {
+	if s.appliedDir == "" || !other.isBootstrap() || isAtOrBelow(s.file, other.appliedDir) {
 		return false
 	}
-	if source.holds("nothing that applies or is referred to", hasNone) {
-		return
+	if isAtOrBelow(s.appliedDir, other.appliedDir) {
+		return true
 	}
 
-	for _, found := range source.objects(wanted) {
-		if !convention.Samples.In(path.Dir(name)) || !r.objects.has(found.object) {
-			r.objects.add("", found.object)
-		}
-
-		r.objects.add(cluster, found.object)
-		if referable(values.StringAt(found.object, "kind")) {
-			continue
-		}
-
-		s := &start{
-			resource: &Resource{Object: found.object, Inputs: []string{name}, origins: found.origins},
-			file:     name,
-			cluster:  cluster,
-		}
-		if isFluxKustomization(found.object) {
-			if s.flux, err = readFlux(s.resource); err != nil {
-				r.unreadable = append(r.unreadable, s.flux.unreadable(err))
-				continue
-			}
-		}
-
-		r.starts = append(r.starts, s)
-	}
+	// A folder further up may be the rest of the same cluster, unless both Kustomizations have the same name.
+	return isAtOrBelow(other.appliedDir, s.appliedDir) && s.flux.key() == other.flux.key()
 }
 
-// writtenKind captures the value of a key "kind". It is empty for one that only a parser can tell, such as an alias.
-var writtenKind = regexp.MustCompile(`kind["']?\s*:[\s"']*(\w*)`)
-
-// mayHaveConfigMapOrSecret saves the parsing of large CRDs, which have those words only in their descriptions.
-func mayHaveConfigMapOrSecret(content []byte) bool {
-	if !bytes.Contains(content, []byte("ConfigMap")) && !bytes.Contains(content, []byte("Secret")) {
-		return false
-	}
-	return slices.ContainsFunc(writtenKind.FindAllSubmatch(content, -1), func(match [][]byte) bool {
-		return len(match[1]) == 0 || referable(string(match[1]))
-	})
-}
-
-// dropPatches removes the starts that only look like resources.
-func (r *run) dropPatches() {
-	for _, s := range r.starts {
-		if s.resource == nil {
-			_, _ = r.closure(r.folder(s.dir)) // An error is reported when the folder is built.
-		}
-	}
-	patches := r.patchFiles()
-	r.starts = slices.DeleteFunc(r.starts, func(s *start) bool {
-		return patches[s.file] || (s.flux != nil && s.flux.Spec.SourceRef.Name == "")
-	})
-}
-
-// patchFiles returns the files that overlays use as patches and never as resources.
-func (p *planner) patchFiles() map[string]bool {
-	out := map[string]bool{}
-	for _, f := range p.folders {
-		for _, name := range f.patchFiles {
-			out[name] = true
-		}
-	}
-	for _, f := range p.folders {
-		for _, name := range f.entries {
-			delete(out, name)
-		}
-	}
-	return out
-}
-
-// relative returns a folder as seen from the one that was asked for.
-func (r *run) relative(dir string) string {
-	best := ""
-	for _, asked := range r.dirs {
-		rest, below := strings.CutPrefix(dir+"/", asked+"/")
-		if asked == "." {
-			rest = dir
-			below = true
-		}
-		rest = strings.TrimSuffix(rest, "/")
-		if below && rest != "" && rest != "." && (best == "" || len(rest) < len(best)) {
-			best = rest
-		}
-	}
-
-	if best == "" {
-		return path.Base(dir)
-	}
-
-	return best
-}
-
-// outline finds out which starts the build of each one includes.
-func (r *run) outline(ctx context.Context) error {
-	overlays := map[string]*start{}
-	for _, s := range r.starts {
-		if s.resource == nil {
-			overlays[s.dir] = s
+// linkStartPoints fills in which start points the build of each start point includes.
+func (r *run) linkStartPoints(ctx context.Context) error {
+	overlays := map[string]*startPoint{}
+	for _, start := range r.starts {
+		if start.isOverlay() {
+			overlays[start.dir] = start
 		} else {
-			r.inFile[s.file] = append(r.inFile[s.file], s)
+			r.startsByFile[start.file] = append(r.startsByFile[start.file], start)
 		}
 	}
 
-	for _, s := range r.starts {
+	for _, start := range r.starts {
 		if err := ctx.Err(); err != nil {
 			return fmt.Errorf("read the manifests: %w", err)
 		}
-		for _, f := range r.foldersOf(s) {
-			if overlay := overlays[f.dir]; overlay != nil {
-				s.leads = append(s.leads, overlay)
-			}
-			for _, name := range f.reads {
-				s.leads = append(s.leads, r.inFile[name]...)
-			}
+
+		if start.isOverlay() {
+			start.included = r.startPointsIn(location{dir: start.dir}, overlays)
+		} else if start.isFluxKustomization() {
+			r.linkKustomization(start, overlays)
 		}
 	}
 
-	for _, s := range r.starts {
-		for _, lead := range s.leads {
-			lead.standsAlone = lead.standsAlone || s.pointsAtClusterOf(lead)
+	for _, start := range r.starts {
+		for _, included := range start.included {
+			if start.appliesClusterOf(included) {
+				included.isPermanentRoot = true
+			}
 		}
 	}
-
 	return nil
 }
 
-// foldersOf returns the folders that a start builds, as far as its file tells.
-func (r *run) foldersOf(s *start) []*folder {
-	from := location{dir: s.dir}
-	if s.flux != nil {
-		var stop *obstacle
-		from, stop = r.sourceFolder(s.cluster, s.flux)
-		if stop != nil {
-			return nil
-		}
-		s.applies = from.dir
-		if strings.HasPrefix(s.file, from.dir+"/") {
-			s.cluster = r.relative(from.dir)
-		}
-	} else if s.resource != nil {
-		return nil
+// linkKustomization resolves the folder of a Flux Kustomization, and links it to the start points in that folder.
+func (r *run) linkKustomization(start *startPoint, overlays map[string]*startPoint) {
+	source, failure := r.resolveSource(start.cluster, start.flux)
+	if failure != nil {
+		return // The failure is reported when the Kustomization is built.
 	}
 
-	folders, _ := r.closure(r.sourced(from)) // An error is reported when the folder is built.
-	return folders
+	start.appliedDir = source.dir
+	if strings.HasPrefix(start.file, source.dir+"/") {
+		start.cluster = r.clusterName(source.dir)
+	}
+	start.included = r.startPointsIn(source, overlays)
 }
 
-// roots returns the starts that no other one leads to. Of those that lead to each other, as Flux's
-// own Kustomization and the folder it is in, one remains. Resources come first, then overlays that
-// hold some. One that stands alone is always a root.
-func (r *run) roots() []*start {
-	slices.SortStableFunc(r.starts, func(a, b *start) int { return a.rank() - b.rank() })
-	visited := map[*start]bool{}
-	var finished []*start
-	var visit func(s *start)
-	visit = func(s *start) {
-		if visited[s] {
-			return
-		}
-		visited[s] = true
-		for _, other := range s.leads {
-			visit(other)
-		}
-		finished = append(finished, s)
-	}
-	for _, s := range r.starts {
-		visit(s)
-	}
+// startPointsIn returns the overlays and resources that the build of a folder includes.
+func (r *run) startPointsIn(source location, overlays map[string]*startPoint) []*startPoint {
+	folders, _ := r.closure(r.prepareFluxFolder(source)) // An error is reported when the folder is built.
 
-	// What finished last is led to by nothing that finished before it, but by starts that it leads to itself.
-	clear(visited)
-	isRoot := map[*start]bool{}
-	for _, s := range slices.Backward(slices.Clone(finished)) {
-		isRoot[s] = !visited[s]
-		visit(s)
+	var included []*startPoint
+	for _, f := range folders {
+		if overlay := overlays[f.dir]; overlay != nil {
+			included = append(included, overlay)
+		}
+		for _, name := range f.reads {
+			included = append(included, r.startsByFile[name]...)
+		}
 	}
-
-	return slices.DeleteFunc(slices.Clone(r.starts), func(s *start) bool { return !isRoot[s] && !s.standsAlone })
+	return included
 }
 
-func (s *start) rank() int {
+// Start points are built in the order of these ranks.
+const (
+	rankResource = iota
+	rankOverlayWithResources
+	rankPlainOverlay
+)
+
+func sortStartPoints(starts []*startPoint) {
+	slices.SortStableFunc(starts, func(a, b *startPoint) int { return a.rank() - b.rank() })
+}
+
+func (s *startPoint) rank() int {
 	switch {
-	case s.resource != nil:
-		return 0
-	case slices.ContainsFunc(s.leads, func(other *start) bool { return other.resource != nil }):
-		return 1
+	case !s.isOverlay():
+		return rankResource
+	case every(s.included, (*startPoint).isOverlay):
+		return rankPlainOverlay
 	default:
-		return 2
+		return rankOverlayWithResources
 	}
+}
+
+// findRoots returns the permanent roots and the start points that no other includes. If start points include
+// each other, as a bootstrap Kustomization and its folder do, the first of them stands for the cycle.
+func findRoots(starts []*startPoint) []*startPoint {
+	all := depthFirstSearch{visited: map[*startPoint]bool{}}
+	for _, start := range starts {
+		all.visit(start)
+	}
+
+	// In reverse postorder, a start point comes before all that it includes, except within a cycle.
+	// So it is a root if no earlier start point leads to it.
+	fromRoots := depthFirstSearch{visited: map[*startPoint]bool{}}
+	isRoot := map[*startPoint]bool{}
+	for _, start := range slices.Backward(all.postorder) {
+		isRoot[start] = start.isPermanentRoot || !fromRoots.visited[start]
+		fromRoots.visit(start)
+	}
+
+	return copyWithout(starts, func(start *startPoint) bool { return !isRoot[start] })
+}
+
+// depthFirstSearch walks the graph of start points.
+type depthFirstSearch struct {
+	visited   map[*startPoint]bool
+	postorder []*startPoint
+}
+
+func (d *depthFirstSearch) visit(start *startPoint) {
+	if d.visited[start] {
+		return
+	}
+
+	d.visited[start] = true
+	for _, included := range start.included {
+		d.visit(included)
+	}
+	d.postorder = append(d.postorder, start)
 }

@@ -1,171 +1,156 @@
 package build
 
 import (
-	"cmp"
 	"fmt"
 	"io/fs"
 	"path"
 	"slices"
-	"strings"
 
-	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
-	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
+// A stray file is a YAML file that is not a manifest, in a folder from which Flux applies every YAML file.
 const (
 	causeStrayFile = "other YAML in a Flux folder"
 	remedyIgnore   = "exclude it from the source with a .sourceignore file"
 )
 
-// settled reports whether a Kustomization is one that a cluster starts from, or is applied by one.
-// Any other may be left over, or be patched by a parent that is not known.
-func (r *run) settled(cluster string, k *fluxKustomization, b kustomized) bool {
-	top := k.resource
-	for top.AppliedBy != nil && !top.Settled {
-		top = top.AppliedBy
+// checkFluxRestrictions reports the inputs on which kustomize-controller fails, although the build succeeded here.
+// Flux runs neither Helm nor plugins, and only sees the files that its source contains.
+func (r *run) checkFluxRestrictions(build folderBuild, source location, kustomization *fluxKustomization) {
+	if kustomization.unpatched {
+		return // The parent failed to build, so the real spec may differ.
 	}
-	_, declared := r.objects.declared[cluster]
-	// The folder that flux bootstrap adds is often not in a template or a mirror.
-	folder := path.Dir(cmp.Or(top.Inputs...))
-	inClusterFolder := top.BuiltBy == "" && convention.Clusters.In(folder) &&
-		r.repository.kustomizationFile(folder) == ""
-	appliesItself := slices.ContainsFunc(b.resources, func(one built) bool {
-		return isFluxKustomization(one.object) && (Resource{Object: one.object}).name() == k.name()
-	})
-	return !k.unpatched &&
-		(top.Settled || declared || inClusterFolder || appliesItself || strings.HasPrefix(top.BuiltBy, flux.KindInstance.Name()+" "))
-}
 
-// refuseUnbuildable reports what stops the build of kustomize-controller, although the one here went on.
-func (r *run) refuseUnbuildable(b kustomized, from location, k *fluxKustomization) {
-	if k.unpatched {
+	r.reportHelmCharts(build, kustomization)
+	r.skipKSOPS(build)
+
+	// The exact content of an OCI artifact or a bucket is not known.
+	if kustomization.Spec.SourceRef.Kind != "GitRepository" {
 		return
 	}
-	r.refuseCharts(b, k)
-	r.skipKSOPS(b)
-	if k.Spec.SourceRef.Kind != "GitRepository" { // What another source holds is not known.
-		return
+
+	// A GitRepository that was not found may exclude the stray files with spec.ignore.
+	if source.hasGitRepository {
+		r.reportStrayFiles(build.folders[0], kustomization)
 	}
-	if from.known {
-		r.refuseStrayFiles(b.folders[0], k)
-	}
-	r.refuseIgnored(b, from, k)
+	r.reportExcludedInput(build, source, kustomization)
 }
 
-// refuseCharts reports the charts of a kustomization file, which Flux never renders.
-func (r *run) refuseCharts(b kustomized, k *fluxKustomization) {
-	for _, f := range b.folders {
+// reportHelmCharts reports each kustomization file with charts, which Flux never renders.
+func (r *run) reportHelmCharts(build folderBuild, kustomization *fluxKustomization) {
+	const reasonFormat = "Flux runs Kustomize without --enable-helm, so chart %q in %s fails the build"
+
+	for _, f := range build.folders {
 		if len(f.charts) == 0 {
 			continue
 		}
 
 		field := "helmCharts"
-		line := 1
 		if len(f.inflators) > 0 {
 			field = "generators"
 		}
 
-		for _, root := range r.repository.known[f.file].roots() {
-			if key, _, ok := child(root, field); ok {
-				line = key.Line
-			}
-		}
-
-		reason := fmt.Sprintf(
-			"Flux runs Kustomize without --enable-helm, so chart %q in %s fails the build",
-			f.charts[0].name,
-			field,
-		)
-		stop := obstacle{reason: reason, fix: "install it with a HelmRelease", certain: true}
-		r.stopped(Position{File: f.file, Line: line}, k.name(), stop)
+		position := Position{File: f.file, Line: lineOfField(r.repository.known[f.file], field)}
+		r.reportObstacle(position, kustomization.name(), obstacle{
+			reason:  fmt.Sprintf(reasonFormat, f.charts[0].name, field),
+			fix:     "install it with a HelmRelease",
+			certain: true,
+		})
 	}
 }
 
-// refuseStrayFiles reports the YAML files that are not manifests in a folder without a
-// kustomization file, where Flux reads all.
-func (r *run) refuseStrayFiles(f *folder, k *fluxKustomization) {
-	for _, s := range f.skipped {
-		if s.Cause != causeStrayFile {
+// lineOfField returns the line of a top-level field in the last document that has it, or else 1.
+func lineOfField(source *file, field string) int {
+	for _, document := range slices.Backward(source.roots()) {
+		if key, _, found := child(document, field); found {
+			return key.Line
+		}
+	}
+	return 1
+}
+
+// reportStrayFiles reports the charts and other stray files of a folder without a kustomization file.
+func (r *run) reportStrayFiles(f *folder, kustomization *fluxKustomization) {
+	const explanation = "since Flux applies every YAML file of a folder without a kustomization.yaml"
+
+	for _, skipped := range f.skipped {
+		if skipped.Cause != causeStrayFile {
 			continue
 		}
-		r.skipped[s] = true // It is an error instead.
-		at := Position{File: s.File, Line: 1}
-		for _, root := range r.repository.known[s.File].roots() {
-			if text(root, "kind") == "" || text(root, "apiVersion") == "" {
-				at.Line = root.Line
-				break
-			}
-		}
-		reason := "a document without apiVersion or kind fails the build, since Flux applies every YAML file of a folder without a kustomization.yaml"
-		r.stopped(at, k.name(), obstacle{reason: reason, fix: "correct the file, or " + remedyIgnore, certain: true})
+		r.seenSkipped[skipped] = true // The file is an error, so it must not also be listed as skipped.
+
+		position := Position{File: skipped.File, Line: lineOfStrayDocument(r.repository.known[skipped.File])}
+		r.reportObstacle(position, kustomization.name(), obstacle{
+			reason:  "a document without apiVersion or kind fails the build, " + explanation,
+			fix:     "correct the file, or " + remedyIgnore,
+			certain: true,
+		})
 	}
 
 	for _, file := range f.chartFiles {
-		reason := "a chart fails the build, since Flux applies every YAML file of a folder without a kustomization.yaml"
-		stop := obstacle{reason: reason, fix: "move the chart, or add that file", certain: true}
-		r.stopped(Position{File: file, Line: 1}, k.name(), stop)
+		r.reportObstacle(Position{File: file, Line: 1}, kustomization.name(), obstacle{
+			reason:  "a chart fails the build, " + explanation,
+			fix:     "move the chart, or add that file",
+			certain: true,
+		})
 	}
 }
 
-// refuseIgnored reports the first file that a build needs and its Git source leaves out.
-func (r *run) refuseIgnored(b kustomized, from location, k *fluxKustomization) {
-	for _, name := range b.inputs {
-		if name == b.folders[0].file || mountOf(name) != mountOf(from.dir) || !fs.ValidPath(name) {
+// lineOfStrayDocument returns the line of the first document without an apiVersion or a kind, or else 1.
+func lineOfStrayDocument(source *file) int {
+	for _, document := range source.roots() {
+		if text(document, "kind") == "" || text(document, "apiVersion") == "" {
+			return document.Line
+		}
+	}
+	return 1
+}
+
+// reportExcludedInput reports the first file that a build needs and that its GitRepository leaves out.
+func (r *run) reportExcludedInput(build folderBuild, source location, kustomization *fluxKustomization) {
+	for _, name := range build.inputs {
+		// Remote bases and files do not come from the source, and Flux can generate the top kustomization file.
+		isFromSource := mountOf(name) == mountOf(source.dir) && fs.ValidPath(name)
+		if !isFromSource || name == build.folders[0].file {
 			continue
 		}
 
-		var reason, fix string
-		switch patterns, inner := r.ignoreOf(name, from.ignore); {
-		case !from.ignore.ChecksOut(inner):
-			reason = fmt.Sprintf("the build needs %q, which sparseCheckout leaves out of the source", name)
-		case patterns.Excludes(inner):
-			reason = fmt.Sprintf(
-				"the build needs %q, which .sourceignore or spec.ignore leaves out of the source",
-				name,
-			)
-		case from.known && patterns.ExcludesByDefault(inner) && patterns.UsesDefaults():
-			reason = fmt.Sprintf("the build needs %q, which Flux leaves out of a source by default", name)
-			fix = fmt.Sprintf(`add "!%s" to .sourceignore`, path.Base(name))
-		default:
+		reason, fix := r.explainExclusion(name, source)
+		if reason == "" {
 			continue
 		}
-
-		if from.known || !r.liesOutsideSource(k, name) {
-			stop := obstacle{reason: reason, fix: fix, certain: true, inputs: []string{name}}
-			r.stopped(k.position("spec", "path"), k.name(), stop)
+		if !source.hasGitRepository && r.isExcludedTogetherWith(kustomization, name) {
+			return
 		}
 
+		failure := obstacle{reason: reason, fix: fix, certain: true, inputs: []string{name}}
+		r.reportObstacle(kustomization.position("spec", "path"), kustomization.name(), failure)
 		return
 	}
 }
 
-// liesOutsideSource reports whether .sourceignore drops the file of a Kustomization, in one top
-// folder with an input that it drops. Whatever applies that folder overrides those patterns, as a
-// test does with flux create source git --ignore-paths.
-func (r *run) liesOutsideSource(k *fluxKustomization, input string) bool {
-	file := k.position("metadata", "name").File
-	return commonFolder(file, input) != "." && r.repository.isFile(file) && r.leavesOut(file, remote.Filter{})
-}
+// explainExclusion says which rule keeps a file out of a source. The reason is empty if the source has the file.
+func (r *run) explainExclusion(name string, source location) (reason, fix string) {
+	patterns, pathInSource := r.ignorePatterns(name, source.ignore)
 
-// Variable is the first use of a variable in a resource.
-type Variable struct {
-	Name  string
-	Field values.Path
-}
-
-func undefinedIn(written map[string]any, names []string) []Variable {
-	out := slices.Grow([]Variable(nil), len(names))
-	for _, name := range names {
-		v := Variable{Name: name}
-		if found := leaves(written, func(s string) bool { return uses(s, name) }); len(found) > 0 {
-			v.Field = found[0]
-		}
-		out = append(out, v)
+	switch {
+	case !source.ignore.ChecksOut(pathInSource):
+		reason = fmt.Sprintf("the build needs %q, which sparseCheckout leaves out of the source", name)
+	case patterns.Excludes(pathInSource):
+		reason = fmt.Sprintf("the build needs %q, which .sourceignore or spec.ignore leaves out of the source", name)
+	case source.hasGitRepository && patterns.ExcludesByDefault(pathInSource) && patterns.UsesDefaults():
+		reason = fmt.Sprintf("the build needs %q, which Flux leaves out of a source by default", name)
+		fix = fmt.Sprintf(`add "!%s" to .sourceignore`, path.Base(name))
 	}
-	return out
+	return reason, fix
 }
 
-// VariablePosition returns the line that uses a variable. As with Position, the first call repeats the build.
-func (r Resource) VariablePosition(v Variable) Position { return r.variablePosition(v.Field, v.Name) }
+// isExcludedTogetherWith reports whether .sourceignore also drops the Kustomization's own file, in the same
+// top-level folder as an excluded input. Any source that delivers that folder must override the patterns,
+// as a test does with "flux create source git --ignore-paths".
+func (r *run) isExcludedTogetherWith(kustomization *fluxKustomization, input string) bool {
+	file := kustomization.position("metadata", "name").File
+	sharesTopFolder := commonFolder(file, input) != "."
+	return sharesTopFolder && r.repository.isFile(file) && r.isExcludedFromSource(file, remote.Filter{})
+}

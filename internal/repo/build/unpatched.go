@@ -12,191 +12,237 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// unpatched returns the origin of a field that no patch can have changed: it stands where the
-// resource is written, which saves the marked build. It is nil wherever that is in doubt.
-func (r *resourceOrigins) unpatched(path values.Path) *origin {
+// unpatched is a fast path for finding where a field of a built resource was written.
+//
+// The general way repeats the whole build with a mark in place of every value. But a field that no patch can have
+// changed is simply in the resource's own manifest. If there is any doubt about that, unpatched returns nil.
+func (r *resourceOrigins) unpatched(field values.Path) *origin {
 	r.searched.Do(func() { r.own, r.patches = r.build.findSources(r.kind, r.name) })
-	own := r.own
-	patches := r.patches
-	if own == nil {
-		return nil
-	}
-	if len(path) == 0 || path[0] == "metadata" || path[0] == "kind" || path[0] == "apiVersion" {
-		return own.descend(path) // These get no marks.
-	}
-
-	table := own.value
-	depth := 0
-	for ; depth < len(path); depth++ {
-		_, below, ok := child(table, path[depth])
-		if !ok || below.Kind != nodes.MappingNode {
-			break
-		}
-		table = below
-	}
-
-	if depth < len(path) && patches.reach(path[:depth+1]) {
-		return nil
-	}
-	// A map stands where the first of its remaining values was written.
-	if depth > 0 && !patches.leaveAValue(table, path[:depth]) {
+	manifest := r.own
+	if manifest == nil {
 		return nil
 	}
 
-	return own.descend(path)
+	// These fields get no marks, so the marked build would give the same answer.
+	if len(field) == 0 || field[0] == "metadata" || field[0] == "kind" || field[0] == "apiVersion" {
+		return manifest.descend(field)
+	}
+
+	mapping, depth := deepestMapping(manifest.value, field)
+	if depth < len(field) && r.patches.mayChange(field[:depth+1]) {
+		return nil
+	}
+
+	// A map is located by its first remaining value, so one of the manifest's values must survive the patches.
+	if depth > 0 && !r.patches.keepAnyValue(mapping, field[:depth]) {
+		return nil
+	}
+	return manifest.descend(field)
 }
 
-// findSources returns the document of a resource and the patches that may apply to it. The document
-// is nil unless exactly one has its kind and name, and nothing but patches moves values in the
-// build.
-func (b *markedBuild) findSources(kind, name string) (own *origin, patches patchDocuments) {
-	b.examined.Do(func() { b.movesValues = slices.ContainsFunc(b.folders, (*folder).movesValues) })
-	if b.movesValues || slices.ContainsFunc(b.folders, func(f *folder) bool { return f.mayName(kind) }) {
+// deepestMapping follows a path through nested maps. It returns the last map, and the number of keys that lead to it.
+func deepestMapping(document *nodes.Node, field values.Path) (mapping *nodes.Node, depth int) {
+	mapping = document
+	for i, key := range field {
+		_, value, found := child(mapping, key)
+		if !found || value.Kind != nodes.MappingNode {
+			return mapping, i
+		}
+		mapping = value
+	}
+	return mapping, len(field)
+}
+
+// findSources returns the manifest of a resource and the patches that may apply to it.
+// The manifest is nil if it is ambiguous, or if anything other than a patch can move values in the build.
+func (b *markedBuild) findSources(kind, name string) (manifest *origin, patches patchDocuments) {
+	b.examined.Do(func() { b.movesValues = slices.ContainsFunc(b.folders, (*folder).mayMoveValues) })
+	maySetName := func(f *folder) bool { return f.maySetNameOf(kind) }
+	if b.movesValues || slices.ContainsFunc(b.folders, maySetName) {
+		return nil, nil
+	}
+
+	manifest = b.findUniqueManifest(kind, name)
+	if manifest == nil {
 		return nil, nil
 	}
 
 	for _, f := range b.folders {
-		for _, c := range f.copied {
-			if !c.hasSource() || c.marks.source.as != asResource || !bytes.Contains(c.text, []byte(name)) {
-				continue
-			}
-
-			for _, root := range itemsOf(c.marks.source.roots(), func(_, other string) bool { return other == kind }) {
-				if text(root, "metadata", "name") != name {
-					continue
-				}
-				at, known := c.marks.source.place()
-				isSecond := own != nil && own.value != root
-				if isSecond || !known {
-					return nil, nil
-				}
-				own = &origin{place: at, at: root, value: root}
-			}
-		}
-
-		found, known := f.patchesFor(kind, name)
-		if !known {
+		folderPatches, ok := f.patchesFor(kind, name)
+		if !ok {
 			return nil, nil
 		}
-
-		patches = append(patches, found...)
+		patches = append(patches, folderPatches...)
 	}
-
-	return own, patches
+	return manifest, patches
 }
 
+// findUniqueManifest returns the manifest with a kind and name, or nil unless the build has exactly one.
+func (b *markedBuild) findUniqueManifest(kind, name string) *origin {
+	var manifest *origin
+	for _, f := range b.folders {
+		for _, content := range f.copied {
+			for _, document := range content.findManifests(kind, name) {
+				writtenAt, isLocated := content.marks.source.place()
+				isAmbiguous := manifest != nil && manifest.value != document
+				if isAmbiguous || !isLocated {
+					return nil
+				}
+				manifest = documentOrigin(writtenAt, document)
+			}
+		}
+	}
+	return manifest
+}
+
+// findManifests returns the documents with a kind and name, if the build reads the file as resources.
+func (c copied) findManifests(kind, name string) []*nodes.Node {
+	isResourceFile := c.hasSource() && c.marks.source.as == asResource
+	if !isResourceFile || !bytes.Contains(c.text, []byte(name)) {
+		return nil
+	}
+
+	hasSameKind := func(_, documentKind string) bool { return documentKind == kind }
+	hasOtherName := func(document *nodes.Node) bool { return text(document, "metadata", "name") != name }
+	return slices.DeleteFunc(selectDocuments(c.marks.source.roots(), hasSameKind), hasOtherName)
+}
+
+// renamingPointer matches the JSON pointers /metadata, /metadata/name and /kind, but not /metadata/labels.
 var renamingPointer = regexp.MustCompile(`(?m)/(metadata(/name)?|kind)([^\w/-]|$)`)
 
-// movesValues reports whether a folder can rename resources, or give them values from elsewhere than a patch.
-func (f *folder) movesValues() bool {
+// mayMoveValues reports whether a folder can rename resources, or give them values that do not come from a patch.
+func (f *folder) mayMoveValues() bool {
 	k := &f.kustomization
-	copies := len(
-		k.Replacements,
-	)+len(
-		k.Transformers,
-	)+len(
-		k.Generators,
-	)+len(
-		k.Vars,
-	) > 0 //nolint:staticcheck // Kustomize still reads vars
-	return copies || k.NamePrefix+k.NameSuffix != "" || slices.ContainsFunc(k.Patches, func(p types.Patch) bool {
-		renames := p.Target != nil && renamingPointer.Match(f.copied[p.Path].text)
-		return renames || p.Options != nil
+	hasPlugins := len(k.Transformers) > 0 || len(k.Generators) > 0
+	changesNames := k.NamePrefix != "" || k.NameSuffix != ""
+	if hasPlugins || changesNames || f.copiesValues() {
+		return true
+	}
+
+	return slices.ContainsFunc(k.Patches, func(patch types.Patch) bool {
+		if patch.Options != nil { // The options are allowNameChange and allowKindChange.
+			return true
+		}
+		return patch.Target != nil && renamingPointer.Match(f.copied[patch.Path].text)
 	})
 }
 
-// mayName reports whether a resource of some kind can have its name from the kustomization file.
-func (f *folder) mayName(kind string) bool {
-	switch k := &f.kustomization; kind {
+// maySetNameOf reports whether a resource of a kind can get its name from the folder's kustomization file.
+func (f *folder) maySetNameOf(kind string) bool {
+	switch kind {
 	case "ConfigMap", "Secret":
-		return len(k.ConfigMapGenerator)+len(k.SecretGenerator) > 0
+		return len(f.kustomization.ConfigMapGenerator) > 0 || len(f.kustomization.SecretGenerator) > 0
 	case "Namespace":
-		return k.Namespace != ""
+		return f.kustomization.Namespace != ""
+	default:
+		return false
+	}
+}
+
+// patchesFor returns the patches of a folder that may apply to a resource. It returns false if one cannot be parsed.
+func (f *folder) patchesFor(kind, name string) (patches patchDocuments, ok bool) {
+	for _, patch := range f.kustomization.Patches {
+		content := f.copied[patch.Path]
+		if !mayApplyTo(patch.Target, content.text, kind, name) {
+			continue
+		}
+
+		if content.hasSource() {
+			// With a target, Kustomize ignores the kind that is written in the patch.
+			applies := func(_, patchKind string) bool { return patch.Target != nil || patchKind == kind }
+			patches = append(patches, selectDocuments(content.marks.source.roots(), applies)...)
+			continue
+		}
+
+		documents, err := parse(content.text)
+		if err != nil {
+			return nil, false
+		}
+		patches = append(patches, documents...)
+	}
+
+	return patches, true
+}
+
+// mayApplyTo reports whether a patch with the given target and content may apply to a resource.
+func mayApplyTo(selector *types.Selector, content []byte, kind, name string) bool {
+	if selector == nil {
+		return bytes.Contains(content, []byte(name))
+	}
+	return mayMatchPattern(selector.Kind, kind) && mayMatchPattern(selector.Name, name)
+}
+
+// mayMatchPattern reports whether a field of a target may match a value. A regular expression such as t.* always may.
+func mayMatchPattern(pattern, value string) bool {
+	return pattern == "" || pattern == value || regexp.QuoteMeta(pattern) != pattern
+}
+
+// patchDocuments are parsed patches. A map is a strategic merge patch, and a list is a JSON patch.
+type patchDocuments []*nodes.Node
+
+// mayChange reports whether any patch may change a field or anything below it.
+func (p patchDocuments) mayChange(field values.Path) bool {
+	return slices.ContainsFunc(p, func(patch *nodes.Node) bool {
+		if patch.Kind == nodes.SequenceNode {
+			return jsonPatchMayChange(patch, field)
+		}
+		return mergePatchMayChange(patch, field)
+	})
+}
+
+// keepAnyValue reports whether the map at a field has a scalar, at any depth, that no patch changes.
+func (p patchDocuments) keepAnyValue(mapping *nodes.Node, field values.Path) bool {
+	for i := 0; i+1 < len(mapping.Content); i += 2 {
+		key := mapping.Content[i].Value
+		if key == "<<" || strings.HasPrefix(key, "$") {
+			continue // Merge keys and patch directives get no marks.
+		}
+
+		value := mapping.Content[i+1]
+		valueField := childPath(field, key)
+		if value.Kind == nodes.MappingNode && p.keepAnyValue(value, valueField) {
+			return true
+		}
+		if value.Kind == nodes.ScalarNode && value.Tag != "!!null" && !p.mayChange(valueField) {
+			return true
+		}
 	}
 	return false
 }
 
-// patchesFor returns the patches of a folder that are not plainly for another kind or name. It is
-// false if one cannot be read.
-func (f *folder) patchesFor(kind, name string) (out patchDocuments, known bool) {
-	excludes := func(pattern, text string) bool {
-		return pattern != "" && pattern != text && regexp.QuoteMeta(pattern) == pattern
-	}
-	for _, patch := range f.kustomization.Patches {
-		c := f.copied[patch.Path]
-		switch {
-		case patch.Target == nil && !bytes.Contains(c.text, []byte(name)):
-		case patch.Target != nil && excludes(patch.Target.Kind, kind),
-			patch.Target != nil && excludes(patch.Target.Name, name):
-		case !c.hasSource():
-			roots, err := parse(c.text)
-			if err != nil {
-				return nil, false
-			}
-			out = append(out, roots...)
-		default:
-			out = append(out, itemsOf(c.marks.source.roots(), func(_, other string) bool {
-				return patch.Target != nil || other == kind
-			})...)
-		}
-	}
-
-	return out, true
-}
-
-// patchDocuments are strategic merge patches and lists of JSON patch operations.
-type patchDocuments []*nodes.Node
-
-// reach reports whether a patch may change the value at a path, or anything below it.
-func (p patchDocuments) reach(path values.Path) bool {
-	return slices.ContainsFunc(p, func(patch *nodes.Node) bool {
-		if patch.Kind != nodes.SequenceNode {
-			return mergeReaches(patch, path)
-		}
-		return slices.ContainsFunc(patch.Content, func(operation *nodes.Node) bool {
-			from := text(operation, "from")
-			return from != "" || pointerReaches(text(operation, "path"), path)
-		})
-	})
-}
-
-func mergeReaches(patch *nodes.Node, path values.Path) bool {
-	for _, key := range path {
-		if _, _, isDirective := child(patch, "$patch"); isDirective || patch.Kind != nodes.MappingNode {
+// mergePatchMayChange reports whether a strategic merge patch has a field, or may replace one of its ancestors.
+func mergePatchMayChange(patch *nodes.Node, field values.Path) bool {
+	current := patch
+	for _, key := range field {
+		_, _, hasDirective := child(current, "$patch")
+		if hasDirective || current.Kind != nodes.MappingNode {
 			return true
 		}
-		var found bool
-		_, patch, found = child(patch, key)
+
+		_, next, found := child(current, key)
 		if !found {
 			return false
 		}
+		current = next
 	}
 	return true
 }
 
-func pointerReaches(pointer string, path values.Path) bool {
+// jsonPatchMayChange reports whether an operation may touch a field. Any move or copy counts.
+func jsonPatchMayChange(patch *nodes.Node, field values.Path) bool {
+	return slices.ContainsFunc(patch.Content, func(operation *nodes.Node) bool {
+		return text(operation, "from") != "" || pointerOverlaps(text(operation, "path"), field)
+	})
+}
+
+// pointerOverlaps reports whether a JSON pointer, such as /spec/values, is at, above or below a field.
+// A key with an escape, such as ~1, is assumed to match.
+func pointerOverlaps(pointer string, field values.Path) bool {
 	keys := strings.Split(pointer, "/")[1:]
-	for i := range min(len(keys), len(path)) {
-		if keys[i] != path[i] && !strings.Contains(keys[i], "~") {
+	for i := range min(len(keys), len(field)) {
+		if keys[i] != field[i] && !strings.Contains(keys[i], "~") {
 			return false
 		}
 	}
 	return true
-}
-
-// leaveAValue reports whether a map at a path holds, at any depth, a text that no patch reaches.
-func (p patchDocuments) leaveAValue(table *nodes.Node, path values.Path) bool {
-	for i := 0; i+1 < len(table.Content); i += 2 {
-		key := table.Content[i].Value
-		value := table.Content[i+1]
-		below := append(slices.Clip(path), key)
-		switch {
-		case key == "<<" || strings.HasPrefix(key, "$"):
-		case value.Kind == nodes.MappingNode && p.leaveAValue(value, below):
-			return true
-		case value.Kind == nodes.ScalarNode && value.Tag != "!!null" && !p.reach(below):
-			return true
-		}
-	}
-	return false
 }

@@ -87,7 +87,7 @@ func TestAnEditOfOneOverlayPreparesNoOtherTwice(t *testing.T) {
 		if _, err := r.build(t.Context(), []string{"."}); err != nil {
 			t.Fatal(err)
 		}
-		return r.ahead.runs > 0
+		return r.ahead.kustomizeRuns > 0
 	}
 	if !guesses() {
 		t.Error("a first run builds one overlay after the other")
@@ -115,7 +115,7 @@ func TestAnOptionalPatchGetsMarksOnlyForAPosition(t *testing.T) {
 		marked++
 		return []byte("kind: A\nmark: a\n---\nkind: B\nmark: b\n")
 	}}}}
-	parts := f.optional(types.Patch{Path: "patch"}, func(string) bool { return true })
+	parts := f.makePatchOptional(types.Patch{Path: "patch"}, func(string) bool { return true })
 	if len(parts) != 2 || marked != 0 {
 		t.Fatalf("%d patches, marked %d times", len(parts), marked)
 	}

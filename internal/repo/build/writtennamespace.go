@@ -6,40 +6,56 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// WrittenNamespace returns the name that a built Namespace has in its file, and where. Kustomize
-// keeps no trace of a name that it replaces, so the result is empty unless the files of the build
-// have Namespaces of only one name.
-func (r Resource) WrittenNamespace() (name string, at Position) {
+// WrittenNamespace returns the name that a built Namespace has in its manifest, and the position of that name.
+//
+// The field "namespace" of a kustomization also renames Namespace objects, and Kustomize keeps no trace of
+// the old name. It is therefore looked up in the files of the build.
+// The result is empty unless all Namespaces in those files have the same name.
+func (r Resource) WrittenNamespace() (name string, position Position) {
 	if r.origins == nil || r.origins.build == nil {
 		return "", Position{}
 	}
 
-	b := r.origins.build
-	b.planner.lock.Lock()
-	defer b.planner.lock.Unlock()
-	for _, f := range b.folders {
-		for _, file := range f.reads {
-			source, err := b.planner.repository.file(file)
-			if err != nil || !bytes.Contains(source.text, []byte("Namespace")) {
+	// Callers may run in parallel, and reading a file changes the planner.
+	build := r.origins.build
+	build.planner.lock.Lock()
+	defer build.planner.lock.Unlock()
+
+	for _, f := range build.folders {
+		for _, manifest := range build.planner.findNamespaceManifests(f.reads) {
+			writtenName := text(manifest.value, "metadata", "name")
+			if writtenName == name {
 				continue
 			}
-
-			for _, root := range source.roots() {
-				found := text(root, "metadata", "name")
-				switch {
-				case text(root, "kind") != "Namespace" || found == name:
-				case name != "":
-					return "", Position{}
-				default:
-					name, at = found, (&origin{
-						place: source.place(),
-						at:    root,
-						value: root,
-					}).descend(values.Path{"metadata", "name"}).position()
-				}
+			if name != "" {
+				return "", Position{} // Either of the two names may be the original.
 			}
+
+			name = writtenName
+			position = manifest.descend(values.Path{"metadata", "name"}).position()
 		}
 	}
 
-	return name, at
+	return name, position
+}
+
+// findNamespaceManifests returns the documents of kind Namespace in the given files.
+func (p *planner) findNamespaceManifests(files []string) []*origin {
+	var manifests []*origin
+	for _, name := range files {
+		source, err := p.repository.file(name)
+		if err != nil {
+			continue // The build has already reported the file.
+		}
+		if !bytes.Contains(source.text, []byte("Namespace")) {
+			continue // A text search is much cheaper than parsing.
+		}
+
+		for _, document := range source.roots() {
+			if text(document, "kind") == "Namespace" {
+				manifests = append(manifests, documentOrigin(source.place(), document))
+			}
+		}
+	}
+	return manifests
 }
