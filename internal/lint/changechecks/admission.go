@@ -9,47 +9,68 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// UpdateChecker is a lint.Checker whose webhook judges an update by what is running.
+// UpdateChecker is a lint.Checker whose admission webhook validates an update against the running resource.
 type UpdateChecker interface {
 	// CheckUpdate returns the faults of a resource whose previous revision is running.
 	CheckUpdate(ctx context.Context, before, after lint.Request) ([]finding.Fault, error)
 }
 
-// refusedAdmissions returns what a webhook says about the update of a resource, and the check of
-// the new revision has not reported.
-func refusedAdmissions(ctx context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
-	for _, r := range c.Head.Releases {
-		checker, ok := c.Head.Options.Checkers.For(r.Entry.Object.GroupVersionKind()).(UpdateChecker)
-		if !ok || r.HasSameInputs || r.InOtherRevision == nil {
+// checkWebhookUpdates runs the update validation of an admission webhook on each changed resource, such as a
+// GitLabCore. The check of a single revision cannot do that, because it does not have the old resource.
+func checkWebhookUpdates(ctx context.Context, comparison *compare.Comparison) []Finding {
+	var findings []Finding
+	for _, release := range comparison.Head.Releases {
+		checker, ok := updateCheckerFor(comparison, release)
+		if !ok || release.HasSameInputs || release.InOtherRevision == nil {
 			continue
 		}
 
-		faults, err := checker.CheckUpdate(ctx, c.Base.Request(r.InOtherRevision.Entry), c.Head.Request(r.Entry))
+		before := comparison.Base.Request(release.InOtherRevision.Entry)
+		after := comparison.Head.Request(release.Entry)
+		faults, err := checker.CheckUpdate(ctx, before, after)
 		if err != nil {
-			out = append(out, Finding{Entry: r.Entry, Failure: err})
+			findings = append(findings, Finding{Entry: release.Entry, Failure: err})
 		}
 
-		reported := slices.Clone(r.Entry.Findings)
-		for _, f := range faults {
-			if !slices.ContainsFunc(reported, func(known lint.Finding) bool {
-				return known.Code == f.Code && known.Field == f.Field
-			}) {
-				out, reported = append(out, Finding{Fault: f, Entry: r.Entry}), append(reported, lint.Finding{Fault: f})
-			}
-		}
+		findings = append(findings, reportNewFaults(release.Entry, faults)...)
 	}
 
-	return out
+	return findings
 }
 
-// reviewedAsUpdate reports whether an object is of a GitLabCore in both revisions, so that its
-// webhook judges the change.
-func reviewedAsUpdate(c *compare.Comparison, n *compare.Node) bool {
-	r := n.Release
-	if r == nil || r.InOtherRevision == nil || r.Entry.Object.GetKind() != "GitLabCore" {
+// reportNewFaults returns one finding for each pair of code and field that the entry does not report yet.
+func reportNewFaults(entry *lint.Entry, faults []finding.Fault) []Finding {
+	reported := slices.Clone(entry.Findings)
+
+	var findings []Finding
+	for _, fault := range faults {
+		isReported := slices.ContainsFunc(reported, func(known lint.Finding) bool {
+			return known.Code == fault.Code && known.Field == fault.Field
+		})
+		if !isReported {
+			findings = append(findings, Finding{Fault: fault, Entry: entry})
+			reported = append(reported, lint.Finding{Fault: fault})
+		}
+	}
+
+	return findings
+}
+
+// isValidatedByWebhook reports whether an object is rendered by a GitLabCore that both revisions have.
+// The webhook of the GitLabCore then validates the change of that object.
+func isValidatedByWebhook(comparison *compare.Comparison, node *compare.Node) bool {
+	release := node.Release
+	if release == nil || release.InOtherRevision == nil || release.Entry.Object.GetKind() != "GitLabCore" {
 		return false
 	}
-	_, ok := c.Head.Options.Checkers.For(r.Entry.Object.GroupVersionKind()).(UpdateChecker)
-	return ok
+
+	_, hasChecker := updateCheckerFor(comparison, release)
+	return hasChecker
+}
+
+// updateCheckerFor returns the UpdateChecker for the resource that declares a release, if its kind has one.
+func updateCheckerFor(comparison *compare.Comparison, release *compare.ReleaseNode) (UpdateChecker, bool) {
+	kind := release.Entry.Object.GroupVersionKind()
+	checker, ok := comparison.Head.Options.Checkers.For(kind).(UpdateChecker)
+	return checker, ok
 }

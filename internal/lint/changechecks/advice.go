@@ -11,66 +11,41 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
+// Advice that several checks give.
 const (
-	revert = "revert the change"
-	// fixedName is for a name that differs in every render. Any other fixed name would be a new, empty object.
-	fixedName = "first give it the name that it has in the cluster, in a commit of its own"
+	adviceRevert   = "revert the change"
+	adviceKeepName = "keep the old name and namespace"
+	// adviceUseLiveName is for a name that differs in every render.
+	// Any other fixed name would create a new, empty object.
+	adviceUseLiveName = "first give it the name that it has in the cluster, in a commit of its own"
 )
 
-// The purposes of the fixes for data that a change deletes.
+// The purposes that introduce a fix for data that a change deletes.
 const (
-	toKeep = "to keep it"
-	toMove = "to move it"
+	purposeKeep = "to keep it"
+	purposeMove = "to move it"
 )
 
-// fixWithSteps returns a fix with the given steps. A single step gets no number.
-func fixWithSteps(when string, steps ...finding.Step) finding.Fix {
-	if len(steps) == 1 {
-		return finding.Fix{When: when, Do: steps[0].Do, Copy: steps[0].Copy}
+// refusalWithFixes returns the fault for an update that the API server refuses, with two ways out: to revert the
+// change, or to patch or replace the live object by hand. The manual procedure starts with the preparation steps.
+// The tests in test/judge run these procedures against the real controllers.
+func refusalWithFixes(change *compare.Change, refusal hazard.Refusal, preparation []finding.Step) finding.Fault {
+	fault := updateRefusedFault(change.After, refusal)
+	if refusal.Command == "" && fault.RemedyText() != "" {
+		// The refusal comes with a better remedy than replacing the object.
+		return fault
 	}
 
-	return finding.Fix{When: when, Steps: steps}
-}
-
-// deployFirstStep is the step for a setting that must reach the cluster before the change does.
-func deployFirstStep(setting string) finding.Step {
-	return finding.Step{Do: "first deploy " + setting}
-}
-
-// keepStep is the step that does something with a setting, such as "first deploy". An annotation gets its own line.
-func keepStep(action string, setting compare.KeepSetting) finding.Step {
-	if setting.Annotation == "" {
-		return finding.Step{Do: action + " " + setting.String()}
+	fault = fault.WithoutFixes().Advise(adviceRevert)
+	if refusal.Command != "" {
+		patch := finding.Step{Do: "patch the object:", Copy: refusal.Command}
+		steps := slices.Concat(preparation, manualCommandSteps(change.After, patch))
+		return fault.WithFix(finding.Fix{Do: "update it by hand", Steps: steps})
 	}
 
-	return finding.Step{Do: action + " this annotation on " + setting.Object + ":", Copy: setting.Annotation}
-}
-
-// addIgnoreStep is the step that ignores the findings of a code for one "resource" or "file".
-func addIgnoreStep(code finding.Code, key, value string) finding.Step {
-	return finding.Step{
-		Do:   `add this to "ignores" in .portcullis.yaml:`,
-		Copy: fmt.Sprintf("{code: %s, %s: %q, reason: REASON}", code, key, value),
-	}
-}
-
-// refusalWithFixes returns the finding of a refused update, with the ways to get past it. A procedure starts with the
-// given preparation. test/judge runs these fixes against the controllers.
-func refusalWithFixes(ch *compare.Change, r hazard.Refusal, preparation []finding.Step) finding.Fault {
-	f := updateRefusedFault(ch.After, r)
-	if r.Command == "" && f.RemedyText() != "" {
-		return f
-	}
-
-	f = f.WithoutFixes().Advise(revert)
-	if r.Command != "" {
-		steps := byHand(ch.After, finding.Step{Do: "patch the object:", Copy: r.Command})
-		return f.WithFix(finding.Fix{Do: "update it by hand", Steps: slices.Concat(preparation, steps)})
-	}
-
-	replacement := hazard.ReplacementOf(ch.Before.Unstructured, ch.After.Unstructured)
+	replacement := hazard.ReplacementOf(change.Before.Unstructured, change.After.Unstructured)
 	if replacement.Command == "" {
-		return f.WithNote(replacement.Effect)
+		return fault.WithNote(replacement.Effect)
 	}
 
 	deletion := finding.Step{Do: "delete the object:", Copy: replacement.Command}
@@ -78,41 +53,94 @@ func refusalWithFixes(ch *compare.Change, r hazard.Refusal, preparation []findin
 		deletion.Do = "delete the object (" + replacement.Effect + "):"
 	}
 
-	steps := slices.Concat(preparation, byHand(ch.After, deletion))
+	steps := slices.Concat(preparation, manualCommandSteps(change.After, deletion))
 	if replacement.ResizesClaims {
 		steps = append(steps, finding.Step{Do: "expand each of its PersistentVolumeClaims too (none can shrink)"})
 	}
 
-	return f.WithFix(finding.Fix{Do: "replace it by hand", Steps: steps})
+	return fault.WithFix(finding.Fix{Do: "replace it by hand", Steps: steps})
 }
 
-// byHand says when to run a command on an object, and how to make its tool apply the object again.
-// The command comes after the merge, because Flux and Argo CD undo an earlier one.
-func byHand(n *compare.Node, command finding.Step) []finding.Step {
-	if n.Release != nil && n.Release.Applier == chartcheck.Operator {
+// manualCommandSteps surrounds a command on a live object with the steps that get the new manifest applied.
+func manualCommandSteps(node *compare.Node, command finding.Step) []finding.Step {
+	release := node.Release
+	if release != nil && release.Applier == chartcheck.Operator {
 		return []finding.Step{
-			{Do: "set spec.suspend: true on " + n.Release.Resource.String()},
+			{Do: "set spec.suspend: true on " + release.Resource.String()},
 			command,
 			{Do: "apply the change, and set spec.suspend: false"},
 		}
 	}
 
-	retry := ""
-	if n.Owner != nil {
-		retry = tools.RetryCommand(n.Owner.Unstructured, n.Owner.ID.Namespace)
+	retryCommand := ""
+	if node.Owner != nil {
+		retryCommand = tools.RetryCommand(node.Owner.Unstructured, node.Owner.ID.Namespace)
 	}
-	if retry == "" {
+	if retryCommand == "" {
 		return []finding.Step{command, {Do: "apply the change right after that"}}
 	}
 
 	var steps []finding.Step
-	if n.Release != nil && n.Release.Applier == chartcheck.Flux && uninstallsAfterFailure(n.Release) {
+	if release != nil && release.Applier == chartcheck.Flux && uninstallsAfterFailure(release) {
+		// The procedure lets the upgrade fail, which must not uninstall the release.
 		steps = append(steps, finding.Step{Do: "set spec.upgrade.remediation.strategy: rollback"})
 	}
 
+	// The command comes after the merge, because Flux and Argo CD would undo it before that.
 	return append(steps,
 		finding.Step{Do: "merge the change, and wait until the update has failed"},
 		command,
-		finding.Step{Do: "retry the update:", Copy: retry},
+		finding.Step{Do: "retry the update:", Copy: retryCommand},
 	)
+}
+
+// fixWithSteps returns a fix that consists of steps. The purpose may be empty. A single step is not numbered.
+func fixWithSteps(purpose string, steps ...finding.Step) finding.Fix {
+	if len(steps) == 1 {
+		return finding.Fix{When: purpose, Do: steps[0].Do, Copy: steps[0].Copy}
+	}
+
+	return finding.Fix{When: purpose, Steps: steps}
+}
+
+// deployFirstStep returns the step for a setting that must reach the cluster before the change does.
+func deployFirstStep(setting string) finding.Step {
+	return finding.Step{Do: "first deploy " + setting}
+}
+
+// keepSettingStep returns the step that protects an object from deletion. It starts with the action, such as
+// "first deploy". An annotation gets a line of its own, so that it can be copied.
+func keepSettingStep(action string, setting compare.KeepSetting) finding.Step {
+	if setting.Annotation == "" {
+		return finding.Step{Do: action + " " + setting.String()}
+	}
+
+	return finding.Step{Do: action + " this annotation on " + setting.Object + ":", Copy: setting.Annotation}
+}
+
+// acceptLossFix returns the last fix of a DataLoss finding, which is to ignore the finding.
+func acceptLossFix(node *compare.Node, edit compare.Edit) finding.Fix {
+	return fixWithSteps("to accept the loss", ignoreFindingStep(finding.DataLoss, node, edit))
+}
+
+// ignoreFindingStep returns the step that ignores a finding about an object. It prefers a comment on the reported
+// line. That does not work for a removed line, nor for a line of a chart, which other releases may share.
+func ignoreFindingStep(code finding.Code, node *compare.Node, edit compare.Edit) finding.Step {
+	takesComments := !isUpgradedByHelmCommand(node.Release) || isEditedFile(node.Side, edit.Position.File)
+	if !takesComments || edit.Cause.Removed || edit.InChart {
+		return addIgnoreStep(code, "resource", node.String())
+	}
+
+	return finding.Step{
+		Do:   "add this comment to the reported line:",
+		Copy: fmt.Sprintf("# portcullis:ignore %s REASON", code),
+	}
+}
+
+// addIgnoreStep returns the step that ignores a code in the configuration file. The key is "resource" or "file".
+func addIgnoreStep(code finding.Code, key, value string) finding.Step {
+	return finding.Step{
+		Do:   `add this to "ignores" in .portcullis.yaml:`,
+		Copy: fmt.Sprintf("{code: %s, %s: %q, reason: REASON}", code, key, value),
+	}
 }

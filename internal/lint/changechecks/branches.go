@@ -15,133 +15,168 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// rootSource is a revision of a Git repository from which a cluster gets its root.
+const kindGitRepository = "GitRepository." + flux.GroupSource
+
+// rootSource is the Git source of a root: the Kustomization or Application that applies the rest of a cluster.
 type rootSource struct {
-	url, ref string
-	// path leads to the ref.
-	path values.Path
+	url string
+	ref string
+	// refPath is the field that sets the ref, such as spec.ref.branch.
+	refPath values.Path
 }
 
-// leftBranches warns of a change that points the root of a cluster at a feature branch of this
-// repository. The cluster then reads no later merge, not even the one that points it back.
-func leftBranches(ctx context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
-	for _, old := range c.Base.Nodes {
-		n := old.InOtherRevision
-		if n == nil || !selectsRevision(n) || !old.SpecChanged() || !n.MayBeApplied() {
+// checkRootBranches warns of a change that points the root of a cluster at a feature branch of this repository.
+// The cluster then reads no later merge, not even the revert that points it back.
+func checkRootBranches(ctx context.Context, comparison *compare.Comparison) []Finding {
+	var findings []Finding
+	for _, before := range comparison.Base.Nodes {
+		after := before.InOtherRevision
+		if after == nil || !selectsGitRevision(after) || !before.SpecChanged() || !after.MayBeApplied() {
 			continue
 		}
 
-		before := rootSources(old)
-		for _, source := range rootSources(n) {
-			branch := leftFor(c, n, before, source)
+		oldSources := rootSources(before)
+		for _, source := range rootSources(after) {
+			branch := newFeatureBranch(comparison.Head, after, oldSources, source)
 			if branch == "" {
 				continue
 			}
-			out = append(out, objectFinding(n, editCausingPaths(ctx, c, compare.ChangeOf(n), source.path), finding.Fault{
-				Severity: finding.Warning,
-				Code:     finding.SourceLeavesBranch,
-				Object:   finding.Object{Field: source.path.String()},
-				Message: fmt.Sprintf(
-					"%s follows branch %q after this change, so the cluster ignores later merges, also a revert of this one",
-					n,
-					branch,
-				),
-				Remedy: "undo this edit before the merge, unless the cluster is meant to follow that branch",
-			}, compare.Certainty{}))
+
+			edit := editCausingPaths(ctx, comparison, compare.ChangeOf(after), source.refPath)
+			fault := featureBranchFault(after, source, branch)
+			findings = append(findings, objectFinding(after, edit, fault, compare.Certainty{}))
 			break
 		}
 	}
 
-	return out
+	return findings
 }
 
-// leftFor returns the branch for which a source leaves the ref that it had, or nothing.
-func leftFor(c *compare.Comparison, n *compare.Node, before []rootSource, source rootSource) string {
-	before = slices.DeleteFunc(slices.Clone(before), func(old rootSource) bool {
-		return remote.Key(old.url) != remote.Key(source.url)
-	})
-	stays := slices.ContainsFunc(before, func(old rootSource) bool { return old.ref == source.ref })
-	if len(before) == 0 || stays || references.HasPlaceholder(source.ref) || c.Head.Checkout == nil {
+func featureBranchFault(resource *compare.Node, source rootSource, branch string) finding.Fault {
+	const format = "%s follows branch %q after this change, " +
+		"so the cluster ignores later merges, also a revert of this one"
+
+	return finding.Fault{
+		Severity: finding.Warning,
+		Code:     finding.SourceLeavesBranch,
+		Object:   finding.Object{Field: source.refPath.String()},
+		Message:  fmt.Sprintf(format, resource, branch),
+		Remedy:   "undo this edit before the merge, unless the cluster is meant to follow that branch",
+	}
+}
+
+// newFeatureBranch returns the feature branch of this repository to which the change switches a source, or "".
+func newFeatureBranch(head *compare.Side, resource *compare.Node, oldSources []rootSource, source rootSource) string {
+	var oldRefs []string
+	for _, old := range oldSources {
+		if remote.Key(old.url) == remote.Key(source.url) {
+			oldRefs = append(oldRefs, old.ref)
+		}
+	}
+
+	refChanged := len(oldRefs) > 0 && !slices.Contains(oldRefs, source.ref)
+	if !refChanged || references.HasPlaceholder(source.ref) || head.Checkout == nil {
 		return ""
 	}
 
-	checkout := c.Head.Checkout()
-	branch := checkout.LeavesFor(before[0].ref, source.ref)
-	if branch == "" || n.ID.Name == remote.Bootstrap || n.Kind == flux.KindInstance {
-		return branch
-	}
-	if tree, err := c.Head.Snapshot.Cluster(n.Entry.Cluster).Repository(source.url, ""); err != nil || tree.Key != "" {
-		return "" // It is another repository.
+	checkout := head.Checkout()
+	branch := checkout.LeavesFor(oldRefs[0], source.ref)
+	if branch == "" || !isOwnRepository(head, resource, source.url) {
+		return ""
 	}
 
 	return branch
 }
 
-const kindGitRepository = "GitRepository." + flux.GroupSource
+// isOwnRepository reports whether a URL in a resource names the repository that is being checked.
+// That is assumed for the source from which Flux is bootstrapped.
+func isOwnRepository(head *compare.Side, resource *compare.Node, url string) bool {
+	if resource.ID.Name == remote.Bootstrap || resource.Kind == flux.KindInstance {
+		return true
+	}
 
-func selectsRevision(n *compare.Node) bool {
-	return n.Kind == kindGitRepository || n.Kind == flux.KindInstance || argocd.IsOwner(n.Kind)
+	// A tree with a key belongs to another repository.
+	tree, err := head.Snapshot.Cluster(resource.Entry.Cluster).Repository(url, "")
+	return err == nil && tree.Key == ""
 }
 
-// rootSources returns the revisions that a resource selects for the root of a cluster.
-func rootSources(n *compare.Node) []rootSource {
+func selectsGitRevision(resource *compare.Node) bool {
+	return resource.Kind == kindGitRepository || resource.Kind == flux.KindInstance || argocd.IsOwner(resource.Kind)
+}
+
+// rootSources returns the Git sources that a resource selects for the root of a cluster.
+// Both revisions must have the resource.
+func rootSources(resource *compare.Node) []rootSource {
 	switch {
-	case n.Kind == kindGitRepository && feedsRoot(n):
-		git := remote.ReadGitRepository(n.Object)
-		path := values.Path{"spec", "ref", "branch"}
-		if n.StringAt("spec", "ref", "name") != "" {
-			path = values.Path{"spec", "ref", "name"}
-		}
-		if n.StringAt("spec", "ref", "semver")+n.StringAt("spec", "ref", "commit") != "" {
-			git.Ref = "refs/tags/" + git.Ref // Whatever it looks like, it is no branch.
-		}
-		return []rootSource{{git.URL, git.Ref, path}}
-	case n.Kind == flux.KindInstance && n.StringAt("spec", "sync", "kind") == "GitRepository":
-		return []rootSource{
-			{n.StringAt("spec", "sync", "url"), n.StringAt("spec", "sync", "ref"), values.Path{"spec", "sync", "ref"}},
-		}
-	case argocd.IsOwner(n.Kind) && (n.IsRoot() || n.InOtherRevision.IsRoot()):
-		return applicationSources(n)
+	case resource.Kind == kindGitRepository && isSourceOfRoot(resource):
+		return []rootSource{gitRepositorySource(resource)}
+	case resource.Kind == flux.KindInstance && resource.StringAt("spec", "sync", "kind") == "GitRepository":
+		return []rootSource{{
+			url:     resource.StringAt("spec", "sync", "url"),
+			ref:     resource.StringAt("spec", "sync", "ref"),
+			refPath: values.Path{"spec", "sync", "ref"},
+		}}
+	case argocd.IsOwner(resource.Kind) && (resource.IsRoot() || resource.InOtherRevision.IsRoot()):
+		return applicationSources(resource)
 	}
 
 	return nil
 }
 
-func applicationSources(n *compare.Node) []rootSource {
-	application := n.Object
-	spec := values.Path{"spec"}
-	if n.Kind == argocd.KindApplicationSet {
-		application, _ = n.ValueAt("spec", "template").(map[string]any)
-		spec = values.Path{"spec", "template", "spec"}
+// gitRepositorySource reads the URL and the ref of a Flux GitRepository.
+func gitRepositorySource(repository *compare.Node) rootSource {
+	git := remote.ReadGitRepository(repository.Object)
+	source := rootSource{url: git.URL, ref: git.Ref, refPath: values.Path{"spec", "ref", "branch"}}
+	if repository.StringAt("spec", "ref", "name") != "" {
+		source.refPath = values.Path{"spec", "ref", "name"}
 	}
 
-	var out []rootSource
-	for _, s := range argosource.Of(application, func(string, string) (remote.Tree, error) {
-		return remote.Tree{}, remote.ErrNotCloned
-	}) {
-		if values.StringAt(s.Spec, "chart")+values.StringAt(s.Spec, "tagPrefix") == "" {
-			path := slices.Concat(spec, s.Field, values.Path{"targetRevision"})
-			out = append(
-				out,
-				rootSource{values.StringAt(s.Spec, "repoURL"), values.StringAt(s.Spec, "targetRevision"), path},
-			)
-		}
+	// A version range or a commit is marked as a tag, so that it is never mistaken for a branch.
+	if repository.StringAt("spec", "ref", "semver") != "" || repository.StringAt("spec", "ref", "commit") != "" {
+		source.ref = "refs/tags/" + source.ref
 	}
 
-	return out
+	return source
 }
 
-// feedsRoot reports whether a GitRepository of either revision is the source of a cluster's first
-// Kustomization in the base.
-func feedsRoot(source *compare.Node) bool {
-	if !source.Side.IsBase {
-		source = source.InOtherRevision
+// applicationSources returns the sources of an Application or ApplicationSet that can follow a branch.
+func applicationSources(resource *compare.Node) []rootSource {
+	application := resource.Object
+	specPath := values.Path{"spec"}
+	if resource.Kind == argocd.KindApplicationSet {
+		application, _ = resource.ValueAt("spec", "template").(map[string]any)
+		specPath = values.Path{"spec", "template", "spec"}
 	}
-	if source.ID.Name == remote.Bootstrap && source.ID.Namespace == remote.Bootstrap {
+
+	// Only the written fields matter, so no repository is opened.
+	openNothing := func(string, string) (remote.Tree, error) { return remote.Tree{}, remote.ErrNotCloned }
+
+	var sources []rootSource
+	for _, source := range argosource.Of(application, openNothing) {
+		if values.StringAt(source.Spec, "chart") != "" || values.StringAt(source.Spec, "tagPrefix") != "" {
+			continue
+		}
+
+		sources = append(sources, rootSource{
+			url:     values.StringAt(source.Spec, "repoURL"),
+			ref:     values.StringAt(source.Spec, "targetRevision"),
+			refPath: slices.Concat(specPath, source.Field, values.Path{"targetRevision"}),
+		})
+	}
+
+	return sources
+}
+
+// isSourceOfRoot reports whether a root Kustomization of the base reads a GitRepository of either revision.
+func isSourceOfRoot(repository *compare.Node) bool {
+	if !repository.Side.IsBase {
+		repository = repository.InOtherRevision
+	}
+	if repository.ID.Name == remote.Bootstrap && repository.ID.Namespace == remote.Bootstrap {
 		return true
 	}
-	return slices.ContainsFunc(source.Side.Nodes, func(n *compare.Node) bool {
-		return n.Kind == flux.KindKustomization && n.IsRoot() && n.Source() == source
+
+	return slices.ContainsFunc(repository.Side.Nodes, func(node *compare.Node) bool {
+		return node.Kind == flux.KindKustomization && node.IsRoot() && node.Source() == repository
 	})
 }

@@ -11,113 +11,152 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
-	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// chartBumps warns about what another chart does differently with the same values.
-func chartBumps(ctx context.Context, c *compare.Comparison) []Finding {
+// checkChartBumps warns of the side effects of another chart version: CRDs that are not upgraded, a downgrade,
+// changed defaults, and values that no longer have an effect.
+func checkChartBumps(ctx context.Context, comparison *compare.Comparison) []Finding {
 	var lock sync.Mutex
-	found := map[*compare.ReleaseNode][]Finding{}
-	c.ForEachUpgrade(ctx, func(u *compare.Upgrade) {
-		own := chartBump(ctx, c, u)
+	byRelease := map[*compare.ReleaseNode][]Finding{}
+	comparison.ForEachUpgrade(ctx, func(upgrade *compare.Upgrade) {
+		findings := checkChartBump(ctx, comparison, upgrade)
+
 		lock.Lock()
 		defer lock.Unlock()
-		found[u.After] = own
+		byRelease[upgrade.After] = findings
 	})
-	var out []Finding
-	for _, r := range c.Head.Releases {
-		out = append(out, found[r]...)
+
+	// The upgrades were checked in parallel, so this restores the order of the releases.
+	var findings []Finding
+	for _, release := range comparison.Head.Releases {
+		findings = append(findings, byRelease[release]...)
 	}
-	return out
+
+	return findings
 }
 
-func chartBump(ctx context.Context, c *compare.Comparison, u *compare.Upgrade) (out []Finding) {
-	warn := func(code finding.Code, message string, fix finding.Fix) {
-		f := finding.Fault{Severity: finding.Warning, Code: code, Message: message}.WithFix(fix)
-		out = append(out, findingAtEdit(u.After.Entry, u.ChartEdit("", diff.Field{}), f).covering(u.After.Resource))
-	}
-	if skipped := skippedCRDs(u.After); len(skipped) > 0 {
-		which := "which upgrades do not keep up to date"
-		remedy := "set spec.upgrade.crds: CreateReplace"
-		if isUpgradedByHelmCommand(u.After) {
-			remedy = `apply these CRDs before the upgrade ("helm show crds" prints them)`
-		} else if u.After.Resource.HelmRelease().UpgradesCRDs() == flux.Unknown {
-			which += " before Flux 2.8"
-		}
-		warn(finding.CRDNotUpgraded, "CRDs change in the chart's crds folder, "+which+": "+joinNames(skipped),
-			finding.Fix{Do: remedy})
+// checkChartBump returns the warnings for one release.
+func checkChartBump(ctx context.Context, comparison *compare.Comparison, upgrade *compare.Upgrade) []Finding {
+	var findings []Finding
+	if names := skippedCRDNames(upgrade.After); len(names) > 0 {
+		findings = append(findings, reportSkippedCRDs(upgrade, names))
 	}
 
-	// A GitLabCore that follows releases stays on its minor, which its review says.
-	follows := isGitLabCore(u.After) && u.After.Resource.StringAt("spec", "version", "type") != "Static"
-	if !u.ChartChanged() || (follows && versioning.Older(u.After.Chart.Ref.Version, u.Before.Chart.Ref.Version)) {
-		return out
+	if !upgrade.ChartChanged() || isDowngradeIgnoredByOperator(upgrade) {
+		return findings
 	}
 
-	for _, b := range u.Bumps() {
-		if versioning.Older(b.To, b.From) {
-			warn(finding.ChartDowngrade, fmt.Sprintf("chart %s is downgraded from %s to %s", b.Name, b.From, b.To),
-				finding.Fix{Do: "check that the older version can read the data and CRDs of the newer one"})
+	for _, bump := range upgrade.Bumps() {
+		if versioning.Older(bump.To, bump.From) {
+			findings = append(findings, reportDowngrade(upgrade, bump))
 		}
 	}
 
-	if defaults := u.ChangedDefaults(ctx); len(defaults) > 0 {
-		changed := make([]string, len(defaults))
-		for i, in := range defaults {
-			changed[i] = fmt.Sprintf(
-				"%s (%s -> %s)",
-				in.Path,
-				c.FieldMasker().Value(in.Path, in.Before),
-				c.FieldMasker().Value(in.Path, in.After),
-			)
-		}
-		warn(finding.DefaultChanged, "chart "+u.BumpText()+" changes defaults that this release uses: "+joinNames(changed),
-			finding.Fix{When: "to keep an old default", Do: "set it in the release's values"})
+	if defaults := upgrade.ChangedDefaults(ctx); len(defaults) > 0 {
+		findings = append(findings, reportChangedDefaults(comparison, upgrade, defaults))
 	}
 
-	for _, dropped := range u.DroppedValues(ctx) {
-		f := finding.Fault{
-			Severity: finding.Warning,
-			Code:     finding.ValueDropped,
-			Remedy:   "move the value to the key that replaces it (see the chart's upgrade notes), or remove it if none does",
-			Message: "worked before and has no effect now (chart " + cmp.Or(
-				u.BumpText(),
-				u.After.Chart.Ref.String(),
-			) + ")",
-		}.At(dropped.Origin)
-		if dropped.MovedTo != nil {
-			f.Remedy = "it is probably " + dropped.MovedTo.String() + " now, so move the value there"
-		}
-		if dropped.StillRead {
-			f.Remedy = "the chart still has this key, so check whether the upgrade turns its feature off"
-		}
-		out = append(out, Finding{Fault: f, Entry: u.After.Entry}.covering(u.After.Resource))
+	for _, dropped := range upgrade.DroppedValues(ctx) {
+		findings = append(findings, reportDroppedValue(upgrade, dropped))
 	}
 
-	return out
+	return findings
 }
 
-// skippedCRDs names the changed CRDs that Flux may not apply, unless the release says that they are managed elsewhere.
-func skippedCRDs(r *compare.ReleaseNode) (names []string) {
-	resource := r.Resource
+// isDowngradeIgnoredByOperator reports whether a GitLabCore that follows releases selects an older chart.
+// Such a GitLabCore stays on its minor version, and its webhook says so.
+func isDowngradeIgnoredByOperator(upgrade *compare.Upgrade) bool {
+	release := upgrade.After
+	followsReleases := isGitLabCore(release) && release.Resource.StringAt("spec", "version", "type") != "Static"
+	return followsReleases && versioning.Older(release.Chart.Ref.Version, upgrade.Before.Chart.Ref.Version)
+}
+
+// skippedCRDNames returns the new or changed CRDs of the chart's crds folder that the upgrade may not apply.
+// It returns nil for a release that skips CRDs explicitly, because they are then managed elsewhere.
+func skippedCRDNames(release *compare.ReleaseNode) []string {
+	resource := release.Resource
 	managedElsewhere := resource.StringAt("spec", "upgrade", "crds") == "Skip" ||
 		resource.StringAt("spec", "install", "crds") == "Skip" ||
 		resource.IsTrueAt("spec", "install", "skipCRDs")
-	upgraded := r.Applier == chartcheck.Flux && resource.HelmRelease().UpgradesCRDs() == flux.Yes
-	if !r.Applier.RunsHelm() || managedElsewhere || upgraded {
+	upgradesCRDs := release.Applier == chartcheck.Flux && resource.HelmRelease().UpgradesCRDs() == flux.Yes
+	if !release.Applier.RunsHelm() || managedElsewhere || upgradesCRDs {
 		return nil
 	}
 
-	for _, n := range r.Objects {
-		if n.Role != deploy.CRDFolder {
+	var names []string
+	for _, node := range release.Objects {
+		if node.Role != deploy.CRDFolder {
 			continue
 		}
-		notCreated := n.InOtherRevision == nil && isUpgradedByHelmCommand(r) // Flux creates a new one, and Helm does not.
-		if notCreated || (n.InOtherRevision != nil && n.SpecChanged()) {
-			names = append(names, n.ID.Name)
+
+		// Flux creates a new CRD in an upgrade, but "helm upgrade" does not.
+		notCreated := node.InOtherRevision == nil && isUpgradedByHelmCommand(release)
+		notUpdated := node.InOtherRevision != nil && node.SpecChanged()
+		if notCreated || notUpdated {
+			names = append(names, node.ID.Name)
 		}
 	}
 
 	return names
+}
+
+func reportSkippedCRDs(upgrade *compare.Upgrade, names []string) Finding {
+	message := "CRDs change in the chart's crds folder, which upgrades do not keep up to date"
+	fix := finding.Fix{Do: "set spec.upgrade.crds: CreateReplace"}
+	if isUpgradedByHelmCommand(upgrade.After) {
+		fix.Do = `apply these CRDs before the upgrade ("helm show crds" prints them)`
+	} else if upgrade.After.Resource.HelmRelease().UpgradesCRDs() == flux.Unknown {
+		message += " before Flux 2.8"
+	}
+
+	return chartWarning(upgrade, finding.CRDNotUpgraded, message+": "+joinNames(names), fix)
+}
+
+func reportDowngrade(upgrade *compare.Upgrade, bump compare.ChartBump) Finding {
+	message := fmt.Sprintf("chart %s is downgraded from %s to %s", bump.Name, bump.From, bump.To)
+	fix := finding.Fix{Do: "check that the older version can read the data and CRDs of the newer one"}
+	return chartWarning(upgrade, finding.ChartDowngrade, message, fix)
+}
+
+func reportChangedDefaults(comparison *compare.Comparison, upgrade *compare.Upgrade, defaults []compare.Input) Finding {
+	descriptions := make([]string, len(defaults))
+	for i, changed := range defaults {
+		before := comparison.FieldMasker().Value(changed.Path, changed.Before)
+		after := comparison.FieldMasker().Value(changed.Path, changed.After)
+		descriptions[i] = fmt.Sprintf("%s (%s -> %s)", changed.Path, before, after)
+	}
+
+	message := "chart " + upgrade.BumpText() + " changes defaults that this release uses: " + joinNames(descriptions)
+	fix := finding.Fix{When: "to keep an old default", Do: "set it in the release's values"}
+	return chartWarning(upgrade, finding.DefaultChanged, message, fix)
+}
+
+// reportDroppedValue returns a warning at a value that has an effect in the old chart and none in the new chart.
+func reportDroppedValue(upgrade *compare.Upgrade, dropped compare.DroppedValue) Finding {
+	var remedy string
+	switch {
+	case dropped.StillRead:
+		remedy = "the chart still has this key, so check whether the upgrade turns its feature off"
+	case dropped.MovedTo != nil:
+		remedy = "it is probably " + dropped.MovedTo.String() + " now, so move the value there"
+	default:
+		remedy = "move the value to the key that replaces it (see the chart's upgrade notes), or remove it if none does"
+	}
+
+	release := upgrade.After
+	chart := cmp.Or(upgrade.BumpText(), release.Chart.Ref.String())
+	fault := finding.Fault{
+		Severity: finding.Warning,
+		Code:     finding.ValueDropped,
+		Message:  "worked before and has no effect now (chart " + chart + ")",
+		Remedy:   remedy,
+	}
+	return Finding{Fault: fault.At(dropped.Origin), Entry: release.Entry}.covering(release.Resource)
+}
+
+// chartWarning returns a warning at the line that selects the chart of a release.
+func chartWarning(upgrade *compare.Upgrade, code finding.Code, message string, fix finding.Fix) Finding {
+	fault := finding.Fault{Severity: finding.Warning, Code: code, Message: message}.WithFix(fix)
+	return findingAtEdit(upgrade.After.Entry, chartVersionEdit(upgrade), fault).covering(upgrade.After.Resource)
 }

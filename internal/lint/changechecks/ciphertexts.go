@@ -14,90 +14,123 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-const sealedSecret deploy.Kind = "SealedSecret.bitnami.com"
+const kindSealedSecret deploy.Kind = "SealedSecret.bitnami.com"
 
-// ciphertext is an encrypted value. Its label is a part of the encryption: the place of a
-// SealedSecret, or the keys in a SOPS file.
+// minSealedLength is the length below which a value of a SealedSecret counts as a placeholder.
+const minSealedLength = 32
+
+// ciphertext is a value that Sealed Secrets or SOPS has encrypted.
 type ciphertext struct {
-	text, label string
-	path        values.Path
+	text string
+	// scope is the location to which the encryption binds the value, as a message names it.
+	// For a SealedSecret, that is by default its namespace and name. For SOPS, it is the path of keys to the value.
+	scope string
+	// path is the field that holds a SOPS value. It is nil for a SealedSecret.
+	path values.Path
 }
 
-// movedCiphertexts reports a value that the change puts under another label, since it decrypts
-// under one of the two at most. It is a warning because the change may repair the base.
-func movedCiphertexts(ctx context.Context, c *compare.Comparison) []Finding {
-	labels := map[string][]string{}
-	for _, n := range c.Base.Nodes {
-		for _, old := range ciphertexts(n) {
-			labels[old.text] = append(labels[old.text], old.label)
+// checkMovedCiphertexts reports encrypted values that the change moves or copies without encrypting them again,
+// for example by renaming a SealedSecret. A value can be decrypted in at most one of the two locations.
+// The finding is a warning, because the new location may be the right one.
+func checkMovedCiphertexts(ctx context.Context, comparison *compare.Comparison) []Finding {
+	oldScopesByText := map[string][]string{}
+	for _, node := range comparison.Base.Nodes {
+		for _, value := range ciphertextsOf(node) {
+			oldScopesByText[value.text] = append(oldScopesByText[value.text], value.scope)
 		}
 	}
 
-	var out []Finding
-	for _, ch := range c.Changes {
-		all := ciphertexts(ch.After)
-		i := slices.IndexFunc(all, func(value ciphertext) bool {
-			return len(labels[value.text]) > 0 && !slices.Contains(labels[value.text], value.label)
-		})
-		if i < 0 {
-			continue
-		}
+	var findings []Finding
+	for _, change := range comparison.Changes {
+		for _, value := range ciphertextsOf(change.After) {
+			oldScopes := oldScopesByText[value.text]
+			if len(oldScopes) == 0 || slices.Contains(oldScopes, value.scope) {
+				continue
+			}
 
-		from := labels[all[i].text][0]
-		f := finding.Fault{Code: finding.ManifestInvalid}
-		if ch.After.Kind == sealedSecret {
-			f.Message = fmt.Sprintf("its data was sealed for %s, so it cannot be decrypted and no Secret is made", from)
-			f.Remedy = "seal the values again with kubeseal, for " + all[i].label
-		} else {
-			f.Message = fmt.Sprintf(
-				"SOPS encrypted the value of %s for %s, so it cannot be decrypted",
-				all[i].label,
-				from,
-			)
-			f.Remedy = "restore the file, and make the change with sops edit"
+			fault := movedCiphertextFault(change.After.Kind, oldScopes[0], value.scope)
+			edit := editCausingPaths(ctx, comparison, change, value.path)
+			certainty := compare.CertainUnless("the change repairs an earlier move")
+			findings = append(findings, objectFinding(change.After, edit, fault, certainty))
+			break // One finding per object is enough.
 		}
-
-		out = append(out, objectFinding(ch.After, editCausingPaths(ctx, c, ch, all[i].path), f, compare.CertainUnless("the change repairs an earlier move")))
 	}
 
-	return out
+	return findings
 }
 
-// ciphertexts returns those of an object, which may be nil. A SealedSecret whose place is not known has none.
-func ciphertexts(n *compare.Node) []ciphertext {
-	if n == nil {
+func movedCiphertextFault(kind deploy.Kind, oldScope, newScope string) finding.Fault {
+	if kind == kindSealedSecret {
+		return finding.Fault{
+			Code:    finding.ManifestInvalid,
+			Message: "its data was sealed for " + oldScope + ", so it cannot be decrypted and no Secret is made",
+			Remedy:  "seal the values again with kubeseal, for " + newScope,
+		}
+	}
+
+	return finding.Fault{
+		Code:    finding.ManifestInvalid,
+		Message: fmt.Sprintf("SOPS encrypted the value of %s for %s, so it cannot be decrypted", newScope, oldScope),
+		Remedy:  "restore the file, and make the change with sops edit",
+	}
+}
+
+// ciphertextsOf returns the encrypted values of an object that a cluster may get. The node may be nil.
+func ciphertextsOf(node *compare.Node) []ciphertext {
+	if node == nil {
 		return nil
 	}
 
-	var out []ciphertext
-	if built := n.Entry.Document.Built; built != nil && built.Encrypted && n.Release == nil && n.MayBeApplied() {
-		for _, value := range flux.Ciphertexts(n.Object) {
-			out = append(out, ciphertext{value.Text, strings.Join(value.Keys, "."), value.Path})
-		}
-		return out
-	}
-	if n.Kind != sealedSecret || !n.MayBeApplied() || n.ID.Namespace == "" || n.HasPlaceholder(n.ID) {
-		return nil
-	}
-
-	const shortest = 32 // Anything shorter stands in for a value.
-	data, _ := n.ValueAt("spec", "encryptedData").(map[string]any)
-	for _, key := range slices.Sorted(maps.Keys(data)) {
-		if text, _ := data[key].(string); len(text) >= shortest && !n.HasPlaceholder(text) {
-			out = append(out, ciphertext{text: text, label: sealedFor(n)})
-		}
-	}
-
-	return out
-}
-
-// sealedFor names the place that the controller decrypts a SealedSecret for.
-func sealedFor(n *compare.Node) string {
+	built := node.Entry.Document.Built
+	isSOPSManifest := built != nil && built.Encrypted && node.Release == nil
 	switch {
-	case deploy.Annotation(n.Unstructured, "sealedsecrets.bitnami.com/cluster-wide") == "true":
-		return "the scope cluster-wide"
-	case deploy.Annotation(n.Unstructured, "sealedsecrets.bitnami.com/namespace-wide") == "true":
-		return fmt.Sprintf("the scope namespace-wide in %q", n.ID.Namespace)
+	case isSOPSManifest && node.MayBeApplied():
+		return sopsCiphertexts(node)
+	case node.Kind == kindSealedSecret && node.MayBeApplied():
+		return sealedCiphertexts(node)
+	default:
+		return nil
 	}
-	return fmt.Sprintf("%q", n.ID.Namespace+"/"+n.ID.Name)
+}
+
+func sopsCiphertexts(manifest *compare.Node) []ciphertext {
+	encrypted := flux.Ciphertexts(manifest.Object)
+
+	ciphertexts := make([]ciphertext, len(encrypted))
+	for i, value := range encrypted {
+		ciphertexts[i] = ciphertext{text: value.Text, scope: strings.Join(value.Keys, "."), path: value.Path}
+	}
+
+	return ciphertexts
+}
+
+// sealedCiphertexts returns the values of a SealedSecret, or nil if its namespace or name is not known.
+func sealedCiphertexts(secret *compare.Node) []ciphertext {
+	if secret.ID.Namespace == "" || secret.HasPlaceholder(secret.ID) {
+		return nil
+	}
+
+	data, _ := secret.ValueAt("spec", "encryptedData").(map[string]any)
+
+	var ciphertexts []ciphertext
+	for _, key := range slices.Sorted(maps.Keys(data)) {
+		text, _ := data[key].(string)
+		if len(text) >= minSealedLength && !secret.HasPlaceholder(text) {
+			ciphertexts = append(ciphertexts, ciphertext{text: text, scope: sealingScope(secret)})
+		}
+	}
+
+	return ciphertexts
+}
+
+// sealingScope names the scope for which the controller decrypts a SealedSecret.
+func sealingScope(secret *compare.Node) string {
+	switch {
+	case deploy.Annotation(secret.Unstructured, "sealedsecrets.bitnami.com/cluster-wide") == "true":
+		return "the scope cluster-wide"
+	case deploy.Annotation(secret.Unstructured, "sealedsecrets.bitnami.com/namespace-wide") == "true":
+		return fmt.Sprintf("the scope namespace-wide in %q", secret.ID.Namespace)
+	default:
+		return fmt.Sprintf("%q", secret.ID.Namespace+"/"+secret.ID.Name)
+	}
 }

@@ -3,6 +3,7 @@ package changechecks
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation"
@@ -14,137 +15,179 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// deletions returns the data that is deleted with an object which the change removes, at once or on
-// the way to the new revision.
-func deletions(ctx context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
-	k := newKeepAdvisor(c)
-	for _, n := range c.Base.Nodes {
-		if n.HoldsData() && n.IsKnownInBothRevisions() && !hasInvalidName(n) && !n.RefusedWithoutNamespace() {
-			out = append(out, deletion(ctx, c, k, n)...)
+// checkDeletions reports the objects with data that the change deletes from the cluster, such as a
+// PersistentVolumeClaim whose HelmRelease is removed. That includes objects which are only deleted on the way to the
+// new revision, while the controllers have applied a part of the commit.
+func checkDeletions(ctx context.Context, comparison *compare.Comparison) []Finding {
+	advisor := newKeepAdvisor(comparison)
+
+	var findings []Finding
+	for _, node := range comparison.Base.Nodes {
+		if !node.HoldsData() || !node.IsKnownInBothRevisions() {
+			continue
 		}
+		if hasInvalidName(node) || node.RefusedWithoutNamespace() {
+			continue // No cluster has the object.
+		}
+
+		findings = append(findings, checkDeletion(ctx, comparison, advisor, node)...)
 	}
-	return oneForEachLeftover(out)
+
+	return groupUnappliedLosses(findings)
 }
 
-// hasInvalidName reports whether no API server can have created an object.
-func hasInvalidName(n *compare.Node) bool {
-	namespace := n.ID.Namespace
-	switch {
-	case n.ID.Name == "" || values.Unknown(n.ID.Name+namespace) || strings.ContainsAny(n.ID.Name+namespace, "<${"):
-		return false // A controller or a plugin may fill it in.
-	case n.Kind == "Namespace":
-		namespace = n.ID.Name
-	case n.Kind == kindClaim && len(validation.IsDNS1123Subdomain(n.ID.Name)) > 0:
+// hasInvalidName reports whether every API server refuses the namespace of an object, or the name of a claim.
+func hasInvalidName(node *compare.Node) bool {
+	name := node.ID.Name
+	namespace := node.ID.Namespace
+	if name == "" || values.Unknown(name+namespace) || strings.ContainsAny(name+namespace, "<${") {
+		return false // A controller or a plugin may fill in a valid name.
+	}
+
+	if node.Kind == kindClaim && len(validation.IsDNS1123Subdomain(name)) > 0 {
 		return true
+	}
+
+	if node.Kind == "Namespace" {
+		namespace = name
 	}
 	return namespace != "" && len(validation.IsDNS1123Label(namespace)) > 0
 }
 
-// deletion returns the most certain way in which an object of the base is lost, if there is one.
-func deletion(ctx context.Context, c *compare.Comparison, k keepAdvisor, n *compare.Node) []Finding {
-	d := n.Deletion()
-	if d == nil || !d.Certainty.IsCertain() {
-		early := lossInSteps(ctx, n, d)
-		if early != nil && early.isMoreCertainThan(d) {
-			return []Finding{early.finding(ctx, c, k, n)}
+// checkDeletion returns at most one finding, for the most certain way in which an object of the base is deleted.
+func checkDeletion(
+	ctx context.Context,
+	comparison *compare.Comparison,
+	advisor keepAdvisor,
+	node *compare.Node,
+) []Finding {
+	deletion := node.Deletion()
+	if deletion == nil || !deletion.Certainty.IsCertain() {
+		// The object may already be lost in a state between the two revisions.
+		loss := findStepLoss(ctx, node, deletion)
+		if loss != nil && loss.isMoreCertainThan(deletion) {
+			return []Finding{loss.report(ctx, comparison, advisor, node)}
 		}
 	}
-	if d == nil {
-		return unappliedKeepAnnotation(ctx, c, k, n)
+
+	if deletion == nil {
+		return checkUnappliedKeepAnnotation(ctx, comparison, advisor, node)
 	}
 
-	at, why := explainDeletion(ctx, c, n, d)
-	f := dataLossFault(n, why).WithFix(k.fixesFor(n, d)...)
-	if h, moves := compare.HandoverOf(d.Trigger); moves {
-		f = f.WithNote(h.BlockingReason())
-	}
-
-	hook := n.AppliedInHead()
-	if hook != nil && d.Trigger == n && hook.IsAppliedByHelm() &&
-		hook.Hook().DeletedOnUpdate() { // No annotation keeps a hook.
-		at = editCausingPaths(ctx, c, &compare.Change{Before: n, After: hook, Fields: diff.Fields(n.Object, hook.Object)})
-		f = dataLossFault(n, "it becomes a hook, which Helm deletes in every upgrade").Advise(revert)
-	}
-	if unless := neverAppliedCondition(c, n, d); unless != "" {
-		unapplied := objectFinding(n, at, f, compare.CertainUnless(unless))
-		unapplied.StaysWarning = true
-		return []Finding{unapplied}
-	}
-
-	ofObject := compare.CertainUnless(dataRetainedCondition(n), correctedNamespaceCondition(n), unknownInputCondition(c, d.Trigger, nil))
-	return []Finding{objectFinding(n, at, f, d.Certainty.Merge(ofObject))}
+	return []Finding{reportDeletion(ctx, comparison, advisor, node, deletion)}
 }
 
-// neverAppliedCondition returns the evidence that no cluster has an object of the base, as a condition. It is empty without any.
-func neverAppliedCondition(c *compare.Comparison, n *compare.Node, d *compare.Deletion) string {
-	u := c.UpgradeOf(n)
+// reportDeletion returns the DataLoss finding for a deleted object, with advice on how to keep the object.
+func reportDeletion(
+	ctx context.Context,
+	comparison *compare.Comparison,
+	advisor keepAdvisor,
+	node *compare.Node,
+	deletion *compare.Deletion,
+) Finding {
+	edit, reason := explainDeletion(ctx, comparison, node, deletion)
+	fault := dataLossFault(node, reason).WithFix(advisor.fixesFor(node, deletion)...)
+	if handover, changesOwner := compare.HandoverOf(deletion.Trigger); changesOwner {
+		fault = fault.WithNote(handover.BlockingReason())
+	}
+
+	desired := node.AppliedInHead()
+	becomesHook := desired != nil && desired.IsAppliedByHelm() && desired.Hook().DeletedOnUpdate()
+	if becomesHook && deletion.Trigger == node {
+		// No annotation keeps a hook, so the usual advice would not help.
+		change := &compare.Change{Before: node, After: desired, Fields: diff.Fields(node.Object, desired.Object)}
+		edit = editCausingPaths(ctx, comparison, change)
+		fault = dataLossFault(node, "it becomes a hook, which Helm deletes in every upgrade").Advise(adviceRevert)
+	}
+
+	if unless := neverAppliedCondition(comparison, node, deletion); unless != "" {
+		warning := objectFinding(node, edit, fault, compare.CertainUnless(unless))
+		warning.StaysWarning = true
+		return warning
+	}
+
+	lossCertainty := compare.CertainUnless(
+		dataRetainedCondition(node),
+		correctedNamespaceCondition(node),
+		unknownInputCondition(comparison, deletion.Trigger, nil),
+	)
+	return objectFinding(node, edit, fault, deletion.Certainty.Merge(lossCertainty))
+}
+
+// neverAppliedCondition returns an "unless" clause if the files suggest that no cluster ever got an object of the
+// base. Otherwise it returns "".
+func neverAppliedCondition(comparison *compare.Comparison, node *compare.Node, deletion *compare.Deletion) string {
+	upgrade := comparison.UpgradeOf(node)
 	switch {
-	case d.IsOfUnappliedObject():
-		return cmp.Or(d.Certainty.Unless, "it is not applied, as the files suggest")
-	case u != nil && u.RepairsValues():
-		return "the base was never installed, because " + u.Before.Missing[0] + " was missing"
-	case c.InRepairedBuild(n):
+	case deletion.IsOfUnappliedObject():
+		return cmp.Or(deletion.Certainty.Unless, "it is not applied, as the files suggest")
+	case upgrade != nil && upgrade.RepairsValues():
+		return "the base was never installed, because " + upgrade.Before.Missing[0] + " was missing"
+	case comparison.InRepairedBuild(node):
 		return "it was added after its build began to fail"
+	default:
+		return ""
 	}
-	return ""
 }
 
-// explainDeletion returns the edit behind a deletion, and the reason in words.
+// explainDeletion returns the edit that causes a deletion, and the reason for the message. Both are about the
+// trigger of the deletion: the object itself, or the outermost owner that is deleted with it.
 func explainDeletion(
 	ctx context.Context,
-	c *compare.Comparison,
-	n *compare.Node,
-	d *compare.Deletion,
-) (at compare.Edit, why string) {
-	t := d.Trigger
-	if d.ReinstallField != "" {
-		return t.InOtherRevision.Releases[0].FieldEdit(
-			d.ReinstallField,
-		), "Flux uninstalls the release when " + d.ReinstallField + " changes"
+	comparison *compare.Comparison,
+	node *compare.Node,
+	deletion *compare.Deletion,
+) (edit compare.Edit, reason string) {
+	trigger := deletion.Trigger
+	if field := deletion.ReinstallField; field != "" {
+		release := trigger.InOtherRevision.Releases[0]
+		return release.FieldEdit(field), "Flux uninstalls the release when " + field + " changes"
 	}
 
 	subject := "it"
-	if t != n {
-		subject = t.String()
-	}
-	if t.AppliesItself() {
-		return t.WholeObjectEdit(), subject + " applies itself and is no longer in its own source, so it prunes itself"
-	}
-	if h, moves := compare.HandoverOf(t); moves && t.Release == nil && t.AppliedInHead().Release == nil {
-		return t.AppliedInHead().
-				WholeObjectEdit(),
-			subject + " moves from " + t.Owner.String() + ", which prunes it, to " + h.NewOwner.String()
-	}
-	if t.Stage == compare.InstallOnly {
-		return c.CausingEdits(ctx, &compare.Change{Before: t}, nil)[0], "the chart renders " + subject + " only at install, and this change upgrades the release"
-	}
-	if t.Release != nil {
-		return c.CausingEdits(ctx, &compare.Change{Before: t}, nil)[0], "the release no longer renders " + subject
-	}
-	if t.InOtherRevision != nil {
-		return t.InOtherRevision.WholeObjectEdit(), subject + " moves out of " + t.Owner.String() + ", which prunes it"
-	}
-	if next := t.ReplacementResource(); next != nil && !next.Entry.UsesGuessedValues() {
-		return next.WholeObjectEdit(), subject + " is replaced by " + next.String()
+	if trigger != node {
+		subject = trigger.String()
 	}
 
-	return t.WholeObjectEdit(), subject + " is removed"
+	handover, changesOwner := compare.HandoverOf(trigger)
+	switch {
+	case trigger.AppliesItself():
+		reason = subject + " applies itself and is no longer in its own source, so it prunes itself"
+		return trigger.WholeObjectEdit(), reason
+	case changesOwner && trigger.Release == nil && trigger.AppliedInHead().Release == nil:
+		reason = fmt.Sprintf("%s moves from %s, which prunes it, to %s", subject, trigger.Owner, handover.NewOwner)
+		return trigger.AppliedInHead().WholeObjectEdit(), reason
+	case trigger.Stage == compare.InstallOnly:
+		reason = "the chart renders " + subject + " only at install, and this change upgrades the release"
+		return removalEdit(ctx, comparison, trigger), reason
+	case trigger.Release != nil:
+		return removalEdit(ctx, comparison, trigger), "the release no longer renders " + subject
+	case trigger.InOtherRevision != nil:
+		reason = subject + " moves out of " + trigger.Owner.String() + ", which prunes it"
+		return trigger.InOtherRevision.WholeObjectEdit(), reason
+	}
+
+	replacement := trigger.ReplacementResource()
+	if replacement != nil && !replacement.Entry.UsesGuessedValues() {
+		return replacement.WholeObjectEdit(), subject + " is replaced by " + replacement.String()
+	}
+
+	return trigger.WholeObjectEdit(), subject + " is removed"
 }
 
-const kindStorageClass = "StorageClass.storage.k8s.io"
-
-// dataDeletedWith returns the objects of the base that hold data and go when one is deleted: itself, and
-// those that it applies and takes along.
+// dataDeletedWith returns the objects whose data is lost when an object of the base is deleted.
+// That is the object itself if it holds data, and otherwise the objects with data to which the deletion cascades.
 func dataDeletedWith(deleted *compare.Node) []*compare.Node {
 	if hazard.DescribeData(deleted.Unstructured) != "" {
 		return []*compare.Node{deleted}
 	}
-	var out []*compare.Node
-	for _, n := range deleted.Children() {
-		if n.Role == deploy.Regular && n.DeleteRule().Cascades {
-			out = append(out, dataDeletedWith(n)...)
+
+	var lost []*compare.Node
+	for _, child := range deleted.Children() {
+		if child.Role == deploy.Regular && child.DeleteRule().Cascades {
+			lost = append(lost, dataDeletedWith(child)...)
 		}
 	}
-	return out
+
+	return lost
 }

@@ -12,72 +12,99 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// movedOwners finds the resources that get another destination, and leave data behind. The files do
-// not tell whether two names or kubeconfigs stand for one cluster, so this is never certain.
-func movedOwners(ctx context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
-	for _, old := range c.Base.Nodes {
-		n := old.InOtherRevision
-		if n == nil || len(old.Children()) == 0 || old.TargetServer() == n.TargetServer() || old.IsNeverUpdated() ||
-			n.HasPlaceholder(n.TargetServer()) {
+// checkChangedDestinations warns of an Application, Kustomization or HelmRelease that deploys to another cluster
+// after the change, while its data stays in the old cluster. The finding is never certain, because the files do not
+// show whether two cluster names or kubeconfigs lead to the same cluster.
+func checkChangedDestinations(ctx context.Context, comparison *compare.Comparison) []Finding {
+	var findings []Finding
+	for _, before := range comparison.Base.Nodes {
+		if !changesDestination(before) {
 			continue
 		}
 
-		left := dataBelow(old, reportedAtWorkloads(c))
-		if len(left) == 0 {
+		abandoned := abandonedDataNames(before, reportedByVolumeCheck(comparison))
+		if len(abandoned) == 0 {
 			continue
 		}
 
-		const own = "its own cluster"
-		at, _ := firstEdit(ctx, c, n)
-		out = append(out, objectFinding(n, at, finding.Fault{
-			Code:   finding.DataLoss,
+		after := before.InOtherRevision
+		fault := finding.Fault{
+			Code: finding.DataLoss,
+			Message: fmt.Sprintf("%s moves from %s to %s, and the data of %s stays behind",
+				after, destinationName(before), destinationName(after), joinNames(abandoned)),
 			Remedy: "restore the data in the new cluster",
 			Fixes:  []finding.Fix{{Do: "keep the destination"}},
-			Message: fmt.Sprintf(
-				"%s moves from %s to %s, and the data of %s stays behind",
-				n,
-				cmp.Or(old.TargetServer(), own),
-				cmp.Or(n.TargetServer(), own),
-				joinNames(left),
-			),
-		}, compare.CertainUnless("both are the same cluster")))
+		}
+		edit, _ := firstSpecEdit(ctx, comparison, after)
+		certainty := compare.CertainUnless("both are the same cluster")
+		findings = append(findings, objectFinding(after, edit, fault, certainty))
 	}
 
-	return out
+	return findings
 }
 
-// dataBelow names the objects of the base that an owner applies, that have data of their own, and that are not deleted.
-func dataBelow(owner *compare.Node, except map[*compare.Node]bool) (names []string) {
-	for _, n := range owner.Children() {
-		hasData := n.HoldsData() || hazard.HasVolumes(n.Unstructured)
-		if n.Kind == kindClaim {
-			hasData = hasData && isWritten(n)
-		}
-		if hasData && !deploy.IsNamespaceOrCRD(n.Unstructured) && !except[n] && n.Deletion() == nil {
-			names = append(names, n.String())
-		}
-		names = append(names, dataBelow(n, except)...)
+// changesDestination reports whether a resource of the base will apply its objects to another known API server.
+func changesDestination(before *compare.Node) bool {
+	after := before.InOtherRevision
+	if after == nil || len(before.Children()) == 0 {
+		return false
 	}
+
+	newServer := after.TargetServer()
+	return newServer != before.TargetServer() && !before.IsNeverUpdated() && !after.HasPlaceholder(newServer)
+}
+
+func destinationName(owner *compare.Node) string {
+	return cmp.Or(owner.TargetServer(), "its own cluster")
+}
+
+// abandonedDataNames names the objects with data that an owner of the base applies, directly or through other owners.
+// It leaves out deleted objects and reported objects, which have findings of their own.
+func abandonedDataNames(owner *compare.Node, reported map[*compare.Node]bool) []string {
+	var names []string
+	for _, child := range owner.Children() {
+		if hasOwnData(child) && !reported[child] && child.Deletion() == nil {
+			names = append(names, child.String())
+		}
+		names = append(names, abandonedDataNames(child, reported)...)
+	}
+
 	return names
 }
 
-// isWritten reports whether a workload writes to a claim. Otherwise nothing would miss its data.
-func isWritten(claim *compare.Node) bool {
-	return slices.ContainsFunc(claim.Side.Nodes, func(n *compare.Node) bool {
-		return n.ID.Namespace == claim.ID.Namespace && inSameClusterAndServer(n, claim) &&
-			hazard.WritesTo(n.Unstructured, claim.ID.Name)
+// hasOwnData reports whether an object has data that the new cluster would miss.
+func hasOwnData(node *compare.Node) bool {
+	if !node.HoldsData() && !hazard.HasVolumes(node.Unstructured) {
+		return false
+	}
+	if node.Kind == kindClaim {
+		return hasWriter(node)
+	}
+
+	// A Namespace or a CRD holds data only through other objects.
+	return !deploy.IsNamespaceOrCRD(node.Unstructured)
+}
+
+// hasWriter reports whether a workload writes to a PersistentVolumeClaim.
+func hasWriter(claim *compare.Node) bool {
+	return slices.ContainsFunc(claim.Side.Nodes, func(workload *compare.Node) bool {
+		canMount := workload.ID.Namespace == claim.ID.Namespace && inSameClusterAndServer(workload, claim)
+		return canMount && hazard.WritesTo(workload.Unstructured, claim.ID.Name)
 	})
 }
 
-// reportedAtWorkloads returns the workloads of the base that volumeUse reports for going on in
-// another cluster, and their claims.
-func reportedAtWorkloads(c *compare.Comparison) map[*compare.Node]bool {
+// reportedByVolumeCheck returns the workloads of the base that lose access to their data, and their claims.
+// Reporting them is left to checkVolumeMounts.
+func reportedByVolumeCheck(comparison *compare.Comparison) map[*compare.Node]bool {
 	reported := map[*compare.Node]bool{}
-	for _, ch := range continuedWorkloads(c) {
-		for _, h := range hazard.FindHiddenData(ch.Before.Unstructured, ch.After.Unstructured, ch.After.SharesAPIServer(ch.Before)) {
-			reported[ch.Before], reported[claimOf(ch.Before, h.Claim)] = true, true
+	for _, change := range continuedWorkloads(comparison) {
+		before := change.Before
+		sameServer := change.After.SharesAPIServer(before)
+		for _, hidden := range hazard.FindHiddenData(before.Unstructured, change.After.Unstructured, sameServer) {
+			reported[before] = true
+			reported[findClaim(before, hidden.Claim)] = true
 		}
 	}
+
 	return reported
 }

@@ -14,168 +14,209 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// earlyNeeds finds the hooks and waves of an update that need an object or a key which the same update adds after them.
-// Unlike a wrong order that the base has too, this stops the running cluster.
-func earlyNeeds(ctx context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
+// checkLateAdditions reports a hook or sync wave that needs an object or a key which the same update adds later.
+// For example, a pre-upgrade Job needs a new ConfigMap, which Helm creates only after that Job has finished.
+// A wrong order that the base has too only affects new clusters, but an addition stops the running cluster.
+func checkLateAdditions(ctx context.Context, comparison *compare.Comparison) []Finding {
 	var owners []*compare.Node
-	changes := map[*compare.Node][]*compare.Change{}
-	for _, ch := range c.Changes {
-		n := ch.After
-		if n == nil || n.Owner == nil || n.Owner.InOtherRevision == nil {
+	changesByOwner := map[*compare.Node][]*compare.Change{}
+	for _, change := range comparison.Changes {
+		node := change.After
+		if node == nil || !hasExistingOwner(node) {
 			continue
 		}
-		if n.IsAppliedByHelm() || n.OwnedBy(argocd.KindApplication) {
-			changes[n.Owner] = append(changes[n.Owner], ch)
-			if len(changes[n.Owner]) == 1 {
-				owners = append(owners, n.Owner)
-			}
+		if !node.IsAppliedByHelm() && !node.OwnedBy(argocd.KindApplication) {
+			continue // Only Helm and Argo CD have hooks or waves.
 		}
+
+		if changesByOwner[node.Owner] == nil {
+			owners = append(owners, node.Owner)
+		}
+		changesByOwner[node.Owner] = append(changesByOwner[node.Owner], change)
 	}
 
+	var findings []Finding
 	var tables memo.Map[string, *references.Table]
 	for _, owner := range owners {
 		table := tables.Get(owner.Cluster(), func() *references.Table {
-			return c.Head.Options.Cluster(owner.Cluster()).References()
+			return comparison.Head.Options.Cluster(owner.Cluster()).References()
 		})
-		for _, ch := range changes[owner] {
-			out = append(out, earlyNeedsOf(ctx, c, table, ch)...)
-		}
-	}
-
-	return out
-}
-
-// rewordLateAdditions corrects the findings of a wrong order that the running cluster is not
-// spared, because the change adds the object.
-func rewordLateAdditions(c *compare.Comparison) {
-	for _, e := range c.Head.Entries {
-		for i, f := range e.Findings {
-			if f.Late == nil {
-				continue
-			}
-			isAdded := func(n *compare.Node) bool {
-				return n.Entry.Cluster == e.Cluster && n.InOtherRevision == nil && n.IsCompared() && n.Owner != nil &&
-					n.Owner.InOtherRevision != nil
-			}
-			if slices.ContainsFunc(c.Head.NodesByID[f.Late.Needed], isAdded) {
-				e.Findings[i].Notes = []string{"this change adds it, so the running cluster stops too"}
-				e.Findings[i].SharedCause += "\x00new" // It does not fold with those that spare the running cluster.
+		for _, change := range changesByOwner[owner] {
+			if need, found := findEarlyNeed(comparison.Base, table, change); found {
+				findings = append(findings, need.report(ctx, comparison, change))
 			}
 		}
 	}
+
+	return findings
 }
 
-// earlyNeedsOf returns the first object of an owner that needs what a change of another one adds.
-func earlyNeedsOf(ctx context.Context, c *compare.Comparison, table *references.Table, ch *compare.Change) []Finding {
-	n := ch.After
-	var had []references.Provided
-	if ch.Before != nil {
-		had = table.Provides(ch.Before.Unstructured, n.ID.Namespace)
+// earlyNeed is a reference from a workload to an object that is applied only after that workload.
+type earlyNeed struct {
+	references.Need
+	workload *compare.Node
+	// addedKeys are the needed keys that the change adds. It is empty if the change adds the whole object.
+	addedKeys []references.Field
+}
+
+// findEarlyNeed returns the first reference that needs an object or a key before the change has added it.
+func findEarlyNeed(base *compare.Side, table *references.Table, change *compare.Change) (earlyNeed, bool) {
+	provider := change.After
+
+	var providedBefore []references.Provided
+	if change.Before != nil {
+		providedBefore = table.Provides(change.Before.Unstructured, provider.ID.Namespace)
 	}
 
-	for _, provided := range table.Provides(n.Unstructured, n.ID.Namespace) {
-		old := slices.DeleteFunc(slices.Clone(had), func(p references.Provided) bool { return p.ID != provided.ID })
-		sameKeys := len(old) > 0 && slices.Equal(old[0].Keys, provided.Keys)
-		moved := len(old) == 0 && provides(c.Base, table, n, provided.ID)
-		if sameKeys || moved ||
-			!slices.Contains(
-				[]string{"ConfigMap", "Secret", "ServiceAccount", "PersistentVolumeClaim"},
-				provided.Kind,
-			) {
+	for _, provided := range table.Provides(provider.Unstructured, provider.ID.Namespace) {
+		running := slices.DeleteFunc(slices.Clone(providedBefore), func(old references.Provided) bool {
+			return old.ID != provided.ID
+		})
+		hasSameKeys := len(running) > 0 && slices.Equal(running[0].Keys, provided.Keys)
+		isMoved := len(running) == 0 && isProvidedInBase(base, table, provider, provided.ID)
+		if hasSameKeys || isMoved || !canBlockPods(provided.Kind) {
 			continue
 		}
 
-		for _, user := range n.Owner.Children() {
-			if !lint.RunsPods(user.Unstructured) || !updatedBefore(user, n) {
-				continue
+		for _, need := range needsOfEarlierWorkloads(table, provider, provided.ID) {
+			if len(running) == 0 {
+				return need, true
 			}
-			for _, need := range table.Needs(user.Unstructured, user.ID.Namespace) {
-				if need.ID != provided.ID || need.Optional || need.Effect != references.PodsWait {
-					continue
-				}
-				if found := earlyNeed(ctx, c, ch, user, need, old, provided); found != nil {
-					return found
-				}
+
+			need.addedKeys = slices.DeleteFunc(need.MissingKeys(running), func(key references.Field) bool {
+				return !slices.Contains(provided.Keys, key.Value)
+			})
+			if len(need.addedKeys) > 0 && len(change.Fields) > 0 {
+				return need, true
 			}
 		}
 	}
 
-	return nil
+	return earlyNeed{}, false
 }
 
-func earlyNeed(
-	ctx context.Context,
-	c *compare.Comparison,
-	ch *compare.Change,
-	user *compare.Node,
-	need references.Need,
-	old []references.Provided,
-	provided references.Provided,
-) []Finding {
-	n := ch.After
-	what := need.String()
-	unless := "the cluster has it already"
-	var at compare.Edit
-	if len(old) == 0 {
-		at = c.CausingEdits(ctx, &compare.Change{After: n}, nil)[0]
+// needsOfEarlierWorkloads returns the required references to a target from the workloads that are updated before the
+// provider of that target.
+func needsOfEarlierWorkloads(table *references.Table, provider *compare.Node, target object.ID) []earlyNeed {
+	var needs []earlyNeed
+	for _, workload := range provider.Owner.Children() {
+		if !lint.RunsPods(workload.Unstructured) || !isAwaitedBefore(workload, provider) {
+			continue
+		}
+
+		for _, need := range table.Needs(workload.Unstructured, workload.ID.Namespace) {
+			if makesPodsWaitFor(need, target) {
+				needs = append(needs, earlyNeed{Need: need, workload: workload})
+			}
+		}
+	}
+
+	return needs
+}
+
+// report returns the finding at the edit that adds the needed object or key.
+func (n earlyNeed) report(ctx context.Context, comparison *compare.Comparison, change *compare.Change) Finding {
+	provider := change.After
+
+	var addition, unless string
+	var edit compare.Edit
+	if len(n.addedKeys) == 0 {
+		addition = n.String()
+		unless = "the cluster has it already"
+		edit = additionEdit(ctx, comparison, provider)
 	} else {
-		keys := slices.DeleteFunc(need.MissingKeys(old), func(key references.Field) bool {
-			return !slices.Contains(provided.Keys, key.Value)
-		})
-		if len(keys) == 0 || len(ch.Fields) == 0 {
-			return nil
-		}
-		what = fmt.Sprintf("key %q of %s", keys[0].Value, need.ID)
+		key := n.addedKeys[0].Value
+		addition = fmt.Sprintf("key %q of %s", key, n.ID)
 		unless = "the cluster has the key already"
-		at = c.CausingEdits(ctx, ch, changedFieldAt(ch, []string{"data", keys[0].Value}, []string{"stringData", keys[0].Value}))[0]
+		edit = editCausingPaths(ctx, comparison, change, values.Path{"data", key}, values.Path{"stringData", key})
 	}
 
-	f := objectFinding(n, at, finding.Fault{
-		Code: finding.AppliedTooLate,
-		Message: fmt.Sprintf(
-			"this change adds %s, but %s waits for %s first, which needs it, so the update never finishes",
-			what,
-			n.Owner,
-			user,
-		),
-		Remedy: "add it in a change of its own first",
-		Fixes:  []finding.Fix{{Do: "apply it in an earlier hook or wave"}},
-	}, compare.CertainUnless(unknownInputCondition(c, n, nil), unless))
-	f.Covers = []field{{user, need.Path}}
-	return []Finding{f}
+	const format = "this change adds %s, but %s waits for %s first, which needs it, so the update never finishes"
+	fault := finding.Fault{
+		Code:    finding.AppliedTooLate,
+		Message: fmt.Sprintf(format, addition, provider.Owner, n.workload),
+		Remedy:  "add it in a change of its own first",
+		Fixes:   []finding.Fix{{Do: "apply it in an earlier hook or wave"}},
+	}
+	certainty := compare.CertainUnless(unknownInputCondition(comparison, provider, nil), unless)
+	return objectFinding(provider, edit, fault, certainty).coveringField(n.workload, n.Path)
 }
 
-// updatedBefore reports whether the owner of two objects waits for one before it updates the other.
-func updatedBefore(first, second *compare.Node) bool {
+// hasExistingOwner reports whether both revisions have the resource that applies an object.
+func hasExistingOwner(node *compare.Node) bool {
+	return node.Owner != nil && node.Owner.InOtherRevision != nil
+}
+
+// canBlockPods reports whether a missing object of a kind keeps pods from starting.
+func canBlockPods(kind string) bool {
+	return slices.Contains([]string{"ConfigMap", "Secret", "ServiceAccount", kindClaim}, kind)
+}
+
+// makesPodsWaitFor reports whether a reference keeps pods from starting until the target exists.
+func makesPodsWaitFor(need references.Need, target object.ID) bool {
+	return need.ID == target && !need.Optional && need.Effect == references.PodsWait
+}
+
+// isAwaitedBefore reports whether the owner of two objects waits for the first before it updates the second.
+func isAwaitedBefore(first, second *compare.Node) bool {
 	if first.OwnedBy(argocd.KindApplication) {
 		return argocd.SyncedBefore(first.Unstructured, second.Unstructured)
 	}
-	if first.Role != deploy.Hook || second.Role != deploy.Regular || first.Release == nil ||
-		first.Owner.IsTrueAt("spec", "upgrade", "disableHooks") {
+
+	isHelmHook := first.Role == deploy.Hook && first.Release != nil
+	if !isHelmHook || second.Role != deploy.Regular || first.Owner.IsTrueAt("spec", "upgrade", "disableHooks") {
 		return false
 	}
-	return slices.ContainsFunc(first.Release.Rendered.Hooks, func(h render.Hook) bool {
-		kind := h.Object.GetKind()
-		awaited := kind == "Job" || kind == "Pod"
-		return awaited && kind == first.GetKind() && h.Object.GetName() == first.GetName() &&
-			slices.Contains(h.Events, "pre-upgrade")
+
+	kind := first.GetKind()
+	if kind != "Job" && kind != "Pod" {
+		return false // Helm does not wait for hooks of other kinds.
+	}
+
+	return slices.ContainsFunc(first.Release.Rendered.Hooks, func(hook render.Hook) bool {
+		isSameObject := hook.Object.GetKind() == kind && hook.Object.GetName() == first.GetName()
+		return isSameObject && slices.Contains(hook.Events, "pre-upgrade")
 	})
 }
 
-// provides reports whether the revision has an object at the place of another one: by itself, or
-// from what that one's owner applied.
-func provides(s *compare.Side, table *references.Table, beside *compare.Node, id object.ID) bool {
-	written := s.NodesByID[id]
-	if slices.ContainsFunc(written, beside.SharesAPIServer) {
+// isProvidedInBase reports whether the cluster already has the target that a new provider brings. The base may
+// have the target as a manifest, or get it from an object of the same owner that the change removes.
+func isProvidedInBase(base *compare.Side, table *references.Table, provider *compare.Node, target object.ID) bool {
+	if slices.ContainsFunc(base.NodesByID[target], provider.SharesAPIServer) {
 		return true
 	}
-	return slices.ContainsFunc(beside.Owner.InOtherRevision.Children(), func(n *compare.Node) bool {
-		return n.InOtherRevision == nil &&
-			slices.ContainsFunc(table.Provides(n.Unstructured, n.ID.Namespace), func(p references.Provided) bool {
-				return p.ID == id
-			})
+
+	return slices.ContainsFunc(provider.Owner.InOtherRevision.Children(), func(old *compare.Node) bool {
+		isRemoved := old.InOtherRevision == nil
+		return isRemoved && containsProvided(table.Provides(old.Unstructured, old.ID.Namespace), target)
 	})
+}
+
+func containsProvided(objects []references.Provided, id object.ID) bool {
+	return slices.ContainsFunc(objects, func(provided references.Provided) bool { return provided.ID == id })
+}
+
+// rewordLateAdditions corrects the findings about a wrong order that come from the check of the new revision alone.
+// They assume that the running cluster has the needed object, which is not true if the change adds that object.
+func rewordLateAdditions(comparison *compare.Comparison) {
+	for _, entry := range comparison.Head.Entries {
+		isAdded := func(node *compare.Node) bool {
+			isNewInCluster := node.Entry.Cluster == entry.Cluster && node.InOtherRevision == nil
+			return isNewInCluster && node.IsCompared() && hasExistingOwner(node)
+		}
+
+		for i := range entry.Findings {
+			found := &entry.Findings[i]
+			if found.Late == nil || !slices.ContainsFunc(comparison.Head.NodesByID[found.Late.Needed], isAdded) {
+				continue
+			}
+
+			found.Notes = []string{"this change adds it, so the running cluster stops too"}
+			// The suffix keeps the report from grouping this finding with those that only affect new clusters.
+			found.SharedCause += "\x00new"
+		}
+	}
 }

@@ -8,15 +8,31 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// emptyVolumes finds the StatefulSets that continue under another name, and so with other claims.
-func emptyVolumes(ctx context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
-	for _, ch := range continuedWorkloads(c) {
-		message := hazard.EmptyVolumes(ch.Before.Unstructured, ch.After.Unstructured)
-		if n := ch.After; message != "" && n.InOtherRevision == nil && !reviewedAsUpdate(c, n) && !isRenamedGitaly(c, ch) {
-			f := finding.Fault{Code: finding.DataLoss, Message: message, Remedy: keepName}
-			out = append(out, objectFinding(n, editCausingPaths(ctx, c, ch), f, compare.CertainUnless(coexistenceCondition(ch), unknownInputCondition(c, n, nil))))
+// checkRenamedStatefulSets reports a StatefulSet that gets another name or namespace. The names of its claims
+// include its own name, so the new StatefulSet does not find the old claims and starts on empty volumes.
+func checkRenamedStatefulSets(ctx context.Context, comparison *compare.Comparison) []Finding {
+	var findings []Finding
+	for _, change := range continuedWorkloads(comparison) {
+		workload := change.After
+		isNew := workload.InOtherRevision == nil
+		message := hazard.EmptyVolumes(change.Before.Unstructured, workload.Unstructured)
+		if !isNew || message == "" {
+			continue
 		}
+
+		// The rules for GitLab report these renames themselves.
+		if isValidatedByWebhook(comparison, workload) || isRenamedGitaly(comparison, change) {
+			continue
+		}
+
+		fault := finding.Fault{Code: finding.DataLoss, Message: message, Remedy: adviceKeepName}
+		edit := editCausingPaths(ctx, comparison, change)
+		certainty := compare.CertainUnless(
+			coexistenceCondition(change),
+			unknownInputCondition(comparison, workload, nil),
+		)
+		findings = append(findings, objectFinding(workload, edit, fault, certainty))
 	}
-	return out
+
+	return findings
 }

@@ -13,97 +13,136 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// commitsInVersions finds the releases whose chart version includes the commit, and reaches a name
-// or an immutable field, or whose upgrade fails. Any commit upgrades them, also one that does not
-// touch them. A cluster without a change may not be rendered, and is left out.
-func commitsInVersions(ctx context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
-	changed := map[string]bool{}
-	for _, ch := range c.Changes {
-		changed[cmp.Or(ch.After, ch.Before).Cluster()] = true
+// checkRevisionStrategy checks the HelmReleases with reconcileStrategy: Revision. Flux appends the commit to the
+// version of their chart, so even an unrelated commit upgrades them. That is harmful if the upgrade does not render,
+// or if .Chart.Version is a part of a name or of an immutable field.
+func checkRevisionStrategy(ctx context.Context, comparison *compare.Comparison) []Finding {
+	// A cluster without a change may not have been rendered, so it is left out.
+	changedClusters := map[string]bool{}
+	for _, change := range comparison.Changes {
+		node := cmp.Or(change.After, change.Before)
+		changedClusters[node.Cluster()] = true
 	}
 
-	for _, r := range c.Head.Releases {
-		upgraded := r.Applier == chartcheck.Flux && r.Rendered != nil && r.Resource.ReconcilesAutomatically() &&
-			upgradedByEveryCommit(r)
-		if !upgraded || !changed[r.Resource.Cluster()] {
+	var findings []Finding
+	for _, release := range comparison.Head.Releases {
+		if !isActiveFluxRelease(release) || !isUpgradedByEveryCommit(release) {
 			continue
 		}
-		out = append(out, failedByCommit(ctx, r)...)
-		next := r.WithCommitInVersion(ctx)
-		for _, n := range r.Objects {
-			if next != nil && n.Role == deploy.Regular && n.SecondRender == nil {
-				out = append(out, changedByCommit(ctx, c, n, next)...)
+		if !changedClusters[release.Resource.Cluster()] {
+			continue
+		}
+
+		findings = append(findings, checkUpgradeByCommit(ctx, release)...)
+
+		nextObjects := release.WithCommitInVersion(ctx)
+		if nextObjects == nil {
+			continue
+		}
+
+		for _, node := range release.Objects {
+			hasRandomOutput := node.SecondRender != nil
+			if node.Role == deploy.Regular && !hasRandomOutput {
+				findings = append(findings, checkVersionInObject(ctx, comparison, node, nextObjects)...)
 			}
 		}
 	}
 
-	return out
+	return findings
 }
 
-// failedByCommit returns why the upgrade that a commit starts does not render. Only the change that
-// sets the strategy is to blame for it.
-func failedByCommit(ctx context.Context, r *compare.ReleaseNode) []Finding {
-	if r.Upgrade != nil { // The change starts an upgrade anyway, which upgradeFaults reports.
+// isActiveFluxRelease reports whether a release renders, and Flux reconciles it automatically.
+func isActiveFluxRelease(release *compare.ReleaseNode) bool {
+	return release.Applier == chartcheck.Flux && release.Rendered != nil && release.Resource.ReconcilesAutomatically()
+}
+
+// isUpgradedByEveryCommit reports whether a release has a chart of this repository with the commit in its version.
+func isUpgradedByEveryCommit(release *compare.ReleaseNode) bool {
+	_, inRepository := release.ChartFolder()
+	return inRepository && release.Entry.VersionHasRevision()
+}
+
+// checkUpgradeByCommit reports a release that renders as an install, but not as the upgrade that a commit starts.
+// This is an error only for the change that sets the strategy on an installed release.
+func checkUpgradeByCommit(ctx context.Context, release *compare.ReleaseNode) []Finding {
+	if release.Upgrade != nil {
+		return nil // The change starts an upgrade anyway, which checkHelmUpgrades covers.
+	}
+
+	err := release.TryUpgrade(ctx)
+	if err == nil || isLookupFailure(err) || ctx.Err() != nil {
 		return nil
 	}
 
-	err := r.TryUpgrade(ctx)
-	if err == nil || needsLookup(err) || ctx.Err() != nil {
-		return nil
-	}
+	running := cmp.Or(release.InOtherRevision, release)
+	faults := release.Check.Failure(release.Tools, err)
+	faults = asUpgradeFailures(release, faults, unansweredLookupCondition(release, running))
 
-	old := cmp.Or(r.InOtherRevision, r)
-	faults := upgradeFailures(r, r.Check.Failure(r.Tools, err), unansweredLookupCondition(r, old))
-	out := make([]Finding, len(faults))
-	for i, f := range faults {
-		f = f.WithNote("with reconcileStrategy Revision every commit starts an upgrade")
+	findings := make([]Finding, len(faults))
+	for i, fault := range faults {
+		fault = fault.WithNote("with reconcileStrategy Revision every commit starts an upgrade")
 		switch {
-		case r.InOtherRevision == nil || old.ReinstallField() != "":
-			f = f.Lower(finding.Because("this change installs the release, and the next commit fails"))
-		case upgradedByEveryCommit(old):
-			f = f.Lower(finding.Because("any other commit fails in the same way"))
+		case release.InOtherRevision == nil || running.ReinstallField() != "":
+			fault = fault.Lower(finding.Because("this change installs the release, and the next commit fails"))
+		case isUpgradedByEveryCommit(running):
+			fault = fault.Lower(finding.Because("any other commit fails in the same way"))
 		}
-		out[i] = findingAtEdit(r.Entry, strategyEdit(r), f)
+		findings[i] = findingAtEdit(release.Entry, strategyEdit(release), fault)
 	}
 
-	return out
+	return findings
 }
 
-// strategyEdit returns the field of a HelmRelease that leads to its reconcileStrategy.
-func strategyEdit(r *compare.ReleaseNode) compare.Edit {
-	if r.Resource.ValueAt("spec", "chartRef") != nil {
-		return r.FieldEdit("spec.chartRef")
-	}
-	return r.FieldEdit("spec.chart.spec.reconcileStrategy")
-}
+// checkVersionInObject reports an object that has the chart version in its name or in an immutable field.
+// nextObjects are the objects of its release, rendered with a commit in the version.
+func checkVersionInObject(
+	ctx context.Context,
+	comparison *compare.Comparison,
+	node *compare.Node,
+	nextObjects []*compare.Node,
+) []Finding {
+	const reason = "with reconcileStrategy Revision every commit changes .Chart.Version"
 
-func changedByCommit(ctx context.Context, c *compare.Comparison, n *compare.Node, next []*compare.Node) []Finding {
-	const why = "with reconcileStrategy Revision every commit changes .Chart.Version"
-	at := strategyEdit(n.Release)
-	unless := unknownInputCondition(c, n, nil)
-	if n.InOtherRevision == nil {
+	edit := strategyEdit(node.Release)
+	unless := unknownInputCondition(comparison, node, nil)
+	if node.InOtherRevision == nil {
 		unless = "no commit follows this one"
 	}
 
-	i := slices.IndexFunc(next, func(other *compare.Node) bool { return other.ID == n.ID })
+	i := slices.IndexFunc(nextObjects, func(next *compare.Node) bool { return next.ID == node.ID })
 	if i < 0 {
-		if !n.HoldsData() || !n.DeleteRule().Prunes {
+		// Each commit renames the object, which only matters if data is pruned with the old name.
+		if !node.HoldsData() || !node.DeleteRule().Prunes {
 			return nil
 		}
-		f := dataLossFault(n, why+", which is a part of its name").Advise("keep the version out of its name")
-		return []Finding{objectFinding(n, at, f, compare.CertainUnless(unless, dataRetainedCondition(n)))}
+
+		fault := dataLossFault(node, reason+", which is a part of its name").Advise("keep the version out of its name")
+		certainty := compare.CertainUnless(unless, dataRetainedCondition(node))
+		return []Finding{objectFinding(node, edit, fault, certainty)}
 	}
-	if reflect.DeepEqual(n.Object, next[i].Object) {
+
+	next := nextObjects[i]
+	if reflect.DeepEqual(node.Object, next.Object) {
 		return nil
 	}
 
-	refusals := hazard.Refusals(ctx, n.Unstructured, next[i].Unstructured, false)
+	const serverSide = false
+	refusals := hazard.Refusals(ctx, node.Unstructured, next.Unstructured, serverSide)
 	if len(refusals) == 0 {
 		return nil
 	}
 
-	f := updateRefusedFault(n, refusals[0]).WithoutFixes().WithNote(why)
-	f.Remedy = "keep the version out of that field: write the value that the running object has into the template"
-	return []Finding{objectFinding(n, at, f, compare.CertainUnless(unless, refusals[0].Unless)).covering(n)}
+	fault := updateRefusedFault(node, refusals[0]).WithoutFixes().WithNote(reason)
+	fault.Remedy = "keep the version out of that field: write the value that the running object has into the template"
+	certainty := compare.CertainUnless(unless, refusals[0].Unless)
+	return []Finding{objectFinding(node, edit, fault, certainty).covering(node)}
+}
+
+// strategyEdit returns the line of a HelmRelease that sets its reconcileStrategy, or that names the HelmChart with it.
+func strategyEdit(release *compare.ReleaseNode) compare.Edit {
+	if release.Resource.ValueAt("spec", "chartRef") != nil {
+		return release.FieldEdit("spec.chartRef")
+	}
+
+	return release.FieldEdit("spec.chart.spec.reconcileStrategy")
 }

@@ -2,71 +2,126 @@ package changechecks
 
 import (
 	"context"
+	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/apiserver"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
+	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// possibleForcedLosses warns of data that a force setting may delete, although no immutable field is known to change.
-func possibleForcedLosses(ctx context.Context, c *compare.Comparison, ch *compare.Change) []Finding {
-	if ch.After.ApplyRule().RecreatesRefused {
-		if findings := forcedInvalid(c, ch); len(findings) > 0 {
+// checkPossibleForcedLoss warns of data that a force setting may delete, although no immutable field is known to
+// change. A force setting, such as spec.force of a Flux Kustomization, deletes an object whose update is refused
+// and then creates it again.
+func checkPossibleForcedLoss(ctx context.Context, comparison *compare.Comparison, change *compare.Change) []Finding {
+	if change.After.ApplyRule().RecreatesRefused {
+		if findings := checkForcedInvalidObject(comparison, change); len(findings) > 0 {
 			return findings
 		}
 	}
 
-	return forcedCustomResource(ctx, c, ch)
+	return checkForcedCustomResource(ctx, comparison, change)
 }
 
-// forcedCustomResource warns when a custom resource with data gets another spec under a force setting.
-// The files do not show what its operator refuses. CloudNativePG, for example, refuses smaller storage.
-func forcedCustomResource(ctx context.Context, c *compare.Comparison, ch *compare.Change) []Finding {
-	live := ch.Before
+// checkForcedInvalidObject warns that a force setting also deletes an object whose new manifest is invalid.
+// The object then cannot be created again.
+func checkForcedInvalidObject(comparison *compare.Comparison, change *compare.Change) []Finding {
+	node := change.After
+	invalidCodes := []finding.Code{finding.FieldInvalid, finding.RuleViolated, finding.ObjectInvalid}
+
+	for _, found := range comparison.NewFindings(node.Entry) {
+		isInvalid := found.Severity == finding.Error && slices.Contains(invalidCodes, found.Code)
+		if !isInvalid || !isSubjectOf(node, found) {
+			continue
+		}
+
+		fault := finding.Fault{Message: node.String() + " is invalid", Remedy: "correct its other error"}
+		locateEdit := func() compare.Edit { return editInHead(found.Position) }
+		return reportForcedLosses(change, fault, "the API server cannot even decode it", locateEdit)
+	}
+
+	return nil
+}
+
+// checkForcedCustomResource warns when a custom resource with data gets another spec under a force setting.
+// The files do not show which updates its operator refuses. CloudNativePG, for example, refuses smaller storage.
+func checkForcedCustomResource(ctx context.Context, comparison *compare.Comparison, change *compare.Change) []Finding {
+	live := change.Before
 	isBuiltIn := apiserver.IsBuiltIn(live.GroupVersionKind()) || live.Kind == deploy.KindCRD
-	if isBuiltIn || !live.HoldsData() || !isForced(ch) {
+	if isBuiltIn || !live.HoldsData() || !mayBeForced(change) {
 		return nil
 	}
 
-	field, changed := firstSpecChange(ch)
+	field, changed := firstSpecChange(change)
 	if !changed {
 		return nil
 	}
 
-	fix := fixWithSteps(toKeep, deployFirstStep("a commit that turns the force setting off"))
-	if !live.ApplyRule().RecreatesRefused {
-		fix = finding.Fix{Do: "keep the force setting off"}
+	fix := finding.Fix{Do: "keep the force setting off"}
+	if live.ApplyRule().RecreatesRefused {
+		fix = fixWithSteps(purposeKeep, deployFirstStep("a commit that turns the force setting off"))
 	}
 
-	fault := dataLossFault(live, "its spec changes, and the force setting recreates it after a refused update").WithFix(fix)
-	edit := c.CausingEdits(ctx, ch, &field)[0]
-	return []Finding{objectFinding(ch.After, edit, fault, compare.CertainUnless("its operator accepts the new spec"))}
+	fault := dataLossFault(live, "its spec changes, and the force setting recreates it after a refused update")
+	edit := comparison.CausingEdits(ctx, change, &field)[0]
+	certainty := compare.CertainUnless("its operator accepts the new spec")
+	return []Finding{objectFinding(change.After, edit, fault.WithFix(fix), certainty)}
 }
 
-// isForced reports whether an update may be sent with a force setting.
-func isForced(ch *compare.Change) bool {
-	if ch.After.ApplyRule().RecreatesRefused {
+// mayBeForced reports whether an update may be sent with a force setting.
+func mayBeForced(change *compare.Change) bool {
+	if change.After.ApplyRule().RecreatesRefused {
 		return true
 	}
 
-	// A commit that turns the setting off can reach the owner before the owner's new spec does.
-	early := ch.Before.Owner.OldSpecStep().Find(ch.Before)
-	if early == nil || early.InOtherRevision == nil {
+	// Even if the commit turns the setting off, the owner can apply the new files before it gets its own new spec.
+	underOldSpec := change.Before.Owner.OldSpecStep().Find(change.Before)
+	if underOldSpec == nil || underOldSpec.InOtherRevision == nil {
 		return false
 	}
-	return early.SpecChanged() && early.InOtherRevision.ApplyRule().RecreatesRefused
+
+	return underOldSpec.SpecChanged() && underOldSpec.InOtherRevision.ApplyRule().RecreatesRefused
 }
 
-// firstSpecChange returns the first changed field of the spec that the owner does not ignore.
-func firstSpecChange(ch *compare.Change) (diff.Field, bool) {
-	isIgnored := compare.IgnoredDifferences(ch.After)
-	for _, field := range ch.Fields {
+// firstSpecChange returns the first changed field of the spec that Argo CD's ignoreDifferences does not cover.
+func firstSpecChange(change *compare.Change) (diff.Field, bool) {
+	isIgnored := compare.IgnoredDifferences(change.After)
+	for _, field := range change.Fields {
 		if diff.IsWithin(field.Name, "spec") && !isIgnored(field) {
 			return field, true
 		}
 	}
 
 	return diff.Field{}, false
+}
+
+// reportForcedLosses turns the fault of a refused update into a DataLoss finding for each object with data that the
+// force setting deletes. locateEdit is only called for a finding, because it may render a chart.
+func reportForcedLosses(
+	change *compare.Change,
+	refusal finding.Fault,
+	unless string,
+	locateEdit func() compare.Edit,
+) []Finding {
+	lostObjects := dataDeletedWith(change.Before)
+
+	findings := make([]Finding, len(lostObjects))
+	for i, lost := range lostObjects {
+		subject := change.After
+		name := "it"
+		if lost != change.Before {
+			subject = lost
+			name = "it, and so " + lost.String()
+		}
+
+		fault := refusal
+		fault.Code = finding.DataLoss
+		fault.Message += "; the force setting then deletes " + name + " with " + hazard.DescribeData(lost.Unstructured)
+		certainty := compare.CertainUnless(unless, hazard.DataSurvivalCondition(lost.Unstructured))
+		findings[i] = objectFinding(subject, locateEdit(), fault, certainty)
+	}
+
+	return findings
 }

@@ -8,32 +8,46 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// forcedUpgrades returns the objects on which upgrade.force fails. Without server-side apply, it
-// sends every object with a PUT.
-func forcedUpgrades(_ context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
-	for _, r := range c.Head.Releases {
-		if r.Upgrade == nil {
-			continue
-		}
-
-		setting := "spec.upgrade.force"
-		if isUpgradedByHelmCommand(r) {
-			setting = "--force-replace"
-		}
-
-		for _, n := range r.Objects {
-			why, refused := hazard.ReplaceRefusal(n.Unstructured, setting)
-			if !refused || n.Role != deploy.Regular || n.InOtherRevision == nil || !n.ApplyRule().Replace {
-				continue
-			}
-			if n.ApplyRule().ServerSide {
-				why.Unless = "Flux upgrades the release server-side, which ignores the setting"
-			}
-			f := updateRefusedFault(n, why).WithoutFixes().Advise("remove " + setting)
-			out = append(out, objectFinding(n, r.FieldEdit(setting), f, compare.CertainUnless(why.Unless, unknownInputCondition(c, n, nil))).covering(n))
+// checkForcedUpgrades reports the objects on which a forced Helm upgrade fails. Without server-side apply, such an
+// upgrade sends every object with a PUT. That fails even for an unchanged manifest if it would remove an immutable
+// field that the cluster has filled in, such as the volumeName of a claim.
+func checkForcedUpgrades(_ context.Context, comparison *compare.Comparison) []Finding {
+	var findings []Finding
+	for _, release := range comparison.Head.Releases {
+		if release.Upgrade != nil {
+			findings = append(findings, checkForcedUpgrade(comparison, release)...)
 		}
 	}
 
-	return out
+	return findings
+}
+
+// checkForcedUpgrade returns the findings for one release, at the setting that forces its upgrade.
+func checkForcedUpgrade(comparison *compare.Comparison, release *compare.ReleaseNode) []Finding {
+	setting := "spec.upgrade.force"
+	if isUpgradedByHelmCommand(release) {
+		setting = "--force-replace"
+	}
+
+	var findings []Finding
+	for _, node := range release.Objects {
+		if node.Role != deploy.Regular || node.InOtherRevision == nil {
+			continue // Only regular objects that already exist are replaced.
+		}
+
+		refusal, refused := hazard.ReplaceRefusal(node.Unstructured, setting)
+		if !refused || !node.ApplyRule().Replace {
+			continue
+		}
+		if node.ApplyRule().ServerSide {
+			refusal.Unless = "Flux upgrades the release server-side, which ignores the setting"
+		}
+
+		fault := updateRefusedFault(node, refusal).WithoutFixes().Advise("remove " + setting)
+		edit := release.FieldEdit(setting)
+		certainty := compare.CertainUnless(refusal.Unless, unknownInputCondition(comparison, node, nil))
+		findings = append(findings, objectFinding(node, edit, fault, certainty).covering(node))
+	}
+
+	return findings
 }

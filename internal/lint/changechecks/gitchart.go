@@ -12,99 +12,118 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// undeployedCharts names the charts in Git that change without a new version.
-func undeployedCharts(ctx context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
-	for _, u := range c.Undeployed() {
-		if !u.Differs(ctx) {
+// checkUndeployedCharts warns of a chart in Git that is edited without a new version.
+// By default, Flux only packages a chart again when its version changes, so the edit does not reach the cluster.
+func checkUndeployedCharts(ctx context.Context, comparison *compare.Comparison) []Finding {
+	const format = "the changes to chart %s are not deployed: Flux packages it again only when its version changes"
+
+	var findings []Finding
+	for _, release := range comparison.Undeployed() {
+		if !release.Differs(ctx) {
 			continue
 		}
 
-		folder := u.Written.GitOps.Chart.Path
-		version := u.Written.Entry.Locate(finding.Fault{Source: values.Source{
-			Name: path.Join(folder, "Chart.yaml"),
-			Path: "version",
-		}})
-		out = append(out, findingAtEdit(u.Deployed.Entry, compare.EditAt(version, false), finding.Fault{
+		folder := release.Written.GitOps.Chart.Path
+		versionField := values.Source{Name: path.Join(folder, "Chart.yaml"), Path: "version"}
+		position := release.Written.Entry.Locate(finding.Fault{Source: versionField})
+
+		fault := finding.Fault{
 			Severity: finding.Warning,
 			Code:     finding.ChartNotDeployed,
-			Message: fmt.Sprintf(
-				"the changes to chart %s are not deployed: Flux packages it again only when its version changes",
-				folder,
-			),
-			Remedy: "raise the version in Chart.yaml",
-			Fixes:  []finding.Fix{{Do: "set reconcileStrategy: Revision"}},
-		}))
+			Message:  fmt.Sprintf(format, folder),
+			Remedy:   "raise the version in Chart.yaml",
+			Fixes:    []finding.Fix{{Do: "set reconcileStrategy: Revision"}},
+		}
+		findings = append(findings, findingAtEdit(release.Deployed.Entry, editInHead(position), fault))
 	}
 
-	return out
+	return findings
 }
 
-// addPending says what those charts will do when they are deployed. The commit that raises their
-// version cannot tell: its base has their content already.
-func addPending(c *compare.Comparison) {
-	for _, u := range c.Undeployed() {
-		e := u.Deployed.Entry
-		for _, pending := range u.Entries {
-			known := e.Findings
-			for _, f := range pending.Findings {
-				if slices.ContainsFunc(known, func(k lint.Finding) bool { return sameWithEitherChart(k, f) }) {
-					continue
-				}
-				if f.Transition {
-					why := finding.Because("once the chart is deployed")
-					f.Message = why.Reason + ", " + f.Message
-					f.Fault = f.Lower(why)
-				}
-				e.Findings = append(e.Findings, f)
-				e.State = lint.Checked
-			}
+// addPendingFindings adds the findings that the edited charts will cause once they are deployed. They must be
+// reported now, because the commit that raises the version already has the edits in its base.
+func addPendingFindings(comparison *compare.Comparison) {
+	for _, release := range comparison.Undeployed() {
+		for _, pending := range release.Entries {
+			copyPendingFindings(release.Deployed.Entry, pending)
 		}
 	}
 }
 
-func sameWithEitherChart(a, b lint.Finding) bool {
-	sameHarm := a.Code == b.Code && a.Object == b.Object && b.Object.Name != ""
-	return sameHarm || a.Fingerprint == b.Fingerprint
+// copyPendingFindings adds the findings for the edited chart that the entry of the deployed chart does not have yet.
+func copyPendingFindings(deployed, pending *lint.Entry) {
+	known := deployed.Findings
+	for _, found := range pending.Findings {
+		if containsSameProblem(known, found) {
+			continue
+		}
+
+		// A hazard of the update is only a warning, because this commit does not start that update.
+		if found.Transition {
+			postponed := finding.Because("once the chart is deployed")
+			found.Message = postponed.Reason + ", " + found.Message
+			found.Fault = found.Lower(postponed)
+		}
+
+		deployed.Findings = append(deployed.Findings, found)
+		deployed.State = lint.Checked
+	}
 }
 
-// addPackagedLosses reports the data that only the chart in the base keeps, if Flux still runs an
-// earlier package of that chart. Other findings are not taken from that package: Flux packages the
-// chart again whenever it loses its artifacts.
-func addPackagedLosses(ctx context.Context, c *compare.Comparison, history compare.ChartHistory) error {
-	packaged, err := c.WithPackagedCharts(ctx, history)
-	if err != nil || packaged.Comparison == nil {
+// containsSameProblem reports whether a finding has the fingerprint of the wanted finding, or its code and object.
+func containsSameProblem(findings []lint.Finding, wanted lint.Finding) bool {
+	return slices.ContainsFunc(findings, func(other lint.Finding) bool {
+		sameCodeAndObject := other.Code == wanted.Code && other.Object == wanted.Object && wanted.Object.Name != ""
+		return sameCodeAndObject || other.Fingerprint == wanted.Fingerprint
+	})
+}
+
+// addPackagedLosses reports data that is only protected in Git. For example, an earlier commit added a keep
+// annotation to a chart without raising its version, so Flux still runs a package without that annotation.
+// Only losses are taken from that package, because Flux packages the chart again whenever it loses its artifacts.
+func addPackagedLosses(ctx context.Context, comparison *compare.Comparison, history compare.ChartHistory) error {
+	packaged, err := comparison.WithPackagedCharts(ctx, history)
+	if err != nil {
 		return err
 	}
+	if packaged.Comparison == nil {
+		return nil
+	}
 
-	for _, f := range deletions(ctx, packaged.Comparison) {
-		if f.Code != finding.DataLoss || f.Subject == nil || f.Subject.Deletion() == nil {
-			continue
+	for _, loss := range checkDeletions(ctx, packaged.Comparison) {
+		if loss.Code == finding.DataLoss && loss.Subject != nil && loss.Subject.Deletion() != nil {
+			addPackagedLoss(comparison, packaged, loss)
 		}
-
-		r, commit := packaged.CommitOf(f.Subject.Deletion().Trigger)
-		if r == nil {
-			r, commit = packaged.CommitOf(f.Subject)
-		}
-
-		written := c.Base.NodesByID[f.Subject.ID]
-		i := slices.IndexFunc(written, f.Subject.SharesAPIServer)
-		if r == nil || i < 0 || written[i].Deletion() != nil {
-			continue
-		}
-
-		folder, _ := r.ChartFolder()
-		written[i].KeptOnlyInGit = true
-		f.Subject, f.Entry = written[i], entryFor(written[i])
-
-		const note = "the cluster has chart %s as of commit %s, because the later edits kept its version"
-		raiseVersion := finding.Fix{When: toKeep, Do: "first raise the version in Chart.yaml in a commit of its own"}
-		f.Fault = f.WithNote(fmt.Sprintf(note, folder, commit))
-		f.Fault = f.WithoutFixes().WithFix(raiseVersion, acceptLossFix(f.Subject, *f.At))
-
-		removeReplaced(f.covering(f.Subject))
-		addFinding(c, f)
 	}
 
 	return nil
+}
+
+// addPackagedLoss moves a loss from the comparison with the older package to the result.
+// It does nothing if the object is also deleted with the chart of the base, which is reported already.
+func addPackagedLoss(comparison *compare.Comparison, packaged *compare.Packaged, loss Finding) {
+	release, commit := packaged.CommitOf(loss.Subject.Deletion().Trigger)
+	if release == nil {
+		release, commit = packaged.CommitOf(loss.Subject)
+	}
+
+	candidates := comparison.Base.NodesByID[loss.Subject.ID]
+	i := slices.IndexFunc(candidates, loss.Subject.SharesAPIServer)
+	if release == nil || i < 0 || candidates[i].Deletion() != nil {
+		return
+	}
+
+	subject := candidates[i]
+	subject.KeptOnlyInGit = true
+	loss.Subject = subject
+	loss.Entry = entryFor(subject)
+
+	const note = "the cluster has chart %s as of commit %s, because the later edits kept its version"
+	folder, _ := release.ChartFolder()
+	raiseVersion := finding.Fix{When: purposeKeep, Do: "first raise the version in Chart.yaml in a commit of its own"}
+	loss.Fault = loss.WithNote(fmt.Sprintf(note, folder, commit))
+	loss.Fault = loss.WithoutFixes().WithFix(raiseVersion, acceptLossFix(subject, *loss.Edit))
+
+	hideReplacedFindings(loss.covering(subject))
+	addFinding(comparison, loss)
 }

@@ -14,118 +14,150 @@ import (
 // annotationUseDatabaseOf makes the operator wait for the Secrets of the GitLabCore that it names.
 const annotationUseDatabaseOf = "operator.gitlab.com/use-database-of"
 
-func isGitLabCore(r *compare.ReleaseNode) bool { return r.GitOps == nil && r.Key.Kind == "gitlabcore" }
-
-func rendersGitLab(r *compare.ReleaseNode) bool {
-	return r != nil && r.Rendered != nil && (isGitLabCore(r) || installsGitLab(r))
-}
-
-// renamedGitLabs finds a GitLab that continues on the database of a removed one, with Secrets that
-// are generated for its new name.
-func renamedGitLabs(_ context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
-	for _, r := range c.Head.Releases {
-		if r.InOtherRevision != nil || !rendersGitLab(r) {
+// checkRenamedGitLabs reports a new GitLab release that uses the database of a removed release. The names of the
+// generated Secrets follow the release name, so the new release gets new keys that cannot decrypt the stored data.
+func checkRenamedGitLabs(_ context.Context, comparison *compare.Comparison) []Finding {
+	var findings []Finding
+	for _, added := range comparison.Head.Releases {
+		if added.InOtherRevision != nil || !rendersGitLab(added) {
 			continue
 		}
-		for _, old := range c.Base.Releases {
-			if old.InOtherRevision != nil || !rendersGitLab(old) || !old.Resource.IsKnownInBothRevisions() ||
-				!old.Resource.SharesAPIServer(r.Resource) {
+
+		for _, removed := range comparison.Base.Releases {
+			if removed.InOtherRevision != nil || !rendersGitLab(removed) {
 				continue
 			}
-			for _, f := range freshKeys(old, r) {
-				out = append(out, Finding{Fault: f, Entry: r.Entry})
+			if !removed.Resource.IsKnownInBothRevisions() || !removed.Resource.SharesAPIServer(added.Resource) {
+				continue
+			}
+
+			for _, fault := range lostKeyFaults(removed, added) {
+				findings = append(findings, Finding{Fault: fault, Entry: added.Entry})
 			}
 		}
 	}
 
-	return out
+	return findings
 }
 
-func freshKeys(old, r *compare.ReleaseNode) []finding.Fault {
-	annotations := r.Resource.GetAnnotations()
-	moved := old.Key.Namespace != r.Key.Namespace
-	if isGitLabCore(r) && !moved && annotations[annotationUseDatabaseOf] == old.Key.Name {
+// lostKeyFaults returns the faults for the keys that the added release does not take over from the removed release.
+func lostKeyFaults(removed, added *compare.ReleaseNode) []finding.Fault {
+	annotations := added.Resource.GetAnnotations()
+	supportsAnnotation := isGitLabCore(added) && removed.Key.Namespace == added.Key.Namespace
+	if supportsAnnotation && annotations[annotationUseDatabaseOf] == removed.Key.Name {
 		return nil
 	}
 
-	changes := binding.KeysLeftBehind(boundPlaces(old), boundPlaces(r), old.Key.Namespace, r.Key.Namespace)
-	// Whoever wrote the name of a Secret brings it along to another namespace.
-	changes = slices.DeleteFunc(changes, func(change binding.Change) bool {
-		return moved && slices.ContainsFunc(r.Effective.Leaves(), func(leaf values.Leaf) bool {
-			name, isText := leaf.Value.(string)
-			return isText && name == change.To.SecretName()
-		})
-	})
-	// The operator guards its own kind, and the files do not show a Secret that was copied to another namespace.
-	for i := range changes {
-		isKnown := !mayHaveOtherData(old, changes[i].Kind) && !mayHaveOtherData(r, changes[i].Kind)
-		changes[i].Refused = changes[i].Refused && !isGitLabCore(r) && !moved && isKnown
-	}
-
-	faults := binding.Faults(changes, binding.Context{
-		Before:   old.Effective,
-		After:    old.Effective,
-		Hidden:   hasSecretValues(old) || hasSecretValues(r),
+	faults := binding.Faults(changedKeySecrets(removed, added), binding.Context{
+		Before:   removed.Effective,
+		After:    removed.Effective,
+		Hidden:   hasSecretValues(removed) || hasSecretValues(added),
 		Accepted: annotations[binding.AnnotationAccept],
 		Field:    "metadata.name",
 	})
+
+	annotate := finding.Step{Do: "add the annotation", Copy: annotationUseDatabaseOf + ": " + removed.Key.Name}
 	for i := range faults {
-		faults[i].Message = "it takes over the database of " + old.Resource.String() + ", but " + faults[i].Message
-		if isGitLabCore(r) && !moved {
-			faults[i] = withLastStep(faults[i], finding.Step{
-				Do:   "add the annotation",
-				Copy: annotationUseDatabaseOf + ": " + old.Key.Name,
-			})
+		faults[i].Message = "it takes over the database of " + removed.Resource.String() + ", but " + faults[i].Message
+		if supportsAnnotation {
+			faults[i] = withLastStep(faults[i], annotate)
 		}
 	}
 
 	return faults
 }
 
-// mayHaveOtherData reports whether unknown values can give a release another database, or other keys of a kind.
-func mayHaveOtherData(r *compare.ReleaseNode, keys binding.Kind) bool {
-	database := []string{"global.psql.host", "global.psql.port", "global.psql.database", "global.psql.main"}
+// changedKeySecrets returns the Secrets with keys that differ between two releases on the same database.
+func changedKeySecrets(removed, added *compare.ReleaseNode) []binding.Change {
+	oldNamespace := removed.Key.Namespace
+	newNamespace := added.Key.Namespace
+	changes := binding.KeysLeftBehind(dataLocations(removed), dataLocations(added), oldNamespace, newNamespace)
 
-	in, isGitLab := r.GitLabInput()
+	changesNamespace := oldNamespace != newNamespace
+	if changesNamespace {
+		// A user who names a Secret in the values is expected to copy it to the new namespace.
+		changes = slices.DeleteFunc(changes, func(change binding.Change) bool {
+			return hasStringValue(added, change.To.SecretName())
+		})
+	}
 
-	return isGitLab && in.Current.MayHaveUnknown(slices.Concat(database, keys.Values()))
+	// Only a certain loss is refused. The operator protects a GitLabCore itself, and the files do not show a Secret
+	// that was copied to another namespace.
+	for i, change := range changes {
+		isUnknown := hasUnknownDataSettings(removed, change.Kind) || hasUnknownDataSettings(added, change.Kind)
+		if isUnknown || isGitLabCore(added) || changesNamespace {
+			changes[i].Refused = false
+		}
+	}
+
+	return changes
 }
 
-// isRenamedGitaly reports whether the replacement of a StatefulSet is reported as DataDetached,
-// which has an acceptance of its own.
-func isRenamedGitaly(c *compare.Comparison, ch *compare.Change) bool {
-	u := c.UpgradeOf(ch.After)
-	if u == nil || u.Before != ch.Before.Release || !rendersGitLab(u.Before) || !rendersGitLab(u.After) {
+// hasUnknownDataSettings reports whether unknown values can give a release another database, or other keys of a kind.
+func hasUnknownDataSettings(release *compare.ReleaseNode, keys binding.Kind) bool {
+	input, isGitLab := release.GitLabInput()
+	if !isGitLab {
 		return false
 	}
-	return boundPlaces(u.After).ReportsRenameOf(ch.Before.Unstructured)
+
+	databaseSettings := []string{"global.psql.host", "global.psql.port", "global.psql.database", "global.psql.main"}
+	return input.Current.MayHaveUnknown(slices.Concat(databaseSettings, keys.Values()))
 }
 
-func installsGitLab(r *compare.ReleaseNode) bool {
-	if r.GitOps == nil {
+// isRenamedGitaly reports whether the rules for GitLab report the replacement of a StatefulSet as DataDetached.
+// That finding is accepted in its own way, so other checks must not repeat it.
+func isRenamedGitaly(comparison *compare.Comparison, change *compare.Change) bool {
+	upgrade := comparison.UpgradeOf(change.After)
+	if upgrade == nil || upgrade.Before != change.Before.Release {
 		return false
 	}
-	_, found := gitops.GitLabOf(r.Tools, r.Chart, r.Effective)
+	if !rendersGitLab(upgrade.Before) || !rendersGitLab(upgrade.After) {
+		return false
+	}
+
+	return dataLocations(upgrade.After).ReportsRenameOf(change.Before.Unstructured)
+}
+
+// rendersGitLab reports whether a release, which may be nil, has been rendered and installs GitLab's chart.
+func rendersGitLab(release *compare.ReleaseNode) bool {
+	if release == nil || release.Rendered == nil {
+		return false
+	}
+	if release.GitOps == nil {
+		return isGitLabCore(release)
+	}
+
+	_, found := gitops.GitLabOf(release.Tools, release.Chart, release.Effective)
 	return found
 }
 
-func hasSecretValues(r *compare.ReleaseNode) bool {
-	return slices.ContainsFunc(r.Effective.Leaves(), func(leaf values.Leaf) bool { return leaf.Origin.Sensitive })
+// isGitLabCore reports whether the operator installs a release for a GitLabCore.
+func isGitLabCore(release *compare.ReleaseNode) bool {
+	return release.GitOps == nil && release.Key.Kind == "gitlabcore"
 }
 
-func boundPlaces(r *compare.ReleaseNode) binding.Set {
-	return binding.Of(r.Rendered.WithHooks(), r.Key.Namespace)
+func hasSecretValues(release *compare.ReleaseNode) bool {
+	return slices.ContainsFunc(release.Effective.Leaves(), func(leaf values.Leaf) bool { return leaf.Origin.Sensitive })
 }
 
-// withLastStep adds a step to the last fix of a finding, which is the fix that makes the change.
-func withLastStep(f finding.Fault, step finding.Step) finding.Fault {
-	fixes := f.AllFixes()
+func hasStringValue(release *compare.ReleaseNode, text string) bool {
+	return slices.ContainsFunc(release.Effective.Leaves(), func(leaf values.Leaf) bool { return leaf.Value == text })
+}
+
+// dataLocations returns where a rendered GitLab keeps its data and keys, such as its database and its Secrets.
+func dataLocations(release *compare.ReleaseNode) binding.Set {
+	return binding.Of(release.Rendered.WithHooks(), release.Key.Namespace)
+}
+
+// withLastStep appends a step to the last fix of a fault, which is the fix that goes ahead with the change.
+func withLastStep(fault finding.Fault, step finding.Step) finding.Fault {
+	fixes := fault.AllFixes()
 	last := &fixes[len(fixes)-1]
 	if len(last.Steps) == 0 {
+		// The single action of the fix becomes its first step.
 		*last = finding.Fix{When: last.When, Steps: []finding.Step{{Do: last.Do, Copy: last.Copy}}}
 	}
 
 	last.Steps = append(slices.Clip(last.Steps), step)
-	return f.WithoutFixes().WithFix(fixes...)
+	return fault.WithoutFixes().WithFix(fixes...)
 }

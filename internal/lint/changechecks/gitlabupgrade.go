@@ -9,76 +9,99 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
-	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// gitLabUpgrades runs the rules of GitLab's chart on each changed release. The review of a GitLabCore does so itself.
-func gitLabUpgrades(_ context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
-	for _, r := range c.Head.Releases {
-		if u := c.Upgrades[r]; u != nil {
-			for _, f := range gitLabFaults(u) {
-				out = append(out, atGitLabEdit(u, f))
-			}
+// checkGitLabUpgrades applies the rules for GitLab's chart to each changed release of that chart. They find, for
+// example, a downgrade or a skipped upgrade stop. For a GitLabCore, its webhook applies the same rules instead.
+func checkGitLabUpgrades(_ context.Context, comparison *compare.Comparison) []Finding {
+	var findings []Finding
+	for _, release := range comparison.Head.Releases {
+		upgrade := comparison.Upgrades[release]
+		if upgrade == nil {
+			continue
+		}
+
+		for _, fault := range gitLabUpgradeFaults(upgrade) {
+			findings = append(findings, reportGitLabFault(upgrade, fault))
 		}
 	}
-	return out
+
+	return findings
 }
 
-func gitLabFaults(u *compare.Upgrade) []finding.Fault {
-	in, isGitLab := u.After.GitLabInput()
-	old, wasGitLab := u.Before.GitLabInput()
+// gitLabUpgradeFaults returns the faults that only show when the previous state of the release is known.
+// It returns nil unless both revisions install GitLab.
+func gitLabUpgradeFaults(upgrade *compare.Upgrade) []finding.Fault {
+	input, isGitLab := upgrade.After.GitLabInput()
+	oldInput, wasGitLab := upgrade.Before.GitLabInput()
 	if !isGitLab || !wasGitLab {
 		return nil
 	}
 
-	reported := gitlabchart.Check(in, gitlabchart.OfVersions) // By the check of the new revision.
-	in.Surroundings = lint.GitLabSurroundings(u.After.Entry, u.After.Resource.Side.Entries)
-	in.Previous = old.Current.AsPrevious()
-	if u.Before.Key != u.After.Key { // Another release, whose servers have other names.
-		in.Previous.Objects = func() ([]*unstructured.Unstructured, error) { return nil, nil }
+	// The check of the new revision alone has already reported these faults.
+	reported := gitlabchart.Check(input, gitlabchart.OfVersions)
+
+	input.Surroundings = lint.GitLabSurroundings(upgrade.After.Entry, upgrade.After.Resource.Side.Entries)
+	input.Previous = oldInput.Current.AsPrevious()
+	if upgrade.Before.Key != upgrade.After.Key {
+		// The servers of a renamed release have other names, so the old objects cannot be compared.
+		input.Previous.Objects = func() ([]*unstructured.Unstructured, error) { return nil, nil }
 	}
 
 	stages := []gitlabchart.Stage{gitlabchart.OfVersions, gitlabchart.OfChange}
-	if versioning.Older(old.Current.Version, in.Current.Version) {
+	if versioning.Older(oldInput.Current.Version, input.Current.Version) {
 		stages = append(stages, gitlabchart.OfUpgrade)
 	}
 
-	faults := slices.DeleteFunc(gitlabchart.Check(in, stages...), func(f finding.Fault) bool {
-		return slices.ContainsFunc(reported, f.Equal)
+	faults := slices.DeleteFunc(gitlabchart.Check(input, stages...), func(fault finding.Fault) bool {
+		return slices.ContainsFunc(reported, fault.Equal)
 	})
-	if !u.After.Entry.UsesGuessedValues() {
-		return faults
+	if upgrade.After.Entry.UsesGuessedValues() {
+		return lowerGuessedFaults(faults, oldInput.Current, input.Current)
 	}
 
-	why := finding.Unless("the root chart is installed with other values")
-	_, pinned := in.Current.Migrates()
-	lowersVersion := pinned || versioning.Older(in.Current.Version, old.Current.Version)
-	return finding.Soften(faults, why, func(f finding.Fault) bool {
-		certain := f.Code == finding.UpgradePathBroken || (f.Code == finding.VersionDowngrade && lowersVersion)
-		return !certain
-	})
+	return faults
 }
 
-// atGitLabEdit puts a finding that a version causes at the edit of that version.
-func atGitLabEdit(u *compare.Upgrade, f finding.Fault) Finding {
-	out := Finding{Fault: f, Entry: u.After.Entry}.covering(u.After.Resource)
-	if f.Code == finding.VersionDowngrade {
-		out.FormerCode = finding.ChartDowngrade
+// lowerGuessedFaults turns errors into warnings for a release whose values are only guessed.
+// Errors that follow from the written versions stay errors.
+func lowerGuessedFaults(faults []finding.Fault, before, after gitlabchart.Revision) []finding.Fault {
+	_, isVersionPinned := after.Migrates()
+	isDowngradeCertain := isVersionPinned || versioning.Older(after.Version, before.Version)
+
+	dependsOnValues := func(fault finding.Fault) bool {
+		if fault.Code == finding.VersionDowngrade {
+			return !isDowngradeCertain
+		}
+		return fault.Code != finding.UpgradePathBroken
+	}
+	return finding.Soften(faults, finding.Unless(guessedValuesCondition), dependsOnValues)
+}
+
+// reportGitLabFault returns the finding for a fault. A fault that a version causes is reported at that version:
+// at global.gitlabVersion if that is set and the chart version stays, and otherwise at the chart version.
+func reportGitLabFault(upgrade *compare.Upgrade, fault finding.Fault) Finding {
+	release := upgrade.After
+	result := Finding{Fault: fault, Entry: release.Entry}.covering(release.Resource)
+	if fault.Code == finding.VersionDowngrade {
+		result.FormerCode = finding.ChartDowngrade
 	}
 
-	pin := values.Path{"global", "gitlabVersion"}
-	switch {
-	case f.Transition || f.Code == finding.NotCompared:
-	case len(u.Bumps()) == 0 && u.After.Effective.SetAnywhere(pin):
-		out.Fault = f.At(u.After.Effective.Origin(pin))
-		out.Transition = true
-	default:
-		out.At = new(u.ChartEdit("", diff.Field{}))
+	keepsOwnPosition := fault.Transition || fault.Code == finding.NotCompared
+	if keepsOwnPosition {
+		return result
 	}
 
-	return out
+	versionPath := values.Path{"global", "gitlabVersion"}
+	if len(upgrade.Bumps()) == 0 && release.Effective.SetAnywhere(versionPath) {
+		result.Fault = fault.At(release.Effective.Origin(versionPath))
+		result.Transition = true
+		return result
+	}
+
+	result.Edit = new(chartVersionEdit(upgrade))
+	return result
 }

@@ -8,74 +8,81 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
-	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// unservedObjects reports the objects of a Helm command whose kind or version comes only with the
-// new chart's crds folder, which "helm upgrade" does not apply.
-func unservedObjects(_ context.Context, c *compare.Comparison) []Finding {
-	if !slices.ContainsFunc(c.Head.Releases, isUpgradedByHelmCommand) {
+// checkUnservedKinds reports custom resources whose kind or version only comes with the crds folder of the new chart.
+// "helm upgrade" does not apply that folder, so the upgrade fails. Each version of a kind is reported once.
+func checkUnservedKinds(_ context.Context, comparison *compare.Comparison) []Finding {
+	if !slices.ContainsFunc(comparison.Head.Releases, isUpgradedByHelmCommand) {
 		return nil
 	}
 
-	running := definitionsOf(c.Base)
-	next := definitionsOf(c.Head)
-	var out []Finding
+	runningCRDs := indexCRDs(comparison.Base)
+	newCRDs := indexCRDs(comparison.Head)
+
+	var findings []Finding
 	reported := map[string]bool{}
-	for _, n := range c.Head.Nodes {
-		api := n.GetAPIVersion() + "/" + n.GetKind()
-		if c.UpgradeOf(n) == nil || !appliedOnUpgrade(n) || reported[api] {
+	for _, resource := range comparison.Head.Nodes {
+		api := apiVersionAndKind(resource)
+		upgrade := comparison.UpgradeOf(resource)
+		if upgrade == nil || !isAppliedOnUpgrade(resource) || reported[api] {
 			continue
 		}
 
-		crd := next.serving(n)
-		isSkipped := crd != nil && crd.Role == deploy.CRDFolder
-		if !isSkipped || running.serving(n) != nil || isKnownAsServed(c, n) {
+		crd := newCRDs.findServing(resource)
+		if crd == nil || crd.Role != deploy.CRDFolder {
+			continue
+		}
+		if runningCRDs.findServing(resource) != nil || isVersionKnownAsServed(comparison.Base, resource) {
 			continue
 		}
 
 		reported[api] = true
-		out = append(out, objectFinding(n, c.UpgradeOf(n).ChartEdit("", diff.Field{}), finding.Fault{
-			Code: finding.CRDNotUpgraded,
-			Message: fmt.Sprintf(
-				"the upgrade fails until CRD %s is applied: %s needs %s, and Helm does not upgrade the crds folder",
-				crd.GetName(),
-				n,
-				n.GetAPIVersion(),
-			),
-			Fixes: []finding.Fix{{Steps: []finding.Step{
-				{Do: `apply that CRD, which "helm show crds" prints`},
-				{Do: "run this check again with", Copy: "--api-versions " + api},
-			}}},
-		}, compare.Certainty{}))
+		fault := unservedKindFault(resource, crd)
+		findings = append(findings, objectFinding(resource, chartVersionEdit(upgrade), fault, compare.Certainty{}))
 	}
 
-	return out
+	return findings
 }
 
-// serving returns a CRD that serves the version of a resource, or nil.
-func (d definitions) serving(n *compare.Node) *compare.Node {
-	for _, crd := range d.of(n) {
-		if _, served := crd.Version(n.GroupVersionKind().Version); served {
-			return crd.node
-		}
+func unservedKindFault(resource, crd *compare.Node) finding.Fault {
+	const format = "the upgrade fails until CRD %s is applied: %s needs %s, and Helm does not upgrade the crds folder"
+
+	steps := []finding.Step{
+		{Do: `apply that CRD, which "helm show crds" prints`},
+		{Do: "run this check again with", Copy: "--api-versions " + apiVersionAndKind(resource)},
 	}
-	return nil
+	return finding.Fault{
+		Code:    finding.CRDNotUpgraded,
+		Message: fmt.Sprintf(format, crd.GetName(), resource, resource.GetAPIVersion()),
+		Fixes:   []finding.Fix{{Steps: steps}},
+	}
 }
 
-// isKnownAsServed reports whether --api-versions, --crds or a running object shows that the cluster
-// serves a kind in a version.
-func isKnownAsServed(c *compare.Comparison, n *compare.Node) bool {
-	kind := n.GroupVersionKind()
-	for _, given := range c.Base.CRDs {
-		if crd := definition.ReadCRD(given); crd != nil && crd.Kind == kind.GroupKind() {
-			if _, served := crd.Version(kind.Version); served {
-				return true
-			}
+// isVersionKnownAsServed reports whether --crds, --api-versions or a running object shows that the cluster serves
+// the kind and version of a resource.
+func isVersionKnownAsServed(base *compare.Side, resource *compare.Node) bool {
+	gvk := resource.GroupVersionKind()
+	for _, manifest := range base.CRDs {
+		crd := definition.ReadCRD(manifest)
+		if crd == nil || crd.Kind != gvk.GroupKind() {
+			continue
+		}
+		if _, served := crd.Version(gvk.Version); served {
+			return true
 		}
 	}
-	declared := c.Base.Options.Cluster(n.Entry.Cluster).Capabilities.APIVersions
-	return slices.Contains(declared, n.GetAPIVersion()+"/"+kind.Kind) ||
-		slices.ContainsFunc(c.Base.Nodes, func(old *compare.Node) bool { return old.GroupVersionKind() == kind })
+
+	declared := base.Options.Cluster(resource.Entry.Cluster).Capabilities.APIVersions
+	if slices.Contains(declared, apiVersionAndKind(resource)) {
+		return true
+	}
+
+	return slices.ContainsFunc(base.Nodes, func(old *compare.Node) bool { return old.GroupVersionKind() == gvk })
+}
+
+// apiVersionAndKind names the type of an object as --api-versions expects it, such as "apps/v1/Deployment".
+func apiVersionAndKind(node *compare.Node) string {
+	return node.GetAPIVersion() + "/" + node.GetKind()
 }

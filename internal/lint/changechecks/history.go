@@ -1,7 +1,6 @@
 package changechecks
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"iter"
@@ -11,14 +10,15 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// History yields the commits before the base with their names, the newest first.
+// History yields the name and the revision of each commit before the base, the newest first.
 type History = iter.Seq2[string, compare.Revision]
 
-// compareWithHistory compares what the change repairs with the last commit in which it worked,
-// since the cluster still runs that. A gap stays reported if there is no such commit.
+// compareWithHistory checks a change that repairs a gap, which is a build or a release that fails in the base.
+// The cluster still runs the last commit in which that part worked, so the new revision is compared with that commit.
+// A gap stays reported if the history has no such commit.
 func compareWithHistory(
 	ctx context.Context,
-	c *compare.Comparison,
+	comparison *compare.Comparison,
 	head compare.Revision,
 	gaps []compare.Gap,
 	history History,
@@ -33,119 +33,142 @@ func compareWithHistory(
 			return err
 		}
 
-		var working []compare.Gap
-		working, gaps = sortGaps(gaps, append(earlier.Gaps(), earlier.NamespaceGaps()...))
+		earlierGaps := slices.Concat(earlier.Gaps(), earlier.NamespaceGaps())
+		working, failing := classifyGaps(gaps, earlierGaps)
 		if len(working) > 0 {
-			runWithPending(ctx, earlier)
+			runChecksWithPendingCharts(ctx, earlier)
+		}
+		for _, gap := range working {
+			closeGap(comparison, compare.EarlierComparison{Comparison: earlier, Gap: gap}, commit)
 		}
 
-		for _, g := range working {
-			closeGap(c, compare.EarlierComparison{Comparison: earlier, Gap: g}, commit)
-		}
-
-		if len(gaps) == 0 {
+		if len(failing) == 0 {
 			break
 		}
+		gaps = failing
 	}
 
 	return nil
 }
 
-// noteNeverApplied states the assumption about each missing namespace that no earlier commit could confirm.
-func noteNeverApplied(c *compare.Comparison, gaps []compare.Gap) {
-	const format = "%s fails in the base for a missing namespace, so the objects without one count as never applied; " +
-		"if an earlier commit gave them a namespace, pass that commit to --base"
+// classifyGaps returns the gaps that work in an earlier commit, and the gaps that certainly fail there too.
+// The search ends for any other gap, because that commit may have been deployed although its objects are unknown.
+func classifyGaps(gaps, earlierGaps []compare.Gap) (working, failing []compare.Gap) {
+	for _, gap := range gaps {
+		overlaps := func(earlier compare.Gap) bool { return gap.Includes(earlier) || earlier.Includes(gap) }
+		failsEntirely := func(earlier compare.Gap) bool { return earlier.Includes(gap) && earlier.IsRepaired() }
 
-	for _, g := range gaps {
-		compared := slices.ContainsFunc(c.Earlier, func(earlier compare.EarlierComparison) bool {
-			return earlier.Gap.Entry == g.Entry
-		})
-		note := fmt.Sprintf(format, g.Name())
-		if !compared && !slices.Contains(c.Result.Notes, note) {
-			c.Result.Notes = append(c.Result.Notes, note)
+		switch {
+		case !slices.ContainsFunc(earlierGaps, overlaps):
+			working = append(working, gap)
+		case slices.ContainsFunc(earlierGaps, failsEntirely):
+			failing = append(failing, gap)
 		}
 	}
-}
 
-// sortGaps returns the gaps that an earlier commit shows whole, and those that fail there too. Of
-// any other, the commit may have been deployed without showing what.
-func sortGaps(gaps, earlier []compare.Gap) (working, failing []compare.Gap) {
-	for _, g := range gaps {
-		related := slices.DeleteFunc(slices.Clone(earlier), func(other compare.Gap) bool {
-			return !g.Includes(other) && !other.Includes(g)
-		})
-		if len(related) == 0 {
-			working = append(working, g)
-		} else if slices.ContainsFunc(related, func(other compare.Gap) bool {
-			return other.IsRepaired() && other.Includes(g)
-		}) {
-			failing = append(failing, g)
-		}
-	}
 	return working, failing
 }
 
-// closeGap takes the findings about a gap from the earlier comparison.
-func closeGap(c *compare.Comparison, earlier compare.EarlierComparison, commit string) {
-	g := earlier.Gap
-	covered := map[*lint.Entry]bool{}
-	for _, n := range slices.Concat(earlier.Base.Nodes, earlier.Head.Nodes) {
-		if g.Covers(n) {
-			for _, e := range append([]*lint.Entry{n.Entry, entryFor(n)}, n.OwnEntries...) {
-				covered[e] = true
-			}
-		}
-	}
-
-	c.Result.Entries = slices.DeleteFunc(slices.Clone(c.Result.Entries), func(e *lint.Entry) bool {
-		return e == g.Entry
+// closeGap replaces the report of a gap with the findings that an earlier comparison has for the objects in that gap.
+func closeGap(comparison *compare.Comparison, earlier compare.EarlierComparison, commit string) {
+	result := comparison.Result
+	result.Entries = slices.DeleteFunc(slices.Clone(result.Entries), func(entry *lint.Entry) bool {
+		return entry == earlier.Gap.Entry
 	})
-	for _, e := range earlier.Result.Entries {
-		if covered[e] {
-			takeFindings(c, e)
+
+	inGap := entriesInGap(earlier)
+	for _, entry := range earlier.Result.Entries {
+		if inGap[entry] {
+			adoptEarlierFindings(result, entry)
 		}
 	}
+	comparison.Earlier = append(comparison.Earlier, earlier)
 
-	name := g.Name()
-	c.Earlier = append(c.Earlier, earlier)
-	note := fmt.Sprintf(
-		"%s fails in the base, so it is compared with commit %s, the last in which it does not",
-		name,
-		commit,
-	)
-	if !slices.Contains(c.Result.Notes, note) {
-		c.Result.Notes = append(c.Result.Notes, note)
-	}
+	const format = "%s fails in the base, so it is compared with commit %s, the last in which it does not"
+	addNoteOnce(result, fmt.Sprintf(format, earlier.Gap.Name(), commit))
 }
 
-// takeFindings gives the result the findings of an entry of an earlier comparison. Of its own, the hazards stay,
-// unless they are about what the base may not have applied.
-func takeFindings(c *compare.Comparison, from *lint.Entry) {
-	i := slices.IndexFunc(c.Result.Entries, func(e *lint.Entry) bool {
-		sameResource := e.Resource != nil && *e.Resource == *from.Resource
-		return sameResource && e.Cluster == from.Cluster && e.Document.File == from.Document.File &&
-			releaseName(e) == releaseName(from)
-	})
+// entriesInGap returns the entries of an earlier comparison that can have findings about the objects in its gap.
+func entriesInGap(earlier compare.EarlierComparison) map[*lint.Entry]bool {
+	entries := map[*lint.Entry]bool{}
+	for _, node := range slices.Concat(earlier.Base.Nodes, earlier.Head.Nodes) {
+		if !earlier.Gap.Covers(node) {
+			continue
+		}
+
+		entries[node.Entry] = true
+		entries[entryFor(node)] = true
+		for _, entry := range node.OwnEntries {
+			entries[entry] = true
+		}
+	}
+
+	return entries
+}
+
+// adoptEarlierFindings puts the findings of an entry of an earlier comparison into the result.
+func adoptEarlierFindings(result *lint.Result, earlier *lint.Entry) {
+	i := slices.IndexFunc(result.Entries, func(entry *lint.Entry) bool { return isSameEntry(entry, earlier) })
 	if i < 0 {
-		c.Result.Entries = append(c.Result.Entries, from)
+		result.Entries = append(result.Entries, earlier)
 		return
 	}
+	entry := result.Entries[i]
 
-	e := c.Result.Entries[i]
-	hazards := slices.DeleteFunc(slices.Clone(e.Findings), func(f lint.Finding) bool {
-		return !f.Transition || f.StaysWarning || slices.ContainsFunc(from.Findings, func(other lint.Finding) bool {
-			return sameWithEitherChart(other, f)
-		})
-	})
-	e.Findings, e.Failure = slices.Concat(from.Findings, hazards), cmp.Or(e.Failure, from.Failure)
-	if len(e.Findings) > 0 {
-		e.State = lint.Checked
+	// The entry keeps its own findings about the update, except for objects that the base may never have applied.
+	var kept []lint.Finding
+	for _, own := range entry.Findings {
+		if own.Transition && !own.StaysWarning && !containsSameProblem(earlier.Findings, own) {
+			kept = append(kept, own)
+		}
+	}
+
+	entry.Findings = slices.Concat(earlier.Findings, kept)
+	if entry.Failure == nil {
+		entry.Failure = earlier.Failure
+	}
+	if len(entry.Findings) > 0 {
+		entry.State = lint.Checked
 	}
 }
 
-func releaseName(e *lint.Entry) string {
-	if e.Release == nil {
+// isSameEntry reports whether entries of two comparisons are about the same resource and release.
+func isSameEntry(entry, earlier *lint.Entry) bool {
+	if entry.Resource == nil || *entry.Resource != *earlier.Resource {
+		return false
+	}
+
+	return entry.Cluster == earlier.Cluster &&
+		entry.Document.File == earlier.Document.File &&
+		qualifiedReleaseName(entry) == qualifiedReleaseName(earlier)
+}
+
+func qualifiedReleaseName(entry *lint.Entry) string {
+	if entry.Release == nil {
 		return ""
 	}
-	return e.Application() + "/" + e.Release.Key.Name
+
+	return entry.Application() + "/" + entry.Release.Key.Name
+}
+
+// noteNeverApplied adds a note for each Kustomization that fails in the base for a missing namespace, and for which
+// the history has no working commit. The checks then assume that its objects without a namespace never existed.
+func noteNeverApplied(comparison *compare.Comparison, gaps []compare.Gap) {
+	const format = "%s fails in the base for a missing namespace, so the objects without one count as never applied; " +
+		"if an earlier commit gave them a namespace, pass that commit to --base"
+
+	for _, gap := range gaps {
+		isClosed := slices.ContainsFunc(comparison.Earlier, func(earlier compare.EarlierComparison) bool {
+			return earlier.Gap.Entry == gap.Entry
+		})
+		if !isClosed {
+			addNoteOnce(comparison.Result, fmt.Sprintf(format, gap.Name()))
+		}
+	}
+}
+
+func addNoteOnce(result *lint.Result, note string) {
+	if !slices.Contains(result.Notes, note) {
+		result.Notes = append(result.Notes, note)
+	}
 }

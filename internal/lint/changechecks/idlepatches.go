@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"reflect"
 	"regexp"
 	"slices"
 
@@ -15,8 +14,13 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 )
 
-// patchKey identifies a patch in both revisions, and in all builds that share its file.
-type patchKey struct{ holder, kind, name string }
+// patchKey identifies a Kustomize patch in both revisions, and in all builds that share it.
+type patchKey struct {
+	// holder names the file or resource that declares the patch.
+	holder     string
+	targetKind string
+	targetName string
+}
 
 // patchUse is a patch in one build, with the objects of that build.
 type patchUse struct {
@@ -24,158 +28,201 @@ type patchUse struct {
 	objects []*compare.Node
 }
 
-func (u patchUse) idle() bool { return !anySelected(u.objects, u.Kind, u.Name) && u.SelectsNothing() }
+// checkPatchTargets warns of patches that select no object after the change, which Kustomize skips silently.
+// For example, a ConfigMap is renamed from "web" to "front" while a patch still targets "web".
+// A patch that several builds share only has to select an object in one of them.
+func checkPatchTargets(_ context.Context, comparison *compare.Comparison) []Finding {
+	keys, newUses := collectPatches(comparison.Head)
+	_, oldUses := collectPatches(comparison.Base)
+	removed := removedObjects(comparison)
 
-// idlePatches reports the patches whose named target the change removes or renames, and new ones
-// that select nothing. A patch that several builds share need not select something in each of them.
-func idlePatches(_ context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
-	keys, after := patchUses(c.Head)
-	_, before := patchUses(c.Base)
-	removed := removedObjects(c)
+	var findings []Finding
 	for _, key := range keys {
-		uses := after[key]
-		old := before[key]
-		lostObjects := slices.ContainsFunc(old, func(u patchUse) bool {
-			return slices.ContainsFunc(u.objects, func(n *compare.Node) bool { return removed[n] })
-		})
-		touched := lostObjects || len(old) == 0
-		if !touched || !allIdle(uses) || wasIdle(before, key) {
+		isNew := len(oldUses[key]) == 0
+		if !isNew && !hasRemovedObject(oldUses[key], removed) {
 			continue
 		}
 
-		at := repo.Position(uses[0].Position())
-		objects := uses[0].objects
-		at.File = c.Head.Snapshot.DisplayPath(at.File)
-		// A patch is no resource, so an object of its build stands in: one of the target's kind, if there is one.
-		subject := objects[max(0, slices.IndexFunc(objects, func(n *compare.Node) bool {
-			return n.GetKind() == key.kind
-		}))]
-		out = append(out, findingAtEdit(subject.Entry, compare.EditAt(at, false), idlePatch(key.kind, key.name, objects)))
-	}
-
-	return out
-}
-
-func allIdle(uses []patchUse) bool {
-	return !slices.ContainsFunc(uses, func(u patchUse) bool { return !u.idle() })
-}
-
-// wasIdle goes by the target alone, since the file of a patch may have moved.
-func wasIdle(before map[patchKey][]patchUse, key patchKey) bool {
-	for old, uses := range before {
-		if old.kind == key.kind && old.name == key.name && allIdle(uses) {
-			return true
+		if isUnmatched(newUses[key]) && !wasUnmatched(oldUses, key) {
+			findings = append(findings, reportUnmatchedPatch(comparison.Head, newUses[key][0]))
 		}
 	}
-	return false
+
+	return findings
 }
 
-func removedObjects(c *compare.Comparison) map[*compare.Node]bool {
-	out := map[*compare.Node]bool{}
-	for _, ch := range c.Changes {
-		if ch.After == nil {
-			out[ch.Before] = true
-		}
-	}
-	return out
-}
-
-// patchUses returns the named patches of a revision in a stable order, and the builds that have each.
-func patchUses(s *compare.Side) ([]patchKey, map[patchKey][]patchUse) {
-	type buildKey struct {
-		cluster, name string
-		source        int
-	}
-	var builds []buildKey
-	objects := map[buildKey][]*compare.Node{}
-	for _, n := range s.Nodes {
-		built := n.Entry.Document.Built
-		if built == nil || n.Release != nil || !n.MayBeApplied() {
+// checkPostRendererTargets warns of the patches of a HelmRelease whose target the chart no longer renders.
+func checkPostRendererTargets(_ context.Context, comparison *compare.Comparison) []Finding {
+	var findings []Finding
+	for _, release := range comparison.Head.Releases {
+		upgrade := comparison.Upgrades[release]
+		hasUnknownValues := len(release.DecisiveSources) > 0
+		if upgrade == nil || release.Resource.Kind != flux.KindHelmRelease || hasUnknownValues {
 			continue
 		}
-		key := buildKey{built.Cluster, built.BuiltBy, built.Source}
-		if objects[key] == nil {
-			builds = append(builds, key)
+		if !haveSameValue(upgrade.Before.Resource, release.Resource, "spec", "postRenderers") {
+			continue // A new patch may itself delete or rename the object.
 		}
-		objects[key] = append(objects[key], n)
+
+		helmRelease := flux.HelmRelease{Resource: release.Resource.Unstructured}
+		for _, target := range helmRelease.PatchTargets() {
+			matchedBefore := hasPatchTarget(upgrade.Before.Objects, target.Kind, target.Name)
+			if !matchedBefore || hasPatchTarget(release.Objects, target.Kind, target.Name) {
+				continue
+			}
+
+			position := release.Entry.Locate(finding.Fault{Field: target.Field})
+			fault := unmatchedPatchFault(target.Kind, target.Name, release.Objects)
+			findings = append(findings, findingAtEdit(release.Entry, editInHead(position), fault))
+		}
 	}
 
+	return findings
+}
+
+// collectPatches returns the patches of a revision that name their target, in a stable order, and the uses of each.
+func collectPatches(revision *compare.Side) ([]patchKey, map[patchKey][]patchUse) {
 	var keys []patchKey
 	uses := map[patchKey][]patchUse{}
-	for _, b := range builds {
-		for _, patch := range objects[b][0].Entry.Document.Built.NamedPatches() {
-			key := patchKey{patch.Holder, patch.Kind, patch.Name}
+	for _, objects := range groupByBuild(revision) {
+		// Every object of a build knows the patches of that build.
+		for _, patch := range objects[0].Entry.Document.Built.NamedPatches() {
+			key := patchKey{holder: patch.Holder, targetKind: patch.Kind, targetName: patch.Name}
 			if uses[key] == nil {
 				keys = append(keys, key)
 			}
-			uses[key] = append(uses[key], patchUse{patch, objects[b]})
+			uses[key] = append(uses[key], patchUse{NamedPatch: patch, objects: objects})
 		}
 	}
 
 	return keys, uses
 }
 
-// idlePostRenderers reports the patches of a HelmRelease whose target the chart no longer renders.
-func idlePostRenderers(_ context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
-	for _, r := range c.Head.Releases {
-		u := c.Upgrades[r]
-		if u == nil || r.Resource.Kind != flux.KindHelmRelease || len(r.DecisiveSources) > 0 {
-			continue
-		}
-		// A new patch may be the one that deletes or renames the object.
-		if !reflect.DeepEqual(
-			u.Before.Resource.ValueAt("spec", "postRenderers"),
-			r.Resource.ValueAt("spec", "postRenderers"),
-		) {
+// groupByBuild returns the objects of each build that a cluster may get.
+func groupByBuild(revision *compare.Side) [][]*compare.Node {
+	type buildKey struct {
+		cluster string
+		name    string
+		source  int
+	}
+
+	var groups [][]*compare.Node
+	indexes := map[buildKey]int{}
+	for _, node := range revision.Nodes {
+		built := node.Entry.Document.Built
+		if built == nil || node.Release != nil || !node.MayBeApplied() {
 			continue
 		}
 
-		for _, target := range (flux.HelmRelease{Resource: r.Resource.Unstructured}).PatchTargets() {
-			if anySelected(u.Before.Objects, target.Kind, target.Name) &&
-				!anySelected(r.Objects, target.Kind, target.Name) {
-				at := compare.EditAt(r.Entry.Locate(finding.Fault{Field: target.Field}), false)
-				out = append(out, findingAtEdit(r.Entry, at, idlePatch(target.Kind, target.Name, r.Objects)))
+		key := buildKey{cluster: built.Cluster, name: built.BuiltBy, source: built.Source}
+		if i, seen := indexes[key]; seen {
+			groups[i] = append(groups[i], node)
+			continue
+		}
+
+		indexes[key] = len(groups)
+		groups = append(groups, []*compare.Node{node})
+	}
+
+	return groups
+}
+
+func removedObjects(comparison *compare.Comparison) map[*compare.Node]bool {
+	removed := map[*compare.Node]bool{}
+	for _, change := range comparison.Changes {
+		if change.After == nil {
+			removed[change.Before] = true
+		}
+	}
+
+	return removed
+}
+
+// hasRemovedObject reports whether any build that uses a patch loses an object.
+func hasRemovedObject(uses []patchUse, removed map[*compare.Node]bool) bool {
+	for _, use := range uses {
+		for _, node := range use.objects {
+			if removed[node] {
+				return true
 			}
 		}
 	}
 
-	return out
+	return false
 }
 
-// anySelected matches as Kustomize does, with anchored regular expressions.
-func anySelected(objects []*compare.Node, kind, name string) bool {
-	selector, err := regexp.Compile("^(?:" + cmp.Or(kind, ".*") + ")/(?:" + name + ")$")
-	return err != nil || slices.ContainsFunc(objects, func(n *compare.Node) bool {
-		return selector.MatchString(n.GetKind() + "/" + n.GetName())
-	})
-}
-
-func idlePatch(kind, name string, objects []*compare.Node) finding.Fault {
-	f := finding.Fault{
-		Severity: finding.Warning,
-		Code:     finding.ReferenceMissing,
-		Object:   finding.Object{Field: "patch of " + kind + " " + name},
-		Message: fmt.Sprintf(
-			"the target of this patch, %s %q, selects nothing, so Kustomize skips the patch",
-			cmp.Or(kind, "object"),
-			name,
-		),
-		Remedy: "correct the target",
-		Fixes:  []finding.Fix{{Do: "remove the patch"}},
-	}
-	var added []string
-	for _, n := range objects {
-		sameKindOrName := n.GetKind() == kind || n.GetName() == name
-		if n.InOtherRevision == nil && sameKindOrName {
-			added = append(added, fmt.Sprintf("%s %q", n.GetKind(), n.GetName()))
+// isUnmatched reports whether a patch selects nothing in any build. The built objects alone cannot prove that,
+// because a patch may delete its target, or select it by the name that it has before a namePrefix.
+func isUnmatched(uses []patchUse) bool {
+	for _, use := range uses {
+		if hasPatchTarget(use.objects, use.Kind, use.Name) || !use.SelectsNothing() {
+			return false
 		}
 	}
 
-	if len(added) > 0 {
-		f = f.WithNote("the change adds " + finding.List(added, 3))
+	return true
+}
+
+// wasUnmatched reports whether a patch already selected nothing in the base.
+// It compares only the targets, because the file of the patch may have moved.
+func wasUnmatched(oldUses map[patchKey][]patchUse, key patchKey) bool {
+	for oldKey, uses := range oldUses {
+		if oldKey.targetKind == key.targetKind && oldKey.targetName == key.targetName && isUnmatched(uses) {
+			return true
+		}
 	}
 
-	return f
+	return false
+}
+
+// hasPatchTarget reports whether an object matches the target of a patch. As in Kustomize, the kind and the name
+// are anchored regular expressions, so "web|front" selects either name. An empty kind selects all kinds.
+func hasPatchTarget(objects []*compare.Node, kind, name string) bool {
+	selector, err := regexp.Compile("^(?:" + cmp.Or(kind, ".*") + ")/(?:" + name + ")$")
+	if err != nil {
+		return true // An invalid pattern does not show that the target is missing.
+	}
+
+	return slices.ContainsFunc(objects, func(node *compare.Node) bool {
+		return selector.MatchString(node.GetKind() + "/" + node.GetName())
+	})
+}
+
+// reportUnmatchedPatch returns the warning at the target of a patch.
+func reportUnmatchedPatch(head *compare.Side, patch patchUse) Finding {
+	position := repo.Position(patch.Position())
+	position.File = head.Snapshot.DisplayPath(position.File)
+
+	// A finding belongs to a resource, so an object of the build stands in for the patch.
+	hasTargetKind := func(node *compare.Node) bool { return node.GetKind() == patch.Kind }
+	standIn := compare.FilterOrAll(patch.objects, hasTargetKind)[0]
+
+	fault := unmatchedPatchFault(patch.Kind, patch.Name, patch.objects)
+	return findingAtEdit(standIn.Entry, editInHead(position), fault)
+}
+
+// unmatchedPatchFault describes a missing target, and names the added objects that may have taken its place.
+func unmatchedPatchFault(kind, name string, objects []*compare.Node) finding.Fault {
+	const format = "the target of this patch, %s %q, selects nothing, so Kustomize skips the patch"
+	fault := finding.Fault{
+		Severity: finding.Warning,
+		Code:     finding.ReferenceMissing,
+		Object:   finding.Object{Field: "patch of " + kind + " " + name},
+		Message:  fmt.Sprintf(format, cmp.Or(kind, "object"), name),
+		Remedy:   "correct the target",
+		Fixes:    []finding.Fix{{Do: "remove the patch"}},
+	}
+
+	var added []string
+	for _, node := range objects {
+		sameKindOrName := node.GetKind() == kind || node.GetName() == name
+		if node.InOtherRevision == nil && sameKindOrName {
+			added = append(added, fmt.Sprintf("%s %q", node.GetKind(), node.GetName()))
+		}
+	}
+	if len(added) > 0 {
+		fault = fault.WithNote("the change adds " + finding.List(added, maxNamesInShortList))
+	}
+
+	return fault
 }

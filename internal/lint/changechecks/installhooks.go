@@ -3,7 +3,6 @@ package changechecks
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
@@ -12,58 +11,90 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// installHooks finds the pods of an upgraded release that need what only an install hook creates,
-// and the running release does not have.
-func installHooks(ctx context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
-	for _, r := range c.Head.Releases {
-		if r.Upgrade == nil || c.Upgrades[r] == nil {
+// checkInstallHooks warns when the pods of an upgraded release need an object or a key that only an install hook
+// creates. Helm does not run that hook in an upgrade, so a chart that works on a new cluster leaves the pods of the
+// running release waiting.
+func checkInstallHooks(ctx context.Context, comparison *compare.Comparison) []Finding {
+	var findings []Finding
+	for _, release := range comparison.Head.Releases {
+		if release.Upgrade == nil || comparison.Upgrades[release] == nil {
 			continue
 		}
-		table := c.Head.Options.Cluster(r.Entry.Cluster).References()
-		for _, n := range r.Objects {
-			if h := n.Hook(); n.Role == deploy.Hook && h.OnInstall && !h.OnUpdate && !n.IsUnchanged() {
-				out = append(out, skippedHook(ctx, c, table, n)...)
+
+		table := comparison.Head.Options.Cluster(release.Entry.Cluster).References()
+		for _, node := range release.Objects {
+			isInstallHook := isHookSkippedOnUpdate(node) && node.Hook().OnInstall
+			if isInstallHook && !node.IsUnchanged() {
+				findings = append(findings, checkInstallHook(ctx, comparison, table, node)...)
 			}
 		}
 	}
-	return out
+
+	return findings
 }
 
-func skippedHook(ctx context.Context, c *compare.Comparison, table *references.Table, hook *compare.Node) []Finding {
+// checkInstallHook reports the first workload of the release that needs the new content of an install hook.
+func checkInstallHook(
+	ctx context.Context,
+	comparison *compare.Comparison,
+	table *references.Table,
+	hook *compare.Node,
+) []Finding {
+	// The cluster may have an older form of the object, which is enough if it has the needed keys.
 	var running []references.Provided
-	if old := liveObjectInBase(hook); old != nil && old.Deletion() == nil {
-		running = table.Provides(old.Unstructured, old.ID.Namespace)
+	if live := liveObjectInBase(hook); live != nil && live.Deletion() == nil {
+		running = table.Provides(live.Unstructured, live.ID.Namespace)
 	}
 
-	for _, user := range hook.Release.Objects {
-		if user.Role == deploy.Hook && !user.Hook().OnUpdate {
+	for _, workload := range hook.Release.Objects {
+		if isHookSkippedOnUpdate(workload) {
 			continue
 		}
 
-		for _, need := range table.Needs(user.Unstructured, user.ID.Namespace) {
-			if need.ID != hook.ID || need.Optional || need.Effect != references.PodsWait {
+		for _, need := range table.Needs(workload.Unstructured, workload.ID.Namespace) {
+			if !makesPodsWaitFor(need, hook.ID) {
 				continue
 			}
 
-			what := "it"
-			if slices.ContainsFunc(running, func(p references.Provided) bool { return p.ID == need.ID }) {
-				missing := need.MissingKeys(running)
-				if len(missing) == 0 {
-					continue
-				}
-				what = fmt.Sprintf("its new key %q", missing[0].Value)
+			missing := describeMissingPart(need, running)
+			if missing == "" {
+				continue
 			}
 
-			return []Finding{objectFinding(hook, editCausingPaths(ctx, c, compare.ChangeOf(hook)), finding.Fault{
-				Code: finding.ReferenceMissing,
-				Message: fmt.Sprintf("%s is an install hook, which this upgrade does not run, but %s needs %s, so %s",
-					hook, user, what, need.Effect),
-				Remedy: "make it a regular template",
-				Fixes:  []finding.Fix{{Do: "add pre-upgrade to its annotation " + helm.AnnotationHook}},
-			}, compare.CertainUnless("the cluster has it already"))}
+			fault := skippedHookFault(hook, workload, need, missing)
+			edit := editCausingPaths(ctx, comparison, compare.ChangeOf(hook))
+			return []Finding{objectFinding(hook, edit, fault, compare.CertainUnless("the cluster has it already"))}
 		}
 	}
 
 	return nil
+}
+
+// describeMissingPart names the part of a needed object that the cluster does not have: "it" for the whole object,
+// or the first missing key. It returns "" if nothing is missing.
+func describeMissingPart(need references.Need, running []references.Provided) string {
+	if !containsProvided(running, need.ID) {
+		return "it"
+	}
+	if keys := need.MissingKeys(running); len(keys) > 0 {
+		return fmt.Sprintf("its new key %q", keys[0].Value)
+	}
+
+	return ""
+}
+
+func skippedHookFault(hook, workload *compare.Node, need references.Need, missing string) finding.Fault {
+	const format = "%s is an install hook, which this upgrade does not run, but %s needs %s, so %s"
+
+	return finding.Fault{
+		Code:    finding.ReferenceMissing,
+		Message: fmt.Sprintf(format, hook, workload, missing, need.Effect),
+		Remedy:  "make it a regular template",
+		Fixes:   []finding.Fix{{Do: "add pre-upgrade to its annotation " + helm.AnnotationHook}},
+	}
+}
+
+// isHookSkippedOnUpdate reports whether an object is a hook that an upgrade or a sync does not run.
+func isHookSkippedOnUpdate(node *compare.Node) bool {
+	return node.Role == deploy.Hook && !node.Hook().OnUpdate
 }

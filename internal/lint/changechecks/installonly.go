@@ -1,9 +1,6 @@
 package changechecks
 
 import (
-	"slices"
-
-	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
@@ -11,55 +8,79 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// installOnlyObjects warns of the objects that a chart renders only at install, and that an upgrade
-// deletes while others still need them.
-func installOnlyObjects(c *compare.Comparison) []Finding {
-	gone := map[clusterObject]*compare.Node{}
-	for _, n := range c.Base.Nodes {
-		if n.Stage == compare.InstallOnly && n.InOtherRevision == nil && hazard.DescribeData(n.Unstructured) == "" &&
-			n.Deletion() != nil {
-			gone[clusterObject{n.Cluster(), references.IDOf(n.Unstructured, "")}] = n
-		}
-	}
+// clusterObject identifies an object among all clusters of a repository.
+type clusterObject struct {
+	cluster string
+	id      object.ID
+}
 
-	if len(gone) == 0 {
+// checkInstallOnlyObjects warns of objects that a chart renders only at install, as under "if .Release.IsInstall".
+// An upgrade deletes such an object, although other objects may still need it.
+func checkInstallOnlyObjects(comparison *compare.Comparison) []Finding {
+	deleted := deletedInstallOnlyObjects(comparison.Base)
+	if len(deleted) == 0 {
 		return nil
 	}
 
-	var out []Finding
+	// An object is not missed if the new revision provides it in another way.
 	table := references.NewTable()
-	for _, n := range c.Head.Nodes {
-		for _, provided := range table.Provides(n.Unstructured, "") {
-			delete(gone, clusterObject{n.Cluster(), provided.ID})
+	for _, node := range comparison.Head.Nodes {
+		for _, provided := range table.Provides(node.Unstructured, "") {
+			delete(deleted, clusterObject{cluster: node.Cluster(), id: provided.ID})
 		}
 	}
 
-	for _, user := range c.Head.Nodes {
-		for _, need := range slices.DeleteFunc(table.Needs(user.Unstructured, ""), func(need references.Need) bool {
-			return need.Optional
-		}) {
-			key := clusterObject{user.Cluster(), need.ID}
-			n := gone[key]
-			idle := user.Role == deploy.Hook && !user.Hook().OnUpdate
-			if n == nil || c.UpgradeOf(n) == nil || idle {
+	var findings []Finding
+	for _, referrer := range comparison.Head.Nodes {
+		for _, need := range table.Needs(referrer.Unstructured, "") {
+			key := clusterObject{cluster: referrer.Cluster(), id: need.ID}
+			target := deleted[key]
+			if target == nil || need.Optional || isHookSkippedOnUpdate(referrer) {
 				continue
 			}
 
-			delete(gone, key)
-			out = append(out, objectFinding(n, c.UpgradeOf(n).TriggeringEdit(), finding.Fault{
-				Severity: finding.Warning,
-				Code:     finding.ReferenceMissing,
-				Message:  "the chart renders " + n.String() + " only at install, so the upgrade deletes it",
-				Notes:    []string{user.String() + " needs it: " + string(need.Effect)},
-				Fixes:    []finding.Fix{{Do: "render it on upgrades too"}, fixWithSteps("", manualAnnotationStep(n))},
-			}, compare.Certainty{}))
+			upgrade := comparison.UpgradeOf(target)
+			if upgrade == nil {
+				continue
+			}
+
+			fault := installOnlyFault(target, referrer, need)
+			findings = append(findings, objectFinding(target, upgrade.TriggeringEdit(), fault, compare.Certainty{}))
+			delete(deleted, key) // Each object is reported once.
 		}
 	}
 
-	return out
+	return findings
 }
 
-type clusterObject struct {
-	cluster string
-	object.ID
+// deletedInstallOnlyObjects returns the objects that only the install of a release renders, and that the change
+// deletes. It leaves out objects with data, which checkDeletions reports.
+func deletedInstallOnlyObjects(base *compare.Side) map[clusterObject]*compare.Node {
+	deleted := map[clusterObject]*compare.Node{}
+	for _, node := range base.Nodes {
+		if node.Stage != compare.InstallOnly || node.InOtherRevision != nil {
+			continue
+		}
+
+		hasData := hazard.DescribeData(node.Unstructured) != ""
+		if !hasData && node.Deletion() != nil {
+			key := clusterObject{cluster: node.Cluster(), id: references.IDOf(node.Unstructured, "")}
+			deleted[key] = node
+		}
+	}
+
+	return deleted
+}
+
+func installOnlyFault(target, referrer *compare.Node, need references.Need) finding.Fault {
+	return finding.Fault{
+		Severity: finding.Warning,
+		Code:     finding.ReferenceMissing,
+		Message:  "the chart renders " + target.String() + " only at install, so the upgrade deletes it",
+		Notes:    []string{referrer.String() + " needs it: " + string(need.Effect)},
+		Fixes: []finding.Fix{
+			{Do: "render it on upgrades too"},
+			fixWithSteps("", manualAnnotationStep(target)),
+		},
+	}
 }

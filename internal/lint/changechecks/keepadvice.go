@@ -12,115 +12,142 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// keepAdvisor corrects the advice to keep an object of the base where following it would not keep the data in use.
+// keepAdvisor writes the advice on how to keep an object that the change deletes.
+//
+// The usual advice is a keep setting, such as the annotation "helm.sh/resource-policy: keep". That is not always
+// enough: a kept claim is still deleted with its Namespace, and is of no use if its workload stops mounting it.
 type keepAdvisor struct {
+	// workloads pairs each changed or replaced workload with its new state.
 	workloads []*compare.Change
-	// containers are the Namespaces and CRDs that the change deletes.
-	containers []*compare.Node
+	// deletedParents are the Namespaces and CRDs that the change deletes. Kubernetes deletes their objects with them.
+	deletedParents []*compare.Node
 }
 
-func newKeepAdvisor(c *compare.Comparison) keepAdvisor {
-	k := keepAdvisor{workloads: continuedWorkloads(c)}
-	for _, n := range c.Base.Nodes {
-		if deploy.IsNamespaceOrCRD(n.Unstructured) && n.HoldsData() && n.Deletion() != nil {
-			k.containers = append(k.containers, n)
+func newKeepAdvisor(comparison *compare.Comparison) keepAdvisor {
+	advisor := keepAdvisor{workloads: continuedWorkloads(comparison)}
+	for _, node := range comparison.Base.Nodes {
+		if deploy.IsNamespaceOrCRD(node.Unstructured) && node.HoldsData() && node.Deletion() != nil {
+			advisor.deletedParents = append(advisor.deletedParents, node)
 		}
 	}
-	return k
+
+	return advisor
 }
 
 // fixesFor returns the ways to keep an object that the change deletes.
-func (k keepAdvisor) fixesFor(n *compare.Node, d *compare.Deletion) []finding.Fix {
-	handover, moves := compare.HandoverOf(d.Trigger)
-	purpose := toKeep
+// They depend on the trigger of the deletion, which is the object itself or an owner that is deleted with it.
+func (a keepAdvisor) fixesFor(node *compare.Node, deletion *compare.Deletion) []finding.Fix {
+	trigger := deletion.Trigger
+	handover, changesOwner := compare.HandoverOf(trigger)
+	purpose := purposeKeep
 
 	var steps []finding.Step
 	switch {
-	case moves:
-		purpose = toMove
-		setting := cmp.Or(d.Trigger.KeepSetting(), d.Keep)
-		steps = append(steps, keepStep("in a commit of its own, first deploy", setting))
+	case changesOwner:
+		purpose = purposeMove
+		setting := cmp.Or(trigger.KeepSetting(), deletion.Keep)
+		steps = append(steps, keepSettingStep("in a commit of its own, first deploy", setting))
 		steps = append(steps, allowTakeoverSteps(handover.NewOwner)...)
-	case d.Trigger.Stage == compare.InstallOnly || isUpgradedByHelmCommand(d.Trigger.Release):
-		steps = append(steps, manualAnnotationStep(d.Trigger))
-	case d.Trigger.AppliesItself():
-		return keepRootFixes(d.Trigger, n)
+	case trigger.Stage == compare.InstallOnly || isUpgradedByHelmCommand(trigger.Release):
+		steps = append(steps, manualAnnotationStep(trigger))
+	case trigger.AppliesItself():
+		return keepRootFixes(trigger, node)
 	default:
-		steps = append(steps, keepStep("first deploy", d.Keep))
+		steps = append(steps, keepSettingStep("first deploy", deletion.Keep))
 	}
 
-	if d.Trigger.AppliesItself() { // Keeping that resource keeps everything.
+	if trigger.AppliesItself() {
+		// Keeping the root of a cluster keeps all of its objects, so no further step is needed.
 		return []finding.Fix{fixWithSteps(purpose, steps...)}
 	}
 
-	steps = append(steps, syncNewOwnerSteps(n, d)...)
-	return []finding.Fix{k.completeFix(n, d.Keep, purpose, steps...)}
+	steps = append(steps, syncNewOwnerSteps(node, deletion)...)
+	return []finding.Fix{a.completeFix(node, deletion.Keep, purpose, steps...)}
 }
 
-// completeFix returns the fix for an object that a setting keeps. After the first of the given steps, it adds one for
-// each Namespace or CRD that has to be kept too.
-func (k keepAdvisor) completeFix(
-	n *compare.Node, setting compare.KeepSetting, purpose string, steps ...finding.Step,
+// completeFix makes a fix of the steps that keep an object. After the first step, it adds a step for each Namespace
+// or CRD that has to be kept too. If a workload would still start without the data, it advises against the change.
+func (a keepAdvisor) completeFix(
+	node *compare.Node,
+	setting compare.KeepSetting,
+	purpose string,
+	steps ...finding.Step,
 ) finding.Fix {
-	if user := k.startsWithout(n); user != nil {
-		withdrawal := "keep it mounted: "
-		if n.Kind != kindClaim {
-			withdrawal = "keep its name: "
-		}
-		if isUpgradedByHelmCommand(n.Release) {
-			return finding.Fix{Do: withdrawal + user.String() + " would start without the data"}
-		}
-		return finding.Fix{
-			Do: withdrawal + setting.String() + " saves the data, but " + user.String() + " starts without it",
+	if workload := a.workloadStartingWithout(node); workload != nil {
+		return keepInUseFix(node, workload, setting)
+	}
+
+	var parentSteps []finding.Step
+	for _, parent := range a.deletedParents {
+		parentSetting := parent.Deletion().Keep
+		if parentSetting.Exists() && parentSetting != setting && isDeletedWithParent(node, parent) {
+			parentSteps = append(parentSteps, keepSettingStep("before this change, also deploy", parentSetting))
 		}
 	}
 
-	var containerSteps []finding.Step
-	for _, container := range k.containers {
-		if keep := container.Deletion().Keep; keep.Exists() && keep != setting && contains(container, n) {
-			containerSteps = append(containerSteps, keepStep("before this change, also deploy", keep))
-		}
-	}
-
-	return fixWithSteps(purpose, slices.Concat(steps[:1], containerSteps, steps[1:])...)
+	allSteps := slices.Concat(steps[:1], parentSteps, steps[1:])
+	return fixWithSteps(purpose, allSteps...)
 }
 
-// startsWithout returns a workload of the new revision that goes on without the data of a claim or
+// workloadStartingWithout returns a workload of the new revision that no longer uses the data of a claim or
 // StatefulSet of the base, or nil.
-func (k keepAdvisor) startsWithout(n *compare.Node) *compare.Node {
-	i := slices.IndexFunc(k.workloads, func(ch *compare.Change) bool {
-		if n.Kind != kindClaim {
-			return ch.Before == n && hazard.EmptyVolumes(n.Unstructured, ch.After.Unstructured) != ""
+func (a keepAdvisor) workloadStartingWithout(node *compare.Node) *compare.Node {
+	name := node.ID.Name
+	i := slices.IndexFunc(a.workloads, func(change *compare.Change) bool {
+		if node.Kind == kindClaim {
+			return hazard.WritesTo(change.Before.Unstructured, name) && findClaim(change.Before, name) == node
 		}
-		return hazard.WritesTo(ch.Before.Unstructured, n.ID.Name) && claimOf(ch.Before, n.ID.Name) == n
+		return change.Before == node && hazard.EmptyVolumes(node.Unstructured, change.After.Unstructured) != ""
 	})
-	if i < 0 || isClaimStillWritten(k.workloads[i], n.ID.Name) ||
-		!sharesIdentity(k.workloads[i].Before, k.workloads[i].After) {
+	if i < 0 {
 		return nil
 	}
-	return k.workloads[i].After
-}
 
-// contains reports whether Kubernetes deletes an object together with a Namespace or a CRD.
-func contains(container, n *compare.Node) bool {
-	if container.Kind == deploy.KindNamespace {
-		return container.ID.Name == n.ID.Namespace && container.SharesAPIServer(n)
+	change := a.workloads[i]
+	if isClaimStillWritten(change, name) || !sharesIdentity(change.Before, change.After) {
+		return nil
 	}
-	crd := definition.ReadCRD(container.Unstructured)
-	return crd != nil && crd.Kind == n.ID.GroupKind && container.SharesAPIServer(n)
+
+	return change.After
 }
 
-// manualAnnotationStep is the advice for an object that only an install renders. Deploying its annotation
-// is an upgrade, which deletes it.
-func manualAnnotationStep(n *compare.Node) finding.Step {
-	annotation := strings.Replace(n.DeleteRule().KeepAnnotation, ": ", "=", 1)
-	moment := "merge"
-	if isUpgradedByHelmCommand(n.Release) {
-		moment = "upgrade"
+// keepInUseFix advises to keep a claim mounted, or a StatefulSet under its name, so that the workload finds its data.
+func keepInUseFix(node, workload *compare.Node, setting compare.KeepSetting) finding.Fix {
+	advice := "keep its name: "
+	if node.Kind == kindClaim {
+		advice = "keep it mounted: "
+	}
+
+	if isUpgradedByHelmCommand(node.Release) {
+		advice += workload.String() + " would start without the data"
+	} else {
+		advice += setting.String() + " saves the data, but " + workload.String() + " starts without it"
+	}
+
+	return finding.Fix{Do: advice}
+}
+
+// isDeletedWithParent reports whether Kubernetes deletes an object together with a Namespace or a CRD.
+func isDeletedWithParent(node, parent *compare.Node) bool {
+	if parent.Kind == deploy.KindNamespace {
+		return parent.ID.Name == node.ID.Namespace && parent.SharesAPIServer(node)
+	}
+
+	crd := definition.ReadCRD(parent.Unstructured)
+	return crd != nil && crd.Kind == node.ID.GroupKind && parent.SharesAPIServer(node)
+}
+
+// manualAnnotationStep returns the step that sets the keep annotation with kubectl. An object that only an install
+// renders needs this, because deploying the annotation would be an upgrade, which deletes the object.
+func manualAnnotationStep(node *compare.Node) finding.Step {
+	annotation := strings.Replace(node.DeleteRule().KeepAnnotation, ": ", "=", 1)
+	event := "merge"
+	if isUpgradedByHelmCommand(node.Release) {
+		event = "upgrade"
 	}
 
 	return finding.Step{
-		Do:   "annotate the live object before the " + moment + ":",
-		Copy: "kubectl annotate " + hazard.KubectlTarget(n.Unstructured) + " " + annotation,
+		Do:   "annotate the live object before the " + event + ":",
+		Copy: "kubectl annotate " + hazard.KubectlTarget(node.Unstructured) + " " + annotation,
 	}
 }

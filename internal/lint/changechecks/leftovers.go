@@ -3,42 +3,59 @@ package changechecks
 import (
 	"path"
 	"slices"
+
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// oneForEachLeftover makes one finding of the losses that a folder would have if something applied
-// it. Its reader has to decide only whether that is so, and not even that for an object whose loss
-// is reported for a cluster.
-func oneForEachLeftover(losses []Finding) []Finding {
-	out := make([]Finding, 0, len(losses))
-	first := map[string]int{}
-	others := map[int][]string{}
-	for _, f := range losses {
-		d := f.Subject.Deletion()
-		if !f.StaysWarning || d == nil || !d.IsOfUnappliedObject() {
-			out = append(out, f)
+// groupUnappliedLosses shortens the report for folders that no known cluster applies, such as an unused overlay.
+// The reader only has to decide once whether such a folder is in use. So its first DataLoss finding is kept, and the
+// other objects are named in a note. Findings about applied objects are returned unchanged.
+func groupUnappliedLosses(losses []Finding) []Finding {
+	grouped := make([]Finding, 0, len(losses))
+	indexByFolder := map[string]int{}
+	otherNamesByFolder := map[string][]string{}
+
+	for _, loss := range losses {
+		if !isUnappliedLoss(loss) {
+			grouped = append(grouped, loss)
 			continue
 		}
-		if slices.ContainsFunc(losses, func(other Finding) bool {
-			return !other.StaysWarning && other.Subject.ID == f.Subject.ID
-		}) {
+		if isLostInCluster(loss.Subject, losses) {
+			continue // The finding for that cluster already says more.
+		}
+
+		folder := path.Dir(loss.Edit.Position.File)
+		i, seen := indexByFolder[folder]
+		if !seen {
+			indexByFolder[folder] = len(grouped)
+			grouped = append(grouped, loss)
 			continue
 		}
 
-		folder := path.Dir(f.At.Position.File)
-		if at, known := first[folder]; known {
-			// Several overlays may build the same object.
-			if name := f.Subject.String(); name != out[at].Subject.String() && !slices.Contains(others[at], name) {
-				others[at] = append(others[at], name)
-			}
-			continue
+		// Several overlays may build the same object, which is named only once.
+		name := loss.Subject.String()
+		if name != grouped[i].Subject.String() && !slices.Contains(otherNamesByFolder[folder], name) {
+			otherNamesByFolder[folder] = append(otherNamesByFolder[folder], name)
 		}
-
-		first[folder], out = len(out), append(out, f)
 	}
 
-	for at, names := range others {
-		out[at].Fault = out[at].WithNote("the same holds for " + joinNames(names))
+	for folder, names := range otherNamesByFolder {
+		first := &grouped[indexByFolder[folder]]
+		first.Fault = first.WithNote("the same holds for " + joinNames(names))
 	}
 
-	return out
+	return grouped
+}
+
+// isUnappliedLoss reports whether a finding is about an object that no known cluster applies.
+func isUnappliedLoss(loss Finding) bool {
+	deletion := loss.Subject.Deletion()
+	return loss.StaysWarning && deletion != nil && deletion.IsOfUnappliedObject()
+}
+
+// isLostInCluster reports whether a loss of an object with the same ID is reported for a cluster that applies it.
+func isLostInCluster(node *compare.Node, losses []Finding) bool {
+	return slices.ContainsFunc(losses, func(loss Finding) bool {
+		return !loss.StaysWarning && loss.Subject.ID == node.ID
+	})
 }

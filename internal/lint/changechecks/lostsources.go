@@ -10,38 +10,73 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// lostSources returns the roots and HelmReleases that are removed together with their files, and
-// that nothing deletes from the cluster. A root that goes while another one stays is taken for a
-// cluster that is retired.
-func lostSources(ctx context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
-	rootStays := slices.ContainsFunc(c.Head.Nodes, (*compare.Node).AppliesItself)
-	for _, n := range c.Base.Nodes {
-		if n.InOtherRevision != nil || !n.IsKnownInBothRevisions() {
+const (
+	effectOldSpecFails     = "its old spec can no longer build its source"
+	deletedByHandCondition = "it is deleted by hand"
+)
+
+// checkLostSources warns of a HelmRelease or a root that is removed together with its files, while nothing deletes
+// it from the cluster. It then stays there and fails. A root is a Kustomization or Application that applies itself.
+func checkLostSources(ctx context.Context, comparison *compare.Comparison) []Finding {
+	// If another root stays, a removed root is assumed to belong to a retired cluster.
+	anotherRootStays := slices.ContainsFunc(comparison.Head.Nodes, (*compare.Node).AppliesItself)
+
+	var findings []Finding
+	for _, resource := range comparison.Base.Nodes {
+		if resource.InOtherRevision != nil || !resource.IsKnownInBothRevisions() {
 			continue
 		}
 
-		lost := ""
-		unless := "it is deleted by hand"
-		folder, inGit := n.ChartFolder()
-		switch step := n.OldSpecStep(); {
-		case n.AppliesItself() && !rootStays && step != nil && step.BreaksBuild():
-			lost = "its old spec can no longer build its source"
+		var effect, unless string
+		chartFolder, losesChart := removedChartFolder(comparison.Head, resource)
+		switch {
+		case resource.AppliesItself() && !anotherRootStays && failsWithOldSpec(resource):
+			effect = effectOldSpecFails
 			unless = "the cluster is retired"
-		case n.Kind == flux.KindHelmRelease && n.Owner != nil && inGit && !c.Head.HasPath(path.Join(folder, "Chart.yaml")):
-			lost = "it no longer finds its chart " + folder
-		}
-
-		if lost == "" || n.AppliedInHead() != nil || n.Deletion() != nil {
+		case losesChart:
+			effect = "it no longer finds its chart " + chartFolder
+			unless = deletedByHandCondition
+		default:
 			continue
 		}
 
-		out = append(out, objectFinding(n, c.CausingEdits(ctx, &compare.Change{Before: n}, nil)[0], finding.Fault{
-			Code:    finding.SpecNotApplied,
-			Remedy:  "keep its files until it is deleted from the cluster",
-			Message: n.String() + " is removed from the repository and stays in the cluster, where " + lost,
-		}, compare.CertainUnless(unless)))
+		isOrphaned := resource.AppliedInHead() == nil && resource.Deletion() == nil
+		if isOrphaned {
+			findings = append(findings, reportFailingOrphan(ctx, comparison, resource, effect, unless))
+		}
 	}
 
-	return out
+	return findings
+}
+
+// failsWithOldSpec reports whether a resource of the base cannot build the files of the new revision.
+func failsWithOldSpec(resource *compare.Node) bool {
+	step := resource.OldSpecStep()
+	return step != nil && step.BreaksBuild()
+}
+
+// removedChartFolder returns the chart folder of an applied HelmRelease, and whether the change removes that chart.
+func removedChartFolder(head *compare.Side, resource *compare.Node) (folder string, isRemoved bool) {
+	if resource.Kind != flux.KindHelmRelease || resource.Owner == nil {
+		return "", false
+	}
+
+	folder, inRepository := resource.ChartFolder()
+	return folder, inRepository && !head.HasPath(path.Join(folder, "Chart.yaml"))
+}
+
+// reportFailingOrphan returns the warning for a resource that stays in the cluster without its files.
+// The effect says how the resource fails, and unless says when that does not matter.
+func reportFailingOrphan(
+	ctx context.Context,
+	comparison *compare.Comparison,
+	resource *compare.Node,
+	effect, unless string,
+) Finding {
+	fault := finding.Fault{
+		Code:    finding.SpecNotApplied,
+		Message: resource.String() + " is removed from the repository and stays in the cluster, where " + effect,
+		Remedy:  "keep its files until it is deleted from the cluster",
+	}
+	return objectFinding(resource, removalEdit(ctx, comparison, resource), fault, compare.CertainUnless(unless))
 }

@@ -1,42 +1,52 @@
 package changechecks
 
 import (
-	"slices"
-
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// correctedNamespaceCondition returns the condition under which nothing is lost with a Namespace that the
-// base does not use, and that gets the name which the base does use. It is empty for any other
-// object.
-func correctedNamespaceCondition(n *compare.Node) string {
-	if n.Kind != deploy.KindNamespace {
+// correctedNamespaceCondition recognizes a change that only corrects a typo in the name of a Namespace: the other
+// objects of the base already use the new name, and none uses the old name. The deleted Namespace is then probably
+// empty, so the function returns an "unless" clause that lowers its loss to a warning. Otherwise it returns "".
+func correctedNamespaceCondition(deleted *compare.Node) string {
+	if deleted.Kind != deploy.KindNamespace {
 		return ""
 	}
 
-	next := n.ReplacementResource()
-	if next == nil || isNamedBeside(n, n.ID.Name) || !isNamedBeside(n, next.ID.Name) {
+	replacement := deleted.ReplacementResource()
+	if replacement == nil {
+		return ""
+	}
+	if isNamespaceUsed(deleted.ID.Name, deleted) || !isNamespaceUsed(replacement.ID.Name, deleted) {
 		return ""
 	}
 
-	right := references.NewName(next.ID.Name)
-	wrong := references.NewName(n.ID.Name)
-	isMisspelt := right.Misspells(wrong, 1) || right.Misspells(wrong, references.MaxEdits)
-	if !isMisspelt { // Another repository may fill a Namespace with a name of its own.
-		return ""
+	// Both limits on wrong letters are tried, because the higher limit only applies to longer names.
+	newName := references.NewName(replacement.ID.Name)
+	oldName := references.NewName(deleted.ID.Name)
+	isTypo := newName.Misspells(oldName, 1) || newName.Misspells(oldName, references.MaxEdits)
+	if !isTypo {
+		return "" // Another repository may fill a Namespace that has an unrelated name.
 	}
 
 	return "it is empty, as the files suggest"
 }
 
-// isNamedBeside reports whether another object of a node's revision lies in a namespace or has its name in any field.
-func isNamedBeside(n *compare.Node, namespace string) bool {
-	isName := func(_ values.Path, value any) bool { return value == namespace }
-	return slices.ContainsFunc(n.Side.Nodes, func(other *compare.Node) bool {
-		usesNamespace := other.ID.Namespace == namespace || values.Any(other.Object, nil, isName)
-		return other.ID != n.ID && usesNamespace
-	})
+// isNamespaceUsed reports whether an object is in a namespace, or has its name in any field.
+// It searches the revision of the deleted Namespace, apart from that Namespace itself.
+func isNamespaceUsed(name string, deleted *compare.Node) bool {
+	equalsName := func(_ values.Path, value any) bool { return value == name }
+
+	for _, node := range deleted.Side.Nodes {
+		if node.ID == deleted.ID {
+			continue
+		}
+		if node.ID.Namespace == name || values.Any(node.Object, nil, equalsName) {
+			return true
+		}
+	}
+
+	return false
 }

@@ -13,127 +13,182 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// nodePort is a port that a Service asks for on every node.
+// nodePort is a fixed port that a Service requests on every node.
 type nodePort struct {
 	number int64
-	path   values.Path
+	// path is the field of the Service that sets the number.
+	path values.Path
 }
 
-// nodePortsOf returns those of an object, which may be nil.
-func nodePortsOf(n *compare.Node) []nodePort {
-	if n == nil || n.Kind != "Service" ||
-		!slices.Contains([]string{"NodePort", "LoadBalancer"}, n.StringAt("spec", "type")) {
-		return nil
-	}
-	if n.Role != deploy.Regular || n.Owner == nil || !n.MayBeApplied() {
-		return nil
-	}
+// portConflict explains why a Service cannot get a node port.
+type portConflict struct {
+	// holder is the Service that has the port.
+	holder *compare.Node
+	// reason is a clause about the holder, such as "which keeps it".
+	reason string
+	remedy string
+	// unless is a fact outside the files that would resolve the conflict, or "".
+	unless string
+}
 
-	paths := []values.Path{{"spec", "healthCheckNodePort"}}
-	for i := range values.MapsAt(n.Object, "spec", "ports") {
-		paths = append(paths, values.Path{"spec", "ports", strconv.Itoa(i), "nodePort"})
-	}
-
-	var out []nodePort
-	for _, path := range paths {
-		if number, _ := n.ValueAt(path...).(int64); number > 0 {
-			out = append(out, nodePort{number, path})
+// checkNodePorts reports Services that request a node port which another Service does not give up in time.
+// For example, Flux applies a renamed Service before it prunes the old Service, which still has the port.
+func checkNodePorts(ctx context.Context, comparison *compare.Comparison) []Finding {
+	var findings []Finding
+	var checkedServices []*compare.Node
+	for _, change := range comparison.Changes {
+		ports := nodePortsOf(change.After)
+		if len(ports) == 0 {
+			continue
 		}
-	}
 
-	return out
-}
-
-func (p nodePort) heldBy(n *compare.Node) bool {
-	return slices.ContainsFunc(nodePortsOf(n), func(other nodePort) bool { return other.number == p.number })
-}
-
-// takenNodePorts finds the Services that ask for a port which another one has, and does not give up in time.
-func takenNodePorts(ctx context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
-	var newcomers []*compare.Node
-	for _, ch := range c.Changes {
-		n := ch.After
-		for _, port := range nodePortsOf(n) {
-			if port.heldBy(ch.Before) {
+		for _, port := range ports {
+			if port.isRequestedBy(change.Before) {
 				continue
 			}
-			if f, unless := portConflict(n, port, slices.Concat(c.Base.Nodes, newcomers)); f.Message != "" {
-				f.Code, f.Object = finding.UpdateRefused, finding.Object{Field: port.path.String()}
-				f.Message = fmt.Sprintf("%s cannot be applied: %s", n, f.Message)
-				out = append(out, objectFinding(n, editCausingPaths(ctx, c, ch, port.path), f, compare.CertainUnless(unless, unknownInputCondition(c, n, ch.Fields))))
+
+			// The port may belong to a running Service, or to another Service of this change.
+			candidates := slices.Concat(comparison.Base.Nodes, checkedServices)
+			if conflict := findPortConflict(change.After, port, candidates); conflict != nil {
+				findings = append(findings, conflict.report(ctx, comparison, change, port))
 				break
 			}
 		}
 
-		if len(nodePortsOf(n)) > 0 {
-			newcomers = append(newcomers, n)
-		}
+		checkedServices = append(checkedServices, change.After)
 	}
 
-	return out
+	return findings
 }
 
-// portConflict has no Message if none of some objects, of either revision, stands in the way of a port.
-func portConflict(n *compare.Node, port nodePort, others []*compare.Node) (f finding.Fault, unless string) {
-	for _, holder := range others {
-		if !port.heldBy(holder) || holder.ID == n.ID || !inSameClusterAndServer(cmp.Or(holder.InOtherRevision, holder), n) ||
-			!holder.IsKnownInBothRevisions() {
+// findPortConflict returns the conflict with the first candidate that keeps a Service from getting a port, or nil.
+func findPortConflict(service *compare.Node, port nodePort, candidates []*compare.Node) *portConflict {
+	for _, holder := range candidates {
+		if !port.isRequestedBy(holder) || holder.ID == service.ID || !holder.IsKnownInBothRevisions() {
 			continue
 		}
-		f, unless = keepsPort(holder, n, port)
-		if f.Message == "" {
+		if !inSameClusterAndServer(cmp.Or(holder.InOtherRevision, holder), service) {
 			continue
 		}
-		f.Message = fmt.Sprintf("nodePort %d is taken by %s%s", port.number, holder, f.Message)
-		if outermost(holder).ID != outermost(n).ID {
-			unless = cmp.Or(unless, "the two go to different clusters")
+
+		conflict := conflictWithHolder(service, holder, port)
+		if conflict == nil {
+			continue
 		}
-		return f, unless
+
+		if conflict.unless == "" && outermostOwner(holder).ID != outermostOwner(service).ID {
+			conflict.unless = "the two go to different clusters"
+		}
+		return conflict
 	}
 
-	return finding.Fault{}, ""
+	return nil
 }
 
-// keepsPort says, as the end of a sentence, why a Service does not give a port to another one. It
-// has no Message if it does.
-func keepsPort(holder, n *compare.Node, port nodePort) (f finding.Fault, unless string) {
-	next := holder.InOtherRevision
-	if !holder.Side.IsBase || port.heldBy(next) {
-		return finding.Fault{Message: ", which keeps it", Remedy: "correct it to a free port"}, ""
+// conflictWithHolder explains why the holder of a port does not give it up. It returns nil if the port becomes free.
+func conflictWithHolder(service, holder *compare.Node, port nodePort) *portConflict {
+	updatedHolder := holder.InOtherRevision
+	if !holder.Side.IsBase || port.isRequestedBy(updatedHolder) {
+		return &portConflict{holder: holder, reason: "which keeps it", remedy: "correct it to a free port"}
 	}
 
-	refused := compare.RefusedObject{Node: n}
-	d := holder.Deletion()
-	f.Remedy = "keep this Service for a later commit, after " + holder.String() + " has given up the port"
+	conflict := &portConflict{
+		holder: holder,
+		remedy: "keep this Service for a later commit, after " + holder.String() + " has given up the port",
+	}
+
+	deletion := holder.Deletion()
+	isUpdated := deletion == nil && updatedHolder != nil
+	isOrphaned := deletion == nil && updatedHolder == nil
+	needsManualPrune := deletion != nil && deletion.Manual
+
+	// The API server refuses the Service at first, which may keep the holder from being updated or deleted.
+	refused := compare.RefusedObject{Node: service}
 	switch {
-	case d == nil && swapsPorts(n, next):
-		f.Message = ", which in turn waits for a port of this one"
-		f.Remedy = "first deploy a commit that moves one of the two to a free port"
-	case d != nil && refused.BlocksDeletion(d):
-		f.Message = ", which is deleted only after this one is applied"
-	case d == nil && next != nil && refused.BlockedNode(next) != nil:
-		f.Message = ", which is not updated while this one is refused"
-	case d != nil && d.Manual, d == nil && next == nil:
-		f.Message = ", which is not pruned"
-		unless = "that is deleted by hand first"
+	case isUpdated && isPortSwap(service, updatedHolder):
+		conflict.reason = "which in turn waits for a port of this one"
+		conflict.remedy = "first deploy a commit that moves one of the two to a free port"
+	case deletion != nil && refused.BlocksDeletion(deletion):
+		conflict.reason = "which is deleted only after this one is applied"
+	case isUpdated && refused.BlockedNode(updatedHolder) != nil:
+		conflict.reason = "which is not updated while this one is refused"
+	case needsManualPrune || isOrphaned:
+		conflict.reason = "which is not pruned"
+		conflict.unless = "that is deleted by hand first"
+	default:
+		return nil
 	}
 
-	return f, unless
+	return conflict
 }
 
-// swapsPorts reports whether a Service of the new revision, which may be nil, asks for a port that
-// another one still has.
-func swapsPorts(n, other *compare.Node) bool {
-	asks := slices.ContainsFunc(nodePortsOf(other), func(p nodePort) bool {
-		return p.heldBy(n.InOtherRevision) && !p.heldBy(other.InOtherRevision)
+// isPortSwap reports whether the updated holder in turn requests a port that the Service still has.
+// Neither can then be updated first, unless a force setting recreates one of them.
+func isPortSwap(service, updatedHolder *compare.Node) bool {
+	waitsForService := slices.ContainsFunc(nodePortsOf(updatedHolder), func(port nodePort) bool {
+		return port.isRequestedBy(service.InOtherRevision) && !port.isRequestedBy(updatedHolder.InOtherRevision)
 	})
-	return asks && !n.ApplyRule().RecreatesRefused && !other.ApplyRule().RecreatesRefused
+	return waitsForService && !service.ApplyRule().RecreatesRefused && !updatedHolder.ApplyRule().RecreatesRefused
 }
 
-func outermost(n *compare.Node) *compare.Node {
-	for n.Owner != nil {
-		n = n.Owner
+// report returns the finding at the edit that requests the port.
+func (c *portConflict) report(
+	ctx context.Context,
+	comparison *compare.Comparison,
+	change *compare.Change,
+	port nodePort,
+) Finding {
+	const format = "%s cannot be applied: nodePort %d is taken by %s, %s"
+
+	service := change.After
+	fault := finding.Fault{
+		Code:    finding.UpdateRefused,
+		Object:  finding.Object{Field: port.path.String()},
+		Message: fmt.Sprintf(format, service, port.number, c.holder, c.reason),
+		Remedy:  c.remedy,
 	}
-	return n
+	edit := editCausingPaths(ctx, comparison, change, port.path)
+	certainty := compare.CertainUnless(c.unless, unknownInputCondition(comparison, service, change.Fields))
+	return objectFinding(service, edit, fault, certainty)
+}
+
+// nodePortsOf returns the fixed node ports of a Service that an owner applies. Any other object, or nil, has none.
+func nodePortsOf(service *compare.Node) []nodePort {
+	if service == nil || service.Kind != "Service" {
+		return nil
+	}
+
+	serviceType := service.StringAt("spec", "type")
+	if serviceType != "NodePort" && serviceType != "LoadBalancer" {
+		return nil
+	}
+	if service.Role != deploy.Regular || service.Owner == nil || !service.MayBeApplied() {
+		return nil
+	}
+
+	paths := []values.Path{{"spec", "healthCheckNodePort"}}
+	for i := range values.MapsAt(service.Object, "spec", "ports") {
+		paths = append(paths, values.Path{"spec", "ports", strconv.Itoa(i), "nodePort"})
+	}
+
+	var ports []nodePort
+	for _, path := range paths {
+		if number, _ := service.ValueAt(path...).(int64); number > 0 {
+			ports = append(ports, nodePort{number: number, path: path})
+		}
+	}
+
+	return ports
+}
+
+func (p nodePort) isRequestedBy(service *compare.Node) bool {
+	return slices.ContainsFunc(nodePortsOf(service), func(other nodePort) bool { return other.number == p.number })
+}
+
+func outermostOwner(node *compare.Node) *compare.Node {
+	for node.Owner != nil {
+		node = node.Owner
+	}
+
+	return node
 }

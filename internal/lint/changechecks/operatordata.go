@@ -3,7 +3,6 @@ package changechecks
 import (
 	"cmp"
 	"context"
-	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -13,121 +12,133 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// droppedData returns what an operator deletes because a field of its resource now says so.
-func droppedData(ctx context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
-	for _, ch := range c.Changes {
-		n := ch.After
-		if n == nil {
+// checkDestructiveFields reports custom resources that now tell their operator to delete data,
+// such as a Database of CloudNativePG with "ensure: absent".
+func checkDestructiveFields(ctx context.Context, comparison *compare.Comparison) []Finding {
+	var findings []Finding
+	for _, change := range comparison.Changes {
+		resource := change.After
+		if resource == nil {
 			continue
 		}
 
 		var before *unstructured.Unstructured
-		if ch.Before != nil {
-			before = ch.Before.Unstructured
+		if change.Before != nil {
+			before = change.Before.Unstructured
 		}
-		if d, drops := hazard.FindDroppedData(before, n.Unstructured); drops && n.MayBeApplied() {
-			out = append(out, objectFinding(n, editCausingPaths(ctx, c, ch, d.Path), finding.Fault{
-				Code:    finding.DataLoss,
-				Message: n.String() + " tells its operator to delete " + d.What,
-				Remedy:  "revert " + d.Path.String() + " to keep it",
-			}, compare.CertainUnless(d.Unless, unknownInputCondition(c, n, ch.Fields))))
-		}
-	}
 
-	return out
-}
-
-// scaledAway finds the StatefulSets that delete the claims of the pods that they give up.
-func scaledAway(ctx context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
-	for _, ch := range c.Changes {
-		if len(ch.Fields) == 0 || ch.After.ApplyRule().CreateOnly || ch.Before.Deletion() != nil {
+		dropped, dropsData := hazard.FindDroppedData(before, resource.Unstructured)
+		if !dropsData || !resource.MayBeApplied() {
 			continue
 		}
 
-		n := ch.After
-		path := hazard.ScaleDownDeletingClaims(ch.Before.Unstructured, ch.After.Unstructured)
-		if path == nil {
-			continue
-		}
-
-		unless := cmp.Or(dataRetainedCondition(ch.Before), unknownInputCondition(c, n, ch.Fields))
-		leftToDefault := n.ValueAt("spec", "replicas") == nil && ch.Before.ValueAt("spec", "replicas") != nil
-		if leftToDefault || compare.IgnoredDifferences(n)(*changedFieldAt(ch, path)) {
-			unless = "an autoscaler has taken over spec.replicas"
-		}
-
-		out = append(out, objectFinding(n, editCausingPaths(ctx, c, ch, path), finding.Fault{
+		fault := finding.Fault{
 			Code:    finding.DataLoss,
-			Message: n.String() + " is scaled down and deletes the volumes of the removed pods",
-			Fixes: []finding.Fix{
-				{When: "to keep them", Do: "set spec.persistentVolumeClaimRetentionPolicy.whenScaled: Retain"},
-			},
-		}, compare.CertainUnless(unless)))
+			Message: resource.String() + " tells its operator to delete " + dropped.What,
+			Remedy:  "revert " + dropped.Path.String() + " to keep it",
+		}
+		edit := editCausingPaths(ctx, comparison, change, dropped.Path)
+		certainty := compare.CertainUnless(dropped.Unless, unknownInputCondition(comparison, resource, change.Fields))
+		findings = append(findings, objectFinding(resource, edit, fault, certainty))
 	}
 
-	return out
+	return findings
 }
 
-// abandonedVolumes finds the custom resources whose operators keep their claims and stop using them.
-func abandonedVolumes(ctx context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
-	for _, ch := range c.Changes {
-		old := ch.Before
-		if old == nil || !hazard.HasOperatorVolumes(old.Unstructured) || old.RefusedWithoutNamespace() {
+// checkScaleDowns reports StatefulSets that lose pods while their retention policy deletes the claims of those pods.
+func checkScaleDowns(ctx context.Context, comparison *compare.Comparison) []Finding {
+	var findings []Finding
+	for _, change := range comparison.Changes {
+		isUpdated := len(change.Fields) > 0 && !change.After.ApplyRule().CreateOnly && change.Before.Deletion() == nil
+		if !isUpdated {
 			continue
 		}
-		if n := ch.After; n != nil && !hazard.HasOperatorVolumes(n.Unstructured) {
-			f := finding.Fault{
-				Code:    finding.DataLoss,
-				Message: n.String() + " starts without its data: it no longer asks for storage",
-				Remedy:  "keep its storage",
-			}
-			out = append(out, objectFinding(n, editCausingPaths(ctx, c, ch, values.Path{"spec", "storage"}), f, compare.CertainUnless(dataNotNeeded)))
-		}
-		if ch.After != nil || old.HoldsData() || old.Deletion() == nil {
-			continue
-		}
-		if n := old.ReplacementResource(); n != nil {
-			f := finding.Fault{
-				Code:    finding.DataLoss,
-				Message: n.String() + " replaces " + old.String() + " and starts on empty volumes",
-				Remedy:  keepName,
-			}
-			out = append(out, objectFinding(n, editCausingPaths(ctx, c, &compare.Change{After: n}), f, compare.CertainUnless(dataNotNeeded)))
+
+		path := hazard.ScaleDownDeletingClaims(change.Before.Unstructured, change.After.Unstructured)
+		if path != nil {
+			findings = append(findings, reportScaleDown(ctx, comparison, change, path))
 		}
 	}
 
-	return out
+	return findings
 }
 
-// dataRetainedCondition returns a condition for an object whose data may outlive it.
-func dataRetainedCondition(n *compare.Node) string {
-	if unless := hazard.DataSurvivalCondition(n.Unstructured); unless != "" {
-		return unless
-	}
-	if name := n.StringAt("spec", "volumeName"); name != "" {
-		deletes := func(volume *compare.Node) bool { // Kubernetes cannot delete the files of most other volumes.
-			return inSameClusterAndServer(volume, n) && volume.StringAt("spec", "persistentVolumeReclaimPolicy") == "Delete" &&
-				volume.ValueAt("spec", "csi") != nil
-		}
-		if slices.ContainsFunc(n.Side.Find("PersistentVolume", "", name), deletes) {
-			return ""
-		}
-		return "its PersistentVolume is retained"
+// reportScaleDown returns the finding at the field that scales a StatefulSet down.
+func reportScaleDown(
+	ctx context.Context,
+	comparison *compare.Comparison,
+	change *compare.Change,
+	path values.Path,
+) Finding {
+	before := change.Before
+	after := change.After
+	unless := cmp.Or(dataRetainedCondition(before), unknownInputCondition(comparison, after, change.Fields))
+
+	// Removing the field, or letting Argo CD ignore it, is the usual way to leave it to an autoscaler.
+	removesReplicas := before.ValueAt("spec", "replicas") != nil && after.ValueAt("spec", "replicas") == nil
+	isIgnored := compare.IgnoredDifferences(after)
+	if removesReplicas || isIgnored(*changedFieldAt(change, path)) {
+		unless = "an autoscaler has taken over spec.replicas"
 	}
 
-	var classes []*unstructured.Unstructured
-	for _, class := range n.Side.Nodes {
-		if class.Kind == kindStorageClass && inSameClusterAndServer(class, n) {
-			classes = append(classes, class.Unstructured)
+	fault := finding.Fault{
+		Code:    finding.DataLoss,
+		Message: after.String() + " is scaled down and deletes the volumes of the removed pods",
+		Fixes: []finding.Fix{
+			{When: "to keep them", Do: "set spec.persistentVolumeClaimRetentionPolicy.whenScaled: Retain"},
+		},
+	}
+	edit := editCausingPaths(ctx, comparison, change, path)
+	return objectFinding(after, edit, fault, compare.CertainUnless(unless))
+}
+
+// checkOperatorVolumes warns of custom resources whose operator keeps their claims but stops using them.
+// That happens when such a resource is renamed, or no longer asks for storage.
+func checkOperatorVolumes(ctx context.Context, comparison *compare.Comparison) []Finding {
+	var findings []Finding
+	for _, change := range comparison.Changes {
+		before := change.Before
+		if before == nil || !hazard.HasOperatorVolumes(before.Unstructured) || before.RefusedWithoutNamespace() {
+			continue
+		}
+
+		if change.After == nil {
+			findings = append(findings, checkRenamedResource(ctx, comparison, before)...)
+		} else if !hazard.HasOperatorVolumes(change.After.Unstructured) {
+			findings = append(findings, reportRemovedStorage(ctx, comparison, change))
 		}
 	}
 
-	if hazard.RetainedByClass(n.Unstructured, classes) {
-		return "its PersistentVolume is retained, as its class says"
+	return findings
+}
+
+// checkRenamedResource warns that the replacement of a deleted resource does not find the old claims.
+// If the data is deleted with the resource, checkDeletions reports that instead.
+func checkRenamedResource(ctx context.Context, comparison *compare.Comparison, removed *compare.Node) []Finding {
+	if removed.HoldsData() || removed.Deletion() == nil {
+		return nil
 	}
 
-	return ""
+	replacement := removed.ReplacementResource()
+	if replacement == nil {
+		return nil
+	}
+
+	fault := finding.Fault{
+		Code:    finding.DataLoss,
+		Message: replacement.String() + " replaces " + removed.String() + " and starts on empty volumes",
+		Remedy:  adviceKeepName,
+	}
+	edit := additionEdit(ctx, comparison, replacement)
+	return []Finding{objectFinding(replacement, edit, fault, compare.CertainUnless(dataNotNeededCondition))}
+}
+
+func reportRemovedStorage(ctx context.Context, comparison *compare.Comparison, change *compare.Change) Finding {
+	fault := finding.Fault{
+		Code:    finding.DataLoss,
+		Message: change.After.String() + " starts without its data: it no longer asks for storage",
+		Remedy:  "keep its storage",
+	}
+	edit := editCausingPaths(ctx, comparison, change, values.Path{"spec", "storage"})
+	return objectFinding(change.After, edit, fault, compare.CertainUnless(dataNotNeededCondition))
 }

@@ -2,6 +2,7 @@ package changechecks
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -9,33 +10,52 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// droppedPermissions warns of a list that is removed from the default project. One revision alone
-// looks as if Argo CD's own list held.
-func droppedPermissions(ctx context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
-	for _, before := range c.Base.Nodes { // The Changes do not tell an empty list from none.
-		if before.Kind != argocd.KindAppProject || before.InOtherRevision == nil {
+// checkDefaultProject warns when a list such as spec.destinations is removed from Argo CD's default AppProject.
+// Argo CD creates that project with wildcards, and a single revision looks as if they still applied.
+// But removing a list from the manifest deletes it from the live project, so that it permits nothing.
+func checkDefaultProject(ctx context.Context, comparison *compare.Comparison) []Finding {
+	var findings []Finding
+
+	// The loop cannot use comparison.Changes, which treats an empty list and a missing list as equal.
+	for _, before := range comparison.Base.Nodes {
+		after := before.InOtherRevision
+		if before.Kind != argocd.KindAppProject || after == nil {
 			continue
 		}
 
-		ch := compare.ChangeOf(before.InOtherRevision)
-		apply := before.InOtherRevision.ApplyRule()
-		if apply.CreateOnly || apply.Replace { // A replaced project is checked as it is written.
+		// A replaced project keeps no wildcards, so the check of a single revision already takes it as written.
+		apply := after.ApplyRule()
+		if apply.CreateOnly || apply.Replace {
 			continue
 		}
 
-		for _, list := range argocd.DroppedLists(ch.Before.Unstructured, ch.After.Unstructured, apply.OnlyServerSide) {
-			path := values.Path{"spec", list}
-			out = append(out, objectFinding(ch.After, editCausingPaths(ctx, c, ch, path), finding.Fault{
-				Severity: finding.Warning,
-				Code:     finding.ProjectViolated,
-				Object:   finding.Object{Field: path.String()},
-				Message:  ch.After.String() + " loses " + list + ", and Argo CD does not restore its wildcard, so that list permits nothing",
-				Remedy:   "keep the list, with the entries that the project should permit",
-				Fixes:    []finding.Fix{{When: "to deny everything", Do: "set it to []"}},
-			}, compare.Certainty{}))
+		change := compare.ChangeOf(after)
+		for _, list := range argocd.DroppedLists(before.Unstructured, after.Unstructured, apply.OnlyServerSide) {
+			findings = append(findings, reportDroppedList(ctx, comparison, change, list))
 		}
 	}
 
-	return out
+	return findings
+}
+
+// reportDroppedList returns the warning at the edit that removes a list from the spec of the project.
+func reportDroppedList(
+	ctx context.Context,
+	comparison *compare.Comparison,
+	change *compare.Change,
+	list string,
+) Finding {
+	const format = "%s loses %s, and Argo CD does not restore its wildcard, so that list permits nothing"
+
+	path := values.Path{"spec", list}
+	fault := finding.Fault{
+		Severity: finding.Warning,
+		Code:     finding.ProjectViolated,
+		Object:   finding.Object{Field: path.String()},
+		Message:  fmt.Sprintf(format, change.After, list),
+		Remedy:   "keep the list, with the entries that the project should permit",
+		Fixes:    []finding.Fix{{When: "to deny everything", Do: "set it to []"}},
+	}
+	edit := editCausingPaths(ctx, comparison, change, path)
+	return objectFinding(change.After, edit, fault, compare.Certainty{})
 }

@@ -8,96 +8,143 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// ratchetFindings replaces with warnings the errors that a stricter CRD finds in the unchanged fields of a stored resource.
-func ratchetFindings(ctx context.Context, c *compare.Comparison, n *compare.Node, crds []appliedCRD) []Finding {
-	old := n.InOtherRevision
-	if old == nil || !n.Entry.HasError() || n.Role != deploy.Regular || n.ApplyRule().Recreates || old.Deletion() != nil {
+// ratchetFindings applies Kubernetes' validation ratcheting to a stored custom resource whose CRD becomes stricter.
+// The API server accepts an invalid field as long as an update does not change it.
+// The returned warnings replace the errors that the check of the new revision has reported for such fields.
+func ratchetFindings(
+	ctx context.Context,
+	comparison *compare.Comparison,
+	resource *compare.Node,
+	crd appliedCRD,
+) []Finding {
+	const reason = "the running cluster accepts it while the field stays as it is, but a new cluster fails"
+
+	stored := resource.InOtherRevision
+	if stored == nil || !resource.Entry.HasError() {
+		return nil
+	}
+	if resource.Role != deploy.Regular || resource.ApplyRule().Recreates || stored.Deletion() != nil {
+		return nil // A resource that is created again is validated in full.
+	}
+
+	cluster := comparison.Head.Options.Cluster(resource.Entry.Cluster)
+	if !supportsRatcheting(cluster.Capabilities.KubeVersion) {
 		return nil
 	}
 
-	v, err := version.ParseGeneric(c.Head.Options.Cluster(n.Entry.Cluster).Capabilities.KubeVersion)
-	if err == nil && v.LessThan(version.MajorMinor(1, 30)) {
+	newSchema := crd.schemaFor(resource.GroupVersionKind().Version)
+	if newSchema == nil {
 		return nil
 	}
+	updateFaults := newSchema.Check(ctx, resource.Unstructured, stored.Unstructured)
 
-	set := crds[0].schemaFor(n.GroupVersionKind().Version)
-	if set == nil {
-		return nil
-	}
-
-	faults := set.Check(ctx, n.Unstructured, old.Unstructured)
-	var out []Finding
-	for _, f := range c.NewFindings(n.Entry) {
-		var at field
-		tolerated := false
-		for _, fault := range faults {
-			sameCode := f.Code == fault.Code || f.Code == finding.ObjectInvalid
-			if candidate := (field{n, pathOf(n, fault)}); sameCode && candidate.concerns(f) {
-				// Server-side apply reads an object by the types of its schema before anything is validated.
-				unreadable := n.ApplyRule().ServerSide && !crds[0].allowsType(n, candidate.path)
-				at = candidate
-				tolerated = fault.Severity == finding.Warning && !unreadable
-				if !tolerated {
-					break
-				}
-			}
+	var findings []Finding
+	for _, reported := range comparison.NewFindings(resource.Entry) {
+		if reported.Severity != finding.Error {
+			continue
 		}
 
-		if tolerated && f.Severity == finding.Error {
-			softened := f.OriginalFault().
-				Lower(finding.Because("the running cluster accepts it while the field stays as it is, but a new cluster fails"))
-			out = append(out, Finding{Fault: softened, Entry: n.Entry, Covers: []field{at}})
+		if field, isRatcheted := findRatchetedField(resource, crd, reported, updateFaults); isRatcheted {
+			warning := reported.OriginalFault().Lower(finding.Because(reason))
+			findings = append(findings, Finding{Fault: warning, Entry: resource.Entry, Covers: []objectField{field}})
 		}
 	}
 
-	return out
+	return findings
 }
 
-// pathOf returns the field of a finding, also if that is missing.
-func pathOf(n *compare.Node, f finding.Fault) values.Path {
-	path := values.PathOf(n.Object, f.Field)
-	if f.Value == finding.Absent {
-		return append(path, f.Field[strings.LastIndex(f.Field, ".")+1:])
+// supportsRatcheting reports whether a cluster runs Kubernetes 1.30 or later. An unknown version counts as recent.
+func supportsRatcheting(kubeVersion string) bool {
+	parsed, err := version.ParseGeneric(kubeVersion)
+	return err != nil || !parsed.LessThan(version.MajorMinor(1, 30))
+}
+
+// findRatchetedField returns the field of a reported error if the API server tolerates it in an update.
+// updateFaults come from validating the update, and have a warning for each tolerated violation.
+func findRatchetedField(
+	resource *compare.Node,
+	crd appliedCRD,
+	reported lint.Finding,
+	updateFaults []finding.Fault,
+) (field objectField, isRatcheted bool) {
+	for _, fault := range updateFaults {
+		candidate := objectField{node: resource, path: faultPath(resource, fault)}
+		sameCode := reported.Code == fault.Code || reported.Code == finding.ObjectInvalid
+		if !sameCode || !candidate.isReportedBy(reported) {
+			continue
+		}
+
+		// Server-side apply decodes an object by the types of its schema before anything is validated.
+		failsToDecode := resource.ApplyRule().ServerSide && !crd.allowsType(resource, candidate.path)
+		if fault.Severity != finding.Warning || failsToDecode {
+			return objectField{}, false
+		}
+
+		field = candidate
+		isRatcheted = true
 	}
-	return path
+
+	return field, isRatcheted
 }
 
-// allowsType reports whether a field of a resource has the type that the CRD declares, if there is one.
-func (crd appliedCRD) allowsType(n *compare.Node, path values.Path) bool {
+// faultPath returns the path of the field that a fault is about, even if the resource does not have that field.
+func faultPath(resource *compare.Node, fault finding.Fault) values.Path {
+	path := values.PathOf(resource.Object, fault.Field)
+	if fault.Value != finding.Absent {
+		return path
+	}
+
+	missingKey := fault.Field[strings.LastIndex(fault.Field, ".")+1:]
+	return append(path, missingKey)
+}
+
+// allowsType reports whether a field of a resource has the type that the CRD declares for it, if it declares one.
+func (crd appliedCRD) allowsType(resource *compare.Node, path values.Path) bool {
+	declared := crd.declaredType(resource.GroupVersionKind().Version, path)
+	if declared == "" {
+		return true
+	}
+
+	value, _ := values.LookupField(resource.Object, path.String())
+	switch value.(type) {
+	case string:
+		return declared == "string"
+	case bool:
+		return declared == "boolean"
+	case int64, float64:
+		return declared == "integer" || declared == "number"
+	case []any:
+		return declared == "array"
+	case map[string]any:
+		return declared == "object"
+	default:
+		return true
+	}
+}
+
+// declaredType returns the OpenAPI type of a field in a version of the CRD. It skips keys that have no schema.
+func (crd appliedCRD) declaredType(versionName string, path values.Path) string {
 	var schema any
-	for _, served := range values.MapsAt(crd.node.Object, "spec", "versions") {
-		if served["name"] == n.GroupVersionKind().Version {
-			schema = values.At(served, "schema", "openAPIV3Schema")
+	for _, crdVersion := range values.MapsAt(crd.node.Object, "spec", "versions") {
+		if crdVersion["name"] == versionName {
+			schema = values.At(crdVersion, "schema", "openAPIV3Schema")
 		}
 	}
 
 	for _, key := range path {
-		parent := schema
-		for _, child := range []values.Path{{"additionalProperties"}, {"items"}, {"properties", key}} {
-			if found := values.At(parent, child...); found != nil {
-				schema = found
+		// The key names a property, an item of a list, or an entry of a map.
+		for _, childPath := range []values.Path{{"properties", key}, {"items"}, {"additionalProperties"}} {
+			if child := values.At(schema, childPath...); child != nil {
+				schema = child
+				break
 			}
 		}
 	}
 
-	found, _ := values.LookupField(n.Object, path.String())
-	declared := values.StringAt(schema, "type")
-	switch found.(type) {
-	case string:
-		return declared == "" || declared == "string"
-	case bool:
-		return declared == "" || declared == "boolean"
-	case int64, float64:
-		return declared == "" || declared == "integer" || declared == "number"
-	case []any:
-		return declared == "" || declared == "array"
-	case map[string]any:
-		return declared == "" || declared == "object"
-	}
-
-	return true
+	return values.StringAt(schema, "type")
 }

@@ -8,123 +8,169 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// recreation says why an object is deleted whenever its applier runs, whether or not the object itself has changed.
+// recreation explains why Helm or Argo CD deletes an object and creates it again, even if its manifest is unchanged.
+// A typical case is a PersistentVolumeClaim with a hook annotation.
 type recreation struct {
-	why, unless string
-	// steps end the recreation.
-	steps []finding.Step
-	// annotation is the one that asks for it, if any.
+	// reason is the explanation for the message.
+	reason string
+	// unless is a fact outside the files that would prevent the recreation, or "".
+	unless string
+	// fixSteps tell the user how to stop the recreation.
+	fixSteps []finding.Step
+	// annotation is the key of the annotation that causes the recreation, or "".
 	annotation string
 }
 
-// upgradeRecreations returns the data that Helm deletes in every upgrade, or when an install finds a hook that exists.
-func upgradeRecreations(_ context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
-	for _, r := range c.Head.Releases {
-		if !r.Applier.RunsHelm() || !r.Resource.ReconcilesAutomatically() {
+// checkHelmRecreations reports the data that Helm deletes in every upgrade, or when an install finds that the object
+// of a hook already exists.
+func checkHelmRecreations(_ context.Context, comparison *compare.Comparison) []Finding {
+	var findings []Finding
+	for _, release := range comparison.Head.Releases {
+		if !release.Applier.RunsHelm() || !release.Resource.ReconcilesAutomatically() {
 			continue
 		}
 
-		recreated := recreatedByInstall
-		at := r.Resource.WholeObjectEdit
-		switch reinstall := r.InOtherRevision.ReinstallField(); {
-		case r.InOtherRevision == nil:
-		case reinstall != "":
-			at = func() compare.Edit { return r.FieldEdit(reinstall) }
-		case r.Upgrade != nil || upgradedByEveryCommit(r):
-			recreated = recreatedByUpgrade
-			at = (&compare.Upgrade{Before: r.InOtherRevision, After: r}).TriggeringEdit
-		default:
-			continue
+		findRecreation := recreationByUpgrade
+		if isInstalledByChange(release) {
+			findRecreation = recreationByInstall
+		} else if release.Upgrade == nil && !isUpgradedByEveryCommit(release) {
+			continue // The change does not make Helm run.
 		}
 
-		for _, n := range r.Objects {
-			old := liveObjectInBase(n)
-			if old == nil {
+		for _, desired := range release.Objects {
+			live := liveObjectInBase(desired)
+			if live == nil {
 				continue
 			}
-			if how, ok := recreated(old, n); ok {
-				out = append(out, how.losses(c, old, n, at)...)
+
+			if cause, isRecreated := findRecreation(live, desired); isRecreated {
+				findings = append(findings, reportHelmRecreation(comparison, release, live, desired, cause)...)
 			}
 		}
 	}
 
-	return out
+	return findings
 }
 
-func recreatedByInstall(_, n *compare.Node) (recreation, bool) {
-	h := n.Hook()
-	deleted := h.DeletedBefore || h.DeletedAfter
+// isInstalledByChange reports whether a release is new, or is uninstalled and installed again.
+func isInstalledByChange(release *compare.ReleaseNode) bool {
+	return release.InOtherRevision == nil || release.InOtherRevision.ReinstallField() != ""
+}
+
+// recreationByInstall reports whether an install deletes an existing object, because a hook has the same name.
+func recreationByInstall(_, desired *compare.Node) (recreation, bool) {
+	hook := desired.Hook()
+	isDeleted := hook.DeletedBefore || hook.DeletedAfter
+	if !hook.OnInstall || !isDeleted || desired.HasVolatileName() {
+		return recreation{}, false
+	}
+
 	return recreation{
-		why:   "it is a hook that Helm deletes in an install, and this change starts one",
-		steps: []finding.Step{{Do: "remove its annotation " + helm.AnnotationHook}},
-	}, h.OnInstall && deleted && !n.HasVolatileName()
+		reason:   "it is a hook that Helm deletes in an install, and this change starts one",
+		fixSteps: []finding.Step{{Do: "remove its annotation " + helm.AnnotationHook}},
+	}, true
 }
 
-// upgradedByEveryCommit reports whether the version of a chart in this repository includes the commit.
-func upgradedByEveryCommit(r *compare.ReleaseNode) bool {
-	_, local := r.ChartFolder()
-	return local && r.Entry.VersionHasRevision()
-}
-
-func recreatedByUpgrade(old, n *compare.Node) (recreation, bool) {
-	h := n.Hook()
-	if n.HasVolatileName() {
-		how := recreation{why: "its name differs in every upgrade", steps: []finding.Step{{Do: fixedName}}}
-		return how, old.DeleteRuleOf(n.Owner).Prunes
-	}
-
-	how := recreation{
-		why:        "it is a hook that Helm deletes in every upgrade, and this change starts one",
-		annotation: h.Annotation,
-		steps: []finding.Step{
-			{Do: "first remove its annotation " + helm.AnnotationHook + " in a commit of its own"},
-		},
-	}
-	if before := old.Hook(); before.Annotation != "" && !before.OnInstall {
-		how.unless = firstUpgradeCondition
-	}
-
-	return how, h.DeletedOnUpdate()
-}
-
-// liveObjectInBase returns the object of the base that has the name of this one in the cluster, as a hook or not.
-func liveObjectInBase(n *compare.Node) *compare.Node {
-	if n.InOtherRevision != nil && persistsInCluster(n.InOtherRevision) {
-		return n.InOtherRevision
-	}
-	for _, old := range n.Side.Other.NodesByID[n.ID] {
-		if persistsInCluster(old) && old.SharesAPIServer(n) {
-			return old
+// recreationByUpgrade reports whether every upgrade deletes an object, because it gets a new name or is a hook.
+func recreationByUpgrade(live, desired *compare.Node) (recreation, bool) {
+	if desired.HasVolatileName() {
+		cause := recreation{
+			reason:   "its name differs in every upgrade",
+			fixSteps: []finding.Step{{Do: adviceUseLiveName}},
 		}
+		return cause, live.DeleteRuleOf(desired.Owner).Prunes
 	}
-	return nil
+
+	hook := desired.Hook()
+	if !hook.DeletedOnUpdate() {
+		return recreation{}, false
+	}
+
+	removeHook := finding.Step{Do: "first remove its annotation " + helm.AnnotationHook + " in a commit of its own"}
+	cause := recreation{
+		reason:     "it is a hook that Helm deletes in every upgrade, and this change starts one",
+		fixSteps:   []finding.Step{removeHook},
+		annotation: hook.Annotation,
+	}
+
+	// A hook that the install did not run only exists after an earlier upgrade.
+	if oldHook := live.Hook(); oldHook.Annotation != "" && !oldHook.OnInstall {
+		cause.unless = firstUpgradeCondition
+	}
+
+	return cause, true
 }
 
-// persistsInCluster reports whether the cluster has an object between two runs of its applier.
-func persistsInCluster(n *compare.Node) bool {
-	h := n.Hook()
-	stays := h.Annotation == "" || h.PersistsBetweenRuns()
-	return stays && !n.Implied && n.GetName() != ""
-}
-
-// losses returns what is lost with an object that is deleted and created again. The edit is found only if needed.
-func (how recreation) losses(c *compare.Comparison, old, n *compare.Node, at func() compare.Edit) []Finding {
-	if !n.IsKnownInBothRevisions() || old.Deletion() != nil {
+// reportHelmRecreation returns a finding for each object whose data is lost when Helm recreates the live object.
+func reportHelmRecreation(
+	comparison *compare.Comparison,
+	release *compare.ReleaseNode,
+	live, desired *compare.Node,
+	cause recreation,
+) []Finding {
+	if !desired.IsKnownInBothRevisions() || live.Deletion() != nil {
 		return nil
 	}
 
-	lost := dataDeletedWith(old)
-	out := make([]Finding, len(lost))
-	for i, victim := range lost {
-		subject := n
-		why := how.why
-		if victim != old {
-			subject, why = victim, "it goes with "+n.String()+", which is deleted because "+why
+	lostObjects := dataDeletedWith(live)
+	findings := make([]Finding, len(lostObjects))
+	for i, lost := range lostObjects {
+		subject := desired
+		reason := cause.reason
+		if lost != live {
+			subject = lost
+			reason = cause.cascadeReason(desired)
 		}
-		f := dataLossFault(victim, why).WithFix(fixWithSteps("", how.steps...))
-		out[i] = objectFinding(subject, at(), f, compare.CertainUnless(how.unless, dataRetainedCondition(victim), unknownInputCondition(c, n, nil))).covering(n)
+
+		fault := dataLossFault(lost, reason).WithFix(fixWithSteps("", cause.fixSteps...))
+		edit := editStartingHelm(release)
+		certainty := compare.CertainUnless(
+			cause.unless,
+			dataRetainedCondition(lost),
+			unknownInputCondition(comparison, desired, nil),
+		)
+		findings[i] = objectFinding(subject, edit, fault, certainty).covering(desired)
 	}
 
-	return out
+	return findings
+}
+
+// cascadeReason explains the loss of an object that is deleted together with its recreated owner.
+func (r recreation) cascadeReason(owner *compare.Node) string {
+	return "it goes with " + owner.String() + ", which is deleted because " + r.reason
+}
+
+// editStartingHelm returns the edit that starts the install or the upgrade of a release.
+func editStartingHelm(release *compare.ReleaseNode) compare.Edit {
+	if release.InOtherRevision == nil {
+		return release.Resource.WholeObjectEdit()
+	}
+	if field := release.InOtherRevision.ReinstallField(); field != "" {
+		return release.FieldEdit(field)
+	}
+
+	return editStartingUpgrade(release)
+}
+
+// liveObjectInBase returns the object of the base that already exists in the cluster under the name of an object of
+// the new revision, or nil. Unlike Node.InOtherRevision, it also matches a hook with a regular object.
+func liveObjectInBase(desired *compare.Node) *compare.Node {
+	if desired.InOtherRevision != nil && persistsInCluster(desired.InOtherRevision) {
+		return desired.InOtherRevision
+	}
+
+	for _, candidate := range desired.Side.Other.NodesByID[desired.ID] {
+		if persistsInCluster(candidate) && candidate.SharesAPIServer(desired) {
+			return candidate
+		}
+	}
+
+	return nil
+}
+
+// persistsInCluster reports whether an object exists under a known name between two upgrades or syncs.
+func persistsInCluster(node *compare.Node) bool {
+	hook := node.Hook()
+	isTemporaryHook := hook.Annotation != "" && !hook.PersistsBetweenRuns()
+	return !isTemporaryHook && !node.Implied && node.GetName() != ""
 }

@@ -12,88 +12,131 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// remediations returns the data that Flux deletes when it uninstalls a release after a failed
-// upgrade. A render that fails leaves no failed release behind, so Flux remediates only what the
-// API server refuses.
-func remediations(ctx context.Context, c *compare.Comparison) []Finding {
-	predicted := sync.OnceValue(func() []Finding {
-		return slices.Concat(upgradeFaults(ctx, c), updates(ctx, c), forcedUpgrades(ctx, c))
+// checkRemediations reports the data that Flux deletes when spec.upgrade.remediation uninstalls a release after a
+// failed upgrade. Only objects that the API server refuses count as such a failure. A render that fails leaves no
+// failed release behind, so Flux has nothing to remediate.
+func checkRemediations(ctx context.Context, comparison *compare.Comparison) []Finding {
+	// Few releases have this strategy, so the checks that predict a failure are only repeated on demand.
+	predictFailures := sync.OnceValue(func() []Finding {
+		return slices.Concat(
+			checkHelmUpgrades(ctx, comparison),
+			checkUpdates(ctx, comparison),
+			checkForcedUpgrades(ctx, comparison),
+		)
 	})
-	var out []Finding
-	for _, r := range c.Head.Releases {
-		if !uninstallsAfterFailure(r) {
+
+	var findings []Finding
+	for _, release := range comparison.Head.Releases {
+		if !uninstallsAfterFailure(release) {
 			continue
 		}
-		failure, fails := upgradeFailure(r, c.NewFindings(r.Entry), predicted())
-		if !fails {
-			continue
+
+		candidates := comparison.NewFindings(release.Entry)
+		candidates = append(candidates, findingsOfEntry(release.Entry, predictFailures())...)
+		if failure, fails := mostCertainFailure(release, candidates); fails {
+			findings = append(findings, reportUninstall(comparison, release, failure)...)
 		}
-		unless := ""
-		if failure.Severity != finding.Error || dependsOnInstallMethod(r, failure) {
-			unless = "the upgrade succeeds"
-		}
-		out = append(out, uninstall(c, r, compare.EditAt(failure.Position, false), unless)...)
 	}
 
-	return out
+	return findings
 }
 
-func uninstallsAfterFailure(r *compare.ReleaseNode) bool {
-	return r.Upgrade != nil && r.Upgrade.Err == nil && r.Resource.HelmRelease().UninstallsAfterFailure()
+// uninstallsAfterFailure reports whether the change starts an upgrade after whose failure Flux uninstalls the release.
+func uninstallsAfterFailure(release *compare.ReleaseNode) bool {
+	upgradeRenders := release.Upgrade != nil && release.Upgrade.Err == nil
+	return upgradeRenders && release.Resource.HelmRelease().UninstallsAfterFailure()
 }
 
-// upgradeFailure returns the most certain finding that fails an upgrade while it is applied.
-func upgradeFailure(r *compare.ReleaseNode, all []lint.Finding, predicted []Finding) (lint.Finding, bool) {
-	for _, f := range predicted {
-		if f.Entry != r.Entry || f.At == nil {
+// findingsOfEntry selects the findings that are reported at an edit of an entry, and converts them to lint findings.
+func findingsOfEntry(entry *lint.Entry, findings []Finding) []lint.Finding {
+	var selected []lint.Finding
+	for _, found := range findings {
+		if found.Entry != entry || found.Edit == nil {
 			continue
 		}
-		if f.Subject != nil {
-			f.Object.Kind, f.Object.Name = f.Subject.GetKind(), f.Subject.GetName()
+
+		fault := found.Fault
+		if found.Subject != nil {
+			fault.Object.Kind = found.Subject.GetKind()
+			fault.Object.Name = found.Subject.GetName()
 		}
-		all = append(all, lint.Finding{Position: f.At.Position, Fault: f.Fault})
+		selected = append(selected, lint.Finding{Position: found.Edit.Position, Fault: fault})
 	}
 
-	all = slices.DeleteFunc(all, func(f lint.Finding) bool { return !failsUpgrade(r, f) })
-	if len(all) == 0 {
+	return selected
+}
+
+// mostCertainFailure returns the finding that most certainly makes the upgrade of a release fail, if there is one.
+func mostCertainFailure(release *compare.ReleaseNode, candidates []lint.Finding) (lint.Finding, bool) {
+	var failures []lint.Finding
+	for _, candidate := range candidates {
+		if failsUpgrade(release, candidate) {
+			failures = append(failures, candidate)
+		}
+	}
+	if len(failures) == 0 {
 		return lint.Finding{}, false
 	}
 
-	all = compare.FilterOrAll(all, func(f lint.Finding) bool { return !dependsOnInstallMethod(r, f) })
-	return slices.MinFunc(all, func(a, b lint.Finding) int { return cmp.Compare(a.Severity, b.Severity) }), true
+	failsWithAnyMethod := func(f lint.Finding) bool { return !dependsOnInstallMethod(release, f) }
+	failures = compare.FilterOrAll(failures, failsWithAnyMethod)
+
+	errorsFirst := func(a, b lint.Finding) int { return cmp.Compare(a.Severity, b.Severity) }
+	return slices.MinFunc(failures, errorsFirst), true
 }
 
-// failsUpgrade is false for the crds folder, which is applied before the upgrade starts.
-func failsUpgrade(r *compare.ReleaseNode, f lint.Finding) bool {
-	invalid := f.Code == finding.ObjectInvalid && (f.Severity == finding.Error || dependsOnInstallMethod(r, f)) &&
-		!onlyAtInstall(r, f)
-	refused := invalid || f.Code == finding.UpdateRefused
-	return refused && !slices.ContainsFunc(r.Objects, func(n *compare.Node) bool {
-		return n.Role == deploy.CRDFolder && isSubjectOf(n, f)
+// failsUpgrade reports whether a finding is about an object that the API server may refuse during the upgrade.
+func failsUpgrade(release *compare.ReleaseNode, found lint.Finding) bool {
+	mayBeError := found.Severity == finding.Error || dependsOnInstallMethod(release, found)
+	isInvalid := found.Code == finding.ObjectInvalid && mayBeError && !affectsOnlyInstall(release, found)
+	if !isInvalid && found.Code != finding.UpdateRefused {
+		return false
+	}
+
+	// The crds folder is applied before the upgrade starts.
+	isInCRDFolder := slices.ContainsFunc(release.Objects, func(node *compare.Node) bool {
+		return node.Role == deploy.CRDFolder && isSubjectOf(node, found)
 	})
+	return !isInCRDFolder
 }
 
-// curedByReinstall reports whether Flux gets around a refused update.
-func curedByReinstall(r *compare.ReleaseNode, f lint.Finding) bool {
-	return f.Code == finding.UpdateRefused && uninstallsAfterFailure(r) && failsUpgrade(r, f) &&
-		r.Resource.HelmRelease().ReinstallsAfterFailure()
+// isResolvedByReinstall reports whether Flux gets past a refused update by uninstalling and installing the release.
+func isResolvedByReinstall(release *compare.ReleaseNode, found lint.Finding) bool {
+	if found.Code != finding.UpdateRefused || !uninstallsAfterFailure(release) {
+		return false
+	}
+
+	return failsUpgrade(release, found) && release.Resource.HelmRelease().ReinstallsAfterFailure()
 }
 
-// uninstall goes by the annotations of the new revision, because Helm uninstalls the manifest of the failed release.
-func uninstall(c *compare.Comparison, r *compare.ReleaseNode, at compare.Edit, unless string) []Finding {
-	var out []Finding
-	for _, n := range r.Objects {
-		if n.InOtherRevision == nil || !n.DeleteRule().Prunes {
+// reportUninstall returns a finding, at the position of the failure, for each object whose data the uninstall deletes.
+func reportUninstall(comparison *compare.Comparison, release *compare.ReleaseNode, failure lint.Finding) []Finding {
+	edit := editInHead(failure.Position)
+	unless := ""
+	if failure.Severity != finding.Error || dependsOnInstallMethod(release, failure) {
+		unless = "the upgrade succeeds"
+	}
+
+	var findings []Finding
+	for _, node := range release.Objects {
+		// The keep annotations of the new revision count, because Helm uninstalls the manifest of the failed upgrade.
+		if node.InOtherRevision == nil || !node.DeleteRule().Prunes {
 			continue
 		}
-		for _, victim := range dataDeletedWith(n.InOtherRevision) {
-			f := dataLossFault(victim, "the upgrade fails, and spec.upgrade.remediation then uninstalls the release").
+
+		for _, lost := range dataDeletedWith(node.InOtherRevision) {
+			fault := dataLossFault(lost, "the upgrade fails, and spec.upgrade.remediation then uninstalls the release").
 				Advise("correct the upgrade").
 				Advise("set spec.upgrade.remediation.strategy: rollback").
-				WithFix(fixWithSteps("", keepStep("add", n.KeepSetting())))
-			out = append(out, objectFinding(victim, at, f, compare.CertainUnless(unless, dataRetainedCondition(victim), unknownInputCondition(c, n, nil))).covering(n))
+				WithFix(fixWithSteps("", keepSettingStep("add", node.KeepSetting())))
+			certainty := compare.CertainUnless(
+				unless,
+				dataRetainedCondition(lost),
+				unknownInputCondition(comparison, node, nil),
+			)
+			findings = append(findings, objectFinding(lost, edit, fault, certainty).covering(node))
 		}
 	}
 
-	return out
+	return findings
 }

@@ -11,39 +11,51 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
 )
 
-// narrowedSelectors warns of an ApplicationSet that may select fewer of the clusters that only Argo CD knows.
-func narrowedSelectors(_ context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
-	for _, set := range c.Base.Nodes {
-		if set.Kind != argocd.KindApplicationSet || set.InOtherRevision == nil {
+// checkClusterSelectors warns of an ApplicationSet that may select fewer clusters, for example because a selector is
+// added. Argo CD deletes the Application of each cluster that drops out. This check covers the clusters that only
+// Argo CD knows. The Applications of known clusters are compared like any other object.
+func checkClusterSelectors(_ context.Context, comparison *compare.Comparison) []Finding {
+	var findings []Finding
+	for _, before := range comparison.Base.Nodes {
+		after := before.InOtherRevision
+		if before.Kind != argocd.KindApplicationSet || after == nil {
 			continue
 		}
 
-		narrowed := applicationset.Narrowed(set.Object, set.InOtherRevision.Object)
-		if narrowed == "" || set.Expansion().UnknownClusters() == 0 {
-			continue
-		}
-		if applications := set.Children(); len(applications) > 0 && !applications[0].DeleteRuleOf(set.InOtherRevision).Prunes {
+		narrowedField := applicationset.Narrowed(before.Object, after.Object)
+		if narrowedField == "" || before.Expansion().UnknownClusters() == 0 {
 			continue
 		}
 
-		f := finding.Fault{
-			Severity: finding.Warning,
-			Code:     finding.NotCompared,
-			Message:  "the set may select fewer clusters, which are not known, and Argo CD deletes the Application of each cluster that drops out",
-			Remedy:   gitops.RemedyListClusters,
+		applications := before.Children()
+		keepsApplications := len(applications) > 0 && !applications[0].DeleteRuleOf(after).Prunes
+		if !keepsApplications {
+			findings = append(findings, reportNarrowedSelector(before, after, narrowedField))
 		}
-		if lost := dataDeletedWith(set); len(lost) > 0 {
-			f.Code, f.Message = finding.DataLoss, f.Message+", with "+lost[0].String()+" and "+hazard.DescribeData(
-				lost[0].Unstructured,
-			)
-		}
-
-		e := set.InOtherRevision.OwnEntry()
-		at := compare.EditAt(e.Locate(finding.Fault{Field: narrowed}), false)
-		at.Origin.Field = narrowed
-		out = append(out, findingAtEdit(e, at, f))
 	}
 
-	return out
+	return findings
+}
+
+// reportNarrowedSelector returns the warning at the field that narrows the selection of an ApplicationSet.
+// Its code is DataLoss if deleting an Application also deletes data.
+func reportNarrowedSelector(before, after *compare.Node, field string) Finding {
+	fault := finding.Fault{
+		Severity: finding.Warning,
+		Code:     finding.NotCompared,
+		Message: "the set may select fewer clusters, which are not known, " +
+			"and Argo CD deletes the Application of each cluster that drops out",
+		Remedy: gitops.RemedyListClusters,
+	}
+
+	if lost := dataDeletedWith(before); len(lost) > 0 {
+		example := lost[0]
+		fault.Code = finding.DataLoss
+		fault.Message += ", with " + example.String() + " and " + hazard.DescribeData(example.Unstructured)
+	}
+
+	entry := after.OwnEntry()
+	edit := editInHead(entry.Locate(finding.Fault{Field: field}))
+	edit.Origin.Field = field
+	return findingAtEdit(entry, edit, fault)
 }

@@ -7,47 +7,68 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-const keepOldFiles = "keep the old files in this commit, with the new spec in them, " +
+const adviceKeepOldFiles = "keep the old files in this commit, with the new spec in them, " +
 	"and delete them after the cluster has applied it"
 
-// selfUpdates returns the resources that cannot build the commit with their old spec, and never get
-// another: those that apply themselves, and those that are left behind.
-func selfUpdates(ctx context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
-	for _, n := range c.Base.Nodes {
-		s := n.OldSpecStep()
-		if s != nil && n.IsOrphaned() && s.BreaksBuild() {
-			out = append(out, objectFinding(n, c.CausingEdits(ctx, &compare.Change{Before: n}, nil)[0], finding.Fault{
-				Code:    finding.SpecNotApplied,
-				Remedy:  "keep its files until it is deleted from the cluster",
-				Message: n.String() + " is removed from the repository and stays in the cluster, where its old spec can no longer build its source",
-			}, compare.CertainUnless("it is deleted by hand")))
-		}
-		if source := s.PrunesOwnSource(); source != nil && n.Deletion() == nil {
-			at, _ := firstEdit(ctx, c, n.InOtherRevision)
-			out = append(out, findingAtEdit(n.InOtherRevision.Entry, at, finding.Fault{
-				Severity: finding.Error,
-				Code:     finding.SpecNotApplied,
-				Message:  n.String() + " first applies this commit with its old spec, which prunes " + source.String() + ", so it can read no commit after that",
-				Remedy:   keepOldFiles,
-			}))
-		}
-		if s == nil || n.InOtherRevision == nil || !n.AppliesItself() || !n.SpecChanged() ||
-			!n.InOtherRevision.AppliesItself() ||
-			!s.BreaksBuild() {
+// checkSelfUpdates reports Kustomizations and Applications that get stuck with their old spec.
+//
+// A controller first applies a commit with the spec that the cluster already has. For example, if the folder of a
+// cluster is renamed, its root Kustomization still builds the old path. That fails, so it never gets the new path.
+func checkSelfUpdates(ctx context.Context, comparison *compare.Comparison) []Finding {
+	var findings []Finding
+	for _, resource := range comparison.Base.Nodes {
+		withOldSpec := resource.OldSpecStep()
+		if withOldSpec == nil {
 			continue
 		}
 
-		at, what := firstEdit(ctx, c, n.InOtherRevision)
-		out = append(out, findingAtEdit(n.InOtherRevision.Entry, at, finding.Fault{
-			Severity: finding.Warning,
-			Code:     finding.SpecNotApplied,
-			Message: n.String() + " applies itself: the cluster builds this commit with the old spec, " +
-				"which fails, so it never gets the change to " + what,
-			Remedy: keepOldFiles,
-			Fixes:  []finding.Fix{{Do: "apply the new spec with kubectl after the merge"}},
-		}))
+		// A resource that is removed but not pruned never gets another spec.
+		if resource.IsOrphaned() && withOldSpec.BreaksBuild() {
+			orphan := reportFailingOrphan(ctx, comparison, resource, effectOldSpecFails, deletedByHandCondition)
+			findings = append(findings, orphan)
+		}
+
+		if source := withOldSpec.PrunesOwnSource(); source != nil && resource.Deletion() == nil {
+			findings = append(findings, reportPrunedSource(ctx, comparison, resource, source))
+		}
+
+		if updatesOwnSpec(resource) && withOldSpec.BreaksBuild() {
+			findings = append(findings, reportUnreachableSpec(ctx, comparison, resource))
+		}
 	}
 
-	return out
+	return findings
+}
+
+// updatesOwnSpec reports whether a resource of the base gets a new spec, and has to apply that spec itself.
+func updatesOwnSpec(resource *compare.Node) bool {
+	updated := resource.InOtherRevision
+	return updated != nil && resource.AppliesItself() && updated.AppliesItself() && resource.SpecChanged()
+}
+
+// reportPrunedSource returns the error for a root whose old spec prunes the source that its new spec needs.
+func reportPrunedSource(ctx context.Context, comparison *compare.Comparison, root, source *compare.Node) Finding {
+	edit, _ := firstSpecEdit(ctx, comparison, root.InOtherRevision)
+	fault := finding.Fault{
+		Severity: finding.Error,
+		Code:     finding.SpecNotApplied,
+		Message: root.String() + " first applies this commit with its old spec, which prunes " + source.String() +
+			", so it can read no commit after that",
+		Remedy: adviceKeepOldFiles,
+	}
+	return findingAtEdit(root.InOtherRevision.Entry, edit, fault)
+}
+
+// reportUnreachableSpec returns the warning for a root that cannot build the commit which holds its new spec.
+func reportUnreachableSpec(ctx context.Context, comparison *compare.Comparison, root *compare.Node) Finding {
+	edit, settings := firstSpecEdit(ctx, comparison, root.InOtherRevision)
+	fault := finding.Fault{
+		Severity: finding.Warning,
+		Code:     finding.SpecNotApplied,
+		Message: root.String() + " applies itself: the cluster builds this commit with the old spec, " +
+			"which fails, so it never gets the change to " + settings,
+		Remedy: adviceKeepOldFiles,
+		Fixes:  []finding.Fix{{Do: "apply the new spec with kubectl after the merge"}},
+	}
+	return findingAtEdit(root.InOtherRevision.Entry, edit, fault)
 }

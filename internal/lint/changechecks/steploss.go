@@ -4,259 +4,99 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
-	"strings"
 
-	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
-	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/kube/diff"
-	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// lossInSteps returns the most certain way in which a step destroys an object of the base, or nil.
-// End is its deletion by the difference between the two revisions, if there is one.
-func lossInSteps(ctx context.Context, n *compare.Node, end *compare.Deletion) *stepLoss {
-	var surest *stepLoss
-	for owner := range n.Owner.SelfAndOwners() {
-		for _, s := range owner.Steps {
-			found := lossInStep(ctx, s, n)
-			if found == nil && end == nil {
-				found = lossOfKeepSetting(s, n)
-			} else if found != nil && !found.confirmOutsideStep(end) {
-				continue
-			}
-			if found == nil {
-				continue
-			}
-
-			found.certainty = found.certainty.Merge(s.Certainty)
-			if found.certainty.IsCertain() {
-				return found
-			}
-			if surest == nil || found.certainty.Exceeds(surest.certainty) {
-				surest = found
-			}
-		}
-	}
-
-	return surest
-}
-
-// confirmOutsideStep judges a loss by what lies outside its step: the resources further down have steps of
-// their own, and another owner may come first.
-func (l *stepLoss) confirmOutsideStep(end *compare.Deletion) bool {
-	if end != nil && l.trigger.Owner != l.step.Applier {
-		return false
-	}
-	h, moves := compare.HandoverOf(l.trigger)
-	if moves {
-		l.certainty.Race = cmp.Or(l.certainty.Race, h.RequiredOrder())
-	}
-	return !moves || !h.IsSafe()
-}
-
-// lossOfKeepSetting returns the loss of an object that is kept only by a setting which the step removes
-// from it, or from one of its owners.
-func lossOfKeepSetting(s *compare.Step, n *compare.Node) *stepLoss {
-	if s.Spec != s.Applier || n.Owner != s.Applier {
-		return nil
-	}
-	updated := s.UpdatedNode(n)
-	if updated == nil {
-		return nil
-	}
-	d := updated.Deletion()
-	if d == nil || d.Manual {
-		return nil
-	}
-	return &stepLoss{step: s, trigger: n, effect: "removes the setting that keeps it", certainty: d.Certainty}
-}
-
-// isMoreCertainThan reports whether the loss is to be reported in place of an uncertain deletion, which may be nil.
-func (l *stepLoss) isMoreCertainThan(end *compare.Deletion) bool {
-	return end == nil || l.certainty.Exceeds(end.Certainty)
-}
-
-func (l *stepLoss) finding(ctx context.Context, c *compare.Comparison, k keepAdvisor, n *compare.Node) Finding {
-	s := l.step
-	at, what := specEditOfStep(ctx, c, s)
-	order := safeOrder(ctx, s, n, what)
-	kept := n
-	// A removed applier may stay in the cluster, so its workloads go on as the step leaves them.
-	if inStep := s.Find(n); order == "" && s.Applier.InOtherRevision == nil && inStep != nil {
-		k.workloads = continuedWorkloads(s.Comparison)
-		kept = inStep
-	}
-
-	purpose := ""
-	step := finding.Step{Do: order}
-	if order == "" {
-		purpose = toKeep
-		step = deployFirstStep("a commit that turns the force setting off")
-		if l.keep.Exists() {
-			step = keepStep("first deploy", l.keep)
-		}
-	}
-
-	fix := k.completeFix(kept, cmp.Or(l.keep, n.KeepSetting()), purpose, step)
-	certainty := l.certainty.Merge(compare.CertainUnless(dataRetainedCondition(n), unknownInputCondition(s.Comparison, s.Find(l.trigger), nil)))
-	return objectFinding(n, at, dataLossFault(n, describeStep(s, what)+", and "+l.effect).WithFix(fix), certainty)
-}
-
-func describeStep(s *compare.Step, what string) string {
-	name := s.Applier.String()
-	switch {
-	case s.EarlyInput != nil:
-		return name + " is reconciled with the change to " + inputName(
-			s,
-			s.EarlyInput,
-		) + " and without that to " + inputName(
-			s,
-			s.LateInput,
-		)
-	case s.Applier.Kind == flux.KindHelmRelease && s.Spec == s.Applier:
-		return name + " is upgraded to the new chart with its old values"
-	case s.Applier.Kind == flux.KindHelmRelease:
-		return name + " is upgraded with its new values before the new chart arrives"
-	case s.Applier.InOtherRevision == nil:
-		return name + " applies this commit before it is removed"
-	case s.Applier.IsNeverUpdated():
-		return name + " is never updated, so it applies this commit with its old spec"
-	}
-
-	return name + " applies this commit before it gets the change to " + what
-}
-
-func inputName(s *compare.Step, input *compare.Node) string {
-	if input == s.Applier.InOtherRevision {
-		return "its spec"
-	}
-	return input.String()
-}
-
-// safeOrder says which part of the change to commit first. It is empty if the other order destroys the object too.
-func safeOrder(ctx context.Context, s *compare.Step, n *compare.Node, what string) string {
-	switch {
-	case s.Applier.InOtherRevision == nil && isDeletedWithOwner(n, s.Applier):
-		return ""
-	case s.Applier.InOtherRevision == nil:
-		return "remove " + s.Applier.String() + " in a commit of its own, and change its files in a later one"
-	case s.Applier.IsNeverUpdated():
-		return ""
-	}
-	if other := s.Reversed(ctx); other == nil || lossInStep(ctx, other, n) != nil {
-		return ""
-	}
-	return splitCommitAdvice(s, what)
-}
-
-// splitCommitAdvice says how to split the change so that the cluster does not pass through the step.
-func splitCommitAdvice(s *compare.Step, what string) string {
-	switch {
-	case s.EarlyInput != nil:
-		return "commit the change to " + s.LateInput.String() + " first, and the rest once that is applied"
-	case s.Applier.Kind != flux.KindHelmRelease:
-		return "commit the change to " + what + " first, and the rest once that is applied"
-	case s.Spec == s.Applier:
-		return "commit the new values first, and the chart once they are applied"
-	}
-	return "commit the chart first, and the new values once it is deployed"
-}
-
-// specEditOfStep returns the edit that the applier of a step gets too early or too late, and names what it changes.
-func specEditOfStep(ctx context.Context, c *compare.Comparison, s *compare.Step) (at compare.Edit, what string) {
-	if s.EarlyInput != nil {
-		if s.EarlyInput.InOtherRevision == nil {
-			return s.EarlyInput.WholeObjectEdit(), s.EarlyInput.String()
-		}
-		return firstEdit(ctx, c, s.EarlyInput)
-	}
-
-	changed := s.Applier
-	if changed.InOtherRevision == nil {
-		return c.CausingEdits(ctx, &compare.Change{Before: changed}, nil)[0], ""
-	}
-
-	i := slices.IndexFunc(s.PinnedInputs, func(source *compare.Node) bool { return !source.IsUnchanged() })
-	if i >= 0 && !changed.SpecChanged() {
-		changed = s.PinnedInputs[i]
-		if !changed.Side.IsBase {
-			changed = cmp.Or(changed.InOtherRevision, s.Applier)
-		}
-		if changed.InOtherRevision == nil {
-			return changed.WholeObjectEdit(), changed.String()
-		}
-		at, _ = firstEdit(ctx, c, changed.InOtherRevision)
-		return at, changed.String()
-	}
-
-	return firstEdit(ctx, c, changed.InOtherRevision)
-}
-
-// firstEdit returns the edit of the first changed field of a resource of the new revision, and the
-// names of all such fields.
-func firstEdit(ctx context.Context, c *compare.Comparison, n *compare.Node) (at compare.Edit, names string) {
-	ch := compare.ChangeOf(n)
-	fields := compare.FilterOrAll(ch.Fields, func(f diff.Field) bool { return diff.IsWithin(f.Name, "spec") })
-	if len(fields) == 0 {
-		return n.WholeObjectEdit(), "its spec"
-	}
-
-	var all []string
-	for _, f := range fields {
-		if name := strings.Join(f.Path[:min(len(f.Path), fieldDepth(f))], "."); !slices.Contains(all, name) {
-			all = append(all, name)
-		}
-	}
-
-	switch {
-	case !n.Implied:
-		at = c.CausingEdits(ctx, ch, &fields[0])[0]
-	case n.OwnedBy(argocd.KindApplicationSet) && n.Owner.InOtherRevision != nil && n.Owner.SpecChanged():
-		at, _ = firstEdit(ctx, c, n.Owner)
-	default:
-		at = compare.EditAt(n.Entry.Document.Position("spec"), false)
-	}
-
-	return at, joinNames(all)
-}
-
-// fieldDepth is how many keys name a setting of a resource. Further ones are values, which may be secret or many.
-func fieldDepth(f diff.Field) int {
-	if len(f.Path) > 1 && slices.Contains([]string{"source", "destination", "syncPolicy", "postBuild"}, f.Path[1]) {
-		return 3
-	}
-	return 2
-}
-
-// stepLoss is how a step destroys an object.
+// stepLoss says how an object is deleted in a step, which is a state between the base and the new revision.
+//
+// Controllers do not apply a commit all at once. For example, one commit removes a claim and sets "prune: false" on
+// its Kustomization. The Kustomization can read the new files before it gets its new spec, and then prunes the claim.
 type stepLoss struct {
 	step *compare.Step
-	// trigger is the object of the base that the step prunes or replaces: the lost one, or one of its owners.
+	// trigger is the object of the base that the step prunes or replaces: the lost object, or one of its owners.
 	trigger *compare.Node
-	// effect is what the applier does, such as "prunes it".
+	// effect describes the action of the controller, such as "deletes it".
 	effect    string
 	certainty compare.Certainty
-	keep      compare.KeepSetting
+	// keep is the setting that would prevent the loss, if there is one.
+	keep compare.KeepSetting
 }
 
-// lossInStep returns nil if an object of the base survives the step.
-func lossInStep(ctx context.Context, s *compare.Step, n *compare.Node) *stepLoss {
-	loss := uncheckedLoss(ctx, s, n)
-	if loss == nil || !s.RunChecks(ctx) {
+// findStepLoss returns the most certain way in which a step of any of its owners deletes an object of the base, or nil.
+// finalDeletion is the deletion that follows from the two revisions alone, or nil.
+func findStepLoss(ctx context.Context, node *compare.Node, finalDeletion *compare.Deletion) *stepLoss {
+	var mostCertain *stepLoss
+	for owner := range node.Owner.SelfAndOwners() {
+		for _, step := range owner.Steps {
+			loss := lossCausedByStep(ctx, step, node, finalDeletion)
+			if loss == nil {
+				continue
+			}
+
+			loss.certainty = loss.certainty.Merge(step.Certainty)
+			if loss.certainty.IsCertain() {
+				return loss
+			}
+			if mostCertain == nil || loss.certainty.Exceeds(mostCertain.certainty) {
+				mostCertain = loss
+			}
+		}
+	}
+
+	return mostCertain
+}
+
+// lossCausedByStep returns the loss that one step causes, or nil. It also considers the owners outside that step.
+func lossCausedByStep(
+	ctx context.Context,
+	step *compare.Step,
+	node *compare.Node,
+	finalDeletion *compare.Deletion,
+) *stepLoss {
+	loss := lossInStep(ctx, step, node)
+	if loss == nil {
+		if finalDeletion != nil {
+			return nil
+		}
+		return lossOfKeepSetting(step, node)
+	}
+
+	if finalDeletion != nil && loss.trigger.Owner != step.Applier {
+		return nil // An owner further down deletes the object, and that owner has steps of its own.
+	}
+
+	// An object that moves is not pruned if its new owner applies it first.
+	if handover, changesOwner := compare.HandoverOf(loss.trigger); changesOwner {
+		if handover.IsSafe() {
+			return nil
+		}
+		loss.certainty.Race = cmp.Or(loss.certainty.Race, handover.RequiredOrder())
+	}
+
+	return loss
+}
+
+// lossInStep returns how a step by itself deletes an object of the base.
+// It returns nil if the object survives, or if the step fails before it deletes anything.
+func lossInStep(ctx context.Context, step *compare.Step, node *compare.Node) *stepLoss {
+	// Checking a step is expensive, so that waits until the step is known to delete something.
+	loss := lossIfStepSucceeds(ctx, step, node)
+	if loss == nil || !step.RunChecks(ctx) {
 		return nil
 	}
 
-	for owner := range s.Find(loss.trigger.Owner).SelfAndOwners() {
-		if owner.InOtherRevision == nil {
+	for owner := range step.Find(loss.trigger.Owner).SelfAndOwners() {
+		ownerInStep := owner.InOtherRevision
+		if ownerInStep == nil {
 			continue
 		}
-		if failsBeforePruning(ctx, owner.InOtherRevision) {
+		if failsBeforePruning(ctx, ownerInStep) {
 			return nil
 		}
-		namespace := undeclaredNamespace(n.Side, owner.InOtherRevision)
+
+		namespace := findUndeclaredNamespace(node.Side, ownerInStep)
 		if namespace != "" && !loss.certainty.DependsOnCluster() {
 			loss.certainty.Unless = fmt.Sprintf("that fails because the namespace %q does not exist", namespace)
 		}
@@ -265,47 +105,123 @@ func lossInStep(ctx context.Context, s *compare.Step, n *compare.Node) *stepLoss
 	return loss
 }
 
-func uncheckedLoss(ctx context.Context, s *compare.Step, n *compare.Node) *stepLoss {
-	found := s.Find(n)
-	if found == nil {
+// lossIfStepSucceeds returns how a step prunes an object of the base or recreates it by force, or nil.
+func lossIfStepSucceeds(ctx context.Context, step *compare.Step, node *compare.Node) *stepLoss {
+	inStep := step.Find(node)
+	if inStep == nil {
 		return nil
 	}
-	if d := found.Deletion(); d != nil {
-		if d.Manual {
-			return nil // A manual prune does not happen in the moment between two syncs.
-		}
-		loss := &stepLoss{step: s, trigger: n, effect: "deletes it", keep: d.Keep, certainty: d.Certainty}
-		for at := found; at != d.Trigger; at = at.Owner {
-			loss.trigger = loss.trigger.Owner
-		}
-		if d.ReinstallField != "" {
-			loss.effect = "changes " + d.ReinstallField + " of " + loss.trigger.String() + ", which uninstalls the release"
-		} else if loss.trigger != n {
-			loss.effect = "deletes " + loss.trigger.String()
-		}
-		return loss
+
+	deletion := inStep.Deletion()
+	if deletion == nil {
+		return lossByForce(ctx, step, node, inStep)
 	}
-	if field := forceRecreatedField(ctx, found); field != "" && forceRecreatedField(ctx, n) == "" {
-		return &stepLoss{step: s, trigger: n, effect: "replaces it by force, because " + field + " cannot be changed"}
+	if deletion.Manual {
+		return nil // Nobody prunes by hand in the moment between two syncs.
 	}
 
-	return nil
+	// The step has its own copies of the nodes. Walking up both chains of owners finds the trigger in the base.
+	trigger := node
+	for current := inStep; current != deletion.Trigger; current = current.Owner {
+		trigger = trigger.Owner
+	}
+
+	var effect string
+	switch {
+	case deletion.ReinstallField != "":
+		effect = "changes " + deletion.ReinstallField + " of " + trigger.String() + ", which uninstalls the release"
+	case trigger != node:
+		effect = "deletes " + trigger.String()
+	default:
+		effect = "deletes it"
+	}
+
+	return &stepLoss{step: step, trigger: trigger, effect: effect, certainty: deletion.Certainty, keep: deletion.Keep}
 }
 
-// forceRecreatedField returns the immutable field for which an object of the base is deleted and created again.
-func forceRecreatedField(ctx context.Context, n *compare.Node) string {
-	if n.InOtherRevision == nil || !n.InOtherRevision.ApplyRule().RecreatesRefused {
+// lossByForce returns the loss of an object that a force setting recreates in the step, or nil.
+// If the new revision recreates the object too, checkUpdates reports that instead.
+func lossByForce(ctx context.Context, step *compare.Step, node, inStep *compare.Node) *stepLoss {
+	field := forceRecreatedField(ctx, inStep)
+	if field == "" || forceRecreatedField(ctx, node) != "" {
+		return nil
+	}
+
+	effect := "replaces it by force, because " + field + " cannot be changed"
+	return &stepLoss{step: step, trigger: node, effect: effect}
+}
+
+// forceRecreatedField returns the immutable field for which a force setting recreates a live object, or "".
+func forceRecreatedField(ctx context.Context, live *compare.Node) string {
+	if live.InOtherRevision == nil || !live.InOtherRevision.ApplyRule().RecreatesRefused {
 		return ""
 	}
-	return refusedField(ctx, n)
+
+	return refusedField(ctx, live)
 }
 
-func refusedField(ctx context.Context, n *compare.Node) string {
-	apply := n.InOtherRevision.ApplyRule()
-	for _, r := range hazard.Refusals(ctx, n.Unstructured, n.InOtherRevision.Unstructured, apply.KeepsDefaults()) {
-		if r.Unless == "" && !apply.CreateOnly {
-			return r.Field
-		}
+// lossOfKeepSetting returns the loss of an object whose keep annotation the step removes, so that the rest of the
+// change deletes the object. It returns nil if the object stays.
+func lossOfKeepSetting(step *compare.Step, node *compare.Node) *stepLoss {
+	if !usesOldSpec(step) || node.Owner != step.Applier {
+		return nil
 	}
-	return ""
+
+	updated := step.UpdatedNode(node)
+	if updated == nil {
+		return nil
+	}
+
+	deletion := updated.Deletion()
+	if deletion == nil || deletion.Manual {
+		return nil
+	}
+
+	const effect = "removes the setting that keeps it"
+	return &stepLoss{step: step, trigger: node, effect: effect, certainty: deletion.Certainty}
+}
+
+// isMoreCertainThan reports whether the loss should be reported in place of a deletion, which may be nil.
+func (l *stepLoss) isMoreCertainThan(deletion *compare.Deletion) bool {
+	return deletion == nil || l.certainty.Exceeds(deletion.Certainty)
+}
+
+// report returns the DataLoss finding, at the edit that reaches the owner too early or too late.
+func (l *stepLoss) report(
+	ctx context.Context,
+	comparison *compare.Comparison,
+	advisor keepAdvisor,
+	lost *compare.Node,
+) Finding {
+	edit, changed := specEditOfStep(ctx, comparison, l.step)
+	reason := describeStep(l.step, changed) + ", and " + l.effect
+	fault := dataLossFault(lost, reason).WithFix(l.chooseFix(ctx, advisor, lost, changed))
+
+	lossCertainty := compare.CertainUnless(
+		dataRetainedCondition(lost),
+		unknownInputCondition(l.step.Comparison, l.step.Find(l.trigger), nil),
+	)
+	return objectFinding(lost, edit, fault, l.certainty.Merge(lossCertainty))
+}
+
+// chooseFix advises to split the commit if some order is safe, and otherwise to protect the object first.
+func (l *stepLoss) chooseFix(ctx context.Context, advisor keepAdvisor, lost *compare.Node, changed string) finding.Fix {
+	setting := cmp.Or(l.keep, lost.KeepSetting())
+	if advice := safeOrderAdvice(ctx, l.step, lost, changed); advice != "" {
+		return advisor.completeFix(lost, setting, "", finding.Step{Do: advice})
+	}
+
+	protection := deployFirstStep("a commit that turns the force setting off")
+	if l.keep.Exists() {
+		protection = keepSettingStep("first deploy", l.keep)
+	}
+
+	// A removed owner may stay in the cluster, so its workloads keep running as the step leaves them.
+	isOwnerRemoved := l.step.Applier.InOtherRevision == nil
+	if inStep := l.step.Find(lost); isOwnerRemoved && inStep != nil {
+		advisor.workloads = continuedWorkloads(l.step.Comparison)
+		return advisor.completeFix(inStep, setting, purposeKeep, protection)
+	}
+
+	return advisor.completeFix(lost, setting, purposeKeep, protection)
 }

@@ -2,6 +2,7 @@ package changechecks
 
 import (
 	"context"
+	"fmt"
 	"reflect"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
@@ -10,73 +11,102 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// stepRefusals returns an object that a step gives a value which the new spec can no longer correct.
-func stepRefusals(ctx context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
-	for _, applier := range c.Base.Nodes {
-		s := applier.OldSpecStep()
-		if s == nil || applier.InOtherRevision == nil || applier.IsNeverUpdated() {
+// checkStepRefusals warns of an immutable field that gets the wrong value in a step between the two revisions.
+// In that step, an owner such as a Kustomization applies the new files with its old spec. It may then create an
+// object with a default, which the API server does not let the new spec correct.
+func checkStepRefusals(ctx context.Context, comparison *compare.Comparison) []Finding {
+	var findings []Finding
+	for _, owner := range comparison.Base.Nodes {
+		step := owner.OldSpecStep()
+		if step == nil || owner.InOtherRevision == nil || owner.IsNeverUpdated() {
 			continue
 		}
 
-		for _, n := range applier.InOtherRevision.Children() {
-			if refusalAfter(ctx, s, n) == nil || !s.RunChecks(ctx) {
+		for _, desired := range owner.InOtherRevision.Children() {
+			// Checking a step is expensive, so that waits until there is a refusal.
+			if findRefusalAfterStep(ctx, step, desired) == nil || !step.RunChecks(ctx) {
 				continue
 			}
 
-			r := refusalAfter(ctx, s, n)
-			if r == nil || failsBeforePruning(ctx, inStep(s, n).Owner) {
+			// RunChecks may have built the step again, so the refusal is confirmed with its new objects.
+			refusal := findRefusalAfterStep(ctx, step, desired)
+			if refusal == nil || failsBeforePruning(ctx, appliedInStep(step, desired).Owner) {
 				continue
 			}
 
-			at, what := specEditOfStep(ctx, c, s)
-			out = append(out, objectFinding(n, at, finding.Fault{
-				Code:   finding.UpdateRefused,
-				Object: finding.Object{Field: r.Field},
-				Message: describeStep(
-					s,
-					what,
-				) + ", which gives " + n.String() + " a value of " + r.Field + " that the next update cannot change",
-				Remedy: splitCommitAdvice(s, what),
-			}, compare.CertainUnless("the changes arrive in the other order")))
+			findings = append(findings, reportStepRefusal(ctx, comparison, step, desired, refusal.Field))
 		}
 	}
 
-	return out
+	return findings
 }
 
-// inStep returns an object of the new revision as the applier of the step applies it, or nil.
-func inStep(s *compare.Step, n *compare.Node) *compare.Node {
-	for _, found := range s.Comparison.Head.NodesByID[n.ID] {
-		if found.Role == deploy.Regular && found.Owner != nil && found.Owner.ID == s.Applier.ID {
-			return found
-		}
-	}
-	return nil
-}
-
-// refusalAfter returns why an object of the new revision cannot be updated from its state in the step, or nil.
-func refusalAfter(ctx context.Context, s *compare.Step, n *compare.Node) *hazard.Refusal {
-	early := inStep(s, n)
-	apply := n.ApplyRule()
-	if early == nil || n.Role != deploy.Regular || !n.IsKnownInBothRevisions() || apply.CreateOnly || apply.RecreatesRefused ||
-		n.SecondRender != nil ||
-		reflect.DeepEqual(early.Object, n.Object) {
+// findRefusalAfterStep returns why an object cannot be updated from its state in the step to its desired state, or nil.
+func findRefusalAfterStep(ctx context.Context, step *compare.Step, desired *compare.Node) *hazard.Refusal {
+	intermediate := appliedInStep(step, desired)
+	if intermediate == nil || desired.Role != deploy.Regular || !desired.IsKnownInBothRevisions() {
 		return nil
 	}
 
-	refusedAnyway := func(n *compare.Node) bool {
-		return n.InOtherRevision != nil && refusedField(ctx, n.InOtherRevision) != ""
-	}
-	if refusedAnyway(n) || n.HasPlaceholder(early.Object) || n.HasPlaceholder(n.Object) {
-		return nil // The comparison of the two revisions reports it, or the values are not known.
+	apply := desired.ApplyRule()
+	if apply.CreateOnly || apply.RecreatesRefused {
+		return nil
 	}
 
-	for _, r := range hazard.Refusals(ctx, early.Unstructured, n.Unstructured, apply.KeepsDefaults()) {
-		if r.Unless == "" && !refusedAnyway(early) {
-			return &r
+	hasRandomOutput := desired.SecondRender != nil
+	if hasRandomOutput || reflect.DeepEqual(intermediate.Object, desired.Object) {
+		return nil
+	}
+	if isRefusedFromBase(ctx, desired) {
+		return nil // The comparison of the two revisions reports that.
+	}
+	if desired.HasPlaceholder(intermediate.Object) || desired.HasPlaceholder(desired.Object) {
+		return nil // The real values are not known.
+	}
+
+	refusals := hazard.Refusals(ctx, intermediate.Unstructured, desired.Unstructured, apply.KeepsDefaults())
+	for _, refusal := range refusals {
+		// If the update in the step is refused too, the object never gets the wrong value.
+		if refusal.Unless == "" && !isRefusedFromBase(ctx, intermediate) {
+			return &refusal
 		}
 	}
 
 	return nil
+}
+
+// appliedInStep returns an object of the new revision as the owner of the step applies it, or nil.
+func appliedInStep(step *compare.Step, desired *compare.Node) *compare.Node {
+	for _, node := range step.Comparison.Head.NodesByID[desired.ID] {
+		if node.Role == deploy.Regular && node.Owner != nil && node.Owner.ID == step.Applier.ID {
+			return node
+		}
+	}
+
+	return nil
+}
+
+// isRefusedFromBase reports whether an object certainly cannot be updated from its state in the base revision.
+func isRefusedFromBase(ctx context.Context, node *compare.Node) bool {
+	return node.InOtherRevision != nil && refusedField(ctx, node.InOtherRevision) != ""
+}
+
+// reportStepRefusal returns the warning at the edit of the spec that arrives too late.
+func reportStepRefusal(
+	ctx context.Context,
+	comparison *compare.Comparison,
+	step *compare.Step,
+	desired *compare.Node,
+	field string,
+) Finding {
+	const format = "%s, which gives %s a value of %s that the next update cannot change"
+
+	edit, changed := specEditOfStep(ctx, comparison, step)
+	fault := finding.Fault{
+		Code:    finding.UpdateRefused,
+		Object:  finding.Object{Field: field},
+		Message: fmt.Sprintf(format, describeStep(step, changed), desired, field),
+		Remedy:  splitCommitAdvice(step, changed),
+	}
+	return objectFinding(desired, edit, fault, compare.CertainUnless("the changes arrive in the other order"))
 }

@@ -11,62 +11,83 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// unappliedKeepAnnotation warns of data that only an annotation keeps, if a suspended owner may never have applied
-// that annotation. The annotation is on the object itself, or on an owner whose deletion would delete the object.
-func unappliedKeepAnnotation(ctx context.Context, c *compare.Comparison, k keepAdvisor, data *compare.Node) []Finding {
-	for annotated := range data.SelfAndOwners() {
-		suspended := suspendedOwner(annotated)
-		if suspended != nil {
-			if deletion := deletionWithoutAnnotation(annotated); deletion != nil {
-				edit, why := explainDeletion(ctx, c, data, deletion)
-				setting := annotated.KeepSetting()
-				resume := deployFirstStep(fmt.Sprintf("spec.suspend: false on %s in a commit of its own", suspended))
-				fix := k.completeFix(data, setting, toKeep, resume)
-				unless := fmt.Sprintf("%s was applied before %s was suspended", setting, suspended)
-
-				return []Finding{objectFinding(data, edit, dataLossFault(data, why).WithFix(fix), compare.CertainUnless(unless))}
-			}
+// checkUnappliedKeepAnnotation warns of data that only an annotation protects from deletion, if a suspended Flux
+// resource may never have applied that annotation. The annotation only has an effect once it is in the cluster.
+// It may be on the object with the data, or on an owner whose deletion would cascade to that object.
+func checkUnappliedKeepAnnotation(
+	ctx context.Context,
+	comparison *compare.Comparison,
+	advisor keepAdvisor,
+	data *compare.Node,
+) []Finding {
+	for _, annotated := range selfAndCascadingOwners(data) {
+		suspended := findSuspendedOwner(annotated)
+		if suspended == nil {
+			continue
 		}
 
-		if annotated.Owner == nil || !annotated.DeleteRule().Cascades {
-			break
+		deletion := deletionWithoutAnnotation(annotated)
+		if deletion == nil {
+			continue
 		}
+
+		edit, reason := explainDeletion(ctx, comparison, data, deletion)
+		setting := annotated.KeepSetting()
+		resume := deployFirstStep(fmt.Sprintf("spec.suspend: false on %s in a commit of its own", suspended))
+		fault := dataLossFault(data, reason).WithFix(advisor.completeFix(data, setting, purposeKeep, resume))
+
+		unless := fmt.Sprintf("%s was applied before %s was suspended", setting, suspended)
+		return []Finding{objectFinding(data, edit, fault, compare.CertainUnless(unless))}
 	}
 
 	return nil
 }
 
-// suspendedOwner returns the suspended Flux resource that keeps edits of an object from the cluster, or nil.
-// A rendered object also depends on the Kustomization that applies the values of its HelmRelease.
-func suspendedOwner(n *compare.Node) *compare.Node {
-	owner := n.Owner
+// selfAndCascadingOwners returns an object and the owners whose deletion would delete it, the nearest first.
+func selfAndCascadingOwners(node *compare.Node) []*compare.Node {
+	chain := []*compare.Node{node}
+	for node.Owner != nil && node.DeleteRule().Cascades {
+		node = node.Owner
+		chain = append(chain, node)
+	}
+
+	return chain
+}
+
+// findSuspendedOwner returns the suspended Flux resource that keeps edits of an object from the cluster, or nil.
+func findSuspendedOwner(node *compare.Node) *compare.Node {
+	owner := node.Owner
 	switch {
 	case owner == nil:
 		return nil
 	case flux.IsOwner(owner.Kind) && flux.IsSuspended(owner.Unstructured):
 		return owner
-	case n.Release != nil:
-		return suspendedOwner(owner)
+	case node.Release != nil:
+		// A rendered object also depends on the Kustomization that applies the values of its HelmRelease.
+		return findSuspendedOwner(owner)
+	default:
+		return nil
 	}
-
-	return nil
 }
 
-// deletionWithoutAnnotation returns how the change deletes an object without its keep annotation, or nil.
-func deletionWithoutAnnotation(n *compare.Node) *compare.Deletion {
-	key, _, _ := strings.Cut(n.DeleteRule().KeepAnnotation, ": ")
-	if n.ValueAt("metadata", "annotations", key) == nil && n.ValueAt("metadata", "labels", key) == nil {
+// deletionWithoutAnnotation returns how the change would delete an object if its keep annotation were missing.
+// It returns nil if the object has no such annotation, or would stay anyway.
+func deletionWithoutAnnotation(node *compare.Node) *compare.Deletion {
+	// A Kustomization also accepts the key as a label.
+	key, _, _ := strings.Cut(node.DeleteRule().KeepAnnotation, ": ")
+	if node.ValueAt("metadata", "annotations", key) == nil && node.ValueAt("metadata", "labels", key) == nil {
 		return nil
 	}
 
-	live := *n
-	live.Unstructured = n.DeepCopy()
-	unstructured.RemoveNestedField(live.Object, "metadata", "annotations", key)
-	unstructured.RemoveNestedField(live.Object, "metadata", "labels", key) // A Kustomization also reads it as a label.
+	// Objects are shared between clusters and revisions, so the key is removed from a copy.
+	unprotected := *node
+	unprotected.Unstructured = node.DeepCopy()
+	unstructured.RemoveNestedField(unprotected.Object, "metadata", "annotations", key)
+	unstructured.RemoveNestedField(unprotected.Object, "metadata", "labels", key)
 
-	deletion := live.Deletion()
-	if deletion != nil && deletion.Trigger == &live {
-		deletion.Trigger = n
+	deletion := unprotected.Deletion()
+	if deletion != nil && deletion.Trigger == &unprotected {
+		deletion.Trigger = node // Callers compare nodes by pointer, so the copy must not escape.
 	}
 
 	return deletion

@@ -13,84 +13,121 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// outOfSync returns the Applications of the new revision that the change puts out of sync, each
-// with one change that does so. Argo CD compares no hooks, and does not sync for what it may not
-// prune.
-func outOfSync(changes []*compare.Change) map[*compare.Node]*compare.Change {
-	out := map[*compare.Node]*compare.Change{}
-	for _, ch := range changes {
-		n := cmp.Or(ch.After, ch.Before)
-		if !n.SyncedByArgo() || n.Hook().Annotation != "" {
-			continue
-		}
+// checkSyncRefusals reports the objects on which Argo CD's next sync fails, such as a Job with Replace=true.
+// By default, a sync sends every object of an Application, so the object itself need not have changed.
+func checkSyncRefusals(ctx context.Context, comparison *compare.Comparison) []Finding {
+	triggers := findSyncTriggers(comparison.Changes)
 
-		app := n.Owner
-		differs := ch.Before == nil || ch.Random > 0
-		if ch.After == nil {
-			app = app.InOtherRevision
-			differs = app != nil && app.IsTrueAt("spec", "syncPolicy", "automated", "prune") &&
-				!argocd.IgnoresExtraneous(n.Unstructured)
-		} else if !differs {
-			differs = len(slices.DeleteFunc(slices.Clone(ch.Fields), compare.IgnoredDifferences(n))) > 0
-		}
-		if differs && out[app] == nil {
-			out[app] = ch
+	var findings []Finding
+	for _, desired := range comparison.Head.Nodes {
+		trigger := triggers[desired.Owner]
+		if trigger != nil && !desired.Implied && desired.IsKnownInBothRevisions() {
+			findings = append(findings, checkSyncedObject(ctx, comparison, desired, trigger)...)
 		}
 	}
 
-	return out
+	return findings
 }
 
-// syncRefusals returns the objects on which a sync fails, although they may not have changed.
-func syncRefusals(ctx context.Context, c *compare.Comparison) []Finding {
-	causes := outOfSync(c.Changes)
-
-	var out []Finding
-	for _, n := range c.Head.Nodes {
-		old := liveObjectInBase(n)
-		cause := causes[n.Owner]
-		if old == nil || cause == nil || n.Implied || !n.IsKnownInBothRevisions() {
-			continue
-		}
-
-		if _, recreated := recreatedBySync(n.Owner, old, n); recreated {
-			continue
-		}
-
-		apply := syncBy(n.Owner, old, n)
-		why, refused := hazard.SyncRefusal(n.Unstructured, apply)
-		if !refused || !isSentOnSync(n, apply) {
-			continue
-		}
-
-		at := syncEdit(ctx, c, n, argocd.AnnotationSyncOptions, cause)
-		unless := cmp.Or(why.Unless, noAutoSyncCondition(n.Owner), lateReplace(old, n), unknownInputCondition(c, n, nil))
-		out = append(out, objectFinding(n, at, updateRefusedFault(n, why), compare.CertainUnless(unless)).covering(n))
+// checkSyncedObject reports an existing object whose update the API server refuses.
+// The trigger is the change that puts its Application out of sync.
+func checkSyncedObject(
+	ctx context.Context,
+	comparison *compare.Comparison,
+	desired *compare.Node,
+	trigger *compare.Change,
+) []Finding {
+	live := liveObjectInBase(desired)
+	if live == nil {
+		return nil
 	}
 
-	return out
-}
-
-// syncBy returns how an Application of either revision sends an object.
-func syncBy(application, old, n *compare.Node) deploy.Apply {
-	return argocd.Application{Resource: application.Unstructured}.Apply(n.DeployObject(), old.Unstructured)
-}
-
-// isSentOnSync reports whether a sync sends an object that exists to the API server.
-func isSentOnSync(n *compare.Node, apply deploy.Apply) bool {
-	if h := n.Hook(); h.Annotation != "" {
-		return h.OnUpdate
+	application := desired.Owner
+	if _, isRecreated := recreationBySync(application, live, desired); isRecreated {
+		return nil // The object is deleted first, so there is no update to refuse.
 	}
-	return !apply.OnlyChanged || n.InOtherRevision == nil ||
-		len(slices.DeleteFunc(diff.Fields(n.InOtherRevision.Object, n.Object), compare.IgnoredDifferences(n))) > 0
+
+	apply := syncApplyRule(application, live, desired)
+	refusal, refused := hazard.SyncRefusal(desired.Unstructured, apply)
+	if !refused || !isSentOnSync(desired, apply) {
+		return nil
+	}
+
+	edit := syncEdit(ctx, comparison, desired, argocd.AnnotationSyncOptions, trigger)
+	// Any of these conditions lowers the error to a warning.
+	certainty := compare.CertainUnless(
+		refusal.Unless,
+		noAutoSyncCondition(application),
+		lateReplaceCondition(live, desired),
+		unknownInputCondition(comparison, desired, nil),
+	)
+	return []Finding{objectFinding(desired, edit, updateRefusedFault(desired, refusal), certainty).covering(desired)}
 }
 
-// noAutoSyncCondition returns a condition for an owner that does not sync by itself. It is empty for an automated Application.
+// findSyncTriggers maps each Application of the new revision that goes out of sync to the first change that causes it.
+func findSyncTriggers(changes []*compare.Change) map[*compare.Node]*compare.Change {
+	triggers := map[*compare.Node]*compare.Change{}
+	for _, change := range changes {
+		application, isOutOfSync := putsOutOfSync(change)
+		if isOutOfSync && triggers[application] == nil {
+			triggers[application] = change
+		}
+	}
+
+	return triggers
+}
+
+// putsOutOfSync reports whether the change of an object is a reason to sync, and returns the Application that syncs.
+func putsOutOfSync(change *compare.Change) (*compare.Node, bool) {
+	node := cmp.Or(change.After, change.Before)
+	if !node.SyncedByArgo() {
+		return nil, false
+	}
+	if node.Hook().Annotation != "" {
+		return nil, false // Argo CD does not compare hooks.
+	}
+
+	if change.After == nil {
+		// Argo CD does not sync for a removed object that it may not prune.
+		application := node.Owner.InOtherRevision
+		prunes := application != nil && application.IsTrueAt("spec", "syncPolicy", "automated", "prune")
+		return application, prunes && !argocd.IgnoresExtraneous(node.Unstructured)
+	}
+
+	isAdded := change.Before == nil
+	hasRandomOutput := change.Random > 0
+	return node.Owner, isAdded || hasRandomOutput || len(withoutIgnoredFields(node, change.Fields)) > 0
+}
+
+// withoutIgnoredFields returns the changed fields that ignoreDifferences of the object's Application does not cover.
+func withoutIgnoredFields(node *compare.Node, fields []diff.Field) []diff.Field {
+	return slices.DeleteFunc(slices.Clone(fields), compare.IgnoredDifferences(node))
+}
+
+// syncApplyRule returns how an Application of either revision applies the desired object over the live object.
+func syncApplyRule(application, live, desired *compare.Node) deploy.Apply {
+	tool := argocd.Application{Resource: application.Unstructured}
+	return tool.Apply(desired.DeployObject(), live.Unstructured)
+}
+
+// isSentOnSync reports whether a sync sends an existing object to the API server.
+func isSentOnSync(desired *compare.Node, apply deploy.Apply) bool {
+	if hook := desired.Hook(); hook.Annotation != "" {
+		return hook.OnUpdate
+	}
+	if !apply.OnlyChanged || desired.InOtherRevision == nil {
+		return true
+	}
+
+	changed := diff.Fields(desired.InOtherRevision.Object, desired.Object)
+	return len(withoutIgnoredFields(desired, changed)) > 0
+}
+
+// noAutoSyncCondition returns an "unless" clause for an owner that may not sync, and "" for an automated Application.
 func noAutoSyncCondition(owner *compare.Node) string {
 	if owner.Kind != argocd.KindApplication {
 		return "another tool than Argo CD applies it"
 	}
-
 	if !owner.ReconcilesAutomatically() {
 		return "it is left out of every manual sync"
 	}
@@ -98,35 +135,45 @@ func noAutoSyncCondition(owner *compare.Node) string {
 	return ""
 }
 
-// lateReplace returns a condition for an object whose Application gets Replace=true from this change.
-func lateReplace(old, n *compare.Node) string {
-	before := n.Owner.InOtherRevision
-	if before != nil && syncBy(n.Owner, old, n).Replace && !syncBy(before, old, n).Replace {
+// lateReplaceCondition returns an "unless" clause if the Application only gets Replace=true from this change, or "".
+func lateReplaceCondition(live, desired *compare.Node) string {
+	application := desired.Owner
+	oldApplication := application.InOtherRevision
+	if oldApplication == nil {
+		return ""
+	}
+
+	if syncApplyRule(application, live, desired).Replace && !syncApplyRule(oldApplication, live, desired).Replace {
 		return "the Application syncs before it gets Replace=true, which only puts it off until the next sync"
 	}
 
 	return ""
 }
 
-// syncEdit returns the annotation of a written object. Otherwise it returns the edit that starts the sync.
+// syncEdit returns the line for a finding about a sync. In a plain manifest, that is the given annotation, or else
+// the name. For a rendered object, it is the edit behind the trigger of the sync, which must then not be nil.
 func syncEdit(
 	ctx context.Context,
-	c *compare.Comparison,
-	n *compare.Node,
+	comparison *compare.Comparison,
+	node *compare.Node,
 	annotation string,
-	cause *compare.Change,
+	trigger *compare.Change,
 ) compare.Edit {
-	if n.Release == nil && deploy.Annotation(n.Unstructured, annotation) != "" {
-		path := values.Path{"metadata", "annotations", annotation}
-		out := compare.EditAt(n.Entry.Document.PositionAt(path), false)
-		out.Origin.Field = path.String()
-		return out
+	if node.Release != nil {
+		var firstField *diff.Field
+		if len(trigger.Fields) > 0 {
+			firstField = &trigger.Fields[0]
+		}
+		return comparison.CausingEdits(ctx, trigger, firstField)[0]
 	}
-	if n.Release == nil {
-		return compare.EditAt(n.Entry.Document.Position("metadata.name"), false)
+
+	document := node.Entry.Document
+	if deploy.Annotation(node.Unstructured, annotation) == "" {
+		return editInHead(document.Position("metadata.name"))
 	}
-	if len(cause.Fields) > 0 {
-		return c.CausingEdits(ctx, cause, &cause.Fields[0])[0]
-	}
-	return c.CausingEdits(ctx, cause, nil)[0]
+
+	path := values.Path{"metadata", "annotations", annotation}
+	edit := editInHead(document.PositionAt(path))
+	edit.Origin.Field = path.String()
+	return edit
 }

@@ -1,7 +1,6 @@
 package changechecks
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -11,127 +10,127 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// syncRecreation is an object that an Application deletes and creates again when it syncs the new revision.
+// syncRecreation is an object that an Argo CD Application deletes and creates again whenever it syncs, such as a
+// claim that is a hook, or that has the sync options Force=true and Replace=true.
 type syncRecreation struct {
 	recreation
-	// application syncs the object. It belongs to the base if it syncs with its old spec.
+	// application syncs the object. It belongs to the base revision if it syncs with its old spec.
 	application *compare.Node
-	// live is the object in the base.
+	// live is the object in the base revision.
 	live *compare.Node
 	// subject is the object in the new revision, or the live object if only the old spec still applies it.
 	subject *compare.Node
-	// needsIgnore says that the commits of the remedy get this finding too.
+	// needsIgnore says that the commits of the fix get this finding too, so they need a temporary ignore.
 	needsIgnore bool
 }
 
-// syncRecreations returns the data that a sync deletes, whether or not its object has changed.
-// Files cannot show when Argo CD starts a sync, so every change that reaches the Application counts.
-func syncRecreations(ctx context.Context, c *compare.Comparison) []Finding {
-	recreations := findSyncRecreations(c)
+// checkSyncRecreations reports the data that a sync deletes, whether or not its object has changed.
+// The files cannot show when Argo CD starts a sync, so every change that touches the Application counts.
+func checkSyncRecreations(ctx context.Context, comparison *compare.Comparison) []Finding {
+	recreations := findSyncRecreations(comparison)
 	if len(recreations) == 0 {
 		return nil
 	}
 
-	reach := reachOf(c)
-	causes := outOfSync(c.Changes)
+	reach := newChangeReach(comparison)
+	triggers := findSyncTriggers(comparison.Changes)
 
-	var out []Finding
-	for _, r := range recreations {
-		cause := causes[r.subject.Owner]
+	var findings []Finding
+	for _, recreated := range recreations {
+		trigger := triggers[recreated.subject.Owner]
 
 		switch {
-		case reach.includesApplication(r.application):
-			out = append(out, r.report(ctx, c, cause)...)
-		case r.unless != "" || !reach.includesClusterOf(r.subject):
+		case reach.includesApplication(recreated.application):
+			findings = append(findings, recreated.report(ctx, comparison, trigger)...)
+		case !recreated.isCertain() || !reach.includesClusterOf(recreated.subject):
 			continue
-		case usesRevision(r.application):
-			r.why += ", because the Application uses $ARGOCD_APP_REVISION"
-			out = append(out, r.report(ctx, c, cause)...)
+		case usesRevision(recreated.application):
+			recreated.reason += ", because the Application uses $ARGOCD_APP_REVISION"
+			findings = append(findings, recreated.report(ctx, comparison, trigger)...)
 		default:
-			out = append(out, r.warning(ctx, c))
+			findings = append(findings, recreated.reportPossibleSync(ctx, comparison))
 		}
 	}
 
-	return out
+	return findings
 }
 
-// findSyncRecreations returns the most certain recreation of each object with data, by the new spec or the old spec.
-func findSyncRecreations(c *compare.Comparison) []syncRecreation {
-	successors := map[*compare.Node][]*compare.Node{}
-	for _, n := range c.Head.Nodes {
-		live := liveObjectInBase(n)
-		if live != nil && !n.Implied && n.IsKnownInBothRevisions() {
-			successors[live] = append(successors[live], n)
+// findSyncRecreations returns the most certain recreation of each object that must not be recreated.
+func findSyncRecreations(comparison *compare.Comparison) []syncRecreation {
+	desiredByLive := map[*compare.Node][]*compare.Node{}
+	for _, desired := range comparison.Head.Nodes {
+		live := liveObjectInBase(desired)
+		if live != nil && !desired.Implied && desired.IsKnownInBothRevisions() {
+			desiredByLive[live] = append(desiredByLive[live], desired)
 		}
 	}
 
-	var out []syncRecreation
-	for _, live := range c.Base.Nodes {
-		subjects := successors[live]
+	var recreations []syncRecreation
+	for _, live := range comparison.Base.Nodes {
+		subjects := desiredByLive[live]
 		if len(subjects) == 0 && persistsInCluster(live) && live.IsKnownInBothRevisions() {
+			// The new revision does not have the object, but the old spec of its Application may still build it.
 			subjects = []*compare.Node{live}
 		}
 
 		for _, subject := range subjects {
-			r, found := recreatedByEitherSpec(live, subject)
+			recreated, found := recreationByEitherSpec(live, subject)
 			if found && mustNotBeRecreated(live) {
-				r.live = live
-				r.subject = subject
-				out = append(out, r)
+				recreated.live = live
+				recreated.subject = subject
+				recreations = append(recreations, recreated)
 			}
 		}
 	}
 
-	return out
+	return recreations
 }
 
+// mustNotBeRecreated reports whether deleting an object loses data, or deletes a resource of our operator.
 func mustNotBeRecreated(live *compare.Node) bool {
 	return len(dataDeletedWith(live)) > 0 || repo.IsOperatorResource(live.Unstructured)
 }
 
-// recreatedByEitherSpec also tries the old spec of an automated Application, which can read the commit before it gets
-// its new spec. Turning off automated sync therefore protects only later commits.
-func recreatedByEitherSpec(live, subject *compare.Node) (r syncRecreation, found bool) {
+// recreationByEitherSpec reports whether an Application recreates an object with its new spec or with its old spec.
+func recreationByEitherSpec(live, subject *compare.Node) (recreated syncRecreation, found bool) {
 	if subject != live && subject.SyncedByArgo() {
-		r, found = recreatedBySync(subject.Owner, live, subject)
+		recreated, found = recreationBySync(subject.Owner, live, subject)
+	}
+	if found && recreated.isCertain() {
+		return recreated, true
 	}
 
-	if found && r.unless == "" {
-		return r, true
+	// An automated Application can sync this commit before it gets its new spec.
+	// Turning off automated sync therefore only protects later commits.
+	if manifest := manifestUnderOldSpec(live, subject); manifest != nil {
+		byOldSpec, ok := recreationBySync(live.Owner, live, manifest)
+		if ok && byOldSpec.isCertain() {
+			return byOldSpec, true
+		}
 	}
 
-	manifest := manifestUnderOldSpec(live, subject)
-	if manifest == nil {
-		return r, found
-	}
-
-	early, foundEarly := recreatedBySync(live.Owner, live, manifest)
-	if foundEarly && early.unless == "" {
-		return early, true
-	}
-
-	return r, found
+	return recreated, found
 }
 
-// manifestUnderOldSpec returns the object as the Application of the base builds it from the new files, or nil.
+// manifestUnderOldSpec returns the object as an automated Application of the base builds it from the new files, or nil.
 func manifestUnderOldSpec(live, subject *compare.Node) *compare.Node {
 	if !live.OwnedBy(argocd.KindApplication) || !live.Owner.ReconcilesAutomatically() {
 		return nil
 	}
 
 	step := live.Owner.OldSpecStep()
-	inStep := step.Find(live)
-	if inStep == nil {
+	liveInStep := step.Find(live)
+	if liveInStep == nil {
+		// Without a build from the old spec, the new manifest of the same Application stands in.
 		keepsApplication := subject.Owner != nil && subject.Owner == live.Owner.InOtherRevision
 		if keepsApplication {
 			return subject
 		}
-
 		return nil
 	}
 
-	for _, manifest := range step.Comparison.Head.NodesByID[inStep.ID] {
-		if manifest.OwnedBy(argocd.KindApplication) && liveObjectInBase(manifest) == inStep {
+	for _, manifest := range step.Comparison.Head.NodesByID[liveInStep.ID] {
+		if manifest.OwnedBy(argocd.KindApplication) && liveObjectInBase(manifest) == liveInStep {
 			return manifest
 		}
 	}
@@ -139,139 +138,177 @@ func manifestUnderOldSpec(live, subject *compare.Node) *compare.Node {
 	return nil
 }
 
-// recreatedBySync reports whether an Application deletes a live object in order to apply its manifest.
-func recreatedBySync(application, live, manifest *compare.Node) (syncRecreation, bool) {
-	r := syncRecreation{application: application}
-	r.unless = noAutoSyncCondition(application)
+// recreationBySync reports whether an Application deletes a live object in order to apply its manifest.
+// The causes are a name that differs in every render, a hook annotation, and Force=true with Replace=true.
+func recreationBySync(application, live, manifest *compare.Node) (syncRecreation, bool) {
+	hook := manifest.Hook()
+	recreated := syncRecreation{application: application}
 
-	when := " in every sync"
-	if r.unless == "" {
-		when += ", and any commit can start one"
+	if manifest.HasVolatileName() {
+		rule := live.DeleteRuleOf(application)
+		recreated.reason = "its name differs in every render"
+		recreated.unless = rule.PruneUnless
+		recreated.fixSteps = []finding.Step{{Do: adviceUseLiveName}}
+		return recreated, hook.Annotation == "" && rule.Prunes
 	}
 
-	hook := manifest.Hook()
-	switch {
-	case manifest.HasVolatileName():
-		rule := live.DeleteRuleOf(application)
-		r.why = "its name differs in every render"
-		r.steps = []finding.Step{{Do: fixedName}}
-		r.unless = rule.PruneUnless
+	recreated.unless = noAutoSyncCondition(application)
+	frequency := " in every sync"
+	if recreated.isCertain() {
+		frequency += ", and any commit can start one"
+	}
 
-		return r, hook.Annotation == "" && rule.Prunes
+	switch {
 	case hook.DeletedOnUpdate():
-		r.why = "it is a hook that Argo CD deletes" + when
-		r.annotation = hook.Annotation
-		r.steps = []finding.Step{
+		recreated.reason = "it is a hook that Argo CD deletes" + frequency
+		recreated.annotation = hook.Annotation
+		recreated.fixSteps = []finding.Step{
 			{Do: "remove its annotation " + hook.Annotation + " (a sync wave orders it without deleting it)"},
 		}
-
-		return r, true
+	case isForceReplaced(application, live, manifest):
+		recreated.reason = "Force=true with Replace=true deletes it" + frequency
+		recreated.annotation = argocd.AnnotationSyncOptions
+		recreated.fixSteps = forceReplaceSteps(application, live)
+		recreated.needsIgnore = hasForceOption(live)
+	default:
+		return syncRecreation{}, false
 	}
 
-	apply := syncBy(application, live, manifest)
+	return recreated, true
+}
+
+// isForceReplaced reports whether a sync sends an object with options that delete the live object first.
+func isForceReplaced(application, live, manifest *compare.Node) bool {
+	apply := syncApplyRule(application, live, manifest)
 	if live.OwnedBy(argocd.KindApplication) && live.Owner.ID != application.ID {
-		apply.OnlyChanged = false // Another Application changes the object's tracking annotation.
+		// Another Application changes the tracking annotation, so it sends even an unchanged manifest.
+		apply.OnlyChanged = false
 	}
 
-	if !apply.Recreates || !isSentOnSync(manifest, apply) {
-		return r, false
-	}
-
-	r.why = "Force=true with Replace=true deletes it" + when
-	r.annotation = argocd.AnnotationSyncOptions
-	r.steps = forceReplaceSteps(application, live)
-	r.needsIgnore = hasForce(live)
-
-	return r, true
+	return apply.Recreates && isSentOnSync(manifest, apply)
 }
 
-// report returns the findings for a change that reaches the Application. The cause may be nil.
-func (r syncRecreation) report(ctx context.Context, c *compare.Comparison, cause *compare.Change) []Finding {
-	at := r.edit(ctx, c, cause)
-
-	var out []Finding
-	for _, victim := range dataDeletedWith(r.live) {
-		if r.live.Deletion() != nil {
-			out = append(out, r.lossBeforePruning(ctx, c, victim)...)
-			continue
-		}
-
-		subject := victim
-		if victim == r.live {
-			subject = r.subject
-		}
-
-		out = append(out, r.lossOf(c, victim, subject, at))
-	}
-
-	if repo.IsOperatorResource(r.subject.Unstructured) { // No webhook can prevent it.
-		f := finding.Fault{
-			Code:    finding.RecreatedOnSync,
-			Message: r.subject.String() + " is deleted and created again: " + r.why,
-			Fixes:   []finding.Fix{r.fixWithIgnore(finding.RecreatedOnSync, r.subject)},
-		}
-		out = append(out, objectFinding(r.subject, at, f, compare.CertainUnless(r.unless)).covering(r.subject))
-	}
-
-	return out
+func (r syncRecreation) isCertain() bool {
+	return r.unless == ""
 }
 
-func (r syncRecreation) lossOf(c *compare.Comparison, victim, subject *compare.Node, at compare.Edit) Finding {
-	why := r.why
-	if victim != r.live {
-		why = "it goes with " + r.subject.String() + ", which is deleted because " + why
+// report returns the findings for a change that touches the Application.
+// The trigger is the change that puts the Application out of sync, or nil.
+func (r syncRecreation) report(ctx context.Context, comparison *compare.Comparison, trigger *compare.Change) []Finding {
+	edit := r.locateEdit(ctx, comparison, trigger)
+
+	var findings []Finding
+	for _, lost := range dataDeletedWith(r.live) {
+		switch {
+		case r.live.Deletion() != nil:
+			findings = append(findings, r.reportLossBeforePruning(ctx, comparison, lost)...)
+		case lost == r.live:
+			findings = append(findings, r.reportLoss(comparison, lost, r.subject, edit))
+		default:
+			findings = append(findings, r.reportLoss(comparison, lost, lost, edit))
+		}
 	}
 
-	f := dataLossFault(victim, why).WithFix(r.fixWithIgnore(finding.DataLoss, subject))
-	unless := cmp.Or(r.unless, dataRetainedCondition(victim), unknownInputCondition(c, r.subject, nil))
+	// No webhook can prevent the deletion of one of the operator's resources.
+	if repo.IsOperatorResource(r.subject.Unstructured) {
+		fix := r.fixWithIgnore(finding.RecreatedOnSync, r.subject)
+		findings = append(findings, r.reportRecreation(edit, fix, r.unless))
+	}
 
-	return objectFinding(subject, at, f, compare.CertainUnless(unless)).covering(r.subject)
+	return findings
 }
 
-// lossBeforePruning returns the error for an object whose deletion by the change is only a warning, as for a manual
-// prune. The error takes the place of that warning, and so keeps its fingerprint and its ignores.
-func (r syncRecreation) lossBeforePruning(ctx context.Context, c *compare.Comparison, victim *compare.Node) []Finding {
-	for _, pruned := range deletion(ctx, c, newKeepAdvisor(c), victim) {
+// reportLoss returns the DataLoss finding for an object of the base. The finding is attached to reportedOn.
+func (r syncRecreation) reportLoss(
+	comparison *compare.Comparison,
+	lost, reportedOn *compare.Node,
+	edit compare.Edit,
+) Finding {
+	reason := r.reason
+	if lost != r.live {
+		reason = r.cascadeReason(r.subject)
+	}
+
+	fault := dataLossFault(lost, reason).WithFix(r.fixWithIgnore(finding.DataLoss, reportedOn))
+	certainty := compare.CertainUnless(
+		r.unless,
+		dataRetainedCondition(lost),
+		unknownInputCondition(comparison, r.subject, nil),
+	)
+	return objectFinding(reportedOn, edit, fault, certainty).covering(r.subject)
+}
+
+// reportLossBeforePruning returns the error for an object whose removal is only a warning, as with a manual prune.
+// The error takes the position of that warning, and so keeps its fingerprint and its ignores.
+func (r syncRecreation) reportLossBeforePruning(
+	ctx context.Context,
+	comparison *compare.Comparison,
+	lost *compare.Node,
+) []Finding {
+	for _, pruned := range checkDeletion(ctx, comparison, newKeepAdvisor(comparison), lost) {
 		if pruned.Severity == finding.Error || pruned.StaysWarning {
 			continue
 		}
 
-		recreated := r.lossOf(c, victim, victim, *pruned.At)
-		if recreated.Severity == finding.Error {
-			return []Finding{recreated}
+		loss := r.reportLoss(comparison, lost, lost, *pruned.Edit)
+		if loss.Severity == finding.Error {
+			return []Finding{loss}
 		}
 	}
 
 	return nil
 }
 
-// warning returns the finding for a change elsewhere in the cluster. Its code is not DataLoss, because most
-// configurations raise that code to an error.
-func (r syncRecreation) warning(ctx context.Context, c *compare.Comparison) Finding {
-	f := finding.Fault{
-		Code:    finding.RecreatedOnSync,
-		Message: r.subject.String() + " is deleted and created again: " + r.why,
-		Fixes:   []finding.Fix{fixWithSteps("", r.steps...)},
-	}
+// reportPossibleSync returns the warning for a change elsewhere in the cluster.
+// Its code is not DataLoss, because most configurations raise that code to an error.
+func (r syncRecreation) reportPossibleSync(ctx context.Context, comparison *compare.Comparison) Finding {
+	fix := fixWithSteps("", r.fixSteps...)
 	if slices.Contains(dataDeletedWith(r.live), r.live) {
-		f.Fixes = []finding.Fix{r.fixWithIgnore(finding.DataLoss, r.subject)}
+		// The commits of the fix touch the Application, so they are reported as DataLoss.
+		fix = r.fixWithIgnore(finding.DataLoss, r.subject)
 	}
 
-	return objectFinding(r.subject, r.edit(ctx, c, nil), f, compare.CertainUnless("its Application stays in sync")).covering(r.subject)
+	return r.reportRecreation(r.locateEdit(ctx, comparison, nil), fix, "its Application stays in sync")
 }
 
-// edit returns where the finding stands. The cause may be nil.
-func (r syncRecreation) edit(ctx context.Context, c *compare.Comparison, cause *compare.Change) compare.Edit {
-	n := r.subject
-	isWritten := n.Release == nil && !n.Side.IsBase
-	if isWritten || cause != nil {
-		return syncEdit(ctx, c, n, r.annotation, cause)
+func (r syncRecreation) reportRecreation(edit compare.Edit, fix finding.Fix, unless string) Finding {
+	fault := finding.Fault{
+		Code:    finding.RecreatedOnSync,
+		Message: r.subject.String() + " is deleted and created again: " + r.reason,
+		Fixes:   []finding.Fix{fix},
+	}
+	return objectFinding(r.subject, edit, fault, compare.CertainUnless(unless)).covering(r.subject)
+}
+
+// fixWithIgnore returns the fix, preceded by the ignore that its own commits may need to pass this check.
+// The ignore goes into the configuration file, because a comment would be removed with the line of the annotation.
+func (r syncRecreation) fixWithIgnore(code finding.Code, node *compare.Node) finding.Fix {
+	if !r.needsIgnore {
+		return fixWithSteps("", r.fixSteps...)
+	}
+
+	ignore := addIgnoreStep(code, "resource", node.String())
+	ignore.Do = "for these steps only, " + ignore.Do
+	return finding.Fix{Steps: append([]finding.Step{ignore}, r.fixSteps...)}
+}
+
+// locateEdit returns the line at which the recreation is reported. The trigger may be nil.
+func (r syncRecreation) locateEdit(
+	ctx context.Context,
+	comparison *compare.Comparison,
+	trigger *compare.Change,
+) compare.Edit {
+	subject := r.subject
+	hasManifestInHead := subject.Release == nil && !subject.Side.IsBase
+	if hasManifestInHead || trigger != nil {
+		return syncEdit(ctx, comparison, subject, r.annotation, trigger)
 	}
 
 	if step := r.live.Owner.OldSpecStep(); step != nil {
-		at, _ := specEditOfStep(ctx, c, step)
-		return at
+		edit, _ := specEditOfStep(ctx, comparison, step)
+		return edit
 	}
 
-	return compare.EditAt(n.Entry.Locate(finding.Fault{Field: n.Release.Check.Fields.Chart}), false)
+	chartField := subject.Release.Check.Fields.Chart
+	return editInHead(subject.Entry.Locate(finding.Fault{Field: chartField}))
 }

@@ -13,110 +13,142 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// storedRelease identifies a release in Helm's storage.
-type storedRelease struct {
-	cluster, scope string
+// storageKey identifies a release in Helm's storage. Two HelmReleases with the same key manage the same release.
+type storageKey struct {
+	cluster string
+	// scope separates releases that belong to no known cluster, because their folders may be different environments.
+	scope string
 	flux.Storage
 }
 
-func stored(r *compare.ReleaseNode) storedRelease {
-	return storedRelease{
-		r.Resource.Cluster(),
-		r.Entry.Scope(),
-		flux.HelmRelease{Resource: r.Resource.Unstructured}.Storage(r.Key.Name),
+// checkReleaseTakeovers reports the data that is deleted when a HelmRelease gets the release name of another
+// HelmRelease. Flux upgrades the release that it finds under that name, which deletes the objects of the old chart.
+func checkReleaseTakeovers(_ context.Context, comparison *compare.Comparison) []Finding {
+	runningByKey := map[storageKey]*compare.ReleaseNode{}
+	for _, release := range comparison.Base.Releases {
+		if release.Applier == chartcheck.Flux && release.Resource.Entry.Applier() != nil {
+			runningByKey[storageKeyOf(release)] = release
+		}
+	}
+
+	var findings []Finding
+	for _, release := range comparison.Head.Releases {
+		if !isActiveFluxRelease(release) {
+			continue
+		}
+
+		key := storageKeyOf(release)
+		running := runningByKey[key]
+		if running == nil || running.Resource.ID == release.Resource.ID {
+			continue
+		}
+
+		wasSharedBefore := release.InOtherRevision != nil && storageKeyOf(release.InOtherRevision) == key
+		if !wasSharedBefore && !release.Resource.HasPlaceholder(key) {
+			findings = append(findings, reportReleaseTakeover(comparison, running, release)...)
+		}
+	}
+
+	return findings
+}
+
+func storageKeyOf(release *compare.ReleaseNode) storageKey {
+	helmRelease := flux.HelmRelease{Resource: release.Resource.Unstructured}
+	return storageKey{
+		cluster: release.Resource.Cluster(),
+		scope:   release.Entry.Scope(),
+		Storage: helmRelease.Storage(release.Key.Name),
 	}
 }
 
-// takeovers returns the data that is deleted when a HelmRelease gets the release of another one:
-// Flux upgrades what it finds under that name.
-func takeovers(_ context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
-	running := map[storedRelease]*compare.ReleaseNode{}
-	for _, r := range c.Base.Releases {
-		if r.Applier == chartcheck.Flux && r.Resource.Entry.Applier() != nil {
-			running[stored(r)] = r
+// reportReleaseTakeover reports the data of a running release that the replacing release does not render.
+func reportReleaseTakeover(comparison *compare.Comparison, running, replacing *compare.ReleaseNode) []Finding {
+	stillRendered := map[object.ID]bool{}
+	for _, node := range replacing.Objects {
+		if node.Role == deploy.Regular {
+			stillRendered[node.ID] = true
 		}
 	}
 
-	for _, r := range c.Head.Releases {
-		if r.Applier != chartcheck.Flux || r.Rendered == nil || !r.Resource.ReconcilesAutomatically() {
-			continue
-		}
-		old := running[stored(r)]
-		sharedBefore := r.InOtherRevision != nil && stored(r.InOtherRevision) == stored(r)
-		if old == nil || old.Resource.ID == r.Resource.ID || sharedBefore || r.Resource.HasPlaceholder(stored(r)) {
-			continue
-		}
-		out = append(out, takeover(c, old, r)...)
+	edit := replacing.Resource.WholeObjectEdit()
+	if replacing.Resource.StringAt("spec", "releaseName") != "" {
+		edit = replacing.FieldEdit("spec.releaseName")
 	}
 
-	return out
-}
-
-func takeover(c *compare.Comparison, old, r *compare.ReleaseNode) (out []Finding) {
-	rendered := map[object.ID]bool{}
-	for _, n := range r.Objects {
-		if n.Role == deploy.Regular {
-			rendered[n.ID] = true
-		}
-	}
-
-	at := r.Resource.WholeObjectEdit()
 	unless := ""
-	if r.Resource.StringAt("spec", "releaseName") != "" {
-		at = r.FieldEdit("spec.releaseName")
-	}
-	if len(r.DecisiveSources) > 0 {
-		unless = "the values of " + r.DecisiveSources[0] + " prevent it"
+	if len(replacing.DecisiveSources) > 0 {
+		unless = unknownSourceCondition(replacing.DecisiveSources[0])
 	}
 
-	for _, n := range old.Objects {
-		if rendered[n.ID] || !n.DeleteRule().Prunes || n.Deletion() != nil {
+	const format = "%s has the release name of %s, and replaces that release"
+	reason := fmt.Sprintf(format, replacing.Resource, running.Resource)
+
+	var findings []Finding
+	for _, node := range running.Objects {
+		if stillRendered[node.ID] || !node.DeleteRule().Prunes {
 			continue
 		}
-		for _, victim := range dataDeletedWith(n) {
-			f := dataLossFault(
-				victim,
-				r.Resource.String()+" has the release name of "+old.Resource.String()+", and replaces that release",
-			).
-				Advise("correct spec.releaseName so that the two differ")
-			out = append(out, objectFinding(victim, at, f, compare.CertainUnless(unless, dataRetainedCondition(victim), unknownInputCondition(c, n, nil))))
+		if node.Deletion() != nil {
+			continue // The object is deleted anyway, which checkDeletions reports.
+		}
+
+		for _, lost := range dataDeletedWith(node) {
+			fault := dataLossFault(lost, reason).Advise("correct spec.releaseName so that the two differ")
+			certainty := compare.CertainUnless(
+				unless,
+				dataRetainedCondition(lost),
+				unknownInputCondition(comparison, node, nil),
+			)
+			findings = append(findings, objectFinding(lost, edit, fault, certainty))
 		}
 	}
 
-	return out
+	return findings
 }
 
-// refusedTakeovers finds the objects that get another owner and another immutable field. That works
-// if the old owner deletes the object first, and never if its deletion waits for the new owner.
-func refusedTakeovers(ctx context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
-	for _, ch := range c.Changes {
-		if len(ch.Fields) == 0 || ch.After.Role != deploy.Regular {
+// checkObjectTakeovers reports an object that moves to another owner while an immutable field, such as its selector,
+// changes. That works if the old owner deletes the object first, but never if the deletion waits for the new owner.
+func checkObjectTakeovers(ctx context.Context, comparison *compare.Comparison) []Finding {
+	var findings []Finding
+	for _, change := range comparison.Changes {
+		if len(change.Fields) == 0 || change.After.Role != deploy.Regular {
 			continue
 		}
 
-		n := ch.After
-		d := ch.Before.Deletion()
-		apply := ch.After.ApplyRule()
-		if d == nil || apply.CreateOnly || apply.RecreatesRefused || !(compare.RefusedObject{Node: n}).BlocksDeletion(d) {
+		deletion := change.Before.Deletion()
+		apply := change.After.ApplyRule()
+		if deletion == nil || apply.CreateOnly || apply.RecreatesRefused {
 			continue
 		}
 
-		refusals := hazard.Refusals(ctx, ch.Before.Unstructured, n.Unstructured, apply.KeepsDefaults())
-		if len(refusals) == 0 {
+		ifRefused := compare.RefusedObject{Node: change.After}
+		if !ifRefused.BlocksDeletion(deletion) {
 			continue
 		}
 
-		r := refusals[0]
-		f := updateRefusedFault(n, r).WithoutFixes().
-			WithNote(fmt.Sprintf("%s therefore fails, and the running object is never deleted", n.Owner)).
-			Advise("keep " + r.Field + " as " + ch.Before.Owner.String() + " has it")
-		out = append(
-			out,
-			objectFinding(n, editCausingPaths(ctx, c, ch, values.PathOf(n.Object, r.Field)), f, compare.CertainUnless(r.Unless, unknownInputCondition(c, n, r.Changed))),
-		)
+		refusals := hazard.Refusals(ctx, change.Before.Unstructured, change.After.Unstructured, apply.KeepsDefaults())
+		if len(refusals) > 0 {
+			findings = append(findings, reportRefusedTakeover(ctx, comparison, change, refusals[0]))
+		}
 	}
 
-	return out
+	return findings
+}
+
+// reportRefusedTakeover returns the finding at the edit of the immutable field.
+func reportRefusedTakeover(
+	ctx context.Context,
+	comparison *compare.Comparison,
+	change *compare.Change,
+	refusal hazard.Refusal,
+) Finding {
+	node := change.After
+	fault := updateRefusedFault(node, refusal).
+		WithoutFixes().
+		WithNote(fmt.Sprintf("%s therefore fails, and the running object is never deleted", node.Owner)).
+		Advise("keep " + refusal.Field + " as " + change.Before.Owner.String() + " has it")
+
+	edit := editCausingPaths(ctx, comparison, change, values.PathOf(node.Object, refusal.Field))
+	certainty := compare.CertainUnless(refusal.Unless, unknownInputCondition(comparison, node, refusal.Changed))
+	return objectFinding(node, edit, fault, certainty)
 }

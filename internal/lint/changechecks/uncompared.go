@@ -14,62 +14,71 @@ import (
 )
 
 const (
-	reviewByHand    = "review the change by hand and pass --allow-unchecked"
-	compareDeployed = "pass the last revision that was deployed to --base"
+	adviceReviewByHand    = "review the change by hand and pass --allow-unchecked"
+	adviceCompareDeployed = "pass the last revision that was deployed to --base"
 )
 
-// uncompared names the builds and releases whose objects the base does not show, so that a deletion would go unnoticed.
-func uncompared(_ context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
-	for _, g := range c.Gaps() {
-		f := finding.Fault{Severity: finding.Warning, Code: finding.NotCompared, Unchecked: "base not rendered"}
-		f = f.WithNote(g.Problem.Statement())
+// The reasons why a part of a change counts as not checked.
+const (
+	causeBaseNotBuilt    finding.Cause = "base not built"
+	causeBaseNotRendered finding.Cause = "base not rendered"
+)
 
+// checkUncomparedParts reports each gap that the change may affect. A gap is a build or a release whose objects in
+// the base revision are unknown, for example because its chart is not available. Without this finding, a change
+// that deletes one of those objects would pass unnoticed.
+func checkUncomparedParts(_ context.Context, comparison *compare.Comparison) []Finding {
+	var findings []Finding
+	for _, gap := range comparison.Gaps() {
+		fault := gapFault(comparison.Base, gap)
 		switch {
-		case g.MayBeWithdrawn() && !g.PersistsInHead:
-			f = f.WithNote("the cluster may still run that version").WithFix(withdrawnFix(c, g))
-		case build.NeedsEdit(string(g.Problem.Unchecked)): // No edit reaches the base.
-			f.Remedy = reviewByHand
-		case g.Problem.Unchecked != "" && g.Problem.GapRemedy() != "":
-			f.Remedy = g.Problem.GapRemedy()
-		case g.PersistsInHead && g.Problem.Unchecked == "":
-			f.Remedy = "correct that error first"
+		case gap.Application != nil:
+			findings = append(findings, reportUnbuiltSource(gap, fault))
+		case gap.Release != nil:
+			findings = append(findings, reportUnrenderedRelease(comparison, gap, fault)...)
 		default:
-			f = f.Advise(compareDeployed).Advise(reviewByHand)
-		}
-
-		switch r := g.Release; {
-		case g.Application != nil:
-			out = append(out, unbuiltSource(g, f))
-		case r == nil:
-			f.Unchecked, f.Message = "base not built", notCompared(g, "build")
-			out = append(out, findingAtEdit(g.Entry, compare.EditAt(g.Entry.Document.Problem.Position, !g.PersistsInHead), f))
-		case r.InOtherRevision == nil:
-			f.Message = "cannot tell which objects the removal of this release deletes"
-			out = append(out, findingAtEdit(r.Entry, r.Resource.WholeObjectEdit(), f))
-		case !g.PersistsInHead || !slices.ContainsFunc(c.NewFindings(r.InOtherRevision.Entry), compare.StopsRender):
-			f.Message = notCompared(g, "render")
-			out = append(out, Finding{Fault: f, Entry: r.InOtherRevision.Entry})
+			findings = append(findings, reportFailedBuild(gap, fault))
 		}
 	}
 
-	for _, application := range c.BehindPlaceholders {
-		out = append(out, behindPlaceholder(application))
+	for _, application := range comparison.BehindPlaceholders {
+		findings = append(findings, reportUnknownGenerator(application))
 	}
 
-	return out
+	return findings
 }
 
-// withdrawnFix names an ignore, because --allow-unchecked in a pipeline would apply to every merge request.
-func withdrawnFix(c *compare.Comparison, g compare.Gap) finding.Fix {
+// gapFault returns the parts of a warning that all kinds of gaps share: the underlying problem and the advice.
+func gapFault(base *compare.Side, gap compare.Gap) finding.Fault {
+	problem := gap.Problem
+	fault := finding.Fault{Severity: finding.Warning, Code: finding.NotCompared}.WithNote(problem.Statement())
+
+	switch {
+	case gap.MayBeWithdrawn() && !gap.PersistsInHead:
+		return fault.WithNote("the cluster may still run that version").WithFix(withdrawnVersionFix(base, gap))
+	case build.NeedsEdit(string(problem.Unchecked)):
+		// The usual remedy is to edit the files, but the base cannot be edited.
+		return fault.Advise(adviceReviewByHand)
+	case problem.Unchecked != "" && problem.GapRemedy() != "":
+		return fault.Advise(problem.GapRemedy())
+	case problem.Unchecked == "" && gap.PersistsInHead:
+		return fault.Advise("correct that error first")
+	default:
+		return fault.Advise(adviceCompareDeployed).Advise(adviceReviewByHand)
+	}
+}
+
+// withdrawnVersionFix is the advice for a base whose chart version or Git revision is no longer on its server.
+// It uses an ignore, because --allow-unchecked in a pipeline would apply to every merge request.
+func withdrawnVersionFix(base *compare.Side, gap compare.Gap) finding.Fix {
 	var ignore finding.Step
 	switch {
-	case g.Release != nil:
-		ignore = addIgnoreStep(finding.NotCompared, "resource", g.Release.Resource.String())
-	case g.Application != nil:
-		ignore = addIgnoreStep(finding.NotCompared, "resource", g.Application.String())
+	case gap.Release != nil:
+		ignore = addIgnoreStep(finding.NotCompared, "resource", gap.Release.Resource.String())
+	case gap.Application != nil:
+		ignore = addIgnoreStep(finding.NotCompared, "resource", gap.Application.String())
 	default:
-		file, _ := c.Base.Snapshot.Inside(g.Entry.Document.File)
+		file, _ := base.Snapshot.Inside(gap.Entry.Document.File)
 		ignore = addIgnoreStep(finding.NotCompared, "file", file)
 	}
 
@@ -80,73 +89,112 @@ func withdrawnFix(c *compare.Comparison, g compare.Gap) finding.Fix {
 	}}
 }
 
-// behindPlaceholder returns the finding for an Application of the base that a placeholder may stand
-// for in the new revision.
-func behindPlaceholder(application *compare.Node) Finding {
-	set := application.Owner.InOtherRevision
-	f := finding.Fault{
-		Severity:  finding.Warning,
-		Code:      finding.NotCompared,
-		Unchecked: gitops.CauseGenerator,
-		Remedy:    reviewByHand,
-		Message:   "the change is not compared, because only Argo CD knows how it affects Application " + application.ID.Name,
-	}
-	if set.Expansion().UnknownClusters() > 0 {
-		f.Remedy = gitops.RemedyListClusters
-	}
-	return Finding{Fault: f, Entry: set.OwnEntry()}
+// reportFailedBuild completes the fault for a build that fails in the base.
+func reportFailedBuild(gap compare.Gap, fault finding.Fault) Finding {
+	fault.Unchecked = causeBaseNotBuilt
+	fault.Message = notComparedMessage(gap, "build")
+
+	isOnlyInBase := !gap.PersistsInHead
+	edit := compare.EditAt(gap.Entry.Document.Problem.Position, isOnlyInBase)
+	return findingAtEdit(gap.Entry, edit, fault)
 }
 
-// unbuiltSource completes the fault for a source of Argo CD.
-func unbuiltSource(g compare.Gap, f finding.Fault) Finding {
-	f.Unchecked = "base not built"
-	canBeFetched := g.Problem.Unchecked == remote.Cause
-	if !canBeFetched && !g.MayBeWithdrawn() {
-		f = f.WithoutFixes().Advise(reviewByHand)
-	}
-	if next := g.Application.InOtherRevision; next != nil {
-		if canBeFetched { // The old source may never have existed.
-			f = f.Advise(reviewByHand)
-		}
-		f.Message = notCompared(g, "build")
-		return Finding{Fault: f, Entry: next.OwnEntry()}
+// reportUnrenderedRelease completes the fault for a release that the base does not render.
+func reportUnrenderedRelease(comparison *compare.Comparison, gap compare.Gap, fault finding.Fault) []Finding {
+	fault.Unchecked = causeBaseNotRendered
+
+	before := gap.Release
+	after := before.InOtherRevision
+	if after == nil {
+		fault.Message = "cannot tell which objects the removal of this release deletes"
+		return []Finding{findingAtEdit(before.Entry, before.Resource.WholeObjectEdit(), fault)}
 	}
 
-	f.Message = "cannot tell which objects its removal deletes"
-	return findingAtEdit(g.Entry, g.Application.WholeObjectEdit(), f)
+	if gap.PersistsInHead && slices.ContainsFunc(comparison.NewFindings(after.Entry), compare.StopsRender) {
+		return nil // Another finding already says why the release does not render.
+	}
+
+	fault.Message = notComparedMessage(gap, "render")
+	return []Finding{{Fault: fault, Entry: after.Entry}}
 }
 
-func notCompared(g compare.Gap, verb string) string {
-	if g.PersistsInHead {
+// reportUnbuiltSource completes the fault for a source of an Argo CD Application that the base does not build.
+func reportUnbuiltSource(gap compare.Gap, fault finding.Fault) Finding {
+	fault.Unchecked = causeBaseNotBuilt
+
+	canBeFetched := gap.Problem.Unchecked == remote.Cause
+	if !canBeFetched && !gap.MayBeWithdrawn() {
+		fault = fault.WithoutFixes().Advise(adviceReviewByHand)
+	}
+
+	updated := gap.Application.InOtherRevision
+	if updated == nil {
+		fault.Message = "cannot tell which objects its removal deletes"
+		return findingAtEdit(gap.Entry, gap.Application.WholeObjectEdit(), fault)
+	}
+
+	if canBeFetched {
+		// Fetching does not always help, because the old source may never have existed.
+		fault = fault.Advise(adviceReviewByHand)
+	}
+	fault.Message = notComparedMessage(gap, "build")
+	return Finding{Fault: fault, Entry: updated.OwnEntry()}
+}
+
+// notComparedMessage says which revisions fail. The verb is "build" or "render".
+func notComparedMessage(gap compare.Gap, verb string) string {
+	if gap.PersistsInHead {
 		return "the change is not compared, because neither revision " + verb + "s"
 	}
+
 	return "the change is not compared, because the base revision does not " + verb
 }
 
-// reportHidden keeps a change from passing while a gap hides whether it deletes an object, and no
-// other finding says so.
-func reportHidden(c *compare.Comparison) {
-	blocks := func(e *lint.Entry) bool { return slices.ContainsFunc(e.Findings, lint.Finding.IsBlocking) }
-	if slices.ContainsFunc(c.Result.Entries, blocks) {
-		return
+// reportUnknownGenerator returns the warning for a generated Application of the base whose new state depends on
+// data that only Argo CD has, such as its list of clusters.
+func reportUnknownGenerator(application *compare.Node) Finding {
+	const prefix = "the change is not compared, because only Argo CD knows how it affects Application "
+	fault := finding.Fault{
+		Severity:  finding.Warning,
+		Code:      finding.NotCompared,
+		Unchecked: gitops.CauseGenerator,
+		Message:   prefix + application.ID.Name,
+		Remedy:    adviceReviewByHand,
 	}
 
-	reported := map[*compare.Node]bool{}
-	for _, n := range c.NodesHiddenByGaps() {
-		if !n.Side.IsBase || n.Owner == nil || reported[n.Owner] || !n.MayBeApplied() {
+	applicationSet := application.Owner.InOtherRevision
+	if applicationSet.Expansion().UnknownClusters() > 0 {
+		fault.Remedy = gitops.RemedyListClusters
+	}
+
+	return Finding{Fault: fault, Entry: applicationSet.OwnEntry()}
+}
+
+// addHiddenObjectFindings keeps a change from passing while a part of the new revision that is not built or rendered
+// hides whether an object is deleted. It adds one finding for each owner, and none if the change is blocked already.
+func addHiddenObjectFindings(comparison *compare.Comparison) {
+	const format = "cannot tell whether the change deletes %s, because a part of %s is not built or rendered"
+
+	for _, entry := range comparison.Result.Entries {
+		if slices.ContainsFunc(entry.Findings, lint.Finding.IsBlocking) {
+			return
+		}
+	}
+
+	reportedOwners := map[*compare.Node]bool{}
+	for _, node := range comparison.NodesHiddenByGaps() {
+		if !node.Side.IsBase || node.Owner == nil || reportedOwners[node.Owner] || !node.MayBeApplied() {
 			continue
 		}
-		reported[n.Owner] = true
-		addFinding(c, findingAtEdit(n.Entry, n.WholeObjectEdit(), finding.Fault{
+		reportedOwners[node.Owner] = true
+
+		fault := finding.Fault{
 			Severity:  finding.Warning,
 			Code:      finding.NotCompared,
 			Unchecked: finding.PartNotBuilt,
-			Remedy:    reviewByHand,
-			Message: fmt.Sprintf(
-				"cannot tell whether the change deletes %s, because a part of %s is not built or rendered",
-				n,
-				n.Owner,
-			),
-		}))
+			Message:   fmt.Sprintf(format, node, node.Owner),
+			Remedy:    adviceReviewByHand,
+		}
+		addFinding(comparison, findingAtEdit(node.Entry, node.WholeObjectEdit(), fault))
 	}
 }

@@ -16,74 +16,126 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// unlessInGap returns the finding of a missing object that a change refers to, unless a part of the
-// cluster that is not known is likely to provide it. The finding names such a part if there is any.
-func (p *placeChange) unlessInGap(
+// reportMissingTarget warns of a reference that the change points at a missing object. The object may still come
+// from a gap: a part of the cluster that was not built or rendered, such as a remote base. There is no finding if a
+// gap is likely to provide the object. If that is merely possible, the message says so.
+func (s *serverChange) reportMissingTarget(
 	ctx context.Context,
-	c *compare.Comparison,
-	ch *compare.Change,
+	comparison *compare.Comparison,
+	change *compare.Change,
 	problem crosscheck.Problem,
 ) []Finding {
-	id := problem.Missing
-	if p.unchangedGaps.FindPossibleProvider(id, references.Similar) != nil {
+	target := problem.Missing
+	if s.unchangedGaps.FindPossibleProvider(target, references.Similar) != nil {
 		return nil
 	}
 
-	gaps := slices.DeleteFunc(slices.Clone(c.Head.Snapshot.Gaps()), func(g build.Gap) bool {
-		return g.Cluster != ch.After.Entry.Cluster || !reaches(g, id.Namespace)
-	})
+	gaps := gapsInNamespace(comparison.Head, change.After.Entry.Cluster, target.Namespace)
 	if len(gaps) > 0 {
-		likely := func(g build.Gap) bool { return isChangedGap(c, g) || references.DescriptionHintsAt(describeGap(g), id) }
-		if slices.ContainsFunc(gaps, likely) || p.before.NeedsExternalObject(id.GroupKind) {
+		if s.isLikelyProvided(comparison, gaps, target) {
 			return nil
 		}
 		problem.Rule += ", unless it comes from a part of the cluster that was not built"
 	}
 
-	return []Finding{writtenProblem(ctx, c, ch, problem, id.Name)}
+	return []Finding{reportWrittenValue(ctx, comparison, change, problem, target.Name)}
 }
 
-// reaches reports whether manifests that were not built may have objects in a namespace.
-func reaches(g build.Gap, namespace string) bool {
-	return g.Owner == nil ||
-		(&references.Gap{Namespace: flux.TargetNamespace(g.Owner.Unstructured())}).MayCoverNamespace(namespace)
-}
-
-func hasChangedGap(c *compare.Comparison) bool {
-	return slices.ContainsFunc(c.Head.Snapshot.Gaps(), func(g build.Gap) bool { return isChangedGap(c, g) })
-}
-
-// isChangedGap reports whether the change adds or edits what was not built, or breaks its build.
-func isChangedGap(c *compare.Comparison, g build.Gap) bool {
-	return !slices.ContainsFunc(c.Base.Snapshot.Gaps(), func(old build.Gap) bool {
-		if old.Name != g.Name || old.Inputs != g.Inputs || (old.Owner == nil) != (g.Owner == nil) {
-			return false
+// gapsInNamespace returns the unbuilt parts of a cluster that may have objects in a namespace.
+func gapsInNamespace(revision *compare.Side, cluster, namespace string) []build.Gap {
+	var gaps []build.Gap
+	for _, gap := range revision.Snapshot.Gaps() {
+		if gap.Cluster == cluster && mayCoverNamespace(gap, namespace) {
+			gaps = append(gaps, gap)
 		}
-		return g.Owner == nil || reflect.DeepEqual(old.Owner.Object["spec"], g.Owner.Object["spec"])
-	})
+	}
+
+	return gaps
 }
 
-// describeGap returns the names that tell what a gap is for.
-func describeGap(g build.Gap) string {
-	if g.Owner == nil {
-		return g.Name
+// mayCoverNamespace reports whether a gap may have objects in a namespace. Only a targetNamespace rules that out.
+func mayCoverNamespace(gap build.Gap, namespace string) bool {
+	if gap.Owner == nil {
+		return true
 	}
-	owner := g.Owner.Unstructured()
+
+	scope := references.Gap{Namespace: flux.TargetNamespace(gap.Owner.Unstructured())}
+	return scope.MayCoverNamespace(namespace)
+}
+
+// isLikelyProvided guesses whether one of the gaps has the target. That is likely if the same change edits the gap,
+// if the gap is named after the target or its kind, or if the base already needs such objects from outside the files.
+func (s *serverChange) isLikelyProvided(comparison *compare.Comparison, gaps []build.Gap, target object.ID) bool {
+	for _, gap := range gaps {
+		if isChangedGap(comparison, gap) || references.DescriptionHintsAt(describeGap(gap), target) {
+			return true
+		}
+	}
+
+	return s.before.NeedsExternalObject(target.GroupKind)
+}
+
+// describeGap joins the names and paths that hint at the content of a gap.
+func describeGap(gap build.Gap) string {
+	if gap.Owner == nil {
+		return gap.Name
+	}
+
+	owner := gap.Owner.Unstructured()
 	spec := owner.Object["spec"]
 	names := []string{
 		owner.GetName(),
 		tools.ForOwner(owner).Destination().Namespace,
 		flux.TargetNamespace(owner),
-		values.StringAt(
-			spec,
-			"sourceRef",
-			"name",
-		),
+		values.StringAt(spec, "sourceRef", "name"),
 		values.StringAt(spec, "path"),
 		values.StringAt(spec, "source", "path"),
 	}
-	if g.Name != object.RefOf(owner).String() { // It is a part of the build, such as a remote base.
-		names = append(names, g.Name)
+
+	// A gap that is only a part of a build, such as a remote base, has a name of its own.
+	if gap.Name != object.RefOf(owner).String() {
+		names = append(names, gap.Name)
 	}
+
 	return strings.Join(names, " ")
+}
+
+// hasChangedGap reports whether the change adds or edits any part that was not built.
+func hasChangedGap(comparison *compare.Comparison) bool {
+	gaps := comparison.Head.Snapshot.Gaps()
+	return slices.ContainsFunc(gaps, func(gap build.Gap) bool { return isChangedGap(comparison, gap) })
+}
+
+// isChangedGap reports whether the change adds or edits a gap of the new revision, or causes it by breaking a build.
+func isChangedGap(comparison *compare.Comparison, gap build.Gap) bool {
+	oldGaps := comparison.Base.Snapshot.Gaps()
+	return !slices.ContainsFunc(oldGaps, func(old build.Gap) bool { return isSameGap(old, gap) })
+}
+
+func isSameGap(a, b build.Gap) bool {
+	if a.Name != b.Name || a.Inputs != b.Inputs {
+		return false
+	}
+	if a.Owner == nil || b.Owner == nil {
+		return a.Owner == b.Owner
+	}
+
+	return reflect.DeepEqual(a.Owner.Object["spec"], b.Owner.Object["spec"])
+}
+
+// unknownAdditionCondition returns an "unless" clause if a changed part that was not rendered or built may provide
+// an object that the referrer needs. Otherwise it returns "".
+func unknownAdditionCondition(comparison *compare.Comparison, referrer *compare.Node) string {
+	for _, release := range comparison.Head.Releases {
+		hasUnknownChange := !release.HasSameInputs && release.Rendered == nil
+		if hasUnknownChange && release.Resource.RootCluster() == referrer.RootCluster() {
+			return release.Resource.String() + " renders it"
+		}
+	}
+
+	if len(comparison.Head.FailuresOnlyInRevision()) > 0 {
+		return "a part that was not built applies it"
+	}
+
+	return ""
 }

@@ -17,247 +17,302 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// updates judges each object that is updated in place.
-func updates(ctx context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
+const kindJob = "Job.batch"
+
+// checkUpdates reports the updates that the API server refuses, such as a change of an immutable field.
+// If a force setting then deletes and recreates the object, it reports the data that is lost instead.
+func checkUpdates(ctx context.Context, comparison *compare.Comparison) []Finding {
 	catalogs := map[string]*definition.Catalog{}
-	synced := outOfSync(c.Changes)
-	for _, ch := range updatedObjects(c) {
-		n := ch.After
-		apply := ch.After.ApplyRule()
-		if apply.CreateOnly || apply.Recreates || !updatedInPlace(n, synced[n.Owner] != nil) ||
-			ch.Before.Deletion() != nil {
+	syncTriggers := findSyncTriggers(comparison.Changes)
+
+	var findings []Finding
+	for _, change := range updatedObjects(comparison) {
+		node := change.After
+		apply := node.ApplyRule()
+		isSynced := syncTriggers[node.Owner] != nil
+		if !isUpdatedInPlace(change, apply, isSynced) {
 			continue
 		}
-		if n.Kind == "Job.batch" && n.Entry.LeftOver { // It is created by hand for each run.
-			continue
-		}
-		if catalogs[n.Cluster()] == nil {
-			catalogs[n.Cluster()] = catalog(c, n.Cluster())
+
+		cluster := node.Cluster()
+		if catalogs[cluster] == nil {
+			catalogs[cluster] = newCRDCatalog(comparison.Head, cluster)
 		}
 
-		refusals := refusalsOf(ctx, n, catalogs[n.Cluster()], apply)
-		for _, r := range refusals {
-			out = append(out, refusedUpdate(ctx, c, ch, r)...)
+		validator := updateValidator{node: node, apply: apply, catalog: catalogs[cluster]}
+		refusals := validator.findRefusals(ctx)
+		for _, refusal := range refusals {
+			findings = append(findings, reportRefusedUpdate(ctx, comparison, change, refusal)...)
 		}
-
 		if len(refusals) == 0 {
-			out = append(out, possibleForcedLosses(ctx, c, ch)...)
+			findings = append(findings, checkPossibleForcedLoss(ctx, comparison, change)...)
 		}
 	}
 
-	return out
+	return findings
 }
 
-// updatedObjects returns the objects that get other content. An upgrade also changes what is
-// random, or differs from the install.
-func updatedObjects(c *compare.Comparison) []*compare.Change {
-	var out []*compare.Change
-	for _, ch := range c.Changes {
-		if len(ch.Fields) > 0 && !variesInUpgrade(ch.After) {
-			out = append(out, ch)
+// updatedObjects returns the existing objects that get other content. Unlike comparison.Changes, it includes the
+// fields that a Helm upgrade changes by itself, such as a timestamp or the revision of the release.
+func updatedObjects(comparison *compare.Comparison) []*compare.Change {
+	var updates []*compare.Change
+	for _, change := range comparison.Changes {
+		if len(change.Fields) > 0 && !variesInUpgrade(change.After) {
+			updates = append(updates, change)
 		}
 	}
 
-	for _, n := range c.Head.Nodes {
-		if variesInUpgrade(n) && n.IsCompared() {
-			ch := compare.ChangeOf(n)
-			for _, f := range diff.Fields(asInstalled(n.InOtherRevision).Object, nextRender(n).Object) {
-				if !diff.Touches(ch.Fields, f.Name) {
-					ch.Fields = append(ch.Fields, f)
-				}
+	for _, node := range comparison.Head.Nodes {
+		if !variesInUpgrade(node) || !node.IsCompared() {
+			continue
+		}
+
+		change := compare.ChangeOf(node)
+		for _, field := range diff.Fields(asInstalled(node.InOtherRevision).Object, asRenderedLater(node).Object) {
+			if !diff.Touches(change.Fields, field.Name) {
+				change.Fields = append(change.Fields, field)
 			}
-			out = append(out, ch)
 		}
+		updates = append(updates, change)
 	}
 
-	return out
+	return updates
 }
 
-func variesInUpgrade(n *compare.Node) bool {
-	if n.InOtherRevision == nil || n.Release == nil || n.Release.Check.Moment.Revision == 0 {
+// variesInUpgrade reports whether a Helm upgrade changes an object even with the same inputs, because the object has
+// random output or differs between an install and an upgrade.
+func variesInUpgrade(node *compare.Node) bool {
+	isRenderedAsUpgrade := node.Release != nil && node.Release.Check.Moment.Revision != 0
+	if !isRenderedAsUpgrade || node.InOtherRevision == nil {
 		return false
 	}
-	return n.SecondRender != nil || n.InOtherRevision.InstallRender != nil
+
+	return node.SecondRender != nil || node.InOtherRevision.InstallRender != nil
 }
 
-func asInstalled(n *compare.Node) *unstructured.Unstructured {
-	return cmp.Or(n.InstallRender, n.Unstructured)
-}
-
-// nextRender returns the object at a later time and revision than those of the base.
-func nextRender(n *compare.Node) *unstructured.Unstructured {
-	if n.SecondRender == nil {
-		return n.Unstructured
+// asInstalled returns an object as the install of its release renders it.
+func asInstalled(node *compare.Node) *unstructured.Unstructured {
+	if node.InstallRender == nil {
+		return node.Unstructured
 	}
-	return &unstructured.Unstructured{Object: n.SecondRender}
+
+	return node.InstallRender
 }
 
-// updatedInPlace is false for a hook that is deleted first or gets a new name. One that is never
-// deleted is updated when it runs.
-func updatedInPlace(n *compare.Node, synced bool) bool {
-	if n.Role != deploy.Hook {
+// asRenderedLater returns an object as it is rendered at a later time and release revision than the base.
+func asRenderedLater(node *compare.Node) *unstructured.Unstructured {
+	if node.SecondRender == nil {
+		return node.Unstructured
+	}
+
+	return &unstructured.Unstructured{Object: node.SecondRender}
+}
+
+// isUpdatedInPlace reports whether the API server gets an update of the live object, rather than a new object or
+// no request at all. isSynced says that the change puts the object's Application out of sync.
+func isUpdatedInPlace(change *compare.Change, apply deploy.Apply, isSynced bool) bool {
+	node := change.After
+	if apply.CreateOnly || apply.Recreates || change.Before.Deletion() != nil {
+		return false
+	}
+	if node.Kind == kindJob && node.Entry.LeftOver {
+		return false // A Job that nothing applies is created by hand for each run.
+	}
+	if node.Role != deploy.Hook {
 		return true
 	}
-	upgraded := n.Release != nil && n.Release.Upgrade != nil
-	h := n.Hook()
-	runs := synced || upgraded
-	return runs && h.OnUpdate && !h.DeletedBefore && n.InOtherRevision.Hook().PersistsBetweenRuns() && n.GetName() != "" &&
-		!n.HasVolatileName()
+
+	// A hook is only updated if it runs, and finds the object of its previous run under the same name.
+	isUpgraded := node.Release != nil && node.Release.Upgrade != nil
+	if !isSynced && !isUpgraded {
+		return false
+	}
+
+	hook := node.Hook()
+	hasFixedName := node.GetName() != "" && !node.HasVolatileName()
+	stillExists := !hook.DeletedBefore && node.InOtherRevision.Hook().PersistsBetweenRuns()
+	return hook.OnUpdate && hasFixedName && stillExists
 }
 
-// refusalsOf returns why the API server refuses the update. The cluster has the object from the
-// install or from an earlier upgrade.
-func refusalsOf(
-	ctx context.Context,
-	n *compare.Node,
-	catalog *definition.Catalog,
-	apply deploy.Apply,
-) []hazard.Refusal {
-	between := func(before, after *unstructured.Unstructured) []hazard.Refusal {
-		out := hazard.Refusals(ctx, before, after, apply.KeepsDefaults())
-		if relaxed := n.Kind == "StatefulSet.apps" || n.Kind == "Job.batch"; relaxed && len(out) == 0 {
-			out = hazard.OlderRefusals(before, after, n.Side.Options.Cluster(n.Entry.Cluster).Capabilities.KubeVersion)
-		}
-
-		for _, f := range catalog.CheckTransitionRules(ctx, before, after) {
-			out = append(out, hazard.Refusal{
-				Field:   f.Field,
-				Detail:  f.Statement(),
-				Changed: hazard.Changed(before, after, f.Field),
-			})
-		}
-
-		if len(out) == 0 && hazard.RequestsMoreStorage(before, after) {
-			if r, refused := hazard.ResizeRefusal(before, after, storageClasses(n)); refused {
-				out = append(out, r)
-			}
-		}
-
-		return out
-	}
-	if !variesInUpgrade(n) {
-		return between(n.InOtherRevision.Unstructured, n.Unstructured)
-	}
-
-	out := between(asInstalled(n.InOtherRevision), nextRender(n))
-	for i := range out {
-		out[i].Unless = cmp.Or(out[i].Unless, unansweredLookupCondition(n.Release, n.Release.InOtherRevision))
-	}
-
-	for _, r := range between(n.InOtherRevision.Unstructured, nextRender(n)) {
-		if !slices.ContainsFunc(out, func(known hazard.Refusal) bool { return known.Field == r.Field }) {
-			r.Unless = firstUpgradeCondition
-			out = append(out, r)
-		}
-	}
-
-	return out
-}
-
-func storageClasses(n *compare.Node) []*unstructured.Unstructured {
-	var out []*unstructured.Unstructured
-	for _, class := range n.Side.Nodes {
-		if class.Kind == kindStorageClass && class.Owner != nil && class.SharesAPIServer(n) {
-			out = append(out, class.Unstructured)
-		}
-	}
-	return out
-}
-
-func catalog(c *compare.Comparison, cluster string) *definition.Catalog {
+// newCRDCatalog returns the CRDs of a cluster, together with the CRDs that belong to no particular cluster.
+func newCRDCatalog(head *compare.Side, cluster string) *definition.Catalog {
 	var crds []*unstructured.Unstructured
-	for _, n := range c.Head.Nodes {
-		if visible := n.Cluster() == cluster || n.Cluster() == ""; visible && n.Kind == deploy.KindCRD {
-			crds = append(crds, n.Unstructured)
+	for _, node := range head.Nodes {
+		isVisible := node.Cluster() == cluster || node.Cluster() == ""
+		if isVisible && node.Kind == deploy.KindCRD {
+			crds = append(crds, node.Unstructured)
 		}
 	}
-	return definition.NewCatalog(slices.Concat(crds, c.Head.CRDs)...)
+
+	return definition.NewCatalog(slices.Concat(crds, head.CRDs)...)
 }
 
-func refusedUpdate(ctx context.Context, c *compare.Comparison, ch *compare.Change, r hazard.Refusal) []Finding {
-	n := ch.After
-	apply := ch.After.ApplyRule()
-	fields := slices.DeleteFunc(slices.Clone(ch.Fields), func(f diff.Field) bool {
-		return len(r.Changed) > 0 && !diff.Touches(r.Changed, f.Name)
-	})
-	if applied := slices.DeleteFunc(slices.Clone(fields), compare.IgnoredDifferences(n)); len(applied) > 0 {
-		fields = applied
-	} else if len(fields) == 0 || argocd.SyncOptions(n.Owner.Unstructured).Has("RespectIgnoreDifferences=true") {
+// updateValidator validates the update of one object as the API server would.
+type updateValidator struct {
+	// node is the object in the new revision.
+	node *compare.Node
+	// apply says how the update is sent.
+	apply deploy.Apply
+	// catalog has the CRDs whose transition rules apply.
+	catalog *definition.Catalog
+}
+
+// findRefusals returns the reasons for which the API server refuses the update.
+func (v updateValidator) findRefusals(ctx context.Context) []hazard.Refusal {
+	node := v.node
+	live := node.InOtherRevision
+	if !variesInUpgrade(node) {
+		return v.refusalsBetween(ctx, live.Unstructured, node.Unstructured)
+	}
+
+	// The files do not show whether the live object is from the install or from an earlier upgrade, so both are tried.
+	desired := asRenderedLater(node)
+	refusals := v.refusalsBetween(ctx, asInstalled(live), desired)
+	for i := range refusals {
+		if refusals[i].Unless == "" {
+			refusals[i].Unless = unansweredLookupCondition(node.Release, node.Release.InOtherRevision)
+		}
+	}
+
+	for _, refusal := range v.refusalsBetween(ctx, live.Unstructured, desired) {
+		isKnown := slices.ContainsFunc(refusals, func(r hazard.Refusal) bool { return r.Field == refusal.Field })
+		if !isKnown {
+			refusal.Unless = firstUpgradeCondition
+			refusals = append(refusals, refusal)
+		}
+	}
+
+	return refusals
+}
+
+// refusalsBetween applies the built-in validation, the transition rules of a CRD, and the rules for resizing a claim.
+func (v updateValidator) refusalsBetween(
+	ctx context.Context,
+	before, after *unstructured.Unstructured,
+) []hazard.Refusal {
+	refusals := hazard.Refusals(ctx, before, after, v.apply.KeepsDefaults())
+
+	isStricterInOldVersions := v.node.Kind == "StatefulSet.apps" || v.node.Kind == kindJob
+	if len(refusals) == 0 && isStricterInOldVersions {
+		cluster := v.node.Side.Options.Cluster(v.node.Entry.Cluster)
+		refusals = hazard.OlderRefusals(before, after, cluster.Capabilities.KubeVersion)
+	}
+
+	for _, violation := range v.catalog.CheckTransitionRules(ctx, before, after) {
+		refusals = append(refusals, hazard.Refusal{
+			Field:   violation.Field,
+			Detail:  violation.Statement(),
+			Changed: hazard.Changed(before, after, violation.Field),
+		})
+	}
+
+	if len(refusals) == 0 && hazard.RequestsMoreStorage(before, after) {
+		if refusal, refused := hazard.ResizeRefusal(before, after, appliedStorageClasses(v.node)); refused {
+			refusals = append(refusals, refusal)
+		}
+	}
+
+	return refusals
+}
+
+// appliedStorageClasses returns the StorageClasses that an owner applies to the API server of a claim.
+func appliedStorageClasses(claim *compare.Node) []*unstructured.Unstructured {
+	var classes []*unstructured.Unstructured
+	for _, node := range claim.Side.Nodes {
+		if node.Kind == kindStorageClass && node.Owner != nil && node.SharesAPIServer(claim) {
+			classes = append(classes, node.Unstructured)
+		}
+	}
+
+	return classes
+}
+
+// reportRefusedUpdate returns the findings for a refusal, at the edit of the first field that causes it.
+func reportRefusedUpdate(
+	ctx context.Context,
+	comparison *compare.Comparison,
+	change *compare.Change,
+	refusal hazard.Refusal,
+) []Finding {
+	node := change.After
+	fields := fieldsCausingRefusal(change, refusal)
+	if len(fields) == 0 {
 		return nil
-	} else {
-		r.Unless = "Argo CD never syncs it (ignoreDifferences applies to a sync only with RespectIgnoreDifferences=true)"
-	}
-	if r.ServerSideOnly && apply.OnlyServerSide && n.InOtherRevision.ApplyRule().OnlyServerSide {
-		r.Unless = ""
 	}
 
-	unless := cmp.Or(r.Unless, mayNotBeUpdated(n), unknownInputCondition(c, n, fields))
-	at := func() compare.Edit { return c.CausingEdits(ctx, ch, &fields[0])[0] }
-	if apply.RecreatesRefused && !r.Forbidden { // The force setting acts before any command could.
-		return forced(ch, updateRefusedFault(n, r).WithoutFixes().Advise(revert), unless, at)
+	notIgnored := withoutIgnoredFields(node, fields)
+	switch {
+	case len(notIgnored) > 0:
+		fields = notIgnored
+	case argocd.SyncOptions(node.Owner.Unstructured).Has("RespectIgnoreDifferences=true"):
+		return nil // Argo CD keeps the live values of the ignored fields.
+	default:
+		refusal.Unless = "Argo CD never syncs it " +
+			"(ignoreDifferences applies to a sync only with RespectIgnoreDifferences=true)"
 	}
 
-	edit := at()
+	// Some refusals become certain if both revisions are applied server-side.
+	apply := node.ApplyRule()
+	if refusal.ServerSideOnly && apply.OnlyServerSide && node.InOtherRevision.ApplyRule().OnlyServerSide {
+		refusal.Unless = ""
+	}
+
+	unless := cmp.Or(refusal.Unless, noUpdateCondition(node), unknownInputCondition(comparison, node, fields))
+	locateEdit := func() compare.Edit { return comparison.CausingEdits(ctx, change, &fields[0])[0] }
+
+	if apply.RecreatesRefused && !refusal.Forbidden {
+		// The force setting deletes the object before the user could run any command.
+		fault := updateRefusedFault(node, refusal).WithoutFixes().Advise(adviceRevert)
+		return reportForcedLosses(change, fault, unless, locateEdit)
+	}
+
+	return []Finding{reportFailingUpdate(change, refusal, locateEdit(), unless)}
+}
+
+// fieldsCausingRefusal returns the changed fields that a refusal is about, or all of them if it names none.
+func fieldsCausingRefusal(change *compare.Change, refusal hazard.Refusal) []diff.Field {
+	var fields []diff.Field
+	for _, field := range change.Fields {
+		if len(refusal.Changed) == 0 || diff.Touches(refusal.Changed, field.Name) {
+			fields = append(fields, field)
+		}
+	}
+
+	return fields
+}
+
+// reportFailingUpdate returns the finding for a refusal that no force setting resolves, with the manual fixes.
+func reportFailingUpdate(change *compare.Change, refusal hazard.Refusal, edit compare.Edit, unless string) Finding {
+	node := change.After
+
+	// A command in the cluster does not change the files, so an error also needs an ignore.
 	var preparation []finding.Step
-	if unless == "" { // A command does not change the files, so the error stays.
-		ignore := ignoreFindingStep(finding.UpdateRefused, n, edit)
+	if unless == "" {
+		ignore := ignoreFindingStep(finding.UpdateRefused, node, edit)
 		ignore.Do = "to let this check pass, " + ignore.Do
 		preparation = append(preparation, ignore)
 	}
 
-	f := refusalWithFixes(ch, r, preparation)
-	if apply.ForceAnnotation != "" && n.Kind == "Job.batch" {
-		f = f.WithFix(finding.Fix{Do: "add this annotation on " + n.String() + ":", Copy: apply.ForceAnnotation})
+	fault := refusalWithFixes(change, refusal, preparation)
+	forceAnnotation := node.ApplyRule().ForceAnnotation
+	if forceAnnotation != "" && node.Kind == kindJob {
+		fault = fault.WithFix(finding.Fix{Do: "add this annotation on " + node.String() + ":", Copy: forceAnnotation})
 	}
 
-	return []Finding{objectFinding(n, edit, f, compare.CertainUnless(unless))}
+	return objectFinding(node, edit, fault, compare.CertainUnless(unless))
 }
 
-// mayNotBeUpdated returns a condition under which the tool of an object sends no update.
-func mayNotBeUpdated(n *compare.Node) string {
+// noUpdateCondition returns an "unless" clause if the tool that applies an object may not send an update, or "".
+func noUpdateCondition(node *compare.Node) string {
+	isChartCRD := node.Role == deploy.CRDFolder && node.OwnedBy(flux.KindHelmRelease)
 	switch {
-	case n.Role == deploy.CRDFolder && n.OwnedBy(flux.KindHelmRelease) && n.Owner.HelmRelease().UpgradesCRDs() != flux.Yes:
+	case isChartCRD && node.Owner.HelmRelease().UpgradesCRDs() != flux.Yes:
 		return "Flux upgrades the release client-side, which skips the crds folder"
-	case n.Role == deploy.Hook && !n.InOtherRevision.Hook().OnInstall:
+	case node.Role == deploy.Hook && !node.InOtherRevision.Hook().OnInstall:
 		return firstUpgradeCondition
-	case !n.HasKnownTool():
+	case !node.HasKnownTool():
 		return "the tool that applies it creates it again"
+	default:
+		return ""
 	}
-	return ""
-}
-
-// forced returns the data that goes when a force setting deletes an object whose update is refused.
-func forced(ch *compare.Change, refused finding.Fault, unless string, at func() compare.Edit) []Finding {
-	victims := dataDeletedWith(ch.Before)
-	out := make([]Finding, len(victims))
-	for i, victim := range victims {
-		f := refused
-		subject := ch.After
-		lost := "it"
-		if victim != ch.Before {
-			subject, lost = victim, "it, and so "+victim.String()
-		}
-		f.Code, f.Message = finding.DataLoss, f.Message+"; the force setting then deletes "+lost+" with "+hazard.DescribeData(
-			victim.Unstructured,
-		)
-		out[i] = objectFinding(subject, at(), f, compare.CertainUnless(unless, hazard.DataSurvivalCondition(victim.Unstructured)))
-	}
-	return out
-}
-
-// forcedInvalid warns that a force setting also deletes an object whose new manifest is invalid,
-// and cannot create it again.
-func forcedInvalid(c *compare.Comparison, ch *compare.Change) []Finding {
-	n := ch.After
-	for _, f := range c.NewFindings(n.Entry) {
-		invalid := f.Code == finding.FieldInvalid || f.Code == finding.RuleViolated || f.Code == finding.ObjectInvalid
-		if invalid && f.Severity == finding.Error && isSubjectOf(n, f) {
-			return forced(ch, finding.Fault{Message: n.String() + " is invalid", Remedy: "correct its other error"},
-				"the API server cannot even decode it", func() compare.Edit {
-					return compare.EditAt(f.Position, false)
-				})
-		}
-	}
-	return nil
 }

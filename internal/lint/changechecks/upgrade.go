@@ -2,7 +2,6 @@ package changechecks
 
 import (
 	"context"
-	"errors"
 	"reflect"
 	"slices"
 
@@ -18,197 +17,226 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// upgradeFaults returns what fails in the upgrade of a Flux release, which was checked as an install.
-func upgradeFaults(ctx context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
-	for _, r := range c.Head.Releases {
-		if r.HasSameInputs || !r.Applier.RunsHelm() || r.Chart == nil {
+// checkHelmUpgrades reports the failures that only show when Helm upgrades a release. The check of a single revision
+// renders every release as an install, but a chart can render other objects under .Release.IsUpgrade, or fail.
+func checkHelmUpgrades(ctx context.Context, comparison *compare.Comparison) []Finding {
+	var findings []Finding
+	for _, release := range comparison.Head.Releases {
+		if release.HasSameInputs || !release.Applier.RunsHelm() || release.Chart == nil {
 			continue
 		}
-		out = append(out, skippedSchema(ctx, r)...)
-		switch {
-		case r.Upgrade == nil || r.InOtherRevision == nil:
-		case r.Upgrade.Err == nil:
-			out = append(out, upgradeFindings(r, refusedOnUpgrade(ctx, r), "")...)
-		case r.Upgrade.Installed != nil && !needsLookup(r.Upgrade.Err): // Otherwise the failure of the install is reported.
-			out = append(
-				out,
-				upgradeFindings(r, r.Check.Failure(r.Tools, r.Upgrade.Err), unansweredLookupCondition(r, r.InOtherRevision))...)
-		case r.Upgrade.Installed != nil && isUpgradedByHelmCommand(r):
-			out = append(out, failedLookup(r)...)
+
+		findings = append(findings, checkSkippedSchema(ctx, release)...)
+		if release.Upgrade != nil && release.InOtherRevision != nil {
+			findings = append(findings, checkUpgradeRender(ctx, release)...)
 		}
 	}
 
-	return append(out, installOnlyObjects(c)...)
+	return append(findings, checkInstallOnlyObjects(comparison)...)
 }
 
-func needsLookup(err error) bool {
-	failure, failed := errors.AsType[*render.Error](err)
-	return failed && failure.AfterLookup
-}
-
-// comparedAsInstalls returns a note on the releases whose upgrade cannot be rendered without a cluster.
-func comparedAsInstalls(c *compare.Comparison) []string {
-	var names []string
-	for _, r := range c.Head.Releases {
-		isInstalled := r.Upgrade != nil && r.Upgrade.Installed != nil
-		if isInstalled && needsLookup(r.Upgrade.Err) && !isUpgradedByHelmCommand(r) {
-			names = append(names, r.Resource.String())
-		}
-	}
-	if len(names) == 0 {
-		return nil
-	}
-	slices.Sort(names)
-	return []string{
-		"compared as installs, because their upgrades look up live objects: " + joinNames(slices.Compact(names)),
-	}
-}
-
-// skippedSchema makes errors of the schema violations of a release that skips validation only for
-// the action that does not run.
-func skippedSchema(ctx context.Context, r *compare.ReleaseNode) []Finding {
-	action := "upgrade"
-	other := "install"
+// checkUpgradeRender reports an upgrade that does not render, or that renders invalid objects.
+func checkUpgradeRender(ctx context.Context, release *compare.ReleaseNode) []Finding {
+	upgrade := release.Upgrade
 	switch {
-	case r.InOtherRevision == nil || r.InOtherRevision.ReinstallField() != "":
-		action, other = other, action
-	case r.Upgrade == nil:
+	case upgrade.Err == nil:
+		return upgradeFindings(release, validateUpgradeObjects(ctx, release), "")
+	case upgrade.Installed == nil:
+		return nil // The install fails too, and that failure is reported.
+	case !isLookupFailure(upgrade.Err):
+		faults := release.Check.Failure(release.Tools, upgrade.Err)
+		return upgradeFindings(release, faults, unansweredLookupCondition(release, release.InOtherRevision))
+	case isUpgradedByHelmCommand(release):
+		return reportLookupFailure(release)
+	default:
+		return nil // The release is compared as an install, and a note says so.
+	}
+}
+
+// checkSkippedSchema reports the schema violations of a release that disables validation for the wrong action.
+// For example, spec.install.disableSchemaValidation does not help if the change starts an upgrade.
+func checkSkippedSchema(ctx context.Context, release *compare.ReleaseNode) []Finding {
+	var action, otherAction string
+	switch {
+	case isInstalledByChange(release):
+		action = "install"
+		otherAction = "upgrade"
+	case release.Upgrade != nil:
+		action = "upgrade"
+		otherAction = "install"
+	default:
 		return nil
 	}
 
-	skips := func(action string) bool { return r.Resource.IsTrueAt("spec", action, "disableSchemaValidation") }
-	if skips(action) || !skips(other) {
+	if skipsSchemaValidation(release, action) || !skipsSchemaValidation(release, otherAction) {
 		return nil
 	}
 
-	faults, _, err := r.Check.CheckValues(ctx, r.Tools)
+	faults, _, err := release.Check.CheckValues(ctx, release.Tools)
 	if err != nil {
-		return []Finding{{Entry: r.Entry, Failure: err}}
+		return []Finding{{Entry: release.Entry, Failure: err}}
 	}
 
-	var out []Finding
-	for _, f := range faults {
-		if f.Code == finding.SchemaViolation && f.Severity == finding.Error {
-			f = f.WithNote("this change is an " + action + ", and only spec." + other + " skips schema validation")
-			out = append(out, Finding{Fault: f, Entry: r.Entry, Rendered: true}.covering(r.Resource))
+	note := "this change is an " + action + ", and only spec." + otherAction + " skips schema validation"
+
+	var findings []Finding
+	for _, fault := range faults {
+		if fault.Code == finding.SchemaViolation && fault.Severity == finding.Error {
+			violation := Finding{Fault: fault.WithNote(note), Entry: release.Entry, Rendered: true}
+			findings = append(findings, violation.covering(release.Resource))
 		}
 	}
 
-	return out
+	return findings
 }
 
-// dependsOnInstallMethod holds for what only server-side apply refuses in a release that exists.
-// Flux upgrades a release the way it was installed, which the repository does not show.
-func dependsOnInstallMethod(r *compare.ReleaseNode, f lint.Finding) bool {
-	return r.InOtherRevision != nil && f.DependsOnInstall
+func skipsSchemaValidation(release *compare.ReleaseNode, action string) bool {
+	return release.Resource.IsTrueAt("spec", action, "disableSchemaValidation")
 }
 
-// onlyAtInstall reports whether the upgrade of a release does not render or apply what a finding is about.
-func onlyAtInstall(r *compare.ReleaseNode, f lint.Finding) bool {
-	if r.Upgrade == nil || r.Upgrade.Err != nil || f.Transition {
-		return false
-	}
-	notRendered := f.Code == finding.RenderFailed && r.Upgrade.Installed == nil
-	notApplied := f.Code == finding.ObjectInvalid && f.Others == 0 && appliedOnlyOnInstall(r, f.Object)
-	return notRendered || notApplied
-}
-
-func appliedOnlyOnInstall(r *compare.ReleaseNode, o finding.Object) bool {
-	named := func(u *unstructured.Unstructured) bool { return u.GetKind() == o.Kind && u.GetName() == o.Name }
-	// A name may be masked, or differ in each render.
-	if r.Upgrade.Installed == nil || !slices.ContainsFunc(r.Upgrade.Installed.WithHooks(), named) {
-		return false
-	}
-	return !slices.ContainsFunc(r.Objects, func(n *compare.Node) bool {
-		same := named(n.Unstructured) || named(asInstalled(n))
-		return same && appliedOnUpgrade(n)
-	})
-}
-
-func appliedOnUpgrade(n *compare.Node) bool {
-	h := helm.HookOf(n.Unstructured, n.Release.Check.SkippedHooks)
-	return h.Annotation == "" || h.OnUpdate
-}
-
-// refusedOnUpgrade returns the errors in the objects that only an upgrade renders in this form.
-func refusedOnUpgrade(ctx context.Context, r *compare.ReleaseNode) []finding.Fault {
-	install := render.Result{}
-	if r.Upgrade.Installed != nil {
-		install = *r.Upgrade.Installed
+// validateUpgradeObjects returns the errors in the objects of an upgrade that the install does not have.
+func validateUpgradeObjects(ctx context.Context, release *compare.ReleaseNode) []finding.Fault {
+	var install render.Result
+	if release.Upgrade.Installed != nil {
+		install = *release.Upgrade.Installed
 	}
 
-	installed := map[object.Ref]map[string]any{}
-	for _, u := range install.WithHooks() {
-		installed[object.RefOf(u)] = u.Object
-	}
-
-	same := func(u *unstructured.Unstructured) bool {
-		return reflect.DeepEqual(installed[object.RefOf(u)], u.Object)
-	}
-	differing := *r.Rendered
-	differing.Objects = slices.DeleteFunc(slices.Clone(differing.Objects), same)
-	differing.Hooks = slices.DeleteFunc(slices.Clone(differing.Hooks), func(h render.Hook) bool {
-		return same(h.Object) || !helm.HookOf(h.Object, r.Check.SkippedHooks).OnUpdate
-	})
-	faults := r.Check.Refused(ctx, r.Tools, differing)
+	faults := release.Check.Refused(ctx, release.Tools, objectsDifferingFromInstall(release, install))
 	if len(faults) == 0 {
 		return nil
 	}
 
-	known := r.Entry.Release.Check.Refused(ctx, r.Tools, install)
-	return slices.DeleteFunc(faults, func(f finding.Fault) bool {
-		return slices.ContainsFunc(known, func(k finding.Fault) bool {
-			return k.Object.Template == f.Object.Template && k.Object.Field == f.Object.Field
+	// An object can differ from the install and still have the same error, which is then reported already.
+	installFaults := release.Entry.Release.Check.Refused(ctx, release.Tools, install)
+	isReported := func(fault finding.Fault) bool {
+		return slices.ContainsFunc(installFaults, func(known finding.Fault) bool {
+			return known.Object.Template == fault.Object.Template && known.Object.Field == fault.Object.Field
 		})
-	})
-}
-
-// unansweredLookupCondition returns a condition if the templates ask for an object that only the cluster knows.
-func unansweredLookupCondition(r, running *compare.ReleaseNode) string {
-	live := running.LiveObjects()
-	if slices.ContainsFunc(r.Rendered.Lookups, func(key render.LookupKey) bool { return live[key] == nil }) {
-		return "what the chart looks up in the cluster prevents it"
 	}
-	return ""
+	return slices.DeleteFunc(faults, isReported)
 }
 
-// upgradeFindings returns what only an upgrade shows, at the edit that starts the upgrade.
-func upgradeFindings(r *compare.ReleaseNode, faults []finding.Fault, unless string) []Finding {
+// objectsDifferingFromInstall returns the render of an upgrade without the objects that the install renders alike,
+// and without the hooks that an upgrade does not run.
+func objectsDifferingFromInstall(release *compare.ReleaseNode, install render.Result) render.Result {
+	installed := map[object.Ref]map[string]any{}
+	for _, manifest := range install.WithHooks() {
+		installed[object.RefOf(manifest)] = manifest.Object
+	}
+
+	isSameInInstall := func(manifest *unstructured.Unstructured) bool {
+		return reflect.DeepEqual(installed[object.RefOf(manifest)], manifest.Object)
+	}
+
+	differing := *release.Rendered
+	differing.Objects = slices.DeleteFunc(slices.Clone(differing.Objects), isSameInInstall)
+	differing.Hooks = slices.DeleteFunc(slices.Clone(differing.Hooks), func(hook render.Hook) bool {
+		return isSameInInstall(hook.Object) || !helm.HookOf(hook.Object, release.Check.SkippedHooks).OnUpdate
+	})
+
+	return differing
+}
+
+// upgradeFindings reports faults that only an upgrade has, at the edit that starts the upgrade.
+func upgradeFindings(release *compare.ReleaseNode, faults []finding.Fault, unless string) []Finding {
 	if len(faults) == 0 {
 		return nil
 	}
-	at := (&compare.Upgrade{Before: r.InOtherRevision, After: r}).TriggeringEdit()
-	faults = upgradeFailures(r, faults, unless)
-	out := make([]Finding, len(faults))
-	for i, f := range faults {
-		out[i] = findingAtEdit(r.Entry, at, f)
+
+	edit := editStartingUpgrade(release)
+	failures := asUpgradeFailures(release, faults, unless)
+
+	findings := make([]Finding, len(failures))
+	for i, failure := range failures {
+		findings[i] = findingAtEdit(release.Entry, edit, failure)
 	}
-	return out
+
+	return findings
 }
 
-// upgradeFailures words the faults that only an upgrade has, and lowers them if something unknown may prevent them.
-func upgradeFailures(r *compare.ReleaseNode, faults []finding.Fault, unless string) (out []finding.Fault) {
-	// DecisiveSources covers the stand-ins of target paths.
-	hasPlaceholder := func(leaf values.Leaf) bool {
-		return leaf.Value != values.UnknownText && r.Resource.HasPlaceholder(leaf.Value)
+func editStartingUpgrade(release *compare.ReleaseNode) compare.Edit {
+	upgrade := &compare.Upgrade{Before: release.InOtherRevision, After: release}
+	return upgrade.TriggeringEdit()
+}
+
+// asUpgradeFailures masks the secrets in some faults, and rewords the errors to say that only an upgrade has them.
+// The errors become warnings if the release has unknown values, or if the caller passes an "unless" clause.
+func asUpgradeFailures(release *compare.ReleaseNode, faults []finding.Fault, unless string) []finding.Fault {
+	if len(release.DecisiveSources) > 0 {
+		unless = unknownSourceCondition(release.DecisiveSources[0])
+	} else if hasPlaceholderValue(release) {
+		unless = unknownValueCondition
 	}
 
-	if len(r.DecisiveSources) > 0 {
-		unless = "the values of " + r.DecisiveSources[0] + " prevent it"
-	} else if slices.ContainsFunc(r.Effective.Leaves(), hasPlaceholder) {
-		unless = "a value that only the cluster knows prevents it"
-	}
+	key := release.Key
+	masked := chartcheck.Masked(faults, release.Effective, key.Name, key.Namespace, release.Chart.Ref.Name)
 
-	for _, f := range chartcheck.Masked(faults, r.Effective, r.Key.Name, r.Key.Namespace, r.Chart.Ref.Name) {
-		if f.Severity == finding.Error {
-			f.Message = "the upgrade fails, although an install would not: " + f.Message
+	failures := make([]finding.Fault, len(masked))
+	for i, fault := range masked {
+		if fault.Severity == finding.Error {
+			fault.Message = "the upgrade fails, although an install would not: " + fault.Message
 			if unless != "" {
-				f = f.Lower(finding.Unless(unless))
+				fault = fault.Lower(finding.Unless(unless))
 			}
 		}
-		out = append(out, f)
+		failures[i] = fault
 	}
 
-	return out
+	return failures
+}
+
+// hasPlaceholderValue reports whether a value of a release has an unresolved variable or is encrypted.
+// The stand-in for an unknown targetPath does not count, because DecisiveSources lists its source if it matters.
+func hasPlaceholderValue(release *compare.ReleaseNode) bool {
+	return slices.ContainsFunc(release.Effective.Leaves(), func(leaf values.Leaf) bool {
+		return leaf.Value != values.UnknownText && release.Resource.HasPlaceholder(leaf.Value)
+	})
+}
+
+// dependsOnInstallMethod reports whether only server-side apply refuses an object of an existing release.
+// Flux upgrades a release with the method by which it was installed, which the repository does not show.
+func dependsOnInstallMethod(release *compare.ReleaseNode, found lint.Finding) bool {
+	return release.InOtherRevision != nil && found.DependsOnInstall
+}
+
+// affectsOnlyInstall reports whether a finding about the install of a release does not apply to its upgrade.
+func affectsOnlyInstall(release *compare.ReleaseNode, found lint.Finding) bool {
+	if release.Upgrade == nil || release.Upgrade.Err != nil || found.Transition {
+		return false
+	}
+	if found.Code == finding.RenderFailed {
+		return release.Upgrade.Installed == nil
+	}
+
+	// A finding that stands for further problems may include objects of the upgrade.
+	isSingleInvalidObject := found.Code == finding.ObjectInvalid && found.Others == 0
+	return isSingleInvalidObject && isAppliedOnlyOnInstall(release, found.Object)
+}
+
+// isAppliedOnlyOnInstall reports whether the install of a release has an object that its upgrade does not apply.
+func isAppliedOnlyOnInstall(release *compare.ReleaseNode, wanted finding.Object) bool {
+	isWanted := func(manifest *unstructured.Unstructured) bool {
+		return manifest.GetKind() == wanted.Kind && manifest.GetName() == wanted.Name
+	}
+
+	// The name in a finding may be masked or random, so it has to be found in the install first.
+	install := release.Upgrade.Installed
+	if install == nil || !slices.ContainsFunc(install.WithHooks(), isWanted) {
+		return false
+	}
+
+	for _, node := range release.Objects {
+		isSameObject := isWanted(node.Unstructured) || isWanted(asInstalled(node))
+		if isSameObject && isAppliedOnUpgrade(node) {
+			return false
+		}
+	}
+
+	return true
+}
+
+// isAppliedOnUpgrade reports whether a rendered object is a regular object or a hook that an upgrade runs.
+func isAppliedOnUpgrade(node *compare.Node) bool {
+	hook := helm.HookOf(node.Unstructured, node.Release.Check.SkippedHooks)
+	return hook.Annotation == "" || hook.OnUpdate
 }

@@ -3,273 +3,251 @@ package changechecks
 import (
 	"cmp"
 	"context"
-	"reflect"
 	"slices"
-	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 const (
-	kindClaim     = "PersistentVolumeClaim"
-	dataNotNeeded = "the data has been moved or is not needed"
-	keepName      = "keep the old name and namespace"
+	kindClaim        = "PersistentVolumeClaim"
+	kindStorageClass = "StorageClass.storage.k8s.io"
 )
 
-// volumeUse finds the workloads whose claims stay, and that can no longer use the data on them.
-func volumeUse(ctx context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
-	for _, ch := range continuedWorkloads(c) {
-		sameClaims := ch.After.ID.Namespace == ch.Before.ID.Namespace && ch.After.SharesAPIServer(ch.Before)
-		for _, h := range hazard.FindHiddenData(ch.Before.Unstructured, ch.After.Unstructured, sameClaims) {
-			if !hasOwnFinding(ch, h.Claim) {
-				out = append(out, hiddenData(ctx, c, ch, h)...)
+// checkVolumeMounts reports workloads that can no longer use their data, although no claim is deleted.
+// For example, a mount gets a subPath, or PostgreSQL gets a major version that cannot read the old files.
+func checkVolumeMounts(ctx context.Context, comparison *compare.Comparison) []Finding {
+	var findings []Finding
+	for _, change := range continuedWorkloads(comparison) {
+		before := change.Before
+		after := change.After
+		seesSameClaims := after.ID.Namespace == before.ID.Namespace && after.SharesAPIServer(before)
+
+		for _, hidden := range hazard.FindHiddenData(before.Unstructured, after.Unstructured, seesSameClaims) {
+			if !isReportedByOtherCheck(change, hidden.Claim) {
+				findings = append(findings, reportHiddenData(ctx, comparison, change, hidden)...)
 			}
 		}
 
-		if !sameClaims {
-			continue
-		}
-
-		for _, u := range hazard.FindUnreadableFiles(ch.Before.Unstructured, ch.After.Unstructured) {
-			out = append(out, objectFinding(ch.After, editCausingPaths(ctx, c, ch, u.Path), finding.Fault{
-				Code:    finding.DataFormatChanged,
-				Message: ch.After.String() + " " + u.Message,
-				Remedy:  u.Remedy,
-				Object:  finding.Object{Field: u.Path.String()},
-			}, compare.CertainUnless("the files are converted first")))
+		if seesSameClaims {
+			for _, files := range hazard.FindUnreadableFiles(before.Unstructured, after.Unstructured) {
+				findings = append(findings, reportUnreadableFiles(ctx, comparison, change, files))
+			}
 		}
 	}
 
-	return out
+	return findings
 }
 
-// continuedWorkloads returns the changed objects, and each removed workload with the added one that
-// takes its place. Such a pair has no Fields.
-func continuedWorkloads(c *compare.Comparison) []*compare.Change {
-	var out []*compare.Change
-	var added, removed []*compare.Node
-	for _, ch := range c.Changes {
-		switch n := cmp.Or(ch.After, ch.Before); {
-		case n.Role != deploy.Regular:
-		case ch.After == nil && n.RefusedWithoutNamespace(): // It never ran.
-		case len(ch.Fields) > 0:
-			out = append(out, ch)
-		case n.InOtherRevision != nil || !hazard.IsWorkload(n.Unstructured):
-		case ch.Before == nil:
-			added = append(added, n)
-		default:
-			removed = append(removed, n)
-		}
-	}
-
-	for _, old := range removed {
-		candidates := slices.DeleteFunc(slices.Clone(added), func(n *compare.Node) bool {
-			return !continues(old, n) || !hazard.SameApplication(old.Unstructured, n.Unstructured)
-		})
-		// The parts of an application often share an image.
-		candidates = compare.FilterOrAll(candidates, func(n *compare.Node) bool {
-			return hazard.SameDirectories(old.Unstructured, n.Unstructured)
-		})
-		candidates = compare.FilterOrAll(candidates, func(n *compare.Node) bool { return n.ID.Name == old.ID.Name })
-		if len(candidates) > 0 {
-			out = append(out, &compare.Change{Before: old, After: candidates[0]})
-			added = slices.DeleteFunc(added, func(n *compare.Node) bool { return n == candidates[0] })
-		}
-	}
-
-	return out
-}
-
-// continues reports whether an added object belongs to the same application as a removed one, going by their owners.
-func continues(old, n *compare.Node) bool {
-	switch {
-	case !old.SharesAPIServer(n):
-		return old.Owner != nil && n.Owner != nil && old.Owner.InOtherRevision == n.Owner &&
-			old.ID == n.ID // Its owner has another destination.
-	case old.Release != nil && old.Release.InOtherRevision != nil:
-		return old.Release.InOtherRevision == n.Release
-	case old.Release != nil && n.Release != nil && old.Owner.ReplacementResource() == n.Owner:
-		return true
-	}
-	return old.ID.Namespace == n.ID.Namespace || old.ID.Name == n.ID.Name
-}
-
-// hasOwnFinding reports whether the change deletes a claim of a workload, or edits its claim
-// templates, which the API server refuses.
-func hasOwnFinding(ch *compare.Change, name string) bool {
-	if claim := claimOf(ch.Before, name); claim != nil {
+// isReportedByOtherCheck reports whether a workload loses a claim in a way that has a finding of its own:
+// the claim is deleted, its StatefulSet is renamed, or the API server refuses an edit of the claim templates.
+func isReportedByOtherCheck(change *compare.Change, claimName string) bool {
+	before := change.Before
+	after := change.After
+	if claim := findClaim(before, claimName); claim != nil {
 		return claim.Deletion() != nil
 	}
-	if ch.After.InOtherRevision == nil {
-		setDeletesClaims := ch.Before.HoldsData() && ch.Before.Deletion() != nil
-		return setDeletesClaims || hazard.EmptyVolumes(ch.Before.Unstructured, ch.After.Unstructured) != ""
+
+	if after.InOtherRevision == nil {
+		isDeletedWithClaims := before.HoldsData() && before.Deletion() != nil
+		return isDeletedWithClaims || hazard.EmptyVolumes(before.Unstructured, after.Unstructured) != ""
 	}
-	return diff.Touches(ch.Fields, "spec.volumeClaimTemplates") && !ch.After.ApplyRule().RecreatesRefused
+
+	return diff.Touches(change.Fields, "spec.volumeClaimTemplates") && !after.ApplyRule().RecreatesRefused
 }
 
-// claimOf returns the claim that a workload means by a name, or nil if its revision does not have it.
-func claimOf(workload *compare.Node, name string) *compare.Node {
-	claims := workload.Side.Find(kindClaim, workload.ID.Namespace, name)
-	if i := slices.IndexFunc(claims, workload.SharesAPIServer); i >= 0 {
-		return claims[i]
+func reportUnreadableFiles(
+	ctx context.Context,
+	comparison *compare.Comparison,
+	change *compare.Change,
+	files hazard.UnreadableFiles,
+) Finding {
+	fault := finding.Fault{
+		Code:    finding.DataFormatChanged,
+		Object:  finding.Object{Field: files.Path.String()},
+		Message: change.After.String() + " " + files.Message,
+		Remedy:  files.Remedy,
 	}
+	edit := editCausingPaths(ctx, comparison, change, files.Path)
+	return objectFinding(change.After, edit, fault, compare.CertainUnless("the files are converted first"))
+}
+
+// reportHiddenData reports a directory of a workload that no longer shows its old data. That is usually a warning,
+// because the user may have moved the data. It can be an error if the workload switches to a new, empty claim.
+func reportHiddenData(
+	ctx context.Context,
+	comparison *compare.Comparison,
+	change *compare.Change,
+	hidden hazard.HiddenData,
+) []Finding {
+	fault := finding.Fault{
+		Code:    finding.DataLoss,
+		Object:  finding.Object{Field: hidden.Paths[0].String()},
+		Message: change.After.String() + " " + hidden.Message,
+		Remedy:  hidden.Remedy,
+	}
+	unless := dataNotNeededCondition
+	staysWarning := false
+
+	if hidden.Unmounted {
+		claims := newClaimSwitch(change, hidden)
+		switch {
+		case claims.isHarmless(change):
+			return nil
+		case claims.oldClaim == nil && isClaimInOtherNamespace(change.Before, hidden.Claim):
+			unless = "it never started, as the files suggest: they have that claim only in another namespace"
+			staysWarning = true
+		case claims.isNewClaimEmpty:
+			fault.Message += ", and " + claims.newClaim.String() + " is new and empty"
+			if !claims.isOldClaimInUse {
+				unless = cmp.Or(coexistenceCondition(change), unknownInputCondition(comparison, claims.newClaim, nil))
+			}
+		}
+	}
+
+	edit := editCausingPaths(ctx, comparison, change, hidden.Paths...)
+	result := objectFinding(change.After, edit, fault, compare.CertainUnless(unless))
+	result.StaysWarning = staysWarning
+	return []Finding{result}
+}
+
+// claimSwitch describes a workload that stops mounting a claim, and may mount another claim in its place.
+type claimSwitch struct {
+	// oldClaim is nil if the base has no manifest for the claim.
+	oldClaim *compare.Node
+	// newClaim is nil if there is no replacement, or if the new revision has no manifest for it.
+	newClaim *compare.Node
+	// isOldClaimInUse says that a workload of the new revision still writes to the old claim.
+	isOldClaimInUse bool
+	// isNewClaimEmpty says that the replacement gets a new volume.
+	isNewClaimEmpty bool
+}
+
+func newClaimSwitch(change *compare.Change, hidden hazard.HiddenData) claimSwitch {
+	newClaim := findClaim(change.After, hidden.Replacement)
+	return claimSwitch{
+		oldClaim:        findClaim(change.Before, hidden.Claim),
+		newClaim:        newClaim,
+		isOldClaimInUse: isClaimStillWritten(change, hidden.Claim),
+		isNewClaimEmpty: newClaim != nil && getsNewVolume(newClaim),
+	}
+}
+
+// isHarmless reports whether the data stays in use, or whether the old claim never existed.
+func (s claimSwitch) isHarmless(change *compare.Change) bool {
+	// The workload may leave its claim to another workload, as long as it does not itself restart on an empty claim.
+	restartsEmpty := s.isNewClaimEmpty && change.After.InOtherRevision != nil
+	if s.isOldClaimInUse && !restartsEmpty {
+		return true
+	}
+
+	switch {
+	case s.newClaim == nil:
+		return false
+	case hasDataSource(s.newClaim):
+		return true
+	case s.oldClaim != nil:
+		return haveSameVolume(s.oldClaim, s.newClaim)
+	default:
+		// The old name matched no claim and no claim template, and is corrected to the name of an existing claim.
+		return !hazard.HasVolumes(change.Before.Unstructured) && liveObjectInBase(s.newClaim) != nil
+	}
+}
+
+// findClaim returns the claim with a name in the namespace of a workload, or nil if its revision has none.
+func findClaim(workload *compare.Node, name string) *compare.Node {
+	for _, claim := range workload.Side.Find(kindClaim, workload.ID.Namespace, name) {
+		if workload.SharesAPIServer(claim) {
+			return claim
+		}
+	}
+
 	return nil
 }
 
-// hiddenData returns nothing if a workload leaves its claim to another one, if the replacement is
-// made from a copy, or if the change corrects its name to that of a claim of the base.
-func hiddenData(ctx context.Context, c *compare.Comparison, ch *compare.Change, h hazard.HiddenData) []Finding {
-	n := ch.After
-	unless := dataNotNeeded
-	f := finding.Fault{
-		Code:    finding.DataLoss,
-		Message: n.String() + " " + h.Message,
-		Remedy:  h.Remedy,
-		Object:  finding.Object{Field: h.Paths[0].String()},
-	}
-	if h.Unmounted {
-		next := claimOf(n, h.Replacement)
-		restored := next != nil && hasDataSource(next)
-		old := claimOf(ch.Before, h.Claim)
-		misspelled := old == nil && !hazard.HasVolumes(ch.Before.Unstructured) && next != nil &&
-			liveObjectInBase(next) != nil
-		shared := isClaimStillWritten(ch, h.Claim)
-		empty := startsEmpty(next)
-		handedOn := shared && (!empty || n.InOtherRevision == nil)
-		if restored || misspelled || handedOn || sameVolume(old, next) {
-			return nil
-		}
-		if old == nil && onlyElsewhere(ch.Before, h.Claim) {
-			doubtful := objectFinding(
-				n,
-				editCausingPaths(ctx, c, ch, h.Paths...),
-				f,
-				compare.CertainUnless("it never started, as the files suggest: they have that claim only in another namespace"),
-			)
-			doubtful.StaysWarning = true
-			return []Finding{doubtful}
-		}
-		if empty {
-			f.Message += ", and " + next.String() + " is new and empty"
-		}
-		if empty && !shared {
-			unless = cmp.Or(coexistenceCondition(ch), unknownInputCondition(c, next, nil))
-		}
-	}
-
-	return []Finding{objectFinding(n, editCausingPaths(ctx, c, ch, h.Paths...), f, compare.CertainUnless(unless))}
-}
-
-// onlyElsewhere reports whether a claim that the namespace of a workload does not have is in
-// another one, where no pod of it could mount it.
-func onlyElsewhere(workload *compare.Node, claim string) bool {
-	return workload.ID.Namespace != "" && slices.ContainsFunc(workload.Side.Nodes, func(n *compare.Node) bool {
-		return n.Kind == kindClaim && n.ID.Name == claim && n.ID.Namespace != "" && inSameClusterAndServer(n, workload) && !isTaken(n)
-	})
-}
-
-// isTaken reports whether a claim is the private one of a workload beside it. Its name then says
-// nothing about other namespaces.
-func isTaken(claim *compare.Node) bool {
-	modes, _ := claim.ValueAt("spec", "accessModes").([]any)
-	return !slices.Contains(modes, any("ReadWriteMany")) &&
-		slices.ContainsFunc(claim.Side.Nodes, func(n *compare.Node) bool {
-			return n.ID.Namespace == claim.ID.Namespace && hazard.WritesTo(n.Unstructured, claim.ID.Name)
-		})
-}
-
-// isClaimStillWritten reports whether any workload of the new revision writes to a claim that a changed one had.
-func isClaimStillWritten(ch *compare.Change, claim string) bool {
-	return slices.ContainsFunc(ch.After.Side.Nodes, func(n *compare.Node) bool {
-		writes := n.ID.Namespace == ch.Before.ID.Namespace && n.Role == deploy.Regular &&
-			hazard.WritesTo(n.Unstructured, claim)
-		return writes && n.SharesAPIServer(ch.Before) && inSameClusterAndServer(n, ch.After)
-	})
-}
-
-// inSameClusterAndServer is stricter than Beside, which holds for the objects of all Argo CD roots. Another root
-// may be for another cluster, and is not rendered unless it changes.
-func inSameClusterAndServer(a, b *compare.Node) bool {
-	return a.Cluster() == b.Cluster() && a.SharesAPIServer(b)
-}
-
-// sameVolume reports whether two claims, which may be nil, name one PersistentVolume.
-func sameVolume(a, b *compare.Node) bool {
-	return a != nil && b != nil && a.StringAt("spec", "volumeName") != "" &&
-		a.StringAt("spec", "volumeName") == b.StringAt("spec", "volumeName")
-}
-
-// startsEmpty reports whether a claim, which may be nil, is new and gets a new volume.
-func startsEmpty(claim *compare.Node) bool {
-	if claim == nil || liveObjectInBase(claim) != nil || !claim.IsKnownInBothRevisions() {
+// isClaimInOtherNamespace reports whether a claim that a workload misses seems to be in the wrong namespace,
+// where the pods of that workload could never mount it.
+func isClaimInOtherNamespace(workload *compare.Node, name string) bool {
+	if workload.ID.Namespace == "" {
 		return false
 	}
-	static := claim.StringAt("spec", "volumeName") != "" || claim.ValueAt("spec", "selector") != nil ||
-		claim.ValueAt("spec", "storageClassName") == ""
-	return !static && !slices.ContainsFunc(claim.Side.Nodes, func(volume *compare.Node) bool {
-		if volume.Kind != "PersistentVolume" {
-			return false
-		}
-		return volume.StringAt("spec", "claimRef", "name") == claim.ID.Name ||
-			volume.StringAt("spec", "storageClassName") == claim.StringAt("spec", "storageClassName")
+
+	return slices.ContainsFunc(workload.Side.Nodes, func(claim *compare.Node) bool {
+		hasSameName := claim.Kind == kindClaim && claim.ID.Name == name && claim.ID.Namespace != ""
+		return hasSameName && inSameClusterAndServer(claim, workload) && !isPrivateClaim(claim)
 	})
 }
 
-// coexistenceCondition returns the condition under which a new workload does not replace the one that it seems to continue.
-func coexistenceCondition(ch *compare.Change) string {
-	switch d := ch.Before.Deletion(); {
-	case !ch.After.HasKnownTool():
-		return "it is not deployed"
-	case ch.After.InOtherRevision == nil && (d == nil || d.Manual):
-		return "it is meant to run beside " + ch.Before.String() + ", which is not pruned"
-	case !sharesIdentity(ch.Before, ch.After):
-		return "it is another application than " + ch.Before.String()
+// isPrivateClaim reports whether a claim belongs to a workload in its own namespace and is not meant for sharing.
+// An equal name in another namespace is then a coincidence.
+func isPrivateClaim(claim *compare.Node) bool {
+	accessModes, _ := claim.ValueAt("spec", "accessModes").([]any)
+	if slices.Contains(accessModes, any("ReadWriteMany")) {
+		return false
 	}
-	return ""
+
+	return slices.ContainsFunc(claim.Side.Nodes, func(workload *compare.Node) bool {
+		return workload.ID.Namespace == claim.ID.Namespace && hazard.WritesTo(workload.Unstructured, claim.ID.Name)
+	})
 }
 
-// sharesIdentity reports whether two workloads have more in common than an image, which the
-// databases of all applications have.
-func sharesIdentity(old, n *compare.Node) bool {
-	sameName := strings.Contains(n.ID.Name, old.ID.Name) || strings.Contains(old.ID.Name, n.ID.Name)
-	sameFile := old.Entry.Document.Position("kind").File == n.Entry.Document.Position("kind").File
-	if sameName || sameFile || reflect.DeepEqual(old.ValueAt("spec", "selector"), n.ValueAt("spec", "selector")) {
-		return true
-	}
-	sameRelease := old.Release != nil && old.Release.InOtherRevision != nil
-	renamedOwner := old.Owner != nil && n.Owner != nil && old.Owner.InOtherRevision == nil &&
-		old.Owner.ReplacementResource() == n.Owner
-	return sameRelease || renamedOwner
+// isClaimStillWritten reports whether any workload of the new revision writes to a claim that a changed workload had.
+func isClaimStillWritten(change *compare.Change, claimName string) bool {
+	return slices.ContainsFunc(change.After.Side.Nodes, func(workload *compare.Node) bool {
+		if workload.ID.Namespace != change.Before.ID.Namespace || workload.Role != deploy.Regular {
+			return false
+		}
+
+		return hazard.WritesTo(workload.Unstructured, claimName) &&
+			workload.SharesAPIServer(change.Before) &&
+			inSameClusterAndServer(workload, change.After)
+	})
 }
 
-// editCausingPaths returns the edit behind the first of some paths that differs, or behind the coming of an object.
-func editCausingPaths(ctx context.Context, c *compare.Comparison, ch *compare.Change, paths ...values.Path) compare.Edit {
-	if len(ch.Fields) == 0 {
-		return c.CausingEdits(ctx, &compare.Change{After: ch.After}, nil)[0]
+// getsNewVolume reports whether a claim is new, and nothing in the files lets it bind to an existing volume.
+func getsNewVolume(claim *compare.Node) bool {
+	if liveObjectInBase(claim) != nil || !claim.IsKnownInBothRevisions() {
+		return false
 	}
-	return c.CausingEdits(ctx, ch, changedFieldAt(ch, paths...))[0]
-}
 
-// changedFieldAt returns the difference at the first of some paths of the new state that has one, or else
-// the first difference.
-func changedFieldAt(ch *compare.Change, paths ...values.Path) *diff.Field {
-	for _, path := range paths {
-		for i, f := range ch.Fields {
-			if overlap := f.Path.Within(path) || path.Within(f.Path); overlap && len(path) > 0 {
-				return &ch.Fields[i]
-			}
+	// Unlike a missing class, an explicitly empty class turns off dynamic provisioning.
+	hasEmptyClass := claim.ValueAt("spec", "storageClassName") == ""
+	selectsVolume := claim.StringAt("spec", "volumeName") != "" || claim.ValueAt("spec", "selector") != nil
+	if hasEmptyClass || selectsVolume {
+		return false
+	}
+
+	for _, volume := range claim.Side.Nodes {
+		if volume.Kind != "PersistentVolume" {
+			continue
+		}
+
+		isReserved := volume.StringAt("spec", "claimRef", "name") == claim.ID.Name
+		hasSameClass := volume.StringAt("spec", "storageClassName") == claim.StringAt("spec", "storageClassName")
+		if isReserved || hasSameClass {
+			return false
 		}
 	}
-	return &ch.Fields[0]
+
+	return true
+}
+
+// haveSameVolume reports whether two claims name the same PersistentVolume.
+func haveSameVolume(a, b *compare.Node) bool {
+	volumeName := a.StringAt("spec", "volumeName")
+	return volumeName != "" && volumeName == b.StringAt("spec", "volumeName")
 }
 
 // hasDataSource reports whether a claim starts as a copy of a snapshot or of another claim.
 func hasDataSource(claim *compare.Node) bool {
 	return claim.ValueAt("spec", "dataSource") != nil || claim.ValueAt("spec", "dataSourceRef") != nil
+}
+
+// inSameClusterAndServer is stricter than SharesAPIServer, which holds for the objects of all root Applications.
+// Another root may be meant for another cluster, and is not rendered unless it changes.
+func inSameClusterAndServer(a, b *compare.Node) bool {
+	return a.Cluster() == b.Cluster() && a.SharesAPIServer(b)
 }
